@@ -48,13 +48,7 @@ func (c *Conductor) listenBoot() error {
 	}
 	mux := http.NewServeMux()
 	mux.Handle("/boot/", boot.Handler{Machines: booting{c}, Keys: c.bootKeys, URL: c.cfg.Boot.URL, EFI: c.efi()})
-	s := &http.Server{Handler: mux, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute}
-	go func() {
-		if err := s.Serve(ln); err != nil && !errors.Is(err, http.ErrServerClosed) {
-			c.log.Error("machines are no longer served what they boot", "error", err)
-		}
-	}()
-	c.began("boot files", s.Shutdown)
+	c.serveHTTP("boot files", &http.Server{Handler: mux, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute}, ln)
 	return nil
 }
 

@@ -137,13 +137,7 @@ func (c *Conductor) profile() error {
 	mux.HandleFunc("/debug/pprof/profile", pprof.Profile)
 	mux.HandleFunc("/debug/pprof/symbol", pprof.Symbol)
 	mux.HandleFunc("/debug/pprof/trace", pprof.Trace)
-	s := &http.Server{Handler: mux, ReadHeaderTimeout: 5 * time.Second}
-	go func() {
-		if err := s.Serve(ln); err != nil && !errors.Is(err, http.ErrServerClosed) {
-			c.log.Error("pprof ended", "error", err)
-		}
-	}()
-	c.began("pprof", s.Shutdown)
+	c.serveHTTP("pprof", &http.Server{Handler: mux, ReadHeaderTimeout: 5 * time.Second}, ln)
 	return nil
 }
 

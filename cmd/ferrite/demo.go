@@ -309,7 +309,7 @@ func (d *demo) end() error {
 	}
 	d.site.end()
 	if d.conductor != nil {
-		down, cancel := context.WithTimeout(context.Background(), 1500*time.Millisecond)
+		down, cancel := context.WithTimeout(context.Background(), 10*time.Second) // it takes milliseconds, unless the computer is busy
 		defer cancel()
 		if err = d.conductor.Shutdown(down); err != nil {
 			err = fmt.Errorf("ending the conductor: %w", err)
