@@ -19,6 +19,7 @@ var (
 		"actors",
 		"bmc/fake", "bmc/ipmi", "bmc/redfish",
 		"cluster",
+		"conductor/admin", "conductor/clusterkey",
 		"console",
 		"deploy/boot", "deploy/configdrive", "deploy/direct",
 		"httpapi",
@@ -78,11 +79,14 @@ var house = map[string]place{
 	"sensors":       {2, contracts, "rounds of readings; whose machines these are, and who reads them, is told to it"},
 	"web":           {2, contracts, "pages that talk to the API alone"},
 
+	"conductor/admin":      {3, append([]string{"actors", "cluster", "httpapi", "persistence/raftstore", "routing"}, contracts...), "an operator's view joins gossip, log and placement; it starts none of them"},
+	"conductor/clusterkey": {3, []string{"httpapi", "persistence/datadir", "persistence/raftstore", "persistence/seal"}, "between the operator's key file, the API and the store that seals"},
+
 	"conductor": {3, parts, "wires all parts; the only one that knows them all, and no simulator"},
 
 	"bench": {4, append([]string{"bmc/ipmi", "client", "cluster", "conductor", "persistence/raftstore", "persistence/seal", "sim", "sim/agents"}, contracts...), "measures from outside: the whole, and the parts whose cost the docs name"},
 
-	"cmd/ferrite": {5, append([]string{"bench", "conductor", "sim", "sim/agents", "client", "bmc/fake", "deploy/boot", "deploy/configdrive", "notify/embedded", "notify/nova", "persistence/archive", "persistence/raftstore", "persistence/seal"}, contracts...), "flags, subcommands, signals; names the parts' settings, so it sees their Config"},
+	"cmd/ferrite": {5, append([]string{"bench", "conductor", "conductor/clusterkey", "sim", "sim/agents", "client", "bmc/fake", "deploy/boot", "deploy/configdrive", "notify/embedded", "notify/nova", "persistence/archive", "persistence/raftstore", "persistence/seal"}, contracts...), "flags, subcommands, signals; names the parts' settings, so it sees their Config"},
 	"test":        {5, append([]string{"bench", "conductor", "sim", "sim/agents", "client"}, contracts...), "drives the real binary"},
 }
 
@@ -93,6 +97,7 @@ var floors = [][]string{
 		"persistence/datadir", "persistence/harm", "persistence/logfile", "persistence/seal", "persistence/storage",
 		"persistence", "persistence/storetest", "persistence/state", "persistence/memory", "persistence/archive", "persistence/raftstore",
 	},
+	{"conductor/admin", "conductor/clusterkey", "conductor"},
 }
 
 // fence says that a library stays behind our own door.

@@ -10,13 +10,14 @@ import (
 	"github.com/google/uuid"
 
 	"ferrite/persistence/archive"
+	"ferrite/persistence/datadir"
 )
 
 // clusterID is the setting that message ids are made from (N2): see identity.
 const clusterID = "cluster_id"
 
 // SyncFolder puts the names in a folder on the disk.
-func SyncFolder(dir string) error { return syncFolder(dir) }
+func SyncFolder(dir string) error { return datadir.SyncDir(dir) }
 
 // Restore makes the data folder of a conductor of that name from a backup (L5). The cluster gets a new id: the message
 // ids of what it tells from now on are none of the cluster that the backup was taken of, which may have gone on since.

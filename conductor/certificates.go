@@ -7,22 +7,16 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
-	"fmt"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"ferrite/conductor/admin"
 	"ferrite/persistence/raftstore"
 )
 
 // A certificate that ends cuts a conductor off although nothing else has happened, and those of a cluster were mostly made on one
 // day. So their ends are told long before, and by more than one way: log, metric, list of members.
-
-// renewSoon is how long before its end a certificate is worth a warning.
-const renewSoon = 30 * 24 * time.Hour
-
-// renewPage is where it stands how.
-const renewPage = "docs/CLUSTER.md, \"Renew the certificates\""
 
 // peerTLS is what a new connection to another conductor is made with, or taken with. Only where there is TLS.
 func (c *Conductor) peerTLS() *tls.Config { return (*c.secured.Load())() }
@@ -78,9 +72,9 @@ func (c *Conductor) watchCertificates(ctx context.Context) error {
 			}
 			at := e.at.UTC().Format(time.DateTime)
 			if e.at.Before(now) {
-				c.log.Error("a certificate has ended, and whoever looks at it refuses this conductor: renew it, no restart is needed", "setting", e.setting, "ended", at, "see", renewPage)
+				c.log.Error("a certificate has ended, and whoever looks at it refuses this conductor: renew it, no restart is needed", "setting", e.setting, "ended", at, "see", admin.RenewPage)
 			} else {
-				c.log.Warn("a certificate ends soon: renew it, no restart is needed", "setting", e.setting, "ends", at, "in", inTime(e.at.Sub(now)), "see", renewPage)
+				c.log.Warn("a certificate ends soon: renew it, no restart is needed", "setting", e.setting, "ends", at, "in", admin.TimeLeft(e.at.Sub(now)), "see", admin.RenewPage)
 			}
 		}
 	}
@@ -94,24 +88,13 @@ type reminders map[expiry]time.Time
 func (r reminders) due(e expiry, now time.Time) bool {
 	last, told := r[e]
 	switch {
-	case e.at.Sub(now) > renewSoon:
+	case e.at.Sub(now) > admin.RenewSoon:
 		return false
 	case told && now.Sub(last) < 24*time.Hour && (now.Before(e.at) || last.After(e.at)):
 		return false
 	}
 	r[e] = now
 	return true
-}
-
-// inTime is a time to come for people: days, and less where it is urgent.
-func inTime(d time.Duration) string {
-	switch {
-	case d >= 48*time.Hour:
-		return fmt.Sprintf("%d days", d/(24*time.Hour))
-	case d >= 2*time.Hour:
-		return fmt.Sprintf("%d hours", d/time.Hour)
-	}
-	return d.Round(time.Second).String()
 }
 
 // renewRoutes has the NATS server inside show what the conductor shows.

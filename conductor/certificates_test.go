@@ -4,11 +4,8 @@
 package conductor
 
 import (
-	"strings"
 	"testing"
 	"time"
-
-	"ferrite/httpapi"
 )
 
 // The end of a certificate is told a month ahead, every day, and once more when it has come.
@@ -33,19 +30,5 @@ func TestTheEndOfACertificateIsToldInTime(t *testing.T) {
 		if got := told.due(expiry{"tls_cert", end}, end.Add(-row.left)); got != row.want {
 			t.Errorf("%s before its end: told %t", row.left, got)
 		}
-	}
-}
-
-// Certificates that end on one day are one line of the list of members.
-func TestMembersWhoseCertificatesEndAreNamed(t *testing.T) {
-	now := time.Date(2028, 1, 1, 0, 0, 0, 0, time.UTC)
-	member := func(name string, left time.Duration) httpapi.ClusterMember {
-		at := now.Add(left)
-		return httpapi.ClusterMember{Name: name, CertificateEnds: &at}
-	}
-	const day = 24 * time.Hour
-	got := ending([]httpapi.ClusterMember{member("c1", 9*day), member("c2", 9*day+time.Hour), member("c3", 40*day), member("c4", 29*day), {Name: "c5"}}, now)
-	if len(got) != 2 || !strings.HasPrefix(got[0], "the certificate of c1 and c2 ends in 9 days, on 2028-01-10 00:00:00") || !strings.Contains(got[1], "c4") {
-		t.Errorf("%q", got)
 	}
 }

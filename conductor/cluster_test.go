@@ -22,6 +22,7 @@ import (
 
 	"ferrite/cluster"
 	"ferrite/cluster/clustertest"
+	"ferrite/conductor/clusterkey"
 	"ferrite/node"
 	"ferrite/persistence/raftstore"
 	"ferrite/routing"
@@ -34,7 +35,7 @@ const testTime = 60 * time.Second
 func oneOf(t *testing.T, net *clustertest.Network, name string, join ...string) Config {
 	t.Helper()
 	c := settings(t)
-	c.Name, c.Key = name, bytes.Repeat([]byte{5}, KeySize)
+	c.Name, c.Key = name, bytes.Repeat([]byte{5}, clusterkey.Size)
 	c.Cluster = &Cluster{Gossip: "127.0.0.1:0", Raft: "127.0.0.1:0", Remote: "127.0.0.1:0", Join: join, Expect: 1, Profile: "lan"}
 	c.Cluster.Transport = func(string) (cluster.Transport, error) { return net.Listen(name) }
 	return c

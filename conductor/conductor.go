@@ -19,6 +19,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi"
 	"ferrite/cluster"
+	"ferrite/conductor/clusterkey"
 	"ferrite/notify"
 	"ferrite/notify/embedded"
 	"ferrite/notify/nova"
@@ -47,7 +48,7 @@ type Conductor struct {
 	telling     liveEncoder
 	nova        *nova.Caller                      // nil = Nova is told nothing
 	sensors     atomic.Pointer[sensors.Collector] // nil = they are not collected, or not yet
-	keys        *keyring
+	keys        *clusterkey.Keeper
 	apiURL      string
 	bootURL     string // "" = nothing is served to machines that boot
 	front       front

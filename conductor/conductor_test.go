@@ -17,6 +17,8 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/conductor/clusterkey"
+
 	"go.uber.org/goleak"
 )
 
@@ -165,7 +167,7 @@ func TestTheKeyIsMadeOnceAndNeeded(t *testing.T) { // L3
 		}
 		t.Errorf("a folder without its key was opened: %v", err)
 	}
-	cfg.Key, _ = ParseKey(NewKey())
+	cfg.Key, _ = clusterkey.Parse(clusterkey.New())
 	if c, err := Start(context.Background(), cfg); err == nil || !strings.Contains(err.Error(), "key") {
 		if err == nil {
 			stop(t, c)
@@ -185,20 +187,6 @@ func TestTheClusterKeepsItsIdentity(t *testing.T) { // N2
 	}
 	if other := start(t, settings(t)); other.identity == first {
 		t.Error("two clusters have one id: their message ids would be alike")
-	}
-}
-
-func TestKeys(t *testing.T) {
-	if k, err := ParseKey(NewKey() + "\n"); err != nil || len(k) != KeySize {
-		t.Errorf("%d bytes, %v", len(k), err)
-	}
-	if a, b := NewKey(), NewKey(); a == b {
-		t.Error("two keys are alike")
-	}
-	for _, bad := range []string{"", "short", "AAAA"} {
-		if _, err := ParseKey(bad); err == nil || !strings.Contains(err.Error(), "ferrite cluster key") {
-			t.Errorf("%q: %v", bad, err)
-		}
 	}
 }
 

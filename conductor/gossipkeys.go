@@ -8,7 +8,6 @@ import (
 	"crypto/hkdf"
 	"crypto/sha256"
 	"encoding/hex"
-	"fmt"
 	"sync"
 
 	"ferrite/cluster"
@@ -113,18 +112,8 @@ func (c *Conductor) tellKeys(ctx context.Context) error {
 
 // reloadKeys reads the key file again: what was put there opens from now on.
 func (c *Conductor) reloadKeys() error {
-	if c.keys.file == "" {
-		return nil
-	}
-	keys, err := ReadKeys(c.keys.file)
-	if err == nil {
-		err = c.keys.store.SetKeys(keys)
-	}
-	if err == nil {
-		return nil
-	}
-	err = fmt.Errorf("the cluster key file %s: %w", c.keys.file, err)
-	if c.membership == nil { // the key of a lone conductor is its own affair: it has always passed over what is in the file
+	err := c.keys.Reload()
+	if err != nil && c.membership == nil { // the key of a lone conductor is its own affair: it has always passed over what is in the file
 		c.log.Warn("reload: the cluster key stays as it is", "error", err)
 		return nil
 	}

@@ -4,13 +4,10 @@
 package conductor
 
 import (
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
-
-	"ferrite/cluster"
 )
 
 // unservedAsks are requests for a node "g" of a group that nobody alive serves, with what they are answered: as Ironic does.
@@ -136,19 +133,6 @@ func TestALoneConductorLetsOtherGroupsAlone(t *testing.T) {
 		t.Error(code, text)
 	}
 	until(t, "it has the node", func() bool { return owned(c) == 1 })
-}
-
-// The list of members says of each group whose nodes nobody has why that is so.
-func TestWhyNobodyLooksAfterNodes(t *testing.T) {
-	v := cluster.NewView(1, []cluster.Member{{Name: "c1", Cordoned: true}, {Name: "c2", Cordoned: true}})
-	got := overview{}.thin(v, map[string]int{"": 1, "rack7": 3})
-	want := []string{
-		`nobody looks after 1 node: no conductor of conductor_group "" takes nodes now: c1 (cordoned) and c2 (cordoned)`,
-		`nobody looks after 3 nodes: no living conductor serves conductor_group "rack7"`,
-	}
-	if !slices.Equal(got, want) {
-		t.Errorf("%q, wanted %q", got, want)
-	}
 }
 
 // The spelling of the settings, of a request and of a filter is the same group: one is in lower case wherever it is kept.

@@ -4,7 +4,6 @@
 package conductor
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -20,6 +19,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"ferrite/cluster/clustertest"
+	"ferrite/conductor/clusterkey"
 	"ferrite/httpapi"
 	"ferrite/node"
 	"ferrite/persistence/seal"
@@ -36,7 +36,7 @@ func keyFile(t *testing.T, file string, lines ...string) string {
 
 func fingerOf(t *testing.T, text string) string {
 	t.Helper()
-	key, err := ParseKey(text)
+	key, err := clusterkey.Parse(text)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,7 +59,7 @@ func keyStatus(t *testing.T, c *Conductor) (s httpapi.KeyStatus) {
 // is one at the end, the files hold the new key alone, and who comes with the old one is told which is wanted.
 func TestRotateThreeConductors(t *testing.T) {
 	net, dir := clustertest.NewNetwork(), t.TempDir()
-	old, fresh := NewKey(), NewKey()
+	old, fresh := clusterkey.New(), clusterkey.New()
 	var log lines
 	var cs []*Conductor
 	var cfgs []Config
@@ -67,7 +67,7 @@ func TestRotateThreeConductors(t *testing.T) {
 	for _, name := range []string{"c1", "c2", "c3"} {
 		cfg := oneOf(t, net, name, join...)
 		cfg.KeyFile = keyFile(t, filepath.Join(dir, name), "# of the test", old)
-		keys, err := ReadKeys(cfg.KeyFile)
+		keys, err := clusterkey.ReadAll(cfg.KeyFile)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -201,7 +201,7 @@ func TestRotateThreeConductors(t *testing.T) {
 
 func mustKey(t *testing.T, text string) []byte {
 	t.Helper()
-	key, err := ParseKey(text)
+	key, err := clusterkey.Parse(text)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -233,7 +233,7 @@ func theBusIsOne(t *testing.T, cs []*Conductor) {
 // A lone conductor rotates to the other key of its file, if there is one.
 func TestRotateToTheOtherKeyOfTheFile(t *testing.T) {
 	cfg := settings(t)
-	old, fresh, third := NewKey(), NewKey(), NewKey()
+	old, fresh, third := clusterkey.New(), clusterkey.New(), clusterkey.New()
 	cfg.KeyFile = keyFile(t, filepath.Join(t.TempDir(), "key"), old, fresh, third)
 	cfg.Key, cfg.Keys = mustKey(t, old), [][]byte{mustKey(t, fresh), mustKey(t, third)}
 	c := start(t, cfg)
@@ -261,48 +261,4 @@ func TestRotateToTheOtherKeyOfTheFile(t *testing.T) {
 	stop(t, c)
 	cfg.Key, cfg.Keys = mustKey(t, old), [][]byte{mustKey(t, fresh)} // whichever order: the folder knows
 	start(t, cfg)
-}
-
-func TestKeyFiles(t *testing.T) {
-	a, b := NewKey(), NewKey()
-	file := filepath.Join(t.TempDir(), "key")
-	for text, want := range map[string]string{
-		"":                                   "found 0 keys",
-		"# nothing\n":                        "found 0 keys",
-		a + "\n" + a + "\n":                  "line 2: this key is there already",
-		a + "\n\nxyz\n":                      "line 3: wanted 32 bytes",
-		strings.Repeat(NewKey()+"\n", 1) + a: "",
-		"# c\n\n " + a + " \n" + b:           "",
-		"\uFEFF" + a + "\r\n" + b + "\r\n":   "",
-		a + "\n" + b + "\n" + NewKey() + "\n" + NewKey() + "\n" + NewKey(): "found 5 keys, wanted 1 to 4",
-	} {
-		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		keys, err := ReadKeys(file)
-		if want == "" && (err != nil || len(keys) != 2) || want != "" && (err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), file)) {
-			t.Errorf("%d keys, %v, wanted %q", len(keys), err, want)
-		}
-		if err != nil && strings.Contains(err.Error(), a) {
-			t.Error("an error shows a key")
-		}
-	}
-	if _, err := ReadKeys(file + "x"); err == nil {
-		t.Error("a file that is not there was read")
-	}
-	if err := os.WriteFile(file, []byte("\uFEFF# ours\r\n"+a+"\r\n"), 0o600); err != nil { // as a Windows editor saves it
-		t.Fatal(err)
-	}
-	if err := rewriteKeys(file, fingerOf(t, a), mustKey(t, b)); err != nil {
-		t.Error(err)
-	}
-	if keys, err := ReadKeys(file); err != nil || len(keys) != 1 || !bytes.Equal(keys[0], mustKey(t, b)) {
-		t.Errorf("after a rotation the file holds %d keys, %v", len(keys), err)
-	}
-	// What cannot be written is said, with what the operator has to do.
-	k := &keyring{file: filepath.Join(t.TempDir(), "none", "key"), log: slog.New(slog.DiscardHandler)}
-	k.drop(mustKey(t, a), mustKey(t, b))
-	if !strings.Contains(k.advice, "take out the one with "+fingerOf(t, a)) || !strings.Contains(k.advice, k.file) {
-		t.Errorf("the advice is %q", k.advice)
-	}
 }

@@ -17,6 +17,7 @@ import (
 
 	"ferrite/actors"
 	"ferrite/cluster"
+	"ferrite/conductor/admin"
 	"ferrite/httpapi"
 	"ferrite/internal/redact"
 	"ferrite/node"
@@ -40,7 +41,7 @@ func (c *Conductor) makeAPI() error {
 		Hardware: &c.hardware, Resources: &c.resources,
 		Logger: c.log, TLS: c.cfg.APITLS, PublicEndpoint: c.cfg.PublicEndpoint, HtpasswdFile: file, Limits: c.cfg.APILimits,
 		Confirmed: c.confirmedAt, SensorHealth: c.sensorHealth,
-		Notifications: kept{&c.shelf, &c.telling}, Backups: &c.shelf, Secrets: c.keys, Cluster: overview{c},
+		Notifications: kept{&c.shelf, &c.telling}, Backups: &c.shelf, Secrets: c.keys, Cluster: admin.API(c.parts),
 	})
 	if err != nil {
 		return err
@@ -84,7 +85,7 @@ func (c *Conductor) serve(ctx context.Context) error {
 	c.resources.Encoder = c.encoder()
 	c.spawn("allocations", c.leading((&actors.Allocator{Store: c.store, Resources: &c.resources, Do: c.hop.Do, Logger: c.log}).Run))
 	c.stage.Store(serving)
-	for _, what := range c.leftAlone() {
+	for _, what := range admin.LeftAlone(c.store, &c.cfg.Policy) {
 		c.log.Warn(what)
 	}
 	if c.membership == nil {

@@ -15,6 +15,7 @@ import (
 	"ferrite/actors"
 	"ferrite/bmc/ipmi"
 	"ferrite/cluster"
+	"ferrite/conductor/clusterkey"
 	"ferrite/node"
 	"ferrite/notify"
 	"ferrite/notify/embedded"
@@ -107,14 +108,15 @@ func (c *Conductor) listen() error {
 
 // readKeys reads the cluster keys, or makes the first one.
 func (c *Conductor) readKeys() (err error) {
-	c.keys = &keyring{file: c.cfg.KeyFile, log: c.log}
+	file := c.cfg.KeyFile
 	all := append([][]byte{c.cfg.Key}, c.cfg.Keys...)
 	if c.cfg.Key == nil {
-		c.keys.file = filepath.Join(c.cfg.DataDir, "cluster.key")
-		if all, err = folderKey(c.cfg.DataDir); err != nil {
+		file = filepath.Join(c.cfg.DataDir, "cluster.key")
+		if all, err = clusterkey.OfFolder(c.cfg.DataDir); err != nil {
 			return err
 		}
 	}
+	c.keys = clusterkey.NewKeeper(file, c.log)
 	c.cfg.Key, c.cfg.Keys = all[0], all[1:]
 	if c.cfg.Cluster == nil {
 		return nil
@@ -141,14 +143,14 @@ func (c *Conductor) open(ctx context.Context) error {
 	}
 	store, err := raftstore.Begin(raftstore.Config{
 		Net: members, Dir: c.cfg.DataDir, Claim: c.claim, Name: c.cfg.Name, Incarnation: c.incarnation, Key: c.cfg.Key, Keys: c.cfg.Keys, Logger: c.log,
-		KeepKey: c.keys.keep, KeysChanged: c.newKeys, DropKey: c.keys.drop, Bounds: c.cfg.Bounds,
+		KeepKey: c.keys.Keep, KeysChanged: c.newKeys, DropKey: c.keys.Drop, Bounds: c.cfg.Bounds,
 	})
 	if err != nil {
 		return refused(err)
 	}
 	c.began("store", func(context.Context) error { return store.Close() })
 	c.store, c.shelf.Store = store, store
-	c.keys.store, c.keys.members = store.Keys, store.Members
+	c.keys.Attach(store)
 	if c.shelf.written, c.copied = store.Held(); !c.copied {
 		c.shelf.written = time.Now()
 	}

@@ -92,7 +92,7 @@ type clusterFigures struct {
 }
 
 func (c *Conductor) clusterFigures() clusterFigures {
-	f := clusterFigures{members: len(overview{c}.view().Members), silence: time.Since(c.shelf.LeaderContact())}
+	f := clusterFigures{members: len(c.parts().Gossip().Members), silence: time.Since(c.shelf.LeaderContact())}
 	if s, ok := c.store.(*raftstore.Store); ok {
 		f.log = s.LogFigures()
 	}

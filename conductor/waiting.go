@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"ferrite/cluster"
+	"ferrite/conductor/admin"
 	"ferrite/internal/prose"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -41,6 +42,22 @@ func (s *shelf) LeaderContact() time.Time {
 		return heard
 	}
 	return s.written
+}
+
+// parts are those that have started by now.
+func (c *Conductor) parts() admin.Conductor {
+	p := admin.Conductor{
+		Name: c.cfg.Name, Version: c.cfg.Version, API: c.apiURL, Stopping: c.stopping.Load(), Policy: &c.cfg.Policy, Log: c.log,
+		Placement: c.placement, Membership: c.membership, WaitsFor: c.missing,
+	}
+	stage := c.stage.Load()
+	if stage >= joining {
+		p.Store, p.ID = c.store, knownIdentity(c.store)
+	}
+	if stage == serving {
+		p.Fleet = c.fleet
+	}
+	return p
 }
 
 // waits is why a request cannot be served yet; nil = it can. A read can once there is a copy that was filled before.

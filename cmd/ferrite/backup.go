@@ -23,6 +23,7 @@ import (
 
 	"ferrite/client"
 	"ferrite/conductor"
+	"ferrite/conductor/clusterkey"
 	"ferrite/persistence/archive"
 	"ferrite/persistence/seal"
 )
@@ -295,7 +296,7 @@ func keptBeside(keyFiles []string, err error) string {
 func readKeys(files []string) ([][]byte, error) {
 	var keys [][]byte
 	for _, file := range files {
-		more, err := conductor.ReadKeys(file)
+		more, err := clusterkey.ReadAll(file)
 		if err != nil {
 			return nil, err
 		}

@@ -15,7 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"ferrite/client"
-	"ferrite/conductor"
+	"ferrite/conductor/clusterkey"
 )
 
 const clusterLong = `See the conductors of a cluster, move nodes away from one, and repair what does not repair itself.
@@ -53,7 +53,7 @@ loses the key loses the passwords; whoever has it can read them.`,
 		Example: "  (umask 077; ferrite cluster key > cluster.key)\n" +
 			"  ferrite serve --data-dir /var/lib/ferrite --cluster-key-file cluster.key",
 		RunE: func(c *cobra.Command, _ []string) error {
-			_, err := fmt.Fprintln(c.OutOrStdout(), conductor.NewKey())
+			_, err := fmt.Fprintln(c.OutOrStdout(), clusterkey.New())
 			return err
 		},
 	}

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"ferrite/client"
-	"ferrite/conductor"
+	"ferrite/conductor/clusterkey"
 )
 
 // demoMost is how many conductors a demo may have.
@@ -41,7 +41,7 @@ type demoCluster struct {
 // startCluster starts the conductors and waits until they are one cluster.
 func (d *demo) startCluster(ctx context.Context) error {
 	key := filepath.Join(d.dir, "cluster.key")
-	if err := os.WriteFile(key, []byte(conductor.NewKey()+"\n"), 0o600); err != nil {
+	if err := os.WriteFile(key, []byte(clusterkey.New()+"\n"), 0o600); err != nil {
 		return fmt.Errorf("the cluster key: %w", err)
 	}
 	c := &demoCluster{d: d, life: ctx, threads: make(chan func()), failed: make(chan error, demoMost)}

@@ -19,6 +19,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"ferrite/conductor"
+	"ferrite/conductor/clusterkey"
 	"ferrite/internal/config"
 	"ferrite/internal/textfile"
 	"ferrite/node"
@@ -194,7 +195,7 @@ func fileSettings(s *config.Config, c *conductor.Config) error {
 		c.APITLS = &tls.Config{GetCertificate: shows(pair), MinVersion: tls.VersionTLS12}
 	}
 	if file := s.String("cluster_key_file"); file != "" {
-		keys, err := conductor.ReadKeys(file)
+		keys, err := clusterkey.ReadAll(file)
 		if err != nil {
 			return fmt.Errorf("cluster_key_file: %w", err)
 		}

@@ -21,6 +21,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"ferrite/conductor"
+	"ferrite/conductor/clusterkey"
 	"ferrite/internal/config"
 	"ferrite/node"
 )
@@ -124,7 +125,7 @@ func TestEverySettingWithoutANoteReachesTheConductor(t *testing.T) {
 		t.Fatal(err)
 	}
 	key := filepath.Join(t.TempDir(), "cluster.key")
-	if err := os.WriteFile(key, []byte(conductor.NewKey()), 0o600); err != nil {
+	if err := os.WriteFile(key, []byte(clusterkey.New()), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	reached := 0
@@ -190,7 +191,7 @@ func TestFilesAreRead(t *testing.T) {
 	for file, b := range map[string][]byte{
 		cert: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}),
 		key:  pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: pk}),
-		ck:   []byte(conductor.NewKey() + "\n"),
+		ck:   []byte(clusterkey.New() + "\n"),
 	} {
 		if err := os.WriteFile(file, b, 0o600); err != nil {
 			t.Fatal(err)
@@ -200,7 +201,7 @@ func TestFilesAreRead(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got.APITLS == nil || got.APITLS.GetCertificate == nil || len(got.Key) != conductor.KeySize {
+	if got.APITLS == nil || got.APITLS.GetCertificate == nil || len(got.Key) != clusterkey.Size {
 		t.Errorf("TLS %v, key of %d bytes", got.APITLS, len(got.Key))
 	}
 }

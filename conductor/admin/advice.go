@@ -1,40 +1,18 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package conductor
+package admin
 
 import (
 	"cmp"
 	"fmt"
 	"maps"
 	"slices"
-	"time"
 
 	"ferrite/cluster"
-	"ferrite/httpapi"
 	"ferrite/internal/prose"
 	"ferrite/routing"
 )
-
-// ending names the members whose certificate ends soon, one line a day.
-func ending(members []httpapi.ClusterMember, now time.Time) (out []string) {
-	whose, first := map[string][]string{}, map[string]time.Time{}
-	for _, m := range members {
-		at := m.CertificateEnds
-		if at == nil || at.Sub(now) >= renewSoon {
-			continue
-		}
-		day := at.UTC().Format(time.DateOnly)
-		if whose[day] = append(whose[day], m.Name); first[day].IsZero() || at.Before(first[day]) {
-			first[day] = *at
-		}
-	}
-	for _, day := range slices.Sorted(maps.Keys(whose)) {
-		out = append(out, fmt.Sprintf("the certificate of %s ends in %s, on %s UTC, and from then on the others refuse it: renew it, see %s",
-			prose.And(whose[day]), inTime(first[day].Sub(now)), first[day].UTC().Format(time.DateTime), renewPage))
-	}
-	return out
-}
 
 // survival says in a sentence what may be lost (L5). Who is mute runs, but does not answer for its log.
 func survival(quorum bool, voters, answering, others, mute []string) string {
@@ -76,7 +54,7 @@ func runs(names []string) string {
 }
 
 // thin names groups that hang on one conductor, or on none (with how many nodes), where others would be there.
-func (o overview) thin(v *cluster.View, unserved map[string]int) (out []string) {
+func thin(v *cluster.View, unserved map[string]int) (out []string) {
 	for _, group := range slices.Sorted(maps.Keys(unserved)) {
 		nodes := fmt.Sprintf("%d nodes", unserved[group])
 		if unserved[group] == 1 {

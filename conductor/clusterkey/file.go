@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package conductor
+package clusterkey
 
 import (
 	"bytes"
@@ -16,37 +16,39 @@ import (
 	"strings"
 
 	"ferrite/internal/textfile"
+	"ferrite/persistence/datadir"
+	"ferrite/persistence/seal"
 )
 
-// KeySize is the length of a cluster key in bytes.
-const KeySize = 32
+// Size is the length of a cluster key in bytes.
+const Size = 32
 
-// NewKey makes a cluster key, as text for a --cluster-key-file.
-func NewKey() string {
-	b := make([]byte, KeySize)
+// New makes a cluster key, as text for a --cluster-key-file.
+func New() string {
+	b := make([]byte, Size)
 	_, _ = rand.Read(b) // never fails (crypto/rand)
 	return base64.StdEncoding.EncodeToString(b)
 }
 
-// ParseKey reads the text of a key file.
-func ParseKey(text string) ([]byte, error) {
+// Parse reads the text of a key file.
+func Parse(text string) ([]byte, error) {
 	b, err := base64.StdEncoding.DecodeString(strings.TrimSpace(text))
 	if err != nil {
-		return nil, fmt.Errorf("wanted %d bytes in base64, as \"ferrite cluster key\" prints: %w", KeySize, err)
+		return nil, fmt.Errorf("wanted %d bytes in base64, as \"ferrite cluster key\" prints: %w", Size, err)
 	}
-	if len(b) != KeySize {
-		return nil, fmt.Errorf("wanted %d bytes in base64, found %d bytes: make one with \"ferrite cluster key\"", KeySize, len(b))
+	if len(b) != Size {
+		return nil, fmt.Errorf("wanted %d bytes in base64, found %d bytes: make one with \"ferrite cluster key\"", Size, len(b))
 	}
 	return b, nil
 }
 
-// ReadKey reads a key file.
-func ReadKey(file string) ([]byte, error) {
+// readOne reads a key file.
+func readOne(file string) ([]byte, error) {
 	text, err := textfile.Read(file)
 	if err != nil {
 		return nil, fmt.Errorf("cluster key: %w", err)
 	}
-	key, err := ParseKey(string(text))
+	key, err := Parse(string(text))
 	if err != nil {
 		return nil, fmt.Errorf("cluster key file %s: %w", file, err)
 	}
@@ -56,9 +58,9 @@ func ReadKey(file string) ([]byte, error) {
 // maxKeys is how many keys a file may hold: the ids of all go by gossip.
 const maxKeys = 4
 
-// ReadKeys reads a key file that may hold several keys, each on a line of its own; empty lines, and those that begin with #,
+// ReadAll reads a key file that may hold several keys, each on a line of its own; empty lines, and those that begin with #,
 // are passed over.
-func ReadKeys(file string) ([][]byte, error) {
+func ReadAll(file string) ([][]byte, error) {
 	text, err := textfile.Read(file)
 	if err != nil {
 		return nil, fmt.Errorf("cluster key: %w", err)
@@ -70,7 +72,7 @@ func ReadKeys(file string) ([][]byte, error) {
 		if noKey(line) {
 			continue
 		}
-		key, err := ParseKey(line)
+		key, err := Parse(line)
 		if err != nil {
 			return nil, fmt.Errorf("cluster key file %s, line %d: %w", file, number, err)
 		}
@@ -91,11 +93,11 @@ func noKey(line string) bool {
 	return line == "" || strings.HasPrefix(line, "#")
 }
 
-// folderKey reads cluster.key in the data folder, or makes it (0600) at the first start. Without it the secrets in the
+// OfFolder reads cluster.key in the data folder, or makes it (0600) at the first start. Without it the secrets in the
 // folder cannot be opened again, so a folder that has data but no key is refused.
-func folderKey(dir string) ([][]byte, error) {
+func OfFolder(dir string) ([][]byte, error) {
 	file := filepath.Join(dir, "cluster.key")
-	keys, err := ReadKeys(file)
+	keys, err := ReadAll(file)
 	if err == nil || !errors.Is(err, fs.ErrNotExist) {
 		return keys, err
 	}
@@ -109,11 +111,11 @@ func folderKey(dir string) ([][]byte, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("data folder: %w", err)
 	}
-	text := NewKey()
+	text := New()
 	if err := writeKey(file, text); err != nil {
 		return nil, fmt.Errorf("cluster key: %w", err)
 	}
-	key, err := ParseKey(text)
+	key, err := Parse(text)
 	return [][]byte{key}, err
 }
 
@@ -127,7 +129,7 @@ func writeKey(file, text string) error {
 	_, err = f.WriteString(text + "\n")
 	err = errors.Join(err, f.Sync(), f.Close())
 	if err == nil {
-		err = syncFolder(filepath.Dir(file))
+		err = datadir.SyncDir(filepath.Dir(file))
 	}
 	if err != nil {
 		return errors.Join(err, os.Remove(file))
@@ -135,11 +137,61 @@ func writeKey(file, text string) error {
 	return nil
 }
 
-// syncFolder puts the names in a folder on the disk.
-func syncFolder(dir string) error {
-	d, err := os.Open(dir) //nolint:gosec // the operator names the folder
+// rewriteKeys makes a key the first in a file, and takes out the one with a fingerprint, which stays beside the file under that;
+// the rest stays.
+func rewriteKeys(file, drop string, key []byte) error {
+	data, err := textfile.Read(file)
+	if err != nil {
+		return fmt.Errorf("cluster key: %w", err)
+	}
+	keys, err := ReadAll(file)
 	if err != nil {
 		return err
 	}
-	return errors.Join(d.Sync(), d.Close())
+	text, dropped := base64.StdEncoding.EncodeToString(key)+"\n", []byte(nil)
+	for line := range strings.Lines(string(data)) {
+		if !noKey(line) {
+			here := keys[0]
+			keys = keys[1:]
+			finger, err := seal.Fingerprint(here)
+			switch {
+			case err != nil:
+				return err
+			case bytes.Equal(here, key):
+				continue
+			case finger == drop:
+				dropped = here
+				continue
+			}
+		}
+		text += strings.TrimRight(line, "\n") + "\n"
+	}
+	if text == string(data) {
+		return nil
+	}
+	if dropped != nil {
+		if err := writeKey(file+".old-"+drop, base64.StdEncoding.EncodeToString(dropped)); err != nil && !errors.Is(err, fs.ErrExist) {
+			return err
+		}
+	}
+	tmp := file + ".new"
+	if err := os.Remove(tmp); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if err := writeKey(tmp, strings.TrimSuffix(text, "\n")); err != nil {
+		return err
+	}
+	if err := os.Rename(tmp, file); err != nil {
+		return err
+	}
+	return datadir.SyncDir(filepath.Dir(file))
+}
+
+// writable reports why a file cannot be replaced.
+func writable(file string) error {
+	f, err := os.CreateTemp(filepath.Dir(file), ".ferrite-key-")
+	if err != nil {
+		return err
+	}
+	return errors.Join(f.Close(), os.Remove(f.Name()))
 }

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package conductor
+package admin
 
 import (
 	"fmt"
@@ -9,13 +9,14 @@ import (
 	"slices"
 
 	"ferrite/node"
+	"ferrite/persistence"
 )
 
-// leftAlone tells which machines are neither read nor switched because the settings say so: of each setting what it lacks, and how
+// LeftAlone tells which machines are neither read nor switched because the settings say so: of each setting what it lacks, and how
 // many nodes have that.
-func (c *Conductor) leftAlone() (out []string) {
-	p, lacking := &c.cfg.Policy, map[[2]string]int{}
-	c.store.Nodes(nil, func(n *node.Node) bool {
+func LeftAlone(store persistence.Store, p *node.Policy) (out []string) {
+	lacking := map[[2]string]int{}
+	store.Nodes(nil, func(n *node.Node) bool {
 		switch {
 		case p.Refuses("", n) != nil:
 			lacking[[2]string{"enabled_hardware_types", n.Driver}]++

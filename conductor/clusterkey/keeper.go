@@ -1,19 +1,16 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package conductor
+package clusterkey
 
 import (
 	"bytes"
 	"cmp"
 	"context"
-	"encoding/base64"
 	"errors"
 	"fmt"
-	"io/fs"
 	"log/slog"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -21,15 +18,14 @@ import (
 
 	"ferrite/httpapi"
 	"ferrite/internal/prose"
-	"ferrite/internal/textfile"
 	"ferrite/persistence/raftstore"
 	"ferrite/persistence/seal"
 )
 
-// keyring rotates the cluster key and keeps the file that it was read from: when the new key has sealed everything, it
+// Keeper rotates the cluster key and keeps the file that it was read from: when the new key has sealed everything, it
 // takes the place of the old one there, and the old one stays beside it for older backups. Of several conductors each does so
 // with its own file.
-type keyring struct {
+type Keeper struct {
 	file    string // where the key is kept; "" = nowhere that we know
 	log     *slog.Logger
 	store   *raftstore.Keyring
@@ -40,9 +36,30 @@ type keyring struct {
 	advice string
 }
 
+// NewKeeper keeps the keys in a file; "" = in none that is known. Attach must follow before any other method.
+func NewKeeper(file string, log *slog.Logger) *Keeper { return &Keeper{file: file, log: log} }
+
+// Attach names the store whose keys are kept. The store is made later than the Keeper, because it calls Keep and Drop.
+func (k *Keeper) Attach(s *raftstore.Store) { k.store, k.members = s.Keys, s.Members }
+
+// Reload reads the file again and hands its keys to the store.
+func (k *Keeper) Reload() error {
+	if k.file == "" {
+		return nil
+	}
+	keys, err := ReadAll(k.file)
+	if err == nil {
+		err = k.store.SetKeys(keys)
+	}
+	if err != nil {
+		return fmt.Errorf("the cluster key file %s: %w", k.file, err)
+	}
+	return nil
+}
+
 // RotateKey begins a rotation: alone, to the key in a file, to the other one in our own file, or to a new one; with others, to
 // the one with that fingerprint, or to the only other one that all know.
-func (k *keyring) RotateKey(ctx context.Context, file, to string) error {
+func (k *Keeper) RotateKey(ctx context.Context, file, to string) error {
 	if !k.store.Alone() {
 		if file != "" {
 			return errors.New("the key of several conductors is not read from a file of one of them: put it below the present one in the cluster_key_file of each, reload all, and rotate without a file")
@@ -64,14 +81,14 @@ func (k *keyring) RotateKey(ctx context.Context, file, to string) error {
 	case file != "" && !filepath.IsAbs(file):
 		return fmt.Errorf("key_file is %q: wanted an absolute path on the conductor's machine", file)
 	case file != "":
-		key, err = ReadKey(file)
+		key, err = readOne(file)
 	case k.file == "":
 		return errors.New("the conductor does not know where its key is kept: name a file with a new key")
 	default:
 		if err := writable(k.file); err != nil {
 			return fmt.Errorf("a new key cannot be kept in %s (%w): make one with \"ferrite cluster key\" and name its file", k.file, err)
 		}
-		key, err = ParseKey(NewKey())
+		key, err = Parse(New())
 	}
 	if err != nil {
 		return err
@@ -87,11 +104,11 @@ func (k *keyring) RotateKey(ctx context.Context, file, to string) error {
 }
 
 // others are the keys in our file beside the one that seals.
-func (k *keyring) others() ([][]byte, error) {
+func (k *Keeper) others() ([][]byte, error) {
 	if k.file == "" {
 		return nil, nil
 	}
-	keys, err := ReadKeys(k.file)
+	keys, err := ReadAll(k.file)
 	if err != nil || len(keys) < 2 {
 		return nil, err
 	}
@@ -103,10 +120,10 @@ func (k *keyring) others() ([][]byte, error) {
 }
 
 // DropKey begins to drop the old key of a rotation of several conductors.
-func (k *keyring) DropKey(ctx context.Context) error { return k.store.DropOldKey(ctx) }
+func (k *Keeper) DropKey(ctx context.Context) error { return k.store.DropOldKey(ctx) }
 
 // KeyStatus tells how far a rotation is, and, of several conductors, which keys each knows.
-func (k *keyring) KeyStatus(ctx context.Context) httpapi.KeyStatus {
+func (k *Keeper) KeyStatus(ctx context.Context) httpapi.KeyStatus {
 	r := k.store.Rotation()
 	k.mu.Lock()
 	out := httpapi.KeyStatus{Key: r.Current, Rotating: r.From, Resealed: r.Sealed, Left: r.Left, Problem: r.Problem, Kept: k.file, Advice: k.advice}
@@ -167,16 +184,16 @@ func nextStep(s httpapi.KeyStatus) string {
 	return "all conductors know " + key + ": \"ferrite secrets rotate\" makes it the one that seals"
 }
 
-// keep puts a key into our file. If that cannot be written but the operator has the key in a file, it is for them to put
+// Keep puts a key into our file. If that cannot be written but the operator has the key in a file, it is for them to put
 // that in its place.
-func (k *keyring) keep(key []byte) error {
+func (k *Keeper) Keep(key []byte) error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	err := rewriteKeys(k.file, k.store.Rotation().From, key)
 	if err == nil {
 		return nil
 	}
-	if have, rerr := ReadKey(k.source); rerr == nil && bytes.Equal(have, key) {
+	if have, rerr := readOne(k.source); rerr == nil && bytes.Equal(have, key) {
 		k.advice = fmt.Sprintf("start the conductor with --cluster-key-file %s from now on: the new key could not be written to %s", k.source, k.file)
 		k.log.Warn("the new cluster key could not be kept where the old one is", "file", k.file, "error", err, "next_step", k.advice)
 		return nil
@@ -184,8 +201,8 @@ func (k *keyring) keep(key []byte) error {
 	return err
 }
 
-// drop takes a key out of our file that nothing is sealed with any more. If it cannot be written, that is for the operator.
-func (k *keyring) drop(old, key []byte) {
+// Drop takes a key out of our file that nothing is sealed with any more. If it cannot be written, that is for the operator.
+func (k *Keeper) Drop(old, key []byte) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.advice = ""
@@ -202,63 +219,4 @@ func (k *keyring) drop(old, key []byte) {
 	is, _ := seal.Fingerprint(key) // of a key that seals: cannot fail
 	k.advice = fmt.Sprintf("on this conductor, %s could not be written: make the key with fingerprint %s the first in it, and take out the one with %s", k.file, is, was)
 	k.log.Warn("the old cluster key could not be taken out of its file", "file", k.file, "error", err, "next_step", k.advice)
-}
-
-// rewriteKeys makes a key the first in a file, and takes out the one with a fingerprint, which stays beside the file under that;
-// the rest stays.
-func rewriteKeys(file, drop string, key []byte) error {
-	data, err := textfile.Read(file)
-	if err != nil {
-		return fmt.Errorf("cluster key: %w", err)
-	}
-	keys, err := ReadKeys(file)
-	if err != nil {
-		return err
-	}
-	text, dropped := base64.StdEncoding.EncodeToString(key)+"\n", []byte(nil)
-	for line := range strings.Lines(string(data)) {
-		if !noKey(line) {
-			here := keys[0]
-			keys = keys[1:]
-			finger, err := seal.Fingerprint(here)
-			switch {
-			case err != nil:
-				return err
-			case bytes.Equal(here, key):
-				continue
-			case finger == drop:
-				dropped = here
-				continue
-			}
-		}
-		text += strings.TrimRight(line, "\n") + "\n"
-	}
-	if text == string(data) {
-		return nil
-	}
-	if dropped != nil {
-		if err := writeKey(file+".old-"+drop, base64.StdEncoding.EncodeToString(dropped)); err != nil && !errors.Is(err, fs.ErrExist) {
-			return err
-		}
-	}
-	tmp := file + ".new"
-	if err := os.Remove(tmp); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	if err := writeKey(tmp, strings.TrimSuffix(text, "\n")); err != nil {
-		return err
-	}
-	if err := os.Rename(tmp, file); err != nil {
-		return err
-	}
-	return syncFolder(filepath.Dir(file))
-}
-
-// writable reports why a file cannot be replaced.
-func writable(file string) error {
-	f, err := os.CreateTemp(filepath.Dir(file), ".ferrite-key-")
-	if err != nil {
-		return err
-	}
-	return errors.Join(f.Close(), os.Remove(f.Name()))
 }

@@ -1,0 +1,51 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package admin
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"ferrite/httpapi"
+	"ferrite/internal/prose"
+)
+
+// RenewSoon is how long before its expiry a certificate is worth a warning.
+const RenewSoon = 30 * 24 * time.Hour
+
+// RenewPage is the page of the manual that tells how to renew.
+const RenewPage = "docs/CLUSTER.md, \"Renew the certificates\""
+
+// TimeLeft is a time to come for people: days, and less where it is urgent.
+func TimeLeft(d time.Duration) string {
+	switch {
+	case d >= 48*time.Hour:
+		return fmt.Sprintf("%d days", d/(24*time.Hour))
+	case d >= 2*time.Hour:
+		return fmt.Sprintf("%d hours", d/time.Hour)
+	}
+	return d.Round(time.Second).String()
+}
+
+// expiring names the members whose certificate ends soon, one line a day.
+func expiring(members []httpapi.ClusterMember, now time.Time) (out []string) {
+	whose, first := map[string][]string{}, map[string]time.Time{}
+	for _, m := range members {
+		at := m.CertificateEnds
+		if at == nil || at.Sub(now) >= RenewSoon {
+			continue
+		}
+		day := at.UTC().Format(time.DateOnly)
+		if whose[day] = append(whose[day], m.Name); first[day].IsZero() || at.Before(first[day]) {
+			first[day] = *at
+		}
+	}
+	for _, day := range slices.Sorted(maps.Keys(whose)) {
+		out = append(out, fmt.Sprintf("the certificate of %s ends in %s, on %s UTC, and from then on the others refuse it: renew it, see %s",
+			prose.And(whose[day]), TimeLeft(first[day].Sub(now)), first[day].UTC().Format(time.DateTime), RenewPage))
+	}
+	return out
+}

@@ -1,0 +1,152 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package admin
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"time"
+
+	"ferrite/cluster"
+	"ferrite/httpapi"
+	"ferrite/persistence/raftstore"
+	"ferrite/routing"
+)
+
+// States of a member that the gossip does not tell of.
+const (
+	stateGone   = "gone"
+	stateEnding = "ending"
+)
+
+// Gossip is what the gossip knows now; the one that places nodes may be frozen (S7).
+func (c Conductor) Gossip() *cluster.View {
+	if c.Membership == nil {
+		return c.Placement.View()
+	}
+	return c.Membership.View()
+}
+
+// Status asks every member how it is.
+func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
+	v := c.Gossip()
+	var owners httpapi.Owners
+	var unserved map[string]int
+	if c.Store != nil {
+		owners, unserved = c.owners()
+	}
+	placed := map[string]int{}
+	for _, row := range owners.Conductors {
+		placed[row.Conductor] = row.Placed
+	}
+	by := map[string]*httpapi.ClusterMember{}
+	for _, m := range v.Members {
+		by[m.Name] = &httpapi.ClusterMember{
+			Name: m.Name, State: routing.StateOf(m), Role: "joining", API: m.API, Gossip: m.Gossip, Group: m.Group, Version: m.Version,
+			Incarnation: strconv.FormatUint(m.Incarnation, 16),
+		}
+	}
+	if c.Membership == nil {
+		by[c.Name].API, by[c.Name].Version = c.API, c.Version
+	}
+	s := httpapi.ClusterStatus{Conductor: c.Name, Nodes: owners.Nodes, Here: c.here(), Warnings: []string{}}
+	if c.Store == nil {
+		for _, x := range by {
+			s.Members = append(s.Members, *x)
+		}
+		slices.SortFunc(s.Members, func(a, b httpapi.ClusterMember) int { return cmp.Compare(a.Name, b.Name) })
+		s.Advice = "no quorum: " + c.Name + " waits for " + c.WaitsFor()
+		return s
+	}
+	s.ID = c.ID
+	var voters, answering, others, mute []string
+	if log, ok := c.Store.(*raftstore.Store); ok {
+		s.Leader, _, _ = log.Role()
+		newest := uint64(0)
+		for _, m := range log.Members.List(ctx) {
+			x := by[m.Name]
+			if x == nil {
+				x = &httpapi.ClusterMember{Name: m.Name, State: stateGone}
+				by[m.Name] = x
+			}
+			switch {
+			case m.Leader:
+				x.Role = "leader"
+			case m.Voter:
+				x.Role = "voter"
+			case x.Role != "leader" && x.Role != "voter": // a member that lost its folder is there twice for a while
+				x.Role = "non-voter"
+			}
+			if m.Status != nil {
+				x.Applied = uint64(m.Status.Applied)
+				newest = max(newest, uint64(m.Status.Last))
+				if at := m.Status.Certificate.At; !at.IsZero() {
+					x.CertificateEnds = &at
+				}
+			} else if x.State != stateGone {
+				x.Problem = m.Problem
+				mute = append(mute, m.Name)
+			}
+			switch {
+			case !m.Voter:
+				others = append(others, m.Name)
+			default:
+				voters = append(voters, m.Name)
+				if m.Status != nil && x.State != stateGone {
+					answering = append(answering, m.Name)
+				}
+			}
+		}
+		for _, x := range by {
+			if x.State != stateGone && x.Problem == "" && newest > x.Applied {
+				x.Lag = newest - x.Applied
+			}
+		}
+	}
+	for name, x := range by {
+		x.Nodes = placed[name]
+	}
+	for _, names := range [][]string{voters, answering, others, mute} {
+		slices.Sort(names)
+	}
+	for _, name := range slices.Sorted(maps.Keys(by)) {
+		s.Members = append(s.Members, *by[name])
+	}
+	s.Quorum = s.Leader != "" && time.Since(c.Store.LeaderContact()) < routing.FreezeAfter
+	s.Survives = max(len(answering)-len(voters)/2-1, 0)
+	s.Advice = survival(s.Quorum, voters, answering, others, mute)
+	s.Warnings = append(s.Warnings, expiring(s.Members, time.Now())...)
+	for _, m := range v.Members {
+		if m.Full || m.Name == c.Name && c.Store.Stats().DiskLow {
+			s.Warnings = append(s.Warnings, fmt.Sprintf("the disk of %s is nearly full: changes of its nodes are refused until there is room", m.Name))
+		}
+	}
+	if c.Fleet != nil {
+		s.Warnings = slices.Concat(s.Warnings, thin(v, unserved), LeftAlone(c.Store, c.Policy))
+	}
+	return s
+}
+
+func (c Conductor) here() httpapi.HereStatus {
+	if c.Fleet == nil {
+		return httpapi.HereStatus{State: routing.Starting}
+	}
+	h := httpapi.HereStatus{State: httpapi.StateActive, Active: c.Fleet.Len(), Operations: int(c.Fleet.Stats().Operations)}
+	switch {
+	case c.Stopping:
+		h.State = stateEnding
+	case c.Membership == nil:
+	default:
+		if m := c.Membership.Self(); m.Draining {
+			h.State = httpapi.StateDraining
+		} else if m.Cordoned {
+			h.State = httpapi.StateCordoned
+		}
+	}
+	return h
+}
