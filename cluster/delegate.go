@@ -1,0 +1,69 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package cluster
+
+import (
+	"log/slog"
+	"strings"
+
+	"github.com/hashicorp/memberlist"
+)
+
+// events hears of members. Its methods run under memberlist's lock: they copy what they need and ask nothing back.
+type events Membership
+
+// NotifyJoin takes a new member in.
+func (e *events) NotifyJoin(n *memberlist.Node) { (*Membership)(e).saw(n, true) }
+
+// NotifyUpdate takes in what a member says now, a quick restart included.
+func (e *events) NotifyUpdate(n *memberlist.Node) { (*Membership)(e).saw(n, true) }
+
+// NotifyLeave forgets a member that left or died.
+func (e *events) NotifyLeave(n *memberlist.Node) { (*Membership)(e).saw(n, false) }
+
+// NotifyConflict hears of another living member with a name that is known at another address.
+func (e *events) NotifyConflict(known, other *memberlist.Node) {
+	m := (*Membership)(e)
+	if other.Name != m.cfg.Member.Name {
+		m.cfg.Logger.Warn("two conductors have one name: each wants one of its own", "name", other.Name, "first", known.Address(), "second", other.Address())
+		return
+	}
+	select {
+	case m.taken <- other.Address():
+	default:
+	}
+}
+
+// lines are memberlist's own lines; what hints at another key is told, the rest is for who looks closely.
+type lines struct {
+	log  *slog.Logger
+	keys func() string
+}
+
+func (l lines) Write(p []byte) (int, error) {
+	text := strings.TrimSpace(string(p))
+	if strings.Contains(text, "decrypt") || strings.Contains(text, "not encrypted") {
+		l.log.Warn("somebody with another cluster key, or of another cluster, tries to gossip with this conductor: give all the same --cluster-key-file; \"ferrite secrets status\" tells the fingerprint of the one in use", "keys_here", l.keys(), "memberlist", text)
+	} else {
+		l.log.Debug("gossip", "text", text)
+	}
+	return len(p), nil
+}
+
+// delegate says what this member says of itself; nothing else goes by gossip.
+type delegate Membership
+
+// NodeMeta is the member's words.
+func (d *delegate) NodeMeta(int) []byte {
+	m := (*Membership)(d)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.meta
+}
+
+// NotifyMsg is not used.
+func (*delegate) NotifyMsg([]byte) {}
+
+// GetBroadcasts is not used.
+func (*delegate) GetBroadcasts(int, int) [][]byte { return nil }

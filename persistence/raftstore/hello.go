@@ -1,0 +1,89 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package raftstore
+
+import (
+	"encoding/binary"
+	"encoding/json"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"ferrite/persistence/datadir"
+	"ferrite/persistence/state"
+)
+
+// What a connection to the log's port is for: its first byte.
+const (
+	lineRaft = 'r' // raft's own messages
+	lineCall = 'c' // what members ask one another: rpc.go
+)
+
+// portVersion is the version of hello and calls.
+const portVersion = 1
+
+const (
+	helloTime = 3 * time.Second
+	maxHello  = 64 << 10
+)
+
+// hello is what both sides of a new connection say first: members of different clusters, or with different keys, do each
+// other no harm (L3, L4).
+type hello struct {
+	Version int
+	Cluster string   // id of the cluster, "" = none yet
+	Former  []string `json:",omitempty"` // ids of its log before it was recovered or restored
+	Open    bool     `json:",omitempty"` // its store is open: it is no start that may still be refused
+	Name    string   // stable name
+	ID      string   // of the member in the log: see memberID
+	Keys    []string // fingerprints of the cluster keys
+	Process uint64   // random: two that have one are one
+	Refused string   // in an answer: why the connection is not taken, "" = it is
+}
+
+// Refused says that another member would not talk to us, or we not to it.
+type Refused struct{ Peer, Reason string }
+
+func (e *Refused) Error() string { return e.Peer + " refuses this conductor: " + e.Reason }
+
+func (s *Store) hello() hello { return s.helloAs(s.Members.cluster()) }
+
+// helloAs is what a member of that cluster says.
+func (s *Store) helloAs(b datadir.Cluster) hello {
+	h := hello{Version: portVersion, Name: s.cfg.Name, ID: string(s.id), Keys: s.Codec.Ring.Fingerprints(), Process: s.process, Open: s.open.Load()}
+	h.Cluster, h.Former = b.Cluster, b.Former
+	if h.Cluster == "" {
+		h.Cluster = settingIn(s.Get(state.ClusterKey))
+	}
+	return h
+}
+
+// opens reports whether who has these keys opens what the other one seals.
+func opens(keys, others []string) bool { return len(others) > 0 && slices.Contains(keys, others[0]) }
+
+func writeJSON(w io.Writer, v any) error {
+	b, err := json.Marshal(v)
+	if err != nil {
+		return err
+	}
+	_, err = w.Write(append(binary.BigEndian.AppendUint32(nil, uint32(len(b))), b...)) //nolint:gosec // short
+	return err
+}
+
+func readJSON(r io.Reader, v any) error {
+	var n [4]byte
+	if _, err := io.ReadFull(r, n[:]); err != nil {
+		return err
+	}
+	size := binary.BigEndian.Uint32(n[:])
+	if size > maxHello {
+		return fmt.Errorf("a hello of %d bytes, wanted %d at most", size, maxHello)
+	}
+	b := make([]byte, size)
+	if _, err := io.ReadFull(r, b); err != nil {
+		return err
+	}
+	return json.Unmarshal(b, v)
+}

@@ -1,0 +1,310 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package raftstore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"ferrite/persistence"
+	"ferrite/persistence/datadir"
+	"ferrite/persistence/logfile"
+	"ferrite/persistence/seal"
+	"ferrite/persistence/state"
+	"ferrite/persistence/storage"
+)
+
+// startTime bounds the start: election and replay of the log's tail.
+const startTime = time.Minute
+
+// recentEntries is how many of the newest entries stay in memory (some 6 KB each) for those who read them right after they
+// were written.
+const recentEntries = 256
+
+// Open takes the data folder and returns the store when there is a leader and it has applied the whole log. It refuses a folder in
+// use, a wrong cluster key, another conductor's folder and damaged files, each by name.
+func Open(cfg Config) (*Store, error) {
+	s, err := Begin(cfg)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.Join(); err != nil {
+		return nil, errors.Join(err, s.Close())
+	}
+	return s, nil
+}
+
+// Begin is the first half of Open: it returns when the local copy can be read, whoever else is there. Held tells whether that holds
+// anything.
+func Begin(cfg Config) (*Store, error) {
+	cfg, err := cfg.defaults()
+	if err != nil {
+		return nil, err
+	}
+	ring, err := seal.NewRing(cfg.Key)
+	if err != nil {
+		return nil, err
+	}
+	if err := cfg.Net.trusted(cfg.Name); err != nil {
+		return nil, err
+	}
+	s := &Store{cfg: cfg, dir: datadir.Folder(cfg.Dir), log: cfg.Logger, loaded: make(chan struct{}), process: rand.Uint64()} //nolint:gosec // tells processes apart, keeps no secret
+	s.Keys, s.Members = &Keyring{s: s}, &Members{s: s, refused: make(chan string, 1)}
+	s.rounds.run, s.leaderRounds.run = s.round, s.readRound
+	s.life, s.end = context.WithCancel(context.Background())
+	if err := os.MkdirAll(s.dir.Log(), 0o700); err != nil {
+		return nil, datadir.CannotOpen("log", s.dir.Log(), err)
+	}
+	if s.lock, err = cfg.Claim.Use(cfg.Dir); err != nil {
+		return nil, err
+	}
+	if err := s.begin(state.NewCodec(ring)); err != nil {
+		s.end()
+		return nil, errors.Join(err, s.release())
+	}
+	return s, nil
+}
+
+func (s *Store) begin(c *state.Codec) error {
+	if err := errors.Join(s.dir.CheckWhole(), s.cfg.disk().Check()); err != nil {
+		return err
+	}
+	if err := s.Keys.takeKeys(c.Ring); err != nil {
+		return err
+	}
+	if err := seal.CheckFolder(s.dir, c.Ring); err != nil {
+		return err
+	}
+	s.minFree = s.cfg.disk().Watermark()
+	s.checkDisk()
+	var err error
+	if s.id, err = s.dir.MemberID(s.cfg.Name, s.cfg.Net != nil && !s.cfg.Net.Bootstrap); err != nil { // before there is a log
+		return err
+	}
+	s.written = s.dir.LastWritten()
+	hlog := logfile.NewLogger(s.log)
+	w, err := logfile.Open(s.dir.Log(), hlog)
+	if err != nil {
+		return datadir.CannotOpen("log", s.dir.Log(), err)
+	}
+	s.logs = logfile.FailStop{Store: w, Fail: s.fail, Apart: s.diverged}
+	if s.cfg.wrap != nil {
+		s.logs = logfile.FailStop{Store: s.cfg.wrap(w), Fail: s.fail, Apart: s.diverged}
+	}
+	snaps, err := logfile.OpenSnapshots(s.cfg.Dir, hlog)
+	if err != nil {
+		return datadir.CannotOpen("snapshots", s.dir.Snapshots(), err)
+	}
+	if err := s.Members.loadClusterID(snaps); err != nil {
+		return err
+	}
+	if err := s.openState(c, snaps); err != nil {
+		return err
+	}
+	rc := raftConfig(s.id, hlog)
+	if n := s.cfg.Net; n != nil && n.Patience > 0 {
+		rc.HeartbeatTimeout, rc.ElectionTimeout, rc.LeaderLeaseTimeout = n.Patience, n.Patience, n.Patience/2
+	}
+	if err := s.startRaft(snaps, rc); err != nil {
+		return err
+	}
+	if err := s.dir.Sync(); err != nil {
+		return err
+	}
+	s.committer = newCommitter(s)
+	<-s.loaded
+	if err := s.Stopped(); err != nil {
+		return err
+	}
+	if s.port != nil {
+		s.port.begin()
+		s.background.Go(func() { s.Members.care(s.life) })
+		s.background.Go(func() { s.tellLeaders(s.life) })
+	}
+	s.background.Go(func() { s.keep(s.life) })
+	return nil
+}
+
+// Held reports whether there was anything in the local copy when it was opened, and when it was written last: a new one is filled piece
+// by piece, and must not be taken for the state of the cluster (R5).
+func (s *Store) Held() (written time.Time, held bool) { return s.written, s.known > 0 }
+
+// Join is the second half of Open: it waits for the others, as far as the log needs them. After an error the store is to be closed.
+func (s *Store) Join() error {
+	if err := s.lead(); err != nil {
+		s.end()
+		return err
+	}
+	switch {
+	case s.port != nil:
+		s.Keys.turnAtStart()
+		s.background.Go(func() { s.Keys.turnTogether(s.life) })
+	case s.Keys.turn.key != nil:
+		s.log.Warn("the rotation of the cluster key goes on", "from", s.Keys.turn.status.From, "to", s.Codec.Ring.Fingerprints()[0])
+		s.background.Go(s.Keys.rotate)
+	}
+	s.open.Store(true)
+	s.log.Info("store open", "dir", s.cfg.Dir, "name", s.cfg.Name, "incarnation", s.cfg.Incarnation, "applied", s.Applied(),
+		"nodes", s.Len(persistence.KindNode), "outbox", s.Stats().OutboxDepth)
+	return nil
+}
+
+// openState opens badger, from a snapshot when badger is behind it, and begins to load it: raft reads its log meanwhile.
+func (s *Store) openState(c *state.Codec, snaps raft.SnapshotStore) error {
+	path, err := s.dir.State()
+	if err != nil {
+		return err
+	}
+	store, err := storage.Open(path, s.log)
+	if err != nil {
+		return err
+	}
+	var under storage.Storage = store
+	if s.cfg.hold != nil {
+		under = s.cfg.hold(store)
+	}
+	behind := storage.WriteBehind(under, func(err error) { _ = s.CannotWrite(err) })
+	s.Replica = state.NewReplica(c, s.cfg.Bounds, behind, s.fail)
+	applied, err := state.AppliedIn(store)
+	if err != nil {
+		return fmt.Errorf("the state in %s: %w", path, err)
+	}
+	s.StartAt(applied)
+	newest, restored, err := s.behind(snaps)
+	if err != nil {
+		return err
+	}
+	s.known = s.Applied()
+	if err := s.checkLog(newest); err != nil || restored {
+		close(s.loaded)
+		return err
+	}
+	s.background.Go(func() {
+		defer close(s.loaded)
+		l, err := s.Load(store)
+		if err != nil {
+			s.Stop(fmt.Errorf("the state in %s: %w", path, err))
+			return
+		}
+		s.Adopt(behind, l)
+	})
+	return nil
+}
+
+// behind restores badger from the newest snapshot if it is older than that; it returns the snapshot's index.
+func (s *Store) behind(snaps raft.SnapshotStore) (index uint64, restored bool, err error) {
+	list, err := snaps.List()
+	if err != nil {
+		return 0, false, datadir.CannotOpen("snapshots", s.dir.Snapshots(), err)
+	}
+	if len(list) == 0 {
+		return 0, false, nil
+	}
+	index = list[0].Index
+	if uint64(s.Applied()) >= index {
+		return index, false, nil
+	}
+	s.log.Warn("the state is older than the newest snapshot and is restored from it", "state", s.Applied(), "snapshot", index)
+	_, rc, err := snaps.Open(list[0].ID)
+	if err != nil {
+		return 0, false, fmt.Errorf("snapshot %s: %w", list[0].ID, err)
+	}
+	defer rc.Close()
+	return index, true, fsm{s}.Restore(rc)
+}
+
+// checkLog refuses a log that does not reach from the state on: applying it would lose acknowledged writes in silence.
+func (s *Store) checkLog(snapshot uint64) error {
+	first, err := s.logs.FirstIndex()
+	if err != nil {
+		return fmt.Errorf("the log in %s: %w", s.dir.Log(), err)
+	}
+	last, err := s.logs.LastIndex()
+	if err != nil {
+		return fmt.Errorf("the log in %s: %w", s.dir.Log(), err)
+	}
+	applied := uint64(s.Applied())
+	if end := max(last, snapshot); end < applied {
+		return datadir.Damaged(s.dir.NewestLog(), "the log ends at %d, but the state is at %d: part of the log is gone", end, applied)
+	}
+	if first > applied+1 {
+		return datadir.Damaged(s.dir.Current(), "the log begins at %d, but the state ends at %d: part of the state is gone", first, applied)
+	}
+	if last > 0 && last < snapshot {
+		// A crash while a snapshot was taken over from the leader: what is before it would keep the log from going on.
+		return s.logs.DeleteRange(first, last)
+	}
+	if first > snapshot+1 {
+		return datadir.Damaged(s.dir.Snapshots(), "the log begins at %d, but the newest snapshot ends at %d: a snapshot is gone", first, snapshot)
+	}
+	return nil
+}
+
+// raftConfig has the settings that were measured (design of the log: failover in about a second, commits seen by
+// followers within milliseconds).
+func raftConfig(id raft.ServerID, log *logfile.Logger) *raft.Config {
+	c := raft.DefaultConfig()
+	c.LocalID = id
+	c.HeartbeatTimeout = 500 * time.Millisecond
+	c.ElectionTimeout = 500 * time.Millisecond
+	c.LeaderLeaseTimeout = 250 * time.Millisecond
+	c.CommitTimeout = 5 * time.Millisecond
+	c.MaxAppendEntries = 512
+	c.BatchApplyCh = true
+	c.NoSnapshotRestoreOnStart = true
+	c.SnapshotThreshold = 32 << 10
+	c.TrailingLogs = 100_000
+	c.NoLegacyTelemetry = true
+	c.Logger = log
+	return c
+}
+
+// startRaft bootstraps a new log with ourselves as its only voter, unless we shall join another, and starts.
+func (s *Store) startRaft(snaps raft.SnapshotStore, c *raft.Config) error {
+	addr := raft.ServerAddress(s.id)
+	var trans raft.Transport
+	if s.cfg.Net == nil {
+		_, s.trans = raft.NewInmemTransport(addr)
+		trans = s.trans
+	} else {
+		s.port = newPort(s)
+		s.network = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
+			Stream: layer{s.port}, MaxPool: 3, Timeout: rpcTime, Logger: c.Logger,
+		})
+		trans = &transport{s.network, s.port.ending, 4 * rpcTime}
+	}
+	last, err := s.logs.LastIndex()
+	if err != nil {
+		return fmt.Errorf("the log in %s: %w", s.dir.Log(), err)
+	}
+	if list, err := snaps.List(); err != nil {
+		return err
+	} else if last == 0 && len(list) == 0 && (s.cfg.Net == nil || s.cfg.Net.Bootstrap) {
+		// A start that died between the two writes of a bootstrap has left a term and no membership: begin again.
+		if err := s.logs.SetUint64([]byte("CurrentTerm"), 0); err != nil {
+			return err
+		}
+		servers := raft.Configuration{Servers: []raft.Server{{ID: c.LocalID, Address: addr}}}
+		if err := raft.BootstrapCluster(c, s.logs, s.logs, snaps, trans, servers); err != nil {
+			return fmt.Errorf("starting a new log: %w", err)
+		}
+	}
+	recent, err := raft.NewLogCache(recentEntries, s.logs) // what was just written is read at once, by replication and by the state machine
+	if err != nil {
+		return err
+	}
+	if s.raft, err = raft.NewRaft(c, fsm{s}, recent, s.logs, snaps, trans); err != nil {
+		return fmt.Errorf("the log in %s: %w", s.dir.Log(), err)
+	}
+	if s.port != nil {
+		s.port.of.Store(s.raft)
+	}
+	return nil
+}

@@ -1,0 +1,65 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package raftstore
+
+import (
+	"fmt"
+	"net"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"ferrite/persistence/datadir"
+)
+
+// layer is the port as raft's transport wants it; addresses are member ids.
+type layer struct{ *port }
+
+var _ raft.StreamLayer = layer{}
+
+// Accept implements net.Listener.
+func (l layer) Accept() (net.Conn, error) {
+	select {
+	case c := <-l.raft:
+		return c, nil
+	case <-l.done:
+		return nil, net.ErrClosed
+	}
+}
+
+// Close implements net.Listener.
+func (l layer) Close() error {
+	l.once.Do(func() { close(l.done) })
+	return l.ln.Close()
+}
+
+// Addr implements net.Listener: the member's id, whatever its address is.
+func (l layer) Addr() net.Addr { return memberAddr(l.s.id) }
+
+// Dial implements raft.StreamLayer. The leader's waits for a member that is not alive: raft would try ever more seldom, up to
+// ten seconds, and a member that is back would be without the log for so long. Who stands for election asks anew in each try:
+// its does not wait for long, or what asks the dead would pile up for as long as there is no quorum.
+func (l layer) Dial(address raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
+	for began := time.Now(); ; {
+		if _, ok := l.s.cfg.Net.Address(datadir.MemberName(raft.ServerID(address))); ok {
+			return l.dial(string(address), lineRaft, timeout)
+		}
+		if r := l.of.Load(); (r == nil || r.State() != raft.Leader) && time.Since(began) > voteWait {
+			return nil, fmt.Errorf("conductor %s is not among the living", datadir.MemberName(raft.ServerID(address)))
+		}
+		select {
+		case <-l.ending:
+			return nil, net.ErrClosed
+		case <-time.After(20 * time.Millisecond):
+		}
+	}
+}
+
+// voteWait is how long a member that does not lead waits for another one to be alive.
+const voteWait = 500 * time.Millisecond
+
+type memberAddr string
+
+func (memberAddr) Network() string  { return "ferrite" }
+func (a memberAddr) String() string { return string(a) }

@@ -1,0 +1,177 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package raftstore
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"ferrite/persistence/datadir"
+)
+
+// care is the leader's care for the members of its log.
+func (ms *Members) care(ctx context.Context) {
+	tick := time.NewTicker(100 * time.Millisecond)
+	defer tick.Stop()
+	away, refused := map[raft.ServerID]time.Time{}, map[string]string{}
+	for i := 0; ; i++ {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+		ms.s.follow()
+		_ = ms.s.LeaderContact() // notes that we lead
+		if !ms.s.leading() {
+			clear(away)
+			continue
+		}
+		if i%3 == 0 && !ms.handing.Load() {
+			ms.tend(ctx, away, refused)
+		}
+	}
+}
+
+// lagOK is how many entries a member may be behind and still vote from now on.
+const lagOK = 1024
+
+// votersFor is how many of so many members vote (L5).
+func votersFor(members int) int {
+	switch {
+	case members >= 5:
+		return 5
+	case members >= 3:
+		return 3
+	default:
+		return 1
+	}
+}
+
+// tend makes at most one change: take a newcomer in, give one a vote, take the vote of one that is gone.
+func (ms *Members) tend(ctx context.Context, away map[raft.ServerID]time.Time, refused map[string]string) {
+	servers := ms.s.raft.GetConfiguration().Configuration().Servers
+	known := map[string]raft.ServerID{}
+	live := map[raft.ServerID]bool{}
+	at, problems := ms.statuses(ctx, ms.s.cfg.Net.Live())
+	for name, err := range problems {
+		if told := (*Refused)(nil); !errors.As(err, &told) && ms.s.said.anew(name+withoutPorts(err.Error())) { // a refusal is told of where it is heard
+			ms.s.log.Warn("a member of the gossip cannot be taken into the log", "name", name, "reason", err)
+		}
+	}
+	for _, m := range servers {
+		known[string(m.ID)] = m.ID
+	}
+	for name, st := range at {
+		if _, ok := known[st.ID]; ms.refuseDiverged(ctx, st) || !ok && (ms.differs(ctx, st, refused) || ms.s.Keys.keyless(ctx, st, refused)) {
+			delete(at, name)
+			continue
+		}
+		delete(refused, name)
+		live[raft.ServerID(st.ID)] = true
+	}
+	maps.DeleteFunc(away, func(id raft.ServerID, _ time.Time) bool { return known[string(id)] == "" }) // evicted meanwhile
+	for _, st := range at {
+		if _, ok := known[st.ID]; !ok {
+			ms.s.log.Info("a conductor joins the log", "name", st.Name, "id", st.ID)
+			ms.membership(ms.s.raft.AddNonvoter(raft.ServerID(st.ID), raft.ServerAddress(st.ID), 0, 5*time.Second))
+			return
+		}
+	}
+	grace := ms.s.cfg.Net.grace()
+	voters, gone := 0, raft.ServerID("")
+	var spare []MemberStatus
+	for _, m := range servers {
+		name := datadir.MemberName(m.ID)
+		if live[m.ID] {
+			delete(away, m.ID)
+		} else if away[m.ID].IsZero() {
+			away[m.ID] = time.Now()
+		}
+		st, answers := at[name]
+		replaced := answers && st.ID != string(m.ID) // its folder was lost
+		switch {
+		case m.Suffrage == raft.Voter:
+			voters++
+			if replaced || !away[m.ID].IsZero() && time.Since(away[m.ID]) > grace {
+				gone = m.ID
+			}
+		case replaced:
+			ms.s.log.Info("a conductor has come back with an empty folder: its former self leaves the log", "id", m.ID)
+			ms.membership(ms.s.raft.RemoveServer(m.ID, 0, 5*time.Second))
+			return
+		case live[m.ID] && answers && ms.s.raft.LastIndex() <= uint64(st.Last)+lagOK && st.Applied > 0:
+			spare = append(spare, st)
+		}
+	}
+	slices.SortFunc(spare, func(a, b MemberStatus) int { return strings.Compare(a.Name, b.Name) })
+	want := votersFor(len(namesIn(servers)))
+	switch {
+	case gone != "" && voters > want: // the newcomer votes already
+	case gone != "" && voters == want && len(spare) > 0:
+		ms.vote(spare[0])
+		return
+	case voters < want && len(spare) >= want-voters: // all at once: an even number of voters survives no more than one less
+		for _, st := range spare[:want-voters] {
+			ms.vote(st)
+		}
+		return
+	}
+	if gone == "" && voters > want && len(away) == 0 { // fewer conductors are left (L5)
+		for _, m := range servers {
+			if m.Suffrage == raft.Voter && m.ID != ms.s.id {
+				ms.s.log.Info("a conductor votes no more: fewer conductors are left", "name", datadir.MemberName(m.ID))
+				ms.membership(ms.s.raft.DemoteVoter(m.ID, 0, 5*time.Second))
+				return
+			}
+		}
+	}
+	if gone != "" && voters > want {
+		ms.s.log.Info("a voter is gone, another one has taken its place", "id", gone)
+		if _, answers := at[datadir.MemberName(gone)]; answers {
+			ms.membership(ms.s.raft.RemoveServer(gone, 0, 5*time.Second))
+		} else {
+			ms.membership(ms.s.raft.DemoteVoter(gone, 0, 5*time.Second))
+		}
+	}
+}
+
+// differs refuses a newcomer whose settings are not ours, and tells both sides why.
+func (ms *Members) differs(ctx context.Context, st MemberStatus, refused map[string]string) bool {
+	if ms.s.cfg.Net.Differ == nil || st.Settings == nil {
+		return false
+	}
+	told, tell := ms.s.cfg.Net.Differ(st.Settings)
+	if told == "" {
+		return false
+	}
+	if refused[st.Name] != tell {
+		refused[st.Name] = tell
+		ms.s.log.Warn("a conductor is refused: its settings differ", "name", st.Name, "reason", tell)
+	}
+	ms.turnAway(ctx, st.Name, told)
+	return true
+}
+
+// turnAway tells a newcomer why it is not taken in.
+func (ms *Members) turnAway(ctx context.Context, name, told string) {
+	l, err := ms.s.port.open(name, time.Second)
+	if err != nil {
+		return
+	}
+	ask, cancel := context.WithTimeout(ctx, time.Second)
+	_, _ = l.ask(ask, callRefuse, []byte(told)) // asked again as long as it is there
+	cancel()
+	l.end()
+}
+
+func (ms *Members) vote(st MemberStatus) {
+	ms.s.log.Info("a conductor votes from now on", "name", st.Name)
+	ms.membership(ms.s.raft.AddVoter(raft.ServerID(st.ID), raft.ServerAddress(st.ID), 0, 5*time.Second))
+}
