@@ -91,7 +91,7 @@ func fed(n *node.Node) bool {
 // before their parent is (spec power.md section 3).
 func (f *Fleet) before(n *node.Node, e node.Effect) (others []string, want node.PowerState) {
 	act := e.Act
-	if i := n.Intent; i != nil && i.Verb == node.VerbPower {
+	if i := n.Intent; i != nil && i.IsPowerAction() {
 		act = i.Target // a reboot switches nobody else
 	}
 	switch {
@@ -190,5 +190,5 @@ func (f *Fleet) bring(uuid string, want node.PowerState) error {
 
 // goes reports whether a node is on its way to a power state.
 func goes(n *node.Node, want node.PowerState) bool {
-	return n.Intent != nil && n.Intent.Verb == node.VerbPower && n.Intent.Target == want
+	return n.Intent != nil && n.Intent.IsPowerAction() && n.Intent.Target == want
 }

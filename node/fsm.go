@@ -61,18 +61,20 @@ var fsm = map[State]stateFacts{
 
 // verb is one target of PUT states/provision (spec fsm.json verbs).
 type verb struct {
-	Event  string
-	Since  int           // minimum microversion, 4 = 1.4
-	States map[State]int // abort: minimum microversion by state
+	Event         string
+	Since         int           // minimum microversion, 4 = 1.4
+	States        map[State]int // abort: minimum microversion by state
+	NoMaintenance bool          // maintenance refuses it before the state is looked at
+	Destroys      bool          // it destroys the instance, so a protected node refuses it
 }
 
 // verbs are the targets that PUT states/provision takes.
 var verbs = map[string]verb{
-	"active":   {Event: "deploy", Since: 1},
+	"active":   {Event: "deploy", Since: 1, NoMaintenance: true},
 	"deploy":   {Event: "deploy", Since: 73},
-	"rebuild":  {Event: "rebuild", Since: 1},
-	"deleted":  {Event: "delete", Since: 1},
-	"undeploy": {Event: "delete", Since: 73},
+	"rebuild":  {Event: "rebuild", Since: 1, NoMaintenance: true, Destroys: true},
+	"deleted":  {Event: "delete", Since: 1, Destroys: true},
+	"undeploy": {Event: "delete", Since: 73, Destroys: true},
 	"manage":   {Event: "manage", Since: 4},
 	"provide":  {Event: "provide", Since: 4},
 	"inspect":  {Event: "inspect", Since: 6},

@@ -11,8 +11,10 @@ type operation struct {
 	// done goes on with the outcome of a phase.
 	done func(s *step, m Done) (Decision, error)
 
-	through []string // the kinds of interfaces that it works through
-	login   bool     // when it ends well, the BMC has let us in
+	through  []string // the kinds of interfaces that it works through
+	login    bool     // when it ends well, the BMC has let us in
+	readOnly bool     // it sends no mutating command, so a takeover need not wait for its permits (S11)
+	power    bool     // it is a power action: when it is cut short, the power fields and notifications are settled too
 
 	flow *flow // what it does to the provision state; nil = nothing: it is about the machine's power or its BMC
 }
@@ -22,6 +24,7 @@ type flow struct {
 	title   string // as texts begin: "Cleaning"
 	history string // event type of its entries: "cleaning"
 	fault   string // of a node whose step failed while it ran, "" = none
+	console bool   // an enabled console is restored when it ends well
 	// Of one that has steps: the word before them in phases, and where the API shows the running one.
 	steps string
 	shown func(n *Node) *map[string]any
@@ -33,7 +36,7 @@ var (
 		steps: "clean", shown: func(n *Node) *map[string]any { return &n.CleanStep },
 	}
 	deploying = &flow{
-		title: "Deployment", history: "deploying",
+		title: "Deployment", history: "deploying", console: true,
 		steps: "deploy", shown: func(n *Node) *map[string]any { return &n.DeployStep },
 	}
 	servicing = &flow{
@@ -46,7 +49,7 @@ var (
 	}
 	inspection = &flow{title: "Inspection", history: "introspection"}
 	rescue     = &flow{title: "Rescue", history: "rescue"}
-	adoption   = &flow{history: "adoption"}
+	adoption   = &flow{history: "adoption", console: true}
 	verifying  = &flow{history: "verify"}
 )
 
@@ -55,7 +58,7 @@ var operations map[string]operation
 
 func init() { // the rules refer to the table, and the table to the rules
 	operations = map[string]operation{
-		VerbPower:    {effect: (*step).powerPhase, done: (*step).powerDone, through: []string{"power"}, login: true},
+		VerbPower:    {effect: (*step).powerPhase, done: (*step).powerDone, through: []string{"power"}, login: true, power: true},
 		VerbBoot:     {effect: bootEffect, phase: "set", done: (*step).managementDone, through: []string{"management"}, login: true},
 		VerbIdentify: {effect: lightEffect, phase: "set", done: (*step).managementDone, through: []string{"management"}, login: true},
 		VerbNMI:      {effect: once(SendNMI), phase: "send", done: (*step).managementDone, through: []string{"management", "power"}, login: true},
@@ -65,7 +68,7 @@ func init() { // the rules refer to the table, and the table to the rules
 		VerbConsole:  {effect: consoleEffect, done: (*step).consoleDone, through: []string{"console"}},
 		VerbRelease:  {effect: holdOff, phase: "hold", done: (*step).released},
 
-		VerbVerify: {effect: verifyEffect, phase: "verify", done: (*step).verifyDone, through: []string{"power"}, login: true, flow: verifying},
+		VerbVerify: {effect: verifyEffect, phase: "verify", done: (*step).verifyDone, through: []string{"power"}, login: true, readOnly: true, flow: verifying},
 
 		VerbDeploy:   {effect: (*step).nextStep, done: (*step).stepDone, through: []string{"deploy", "power"}, flow: deploying},
 		VerbRebuild:  {effect: (*step).nextStep, done: (*step).stepDone, through: []string{"deploy", "power"}, flow: deploying},
@@ -85,6 +88,9 @@ func (i *Intent) movesState() bool {
 	op, known := operations[i.Verb]
 	return !known || op.flow != nil
 }
+
+// IsPowerAction reports whether the operation is a power action of its own, as opposed to a flow that switches the machine.
+func (i *Intent) IsPowerAction() bool { return operations[i.Verb].power }
 
 // once is the effect of a command that must never be sent twice (S12).
 func once(kind EffectKind) func(*step, *Intent) Effect {

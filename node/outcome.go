@@ -110,14 +110,7 @@ func (s *step) flowDone(m Done) (Decision, error) {
 	if err := s.learn(m.Learned); err != nil {
 		return s.failFlow("", "Failed to %s node %s: %s", verb, n.UUID, err)
 	}
-	n.Intent = nil
-	if verb == VerbAdopt {
-		s.restoreConsole()
-	}
-	if err := s.event("done", false, ""); err != nil {
-		return Decision{}, err
-	}
-	return s.commit()
+	return s.flowEnds()
 }
 
 // clearInstance forgets the instance, as every tear down does, failed ones too (spec fsm.json instance_uuid.deploy).

@@ -76,7 +76,7 @@ func (s *step) released(Done) (Decision, error) {
 	text := fmt.Sprintf("operation %q (phase %q) was released by force by %s", i.Verb, i.Phase, by(s.env.Meta.By))
 	if i.Class == Once {
 		text += "; its outcome is unknown and it is not sent again" // S12
-	} else if i.Verb == VerbPower {
+	} else if i.IsPowerAction() {
 		text += "; its outcome is unknown"
 	}
 	return s.endedBy("conductor", text)
@@ -85,7 +85,7 @@ func (s *step) released(Done) (Decision, error) {
 // endedBy ends the open operation with an error of our own, of that type in the history; what it sent, if anything, is unknown.
 func (s *step) endedBy(kind, text string) (Decision, error) {
 	n, i := s.n, s.n.Intent
-	if i.Verb == VerbPower {
+	if i.IsPowerAction() {
 		s.powerChanged(Done{}) // it may have been sent
 		s.unsettled(Done{Unknown: true})
 		s.powerFailed(i.Target, text)

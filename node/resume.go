@@ -10,7 +10,7 @@ import "fmt"
 func (Activated) apply(s *step) (Decision, error) {
 	n := s.n
 	if n.Intent != nil {
-		if off := s.env.Policy.Refuses("Activated", n, operations[n.Intent.Verb].through...); off != nil && n.Intent.Verb != VerbRelease {
+		if off := s.env.Policy.Refuses("Activated", n, operations[n.Intent.Verb].through...); off != nil && n.Intent.Released == nil {
 			return s.forsaken(off)
 		}
 		return s.resume()
@@ -48,7 +48,7 @@ func (s *step) resume() (Decision, error) {
 	if i.Class == Once {
 		return s.unknownOutcome(from)
 	}
-	if i.Verb == VerbPower && i.Sync && s.env.Facts.Shared != "" { // S15
+	if i.IsPowerAction() && i.Sync && s.env.Facts.Shared != "" { // S15
 		s.powerFailed(i.Target, fmt.Sprintf("Failed to change power state to '%s': the power sync leaves it as it is. %s", i.Target, s.env.Facts.Shared))
 		return s.commit()
 	}
@@ -87,7 +87,7 @@ func (s *step) effectAgain() (Effect, error) {
 func (s *step) unknownOutcome(from Owner) (Decision, error) {
 	i := s.n.Intent
 	text := fmt.Sprintf("outcome unknown: owner %s lost while %q was under way (phase %q); it is not sent again. Look at the machine, then ask anew.", from.Name, i.Verb, i.Phase)
-	if i.Verb == VerbPower {
+	if i.IsPowerAction() {
 		s.powerChanged(Done{}) // it may have been sent
 		s.powerFailed(i.Target, fmt.Sprintf("Failed to change power state to '%s' by '%s': %s", i.Target.Final(), i.Target, text))
 		s.d.History[len(s.d.History)-1].EventType = "takeover" // spec takeover.md section 5: that is why

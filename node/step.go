@@ -84,7 +84,7 @@ func (s *step) own() {
 // The mark is in the record because who has made it may be gone before that while is over: nobody sends a command earlier (S11).
 func (s *step) fence() {
 	switch {
-	case s.old != nil && s.old.Intent != nil && s.old.Intent.Verb != VerbVerify && !s.mine(s.old.Intent.Owner):
+	case s.old != nil && s.old.Intent != nil && !operations[s.old.Intent.Verb].readOnly && !s.mine(s.old.Intent.Owner):
 		s.n.Fenced = s.n.Owner.Epoch
 	case s.env.Quiet:
 		s.n.Fenced = 0

@@ -1,0 +1,61 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import "fmt"
+
+// startAbort ends a wait or a hold (spec flows.md section 1, Abort). Nothing runs in the conductor in these states.
+func (s *step) startAbort(op string, _ SetProvision) error {
+	n := s.n
+	from := n.ProvisionState
+	if p := n.Paused; p != nil && p.Waits == WaitTask && p.Steps[0].Kept {
+		p.Stop = true
+		s.history(from.flow().history, fmt.Sprintf("%s ends after step %s.%s, which must not be broken off, by request of %s.", from.flow().title, p.Steps[0].Interface, p.Steps[0].Step, by(s.env.Meta.By)), false)
+		return nil
+	}
+	if from == ServiceFailed {
+		if n.Maintenance {
+			return refuse(op, n, Conflict, "Node %s is in maintenance mode: wanted none for abort from %q.", n.UUID, from)
+		}
+		return s.event("abort", false, "")
+	}
+	target := State("")
+	if (from == CleanWait || from == CleanHold) && n.TargetProvisionState == Manageable {
+		target = Manageable
+	}
+	if from == ServiceWait || from == ServiceHold {
+		if err := s.event("fail", false, ""); err != nil {
+			return err
+		}
+	}
+	if err := s.event("abort", false, target); err != nil {
+		return err
+	}
+	s.fail(from.flow().history, "%s was aborted by request of %s while in state %q.", from.flow().title, by(s.env.Meta.By), from)
+	n.CleanStep, n.DeployStep, n.ServiceStep = nil, nil, nil
+	s.d.Notices[len(s.d.Notices)-1].Node = nil // it tells last_error too
+	return nil
+}
+
+// startUnhold lets a held node wait for its agent again.
+func (s *step) startUnhold(_ string, _ SetProvision) error {
+	target := State("")
+	if s.n.ProvisionState == CleanHold && s.n.TargetProvisionState == Manageable {
+		target = Manageable
+	}
+	if err := s.event("unhold", false, target); err != nil {
+		return err
+	}
+	if p := s.n.Paused; p != nil { // nobody else has to say anything
+		s.n.LastError = ""
+		s.look(p)
+	}
+	return nil
+}
+
+// stopped ends a flow whose abort was asked for while a step ran that could not be aborted.
+func (s *step) stopped(i *Intent) (Decision, error) {
+	st := i.Steps[0]
+	return s.failFlow(Unsupported, "%s was aborted after step %s.%s, as was asked for.", s.n.ProvisionState.flow().title, st.Interface, st.Step)
+}

@@ -1,0 +1,71 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+func (s *step) startProvide(op string, _ SetProvision) error {
+	n := s.n
+	if n.Retired {
+		return refuse(op, n, Invalid, "Node %s is retired: wanted a node in service; unset retired first.", n.UUID)
+	}
+	if n.Maintenance && !s.env.Policy.ProvisionMaintenance {
+		return s.inMaintenance(op)
+	}
+	if err := s.event("provide", true, ""); err != nil {
+		return err
+	}
+	s.openCleaning(s.autoSteps(), false)
+	return nil
+}
+
+// autoSteps are the steps of automated cleaning, none where it is off (spec fsm.json automated_clean).
+func (s *step) autoSteps() []StepSpec {
+	if !s.autoCleans() {
+		return nil
+	}
+	return s.withAgent(s.env.Facts.CleanSteps, stepEnd)
+}
+
+// autoCleans reports whether automated cleaning is on: the node's word comes before the policy's.
+func (s *step) autoCleans() bool {
+	if s.n.AutomatedClean != nil {
+		return *s.n.AutomatedClean
+	}
+	return s.env.Policy.AutomatedClean
+}
+
+// openCleaning starts the steps of a node that has just come to cleaning.
+func (s *step) openCleaning(steps []StepSpec, manual bool) {
+	i := Intent{Verb: VerbClean, Steps: steps, Manual: manual}
+	s.begin(i)
+	s.showStep(&i)
+}
+
+func (s *step) startClean(op string, m SetProvision) error {
+	if s.n.Maintenance {
+		return s.inMaintenance(op)
+	}
+	if r := s.env.Facts.PowerInvalid; r != "" {
+		return refuse(op, s.n, Invalid, "%s", r)
+	}
+	if err := s.event("clean", true, Manageable); err != nil {
+		return err
+	}
+	steps := m.CleanSteps
+	if !m.DisableRamdisk {
+		steps = s.withAgent(steps, stepEnd)
+	}
+	s.openCleaning(steps, true)
+	return nil
+}
+
+func (s *step) startService(op string, m SetProvision) error {
+	if s.n.Maintenance {
+		return s.inMaintenance(op)
+	}
+	steps := m.ServiceSteps
+	if !m.DisableRamdisk {
+		steps = s.withAgent(steps, stepBack)
+	}
+	return s.flow("service", Intent{Verb: VerbService, Steps: steps})
+}

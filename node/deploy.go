@@ -1,0 +1,49 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import "cmp"
+
+func (s *step) startDeploy(op string, m SetProvision) error {
+	n := s.n
+	verb := opens(n.ProvisionState, m.fsmEvent())
+	if n.Maintenance { // target "deploy" comes here with it
+		return s.inMaintenance(op)
+	}
+	if d := s.env.Facts.Drivers; !d.Serves(n, "deploy") {
+		return refuse(op, n, Invalid, "Failed to validate deploy or power info for node %s. Error: %s", n.UUID, d.unbuilt(n, "deploy"))
+	}
+	if r := s.env.Facts.PowerInvalid; r != "" {
+		return refuse(op, n, Invalid, "Failed to validate deploy or power info for node %s. Error: %s", n.UUID, r)
+	}
+	if m.Configdrive != nil {
+		n.InstanceInfo = With(n.InstanceInfo, "configdrive", m.Configdrive)
+	}
+	if r := cmp.Or(s.env.Facts.RamdiskInvalid, s.env.Facts.ImageInvalid); r != "" && s.env.Facts.Drivers.Of(n, "deploy").Agent {
+		return refuse(op, n, Invalid, "Failed to validate deploy or power info for node %s. Error: %s", n.UUID, r)
+	}
+	return s.flow(m.fsmEvent(), Intent{Verb: verb, Steps: s.deploySteps(m.DeploySteps)})
+}
+
+func (s *step) startTearDown(op string, _ SetProvision) error {
+	if r := s.env.Facts.PowerInvalid; r != "" {
+		return refuse(op, s.n, Internal, "Failed to validate power driver interface for node %s. Error: %s", s.n.UUID, r)
+	}
+	var steps []StepSpec
+	if s.agentWorks() {
+		steps = []StepSpec{{Step: stepEnd}}
+	}
+	if err := s.flow("delete", Intent{Verb: VerbTearDown, Steps: steps}); err != nil {
+		return err
+	}
+	if s.n.ConsoleEnabled { // stays enabled, so that the next deployment restores it (spec console.md section 3)
+		s.notice(Notice{Action: "console_stop", Status: Start, Node: s.snap()})
+		s.notice(Notice{Action: "console_stop", Status: End, Node: s.snap()})
+	}
+	return nil
+}
+
+func (s *step) startAdopt(_ string, _ SetProvision) error {
+	return s.flow("adopt", Intent{Verb: VerbAdopt})
+}

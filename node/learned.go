@@ -1,0 +1,35 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+// Learned is what a step has found out.
+type Learned struct {
+	Steps      []StepSpec     // what an agent offers, in the order of its answer
+	Internal   map[string]any // for driver_internal_info; nil takes a key away
+	Inspection *Inspection    // result of an out-of-band inspection; nil = none
+	RaidConfig map[string]any // as the disks are now; nil = nothing is known
+	BIOS       []BIOSSetting  // all that there are; nil = nothing is known
+}
+
+// learn keeps it.
+func (s *step) learn(l *Learned) error {
+	if l == nil {
+		return nil
+	}
+	n := s.n
+	for k, v := range l.Internal {
+		if v == nil {
+			n.DriverInternalInfo = Without(n.DriverInternalInfo, k)
+		} else {
+			n.DriverInternalInfo = With(n.DriverInternalInfo, k, v)
+		}
+	}
+	if l.RaidConfig != nil {
+		n.RaidConfig = l.RaidConfig
+	}
+	if i := n.Intent; len(i.Steps) > 0 && i.Steps[0].Step == StepPlan {
+		return s.plan(i, l.Steps)
+	}
+	return nil
+}

@@ -1,0 +1,121 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"fmt"
+	"time"
+)
+
+// pause lets an operation wait.
+func (s *step) pause(w Wait) (Decision, error) {
+	if err := s.halt(w); err != nil {
+		return s.failFlow(Unsupported, "Failed to %s node %s: %s", s.n.Intent.Verb, s.n.UUID, err)
+	}
+	return s.commit()
+}
+
+// halt takes an operation out of the conductor's hands. What is left of it stays in the record, but nothing of it is under way: the
+// node is not reserved, and may change its conductor without anybody waiting for permits to end.
+func (s *step) halt(w Wait) error {
+	n, i := s.n, *s.n.Intent
+	event := "wait"
+	if w == WaitPerson {
+		event = "hold"
+	}
+	target := s.manualTarget()
+	if _, ok := Next(n.ProvisionState, event); !ok {
+		return fmt.Errorf("it cannot wait for %s in state %q", w, n.ProvisionState)
+	}
+	s.showStep(&i)
+	if p, _ := i.part(); p.waits != "" {
+		i.Phase = s.nextStep(&i).Phase
+	}
+	n.Intent = nil
+	if err := s.event(event, false, target); err != nil {
+		return err
+	}
+	i.Waits, i.Phased = w, s.env.Now
+	i.Count++
+	s.wait(&i)
+	n.Paused = &i
+	s.look(&i)
+	return nil
+}
+
+// look asks how what a paused operation waits for is getting on, as far as there is somebody to ask. That reads only, and needs no permit.
+func (s *step) look(i *Intent) {
+	e := Effect{Kind: None, Op: i.ID, Count: i.Count, Phase: i.Phase, Class: Repeat}
+	heard := str(s.n.DriverInternalInfo[agentURL]) != ""
+	switch {
+	case i.Waits == WaitTask:
+		e.Kind, e.Step, e.Task = FollowStep, i.Steps[0], i.Task
+	case i.Waits == WaitTime && seconds(i.Steps[0].Args) > 0:
+		e.Kind, e.Hold = HoldOff, seconds(i.Steps[0].Args)
+	case i.Waits == WaitPerson && fsm[s.n.ProvisionState].Wait: // who has unheld it has said all
+	case i.Waits == WaitAgent && heard:
+	default:
+		return
+	}
+	s.d.Effects = append(s.d.Effects, e)
+}
+
+// longestWait is how long a step "wait" may be (spec flows.md section 2).
+const longestWait = 30 * time.Second
+
+// seconds is for how long a step "wait" waits; 0 = until the agent is heard.
+func seconds(args map[string]any) time.Duration {
+	sec, _ := args["seconds"].(float64)
+	return min(time.Duration(sec*float64(time.Second)), longestWait)
+}
+
+// woken takes the outcome of what a paused operation waited for.
+func (s *step) woken(m Done) (Decision, error) {
+	switch p := s.n.Paused; {
+	case m.Task != "" || !s.mine(s.n.Owner): // it still runs; or somebody else looks after the node
+		return Decision{}, nil
+	case m.Gone && p.Sought.IsZero(): // it may come back, or its heartbeat tells
+		return Decision{}, nil
+	case m.Gone:
+		return s.revive(m.Err)
+	}
+	if err := s.goOn(); err != nil {
+		return Decision{}, err
+	}
+	return operations[s.n.Intent.Verb].done(s, m)
+}
+
+// goOn makes a paused operation one that is under way.
+func (s *step) goOn() error {
+	n, i, target := s.n, *s.n.Paused, s.manualTarget()
+	if err := s.event("resume", false, target); err != nil {
+		return err
+	}
+	i.Till = time.Time{}
+	n.Intent, n.Paused = &i, nil
+	return nil
+}
+
+// manualTarget is what manual cleaning leads to through all its waits.
+func (s *step) manualTarget() State {
+	if s.n.ProvisionState.flow().history == cleaning.history && s.n.TargetProvisionState == Manageable {
+		return Manageable
+	}
+	return ""
+}
+
+// holds reports whether the node's state can wait for a person.
+func (s *step) holds() bool {
+	_, ok := Next(s.n.ProvisionState, "hold")
+	return ok
+}
+
+// askAbout leaves it to a person how a flow goes on whose step may or may not have been done, and must not be done twice (S12).
+func (s *step) askAbout(st StepSpec, why string) (Decision, error) {
+	if err := s.halt(WaitPerson); err != nil {
+		return Decision{}, err
+	}
+	s.fail(s.n.ProvisionState.flow().history, "Nobody can tell whether step %s.%s has ended: %s. Look at the machine; then unhold the node, which runs the step again, or abort.", st.Interface, st.Step, why)
+	return s.commit()
+}

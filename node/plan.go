@@ -1,0 +1,71 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+)
+
+// plan makes the list of steps from what the agent offers: an automated cleaning runs what has a priority, a list that a person gave
+// is completed by what the agent says of each step.
+func (s *step) plan(i *Intent, offered []StepSpec) error {
+	done, rest := i.Steps[:1], slices.Clone(i.Steps[1:])
+	find := func(st StepSpec) int {
+		return slices.IndexFunc(offered, func(o StepSpec) bool { return o.Interface == st.Interface && o.Step == st.Step })
+	}
+	for k, st := range rest {
+		at := find(st)
+		switch {
+		case at >= 0 && !s.ours(st):
+			o := offered[at]
+			rest[k].Agent, rest[k].Reboot, rest[k].Kept = true, o.Reboot, o.Kept || st.Kept
+		case at < 0 && !s.ours(st) && !s.env.Facts.Drivers.Of(s.n, st.Interface).Runs(st):
+			return fmt.Errorf("node does not support this step: %s.%s: neither its drivers nor its agent have it", st.Interface, st.Step)
+		}
+	}
+	_, again := done[0].Args["again"]
+	if operations[i.Verb].flow == servicing || i.Manual || again {
+		i.Steps = append(slices.Clone(done), rest...)
+		return nil
+	}
+	var more []StepSpec
+	for _, o := range offered {
+		if o.Priority > 0 && !slices.ContainsFunc(rest, func(st StepSpec) bool { return st.Interface == o.Interface && st.Step == o.Step }) {
+			o.Agent = true
+			more = append(more, o)
+		}
+	}
+	i.Steps = append(slices.Clone(done), inOrder(append(more, rest...))...)
+	return nil
+}
+
+// ours reports whether the conductor does a step itself.
+func (s *step) ours(st StepSpec) bool {
+	_, ok := builtIn[st.Step]
+	_, agent := agentSteps[st.Interface+"."+st.Step]
+	return ok || agent || st.Interface == ""
+}
+
+// stepWeight orders steps of the same priority (spec flows.md section 2).
+var stepWeight = map[string]int{"network": 8, "vendor": 7, "power": 6, "management": 5, "firmware": 4, "deploy": 3, "bios": 2, "raid": 1}
+
+// inOrder sorts steps as they are to run. Those of our own come last.
+func inOrder(steps []StepSpec) []StepSpec {
+	slices.SortStableFunc(steps, func(a, b StepSpec) int {
+		if own, other := a.Interface == "", b.Interface == ""; own || other {
+			return cmp.Compare(btoi(own), btoi(other))
+		}
+		return cmp.Or(cmp.Compare(b.Priority, a.Priority), cmp.Compare(stepWeight[b.Interface], stepWeight[a.Interface]))
+	})
+	return steps
+}
+
+func btoi(b bool) int {
+	if b {
+		return 1
+	}
+	return 0
+}
