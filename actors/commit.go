@@ -26,6 +26,7 @@ const (
 func (a *nodeActor) submit(c actor.Context, p *pending) {
 	tx := a.tx(p.d)
 	a.learnt(&tx, p.o)
+	a.firmware(&tx, p.o)
 	if p.o != nil && p.o.bare {
 		tx.Put, tx.Events = tx.Put[len(p.d.History):], nil
 	}
@@ -76,6 +77,7 @@ func (a *nodeActor) tx(d node.Decision) persistence.Tx {
 			Key:   persistence.Key{Kind: persistence.KindTombstone, ID: a.uuid},
 			Value: &persistence.Tombstone{Epoch: d.Node.Owner.Epoch, Deleted: a.f.cfg.Clock().UTC()},
 		})
+		tx.DelPrefix = append(tx.DelPrefix, persistence.Key{Kind: persistence.KindFirmware, ID: a.uuid})
 		a.allocation(&tx, nil)
 		return tx
 	}

@@ -110,6 +110,8 @@ func (f *Fleet) perform(self *actor.PID, n *node.Node, e node.Effect) (d node.Do
 		return f.mutate(self, n, opOf(bmc.NMI), func(p bmc.Permit) error { return d.Power.SetPower(f.cmd, n, bmc.NMI, p) })
 	case node.ResetBMC, node.SendRaw, node.Light, node.ClearLog:
 		return f.manage(self, n, e)
+	case node.InsertMedia, node.EjectMedia, node.SwitchIndicator, node.SwitchBootMode, node.SwitchSecureBoot:
+		return f.configure(self, n, e)
 	default:
 		return node.Done{Err: fmt.Sprintf("no way to do effect %q", e.Kind)}, true
 	}
@@ -205,7 +207,7 @@ func (f *Fleet) verify(n *node.Node) (node.Done, bool) {
 	if err != nil {
 		return node.Done{ReadErr: err.Error()}, true
 	}
-	done := node.Done{State: state}
+	done := node.Done{State: state, Learned: f.readConfiguration(n)}
 	if v, _ := n.Properties["vendor"].(string); v == "" && d.Identity != nil {
 		if vendor, err := d.Identity.Vendor(f.ctx, n); err == nil {
 			done.Vendor = vendor

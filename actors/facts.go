@@ -53,9 +53,12 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 		if v, ok := d.Steps.(bmc.StepValidator); ok {
 			x.RamdiskInvalid = text(v.ValidateRamdisk(n))
 			if p, ok := m.(node.SetProvision); ok {
-				x.ImageInvalid, x.Templates = text(v.ValidateImage(with(n, p))), f.templates(n)
+				x.ImageInvalid = text(v.ValidateImage(with(n, p)))
 			}
 		}
+	}
+	if _, ok := m.(node.SetProvision); ok {
+		x.Templates = f.templates(n)
 	}
 	x.CleanSteps = f.cleanSteps(n)
 	d := f.driver(n, "management")

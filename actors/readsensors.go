@@ -42,19 +42,19 @@ func (s *sensorReads) enter(ctx context.Context) func() {
 	}
 }
 
-// readsSensors reports whether a message reads sensors or the event log. That needs no lock and no actor: it changes nothing.
+// readsSensors reports whether a message reads sensors, the event log, virtual media or indicators. That needs no lock and no actor: it changes nothing.
 func readsSensors(m node.Msg) bool {
 	switch m.(type) {
-	case node.GetSensors, node.GetEvents:
+	case node.GetSensors, node.GetEvents, node.GetMedia, node.GetIndicators:
 		return true
 	default:
 		return false
 	}
 }
 
-// readSensors answers GetSensors and GetEvents.
+// readSensors answers these messages. The key has the revision, so that a read after a change never joins a read from before it.
 func (f *Fleet) readSensors(ctx context.Context, n *node.Node, meta node.Meta, m node.Msg) (any, error) {
-	key := fmt.Sprintf("%s %T%v", n.UUID, m, m)
+	key := fmt.Sprintf("%s %d %T%v", n.UUID, n.Rev, m, m)
 	mine := &sensorRead{done: make(chan struct{})}
 	other, busy := f.sensorReads.all.LoadOrStore(key, mine)
 	l, _ := other.(*sensorRead)
@@ -121,6 +121,10 @@ func (f *Fleet) readFromBMC(ctx context.Context, n *node.Node, m node.Msg) (valu
 		}
 	}
 	switch m := m.(type) {
+	case node.GetMedia:
+		return readMedia(ctx, d, n)
+	case node.GetIndicators:
+		return readIndicators(ctx, d, n)
 	case node.GetEvents:
 		if d.Events == nil {
 			return nil, unsupported

@@ -167,6 +167,14 @@ type Driver struct {
 	Sensors  Sensors
 	Events   EventLog
 	Manager  Manager
+
+	Media      VirtualMedia
+	Indicators Indicators
+	BootMode   BootMode
+	SecureBoot SecureBoot
+	BIOS       BIOS
+	Firmware   Firmware
+
 	// Locate is what the host name of a node's BMC is now, as its commands find it; zero = it has none, or that is not known. nil = BMCs
 	// have no names.
 	Locate func(ctx context.Context, n *node.Node) netip.Addr

@@ -58,6 +58,11 @@ var messages = func() map[string]reflect.Type {
 		node.SetRaidConfig{},
 		node.SetBootMode{},
 		node.SetSecureBoot{},
+		node.AttachMedia{},
+		node.DetachMedia{},
+		node.GetMedia{},
+		node.SetIndicator{},
+		node.GetIndicators{},
 		node.Allocate{},
 		node.Deallocate{},
 		node.Lookup{},
@@ -72,7 +77,7 @@ var messages = func() map[string]reflect.Type {
 var values = func() map[string]reflect.Type {
 	m := map[string]reflect.Type{}
 	_, things := inventory.Travelling()
-	for _, x := range append(things, node.Node{}, node.BootDevice{}, node.Sensors{}, node.Events{}, node.Confirmed{}, node.AgentToken{}) {
+	for _, x := range append(things, node.Node{}, node.BootDevice{}, node.Sensors{}, node.Events{}, node.Confirmed{}, node.AgentToken{}, node.MediaSlots{}, node.Indicators{}) {
 		m[reflect.TypeOf(x).Name()] = reflect.TypeOf(x)
 	}
 	return m

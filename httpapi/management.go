@@ -6,6 +6,8 @@ package httpapi
 import (
 	"errors"
 	"net/http"
+	"slices"
+	"strings"
 
 	"ferrite/httpapi/wire"
 	"ferrite/node"
@@ -130,77 +132,20 @@ func injectNMI(r *request) error {
 	return r.changed(node.InjectNMI{})
 }
 
-// indicators are the lights of the request's node.
-func (r *request) indicators() (*node.Node, []node.Indicator, error) {
+// nodeWith returns the request's node if its management driver has a feature.
+func (r *request) nodeWith(feature string, has func(node.Skills) bool) (*node.Node, error) {
 	n, err := r.theNode()
-	if err != nil {
-		return nil, nil, err
+	if err == nil && !has(r.s.cfg.Hardware.Drivers().Of(n, "management")) {
+		return nil, refuse(node.Unsupported, "Driver %s does not support %s (disabled or not implemented).", n.Driver, feature)
 	}
-	all := r.s.cfg.Hardware.Drivers().Of(n, "management").Indicators
-	if len(all) == 0 {
-		return nil, nil, refuse(node.Unsupported, "Driver %s does not support indicators (disabled or not implemented).", n.Driver)
-	}
-	return n, all, nil
+	return n, err
 }
 
-func listIndicators(r *request) error {
-	if err := r.allow("component"); err != nil {
-		return err
+// choice reads an argument that is one of a few words, in any case.
+func choice(name string, v any, words []string) (string, error) {
+	s, _ := v.(string)
+	if s = strings.ToLower(s); !slices.Contains(words, s) {
+		return "", invalid("Invalid %s: wanted one of %s, found %s.", name, strings.Join(words, ", "), wire.Shown(v))
 	}
-	n, all, err := r.indicators()
-	if err != nil {
-		return err
-	}
-	b := append(r.buffer(), `{"indicators":[`...)
-	for i, x := range all {
-		if i > 0 {
-			b = append(b, ',')
-		}
-		b = wire.AppendString(append(b, `{"name":`...), x.Name)
-		b = wire.AppendString(append(b, `,"component":`...), x.Component)
-		b = wire.AppendValue(append(b, `,"readonly":`...), x.ReadOnly)
-		b = wire.AppendStrings(append(b, `,"states":`...), x.States)
-		path := "nodes/" + n.UUID + "/management/indicators/" + x.Name
-		b = wire.AppendString(append(b, `,"links":[{"href":`...), r.base+"/v1/"+path)
-		b = wire.AppendString(append(b, `,"rel":"self"},{"href":`...), r.base+"/"+path)
-		b = append(b, `,"rel":"bookmark"}]}`...)
-	}
-	r.json(http.StatusOK, append(b, `]}`...))
-	return nil
-}
-
-func showIndicator(r *request) error {
-	n, all, err := r.indicators()
-	if err != nil {
-		return err
-	}
-	for _, x := range all {
-		if x.Name == r.param(1) {
-			r.json(http.StatusOK, append(r.buffer(), `{"state":"on"}`...))
-			return nil
-		}
-	}
-	return invalid("Node %s has no indicator %q.", n.UUID, r.param(1))
-}
-
-func setIndicator(r *request) error {
-	if _, err := r.arguments("state"); err != nil {
-		return err
-	}
-	n, _, err := r.indicators()
-	if err != nil {
-		return err
-	}
-	return refuse(node.Unsupported, "Driver %s does not support set_indicator_state (disabled or not implemented).", n.Driver)
-}
-
-// unsupported answers what no driver here can do.
-func unsupported(feature string) func(*request) error {
-	return func(r *request) error {
-		n, err := r.theNode()
-		if err != nil {
-			return err
-		}
-		return refuse(node.Unsupported, "Driver %s does not support %s (disabled or not implemented).", n.Driver, feature)
-	}
+	return s, nil
 }

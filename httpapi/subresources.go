@@ -12,20 +12,6 @@ import (
 	"ferrite/persistence"
 )
 
-// emptyList is a list below a node of things that no driver here reports yet.
-func emptyList(envelope string, args ...string) func(*request) error {
-	return func(r *request) error {
-		if err := r.allow(args...); err != nil {
-			return err
-		}
-		if _, err := r.theNode(); err != nil {
-			return err
-		}
-		r.json(http.StatusOK, append(append(append(r.buffer(), `{"`...), envelope...), `":[]}`...))
-		return nil
-	}
-}
-
 // absent answers 404 for what a node does not have; the text has one %s for the node.
 func absent(text string) func(*request) error {
 	return func(r *request) error {

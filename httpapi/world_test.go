@@ -42,7 +42,7 @@ type owner struct {
 	asked  []node.Msg
 }
 
-func (o *owner) Do(_ context.Context, id string, meta node.Meta, m node.Msg) (any, error) {
+func (o *owner) Do(ctx context.Context, id string, meta node.Meta, m node.Msg) (any, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.asked = append(o.asked, m)
@@ -57,6 +57,14 @@ func (o *owner) Do(_ context.Context, id string, meta node.Meta, m node.Msg) (an
 	switch m := m.(type) {
 	case inventory.Belongs:
 		return o.thing(id, meta, m)
+	case node.GetIndicators:
+		n, _ := o.store.Node(id)
+		all, err := fake.New(fake.Config{}).Indicators.Indicators(ctx, n)
+		return node.Indicators{All: all}, err
+	case node.GetMedia:
+		n, _ := o.store.Node(id)
+		all, err := fake.New(fake.Config{}).Media.MediaSlots(ctx, n)
+		return node.MediaSlots{All: all}, err
 	case node.GetBootDevice:
 		return node.BootDevice{Device: "pxe", Known: true}, nil
 	}

@@ -54,9 +54,12 @@ type Effect struct {
 	Timeout time.Duration // DrivePower: limit of the waiting; Light: for how long
 	Step    StepSpec      // RunStep, FollowStep
 	Task    string        // FollowStep: what runs it elsewhere, by its name there
-	Device  string        // SetBoot
+	Device  string        // SetBoot, InsertMedia; SwitchIndicator: its name
+	Devices []string      // EjectMedia: none = all
+	URL     string        // InsertMedia; may hold a secret
+	Mode    string        // SwitchBootMode; SwitchIndicator: its state
 	Persist bool          // SetBoot
-	On      bool          // SwitchConsole
+	On      bool          // SwitchConsole, SwitchSecureBoot
 	Cold    bool          // ResetBMC
 	Raw     []byte        // SendRaw
 	Hold    time.Duration // wait before touching the BMC: a foreign permit may still be good (S11)

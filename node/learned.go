@@ -10,6 +10,10 @@ type Learned struct {
 	Inspection *Inspection    // result of an out-of-band inspection; nil = none
 	RaidConfig map[string]any // as the disks are now; nil = nothing is known
 	BIOS       []BIOSSetting  // all that there are; nil = nothing is known
+
+	Firmware   []FirmwareComponent // merged into the known ones by Component
+	BootMode   string              // "" = unknown
+	SecureBoot *bool               // nil = unknown
 }
 
 // learn keeps it.
@@ -25,6 +29,7 @@ func (s *step) learn(l *Learned) error {
 			n.DriverInternalInfo = With(n.DriverInternalInfo, k, v)
 		}
 	}
+	s.learnBootSettings(l)
 	if l.RaidConfig != nil {
 		n.RaidConfig = l.RaidConfig
 	}

@@ -3,7 +3,10 @@
 
 package node
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // coreSteps install a machine by its agent (spec agent.md section 6).
 var coreSteps = []StepSpec{
@@ -18,10 +21,10 @@ var coreSteps = []StepSpec{
 // deploySteps are the steps of a deployment. Those of the request come before those of deploy templates, and both before ours; who gives
 // one of them priority 0 leaves it out (spec flows.md section 2).
 func (s *step) deploySteps(wanted []StepSpec) []StepSpec {
-	if !s.agentWorks() {
-		return []StepSpec{{Interface: "deploy", Step: "deploy", Priority: 100}}
-	}
 	steps := slices.Clone(coreSteps)
+	if !s.agentWorks() {
+		steps = steps[:1]
+	}
 	for _, from := range [][]StepSpec{s.env.Facts.Templates, wanted} {
 		for _, st := range from {
 			at := slices.IndexFunc(steps, func(o StepSpec) bool { return o.Interface == st.Interface && o.Step == st.Step })
@@ -36,8 +39,28 @@ func (s *step) deploySteps(wanted []StepSpec) []StepSpec {
 		}
 	}
 	steps = inOrder(slices.DeleteFunc(steps, func(st StepSpec) bool { return st.Priority <= 0 }))
+	if !s.agentWorks() {
+		return s.withoutAgentSteps(steps)
+	}
 	boots := slices.IndexFunc(steps, func(st StepSpec) bool { return st.Interface == "deploy" && st.Step == "deploy" })
 	return slices.Insert(steps, boots+1, StepSpec{Step: StepPlan})
+}
+
+// withoutAgentSteps drops the steps that only an agent could offer. Ironic skips them too (spec fake-driver.md), but silently.
+func (s *step) withoutAgentSteps(steps []StepSpec) []StepSpec {
+	var skipped []string
+	steps = slices.DeleteFunc(steps, func(st StepSpec) bool {
+		_, known := builtIn[st.Step]
+		if known || st.Interface == "deploy" && st.Step == "deploy" || s.env.Facts.Drivers.Of(s.n, st.Interface).Runs(st) {
+			return false
+		}
+		skipped = append(skipped, st.Interface+"."+st.Step)
+		return true
+	})
+	if len(skipped) > 0 {
+		s.history(deploying.history, "These deploy steps are skipped, because no driver of the node has them: "+strings.Join(skipped, ", ")+".", false)
+	}
+	return steps
 }
 
 // withAgent are steps that an agent is booted for, as far as they need one; end is what becomes of the machine then.

@@ -3,6 +3,11 @@
 
 package node
 
+import (
+	"cmp"
+	"fmt"
+)
+
 // Requests about how a machine is set up. The reply of each is nil.
 type (
 	// SetRaidConfig is PUT states/raid: what cleaning and deployment are to make of the disks. The API has checked its
@@ -33,22 +38,83 @@ func (m SetRaidConfig) apply(s *step) (Decision, error) {
 	return s.commit()
 }
 
-// apply accepts the request and then fails, as no driver here can set a boot mode: the failure is found where the BMC would be asked
-// (spec ipmi-driver.md section 5, conductor-rpc.md). The quote that is missing is missing in Ironic's text too.
 func (m SetBootMode) apply(s *step) (Decision, error) {
 	if err := s.locked(m.MsgName()); err != nil {
 		return Decision{}, err
 	}
-	s.fail("conductor", "Failed to change boot mode to '%s: Driver %s does not support set_boot_mode (disabled or not implemented).", m.Mode, s.n.Driver)
-	return s.commit()
+	if !s.management().BootMode {
+		return s.bootModeDone(Effect{Mode: m.Mode}, s.unsupportedOutcome("set_boot_mode"))
+	}
+	if err := s.manageable(m.MsgName(), "set_boot_mode", true); err != nil {
+		return Decision{}, err
+	}
+	return s.beginManagement(VerbBootMode, map[string]any{"target": m.Mode})
 }
 
-// apply fails likewise.
 func (m SetSecureBoot) apply(s *step) (Decision, error) {
 	if err := s.locked(m.MsgName()); err != nil {
 		return Decision{}, err
 	}
-	state := map[bool]string{true: "True", false: "False"}[m.On]
-	s.fail("conductor", "Failed to change secure_boot state to '%s': Driver %s does not support set_secure_boot_state (disabled or not implemented).", state, s.n.Driver)
+	if !s.management().SecureBoot {
+		return s.secureBootDone(Effect{On: m.On}, s.unsupportedOutcome("set_secure_boot_state"))
+	}
+	if err := s.manageable(m.MsgName(), "set_secure_boot_state", true); err != nil {
+		return Decision{}, err
+	}
+	return s.beginManagement(VerbSecureBoot, map[string]any{"target": m.On})
+}
+
+// unsupportedOutcome exists because Ironic accepts these requests for any driver and reports the failure in last_error (spec
+// ipmi-driver.md section 5).
+func (s *step) unsupportedOutcome(feature string) Done {
+	return Done{Err: fmt.Sprintf("Driver %s does not support %s (disabled or not implemented).", s.n.Driver, feature)}
+}
+
+func bootModeEffect(args map[string]any) Effect {
+	return Effect{Kind: SwitchBootMode, Mode: str(args["target"])}
+}
+
+func secureBootEffect(args map[string]any) Effect {
+	on, _ := args["target"].(bool)
+	return Effect{Kind: SwitchSecureBoot, On: on}
+}
+
+func (s *step) bootModeDone(e Effect, m Done) (Decision, error) {
+	s.n.Intent = nil
+	if m.Err != "" { // Ironic's text lacks the closing quote too
+		s.fail("conductor", "Failed to change boot mode to '%s: %s", e.Mode, m.Err)
+		return s.commit()
+	}
+	l := m.Learned
+	s.n.BootMode = e.Mode
+	return s.bootSettingChanged("Boot mode", e.Mode, l != nil && l.BootMode != "" && l.BootMode != e.Mode)
+}
+
+func (s *step) secureBootDone(e Effect, m Done) (Decision, error) {
+	s.n.Intent = nil
+	state := map[bool]string{true: "True", false: "False"}[e.On]
+	if m.Err != "" {
+		s.fail("conductor", "Failed to change secure_boot state to '%s': %s", state, m.Err)
+		return s.commit()
+	}
+	l := m.Learned
+	s.n.SecureBoot = &e.On
+	return s.bootSettingChanged("Secure boot", state, l != nil && l.SecureBoot != nil && *l.SecureBoot != e.On)
+}
+
+// bootSettingChanged notes the change in the history. A pending change does not reboot the machine, which may run a workload.
+func (s *step) bootSettingChanged(setting, value string, pending bool) (Decision, error) {
+	text := fmt.Sprintf("%s was set to '%s'.", setting, value)
+	if pending {
+		text += " The BMC still reports the old value: reboot the machine to apply the change."
+	}
+	s.history("conductor", text, false)
 	return s.commit()
+}
+
+// learnBootSettings caches the boot mode and secure boot state that a driver has read.
+func (s *step) learnBootSettings(l *Learned) {
+	if l != nil {
+		s.n.BootMode, s.n.SecureBoot = cmp.Or(l.BootMode, s.n.BootMode), cmp.Or(l.SecureBoot, s.n.SecureBoot)
+	}
 }

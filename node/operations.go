@@ -68,6 +68,12 @@ func init() { // the rules refer to the table, and the table to the rules
 		VerbConsole:  {effect: consoleEffect, done: (*step).consoleDone, through: []string{"console"}},
 		VerbRelease:  {effect: holdOff, phase: "hold", done: (*step).released},
 
+		VerbAttachMedia: managementOperation(attachEffect, (*step).attachDone),
+		VerbDetachMedia: managementOperation(detachEffect, (*step).detachDone),
+		VerbIndicator:   managementOperation(indicatorEffect, (*step).indicatorDone),
+		VerbBootMode:    managementOperation(bootModeEffect, (*step).bootModeDone),
+		VerbSecureBoot:  managementOperation(secureBootEffect, (*step).secureBootDone),
+
 		VerbVerify: {effect: verifyEffect, phase: "verify", done: (*step).verifyDone, through: []string{"power"}, login: true, readOnly: true, flow: verifying},
 
 		VerbDeploy:   {effect: (*step).nextStep, done: (*step).stepDone, through: []string{"deploy", "power"}, flow: deploying},

@@ -36,6 +36,7 @@ func (s *step) verifyDone(m Done) (Decision, error) {
 	n.Intent = nil
 	from := n.PowerState
 	n.PowerState = m.State
+	s.learnBootSettings(m.Learned)
 	if v, _ := n.Properties["vendor"].(string); v == "" && m.Vendor != "" {
 		n.Properties = With(n.Properties, "vendor", m.Vendor)
 	}

@@ -289,6 +289,9 @@ var requests = func() []Msg {
 		SetRaidConfig{Config: map[string]any{"logical_disks": []any{}}},
 		SetBootMode{"uefi"},
 		SetSecureBoot{true},
+		AttachMedia{Device: MediaCD, URL: "http://images.example/a.iso"},
+		DetachMedia{},
+		SetIndicator{Name: "led@system", State: "off"},
 		Lookup{Token: "t"},
 		Heartbeat{Callback: "https://192.0.2.9:9999", Token: "t"},
 	}

@@ -13,18 +13,21 @@ import (
 // Skills is what a driver can do, as data. Rules and routes ask for a skill and never for an interface's name, so that a new driver
 // changes neither.
 type Skills struct {
-	Kinds         []string    // of interface that the driver serves
-	Pretends      bool        // there is no machine behind it: what it does only goes through the states
-	NMI           bool        // management: inject_nmi
-	Identify      bool        // management: the machine's light
-	EventLog      bool        // management: the machine's own log
-	Indicators    []Indicator // management
-	VendorMethods []string    // vendor: VerbResetBMC, VerbRaw
-	VendorTests   []string    // vendor: methods that ask no machine and only answer
-	Agent         bool        // deploy: an agent that the machine boots installs and cleans it
-	Steps         []StepRow   // of flows, that it runs
-	VIFs          bool        // network: it keeps where virtual interfaces are attached
-	Reach         Reach       // power
+	Kinds         []string  // of interface that the driver serves
+	Pretends      bool      // there is no machine behind it: what it does only goes through the states
+	NMI           bool      // management: inject_nmi
+	Identify      bool      // management: the machine's light
+	EventLog      bool      // management: the machine's own log
+	Indicators    bool      // management: LEDs
+	VirtualMedia  bool      // management
+	BootMode      bool      // management: it can be set
+	SecureBoot    bool      // management: it can be set
+	VendorMethods []string  // vendor: VerbResetBMC, VerbRaw
+	VendorTests   []string  // vendor: methods that ask no machine and only answer
+	Agent         bool      // deploy: an agent that the machine boots installs and cleans it
+	Steps         []StepRow // of flows, that it runs
+	VIFs          bool      // network: it keeps where virtual interfaces are attached
+	Reach         Reach     // power
 }
 
 // StepRow is a step that a driver runs.
@@ -78,13 +81,6 @@ func (d Drivers) step(n *Node, st StepSpec) *StepRow {
 		by = "deploy"
 	}
 	return d.Of(n, by).row(st)
-}
-
-// Indicator is a light of a machine that the API names.
-type Indicator struct {
-	Name, Component string
-	ReadOnly        bool
-	States          []string
 }
 
 // Reach says by which keys a driver finds a node's BMC and logs in to it; zero = it has no BMC.

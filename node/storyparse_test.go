@@ -71,6 +71,7 @@ func message(t *testing.T, name string, f map[string]any) Msg {
 	for _, m := range []Msg{
 		&CreateNode{Node: &Node{}}, &DeleteNode{}, &SetMaintenance{}, &SetPower{}, &SetProvision{}, &SetBootDevice{}, &InjectNMI{},
 		&SetConsole{}, &SetTraits{}, &Release{}, &Activated{}, &RenewPermit{}, &GetBootDevice{},
+		&AttachMedia{}, &DetachMedia{}, &SetIndicator{}, &SetBootMode{}, &SetSecureBoot{},
 		&CallVendor{}, &Identify{}, &Lookup{}, &Heartbeat{},
 	} {
 		if m.MsgName() != name {
@@ -123,7 +124,7 @@ func deref(m Msg) Msg {
 	case *GetBootDevice:
 		return *m
 	default:
-		return m
+		return reflect.ValueOf(m).Elem().Interface().(Msg)
 	}
 }
 

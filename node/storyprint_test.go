@@ -149,6 +149,14 @@ func effect(e Effect) string {
 		text += fmt.Sprintf(", %s.%s as %q", e.Step.Interface, e.Step.Step, e.Task)
 	case SetBoot:
 		text += fmt.Sprintf(", %s persistent=%v", e.Device, e.Persist)
+	case InsertMedia, SwitchIndicator:
+		text += fmt.Sprintf(", %s %s%s", e.Device, e.URL, e.Mode)
+	case EjectMedia:
+		text += fmt.Sprintf(", %v", e.Devices)
+	case SwitchBootMode:
+		text += ", " + e.Mode
+	case SwitchSecureBoot:
+		text += fmt.Sprintf(", %v", e.On)
 	case Verify, SendNMI, HoldOff, ResetBMC, SendRaw, Light, ClearLog, None:
 	}
 	if e.Class != Repeat {

@@ -33,6 +33,7 @@ const (
 	KindTarget     Kind = 14 // Value *inventory.VolumeTarget, ID = UUID
 	KindRule       Kind = 15 // Value *inventory.InspectionRule, ID = UUID
 	KindBIOS       Kind = 16 // Value *inventory.BIOS, ID = UUID of the node
+	KindFirmware   Kind = 20 // Value *inventory.Firmware, ID = UUID of the node
 )
 
 // Info is what a store must know of a kind.
@@ -66,6 +67,7 @@ var kinds = map[Kind]Info{
 	KindTarget:     resource(inventory.VolumeTargetRules, func(x *inventory.VolumeTarget) string { return x.NodeUUID }),
 	KindRule:       resource(inventory.InspectionRuleRules, nil),
 	KindBIOS:       onDisk(resource(inventory.BIOSRules, nil)),
+	KindFirmware:   onDisk(resource(inventory.FirmwareRules, nil)),
 }
 
 // infos is the same by number: each record that is read asks for one.

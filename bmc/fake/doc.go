@@ -16,6 +16,6 @@
 //
 // # Failure
 //
-// Only what Ironic's fake refuses fails: power and boot device values that it does not know, steps that it has not. A
+// The driver refuses unknown values and steps, steps that lack their arguments, and secure boot without UEFI. A
 // delay ends early when the context does.
 package fake

@@ -66,6 +66,7 @@ func New(cfg Config) *bmc.Driver {
 			CleanSteps: []node.StepSpec{{Interface: "vendor", Step: "log_passthrough", Priority: 1}},
 		},
 		Validate: f, Power: f, Boot: f, Console: f, Poller: f, Steps: f, Sensors: f,
+		Media: f, Indicators: f, BootMode: f, SecureBoot: f,
 		Properties: map[string]string{"B1": "B1 description. Required.", "B2": "B2 description. Required."},
 	}
 }
@@ -160,15 +161,31 @@ func (f *driver) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResult, e
 	if s.Step == "log_passthrough" {
 		f.log.Debug("fake vendor step", "node", c.Node.UUID, "args", s.Args)
 	}
-	result := bmc.StepResult{}
-	if s.Interface == "bios" {
-		settings, err := bios(s)
-		if err != nil {
-			return result, err
-		}
-		result.Learned = &node.Learned{BIOS: settings}
+	if err := f.wait(ctx, s.Interface); err != nil {
+		return bmc.StepResult{}, err
 	}
-	return result, f.wait(ctx, s.Interface)
+	if s.Step == stepWait {
+		return bmc.StepResult{Task: stepWait}, nil
+	}
+	var learned node.Learned
+	var err error
+	switch s.Interface {
+	case "bios":
+		learned.BIOS, err = bios(s)
+	case "firmware":
+		learned.Firmware, err = firmware(s)
+	case "raid":
+		learned.RaidConfig, err = raid(c.Node, s)
+	}
+	return bmc.StepResult{Learned: &learned}, err
+}
+
+// stepWait never ends: its node stays in a wait state until an abort or the timeout.
+const stepWait = "trigger_servicewait"
+
+// FollowStep reports that stepWait still runs.
+func (*driver) FollowStep(_ context.Context, _ *node.Node, _ node.StepSpec, task string) (bmc.StepResult, error) {
+	return bmc.StepResult{Task: task}, nil
 }
 
 // Prepare remembers the recorded state: Poll answers with it.

@@ -19,6 +19,10 @@ var Skills = node.Skills{
 		{Interface: "deploy", Step: "prepare"},
 		{Interface: "deploy", Step: "clean_up"},
 		{Interface: "vendor", Step: "log_passthrough"},
+		{Interface: "vendor", Step: stepWait},
+		{Interface: "raid", Step: "create_configuration"},
+		{Interface: "raid", Step: "apply_configuration"},
+		{Interface: "raid", Step: "delete_configuration"},
 		{Interface: "bios", Step: "apply_configuration"},
 		{Interface: "bios", Step: "factory_reset"},
 		{Interface: "bios", Step: "cache_bios_settings"},
@@ -27,10 +31,7 @@ var Skills = node.Skills{
 		{Interface: "rescue", Step: "rescue"},
 		{Interface: "rescue", Step: "unrescue"},
 	},
-	Indicators: []node.Indicator{ // spec fake-driver.md
-		{Name: "led-0@chassis", Component: "chassis", ReadOnly: true, States: []string{"off", "on"}},
-		{Name: "led@system", Component: "system", States: []string{"blinking", "off", "on"}},
-	},
+	Indicators: true, VirtualMedia: true, BootMode: true, SecureBoot: true,
 }
 
 // NoopSkills is what Noop can do. Its network takes every VIF and forgets it, and its storage has no volumes.

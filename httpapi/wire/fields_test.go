@@ -104,6 +104,7 @@ func TestDocs(t *testing.T) {
 	document(&b, "Drivers", Drivers)
 	document(&b, "Conductors", Conductors)
 	document(&b, "BIOS settings", BIOSSettings)
+	document(&b, "Firmware components", FirmwareComponents)
 	document(&b, "History", History)
 	const file = "../../docs/fields.md"
 	if *update {

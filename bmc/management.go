@@ -1,0 +1,56 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package bmc
+
+import (
+	"context"
+
+	"ferrite/node"
+)
+
+// Every setter in this file is of class repeat (S12): it runs again after ErrPermit and after a takeover.
+
+// VirtualMedia connects remote images to a machine as drives. A device is one of node.MediaDevices.
+type VirtualMedia interface {
+	// MediaSlots lists the machine's virtual drives.
+	MediaSlots(ctx context.Context, n *node.Node) ([]node.MediaSlot, error)
+	// AttachMedia inserts an image, replacing the one that the device holds.
+	AttachMedia(ctx context.Context, n *node.Node, device, url string, p Permit) error
+	// DetachMedia ejects the given devices, or all if none is given. An empty drive is not an error.
+	DetachMedia(ctx context.Context, n *node.Node, devices []string, p Permit) error
+}
+
+// Indicators reads and sets a machine's LEDs.
+type Indicators interface {
+	// Indicators lists the LEDs with their current states.
+	Indicators(ctx context.Context, n *node.Node) ([]node.Indicator, error)
+	// SetIndicator sets the LED named "id@component". An unknown name or state is a *node.Error of kind Invalid.
+	SetIndicator(ctx context.Context, n *node.Node, name, state string, p Permit) error
+}
+
+// BootMode reads and sets whether a machine boots by UEFI or by legacy BIOS.
+type BootMode interface {
+	// BootMode returns "uefi", "bios", or "" if the BMC does not report it.
+	BootMode(ctx context.Context, n *node.Node) (string, error)
+	// SetBootMode returns once the BMC has accepted the mode, which may take effect only at the next boot.
+	SetBootMode(ctx context.Context, n *node.Node, mode string, p Permit) error
+}
+
+// SecureBoot reads and sets UEFI secure boot.
+type SecureBoot interface {
+	// SecureBoot returns nil if the BMC does not report the state.
+	SecureBoot(ctx context.Context, n *node.Node) (*bool, error)
+	// SetSecureBoot returns once the BMC has accepted the state, which may take effect only at the next boot.
+	SetSecureBoot(ctx context.Context, n *node.Node, on bool, p Permit) error
+}
+
+// BIOS reads a machine's BIOS settings. Steps change them.
+type BIOS interface {
+	BIOSSettings(ctx context.Context, n *node.Node) ([]node.BIOSSetting, error)
+}
+
+// Firmware reads the versions of a machine's firmware. Steps change them.
+type Firmware interface {
+	FirmwareComponents(ctx context.Context, n *node.Node) ([]node.FirmwareComponent, error)
+}

@@ -1,0 +1,38 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import (
+	"net/http"
+
+	"ferrite/httpapi/wire"
+	"ferrite/inventory"
+	"ferrite/persistence"
+)
+
+// listFirmware shows the versions that verification and firmware steps have reported. It does not ask the BMC.
+func listFirmware(r *request) error {
+	if err := r.allow("detail", "fields"); err != nil {
+		return err
+	}
+	n, err := r.theNode()
+	if err != nil {
+		return err
+	}
+	l, p := listing[inventory.FirmwareComponent]{table: wire.FirmwareComponents, since: 86}, paging[inventory.FirmwareComponent]{}
+	if err := l.fields(r, &p); err != nil {
+		return err
+	}
+	b := append(r.buffer(), `{"firmware":[`...)
+	if x, ok := persistence.One[inventory.Firmware](r.s.cfg.Reader, n.UUID); ok {
+		for i := range x.Components {
+			if i > 0 {
+				b = append(b, ',')
+			}
+			b = wire.FirmwareComponents.Append(b, &r.view, &x.Components[i], p.fields)
+		}
+	}
+	r.json(http.StatusOK, append(b, `]}`...))
+	return nil
+}

@@ -1,0 +1,71 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package inventory
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"ferrite/node"
+)
+
+// Firmware holds the firmware versions of a node's components. The node's owner writes it (S2) when a driver reports them.
+type Firmware struct {
+	UUID       string // of the node
+	Components []FirmwareComponent
+	CreatedAt  time.Time
+	UpdatedAt  time.Time
+
+	Rev     node.Rev // filled by the store
+	Created node.Rev // filled by the store
+}
+
+// FirmwareComponent is the version record of one component. "" is the wire's null.
+type FirmwareComponent struct {
+	Component                   string
+	InitialVersion              string // the first one reported
+	CurrentVersion              string
+	LastVersionFlashed          string // by a step
+	Vendor, Model, SerialNumber string
+	CreatedAt, UpdatedAt        time.Time
+}
+
+// FirmwareRules only describe the record: no request changes it.
+var FirmwareRules = resource(Resource[Firmware]{
+	Object: "firmware", Title: "Firmware",
+	Head: func(x *Firmware) Head { return Head{&x.UUID, &x.CreatedAt, &x.UpdatedAt, &x.Rev, &x.Created} },
+})
+
+// maxComponents bounds the record, whose names come from BMCs and step arguments. The oldest components are dropped first.
+const maxComponents = 256
+
+// Merge returns a copy of x, which may be nil, with the reported versions. Components missing from the report stay, because BMCs
+// omit network cards while the machine is off.
+func (x *Firmware) Merge(uuid string, reported []node.FirmwareComponent, now time.Time) *Firmware {
+	y := &Firmware{UUID: uuid, CreatedAt: now}
+	if x != nil {
+		y.Components, y.CreatedAt, y.UpdatedAt = slices.Clone(x.Components), x.CreatedAt, now
+	}
+	for _, r := range reported {
+		at := slices.IndexFunc(y.Components, func(c FirmwareComponent) bool { return c.Component == r.Component })
+		if at < 0 {
+			y.Components = append(y.Components, FirmwareComponent{Component: r.Component, CreatedAt: now}.with(r))
+			y.Components = y.Components[max(0, len(y.Components)-maxComponents):]
+		} else if c := y.Components[at].with(r); c != y.Components[at] {
+			c.UpdatedAt = now
+			y.Components[at] = c
+		}
+	}
+	return y
+}
+
+func (c FirmwareComponent) with(r node.FirmwareComponent) FirmwareComponent {
+	c.InitialVersion, c.CurrentVersion = cmp.Or(c.InitialVersion, r.Version), cmp.Or(r.Version, c.CurrentVersion)
+	c.Vendor, c.Model, c.SerialNumber = cmp.Or(r.Vendor, c.Vendor), cmp.Or(r.Model, c.Model), cmp.Or(r.SerialNumber, c.SerialNumber)
+	if r.Flashed {
+		c.LastVersionFlashed = r.Version
+	}
+	return c
+}
