@@ -14,7 +14,7 @@ type place struct {
 // suites are no contracts: who uses a contract must not know who fulfils it.
 var (
 	rules     = []string{"node", "inventory"}
-	contracts = append([]string{"bmc", "command", "deploy/agent", "httpapi/wire", "notify", "persistence"}, rules...)
+	contracts = append([]string{"bmc", "command", "deploy/agent", "httpapi/wire", "notify", "persistence", "policy"}, rules...)
 	parts     = append([]string{
 		"actors",
 		"bmc/fake", "bmc/ipmi", "bmc/redfish",
@@ -37,6 +37,7 @@ var house = map[string]place{
 
 	"node":      {0, nil, "the rules of a node: pure, so that they can be replayed and told as stories"},
 	"inventory": {0, []string{"node"}, "the rules of what hangs on a node; it speaks node's words"},
+	"policy":    {0, nil, "who may do what: roles and projects, without HTTP or Keystone"},
 
 	"bmc":                   {1, rules, "what we ask of a BMC, about a node"},
 	"bmc/bmctest":           {1, append([]string{"bmc"}, rules...), "the suite of all drivers knows the contract, no driver"},
@@ -128,7 +129,7 @@ var purity = struct {
 	packages, stdlib, time []string
 	why                    string
 }{
-	[]string{"node", "inventory"},
+	[]string{"node", "inventory", "policy"},
 	[]string{
 		"bytes", "cmp", "crypto/sha1", "crypto/subtle", "encoding/binary", "encoding/hex", "errors", "fmt", "iter", "maps", "math", "math/bits", "net/netip", "reflect",
 		"regexp", "slices", "sort", "strconv", "strings", "time", "unicode", "unicode/utf8",

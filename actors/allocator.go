@@ -139,6 +139,9 @@ func (a *Allocator) fitting(x *inventory.Allocation, free []*node.Node) (fits []
 		}
 		return []*node.Node{n}, ""
 	}
+	if project := x.PlacedOwner; project != "" {
+		free = slices.DeleteFunc(slices.Clone(free), func(n *node.Node) bool { return n.PlacedOwner != project && n.Lessee != project })
+	}
 	fits = free
 	if len(fits) == 0 {
 		why = "no available nodes match the resource class " + x.ResourceClass

@@ -22,9 +22,7 @@ func (c *Client) Backup(ctx context.Context, w io.Writer) (int64, error) {
 		return 0, fmt.Errorf("GET %s: %w", path, err)
 	}
 	q.Header.Set("User-Agent", c.agent)
-	if c.user != "" {
-		q.SetBasicAuth(c.user, c.password)
-	}
+	c.sign(q)
 	long := *c.http
 	long.Timeout = 0 // ctx ends it
 	r, err := long.Do(q)

@@ -43,6 +43,7 @@ type Client struct {
 	agent    string
 	user     string
 	password string
+	token    string
 	tries    int
 	pause    time.Duration
 	poll     time.Duration
@@ -177,9 +178,7 @@ func (c *Client) once(ctx context.Context, method, path string, body []byte, out
 	if body != nil {
 		q.Header.Set("Content-Type", "application/json")
 	}
-	if c.user != "" {
-		q.SetBasicAuth(c.user, c.password)
-	}
+	c.sign(q)
 	r, err := c.http.Do(q)
 	if err != nil {
 		return err // a *url.Error: it names method and URL

@@ -49,9 +49,11 @@ type Config struct {
 	APITLS         *tls.Config    // nil = plain HTTP
 	PublicEndpoint string         `setting:"public_endpoint"` // base of links, "" = from the request
 	APILimits      httpapi.Limits // of what clients can make the API hold
-	AuthStrategy   string         `setting:"auth_strategy"` // "noauth" or "http_basic"
+	AuthStrategy   string         `setting:"auth_strategy"` // "noauth", "http_basic" or "keystone"
 	HtpasswdFile   string         `setting:"htpasswd_file"`
-	PprofListen    string         `setting:"pprof_listen"` // loopback host:port, "" = off
+	RolesFile      string         `setting:"roles_file"`
+	Keystone       Keystone
+	PprofListen    string `setting:"pprof_listen"` // loopback host:port, "" = off
 
 	NATSListen         string      `setting:"nats_listen"`         // embedded server; "" = none
 	NATSHtpasswdFile   string      `setting:"nats_htpasswd_file"`  // who may listen there; "" = everybody
@@ -100,12 +102,17 @@ func (c Config) Validate() error {
 		return fmt.Errorf("name is %q: wanted letters, digits, dots, - and _, 255 at most, like a host's name", c.Name)
 	case c.DataDir == "":
 		return fmt.Errorf("data_dir is empty: wanted a folder for log and state")
-	case c.AuthStrategy != "noauth" && c.AuthStrategy != "http_basic":
-		return fmt.Errorf("auth_strategy is %q: wanted noauth or http_basic", c.AuthStrategy)
+	case c.AuthStrategy != "noauth" && c.AuthStrategy != "http_basic" && c.AuthStrategy != "keystone":
+		return fmt.Errorf("auth_strategy is %q: wanted noauth, http_basic or keystone", c.AuthStrategy)
 	case c.AuthStrategy == "http_basic" && c.HtpasswdFile == "":
 		return fmt.Errorf("auth_strategy is http_basic, but htpasswd_file is empty: wanted a file of user:bcrypt lines")
 	case c.PprofListen != "" && !loopback(c.PprofListen):
 		return fmt.Errorf("pprof_listen is %q: wanted a loopback address", c.PprofListen)
+	}
+	if c.AuthStrategy == "keystone" {
+		if err := c.Keystone.Validate(); err != nil {
+			return err
+		}
 	}
 	if c.Cluster != nil {
 		if err := c.Cluster.Validate(); err != nil {

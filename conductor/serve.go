@@ -27,19 +27,15 @@ import (
 
 // makeAPI makes the HTTP front, which reads the users' file. It answers from answer on; what it is made of comes as waiting.go tells.
 func (c *Conductor) makeAPI() error {
-	file := ""
-	if c.cfg.AuthStrategy == "http_basic" {
-		file = c.cfg.HtpasswdFile
-	}
 	self := member{Hostname: c.cfg.Name, Group: c.cfg.Group, Drivers: c.cfg.Policy.HardwareTypes}
 	c.hardware.policy = c.cfg.Policy
 	c.resources = actors.Resources{Store: &c.shelf, Logger: c.log}
 	c.telling.inner.Store(&notify.Encoder{Host: c.cfg.Name, Level: c.cfg.NotificationLevel, Format: c.cfg.NotificationFormat, Topics: c.cfg.Topics})
-	api, err := httpapi.New(httpapi.Config{
+	api, err := c.cfg.newAPI(httpapi.Config{
 		Commands: entry{c}, Reader: &c.shelf, Health: c, Waits: c.waits, Metrics: c.metricsHandler(),
 		Members:  &members{self: self, store: &c.shelf, alive: c.living, place: c.placement, policy: &c.cfg.Policy},
 		Hardware: &c.hardware, Resources: &c.resources,
-		Logger: c.log, TLS: c.cfg.APITLS, PublicEndpoint: c.cfg.PublicEndpoint, HtpasswdFile: file, Limits: c.cfg.APILimits,
+		Logger: c.log, TLS: c.cfg.APITLS, PublicEndpoint: c.cfg.PublicEndpoint, Limits: c.cfg.APILimits,
 		Confirmed: c.confirmedAt, SensorHealth: c.sensorHealth,
 		Notifications: kept{&c.shelf, &c.telling}, Backups: &c.shelf, Secrets: c.keys, Cluster: admin.API(c.parts),
 	})

@@ -13,6 +13,7 @@ import (
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
+	"ferrite/policy"
 )
 
 // allocations are served with a node in the background: the answer to a POST does not wait for it.
@@ -53,6 +54,9 @@ var allocationRoutes = []route{
 		if err != nil {
 			return err
 		}
+		if err := r.require(policy.Must("allocation:delete"), policy.Target{Owner: x.PlacedOwner}); err != nil {
+			return err
+		}
 		if _, err := sendAllocation(r, x, inventory.Delete[inventory.Allocation]{UUID: x.UUID}); err != nil {
 			return err
 		}
@@ -70,7 +74,7 @@ func (r *request) allocationOfNode(args ...string) (*inventory.Allocation, error
 		return nil, err
 	}
 	x, ok := persistence.One[inventory.Allocation](r.s.cfg.Reader, n.AllocationUUID)
-	if !ok {
+	if !ok || !r.visible(x) {
 		return nil, refuse(node.NotFound, "Node %s has no allocation.", n.UUID)
 	}
 	return x, nil

@@ -150,6 +150,12 @@ func (h *htpasswd) remembered(user, password string) (hash []byte, known, good b
 	return hash, known, good
 }
 
+// knows reports whether the file has a user.
+func (h *htpasswd) knows(user string) bool {
+	_, known, _ := h.remembered(user, "")
+	return known
+}
+
 // check reports whether the password is the user's. The comparison takes as long for unknown users as for known ones.
 func (h *htpasswd) check(user, password string) bool {
 	hash, known, good := h.remembered(user, password)
@@ -224,7 +230,7 @@ func (s *Server) signIn(r *request) (stop bool) {
 	if !ok {
 		return s.unauthorized(r, http.StatusUnauthorized, "Incorrect username or password")
 	}
-	r.user = user
+	r.user, r.who = user, s.roles.of(user)
 	return false
 }
 

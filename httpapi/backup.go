@@ -75,7 +75,7 @@ func (p *patient) Write(b []byte) (int, error) {
 // operator refuses what only those may ask for who run the service: who has signed in, or, where nobody has to, who is
 // on the same machine.
 func (r *request) operator() error {
-	if r.s.auth != nil {
+	if r.s.authenticates() {
 		return nil
 	}
 	switch a := r.ctx.RemoteAddr().(type) {

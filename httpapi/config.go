@@ -114,6 +114,9 @@ type Config struct {
 	TLS            *tls.Config   // nil = plain HTTP
 	PublicEndpoint string        // base of all links, "http://host:6385"; "" = as the request has it
 	HtpasswdFile   string        // http_basic with this file; "" = noauth
+	RolesFile      string        // roles of its users; "" = all are admins
+	Tokens         Tokens        // Keystone tokens instead of http_basic; nil = none
+	ServiceProject string        // the role service in this project counts as system member; "" = in none
 	ReadWait       time.Duration // how long a read index may take (R4); 0 = 2 s
 	CommandWait    time.Duration // how long a change may take, BMC calls included; 0 = 90 s
 	StaleAfter     time.Duration // after a silence of the log's leader for so long, reads are served stale (R4); 0 = 10 s

@@ -18,6 +18,9 @@ func (r *request) theNode() (*node.Node, error) { return r.served(r.findNode(r.p
 // served refuses a node that no conductor looks after where Ironic would ask its conductor, even if the record has the answer
 // (spec power.md section 1 row 2).
 func (r *request) served(n *node.Node, err error) (*node.Node, error) {
+	if err == nil { // the node may come from the query, or have changed since authorize
+		err = r.require(r.route.rule, targetOf(n))
+	}
 	if err == nil && r.route.asks {
 		err = r.s.cfg.Members.Served(n)
 	}
@@ -54,7 +57,7 @@ func (r *request) lookupNode(ident string) *node.Node {
 		uuid = k.ID
 	}
 	n, ok := r.s.cfg.Reader.Node(uuid)
-	if !ok {
+	if !ok || !r.sees(n) {
 		return nil
 	}
 	r.node = n.UUID

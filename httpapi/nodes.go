@@ -27,6 +27,9 @@ func createNode(r *request) error {
 	if n.UUID == "" {
 		n.UUID = uuid.NewString()
 	}
+	if err := r.admitNode(n); err != nil {
+		return err
+	}
 	if err := r.references(n); err != nil {
 		return err
 	}
@@ -130,6 +133,9 @@ func patchNode(r *request) error {
 
 // update applies ops to n and hands the result to its owner.
 func (r *request) update(n *node.Node, ops []wire.Op, reset bool) (*node.Node, error) {
+	if err := authorizePatch(r.who, n, ops); err != nil {
+		return nil, err
+	}
 	m, err := wire.PatchNode(n, ops, r.minor())
 	if err != nil {
 		return nil, err

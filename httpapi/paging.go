@@ -96,7 +96,7 @@ func (l *listing[T]) paging(r *request) (paging[T], error) {
 	}
 	if marker, ok := r.arg("marker"); ok && marker != "" {
 		var err error
-		if p.after, _ = r.s.markers.find(markerKey(l.envelope+l.of, p.sortKey, marker)).(*T); p.after == nil {
+		if p.after, _ = r.s.markers.find(markerKey(l.envelope+l.of, p.sortKey, marker)).(*T); p.after == nil || !r.visible(p.after) {
 			p.after, err = l.find(marker)
 		}
 		if err != nil {
@@ -166,6 +166,9 @@ func (l *listing[T]) answer(r *request) error {
 	p, err := l.paging(r)
 	if err != nil {
 		return err
+	}
+	if !r.who.System { // A2
+		l.keep = append(l.keep, func(x *T) bool { return r.visible(x) })
 	}
 	items := l.collect(&p)
 	if l.ask != nil {

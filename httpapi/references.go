@@ -40,7 +40,7 @@ func (r *request) named(to wire.Target, ident string) (string, error) {
 			found = c.UUID
 		}
 	case wire.ToPortgroup:
-		if g, ok := persistence.One[inventory.Portgroup](r.s.cfg.Reader, strings.ToLower(ident)); ok {
+		if g, ok := persistence.One[inventory.Portgroup](r.s.cfg.Reader, strings.ToLower(ident)); ok && r.visible(g) {
 			found = g.UUID
 		}
 	}

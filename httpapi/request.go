@@ -14,6 +14,7 @@ import (
 
 	"ferrite/httpapi/wire"
 	"ferrite/node"
+	"ferrite/policy"
 )
 
 // request is one request being answered; owned by its connection's goroutine and pooled.
@@ -34,6 +35,8 @@ type request struct {
 	body    []byte  // what the body is read into
 	working *places // where it holds a place, nil = nowhere
 	bulk    bool    // it holds one of those for bulk too
+
+	who policy.Principal // roles and scope of the caller
 }
 
 type pair struct{ key, value string }

@@ -91,12 +91,12 @@ func (k *resource[T]) one(r *request, ident string) (*T, error) {
 		if k.find == nil {
 			return nil, invalid("Expected a UUID but received %s.", ident)
 		}
-		if x, err := k.find(r, ident); x != nil || err != nil {
+		if x, err := k.find(r, ident); err != nil || x != nil && r.visible(x) {
 			return x, err
 		}
 		id = ""
 	}
-	if x, ok := persistence.One[T](r.s.cfg.Reader, id); ok {
+	if x, ok := persistence.One[T](r.s.cfg.Reader, id); ok && r.visible(x) {
 		return x, nil
 	}
 	return nil, refuse(node.NotFound, "%s %s could not be found.", k.rules.Title, ident)
@@ -108,6 +108,13 @@ func (k *resource[T]) answer(r *request, status int, x *T, fields []*wire.Field[
 
 // carry hands a message to who carries it out.
 func (k *resource[T]) carry(r *request, old *T, m node.Msg) (*T, error) {
+	err := r.authorizeChange(old)
+	if update, ok := m.(inventory.Update[T]); ok && err == nil {
+		err = r.authorizeChange(update.Want)
+	}
+	if err != nil {
+		return nil, err
+	}
 	if k.send != nil {
 		return k.send(r, old, m)
 	}
@@ -138,6 +145,7 @@ func (k *resource[T]) create(r *request) error {
 	if err := k.table.Create(x, body, r.minor()); err != nil {
 		return err
 	}
+	r.defaultOwner(x)
 	if err := resolve(r, k.table, x); err != nil {
 		return err
 	}

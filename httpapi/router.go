@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"ferrite/node"
+	"ferrite/policy"
 )
 
 // hidden says what a request of an older microversion than the route's is told.
@@ -36,6 +37,8 @@ type route struct {
 	local   bool      // needs no read index: it tells nothing of the store
 	always  bool      // is answered by a conductor that still waits for others, too
 	rank    node.Rank // who goes first when more is asked than can be done
+
+	rule *policy.Rule // newRouter takes it from routeRules
 }
 
 // name is what metrics call the route.
@@ -54,6 +57,7 @@ func newRouter(routes []route) *branch {
 	root := &branch{}
 	for i := range routes {
 		t := &routes[i]
+		t.rule = ruleOf(t)
 		for _, segs := range t.ways() {
 			b := root
 			for _, seg := range segs {

@@ -107,6 +107,7 @@ func routes() []route {
 		{method: get, path: "/x/cluster/owners/{node}", handle: showOwner},
 		{method: put, path: "/x/cluster/self", handle: setSelf, local: true, rank: command},
 		{method: del, path: "/x/cluster/members/{conductor}", handle: evictMember, local: true, rank: command},
+		{method: get, path: "/x/policy/explain", handle: explainPolicy},
 		{method: get, path: "/x/secrets", handle: showKey, local: true},
 		{method: post, path: "/x/secrets/rotate", handle: rotateKey, local: true},
 		{method: post, path: "/x/secrets/drop", handle: dropKey, local: true},

@@ -22,6 +22,7 @@ import (
 	"github.com/valyala/fasthttp/fasthttpadaptor"
 
 	"ferrite/httpapi/wire"
+	"ferrite/policy"
 )
 
 // Server is the API of one conductor.
@@ -29,7 +30,8 @@ type Server struct {
 	cfg      Config
 	kinds    []kind // resources that are served
 	router   *branch
-	auth     *htpasswd // nil = noauth
+	auth     *htpasswd // nil = not http_basic
+	roles    rolesFile
 	http     *fasthttp.Server
 	metrics  fasthttp.RequestHandler // nil = none
 	requests sync.Pool               // *request
@@ -49,6 +51,8 @@ type Server struct {
 	stopped   bool
 
 	leaving atomic.Bool // clients are asked to go
+
+	keystoneWarned atomic.Int64 // Unix minute of the last warning about Keystone
 }
 
 // New makes a server; it answers once Serve is called. An error names the setting that cannot be.
@@ -79,6 +83,12 @@ func New(cfg Config) (*Server, error) {
 		s.auth = newHtpasswd(cfg.HtpasswdFile, cfg.Logger)
 		if err := s.auth.usable(); err != nil {
 			return nil, err
+		}
+	}
+	if cfg.RolesFile != "" {
+		s.roles.name, s.roles.log = cfg.RolesFile, s.cfg.Logger
+		if err := s.roles.refresh(); err != nil {
+			return nil, fmt.Errorf("roles_file: %w", err)
 		}
 	}
 	if cfg.Metrics != nil {
@@ -137,6 +147,9 @@ func (s *Server) Leave() { s.leaving.Store(true) }
 // Shutdown takes no new connections and waits for requests under way, at most until ctx ends.
 func (s *Server) Shutdown(ctx context.Context) error {
 	s.end()
+	if s.cfg.Tokens != nil {
+		defer s.cfg.Tokens.Close()
+	}
 	s.mu.Lock()
 	s.stopped = true
 	waiting := false
@@ -184,6 +197,7 @@ func (s *Server) Handler(ctx *fasthttp.RequestCtx) {
 		s.gate.works(r.conn)
 	}
 	r.ctx, r.route, r.user, r.node, r.params = ctx, nil, "", "", r.params[:0]
+	r.who, r.view.Redact = policy.Principal{}, nil
 	r.version = wire.Version{Minor: wire.MinMinor}
 	r.id = "req-" + uuid.NewString()
 	r.global = callersID(&ctx.Request.Header, r.id)
@@ -229,7 +243,7 @@ func (s *Server) finish(r *request, start time.Time) {
 // ofAgents are the resources that nobody signs in for: agents have tokens of their own (spec api-rules.md).
 var ofAgents = map[string]bool{"lookup": true, "heartbeat": true}
 
-// answer is the way of a request: auth, version, route, read index, handler.
+// answer is the way of a request: auth, version, route, read index, policy, handler.
 func (s *Server) answer(r *request) error {
 	path := r.path()
 	segs, ok := split(path)
@@ -248,10 +262,8 @@ func (s *Server) answer(r *request) error {
 	if v1 {
 		segs = segs[1:]
 	}
-	if s.auth != nil && !root && !(v1 && (len(segs) == 0 || ofAgents[segs[0]])) {
-		if stop := s.signIn(r); stop {
-			return nil
-		}
+	if stop := s.authenticate(r, root || v1 && (len(segs) == 0 || ofAgents[segs[0]])); stop {
+		return nil
 	}
 	if err := s.negotiate(r, root || v1 && len(segs) == 0); err != nil {
 		return err
@@ -277,6 +289,9 @@ func (s *Server) answer(r *request) error {
 		if err := s.fresh(r); err != nil {
 			return err
 		}
+	}
+	if err := r.authorize(); err != nil {
+		return err
 	}
 	if err := r.enter(); err != nil {
 		return err

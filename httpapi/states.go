@@ -123,6 +123,9 @@ func setProvision(r *request) error {
 	if err != nil {
 		return err
 	}
+	if err := authorizeSteps(r.who, n, slices.Concat(m.CleanSteps, m.DeploySteps, m.ServiceSteps)); err != nil {
+		return err
+	}
 	if since, _ := node.VerbSince(target, n.ProvisionState); since > r.minor() {
 		return tooNew("target "+target+" in state "+string(n.ProvisionState), since)
 	}

@@ -34,7 +34,7 @@ func listChildren(r *request) error {
 	}
 	children := []string{}
 	r.s.cfg.Reader.Nodes(nil, func(c *node.Node) bool {
-		if c.ParentNode == n.UUID {
+		if c.ParentNode == n.UUID && r.sees(c) {
 			children = append(children, c.UUID)
 		}
 		return true

@@ -28,6 +28,8 @@ contents:
   - {src: docs/OPERATIONS.md, dst: /usr/share/doc/ferrite/OPERATIONS.md, file_info: {mode: 0644}}
   - {src: docs/CLUSTER.md, dst: /usr/share/doc/ferrite/CLUSTER.md, file_info: {mode: 0644}}
   - {src: docs/BACKUP.md, dst: /usr/share/doc/ferrite/BACKUP.md, file_info: {mode: 0644}}
+  - {src: docs/AUTH.md, dst: /usr/share/doc/ferrite/AUTH.md, file_info: {mode: 0644}}
+  - {src: docs/policy.md, dst: /usr/share/doc/ferrite/policy.md, file_info: {mode: 0644}}
   - {src: docs/BMCS.md, dst: /usr/share/doc/ferrite/BMCS.md, file_info: {mode: 0644}}
   - {src: docs/DEPLOY.md, dst: /usr/share/doc/ferrite/DEPLOY.md, file_info: {mode: 0644}}
   - {src: docs/AGENTS.md, dst: /usr/share/doc/ferrite/AGENTS.md, file_info: {mode: 0644}}

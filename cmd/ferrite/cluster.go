@@ -26,6 +26,7 @@ Environment:
   FERRITE_API           where the API of any conductor is, like --api
   FERRITE_API_USER      user for http_basic, like --user
   FERRITE_API_PASSWORD  that user's password, like --password-file
+  FERRITE_API_TOKEN     Keystone token, from "openstack token issue -f value -c id"
   FERRITE_API_CA        certificate authority for https, like --ca-file`
 
 func newCluster() *cobra.Command {

@@ -145,6 +145,9 @@ func (t *apiTarget) get(ctx context.Context, path string) (status int, body []by
 	q.Header.Set("User-Agent", "ferrite-doctor/"+version)
 	q.Header.Set("X-OpenStack-Ironic-API-Version", wire.VersionString(wire.MaxMinor))
 	q.Header.Set(headerStale, "1")
+	if token := apiToken(); token != "" {
+		q.Header.Set("X-Auth-Token", token)
+	}
 	if t.user != "" {
 		q.SetBasicAuth(t.user, t.password)
 	}

@@ -30,6 +30,8 @@ func lookAtFiles(s *config.Config) []fileLook {
 		read    func(string) ([]textfile.Remark, error)
 	}{
 		{"htpasswd_file", users},
+		{"roles_file", func(file string) ([]textfile.Remark, error) { return nil, conductor.CheckRoles(file) }},
+		{"keystone_authtoken.cafile", textfile.Unread},
 		{"nats_htpasswd_file", users},
 		{"api_tls_cert", textfile.Unread},
 		{"tls_ca", textfile.Unread},
@@ -41,7 +43,7 @@ func lookAtFiles(s *config.Config) []fileLook {
 		}},
 	} {
 		file := s.String(f.setting)
-		if file == "" || f.setting == "htpasswd_file" && s.String("auth_strategy") != "http_basic" {
+		if file == "" || (f.setting == "htpasswd_file" || f.setting == "roles_file") && s.String("auth_strategy") != "http_basic" {
 			continue
 		}
 		remarks, err := f.read(file)

@@ -37,6 +37,7 @@ Environment:
   FERRITE_API           where the API is, like --api
   FERRITE_API_USER      user for http_basic, like --user
   FERRITE_API_PASSWORD  that user's password, like --password-file
+  FERRITE_API_TOKEN     Keystone token, from "openstack token issue -f value -c id"
   FERRITE_API_CA        certificate authority for https, like --ca-file`
 
 // apiFlags say where the API is and who asks.
@@ -107,6 +108,7 @@ func (a *apiFlags) client(more ...client.Option) (*client.Client, error) {
 		return nil, err
 	}
 	opts := []client.Option{client.WithUserAgent("ferrite-node/" + version), client.WithPoll(500 * time.Millisecond), client.WithStale(tellStale(os.Stderr))}
+	opts = append(opts, client.WithToken(apiToken()))
 	if w.user != "" {
 		opts = append(opts, client.WithBasicAuth(w.user, w.password))
 	}
@@ -115,6 +117,9 @@ func (a *apiFlags) client(more ...client.Option) (*client.Client, error) {
 	}
 	return client.New(w.base.String(), append(opts, more...)...), nil
 }
+
+// apiToken is the Keystone token to send, "" = none.
+func apiToken() string { return strings.TrimSpace(os.Getenv("FERRITE_API_TOKEN")) }
 
 // tellStale makes what says on w, once, that an answer is what was known some time ago (R4).
 func tellStale(w io.Writer) func(time.Duration) {
@@ -187,7 +192,7 @@ func explain(err error, a *apiFlags) error {
 	case err == nil:
 		return nil
 	case status == 401:
-		return fmt.Errorf("%w: sign in with --user and --password-file, or FERRITE_API_USER and FERRITE_API_PASSWORD", err)
+		return fmt.Errorf("%w: sign in with --user and --password-file, or FERRITE_API_USER and FERRITE_API_PASSWORD; with Keystone set FERRITE_API_TOKEN", err)
 	case isMissing(err):
 		return fmt.Errorf("%w: \"ferrite node list\" shows what there is", err)
 	case errors.As(err, new(x509.UnknownAuthorityError)):

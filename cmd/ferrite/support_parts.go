@@ -159,7 +159,7 @@ func (b *bundle) store() (string, error) {
 
 // checkRunning reads a backup and keeps nothing of it.
 func checkRunning(ctx context.Context, api *apiTarget) (*archive.Report, error) {
-	opts := []client.Option{client.WithUserAgent("ferrite-support/" + version), client.WithHTTPClient(api.http)}
+	opts := []client.Option{client.WithUserAgent("ferrite-support/" + version), client.WithHTTPClient(api.http), client.WithToken(apiToken())}
 	if api.user != "" {
 		opts = append(opts, client.WithBasicAuth(api.user, api.password))
 	}

@@ -16,7 +16,7 @@ import (
 // knownSecrets are all that can be known here: of the settings, the environment, command lines and the files that settings
 // name, of this process and of the conductor's.
 func knownSecrets(e *examination) *redact.Redactor {
-	r := redact.New(e.api.password)
+	r := redact.New(e.api.password, apiToken())
 	for _, row := range e.settings.Effective() {
 		r.Learn([]string{row.Key + "=" + row.Value})
 	}

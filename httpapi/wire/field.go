@@ -75,6 +75,9 @@ type View struct {
 	Confirmed func(uuid string) time.Time
 	// Health tells what a node's sensors said when they were read last, nil = nothing; nil = nothing ever.
 	Health func(uuid string) *node.Health
+	// Redact returns the JSON to show instead of a field of x, "" = the value. If it is set, the encoded form is for one
+	// caller and must not be shared.
+	Redact func(x any, field string) string
 
 	base []byte // escaped for JSON
 }

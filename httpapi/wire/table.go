@@ -95,9 +95,19 @@ func (t *Table[T]) Append(b []byte, v *View, x *T, fields []*Field[T]) []byte {
 			b = append(b, ',')
 		}
 		b = append(append(append(b, '"'), f.Name...), `":`...)
-		b = f.Append(b, v, x)
+		b = f.Show(b, v, x)
 	}
 	return append(b, '}')
+}
+
+// Show appends the field's value, or its replacement if the view redacts it.
+func (f *Field[T]) Show(b []byte, v *View, x *T) []byte {
+	if v.Redact != nil {
+		if text := v.Redact(x, f.Name); text != "" {
+			return append(b, text...)
+		}
+	}
+	return f.Append(b, v, x)
 }
 
 // Names are the wire names of fields, links left out, as ?fields= would have them.

@@ -19,6 +19,9 @@ func (c *Config) settle() {
 	if c.String("htpasswd_file") != "" && c.String("auth_strategy") == "noauth" {
 		c.notes = append(c.notes, "htpasswd_file has no effect: auth_strategy is noauth, so nobody is asked who he is; http_basic asks")
 	}
+	if c.String("roles_file") != "" && c.String("auth_strategy") != "http_basic" {
+		c.notes = append(c.notes, "roles_file has no effect: it is for auth_strategy http_basic")
+	}
 }
 
 // rule is one thing that must hold: broken reports whether it does not, and says what was wanted.

@@ -78,7 +78,7 @@ func TestIronicsOwnFile(t *testing.T) {
 
 func TestINIErrors(t *testing.T) {
 	for text, want := range map[string]string{
-		"[DEFAULT]\nauth_strategy = keystone\n":         `line 2: auth_strategy is "keystone": wanted one of noauth, http_basic`,
+		"[DEFAULT]\nauth_strategy = kerberos\n":         `line 2: auth_strategy is "kerberos": wanted one of noauth, http_basic`,
 		"[DEFAULT]\nhost = a\nhost = b\n":               "line 3: name is given twice: it is in line 2 already",
 		"[DEFAULT]\nhost = $my_ip\n":                    "line 2: host: holds a $ with a name behind it",
 		"[nova]\npassword = a${B}c\n":                   "line 2: nova.password: holds a $ with a name behind it",

@@ -9,8 +9,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"strings"
 	"time"
+
+	"ferrite/internal/keystone"
 )
 
 // early is how long before its end a token is replaced.
@@ -23,77 +24,22 @@ type token struct {
 	endpoint string
 }
 
-// The parts of a Keystone request. Of an id and a name the id is sent.
-type (
-	domain struct {
-		ID   string `json:"id,omitempty"`
-		Name string `json:"name,omitempty"`
-	}
-	named struct {
-		ID     string  `json:"id,omitempty"`
-		Name   string  `json:"name,omitempty"`
-		Domain *domain `json:"domain,omitempty"`
-	}
-	user struct {
-		named
-		Password string `json:"password,omitempty"`
-	}
-	passwordAuth struct {
-		User user `json:"user"`
-	}
-	credentialAuth struct {
-		ID     string `json:"id,omitempty"`
-		Name   string `json:"name,omitempty"`
-		Secret string `json:"secret"`
-		User   *named `json:"user,omitempty"`
-	}
-	identity struct {
-		Methods    []string        `json:"methods"`
-		Password   *passwordAuth   `json:"password,omitempty"`
-		Credential *credentialAuth `json:"application_credential,omitempty"`
-	}
-	scope struct {
-		Project named `json:"project"`
-	}
-	authRequest struct {
-		Auth struct {
-			Identity identity `json:"identity"`
-			Scope    *scope   `json:"scope,omitempty"`
-		} `json:"auth"`
-	}
-	authAnswer struct {
-		Token struct {
-			ExpiresAt time.Time `json:"expires_at"`
-			Catalog   []service `json:"catalog"`
-		} `json:"token"`
-	}
-)
-
-// within names something in a domain.
-func within(name, domainID, domainName string) named {
-	if domainID != "" {
-		return named{Name: name, Domain: &domain{ID: domainID}}
-	}
-	return named{Name: name, Domain: &domain{Name: cmp.Or(domainName, "Default")}}
+// authAnswer is the part of Keystone's answer that the callback needs.
+type authAnswer struct {
+	Token struct {
+		ExpiresAt time.Time `json:"expires_at"`
+		Catalog   []service `json:"catalog"`
+	} `json:"token"`
 }
 
 // request is how this configuration asks for a token.
-func (c Config) request() (q authRequest) {
-	who := within(c.User, c.UserDomainID, c.UserDomain)
-	if c.Auth == ApplicationCredential { // it has its project in it
-		a := &credentialAuth{ID: c.CredentialID, Secret: c.CredentialSecret}
-		if a.ID == "" {
-			a.Name, a.User = c.CredentialName, &who
-		}
-		q.Auth.Identity = identity{Methods: []string{"application_credential"}, Credential: a}
-		return q
-	}
-	q.Auth.Identity = identity{Methods: []string{"password"}, Password: &passwordAuth{user{who, c.Password}}}
-	q.Auth.Scope = &scope{within(c.Project, c.ProjectDomainID, c.ProjectDomain)}
-	if c.ProjectID != "" {
-		q.Auth.Scope.Project = named{ID: c.ProjectID}
-	}
-	return q
+func (c Config) request() any {
+	return keystone.Login{
+		User: c.User, Password: c.Password, UserDomainID: c.UserDomainID, UserDomain: c.UserDomain,
+		ProjectID: c.ProjectID, Project: c.Project, ProjectDomainID: c.ProjectDomainID, ProjectDomain: c.ProjectDomain,
+		ByCredential: c.Auth == ApplicationCredential,
+		CredentialID: c.CredentialID, CredentialName: c.CredentialName, CredentialSecret: c.CredentialSecret,
+	}.Request()
 }
 
 // who names the login in errors.
@@ -119,11 +65,7 @@ func (c *Caller) sign(ctx context.Context) (key, endpoint string, err error) {
 
 // authenticate asks Keystone for a token (API v3), and finds Nova.
 func (c *Caller) authenticate(ctx context.Context) (token, error) {
-	base := strings.TrimRight(c.cfg.AuthURL, "/")
-	if !strings.HasSuffix(base, "/v3") {
-		base += "/v3"
-	}
-	answer, err := c.post(ctx, base+"/auth/tokens", nil, c.cfg.request())
+	answer, err := c.post(ctx, keystone.TokensURL(c.cfg.AuthURL), nil, c.cfg.request())
 	if err != nil {
 		return token{}, err
 	}

@@ -1,0 +1,42 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package client
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+)
+
+// WithToken sends a Keystone token with every request (auth_strategy keystone); "" sends none.
+func WithToken(token string) Option { return func(c *Client) { c.token = token } }
+
+// sign adds the client's credentials to a request.
+func (c *Client) sign(q *http.Request) {
+	if c.user != "" {
+		q.SetBasicAuth(c.user, c.password)
+	}
+	if c.token != "" {
+		q.Header.Set("X-Auth-Token", c.token)
+	}
+}
+
+// Explanation says whether the policy allows an action, and why.
+type Explanation struct {
+	Allowed bool   `json:"allowed"`
+	Rule    string `json:"rule"`
+	Needs   string `json:"needs"`  // the least roles that the rule allows
+	Has     string `json:"has"`    // the user's role and scope
+	Source  string `json:"source"` // where that role comes from
+	Owner   string `json:"owner"`  // project that owns the node
+	Lessee  string `json:"lessee"` // project that leases it
+}
+
+// ExplainPolicy asks whether a user ("" = the caller) may apply a verb or rule to a node ("" = any that the user's project owns).
+func (c *Client) ExplainPolicy(ctx context.Context, user, verb, ident string) (Explanation, error) {
+	var e Explanation
+	query := url.Values{"user": {user}, "verb": {verb}, "node": {ident}}
+	err := c.call(ctx, http.MethodGet, "/v1/x/policy/explain?"+query.Encode(), nil, &e)
+	return e, err
+}

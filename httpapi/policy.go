@@ -1,0 +1,77 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import (
+	"strings"
+
+	"ferrite/node"
+	"ferrite/policy"
+)
+
+// authenticates reports whether callers must identify themselves.
+func (s *Server) authenticates() bool { return s.auth != nil || s.cfg.Tokens != nil }
+
+// authenticate sets the request's principal, or answers the request. The policy does not restrict public routes, which check
+// agent tokens themselves.
+func (s *Server) authenticate(r *request, public bool) (stop bool) {
+	switch {
+	case public || !s.authenticates():
+		r.who = policy.SystemAdmin()
+	case s.cfg.Tokens != nil:
+		stop = s.checkToken(r)
+	default:
+		stop = s.signIn(r)
+	}
+	if !r.who.System {
+		r.view.Redact = redactor(r.who, s.cfg.Reader)
+	}
+	return stop
+}
+
+// authorize applies the route's rule before the handler runs (A1). With a node in the path it checks that node. Otherwise it
+// checks that the caller could act on a resource of its own project, and the lookup of the resource checks the rest.
+func (r *request) authorize() error {
+	rule := r.route.rule
+	if !r.who.System && strings.Contains(r.route.path, "/nodes/{node}") {
+		n, err := r.findNode(r.param(0))
+		if err != nil {
+			return err
+		}
+		return r.require(rule, targetOf(n))
+	}
+	if !rule.Allows(r.who, policy.Target{Owner: r.who.Project}) {
+		return denied(rule, r.who.String())
+	}
+	return nil
+}
+
+// require returns a 403 unless the rule allows the caller to act on t.
+func (r *request) require(rule *policy.Rule, t policy.Target) error {
+	if rule.Allows(r.who, t) {
+		return nil
+	}
+	return denied(rule, r.who.Position(t))
+}
+
+func denied(rule *policy.Rule, found string) error {
+	return refuse(node.Forbidden, "Access was denied to the following resource: baremetal:%s. Wanted %s; found %s.", rule.Name, rule.Needs(), found)
+}
+
+func targetOf(n *node.Node) policy.Target {
+	return policy.Target{Owner: n.PlacedOwner, Lessee: n.Lessee}
+}
+
+// nodeTarget returns the target of a node by its UUID. A deleted node belongs to no project.
+func nodeTarget(store Reader, uuid string) policy.Target {
+	if n, ok := store.Node(uuid); ok {
+		return targetOf(n)
+	}
+	return policy.Target{}
+}
+
+var getNode = policy.Must("node:get")
+
+// sees reports whether a node exists for the caller (A2).
+func (r *request) sees(n *node.Node) bool { return getNode.Allows(r.who, targetOf(n)) }

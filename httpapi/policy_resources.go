@@ -1,0 +1,68 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import (
+	"cmp"
+
+	"ferrite/inventory"
+	"ferrite/node"
+	"ferrite/policy"
+)
+
+// access describes a resource other than a node to the policy: the projects that it belongs to and the rule for reading it.
+// The rule is nil for kinds that belong to no project; only the rules of their routes guard those.
+func access(store Reader, x any) (policy.Target, *policy.Rule) {
+	switch x := x.(type) {
+	case *inventory.Port:
+		return nodeTarget(store, x.NodeUUID), policy.Must("port:get")
+	case *inventory.Portgroup:
+		return nodeTarget(store, x.NodeUUID), policy.Must("portgroup:get")
+	case *inventory.VolumeConnector:
+		return nodeTarget(store, x.NodeUUID), policy.Must("volume:get")
+	case *inventory.VolumeTarget:
+		return nodeTarget(store, x.NodeUUID), policy.Must("volume:get")
+	case *inventory.Allocation:
+		return policy.Target{Owner: x.PlacedOwner}, policy.Must("allocation:get")
+	case *inventory.Runbook:
+		return policy.Target{Owner: x.PlacedOwner}, policy.Must("runbook:get")
+	default:
+		return policy.Target{}, nil
+	}
+}
+
+// visible reports whether a resource exists for a caller that has passed the route's rule (A2).
+func (r *request) visible(x any) bool {
+	if r.who.System {
+		return true
+	}
+	if n, ok := x.(*node.Node); ok {
+		return r.sees(n)
+	}
+	if book, ok := x.(*inventory.Runbook); ok && book.Public {
+		return true
+	}
+	t, read := access(r.s.cfg.Reader, x)
+	return read == nil || read.Allows(r.who, t)
+}
+
+// defaultOwner makes the caller's project the owner of a new resource that names none.
+func (r *request) defaultOwner(x any) {
+	switch x := x.(type) {
+	case *inventory.Allocation:
+		x.PlacedOwner = cmp.Or(x.PlacedOwner, r.who.Project)
+	case *inventory.Runbook:
+		x.PlacedOwner = cmp.Or(x.PlacedOwner, r.who.Project)
+	}
+}
+
+// authorizeChange applies the route's rule to a resource. An update is checked before and after, so that it cannot move a
+// resource to a node or project on which the caller has no such right.
+func (r *request) authorizeChange(x any) error {
+	t, _ := access(r.s.cfg.Reader, x)
+	if book, ok := x.(*inventory.Runbook); ok && book.Public {
+		return r.require(policy.Must("runbook:update:public"), t)
+	}
+	return r.require(r.route.rule, t)
+}

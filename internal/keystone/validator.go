@@ -1,0 +1,123 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package keystone
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"crypto/tls"
+	"errors"
+	"net/http"
+	"strings"
+	"sync"
+	"time"
+
+	lru "github.com/hashicorp/golang-lru/v2"
+	"golang.org/x/sync/singleflight"
+)
+
+// ErrInvalid means that a token is unknown, revoked or expired.
+var ErrInvalid = errors.New("the token is not valid")
+
+const (
+	maxCached      = 10_000           // valid tokens, and as many rejected ones
+	maxConnections = 16               // to Keystone
+	maxToken       = 4096             // bytes
+	rejectedFor    = 10 * time.Second // short: a Keystone replica may not know a new token yet
+)
+
+// Token is what Keystone says about a valid token.
+type Token struct {
+	User               string
+	Roles              []string
+	System             bool   // scoped to the whole system
+	ProjectID, Project string // "" = not scoped to a project
+	ServiceDomain      bool   // the project is in the same domain as the validator's own
+	Expires            time.Time
+
+	domain string // ID of the project's domain
+}
+
+type digest = [sha256.Size]byte
+
+type cached struct {
+	token Token
+	until time.Time
+}
+
+// Validator validates tokens.
+type Validator struct {
+	cfg  Config
+	http *http.Client
+	now  func() time.Time
+
+	// The caches are separate so that a flood of bad tokens cannot evict the good ones.
+	valid    *lru.Cache[digest, cached]
+	rejected *lru.Cache[digest, time.Time]
+	flights  singleflight.Group
+
+	mu  sync.Mutex // guards own, and is held while signing in
+	own session
+}
+
+// NewValidator returns a validator. It contacts Keystone only when it gets a token.
+func NewValidator(cfg Config) (*Validator, error) {
+	if err := cfg.Validate(); err != nil {
+		return nil, err
+	}
+	v := &Validator{cfg: cfg, now: time.Now, http: &http.Client{
+		// A redirect would carry the tokens to another server.
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+		Transport: &http.Transport{
+			Proxy:           http.ProxyFromEnvironment,
+			TLSClientConfig: &tls.Config{RootCAs: cfg.Roots, MinVersion: tls.VersionTLS12}, TLSHandshakeTimeout: cfg.Timeout,
+			MaxConnsPerHost: maxConnections, MaxIdleConnsPerHost: maxConnections, IdleConnTimeout: time.Minute,
+		},
+	}}
+	v.valid, _ = lru.New[digest, cached](maxCached) // fails only for a size below 1
+	v.rejected, _ = lru.New[digest, time.Time](maxCached)
+	return v, nil
+}
+
+// URL returns the address at which clients get tokens.
+func (v *Validator) URL() string { return cmp.Or(v.cfg.PublicURL, v.cfg.AuthURL) }
+
+// Close closes idle connections.
+func (v *Validator) Close() { v.http.CloseIdleConnections() }
+
+// Validate returns what a token stands for. Concurrent calls with the same token share one request.
+func (v *Validator) Validate(text string) (Token, error) {
+	if text == "" || len(text) > maxToken || strings.ContainsFunc(text, func(c rune) bool { return c <= ' ' || c > '~' }) {
+		return Token{}, ErrInvalid
+	}
+	key := sha256.Sum256([]byte(text))
+	got, err, _ := v.flights.Do(string(key[:]), func() (any, error) { return v.lookUp(key, text) })
+	t, _ := got.(Token)
+	if err == nil && !v.now().Before(t.Expires) {
+		return Token{}, ErrInvalid
+	}
+	return t, err
+}
+
+// lookUp answers from the caches, or asks Keystone and fills them.
+func (v *Validator) lookUp(key digest, text string) (Token, error) {
+	now := v.now()
+	if c, ok := v.valid.Get(key); ok && now.Before(c.until) {
+		return c.token, nil
+	}
+	if until, ok := v.rejected.Get(key); ok && now.Before(until) {
+		return Token{}, ErrInvalid
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), v.cfg.Timeout)
+	defer cancel()
+	t, err := v.ask(ctx, text)
+	switch {
+	case err == nil:
+		v.valid.Add(key, cached{t, now.Add(v.cfg.CacheTime)})
+	case errors.Is(err, ErrInvalid):
+		v.rejected.Add(key, now.Add(min(rejectedFor, v.cfg.CacheTime)))
+	}
+	return t, err
+}

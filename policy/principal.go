@@ -1,0 +1,83 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package policy
+
+import (
+	"slices"
+	"strings"
+)
+
+// Role is a level of access. Each role includes the ones below it.
+type Role int
+
+// Keystone's default roles. In a rule, None means that no role is enough.
+const (
+	None Role = iota
+	Reader
+	Member
+	Manager
+	Admin
+)
+
+var roleNames = []string{"-", "reader", "member", "manager", "admin"}
+
+// String returns Keystone's name of the role, or "-" for None.
+func (r Role) String() string { return roleNames[r] }
+
+// Principal is an authenticated caller.
+type Principal struct {
+	Role    Role   // the highest one
+	Service bool   // has the role "service", which is outside the order of the others
+	System  bool   // the roles apply to the whole system
+	Project string // else the ID of the project that they apply to; "" = they apply nowhere
+}
+
+// SystemAdmin returns the principal that every rule allows.
+func SystemAdmin() Principal { return Principal{Role: Admin, System: true} }
+
+// WithRoles adds roles by their Keystone names, in any case. It ignores roles of other services.
+func (p Principal) WithRoles(names ...string) Principal {
+	for _, name := range names {
+		name = strings.ToLower(name)
+		p.Role = max(p.Role, Role(slices.Index(roleNames, name)))
+		p.Service = p.Service || name == "service"
+	}
+	return p
+}
+
+// Unrestricted reports whether every rule allows p.
+func (p Principal) Unrestricted() bool { return p.System && p.Role == Admin }
+
+// String describes roles and scope: "member of project p1".
+func (p Principal) String() string {
+	var roles []string
+	if p.Role != None {
+		roles = append(roles, p.Role.String())
+	}
+	if p.Service {
+		roles = append(roles, "service")
+	}
+	switch {
+	case len(roles) == 0:
+		return "no role"
+	case p.System && p.Role == Member && !p.Service:
+		return "system member (operator)"
+	case p.System:
+		return "system " + strings.Join(roles, " and ")
+	case p.Project == "":
+		return "neither system nor project scope"
+	default:
+		return strings.Join(roles, " and ") + " of project " + p.Project
+	}
+}
+
+// ParsePersona reads ROLE@system or ROLE@PROJECT, which stands for any user with that role.
+func ParsePersona(text string) (p Principal, ok bool) {
+	role, scope, _ := strings.Cut(text, "@")
+	p = Principal{Role: basicRoles[role], System: scope == "system"}.WithRoles(role)
+	if !p.System {
+		p.Project = scope
+	}
+	return p, scope != "" && (p.Role != None || p.Service)
+}
