@@ -10,7 +10,7 @@ UNIT = $(shell $(GO) list ./... | grep -v -e /test$$)
 # ipmipower and ipmiping are in /usr/sbin, which a plain user's PATH does not have.
 export PATH := $(PATH):/usr/sbin:/sbin
 
-.PHONY: run build test deps check lint race stories golden fuzz bench soak chaos chaos-short tidy release deb alerts
+.PHONY: run build test deps check lint race stories golden fuzz bench soak chaos chaos-short tempest tidy release deb alerts
 
 run: ## the main job at work: a conductor, a simulated fleet, a URL to open
 	@echo "Building Ferrite; the first build takes about two minutes."
@@ -48,7 +48,7 @@ stories: ## rewrite the expected answers of the stories; read the diff
 	$(GO) test ./node -run Stories -rewrite
 
 golden: ## rewrite the documents that are made from tables; read the diff
-	$(GO) test ./internal/config ./node ./httpapi/wire -update
+	$(GO) test ./internal/config ./node ./policy ./httpapi/wire -update
 
 FUZZTIME ?= 1m
 
@@ -73,6 +73,10 @@ chaos: build ## conductors killed, paused, upgraded, cut off and robbed of disk 
 
 chaos-short: build ## each of these once, a minute and a half
 	NEMESIS=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 20m -count 1 -v -run '^TestClusterNemesis$$' ./test
+
+tempest: build ## Ironic's own API tests against a conductor with Keystone tokens; installs Debian's tempest and ironic-tempest-plugin
+	@scripts/test-deps tempest
+	TEMPEST=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 30m -count 1 -v -run '^TestTempest$$' ./test
 
 tidy:
 	$(GO) mod tidy

@@ -1,0 +1,2 @@
+- {username: admin@admin, password: "@PASSWORD@", project_name: admin, roles: [admin]}
+- {username: admin@system, password: "@PASSWORD@", system: all, roles: [admin]}
