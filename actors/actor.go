@@ -111,6 +111,8 @@ type nodeActor struct {
 	tries   uint8            // how often it was
 	guest   bool             // here only to release the node by force
 	orphan  bool             // a review is on its way for what a dead owner has left, see orphaned
+
+	unstorable error // why the store refused the inspection that is being stepped again; nil otherwise
 }
 
 // Receive handles one message; it never blocks.
@@ -284,6 +286,7 @@ func (a *nodeActor) step(meta node.Meta, m node.Msg) (node.Decision, error) {
 	}
 	if a.n != nil && a.n.Quarantined == "" && !releases(a.n) { // it may be the driver's own code that fails on this node
 		env.Facts = a.f.facts(a.n, m)
+		env.Facts.Findings = a.findings(env, m)
 	}
 	env.Quiet = a.n != nil && a.n.Fenced == a.fence && !time.Now().Before(a.quiet)
 	if a.f.cfg.Groups != nil {

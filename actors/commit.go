@@ -77,6 +77,7 @@ func (a *nodeActor) tx(d node.Decision) persistence.Tx {
 			Key:   persistence.Key{Kind: persistence.KindTombstone, ID: a.uuid},
 			Value: &persistence.Tombstone{Epoch: d.Node.Owner.Epoch, Deleted: a.f.cfg.Clock().UTC()},
 		})
+		tx.DelPrefix = append(tx.DelPrefix, persistence.Key{Kind: persistence.KindInventory, ID: a.uuid})
 		tx.DelPrefix = append(tx.DelPrefix, persistence.Key{Kind: persistence.KindFirmware, ID: a.uuid})
 		a.allocation(&tx, nil)
 		return tx
@@ -84,6 +85,7 @@ func (a *nodeActor) tx(d node.Decision) persistence.Tx {
 	tx.Put = append(tx.Put, persistence.Put{Key: key, Value: d.Node, Uniq: uniq(d.Node)})
 	a.allocation(&tx, d.Node)
 	a.vifs(&tx, d.Node)
+	withFindings(&tx, d.Findings)
 	return tx
 }
 
@@ -220,6 +222,10 @@ func (a *nodeActor) rejected(c actor.Context, p *pending, err error) {
 		a.f.stats.conflicts.Add(1)
 		a.reload(c)
 		a.stepAgain(c, p)
+	case p.d.Findings != nil && errors.As(err, &taken): // another inspection was quicker; the next step sees its keys
+		a.stepAgain(c, p)
+	case p.d.Findings != nil && errors.Is(err, persistence.ErrTooBig):
+		a.findingsRefused(c, p, err)
 	case errors.As(err, &taken):
 		e := notUnique(a.uuid, p, taken)
 		if p.c == nil { // outcomes take no unique keys: nothing that a later try could change

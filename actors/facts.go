@@ -58,6 +58,7 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 		}
 	}
 	if _, ok := m.(node.SetProvision); ok {
+		x.InspectInvalid, x.RescueInvalid = f.agentInvalid(n, "inspect"), f.agentInvalid(n, "rescue")
 		x.Templates = f.templates(n)
 	}
 	x.CleanSteps = f.cleanSteps(n)
@@ -161,6 +162,8 @@ func (f *Fleet) validity(n *node.Node, kind string, x node.Facts) node.Validity 
 		return bad(x.RamdiskInvalid)
 	case kind == "deploy" && f.skills.Of(n, kind).Agent:
 		return bad(cmp.Or(x.RamdiskInvalid, x.ImageInvalid))
+	case (kind == "inspect" || kind == "rescue") && f.skills.Of(n, kind).Agent:
+		return bad(f.agentInvalid(n, kind))
 	case f.skills.Serves(n, kind):
 		return node.Validity{OK: true}
 	case node.Absent(n.Interfaces[kind]):

@@ -152,6 +152,14 @@ type StepValidator interface {
 	CheckSources(ctx context.Context, n *node.Node, image bool) error
 }
 
+// AgentValidator is a StepRunner that boots an agent for interface kind "inspect" or "rescue".
+type AgentValidator interface {
+	// ValidateAgent says why that agent cannot be booted. It does no IO.
+	ValidateAgent(n *node.Node, kind string) error
+	// CheckAgent asks the servers of its kernel and ramdisk whether they have them.
+	CheckAgent(ctx context.Context, n *node.Node, kind string) error
+}
+
 // Driver is one hardware type. A nil field is not supported.
 type Driver struct {
 	Name     string // hardware type: "ipmi"

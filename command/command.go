@@ -67,6 +67,7 @@ var messages = func() map[string]reflect.Type {
 		node.Deallocate{},
 		node.Lookup{},
 		node.Heartbeat{},
+		node.ContinueInspection{},
 	}...) {
 		m[x.MsgName()] = reflect.TypeOf(x)
 	}

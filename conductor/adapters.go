@@ -67,6 +67,11 @@ func (h *hardware) Validate(n *node.Node) map[string]node.Validity {
 
 // Missing asks for what an agent is booted from, and a machine installed from.
 func (h *hardware) Missing(ctx context.Context, n *node.Node, verb string) error {
+	if d := h.drivers[n.Interfaces[verb]]; d != nil { // inspect and rescue are named like their interfaces
+		if v, ok := d.Steps.(bmc.AgentValidator); ok && v.ValidateAgent(n, verb) == nil {
+			return v.CheckAgent(ctx, n, verb)
+		}
+	}
 	install, boots := map[string]bool{"active": true, "deploy": true, "rebuild": true}[verb], map[string]bool{"provide": true, "clean": true, "service": true}[verb]
 	if cleans := h.policy.AutomatedClean; verb == "provide" {
 		if n.AutomatedClean != nil {

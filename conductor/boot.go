@@ -20,7 +20,6 @@ import (
 
 	"ferrite/deploy/boot"
 	"ferrite/inventory"
-	"ferrite/node"
 	"ferrite/persistence"
 )
 
@@ -31,6 +30,8 @@ type Boot struct {
 	Folders []string `setting:"boot_folders"`         // whose files may be served
 	API     string   `setting:"agent_api_url"`        // "" = PublicEndpoint, else the API's address
 	Append  string   `setting:"kernel_append_params"` // of the agent's kernel
+
+	InspectAppend string `setting:"inspector.extra_kernel_params"` // added for inspection
 }
 
 // listenBoot serves machines that boot.
@@ -91,6 +92,9 @@ func (b booting) Ramdisk(ctx context.Context, mac, from string) (boot.Ramdisk, e
 	p, ok := persistence.One[inventory.Port](b.c.store, k.ID)
 	if !ok {
 		b.c.log.Info("an unknown machine has asked what to boot", "mac", mac, "from", from)
+		if n := b.c.standIn(); n != nil {
+			return boot.Ramdisk{Node: unknownMachine, Params: b.c.bootParams(n, true), Fallback: true}, nil
+		}
 		return boot.Ramdisk{}, boot.ErrUnknown
 	}
 	n, ok := b.c.store.Node(p.NodeUUID)
@@ -102,8 +106,7 @@ func (b booting) Ramdisk(ctx context.Context, mac, from string) (boot.Ramdisk, e
 	if !agent {
 		return boot.Ramdisk{}, nil
 	}
-	own, _ := n.DriverInfo["kernel_append_params"].(string)
-	return boot.Ramdisk{Node: n.UUID, Params: boot.Params{API: b.c.agentAPI(), Append: cmp.Or(own, b.c.cfg.Boot.Append)}}, nil
+	return boot.Ramdisk{Node: n.UUID, Params: b.c.bootParams(n, n.Inspects())}, nil
 }
 
 // reachable reports whether other machines may reach a URL, as far as its host tells.
@@ -124,19 +127,14 @@ func (c *Conductor) agentAPI() string {
 // Open gives the kernel or ramdisk of a node that boots an agent.
 func (b booting) Open(_ context.Context, uuid string, part boot.Part, from string) (boot.File, error) {
 	n, ok := b.c.store.Node(uuid)
-	if !ok || !n.BootsAgent() {
+	if uuid == unknownMachine {
+		n = b.c.standIn()
+	} else if !ok || !n.BootsAgent() {
+		n = nil
+	}
+	if n == nil {
 		return boot.File{}, boot.ErrUnknown
 	}
 	b.c.log.Info("a machine fetches what it boots", "node", n.UUID, "part", string(part), "from", from)
 	return boot.Open(b.c.ramdisk(n, part), b.c.cfg.Boot.Folders)
-}
-
-// ramdisk names the kernel or ramdisk of a node.
-func (c *Conductor) ramdisk(n *node.Node, part boot.Part) string {
-	key, common := "deploy_kernel", c.cfg.Direct.Kernel
-	if part == boot.Initrd {
-		key, common = "deploy_ramdisk", c.cfg.Direct.Ramdisk
-	}
-	own, _ := n.DriverInfo[key].(string)
-	return cmp.Or(own, common)
 }

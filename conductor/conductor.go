@@ -99,6 +99,12 @@ func Start(ctx context.Context, cfg Config) (*Conductor, error) {
 	cfg.Policy.Groups = []string{cfg.Group} // one conductor, one group
 	cfg.Policy.Ramdisk = cfg.Direct.Kernel != "" && cfg.Direct.Ramdisk != ""
 	cfg.SubnetTopic = cfg.subnetTopic()
+	if file := cfg.Inspect.RulesFile; file != "" {
+		var err error
+		if cfg.Inspect.BuiltIn, err = BuiltInRules(file); err != nil {
+			return nil, fmt.Errorf("inspection_rules.built_in_rules: %w", err)
+		}
+	}
 	c := &Conductor{cfg: cfg, log: cfg.Logger, failed: make(chan error, 4), incarnation: newIncarnation()}
 	c.placement = routing.Alone(cfg.Name, cfg.Group, c.incarnation, skills)
 	if cfg.Cluster != nil && cfg.Cluster.TLS != nil {

@@ -10,12 +10,14 @@ import (
 	"net"
 	"os"
 	"regexp"
+	"slices"
 	"time"
 
 	"ferrite/actors"
 	"ferrite/bmc/fake"
 	"ferrite/bmc/ipmi"
 	"ferrite/deploy/direct"
+	"ferrite/deploy/inspect"
 	"ferrite/httpapi"
 	"ferrite/internal/config"
 	"ferrite/node"
@@ -76,6 +78,9 @@ type Config struct {
 
 	Sensors sensors.Settings
 
+	Inspect   inspect.Config
+	Discovery httpapi.Discovery
+
 	subnetSettle time.Duration // see actors.Config; 0 = its default: tests are quicker
 }
 
@@ -118,6 +123,12 @@ func (c Config) Validate() error {
 		if err := c.Cluster.Validate(); err != nil {
 			return err
 		}
+	}
+	if err := c.Inspect.Validate(); err != nil {
+		return err
+	}
+	if types := c.Policy.HardwareTypes; c.Discovery.Enabled && len(types) > 0 && !slices.Contains(types, c.Discovery.Driver) {
+		return fmt.Errorf("auto_discovery.driver is %q: wanted one of enabled_hardware_types %q", c.Discovery.Driver, types)
 	}
 	if err := c.Sensors.Validate(); err != nil {
 		return err

@@ -13,9 +13,10 @@ import (
 
 // skills are those of drivers by the names of their interfaces. Nodes are placed by the addresses of their BMCs, and shown, before any
 // driver has begun.
-var skills = node.Drivers{"ipmitool": &ipmi.Skills, "fake": &fake.Skills, "noop": &fake.NoopSkills, "flat": &fake.FlatSkills, "direct": &direct.Skills}
+var skills = node.Drivers{"ipmitool": &ipmi.Skills, "fake": &fake.Skills, "noop": &fake.NoopSkills, "flat": &fake.FlatSkills, "direct": &direct.Skills, "agent": &direct.AgentSkills}
 
 // driversOn are the drivers under the same names.
 func driversOn(e *ipmi.Client, cfg fake.Config, agents direct.Config) map[string]*bmc.Driver {
-	return map[string]*bmc.Driver{"ipmitool": e.Driver(), "fake": fake.New(cfg), "noop": fake.Noop(), "flat": fake.Flat(), "direct": direct.New(agents)}
+	deploy := direct.New(agents)
+	return map[string]*bmc.Driver{"ipmitool": e.Driver(), "fake": fake.New(cfg), "noop": fake.Noop(), "flat": fake.Flat(), "direct": deploy, "agent": direct.Agent(deploy)}
 }

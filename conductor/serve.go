@@ -34,7 +34,7 @@ func (c *Conductor) makeAPI() error {
 	api, err := c.cfg.newAPI(httpapi.Config{
 		Commands: entry{c}, Reader: &c.shelf, Health: c, Waits: c.waits, Metrics: c.metricsHandler(),
 		Members:  &members{self: self, store: &c.shelf, alive: c.living, place: c.placement, policy: &c.cfg.Policy},
-		Hardware: &c.hardware, Resources: &c.resources,
+		Hardware: &c.hardware, Resources: &c.resources, Discovery: c.cfg.Discovery,
 		Logger: c.log, TLS: c.cfg.APITLS, PublicEndpoint: c.cfg.PublicEndpoint, Limits: c.cfg.APILimits,
 		Confirmed: c.confirmedAt, SensorHealth: c.sensorHealth,
 		Notifications: kept{&c.shelf, &c.telling}, Backups: &c.shelf, Secrets: c.keys, Cluster: admin.API(c.parts),

@@ -16,6 +16,7 @@ import (
 	"ferrite/bmc/ipmi"
 	"ferrite/cluster"
 	"ferrite/conductor/clusterkey"
+	"ferrite/deploy/webhook"
 	"ferrite/node"
 	"ferrite/notify"
 	"ferrite/notify/embedded"
@@ -238,6 +239,7 @@ func (c *Conductor) act(context.Context) error {
 		Settings: c.cfg.Settings, History: c.cfg.History,
 		Machines: c.sharedBMCs, Store: c.store, Drivers: c.drivers, Self: node.Owner{Name: c.cfg.Name, Incarnation: c.incarnation},
 		Logger: c.log, Encoder: c.encoder(),
+		Inspector: c.cfg.Inspect, Webhook: webhook.Call,
 		Wanted: c.placement.Mine, Groups: c.placement.Groups, Members: c.placement.Members, SubnetSettle: c.cfg.subnetSettle, Hints: c.cfg.PETListen != "",
 		Do: func(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error) {
 			<-routed

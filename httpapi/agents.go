@@ -41,13 +41,25 @@ func lookUp(r *request) error {
 	if n == nil || !n.ProvisionState.MayLookUp() { // the same words, so that nobody learns which machines there are
 		return refuse(node.NotFound, "Resource could not be found.")
 	}
-	var secret [32]byte
-	_, _ = rand.Read(secret[:]) // never fails (crypto/rand)
-	reply, err := r.do(n.UUID, node.Lookup{Token: base64.RawURLEncoding.EncodeToString(secret[:])})
+	token, err := r.agentToken(n)
 	if err != nil {
 		return err
 	}
-	r.json(http.StatusOK, wire.AppendValue(r.buffer(), map[string]any{
+	r.showToAgent(http.StatusOK, n, token)
+	return nil
+}
+
+// agentToken issues the token for this boot, or node.Masked if it was issued already.
+func (r *request) agentToken(n *node.Node) (string, error) {
+	var secret [32]byte
+	_, _ = rand.Read(secret[:]) // never fails (crypto/rand)
+	reply, err := ask[node.AgentToken](r, n.UUID, node.Lookup{Token: base64.RawURLEncoding.EncodeToString(secret[:])})
+	return reply.Token, err
+}
+
+// showToAgent answers with the node and the agent's configuration.
+func (r *request) showToAgent(status int, n *node.Node, token string) {
+	r.json(status, wire.AppendValue(r.buffer(), map[string]any{
 		"node": map[string]any{
 			"uuid": n.UUID, "properties": plainObject(n.Properties), "instance_info": plainObject(node.Mask(n.InstanceInfo)),
 			"driver_internal_info": plainObject(node.Mask(n.DriverInternalInfo)),
@@ -56,7 +68,7 @@ func lookUp(r *request) error {
 			},
 		},
 		"config": map[string]any{
-			"heartbeat_timeout": float64(heartbeatSeconds), "agent_token": reply.(node.AgentToken).Token, "agent_token_required": true,
+			"heartbeat_timeout": float64(heartbeatSeconds), "agent_token": token, "agent_token_required": true,
 			"metrics":                       map[string]any{"backend": "noop", "prepend_host": false, "prepend_uuid": false, "prepend_host_reverse": true, "global_prefix": nil},
 			"metrics_statsd":                map[string]any{"statsd_host": "localhost", "statsd_port": float64(8125)},
 			"agent_md5_checksum_enable":     false,
@@ -64,7 +76,6 @@ func lookUp(r *request) error {
 			"enable_bios_bootloader_install": true,
 		},
 	}))
-	return nil
 }
 
 func plainObject(m map[string]any) map[string]any {

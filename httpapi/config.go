@@ -106,6 +106,8 @@ type Config struct {
 	Secrets       Secrets       // GET /v1/x/secrets, POST /v1/x/secrets/{rotate,drop}; nil = 404
 	Cluster       Cluster       // below /v1/x/cluster; nil = 404
 
+	Discovery Discovery // of machines that no node stands for
+
 	Logger *slog.Logger // failures; nil = slog.Default()
 	Audit  *slog.Logger // one line a change; nil = Logger
 	// Observe is told each request's route ("GET /nodes/{node}"), status and time taken; nil = nobody.

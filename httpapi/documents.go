@@ -17,7 +17,7 @@ type named struct {
 }
 
 // others are named beside the resources of Server.kinds.
-var others = []named{{"nodes", 1}, {"volume", 32}, {"drivers", 1}, {"conductors", 49}, {"events", 54}, {"lookup", 22}, {"heartbeat", 22}, {"shards", 82}}
+var others = []named{{"nodes", 1}, {"volume", 32}, {"drivers", 1}, {"conductors", 49}, {"events", 54}, {"lookup", 22}, {"heartbeat", 22}, {"shards", 82}, {"continue_inspection", 84}}
 
 // rootDocument is GET /; it answers any method.
 func (s *Server) rootDocument(r *request) error {

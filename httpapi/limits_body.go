@@ -29,6 +29,8 @@ var refusals = map[string]error{
 	"coding":  &flatError{status: http.StatusUnsupportedMediaType, text: "The request body is compressed: wanted it as it is, without Content-Encoding.", reason: refusedCoding},
 	"version": &flatError{status: http.StatusHTTPVersionNotSupported, text: "The request has another version of HTTP: wanted HTTP/1.1 or HTTP/1.0.", reason: refusedVersion},
 	"room":    errNoRoom,
+
+	"inventory": &flatError{status: http.StatusRequestEntityTooLarge, text: fmt.Sprintf("Request body too large: wanted at most %d bytes.", maxInspection), reason: refusedSize},
 }
 
 const noRoom = "The conductor holds as many request and answer bytes as it may. Try again later."
@@ -72,7 +74,7 @@ func (s *Server) judge(h *fasthttp.RequestHeader) string {
 	if chunked || length <= freeBytes {
 		return ""
 	}
-	if length > maxBody {
+	if length > bodyLimit(h) {
 		return tooLarge(h)
 	}
 	if !s.gate.budget.room(int64(length)) {
@@ -96,7 +98,21 @@ func tooLarge(h *fasthttp.RequestHeader) string {
 	if h.IsPut() && provisions(string(h.RequestURI())) {
 		return "drive"
 	}
+	if bodyLimit(h) == maxInspection {
+		return "inventory"
+	}
 	return "size"
+}
+
+// maxInspection is the body limit of continue_inspection, which carries the ramdisk's logs.
+const maxInspection = 16 << 20
+
+// bodyLimit is how many bytes a request's body may have.
+func bodyLimit(h *fasthttp.RequestHeader) int {
+	if path, _, _ := bytes.Cut(h.RequestURI(), []byte("?")); h.IsPost() && string(bytes.TrimSuffix(path, []byte("/"))) == "/v1/continue_inspection" {
+		return maxInspection
+	}
+	return maxBody
 }
 
 // provisions reports whether a request URI is a node's states/provision.
@@ -128,7 +144,7 @@ func (r *request) readBody() error {
 
 // collect reads to the end.
 func (r *request) collect(in io.Reader, buf []byte) ([]byte, error) {
-	limit := maxBody
+	limit := bodyLimit(&r.ctx.Request.Header)
 	if want := r.ctx.Request.Header.ContentLength(); want >= 0 && want < limit {
 		limit = want
 	}
@@ -163,7 +179,7 @@ func (r *request) checkBody() error {
 	if len(body) == 0 {
 		return nil
 	}
-	if len(body) > maxBody {
+	if len(body) > bodyLimit(&r.ctx.Request.Header) {
 		return refusals[tooLarge(&r.ctx.Request.Header)]
 	}
 	if bytes.HasPrefix(body, []byte("\xef\xbb\xbf")) || bytes.HasPrefix(body, []byte("\xff\xfe")) || bytes.HasPrefix(body, []byte("\xfe\xff")) {

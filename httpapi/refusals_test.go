@@ -37,7 +37,7 @@ func TestRefusals(t *testing.T) {
 		{"GET", "/v1/volume/connectors", "1.31", "", 404, 'A', "Resource could not be found."},
 		{"POST", "/v1/ports", "1.115", `{"node_uuid":"` + sampleNode + `","address":"02:00:00:00:00:77","portgroup_uuid":"` + samplePort + `"}`, 400, 'A', "Portgroup " + samplePort + " could not be found."},
 		{"GET", "/v1/chassis", "1.115", "", 404, 'B', ""},
-		{"POST", "/v1/continue_inspection", "1.115", "{}", 404, 'B', "not built in Ferrite yet"},
+		{"POST", "/v1/continue_inspection", "1.115", "{}", 400, 'A', "inventory"},
 		{"PUT", "/v1/nodes", "1.115", "{}", 405, 'B', ""},
 		{"HEAD", "/v1/nodes", "1.115", "", 405, 0, ""},
 		{"POST", "/v1", "1.115", "{}", 405, 'A', "not allowed"},

@@ -184,7 +184,7 @@ func (s *Server) match(r *request, segs []string) (*route, error) {
 		b, params = s.router.find(append(slices.Clone(segs[:len(segs)-1]), stem), r.params[:0])
 	}
 	if b == nil {
-		return nil, nowhere(segs, r.minor())
+		return nil, &routing{status: http.StatusNotFound}
 	}
 	r.params = params
 	t := b.methods[r.method()]

@@ -61,7 +61,7 @@ func routes() []route {
 		{method: get, path: "/nodes/{node}/history", since: 78, handle: listHistory},
 		{method: get, path: "/nodes/{node}/history/detail", since: 78, handle: listHistoryDetail},
 		{method: get, path: "/nodes/{node}/history/{event}", since: 78, handle: showHistory},
-		{method: get, path: "/nodes/{node}/inventory", since: 81, handle: absent("No inventory of node %s: it has not been inspected.")},
+		{method: get, path: "/nodes/{node}/inventory", since: 81, handle: showInventory},
 		{method: get, path: "/nodes/{node}/children", since: 83, handle: listChildren},
 		{method: get, path: "/nodes/{node}/vmedia", asks: true, since: 93, handle: listMedia},
 		{method: post, path: "/nodes/{node}/vmedia", asks: true, since: 89, handle: attachMedia, rank: command},
@@ -115,6 +115,7 @@ func routes() []route {
 		{method: post, path: "/events", since: 54, handle: takeEvents, local: true},
 		{method: get, path: "/lookup", since: 22, old: gonePlain, handle: lookUp, rank: command},
 		{method: post, path: "/heartbeat/{node}", since: 22, old: gonePlain, handle: heartbeat, rank: command},
+		{method: post, path: "/continue_inspection", handle: continueInspection},
 
 		{method: get, path: "/shards", since: 82, oldText: "The API version does not allow shards", handle: listShards, rank: bulk},
 	}

@@ -241,7 +241,7 @@ func (s *Server) finish(r *request, start time.Time) {
 }
 
 // ofAgents are the resources that nobody signs in for: agents have tokens of their own (spec api-rules.md).
-var ofAgents = map[string]bool{"lookup": true, "heartbeat": true}
+var ofAgents = map[string]bool{"lookup": true, "heartbeat": true, "continue_inspection": true}
 
 // answer is the way of a request: auth, version, route, read index, policy, handler.
 func (s *Server) answer(r *request) error {

@@ -12,17 +12,6 @@ import (
 	"ferrite/persistence"
 )
 
-// absent answers 404 for what a node does not have; the text has one %s for the node.
-func absent(text string) func(*request) error {
-	return func(r *request) error {
-		n, err := r.theNode()
-		if err != nil {
-			return err
-		}
-		return refuse(node.NotFound, text, n.UUID)
-	}
-}
-
 // listChildren are the nodes whose parent is this one.
 func listChildren(r *request) error {
 	if err := r.allow(); err != nil {

@@ -116,3 +116,24 @@ func (a arguments) check(given any) error {
 		return fmt.Errorf("args must be either a list or dictionary")
 	}
 }
+
+// NamedArguments returns the arguments of a checked condition or action by name, whether the rule gives a list or an object.
+func NamedArguments(op string, given any) map[string]any {
+	list, positional := given.([]any)
+	if !positional {
+		named, _ := given.(map[string]any)
+		return named
+	}
+	takes, ok := conditions.known[op]
+	if !ok {
+		takes = actions.known[op]
+	}
+	named := map[string]any{}
+	for i, name := range takes.names[:min(len(list), len(takes.names))] {
+		named[name] = list[i]
+	}
+	if _, nested := named["values"].([]any); !nested && slices.Index(takes.names, "values") == 0 {
+		return map[string]any{"values": list} // a comparison with its operands spread out
+	}
+	return named
+}

@@ -35,6 +35,7 @@ func (s *step) startAbort(op string, _ SetProvision) error {
 	s.fail(from.flow().history, "%s was aborted by request of %s while in state %q.", from.flow().title, by(s.env.Meta.By), from)
 	n.CleanStep, n.DeployStep, n.ServiceStep = nil, nil, nil
 	s.d.Notices[len(s.d.Notices)-1].Node = nil // it tells last_error too
+	s.leaveRamdisk(from, n.Paused)
 	return nil
 }
 
@@ -58,4 +59,18 @@ func (s *step) startUnhold(_ string, _ SetProvision) error {
 func (s *step) stopped(i *Intent) (Decision, error) {
 	st := i.Steps[0]
 	return s.failFlow(Unsupported, "%s was aborted after step %s.%s, as was asked for.", s.n.ProvisionState.flow().title, st.Interface, st.Step)
+}
+
+// leaveRamdisk powers off the machine of a flow that failed or was aborted in state from. That is a power action of its own, so the
+// failure shows at once, and last_error survives it.
+func (s *step) leaveRamdisk(from State, i *Intent) {
+	n, off := s.n, from.flow().offAfterFailure
+	if i == nil || !i.Agent || off == nil || !off(&s.env.Policy) || !fsm[n.ProvisionState].Failure {
+		return
+	}
+	released := s.old.Intent != nil && s.old.Intent.Released != nil // a release by force must leave the node idle (S13)
+	if released || i.switches() != "" || n.PowerState != PowerOn || n.DisablePowerOff || s.env.Facts.PowerInvalid != "" {
+		return // a BMC that has just failed would fail again and overwrite last_error
+	}
+	s.openPower(PowerOff, 0, false)
 }

@@ -87,7 +87,7 @@ func (m Heartbeat) apply(s *step) (Decision, error) {
 	if p != nil {
 		p.Sought = time.Time{}
 	}
-	if n.Maintenance || n.Intent != nil || p == nil || p.Waits == WaitPerson || p.Waits == WaitTime && seconds(p.Steps[0].Args) > 0 {
+	if n.Maintenance || n.Intent != nil || p == nil || n.ProvisionState.flow().inventory || p.Waits == WaitPerson || p.Waits == WaitTime && seconds(p.Steps[0].Args) > 0 {
 		if known && s.env.Now.Sub(last) < heartbeatKept {
 			return Decision{}, nil // nobody needs to know it so exactly
 		}
@@ -112,6 +112,9 @@ func str(v any) string { s, _ := v.(string); return s }
 // wait sets the time of a pause anew: there was a sign of life.
 func (s *step) wait(i *Intent) {
 	i.Till = time.Time{}
+	if s.n.ProvisionState.flow().inventory && !i.Agent { // inspect_wait_timeout is about the agent; a BMC limits its own task
+		return
+	}
 	if i.Waits == WaitAgent && !i.Sought.IsZero() {
 		i.Till = s.env.Now.Add(soughtFor)
 		return

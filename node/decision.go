@@ -7,15 +7,16 @@ import "time"
 
 // Decision is what Step decided: commit first (Node, History, Notices in one entry), then run the effects.
 type Decision struct {
-	Node    *Node // the record to write; nil = nothing to write
-	Delete  bool  // remove the node and what hangs on it
-	Create  bool  // the record must not exist yet
-	History []Entry
-	Notices []Notice
-	Effects []Effect
-	Synced  *Synced // what the power sync has decided about the machine's power, for the log; nil = nothing
-	Reply   any     // for the requester, once committed
-	Wait    bool    // the requester waits for the outcome (Done) of the operation instead of the commit
+	Node     *Node // the record to write; nil = nothing to write
+	Delete   bool  // remove the node and what hangs on it
+	Create   bool  // the record must not exist yet
+	History  []Entry
+	Notices  []Notice
+	Effects  []Effect
+	Synced   *Synced   // what the power sync has decided about the machine's power, for the log; nil = nothing
+	Findings *Findings // were accepted: their records belong in the same entry; nil = none
+	Reply    any       // for the requester, once committed
+	Wait     bool      // the requester waits for the outcome (Done) of the operation instead of the commit
 }
 
 // EffectKind says what an Effect does.

@@ -88,3 +88,13 @@ func ofURL(s, port string) (host, at string) {
 	}
 	return rest, port
 }
+
+// BMCAddress is the IP address of the node's BMC, given or last resolved; zero = unknown.
+func (d Drivers) BMCAddress(n *Node) netip.Addr {
+	host, _ := d.whereIs(n)
+	ip, err := netip.ParseAddr(host)
+	if err != nil {
+		ip, _ = netip.ParseAddr(Host(n.Resolved)) // zero if the name was never resolved
+	}
+	return ip.Unmap()
+}

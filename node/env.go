@@ -21,6 +21,10 @@ type Policy struct {
 	CleanWait            time.Duration `setting:"clean_callback_timeout"`
 	ServiceWait          time.Duration `setting:"service_callback_timeout"`
 	RescueWait           time.Duration `setting:"rescue_callback_timeout"`
+	InspectWait          time.Duration `setting:"inspect_wait_timeout"`
+	InspectPowerOff      bool          `setting:"inspector.power_off"`
+	OffInCleanFail       bool          `setting:"poweroff_in_cleanfail"`
+	OffInServiceFail     bool          `setting:"poweroff_in_servicefail"`
 	BootRetry            time.Duration `setting:"pxe.boot_retry_timeout"`
 	AutomatedClean       bool          `setting:"automated_clean"`
 	DeleteAvailable      bool          `setting:"allow_deleting_available_nodes"`
@@ -39,18 +43,10 @@ func NewPolicy() Policy { return Policy{Enabled: EnabledInterfaces(), Valid: 10 
 
 // callback is how long an agent may be silent in a state; 0 = for ever.
 func (p *Policy) callback(s State) time.Duration {
-	switch s.flow().history {
-	case deploying.history:
-		return p.DeployWait
-	case cleaning.history:
-		return p.CleanWait
-	case servicing.history:
-		return p.ServiceWait
-	case rescue.history:
-		return p.RescueWait
-	default:
-		return 0
+	if timeout := s.flow().timeout; timeout != nil {
+		return timeout(p)
 	}
+	return 0
 }
 
 // Facts is what the node's driver says about it, computed by the caller before Step: pure, without asking the BMC.
@@ -68,6 +64,9 @@ type Facts struct {
 	RamdiskInvalid    string         // why no agent can be booted on the machine, "" = one can
 	ImageInvalid      string         // SetProvision: what is wrong with the image that the instance names, "" = nothing
 	Templates         []StepSpec     // SetProvision: steps of the deploy templates that the instance's traits name
+	InspectInvalid    string         // SetProvision: why no inspection ramdisk can be booted, "" = one can
+	RescueInvalid     string         // likewise for rescue
+	Findings          *Findings      // what hooks and rules make of the inspection in the message; nil = it has none
 	Drivers           Drivers        // what else they can do
 }
 

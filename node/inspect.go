@@ -3,6 +3,13 @@
 
 package node
 
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+)
+
 // Inspection is what an agent or a BMC reports about a machine's hardware.
 type Inspection struct {
 	Properties   map[string]any    // merged into the node's properties
@@ -18,9 +25,140 @@ type NIC struct {
 	PXE     bool   // the machine can boot from it
 }
 
+// ContinueInspection is POST /v1/continue_inspection: an agent delivers its inventory. The reply is nil.
+type ContinueInspection struct {
+	Inventory  map[string]any
+	PluginData map[string]any
+}
+
+// MsgName names the message.
+func (ContinueInspection) MsgName() string { return "ContinueInspection" }
+
+// Manner says how it is treated.
+func (ContinueInspection) Manner() Manner { return told("continue inspection") }
+
+// Findings are the changes that hooks and inspection rules derive from an Inspection. They are committed together or not at all.
+type Findings struct {
+	Err      string           // why the inspection fails; "" = it does not
+	Want     *Node            // the node with the changes, traits included
+	Changed  []string         // wire names of the changed fields
+	Log      []string         // for the node's history
+	Webhooks []map[string]any // arguments of the api-call actions, in order
+	Records  any              // ports and inventory in the caller's form; the rules only pass them on
+}
+
+// AutoDiscovered is the key in driver_internal_info and plugin data that marks a node enrolled by auto-discovery.
+const AutoDiscovered = "auto_discovered"
+
+// StepWebhook runs an api-call action. Its arguments are below WebhookArgs, a key whose value is sealed (L3).
+const (
+	StepWebhook = "api-call"
+	WebhookArgs = "secret"
+)
+
+// Inspects reports whether the machine's agent is to send an inventory.
+func (n *Node) Inspects() bool {
+	i := cmp.Or(n.Paused, n.Intent)
+	return i != nil && i.Agent && n.ProvisionState.flow().inventory
+}
+
+// Discovered reports whether auto-discovery enrolled the node and nobody has managed it yet.
+func (n *Node) Discovered() bool {
+	return n.ProvisionState == Enroll && n.DriverInternalInfo[AutoDiscovered] == true
+}
+
+// TakesInventory reports whether an inventory from the network may change the node.
+func (n *Node) TakesInventory() bool {
+	return n.Inspects() || n.Discovered() && n.InspectionFinishedAt.IsZero()
+}
+
 func (s *step) startInspect(op string, _ SetProvision) error {
 	if err := s.runs(op, "inspect"); err != nil {
 		return err
 	}
-	return s.flow("inspect", Intent{Verb: VerbInspect})
+	i := Intent{Verb: VerbInspect}
+	if s.usesAgent(inspection) {
+		if r := cmp.Or(s.env.Facts.PowerInvalid, s.env.Facts.InspectInvalid); r != "" {
+			return refuse(op, s.n, Invalid, "Failed to validate inspection or power info for node %s. Error: %s", s.n.UUID, r)
+		}
+		i.Steps = []StepSpec{{Step: stepBoot}}
+		if s.env.Policy.InspectPowerOff {
+			i.Steps = append(i.Steps, StepSpec{Step: stepEnd})
+		}
+	}
+	return s.flow("inspect", i)
+}
+
+// apply stores the result of an in-band inspection in one entry, before the agent gets its answer.
+func (m ContinueInspection) apply(s *step) (Decision, error) {
+	op, n := m.MsgName(), s.n
+	switch {
+	case !n.TakesInventory():
+		return Decision{}, refuse(op, n, NotFound, "Resource could not be found.")
+	case n.Inspects() && cmp.Or(n.Paused, n.Intent).Inventoried: // the agent missed the answer and repeats itself
+		return Decision{}, nil
+	case n.Inspects() && n.Paused == nil && n.Intent.Released == nil && n.Intent.switches() == PowerOn:
+		// A takeover can confirm the power later than the agent reports, and the agent gives up after five tries.
+		if s.acceptFindings(n.Intent) == nil {
+			return s.commit()
+		}
+	}
+	if err := s.locked(op); err != nil {
+		return Decision{}, err
+	}
+	if n.Discovered() {
+		return s.discovered()
+	}
+	if err := s.goOn(); err != nil {
+		return Decision{}, err
+	}
+	if err := s.acceptFindings(n.Intent); err != nil {
+		return s.failFlow("", "Failed to inspect node %s: %s", n.UUID, err)
+	}
+	return s.stepDone(Done{})
+}
+
+// discovered takes the first inventory of a node that auto-discovery enrolled. The node stays in enroll, and its power is left alone.
+func (s *step) discovered() (Decision, error) {
+	i := Intent{Verb: VerbSteps}
+	if err := s.acceptFindings(&i); err != nil {
+		s.fail(inspection.history, "Failed to inspect discovered node %s: %s", s.n.UUID, err)
+		return s.commit()
+	}
+	s.n.LastError, s.n.InspectionFinishedAt = "", s.env.Now
+	s.history(inspection.history, "The node was enrolled by auto-discovery.", false)
+	if len(i.Steps) > 0 {
+		s.begin(i)
+	}
+	return s.commit()
+}
+
+// acceptFindings changes the node under the rules of a PATCH and queues the webhooks in i. After an error nothing has changed.
+func (s *step) acceptFindings(i *Intent) error {
+	f := s.env.Facts.Findings
+	if f == nil {
+		return errors.New("this conductor cannot process inventories")
+	}
+	if f.Err != "" {
+		return errors.New(f.Err)
+	}
+	if f.Want != nil {
+		before := *s.n
+		m := UpdateNode{Want: f.Want, Changed: f.Changed, ResetInterfaces: f.Want.Driver != s.n.Driver}
+		s.assign(m)
+		if err := s.patchRules("inspect", m); err != nil {
+			*s.n = before
+			return fmt.Errorf("the inspection rules make a change that is not allowed: %w", err)
+		}
+		s.sideEffects(m)
+		s.n.Traits = f.Want.Traits
+	}
+	for _, line := range f.Log {
+		s.history(inspection.history, line, false)
+	}
+	for _, args := range f.Webhooks {
+		i.Steps = append(slices.Clone(i.Steps), StepSpec{Step: StepWebhook, Args: map[string]any{WebhookArgs: args}})
+	}
+	i.Inventoried, s.d.Findings = true, f
+	return nil
 }

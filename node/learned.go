@@ -33,6 +33,9 @@ func (s *step) learn(l *Learned) error {
 	if l.RaidConfig != nil {
 		n.RaidConfig = l.RaidConfig
 	}
+	if l.Inspection != nil {
+		return s.acceptFindings(n.Intent)
+	}
 	if i := n.Intent; len(i.Steps) > 0 && i.Steps[0].Step == StepPlan {
 		return s.plan(i, l.Steps)
 	}

@@ -140,6 +140,8 @@ type Intent struct {
 	Tries   int           // how often the first of Steps has failed
 	Revived int           // how often a lost agent was booted again
 
+	Inventoried bool // inspection: the agent's inventory is stored
+
 	Released *Released // VerbRelease: the operation that is ended
 }
 

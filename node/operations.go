@@ -3,6 +3,8 @@
 
 package node
 
+import "time"
+
 // operation is what the rules must know of a kind of operation. A new one is a row in the table below, and a message whose apply begins it.
 type operation struct {
 	// effect does the phase that the operation is in: when it begins there, and when a new owner goes on with it.
@@ -21,10 +23,15 @@ type operation struct {
 
 // flow is how an operation on the provision state is told.
 type flow struct {
-	title   string // as texts begin: "Cleaning"
-	history string // event type of its entries: "cleaning"
-	fault   string // of a node whose step failed while it ran, "" = none
-	console bool   // an enabled console is restored when it ends well
+	title           string                        // as texts begin: "Cleaning"
+	history         string                        // event type of its entries: "cleaning"
+	fault           string                        // of a node whose step failed while it ran, "" = none
+	console         bool                          // an enabled console is restored when it ends well
+	driver          string                        // the interface kind whose driver says whether an agent does the work; "" = deploy
+	inventory       bool                          // its agent announces itself with an inventory, and heartbeats do not move it on
+	rescue          bool                          // it boots the rescue ramdisk
+	timeout         func(p *Policy) time.Duration // of a wait for the agent; nil = none
+	offAfterFailure func(p *Policy) bool          // a machine left in the ramdisk is powered off; nil = never
 	// Of one that has steps: the word before them in phases, and where the API shows the running one.
 	steps string
 	shown func(n *Node) *map[string]any
@@ -33,24 +40,37 @@ type flow struct {
 var (
 	cleaning = &flow{
 		title: "Cleaning", history: "cleaning", fault: FaultClean,
-		steps: "clean", shown: func(n *Node) *map[string]any { return &n.CleanStep },
+		timeout:         func(p *Policy) time.Duration { return p.CleanWait },
+		offAfterFailure: func(p *Policy) bool { return p.OffInCleanFail },
+		steps:           "clean", shown: func(n *Node) *map[string]any { return &n.CleanStep },
 	}
 	deploying = &flow{
 		title: "Deployment", history: "deploying", console: true,
-		steps: "deploy", shown: func(n *Node) *map[string]any { return &n.DeployStep },
+		timeout: func(p *Policy) time.Duration { return p.DeployWait },
+		steps:   "deploy", shown: func(n *Node) *map[string]any { return &n.DeployStep },
 	}
 	servicing = &flow{
 		title: "Service", history: "servicing", fault: FaultService,
-		steps: "service", shown: func(n *Node) *map[string]any { return &n.ServiceStep },
+		timeout:         func(p *Policy) time.Duration { return p.ServiceWait },
+		offAfterFailure: func(p *Policy) bool { return p.OffInServiceFail },
+		steps:           "service", shown: func(n *Node) *map[string]any { return &n.ServiceStep },
 	}
 	unprovision = &flow{
 		history: "unprovision",
 		steps:   "clean", shown: func(n *Node) *map[string]any { return &n.CleanStep },
 	}
-	inspection = &flow{title: "Inspection", history: "introspection"}
-	rescue     = &flow{title: "Rescue", history: "rescue"}
-	adoption   = &flow{history: "adoption", console: true}
-	verifying  = &flow{history: "verify"}
+	inspection = &flow{
+		title: "Inspection", history: "introspection", steps: "inspect", driver: "inspect", inventory: true,
+		timeout:         func(p *Policy) time.Duration { return p.InspectWait },
+		offAfterFailure: func(p *Policy) bool { return p.InspectPowerOff },
+	}
+	rescue = &flow{
+		title: "Rescue", history: "rescue", steps: "rescue", driver: "rescue", rescue: true,
+		timeout:         func(p *Policy) time.Duration { return p.RescueWait },
+		offAfterFailure: func(*Policy) bool { return true },
+	}
+	adoption  = &flow{history: "adoption", console: true}
+	verifying = &flow{history: "verify"}
 )
 
 // operations by the verbs of their intents.
@@ -67,6 +87,7 @@ func init() { // the rules refer to the table, and the table to the rules
 		VerbRaw:      {effect: once(SendRaw), phase: "send", done: (*step).vendorDone, through: []string{"vendor"}, login: true},
 		VerbConsole:  {effect: consoleEffect, done: (*step).consoleDone, through: []string{"console"}},
 		VerbRelease:  {effect: holdOff, phase: "hold", done: (*step).released},
+		VerbSteps:    {effect: (*step).nextStep, done: (*step).stepsDone, through: []string{"power"}},
 
 		VerbAttachMedia: managementOperation(attachEffect, (*step).attachDone),
 		VerbDetachMedia: managementOperation(detachEffect, (*step).detachDone),
@@ -83,9 +104,9 @@ func init() { // the rules refer to the table, and the table to the rules
 		VerbService:  {effect: (*step).nextStep, done: (*step).stepDone, through: []string{"deploy"}, flow: servicing},
 
 		VerbAdopt:    {effect: only("deploy", "take_over"), phase: "adopt", done: (*step).flowDone, through: []string{"deploy"}, flow: adoption},
-		VerbInspect:  {effect: only("inspect", "inspect_hardware"), phase: "inspect", done: (*step).flowDone, through: []string{"inspect"}, flow: inspection},
-		VerbRescue:   {effect: only("rescue", "rescue"), phase: "rescue", done: (*step).flowDone, through: []string{"rescue"}, flow: rescue},
-		VerbUnrescue: {effect: only("rescue", "unrescue"), phase: "unrescue", done: (*step).flowDone, through: []string{"rescue"}, flow: rescue},
+		VerbInspect:  {effect: stepsOr(only("inspect", "inspect_hardware")), phase: "inspect", done: (*step).flowDone, through: []string{"inspect"}, flow: inspection},
+		VerbRescue:   {effect: stepsOr(only("rescue", "rescue")), phase: "rescue", done: (*step).flowDone, through: []string{"rescue"}, flow: rescue},
+		VerbUnrescue: {effect: stepsOr(only("rescue", "unrescue")), phase: "unrescue", done: (*step).flowDone, through: []string{"rescue"}, flow: rescue},
 	}
 }
 
@@ -108,6 +129,16 @@ func only(kind, name string) func(*step, *Intent) Effect {
 	return func(s *step, i *Intent) Effect {
 		st := StepSpec{Interface: kind, Step: name}
 		return Effect{Kind: RunStep, Phase: i.Phase, Class: s.env.Facts.Drivers.class(s.n, st), Step: st}
+	}
+}
+
+// stepsOr runs the operation's list of steps if it has one, else the single step of its driver.
+func stepsOr(single func(*step, *Intent) Effect) func(*step, *Intent) Effect {
+	return func(s *step, i *Intent) Effect {
+		if len(i.Steps) > 0 {
+			return s.nextStep(i)
+		}
+		return single(s, i)
 	}
 }
 

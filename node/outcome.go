@@ -98,9 +98,12 @@ func (s *step) restoreConsole() {
 	s.notice(Notice{Action: "console_restore", Status: End, Node: s.snap()})
 }
 
-// flowDone ends the flows of one step: adopt, inspect, rescue, unrescue.
+// flowDone takes the outcomes of adopt, inspect, rescue and unrescue, which have a single step unless an agent does the work.
 func (s *step) flowDone(m Done) (Decision, error) {
 	n, verb := s.n, s.n.Intent.Verb
+	if len(n.Intent.Steps) > 0 {
+		return s.stepDone(m)
+	}
 	if m.Err != "" {
 		return s.failFlow(m.Cause, "Failed to %s node %s: %s", verb, n.UUID, m.Err)
 	}
@@ -111,7 +114,7 @@ func (s *step) flowDone(m Done) (Decision, error) {
 	if err := s.learn(m.Learned); err != nil {
 		return s.failFlow("", "Failed to %s node %s: %s", verb, n.UUID, err)
 	}
-	return s.flowEnds()
+	return s.proceed() // inspection rules may have added steps
 }
 
 // clearInstance forgets the instance, as every tear down does, failed ones too (spec fsm.json instance_uuid.deploy).
@@ -125,16 +128,13 @@ func (s *step) clearInstance() {
 // step that was running leaves the machine in an unknown state: maintenance and a fault; cause Unsupported says that it
 // never ran. Manual cleaning keeps its target.
 func (s *step) failFlow(cause Kind, format string, args ...any) (Decision, error) {
-	n, from, target := s.n, s.n.ProvisionState, State("")
-	running := false
-	if i := cmp.Or(n.Intent, n.Paused); i != nil {
+	n, from, target := s.n, s.n.ProvisionState, s.manualTarget()
+	running, i := false, cmp.Or(n.Intent, n.Paused)
+	if i != nil {
 		if i.Agent { // what comes next boots one anew
 			n.DriverInternalInfo = wipeAgent(n.DriverInternalInfo)
 		}
 		running = len(i.Steps) > 0 && i.Steps[0].Interface != "" && cause != Unsupported
-	}
-	if from == Cleaning && n.TargetProvisionState == Manageable {
-		target = Manageable
 	}
 	n.Intent = nil
 	if from == Adopting {
@@ -152,6 +152,7 @@ func (s *step) failFlow(cause Kind, format string, args ...any) (Decision, error
 		n.Maintenance, n.MaintenanceReason, n.Fault = true, n.LastError, fault
 	}
 	s.d.Notices[len(s.d.Notices)-1].Node = nil // the error notice tells last_error too
+	s.leaveRamdisk(from, i)
 	return s.commit()
 }
 

@@ -99,6 +99,14 @@ func (s *step) agentWorks() bool {
 	return s.env.Facts.Drivers.Of(s.n, "deploy").Agent && s.env.Facts.RamdiskInvalid == ""
 }
 
+// usesAgent reports whether an agent does the work of a flow.
+func (s *step) usesAgent(f *flow) bool {
+	if f.driver == "" {
+		return s.agentWorks()
+	}
+	return s.env.Facts.Drivers.Of(s.n, f.driver).Agent
+}
+
 // part is the one that an operation is at, and whether there is one: else its step is over.
 func (i *Intent) part() (part, bool) {
 	parts := i.parts(i.Steps[0])
@@ -135,7 +143,10 @@ func (n *Node) BootsAgent() bool {
 
 // nextStep does the part that an operation is at; with none the flow's end is decided by an empty effect, and so is a wait.
 func (s *step) nextStep(i *Intent) Effect {
-	word := operations[i.Verb].flow.steps
+	word := "step"
+	if f := operations[i.Verb].flow; f != nil {
+		word = f.steps
+	}
 	if len(i.Steps) == 0 {
 		return Effect{Kind: None, Phase: word + " end", Class: Repeat}
 	}

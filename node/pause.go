@@ -54,6 +54,10 @@ func (s *step) look(i *Intent) {
 	case i.Waits == WaitTime && seconds(i.Steps[0].Args) > 0:
 		e.Kind, e.Hold = HoldOff, seconds(i.Steps[0].Args)
 	case i.Waits == WaitPerson && fsm[s.n.ProvisionState].Wait: // who has unheld it has said all
+	case i.Waits == WaitAgent && s.n.ProvisionState.flow().inventory:
+		if !i.Inventoried {
+			return
+		}
 	case i.Waits == WaitAgent && heard:
 	default:
 		return

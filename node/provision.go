@@ -49,7 +49,7 @@ func (m SetProvision) apply(s *step) (Decision, error) {
 	start := map[string]func(string, SetProvision) error{
 		"manage": s.startManage, "provide": s.startProvide, "deploy": s.startDeploy, "rebuild": s.startDeploy,
 		"delete": s.startTearDown, "clean": s.startClean, "inspect": s.startInspect, "adopt": s.startAdopt,
-		"rescue": s.startRescue, "unrescue": s.startRescue, "service": s.startService,
+		"rescue": s.startRescue, "unrescue": s.startUnrescue, "service": s.startService,
 		"abort": s.startAbort, "unhold": s.startUnhold,
 	}[v.Event]
 	if err := start(op, m); err != nil {

@@ -24,7 +24,7 @@ type Skills struct {
 	SecureBoot    bool      // management: it can be set
 	VendorMethods []string  // vendor: VerbResetBMC, VerbRaw
 	VendorTests   []string  // vendor: methods that ask no machine and only answer
-	Agent         bool      // deploy: an agent that the machine boots installs and cleans it
+	Agent         bool      // deploy, inspect, rescue, raid: an agent that the machine boots does the work
 	Steps         []StepRow // of flows, that it runs
 	VIFs          bool      // network: it keeps where virtual interfaces are attached
 	Reach         Reach     // power

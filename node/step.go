@@ -99,7 +99,7 @@ func (s *step) mine(o Owner) bool {
 // begin starts an operation at its first phase, or at that of i. The effect may still be told details that only one owner needs.
 func (s *step) begin(i Intent) *Effect {
 	op := operations[i.Verb]
-	i.Phase, i.Agent = cmp.Or(i.Phase, op.phase), i.Agent || op.flow != nil && s.agentWorks()
+	i.Phase, i.Agent = cmp.Or(i.Phase, op.phase), i.Agent || op.flow != nil && s.usesAgent(op.flow)
 	s.open(i, op.effect(s, &i))
 	return &s.d.Effects[len(s.d.Effects)-1]
 }
@@ -129,7 +129,7 @@ func (s *step) next(e Effect) {
 // want asks for an effect of the open operation. A machine that is switched in the middle of a flow is told of as by every power action.
 func (s *step) want(e Effect) {
 	i := s.n.Intent
-	if e.Kind == DrivePower && operations[i.Verb].flow != nil && !e.Again {
+	if e.Kind == DrivePower && !i.IsPowerAction() && !e.Again {
 		s.notice(Notice{Action: "power_set", Status: Start, ToPower: e.Act, Node: s.snap()})
 	}
 	e.Op, e.Count = i.ID, i.Count

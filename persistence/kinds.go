@@ -33,6 +33,7 @@ const (
 	KindTarget     Kind = 14 // Value *inventory.VolumeTarget, ID = UUID
 	KindRule       Kind = 15 // Value *inventory.InspectionRule, ID = UUID
 	KindBIOS       Kind = 16 // Value *inventory.BIOS, ID = UUID of the node
+	KindInventory  Kind = 17 // Value *inventory.Hardware, ID = UUID of the node
 	KindFirmware   Kind = 20 // Value *inventory.Firmware, ID = UUID of the node
 )
 
@@ -67,6 +68,7 @@ var kinds = map[Kind]Info{
 	KindTarget:     resource(inventory.VolumeTargetRules, func(x *inventory.VolumeTarget) string { return x.NodeUUID }),
 	KindRule:       resource(inventory.InspectionRuleRules, nil),
 	KindBIOS:       onDisk(resource(inventory.BIOSRules, nil)),
+	KindInventory:  onDisk(resource(inventory.HardwareRules, nil)),
 	KindFirmware:   onDisk(resource(inventory.FirmwareRules, nil)),
 }
 

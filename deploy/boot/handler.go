@@ -23,8 +23,10 @@ type Machines interface {
 
 // Ramdisk says what a node boots.
 type Ramdisk struct {
-	Node   string // UUID; "" = its own disk
-	Params Params
+	// Fallback marks the answer to an unknown card. It is withheld in the first round over a machine's cards, since another may be known.
+	Fallback bool
+	Node     string // UUID; "" = its own disk
+	Params   Params
 }
 
 // Part is a file that a machine boots.
@@ -78,7 +80,7 @@ func (h Handler) machine(w http.ResponseWriter, r *http.Request, text string) {
 		return
 	}
 	ramdisk, err := h.Machines.Ramdisk(r.Context(), card.String(), host(r))
-	if errors.Is(err, ErrUnknown) {
+	if errors.Is(err, ErrUnknown) || ramdisk.Fallback && r.URL.Query().Get("round") == "0" {
 		http.Error(w, "no node has a port with address "+card.String(), http.StatusNotFound)
 		return
 	}

@@ -17,7 +17,11 @@ set i:int32 -1
 :next
 inc i
 isset ${net${i}/mac} || goto later
+iseq ${tries} 0 && goto known ||
 chain mac/${net${i}/mac:hexhyp} || goto next
+exit 0
+:known
+chain mac/${net${i}/mac:hexhyp}?round=0 || goto next
 exit 0
 :later
 inc tries

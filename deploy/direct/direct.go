@@ -18,6 +18,9 @@ import (
 type Config struct {
 	Kernel  string `setting:"deploy_kernel"`  // of nodes whose driver_info names none
 	Ramdisk string `setting:"deploy_ramdisk"` // likewise
+	// RescueKernel and RescueRamdisk are the rescue system of nodes whose driver_info names none; "" = the deploy ramdisk.
+	RescueKernel  string `setting:"rescue_kernel"`
+	RescueRamdisk string `setting:"rescue_ramdisk"`
 	// MACs are the addresses of a node's ports, for the agent.
 	MACs func(node string) []string
 }

@@ -22,9 +22,9 @@ func (p *process) inspect() {
 		var data []byte
 		status, data, err = p.m.farm.ask(http.MethodPost, where, http.Header{"Content-Type": {"application/json"}}, body)
 		if err == nil && status < 300 {
-			var doc found
-			if json.Unmarshal(data, &doc) == nil && doc.Node.UUID != "" {
-				p.uuid = doc.Node.UUID
+			var doc struct{ UUID string } // the real agent reads only this form
+			if json.Unmarshal(data, &doc) == nil && doc.UUID != "" {
+				p.uuid = doc.UUID
 			}
 			return
 		}

@@ -69,6 +69,7 @@ type Ledger struct {
 	Fault         Fault      `json:"fault"`
 	Commands      []Command  `json:"commands"`
 	Disk          *Disk      `json:"disk"`
+	RescueHash    string     `json:"rescue_hash,omitempty"` // of the rescue user's password, while the rescue system runs
 }
 
 // Look tells of machine i.
@@ -78,7 +79,7 @@ func (f *Farm) Look(i int) Ledger {
 	defer m.mu.Unlock()
 	l := Ledger{
 		Index: i, MAC: m.mac(), State: m.state, Note: m.note, Boots: m.boots, Node: m.node, Heartbeats: m.beats, Refused: m.refused,
-		Fault: m.fault, Commands: slices.Clone(m.told),
+		Fault: m.fault, RescueHash: m.rescueHash, Commands: slices.Clone(m.told),
 	}
 	if l.State == "" {
 		l.State = Off

@@ -49,6 +49,8 @@ type machine struct {
 	fault    Fault
 	harmed   bool // a fault that comes once has come
 	steps    int  // that were begun
+
+	rescueHash string
 }
 
 // Boot implements sim.Machines.
@@ -73,7 +75,7 @@ func (f *Farm) Off(i int) {
 func (m *machine) end(next State) int {
 	m.life++
 	m.endAgent()
-	m.state, m.note = next, ""
+	m.state, m.note, m.rescueHash = next, "", ""
 	return m.life
 }
 

@@ -27,7 +27,7 @@ var orders = map[string]order{
 	"standby.power_off":            {then: powerOff},
 	"standby.run_image":            {then: restart},
 	"image.install_bootloader":     {do: installBootloader},
-	"rescue.finalize_rescue":       {quick: true, takes: []string{"rescue_password", "hashed"}, then: leaves(Rescue)},
+	"rescue.finalize_rescue":       {quick: true, takes: []string{"rescue_password", "hashed"}, do: setPassword, then: leaves(Rescue)},
 	"system.lockdown":              {quick: true, then: leaves(Locked)},
 	"log.collect_system_logs":      {quick: true, do: collectLogs},
 	"poll.get_hardware_info":       {quick: true, do: func(p *process, _ fields) (any, *failure) { return p.inventory()["inventory"], nil }},
@@ -127,4 +127,11 @@ func collectLogs(p *process, _ fields) (any, *failure) {
 	_, _ = z.Write([]byte(text)) // memory takes it
 	_ = z.Close()
 	return map[string]string{"system_logs": base64.StdEncoding.EncodeToString(b.Bytes())}, nil
+}
+
+func setPassword(p *process, f fields) (any, *failure) {
+	p.m.mu.Lock()
+	defer p.m.mu.Unlock()
+	_ = json.Unmarshal(f["rescue_password"], &p.m.rescueHash) // the real agent checks nothing either
+	return nil, nil
 }

@@ -1,0 +1,123 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package conductor
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"ferrite/sim"
+	"ferrite/sim/agents"
+)
+
+// flowRig is a conductor with simulated machines that boot agents from it.
+type flowRig struct {
+	t        *testing.T
+	c        *Conductor
+	bmcs     *sim.Fleet
+	farm     *agents.Farm
+	url, sum string // of an image, which also stands for kernels and ramdisks
+}
+
+func newFlowRig(t *testing.T, machines int, change func(*Config)) flowRig {
+	t.Helper()
+	r := flowRig{t: t}
+	r.url, r.sum = image(t)
+	cfg := settings(t)
+	cfg.IPMI.MinCommandInterval, cfg.Policy.AutomatedClean = 10*time.Millisecond, false
+	cfg.Boot.Listen, cfg.Direct.Kernel, cfg.Direct.Ramdisk = "127.0.0.1:0", r.url, r.url
+	if change != nil {
+		change(&cfg)
+	}
+	r.c = start(t, cfg)
+	r.bmcs, r.farm = ramdisks(t, r.c, machines, nil)
+	return r
+}
+
+// together runs scenarios at once, whatever -parallel says: they mostly wait for BMCs.
+func (r flowRig) together(scenarios map[string]func(flowRig)) {
+	var all sync.WaitGroup
+	for name, scenario := range scenarios {
+		all.Go(func() {
+			r.t.Run(name, func(t *testing.T) {
+				own := r
+				own.t = t
+				scenario(own)
+			})
+		})
+	}
+	all.Wait()
+}
+
+// want sends a request at the newest microversion and checks the status and parts of the answer.
+func (r flowRig) want(status int, method, path, body string, parts ...string) string {
+	r.t.Helper()
+	q, err := http.NewRequest(method, r.c.apiURL+"/v1/"+path, strings.NewReader(body))
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	q.Header.Set("X-OpenStack-Ironic-API-Version", "latest")
+	a, err := http.DefaultClient.Do(q)
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	defer a.Body.Close()
+	data, _ := io.ReadAll(a.Body)
+	if a.StatusCode != status || slices.ContainsFunc(parts, func(p string) bool { return !strings.Contains(string(data), p) }) {
+		r.t.Fatalf("%s %s: %d %.4000s\nwanted %d with %q", method, path, a.StatusCode, data, status, parts)
+	}
+	return string(data)
+}
+
+func (r flowRig) until(what string, done func() bool) {
+	r.t.Helper()
+	for end := time.Now().Add(time.Minute); !done(); time.Sleep(20 * time.Millisecond) {
+		if time.Now().After(end) {
+			r.t.Fatalf("waited in vain for %s", what)
+		}
+	}
+}
+
+// settles waits until a node is in a state and unlocked.
+func (r flowRig) settles(name, state string, parts ...string) {
+	r.t.Helper()
+	arrives(r.t, r.c, name, state)
+	r.until(name+" to be unlocked", func() bool { return field(r.want(200, "GET", "nodes/"+name, ""), "reservation") == "" })
+	r.want(200, "GET", "nodes/"+name, "", parts...)
+}
+
+// move asks for a provision target; more is further members of the request, after a comma.
+func (r flowRig) move(name, target, more, state string, parts ...string) {
+	r.t.Helper()
+	r.want(202, "PUT", "nodes/"+name+"/states/provision", fmt.Sprintf(`{"target":%q%s}`, target, more))
+	r.settles(name, state, parts...)
+}
+
+func (r flowRig) set(name, path, value string) {
+	r.t.Helper()
+	r.want(200, "PATCH", "nodes/"+name, fmt.Sprintf(`[{"op":"add","path":%q,"value":%s}]`, path, value))
+}
+
+// available enrolls machine i with a deploy interface and an instance that names the image.
+func (r flowRig) available(i int, deploy string) string {
+	r.t.Helper()
+	name := installable(r.t, r.c, r.bmcs, i)
+	r.set(name, "/deploy_interface", strconv.Quote(deploy))
+	r.set(name, "/rescue_interface", `"agent"`)
+	r.move(name, "provide", "", "available")
+	r.set(name, "/instance_info", fmt.Sprintf(`{"image_source":%q,"image_checksum":%q}`, r.url, r.sum))
+	return name
+}
+
+func (r flowRig) runs(i int, state agents.State) {
+	r.t.Helper()
+	r.until(fmt.Sprintf("machine %d to be in state %q", i, state), func() bool { return r.farm.Look(i).State == state })
+}

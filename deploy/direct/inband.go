@@ -1,0 +1,93 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package direct
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/GehirnInc/crypt/sha256_crypt"
+
+	"ferrite/bmc"
+	"ferrite/node"
+)
+
+// AgentSkills is what the interfaces named "agent" can do. RAID steps are the agent's own and run through the deploy interface.
+var AgentSkills = node.Skills{Kinds: []string{"inspect", "raid", "rescue"}, Agent: true, Steps: []node.StepRow{{Interface: "rescue", Step: "rescue"}}}
+
+// Agent makes the driver of the inspect, rescue and RAID interfaces named "agent". It shares the connections of d, a driver from New.
+func Agent(d *bmc.Driver) *bmc.Driver {
+	return &bmc.Driver{Name: "agent", Skills: &AgentSkills, Steps: inBand{d.Steps.(*runner)}}
+}
+
+// inBand inspects and rescues. Inspection needs no command: the agent sends its inventory unasked.
+type inBand struct{ r *runner }
+
+var _ bmc.AgentValidator = inBand{}
+
+// AgentFiles names the kernel and ramdisk of a node's agent. Rescue falls back on the deploy pair, and never mixes the two pairs.
+func (c Config) AgentFiles(n *node.Node, rescue bool) (kernel, ramdisk string) {
+	kernel, ramdisk = cmp.Or(str(n.DriverInfo, "rescue_kernel"), c.RescueKernel), cmp.Or(str(n.DriverInfo, "rescue_ramdisk"), c.RescueRamdisk)
+	if rescue && kernel+ramdisk != "" {
+		return kernel, ramdisk
+	}
+	return cmp.Or(str(n.DriverInfo, "deploy_kernel"), c.Kernel), cmp.Or(str(n.DriverInfo, "deploy_ramdisk"), c.Ramdisk)
+}
+
+// ValidateAgent says what is missing to boot the agent.
+func (b inBand) ValidateAgent(n *node.Node, kind string) error {
+	kernel, ramdisk := b.r.cfg.AgentFiles(n, kind == "rescue")
+	switch {
+	case kind != "rescue" || kernel+ramdisk == "":
+		return b.r.ValidateRamdisk(n)
+	case kernel == "" || ramdisk == "":
+		return errors.New("no rescue system can be booted: wanted both rescue_kernel and rescue_ramdisk, in driver_info or in the conductors' settings")
+	}
+	return nil
+}
+
+// CheckAgent reports a kernel or ramdisk that its server does not have. Only inspection works without a port.
+func (b inBand) CheckAgent(ctx context.Context, n *node.Node, kind string) error {
+	if kind == "rescue" && len(b.r.cfg.MACs(n.UUID)) == 0 {
+		return fmt.Errorf("the node has no port, so its agent cannot look it up. Wanted: baremetal port create MAC --node %s", n.UUID)
+	}
+	kernel, ramdisk := b.r.cfg.AgentFiles(n, kind == "rescue")
+	return cmp.Or(b.r.sources.check(ctx, kind+" kernel", kernel), b.r.sources.check(ctx, kind+" ramdisk", ramdisk))
+}
+
+// RunStep gives the agent the rescue password. The agent then closes its API, so a lost answer cannot be asked for: ErrGone makes the
+// rules boot the ramdisk again.
+func (b inBand) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResult, error) {
+	if !AgentSkills.Runs(c.Step) {
+		return bmc.StepResult{}, &node.Error{Op: "RunStep", Node: c.Node.UUID, Kind: node.Unsupported, Text: fmt.Sprintf(
+			"node does not support this step: %s.%s needs the agent's ramdisk and a deploy interface that boots it", c.Step.Interface, c.Step.Step)}
+	}
+	a, err := b.r.at(c.Node)
+	if err != nil {
+		return bmc.StepResult{}, err
+	}
+	if c.Again {
+		if _, err := a.Commands(ctx); err != nil {
+			return bmc.StepResult{}, fmt.Errorf("%w: %w", bmc.ErrGone, err)
+		}
+	}
+	hash, err := sha256_crypt.New().Generate([]byte(str(c.Step.Args, node.RescuePassword)), nil) // nil = a random salt
+	if err != nil {
+		return bmc.StepResult{}, fmt.Errorf("hashing the rescue password: %w", err)
+	}
+	if err := permitted(ctx, c.Permit); err != nil {
+		return bmc.StepResult{}, err
+	}
+	said, err := tell(ctx, a, "rescue.finalize_rescue", map[string]any{"rescue_password": hash, "hashed": true})
+	if err == nil && !said.Ended() {
+		said, err = a.Wait(ctx, said.ID)
+	}
+	if err != nil {
+		return bmc.StepResult{}, gone(err, err)
+	}
+	forget := map[string]any{"agent_url": nil, "agent_secret_token": nil, "agent_verify_ca": nil} // the ramdisk now belongs to the tenant
+	return bmc.StepResult{Learned: &node.Learned{Internal: forget}}, said.Err()
+}

@@ -1,0 +1,19 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package inspect turns a machine's inventory into changes of its node and ports, by hooks and inspection rules.
+//
+// # Usage
+//
+//	result := inspect.Config{Hooks: []string{"$default_hooks"}}.Process(around, report, true, rules)
+//
+// Changes go through the API's tables of fields, so a rule can store only what a PATCH can. docs/INSPECTION.md describes hooks and rules.
+//
+// # Concurrency
+//
+// Process does no IO and changes none of its arguments. It may be called from any goroutine.
+//
+// # Failure
+//
+// The first hook or rule that fails ends the processing. The result then has an error text and no changes.
+package inspect

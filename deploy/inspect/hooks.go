@@ -1,0 +1,145 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package inspect
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"ferrite/node"
+)
+
+// hooks by Ironic's names.
+var hooks = map[string]func(*run) error{
+	"ramdisk-error":         (*run).ramdiskError,
+	"validate-interfaces":   (*run).validateInterfaces,
+	"ports":                 (*run).syncPorts,
+	"architecture":          (*run).architecture,
+	"memory":                (*run).memory,
+	"boot-mode":             (*run).bootMode,
+	"cpu-capabilities":      (*run).cpuCapabilities,
+	"root-device":           (*run).rootDevice,
+	"local-link-connection": (*run).localLinks,
+}
+
+// hookNames expands $default_hooks.
+func (c Config) hookNames() (names []string) {
+	for _, name := range c.Hooks {
+		if name == "$default_hooks" {
+			names = append(names, "ramdisk-error", "validate-interfaces", "ports", "architecture")
+		} else {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// Validate refuses unknown hooks and an order that cannot work.
+func (c Config) Validate() error {
+	names := c.hookNames()
+	for i, name := range names {
+		if hooks[name] == nil {
+			return fmt.Errorf("inspector.hooks has %q: wanted $default_hooks or some of %s", name, strings.Join(slices.Sorted(maps.Keys(hooks)), ", "))
+		}
+		if (name == "ports" || name == "local-link-connection") && !slices.Contains(names[:i], "validate-interfaces") {
+			return fmt.Errorf("inspector.hooks has %q: wanted validate-interfaces before it", name)
+		}
+	}
+	return nil
+}
+
+func (r *run) runHooks() error {
+	for _, name := range r.cfg.hookNames() {
+		if err := hooks[name](r); err != nil {
+			return fmt.Errorf("hook %s: %w", name, err)
+		}
+	}
+	return nil
+}
+
+func (r *run) ramdiskError() error {
+	if e := r.plugin["error"]; !empty(e) {
+		return fmt.Errorf("the ramdisk reported an error: %s", text(e))
+	}
+	return nil
+}
+
+func (r *run) architecture() error {
+	arch, _ := at(r.inventory, "cpu", "architecture").(string)
+	if arch == "" || len(arch) > 64 {
+		r.log("The inventory has no usable cpu.architecture: cpu_arch is not set.")
+		return nil
+	}
+	return r.setProperty("cpu_arch", arch)
+}
+
+func (r *run) memory() error {
+	mb, ok := number(at(r.inventory, "memory", "physical_mb"))
+	if !ok {
+		return errors.New("the inventory has no number in memory.physical_mb")
+	}
+	return r.setProperty("memory_mb", mb)
+}
+
+// bootMode records the mode that the ramdisk was booted in, unless the operator has chosen one.
+func (r *run) bootMode() error {
+	mode := at(r.inventory, "boot", "current_boot_mode")
+	if _, chosen := r.capabilities()["boot_mode"]; chosen || mode != "uefi" && mode != "bios" {
+		return nil
+	}
+	return r.setCapability("boot_mode", text(mode))
+}
+
+var capabilityOfFlag = map[string]string{
+	"vmx": "cpu_vt", "svm": "cpu_vt", "aes": "cpu_aes", "pse": "cpu_hugepages", "pdpe1gb": "cpu_hugepages_1g", "smx": "cpu_txt",
+}
+
+func (r *run) cpuCapabilities() error {
+	flags, _ := at(r.inventory, "cpu", "flags").([]any)
+	for flag, name := range capabilityOfFlag {
+		if !slices.Contains(flags, any(flag)) {
+			continue
+		}
+		if err := r.setCapability(name, "true"); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+const gibibyte = 1 << 30
+
+// rootDevice sets local_gb, less 1 GiB for partitioning. The agent chooses root_disk before it knows its node, so hints are applied here.
+func (r *run) rootDevice() error {
+	if hints, _ := r.Want.Properties["root_device"].(map[string]any); len(hints) > 0 {
+		disks, _ := r.inventory["disks"].([]any)
+		i := slices.IndexFunc(disks, func(disk any) bool { return fits(disk, hints) })
+		if i < 0 {
+			return fmt.Errorf("none of %d disks matches properties.root_device %s: wanted exact values, without operators", len(disks), text(hints))
+		}
+		r.plugin = node.With(r.plugin, "root_disk", disks[i])
+	}
+	return r.setProperty("local_gb", max(gibibytes(r.plugin["root_disk"])-1, 0))
+}
+
+func gibibytes(disk any) float64 {
+	n, _ := number(at(disk, "size"))
+	return float64(int64(n) / gibibyte)
+}
+
+func fits(disk any, hints map[string]any) bool {
+	for key, want := range hints {
+		got := at(disk, key)
+		if key == "size" {
+			got = gibibytes(disk)
+		}
+		if !strings.EqualFold(text(got), strings.TrimPrefix(strings.TrimPrefix(text(want), "s== "), "== ")) {
+			return false
+		}
+	}
+	return true
+}

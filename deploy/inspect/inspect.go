@@ -1,0 +1,135 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package inspect
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"unicode"
+
+	"ferrite/inventory"
+	"ferrite/node"
+)
+
+// Config says how inventories are processed.
+type Config struct {
+	Hooks     []string                    `setting:"inspector.hooks"`
+	AddPorts  string                      `setting:"inspector.add_ports"`  // all, active, pxe, disabled
+	KeepPorts string                      `setting:"inspector.keep_ports"` // all, present, added
+	UpdatePXE bool                        `setting:"inspector.update_pxe_enabled"`
+	RulesFile string                      `setting:"inspection_rules.built_in_rules"`
+	BuiltIn   []*inventory.InspectionRule // read from RulesFile by the caller
+}
+
+// Limits that keep the result within one log entry.
+const (
+	maxInterfaces = 256
+	maxStored     = 320 << 10 // bytes of JSON of inventory and plugin data
+	maxLog        = 20        // history entries
+	maxWebhooks   = 16
+	maxText       = 1000 // characters of an error or a history entry
+)
+
+// run is one inventory being processed. It replaces maps and ports instead of writing to them.
+type run struct {
+	inventory.Inspected
+	cfg       Config
+	inventory map[string]any
+	plugin    map[string]any
+	nics      []nic // set by hook validate-interfaces
+	expanded  int   // bytes that interpolation has produced
+}
+
+// Process runs the hooks, for an in-band inspection, and then the rules.
+func (c Config) Process(at inventory.Around, report node.Inspection, inBand bool, rules []*inventory.InspectionRule) inventory.Inspected {
+	r := &run{cfg: c, inventory: report.Inventory, plugin: node.Without(report.PluginData, node.AutoDiscovered)} // the sender cannot claim it
+	r.Want, r.Ports = at.Node.Clone(), slices.Clone(at.Ports)
+	if at.Node.Discovered() {
+		r.plugin = node.With(r.plugin, node.AutoDiscovered, true)
+	}
+	err := r.merge(report)
+	if err == nil && inBand {
+		err = r.runHooks()
+	}
+	if err == nil {
+		err = r.runRules(slices.Concat(c.BuiltIn, rules))
+	}
+	if err == nil && r.inventory != nil {
+		err = r.store()
+	}
+	if err != nil {
+		return inventory.Inspected{Findings: node.Findings{Err: printable(err.Error())}}
+	}
+	return r.Inspected
+}
+
+// merge takes over what a driver has worked out itself.
+func (r *run) merge(report node.Inspection) error {
+	for _, key := range slices.Sorted(maps.Keys(report.Properties)) {
+		if err := r.setProperty(key, report.Properties[key]); err != nil {
+			return err
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(report.Capabilities)) {
+		if err := r.setCapability(name, report.Capabilities[name]); err != nil {
+			return err
+		}
+	}
+	if len(report.NICs) > maxInterfaces {
+		return fmt.Errorf("the machine reports %d network cards: wanted at most %d", len(report.NICs), maxInterfaces)
+	}
+	for _, card := range report.NICs {
+		if mac, ok := usableMAC(card.Address); ok && r.cfg.AddPorts != "disabled" && r.port(mac) < 0 {
+			r.addPort(mac, card.PXE)
+		}
+	}
+	return nil
+}
+
+// store fits the data into the record. Optional collectors can be verbose, so their largest parts give way first.
+func (r *run) store() error {
+	room := maxStored - size(r.inventory)
+	if room < 0 {
+		return fmt.Errorf("the inventory has %d bytes: wanted at most %d", maxStored-room, maxStored)
+	}
+	sizes, kept := map[string]int{}, map[string]any{}
+	for key, v := range r.plugin {
+		sizes[key] = size(key) + size(v) + 2
+	}
+	bySize := func(a, b string) int { return cmp.Or(sizes[a]-sizes[b], strings.Compare(a, b)) }
+	for _, key := range slices.SortedFunc(maps.Keys(sizes), bySize) {
+		if room -= sizes[key]; room >= 0 {
+			kept[key] = r.plugin[key]
+			continue
+		}
+		r.log(fmt.Sprintf("Plugin data %.60q (%d bytes) is not stored: an inventory holds at most %d bytes.", key, sizes[key], maxStored))
+	}
+	r.Hardware = &inventory.Hardware{UUID: r.Want.UUID, Inventory: r.inventory, PluginData: kept}
+	return nil
+}
+
+func (r *run) log(line string) {
+	if len(r.Log) < maxLog {
+		r.Log = append(r.Log, printable(line))
+	}
+}
+
+func size(v any) int {
+	data, _ := json.Marshal(v) // JSON values always encode
+	return len(data)
+}
+
+// printable shortens a text that may quote the agent and removes control characters.
+func printable(s string) string {
+	return strings.Map(func(c rune) rune {
+		if unicode.IsPrint(c) {
+			return c
+		}
+		return ' '
+	}, fmt.Sprintf("%.*s", maxText, s))
+}

@@ -1,0 +1,156 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package inspect
+
+import (
+	"cmp"
+	"encoding/hex"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"ferrite/inventory"
+	"ferrite/node"
+)
+
+// nic is a network interface of the inventory that has a usable MAC address.
+type nic struct {
+	name, mac string
+	pxe       bool // the ramdisk was booted through it
+	wanted    bool // by inspector.add_ports
+	lldp      any
+}
+
+func usableMAC(address string) (string, bool) {
+	mac, err := inventory.NormalizeMAC(address)
+	return mac, err == nil && mac != "00:00:00:00:00:00"
+}
+
+// bootMAC reads the boot interface, which PXELINUX writes as 01-aa-bb-cc-dd-ee-ff; "" = unknown, as with virtual media.
+func (r *run) bootMAC() string {
+	given, _ := at(r.inventory, "boot", "pxe_interface").(string)
+	if strings.Count(given, "-") == 6 {
+		_, given, _ = strings.Cut(given, "-")
+	}
+	mac, _ := usableMAC(strings.ReplaceAll(given, "-", ":"))
+	return mac
+}
+
+func (r *run) validateInterfaces() error {
+	list, _ := r.inventory["interfaces"].([]any)
+	if len(list) > maxInterfaces {
+		return fmt.Errorf("the inventory has %d interfaces: wanted at most %d", len(list), maxInterfaces)
+	}
+	booted, all, valid := r.bootMAC(), map[string]any{}, map[string]any{}
+	for _, item := range list {
+		fields, _ := item.(map[string]any)
+		name, _ := fields["name"].(string)
+		mac, ok := usableMAC(text(fields["mac_address"]))
+		if !ok || name == "lo" {
+			continue
+		}
+		card := nic{name: cmp.Or(name, mac), mac: mac, pxe: booted == "" || booted == mac, wanted: true, lldp: fields["lldp"]}
+		switch r.cfg.AddPorts {
+		case "active":
+			card.wanted = configured(fields["ipv4_address"]) || configured(fields["ipv6_address"])
+		case "pxe":
+			card.wanted = card.pxe
+		}
+		all[card.name] = node.With(node.With(fields, "mac_address", mac), "pxe_enabled", card.pxe)
+		if card.wanted {
+			valid[card.name] = all[card.name]
+		}
+		r.nics = append(r.nics, card)
+	}
+	if len(valid) == 0 {
+		return fmt.Errorf("none of %d interfaces has a MAC address and satisfies inspector.add_ports=%s", len(list), r.cfg.AddPorts)
+	}
+	r.plugin = node.With(node.With(r.plugin, "all_interfaces", all), "valid_interfaces", valid)
+	return nil
+}
+
+// configured reports whether an interface got its address from the network.
+func configured(address any) bool {
+	ip, err := netip.ParseAddr(text(address))
+	return err == nil && !ip.IsLinkLocalUnicast() && !ip.IsUnspecified()
+}
+
+func (r *run) syncPorts() error {
+	keep := map[string]bool{}
+	for _, card := range r.nics {
+		keep[card.mac] = keep[card.mac] || card.wanted || r.cfg.KeepPorts == "present"
+		switch i := r.port(card.mac); {
+		case i < 0 && card.wanted && r.cfg.AddPorts != "disabled":
+			r.addPort(card.mac, card.pxe)
+		case i >= 0 && r.cfg.UpdatePXE && r.bootMAC() != "":
+			if err := r.editPort(i, []string{"pxe_enabled"}, set(card.pxe)); err != nil {
+				return err
+			}
+		}
+	}
+	if r.cfg.KeepPorts == "present" || r.cfg.KeepPorts == "added" {
+		r.Ports = slices.DeleteFunc(r.Ports, func(p *inventory.Port) bool { return !keep[p.Address] })
+	}
+	return nil
+}
+
+// port finds a port by MAC address or UUID; -1 = none.
+func (r *run) port(id string) int {
+	return slices.IndexFunc(r.Ports, func(p *inventory.Port) bool {
+		return id != "" && (strings.EqualFold(p.Address, id) || strings.EqualFold(p.UUID, id))
+	})
+}
+
+func (r *run) addPort(mac string, pxe bool) {
+	p := inventory.Defaults()
+	p.NodeUUID, p.Address, p.PXEEnabled = r.Want.UUID, mac, pxe
+	r.Ports = append(r.Ports, p)
+}
+
+// localLinks fills in local_link_connection from LLDP where a port has none.
+func (r *run) localLinks() error {
+	for _, card := range r.nics {
+		tlvs, ok := at(r.plugin, "lldp_raw", card.name).([]any)
+		if !ok {
+			tlvs, _ = card.lldp.([]any)
+		}
+		i, link := r.port(card.mac), neighbour(tlvs)
+		if i < 0 || link["switch_id"] == nil || link["port_id"] == nil || len(r.Ports[i].LocalLinkConnection) > 0 {
+			continue
+		}
+		if err := r.editPort(i, []string{"local_link_connection"}, set(link)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Types and subtypes of LLDP TLVs (IEEE 802.1AB).
+const (
+	tlvChassis, tlvPort, tlvSystemName = 1, 2, 5
+	chassisMAC, portMAC                = 4, 3
+)
+
+// neighbour reads the switch and its port from TLVs, each a pair of type and hexadecimal value. It skips malformed ones.
+func neighbour(tlvs []any) map[string]any {
+	link := map[string]any{}
+	colons := func(mac []byte) string { return strings.ReplaceAll(fmt.Sprintf("% x", mac), " ", ":") }
+	for _, tlv := range tlvs {
+		kind, _ := number(at(tlv, "0"))
+		value, err := hex.DecodeString(text(at(tlv, "1")))
+		switch {
+		case err != nil || len(value) < 2 || len(value) > 256:
+		case kind == tlvChassis && value[0] == chassisMAC && len(value) == 7:
+			link["switch_id"] = colons(value[1:])
+		case kind == tlvPort && value[0] == portMAC:
+			link["port_id"] = colons(value[1:])
+		case kind == tlvPort:
+			link["port_id"] = printable(string(value[1:]))
+		case kind == tlvSystemName:
+			link["switch_info"] = printable(string(value))
+		}
+	}
+	return link
+}

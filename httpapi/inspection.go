@@ -1,0 +1,163 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/google/uuid"
+
+	"ferrite/httpapi/wire"
+	"ferrite/inventory"
+	"ferrite/node"
+	"ferrite/persistence"
+)
+
+// Discovery says whether an inventory from an unknown machine enrolls a node.
+type Discovery struct {
+	Enabled  bool   `setting:"auto_discovery.enabled"`
+	Driver   string `setting:"auto_discovery.driver"`
+	MaxNodes int    `setting:"auto_discovery.max_nodes"` // that wait in enroll; the endpoint has no authentication
+}
+
+func showInventory(r *request) error {
+	if err := r.allow(); err != nil {
+		return err
+	}
+	n, err := r.theNode()
+	if err != nil {
+		return err
+	}
+	h, ok := persistence.One[inventory.Hardware](r.s.cfg.Reader, n.UUID)
+	if !ok {
+		return refuse(node.NotFound, "No inventory of node %s: it has not been inspected.", n.UUID)
+	}
+	r.json(http.StatusOK, wire.AppendValue(r.buffer(), map[string]any{
+		"inventory": plainObject(node.Mask(h.Inventory)), "plugin_data": plainObject(node.Mask(h.PluginData)),
+	}))
+	return nil
+}
+
+// continueInspection takes an agent's inventory (spec agent.md section 8). Agents send no version, so 1.1 is served too.
+func continueInspection(r *request) error {
+	if r.minor() > wire.MinMinor && r.minor() < 84 {
+		return refuse(node.NotFound, "API version does not allow continue_inspection: wanted 1.84 or later.")
+	}
+	if err := r.allow("node_uuid"); err != nil {
+		return err
+	}
+	id, _ := r.arg("node_uuid")
+	if id != "" && !wire.IsUUID(id) {
+		return invalid("Expected UUID for node_uuid: %s", wire.Shown(id))
+	}
+	report, err := wire.ParseReport(r.ctx.PostBody())
+	if err != nil {
+		return err
+	}
+	if id == "" && len(report.MACs)+len(report.BMCs) == 0 {
+		return invalid("No lookup information provided: wanted a valid MAC address, a BMC address or node_uuid.")
+	}
+	n, err := r.inspectedNode(strings.ToLower(id), report)
+	if err != nil {
+		return err
+	}
+	token := node.Masked
+	if r.minor() >= 84 && n.Inspects() {
+		if token, err = r.agentToken(n); err != nil {
+			return err
+		}
+	}
+	if _, err := r.do(n.UUID, report.ContinueInspection); err != nil {
+		return err
+	}
+	if r.minor() >= 84 {
+		r.showToAgent(http.StatusAccepted, n, token)
+	} else {
+		r.json(http.StatusAccepted, wire.AppendValue(r.buffer(), map[string]any{"uuid": n.UUID}))
+	}
+	return nil
+}
+
+// inspectedNode finds the one node that a report is about, or enrolls it.
+func (r *request) inspectedNode(id string, report wire.Report) (*node.Node, error) {
+	found := r.candidates(id, report)
+	switch {
+	case len(found) == 1 && found[0].TakesInventory():
+		return found[0], nil
+	case len(found) == 1:
+		return nil, r.unmatched(report, fmt.Sprintf("node %s is in state %q and expects none", found[0].UUID, found[0].ProvisionState))
+	case len(found) > 1:
+		return nil, r.unmatched(report, fmt.Sprintf("its addresses belong to nodes %s and %s", found[0].UUID, found[1].UUID))
+	case id != "" || !r.s.cfg.Discovery.Enabled || len(report.MACs) == 0:
+		return nil, r.unmatched(report, "no node matches it")
+	}
+	return r.discover(report)
+}
+
+// candidates are the nodes that the UUID and the MAC addresses point to. A BMC address that belongs to exactly one node
+// under inspection comes before the MAC addresses, which are not always unique.
+func (r *request) candidates(id string, report wire.Report) (found []*node.Node) {
+	if id != "" {
+		n := r.machineOf(id, nil)
+		if n == nil {
+			return nil
+		}
+		found = append(found, n)
+	}
+	for _, mac := range report.MACs {
+		n := r.machineOf("", []string{mac})
+		if n != nil && !slices.ContainsFunc(found, func(o *node.Node) bool { return o.UUID == n.UUID }) {
+			found = append(found, n)
+		}
+	}
+	drivers := r.s.cfg.Hardware.Drivers()
+	atBMC := func(n *node.Node) bool { return slices.Contains(report.BMCs, drivers.BMCAddress(n)) }
+	if id != "" || len(report.BMCs) == 0 || len(found) == 1 && atBMC(found[0]) {
+		return found
+	}
+	var behind []*node.Node
+	r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool {
+		if atBMC(n) {
+			behind = append(behind, n)
+		}
+		return true
+	})
+	if len(found) == 0 || len(behind) == 1 && behind[0].TakesInventory() {
+		return behind
+	}
+	return found
+}
+
+// unmatched logs the reason for the operator. The anonymous sender learns nothing about which nodes exist.
+func (r *request) unmatched(report wire.Report, why string) error {
+	r.s.cfg.Logger.Info("an inventory was refused", "reason", why, "macs", report.MACs[:min(len(report.MACs), 8)], "bmc", report.BMCs)
+	return refuse(node.NotFound, "Resource could not be found.")
+}
+
+// discover enrolls a machine. The UUID derives from its MAC addresses, so a repeated request finds the node instead of making a second.
+func (r *request) discover(report wire.Report) (*node.Node, error) {
+	id := uuid.NewSHA1(uuid.NameSpaceURL, []byte("ferrite:discovered:"+strings.Join(report.MACs, ","))).String()
+	if n := r.machineOf(id, nil); n != nil {
+		return n, nil
+	}
+	waiting := 0
+	r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool {
+		if n.Discovered() {
+			waiting++
+		}
+		return true
+	})
+	if waiting >= r.s.cfg.Discovery.MaxNodes {
+		return nil, r.unmatched(report, fmt.Sprintf("%d discovered nodes are in enroll: manage or delete some, or raise auto_discovery.max_nodes", waiting))
+	}
+	n, err := wire.NewNode(map[string]any{"uuid": id, "driver": r.s.cfg.Discovery.Driver}, wire.MaxMinor)
+	if err != nil {
+		return nil, err
+	}
+	n.DriverInternalInfo = map[string]any{node.AutoDiscovered: true}
+	return ask[*node.Node](r, id, node.CreateNode{Node: n})
+}
