@@ -46,7 +46,10 @@ var house = map[string]place{
 	"bmc/ipmi":              {1, append([]string{"bmc", "bmc/ipmi/engine", "bmc/ipmi/rmcp"}, rules...), "a driver knows the contract, no other driver; what a machine is asked"},
 	"bmc/ipmi/engine":       {1, append([]string{"bmc", "bmc/ipmi/rmcp"}, rules...), "sessions, queues and pacing; it knows places and logins, and no driver_info"},
 	"bmc/ipmi/rmcp":         {1, []string{"bmc"}, "bytes of packets and handshakes, and the contract's words for a refusal"},
-	"bmc/redfish":           {1, append([]string{"bmc"}, rules...), "a driver knows the contract, no other driver"},
+	"bmc/redfish":           {1, append([]string{"bmc", "bmc/redfish/engine", "bmc/redfish/resource"}, rules...), "a driver knows the contract, no other driver"},
+	"bmc/redfish/engine":    {1, append([]string{"bmc", "bmc/redfish/http1", "bmc/redfish/resource"}, rules...), "connections, sessions and the sweep; it knows no driver_info"},
+	"bmc/redfish/http1":     {1, nil, "bytes of requests and responses"},
+	"bmc/redfish/resource":  {1, nil, "the JSON of resources and errors"},
 	"cluster/clustertest":   {1, nil, "networks in memory that fulfil cluster's contracts, for tests"},
 	"command":               {1, rules, "hop bytes of requests to a node, both ways"},
 	"cluster":               {1, nil, "membership and placement know names and keys, not nodes"},
@@ -71,7 +74,8 @@ var house = map[string]place{
 	"persistence/storage":   {1, []string{"persistence/datadir"}, "pairs are bytes to it"},
 	"persistence/storetest": {1, append([]string{"persistence"}, rules...), "the suite of all stores knows the contract"},
 	"sim":                   {1, nil, "shares nothing with the driver that it referees, so no misreading of IPMI can hide"},
-	"sim/simtest":           {1, []string{"sim"}, "simulated BMCs for the length of a test"},
+	"sim/redfish":           {1, []string{"sim"}, "the same machines over Redfish; shares nothing with bmc/redfish"},
+	"sim/simtest":           {1, []string{"sim", "sim/redfish"}, "simulated BMCs for the length of a test"},
 	"sim/agents":            {1, []string{"sim"}, "a machine's disk and ramdisk, behind its BMC; shares nothing with deploy/agent, so that each is a referee of the other"},
 
 	"actors":        {2, contracts, "steps the rules, commits, acts; peers meet through interfaces that the user declares"},
@@ -90,13 +94,15 @@ var house = map[string]place{
 
 	"bench": {4, append([]string{"bmc/ipmi", "client", "cluster", "conductor", "persistence/raftstore", "persistence/seal", "sim", "sim/agents"}, contracts...), "measures from outside: the whole, and the parts whose cost the docs name"},
 
-	"cmd/ferrite": {5, append([]string{"bench", "conductor", "conductor/clusterkey", "sim", "sim/agents", "client", "bmc/fake", "deploy/boot", "deploy/configdrive", "notify/embedded", "notify/nova", "persistence/archive", "persistence/raftstore", "persistence/seal"}, contracts...), "flags, subcommands, signals; names the parts' settings, so it sees their Config"},
+	"cmd/ferrite": {5, append([]string{"bench", "conductor", "conductor/clusterkey", "sim", "sim/agents", "sim/redfish", "client", "bmc/fake", "deploy/boot", "deploy/configdrive", "notify/embedded", "notify/nova", "persistence/archive", "persistence/raftstore", "persistence/seal"}, contracts...), "flags, subcommands, signals; names the parts' settings, so it sees their Config"},
 	"test":        {5, append([]string{"bench", "conductor", "sim", "sim/agents", "client"}, contracts...), "drives the real binary"},
 }
 
 // floors are folders with several packages on one layer, the lowest first: each may use those before it.
 var floors = [][]string{
 	{"bmc/ipmi/rmcp", "bmc/ipmi/engine", "bmc/ipmi"},
+	{"bmc/redfish/http1", "bmc/redfish/resource", "bmc/redfish/engine", "bmc/redfish"},
+	{"sim", "sim/redfish", "sim/simtest"},
 	{
 		"persistence/datadir", "persistence/harm", "persistence/logfile", "persistence/seal", "persistence/storage",
 		"persistence", "persistence/storetest", "persistence/state", "persistence/memory", "persistence/archive", "persistence/raftstore",

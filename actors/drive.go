@@ -18,7 +18,7 @@ const mostTries = 12
 
 // actions are the commands of power effects.
 var actions = map[node.PowerState]bmc.Action{
-	node.PowerOn: bmc.On, node.PowerOff: bmc.Off, node.SoftPowerOff: bmc.SoftOff, node.Rebooting: bmc.Reset,
+	node.PowerOn: bmc.On, node.PowerOff: bmc.Off, node.SoftPowerOff: bmc.SoftOff, node.Rebooting: bmc.Reset, node.SoftRebooting: bmc.SoftReset,
 }
 
 // drivePower is read, act, wait (spec power.md section 2 rows 4 and 9). The machine alone tells whether it is as wanted: what a BMC

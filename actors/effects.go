@@ -88,11 +88,7 @@ func (f *Fleet) perform(self *actor.PID, n *node.Node, e node.Effect) (d node.Do
 	case node.FollowStep:
 		return f.followStep(n, e)
 	case node.SetBoot:
-		d := f.driver(n, "management")
-		if d == nil || d.Boot == nil {
-			return notBuilt(n, "management"), true
-		}
-		return f.mutate(self, n, opBoot, func(p bmc.Permit) error { return d.Boot.SetBootDevice(f.cmd, n, e.Device, e.Persist, p) })
+		return f.setBootDevice(self, n, e)
 	case node.SwitchConsole:
 		d := f.driver(n, "console")
 		if d == nil || d.Console == nil {
@@ -147,7 +143,7 @@ func (f *Fleet) mutate(self *actor.PID, n *node.Node, op int, command func(bmc.P
 			failpoint("before-send", n.UUID)
 			began := time.Now()
 			if err = command(p); op != opStep && !errors.Is(err, bmc.ErrPermit) {
-				f.times.of(n).observe(op, err, time.Since(began))
+				f.timesOf(n).observe(op, err, time.Since(began))
 			}
 		}
 		var b *bmc.Error

@@ -53,10 +53,13 @@ type entry struct {
 	health   atomic.Pointer[node.Health] // what its sensors said when they were read last, nil = nothing
 	times    atomic.Pointer[latencies]   // of its vendor; set before the first poll
 
+	bmcHealth bmcHealth
+
 	mu     sync.Mutex // guards handle, info and closed
 	handle bmc.Handle
 	info   map[string]any // driver_info that handle was made of
 	vendor string         // likewise: it says which quirks the BMC has
+	power  string         // likewise: the name of the interface
 	closed bool
 
 	stake                             // in the subnet where its BMC is
@@ -111,6 +114,7 @@ func (e *entry) expect(n *node.Node) {
 		at = n.Refused.At.UnixNano()
 	}
 	e.refused.Store(at)
+	e.bmcHealth.recorded.Store(healthCode(n.Health))
 	e.record.Store(v)
 	e.fails.Store(uint32(n.SyncFails)) //nolint:gosec // a few
 	e.rev.Store(uint64(n.Rev))
@@ -121,15 +125,16 @@ func (e *entry) expect(n *node.Node) {
 func (e *entry) prepare(p bmc.Poller, n *node.Node) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.closed || e.handle != nil && e.vendor == vendorOf(n) && reflect.DeepEqual(e.info, n.DriverInfo) {
+	if e.closed || e.handle != nil && e.vendor == vendorOf(n) && e.power == n.Interfaces["power"] && reflect.DeepEqual(e.info, n.DriverInfo) {
 		return
 	}
 	h, err := p.Prepare(n)
 	if e.handle != nil {
+		e.bmcHealth.reported.Store(0)
 		e.health.Store(nil) // it may be another machine
 		e.handle.Close()
 	}
-	e.handle, e.info, e.vendor = nil, n.DriverInfo, vendorOf(n)
+	e.handle, e.info, e.vendor, e.power = nil, n.DriverInfo, vendorOf(n), n.Interfaces["power"]
 	if err == nil {
 		e.handle = h
 	}
@@ -249,6 +254,7 @@ func (e *entry) PowerPolled(hw node.PowerState, err error) {
 	}
 	if mode == modeSync && uint64(asked) == e.rev.Load() && e.record.Load() == code(hw)|cleanBit {
 		stats.matches.Add(1)
+		e.compareHealth(asked)
 		e.seen.Store(at.UnixNano())
 		if e.differs.Load() {
 			e.differs.Store(false)

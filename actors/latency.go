@@ -80,7 +80,7 @@ func opOf(a bmc.Action) int {
 		return 2
 	case bmc.SoftOff:
 		return 3
-	case bmc.Reset:
+	case bmc.Reset, bmc.SoftReset:
 		return 4
 	case bmc.NMI:
 		return 5
@@ -98,6 +98,7 @@ const (
 
 // Latency is one histogram of BMC request times.
 type Latency struct {
+	Protocol         string // as in node.Skills
 	Vendor, Op, Code string
 	Count            uint64
 	Sum              float64  // seconds
@@ -115,11 +116,11 @@ func (f *Fleet) Latencies() []Latency {
 	return out
 }
 
-func (l *latencies) read(vendor string, out []Latency) []Latency {
+func (l *latencies) read(vendor vendorKey, out []Latency) []Latency {
 	for op := range opNames {
 		for code := range codes {
 			h := &l.by[op][code]
-			x := Latency{Vendor: vendor, Op: opNames[op], Code: codeNames[code], Sum: time.Duration(h.nanos.Load()).Seconds()}
+			x := Latency{Protocol: vendor.protocol, Vendor: vendor.name, Op: opNames[op], Code: codeNames[code], Sum: time.Duration(h.nanos.Load()).Seconds()}
 			for i := range LatencyBounds {
 				x.Count += h.buckets[i].Load()
 				x.Buckets = append(x.Buckets, x.Count)
@@ -135,22 +136,25 @@ func (l *latencies) read(vendor string, out []Latency) []Latency {
 // vendors are the request times by vendor of the machine. Vendors are words that users write, so there are not many.
 type vendors struct {
 	mu sync.RWMutex // guards by
-	by map[string]*latencies
+	by map[vendorKey]*latencies
 }
+
+type vendorKey struct{ protocol, name string }
 
 const (
 	mostVendors   = 24
 	longestVendor = 32 // bytes
 )
 
-// of is where a node's requests are counted.
-func (v *vendors) of(n *node.Node) *latencies {
+// timesOf is where a node's requests are counted.
+func (f *Fleet) timesOf(n *node.Node) *latencies {
 	name, _ := n.Properties["vendor"].(string)
 	if name = strings.ToLower(strings.TrimSpace(name)); name == "" || len(name) > longestVendor {
 		name = "unknown"
 	}
+	v, key := &f.times, vendorKey{f.skills.Of(n, "power").Protocol, name}
 	v.mu.RLock()
-	t := v.by[name]
+	t := v.by[key]
 	v.mu.RUnlock()
 	if t != nil {
 		return t
@@ -158,15 +162,15 @@ func (v *vendors) of(n *node.Node) *latencies {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if v.by == nil {
-		v.by = map[string]*latencies{}
+		v.by = map[vendorKey]*latencies{}
 	}
-	if v.by[name] == nil && len(v.by) >= mostVendors {
-		name = "other"
+	if v.by[key] == nil && len(v.by) >= mostVendors {
+		key.name = "other"
 	}
-	if v.by[name] == nil {
-		v.by[name] = &latencies{}
+	if v.by[key] == nil {
+		v.by[key] = &latencies{}
 	}
-	return v.by[name]
+	return v.by[key]
 }
 
 // Breakers count the nodes of the power sync by how their BMC does: "closed" answers, "failing" has retries left, "open"

@@ -39,3 +39,21 @@ func (f *Fleet) manage(self *actor.PID, n *node.Node, e node.Effect) (node.Done,
 		}
 	})
 }
+
+// setBootDevice sets the boot device, and hands back what the driver wants stored about it.
+func (f *Fleet) setBootDevice(self *actor.PID, n *node.Node, e node.Effect) (node.Done, bool) {
+	d := f.driver(n, "management")
+	if d == nil || d.Boot == nil {
+		return notBuilt(n, "management"), true
+	}
+	var learned *node.Learned
+	done, finished := f.mutate(self, n, opBoot, func(p bmc.Permit) (err error) {
+		if r, ok := d.Boot.(bmc.BootRecorder); ok {
+			learned, err = r.RecordBootDevice(f.cmd, n, e.Device, e.Persist, p)
+			return err
+		}
+		return d.Boot.SetBootDevice(f.cmd, n, e.Device, e.Persist, p)
+	})
+	done.Learned = learned
+	return done, finished
+}

@@ -146,7 +146,7 @@ func (s *Sweep) remove(e *entry) {
 // update makes a node's record the one to compare with. Called by its actor after every commit.
 func (s *Sweep) update(e *entry, n *node.Node) {
 	before, record, missed, known := e.mode.Load(), e.record.Load(), e.missed.Load(), e.rev.Load() != 0
-	e.times.Store(s.f.times.of(n))
+	e.times.Store(s.f.timesOf(n))
 	s.locate(e, n)
 	e.expect(n)
 	s.changed(e, known, record, missed)

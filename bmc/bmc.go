@@ -33,11 +33,13 @@ const (
 	SoftOff Action = "soft off" // 5
 	Reset   Action = "reset"    // 3, class once
 	NMI     Action = "nmi"      // 4, class once
+
+	SoftReset Action = "soft reset" // class once; only for drivers whose skills have it
 )
 
 // Class is what may be done when the outcome of the action is lost (S12).
 func (a Action) Class() node.Class {
-	if a == Reset || a == NMI {
+	if a == Reset || a == SoftReset || a == NMI {
 		return node.Once
 	}
 	return node.Repeat
@@ -74,6 +76,11 @@ type Boot interface {
 	BootDevices(n *node.Node) []string // supported ones, in Ironic's order
 }
 
+// BootRecorder is a Boot that may have to store the device in the node, depending on the BMC's answer.
+type BootRecorder interface {
+	RecordBootDevice(ctx context.Context, n *node.Node, device string, persistent bool, p Permit) (*node.Learned, error)
+}
+
 // Identity names the machine's vendor, lower case, "" = unknown.
 type Identity interface {
 	Vendor(ctx context.Context, n *node.Node) (string, error)
@@ -82,6 +89,12 @@ type Identity interface {
 // Sink receives the outcome of a Poll. PowerPolled is called from a driver goroutine and must not block or allocate.
 type Sink interface {
 	PowerPolled(state node.PowerState, err error)
+}
+
+// HealthSink is a Sink that takes a machine's health too: "OK", "Warning", "Critical" or "". A driver that reads it calls
+// HealthPolled just before PowerPolled.
+type HealthSink interface {
+	HealthPolled(health string)
 }
 
 // Poller is the sweep's way to read power: no goroutine and no allocation per poll.

@@ -35,6 +35,8 @@ type Member struct {
 	Keys        string `json:"q,omitempty"` // short ids of the keys that it hears, with commas between; "" = an old version
 	Settings    string `json:"s,omitempty"` // hash of its settings that all must have alike; "" = an old version
 	Cluster     string `json:"z,omitempty"` // beginning of the id of its log, "" = has none yet
+
+	AddedSettings string `json:"t,omitempty"` // like Settings, of those that version 0.1.0 does not know
 }
 
 // View is what one member saw at one moment. It never changes.

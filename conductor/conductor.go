@@ -18,6 +18,7 @@ import (
 	"ferrite/actors"
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi"
+	"ferrite/bmc/redfish"
 	"ferrite/cluster"
 	"ferrite/conductor/clusterkey"
 	"ferrite/notify"
@@ -38,9 +39,10 @@ type Conductor struct {
 	store       persistence.Store
 	identity    string // id of this cluster's log, mixed into message ids (N2)
 	engine      *ipmi.Client
-	traps       *ipmi.Traps            // nil = none are listened for
-	relay       *routing.Relay         // of traps for the nodes of others; nil = there are no other conductors
-	drivers     map[string]*bmc.Driver // by interface name
+	redfish     atomic.Pointer[redfish.Client] // nil until the drivers have started
+	traps       *ipmi.Traps                    // nil = none are listened for
+	relay       *routing.Relay                 // of traps for the nodes of others; nil = there are no other conductors
+	drivers     map[string]*bmc.Driver         // by interface name
 	fleet       *actors.Fleet
 	sharedBMCs  *routing.SharedBMCs
 	nats        *embedded.Server

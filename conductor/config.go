@@ -16,6 +16,7 @@ import (
 	"ferrite/actors"
 	"ferrite/bmc/fake"
 	"ferrite/bmc/ipmi"
+	"ferrite/bmc/redfish"
 	"ferrite/deploy/direct"
 	"ferrite/deploy/inspect"
 	"ferrite/httpapi"
@@ -72,6 +73,7 @@ type Config struct {
 
 	IPMI      ipmi.Config
 	PETListen string `setting:"ipmi.pet_listen"` // UDP address for platform event traps; "" = none
+	Redfish   redfish.Config
 	Fake      fake.Config
 	Direct    direct.Config // agents that install and clean machines
 	Boot      Boot          // what they are booted from
@@ -92,6 +94,7 @@ func Defaults() Config {
 	}
 	return config.Defaults(Config{
 		Name: name, Logger: slog.Default(), ServeOn: time.Second, IPMI: ipmi.Defaults(), Settings: actors.Settings{Policy: node.NewPolicy()},
+		Redfish: redfish.Defaults(),
 	})
 }
 
@@ -129,6 +132,9 @@ func (c Config) Validate() error {
 	}
 	if types := c.Policy.HardwareTypes; c.Discovery.Enabled && len(types) > 0 && !slices.Contains(types, c.Discovery.Driver) {
 		return fmt.Errorf("auto_discovery.driver is %q: wanted one of enabled_hardware_types %q", c.Discovery.Driver, types)
+	}
+	if err := c.Redfish.Validate(); err != nil {
+		return err
 	}
 	if err := c.Sensors.Validate(); err != nil {
 		return err

@@ -4,19 +4,27 @@
 package conductor
 
 import (
+	"maps"
+
 	"ferrite/bmc"
 	"ferrite/bmc/fake"
 	"ferrite/bmc/ipmi"
+	"ferrite/bmc/redfish"
 	"ferrite/deploy/direct"
 	"ferrite/node"
 )
 
 // skills are those of drivers by the names of their interfaces. Nodes are placed by the addresses of their BMCs, and shown, before any
 // driver has begun.
-var skills = node.Drivers{"ipmitool": &ipmi.Skills, "fake": &fake.Skills, "noop": &fake.NoopSkills, "flat": &fake.FlatSkills, "direct": &direct.Skills, "agent": &direct.AgentSkills}
+var skills = merged(redfish.Skills, node.Drivers{"ipmitool": &ipmi.Skills, "fake": &fake.Skills, "noop": &fake.NoopSkills, "flat": &fake.FlatSkills, "direct": &direct.Skills, "agent": &direct.AgentSkills})
 
 // driversOn are the drivers under the same names.
-func driversOn(e *ipmi.Client, cfg fake.Config, agents direct.Config) map[string]*bmc.Driver {
+func driversOn(e *ipmi.Client, r *redfish.Client, cfg fake.Config, agents direct.Config) map[string]*bmc.Driver {
 	deploy := direct.New(agents)
-	return map[string]*bmc.Driver{"ipmitool": e.Driver(), "fake": fake.New(cfg), "noop": fake.Noop(), "flat": fake.Flat(), "direct": deploy, "agent": direct.Agent(deploy)}
+	return merged(r.Drivers(), map[string]*bmc.Driver{"ipmitool": e.Driver(), "fake": fake.New(cfg), "noop": fake.Noop(), "flat": fake.Flat(), "direct": deploy, "agent": direct.Agent(deploy)})
+}
+
+func merged[M ~map[string]V, V any](from, into M) M {
+	maps.Copy(into, from)
+	return into
 }

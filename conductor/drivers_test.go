@@ -9,6 +9,7 @@ import (
 
 	"ferrite/bmc/fake"
 	"ferrite/bmc/ipmi"
+	"ferrite/bmc/redfish"
 	"ferrite/deploy/direct"
 )
 
@@ -23,7 +24,9 @@ func TestDriversHaveTheSkillsThatNodesArePlacedBy(t *testing.T) {
 			t.Error(err)
 		}
 	}()
-	all := driversOn(e, fake.Config{}, direct.Config{})
+	r := redfish.New(redfish.Defaults())
+	defer r.Close(t.Context())
+	all := driversOn(e, r, fake.Config{}, direct.Config{})
 	if len(all) != len(skills) {
 		t.Errorf("%d drivers, and skills of %d", len(all), len(skills))
 	}

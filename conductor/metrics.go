@@ -4,6 +4,7 @@
 package conductor
 
 import (
+	"cmp"
 	"net/http"
 	"runtime"
 	"time"
@@ -205,7 +206,7 @@ func (m *collector) requests(ch chan<- prometheus.Metric) {
 		for i, n := range l.Buckets {
 			buckets[actors.LatencyBounds[i]] = n
 		}
-		if h, err := prometheus.NewConstHistogram(m.request, l.Count, l.Sum, buckets, "ipmi", l.Vendor, l.Op, l.Code); err == nil {
+		if h, err := prometheus.NewConstHistogram(m.request, l.Count, l.Sum, buckets, cmp.Or(l.Protocol, "ipmi"), l.Vendor, l.Op, l.Code); err == nil {
 			ch <- h
 		}
 	}
@@ -245,6 +246,7 @@ func (m *collector) ages(ch chan<- prometheus.Metric) {
 func (c *Conductor) metricsHandler() http.Handler {
 	r := prometheus.NewRegistry()
 	r.MustRegister(newCollector(c), newAPICollector(&c.front), newCertificateCollector(c), collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	r.MustRegister(c.redfishMetrics()...)
 	mux := http.NewServeMux()
 	mux.Handle("/metrics", promhttp.HandlerFor(r, promhttp.HandlerOpts{}))
 	if c.cfg.Sensors.Wanted() {

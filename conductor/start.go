@@ -231,7 +231,7 @@ func (c *Conductor) act(context.Context) error {
 	c.began("bmc", engine.Close)
 	agents := c.cfg.Direct
 	agents.MACs = c.macs
-	c.drivers = driversOn(engine, c.cfg.Fake, agents)
+	c.drivers = driversOn(engine, c.startRedfish(), c.cfg.Fake, agents)
 	c.sharedBMCs = routing.NewSharedBMCs(c.store, skills) // before any machine is switched
 	routed := make(chan struct{})                         // until there is a way to other nodes' owners
 	defer close(routed)

@@ -170,7 +170,7 @@ var drivers = node.Drivers{"ipmitool": &ipmi.Skills, "fake": &fake.Skills, "noop
 // hardware is a driver catalogue without drivers.
 type hardware struct{}
 
-func (hardware) Types() []node.HardwareType        { return node.HardwareTypes }
+func (hardware) Types() []node.HardwareType        { return node.HardwareTypes[:2] }
 func (hardware) Enabled() map[string][]string      { return node.EnabledInterfaces() }
 func (hardware) Drivers() node.Drivers             { return drivers }
 func (hardware) Console(*node.Node) map[string]any { return map[string]any{} }

@@ -45,8 +45,8 @@ func TestCreateTakesNoSystemFields(t *testing.T) {
 
 func TestCreateNeedsAnEnabledHardwareType(t *testing.T) {
 	p := config.Defaults(NewPolicy())
-	p.HardwareTypes = []string{"ipmi", "redfish"}
-	for driver, want := range map[string]Kind{"ipmi": "", "fake-hardware": NoHost, "redfish": NoHost, "": NoHost} {
+	p.HardwareTypes = []string{"ipmi", "ilo"}
+	for driver, want := range map[string]Kind{"ipmi": "", "fake-hardware": NoHost, "ilo": NoHost, "": NoHost} {
 		d, err := Step(Env{Policy: p}, nil, CreateNode{Node: &Node{UUID: "n1", Driver: driver}})
 		got := Kind("")
 		if err != nil {

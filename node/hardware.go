@@ -39,11 +39,25 @@ var HardwareTypes = []HardwareType{
 		"power": {"fake"}, "raid": {"fake", "no-raid", "agent"}, "rescue": {"fake", "no-rescue", "agent"},
 		"storage": {"noop", "fake"}, "vendor": {"fake", "no-vendor"},
 	}},
+	redfishType("redfish", "redfish"),
+	redfishType("idrac", "idrac-redfish", "redfish"),
+}
+
+// redfishType is a hardware type whose BMC is reached through the named interfaces. It boots and deploys as ipmi does.
+func redfishType(name string, own ...string) HardwareType {
+	or := func(others ...string) []string { return slices.Concat(own, others) }
+	return HardwareType{Name: name, Agent: map[string]string{"deploy": "direct"}, Interfaces: map[string][]string{
+		"power": own, "management": or("noop"),
+		"bios": {"no-bios"}, "firmware": {"no-firmware"}, "inspect": {"no-inspect", "agent"}, "raid": {"no-raid", "agent"}, "vendor": {"no-vendor"},
+		"boot":    {"ipxe", "pxe", "http-ipxe", "http", "fake"},
+		"console": {"no-console", "fake"}, "deploy": {"fake", "direct", "autodetect", "ramdisk"}, "network": {"noop", "flat"},
+		"rescue": {"no-rescue", "agent"}, "storage": {"noop", "cinder", "external"},
+	}}
 }
 
 // EnabledInterfaces are enabled by default, by kind (Ironic's [DEFAULT]enabled_*_interfaces).
 func EnabledInterfaces() map[string][]string {
-	return map[string][]string{
+	enabled := map[string][]string{
 		"bios": {"no-bios", "fake"}, "boot": {"ipxe", "pxe", "http-ipxe", "http", "fake"},
 		"console": {"no-console", "fake"}, "deploy": {"fake", "direct", "autodetect", "ramdisk"},
 		"firmware": {"no-firmware", "fake"}, "inspect": {"no-inspect", "agent", "fake"},
@@ -51,6 +65,10 @@ func EnabledInterfaces() map[string][]string {
 		"raid": {"no-raid", "agent", "fake"}, "rescue": {"no-rescue", "agent", "fake"}, "storage": {"noop", "cinder", "fake"},
 		"vendor": {"ipmitool", "no-vendor", "fake"},
 	}
+	for _, kind := range []string{"management", "power"} {
+		enabled[kind] = append(enabled[kind], "redfish", "idrac-redfish")
+	}
+	return enabled
 }
 
 // Absent reports whether the name of an interface stands for nothing, as Ironic's "no-raid" does.

@@ -56,7 +56,7 @@ func (m SetPower) apply(s *step) (Decision, error) {
 	if !slices.Contains(s.env.Facts.PowerTargets, m.Target) {
 		return s.d, refuse(op, n, Invalid, "The power interface %q of node %s does not support %q; it supports %q.", n.Interfaces["power"], n.UUID, m.Target, s.env.Facts.PowerTargets)
 	}
-	if m.Target == SoftRebooting && n.DisablePowerOff {
+	if m.Target == SoftRebooting && n.DisablePowerOff && !s.env.Facts.Drivers.Of(n, "power").SoftReset {
 		return s.d, refuse(op, n, Unsupported, "Node %s has disable_power_off set, and a soft reboot needs power off: the hardware does not support feature soft power off.", n.UUID)
 	}
 	n.LastError = ""
@@ -84,17 +84,19 @@ func (s *step) openPower(target PowerState, timeout time.Duration, sync bool) {
 	if !sync {
 		s.notice(Notice{Action: "power_set", Status: Start, ToPower: target, Node: s.snap()})
 	}
-	s.begin(Intent{Verb: VerbPower, Phase: firstPhase(n, target), Target: target, Timeout: timeout, Sync: sync})
+	s.begin(Intent{Verb: VerbPower, Phase: s.firstPhase(target), Target: target, Timeout: timeout, Sync: sync})
 }
 
 // firstPhase is where a power target begins; a reboot goes on to phaseOn.
-func firstPhase(n *Node, target PowerState) string {
-	switch {
+func (s *step) firstPhase(target PowerState) string {
+	switch n := s.n; {
 	case target == PowerOn:
 		return phaseOn
 	case target == PowerOff:
 		return phaseOff
 	case target == Rebooting && n.DisablePowerOff:
+		return phaseReset
+	case target == SoftRebooting && s.env.Facts.Drivers.Of(n, "power").SoftReset && (n.PowerState == PowerOn || n.DisablePowerOff):
 		return phaseReset
 	case target == Rebooting:
 		return phaseOff
@@ -117,9 +119,12 @@ func powerEffect(target PowerState, phase string, timeout time.Duration) Effect 
 	case phaseSoftOff:
 		e.Act, e.Want = SoftPowerOff, PowerOff
 	case phaseReset: // over once the BMC has taken it: the shorter a once effect, the less can be lost with its owner
-		e.Act, e.Class, e.Read = Rebooting, Once, false
+		e.Act, e.Class, e.Read = target, Once, false
 	case phaseResetWait:
 		e.Want, e.Class, e.Read, e.Pause = PowerOn, Probe, false, resetPause
+		if target == SoftRebooting { // the operating system takes its own time, and the power stays on
+			e.Pause = 0
+		}
 	}
 	return e
 }
@@ -261,6 +266,9 @@ func (InjectNMI) apply(s *step) (Decision, error) {
 // managementDone ends a boot device or NMI operation; its requester gets the error, the node does not keep it.
 func (s *step) managementDone(m Done) (Decision, error) {
 	verb := s.n.Intent.Verb
+	if err := s.learn(m.Learned); err != nil {
+		return Decision{}, err
+	}
 	s.n.Intent = nil
 	if m.Err != "" {
 		if m.Unknown {

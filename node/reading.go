@@ -27,7 +27,10 @@ type (
 		Fields []Field            // all of it in the words and order of `ipmitool -v sdr`, which is Ironic's sensor data
 	}
 	// Field is a name and a value.
-	Field struct{ Name, Value string }
+	Field struct {
+		Name, Value string
+		Number      bool `json:",omitempty"` // Value is a JSON number, and sensor data sends it as one
+	}
 
 	// Event is an entry of a machine's event log.
 	Event struct {
@@ -46,6 +49,8 @@ type (
 	Sensors struct {
 		All     []Sensor
 		Missing []string `json:",omitempty"` // what the BMC has and could not be read, and why: "sensor record 0012h: ..."
+
+		Extra map[string]string `json:",omitempty"` // facts about the machine that go with its sensor data
 	}
 	// Events is the reply to GetEvents, oldest first.
 	Events struct {

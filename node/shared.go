@@ -5,6 +5,7 @@ package node
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -28,6 +29,10 @@ func (d Drivers) MachineOf(n *Node) string {
 	kind, _ := n.DriverInfo[r.Bridge].(string)
 	for _, key := range r.Behind[kind] {
 		at += "/" + number(n.DriverInfo[key])
+	}
+	system := strings.TrimRight(strings.ToLower(str(n.DriverInfo[r.System])), "/ ")
+	if system = system[strings.LastIndexByte(system, '/')+1:]; r.System != "" && system != "" && !slices.Contains(r.FirstSystems, system) {
+		at += "/" + system
 	}
 	return at
 }

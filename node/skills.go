@@ -28,6 +28,9 @@ type Skills struct {
 	Steps         []StepRow // of flows, that it runs
 	VIFs          bool      // network: it keeps where virtual interfaces are attached
 	Reach         Reach     // power
+
+	Protocol  string // power: label of request metrics; "" = ipmi
+	SoftReset bool   // power: a soft reboot is one command
 }
 
 // StepRow is a step that a driver runs.
@@ -92,6 +95,9 @@ type Reach struct {
 	Behind        map[string][]string // by that value: the keys that name the machine there
 	Login         []string            // of driver_info: all that the BMC is found and logged in to by
 	Properties    []string            // of properties: those that change how
+
+	System       string   // of driver_info: a path whose last segment names one of the BMC's machines
+	FirstSystems []string // such segments that stand for the machine which a node without the key gets
 }
 
 // Drivers are the skills of all drivers, by the names of their interfaces.

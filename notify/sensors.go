@@ -67,14 +67,40 @@ func (e *SensorEncoder) Sorted(all []node.Sensor) map[string]map[string]map[stri
 	return out
 }
 
+// Payload completes sorted sensors where the machine has extra facts, as Redfish machines do: their numeric fields are JSON numbers.
+func (e *SensorEncoder) Payload(sorted map[string]map[string]map[string]string, read node.Sensors) any {
+	if read.Extra == nil {
+		return sorted
+	}
+	out := map[string]any{}
+	for kind := range sorted {
+		out[kind] = map[string]any{}
+	}
+	for _, s := range read.All {
+		fields := map[string]any{}
+		for _, f := range s.Fields {
+			if fields[f.Name] = f.Value; f.Number {
+				fields[f.Name] = json.Number(f.Value)
+			}
+		}
+		if ofType, wanted := out[s.Type].(map[string]any); wanted {
+			ofType[s.ID] = fields
+		}
+	}
+	if e.wants("Extra") {
+		out["Extra"] = read.Extra
+	}
+	return out
+}
+
 func (e *SensorEncoder) wants(kind string) bool {
 	return len(e.Types) == 0 || slices.ContainsFunc(e.Types, func(t string) bool {
 		return strings.EqualFold(t, allTypes) || strings.EqualFold(t, kind)
 	})
 }
 
-// Encode makes one packet a topic; sensors are those of Sorted. Each message has an id of its own: it is in no log.
-func (e *SensorEncoder) Encode(n *node.Node, at time.Time, sensors map[string]map[string]map[string]string) ([]Packet, error) {
+// Encode makes one packet a topic; sensors are those of Sorted or Payload. Each message has an id of its own: it is in no log.
+func (e *SensorEncoder) Encode(n *node.Node, at time.Time, sensors any) ([]Packet, error) {
 	return e.message("hardware."+n.Driver+".metrics", at, n.UUID, map[string]any{
 		"node_uuid": n.UUID, "node_name": nullable(n.Name), "instance_uuid": nullable(n.InstanceUUID), "payload": sensors,
 	})

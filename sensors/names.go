@@ -95,3 +95,17 @@ func gauge(kind, entry, reading string) (name string, value float64, ok bool) {
 	}
 	return underlines.ReplaceAllString(noWord.ReplaceAllString(name, "_"), "_"), value, true
 }
+
+// redfishGauges are metric and field by the type of a Redfish sensor and, for fans, its unit.
+var redfishGauges = map[string]struct{ metric, field string }{
+	"Temperature": {"baremetal_temp_celsius", "reading_celsius"},
+	"FanRPM":      {"baremetal_fan_rpm", "reading"},
+	"FanPercent":  {"baremetal_fan_percent", "reading"},
+	"Power":       {"baremetal_power_output_watts", "last_power_output_watts"},
+}
+
+func redfishGauge(kind string, fields map[string]string) (name string, value float64, ok bool) {
+	g, known := redfishGauges[kind+fields["reading_units"]]
+	value, err := strconv.ParseFloat(fields[g.field], 64)
+	return g.metric, value, known && err == nil
+}

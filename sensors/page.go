@@ -44,6 +44,8 @@ func newSamples(n *node.Node, at time.Time, sorted map[string]map[string]map[str
 		for id, fields := range entries {
 			if name, value, ok := gauge(kind, id, fields["Sensor Reading"]); ok {
 				x.all = append(x.all, sample{unique.Make(name), unique.Make(fields["Entity ID"]), unique.Make(id), unique.Make(fields["Status"]), value})
+			} else if name, value, ok := redfishGauge(kind, fields); ok {
+				x.all = append(x.all, sample{unique.Make(name), unique.Make(fields["physical_context"]), unique.Make(id), unique.Make(fields["health"]), value})
 			}
 		}
 	}

@@ -225,7 +225,7 @@ func (s *Collector) one(ctx context.Context, n *node.Node) (ok bool) {
 	if last := s.keep(n.UUID, now); len(now.missing) > 0 && (last == nil || !slices.Equal(last.missing, now.missing)) {
 		s.log.Warn("a part of a node's sensors cannot be read", "node", n.UUID, "missing", now.missing)
 	}
-	s.send(s.encoder.Encode(n, time.Now(), sorted))
+	s.send(s.encoder.Encode(n, time.Now(), s.encoder.Payload(sorted, all)))
 	return true
 }
 

@@ -42,6 +42,8 @@ type BMC struct {
 	reserve    uint16    // newest reservation of the SDR repository and the SEL
 	lightTill  time.Time // Chassis Identify
 	lightOn    bool      // until it is switched off
+	boots      int
+	cd         string // URL of the virtual CD
 }
 
 // boot is the system boot options that matter (IPMI 28.13): parameter 5 and what keeps it.
@@ -172,6 +174,9 @@ func (b *BMC) log(c Command) {
 func (b *BMC) switchPower(on bool) {
 	was := b.power
 	b.power = on
+	if changed := b.f.onPower.Load(); changed != nil && on != was {
+		(*changed)(b.index, on)
+	}
 	switch {
 	case on && !was:
 		b.start()
@@ -182,6 +187,7 @@ func (b *BMC) switchPower(on bool) {
 
 // start is the machine's boot: it takes flags that are for one time.
 func (b *BMC) start() {
+	b.boots++
 	if b.f.machines != nil {
 		device, _ := b.bootDevice()
 		b.f.machines.Boot(b.index, device)

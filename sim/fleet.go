@@ -24,6 +24,7 @@ type Fleet struct {
 	conn     *udpbatch.Conn
 	bmcs     []BMC
 	machines Machines // nil = nothing runs on them
+	onPower  atomic.Pointer[func(i int, on bool)]
 	control  net.Listener
 	routes   *http.ServeMux // of the control API
 	server   *http.Server

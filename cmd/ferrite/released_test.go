@@ -69,6 +69,13 @@ func takes(c *cobra.Command, name string) string {
 	return cmp.Or(kind, "bool")
 }
 
+// addedSince is what default lists have gained at their ends since the release.
+var addedSince = map[string]string{
+	"enabled_hardware_types":        ",redfish",
+	"enabled_management_interfaces": ",redfish,idrac-redfish",
+	"enabled_power_interfaces":      ",redfish,idrac-redfish",
+}
+
 // TestReleasedSettingsWork: a settings file of the released version says the same, and what it leaves out is as it was.
 func TestReleasedSettingsWork(t *testing.T) {
 	code, out, errOut := ferrite("config", "show", "--effective", "-o", "json")
@@ -86,7 +93,7 @@ func TestReleasedSettingsWork(t *testing.T) {
 	}
 	for _, line := range lines {
 		key, was, _ := strings.Cut(line, " =")
-		was = strings.TrimSpace(was)
+		was = strings.TrimSpace(was) + addedSince[key]
 		if is, there := now[key]; !there {
 			t.Errorf("%s is gone", key)
 		} else if is != was && was != "(host)" {

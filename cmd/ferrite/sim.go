@@ -16,6 +16,7 @@ import (
 	"ferrite/internal/config"
 	"ferrite/sim"
 	"ferrite/sim/agents"
+	"ferrite/sim/redfish"
 )
 
 func newSim() *cobra.Command {
@@ -23,9 +24,10 @@ func newSim() *cobra.Command {
 	base := cfg.AddressBase.String()
 	var faults map[string]string
 	var ramdisk simAgents
+	var rf simRedfish
 	var nodesFile string
 	c := &cobra.Command{
-		Use: "sim", Short: "Run simulated BMCs that speak IPMI 2.0 over UDP", Args: noArgs,
+		Use: "sim", Short: "Run simulated BMCs that speak IPMI 2.0 and Redfish", Args: noArgs,
 		Long: `Run simulated BMCs that speak IPMI 2.0 over UDP on loopback.
 
 BMC number i (from 0) answers at address-base + i, all on one UDP socket; its machine is off at first. Which BMCs are
@@ -44,7 +46,9 @@ docs/BMCS.md tells what comes of each fault and what each key of PUT does.
 With --agents the machines have a disk, and a ramdisk with an agent where they boot from network or CD. The control API
 tells what each was told and what is on its disk: GET /bmcs/3/agent. Faults, of --agent-fault and of PUT /bmcs/3/agent:
 ` + faultLines(agents.Faults()) + `
---nodes-file writes all machines, with the addresses of their network cards, as "baremetal create FILE" takes them.`,
+` + simRedfishHelp() + `
+--nodes-file writes all machines, with the addresses of their network cards, as "baremetal create FILE" takes them:
+as ipmi nodes, or with --redfish as redfish nodes.`,
 		Example: "  ferrite sim --bmcs 50 --control 127.0.0.1:6231\n" +
 			"  ipmitool -I lanplus -H 127.1.0.1 -p 6230 -U admin -P password power status\n" +
 			"  ferrite sim --bmcs 1000 --fault slow=0.05,lossy=0.05,garbage=0.01 --seed 7\n" +
@@ -64,7 +68,10 @@ tells what each was told and what is on its disk: GET /bmcs/3/agent. Faults, of 
 			if err := ramdisk.check(c.Flags(), cfg.Seed); err != nil {
 				return usageError{err}
 			}
-			return runSim(c, cfg, ramdisk, nodesFile)
+			if err := rf.check(c.Flags()); err != nil {
+				return usageError{err}
+			}
+			return runSim(c, cfg, ramdisk, rf, nodesFile)
 		},
 	}
 	f := c.Flags()
@@ -83,10 +90,11 @@ tells what each was told and what is on its disk: GET /bmcs/3/agent. Faults, of 
 	f.StringVar(&cfg.Control, "control", cfg.Control, "loopback address of the control API, none when empty")
 	f.StringVar(&nodesFile, "nodes-file", "", "write all machines to this file, for their enrolment")
 	ramdisk.register(c)
+	rf.register(c)
 	return c
 }
 
-func runSim(c *cobra.Command, cfg sim.Config, ramdisk simAgents, nodesFile string) error {
+func runSim(c *cobra.Command, cfg sim.Config, ramdisk simAgents, rf simRedfish, nodesFile string) error {
 	fleet, err := sim.New(cfg)
 	if err != nil {
 		return err
@@ -99,14 +107,28 @@ func runSim(c *cobra.Command, cfg sim.Config, ramdisk simAgents, nodesFile strin
 		}
 		defer farm.Close()
 	}
+	var nodes []sim.EnrollNode
 	if nodesFile != "" {
-		if err := writeNodes(nodesFile, fleet); err != nil {
+		nodes = fleet.Nodes()
+	}
+	var web *redfish.Server
+	if rf.cfg.Listen != "" {
+		if web, err = rf.listen(fleet, nodes); err != nil {
+			return err
+		}
+		defer web.Close()
+	}
+	if nodesFile != "" {
+		if err := writeNodes(nodesFile, nodes); err != nil {
 			return err
 		}
 	}
 	first, last := fleet.Addr(0), fleet.Addr(fleet.Len()-1)
 	out := c.OutOrStdout()
 	fmt.Fprintf(out, "%d BMCs answer at %s to %s, UDP port %d (user %s)\n", fleet.Len(), first.Addr(), last.Addr(), first.Port(), cfg.User)
+	if web != nil {
+		fmt.Fprintf(out, "Redfish at %s/redfish/v1/ and so on\n", web.URL(0))
+	}
 	if control := fleet.ControlAddr(); control != "" {
 		fmt.Fprintf(out, "control API at http://%s/bmcs/0\n", control)
 	}
@@ -115,7 +137,7 @@ func runSim(c *cobra.Command, cfg sim.Config, ramdisk simAgents, nodesFile strin
 	}
 	fmt.Fprintln(out, "Ctrl-C ends them")
 	began := time.Now()
-	if err := runBoth(c.Context(), fleet, farm); err != nil {
+	if err := runSimulators(c.Context(), fleet, farm, web); err != nil {
 		return err
 	}
 	s := fleet.Stats()
@@ -127,18 +149,25 @@ func runSim(c *cobra.Command, cfg sim.Config, ramdisk simAgents, nodesFile strin
 	return nil
 }
 
-// runBoth answers until ctx ends or one of the two fails.
-func runBoth(ctx context.Context, fleet *sim.Fleet, farm *agents.Farm) error {
-	if farm == nil {
-		return fleet.Run(ctx)
+// runSimulators answers until ctx ends or one of them fails. farm and web may be nil.
+func runSimulators(ctx context.Context, fleet *sim.Fleet, farm *agents.Farm, web *redfish.Server) (err error) {
+	all := []func(context.Context) error{fleet.Run}
+	if farm != nil {
+		all = append(all, farm.Run)
+	}
+	if web != nil {
+		all = append(all, web.Run)
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	failed := make(chan error, 1)
-	go func() { defer cancel(); failed <- farm.Run(ctx) }()
-	err := fleet.Run(ctx)
-	cancel()
-	return errors.Join(err, <-failed)
+	ended := make(chan error)
+	for _, run := range all {
+		go func() { defer cancel(); ended <- run(ctx) }()
+	}
+	for range all {
+		err = errors.Join(err, <-ended)
+	}
+	return err
 }
 
 // faultLines lists faults and what they do.

@@ -90,8 +90,8 @@ func completeShares[F ~string](names []F) cobra.CompletionFunc {
 }
 
 // writeNodes writes the machines to a file that "baremetal create" takes.
-func writeNodes(name string, fleet *sim.Fleet) error {
-	text, err := json.MarshalIndent(map[string]any{"nodes": fleet.Nodes()}, "", "  ")
+func writeNodes(name string, nodes []sim.EnrollNode) error {
+	text, err := json.MarshalIndent(map[string]any{"nodes": nodes}, "", "  ")
 	if err != nil {
 		return err
 	}

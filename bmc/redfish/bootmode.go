@@ -1,0 +1,78 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package redfish
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"ferrite/bmc"
+	"ferrite/bmc/redfish/resource"
+	"ferrite/node"
+)
+
+// BootMode returns the mode in force.
+func (d driver) BootMode(ctx context.Context, n *node.Node) (string, error) {
+	return query(ctx, d, n, "get boot mode", (*machine).bootMode)
+}
+
+func (m *machine) bootMode() (string, error) {
+	o, err := m.override()
+	return map[string]string{"UEFI": "uefi", "Legacy": "bios"}[cmp.Or(m.system.Text("Boot", keyMode), o.settings.Text("Boot", keyMode))], err
+}
+
+// SetBootMode sets the mode, which some machines adopt only at their next boot.
+func (d driver) SetBootMode(ctx context.Context, n *node.Node, mode string, p bmc.Permit) error {
+	value := map[string]string{"uefi": "UEFI", "bios": "Legacy"}[mode]
+	if value == "" {
+		return refusal(n, node.Invalid, "Invalid boot mode %q: wanted uefi or bios.", mode)
+	}
+	return d.call(ctx, n, "set boot mode", p, func(m *machine) error {
+		o, err := m.override()
+		if err != nil {
+			return err
+		}
+		switch err = o.change(object{keyMode: value}); {
+		case resource.Status(err) != 0 && o.value(keyMode) == "":
+			return m.unsupported("set_boot_mode")
+		case resource.Status(err) == 400 && o.value(keyMode) == value: // read-only on machines that know only one mode
+			return nil
+		default:
+			return err
+		}
+	})
+}
+
+// SecureBoot returns nil if the BMC has no such resource, or no licence for it.
+func (d driver) SecureBoot(ctx context.Context, n *node.Node) (*bool, error) {
+	return query(ctx, d, n, "get secure boot", func(m *machine) (*bool, error) {
+		o, err := m.optional(m.system.Link("SecureBoot"))
+		if on, ok := o.Value("SecureBootEnable").(bool); ok {
+			return &on, nil
+		}
+		if resource.Mentions(err, "OemLicenseNotPassed") {
+			return nil, nil
+		}
+		return nil, err
+	})
+}
+
+// SetSecureBoot switches secure boot. It sends an unchanged value too, because that withdraws a pending change.
+func (d driver) SetSecureBoot(ctx context.Context, n *node.Node, on bool, p bmc.Permit) error {
+	return d.call(ctx, n, "set secure boot", p, func(m *machine) error {
+		o, err := m.optional(m.system.Link("SecureBoot"))
+		if o == nil {
+			return cmp.Or(err, m.unsupported("set_secure_boot_state"))
+		}
+		unchanged := o.Value("SecureBootEnable") == any(on)
+		if mode, err := m.bootMode(); err != nil || mode == "bios" && !unchanged {
+			return cmp.Or(err, fmt.Errorf("Configuring secure boot requires UEFI for node %s", n.UUID))
+		}
+		if err = m.patch(o, object{"SecureBootEnable": on}); unchanged && resource.Status(err) != 0 {
+			return nil
+		}
+		return err
+	})
+}

@@ -1,0 +1,89 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package redfish
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"time"
+
+	"ferrite/bmc"
+	"ferrite/bmc/redfish/engine"
+	"ferrite/internal/config"
+	"ferrite/node"
+)
+
+// Config holds the driver's settings.
+type Config struct {
+	engine.Config
+	AuthType      string `setting:"redfish.auth_type"`
+	VerifyCA      string `setting:"redfish.verify_ca"`
+	TLSMinVersion string `setting:"redfish.tls_minimum_version"`
+	TLSCiphers    string `setting:"redfish.tls_ciphers"`
+
+	Retry time.Duration `setting:"redfish.command_retry_timeout"`
+	Pause time.Duration // between two tries while a BMC is busy
+}
+
+// Defaults returns the default settings.
+func Defaults() Config {
+	return config.Defaults(Config{Config: engine.Defaults(), Pause: 3 * time.Second})
+}
+
+// Validate names the setting that cannot work.
+func (c Config) Validate() error {
+	if _, known := tlsVersions[c.TLSMinVersion]; !known {
+		return fmt.Errorf("redfish.tls_minimum_version is %q: wanted 1.1, 1.2 or 1.3", c.TLSMinVersion)
+	}
+	if c.TLSCiphers != "" && engine.CipherSuites(c.TLSCiphers) == nil {
+		return fmt.Errorf("redfish.tls_ciphers is %q: wanted %s", c.TLSCiphers, wantedCiphers)
+	}
+	if _, err := os.Stat(c.VerifyCA); c.VerifyCA != "" && err != nil {
+		return fmt.Errorf("redfish.verify_ca: wanted a file or directory of PEM certificates: %w", err)
+	}
+	return nil
+}
+
+// Stats are the counters of a Client.
+type Stats = engine.Stats
+
+// Client talks to all Redfish BMCs of a conductor.
+type Client struct {
+	cfg    Config
+	engine *engine.Engine
+}
+
+// New starts a client.
+func New(cfg Config) *Client { return &Client{cfg, engine.New(cfg.Config)} }
+
+// Close logs out of all BMCs.
+func (c *Client) Close(ctx context.Context) error { return c.engine.Close(ctx) }
+
+// Stats reads the counters.
+func (c *Client) Stats() Stats { return c.engine.Stats() }
+
+// Drivers returns a driver for each interface name in Skills.
+func (c *Client) Drivers() map[string]*bmc.Driver {
+	all := map[string]*bmc.Driver{}
+	for name, skills := range Skills {
+		d := driver{c, skills}
+		all[name] = &bmc.Driver{
+			Name: hardwareTypes[name], Skills: skills, Properties: properties,
+			Caps: bmc.Capabilities{
+				PowerTargets: []node.PowerState{node.PowerOn, node.PowerOff, node.Rebooting, node.SoftRebooting, node.SoftPowerOff},
+				PowerSync:    true, BootDevices: bootDevices, Retry: c.cfg.Retry,
+			},
+			Validate: d, Power: d, Poller: d, Boot: d, Identity: d, Sensors: d, Locate: d.locate, NewLogin: d.newLogin,
+			Media: d, Indicators: d, BootMode: d, SecureBoot: d,
+		}
+	}
+	return all
+}
+
+// driver implements the contracts of package bmc.
+type driver struct {
+	*Client
+	skills *node.Skills
+}

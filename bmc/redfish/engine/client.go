@@ -1,0 +1,162 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package engine
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/netip"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"ferrite/bmc"
+	"ferrite/bmc/redfish/resource"
+)
+
+// Client talks to one BMC under one login.
+type Client struct {
+	e         *Engine
+	host      *host
+	place     Place
+	authority string // for the Host header
+	named     bool   // the BMC is given by a host name
+
+	users    int       // guarded by Engine.mu
+	released time.Time // likewise
+
+	service    atomic.Pointer[service]
+	system     atomic.Pointer[string] // path of the only system
+	credential atomic.Pointer[credential]
+	refusal    atomic.Pointer[refusal]
+	loggedIn   atomic.Bool // a login was sent at some time, so there may be a session
+	oldSuites  atomic.Bool // the BMC needs RSA key exchange
+	ticket     ticket
+	auth       authState // guarded by host.login
+
+	mu          sync.Mutex // guards below
+	idle        []*conn    // the most recently used one is last
+	closesTill  time.Time  // the BMC drops connections after each answer: none is kept until then
+	addresses   []netip.Addr
+	resolved    time.Time
+	fingerprint [32]byte
+}
+
+func newClient(e *Engine, h *host, p Place) *Client {
+	c := &Client{e: e, host: h, place: p, authority: strings.TrimSuffix(p.String(), ":443"), named: true}
+	if p.Plain {
+		c.authority = strings.TrimSuffix(p.String(), ":80")
+	}
+	if a, err := netip.ParseAddr(p.Host); err == nil {
+		c.addresses, c.named = []netip.Addr{a.Unmap()}, false
+	}
+	return c
+}
+
+func (c *Client) url(path string) string {
+	if c.place.Plain {
+		return "http://" + c.authority + path
+	}
+	return "https://" + c.authority + path
+}
+
+// Request is one request to a BMC.
+type Request struct {
+	Method, Path string
+	Body         any // sent as JSON; nil = none
+	IfMatch      string
+	Permit       bmc.Permit // required unless the method is GET
+	Large        bool       // the answer is a registry of up to 16 MB
+}
+
+// Response is a successful answer.
+type Response struct {
+	Status   int
+	Object   resource.Object // nil = no JSON
+	Location string          // a path
+	ETag     string
+}
+
+// Do sends a request, after a login if there is no session.
+func (c *Client) Do(ctx context.Context, by Caller, r Request) (Response, error) {
+	if r.Method != http.MethodGet && r.Permit == nil {
+		return Response{}, bmc.ErrPermit
+	}
+	if by.Budget != nil && *by.Budget < 0 {
+		return Response{}, errors.New("the BMC has more resources than one operation may read")
+	}
+	x := newExchange(r.Method, r.Path)
+	defer x.free()
+	x.IfMatch, x.permit = r.IfMatch, r.Permit
+	if r.Large {
+		x.limit = maxRegistry
+	}
+	if r.Body != nil {
+		var err error
+		if x.Body, err = json.Marshal(r.Body); err != nil {
+			return Response{}, err
+		}
+	}
+	err := c.authorized(ctx, by, x)
+	if by.Budget != nil {
+		*by.Budget -= max(len(x.in.Body), minCharge)
+	}
+	if err != nil {
+		return Response{}, err
+	}
+	o, err := resource.Parse(x.in.Body)
+	if err != nil && r.Method == http.MethodGet && x.in.Status == http.StatusOK {
+		return Response{}, fmt.Errorf("GET %s: %w", c.url(r.Path), err)
+	}
+	return Response{Status: x.in.Status, Object: o, Location: resource.Path(x.in.Header("Location")), ETag: x.in.Header("ETag")}, nil
+}
+
+// authorized sends a request with the client's credential. A session that has ended costs one login and one repeat, which is safe
+// for commands too: the BMC did not act on what it answered with 401.
+func (c *Client) authorized(ctx context.Context, by Caller, x *exchange) (err error) {
+	for repeated := false; ; repeated = true {
+		cred := c.credential.Load()
+		if cred == nil || !cred.expires.IsZero() && time.Now().After(cred.expires) {
+			if cred, err = c.login(ctx, by, cred); err != nil {
+				return err
+			}
+		}
+		x.Credential = cred.header
+		if err = c.send(ctx, x); err == nil {
+			if c.refusal.Load() != nil && c.credential.Load() == cred {
+				c.refusal.Store(nil)
+			}
+			return nil
+		}
+		if !unauthorized(err) {
+			return err
+		}
+		if err := c.rejected(ctx, by, cred, err, repeated); err != nil {
+			return err
+		}
+	}
+}
+
+// unauthorized reports whether the BMC rejects the credential. Most 403 answers are about a licence or a privilege instead.
+func unauthorized(err error) bool {
+	status := resource.Status(err)
+	return status == http.StatusUnauthorized || status == http.StatusForbidden && resource.Mentions(err, "NoValidSession")
+}
+
+// Describe returns what the contract of package bmc wants to know about an error of this package.
+func Describe(err error) bmc.Error {
+	b := bmc.Error{By: "Redfish", Err: err}
+	if e, ok := errors.AsType[*loginError](err); ok {
+		b.Auth, b.Unasked, b.Refused = e.refusal != nil, e.unasked, e.refusal
+	} else if e, ok := errors.AsType[*ConnectionError](err); ok {
+		b.Unknown, b.Later = e.sent, e.sent || e.connected
+	} else if status := resource.Status(err); status >= 500 || status == http.StatusTooManyRequests {
+		b.Unknown, b.Later = errors.Is(err, errUnknown), status != http.StatusNotImplemented
+	}
+	return b
+}

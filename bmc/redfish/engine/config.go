@@ -1,0 +1,77 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package engine
+
+import (
+	"log/slog"
+	"net"
+	"strconv"
+	"time"
+
+	"ferrite/internal/config"
+	"ferrite/node"
+)
+
+// Config holds the limits of an Engine.
+type Config struct {
+	ConnectTimeout    time.Duration `setting:"redfish.connect_timeout"`
+	ReadTimeout       time.Duration `setting:"redfish.read_timeout"`
+	KeptConnections   int           `setting:"redfish.kept_connections"`
+	ConnectRate       int           `setting:"redfish.connect_rate"`
+	SubnetConnectRate int           `setting:"redfish.subnet_connect_rate"`
+	Health            bool          `setting:"enable_health_monitoring"`
+
+	Linger       time.Duration // how long a second connection, or a session that no sweep uses, stays idle
+	AuthBackOff  time.Duration // pause after the first refused login
+	AuthRest     time.Duration // pause after each further one
+	SessionsFile string        // lists open sessions for the clean-up after a crash; "" = none
+	Logger       *slog.Logger
+}
+
+// Defaults returns the default limits.
+func Defaults() Config {
+	return config.Defaults(Config{Linger: 30 * time.Second, AuthBackOff: 5 * time.Minute, AuthRest: 4 * time.Hour})
+}
+
+// Authentication types.
+const (
+	AuthAuto    = "auto"
+	AuthBasic   = "basic"
+	AuthSession = "session"
+)
+
+// Place is the address of a Redfish service and the login to it.
+type Place struct {
+	Endpoint
+	TLS
+	Plain          bool   // HTTP without TLS
+	Root           string // path of the service root
+	User, Password string
+	Auth           string
+}
+
+// Endpoint is a BMC's network address.
+type Endpoint struct {
+	Host string
+	Port uint16
+}
+
+// TLS says how a connection is secured.
+type TLS struct {
+	Insecure   bool
+	CA         string // file or directory; "" = the system's authorities
+	MinVersion uint16 // 0 = TLS 1.2
+	Ciphers    string // see CipherSuites
+}
+
+// String returns host:port.
+func (e Endpoint) String() string { return net.JoinHostPort(e.Host, strconv.Itoa(int(e.Port))) }
+
+// Caller says on whose behalf a request is sent, which decides whether it may try a login that was refused.
+type Caller struct {
+	Request any           // identifies a user's request, which has one try; nil = the conductor's own work
+	Query   bool          // the request only reads, and a script may repeat it endlessly
+	Refused *node.Refusal // from the node's record
+	Budget  *int          // bytes of answers that the caller still accepts; nil = no bound
+}

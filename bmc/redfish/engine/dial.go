@@ -1,0 +1,150 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package engine
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"slices"
+	"time"
+
+	"golang.org/x/time/rate"
+)
+
+const (
+	resolveEvery = time.Minute
+	maxAddresses = 4 // of one host name
+)
+
+func limiter(perSecond int) *rate.Limiter {
+	if perSecond == 0 {
+		return rate.NewLimiter(rate.Inf, 0)
+	}
+	return rate.NewLimiter(rate.Limit(perSecond), perSecond)
+}
+
+// resolve returns the BMC's addresses in a stable order. While the resolver is down, the last ones stay valid.
+func (c *Client) resolve(ctx context.Context) ([]netip.Addr, error) {
+	c.mu.Lock()
+	known, at := c.addresses, c.resolved
+	c.mu.Unlock()
+	if !c.named || known != nil && time.Since(at) < resolveEvery {
+		return known, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, c.e.cfg.ConnectTimeout)
+	defer cancel()
+	found, err := net.DefaultResolver.LookupNetIP(ctx, "ip", c.place.Host)
+	for i := range found {
+		found[i] = found[i].Unmap()
+	}
+	slices.SortFunc(found, netip.Addr.Compare)
+	if dns, ok := errors.AsType[*net.DNSError](err); ok && !dns.IsNotFound && known != nil {
+		found, err = known, nil
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.addresses, c.resolved = found[:min(len(found), maxAddresses)], time.Now()
+	return c.addresses, err
+}
+
+// Address returns what the BMC's host name last resolved to; zero if it has no name or the lookup failed.
+func (c *Client) Address() netip.Addr {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.named || len(c.addresses) == 0 {
+		return netip.Addr{}
+	}
+	return c.addresses[0]
+}
+
+// ration charges a new connection to the budgets. Readings wait for them; commands count but do not wait.
+func (e *Engine) ration(ctx context.Context, a netip.Addr, wait bool) error {
+	bits := 24
+	if a.Is6() {
+		bits = 64
+	}
+	prefix, _ := a.Prefix(bits) // the length fits the address
+	e.mu.Lock()
+	subnet := e.subnets[prefix]
+	if subnet == nil {
+		subnet = limiter(e.cfg.SubnetConnectRate)
+		e.subnets[prefix] = subnet
+	}
+	e.mu.Unlock()
+	for _, l := range []*rate.Limiter{subnet, e.connects} {
+		if !wait {
+			l.Reserve()
+		} else if err := l.Wait(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (c *Client) dial(ctx context.Context, addresses []netip.Addr) (k *conn, err error) {
+	reading := ctx == sweep
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(c.e.ctx, cancel)()
+	for _, a := range addresses {
+		if err := c.e.ration(ctx, a, reading); err != nil {
+			return nil, err
+		}
+		old := c.oldSuites.Load()
+		if k, err = c.connect(ctx, a, old); !old && c.place.Ciphers == "" && handshakeRefused(err) {
+			k, err = c.connect(ctx, a, true)
+			c.oldSuites.Store(err == nil)
+		}
+		if err == nil {
+			break
+		}
+	}
+	if err != nil {
+		return nil, c.advise(err)
+	}
+	if c.e.open.Store(k, nil); c.e.ctx.Err() != nil {
+		c.e.drop(k)
+		return nil, errClosed
+	}
+	return k, nil
+}
+
+func (c *Client) connect(ctx context.Context, a netip.Addr, oldSuites bool) (*conn, error) {
+	ctx, cancel := context.WithTimeout(ctx, c.e.cfg.ConnectTimeout)
+	defer cancel()
+	c.e.dials.Add(1)
+	dialer := net.Dialer{KeepAlive: time.Minute}
+	raw, err := dialer.DialContext(ctx, "tcp", netip.AddrPortFrom(a, c.place.Port).String())
+	if err != nil {
+		return nil, err
+	}
+	k := &conn{Conn: raw, tcp: raw.(*net.TCPConn), address: a}
+	if !c.place.Plain {
+		k.Conn, err = c.handshake(ctx, raw, oldSuites)
+	}
+	if err != nil {
+		_ = raw.Close()
+		return nil, err
+	}
+	limitRetransmission(k.tcp)
+	return k, nil
+}
+
+// advise adds the remedy to the common failures of a first contact.
+func (c *Client) advise(err error) error {
+	if _, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
+		return fmt.Errorf("%w; set redfish_verify_ca to the file of the authority that signed it, or to false", err)
+	}
+	if _, ok := errors.AsType[tls.RecordHeaderError](err); ok {
+		return fmt.Errorf("%w; if the BMC speaks plain HTTP, begin its address with http://", err)
+	}
+	if errors.Is(err, context.DeadlineExceeded) {
+		return fmt.Errorf("no connection within %s", c.e.cfg.ConnectTimeout)
+	}
+	return err
+}

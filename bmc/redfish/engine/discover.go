@@ -1,0 +1,134 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package engine
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"ferrite/bmc/redfish/resource"
+)
+
+const (
+	maxMembers = 4096
+	maxPages   = 128
+	maxSystems = 16 // that are read to find the only one with a Reset action
+)
+
+// service is what the engine keeps of a service root.
+type service struct {
+	systems, sessions, vendor string
+	selects                   bool // $select is supported
+}
+
+// discover reads the service root once, without credentials.
+func (c *Client) discover(ctx context.Context) (*service, error) {
+	if s := c.service.Load(); s != nil {
+		return s, nil
+	}
+	root, err := c.direct(ctx, &credential{}, http.MethodGet, c.place.Root)
+	if err != nil && !unauthorized(err) { // a proxy may guard even the root
+		return nil, err
+	}
+	s := &service{
+		systems: cmp.Or(root.Link("Systems"), c.place.Root+"Systems"), sessions: root.Link("Links", "Sessions"),
+		selects: root.Bool("ProtocolFeaturesSupported", "SelectQuery"), vendor: resource.Clip(root.Text("Vendor")),
+	}
+	if s.sessions == "" && root.Has("SessionService") {
+		s.sessions = c.place.Root + "SessionService/Sessions"
+	}
+	c.service.Store(s)
+	return s, nil
+}
+
+// Vendor returns the Vendor of the service root. It may be called once a request has succeeded.
+func (c *Client) Vendor() string { return c.service.Load().vendor }
+
+// Get reads a resource. Its @odata.id is set to the path that was read, and its @odata.etag to the ETag header if there is one.
+func (c *Client) Get(ctx context.Context, by Caller, path string) (resource.Object, error) {
+	r, err := c.Do(ctx, by, Request{Method: http.MethodGet, Path: path})
+	if err != nil {
+		return nil, err
+	}
+	if r.Object == nil {
+		return nil, fmt.Errorf("GET %s: wanted a resource, found status %d without one", c.url(path), r.Status)
+	}
+	r.Object["@odata.id"] = path
+	if r.ETag != "" {
+		r.Object["@odata.etag"] = r.ETag
+	}
+	return r.Object, nil
+}
+
+// Members returns the paths of a collection's members, from all its pages.
+func (c *Client) Members(ctx context.Context, by Caller, path string) (members []string, err error) {
+	for next, pages := path, map[string]bool{}; next != ""; {
+		if pages[next] || len(pages) == maxPages {
+			return nil, fmt.Errorf("the pages of collection %s do not end", c.url(path))
+		}
+		pages[next] = true
+		page, err := c.Get(ctx, by, next)
+		if err != nil {
+			return nil, err
+		}
+		if members = append(members, page.Links("Members")...); len(members) > maxMembers {
+			return nil, fmt.Errorf("collection %s has more than %d members", c.url(path), maxMembers)
+		}
+		next = resource.Path(page.Text("Members@odata.nextLink"))
+	}
+	return members, nil
+}
+
+// System reads the computer system at a path; "" stands for the BMC's only one.
+func (c *Client) System(ctx context.Context, by Caller, path string) (resource.Object, error) {
+	path, err := c.systemPath(ctx, by, path)
+	if err != nil {
+		return nil, err
+	}
+	o, err := c.Get(ctx, by, path)
+	if resource.Status(err) == http.StatusNotFound {
+		c.system.Store(nil)
+	}
+	return o, err
+}
+
+// systemPath finds the only system. GPU machines list their baseboard as a second one, which cannot be reset.
+func (c *Client) systemPath(ctx context.Context, by Caller, given string) (string, error) {
+	if c.service.Load() == nil {
+		if _, err := c.login(ctx, by, nil); err != nil {
+			return "", err
+		}
+	}
+	if given != "" {
+		return given, nil
+	}
+	if path := c.system.Load(); path != nil {
+		return *path, nil
+	}
+	all, err := c.Members(ctx, by, c.service.Load().systems)
+	if err != nil {
+		return "", err
+	}
+	hosts := all
+	if len(all) > 1 && len(all) <= maxSystems {
+		hosts = nil
+		for _, path := range all {
+			o, err := c.Get(ctx, by, path)
+			if err != nil {
+				return "", err
+			}
+			if o.Action("ComputerSystem.Reset") != "" || o.Has("Boot") {
+				hosts = append(hosts, path)
+			}
+		}
+	}
+	if len(hosts) != 1 {
+		return "", fmt.Errorf(`Failed at determining default for "ComputerSystem": System count is not exactly one. Set redfish_system_id to one of [%s]`, resource.Clip(strings.Join(all, ", ")))
+	}
+	c.system.Store(&hosts[0])
+	return hosts[0], nil
+}

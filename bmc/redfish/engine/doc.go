@@ -1,0 +1,23 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package engine keeps connections and sessions with Redfish BMCs and sends requests over them.
+//
+// # Usage
+//
+//	e := engine.New(engine.Defaults())
+//	c := e.Open(place)                    // one Client for each address and login
+//	defer c.Release()
+//	system, err := c.System(ctx, caller, "")
+//	h := e.Handle(place, ...)             // for the power sweep: one GET a reading
+//
+// # Concurrency
+//
+// Everything may be called from any goroutine. A BMC has at most two requests in flight, and the sweep uses only one of the two.
+// A goroutine exists for each reading in flight, none for an idle BMC.
+//
+// # Failure
+//
+// A request that changes something needs a permit (S10) and is never repeated once the BMC may have acted on it (S12): the error
+// is then a *bmc.Error with Unknown set. A refused login stops the traffic to its BMC before the account locks.
+package engine

@@ -1,0 +1,173 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package engine
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"sync"
+	"time"
+
+	"ferrite/bmc"
+	"ferrite/bmc/redfish/http1"
+	"ferrite/bmc/redfish/resource"
+)
+
+const (
+	maxAnswer    = 1 << 20
+	maxRegistry  = 16 << 20
+	maxPooled    = 64 << 10 // larger buffers are left to the garbage collector
+	minCharge    = 4 << 10  // of an answer against Caller.Budget, which so bounds the number of requests too
+	maxRedirects = 3
+)
+
+var errUnknown = errors.New("the BMC may have carried the request out")
+
+// ConnectionError is a request that got no usable answer.
+type ConnectionError struct {
+	URL string
+	Err error
+
+	connected bool // the connection had been established
+	sent      bool // a command has left, and its outcome is unknown
+}
+
+// Error has the form of Ironic's text.
+func (e *ConnectionError) Error() string {
+	return fmt.Sprintf("Unable to connect to %s. Error: %v", e.URL, e.Err)
+}
+
+// Unwrap returns the cause.
+func (e *ConnectionError) Unwrap() error { return e.Err }
+
+// exchange is a request with the buffers for it and for its answer.
+type exchange struct {
+	http1.Request
+	permit bmc.Permit // nil = the request does not touch the machine and may be repeated
+	limit  int
+	out    []byte
+	in     http1.Reader
+	scan   resource.Scanner
+}
+
+var exchanges = sync.Pool{New: func() any { return new(exchange) }}
+
+func newExchange(method, path string) *exchange {
+	x := exchanges.Get().(*exchange)
+	x.Method, x.Target, x.limit = method, path, maxAnswer
+	return x
+}
+
+func (x *exchange) free() {
+	if cap(x.in.Body) <= maxPooled {
+		x.Request, x.permit = http1.Request{}, nil
+		exchanges.Put(x)
+	}
+}
+
+// send follows redirects on the same BMC and turns a failure status into an error.
+func (c *Client) send(ctx context.Context, x *exchange) error {
+	if x.Target == "" {
+		return errors.New("the BMC has no link to the resource")
+	}
+	if !http1.Printable(x.IfMatch) {
+		x.IfMatch = ""
+	}
+	for redirects := 0; ; redirects++ {
+		if err := c.roundTrip(ctx, x); err != nil {
+			return err
+		}
+		status := x.in.Status
+		if status < 300 || status == http.StatusSeeOther && x.permit != nil {
+			return nil
+		}
+		moved := status == http.StatusTemporaryRedirect || status == http.StatusPermanentRedirect || status < 304 && x.Method == http.MethodGet
+		if to := resource.Path(x.in.Header("Location")); moved && to != "" && redirects < maxRedirects {
+			x.Target = to
+			continue
+		}
+		secret := c.place.Password
+		if len(secret) < 4 && x.Credential != "" { // masking one letter would garble the message ids that callers look for
+			secret = ""
+		}
+		err := resource.NewError(x.Method, c.url(x.Target), status, x.in.Body, secret)
+		if x.permit != nil && status >= 500 && status != http.StatusNotImplemented && status != http.StatusServiceUnavailable {
+			return fmt.Errorf("%w; %w", err, errUnknown)
+		}
+		return err
+	}
+}
+
+// roundTrip sends a request and reads the answer. If the BMC had closed the kept connection, a request without a permit goes out
+// again on a new one.
+func (c *Client) roundTrip(ctx context.Context, x *exchange) error {
+	if ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
+	if err := c.host.slots.acquire(ctx); err != nil {
+		return err
+	}
+	defer c.host.slots.release()
+	x.Host = c.authority
+	x.out = x.Append(x.out[:0])
+	for {
+		k, err := c.connection(ctx, x.permit != nil)
+		if err != nil {
+			return &ConnectionError{URL: c.url(x.Target), Err: err}
+		}
+		if err := permitted(ctx, x.permit); err != nil {
+			c.keep(k)
+			return err
+		}
+		err = c.transfer(ctx, k, x)
+		if err == nil && !x.in.Close {
+			c.keep(k)
+			return nil
+		}
+		c.e.drop(k)
+		switch {
+		case err == nil:
+			return nil
+		case ctx.Err() != nil:
+			err = context.Cause(ctx)
+		case errors.Is(err, os.ErrDeadlineExceeded):
+			err = fmt.Errorf("no complete answer within %s", c.e.cfg.ReadTimeout)
+		case x.permit == nil && !k.used.IsZero() && !x.in.Began:
+			c.lost(k)
+			continue
+		}
+		return &ConnectionError{URL: c.url(x.Target), Err: err, connected: !errors.Is(err, http1.ErrMalformed), sent: x.permit != nil}
+	}
+}
+
+// permitted makes both checks of S10. They come after all waiting for a slot, a login and a connection.
+func permitted(ctx context.Context, p bmc.Permit) error {
+	if p == nil {
+		return nil
+	}
+	if err := p.OK(ctx); err != nil {
+		return err
+	}
+	if !p.Live() {
+		return bmc.ErrPermit
+	}
+	return nil
+}
+
+func (c *Client) transfer(ctx context.Context, k *conn, x *exchange) error {
+	if ctx.Done() != nil {
+		stop := context.AfterFunc(ctx, func() { _ = k.tcp.Close() })
+		defer func() { x.in.Close = !stop() || x.in.Close }()
+	}
+	x.in.Began = false
+	c.e.requests.Add(1)
+	_ = k.SetDeadline(time.Now().Add(c.e.cfg.ReadTimeout)) // a closed connection fails below
+	if _, err := k.Write(x.out); err != nil {
+		return err
+	}
+	return x.in.Read(k.Conn, x.limit)
+}

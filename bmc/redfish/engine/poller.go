@@ -1,0 +1,201 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package engine
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/netip"
+	"runtime/debug"
+	"sync"
+
+	"ferrite/bmc"
+	"ferrite/bmc/redfish/resource"
+	"ferrite/node"
+)
+
+// sweep is the context of readings. It cannot be cancelled, which saves them an allocation; Engine.Close closes their connections.
+var sweep = context.WithoutCancel(context.Background())
+
+// ErrNoPowerState marks a system that is neither on nor off. That is a failed reading, never a reason to switch a machine.
+var ErrNoPowerState = errors.New("the BMC reports no power state")
+
+var healthValues = map[string]string{"OK": "OK", "Warning": "Warning", "Critical": "Critical"}
+
+// PowerState translates the PowerState of a system.
+func PowerState[T string | []byte](state T) (node.PowerState, error) {
+	switch string(state) {
+	case "On", "PoweringOn":
+		return node.PowerOn, nil
+	case "Off", "PoweringOff":
+		return node.PowerOff, nil
+	default:
+		return node.PowerUnknown, fmt.Errorf("%w: wanted On or Off, found %.40q", ErrNoPowerState, string(state))
+	}
+}
+
+// Handle reads the power of one system for the sweep.
+type Handle struct {
+	c      *Client
+	system string
+	by     Caller
+	wrap   func(error) error
+
+	target   string     // path and query of a reading; owned by the worker, like the next three
+	selected bool       // target has $select
+	health   string     // of the last reading
+	serving  []bmc.Sink // get the answer that is in flight
+
+	mu      sync.Mutex // guards below
+	waiting []bmc.Sink // share the next answer
+	running bool
+	closed  bool
+}
+
+type namedHandle struct{ *Handle }
+
+// Address implements bmc.Named.
+func (h namedHandle) Address() netip.Addr { return h.c.Address() }
+
+// Handle returns the sweep's handle for a system; wrap words its errors.
+func (e *Engine) Handle(p Place, system string, refused *node.Refusal, wrap func(error) error) bmc.Handle {
+	h := &Handle{c: e.Open(p), system: system, by: Caller{Refused: refused}, wrap: wrap}
+	if h.c.named {
+		return namedHandle{h}
+	}
+	return h
+}
+
+// Poll implements bmc.Handle.
+func (h *Handle) Poll(s bmc.Sink) {
+	h.mu.Lock()
+	if h.closed {
+		h.mu.Unlock()
+		go s.PowerPolled(node.PowerUnknown, h.wrap(errClosed))
+		return
+	}
+	running := h.running
+	h.waiting, h.running = append(h.waiting, s), true
+	h.mu.Unlock()
+	if running {
+		return
+	}
+	select {
+	case h.c.e.work <- h:
+	default:
+		go h.c.e.worker(h)
+	}
+}
+
+// Close implements bmc.Handle.
+func (h *Handle) Close() {
+	h.mu.Lock()
+	idle := !h.closed && !h.running
+	h.closed = true
+	h.mu.Unlock()
+	if idle {
+		h.release()
+	}
+}
+
+func (h *Handle) release() {
+	if h.c.release() {
+		go h.c.retire()
+	}
+}
+
+// worker serves one handle after another, because a new goroutine would have to grow its stack for TLS at each reading.
+func (e *Engine) worker(h *Handle) {
+	for h != nil {
+		h.serve()
+		select {
+		case h = <-e.work:
+		case <-e.ctx.Done():
+			return
+		}
+	}
+}
+
+func (h *Handle) serve() {
+	for {
+		h.mu.Lock()
+		h.serving, h.waiting = h.waiting, h.serving[:0]
+		h.running = len(h.serving) > 0
+		running, closed := h.running, h.closed
+		h.mu.Unlock()
+		if !running {
+			if closed {
+				h.release()
+			}
+			return
+		}
+		state, err := h.read()
+		if err != nil {
+			err = h.wrap(err)
+		}
+		for _, s := range h.serving {
+			if hs, ok := s.(bmc.HealthSink); ok && err == nil && h.c.e.cfg.Health {
+				hs.HealthPolled(h.health)
+			}
+			s.PowerPolled(state, err)
+		}
+	}
+}
+
+// read makes one reading. A BMC whose $select fails while the plain GET works is read without it from then on.
+func (h *Handle) read() (state node.PowerState, err error) {
+	c := h.c
+	c.host.reading.Lock()
+	defer c.host.reading.Unlock()
+	defer func() {
+		if p := recover(); p != nil {
+			c.e.cfg.Logger.Error("a Redfish reading has panicked", "bmc", c.place.String(), "panic", p, "stack", string(debug.Stack()))
+			state, err = node.PowerUnknown, fmt.Errorf("internal error: %v", p)
+		}
+	}()
+	path, err := c.systemPath(sweep, h.by, h.system)
+	if err != nil {
+		return node.PowerUnknown, err
+	}
+	if h.target == "" {
+		if h.target, h.selected = path, c.service.Load().selects; h.selected {
+			h.target += "?$select=PowerState"
+		}
+		if h.selected && c.e.cfg.Health {
+			h.target += ",Status"
+		}
+	}
+	if state, err = h.get(h.target); err == nil {
+		return state, nil
+	}
+	if status := resource.Status(err); h.selected && (status >= 400 && status <= 501 && !refused(err) || errors.Is(err, ErrNoPowerState)) {
+		state, err = h.get(path)
+		h.selected = err != nil
+	}
+	if resource.Status(err) == http.StatusNotFound {
+		h.target = ""
+		c.system.Store(nil)
+	}
+	return state, err
+}
+
+func (h *Handle) get(target string) (node.PowerState, error) {
+	x := newExchange(http.MethodGet, target)
+	defer x.free()
+	if err := h.c.authorized(sweep, h.by, x); err != nil {
+		return node.PowerUnknown, err
+	}
+	power, health, err := x.scan.State(x.in.Body)
+	if err != nil {
+		return node.PowerUnknown, fmt.Errorf("GET %s: %w", h.c.url(target), err)
+	}
+	h.health = healthValues[string(health)]
+	state, err := PowerState(power)
+	if err == nil {
+		h.target = x.Target // a redirect is followed only once
+	}
+	return state, err
+}

@@ -1,0 +1,219 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package engine
+
+import (
+	"cmp"
+	"context"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+
+	"ferrite/bmc"
+	"ferrite/bmc/redfish/http1"
+	"ferrite/bmc/redfish/resource"
+)
+
+const (
+	shortSession = 10 * time.Minute // a session that ends sooner is short
+	maxShort     = 2                // short sessions in a row after which auth type auto uses Basic
+	basicFor     = 6 * time.Hour    // how long auth type auto stays with Basic before it tries a session again
+)
+
+var errNoToken = errors.New("the BMC answered the login without a usable X-Auth-Token")
+
+// credential is a login that the BMC has accepted.
+type credential struct {
+	header  string
+	token   bool // of a session; else Basic
+	session sessionRecord
+	expires time.Time // zero = never
+}
+
+// authState is what earlier logins have shown.
+type authState struct {
+	accepted   bool // the login has worked in this process
+	basicWorks bool // the last accepted login was Basic
+	short      int  // short sessions in a row
+}
+
+// login returns a credential other than stale.
+func (c *Client) login(ctx context.Context, by Caller, stale *credential) (*credential, error) {
+	if err := c.mayConnect(by); err != nil {
+		return nil, err
+	}
+	svc, err := c.discover(ctx) // outside the lock: a dead BMC must not make callers wait in line
+	if err != nil {
+		return nil, err
+	}
+	if err := c.host.login.acquire(ctx); err != nil {
+		return nil, err
+	}
+	defer c.host.login.release()
+	if cred := c.credential.Load(); cred != nil && cred != stale {
+		return cred, nil
+	}
+	c.credential.Store(nil)
+	if err := c.mayLogin(by); err != nil {
+		return nil, err
+	}
+	if c.loggedIn.Store(true); c.e.closing.Load() {
+		return nil, errClosed
+	}
+	cred, err := c.authenticate(ctx, svc)
+	if refused(err) {
+		return nil, c.refuse(by, err)
+	} else if err != nil {
+		return nil, err
+	}
+	c.auth.accepted, c.auth.basicWorks = true, !cred.token
+	c.deleteLeftovers(ctx, cred)
+	c.credential.Store(cred)
+	return cred, nil
+}
+
+// refused reports whether the BMC has refused a login. iLO 4 does so with status 400.
+func refused(err error) bool {
+	status := resource.Status(err)
+	return !errors.Is(err, bmc.ErrNoSlot) && (status == http.StatusUnauthorized || status == http.StatusForbidden || resource.Mentions(err, "UnauthorizedLoginAttempt"))
+}
+
+// authenticate chooses between a session and Basic. After a refused session, auth type auto keeps Basic for the next try: at once it
+// would be the second of the three failures that lock an account.
+func (c *Client) authenticate(ctx context.Context, svc *service) (*credential, error) {
+	auto, r := c.place.Auth == AuthAuto, c.refusal.Load()
+	if c.place.Auth == AuthBasic || auto && (c.place.User == "" || svc.sessions == "" || c.auth.short >= maxShort || r != nil && r.Times%2 == 1) {
+		c.auth.short = 0
+		return c.tryBasic(ctx, svc)
+	}
+	cred, err := c.openSession(ctx, svc)
+	if errors.Is(err, bmc.ErrNoSlot) && c.deleteLeftovers(ctx, c.basic()) {
+		cred, err = c.openSession(ctx, svc)
+	}
+	answered := resource.Status(err) != 0 && !resource.Mentions(err, "SYS518") || errors.Is(err, errNoToken)
+	if auto && answered && (!refused(err) || c.auth.basicWorks) {
+		return c.tryBasic(ctx, svc)
+	}
+	return cred, err
+}
+
+func (c *Client) basic() *credential {
+	cred := &credential{}
+	if p := c.place; p.User != "" || p.Password != "" {
+		cred.header = "Authorization: Basic " + base64.StdEncoding.EncodeToString([]byte(p.User+":"+p.Password))
+	}
+	if c.place.Auth == AuthAuto {
+		cred.expires = time.Now().Add(basicFor)
+	}
+	return cred
+}
+
+// tryBasic proves the password with one request, before two callers could each be refused with it.
+func (c *Client) tryBasic(ctx context.Context, svc *service) (*credential, error) {
+	cred := c.basic()
+	if _, err := c.direct(ctx, cred, http.MethodGet, svc.systems); err != nil && resource.Status(err) != http.StatusNotFound {
+		return nil, err
+	}
+	return cred, nil
+}
+
+func (c *Client) openSession(ctx context.Context, svc *service) (*credential, error) {
+	x := newExchange(http.MethodPost, cmp.Or(svc.sessions, c.place.Root+"SessionService/Sessions"))
+	defer x.free()
+	x.Body, _ = json.Marshal(map[string]string{"UserName": c.place.User, "Password": c.place.Password}) // strings cannot fail
+	c.e.logins.Add(1)
+	if err := c.send(ctx, x); resource.Mentions(err, "RAC0218", "SessionLimitExceeded", "CreateLimitReached", "maximum number of") {
+		return nil, fmt.Errorf("%w: %w", bmc.ErrNoSlot, err)
+	} else if err != nil {
+		return nil, err
+	}
+	token := x.in.Header("X-Auth-Token")
+	if token == "" || !http1.Printable(token) {
+		return nil, errNoToken
+	}
+	o, _ := resource.Parse(x.in.Body) // the body is optional
+	s := sessionRecord{
+		BMC: c.place.String(), User: c.place.User, Path: cmp.Or(resource.Path(x.in.Header("Location")), o.Link()),
+		Mark: sessionMark(o), Opened: time.Now(),
+	}
+	c.e.journal.opened(s)
+	return &credential{header: "X-Auth-Token: " + token, token: true, session: s}, nil
+}
+
+// sessionMark tells a session from a later one at the same path, as far as the BMC offers the means.
+func sessionMark(o resource.Object) string {
+	return resource.Clip(o.Text("CreatedTime") + o.Text("ClientOriginIPAddress"))
+}
+
+// direct sends a request without a body and without a login.
+func (c *Client) direct(ctx context.Context, cred *credential, method, path string) (resource.Object, error) {
+	x := newExchange(method, path)
+	defer x.free()
+	x.Credential = cred.header
+	if err := c.send(ctx, x); err != nil || method != http.MethodGet {
+		return nil, err
+	}
+	o, err := resource.Parse(x.in.Body)
+	if err != nil {
+		return nil, fmt.Errorf("GET %s: %w", c.url(path), err)
+	}
+	return o, nil
+}
+
+// rejected handles a 401. It returns nil if the request may be repeated after a login.
+func (c *Client) rejected(ctx context.Context, by Caller, cred *credential, cause error, repeated bool) error {
+	if err := c.host.login.acquire(ctx); err != nil {
+		return err
+	}
+	defer c.host.login.release()
+	current := c.credential.Load() == cred // else another request has handled it
+	switch {
+	case current && (repeated || !cred.token):
+		c.logout(ctx)
+		c.auth.basicWorks = false
+		return c.refuse(by, cause)
+	case repeated:
+		return cause
+	case current:
+		c.credential.Store(nil)
+		c.e.journal.closed(cred.session)
+		if c.auth.short++; time.Since(cred.session.Opened) > shortSession {
+			c.auth.short = 0
+		}
+	}
+	return nil
+}
+
+// logout ends the session. One that cannot be deleted now stays in the journal. The caller holds host.login.
+func (c *Client) logout(ctx context.Context) {
+	if cred := c.credential.Swap(nil); cred != nil && cred.token {
+		if _, err := c.direct(ctx, cred, http.MethodDelete, cred.session.Path); err == nil || resource.Status(err)/100 == 4 {
+			c.e.journal.closed(cred.session)
+		} else {
+			c.e.journal.abandon(cred.session)
+		}
+	}
+}
+
+// deleteLeftovers deletes the sessions that an earlier process left on this BMC, and reports whether there were any. BMCs reuse
+// session paths, so a session goes only if it still has our user and the recorded mark.
+func (c *Client) deleteLeftovers(ctx context.Context, cred *credential) (deleted bool) {
+	for _, s := range c.e.journal.leftovers(c.place.String()) {
+		o, err := c.direct(ctx, cred, http.MethodGet, s.Path)
+		if err == nil && o.Text("UserName") == s.User && (s.Mark == "" || sessionMark(o) == s.Mark) {
+			_, err = c.direct(ctx, cred, http.MethodDelete, s.Path)
+			deleted = deleted || err == nil
+		}
+		if err == nil || resource.Status(err)/100 == 4 {
+			c.e.journal.closed(s)
+		}
+		if err != nil && resource.Status(err) != http.StatusNotFound {
+			break
+		}
+	}
+	return deleted
+}

@@ -1,0 +1,63 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package redfish
+
+import (
+	"errors"
+	"fmt"
+
+	"ferrite/bmc"
+	"ferrite/bmc/redfish/engine"
+	"ferrite/bmc/redfish/resource"
+	"ferrite/node"
+)
+
+const powerStatus = "power status"
+
+// errIncomplete marks a system without Boot or Actions, which some BMCs leave out while the host restarts.
+var errIncomplete = errors.New("is missing from the system")
+
+// failure gives a *bmc.Error the text that Ironic has for Redfish.
+type failure struct {
+	text  string
+	cause *bmc.Error
+}
+
+// Error returns the text.
+func (f *failure) Error() string { return f.text }
+
+// Unwrap returns the *bmc.Error.
+func (f *failure) Unwrap() error { return f.cause }
+
+// busy reports whether the BMC has done nothing and will probably accept the same request soon.
+func busy(err error) bool {
+	return errors.Is(err, errIncomplete) || resource.Mentions(err, "SYS518", "UnableToModifyDuringSystemPOST", "ServiceTemporarilyUnavailable")
+}
+
+// fail words the error of a command (spec redfish-driver.md sections 2 to 5).
+func fail(uuid string, at engine.Endpoint, command string, err error) error {
+	if _, ours := errors.AsType[*node.Error](err); err == nil || ours {
+		return err
+	}
+	b := engine.Describe(err)
+	b.Command, b.Address = command, at.String()
+	b.Later = b.Later || busy(err) || errors.Is(err, engine.ErrNoPowerState) ||
+		resource.Mentions(err, "ActionParameterValueConflict", "InvalidOperationForSystemState")
+	switch _, unreachable := errors.AsType[*engine.ConnectionError](err); {
+	case unreachable:
+		return &failure{fmt.Sprintf("Redfish connection failed for node %s: %v", uuid, err), &b}
+	case command == powerStatus:
+		return &failure{fmt.Sprintf("Redfish exception occurred. Error: %v", err), &b}
+	default:
+		return &failure{fmt.Sprintf("Redfish exception occurred. Error: Redfish %s failed for node %s. Error: %v", command, uuid, err), &b}
+	}
+}
+
+func (m *machine) invalid(format string, args ...any) error {
+	return refusal(m.node, node.Invalid, format, args...)
+}
+
+func (m *machine) unsupported(feature string) error {
+	return refusal(m.node, node.Unsupported, "Driver %s does not support %s (disabled or not implemented): the BMC of node %s does not offer it.", m.node.Driver, feature, m.node.UUID)
+}

@@ -1,0 +1,61 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package http1
+
+import (
+	"bytes"
+	"compress/gzip"
+	"io"
+	"net/http/httputil"
+	"slices"
+)
+
+func tooLarge(limit int) error {
+	return malformed("wanted a body of at most %d bytes, found more", limit)
+}
+
+func (r *Reader) readBody(limit int) (err error) {
+	switch {
+	case r.Status == 204 || r.Status == 304:
+		r.Close = r.Close || r.chunked || r.length > 0 // some BMCs send a body anyway
+	case r.chunked:
+		r.Close = r.Close || r.length >= 0 // RFC 9112, 6.1
+		if err = r.readAll(httputil.NewChunkedReader(r.in), limit); err == nil {
+			err = r.skipTrailers()
+		}
+	case r.length > int64(limit):
+		err = tooLarge(limit)
+	case r.length >= 0:
+		r.Body = slices.Grow(r.Body, int(r.length))[:r.length]
+		_, err = io.ReadFull(r.in, r.Body)
+	default:
+		r.Close = true
+		err = r.readAll(r.in, limit)
+	}
+	if err != nil || !r.gzipped || len(r.Body) == 0 {
+		return unexpected(err)
+	}
+	z, err := gzip.NewReader(bytes.NewReader(slices.Clone(r.Body)))
+	if err != nil {
+		return malformed("%v", err)
+	}
+	return r.readAll(z, limit)
+}
+
+func (r *Reader) readAll(from io.Reader, limit int) error {
+	body := bytes.NewBuffer(r.Body[:0])
+	_, err := body.ReadFrom(io.LimitReader(from, int64(limit)+1))
+	if r.Body = body.Bytes(); len(r.Body) > limit {
+		return tooLarge(limit)
+	}
+	return err
+}
+
+func (r *Reader) skipTrailers() error {
+	for {
+		if line, err := r.line(); err != nil || len(line) == 0 {
+			return err
+		}
+	}
+}

@@ -1,0 +1,217 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package redfish
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"ferrite/bmc"
+	"ferrite/bmc/redfish/engine"
+	"ferrite/bmc/redfish/resource"
+	"ferrite/node"
+)
+
+// Bounds of one call. Collections nest, so a bound for each answer is not enough.
+const (
+	maxCallBytes = 24 << 20
+	maxCallTime  = 15 * time.Minute
+)
+
+type object = resource.Object
+
+// machine is a node's BMC for the length of one call of the driver.
+type machine struct {
+	target
+	ctx    context.Context
+	cfg    *Config
+	node   *node.Node
+	client *engine.Client
+	by     engine.Caller
+	permit bmc.Permit // nil = nothing can be changed
+	system object     // as read last
+}
+
+// query runs a call that only reads.
+func query[T any](ctx context.Context, d driver, n *node.Node, command string, read func(*machine) (T, error)) (value T, err error) {
+	err = d.call(ctx, n, command, nil, func(m *machine) (err error) {
+		value, err = read(m)
+		return err
+	})
+	return value, err
+}
+
+// call reads the node's system, runs do and words its error.
+func (d driver) call(ctx context.Context, n *node.Node, command string, p bmc.Permit, do func(*machine) error) error {
+	t, err := d.target(n)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, maxCallTime)
+	defer cancel()
+	m := &machine{target: t, ctx: ctx, cfg: &d.cfg, node: n, client: d.engine.Open(t.Place), permit: p}
+	defer m.client.Release()
+	m.by = engine.Caller{Request: bmc.Insists(ctx), Query: p == nil && command != powerStatus, Refused: n.Refused, Budget: new(maxCallBytes)}
+	if m.by.Request == nil && n.Intent.Asked() {
+		m.by.Request = n.Intent.ID
+	}
+	if err = m.refresh(); err == nil {
+		err = do(m)
+	}
+	return fail(n.UUID, t.Endpoint, command, err)
+}
+
+// whileBusy repeats what the BMC is too busy for, within Config.Retry.
+func (m *machine) whileBusy(try func() error) error {
+	for end := time.Now().Add(m.cfg.Retry); ; {
+		if err := try(); !busy(err) || time.Now().After(end) || !m.pause() {
+			return err
+		}
+	}
+}
+
+// pause waits between two tries and reports whether the call goes on.
+func (m *machine) pause() bool {
+	select {
+	case <-time.After(m.cfg.Pause):
+		return true
+	case <-m.ctx.Done():
+		return false
+	}
+}
+
+func (m *machine) refresh() error {
+	return m.whileBusy(func() (err error) {
+		m.system, err = m.client.System(m.ctx, m.by, m.systemID)
+		return err
+	})
+}
+
+// require waits until the system shows a property.
+func (m *machine) require(property string) error {
+	if m.system.Object(property) != nil {
+		return nil
+	}
+	return m.whileBusy(func() error {
+		if err := m.refresh(); err != nil || m.system.Object(property) != nil {
+			return err
+		}
+		return fmt.Errorf("the attribute %s %w", property, errIncomplete)
+	})
+}
+
+func (m *machine) get(path string) (o object, err error) {
+	err = m.whileBusy(func() error { o, err = m.client.Get(m.ctx, m.by, path); return err })
+	return o, err
+}
+
+// absent reports whether an error only says that the BMC lacks a resource.
+func absent(err error) bool {
+	return slices.Contains([]int{http.StatusNotFound, http.StatusMethodNotAllowed, http.StatusNotImplemented}, resource.Status(err))
+}
+
+// optional reads the first of the paths. It returns nil if there is none or the BMC lacks the resource.
+func (m *machine) optional(paths ...string) (object, error) {
+	if len(paths) == 0 || paths[0] == "" {
+		return nil, nil
+	}
+	o, err := m.get(paths[0])
+	if absent(err) {
+		return nil, nil
+	}
+	return o, err
+}
+
+// all reads those of the resources that exist.
+func (m *machine) all(paths []string) (found []object, err error) {
+	for _, path := range paths {
+		o, err := m.optional(path)
+		if err != nil {
+			return nil, err
+		}
+		if o != nil {
+			found = append(found, o)
+		}
+	}
+	return found, nil
+}
+
+// members reads the members of a collection; a missing collection has none.
+func (m *machine) members(path string) ([]object, error) {
+	if path == "" {
+		return nil, nil
+	}
+	var paths []string
+	err := m.whileBusy(func() (err error) { paths, err = m.client.Members(m.ctx, m.by, path); return err })
+	if err != nil && !absent(err) {
+		return nil, err
+	}
+	return m.all(paths)
+}
+
+func (m *machine) managerPaths() []string {
+	if paths := m.system.Links("Links", "ManagedBy"); paths != nil {
+		return paths
+	}
+	return m.system.Links("Links", "Managers")
+}
+
+func (m *machine) chassis() (object, error) { return m.optional(m.system.Links("Links", "Chassis")...) }
+
+// send changes something under the call's permit.
+func (m *machine) send(r engine.Request) (answer engine.Response, err error) {
+	r.Permit = m.permit
+	err = m.whileBusy(func() error { answer, err = m.client.Do(m.ctx, m.by, r); return err })
+	return answer, err
+}
+
+// post calls an action. Without parameters some BMCs refuse a body and others need an empty one.
+func (m *machine) post(target string, body any) (engine.Response, error) {
+	r, err := m.send(engine.Request{Method: http.MethodPost, Path: target, Body: body})
+	if status := resource.Status(err); body == nil && (status == http.StatusBadRequest || status == http.StatusUnsupportedMediaType) {
+		return m.post(target, object{})
+	}
+	return r, err
+}
+
+// patch changes a resource. A refused ETag is replaced by a fresh one, then by its strong form, then by none.
+func (m *machine) patch(o, body object) error {
+	r := engine.Request{Method: http.MethodPatch, Path: o.Link(), Body: body, IfMatch: o.Text("@odata.etag")}
+	_, err := m.send(r)
+	if !preconditionFailed(err) {
+		return err
+	}
+	if o, err = m.get(r.Path); err != nil {
+		return err
+	}
+	etag := o.Text("@odata.etag")
+	for _, r.IfMatch = range slices.Compact([]string{etag, strings.TrimPrefix(etag, "W/"), "", "*"}) {
+		if _, err = m.send(r); !preconditionFailed(err) {
+			break
+		}
+	}
+	return err
+}
+
+func preconditionFailed(err error) bool {
+	status := resource.Status(err)
+	return status == http.StatusPreconditionFailed || status == http.StatusPreconditionRequired
+}
+
+// allowed returns the values that an object publishes for a property; none means that all are allowed.
+func allowed(o object, property string) []string {
+	return o.Texts(property + "@Redfish.AllowableValues")
+}
+
+func permits(values []string, value string) bool {
+	return len(values) == 0 || slices.Contains(values, value)
+}
+
+func (m *machine) notAllowed(property, value string, values []string) error {
+	return m.invalid("The BMC of node %s does not allow %s %s. It allows: %s.", m.node.UUID, property, value, resource.Clip(strings.Join(values, ", ")))
+}

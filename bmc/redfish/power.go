@@ -1,0 +1,104 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package redfish
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"slices"
+
+	"ferrite/bmc"
+	"ferrite/bmc/redfish/engine"
+	"ferrite/bmc/redfish/resource"
+	"ferrite/node"
+)
+
+var resets = map[bmc.Action]struct {
+	resetType, command string
+	reaches            node.PowerState // a machine in this state needs no command
+	boots              bool
+}{
+	bmc.On:        {"On", "power on", node.PowerOn, true},
+	bmc.Off:       {"ForceOff", "power off", node.PowerOff, false},
+	bmc.SoftOff:   {"GracefulShutdown", "soft power off", node.PowerOff, false},
+	bmc.Reset:     {"ForceRestart", "reboot", "", true},
+	bmc.SoftReset: {"GracefulRestart", "soft reboot", "", true},
+	bmc.NMI:       {"Nmi", "inject NMI", "", false},
+}
+
+// PowerState asks the BMC.
+func (d driver) PowerState(ctx context.Context, n *node.Node) (node.PowerState, error) {
+	return query(ctx, d, n, powerStatus, (*machine).powerState)
+}
+
+func (m *machine) powerState() (node.PowerState, error) {
+	return engine.PowerState(m.system.Text("PowerState"))
+}
+
+// Prepare returns the sweep's handle.
+func (d driver) Prepare(n *node.Node) (bmc.Handle, error) {
+	t, err := d.target(n)
+	if err != nil {
+		return nil, err
+	}
+	uuid, at := n.UUID, t.Endpoint
+	return d.engine.Handle(t.Place, t.systemID, n.Refused, func(err error) error { return fail(uuid, at, powerStatus, err) }), nil
+}
+
+// SetPower sends one reset action (spec redfish-driver.md section 3).
+func (d driver) SetPower(ctx context.Context, n *node.Node, a bmc.Action, p bmc.Permit) error {
+	r, ok := resets[a]
+	if !ok {
+		return refusal(n, node.Invalid, "Power action %q is not known.", a)
+	}
+	return d.call(ctx, n, r.command, p, func(m *machine) error {
+		resetType, err := m.resetType(r.resetType)
+		if err != nil {
+			return err
+		}
+		target := m.system.Action("ComputerSystem.Reset")
+		if r.boots {
+			if err := m.reapplyBootDevice(); errors.Is(err, bmc.ErrPermit) {
+				return err
+			} else if err != nil { // booting from the wrong device could reinstall the machine
+				return errors.New("the persistent boot device could not be set again: " + err.Error())
+			}
+		}
+		_, err = m.post(target, object{"ResetType": resetType})
+		if status := resource.Status(err); r.reaches != "" && (status == http.StatusBadRequest || status == http.StatusConflict) && m.refresh() == nil {
+			if state, _ := m.powerState(); state == r.reaches {
+				return nil
+			}
+		}
+		return err
+	})
+}
+
+// resetType checks a reset type against the values that the action or its ActionInfo allows.
+func (m *machine) resetType(wanted string) (string, error) {
+	if err := m.require("Actions"); err != nil {
+		return "", err
+	}
+	action := m.system.Object("Actions", "#ComputerSystem.Reset")
+	values := allowed(action, "ResetType")
+	if values == nil {
+		info, _ := m.optional(resource.Path(action.Text("@Redfish.ActionInfo"))) // without it, the BMC decides
+		for _, p := range info.Objects("Parameters") {
+			if p.Text("Name") == "ResetType" {
+				values = p.Texts("AllowableValues")
+			}
+		}
+	}
+	switch {
+	case action == nil:
+		return "", m.unsupported("ComputerSystem.Reset")
+	case permits(values, wanted):
+		return wanted, nil
+	case wanted == "On" && slices.Contains(values, "ForceOn"):
+		return "ForceOn", nil
+	default:
+		return "", m.notAllowed("ResetType", wanted, values)
+	}
+}

@@ -1,0 +1,35 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package redfish
+
+import "ferrite/node"
+
+// Skills are the driver's abilities by interface name. They are known before a Client starts.
+var Skills = node.Drivers{"redfish": skills(), "idrac-redfish": skills()}
+
+var hardwareTypes = map[string]string{"redfish": "redfish", "idrac-redfish": "idrac"}
+
+func skills() *node.Skills {
+	return &node.Skills{
+		Kinds:    []string{"power", "management"},
+		Protocol: "redfish", SoftReset: true, NMI: true, VirtualMedia: true, Indicators: true, BootMode: true, SecureBoot: true,
+		Reach: node.Reach{
+			Address: "redfish_address", URL: true, DefaultPort: "443", System: "redfish_system_id",
+			FirstSystems: []string{"1", "system", "system.embedded.1", "self", "host"},
+			Login:        []string{"redfish_address", "redfish_username", "redfish_password", "redfish_auth_type"},
+		},
+	}
+}
+
+var properties = map[string]string{
+	"redfish_address":             "URL or host of the BMC, like https://bmc7.example. The scheme defaults to https; a path replaces /redfish/v1. Required.",
+	"redfish_system_id":           "Path of the ComputerSystem, like /redfish/v1/Systems/1. Optional if the BMC manages one machine.",
+	"redfish_username":            "User with the right to control the machine. Optional.",
+	"redfish_password":            "Password of that user. Optional.",
+	"redfish_verify_ca":           "true (the default), false, or the path of a file or directory with the authorities of the BMC's certificate. Optional.",
+	"redfish_auth_type":           "basic, session or auto; the default is the setting redfish.auth_type. Optional.",
+	"redfish_tls_minimum_version": "Oldest TLS version to accept: 1.1, 1.2 (the default) or 1.3. Optional.",
+	"redfish_tls_ciphers":         "Cipher suites up to TLS 1.2 as an OpenSSL list. Optional.",
+	"redfish_quirks":              "Workarounds beside those of the BMC's vendor: bootfull, bootenabled, usbcd, onceonly. Optional.",
+}

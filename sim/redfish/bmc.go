@@ -1,0 +1,138 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package redfish
+
+import (
+	"encoding/json"
+	"net/http"
+	"slices"
+	"strconv"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"ferrite/sim"
+)
+
+// BMC is the Redfish side of one simulated BMC.
+type BMC struct {
+	*vendor
+	s          *Server
+	index      int
+	machine    *sim.BMC
+	inFlight   atomic.Int32
+	subscribed atomic.Bool
+
+	mu          sync.Mutex // guards below; taken before the machine's lock
+	fault       Fault
+	stats       Stats
+	certificate []byte
+	lastID      int
+	sessions    []*session
+	badLogins   int // in a row
+	lockedTill  time.Time
+	awayTill    time.Time // the BMC restarts
+	switched    time.Time // last power command
+	clockOffset time.Duration
+
+	boots        int // of the machine, when the BMC last looked
+	target, mode string
+	secureBoot   bool
+	blinking     bool
+	staging      []func() // changes for the next boot
+
+	images                              [2]string // by slot; the CD is the machine's
+	attributes, pending                 object    // of the BIOS, where they differ from the defaults
+	volumes, subscriptions              []object
+	tasks                               []*task
+	biosVersion, bmcVersion, nicVersion string
+}
+
+// Stats are the counters of a BMC.
+type Stats struct {
+	Connections    int      `json:"connections"`
+	FullHandshakes int      `json:"full_handshakes"` // without a session ticket
+	Requests       int      `json:"requests"`
+	MostInFlight   int      `json:"most_in_flight"`
+	Logins         int      `json:"logins"` // sessions opened
+	RefusedLogins  int      `json:"refused_logins"`
+	Sessions       int      `json:"sessions"`
+	Mutations      int      `json:"mutations"` // requests other than GET, sessions aside
+	Log            []string `json:"log"`       // the last 64 of those: method, path and body
+}
+
+// Stats reads the counters.
+func (b *BMC) Stats() Stats {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.expireSessions()
+	s := b.stats
+	s.Sessions, s.Log = len(b.sessions), append([]string{}, s.Log...)
+	return s
+}
+
+// SystemPath is the path of the BMC's computer system.
+func (b *BMC) SystemPath() string { return b.system }
+
+func (b *BMC) newID() string { b.lastID++; return strconv.Itoa(b.lastID) }
+
+// catchUp applies what a boot or the passing of time has changed since the last request.
+func (b *BMC) catchUp() {
+	if boots := b.machine.Condition().Boots; boots != b.boots {
+		b.boots = boots
+		for _, apply := range b.staging {
+			apply()
+		}
+		b.staging = nil
+		b.applyBIOS()
+	}
+	b.tasks = slices.DeleteFunc(b.tasks, b.advance)
+}
+
+// stage makes a change now, or at the next boot if the vendor works so.
+func (b *BMC) stage(apply func()) {
+	if b.staged {
+		b.atBoot(apply)
+	} else {
+		apply()
+	}
+}
+
+func (b *BMC) atBoot(apply func()) { b.staging = append(last(b.staging, 63), apply) }
+
+func last[T any](list []T, n int) []T { return list[max(0, len(list)-n):] }
+
+// show is GET /bmcs/{i}/redfish of the control API.
+func (s *Server) show(w http.ResponseWriter, _ *http.Request, i int) {
+	b := s.BMC(i)
+	b.mu.Lock()
+	fault := b.fault
+	b.mu.Unlock()
+	w.Header().Set("Content-Type", "application/json")
+	_ = json.NewEncoder(w).Encode(struct {
+		URL    string `json:"url"`
+		Vendor string `json:"vendor"`
+		Fault  Fault  `json:"fault"`
+		CD     string `json:"cd"`
+		Stats
+	}{s.URL(i) + b.system, b.name, fault, b.machine.CD(), b.Stats()})
+}
+
+// change is PUT /bmcs/{i}/redfish.
+func (s *Server) change(w http.ResponseWriter, r *http.Request, i int) {
+	var body struct{ Fault Fault }
+	d := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxBody))
+	d.DisallowUnknownFields()
+	err := d.Decode(&body)
+	if err == nil {
+		err = s.BMC(i).SetFault(body.Fault)
+	}
+	if err != nil {
+		w.Header().Set("Content-Type", "application/json")
+		w.WriteHeader(http.StatusBadRequest)
+		_ = json.NewEncoder(w).Encode(object{"error": `wanted an object like {"fault":"drip"}: ` + err.Error()})
+		return
+	}
+	s.show(w, r, i)
+}

@@ -1,0 +1,143 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package redfish
+
+import (
+	"cmp"
+	"maps"
+	"net/http"
+	"slices"
+)
+
+const (
+	keyTarget  = "BootSourceOverrideTarget"
+	keyEnabled = "BootSourceOverrideEnabled"
+	keyMode    = "BootSourceOverrideMode"
+	allowable  = "@Redfish.AllowableValues"
+)
+
+func (v *vendor) bootRoutes(r routes) {
+	if v.bootInSettings {
+		r.get(v.bootSettings, func(c *call) answer { return found(object{"Boot": c.override()}) })
+		r.patch(v.bootSettings, (*call).patchBoot)
+	} else if v.bootSettings != "" {
+		r.static(v.bootSettings, object{"Boot": object{"BootOrder": []string{"Boot0002", "Boot0001"}}})
+	}
+	secure := v.system + "/SecureBoot"
+	r.get(secure, licensed(func(c *call) answer {
+		return found(object{"SecureBootEnable": c.secureBoot, "Actions": actions(secure, "SecureBoot.ResetKeys")})
+	}))
+	r.patch(secure, licensed(func(c *call) answer {
+		on, ok := c.body["SecureBootEnable"].(bool)
+		if !ok || on && c.mode != "UEFI" {
+			return badValue("SecureBootEnable", c.body["SecureBootEnable"])
+		}
+		c.stage(func() { c.secureBoot = on })
+		return done
+	}))
+	r.post(secure+"/Actions/SecureBoot.ResetKeys", licensed(func(c *call) answer {
+		if kind := text(c.body, "ResetKeysType"); kind != "ResetAllKeysToDefault" && kind != "DeleteAllKeys" {
+			return badValue("ResetKeysType", kind)
+		}
+		return done
+	}))
+}
+
+func licensed(h handler) handler {
+	return func(c *call) answer {
+		if c.fault == Unlicensed {
+			return failure(http.StatusForbidden, "SMC.1.0.OemLicenseNotPassed", "A licence is needed.")
+		}
+		return h(c)
+	}
+}
+
+// devices maps boot targets to the machine's devices. Where UsbCd exists, Cd is a physical drive that the machine lacks.
+func (v *vendor) devices() map[string]string {
+	cd := "Cd"
+	if slices.Contains(v.targets, "UsbCd") {
+		cd = "UsbCd"
+	}
+	return map[string]string{"None": "", "Pxe": "pxe", "UefiHttp": "pxe", "Hdd": "disk", "BiosSetup": "bios", cd: "cdrom"}
+}
+
+// device is what the machine boots for a target; one that it lacks falls through to the disk.
+func (v *vendor) device(target string) string {
+	if device, ok := v.devices()[target]; ok {
+		return device
+	}
+	return "disk"
+}
+
+// override shows the machine's boot flags, which IPMI may have set too.
+func (c *call) override() object {
+	device, persistent := c.machine.BootDevice()
+	target, enabled := cmp.Or(c.target, "None"), "Once"
+	for _, other := range slices.Sorted(maps.Keys(c.devices())) {
+		if c.device(target) != device && c.device(other) == device && (device != "" || !c.resetsBoot) {
+			target = other
+		}
+	}
+	if device == "" {
+		enabled = "Disabled"
+	} else if persistent {
+		enabled = "Continuous"
+	}
+	return object{keyTarget: target, keyEnabled: enabled, keyMode: c.mode}
+}
+
+func (v *vendor) enabledValues() []string {
+	if v.onceOnly {
+		return []string{"Once", "Disabled"}
+	}
+	return []string{"Once", "Continuous", "Disabled"}
+}
+
+func (c *call) systemBoot() object {
+	if c.bootInSettings {
+		return object{keyTarget: "None", keyEnabled: "Disabled", keyMode: nil}
+	}
+	boot := c.override()
+	boot[keyTarget+allowable] = c.targets
+	if c.onceOnly {
+		boot[keyEnabled+allowable] = c.enabledValues()
+	}
+	return boot
+}
+
+func (c *call) patchBoot() answer {
+	if c.settling(InPOST) {
+		return failure(http.StatusBadRequest, "iLO.2.24.UnableToModifyDuringSystemPOST", "That is not possible during POST.")
+	}
+	sent, _ := c.body["Boot"].(object)
+	allowed := map[string][]string{keyTarget: c.targets, keyEnabled: c.enabledValues(), keyMode: {"UEFI", "Legacy"}}
+	if c.targets == nil {
+		allowed[keyTarget] = slices.Collect(maps.Keys(c.devices()))
+	}
+	for key, value := range sent {
+		if key != "HttpBootUri" && !slices.Contains(allowed[key], text(sent, key)) {
+			return badValue(key, value)
+		}
+	}
+	next := c.override()
+	for key := range next {
+		if c.bootInSettings && sent[key] == nil {
+			return missing(key)
+		}
+	}
+	if c.resetsBoot && sent[keyTarget] != nil {
+		next[keyEnabled], next[keyMode] = "Once", "UEFI"
+	}
+	maps.Copy(next, sent)
+	c.target = text(next, keyTarget)
+	device := c.device(c.target)
+	if next[keyEnabled] == "Disabled" {
+		device = ""
+	}
+	c.machine.SetBootDevice(device, next[keyEnabled] == "Continuous")
+	if sent[keyMode] != nil || c.resetsBoot {
+		c.stage(func() { c.mode = text(next, keyMode) })
+	}
+	return done
+}

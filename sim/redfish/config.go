@@ -1,0 +1,39 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package redfish
+
+import (
+	"fmt"
+	"net"
+	"slices"
+	"strings"
+)
+
+// Config says how the fleet's BMCs speak Redfish.
+type Config struct {
+	Listen string            // TCP address; its host must cover all BMCs
+	Vendor string            // of all BMCs; "" = BMC i has vendor i mod 5
+	Plain  bool              // HTTP without TLS
+	Faults map[Fault]float64 // share of BMCs with each fault
+}
+
+// Validate says which value is wrong and what is allowed.
+func (c Config) Validate() error {
+	if host, _, err := net.SplitHostPort(c.Listen); err != nil || host != "" && host != "0.0.0.0" {
+		return fmt.Errorf("redfish is %q: wanted :PORT, like :8443, because each BMC has an address of its own", c.Listen)
+	}
+	if c.Vendor != "" && !slices.Contains(Vendors(), c.Vendor) {
+		return fmt.Errorf("redfish-vendor is %q: wanted one of %s", c.Vendor, strings.Join(Vendors(), ", "))
+	}
+	sum := 0.0
+	for f, share := range c.Faults {
+		if f.Does() == "" {
+			return fmt.Errorf("redfish-fault is %q: wanted one of %v", f, Faults())
+		}
+		if sum += share; !(share >= 0 && sum <= 1.000001) {
+			return fmt.Errorf("redfish-fault has the shares %v: wanted 0 to 1 each, and 1 at most together", c.Faults)
+		}
+	}
+	return nil
+}

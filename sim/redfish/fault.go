@@ -1,0 +1,139 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package redfish
+
+import (
+	"bytes"
+	"compress/gzip"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"strconv"
+	"time"
+)
+
+// Fault is a way in which a BMC misbehaves; "" = none.
+type Fault string
+
+// The faults. Fault.Does describes them.
+const (
+	Closes          Fault = "closes"
+	Drops           Fault = "drops"
+	Drip            Fault = "drip"
+	Half            Fault = "half"
+	NoLength        Fault = "no-length"
+	Chunked         Fault = "chunked"
+	Gzip            Fault = "gzip"
+	Redirects       Fault = "redirects"
+	NewCertificate  Fault = "new-certificate"
+	ForgetsSessions Fault = "forgets-sessions"
+	Full            Fault = "full"
+	RejectsTokens   Fault = "rejects-tokens"
+	Lockout         Fault = "lockout"
+	Busy            Fault = "busy"
+	NoSelect        Fault = "no-select"
+	WrongETag       Fault = "wrong-etag"
+	NullPower       Fault = "null-power"
+	NoBoot          Fault = "no-boot"
+	InPOST          Fault = "in-post"
+	LateOn          Fault = "late-on"
+	Unlicensed      Fault = "unlicensed"
+	FanFailed       Fault = "fan-failed"
+	TaskVanishes    Fault = "task-vanishes"
+	TaskFails       Fault = "task-fails"
+	TaskStalls      Fault = "task-stalls"
+)
+
+var faults = map[Fault]string{
+	Closes:          "closes the connection after each answer, and says so",
+	Drops:           "closes the connection after each answer without notice",
+	Drip:            "sends its answers in small pieces",
+	Half:            "breaks off in the middle of each answer",
+	NoLength:        "sends no Content-Length",
+	Chunked:         "sends its answers in chunks",
+	Gzip:            "compresses its answers unasked",
+	Redirects:       "redirects each GET to the path with a final slash",
+	NewCertificate:  "shows another certificate on each connection, and closes it after one answer",
+	ForgetsSessions: "forgets a session after one request",
+	Full:            "has no free session slot",
+	RejectsTokens:   "opens sessions and answers their tokens with 401",
+	Lockout:         "refuses all logins for a minute after three wrong ones",
+	Busy:            "answers every third request with 503 SYS518",
+	NoSelect:        "announces $select and refuses it",
+	WrongETag:       "refuses its own ETags in If-Match",
+	NullPower:       "reports PowerState null",
+	NoBoot:          "leaves Boot and Actions out for 8 s after a power command",
+	InPOST:          "refuses boot changes for 8 s after a power command",
+	LateOn:          "refuses power on for 8 s after power off",
+	Unlicensed:      "answers 403 for secure boot",
+	FanFailed:       "has a fan that stands still",
+	TaskVanishes:    "deletes a task when it ends",
+	TaskFails:       "fails each task",
+	TaskStalls:      "keeps its tasks running until the fault is removed",
+}
+
+// Faults lists them all.
+func Faults() []Fault { return slices.Sorted(maps.Keys(faults)) }
+
+// Does describes the fault; "" = there is no such fault.
+func (f Fault) Does() string { return faults[f] }
+
+// write sends an answer in the way that the fault frames it.
+func (f Fault) write(w http.ResponseWriter, status int, body []byte) {
+	control, header := http.NewResponseController(w), w.Header()
+	if f == Gzip && len(body) > 0 {
+		var packed bytes.Buffer
+		z := gzip.NewWriter(&packed)
+		_, _ = z.Write(body) // into memory
+		_ = z.Close()
+		body = packed.Bytes()
+		header.Set("Content-Encoding", "gzip")
+	}
+	header.Set("Content-Length", strconv.Itoa(len(body)))
+	piece := len(body) + 1
+	switch f {
+	case Closes, NewCertificate:
+		header.Set("Connection", "close")
+	case NoLength:
+		header.Del("Content-Length")
+		header.Set("Transfer-Encoding", "identity")
+	case Chunked:
+		header.Del("Content-Length")
+		piece = 100
+	case Drip:
+		piece = len(body)/5 + 1
+	case Half:
+		body = body[:len(body)/2]
+	default:
+	}
+	w.WriteHeader(status)
+	for part := range slices.Chunk(body, piece) {
+		_, _ = w.Write(part) // the client may be gone
+		_ = control.Flush()
+		if f == Drip {
+			time.Sleep(2 * time.Millisecond)
+		}
+	}
+	if f == Drops || f == Half {
+		_ = control.Flush()
+		panic(http.ErrAbortHandler)
+	}
+}
+
+// SetFault gives the BMC a fault, or with "" removes it.
+func (b *BMC) SetFault(f Fault) error {
+	if f != "" && f.Does() == "" {
+		return fmt.Errorf("fault is %q: wanted one of %v, or \"\"", f, Faults())
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.fault = f
+	return nil
+}
+
+// settling reports whether the BMC has the fault and got a power command a moment ago.
+func (b *BMC) settling(f Fault) bool {
+	return b.fault == f && time.Since(b.switched) < b.s.hurried(8*time.Second)
+}

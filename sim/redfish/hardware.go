@@ -1,0 +1,75 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package redfish
+
+import (
+	"fmt"
+	"strings"
+)
+
+// hardwareRoutes adds what inspection and sensors read.
+func (v *vendor) hardwareRoutes(r routes) {
+	r.static(root+"/Chassis", collection(v.chassis))
+	r.get(v.chassis, func(c *call) answer {
+		o := object{"ChassisType": "RackMount", "UUID": c.uuid(2), "Status": status(c.health())}
+		for _, name := range []string{"Thermal", "Power", "NetworkAdapters"} {
+			o[name] = link(v.chassis + "/" + name)
+		}
+		return found(c.withLED(o))
+	})
+	r.patch(v.chassis, (*call).patchLED)
+	r.get(v.chassis+"/Thermal", (*call).thermal)
+	r.get(v.chassis+"/Power", func(c *call) answer {
+		return found(object{"PowerSupplies": []object{{
+			"MemberId": "0", "Name": "PSU 1", "PowerCapacityWatts": 800, "LineInputVoltage": 230, "LastPowerOutputWatts": c.whenOn(180+c.index%40, 8),
+			"SerialNumber": fmt.Sprintf("PS%06d", c.index), "Status": status("OK"),
+		}}})
+	})
+	r.list(v.system+"/Processors", func(*call) (all []object) {
+		for _, id := range []string{"CPU1", "CPU2"} {
+			all = append(all, object{
+				"Id": id, "ProcessorType": "CPU", "ProcessorArchitecture": "x86", "InstructionSet": "x86-64", "Model": "Simulated CPU",
+				"MaxSpeedMHz": 3000, "TotalCores": 8, "TotalThreads": 16, "Status": status("OK"),
+			})
+		}
+		return all
+	})
+	r.list(v.system+"/EthernetInterfaces", func(c *call) []object {
+		return []object{
+			{"Id": "NIC1", "MACAddress": strings.ToUpper(c.s.fleet.MAC(c.index)), "SpeedMbps": 25000, "Status": status("OK")},
+			{"Id": "NIC2", "MACAddress": "", "Status": object{"State": "Disabled"}},
+		}
+	})
+	r.list(v.chassis+"/NetworkAdapters", func(c *call) []object {
+		return []object{{
+			"Id": "NIC.1", "Manufacturer": "Example", "Model": "25G Adapter", "Controllers": []object{{"FirmwarePackageVersion": c.nicVersion}},
+			"Ports": link(v.chassis + "/NetworkAdapters/NIC.1/Ports"),
+		}}
+	})
+	r.list(v.chassis+"/NetworkAdapters/NIC.1/Ports", func(c *call) []object {
+		lldp := object{"ChassisId": "02:00:00:00:00:01", "PortId": fmt.Sprint("Ethernet", c.index%48+1), "SystemName": fmt.Sprint("leaf", c.index/48)}
+		return []object{{"Id": "NIC1", "Ethernet": object{"LLDPReceive": lldp}}}
+	})
+}
+
+func (c *call) whenOn(on, off any) any {
+	if c.machine.Power() {
+		return on
+	}
+	return off
+}
+
+func (c *call) thermal() answer {
+	speed := c.whenOn(5400, 0)
+	if c.fault == FanFailed {
+		speed = 0
+	}
+	return found(object{
+		"Fans": []object{{"MemberId": "0", "Name": "Fan 1", "Reading": speed, "ReadingUnits": "RPM", "PhysicalContext": "SystemBoard", "Status": status(c.health())}},
+		"Temperatures": []object{
+			{"MemberId": "0", "Name": "Inlet Temp", "ReadingCelsius": 21 + c.index%4, "SensorNumber": 1, "UpperThresholdCritical": 42, "PhysicalContext": "Intake", "Status": status("OK")},
+			{"MemberId": "1", "Name": "CPU1 Temp", "ReadingCelsius": c.whenOn(48, nil), "SensorNumber": 2, "UpperThresholdCritical": 95, "PhysicalContext": "CPU", "Status": status("OK")},
+		},
+	})
+}

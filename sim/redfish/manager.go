@@ -1,0 +1,49 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package redfish
+
+import "time"
+
+const restartTime = 5 * time.Second
+
+func (v *vendor) managerRoutes(r routes) {
+	jobs := v.manager + "/Oem/Dell/DellJobService"
+	r.static(root+"/Managers", collection(v.manager))
+	r.get(v.manager, func(c *call) answer {
+		related := object{"ManagerForServers": links(v.system)}
+		if v.jobService {
+			related["Oem"] = object{"Dell": object{"DellJobService": link(jobs)}}
+		}
+		return found(object{
+			"ManagerType": "BMC", "Model": v.model, "FirmwareVersion": c.bmcVersion, "VirtualMedia": link(v.media), "Links": related,
+			"DateTime": time.Now().Add(c.clockOffset).UTC().Format(time.RFC3339), "Actions": actions(v.manager, "Manager.Reset"),
+		})
+	})
+	r.patch(v.manager, func(c *call) answer {
+		at, err := time.Parse(time.RFC3339, text(c.body, "DateTime"))
+		if err != nil {
+			return badValue("DateTime", c.body["DateTime"])
+		}
+		c.clockOffset = time.Until(at)
+		return done
+	})
+	r.post(v.manager+"/Actions/Manager.Reset", func(c *call) answer {
+		if kind := text(c.body, "ResetType"); kind != "GracefulRestart" && kind != "ForceRestart" {
+			return badValue("ResetType", kind)
+		}
+		c.reboot(restartTime)
+		return done
+	})
+	if !v.jobService {
+		return
+	}
+	r.static(jobs, object{"Actions": actions(jobs, "DellJobService.DeleteJobQueue")})
+	r.post(jobs+"/Actions/DellJobService.DeleteJobQueue", func(c *call) answer {
+		if id := text(c.body, "JobID"); id != "JID_CLEARALL" {
+			return badValue("JobID", id)
+		}
+		c.tasks, c.staging, c.pending = nil, nil, nil
+		return done
+	})
+}

@@ -1,0 +1,82 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package redfish
+
+import (
+	"net/http"
+	"slices"
+)
+
+func (v *vendor) mediaRoutes(r routes) {
+	var paths []string
+	for i, s := range v.slots {
+		p := v.media + "/" + s.id
+		paths = append(paths, p)
+		r.get(p, func(c *call) answer { return c.getSlot(i) })
+		if v.patchMedia {
+			r.patch(p, func(c *call) answer {
+				if c.body["Inserted"] == false {
+					return c.setImage(i, "")
+				}
+				return c.insert(i)
+			})
+			continue
+		}
+		r.post(p+"/Actions/VirtualMedia.InsertMedia", func(c *call) answer { return c.insert(i) })
+		r.post(p+"/Actions/VirtualMedia.EjectMedia", func(c *call) answer {
+			if c.image(i) == "" {
+				return failure(http.StatusBadRequest, "Base.1.8.NoOperation", "No medium is inserted.")
+			}
+			return c.setImage(i, "")
+		})
+	}
+	r.static(v.media, collection(paths...))
+}
+
+func (c *call) image(slot int) string {
+	if slices.Contains(c.slots[slot].types, "CD") {
+		return c.machine.CD()
+	}
+	return c.images[slot]
+}
+
+func (c *call) setImage(slot int, url string) answer {
+	if c.images[slot] = url; slices.Contains(c.slots[slot].types, "CD") {
+		c.machine.SetCD(url)
+	}
+	return done
+}
+
+func (c *call) getSlot(slot int) answer {
+	image := c.image(slot)
+	o := object{"MediaTypes": c.slots[slot].types, "Inserted": image != "", "Image": nil, "WriteProtected": true}
+	if image != "" {
+		o["Image"] = image
+	}
+	switch {
+	case c.patchMedia:
+	case c.plainMedia && image == "":
+		o["Actions"] = actions(c.path, "VirtualMedia.InsertMedia")
+	default:
+		o["Actions"] = actions(c.path, "VirtualMedia.InsertMedia", "VirtualMedia.EjectMedia")
+	}
+	return found(o)
+}
+
+func (c *call) insert(slot int) answer {
+	image := text(c.body, "Image")
+	switch {
+	case image == "":
+		return missing("Image")
+	case c.mediaProtocol && c.body["TransferProtocolType"] == nil:
+		return missing("TransferProtocolType")
+	case c.plainMedia && (c.body["Inserted"] != nil || c.body["WriteProtected"] != nil):
+		return failure(http.StatusBadRequest, "Base.1.8.PropertyNotWritable", "Inserted and WriteProtected are read-only.")
+	case c.image(slot) != "":
+		return failure(http.StatusConflict, "Base.1.8.ResourceInUse", "A medium is inserted already.")
+	case !reach(http.MethodGet, image, nil):
+		return failure(http.StatusBadRequest, "Base.1.8.CouldNotEstablishConnection", "The image cannot be read.", image)
+	}
+	return c.setImage(slot, image)
+}

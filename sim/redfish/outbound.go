@@ -1,0 +1,39 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package redfish
+
+import (
+	"bytes"
+	"crypto/tls"
+	"net"
+	"net/http"
+	"time"
+)
+
+// outbound follows no redirect and uses no proxy, so it stays on loopback. Like most BMCs it does not verify certificates.
+var outbound = &http.Client{
+	Timeout:       30 * time.Second,
+	Transport:     &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}},
+	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+}
+
+// reach sends a request and reports whether it succeeded. A URL beyond loopback, or of NFS or CIFS, is believed without a request.
+func reach(method, url string, body []byte) bool {
+	r, err := http.NewRequest(method, url, bytes.NewReader(body))
+	if err != nil || r.URL.Host == "" {
+		return false
+	}
+	if host := r.URL.Hostname(); host != "localhost" && !net.ParseIP(host).IsLoopback() || r.URL.Scheme != "http" && r.URL.Scheme != "https" {
+		return true
+	}
+	if body != nil {
+		r.Header.Set("Content-Type", "application/json")
+	}
+	response, err := outbound.Do(r)
+	if err != nil {
+		return false
+	}
+	defer response.Body.Close()
+	return response.StatusCode < http.StatusBadRequest
+}

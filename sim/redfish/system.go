@@ -1,0 +1,131 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package redfish
+
+import (
+	"fmt"
+	"net/http"
+	"net/netip"
+	"slices"
+	"time"
+)
+
+func (v *vendor) systemRoutes(r routes) {
+	all := []string{v.system}
+	if v.baseboard {
+		all = append(all, root+"/Systems/Baseboard_0")
+		r.static(all[1], object{"Manufacturer": v.manufacturer, "Status": status("OK")})
+	}
+	r.static(root+"/Systems", collection(all...))
+	r.get(v.system, (*call).getSystem)
+	r.patch(v.system, func(c *call) answer {
+		if c.body["Boot"] != nil && !v.bootInSettings {
+			return c.patchBoot()
+		}
+		return c.patchLED()
+	})
+	r.post(v.system+"/Actions/ComputerSystem.Reset", (*call).reset)
+	r.static(v.system+"/ResetActionInfo", object{"Parameters": []object{{"Name": "ResetType", "Required": true, "DataType": "String", "AllowableValues": v.resets}}})
+}
+
+func (c *call) uuid(part int) string {
+	return fmt.Sprintf("%08x-0000-4000-8000-%012x", part, c.index+1)
+}
+
+func (c *call) health() string {
+	if c.fault == FanFailed {
+		return "Critical"
+	}
+	return "OK"
+}
+
+func (c *call) getSystem() answer {
+	reset := object{"target": c.system + "/Actions/ComputerSystem.Reset"}
+	if c.actionInfo {
+		reset["@Redfish.ActionInfo"] = c.system + "/ResetActionInfo"
+	} else {
+		reset["ResetType@Redfish.AllowableValues"] = c.resets
+	}
+	o := object{
+		"@odata.type": "#ComputerSystem.v1_13_0.ComputerSystem", "Name": "System", "SystemType": "Physical", "UUID": c.uuid(1),
+		"Manufacturer": c.manufacturer, "Model": "Simulated Server", "SerialNumber": fmt.Sprintf("SN%06d", c.index), "SKU": fmt.Sprintf("TAG%04d", c.index),
+		"PowerState": "Off", "Status": status(c.health()), "BiosVersion": c.biosVersion, "Bios": link(c.bios),
+		"MemorySummary": object{"TotalSystemMemoryGiB": 64}, "ProcessorSummary": object{"Count": 2},
+		"Links": object{"ManagedBy": links(c.manager), "Chassis": links(c.chassis)},
+	}
+	for _, name := range []string{"SecureBoot", "Processors", "EthernetInterfaces", "Storage"} {
+		o[name] = link(c.system + "/" + name)
+	}
+	if c.fault == NullPower {
+		o["PowerState"] = nil
+	} else if c.machine.Power() {
+		o["PowerState"] = "On"
+	}
+	if !c.settling(NoBoot) {
+		o["Boot"], o["Actions"] = c.systemBoot(), object{"#ComputerSystem.Reset": reset}
+	}
+	if c.bootSettings != "" {
+		o["@Redfish.Settings"] = object{"SettingsObject": link(c.bootSettings)}
+	}
+	if !c.managerMedia {
+		o["VirtualMedia"] = link(c.media)
+	}
+	return found(c.withLED(o))
+}
+
+var chassisCommands = map[string]string{
+	"On": "power on", "ForceOn": "power on", "ForceOff": "power off", "GracefulShutdown": "soft off", "ForceRestart": "reset",
+	"GracefulRestart": "reset", "PowerCycle": "power cycle", "Nmi": "nmi", "PushPowerButton": "power on",
+}
+
+func (c *call) reset() answer {
+	kind, on := text(c.body, "ResetType"), c.machine.Power()
+	command := chassisCommands[kind]
+	if kind == "PushPowerButton" && on {
+		command = "soft off"
+	}
+	from, _ := netip.ParseAddrPort(c.r.RemoteAddr) // only for the log
+	switch {
+	case !slices.Contains(c.resets, kind):
+		return badValue("ResetType", kind)
+	case command == "power on" && !on && c.settling(LateOn):
+		return failure(http.StatusConflict, "Base.1.12.ActionParameterValueConflict", "The value On conflicts with the present state.", "ResetType", "On")
+	case c.strictPower && on == (command == "power on"), !c.machine.Control(command, from):
+		if c.emptyBody {
+			return failure(http.StatusBadRequest, "iLO.2.24.InvalidOperationForSystemState", "That is not possible in this power state.")
+		}
+		return failure(http.StatusConflict, "Base.1.8.ResourceInUse", "That is not possible in this power state.")
+	}
+	c.switched = time.Now()
+	c.catchUp()
+	return done
+}
+
+func (c *call) withLED(o object) object {
+	switch lit := c.machine.Light(); {
+	case c.locationLED:
+		o["LocationIndicatorActive"] = lit
+	case !lit:
+		o["IndicatorLED"] = "Off"
+	case c.blinking:
+		o["IndicatorLED"] = "Blinking"
+	default:
+		o["IndicatorLED"] = "Lit"
+	}
+	return o
+}
+
+func (c *call) patchLED() answer {
+	lit, ok := c.body["LocationIndicatorActive"].(bool)
+	led := text(c.body, "IndicatorLED")
+	if !c.locationLED {
+		lit, ok = led != "Off", slices.Contains([]string{"Lit", "Blinking", "Off"}, led)
+	}
+	if !ok || len(c.body) != 1 {
+		return failure(http.StatusBadRequest, "Base.1.8.PropertyNotWritable", "A property is read-only or has a wrong value.")
+	}
+	c.blinking = led == "Blinking"
+	c.machine.SetLight(lit)
+	return done
+}

@@ -1,0 +1,83 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package test
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+
+	"ferrite/sim"
+	"ferrite/sim/redfish"
+	"ferrite/sim/simtest"
+)
+
+// expect makes a request that must be answered with a status.
+func (s *site) expect(status int, method, path string, body map[string]any) map[string]any {
+	s.t.Helper()
+	var sent any
+	if body != nil {
+		sent = body
+	}
+	code, doc := s.call(method, path, sent)
+	if code != status {
+		s.t.Fatalf("%s %s: %d %v", method, path, code, doc)
+	}
+	return doc
+}
+
+// redfishSite is a conductor with a manageable node of each vendor, named after it. Dell's has hardware type idrac.
+func redfishSite(t *testing.T, args ...string) (*site, *sim.Fleet, *redfish.Server) {
+	fleet := simtest.Fleet(t, func(c *sim.Config) { c.BMCs, c.Hurry = 5, 100 })
+	bmcs := simtest.Redfish(t, fleet, "")
+	s := newSite(t, append(args, "--enabled-hardware-types", "redfish,idrac")...)
+	for i, name := range redfish.Vendors() {
+		driver := map[bool]string{true: "idrac", false: "redfish"}[name == "dell"]
+		s.expect(http.StatusCreated, "POST", "/v1/nodes", map[string]any{"name": name, "driver": driver, "driver_info": bmcs.DriverInfo(i)})
+		s.expect(http.StatusAccepted, "PUT", "/v1/nodes/"+name+"/states/provision", map[string]any{"target": "manage"})
+		s.await(name, map[string]any{"provision_state": "manageable", "power_state": "power off", "boot_mode": "uefi", "secure_boot": false})
+	}
+	return s, fleet, bmcs
+}
+
+func TestRedfishNodesOutliveAKilledConductor(t *testing.T) {
+	t.Parallel()
+	s, fleet, bmcs := redfishSite(t, "--sync-power-state-interval", "300ms", "--force-power-state-during-sync=false")
+	for _, name := range redfish.Vendors() {
+		s.expect(http.StatusNoContent, "PUT", "/v1/nodes/"+name+"/management/boot_device", map[string]any{"boot_device": "disk", "persistent": true})
+		s.power(name, "power on")
+		s.await(name, power("power on"))
+	}
+	s.power("dell", "soft rebooting")
+	s.await("dell", power("power on"))
+	if log := bmcs.BMC(0).Stats().Log; len(log) != 3 || !strings.Contains(log[2], "GracefulRestart") {
+		t.Errorf("requests: %q", log)
+	}
+	bmcs.BMC(1).SetFault(redfish.FanFailed)
+	until(t, "the health in the history", func() bool {
+		return strings.Contains(fmt.Sprint(s.expect(http.StatusOK, "GET", "/v1/nodes/hpe/history", nil)), "to Critical")
+	})
+	sessions := func() (all []int) {
+		for i := range 4 { // AMI's may time out on a busy machine
+			all = append(all, bmcs.BMC(i).Stats().Sessions)
+		}
+		return all
+	}
+	s.p.kill()
+	s.start()
+	for i, name := range redfish.Vendors() {
+		fleet.BMC(i).SetPower(false)
+		s.await(name, power("power off"))
+		if b := s.expect(http.StatusOK, "GET", "/v1/nodes/"+name+"/management/boot_device", nil); b["boot_device"] != "disk" || b["persistent"] != true {
+			t.Errorf("%s boots from %v", name, b)
+		}
+	}
+	if got := sessions(); !slices.Equal(got, []int{1, 1, 1, 1}) {
+		t.Errorf("sessions after SIGKILL and a restart: %v", got)
+	}
+	s.ends()
+	until(t, "no session after SIGTERM", func() bool { return slices.Max(sessions()) == 0 })
+}
