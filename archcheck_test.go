@@ -52,7 +52,7 @@ func check(tree fs.FS) ([]string, error) {
 	return wrong, nil
 }
 
-// parse reads all Go files outside testdata and hidden folders, by folder. Files without the header are told of here,
+// parse reads all Go files outside testdata and hidden folders, by folder. Files without the header are reported here,
 // where their text is at hand.
 func parse(tree fs.FS) (packages map[string][]source, wrong []string, err error) {
 	packages = map[string][]source{}

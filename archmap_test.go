@@ -11,7 +11,7 @@ type place struct {
 }
 
 // rules are the packages without IO; contracts are what layer 2 may see of layer 1. Drivers, servers, simulators and
-// suites are no contracts: who uses a contract must not know who fulfils it.
+// suites are no contracts: a caller that uses a contract must not know who fulfils it.
 var (
 	rules     = []string{"node", "inventory"}
 	contracts = append([]string{"bmc", "command", "deploy/agent", "httpapi/wire", "notify", "persistence", "policy"}, rules...)

@@ -51,7 +51,7 @@ type (
 		value any
 		err   error
 	}
-	// again asks to look at the store anew after a write whose fate is not known, and to step o once more if there is one.
+	// again asks to look at the store afresh after a write whose fate is not known, and to step o once more if there is one.
 	again struct{ o *outcome }
 )
 
@@ -104,7 +104,7 @@ type nodeActor struct {
 	reading *call            // a read of the BMC under the lock
 	effect  string           // operation and phase of the effect that was started last, see under
 	fence   uint64           // the claim over another owner's operation that is known of (S11)
-	quiet   time.Time        // until then a permit of before it may be good
+	quiet   time.Time        // until then a permit from before it may be good
 	entry   *entry           // place in the sweep
 	gone    bool             // off the map and about to stop: forwards what still comes
 	looks   uint8            // reviews since the console was tried last

@@ -40,7 +40,7 @@ func (a *Allocator) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
 		from := a.Store.Applied()
 		left, gave := a.round(ctx)
-		if left && gave { // what was wanted by several is seen anew
+		if left && gave { // what was wanted by several is seen again
 			continue
 		}
 		if err := a.wait(ctx, from, left); err != nil {
@@ -62,7 +62,7 @@ func (a *Allocator) wait(ctx context.Context, from node.Rev, left bool) error {
 	for {
 		changes, err := w.Next()
 		switch {
-		case ctx.Err() != nil, errors.Is(err, persistence.ErrCompacted), errors.Is(err, persistence.ErrClosed): // all are read anew, if there is a next time
+		case ctx.Err() != nil, errors.Is(err, persistence.ErrCompacted), errors.Is(err, persistence.ErrClosed): // all are read again, if there is a next time
 			return nil
 		case err != nil:
 			return err

@@ -83,7 +83,7 @@ type mood struct {
 	Lag    time.Duration // until the machine has changed
 	Away   time.Duration // for how long the BMC is silent afterwards
 	Mumble time.Duration // for how long it answers questions with an error code when it is back
-	Stale  time.Duration // for how long it then tells the state of before
+	Stale  time.Duration // for how long it then tells the previous state
 }
 
 // life is one request to a machine with such a BMC, and half an hour of power sync.

@@ -240,11 +240,11 @@ func (a *nodeActor) rejected(c actor.Context, p *pending, err error) {
 	}
 }
 
-// longHeldUp is after which time a request is not made anew: what a conductor holds that was silent for so long may be another's (S7), and who
+// longHeldUp is after which time a request is not made again: what a conductor holds that was silent for so long may be another's (S7), and who
 // asked may have asked again there.
 const longHeldUp = 5 * time.Second
 
-// stepAgain reloads and steps anew after a conflict, three times (S5).
+// stepAgain reloads and steps again after a conflict, three times (S5).
 func (a *nodeActor) stepAgain(c actor.Context, p *pending) {
 	switch {
 	case p.c != nil && !p.stamp.within(longHeldUp):
@@ -272,7 +272,7 @@ func (a *nodeActor) retry(c actor.Context, p *pending, err error) {
 		if big {
 			kind = node.Invalid
 		}
-		if errors.Is(err, persistence.ErrDiskLow) { // whoever asked may be far away
+		if errors.Is(err, persistence.ErrDiskLow) { // the caller may be far away
 			text = "conductor " + a.f.cfg.Self.Name + ": " + text
 		}
 		p.c.answer(nil, &node.Error{Op: p.c.msg.MsgName(), Node: a.uuid, Kind: kind, Text: text})
@@ -298,7 +298,7 @@ func (a *nodeActor) retry(c actor.Context, p *pending, err error) {
 	}
 }
 
-// later makes the actor look at the store anew after a pause, and step o once more if there is one. A fleet that drains
+// later makes the actor look at the store again after a pause, and step o once more if there is one. A fleet that drains
 // does not wait for that: the intent is still there after the restart.
 func (a *nodeActor) later(c actor.Context, pause time.Duration, o *outcome) {
 	self, uuid, f := c.Self(), a.uuid, a.f

@@ -40,7 +40,7 @@ type entry struct {
 	differs  atomic.Bool // the last answer was not what is recorded
 	unheeded atomic.Bool // an answer was dropped because its subnet was down
 	hinted   atomic.Bool // its BMC has said that something happened, and no reading has begun since
-	between  bool        // the reading under way is an extra one; owned by whoever set busy
+	between  bool        // the reading under way is an extra one; owned by the goroutine that set busy
 	turns    uint32      // readings in turn that failed in a row; likewise
 	missed   atomic.Uint32
 	fails    atomic.Uint32               // failures that the record counts
@@ -48,7 +48,7 @@ type entry struct {
 	rests    atomic.Bool                 // the last reading was not asked: its BMC is left alone, so that the next one comes in its turn
 	refused  atomic.Int64                // unix nanoseconds of the last refused login, as recorded; 0 = none
 	seen     atomic.Int64                // unix nanoseconds of the last answer that matched: power confirmed at
-	asked    node.Rev                    // revision when the reading began; owned by whoever set busy
+	asked    node.Rev                    // revision when the reading began; owned by the goroutine that set busy
 	began    time.Time                   // when the reading began; likewise
 	health   atomic.Pointer[node.Health] // what its sensors said when they were read last, nil = nothing
 	times    atomic.Pointer[latencies]   // of its vendor; set before the first poll
@@ -64,7 +64,7 @@ type entry struct {
 
 	stake                             // in the subnet where its BMC is
 	hostName atomic.Pointer[hostName] // nil = its BMC is given by address
-	polled   bmc.Handle               // what the reading under way was asked of; owned by whoever set busy
+	polled   bmc.Handle               // what the reading under way was asked of; owned by the goroutine that set busy
 
 	late *outcome // finding that stands in line, nil = none; guarded by turns.mu
 
@@ -121,7 +121,7 @@ func (e *entry) expect(n *node.Node) {
 	e.mode.Store(mode)
 }
 
-// prepare makes the handle, anew when driver_info changed.
+// prepare makes the handle, again when driver_info changed.
 func (e *entry) prepare(p bmc.Poller, n *node.Node) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -289,7 +289,7 @@ func (e *entry) PowerPolled(hw node.PowerState, err error) {
 	}
 }
 
-// lostTurns counts the readings in turn that failed in a row, with this one. Only whoever set busy may call it.
+// lostTurns counts the readings in turn that failed in a row, with this one. Only the goroutine that set busy may call it.
 func (e *entry) lostTurns(err error) uint32 {
 	switch {
 	case err == nil:

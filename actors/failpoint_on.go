@@ -16,7 +16,7 @@ import (
 )
 
 // Places in an operation's life, in their order. What a node does stands still at the place that the file named by
-// KILLPOINTS_FILE names ("PLACE COUNT"); once COUNT nodes stand there, FILE.reached appears, and whoever waits for it
+// KILLPOINTS_FILE names ("PLACE COUNT"); once COUNT nodes stand there, FILE.reached appears, and a test that waits for it
 // may kill or suspend the process. Without the file they go on.
 //
 // A flow with an agent passes each place many times. Lines "PLACE PASS UUID" name for each node its own place, and which

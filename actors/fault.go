@@ -5,7 +5,7 @@ package actors
 
 import "ferrite/node"
 
-// failing logs that a node is taken out of service by a fault, or comes back: who looks for the reason looks into the log first.
+// failing logs that a node is taken out of service by a fault, or comes back: an operator who looks for the reason looks into the log first.
 func (a *nodeActor) failing(before, after *node.Node) {
 	switch {
 	case before == nil || before.Fault == after.Fault:

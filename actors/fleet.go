@@ -113,7 +113,7 @@ type Fleet struct {
 	live     atomic.Pointer[Settings] // what may change while it runs
 	updating sync.Mutex               // one Update at a time
 
-	kin         kin
+	parentIndex parentIndex
 	turns       turns
 	sensorReads sensorReads
 	stats       counters
@@ -198,7 +198,7 @@ func (f *Fleet) follow(ctx context.Context, from node.Rev) (node.Rev, error) {
 			from = c.Rev
 			if c.Key.Kind == persistence.KindNode {
 				n, _ := c.Value.(*node.Node)
-				f.kin.see(c.Key.ID, parentOf(n))
+				f.parentIndex.see(c.Key.ID, parentOf(n))
 				f.follows(c.Key.ID, &changed{n, c.Rev})
 			}
 		}

@@ -41,7 +41,7 @@ type namedMachine struct {
 	*machine
 	d    *dns
 	host string
-	at   netip.Addr // owned by who polls
+	at   netip.Addr // owned by the goroutine that polls
 }
 
 func (m *namedMachine) Address() netip.Addr { return m.at }

@@ -12,7 +12,7 @@ import (
 	"ferrite/persistence"
 )
 
-// TestBIOSIsWrittenWithTheStepAndGoesWithTheNode: whoever sees the outcome of the step sees its settings.
+// TestBIOSIsWrittenWithTheStepAndGoesWithTheNode: a client that sees the outcome of the step sees its settings.
 func TestBIOSIsWrittenWithTheStepAndGoesWithTheNode(t *testing.T) {
 	w := newWorld(t, func(c *Config) { c.Drivers["fake"] = fake.New(fake.Config{}) })
 	id := w.create(func(n *node.Node) { n.Driver, n.ProvisionState = "fake-hardware", node.Manageable })

@@ -79,7 +79,7 @@ func (s *Sweep) again(e *entry) uint64 {
 }
 
 // stray is how many ticks after its phase an entry is read next, when it was so many this time: a walk of small steps within
-// +-jitterTick. A place drawn anew each time could only lie as far apart as gaps may, or readings would have to be as many
+// +-jitterTick. A place drawn again each time could only lie as far apart as gaps may, or readings would have to be as many
 // more as it strays. What was read out of its turn begins at its phase.
 func stray(at int) int {
 	if at < -jitterTick || at > jitterTick {

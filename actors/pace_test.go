@@ -439,7 +439,7 @@ func TestFailuresConfirmNothing(t *testing.T) {
 	}
 }
 
-// Who leaves the sweep gives its BMC back, and so do all when it ends.
+// A node that leaves the sweep gives its BMC back, and so do all when it ends.
 func TestNodesThatLeaveGiveTheirBMCBack(t *testing.T) {
 	b := sweepOnTable(t, 3, nil)
 	b.s.remove(b.bmcs[1].e)

@@ -17,8 +17,8 @@ import (
 	"ferrite/node"
 )
 
-// kin knows which nodes have a parent: few do, and a machine must not wait for a walk over all nodes before it is switched off.
-type kin struct {
+// parentIndex knows which nodes have a parent: few do, and a machine must not wait for a walk over all nodes before it is switched off.
+type parentIndex struct {
 	mu       sync.RWMutex
 	parent   map[string]string          // by child
 	children map[string]map[string]bool // by parent
@@ -26,7 +26,7 @@ type kin struct {
 }
 
 // see takes a node as it is now; parent is "" when it has none or is gone.
-func (k *kin) see(uuid, parent string) {
+func (k *parentIndex) see(uuid, parent string) {
 	k.mu.RLock()
 	was := k.parent[uuid]
 	k.mu.RUnlock()
@@ -60,17 +60,17 @@ func parentOf(n *node.Node) string {
 
 // meet takes in all nodes of the store, before any of them is worked on.
 func (f *Fleet) meet() {
-	f.cfg.Store.Nodes(nil, func(n *node.Node) bool { f.kin.see(n.UUID, n.ParentNode); return true })
-	f.kin.mu.Lock()
-	f.kin.whole = true
-	f.kin.mu.Unlock()
+	f.cfg.Store.Nodes(nil, func(n *node.Node) bool { f.parentIndex.see(n.UUID, n.ParentNode); return true })
+	f.parentIndex.mu.Lock()
+	f.parentIndex.whole = true
+	f.parentIndex.mu.Unlock()
 }
 
 // childrenOf are the nodes whose parent this is.
 func (f *Fleet) childrenOf(uuid string) []string {
-	f.kin.mu.RLock()
-	whole, ids := f.kin.whole, slices.Sorted(maps.Keys(f.kin.children[uuid]))
-	f.kin.mu.RUnlock()
+	f.parentIndex.mu.RLock()
+	whole, ids := f.parentIndex.whole, slices.Sorted(maps.Keys(f.parentIndex.children[uuid]))
+	f.parentIndex.mu.RUnlock()
 	if !whole { // we have only just begun
 		f.meet()
 		return f.childrenOf(uuid)

@@ -61,7 +61,7 @@ func (f *family) power(id string, target node.PowerState) *node.Node {
 	return f.wait(id, "the end of "+string(target), idle)
 }
 
-// TestParentsAndChildrenArePoweredInOrder (spec power.md section 3): a parent is on before its child, and off after it; who has power of his own
+// TestParentsAndChildrenArePoweredInOrder (spec power.md section 3): a parent is on before its child, and off after it; a node with its own power supply
 // is left alone, and a reboot switches nobody else.
 func TestParentsAndChildrenArePoweredInOrder(t *testing.T) {
 	f := newFamily(t, true)

@@ -46,7 +46,7 @@ var _ bmc.Permit = (*permit)(nil)
 
 // OK is check (1) of S10: a read index that began after the call, and the record still has this owner and operation. It is
 // asked when the BMC's turn has come: a permit that has grown old by then is renewed first (S9). An operation of several
-// commands would else run out of its permit between two of them, begin anew, and never end.
+// commands would else run out of its permit between two of them, begin afresh, and never end.
 func (p *permit) OK(ctx context.Context) error {
 	if p.self != nil && !p.over.Load() && !p.granted().within(p.f.cfg.Policy.Valid/2) {
 		fresh, err := p.f.permit(ctx, p.self, p.n)

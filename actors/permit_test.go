@@ -43,7 +43,7 @@ func TestAPermitEndsOnEitherClock(t *testing.T) { // S9, S10
 	}
 }
 
-// An operation of several commands, with a pause between them that is longer than valid, is not begun anew for ever: a permit is
+// An operation of several commands, with a pause between them that is longer than valid, is not begun afresh for ever: a permit is
 // renewed when the BMC's turn has come. One whose operation has another owner is not.
 func TestAnOldPermitIsRenewedWhenItsTurnHasCome(t *testing.T) { // S9, S10
 	w := newWorld(t, func(c *Config) { c.Policy.Valid = time.Second })

@@ -20,7 +20,7 @@ type panicked struct{ cause string }
 func (panicked) MsgName() string { return "Panicked" }
 
 // recovered keeps a failure of the rules to the node that they failed on; the process and all other nodes go on (S13).
-// Who waits for the message that failed, or for an operation that cannot end now, is answered.
+// A caller that waits for the message that failed, or for an operation that cannot end now, is answered.
 func (a *nodeActor) recovered(c actor.Context) {
 	p := recover()
 	if p == nil {

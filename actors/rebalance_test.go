@@ -154,7 +154,7 @@ func TestWhatIsAbandonedIsGoneOnWith(t *testing.T) {
 	}
 }
 
-// An operation that another conductor took, and left open when it died, begins anew where it was begun first, although that
+// An operation that another conductor took, and left open when it died, begins afresh where it was begun first, although that
 // actor has been there all the time.
 func TestWhatComesBackBeginsAnew(t *testing.T) {
 	w := newWorld(t, brief(50*time.Millisecond))

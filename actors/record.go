@@ -17,12 +17,12 @@ func (a *nodeActor) take(c actor.Context, n *node.Node) {
 	a.n = n
 	a.f.withdraw(a.uuid, n)
 	if a.fence != n.Fenced {
-		if a.fence = n.Fenced; a.fence != 0 { // no permit of before is younger than this moment
+		if a.fence = n.Fenced; a.fence != 0 { // no earlier permit is younger than this moment
 			a.quiet = time.Now().Add(a.f.cfg.Policy.Valid + a.f.cfg.Policy.Valid/10)
 		}
 	}
 	if n.Intent != nil && n.Intent.Owner.Incarnation != a.f.cfg.Self.Incarnation {
-		a.effect = "" // what was begun here has ended with its permit: should the operation come back, it begins anew
+		a.effect = "" // what was begun here has ended with its permit: should the operation come back, it begins afresh
 	}
 	if a.entry == nil {
 		a.entry = a.f.sweep.add(n, c.Self())
@@ -125,7 +125,7 @@ func (a *nodeActor) tell(result any) {
 	}
 }
 
-// retire takes the actor of a node that does not exist off the map and stops it. Whoever sends does so under the map's
+// retire takes the actor of a node that does not exist off the map and stops it. A sender sends under the map's
 // lock: nothing that needs an answer comes after the poison.
 func (a *nodeActor) retire(c actor.Context) {
 	if a.gone || a.n != nil || a.commit != nil || a.reading != nil {
@@ -139,7 +139,7 @@ func (a *nodeActor) retire(c actor.Context) {
 	a.gone = a.f.forget(a.uuid, c.Self())
 }
 
-// forward hands on what reaches an actor that is off the map: a node of this UUID may have been made anew.
+// forward hands on what reaches an actor that is off the map: a node of this UUID may have been made again.
 func (a *nodeActor) forward(m any) {
 	switch m := m.(type) {
 	case *call:

@@ -67,7 +67,7 @@ func (a *nodeActor) stolen() {
 }
 
 // leave takes the actor of a node off the map that is another conductor's now, or that this one was only asked to release:
-// whoever is to own it goes on with it, and one sweep is enough. What is under way here ends here (S4).
+// the conductor that is to own it goes on with it, and one sweep is enough. What is under way here ends here (S4).
 func (a *nodeActor) leave(c actor.Context) {
 	if a.n == nil || !a.guest && a.f.cfg.Wanted(a.n) {
 		return

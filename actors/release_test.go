@@ -280,7 +280,7 @@ func TestReleaseGoesOn(t *testing.T) { // S13
 	})
 }
 
-// TestAReleasedResetIsNotSentAgain: neither by the release, nor by who finds the release after a crash, nor by its own
+// TestAReleasedResetIsNotSentAgain: neither by the release, nor by the conductor that finds the release after a crash, nor by its own
 // effect when its turn comes at last.
 func TestAReleasedResetIsNotSentAgain(t *testing.T) { // S12, S13
 	w := newWorld(t, brief(time.Hour))

@@ -22,7 +22,7 @@ type Resources struct {
 	Logger  *slog.Logger
 }
 
-// resourceTries is how often a change is stepped anew when the record moved on (S5).
+// resourceTries is how often a change is stepped again when the record moved on (S5).
 const resourceTries = 3
 
 // Change steps a request and commits what it decides, with its notices in the same entry (N1). The reply is the thing as it is stored then, nil

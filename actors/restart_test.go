@@ -22,7 +22,7 @@ import (
 	"ferrite/persistence/raftstore"
 )
 
-// TestARequestOutlivesItsConductor: the id of the caller's request is with all that is told of its operation, the end
+// TestARequestOutlivesItsConductor: the id of the caller's request is with every notification of its operation, the end
 // included that another process tells, from the log that the first one has left.
 func TestARequestOutlivesItsConductor(t *testing.T) { // N1, S3
 	const request = "req-01234567-89ab-cdef-0123-456789abcdef"

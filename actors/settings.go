@@ -10,7 +10,7 @@ import (
 	"ferrite/node"
 )
 
-// Settings are what a running fleet may be told anew.
+// Settings are what a running fleet may be told again.
 type Settings struct {
 	SyncInterval  time.Duration `setting:"sync_power_state_interval"`                             // 0 = no power sync
 	RecoveryEvery time.Duration `setting:"power_failure_recovery_interval"`                       // 0 = none
@@ -44,7 +44,7 @@ func (f *Fleet) Update(s Settings) {
 	}
 }
 
-// retold asks an actor to tell the sweep anew what it knows.
+// retold asks an actor to tell the sweep again what it knows.
 type retold struct{}
 
 func (a *nodeActor) retold() {

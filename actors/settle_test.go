@@ -194,7 +194,7 @@ func TestRefusedCreatesLeaveNoActor(t *testing.T) {
 	until(t, "no actors", func() bool { return w.f.Stats().Actors == 0 })
 }
 
-// Whatever meets a deletion is answered, and a node may be made anew under the UUID at once.
+// Whatever meets a deletion is answered, and a node may be made again under the UUID at once.
 func TestDeleteAndCreateMeet(t *testing.T) {
 	w := newWorld(t, nil)
 	id := w.create(nil)
@@ -268,7 +268,7 @@ func TestWhatFollowsALostResetWaitsForTheOldPermit(t *testing.T) { // S11, S12
 	})
 }
 
-// The wait is in the record: who owns the node next waits too, though the claim was another's, and the mark goes with a write
+// The wait is in the record: the conductor that owns the node next waits too, though the claim was another's, and the mark goes with a write
 // after it.
 func TestTheNextOwnerWaitsForTheOldPermitToo(t *testing.T) { // S11, S12
 	const valid = time.Second
@@ -300,8 +300,8 @@ func TestTheNextOwnerWaitsForTheOldPermitToo(t *testing.T) { // S11, S12
 	}
 }
 
-// The mark goes with the record: so the record stays until nothing of before can reach the BMC, quarantined or not, and a node
-// that is made anew has nothing to wait for.
+// The mark goes with the record: so the record stays until nothing earlier can reach the BMC, quarantined or not, and a node
+// that is made again has nothing to wait for.
 func TestNoNodeIsDeletedBeforeTheOldPermitHasEnded(t *testing.T) { // S11, S13
 	const valid = 2 * time.Second
 	for name, broken := range map[string]bool{"healthy": false, "quarantined": true} {
@@ -473,7 +473,7 @@ func TestOldNewsLeavesNoActor(t *testing.T) {
 	until(t, "no actor after old news", func() bool { return w.f.Stats().Actors == 0 && w.f.pid(id) == nil })
 }
 
-// Who waits for old permits takes nobody's place: others go on, however many operations were taken over.
+// A node that waits for old permits takes nobody's place: others go on, however many operations were taken over.
 func TestWhoWaitsForOldPermitsTakesNoPlace(t *testing.T) { // S11
 	w := newWorld(t, nil)
 	taken, other := w.create(nil), w.create(nil)

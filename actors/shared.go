@@ -21,7 +21,7 @@ func (f *Fleet) shared(n *node.Node) string {
 	return f.cfg.Machines.Shared(n)
 }
 
-// Retell has a node compared anew with what Machines says of it.
+// Retell has a node compared again with what Machines says of it.
 func (f *Fleet) Retell(uuid string) {
 	if pid := f.pid(uuid); pid != nil {
 		f.post(uuid, pid, &retold{})
@@ -39,7 +39,7 @@ func (a *nodeActor) sharing(before, after *node.Node) {
 	}
 }
 
-// synced logs what the power sync has decided about a machine's power: who finds it changed looks into the log first.
+// synced logs what the power sync has decided about a machine's power: an operator who finds it changed looks into the log first.
 func (a *nodeActor) synced(x *node.Synced, n *node.Node) {
 	switch log := a.f.cfg.Logger; {
 	case x == nil:

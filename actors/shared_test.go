@@ -56,7 +56,7 @@ func (w *world) history(id string) (out []string) {
 	return out
 }
 
-// Who had his hands in a machine that was switched on finds out who did it: one line in the log and one entry in the node's history.
+// Who had a hand in a machine that was switched on finds out who did it: one line in the log and one entry in the node's history.
 func TestEachMachineThatThePowerSyncSwitchesIsTold(t *testing.T) {
 	for _, x := range []struct {
 		force            bool

@@ -15,7 +15,7 @@ import (
 	"ferrite/node"
 )
 
-// stepDriver is what runs a step: the agent's belong to who talks to the agent.
+// stepDriver is what runs a step: the agent's belong to the driver that talks to the agent.
 func (f *Fleet) stepDriver(n *node.Node, s node.StepSpec) *bmc.Driver {
 	if s.Agent || s.Interface == "" {
 		return f.driver(n, "deploy")

@@ -100,7 +100,7 @@ func (s *Sweep) locate(e *entry, n *node.Node) {
 	}
 }
 
-// settle makes a subnet an entry's, "" = none. The entry is counted there by whoever calls.
+// settle makes a subnet an entry's, "" = none. The entry is counted there by the caller.
 func (s *Sweep) settle(e *entry, name string) {
 	at := e.subnet.Load()
 	if at == nil && name == "" || at != nil && at.name == name {

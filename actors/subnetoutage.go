@@ -14,7 +14,7 @@ import (
 )
 
 // netEvent is the failure of one subnet as all conductors know it: a record in the log, from the first of them that sees it
-// until the last one sees its end. Who writes a step of it writes the notification into the same entry, and a step that
+// until the last one sees its end. The conductor that writes a step of it writes the notification into the same entry, and a step that
 // another one was first to write is not written again: so a failure is told once, and so is its end (N1), whoever sees it
 // when, dies meanwhile, or gets the nodes. What is frozen where is no matter of this record: see subnet.
 type netEvent struct {

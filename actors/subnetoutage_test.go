@@ -157,7 +157,7 @@ func (c *crew) members() (out []node.Owner) {
 	return out
 }
 
-// crewPoller reads BMCs for one conductor: who does not answer is given up after 14 s.
+// crewPoller reads BMCs for one conductor: a BMC that does not answer is given up after 14 s.
 type crewPoller struct {
 	c    *crew
 	name string
@@ -501,7 +501,7 @@ func TestAFailureOfASubnetIsToldOnce(t *testing.T) {
 			for synctest.Wait(); len(c.told()) == 1; synctest.Wait() {
 				time.Sleep(time.Second)
 			}
-			c.kill(c.teller()) // who freezes anew what it gets
+			c.kill(c.teller()) // who freezes again what it gets
 			time.Sleep(calm)
 			c.expect("one is dead", "down", "late")
 			c.fail(nil)

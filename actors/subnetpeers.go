@@ -13,7 +13,7 @@ import (
 
 // A subnet's nodes may be spread over several conductors, and each sees the failures of its own share alone. Of the others
 // it knows what the log says: a node that has failed a reading has a count of that in its record. The shares are counted when
-// somebody has to know, for all subnets at once, and not by whoever asks: that takes some milliseconds in a large fleet.
+// somebody has to know, for all subnets at once, and not by the caller: that takes some milliseconds in a large fleet.
 
 // part is what the other conductors have of a subnet.
 type part struct{ nodes, failing, silent int } // silent are also those that are given up on
@@ -24,10 +24,10 @@ type subnetPeers struct {
 	at       time.Time  // when by was counted
 	by       map[string]part
 	counting bool
-	asked    map[*subnet]bool // are judged anew when that is done
+	asked    map[*subnet]bool // are judged again when that is done
 }
 
-// Shares are counted anew when they are older than an eighth of an interval, within these bounds.
+// Shares are counted again when they are older than an eighth of an interval, within these bounds.
 const (
 	sharesLeast = 50 * time.Millisecond
 	sharesMost  = 10 * time.Second

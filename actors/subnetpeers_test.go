@@ -104,7 +104,7 @@ func TestAFewNodesOfSeveralConductors(t *testing.T) {
 }
 
 // A rack fails of which this conductor has a few nodes among many others of the /24: it could not tell, and believes who could, for as long
-// as they say so. Whoever follows does not say it himself, or two would believe one another for ever.
+// as they say so. A conductor that follows does not say it itself, or two would believe one another for ever.
 func TestAShareWithFewNodesOfARackFollowsTheOthers(t *testing.T) {
 	w, ids, ms := spread(t, 30, 40)
 	key := netEventKey("192.0.2.0/24")

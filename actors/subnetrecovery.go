@@ -83,7 +83,7 @@ func (s *Sweep) recalled() {
 		case !e.unheeded.Swap(false) && !e.silent.Load() && (x == nil || !x.silent.Load()):
 			continue
 		}
-		if e.missed.Load() > quickReadings { // who is still silent is asked again soon, as others come back one by one
+		if e.missed.Load() > quickReadings { // a BMC that is still silent is asked again soon, as others come back one by one
 			e.missed.Store(quickReadings)
 		}
 		if e.busy.Load() { // that question may have been too early: another one follows it

@@ -41,7 +41,7 @@ type Sweep struct {
 	slots   [wheelSlots]*entry
 	all     map[string]*entry
 	added   uint64   // counts entries ever taken in
-	inOrder []*entry // all by the time they came, for Round; nil = to be made anew
+	inOrder []*entry // all by the time they came, for Round; nil = to be made again
 	now     uint64   // ticks since the start
 	started time.Time
 	closed  bool

@@ -171,7 +171,7 @@ func (r *Report) find(name string) *Row {
 	return nil
 }
 
-// compare adds the ratio of a's to b's figure, round by round; who did not take part in every round is compared by medians.
+// compare adds the ratio of a's to b's figure, round by round; a contender that did not take part in every round is compared by medians.
 func (r *Report) compare(a, b *Row, figure string) {
 	va, vb := a.rounds[figure], b.rounds[figure]
 	if len(va) == 0 || len(vb) == 0 {

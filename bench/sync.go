@@ -107,7 +107,7 @@ func (c SyncConfig) pacing() string {
 	return fmt.Sprintf("Pacing off (no ipmi.rate, ipmi.subnet_rate or ipmi.handshake_rate): rounds go as fast as %d readings under way allow.", c.Window)
 }
 
-// least is how many readings a contender makes in its turn; who is paced makes one round.
+// least is how many readings a contender makes in its turn; a contender that is paced makes one round.
 func (c SyncConfig) least() int {
 	if c.Paced {
 		return 1

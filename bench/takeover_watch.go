@@ -128,7 +128,7 @@ func (s *site) follow(c *clock, victim, lost int) (Curve, error) {
 		if !active {
 			t := time.Since(c.killed).Seconds()
 			curve.X = append(curve.X, t)
-			share = max(share, 1-float64(s.cfg.Nodes-nodes)/float64(lost)) // who moves on to another survivor is nowhere for a moment
+			share = max(share, 1-float64(s.cfg.Nodes-nodes)/float64(lost)) // a node that moves on to another survivor is nowhere for a moment
 			curve.Y = append(curve.Y, share)
 			if active = nodes >= s.cfg.Nodes; active {
 				c.note("active")

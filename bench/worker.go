@@ -293,7 +293,7 @@ func quiet() *slog.Logger {
 	return slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError}))
 }
 
-// Progress tells whoever runs a bench how far it is.
+// Progress tells the user how far a bench is.
 type Progress struct {
 	Say  func(format string, args ...any) // a new piece of work
 	Step func(done, of int)               // within the bench

@@ -135,7 +135,7 @@ type StepCall struct {
 	Node   *node.Node
 	Step   node.StepSpec
 	Permit Permit // to be asked before whatever changes the machine
-	Run    string // names this step of this operation, for who remembers what it was told
+	Run    string // names this step of this operation, for a driver that remembers what it was told
 	Again  bool   // it may have been begun before, by a conductor that is gone: look first
 }
 
@@ -231,7 +231,7 @@ var (
 	ErrAnew = errors.New("the agent has other steps than before")
 )
 
-// ErrNoWord says that who runs a step could not be asked how it gets on.
+// ErrNoWord says that the agent that runs a step could not be asked how it gets on.
 var ErrNoWord = errors.New("nothing is known of the step now")
 
 // ErrPermit says that the right to command the BMC was lost before the packet left (S10).
@@ -264,7 +264,7 @@ func (e *Error) Unwrap() error { return e.Err }
 
 type insisting struct{}
 
-// Insist makes a driver ask the BMC anew, even if it has refused this login a short while ago and is left alone so that
+// Insist makes a driver ask the BMC again, even if it has refused this login a short while ago and is left alone so that
 // accounts are not locked. It is for single requests of a person: when the BMC refuses the login again, that is the answer to all
 // that is asked under ctx.
 func Insist(ctx context.Context) context.Context {

@@ -11,7 +11,7 @@ import (
 )
 
 // Backup writes the conductor's backup (GET /v1/x/backup) to w, however long it takes. It returns the bytes written; a
-// backup that broke off is an error, but whoever keeps it should check it (persistence.CheckBackup) all the same.
+// backup that broke off is an error, but a caller that keeps it should check it (persistence.CheckBackup) all the same.
 func (c *Client) Backup(ctx context.Context, w io.Writer) (int64, error) {
 	const path = "/v1/x/backup"
 	if c.baseErr != nil {
@@ -49,7 +49,7 @@ func (c *Client) Backup(ctx context.Context, w io.Writer) (int64, error) {
 type KeyStatus struct {
 	Key      string `json:"key"`       // that seals
 	Rotating string `json:"rotating"`  // that is being replaced; "" = no rotation is under way
-	Resealed int    `json:"resealed"`  // records sealed anew since the conductor started
+	Resealed int    `json:"resealed"`  // records sealed again since the conductor started
 	Left     int    `json:"left"`      // records to do, as of the last look
 	Problem  string `json:"problem"`   // why a rotation waits
 	KeyFile  string `json:"key_file"`  // where the conductor keeps its key

@@ -272,7 +272,7 @@ func TestRetryOn409And503Only(t *testing.T) {
 	}
 }
 
-// Who is told to come back in a second comes back then, whatever pause was asked for.
+// A client that is told to come back in a second comes back then, whatever pause was asked for.
 func TestRetryAfterIsBelieved(t *testing.T) {
 	asked := 0
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {

@@ -20,7 +20,7 @@ type Cable interface {
 	Dial(ctx context.Context, address string) (net.Conn, error)
 	// Lost reports whether a datagram to host:port is lost.
 	Lost(address string) bool
-	// Relay is an address here that leads to host:port, for who dials by itself.
+	// Relay is an address here that leads to host:port, for a caller that dials by itself.
 	Relay(address string) (string, error)
 }
 

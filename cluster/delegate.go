@@ -35,7 +35,7 @@ func (e *events) NotifyConflict(known, other *memberlist.Node) {
 	}
 }
 
-// lines are memberlist's own lines; what hints at another key is told, the rest is for who looks closely.
+// lines are memberlist's own lines; what hints at another key is told, the rest is for an operator who looks closely.
 type lines struct {
 	log  *slog.Logger
 	keys func() string

@@ -146,7 +146,7 @@ func memberNames(v *View) (out []string) {
 }
 
 // check holds every View against the rules: none changes once it is made, later ones have higher numbers, names are stable and
-// single, each member sees itself as it is, and who sees the same members places every node alike.
+// single, each member sees itself as it is, and a member that sees the same members places every node alike.
 func (s *sky) check() {
 	s.t.Helper()
 	news := false
@@ -320,7 +320,7 @@ func TestQuickRestartIsAnotherIncarnation(t *testing.T) {
 	})
 }
 
-// A pause that the profile bears costs nobody a member. A longer one is a death, and who wakes is back in all Views, and all in
+// A pause that the profile bears costs nobody a member. A longer one is a death, and a member that wakes is back in all Views, and all in
 // its own.
 func TestPauseAndResume(t *testing.T) {
 	under(t, 5, "fast mid lan", func(s *sky, p Profile) {
@@ -438,7 +438,7 @@ func TestWhatMembersSay(t *testing.T) {
 	})
 }
 
-// What a cordoned member keeps among sixty is more than 512 bytes: all hear it, and who comes later; a cut that is told with it
+// What a cordoned member keeps among sixty is more than 512 bytes: all hear it, and a member that comes later; a cut that is told with it
 // reaches them too.
 func TestAllHearWhatOneOfSixtyKeeps(t *testing.T) {
 	const heard = time.Minute // mostly at once; whom the gossip passes over hears it by an exchange with another member, every 10 s
@@ -514,7 +514,7 @@ func TestACordonThatAnOldMemberCannotHearIsRefused(t *testing.T) {
 	})
 }
 
-// Who has another key or another label is nobody, to either side; another key is told of.
+// A member that has another key or another label is nobody, to either side; another key is logged.
 func TestStrangersAreNotSeen(t *testing.T) { // L4
 	key := func(k string) []byte { return []byte(strings.Repeat(k, 32)) }
 	synctest.Test(t, func(t *testing.T) {

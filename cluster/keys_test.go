@@ -80,7 +80,7 @@ func TestKeysAreReplaced(t *testing.T) {
 	sees(t, c, "c")
 }
 
-// Who knows both keys but begins with the one that the others have dropped is heard after a while; who knows the old one alone
+// A member that knows both keys but begins with the one that the others have dropped is heard after a while; a member that knows the old one alone
 // is let in by nobody, although those who still know it too could hear it, and both sides say which key is missing.
 func TestWhoKnowsTheKeyIsHeard(t *testing.T) {
 	var log told

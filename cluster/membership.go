@@ -63,7 +63,7 @@ type Membership struct {
 	old     map[string]bool            // members that read no letters
 	unheard bool                       // those do not hear what this one keeps
 
-	refused string // whom the door told of last
+	refused string // whom the door logged last
 }
 
 // Join starts to gossip. Peers that do not answer now are tried again later.

@@ -15,7 +15,7 @@ import (
 func (m *Membership) rejoin() {
 	t := time.NewTimer(0)
 	defer t.Stop()
-	told := map[string]bool{} // peers that have been told of since they answered last
+	told := map[string]bool{} // peers that have been logged since they answered last
 	deaf := 0
 	for {
 		select {

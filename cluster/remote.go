@@ -23,7 +23,7 @@ import (
 // gate is the one actor of a member that others may send to.
 const gate = "gate"
 
-// joined is how many waiting packets protoactor puts into one message of gRPC's. Whoever takes messages takes as many of the
+// joined is how many waiting packets protoactor puts into one message of gRPC's. A receiver takes as many of the
 // largest: one that is too large ends the stream, and all that is on it is lost.
 const (
 	joined      = 8
@@ -41,7 +41,7 @@ type actors struct {
 	fn func([]byte)
 }
 
-// Remote makes a Transport of protoactor's remote that listens on host:port. With t both sides show certificates; it is asked anew
+// Remote makes a Transport of protoactor's remote that listens on host:port. With t both sides show certificates; it is asked again
 // for each connection, because they are renewed while the transport runs.
 // Its Start writes a global of gRPC's: several in one process are a data race that is not ours (use Network in tests).
 func Remote(listen string, t func() *tls.Config) (tr Transport, err error) {

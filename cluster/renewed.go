@@ -11,7 +11,7 @@ import (
 	"google.golang.org/grpc/credentials"
 )
 
-// renewed are gRPC's credentials over TLS, made anew for each connection.
+// renewed are gRPC's credentials over TLS, made again for each connection.
 type renewed struct{ now func() *tls.Config }
 
 var _ credentials.TransportCredentials = renewed{}

@@ -62,7 +62,7 @@ const (
 )
 
 // Router makes calls to other members and answers theirs: many calls and answers share a packet, each has a deadline, and
-// who gives up says so on the same stream, so that a call that waited in a paused process is not run afterwards (S6).
+// a caller that gives up says so on the same stream, so that a call that waited in a paused process is not run afterwards (S6).
 type Router struct {
 	t     Transport
 	serve func(ctx context.Context, body []byte) []byte

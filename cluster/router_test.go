@@ -54,7 +54,7 @@ func callsFindTheirAnswers(t *testing.T, r *Router, to string) {
 	wg.Wait()
 }
 
-// Who has left answers nothing: its callers hear so at once, not at their deadlines.
+// A member that has left answers nothing: its callers hear so at once, not at their deadlines.
 func TestGoneMembersKeepNobodyWaiting(t *testing.T) {
 	n := clustertest.NewNetwork()
 	rs := routers(t, n, echo, "a", "b")
@@ -176,7 +176,7 @@ func TestLargeCallsMayTakeTheirTime(t *testing.T) {
 	})
 }
 
-// Who calls a member that has left, by an old View, is not kept waiting either; calls to the living go on.
+// A caller that calls a member that has left, by an old View, is not kept waiting either; calls to the living go on.
 func TestCallsToThoseWhoLeftEnd(t *testing.T) {
 	hold := make(chan struct{})
 	n := clustertest.NewNetwork()
@@ -258,7 +258,7 @@ func TestAPausedMemberDoesNotRunWhatNobodyWaitsFor(t *testing.T) {
 	}
 }
 
-// Who gives up tells so: the context of what is served ends (S6).
+// A caller that gives up tells so: the context of what is served ends (S6).
 func TestWhoGivesUpTellsSo(t *testing.T) {
 	begun, cancelled := make(chan struct{}), make(chan struct{})
 	var calls atomic.Int32
@@ -295,7 +295,7 @@ func FuzzPacket(f *testing.F) {
 	})
 }
 
-// Who was killed and is back at its address does not take the answer to a call of its former life for one to its own: the
+// A member that was killed and is back at its address does not take the answer to a call of its former life for one to its own: the
 // client of the new one would be told that something was done which was not.
 func TestAnAnswerOfTheFormerLifeIsNobodys(t *testing.T) { // S6
 	synctest.Test(t, func(t *testing.T) {
@@ -329,7 +329,7 @@ func TestAnAnswerOfTheFormerLifeIsNobodys(t *testing.T) { // S6
 	})
 }
 
-// Who lives and cannot answer keeps nobody waiting either: it is told that nobody waits, and other calls between the two go on (S6).
+// A member that lives and cannot answer keeps nobody waiting either: it is told that nobody waits, and other calls between the two go on (S6).
 func TestWhoCannotAnswerIsGivenUp(t *testing.T) {
 	began, ended := make(chan struct{}), make(chan error)
 	rs := routers(t, clustertest.NewNetwork(), func(ctx context.Context, body []byte) []byte {

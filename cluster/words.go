@@ -27,7 +27,7 @@ type words struct {
 	Letter string `json:"l,omitempty"` // name of the letter, "" = there is none
 }
 
-// mayWait are the fields that a letter may have, those first that are missed least by who reads none.
+// mayWait are the fields that a letter may have, those first that are missed least by a user who reads none.
 func mayWait(x *Member) []*string {
 	return []*string{&x.Version, &x.API, &x.Settings, &x.Keys, &x.Kept}
 }

@@ -48,7 +48,7 @@ type first struct {
 	Cluster     string `json:"z"`
 }
 
-// Whatever the sizes: who may start can say all that it may come to say, in 512 bytes and a letter. The first version, which reads
+// Whatever the sizes: a member that may start can say all that it may come to say, in 512 bytes and a letter. The first version, which reads
 // no letters, hears all that it needs, and of a cordon as well where a few conductors have names and groups of usual lengths.
 func TestWhateverTheSizesAllIsHeard(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
@@ -87,7 +87,7 @@ func TestWhateverTheSizesAllIsHeard(t *testing.T) {
 		}
 		want := first{x.Name, x.Incarnation, x.Group, false, true, x.Kept, true, x.Raft, x.Remote, x.NATS, x.Cluster}
 		if others > 8 || len(x.Group) > 32 {
-			want.Kept = f.Kept // it is told of by Update
+			want.Kept = f.Kept // it is announced by Update
 		}
 		if f != want {
 			t.Fatalf("the first version hears\n%+v, wanted\n%+v", f, want)

@@ -59,7 +59,7 @@ func allocated(t *testing.T, c *Conductor, ident string) (x struct {
 	return x
 }
 
-// More allocations than nodes, all at once: each node is given once, and who gets none is told.
+// More allocations than nodes, all at once: each node is given once, and an allocation that gets none is told.
 func TestEachNodeIsAllocatedOnce(t *testing.T) {
 	c := start(t, settings(t))
 	const nodes, asked = 8, 12

@@ -21,7 +21,7 @@ import (
 // peerTLS is what a new connection to another conductor is made with, or taken with. Only where there is TLS.
 func (c *Conductor) peerTLS() *tls.Config { return (*c.secured.Load())() }
 
-// security is peerTLS for who may speak in clear; nil = it does.
+// security is peerTLS for a port that may speak in clear; nil = it does.
 func (c *Conductor) security() func() *tls.Config {
 	if !c.speaksTLS() {
 		return nil

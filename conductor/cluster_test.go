@@ -64,7 +64,7 @@ func three(t *testing.T) []*Conductor {
 	return cs
 }
 
-// agree waits until each of these counts on all of them: who has just come is said to take nodes a moment after it is ready.
+// agree waits until each of these counts on all of them: a member that has just come is said to take nodes a moment after it is ready.
 func agree(t *testing.T, cs ...*Conductor) {
 	t.Helper()
 	until(t, "all count on all", func() bool {
@@ -271,7 +271,7 @@ func TestOneBus(t *testing.T) { // N2
 			t.Fatalf("heard of %v only", created)
 		}
 	}
-	for id, n := range ids { // who leads next sends again what is not known to have been sent: on a busy machine a leader may be missed
+	for id, n := range ids { // the conductor that leads next sends again what is not known to have been sent: on a busy machine a leader may be missed
 		if n != 1 && term() == first || id == "" {
 			t.Errorf("message %q came %d times", id, n)
 		}
@@ -403,7 +403,7 @@ func TestAForeignFolderIsRefused(t *testing.T) { // L4
 	}
 }
 
-// Who begins a log says so before its disk has written it: another one, whose name comes before its own and who comes a moment
+// A member that begins a log says so before its disk has written it: another one, whose name comes before its own and who comes a moment
 // later, would begin a second one.
 func TestWhoBeginsALogSaysSoFirst(t *testing.T) {
 	cfg := oneOf(t, clustertest.NewNetwork(), "c1")

@@ -72,7 +72,7 @@ type Conductor struct {
 	transport     cluster.Transport
 	router        *cluster.Router
 	starting      context.Context        // ends with the start, or with the cause for which it is refused
-	foreigner     atomic.Pointer[string] // the first of another cluster that was told of
+	foreigner     atomic.Pointer[string] // the first of another cluster that was logged
 	started       func()                 // its start is over: nobody refuses it any more
 	follower      *routing.Follower
 

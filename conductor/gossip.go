@@ -283,7 +283,7 @@ func (c *Conductor) logAddress(name string) (string, bool) {
 
 func (c *Conductor) liveNames() []string { return names(c.membership.View()) }
 
-// meetVoters waits, at a start, until the gossip knows a majority of those who vote in the log, which answers: who thought itself
+// meetVoters waits, at a start, until the gossip knows a majority of those who vote in the log, which answers: a conductor that thought itself
 // alone would take every node.
 func (c *Conductor) meetVoters(ctx context.Context) {
 	s, ok := c.store.(*raftstore.Store)

@@ -53,7 +53,7 @@ func (c *Conductor) handOver(ctx context.Context) {
 	}
 	hand := s.Members.HandOver
 	if !slices.ContainsFunc(c.membership.View().Members, func(m cluster.Member) bool { return m.Name != c.cfg.Name && !m.Draining }) {
-		hand = func(context.Context) error { return s.Members.Yield() } // who ends too takes no vote
+		hand = func(context.Context) error { return s.Members.Yield() } // a member that ends too takes no vote
 	}
 	if err := hand(ctx); err != nil {
 		c.log.Info("no other conductor leads the log yet", "error", err)

@@ -11,7 +11,7 @@ import (
 	"ferrite/persistence/memory"
 )
 
-// Who is dead is shown so at once.
+// A member that is dead is shown so at once.
 func TestTheListOfConductorsTellsOfNow(t *testing.T) {
 	s := memory.New(memory.Options{})
 	defer s.Close()

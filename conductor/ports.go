@@ -39,7 +39,7 @@ func (c Config) doorways() []doorway {
 	return out
 }
 
-// vacant refuses a start for which a port is not free, before any other conductor hears of this one: who began a log with others and
+// vacant refuses a start for which a port is not free, before any other conductor hears of this one: a conductor that began a log with others and
 // then ended would leave them waiting. All of them are named, with who holds them.
 func (c Config) vacant() error {
 	var all []error

@@ -56,7 +56,7 @@ func keyStatus(t *testing.T, c *Conductor) (s httpapi.KeyStatus) {
 }
 
 // L3: an operator's way to another cluster key of three conductors: files, reload, rotate, drop. Changes go on meanwhile, the bus
-// is one at the end, the files hold the new key alone, and who comes with the old one is told which is wanted.
+// is one at the end, the files hold the new key alone, and a member that comes with the old one is told which is wanted.
 func TestRotateThreeConductors(t *testing.T) {
 	net, dir := clustertest.NewNetwork(), t.TempDir()
 	old, fresh := clusterkey.New(), clusterkey.New()

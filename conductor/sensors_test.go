@@ -195,7 +195,7 @@ func TestSensorData(t *testing.T) {
 	if _, doc := r.message(); within(doc, "payload", "payload", "Temperature", "Inlet Temp (0x5)", "Sensor Reading") != "25 (+/- 1) degrees C" || r.c.sensors.Load().Stats().Unsent != 0 {
 		t.Errorf("the second round told %v, %d messages were not sent", within(doc, "payload", "payload", "Temperature"), r.c.sensors.Load().Stats().Unsent)
 	}
-	// A machine that is gone is no more told of, and one that answers no more loses its old values.
+	// A machine that is gone is no longer reported, and one that answers no more loses its old values.
 	r.bmcs.BMC(0).SetDead(true)
 	r.c.sensors.Load().Round(t.Context())
 	if _, text := get(t, r.c.APIURL()+"/metrics/sensors"); strings.Contains(text, uuid) {

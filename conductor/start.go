@@ -36,7 +36,7 @@ func (c *Conductor) start(ctx context.Context) error {
 	return nil
 }
 
-// prepare takes all ports and reads all files, before any other conductor hears of this one: who ended later would leave those waiting
+// prepare takes all ports and reads all files, before any other conductor hears of this one: a conductor that ended later would leave those waiting
 // that had counted on it.
 func (c *Conductor) prepare(context.Context) error {
 	if err := c.cfg.vacant(); err != nil {

@@ -20,7 +20,7 @@ import (
 )
 
 // One of several conductors may have to wait for the others, for as long as those are away: to begin a cluster, or for a majority of
-// its log. It answers meanwhile what it can, so that whoever looks at it is told what is missing: health, metrics, the list of members,
+// its log. It answers meanwhile what it can, so that an operator who looks at it is told what is missing: health, metrics, the list of members,
 // and reads from its copy of the log, as stale ones (R4). It changes nothing and looks after no node.
 
 // Stages of a start. What a conductor gets between two of them is written before the later one is stored, and read after.
@@ -101,7 +101,7 @@ func (c *Conductor) living() *cluster.View {
 // longWait is how long a start may wait for others before that is told.
 const longWait = 5 * time.Second
 
-// tellWaiting tells whoever runs this conductor what it waits for, until it serves.
+// tellWaiting tells the operator who runs this conductor what it waits for, until it serves.
 func (c *Conductor) tellWaiting(ctx context.Context) error {
 	if c.cfg.Waiting == nil {
 		return nil

@@ -19,7 +19,7 @@ import (
 // heartbeatSeconds is the longest time between two signs of life that agents are told to give.
 const heartbeatSeconds = 300
 
-// lookUp tells an agent which machine it runs on (spec agent.md section 2). Whoever asks first after a boot gets the token.
+// lookUp tells an agent which machine it runs on (spec agent.md section 2). The agent that asks first after a boot gets the token.
 func lookUp(r *request) error {
 	for _, p := range r.query {
 		if p.key != "addresses" && p.key != "node_uuid" {

@@ -126,7 +126,7 @@ func checkAllocation(r *request, body map[string]any, x *inventory.Allocation) e
 	return nil
 }
 
-// sendAllocation hands a change to who carries it out: that of one with a node is the node's matter, too.
+// sendAllocation hands a change to the part that carries it out: that of one with a node is the node's matter, too.
 func sendAllocation(r *request, x *inventory.Allocation, m node.Msg) (*inventory.Allocation, error) {
 	n, there := r.s.cfg.Reader.Node(x.NodeUUID)
 	held := there && n.AllocationUUID == x.UUID // a conductor of 0.1.0 frees a node without ending its allocation

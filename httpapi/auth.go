@@ -85,7 +85,7 @@ func (h *htpasswd) loadLocked() {
 		h.close(err)
 		return
 	}
-	began := h.users == nil && !h.shut // the first reading: who starts the conductor looks at it
+	began := h.users == nil && !h.shut // the first reading: the operator who starts the conductor looks at it
 	h.stamp, h.size, h.good, h.shut = info.ModTime(), info.Size(), map[[32]byte]struct{}{}, false
 	users, remarks := textfile.Users(text)
 	h.users, h.cost = map[string][]byte{}, textfile.MinCost
@@ -114,7 +114,7 @@ func (h *htpasswd) close(err error) {
 }
 
 // from is check for a request of an address. wait > 0: too many wrong passwords came from there, and this one was not
-// looked at. Who was right before is not locked out by them. Requests that come at once are looked at one after another, so
+// looked at. A user who was right before is not locked out by them. Requests that come at once are looked at one after another, so
 // that each knows what became of those before: many connections guess no faster than one, and keep nobody else waiting.
 func (h *htpasswd) from(a netip.Addr, user, password string) (ok bool, wait time.Duration) {
 	if _, _, good := h.remembered(user, password); good {

@@ -157,7 +157,7 @@ func TestTLS(t *testing.T) {
 	client.CloseIdleConnections()
 }
 
-// Who speaks HTTP to a port with TLS is told so, instead of a connection that just ends.
+// A client that speaks HTTP to a port with TLS is told so, instead of a connection that just ends.
 func TestHTTPAtAPortWithTLSIsAnswered(t *testing.T) {
 	borrowed := httptest.NewTLSServer(http.NotFoundHandler()) // its certificate is what is wanted
 	defer borrowed.Close()
@@ -183,7 +183,7 @@ func TestHTTPAtAPortWithTLSIsAnswered(t *testing.T) {
 	http.DefaultClient.CloseIdleConnections()
 }
 
-// Who is told to go uses another connection next time; it is answered all the same.
+// A client that is told to go uses another connection next time; it is answered all the same.
 func TestLeave(t *testing.T) {
 	w := newWorld(t)
 	ask := func() (status int, closes bool) {

@@ -75,7 +75,7 @@ func TestMemoryOfTheBackoffIsBounded(t *testing.T) {
 	}
 }
 
-// TestAGuesserIsRefusedUnread: in the pause even the right password is refused, but who has signed in before is not locked out.
+// TestAGuesserIsRefusedUnread: in the pause even the right password is refused, but a user who has signed in before is not locked out.
 func TestAGuesserIsRefusedUnread(t *testing.T) {
 	hash, err := bcrypt.GenerateFromPassword([]byte("right"), bcrypt.MinCost)
 	if err != nil {

@@ -19,7 +19,7 @@ type Backups interface {
 	Backup(w io.Writer) (node.Rev, error)
 }
 
-// writeBackup is GET /v1/x/backup (P6): the backup as a stream. Its last bytes are a checksum: who gets one that ends
+// writeBackup is GET /v1/x/backup (P6): the backup as a stream. Its last bytes are a checksum: a client that gets one that ends
 // early knows it by that.
 func writeBackup(r *request) error {
 	if err := r.allow(); err != nil {
@@ -52,7 +52,7 @@ func writeBackup(r *request) error {
 	return nil
 }
 
-// patient gives the reader of a long answer time anew with every part that it takes, and none when the server ends.
+// patient gives the reader of a long answer time again with every part that it takes, and none when the server ends.
 type patient struct {
 	s    *Server
 	w    io.Writer

@@ -27,7 +27,7 @@ type Secrets interface {
 type KeyStatus struct {
 	Key      string `json:"key"`                 // that seals
 	Rotating string `json:"rotating,omitempty"`  // that is being replaced; none = no rotation is under way
-	Resealed int    `json:"resealed"`            // records sealed anew since the conductor started
+	Resealed int    `json:"resealed"`            // records sealed again since the conductor started
 	Left     int    `json:"left"`                // records to do, as of the last look
 	Problem  string `json:"problem,omitempty"`   // why a rotation waits
 	Kept     string `json:"key_file,omitempty"`  // where the conductor keeps its key

@@ -9,13 +9,13 @@ import (
 	"time"
 )
 
-// lastCallTime is how long connections that the system has already taken are let in after the last call.
-const lastCallTime = 100 * time.Millisecond
+// backlogTime is how long connections that the system has already taken are let in after stopAccepting.
+const backlogTime = 100 * time.Millisecond
 
-// lastCall lets the system take no more connections for a listener: who asks for one now is kept waiting and refused once
+// stopAccepting lets the system take no more connections for a listener: a client that asks for one now is kept waiting and refused once
 // it is closed, and so knows that nothing was done. Without it, a client whose connection nobody had accepted yet has sent
 // its request already when the close resets it.
-func lastCall(ln net.Listener) bool {
+func stopAccepting(ln net.Listener) bool {
 	in, ok := ln.(syscall.Conn)
 	if !ok {
 		return false

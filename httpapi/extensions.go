@@ -31,7 +31,7 @@ const confirmedWait = 500 * time.Millisecond
 // confirmedAtOnce bounds the nodes that one owner is asked of in one call: its answer is some 80 bytes a node, 250 with health.
 const confirmedAtOnce = 10_000
 
-// hearsay is what conductors have told of the nodes that they look after.
+// hearsay is what conductors have reported about the nodes that they look after.
 type hearsay struct {
 	mu     sync.Mutex // guards the maps while others are asked
 	at     map[string]time.Time

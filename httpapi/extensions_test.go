@@ -64,7 +64,7 @@ func (m shared) OwnerOf(n *node.Node) string {
 	return cmp.Or(m.of[n.UUID], m.Self())
 }
 
-// What other conductors know is asked of them, by one call to each for one page; who does not answer spoils nothing.
+// What other conductors know is asked of them, by one call to each for one page; a member that does not answer spoils nothing.
 func TestConfirmedAtIsAskedOfTheOwners(t *testing.T) {
 	of := map[string]string{fleetID(0): "cond-b", fleetID(3): "cond-b", fleetID(5): "cond-b", fleetID(1): "cond-c", fleetID(7): "cond-c"}
 	here := time.Date(2026, 11, 21, 10, 0, 0, 0, time.UTC)

@@ -89,7 +89,7 @@ func (h *herd) churn(turns <-chan int) {
 	}
 }
 
-// TestPagesUnderChange: whoever is there all the time is seen exactly once, in any order and under any filter, although
+// TestPagesUnderChange: a node that is there all the time is seen exactly once, in any order and under any filter, although
 // others come and go and every marker is deleted before the page behind it is asked for.
 func TestPagesUnderChange(t *testing.T) {
 	const size = 50_000

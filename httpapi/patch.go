@@ -20,10 +20,10 @@ func ask[T any](r *request, id string, m node.Msg) (T, error) {
 	return t, err
 }
 
-// patchTries is how often a PATCH is applied anew when the thing changed between reading and writing.
+// patchTries is how often a PATCH is applied again when the thing changed between reading and writing.
 const patchTries = 5
 
-// patched makes a PATCH: attempt reads, changes and writes, and does so anew if somebody else wrote meanwhile.
+// patched makes a PATCH: attempt reads, changes and writes, and does so again if somebody else wrote meanwhile.
 func patched[T any](r *request, attempt func() (T, error)) (T, error) {
 	for try := 1; ; try++ {
 		done, err := attempt()

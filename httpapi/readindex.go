@@ -21,7 +21,7 @@ import (
 const HeaderStale = "Ferrite-Stale"
 
 const (
-	leaderLost = time.Second            // who asks for a stale answer does not wait for a leader that was silent for so long
+	leaderLost = time.Second            // a client that asks for a stale answer does not wait for a leader that was silent for so long
 	lastGlance = 100 * time.Millisecond // but for so long: this process may have been paused, and the leader be there
 	lookPause  = 50 * time.Millisecond  // between two looks of the lookout
 )
@@ -75,7 +75,7 @@ func (s *Server) begun(t *route) error {
 	}
 }
 
-// why is what a client is told of a read index that failed, and what to do.
+// why is what a client is told about a read index that failed, and what to do.
 func (s *Server) why(err error, silent time.Duration, get bool) string {
 	within := "within " + s.cfg.ReadWait.String()
 	switch {

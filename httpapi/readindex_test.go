@@ -114,7 +114,7 @@ func TestStaleCountsFromTheLoss(t *testing.T) {
 	}
 }
 
-// Who asks for a stale answer does not wait for a quorum, and gets a confirmed one while there is one (R4).
+// A client that asks for a stale answer does not wait for a quorum, and gets a confirmed one while there is one (R4).
 func TestStaleAtOnce(t *testing.T) {
 	w, r := newReplica(t, time.Hour)
 	w.http.Timeout = patience
@@ -173,7 +173,7 @@ func reach(t *testing.T, what string, ok func() bool) {
 	}
 }
 
-// Why a read cannot be confirmed is said in words for who reads them, and what to do (R4).
+// Why a read cannot be confirmed is said in words for people, and what to do (R4).
 func TestUnconfirmedSaysWhy(t *testing.T) {
 	w, r := newReplica(t, glance, func(c *httpapi.Config) { c.StaleAfter = time.Hour })
 	says := func(method, path string, wanted, unwanted string) {

@@ -68,9 +68,9 @@ func target(t string) string {
 }
 
 // releaseNode is POST /v1/x/nodes/{node}/release with {"force": true} (S13). Without force it is refused, and the refusal
-// says what would be dropped. The node's actor of this conductor claims it over whoever owns it and waits until no permit is
+// says what would be dropped. The node's actor of this conductor claims it over the conductor that owns it and waits until no permit is
 // left, which takes as long as one may live; the request then answers what was released. A request that gets no answer need
-// not be repeated: what has begun is ended by whoever looks after the node.
+// not be repeated: what has begun is ended by the conductor that looks after the node.
 func releaseNode(r *request) error {
 	args, err := r.arguments("force")
 	if err != nil {

@@ -39,7 +39,7 @@ type resource[T any] struct {
 	check func(r *request, body map[string]any, x *T) error // what the table cannot know of a POST (body) or PATCH (nil); nil = nothing
 	patch func(ops []wire.Op) error                         // operations that cannot be; nil = the table says
 	find  func(r *request, ident string) (*T, error)        // by something else than its UUID; nil, nil = nothing found
-	send  func(r *request, old *T, m node.Msg) (*T, error)  // to who carries it out; nil = Config.Resources
+	send  func(r *request, old *T, m node.Msg) (*T, error)  // to the part that carries it out; nil = Config.Resources
 	args  []string                                          // query arguments of lists besides those of paging
 	keep  func(r *request, l *listing[T]) error             // narrows a list by args
 }
@@ -106,7 +106,7 @@ func (k *resource[T]) answer(r *request, status int, x *T, fields []*wire.Field[
 	r.json(status, k.table.Append(r.buffer(), &r.view, x, fields))
 }
 
-// carry hands a message to who carries it out.
+// carry hands a message to the part that carries it out.
 func (k *resource[T]) carry(r *request, old *T, m node.Msg) (*T, error) {
 	err := r.authorizeChange(old)
 	if update, ok := m.(inventory.Update[T]); ok && err == nil {

@@ -11,7 +11,7 @@ import (
 )
 
 // patience is for how many seconds a request that is refused with 503 shall stay away, by its rank, when nobody waits:
-// who commands a machine comes back first, who reads the whole fleet last.
+// a client that commands a machine comes back first, who reads the whole fleet last.
 var patience = [...]int{node.RankCommand: 1, node.RankRecord: 2, node.RankBulk: 5}
 
 const (

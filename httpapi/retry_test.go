@@ -59,7 +59,7 @@ func TestRetryAfterGoesByRankAndQueue(t *testing.T) {
 	}
 }
 
-// slowLists hold up whoever walks over all nodes.
+// slowLists hold up a caller that walks over all nodes.
 type slowLists struct {
 	*memory.Store
 	entered, gate chan struct{}

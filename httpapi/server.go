@@ -155,12 +155,12 @@ func (s *Server) Shutdown(ctx context.Context) error {
 	waiting := false
 	for _, ln := range s.listeners {
 		e, ok := ln.(*entrance)
-		waiting = ok && lastCall(e.Listener) || waiting
+		waiting = ok && stopAccepting(e.Listener) || waiting
 	}
 	s.mu.Unlock()
 	if waiting {
 		select {
-		case <-time.After(lastCallTime):
+		case <-time.After(backlogTime):
 		case <-ctx.Done():
 		}
 	}

@@ -109,7 +109,7 @@ const heartbeatKept = 5 * time.Minute
 
 func str(v any) string { s, _ := v.(string); return s }
 
-// wait sets the time of a pause anew: there was a sign of life.
+// wait sets the time of a pause again: there was a sign of life.
 func (s *step) wait(i *Intent) {
 	i.Till = time.Time{}
 	if s.n.ProvisionState.flow().inventory && !i.Agent { // inspect_wait_timeout is about the agent; a BMC limits its own task
@@ -131,7 +131,7 @@ func (s *step) wait(i *Intent) {
 // Late reports whether a paused operation has waited too long.
 func (i *Intent) Late(now time.Time) bool { return !i.Till.IsZero() && now.After(i.Till) }
 
-// waited looks after a paused operation: one that has waited too long fails, and who has just got the node asks how its step gets on.
+// waited looks after a paused operation: one that has waited too long fails, and a conductor that has just got the node asks how its step gets on.
 func (s *step) waited(p *Intent) (Decision, error) {
 	n := s.n
 	if p.Late(s.env.Now) && !p.Sought.IsZero() && n.Intent == nil {

@@ -83,7 +83,7 @@ type Done struct {
 	Unknown   bool       // with Err: the command may or may not have been executed
 	Cause     Kind       // with Err: kind of refusal for a waiting requester, "" = Internal
 	Task      string     // RunStep, FollowStep: the step goes on elsewhere, under this name there
-	Gone      bool       // FollowStep: who was told of the step does not answer, or has forgotten it
+	Gone      bool       // FollowStep: the agent that got the step does not answer, or has forgotten it
 	Anew      bool       // RunStep, FollowStep: the agent has other steps now than when it was asked: nothing was done
 	Learned   *Learned   // RunStep, FollowStep: what the step has found out, nil = nothing
 }

@@ -117,7 +117,7 @@ type (
 		Add    string
 		Remove string
 	}
-	// Release is "ferrite node release --force" (S13): it takes the open operation from whoever holds it and ends it with
+	// Release is "ferrite node release --force" (S13): it takes the open operation from the conductor that holds it and ends it with
 	// an error when no command of it can be on its way any more. The conductor that is asked does it, owner or not: it is
 	// never sent on. The reply (nil) comes when the operation has ended.
 	Release struct{ Op string } // only this operation; "" = any

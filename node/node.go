@@ -125,7 +125,7 @@ type Intent struct {
 	Device  string        // boot device verbs
 	Persist bool          // boot device verbs
 	By      string        // who asked: user name, "" = the conductor itself
-	Request string        // id of the API request (Meta.RequestID), "" = none: what is told of the end names it too
+	Request string        // id of the API request (Meta.RequestID), "" = none: the notification of the end names it too
 	OffErr  string        // reboots: why it is not known that the machine was off before it was switched on again; "" = it was
 	Sync    bool          // opened by power sync: the failure counter is written with the result (P4)
 	Manual  bool          // manual cleaning: ends in manageable
@@ -136,7 +136,7 @@ type Intent struct {
 	Stop    bool          // it ends after the step that runs: an abort was asked for
 	Waits   Wait          // Paused: for what
 	Till    time.Time     // Paused: when it has waited too long; zero = never
-	Sought  time.Time     // when an agent has asked in vain who it is since the machine was booted, as one does that has started anew; zero = none
+	Sought  time.Time     // when an agent has asked in vain who it is since the machine was booted, as one does that has started again; zero = none
 	Tries   int           // how often the first of Steps has failed
 	Revived int           // how often a lost agent was booted again
 

@@ -30,7 +30,7 @@ func (i *Intent) failure(m Done) string {
 }
 
 // unsettled records what is known of a machine whose power command has not ended well. The power sync puts machines back to what
-// is recorded, and a record of before the command would undo what was asked for: then the state that was read is recorded, or none,
+// is recorded, and a record from before the command would undo what was asked for: then the state that was read is recorded, or none,
 // and the next reading is believed (P8). What equals the wish stays, and so does what the power sync itself wanted.
 func (s *step) unsettled(m Done) {
 	n, i := s.n, s.n.Intent

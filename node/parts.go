@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// part is one thing that is done for a step, with a phase of its own in the log: whoever takes the operation over goes on with it.
+// part is one thing that is done for a step, with a phase of its own in the log: the conductor that takes the operation over goes on with it.
 // One that says nothing is what the step's driver does, or the agent.
 type part struct {
 	name    string        // of its phase, for people
@@ -166,7 +166,7 @@ func (s *step) nextStep(i *Intent) Effect {
 	case p.power != "":
 		e.Kind, e.Act, e.Want, e.Read, e.Grace = DrivePower, p.power, p.power, true, p.grace
 		e.Timeout = s.env.Policy.ChangeTimeout
-	case p.boot != "" && !slices.Contains(s.env.Facts.BootDevices, p.boot): // a driver that does not set it leaves it to who manages the machine
+	case p.boot != "" && !slices.Contains(s.env.Facts.BootDevices, p.boot): // a driver that does not set it leaves it to those who manage the machine
 		e.Kind = None
 	case p.boot != "":
 		e.Kind, e.Device, e.Persist = SetBoot, p.boot, p.persist

@@ -11,7 +11,7 @@ import (
 // Refusal is how a BMC refused a login. It is in the node's record so that the next process, or the next conductor that looks
 // after the node, knows of it: many BMCs lock an account at the third refusal. It is never written to; make a new one.
 type Refusal struct {
-	At    time.Time // of the last one, by the wall clock of who was refused
+	At    time.Time // of the last one, by the wall clock of the conductor that was refused
 	Times int       // in a row
 }
 

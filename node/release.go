@@ -24,10 +24,10 @@ type Released struct {
 	Request string // id of that request
 }
 
-// apply takes the open operation away from whoever holds it, a living owner and ourselves included (S13): the claim, with
+// apply takes the open operation away from the conductor that holds it, a living owner and ourselves included (S13): the claim, with
 // which no permit of the operation can be made or renewed any more, is committed first; its effect waits until those that
 // were made have ended, and released closes the operation. The claim is an intent of its own and says all that is needed
-// for that: whoever finds it after a crash goes on with it, and nobody has to ask again. A quarantine is lifted.
+// for that: the conductor that finds it after a crash goes on with it, and nobody has to ask again. A quarantine is lifted.
 func (m Release) apply(s *step) (Decision, error) {
 	n, i := s.n, s.n.Intent
 	switch {
@@ -59,7 +59,7 @@ func (m Release) apply(s *step) (Decision, error) {
 	return s.commit()
 }
 
-// holdOff waits until every permit of before the claim has ended, whoever had it (S11).
+// holdOff waits until every permit from before the claim has ended, whoever had it (S11).
 func holdOff(s *step, i *Intent) Effect {
 	valid := s.env.Policy.Valid
 	return Effect{Kind: HoldOff, Phase: i.Phase, Class: Repeat, Hold: valid + valid/10}

@@ -90,7 +90,7 @@ func (d Drivers) step(n *Node, st StepSpec) *StepRow {
 type Reach struct {
 	Address, Port string              // of driver_info
 	URL           bool                // the address may be a URL
-	DefaultPort   string              // of who names none
+	DefaultPort   string              // of a node that names none
 	Bridge        string              // of driver_info: its value says how the machine is reached behind the BMC
 	Behind        map[string][]string // by that value: the keys that name the machine there
 	Login         []string            // of driver_info: all that the BMC is found and logged in to by

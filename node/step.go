@@ -81,7 +81,7 @@ func (s *step) own() {
 }
 
 // fence marks a node whose operation another owner held: that one may only be paused, and what it was permitted good for a while.
-// The mark is in the record because who has made it may be gone before that while is over: nobody sends a command earlier (S11).
+// The mark is in the record because the conductor that has made it may be gone before that while is over: nobody sends a command earlier (S11).
 func (s *step) fence() {
 	switch {
 	case s.old != nil && s.old.Intent != nil && !operations[s.old.Intent.Verb].readOnly && !s.mine(s.old.Intent.Owner):
@@ -126,7 +126,7 @@ func (s *step) next(e Effect) {
 	s.want(e)
 }
 
-// want asks for an effect of the open operation. A machine that is switched in the middle of a flow is told of as by every power action.
+// want asks for an effect of the open operation. A machine that is switched in the middle of a flow causes the same notifications as every power action.
 func (s *step) want(e Effect) {
 	i := s.n.Intent
 	if e.Kind == DrivePower && !i.IsPowerAction() && !e.Again {

@@ -15,7 +15,7 @@ import (
 	"ferrite/internal/config"
 )
 
-// TestStories runs testdata/stories: what happens to one node, message by message. -rewrite writes the answers anew;
+// TestStories runs testdata/stories: what happens to one node, message by message. -rewrite writes the answers again;
 // read the diff. Commands, with "Field: value" lines below them:
 //
 //	node                the node as it is; fields of Node. States not given: fake-hardware, available, power off

@@ -4,7 +4,7 @@
 package node
 
 // Untouched says what a flow that has just ended has not done to the machine's disk, although the states say so: "" = none has ended.
-// Scripts and other services go by the states; who gives the machine to somebody else has to know.
+// Scripts and other services go by the states; an operator who gives the machine to somebody else has to know.
 func Untouched(before, after *Node) string {
 	from, to := before.ProvisionState, after.ProvisionState
 	switch {

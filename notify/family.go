@@ -22,7 +22,7 @@ var (
 	done  = []node.Status{node.Success}
 )
 
-// resources are the things that are told of when they are created, updated and deleted. A new one is a row here and a payload.
+// resources are the things that cause notifications when they are created, updated and deleted. A new one is a row here and a payload.
 var resources = map[string]*payload{
 	"port": portCRUD, "portgroup": portgroupCRUD, "volumeconnector": connectorCRUD, "volumetarget": targetCRUD,
 	"chassis": chassisCRUD, "allocation": allocationCRUD, "deploytemplate": deployTemplateCRUD, "runbook": runbookCRUD,

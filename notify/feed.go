@@ -47,7 +47,7 @@ type Bus interface {
 	// Confirm returns nil once the server has taken every packet since the last Confirm or Reset. What has arrived
 	// when it fails is a prefix of them.
 	Confirm(ctx context.Context) error
-	// Reset drops the connection with all that is under way; the next Publish connects anew.
+	// Reset drops the connection with all that is under way; the next Publish connects again.
 	Reset()
 }
 

@@ -390,7 +390,7 @@ func TestDeadOrMute(t *testing.T) {
 	eventually(t, "three retries", func() bool { return p.Stats().Retries >= 3 })
 	feed.add(1) // does not block
 	stop()
-	if s := p.Stats(); s.Published != 0 || s.Up || s.Runs || s.Stuck || !s.Waits.IsZero() || s.LastError == "" { // who ended is no alarm
+	if s := p.Stats(); s.Published != 0 || s.Up || s.Runs || s.Stuck || !s.Waits.IsZero() || s.LastError == "" { // a member that ended is no alarm
 		t.Errorf("dead: %+v", s)
 	}
 	if rev, _ := feed.Cursor(); rev != 0 {

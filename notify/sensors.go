@@ -186,7 +186,7 @@ func NewCasual(bus Bus, log *slog.Logger) *Casual {
 }
 
 // Send reports whether NATS has taken the packets, which are of one message. A connection that has broken meanwhile is
-// made anew, once.
+// made again, once.
 func (c *Casual) Send(packets []Packet) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -112,7 +112,7 @@ func TestSensorMessage(t *testing.T) {
 	}
 }
 
-// TestCasual: a broken connection is made anew once; after that nothing is sent for a while, and nobody waits.
+// TestCasual: a broken connection is made again once; after that nothing is sent for a while, and nobody waits.
 func TestCasual(t *testing.T) {
 	bus := &faulty{}
 	c := NewCasual(bus, slog.New(slog.DiscardHandler))

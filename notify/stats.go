@@ -50,7 +50,7 @@ func (c *counters) begin(p place) {
 	c.change(func(s *Stats) { s.Rev, s.Index, s.Runs = p.rev, p.index, true })
 }
 
-// end leaves no trouble behind that whoever publishes next may not have.
+// end leaves no trouble behind that the conductor that publishes next may not have.
 func (c *counters) end() {
 	c.change(func(s *Stats) { s.Runs, s.Stuck, s.Lag, s.Waits = false, false, 0, time.Time{} })
 }

@@ -26,7 +26,7 @@ type streams struct {
 	known map[string]jetstream.Stream // by name
 	homes map[string]home             // by subject
 	heard time.Time                   // when a stream last answered
-	trust time.Duration               // after so long without an answer homes are looked up anew: another one may have published
+	trust time.Duration               // after so long without an answer homes are looked up again: another one may have published
 }
 
 // home is where the messages of a subject go.

@@ -13,7 +13,7 @@
 //	})
 //
 // A transaction holds conditions, records, deletions and events; it is applied whole or not at all. What records there are is one table
-// (kinds.go). Who fulfils the contract lies below:
+// (kinds.go). The part that fulfils the contract lies below:
 //
 //	raftstore  the store of a conductor: the log, alone or with other members
 //	memory     a store without a disk, for tests

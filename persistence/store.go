@@ -107,7 +107,7 @@ type Store interface {
 	Len(k Kind) int
 
 	// Watch delivers every change after from, without gaps, in log order, until ctx ends. When the log no longer
-	// reaches back, Next returns ErrCompacted: read everything, then watch anew (R5).
+	// reaches back, Next returns ErrCompacted: read everything, then watch again (R5).
 	Watch(ctx context.Context, from node.Rev) Watcher
 	// Applied is the newest revision in the local replica.
 	Applied() node.Rev

@@ -27,7 +27,7 @@ func (s *sight) Role() (leader string, voter, leads bool) {
 func (c *crowd) at(name string) string { return "10.0.0." + strings.TrimPrefix(name, "c") + ":7946" }
 
 // gossips makes a member's Views come from memberlist, by the follower: it freezes them, says that it is cut off,
-// and gives up calls to who is gone.
+// and gives up calls to members that are gone.
 func (c *crowd) gossips(ctx context.Context, m *crowdMember, log *slog.Logger) {
 	var peers []string
 	for _, name := range c.names {

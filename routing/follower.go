@@ -19,7 +19,7 @@ const (
 	CutAfter    = 5 * time.Second
 )
 
-// Follower follows the gossip: it gives the newest View to whoever places nodes, once the log has been asked since it came, unless
+// Follower follows the gossip: it gives the newest View to the part that places nodes, once the log has been asked since it came, unless
 // S7 has frozen it; and it does what is due when members come and go.
 type Follower struct {
 	Name       string // of this conductor
@@ -30,7 +30,7 @@ type Follower struct {
 	Calls      *cluster.Router
 	Fleet      Rebalancer
 	Active     func() int            // counts the nodes that the power sweep knows
-	Moved      func(v *cluster.View) // is told of a View before nodes are placed by it
+	Moved      func(v *cluster.View) // is called with a View before nodes are placed by it
 	Logger     *slog.Logger
 
 	views         atomic.Uint64 // taken over
@@ -80,7 +80,7 @@ func (f *Follower) Run(ctx context.Context) error {
 			}
 		}
 		known = now
-		for _, m := range now.Members { // nor for who has lost the log: it ends nothing any more (S6, S7)
+		for _, m := range now.Members { // nor for a member that has lost the log: it ends nothing any more (S6, S7)
 			if m.Cut && m.Name != f.Name {
 				f.Calls.GiveUp(m.Remote)
 			}
@@ -127,7 +127,7 @@ func (f *Follower) Run(ctx context.Context) error {
 	}
 }
 
-// proof is a read index that began after a View was seen. Without one a View gives nobody nodes: who sees no other conductor any
+// proof is a read index that began after a View was seen. Without one a View gives nobody nodes: a conductor that sees no other conductor any
 // more may be the one that is cut off, and the gossip notices that before the silence of the log's leader does (S3, S7).
 type proof struct {
 	seq  uint64        // of the View

@@ -143,7 +143,7 @@ func TestACordonedMemberKeepsWhatItHas(t *testing.T) {
 	}
 }
 
-// Who has lost contact to the log, and has it again, has an old View for a moment: it takes no operation of a conductor that it does
+// A conductor that has lost contact to the log, and has it again, has an old View for a moment: it takes no operation of a conductor that it does
 // not know (S4, S7).
 func TestAnOldViewTakesNoOperation(t *testing.T) {
 	p := &Placement{self: "c1", drivers: skills}
@@ -166,7 +166,7 @@ func TestAnOldViewTakesNoOperation(t *testing.T) {
 	}
 }
 
-// Who is dead is known at once, while the View that places nodes is still the one before (S7).
+// A member that is dead is known at once, while the View that places nodes is still the one before (S7).
 func TestTheNewestViewMayBeAheadOfTheOneThatPlacesNodes(t *testing.T) {
 	p := Alone("c2", "", 2, skills)
 	both := cluster.NewView(1, []cluster.Member{{Name: "c1", Incarnation: 1}, {Name: "c2", Incarnation: 2}})

@@ -42,7 +42,7 @@ func (*mute) LeaderContact() time.Time { return time.Now() }
 
 func (*mute) Role() (leader string, voter, leads bool) { return "", true, false }
 
-// Who sees the others no more gains no node, reads no BMC of theirs and still counts on them, until the log has answered since,
+// A conductor that sees the others no more gains no node, reads no BMC of theirs and still counts on them, until the log has answered since,
 // however fresh its leader's last word is (S3, S7).
 func TestAViewNeedsTheLogsAnswer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"ferrite/node"
 )
 
-// A trap comes to whichever conductor the BMC was told of. What is not for this one's nodes is told to the conductor of the
+// A trap comes to whichever conductor the BMC was configured with. What is not for this one's nodes is told to the conductor of the
 // node, a batch at a time: nobody who sends traps makes a conductor look through its nodes more often than that.
 const (
 	relayMost  = 1024                   // BMCs in a batch; more are passed over, the power sync finds what they meant

@@ -35,7 +35,7 @@ type SharedBMCs struct {
 	nodes  map[uint64]uint32   // nodes by hash of the machine
 	second int                 // nodes beyond the first of their machine
 	twins  map[uint64][]string // UUIDs by hash of the machine, where there are several, as listed last
-	stale  bool                // they are to be listed anew
+	stale  bool                // they are to be listed again
 	lost   map[uint64]struct{} // nodes in power sync whose machine is not known yet
 }
 
@@ -62,7 +62,7 @@ func (e *SharedBMCs) Run(ctx context.Context) error {
 	}
 }
 
-// load reads every node anew.
+// load reads every node again.
 func (e *SharedBMCs) load() {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -135,7 +135,7 @@ func (e *SharedBMCs) put(uuid string, n *node.Node) {
 	}
 }
 
-// list notes who the nodes are that have one machine, and returns the lists of before.
+// list notes who the nodes are that have one machine, and returns the previous lists.
 func (e *SharedBMCs) list() (before map[uint64][]string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -153,7 +153,7 @@ func (e *SharedBMCs) list() (before map[uint64][]string) {
 	return before
 }
 
-// tell lists them anew and tells of each node that has got others beside it, or lost some.
+// tell lists them again and tells of each node that has got others beside it, or lost some.
 func (e *SharedBMCs) tell() {
 	before := e.list()
 	if e.Told == nil {

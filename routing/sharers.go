@@ -9,7 +9,7 @@ import "ferrite/cluster"
 // to its part of them. Nodes are spread over the conductors of their group alike, and so are the nodes of a subnet; the conductors
 // of other groups have BMCs of their own.
 //
-// Who comes and goes is seen by each conductor a moment sooner or later, and for that moment their parts may come to more than the
+// A member that comes and goes is seen by each conductor a moment sooner or later, and for that moment their parts may come to more than the
 // whole. That is no harm: readings change nothing and need no fence (S9, S10 are about commands).
 
 // Sharers is by how many a conductor divides the rates: itself, and the others of its group that may have nodes. One without contact

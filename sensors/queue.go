@@ -9,7 +9,7 @@ import (
 	"ferrite/node"
 )
 
-// queue is the machines that a round of sensor readings has yet to read, by the network that their BMCs are in. Whoever is free
+// queue is the machines that a round of sensor readings has yet to read, by the network that their BMCs are in. A worker that is free
 // goes where the fewest are: a rack whose BMCs have all just died, each of which holds its reader for seconds, does not keep
 // the others waiting.
 type queue struct {

@@ -105,7 +105,7 @@ func TestWhoseSensorsAreRead(t *testing.T) {
 	}
 }
 
-// TestARoundThatTakesTooLong: who was not reached comes first in the next round.
+// TestARoundThatTakesTooLong: a node that was not reached comes first in the next round.
 func TestARoundThatTakesTooLong(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var names []string

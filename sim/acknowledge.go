@@ -3,7 +3,7 @@
 
 package sim
 
-// acknowledge is the boot option "boot info acknowledge" (IPMI 28.13, parameter 4): who sets a boot device writes ones, and
+// acknowledge is the boot option "boot info acknowledge" (IPMI 28.13, parameter 4): a client that sets a boot device writes ones, and
 // each party that has used it, the BIOS first, clears its bit.
 type acknowledge struct {
 	bits    byte

@@ -126,7 +126,7 @@ func (b *BMC) rakp1(p, out []byte) int {
 	case role&0xf > s.maxPriv:
 		return refuse(statusRoleTooHigh)
 	}
-	// Each request gets a random number of its own, as from OpenBMC: who sends it again because the answer is late, and then goes on
+	// Each request gets a random number of its own, as from OpenBMC: a client that sends it again because the answer is late, and then goes on
 	// from that answer, has a number that is void.
 	copy(s.rc[:], p[8:24])
 	s.role, s.user = role, append([]byte{}, user...)

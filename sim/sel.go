@@ -45,7 +45,7 @@ func (b *BMC) selCommand(s *session, cmd byte, d, out []byte) (byte, int) {
 			return ccReservation, 0
 		case d[5] == 0xaa:
 			b.sel = nil
-			out[0] = 0 // under way: who asks for the state learns that it is done
+			out[0] = 0 // under way: a client that asks for the state learns that it is done
 			return ok, 1
 		}
 		out[0] = 1

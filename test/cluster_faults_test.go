@@ -194,7 +194,7 @@ func (w *crew) lostAnswers(x *client) (n int) {
 	return n
 }
 
-// TestClusterRollingRestart ends one conductor after the other by SIGTERM under writers. No change fails: who is refused the
+// TestClusterRollingRestart ends one conductor after the other by SIGTERM under writers. No change fails: a client that is refused the
 // connection asks another one (S4).
 func TestClusterRollingRestart(t *testing.T) {
 	t.Parallel()

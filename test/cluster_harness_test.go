@@ -205,7 +205,7 @@ func (e *ensemble) ask(method, path string, body any) (code int, doc map[string]
 	for try, i := range rand.Perm(len(e.all)) {
 		var header http.Header
 		code, doc, header, err = e.do(e.all[i], method, path, body, nil)
-		if err == nil && header.Get("Ferrite-Stale") != "" { // R4: who wants to know how things are now asks on
+		if err == nil && header.Get("Ferrite-Stale") != "" { // R4: a client that wants to know how things are now asks on
 			err = errors.New("the answer may be old")
 		}
 		again := unsent(err) || method == http.MethodGet && (err != nil || code == http.StatusServiceUnavailable)

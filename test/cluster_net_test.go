@@ -40,7 +40,7 @@ func inOwnNet(t *testing.T) bool {
 		t.Logf("%s: no network namespaces, partitions are made by a switch in the transports", switchVariable)
 		return false
 	}
-	var own []string // who is not root may be it in a user namespace
+	var own []string // a user who is not root may be it in a user namespace
 	for _, own = range [][]string{{"-n", "-m"}, {"-r", "-n", "-m"}} {
 		if out, err := exec.Command("unshare", append(own, "ip", "link", "add", "name", "probe0", "type", "bridge")...).CombinedOutput(); err != nil { //nolint:gosec // our own words
 			t.Logf("unshare %v: %v %s", own, err, out)

@@ -189,7 +189,7 @@ func (p *play) ended(i int, place string) {
 	if !d.fake {
 		want := d.sent
 		if d.name == "nmi" && place == "before-send" {
-			want = "" // who comes next cannot know (S12)
+			want = "" // the conductor that comes next cannot know (S12)
 		}
 		if got := strings.Join(p.farm.commands(p.bmc[i])[len(p.sent[i]):], ", "); got != want {
 			t.Errorf("%s: the BMC was sent %q, wanted %q", d.name, got, want)

@@ -228,7 +228,7 @@ func (o *operators) epoch(m *machine) (uint64, bool) {
 }
 
 // judge finds for each new command a reign in which its sender owned the node, none before that of the command before it:
-// who has lost a node sends nothing once its new owner has (S1, S9, S10, S11). upTo is an epoch that was read after them.
+// a conductor that has lost a node sends nothing once its new owner has (S1, S9, S10, S11). upTo is an epoch that was read after them.
 func (o *operators) judge(m *machine, upTo uint64) {
 	if o.net == nil {
 		return

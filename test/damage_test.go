@@ -111,7 +111,7 @@ func TestReadOnlyFolder(t *testing.T) {
 	s.refused("read-only file system", s.dir)
 }
 
-// TestTooFullForANewFolder starts anew on disks that are too small from the first byte on.
+// TestTooFullForANewFolder starts afresh on disks that are too small from the first byte on.
 func TestTooFullForANewFolder(t *testing.T) { // R4
 	t.Parallel()
 	for _, size := range []string{"1m", "20m", "100m"} {

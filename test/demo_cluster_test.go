@@ -13,7 +13,7 @@ import (
 	"testing"
 )
 
-// A demo with several conductors: one that is killed from elsewhere is told of, a demo that is killed itself leaves no
+// A demo with several conductors: one that is killed from elsewhere is reported, a demo that is killed itself leaves no
 // process, and one that is interrupted leaves no folder either.
 func TestDemoOfSeveralConductors(t *testing.T) {
 	t.Parallel()

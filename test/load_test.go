@@ -148,7 +148,7 @@ func TestLoad(t *testing.T) {
 	after := s.p.rss()
 	slices.Sort(among)
 	t.Logf("changes answered while a read was under way: p50 %d, p99 %d, most %d; %d reads met a full queue", among[len(among)/2], among[len(among)*99/100], among[len(among)-1], full)
-	// Whoever is served in turn waits for each of the others about once; seconds say nothing on a busy machine.
+	// A client that is served in turn waits for each of the others about once; seconds say nothing on a busy machine.
 	if p99 := among[len(among)*99/100]; p99 > 8*writers || full < len(among)/10 {
 		t.Errorf("of %d reads %d met a full queue, and %d changes were answered during the slowest but one in a hundred; wanted a tenth, and at most %d", len(among), full, p99, 8*writers)
 	}

@@ -592,7 +592,7 @@ func TestOutboxBound(t *testing.T) {
 	}
 }
 
-// What was sent is kept for replay, through a restart; publishing it again doubles nothing for who drops by Ferrite-Rev.
+// What was sent is kept for replay, through a restart; publishing it again doubles nothing for a subscriber that drops by Ferrite-Rev.
 func TestReplay(t *testing.T) {
 	s := newSite(t)
 	c := newConsumer(t, "nats://"+s.nats)

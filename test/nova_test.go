@@ -230,7 +230,7 @@ func TestNovaHearsAfterKill9(t *testing.T) {
 	}
 }
 
-// The conductor is killed in the middle of switching, before or after the machine has obeyed: whoever ends the operation
+// The conductor is killed in the middle of switching, before or after the machine has obeyed: the conductor that ends the operation
 // after the restart, Nova is told.
 func TestNovaHearsOfWhatARestartEnded(t *testing.T) { // N3, S8
 	t.Parallel() // it waits for old permits to end (S11)

@@ -153,7 +153,7 @@ func lost(at string, was, is any) (out []string) {
 	return nil
 }
 
-// same compares with what the released version itself told of the same data. RELEASED_BIN=its binary writes that anew. What goes
+// same compares with what the released version itself told of the same data. RELEASED_BIN=its binary writes that again. What goes
 // on when the data is opened, like a console that is restored, ends first.
 func same(t *testing.T, file string, look func() map[string]any) {
 	t.Helper()

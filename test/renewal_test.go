@@ -109,7 +109,7 @@ func (s *site) flag(name string) string {
 	return ""
 }
 
-// All certificates, their authority included, are exchanged while the conductors run: what is connected anew afterwards, log,
+// All certificates, their authority included, are exchanged while the conductors run: what is connected again afterwards, log,
 // requests and notifications, trusts the new ones alone.
 func TestCertificatesAreRenewedWithoutARestart(t *testing.T) {
 	t.Parallel()
@@ -162,7 +162,7 @@ func TestCertificatesAreRenewedWithoutARestart(t *testing.T) {
 	})
 }
 
-// A certificate that the others would refuse is not taken, the log says why, and the one of before goes on.
+// A certificate that the others would refuse is not taken, the log says why, and the previous one goes on.
 func TestACertificateThatIsNoGoodIsNotTaken(t *testing.T) {
 	t.Parallel()
 	ca, other := newAuthority(t), newAuthority(t)

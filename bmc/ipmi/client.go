@@ -42,7 +42,7 @@ type Client struct {
 	*engine.Engine
 	cfg     Config
 	quirks  map[string]rmcp.Quirk // by vendor
-	sensors repositories          // what BMCs have told of their sensors
+	sensors repositories          // what BMCs have reported about their sensors
 }
 
 // Stats are the figures of a client's engine.

@@ -46,7 +46,7 @@ func (d driver) Identify(ctx context.Context, n *node.Node, span time.Duration, 
 	}
 	data := []byte{byte((span + time.Second - 1) / time.Second)} // rounded up: a part of a second is not "off"
 	if span < 0 {
-		data = []byte{0xff, 1} // who does not know the second byte lights it for as long as can be
+		data = []byte{0xff, 1} // a BMC that does not know the second byte lights it for as long as can be
 	}
 	_, err := d.send(ctx, n, "chassis identify", &engine.Call{Priv: rmcp.PrivOperator, Mutating: true, Permit: p}, rmcp.Request{NetFn: rmcp.NetChassis, Cmd: cmdChassisIdentify, Data: data})
 	return err

@@ -330,7 +330,7 @@ func onlySuite3(t *testing.T, e *Client, f *sim.Fleet) {
 	if n := e.Stats().Handshakes; n != 2 {
 		t.Errorf("%d handshakes: wanted one for each suite", n)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second) // who says that it has no free session slot is asked again later
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second) // a BMC that says that it has no free session slot is asked again later
 	defer cancel()
 	_, err := e.Driver().Power.PowerState(ctx, at(f.Addr(0), "ipmi_cipher_suite", 17))
 	if b := new(bmc.Error); !asBMC(err, &b) || !strings.Contains(err.Error(), "ipmi_cipher_suite") {

@@ -61,7 +61,7 @@ func parseTable(text string) map[string]rmcp.Quirk {
 	return out
 }
 
-// parseQuirks reads names; one with "+" is added to those of before and one with "-" taken away, others stand for
+// parseQuirks reads names; one with "+" is added to the earlier ones and one with "-" taken away, others stand for
 // themselves alone.
 func parseQuirks(names []string, before rmcp.Quirk) (rmcp.Quirk, error) {
 	var q rmcp.Quirk

@@ -192,7 +192,7 @@ func (r *sdrReader) whole(id uint16, careful bool) (next uint16, record []byte, 
 			return 0, nil, fmt.Errorf("%w: a reservation has %d bytes: wanted 2", errNonsense, len(d))
 		case err == nil:
 			r.reservation = binary.LittleEndian.Uint16(d)
-		case !told(err): // who gives no reservations needs none
+		case !told(err): // a BMC that gives no reservations needs none
 			return 0, nil, err
 		}
 		r.reserved = true

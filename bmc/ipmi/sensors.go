@@ -26,7 +26,7 @@ const (
 	cmdSensorReading = 0x2d
 )
 
-// repositories remember what BMCs told of their sensors, so that a round of readings asks for readings alone. Machines
+// repositories remember what BMCs reported about their sensors, so that a round of readings asks for readings alone. Machines
 // that tell the same share it.
 type repositories struct {
 	mu  sync.Mutex // guards by
@@ -87,7 +87,7 @@ func (m *repositories) put(k engine.BMC, r remembered) {
 	m.by[k] = r
 }
 
-// spareBusy is how often all commands of a round together are tried again while the BMC is busy: who is busy with everything is told
+// spareBusy is how often all commands of a round together are tried again while the BMC is busy: a BMC that is busy with everything is told
 // as such soon.
 const spareBusy = 8
 

@@ -168,7 +168,7 @@ func TestOneBadEventIsOneMissingLine(t *testing.T) {
 			}
 		}, "01234", "", nil},
 		{"the first one names itself as the last", names(0, lastRecord), "01234", "", nil},
-		{"the newest one is told as such alone", func(l *logbook) { // as where a ring of events begins anew
+		{"the newest one is told as such alone", func(l *logbook) { // as where a ring of events begins afresh
 			l.next = func(i int) uint16 { return [...]uint16{1, 2, 3, 0, lastRecord}[i] }
 			l.hidden = true
 		}, "01234", "", nil},

@@ -55,7 +55,7 @@ func TestEveryCommandAsksTheSameAPI(t *testing.T) {
 	}
 }
 
-// Who has not named the certificate's authority is told how.
+// A user who has not named the certificate's authority is told how.
 func TestUnknownAuthorityIsExplained(t *testing.T) {
 	s := httptest.NewUnstartedServer(http.NotFoundHandler())
 	s.Config.ErrorLog = log.New(io.Discard, "", 0)

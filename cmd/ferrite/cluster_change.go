@@ -230,7 +230,7 @@ lives is not evicted: stop it first. An eviction that failed half-way is finishe
 	return c
 }
 
-// sure asks before something that cannot be undone. Who cannot be asked must have said --yes.
+// sure asks before something that cannot be undone. A user who cannot be asked must have said --yes.
 func sure(c *cobra.Command, yes bool, question string) error {
 	if yes {
 		return nil

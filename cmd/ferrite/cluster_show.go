@@ -119,7 +119,7 @@ func capital(s string) string {
 	return strings.ToUpper(s[:1]) + s[1:]
 }
 
-// watch shows the members anew again and again.
+// watch shows the members afresh again and again.
 func (w *crew) watch(c *cobra.Command, every time.Duration) error {
 	out := c.OutOrStdout()
 	_, _, live := terminal(out)

@@ -164,7 +164,7 @@ func TestMembersWithoutQuorumFail(t *testing.T) {
 	wantLine(t, "cluster members -o json", 1, `"quorum": false`)
 }
 
-// Who waits for a conductor hears what is missing, and by the exit code whether it has come.
+// A user who waits for a conductor hears what is missing, and by the exit code whether it has come.
 func TestWaitForConductors(t *testing.T) {
 	f, _ := newFakeCluster(t, 3)
 	wantLine(t, "cluster wait", 0, "c1, c2, c3 are there, after")
@@ -223,7 +223,7 @@ func TestMemberChanges(t *testing.T) {
 	}
 }
 
-// Who was asked may go away: the others, of whom it told, are asked then.
+// The conductor that was asked may go away: the others, of whom it told, are asked then.
 func TestAnyConductorWillDo(t *testing.T) {
 	_, all := newFakeCluster(t, 2)
 	w := newCrew(&apiFlags{url: all[0].url})

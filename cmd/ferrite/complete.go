@@ -18,7 +18,7 @@ import (
 	"ferrite/node"
 )
 
-// Bounds of what the shell's Tab asks a conductor: who types does not wait longer, nor read more names.
+// Bounds of what the shell's Tab asks a conductor: a user who types does not wait longer, nor read more names.
 const (
 	completeTime  = 2 * time.Second
 	completeNames = 500

@@ -242,7 +242,7 @@ func (c *demoCluster) measure(ctx context.Context, dead *demoMember, nodes int, 
 	}
 }
 
-// struck is told of a conductor that somebody else has killed.
+// struck is called for a conductor that somebody else has killed.
 func (c *demoCluster) struck(m *demoMember) {
 	c.mu.Lock()
 	ending := c.ending
@@ -283,7 +283,7 @@ func (c *demoCluster) end() {
 	}
 }
 
-// ended is told of a conductor's end that nobody asked for.
+// ended is called for a conductor's end that nobody asked for.
 func (c *demoCluster) ended(m *demoMember, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

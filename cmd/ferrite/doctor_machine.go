@@ -220,7 +220,7 @@ func (e *examination) nats() {
 	}
 }
 
-// natsInfo is what a NATS server says to whoever connects.
+// natsInfo is what a NATS server says to a client that connects.
 type natsInfo struct {
 	Version   string `json:"version"`
 	Auth      bool   `json:"auth_required"`

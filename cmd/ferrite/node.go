@@ -162,7 +162,7 @@ func oneNode(c *cobra.Command, args []string) error {
 // manyNodes is how many nodes may be changed without being asked.
 const manyNodes = 50
 
-// confirm asks before many nodes are changed. Who cannot be asked must have said yes.
+// confirm asks before many nodes are changed. A user who cannot be asked must have said yes.
 func confirm(c *cobra.Command, what string, names []string, yes bool) error {
 	if len(names) <= manyNodes || yes {
 		return nil

@@ -31,7 +31,7 @@ const sumsMost = 4 << 20
 // imageAnswers is how long a server may take to begin an answer.
 const imageAnswers = 20 * time.Second
 
-// findImage learns what nodes must be told of an image: its sum, which is read or computed if none is given, and its format. What it does
+// findImage learns what nodes must know of an image: its sum, which is read or computed if none is given, and its format. What it does
 // is told to log.
 func findImage(ctx context.Context, log io.Writer, source, checksum string) (diskImage, error) {
 	i := diskImage{url: source, format: "raw"}

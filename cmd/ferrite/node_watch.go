@@ -67,7 +67,7 @@ func redraw(out io.Writer, every time.Duration, body, hint string) error {
 	return err
 }
 
-// watchNode shows a node anew again and again; off a terminal it prints it and then each field that changes.
+// watchNode shows a node afresh again and again; off a terminal it prints it and then each field that changes.
 func (a *apiFlags) watchNode(c *cobra.Command, api *client.Client, ident string, every time.Duration, all bool) error {
 	out := c.OutOrStdout()
 	var was item
@@ -105,7 +105,7 @@ func (a *apiFlags) watchNode(c *cobra.Command, api *client.Client, ident string,
 	})
 }
 
-// news are lines about nodes that are waited for: one when what is told of a node is not what was told before.
+// news are lines about nodes that are waited for: one when what is shown of a node is not what was shown before.
 type news struct {
 	mu   sync.Mutex // guards the fields below
 	w    io.Writer  // nil = nobody reads it
@@ -147,7 +147,7 @@ func (n *news) saw(name string, x *client.Node) {
 // errWatchForm refuses --watch for programs.
 var errWatchForm = usageError{errors.New("--watch goes with -o table only")}
 
-// follow shows the list anew again and again; off a terminal it prints changes.
+// follow shows the list afresh again and again; off a terminal it prints changes.
 func (l *listing) follow(c *cobra.Command) error {
 	out := c.OutOrStdout()
 	known := map[string]string{} // state by name

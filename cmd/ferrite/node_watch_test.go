@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// Who names nodes is told which of them are not there; the others are printed, and what is hidden by a filter is there.
+// A user who names nodes is told which of them are not there; the others are printed, and what is hidden by a filter is there.
 func TestNodeListNamesWhatIsNotThere(t *testing.T) {
 	f := newFakeAPI(t, 12)
 	f.power[1] = "power on"

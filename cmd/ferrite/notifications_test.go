@@ -111,7 +111,7 @@ func TestTailNamesWhatItMissed(t *testing.T) {
 	}
 }
 
-// After a crash notifications come again, and old ones may be published anew: each is printed once, and a replay begins behind the newest.
+// After a crash notifications come again, and old ones may be published afresh: each is printed once, and a replay begins behind the newest.
 func TestTailPrintsEachOnce(t *testing.T) {
 	s := natsAt(t, "127.0.0.1:0")
 	root, errs, out := newRoot(), &speech{}, &bytes.Buffer{}
@@ -141,7 +141,7 @@ func TestTailPrintsEachOnce(t *testing.T) {
 	}
 }
 
-// Who ends while the line is broken is told what was missed, too.
+// A subscriber that ends while the line is broken is told what was missed, too.
 func TestTailNamesWhatItMissedAtItsEnd(t *testing.T) {
 	s := natsAt(t, "127.0.0.1:0")
 	ctx, cancel := context.WithCancel(t.Context())

@@ -120,7 +120,7 @@ func TestPackageScripts(t *testing.T) {
 	}
 }
 
-// TestPackageHasThePagesThatAreNamed: whoever is sent to a page by a message or by another page finds it installed.
+// TestPackageHasThePagesThatAreNamed: a user who is sent to a page by a message or by another page finds it installed.
 func TestPackageHasThePagesThatAreNamed(t *testing.T) {
 	b, err := os.ReadFile("../../packaging/nfpm.yaml")
 	if err != nil {

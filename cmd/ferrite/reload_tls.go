@@ -15,7 +15,7 @@ import (
 	"ferrite/internal/textfile"
 )
 
-// followed is what is made of some files, and made anew when they change. While they are no good (half written, the key of
+// followed is what is made of some files, and made again when they change. While they are no good (half written, the key of
 // another, not valid yet) the old one stays in force, and they are tried again.
 type followed[T any] struct {
 	what  string                          // they are, for the log

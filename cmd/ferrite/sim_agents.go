@@ -62,7 +62,7 @@ func (a *simAgents) check(f *pflag.FlagSet, seed int64) error {
 	return a.cfg.Validate()
 }
 
-// shares reads a flag like slow=0.1,lossy=0.05. Who takes them checks names and shares.
+// shares reads a flag like slow=0.1,lossy=0.05. The caller checks names and shares.
 func shares[F ~string](flag string, in map[string]string) (map[F]float64, error) {
 	out := map[F]float64{}
 	for name, text := range in {

@@ -14,7 +14,7 @@ import (
 	"ferrite/routing"
 )
 
-// survival says in a sentence what may be lost (L5). Who is mute runs, but does not answer for its log.
+// survival says in a sentence what may be lost (L5). A member that is mute runs, but does not answer for its log.
 func survival(quorum bool, voters, answering, others, mute []string) string {
 	needed := len(voters)/2 + 1
 	spare := len(answering) - needed

@@ -62,7 +62,7 @@ func (c Conductor) SetState(_ context.Context, state string) error {
 	return nil
 }
 
-// Evict takes a member that is gone out of the log and off the list of conductors. Who is on the list only, because an
+// Evict takes a member that is gone out of the log and off the list of conductors. A member that is on the list only, because an
 // earlier eviction came no further, is taken off it.
 func (c Conductor) Evict(ctx context.Context, name string) error {
 	log, ok := c.Store.(*raftstore.Store)

@@ -15,9 +15,9 @@
 //
 // # What a caller must keep to
 //
-// Ask for the list before a command is told anew whose outcome got lost. Wait once at most for a command: the agent has ten
+// Ask for the list before a command is told again whose outcome got lost. Wait once at most for a command: the agent has ten
 // threads, and a wait that was given up holds one until the command ends. A command whose token was refused is not to be
-// sent again before the node's record was read anew.
+// sent again before the node's record was read afresh.
 //
 // # Concurrency
 //

@@ -130,7 +130,7 @@ func (h Handler) file(w http.ResponseWriter, r *http.Request, node, signature st
 func script(w http.ResponseWriter, text string) {
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.Header().Set("Cache-Control", "no-store")
-	_, _ = w.Write([]byte(text)) // who has gone asks again
+	_, _ = w.Write([]byte(text)) // a caller that has gone asks again
 }
 
 func host(r *http.Request) string {

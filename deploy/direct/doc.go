@@ -16,6 +16,6 @@
 //
 // # Failure
 //
-// Whoever goes on with a step that a lost conductor may have begun asks the agent first, which remembers what it was told. Where it
+// A conductor that goes on with a step that a lost conductor may have begun asks the agent first, which remembers what it was told. Where it
 // cannot tell any more, steps that may be repeated are; the others end with an error that is Unknown.
 package direct

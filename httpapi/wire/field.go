@@ -119,7 +119,7 @@ func (f Field[T]) check(ok func(val any) error) Field[T] {
 	return f
 }
 
-// caseless takes text in lower case, as it is stored: who compares it before that meets no other spelling.
+// caseless takes text in lower case, as it is stored: a caller that compares it before that meets no other spelling.
 func (f Field[T]) caseless(p func(*T) *string) Field[T] {
 	set := f.Set
 	f.Set = func(x *T, val any) error {

@@ -38,7 +38,7 @@ func TestFieldsHoldTheSettingsThatTheyName(t *testing.T) {
 	}
 }
 
-// TestDefaultsAreNobodysToChange: who writes into a list that is a default changes his own.
+// TestDefaultsAreNobodysToChange: a caller that writes into a list that is a default changes his own.
 func TestDefaultsAreNobodysToChange(t *testing.T) {
 	Defaults(part{}).Topics[0] = "mine"
 	if b := Defaults(part{}); b.Topics[0] != "ironic_versioned_notifications" || !b.Clean || b.Waiting.Most == 0 {

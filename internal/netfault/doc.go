@@ -9,7 +9,7 @@
 //	s, err := cut.Follow("127.78.0.1", "/run/cuts", log) // this host; the file has a line "FROM TO" for each cut direction
 //	c, err := s.Dial(ctx, "127.78.0.2:7947")             // instead of net.Dial
 //	if s.Lost("127.78.0.2:7946") { return }              // before a datagram is sent
-//	at, err := s.Relay("127.78.0.2:4248")                // for who dials by itself: dialling at leads there
+//	at, err := s.Relay("127.78.0.2:4248")                // for a caller that dials by itself: dialling at leads there
 //
 // It is for tests, and no part of a normal ferrite: only a build with -tags cuttable has it (docs/adr/0014-switch-in-the-cables.md).
 //

@@ -63,7 +63,7 @@ type sys struct {
 	sendFn  func(uintptr)
 }
 
-// setup takes the socket over from package net, whose poller would be told of each datagram (see Gate).
+// setup takes the socket over from package net, whose poller would be woken by each datagram (see Gate).
 func (c *Conn) setup(u *net.UDPConn, o Options) error {
 	raw, err := u.SyscallConn()
 	if err != nil {

@@ -13,7 +13,7 @@
 //
 // On Linux it uses recvmmsg and sendmmsg (about half the CPU of one system call a datagram); elsewhere the
 // portable calls of package net. IPv4 alone gets batches; other addresses go one by one. A Gate (Linux) is how it waits, and
-// how others wait for a socket of their own, without the runtime being told of every datagram.
+// how others wait for a socket of their own, without the runtime being woken by every datagram.
 //
 // # Concurrency
 //

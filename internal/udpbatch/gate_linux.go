@@ -17,7 +17,7 @@ import (
 
 // Gate is where a goroutine waits for a socket that the runtime's poller does not know.
 //
-// The runtime asks the kernel to be told of every datagram that such a socket receives and of every one that has left it, and the
+// The runtime asks the kernel to be woken by every datagram that such a socket receives and of every one that has left it, and the
 // kernel wakes a thread for it, whether a goroutine waits or not. With datagrams of a few dozen bytes that is an eighth of what
 // they cost (epoll(7): EPOLLOUT of a socket is raised by each datagram sent). A Gate holds the socket in an epoll set of its own,
 // only while somebody waits and only for what arrives; the runtime watches that set.

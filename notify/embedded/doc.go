@@ -10,7 +10,7 @@
 //	fmt.Println(s.ClientURL())                          // nats://127.0.0.1:4222, for consumers
 //	bus, err := notify.Connect(notify.Link{InProcess: s}) // for ourselves
 //
-// It is NATS core only: nothing is stored, whoever does not listen misses the message. The outbox in ferrite's log is
+// It is NATS core only: nothing is stored, a subscriber that does not listen misses the message. The outbox in ferrite's log is
 // the memory; a consumer that needs its own uses an external NATS with JetStream.
 //
 // # Concurrency

@@ -54,7 +54,7 @@ func (s *Server) Routes(to []string) error {
 }
 
 // SetSecrets makes secret the one that this server signs in with at others; it and the further ones are taken from them. Routes
-// are made anew when the first has changed: for a moment, what is published at one server does not come to the others.
+// are made again when the first has changed: for a moment, what is published at one server does not come to the others.
 func (s *Server) SetSecrets(secret string, also ...string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -30,7 +30,7 @@ type Config struct {
 	Listen string // host:port; port 0 = any free one, "" = DefaultListen
 	Name   string // server name shown to clients, "" = one that NATS makes up
 	Logger *slog.Logger
-	Users  []User // who may listen, and nothing else; none = whoever reaches the server may listen and publish
+	Users  []User // who may listen, and nothing else; none = any client that reaches the server may listen and publish
 
 	// Cluster is host:port for routes to other servers; "" = none. Secret is what they sign in with, Secrets are further ones
 	// that are taken from others, TLS is what they speak.

@@ -54,7 +54,7 @@ func admit(o *server.Options, users []User) (password string, err error) {
 	return password, nil
 }
 
-// Login is what a client in this process signs in with, to publish; no user where whoever reaches the server may.
+// Login is what a client in this process signs in with, to publish; no user where any client that reaches the server may.
 func (s *Server) Login() (user, password string) {
 	if s.password == "" {
 		return "", ""

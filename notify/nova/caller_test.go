@@ -286,7 +286,7 @@ func TestNovaIsFoundWhereverTheCataloguePoints(t *testing.T) {
 		{"/v2/0af3", "/", versions("", ""), "/v2.1"},
 		{"/", "/", versions("2.72", ""), ""},
 		{"/", "/", `{"versions": [{"id": "v2.0"}]}`, ""},
-		{"/compute", "/compute/", "<html>", "/compute"}, // who lists no versions is taken at the catalogue's word
+		{"/compute", "/compute/", "<html>", "/compute"}, // a service that lists no versions is taken at the catalogue's word
 		{"/compute", "/", versions("2.96", ""), "/compute"},
 	} {
 		o := newOpenStack(t)

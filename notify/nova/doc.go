@@ -17,7 +17,7 @@
 //	err = notify.New(notify.Config{Feed: feed, Bus: caller, Takes: nova.Takes, Logger: log}).Run(ctx)
 //
 // What waits is sent in one request, the newest state of each server only: a server that was switched twice while Nova
-// was away is told of once. A request of one event bears the id of the request that caused it, as Ironic's global request
+// was away is reported once. A request of one event bears the id of the request that caused it, as Ironic's global request
 // id; one of several bears an id of its own.
 //
 // # Concurrency

@@ -81,7 +81,7 @@ func (c *Caller) discover(ctx context.Context, root *url.URL, at string) (string
 		} `json:"versions"`
 	}
 	if listed := answer.status <= http.StatusMultipleChoices && json.Unmarshal(answer.body, &told) == nil; !listed {
-		return at, nil // who lists no versions is taken at the catalogue's word, as keystoneauth does
+		return at, nil // a service that lists no versions is taken at the catalogue's word, as keystoneauth does
 	}
 	for _, v := range told.Versions {
 		if v.ID != apiVersion {

@@ -22,7 +22,7 @@ import (
 	"ferrite/persistence/storetest"
 )
 
-// L1: a data folder of before keys had fingerprints is opened: state, log and key check.
+// L1: a data folder from before keys had fingerprints is opened: state, log and key check.
 func TestGoldenFolder(t *testing.T) {
 	dir := t.TempDir()
 	data, err := os.ReadFile("testdata/folder-v1.json")

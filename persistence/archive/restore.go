@@ -40,7 +40,7 @@ type RestoreConfig struct {
 	Keys [][]byte
 	// Settings replace those of the backup (L4).
 	Settings map[string][]byte
-	// Progress, if given, is told of each of the two rounds how many pairs of about so many are done.
+	// Progress, if given, hears in each of the two rounds how many pairs of about so many are done.
 	Progress func(round, done, about int)
 	Logger   *slog.Logger // nil = slog.Default
 }
@@ -52,9 +52,9 @@ type Restored struct {
 }
 
 // Restore makes a data folder of a backup (L5): all epochs are raised by 1000, revisions by a thousand million, and
-// notifications of before are not told again. The backup is read through once before anything is written: a wrong key,
+// earlier notifications are not told again. The backup is read through once before anything is written: a wrong key,
 // damage and records that do not fit are refused, and the folder is left as it was. Only a process that is killed leaves
-// part of a folder; Open refuses it, and a second Restore begins it anew.
+// part of a folder; Open refuses it, and a second Restore begins it again.
 func Restore(from io.ReadSeeker, cfg RestoreConfig) (*Restored, error) {
 	if cfg.Name == "" || len(cfg.Keys) == 0 {
 		return nil, errors.New("a restore needs the conductor's name and its cluster key")
@@ -236,7 +236,7 @@ func (t *transplant) pair(key, value []byte, set func(key, value []byte) error) 
 	case state.KeyApplied:
 		return t.put(set, key, binary.BigEndian.AppendUint64(nil, uint64(t.rev)))
 	case state.KeyEvent:
-		return nil // of before: its id would be another one now
+		return nil // from before: its id would be another one now
 	}
 	k, err := state.ParseRecordKey(key)
 	if err != nil {

@@ -37,7 +37,7 @@ func filled(t *testing.T, dir string, nodes int) *raftstore.Store {
 	return s
 }
 
-// L5: everything is there again, with epochs raised by 1000 and nothing of before told anew; and the log goes on.
+// L5: everything is there again, with epochs raised by 1000 and nothing earlier told afresh; and the log goes on.
 func TestRestore(t *testing.T) {
 	s := filled(t, t.TempDir(), 30)
 	was := s.Applied()
@@ -168,7 +168,7 @@ func TestRestoreRefuses(t *testing.T) {
 	}
 }
 
-// A folder that is not empty is never restored into; one whose restore was killed is not opened, and can be done anew.
+// A folder that is not empty is never restored into; one whose restore was killed is not opened, and can be done again.
 func TestRestoreFolders(t *testing.T) {
 	s := filled(t, t.TempDir(), 3)
 	data := storetest.Backup(t, s)

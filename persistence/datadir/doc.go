@@ -15,7 +15,7 @@
 //
 // # Concurrency
 //
-// One process at a time holds the folder, by LOCK. Within it, all functions may be called from any goroutine; who changes a file is
+// One process at a time holds the folder, by LOCK. Within it, all functions may be called from any goroutine; a caller that changes a file is
 // its only writer.
 //
 // # Failure

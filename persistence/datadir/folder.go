@@ -133,14 +133,14 @@ func (d Folder) Sync() error {
 	}
 	err := SyncDir(filepath.Dir(filepath.Clean(string(d))))
 	if errors.Is(err, fs.ErrPermission) {
-		return nil // who may not read the folder above did not make this one just now
+		return nil // a process that may not read the folder above did not make this one just now
 	}
 	return err
 }
 
 // LastWritten is when an entry was written into the log last, by this machine's clock; zero = there is none.
 func (d Folder) LastWritten() (last time.Time) {
-	entries, _ := os.ReadDir(d.Log()) // what cannot be read is told by who opens it
+	entries, _ := os.ReadDir(d.Log()) // what cannot be read is told by the part that opens it
 	for _, e := range entries {
 		if info, err := e.Info(); err == nil && strings.HasSuffix(e.Name(), LogSuffix) && info.ModTime().After(last) {
 			last = info.ModTime()

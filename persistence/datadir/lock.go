@@ -44,7 +44,7 @@ func (c *Claim) Release() error {
 	return err
 }
 
-// Use gives the lock of a folder to who opens the log in it: that of Take, or, without a claim, a new one.
+// Use gives the lock of a folder to the part that opens the log in it: that of Take, or, without a claim, a new one.
 func (c *Claim) Use(dir string) (*os.File, error) {
 	if c == nil || c.lock == nil {
 		return Lock(dir)

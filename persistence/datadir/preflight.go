@@ -63,7 +63,7 @@ func (k Disk) Check() error {
 	}
 	free, err := k.Space()
 	if err != nil {
-		return nil //nolint:nilerr // who looks at it again and again tells of it
+		return nil //nolint:nilerr // the part that looks at it again and again tells of it
 	}
 	_, err = os.Lstat(Folder(k.Dir).Current())
 	if err == nil && free < roomForOld {

@@ -136,7 +136,7 @@ func (m *metaStore) note(changing bool) error {
 	return m.sums.Sync()
 }
 
-// check holds the file against its sum. A folder of before, or one that an older ferrite has written meanwhile, has none
+// check holds the file against its sum. An old folder, or one that an older ferrite has written meanwhile, has none
 // that fits; a note that is itself not whole says nothing.
 func (m *metaStore) check() error {
 	data, err := os.ReadFile(m.file())

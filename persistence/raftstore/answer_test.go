@@ -36,7 +36,7 @@ func (t heldTx) Commit() error {
 	return t.Tx.Commit()
 }
 
-// A write is answered, and read, before the storage has it; whoever reads the storage itself waits; and if the process
+// A write is answered, and read, before the storage has it; a caller that reads the storage itself waits; and if the process
 // dies before, the log has it.
 func TestAnAnswerNeedsNoStorage(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "data")

@@ -58,7 +58,7 @@ func (ms *Members) refuseDiverged(ctx context.Context, st MemberStatus) bool {
 		return false
 	}
 	why += ": their logs went different ways, as after a recovery; stop " + st.Name + ", move its data folder away and start it with an empty one"
-	if ms.s.said.anew(st.Name + why) {
+	if ms.s.logged.due(st.Name + why) {
 		ms.s.log.Error("a conductor is refused: its log is another one", "name", st.Name, "id", st.ID, "reason", why)
 	}
 	ms.turnAway(ctx, st.Name, why)

@@ -128,7 +128,7 @@ func (s *Store) dialLeader(d *dialing) {
 	}
 	switch {
 	case err != nil:
-		if trouble := (*unsafe)(nil); errors.As(err, &trouble) && s.said.anew(d.to+trouble.text) {
+		if trouble := (*unsafe)(nil); errors.As(err, &trouble) && s.logged.due(d.to+trouble.text) {
 			s.log.Warn("the log's leader cannot be spoken with", "leader", d.to, "reason", trouble.text)
 		}
 		s.log.Debug("the log's leader does not answer", "leader", d.to, "err", err)
@@ -139,7 +139,7 @@ func (s *Store) dialLeader(d *dialing) {
 	}
 }
 
-// follow lets go of the line to a member that leads no more: who has handed the log over still answers what it was asked, so
+// follow lets go of the line to a member that leads no more: a member that has handed the log over still answers what it was asked, so
 // that it is asked of the new leader; nobody waits for one that is silent.
 func (s *Store) follow() {
 	_, id := s.raft.LeaderWithID()
@@ -270,7 +270,7 @@ func (s *Store) joinLog(servers []raft.Server) error {
 		case <-s.cfg.Net.Stop:
 			return fmt.Errorf("the log: stopped while waiting for it: %s", s.Members.WaitsFor())
 		case <-tell.C:
-			if why := s.Members.WaitsFor(); s.said.anew(why) {
+			if why := s.Members.WaitsFor(); s.logged.due(why) {
 				s.log.Warn("waiting for the log", "for", why)
 			}
 		case <-time.After(20 * time.Millisecond):

@@ -267,7 +267,7 @@ func TestRotateTogetherRefuses(t *testing.T) {
 }
 
 // A member that cannot take part holds the rotation up, and says what it needs; nothing is sealed with a key that not all have.
-// Who was away in the middle comes back with either key; who is away may not be forgotten when the old key is dropped.
+// A member that was away in the middle comes back with either key; a member that is away may not be forgotten when the old key is dropped.
 func TestRotateTogetherGoesOn(t *testing.T) {
 	c := newCrowd(t)
 	all := c.threeWith(testKey, newKey)
@@ -340,7 +340,7 @@ func TestRotateTogetherGoesOn(t *testing.T) {
 			t.Errorf("%d of 12 secrets are sealed with the new key", n)
 		}
 	}
-	// Who has only the old key is refused by both sides.
+	// A member that has only the old key is refused by both sides.
 	s, err := raftstore.Open(func() raftstore.Config {
 		cfg := c.withKeys("c5", false, testKey)
 		stop := make(chan struct{})

@@ -219,7 +219,7 @@ func (kr *Keyring) turnLead(ctx context.Context, t turnRecord, rev node.Rev) err
 	return kr.turnTo(ctx, t, rev)
 }
 
-// sealAll seals anew until nothing is left that another key than the first one sealed.
+// sealAll seals again until nothing is left that another key than the first one sealed.
 func (kr *Keyring) sealAll(ctx context.Context) error {
 	for {
 		n, err := kr.resealAll(ctx)

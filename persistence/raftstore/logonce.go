@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// sayings keeps what comes again and again from becoming as many lines: each text once, then once in a sayAgain at most.
-type sayings struct {
+// logOnce keeps what comes again and again from becoming as many lines: each text once, then once in a sayAgain at most.
+type logOnce struct {
 	mu sync.Mutex // guards at
 	at map[string]time.Time
 }
@@ -19,8 +19,8 @@ const (
 	maxSaid  = 256
 )
 
-// anew reports whether it is time to tell of this.
-func (t *sayings) anew(what string) bool {
+// due reports whether it is time to log this again.
+func (t *logOnce) due(what string) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if last, ok := t.at[what]; ok && time.Since(last) < sayAgain {

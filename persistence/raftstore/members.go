@@ -93,7 +93,7 @@ func (ms *Members) statusOf(ctx context.Context, name string) (MemberStatus, err
 	return st, json.Unmarshal(b, &st)
 }
 
-// atOnce is how many members are asked at once: who is silent holds up the others only when they are many.
+// atOnce is how many members are asked at once: a member that is silent holds up the others only when they are many.
 const atOnce = 16
 
 // statuses asks members how far they are; each gets a second, and one for the connection.

@@ -447,7 +447,7 @@ func hear(r io.Reader) string {
 	return fmt.Sprint(string(b), err)
 }
 
-// Who speaks another version of the log's protocol is refused by both sides, whoever calls, and both say which is to be upgraded.
+// A member that speaks another version of the log's protocol is refused by both sides, whoever calls, and both say which is to be upgraded.
 func TestAnOldVersionIsRefusedByBothSides(t *testing.T) { // L1
 	c := newCrowd(t)
 	c.join("c1", true)

@@ -285,7 +285,7 @@ func TestStateFromSnapshot(t *testing.T) {
 	}
 }
 
-// R5: a snapshot that is installed while readers work swaps in whole; watchers read everything anew.
+// R5: a snapshot that is installed while readers work swaps in whole; watchers read everything again.
 func TestInstallSnapshot(t *testing.T) {
 	s := openRaft(t, raftConfigIn(t.TempDir()))
 	at := putText(t, s, "a", "1")

@@ -104,7 +104,7 @@ func (p *incompatiblePeers) note(theirs hello, why incompatibility) {
 // noteIncompatible remembers and logs why another member is refused.
 func (ms *Members) noteIncompatible(theirs hello, why incompatibility, address string) {
 	ms.incompatible.note(theirs, why)
-	if ms.s.said.anew(theirs.Name + why.text) {
+	if ms.s.logged.due(theirs.Name + why.text) {
 		ms.s.log.Warn("a conductor is refused", "name", theirs.Name, "address", address, "reason", why.text)
 	}
 }

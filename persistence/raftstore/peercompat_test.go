@@ -42,7 +42,7 @@ func opened(cfg raftstore.Config) <-chan error {
 
 const another = `{"Version":99,"Name":"c9","ID":"c9#1","Process":1}`
 
-// A newcomer of another version ends: nobody will take it in. Who is asked again and again tells of it once.
+// A newcomer of another version ends: nobody will take it in. A member that is asked again and again tells of it once.
 func TestANewcomerOfAnotherVersionEnds(t *testing.T) { // L1
 	t.Parallel()
 	c := newCrowd(t)

@@ -51,8 +51,8 @@ type Store struct {
 	known        node.Rev      // the state held so much when it was opened
 	written      time.Time     // when the log was written last before this process; zero = never
 
-	said sayings
-	open atomic.Bool // the start is over
+	logged logOnce
+	open   atomic.Bool // the start is over
 
 	led        atomic.Pointer[time.Time] // when it was last seen to lead
 	term       atomic.Uint64             // the newest term that openTerm has opened

@@ -203,7 +203,7 @@ func TestARecoveryThatWasKilled(t *testing.T) {
 	}
 }
 
-// Who has another entry in the place of one of ours is not taken in, though its cluster is ours, and hears why.
+// A member that has another entry in the place of one of ours is not taken in, though its cluster is ours, and hears why.
 func TestALogThatWentAnotherWayIsNotTakenIn(t *testing.T) {
 	t.Parallel()
 	c := newCrowd(t)

@@ -18,10 +18,10 @@ import (
 )
 
 // Rotation of the cluster key: the new key seals at once, both open; every record that is sealed with the old one is
-// sealed anew; then the log is cut behind a snapshot of that, and the old key is dropped. Meanwhile the folder holds each
+// sealed again; then the log is cut behind a snapshot of that, and the old key is dropped. Meanwhile the folder holds each
 // key sealed with the other (key.rotation), so that it opens with either, and a start goes on where the process died.
 //
-// A record sealed anew keeps its revision and its ids: it is no change, nobody conflicts with it and nobody is told.
+// A record sealed again keeps its revision and its ids: it is no change, nobody conflicts with it and nobody is told.
 
 // ErrRotating says that the key is being rotated already.
 var ErrRotating = errors.New("the cluster key is being rotated already: wait for its end")
@@ -30,7 +30,7 @@ var ErrRotating = errors.New("the cluster key is being rotated already: wait for
 type Rotation struct {
 	Current string   // fingerprint of the key that seals
 	From    string   // of the key that is being replaced; "" = no rotation is under way
-	Sealed  int      // records sealed anew since the process started
+	Sealed  int      // records sealed again since the process started
 	Left    int      // records still to do, as of the last look
 	Problem string   // why it does not come to its end at present
 	Phase   string   // of several members: one of the phases of turnRecord; "" = none
@@ -47,7 +47,7 @@ type rotating struct {
 	pinned string // of several members: fingerprint of the new key, once it is in the folder
 }
 
-// resealBatch bounds an entry of records that are sealed anew.
+// resealBatch bounds an entry of records that are sealed again.
 const (
 	resealBatch = 64
 	resealBytes = 256 << 10

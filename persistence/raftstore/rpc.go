@@ -213,7 +213,7 @@ func (p *port) serve(c net.Conn) {
 			b, _ := json.Marshal(p.s.Members.status()) // of plain fields
 			reply(corr, b)
 		case callRefuse:
-			if why := string(body); (p.s.open.Load() || p.s.Members.isMember()) && p.s.said.anew(why) {
+			if why := string(body); (p.s.open.Load() || p.s.Members.isMember()) && p.s.logged.due(why) {
 				p.s.log.Error("the log's leader refuses this conductor", "reason", why)
 			}
 			select {

@@ -53,7 +53,7 @@ func (p *port) open(to string, timeout time.Duration) (*line, error) {
 	return l, nil
 }
 
-// end breaks the line: whoever waits hears that the outcome is not known.
+// end breaks the line: waiting callers hear that the outcome is not known.
 func (l *line) end() {
 	l.mu.Lock()
 	if l.broken {

@@ -168,7 +168,7 @@ func (p *port) dial(name string, kind byte, timeout time.Duration) (net.Conn, er
 	}
 	if trouble := (*unsafe)(nil); errors.As(named(err), &trouble) {
 		err = fmt.Errorf("%s at %s: %w", name, at, trouble)
-		if kind == lineRaft && p.s.said.anew(name+trouble.text) {
+		if kind == lineRaft && p.s.logged.due(name+trouble.text) {
 			p.s.log.Warn("a conductor cannot be spoken with", "name", name, "address", at, "reason", trouble.text)
 		}
 	}

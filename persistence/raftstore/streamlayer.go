@@ -38,7 +38,7 @@ func (l layer) Close() error {
 func (l layer) Addr() net.Addr { return memberAddr(l.s.id) }
 
 // Dial implements raft.StreamLayer. The leader's waits for a member that is not alive: raft would try ever more seldom, up to
-// ten seconds, and a member that is back would be without the log for so long. Who stands for election asks anew in each try:
+// ten seconds, and a member that is back would be without the log for so long. A member that stands for election asks again in each try:
 // its does not wait for long, or what asks the dead would pile up for as long as there is no quorum.
 func (l layer) Dial(address raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
 	for began := time.Now(); ; {

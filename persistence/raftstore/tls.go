@@ -148,7 +148,7 @@ func (p *port) secure(c net.Conn) (net.Conn, bool) {
 // complain tells of one that could not be spoken with, by its address.
 func (p *port) complain(at, text string) {
 	host, _, _ := net.SplitHostPort(at)
-	if p.s.said.anew(host + text) {
+	if p.s.logged.due(host + text) {
 		p.s.log.Warn("a connection to the log's port is refused", "from", host, "reason", text)
 	}
 }

@@ -147,7 +147,7 @@ func TestTLSOnOneSideIsNamedOnBoth(t *testing.T) {
 	}
 }
 
-// What fails again and again with another port each time is told of once.
+// What fails again and again with another port each time is reported once.
 func TestTheSameTroubleIsToldOfOnce(t *testing.T) {
 	t.Parallel()
 	ln, err := net.Listen("tcp", "127.0.0.1:0")

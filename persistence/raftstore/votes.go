@@ -61,7 +61,7 @@ func (ms *Members) tend(ctx context.Context, away map[raft.ServerID]time.Time, r
 	live := map[raft.ServerID]bool{}
 	at, problems := ms.statuses(ctx, ms.s.cfg.Net.Live())
 	for name, err := range problems {
-		if told := (*Refused)(nil); !errors.As(err, &told) && ms.s.said.anew(name+withoutPorts(err.Error())) { // a refusal is told of where it is heard
+		if told := (*Refused)(nil); !errors.As(err, &told) && ms.s.logged.due(name+withoutPorts(err.Error())) { // a refusal is logged where it is heard
 			ms.s.log.Warn("a member of the gossip cannot be taken into the log", "name", name, "reason", err)
 		}
 	}

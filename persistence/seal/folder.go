@@ -50,7 +50,7 @@ func MarkFolder(d datadir.Folder, s *Ring) error {
 func checkedWith(d datadir.Folder) string {
 	data, err := os.ReadFile(checkFile(d))
 	if err != nil {
-		return "" // whoever opens the folder says what is wrong
+		return "" // the part that opens the folder says what is wrong
 	}
 	finger, _, _ := sealedWith(strings.TrimSpace(string(data)))
 	return finger

@@ -23,7 +23,7 @@ import (
 
 // A stored string that begins with sealMark is not what the user wrote: plainMark + text is a text that happens to begin
 // with sealMark; keyedMark + fingerprint of the cluster key + ":" + base64 is a sealed value; sealedMark + base64 is one
-// of before keys had fingerprints.
+// from before keys had fingerprints.
 const (
 	sealMark   = "ferrite-sealed:"
 	plainMark  = sealMark + "0:"

@@ -17,7 +17,7 @@ import (
 )
 
 // entryVersion is the newest format of log entries; their first byte (L1). Format 2 is that of entries that seal records
-// anew and change nothing else; all others stay at 1, which every version reads.
+// again and change nothing else; all others stay at 1, which every version reads.
 const (
 	entryVersion       = 2
 	entryVersionReseal = 2

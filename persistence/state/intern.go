@@ -6,7 +6,7 @@ package state
 import "sync"
 
 // interned shares the bytes of strings that occur in most records (keys of maps, drivers, states), which a decoder would
-// allocate anew for each of 50,000 nodes. It is bounded: what does not fit is simply not shared.
+// allocate again for each of 50,000 nodes. It is bounded: what does not fit is simply not shared.
 type interned struct {
 	mu   sync.RWMutex
 	seen map[string]string

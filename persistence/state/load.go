@@ -140,7 +140,7 @@ func (r *Replica) loadRecords(v storage.View, x *index) error {
 }
 
 // Adopt makes a storage and what was loaded from it the replica's state, in one step. end closes the former storage when its last reader
-// has left. Watchers must read everything anew (R5).
+// has left. Watchers must read everything again (R5).
 func (r *Replica) Adopt(store storage.Storage, l *Loaded) (end func() error) {
 	r.mu.Lock()
 	old := r.store

@@ -231,7 +231,7 @@ func (r *Replica) List(k persistence.Kind, after persistence.Record, fn func(per
 	})
 }
 
-// snapshotOf returns the copy of a tree that *at caches, made anew when a change has dropped it. Copies are made on
+// snapshotOf returns the copy of a tree that *at caches, made again when a change has dropped it. Copies are made on
 // write: taking one costs nothing, and all lists between two writes share it.
 func snapshotOf[T any](r *Replica, at **btree.BTreeG[T], clone func() *btree.BTreeG[T]) *btree.BTreeG[T] {
 	r.mu.RLock()

@@ -133,7 +133,7 @@ func (s *stateFiles) keyRegistry() error {
 	const iv, text = 16, "Hello Badger"
 	data, err := os.ReadFile(s.path(registryName))
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil // badger makes it anew
+		return nil // badger makes it again
 	}
 	if err == nil && (len(data) != iv+len(text) || string(data[iv:]) != text) {
 		err = datadir.Damaged(s.path(registryName), "it has %d bytes, wanted %d with the text %q", len(data), iv+len(text), text)

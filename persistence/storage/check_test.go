@@ -241,7 +241,7 @@ func TestDamagedState(t *testing.T) {
 	}
 }
 
-// Foreign files are left alone or refused by name; what badger can make anew may be gone.
+// Foreign files are left alone or refused by name; what badger can make again may be gone.
 func TestForeignFiles(t *testing.T) {
 	dir, steps := killedState(t)
 	for name, refuse := range map[string]bool{

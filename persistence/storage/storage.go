@@ -37,7 +37,7 @@ type Tx interface {
 	Discard()
 }
 
-// FullTx is what one transaction may hold, in bytes; who needs more goes alone.
+// FullTx is what one transaction may hold, in bytes; a transaction that needs more goes alone.
 const FullTx = 600 << 10
 
 // Tree is a storage in memory.

@@ -178,7 +178,7 @@ func TestAFullQueueWaits(t *testing.T) {
 	})
 }
 
-// Whoever waits for the storage hears of its failure after the replica has.
+// A caller that waits for the storage hears of its failure after the replica has.
 func TestAFailedWriteEndsAll(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSlowKV()

@@ -117,7 +117,7 @@ func testWatchCompacted(t *testing.T, s *suite) {
 	if list, err := w.Next(); !errors.Is(err, persistence.ErrCompacted) {
 		t.Fatalf("Next: %d changes, %v; wanted ErrCompacted", len(list), err)
 	}
-	w = s.s.Watch(s.ctx, rev) // read everything, watch anew
+	w = s.s.Watch(s.ctx, rev) // read everything, watch again
 	defer w.Close()
 	last := s.must(persistence.Tx{If: cond(settingKey("x"), rev), Put: []persistence.Put{putSetting("x", "end")}})
 	if got := s.collect(w, last); len(got) != 1 {

@@ -75,7 +75,7 @@ func (p *process) plan(in time.Duration) {
 }
 
 // hurry brings the next heartbeat forward, since a command has ended. Agents look every 5 s whether one has, and forget one that ends
-// while a heartbeat is under way: who waits for the next one then waits for minutes. The caller holds mu.
+// while a heartbeat is under way: a caller that waits for the next one then waits for minutes. The caller holds mu.
 func (p *process) hurry() {
 	if p.sending {
 		return

@@ -197,7 +197,7 @@ func (p *process) lookup(try int, since time.Time) {
 		return
 	}
 	f := p.m.farm
-	if time.Since(since) > f.cfg.pause(lookupFor) { // the process ends, and is started anew
+	if time.Since(since) > f.cfg.pause(lookupFor) { // the process ends, and is started again
 		try, since = -1, time.Now()
 	}
 	f.later(f.cfg.pause(pause), func() { p.lookup(try+1, since) })

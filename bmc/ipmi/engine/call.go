@@ -38,7 +38,7 @@ type Call struct {
 	next       *Call
 	lost       bool  // a packet of it got no answer, or one that does not tell what became of it
 	renewed    bool  // was outstanding when its session turned out to be gone
-	handshakes byte  // handshakes that it has begun anew
+	handshakes byte  // handshakes that it has begun afresh
 	denied     error // why it may not be done in a session that the BMC has opened: others are tried
 	ended      bool  // owned by the shard's goroutine
 	until      int64 // shard time at which its caller gives up, 0 = never

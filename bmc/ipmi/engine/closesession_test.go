@@ -86,7 +86,7 @@ func TestOpenSessionWaitsForCloseSession(t *testing.T) {
 	}
 }
 
-// A caller who gives up while a session is being closed is told so; nothing was sent.
+// A caller that gives up while a session is being closed is told so; nothing was sent.
 func TestCallsEndWhileASessionIsBeingClosed(t *testing.T) {
 	b := onTable(t, nil)
 	p := b.peer(1)

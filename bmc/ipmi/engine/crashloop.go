@@ -78,7 +78,7 @@ func readStarts(file string) ([]time.Time, error) {
 	return out, nil
 }
 
-// writeStarts writes the file anew. It is not synced: what it tells of is forgotten after a minute.
+// writeStarts writes the file again. It is not synced: what it tells of is forgotten after a minute.
 func writeStarts(file string, times []time.Time) error {
 	var b strings.Builder
 	for _, t := range times {

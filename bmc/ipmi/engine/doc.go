@@ -41,6 +41,6 @@
 // command at a time for all of them (samebmc.go); a BMC without a free session slot gets SlotBackOff. Received packets are believed only after source,
 // session id, AuthCode, sequence, padding, checksums and the outstanding command have been checked; what is dropped is
 // counted by reason (Stats.Drops) and told in the error of the BMC that it came from, which a BMC that talks nonsense
-// gets as a silent one does. Who reads many things gives a busy BMC back while pausing (busy.go). After a panic the BMC that it
+// gets as a silent one does. A caller that reads many things gives a busy BMC back while pausing (busy.go). After a panic the BMC that it
 // happened on, and nobody else, is left alone for as long.
 package engine

@@ -12,7 +12,7 @@ import (
 )
 
 // Senders of packets that were not believed are remembered until their BMC gives an answer or an error tells of them, at
-// most droppedMost at once: packets with forged senders must not fill the memory. A full list begins anew after
+// most droppedMost at once: packets with forged senders must not fill the memory. A full list begins afresh after
 // droppedTime.
 const (
 	droppedMost = 1024

@@ -111,7 +111,7 @@ func (e *Engine) shards() []*shard {
 	return append(slices.Clone(e.four), e.six)
 }
 
-// Close ends all sessions and waits for the BMCs' answers, a second at most. Whoever still waits for a BMC gets an error.
+// Close ends all sessions and waits for the BMCs' answers, a second at most. A caller that still waits for a BMC gets an error.
 func (e *Engine) Close(ctx context.Context) error {
 	e.names.close()
 	e.mu.Lock()

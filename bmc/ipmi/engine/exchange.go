@@ -169,7 +169,7 @@ func (sh *shard) exchangeTimer(r *record) {
 		sh.fail(r, fmt.Errorf("no answer; it is not sent twice, so whether it was executed is unknown%s", sh.dropped.take(r.Addr)))
 	case sh.again(r):
 		sh.transmit(r)
-	case c != nil && c.Slow: // it may be for what is asked: others go first, and who asks tries again
+	case c != nil && c.Slow: // it may be for what is asked: others go first, and the caller tries again
 		err := sh.unanswered(r, "the command")
 		sh.closeSession(r)
 		sh.fail(r, Unheard{err})

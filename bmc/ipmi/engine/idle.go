@@ -7,7 +7,7 @@ import "time"
 
 // Some BMCs end sessions sooner than the standard's 60 s. One that has forgotten a kept session at two readings in a row, each
 // of which costs 7 s and three lost packets, is taken to keep them half as long as lay between; so that at the usual pace each
-// reading has a session of its own. After shortTime that is tried anew.
+// reading has a session of its own. After shortTime that is tried again.
 const (
 	forgotMost = 2
 	shortTime  = 4 * time.Hour

@@ -35,7 +35,7 @@ type lockout struct {
 }
 
 // insist lets a person's request try a login that was refused: somebody may have put it right on the BMC. Each has one try, so that an
-// operation of many commands is one refused login at most, and who only looks has none once lockoutMost were refused lately:
+// operation of many commands is one refused login at most, and a caller that only looks has none once lockoutMost were refused lately:
 // that may be a script that asks again and again. Readings go on resting.
 func (sh *shard) insist(r *record, c *Call) {
 	if c.By == nil || c.By == r.by || r.stage == quarantined || !errors.Is(r.cause, rmcp.ErrLogin) || c.Look && r.spent[0] > sh.now {

@@ -209,7 +209,7 @@ func (p *peer) letIn() {
 	p.b.sh.opened(p.r, p.r.sess)
 }
 
-// Who only looks may be a script that never ends: it has no more tries than readings have.
+// A caller that only looks may be a script that never ends: it has no more tries than readings have.
 func TestLooksAreRationed(t *testing.T) {
 	b := onTable(t, nil)
 	p := b.peer(1)

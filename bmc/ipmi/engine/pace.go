@@ -113,7 +113,7 @@ func (sh *shard) prioritise(r *record) {
 // outstanding is how many BMCs owe an answer: a login that waits for its token is no reason for others to wait.
 func (sh *shard) outstanding() int { return sh.inflight - sh.loginQueue.n - sh.urgentLogins.n }
 
-// reshare takes over a share that was set since. Waits that were worked out by the old one are worked out anew.
+// reshare takes over a share that was set since. Waits that were worked out by the old one are worked out again.
 func (sh *shard) reshare() {
 	n := sh.wanted.Load()
 	if n == sh.logins.share {

@@ -91,7 +91,7 @@ var _ bmc.Named = (*named)(nil)
 type named struct {
 	e *Engine
 	t Place
-	// address is what the name was at the last Poll, nil = it could not be resolved. Whoever was polled may ask for it with locks held.
+	// address is what the name was at the last Poll, nil = it could not be resolved. A caller that was polled may ask for it with locks held.
 	address atomic.Pointer[netip.Addr]
 
 	mu     sync.Mutex // guards below

@@ -16,7 +16,7 @@ const (
 	mostDoubled    = 3  // pauses between handshakes: none, then 2, 4, 8, 8 ... times the first timeout
 	slowTries      = 2  // of a message to a BMC that nobody waits for and that may be dead
 
-	// mostForgotten is how often a call begins anew with a BMC that says each time that it does not know the session which it has
+	// mostForgotten is how often a call begins afresh with a BMC that says each time that it does not know the session which it has
 	// just opened: some may mean the login by that, and count it.
 	mostForgotten = 2
 

@@ -102,7 +102,7 @@ func TestALateHandshakeSucceeds(t *testing.T) {
 	}
 }
 
-// What changes something and was sent is not sent anew again and again: its caller looks what became of it.
+// What changes something and was sent is not sent afresh again and again: its caller looks what became of it.
 func TestACommandThatWasSentIsNotInsistedOn(t *testing.T) {
 	b := onTable(t, nil)
 	p := b.peer(1)

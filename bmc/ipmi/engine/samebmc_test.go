@@ -154,7 +154,7 @@ func TestRefusedLoginTwice(t *testing.T) {
 	}
 }
 
-// A rest outlives the handle: who comes back with the same login is not the first to try it.
+// A rest outlives the handle: a caller that comes back with the same login is not the first to try it.
 func TestRestIsRemembered(t *testing.T) {
 	b := onTable(t, func(c *Config) { c.AuthRest = time.Hour })
 	p := b.peer(1)

@@ -269,7 +269,7 @@ func (sh *shard) failAll(r *record, err error) {
 	}
 }
 
-// hold serves a record whose BMC must be left alone for a while: who polls is told at once; calls wait for their turn
+// hold serves a record whose BMC must be left alone for a while: a poller is told at once; calls wait for their turn
 // unless the login was refused.
 func (sh *shard) hold(r *record) {
 	sh.restPolls(r, r.cause)

@@ -47,7 +47,7 @@ func newVector() *vector {
 	return v
 }
 
-// socket is one UDP socket of one family, behind a gate: the runtime's poller would be told of every datagram.
+// socket is one UDP socket of one family, behind a gate: the runtime's poller would be woken by every datagram.
 type socket struct {
 	fd     int
 	gate   *udpbatch.Gate

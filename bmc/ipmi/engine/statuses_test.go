@@ -22,7 +22,7 @@ func (b *table) say(r *record, kind byte, p ...byte) {
 	b.sh.pump()
 }
 
-// Who refuses may leave out whom: OpenBMC sends a message of full length with the status alone, OpenIPMI one of two bytes.
+// A BMC that refuses may leave out whom: OpenBMC sends a message of full length with the status alone, OpenIPMI one of two bytes.
 func TestARefusalWithoutTagAndSession(t *testing.T) {
 	forms := map[string]func(r *record, status byte) []byte{
 		"all there":  func(r *record, status byte) []byte { return append([]byte{r.hs.Tag, status, 0, 0}, word(r.hs.Own)...) },

@@ -58,7 +58,7 @@ func (sh *shard) notRaised(r *record, code byte) {
 		if !sh.higher(r, err) {
 			sh.fail(r, err)
 		}
-	case r.cur != nil && r.cur.Mutating && passes(err): // others are asked anew by their callers
+	case r.cur != nil && r.cur.Mutating && passes(err): // others are asked again by their callers
 		sh.putOff(r, code)
 	default:
 		sh.fail(r, err)

@@ -164,7 +164,7 @@ func (h *Handshake) Receive(kind byte, p []byte) (done *Session, err error) {
 	}
 }
 
-// ours reports whether an answer is to the message that was sent last. Some BMCs leave the tag out, and who refuses the session id too
+// ours reports whether an answer is to the message that was sent last. Some BMCs leave the tag out, and a BMC that refuses the session id too
 // (OpenBMC does): nothing is lost by believing that, for a refusal that has them proves no more.
 func (h *Handshake) ours(p []byte) bool {
 	if len(p) < 2 || p[0] != h.Tag && p[0] != 0 {

@@ -270,7 +270,7 @@ func (s *scene) events(i int) []string {
 }
 
 // completed reports whether so many operations of a family have been heard from start to end. Wait for the number that is expected:
-// as many ends as starts is also true before the next operation is told of.
+// as many ends as starts is also true before the next operation is reported.
 func completed(events []string, family string, operations int) bool {
 	starts, ends := 0, 0
 	for _, e := range events {
