@@ -18,12 +18,17 @@ import (
 	"ferrite/internal/keystone/keystonetest"
 )
 
+// outdated are tests of plugin 2.5.0 that must fail. They expect that the volumes of a powered-on node in state enroll cannot be
+// deleted, which later Ironic allows (spec conductor-rpc.md).
+var outdated = []string{"test_delete_volume_connector_error", "test_delete_volume_target_error"}
+
 // TestTempest runs ironic_tempest_plugin.tests.api as a system admin. Only tests that need Neutron may be skipped.
 func TestTempest(t *testing.T) {
 	if os.Getenv("TEMPEST") == "" {
 		t.Skip("run by make tempest")
 	}
-	_, k := newKeystoneSite(t)
+	// With an agent ramdisk, ipmi defaults to deploy interface direct as in Ironic. No test boots it.
+	_, k := newKeystoneSite(t, "--deploy-kernel", "file:///unused/kernel", "--deploy-ramdisk", "file:///unused/ramdisk")
 	dir := t.TempDir()
 	fill := strings.NewReplacer("@DIR@", dir, "@KEYSTONE@", k.URL, "@PASSWORD@", keystonetest.Password)
 	for _, name := range []string{"tempest.conf", "accounts.yaml"} {
@@ -34,7 +39,12 @@ func TestTempest(t *testing.T) {
 	c := exec.CommandContext(t.Context(), python, "-W", "ignore", "-m", "unittest", "discover", "-v", "-s", "ironic_tempest_plugin.tests.api")
 	c.Dir, c.Env = dir, []string{"HOME=" + dir, "TEMPEST_CONFIG_DIR=" + dir}
 	out, err := c.CombinedOutput()
-	require.NoError(t, err, "%s", out)
+	var failed []string
+	for _, m := range regexp.MustCompile(`(?m)^(?:FAIL|ERROR): (\S+)`).FindAllStringSubmatch(string(out), -1) {
+		failed = append(failed, m[1])
+	}
+	require.ElementsMatch(t, outdated, failed, "%v\n%s", err, out)
+	t.Log("failed as expected:", failed)
 
 	for _, skip := range regexp.MustCompile(`.*\.\.\. skipped.*`).FindAllString(string(out), -1) {
 		t.Log(skip)

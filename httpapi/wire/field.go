@@ -25,6 +25,8 @@ type Field[T any] struct {
 	Links  bool   // links of sub-resources: in whole views only, not to be asked for by ?fields=
 	Hidden bool   // accepted in requests, never shown
 
+	setSince int // minimum minor to set it as a whole, if that is later than Since
+
 	// Append appends the value as JSON.
 	Append func(b []byte, v *View, x *T) []byte
 	// Set takes a JSON value into x; nil is null or a removed field: the default.

@@ -81,6 +81,9 @@ func (t *Table[T]) ParsePatch(body []byte, minor int) ([]Op, error) {
 		if op.Op != "remove" && f.Since > minor {
 			return nil, notAcceptable("field "+f.Name, f.Since)
 		}
+		if op.Op != "remove" && len(op.Parts) == 1 && f.setSince > minor {
+			return nil, notAcceptable("field "+f.Name, f.setSince)
+		}
 		ops = append(ops, op)
 	}
 	return ops, nil
@@ -117,8 +120,11 @@ func (o Op) clears() bool { return o.Op == "remove" || o.Value == nil }
 // is to be thrown away: a patch is applied whole or not at all.
 func (t *Table[T]) Patch(x *T, ops []Op) (Patched, error) {
 	var out Patched
-	for _, op := range ops {
+	drafts := map[string]any{} // lists that later operations edit further: only the result must be valid
+	for i, op := range ops {
 		f := t.byName[op.Parts[0]]
+		inner, drafted := drafts[f.Name]
+		delete(drafts, f.Name)
 		removed := false
 		if len(op.Parts) == 1 {
 			if op.clears() && slices.Contains(t.required, f.Name) {
@@ -132,11 +138,16 @@ func (t *Table[T]) Patch(x *T, ops []Op) (Patched, error) {
 			if f.Inner == nil {
 				return out, op.failed(f.Name + " is not an object: it has no members")
 			}
-			edited, err := op.edit(f.Inner(x), op.Parts[1:])
+			if !drafted {
+				inner = f.Inner(x)
+			}
+			edited, err := op.edit(inner, op.Parts[1:])
 			if err == nil && deeper(edited, MaxDepth) {
 				err = invalid("%s would be nested too deeply: wanted at most %d levels", f.Name, MaxDepth)
 			}
-			if err == nil {
+			if _, list := edited.([]any); list && slices.ContainsFunc(ops[i+1:], func(o Op) bool { return o.Parts[0] == f.Name }) {
+				drafts[f.Name] = edited
+			} else if err == nil {
 				err = f.Set(x, edited)
 			}
 			if err != nil {

@@ -20,9 +20,9 @@ var Portgroups = newTable("portgroup", []string{"node_uuid"},
 	text("address", 0, func(x *portgroup) *string { return &x.Address }).check(checkMAC).editable().short(),
 	object("extra", false, func(x *portgroup) *map[string]any { return &x.Extra }).editable(),
 	object("internal_info", true, func(x *portgroup) *map[string]any { return &x.InternalInfo }),
-	text("mode", 255, func(x *portgroup) *string { return &x.Mode }).since(26).editable(),
+	text("mode", 255, func(x *portgroup) *string { return &x.Mode }).settableSince(26).editable(),
 	text("name", 255, func(x *portgroup) *string { return &x.Name }).check(checkLogicalName).editable().short(),
-	object("properties", false, func(x *portgroup) *map[string]any { return &x.Properties }).since(26).editable(),
+	object("properties", false, func(x *portgroup) *map[string]any { return &x.Properties }).settableSince(26).editable(),
 	boolean("standalone_ports_supported", true, func(x *portgroup) *bool { return &x.StandalonePorts }).editable(),
 	reference(ToNode, "node_uuid", 36, func(x *portgroup) *string { return &x.NodeUUID }).check(checkUUID("node_uuid")).editable(),
 	text("physical_network", 64, func(x *portgroup) *string { return &x.PhysicalNetwork }).since(102).editable(),
@@ -47,3 +47,7 @@ func checkLogicalName(val any) error {
 	}
 	return nil
 }
+
+// settableSince gates only setting the field as a whole. Ironic shows it to older requests and lets them patch paths inside it,
+// and its own tests rely on both.
+func (f Field[T]) settableSince(minor int) Field[T] { f.setSince = minor; return f }

@@ -143,8 +143,8 @@ func (t *Table[T]) Create(x *T, body map[string]any, minor int) error {
 		if val == nil && slices.Contains(t.required, k) {
 			return t.schema("None is not of type 'string': %s", k)
 		}
-		if val != nil && f.Since > minor {
-			return notAcceptable("field "+k, f.Since)
+		if since := max(f.Since, f.setSince); val != nil && since > minor {
+			return notAcceptable("field "+k, since)
 		}
 		if err := f.Set(x, val); err != nil {
 			return t.schema("%s", err)
