@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"io"
 	"net/url"
-	"os"
 	"path/filepath"
-	"strings"
 	"time"
+
+	"ferrite/internal/confined"
 )
 
 // File is a kernel or a ramdisk. Its user closes Content.
@@ -31,24 +31,9 @@ func Open(source string, folders []string) (File, error) {
 	case u.Scheme != "file" || u.Host != "" || !filepath.IsAbs(u.Path):
 		return File{}, fmt.Errorf("boot: %q names no file: wanted http://, https:// or file:///", u.Redacted())
 	}
-	for _, folder := range folders {
-		rest, err := filepath.Rel(folder, u.Path)
-		if err != nil || rest == ".." || strings.HasPrefix(rest, "../") {
-			continue
-		}
-		f, err := os.OpenInRoot(folder, rest) // no link leads out of it
-		if err != nil {
-			return File{}, fmt.Errorf("boot: %w", err)
-		}
-		info, err := f.Stat()
-		if err == nil && !info.Mode().IsRegular() {
-			err = fmt.Errorf("%s is no file", u.Path)
-		}
-		if err != nil {
-			_ = f.Close()
-			return File{}, fmt.Errorf("boot: %w", err)
-		}
-		return File{Content: f, Modified: info.ModTime()}, nil
+	f, info, err := confined.Open(u.Path, folders)
+	if err != nil {
+		return File{}, fmt.Errorf("boot: %w", err)
 	}
-	return File{}, fmt.Errorf("boot: %s is in none of the folders that may be served: %q", u.Path, folders)
+	return File{Content: f, Modified: info.ModTime()}, nil
 }

@@ -24,9 +24,18 @@ func Read(name string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	text, _, err := transform.Bytes(unicode.BOMOverride(unmarked(b)), b)
+	text, err := Decode(b)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	return text, nil
+}
+
+// Decode is Read for the bytes of a file that came from elsewhere.
+func Decode(b []byte) ([]byte, error) {
+	text, _, err := transform.Bytes(unicode.BOMOverride(unmarked(b)), b)
+	if err != nil {
+		return nil, err
 	}
 	if bytes.IndexByte(text, '\n') < 0 { // lines may end as on old Macs
 		text = bytes.ReplaceAll(text, []byte("\r"), []byte("\n"))

@@ -1,0 +1,137 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package image
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+	"time"
+)
+
+// errChecksum says that a download is not the image that was asked for.
+var errChecksum = errors.New("wrong checksum")
+
+// Check finds what it can without a download: a missing file, an unusable format, a lack of room.
+func (c *Cache) Check(s Source) (err error) {
+	defer func() { err = c.explain(s, err) }()
+	key, err := c.key(s)
+	if err != nil || c.holds(key) {
+		return err
+	}
+	p, err := c.probe(s.URL)
+	if err != nil {
+		return err
+	}
+	format, err := Format(p.head)
+	if err == nil && format == QCOW2 {
+		_, err = parseQCOW2(p.head, p.size)
+		p.size *= 2 // the download and its conversion exist side by side for a while
+	}
+	if err != nil {
+		return err
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if e := c.entries[key]; e != nil {
+		p.size -= e.reserved
+		if !e.busy() {
+			e.job = nil // a new request gets a new attempt, not the last error
+		}
+	}
+	_, err = c.victims(key, p.size)
+	return err
+}
+
+func (c *Cache) holds(key string) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.entries[key] != nil && c.entries[key].image != nil
+}
+
+// Get returns a verified image, and downloads it if necessary. After wait it returns ErrPending and the download continues.
+func (c *Cache) Get(ctx context.Context, s Source, wait time.Duration) (Image, error) {
+	key, err := c.key(s)
+	if err != nil {
+		return Image{}, c.explain(s, err)
+	}
+	img, err := c.await(ctx, key, s.URL, wait, func(ctx context.Context, e *entry) (Image, error) {
+		resumed := diskUsage(e.path(partialFile)) > 0
+		img, err := c.fetch(ctx, e, s.URL)
+		if resumed && errors.Is(err, errChecksum) { // the first part may be damaged, or from another server
+			return c.fetch(ctx, e, s.URL)
+		}
+		return img, err
+	})
+	return img, c.explain(s, err)
+}
+
+// explain names the image in an error, and drops the remembered answers that led to it.
+func (c *Cache) explain(s Source, err error) error {
+	if err == nil {
+		return nil
+	}
+	if !errors.Is(err, ErrPending) {
+		c.probes.forget(s.URL)
+		c.checksums.forget(s.memoKey())
+	}
+	return fmt.Errorf("image %s: %w", redacted(s.URL), err)
+}
+
+// fetch downloads, verifies and converts an image.
+func (c *Cache) fetch(ctx context.Context, e *entry, source string) (Image, error) {
+	began, path := time.Now(), e.path(partialFile)
+	if err := c.download(ctx, e, source, path); err != nil {
+		return Image{}, err
+	}
+	f, err := os.Open(path)
+	if err != nil {
+		return Image{}, err
+	}
+	defer f.Close()
+	img := Image{Source: redacted(source), Size: diskUsage(path)}
+	defer func(size int64) {
+		if os.Remove(path) == nil {
+			c.wrote(e, -size)
+		}
+	}(img.Size)
+	if img.SHA256, err = verify(contextReader{ctx, f}, e.key); err != nil {
+		return img, fmt.Errorf("%d bytes read in %.1f s: %w", img.Size, time.Since(began).Seconds(), err)
+	}
+	head, err := io.ReadAll(io.NewSectionReader(f, 0, HeadSize))
+	if err != nil {
+		return img, err
+	}
+	switch format, err := Format(head); {
+	case err != nil:
+		return img, err
+	case format == QCOW2:
+		return c.convert(ctx, e, f, img)
+	}
+	return img, os.Rename(path, e.path(imageFile))
+}
+
+// verify compares a file with the checksum in its key, and returns its SHA-256.
+func verify(r io.Reader, key string) (string, error) {
+	algorithm, want, _ := strings.Cut(key, "-")
+	own := sha256.New()
+	given := own
+	newHash, checked := hashes[algorithm]
+	if checked && algorithm != "sha256" {
+		given = newHash()
+		r = io.TeeReader(r, given)
+	}
+	if _, err := io.Copy(own, r); err != nil {
+		return "", err
+	}
+	if got := hex.EncodeToString(given.Sum(nil)); checked && got != want {
+		return "", fmt.Errorf("%w: wanted %s %s, found %s: correct the checksum in instance_info, or replace the file", errChecksum, algorithm, want, got)
+	}
+	return hex.EncodeToString(own.Sum(nil)), nil
+}
