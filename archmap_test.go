@@ -21,8 +21,8 @@ var (
 		"cluster",
 		"conductor/admin", "conductor/clusterkey",
 		"console",
-		"deploy/boot", "deploy/configdrive", "deploy/direct",
 		"deploy/inspect", "deploy/webhook",
+		"deploy/boot", "deploy/bootserver", "deploy/configdrive", "deploy/direct", "deploy/image",
 		"httpapi",
 		"notify/embedded", "notify/nova",
 		"persistence/archive", "persistence/datadir", "persistence/raftstore", "persistence/seal", "persistence/state",
@@ -55,6 +55,7 @@ var house = map[string]place{
 	"cluster":               {1, nil, "membership and placement know names and keys, not nodes"},
 	"deploy/agent":          {1, nil, "speaks to a machine's ramdisk by address and token; what is said of which node is for its users to know"},
 	"deploy/boot":           {1, nil, "texts for firmware, made from data; whose machine it is comes by an interface"},
+	"deploy/image":          {1, nil, "files by URL and checksum; it knows no nodes"},
 	"deploy/configdrive":    {1, nil, "bytes for an instance, made from what its user gave"},
 	"deploy/webhook":        {1, nil, "one HTTP request from the arguments of a rule"},
 	"deploy/inspect":        {2, append([]string{"httpapi/wire"}, rules...), "inventory to changes, without IO; rules name fields as the API does"},
@@ -81,7 +82,7 @@ var house = map[string]place{
 	"actors":        {2, contracts, "steps the rules, commits, acts; peers meet through interfaces that the user declares"},
 	"client":        {2, contracts, "the API from outside: its words, none of the server"},
 	"console":       {2, contracts, "sessions of a BMC, kept by the log"},
-	"deploy/direct": {2, append([]string{"deploy/configdrive"}, contracts...), "a driver like those of BMCs, whose other side is the agent"},
+	"deploy/direct": {2, append([]string{"deploy/configdrive", "deploy/image"}, contracts...), "a driver like those of BMCs, whose other side is the agent"},
 	"httpapi":       {2, contracts, "reads the replica, hands commands over; it does not know that actors exist"},
 	"routing":       {2, append([]string{"cluster"}, contracts...), "who looks after a node follows from who is alive; it sees the actors as whoever does what is asked"},
 	"sensors":       {2, contracts, "rounds of readings; whose machines these are, and who reads them, is told to it"},
@@ -90,11 +91,13 @@ var house = map[string]place{
 	"conductor/admin":      {3, append([]string{"actors", "cluster", "httpapi", "persistence/raftstore", "routing"}, contracts...), "an operator's view joins gossip, log and placement; it starts none of them"},
 	"conductor/clusterkey": {3, []string{"httpapi", "persistence/datadir", "persistence/raftstore", "persistence/seal"}, "between the operator's key file, the API and the store that seals"},
 
+	"deploy/bootserver": {2, append([]string{"deploy/boot", "deploy/image"}, contracts...), "answers machines and BMCs from the replica, as httpapi answers users"},
+
 	"conductor": {3, parts, "wires all parts; the only one that knows them all, and no simulator"},
 
 	"bench": {4, append([]string{"bmc/ipmi", "client", "cluster", "conductor", "persistence/raftstore", "persistence/seal", "sim", "sim/agents"}, contracts...), "measures from outside: the whole, and the parts whose cost the docs name"},
 
-	"cmd/ferrite": {5, append([]string{"bench", "conductor", "conductor/clusterkey", "sim", "sim/agents", "sim/redfish", "client", "bmc/fake", "deploy/boot", "deploy/configdrive", "notify/embedded", "notify/nova", "persistence/archive", "persistence/raftstore", "persistence/seal"}, contracts...), "flags, subcommands, signals; names the parts' settings, so it sees their Config"},
+	"cmd/ferrite": {5, append([]string{"bench", "conductor", "conductor/clusterkey", "sim", "sim/agents", "sim/redfish", "client", "bmc/fake", "deploy/boot", "deploy/configdrive", "deploy/image", "notify/embedded", "notify/nova", "persistence/archive", "persistence/raftstore", "persistence/seal"}, contracts...), "flags, subcommands, signals; names the parts' settings, so it sees their Config"},
 	"test":        {5, append([]string{"bench", "conductor", "sim", "sim/agents", "client"}, contracts...), "drives the real binary"},
 }
 

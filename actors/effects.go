@@ -37,7 +37,8 @@ func (f *Fleet) run(self *actor.PID, n *node.Node, e node.Effect) {
 		if !f.kinFirst(self, n, e, o) {
 			return
 		}
-		if e.Kind != node.HoldOff { // what ends an operation that never ends must not wait behind such
+		// A forced release must not queue behind the operations it ends, and a long download must not take their slots.
+		if e.Kind != node.HoldOff && !e.Step.PreparesFile() {
 			select {
 			case f.slots <- struct{}{}:
 				defer func() { <-f.slots }()

@@ -35,6 +35,11 @@ type BootPlanner interface {
 	PlanBoot(n *node.Node, device string, persistent bool) (internal map[string]any, err error)
 }
 
+// ImageCacher is a StepRunner that can serve a node's image from the conductor's cache.
+type ImageCacher interface {
+	CachesImage(n *node.Node) bool
+}
+
 // facts asks the node's drivers, without IO, what the rules need to know for this message.
 func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 	x := node.Facts{Drivers: f.skills, Shared: f.shared(n)}
@@ -54,6 +59,8 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 			x.RamdiskInvalid = text(v.ValidateRamdisk(n))
 			if p, ok := m.(node.SetProvision); ok {
 				x.ImageInvalid = text(v.ValidateImage(with(n, p)))
+				cacher, ok := d.Steps.(ImageCacher)
+				x.CachesImage = ok && cacher.CachesImage(n)
 			}
 		}
 	}

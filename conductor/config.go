@@ -17,7 +17,9 @@ import (
 	"ferrite/bmc/fake"
 	"ferrite/bmc/ipmi"
 	"ferrite/bmc/redfish"
+	"ferrite/deploy/bootserver"
 	"ferrite/deploy/direct"
+	imagecache "ferrite/deploy/image"
 	"ferrite/deploy/inspect"
 	"ferrite/httpapi"
 	"ferrite/internal/config"
@@ -75,8 +77,9 @@ type Config struct {
 	PETListen string `setting:"ipmi.pet_listen"` // UDP address for platform event traps; "" = none
 	Redfish   redfish.Config
 	Fake      fake.Config
-	Direct    direct.Config // agents that install and clean machines
-	Boot      Boot          // what they are booted from
+	Direct    direct.Config     // agents that install and clean machines
+	Boot      bootserver.Config // what they are booted from
+	Images    imagecache.Config // the cache of what they install
 
 	Sensors sensors.Settings
 
@@ -114,6 +117,8 @@ func (c Config) Validate() error {
 		return fmt.Errorf("auth_strategy is %q: wanted noauth, http_basic or keystone", c.AuthStrategy)
 	case c.AuthStrategy == "http_basic" && c.HtpasswdFile == "":
 		return fmt.Errorf("auth_strategy is http_basic, but htpasswd_file is empty: wanted a file of user:bcrypt lines")
+	case c.Direct.DownloadSource == "local" && c.Boot.Listen == "":
+		return fmt.Errorf("image_download_source is local, but boot_listen is empty: wanted an address at which machines fetch images")
 	case c.PprofListen != "" && !loopback(c.PprofListen):
 		return fmt.Errorf("pprof_listen is %q: wanted a loopback address", c.PprofListen)
 	}

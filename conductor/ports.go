@@ -20,7 +20,7 @@ import (
 type doorway struct{ setting, network, address string }
 
 func (c Config) doorways() []doorway {
-	out := []doorway{{"pprof_listen", "tcp", c.PprofListen}, {"ipmi.pet_listen", "udp", c.PETListen}}
+	out := []doorway{{"pprof_listen", "tcp", c.PprofListen}, {"ipmi.pet_listen", "udp", c.PETListen}, {"boot_listen", "tcp", c.Boot.Listen}}
 	if c.APIListener == nil {
 		out = append(out, doorway{"api_listen", "tcp", c.APIListen})
 	}

@@ -8,6 +8,7 @@ import (
 
 	"ferrite/actors"
 	"ferrite/bmc/ipmi"
+	imagecache "ferrite/deploy/image"
 	"ferrite/node"
 	"ferrite/notify"
 	"ferrite/notify/nova"
@@ -69,11 +70,15 @@ type figures struct {
 
 	cluster clusterFigures
 	rounds  ipmi.Rounds
+	images  imagecache.Stats
 }
 
 // figures reads them. What does not run yet has done nothing.
 func (c *Conductor) figures() figures {
 	f := figures{store: c.store.Stats(), base: c.Stats(), cluster: c.clusterFigures(), traps: c.traps.Stats(), rounds: ipmi.Rounds{Share: 1}}
+	if cache := c.cfg.Direct.Cache; cache != nil {
+		f.images = cache.Stats()
+	}
 	if c.stage.Load() == serving {
 		f.fleet, f.failures, f.nova, f.bus = c.fleet.Stats(), c.fleet.SubnetFailures(), c.novaStats(), c.busStats()
 		f.ipmi, f.twice, f.rounds = c.engine.Stats(), c.sharedBMCs.Count(), c.rounds()

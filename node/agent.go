@@ -87,7 +87,7 @@ func (m Heartbeat) apply(s *step) (Decision, error) {
 	if p != nil {
 		p.Sought = time.Time{}
 	}
-	if n.Maintenance || n.Intent != nil || p == nil || n.ProvisionState.flow().inventory || p.Waits == WaitPerson || p.Waits == WaitTime && seconds(p.Steps[0].Args) > 0 {
+	if n.Maintenance || n.Intent != nil || p == nil || n.ProvisionState.flow().inventory || p.Waits == WaitPerson || p.Waits == WaitFile || p.Waits == WaitTime && seconds(p.Steps[0].Args) > 0 {
 		if known && s.env.Now.Sub(last) < heartbeatKept {
 			return Decision{}, nil // nobody needs to know it so exactly
 		}

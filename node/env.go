@@ -67,6 +67,7 @@ type Facts struct {
 	InspectInvalid    string         // SetProvision: why no inspection ramdisk can be booted, "" = one can
 	RescueInvalid     string         // likewise for rescue
 	Findings          *Findings      // what hooks and rules make of the inspection in the message; nil = it has none
+	CachesImage       bool           // SetProvision: the conductors fetch the image and serve it to the agent
 	Drivers           Drivers        // what else they can do
 }
 

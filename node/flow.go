@@ -40,6 +40,8 @@ func (s *step) stepDone(m Done) (Decision, error) {
 	case m.Task != "" && p.runs():
 		i.Task = m.Task
 		return s.pause(WaitTask)
+	case m.Task != "" && p.step != "":
+		return s.pause(WaitFile)
 	case p.waits != "" && waited == "": // the first part of all
 		return s.pause(p.waits)
 	case waited == WaitPerson && p.waits == "": // it was not known whether it has ended

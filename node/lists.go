@@ -43,7 +43,7 @@ func (s *step) deploySteps(wanted []StepSpec) []StepSpec {
 		return s.withoutAgentSteps(steps)
 	}
 	boots := slices.IndexFunc(steps, func(st StepSpec) bool { return st.Interface == "deploy" && st.Step == "deploy" })
-	return slices.Insert(steps, boots+1, StepSpec{Step: StepPlan})
+	return s.imageFirst(slices.Insert(steps, boots+1, StepSpec{Step: StepPlan}))
 }
 
 // withoutAgentSteps drops the steps that only an agent could offer. Ironic skips them too (spec fake-driver.md), but silently.

@@ -23,7 +23,7 @@ func (s *step) sought() (Decision, error) {
 	if i == nil {
 		i = s.n.Paused
 	}
-	if i == nil || !i.Agent || !i.Sought.IsZero() || i.Waits == WaitPerson || s.n.ProvisionState.flow().inventory {
+	if i == nil || !i.Agent || !i.Sought.IsZero() || i.Waits == WaitPerson || i.Waits == WaitFile || s.n.ProvisionState.flow().inventory {
 		return Decision{Reply: s.d.Reply}, nil
 	}
 	i.Sought = s.env.Now

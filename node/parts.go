@@ -19,10 +19,11 @@ type part struct {
 	boot    string        // the machine boots from there next
 	persist bool          // boot: and from then on
 	waits   Wait          // nothing is done: the operation waits for this
+	step    string        // the deploy driver runs this step of ours, which needs no agent
 }
 
 // runs reports whether it is left to the step's driver or the agent.
-func (p part) runs() bool { return p.power == "" && p.boot == "" && p.waits == "" }
+func (p part) runs() bool { return p.power == "" && p.boot == "" && p.waits == "" && p.step == "" }
 
 // Wait is what a paused operation waits for.
 type Wait string
@@ -68,6 +69,7 @@ const (
 // agentSteps are what is done for the steps of a machine that an agent works on, beside what the agent does.
 var agentSteps = map[string][]part{
 	"." + stepBoot: bootAgent, "." + StepPlan: run, "." + stepEnd: {{name: "power off", power: PowerOff}},
+	"." + StepImage: {{step: StepImage}},
 	"." + stepBack: {
 		{name: "power off", power: PowerOff}, {name: "boot from the disk", boot: "disk", persist: true}, {name: "power on", power: PowerOn},
 	},
@@ -163,6 +165,8 @@ func (s *step) nextStep(i *Intent) Effect {
 	switch {
 	case !ok || p.waits != "":
 		e.Kind = None
+	case p.step != "":
+		e.Kind, e.Step = RunStep, StepSpec{Step: p.step}
 	case p.power != "":
 		e.Kind, e.Act, e.Want, e.Read, e.Grace = DrivePower, p.power, p.power, true, p.grace
 		e.Timeout = s.env.Policy.ChangeTimeout

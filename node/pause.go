@@ -49,6 +49,8 @@ func (s *step) look(i *Intent) {
 	e := Effect{Kind: None, Op: i.ID, Count: i.Count, Phase: i.Phase, Class: Repeat}
 	heard := str(s.n.DriverInternalInfo[agentURL]) != ""
 	switch {
+	case i.Waits == WaitFile:
+		e.Kind, e.Step = FollowStep, s.nextStep(i).Step
 	case i.Waits == WaitTask:
 		e.Kind, e.Step, e.Task = FollowStep, i.Steps[0], i.Task
 	case i.Waits == WaitTime && seconds(i.Steps[0].Args) > 0:
@@ -77,6 +79,9 @@ func seconds(args map[string]any) time.Duration {
 // woken takes the outcome of what a paused operation waited for.
 func (s *step) woken(m Done) (Decision, error) {
 	switch p := s.n.Paused; {
+	case m.Task != "" && p.Waits == WaitFile && s.mine(s.n.Owner): // no heartbeat will prompt the next look
+		s.look(p)
+		return s.commit()
 	case m.Task != "" || !s.mine(s.n.Owner): // it still runs; or somebody else looks after the node
 		return Decision{}, nil
 	case m.Gone && p.Sought.IsZero(): // it may come back, or its heartbeat tells

@@ -33,6 +33,7 @@ contents:
   - {src: docs/BMCS.md, dst: /usr/share/doc/ferrite/BMCS.md, file_info: {mode: 0644}}
   - {src: docs/REDFISH.md, dst: /usr/share/doc/ferrite/REDFISH.md, file_info: {mode: 0644}}
   - {src: docs/DEPLOY.md, dst: /usr/share/doc/ferrite/DEPLOY.md, file_info: {mode: 0644}}
+  - {src: docs/IMAGES.md, dst: /usr/share/doc/ferrite/IMAGES.md, file_info: {mode: 0644}}
   - {src: docs/AGENTS.md, dst: /usr/share/doc/ferrite/AGENTS.md, file_info: {mode: 0644}}
   - {src: docs/API.md, dst: /usr/share/doc/ferrite/API.md, file_info: {mode: 0644}}
   - {src: docs/SENSORS.md, dst: /usr/share/doc/ferrite/SENSORS.md, file_info: {mode: 0644}}

@@ -32,7 +32,8 @@ func newNodeDeploy(a *apiFlags) *cobra.Command {
 how far each is, step by step, and who ended how.
 
 The image is raw or qcow2. The machines fetch it themselves, and check its sum. Without --checksum the sum is taken from IMAGE.sha256,
-SHA256SUMS or SHA512SUMS beside the image, or computed here, for which the image is read once.
+SHA256SUMS or SHA512SUMS beside the image, or computed here, for which the image is read once. With image_download_source local, and
+for file:///PATH of a file on the conductors, the machines get the image from the conductors' cache.
 
 The config drive is a file with an ISO 9660 image, packed as Ironic has it or not; with a JSON object of meta_data, user_data,
 network_data and vendor_data; or with user data alone, which begins with "#cloud-config" or "#!".
@@ -64,7 +65,7 @@ Nodes whose deploy interface writes nothing are refused. Nodes that failed are d
 			if err != nil {
 				return err
 			}
-			image, err := findImage(c.Context(), c.ErrOrStderr(), source, checksum)
+			image, err := describeImage(c.Context(), c.ErrOrStderr(), source, checksum)
 			if err != nil {
 				return err
 			}

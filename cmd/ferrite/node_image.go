@@ -4,19 +4,18 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/url"
 	"path"
-	"regexp"
 	"strings"
 	"time"
+
+	"ferrite/deploy/image"
 )
 
 // diskImage is what nodes are installed from, as instance_info names it.
@@ -31,13 +30,24 @@ const sumsMost = 4 << 20
 // imageAnswers is how long a server may take to begin an answer.
 const imageAnswers = 20 * time.Second
 
+// describeImage leaves a file:// image to the conductors, which have the file and find its format and sum.
+func describeImage(ctx context.Context, log io.Writer, source, checksum string) (diskImage, error) {
+	if !strings.HasPrefix(source, "file:///") {
+		return findImage(ctx, log, source, checksum)
+	}
+	if err := (image.Source{URL: source, Checksum: checksum}).Validate(); err != nil {
+		return diskImage{}, usageError{err}
+	}
+	return diskImage{url: source, algo: image.Algorithm(checksum), sum: checksum}, nil
+}
+
 // findImage learns what nodes must know of an image: its sum, which is read or computed if none is given, and its format. What it does
 // is told to log.
 func findImage(ctx context.Context, log io.Writer, source, checksum string) (diskImage, error) {
 	i := diskImage{url: source, format: "raw"}
 	u, err := url.Parse(source)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
-		return i, usageError{fmt.Errorf("--image is %q: wanted an http or https URL that the machines reach, since each fetches the image itself", withoutPassword(source))}
+		return i, usageError{fmt.Errorf("--image is %q: wanted an http or https URL, or file:///PATH of a file on the conductors", withoutPassword(source))}
 	}
 	t := http.DefaultTransport.(*http.Transport).Clone() //nolint:forcetypeassert // nobody has exchanged it
 	t.ResponseHeaderTimeout = imageAnswers
@@ -55,7 +65,7 @@ func findImage(ctx context.Context, log io.Writer, source, checksum string) (dis
 	default:
 		return i, usageError{fmt.Errorf("--checksum is %q: wanted a SHA-256 or SHA-512 of 64 or 128 hexadecimal digits, or the URL of a file with sums", withoutPassword(checksum))}
 	}
-	head, err := firstOf(ctx, web, source, 16)
+	head, err := firstOf(ctx, web, source, image.HeadSize)
 	switch {
 	case err != nil && i.sum == "":
 		return i, fmt.Errorf("--image: %w: without it no checksum can be computed: name one by --checksum if the machines reach the image", err)
@@ -65,7 +75,7 @@ func findImage(ctx context.Context, log io.Writer, source, checksum string) (dis
 			i.format = "qcow2"
 		}
 	default:
-		if i.format, err = formatOf(head); err != nil {
+		if i.format, err = image.Format(head); err != nil {
 			return i, usageError{fmt.Errorf("--image %s: %w", withoutPassword(source), err)}
 		}
 	}
@@ -108,57 +118,20 @@ func (i *diskImage) readSum(ctx context.Context, web *http.Client, at string) er
 	}
 	u, _ := url.Parse(i.url) // it was parsed before
 	name := path.Base(u.Path)
-	if i.algo, i.sum = sumIn(string(text), name); i.sum == "" {
+	sum := image.FindChecksum(text, name)
+	if algoOf(sum) == "" {
 		return fmt.Errorf("%s has no SHA-256 or SHA-512 of %s", withoutPassword(at), name)
 	}
+	i.algo, i.sum = algoOf(sum), sum
 	return nil
-}
-
-// sumLine is "SUM  NAME", "SUM *NAME" or "SHA256 (NAME) = SUM".
-var sumLine = regexp.MustCompile(`^(?:([0-9a-fA-F]+)[ \t]+\*?(.+)|SHA(?:256|512) \((.+)\) = ([0-9a-fA-F]+))$`)
-
-// sumIn finds the sum of a file in a text with sums; a lone sum is that of any file.
-func sumIn(text, name string) (algo, sum string) {
-	lines := strings.Split(strings.TrimSpace(text), "\n")
-	if a := algoOf(strings.TrimSpace(lines[0])); len(lines) == 1 && a != "" {
-		return a, strings.ToLower(strings.TrimSpace(lines[0]))
-	}
-	for _, line := range lines {
-		m := sumLine.FindStringSubmatch(strings.TrimSpace(line))
-		if m == nil || path.Base(m[2]+m[3]) != name {
-			continue
-		}
-		if a := algoOf(m[1] + m[4]); a != "" {
-			return a, strings.ToLower(m[1] + m[4])
-		}
-	}
-	return "", ""
 }
 
 // algoOf is the algorithm of a sum by its length, "" = it is none that agents take by default.
 func algoOf(sum string) string {
-	if _, err := hex.DecodeString(sum); err != nil {
-		return ""
+	if algo := image.Algorithm(sum); algo != "md5" {
+		return algo
 	}
-	return map[int]string{64: "sha256", 128: "sha512"}[len(sum)]
-}
-
-// formatOf tells an image by its first bytes. Agents write what is packed as it is, and the machine would not start.
-func formatOf(head []byte) (string, error) {
-	for _, x := range []struct{ magic, kind string }{{"\x1f\x8b", "gzip"}, {"\xfd7zXZ", "xz"}, {"\x28\xb5\x2f\xfd", "zstd"}, {"BZh", "bzip2"}} {
-		if bytes.HasPrefix(head, []byte(x.magic)) {
-			return "", fmt.Errorf("it is packed by %s: wanted a raw or qcow2 image: unpack it on its server", x.kind)
-		}
-	}
-	switch {
-	case len(head) == 0:
-		return "", errors.New("it is empty")
-	case bytes.HasPrefix(head, []byte("QFI\xfb")):
-		return "qcow2", nil
-	case bytes.HasPrefix(bytes.ToLower(bytes.TrimSpace(head)), []byte("<!doctype")), bytes.HasPrefix(bytes.ToLower(bytes.TrimSpace(head)), []byte("<html")):
-		return "", errors.New("it is a web page: wanted a raw or qcow2 image")
-	}
-	return "raw", nil
+	return ""
 }
 
 // firstOf reads at most so many bytes from the beginning.

@@ -91,6 +91,8 @@ var elsewhereUsed = map[string]string{
 
 // needs are the flags that an option makes no sense without.
 var needs = map[string][]string{
+	"image_download_source": {"--boot-listen=127.0.0.1:0"},
+
 	"raft_listen":            {"--gossip-listen=127.0.0.1:7946"},
 	"remote_listen":          {"--gossip-listen=127.0.0.1:7946"},
 	"nats_routes_listen":     {"--gossip-listen=127.0.0.1:7946"},

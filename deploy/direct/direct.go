@@ -11,6 +11,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/deploy/agent"
+	"ferrite/deploy/image"
 	"ferrite/node"
 )
 
@@ -23,6 +24,10 @@ type Config struct {
 	RescueRamdisk string `setting:"rescue_ramdisk"`
 	// MACs are the addresses of a node's ports, for the agent.
 	MACs func(node string) []string
+
+	DownloadSource string       `setting:"image_download_source"` // of nodes that name none
+	Cache          *image.Cache // nil without boot_listen
+	Server         FileServer   // likewise
 }
 
 // Skills is what the driver can do.
@@ -80,6 +85,9 @@ func (r *runner) at(n *node.Node) (*agent.Agent, error) {
 
 // RunStep does one step, or begins it.
 func (r *runner) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResult, error) {
+	if c.Step.PreparesFile() {
+		return r.prepareFile(ctx, c.Node, c.Step, lockedWait)
+	}
 	own := map[string]func(context.Context, *agent.Agent, bmc.StepCall) (bmc.StepResult, error){
 		"." + node.StepPlan: r.offer, "deploy.prepare_instance_boot": r.bootLoader, "deploy.tear_down_agent": r.powerOff,
 	}[c.Step.Interface+"."+c.Step.Step]

@@ -27,9 +27,12 @@ func (r *runner) execute(ctx context.Context, a *agent.Agent, c bmc.StepCall) (b
 		return bmc.StepResult{}, fmt.Errorf("an agent runs no steps in state %q", c.Node.ProvisionState)
 	}
 	args := c.Step.Args
-	if c.Step.Interface == "deploy" && c.Step.Step == "write_image" {
-		var err error
-		if args, err = imageArgs(c.Node, args); err != nil {
+	if c.Step.WritesImage() {
+		n, err := r.withServedImage(ctx, c.Node)
+		if err != nil {
+			return bmc.StepResult{}, err
+		}
+		if args, err = imageArgs(n, args); err != nil {
 			return bmc.StepResult{}, err
 		}
 	}
@@ -130,7 +133,10 @@ func outcome(c agent.Command) (bmc.StepResult, error) {
 const patience = 10 * time.Second
 
 // FollowStep asks how a command gets on. The first question waits a little for the end.
-func (r *runner) FollowStep(ctx context.Context, n *node.Node, _ node.StepSpec, task string) (bmc.StepResult, error) {
+func (r *runner) FollowStep(ctx context.Context, n *node.Node, step node.StepSpec, task string) (bmc.StepResult, error) {
+	if step.PreparesFile() {
+		return r.prepareFile(ctx, n, step, pausedWait)
+	}
 	a, err := r.at(n)
 	if err != nil {
 		return bmc.StepResult{}, lost(err)

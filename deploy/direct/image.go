@@ -38,20 +38,27 @@ func (r *runner) ValidateRamdisk(n *node.Node) error {
 
 // ValidateImage says what is wrong with the image that a node is to be installed from.
 func (r *runner) ValidateImage(n *node.Node) error {
-	i := n.InstanceInfo
+	if err := r.validateSource(n); err != nil {
+		return err
+	}
+	_, err := configdrive.Pack(n.InstanceInfo["configdrive"], configdrive.Node{UUID: n.UUID, Name: n.Name})
+	return err
+}
+
+// validateRemoteSource checks the instance_info of an image that the agent downloads from its source.
+func validateRemoteSource(i map[string]any) error {
 	source := str(i, "image_source")
 	if source == "" {
 		return errors.New("instance_info has no image_source: wanted the URL of an image")
 	}
 	u, err := url.Parse(source)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
-		return errors.New("image_source is no http or https URL: the agent fetches the image from there itself")
+		return errors.New("image_source is no http or https URL: wanted one, or file:///PATH of a file on the conductors")
 	}
 	if str(i, "image_checksum") == "" && (str(i, "image_os_hash_algo") == "" || str(i, "image_os_hash_value") == "") {
 		return errors.New("instance_info has no checksum of the image: wanted image_checksum, or image_os_hash_algo and image_os_hash_value")
 	}
-	_, err = configdrive.Pack(i["configdrive"], configdrive.Node{UUID: n.UUID, Name: n.Name})
-	return err
+	return nil
 }
 
 // imageArgs are the arguments of write_image (spec agent.md section 6).
@@ -64,7 +71,7 @@ func imageArgs(n *node.Node, given map[string]any) (map[string]any, error) {
 	info := map[string]any{
 		// An agent does not write what it has written under the same id: the last part of the URL would not do.
 		"id": sum, "urls": []any{source}, "node_uuid": n.UUID,
-		"disk_format": "raw", "container_format": "bare", "stream_raw_images": true,
+		"disk_format": formatByName(source), "container_format": "bare", "stream_raw_images": true,
 	}
 	for from, to := range map[string]string{
 		"image_disk_format": "disk_format", "image_container_format": "container_format", "image_checksum": "checksum", "image_os_hash_algo": "os_hash_algo",
@@ -93,6 +100,14 @@ func imageArgs(n *node.Node, given map[string]any) (map[string]any, error) {
 	}
 	maps.Copy(args, given)
 	return args, nil
+}
+
+// formatByName is the disk_format of an image whose node names none. An agent writes a "raw" image unseen, and examines one without a format.
+func formatByName(source string) any {
+	if path, _, _ := strings.Cut(source, "?"); strings.HasSuffix(path, ".raw") {
+		return "raw"
+	}
+	return nil
 }
 
 // partitions reports whether the image is one of a partition.

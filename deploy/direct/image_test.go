@@ -57,6 +57,15 @@ func TestAnImageIsCalledByItsSum(t *testing.T) {
 	}
 }
 
+func TestOnlyAnImageKnownToBeRawIsStreamed(t *testing.T) {
+	for name, want := range map[string]any{"disk.raw?v=1": "raw", "disk.qcow2": nil, "cloud.img": nil} {
+		args, err := imageArgs(&node.Node{InstanceInfo: map[string]any{"image_source": "http://192.0.2.2/" + name}}, nil)
+		if err != nil || args["image_info"].(map[string]any)["disk_format"] != want {
+			t.Errorf("%s: got %v, %v, want the format %v", name, args, err, want)
+		}
+	}
+}
+
 func TestHowAMachineStarts(t *testing.T) {
 	for want, n := range map[string]*node.Node{
 		"uefi": {}, "bios": {Properties: map[string]any{"capabilities": "a:b, boot_mode:bios"}},

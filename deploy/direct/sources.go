@@ -36,7 +36,11 @@ func (r *runner) CheckSources(ctx context.Context, n *node.Node, image bool) err
 		"deploy_kernel":  cmp.Or(str(n.DriverInfo, "deploy_kernel"), r.cfg.Kernel),
 		"deploy_ramdisk": cmp.Or(str(n.DriverInfo, "deploy_ramdisk"), r.cfg.Ramdisk),
 	}
-	if image {
+	if image && r.CachesImage(n) {
+		if err := r.checkCache(n); err != nil {
+			return err
+		}
+	} else if image {
 		files["image_source"] = str(n.InstanceInfo, "image_source")
 	}
 	answers := make(chan error, len(files))

@@ -91,7 +91,7 @@ func Open(cfg Config) (*Cache, error) {
 	c := &Cache{
 		cfg: cfg, entries: map[string]*entry{}, converting: make(chan struct{}, 1), streams: make(chan struct{}, max(cfg.Streams, 1)),
 		client: &http.Client{Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, DisableCompression: true, IdleConnTimeout: time.Minute}},
-		timing: timing{stall: time.Minute, retry: time.Second, failed: 10 * time.Second, unused: 2 * time.Minute, trickle: 3 * time.Second, slow: 10 * time.Second},
+		timing: timing{stall: time.Minute, retry: time.Second, failed: 2 * time.Second, unused: 2 * time.Minute, trickle: 3 * time.Second, slow: 10 * time.Second},
 	}
 	if err := c.load(); err != nil {
 		return nil, fmt.Errorf("image_cache_dir: %w", err)

@@ -1,0 +1,21 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package bootserver answers machines and BMCs from the node records: boot scripts, kernels, ISO images and disk images.
+//
+// # Usage
+//
+//	s := &bootserver.Server{Config: cfg, Addr: listener.Addr(), Store: store, Keys: keys, Cache: cache, Logger: log}
+//	go http.Serve(listener, s.Handler())
+//	url, err := s.ImageURL(n, img) // for the node's agent
+//
+// The server keeps nothing per node, so any conductor answers a URL that another one has signed.
+//
+// # Concurrency
+//
+// A Server is safe for concurrent use.
+//
+// # Failure
+//
+// A URL works only while its node needs the file. An error that may pass is a 503, which agents and iPXE retry.
+package bootserver

@@ -1,0 +1,75 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package bootserver
+
+import (
+	"context"
+	"errors"
+
+	"ferrite/deploy/boot"
+	"ferrite/inventory"
+	"ferrite/node"
+	"ferrite/persistence"
+)
+
+// nodeOf finds the node that has a port with this address.
+func (s *Server) nodeOf(ctx context.Context, mac string) (*node.Node, error) {
+	store, err := s.Store()
+	if err != nil {
+		return nil, err
+	}
+	if _, err := store.ReadIndex(ctx); err != nil {
+		return nil, err
+	}
+	key, _ := store.Holder("mac/" + mac)
+	if port, ok := persistence.One[inventory.Port](store, key.ID); ok {
+		if n, ok := store.Node(port.NodeUUID); ok {
+			return n, nil
+		}
+	}
+	return nil, boot.ErrUnknown
+}
+
+// Ramdisk says what the machine with this network card boots now.
+func (s *Server) Ramdisk(ctx context.Context, mac, from string) (boot.Ramdisk, error) {
+	n, err := s.nodeOf(ctx, mac)
+	if errors.Is(err, boot.ErrUnknown) {
+		s.Logger.Info("an unknown machine has asked what to boot", "mac", mac, "from", from)
+		if n := s.standIn(); n != nil {
+			return boot.Ramdisk{Node: unknownMachine, Params: s.params(n, true), Fallback: true}, nil
+		}
+	}
+	if err != nil {
+		return boot.Ramdisk{}, err
+	}
+	agent := n.BootsAgent()
+	s.Logger.Info("a machine has asked what to boot", "node", n.UUID, "mac", mac, "from", from, "agent", agent)
+	if !agent {
+		return boot.Ramdisk{}, nil
+	}
+	return boot.Ramdisk{Node: n.UUID, Params: s.params(n, n.Inspects())}, nil
+}
+
+// Open returns the kernel or ramdisk of a node that boots an agent.
+func (s *Server) Open(_ context.Context, uuid string, part boot.Part, from string) (boot.File, error) {
+	store, err := s.Store()
+	if err != nil {
+		return boot.File{}, err
+	}
+	n, ok := store.Node(uuid)
+	if uuid == unknownMachine {
+		n = s.standIn()
+	} else if !ok || !n.BootsAgent() {
+		n = nil
+	}
+	if n == nil {
+		return boot.File{}, boot.ErrUnknown
+	}
+	s.Logger.Info("a machine fetches what it boots", "node", n.UUID, "part", string(part), "from", from)
+	source, ramdisk := s.BootFiles(n)
+	if part == boot.Initrd {
+		source = ramdisk
+	}
+	return boot.Open(source, s.Folders)
+}

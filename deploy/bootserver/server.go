@@ -1,0 +1,141 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package bootserver
+
+import (
+	"context"
+	"crypto/hmac"
+	"crypto/sha256"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"ferrite/deploy/boot"
+	"ferrite/deploy/image"
+	"ferrite/node"
+	"ferrite/persistence"
+)
+
+// Config holds the settings of the boot server.
+type Config struct {
+	Listen  string   `setting:"boot_listen"`          // host:port of plain HTTP, as firmware has no certificates; "" = the site serves the files
+	URL     string   `setting:"boot_url"`             // of that, for machines; "" = this conductor's own address
+	Folders []string `setting:"boot_folders"`         // whose files may be served
+	API     string   `setting:"agent_api_url"`        // where agents find the API
+	Append  string   `setting:"kernel_append_params"` // of the agent's kernel
+
+	InspectAppend string `setting:"inspector.extra_kernel_params"` // added for inspection
+}
+
+// Server serves what machines boot and install. Its fields do not change once it is in use.
+type Server struct {
+	Config
+	Addr   *net.TCPAddr                      // of the listener
+	Store  func() (persistence.Store, error) // fails while the conductor starts
+	Keys   func() [][]byte                   // cluster keys, the one in use first
+	Cache  *image.Cache
+	Logger *slog.Logger
+
+	Discovery bool // unknown machines boot the inspection ramdisk
+
+	// BootFiles returns the URLs of the kernel and the ramdisk that a node boots.
+	BootFiles func(*node.Node) (kernel, ramdisk string)
+	// DiskImage returns the image that a node is being deployed from, if the cache serves it.
+	DiskImage func(*node.Node) (image.Source, bool)
+}
+
+const (
+	urlLifetime = 24 * time.Hour   // a URL also ends with its node's operation
+	cacheWait   = 45 * time.Second // for a file that this conductor still lacks: an agent gives up after 60 s of silence
+)
+
+// Handler answers below /boot/ and /images/.
+func (s *Server) Handler() http.Handler {
+	mux := http.NewServeMux()
+	mux.Handle("/boot/", boot.Handler{Machines: s, Keys: s.signingKeys, URL: s.URL, EFI: s.find("snponly.efi", ipxeFolder)})
+	mux.HandleFunc("GET /images/{sum}/{signature}/{file}", s.serveImage)
+	return mux
+}
+
+// ipxeFolder is where Debian's package ipxe keeps its programs.
+const ipxeFolder = "/usr/lib/ipxe"
+
+// find looks for a boot program in boot_folders and then in the distribution's folder; "" = it is in none.
+func (s *Server) find(name, distribution string) string {
+	for _, folder := range append(slices.Clone(s.Folders), distribution) {
+		file := filepath.Join(folder, name)
+		if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() {
+			return file
+		}
+	}
+	return ""
+}
+
+// signingKeys derive from the cluster keys, so each conductor can check the URLs of the others.
+func (s *Server) signingKeys() (keys [][]byte) {
+	for _, key := range s.Keys() {
+		h := hmac.New(sha256.New, key)
+		h.Write([]byte("boot"))
+		keys = append(keys, h.Sum(nil))
+	}
+	return keys
+}
+
+func (s *Server) sign(subject string) string {
+	return boot.Sign(s.signingKeys()[0], subject, time.Now().Add(urlLifetime))
+}
+
+// signedNode checks a request's signature and reads its node. If it returns nil, it has answered the request.
+func (s *Server) signedNode(w http.ResponseWriter, r *http.Request, subject, uuid string) *node.Node {
+	if err := boot.Check(s.signingKeys(), subject, r.PathValue("signature"), time.Now()); err != nil {
+		http.Error(w, err.Error(), http.StatusForbidden)
+		return nil
+	}
+	store, err := s.Store()
+	if err != nil {
+		unavailable(w, err)
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), 2*time.Second)
+	defer cancel()
+	_, _ = store.ReadIndex(ctx) // without a leader the replica will do: a BMC does not repeat a failed read
+	n, ok := store.Node(uuid)
+	if !ok {
+		http.Error(w, "there is no node "+uuid, http.StatusNotFound)
+		return nil
+	}
+	return n
+}
+
+func unavailable(w http.ResponseWriter, err error) {
+	w.Header().Set("Retry-After", "10")
+	http.Error(w, err.Error(), http.StatusServiceUnavailable)
+}
+
+// baseURL is where a host finds the boot server: boot_url, or else the address of this conductor that faces the host.
+func (s *Server) baseURL(host string) (string, error) {
+	switch {
+	case s.URL != "":
+		return strings.TrimRight(s.URL, "/"), nil
+	case !s.Addr.IP.IsUnspecified():
+		return "http://" + s.Addr.String(), nil
+	}
+	port := strconv.Itoa(s.Addr.Port)
+	route, err := net.DialTimeout("udp", net.JoinHostPort(host, port), 5*time.Second) // selects a source address and sends nothing
+	if err != nil {
+		return "", fmt.Errorf("the address at which %q reaches this conductor is unknown: %w; set boot_url", host, err)
+	}
+	defer route.Close()
+	own, _, err := net.SplitHostPort(route.LocalAddr().String())
+	return "http://" + net.JoinHostPort(own, port), err
+}
+
+func text(m map[string]any, key string) string { s, _ := m[key].(string); return s }
