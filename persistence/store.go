@@ -109,8 +109,7 @@ type Store interface {
 	// Watch delivers every change after from, without gaps, in log order, until ctx ends. When the log no longer
 	// reaches back, Next returns ErrCompacted: read everything, then watch again (R5).
 	Watch(ctx context.Context, from node.Rev) Watcher
-	// Applied is the newest revision in the local replica.
-	Applied() node.Rev
+	ChangeLog
 	// ReadIndex returns a revision that is at least as new as every write acknowledged before the call, and waits until
 	// the local replica holds it (R1). Callers share rounds; one joins only a round that starts after it arrived.
 	ReadIndex(ctx context.Context) (node.Rev, error)

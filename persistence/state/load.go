@@ -147,7 +147,7 @@ func (r *Replica) Adopt(store storage.Storage, l *Loaded) (end func() error) {
 	r.store = &sharedKV{Storage: store}
 	r.x = l.x
 	r.queue.reset(l.queue)
-	r.ring = ring{floor: l.applied}
+	r.ring, r.deleted = ring{floor: l.applied}, deletions{floor: l.applied}
 	r.nodeTree = nil
 	for k := range r.ageTrees {
 		r.stale(k)

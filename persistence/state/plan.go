@@ -158,7 +158,8 @@ func (a *applying) show(p *plan) {
 	for _, g := range p.gone {
 		r.stale(g.Key.Kind)
 		r.x.drop(g)
-		r.ring.add(persistence.Change{Rev: p.rev, Key: g.Key}, 0, limit)
+		r.ring.add(persistence.Change{Rev: p.rev, Key: g.Key}, g, 0, limit)
+		r.deleted.add(p.rev, g.Key)
 	}
 	for _, w := range p.puts {
 		r.stale(w.rec.Key.Kind)
@@ -168,7 +169,7 @@ func (a *applying) show(p *plan) {
 	}
 	for _, w := range p.puts { // after all drops: a unique key may have moved from one to the other
 		r.x.put(nil, w.rec)
-		r.ring.add(persistence.Change{Rev: p.rev, Key: w.rec.Key, Value: w.rec.Value}, w.rec.size, limit)
+		r.ring.add(persistence.Change{Rev: p.rev, Key: w.rec.Key, Value: w.rec.Value}, w.old, w.rec.size, limit)
 	}
 	if p.trim != nil && p.cut > 0 {
 		r.queue.drop(p.cut)

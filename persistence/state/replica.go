@@ -40,6 +40,7 @@ type Replica struct {
 	store    *sharedKV
 	x        *index
 	ring     ring
+	deleted  deletions
 	queue    outboxQueue
 	nodeTree *btree.BTreeG[*node.Node]                    // copy of x.nodes at this time, nil = none yet
 	ageTrees map[persistence.Kind]**btree.BTreeG[*Stored] // likewise of x.byAge; the map itself stays

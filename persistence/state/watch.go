@@ -23,6 +23,7 @@ type ring struct {
 
 type ringEntry struct {
 	change persistence.Change
+	old    any // the value that the change replaced, of records in memory
 	size   int
 }
 
@@ -32,10 +33,13 @@ const (
 	changeCost   = 128 // bytes of a change besides its record
 )
 
-func (r *ring) add(c persistence.Change, size, limit int) {
-	size += changeCost
-	r.list = append(r.list, ringEntry{change: c, size: size})
-	r.bytes += size
+func (r *ring) add(c persistence.Change, replaced *Stored, size, limit int) {
+	e := ringEntry{change: c, size: size + changeCost}
+	if replaced != nil && !c.Key.Kind.Info().OnDisk {
+		e.old, e.size = replaced.Value, max(size, replaced.size)+changeCost
+	}
+	r.list = append(r.list, e)
+	r.bytes += e.size
 	for r.bytes > limit && r.head < len(r.list)-1 {
 		old := r.list[r.head]
 		r.floor = old.change.Rev
@@ -50,21 +54,30 @@ func (r *ring) add(c persistence.Change, size, limit int) {
 	}
 }
 
-// after returns the changes with from < Rev <= upto, about max of them but whole revisions; ok = false when some of
-// them are gone.
-func (r *ring) after(from, upto node.Rev, max int) (out []persistence.Change, ok bool) {
+// between returns the entries with from < Rev <= upto, about limit of them but whole revisions; ok = false when some of
+// them are gone. They are valid until the next add.
+func (r *ring) between(from, upto node.Rev, limit int) (entries []ringEntry, ok bool) {
 	if from < r.floor {
 		return nil, false
 	}
 	live := r.list[r.head:]
-	i := sort.Search(len(live), func(i int) bool { return live[i].change.Rev > from })
-	for ; i < len(live) && live[i].change.Rev <= upto; i++ {
-		if len(out) >= max && live[i].change.Rev != out[len(out)-1].Rev {
-			break
+	live = live[sort.Search(len(live), func(i int) bool { return live[i].change.Rev > from }):]
+	for i, e := range live {
+		if e.change.Rev > upto || i >= max(limit, 1) && e.change.Rev != live[i-1].change.Rev {
+			return live[:i], true
 		}
-		out = append(out, live[i].change)
 	}
-	return out, true
+	return live, true
+}
+
+// after is a copy of the changes that between finds.
+func (r *ring) after(from, upto node.Rev, limit int) ([]persistence.Change, bool) {
+	entries, ok := r.between(from, upto, limit)
+	out := make([]persistence.Change, len(entries))
+	for i, e := range entries {
+		out[i] = e.change
+	}
+	return out, ok
 }
 
 // watcher implements Watcher. Next is for one goroutine at a time; Close for any.

@@ -47,6 +47,7 @@ func run(t *testing.T, open func(t *testing.T) persistence.Store, follower bool)
 		{"watch has no gaps", testWatch},
 		{"watch tells of deletions", testWatchDelete},
 		{"watch says when it is too late", testWatchCompacted},
+		{"the changed set outlasts the single changes", testChangeLog},
 		{"watch ends with its context", testWatchEnds},
 		{"outbox is in order and complete", testOutbox},
 		{"outbox waits", testOutboxWaits},

@@ -145,3 +145,44 @@ func testWatchEnds(t *testing.T, s *suite) {
 		}
 	}
 }
+
+func testChangeLog(t *testing.T, s *suite) {
+	s.create(putNode(1, "untouched"))
+	b, from := s.create(putNode(2, "b")), s.create(putNode(3, "c"))
+	b = s.must(persistence.Tx{If: cond(nodeKey(2), b), Put: []persistence.Put{putNode(2, "b2")}})
+	s.must(persistence.Tx{If: cond(nodeKey(3), from), Del: []persistence.Key{nodeKey(3)}, Put: []persistence.Put{putNode(4, "d")}})
+	last := s.must(persistence.Tx{If: cond(nodeKey(2), b), Put: []persistence.Put{putNode(2, "b3")}})
+	text := func(list []persistence.Delta, ok bool) string {
+		if !ok {
+			return "gone"
+		}
+		var words []string
+		for _, d := range list {
+			var names [2]string
+			for i, v := range []any{d.Old, d.Value} {
+				if n, ok := v.(*node.Node); ok {
+					names[i] = n.Name
+				}
+			}
+			words = append(words, names[0]+">"+names[1])
+		}
+		return strings.Join(words, " ")
+	}
+	want := func(got, want string) {
+		t.Helper()
+		if got != want {
+			t.Errorf("got %q, wanted %q", got, want)
+		}
+	}
+	want(text(s.s.Deltas(from, last, 9)), "b>b2 c> >d b2>b3")
+	want(text(s.s.Deltas(from, last, 2)), "b>b2 c> >d")
+	want(text(s.s.Deltas(from, b, 9)), "b>b2")
+	rev := s.create(putSetting("x", ""))
+	for range 5 {
+		rev = s.must(persistence.Tx{If: cond(settingKey("x"), rev), Put: []persistence.Put{putSetting("x", strings.Repeat("v", 256<<10))}})
+	}
+	nodes := []persistence.Kind{persistence.KindNode}
+	want(text(s.s.Deltas(from, rev, 9)), "gone")
+	want(text(s.s.ChangedSince(nodes, from, rev, 9)), "> >d >b3")
+	want(text(s.s.ChangedSince(nodes, from, rev, 1)), "> >d")
+}
