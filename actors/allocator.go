@@ -7,8 +7,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"log/slog"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"sync"
@@ -27,12 +27,15 @@ type Allocator struct {
 	Resources *Resources
 	Do        func(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error) // asks a node's owner
 	Logger    *slog.Logger
+
+	free freeNodes // owned by Run
 }
 
 // Bounds of the allocator.
 const (
 	atOnce        = 32              // owners that are asked at the same time
 	allocateRetry = 5 * time.Second // after a round in which an owner could not be asked
+	allocatorIdle = time.Minute     // without an allocation: the free nodes are forgotten
 )
 
 // Run looks for nodes until ctx ends.
@@ -40,7 +43,7 @@ func (a *Allocator) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
 		from := a.Store.Applied()
 		left, gave := a.round(ctx)
-		if left && gave { // what was wanted by several is seen again
+		if left && gave { // what was wanted by several is seen anew
 			continue
 		}
 		if err := a.wait(ctx, from, left); err != nil {
@@ -50,19 +53,23 @@ func (a *Allocator) Run(ctx context.Context) error {
 	return nil
 }
 
-// wait ends when an allocation that wants a node has come since from, and after a pause if some are left.
+// wait ends when an allocation that wants a node has come since from, or after a pause, which is short if some are left.
 func (a *Allocator) wait(ctx context.Context, from node.Rev, left bool) error {
+	pause := allocatorIdle
 	if left {
-		var stop context.CancelFunc
-		ctx, stop = context.WithTimeout(ctx, allocateRetry)
-		defer stop()
+		pause = allocateRetry
 	}
+	ctx, stop := context.WithTimeout(ctx, pause)
+	defer stop()
 	w := a.Store.Watch(ctx, from)
 	defer w.Close()
 	for {
 		changes, err := w.Next()
 		switch {
-		case ctx.Err() != nil, errors.Is(err, persistence.ErrCompacted), errors.Is(err, persistence.ErrClosed): // all are read again, if there is a next time
+		case ctx.Err() != nil:
+			a.free = freeNodes{} // they would keep old versions of nodes in memory
+			return nil
+		case errors.Is(err, persistence.ErrCompacted), errors.Is(err, persistence.ErrClosed): // all are read anew, if there is a next time
 			return nil
 		case err != nil:
 			return err
@@ -88,26 +95,17 @@ func (a *Allocator) round(ctx context.Context) (left, gave bool) {
 	if len(waiting) == 0 {
 		return false, false
 	}
-	free := map[string][]*node.Node{} // by resource class
-	a.Store.Nodes(nil, func(n *node.Node) bool {
-		if node.Free(n) {
-			free[n.ResourceClass] = append(free[n.ResourceClass], n)
-		}
-		return true
-	})
-	for _, nodes := range free { // so that a node that fails does not stand in everybody's way
-		rand.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
-	}
+	a.free.update(a.Store)
 	var (
 		all   sync.WaitGroup
 		slots = make(chan struct{}, atOnce)
 		mu    sync.Mutex // guards taken, left and gave
 		taken = map[string]bool{}
 	)
-	take := func(nodes []*node.Node) *node.Node { // the first that nobody else of this round tries
+	take := func(nodes iter.Seq[*node.Node]) *node.Node { // the first that nobody else of this round tries
 		mu.Lock()
 		defer mu.Unlock()
-		for _, n := range nodes {
+		for n := range nodes {
 			if !taken[n.UUID] {
 				taken[n.UUID] = true
 				return n
@@ -116,7 +114,7 @@ func (a *Allocator) round(ctx context.Context) (left, gave bool) {
 		return nil
 	}
 	for _, x := range waiting {
-		fits, why := a.fitting(x, free[x.ResourceClass])
+		fits, why := a.fitting(x)
 		slots <- struct{}{}
 		all.Go(func() {
 			defer func() { <-slots }()
@@ -131,50 +129,36 @@ func (a *Allocator) round(ctx context.Context) (left, gave bool) {
 }
 
 // fitting are the nodes that an allocation may get; why says what is wrong if there are none.
-func (a *Allocator) fitting(x *inventory.Allocation, free []*node.Node) (fits []*node.Node, why string) {
+func (a *Allocator) fitting(x *inventory.Allocation) (fits iter.Seq[*node.Node], why string) {
 	if x.Backfill != "" {
 		n, ok := a.Store.Node(x.Backfill)
 		if !ok {
-			return nil, "node " + x.Backfill + " is gone"
+			return noNodes, "node " + x.Backfill + " is gone"
 		}
-		return []*node.Node{n}, ""
+		return slices.Values([]*node.Node{n}), ""
+	}
+	fits, why = a.free.ofClass(x.ResourceClass), "no available nodes match the resource class "
+	if len(x.CandidateNodes) > 0 {
+		fits, why = a.free.among(x.ResourceClass, x.CandidateNodes), "none of the requested nodes are available and match the resource class "
 	}
 	if project := x.PlacedOwner; project != "" {
-		free = slices.DeleteFunc(slices.Clone(free), func(n *node.Node) bool { return n.PlacedOwner != project && n.Lessee != project })
+		fits = where(fits, func(n *node.Node) bool { return n.PlacedOwner == project || n.Lessee == project })
 	}
-	fits = free
-	if len(fits) == 0 {
-		why = "no available nodes match the resource class " + x.ResourceClass
+	if isEmpty(fits) {
+		return noNodes, why + x.ResourceClass
 	}
-	if len(x.CandidateNodes) > 0 {
-		by := make(map[string]*node.Node, len(free))
-		for _, n := range free {
-			by[n.UUID] = n
-		}
-		fits = nil
-		for _, id := range x.CandidateNodes {
-			if n := by[id]; n != nil {
-				fits = append(fits, n)
-			}
-		}
-		if len(fits) == 0 {
-			why = "none of the requested nodes are available and match the resource class " + x.ResourceClass
-		}
+	fits = where(fits, func(n *node.Node) bool {
+		return !slices.ContainsFunc(x.Traits, func(t string) bool { return !slices.Contains(n.Traits, t) })
+	})
+	if isEmpty(fits) {
+		return noNodes, "no suitable nodes have the requested traits " + strings.Join(x.Traits, ", ")
 	}
-	if len(x.Traits) > 0 && len(fits) > 0 {
-		fits = slices.DeleteFunc(slices.Clone(fits), func(n *node.Node) bool {
-			return slices.ContainsFunc(x.Traits, func(t string) bool { return !slices.Contains(n.Traits, t) })
-		})
-		if len(fits) == 0 {
-			why = "no suitable nodes have the requested traits " + strings.Join(x.Traits, ", ")
-		}
-	}
-	return fits, why
+	return fits, ""
 }
 
 // place asks the owners of the fitting nodes, one after the other, until one gives his. It has not ended while others have the nodes that it
 // could get, or their owners cannot be asked.
-func (a *Allocator) place(ctx context.Context, x *inventory.Allocation, fits []*node.Node, why string, take func([]*node.Node) *node.Node) (got, ended bool) {
+func (a *Allocator) place(ctx context.Context, x *inventory.Allocation, fits iter.Seq[*node.Node], why string, take func(iter.Seq[*node.Node]) *node.Node) (got, ended bool) {
 	tried, later := 0, false
 	for n := take(fits); n != nil; n = take(fits) {
 		tried++
@@ -193,7 +177,7 @@ func (a *Allocator) place(ctx context.Context, x *inventory.Allocation, fits []*
 			why = err.Error()
 		}
 	}
-	if later || tried == 0 && len(fits) > 0 {
+	if later || tried == 0 && !isEmpty(fits) {
 		return false, false
 	}
 	if tried > 1 {
