@@ -206,6 +206,10 @@ func (a *nodeActor) request(c actor.Context, q *call) {
 	if a.n == nil {
 		a.reload(c)
 	}
+	if err := a.checkPrecondition(c, q); err != nil {
+		q.answer(nil, err)
+		return
+	}
 	switch m := q.msg.(type) {
 	case node.GetBootDevice:
 		a.read(c, q)

@@ -43,7 +43,7 @@ func (a *Allocator) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
 		from := a.Store.Applied()
 		left, gave := a.round(ctx)
-		if left && gave { // what was wanted by several is seen anew
+		if left && gave { // what was wanted by several is seen again
 			continue
 		}
 		if err := a.wait(ctx, from, left); err != nil {
@@ -69,7 +69,7 @@ func (a *Allocator) wait(ctx context.Context, from node.Rev, left bool) error {
 		case ctx.Err() != nil:
 			a.free = freeNodes{} // they would keep old versions of nodes in memory
 			return nil
-		case errors.Is(err, persistence.ErrCompacted), errors.Is(err, persistence.ErrClosed): // all are read anew, if there is a next time
+		case errors.Is(err, persistence.ErrCompacted), errors.Is(err, persistence.ErrClosed): // all are read again, if there is a next time
 			return nil
 		case err != nil:
 			return err

@@ -38,6 +38,9 @@ func (a *nodeActor) propose(c actor.Context, p *pending, tx persistence.Tx) {
 	if opens(a.n, p.d.Node) {
 		failpoint("before-intent", a.uuid)
 	}
+	if p.c != nil {
+		addPrecondition(&tx, p.c.meta.If)
+	}
 	a.commit = p
 	self, root := c.Self(), a.f.system.Root
 	a.f.cfg.Store.Submit(tx, func(rev node.Rev, err error) { root.Send(self, &committed{rev, err}) })

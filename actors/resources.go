@@ -31,6 +31,9 @@ func (r *Resources) Change(ctx context.Context, meta node.Meta, m inventory.Chan
 	key := persistence.Key{Kind: persistence.KindFor(m.Kind()), ID: m.UUID()}
 	for range resourceTries {
 		old, _ := r.Store.Get(key)
+		if err := meta.If.Check(m.MsgName(), uint64(old.Rev)); err != nil {
+			return nil, err
+		}
 		d, err := m.Step(node.Env{Now: time.Now().UTC(), Meta: meta}, inventory.Around{Nodes: r.nodes}, old.Value)
 		events := encoded(r.Encoder, r.Logger, d.Notices)
 		if err != nil {

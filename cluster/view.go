@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"encoding/base64"
 	"encoding/binary"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -45,7 +46,11 @@ type View struct {
 	Members []Member // by name
 	seeds   []uint64 // hash of each name
 	held    []share  // of the cordoned members, oldest first
+	digest  uint64
 }
+
+// Digest is equal, on all members, for Views that place every key alike.
+func (v *View) Digest() uint64 { return v.digest }
 
 // share is what a cordoned member keeps.
 type share struct {
@@ -67,6 +72,7 @@ func NewView(seq uint64, members []Member) *View {
 	slices.SortFunc(v.Members, func(a, b Member) int { return strings.Compare(a.Name, b.Name) })
 	for _, m := range v.Members {
 		v.seeds = append(v.seeds, mix(xxhash.Sum64String(m.Name)))
+		v.digest = xxhash.Sum64(fmt.Appendln(nil, v.digest, m.Name, m.Incarnation, m.Group, m.Draining, m.Cordoned, m.Kept, m.Cut, m.Joining))
 	}
 	for i, m := range v.Members {
 		if h, ok := heldBy(i, m); ok {

@@ -106,6 +106,9 @@ type wireError struct {
 	Ahead                 int `json:",omitempty"`
 }
 
+// conditional ends the name of a request with a precondition. An older conductor would ignore Meta.If, but refuses a name that it does not know.
+const conditional = " with If-Match"
+
 // EncodeRequest is the request as bytes.
 func EncodeRequest(r Request) ([]byte, error) {
 	if _, ok := messages[r.Msg.MsgName()]; !ok {
@@ -115,7 +118,11 @@ func EncodeRequest(r Request) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return json.Marshal(wireRequest{r.Node, r.Meta, r.Msg.MsgName(), b, r.Owner, r.Serve})
+	name := r.Msg.MsgName()
+	if r.Meta.If.UUID != "" {
+		name += conditional
+	}
+	return json.Marshal(wireRequest{r.Node, r.Meta, name, b, r.Owner, r.Serve})
 }
 
 // DecodeRequest is the other way.
@@ -124,7 +131,7 @@ func DecodeRequest(b []byte) (Request, error) {
 	if err := json.Unmarshal(b, &w); err != nil {
 		return Request{}, fmt.Errorf("a request from another conductor: %w", err)
 	}
-	t, ok := messages[w.Name]
+	t, ok := messages[strings.TrimSuffix(w.Name, conditional)]
 	if !ok {
 		return Request{}, fmt.Errorf("a request %q from another conductor is not known here: upgrade this one", w.Name)
 	}

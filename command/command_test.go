@@ -118,3 +118,19 @@ func FuzzDecodeRequest(f *testing.F) {
 		_, _ = DecodeReply(b)
 	})
 }
+
+// Conductors that know no preconditions look the name up as it is, and must not find it.
+func TestAPreconditionCannotBeOverlooked(t *testing.T) {
+	want := Request{Node: "u", Meta: node.Meta{If: node.Precondition{Kind: 1, UUID: "u", Version: 7}}, Msg: node.DeleteNode{}}
+	b, err := EncodeRequest(want)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, err := DecodeRequest(b); err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, %v", got, err)
+	}
+	var w wireRequest
+	if err := json.Unmarshal(b, &w); err != nil || messages[w.Name] != nil {
+		t.Errorf("an older conductor would run %s (%v)", b, err)
+	}
+}

@@ -36,6 +36,7 @@ func (c *Conductor) makeAPI() error {
 		Members:  &members{self: self, store: &c.shelf, alive: c.living, place: c.placement, policy: &c.cfg.Policy},
 		Hardware: &c.hardware, Resources: &c.resources, Discovery: c.cfg.Discovery,
 		Logger: c.log, TLS: c.cfg.APITLS, PublicEndpoint: c.cfg.PublicEndpoint, Limits: c.cfg.APILimits,
+		Changes: &c.shelf, Placement: func() uint64 { return c.placement.View().Digest() },
 		Confirmed: c.confirmedAt, SensorHealth: c.sensorHealth,
 		Notifications: kept{&c.shelf, &c.telling}, Backups: &c.shelf, Secrets: c.keys, Cluster: admin.API(c.parts),
 	})

@@ -49,7 +49,7 @@ var allocationRoutes = []route{
 		allocations.answer(r, http.StatusOK, x, fields)
 		return nil
 	}},
-	{method: http.MethodDelete, path: "/nodes/{node}/allocation", since: 52, handle: func(r *request) error {
+	{method: http.MethodDelete, path: "/nodes/{node}/allocation", since: 52, target: nodeAllocationVersion, handle: func(r *request) error {
 		x, err := r.allocationOfNode()
 		if err != nil {
 			return err

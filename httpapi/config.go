@@ -96,6 +96,11 @@ type Config struct {
 	Waits   func(reads bool) error
 	Metrics http.Handler // GET /metrics; nil = 404
 
+	// Changes are those of Reader's store; nil = no watch, no long polling and no indexes.
+	Changes persistence.ChangeLog
+	// Placement changes whenever Members.OwnerOf may answer differently for an unchanged node; nil = encoded nodes are not cached.
+	Placement func() uint64
+
 	// Confirmed tells when a node's BMC last confirmed its power state, zero = not yet; nil = never.
 	Confirmed func(uuid string) time.Time
 	// SensorHealth tells what a node's sensors said when they were read last, nil = they were not; nil = they are not read.

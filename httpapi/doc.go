@@ -31,12 +31,14 @@
 //	Limits.PerAddress            open at once from one IPv4 address or IPv6 /64; then 503
 //	Limits.HeldBytes             bodies, what they parse to, and answers; then 503, before the body is read. One address
 //	                             may hold half. The first 16 KB of each are free, so that small requests go on
+//	Limits.CachedBytes           JSON of nodes that is kept between requests; further nodes are encoded each time
 //	Limits.Working               requests at once that parse or read the store, three quarters of them bulk; others wait up to
 //	                             ReadWait, then 503. Requests that wait for a node's owner do not count: the owner bounds those
 //	Limits.HeaderTimeout         from the first byte to the whole header, however it is dribbled; TLS handshake; then 408
 //	Limits.BodyTimeout           from the header to the whole body; then 408
 //	Limits.WriteTimeout          for an answer to be taken; then the connection is reset
 //	Limits.IdleTimeout           between two requests; then it is closed
+//	watches, long polls          three quarters of Limits.Connections; then 503
 //	header               16 KB   with the request line; 431
 //	body                 1 MB    413; the log takes 512 KB of a change, notifications included: 400
 //	JSON                 25 levels, 65536 values, numbers within float64, UTF-8 without byte order mark; 400

@@ -29,6 +29,8 @@ var statuses = map[node.Kind]int{
 	node.Internal:      http.StatusInternalServerError,
 	node.Quarantined:   http.StatusInternalServerError,
 	node.Unavailable:   http.StatusServiceUnavailable,
+
+	node.PreconditionFailed: http.StatusPreconditionFailed,
 }
 
 // routing is an error of form B: the path, method or version as such is wrong.

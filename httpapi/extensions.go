@@ -22,7 +22,7 @@ func (r *request) extended() bool {
 func (r *request) nodeFields(names []string) ([]*wire.Field[node.Node], error) {
 	more, names := r.extensions(names)
 	fields, err := chosen(wire.Nodes, names, r.minor())
-	return slices.Concat(fields, more), err
+	return append(slices.Clip(fields), more...), err
 }
 
 // confirmedWait is how long an answer about nodes waits for their owners to say what they alone know.
@@ -70,12 +70,15 @@ func (k *hearsay) told(asked []string, c node.Confirmed) {
 // askConfirmed has an answer tell what the owners of its nodes know: this conductor, and others by one call to each. Who does
 // not answer in time is as good as one who does not know.
 func (r *request) askConfirmed(nodes []*node.Node, fields []*wire.Field[node.Node]) {
+	if !r.extended() && !r.ownPath() {
+		return
+	}
 	wanted, health := false, false
 	for _, f := range fields {
 		owner, h := wire.OfOwner(f.Name)
 		wanted, health = wanted || owner, health || h
 	}
-	if !wanted || !r.extended() || r.view.Confirmed == nil && r.view.Health == nil {
+	if !wanted || r.view.Confirmed == nil && r.view.Health == nil {
 		return
 	}
 	known := &hearsay{at: make(map[string]time.Time, len(nodes)), health: map[string]*node.Health{}}

@@ -18,6 +18,7 @@ type Limits struct {
 	Connections   int           `setting:"api.max_connections"`             // open at once; 0 = 8192, at most half of the process's file descriptors
 	PerAddress    int           `setting:"api.max_connections_per_address"` // open at once from one address (IPv6: one /64)
 	HeldBytes     int64         `setting:"api.max_held_mb*MB"`              // bodies, their parsed form and answers held at once
+	CachedBytes   int64         `setting:"api.max_cached_mb*MB"`            // JSON of nodes that is kept between requests
 	Working       int           `setting:"api.max_requests_at_work"`        // requests at once that read the store or parse a body
 	HeaderTimeout time.Duration `setting:"api.header_timeout"`              // from a request's first byte to its last header line, and for a TLS handshake
 	BodyTimeout   time.Duration `setting:"api.body_timeout"`                // from the header to the last byte of the body

@@ -43,6 +43,7 @@ type Stats struct {
 	Idle               int               // of those, how many wait for their next request
 	HeldBytes          int64             // of requests and answers, now
 	Working            int               // requests that parse or read the store, now
+	Watchers           int               // watches and requests with Prefer: wait, now
 	RefusedConnections map[string]uint64 // by reason, since the start; every reason is there
 	RefusedRequests    map[string]uint64 // likewise
 }
@@ -57,7 +58,7 @@ func (s *Server) Stats() Stats {
 	held := g.budget.held
 	g.budget.mu.Unlock()
 	return Stats{
-		Connections: open, Idle: idle, HeldBytes: held, Working: len(s.working.Load().all),
+		Connections: open, Idle: idle, HeldBytes: held, Working: len(s.working.Load().all), Watchers: s.pacer.count(),
 		RefusedConnections: g.refused.read(), RefusedRequests: s.refused.read(),
 	}
 }

@@ -166,6 +166,10 @@ func (r *request) nodeFilters() ([]func(*node.Node) bool, error) {
 func (r *request) nodeListing() listing[node.Node] {
 	return listing[node.Node]{
 		table: wire.Nodes, envelope: "nodes", since: 8, changing: true, walk: r.s.cfg.Reader.Nodes, more: r.extensions, ask: (*request).askConfirmed,
+		index: r.walkIndex, tag: r.tagNodes,
+		encoder: func(fields []*wire.Field[node.Node]) func([]byte, *node.Node) []byte {
+			return r.nodeEncoder(fields).append
+		},
 		older: func(a, b *node.Node) int { return byCreation(a.Created, a.UUID, b.Created, b.UUID) },
 		id:    func(n *node.Node) string { return n.UUID },
 		find: func(marker string) (*node.Node, error) {

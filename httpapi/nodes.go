@@ -66,7 +66,8 @@ func (r *request) references(n *node.Node) error {
 // showNode answers with a node.
 func (r *request) showNode(status int, n *node.Node, fields []*wire.Field[node.Node]) {
 	r.etag(n)
-	r.json(status, wire.Nodes.Append(r.buffer(), &r.view, n, fields))
+	r.validator.volatile = n.Intent != nil || r.extended() && showsLiveData(fields)
+	r.json(status, r.nodeEncoder(fields).append(r.buffer(), n))
 }
 
 func showNode(r *request) error {
@@ -119,8 +120,8 @@ func patchNode(r *request) error {
 		if err != nil {
 			return nil, err
 		}
-		if tag := string(r.ctx.Request.Header.Peek("If-Match")); tag != "" && tag != "*" && tag != etagOf(n) {
-			return nil, &plainError{status: http.StatusPreconditionFailed, text: "Node " + n.UUID + " is at version " + etagOf(n) + ", wanted " + tag + " (If-Match)."}
+		if err := r.checkPatchBase(n.Outer); err != nil {
+			return nil, err
 		}
 		return r.update(n, ops, reset)
 	})

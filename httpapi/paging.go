@@ -49,6 +49,12 @@ type listing[T any] struct {
 	ask func(r *request, items []*T, fields []*wire.Field[T])
 	// show changes an item for the short view; nil = as it is.
 	show func(*T) *T
+	// index walks the candidates for a page in its order, or reports false if it cannot; nil = there is no index.
+	index func(p *paging[T], fn func(*T) bool) bool
+	// tag sets the ETag of a page and reports whether the client has that page; nil = the body is hashed.
+	tag func(items []*T, fields []*wire.Field[T]) bool
+	// encoder gives a faster way to append items than the table's; nil = there is none.
+	encoder func(fields []*wire.Field[T]) func(b []byte, x *T) []byte
 }
 
 // paging is what a request asked of a list.
@@ -170,7 +176,20 @@ func (l *listing[T]) answer(r *request) error {
 	if !r.who.System { // A2
 		l.keep = append(l.keep, func(x *T) bool { return r.visible(x) })
 	}
+	r.tellRevision()
 	items := l.collect(&p)
+	more := len(items) == p.limit && !l.noNext
+	if more && l.changing {
+		last := items[len(items)-1]
+		r.s.markers.keep(markerKey(l.envelope+l.of, p.sortKey, l.id(last)), last)
+	}
+	if l.tag != nil && l.tag(items, p.fields) {
+		return nil
+	}
+	encode := func(b []byte, x *T) []byte { return l.table.Append(b, &r.view, x, p.fields) }
+	if l.encoder != nil {
+		encode = l.encoder(p.fields)
+	}
 	if l.ask != nil {
 		l.ask(r, items, p.fields)
 	}
@@ -185,13 +204,10 @@ func (l *listing[T]) answer(r *request) error {
 		if l.show != nil && p.named {
 			x = l.show(x)
 		}
-		b = l.table.Append(b, &r.view, x, p.fields)
+		b = encode(b, x)
 	}
 	b = append(b, ']')
-	if len(items) == p.limit && !l.noNext {
-		if last := items[len(items)-1]; l.changing {
-			r.s.markers.keep(markerKey(l.envelope+l.of, p.sortKey, l.id(last)), last)
-		}
+	if more {
 		next := l.next(r, &p, l.id(items[len(items)-1]))
 		b = wire.AppendString(append(b, `,"next":`...), next)
 		if r.followsLinks() {
@@ -207,51 +223,6 @@ func (l *listing[T]) answer(r *request) error {
 // all there is: gophercloud up to v2.15, and with it Metal3's operator, exporters and Terraform.
 func (r *request) followsLinks() bool {
 	return bytes.Contains(r.ctx.UserAgent(), []byte("gophercloud/"))
-}
-
-func (l *listing[T]) kept(x *T) bool {
-	for _, keep := range l.keep {
-		if !keep(x) {
-			return false
-		}
-	}
-	return true
-}
-
-// collect gives the page's items. In order of creation it walks no further than needed; else it sorts all of them.
-func (l *listing[T]) collect(p *paging[T]) []*T {
-	if p.compare == nil && !p.desc {
-		items := make([]*T, 0, min(p.limit, 1024))
-		l.walk(p.after, func(x *T) bool {
-			if l.kept(x) {
-				items = append(items, x)
-			}
-			return len(items) < p.limit
-		})
-		return items
-	}
-	order := func(a, b *T) int {
-		c := 0
-		if p.compare != nil {
-			c = p.compare(a, b)
-		}
-		if c == 0 {
-			c = l.older(a, b)
-		}
-		if p.desc {
-			return -c
-		}
-		return c
-	}
-	var items []*T
-	l.walk(nil, func(x *T) bool {
-		if l.kept(x) && (p.after == nil || order(x, p.after) > 0) {
-			items = append(items, x)
-		}
-		return true
-	})
-	slices.SortFunc(items, order)
-	return items[:min(len(items), p.limit)]
 }
 
 // next is the URL of the page behind this one. It keeps every filter, which Ironic's own does not.

@@ -78,6 +78,8 @@ var routeRules = map[string]byMethod{
 	"/x/nodes/{node}/events":   {"GET": "node:event_log:get", "DELETE": "node:event_log:clear"},
 	"/x/nodes/{node}/identify": {"PUT": "node:set_indicator_state"},
 	"/x/notifications":         {"GET": "notifications:get"},
+	"/x/fleet":                 {"GET": "node:list"},
+	"/x/watch":                 {"GET": "node:list"}, // authorizeWatch checks other kinds
 	"/x/summary":               {"GET": "cluster:get"},
 	"/x/cluster":               {"GET": "cluster:get"},
 	"/x/cluster/owners":        {"GET": "cluster:get"},

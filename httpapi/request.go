@@ -6,7 +6,6 @@ package httpapi
 import (
 	"context"
 	"slices"
-	"strconv"
 	"strings"
 	"unicode/utf8"
 
@@ -36,7 +35,9 @@ type request struct {
 	working *places // where it holds a place, nil = nowhere
 	bulk    bool    // it holds one of those for bulk too
 
-	who policy.Principal // roles and scope of the caller
+	who          policy.Principal // roles and scope of the caller
+	validator    validator
+	precondition node.Precondition // of If-Match
 }
 
 type pair struct{ key, value string }
@@ -159,12 +160,12 @@ func neededString(args map[string]any, name string) (string, error) {
 
 // do hands a message to the owner of a node.
 func (r *request) do(nodeUUID string, m node.Msg) (any, error) {
-	r.node = nodeUUID
+	r.node, r.validator.once = nodeUUID, true
 	r.tell(node.MannerOf(m).Told...)
 	r.leave()
 	ctx, cancel := context.WithTimeout(context.Background(), r.s.cfg.CommandWait)
 	defer cancel()
-	return r.s.cfg.Commands.Do(ctx, nodeUUID, node.Meta{By: r.user, RequestID: r.global, Minor: r.minor(), Rank: r.rank()}, m)
+	return r.s.cfg.Commands.Do(ctx, nodeUUID, node.Meta{By: r.user, RequestID: r.global, Minor: r.minor(), Rank: r.rank(), If: r.forwardedPrecondition()}, m)
 }
 
 // header sets a response header, spelled as given.
@@ -197,11 +198,6 @@ func (r *request) accepted(path string) {
 
 // location sets an absolute URL below the base.
 func (r *request) location(path string) { r.header("Location", r.base+path) }
-
-// etag tells the node's version (a Ferrite extension): it counts outer changes (P7).
-func (r *request) etag(n *node.Node) { r.header("ETag", etagOf(n)) }
-
-func etagOf(n *node.Node) string { return `"` + strconv.FormatUint(n.Outer, 10) + `"` }
 
 // callersID is the request's X-Openstack-Request-Id, by which a caller follows what it does through several services
 // (oslo.middleware); anything else than "req-UUID" is passed over for our own id.

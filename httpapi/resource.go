@@ -48,6 +48,7 @@ type resource[T any] struct {
 type kind interface {
 	routes() []route
 	named() named
+	watched() watchedKind
 }
 
 // nodesKinds belong to nodes; freeKinds belong to none and need Config.Resources. Both are served, and named by GET /v1.
@@ -65,8 +66,8 @@ func (k *resource[T]) routes() []route {
 		{method: http.MethodPost, path: "/" + k.path, old: k.old, handle: k.create, rank: node.RankBulk},
 		{method: http.MethodGet, path: "/" + k.path, old: k.oldReads, handle: k.list(false), rank: node.RankBulk},
 		{method: http.MethodGet, path: one, old: k.oldReads, handle: k.show},
-		{method: http.MethodPatch, path: one, old: k.old, handle: k.change},
-		{method: http.MethodDelete, path: one, old: k.old, handle: k.delete},
+		{method: http.MethodPatch, path: one, old: k.old, handle: k.change, target: k.target},
+		{method: http.MethodDelete, path: one, old: k.old, handle: k.delete, target: k.target},
 	}
 	if k.detail {
 		all = append(all, route{method: http.MethodGet, path: "/" + k.path + "/detail", old: k.oldReads, handle: k.list(true), rank: node.RankBulk})
@@ -103,6 +104,7 @@ func (k *resource[T]) one(r *request, ident string) (*T, error) {
 }
 
 func (k *resource[T]) answer(r *request, status int, x *T, fields []*wire.Field[T]) {
+	r.validator.tag = versionTag(k.version(x).Version)
 	r.json(status, k.table.Append(r.buffer(), &r.view, x, fields))
 }
 
@@ -125,7 +127,7 @@ func (k *resource[T]) carry(r *request, old *T, m node.Msg) (*T, error) {
 func free[T any](r *request, rules *inventory.Resource[T], m node.Msg) (*T, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), r.s.cfg.CommandWait)
 	defer cancel()
-	done, err := r.s.cfg.Resources.Change(ctx, node.Meta{By: r.user, RequestID: r.global, Minor: r.minor()}, rules.Change(m))
+	done, err := r.s.cfg.Resources.Change(ctx, node.Meta{By: r.user, RequestID: r.global, Minor: r.minor(), If: r.forwardedPrecondition()}, rules.Change(m))
 	x, _ := done.(*T)
 	return x, err
 }
@@ -197,6 +199,9 @@ func (k *resource[T]) change(r *request) error {
 	done, err := patched(r, func() (*T, error) {
 		x, err := k.one(r, r.param(0))
 		if err != nil {
+			return nil, err
+		}
+		if err := r.checkPatchBase(k.version(x).Version); err != nil {
 			return nil, err
 		}
 		return k.apply(r, x, ops)

@@ -38,7 +38,8 @@ type route struct {
 	always  bool      // is answered by a conductor that still waits for others, too
 	rank    node.Rank // who goes first when more is asked than can be done
 
-	rule *policy.Rule // newRouter takes it from routeRules
+	rule   *policy.Rule // newRouter takes it from routeRules
+	target versionFunc  // the record that If-Match is about; nil = the node in the path, if there is one
 }
 
 // name is what metrics call the route.

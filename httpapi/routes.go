@@ -101,6 +101,8 @@ func routes() []route {
 		{method: del, path: "/x/nodes/{node}/events", handle: clearEvents, rank: command},
 		{method: put, path: "/x/nodes/{node}/identify", handle: identifyNode, rank: command},
 		{method: get, path: "/x/backup", handle: writeBackup, rank: bulk},
+		{method: get, path: "/x/fleet", handle: showFleet, rank: bulk},
+		{method: get, path: "/x/watch", handle: watchChanges, rank: bulk},
 		{method: get, path: "/x/summary", handle: summarize, rank: bulk},
 		{method: get, path: "/x/cluster", handle: showCluster, local: true, always: true},
 		{method: get, path: "/x/cluster/owners", handle: showOwners, rank: bulk},

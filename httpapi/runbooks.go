@@ -41,20 +41,21 @@ var runbookTraits = []route{
 		if err != nil {
 			return err
 		}
+		r.validator.tag = versionTag(uint64(x.Rev))
 		r.json(http.StatusOK, append(wire.AppendStrings(append(r.buffer(), `{"traits":`...), x.Traits), '}'))
 		return nil
 	}},
-	{method: http.MethodPut, path: "/runbooks/{runbook}/traits", since: 112, handle: func(r *request) error {
+	{method: http.MethodPut, path: "/runbooks/{runbook}/traits", since: 112, target: runbooks.target, handle: func(r *request) error {
 		traits, err := r.traits()
 		if err != nil {
 			return err
 		}
 		return r.runbookTraits(func([]string) []string { return traits })
 	}},
-	{method: http.MethodDelete, path: "/runbooks/{runbook}/traits", since: 112, handle: func(r *request) error {
+	{method: http.MethodDelete, path: "/runbooks/{runbook}/traits", since: 112, target: runbooks.target, handle: func(r *request) error {
 		return r.runbookTraits(func([]string) []string { return nil })
 	}},
-	{method: http.MethodPut, path: "/runbooks/{runbook}/traits/{trait}", since: 112, handle: func(r *request) error {
+	{method: http.MethodPut, path: "/runbooks/{runbook}/traits/{trait}", since: 112, target: runbooks.target, handle: func(r *request) error {
 		if err := wire.CheckTrait(r.param(1)); err != nil {
 			return err
 		}
@@ -64,7 +65,7 @@ var runbookTraits = []route{
 			return slices.Compact(now)
 		})
 	}},
-	{method: http.MethodDelete, path: "/runbooks/{runbook}/traits/{trait}", since: 112, handle: func(r *request) error {
+	{method: http.MethodDelete, path: "/runbooks/{runbook}/traits/{trait}", since: 112, target: runbooks.target, handle: func(r *request) error {
 		return r.runbookTraits(func(now []string) []string {
 			return slices.DeleteFunc(slices.Clone(now), func(t string) bool { return t == r.param(1) })
 		})

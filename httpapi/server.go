@@ -22,7 +22,7 @@ import (
 	"github.com/valyala/fasthttp/fasthttpadaptor"
 
 	"ferrite/httpapi/wire"
-	"ferrite/policy"
+	"ferrite/node"
 )
 
 // Server is the API of one conductor.
@@ -46,6 +46,13 @@ type Server struct {
 	life     context.Context // ends with Shutdown
 	end      context.CancelFunc
 
+	ownerOf  func(*node.Node) string // Members.OwnerOf, bound once
+	encoded  nodeCache
+	indexes  nodeIndexes
+	pacer    pacer
+	messages messageCache
+	encoders chan struct{} // one for each watch message that is being encoded
+
 	mu        sync.Mutex // guards the fields below
 	listeners []net.Listener
 	stopped   bool
@@ -62,6 +69,7 @@ func New(cfg Config) (*Server, error) {
 	}
 	s := &Server{cfg: cfg.withDefaults(), began: time.Now()}
 	s.life, s.end = context.WithCancel(context.Background())
+	s.ownerOf, s.indexes, s.pacer.s, s.encoders = cfg.Members.OwnerOf, newNodeIndexes(), s, make(chan struct{}, maxEncoders)
 	s.kinds = nodesKinds
 	table := slices.Concat(routes(), ofNode(ports, 0), groupPorts, ofNode(groups, 24), volumeRoutes, allocationRoutes)
 	if cfg.Resources != nil {
@@ -150,6 +158,8 @@ func (s *Server) Shutdown(ctx context.Context) error {
 	if s.cfg.Tokens != nil {
 		defer s.cfg.Tokens.Close()
 	}
+	defer s.encoded.clear()
+	defer s.indexes.clear()
 	s.mu.Lock()
 	s.stopped = true
 	waiting := false
@@ -197,17 +207,15 @@ func (s *Server) Handler(ctx *fasthttp.RequestCtx) {
 		s.gate.works(r.conn)
 	}
 	r.ctx, r.route, r.user, r.node, r.params = ctx, nil, "", "", r.params[:0]
-	r.who, r.view.Redact = policy.Principal{}, nil
 	r.version = wire.Version{Minor: wire.MinMinor}
 	r.id = "req-" + uuid.NewString()
 	r.global = callersID(&ctx.Request.Header, r.id)
 	r.base = s.base(ctx)
-	r.view.Conductor, r.view.Confirmed, r.view.Health = s.cfg.Members.OwnerOf, s.cfg.Confirmed, s.cfg.SensorHealth
 	r.parseQuery()
 	defer s.finish(r, start)
 	err := r.readBody()
 	if err == nil {
-		err = s.answer(r)
+		err = s.answerConditional(r)
 	}
 	if err != nil {
 		r.fail(err)
@@ -294,6 +302,9 @@ func (s *Server) answer(r *request) error {
 		return err
 	}
 	if err := r.enter(); err != nil {
+		return err
+	}
+	if err := r.checkIfMatch(); err != nil {
 		return err
 	}
 	return t.handle(r)

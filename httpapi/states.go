@@ -22,6 +22,7 @@ func showStates(r *request) error {
 	if err != nil {
 		return err
 	}
+	r.etag(n)
 	r.json(http.StatusOK, wire.States.Append(r.buffer(), &r.view, n, wire.States.Detail(r.minor())))
 	return nil
 }

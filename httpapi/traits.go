@@ -18,6 +18,7 @@ func listTraits(r *request) error {
 	if err != nil {
 		return err
 	}
+	r.etag(n)
 	b := wire.AppendStrings(append(r.buffer(), `{"traits":`...), n.Traits)
 	r.json(http.StatusOK, append(b, '}'))
 	return nil

@@ -26,6 +26,8 @@ const (
 	NoHost        Kind = "no valid host"  // 404 (400 at create and update): no conductor serves driver and group
 	Unsupported   Kind = "unsupported"    // 400 the driver cannot do this
 	Quarantined   Kind = "quarantined"    // 500 the rules failed on this node before (S13)
+
+	PreconditionFailed Kind = "precondition failed" // 412 the record is not at the version of If-Match
 )
 
 // Error is a refused or failed request: Op and Node say what was asked of whom, Kind what sort of failure it is, Text

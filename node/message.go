@@ -35,6 +35,8 @@ type Meta struct {
 	RequestID string // "req-UUID": the caller's own, else the one that the answer has
 	Minor     int    // microversion of the request, 115 = 1.115
 	Rank      Rank   // who goes first when more is asked than can be done
+
+	If Precondition `json:",omitzero"` // must hold when the request is carried out
 }
 
 // Rank orders requests when more is asked than can be done: commands, records, bulk; what the power sync finds comes

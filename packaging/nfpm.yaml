@@ -35,6 +35,7 @@ contents:
   - {src: docs/DEPLOY.md, dst: /usr/share/doc/ferrite/DEPLOY.md, file_info: {mode: 0644}}
   - {src: docs/IMAGES.md, dst: /usr/share/doc/ferrite/IMAGES.md, file_info: {mode: 0644}}
   - {src: docs/AGENTS.md, dst: /usr/share/doc/ferrite/AGENTS.md, file_info: {mode: 0644}}
+  - {src: docs/WATCH.md, dst: /usr/share/doc/ferrite/WATCH.md, file_info: {mode: 0644}}
   - {src: docs/API.md, dst: /usr/share/doc/ferrite/API.md, file_info: {mode: 0644}}
   - {src: docs/SENSORS.md, dst: /usr/share/doc/ferrite/SENSORS.md, file_info: {mode: 0644}}
   - {src: docs/NOTIFICATIONS.md, dst: /usr/share/doc/ferrite/NOTIFICATIONS.md, file_info: {mode: 0644}}

@@ -25,6 +25,7 @@ var Options = []Option{
 	{Key: "api.max_connections", Kind: Int, Default: "0", Min: "0", Zero: "8192, or half of the files that the process may open", Reload: NextRequest, Help: "connections of API clients open at once; beyond it the one idle for longest makes room, or the new one gets 503"},
 	{Key: "api.max_connections_per_address", Kind: Int, Default: "2048", Min: "1", Reload: NextRequest, Help: "the same from one IPv4 address or IPv6 /64"},
 	{Key: "api.max_held_mb", Kind: Int, Default: "256", Min: "1", Reload: NextRequest, Help: "MB of requests, what they parse to, and answers, held at once; beyond it 503. One address may hold half"},
+	{Key: "api.max_cached_mb", Kind: Int, Default: "192", Min: "1", Reload: NextRequest, Help: "MB of JSON kept of nodes that were read in detail, about 3 KB a node and microversion; further nodes are encoded for each answer"},
 	{Key: "api.max_requests_at_work", Kind: Int, Default: "64", Min: "1", Reload: NextRequest, Help: "requests at once that parse a body or read the store; others wait for 2 s, then 503"},
 	{Key: "api.header_timeout", Kind: Duration, Default: "10s", Min: "100ms", Help: "from the first byte of a request to the end of its header, and for a TLS handshake"},
 	{Key: "api.body_timeout", Kind: Duration, Default: "60s", Min: "100ms", Reload: NextRequest, Help: "from the header to the end of the body"},

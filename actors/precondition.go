@@ -1,0 +1,40 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package actors
+
+import (
+	"github.com/asynkron/protoactor-go/actor"
+
+	"ferrite/node"
+	"ferrite/persistence"
+)
+
+// checkPrecondition runs before every step of a request, so also after it has waited for a lock or lost a commit.
+func (a *nodeActor) checkPrecondition(c actor.Context, q *call) error {
+	want := q.meta.If
+	if want.UUID == "" {
+		return nil
+	}
+	if key := preconditionKey(want); key.Kind != persistence.KindNode {
+		r, _ := a.f.cfg.Store.Get(key)
+		return want.Check(q.msg.MsgName(), uint64(r.Rev))
+	}
+	a.reload(c) // the client may have read a write of the previous owner that has not reached this actor yet
+	if a.n == nil {
+		return a.notFound(q.msg)
+	}
+	return want.Check(q.msg.MsgName(), a.n.Outer)
+}
+
+// addPrecondition lets the log enforce a precondition on a record that other conductors may write too, such as an allocation.
+// The node's own revision is a condition of every entry already.
+func addPrecondition(tx *persistence.Tx, want node.Precondition) {
+	if key := preconditionKey(want); want.UUID != "" && key.Kind != persistence.KindNode {
+		tx.If = append(tx.If, persistence.Cond{Key: key, Rev: node.Rev(want.Version)})
+	}
+}
+
+func preconditionKey(p node.Precondition) persistence.Key {
+	return persistence.Key{Kind: persistence.Kind(p.Kind), ID: p.UUID}
+}

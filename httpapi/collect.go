@@ -1,0 +1,64 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import "slices"
+
+func keepsAll[T any](keep []func(*T) bool, x *T) bool {
+	for _, fn := range keep {
+		if !fn(x) {
+			return false
+		}
+	}
+	return true
+}
+
+// collect gives the page's items. With an index, and in order of creation, it walks no further than needed.
+func (l *listing[T]) collect(p *paging[T]) []*T {
+	items := make([]*T, 0, min(p.limit, 1024))
+	add := func(x *T) bool {
+		if keepsAll(l.keep, x) {
+			items = append(items, x)
+		}
+		return len(items) < p.limit
+	}
+	switch {
+	case l.index != nil && l.index(p, add):
+	case p.compare == nil && !p.desc:
+		l.walk(p.after, add)
+	default:
+		return l.collectSorted(p)
+	}
+	return items
+}
+
+// collectSorted walks all items and holds at most two pages of them.
+func (l *listing[T]) collectSorted(p *paging[T]) []*T {
+	order := func(a, b *T) int {
+		c := 0
+		if p.compare != nil {
+			c = p.compare(a, b)
+		}
+		if c == 0 {
+			c = l.older(a, b)
+		}
+		if p.desc {
+			return -c
+		}
+		return c
+	}
+	var items []*T
+	var last *T // of the best page so far
+	l.walk(nil, func(x *T) bool {
+		if (last == nil || order(x, last) < 0) && (p.after == nil || order(x, p.after) > 0) && keepsAll(l.keep, x) {
+			if items = append(items, x); len(items) == 2*p.limit {
+				slices.SortFunc(items, order)
+				items, last = items[:p.limit], items[p.limit-1]
+			}
+		}
+		return true
+	})
+	slices.SortFunc(items, order)
+	return items[:min(len(items), p.limit)]
+}

@@ -1,0 +1,83 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import (
+	"bytes"
+	"compress/gzip"
+	"errors"
+	"maps"
+	"net/http"
+	"slices"
+
+	"ferrite/httpapi/wire"
+	"ferrite/node"
+)
+
+// showFleet is GET /v1/x/fleet (P6): all nodes as columns, with the revision at which a watch continues.
+func showFleet(r *request) error {
+	fields, keep, err := r.fleetQuery()
+	if err != nil {
+		return err
+	}
+	rev, placement := r.tellRevision(), r.s.placement()
+	var nodes []*node.Node
+	r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool {
+		if keepsAll(keep, n) {
+			nodes = append(nodes, n)
+		}
+		return true
+	})
+	r.header("Vary", "Accept-Encoding")
+	if r.tagNodes(nodes, fields) {
+		return nil
+	}
+	r.askConfirmed(nodes, fields)
+	b, err := wire.AppendColumns(appendPosition(r.buffer(), rev, placement), &r.view, nodes, fields)
+	if err != nil {
+		return err
+	}
+	if b = append(b, '}'); r.ctx.Request.Header.HasAcceptEncoding("gzip") {
+		r.header("Content-Encoding", "gzip")
+		if b, err = compress(b); err != nil {
+			return err
+		}
+	}
+	r.json(http.StatusOK, b)
+	return nil
+}
+
+func compress(b []byte) ([]byte, error) {
+	var out bytes.Buffer
+	z, err := gzip.NewWriterLevel(&out, gzip.BestSpeed)
+	if err != nil {
+		return nil, err
+	}
+	_, err = z.Write(b)
+	err = errors.Join(err, z.Close())
+	return out.Bytes(), err
+}
+
+// fleetQuery reads the arguments that fleet and watch share: fields, and the filters of the node list. Child nodes are included.
+func (r *request) fleetQuery(more ...string) (fields []*wire.Field[node.Node], keep []func(*node.Node) bool, err error) {
+	r.version.Minor, r.view.Minor = wire.MaxMinor, wire.MaxMinor // no microversion changes our own paths (P6)
+	known := slices.DeleteFunc(slices.Collect(maps.Keys(filters)), func(name string) bool { return name == "include_children" })
+	if err := r.allow(slices.Concat(known, more, []string{"fields"})...); err != nil {
+		return nil, nil, err
+	}
+	for _, a := range r.query {
+		if f, ok := filters[a.key]; ok {
+			fn, err := f.parse(r, a.value)
+			if err != nil {
+				return nil, nil, err
+			}
+			keep = append(keep, fn)
+		}
+	}
+	if who := r.who; !who.System { // A2
+		keep = append(keep, func(n *node.Node) bool { return getNode.Allows(who, targetOf(n)) })
+	}
+	fields, err = wire.Columns(r.args("fields"))
+	return fields, keep, err
+}

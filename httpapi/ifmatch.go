@@ -1,0 +1,85 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import (
+	"strings"
+
+	"ferrite/httpapi/wire"
+	"ferrite/node"
+	"ferrite/persistence"
+)
+
+// checkIfMatch holds If-Match against the record that a write is about. This check only refuses early. The version then travels with the
+// request, and the writer checks it again in the step that it commits.
+func (r *request) checkIfMatch() error {
+	header := r.ctx.Request.Header.Peek("If-Match")
+	if r.ctx.IsGet() || len(header) == 0 || string(header) == "*" {
+		return nil
+	}
+	target := r.route.target
+	if target == nil && strings.Contains(r.route.path, "/nodes/{node}") {
+		target = nodeVersion
+	}
+	if target == nil {
+		return refuse(node.PreconditionFailed, "%s has no version that If-Match could name: send the request without that header.", r.route.name())
+	}
+	title, now, err := target(r)
+	if err != nil {
+		return err
+	}
+	if tag := versionTag(now.Version); !r.hasTag("If-Match", tag, false) {
+		return refuse(node.PreconditionFailed, "%s %s is at version %s, wanted %s (If-Match).", title, now.UUID, tag, wire.Shown(string(header)))
+	}
+	r.precondition = now
+	return nil
+}
+
+// checkPatchBase holds If-Match against the record that a PATCH is applied to. An update names that version itself, so conductors of
+// every release enforce it.
+func (r *request) checkPatchBase(version uint64) error { return r.precondition.Check("PATCH", version) }
+
+// forwardedPrecondition is the precondition that the writer must check; see checkPatchBase for why PATCH has none.
+func (r *request) forwardedPrecondition() node.Precondition {
+	if r.ctx.IsPatch() {
+		return node.Precondition{}
+	}
+	return r.precondition
+}
+
+// versionFunc finds the record that a route writes: its title for error texts, and its current version.
+type versionFunc func(r *request) (title string, now node.Precondition, err error)
+
+func nodeVersion(r *request) (string, node.Precondition, error) {
+	n, err := r.theNode()
+	if err != nil {
+		return "", node.Precondition{}, err
+	}
+	r.params[0] = n.UUID // the handler must find the same node, even if the name moves meanwhile
+	return "Node", node.Precondition{Kind: uint8(persistence.KindNode), UUID: n.UUID, Version: n.Outer}, nil
+}
+
+// target is the versionFunc of routes whose first parameter names a record of this kind.
+func (k *resource[T]) target(r *request) (string, node.Precondition, error) {
+	x, err := k.one(r, r.param(0))
+	if err != nil {
+		return "", node.Precondition{}, err
+	}
+	now := k.version(x)
+	r.params[0] = now.UUID
+	return k.rules.Title, now, nil
+}
+
+func (k *resource[T]) version(x *T) node.Precondition {
+	h := k.rules.Head(x)
+	return node.Precondition{Kind: uint8(persistence.KindOf[T]()), UUID: *h.UUID, Version: uint64(*h.Rev)}
+}
+
+func nodeAllocationVersion(r *request) (string, node.Precondition, error) {
+	x, err := r.allocationOfNode()
+	if err != nil {
+		return "", node.Precondition{}, err
+	}
+	return allocations.rules.Title, allocations.version(x), nil
+}

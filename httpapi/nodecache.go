@@ -1,0 +1,147 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import (
+	"bytes"
+	"slices"
+	"sync"
+	"time"
+
+	"ferrite/httpapi/wire"
+	"ferrite/node"
+)
+
+const (
+	cacheLife      = 10 * time.Minute // then a variant starts over, which frees deleted nodes and what nobody reads
+	maxVariants    = 16
+	cacheEntryCost = 96 // bytes of an entry besides its JSON
+)
+
+// nodeCache keeps the detailed JSON of nodes until they change (ADR 24). When it is full it admits nothing: clients read the fleet in
+// cycles, and any eviction order would then miss every time.
+type nodeCache struct {
+	mu       sync.RWMutex // guards the fields below and the variants
+	variants map[variantKey]*variant
+	bytes    int64
+}
+
+// variantKey is what the JSON depends on besides the record and the placement.
+type variantKey struct {
+	minor int
+	base  string
+}
+
+type variant struct {
+	placement uint64
+	nodes     map[string]encodedNode // by UUID; nil = dropped
+	bytes     int64
+	expiry    *time.Timer
+}
+
+type encodedNode struct {
+	rev  node.Rev
+	json []byte
+}
+
+// variant finds or makes the entries for a key; nil = there is no room.
+func (c *nodeCache) variant(key variantKey, placement uint64) *variant {
+	c.mu.RLock()
+	v := c.variants[key]
+	c.mu.RUnlock()
+	if v != nil && v.placement == placement {
+		return v
+	}
+	c.drop(func(v *variant) bool { return v.placement != placement })
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.variants[key] != nil || len(c.variants) >= maxVariants {
+		return nil
+	}
+	if c.variants == nil {
+		c.variants = map[variantKey]*variant{}
+	}
+	made := &variant{placement: placement, nodes: map[string]encodedNode{}}
+	made.expiry = time.AfterFunc(cacheLife, func() { c.drop(func(v *variant) bool { return v == made }) })
+	c.variants[key] = made
+	return made
+}
+
+func (c *nodeCache) drop(which func(*variant) bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for key, v := range c.variants {
+		if which(v) {
+			v.expiry.Stop()
+			c.bytes -= v.bytes
+			v.nodes = nil
+			delete(c.variants, key)
+		}
+	}
+}
+
+func (c *nodeCache) clear() { c.drop(func(*variant) bool { return true }) }
+
+func (c *nodeCache) get(v *variant, n *node.Node) []byte {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	if e := v.nodes[n.UUID]; e.rev == n.Rev {
+		return e.json
+	}
+	return nil
+}
+
+func (c *nodeCache) put(v *variant, n *node.Node, json []byte, limit int64) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	old, known := v.nodes[n.UUID]
+	growth := int64(len(json) - len(old.json))
+	if !known {
+		growth += cacheEntryCost
+	}
+	if v.nodes != nil && old.rev <= n.Rev && c.bytes+growth <= limit {
+		v.nodes[n.UUID] = encodedNode{n.Rev, bytes.Clone(json)}
+		v.bytes += growth
+		c.bytes += growth
+	}
+}
+
+// nodeEncoder appends nodes of the store with the fields of one request.
+type nodeEncoder struct {
+	r       *request
+	variant *variant                 // nil = the fields are not cached
+	fields  []*wire.Field[node.Node] // with a variant: the cached ones
+	more    []*wire.Field[node.Node] // extensions behind the cached fields
+}
+
+// nodeEncoder uses the cache only for exactly the table's detailed fields. A few fields are encoded as fast as they are looked up, and
+// redacted nodes are for one caller.
+func (r *request) nodeEncoder(fields []*wire.Field[node.Node]) nodeEncoder {
+	detail := wire.Nodes.Detail(r.minor())
+	if r.s.cfg.Placement != nil && r.view.Redact == nil && r.ctx.IsGet() && len(fields) >= len(detail) && slices.Equal(fields[:len(detail)], detail) {
+		if v := r.s.encoded.variant(variantKey{r.minor(), r.base}, r.s.placement()); v != nil {
+			return nodeEncoder{r, v, detail, fields[len(detail):]}
+		}
+	}
+	return nodeEncoder{r: r, fields: fields}
+}
+
+func (e nodeEncoder) append(b []byte, n *node.Node) []byte {
+	s, view, start := e.r.s, &e.r.view, len(b)
+	if e.variant == nil {
+		return wire.Nodes.Append(b, view, n, e.fields)
+	}
+	if b = append(b, s.encoded.get(e.variant, n)...); len(b) == start {
+		b = wire.Nodes.Append(b, view, n, e.fields)
+		if s.placement() == e.variant.placement {
+			s.encoded.put(e.variant, n, b[start:], s.limits.Load().CachedBytes)
+		}
+	}
+	if len(e.more) > 0 { // joins two objects
+		seam := len(b) - 1
+		b = wire.Nodes.Append(b[:seam], view, n, e.more)
+		b[seam] = ','
+	}
+	return b
+}
