@@ -4,148 +4,110 @@
 package bench
 
 import (
-	"bytes"
 	"context"
 	"fmt"
-	"io"
-	"net/http"
-	"os"
-	"slices"
-	"strings"
-	"sync"
+	"runtime"
 	"time"
-
-	"ferrite/conductor"
 )
 
 // APIConfig says how the API bench asks.
 type APIConfig struct {
-	Nodes   int
-	Clients int
-	For     time.Duration // each case
-	Rounds  int
-	Dir     string // for its data
+	Nodes    int
+	Clients  int
+	Watchers int
+	For      time.Duration // each case
+	Rounds   int
+	Only     string // runs the cases whose names contain it; "" = all
+	Dir      string // for its data
 	Progress
 }
 
-// apiCase is one kind of request.
-type apiCase struct {
-	name, method, path, body string
-}
-
-// API measures requests/s and latency of the commonest requests, client and server on the same machine.
-func API(ctx context.Context, cfg APIConfig) (*Report, error) {
-	dir, err := os.MkdirTemp(cfg.Dir, "api")
-	if err != nil {
-		return nil, err
-	}
-	cc := conductor.Defaults()
-	cc.Name, cc.DataDir, cc.APIListen, cc.NATSListen, cc.SyncInterval, cc.ServeOn = "bench", dir, "127.0.0.1:0", "", 0, 0
-	cc.Logger = quiet()
-	cc.Policy.History = true
-	c, err := conductor.Start(ctx, cc)
-	if err != nil {
-		return nil, err
-	}
-	defer c.Shutdown(context.Background()) //nolint:errcheck // the bench is over
-	cfg.say("storing %d nodes", cfg.Nodes)
-	if err := c.Seed(ctx, cfg.Nodes, func(i int) (string, map[string]any) {
-		return fmt.Sprintf("n%06d", i), map[string]any{"ipmi_address": "127.0.0.1", "ipmi_username": "admin", "ipmi_password": "password"}
-	}); err != nil {
-		return nil, err
-	}
-	r := newReport("api", cfg.Nodes, cfg.Rounds)
-	r.Notes = append(r.Notes, fmt.Sprintf("%d clients, %s a turn. Client and server share the machine, and one process.", cfg.Clients, cfg.For))
-	cases := []apiCase{
-		{"ferrite, GET one node", "GET", "/v1/nodes/n%06d", ""},
-		{"ferrite, list of 1000 with detail", "GET", "/v1/nodes/detail?limit=1000", ""},
-		{"ferrite, list of 1000, short", "GET", "/v1/nodes?limit=1000", ""},
-		{"ferrite, PATCH one node", "PATCH", "/v1/nodes/n%06d", "[{\"op\":\"add\",\"path\":\"/extra/k\",\"value\":\"%d\"}]"},
-		{healthName, "GET", "/healthz", ""},
-	}
-	rows := make([]*Row, len(cases))
-	for i, x := range cases {
-		rows[i] = r.row(x.name, "")
-	}
-	cfg.say("%d rounds of %d requests", cfg.Rounds, len(cases))
-	for i := range cfg.Rounds {
-		for k, x := range cases {
-			rate, p50, p99, err := x.run(ctx, c.APIURL(), cfg)
-			if err != nil {
-				return nil, fmt.Errorf("%s: %w", x.name, err)
-			}
-			rows[k].set("requests_per_s", rate).set("p50_ms", p50).set("p99_ms", p99)
-			cfg.step(i*len(cases)+k+1, cfg.Rounds*len(cases))
-		}
-	}
-	r.sum()
-	for _, x := range rows[:len(rows)-1] {
-		r.compare(x, rows[len(rows)-1], "requests_per_s")
-	}
-	return r, nil
-}
+const figRequests = "requests_per_s"
 
 // healthName is the least that the HTTP server does: what the others are held against.
 const healthName = "an answer of two bytes (/healthz)"
 
-// run asks from several clients for a while.
-func (x apiCase) run(ctx context.Context, base string, cfg APIConfig) (rate, p50, p99 float64, err error) {
-	var mu sync.Mutex
-	var times []float64
-	var wg sync.WaitGroup
-	tr := &http.Transport{MaxIdleConnsPerHost: cfg.Clients}
-	defer tr.CloseIdleConnections()
-	client := &http.Client{Transport: tr}
-	start, end := time.Now(), time.Now().Add(cfg.For)
-	for w := range cfg.Clients {
-		wg.Go(func() {
-			var mine []float64
-			for i := w; time.Now().Before(end) && ctx.Err() == nil; i += cfg.Clients {
-				t := time.Now()
-				if e := x.ask(client, base, i%cfg.Nodes, i); e != nil {
-					mu.Lock()
-					err = e
-					mu.Unlock()
-					return
-				}
-				mine = append(mine, float64(time.Since(t).Microseconds())/1e3)
-			}
-			mu.Lock()
-			times = append(times, mine...)
-			mu.Unlock()
-		})
-	}
-	wg.Wait()
-	took := time.Since(start).Seconds()
-	if err != nil || len(times) == 0 {
-		return 0, 0, 0, err
-	}
-	slices.Sort(times)
-	return float64(len(times)) / took, times[len(times)/2], times[len(times)*99/100], nil
+// apiCase is one row of the report.
+type apiCase struct {
+	name    string
+	goal    string // at 50,000 nodes and 64 clients on two cores
+	against string // the row that its rate is divided by, "" = none
+	scales  bool   // it also runs on a tenth of the fleet
+	run     func(ctx context.Context, s *apiSite, row *Row) error
 }
 
-func (x apiCase) ask(client *http.Client, base string, node, i int) error {
-	path, body := x.path, x.body
-	if strings.Contains(path, "%") {
-		path = fmt.Sprintf(path, node)
+// API measures rates, latency and CPU time of requests, client and server on the same machine.
+func API(ctx context.Context, cfg APIConfig) (*Report, error) {
+	cases, err := chosenCases(cfg.Only)
+	if err != nil {
+		return nil, err
 	}
-	if body != "" {
-		body = fmt.Sprintf(body, i)
+	r := newReport("api", cfg.Nodes, cfg.Rounds)
+	r.Notes = append(r.Notes,
+		fmt.Sprintf("%d clients, %s a turn. Client and server share the machine, and one process: CPU times include both.", cfg.Clients, cfg.For),
+		"Goals are for 50,000 nodes, 64 clients and 5,000 watchers on two cores.")
+	var scaling []apiCase
+	for _, x := range cases {
+		if x.scales {
+			scaling = append(scaling, apiCase{name: tenth(x.name), run: x.run})
+		}
 	}
-	q, err := http.NewRequest(x.method, base+path, bytes.NewReader([]byte(body))) //nolint:noctx // bounded by the bench
+	small := cfg
+	small.Nodes = max(1, cfg.Nodes/10)
+	if err := measureAPI(ctx, r, small, scaling); err != nil {
+		return nil, err
+	}
+	if err := measureAPI(ctx, r, cfg, cases); err != nil {
+		return nil, err
+	}
+	r.sum()
+	for _, x := range cases {
+		if other := r.find(x.against); other != nil {
+			r.compare(r.find(x.name), other, figRequests)
+		}
+		if x.scales {
+			r.compare(r.find(x.name), r.find(tenth(x.name)), figRequests)
+		}
+	}
+	return r, nil
+}
+
+func tenth(name string) string { return "a tenth of the fleet" + name[len(us):] }
+
+// measureAPI runs cases in turns on a conductor of their own.
+func measureAPI(ctx context.Context, r *Report, cfg APIConfig, cases []apiCase) error {
+	if len(cases) == 0 {
+		return nil
+	}
+	before := liveHeap()
+	cfg.say("storing %d nodes", cfg.Nodes)
+	s, err := newAPISite(ctx, cfg)
 	if err != nil {
 		return err
 	}
-	q.Header.Set("X-OpenStack-Ironic-API-Version", "1.80")
-	q.Header.Set("Content-Type", "application/json")
-	r, err := client.Do(q)
-	if err != nil {
-		return err
+	defer s.close()
+	stored := liveHeap()
+	for _, x := range cases {
+		r.row(x.name, x.goal).Nodes = cfg.Nodes
 	}
-	defer r.Body.Close()
-	b, err := io.ReadAll(r.Body)
-	if err == nil && r.StatusCode != http.StatusOK {
-		err = fmt.Errorf("%s: %s: %.200s", path, r.Status, b)
+	cfg.say("%d rounds of %d cases", cfg.Rounds, len(cases))
+	for i := range cfg.Rounds {
+		for k, x := range cases {
+			if err := x.run(ctx, s, r.find(x.name)); err != nil {
+				return fmt.Errorf("%s: %w", x.name, err)
+			}
+			cfg.step(i*len(cases)+k+1, cfg.Rounds*len(cases))
+		}
 	}
-	return err
+	r.row(fmt.Sprintf("live heap with %d nodes", cfg.Nodes), "").set("stored_mb", stored-before).set("afterwards_mb", liveHeap()-before)
+	return nil
+}
+
+// liveHeap is in MB.
+func liveHeap() float64 {
+	var m runtime.MemStats
+	runtime.GC()
+	runtime.GC() // empties the pools
+	runtime.ReadMemStats(&m)
+	return float64(m.HeapAlloc) / 1e6
 }

@@ -36,7 +36,7 @@ func (c *Conductor) Seed(ctx context.Context, count int, info func(i int) (name 
 			n := &node.Node{
 				UUID: uuid.NewString(), Name: name, Driver: "ipmi", DriverInfo: di, Interfaces: in, ConductorGroup: c.cfg.Group,
 				Properties: map[string]any{"cpu_arch": "x86_64", "vendor": "intel corporation"}, PowerState: node.PowerOff,
-				ProvisionState: node.Available, CreatedAt: now, ProvisionUpdatedAt: now, Outer: 1,
+				ProvisionState: node.Available, CreatedAt: now, ProvisionUpdatedAt: now, Outer: 1, ResourceClass: c.cfg.Policy.ResourceClass,
 				Owner: node.Owner{Name: c.cfg.Name, Incarnation: c.incarnation, Epoch: 1},
 			}
 			key := persistence.Key{Kind: persistence.KindNode, ID: n.UUID}

@@ -313,9 +313,11 @@ func newBenchAPI() *cobra.Command {
 	var f benchFlags
 	c := &cobra.Command{
 		Use: "api", Short: "Requests per second and latency of the API", Args: noArgs,
-		Long: `Stores nodes in a conductor of its own and asks for one node, for lists of 1000 and for changes, from several clients at
-a time. Client and server share the machine.`,
-		Example: "  ferrite bench api --bmcs 1000 --clients 8",
+		Long: `Stores nodes in a conductor of its own and measures reads, lists, changes, allocations and watches from several clients at
+a time. Reads and PATCH also run on a tenth of the fleet. Client and server share the machine.`,
+		Example: `  ferrite bench api --bmcs 1000 --clients 8
+  ferrite bench api --bmcs 50000 --clients 64 --watchers 5000
+  ferrite bench api --bmcs 500000 --clients 64 --rounds 1 --only list,PATCH`,
 		PreRunE: func(c *cobra.Command, _ []string) error { return f.check(c, "api", cfg.Nodes) },
 		RunE: func(c *cobra.Command, _ []string) error {
 			return f.run(c, "api", cfg.Nodes, func(ctx context.Context, at place, p bench.Progress) (*bench.Report, error) {
@@ -328,6 +330,8 @@ a time. Client and server share the machine.`,
 	c.Flags().IntVar(&cfg.Nodes, "bmcs", 1000, "how many nodes are stored")
 	c.Flags().IntVar(&cfg.Rounds, "rounds", 3, "how many rounds")
 	c.Flags().IntVar(&cfg.Clients, "clients", 8, "how many clients ask at a time")
+	c.Flags().IntVar(&cfg.Watchers, "watchers", 100, "how many watches are open; each needs two file descriptors")
+	c.Flags().StringVar(&cfg.Only, "only", "", "run the cases whose names contain one of these comma-separated texts")
 	c.Flags().DurationVar(&cfg.For, "for", 3*time.Second, "how long each kind of request is made in a round")
 	return c
 }

@@ -1,0 +1,157 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package bench
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"ferrite/conductor"
+)
+
+// apiSite is a conductor with stored nodes, and a client of it. No BMC is ever asked.
+type apiSite struct {
+	APIConfig
+	conductor *conductor.Conductor
+	transport *http.Transport
+	serial    atomic.Int64 // makes every PATCH a change
+}
+
+func newAPISite(ctx context.Context, cfg APIConfig) (*apiSite, error) {
+	dir, err := os.MkdirTemp(cfg.Dir, "api")
+	if err != nil {
+		return nil, err
+	}
+	cc := conductor.Defaults()
+	cc.Name, cc.DataDir, cc.APIListen, cc.NATSListen, cc.SyncInterval, cc.ServeOn = "bench", dir, "127.0.0.1:0", "", 0, 0
+	cc.Logger = quiet()
+	cc.Policy.History, cc.Policy.ResourceClass = true, benchClass
+	cc.APILimits.PerAddress = cfg.Watchers + 4*cfg.Clients + 256
+	c, err := conductor.Start(ctx, cc)
+	if err != nil {
+		return nil, err
+	}
+	s := &apiSite{APIConfig: cfg, conductor: c, transport: &http.Transport{MaxIdleConnsPerHost: cfg.Clients + 64, DisableCompression: true}}
+	err = c.Seed(ctx, cfg.Nodes, func(i int) (string, map[string]any) { return s.name(i), driverInfo(i, 623) })
+	if err == nil {
+		err = await(ctx, 10*time.Minute, func() bool { return c.Activated() >= cfg.Nodes })
+	}
+	if err != nil {
+		s.close()
+		return nil, err
+	}
+	return s, nil
+}
+
+func (s *apiSite) close() {
+	s.transport.CloseIdleConnections()
+	_ = s.conductor.Shutdown(context.Background()) // the bench is over
+}
+
+// name is that of the i-th stored node, counted in a circle.
+func (s *apiSite) name(i int) string {
+	i %= s.Nodes
+	return fmt.Sprintf("dc1-r%05d-n%02d", i/40, i%40)
+}
+
+// apiRequest is a request and the status that its answer must have.
+type apiRequest struct {
+	method, path, body string
+	status             int
+	ifNoneMatch        string
+	into               *bytes.Buffer // takes the body; nil = it is read and dropped
+}
+
+func get(path string) apiRequest {
+	return apiRequest{method: http.MethodGet, path: path, status: http.StatusOK}
+}
+
+// readBuffers are large, because io.Discard would read a long list in hundreds of system calls.
+var readBuffers = sync.Pool{New: func() any { return new([256 << 10]byte) }}
+
+// do sends a request and returns the ETag of its answer.
+func (s *apiSite) do(ctx context.Context, x apiRequest) (string, error) {
+	q, err := http.NewRequestWithContext(ctx, x.method, s.conductor.APIURL()+x.path, strings.NewReader(x.body))
+	if err != nil {
+		return "", err
+	}
+	q.Header.Set("X-OpenStack-Ironic-API-Version", "1.80")
+	q.Header.Set("Content-Type", "application/json")
+	if x.ifNoneMatch != "" {
+		q.Header.Set("If-None-Match", x.ifNoneMatch)
+	}
+	r, err := (&http.Client{Transport: s.transport}).Do(q)
+	if err != nil {
+		return "", err
+	}
+	defer r.Body.Close()
+	switch {
+	case r.StatusCode != x.status:
+		text, _ := io.ReadAll(io.LimitReader(r.Body, 300))
+		err = fmt.Errorf("%s %s: wanted %d, found %s: %s", x.method, x.path, x.status, r.Status, text)
+	case x.into != nil:
+		x.into.Reset()
+		_, err = x.into.ReadFrom(r.Body)
+	default:
+		buffer := readBuffers.Get().(*[256 << 10]byte)
+		defer readBuffers.Put(buffer)
+		_, err = io.CopyBuffer(struct{ io.Writer }{io.Discard}, r.Body, buffer[:])
+	}
+	return r.Header.Get("ETag"), err
+}
+
+// apiLoad is requests from several clients.
+type apiLoad struct {
+	clients int
+	count   int // requests in all, 0 = as many as fit into APIConfig.For
+	rate    int // requests a second, 0 = as fast as they are answered
+	request func(i int) apiRequest
+}
+
+// load sends the requests, notes their figures in row unless that is nil, and returns their number.
+func (s *apiSite) load(ctx context.Context, l apiLoad, row *Row) (int, error) {
+	ctx, fail := context.WithCancelCause(ctx)
+	defer fail(nil)
+	var wg sync.WaitGroup
+	var next atomic.Int64
+	times := make([][]float64, l.clients)
+	start, cpu := time.Now(), cpuTime()
+	for c := range l.clients {
+		wg.Go(func() {
+			for ctx.Err() == nil && (l.count > 0 || len(times[c]) == 0 || time.Since(start) < s.For) {
+				i := int(next.Add(1)) - 1
+				if l.count > 0 && i >= l.count {
+					return
+				}
+				if l.rate > 0 {
+					time.Sleep(time.Duration(i)*time.Second/time.Duration(l.rate) - time.Since(start))
+				}
+				sent := time.Now()
+				if _, err := s.do(ctx, l.request(i)); err != nil {
+					fail(err)
+				}
+				times[c] = append(times[c], millis(time.Since(sent)))
+			}
+		})
+	}
+	wg.Wait()
+	took, used := time.Since(start), cpuTime()-cpu
+	all := slices.Concat(times...)
+	if n := len(all); row != nil && n > 0 {
+		slices.Sort(all)
+		row.set(figRequests, float64(n)/took.Seconds()).set("cpu_ms_per_request", millis(used)/float64(n)).set("p50_ms", all[n/2]).set("p99_ms", all[n*99/100])
+	}
+	return len(all), context.Cause(ctx)
+}
+
+func millis(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }
