@@ -23,7 +23,7 @@ func (s *step) autoSteps() []StepSpec {
 	if !s.autoCleans() {
 		return nil
 	}
-	return s.withAgent(s.env.Facts.CleanSteps, stepEnd)
+	return s.withAgent(s.driverCleanSteps(), stepEnd)
 }
 
 // autoCleans reports whether automated cleaning is on: the node's word comes before the policy's.

@@ -27,6 +27,7 @@ type Policy struct {
 	OffInServiceFail     bool          `setting:"poweroff_in_servicefail"`
 	BootRetry            time.Duration `setting:"pxe.boot_retry_timeout"`
 	AutomatedClean       bool          `setting:"automated_clean"`
+	CleanPriorities      []string      `setting:"clean_step_priority_override"`
 	DeleteAvailable      bool          `setting:"allow_deleting_available_nodes"`
 	ProvisionMaintenance bool          `setting:"allow_provisioning_in_maintenance"`
 	ResourceClass        string        `setting:"default_resource_class"`

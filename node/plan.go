@@ -33,7 +33,7 @@ func (s *step) plan(i *Intent, offered []StepSpec) error {
 	}
 	var more []StepSpec
 	for _, o := range offered {
-		if o.Priority > 0 && !slices.ContainsFunc(rest, func(st StepSpec) bool { return st.Interface == o.Interface && st.Step == o.Step }) {
+		if o.Priority = s.priority(o); o.Priority > 0 && !slices.ContainsFunc(rest, func(st StepSpec) bool { return st.Interface == o.Interface && st.Step == o.Step }) {
 			o.Agent = true
 			more = append(more, o)
 		}

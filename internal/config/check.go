@@ -29,6 +29,14 @@ type rule func(c *Config) (broken bool, wanted string)
 
 // forms are rules of one value each; the other rules rely on them.
 var forms = []rule{
+	func(c *Config) (bool, string) {
+		for _, entry := range c.Strings("clean_step_priority_override") {
+			if !stepPriority.MatchString(entry) {
+				return true, fmt.Sprintf("clean_step_priority_override has %q: wanted interface.step:priority, like deploy.erase_devices:0", entry)
+			}
+		}
+		return false, ""
+	},
 	func(c *Config) (bool, string) { return badAddress(c, "api_listen") },
 	func(c *Config) (bool, string) {
 		bad, wanted := badAddress(c, "pprof_listen")
@@ -77,6 +85,8 @@ var rules = []rule{
 
 // group is what Ironic allows in the name of a conductor group.
 var group = regexp.MustCompile(`^[a-zA-Z0-9_.-]*$`)
+
+var stepPriority = regexp.MustCompile(`^(bios|deploy|firmware|management|power|raid|vendor)\.\w+:\d{1,9}$`)
 
 // badAddress is the rule of an address to listen on. A host is not looked up: that is for the listener.
 func badAddress(c *Config, key string) (bool, string) {

@@ -1,0 +1,36 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestCleanStepPriorityOverride(t *testing.T) {
+	story := newStory()
+	story.n.ProvisionState = Cleaning
+	story.env.Facts.CleanSteps = []StepSpec{{Interface: "vendor", Step: "log_passthrough", Priority: 1}}
+	offered := []StepSpec{{Interface: "deploy", Step: "erase_devices", Priority: 10}, {Interface: "deploy", Step: "burnin_cpu"}}
+	for overrides, want := range map[string]string{
+		"":            "erase_devices log_passthrough",
+		"bios.nope:5": "erase_devices log_passthrough",
+		"vendor.log_passthrough:0 deploy.erase_devices:0 deploy.burnin_cpu:3": "burnin_cpu",
+		"raid.delete_configuration:50 bios.factory_reset:50":                  "factory_reset delete_configuration erase_devices log_passthrough",
+	} {
+		story.env.Policy.CleanPriorities = strings.Fields(overrides)
+		s := &step{env: story.env, n: story.n}
+		i := &Intent{Verb: VerbClean, Steps: append([]StepSpec{{Step: StepPlan}}, s.autoSteps()...)}
+		if err := s.plan(i, offered); err != nil {
+			t.Fatal(err)
+		}
+		var names []string
+		for _, st := range i.Steps[1:] {
+			names = append(names, st.Step)
+		}
+		if got := strings.Join(names, " "); got != want {
+			t.Errorf("%q: steps %q, wanted %q", overrides, got, want)
+		}
+	}
+}
