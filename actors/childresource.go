@@ -56,5 +56,10 @@ func (a *nodeActor) thing(c actor.Context, q *call, m inventory.Belongs) {
 	} else {
 		tx.Put = []persistence.Put{{Key: key, Value: d.Next, Uniq: d.Unique}}
 	}
+	for _, p := range d.Ports {
+		key := persistence.Key{Kind: persistence.KindPort, ID: p.UUID}
+		tx.If = append(tx.If, persistence.Cond{Key: key, Rev: p.Rev})
+		tx.Put = append(tx.Put, persistence.Put{Key: key, Value: p, Uniq: inventory.PortRules.Unique(p)})
+	}
 	a.propose(c, &pending{d: node.Decision{Notices: d.Notices, Reply: reply}, c: q, thing: change}, tx)
 }

@@ -33,7 +33,7 @@ func (r *request) findNode(ident string) (*node.Node, error) {
 	if !wire.IsUUID(ident) && !wire.IsName(ident) {
 		return nil, &routing{status: http.StatusBadRequest, text: "Expected UUID or name but received " + ident + "."}
 	}
-	if stem, ok := strings.CutSuffix(ident, ".json"); ok && r.version.Number && r.minor() < 91 {
+	if stem, ok := r.jsonStem(ident); ok {
 		if n := r.lookupNode(stem); n != nil {
 			return n, nil
 		}
@@ -42,6 +42,12 @@ func (r *request) findNode(ident string) (*node.Node, error) {
 		return n, nil
 	}
 	return nil, refuse(node.NotFound, "Node %s could not be found.", ident)
+}
+
+// jsonStem removes a ".json" suffix in the microversions that ignore one.
+func (r *request) jsonStem(segment string) (string, bool) {
+	stem, ok := strings.CutSuffix(segment, ".json")
+	return stem, ok && r.version.Number && r.minor() < 91
 }
 
 func (r *request) lookupNode(ident string) *node.Node {

@@ -18,7 +18,7 @@ import (
 var groups = &resource[inventory.Portgroup]{
 	path: "portgroups", param: "{portgroup}", since: 23, old: gonePlain, oldReads: gonePlain, detail: true,
 	table: wire.Portgroups, rules: inventory.PortgroupRules,
-	blank: inventory.BlankPortgroup, send: belonging(nodeOfGroup),
+	blank: inventory.BlankPortgroup, send: belonging(nodeOfGroup), patch: wire.CheckPortgroupPatch,
 	find: func(r *request, name string) (*inventory.Portgroup, error) {
 		k, _ := r.s.cfg.Reader.Holder("groupname/" + name)
 		x, _ := persistence.One[inventory.Portgroup](r.s.cfg.Reader, k.ID)

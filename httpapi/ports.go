@@ -6,6 +6,7 @@ package httpapi
 import (
 	"maps"
 	"net/http"
+	"reflect"
 	"slices"
 
 	"ferrite/httpapi/wire"
@@ -24,6 +25,12 @@ var ports = &resource[inventory.Port]{
 func checkPort(r *request, body map[string]any, p *inventory.Port) error {
 	if body != nil {
 		if err := wire.CheckNewPort(body, p); err != nil {
+			return err
+		}
+	}
+	old, ok := persistence.One[inventory.Port](r.s.cfg.Reader, p.UUID) // an unchanged link may come from another microversion
+	if !ok || old.IsSmartNIC != p.IsSmartNIC || !reflect.DeepEqual(old.LocalLinkConnection, p.LocalLinkConnection) {
+		if err := wire.CheckLink(p, r.minor()); err != nil {
 			return err
 		}
 	}

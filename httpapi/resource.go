@@ -87,6 +87,11 @@ func (k *resource[T]) routes() []route {
 
 // one resolves what a request calls by its UUID, or as find allows.
 func (k *resource[T]) one(r *request, ident string) (*T, error) {
+	if stem, ok := r.jsonStem(ident); ok {
+		if x, err := k.one(r, stem); err == nil || wire.IsUUID(stem) {
+			return x, err
+		}
+	}
 	id := strings.ToLower(ident)
 	if !wire.IsUUID(ident) {
 		if k.find == nil {

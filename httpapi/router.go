@@ -181,8 +181,10 @@ func split(path string) (segs []string, ok bool) {
 // match finds the route of a request; form B says why there is none.
 func (s *Server) match(r *request, segs []string) (*route, error) {
 	b, params := s.router.find(segs, r.params[:0])
-	if stem, ok := strings.CutSuffix(segs[len(segs)-1], ".json"); b == nil && ok && r.version.Number && r.minor() < 91 {
-		b, params = s.router.find(append(slices.Clone(segs[:len(segs)-1]), stem), r.params[:0])
+	if stem, ok := r.jsonStem(segs[len(segs)-1]); ok { // "detail.json" is a fixed segment; an ident keeps its suffix, which may be part of a name
+		if fixed, p := s.router.find(append(slices.Clone(segs[:len(segs)-1]), stem), nil); fixed != nil && (b == nil || len(p) < len(params)) {
+			b, params = fixed, p
+		}
 	}
 	if b == nil {
 		return nil, &routing{status: http.StatusNotFound}

@@ -56,14 +56,18 @@ var runbookTraits = []route{
 		return r.runbookTraits(func([]string) []string { return nil })
 	}},
 	{method: http.MethodPut, path: "/runbooks/{runbook}/traits/{trait}", since: 112, target: runbooks.target, handle: func(r *request) error {
-		if err := wire.CheckTrait(r.param(1)); err != nil {
+		if err := r.checkNewTrait(); err != nil {
 			return err
 		}
-		return r.runbookTraits(func(now []string) []string {
+		err := r.runbookTraits(func(now []string) []string {
 			now = append(slices.Clone(now), r.param(1))
 			slices.Sort(now)
 			return slices.Compact(now)
 		})
+		if err == nil {
+			r.location("/v1/runbooks/" + r.param(0) + "/traits/" + r.param(1))
+		}
+		return err
 	}},
 	{method: http.MethodDelete, path: "/runbooks/{runbook}/traits/{trait}", since: 112, target: runbooks.target, handle: func(r *request) error {
 		return r.runbookTraits(func(now []string) []string {

@@ -52,14 +52,19 @@ func clearTraits(r *request) error {
 	return r.changed(node.SetTraits{Traits: []string{}})
 }
 
-func addTrait(r *request) error {
-	trait := r.param(1)
+// checkNewTrait checks a request that adds the trait in its path.
+func (r *request) checkNewTrait() error {
 	if body := r.ctx.PostBody(); len(body) > 0 {
 		if v, err := wire.Decode(body); err != nil || !wire.Empty(v) { // clients send {} with every PUT
 			return invalid("No body should be provided when adding a trait")
 		}
 	}
-	if err := wire.CheckTrait(trait); err != nil {
+	return wire.CheckTrait(r.param(1))
+}
+
+func addTrait(r *request) error {
+	trait := r.param(1)
+	if err := r.checkNewTrait(); err != nil {
 		return err
 	}
 	if err := r.changed(node.SetTraits{Add: trait}); err != nil {

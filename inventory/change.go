@@ -22,6 +22,7 @@ type Outcome struct {
 	Next    any // only to be read when there was no error
 	Unique  []string
 	Delete  bool
+	Ports   []*Port
 	Notices []node.Notice
 }
 
@@ -40,7 +41,7 @@ func (c untyped[T]) Kind() any { return (*T)(nil) }
 func (c untyped[T]) Step(env node.Env, at Around, old any) (Outcome, error) {
 	x, _ := old.(*T)
 	d, err := c.rules.Step(env, at, x, c.Msg)
-	return Outcome{d.Next, d.Unique, d.Delete, d.Notices}, err
+	return Outcome{d.Next, d.Unique, d.Delete, d.Ports, d.Notices}, err
 }
 
 func (c untyped[T]) Refusal(op, key string) *node.Error { return c.rules.Refusal(op, key) }

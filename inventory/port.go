@@ -66,13 +66,13 @@ var PortRules = resource(Resource[Port]{
 	},
 	Allow: func(at Around, old, next *Port) error {
 		if old == nil { // it takes no lock (spec api-rules.md section 8): nothing under way knows of it yet
-			return together(at, next)
+			return mayJoin(at, next)
 		}
 		if err := locked(at.Node); err != nil {
 			return err
 		}
 		if next != nil {
-			if err := together(at, next); err != nil {
+			if err := mayJoin(at, next); err != nil {
 				return err
 			}
 		}

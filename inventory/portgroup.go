@@ -62,6 +62,7 @@ var PortgroupRules = resource(Resource[Portgroup]{
 		x.Address = mac
 		return nil
 	},
+	Cascade: moveMembers,
 	Allow: func(at Around, old, next *Portgroup) error {
 		if old == nil {
 			return nil
@@ -78,9 +79,12 @@ var PortgroupRules = resource(Resource[Portgroup]{
 			return no(node.Conflict, "Portgroup %s can not have its address, node or physical network changed while node %s is in state %q: wanted one of %q, or maintenance.",
 				old.UUID, at.Node.UUID, at.Node.ProvisionState, wiring)
 		}
-		if next != nil && next.NodeUUID != old.NodeUUID && in {
+		if next == nil {
+			return nil
+		}
+		if next.NodeUUID != old.NodeUUID && in {
 			return no(node.Invalid, "Portgroup %s cannot move to another node: it contains ports.", old.UUID)
 		}
-		return nil
+		return fitsMembers(at, next)
 	},
 })

@@ -28,6 +28,8 @@ type Resource[T any] struct {
 	Settle func(at Around, x *T) error
 	// Allow refuses what the things around do not allow; old is nil when it is made, next when it is deleted; nil = all is allowed.
 	Allow func(at Around, old, next *T) error
+	// Cascade returns the ports of the node that an update changes too; nil = none.
+	Cascade func(at Around, old, next *T, now time.Time) []*Port
 
 	fields node.Fields[T]
 }
@@ -53,6 +55,7 @@ type Decision[T any] struct {
 	Next    *T       // the record to write or, with Delete, to remove
 	Unique  []string // the keys that it holds
 	Delete  bool     // remove it
+	Ports   []*Port  // to write in the same entry
 	Notices []node.Notice
 }
 
@@ -211,7 +214,11 @@ func (s *stepping[T]) update(old *T, m Update[T]) (Decision[T], error) {
 	if !reflect.DeepEqual(*old, wanted) {
 		*s.Head(&stored).UpdatedAt = s.env.Now
 	}
-	return Decision[T]{Next: &stored, Notices: s.tell("update", &wanted, node.End, &stored)}, nil
+	d := Decision[T]{Next: &stored, Notices: s.tell("update", &wanted, node.End, &stored)}
+	if s.Cascade != nil {
+		d.Ports = s.Cascade(s.at, old, &stored, s.env.Now)
+	}
+	return d, nil
 }
 
 func (s *stepping[T]) settled(x *T) error {

@@ -51,3 +51,13 @@ func checkLogicalName(val any) error {
 // settableSince gates only setting the field as a whole. Ironic shows it to older requests and lets them patch paths inside it,
 // and its own tests rely on both.
 func (f Field[T]) settableSince(minor int) Field[T] { f.setSince = minor; return f }
+
+// CheckPortgroupPatch refuses to remove a port group's node or mode.
+func CheckPortgroupPatch(ops []Op) error {
+	for _, op := range ops {
+		if op.Path == "/mode" && op.clears() {
+			return op.failed("'mode' is a mandatory attribute and can not be removed")
+		}
+	}
+	return CheckPortPatch(ops)
+}

@@ -100,11 +100,31 @@ func checkLinkConnection(val any) error {
 		}
 	}
 	switch {
+	case m["network_type"] != nil && m["network_type"] != "managed" && m["network_type"] != "unmanaged":
+		return fmt.Errorf("local_link_connection: wanted network_type managed or unmanaged, found %s", Shown(m["network_type"]))
 	case len(m) == 0, m["network_type"] == "unmanaged":
 	case m["port_id"] == nil:
 		return fmt.Errorf("local_link_connection: 'port_id' is a required property")
+	case m["vtep-logical-switch"] != nil && m["vtep-physical-switch"] != nil:
 	case m["switch_id"] == nil && m["hostname"] == nil:
 		return fmt.Errorf("local_link_connection: 'switch_id' is a required property ('hostname' for a smart NIC)")
+	}
+	return nil
+}
+
+// CheckLink checks the rules of local_link_connection that depend on the microversion or on other fields of the port.
+func CheckLink(p *inventory.Port, minor int) error {
+	link := p.LocalLinkConnection
+	vtep := link["vtep-logical-switch"] != nil || link["vtep-physical-switch"] != nil
+	switch {
+	case link["network_type"] != nil && minor < 64:
+		return notAcceptable("local_link_connection.network_type", 64)
+	case vtep && minor < 90:
+		return notAcceptable("a VTEP switch in local_link_connection", 90)
+	case vtep && minor >= 105:
+		return invalid("local_link_connection: VTEP switches were removed in 1.105: wanted switch_id and port_id")
+	case p.IsSmartNIC && (link["port_id"] == nil || link["hostname"] == nil):
+		return invalid("Smart NIC port must have port_id and hostname in local_link_connection")
 	}
 	return nil
 }
