@@ -279,7 +279,7 @@ func (k *resource[T]) list(whole bool) func(*request) error {
 func (k *resource[T]) listing(r *request) listing[T] {
 	age := func(x *T) (node.Rev, string) { h := k.rules.Head(x); return *h.Created, *h.UUID }
 	return listing[T]{
-		table: k.table, envelope: cmp.Or(k.envelope, k.path), since: k.fieldsSince, detailSince: k.detailSince, changing: true,
+		table: k.table, envelope: cmp.Or(k.envelope, k.path), since: cmp.Or(k.fieldsSince, k.since), detailSince: k.detailSince, changing: true,
 		older: func(a, b *T) int {
 			ca, ida := age(a)
 			cb, idb := age(b)
