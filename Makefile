@@ -49,6 +49,7 @@ stories: ## rewrite the expected answers of the stories; read the diff
 
 golden: ## rewrite the documents that are made from tables; read the diff
 	$(GO) test ./internal/config ./node ./policy ./httpapi/wire -update
+	$(GO) test ./httpapi -run EndpointsPage -update
 
 FUZZTIME ?= 1m
 

@@ -9,7 +9,7 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// internal answers what is not Ironic's: health and metrics, without auth and version headers.
+// internal answers what is not Ironic's: health, metrics and the OpenAPI document, without auth and version headers.
 func (s *Server) internal(ctx *fasthttp.RequestCtx) bool {
 	switch string(ctx.URI().PathOriginal()) { // as sent: a proxy that hides /metrics hides it all
 	case "/healthz":
@@ -29,6 +29,14 @@ func (s *Server) internal(ctx *fasthttp.RequestCtx) bool {
 			}
 		}
 		ctx.SetBodyString("ready\n")
+	case "/openapi.json":
+		doc, err := s.openAPI()
+		if err != nil {
+			ctx.Error(err.Error(), http.StatusInternalServerError)
+			return true
+		}
+		ctx.SetContentType("application/json")
+		ctx.Response.SetBodyRaw(doc)
 	case "/metrics", "/metrics/sensors":
 		if s.metrics == nil {
 			return false

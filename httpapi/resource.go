@@ -49,6 +49,7 @@ type kind interface {
 	routes() []route
 	named() named
 	watched() watchedKind
+	describe(c catalog)
 }
 
 // nodesKinds belong to nodes; freeKinds belong to none and need Config.Resources. Both are served, and named by GET /v1.

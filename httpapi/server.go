@@ -30,6 +30,7 @@ type Server struct {
 	cfg      Config
 	kinds    []kind // resources that are served
 	router   *branch
+	openAPI  func() ([]byte, error)
 	auth     *htpasswd // nil = not http_basic
 	roles    rolesFile
 	http     *fasthttp.Server
@@ -80,6 +81,7 @@ func New(cfg Config) (*Server, error) {
 		table = append(table, k.routes()...)
 	}
 	s.router = newRouter(table)
+	s.openAPI = sync.OnceValues(s.openAPIDocument)
 	s.refused = newTally(requestReasons)
 	if err := s.cfg.Limits.check(); err != nil {
 		return nil, err

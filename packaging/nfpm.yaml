@@ -37,12 +37,14 @@ contents:
   - {src: docs/AGENTS.md, dst: /usr/share/doc/ferrite/AGENTS.md, file_info: {mode: 0644}}
   - {src: docs/WATCH.md, dst: /usr/share/doc/ferrite/WATCH.md, file_info: {mode: 0644}}
   - {src: docs/API.md, dst: /usr/share/doc/ferrite/API.md, file_info: {mode: 0644}}
+  - {src: docs/FAKE-HARDWARE.md, dst: /usr/share/doc/ferrite/FAKE-HARDWARE.md, file_info: {mode: 0644}}
   - {src: docs/SENSORS.md, dst: /usr/share/doc/ferrite/SENSORS.md, file_info: {mode: 0644}}
   - {src: docs/NOTIFICATIONS.md, dst: /usr/share/doc/ferrite/NOTIFICATIONS.md, file_info: {mode: 0644}}
   - {src: docs/SCALING.md, dst: /usr/share/doc/ferrite/SCALING.md, file_info: {mode: 0644}}
   - {src: docs/PERFORMANCE.md, dst: /usr/share/doc/ferrite/PERFORMANCE.md, file_info: {mode: 0644}}
   - {src: docs/config.md, dst: /usr/share/doc/ferrite/config.md, file_info: {mode: 0644}}
   - {src: docs/fields.md, dst: /usr/share/doc/ferrite/fields.md, file_info: {mode: 0644}}
+  - {src: docs/endpoints.md, dst: /usr/share/doc/ferrite/endpoints.md, file_info: {mode: 0644}}
   - {src: docs/fsm.md, dst: /usr/share/doc/ferrite/fsm.md, file_info: {mode: 0644}}
   - {src: bmc/ipmi/quirks.txt, dst: /usr/share/doc/ferrite/quirks.txt, file_info: {mode: 0644}}
   - {src: CHANGELOG.md, dst: /usr/share/doc/ferrite/CHANGELOG.md, file_info: {mode: 0644}}

@@ -29,7 +29,7 @@ var InspectionRules = newTable("inspection_rule", []string{"actions"},
 // operations are shown as they came, and not at all if the rule is sensitive.
 func operations(name string) Field[rule] {
 	return Field[rule]{
-		Name: name, Type: "array of object", Create: true, Patch: true,
+		Name: name, Type: "array of object or null", Create: true, Patch: true,
 		Append: func(b []byte, _ *View, x *rule) []byte {
 			if x.Sensitive {
 				return append(b, "null"...)

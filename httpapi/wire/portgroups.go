@@ -52,12 +52,12 @@ func checkLogicalName(val any) error {
 // and its own tests rely on both.
 func (f Field[T]) settableSince(minor int) Field[T] { f.setSince = minor; return f }
 
-// CheckPortgroupPatch refuses to remove a port group's node or mode.
+// CheckPortgroupPatch refuses to remove a port group's mode.
 func CheckPortgroupPatch(ops []Op) error {
 	for _, op := range ops {
 		if op.Path == "/mode" && op.clears() {
 			return op.failed("'mode' is a mandatory attribute and can not be removed")
 		}
 	}
-	return CheckPortPatch(ops)
+	return nil
 }

@@ -1,0 +1,53 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import (
+	"maps"
+	"net/http"
+	"slices"
+)
+
+// extensions describes Ferrite's own routes (P6).
+func (c catalog) extensions() {
+	call := func(route, summary string, status int, body schema) {
+		c[route] = endpoint{summary: summary, status: status, body: body, reply: objectOf()}
+	}
+	stream := func(path, summary, media string, query ...string) {
+		c["GET "+path] = endpoint{summary: summary, status: http.StatusOK, reply: schema{}, media: media, query: query}
+	}
+	c.get("/x/nodes/{node}/sensors", "Read a machine's sensors", objectOf("sensors!", "array of object", "missing!", "array of string"))
+	c.get("/x/nodes/{node}/events", "Read a machine's event log", objectOf("events!", "array of object", "missing!", "array of string"), "limit")
+	c.sync("DELETE /x/nodes/{node}/events", "Clear a machine's event log", nil)
+	c.sync("PUT /x/nodes/{node}/identify", "Switch a machine's identify light", objectOf("seconds", "int", "state", enumOf("on", "off")))
+	call("POST /x/nodes/{node}/release", "Show or end the operation that holds a node", http.StatusOK, objectOf("force", "bool"))
+	c.get("/x/nodes/{node}/timeline", "List what happened to a node", objectOf(), "since", "request_id", "kind", "limit")
+
+	fleet := append(slices.Sorted(maps.Keys(filters)), "fields")
+	c.get("/x/summary", "Count nodes by state", objectOf())
+	c.get("/x/fleet", "List all nodes as columns", objectOf(), fleet...)
+	watch := slices.DeleteFunc(slices.Concat(fleet, []string{"from", "kinds"}), func(name string) bool { return name == "conductor" })
+	stream("/x/watch", "Follow changes as server-sent events or over a WebSocket", "text/event-stream", watch...)
+	stream("/x/notifications", "Replay notifications", "application/x-ndjson", "from", "to", "subject")
+
+	options := []any{"uuid", "string", "concurrency", "int", "wave_size", "int", "interval", "any", "max_failures", "any", "timeout", "any", "wait", "bool", "dry_run", "bool"}
+	job := []any{"selector!", "string", "verb!", "string", "target", "any", "args", "object", "patch", "array of object"}
+	call("POST /x/bulk", "Start a bulk job", http.StatusAccepted, objectOf(slices.Concat(job, options)...))
+	c.get("/x/bulk", "List bulk jobs", objectOf("jobs!", "array of object"), "state", "limit")
+	c.get("/x/bulk/{job}", "Show a job's progress", objectOf())
+	c.get("/x/bulk/{job}/nodes", "List a job's results by node", objectOf(), "state", "limit", "marker")
+	call("POST /x/bulk/{job}/cancel", "Cancel a job", http.StatusAccepted, nil)
+	call("POST /x/bulk/{job}/retry", "Retry the failed nodes of a job", http.StatusAccepted, objectOf(options...))
+
+	c.get("/x/cluster", "Show the cluster's members and health", objectOf())
+	c.get("/x/cluster/owners", "Count nodes by conductor", objectOf())
+	c.get("/x/cluster/owners/{node}", "Show which conductor owns a node", objectOf())
+	call("PUT /x/cluster/self", "Change this conductor's state", http.StatusOK, objectOf("state!", enumOf(SelfStates...), "conductor", "string"))
+	c.sync("DELETE /x/cluster/members/{conductor}", "Evict a conductor", nil)
+	c.get("/x/policy/explain", "Explain an access decision", objectOf(), "user", "verb", "node")
+	stream("/x/backup", "Download a backup", "application/octet-stream")
+	c.get("/x/secrets", "Show the state of the cluster key", objectOf())
+	call("POST /x/secrets/rotate", "Rotate the cluster key", http.StatusOK, objectOf("key_file", "string", "fingerprint", "string"))
+	call("POST /x/secrets/drop", "Drop the former cluster key", http.StatusOK, nil)
+}
