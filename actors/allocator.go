@@ -141,6 +141,7 @@ func (a *Allocator) fitting(x *inventory.Allocation) (fits iter.Seq[*node.Node],
 	if len(x.CandidateNodes) > 0 {
 		fits, why = a.free.among(x.ResourceClass, x.CandidateNodes), "none of the requested nodes are available and match the resource class "
 	}
+	fits = a.namesakeFirst(x, fits)
 	if project := x.PlacedOwner; project != "" {
 		fits = where(fits, func(n *node.Node) bool { return n.PlacedOwner == project || n.Lessee == project })
 	}
@@ -156,13 +157,29 @@ func (a *Allocator) fitting(x *inventory.Allocation) (fits iter.Seq[*node.Node],
 	return fits, ""
 }
 
+// namesakeFirst puts the node that has the allocation's name before the others, if it is one of them (spec microversions.tsv, 1.79).
+func (a *Allocator) namesakeFirst(x *inventory.Allocation, nodes iter.Seq[*node.Node]) iter.Seq[*node.Node] {
+	k, ok := a.Store.Holder("name/" + x.Name)
+	if !ok || len(x.CandidateNodes) > 0 && !slices.Contains(x.CandidateNodes, k.ID) {
+		return nodes
+	}
+	return func(yield func(*node.Node) bool) {
+		for n := range a.free.among(x.ResourceClass, []string{k.ID}) {
+			if !yield(n) {
+				return
+			}
+		}
+		nodes(func(n *node.Node) bool { return n.UUID == k.ID || yield(n) })
+	}
+}
+
 // place asks the owners of the fitting nodes, one after the other, until one gives his. It has not ended while others have the nodes that it
 // could get, or their owners cannot be asked.
 func (a *Allocator) place(ctx context.Context, x *inventory.Allocation, fits iter.Seq[*node.Node], why string, take func(iter.Seq[*node.Node]) *node.Node) (got, ended bool) {
 	tried, later := 0, false
 	for n := take(fits); n != nil; n = take(fits) {
 		tried++
-		_, err := a.Do(ctx, n.UUID, node.Meta{Rank: node.RankBulk}, node.Allocate{Allocation: x.UUID, Backfill: x.Backfill != ""})
+		_, err := a.Do(ctx, n.UUID, node.Meta{Rank: node.RankBulk}, node.Allocate{Allocation: x.UUID, Backfill: x.Backfill != "", Traits: x.Traits})
 		var refused *node.Error
 		switch {
 		case err == nil:

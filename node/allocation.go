@@ -9,8 +9,9 @@ import "slices"
 type (
 	// Allocate gives the node to an allocation. Reply: *Node. A *Error of kind Conflict or Locked says that another one should be tried.
 	Allocate struct {
-		Allocation string // UUID; it becomes the node's instance_uuid
-		Backfill   bool   // the node was deployed without one
+		Allocation string   // UUID; it becomes the node's instance_uuid
+		Backfill   bool     // the node was deployed without one
+		Traits     []string // they become instance_info.traits, which select deploy templates
 	}
 	// Deallocate takes the node away from an allocation, which ends with that. Reply: nil.
 	Deallocate struct{ Allocation string }
@@ -42,6 +43,16 @@ func (m Allocate) apply(s *step) (Decision, error) {
 		return Decision{}, refuse(op, n, Conflict, "Node %s is not free any more.", n.UUID)
 	}
 	n.InstanceUUID, n.AllocationUUID = m.Allocation, m.Allocation
+	if !m.Backfill { // an earlier allocation may have left its traits
+		n.InstanceInfo = Without(n.InstanceInfo, "traits")
+	}
+	if len(m.Traits) > 0 {
+		traits := make([]any, len(m.Traits))
+		for i, t := range m.Traits {
+			traits[i] = t
+		}
+		n.InstanceInfo = With(n.InstanceInfo, "traits", traits)
+	}
 	s.d.Reply = n
 	return s.commit()
 }
