@@ -78,6 +78,7 @@ func TestEveryMicroversion(t *testing.T) {
 	}
 	for i, row := range rows {
 		t.Run(row[0], func(t *testing.T) {
+			t.Parallel() // most of a row's time is the wait for its server to shut down
 			if want := wire.VersionString(i + 2); row[0] != want {
 				t.Fatalf("wanted the row of %s here", want)
 			}

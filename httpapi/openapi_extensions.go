@@ -24,7 +24,7 @@ func (c catalog) extensions() {
 	call("POST /x/nodes/{node}/release", "Show or end the operation that holds a node", http.StatusOK, objectOf("force", "bool"))
 	c.get("/x/nodes/{node}/timeline", "List what happened to a node", objectOf(), "since", "request_id", "kind", "limit")
 
-	fleet := append(slices.Sorted(maps.Keys(filters)), "fields")
+	fleet := slices.DeleteFunc(append(slices.Sorted(maps.Keys(filters)), "fields"), func(name string) bool { return name == "include_children" })
 	c.get("/x/summary", "Count nodes by state", objectOf())
 	c.get("/x/fleet", "List all nodes as columns", objectOf(), fleet...)
 	watch := slices.DeleteFunc(slices.Concat(fleet, []string{"from", "kinds"}), func(name string) bool { return name == "conductor" })
