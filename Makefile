@@ -75,6 +75,11 @@ chaos: build ## conductors killed, paused, upgraded, cut off and robbed of disk 
 chaos-short: build ## each of these once, a minute and a half
 	NEMESIS=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 20m -count 1 -v -run '^TestClusterNemesis$$' ./test
 
+.PHONY: upgrade
+upgrade: build ## a rolling upgrade of three real conductors from the release, which is built from git
+	d=$$(mktemp -d) && trap 'rm -rf "$$d"' EXIT && git archive 0434569 | tar -x -C "$$d" && $(GO) -C "$$d" build -o released ./cmd/ferrite && \
+	RELEASED_BIN="$$d/released" FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -count 1 -run '^TestRollingUpgradeFromTheRelease$$' ./test
+
 tempest: build ## Ironic's own API tests against a conductor with Keystone tokens; installs Debian's tempest and ironic-tempest-plugin
 	@scripts/test-deps tempest
 	TEMPEST=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 30m -count 1 -v -run '^TestTempest$$' ./test

@@ -90,6 +90,8 @@ func (f *Fleet) perform(self *actor.PID, n *node.Node, e node.Effect) (d node.Do
 		return f.followStep(n, e)
 	case node.SetBoot:
 		return f.setBootDevice(self, n, e)
+	case node.CallPassthru:
+		return f.passthru(self, n, e)
 	case node.SwitchConsole:
 		d := f.driver(n, "console")
 		if d == nil || d.Console == nil {

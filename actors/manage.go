@@ -57,3 +57,18 @@ func (f *Fleet) setBootDevice(self *actor.PID, n *node.Node, e node.Effect) (nod
 	done.Learned = learned
 	return done, finished
 }
+
+// passthru runs a vendor method that the node's driver defines.
+func (f *Fleet) passthru(self *actor.PID, n *node.Node, e node.Effect) (node.Done, bool) {
+	d := f.driver(n, "vendor")
+	if d == nil || d.Passthru == nil {
+		return notBuilt(n, "vendor"), true
+	}
+	var result map[string]any
+	done, finished := f.mutate(self, n, opOther, func(p bmc.Permit) (err error) {
+		result, err = d.Passthru.Passthru(f.cmd, n, e.Step.Step, e.Step.Args, p)
+		return err
+	})
+	done.Result = result
+	return done, finished
+}

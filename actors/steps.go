@@ -72,7 +72,7 @@ func (f *Fleet) followStep(n *node.Node, e node.Effect) (node.Done, bool) {
 
 // stepped completes the outcome of a step by what its driver says.
 func stepped(done node.Done, r bmc.StepResult, err error) node.Done {
-	done.Task, done.Learned = r.Task, r.Learned
+	done.Task, done.Learned, done.Poll = r.Task, r.Learned, r.Poll
 	done.Unknown = done.Unknown || errors.Is(err, bmc.ErrLost)
 	done.Gone, done.Anew = errors.Is(err, bmc.ErrGone), errors.Is(err, bmc.ErrAnew)
 	return done

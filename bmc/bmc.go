@@ -143,6 +143,7 @@ type StepCall struct {
 type StepResult struct {
 	Task    string        // it goes on elsewhere, under this name there; "" = it has ended
 	Learned *node.Learned // what it has found out, nil = nothing
+	Poll    time.Duration // FollowStep, with Task: when to ask again; 0 = at the next heartbeat
 }
 
 // StepRunner runs one deploy, clean, inspect, rescue or service step. An unknown step is *node.Error of kind Unsupported. ErrLost
@@ -188,6 +189,7 @@ type Driver struct {
 	Sensors  Sensors
 	Events   EventLog
 	Manager  Manager
+	Passthru Passthru
 
 	Media      VirtualMedia
 	Indicators Indicators

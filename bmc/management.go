@@ -54,3 +54,8 @@ type BIOS interface {
 type Firmware interface {
 	FirmwareComponents(ctx context.Context, n *node.Node) ([]node.FirmwareComponent, error)
 }
+
+// Passthru runs the vendor methods that the driver's skills list, each of the class that it has there.
+type Passthru interface {
+	Passthru(ctx context.Context, n *node.Node, method string, args map[string]any, p Permit) (map[string]any, error)
+}

@@ -48,6 +48,7 @@ var messages = func() map[string]reflect.Type {
 		node.GetBootDevice{},
 		node.InjectNMI{},
 		node.CallVendor{},
+		node.Passthru{},
 		node.Identify{},
 		node.GetSensors{},
 		node.GetEvents{},
@@ -78,7 +79,7 @@ var messages = func() map[string]reflect.Type {
 var values = func() map[string]reflect.Type {
 	m := map[string]reflect.Type{}
 	_, things := inventory.Travelling()
-	for _, x := range append(things, node.Node{}, node.BootDevice{}, node.Sensors{}, node.Events{}, node.Confirmed{}, node.AgentToken{}, node.MediaSlots{}, node.Indicators{}) {
+	for _, x := range append(things, node.Node{}, node.BootDevice{}, node.Sensors{}, node.Events{}, node.Confirmed{}, node.AgentToken{}, node.MediaSlots{}, node.Indicators{}, node.PassthruResult{}) {
 		m[reflect.TypeOf(x).Name()] = reflect.TypeOf(x)
 	}
 	return m

@@ -29,6 +29,7 @@ func TestRequestsComeBackAsSent(t *testing.T) {
 		node.SetPower{Target: node.PowerOn, Timeout: time.Minute},
 		node.SetProvision{Verb: "active", Configdrive: extra},
 		node.SetProvision{Verb: "clean", CleanSteps: []node.StepSpec{{Interface: "deploy", Step: "erase", Args: map[string]any{"n": 1.0}}}},
+		node.Passthru{Method: "get_subscription", Args: map[string]any{"id": "2"}},
 		node.CallVendor{Method: "send_raw", Raw: []byte{6, 1}},
 		node.Identify{Span: -1},
 		node.ClearEvents{},
@@ -60,6 +61,7 @@ func TestRepliesComeBackAsSent(t *testing.T) {
 	for _, want := range []Reply{
 		{},
 		{NotOwner: true},
+		{Value: node.PassthruResult{Value: map[string]any{"Id": "2"}}},
 		{Value: node.MediaSlots{All: []node.MediaSlot{{Types: []string{"CD"}, Inserted: true}}}},
 		{Value: node.Indicators{All: []node.Indicator{{Name: "led@system", State: "on"}}}},
 		{Value: &node.Node{UUID: "u", Extra: map[string]any{"a": 1.0}}},

@@ -4,9 +4,17 @@
 package conductor
 
 import (
+	"crypto/tls"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+	"net/netip"
 	"path/filepath"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"golang.org/x/net/netutil"
 
 	"ferrite/bmc/redfish"
 )
@@ -18,6 +26,29 @@ func (c *Conductor) startRedfish() *redfish.Client {
 	c.redfish.Store(client)
 	c.began("Redfish", client.Close)
 	return client
+}
+
+// maxEventConnections bounds the senders of Redfish events that are served at once.
+const maxEventConnections = 256
+
+func (c *Conductor) listenRedfishEvents(hint func(netip.Addr)) error {
+	address := c.cfg.Redfish.EventListen
+	if address == "" {
+		return nil
+	}
+	ln, err := net.Listen("tcp", address)
+	if err != nil {
+		return fmt.Errorf("redfish.event_listen %s: %w", address, err)
+	}
+	if ln = netutil.LimitListener(ln, maxEventConnections); c.cfg.APITLS != nil {
+		ln = tls.NewListener(ln, c.cfg.APITLS)
+	}
+	s := &http.Server{
+		Handler: redfish.EventHandler(hint), ReadTimeout: 10 * time.Second, MaxHeaderBytes: 16 << 10, ErrorLog: slog.NewLogLogger(c.log.Handler(), slog.LevelDebug),
+	}
+	s.SetKeepAlivesEnabled(false)
+	c.serveHTTP("Redfish events", s, ln)
+	return nil
 }
 
 func (c *Conductor) redfishMetrics() []prometheus.Collector {

@@ -11,9 +11,11 @@ import (
 	"ferrite/routing"
 )
 
-// listenTraps receives platform event traps when it is asked to: each brings a reading of the BMC that it is from.
+func (c Config) takesHints() bool { return c.PETListen != "" || c.Redfish.EventListen != "" }
+
+// listenTraps receives platform event traps and Redfish events where configured: each brings a reading of the BMC that sent it.
 func (c *Conductor) listenTraps() error {
-	if c.cfg.PETListen == "" {
+	if !c.cfg.takesHints() {
 		return nil
 	}
 	if c.cfg.Cluster != nil {
@@ -27,6 +29,9 @@ func (c *Conductor) listenTraps() error {
 			c.relay.Add(from)
 		}
 		return nodes, joined
+	}
+	if err := c.listenRedfishEvents(func(from netip.Addr) { hint(from) }); err != nil || c.cfg.PETListen == "" {
+		return err
 	}
 	t, err := ipmi.ListenTraps(c.cfg.PETListen, hint)
 	if err != nil {

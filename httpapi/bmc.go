@@ -83,15 +83,18 @@ func listMethods(r *request) error {
 		return err
 	}
 	all := map[string]any{}
-	add := func(name, description string, async, exclusive bool) {
-		all[name] = map[string]any{"http_methods": []string{http.MethodPost}, "async": async, "attach": false, "require_exclusive_lock": exclusive, "description": description}
+	add := func(name, verb, description string, async, exclusive bool) {
+		all[name] = map[string]any{"http_methods": []string{verb}, "async": async, "attach": false, "require_exclusive_lock": exclusive, "description": description}
 	}
 	for _, m := range r.vendorMethods(n) {
-		add(m.name, m.description, true, true)
+		add(m.name, http.MethodPost, m.description, true, true)
+	}
+	for _, m := range r.s.cfg.Hardware.Drivers().Of(n, "vendor").Passthru {
+		add(m.Name, m.HTTP, m.Description, m.Async, true)
 	}
 	for _, name := range r.s.cfg.Hardware.Drivers().Of(n, "vendor").VendorTests {
 		t := vendorTests[name]
-		add(name, t.description, !t.sync, !t.shared)
+		add(name, http.MethodPost, t.description, !t.sync, !t.shared)
 	}
 	r.json(http.StatusOK, wire.AppendValue(r.buffer(), all))
 	return nil
@@ -109,6 +112,9 @@ func callMethod(r *request) error {
 	}
 	if strings.TrimSpace(method) == "" {
 		return invalid("Method not specified when calling vendor extension.")
+	}
+	if m, ok := r.s.cfg.Hardware.Drivers().Of(n, "vendor").PassthruMethod(method); ok {
+		return callPassthru(r, n, m)
 	}
 	tests := r.s.cfg.Hardware.Drivers().Of(n, "vendor").VendorTests
 	methods := r.vendorMethods(n)

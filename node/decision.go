@@ -86,6 +86,9 @@ type Done struct {
 	Gone      bool       // FollowStep: the agent that got the step does not answer, or has forgotten it
 	Anew      bool       // RunStep, FollowStep: the agent has other steps now than when it was asked: nothing was done
 	Learned   *Learned   // RunStep, FollowStep: what the step has found out, nil = nothing
+
+	Poll   time.Duration  // FollowStep, with Task: look again after this time; 0 = at the next heartbeat
+	Result map[string]any // CallPassthru
 }
 
 // MsgName names the message.

@@ -48,7 +48,7 @@ func redfishType(name string, own ...string) HardwareType {
 	or := func(others ...string) []string { return slices.Concat(own, others) }
 	return HardwareType{Name: name, Agent: map[string]string{"deploy": "direct"}, Interfaces: map[string][]string{
 		"power": own, "management": or("noop"),
-		"bios": {"no-bios"}, "firmware": {"no-firmware"}, "inspect": {"no-inspect", "agent"}, "raid": {"no-raid", "agent"}, "vendor": {"no-vendor"},
+		"bios": or("no-bios"), "firmware": {"redfish", "no-firmware"}, "inspect": or("agent", "no-inspect"), "raid": or("no-raid", "agent"), "vendor": or("no-vendor"),
 		"boot":    {"ipxe", "pxe", "http-ipxe", "http", "fake"},
 		"console": {"no-console", "fake"}, "deploy": {"fake", "direct", "autodetect", "ramdisk"}, "network": {"noop", "flat"},
 		"rescue": {"no-rescue", "agent"}, "storage": {"noop", "cinder", "external"},
@@ -65,7 +65,8 @@ func EnabledInterfaces() map[string][]string {
 		"raid": {"no-raid", "agent", "fake"}, "rescue": {"no-rescue", "agent", "fake"}, "storage": {"noop", "cinder", "fake"},
 		"vendor": {"ipmitool", "no-vendor", "fake"},
 	}
-	for _, kind := range []string{"management", "power"} {
+	enabled["firmware"] = append(enabled["firmware"], "redfish")
+	for _, kind := range []string{"bios", "inspect", "management", "power", "raid", "vendor"} {
 		enabled[kind] = append(enabled[kind], "redfish", "idrac-redfish")
 	}
 	return enabled

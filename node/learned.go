@@ -14,6 +14,8 @@ type Learned struct {
 	Firmware   []FirmwareComponent // merged into the known ones by Component
 	BootMode   string              // "" = unknown
 	SecureBoot *bool               // nil = unknown
+
+	Then []StepSpec // follow-ups that run next
 }
 
 // learn keeps it.
@@ -30,6 +32,7 @@ func (s *step) learn(l *Learned) error {
 		}
 	}
 	s.learnBootSettings(l)
+	s.followUp(l.Then)
 	if l.RaidConfig != nil {
 		n.RaidConfig = l.RaidConfig
 	}

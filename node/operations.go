@@ -85,6 +85,7 @@ func init() { // the rules refer to the table, and the table to the rules
 		VerbClearLog: {effect: once(ClearLog), phase: "send", done: (*step).managementDone, through: []string{"management"}, login: true},
 		VerbResetBMC: {effect: once(ResetBMC), phase: "send", done: (*step).vendorDone, through: []string{"vendor"}, login: true},
 		VerbRaw:      {effect: once(SendRaw), phase: "send", done: (*step).vendorDone, through: []string{"vendor"}, login: true},
+		VerbPassthru: {effect: (*step).passthruEffect, phase: "call", done: (*step).passthruDone, through: []string{"vendor"}, login: true},
 		VerbConsole:  {effect: consoleEffect, done: (*step).consoleDone, through: []string{"console"}},
 		VerbRelease:  {effect: holdOff, phase: "hold", done: (*step).released},
 		VerbSteps:    {effect: (*step).nextStep, done: (*step).stepsDone, through: []string{"power"}},

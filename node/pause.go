@@ -78,6 +78,9 @@ func seconds(args map[string]any) time.Duration {
 
 // woken takes the outcome of what a paused operation waited for.
 func (s *step) woken(m Done) (Decision, error) {
+	if m.Poll > 0 && s.n.Paused.Waits == WaitTask && s.mine(s.n.Owner) {
+		return s.pollAgain(s.n.Paused, m)
+	}
 	switch p := s.n.Paused; {
 	case m.Task != "" && p.Waits == WaitFile && s.mine(s.n.Owner): // no heartbeat will prompt the next look
 		s.look(p)

@@ -17,6 +17,9 @@ func (s *step) plan(i *Intent, offered []StepSpec) error {
 		return slices.IndexFunc(offered, func(o StepSpec) bool { return o.Interface == st.Interface && o.Step == st.Step })
 	}
 	for k, st := range rest {
+		if k := s.env.Facts.Drivers.Of(s.n, st.Interface); k.OutOfBand && k.Runs(st) {
+			continue
+		}
 		at := find(st)
 		switch {
 		case at >= 0 && !s.ours(st):

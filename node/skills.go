@@ -29,8 +29,10 @@ type Skills struct {
 	VIFs          bool      // network: it keeps where virtual interfaces are attached
 	Reach         Reach     // power
 
-	Protocol  string // power: label of request metrics; "" = ipmi
-	SoftReset bool   // power: a soft reboot is one command
+	Protocol  string           // power: label of request metrics; "" = ipmi
+	SoftReset bool             // power: a soft reboot is one command
+	OutOfBand bool             // its steps run on the BMC, even if an agent offers steps of the same names
+	Passthru  []PassthruMethod // vendor: methods that the driver defines
 }
 
 // StepRow is a step that a driver runs.

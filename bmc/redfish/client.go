@@ -6,6 +6,7 @@ package redfish
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"os"
 	"time"
 
@@ -25,11 +26,17 @@ type Config struct {
 
 	Retry time.Duration `setting:"redfish.command_retry_timeout"`
 	Pause time.Duration // between two tries while a BMC is busy
+
+	PollInterval time.Duration `setting:"redfish.firmware_update_status_interval"`
+	TaskTimeout  time.Duration `setting:"redfish.task_timeout"`
+	EventListen  string        `setting:"redfish.event_listen"`
 }
+
+const defaultPause = 3 * time.Second
 
 // Defaults returns the default settings.
 func Defaults() Config {
-	return config.Defaults(Config{Config: engine.Defaults(), Pause: 3 * time.Second})
+	return config.Defaults(Config{Config: engine.Defaults(), Pause: defaultPause})
 }
 
 // Validate names the setting that cannot work.
@@ -56,7 +63,12 @@ type Client struct {
 }
 
 // New starts a client.
-func New(cfg Config) *Client { return &Client{cfg, engine.New(cfg.Config)} }
+func New(cfg Config) *Client {
+	if cfg.Logger == nil {
+		cfg.Logger = slog.New(slog.DiscardHandler)
+	}
+	return &Client{cfg, engine.New(cfg.Config)}
+}
 
 // Close logs out of all BMCs.
 func (c *Client) Close(ctx context.Context) error { return c.engine.Close(ctx) }
@@ -76,7 +88,7 @@ func (c *Client) Drivers() map[string]*bmc.Driver {
 				PowerSync:    true, BootDevices: bootDevices, Retry: c.cfg.Retry,
 			},
 			Validate: d, Power: d, Poller: d, Boot: d, Identity: d, Sensors: d, Locate: d.locate, NewLogin: d.newLogin,
-			Media: d, Indicators: d, BootMode: d, SecureBoot: d,
+			Media: d, Indicators: d, BootMode: d, SecureBoot: d, BIOS: d, Firmware: d, Steps: d, Passthru: d,
 		}
 	}
 	return all

@@ -6,13 +6,15 @@ package redfish
 import "ferrite/node"
 
 // Skills are the driver's abilities by interface name. They are known before a Client starts.
-var Skills = node.Drivers{"redfish": skills(), "idrac-redfish": skills()}
+var Skills = node.Drivers{"redfish": skills(false), idrac: skills(true)}
 
-var hardwareTypes = map[string]string{"redfish": "redfish", "idrac-redfish": "idrac"}
+var hardwareTypes = map[string]string{"redfish": "redfish", idrac: "idrac"}
 
-func skills() *node.Skills {
-	return &node.Skills{
-		Kinds:    []string{"power", "management"},
+const idrac = "idrac-redfish"
+
+func skills(dell bool) *node.Skills {
+	k := &node.Skills{
+		Kinds: []string{"power", "management", "bios", "firmware", "inspect", "raid", "vendor"}, OutOfBand: true,
 		Protocol: "redfish", SoftReset: true, NMI: true, VirtualMedia: true, Indicators: true, BootMode: true, SecureBoot: true,
 		Reach: node.Reach{
 			Address: "redfish_address", URL: true, DefaultPort: "443", System: "redfish_system_id",
@@ -20,6 +22,15 @@ func skills() *node.Skills {
 			Login:        []string{"redfish_address", "redfish_username", "redfish_password", "redfish_auth_type"},
 		},
 	}
+	for _, s := range steps {
+		if st := spec(s.name, nil); dell || !s.dell {
+			k.Steps = append(k.Steps, node.StepRow{Interface: st.Interface, Step: st.Step, Class: map[bool]node.Class{true: node.Once}[s.once]})
+		}
+	}
+	for _, m := range vendorMethods {
+		k.Passthru = append(k.Passthru, m.PassthruMethod)
+	}
+	return k
 }
 
 var properties = map[string]string{

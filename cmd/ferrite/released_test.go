@@ -72,6 +72,11 @@ func takes(c *cobra.Command, name string) string {
 // addedSince is what default lists have gained at their ends since the release.
 var addedSince = map[string]string{
 	"enabled_hardware_types":        ",redfish",
+	"enabled_bios_interfaces":       ",redfish,idrac-redfish",
+	"enabled_inspect_interfaces":    ",redfish,idrac-redfish",
+	"enabled_raid_interfaces":       ",redfish,idrac-redfish",
+	"enabled_vendor_interfaces":     ",redfish,idrac-redfish",
+	"enabled_firmware_interfaces":   ",redfish",
 	"enabled_management_interfaces": ",redfish,idrac-redfish",
 	"enabled_power_interfaces":      ",redfish,idrac-redfish",
 }

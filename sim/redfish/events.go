@@ -66,7 +66,7 @@ func (s *Server) powerChanged(i int, on bool) {
 		event := object{"EventType": "Alert", "MessageId": id, "EventTimestamp": time.Now().Format(time.RFC3339), "OriginOfCondition": link(b.system)}
 		for _, to := range all {
 			body, _ := json.Marshal(object{"@odata.type": "#Event.v1_4_0.Event", "Context": to["Context"], "Events": []object{event}}) // plain values
-			reach(http.MethodPost, text(to, "Destination"), body)
+			b.reach(http.MethodPost, text(to, "Destination"), body)
 		}
 	}()
 }

@@ -41,6 +41,11 @@ func (v *vendor) hardwareRoutes(r routes) {
 			{"Id": "NIC2", "MACAddress": "", "Status": object{"State": "Disabled"}},
 		}
 	})
+	functions := v.chassis + "/PCIeDevices/1/PCIeFunctions"
+	r.static(v.chassis+"/PCIeDevices/1", object{"PCIeFunctions": link(functions)})
+	r.list(functions, func(*call) []object {
+		return []object{{"Id": "0", "ClassCode": "0x020000", "VendorId": "0x15b3", "DeviceId": "0x1015"}}
+	})
 	r.list(v.chassis+"/NetworkAdapters", func(c *call) []object {
 		return []object{{
 			"Id": "NIC.1", "Manufacturer": "Example", "Model": "25G Adapter", "Controllers": []object{{"FirmwarePackageVersion": c.nicVersion}},

@@ -75,7 +75,7 @@ func (c *call) insert(slot int) answer {
 		return failure(http.StatusBadRequest, "Base.1.8.PropertyNotWritable", "Inserted and WriteProtected are read-only.")
 	case c.image(slot) != "":
 		return failure(http.StatusConflict, "Base.1.8.ResourceInUse", "A medium is inserted already.")
-	case !reach(http.MethodGet, image, nil):
+	case !c.reach(http.MethodGet, image, nil):
 		return failure(http.StatusBadRequest, "Base.1.8.CouldNotEstablishConnection", "The image cannot be read.", image)
 	}
 	return c.setImage(slot, image)

@@ -12,14 +12,17 @@ import (
 )
 
 // outbound follows no redirect and uses no proxy, so it stays on loopback. Like most BMCs it does not verify certificates.
-var outbound = &http.Client{
-	Timeout:       30 * time.Second,
-	Transport:     &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}},
-	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+func (b *BMC) outbound() *http.Client {
+	dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: b.s.fleet.Addr(b.index).Addr().AsSlice()}}
+	return &http.Client{
+		Timeout:       30 * time.Second,
+		Transport:     &http.Transport{DialContext: dialer.DialContext, DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}},
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+	}
 }
 
 // reach sends a request and reports whether it succeeded. A URL beyond loopback, or of NFS or CIFS, is believed without a request.
-func reach(method, url string, body []byte) bool {
+func (b *BMC) reach(method, url string, body []byte) bool {
 	r, err := http.NewRequest(method, url, bytes.NewReader(body))
 	if err != nil || r.URL.Host == "" {
 		return false
@@ -30,7 +33,7 @@ func reach(method, url string, body []byte) bool {
 	if body != nil {
 		r.Header.Set("Content-Type", "application/json")
 	}
-	response, err := outbound.Do(r)
+	response, err := b.outbound().Do(r)
 	if err != nil {
 		return false
 	}

@@ -52,7 +52,8 @@ func (c *call) getSystem() answer {
 		"Manufacturer": c.manufacturer, "Model": "Simulated Server", "SerialNumber": fmt.Sprintf("SN%06d", c.index), "SKU": fmt.Sprintf("TAG%04d", c.index),
 		"PowerState": "Off", "Status": status(c.health()), "BiosVersion": c.biosVersion, "Bios": link(c.bios),
 		"MemorySummary": object{"TotalSystemMemoryGiB": 64}, "ProcessorSummary": object{"Count": 2},
-		"Links": object{"ManagedBy": links(c.manager), "Chassis": links(c.chassis)},
+		"PCIeDevices": links(c.chassis + "/PCIeDevices/1"),
+		"Links":       object{"ManagedBy": links(c.manager), "Chassis": links(c.chassis)},
 	}
 	for _, name := range []string{"SecureBoot", "Processors", "EthernetInterfaces", "Storage"} {
 		o[name] = link(c.system + "/" + name)

@@ -84,7 +84,7 @@ func (c *call) update() answer {
 	if err != nil || image == "" {
 		return missing("ImageURI")
 	}
-	if !reach(http.MethodGet, image, nil) {
+	if !c.reach(http.MethodGet, image, nil) {
 		return c.startTask(false, nil)
 	}
 	name := strings.TrimSuffix(path.Base(u.Path), path.Ext(u.Path))

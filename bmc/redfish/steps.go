@@ -1,0 +1,152 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package redfish
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"ferrite/bmc"
+	"ferrite/node"
+)
+
+// step is a row of the driver's steps. It either sends at most one change and names its follow-ups, or waits and only reads.
+type step struct {
+	name      string // interface.step
+	arguments string // the names that it takes
+	run       func(m *machine, args object) (*node.Learned, error)
+	waits     bool // run is repeated while it returns errPending
+	once      bool // S12
+	reboots   bool // it may restart the machine
+	dell      bool // only for idrac-redfish
+}
+
+var steps = []step{
+	{name: "inspect.inspect_hardware", run: (*machine).inspect},
+
+	{name: "bios.apply_configuration", arguments: "settings", run: (*machine).applyBIOS, reboots: true},
+	{name: "bios.factory_reset", run: (*machine).resetBIOS, reboots: true},
+	{name: "bios.cache_bios_settings", run: (*machine).cacheBIOS},
+	{name: "bios.await_settings", arguments: "attributes before", run: (*machine).awaitBIOS, waits: true},
+
+	{name: "firmware.update", arguments: "settings", run: (*machine).updateFirmware, once: true},
+	{name: "firmware.await_task", arguments: "task staged", run: (*machine).awaitTask, waits: true},
+	{name: "firmware.await_version", arguments: "component before wait", run: (*machine).awaitVersion, waits: true},
+
+	{name: "raid.create_configuration", arguments: raidOptions, run: (*machine).createRAID},
+	{name: "raid.apply_configuration", arguments: "raid_config " + raidOptions, run: (*machine).applyRAID},
+	{name: "raid.delete_configuration", run: (*machine).deleteRAID},
+	{name: "raid.create_volume", arguments: "controller physical_disks raid_level size_gb volume_name", run: (*machine).createVolume, once: true},
+	{name: "raid.delete_volume", arguments: "controller id", run: (*machine).deleteVolume, once: true},
+	{name: "raid.await_task", arguments: "task", run: (*machine).awaitTask, waits: true},
+	{name: "raid.cache_configuration", run: (*machine).cacheRAID},
+
+	{name: "management.reset_secure_boot_keys_to_default", run: resetKeys("ResetAllKeysToDefault")},
+	{name: "management.clear_secure_boot_keys", run: resetKeys("DeleteAllKeys")},
+	{name: "management.set_bmc_clock", arguments: "target_datetime datetime_local_offset", run: (*machine).setClock},
+	{name: "management.clear_job_queue", run: (*machine).clearJobQueue, dell: true},
+	{name: "management.reset_idrac", run: (*machine).resetManager, once: true, dell: true},
+	{name: "management.known_good_state", run: (*machine).knownGoodState, dell: true},
+	{name: "management.await_bmc", run: (*machine).awaitManager, waits: true, dell: true},
+}
+
+// errPending says that what a step waits for has not happened yet.
+var errPending = errors.New("still pending")
+
+// spec names a follow-up. None may be aborted: the BMC would go on regardless.
+func spec(name string, args map[string]any) node.StepSpec {
+	kind, name, _ := strings.Cut(name, ".")
+	return node.StepSpec{Interface: kind, Step: name, Args: args, Kept: true}
+}
+
+func then(steps ...node.StepSpec) *node.Learned { return &node.Learned{Then: steps} }
+
+func (d driver) step(n *node.Node, s node.StepSpec) (step, error) {
+	name := s.Interface + "." + s.Step
+	if !d.skills.Runs(s) {
+		return step{}, refusal(n, node.Unsupported, "node does not support this step: %s", name)
+	}
+	row := steps[slices.IndexFunc(steps, func(row step) bool { return row.name == name })]
+	for arg := range s.Args {
+		if !slices.Contains(strings.Fields(row.arguments), arg) {
+			return row, refusal(n, node.Unsupported, "step %s has no argument %.100q: it takes [%s]", name, arg, row.arguments)
+		}
+	}
+	if row.reboots {
+		return row, mayReboot(n)
+	}
+	return row, nil
+}
+
+func mayReboot(n *node.Node) error {
+	if n.DisablePowerOff {
+		return refusal(n, node.Unsupported, "the step switches the machine off and on, and node %s has disable_power_off set", n.UUID)
+	}
+	return nil
+}
+
+// badArgument refuses a step that has changed nothing. Its kind keeps the node out of maintenance.
+func (m *machine) badArgument(format string, args ...any) error {
+	return refusal(m.node, node.Unsupported, format, args...)
+}
+
+// RunStep runs a step, or begins its wait.
+func (d driver) RunStep(ctx context.Context, c bmc.StepCall) (r bmc.StepResult, err error) {
+	s, err := d.step(c.Node, c.Step)
+	if err != nil {
+		return r, err
+	}
+	if s.waits {
+		return bmc.StepResult{Task: s.name}, nil
+	}
+	if s.once { // a shutdown waits for the answer, which names the task
+		var cancel context.CancelFunc
+		ctx, cancel = graceful(ctx)
+		defer cancel()
+	}
+	err = d.call(ctx, c.Node, s.name, c.Permit, func(m *machine) (err error) { r.Learned, err = s.run(m, c.Step.Args); return err })
+	return r, err
+}
+
+// graceful returns a context that ends ten seconds after ctx.
+func graceful(ctx context.Context) (context.Context, context.CancelFunc) {
+	late, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	stop := context.AfterFunc(ctx, func() { time.AfterFunc(10*time.Second, cancel) })
+	return late, func() { stop(); cancel() }
+}
+
+// FollowStep looks once at what a step waits for. A BMC that fails meanwhile is asked again, because updates restart it. Only a
+// *node.Error is a verdict.
+func (d driver) FollowStep(ctx context.Context, n *node.Node, st node.StepSpec, task string) (r bmc.StepResult, err error) {
+	s, err := d.step(n, st)
+	if err != nil {
+		return r, err
+	}
+	r.Learned, err = query(ctx, d, n, s.name, func(m *machine) (*node.Learned, error) { return s.run(m, st.Args) })
+	switch _, verdict := errors.AsType[*node.Error](err); {
+	case err == nil || verdict:
+		return r, err
+	case ctx.Err() != nil:
+		return r, ctx.Err()
+	case waited(n) > d.cfg.TaskTimeout:
+		return r, fmt.Errorf("no end within %s: %w", d.cfg.TaskTimeout, err)
+	default:
+		return bmc.StepResult{Task: task, Poll: min(time.Second+waited(n)/4, max(d.cfg.PollInterval, time.Second))}, nil
+	}
+}
+
+// waited is the time since the node's step began to wait.
+func waited(n *node.Node) time.Duration {
+	if n.Paused == nil {
+		return 0
+	}
+	return max(0, time.Since(n.Paused.Phased))
+}
+
+// within reports whether the step has waited less than d. Tests shorten all such times through Config.Pause.
+func (m *machine) within(d time.Duration) bool { return waited(m.node) < d/defaultPause*m.cfg.Pause }

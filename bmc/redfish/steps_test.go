@@ -1,0 +1,190 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package redfish
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	"ferrite/bmc"
+	"ferrite/node"
+	simredfish "ferrite/sim/redfish"
+)
+
+func parse(text string) (o object) {
+	err := json.Unmarshal([]byte(text), &o)
+	return must(o, err)
+}
+
+// flow runs a step and its follow-ups as the rules would, and returns what the last one has learned.
+func (r *rig) flow(name, args string) (l *node.Learned, _ error) {
+	for todo := []node.StepSpec{spec(name, parse(args))}; len(todo) > 0; {
+		st := todo[0]
+		if todo = todo[1:]; st.Step == node.RebootStep.Step {
+			r.host.SetPower(false)
+			r.host.SetPower(true)
+			continue
+		}
+		st.Args = parse(string(must(json.Marshal(st.Args)))) // as from the log
+		result, err := r.RunStep(r.t.Context(), bmc.StepCall{Node: r.n, Step: st, Permit: permit})
+		r.n.Paused = &node.Intent{Phased: time.Now()}
+		until(r.t, "the end of "+st.Step, func() bool {
+			if result.Task != "" {
+				result, err = r.FollowStep(r.t.Context(), r.n, st, result.Task)
+			}
+			return result.Task == ""
+		})
+		if err != nil {
+			return nil, err
+		}
+		if l = result.Learned; l != nil {
+			todo = append(l.Then, todo...)
+		}
+	}
+	return l, nil
+}
+
+func (r *rig) fails(name, args, want string) {
+	r.t.Helper()
+	_, err := r.flow(name, args)
+	says(r.t, err, want)
+}
+
+func values(l *node.Learned) (out string) {
+	for _, s := range l.BIOS {
+		out += s.Value + ","
+	}
+	return out
+}
+
+func TestBIOS(t *testing.T) {
+	const change = `{"settings":[{"name":"LogicalProc","value":"Disabled"},{"name":"PowerOnDelay","value":"30"},{"name":"QuietBoot","value":"False"}]}`
+	eachVendor(t, func(t *testing.T, _ string, r *rig) {
+		for range 2 {
+			equal(t, "settings", values(must(r.flow("bios.apply_configuration", change))), ",Disabled,30,Enabled,false,Simulated Server,")
+		}
+		r.fails("bios.apply_configuration", `{"settings":[{"name":"LogicalProc","value":"x"},{"name":"PowerOnDelay","value":601},{"name":"SystemModelName","value":"x"}]}`,
+			"LogicalProc must be one of Enabled, Disabled; PowerOnDelay must be at most 600; SystemModelName is read-only")
+		r.fails("bios.apply_configuration", `{"settings":[1]}`, "a list of objects with name and value")
+		r.fails("bios.factory_reset", `{"x":1}`, `has no argument "x"`)
+		equal(t, "changes, boots", []int{r.bmc.Stats().Mutations, r.host.Condition().Boots}, []int{1, 1})
+		equal(t, "defaults", values(must(r.flow("bios.factory_reset", `{}`))), ",Enabled,0,Enabled,true,Simulated Server,")
+	})
+	r := newRig(t, "dell", func(c *Config) { c.Pause = time.Microsecond })
+	r.bmc.SetFault(simredfish.TaskFails)
+	r.fails("bios.apply_configuration", change, "Attributes [LogicalProc PowerOnDelay QuietBoot] are not updated")
+	r.n.DisablePowerOff = true
+	r.fails("bios.apply_configuration", change, "disable_power_off")
+}
+
+func TestFirmware(t *testing.T) {
+	empty := httptest.NewServer(http.NotFoundHandler())
+	t.Cleanup(empty.Close)
+	eachVendor(t, func(t *testing.T, vendor string, r *rig) {
+		r.fails("firmware.update", `{"settings":[{"component":"bmc","url":"nfs://h/bmc-9.bin"},{"component":"gpu"}]}`, `settings[1] has the component "gpu"`)
+		r.fails("firmware.update", `{"settings":[{"component":"bios","url":"`+empty.URL+`"}]}`, "(Exception). Error: The job could not be completed.")
+		if vendor == "hpe" {
+			r.bmc.SetFault(simredfish.TaskVanishes)
+		}
+		all := must(r.flow("firmware.update", `{"settings":[{"component":"bmc","url":"nfs://h/bmc-7.0.bin"},{"component":"bios","url":"nfs://h/bios-2.1.bin"}]}`)).Firmware
+		equal(t, "versions", []any{all[0].Version, all[0].Flashed, all[1].Version, all[2].Component}, []any{"2.1", true, "7.0", "nic:NIC.1"})
+		equal(t, "changes, boots", []int{r.bmc.Stats().Mutations, r.host.Condition().Boots}, []int{3, 1})
+	})
+	r := newRig(t, "hpe", func(c *Config) { c.TaskTimeout = 200 * time.Millisecond })
+	r.bmc.SetFault(simredfish.TaskStalls)
+	r.fails("firmware.update", `{"settings":[{"component":"bios","url":"nfs://h/b.bin"}]}`, `still pending in state "Running"`)
+	equal(t, "boots while the flash is written", r.host.Condition().Boots, 0)
+}
+
+func TestRAID(t *testing.T) {
+	for _, vendor := range []string{"dell", "hpe"} {
+		r := newRig(t, vendor)
+		r.n.TargetRaidConfig = parse(`{"logical_disks":[{"raid_level":"1","size_gb":100,"volume_name":"os"},
+			{"raid_level":"5","size_gb":"MAX","controller":"RAID.1","physical_disks":["Disk.2","Disk.3","Disk.4"]}]}`)
+		config := must(r.flow("raid.create_configuration", `{}`)).RaidConfig
+		says(t, config, "name:os raid_level:1 size_gb:100]")
+		says(t, config, "raid_level:5 size_gb:4000]")
+		r.fails("raid.create_configuration", `{}`, "unused drives: [Disk.5 on RAID.1 (2000 GB sas hdd)]")
+		r.fails("raid.apply_configuration", `{"delete_existing":true,"raid_config":{"logical_disks":[{"raid_level":"1","size_gb":9000}]}}`, "do not fit")
+		equal(t, "changes", r.bmc.Stats().Mutations, 2)
+		config = must(r.flow("raid.apply_configuration", `{"delete_existing":true,"raid_config":{"logical_disks":[{"raid_level":"1+0","size_gb":900}]}}`)).RaidConfig
+		equal(t, "volumes", len(config["logical_disks"].([]any)), 1)
+		says(t, must(r.flow("raid.delete_configuration", `{}`)).RaidConfig, "logical_disks:[]")
+		r.bmc.SetFault(simredfish.TaskFails)
+		r.fails("raid.create_configuration", `{}`, "has failed")
+	}
+}
+
+func TestRAIDPlan(t *testing.T) {
+	var disks []physicalDisk
+	for i, gb := range []int64{500, 500, 500, 500, 100, 100} {
+		disks = append(disks, physicalDisk{id: fmt.Sprint(i), media: map[int64]string{100: "ssd", 500: "hdd"}[gb], size: gb << 30, free: gb << 30})
+	}
+	const shared = `{"raid_level":"1","size_gb":50,"share_physical_disks":true}`
+	for entries, want := range map[string]string{
+		`{"raid_level":"1","size_gb":50}`:                                                            "[4 5]",
+		`{"raid_level":"5","size_gb":1001}`:                                                          "[0 1 2 3]",
+		`{"raid_level":"1","size_gb":50},{"raid_level":"0","size_gb":1,"disk_type":"ssd"}`:           "[0 1][4]",
+		`{"raid_level":"0","size_gb":"MAX","physical_disks":["0"]},{"raid_level":"1","size_gb":500}`: "[1 2][0]",
+		shared + "," + shared + "," + shared:                                                         "[4 5][4 5][0 1]",
+		strings.Repeat(shared+",", 63) + shared:                                                      "do not fit",
+		`{"raid_level":"1","size_gb":1,"physical_disks":["0","0"]}`:                                  "do not fit",
+		`{"raid_level":"1","size_gb":1,"number_of_physical_disks":4}`:                                "RAID1 cannot be built of 4 drives",
+		`{"raid_level":"1","size_gb":"MAX"}`:                                                         "needs physical_disks",
+		`{"raid_level":"2","size_gb":1}`:                                                             "wanted 0, 1, 5",
+		`{"raid_level":"1","size_gb":-1}`:                                                            "whole number above 0",
+	} {
+		plan, err := planRAID(parse(`{"a":[`+entries+`]}`).Objects("a"), disks)
+		got := fmt.Sprint(err)
+		for _, d := range plan {
+			got += fmt.Sprint(d.drives)
+		}
+		says(t, got, want)
+	}
+}
+
+func TestInspection(t *testing.T) {
+	eachVendor(t, func(t *testing.T, _ string, r *rig) {
+		x := must(r.flow("inspect.inspect_hardware", `{}`)).Inspection
+		equal(t, "findings", fmt.Sprint(x.Properties, x.Capabilities, x.NICs), "map[cpu_arch:x86_64 local_gb:479 memory_mb:65536] map[boot_mode:uefi] [{52:54:7f:01:00:01 true}]")
+		says(t, x.Inventory, "count:32")
+		says(t, x.Inventory, "vendor_id:0x15b3")
+		says(t, x.PluginData, "switch_port_id:Ethernet1")
+	})
+}
+
+func TestManagementSteps(t *testing.T) {
+	r := newRig(t, "dell")
+	must(r.flow("management.known_good_state", `{}`))
+	must(r.flow("management.clear_secure_boot_keys", `{}`))
+	must(r.flow("management.set_bmc_clock", `{"target_datetime":"2026-01-31T12:00:00Z"}`))
+	for i, want := range []string{"Manager.Reset", "JID_CLEARALL", "DeleteAllKeys", "2026-01-31"} {
+		says(t, r.bmc.Stats().Log[i], want)
+	}
+	r.skills = Skills["redfish"]
+	r.fails("management.reset_idrac", `{}`, "does not support this step")
+}
+
+func TestSubscriptions(t *testing.T) {
+	eachVendor(t, func(t *testing.T, _ string, r *rig) {
+		call := func(method, args string) string {
+			return fmt.Sprint(r.Passthru(t.Context(), r.n, method, parse(args), permit))
+		}
+		says(t, call("create_subscription", `{"Destination":"x"}`), "Destination x is not a valid URI")
+		says(t, call("create_subscription", `{"Destination":"snmp://h","EventTypes":"Alert"}`), "is not a valid value")
+		says(t, call("create_subscription", `{"Destination":"snmp://h","Context":"c"}`), "Id:2 Protocol:Redfish")
+		says(t, call("get_subscription", `{"id":2}`), "Context:c Destination:snmp://h")
+		says(t, call("delete_subscription", `{"id":"../2"}`), "has no subscription")
+		equal(t, "delete", call("delete_subscription", `{"id":"2"}`), "map[] <nil>")
+		says(t, call("get_all_subscriptions", `{}`), "Members:[]")
+		r.host.SetCD("nfs://h/a.iso")
+		call("eject_vmedia", `{"boot_device":"cd"}`)
+		equal(t, "CD", r.host.CD(), "")
+	})
+}

@@ -1,0 +1,69 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package redfish
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"strings"
+	"time"
+
+	"ferrite/bmc/redfish/engine"
+	"ferrite/bmc/redfish/resource"
+	"ferrite/node"
+)
+
+// stagingTime is how long a task may be about to start before it counts as waiting for a reboot.
+const stagingTime = 30 * time.Second
+
+// taskOf returns the path of the task or task monitor in an answer, "" if the work is done already.
+func taskOf(r engine.Response) string {
+	switch {
+	case r.Object.Has("TaskState"):
+		return cmp.Or(r.Object.Link(), r.Location)
+	case r.Status == http.StatusAccepted:
+		return cmp.Or(r.Location, r.Object.Link())
+	default:
+		return ""
+	}
+}
+
+// awaitTask waits for the end of a task, or with "staged" until it waits for a reboot. A task that has vanished counts as done.
+func (m *machine) awaitTask(args object) (*node.Learned, error) {
+	path := resource.Path(args.Text("task"))
+	if path == "" {
+		return nil, nil
+	}
+	r, err := m.client.Do(m.ctx, m.by, engine.Request{Method: http.MethodGet, Path: path})
+	switch status := resource.Status(err); {
+	case status == http.StatusNotFound || status == http.StatusGone:
+		return nil, nil
+	case status == http.StatusBadRequest || status == http.StatusConflict: // a monitor answers as the operation would have
+		return nil, refusal(m.node, node.Internal, "The BMC's task has failed. Error: %v", err)
+	case err != nil:
+		return nil, err
+	}
+	state := cmp.Or(r.Object.Text("TaskState"), r.Object.Text("JobState"))
+	switch state {
+	case "New", "Starting", "Pending", "Scheduled":
+		if args.Bool("staged") && !m.within(stagingTime) {
+			return nil, nil
+		}
+	case "":
+		if r.Status != http.StatusAccepted {
+			return nil, nil
+		}
+	case "Completed", "Exception", "Killed", "Cancelled", "Interrupted", "Failed", "CompletedWithErrors":
+		if state == "Completed" && r.Object.Text("TaskStatus") != "Critical" {
+			return nil, nil
+		}
+		var messages []string
+		for _, message := range r.Object.Objects("Messages") {
+			messages = append(messages, cmp.Or(message.Text("Message"), message.Text("MessageId")))
+		}
+		return nil, refusal(m.node, node.Internal, "The BMC's task %s has failed (%s). Error: %s", path, state, resource.Clip(strings.Join(messages, " ")))
+	}
+	return nil, fmt.Errorf("task %s is %w in state %.40q", path, errPending, state)
+}

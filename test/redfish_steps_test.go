@@ -1,0 +1,73 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package test
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+
+	"ferrite/sim/redfish"
+)
+
+// cleanWith starts a manual cleaning without a ramdisk.
+func (s *site) cleanWith(name, steps string) {
+	s.t.Helper()
+	s.expect(http.StatusAccepted, "PUT", "/v1/nodes/"+name+"/states/provision", map[string]any{"target": "clean", "clean_steps": json.RawMessage(steps)})
+}
+
+func (s *site) shows(path, want string) {
+	s.t.Helper()
+	if got := fmt.Sprint(s.expect(http.StatusOK, "GET", path, nil)); !strings.Contains(got, want) {
+		s.t.Errorf("GET %s: wanted %q in %s", path, want, got)
+	}
+}
+
+func TestRedfishStepsOutliveAKilledConductor(t *testing.T) {
+	t.Parallel()
+	s, fleet, bmcs := redfishSite(t, "--redfish-firmware-update-status-interval", "1s")
+	settled := map[string]any{"provision_state": "manageable", "last_error": nil}
+	bmcs.BMC(1).SetFault(redfish.TaskStalls)
+	s.cleanWith("hpe", `[{"interface":"firmware","step":"update","args":{"settings":[{"component":"bios","url":"nfs://h/bios-2.1.bin"}]}}]`)
+	s.cleanWith("dell", `[{"interface":"bios","step":"apply_configuration","args":{"settings":[{"name":"LogicalProc","value":"Disabled"}]}},
+		{"interface":"raid","step":"apply_configuration","args":{"raid_config":{"logical_disks":[{"raid_level":"1","size_gb":100}]}}}]`)
+	s.expect(http.StatusAccepted, "PUT", "/v1/nodes/ami/states/provision", map[string]any{"target": "inspect"})
+	s.await("dell", settled)
+	s.shows("/v1/nodes/dell/bios/LogicalProc", "value:Disabled")
+	s.shows("/v1/nodes/dell", "raid_level:1 size_gb:100")
+	s.await("ami", settled)
+	s.shows("/v1/nodes/ami", "memory_mb:65536")
+	s.shows("/v1/nodes/ami/ports", fleet.MAC(4))
+	s.shows("/v1/nodes/ami/inventory", "Simulated CPU")
+
+	s.await("hpe", map[string]any{"provision_state": "clean wait"})
+	s.p.kill()
+	s.start()
+	bmcs.BMC(1).SetFault("")
+	s.await("hpe", settled)
+	s.shows("/v1/nodes/hpe/firmware", "current_version:2.1 initial_version:1.0.0 last_version_flashed:2.1")
+	if log := bmcs.BMC(1).Stats().Log; len(log) != 2 || !strings.Contains(log[0], "SimpleUpdate") {
+		t.Errorf("wanted one update and one power on, found %q", log)
+	}
+}
+
+func TestRedfishEventBringsAReading(t *testing.T) {
+	t.Parallel()
+	events := fmt.Sprint("127.0.0.1:", freePort(t, "tcp"))
+	s, fleet, _ := redfishSite(t, "--redfish-event-listen", events, "--sync-power-state-interval", "10m", "--force-power-state-during-sync=false")
+	const call = "/v1/nodes/lenovo/vendor_passthru?method="
+	s.shows("/v1/nodes/lenovo/vendor_passthru/methods", "http_methods:[DELETE]")
+	s.expect(http.StatusBadRequest, "POST", call+"create_subscription", map[string]any{"Destination": "x"})
+	s.expect(http.StatusBadRequest, "GET", call+"create_subscription", nil)
+	id := s.expect(http.StatusOK, "POST", call+"create_subscription", map[string]any{"Destination": "http://" + events})["Id"]
+	s.shows(call+"get_all_subscriptions", "Members@odata.count:1")
+	for _, on := range []bool{true, false} {
+		fleet.BMC(2).SetPower(on)
+		s.await("lenovo", power(map[bool]string{true: "power on", false: "power off"}[on]))
+	}
+	s.expect(http.StatusOK, "DELETE", call+"delete_subscription", map[string]any{"id": id})
+	s.expect(http.StatusNotFound, "GET", fmt.Sprint(call, "get_subscription&id=", id), nil)
+}
