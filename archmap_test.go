@@ -95,7 +95,7 @@ var house = map[string]place{
 
 	"conductor": {3, parts, "wires all parts; the only one that knows them all, and no simulator"},
 
-	"bench": {4, append([]string{"bmc/ipmi", "client", "cluster", "conductor", "persistence/raftstore", "persistence/seal", "sim", "sim/agents"}, contracts...), "measures from outside: the whole, and the parts whose cost the docs name"},
+	"bench": {4, append([]string{"bmc/ipmi", "bmc/redfish", "sim/redfish", "client", "cluster", "conductor", "persistence/raftstore", "persistence/seal", "sim", "sim/agents"}, contracts...), "measures from outside: the whole, and the parts whose cost the docs name"},
 
 	"cmd/ferrite": {5, append([]string{"bench", "conductor", "conductor/clusterkey", "sim", "sim/agents", "sim/redfish", "client", "bmc/fake", "deploy/boot", "deploy/configdrive", "deploy/image", "notify/embedded", "notify/nova", "persistence/archive", "persistence/raftstore", "persistence/seal"}, contracts...), "flags, subcommands, signals; names the parts' settings, so it sees their Config"},
 	"test":        {5, append([]string{"bench", "conductor", "sim", "sim/agents", "client"}, contracts...), "drives the real binary"},
@@ -131,7 +131,7 @@ var fences = []fence{
 	{"github.com/nats-io", []string{"notify", "notify/embedded"}, "a notification is bytes in the log to all others"},
 	{"github.com/valyala/fasthttp", []string{"httpapi"}, "its requests are reused after the handler returns: nobody else may hold one"},
 	{"github.com/fasthttp", []string{"httpapi"}, "its requests are reused after the handler returns: nobody else may hold one"},
-	{"github.com/stmcginnis/gofish", []string{"bmc/redfish"}, "a protocol stays in its driver"},
+	{"github.com/stmcginnis/gofish", []string{"bench"}, "a contender and a referee, not our client (docs/adr/0030)"},
 	{"github.com/spf13/cobra", []string{"cmd/ferrite"}, "libraries do not parse command lines"},
 	{"github.com/prometheus/client_golang", []string{"conductor"}, "parts offer Stats; the conductor turns them into metrics"},
 }

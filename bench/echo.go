@@ -4,6 +4,7 @@
 package bench
 
 import (
+	"context"
 	"crypto/aes"
 	"crypto/cipher"
 	"crypto/hmac"
@@ -130,3 +131,37 @@ func echoRound(c *udpbatch.Conn, base netip.Addr, port uint16, n, window int) (i
 	}
 	return got, nil
 }
+
+// echoWorker is the raw limit's own side.
+type echoWorker struct {
+	c       *udpbatch.Conn
+	n, port int
+}
+
+func newEchoWorker(_ context.Context, s setup) (role, error) {
+	c, err := udpbatch.Listen("0.0.0.0:0", udpbatch.Options{Buffer: 16 << 20})
+	return echoWorker{c, s.BMCs, s.Port}, err
+}
+
+func (w echoWorker) do(_ context.Context, q request) (reply, error) {
+	s, err := measure(w.n*q.N, func() error {
+		for range q.N {
+			if _, err := echoRound(w.c, syncBase, uint16(w.port), w.n, int(q.Window)); err != nil { //nolint:gosec // a port
+				return err
+			}
+		}
+		return nil
+	})
+	return reply{Sample: s}, err
+}
+func (w echoWorker) close() { _ = w.c.Close() }
+
+// echoServer is its other side.
+type echoServer struct{ c *udpbatch.Conn }
+
+func newEchoServer(_ context.Context, s setup) (role, error) {
+	c, err := EchoServer(fmt.Sprintf("0.0.0.0:%d", s.Port))
+	return echoServer{c}, err
+}
+func (echoServer) do(context.Context, request) (reply, error) { return reply{}, nil }
+func (w echoServer) close()                                   { _ = w.c.Close() }

@@ -22,16 +22,16 @@ func freshness(ctx context.Context, cfg SyncConfig, r *Report) error {
 	var fleets []*fleet
 	shares := append([]float64{0}, slices.DeleteFunc(slices.Clone(cfg.Dead), func(v float64) bool { return v == 0 })...)
 	for _, dead := range shares {
-		port, err := freeUDP()
+		port, err := cfg.freePort()
 		if err != nil {
 			return err
 		}
-		if _, err := w.hire(setup{Kind: "sim", BMCs: cfg.BMCs, Port: port, Sessions: slots, Dead: dead}); err != nil {
+		if _, err := w.hire(setup{Kind: "sim", BMCs: cfg.BMCs, Port: port, Redfish: cfg.Redfish, Sessions: slots, Dead: dead}); err != nil {
 			return err
 		}
 		name := fmt.Sprintf("ferrite, sweep every %s, %g %% of the BMCs dead", cfg.Interval, dead*100)
 		cfg.say("starting %s", name)
-		h, err := w.hire(setup{Kind: "conductor", BMCs: cfg.BMCs, Port: port, Interval: cfg.Interval, Paced: cfg.Paced})
+		h, err := w.hire(setup{Kind: "conductor", BMCs: cfg.BMCs, Port: port, Redfish: cfg.Redfish, Interval: cfg.Interval, Paced: cfg.Paced})
 		if err != nil {
 			return err
 		}

@@ -13,8 +13,8 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi"
+	"ferrite/bmc/redfish"
 	"ferrite/conductor"
-	"ferrite/internal/udpbatch"
 	"ferrite/node"
 	"ferrite/sim"
 )
@@ -41,6 +41,9 @@ type simWorker struct{ f *sim.Fleet }
 func newSimWorker(ctx context.Context, s setup) (role, error) {
 	cfg := sim.Defaults()
 	cfg.BMCs, cfg.Listen, cfg.AddressBase, cfg.Sessions, cfg.Dead = s.BMCs, fmt.Sprintf("0.0.0.0:%d", s.Port), syncBase, s.Sessions, s.Dead
+	if s.Redfish {
+		return newRedfishSim(ctx, s, cfg)
+	}
 	f, err := sim.New(cfg)
 	if err != nil {
 		return nil, err
@@ -68,6 +71,7 @@ func newConductorWorker(ctx context.Context, s setup) (role, error) {
 	cc.Name, cc.DataDir, cc.APIListen, cc.NATSListen, cc.Logger = "bench", s.Dir, "127.0.0.1:0", "", quiet()
 	cc.ServeOn = 0
 	pace(&cc.IPMI, s)
+	cc.Redfish = s.redfishConfig()
 	installs(&cc, s)
 	if cc.SyncInterval = s.Interval; s.Interval == 0 {
 		cc.SyncInterval = time.Hour // rounds are run by hand
@@ -78,7 +82,7 @@ func newConductorWorker(ctx context.Context, s setup) (role, error) {
 	if w.c, err = conductor.Start(ctx, cc); err != nil {
 		return nil, err
 	}
-	err = w.c.Seed(ctx, s.BMCs, func(i int) (string, map[string]any) { return fmt.Sprintf("n%06d", i), driverInfo(i, s.Port) })
+	err = w.c.SeedAs(ctx, s.hardwareType(), s.BMCs, func(i int) (string, map[string]any) { return fmt.Sprintf("n%06d", i), s.driverInfo(i) })
 	if err == nil {
 		err = await(ctx, 3*time.Minute, func() bool { return w.c.Activated() >= w.n })
 	}
@@ -170,9 +174,9 @@ func (w *conductorWorker) round(ctx context.Context, q request) (reply, error) {
 	return a, err
 }
 
-// engineWorker is the IPMI engine alone.
+// engineWorker is the engine of a protocol alone.
 type engineWorker struct {
-	e      *ipmi.Client
+	end    func(context.Context) error
 	all    []bmc.Handle
 	base   int64
 	flying atomic.Int64
@@ -183,24 +187,38 @@ type engineWorker struct {
 
 func newEngineWorker(_ context.Context, s setup) (role, error) {
 	w := &engineWorker{wake: make(chan struct{}, 1), base: memory().RSS}
-	cfg := ipmi.Defaults()
-	cfg.Logger, cfg.Portable = quiet(), s.Portable
-	pace(&cfg, s)
-	if s.PerPoll {
-		cfg.SessionIdle = time.Nanosecond
-	}
-	var err error
-	if w.e, err = ipmi.New(cfg); err != nil {
+	d, err := w.start(s)
+	if err != nil {
 		return nil, err
 	}
 	for i := range s.BMCs {
-		h, err := w.e.Driver().Poller.Prepare(&node.Node{UUID: fmt.Sprintf("00000000-0000-4000-8000-%012d", i), DriverInfo: driverInfo(i, s.Port)})
+		h, err := d.Poller.Prepare(&node.Node{UUID: fmt.Sprintf("00000000-0000-4000-8000-%012d", i), DriverInfo: s.driverInfo(i)})
 		if err != nil {
 			return nil, err
 		}
 		w.all = append(w.all, h)
 	}
 	return w, nil
+}
+
+func (w *engineWorker) start(s setup) (*bmc.Driver, error) {
+	if s.Redfish {
+		c := redfish.New(s.redfishConfig())
+		w.end = c.Close
+		return c.Drivers()["redfish"], nil
+	}
+	cfg := ipmi.Defaults()
+	cfg.Logger, cfg.Portable = quiet(), s.Portable
+	pace(&cfg, s)
+	if s.PerPoll {
+		cfg.SessionIdle = time.Nanosecond
+	}
+	c, err := ipmi.New(cfg)
+	if err != nil {
+		return nil, err
+	}
+	w.end = c.Close
+	return c.Driver(), nil
 }
 
 // PowerPolled implements bmc.Sink.
@@ -253,39 +271,5 @@ func (w *engineWorker) do(_ context.Context, q request) (reply, error) {
 func (w *engineWorker) close() {
 	down, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
-	_ = w.e.Close(down)
+	_ = w.end(down)
 }
-
-// echoWorker is the raw limit's own side.
-type echoWorker struct {
-	c       *udpbatch.Conn
-	n, port int
-}
-
-func newEchoWorker(_ context.Context, s setup) (role, error) {
-	c, err := udpbatch.Listen("0.0.0.0:0", udpbatch.Options{Buffer: 16 << 20})
-	return echoWorker{c, s.BMCs, s.Port}, err
-}
-
-func (w echoWorker) do(_ context.Context, q request) (reply, error) {
-	s, err := measure(w.n*q.N, func() error {
-		for range q.N {
-			if _, err := echoRound(w.c, syncBase, uint16(w.port), w.n, int(q.Window)); err != nil { //nolint:gosec // a port
-				return err
-			}
-		}
-		return nil
-	})
-	return reply{Sample: s}, err
-}
-func (w echoWorker) close() { _ = w.c.Close() }
-
-// echoServer is its other side.
-type echoServer struct{ c *udpbatch.Conn }
-
-func newEchoServer(_ context.Context, s setup) (role, error) {
-	c, err := EchoServer(fmt.Sprintf("0.0.0.0:%d", s.Port))
-	return echoServer{c}, err
-}
-func (echoServer) do(context.Context, request) (reply, error) { return reply{}, nil }
-func (w echoServer) close()                                   { _ = w.c.Close() }

@@ -17,6 +17,7 @@ import (
 type SyncConfig struct {
 	BMCs     int
 	Rounds   int
+	Redfish  bool          // instead of IPMI
 	Window   int64         // readings under way at a time
 	Against  []string      // some of Contenders
 	Dead     []float64     // shares of dead BMCs to measure freshness with; none = freshness is not measured
@@ -52,6 +53,9 @@ const slots = 32
 // Sync reads the power of a whole simulated fleet, round by round: through a whole conductor and through the engine alone, with
 // sessions that are kept and with one for each reading, alternately with the raw UDP echo and the tools of today.
 func Sync(ctx context.Context, cfg SyncConfig) (*Report, error) {
+	if cfg.Redfish {
+		return syncRedfish(ctx, cfg)
+	}
 	r := newReport("sync", cfg.BMCs, cfg.Rounds, tools(cfg.Against)...)
 	r.Notes = append(r.Notes, cfg.pacing()+" The simulator and the echo server share the cores, in processes of their own; CPU and memory are those of the contender's process alone.")
 	w := &crew{ctx: ctx, self: cfg.Self, dir: cfg.Dir}
@@ -76,13 +80,22 @@ func Sync(ctx context.Context, cfg SyncConfig) (*Report, error) {
 	if err := turns(append(all, more...), cfg.Rounds, cfg.Progress); err != nil {
 		return nil, err
 	}
+	if err := finishSync(ctx, w, cfg, r); err != nil {
+		return nil, err
+	}
+	ratios(r)
+	return r, nil
+}
+
+// finishSync notes the contenders' memory, ends them, and measures freshness if that is wanted.
+func finishSync(ctx context.Context, w *crew, cfg SyncConfig, r *Report) error {
 	for _, h := range w.all {
 		if h.row == nil {
 			continue
 		}
 		m, err := h.ask(request{Do: "grown"})
 		if err != nil {
-			return nil, err
+			return err
 		}
 		h.row.RSS = &m.RSS
 		h.row.set("bytes_per_node", float64(m.RSS)/float64(cfg.BMCs))
@@ -90,12 +103,11 @@ func Sync(ctx context.Context, cfg SyncConfig) (*Report, error) {
 	w.goHome()
 	if len(cfg.Dead) > 0 {
 		if err := freshness(ctx, cfg, r); err != nil {
-			return nil, err
+			return err
 		}
 	}
 	r.sum()
-	ratios(r)
-	return r, nil
+	return nil
 }
 
 // pacing says in the result whether rounds were held back.

@@ -33,6 +33,8 @@ type setup struct {
 	Port     int           `json:"port,omitempty"`     // of the BMCs, or of the echo
 	Sessions int           `json:"sessions,omitempty"` // slots of a simulated BMC
 	Dead     float64       `json:"dead,omitempty"`     // share of dead BMCs
+	Redfish  bool          `json:"redfish,omitempty"`  // instead of IPMI
+	Plain    bool          `json:"plain,omitempty"`    // Redfish without TLS
 	PerPoll  bool          `json:"per_poll,omitempty"` // a session for each reading
 	Paced    bool          `json:"paced,omitempty"`    // with the rates that spare BMCs
 	Portable bool          `json:"portable,omitempty"` // of an engine: the socket of systems without batches
@@ -98,6 +100,7 @@ type role interface {
 // workers makes them by kind.
 var workers = map[string]func(context.Context, setup) (role, error){
 	"sim": newSimWorker, "conductor": newConductorWorker, "engine": newEngineWorker, "echo": newEchoWorker, "echo-server": newEchoServer,
+	"tcp": clientsOf(connectPlain), "gofish": clientsOf(connectGofish),
 	"member": newMember, "hop": newHopWorker, "yard": newYardWorker,
 }
 

@@ -20,10 +20,15 @@ const seedBatch = 64
 // Seed stores count nodes as if they had been enrolled, verified and made available with their power off, many to an
 // entry, and activates them. It is for benches: enrolling 50,000 nodes one by one measures something else.
 func (c *Conductor) Seed(ctx context.Context, count int, info func(i int) (name string, driverInfo map[string]any)) error {
+	return c.SeedAs(ctx, "ipmi", count, info)
+}
+
+// SeedAs is Seed for a hardware type.
+func (c *Conductor) SeedAs(ctx context.Context, driver string, count int, info func(i int) (name string, driverInfo map[string]any)) error {
 	now := time.Now().UTC()
-	h, ok := node.FindHardware("ipmi")
+	h, ok := node.FindHardware(driver)
 	if !ok {
-		return fmt.Errorf("hardware type ipmi is gone")
+		return fmt.Errorf("there is no hardware type %q", driver)
 	}
 	in := map[string]string{}
 	for _, kind := range node.InterfaceKinds {
@@ -34,7 +39,7 @@ func (c *Conductor) Seed(ctx context.Context, count int, info func(i int) (name 
 		for i := from; i < min(from+seedBatch, count); i++ {
 			name, di := info(i)
 			n := &node.Node{
-				UUID: uuid.NewString(), Name: name, Driver: "ipmi", DriverInfo: di, Interfaces: in, ConductorGroup: c.cfg.Group,
+				UUID: uuid.NewString(), Name: name, Driver: driver, DriverInfo: di, Interfaces: in, ConductorGroup: c.cfg.Group,
 				Properties: map[string]any{"cpu_arch": "x86_64", "vendor": "intel corporation"}, PowerState: node.PowerOff,
 				ProvisionState: node.Available, CreatedAt: now, ProvisionUpdatedAt: now, Outer: 1, ResourceClass: c.cfg.Policy.ResourceClass,
 				Owner: node.Owner{Name: c.cfg.Name, Incarnation: c.incarnation, Epoch: 1},

@@ -230,7 +230,8 @@ func benchProgress(w io.Writer, what string) (p bench.Progress, end func()) {
 func newBenchSync() *cobra.Command {
 	cfg := bench.SyncConfig{}
 	var f benchFlags
-	var against, pacing string
+	var against, pacing, protocol string
+	name := "sync"
 	c := &cobra.Command{
 		Use: "sync", Short: "Power sync of a simulated fleet through a whole conductor", Args: noArgs,
 		Long: `Reads the power of a whole simulated fleet as fast as it goes (--pacing off): through a whole conductor and through the IPMI
@@ -243,6 +244,15 @@ Simulator, echo server and each contender are processes of their own.`,
 			if err := oneOf("pacing", pacing, "off", "on"); err != nil {
 				return err
 			}
+			if err := oneOf("protocol", protocol, "ipmi", "redfish"); err != nil {
+				return err
+			}
+			contenders := bench.Contenders()
+			if cfg.Redfish = protocol == "redfish"; cfg.Redfish {
+				if name, contenders = "sync-redfish", bench.RedfishContenders(); !c.Flags().Changed("against") {
+					against = strings.Join(contenders, ",")
+				}
+			}
 			cfg.Paced, cfg.Against = pacing == "on", nil
 			for _, v := range cfg.Dead {
 				if !(v >= 0) || float64(cfg.BMCs)*(1-v) < 1 {
@@ -253,15 +263,15 @@ Simulator, echo server and each contender are processes of their own.`,
 				if name == "" {
 					continue
 				}
-				if err := oneOf("against", name, bench.Contenders()...); err != nil {
+				if err := oneOf("against", name, contenders...); err != nil {
 					return err
 				}
 				cfg.Against = append(cfg.Against, name)
 			}
-			return f.check(c, "sync", cfg.BMCs)
+			return f.check(c, name, cfg.BMCs)
 		},
 		RunE: func(c *cobra.Command, _ []string) error {
-			return f.run(c, "sync", cfg.BMCs, func(ctx context.Context, at place, p bench.Progress) (*bench.Report, error) {
+			return f.run(c, name, cfg.BMCs, func(ctx context.Context, at place, p bench.Progress) (*bench.Report, error) {
 				cfg.Self, cfg.Dir, cfg.Progress = at.self, at.dir, p
 				return bench.Sync(ctx, cfg)
 			})
@@ -270,6 +280,7 @@ Simulator, echo server and each contender are processes of their own.`,
 	f.add(c)
 	syncFlags(c, &cfg, 1000, 7)
 	c.Flags().StringVar(&against, "against", "echo,ipmipower", "what to compare with: "+strings.Join(bench.Contenders(), ", "))
+	c.Flags().StringVar(&protocol, "protocol", "ipmi", "ipmi, or redfish, which is compared with "+strings.Join(bench.RedfishContenders(), ", "))
 	c.Flags().StringVar(&pacing, "pacing", "off", "off = as fast as it goes; on = with the rates that spare real BMCs, which takes seconds for each 250 BMCs")
 	c.Flags().Float64SliceVar(&cfg.Dead, "dead", nil, "shares of dead BMCs to measure the age of the others' power state with, like 0.05,0.2; 0 = with none")
 	c.Flags().DurationVar(&cfg.Interval, "interval", 5*time.Second, "how often each BMC is read then")

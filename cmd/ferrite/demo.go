@@ -22,6 +22,7 @@ import (
 	"ferrite/notify/embedded"
 	"ferrite/sim"
 	"ferrite/sim/agents"
+	"ferrite/sim/redfish"
 )
 
 // demoSpare is how many BMCs are left for the user to enroll.
@@ -52,7 +53,7 @@ func newDemo() *cobra.Command {
 		Long: fmt.Sprintf(`Run a conductor with simulated machines, to play with.
 
 It starts a conductor on a temporary data folder with a NATS server inside, and simulated BMCs that answer real IPMI
-over UDP on loopback; enrolls --bmcs of them through the HTTP API and brings them to "available" (%d more are left for
+and Redfish on loopback; enrolls --bmcs of them through the HTTP API and brings them to "available" (%d more are left for
 you to enroll); has a rack of them cleaned by an agent, and some installed from a small image; prints what to try; and shows a live status line, or a line every 5 s off a terminal. A port that is
 taken is named and another one used. Ctrl-C ends all of it and leaves nothing behind.
 
@@ -114,6 +115,7 @@ type demo struct {
 	dir       string
 	site      *demoSite
 	fleet     *sim.Fleet
+	redfish   *redfish.Server
 	farm      *agents.Farm
 	boot      string               // where the conductor answers machines that boot
 	conductor *conductor.Conductor // nil = cluster
@@ -213,10 +215,10 @@ func (d *demo) startSim() error {
 		return err
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	d.stopSim, d.failed = cancel, make(chan error, 2)
+	d.stopSim, d.failed = cancel, make(chan error, 3)
 	d.simEnded.Go(func() { d.failed <- d.fleet.Run(ctx) })
 	d.simEnded.Go(func() { d.failed <- d.farm.Run(ctx) })
-	return nil
+	return d.startRedfish(ctx)
 }
 
 func (d *demo) startConductor(ctx context.Context) error {
@@ -317,7 +319,7 @@ func (d *demo) end() error {
 	}
 	left := 0
 	if d.fleet != nil {
-		left = d.fleet.Sessions()
+		left = d.sessions()
 		d.stopSim()
 		d.simEnded.Wait()
 	}

@@ -89,6 +89,9 @@ func (d *demo) client(connections int, more ...client.Option) *client.Client {
 func (d *demo) enrollOne(ctx context.Context, api *client.Client, i int) error {
 	wait, agent := enrollWait, d.o.byAgent(i)
 	wanted := client.NewNode{Driver: "ipmi", Name: demoName(i), DriverInfo: d.driverInfo(i), ResourceClass: "demo"}
+	if byRedfish(i) {
+		wanted.Driver, wanted.DriverInfo = "redfish", d.redfish.DriverInfo(i)
+	}
 	if agent {
 		wait, wanted.Fields = installWait, d.bootable(wanted.DriverInfo)
 	}

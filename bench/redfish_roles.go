@@ -1,0 +1,167 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package bench
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"sync"
+
+	"github.com/stmcginnis/gofish"
+	"github.com/stmcginnis/gofish/schemas"
+
+	"ferrite/bmc/redfish"
+	"ferrite/sim"
+	simredfish "ferrite/sim/redfish"
+)
+
+// All BMCs of the bench have one vendor, whose sessions outlast it.
+const (
+	benchVendor = "dell"
+	benchSystem = "/redfish/v1/Systems/System.Embedded.1"
+)
+
+func (s setup) authority(i int) string { return fmt.Sprintf("%s:%d", bmcAddress(i), s.Port) }
+
+func (s setup) hardwareType() string {
+	if s.Redfish {
+		return "redfish"
+	}
+	return "ipmi"
+}
+
+func (s setup) driverInfo(i int) map[string]any {
+	if !s.Redfish {
+		return driverInfo(i, s.Port)
+	}
+	return map[string]any{"redfish_address": s.authority(i), "redfish_username": "admin", "redfish_password": "password", "redfish_verify_ca": false}
+}
+
+func (s setup) redfishConfig() redfish.Config {
+	cfg := redfish.Defaults()
+	if cfg.KeptConnections = s.BMCs; s.PerPoll {
+		cfg.KeptConnections = 0
+	}
+	if !s.Paced {
+		cfg.ConnectRate, cfg.SubnetConnectRate = 0, 0
+	}
+	return cfg
+}
+
+// redfishSim is the BMCs. It reports their requests as Seen and their logins as Count.
+type redfishSim struct {
+	fleet  *sim.Fleet
+	server *simredfish.Server
+}
+
+func newRedfishSim(ctx context.Context, s setup, cfg sim.Config) (role, error) {
+	listen := cfg.Listen
+	cfg.Listen = "0.0.0.0:0"
+	fleet, err := sim.New(cfg)
+	if err != nil {
+		return nil, err
+	}
+	server, err := simredfish.New(simredfish.Config{Listen: listen, Vendor: benchVendor, Plain: s.Plain}, fleet)
+	if err != nil {
+		return nil, err
+	}
+	go func() { _ = server.Run(ctx) }() // a failure shows as lost readings
+	return redfishSim{fleet, server}, nil
+}
+
+func (w redfishSim) do(context.Context, request) (a reply, _ error) {
+	for i := range w.fleet.Len() {
+		s := w.server.BMC(i).Stats()
+		a.Seen, a.Count = a.Seen+s.Requests, a.Count+s.Logins
+	}
+	return a, nil
+}
+
+func (w redfishSim) close() { w.server.Close(); w.fleet.Close() }
+
+// reader reads one BMC; buffer is its goroutine's.
+type reader func(buffer []byte) error
+
+// clientWorker is a contender with a blocking call for each BMC.
+type clientWorker struct {
+	all  []reader
+	base int64
+}
+
+func clientsOf(connect func(authority string) (reader, error)) func(context.Context, setup) (role, error) {
+	return func(_ context.Context, s setup) (role, error) {
+		w := &clientWorker{base: memory().RSS}
+		for i := range s.BMCs {
+			read, err := connect(s.authority(i))
+			if err != nil {
+				return nil, err
+			}
+			w.all = append(w.all, read)
+		}
+		return w, nil
+	}
+}
+
+func (w *clientWorker) do(_ context.Context, q request) (reply, error) {
+	if q.Do == "grown" {
+		return reply{RSS: memory().RSS - w.base}, nil
+	}
+	failures := make([]error, min(int(q.Window), len(w.all)))
+	s, err := measure(len(w.all)*q.N, func() error {
+		var wg sync.WaitGroup
+		for k := range failures {
+			wg.Go(func() {
+				buffer := make([]byte, 1024)
+				for range q.N {
+					for i := k; i < len(w.all) && failures[k] == nil; i += len(failures) {
+						failures[k] = w.all[i](buffer)
+					}
+				}
+			})
+		}
+		wg.Wait()
+		return errors.Join(failures...)
+	})
+	return reply{Sample: s}, err
+}
+
+func (*clientWorker) close() {} // the connections end with the process
+
+// connectPlain is the limit: one write and one read, without TLS, deadlines or parsing.
+func connectPlain(authority string) (reader, error) {
+	c, err := net.Dial("tcp", authority)
+	ask := fmt.Appendf(nil, "GET %s?$select=PowerState,Status HTTP/1.1\r\nHost: %s\r\nAccept: application/json\r\nOData-Version: 4.0\r\nAuthorization: Basic %s\r\n\r\n",
+		benchSystem, authority, base64.StdEncoding.EncodeToString([]byte("admin:password")))
+	return func(buffer []byte) error {
+		if _, err := c.Write(ask); err != nil {
+			return err
+		}
+		n, err := c.Read(buffer)
+		if err == nil && !bytes.Contains(buffer[:n], []byte(`"Off"`)) {
+			err = fmt.Errorf("no power state in %q", buffer[:n])
+		}
+		return err
+	}, err
+}
+
+var gofishClient = &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
+
+func connectGofish(authority string) (reader, error) {
+	c, err := gofish.Connect(gofish.ClientConfig{
+		Endpoint: "https://" + authority, Username: "admin", Password: "password", HTTPClient: gofishClient, NoModifyTransport: true, ReuseConnections: true,
+	})
+	return func([]byte) error {
+		system, err := schemas.GetComputerSystem(c, benchSystem)
+		if err == nil && system.PowerState != "Off" {
+			err = fmt.Errorf("the power state is %q", system.PowerState)
+		}
+		return err
+	}, err
+}
