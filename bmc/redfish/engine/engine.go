@@ -12,6 +12,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"golang.org/x/time/rate"
@@ -78,6 +79,10 @@ type Stats struct {
 func New(cfg Config) *Engine {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
+	}
+	var files syscall.Rlimit
+	if syscall.Getrlimit(syscall.RLIMIT_NOFILE, &files) == nil { // the API may take half, and the log needs its own
+		cfg.KeptConnections = min(cfg.KeptConnections, int(min(files.Cur/4, 1<<30)))
 	}
 	e := &Engine{
 		cfg: cfg, journal: openJournal(cfg.SessionsFile, cfg.Logger), connects: limiter(cfg.ConnectRate),
