@@ -70,7 +70,7 @@ soak: build ## an hour of sweep with faults; memory, goroutines and descriptors 
 	FERRITE_BIN=$(CURDIR)/$(BIN) SOAK_FOR=$(SOAK) $(GO) test -timeout 0 -count 1 -v -run '^TestSoak$$' ./test
 
 chaos: build ## conductors killed, paused, upgraded, cut off and robbed of disk and power under load, half an hour; all of it needs root. NEMESIS_SEED=n runs one again, NEMESIS_SWITCH=1 as where there is none
-	FERRITE_LONG=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 90m -count 1 -v -run '^TestCluster' ./test
+	FERRITE_LONG=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 90m -count 1 -v -run '^TestCluster|^TestJob' ./test
 
 chaos-short: build ## each of these once, a minute and a half
 	NEMESIS=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 20m -count 1 -v -run '^TestClusterNemesis$$' ./test

@@ -14,10 +14,11 @@ type place struct {
 // suites are no contracts: a caller that uses a contract must not know who fulfils it.
 var (
 	rules     = []string{"node", "inventory"}
-	contracts = append([]string{"bmc", "command", "deploy/agent", "httpapi/wire", "notify", "persistence", "policy"}, rules...)
+	contracts = append([]string{"bmc", "command", "deploy/agent", "httpapi/wire", "notify", "persistence", "policy", "selector"}, rules...)
 	parts     = append([]string{
 		"actors",
 		"bmc/fake", "bmc/ipmi", "bmc/redfish",
+		"bulk",
 		"cluster",
 		"conductor/admin", "conductor/clusterkey",
 		"console",
@@ -74,12 +75,14 @@ var house = map[string]place{
 	"persistence/state":     {1, append([]string{"persistence", "persistence/datadir", "persistence/seal", "persistence/storage"}, rules...), "what the log makes of its entries, wherever the log is"},
 	"persistence/storage":   {1, []string{"persistence/datadir"}, "pairs are bytes to it"},
 	"persistence/storetest": {1, append([]string{"persistence"}, rules...), "the suite of all stores knows the contract"},
+	"selector":              {1, []string{"node"}, "picks nodes by an expression; it knows neither the store nor HTTP"},
 	"sim":                   {1, nil, "shares nothing with the driver that it referees, so no misreading of IPMI can hide"},
 	"sim/redfish":           {1, []string{"sim"}, "the same machines over Redfish; shares nothing with bmc/redfish"},
 	"sim/simtest":           {1, []string{"sim", "sim/redfish"}, "simulated BMCs for the length of a test"},
 	"sim/agents":            {1, []string{"sim"}, "a machine's disk and ramdisk, behind its BMC; shares nothing with deploy/agent, so that each is a referee of the other"},
 
 	"actors":        {2, contracts, "steps the rules, commits, acts; peers meet through interfaces that the user declares"},
+	"bulk":          {2, contracts, "runs bulk jobs from their records; the API sends each request for it"},
 	"client":        {2, contracts, "the API from outside: its words, none of the server"},
 	"console":       {2, contracts, "sessions of a BMC, kept by the log"},
 	"deploy/direct": {2, append([]string{"deploy/configdrive", "deploy/image"}, contracts...), "a driver like those of BMCs, whose other side is the agent"},

@@ -106,11 +106,11 @@ func TestPlantedSpecs(t *testing.T) {
 var (
 	link  = regexp.MustCompile(`\]\(([^)\s]+)\)`)
 	block = regexp.MustCompile("(?s)```.*?```|`[^`\n]*`")
-	rule  = regexp.MustCompile(`\b[SRLNP][1-9][0-9]?\b`)
+	rule  = regexp.MustCompile(`\b[JSRLNP][1-9][0-9]?\b`)
 	wrap  = regexp.MustCompile(`\n\s*//\s*`)                                             // where a comment goes on in the next line
 	spec  = regexp.MustCompile(`\bspec [a-z-]+\.(?:md|json|tsv)\b(?:[^().\n]|\.[a-z])*`) // up to the end of the sentence or bracket
 	cited = regexp.MustCompile(`([a-z-]+\.(?:md|json|tsv))\b(?: (?:sections? )?([0-9]+))?`)
-	row   = regexp.MustCompile(`(?m)^\| ([SRLNP][1-9][0-9]?) \|`)
+	row   = regexp.MustCompile(`(?m)^\| ([JSRLNP][1-9][0-9]?) \|`)
 )
 
 // eachFile gives every file with an extension, outside testdata and hidden folders.

@@ -227,6 +227,10 @@ func (a *nodeActor) request(c actor.Context, q *call) {
 		return
 	}
 	d, err := a.step(q.meta, q.msg)
+	if q.meta.DryRun {
+		q.answer(d.Reply, err)
+		return
+	}
 	if isLocked(err) {
 		a.wait(c, q, d, err)
 		return

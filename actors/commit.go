@@ -30,6 +30,8 @@ func (a *nodeActor) submit(c actor.Context, p *pending) {
 	if p.o != nil && p.o.bare {
 		tx.Put, tx.Events = tx.Put[len(p.d.History):], nil
 	}
+	a.recordTimeline(&tx, p)
+	redeem(&tx, p.c)
 	a.propose(c, p, tx)
 }
 
@@ -221,6 +223,8 @@ func (a *nodeActor) rejected(c actor.Context, p *pending, err error) {
 	var conflict *persistence.Conflict
 	var taken *persistence.NotUnique
 	switch {
+	case errors.As(err, &conflict) && conflict.Cur.Kind == persistence.KindJobItem:
+		p.c.answer(nil, a.ticketUsed(p.c.msg))
 	case errors.As(err, &conflict):
 		a.f.stats.conflicts.Add(1)
 		a.reload(c)

@@ -18,6 +18,8 @@ type HistoryLimit struct {
 	Keep  int           `setting:"node_history_max_entries"`         // entries of a node that stay
 	Batch int           `setting:"node_history_cleanup_batch_count"` // entries deleted by one write, 2000 at most
 	Every time.Duration `setting:"node_history_cleanup_interval"`
+
+	Timeline int `setting:"node_timeline_max_entries"` // commits kept in the timeline of a node; 0 = none
 }
 
 // maxBatch keeps a write of keys far below the log's limit of an entry.

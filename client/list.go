@@ -21,7 +21,7 @@ type Query struct {
 	PageSize int               // nodes a page, 0 = what the service likes best
 	Sort     string            // sort_key
 	Desc     bool              // the other way round
-	Filter   map[string]string // as in the URL: {"provision_state": "available"}
+	Filter   map[string]string // as in the URL: {"provision_state": "available"}; {"selector": ...} needs WithExtensions
 }
 
 func (q Query) encode() string {

@@ -123,6 +123,9 @@ func EncodeRequest(r Request) ([]byte, error) {
 	if r.Meta.If.UUID != "" {
 		name += conditional
 	}
+	if r.Meta.Ticket.ID != "" || r.Meta.DryRun {
+		name = jobPrefix + name
+	}
 	return json.Marshal(wireRequest{r.Node, r.Meta, name, b, r.Owner, r.Serve})
 }
 
@@ -132,7 +135,7 @@ func DecodeRequest(b []byte) (Request, error) {
 	if err := json.Unmarshal(b, &w); err != nil {
 		return Request{}, fmt.Errorf("a request from another conductor: %w", err)
 	}
-	t, ok := messages[strings.TrimSuffix(w.Name, conditional)]
+	t, ok := messages[strings.TrimSuffix(strings.TrimPrefix(w.Name, jobPrefix), conditional)]
 	if !ok {
 		return Request{}, fmt.Errorf("a request %q from another conductor is not known here: upgrade this one", w.Name)
 	}

@@ -19,6 +19,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi"
 	"ferrite/bmc/redfish"
+	"ferrite/bulk"
 	"ferrite/cluster"
 	"ferrite/conductor/clusterkey"
 	"ferrite/notify"
@@ -62,7 +63,8 @@ type Conductor struct {
 	stage     atomic.Int32
 	copied    bool // there was a copy of the log before; from joining on
 	shelf     shelf
-	hardware  hardware         // from serving on
+	hardware  hardware // from serving on
+	jobs      *bulk.Jobs
 	resources actors.Resources // likewise
 
 	// Of one of several conductors; nil in a lone one.

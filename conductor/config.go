@@ -44,6 +44,7 @@ type Config struct {
 	actors.Settings // power sync and operations; SubnetTopic follows from Topics
 	state.Bounds    // outbox and disk
 	History         actors.HistoryLimit
+	JobRetention    time.Duration `setting:"bulk_job_retention"`
 
 	Cluster *Cluster // nil = a lone conductor
 	// Waiting is told, every few seconds, what a start waits for that cannot go on without other conductors; nil = nobody.

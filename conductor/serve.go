@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"ferrite/actors"
+	"ferrite/bulk"
 	"ferrite/cluster"
 	"ferrite/conductor/admin"
 	"ferrite/httpapi"
@@ -29,12 +30,13 @@ import (
 func (c *Conductor) makeAPI() error {
 	self := member{Hostname: c.cfg.Name, Group: c.cfg.Group, Drivers: c.cfg.Policy.HardwareTypes}
 	c.hardware.policy = c.cfg.Policy
+	c.jobs = bulk.NewJobs(&c.shelf, node.Owner{Name: c.cfg.Name, Incarnation: c.incarnation})
 	c.resources = actors.Resources{Store: &c.shelf, Logger: c.log}
 	c.telling.inner.Store(&notify.Encoder{Host: c.cfg.Name, Level: c.cfg.NotificationLevel, Format: c.cfg.NotificationFormat, Topics: c.cfg.Topics})
 	api, err := c.cfg.newAPI(httpapi.Config{
 		Commands: entry{c}, Reader: &c.shelf, Health: c, Waits: c.waits, Metrics: c.metricsHandler(),
 		Members:  &members{self: self, store: &c.shelf, alive: c.living, place: c.placement, policy: &c.cfg.Policy},
-		Hardware: &c.hardware, Resources: &c.resources, Discovery: c.cfg.Discovery,
+		Hardware: &c.hardware, Resources: &c.resources, Discovery: c.cfg.Discovery, Jobs: c.jobs,
 		Logger: c.log, TLS: c.cfg.APITLS, PublicEndpoint: c.cfg.PublicEndpoint, Limits: c.cfg.APILimits,
 		Changes: &c.shelf, Placement: func() uint64 { return c.placement.View().Digest() },
 		Confirmed: c.confirmedAt, SensorHealth: c.sensorHealth,
@@ -82,6 +84,7 @@ func (c *Conductor) serve(ctx context.Context) error {
 	c.resources.Encoder = c.encoder()
 	c.spawn("allocations", c.leading((&actors.Allocator{Store: c.store, Resources: &c.resources, Do: c.hop.Do, Logger: c.log}).Run))
 	c.stage.Store(serving)
+	c.spawn("bulk jobs", (&bulk.Runner{Jobs: c.jobs, Sender: c.front.Load(), Alive: c.placement.Members, Retention: c.cfg.JobRetention, Logger: c.log}).Run)
 	for _, what := range admin.LeftAlone(c.store, &c.cfg.Policy) {
 		c.log.Warn(what)
 	}

@@ -38,6 +38,7 @@ var filters = map[string]filter{
 	"sharded":              {82, boolFilter("sharded", func(n *node.Node) bool { return n.Shard != "" })},
 	"include_children":     {83, childrenFilter},
 	"parent_node":          {83, parentFilter},
+	"selector":             {1, selectorFilter},
 	"instance_name":        {104, textFilter(func(n *node.Node) string { return n.InstanceName })},
 }
 
@@ -149,7 +150,7 @@ func (r *request) nodeFilters() ([]func(*node.Node) bool, error) {
 		case "include_children":
 			with, _ := wire.ParseBool(a.key, a.value)
 			children = children || with
-		case "parent_node":
+		case "parent_node", "selector": // a list by selector shows what a job would change
 			children = true
 			keep = append(keep, fn)
 		default:

@@ -74,6 +74,11 @@ var routeRules = map[string]byMethod{
 	"/drivers/{driver}/vendor_passthru/methods":      {"GET": "driver:vendor_passthru"},
 
 	"/x/nodes/{node}/release":  {"POST": "node:release"},
+	"/x/bulk":                  {"GET": "bulk:get", "POST": "bulk:create"}, // each request of a job passes its own rule
+	"/x/bulk/{job}/nodes":      {"GET": "bulk:get"},
+	"/x/bulk/{job}/cancel":     {"POST": "bulk:cancel"},
+	"/x/bulk/{job}/retry":      {"POST": "bulk:create"},
+	"/x/nodes/{node}/timeline": {"GET": "node:history:get"},
 	"/x/nodes/{node}/sensors":  {"GET": "node:sensors:get"},
 	"/x/nodes/{node}/events":   {"GET": "node:event_log:get", "DELETE": "node:event_log:clear"},
 	"/x/nodes/{node}/identify": {"PUT": "node:set_indicator_state"},

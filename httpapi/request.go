@@ -24,16 +24,17 @@ type request struct {
 	params  []string // of the route's pattern, in order
 	version wire.Version
 	view    wire.View
-	id      string  // "req-UUID", of the answer
-	global  string  // the caller's own id of what it does, else id: what becomes of the request bears it
-	user    string  // who signed in, "" = nobody
-	node    string  // UUID of the node that the request is about, for the audit line
-	base    string  // "http://host:6385"
-	query   []pair  // decoded, in order; read by parseQuery
-	conn    *conn   // nil in tests without one
-	body    []byte  // what the body is read into
-	working *places // where it holds a place, nil = nowhere
-	bulk    bool    // it holds one of those for bulk too
+	id      string   // "req-UUID", of the answer
+	global  string   // the caller's own id of what it does, else id: what becomes of the request bears it
+	user    string   // who signed in, "" = nobody
+	node    string   // UUID of the node that the request is about, for the audit line
+	base    string   // "http://host:6385"
+	query   []pair   // decoded, in order; read by parseQuery
+	conn    *conn    // nil in tests without one
+	body    []byte   // what the body is read into
+	working *places  // where it holds a place, nil = nowhere
+	job     *jobCall // nil = a client sent it
+	bulk    bool     // it holds one of those for bulk too
 
 	who          policy.Principal // roles and scope of the caller
 	validator    validator
@@ -163,9 +164,10 @@ func (r *request) do(nodeUUID string, m node.Msg) (any, error) {
 	r.node, r.validator.once = nodeUUID, true
 	r.tell(node.MannerOf(m).Told...)
 	r.leave()
-	ctx, cancel := context.WithTimeout(context.Background(), r.s.cfg.CommandWait)
+	ctx, meta := r.job.decorate(node.Meta{By: r.user, RequestID: r.global, Minor: r.minor(), Rank: r.rank(), If: r.forwardedPrecondition()})
+	ctx, cancel := context.WithTimeout(ctx, r.s.cfg.CommandWait)
 	defer cancel()
-	return r.s.cfg.Commands.Do(ctx, nodeUUID, node.Meta{By: r.user, RequestID: r.global, Minor: r.minor(), Rank: r.rank(), If: r.forwardedPrecondition()}, m)
+	return r.s.cfg.Commands.Do(ctx, nodeUUID, meta, m)
 }
 
 // header sets a response header, spelled as given.

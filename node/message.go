@@ -37,6 +37,9 @@ type Meta struct {
 	Rank      Rank   // who goes first when more is asked than can be done
 
 	If Precondition `json:",omitzero"` // must hold when the request is carried out
+
+	Ticket Ticket `json:",omitzero"` // makes a request of a bulk job take effect at most once (J1); zero = none
+	DryRun bool   `json:",omitzero"` // the rules check the request, and nothing is committed
 }
 
 // Rank orders requests when more is asked than can be done: commands, records, bulk; what the power sync finds comes

@@ -81,6 +81,7 @@ type Node struct {
 	Resolved    string   // address that the host name of its BMC was last; "" = it has none, or was never resolved
 	Shared      string   // S15: why the power sync does not switch the machine, as last_error says when nothing else does; "" = it does
 	Overdue     *Overdue // what the last power command asked for and had not brought about when its operation ended; nil = nothing
+	TimelineSeq uint64   // counts the records written to its timeline
 	Outer       uint64   // P7: counts changes that a client can see: the ETag
 	Fenced      uint64   // S11: epoch of the claim over another owner's operation whose permits may still be good; 0 = none may
 	Quarantined string   // S13: why Step must not run on this node any more; "" = healthy

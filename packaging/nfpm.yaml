@@ -36,6 +36,8 @@ contents:
   - {src: docs/IMAGES.md, dst: /usr/share/doc/ferrite/IMAGES.md, file_info: {mode: 0644}}
   - {src: docs/AGENTS.md, dst: /usr/share/doc/ferrite/AGENTS.md, file_info: {mode: 0644}}
   - {src: docs/WATCH.md, dst: /usr/share/doc/ferrite/WATCH.md, file_info: {mode: 0644}}
+  - {src: docs/BULK.md, dst: /usr/share/doc/ferrite/BULK.md, file_info: {mode: 0644}}
+  - {src: docs/TIMELINE.md, dst: /usr/share/doc/ferrite/TIMELINE.md, file_info: {mode: 0644}}
   - {src: docs/API.md, dst: /usr/share/doc/ferrite/API.md, file_info: {mode: 0644}}
   - {src: docs/FAKE-HARDWARE.md, dst: /usr/share/doc/ferrite/FAKE-HARDWARE.md, file_info: {mode: 0644}}
   - {src: docs/SENSORS.md, dst: /usr/share/doc/ferrite/SENSORS.md, file_info: {mode: 0644}}

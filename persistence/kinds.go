@@ -37,6 +37,15 @@ const (
 	KindFirmware   Kind = 20 // Value *inventory.Firmware, ID = UUID of the node
 )
 
+// Kinds of record of bulk jobs and timelines.
+const (
+	KindJob        Kind = 30 // Value *inventory.Job, ID = UUID
+	KindJobRequest Kind = 31 // Value *inventory.JobRequest, ID = UUID of the job
+	KindJobTargets Kind = 32 // Value *inventory.JobTargets, ID = UUID of the job + "/" + page
+	KindJobItem    Kind = 33 // Value *inventory.JobItem, ID = UUID of the job + "/" + index
+	KindTimeline   Kind = 34 // Value *inventory.TimelineRecord, ID = node UUID + "/" + slot
+)
+
 // Info is what a store must know of a kind.
 type Info struct {
 	Name   string
@@ -59,6 +68,11 @@ var kinds = map[Kind]Info{
 	KindSetting:    {Name: "setting", Value: reflect.TypeFor[[]byte]()},
 	KindCursor:     {Name: "cursor", Value: reflect.TypeFor[[]byte]()},
 	KindConductor:  {Name: "conductor", Value: reflect.TypeFor[[]byte]()},
+	KindJob:        {Name: "job", Value: reflect.TypeFor[*inventory.Job]()},
+	KindJobRequest: onDisk(resource(inventory.JobRequestRules, nil)),
+	KindJobTargets: {Name: "jobtargets", Value: reflect.TypeFor[*inventory.JobTargets](), OnDisk: true},
+	KindJobItem:    {Name: "jobitem", Value: reflect.TypeFor[*inventory.JobItem](), OnDisk: true},
+	KindTimeline:   {Name: "timeline", Value: reflect.TypeFor[*inventory.TimelineRecord](), OnDisk: true},
 	KindChassis:    resource(inventory.ChassisRules, nil),
 	KindTemplate:   resource(inventory.DeployTemplateRules, nil),
 	KindRunbook:    resource(inventory.RunbookRules, nil),

@@ -41,13 +41,14 @@ func newNodePower(a *apiFlags) *cobra.Command {
 		Long: `Switch nodes on or off or reboot them, many at once, and say who ended how.
 
 Without --wait it ends when the conductor has accepted all: what is accepted is carried out, or shows in last_error.
-The exit code is 1 when any node failed.`,
+The exit code is 1 when any node failed.` + jobHelp,
 		Example: "  ferrite node power on r07n09\n" +
 			"  ferrite node power off 'r[01-10]n[01-20]' --wait --yes\n" +
 			"  ferrite node power soft-reboot 'node[1,3,5-9]' --wait --timeout 10m\n" +
+			"  ferrite node power reboot --select 'r07* state=active' --wave-size 5 --max-failures 0\n" +
 			"  ferrite node power reboot 'r07n[1-9]' --watch",
 		RunE: func(c *cobra.Command, args []string) error {
-			verb, names, err := verbAndTargets(args, slices.Sorted(maps.Keys(powerVerbs)))
+			verb, names, err := m.verbAndNodes(c, a, args, slices.Sorted(maps.Keys(powerVerbs)))
 			if err != nil {
 				return err
 			}
@@ -56,6 +57,7 @@ The exit code is 1 when any node failed.`,
 				return err
 			}
 			v := powerVerbs[verb]
+			m.offerJob(api, a, client.JobRequest{Verb: "power", Target: string(v.ask)}, m.awaited(string(v.want)))
 			return m.run(c, "power "+verb, names, func(ctx context.Context, name string) (string, error) {
 				if err := api.SetPower(ctx, name, v.ask, 0); err != nil {
 					return "", explain(err, a)
@@ -69,6 +71,7 @@ The exit code is 1 when any node failed.`,
 		},
 	}
 	m.flags(c)
+	m.job.bind(c)
 	return c
 }
 
@@ -86,11 +89,11 @@ func newNodeProvision(a *apiFlags) *cobra.Command {
 
 Verbs: manage, provide, active (deploy), rebuild, deleted (undeploy), adopt, inspect; the rest of Ironic's, such as abort,
 without --wait. With --wait the steps of cleaning and deployment are told as they go. What needs a body of its own, such as clean, goes
-through the API or the "baremetal" CLI; "ferrite node deploy" installs from an image.`,
+through the API or the "baremetal" CLI; "ferrite node deploy" installs from an image.` + jobHelp,
 		Example: "  ferrite node provision manage 'r[01-10]n[01-20]' --wait --yes\n" +
 			"  ferrite node provision provide node1,node2 --wait",
 		RunE: func(c *cobra.Command, args []string) error {
-			verb, names, err := verbAndTargets(args, nil)
+			verb, names, err := m.verbAndNodes(c, a, args, nil)
 			if err != nil {
 				return err
 			}
@@ -102,6 +105,7 @@ through the API or the "baremetal" CLI; "ferrite node deploy" installs from an i
 			if err != nil {
 				return err
 			}
+			m.offerJob(api, a, client.JobRequest{Verb: "provision", Target: verb}, m.awaited(string(want)))
 			m.hint = func(failed []string) string { return provisionHint(verb, hostrange.Fold(failed)) }
 			return m.run(c, "provision "+verb, names, func(ctx context.Context, name string) (string, error) {
 				if err := api.SetProvision(ctx, name, verb); err != nil {
@@ -116,6 +120,7 @@ through the API or the "baremetal" CLI; "ferrite node deploy" installs from an i
 		},
 	}
 	m.flags(c)
+	m.job.bind(c)
 	return c
 }
 
@@ -136,11 +141,11 @@ func newNodeMaintenance(a *apiFlags) *cobra.Command {
 	var reason string
 	c := &cobra.Command{
 		Use: "maintenance on|off TARGETS...", Short: "Put nodes into maintenance, or take them out",
-		Long: `Put nodes into maintenance, or take them out. The change is made when the command ends.`,
+		Long: `Put nodes into maintenance, or take them out. The change is made when the command ends.` + jobHelp,
 		Example: "  ferrite node maintenance on r07n09 --reason 'fan 3'\n" +
 			"  ferrite node maintenance off 'r07n[1-9]'",
 		RunE: func(c *cobra.Command, args []string) error {
-			verb, names, err := verbAndTargets(args, []string{"off", "on"})
+			verb, names, err := m.verbAndNodes(c, a, args, []string{"off", "on"})
 			if err != nil {
 				return err
 			}
@@ -151,6 +156,11 @@ func newNodeMaintenance(a *apiFlags) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			job := client.JobRequest{Verb: "maintenance", Target: verb}
+			if reason != "" {
+				job.Args = map[string]any{"reason": reason}
+			}
+			m.offerJob(api, a, job, "maintenance "+verb)
 			return m.run(c, "maintenance "+verb, names, func(ctx context.Context, name string) (string, error) {
 				if verb == "on" {
 					return "maintenance on", explain(api.SetMaintenance(ctx, name, reason), a)
@@ -161,19 +171,28 @@ func newNodeMaintenance(a *apiFlags) *cobra.Command {
 	}
 	c.Flags().StringVar(&reason, "reason", "", "why, with maintenance on")
 	m.plainFlags(c)
+	m.job.bind(c)
 	return c
 }
 
 // verbAndTargets reads VERB TARGETS...; allowed nil = the service knows best.
 func verbAndTargets(args, allowed []string) (verb string, names []string, err error) {
-	if len(args) == 0 {
-		return "", nil, usageError{errors.New("no verb is given: see --help")}
-	}
-	if allowed != nil && !slices.Contains(allowed, args[0]) {
-		return "", nil, usageError{fmt.Errorf("verb %q: wanted %s, then the nodes", args[0], strings.Join(allowed, ", "))}
+	if _, err := verbOf(args, allowed); err != nil {
+		return "", nil, err
 	}
 	names, err = targets(args[1:])
 	return args[0], names, err
+}
+
+// verbOf checks the first argument.
+func verbOf(args, allowed []string) (string, error) {
+	if len(args) == 0 {
+		return "", usageError{errors.New("no verb is given: see --help")}
+	}
+	if allowed != nil && !slices.Contains(allowed, args[0]) {
+		return "", usageError{fmt.Errorf("verb %q: wanted %s, then the nodes", args[0], strings.Join(allowed, ", "))}
+	}
+	return args[0], nil
 }
 
 func newNodeRelease(a *apiFlags) *cobra.Command {

@@ -35,6 +35,7 @@ type many struct {
 	output  string // table, json or yaml
 	watch   bool   // tell each change of a node that is waited for
 	news    news
+	job     jobFlags
 	steps   *steps                       // tells how far the nodes are that are waited for; nil = what is done has no steps
 	hint    func(failed []string) string // what to do about nodes that failed; nil = nothing is known
 }
@@ -78,7 +79,7 @@ func (m *many) run(c *cobra.Command, what string, names []string, do func(ctx co
 	if err := m.check(); err != nil {
 		return err
 	}
-	if err := confirm(c, what, names, m.yes); err != nil {
+	if err := confirm(c, what, names, m.yes || m.job.dryRun); err != nil {
 		return err
 	}
 	above, step, finish := nodeBar(c, what, len(names), m.steps)
@@ -89,35 +90,29 @@ func (m *many) run(c *cobra.Command, what string, names []string, do func(ctx co
 		m.steps.begin(above)
 		defer m.steps.end()
 	}
-	var mu sync.Mutex // guards ends, whole, failed, missing and recorded
-	ends, whole := map[string][]string{}, map[string]string{}
-	var failed int
-	var missing []string  // failed because there is no such node
-	var recorded []string // failed in a way of which the node's record may tell more
-	var again []string    // failed otherwise than by not being there
-	jobs := make(chan string)
+	results := newOutcomes()
+	ran, err := m.asJob(c, names, results, above, step)
+	if !ran && err == nil {
+		m.directly(c.Context(), names, results, step, do)
+	}
+	finish()
+	if err != nil || m.job.detach {
+		return err
+	}
+	return m.report(c, what, names, results)
+}
+
+// directly sends the request of each node from this process.
+func (m *many) directly(ctx context.Context, names []string, results *outcomes, step func(), do func(context.Context, string) (string, error)) {
+	queue := make(chan string)
 	var wg sync.WaitGroup
+	defer wg.Wait()
+	defer close(queue)
 	for range min(m.fanout, len(names)) {
 		wg.Go(func() {
-			for name := range jobs {
-				end, err := m.one(c.Context(), name, do)
-				mu.Lock()
-				if err != nil {
-					failed++
-					if isMissing(err) {
-						missing = append(missing, name)
-					} else {
-						again = append(again, name)
-						if isRecorded(err) {
-							recorded = append(recorded, name)
-						}
-					}
-					end = failure + nodeReason(err, name)
-					whole[end] = failure + wholeReason(err, name)
-				}
-				ends[end] = append(ends[end], name)
-				mu.Unlock()
-				m.news.tell(name, end)
+			for name := range queue {
+				end, err := m.one(ctx, name, do)
+				m.news.tell(name, results.add(name, end, err))
 				if m.steps != nil {
 					m.steps.over(name)
 				}
@@ -125,45 +120,14 @@ func (m *many) run(c *cobra.Command, what string, names []string, do func(ctx co
 			}
 		})
 	}
-	begun := 0
-	for _, name := range names {
+	for i, name := range names {
 		select {
-		case jobs <- name:
-			begun++
-			continue
-		case <-c.Context().Done():
-		}
-		break
-	}
-	close(jobs)
-	wg.Wait()
-	finish()
-	if rest := names[begun:]; len(rest) > 0 {
-		ends[failure+"interrupted before it was asked"] = append(ends[failure+"interrupted before it was asked"], rest...)
-		failed += len(rest)
-	}
-	nameLone(ends, whole)
-	if err := m.print(c, names, ends); err != nil {
-		return err
-	}
-	switch {
-	case failed == 0:
-		return nil
-	case failed == len(missing):
-		slices.Sort(missing)
-		return noSuchNodes(c.Context(), asked(c), what, missing, len(names))
-	}
-	text := fmt.Sprintf("%s failed for %d of %d nodes", what, failed, len(names))
-	if len(recorded) > 0 {
-		text += fmt.Sprintf(": \"ferrite node show %s\" tells more of the first", slices.Min(recorded))
-	}
-	if m.hint != nil && len(again) > 0 {
-		slices.Sort(again)
-		if next := m.hint(again); next != "" {
-			text += "; " + next
+		case queue <- name:
+		case <-ctx.Done():
+			results.skip(neverAsked, names[i:]...)
+			return
 		}
 	}
-	return errors.New(text)
 }
 
 // isMissing reports whether an error says that there is no such node. That no conductor serves a node is a 404, too.

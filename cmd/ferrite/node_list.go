@@ -64,6 +64,7 @@ type listing struct {
 	long, fold  bool
 	watch       bool
 	every       time.Duration
+	selector    string
 	provision   string
 	driver      string
 	maintenance string
@@ -93,6 +94,7 @@ sensors said when they were read last, None when they were not.
 	f := c.Flags()
 	f.StringVar(&l.provision, "provision-state", "", "only nodes in this provision state")
 	f.StringVar(&l.power, "power-state", "", "only nodes in this power state: on, off, unknown")
+	f.StringVar(&l.selector, "select", "", selectUsage)
 	f.StringVar(&l.driver, "driver", "", "only nodes of this driver")
 	f.StringVar(&l.maintenance, "maintenance", "", "only nodes in maintenance (true), or not (false)")
 	f.Lookup("maintenance").NoOptDefVal = "true"
@@ -109,6 +111,14 @@ sensors said when they were read last, None when they were not.
 func (l *listing) run(c *cobra.Command, args []string) (err error) {
 	if err := l.check(args); err != nil {
 		return err
+	}
+	if c.Flags().Changed("select") {
+		if len(args) > 0 {
+			return usageError{errors.New("--select does not go with TARGETS here: put the names into the selector")}
+		}
+		if err := checkSelector(l.selector); err != nil {
+			return err
+		}
 	}
 	if l.api, err = l.flags.client(client.WithExtensions()); err != nil {
 		return err
@@ -219,6 +229,10 @@ func (i item) state() string {
 // each calls fn for every node that is wanted, page by page. show are the fields that fn needs.
 func (l *listing) each(ctx context.Context, show []string, fn func(item) error) error {
 	q := client.Query{Filter: l.filter}
+	if l.selector != "" {
+		q.Filter = maps.Clone(l.filter)
+		q.Filter["selector"] = l.selector
+	}
 	q.Sort, q.Desc = l.order()
 	if l.names != nil {
 		q.Filter = nil // whether a node is there has nothing to do with its state

@@ -82,6 +82,8 @@ var Options = []Option{
 	{Key: "allow_provisioning_in_maintenance", Kind: Bool, Default: "true", Reload: NextOperation, Help: "provide is allowed in maintenance"},
 	{Key: "graceful_shutdown_timeout", Kind: Duration, Default: "60s", Min: "0", Reload: AtTheEnd, Help: "how long SIGTERM may take"},
 	{Key: "drain_shutdown_timeout", Kind: Duration, Default: "1800s", Min: "0", Zero: "no limit", Help: "the same for a drain", Note: later},
+	{Key: "bulk_job_retention", Kind: Duration, Default: "168h", Min: "1m", Help: "how long a finished bulk job and its results are kept"},
+	{Key: "node_timeline_max_entries", Kind: Int, Default: "64", Min: "0", Zero: "none", Help: "changes kept in a node's timeline"},
 	{Key: "node_history_max_entries", Kind: Int, Default: "300", Min: "0", Zero: "all", Help: "entries kept of a node's history"},
 	{Key: "node_history_cleanup_interval", Kind: Duration, Default: "86400s", Min: "0", Zero: "never", Help: "how often the history is trimmed"},
 	{Key: "node_history_cleanup_batch_count", Kind: Int, Default: "1000", Min: "0", Zero: "never trimmed", Help: "entries trimmed by one write, 2000 at most"},

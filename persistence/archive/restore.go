@@ -15,6 +15,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
@@ -255,6 +256,10 @@ func (t *transplant) pair(key, value []byte, set func(key, value []byte) error) 
 		v.Owner.Epoch += epochJump
 	case *persistence.Tombstone:
 		v.Epoch += epochJump
+	case *inventory.Job:
+		if v.State.Active() { // J3
+			v.State, v.Reason = inventory.JobCanceling, "restored from a backup: nodes shown as skipped may have been changed after the backup was taken"
+		}
 	}
 	switch k.Kind {
 	case persistence.KindCursor:

@@ -1,0 +1,21 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package bulk stores and runs jobs that send one request to many nodes.
+//
+// # Usage
+//
+// [Jobs] creates, reads and cancels jobs for the API. Each conductor runs one [Runner], which works on the jobs that
+// were created there, adopts those of dead conductors, and deletes expired ones. docs/adr/0025 explains the design.
+//
+// # Concurrency
+//
+// Jobs may be used by several goroutines. A running job has one goroutine that commits its progress in batches, one that
+// watches the log, and one for each node in progress.
+//
+// # Failure
+//
+// The log holds all state of a job. After a conflict or a failed commit the runner drops what it has in memory and
+// resumes from the log, as another conductor does after a crash. Tickets make that safe: a request may be sent any
+// number of times and takes effect at most once (J1).
+package bulk

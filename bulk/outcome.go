@@ -1,0 +1,63 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package bulk
+
+import (
+	"fmt"
+	"strings"
+
+	"ferrite/inventory"
+	"ferrite/node"
+)
+
+// provisionEnds are the states in which provision verbs succeed. The end of abort and unhold depends on the flow.
+var provisionEnds = map[string]node.State{
+	"manage": node.Manageable, "inspect": node.Manageable, "clean": node.Manageable,
+	"provide": node.Available, "deleted": node.Available, "undeploy": node.Available,
+	"active": node.Active, "deploy": node.Active, "rebuild": node.Active, "adopt": node.Active, "unrescue": node.Active, "service": node.Active,
+	"rescue": node.Rescue,
+}
+
+// inProgress reports whether a node is still working on the job's accepted request.
+func inProgress(job *inventory.Job, n *node.Node) bool {
+	if n.Intent != nil && n.Intent.Request == job.RequestID {
+		return true
+	}
+	return job.Spec.Verb == inventory.JobProvision && (n.Paused != nil || n.ProvisionState.Unstable())
+}
+
+// judge gives the result of a power or provision request from the node after it; done is false if the job stopped waiting.
+func judge(job *inventory.Job, n *node.Node, done bool) result {
+	if n == nil {
+		return ended(inventory.ItemUnconfirmed, 0, "the node was deleted during the operation")
+	}
+	wanted, reached := goal(job.Spec, n)
+	if done && reached {
+		return ended(inventory.ItemSucceeded, 0, "")
+	}
+	text := fmt.Sprintf("wanted %s, found provision state %q and power state %q", wanted, n.ProvisionState, n.PowerState)
+	if n.LastError != "" {
+		text += ": " + n.LastError
+	}
+	switch {
+	case done:
+		return ended(inventory.ItemFailed, 0, text)
+	case job.State == inventory.JobCanceling:
+		return ended(inventory.ItemUnconfirmed, 0, "the job was canceled; the operation had started and goes on")
+	default:
+		return ended(inventory.ItemUnconfirmed, 0, fmt.Sprintf("%s: timeout %s", text, job.Spec.Timeout))
+	}
+}
+
+func goal(spec inventory.JobSpec, n *node.Node) (wanted string, reached bool) {
+	if spec.Verb == inventory.JobPower {
+		// A failed reboot leaves the machine on, so the state alone proves nothing. The warning of S15 is no failure.
+		want := node.PowerState(spec.Target).Final()
+		return fmt.Sprintf("power state %q", want), n.PowerState == want && (n.LastError == "" || n.LastError == n.Shared)
+	}
+	if want, ok := provisionEnds[spec.Target]; ok {
+		return fmt.Sprintf("provision state %q", want), n.ProvisionState == want
+	}
+	return "the end of " + spec.Target, spec.Target == "abort" || !strings.HasSuffix(string(n.ProvisionState), "failed")
+}

@@ -1,0 +1,216 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package bulk
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"ferrite/inventory"
+	"ferrite/node"
+	"ferrite/persistence"
+)
+
+const (
+	maxBatch      = 256                   // results, and tickets, in one log entry
+	maxBatchText  = 48 << 10              // bytes of error text in one log entry; JSON escapes may multiply them by six
+	batchLinger   = 20 * time.Millisecond // how long a result waits for others to share its commit
+	checkInterval = 100 * time.Millisecond
+)
+
+// run is one attempt to bring a job to its end. Only the goroutine of resume touches job, page and pageStart.
+type run struct {
+	*Runner
+	job       stored
+	page      []inventory.JobTarget // the page read last
+	pageStart int
+
+	resumed  *inventory.Job // the job as this attempt found it; immutable, for the workers
+	body     string
+	observer *observer
+	results  chan result
+	workers  sync.WaitGroup
+}
+
+// result is how one node ended.
+type result struct {
+	inventory.JobItem
+	index  int
+	unused node.Rev // the result only holds if the ticket of this revision is still unused; 0 = it holds anyway
+	err    error    // there is no result, and the attempt must end
+}
+
+// resume claims a job and continues it from what the log says.
+func (r *Runner) resume(ctx context.Context, id string) error {
+	if err := r.catchUp(ctx); err != nil {
+		return err
+	}
+	j, err := r.Jobs.load(id)
+	if err != nil || !j.State.Active() || !r.responsible(j.Job) {
+		return err
+	}
+	body, ok := r.Jobs.Body(id)
+	if !ok {
+		return errors.New("its request cannot be read")
+	}
+	x := &run{Runner: r, job: j, resumed: j.Clone(), body: body, observer: newObserver(r.Jobs.store, j.Clone()), results: make(chan result, j.Spec.Concurrency)}
+	if from := j.Runner; from != r.Jobs.self {
+		x.job.Runner = r.Jobs.self
+		if err := x.save(ctx, persistence.Tx{}); err != nil {
+			return err
+		}
+		r.Logger.Info("bulk job taken over", "job", id, "from", from.Name, "started", j.Started, "total", j.Total)
+	}
+	defer x.workers.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	x.workers.Go(func() { x.observer.watch(ctx) })
+	for _, index := range j.Running {
+		if err := x.launch(ctx, index, 0); err != nil {
+			return err
+		}
+	}
+	return x.loop(ctx)
+}
+
+func (x *run) save(ctx context.Context, tx persistence.Tx) error {
+	ctx, cancel := context.WithTimeout(ctx, logTimeout)
+	defer cancel()
+	return x.Jobs.save(ctx, &x.job, tx)
+}
+
+// loop commits results and new tickets in batches until the job has finished or somebody else has changed it.
+func (x *run) loop(ctx context.Context) error {
+	j := x.job.Job
+	var batch []result
+	nextWave := time.Now().Add(j.Spec.Interval) // a pause starts over after a takeover: clocks are never compared
+	for {
+		if len(batch) > 0 {
+			nextWave = time.Now().Add(j.Spec.Interval)
+		}
+		tx, first := record(j, batch), j.Started
+		if !j.BetweenWaves() || j.Spec.DryRun || !time.Now().Before(nextWave) {
+			issueTickets(j, &tx)
+		}
+		if len(j.Running) == 0 && j.Startable() == 0 {
+			return x.finish(ctx, tx)
+		}
+		if len(tx.Put) > 0 {
+			if err := x.save(ctx, tx); err != nil {
+				return err
+			}
+		}
+		for index := first; index < j.Started; index++ {
+			if err := x.launch(ctx, index, x.job.rev); err != nil {
+				return err
+			}
+		}
+		var err error
+		if batch, err = x.collect(ctx); err != nil {
+			return err
+		}
+		if now, _ := x.Jobs.store.Get(jobKey(j.UUID)); now.Rev != x.job.rev { // canceled or adopted
+			return nil
+		}
+	}
+}
+
+// record counts results into the job and returns the transaction that stores them.
+func record(j *inventory.Job, batch []result) (tx persistence.Tx) {
+	for _, r := range batch {
+		key := itemKey(j.UUID, r.index)
+		if r.unused != 0 { // J1: this withdraws the ticket, in case a copy of the request is still on its way
+			tx.If = append(tx.If, persistence.Cond{Key: key, Rev: r.unused})
+		}
+		tx.Put = append(tx.Put, persistence.Put{Key: key, Value: &r.JobItem})
+		j.Running = slices.DeleteFunc(j.Running, func(i int) bool { return i == r.index })
+		switch r.State {
+		case inventory.ItemSucceeded:
+			j.Succeeded++
+		case inventory.ItemFailed:
+			j.Failed++
+		case inventory.ItemUnconfirmed:
+			j.Unconfirmed++
+		default: // skipped nodes are the remainder
+		}
+	}
+	return tx
+}
+
+// issueTickets starts as many nodes as the job's pace allows.
+func issueTickets(j *inventory.Job, tx *persistence.Tx) {
+	for range min(j.Startable(), maxBatch) {
+		tx.Put = append(tx.Put, persistence.Put{Key: itemKey(j.UUID, j.Started), Value: &inventory.JobItem{State: inventory.ItemRunning}})
+		j.Running = append(j.Running, j.Started)
+		j.Started++
+	}
+}
+
+func (x *run) finish(ctx context.Context, tx persistence.Tx) error {
+	j := x.job.Job
+	switch {
+	case j.State == inventory.JobCanceling:
+		j.State = inventory.JobCanceled
+	case j.Succeeded == j.Total:
+		j.State = inventory.JobSucceeded
+		tx.Del = append(tx.Del, requestKey(j.UUID)) // no retry will need its secrets
+	default:
+		j.State = inventory.JobFailed
+		if j.Started < j.Total {
+			j.Reason = fmt.Sprintf("stopped because max_failures is %d and %d did not succeed", j.Spec.MaxFailures, j.Failed+j.Unconfirmed)
+		}
+	}
+	j.FinishedAt = time.Now().UTC()
+	if err := x.save(ctx, tx); err != nil {
+		return err
+	}
+	x.Logger.Info("bulk job finished", "job", j.UUID, "state", j.State, "total", j.Total, "succeeded", j.Succeeded, "failed", j.Failed, "request_id", j.RequestID)
+	return nil
+}
+
+// launch starts the worker of a node. ticket is the revision of a ticket just issued, or 0 for one that must be read from the log.
+func (x *run) launch(ctx context.Context, index int, ticket node.Rev) (err error) {
+	if start := index - index%pageSize; x.page == nil || start != x.pageStart {
+		if x.page, err = x.Jobs.page(x.job.UUID, index); err != nil {
+			return err
+		}
+		x.pageStart = start
+	}
+	w := &worker{run: x, target: x.page[index-x.pageStart], key: itemKey(x.job.UUID, index), ticket: ticket}
+	x.workers.Go(func() {
+		var r result
+		if err := recovering(func() error { r = w.work(ctx); return ctx.Err() }); err != nil {
+			r.err = err
+		}
+		r.index, r.FinishedAt = index, time.Now().UTC()
+		x.results <- r
+	})
+	return nil
+}
+
+// collect waits briefly for the next results. It may return none.
+func (x *run) collect(ctx context.Context) (batch []result, err error) {
+	timer := time.NewTimer(checkInterval)
+	defer timer.Stop()
+	for text := 0; len(batch) < min(maxBatch, max(1, len(x.job.Running))) && text < maxBatchText; {
+		select {
+		case r := <-x.results:
+			if r.err != nil {
+				return nil, r.err
+			}
+			if batch, text = append(batch, r), text+len(r.Error); len(batch) == 1 {
+				timer.Reset(batchLinger)
+			}
+		case <-timer.C:
+			return batch, nil
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+	}
+	return batch, nil
+}

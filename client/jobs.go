@@ -1,0 +1,169 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package client
+
+import (
+	"context"
+	"iter"
+	"net/http"
+	"net/url"
+	"time"
+
+	"github.com/google/uuid"
+)
+
+// JobOptions set the pace of a bulk job. A zero field means the default, or for a retry the value of the first job.
+type JobOptions struct {
+	UUID        string  `json:"uuid,omitempty"`         // of the new job; if set, repeating the call gives 409 and no second job
+	Concurrency int     `json:"concurrency,omitempty"`  // nodes in progress at once; default 64
+	WaveSize    int     `json:"wave_size,omitempty"`    // nodes that must finish before the next ones start; default all
+	Interval    float64 `json:"interval,omitempty"`     // seconds between waves
+	MaxFailures *int    `json:"max_failures,omitempty"` // failures that are tolerated; default any number
+	Timeout     float64 `json:"timeout,omitempty"`      // seconds for each node; default no limit
+	Wait        *bool   `json:"wait,omitempty"`         // wait for the end of each operation; default true
+	DryRun      bool    `json:"dry_run,omitempty"`      // check the requests and change nothing
+}
+
+// JobRequest describes a new bulk job.
+type JobRequest struct {
+	Selector string         `json:"selector"`         // like "r[01-40]n[1-9] power=on"
+	Verb     string         `json:"verb"`             // power, provision, maintenance, patch or delete
+	Target   string         `json:"target,omitempty"` // power target, provision verb, or "on" or "off" for maintenance
+	Args     map[string]any `json:"args,omitempty"`   // further keys of the single request, like reason or clean_steps
+	Patch    []Op           `json:"-"`
+	JobOptions
+}
+
+// Job is a bulk job and its progress.
+type Job struct {
+	JobOptions
+	Selector string    `json:"selector"`
+	Verb     string    `json:"verb"`
+	Target   string    `json:"target,omitempty"`
+	State    string    `json:"state"`            // running, canceling, succeeded, failed or canceled
+	Reason   string    `json:"reason,omitempty"` // why it stopped early
+	Counts   JobCounts `json:"counts"`
+	Wave     int       `json:"wave"`
+	Waves    int       `json:"waves"`
+
+	User       string    `json:"user,omitempty"`
+	Project    string    `json:"project,omitempty"`
+	RequestID  string    `json:"request_id"`
+	Conductor  string    `json:"conductor"`
+	RetryOf    string    `json:"retry_of,omitempty"`
+	RetriedBy  string    `json:"retried_by,omitempty"`
+	CreatedAt  time.Time `json:"created_at"`
+	UpdatedAt  time.Time `json:"updated_at"`
+	FinishedAt time.Time `json:"finished_at,omitzero"`
+}
+
+// Finished reports whether the job has its final results.
+func (j *Job) Finished() bool { return !j.FinishedAt.IsZero() }
+
+// JobCounts are the nodes of a job by state. They add up to Total.
+type JobCounts struct {
+	Total       int `json:"total"`
+	Pending     int `json:"pending"`
+	Running     int `json:"running"`
+	Succeeded   int `json:"succeeded"`
+	Failed      int `json:"failed"`
+	Unconfirmed int `json:"unconfirmed"` // the job did not see the end of their operation
+	Skipped     int `json:"skipped"`
+}
+
+// JobNode is the result of one node of a job.
+type JobNode struct {
+	Index      int       `json:"index"`
+	UUID       string    `json:"uuid,omitempty"` // "" = the selector named a node that does not exist
+	Name       string    `json:"name,omitempty"`
+	State      string    `json:"state"`            // pending, running, succeeded, failed, unconfirmed or skipped
+	Status     int       `json:"status,omitempty"` // of a refused request
+	Error      string    `json:"error,omitempty"`
+	FinishedAt time.Time `json:"finished_at,omitzero"`
+}
+
+const jobsPath = "/v1/x/bulk"
+
+func jobPath(id string) string { return jobsPath + "/" + url.PathEscape(id) }
+
+func (c *Client) job(ctx context.Context, method, path string, in any) (*Job, error) {
+	var j Job
+	if err := c.call(ctx, method, path, in, &j); err != nil {
+		return nil, err
+	}
+	return &j, nil
+}
+
+// identify gives a new job a UUID, so that WithRetry cannot start it twice.
+func (o *JobOptions) identify() {
+	if o.UUID == "" {
+		o.UUID = uuid.NewString()
+	}
+}
+
+// CreateJob starts a bulk job. A conductor without bulk jobs answers 404.
+func (c *Client) CreateJob(ctx context.Context, q JobRequest) (*Job, error) {
+	q.identify()
+	body := struct {
+		JobRequest
+		Ops []map[string]any `json:"patch,omitempty"`
+	}{JobRequest: q}
+	for _, op := range q.Patch {
+		body.Ops = append(body.Ops, op.body())
+	}
+	return c.job(ctx, http.MethodPost, jobsPath, body)
+}
+
+// GetJob reads a job.
+func (c *Client) GetJob(ctx context.Context, id string) (*Job, error) {
+	return c.job(ctx, http.MethodGet, jobPath(id), nil)
+}
+
+// ListJobs returns the jobs, newest first; with states, only those in one of them.
+func (c *Client) ListJobs(ctx context.Context, states ...string) ([]*Job, error) {
+	return collect(pages[Job](ctx, c, jobsPath+"?"+url.Values{"state": states}.Encode(), "jobs"))
+}
+
+// JobNodes yields the nodes of a job in order; with states, only those in one of them. It ends after the first error.
+func (c *Client) JobNodes(ctx context.Context, id string, states ...string) iter.Seq2[*JobNode, error] {
+	return pages[JobNode](ctx, c, jobPath(id)+"/nodes?"+url.Values{"state": states}.Encode(), "nodes")
+}
+
+// CancelJob stops a job from starting more nodes. Operations that have started go on.
+func (c *Client) CancelJob(ctx context.Context, id string) (*Job, error) {
+	return c.job(ctx, http.MethodPost, jobPath(id)+"/cancel", nil)
+}
+
+// RetryJob starts a new job for the failed and skipped nodes of a finished one.
+func (c *Client) RetryJob(ctx context.Context, id string, o JobOptions) (*Job, error) {
+	o.identify()
+	return c.job(ctx, http.MethodPost, jobPath(id)+"/retry", o)
+}
+
+// jobOutage is how long WaitJob keeps asking a conductor that restarts or has no quorum.
+const jobOutage = 30 * time.Second
+
+// WaitJob polls a job until it has finished, in whichever state, and passes each reading to progress (nil = none).
+// It tolerates an API that is unavailable for up to 30 seconds. The job goes on if ctx ends.
+func (c *Client) WaitJob(ctx context.Context, id string, progress func(*Job)) (*Job, error) {
+	answered := time.Now()
+	for pause := min(c.poll, 20*time.Millisecond); ; pause = min(2*pause, c.poll) {
+		j, err := c.GetJob(ctx, id)
+		if err == nil {
+			if answered = time.Now(); progress != nil {
+				progress(j)
+			}
+			if j.Finished() {
+				return j, nil
+			}
+		} else if status := Status(err); status != 0 && status <= http.StatusInternalServerError || time.Since(answered) > jobOutage {
+			return nil, err
+		}
+		select {
+		case <-ctx.Done():
+			return nil, context.Cause(ctx)
+		case <-time.After(pause):
+		}
+	}
+}

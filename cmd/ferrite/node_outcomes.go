@@ -1,0 +1,88 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+
+	"github.com/spf13/cobra"
+)
+
+// neverAsked is the reason of the nodes that were left when the user interrupted.
+const neverAsked = "interrupted before it was asked"
+
+// outcomes collects how the nodes of one command ended.
+type outcomes struct {
+	mu       sync.Mutex          // guards the fields below
+	ends     map[string][]string // nodes by their end, with names taken out of error texts
+	whole    map[string]string   // the full text of such an end
+	failed   int
+	missing  []string // failed because there is no such node
+	recorded []string // failed in a way that the node's record may explain
+	again    []string // failed although they exist
+}
+
+func newOutcomes() *outcomes {
+	return &outcomes{ends: map[string][]string{}, whole: map[string]string{}}
+}
+
+// add records the end or the error of a node and returns how the summary words it.
+func (o *outcomes) add(name, end string, err error) string {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if err != nil {
+		o.failed++
+		if isMissing(err) {
+			o.missing = append(o.missing, name)
+		} else {
+			o.again = append(o.again, name)
+			if isRecorded(err) {
+				o.recorded = append(o.recorded, name)
+			}
+		}
+		end = failure + nodeReason(err, name)
+		o.whole[end] = failure + wholeReason(err, name)
+	}
+	o.ends[end] = append(o.ends[end], name)
+	return end
+}
+
+// skip records nodes that got no request.
+func (o *outcomes) skip(reason string, names ...string) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.ends[failure+reason] = append(o.ends[failure+reason], names...)
+	o.failed += len(names)
+}
+
+// report prints the outcomes and returns an error if a node failed.
+func (m *many) report(c *cobra.Command, what string, names []string, o *outcomes) error {
+	nameLone(o.ends, o.whole)
+	if err := m.print(c, names, o.ends); err != nil {
+		return err
+	}
+	switch {
+	case o.failed == 0:
+		return nil
+	case m.job.dryRun:
+		return fmt.Errorf("%s would fail for %d of %d nodes; nothing was changed", what, o.failed, len(names))
+	case o.failed == len(o.missing):
+		slices.Sort(o.missing)
+		return noSuchNodes(c.Context(), asked(c), what, o.missing, len(names))
+	}
+	text := fmt.Sprintf("%s failed for %d of %d nodes", what, o.failed, len(names))
+	if len(o.recorded) > 0 {
+		text += fmt.Sprintf(": \"ferrite node show %s\" tells more of the first", slices.Min(o.recorded))
+	}
+	if m.hint != nil && len(o.again) > 0 {
+		slices.Sort(o.again)
+		if next := m.hint(o.again); next != "" {
+			text += "; " + next
+		}
+	}
+	return errors.New(text)
+}

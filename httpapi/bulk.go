@@ -1,0 +1,190 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/google/uuid"
+
+	"ferrite/httpapi/wire"
+	"ferrite/inventory"
+	"ferrite/node"
+	"ferrite/policy"
+)
+
+// Jobs stores bulk jobs; bulk.Jobs implements it and documents the methods.
+type Jobs interface {
+	Create(ctx context.Context, job *inventory.Job, body string, targets []inventory.JobTarget) error
+	Cancel(ctx context.Context, id, reason string) (*inventory.Job, error)
+	Get(id string) (*inventory.Job, bool)
+	List() []*inventory.Job
+	Body(id string) (string, bool)
+	Results(job *inventory.Job, from, limit int, states ...inventory.ItemState) ([]inventory.JobResult, error)
+}
+
+// withJobs hides a route of a server that has no jobs.
+func withJobs(handle func(*request) error) func(*request) error {
+	return func(r *request) error {
+		if r.s.cfg.Jobs == nil {
+			return &routing{status: http.StatusNotFound}
+		}
+		return handle(r)
+	}
+}
+
+// createJob is POST /v1/x/bulk.
+func createJob(r *request) error {
+	args, err := r.jobArguments("selector", "verb", "target", "args", "patch")
+	if err != nil {
+		return err
+	}
+	job := &inventory.Job{Spec: inventory.JobSpec{Concurrency: defaultConcurrency, MaxFailures: -1, Wait: true}}
+	body, err := parseJobAction(&job.Spec, args)
+	if err != nil {
+		return err
+	}
+	if err := r.prepareJob(job, body, args); err != nil {
+		return err
+	}
+	text, err := neededString(args, "selector")
+	if err != nil {
+		return err
+	}
+	targets, err := r.selectTargets(text)
+	if err != nil {
+		return err
+	}
+	if job.Spec.Selector = text; len(text) > shownSelector {
+		job.Spec.Selector = strings.ToValidUTF8(text[:shownSelector], "") + "..."
+	}
+	return r.startJob(job, body, targets)
+}
+
+// retryJob is POST /v1/x/bulk/{job}/retry: a new job for the failed and skipped nodes. It leaves unconfirmed nodes out
+// because their operation may have run.
+func retryJob(r *request) error {
+	args, err := r.jobArguments()
+	if err != nil {
+		return err
+	}
+	old, err := r.theJob()
+	switch {
+	case err != nil:
+		return err
+	case !old.State.Finished():
+		return refuse(node.Conflict, "Job %s is %s: wait until it has finished, or cancel it.", old.UUID, old.State)
+	case (old.Spec.Verb == inventory.JobPatch || old.Spec.Verb == inventory.JobProvision) && (old.User != r.user || old.Project != r.who.Project):
+		// The body is never shown, so another user would lend their rights to a request that they cannot read.
+		return refuse(node.Forbidden, "Only its creator may retry a %s job: create a new job.", old.Spec.Verb)
+	}
+	results, err := r.s.cfg.Jobs.Results(old, 0, old.Total, inventory.ItemFailed, inventory.ItemSkipped)
+	if err != nil {
+		return err
+	}
+	var targets []inventory.JobTarget
+	for _, x := range results {
+		if x.UUID != "" {
+			targets = append(targets, x.JobTarget)
+		}
+	}
+	body, ok := r.s.cfg.Jobs.Body(old.UUID)
+	if !ok || len(targets) == 0 {
+		return refuse(node.Conflict, "Job %s has no failed or skipped node to retry.", old.UUID)
+	}
+	job := &inventory.Job{Spec: old.Spec}
+	if err := r.prepareJob(job, body, args); err != nil {
+		return err
+	}
+	if !job.Spec.DryRun { // a dry run must not use up the one retry
+		job.RetryOf = old.UUID
+	}
+	return r.startJob(job, body, targets)
+}
+
+// jobArguments reads the body of a request that starts a job. It may have the options of every job and the given keys.
+func (r *request) jobArguments(keys ...string) (map[string]any, error) {
+	if err := r.allow(); err != nil {
+		return nil, err
+	}
+	return r.arguments(slices.Concat(keys, jobOptions)...)
+}
+
+// prepareJob applies the options to a job and makes the caller its creator.
+func (r *request) prepareJob(job *inventory.Job, body string, args map[string]any) error {
+	if err := parseJobOptions(&job.Spec, args); err != nil {
+		return err
+	}
+	job.UUID = uuid.NewString()
+	if v := args["uuid"]; v != nil { // lets a client repeat a POST whose answer was lost
+		id, _ := v.(string)
+		if !wire.IsUUID(id) {
+			return invalid("Invalid uuid: wanted a UUID, found %s", wire.Shown(v))
+		}
+		job.UUID = strings.ToLower(id)
+	}
+	caller, err := json.Marshal(r.who)
+	if err != nil {
+		return err
+	}
+	job.User, job.Project, job.Caller, job.RequestID = r.user, r.who.Project, string(caller), r.global
+	return r.authorizeJob(job.Spec, body)
+}
+
+func (r *request) startJob(job *inventory.Job, body string, targets []inventory.JobTarget) error {
+	r.tell("job", job.UUID, "action", job.Spec.Verb, "target", job.Spec.Target, "nodes", len(targets), "dry_run", job.Spec.DryRun)
+	ctx, cancel := context.WithTimeout(context.Background(), r.s.cfg.CommandWait)
+	defer cancel()
+	if err := r.s.cfg.Jobs.Create(ctx, job, body, targets); err != nil {
+		return err
+	}
+	r.location("/v1/x/bulk/" + job.UUID)
+	return r.marshal(http.StatusAccepted, wire.ShowJob(job))
+}
+
+// cancelJob is POST /v1/x/bulk/{job}/cancel.
+func cancelJob(r *request) error {
+	if _, err := r.arguments(); err != nil {
+		return err
+	}
+	job, err := r.theJob()
+	if err != nil {
+		return err
+	}
+	r.leave()
+	ctx, cancel := context.WithTimeout(context.Background(), r.s.cfg.CommandWait)
+	defer cancel()
+	if job, err = r.s.cfg.Jobs.Cancel(ctx, job.UUID, "canceled by "+cmp.Or(r.user, "an anonymous client")); err != nil {
+		return err
+	}
+	return r.marshal(http.StatusAccepted, wire.ShowJob(job))
+}
+
+// reachesJob reports whether the route's rule covers a job. A job belongs to the project of its creator.
+func (r *request) reachesJob(job *inventory.Job) bool {
+	return r.route.rule.Allows(r.who, policy.Target{Owner: job.Project})
+}
+
+// theJob resolves the job in the request's path.
+func (r *request) theJob() (*inventory.Job, error) {
+	job, ok := r.s.cfg.Jobs.Get(strings.ToLower(r.param(0)))
+	if !ok || !r.reachesJob(job) {
+		return nil, refuse(node.NotFound, "Job %s could not be found.", r.param(0))
+	}
+	return job, nil
+}
+
+// marshal answers with a value as JSON.
+func (r *request) marshal(status int, v any) error {
+	b, err := json.Marshal(v)
+	if err == nil {
+		r.json(status, append(r.buffer(), b...))
+	}
+	return err
+}

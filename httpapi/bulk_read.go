@@ -1,0 +1,123 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import (
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"ferrite/httpapi/wire"
+	"ferrite/inventory"
+)
+
+// jobPage is the default and the largest number of jobs or results in one answer.
+const jobPage = 1000
+
+// listJobs is GET /v1/x/bulk?state=&limit=, newest first. The number of kept jobs is bounded, so there is one page.
+func listJobs(r *request) error {
+	if err := r.allow("state", "limit"); err != nil {
+		return err
+	}
+	states, err := wordsArg(r, "state", inventory.JobRunning, inventory.JobCanceling, inventory.JobSucceeded, inventory.JobFailed, inventory.JobCanceled)
+	if err != nil {
+		return err
+	}
+	limit, err := r.intArg("limit", jobPage, 1, jobPage)
+	if err != nil {
+		return err
+	}
+	jobs := []wire.Job{}
+	for _, j := range r.s.cfg.Jobs.List() {
+		if len(jobs) < limit && r.reachesJob(j) && (states == nil || slices.Contains(states, j.State)) {
+			jobs = append(jobs, wire.ShowJob(j))
+		}
+	}
+	return r.marshal(http.StatusOK, map[string]any{"jobs": jobs})
+}
+
+// showJob is GET /v1/x/bulk/{job}.
+func showJob(r *request) error {
+	if err := r.allow(); err != nil {
+		return err
+	}
+	job, err := r.theJob()
+	if err != nil {
+		return err
+	}
+	return r.marshal(http.StatusOK, wire.ShowJob(job))
+}
+
+// listJobNodes is GET /v1/x/bulk/{job}/nodes?state=&limit=&marker=; the marker is the index of the last node seen.
+func listJobNodes(r *request) error {
+	if err := r.allow("state", "limit", "marker"); err != nil {
+		return err
+	}
+	job, err := r.theJob()
+	if err != nil {
+		return err
+	}
+	states, err := wordsArg(r, "state", inventory.ItemPending, inventory.ItemRunning, inventory.ItemSucceeded, inventory.ItemFailed, inventory.ItemUnconfirmed, inventory.ItemSkipped)
+	if err != nil {
+		return err
+	}
+	limit, err := r.intArg("limit", jobPage, 1, jobPage)
+	if err != nil {
+		return err
+	}
+	marker, err := r.intArg("marker", -1, 0, job.Total-1)
+	if err != nil {
+		return err
+	}
+	results, err := r.s.cfg.Jobs.Results(job, marker+1, limit, states...)
+	if err != nil {
+		return err
+	}
+	nodes := make([]wire.JobNode, len(results))
+	for i, x := range results {
+		nodes[i] = wire.JobNode{Index: x.Index, UUID: x.UUID, Name: x.Name, State: x.State, Status: x.Status, Error: r.jobError(x), FinishedAt: x.FinishedAt}
+	}
+	page := map[string]any{"nodes": nodes}
+	if len(results) == limit && results[limit-1].Index < job.Total-1 {
+		next := url.Values{"limit": {strconv.Itoa(limit)}, "marker": {strconv.Itoa(results[limit-1].Index)}, "state": r.args("state")}
+		page["next"] = r.base + "/v1/x/bulk/" + job.UUID + "/nodes?" + next.Encode()
+	}
+	return r.marshal(http.StatusOK, page)
+}
+
+// jobError redacts the error of an operation like the last_error that it quotes.
+func (r *request) jobError(x inventory.JobResult) string {
+	if f := redactedFields["last_error"]; x.Status == 0 && x.Error != "" && !f.rule.Allows(r.who, nodeTarget(r.s.cfg.Reader, x.UUID)) {
+		return strings.Trim(f.text, `"`)
+	}
+	return x.Error
+}
+
+// wordsArg reads a query argument that lists some of the allowed words, separated by commas.
+func wordsArg[S ~string](r *request, name string, allowed ...S) (words []S, err error) {
+	for _, list := range r.args(name) {
+		for word := range strings.SplitSeq(list, ",") {
+			if !slices.Contains(allowed, S(word)) {
+				return nil, invalid("Invalid %s: wanted some of %q, found %.80q", name, allowed, word)
+			}
+			words = append(words, S(word))
+		}
+	}
+	return words, nil
+}
+
+// intArg reads an integer query argument within bounds.
+func (r *request) intArg(name string, absent, least, most int) (int, error) {
+	text, ok := r.arg(name)
+	if !ok {
+		return absent, nil
+	}
+	n, err := strconv.Atoi(text)
+	if err != nil || n < least || n > most {
+		return 0, invalid("Invalid %s: wanted an integer from %d to %d, found %.80q", name, least, most, text)
+	}
+	return n, nil
+}

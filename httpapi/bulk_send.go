@@ -1,0 +1,121 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+	"runtime/debug"
+
+	"github.com/valyala/fasthttp"
+
+	"ferrite/httpapi/wire"
+	"ferrite/inventory"
+	"ferrite/node"
+	"ferrite/policy"
+)
+
+// jobCall is what a request has in addition when a bulk job sends it.
+type jobCall struct {
+	ctx    context.Context //nolint:containedctx // handlers take no context
+	ticket node.Ticket
+	dryRun bool
+}
+
+// decorate returns the context and the metadata for the command of a request. c is nil for a client's request.
+func (c *jobCall) decorate(meta node.Meta) (context.Context, node.Meta) {
+	if c == nil {
+		return context.Background(), meta
+	}
+	meta.Ticket, meta.DryRun, meta.Rank = c.ticket, c.dryRun, node.RankBulk
+	return c.ctx, meta
+}
+
+// jobRoute returns the route and the path of the single request that a job stands for.
+func (s *Server) jobRoute(spec inventory.JobSpec, nodeUUID string) (*route, string) {
+	method, path := http.MethodPut, "/nodes/"+nodeUUID
+	switch spec.Verb {
+	case inventory.JobPatch:
+		method = http.MethodPatch
+	case inventory.JobDelete:
+		method = http.MethodDelete
+	case inventory.JobMaintenance:
+		if path += "/maintenance"; spec.Target == "off" {
+			method = http.MethodDelete
+		}
+	default:
+		path += "/states/" + spec.Verb
+	}
+	b, _ := s.router.find(segments(path), nil)
+	return b.methods[method], "/v1" + path
+}
+
+// authorizeJob refuses a job that the caller could not run on any node. SendJobRequest checks each node.
+func (r *request) authorizeJob(spec inventory.JobSpec, body string) error {
+	single, _ := r.s.jobRoute(spec, "{node}")
+	rules := []*policy.Rule{single.rule}
+	if spec.Verb == inventory.JobPatch {
+		ops, err := wire.Nodes.ParsePatch([]byte(body), wire.MaxMinor)
+		if err != nil {
+			return err
+		}
+		rules = patchRules(ops)
+	}
+	for _, rule := range rules {
+		if !rule.Allows(r.who, policy.Target{Owner: r.who.Project}) {
+			return denied(rule, r.who.String())
+		}
+	}
+	return nil
+}
+
+// creatorOf returns the principal that a job acts as. An http_basic user is looked up again, so that a lost role stops
+// the user's jobs. A Keystone token is not stored, so its roles stay as they were.
+func (s *Server) creatorOf(job *inventory.Job) (who policy.Principal) {
+	switch {
+	case s.auth == nil && json.Unmarshal([]byte(job.Caller), &who) == nil:
+		return who
+	case s.auth != nil && s.auth.knows(job.User):
+		return s.roles.of(job.User)
+	default:
+		return policy.Principal{}
+	}
+}
+
+// SendJobRequest sends a job's request to one node through the policy, the handler and the audit log of the single
+// request, at the newest microversion (J4). It returns the status and, for a refusal, its text.
+func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body, nodeUUID string, ticket node.Ticket) (status int, text string) {
+	r := &request{
+		s: s, ctx: &fasthttp.RequestCtx{}, params: []string{nodeUUID}, version: wire.Version{Minor: wire.MaxMinor},
+		id: job.RequestID, global: job.RequestID, user: job.User, who: s.creatorOf(job),
+		job: &jobCall{ctx: ctx, ticket: ticket, dryRun: job.Spec.DryRun},
+	}
+	defer func() {
+		if p := recover(); p != nil {
+			s.cfg.Logger.Error("panic in a request of a bulk job", "job", job.UUID, "node", nodeUUID, "panic", p, "stack", string(debug.Stack()))
+			status, text = http.StatusInternalServerError, "Internal error: the conductor's log has the details."
+		}
+		if !job.Spec.DryRun {
+			r.ctx.SetStatusCode(status)
+			r.tell("job", job.UUID)
+			s.audit(r)
+		}
+	}()
+	var path string
+	r.route, path = s.jobRoute(job.Spec, nodeUUID)
+	r.ctx.Request.Header.SetMethod(r.route.method)
+	r.ctx.Request.SetRequestURI(path)
+	r.ctx.Request.SetBodyRaw([]byte(body))
+	r.view.Conductor = s.cfg.Members.OwnerOf
+	r.view.Reset(wire.MaxMinor, "")
+	err := r.authorize() // R2: the runner has just committed or read the ticket, so the replica is fresh
+	if err == nil {
+		err = r.route.handle(r)
+	}
+	if err != nil {
+		return r.statusOf(err)
+	}
+	return r.ctx.Response.StatusCode(), ""
+}

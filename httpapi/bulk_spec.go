@@ -1,0 +1,166 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import (
+	"cmp"
+	"maps"
+	"math"
+	"slices"
+	"time"
+
+	"ferrite/httpapi/wire"
+	"ferrite/inventory"
+	"ferrite/node"
+)
+
+// Bounds and defaults of a job.
+const (
+	maxJobNodes        = 100_000
+	maxJobBody         = 256 << 10 // bytes; it is sealed into one log entry
+	maxConcurrency     = 1024
+	defaultConcurrency = 64
+	shownSelector      = 500 // bytes
+)
+
+// jobOptions are the keys that a new job and a retry have in common.
+var jobOptions = []string{"uuid", "concurrency", "wave_size", "interval", "max_failures", "timeout", "wait", "dry_run"}
+
+// jobVerbs turn the target and the arguments of a job into the body of the single request. They refuse what would be wrong
+// for every node; the handler of that request checks the rest.
+var jobVerbs = map[string]struct {
+	keys []string // of the job that the verb takes
+	body func(target string, args map[string]any, patch any) (any, error)
+}{
+	inventory.JobPower:       {[]string{"target", "args"}, powerJobBody},
+	inventory.JobProvision:   {[]string{"target", "args"}, provisionJobBody},
+	inventory.JobMaintenance: {[]string{"target", "args"}, maintenanceJobBody},
+	inventory.JobPatch:       {[]string{"patch"}, patchJobBody},
+	inventory.JobDelete:      {nil, func(string, map[string]any, any) (any, error) { return nil, nil }},
+}
+
+// parseJobAction reads verb, target, args and patch, and returns the body to send to each node.
+func parseJobAction(spec *inventory.JobSpec, in map[string]any) (body string, err error) {
+	if spec.Verb, err = neededString(in, "verb"); err != nil {
+		return "", err
+	}
+	verb, ok := jobVerbs[spec.Verb]
+	if !ok {
+		return "", invalid("Invalid verb: wanted one of %q, found %.80q", slices.Sorted(maps.Keys(jobVerbs)), spec.Verb)
+	}
+	for _, key := range []string{"target", "args", "patch"} {
+		if in[key] != nil && !slices.Contains(verb.keys, key) {
+			return "", invalid("The verb %s takes no %s.", spec.Verb, key)
+		}
+	}
+	if slices.Contains(verb.keys, "target") {
+		if spec.Target, err = neededString(in, "target"); err != nil {
+			return "", err
+		}
+	}
+	args, ok := in["args"].(map[string]any)
+	if !ok && in["args"] != nil {
+		return "", invalid("Invalid args: wanted an object.")
+	}
+	value, err := verb.body(spec.Target, args, in["patch"])
+	if err != nil || value == nil {
+		return "", err
+	}
+	if body = string(wire.AppendValue(nil, value)); len(body) > maxJobBody {
+		return "", invalid("The request for each node has %d bytes: wanted at most %d.", len(body), maxJobBody)
+	}
+	return body, nil
+}
+
+// onlyArgs refuses other keys than the allowed ones. The target has its own key in a job.
+func onlyArgs(args map[string]any, allowed ...string) error {
+	return unexpected(slices.DeleteFunc(slices.Collect(maps.Keys(args)), func(key string) bool { return key != "target" && slices.Contains(allowed, key) }))
+}
+
+func powerJobBody(target string, args map[string]any, _ any) (any, error) {
+	if !slices.Contains(powerTargets, node.PowerState(target)) {
+		return nil, invalid("Invalid target: wanted one of %q, found %.80q", powerTargets, target)
+	}
+	return node.With(args, "target", target), cmp.Or(onlyArgs(args, "timeout"), intOption(args, "timeout", 1, maxSeconds, new(int)))
+}
+
+func provisionJobBody(target string, args map[string]any, _ any) (any, error) {
+	if _, known := node.VerbSince(target, ""); !known {
+		return nil, invalid("Invalid target: wanted one of %q, found %.80q", node.Verbs(), target)
+	}
+	err := onlyArgs(args, provisionArgs...)
+	if err == nil && args["runbook"] == nil { // whether a runbook fits depends on the node
+		_, err = wire.Provision(target, args, wire.MaxMinor, nil)
+	}
+	return node.With(args, "target", target), err
+}
+
+func maintenanceJobBody(target string, args map[string]any, _ any) (any, error) {
+	reason, ok := args["reason"].(string)
+	switch {
+	case target == "off":
+		return nil, onlyArgs(args)
+	case target != "on":
+		return nil, invalid(`Invalid target: wanted "on" or "off", found %.80q`, target)
+	case !ok && args["reason"] != nil:
+		return nil, invalid("Invalid reason: wanted a string, found %s", wire.Shown(args["reason"]))
+	}
+	return map[string]any{"reason": reason}, onlyArgs(args, "reason")
+}
+
+// patchJobBody leaves the operations to authorizeJob, which has to parse them.
+func patchJobBody(_ string, _ map[string]any, patch any) (any, error) {
+	if ops, _ := patch.([]any); len(ops) == 0 {
+		return nil, invalid(`Invalid patch: wanted a list of operations like {"op": "add", "path": "/extra/rack", "value": "r07"}.`)
+	}
+	return patch, nil
+}
+
+// parseJobOptions overwrites the options that are given.
+func parseJobOptions(spec *inventory.JobSpec, in map[string]any) error {
+	err := cmp.Or(
+		intOption(in, "concurrency", 1, maxConcurrency, &spec.Concurrency),
+		intOption(in, "wave_size", 0, maxJobNodes, &spec.WaveSize),
+		intOption(in, "max_failures", 0, maxJobNodes, &spec.MaxFailures),
+		secondsOption(in, "interval", &spec.Interval),
+		secondsOption(in, "timeout", &spec.Timeout),
+		boolOption(in, "wait", &spec.Wait),
+		boolOption(in, "dry_run", &spec.DryRun),
+	)
+	if err == nil && spec.Interval > 0 && spec.WaveSize == 0 {
+		return invalid("The interval is the pause between waves: wanted a wave_size with it.")
+	}
+	return err
+}
+
+func intOption(in map[string]any, key string, least, most float64, to *int) error {
+	if in[key] == nil {
+		return nil
+	}
+	f, ok := in[key].(float64)
+	if !ok || f < least || f > most || f != math.Trunc(f) {
+		return invalid("Invalid %s: wanted an integer from %.0f to %.0f, found %s", key, least, most, wire.Shown(in[key]))
+	}
+	*to = int(f)
+	return nil
+}
+
+func secondsOption(in map[string]any, key string, to *time.Duration) error {
+	if in[key] == nil {
+		return nil
+	}
+	f, ok := in[key].(float64)
+	if !ok || f < 0 || f > maxSeconds {
+		return invalid("Invalid %s: wanted a number of seconds from 0 to %d, found %s", key, maxSeconds, wire.Shown(in[key]))
+	}
+	*to = time.Duration(math.Round(f * float64(time.Second)))
+	return nil
+}
+
+func boolOption(in map[string]any, key string, to *bool) (err error) {
+	if in[key] != nil {
+		*to, err = wire.ParseBool(key, in[key])
+	}
+	return err
+}

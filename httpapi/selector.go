@@ -1,0 +1,78 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import (
+	"slices"
+
+	"ferrite/httpapi/wire"
+	"ferrite/inventory"
+	"ferrite/node"
+	"ferrite/selector"
+)
+
+// parseSelector returns a selector and its predicate for the caller. A term on a redacted field would reveal the field,
+// so it matches no node on which the caller may not read it. The predicate may outlive the request.
+func (r *request) parseSelector(text string) (*selector.Selector, func(*node.Node) bool, error) {
+	s, err := selector.Parse(text)
+	if err != nil {
+		return nil, nil, invalid("Invalid selector: %s", err)
+	}
+	if r.who.System {
+		return s, s.Matches, nil
+	}
+	who, fields := r.who, s.Fields()
+	return s, func(n *node.Node) bool {
+		return s.Matches(n) && !slices.ContainsFunc(fields, func(name string) bool {
+			f, ok := redactedFields[name]
+			return ok && !f.rule.Allows(who, targetOf(n))
+		})
+	}, nil
+}
+
+// selectorFilter is ?selector=, which Ironic's routes take only from clients that ask for extensions (P6).
+func selectorFilter(r *request, text string) (func(*node.Node) bool, error) {
+	if !r.extended() && !r.ownPath() {
+		return nil, invalid("Unexpected arguments: selector. It needs the header \"%s: 1\".", wire.HeaderExtensions)
+	}
+	_, matches, err := r.parseSelector(text)
+	return matches, err
+}
+
+// selectTargets returns the nodes that a selector names in the order written, then its other matches in order of creation.
+// Without field terms, a name that no node has becomes a target too, so that the job reports it.
+func (r *request) selectTargets(text string) ([]inventory.JobTarget, error) {
+	s, matches, err := r.parseSelector(text)
+	if err != nil {
+		return nil, err
+	}
+	var targets []inventory.JobTarget
+	seen := map[string]bool{}
+	add := func(n *node.Node) bool {
+		if !seen[n.UUID] && r.sees(n) && matches(n) {
+			seen[n.UUID] = true
+			targets = append(targets, inventory.JobTarget{UUID: n.UUID, Name: n.Name})
+		}
+		return len(targets) <= maxJobNodes
+	}
+	names, complete := s.Names()
+	reportMissing := len(s.Fields()) == 0
+	for _, name := range names {
+		if n := r.lookupNode(name); n != nil {
+			add(n)
+		} else if reportMissing {
+			targets = append(targets, inventory.JobTarget{Name: name})
+		}
+	}
+	if r.node = ""; !complete {
+		r.s.cfg.Reader.Nodes(nil, add)
+	}
+	switch {
+	case len(seen) == 0:
+		return nil, invalid("The selector %.80q matches no node.", text)
+	case len(targets) > maxJobNodes:
+		return nil, invalid("The selector matches more than %d nodes: split the job.", maxJobNodes)
+	}
+	return targets, nil
+}

@@ -1,0 +1,97 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"ferrite/inventory"
+	"ferrite/node"
+	"ferrite/persistence"
+)
+
+// maxTimeline is the default and the largest number of events in an answer.
+const maxTimeline = 1000
+
+// timelineEvent is one event as the API shows it.
+type timelineEvent struct {
+	Time      time.Time `json:"time"`
+	Revision  node.Rev  `json:"revision"`
+	Kind      string    `json:"kind"`
+	Text      string    `json:"text,omitempty"`
+	From      string    `json:"from,omitempty"`
+	To        string    `json:"to,omitempty"`
+	Failed    bool      `json:"failed"`
+	Conductor string    `json:"conductor"`
+	User      string    `json:"user,omitempty"`
+	RequestID string    `json:"request_id,omitempty"`
+	Job       string    `json:"job,omitempty"`
+}
+
+// showTimeline is GET /v1/x/nodes/{node}/timeline?since=&request_id=&kind=&limit=: the newest events, oldest first.
+func showTimeline(r *request) error {
+	if err := r.allow("since", "request_id", "kind", "limit"); err != nil {
+		return err
+	}
+	n, err := r.theNode()
+	if err != nil {
+		return err
+	}
+	kinds, err := wordsArg(r, "kind", inventory.EventRequest, inventory.EventOperation, inventory.EventProvision, inventory.EventPower,
+		inventory.EventMaintenance, inventory.EventBMC, inventory.EventTakeover, inventory.EventHistory)
+	if err != nil {
+		return err
+	}
+	limit, err := r.intArg("limit", maxTimeline, 1, maxTimeline)
+	if err != nil {
+		return err
+	}
+	var since time.Time
+	if text, ok := r.arg("since"); ok {
+		if since, err = time.Parse(time.RFC3339, text); err != nil {
+			return invalid("Invalid since: wanted a time like 2026-03-01T12:00:00Z, found %.80q", text)
+		}
+	}
+	id, _ := r.arg("request_id")
+	events := slices.DeleteFunc(readTimeline(r.s.cfg.Reader, n), func(e timelineEvent) bool {
+		return e.Time.Before(since) || !strings.HasPrefix(e.RequestID, id) || kinds != nil && !slices.Contains(kinds, e.Kind)
+	})
+	return r.marshal(http.StatusOK, map[string]any{"node_uuid": n.UUID, "events": events[max(0, len(events)-limit):]})
+}
+
+// readTimeline merges a node's timeline records with its history. The log gives the order, because the clocks of two
+// conductors may disagree.
+func readTimeline(store Reader, n *node.Node) []timelineEvent {
+	events := []timelineEvent{}
+	commits := map[node.Rev]*inventory.TimelineRecord{}
+	store.Scan(persistence.KindTimeline, n.UUID+"/", func(rec persistence.Record) bool {
+		if rec.Rev < n.Created { // of a former node with this UUID, which an old conductor deleted
+			return true
+		}
+		t := rec.Value.(*inventory.TimelineRecord)
+		commits[rec.Rev] = t
+		for _, e := range t.Events {
+			events = append(events, timelineEvent{
+				Time: t.At, Revision: rec.Rev, Kind: e.Kind, Text: e.Text, From: e.From, To: e.To, Failed: e.Failed,
+				Conductor: t.Conductor, User: t.User, RequestID: t.RequestID, Job: e.Job,
+			})
+		}
+		return true
+	})
+	store.Scan(persistence.KindHistory, n.UUID+"/", func(rec persistence.Record) bool {
+		h := rec.Value.(*node.Entry)
+		e := timelineEvent{Time: h.CreatedAt, Revision: rec.Rev, Kind: inventory.EventHistory, Text: h.Event, Failed: h.Severity == "ERROR", Conductor: h.Conductor, User: h.User}
+		if t := commits[rec.Rev]; t != nil {
+			e.Time, e.User, e.RequestID = t.At, t.User, t.RequestID
+		}
+		events = append(events, e)
+		return true
+	})
+	slices.SortStableFunc(events, func(a, b timelineEvent) int { return cmp.Compare(a.Revision, b.Revision) })
+	return events
+}

@@ -1,0 +1,87 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package wire
+
+import (
+	"time"
+
+	"ferrite/inventory"
+)
+
+// Job is a bulk job as the API shows it.
+type Job struct {
+	UUID   string             `json:"uuid"`
+	State  inventory.JobState `json:"state"`
+	Reason string             `json:"reason,omitempty"` // why it stopped early
+	Counts JobCounts          `json:"counts"`
+	Wave   int                `json:"wave"` // the newest wave that has started, from 1
+	Waves  int                `json:"waves"`
+
+	Selector    string  `json:"selector"`
+	Verb        string  `json:"verb"`
+	Target      string  `json:"target,omitempty"`
+	Concurrency int     `json:"concurrency"`
+	WaveSize    int     `json:"wave_size"`
+	Interval    float64 `json:"interval"`     // seconds
+	MaxFailures *int    `json:"max_failures"` // nil = any number
+	Timeout     float64 `json:"timeout"`      // seconds
+	Wait        bool    `json:"wait"`
+	DryRun      bool    `json:"dry_run"`
+
+	User       string    `json:"user,omitempty"`
+	Project    string    `json:"project,omitempty"`
+	RequestID  string    `json:"request_id"`
+	Conductor  string    `json:"conductor"`
+	RetryOf    string    `json:"retry_of,omitempty"`
+	RetriedBy  string    `json:"retried_by,omitempty"`
+	CreatedAt  time.Time `json:"created_at"`
+	UpdatedAt  time.Time `json:"updated_at"`
+	FinishedAt time.Time `json:"finished_at,omitzero"`
+}
+
+// JobCounts are the nodes of a job by state. They add up to Total.
+type JobCounts struct {
+	Total       int `json:"total"`
+	Pending     int `json:"pending"`
+	Running     int `json:"running"`
+	Succeeded   int `json:"succeeded"`
+	Failed      int `json:"failed"`
+	Unconfirmed int `json:"unconfirmed"`
+	Skipped     int `json:"skipped"`
+}
+
+// ShowJob converts a stored job. The request body is left out because it may contain secrets.
+func ShowJob(j *inventory.Job) Job {
+	s := j.Spec
+	c := JobCounts{Total: j.Total, Running: len(j.Running), Succeeded: j.Succeeded, Failed: j.Failed, Unconfirmed: j.Unconfirmed}
+	if !j.State.Finished() {
+		c.Pending = j.Total - j.Started
+	}
+	c.Skipped = c.Total - c.Pending - c.Running - c.Succeeded - c.Failed - c.Unconfirmed
+	out := Job{
+		UUID: j.UUID, State: j.State, Reason: j.Reason, Counts: c, Wave: min(1, j.Started), Waves: 1,
+		Selector: s.Selector, Verb: s.Verb, Target: s.Target, Concurrency: s.Concurrency, WaveSize: s.WaveSize,
+		Interval: s.Interval.Seconds(), Timeout: s.Timeout.Seconds(), Wait: s.Wait, DryRun: s.DryRun,
+		User: j.User, Project: j.Project, RequestID: j.RequestID, Conductor: j.Runner.Name, RetryOf: j.RetryOf, RetriedBy: j.RetriedBy,
+		CreatedAt: j.CreatedAt, UpdatedAt: j.UpdatedAt, FinishedAt: j.FinishedAt,
+	}
+	if s.MaxFailures >= 0 {
+		out.MaxFailures = &s.MaxFailures
+	}
+	if s.WaveSize > 0 {
+		out.Wave, out.Waves = (j.Started+s.WaveSize-1)/s.WaveSize, (j.Total+s.WaveSize-1)/s.WaveSize
+	}
+	return out
+}
+
+// JobNode is the result of one node of a job as the API shows it.
+type JobNode struct {
+	Index      int                 `json:"index"`
+	UUID       string              `json:"uuid,omitempty"`
+	Name       string              `json:"name,omitempty"`
+	State      inventory.ItemState `json:"state"`
+	Status     int                 `json:"status,omitempty"`
+	Error      string              `json:"error,omitempty"`
+	FinishedAt time.Time           `json:"finished_at,omitzero"`
+}

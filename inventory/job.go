@@ -1,0 +1,159 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package inventory
+
+import (
+	"slices"
+	"time"
+
+	"ferrite/node"
+)
+
+// JobState is the state of a bulk job.
+type JobState string
+
+// States of a job. The API shows no job that is being created or deleted.
+const (
+	JobCreating  JobState = "creating"  // its targets are being written
+	JobRunning   JobState = "running"   // it starts nodes or waits for them
+	JobCanceling JobState = "canceling" // it starts no more nodes
+	JobSucceeded JobState = "succeeded" // every node succeeded
+	JobFailed    JobState = "failed"    // at least one node did not succeed
+	JobCanceled  JobState = "canceled"  // a user or a restore ended it
+	JobDeleting  JobState = "deleting"  // it has expired
+)
+
+// Finished reports whether a job in this state has its final results.
+func (s JobState) Finished() bool { return s == JobSucceeded || s == JobFailed || s == JobCanceled }
+
+// Active reports whether a job in this state still needs a conductor to work on its nodes.
+func (s JobState) Active() bool { return s == JobRunning || s == JobCanceling }
+
+// Verbs of a job.
+const (
+	JobPower       = "power"
+	JobProvision   = "provision"
+	JobMaintenance = "maintenance"
+	JobPatch       = "patch"
+	JobDelete      = "delete"
+)
+
+// JobSpec says what a job does to each node, and at what pace.
+type JobSpec struct {
+	Selector    string        // shortened; for display only
+	Verb        string        // JobPower ...
+	Target      string        // power target, provision verb, or "on" or "off" for maintenance
+	Concurrency int           // nodes in progress at once
+	WaveSize    int           // nodes that must finish before the next ones start; 0 = a single wave
+	Interval    time.Duration // pause between waves
+	MaxFailures int           // failed and unconfirmed nodes that are tolerated; negative = any number
+	Timeout     time.Duration // for each node; 0 = none
+	Wait        bool          // a node is finished when its operation ends, not when its request is accepted
+	DryRun      bool
+}
+
+// Job sends one request to many nodes. Its size does not depend on their number, because each step rewrites it.
+type Job struct {
+	UUID      string
+	Spec      JobSpec
+	User      string // name of the creator, "" = nobody signed in
+	Project   string // of the creator, "" = system scope
+	Caller    string // identity of the creator, encoded by the API
+	RequestID string // carried by every request of the job
+	RetryOf   string // UUID of the job that this one retries
+	RetriedBy string // UUID of the job that retries this one
+
+	State  JobState
+	Reason string     // why it stopped early
+	Runner node.Owner // the conductor that runs it
+
+	Total       int
+	Started     int   // nodes start in order: those below this index have a JobItem
+	Running     []int // indexes of the started nodes that have no result yet
+	Succeeded   int
+	Failed      int
+	Unconfirmed int
+
+	CreatedAt, UpdatedAt, FinishedAt time.Time
+}
+
+// Clone returns a copy that may be changed.
+func (j *Job) Clone() *Job {
+	c := *j
+	c.Running = slices.Clone(j.Running)
+	return &c
+}
+
+// TooManyFailures reports whether the job must start no more nodes. A dry run checks all of them.
+func (j *Job) TooManyFailures() bool {
+	return !j.Spec.DryRun && j.Spec.MaxFailures >= 0 && j.Failed+j.Unconfirmed > j.Spec.MaxFailures
+}
+
+// BetweenWaves reports whether the next node to start is the first of a later wave.
+func (j *Job) BetweenWaves() bool {
+	return j.Spec.WaveSize > 0 && j.Started > 0 && j.Started%j.Spec.WaveSize == 0
+}
+
+// Startable returns how many nodes may start now, apart from the pause between waves.
+func (j *Job) Startable() int {
+	if j.State != JobRunning || j.TooManyFailures() || j.BetweenWaves() && len(j.Running) > 0 {
+		return 0
+	}
+	n := min(j.Total-j.Started, j.Spec.Concurrency-len(j.Running))
+	if size := j.Spec.WaveSize; size > 0 {
+		n = min(n, size-j.Started%size)
+	}
+	return n
+}
+
+// JobRequest is the body that a job sends to each node. It is a resource so that the store seals it (L3).
+type JobRequest struct {
+	UUID string         // of the job
+	Body map[string]any // the whole body under one secret key: a patch carries passwords under the key "value"
+
+	CreatedAt, UpdatedAt time.Time
+	Rev, Created         node.Rev // filled by the store
+}
+
+// JobRequestRules are empty: no request changes a JobRequest.
+var JobRequestRules = resource(Resource[JobRequest]{
+	Object: "jobrequest", Title: "Job request",
+	Head: func(x *JobRequest) Head { return Head{&x.UUID, &x.CreatedAt, &x.UpdatedAt, &x.Rev, &x.Created} },
+})
+
+// JobTarget is a node as the selector found it. UUID is empty if the selector named a node that does not exist.
+type JobTarget struct{ UUID, Name string }
+
+// JobTargets is one page of a job's nodes.
+type JobTargets struct{ Nodes []JobTarget }
+
+// ItemState is the state of one node in a job.
+type ItemState string
+
+// States of a node in a job.
+const (
+	ItemPending     ItemState = "pending"     // not started yet; not stored
+	ItemSkipped     ItemState = "skipped"     // the job ended before it was started
+	ItemRunning     ItemState = "running"     // its ticket is unused
+	ItemAccepted    ItemState = "accepted"    // its request is committed; shown as running
+	ItemSent        ItemState = "sent"        // its request went to an old conductor without a ticket; shown as running
+	ItemSucceeded   ItemState = "succeeded"   // the request was carried out
+	ItemFailed      ItemState = "failed"      // the request was refused or the operation failed
+	ItemUnconfirmed ItemState = "unconfirmed" // the job did not see the end of an operation that may have started
+)
+
+// JobItem is the progress of one node in a job, and its ticket (J1).
+type JobItem struct {
+	State      ItemState
+	Status     int    // HTTP status of a refused request, otherwise 0
+	Error      string // why it did not succeed
+	FinishedAt time.Time
+}
+
+// JobResult is one node of a job with its progress.
+type JobResult struct {
+	Index int
+	JobTarget
+	JobItem
+}

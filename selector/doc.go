@@ -1,0 +1,22 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package selector parses the expressions that pick nodes for lists and bulk jobs.
+//
+// # Usage
+//
+//	s, err := selector.Parse(`r[01-40]n[1-9] !r07n3 power=on state!="clean failed"`)
+//	if s.Matches(n) { ... }
+//
+// Blanks separate terms. A node matches if one name term names it (or there is no name term), no !name term names it,
+// and every field term holds. docs/BULK.md has the grammar.
+//
+// # Concurrency
+//
+// A Selector is immutable.
+//
+// # Failure
+//
+// Parse rejects unknown fields and impossible values, because a misspelled value behind != would select every node.
+// The number of names, terms and patterns is bounded, and so is the cost of a match. No term can read a secret.
+package selector

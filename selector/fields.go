@@ -1,0 +1,110 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package selector
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"ferrite/node"
+)
+
+// field says how a term reads a node. It has either value or list.
+type field struct {
+	value     func(*node.Node) string
+	list      func(*node.Node) []string
+	allowed   []string            // all possible values; nil = any text
+	normalize func(string) string // applied to the term's values; nil = none
+}
+
+var fields = map[string]field{
+	"chassis_uuid":           {value: func(n *node.Node) string { return strings.ToLower(n.ChassisUUID) }, normalize: strings.ToLower},
+	"conductor_group":        {value: func(n *node.Node) string { return n.ConductorGroup }, normalize: strings.ToLower},
+	"description":            {value: func(n *node.Node) string { return n.Description }},
+	"driver":                 {value: func(n *node.Node) string { return n.Driver }},
+	"fault":                  {value: func(n *node.Node) string { return n.Fault }, allowed: faults},
+	"instance_name":          {value: func(n *node.Node) string { return n.InstanceName }},
+	"instance_uuid":          {value: func(n *node.Node) string { return strings.ToLower(n.InstanceUUID) }, normalize: strings.ToLower},
+	"last_error":             {value: func(n *node.Node) string { return n.LastError }},
+	"lessee":                 {value: func(n *node.Node) string { return n.Lessee }},
+	"maintenance":            boolField(func(n *node.Node) bool { return n.Maintenance }),
+	"maintenance_reason":     {value: func(n *node.Node) string { return n.MaintenanceReason }},
+	"name":                   {value: func(n *node.Node) string { return n.Name }},
+	"owner":                  {value: func(n *node.Node) string { return n.PlacedOwner }},
+	"parent_node":            {value: func(n *node.Node) string { return n.ParentNode }, normalize: strings.ToLower},
+	"power_state":            {value: func(n *node.Node) string { return powerWord(string(n.PowerState)) }, normalize: powerWord, allowed: []string{"on", "off", "error", "unknown"}},
+	"protected":              boolField(func(n *node.Node) bool { return n.Protected }),
+	"provision_state":        {value: func(n *node.Node) string { return string(n.ProvisionState) }, allowed: states()},
+	"resource_class":         {value: func(n *node.Node) string { return n.ResourceClass }},
+	"retired":                boolField(func(n *node.Node) bool { return n.Retired }),
+	"shard":                  {value: func(n *node.Node) string { return n.Shard }},
+	"target_provision_state": {value: func(n *node.Node) string { return string(n.TargetProvisionState) }, allowed: append(states(), "")},
+	"traits":                 {list: func(n *node.Node) []string { return n.Traits }},
+}
+
+// objects are the fields whose members a term can read, as in extra.rack.
+var objects = map[string]func(*node.Node) map[string]any{
+	"extra":      func(n *node.Node) map[string]any { return n.Extra },
+	"properties": func(n *node.Node) map[string]any { return n.Properties },
+}
+
+var (
+	aliases = map[string]string{"power": "power_state", "state": "provision_state", "trait": "traits"}
+	faults  = []string{node.FaultPower, node.FaultClean, node.FaultRescueAbort, node.FaultService, ""}
+)
+
+func powerWord(state string) string { return cmp.Or(strings.TrimPrefix(state, "power "), "unknown") }
+
+func states() (all []string) {
+	for _, s := range node.States() {
+		all = append(all, string(s))
+	}
+	return all
+}
+
+func boolField(get func(*node.Node) bool) field {
+	return field{value: func(n *node.Node) string { return strconv.FormatBool(get(n)) }, normalize: strings.ToLower, allowed: []string{"true", "false"}}
+}
+
+// findField resolves the left side of a term to a field and its API name.
+func findField(text string) (string, field, error) {
+	name := cmp.Or(aliases[text], text)
+	if f, ok := fields[name]; ok {
+		return name, f, nil
+	}
+	path := strings.Split(name, ".")
+	object := objects[path[0]]
+	switch {
+	case object == nil || len(path) == 1 || slices.Contains(path, ""):
+		return "", field{}, fmt.Errorf("unknown field: wanted extra.KEY, properties.KEY or one of %s", strings.Join(slices.Sorted(maps.Keys(fields)), ", "))
+	case slices.ContainsFunc(path, node.SecretKey): // wildcards would reveal the value character by character
+		return "", field{}, fmt.Errorf("%.80s holds a secret and cannot be compared", name)
+	}
+	return path[0], field{value: func(n *node.Node) string { return member(object(n), path[1:]) }}, nil
+}
+
+// member returns the scalar at a path as text. Objects and lists count as unset because they may contain secrets.
+func member(v any, path []string) string {
+	for _, key := range path {
+		object, ok := v.(map[string]any)
+		if !ok {
+			return ""
+		}
+		v = object[key]
+	}
+	switch v := v.(type) {
+	case string:
+		return v
+	case float64:
+		return strconv.FormatFloat(v, 'f', -1, 64)
+	case bool, fmt.Stringer: // json.Number
+		return fmt.Sprint(v)
+	default:
+		return ""
+	}
+}
