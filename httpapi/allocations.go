@@ -108,8 +108,6 @@ func checkAllocation(r *request, body map[string]any, x *inventory.Allocation) e
 		x.UUID = n.InstanceUUID // which it becomes
 	}
 	switch {
-	case n.ResourceClass == "":
-		return invalid("Cannot backfill an allocation for node %s: it has no resource class.", n.UUID)
 	case x.ResourceClass == "":
 		x.ResourceClass = n.ResourceClass
 	case x.ResourceClass != n.ResourceClass:
@@ -182,7 +180,7 @@ func filterAllocations(r *request, l *listing[inventory.Allocation]) error {
 				return tooNew("filter owner", 60)
 			}
 		case "node":
-			n, err := r.findNode(want)
+			n, err := r.referenced(want)
 			if err != nil {
 				return err
 			}

@@ -21,7 +21,7 @@ func (c catalog) extensions() {
 	c.get("/x/nodes/{node}/events", "Read a machine's event log", objectOf("events!", "array of object", "missing!", "array of string"), "limit")
 	c.sync("DELETE /x/nodes/{node}/events", "Clear a machine's event log", nil)
 	c.sync("PUT /x/nodes/{node}/identify", "Switch a machine's identify light", objectOf("seconds", "int", "state", enumOf("on", "off")))
-	call("POST /x/nodes/{node}/release", "Show or end the operation that holds a node", http.StatusOK, objectOf("force", "bool"))
+	call("POST /x/nodes/{node}/release", "End the operation that holds a node by force", http.StatusOK, objectOf("force!", "bool"))
 	c.get("/x/nodes/{node}/timeline", "List what happened to a node", objectOf(), "since", "request_id", "kind", "limit")
 
 	fleet := slices.DeleteFunc(append(slices.Sorted(maps.Keys(filters)), "fields"), func(name string) bool { return name == "include_children" })

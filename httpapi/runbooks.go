@@ -27,6 +27,13 @@ var runbooks = &resource[inventory.Runbook]{
 		}
 		return nil
 	},
+	args: []string{"project"},
+	keep: func(r *request, l *listing[inventory.Runbook]) error {
+		if project, _ := r.arg("project"); project != "" {
+			l.keep = append(l.keep, func(x *inventory.Runbook) bool { return x.Public || x.PlacedOwner == project })
+		}
+		return nil
+	},
 	find: func(r *request, name string) (*inventory.Runbook, error) {
 		k, _ := r.s.cfg.Reader.Holder("runbook/" + name)
 		x, _ := persistence.One[inventory.Runbook](r.s.cfg.Reader, k.ID)

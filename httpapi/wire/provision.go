@@ -142,7 +142,7 @@ func steps(name, verb string, since int, to func(*node.SetProvision) *[]node.Ste
 		if err != nil {
 			return invalid("Schema error for %s: %s", name, err)
 		}
-		if len(list) == 0 {
+		if len(list) == 0 && verb != "deploy" { // a deployment has steps of its own
 			return invalid("Schema error for %s: [] is too short, wanted at least one step", name)
 		}
 		*to(m) = list
