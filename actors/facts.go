@@ -165,6 +165,8 @@ func (f *Fleet) validity(n *node.Node, kind string, x node.Facts) node.Validity 
 		return node.Validity{OK: true}
 	case kind == "deploy" && f.skills.Of(n, kind).Pretends:
 		return node.Validity{OK: true, Reason: node.UntouchedWarning}
+	case (kind == "boot" || kind == "deploy") && f.skills.Of(n, "deploy").Netboot:
+		return bad(x.ImageInvalid)
 	case kind == "boot" && f.skills.Of(n, "deploy").Agent: // conductors serve what it boots, or the site does
 		return bad(x.RamdiskInvalid)
 	case kind == "deploy" && f.skills.Of(n, kind).Agent:

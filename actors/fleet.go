@@ -37,7 +37,7 @@ type Config struct {
 	Logger  *slog.Logger
 	// Machines tells which nodes have one machine; nil = none have.
 	Machines Machines
-	// Inspector processes inventories; nil = an inspection that brings one fails. Webhook runs the api-call actions of its rules.
+	// Inspector processes inventories; nil = none is stored. Webhook runs the api-call actions of its rules.
 	Inspector Inspector
 	Webhook   func(ctx context.Context, args map[string]any) error
 	// SubnetSettle is for how long a subnet must not fail before its end is told, where there are other conductors; 20 s.

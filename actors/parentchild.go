@@ -164,7 +164,7 @@ func (f *Fleet) bring(uuid string, want node.PowerState) error {
 	for asked := false; ; {
 		n, ok := f.cfg.Store.Node(uuid)
 		switch {
-		case !ok || n.PowerState == want && n.Intent == nil:
+		case !ok || n.PowerState == want && (n.Intent == nil || waitsForChildren(n)):
 			return nil
 		case asked && n.Intent == nil:
 			return fmt.Errorf("it is %q: %s", n.PowerState, n.LastError)

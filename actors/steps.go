@@ -26,6 +26,9 @@ func (f *Fleet) stepDriver(n *node.Node, s node.StepSpec) *bmc.Driver {
 // runStep runs one step on the driver that serves its interface; steps of interfaces without code of their own (take
 // over and tear down of agent deploy) have nothing to do.
 func (f *Fleet) runStep(self *actor.PID, n *node.Node, e node.Effect) (node.Done, bool) {
+	if e.Step.OnChildren {
+		return f.runOnChildren(self, n, e.Step)
+	}
 	if e.Step.Interface == "" && e.Step.Step == node.StepWebhook {
 		return f.callWebhook(e.Step)
 	}

@@ -69,6 +69,8 @@ var messages = func() map[string]reflect.Type {
 		node.Lookup{},
 		node.Heartbeat{},
 		node.ContinueInspection{},
+		node.BootProgress{},
+		node.RunChildStep{},
 	}...) {
 		m[x.MsgName()] = reflect.TypeOf(x)
 	}

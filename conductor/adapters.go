@@ -83,7 +83,7 @@ func (h *hardware) Missing(ctx context.Context, n *node.Node, verb string) error
 	if d == nil || !install && !boots {
 		return nil
 	}
-	if v, ok := d.Steps.(bmc.StepValidator); ok && v.ValidateRamdisk(n) == nil {
+	if v, ok := d.Steps.(bmc.StepValidator); ok && (install && d.Skills.Netboot || v.ValidateRamdisk(n) == nil) {
 		return v.CheckSources(ctx, n, install)
 	}
 	return nil

@@ -27,7 +27,7 @@ func (c *Conductor) listenBoot() error {
 		return nil
 	}
 	s := &bootserver.Server{
-		Config: c.cfg.Boot, Store: c.servingStore, Keys: c.clusterKeys, Logger: c.log,
+		Config: c.cfg.Boot, Store: c.servingStore, Keys: c.clusterKeys, Logger: c.log, Do: entry{c}.Do,
 		BootFiles: c.cfg.Direct.BootFiles, DiskImage: c.cfg.Direct.ImageInUse, Discovery: c.cfg.Discovery.Enabled && c.cfg.Policy.Ramdisk,
 	}
 	s.API = cmp.Or(s.API, c.cfg.PublicEndpoint, c.apiURL)

@@ -16,12 +16,15 @@ import (
 
 // skills are those of drivers by the names of their interfaces. Nodes are placed by the addresses of their BMCs, and shown, before any
 // driver has begun.
-var skills = merged(redfish.Skills, node.Drivers{"ipmitool": &ipmi.Skills, "fake": &fake.Skills, "noop": &fake.NoopSkills, "flat": &fake.FlatSkills, "direct": &direct.Skills, "agent": &direct.AgentSkills})
+var skills = merged(redfish.Skills, node.Drivers{
+	"ipmitool": &ipmi.Skills, "fake": &fake.Skills, "noop": &fake.NoopSkills, "flat": &fake.FlatSkills,
+	"direct": &direct.Skills, "agent": &direct.AgentSkills, "ramdisk": &direct.RamdiskSkills, "bootc": &direct.BootcSkills, "custom-agent": &direct.CustomSkills,
+})
 
 // driversOn are the drivers under the same names.
 func driversOn(e *ipmi.Client, r *redfish.Client, cfg fake.Config, agents direct.Config) map[string]*bmc.Driver {
-	deploy := direct.New(agents)
-	return merged(r.Drivers(), map[string]*bmc.Driver{"ipmitool": e.Driver(), "fake": fake.New(cfg), "noop": fake.Noop(), "flat": fake.Flat(), "direct": deploy, "agent": direct.Agent(deploy)})
+	all := merged(r.Drivers(), map[string]*bmc.Driver{"ipmitool": e.Driver(), "fake": fake.New(cfg), "noop": fake.Noop(), "flat": fake.Flat()})
+	return merged(direct.Drivers(agents), all)
 }
 
 func merged[M ~map[string]V, V any](from, into M) M {

@@ -89,6 +89,12 @@ func TestInspectionAndRescueByTheAgent(t *testing.T) {
 			r.want(200, "GET", "nodes/left/ports/detail", "", `"physical_network":"storage"`)
 			r.settles("right", "inspect wait")
 		},
+		"the fake interface leaves an inventory": func(r flowRig) {
+			r.want(201, "POST", "nodes", `{"name":"fake","driver":"fake-hardware"}`)
+			r.move("fake", "manage", "", "manageable")
+			r.move("fake", "inspect", "", "manageable", `"properties":{}`)
+			r.want(200, "GET", "nodes/fake/inventory", "", `"hostname":"fake"`)
+		},
 		"rescue and unrescue": func(r flowRig) {
 			name := r.available(1, "direct")
 			r.move(name, "active", "", "active")

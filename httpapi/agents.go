@@ -4,6 +4,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"crypto/rand"
 	"encoding/base64"
 	"net/http"
@@ -18,6 +19,9 @@ import (
 
 // heartbeatSeconds is the longest time between two signs of life that agents are told to give.
 const heartbeatSeconds = 300
+
+// heartbeatLimits are the bytes allowed in the long fields of a heartbeat, which end up in the node's record.
+var heartbeatLimits = map[string]int{"callback_url": 2 << 10, "agent_verify_ca": 16 << 10, "agent_status_message": 64 << 10}
 
 // lookUp tells an agent which machine it runs on (spec agent.md section 2). The agent that asks first after a boot gets the token.
 func lookUp(r *request) error {
@@ -117,6 +121,9 @@ func heartbeat(r *request) error {
 		s, ok := v.(string)
 		if v != nil && !ok {
 			return invalid("Expected string for %s: %s", k, wire.Shown(v))
+		}
+		if most := cmp.Or(heartbeatLimits[k], 255); len(s) > most {
+			return invalid("%s has %d bytes: wanted at most %d.", k, len(s), most)
 		}
 		text[k] = s
 	}

@@ -130,6 +130,9 @@ func setProvision(r *request) error {
 	if since, _ := node.VerbSince(target, n.ProvisionState); since > r.minor() {
 		return tooNew("target "+target+" in state "+string(n.ProvisionState), since)
 	}
+	if err := r.authorizeChildSteps(n, m); err != nil {
+		return err
+	}
 	if err := r.missing(n, target); err != nil {
 		return invalid("Failed to validate deploy or power info for node %s. Error: %s", n.UUID, err)
 	}

@@ -3,7 +3,10 @@
 
 package node
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // startAbort ends a wait or a hold (spec flows.md section 1, Abort). Nothing runs in the conductor in these states.
 func (s *step) startAbort(op string, _ SetProvision) error {
@@ -18,7 +21,9 @@ func (s *step) startAbort(op string, _ SetProvision) error {
 		if n.Maintenance {
 			return refuse(op, n, Conflict, "Node %s is in maintenance mode: wanted none for abort from %q.", n.UUID, from)
 		}
-		return s.event("abort", false, "")
+		err := s.event("abort", false, "")
+		s.backToInstance()
+		return err
 	}
 	target := State("")
 	if (from == CleanWait || from == CleanHold) && n.TargetProvisionState == Manageable {
@@ -36,6 +41,7 @@ func (s *step) startAbort(op string, _ SetProvision) error {
 	n.CleanStep, n.DeployStep, n.ServiceStep = nil, nil, nil
 	s.d.Notices[len(s.d.Notices)-1].Node = nil // it tells last_error too
 	s.leaveRamdisk(from, n.Paused)
+	s.backToInstance()
 	return nil
 }
 
@@ -65,12 +71,29 @@ func (s *step) stopped(i *Intent) (Decision, error) {
 // failure shows at once, and last_error survives it.
 func (s *step) leaveRamdisk(from State, i *Intent) {
 	n, off := s.n, from.flow().offAfterFailure
+	if i != nil && flowOf[from] == servicing && slices.ContainsFunc(i.Steps, func(st StepSpec) bool { return st.is("", stepBack) }) {
+		n.DriverInternalInfo = With(n.DriverInternalInfo, leftInRamdisk, true)
+	}
 	if i == nil || !i.Agent || off == nil || !off(&s.env.Policy) || !fsm[n.ProvisionState].Failure {
 		return
 	}
 	released := s.old.Intent != nil && s.old.Intent.Released != nil // a release by force must leave the node idle (S13)
+	if i.Stop {                                                     // a step that must not be broken off may still run
+		return
+	}
 	if released || i.switches() != "" || n.PowerState != PowerOn || n.DisablePowerOff || s.env.Facts.PowerInvalid != "" {
 		return // a BMC that has just failed would fail again and overwrite last_error
 	}
 	s.openPower(PowerOff, 0, false)
+}
+
+// leftInRamdisk is the key of driver_internal_info that says that a service ended without starting the instance again.
+const leftInRamdisk = "service_left_ramdisk"
+
+// backToInstance boots the instance after an aborted service, so that "active" is true.
+func (s *step) backToInstance() {
+	if n := s.n; n.ProvisionState == Active && n.DriverInternalInfo[leftInRamdisk] == true {
+		n.DriverInternalInfo = Without(n.DriverInternalInfo, leftInRamdisk)
+		s.begin(Intent{Verb: VerbSteps, Agent: true, Steps: []StepSpec{{Step: stepBack}}})
+	}
 }

@@ -55,6 +55,7 @@ func (m Lookup) apply(s *step) (Decision, error) {
 	}
 	n.DriverInternalInfo = With(n.DriverInternalInfo, agentToken, m.Token)
 	s.d.Reply = AgentToken(m)
+	s.lookedUp()
 	return s.commit()
 }
 
@@ -108,50 +109,3 @@ func (m Heartbeat) apply(s *step) (Decision, error) {
 const heartbeatKept = 5 * time.Minute
 
 func str(v any) string { s, _ := v.(string); return s }
-
-// wait sets the time of a pause again: there was a sign of life.
-func (s *step) wait(i *Intent) {
-	i.Till = time.Time{}
-	if s.n.ProvisionState.flow().inventory && !i.Agent { // inspect_wait_timeout is about the agent; a BMC limits its own task
-		return
-	}
-	if i.Waits == WaitAgent && !i.Sought.IsZero() {
-		i.Till = s.env.Now.Add(soughtFor)
-		return
-	}
-	if retry := s.env.Policy.BootRetry; i.Waits == WaitAgent && retry > 0 && i.Revived < mostRevived {
-		i.Till = s.env.Now.Add(retry)
-		return
-	}
-	if limit := s.env.Policy.callback(s.n.ProvisionState); limit > 0 && (i.Waits == WaitAgent || i.Waits == WaitTask) {
-		i.Till = s.env.Now.Add(limit)
-	}
-}
-
-// Late reports whether a paused operation has waited too long.
-func (i *Intent) Late(now time.Time) bool { return !i.Till.IsZero() && now.After(i.Till) }
-
-// waited looks after a paused operation: one that has waited too long fails, and a conductor that has just got the node asks how its step gets on.
-func (s *step) waited(p *Intent) (Decision, error) {
-	n := s.n
-	if p.Late(s.env.Now) && !p.Sought.IsZero() && n.Intent == nil {
-		return s.revive("it was looked for again, and has not been heard since")
-	}
-	if p.Late(s.env.Now) && p.Waits == WaitAgent && s.env.Policy.BootRetry > 0 && p.Revived < mostRevived && n.Intent == nil {
-		return s.revive("it was not heard " + s.env.Policy.BootRetry.String() + " after the machine was switched on")
-	}
-	if p.Late(s.env.Now) {
-		heard := "it was never heard"
-		if at := str(n.DriverInternalInfo[agentHeartbeat]); at != "" && at > p.Since.UTC().Format(agentTime) {
-			heard = "it was last heard at " + at
-		}
-		return s.failFlow("", "Timeout reached while waiting for %s (phase %q) since %s: %s. Look at the machine's console, and whether it reaches this API.",
-			p.Waits, p.Phase, p.Phased.UTC().Format(time.RFC3339), heard)
-	}
-	if s.mine(n.Owner) {
-		return Decision{}, nil
-	}
-	s.wait(p)
-	s.look(p)
-	return s.commit()
-}

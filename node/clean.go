@@ -11,6 +11,9 @@ func (s *step) startProvide(op string, _ SetProvision) error {
 	if n.Maintenance && !s.env.Policy.ProvisionMaintenance {
 		return s.inMaintenance(op)
 	}
+	if err := s.canClean(op); err != nil {
+		return err
+	}
 	if err := s.event("provide", true, ""); err != nil {
 		return err
 	}
@@ -68,4 +71,15 @@ func (s *step) startService(op string, m SetProvision) error {
 		steps = s.withAgent(steps, stepBack)
 	}
 	return s.flow("service", Intent{Verb: VerbService, Steps: steps})
+}
+
+// canClean refuses to make a machine available uncleaned where the operator expects an agent to wipe it: one has run on it before, or
+// default_deploy_interface asks for one. Other nodes without a ramdisk only go through the states, and their history says so.
+func (s *step) canClean(op string) error {
+	n, f := s.n, s.env.Facts
+	expected := n.DriverInternalInfo[agentHeartbeat] != nil || s.env.Policy.Defaults["deploy"] == n.Interfaces["deploy"]
+	if !expected || !s.autoCleans() || !f.Drivers.Of(n, "deploy").Agent || f.RamdiskInvalid == "" {
+		return nil
+	}
+	return refuse(op, n, Invalid, "Node %s cannot be cleaned: %s. Set them, or switch automated_clean off.", n.UUID, f.RamdiskInvalid)
 }

@@ -20,7 +20,11 @@ func (s *step) startDeploy(op string, m SetProvision) error {
 	if m.Configdrive != nil {
 		n.InstanceInfo = With(n.InstanceInfo, "configdrive", m.Configdrive)
 	}
-	if r := cmp.Or(s.env.Facts.RamdiskInvalid, s.env.Facts.ImageInvalid); r != "" && s.env.Facts.Drivers.Of(n, "deploy").Agent {
+	ramdisk := s.env.Facts.RamdiskInvalid
+	if s.markNetboot(); n.netboots() {
+		ramdisk = ""
+	}
+	if r := cmp.Or(ramdisk, s.env.Facts.ImageInvalid); r != "" && s.env.Facts.Drivers.Of(n, "deploy").Agent {
 		return refuse(op, n, Invalid, "Failed to validate deploy or power info for node %s. Error: %s", n.UUID, r)
 	}
 	return s.flow(m.fsmEvent(), Intent{Verb: verb, Steps: s.deploySteps(m.DeploySteps)})
@@ -30,8 +34,11 @@ func (s *step) startTearDown(op string, _ SetProvision) error {
 	if r := s.env.Facts.PowerInvalid; r != "" {
 		return refuse(op, s.n, Internal, "Failed to validate power driver interface for node %s. Error: %s", s.n.UUID, r)
 	}
+	if err := s.canClean(op); err != nil {
+		return err
+	}
 	var steps []StepSpec
-	if s.agentWorks() {
+	if s.agentWorks() || s.n.netboots() {
 		steps = []StepSpec{{Step: stepEnd}}
 	}
 	if err := s.flow("delete", Intent{Verb: VerbTearDown, Steps: steps}); err != nil {
@@ -45,5 +52,6 @@ func (s *step) startTearDown(op string, _ SetProvision) error {
 }
 
 func (s *step) startAdopt(_ string, _ SetProvision) error {
+	s.markNetboot()
 	return s.flow("adopt", Intent{Verb: VerbAdopt})
 }

@@ -18,6 +18,7 @@ import (
 // The stories are told with what the real drivers can do; tests inside the package cannot import them.
 func init() {
 	node.RealDrivers = node.Drivers{"ipmitool": &ipmi.Skills, "fake": &fake.Skills, "noop": &fake.NoopSkills, "direct": &direct.Skills}
+	node.MoreDrivers = node.Drivers{"agent": &direct.AgentSkills, "ramdisk": &direct.RamdiskSkills}
 }
 
 // A driver that no rule has heard of gets all that it says it can do, and nothing else.

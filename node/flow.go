@@ -21,6 +21,9 @@ func (s *step) stepDone(m Done) (Decision, error) {
 	if want := i.switches(); want != "" && waited == "" {
 		s.switched(want, m, failed)
 	}
+	if i.StaysOn && p.power == PowerOff { // the reset that follows ends the agent
+		s.forgetAgent()
+	}
 	switch {
 	case m.Gone && p.runs():
 		return s.revive(failed)
@@ -31,7 +34,7 @@ func (s *step) stepDone(m Done) (Decision, error) {
 		return s.anew(i)
 	case failed != "" && m.Unknown && p.runs() && s.holds():
 		return s.askAbout(i.Steps[0], failed)
-	case failed != "" && p.runs() && i.Tries < s.env.Facts.Drivers.tries(n, i.Steps[0]):
+	case failed != "" && p.runs() && !i.Stop && i.Tries < s.env.Facts.Drivers.tries(n, i.Steps[0]):
 		i.Tries++
 		s.history(n.ProvisionState.flow().history, fmt.Sprintf("step %s.%s has failed and is run again: %s", i.Steps[0].Interface, i.Steps[0].Step, failed), true)
 		return s.proceed()
@@ -59,6 +62,7 @@ func (s *step) stepDone(m Done) (Decision, error) {
 func (s *step) proceed() (Decision, error) {
 	i := s.n.Intent
 	for len(i.Steps) > 0 {
+		s.keepAgent(i)
 		if p, more := i.part(); more {
 			s.showStep(i)
 			if p.waits != "" {
@@ -84,6 +88,7 @@ func (s *step) proceed() (Decision, error) {
 func (s *step) flowEnds() (Decision, error) {
 	n, i := s.n, s.n.Intent
 	n.Intent = nil
+	n.DriverInternalInfo = Without(n.DriverInternalInfo, leftInRamdisk)
 	event := "done"
 	if n.ProvisionState == Cleaning && (i.Manual || n.Retired) {
 		event = "manage"
@@ -111,8 +116,7 @@ func (s *step) switched(want PowerState, m Done, failed string) {
 		n.DriverInternalInfo = With(n.DriverInternalInfo, "last_power_state_change", s.env.Now.UTC().Format("2006-01-02T15:04:05.000000"))
 	}
 	if want == PowerOff {
-		n.Intent.Sought = time.Time{}
-		n.DriverInternalInfo = wipeAgent(n.DriverInternalInfo)
+		s.forgetAgent()
 	}
 	n.PowerState = want
 	s.notice(Notice{Action: "power_set", Status: End, ToPower: want, Node: s.snap()})
@@ -132,4 +136,11 @@ func (s *step) showStep(i *Intent) {
 		}
 	}
 	*operations[i.Verb].flow.shown(s.n) = shown
+}
+
+// forgetAgent drops what was known of the last boot.
+func (s *step) forgetAgent() {
+	n := s.n
+	n.Intent.Sought, n.Intent.Seen = time.Time{}, Sign{}
+	n.DriverInternalInfo = wipeAgent(n.DriverInternalInfo)
 }

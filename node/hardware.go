@@ -50,7 +50,7 @@ func redfishType(name string, own ...string) HardwareType {
 		"power": own, "management": or("noop"),
 		"bios": or("no-bios"), "firmware": {"redfish", "no-firmware"}, "inspect": or("agent", "no-inspect"), "raid": or("no-raid", "agent"), "vendor": or("no-vendor"),
 		"boot":    {"ipxe", "pxe", "http-ipxe", "http", "fake"},
-		"console": {"no-console", "fake"}, "deploy": {"fake", "direct", "autodetect", "ramdisk"}, "network": {"noop", "flat"},
+		"console": {"no-console", "fake"}, "deploy": {"fake", "direct", "autodetect", "ramdisk", "bootc", "custom-agent"}, "network": {"noop", "flat"},
 		"rescue": {"no-rescue", "agent"}, "storage": {"noop", "cinder", "external"},
 	}}
 }

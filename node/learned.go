@@ -34,9 +34,9 @@ func (s *step) learn(l *Learned) error {
 	s.learnBootSettings(l)
 	s.followUp(l.Then)
 	if l.RaidConfig != nil {
-		n.RaidConfig = l.RaidConfig
+		s.learnRAID(l.RaidConfig)
 	}
-	if l.Inspection != nil {
+	if l.Inspection != nil && s.env.Facts.Findings != nil {
 		return s.acceptFindings(n.Intent)
 	}
 	if i := n.Intent; len(i.Steps) > 0 && i.Steps[0].Step == StepPlan {

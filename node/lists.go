@@ -22,13 +22,17 @@ var coreSteps = []StepSpec{
 // one of them priority 0 leaves it out (spec flows.md section 2).
 func (s *step) deploySteps(wanted []StepSpec) []StepSpec {
 	steps := slices.Clone(coreSteps)
-	if !s.agentWorks() {
+	driver := s.env.Facts.Drivers.Of(s.n, "deploy")
+	inBand := s.agentWorks() && !driver.Netboot
+	if !inBand {
 		steps = steps[:1]
+	} else if driver.Install != nil {
+		steps = slices.Replace(steps, 1, 3, driver.Install...)
 	}
 	for _, from := range [][]StepSpec{s.env.Facts.Templates, wanted} {
 		for _, st := range from {
 			at := slices.IndexFunc(steps, func(o StepSpec) bool { return o.Interface == st.Interface && o.Step == st.Step })
-			if at < 0 {
+			if at < 0 || st.OnChildren || steps[at].OnChildren {
 				steps = append(steps, st)
 				continue
 			}
@@ -39,7 +43,7 @@ func (s *step) deploySteps(wanted []StepSpec) []StepSpec {
 		}
 	}
 	steps = inOrder(slices.DeleteFunc(steps, func(st StepSpec) bool { return st.Priority <= 0 }))
-	if !s.agentWorks() {
+	if !inBand {
 		return s.withoutAgentSteps(steps)
 	}
 	boots := slices.IndexFunc(steps, func(st StepSpec) bool { return st.Interface == "deploy" && st.Step == "deploy" })
@@ -51,7 +55,7 @@ func (s *step) withoutAgentSteps(steps []StepSpec) []StepSpec {
 	var skipped []string
 	steps = slices.DeleteFunc(steps, func(st StepSpec) bool {
 		_, known := builtIn[st.Step]
-		if known || st.Interface == "deploy" && st.Step == "deploy" || s.env.Facts.Drivers.Of(s.n, st.Interface).Runs(st) {
+		if known || st.OnChildren || st.Interface == "deploy" && st.Step == "deploy" || s.env.Facts.Drivers.Of(s.n, st.Interface).Runs(st) {
 			return false
 		}
 		skipped = append(skipped, st.Interface+"."+st.Step)

@@ -44,6 +44,9 @@ func (s *step) revive(why string) (Decision, error) {
 	i := s.n.Intent
 	st, waited := i.Steps[0], i.Waits
 	i.Waits, i.Task, i.Sought = "", "", time.Time{}
+	if i.Stop {
+		return s.failFlow("", "%s was aborted, and its agent was lost in step %s.%s: %s.", s.n.ProvisionState.flow().title, st.Interface, st.Step, why)
+	}
 	if i.Revived++; i.Revived > mostRevived {
 		return s.failFlow("", "Failed to %s node %s: its agent was lost %d times: %s.", i.Verb, s.n.UUID, i.Revived, why)
 	}
@@ -61,6 +64,9 @@ func (s *step) revive(why string) (Decision, error) {
 
 // anew asks the agent for its steps again, which are others than they were: cleaning begins from the first one, others go on.
 func (s *step) anew(i *Intent) (Decision, error) {
+	if i.Replanned++; i.Replanned > mostRevived {
+		return s.failFlow("", "Failed to %s node %s: its agent reported other hardware managers %d times. Check the ramdisk.", i.Verb, s.n.UUID, i.Replanned)
+	}
 	i.Task, i.Part = "", 0
 	if s.n.ProvisionState == Cleaning && !i.Manual {
 		i.Steps = append([]StepSpec{{Step: StepPlan}}, i.Steps...)
@@ -76,4 +82,28 @@ func refreshed(steps []StepSpec) []StepSpec {
 		return steps
 	}
 	return append([]StepSpec{{Step: StepPlan, Args: map[string]any{"again": true}}}, steps...)
+}
+
+func (st StepSpec) is(iface, name string) bool { return st.Interface == iface && st.Step == name }
+
+func (st StepSpec) needsAgent() bool { return st.Agent || st.is("deploy", "prepare_instance_boot") }
+
+func (st StepSpec) bootsAgent() bool { return st.is("", stepBoot) || st.is("deploy", "deploy") }
+
+// keepAgent brings the agent back after a power step, or an operator during a hold, has ended it. A reboot or power_on between in-band
+// steps boots the ramdisk directly: the system on the disk must not run in the middle of a cleaning.
+func (s *step) keepAgent(i *Intent) {
+	if !i.Agent || i.Part > 0 {
+		return
+	}
+	st, heard := i.Steps[0], str(s.n.DriverInternalInfo[agentURL]) != ""
+	next := slices.IndexFunc(i.Steps, func(st StepSpec) bool { return st.needsAgent() || st.bootsAgent() })
+	switch {
+	case next < 0 || i.Steps[next].bootsAgent() || st.OnChildren:
+	case next == 0 && !heard:
+		i.Steps = append([]StepSpec{{Step: stepBoot}}, refreshed(i.Steps)...)
+	case next > 0 && (st.Step == "reboot" || st.Step == "power_on" && !heard):
+		i.Steps = slices.Clone(i.Steps)
+		i.Steps[0].Reboot = true
+	}
 }

@@ -86,6 +86,8 @@ type Node struct {
 	Fenced      uint64   // S11: epoch of the claim over another owner's operation whose permits may still be good; 0 = none may
 	Quarantined string   // S13: why Step must not run on this node any more; "" = healthy
 
+	AgentStart time.Duration // from fetching the ramdisk to the lookup, at the last boot; 0 = unknown
+
 	// Rev is the log position that last wrote this record; filled by the store on reading, 0 = not stored yet.
 	Rev Rev
 	// Created is the log position of the record's creation: Ironic's id order. Filled by the store.
@@ -142,6 +144,10 @@ type Intent struct {
 	Revived int           // how often a lost agent was booted again
 
 	Inventoried bool // inspection: the agent's inventory is stored
+	Netboot     bool // the instance boots from the network, not from the disk
+	Replanned   int  // how often the agent has refused a step because its hardware managers changed
+	StaysOn     bool // disable_power_off: the steps reset the machine instead of switching it off and on
+	Seen        Sign `json:",omitzero"` // of this boot
 
 	Released *Released // VerbRelease: the operation that is ended
 }
@@ -155,6 +161,9 @@ type StepSpec struct {
 	Agent     bool // the agent on the machine does it
 	Reboot    bool // it is over once the machine has booted the agent again
 	Kept      bool // it must not be aborted
+
+	OnChildren bool     `json:",omitzero"` // it runs on the node's children instead
+	Children   []string `json:",omitzero"` // OnChildren: UUIDs that limit it; none = all
 }
 
 // Reservation is the wire's reservation: the name of the conductor whose operation is under way, "" = none (S8).

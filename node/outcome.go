@@ -83,6 +83,7 @@ func (s *step) tornDown(m Done) (Decision, error) {
 		return s.failFlow(Unsupported, "Failed to clean node %s: it is in maintenance mode, wanted none (allow_provisioning_in_maintenance is false).", n.UUID)
 	}
 	n.Intent.Steps, n.Intent.Part = s.autoSteps(), 0
+	n.Intent.Agent, n.Intent.Netboot = s.agentWorks(), false
 	s.showStep(n.Intent)
 	s.next(s.nextStep(n.Intent))
 	return s.commit()
@@ -121,7 +122,7 @@ func (s *step) flowDone(m Done) (Decision, error) {
 func (s *step) clearInstance() {
 	n := s.n
 	n.InstanceInfo, n.InstanceUUID, n.InstanceName, n.AllocationUUID = map[string]any{}, "", "", ""
-	n.DriverInternalInfo = Without(n.DriverInternalInfo, "instance", "root_uuid_or_disk_id", "deploy_boot_mode", "is_whole_disk_image")
+	n.DriverInternalInfo = Without(n.DriverInternalInfo, "instance", "root_uuid_or_disk_id", "deploy_boot_mode", "is_whole_disk_image", ramdiskInstance, leftInRamdisk)
 }
 
 // failFlow ends work on a provision state by event fail (spec flows.md section 1, Failure results). A clean or service

@@ -77,12 +77,22 @@ var agentSteps = map[string][]part{
 	"deploy.prepare_instance_boot":    {{name: "boot loader"}, {name: "boot from the disk", boot: "disk", persist: true}},
 	"deploy.tear_down_agent":          {{name: "tell the agent"}, {name: "power off", power: PowerOff, grace: agentGrace}},
 	"deploy.switch_to_tenant_network": {},
+	"deploy.set_boot_to_disk":         {{name: "boot from the disk", boot: "disk", persist: true}},
 	"deploy.boot_instance":            {{name: "power on", power: PowerOn}},
 }
 
 // parts are those of a step.
 func (i *Intent) parts(st StepSpec) []part {
+	if st.OnChildren {
+		return run
+	}
+	if i.Netboot && (st.Step == stepBack || st.is("deploy", "deploy")) {
+		return bootFromNetwork
+	}
 	if p, ok := builtIn[st.Step]; ok && !st.Agent {
+		if st.Reboot { // see keepAgent
+			return bootAgent
+		}
 		return p
 	}
 	if i.Agent && !st.Agent {
@@ -124,6 +134,9 @@ func (i *Intent) switches() PowerState {
 		return ""
 	}
 	p, _ := i.part()
+	if i.StaysOn && p.power == PowerOff {
+		return ""
+	}
 	return p.power
 }
 
@@ -167,6 +180,10 @@ func (s *step) nextStep(i *Intent) Effect {
 		e.Kind = None
 	case p.step != "":
 		e.Kind, e.Step = RunStep, StepSpec{Step: p.step}
+	case i.StaysOn && p.power == PowerOff:
+		e.Kind = None
+	case i.StaysOn && p.power == PowerOn && s.n.PowerState == PowerOn && (st.Step != "power_on" || st.Reboot):
+		e.Kind, e.Act, e.Class, e.Timeout = DrivePower, Rebooting, Once, s.env.Policy.ChangeTimeout
 	case p.power != "":
 		e.Kind, e.Act, e.Want, e.Read, e.Grace = DrivePower, p.power, p.power, true, p.grace
 		e.Timeout = s.env.Policy.ChangeTimeout

@@ -22,6 +22,7 @@ func (s *step) plan(i *Intent, offered []StepSpec) error {
 		}
 		at := find(st)
 		switch {
+		case st.OnChildren:
 		case at >= 0 && !s.ours(st):
 			o := offered[at]
 			rest[k].Agent, rest[k].Reboot, rest[k].Kept = true, o.Reboot, o.Kept || st.Kept
@@ -42,6 +43,17 @@ func (s *step) plan(i *Intent, offered []StepSpec) error {
 		}
 	}
 	i.Steps = append(slices.Clone(done), inOrder(append(more, rest...))...)
+	return afterTheAgent(i.Steps)
+}
+
+// afterTheAgent refuses an in-band deploy step whose priority puts it behind the end of the agent, before any disk is written.
+func afterTheAgent(steps []StepSpec) error {
+	end := slices.IndexFunc(steps, func(st StepSpec) bool { return st.is("deploy", "tear_down_agent") })
+	for k, st := range steps {
+		if end >= 0 && k > end && st.Agent {
+			return fmt.Errorf("in-band step %s.%s has priority %d: wanted more than %d, at which the agent is shut down", st.Interface, st.Step, st.Priority, steps[end].Priority)
+		}
+	}
 	return nil
 }
 

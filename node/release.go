@@ -92,10 +92,10 @@ func (s *step) endedBy(kind, text string) (Decision, error) {
 		s.d.History[len(s.d.History)-1].EventType = kind
 		return s.commit()
 	}
+	if want := i.switches(); want != "" {
+		s.switched(want, Done{}, text)
+	}
 	if fsm[n.ProvisionState].Stuck && i.movesState() {
-		if want := i.switches(); want != "" {
-			s.switched(want, Done{}, text)
-		}
 		return s.failFlow("", "%s", text)
 	}
 	n.Intent = nil

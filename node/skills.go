@@ -33,6 +33,9 @@ type Skills struct {
 	SoftReset bool             // power: a soft reboot is one command
 	OutOfBand bool             // its steps run on the BMC, even if an agent offers steps of the same names
 	Passthru  []PassthruMethod // vendor: methods that the driver defines
+
+	Install []StepSpec // deploy with Agent: the steps between booting the agent and ending it; nil = write an image
+	Netboot bool       // deploy with Agent: the instance is a ramdisk, and the agent only cleans
 }
 
 // StepRow is a step that a driver runs.
@@ -56,6 +59,9 @@ func (k Skills) row(st StepSpec) *StepRow {
 
 // class says what becomes of a step whose conductor is lost in the middle. An agent remembers what it was told: it is asked.
 func (d Drivers) class(n *Node, st StepSpec) Class {
+	if st.OnChildren {
+		return childrenClass(st)
+	}
 	if st.Agent || st.Interface == "" {
 		return Probe
 	}
@@ -81,6 +87,9 @@ func (d Drivers) tries(n *Node, st StepSpec) int {
 
 // step is the row of a step in the driver that runs it, nil = it has none.
 func (d Drivers) step(n *Node, st StepSpec) *StepRow {
+	if st.OnChildren {
+		return &StepRow{Class: childrenClass(st)}
+	}
 	by := st.Interface
 	if st.Agent {
 		by = "deploy"

@@ -100,6 +100,10 @@ func (s *step) mine(o Owner) bool {
 func (s *step) begin(i Intent) *Effect {
 	op := operations[i.Verb]
 	i.Phase, i.Agent = cmp.Or(i.Phase, op.phase), i.Agent || op.flow != nil && s.usesAgent(op.flow)
+	if i.Netboot = len(i.Steps) > 0 && s.n.netboots(); i.Netboot {
+		i.Agent = true // the conductor switches the machine, also without a deploy ramdisk
+	}
+	i.StaysOn = s.n.DisablePowerOff
 	s.open(i, op.effect(s, &i))
 	return &s.d.Effects[len(s.d.Effects)-1]
 }
@@ -130,7 +134,7 @@ func (s *step) next(e Effect) {
 func (s *step) want(e Effect) {
 	i := s.n.Intent
 	if e.Kind == DrivePower && !i.IsPowerAction() && !e.Again {
-		s.notice(Notice{Action: "power_set", Status: Start, ToPower: e.Act, Node: s.snap()})
+		s.notice(Notice{Action: "power_set", Status: Start, ToPower: e.Act.Final(), Node: s.snap()})
 	}
 	e.Op, e.Count = i.ID, i.Count
 	s.d.Effects = append(s.d.Effects, e)

@@ -5,6 +5,7 @@ package node
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -29,17 +30,27 @@ import (
 //	quarantine          the rules failed so
 //	states NAME [minor=N]  the message in each of the 30 provision states, each time on a fresh copy
 //	show FIELD...       fields of the node
+//	later DURATION      time passes
+//	boot                like run, then the agent looks up and sends a heartbeat; only the last answer is shown
+//	drivers             adds the drivers of MoreDrivers
 func TestStories(t *testing.T) {
 	datadriven.Walk(t, "testdata/stories", func(t *testing.T, path string) {
 		s := newStory()
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
-			return s.command(t, d)
+			out := s.command(t, d)
+			if d.HasArg("quiet") && !strings.HasPrefix(out, "refused") { // a command that only sets the scene
+				return string(s.n.ProvisionState)
+			}
+			return out
 		})
 	})
 }
 
 // RealDrivers are the skills of the drivers that there are: see drivers_test.go.
 var RealDrivers Drivers
+
+// MoreDrivers are left out unless a story asks for them, so that others can show an interface without a driver.
+var MoreDrivers Drivers
 
 // story is one file under way.
 type story struct {
@@ -131,6 +142,17 @@ func (s *story) command(t *testing.T, d *datadriven.TestData) string {
 		return s.step(m, dry)
 	case "run":
 		return s.run()
+	case "later":
+		s.env.Now = s.env.Now.Add(time.Duration(value(d.CmdArgs[0].Key).(int64)))
+		return "ok"
+	case "boot":
+		s.run()
+		s.step(Lookup{Token: "t"}, false)
+		return s.step(Heartbeat{Callback: "https://192.0.2.10:9999", Token: "t"}, false)
+	case "drivers":
+		s.env.Facts.Drivers = maps.Clone(RealDrivers)
+		maps.Copy(s.env.Facts.Drivers, MoreDrivers)
+		return "ok"
 	case "crash":
 		s.effects = nil
 		s.env.Self.Incarnation++

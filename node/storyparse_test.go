@@ -72,7 +72,7 @@ func message(t *testing.T, name string, f map[string]any) Msg {
 		&CreateNode{Node: &Node{}}, &DeleteNode{}, &SetMaintenance{}, &SetPower{}, &SetProvision{}, &SetBootDevice{}, &InjectNMI{},
 		&SetConsole{}, &SetTraits{}, &Release{}, &Activated{}, &RenewPermit{}, &GetBootDevice{},
 		&AttachMedia{}, &DetachMedia{}, &SetIndicator{}, &SetBootMode{}, &SetSecureBoot{},
-		&CallVendor{}, &Identify{}, &Lookup{}, &Heartbeat{},
+		&CallVendor{}, &Identify{}, &Lookup{}, &Heartbeat{}, &ContinueInspection{}, &BootProgress{}, &RunChildStep{},
 	} {
 		if m.MsgName() != name {
 			continue
@@ -89,44 +89,7 @@ func message(t *testing.T, name string, f map[string]any) Msg {
 }
 
 // deref gives the message itself: Step switches over values.
-func deref(m Msg) Msg {
-	switch m := m.(type) {
-	case *DeleteNode:
-		return *m
-	case *Lookup:
-		return *m
-	case *Heartbeat:
-		return *m
-	case *SetMaintenance:
-		return *m
-	case *SetPower:
-		return *m
-	case *SetProvision:
-		return *m
-	case *SetBootDevice:
-		return *m
-	case *InjectNMI:
-		return *m
-	case *CallVendor:
-		return *m
-	case *Identify:
-		return *m
-	case *SetConsole:
-		return *m
-	case *SetTraits:
-		return *m
-	case *Release:
-		return *m
-	case *Activated:
-		return *m
-	case *RenewPermit:
-		return *m
-	case *GetBootDevice:
-		return *m
-	default:
-		return reflect.ValueOf(m).Elem().Interface().(Msg)
-	}
-}
+func deref(m Msg) Msg { return reflect.ValueOf(m).Elem().Interface().(Msg) }
 
 // fields reads "Name: value" lines; a value is JSON if it can be read so, else a text.
 func fields(t *testing.T, input string) map[string]any {

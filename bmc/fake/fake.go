@@ -174,6 +174,8 @@ func (f *driver) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResult, e
 		learned.BIOS, err = bios(s)
 	case "firmware":
 		learned.Firmware, err = firmware(s)
+	case "inspect":
+		learned.Inspection = inspection(c.Node)
 	case "raid":
 		learned.RaidConfig, err = raid(c.Node, s)
 	}

@@ -44,16 +44,20 @@ func Script(kernel, ramdisk string, p Params) (string, error) {
 			return "", fmt.Errorf("boot: the URL %q cannot be in a script", u)
 		}
 	}
+	forAgent := " selinux=0 troubleshoot=0"
+	if p.Instance {
+		forAgent = ""
+	}
 	return fmt.Sprintf(`#!ipxe
 :go
 imgfree
-kernel %s %s BOOTIF=${mac} initrd=ramdisk selinux=0 troubleshoot=0 text || goto again
+kernel %s %s BOOTIF=${mac} initrd=ramdisk%s text || goto again
 initrd --name ramdisk %s || goto again
 boot
 :again
 sleep 5
 goto go
-`, kernel, strings.Join(words, " "), ramdisk), nil
+`, kernel, strings.Join(words, " "), forAgent, ramdisk), nil
 }
 
 // later sends a machine back to a URL after some seconds, and says why on its screen.

@@ -17,6 +17,7 @@ type Params struct {
 	Request    string // id of the request that began it, for the agent's log
 	Debug      bool
 	LLDP       bool   // collect what switches say
+	Instance   bool   // the ramdisk is a user's system, not an agent
 	Media      string // publisher id of the CD that this is for, "" = booted from the network
 	Append     string // kernel_append_params: words of the site's own
 }

@@ -45,13 +45,14 @@ func (s *Server) Ramdisk(ctx context.Context, mac, from string) (boot.Ramdisk, e
 	}
 	agent := n.BootsAgent()
 	s.Logger.Info("a machine has asked what to boot", "node", n.UUID, "mac", mac, "from", from, "agent", agent)
-	if !agent {
+	s.noteProgress(n, node.BootScript, from)
+	if !agent && !n.BootsInstance() {
 		return boot.Ramdisk{}, nil
 	}
 	return boot.Ramdisk{Node: n.UUID, Params: s.params(n, n.Inspects())}, nil
 }
 
-// Open returns the kernel or ramdisk of a node that boots an agent.
+// Open returns the kernel or ramdisk of a node that boots an agent or a ramdisk instance.
 func (s *Server) Open(_ context.Context, uuid string, part boot.Part, from string) (boot.File, error) {
 	store, err := s.Store()
 	if err != nil {
@@ -60,13 +61,16 @@ func (s *Server) Open(_ context.Context, uuid string, part boot.Part, from strin
 	n, ok := store.Node(uuid)
 	if uuid == unknownMachine {
 		n = s.standIn()
-	} else if !ok || !n.BootsAgent() {
+	} else if !ok || !n.BootsAgent() && !n.BootsInstance() {
 		n = nil
 	}
 	if n == nil {
 		return boot.File{}, boot.ErrUnknown
 	}
 	s.Logger.Info("a machine fetches what it boots", "node", n.UUID, "part", string(part), "from", from)
+	if part == boot.Initrd && uuid != unknownMachine {
+		s.noteProgress(n, node.BootRamdisk, from)
+	}
 	source, ramdisk := s.BootFiles(n)
 	if part == boot.Initrd {
 		source = ramdisk

@@ -37,6 +37,10 @@ func (s *Server) standIn() (found *node.Node) {
 
 // params is the kernel's command line, whether the machine boots from the network or from a CD.
 func (s *Server) params(n *node.Node, inspects bool) boot.Params {
+	if n.BootsInstance() {
+		words := cmp.Or(text(n.InstanceInfo, "kernel_append_params"), text(n.DriverInfo, "kernel_append_params"), s.Append)
+		return boot.Params{Instance: true, Append: "root=/dev/ram0 " + words + " " + text(n.InstanceInfo, "ramdisk_kernel_arguments")}
+	}
 	p := boot.Params{API: s.API, Append: cmp.Or(text(n.DriverInfo, "kernel_append_params"), s.Append)}
 	if inspects {
 		var urls []string

@@ -16,6 +16,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"ferrite/deploy/boot"
@@ -50,6 +51,10 @@ type Server struct {
 	BootFiles func(*node.Node) (kernel, ramdisk string)
 	// DiskImage returns the image that a node is being deployed from, if the cache serves it.
 	DiskImage func(*node.Node) (image.Source, bool)
+	// Do hands a message to a node's owner; nil = boot progress is not recorded.
+	Do func(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error)
+
+	progress sync.Map // progressKey of the reports that are pending
 }
 
 const (

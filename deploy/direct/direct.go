@@ -98,6 +98,9 @@ func (r *runner) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResult, e
 		return bmc.StepResult{}, &node.Error{Op: "RunStep", Node: c.Node.UUID, Kind: node.Unsupported, Text: fmt.Sprintf("node does not support this step: %s.%s", c.Step.Interface, c.Step.Step)}
 	}
 	a, err := r.at(c.Node)
+	if err != nil && c.Step.Step == "tear_down_agent" { // a power step has ended it already
+		return bmc.StepResult{}, nil
+	}
 	if err != nil {
 		return bmc.StepResult{}, err
 	}
@@ -168,10 +171,11 @@ func (r *runner) offer(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc
 
 // powerOff has the agent end the ramdisk in good order. One that does not answer any more may be on its way already: the machine's power tells.
 func (r *runner) powerOff(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc.StepResult, error) {
-	if err := permitted(ctx, c.Permit); err != nil {
-		return bmc.StepResult{}, err
+	name := "standby.power_off"
+	if c.Node.Intent.StaysOn { // the BMC resets the machine next
+		name = "standby.sync"
 	}
-	_, err := tell(ctx, a, "standby.power_off", map[string]any{})
+	_, err := command(ctx, a, c, name, map[string]any{})
 	if agent.Is(err, agent.Gone) {
 		err = nil
 	}

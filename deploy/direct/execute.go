@@ -36,13 +36,13 @@ func (r *runner) execute(ctx context.Context, a *agent.Agent, c bmc.StepCall) (b
 			return bmc.StepResult{}, err
 		}
 	}
+	if err := checkRAID(c); err != nil {
+		return bmc.StepResult{}, err
+	}
 	params := r.params(c.Node)
 	params["step"] = map[string]any{"interface": c.Step.Interface, "step": c.Step.Step, "args": object(args), "run": c.Run}
 	params[flow+"_version"] = c.Node.DriverInternalInfo[managers]
-	if err := permitted(ctx, c.Permit); err != nil {
-		return bmc.StepResult{}, err
-	}
-	said, err := tell(ctx, a, flow+".execute_"+flow+"_step", params)
+	said, err := command(ctx, a, c, flow+".execute_"+flow+"_step", params)
 	var e *agent.Error
 	if errors.As(err, &e) && e.Sent && (e.Kind == agent.Gone || e.Kind == agent.Broken) { // it may run: the agent knows
 		if res, known, err := r.begun(ctx, a, c); known {
@@ -52,7 +52,7 @@ func (r *runner) execute(ctx context.Context, a *agent.Agent, c bmc.StepCall) (b
 	if err != nil {
 		return bmc.StepResult{}, gone(err, err)
 	}
-	return outcome(said)
+	return explained(ctx, a, c.Node, said)
 }
 
 // Pauses of tell: an agent does one thing at a time, quick ones too.
@@ -63,7 +63,22 @@ const (
 
 // tell gives a command to an agent that may be busy, or away for a moment. What it may have got is not sent again.
 func tell(ctx context.Context, a *agent.Agent, name string, params map[string]any) (agent.Command, error) {
-	for end := time.Now().Add(busyMost); ; {
+	return tellUntil(ctx, a, nil, time.Now().Add(busyMost), name, params)
+}
+
+// command is tell for what changes the machine: every try needs the permit (S10). A renewed permit starts the step again, so the
+// time limit counts from the phase.
+func command(ctx context.Context, a *agent.Agent, c bmc.StepCall, name string, params map[string]any) (agent.Command, error) {
+	return tellUntil(ctx, a, c.Permit, c.Node.Intent.Phased.Add(busyMost), name, params)
+}
+
+func tellUntil(ctx context.Context, a *agent.Agent, p bmc.Permit, end time.Time, name string, params map[string]any) (agent.Command, error) {
+	for {
+		if p != nil {
+			if err := permitted(ctx, p); err != nil {
+				return agent.Command{}, err
+			}
+		}
 		said, err := a.Tell(ctx, name, params)
 		var e *agent.Error
 		if !errors.As(err, &e) || e.Kind != agent.Busy && (e.Kind != agent.Gone || e.Sent) || time.Now().After(end) {
@@ -106,7 +121,7 @@ func (r *runner) begun(ctx context.Context, a *agent.Agent, c bmc.StepCall) (res
 		if last.Status == agent.Succeeded && last.Step.Run != c.Run { // the step before
 			return res, false, nil
 		}
-		res, err = outcome(last)
+		res, err = explained(ctx, a, c.Node, last)
 		return res, true, err
 	}
 	if len(said.Commands) == 0 { // it has forgotten even that it was asked for its steps
@@ -123,6 +138,10 @@ func outcome(c agent.Command) (bmc.StepResult, error) {
 		return bmc.StepResult{Task: c.ID}, nil
 	}
 	err := c.Err()
+	if err == nil {
+		learned, err := raidResult(c)
+		return bmc.StepResult{Learned: learned}, err
+	}
 	if agent.Is(err, agent.Mismatch) {
 		err = fmt.Errorf("%w: %w", bmc.ErrAnew, err)
 	}
@@ -146,7 +165,7 @@ func (r *runner) FollowStep(ctx context.Context, n *node.Node, step node.StepSpe
 		defer cancel()
 		if c, err := a.Wait(soon, task); err == nil {
 			r.waited.Delete(task)
-			return outcome(c)
+			return explained(ctx, a, n, c)
 		}
 	}
 	said, err := a.Commands(ctx)
@@ -161,7 +180,7 @@ func (r *runner) FollowStep(ctx context.Context, n *node.Node, step node.StepSpe
 			if c.Ended() {
 				r.waited.Delete(task)
 			}
-			return outcome(c)
+			return explained(ctx, a, n, c)
 		}
 	}
 	r.waited.Delete(task)

@@ -20,6 +20,9 @@ type FileServer interface {
 
 // BootFiles returns the URLs of the kernel and the ramdisk that a node boots.
 func (c Config) BootFiles(n *node.Node) (kernel, ramdisk string) {
+	if n.BootsInstance() {
+		return str(n.InstanceInfo, "kernel"), str(n.InstanceInfo, "ramdisk")
+	}
 	return c.AgentFiles(n, n.Rescues())
 }
 

@@ -158,10 +158,7 @@ func (r *runner) bootLoader(ctx context.Context, a *agent.Agent, c bmc.StepCall)
 	if err := json.Unmarshal(said.Result, &ids); err != nil {
 		return bmc.StepResult{}, fmt.Errorf("the agent says nothing of the partitions: %w", err)
 	}
-	if err := permitted(ctx, c.Permit); err != nil {
-		return bmc.StepResult{}, err
-	}
-	said, err = tell(ctx, a, "image.install_bootloader", map[string]any{
+	said, err = command(ctx, a, c, "image.install_bootloader", map[string]any{
 		"root_uuid": ids["root uuid"], "efi_system_part_uuid": ids["efi system partition uuid"], "prep_boot_part_uuid": ids["PReP Boot partition uuid"],
 		"target_boot_mode": mode,
 	})

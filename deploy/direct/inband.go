@@ -18,11 +18,6 @@ import (
 // AgentSkills is what the interfaces named "agent" can do. RAID steps are the agent's own and run through the deploy interface.
 var AgentSkills = node.Skills{Kinds: []string{"inspect", "raid", "rescue"}, Agent: true, Steps: []node.StepRow{{Interface: "rescue", Step: "rescue"}}}
 
-// Agent makes the driver of the inspect, rescue and RAID interfaces named "agent". It shares the connections of d, a driver from New.
-func Agent(d *bmc.Driver) *bmc.Driver {
-	return &bmc.Driver{Name: "agent", Skills: &AgentSkills, Steps: inBand{d.Steps.(*runner)}}
-}
-
 // inBand inspects and rescues. Inspection needs no command: the agent sends its inventory unasked.
 type inBand struct{ r *runner }
 
@@ -78,10 +73,7 @@ func (b inBand) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResult, er
 	if err != nil {
 		return bmc.StepResult{}, fmt.Errorf("hashing the rescue password: %w", err)
 	}
-	if err := permitted(ctx, c.Permit); err != nil {
-		return bmc.StepResult{}, err
-	}
-	said, err := tell(ctx, a, "rescue.finalize_rescue", map[string]any{"rescue_password": hash, "hashed": true})
+	said, err := command(ctx, a, c, "rescue.finalize_rescue", map[string]any{"rescue_password": hash, "hashed": true})
 	if err == nil && !said.Ended() {
 		said, err = a.Wait(ctx, said.ID)
 	}

@@ -18,7 +18,7 @@ var stepInterfaces = []string{"bios", "deploy", "firmware", "management", "power
 var stepKeys = map[string]string{
 	"interface": "one of " + strings.Join(stepInterfaces, ", "), "step": "the name of a step", "args": "an object",
 	"priority": "a whole number of 0 or more", "order": "a whole number of 0 or more",
-	"execute_on_child_nodes": "false (steps on child nodes are not built in Ferrite yet)", "limit_child_node_execution": "a list",
+	"execute_on_child_nodes": "true or false", "limit_child_node_execution": "a list of node UUIDs",
 }
 
 // whole reads a number that counts, digits in quotes too, as Ironic does.
@@ -82,9 +82,9 @@ func parseStep(m map[string]any, by rank) (s node.StepSpec, err error) {
 				s.Priority = n
 			}
 		case "execute_on_child_nodes":
-			ok = v == false // steps on child nodes are not built
+			s.OnChildren, ok = v.(bool)
 		case "limit_child_node_execution":
-			_, ok = v.([]any)
+			s.Children, ok = childList(v, m["execute_on_child_nodes"] == true)
 		default:
 			return s, fmt.Errorf("Additional properties are not allowed ('%s' was unexpected)", k)
 		}
@@ -121,6 +121,9 @@ func stepList[T any](name string, by rank, p func(*T) *[]node.StepSpec) Field[T]
 				b = AppendString(append(b, `{"interface":`...), s.Interface)
 				b = AppendString(append(b, `,"step":`...), s.Step)
 				b = appendObject(append(b, `,"args":`...), s.Args, false)
+				if s.OnChildren {
+					b = AppendStrings(append(b, `,"execute_on_child_nodes":true,"limit_child_node_execution":`...), s.Children)
+				}
 				b = append(strconv.AppendInt(append(append(append(b, `,"`...), by...), `":`...), int64(s.Priority), 10), '}')
 			}
 			return append(b, ']')
@@ -128,7 +131,15 @@ func stepList[T any](name string, by rank, p func(*T) *[]node.StepSpec) Field[T]
 		Inner: func(x *T) any {
 			list := make([]any, len(*p(x)))
 			for i, s := range *p(x) {
-				list[i] = map[string]any{"interface": s.Interface, "step": s.Step, "args": s.Args, string(by): float64(s.Priority)}
+				step := map[string]any{"interface": s.Interface, "step": s.Step, "args": s.Args, string(by): float64(s.Priority)}
+				if s.OnChildren {
+					children := []any{}
+					for _, id := range s.Children {
+						children = append(children, id)
+					}
+					step["execute_on_child_nodes"], step["limit_child_node_execution"] = true, children
+				}
+				list[i] = step
 			}
 			return list
 		},
@@ -143,4 +154,17 @@ func stepList[T any](name string, by rank, p func(*T) *[]node.StepSpec) Field[T]
 			return err
 		},
 	}
+}
+
+// childList reads limit_child_node_execution, which has no meaning unless the step runs on children.
+func childList(v any, used bool) (ids []string, ok bool) {
+	list, ok := v.([]any)
+	if !used {
+		return nil, ok
+	}
+	for _, item := range list {
+		id, _ := item.(string)
+		ids, ok = append(ids, strings.ToLower(id)), ok && IsUUID(id)
+	}
+	return ids, ok
 }

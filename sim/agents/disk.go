@@ -68,3 +68,13 @@ func injectFiles(p *process, f fields) (any, *failure) {
 	})
 	return nil, nil
 }
+
+// installContainer records a bootable container without asking its registry. The real step has three parameters and no defaults.
+func installContainer(p *process, f fields) (any, *failure) {
+	var source string
+	if json.Unmarshal(f["image_source"], &source) != nil || f["configdrive"] == nil || f["oci_pull_secret"] == nil {
+		return nil, stepFailure("deploy", "wanted image_source, configdrive and oci_pull_secret")
+	}
+	p.writes(func(d *Disk) { *d = Disk{Image: source, Type: "bootc", Bootloader: true, RAID: d.RAID} })
+	return nil, nil
+}

@@ -123,6 +123,8 @@ func (m *machine) boot(life int, device string, try int) {
 		m.fromDisk(life, "given up: "+err.Error())
 	case r == nil:
 		m.fromDisk(life, "the boot server has nothing for "+m.mac())
+	case r.params["root"] == "/dev/ram0" && r.params["ipa-api-url"] == "":
+		m.moves(life, System, "runs from a ramdisk")
 	default:
 		m.run(life, r.params, "")
 	}
@@ -183,7 +185,7 @@ func (m *machine) load() (*ramdisk, error) {
 			return nil, fmt.Errorf("loading the %s: %w", name, err)
 		}
 	}
-	if r.params["ipa-api-url"] == "" && f.cfg.APIURL != "" {
+	if r.params["ipa-api-url"] == "" && r.params["root"] == "" && f.cfg.APIURL != "" {
 		r.params["ipa-api-url"] = f.cfg.APIURL
 	}
 	return r, nil

@@ -38,6 +38,7 @@ var steps = []step{
 	{iface: "deploy", name: "burnin_disk", kinds: "cs", abortable: true, do: nothing},
 	{iface: "deploy", name: "burnin_memory", kinds: "cs", abortable: true, do: nothing},
 	{iface: "deploy", name: "write_image", kinds: "d", do: writeImageStep},
+	{iface: "deploy", name: "execute_bootc_install", kinds: "d", do: installContainer},
 	{iface: "deploy", name: "inject_files", kinds: "ds", do: injectFiles, args: map[string]argument{
 		"files": {"Files to inject.", true}, "verify_ca": {"Whether to verify TLS certificates.", false},
 	}},

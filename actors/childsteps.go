@@ -1,0 +1,67 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package actors
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/asynkron/protoactor-go/actor"
+
+	"ferrite/bmc"
+	"ferrite/node"
+)
+
+// childStepLimit is how long a parent waits for one child's step.
+const childStepLimit = 10 * time.Minute
+
+// runOnChildren runs a step on each child in turn, through the child's owner, and stops at the first failure.
+func (f *Fleet) runOnChildren(self *actor.PID, n *node.Node, st node.StepSpec) (node.Done, bool) {
+	children := f.childrenOf(n.UUID)
+	if len(st.Children) > 0 { // a runbook may list the children of many parents
+		children = slices.DeleteFunc(children, func(id string) bool { return !slices.Contains(st.Children, id) })
+	}
+	if st.Step == "power_on" || st.Step == "reboot" {
+		for _, id := range children { // such a child would wait for the parent's lock
+			if c, ok := f.cfg.Store.Node(id); ok && fed(c) && n.PowerState != node.PowerOn {
+				return node.Done{Err: "child node " + id + " has its power from this node, which is off: put a power_on step first", Cause: node.Unsupported}, true
+			}
+		}
+	}
+	for _, id := range children {
+		done, finished := f.mutate(self, n, opStep, func(p bmc.Permit) error { return f.runOnChild(p, n, id, st) })
+		if !finished || done.Err != "" {
+			done.Unknown = done.Cause == node.Unavailable // the child's owner was lost, perhaps after it had begun
+			return done, finished
+		}
+	}
+	return node.Done{}, true
+}
+
+func (f *Fleet) runOnChild(p bmc.Permit, parent *node.Node, child string, st node.StepSpec) error {
+	ctx, cancel := context.WithTimeout(f.ctx, childStepLimit)
+	defer cancel()
+	if err := p.OK(ctx); err != nil { // S10: a former owner of the parent must not start anything
+		return err
+	}
+	if !p.Live() {
+		return bmc.ErrPermit
+	}
+	do := f.cfg.Do
+	if do == nil {
+		do = f.Do
+	}
+	meta := node.Meta{By: parent.Intent.By, RequestID: parent.Intent.Request, Rank: node.RankCommand}
+	if _, err := do(ctx, child, meta, node.RunChildStep{Parent: parent.UUID, Step: st}); err != nil {
+		return fmt.Errorf("child node %s: %w", child, err)
+	}
+	return nil
+}
+
+// waitsForChildren reports whether a node's operation only waits for steps on its children, and so leaves its own power alone.
+func waitsForChildren(n *node.Node) bool {
+	return n.Intent != nil && len(n.Intent.Steps) > 0 && n.Intent.Steps[0].OnChildren
+}

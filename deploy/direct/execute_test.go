@@ -1,0 +1,41 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package direct
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"net/http/httptest"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"ferrite/bmc"
+	"ferrite/deploy/agent"
+	"ferrite/node"
+)
+
+// onePermit is good for a single command.
+type onePermit struct{ asked int }
+
+func (p *onePermit) OK(context.Context) error { p.asked++; return nil }
+func (p *onePermit) Live() bool               { return p.asked <= 1 }
+
+func TestABusyAgentIsNotCommandedAfterThePermit(t *testing.T) {
+	var posts atomic.Int32
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodPost {
+			posts.Add(1)
+		}
+		http.Error(w, `{"faultcode":"Client","faultstring":"Agent is busy"}`, http.StatusConflict)
+	}))
+	defer s.Close()
+	n := &node.Node{ProvisionState: node.Cleaning, Intent: &node.Intent{Phased: time.Now()}, DriverInternalInfo: map[string]any{"agent_url": s.URL}}
+	r := &runner{cfg: Config{MACs: func(string) []string { return nil }}, agents: agent.New(agent.Defaults())}
+	_, err := r.RunStep(t.Context(), bmc.StepCall{Node: n, Permit: &onePermit{}, Step: node.StepSpec{Interface: "deploy", Step: "erase_devices", Agent: true}})
+	if !errors.Is(err, bmc.ErrPermit) || posts.Load() != 1 {
+		t.Errorf("%d commands, error %v; wanted one, and the end of the permit", posts.Load(), err)
+	}
+}

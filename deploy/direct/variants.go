@@ -1,0 +1,124 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package direct
+
+import (
+	"cmp"
+	"context"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"net/url"
+	"slices"
+
+	"ferrite/bmc"
+	"ferrite/deploy/configdrive"
+	"ferrite/node"
+)
+
+const bootcStep = "execute_bootc_install"
+
+// The other deploy interfaces clean and service as "direct" does, and install differently.
+var (
+	// RamdiskSkills: the instance is a kernel and a ramdisk, and no disk is written.
+	RamdiskSkills = node.Skills{Kinds: Skills.Kinds, Agent: true, Steps: Skills.Steps, Netboot: true}
+	// BootcSkills: the agent installs a bootable container.
+	BootcSkills = node.Skills{
+		Kinds: Skills.Kinds, Agent: true, Steps: append([]node.StepRow{{Interface: "deploy", Step: bootcStep}}, Skills.Steps...),
+		Install: []node.StepSpec{
+			{Interface: "deploy", Step: bootcStep, Priority: 80, Agent: true, Kept: true}, {Interface: "deploy", Step: "set_boot_to_disk", Priority: 60},
+		},
+	}
+	// CustomSkills: steps of the site's own ramdisk install the machine.
+	CustomSkills = node.Skills{
+		Kinds: Skills.Kinds, Agent: true, Steps: Skills.Steps, Install: []node.StepSpec{{Interface: "deploy", Step: "prepare_instance_boot", Priority: 60}},
+	}
+)
+
+// Drivers makes the drivers of all interfaces that work through the agent, by interface name. They share their connections.
+func Drivers(cfg Config) map[string]*bmc.Driver {
+	d := New(cfg)
+	r := d.Steps.(*runner)
+	return map[string]*bmc.Driver{
+		"direct":       d,
+		"agent":        {Name: "agent", Skills: &AgentSkills, Steps: inBand{r}},
+		"ramdisk":      {Name: "ramdisk", Skills: &RamdiskSkills, Steps: ramdiskDeploy{r}},
+		"bootc":        {Name: "bootc", Skills: &BootcSkills, Steps: bootcDeploy{customDeploy{r}}},
+		"custom-agent": {Name: "custom-agent", Skills: &CustomSkills, Steps: customDeploy{r}},
+	}
+}
+
+type ramdiskDeploy struct{ *runner }
+
+// ValidateImage wants the kernel and ramdisk of the instance.
+func (ramdiskDeploy) ValidateImage(n *node.Node) error {
+	for _, key := range []string{"kernel", "ramdisk"} {
+		if u, err := url.Parse(str(n.InstanceInfo, key)); err != nil || !slices.Contains([]string{"http", "https", "file"}, u.Scheme) {
+			return fmt.Errorf("instance_info has no usable %s: wanted http, https or file URLs in kernel and ramdisk (boot_iso is not supported)", key)
+		}
+	}
+	return nil
+}
+
+// CheckSources asks for the instance's files in a deployment, and for the agent's otherwise.
+func (d ramdiskDeploy) CheckSources(ctx context.Context, n *node.Node, deploys bool) error {
+	if !deploys || len(d.cfg.MACs(n.UUID)) == 0 { // which reports a missing port, too
+		return d.runner.CheckSources(ctx, n, false)
+	}
+	return cmp.Or(d.sources.check(ctx, "kernel", str(n.InstanceInfo, "kernel")), d.sources.check(ctx, "ramdisk", str(n.InstanceInfo, "ramdisk")))
+}
+
+type customDeploy struct{ *runner }
+
+// ValidateImage accepts everything: only the site's steps know what they need.
+func (customDeploy) ValidateImage(*node.Node) error { return nil }
+
+// CheckSources asks for the agent's files only.
+func (d customDeploy) CheckSources(ctx context.Context, n *node.Node, _ bool) error {
+	return d.runner.CheckSources(ctx, n, false)
+}
+
+// RunStep leaves the boot loader to the steps that wrote the disk.
+func (d customDeploy) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResult, error) {
+	if c.Step.Step == "prepare_instance_boot" {
+		return bmc.StepResult{}, nil
+	}
+	return d.runner.RunStep(ctx, c)
+}
+
+type bootcDeploy struct{ customDeploy }
+
+// ValidateImage wants a container reference.
+func (bootcDeploy) ValidateImage(n *node.Node) error {
+	_, err := bootcArgs(n)
+	return err
+}
+
+// RunStep fills in the arguments of the installation.
+func (d bootcDeploy) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResult, error) {
+	if c.Step.Step == bootcStep {
+		args, err := bootcArgs(c.Node)
+		if err != nil {
+			return bmc.StepResult{}, err
+		}
+		c.Step.Args = args
+	}
+	return d.runner.RunStep(ctx, c)
+}
+
+func bootcArgs(n *node.Node) (map[string]any, error) {
+	source := str(n.InstanceInfo, "image_source")
+	if u, err := url.Parse(source); err != nil || u.Scheme != "oci" || u.Host == "" {
+		return nil, errors.New("instance_info has no container in image_source: wanted one like oci://registry.example/os/base:9")
+	}
+	args := map[string]any{"image_source": source, "configdrive": nil, "oci_pull_secret": nil}
+	if secret := str(n.InstanceInfo, "image_pull_secret"); secret != "" {
+		args["oci_pull_secret"] = base64.StdEncoding.EncodeToString([]byte(secret))
+	}
+	drive, err := configdrive.Pack(n.InstanceInfo["configdrive"], configdrive.Node{UUID: n.UUID, Name: n.Name})
+	if drive != "" {
+		args["configdrive"] = drive
+	}
+	return args, err
+}

@@ -1,0 +1,50 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import "fmt"
+
+// RunChildStep runs a step of the parent's flow on a child, under an intent of the child's own. The reply (nil) comes when it has ended.
+type RunChildStep struct {
+	Parent string // UUID
+	Step   StepSpec
+}
+
+// MsgName names the message.
+func (RunChildStep) MsgName() string { return "RunChildStep" }
+
+func (m RunChildStep) through(*Node) []string { return []string{"power", m.Step.Interface} }
+
+func (m RunChildStep) apply(s *step) (Decision, error) {
+	op, n := m.MsgName(), s.n
+	st := StepSpec{Interface: m.Step.Interface, Step: m.Step.Step, Args: m.Step.Args}
+	if err := s.locked(op); err != nil {
+		return Decision{}, err
+	}
+	parts, driver := builtIn[st.Step], s.env.Facts.Drivers.Of(n, st.Interface)
+	switches := len(parts) > 0 && parts[0].power != ""
+	switch {
+	case n.ParentNode != m.Parent:
+		return Decision{}, refuse(op, n, Conflict, "it is no longer a child of node %s", m.Parent)
+	case n.Paused != nil:
+		return Decision{}, refuse(op, n, Conflict, "it is in state %q: wanted no flow of its own under way", n.ProvisionState)
+	case st.Step == "power_off" && n.DisablePowerOff:
+		return Decision{}, refuse(op, n, Conflict, "it has disable_power_off set")
+	case !switches && (driver.Agent || !driver.Runs(st)):
+		return Decision{}, refuse(op, n, Unsupported, "it does not support step %s.%s: wanted power_on, power_off, reboot or an out-of-band step of its drivers", st.Interface, st.Step)
+	}
+	s.history("conductor", fmt.Sprintf("Step %s.%s runs on behalf of parent node %s.", st.Interface, st.Step, m.Parent), false)
+	s.begin(Intent{Verb: VerbSteps, Steps: []StepSpec{st}})
+	s.d.Wait = true
+	return s.commit()
+}
+
+// childrenClass is the class of a step on children. The parent's record does not say which of them are done, so only setting a power
+// state may be repeated (S12).
+func childrenClass(st StepSpec) Class {
+	if st.Step == "power_on" || st.Step == "power_off" {
+		return Repeat
+	}
+	return Once
+}

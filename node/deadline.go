@@ -1,0 +1,63 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import "time"
+
+// Late reports whether a paused operation has waited too long.
+func (i *Intent) Late(now time.Time) bool { return !i.Till.IsZero() && now.After(i.Till) }
+
+// wait restarts the deadline of a pause after a sign of life.
+func (s *step) wait(i *Intent) {
+	if i.Stop && i.Waits == WaitTask && !i.Till.IsZero() { // an abort must end, even if the agent says "running" for ever
+		return
+	}
+	i.Till = time.Time{}
+	if limit := s.patience(i); limit > 0 {
+		i.Till = s.env.Now.Add(limit)
+	}
+}
+
+// patience is how long the present phase may pass without a sign of life; 0 = for ever.
+func (s *step) patience(i *Intent) time.Duration {
+	n, p := s.n, &s.env.Policy
+	limit := p.callback(n.ProvisionState)
+	switch {
+	case n.ProvisionState.flow().inventory && !i.Agent: // inspect_wait_timeout is about the agent; a BMC limits its own task
+		return 0
+	case i.Waits == WaitTask, i.Waits == WaitTime && seconds(i.Steps[0].Args) <= 0:
+		return limit
+	case i.Waits != WaitAgent:
+		return 0
+	case !i.Sought.IsZero():
+		return soughtFor
+	case p.BootRetry > 0 && i.Revived < mostRevived:
+		return p.BootRetry
+	case i.Seen.Stage == BootRamdisk && n.AgentStart > 0 && !n.ProvisionState.flow().inventory: // collectors may run benchmarks first
+		return min(limit, max(leastAgentStart, agentStartFactor*n.AgentStart))
+	default:
+		return limit
+	}
+}
+
+// waited checks a paused operation: a late one is retried or fails, and a new owner asks how its step is doing.
+func (s *step) waited(p *Intent) (Decision, error) {
+	n, late := s.n, p.Late(s.env.Now)
+	switch {
+	case !late && s.mine(n.Owner):
+		return Decision{}, nil
+	case !late, n.Maintenance && !p.Stop: // in maintenance heartbeats start no work, so the agent is not to blame
+		s.wait(p)
+		s.look(p)
+		return s.commit()
+	case p.Stop:
+		return s.failFlow("", "%s was aborted: step %s.%s did not end in time, and may still be running.", n.ProvisionState.flow().title, p.Steps[0].Interface, p.Steps[0].Step)
+	case !p.Sought.IsZero():
+		return s.revive("it was looked for again, and has not been heard since")
+	case p.Waits == WaitAgent && s.env.Policy.BootRetry > 0 && p.Revived < mostRevived:
+		return s.revive("it was not heard " + s.env.Policy.BootRetry.String() + " after the machine was switched on")
+	}
+	n.AgentStart = 0 // the next attempt gets the full time
+	return s.failFlow("", "Timeout reached while waiting for %s (phase %q) since %s: %s.", p.Waits, p.Phase, p.Phased.UTC().Format(time.RFC3339), s.lastSign(p))
+}

@@ -1,0 +1,103 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+)
+
+// BootStage is how far a machine has come in booting its agent.
+type BootStage int
+
+// The stages in their order. The numbers are stored.
+const (
+	BootScript  BootStage = iota + 1 // it has asked for its boot script
+	BootRamdisk                      // it has asked for the ramdisk
+	BootLookup                       // its agent has looked the node up
+)
+
+// Sign is the last sign of life of a machine that boots.
+type Sign struct {
+	Stage BootStage
+	From  string // IP address
+	At    time.Time
+}
+
+// BootProgress reports what the boot server has seen of a machine. The reply is nil.
+type BootProgress struct {
+	Stage BootStage
+	From  string
+	Ago   time.Duration // no time, because clocks of conductors are not compared
+}
+
+// MsgName names the message.
+func (BootProgress) MsgName() string { return "BootProgress" }
+
+// Manner says how it is treated.
+func (BootProgress) Manner() Manner { return Manner{Free: true} }
+
+// From the ramdisk to the lookup a machine may take agentStartFactor times as long as at its last boot, and at least leastAgentStart.
+const (
+	agentStartFactor = 4
+	leastAgentStart  = 10 * time.Minute
+)
+
+// Awaits reports whether a boot stage would be news. Each counts once a boot, so a machine in a boot loop cannot extend its deadline.
+func (n *Node) Awaits(stage BootStage) bool {
+	i := cmp.Or(n.Paused, n.Intent)
+	return n.BootsAgent() && stage > i.Seen.Stage && n.DriverInternalInfo[agentToken] == nil
+}
+
+func (m BootProgress) apply(s *step) (Decision, error) {
+	if !s.n.Awaits(m.Stage) {
+		return Decision{}, nil
+	}
+	s.saw(Sign{m.Stage, m.From, s.env.Now.Add(-m.Ago)})
+	return s.commit()
+}
+
+func (s *step) saw(sign Sign) {
+	cmp.Or(s.n.Paused, s.n.Intent).Seen = sign
+	if p := s.n.Paused; p != nil {
+		s.wait(p)
+	}
+}
+
+// lookedUp learns how long this machine takes from fetching the ramdisk to the lookup.
+func (s *step) lookedUp() {
+	if i := cmp.Or(s.n.Paused, s.n.Intent); i != nil && i.Seen.Stage == BootRamdisk {
+		s.n.AgentStart = max(s.env.Now.Sub(i.Seen.At), 0)
+		s.saw(Sign{BootLookup, i.Seen.From, s.env.Now})
+	}
+}
+
+// lastSign says what was last seen of the machine, and what to check.
+func (s *step) lastSign(p *Intent) string {
+	info, next := s.n.DriverInternalInfo, "lookup"
+	since := func(t time.Time) string { return fmt.Sprintf("%.0f s", s.env.Now.Sub(t).Seconds()) }
+	beat, _ := time.Parse(agentTime, str(info[agentHeartbeat]))
+	if s.n.Inspects() {
+		next = "inventory"
+	}
+	switch {
+	case p.Waits == WaitTask && !p.Steps[0].Agent:
+		return "the task has not ended after " + since(p.Phased) + ": look at the BMC's jobs"
+	case s.n.Inspects() && info[agentURL] != nil:
+		return "the agent runs, but no inventory was accepted: check ipa-inspection-callback-url in its kernel parameters, and the conductors' logs"
+	case info[agentURL] != nil:
+		return fmt.Sprintf("no heartbeat for %s from the agent at %s: look at the machine's console", since(beat), info[agentURL])
+	case p.Waits == WaitTime:
+		return `no agent runs, so no heartbeat can end the step: give it "seconds"`
+	case info[agentToken] != nil && info["agent_secret_token_pregenerated"] != true:
+		return "the agent has looked its node up, but sent no heartbeat: look at its log on the machine's console"
+	case p.Seen.Stage >= BootRamdisk:
+		return fmt.Sprintf("no %s %s after the ramdisk was fetched by %s: check route and TLS to the API", next, since(p.Seen.At), p.Seen.From)
+	case p.Seen.Stage == BootScript:
+		return fmt.Sprintf("no request for the ramdisk %s after the boot script was fetched by %s: check boot_url and the kernel's URL", since(p.Seen.At), p.Seen.From)
+	default:
+		return "no sign of life " + since(p.Phased) + " after power on: check the boot order, DHCP, the ports' MAC addresses and the machine's console"
+	}
+}
