@@ -32,7 +32,7 @@ type yard struct {
 }
 
 // newYard starts three conductors and so many machines.
-func newYard(t *testing.T, bin string, env func(*site) []string, machines int) *yard {
+func newYard(t *testing.T, bin string, env func(*site) []string, machines int, simFlags ...string) *yard {
 	t.Helper()
 	y := &yard{ensemble: prepared(t, 3, "--sync-power-state-interval", "5s")}
 	disk := []byte(strings.Repeat("a system ", 5000))
@@ -49,7 +49,7 @@ func newYard(t *testing.T, bin string, env func(*site) []string, machines int) *
 		s.bin, s.env = bin, env(s)
 	}
 	y.startAll()
-	y.farm = newFarm(t, machines, "--agents", "--boot-url", front.URL, "--agent-speed", "50", "--agent-step", "200ms")
+	y.farm = newFarm(t, machines, append([]string{"--agents", "--boot-url", front.URL, "--agent-speed", "50", "--agent-step", "200ms"}, simFlags...)...)
 	return y
 }
 

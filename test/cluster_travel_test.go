@@ -4,6 +4,7 @@
 package test
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"os"
@@ -24,9 +25,10 @@ type traveller struct {
 	stood   bool
 	told    int // commands of its agents before
 	lost    bool
+	own     *journey // instead of the next of journeys
 }
 
-func (v *traveller) journey() journey { return journeys[v.next%len(journeys)] }
+func (v *traveller) journey() journey { return *cmp.Or(v.own, &journeys[v.next%len(journeys)]) }
 
 func (v *traveller) String() string {
 	return fmt.Sprintf("%s of machine %d (%s %d, stood there: %v)", v.journey().name, v.machine, v.place, v.pass, v.stood)
@@ -42,11 +44,31 @@ type expedition struct {
 
 func newExpedition(t *testing.T) *expedition {
 	t.Helper()
-	dir, bin, size := t.TempDir(), killable(t), 10
+	size := 10
 	if long() {
 		size = 20
 	}
-	x := &expedition{yard: newYard(t, bin, func(s *site) []string { return []string{"KILLPOINTS_FILE=" + filepath.Join(dir, s.name())} }, 5*size)}
+	x := enrollExpedition(t, size)
+	x.each(func(v *traveller) { x.reach(v, journeys[:2]...) })
+	return x
+}
+
+// reach runs flows until the machine is where its journey begins.
+func (x *expedition) reach(v *traveller, way ...journey) {
+	for _, j := range way {
+		if x.state(v.uuid) != v.journey().from {
+			x.prepare(v.uuid)
+			x.must(http.StatusAccepted, "PUT", "/v1/nodes/"+v.uuid+"/states/provision", j.ask)
+			x.arrives(v, j)
+		}
+	}
+}
+
+// enrollExpedition makes size manageable nodes that one conductor owns.
+func enrollExpedition(t *testing.T, size int, simFlags ...string) *expedition {
+	t.Helper()
+	dir, bin := t.TempDir(), killable(t)
+	x := &expedition{yard: newYard(t, bin, func(s *site) []string { return []string{"KILLPOINTS_FILE=" + filepath.Join(dir, s.name())} }, 5*size, simFlags...)}
 	of := map[*site][]*traveller{}
 	for i := 0; x.victim == nil; i++ {
 		if i == 5*size {
@@ -68,13 +90,6 @@ func newExpedition(t *testing.T) *expedition {
 		x.must(http.StatusCreated, "POST", "/v1/ports", map[string]any{"node_uuid": v.uuid, "address": mac})
 		x.must(http.StatusAccepted, "PUT", "/v1/nodes/"+v.uuid+"/states/provision", map[string]any{"target": "manage"})
 		x.await(v.uuid, provision("manageable"))
-		for _, j := range journeys[:2] {
-			if x.state(v.uuid) != v.journey().from {
-				x.prepare(v.uuid)
-				x.must(http.StatusAccepted, "PUT", "/v1/nodes/"+v.uuid+"/states/provision", j.ask)
-				x.arrives(v, j)
-			}
-		}
 	})
 	return x
 }
