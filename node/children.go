@@ -31,6 +31,8 @@ func (m RunChildStep) apply(s *step) (Decision, error) {
 		return Decision{}, refuse(op, n, Conflict, "it is in state %q: wanted no flow of its own under way", n.ProvisionState)
 	case st.Step == "power_off" && n.DisablePowerOff:
 		return Decision{}, refuse(op, n, Conflict, "it has disable_power_off set")
+	case !switches && driver.OutOfBand && st.Interface != "management": // BIOS, RAID and firmware jobs take a reboot and a wait state
+		return Decision{}, refuse(op, n, Unsupported, "step %s.%s runs as a job on its BMC: clean or service the child itself", st.Interface, st.Step)
 	case !switches && (driver.Agent || !driver.Runs(st)):
 		return Decision{}, refuse(op, n, Unsupported, "it does not support step %s.%s: wanted power_on, power_off, reboot or an out-of-band step of its drivers", st.Interface, st.Step)
 	}

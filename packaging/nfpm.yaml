@@ -33,6 +33,8 @@ contents:
   - {src: docs/BMCS.md, dst: /usr/share/doc/ferrite/BMCS.md, file_info: {mode: 0644}}
   - {src: docs/REDFISH.md, dst: /usr/share/doc/ferrite/REDFISH.md, file_info: {mode: 0644}}
   - {src: docs/DEPLOY.md, dst: /usr/share/doc/ferrite/DEPLOY.md, file_info: {mode: 0644}}
+  - {src: docs/INSPECTION.md, dst: /usr/share/doc/ferrite/INSPECTION.md, file_info: {mode: 0644}}
+  - {src: docs/STEPS.md, dst: /usr/share/doc/ferrite/STEPS.md, file_info: {mode: 0644}}
   - {src: docs/IMAGES.md, dst: /usr/share/doc/ferrite/IMAGES.md, file_info: {mode: 0644}}
   - {src: docs/AGENTS.md, dst: /usr/share/doc/ferrite/AGENTS.md, file_info: {mode: 0644}}
   - {src: docs/WATCH.md, dst: /usr/share/doc/ferrite/WATCH.md, file_info: {mode: 0644}}

@@ -67,7 +67,7 @@ func (ag *Agent) tlsConfig() *tls.Config {
 			between.AddCert(c)
 		}
 		if _, err := leaf.Verify(x509.VerifyOptions{DNSName: cfg.ServerName, Roots: roots, Intermediates: between}); err != nil {
-			return errors.New("it shows another certificate than its heartbeat brought")
+			return ErrCertificate
 		}
 		return nil
 	}

@@ -57,3 +57,6 @@ func Is(err error, kind Kind) bool {
 	var e *Error
 	return errors.As(err, &e) && e.Kind == kind
 }
+
+// ErrCertificate is a cause of Gone that waiting does not cure: another agent answers at the address.
+var ErrCertificate = errors.New("it shows another certificate than its heartbeat brought")

@@ -81,7 +81,7 @@ func tellUntil(ctx context.Context, a *agent.Agent, p bmc.Permit, end time.Time,
 		}
 		said, err := a.Tell(ctx, name, params)
 		var e *agent.Error
-		if !errors.As(err, &e) || e.Kind != agent.Busy && (e.Kind != agent.Gone || e.Sent) || time.Now().After(end) {
+		if !errors.As(err, &e) || e.Kind != agent.Busy && (e.Kind != agent.Gone || e.Sent) || errors.Is(err, agent.ErrCertificate) || time.Now().After(end) {
 			return said, err
 		}
 		if e.Kind == agent.Busy { // by a command that we sent, and whose answer was lost
