@@ -124,6 +124,9 @@ func (h *metal3Host) register() {
 func (h *metal3Host) inspect() {
 	h.notFound(nodes.GetInventory(h.t.Context(), h.api, h.id).Err)
 	h.NotNil(h.move(nodes.ProvisionStateOpts{Target: nodes.TargetInspect}, nodes.Manageable).InspectionFinishedAt)
+	data, err := nodes.GetInventory(h.t.Context(), h.api, h.id).Extract() // after a 404 the operator would inspect again
+	h.NoError(err)
+	h.Equal("x86_64", data.Inventory.CPU.Architecture)
 }
 
 func (h *metal3Host) prepare() {
