@@ -74,6 +74,11 @@ func (s *Store) ReadIndex(ctx context.Context) (node.Rev, error) {
 	if err := s.Stopped(); err != nil {
 		return 0, err
 	}
+	if s.port == nil && s.term.Load() == s.raft.CurrentTerm() { // a leader without a port is the only voter: a shared round saves nothing
+		if rev := node.Rev(s.raft.CommitIndex()); s.leading() {
+			return rev, s.WaitApplied(ctx, rev)
+		}
+	}
 	for {
 		rev, err := s.rounds.join(ctx)
 		if err == nil {

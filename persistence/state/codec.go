@@ -123,7 +123,15 @@ func sealNode(c *Codec, id string, v any) (any, error) {
 
 func decodeNode(c *Codec, id string, data []byte) (any, error) {
 	n := &node.Node{}
-	if err := jsonvalue.Unmarshal(data, n); err != nil {
+	record := struct {
+		*node.Node
+		Interfaces json.RawMessage
+	}{Node: n}
+	err := jsonvalue.Unmarshal(data, &record)
+	if err == nil {
+		n.Interfaces, err = c.interned.interfaces(record.Interfaces)
+	}
+	if err != nil {
 		return nil, err
 	}
 	for _, f := range nodeMaps(n) {
@@ -141,9 +149,6 @@ func decodeNode(c *Codec, id string, data []byte) (any, error) {
 	n.Driver, n.ResourceClass = c.interned.intern(n.Driver), c.interned.intern(n.ResourceClass)
 	n.ConductorGroup, n.Owner.Name = c.interned.intern(n.ConductorGroup), c.interned.intern(n.Owner.Name)
 	n.PowerState, n.ProvisionState = node.PowerState(c.interned.intern(string(n.PowerState))), node.State(c.interned.intern(string(n.ProvisionState)))
-	for k, v := range n.Interfaces {
-		n.Interfaces[c.interned.intern(k)] = c.interned.intern(v)
-	}
 	return n, nil
 }
 
