@@ -3,7 +3,11 @@
 
 package httpapi
 
-import "slices"
+import (
+	"slices"
+
+	"ferrite/node"
+)
 
 func keepsAll[T any](keep []func(*T) bool, x *T) bool {
 	for _, fn := range keep {
@@ -12,6 +16,14 @@ func keepsAll[T any](keep []func(*T) bool, x *T) bool {
 		}
 	}
 	return true
+}
+
+// page collects the items, unless it is known that the client has them.
+func (l *listing[T]) page(rev node.Rev, p *paging[T]) (items []*T, unchanged bool) {
+	if l.tagged == nil {
+		return l.collect(p), false
+	}
+	return l.tagged(rev, p.fields, func() []*T { return l.collect(p) })
 }
 
 // collect gives the page's items. With an index, and in order of creation, it walks no further than needed.

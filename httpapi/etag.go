@@ -5,8 +5,6 @@ package httpapi
 
 import (
 	"bytes"
-	"encoding/binary"
-	"fmt"
 	"net/http"
 	"strconv"
 	"strings"
@@ -96,53 +94,4 @@ func (s *Server) answerConditional(r *request) error {
 		r.empty(http.StatusNotModified)
 	}
 	return nil
-}
-
-// tagNodes tags a list of nodes without encoding it. It reports whether the client has that list, so that no body is needed.
-func (r *request) tagNodes(nodes []*node.Node, fields []*wire.Field[node.Node]) bool {
-	if r.s.cfg.Placement == nil || showsLiveData(fields) {
-		return false
-	}
-	var h xxhash.Digest
-	h.Reset()
-	var room [1024]byte
-	b := binary.LittleEndian.AppendUint64(room[:0], r.s.placement())
-	b = binary.LittleEndian.AppendUint64(b, uint64(r.minor())) //nolint:gosec // 1 to MaxMinor
-	b = append(append(append(b, r.base...), r.ctx.RequestURI()...), r.viewKey()...)
-	for _, n := range nodes {
-		if len(b) > len(room)-64 {
-			_, _ = h.Write(b)
-			b = room[:0]
-		}
-		b = binary.LittleEndian.AppendUint64(append(b, n.UUID...), uint64(n.Rev))
-	}
-	_, _ = h.Write(b)
-	r.validator.tag = hashTag(h.Sum64())
-	return r.clientHasAnswer()
-}
-
-// showsLiveData reports whether a field comes from the memory of the node's owner, and so changes without a commit.
-func showsLiveData(fields []*wire.Field[node.Node]) bool {
-	for _, f := range fields {
-		if live, _ := wire.OfOwner(f.Name); live {
-			return true
-		}
-	}
-	return false
-}
-
-// placement changes whenever the conductor of an unchanged node may have changed.
-func (s *Server) placement() uint64 {
-	if s.cfg.Placement == nil {
-		return 0
-	}
-	return s.cfg.Placement()
-}
-
-// viewKey is equal for callers who see the same nodes with the same values.
-func (r *request) viewKey() string {
-	if r.who.System {
-		return ""
-	}
-	return fmt.Sprintf("%#v", r.who)
 }

@@ -22,15 +22,17 @@ func showFleet(r *request) error {
 		return err
 	}
 	rev, placement := r.tellRevision(), r.s.placement()
-	var nodes []*node.Node
-	r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool {
-		if keepsAll(keep, n) {
-			nodes = append(nodes, n)
-		}
-		return true
+	nodes, unchanged := r.taggedNodes(rev, fields, func() (nodes []*node.Node) {
+		r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool {
+			if keepsAll(keep, n) {
+				nodes = append(nodes, n)
+			}
+			return true
+		})
+		return nodes
 	})
 	r.header("Vary", "Accept-Encoding")
-	if r.tagNodes(nodes, fields) {
+	if unchanged {
 		return nil
 	}
 	r.askConfirmed(nodes, fields)

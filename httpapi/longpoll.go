@@ -78,7 +78,7 @@ func (s *Server) longPoll(r *request) error {
 		}
 		select {
 		case <-ctx.Done():
-		case <-seen.outdated:
+		case <-seen.outdated[s.pacer.group()]:
 		}
 	}
 }

@@ -96,15 +96,20 @@ func (c *nodeCache) put(v *variant, n *node.Node, json []byte, limit int64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	old, known := v.nodes[n.UUID]
-	growth := int64(len(json) - len(old.json))
-	if !known {
-		growth += cacheEntryCost
+	if v.nodes == nil || old.rev > n.Rev {
+		return
 	}
-	if v.nodes != nil && old.rev <= n.Rev && c.bytes+growth <= limit {
+	var growth int64
+	if known { // it makes room for others even if its successor does not fit
+		delete(v.nodes, n.UUID)
+		growth = -int64(len(old.json) + cacheEntryCost)
+	}
+	if size := int64(len(json) + cacheEntryCost); c.bytes+growth+size <= limit {
 		v.nodes[n.UUID] = encodedNode{n.Rev, bytes.Clone(json)}
-		v.bytes += growth
-		c.bytes += growth
+		growth += size
 	}
+	v.bytes += growth
+	c.bytes += growth
 }
 
 // nodeEncoder appends nodes of the store with the fields of one request.

@@ -105,3 +105,18 @@ func TestIndexesAndCacheSaveTheWork(t *testing.T) {
 		}
 	}
 }
+
+func TestAFullCacheTakesNodesThatHaveGrown(t *testing.T) {
+	var c workCounter
+	w := newWorld(t, func(cfg *httpapi.Config) { cfg.Members, cfg.Limits.CachedBytes = &c, 100<<10 })
+	for _, text := range []string{"", strings.Repeat("x", 300)} {
+		for i := range 60 {
+			w.write(persistence.KindNode, fleetID(i), &node.Node{UUID: fleetID(i), LastError: text})
+		}
+		w.want(200, "GET", "/v1/nodes/detail", "")
+	}
+	c.encoded.Store(0)
+	if w.want(200, "GET", "/v1/nodes/detail", ""); c.encoded.Load() < 15 || c.encoded.Load() > 40 {
+		t.Errorf("%d of 60 nodes were encoded again; about half fit into the cache", c.encoded.Load())
+	}
+}

@@ -167,7 +167,7 @@ func (r *request) nodeFilters() ([]func(*node.Node) bool, error) {
 func (r *request) nodeListing() listing[node.Node] {
 	return listing[node.Node]{
 		table: wire.Nodes, envelope: "nodes", since: 8, changing: true, walk: r.s.cfg.Reader.Nodes, more: r.extensions, ask: (*request).askConfirmed,
-		index: r.walkIndex, tag: r.tagNodes,
+		index: r.walkIndex, tagged: r.taggedNodes,
 		encoder: func(fields []*wire.Field[node.Node]) func([]byte, *node.Node) []byte {
 			return r.nodeEncoder(fields).append
 		},

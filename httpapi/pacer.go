@@ -16,6 +16,7 @@ import (
 const (
 	minPace       = 50 * time.Millisecond // between two messages of a watch
 	pacePerWaiter = 50 * time.Microsecond // keeps all watchers together at 20,000 writes a second
+	wakeGroups    = 128
 )
 
 // position is the state of the conductor at one tick of the pacer.
@@ -29,13 +30,14 @@ type position struct {
 // tick is a position, and the way to wait for the next one.
 type tick struct {
 	position
-	outdated chan struct{} // closed when there is a newer tick
+	outdated [wakeGroups]chan struct{} // closed, one after the other, when there is a newer tick
 }
 
 // pacer wakes watchers and long polls at common revisions, so that they can share messages and a commit wakes none of them (ADR 23).
 // Its goroutine runs only while there are waiters.
 type pacer struct {
 	s      *Server
+	groups atomic.Uint32
 	newest atomic.Pointer[tick]
 
 	mu      sync.Mutex // guards the fields below
@@ -88,24 +90,55 @@ func (p *pacer) run() {
 			p.s.messages.clear()
 			return
 		}
-		select {
-		case <-p.s.life.Done():
+		spread := time.Duration(waiters) * pacePerWaiter
+		if old := p.advance(); old != nil {
+			p.wake(old, spread)
+		} else {
+			spread = 0
+		}
+		if !p.sleep(minPace - spread) {
 			return
-		case <-time.After(max(minPace, time.Duration(waiters)*pacePerWaiter)):
-			p.advance()
 		}
 	}
 }
 
-func (p *pacer) advance() {
+// group picks the channel of tick.outdated for a new waiter.
+func (p *pacer) group() uint32 { return p.groups.Add(1) % wakeGroups }
+
+// wake spreads the groups over time. Thousands of goroutines that became runnable at once would delay commits and raft's heartbeats.
+func (p *pacer) wake(old *tick, spread time.Duration) {
+	var pause time.Duration
+	for _, group := range old.outdated {
+		close(group)
+		if pause += spread / wakeGroups; pause >= time.Millisecond {
+			p.sleep(pause)
+			pause = 0
+		}
+	}
+}
+
+// sleep reports false when the server ends.
+func (p *pacer) sleep(d time.Duration) bool {
+	select {
+	case <-p.s.life.Done():
+		return false
+	case <-time.After(d):
+		return true
+	}
+}
+
+// advance publishes a new tick if anything has changed, and returns the tick that it replaces.
+func (p *pacer) advance() *tick {
 	s := p.s
 	at := position{rev: s.cfg.Changes.Applied(), placement: s.placement(), cutOff: s.silence() > s.cfg.StaleAfter, leaving: s.leaving.Load()}
 	old := p.now()
 	if old != nil && old.position == at {
-		return
+		return nil
 	}
-	p.newest.Store(&tick{at, make(chan struct{})})
-	if old != nil {
-		close(old.outdated)
+	next := &tick{position: at}
+	for i := range next.outdated {
+		next.outdated[i] = make(chan struct{})
 	}
+	p.newest.Store(next)
+	return old
 }

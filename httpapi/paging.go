@@ -51,8 +51,8 @@ type listing[T any] struct {
 	show func(*T) *T
 	// index walks the candidates for a page in its order, or reports false if it cannot; nil = there is no index.
 	index func(p *paging[T], fn func(*T) bool) bool
-	// tag sets the ETag of a page and reports whether the client has that page; nil = the body is hashed.
-	tag func(items []*T, fields []*wire.Field[T]) bool
+	// tagged wraps collect, sets the ETag and reports whether the client has the page; nil = the body is hashed.
+	tagged func(rev node.Rev, fields []*wire.Field[T], collect func() []*T) ([]*T, bool)
 	// encoder gives a faster way to append items than the table's; nil = there is none.
 	encoder func(fields []*wire.Field[T]) func(b []byte, x *T) []byte
 }
@@ -176,14 +176,13 @@ func (l *listing[T]) answer(r *request) error {
 	if !r.who.System { // A2
 		l.keep = append(l.keep, func(x *T) bool { return r.visible(x) })
 	}
-	r.tellRevision()
-	items := l.collect(&p)
+	items, unchanged := l.page(r.tellRevision(), &p)
 	more := len(items) == p.limit && !l.noNext
 	if more && l.changing {
 		last := items[len(items)-1]
 		r.s.markers.keep(markerKey(l.envelope+l.of, p.sortKey, l.id(last)), last)
 	}
-	if l.tag != nil && l.tag(items, p.fields) {
+	if unchanged {
 		return nil
 	}
 	encode := func(b []byte, x *T) []byte { return l.table.Append(b, &r.view, x, p.fields) }

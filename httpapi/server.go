@@ -49,6 +49,7 @@ type Server struct {
 
 	ownerOf  func(*node.Node) string // Members.OwnerOf, bound once
 	encoded  nodeCache
+	tags     listTags
 	indexes  nodeIndexes
 	pacer    pacer
 	messages messageCache

@@ -86,7 +86,7 @@ func (w *watchStream) recovered() {
 func (w *watchStream) follow(ctx context.Context) error {
 	heartbeat := time.NewTicker(heartbeatEvery)
 	defer heartbeat.Stop()
-	due, placement := true, uint64(0)
+	due, placement, group := true, uint64(0), w.s.pacer.group()
 	for w.failure == nil && ctx.Err() == nil {
 		var err error
 		switch now := w.s.pacer.now(); {
@@ -101,7 +101,7 @@ func (w *watchStream) follow(ctx context.Context) error {
 			err = w.advance(now.position)
 		default:
 			select {
-			case <-now.outdated:
+			case <-now.outdated[group]:
 			case <-heartbeat.C:
 				due = true
 			case <-ctx.Done():

@@ -4,6 +4,7 @@
 package wire
 
 import (
+	"bytes"
 	"slices"
 	"strconv"
 	"strings"
@@ -138,9 +139,12 @@ func appendNames(b []byte, nodes []*node.Node) []byte {
 func appendDictionary(b []byte, v *View, nodes []*node.Node, f *Field[node.Node]) []byte {
 	b = append(b, `{"values":[`...)
 	index, codes := map[string]int{}, make([]int, len(nodes))
-	var value []byte
+	var value, previous []byte
 	for i, n := range nodes {
-		value = f.Show(value[:0], v, n)
+		if value, previous = f.Show(previous[:0], v, n), value; bytes.Equal(value, previous) {
+			codes[i] = codes[i-1]
+			continue
+		}
 		code, known := index[string(value)]
 		if !known {
 			if code = len(index); code > 0 {

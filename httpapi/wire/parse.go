@@ -184,7 +184,7 @@ func parseObject(name string, val any) (map[string]any, error) {
 
 var (
 	uuidForm = regexp.MustCompile(`^[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12}$`)
-	nameForm = regexp.MustCompile(`^[A-Za-z0-9._~-]{1,255}$`)
+	nameForm = regexp.MustCompile(`^[A-Za-z0-9._~-]+$`)
 	hostForm = regexp.MustCompile(`^[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?(\.[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?)*$`)
 )
 
@@ -195,7 +195,7 @@ func IsUUID(s string) bool { return len(s) == 36 && uuidForm.MatchString(s) }
 var reserved = []string{"detail", "validate", "states", "vendor_passthru", "management", "maintenance"}
 
 // IsName reports whether s may be a node's or port's name in a path.
-func IsName(s string) bool { return nameForm.MatchString(s) && !IsUUID(s) }
+func IsName(s string) bool { return len(s) <= 255 && nameForm.MatchString(s) && !IsUUID(s) }
 
 // checkUUID is a check of a field that holds a UUID.
 func checkUUID(name string) func(any) error {

@@ -32,6 +32,9 @@ type Version struct {
 // VersionString is a minor as it stands in headers and documents: "1.115".
 func VersionString(minor int) string { return "1." + strconv.Itoa(minor) }
 
+// supported ends the refusal of a version.
+var supported = fmt.Sprintf("The supported version range is: [%s, %s].", VersionString(MinMinor), VersionString(MaxMinor))
+
 // ParseVersion reads the two headers; "" is an absent one. The standard header wins. The error's text is for the client
 // (406).
 func ParseVersion(ironic, standard string) (Version, error) {
@@ -48,7 +51,6 @@ func ParseVersion(ironic, standard string) (Version, error) {
 	majorText, minorText, ok := strings.Cut(asked, ".")
 	major, err := number(majorText)
 	minor, err2 := number(minorText)
-	supported := fmt.Sprintf("The supported version range is: [%s, %s].", VersionString(MinMinor), VersionString(MaxMinor))
 	switch {
 	case !ok || err != nil || err2 != nil:
 		return Version{}, fmt.Errorf("Invalid value for %s header: wanted 1.N or latest. %s", HeaderVersion, supported) // for clients
@@ -62,7 +64,7 @@ func ParseVersion(ironic, standard string) (Version, error) {
 
 // standardVersion finds our version in "compute 2.1, baremetal 1.90".
 func standardVersion(header string) string {
-	for _, part := range strings.Split(header, ",") {
+	for part := range strings.SplitSeq(header, ",") {
 		f := strings.Fields(part)
 		if len(f) == 2 && strings.EqualFold(f[0], "baremetal") {
 			return f[1]

@@ -7,6 +7,14 @@ import "unicode/utf8"
 
 const hexDigits = "0123456789abcdef"
 
+// verbatim marks the ASCII characters that need no escape.
+var verbatim = func() (table [256]bool) {
+	for c := ' '; c < utf8.RuneSelf; c++ {
+		table[c] = c != '"' && c != '\\'
+	}
+	return table
+}()
+
 // Append appends s, quotes included, as a JSON string. Bytes that are not UTF-8 become the replacement character.
 func Append[S ~string | ~[]byte](b []byte, s S) []byte {
 	b = append(b, '"')
@@ -18,7 +26,7 @@ func AppendEscaped[S ~string | ~[]byte](b []byte, s S) []byte {
 	start := 0
 	for i := 0; i < len(s); {
 		c := s[i]
-		if c >= ' ' && c != '"' && c != '\\' && c < utf8.RuneSelf {
+		if verbatim[c] {
 			i++
 			continue
 		}
