@@ -34,8 +34,7 @@ func (f *freeNodes) update(store persistence.Store) {
 		changes, held = store.Deltas(f.rev, now, math.MaxInt)
 	}
 	if !held {
-		f.byClass, f.slots = map[string][]*node.Node{}, map[string]freeSlot{}
-		store.Nodes(nil, func(n *node.Node) bool { f.add(n); return true })
+		f.load(store)
 	}
 	for _, c := range changes {
 		if c.Key.Kind == persistence.KindNode {
@@ -46,6 +45,26 @@ func (f *freeNodes) update(store persistence.Store) {
 		}
 	}
 	f.rev = now
+}
+
+func (f *freeNodes) load(store persistence.Store) {
+	f.byClass = map[string][]*node.Node{}
+	count := 0
+	store.Nodes(nil, func(n *node.Node) bool {
+		if node.Free(n) {
+			f.byClass[n.ResourceClass] = append(f.byClass[n.ResourceClass], n)
+			count++
+		}
+		return true
+	})
+	f.slots = make(map[string]freeSlot, count)
+	for class, list := range f.byClass {
+		shuffled := make([]*node.Node, len(list))
+		for i, to := range rand.Perm(len(list)) {
+			shuffled[to], f.slots[list[i].UUID] = list[i], freeSlot{class, to}
+		}
+		f.byClass[class] = shuffled
+	}
 }
 
 func (f *freeNodes) add(n *node.Node) {

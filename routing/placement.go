@@ -55,7 +55,10 @@ func (p *Placement) Owner(n *node.Node) string {
 			return m.Name
 		}
 	}
-	key := p.Key(n)
+	key := n.UUID
+	if len(v.Members) != 1 || v.Members[0].Cordoned { // else every key has the same owner, and parsing the address is wasted
+		key = p.Key(n)
+	}
 	if m, ok := v.Holder(key, n.ConductorGroup, uint64(n.Created)); ok {
 		return m.Name
 	}
