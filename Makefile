@@ -10,7 +10,7 @@ UNIT = $(shell $(GO) list ./... | grep -v -e /test$$)
 # ipmipower and ipmiping are in /usr/sbin, which a plain user's PATH does not have.
 export PATH := $(PATH):/usr/sbin:/sbin
 
-.PHONY: run build test deps check lint race stories golden fuzz bench soak chaos chaos-short tempest tidy release deb alerts
+.PHONY: run build test deps check lint race stories golden fuzz bench bench-large soak chaos chaos-short tempest tidy release deb alerts
 
 run: ## the main job at work: a conductor, a simulated fleet, a URL to open
 	@echo "Building Ferrite; the first build takes about two minutes."
@@ -63,6 +63,9 @@ fuzz: ## every fuzz target in turn, FUZZTIME each (1m); what fails is kept in it
 
 bench: build ## all benches as the kept results were made: half an hour on a quiet machine; fails when it got worse (bench/results/README.md says what is judged)
 	$(BIN) bench all --compare bench/results --out bench/results
+
+bench-large: build ## lists and PATCH over 500,000 nodes against 50,000: five minutes and 6 GB of memory
+	$(BIN) bench api --bmcs 500000 --clients 64 --rounds 1 --for 5s --only 'GET,list,all nodes,PATCH'
 
 SOAK ?= 1h
 

@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -45,7 +46,8 @@ var apiCases = []apiCase{
 	{name: "ferrite, POST new nodes", goal: "goal: 3000/s", run: createNodes},
 	{name: "ferrite, PUT power on fake", goal: "goal: 1500/s", run: switchPower},
 	{name: "ferrite, 1000 allocations until all are active", goal: "goal: 1000 ms", run: allocate},
-	{name: "ferrite, watchers at 1000 changes a second", goal: "goal: 1000/s, and none falls behind", run: watchers},
+	{name: "ferrite, watchers at 1000 changes a second", goal: "goal: 1000/s, and none falls behind", run: watchers("")},
+	{name: "ferrite, watchers of one field at 1000 changes a second", run: watchers("&fields=extra.k")},
 }
 
 func chosenCases(only string) ([]apiCase, error) {
@@ -76,6 +78,7 @@ func getNodes(ctx context.Context, s *apiSite, row *Row) error {
 	if _, err := s.pages(ctx, detailPath); err != nil {
 		return err
 	}
+	runtime.GC() // that pass has filled the cache
 	return requests(func(s *apiSite, i int) apiRequest { return get("/v1/nodes/" + s.name(i)) })(ctx, s, row)
 }
 

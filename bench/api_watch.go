@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"runtime"
 	"strconv"
 	"strings"
 	"sync"
@@ -19,8 +20,13 @@ import (
 
 const changesPerSecond = 1000
 
-// watchers opens the watches, patches nodes at a fixed rate, and times how long after the last change the last watcher has it.
-func watchers(ctx context.Context, s *apiSite, row *Row) error {
+func watchers(query string) apiRun {
+	return func(ctx context.Context, s *apiSite, row *Row) error { return s.fanOut(ctx, query, row) }
+}
+
+// fanOut opens the watches, patches nodes at a fixed rate, and times how long after the last change the last watcher has it.
+func (s *apiSite) fanOut(ctx context.Context, query string, row *Row) error {
+	defer time.Sleep(time.Duration(s.Watchers) * 200 * time.Microsecond) // the server closes its ends before the next case
 	var readers sync.WaitGroup
 	defer readers.Wait()
 	ctx, fail := context.WithCancelCause(ctx)
@@ -29,13 +35,14 @@ func watchers(ctx context.Context, s *apiSite, row *Row) error {
 	var received atomic.Int64
 	for i := range reached {
 		opened := make(chan struct{})
-		readers.Go(func() { fail(s.watch(ctx, opened, &reached[i], &received)) })
+		readers.Go(func() { fail(s.watch(ctx, query, opened, &reached[i], &received)) })
 		select {
 		case <-opened:
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		}
 	}
+	runtime.GC() // of the buffers that the new connections took
 	start, cpu := time.Now(), cpuTime()
 	// Enough clients that slow answers do not lower the rate.
 	changes, err := s.load(ctx, apiLoad{clients: min(4*s.Clients, s.Nodes), rate: changesPerSecond, request: s.patch}, nil)
@@ -64,9 +71,9 @@ func watchers(ctx context.Context, s *apiSite, row *Row) error {
 	return nil
 }
 
-// watch reads a stream with the default fields until ctx ends. It parses only the event ids, because the clients share the server's cores.
-func (s *apiSite) watch(ctx context.Context, opened chan<- struct{}, reached *atomic.Uint64, received *atomic.Int64) error {
-	q, err := http.NewRequestWithContext(ctx, http.MethodGet, s.conductor.APIURL()+"/v1/x/watch?kinds=nodes,chassis", nil)
+// watch reads a stream until ctx ends. It parses only the event ids, because the clients share the server's cores.
+func (s *apiSite) watch(ctx context.Context, query string, opened chan<- struct{}, reached *atomic.Uint64, received *atomic.Int64) error {
+	q, err := http.NewRequestWithContext(ctx, http.MethodGet, s.conductor.APIURL()+"/v1/x/watch?kinds=nodes,chassis"+query, nil)
 	if err != nil {
 		return err
 	}
@@ -79,7 +86,7 @@ func (s *apiSite) watch(ctx context.Context, opened chan<- struct{}, reached *at
 		return fmt.Errorf("a watch was refused with %s: ask for fewer --watchers, or raise ulimit -n", r.Status)
 	}
 	close(opened)
-	in := bufio.NewReaderSize(r.Body, 16<<10)
+	in := bufio.NewReaderSize(r.Body, 32<<10)
 	var id uint64
 	for {
 		line, err := in.ReadSlice('\n')
