@@ -50,7 +50,7 @@ func (k sensorKind) sensor(id string, o object) node.Sensor {
 	if s.Value, s.Known = o.Number(k.reading); s.Known {
 		s.Unit = cmp.Or(o.Text("ReadingUnits"), k.unit)
 	} else if s.Known = s.Status != "" && (k.reading == "" || s.Status != "ok"); !s.Known { // a broken part counts without a reading too
-		s.Reason = "the BMC has no reading"
+		s.Reason = "the BMC reports no value"
 	}
 	for property, name := range thresholds {
 		if v, ok := o.Number(property); ok {

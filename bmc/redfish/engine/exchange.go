@@ -90,11 +90,7 @@ func (c *Client) send(ctx context.Context, x *exchange) error {
 			x.Target = to
 			continue
 		}
-		secret := c.place.Password
-		if len(secret) < 4 && x.Credential != "" { // masking one letter would garble the message ids that callers look for
-			secret = ""
-		}
-		err := resource.NewError(x.Method, c.url(x.Target), status, x.in.Body, secret)
+		err := resource.NewError(x.Method, c.url(x.Target), status, x.in.Body, c.place.Password)
 		if x.permit != nil && status >= 500 && status != http.StatusNotImplemented && status != http.StatusServiceUnavailable {
 			return fmt.Errorf("%w; %w", err, errUnknown)
 		}

@@ -25,16 +25,37 @@ import (
 // curves leaves out the post-quantum key share, which triples the size of the hello.
 var curves = []tls.CurveID{tls.X25519, tls.CurveP256, tls.CurveP384}
 
-// ticket is a session cache for one server.
+// ticket is a session cache for one server. It holds the session encoded, because a parsed certificate takes several kilobytes.
 type ticket struct {
-	state atomic.Pointer[tls.ClientSessionState]
+	saved atomic.Pointer[savedSession]
 }
 
+type savedSession struct{ ticket, state []byte }
+
 // Get implements tls.ClientSessionCache.
-func (t *ticket) Get(string) (*tls.ClientSessionState, bool) { s := t.state.Load(); return s, s != nil }
+func (t *ticket) Get(string) (*tls.ClientSessionState, bool) {
+	saved := t.saved.Load()
+	if saved == nil {
+		return nil, false
+	}
+	state, err := tls.ParseSessionState(saved.state)
+	if err != nil {
+		return nil, false
+	}
+	s, err := tls.NewResumptionState(saved.ticket, state)
+	return s, err == nil
+}
 
 // Put implements tls.ClientSessionCache.
-func (t *ticket) Put(_ string, s *tls.ClientSessionState) { t.state.Store(s) }
+func (t *ticket) Put(_ string, s *tls.ClientSessionState) {
+	var saved *savedSession
+	if id, state, err := s.ResumptionState(); err == nil && state != nil {
+		if encoded, err := state.Bytes(); err == nil {
+			saved = &savedSession{slices.Clone(id), slices.Clone(encoded)}
+		}
+	}
+	t.saved.Store(saved)
+}
 
 func (c *Client) handshake(ctx context.Context, raw net.Conn, oldSuites bool) (_ net.Conn, err error) {
 	p := c.place

@@ -20,9 +20,11 @@ type Error struct {
 	Status        int
 	Code, Message string
 	Extended      string // ids, texts and arguments of the extended messages
+
+	searchable string // all texts in lower case, for Mentions; never shown
 }
 
-// NewError reads a failure. The secret is masked where the BMC repeats it.
+// NewError reads a failure. A text that contains the secret is withheld whole, because a gap in a sentence would give the word away.
 func NewError(method, url string, status int, body []byte, secret string) *Error {
 	o, _ := Parse(body) // proxies answer with HTML
 	messages := o.Objects("error", "@Message.ExtendedInfo")
@@ -34,17 +36,20 @@ func NewError(method, url string, status int, body []byte, secret string) *Error
 		words := slices.Concat([]string{m.Text("MessageId") + ":", m.Text("Message")}, m.Texts("MessageArgs"), m.Texts("RelatedProperties"))
 		extended = append(extended, strings.Join(words, " "))
 	}
+	var searchable string
 	clean := func(s string) string {
-		if secret != "" {
-			s = strings.ReplaceAll(s, secret, "******")
+		if searchable += strings.ToLower(Clip(s)) + " "; secret != "" && strings.Contains(s, secret) {
+			return "******"
 		}
 		return Clip(s)
 	}
-	return &Error{
+	e := &Error{
 		Method: method, URL: url, Status: status, Code: clean(cmp.Or(o.Text("error", "code"), "Base.1.0.GeneralError")),
 		Message:  clean(cmp.Or(bySeverity["Critical"], bySeverity["Warning"], o.Text("error", "message"), "unknown error")),
 		Extended: clean(strings.Join(extended, "; ")),
 	}
+	e.searchable = searchable
+	return e
 }
 
 // Clip makes a BMC's text fit for one line of an error.
@@ -72,6 +77,6 @@ func Status(err error) int {
 func Mentions(err error, phrases ...string) bool {
 	e, ok := errors.AsType[*Error](err)
 	return ok && slices.ContainsFunc(phrases, func(p string) bool {
-		return strings.Contains(strings.ToLower(e.Code+" "+e.Message+" "+e.Extended), strings.ToLower(p))
+		return strings.Contains(e.searchable, strings.ToLower(p))
 	})
 }

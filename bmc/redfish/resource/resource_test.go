@@ -43,7 +43,7 @@ func TestOnlyPathsAreTaken(t *testing.T) {
 func TestErrorText(t *testing.T) {
 	for body, want := range map[string]string{
 		`<html>`: "HTTP GET /a returned code 500. Base.1.0.GeneralError: unknown error Extended information: []",
-		`{"error":{"code":"C","@Message.ExtendedInfo":{"MessageId":"I","Message":"bad\ns3cret","Severity":"Warning"}}}`: "HTTP GET /a returned code 500. C: bad ****** Extended information: [I: bad ******]",
+		`{"error":{"code":"C","@Message.ExtendedInfo":{"MessageId":"I","Message":"bad\ns3cret","Severity":"Warning"}}}`: "HTTP GET /a returned code 500. C: ****** Extended information: [******]",
 	} {
 		if got := NewError("GET", "/a", 500, []byte(body), "s3cret").Error(); got != want {
 			t.Errorf("%s: %s", body, got)
