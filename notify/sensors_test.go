@@ -11,6 +11,7 @@ import (
 	"log/slog"
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -142,5 +143,17 @@ func TestCasual(t *testing.T) {
 	c.Close()
 	if c.Send(two) || len(bus.taken) != 6 {
 		t.Errorf("after the end it sent %q", bus.taken)
+	}
+}
+
+func TestSensorPayloadWithNumbersAndExtraFacts(t *testing.T) {
+	e := &SensorEncoder{Types: []string{"fan", "extra"}}
+	read := node.Sensors{Extra: map[string]string{"Model": "M"}, All: []node.Sensor{
+		{ID: "0@1", Type: "Fan", Fields: []node.Field{{Name: "identity", Value: "0"}, {Name: "reading", Value: "5400", Number: true}}},
+		{ID: "0@1", Type: "Temperature"},
+	}}
+	packets, err := e.Encode(&node.Node{Driver: "redfish"}, time.Time{}, e.Payload(e.Sorted(read.All), read))
+	if want := `"payload":{"Extra":{"Model":"M"},"Fan":{"0@1":{"identity":"0","reading":5400}}}`; err != nil || !strings.Contains(string(packets[0].Body), want) {
+		t.Errorf("wanted %s, found %+v, %v", want, packets, err)
 	}
 }

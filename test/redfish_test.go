@@ -6,6 +6,7 @@ package test
 import (
 	"fmt"
 	"net/http"
+	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -80,4 +81,14 @@ func TestRedfishNodesOutliveAKilledConductor(t *testing.T) {
 	}
 	s.ends()
 	until(t, "no session after SIGTERM", func() bool { return slices.Max(sessions()) == 0 })
+}
+
+func TestRedfishBenchHasAllContenders(t *testing.T) {
+	t.Parallel()
+	out, err := exec.CommandContext(t.Context(), binary, strings.Fields("bench sync --protocol redfish --bmcs 3 --rounds 1 --pacing on")...).CombinedOutput()
+	for _, want := range []string{": the same exchange over plain TCP", "gofish, kept connections :", "sushy get_system :", "requests_per_reading"} {
+		if err != nil || !strings.Contains(string(out), want) {
+			t.Fatalf("wanted %q: %v\n%s", want, err, out)
+		}
+	}
 }

@@ -58,7 +58,7 @@ func (d *demo) statusLine(s conductor.Stats, perSecond float64) string {
 	if s.SyncFailures > 0 {
 		line += fmt.Sprintf(", %d failed", s.SyncFailures)
 	}
-	return line + fmt.Sprintf(" | %d notifications | %d BMC sessions", s.Published, s.Sessions)
+	return line + fmt.Sprintf(" | %d notifications | %d BMC sessions", s.Published, d.sessions())
 }
 
 // counts is "available 199, active 1": most first.

@@ -45,7 +45,11 @@ A value has a unit; a sensor without one tells what is the case. json and yaml h
 					if kind != "" && !strings.HasPrefix(strings.ToLower(s.Type), strings.ToLower(kind)) || alarms && !alarming(s) {
 						continue
 					}
-					out = append(out, seen{s, []string{s.ID, s.Type, sensorValue(s), said(s.Status)}})
+					label := s.ID
+					if !strings.Contains(s.ID, s.Name) { // Redfish ids are only numbers
+						label = s.Name + " (" + s.ID + ")"
+					}
+					out = append(out, seen{s, []string{label, s.Type, sensorValue(s), said(s.Status)}})
 				}
 				return out, all.Missing, explain(err, a)
 			})
