@@ -165,7 +165,7 @@ func (s *Jobs) markRetried(retry *inventory.Job) (tx persistence.Tx, err error) 
 
 // Cancel stops a job from starting more nodes. Operations that have started go on. A finished job is returned unchanged.
 func (s *Jobs) Cancel(ctx context.Context, id, reason string) (*inventory.Job, error) {
-	for {
+	for { // it races with the runner; a conflict brings the replica up to date
 		j, err := s.load(id)
 		if err != nil || j.State != inventory.JobRunning {
 			return j.Job, err
@@ -173,9 +173,6 @@ func (s *Jobs) Cancel(ctx context.Context, id, reason string) (*inventory.Job, e
 		j.State, j.Reason = inventory.JobCanceling, reason
 		if err := s.save(ctx, &j, persistence.Tx{}); !isConflict(err) {
 			return j.Job, err
-		}
-		if _, err := s.store.ReadIndex(ctx); err != nil {
-			return nil, err
 		}
 	}
 }

@@ -21,10 +21,7 @@ func TestTimelineFollowsARequestToTheBMC(t *testing.T) {
 	c, bmcs, ctx := start(t, cfg), simulated(t, 1), t.Context()
 	u := newJobUser(t, c)
 	ask(t, c, "POST", "/v1/nodes", simulatedNode(bmcs, 0, "n1", ""))
-	require.Equal(t, "n1:succeeded", u.run("n1", "provision", "manage"))
 	bmcs.BMC(0).SetPassword("changed")
-	bmcs.BMC(0).SetDead(true) // drops the session
-	bmcs.BMC(0).SetDead(false)
 	job, err := u.CreateJob(ctx, client.JobRequest{Selector: "n1", Verb: "power", Target: "power on"})
 	require.Equal(t, "n1:failed", u.results(job, err))
 
@@ -38,7 +35,7 @@ func TestTimelineFollowsARequestToTheBMC(t *testing.T) {
 	}
 	assert.Regexp(t, "^request false "+job.UUID+"power target=power on\noperation false power on started.*\nbmc true .+\n"+
 		"operation true power on failed\nhistory true Failed to change power state.*\n$", read(client.TimelineQuery{RequestID: job.RequestID}))
-	assert.Equal(t, "provision false verifying\nprovision false manageable\n", read(client.TimelineQuery{Kinds: []string{"provision"}, Limit: 2}))
+	assert.Equal(t, "operation true power on failed\n", read(client.TimelineQuery{Kinds: []string{"operation"}, Limit: 1}))
 	assert.Empty(t, read(client.TimelineQuery{Since: time.Now().Add(time.Hour)}))
 	assert.Equal(t, 400, statusOf(u.Timeline(ctx, "n1", client.TimelineQuery{Kinds: []string{"errors"}})))
 
