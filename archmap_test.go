@@ -86,6 +86,7 @@ var house = map[string]place{
 	"client":        {2, contracts, "the API from outside: its words, none of the server"},
 	"console":       {2, contracts, "sessions of a BMC, kept by the log"},
 	"deploy/direct": {2, append([]string{"deploy/configdrive", "deploy/image"}, contracts...), "a driver like those of BMCs, whose other side is the agent"},
+	"enroll":        {2, contracts, "reads lists of machines and checks them by the tables of the API; it sends nothing"},
 	"httpapi":       {2, contracts, "reads the replica, hands commands over; it does not know that actors exist"},
 	"routing":       {2, append([]string{"cluster"}, contracts...), "who looks after a node follows from who is alive; it sees the actors as whoever does what is asked"},
 	"sensors":       {2, contracts, "rounds of readings; whose machines these are, and who reads them, is told to it"},
@@ -100,7 +101,7 @@ var house = map[string]place{
 
 	"bench": {4, append([]string{"bmc/ipmi", "bmc/redfish", "sim/redfish", "client", "cluster", "conductor", "persistence/raftstore", "persistence/seal", "sim", "sim/agents"}, contracts...), "measures from outside: the whole, and the parts whose cost the docs name"},
 
-	"cmd/ferrite": {5, append([]string{"bench", "conductor", "conductor/clusterkey", "sim", "sim/agents", "sim/redfish", "client", "bmc/fake", "deploy/boot", "deploy/configdrive", "deploy/image", "notify/embedded", "notify/nova", "persistence/archive", "persistence/raftstore", "persistence/seal"}, contracts...), "flags, subcommands, signals; names the parts' settings, so it sees their Config"},
+	"cmd/ferrite": {5, append([]string{"bench", "conductor", "conductor/clusterkey", "sim", "sim/agents", "sim/redfish", "client", "enroll", "bmc/fake", "deploy/boot", "deploy/configdrive", "deploy/image", "notify/embedded", "notify/nova", "persistence/archive", "persistence/raftstore", "persistence/seal"}, contracts...), "flags, subcommands, signals; names the parts' settings, so it sees their Config"},
 	"test":        {5, append([]string{"bench", "conductor", "sim", "sim/agents", "client"}, contracts...), "drives the real binary"},
 }
 

@@ -21,6 +21,9 @@ var skills = merged(redfish.Skills, node.Drivers{
 	"direct": &direct.Skills, "agent": &direct.AgentSkills, "ramdisk": &direct.RamdiskSkills, "bootc": &direct.BootcSkills, "custom-agent": &direct.CustomSkills,
 })
 
+// Skills returns what the drivers can do, by the names of their interfaces. Callers must not change it.
+func Skills() node.Drivers { return skills }
+
 // driversOn are the drivers under the same names.
 func driversOn(e *ipmi.Client, r *redfish.Client, cfg fake.Config, agents direct.Config) map[string]*bmc.Driver {
 	all := merged(r.Drivers(), map[string]*bmc.Driver{"ipmitool": e.Driver(), "fake": fake.New(cfg), "noop": fake.Noop(), "flat": fake.Flat()})

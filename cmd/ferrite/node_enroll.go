@@ -1,0 +1,198 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+
+	"github.com/jedib0t/go-pretty/v6/table"
+	"github.com/spf13/cobra"
+
+	"ferrite/client"
+	"ferrite/conductor"
+	"ferrite/enroll"
+	"ferrite/internal/textfile"
+	"ferrite/node"
+)
+
+// enrollment is what "node enroll" was asked for.
+type enrollment struct {
+	many
+	file, bmcs, driver, user, passwordFile string
+	set                                    []string
+	dryRun                                 bool
+}
+
+func newNodeEnroll(a *apiFlags) *cobra.Command {
+	e := &enrollment{}
+	c := &cobra.Command{
+		Use: "enroll [NAMES...]", Short: "Create nodes and their ports from host ranges or a file",
+		Long: `Create nodes and their ports from host ranges, or from a CSV, YAML or JSON file.
+
+Columns: name, bmc, bmc_port, bmc_user, bmc_password, mac, any field of a node such as driver or resource_class, and members such as
+extra.rack. Flags give the values that the file leaves out.
+
+Nothing is written if a name, BMC or MAC address occurs twice, in the input or among the enrolled nodes. A node that exists with
+the same name and BMC only gets its missing ports, so the command can be repeated.`,
+		Example: "  ferrite node enroll 'r07n[01-40]' --bmc '10.1.7.[1-40]' --bmc-user admin --bmc-password-file pw --wait\n" +
+			"  ferrite node enroll --file rack7.csv --driver redfish --set extra.rack=r07 --dry-run",
+		RunE: func(c *cobra.Command, args []string) error { return e.enroll(c, a, args) },
+	}
+	f := c.Flags()
+	f.StringVarP(&e.file, "file", "f", "", "CSV, YAML or JSON file of machines")
+	f.StringVar(&e.bmcs, "bmc", "", "BMC addresses as a host range, in the order of the names")
+	f.StringVar(&e.driver, "driver", "ipmi", "hardware type")
+	f.StringVar(&e.user, "bmc-user", "", "user of the BMCs")
+	f.StringVar(&e.passwordFile, "bmc-password-file", "", "file that holds that user's password")
+	f.StringArrayVar(&e.set, "set", nil, "COLUMN=VALUE for all nodes; may be repeated")
+	f.BoolVar(&e.dryRun, "dry-run", false, "check the input and show what would be created")
+	f.BoolVar(&e.wait, "wait", false, "also verify each BMC login, and wait until the node is manageable")
+	e.plainFlags(c)
+	return c
+}
+
+func (e *enrollment) enroll(c *cobra.Command, a *apiFlags, args []string) error {
+	records, err := e.records(args)
+	defaults, flagErr := e.defaults()
+	if err := cmp.Or(e.check(), err, flagErr); err != nil {
+		return usageError{err}
+	}
+	api, err := a.client(client.WithVersion("latest"))
+	if err != nil {
+		return err
+	}
+	defer api.Close()
+	enrolled, err := enrolledNodes(c.Context(), api)
+	if err != nil {
+		return explain(err, a)
+	}
+	machines, err := enroll.Plan(records, defaults, enrolled, conductor.Skills())
+	if err != nil {
+		return usageError{err}
+	}
+	if e.dryRun {
+		return printPlan(c.OutOrStdout(), machines, e.output)
+	}
+	names, byName := make([]string, len(machines)), map[string]*enroll.Machine{}
+	for i, m := range machines {
+		names[i], byName[m.Name] = m.Name, m
+	}
+	return e.run(c, "enroll", names, func(ctx context.Context, name string) (string, error) { return e.create(ctx, api, byName[name]) })
+}
+
+func (e *enrollment) records(args []string) ([]enroll.Record, error) {
+	if (e.file == "") == (len(args) == 0) || e.file != "" && e.bmcs != "" {
+		return nil, errors.New("wanted either names with --bmc, or --file")
+	}
+	if e.file != "" {
+		return enroll.ReadFile(e.file)
+	}
+	names, err := targets(args)
+	if err != nil {
+		return nil, err
+	}
+	return enroll.FromRanges(names, e.bmcs)
+}
+
+func (e *enrollment) defaults() (values map[string]any, err error) {
+	values = map[string]any{"driver": e.driver}
+	for _, pair := range e.set {
+		key, value, ok := strings.Cut(pair, "=")
+		if !ok {
+			return nil, fmt.Errorf("--set is %q: wanted COLUMN=VALUE", pair)
+		}
+		values[enroll.Key(key)] = value
+	}
+	if e.user != "" {
+		values["bmc_user"] = e.user
+	}
+	if e.passwordFile != "" {
+		if values["bmc_password"], err = textfile.ReadPassword(e.passwordFile); err != nil {
+			return nil, fmt.Errorf("--bmc-password-file: %w", err)
+		}
+	}
+	return values, nil
+}
+
+func enrolledNodes(ctx context.Context, api *client.Client) (nodes []enroll.Enrolled, err error) {
+	ports, err := api.Ports(ctx, "")
+	if err != nil {
+		return nil, err
+	}
+	macs := map[string][]string{}
+	for _, p := range ports {
+		macs[p.NodeUUID] = append(macs[p.NodeUUID], p.Address)
+	}
+	q := client.Query{Fields: []string{"uuid", "name", "power_interface", "driver_info"}, Filter: map[string]string{"include_children": "true"}}
+	for raw, err := range api.RawNodes(ctx, q) {
+		var n enroll.Enrolled
+		if err == nil {
+			err = json.Unmarshal(*raw, &n)
+		}
+		if err != nil {
+			return nil, err
+		}
+		n.MACs = macs[n.UUID]
+		nodes = append(nodes, n)
+	}
+	return nodes, nil
+}
+
+// create writes what is missing of a machine and returns its end for the summary.
+func (e *enrollment) create(ctx context.Context, api *client.Client, m *enroll.Machine) (end string, err error) {
+	var n *client.Node
+	if end = "enrolled"; m.UUID == "" {
+		n, err = api.CreateNode(ctx, client.NewNode{Fields: m.Body})
+	} else {
+		end = "already enrolled"
+		n, err = api.GetNode(ctx, m.UUID)
+	}
+	if err != nil {
+		return "", err
+	}
+	for _, port := range m.Ports {
+		if err := api.Do(ctx, http.MethodPost, "/v1/ports", node.With(port, "node_uuid", n.UUID), nil); err != nil {
+			return "", err
+		}
+	}
+	if !e.wait || n.ProvisionState != node.Enroll && n.ProvisionState != node.Verifying {
+		return end, nil
+	}
+	if n.ProvisionState == node.Enroll {
+		if err := api.SetProvision(ctx, m.Name, "manage"); err != nil {
+			return "", err
+		}
+	}
+	_, err = api.WaitProvision(ctx, m.Name, node.Manageable)
+	return string(node.Manageable), err
+}
+
+func printPlan(out io.Writer, machines []*enroll.Machine, form string) error {
+	w := plainTable()
+	w.AppendHeader(table.Row{"Name", "Node", "Driver", "BMC", "New Ports"})
+	var rows []map[string]any
+	for _, m := range machines {
+		state, macs := "new", []string{}
+		if m.UUID != "" {
+			state = "exists"
+		}
+		for _, port := range m.Ports {
+			macs = append(macs, fmt.Sprint(port["address"]))
+		}
+		w.AppendRow(table.Row{m.Name, state, m.Body["driver"], plain(m.BMC), strings.Join(macs, " ")})
+		rows = append(rows, map[string]any{"exists": m.UUID != "", "node": node.Mask(m.Body), "new_ports": macs})
+	}
+	if form != "table" {
+		return printValue(out, rows, form)
+	}
+	_, err := fmt.Fprintln(out, w.Render())
+	return err
+}

@@ -1,0 +1,38 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"fmt"
+	"os"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/sim"
+	"ferrite/sim/simtest"
+)
+
+func TestNodeEnroll(t *testing.T) {
+	bmcs := simtest.Fleet(t, func(c *sim.Config) { c.BMCs = 3 })
+	api, _ := conductorWithNodes(t, 0)
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.WriteFile("pw", []byte("password\n"), 0o600))
+	command := fmt.Sprintf("node enroll --bmc-user admin --bmc-password-file pw --set bmc_port=%d ", bmcs.Addr(0).Port())
+	a, b, c := bmcs.Addr(0).Addr(), bmcs.Addr(1).Addr(), bmcs.Addr(2).Addr()
+
+	assert.Regexp(t, "^2\n.*each of the 2 names, found 1", transcript(command+fmt.Sprintf("n[1-2] --bmc %s,%s", a, a)))
+	assert.Equal(t, "0\nmanageable: n[1-2]\n", transcript(command+fmt.Sprintf("n[1-2] --bmc %s,%s --wait", a, b)))
+	assert.Regexp(t, "(?s)^2\n.*n4: BMC .* enrolled node n1", transcript(command+fmt.Sprintf("n[3-4] --bmc %s,%s", c, a)))
+
+	require.NoError(t, os.WriteFile("rack.csv", fmt.Appendf(nil, "name,bmc,mac\nn2,%s,%s\nn3,%s,%s\n", b, bmcs.MAC(1), c, bmcs.MAC(2)), 0o600))
+	assert.Regexp(t, "n2 +exists.*\nn3 +new +ipmi .* "+bmcs.MAC(2), transcript(command+"-f rack.csv --dry-run"))
+	assert.Contains(t, transcript(command+"-f rack.csv --dry-run -o json"), `"ipmi_password": "******"`)
+	assert.Equal(t, "0\nalready enrolled: n2\nenrolled: n3\n", transcript(command+"-f rack.csv"))
+	assert.Equal(t, "0\nalready enrolled: n2\nmanageable: n3\n", transcript(command+"-f rack.csv --wait"))
+	ports, err := api.Ports(t.Context(), "")
+	require.NoError(t, err)
+	assert.Len(t, ports, 2)
+}

@@ -1,0 +1,18 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package enroll turns host ranges and CSV, YAML or JSON files into the nodes and ports to create.
+//
+// # Usage
+//
+// [FromRanges] and [ReadFile] return records. [Plan] validates them by the API's own tables and compares them with one another and
+// with the enrolled nodes. The package sends no request.
+//
+// # Concurrency
+//
+// Nothing is shared.
+//
+// # Failure
+//
+// Plan reports the problems of all records at once, each with its line, so that the caller writes nothing until the input is right.
+package enroll

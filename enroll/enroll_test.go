@@ -1,0 +1,96 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package enroll
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/bmc/ipmi"
+	"ferrite/bmc/redfish"
+	"ferrite/node"
+)
+
+var (
+	drivers  = node.Drivers{"ipmitool": &ipmi.Skills, "redfish": redfish.Skills["redfish"]}
+	defaults = map[string]any{"driver": "ipmi", "bmc_user": "admin", "bmc_password": "default"}
+	enrolled = []Enrolled{{UUID: "u", Name: "old", Power: "ipmitool", DriverInfo: map[string]any{"ipmi_address": "192.0.2.9"}, MACs: []string{"52:54:00:00:00:09"}}}
+)
+
+func planFile(t *testing.T, name, text string) ([]*Machine, error) {
+	t.Helper()
+	name = filepath.Join(t.TempDir(), name)
+	require.NoError(t, os.WriteFile(name, []byte(text), 0o600))
+	records, err := ReadFile(name)
+	if err != nil {
+		return nil, err
+	}
+	return Plan(records, defaults, enrolled, drivers)
+}
+
+var sameMachine = map[string]string{
+	"plain.csv":  "name,bmc,password,mac,extra.rack\n# spare\n007,192.0.2.1,1e3,52:54:00:00:00:0a,a/7\n",
+	"excel.csv":  "\uFEFFRack 7;;\r\n;;\r\nHostname;BMC Address;Password;MAC;Extra.rack;\r\n 007 ;192.0.2.1;1e3;52-54-00-00-00-0A;a/7;\r\n;;;\r\n",
+	"tabs.txt":   "mac\tuser\tname\tbmc\tpassword\textra.rack\n52540000000A\t\t007\t192.0.2.1\t1e3\ta/7",
+	"short.yaml": "- name: 007\n  bmc: 192.0.2.1\n  password: 1e3\n  mac: [5254.0000.000a]\n  extra: {rack: a/7}\n---\n",
+	"ironic.json": "{\n\t" + `"nodes": [{"name": "007", "driver_info": {"ipmi_address": "192.0.2.1", "ipmi_password": "1e3"},
+		"ports": [{"address": "52:54:00:00:00:0a"}], "extra": {"rack": "a\/7"}}]}`,
+}
+
+func TestAllFormatsGiveTheSameRequests(t *testing.T) {
+	for name, text := range sameMachine {
+		machines, err := planFile(t, name, text)
+		require.NoError(t, err, name)
+		require.Len(t, machines, 1, name)
+		assert.Equal(t, map[string]any{
+			"name": "007", "driver": "ipmi", "extra": map[string]any{"rack": "a/7"},
+			"driver_info": map[string]any{"ipmi_address": "192.0.2.1", "ipmi_username": "admin", "ipmi_password": "1e3"},
+		}, machines[0].Body, name)
+		assert.Equal(t, []map[string]any{{"address": "52:54:00:00:00:0a"}}, machines[0].Ports, name)
+	}
+}
+
+func TestProblemsAreNamed(t *testing.T) {
+	for _, row := range [][2]string{
+		{"name,bmc\na,BMC1\nb,bmc1.", "f.csv:3: BMC bmc1:623 is also given for a (f.csv:2)"},
+		{"name,bmc,driver\na,https://h/redfish/v1,redfish\nb,h:443,redfish", "BMC h:443 is also given"},
+		{"name,bmc,mac\na,x,52:54:00:00:00:0a\nb,y,52-54-00-00-00-0A", "MAC 52:54:00:00:00:0a is also given"},
+		{"name,bmc\na,x\na,y", "name a is also given"},
+		{"name,bmc\na,192.0.2.9", "belongs to the enrolled node old"},
+		{"name,bmc\nold,x", "name old belongs to"},
+		{"name,bmc,mac\na,x,52:54:00:00:00:09", "belongs to the enrolled node old"},
+		{"name,bmc,mac\na,x,5.254E+11", "wanted a MAC address"},
+		{"name,bmc\na,192.0.2.01", "leading zeros"},
+		{"name,bmc\na,192.0.2.1:6230", "bmc_port"},
+		{"name,bmc,rack\na,x,1\nb,y,1", `f.csv:2 and 1 more: unknown column "rack"`},
+		{"name,bmc,password\na,x,******", "masked"},
+		{"name,bmc,password\na,x,pass,word", "no heading"},
+		{"name,bmc\na b,x", "invalid name"},
+		{"name,bmc\na,", "address is missing"},
+		{"name,hostname", "twice"},
+		{"name,bmc", "found 0"},
+		{"a,x", "wanted a CSV header"},
+	} {
+		_, err := planFile(t, "f.csv", row[0])
+		require.ErrorContains(t, err, row[1])
+	}
+}
+
+func FuzzParsers(f *testing.F) {
+	for _, text := range sameMachine {
+		f.Add([]byte(text))
+	}
+	f.Fuzz(func(t *testing.T, text []byte) {
+		for _, parse := range []func(string, []byte) ([]Record, error){parseCSV, parseYAML} {
+			records, _ := parse("f", text)
+			if machines, err := Plan(records, defaults, enrolled, drivers); err == nil {
+				require.Len(t, machines, len(records))
+			}
+		}
+	})
+}

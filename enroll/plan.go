@@ -1,0 +1,106 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package enroll
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"ferrite/node"
+)
+
+// Enrolled is a node that the service already has.
+type Enrolled struct {
+	UUID       string         `json:"uuid"`
+	Name       string         `json:"name"`
+	Power      string         `json:"power_interface"`
+	DriverInfo map[string]any `json:"driver_info"`
+	MACs       []string       `json:"-"`
+}
+
+// maxProblems is how many different problems an error lists.
+const maxProblems = 20
+
+// Plan returns the machines of the records. A machine whose name and BMC are already enrolled has its UUID set and keeps only its
+// missing ports, so an interrupted run can be repeated. Any other name, BMC or MAC address that occurs twice is an error.
+func Plan(records []Record, defaults map[string]any, enrolled []Enrolled, drivers node.Drivers) ([]*Machine, error) {
+	existing := map[string]*Enrolled{} // by unique key
+	bmcOf := func(e *Enrolled) string {
+		return drivers.MachineOf(&node.Node{Interfaces: map[string]string{"power": e.Power}, DriverInfo: e.DriverInfo})
+	}
+	for i := range enrolled {
+		e := &enrolled[i]
+		existing["name "+e.Name], existing["BMC "+bmcOf(e)] = e, e
+		for _, mac := range e.MACs {
+			existing["MAC "+mac] = e
+		}
+	}
+	var machines []*Machine
+	var found problems
+	claimed := map[string]*Machine{}
+	claim := func(m *Machine, key string) (isNew bool) {
+		if first := claimed[key]; first != nil {
+			found.add(m.Source, fmt.Sprintf("%s is also given for %s (%s)", key, first.Name, first.Source))
+		} else if e := existing[key]; e != nil && e.UUID != m.UUID {
+			found.add(m.Source, fmt.Sprintf("%s belongs to the enrolled node %s (BMC %s)", key, cmp.Or(e.Name, e.UUID), cmp.Or(bmcOf(e), "none")))
+		}
+		claimed[key] = m
+		return existing[key] == nil
+	}
+	for _, r := range records {
+		m, err := newMachine(r, defaults, drivers)
+		if err != nil {
+			found.add(r.Source, err.Error())
+			continue
+		}
+		if e := existing["name "+m.Name]; e != nil && bmcOf(e) == m.BMC {
+			m.UUID = e.UUID
+		}
+		if claim(m, "name "+m.Name); m.BMC != "" {
+			claim(m, "BMC "+m.BMC)
+		}
+		var missing []map[string]any
+		for _, port := range m.Ports {
+			if claim(m, fmt.Sprint("MAC ", port["address"])) {
+				missing = append(missing, port)
+			}
+		}
+		m.Ports, machines = missing, append(machines, m)
+	}
+	return machines, found.err()
+}
+
+// problems lists each text once, because a wrong column affects every row.
+type problems struct {
+	texts   []string
+	sources map[string][]string
+}
+
+func (p *problems) add(source, text string) {
+	if p.sources == nil {
+		p.sources = map[string][]string{}
+	}
+	if p.sources[text] = append(p.sources[text], source); len(p.sources[text]) == 1 {
+		p.texts = append(p.texts, text)
+	}
+}
+
+func (p *problems) err() error {
+	if len(p.texts) == 0 {
+		return nil
+	}
+	var lines []string
+	for _, text := range p.texts[:min(len(p.texts), maxProblems)] {
+		where := p.sources[text][0]
+		if more := len(p.sources[text]) - 1; more > 0 {
+			where += fmt.Sprintf(" and %d more", more)
+		}
+		lines = append(lines, where+": "+text)
+	}
+	if more := len(p.texts) - maxProblems; more > 0 {
+		lines = append(lines, fmt.Sprintf("and %d more problems", more))
+	}
+	return fmt.Errorf("nothing was enrolled:\n  %s", strings.Join(lines, "\n  "))
+}
