@@ -27,6 +27,7 @@ func BenchmarkJob(b *testing.B) {
 			cfg := Defaults()
 			cfg.DataDir, cfg.APIListen, cfg.NATSListen, cfg.Logger, cfg.ServeOn = b.TempDir(), "127.0.0.1:0", "", slog.New(slog.DiscardHandler), 0
 			cfg.History.Timeline = size.timeline
+			cfg.SyncInterval = 0 // the nodes have no BMC, and failing power syncs would be measured too
 			c, err := Start(b.Context(), cfg)
 			require.NoError(b, err)
 			defer func() { require.NoError(b, c.Shutdown(context.Background())) }()
