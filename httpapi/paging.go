@@ -93,6 +93,9 @@ func (l *listing[T]) paging(r *request) (paging[T], error) {
 			return p, err
 		}
 		p.sortKey = key
+		if _, guarded := redactedFields[key]; guarded && r.view.Redact != nil {
+			p.compare, l.index = orderAsShown(p.compare, r.view.Redact, key), nil // the index has the true order
+		}
 	}
 	switch dir, ok := r.arg("sort_dir"); {
 	case ok && dir == "desc":

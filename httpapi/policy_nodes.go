@@ -105,3 +105,13 @@ func redactor(who policy.Principal, store Reader) func(x any, field string) stri
 		return ""
 	}
 }
+
+// orderAsShown sorts redacted values last and as equal, so that the order of a list does not reveal them.
+func orderAsShown[T any](compare func(a, b *T) int, redact func(x any, field string) string, field string) func(a, b *T) int {
+	return func(a, b *T) int {
+		if x, y := redact(a, field), redact(b, field); x != "" || y != "" {
+			return cmp.Compare(x, y)
+		}
+		return compare(a, b)
+	}
+}

@@ -40,6 +40,12 @@ func TestPolicyRouteWithoutARowIsForAdmins(t *testing.T) {
 	assert.Equal(t, "default", httpapi.RuleOf("GET", "/x/new/{id}"))
 }
 
+func TestPolicyEveryRouteHasARow(t *testing.T) {
+	for route, rule := range newCloud(t).api.RouteRules() {
+		assert.NotEqual(t, "default", rule, "%s needs a row in policy_routes.go", route)
+	}
+}
+
 func TestPolicyWithoutARoleNoRouteAnswers(t *testing.T) {
 	c := newCloud(t)
 	for _, user := range []string{"unscoped", "guest@blue", "guest@system"} {

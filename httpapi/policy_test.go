@@ -46,6 +46,11 @@ func TestPolicyOwnersAndLessees(t *testing.T) {
 		{"member@green", "PUT nodes/shared/states/provision", manage, 403, "found member of project green-id, the lessee"},
 		{"manager@green", "PUT nodes/shared/states/provision", manage, 202, ""},
 		{"admin@blue", "PUT nodes/shared/states/provision", `{"target":"clean","clean_steps":[{"interface":"vendor","step":"send_raw"}]}`, 403, "vendor_passthru"},
+		{"member@green", "POST nodes/shared/vmedia", "{}", 403, "vmedia:attach"},
+		{"member@green", "DELETE nodes/shared/vmedia/cdrom", "", 403, "vmedia:detach"},
+		{"reader@green", "GET nodes/shared/firmware", "", 200, ""},
+		{"admin@green", "GET nodes/shared/inventory", "", 403, ""},
+		{"reader@blue", "GET x/nodes/shared/timeline", "", 200, ""},
 		{"service@service", "PUT nodes/private/states/power", on, 202, ""},
 		{"service@service", "DELETE nodes/private", "", 403, ""},
 		{"service@blue", "GET nodes/shared", "", 200, ""},
@@ -99,6 +104,9 @@ func TestPolicyOwnersAndLessees(t *testing.T) {
 func TestPolicyTokens(t *testing.T) {
 	c := newCloud(t)
 	c.want(200, "GET", "/v1", "")
+	c.want(200, "GET", "/openapi.json", "")
+	report := `{"inventory":{"interfaces":[{"name":"eth0","mac_address":"52:54:00:00:00:01"}]}}`
+	assert.NotContains(t, c.want(404, "POST", "/v1/continue_inspection", report).text, privateID)
 	c.want(404, "GET", "/v1/lookup?node_uuid="+sharedID, "")
 	assert.Equal(t, `Keystone uri="`+c.keystone.URL+`"`, c.want(401, "GET", "/v1/nodes", "").Header.Get("WWW-Authenticate"))
 	c.want(401, "GET", "/v1/nodes", "", "X-Auth-Token: notused", "X-Roles: admin")
