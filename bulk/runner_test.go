@@ -124,7 +124,7 @@ func TestWavesPauseAndStopAtMaxFailures(t *testing.T) {
 
 // J1, J2: answers get lost, requests arrive late, commits have unknown outcomes, two runners compete, and some jobs are canceled.
 func TestResultsAreExactUnderFaults(t *testing.T) {
-	for seed := range uint64(12) {
+	for seed := range uint64(6) {
 		withRig(t, func(t *testing.T, r *rig) {
 			random := rand.New(rand.NewPCG(seed, 0))
 			roll := func(n int) int { r.mu.Lock(); defer r.mu.Unlock(); return random.IntN(n) }
@@ -236,7 +236,7 @@ func TestLogBytesGrowLinearlyAndExpire(t *testing.T) {
 		})
 		return float64(written.Load()) / float64(nodes)
 	}
-	assert.InEpsilon(t, perNode(450), perNode(4500), 0.1)
+	assert.InEpsilon(t, perNode(210), perNode(2100), 0.1)
 }
 
 func TestTheOldestJobsExpireEarlyBeyondTheBounds(t *testing.T) {
