@@ -84,7 +84,10 @@ func getNodes(ctx context.Context, s *apiSite, row *Row) error {
 
 func (s *apiSite) patch(int) apiRequest {
 	i := int(s.serial.Add(1))
-	return apiRequest{method: http.MethodPatch, path: "/v1/nodes/" + s.name(i), body: fmt.Sprintf(`[{"op":"add","path":"/extra/k","value":"%d"}]`, i), status: http.StatusOK}
+	return apiRequest{
+		method: http.MethodPatch, path: "/v1/nodes/" + s.name(i), body: fmt.Sprintf(`[{"op":"add","path":"/extra/k","value":"%d"}]`, i),
+		status: http.StatusOK, lock: &s.patching[i%s.Nodes%len(s.patching)],
+	}
 }
 
 // lists repeats one request. The first one may build an index or fill the cache, and has a figure of its own.

@@ -24,7 +24,8 @@ type apiSite struct {
 	APIConfig
 	conductor *conductor.Conductor
 	transport *http.Transport
-	serial    atomic.Int64 // makes every PATCH a change
+	serial    atomic.Int64     // makes every PATCH a change
+	patching  [1024]sync.Mutex // by node: in a small fleet, clients that race for one node could get a 409
 }
 
 func newAPISite(ctx context.Context, cfg APIConfig) (*apiSite, error) {
@@ -70,6 +71,7 @@ type apiRequest struct {
 	status             int
 	ifNoneMatch        string
 	into               *bytes.Buffer // takes the body; nil = it is read and dropped
+	lock               *sync.Mutex   // held during the request; nil = none
 }
 
 func get(path string) apiRequest {
@@ -81,6 +83,10 @@ var readBuffers = sync.Pool{New: func() any { return new([256 << 10]byte) }}
 
 // do sends a request and returns the ETag of its answer.
 func (s *apiSite) do(ctx context.Context, x apiRequest) (string, error) {
+	if x.lock != nil {
+		x.lock.Lock()
+		defer x.lock.Unlock()
+	}
 	q, err := http.NewRequestWithContext(ctx, x.method, s.conductor.APIURL()+x.path, strings.NewReader(x.body))
 	if err != nil {
 		return "", err
