@@ -4,6 +4,7 @@
 package configdrive
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"os"
@@ -20,6 +21,17 @@ const (
 
 // versions are the folders that readers look into, old ones and new ones.
 var versions = []string{"2012-08-10", "latest"}
+
+// sparseFile is a new file that skips writes of zeros. The library pads a file that ends at a sector's edge with one more sector,
+// which would erase the Joliet root directory behind the last file.
+type sparseFile struct{ *os.File }
+
+func (f sparseFile) WriteAt(p []byte, offset int64) (int, error) {
+	if len(bytes.TrimLeft(p, "\x00")) == 0 {
+		return len(p), nil
+	}
+	return f.File.WriteAt(p, offset)
+}
 
 // image writes an ISO 9660 image. The library reads its files from a folder.
 func image(files map[string][]byte) (iso []byte, err error) {
@@ -45,7 +57,7 @@ func image(files map[string][]byte) (iso []byte, err error) {
 		return nil, err
 	}
 	defer out.Close()
-	fs, err := iso9660.Create(file.New(out, false), 0, 0, sector, tree)
+	fs, err := iso9660.Create(file.New(sparseFile{out}, false), 0, 0, sector, tree)
 	if err != nil {
 		return nil, err
 	}
