@@ -15,12 +15,14 @@
 //	GET /boot/mac/52-54-00-00-00-01   what the machine with this card boots now
 //	GET /boot/NODE/SIG/kernel         and ramdisk: from a file, or by a redirect
 //
+// Template builds one ISO image for many nodes, and OpenISO puts a node's parameters into it. ServeTFTP and ProxyDHCP get firmware to iPXE.
+//
 // A machine that nobody knows gets 404, one that should boot from its disk the command to go on: no ramdisk by accident. While nobody can
 // tell, it is told to come again.
 //
 // # Concurrency
 //
-// All is pure but Handler, which may be used from anywhere.
+// Everything is safe for concurrent use.
 //
 // # Failure
 //
