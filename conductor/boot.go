@@ -23,12 +23,13 @@ import (
 
 // listenBoot starts the boot server and its image cache.
 func (c *Conductor) listenBoot() error {
+	c.cfg.Direct.Drivers = skills
 	if c.cfg.Boot.Listen == "" {
 		return nil
 	}
 	s := &bootserver.Server{
 		Config: c.cfg.Boot, Store: c.servingStore, Keys: c.clusterKeys, Logger: c.log, Do: entry{c}.Do,
-		BootFiles: c.cfg.Direct.BootFiles, DiskImage: c.cfg.Direct.ImageInUse, Discovery: c.cfg.Discovery.Enabled && c.cfg.Policy.Ramdisk,
+		BootFiles: c.cfg.Direct.BootFiles, ReadyISO: c.cfg.Direct.ReadyISO, DiskImage: c.cfg.Direct.ImageInUse, Discovery: c.cfg.Discovery.Enabled && c.cfg.Policy.Ramdisk,
 	}
 	s.API = cmp.Or(s.API, c.cfg.PublicEndpoint, c.apiURL)
 	if !loopback(s.Listen) && !reachable(s.API) {
@@ -44,13 +45,21 @@ func (c *Conductor) listenBoot() error {
 	s.Addr, _ = ln.Addr().(*net.TCPAddr)
 	c.bootURL, c.cfg.Direct.Cache, c.cfg.Direct.Server = "http://"+ln.Addr().String(), s.Cache, s
 	c.serveHTTP("boot files", &http.Server{Handler: s.Handler(), ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute}, ln)
+	if s.TFTP == "" {
+		return nil
+	}
+	pxe, err := s.ListenPXE()
+	if err != nil {
+		return err
+	}
+	c.spawn("TFTP and proxy-DHCP", pxe.Run)
 	return nil
 }
 
 func (c *Conductor) openImageCache(s *bootserver.Server) (err error) {
 	cfg := c.cfg.Images
-	cfg.Dir = cmp.Or(cfg.Dir, filepath.Join(c.cfg.DataDir, "images"))
-	cfg.Folders, cfg.InUse, cfg.Logger = s.Folders, s.ImagesInUse, c.log
+	cfg.Dir = cmp.Or(cfg.Dir, filepath.Join(c.cfg.DataDir, datadir.Images))
+	cfg.Folders, cfg.InUse, cfg.Logger = append(slices.Clone(s.Folders), bootserver.GRUBFolder), s.ImagesInUse, c.log
 	cfg.KeepFree = 2 * int64(datadir.Disk{Dir: c.cfg.DataDir, MinFree: c.cfg.MinFree}.Watermark()) // images must never stop the log
 	if s.Cache, err = imagecache.Open(cfg); err != nil {
 		return err

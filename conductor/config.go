@@ -142,6 +142,9 @@ func (c Config) Validate() error {
 	if err := c.Redfish.Validate(); err != nil {
 		return err
 	}
+	if err := c.Boot.Validate(); err != nil {
+		return err
+	}
 	if err := c.Sensors.Validate(); err != nil {
 		return err
 	}

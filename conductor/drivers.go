@@ -19,6 +19,7 @@ import (
 var skills = merged(redfish.Skills, node.Drivers{
 	"ipmitool": &ipmi.Skills, "fake": &fake.Skills, "noop": &fake.NoopSkills, "flat": &fake.FlatSkills,
 	"direct": &direct.Skills, "agent": &direct.AgentSkills, "ramdisk": &direct.RamdiskSkills, "bootc": &direct.BootcSkills, "custom-agent": &direct.CustomSkills,
+	"redfish-virtual-media": &direct.MediaSkills, "idrac-redfish-virtual-media": &direct.MediaSkills,
 })
 
 // Skills returns what the drivers can do, by the names of their interfaces. Callers must not change it.
@@ -27,6 +28,8 @@ func Skills() node.Drivers { return skills }
 // driversOn are the drivers under the same names.
 func driversOn(e *ipmi.Client, r *redfish.Client, cfg fake.Config, agents direct.Config) map[string]*bmc.Driver {
 	all := merged(r.Drivers(), map[string]*bmc.Driver{"ipmitool": e.Driver(), "fake": fake.New(cfg), "noop": fake.Noop(), "flat": fake.Flat()})
+	media := direct.VirtualMedia(agents, all["redfish"].Media)
+	all["redfish-virtual-media"], all["idrac-redfish-virtual-media"] = media, media
 	return merged(direct.Drivers(agents), all)
 }
 

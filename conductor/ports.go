@@ -21,7 +21,7 @@ type doorway struct{ setting, network, address string }
 
 func (c Config) doorways() []doorway {
 	out := []doorway{{"pprof_listen", "tcp", c.PprofListen}, {"ipmi.pet_listen", "udp", c.PETListen}, {"boot_listen", "tcp", c.Boot.Listen}}
-	out = append(out, doorway{"redfish.event_listen", "tcp", c.Redfish.EventListen})
+	out = append(out, doorway{"redfish.event_listen", "tcp", c.Redfish.EventListen}, doorway{"tftp_listen", "udp", c.Boot.TFTP})
 	if c.APIListener == nil {
 		out = append(out, doorway{"api_listen", "tcp", c.APIListen})
 	}

@@ -19,6 +19,7 @@ import (
 func init() {
 	node.RealDrivers = node.Drivers{"ipmitool": &ipmi.Skills, "fake": &fake.Skills, "noop": &fake.NoopSkills, "direct": &direct.Skills}
 	node.MoreDrivers = node.Drivers{"agent": &direct.AgentSkills, "ramdisk": &direct.RamdiskSkills}
+	node.RealDrivers["redfish-virtual-media"] = &direct.MediaSkills
 }
 
 // A driver that no rule has heard of gets all that it says it can do, and nothing else.

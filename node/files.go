@@ -12,7 +12,7 @@ const StepImage = "fetch the image"
 const WaitFile Wait = "the conductor to fetch a file"
 
 // PreparesFile reports whether the step only fills the conductor's cache.
-func (st StepSpec) PreparesFile() bool { return st.Interface == "" && st.Step == StepImage }
+func (st StepSpec) PreparesFile() bool { return st.is("", StepImage) || st.is("boot", StepMakeISO) }
 
 // WritesImage reports whether the step writes the instance's image to the disk.
 func (st StepSpec) WritesImage() bool { return st.Interface == "deploy" && st.Step == "write_image" }

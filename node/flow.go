@@ -43,7 +43,7 @@ func (s *step) stepDone(m Done) (Decision, error) {
 	case m.Task != "" && p.runs():
 		i.Task = m.Task
 		return s.pause(WaitTask)
-	case m.Task != "" && p.step != "":
+	case m.Task != "" && p.step != nil:
 		return s.pause(WaitFile)
 	case p.waits != "" && waited == "": // the first part of all
 		return s.pause(p.waits)
@@ -134,6 +134,9 @@ func (s *step) showStep(i *Intent) {
 		if len(st.Args) > 0 {
 			shown["args"] = st.Args
 		}
+	}
+	if len(i.Steps) > 0 && i.Steps[0].is("", StepImage) { // without a step, clients take the wait for the agent's boot
+		shown = map[string]any{"interface": "deploy", "step": "fetch_image", "priority": 0.0}
 	}
 	*operations[i.Verb].flow.shown(s.n) = shown
 }

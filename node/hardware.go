@@ -46,10 +46,14 @@ var HardwareTypes = []HardwareType{
 // redfishType is a hardware type whose BMC is reached through the named interfaces. It boots and deploys as ipmi does.
 func redfishType(name string, own ...string) HardwareType {
 	or := func(others ...string) []string { return slices.Concat(own, others) }
+	boot := []string{"ipxe", "pxe", "http-ipxe", "http"}
+	for _, name := range own {
+		boot = append(boot, name+"-virtual-media")
+	}
 	return HardwareType{Name: name, Agent: map[string]string{"deploy": "direct"}, Interfaces: map[string][]string{
 		"power": own, "management": or("noop"),
 		"bios": or("no-bios"), "firmware": {"redfish", "no-firmware"}, "inspect": or("agent", "no-inspect"), "raid": or("no-raid", "agent"), "vendor": or("no-vendor"),
-		"boot":    {"ipxe", "pxe", "http-ipxe", "http", "fake"},
+		"boot":    append(boot, "fake"),
 		"console": {"no-console", "fake"}, "deploy": {"fake", "direct", "autodetect", "ramdisk", "bootc", "custom-agent"}, "network": {"noop", "flat"},
 		"rescue": {"no-rescue", "agent"}, "storage": {"noop", "cinder", "external"},
 	}}
@@ -69,6 +73,7 @@ func EnabledInterfaces() map[string][]string {
 	for _, kind := range []string{"bios", "inspect", "management", "power", "raid", "vendor"} {
 		enabled[kind] = append(enabled[kind], "redfish", "idrac-redfish")
 	}
+	enabled["boot"] = append(enabled["boot"], "redfish-virtual-media", "idrac-redfish-virtual-media")
 	return enabled
 }
 
@@ -111,7 +116,7 @@ func (p *Policy) Default(h HardwareType, kind string, driverInfo map[string]any)
 	if c := p.Defaults[kind]; c != "" && slices.Contains(s, c) {
 		return c
 	}
-	boots := p.Ramdisk || str(driverInfo["deploy_kernel"]) != "" && str(driverInfo["deploy_ramdisk"]) != ""
+	boots := p.Ramdisk || str(driverInfo["deploy_iso"]) != "" || str(driverInfo["deploy_kernel"]) != "" && str(driverInfo["deploy_ramdisk"]) != ""
 	if a := h.Agent[kind]; boots && slices.Contains(s, a) {
 		return a
 	}

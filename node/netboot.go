@@ -8,7 +8,7 @@ const ramdiskInstance = "ramdisk_instance"
 
 // bootFromNetwork starts such an instance. The boot device persists, since every restart needs it.
 var bootFromNetwork = []part{
-	{name: "power off", power: PowerOff}, {name: "boot from the network", boot: "pxe", persist: true}, {name: "power on", power: PowerOn},
+	{name: "power off", power: PowerOff}, {name: "boot from the network", boot: networkDevice, persist: true}, {name: "power on", power: PowerOn},
 }
 
 func (n *Node) netboots() bool { return n.DriverInternalInfo[ramdiskInstance] == true }

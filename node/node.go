@@ -145,6 +145,7 @@ type Intent struct {
 
 	Inventoried bool // inspection: the agent's inventory is stored
 	Netboot     bool // the instance boots from the network, not from the disk
+	Media       bool // ramdisks boot from a virtual CD, not from the network
 	Replanned   int  // how often the agent has refused a step because its hardware managers changed
 	StaysOn     bool // disable_power_off: the steps reset the machine instead of switching it off and on
 	Seen        Sign `json:",omitzero"` // of this boot

@@ -76,6 +76,10 @@ func (s *step) tornDown(m Done) (Decision, error) {
 	if failed != "" {
 		return s.failFlow(m.Cause, "Failed to tear down node %s. Error: %s", n.UUID, failed)
 	}
+	if i := n.Intent; len(i.Steps) > 0 && i.Part+1 < len(i.parts(i.Steps[0])) { // a virtual CD is ejected after the power off
+		i.Part++
+		return s.proceed()
+	}
 	if err := s.event("clean", true, ""); err != nil {
 		return Decision{}, err
 	}

@@ -19,11 +19,11 @@ type part struct {
 	boot    string        // the machine boots from there next
 	persist bool          // boot: and from then on
 	waits   Wait          // nothing is done: the operation waits for this
-	step    string        // the deploy driver runs this step of ours, which needs no agent
+	step    *StepSpec     // a driver runs this step of ours, which needs no agent
 }
 
 // runs reports whether it is left to the step's driver or the agent.
-func (p part) runs() bool { return p.power == "" && p.boot == "" && p.waits == "" && p.step == "" }
+func (p part) runs() bool { return p.power == "" && p.boot == "" && p.waits == "" && p.step == nil }
 
 // Wait is what a paused operation waits for.
 type Wait string
@@ -36,6 +36,9 @@ const (
 	WaitPerson Wait = "somebody to unhold it"
 )
 
+// networkDevice is the boot device for a network boot, whatever the boot interface is called.
+const networkDevice = "pxe"
+
 // agentGrace is how long a machine may take to go off once its agent has been told to; then it is switched off.
 const agentGrace = 30 * time.Second
 
@@ -43,7 +46,7 @@ var (
 	run       = []part{{}}
 	bootAgent = []part{
 		{name: "power off", power: PowerOff},
-		{name: "boot from the network", boot: "pxe"},
+		{name: "boot from the network", boot: networkDevice},
 		{name: "power on", power: PowerOn},
 		{name: "wait for the agent", waits: WaitAgent},
 	}
@@ -69,7 +72,7 @@ const (
 // agentSteps are what is done for the steps of a machine that an agent works on, beside what the agent does.
 var agentSteps = map[string][]part{
 	"." + stepBoot: bootAgent, "." + StepPlan: run, "." + stepEnd: {{name: "power off", power: PowerOff}},
-	"." + StepImage: {{step: StepImage}},
+	"." + StepImage: {{step: &StepSpec{Step: StepImage}}},
 	"." + stepBack: {
 		{name: "power off", power: PowerOff}, {name: "boot from the disk", boot: "disk", persist: true}, {name: "power on", power: PowerOn},
 	},
@@ -83,6 +86,14 @@ var agentSteps = map[string][]part{
 
 // parts are those of a step.
 func (i *Intent) parts(st StepSpec) []part {
+	if i.Media {
+		return viaMedia(st, i.networkParts(st))
+	}
+	return i.networkParts(st)
+}
+
+// networkParts are the parts of a step on a machine that boots from the network.
+func (i *Intent) networkParts(st StepSpec) []part {
 	if st.OnChildren {
 		return run
 	}
@@ -142,6 +153,9 @@ func (i *Intent) switches() PowerState {
 
 // BootsAgent reports whether the machine is to boot its agent now: it is being switched on for that, or is waited for.
 func (n *Node) BootsAgent() bool {
+	if cmp.Or(n.Intent, n.Paused).bootsAgentFromCD() {
+		return true
+	}
 	if p := n.Paused; p != nil && p.Agent && (p.Waits == WaitAgent || p.Waits == WaitTask) { // it may have started by itself
 		return true
 	}
@@ -178,8 +192,8 @@ func (s *step) nextStep(i *Intent) Effect {
 	switch {
 	case !ok || p.waits != "":
 		e.Kind = None
-	case p.step != "":
-		e.Kind, e.Step = RunStep, StepSpec{Step: p.step}
+	case p.step != nil:
+		e.Kind, e.Step = RunStep, *p.step
 	case i.StaysOn && p.power == PowerOff:
 		e.Kind = None
 	case i.StaysOn && p.power == PowerOn && s.n.PowerState == PowerOn && (st.Step != "power_on" || st.Reboot):

@@ -91,6 +91,8 @@ func (s *step) lastSign(p *Intent) string {
 		return fmt.Sprintf("no heartbeat for %s from the agent at %s: look at the machine's console", since(beat), info[agentURL])
 	case p.Waits == WaitTime:
 		return `no agent runs, so no heartbeat can end the step: give it "seconds"`
+	case p.Media:
+		return "no sign of life " + since(p.Phased) + " after power on with a virtual CD: check that the BMC reaches the ISO image, and the machine the API"
 	case info[agentToken] != nil && info["agent_secret_token_pregenerated"] != true:
 		return "the agent has looked its node up, but sent no heartbeat: look at its log on the machine's console"
 	case p.Seen.Stage >= BootRamdisk:

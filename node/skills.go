@@ -36,6 +36,8 @@ type Skills struct {
 
 	Install []StepSpec // deploy with Agent: the steps between booting the agent and ending it; nil = write an image
 	Netboot bool       // deploy with Agent: the instance is a ramdisk, and the agent only cleans
+
+	BootMedia bool // boot: the machine boots ramdisks from a virtual CD
 }
 
 // StepRow is a step that a driver runs.

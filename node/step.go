@@ -104,6 +104,7 @@ func (s *step) begin(i Intent) *Effect {
 		i.Agent = true // the conductor switches the machine, also without a deploy ramdisk
 	}
 	i.StaysOn = s.n.DisablePowerOff
+	i.Media = i.Agent && s.env.Facts.Drivers.Of(s.n, "boot").BootMedia
 	s.open(i, op.effect(s, &i))
 	return &s.d.Effects[len(s.d.Effects)-1]
 }

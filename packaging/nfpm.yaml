@@ -36,6 +36,7 @@ contents:
   - {src: docs/INSPECTION.md, dst: /usr/share/doc/ferrite/INSPECTION.md, file_info: {mode: 0644}}
   - {src: docs/STEPS.md, dst: /usr/share/doc/ferrite/STEPS.md, file_info: {mode: 0644}}
   - {src: docs/IMAGES.md, dst: /usr/share/doc/ferrite/IMAGES.md, file_info: {mode: 0644}}
+  - {src: docs/BOOT.md, dst: /usr/share/doc/ferrite/BOOT.md, file_info: {mode: 0644}}
   - {src: docs/AGENTS.md, dst: /usr/share/doc/ferrite/AGENTS.md, file_info: {mode: 0644}}
   - {src: docs/WATCH.md, dst: /usr/share/doc/ferrite/WATCH.md, file_info: {mode: 0644}}
   - {src: docs/BULK.md, dst: /usr/share/doc/ferrite/BULK.md, file_info: {mode: 0644}}

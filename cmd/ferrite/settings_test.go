@@ -93,6 +93,8 @@ var elsewhereUsed = map[string]string{
 // needs are the flags that an option makes no sense without.
 var needs = map[string][]string{
 	"image_download_source": {"--boot-listen=127.0.0.1:0"},
+	"tftp_listen":           {"--boot-listen=127.0.0.1:0"},
+	"proxy_dhcp_interfaces": {"--boot-listen=127.0.0.1:0", "--tftp-listen=127.0.0.1:69"},
 
 	"raft_listen":            {"--gossip-listen=127.0.0.1:7946"},
 	"remote_listen":          {"--gossip-listen=127.0.0.1:7946"},

@@ -25,13 +25,13 @@ func (s *Server) ImageURL(n *node.Node, img image.Image) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return base + "/images/" + img.SHA256 + "/" + s.sign(imageSubject(n.UUID, img.SHA256)) + "/" + n.UUID + ".raw", nil
+	return base + "/images/" + img.SHA256 + "/" + s.sign(imageSubject(n.UUID, img.SHA256), urlLifetime) + "/" + n.UUID + ".raw", nil
 }
 
 // serveImage takes the image's source from the record, so a conductor with an empty cache can stand in for one that has died.
 func (s *Server) serveImage(w http.ResponseWriter, r *http.Request) {
 	uuid, sum := strings.TrimSuffix(r.PathValue("file"), ".raw"), r.PathValue("sum")
-	n := s.signedNode(w, r, imageSubject(uuid, sum), uuid)
+	n := s.signedNode(w, r, uuid, func(*node.Node) string { return imageSubject(uuid, sum) })
 	if n == nil {
 		return
 	}

@@ -34,6 +34,11 @@ type Config struct {
 	Append  string   `setting:"kernel_append_params"` // of the agent's kernel
 
 	InspectAppend string `setting:"inspector.extra_kernel_params"` // added for inspection
+
+	Bootloader string   `setting:"bootloader"`               // URL of GRUB for ISO images; "" = the distribution's
+	BMCURL     string   `setting:"deploy.external_http_url"` // the boot server as BMCs reach it; "" = as machines do
+	TFTP       string   `setting:"tftp_listen"`              // "" = off
+	ProxyDHCP  []string `setting:"proxy_dhcp_interfaces"`    // none = off
 }
 
 // Server serves what machines boot and install. Its fields do not change once it is in use.
@@ -49,6 +54,8 @@ type Server struct {
 
 	// BootFiles returns the URLs of the kernel and the ramdisk that a node boots.
 	BootFiles func(*node.Node) (kernel, ramdisk string)
+	// ReadyISO returns the URL of a ready-made ISO image that a node boots instead, or "".
+	ReadyISO func(*node.Node) string
 	// DiskImage returns the image that a node is being deployed from, if the cache serves it.
 	DiskImage func(*node.Node) (image.Source, bool)
 	// Do hands a message to a node's owner; nil = boot progress is not recorded.
@@ -62,11 +69,12 @@ const (
 	cacheWait   = 45 * time.Second // for a file that this conductor still lacks: an agent gives up after 60 s of silence
 )
 
-// Handler answers below /boot/ and /images/.
+// Handler answers below /boot/, /images/ and /media/.
 func (s *Server) Handler() http.Handler {
 	mux := http.NewServeMux()
-	mux.Handle("/boot/", boot.Handler{Machines: s, Keys: s.signingKeys, URL: s.URL, EFI: s.find("snponly.efi", ipxeFolder)})
+	mux.Handle("/boot/", boot.Handler{Machines: s, Keys: s.signingKeys, URL: s.URL, EFI: s.find(boot.IPXEForUEFI, ipxeFolder)})
 	mux.HandleFunc("GET /images/{sum}/{signature}/{file}", s.serveImage)
+	mux.HandleFunc("GET /media/{signature}/{file}", s.serveISO)
 	return mux
 }
 
@@ -94,16 +102,12 @@ func (s *Server) signingKeys() (keys [][]byte) {
 	return keys
 }
 
-func (s *Server) sign(subject string) string {
-	return boot.Sign(s.signingKeys()[0], subject, time.Now().Add(urlLifetime))
+func (s *Server) sign(subject string, lifetime time.Duration) string {
+	return boot.Sign(s.signingKeys()[0], subject, time.Now().Add(lifetime))
 }
 
 // signedNode checks a request's signature and reads its node. If it returns nil, it has answered the request.
-func (s *Server) signedNode(w http.ResponseWriter, r *http.Request, subject, uuid string) *node.Node {
-	if err := boot.Check(s.signingKeys(), subject, r.PathValue("signature"), time.Now()); err != nil {
-		http.Error(w, err.Error(), http.StatusForbidden)
-		return nil
-	}
+func (s *Server) signedNode(w http.ResponseWriter, r *http.Request, uuid string, subject func(*node.Node) string) *node.Node {
 	store, err := s.Store()
 	if err != nil {
 		unavailable(w, err)
@@ -113,8 +117,8 @@ func (s *Server) signedNode(w http.ResponseWriter, r *http.Request, subject, uui
 	defer cancel()
 	_, _ = store.ReadIndex(ctx) // without a leader the replica will do: a BMC does not repeat a failed read
 	n, ok := store.Node(uuid)
-	if !ok {
-		http.Error(w, "there is no node "+uuid, http.StatusNotFound)
+	if !ok || boot.Check(s.signingKeys(), subject(n), r.PathValue("signature"), time.Now()) != nil {
+		http.Error(w, "the URL has expired, or this cluster has not signed it", http.StatusForbidden)
 		return nil
 	}
 	return n

@@ -28,6 +28,7 @@ type Config struct {
 	DownloadSource string       `setting:"image_download_source"` // of nodes that name none
 	Cache          *image.Cache // nil without boot_listen
 	Server         FileServer   // likewise
+	Drivers        node.Drivers // to tell how a node boots
 }
 
 // Skills is what the driver can do.
@@ -46,7 +47,7 @@ func New(cfg Config) *bmc.Driver {
 	if cfg.MACs == nil {
 		cfg.MACs = func(string) []string { return nil }
 	}
-	r := &runner{cfg: cfg, agents: agent.New(agent.Defaults())}
+	r := &runner{cfg: cfg, sources: sources{local: cfg.Cache}, agents: agent.New(agent.Defaults())}
 	return &bmc.Driver{Name: "direct", Skills: &Skills, Steps: r, Properties: map[string]string{
 		"deploy_kernel":  "URL or file of the kernel that the agent is booted with. Required, unless the conductors have a common one.",
 		"deploy_ramdisk": "URL or file of the ramdisk with the agent. Required, unless the conductors have a common one.",
@@ -86,7 +87,7 @@ func (r *runner) at(n *node.Node) (*agent.Agent, error) {
 // RunStep does one step, or begins it.
 func (r *runner) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResult, error) {
 	if c.Step.PreparesFile() {
-		return r.prepareFile(ctx, c.Node, c.Step, lockedWait)
+		return r.fetchImage(ctx, c.Node, lockedWait)
 	}
 	own := map[string]func(context.Context, *agent.Agent, bmc.StepCall) (bmc.StepResult, error){
 		"." + node.StepPlan: r.offer, "deploy.prepare_instance_boot": r.bootLoader, "deploy.tear_down_agent": r.powerOff,

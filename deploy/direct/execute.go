@@ -154,7 +154,7 @@ const patience = 10 * time.Second
 // FollowStep asks how a command gets on. The first question waits a little for the end.
 func (r *runner) FollowStep(ctx context.Context, n *node.Node, step node.StepSpec, task string) (bmc.StepResult, error) {
 	if step.PreparesFile() {
-		return r.prepareFile(ctx, n, step, pausedWait)
+		return r.fetchImage(ctx, n, pausedWait)
 	}
 	a, err := r.at(n)
 	if err != nil {

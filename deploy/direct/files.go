@@ -16,6 +16,9 @@ import (
 // FileServer serves files to machines.
 type FileServer interface {
 	ImageURL(n *node.Node, img image.Image) (string, error)
+	ISOURL(n *node.Node, bmcHost string) (string, error)
+	CheckISO(n *node.Node, kernel, ramdisk string) error
+	PrepareISO(ctx context.Context, n *node.Node, wait time.Duration) error
 }
 
 // BootFiles returns the URLs of the kernel and the ramdisk that a node boots.
@@ -31,11 +34,16 @@ const (
 	pausedWait = 30 * time.Second       // for a file, until the rules decide whether it is still wanted
 )
 
-// prepareFile runs or follows a step that fills the cache. It changes no machine, so it needs no permit.
-func (r *runner) prepareFile(ctx context.Context, n *node.Node, step node.StepSpec, wait time.Duration) (bmc.StepResult, error) {
+// fetchImage runs or follows StepImage. It changes no machine, so it needs no permit.
+func (r *runner) fetchImage(ctx context.Context, n *node.Node, wait time.Duration) (bmc.StepResult, error) {
 	_, err := r.getImage(ctx, n, wait)
+	return fileResult(err)
+}
+
+// fileResult makes the flow wait while a file is pending.
+func fileResult(err error) (bmc.StepResult, error) {
 	if errors.Is(err, image.ErrPending) {
-		return bmc.StepResult{Task: step.Step}, nil
+		return bmc.StepResult{Task: "download"}, nil
 	}
 	return bmc.StepResult{}, err
 }

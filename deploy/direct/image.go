@@ -20,6 +20,9 @@ import (
 
 // ValidateRamdisk says what is missing to boot an agent.
 func (r *runner) ValidateRamdisk(n *node.Node) error {
+	if r.cfg.agentISO(n, false) != "" {
+		return nil
+	}
 	var missing []string
 	for key, common := range map[string]string{"deploy_kernel": r.cfg.Kernel, "deploy_ramdisk": r.cfg.Ramdisk} {
 		if s, _ := n.DriverInfo[key].(string); s == "" && common == "" {

@@ -36,6 +36,7 @@ func (c Config) AgentFiles(n *node.Node, rescue bool) (kernel, ramdisk string) {
 func (b inBand) ValidateAgent(n *node.Node, kind string) error {
 	kernel, ramdisk := b.r.cfg.AgentFiles(n, kind == "rescue")
 	switch {
+	case b.r.cfg.agentISO(n, kind == "rescue") != "":
 	case kind != "rescue" || kernel+ramdisk == "":
 		return b.r.ValidateRamdisk(n)
 	case kernel == "" || ramdisk == "":
@@ -48,6 +49,9 @@ func (b inBand) ValidateAgent(n *node.Node, kind string) error {
 func (b inBand) CheckAgent(ctx context.Context, n *node.Node, kind string) error {
 	if kind == "rescue" && len(b.r.cfg.MACs(n.UUID)) == 0 {
 		return fmt.Errorf("the node has no port, so its agent cannot look it up. Wanted: baremetal port create MAC --node %s", n.UUID)
+	}
+	if b.r.cfg.bootsMedia(n) {
+		return b.r.checkAgentMedia(ctx, n, kind == "rescue")
 	}
 	kernel, ramdisk := b.r.cfg.AgentFiles(n, kind == "rescue")
 	return cmp.Or(b.r.sources.check(ctx, kind+" kernel", kernel), b.r.sources.check(ctx, kind+" ramdisk", ramdisk))

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"ferrite/deploy/image"
 	"ferrite/node"
 )
 
@@ -23,7 +24,8 @@ const (
 // sources asks servers whether they have what machines are to fetch.
 type sources struct {
 	client http.Client
-	there  sync.Map // URL -> when it was found
+	local  *image.Cache // reads file:// URLs; nil = the site serves them
+	there  sync.Map     // URL -> when it was found
 }
 
 // CheckSources says which of the files that a node is to fetch is not there, while nothing was done to its machine yet. Only a server that says
@@ -35,6 +37,12 @@ func (r *runner) CheckSources(ctx context.Context, n *node.Node, image bool) err
 	files := map[string]string{
 		"deploy_kernel":  cmp.Or(str(n.DriverInfo, "deploy_kernel"), r.cfg.Kernel),
 		"deploy_ramdisk": cmp.Or(str(n.DriverInfo, "deploy_ramdisk"), r.cfg.Ramdisk),
+	}
+	if r.cfg.bootsMedia(n) {
+		if err := r.checkAgentMedia(ctx, n, false); err != nil {
+			return err
+		}
+		clear(files)
 	}
 	if image && r.CachesImage(n) {
 		if err := r.checkCache(n); err != nil {
@@ -56,6 +64,9 @@ func (r *runner) CheckSources(ctx context.Context, n *node.Node, image bool) err
 
 func (s *sources) check(ctx context.Context, key, source string) error {
 	u, err := url.Parse(source)
+	if err == nil && u.Scheme == "file" && s.local != nil {
+		return s.local.Reachable(source)
+	}
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" {
 		return nil // ValidateImage and the boot server say what is wrong with it
 	}

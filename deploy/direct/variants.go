@@ -52,10 +52,13 @@ func Drivers(cfg Config) map[string]*bmc.Driver {
 type ramdiskDeploy struct{ *runner }
 
 // ValidateImage wants the kernel and ramdisk of the instance.
-func (ramdiskDeploy) ValidateImage(n *node.Node) error {
+func (d ramdiskDeploy) ValidateImage(n *node.Node) error {
+	if d.cfg.instanceISO(n) != "" {
+		return nil
+	}
 	for _, key := range []string{"kernel", "ramdisk"} {
 		if u, err := url.Parse(str(n.InstanceInfo, key)); err != nil || !slices.Contains([]string{"http", "https", "file"}, u.Scheme) {
-			return fmt.Errorf("instance_info has no usable %s: wanted http, https or file URLs in kernel and ramdisk (boot_iso is not supported)", key)
+			return fmt.Errorf("instance_info has no usable %s: wanted http, https or file URLs in kernel and ramdisk, or boot_iso with virtual media", key)
 		}
 	}
 	return nil
@@ -63,6 +66,9 @@ func (ramdiskDeploy) ValidateImage(n *node.Node) error {
 
 // CheckSources asks for the instance's files in a deployment, and for the agent's otherwise.
 func (d ramdiskDeploy) CheckSources(ctx context.Context, n *node.Node, deploys bool) error {
+	if deploys && d.cfg.bootsMedia(n) {
+		return d.checkMedia(ctx, n, d.cfg.instanceISO(n), str(n.InstanceInfo, "kernel"), str(n.InstanceInfo, "ramdisk"))
+	}
 	if !deploys || len(d.cfg.MACs(n.UUID)) == 0 { // which reports a missing port, too
 		return d.runner.CheckSources(ctx, n, false)
 	}

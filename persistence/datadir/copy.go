@@ -13,6 +13,9 @@ import (
 	"path/filepath"
 )
 
+// Images is the default folder of the image cache. It is large and holds no state, so Copy leaves it out.
+const Images = "images"
+
 // Copy copies the files of a folder without its holes: both log and badger reserve much more than they use.
 func Copy(from, to string) error {
 	return filepath.WalkDir(from, func(path string, e fs.DirEntry, err error) error {
@@ -24,6 +27,9 @@ func Copy(from, to string) error {
 			return err
 		}
 		target := filepath.Join(to, rel)
+		if e.IsDir() && rel == Images {
+			return fs.SkipDir
+		}
 		if e.IsDir() {
 			return os.MkdirAll(target, 0o700)
 		}

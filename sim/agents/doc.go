@@ -13,7 +13,8 @@
 //	go farm.Run(ctx)
 //	farm.Look(3).Commands                 // what the agent of machine 3 was told, since the fleet is there
 //
-// A machine that is switched on or reset boots from its boot device. From network or CD it asks BootURL/boot/mac/MAC for its iPXE
+// A machine that is switched on or reset boots from its boot device. It reads a virtual CD by ranges.
+// From the network it asks BootURL/boot/mac/MAC for its iPXE
 // script, follows the lines "kernel" and "initrd", and the agent goes on by the kernel's parameters: inventory if asked for, lookup,
 // heartbeats at the times of the real one (docs/ironic/agent.md sections 1 to 3). It takes the commands of sections 4 and 5, with
 // their traps. A disk that an image was written to boots without an agent. Control API: GET and PUT /bmcs/{i}/agent.

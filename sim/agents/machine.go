@@ -113,7 +113,7 @@ func (m *machine) boot(life int, device string, try int) {
 		m.fromDisk(life, "")
 		return
 	}
-	r, err := m.load()
+	r, err := m.load(device)
 	switch {
 	case err != nil && try < bootTries:
 		if m.moves(life, Firmware, err.Error()) {
@@ -142,8 +142,11 @@ func (m *machine) fromDisk(life int, why string) {
 }
 
 // load asks the boot server for a ramdisk; nil = it has none for this machine.
-func (m *machine) load() (*ramdisk, error) {
+func (m *machine) load(device string) (*ramdisk, error) {
 	f := m.farm
+	if image := f.fleet.BMC(m.index).CD(); device == "cdrom" && image != "" {
+		return m.loadCD(image)
+	}
 	own := &ramdisk{params: map[string]string{"ipa-api-url": f.cfg.APIURL}}
 	if f.cfg.BootURL == "" {
 		return own, nil

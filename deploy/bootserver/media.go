@@ -1,0 +1,158 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package bootserver
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"ferrite/deploy/boot"
+	"ferrite/deploy/image"
+	"ferrite/node"
+)
+
+// GRUBFolder is where Debian's package grub-efi-amd64-bin keeps GRUB for CDs. The cache must be allowed to read it.
+const GRUBFolder = "/usr/lib/grub/x86_64-efi/monolithic"
+
+// isoLifetime is long because a ramdisk instance boots its CD again after years. The node's record ends a URL, see isoSubject.
+const isoLifetime = 20 * 365 * 24 * time.Hour
+
+// isoSubject is what the URL of a node's CD signs. The agent's token is part of it, so an old URL never
+// reveals a later token.
+func (s *Server) isoSubject(n *node.Node) string {
+	subject := "iso " + n.UUID
+	op := cmp.Or(n.Intent, n.Paused)
+	switch {
+	case n.BootsInstance():
+		return subject + " instance " + n.InstanceUUID
+	case op == nil || !op.Media:
+		return subject + " none"
+	case s.ReadyISO(n) != "":
+		return subject + " operation " + op.ID
+	}
+	return subject + " token " + text(n.DriverInternalInfo, "agent_secret_token")
+}
+
+// ISOURL is the signed URL from which a node's BMC reads its CD. It ends in .iso and has no query, as some BMCs demand.
+func (s *Server) ISOURL(n *node.Node, bmcHost string) (_ string, err error) {
+	base := strings.TrimRight(cmp.Or(text(n.DriverInfo, "external_http_url"), s.BMCURL), "/")
+	if base == "" {
+		base, err = s.baseURL(bmcHost)
+	}
+	return base + "/media/" + s.sign(s.isoSubject(n), isoLifetime) + "/" + n.UUID + ".iso", err
+}
+
+// bootloader is the URL of a node's GRUB.
+func (s *Server) bootloader(n *node.Node) (string, error) {
+	if named := cmp.Or(text(n.DriverInfo, "bootloader"), s.Bootloader); named != "" {
+		return named, nil
+	}
+	found := s.find("gcdx64.efi", GRUBFolder)
+	if found == "" {
+		return "", fmt.Errorf("an ISO image needs GRUB, and gcdx64.efi is neither in boot_folders nor in %s: install the package grub-efi-amd64-bin on each conductor, or set bootloader", GRUBFolder)
+	}
+	path, err := filepath.Abs(found)
+	return (&url.URL{Scheme: "file", Path: path}).String(), err
+}
+
+// CheckISO reports a file of a node's CD that the conductor cannot read.
+func (s *Server) CheckISO(n *node.Node, kernel, ramdisk string) error {
+	loader, err := s.bootloader(n)
+	for _, source := range []string{kernel, ramdisk, loader} {
+		if err == nil {
+			err = s.Cache.Reachable(source)
+		}
+	}
+	return err
+}
+
+// PrepareISO makes sure that a node's CD can be served. After wait it returns image.ErrPending.
+func (s *Server) PrepareISO(ctx context.Context, n *node.Node, wait time.Duration) error {
+	cd, err := s.openISO(ctx, n, wait)
+	if err != nil {
+		return err
+	}
+	return cd.Close()
+}
+
+// template returns the ISO template that all nodes with the same files share.
+func (s *Server) template(ctx context.Context, n *node.Node, wait time.Duration) (image.Image, error) {
+	kernel, ramdisk := s.BootFiles(n)
+	loader, err := s.bootloader(n)
+	if err != nil {
+		return image.Image{}, err
+	}
+	name, network := "ISO template 1", len(n.NetworkData) > 0 // raise the number when the layout changes
+	if network {
+		name += " with network data"
+	}
+	return s.Cache.Build(ctx, image.Recipe{
+		Name: name, Inputs: []string{kernel, ramdisk, loader}, Overhead: boot.TemplateOverhead,
+		Make: func(out, work string, in []string) error {
+			return boot.Template{Kernel: in[0], Ramdisk: in[1], Bootloader: in[2], Network: network}.Build(out, work)
+		},
+	}, wait)
+}
+
+func (s *Server) openISO(ctx context.Context, n *node.Node, wait time.Duration) (io.ReadSeekCloser, error) {
+	if ready := s.ReadyISO(n); ready != "" {
+		f, err := boot.Open(ready, s.Folders)
+		if f.URL != "" {
+			err = fmt.Errorf("the ISO image of node %s is on another server now", n.UUID)
+		}
+		return f.Content, err
+	}
+	network, err := json.Marshal(n.NetworkData)
+	if err != nil {
+		return nil, err
+	}
+	template, err := s.template(ctx, n, wait)
+	if err != nil {
+		return nil, err
+	}
+	f, err := os.Open(template.Path)
+	if err != nil {
+		return nil, err
+	}
+	params := s.params(n, n.Inspects())
+	if !params.Instance {
+		params.Token, params.Media = text(n.DriverInternalInfo, "agent_secret_token"), n.UUID
+	}
+	cd, err := boot.OpenISO(f, template.Size, params, network)
+	if err != nil {
+		f.Close()
+		return nil, err
+	}
+	return struct {
+		io.ReadSeeker
+		io.Closer
+	}{cd, f}, nil
+}
+
+// serveISO answers at once, outside the queue of disk images: a BMC reads many small ranges and has little patience.
+func (s *Server) serveISO(w http.ResponseWriter, r *http.Request) {
+	n := s.signedNode(w, r, strings.TrimSuffix(r.PathValue("file"), ".iso"), s.isoSubject)
+	if n == nil {
+		return
+	}
+	cd, err := s.openISO(r.Context(), n, cacheWait)
+	if err != nil {
+		s.Logger.Warn("a BMC cannot get its ISO image", "node", n.UUID, "error", err)
+		unavailable(w, err)
+		return
+	}
+	defer cd.Close()
+	w.Header().Set("Content-Type", "application/octet-stream")
+	w.Header().Set("Cache-Control", "no-store")
+	http.ServeContent(w, r, "", time.Time{}, cd)
+}

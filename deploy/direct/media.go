@@ -1,0 +1,131 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package direct
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"ferrite/bmc"
+	"ferrite/node"
+)
+
+// MediaSkills is what a boot interface for virtual media can do.
+var MediaSkills = node.Skills{Kinds: []string{"boot"}, BootMedia: true}
+
+// VirtualMedia makes the driver of such a boot interface, over the virtual drives of a BMC's driver.
+func VirtualMedia(cfg Config, drive bmc.VirtualMedia) *bmc.Driver {
+	return &bmc.Driver{Name: "virtual-media", Skills: &MediaSkills, Steps: mediaBoot{cfg, drive}}
+}
+
+type mediaBoot struct {
+	cfg   Config
+	drive bmc.VirtualMedia
+}
+
+func (c Config) bootsMedia(n *node.Node) bool { return c.Drivers.Of(n, "boot").BootMedia }
+
+// agentISO is the ready-made ISO image of a node's agent; "" = it boots a kernel and a ramdisk.
+func (c Config) agentISO(n *node.Node, rescue bool) string {
+	if !c.bootsMedia(n) {
+		return ""
+	}
+	if iso := str(n.DriverInfo, "rescue_iso"); rescue && cmp.Or(iso, str(n.DriverInfo, "rescue_kernel"), c.RescueKernel) != "" {
+		return iso
+	}
+	return str(n.DriverInfo, "deploy_iso")
+}
+
+// instanceISO is the ready-made ISO image of a ramdisk instance, or "".
+func (c Config) instanceISO(n *node.Node) string {
+	if !c.bootsMedia(n) {
+		return ""
+	}
+	return str(n.InstanceInfo, "boot_iso")
+}
+
+// ReadyISO returns the URL of the ready-made ISO image that a node boots now; "" = the conductor makes one.
+func (c Config) ReadyISO(n *node.Node) string {
+	if n.BootsInstance() {
+		return c.instanceISO(n)
+	}
+	return c.agentISO(n, n.Rescues())
+}
+
+// isRemote reports whether the BMC reads a ready-made image from its source, without the conductor.
+func isRemote(iso string) bool { return iso != "" && !strings.HasPrefix(iso, "file:") }
+
+var errNoISOServer = errors.New("virtual media needs conductors that serve its ISO image: set boot_listen on each, or name a ready-made image's http URL in deploy_iso")
+
+// checkMedia refuses a request whose CD cannot be had.
+func (r *runner) checkMedia(ctx context.Context, n *node.Node, iso, kernel, ramdisk string) error {
+	switch {
+	case isRemote(iso):
+		return r.sources.check(ctx, "ISO image", iso)
+	case r.cfg.Server == nil:
+		return errNoISOServer
+	case iso != "":
+		return r.cfg.Cache.Reachable(iso)
+	case n.BootMode == "bios" || bootMode(n) == "bios":
+		return errors.New("the node boots in BIOS mode, and the conductors make ISO images for UEFI only: set its boot mode to uefi, or name a ready-made image in deploy_iso")
+	}
+	return r.cfg.Server.CheckISO(n, kernel, ramdisk)
+}
+
+func (r *runner) checkAgentMedia(ctx context.Context, n *node.Node, rescue bool) error {
+	kernel, ramdisk := r.cfg.AgentFiles(n, rescue)
+	return r.checkMedia(ctx, n, r.cfg.agentISO(n, rescue), kernel, ramdisk)
+}
+
+// RunStep runs one part of a boot from the CD.
+func (m mediaBoot) RunStep(ctx context.Context, c bmc.StepCall) (res bmc.StepResult, err error) {
+	n := c.Node
+	switch c.Step.Step {
+	case node.StepMakeISO:
+		return m.prepare(ctx, n, lockedWait)
+	case node.StepToken:
+		if m.cfg.ReadyISO(n) == "" && !n.BootsInstance() { // the agent on a ready-made CD gets its token at the lookup
+			res.Learned = &node.Learned{Internal: map[string]any{"agent_secret_token": rand.Text() + rand.Text(), "agent_url": nil, "agent_verify_ca": nil}}
+		}
+		return res, nil
+	case node.StepInsert:
+		url, err := m.url(n)
+		if err != nil {
+			return res, err
+		}
+		return res, m.drive.AttachMedia(ctx, n, node.MediaCD, url, c.Permit)
+	case node.StepEject:
+		return res, m.drive.DetachMedia(ctx, n, []string{node.MediaCD}, c.Permit)
+	}
+	return res, &node.Error{Op: "RunStep", Node: n.UUID, Kind: node.Unsupported, Text: fmt.Sprintf("node does not support this step: %s.%s", c.Step.Interface, c.Step.Step)}
+}
+
+// FollowStep waits for the ISO template.
+func (m mediaBoot) FollowStep(ctx context.Context, n *node.Node, _ node.StepSpec, _ string) (bmc.StepResult, error) {
+	return m.prepare(ctx, n, pausedWait)
+}
+
+func (m mediaBoot) prepare(ctx context.Context, n *node.Node, wait time.Duration) (bmc.StepResult, error) {
+	if _, err := m.url(n); err != nil || isRemote(m.cfg.ReadyISO(n)) {
+		return bmc.StepResult{}, err
+	}
+	return fileResult(m.cfg.Server.PrepareISO(ctx, n, wait))
+}
+
+// url is where the BMC reads the CD.
+func (m mediaBoot) url(n *node.Node) (string, error) {
+	if iso := m.cfg.ReadyISO(n); isRemote(iso) {
+		return iso, nil
+	}
+	if m.cfg.Server == nil {
+		return "", errNoISOServer
+	}
+	endpoint := m.cfg.Drivers.Endpoint(n)
+	return m.cfg.Server.ISOURL(n, strings.Trim(endpoint[:max(0, strings.LastIndex(endpoint, ":"))], "[]"))
+}
