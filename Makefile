@@ -87,6 +87,11 @@ tempest: build ## Ironic's own API tests against a conductor with Keystone token
 	@scripts/test-deps tempest
 	TEMPEST=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 30m -count 1 -v -run '^TestTempest$$' ./test
 
+.PHONY: qemu
+qemu: build ## real firmware and a real kernel under emulation boot from a conductor in each way, a few minutes
+	scripts/test-deps qemu && scripts/qemu-guest
+	QEMU_GUEST=$(CURDIR)/bin/qemu FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 60m -count 1 -v -run '^TestQemu' ./test
+
 tidy:
 	$(GO) mod tidy
 

@@ -1,0 +1,118 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package test
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+// The conductor as the guest sees it.
+const (
+	guestHost = "10.0.2.100"
+	guestBoot = "http://" + guestHost + ":6386"
+	guestAPI  = "http://" + guestHost + ":6385"
+)
+
+func guestFolder(t *testing.T) string {
+	if os.Getenv("QEMU_GUEST") == "" {
+		t.Skip("takes minutes: make qemu")
+	}
+	return os.Getenv("QEMU_GUEST")
+}
+
+// awaitingGuest is a conductor whose node waits for its agent. The BMC is simulated, and qemu plays the machine.
+func awaitingGuest(t *testing.T, bootInterface string, args ...string) *bootSite {
+	commands := httptest.NewTLSServer(http.NotFoundHandler()) // the guest takes none
+	t.Cleanup(commands.Close)
+	b := newBootSite(t, guestFolder(t), bootInterface, append(args,
+		"--agent-api-url", guestAPI, "--kernel-append-params", "console=ttyS0 quiet panic=-1 no_timer_check test-callback="+commands.URL)...)
+	b.set("/driver_info/external_http_url", "http://"+b.boot)
+	link := map[string]any{"id": "link-on-the-cd", "type": "phy", "ethernet_mac_address": b.fleet.MAC(0)}
+	b.set("/network_data", map[string]any{"links": []any{link}, "networks": []any{}, "services": []any{}})
+	b.move("provide", "clean wait", nil)
+	b.await("m", map[string]any{"power_state": "power on", "reservation": nil})
+	return b
+}
+
+// bootGuest runs the machine until it switches itself off. Its heartbeat names its firmware and what it booted from.
+func (b *bootSite) bootGuest(firmware, from string, args ...string) {
+	args = append(args, "-accel", "tcg", "-machine", "q35", "-m", "768", "-nographic", "-no-reboot", "-nodefaults", "-serial", "stdio", "-device", "virtio-rng-pci")
+	if firmware == "uefi" {
+		args = append(args, "-drive", "if=pflash,format=raw,readonly=on,file=/usr/share/OVMF/OVMF_CODE_4M.fd",
+			"-drive", "if=pflash,format=raw,snapshot=on,file=/usr/share/OVMF/OVMF_VARS_4M.fd")
+	}
+	select {
+	case <-runAs(b.t, "qemu-system-x86_64", nil, args...).done:
+	case <-time.After(5 * time.Minute):
+	}
+	info, _ := b.node("m")["driver_internal_info"].(map[string]any)
+	require.Equal(b.t, firmware+"-"+from, info["agent_version"])
+}
+
+// userNetwork lets the guest reach the conductor's two ports and nothing else.
+func (b *bootSite) userNetwork(id string) string {
+	return fmt.Sprintf("user,id=%s,restrict=on,bootfile=%s/boot/ipxe,guestfwd=tcp:%[3]s:6386-cmd:socat - TCP4:%[4]s,guestfwd=tcp:%[3]s:6385-cmd:socat - TCP4:%[5]s",
+		id, guestBoot, guestHost, b.boot, strings.TrimPrefix(b.api, "http://"))
+}
+
+func (b *bootSite) card() string { return "virtio-net-pci,netdev=n,mac=" + b.fleet.MAC(0) }
+
+func TestQemuBootsByIPXE(t *testing.T) {
+	b := awaitingGuest(t, "ipxe")
+	b.bootGuest("bios", b.fleet.MAC(0),
+		"-netdev", b.userNetwork("unknown"), "-device", "virtio-net-pci,netdev=unknown,mac=52:54:00:ff:ff:ff",
+		"-netdev", b.userNetwork("n"), "-device", b.card()+",bootindex=1")
+}
+
+func TestQemuBootsFromOurISO(t *testing.T) {
+	b, iso := awaitingGuest(t, "redfish-virtual-media"), t.TempDir()+"/cd.iso"
+	require.NoError(t, os.WriteFile(iso, []byte(b.request(200, "GET", b.cd(), nil)), 0o600))
+	b.bootGuest("uefi", "link-on-the-cd", "-drive", "if=none,id=cd,media=cdrom,file="+iso, "-device", "ide-cd,drive=cd,bootindex=1",
+		"-drive", "if=none,id=again,format=raw,readonly=on,file="+iso, "-device", "virtio-blk-pci,drive=again", // for Linux, which has no CD driver here
+		"-netdev", b.userNetwork("n"), "-device", b.card()+",romfile=")
+}
+
+// The firmware's own PXE client gets iPXE from our TFTP server. All broadcasts stay in network namespaces of the test.
+func TestQemuBootsByDHCP(t *testing.T) {
+	guestFolder(t)
+	tun, err := os.OpenFile("/dev/net/tun", os.O_RDWR, 0)
+	if err != nil {
+		t.Skip(err)
+	}
+	tun.Close()
+	if inOwnNet(t) {
+		return
+	}
+	if os.Getenv(netVariable) == "" {
+		t.Skip("needs network namespaces")
+	}
+	out, err := exec.Command("sh", "-ec", `ip link set lo up; mount -t tmpfs none /run; ip netns add site
+		ip link add lan up type bridge; ip address add `+guestHost+`/24 dev lan
+		ip tuntap add guest mode tap; ip link set guest up master lan
+		ip link add site type veth peer name eth0 netns site; ip link set site up master lan
+		ip -n site address add 10.0.2.1/24 dev eth0; ip -n site link set eth0 up`).CombinedOutput()
+	require.NoError(t, err, "%s", out)
+	lines, err := exec.Command(binary, "boot", "dnsmasq", "--boot-url", guestBoot, "--tftp", guestHost).Output()
+	require.NoError(t, err)
+	for name, c := range map[string]struct{ dnsmasq, proxy string }{"site": {dnsmasq: string(lines)}, "proxy": {proxy: "lan"}} {
+		t.Run(name, func(t *testing.T) {
+			conf := t.TempDir() + "/dnsmasq.conf"
+			require.NoError(t, os.WriteFile(conf, []byte("port=0\nno-ping\nleasefile-ro\ndhcp-range=10.0.2.20,10.0.2.30\n"+c.dnsmasq), 0o600))
+			runAs(t, "ip", nil, "netns", "exec", "site", "dnsmasq", "--no-daemon", "--conf-file="+conf)
+			b := awaitingGuest(t, "ipxe", "--boot-listen", "0.0.0.0:6386", "--tftp-listen", "0.0.0.0:69", "--proxy-dhcp-interfaces="+c.proxy)
+			runAs(t, "socat", nil, "TCP4-LISTEN:6385,fork,reuseaddr", "TCP4:"+strings.TrimPrefix(b.api, "http://"))
+			b.bootGuest("uefi", b.fleet.MAC(0), "-netdev", "tap,id=n,ifname=guest,script=no,downscript=no", "-device", b.card()+",romfile=,bootindex=1")
+			require.Contains(t, b.p.out.String(), "fetched iPXE by TFTP")
+		})
+	}
+}
