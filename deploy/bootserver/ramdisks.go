@@ -24,7 +24,7 @@ func (s *Server) standIn() (found *node.Node) {
 		return nil
 	}
 	store.Nodes(nil, func(n *node.Node) bool {
-		if n.Inspects() && n.BootsAgent() && len(persistence.Of[inventory.Port](store, n.UUID)) == 0 {
+		if n.Inspects() && n.BootsAgent() && !cmp.Or(n.Paused, n.Intent).Media && len(persistence.Of[inventory.Port](store, n.UUID)) == 0 {
 			found = n
 		}
 		return found == nil
