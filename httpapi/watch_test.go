@@ -206,7 +206,7 @@ func TestWatchOverWebSocket(t *testing.T) {
 	await := func(conn io.Reader, op ws.OpCode, text string) {
 		t.Helper()
 		for {
-			f, err := ws.ReadFrame(conn)
+			f, err := ws.ReadFrame(conn) //nolint:staticcheck // deprecated for untrusted peers; this one is our server
 			if err != nil || f.Header.OpCode == ws.OpText && !json.Valid(f.Payload) {
 				t.Fatalf("waiting for %q: %v, %q", text, err, f.Payload)
 			}
