@@ -64,8 +64,12 @@ func redfishContenders(w *crew, cfg SyncConfig, r *Report) (all []contender, _ e
 		name, kind string
 		least      int // readings a turn
 	}{
-		{redfishWhole, "conductor", 10_000}, {redfishEngine, "engine", 10_000}, {redfishEach, "engine", 200},
-		{plainName, "tcp", 10_000}, {gofishName, "gofish", 2000}, {sushyName, "sushy", 0},
+		{redfishWhole, "conductor", 10_000},
+		{redfishEngine, "engine", 10_000},
+		{redfishEach, "engine", 200},
+		{plainName, "tcp", 10_000},
+		{gofishName, "gofish", 2000},
+		{sushyName, "sushy", 0},
 	} {
 		if slices.Contains(RedfishContenders(), x.kind) && !slices.Contains(cfg.Against, x.kind) {
 			continue

@@ -3,7 +3,10 @@
 
 package http1
 
-import "strconv"
+import (
+	"net/http"
+	"strconv"
+)
 
 // Request is a request with an optional JSON body. Values that come from outside must pass Printable first.
 type Request struct {
@@ -25,7 +28,7 @@ func (r *Request) Append(b []byte) []byte {
 	if r.Body != nil {
 		b = append(b, "Content-Type: application/json\r\n"...)
 	}
-	if r.Method != "GET" {
+	if r.Method != http.MethodGet {
 		b = appendAll(b, "Content-Length: ", strconv.Itoa(len(r.Body)), "\r\n")
 	}
 	return append(append(b, "\r\n"...), r.Body...)
