@@ -28,6 +28,13 @@ func Recovering(n *Node) bool {
 	return n.Maintenance && n.Fault == FaultPower && n.ProvisionState != Enroll && n.TargetPowerState == "" && n.Intent == nil
 }
 
+// SyncClearsError reports whether a good reading clears the node's last_error. Unlike in Ironic, a failed or held node keeps it: that the
+// BMC answers says nothing about why provisioning stopped, and the operator has yet to read the reason.
+func (p *Policy) SyncClearsError(n *Node) bool {
+	state := fsm[n.ProvisionState]
+	return p.History && !state.Failure && !state.Hold
+}
+
 // apply judges one reading of the power sync (spec power.md section 5, rows in order; SAFETY P1-P4).
 func (m SyncSample) apply(s *step) (Decision, error) {
 	if s.env.Policy.Off(s.n, "power") != "" { // nobody follows such a reading
@@ -58,12 +65,12 @@ func (m SyncSample) apply(s *step) (Decision, error) {
 		}
 		return s.counter(fails)
 	case m.State == n.PowerState: // row 3
-		if s.env.Policy.History && n.LastError != "" {
+		if s.env.Policy.SyncClearsError(n) {
 			n.LastError = ""
 		}
 		return s.counter(0)
 	case n.PowerState == PowerUnknown || n.PowerState == PowerError: // rows 4c, 4d
-		if s.found(m.State) && s.env.Policy.History {
+		if s.found(m.State) && s.env.Policy.SyncClearsError(n) {
 			n.LastError = ""
 		}
 		n.SyncFails = 0
