@@ -142,6 +142,7 @@ func (c *Conductor) open(ctx context.Context) error {
 		}
 		return err
 	}
+	c.stage.Store(opening)
 	store, err := raftstore.Begin(raftstore.Config{
 		Net: members, Dir: c.cfg.DataDir, Claim: c.claim, Name: c.cfg.Name, Incarnation: c.incarnation, Key: c.cfg.Key, Keys: c.cfg.Keys, Logger: c.log,
 		KeepKey: c.keys.Keep, KeysChanged: c.newKeys, DropKey: c.keys.Drop, Bounds: c.cfg.Bounds,

@@ -26,6 +26,7 @@ import (
 // Stages of a start. What a conductor gets between two of them is written before the later one is stored, and read after.
 const (
 	gathering int32 = iota // the others are looked for, there is no log yet
+	opening                // the data folder is being read
 	joining                // the log is open here, and has no leader yet
 	serving                // all of it runs
 )
@@ -69,9 +70,16 @@ func (c *Conductor) waits(reads bool) error {
 	return &node.Error{Op: "start", Kind: node.Unavailable, Text: "Conductor " + c.cfg.Name + " waits for " + c.missing() + "."}
 }
 
+// ownFolder is what a start waits for while it reads a large log or a slow disk.
+const ownFolder = "its data folder to be read"
+
 // missing words whom or what a start waits for, to be read after "waits for".
 func (c *Conductor) missing() string {
-	if c.stage.Load() >= joining {
+	stage := c.stage.Load()
+	if stage == opening {
+		return ownFolder
+	}
+	if stage >= joining {
 		if log, ok := c.store.(*raftstore.Store); ok {
 			return log.Members.WaitsFor()
 		}

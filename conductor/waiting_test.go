@@ -81,6 +81,9 @@ func TestEveryRequestIsAnsweredWhileAConductorStarts(t *testing.T) { // R4
 		}
 	}()
 	w := <-waits
+	for w.missing == ownFolder { // on a busy computer
+		w = <-waits
+	}
 	if !strings.HasPrefix(w.missing, "c2 and c3: 1 of 3 voters are here") {
 		t.Errorf("it waits for %q, wanted c2 and c3", w.missing)
 	}
