@@ -16,14 +16,14 @@ import (
 // three is 0.
 type HistoryLimit struct {
 	Keep  int           `setting:"node_history_max_entries"`         // entries of a node that stay
-	Batch int           `setting:"node_history_cleanup_batch_count"` // entries deleted by one write, 2000 at most
+	Batch int           `setting:"node_history_cleanup_batch_count"` // entries deleted by one write, 1000 at most
 	Every time.Duration `setting:"node_history_cleanup_interval"`
 
 	Timeline int `setting:"node_timeline_max_entries"` // commits kept in the timeline of a node; 0 = none
 }
 
-// maxBatch keeps a write of keys far below the log's limit of an entry.
-const maxBatch = 2000
+// maxBatch keeps a write of keys below the log's limit of 1,024 parts in an entry.
+const maxBatch = 1000
 
 // trimHistories deletes the oldest entries of long histories now and then until ctx ends; the first time is anywhere in
 // the first interval, so that conductors that start together do not trim together.

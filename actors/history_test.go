@@ -54,3 +54,18 @@ func TestHistoryIsTrimmed(t *testing.T) {
 		t.Errorf("left %d and %d, wanted 5 within the limit and 9 of another conductor", len(left(short)), len(left(other)))
 	}
 }
+
+func TestALargeBatchOfHistoryFitsTheLog(t *testing.T) {
+	w := newWorld(t, func(c *Config) { c.History = HistoryLimit{Keep: 100, Batch: 5000, Every: 1000 * time.Hour} })
+	id := w.create(nil)
+	for i := range 1500 {
+		key := persistence.Key{Kind: persistence.KindHistory, ID: fmt.Sprintf("%s/%020d", id, i)}
+		tx := persistence.Tx{If: []persistence.Cond{{Key: key}}, Put: []persistence.Put{{Key: key, Value: &node.Entry{Node: id}}}}
+		if _, err := w.store.Commit(t.Context(), tx); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if gone, err := w.f.TrimHistory(t.Context()); err != nil || gone != 1400 {
+		t.Errorf("%d entries deleted, %v; wanted 1400", gone, err)
+	}
+}

@@ -86,7 +86,7 @@ var Options = []Option{
 	{Key: "node_timeline_max_entries", Kind: Int, Default: "64", Min: "0", Zero: "none", Help: "changes kept in a node's timeline"},
 	{Key: "node_history_max_entries", Kind: Int, Default: "300", Min: "0", Zero: "all", Help: "entries kept of a node's history"},
 	{Key: "node_history_cleanup_interval", Kind: Duration, Default: "86400s", Min: "0", Zero: "never", Help: "how often the history is trimmed"},
-	{Key: "node_history_cleanup_batch_count", Kind: Int, Default: "1000", Min: "0", Zero: "never trimmed", Help: "entries trimmed by one write, 2000 at most"},
+	{Key: "node_history_cleanup_batch_count", Kind: Int, Default: "1000", Min: "0", Zero: "never trimmed", Help: "entries trimmed by one write, 1000 at most"},
 	{Key: "enable_health_monitoring", Kind: Bool, Default: "true", Help: "read the health of Redfish nodes with their power, in the same request"},
 	{Key: "keystone_authtoken.auth_url", Kind: String, Help: "Keystone (API v3) that validates tokens, like https://keystone.example:5000"},
 	{Key: "keystone_authtoken.www_authenticate_uri", Kind: String, Help: "Keystone as a 401 names it to clients (default: auth_url)"},
