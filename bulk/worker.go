@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"strings"
 	"time"
 
 	"ferrite/command"
@@ -16,7 +17,7 @@ import (
 )
 
 const (
-	unavailableFor = 2 * time.Minute // how long a request is repeated while the answer is 503
+	unavailableFor = 2 * time.Minute // how long a request is repeated while its refusal is transient
 	maxErrorText   = 1000            // characters
 	oldOwner       = "the node's conductor runs a version without bulk jobs"
 )
@@ -84,11 +85,20 @@ func (w *worker) send(ctx, limited context.Context) result {
 			return ended(inventory.ItemAccepted, 0, "")
 		case command.PredatesJobs(text):
 			return w.sendWithoutTicket(ctx)
-		case status != http.StatusServiceUnavailable || time.Now().After(giveUp) || !sleep(limited, pause):
+		case !transient(job.Spec, status, text) || time.Now().After(giveUp) || !sleep(limited, pause):
 			return w.untouched(inventory.ItemFailed, status, text)
 		}
 		w.ticket = 0
 	}
+}
+
+// transient reports whether a refused request should be repeated. Only a patch waits for a busy node: a power or provision
+// request would undo the operation that it waited for. The texts are Ironic's; other conflicts, such as a taken name, are final.
+func transient(spec inventory.JobSpec, status int, text string) bool {
+	if status == http.StatusConflict && spec.Verb == inventory.JobPatch && !spec.DryRun {
+		return strings.Contains(text, "is locked by host") || strings.Contains(text, "state transition is in progress")
+	}
+	return status == http.StatusServiceUnavailable
 }
 
 // readTicket loads the ticket, or returns what became of the request if the ticket has been used.

@@ -124,6 +124,7 @@ func TestJobVerbs(t *testing.T) {
 		{`"verb":"delete","selector":"*","target":"n1"`, "takes no target"},
 		{`"verb":"delete","selector":"*","interval":5`, "wanted a wave_size"},
 		{`"verb":"delete","selector":"*","concurrency":0`, "from 1 to 1024"},
+		{`"verb":"delete","selector":"n* !n22"`, "no such node"},
 		{`"verb":"reboot"`, "Invalid verb"},
 		{`"verb":"power","target":"on"`, "power on"},
 		{`"verb":"power","target":"power on","args":{"target":"power off"}`, "Unexpected arguments: target"},
@@ -139,6 +140,27 @@ func TestJobVerbs(t *testing.T) {
 
 	assert.Equal(t, "n1:succeeded n2:succeeded n3:succeeded", u.run("*", "delete", ""))
 	assert.Zero(t, c.store.Len(persistence.KindNode)+c.store.Len(persistence.KindTimeline))
+}
+
+func TestJobLeavesOutANodeThatNoLongerMatches(t *testing.T) { // J5
+	c := start(t, settings(t))
+	u, ctx := newJobUser(t, c), t.Context()
+	u.enroll(nil, "n1", "n2", "n3")
+	job, err := u.CreateJob(ctx, client.JobRequest{
+		Selector: strings.Repeat("n1 ", 200) + "n* state=enroll", // longer than the selector that a job shows
+		Verb:     "power", Target: "power on", JobOptions: client.JobOptions{WaveSize: 1, Interval: 3600},
+	})
+	require.NoError(t, err)
+	until(t, "the first wave", func() bool { j, err := u.GetJob(ctx, job.UUID); return err == nil && j.Counts.Succeeded == 1 })
+	require.Equal(t, "n2:succeeded", u.run("n2", "provision", "manage"))
+	u.results(u.CancelJob(ctx, job.UUID))
+	job, err = u.RetryJob(ctx, job.UUID, client.JobOptions{WaveSize: 2})
+	assert.Equal(t, "n2:failed:412 n3:succeeded", u.results(job, err))
+	_, page := ask(t, c, "GET", "/v1/x/bulk/"+job.UUID+"/nodes", "")
+	assert.Regexp(t, "no longer matches.*state=enroll", page)
+	assert.Equal(t, "n1 n3", u.selected("power=on"))
+	assert.Equal(t, "n1:succeeded n3:succeeded", u.run("power=on", "patch", "", client.Op{Op: "add", Path: "/extra/k", Value: 1}))
+	assert.Equal(t, "n1:succeeded n3:succeeded", u.run("extra.k=1", "delete", ""))
 }
 
 func TestJobTicketIsGoodForOneCommit(t *testing.T) { // J1

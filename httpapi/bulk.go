@@ -57,12 +57,9 @@ func createJob(r *request) error {
 	if err != nil {
 		return err
 	}
-	targets, err := r.selectTargets(text)
+	targets, err := r.selectTargets(&job.Spec, text)
 	if err != nil {
 		return err
-	}
-	if job.Spec.Selector = text; len(text) > shownSelector {
-		job.Spec.Selector = strings.ToValidUTF8(text[:shownSelector], "") + "..."
 	}
 	return r.startJob(job, body, targets)
 }

@@ -6,6 +6,7 @@ package httpapi
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"net/http"
 	"runtime/debug"
 
@@ -14,6 +15,7 @@ import (
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/persistence"
 	"ferrite/policy"
 )
 
@@ -112,10 +114,37 @@ func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body, n
 	r.view.Reset(wire.MaxMinor, "")
 	err := r.authorize() // R2: the runner has just committed or read the ticket, so the replica is fresh
 	if err == nil {
-		err = r.route.handle(r)
+		err = r.handleIfSelected(job.Spec.FieldTerms())
 	}
 	if err != nil {
 		return r.statusOf(err)
 	}
 	return r.ctx.Response.StatusCode(), ""
+}
+
+// handleIfSelected runs a job's request only on a version of the node that satisfies the field terms (J5). If an earlier copy
+// of the request is what changed the node, the ticket is used and the runner cannot record this refusal (J1).
+func (r *request) handleIfSelected(terms string) error {
+	if terms == "" {
+		return r.route.handle(r)
+	}
+	_, matches, err := r.parseSelector(terms)
+	if err != nil {
+		return err
+	}
+	n, err := r.theNode()
+	if err != nil {
+		return err
+	}
+	if !matches(n) {
+		return refuse(node.PreconditionFailed, "Left out: the node no longer matches %.200q.", terms)
+	}
+	if r.job.ticket.ID != "" { // an owner that takes no ticket takes no precondition either
+		r.precondition = node.Precondition{Kind: uint8(persistence.KindNode), UUID: n.UUID, Version: n.Outer}
+	}
+	err = r.route.handle(r)
+	if changed := new(node.Error); errors.As(err, &changed) && changed.Kind == node.PreconditionFailed {
+		return refuse(node.Unavailable, "The node changed between the check of the selector and the request.") // the runner repeats both
+	}
+	return err
 }

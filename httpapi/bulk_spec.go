@@ -19,6 +19,7 @@ import (
 const (
 	maxJobNodes        = 100_000
 	maxJobBody         = 256 << 10 // bytes; it is sealed into one log entry
+	maxFieldTerms      = 8 << 10   // bytes; each step of a job rewrites them
 	maxConcurrency     = 1024
 	defaultConcurrency = 64
 	shownSelector      = 500 // bytes

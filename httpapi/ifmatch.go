@@ -15,8 +15,11 @@ import (
 // request, and the writer checks it again in the step that it commits.
 func (r *request) checkIfMatch() error {
 	header := r.ctx.Request.Header.Peek("If-Match")
-	if r.ctx.IsGet() || len(header) == 0 || string(header) == "*" {
+	if r.ctx.IsGet() || len(r.ctx.Request.Header.PeekAll("If-Match")) == 0 || string(header) == "*" {
 		return nil
+	}
+	if len(header) == 0 { // often an unset shell variable
+		return refuse(node.PreconditionFailed, "If-Match is empty: wanted an ETag or *.")
 	}
 	target := r.route.target
 	if target == nil && strings.Contains(r.route.path, "/nodes/{node}") {

@@ -5,6 +5,8 @@ package httpapi
 
 import (
 	"errors"
+	"math/rand/v2"
+	"time"
 
 	"ferrite/httpapi/wire"
 	"ferrite/node"
@@ -23,14 +25,18 @@ func ask[T any](r *request, id string, m node.Msg) (T, error) {
 // patchTries is how often a PATCH is applied again when the thing changed between reading and writing.
 const patchTries = 5
 
+// firstPatchPause bounds the random pause before the second try. It triples with each try, so the pauses add up to 2 s at most.
+const firstPatchPause = 50 * time.Millisecond
+
 // patched makes a PATCH: attempt reads, changes and writes, and does so again if somebody else wrote meanwhile.
 func patched[T any](r *request, attempt func() (T, error)) (T, error) {
-	for try := 1; ; try++ {
+	for try, pause := 1, firstPatchPause; ; try, pause = try+1, 3*pause {
 		done, err := attempt()
 		var stale *node.Error
 		if !errors.As(err, &stale) || stale.Kind != node.Stale || try == patchTries {
 			return done, err
 		}
+		time.Sleep(pause - rand.N(pause*9/10)) //nolint:gosec // jitter keeps competing writers apart
 		if err := r.s.fresh(r); err != nil {
 			return done, err
 		}

@@ -5,6 +5,7 @@ package httpapi
 
 import (
 	"slices"
+	"strings"
 
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
@@ -41,11 +42,23 @@ func selectorFilter(r *request, text string) (func(*node.Node) bool, error) {
 }
 
 // selectTargets returns the nodes that a selector names in the order written, then its other matches in order of creation.
-// Without field terms, a name that no node has becomes a target too, so that the job reports it.
-func (r *request) selectTargets(text string) ([]inventory.JobTarget, error) {
+// Without field terms, a name that no node has becomes a target too, so that the job reports it. It records the selector in spec.
+func (r *request) selectTargets(spec *inventory.JobSpec, text string) ([]inventory.JobTarget, error) {
 	s, matches, err := r.parseSelector(text)
 	if err != nil {
 		return nil, err
+	}
+	if len(text) > shownSelector {
+		text = strings.ToValidUTF8(text[:shownSelector], "") + "..."
+	}
+	if spec.SetSelector(text, s.FieldTerms()); len(spec.FieldTerms()) > maxFieldTerms {
+		return nil, invalid("The field terms of the selector have %d bytes: wanted at most %d.", len(spec.FieldTerms()), maxFieldTerms)
+	}
+	for _, name := range s.Excluded() {
+		if r.lookupNode(name) == nil {
+			r.node = ""
+			return nil, invalid("The selector excludes %q, but there is no such node: correct the name or remove it.", name)
+		}
 	}
 	var targets []inventory.JobTarget
 	seen := map[string]bool{}

@@ -5,6 +5,7 @@ package inventory
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"ferrite/node"
@@ -41,7 +42,7 @@ const (
 
 // JobSpec says what a job does to each node, and at what pace.
 type JobSpec struct {
-	Selector    string        // shortened; for display only
+	Selector    string        // see SetSelector
 	Verb        string        // JobPower ...
 	Target      string        // power target, provision verb, or "on" or "off" for maintenance
 	Concurrency int           // nodes in progress at once
@@ -51,6 +52,23 @@ type JobSpec struct {
 	Timeout     time.Duration // for each node; 0 = none
 	Wait        bool          // a node is finished when its operation ends, not when its request is accepted
 	DryRun      bool
+}
+
+// SetSelector stores the selector as it is shown, on one line, followed by its field terms in full (J5).
+func (s *JobSpec) SetSelector(shown, fieldTerms string) {
+	s.Selector = strings.ReplaceAll(shown, "\n", " ") + "\n" + fieldTerms
+}
+
+// ShownSelector returns the selector for display. It may be shortened.
+func (s *JobSpec) ShownSelector() string {
+	shown, _, _ := strings.Cut(s.Selector, "\n")
+	return shown
+}
+
+// FieldTerms returns the terms that must still hold when a node gets its request.
+func (s *JobSpec) FieldTerms() string {
+	_, terms, _ := strings.Cut(s.Selector, "\n")
+	return terms
 }
 
 // Job sends one request to many nodes. Its size does not depend on their number, because each step rewrites it.

@@ -85,26 +85,34 @@ func findField(text string) (string, field, error) {
 	case slices.ContainsFunc(path, node.SecretKey): // wildcards would reveal the value character by character
 		return "", field{}, fmt.Errorf("%.80s holds a secret and cannot be compared", name)
 	}
-	return path[0], field{value: func(n *node.Node) string { return member(object(n), path[1:]) }}, nil
+	return path[0], field{list: func(n *node.Node) []string { return members(object(n), path[1:]) }}, nil
 }
 
-// member returns the scalar at a path as text. Objects and lists count as unset because they may contain secrets.
-func member(v any, path []string) string {
+// members returns the scalar at a path, or the scalars of the list there, as text. It skips objects because they may contain secrets.
+func members(v any, path []string) []string {
 	for _, key := range path {
 		object, ok := v.(map[string]any)
 		if !ok {
-			return ""
+			return nil
 		}
 		v = object[key]
 	}
 	switch v := v.(type) {
 	case string:
+		return []string{v}
+	case []string:
 		return v
+	case []any:
+		var all []string
+		for _, item := range v {
+			all = append(all, members(item, nil)...)
+		}
+		return all
 	case float64:
-		return strconv.FormatFloat(v, 'f', -1, 64)
+		return []string{strconv.FormatFloat(v, 'f', -1, 64)}
 	case bool, fmt.Stringer: // json.Number
-		return fmt.Sprint(v)
+		return []string{fmt.Sprint(v)}
 	default:
-		return ""
+		return nil
 	}
 }

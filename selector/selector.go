@@ -162,6 +162,18 @@ func (s *Selector) Names() (names []string, complete bool) {
 	return names, len(s.include.order) > 0 && len(s.include.patterns) == 0
 }
 
+// Excluded returns the names and UUIDs that the !name terms spell out.
+func (s *Selector) Excluded() []string { return slices.Clone(s.exclude.order) }
+
+// FieldTerms returns the field terms as a selector of their own, or "" if there are none.
+func (s *Selector) FieldTerms() string {
+	words := make([]string, len(s.terms))
+	for i, t := range s.terms {
+		words[i] = t.text
+	}
+	return strings.Join(words, " ")
+}
+
 // Fields returns the API names of the node fields that the field terms read.
 func (s *Selector) Fields() []string {
 	names := make([]string, len(s.terms))

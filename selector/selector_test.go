@@ -49,6 +49,18 @@ func TestMatches(t *testing.T) {
 	}
 }
 
+func TestTermsMatchTheMembersOfAList(t *testing.T) {
+	n := &node.Node{Extra: map[string]any{"tags": []any{"prod", "hot!", 7.0, map[string]any{"password": "x"}}, "none": []any{}}}
+	for text, want := range map[string]bool{
+		"extra.tags=prod": true, "extra.tags!=prod": false, "extra.tags!=test": true, `extra.tags="hot!"`: true, "extra.tags>6": true,
+		"extra.tags=*x*": false, `extra.tags=""`: false, `extra.none=""`: true,
+	} {
+		s, err := Parse(text)
+		require.NoError(t, err, text)
+		assert.Equal(t, want, s.Matches(n), text)
+	}
+}
+
 func TestErrors(t *testing.T) {
 	for _, row := range [][2]string{
 		{" \n", "empty"},
@@ -56,6 +68,8 @@ func TestErrors(t *testing.T) {
 		{"n[3-1]", "backwards"},
 		{"n{1..3}", "like n[1-3]"},
 		{"n1,!n2", `no name contains "!"`},
+		{"name=*,!b", "FIELD!=VALUE"},
+		{`name=!"b"`, "FIELD!=VALUE"},
 		{"state:active", "FIELD=VALUE"},
 		{"power = on", "without blanks"},
 		{"power==on", "one of = !="},

@@ -19,6 +19,7 @@ import (
 type term struct {
 	field
 	name     string // of the field in the API
+	text     string // as written
 	operator string
 	values   []pattern // for = and !=
 	number   float64   // for <, <=, > and >=
@@ -35,7 +36,7 @@ func parseTerm(word string) (term, error) {
 	if err != nil {
 		return term{}, err
 	}
-	t := term{field: f, name: name, operator: m[2]}
+	t := term{field: f, name: name, text: word, operator: m[2]}
 	if t.operator != "=" && t.operator != "!=" {
 		if objects[name] == nil {
 			return t, fmt.Errorf("%s is not a number: wanted = or !=", name)
@@ -52,6 +53,9 @@ func parseTerm(word string) (term, error) {
 		if !strings.Contains(value, `"`) && strings.ContainsAny(value, "=<>'[") {
 			return t, errors.New("wanted blanks between terms, and double quotes around a value that contains one of = < > ' [")
 		}
+		if len(splitUnquoted(value, func(c rune) bool { return c == '!' })) > 1 {
+			return t, errors.New("! does not exclude a value: wanted a separate term FIELD!=VALUE, or double quotes around a value that contains it")
+		}
 		value = strings.ReplaceAll(value, `"`, "")
 		if f.normalize != nil {
 			value = f.normalize(value)
@@ -67,16 +71,15 @@ func parseTerm(word string) (term, error) {
 
 func (t *term) holds(n *node.Node) bool {
 	if t.values == nil {
-		return t.compares(t.value(n))
+		return slices.ContainsFunc(t.list(n), t.compares)
 	}
 	var found bool
-	switch {
-	case t.list == nil:
+	if t.list == nil {
 		found = t.equals(t.value(n))
-	case len(t.list(n)) == 0:
+	} else if list := t.list(n); len(list) == 0 {
 		found = t.equals("")
-	default:
-		found = slices.ContainsFunc(t.list(n), t.equals)
+	} else {
+		found = slices.ContainsFunc(list, t.equals)
 	}
 	return found == (t.operator == "=")
 }

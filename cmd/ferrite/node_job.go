@@ -62,6 +62,7 @@ func (p *paceFlags) options() client.JobOptions {
 type jobFlags struct {
 	paceFlags
 	selector       string
+	fieldTerms     string // of the selector; the job checks them again for each node
 	dryRun, detach bool
 	required       bool // a flag was given that only a job can honor
 
@@ -143,7 +144,7 @@ func (m *many) startJob(ctx context.Context, names []string) (*client.Job, error
 		return nil, usageError{fmt.Errorf("target %q: wanted a name or a UUID; wildcards and field terms go into --select", names[i])}
 	}
 	q := j.request
-	q.Selector, q.JobOptions = selectorOf(names), j.options()
+	q.Selector, q.JobOptions = strings.TrimSpace(selectorOf(names)+" "+j.fieldTerms), j.options()
 	q.Concurrency, q.Timeout, q.Wait, q.DryRun = m.fanout, m.timeout.Seconds(), &m.wait, j.dryRun
 	job, err := j.api.CreateJob(context.WithoutCancel(ctx), q) // an interrupt must not leave a job that nobody cancels
 	switch {
@@ -151,7 +152,7 @@ func (m *many) startJob(ctx context.Context, names []string) (*client.Job, error
 		return job, nil
 	case mayHaveStarted(err):
 		return nil, fmt.Errorf("%w; the job may have started: see \"ferrite job show %s\" before trying again", explain(err, j.access), q.UUID)
-	case j.required:
+	case j.required, j.fieldTerms != "" && client.Status(err) == http.StatusBadRequest: // the nodes may no longer match
 		return nil, explainJob(err, j.access)
 	default:
 		return nil, nil
@@ -205,7 +206,7 @@ func (m *many) followJob(ctx context.Context, id string, names []string, results
 	for _, name := range names {
 		switch n := byName[name]; {
 		case n == nil:
-			results.skip("renamed while the job was created", name)
+			results.skip("renamed or no longer selected when the job was created", name)
 		case n.State == "skipped" && interrupted:
 			results.skip(neverAsked, name)
 		case n.State == "skipped":

@@ -33,13 +33,18 @@ func (m *many) verbAndNodes(c *cobra.Command, a *apiFlags, args, verbs []string)
 	if !c.Flags().Changed("select") {
 		return verbAndTargets(args, verbs)
 	}
-	if err := checkSelector(m.job.selector); err != nil {
-		return "", nil, err
+	s, err := selector.Parse(m.job.selector)
+	if err != nil {
+		return "", nil, usageError{fmt.Errorf("--select: %w", err)}
 	}
+	m.job.fieldTerms = s.FieldTerms()
 	if verb, err = verbOf(args, verbs); err == nil && len(args) > 1 {
 		names, err = targets(args[1:])
 	}
 	if err != nil {
+		return "", nil, err
+	}
+	if err := checkExcluded(c.Context(), a, s.Excluded()); err != nil {
 		return "", nil, err
 	}
 	all, matches, err := selectNodes(c.Context(), a, m.job.selector)
@@ -53,6 +58,23 @@ func (m *many) verbAndNodes(c *cobra.Command, a *apiFlags, args, verbs []string)
 		return "", nil, fmt.Errorf("no node matches --select %q: nothing was changed", m.job.selector)
 	}
 	return verb, names, nil
+}
+
+// checkExcluded refuses a mistyped !name, which would leave the intended node unprotected.
+func checkExcluded(ctx context.Context, a *apiFlags, names []string) error {
+	if len(names) == 0 {
+		return nil
+	}
+	_, exists, err := selectNodes(ctx, a, selectorOf(names))
+	if err != nil {
+		return explain(err, a)
+	}
+	for _, name := range names {
+		if !exists[name] {
+			return fmt.Errorf("--select excludes %q, but there is no such node: nothing was changed", name)
+		}
+	}
+	return nil
 }
 
 // selectNodes returns the nodes that match a selector, sorted by name, and the set of their names and UUIDs.

@@ -61,7 +61,7 @@ func ShowJob(j *inventory.Job) Job {
 	c.Skipped = c.Total - c.Pending - c.Running - c.Succeeded - c.Failed - c.Unconfirmed
 	out := Job{
 		UUID: j.UUID, State: j.State, Reason: j.Reason, Counts: c, Wave: min(1, j.Started), Waves: 1,
-		Selector: s.Selector, Verb: s.Verb, Target: s.Target, Concurrency: s.Concurrency, WaveSize: s.WaveSize,
+		Selector: s.ShownSelector(), Verb: s.Verb, Target: s.Target, Concurrency: s.Concurrency, WaveSize: s.WaveSize,
 		Interval: s.Interval.Seconds(), Timeout: s.Timeout.Seconds(), Wait: s.Wait, DryRun: s.DryRun,
 		User: j.User, Project: j.Project, RequestID: j.RequestID, Conductor: j.Runner.Name, RetryOf: j.RetryOf, RetriedBy: j.RetriedBy,
 		CreatedAt: j.CreatedAt, UpdatedAt: j.UpdatedAt, FinishedAt: j.FinishedAt,
