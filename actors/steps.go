@@ -77,6 +77,6 @@ func (f *Fleet) followStep(n *node.Node, e node.Effect) (node.Done, bool) {
 func stepped(done node.Done, r bmc.StepResult, err error) node.Done {
 	done.Task, done.Learned, done.Poll = r.Task, r.Learned, r.Poll
 	done.Unknown = done.Unknown || errors.Is(err, bmc.ErrLost)
-	done.Gone, done.Anew = errors.Is(err, bmc.ErrGone), errors.Is(err, bmc.ErrAnew)
+	done.Gone, done.StepsChanged = errors.Is(err, bmc.ErrGone), errors.Is(err, bmc.ErrStepsChanged)
 	return done
 }

@@ -229,8 +229,8 @@ var ErrLost = errors.New("whether the step was done is not known")
 var (
 	// ErrGone says that the agent which was to do a step is not there any more.
 	ErrGone = errors.New("the agent does not answer any more")
-	// ErrAnew says that the agent does not have the steps any more that it was asked for: nothing was done.
-	ErrAnew = errors.New("the agent has other steps than before")
+	// ErrStepsChanged says that the agent does not have the steps any more that it was asked for: nothing was done.
+	ErrStepsChanged = errors.New("the agent has other steps than before")
 )
 
 // ErrNoWord says that the agent that runs a step could not be asked how it gets on.

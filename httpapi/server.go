@@ -9,19 +9,14 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"net/http"
-	"runtime/debug"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/google/uuid"
 	"github.com/valyala/fasthttp"
 	"github.com/valyala/fasthttp/fasthttpadaptor"
 
-	"ferrite/httpapi/wire"
 	"ferrite/node"
 )
 
@@ -191,158 +186,4 @@ type quiet struct{ s *Server }
 
 func (q quiet) Printf(format string, args ...any) {
 	q.s.cfg.Logger.Debug("http", "msg", fmt.Sprintf(format, args...))
-}
-
-// Handler answers one request.
-func (s *Server) Handler(ctx *fasthttp.RequestCtx) {
-	if s.leaving.Load() {
-		defer ctx.SetConnectionClose()
-	}
-	if s.internal(ctx) {
-		if ctx.Request.IsBodyStream() {
-			ctx.SetConnectionClose() // nobody reads it
-		}
-		return
-	}
-	start := time.Now()
-	r := s.requests.Get().(*request)
-	if r.conn = ours(ctx.Conn()); r.conn != nil {
-		s.gate.works(r.conn)
-	}
-	r.ctx, r.route, r.user, r.node, r.params = ctx, nil, "", "", r.params[:0]
-	r.version = wire.Version{Minor: wire.MinMinor}
-	r.id = "req-" + uuid.NewString()
-	r.global = callersID(&ctx.Request.Header, r.id)
-	r.base = s.base(ctx)
-	r.parseQuery()
-	defer s.finish(r, start)
-	err := r.readBody()
-	if err == nil {
-		err = s.answerConditional(r)
-	}
-	if err != nil {
-		r.fail(err)
-	}
-}
-
-// finish ends a request, one that panicked included.
-func (s *Server) finish(r *request, start time.Time) {
-	if p := recover(); p != nil {
-		s.cfg.Logger.Error("panic in a request handler", "request_id", r.id, "method", r.method(), "path", r.path(), "panic", p, "stack", string(debug.Stack()))
-		r.ctx.Response.ResetBody()
-		r.fail(&plainError{status: http.StatusInternalServerError, text: "Internal error, request " + r.id + ": the conductor's log has the details."})
-	}
-	r.leave()
-	r.holdAnswer()
-	r.header("Openstack-Request-Id", r.id)
-	r.header("x-openstack-request-id", r.id)
-	s.audit(r)
-	if s.cfg.Observe != nil {
-		name := "none"
-		if r.route != nil {
-			name = r.route.name()
-		}
-		s.cfg.Observe(name, r.ctx.Response.StatusCode(), time.Since(start))
-	}
-	if r.ctx.Request.ResetBody(); cap(r.body) > freeBytes {
-		r.body = nil
-	}
-	r.ctx, r.route, r.conn = nil, nil, nil
-	s.requests.Put(r)
-}
-
-// ofAgents are the resources that nobody signs in for: agents have tokens of their own (spec api-rules.md).
-var ofAgents = map[string]bool{"lookup": true, "heartbeat": true, "continue_inspection": true}
-
-// answer is the way of a request: auth, version, route, read index, policy, handler.
-func (s *Server) answer(r *request) error {
-	path := r.path()
-	segs, ok := split(path)
-	if !ok {
-		return &routing{status: http.StatusBadRequest, text: "The path has a broken escape."}
-	}
-	if !r.readable(segs) {
-		return &routing{status: http.StatusBadRequest, text: "The path or the query is not UTF-8."}
-	}
-	if r.ctx.IsOptions() {
-		r.empty(http.StatusOK)
-		return nil
-	}
-	root := len(segs) == 0
-	v1 := len(segs) > 0 && segs[0] == "v1"
-	if v1 {
-		segs = segs[1:]
-	}
-	if stop := s.authenticate(r, root || v1 && (len(segs) == 0 || ofAgents[segs[0]])); stop {
-		return nil
-	}
-	if err := s.negotiate(r, root || v1 && len(segs) == 0); err != nil {
-		return err
-	}
-	if root {
-		return s.rootDocument(r)
-	}
-	if len(segs) == 0 {
-		return s.v1Document(r)
-	}
-	t, err := s.match(r, segs)
-	if err != nil {
-		return err
-	}
-	r.route = t
-	if err := r.checkBody(); err != nil {
-		return err
-	}
-	if err := s.begun(t); err != nil {
-		return err
-	}
-	if !t.local {
-		if err := s.fresh(r); err != nil {
-			return err
-		}
-	}
-	if err := r.authorize(); err != nil {
-		return err
-	}
-	if err := r.enter(); err != nil {
-		return err
-	}
-	if err := r.checkIfMatch(); err != nil {
-		return err
-	}
-	return t.handle(r)
-}
-
-// negotiate reads the version headers and sets those of the reply.
-func (s *Server) negotiate(r *request, document bool) error {
-	h := &r.ctx.Request.Header
-	v, err := wire.ParseVersion(string(h.Peek(wire.HeaderVersion)), string(h.Peek(wire.HeaderStandard)))
-	r.header(wire.HeaderMinVersion, wire.VersionString(wire.MinMinor))
-	r.header(wire.HeaderMaxVersion, wire.VersionString(wire.MaxMinor))
-	if err != nil {
-		if document {
-			return &plainError{status: http.StatusNotAcceptable, text: err.Error()}
-		}
-		return &routing{status: http.StatusNotAcceptable, text: err.Error()}
-	}
-	r.version = v
-	r.header(wire.HeaderVersion, wire.VersionString(v.Minor))
-	r.view.Reset(v.Minor, r.base)
-	return nil
-}
-
-// base is what links begin with.
-func (s *Server) base(ctx *fasthttp.RequestCtx) string {
-	if s.cfg.PublicEndpoint != "" {
-		return strings.TrimSuffix(strings.TrimSuffix(s.cfg.PublicEndpoint, "/"), "/v1")
-	}
-	scheme := "http://"
-	if s.cfg.TLS != nil || ctx.IsTLS() {
-		scheme = "https://"
-	}
-	host := string(ctx.Host())
-	if host == "" {
-		host = ctx.LocalAddr().String()
-	}
-	return scheme + host
 }

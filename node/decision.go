@@ -71,21 +71,21 @@ func (e Effect) Done() Done { return Done{Op: e.Op, Phase: e.Phase, Count: e.Cou
 
 // Done is the outcome of an effect.
 type Done struct {
-	Op, Phase string
-	Count     int        // of the phase that it is the outcome of
-	ReadErr   string     // DrivePower, Verify: the first read failed so; nothing was sent
-	Already   bool       // DrivePower: the first read found the wanted state; nothing was sent
-	State     PowerState // DrivePower, Verify: the power state found last; with Err "" = none was read since the command
-	Vendor    string     // Verify
-	Address   string     // where the host name of the BMC led to; "" = it has none
-	Err       string     // the command or the waiting failed so
-	Taken     bool       // with Err: the BMC has taken the command
-	Unknown   bool       // with Err: the command may or may not have been executed
-	Cause     Kind       // with Err: kind of refusal for a waiting requester, "" = Internal
-	Task      string     // RunStep, FollowStep: the step goes on elsewhere, under this name there
-	Gone      bool       // FollowStep: the agent that got the step does not answer, or has forgotten it
-	Anew      bool       // RunStep, FollowStep: the agent has other steps now than when it was asked: nothing was done
-	Learned   *Learned   // RunStep, FollowStep: what the step has found out, nil = nothing
+	Op, Phase    string
+	Count        int        // of the phase that it is the outcome of
+	ReadErr      string     // DrivePower, Verify: the first read failed so; nothing was sent
+	Already      bool       // DrivePower: the first read found the wanted state; nothing was sent
+	State        PowerState // DrivePower, Verify: the power state found last; with Err "" = none was read since the command
+	Vendor       string     // Verify
+	Address      string     // where the host name of the BMC led to; "" = it has none
+	Err          string     // the command or the waiting failed so
+	Taken        bool       // with Err: the BMC has taken the command
+	Unknown      bool       // with Err: the command may or may not have been executed
+	Cause        Kind       // with Err: kind of refusal for a waiting requester, "" = Internal
+	Task         string     // RunStep, FollowStep: the step goes on elsewhere, under this name there
+	Gone         bool       // FollowStep: the agent that got the step does not answer, or has forgotten it
+	StepsChanged bool       // RunStep, FollowStep: the agent has other steps now than when it was asked: nothing was done
+	Learned      *Learned   // RunStep, FollowStep: what the step has found out, nil = nothing
 
 	Poll   time.Duration  // FollowStep, with Task: look again after this time; 0 = at the next heartbeat
 	Result map[string]any // CallPassthru

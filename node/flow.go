@@ -30,8 +30,8 @@ func (s *step) stepDone(m Done) (Decision, error) {
 	case failed != "" && m.Unknown && p.runs() && i.Revived < mostRevived && s.env.Facts.Drivers.repeats(n, i.Steps[0]):
 		i.Revived++
 		return s.proceed()
-	case m.Anew && p.runs():
-		return s.anew(i)
+	case m.StepsChanged && p.runs():
+		return s.reloadSteps(i)
 	case failed != "" && m.Unknown && p.runs() && s.holds():
 		return s.askAbout(i.Steps[0], failed)
 	case failed != "" && p.runs() && !i.Stop && i.Tries < s.env.Facts.Drivers.tries(n, i.Steps[0]):

@@ -67,7 +67,7 @@ func (w *flowWalk) answer() {
 	m.State = e.Want
 	switch luck := w.random.IntN(40); {
 	case luck < 4 && isStep:
-		m.Err, m.Gone, m.Unknown, m.Anew = "bad luck", luck == 1, luck == 2, luck == 3 && e.Step.Agent
+		m.Err, m.Gone, m.Unknown, m.StepsChanged = "bad luck", luck == 1, luck == 2, luck == 3 && e.Step.Agent
 	case luck == 0 && Commands(e):
 		m.Err = "bad luck"
 	case e.Step.Step == StepPlan:

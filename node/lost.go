@@ -62,8 +62,8 @@ func (s *step) revive(why string) (Decision, error) {
 	return s.proceed()
 }
 
-// anew asks the agent for its steps again, which are others than they were: cleaning begins from the first one, others go on.
-func (s *step) anew(i *Intent) (Decision, error) {
+// reloadSteps asks the agent for its steps again, which are others than they were: cleaning begins from the first one, others go on.
+func (s *step) reloadSteps(i *Intent) (Decision, error) {
 	if i.Replanned++; i.Replanned > mostRevived {
 		return s.failFlow("", "Failed to %s node %s: its agent reported other hardware managers %d times. Check the ramdisk.", i.Verb, s.n.UUID, i.Replanned)
 	}

@@ -358,7 +358,7 @@ func drawOutcome(t *rapid.T, e Effect) Done {
 			m.Gone, m.Err = true, "no answer"
 			return m
 		case 1:
-			m.Anew, m.Err = true, "other steps"
+			m.StepsChanged, m.Err = true, "other steps"
 			return m
 		}
 		m.Learned = &Learned{Steps: rapid.SampledFrom([][]StepSpec{nil, {{Interface: "deploy", Step: "write_image"}, {Interface: "deploy", Step: "erase", Priority: 9, Reboot: true}}}).Draw(t, "offer")}

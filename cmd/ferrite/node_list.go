@@ -10,14 +10,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/jedib0t/go-pretty/v6/table"
-	"github.com/jedib0t/go-pretty/v6/text"
 	"github.com/spf13/cobra"
 
 	"ferrite/client"
@@ -299,148 +296,4 @@ func (l *listing) missing() error {
 func (l *listing) order() (field string, desc bool) {
 	field, way, _ := strings.Cut(l.sort, ":")
 	return field, way == "desc"
-}
-
-func (l *listing) print(ctx context.Context, out io.Writer) error {
-	switch {
-	case l.fold:
-		return l.folded(ctx, out)
-	case l.output == "table":
-		return l.table(ctx, out)
-	}
-	w := newSeries(out, l.output)
-	if err := l.each(ctx, l.fields, func(i item) error { return w.add(i.fields) }); err != nil {
-		return err
-	}
-	return w.end()
-}
-
-// tableRows is how many rows are laid out together; a wider cell further down widens the columns from there on.
-const tableRows = 1000
-
-// table prints rows in blocks, so that it needs no more memory for many nodes than for some.
-func (l *listing) table(ctx context.Context, out io.Writer) error {
-	widths := make([]int, len(l.fields))
-	for k, f := range l.fields {
-		widths[k] = len(head(f))
-	}
-	var rows []table.Row
-	count, first := 0, true
-	flush := func() error {
-		w := plainTable()
-		var cols []table.ColumnConfig
-		for k := range widths {
-			cols = append(cols, table.ColumnConfig{Number: k + 1, WidthMin: widths[k]})
-		}
-		w.SetColumnConfigs(cols)
-		if first {
-			h := table.Row{}
-			for _, f := range l.fields {
-				h = append(h, head(f))
-			}
-			w.AppendHeader(h)
-		}
-		first = false
-		w.AppendRows(rows)
-		rows = rows[:0]
-		_, err := fmt.Fprintln(out, w.Render())
-		return err
-	}
-	err := l.each(ctx, l.fields, func(i item) error {
-		row := table.Row{}
-		for k, f := range l.fields {
-			cell := i.text(f)
-			widths[k] = max(widths[k], text.StringWidthWithoutEscSequences(cell))
-			row = append(row, cell)
-		}
-		rows = append(rows, row)
-		if count++; len(rows) == tableRows {
-			return flush()
-		}
-		return nil
-	})
-	if err == nil && (len(rows) > 0 || first) {
-		err = flush()
-	}
-	return err
-}
-
-// plainTable is a table without lines.
-func plainTable() table.Writer {
-	w := table.NewWriter()
-	s := table.StyleDefault
-	s.Options = table.OptionsNoBordersAndSeparators
-	s.Format.Header = text.FormatDefault
-	s.Box.PaddingLeft, s.Box.PaddingRight = "", "  "
-	w.SetStyle(s)
-	w.SuppressTrailingSpaces()
-	return w
-}
-
-// groups are the names of the nodes by state.
-func (l *listing) groups(ctx context.Context) (map[string][]string, error) {
-	out := map[string][]string{}
-	err := l.each(ctx, append([]string{"uuid", "name"}, stateFields...), func(i item) error {
-		out[i.state()] = append(out[i.state()], i.name())
-		return nil
-	})
-	return out, err
-}
-
-func (l *listing) folded(ctx context.Context, out io.Writer) error {
-	g, err := l.groups(ctx)
-	if err != nil {
-		return err
-	}
-	if l.output != "table" {
-		w := newSeries(out, l.output)
-		for _, state := range slices.Sorted(maps.Keys(g)) {
-			if err := w.add(map[string]any{"state": state, "count": len(g[state]), "nodes": hostrange.Fold(g[state])}); err != nil {
-				return err
-			}
-		}
-		return w.end()
-	}
-	w := plainTable()
-	w.AppendHeader(table.Row{"State", "Count", "Nodes"})
-	for _, state := range slices.Sorted(maps.Keys(g)) {
-		w.AppendRow(table.Row{plain(state), len(g[state]), plain(hostrange.Fold(g[state]))})
-	}
-	_, err = fmt.Fprintln(out, w.Render())
-	return err
-}
-
-// series writes a list of objects one by one.
-type series struct {
-	w    io.Writer
-	form string
-	n    int
-}
-
-func newSeries(w io.Writer, form string) *series { return &series{w: w, form: form} }
-
-func (s *series) add(v map[string]any) (err error) {
-	s.n++
-	if s.form == "yaml" {
-		b, err := asYAML([]any{v})
-		if err == nil {
-			_, err = s.w.Write(b)
-		}
-		return err
-	}
-	b, err := json.MarshalIndent(v, "  ", "  ")
-	if err == nil {
-		_, err = fmt.Fprintf(s.w, "%s  %s", map[bool]string{true: "[\n", false: ",\n"}[s.n == 1], b)
-	}
-	return err
-}
-
-func (s *series) end() (err error) {
-	switch {
-	case s.n == 0:
-		_, err = fmt.Fprintln(s.w, "[]")
-	case s.form == "json":
-		_, err = fmt.Fprint(s.w, "\n]\n")
-	}
-	return err
 }

@@ -143,7 +143,7 @@ func outcome(c agent.Command) (bmc.StepResult, error) {
 		return bmc.StepResult{Learned: learned}, err
 	}
 	if agent.Is(err, agent.Mismatch) {
-		err = fmt.Errorf("%w: %w", bmc.ErrAnew, err)
+		err = fmt.Errorf("%w: %w", bmc.ErrStepsChanged, err)
 	}
 	return bmc.StepResult{}, err
 }

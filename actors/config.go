@@ -1,0 +1,81 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package actors
+
+import (
+	"context"
+	"log/slog"
+	"time"
+
+	"ferrite/bmc"
+	"ferrite/internal/config"
+	"ferrite/node"
+	"ferrite/notify"
+	"ferrite/persistence"
+)
+
+// Encoder turns a notice into what the outbox keeps; none when the notification level leaves it out.
+type Encoder interface {
+	Encode(node.Notice) ([]notify.Message, error)
+}
+
+// Config is what a Fleet needs. Zero durations take the defaults of Defaults.
+type Config struct {
+	Settings
+	Store   persistence.Store
+	Drivers map[string]*bmc.Driver // by interface name: "ipmitool", "fake"
+	Self    node.Owner             // Name and Incarnation of this process
+	Encoder Encoder
+	Wanted  func(*node.Node) bool // S3: Owner(node, View) is me; nil = all
+	Groups  func() []string       // conductor groups that somebody serves now; nil = those of Policy
+	Logger  *slog.Logger
+	// Machines tells which nodes have one machine; nil = none have.
+	Machines Machines
+	// Inspector processes inventories; nil = none is stored. Webhook runs the api-call actions of its rules.
+	Inspector Inspector
+	Webhook   func(ctx context.Context, args map[string]any) error
+	// SubnetSettle is for how long a subnet must not fail before its end is told, where there are other conductors; 20 s.
+	SubnetSettle time.Duration
+	// Members are the conductors that live and hear the log, this one included; nil = it is alone.
+	Members func() []node.Owner
+	// Do asks the owner of any node; nil = all nodes are ours.
+	Do    func(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error)
+	Clock func() time.Time // wall clock for humans; nil = time.Now
+
+	Hints         bool          // Sweep.Hint will be called: keep an index of addresses
+	FirstRead     time.Duration // pause before the first read after a power command; 1 s
+	History       HistoryLimit  // what is kept of a node's history; zero = all
+	MaxOperations int           // effects that may run at once; more wait
+}
+
+// Defaults fills in what a Config leaves open, as Ironic has it.
+func (c Config) Defaults() Config {
+	if c.Logger == nil {
+		c.Logger = slog.New(slog.DiscardHandler)
+	}
+	if c.Clock == nil {
+		c.Clock = time.Now
+	}
+	if c.Wanted == nil {
+		c.Wanted = func(*node.Node) bool { return true }
+	}
+	if c.Members == nil {
+		self := []node.Owner{{Name: c.Self.Name, Incarnation: c.Self.Incarnation}}
+		c.Members = func() []node.Owner { return self }
+	}
+	if c.SubnetSettle == 0 {
+		c.SubnetSettle = netEventSettle
+	}
+	if c.FirstRead == 0 {
+		c.FirstRead = time.Second
+	}
+	if c.MaxOperations == 0 {
+		c.MaxOperations = 8192
+	}
+	c.Settings = config.Complete(c.Settings)
+	if c.Policy.Valid == 0 {
+		c.Policy.Valid = 10 * time.Second
+	}
+	return c
+}

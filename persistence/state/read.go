@@ -1,0 +1,195 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package state
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/google/btree"
+
+	"ferrite/node"
+	"ferrite/persistence"
+)
+
+// Node implements Store.
+func (r *Replica) Node(uuid string) (*node.Node, bool) {
+	if c := r.lookup(persistence.Key{Kind: persistence.KindNode, ID: uuid}); c != nil {
+		return c.Value.(*node.Node), true
+	}
+	return nil, false
+}
+
+func (r *Replica) lookup(k persistence.Key) *Stored {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return r.x.recs[k]
+}
+
+// Get implements Store.
+func (r *Replica) Get(k persistence.Key) (persistence.Record, bool) {
+	c := r.lookup(k)
+	if c == nil && k.Kind.Info().OnDisk {
+		c = r.fromDisk(k)
+	}
+	if c == nil {
+		return persistence.Record{}, false
+	}
+	return c.record(), true
+}
+
+// fromDisk reads a record of a kind that is kept on disk only; nil when there is none.
+func (r *Replica) fromDisk(k persistence.Key) *Stored {
+	v, done, err := r.View()
+	if err != nil {
+		return nil
+	}
+	defer done()
+	data, err := v.Get(RecordKey(k))
+	if err != nil {
+		r.onFail(fmt.Errorf("reading record %d/%s: %w", k.Kind, k.ID, err))
+		return nil
+	}
+	if data == nil {
+		return nil
+	}
+	c, err := r.decodeWhole(k, data)
+	if err != nil {
+		r.Stop(err)
+		return nil
+	}
+	return c
+}
+
+// decodeWhole decodes a stored record with its value.
+func (r *Replica) decodeWhole(k persistence.Key, data []byte) (*Stored, error) {
+	c, body, err := DecodeRecord(k, data)
+	if err != nil {
+		return nil, err
+	}
+	if err := r.fill(c, body, nil); err != nil {
+		return nil, err
+	}
+	return c, nil
+}
+
+// fill decodes a record's value, unless v is it already, and gives it its place in the log.
+func (r *Replica) fill(c *Stored, body []byte, v any) (err error) {
+	if v == nil {
+		if v, err = r.Codec.Decode(c.Key, body); err != nil {
+			return err
+		}
+	}
+	if head := c.Key.Kind.Info().Head; head != nil {
+		c.Key.ID = head(v, c.Rev, c.Created) // the same text, held once
+	}
+	c.Value = v
+	return nil
+}
+
+// Holder implements Store.
+func (r *Replica) Holder(uniq string) (persistence.Key, bool) {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	k, ok := r.x.uniq[uniq]
+	return k, ok
+}
+
+// Nodes implements Store.
+func (r *Replica) Nodes(after *node.Node, fn func(*node.Node) bool) {
+	t := snapshotOf(r, &r.nodeTree, func() *btree.BTreeG[*node.Node] { return r.x.nodes.Clone() })
+	if after == nil {
+		t.Ascend(fn)
+		return
+	}
+	t.AscendGreaterOrEqual(after, func(n *node.Node) bool {
+		return n.Created == after.Created && n.UUID == after.UUID || fn(n)
+	})
+}
+
+// List implements Store.
+func (r *Replica) List(k persistence.Kind, after persistence.Record, fn func(persistence.Record) bool) {
+	at := r.ageTrees[k]
+	if at == nil {
+		return
+	}
+	t := snapshotOf(r, at, func() *btree.BTreeG[*Stored] { return r.x.byAge[k].Clone() })
+	t.AscendGreaterOrEqual(&Stored{Key: after.Key, Created: after.Created}, func(c *Stored) bool {
+		return c.Created == after.Created && c.Key.ID == after.ID || fn(c.record())
+	})
+}
+
+// snapshotOf returns the copy of a tree that *at caches, made again when a change has dropped it. Copies are made on
+// write: taking one costs nothing, and all lists between two writes share it.
+func snapshotOf[T any](r *Replica, at **btree.BTreeG[T], clone func() *btree.BTreeG[T]) *btree.BTreeG[T] {
+	r.mu.RLock()
+	t := *at
+	r.mu.RUnlock()
+	if t != nil {
+		return t
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if *at == nil {
+		*at = clone()
+	}
+	return *at
+}
+
+// Owned implements Store.
+func (r *Replica) Owned(k persistence.Kind, node string) []persistence.Record {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return slices.Clip(r.x.owned[owned{k, node}])
+}
+
+// Scan implements Store.
+func (r *Replica) Scan(k persistence.Kind, prefix string, fn func(persistence.Record) bool) {
+	if k.Info().OnDisk {
+		r.scanDisk(k, prefix, fn)
+		return
+	}
+	r.mu.Lock()
+	t := r.x.byID[k]
+	if t != nil {
+		t = t.Clone()
+	}
+	r.mu.Unlock()
+	if t != nil {
+		withPrefix(t, prefix, func(c *Stored) bool { return fn(c.record()) })
+	}
+}
+
+func (r *Replica) scanDisk(k persistence.Kind, prefix string, fn func(persistence.Record) bool) {
+	v, done, err := r.View()
+	if err != nil {
+		return
+	}
+	defer done()
+	err = v.Scan(RecordKey(persistence.Key{Kind: k, ID: prefix}), nil, func(key []byte, value func() ([]byte, error)) (bool, error) {
+		rk, err := ParseRecordKey(key)
+		if err != nil {
+			return false, err
+		}
+		data, err := value()
+		if err != nil {
+			return false, err
+		}
+		c, err := r.decodeWhole(rk, data)
+		if err != nil {
+			return false, err
+		}
+		return fn(c.record()), nil
+	})
+	if err != nil {
+		r.onFail(fmt.Errorf("reading the %s records: %w", k.Info().Name, err))
+	}
+}
+
+// Len implements Store.
+func (r *Replica) Len(k persistence.Kind) int {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return r.x.count[k]
+}
