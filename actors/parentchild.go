@@ -4,6 +4,7 @@
 package actors
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -129,6 +130,15 @@ func (f *Fleet) kinFirst(self *actor.PID, n *node.Node, e node.Effect, o *outcom
 	if e.Kind != node.DrivePower {
 		return true
 	}
+	if e.Act != "" && e.Act != node.PowerOn {
+		if why := f.busyChild(n); why != "" {
+			d := o.msg.(node.Done)
+			d.ReadErr = "a child has its power from this node. " + why
+			o.msg = d
+			f.report(n.UUID, self, o, o)
+			return false
+		}
+	}
 	others, want := f.before(n, e)
 	errs := make([]error, len(others))
 	var all sync.WaitGroup
@@ -150,6 +160,18 @@ func (f *Fleet) kinFirst(self *actor.PID, n *node.Node, e node.Effect, o *outcom
 		}
 	}
 	return true
+}
+
+// busyChild says why a descendant that n feeds must keep its power, "" = none must. A reboot of n cuts that power too.
+func (f *Fleet) busyChild(n *node.Node) string {
+	for _, id := range f.childrenOf(n.UUID) {
+		if c, ok := f.cfg.Store.Node(id); ok && fed(c) && c.ParentNode == n.UUID && !f.circle(c) {
+			if why := cmp.Or(c.BMCBusy(), f.busyChild(c)); why != "" {
+				return why
+			}
+		}
+	}
+	return ""
 }
 
 // kinLook is how often another node is looked at while its power changes.

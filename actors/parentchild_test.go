@@ -125,3 +125,17 @@ func TestNobodyWaitsForHimself(t *testing.T) {
 		}
 	}
 }
+
+func TestParentKeepsPowerWhileAChildFlashes(t *testing.T) {
+	f := newFamily(t, true)
+	f.power(f.parent, node.PowerOn)
+	id := f.create(func(n *node.Node) {
+		n.Name, n.ParentNode, n.Maintenance = "flashing", f.parent, true
+		n.DriverInternalInfo = map[string]any{"unfinished_bmc_task": "firmware.await_task"}
+	})
+	for _, target := range []node.PowerState{node.Rebooting, node.PowerOff} {
+		if n := f.power(f.parent, target); n.PowerState != node.PowerOn || !strings.Contains(n.LastError, id+" may still run") {
+			t.Errorf("%s: %q, %s", target, n.PowerState, n.LastError)
+		}
+	}
+}

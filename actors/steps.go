@@ -70,6 +70,9 @@ func (f *Fleet) followStep(n *node.Node, e node.Effect) (node.Done, bool) {
 	if err != nil {
 		done.Err = cmp.Or(err.Error(), "it has failed without a reason")
 	}
+	if verdict, ok := errors.AsType[*node.Error](err); ok && verdict.Kind == node.Internal { // unlike after a timeout, the task has ended
+		done.Cause = node.Internal
+	}
 	return stepped(done, r, err), true
 }
 

@@ -78,7 +78,7 @@ func (s *step) leaveRamdisk(from State, i *Intent) {
 		return
 	}
 	released := s.old.Intent != nil && s.old.Intent.Released != nil // a release by force must leave the node idle (S13)
-	if i.Stop {                                                     // a step that must not be broken off may still run
+	if i.Stop || i.onBMC() || i.flashes() {                         // a step that must not be broken off may still run
 		return
 	}
 	if released || i.switches() != "" || n.PowerState != PowerOn || n.DisablePowerOff || s.env.Facts.PowerInvalid != "" {

@@ -53,7 +53,7 @@ func (s *step) waited(p *Intent) (Decision, error) {
 		return s.commit()
 	case p.Stop:
 		return s.failFlow("", "%s was aborted: step %s.%s did not end in time, and may still be running.", n.ProvisionState.flow().title, p.Steps[0].Interface, p.Steps[0].Step)
-	case !p.Sought.IsZero():
+	case !p.Sought.IsZero() && !p.onBMC():
 		return s.revive("it was looked for again, and has not been heard since")
 	case p.Waits == WaitAgent && s.env.Policy.BootRetry > 0 && p.Revived < mostRevived:
 		return s.revive("it was not heard " + s.env.Policy.BootRetry.String() + " after the machine was switched on")

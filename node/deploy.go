@@ -37,6 +37,9 @@ func (s *step) startTearDown(op string, _ SetProvision) error {
 	if err := s.canClean(op); err != nil {
 		return err
 	}
+	if len(s.n.DeployStep)+len(s.n.ServiceStep) > 0 { // the waiting flow ends here
+		s.n.DeployStep, s.n.ServiceStep = nil, nil
+	}
 	var steps []StepSpec
 	if s.agentWorks() || s.n.netboots() {
 		steps = []StepSpec{{Step: stepEnd}}

@@ -16,7 +16,7 @@ func (s *step) stepDone(m Done) (Decision, error) {
 		return s.flowEnds()
 	}
 	p, _ := i.part()
-	failed, waited := cmp.Or(m.Err, m.ReadErr), i.Waits
+	failed, waited := MaskURLs(cmp.Or(m.Err, m.ReadErr)), i.Waits
 	i.Waits = ""
 	if want := i.switches(); want != "" && waited == "" {
 		s.switched(want, m, failed)
@@ -132,7 +132,7 @@ func (s *step) showStep(i *Intent) {
 		st := i.Steps[0]
 		shown = map[string]any{"interface": st.Interface, "step": st.Step, "priority": float64(st.Priority)}
 		if len(st.Args) > 0 {
-			shown["args"] = st.Args
+			shown["args"] = shownArgument(st.Args)
 		}
 	}
 	if len(i.Steps) > 0 && i.Steps[0].is("", StepImage) { // without a step, clients take the wait for the agent's boot

@@ -10,7 +10,7 @@ func SyncSkipped(n *Node) string {
 	switch {
 	case n.Maintenance:
 		return "maintenance"
-	case fsm[n.ProvisionState].NoSync:
+	case fsm[n.ProvisionState].NoSync, n.Paused.onBMC():
 		return "provision state"
 	case n.TargetPowerState != "":
 		return "power action"

@@ -46,6 +46,9 @@ func (m SetProvision) apply(s *step) (Decision, error) {
 	if err := s.locked(op); err != nil {
 		return s.d, err
 	}
+	if err := s.checkArguments(m); err != nil {
+		return s.d, err
+	}
 	start := map[string]func(string, SetProvision) error{
 		"manage": s.startManage, "provide": s.startProvide, "deploy": s.startDeploy, "rebuild": s.startDeploy,
 		"delete": s.startTearDown, "clean": s.startClean, "inspect": s.startInspect, "adopt": s.startAdopt,

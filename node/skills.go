@@ -43,8 +43,26 @@ type Skills struct {
 // StepRow is a step that a driver runs.
 type StepRow struct {
 	Interface, Step string
-	Class           Class // "" = Repeat
-	Tries           int   // how often it is run again when it has failed
+	Class           Class  // "" = Repeat
+	Tries           int    // how often it is run again when it has failed
+	Arguments       string // of an OutOfBand driver: the names that the step takes, separated by spaces
+}
+
+// checkArguments refuses a misspelt argument at the request, before an earlier step has changed the machine.
+func (s *step) checkArguments(m SetProvision) error {
+	for _, st := range slices.Concat(m.DeploySteps, m.CleanSteps, m.ServiceSteps) {
+		driver := s.env.Facts.Drivers.Of(s.n, st.Interface)
+		row := driver.row(st)
+		if row == nil || !driver.OutOfBand || st.OnChildren {
+			continue
+		}
+		for _, name := range slices.Sorted(maps.Keys(st.Args)) {
+			if !slices.Contains(strings.Fields(row.Arguments), name) {
+				return refuse(m.MsgName(), s.n, Invalid, "Step %s.%s has no argument %.100q: it takes [%s].", st.Interface, st.Step, name, row.Arguments)
+			}
+		}
+	}
+	return nil
 }
 
 // Runs reports whether it runs a step.

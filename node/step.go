@@ -32,6 +32,9 @@ func Step(env Env, n *Node, m Msg) (Decision, error) {
 			return Decision{}, err
 		}
 	}
+	if err := s.guardBMCTask(m); err != nil {
+		return Decision{}, err
+	}
 	return rule.apply(s)
 }
 
@@ -51,6 +54,9 @@ func (s *step) commit() (Decision, error) {
 	}
 	if p := s.n.Paused; p != nil && s.n.Intent == nil && s.old.Intent != nil && s.old.Paused != nil {
 		s.look(p) // what it waited for may have come while something else was under way
+	}
+	if !s.n.Maintenance {
+		s.n.DriverInternalInfo = Without(s.n.DriverInternalInfo, unfinishedTask)
 	}
 	s.untouched()
 	s.own()

@@ -54,6 +54,25 @@ func TestRedfishStepsOutliveAKilledConductor(t *testing.T) {
 	}
 }
 
+func TestRedfishFlashKeepsItsPower(t *testing.T) {
+	t.Parallel()
+	s, _, bmcs := redfishSite(t, "--redfish-firmware-update-status-interval", "1s")
+	const states = "/v1/nodes/hpe/states/"
+	const update = `[{"interface":"firmware","step":"update","args":{"settings":[{"component":"bmc","url":"nfs://h/bmc-2.1.bin"}]}}]`
+	off := map[string]any{"target": "power off"}
+	s.expect(http.StatusAccepted, "PUT", states+"provision", map[string]any{"target": "adopt"})
+	s.await("hpe", map[string]any{"provision_state": "active"})
+	s.expect(http.StatusBadRequest, "PUT", states+"provision", map[string]any{"target": "service", "service_steps": json.RawMessage(strings.Replace(update, "settings", "setting", 1))})
+	bmcs.BMC(1).SetFault(redfish.TaskStalls)
+	s.expect(http.StatusAccepted, "PUT", states+"provision", map[string]any{"target": "service", "service_steps": json.RawMessage(update)})
+	s.await("hpe", map[string]any{"provision_state": "service wait"})
+	s.expect(http.StatusConflict, "PUT", states+"power", off)
+	s.expect(http.StatusConflict, "PUT", states+"provision", map[string]any{"target": "deleted"})
+	bmcs.BMC(1).SetFault(redfish.TaskFails)
+	s.await("hpe", map[string]any{"provision_state": "service failed"})
+	s.expect(http.StatusAccepted, "PUT", states+"power", off)
+}
+
 func TestRedfishEventBringsAReading(t *testing.T) {
 	t.Parallel()
 	events := fmt.Sprint("127.0.0.1:", freePort(t, "tcp"))

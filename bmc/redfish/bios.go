@@ -5,6 +5,7 @@ package redfish
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"hash/crc32"
 	"maps"
@@ -79,9 +80,23 @@ func (m *machine) applyBIOS(args object) (*node.Learned, error) {
 	}
 	// After a takeover the settings may be staged already, and Dell refuses them a second time.
 	if err := m.patch(pending, body); err != nil && (resource.Status(err) == 0 || len(differing(wanted, staged)) > 0) {
-		return nil, err
+		return nil, withoutPasswords(err, wanted, expected)
 	}
 	return then(node.RebootStep, spec("bios.await_settings", object{"attributes": expected})), nil
+}
+
+// withoutPasswords drops the BMC's words from a refusal of settings that include a password: BMCs quote values, also escaped or in part.
+func withoutPasswords(err error, wanted, readable object) error {
+	if e, ok := errors.AsType[*resource.Error](err); ok {
+		for _, name := range slices.Sorted(maps.Keys(wanted)) {
+			if !readable.Has(name) || node.SecretSetting(name) {
+				hidden := *e
+				hidden.Message, hidden.Extended = "The BMC's message is withheld because it may quote "+resource.Clip(name)+".", ""
+				return &hidden
+			}
+		}
+	}
+	return err
 }
 
 func digest(attributes object) string {

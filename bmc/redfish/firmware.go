@@ -48,7 +48,7 @@ func (m *machine) firmware() (all []node.FirmwareComponent, _ error) {
 	adapters, _ := m.adapters() // many BMCs fail here while the machine is off
 	for _, a := range adapters[:min(len(adapters), 64)] {
 		if controllers := a.Objects("Controllers"); controllers != nil {
-			add("nic:"+cmp.Or(a.Text("SerialNumber"), a.Text("Id")), controllers[0].Text("FirmwarePackageVersion"), a)
+			add(adapterName(a), controllers[0].Text("FirmwarePackageVersion"), a)
 		}
 	}
 	return all, nil
@@ -77,10 +77,29 @@ func (m *machine) checkUpdates(list []any) error {
 			return m.badArgument("settings[%d] has wait %.100q: wanted 0 to 3600 seconds", i, text(s["wait"]))
 		case component != "bmc" && m.node.DisablePowerOff:
 			return mayReboot(m.node)
+		case strings.HasPrefix(component, "nic:"):
+			if err := m.checkAdapter(i, component); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
 }
+
+// checkAdapter refuses an unknown adapter. Any ID passes if the BMC lists none, as many do while the machine is off.
+func (m *machine) checkAdapter(index int, component string) error {
+	adapters, _ := m.adapters()
+	var known []string
+	for _, a := range adapters {
+		known = append(known, adapterName(a))
+	}
+	if len(known) == 0 || slices.Contains(known, component) {
+		return nil
+	}
+	return m.badArgument("settings[%d] has the component %.100q, which the BMC does not list: wanted one of %s", index, component, resource.Clip(strings.Join(known, ", ")))
+}
+
+func adapterName(a object) string { return "nic:" + cmp.Or(a.Text("SerialNumber"), a.Text("Id")) }
 
 // updateFirmware starts the first update of the list. The machine is never rebooted while the task runs, because the BMC may be writing
 // the flash.

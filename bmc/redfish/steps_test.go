@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 	simredfish "ferrite/sim/redfish"
 )
@@ -83,12 +84,23 @@ func TestBIOS(t *testing.T) {
 	r.fails("bios.apply_configuration", change, "disable_power_off")
 }
 
+func TestBIOSRefusalHidesPasswords(t *testing.T) {
+	err := &resource.Error{Status: http.StatusBadRequest, Message: "bad value xyzzy", Extended: "xyzzy"}
+	plain, password := object{"Tag": "xyzzy"}, object{"AdminPassword": "xyzzy"}
+	says(t, withoutPasswords(err, plain, plain), "xyzzy")
+	for _, hidden := range []error{withoutPasswords(err, password, password), withoutPasswords(err, plain, nil)} {
+		equal(t, "quoted", strings.Contains(hidden.Error(), "xyzzy"), false)
+	}
+}
+
 func TestFirmware(t *testing.T) {
 	empty := httptest.NewServer(http.NotFoundHandler())
 	t.Cleanup(empty.Close)
 	eachVendor(t, func(t *testing.T, vendor string, r *rig) {
 		r.fails("firmware.update", `{"settings":[{"component":"bmc","url":"nfs://h/bmc-9.bin"},{"component":"gpu"}]}`, `settings[1] has the component "gpu"`)
 		r.fails("firmware.update", `{"settings":[{"component":"bios","url":"`+empty.URL+`"}]}`, "(Exception). Error: The job could not be completed.")
+		r.fails("firmware.update", `{"settings":[{"component":"nic:NIC.1","url":"nfs://h/n.bin"},{"component":"nic:typo","url":"nfs://h/n.bin"}]}`,
+			`"nic:typo", which the BMC does not list: wanted one of nic:NIC.1`)
 		if vendor == "hpe" {
 			r.bmc.SetFault(simredfish.TaskVanishes)
 		}

@@ -85,7 +85,7 @@ func (s *sources) check(ctx context.Context, key, source string) error {
 	}
 	_ = a.Body.Close()
 	if a.StatusCode == http.StatusNotFound || a.StatusCode == http.StatusGone {
-		return fmt.Errorf("%s: %s says %s: wanted a file there; nothing was done to the machine", key, u.Redacted(), a.Status)
+		return fmt.Errorf("%s: %s says %s: wanted a file there; nothing was done to the machine", key, node.MaskURLs(u.String()), a.Status)
 	}
 	s.there.Store(source, time.Now())
 	return nil

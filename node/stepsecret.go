@@ -1,0 +1,48 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"regexp"
+	"strings"
+)
+
+var (
+	urlLogin = regexp.MustCompile(`(://)[^/\s]+@`)
+	urlQuery = regexp.MustCompile(`(://[^?\s"]*\?)[^\s"]+`)
+)
+
+// MaskURLs masks the login and the query, which may be a signature, of every URL in a text.
+func MaskURLs(text string) string {
+	return urlQuery.ReplaceAllString(urlLogin.ReplaceAllString(text, "${1}"+Masked+"@"), "${1}"+Masked)
+}
+
+// SecretSetting reports whether the name of a BIOS setting suggests a secret value.
+func SecretSetting(name string) bool {
+	return SecretKey(name) || strings.Contains(strings.ToLower(name), "pwd")
+}
+
+// shownArgument copies a step's argument without the secrets that Mask cannot tell by their keys: those in URLs and in name-value pairs.
+func shownArgument(v any) any {
+	switch v := v.(type) {
+	case string:
+		return MaskURLs(v)
+	case []any:
+		out := make([]any, len(v))
+		for i, item := range v {
+			out[i] = shownArgument(item)
+		}
+		return out
+	case map[string]any:
+		out := make(map[string]any, len(v))
+		for key, item := range v {
+			if out[key] = shownArgument(item); key == "value" && SecretSetting(str(v["name"])) {
+				out[key] = Masked
+			}
+		}
+		return out
+	default:
+		return v
+	}
+}
