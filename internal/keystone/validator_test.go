@@ -39,7 +39,9 @@ func TestManyRequestsCostOneValidation(t *testing.T) {
 	for range 50 {
 		all.Go(func() {
 			got, err := v.Validate(token)
-			assert.NoError(t, err)
+			if !assert.NoError(t, err) {
+				return
+			}
 			assert.Equal(t, "blue-id", got.ProjectID)
 			assert.Equal(t, []string{"member", "reader"}, got.Roles)
 			for _, bad := range []string{"unknown", "", "a\nb", strings.Repeat("a", maxToken+1)} {
