@@ -34,11 +34,16 @@ const (
 // hidden stands for a sealed value where there is no key to open it with (Verify).
 const hidden = "sealed"
 
-// SealMap returns m with the values of secret keys sealed, at any depth; m itself when there is nothing to seal.
+// SealMap returns m with its secrets sealed, at any depth; m itself when there is nothing to seal.
 func (s *Ring) SealMap(id, path string, m map[string]any) (map[string]any, error) {
 	var out map[string]any
+	name, _ := m["name"].(string)
 	for k, v := range m {
-		sealed, changed, err := s.sealValue(id, path, k, v)
+		seal := s.sealValue
+		if k == "value" && node.SecretSetting(name) { // a BIOS setting such as AdminPassword
+			seal = s.sealWhole
+		}
+		sealed, changed, err := seal(id, path, k, v)
 		if err != nil {
 			return nil, err
 		}
@@ -57,15 +62,22 @@ func (s *Ring) SealMap(id, path string, m map[string]any) (map[string]any, error
 	return out, nil
 }
 
+func (s *Ring) sealWhole(id, path, key string, v any) (any, bool, error) {
+	sealed, err := s.Seal(id, JoinPath(path, key), v)
+	return sealed, true, err
+}
+
 func (s *Ring) sealValue(id, path, key string, v any) (any, bool, error) {
 	if node.SecretKey(key) && v != nil {
-		sealed, err := s.Seal(id, JoinPath(path, key), v)
-		return sealed, true, err
+		return s.sealWhole(id, path, key, v)
 	}
 	switch v := v.(type) {
 	case nil, bool, float64, int, int64, json.Number:
 		return v, false, nil
 	case string:
+		if strings.Contains(v, "://") && strings.ContainsAny(v, "@?") { // a URL with a login or a signature
+			return s.sealWhole(id, path, key, v)
+		}
 		if strings.HasPrefix(v, sealMark) {
 			return plainMark + v, true, nil
 		}

@@ -39,3 +39,29 @@ func TestSealIsBound(t *testing.T) {
 		t.Error("a short key was taken")
 	}
 }
+
+func TestSecretsUnderPlainKeysAreSealed(t *testing.T) { // L3
+	ring, err := NewRing(bytes.Repeat([]byte{42}, KeySize))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		name, value string
+		secret      bool
+	}{
+		{"AdminPassword", "hunter2", true},
+		{"BootMode", "Uefi", false},
+		{"Image", "https://ann:hunter2@images.example/bios.bin", true},
+		{"Image", "https://images.example/bios.bin?sig=hunter2", true},
+		{"Image", "https://images.example/bios.bin", false},
+	} {
+		m, err := ring.SealMap("u", "Args", map[string]any{"name": c.name, "value": c.value})
+		stored, _ := m["value"].(string)
+		if err != nil || (stored != c.value) != c.secret {
+			t.Fatalf("%s = %s is stored as %q, %v", c.name, c.value, stored, err)
+		}
+		if v, err := ring.Open("u", "Args/value", stored); c.secret && (err != nil || v != c.value) {
+			t.Errorf("%s opens to %v, %v", c.value, v, err)
+		}
+	}
+}
