@@ -150,6 +150,8 @@ func checkLogin(endpoint string, password any) error {
 	_, notIP := netip.ParseAddr(host)
 	_, notPort := strconv.ParseUint(port, 10, 16)
 	switch {
+	case !strings.ContainsAny(endpoint, "[@/") && strings.Count(endpoint, ":") == 2:
+		return errors.New("the BMC address has a port: wanted the host alone, and the port in the column bmc_port or in --set bmc_port=PORT")
 	case notPort != nil || notIP != nil && !hostName.MatchString(host):
 		return fmt.Errorf("BMC %.80q: wanted a host name or an IP address without leading zeros, and an IPMI port in bmc_port", endpoint[strings.LastIndexByte(endpoint, '@')+1:])
 	case password == nil:

@@ -102,5 +102,5 @@ func (p *problems) err() error {
 	if more := len(p.texts) - maxProblems; more > 0 {
 		lines = append(lines, fmt.Sprintf("and %d more problems", more))
 	}
-	return fmt.Errorf("nothing was enrolled:\n  %s", strings.Join(lines, "\n  "))
+	return fmt.Errorf("nothing was enrolled: %s", strings.Join(lines, "\n"))
 }
