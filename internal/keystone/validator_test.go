@@ -39,7 +39,8 @@ func TestManyRequestsCostOneValidation(t *testing.T) {
 	for range 50 {
 		all.Go(func() {
 			got, err := v.Validate(token)
-			if !assert.NoError(t, err) {
+			if err != nil {
+				t.Error(err)
 				return
 			}
 			assert.Equal(t, "blue-id", got.ProjectID)
