@@ -82,7 +82,7 @@ func killedLog(t *testing.T) (dir string, want []string, lastBatch int) {
 	return dir, want, lastBatch
 }
 
-func readLog(t *testing.T, w *wal.WAL) (all []string) {
+func readLog(t *testing.T, w raft.LogStore) (all []string) {
 	t.Helper()
 	last, err := w.LastIndex()
 	if err != nil {

@@ -15,33 +15,11 @@ import (
 	"sync"
 	"time"
 
-	wal "github.com/hashicorp/raft-wal"
 	"github.com/hashicorp/raft-wal/metadb"
 	"github.com/hashicorp/raft-wal/types"
 
 	"ferrite/persistence/datadir"
 )
-
-// Open opens the log's files, after it has read them all: damage is refused before anything is changed.
-func Open(dir string, log *Logger) (*wal.WAL, error) {
-	meta := &metaStore{dir: dir}
-	state, err := meta.Load(dir)
-	if err != nil {
-		return nil, errors.Join(err, meta.Close())
-	}
-	tail, err := checkSegments(dir, state)
-	if err == nil && tail.index > 0 {
-		err = meta.finishSeal(state, tail)
-	}
-	if err != nil {
-		return nil, errors.Join(err, meta.Close())
-	}
-	w, err := wal.Open(dir, wal.WithLogger(log), wal.WithMetaStore(meta))
-	if err != nil {
-		return nil, errors.Join(err, meta.Close())
-	}
-	return w, nil
-}
 
 // metaStore is raft-wal's table of its files, with term and vote: a bbolt file, which keeps no checksum of its pages but
 // two. A flipped bit there makes raft-wal delete files of the log. So the sum of the whole is kept beside it.
