@@ -6,6 +6,8 @@ BIN := bin/ferrite
 COMMIT := $(shell TZ=UTC git log -1 --abbrev=7 --date=format-local:%Y%m%d%H%M --format=%cd.%h 2>/dev/null)
 LDFLAGS = -X main.commit=$(COMMIT)
 UNIT = $(shell $(GO) list ./... | grep -v -e /test$$)
+# Many unit tests wait for elections and timeouts, so more packages than cores run at once.
+PACKAGES_AT_ONCE ?= $(shell expr $$(getconf _NPROCESSORS_ONLN) + 2)
 
 # ipmipower and ipmiping are in /usr/sbin, which a plain user's PATH does not have.
 export PATH := $(PATH):/usr/sbin:/sbin
@@ -26,7 +28,7 @@ deps: ## Debian packages that the tests need
 test: deps ## unit and story tests with -race, then what goes further or only without it, process tests against a normal binary, then the nemesis, which wants the machine for itself
 	$(GO) vet ./...
 	$(GO) build -ldflags "$(LDFLAGS)" -o $(BIN) ./cmd/ferrite
-	$(GO) test -race -timeout 25m $(UNIT)
+	$(GO) test -race -vet=off -p $(PACKAGES_AT_ONCE) -timeout 25m $(UNIT)
 	$(GO) test -timeout 10m -run 'WhateverTheGossip|CrowdKeepsTheLawByGossip|Remote' ./cluster ./routing
 	FERRITE_BIN=$(CURDIR)/$(BIN) SOAK_FOR=2m $(GO) test -timeout 25m ./test
 	NEMESIS=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 20m -count 1 -v -run '^TestClusterNemesis$$' ./test
