@@ -183,6 +183,7 @@ type Driver struct {
 	Power    Power
 	Boot     Boot
 	Console  Console
+	Serial   Serial // nil = the console carries no bytes
 	Identity Identity
 	Poller   Poller
 	Steps    StepRunner
