@@ -20,7 +20,7 @@ var (
 		"bmc/fake", "bmc/ipmi", "bmc/redfish",
 		"bulk",
 		"cluster",
-		"conductor/admin", "conductor/clusterkey",
+		"conductor/admin", "conductor/agreement", "conductor/certs", "conductor/clusterkey", "conductor/founding",
 		"console",
 		"deploy/inspect", "deploy/webhook",
 		"deploy/boot", "deploy/bootserver", "deploy/configdrive", "deploy/direct", "deploy/image",
@@ -93,7 +93,10 @@ var house = map[string]place{
 	"web":           {2, contracts, "pages that talk to the API alone"},
 
 	"conductor/admin":      {3, append([]string{"actors", "cluster", "httpapi", "persistence/raftstore", "routing"}, contracts...), "an operator's view joins gossip, log and placement; it starts none of them"},
-	"conductor/clusterkey": {3, []string{"httpapi", "persistence/datadir", "persistence/raftstore", "persistence/seal"}, "between the operator's key file, the API and the store that seals"},
+	"conductor/agreement":  {3, []string{"cluster", "node", "persistence"}, "compares settings across gossip and log"},
+	"conductor/founding":   {3, []string{"cluster"}, "decides from gossip alone, before a log exists"},
+	"conductor/certs":      {3, []string{"conductor/admin", "persistence/raftstore"}, "certificates and their expiry; it opens no port"},
+	"conductor/clusterkey": {3, []string{"cluster", "httpapi", "persistence/datadir", "persistence/raftstore", "persistence/seal"}, "between the operator's key file, the API and the store that seals"},
 
 	"deploy/bootserver": {2, append([]string{"deploy/boot", "deploy/image"}, contracts...), "answers machines and BMCs from the replica, as httpapi answers users"},
 
@@ -114,7 +117,7 @@ var floors = [][]string{
 		"persistence/datadir", "persistence/harm", "persistence/logfile", "persistence/seal", "persistence/storage",
 		"persistence", "persistence/storetest", "persistence/state", "persistence/memory", "persistence/archive", "persistence/raftstore",
 	},
-	{"conductor/admin", "conductor/clusterkey", "conductor"},
+	{"conductor/admin", "conductor/agreement", "conductor/founding", "conductor/clusterkey", "conductor/certs", "conductor"},
 }
 
 // fence says that a library stays behind our own door.

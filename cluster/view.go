@@ -176,3 +176,11 @@ func mix(x uint64) uint64 {
 	x *= 0x94d049bb133111eb
 	return x ^ x>>31
 }
+
+// Names lists the members in order.
+func (v *View) Names() (out []string) {
+	for _, m := range v.Members {
+		out = append(out, m.Name)
+	}
+	return out
+}

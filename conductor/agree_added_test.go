@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"ferrite/cluster/clustertest"
+	"ferrite/conductor/agreement"
 )
 
 // What version 0.1.0 writes with its default settings.
@@ -20,17 +21,17 @@ const releasedSettings = `{"Valid":10000000000,"HardwareTypes":["fake-hardware",
 
 func TestDefaultsAgreeWithThoseOfTheRelease(t *testing.T) { // L4
 	c := &Conductor{cfg: Defaults()}
-	if _, what := c.differ([]byte(releasedSettings)); what != "" {
+	if _, what := c.agreed().Differ([]byte(releasedSettings)); what != "" {
 		t.Errorf("a released conductor is refused: %s", what)
 	}
-	if ours, _ := json.Marshal(c.agreed().released()); string(ours) != releasedSettings {
+	if ours, _ := json.Marshal(c.agreed().Released()); string(ours) != releasedSettings {
 		t.Errorf("a released conductor would refuse %s: put the new names into addedNames", ours)
 	}
 }
 
 func TestAddedNamesMustAgreeAmongNewConductors(t *testing.T) { // L4
 	first := several(t, 1, func(int, *Config) {})[0]
-	if r, _ := first.store.Get(agreedKey); strings.Contains(string(r.Value.([]byte)), "redfish") {
+	if r, _ := first.store.Get(agreement.Key); strings.Contains(string(r.Value.([]byte)), "redfish") {
 		t.Errorf("the record that 0.1.0 reads is %s", r.Value)
 	}
 	second := oneOf(t, clustertest.NewNetwork(), "c2", first.membership.Addr())

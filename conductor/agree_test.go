@@ -13,6 +13,7 @@ import (
 
 	"ferrite/cluster"
 	"ferrite/cluster/clustertest"
+	"ferrite/conductor/agreement"
 	"ferrite/persistence"
 )
 
@@ -90,7 +91,7 @@ func TestAllAreStartedWithOtherSettings(t *testing.T) { // L4
 func TestSettingsInTheWordsOfAnotherVersion(t *testing.T) { // L4
 	cs := several(t, 1, func(_ int, c *Config) { c.Version = "0.1.0" })
 	first := cs[0]
-	key := agreedKey
+	key := agreement.Key
 	write := func(text string) {
 		t.Helper()
 		r, _ := first.store.Get(key)

@@ -78,7 +78,7 @@ func (c *Conductor) servingStore() (persistence.Store, error) {
 
 // clusterKeys follow rotations in a cluster. The keys from the start stay, for URLs that were signed before a rotation.
 func (c *Conductor) clusterKeys() [][]byte {
-	return slices.Concat(c.gossipKeyring.get(), [][]byte{c.cfg.Key}, c.cfg.Keys)
+	return slices.Concat(c.gossipKeyring.Get(), [][]byte{c.cfg.Key}, c.cfg.Keys)
 }
 
 // reachable reports whether other machines may reach a URL, as far as its host tells.

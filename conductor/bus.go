@@ -7,6 +7,7 @@ import (
 	"net"
 
 	"ferrite/cluster"
+	"ferrite/conductor/clusterkey"
 	"ferrite/notify/embedded"
 )
 
@@ -23,7 +24,7 @@ func (c *Conductor) natsConfig() (embedded.Config, error) {
 	if x == nil {
 		return cfg, nil
 	}
-	secrets := routeSecrets(c.gossipKeyring.get())
+	secrets := clusterkey.RouteSecrets(c.gossipKeyring.Get())
 	cfg.Secret, cfg.Secrets, cfg.Cluster = secrets[0], secrets[1:], x.NATS
 	if c.speaksTLS() {
 		cfg.TLS = c.peerTLS()

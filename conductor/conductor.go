@@ -22,6 +22,7 @@ import (
 	"ferrite/bulk"
 	"ferrite/cluster"
 	"ferrite/conductor/clusterkey"
+	"ferrite/conductor/founding"
 	"ferrite/notify"
 	"ferrite/notify/embedded"
 	"ferrite/notify/nova"
@@ -68,14 +69,14 @@ type Conductor struct {
 	resources actors.Resources // likewise
 
 	// Of one of several conductors; nil in a lone one.
-	gossipKeyring gossipKeyring
+	gossipKeyring clusterkey.Ring
 	secured       atomic.Pointer[func() *tls.Config] // what the ports between conductors speak; nil = in clear
 	membership    *cluster.Membership
 	transport     cluster.Transport
 	router        *cluster.Router
-	starting      context.Context        // ends with the start, or with the cause for which it is refused
-	foreigner     atomic.Pointer[string] // the first of another cluster that was logged
-	started       func()                 // its start is over: nobody refuses it any more
+	starting      context.Context // ends with the start, or with the cause for which it is refused
+	candidate     *founding.Candidate
+	started       func() // its start is over: nobody refuses it any more
 	follower      *routing.Follower
 
 	stopping atomic.Bool

@@ -19,6 +19,7 @@ import (
 	"ferrite/bulk"
 	"ferrite/cluster"
 	"ferrite/conductor/admin"
+	"ferrite/conductor/founding"
 	"ferrite/httpapi"
 	"ferrite/internal/redact"
 	"ferrite/node"
@@ -92,7 +93,7 @@ func (c *Conductor) serve(ctx context.Context) error {
 		c.answer()
 		return nil
 	}
-	if err := c.membership.Update(func(m *cluster.Member) { m.Joining, m.Cluster = false, c.clusterTag() }); err != nil { // the others may send it requests
+	if err := c.membership.Update(func(m *cluster.Member) { m.Joining, m.Cluster = false, founding.Tag(c.identity) }); err != nil { // the others may send it requests
 		c.log.Debug("gossip", "error", err)
 	}
 	return nil

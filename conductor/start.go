@@ -15,6 +15,7 @@ import (
 	"ferrite/actors"
 	"ferrite/bmc/ipmi"
 	"ferrite/cluster"
+	"ferrite/conductor/certs"
 	"ferrite/conductor/clusterkey"
 	"ferrite/deploy/webhook"
 	"ferrite/node"
@@ -66,7 +67,7 @@ func (c *Conductor) prepare(context.Context) error {
 	if err := c.listenBoot(); err != nil {
 		return err
 	}
-	c.spawn("certificates", c.watchCertificates)
+	c.spawn("certificates", func(ctx context.Context) error { certs.Watch(ctx, c.log, c.expiries); return nil })
 	return c.makeAPI()
 }
 
@@ -75,14 +76,15 @@ func (c *Conductor) settle(ctx context.Context) error {
 	if err := again(ctx, func() error { _, err := c.store.ReadIndex(ctx); return err }); err != nil {
 		return fmt.Errorf("the log did not come up: %w", err)
 	}
-	c.meetVoters(ctx)
+	if s, ok := c.store.(*raftstore.Store); ok && c.membership != nil {
+		c.candidate.MeetVoters(ctx, s.Members.Voters)
+	}
 	if err := again(ctx, func() (err error) { c.identity, err = identity(ctx, c.store); return err }); err != nil {
 		return fmt.Errorf("the cluster's id: %w", err)
 	}
 	if c.membership != nil {
-		if name, tag := c.stranger(); name != "" {
-			c.confess(ctx)
-			return fmt.Errorf("the data folder %s is of cluster %s, but conductor %s, which --join leads to, is of cluster %s: start with an empty folder to join that one, or with another --join", c.cfg.DataDir, c.clusterTag(), name, tag)
+		if err := c.candidate.CheckCluster(ctx, c.identity, c.cfg.DataDir); err != nil {
+			return err
 		}
 		c.placement.Set(c.own(c.membership.View()))
 		c.started()
@@ -123,7 +125,7 @@ func (c *Conductor) readKeys() (err error) {
 		return nil
 	}
 	now, err := seal.KeysFor(c.cfg.DataDir, all)
-	c.gossipKeyring.set(now)
+	c.gossipKeyring.Set(now)
 	return err
 }
 
@@ -132,7 +134,7 @@ func (c *Conductor) open(ctx context.Context) error {
 	var members *raftstore.Net
 	if c.cfg.Cluster != nil {
 		var err error
-		if members, err = c.gossip(ctx, c.gossipKeyring.get()); err != nil {
+		if members, err = c.gossip(ctx, c.gossipKeyring.Get()); err != nil {
 			return err
 		}
 	}
@@ -190,7 +192,7 @@ func (c *Conductor) startNATS() error {
 func (c *Conductor) messaging(ctx context.Context) error {
 	link := notify.Link{URL: c.cfg.NATSURL, Name: "ferrite-" + c.cfg.Name, JetStream: c.cfg.NATSJetStream, Cluster: c.identity}
 	if c.nats != nil {
-		c.gossipKeyring.poke() // the keys may have changed since it began
+		c.gossipKeyring.Poke() // the keys may have changed since it began
 		if err := c.joinBus(); err != nil {
 			return err
 		}

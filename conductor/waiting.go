@@ -7,12 +7,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"ferrite/cluster"
 	"ferrite/conductor/admin"
-	"ferrite/internal/prose"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/raftstore"
@@ -85,17 +83,7 @@ func (c *Conductor) missing() string {
 		}
 		return "the log to have a leader"
 	}
-	v, want, at := c.membership.View(), c.cfg.Cluster.Expect, strings.Join(c.cfg.Cluster.Join, ", ")
-	if want == 1 {
-		return "the conductors that it shall join, because its data folder is new: nobody answers at " + at
-	}
-	whom := "the cluster to begin"
-	if more := want - len(v.Members); more == 1 {
-		whom = "1 more conductor"
-	} else if more > 1 {
-		whom = fmt.Sprintf("%d more conductors", more)
-	}
-	return fmt.Sprintf("%s: a new cluster begins with %d, here: %s; looked for at %s", whom, want, prose.And(names(v)), at)
+	return c.candidate.WaitsFor()
 }
 
 // living are the members that the gossip knows now.

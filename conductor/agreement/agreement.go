@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package conductor
+package agreement
 
 import (
 	"cmp"
@@ -17,11 +17,12 @@ import (
 
 	"ferrite/cluster"
 	"ferrite/internal/prose"
+	"ferrite/node"
 	"ferrite/persistence"
 )
 
-// agreed are the settings that all conductors must have alike (L4).
-type agreed struct {
+// Settings are the settings that must be equal on all conductors (L4).
+type Settings struct {
 	Valid         time.Duration
 	HardwareTypes []string
 	Enabled       map[string][]string
@@ -33,49 +34,62 @@ type agreed struct {
 // addedNames are the hardware types and interfaces that version 0.1.0 does not know.
 var addedNames = []string{"redfish", "idrac", "idrac-redfish", "redfish-virtual-media", "idrac-redfish-virtual-media"}
 
-var agreedKey = persistence.Key{Kind: persistence.KindSetting, ID: "agreed"}
+// Key names the record of the settings that version 0.1.0 knows.
+var Key = persistence.Key{Kind: persistence.KindSetting, ID: "agreed"}
 
 var addedKey = persistence.Key{Kind: persistence.KindSetting, ID: "agreed-added"}
 
-// released is the part that version 0.1.0 knows, and added the rest.
-func (a agreed) released() agreed { a.Added = nil; return a }
-func (a agreed) added() agreed    { return agreed{Added: a.Added} }
+// Released is the part that version 0.1.0 knows.
+func (a Settings) Released() Settings { a.Added = nil; return a }
 
-// agree holds this conductor's settings against those of the cluster. A lone living conductor may change them, and so may several
+func (a Settings) added() Settings { return Settings{Added: a.Added} }
+
+// Hashes identify the two parts in gossip.
+func (a Settings) Hashes() (released, added string) { return a.Released().hash(), a.added().hash() }
+
+// Party is one conductor that must agree with the others.
+type Party struct {
+	Name, Version string
+	Settings      Settings
+	Store         persistence.Store
+	Membership    *cluster.Membership // nil = it runs alone
+}
+
+// Agree compares this conductor's settings with those of the cluster. A lone living conductor may change them, and so may several
 // that have all been started with the same new ones; one that joins others may not.
-func (c *Conductor) agree(ctx context.Context) error {
-	released, added := c.agreed().released(), c.agreed().added()
-	if err := c.agreeOn(ctx, agreedKey, released, func(m cluster.Member) bool { return m.Settings != released.hash() }); err != nil {
+func (c Party) Agree(ctx context.Context) error {
+	released, added := c.Settings.Released(), c.Settings.added()
+	if err := c.agreeOn(ctx, Key, released, func(m cluster.Member) bool { return m.Settings != released.hash() }); err != nil {
 		return err
 	}
 	return c.agreeOn(ctx, addedKey, added, func(m cluster.Member) bool { return m.AddedSettings != "" && m.AddedSettings != added.hash() })
 }
 
 // agreeOn does so for one record. dissents reports whether a member runs with other settings than mine.
-func (c *Conductor) agreeOn(ctx context.Context, key persistence.Key, mine agreed, dissents func(cluster.Member) bool) error {
+func (c Party) agreeOn(ctx context.Context, key persistence.Key, mine Settings, dissents func(cluster.Member) bool) error {
 	b, err := json.Marshal(mine)
 	if err != nil {
 		return err
 	}
 	for {
-		r, ok := c.store.Get(key)
+		r, ok := c.Store.Get(key)
 		old, _ := r.Value.([]byte)
 		if ok && string(old) == string(b) {
 			return nil
 		}
-		theirs, err := readAgreed(old)
+		theirs, err := decode(old)
 		what := difference(theirs, mine)
 		if err != nil {
 			what = "this version does not understand them: " + err.Error()
 		}
 		switch {
-		case !ok || c.membership == nil:
+		case !ok || c.Membership == nil:
 		case what == "" && c.othersKeep(dissents): // another version's words for the same: they stay until nobody there uses them
 			return nil
-		case what != "" && (c.othersKeep(dissents) || theirs.Valid != mine.Valid && len(c.membership.View().Members) > 1):
+		case what != "" && (c.othersKeep(dissents) || theirs.Valid != mine.Valid && len(c.Membership.View().Members) > 1):
 			return fmt.Errorf(differing, what+c.otherVersions())
 		}
-		_, err = c.store.Commit(ctx, persistence.Tx{
+		_, err = c.Store.Commit(ctx, persistence.Tx{
 			If: []persistence.Cond{{Key: key, Rev: r.Rev}}, Put: []persistence.Put{{Key: key, Value: b}},
 		})
 		var conflict *persistence.Conflict
@@ -87,14 +101,14 @@ func (c *Conductor) agreeOn(ctx context.Context, key persistence.Key, mine agree
 
 // othersKeep reports that another living conductor has other settings than these. Those that are being started with the same new
 // ones, after all were stopped, do not keep each other from it.
-func (c *Conductor) othersKeep(dissents func(cluster.Member) bool) bool {
-	return slices.ContainsFunc(c.membership.View().Members, func(m cluster.Member) bool {
-		return m.Name != c.cfg.Name && dissents(m)
+func (c Party) othersKeep(dissents func(cluster.Member) bool) bool {
+	return slices.ContainsFunc(c.Membership.View().Members, func(m cluster.Member) bool {
+		return m.Name != c.Name && dissents(m)
 	})
 }
 
 // hash names settings in few bytes.
-func (a agreed) hash() string {
+func (a Settings) hash() string {
 	b, _ := json.Marshal(a) // of plain fields
 	sum := sha256.Sum256(b)
 	return hex.EncodeToString(sum[:4])
@@ -103,10 +117,9 @@ func (a agreed) hash() string {
 // differing is what a conductor is told that has other settings.
 const differing = "the cluster's settings differ from this conductor's: %s. Give all conductors the same; to change it, stop all, and start all with the new ones"
 
-// agreed are this conductor's.
-func (c *Conductor) agreed() agreed {
-	p := c.cfg.Policy
-	a := agreed{Valid: p.Valid, Enabled: map[string][]string{}, Added: map[string][]string{}}
+// Of extracts the settings from a policy.
+func Of(p *node.Policy) Settings {
+	a := Settings{Valid: p.Valid, Enabled: map[string][]string{}, Added: map[string][]string{}}
 	split := func(setting string, names []string) []string {
 		old := []string{}
 		a.Added[setting] = nil
@@ -126,19 +139,18 @@ func (c *Conductor) agreed() agreed {
 	return a
 }
 
-// differ words what a newcomer's settings are refused for, for it and for us; "" = nothing. What this version does not understand
-// is no reason yet: see agree.
-func (c *Conductor) differ(theirs []byte) (told, tell string) {
-	mine := c.agreed()
-	x, err := readAgreed(theirs)
-	if tell = difference(x, mine); err != nil || tell == "" {
+// Differ explains why a newcomer's settings are refused, once for the newcomer and once for our log; "" = they are accepted.
+// Settings that this version cannot read are left to Agree.
+func (a Settings) Differ(theirs []byte) (told, tell string) {
+	x, err := decode(theirs)
+	if tell = difference(x, a); err != nil || tell == "" {
 		return "", ""
 	}
-	return fmt.Sprintf(differing, difference(mine, x)), tell
+	return fmt.Sprintf(differing, difference(a, x)), tell
 }
 
-// readAgreed reads what a conductor has written, perhaps one of another version.
-func readAgreed(b []byte) (a agreed, err error) {
+// decode reads what a conductor has written, perhaps one of another version.
+func decode(b []byte) (a Settings, err error) {
 	if len(b) > 0 {
 		err = json.Unmarshal(b, &a)
 	}
@@ -147,7 +159,7 @@ func readAgreed(b []byte) (a agreed, err error) {
 
 // difference names the first setting that differs, "" = none does. What only one side has a value for is not known to the version
 // of the other one, and no difference.
-func difference(theirs, mine agreed) string {
+func difference(theirs, mine Settings) string {
 	if theirs.HardwareTypes != nil && !slices.Equal(theirs.HardwareTypes, mine.HardwareTypes) {
 		return differs("enabled_hardware_types", theirs.HardwareTypes, mine.HardwareTypes)
 	}
@@ -172,10 +184,10 @@ func differs(name string, theirs, mine any) string {
 }
 
 // otherVersions names the conductors that run another version than this one: a default may have changed between them.
-func (c *Conductor) otherVersions() string {
+func (c Party) otherVersions() string {
 	by := map[string][]string{}
-	for _, m := range c.membership.View().Members {
-		if m.Name != c.cfg.Name && m.Version != c.cfg.Version {
+	for _, m := range c.Membership.View().Members {
+		if m.Name != c.Name && m.Version != c.Version {
 			by[m.Version] = append(by[m.Version], m.Name)
 		}
 	}
@@ -184,7 +196,7 @@ func (c *Conductor) otherVersions() string {
 		text += fmt.Sprintf("; %s: version %s", prose.And(by[version]), cmp.Or(version, "unknown"))
 	}
 	if text != "" {
-		text += ", this one: " + c.cfg.Version
+		text += ", this one: " + c.Version
 	}
 	return text
 }

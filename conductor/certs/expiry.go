@@ -1,0 +1,84 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package certs
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"log/slog"
+	"time"
+
+	"ferrite/conductor/admin"
+	"ferrite/persistence/raftstore"
+)
+
+// Expiry is the end of a certificate, by the setting that names its file.
+type Expiry struct {
+	Setting string
+	At      time.Time
+}
+
+// Expiries lists the certificates shown to peers and to API clients. Either configuration may be nil.
+func Expiries(peer, api *tls.Config) (out []Expiry) {
+	if peer != nil {
+		if e := raftstore.ExpiryOf(peer); e.Authority {
+			out = append(out, Expiry{"tls_ca", e.At})
+		} else if !e.At.IsZero() {
+			out = append(out, Expiry{"tls_cert", e.At})
+		}
+	}
+	if api != nil {
+		shown := &tls.Config{Certificates: api.Certificates, RootCAs: x509.NewCertPool()} //nolint:gosec // for no connection
+		if api.GetCertificate != nil {
+			if pair, err := api.GetCertificate(&tls.ClientHelloInfo{}); err == nil && pair != nil {
+				shown.Certificates = []tls.Certificate{*pair}
+			}
+		}
+		if e := raftstore.ExpiryOf(shown); !e.At.IsZero() {
+			out = append(out, Expiry{"api_tls_cert", e.At})
+		}
+	}
+	return out
+}
+
+// Watch logs a daily warning for each certificate that expires soon, until ctx ends.
+func Watch(ctx context.Context, log *slog.Logger, expiries func() []Expiry) {
+	told := reminders{}
+	for {
+		now := time.Now()
+		for _, e := range expiries() {
+			if !told.due(e, now) {
+				continue
+			}
+			at := e.At.UTC().Format(time.DateTime)
+			if e.At.Before(now) {
+				log.Error("a certificate has ended, and whoever looks at it refuses this conductor: renew it, no restart is needed", "setting", e.Setting, "ended", at, "see", admin.RenewPage)
+			} else {
+				log.Warn("a certificate ends soon: renew it, no restart is needed", "setting", e.Setting, "ends", at, "in", admin.TimeLeft(e.At.Sub(now)), "see", admin.RenewPage)
+			}
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(5 * time.Second):
+		}
+	}
+}
+
+// reminders are when the end of each certificate was told last.
+type reminders map[Expiry]time.Time
+
+// due reports whether an end is to be told, and notes that it is.
+func (r reminders) due(e Expiry, now time.Time) bool {
+	last, told := r[e]
+	switch {
+	case e.At.Sub(now) > admin.RenewSoon:
+		return false
+	case told && now.Sub(last) < 24*time.Hour && (now.Before(e.At) || last.After(e.At)):
+		return false
+	}
+	r[e] = now
+	return true
+}

@@ -1,0 +1,59 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package conductor
+
+import (
+	"crypto/tls"
+	"fmt"
+	"net"
+
+	"ferrite/cluster"
+)
+
+// Cable is what bytes to other conductors go through, where it is not the network as it is: tests cut it.
+type Cable = cluster.Cable
+
+// Cluster is what a conductor needs to be one of several.
+type Cluster struct {
+	Gossip    string   `setting:"gossip_listen"` // host:port; port 0 = any, here and below
+	Raft      string   `setting:"raft_listen"`
+	Remote    string   `setting:"remote_listen"`
+	NATS      string   `setting:"nats_routes_listen"` // for routes between the NATS servers inside; "" = any port beside Gossip's address
+	Advertise string   `setting:"advertise_address"`  // address that others reach all of these at; "" = the ones listened on
+	Join      []string `setting:"join"`               // host:port of others' gossip
+	Expect    int      `setting:"bootstrap_expect"`   // members to wait for before a new log begins
+	Profile   string   `setting:"gossip_profile"`     // a name of cluster.Profiles
+	// TLS gives what each new connection is made with, and taken with: certificates are renewed meanwhile. nil = in clear.
+	TLS func() *tls.Config
+	// Cable is what all that goes to other conductors goes through; nil = the network.
+	Cable Cable
+	// Transport makes the hop's other than by protoactor's remote, for tests in one process.
+	Transport func(listen string) (cluster.Transport, error)
+}
+
+// Validate names the setting that cannot be.
+func (c *Cluster) Validate() error {
+	for _, row := range []struct{ name, listen string }{{"gossip_listen", c.Gossip}, {"raft_listen", c.Raft}, {"remote_listen", c.Remote}} {
+		host, _, err := net.SplitHostPort(row.listen)
+		ip := net.ParseIP(host)
+		switch {
+		case err != nil || ip == nil:
+			return fmt.Errorf("%s is %q: wanted ADDRESS:PORT, like 10.0.0.1:7946", row.name, row.listen)
+		case ip.IsUnspecified() && c.Advertise == "":
+			return fmt.Errorf("%s is %q: wanted the address that the other conductors reach this one at, or advertise_address beside it", row.name, row.listen)
+		case !ip.IsLoopback() && c.TLS == nil && row.name != "gossip_listen":
+			return fmt.Errorf("%s is %q, but tls_ca, tls_cert and tls_key are not given: wanted them, or a loopback address, because this port speaks in clear", row.name, row.listen)
+		}
+	}
+	if c.Advertise != "" && net.ParseIP(c.Advertise) == nil {
+		return fmt.Errorf("advertise_address is %q: wanted an IP address", c.Advertise)
+	}
+	if c.Expect < 1 {
+		return fmt.Errorf("bootstrap_expect is %d: wanted the number of conductors that a new cluster begins with, 1 at least", c.Expect)
+	}
+	if c.Expect > 1 && len(c.Join) == 0 {
+		return fmt.Errorf("bootstrap_expect is %d, but join is empty: wanted the gossip address of another conductor at least", c.Expect)
+	}
+	return nil
+}
