@@ -4,31 +4,36 @@
 package jsonvalue
 
 import (
-	"bytes"
 	"encoding/json"
-	"fmt"
+	"errors"
 	"strconv"
 	"strings"
 
+	jsonv2 "github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
 	jsonv1 "github.com/go-json-experiment/json/v1"
 )
 
-// Unmarshal decodes JSON. Integers too long for a float64 stay as they are written (Number); as most values hold
-// none, most take the short way: encoding/json's rules by its successor's decoder, in half the time (ADR 8).
+// Unmarshal decodes JSON by encoding/json's rules with its successor's decoder, in half the time (ADR 8). If the text may hold
+// an integer too long for a float64, all untyped numbers stay as they are written; Number and Settle convert them.
 func Unmarshal(data []byte, v any) error {
 	if !longNumber(data) {
 		return jsonv1.Unmarshal(data, v)
 	}
-	d := json.NewDecoder(bytes.NewReader(data))
-	d.UseNumber()
-	if err := d.Decode(v); err != nil {
-		return err
-	}
-	if rest := bytes.TrimLeft(data[d.InputOffset():], " \t\r\n"); len(rest) > 0 {
-		return fmt.Errorf("%d bytes follow the end of the value, beginning with %q", len(rest), rest[:1])
-	}
-	return nil
+	return jsonv2.Unmarshal(data, v, keepNumbers)
 }
+
+// keepNumbers is UseNumber without a Decoder, which would copy the text and scan it once more. Every owned node comes this
+// way, because its owner's incarnation is a long number.
+var keepNumbers = jsonv2.JoinOptions(jsonv1.DefaultOptionsV1(), jsonv2.WithUnmarshalers(
+	jsonv2.UnmarshalFromFunc(func(d *jsontext.Decoder, v *any) error {
+		if d.PeekKind() != '0' {
+			return errors.ErrUnsupported
+		}
+		text, err := d.ReadValue()
+		*v = json.Number(text)
+		return err
+	})))
 
 // longNumber reports whether data has 16 digits in a row: no shorter integer loses any in a float64. Of 16 bytes in a row one
 // has an index that 16 divides, so the others are looked at only where such a one is a digit.

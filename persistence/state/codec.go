@@ -118,7 +118,8 @@ func sealNode(c *Codec, id string, v any) (any, error) {
 			o.i.Steps[i].Args = sealed
 		}
 	}
-	return reflect.ValueOf(n).Elem().Convert(storedNode).Interface(), nil
+	// The two types differ in their tags only. Convert would compare all their fields for each record.
+	return reflect.NewAt(storedNode, reflect.ValueOf(n).UnsafePointer()).Interface(), nil
 }
 
 func decodeNode(c *Codec, id string, data []byte) (any, error) {
