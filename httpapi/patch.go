@@ -30,6 +30,13 @@ const firstPatchPause = 50 * time.Millisecond
 
 // patched makes a PATCH: attempt reads, changes and writes, and does so again if somebody else wrote meanwhile.
 func patched[T any](r *request, attempt func() (T, error)) (T, error) {
+	leave, waited := r.s.patches.enter(string(r.ctx.Path()))
+	defer leave()
+	if waited {
+		if err := r.s.fresh(r); err != nil {
+			return *new(T), err
+		}
+	}
 	for try, pause := 1, firstPatchPause; ; try, pause = try+1, 3*pause {
 		done, err := attempt()
 		var stale *node.Error

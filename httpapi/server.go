@@ -32,6 +32,7 @@ type Server struct {
 	metrics  fasthttp.RequestHandler // nil = none
 	requests sync.Pool               // *request
 	markers  markers
+	patches  patchQueues
 	gate     *gate
 	limits   atomic.Pointer[Limits]
 	working  atomic.Pointer[places]
