@@ -11,7 +11,7 @@ import (
 	"ferrite/node"
 )
 
-// A release by force (S13) is carried out by the actor of the conductor that is asked, whoever owns the node:
+// A release by force (S13) is carried out by the actor of the conductor that is asked, even if another owns the node:
 //
 //	1. the claim: owner is this conductor, epoch + 1, and an intent of its own in the place of the operation's. From its
 //	   commit on no permit of the former owner can be made or renewed; its next write meets a conflict.

@@ -15,8 +15,8 @@ import (
 
 // netEvent is the failure of one subnet as all conductors know it: a record in the log, from the first of them that sees it
 // until the last one sees its end. The conductor that writes a step of it writes the notification into the same entry, and a step that
-// another one was first to write is not written again: so a failure is told once, and so is its end (N1), whoever sees it
-// when, dies meanwhile, or gets the nodes. What is frozen where is no matter of this record: see subnet.
+// another one was first to write is not written again: so an outage and its end are each notified once (N1), even if
+// conductors die or nodes move meanwhile. This record does not say which conductors have frozen the subnet: see subnet.
 type netEvent struct {
 	Since time.Time         // when the first conductor saw it, by its wall clock
 	Topic string            // first word of the subjects that it is told under; "" = who sees it tells nothing

@@ -291,7 +291,7 @@ func (c *crew) counted() (n int) {
 // calm lasts long enough for everything to be read and told.
 const calm = 3 * time.Minute
 
-// One failure of a rack is told once, and its end is, whatever its conductors see of it and whoever of them lives (N1).
+// One failure of a rack is told once, and its end is, whatever its conductors see of it and even if some die (N1).
 func TestAFailureOfASubnetIsToldOnce(t *testing.T) {
 	for name, life := range map[string]func(c *crew){
 		"nothing happens": func(c *crew) {

@@ -131,7 +131,7 @@ type member struct {
 	UpdatedAt time.Time
 }
 
-// members answers who the conductors are: whoever has been one, and who of them is alive.
+// members lists all conductors, former ones included, and says which are alive.
 type members struct {
 	self   member
 	store  persistence.Store

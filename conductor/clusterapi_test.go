@@ -208,7 +208,7 @@ func TestOwnersAndEvict(t *testing.T) {
 		}
 	}
 
-	// Of an eviction that came no further than the log a row is left: the next one takes it off, whoever is asked.
+	// Of an eviction that came no further than the log a row is left: the next one takes it off, through any conductor.
 	for i, name := range []string{"left1", "left2"} {
 		key := persistence.Key{Kind: persistence.KindConductor, ID: name}
 		if _, err := cs[0].store.Commit(t.Context(), persistence.Tx{

@@ -53,7 +53,7 @@ func TestAnyConductorKnowsWhenPowerWasConfirmed(t *testing.T) {
 		}
 		return true
 	})
-	// Whoever asks for the sensors, their owner remembers what they said, and each conductor tells.
+	// The owner remembers every reading of the sensors, and each conductor reports it.
 	for i, c := range cs {
 		name := "m" + strconv.Itoa(i)
 		until(t, "the sensors of "+name+" are read", func() bool {

@@ -16,7 +16,7 @@ import (
 )
 
 // Three nodes of three conductors have one BMC, whose address each writes in another way. People's commands are carried out and nothing
-// else is, whoever owns the nodes, also when a conductor dies: the records follow the machine, and say why.
+// else is, on any owner, also when a conductor dies: the records follow the machine, and say why.
 func TestAMachineOfSeveralNodesIsSwitchedByPeopleOnly(t *testing.T) { // S15
 	f := simulatedFrom(t, 1, netip.MustParseAddr("127.0.0.1"))
 	cs := several(t, 3, func(_ int, c *Config) { c.SyncInterval, c.IPMI.MinCommandInterval = 500*time.Millisecond, 0 })

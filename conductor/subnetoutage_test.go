@@ -38,7 +38,7 @@ func newRackOfThree(t *testing.T) *rackOfThree {
 	r.cs = several(t, 3, func(_ int, c *Config) {
 		c.SyncInterval, c.subnetSettle = time.Second, 2*time.Second
 		c.IPMI.Timeouts = []time.Duration{time.Second, 2 * time.Second}
-		c.Policy.MaxRetries = 10 // whoever fails before there is a pattern stays
+		c.Policy.MaxRetries = 10 // a node that fails before there is a pattern stays
 	})
 	agree(t, r.cs...)
 	for _, c := range r.cs {

@@ -28,8 +28,8 @@ import (
 // request, or for its header, makes room.
 type gate struct {
 	limits  *atomic.Pointer[Limits]
-	refused tally // connections, by reason
-	secure  bool  // TLS: a refusal cannot be told
+	refused counters // connections, by reason
+	secure  bool     // TLS: a refusal cannot be told
 	budget  *budget
 	log     *slog.Logger
 	telling chan struct{} // one for each refusal being told
@@ -42,7 +42,7 @@ type gate struct {
 
 func newGate(cfg Config, limits *atomic.Pointer[Limits]) *gate {
 	g := &gate{
-		limits: limits, refused: newTally(connectionReasons), secure: cfg.TLS != nil, budget: newBudget(cfg.Limits.HeldBytes), log: cfg.Logger,
+		limits: limits, refused: newCounters(connectionReasons), secure: cfg.TLS != nil, budget: newBudget(cfg.Limits.HeldBytes), log: cfg.Logger,
 		telling: make(chan struct{}, maxRefusing), from: map[netip.Addr]int{},
 	}
 	return g

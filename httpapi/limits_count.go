@@ -65,30 +65,30 @@ func (s *Server) Stats() Stats {
 
 // NoStats are the figures of a server that has not begun: every reason at 0.
 func NoStats() Stats {
-	return Stats{RefusedConnections: newTally(connectionReasons).read(), RefusedRequests: newTally(requestReasons).read()}
+	return Stats{RefusedConnections: newCounters(connectionReasons).read(), RefusedRequests: newCounters(requestReasons).read()}
 }
 
-// tally counts by reason. Its keys never change.
-type tally map[string]*atomic.Uint64
+// counters counts by reason. Its keys never change.
+type counters map[string]*atomic.Uint64
 
-func newTally(reasons []string) tally {
-	t := make(tally, len(reasons))
+func newCounters(reasons []string) counters {
+	c := make(counters, len(reasons))
 	for _, r := range reasons {
-		t[r] = new(atomic.Uint64)
+		c[r] = new(atomic.Uint64)
 	}
-	return t
+	return c
 }
 
 // add counts one; "" is no reason.
-func (t tally) add(reason string) {
-	if n := t[reason]; n != nil {
+func (c counters) add(reason string) {
+	if n := c[reason]; n != nil {
 		n.Add(1)
 	}
 }
 
-func (t tally) read() map[string]uint64 {
-	out := make(map[string]uint64, len(t))
-	for r, n := range t {
+func (c counters) read() map[string]uint64 {
+	out := make(map[string]uint64, len(c))
+	for r, n := range c {
 		out[r] = n.Load()
 	}
 	return out

@@ -89,7 +89,7 @@ func (a answer) staleFor(t *testing.T) int {
 	return n
 }
 
-// The ten seconds of 503, and what Ferrite-Stale says, count from the loss of the leader, whoever read when (R4).
+// The ten seconds of 503, and what Ferrite-Stale says, count from the loss of the leader, not from the first read (R4).
 func TestStaleCountsFromTheLoss(t *testing.T) {
 	w, r := newReplica(t, 20*glance) // a busy machine must not take as long twice over
 	long := time.Now().Add(-time.Hour)

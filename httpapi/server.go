@@ -37,7 +37,7 @@ type Server struct {
 	limits   atomic.Pointer[Limits]
 	working  atomic.Pointer[places]
 	queue    atomic.Int64 // requests that ask for a place
-	refused  tally        // requests, by reason
+	refused  counters     // requests, by reason
 	began    time.Time
 	out      lookout
 	life     context.Context // ends with Shutdown
@@ -79,7 +79,7 @@ func New(cfg Config) (*Server, error) {
 	}
 	s.router = newRouter(table)
 	s.openAPI = sync.OnceValues(s.openAPIDocument)
-	s.refused = newTally(requestReasons)
+	s.refused = newCounters(requestReasons)
 	if err := s.cfg.Limits.check(); err != nil {
 		return nil, err
 	}

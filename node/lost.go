@@ -16,7 +16,7 @@ const (
 	mostRevived = 3
 )
 
-// sought is what a second lookup comes to. An agent that has started anew gets no token and never says another word; but anybody may ask,
+// sought is what a second lookup comes to. An agent that has restarted gets no token and stays silent; but anybody may ask,
 // so that alone nothing follows from it: the agent that is known is asked, or its first heartbeat waited for.
 func (s *step) sought() (Decision, error) {
 	i := s.n.Intent

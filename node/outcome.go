@@ -136,7 +136,7 @@ func (s *step) failFlow(cause Kind, format string, args ...any) (Decision, error
 	n, from, target := s.n, s.n.ProvisionState, s.manualTarget()
 	running, i := false, cmp.Or(n.Intent, n.Paused)
 	if i != nil {
-		if i.Agent { // what comes next boots one anew
+		if i.Agent { // the next flow boots a new agent
 			n.DriverInternalInfo = wipeAgent(n.DriverInternalInfo)
 		}
 		running = len(i.Steps) > 0 && i.Steps[0].Interface != "" && cause != Unsupported

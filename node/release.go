@@ -59,7 +59,7 @@ func (m Release) apply(s *step) (Decision, error) {
 	return s.commit()
 }
 
-// holdOff waits until every permit from before the claim has ended, whoever had it (S11).
+// holdOff waits until every conductor's permit from before the claim has ended (S11).
 func holdOff(s *step, i *Intent) Effect {
 	valid := s.env.Policy.Valid
 	return Effect{Kind: HoldOff, Phase: i.Phase, Class: Repeat, Hold: valid + valid/10}

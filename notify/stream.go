@@ -15,7 +15,7 @@ import (
 )
 
 // streams publishes with acknowledgements, each message after the one before it was taken. So a stream gets our events for
-// the first time in the order of the log, whoever else writes to it, and even while a publisher that was deposed without
+// the first time in the order of the log, even with other publishers on it, and even while a publisher that was deposed without
 // noticing goes on beside its successor: neither writes an event before all earlier ones are there (N2).
 //
 // What comes a second time is dropped by the stream, which remembers ids for a while (its window). What it may have

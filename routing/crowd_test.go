@@ -356,7 +356,7 @@ func (c *crowd) ask(through, id string) {
 	})
 }
 
-// Whatever the gossip says to whom, whoever is cut off from the log or dies: commands to a BMC leave in the order of epochs,
+// Whatever the gossip says to whom, whichever member is cut off from the log or dies: commands to a BMC leave in the order of epochs,
 // nothing of class once leaves twice, and in the end nothing is open and every node is somebody's (S3-S7, S9-S12).
 func TestTheCrowdKeepsTheLaw(t *testing.T) {
 	for seed := range uint64(6) {

@@ -46,7 +46,7 @@ func TestPlacement(t *testing.T) { // S3, S15
 	}
 }
 
-// An operation stays with its owner while that lives and hears the log's leader, whoever should own the node (S4, S7).
+// An operation stays with its owner while that lives and hears the log's leader, even if placement prefers another (S4, S7).
 func TestOperationsStayWithTheirOwner(t *testing.T) {
 	p := &Placement{self: "c1", drivers: skills}
 	see := func(c2 cluster.Member) {
@@ -81,7 +81,7 @@ func TestOperationsStayWithTheirOwner(t *testing.T) {
 	}
 }
 
-// A cordoned member keeps exactly what it had, whoever wrote it last and whoever comes and goes meanwhile, and gets nothing new.
+// A cordoned member keeps exactly what it had, even as other members write, join and leave, and gets nothing new.
 func TestACordonedMemberKeepsWhatItHas(t *testing.T) {
 	p := &Placement{self: "c1", drivers: skills}
 	seq := uint64(0)

@@ -92,7 +92,7 @@ func (s *Collector) Stats() Stats {
 // Run makes a round each interval until ctx ends.
 func (s *Collector) Run(ctx context.Context) error {
 	if s.cfg.Out != nil {
-		context.AfterFunc(ctx, s.cfg.Out.Close) // at once, whoever is sending
+		context.AfterFunc(ctx, s.cfg.Out.Close) // at once, even during a send
 		defer s.cfg.Out.Close()
 	}
 	tick := time.NewTicker(s.cfg.Interval)

@@ -113,7 +113,7 @@ func TestAConductorWithoutTheOthersAnswers(t *testing.T) { // R4
 	until(t, "c1 to be ready", func() bool { code, _ := e.text(c1, "/readyz"); return code == http.StatusOK })
 }
 
-// TestWhatCannotWorkEndsBeforeTheClusterBegins: the others go on waiting, and begin with whoever comes once that is put right.
+// TestWhatCannotWorkEndsBeforeTheClusterBegins: the others go on waiting, and begin with the member that comes once that is put right.
 func TestWhatCannotWorkEndsBeforeTheClusterBegins(t *testing.T) {
 	t.Parallel()
 	e := prepared(t, 3)

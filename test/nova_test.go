@@ -203,7 +203,7 @@ func TestNovaIsTold(t *testing.T) { // N3
 }
 
 // Nova hangs with one call in hand when a second change is committed, and the conductor is killed: after the restart Nova
-// is told of both. The operations had long ended (N3).
+// gets both events. The operations had long ended (N3).
 func TestNovaHearsAfterKill9(t *testing.T) {
 	o := newOpenStack(t)
 	s := newSite(t, o.flags("--nova-timeout", "50s")...)

@@ -44,7 +44,7 @@ func TestOneSessionForAllLogins(t *testing.T) {
 }
 
 // The lock-out personality is never locked, however long it is asked under a name that it does not know. (A wrong password
-// is found before the BMC is told of it.)
+// is found before it is sent to the BMC.)
 func TestNoLockout(t *testing.T) {
 	cfg := patient()
 	cfg.AuthBackOff = 20 * time.Millisecond

@@ -151,11 +151,11 @@ func (e *examination) nodes() {
 		return
 	}
 	f := e.fleet
-	e.add(areaConductor.OK("nodes", "%d; power: %s; provisioning: %s", f.Nodes, tally(f.Power), tally(f.Provision)))
+	e.add(areaConductor.OK("nodes", "%d; power: %s; provisioning: %s", f.Nodes, countsText(f.Power), countsText(f.Provision)))
 	faults := maps.Clone(f.Maintenance)
 	delete(faults, "none")
 	if len(faults) > 0 {
-		e.add(areaConductor.Warn("maintenance", fmt.Sprintf("%s, by users: %d; like %s", tally(faults), f.Maintenance["none"], names(f.Faults)), "no node with a fault",
+		e.add(areaConductor.Warn("maintenance", fmt.Sprintf("%s, by users: %d; like %s", countsText(faults), f.Maintenance["none"], names(f.Faults)), "no node with a fault",
 			"look at their BMCs: \"ferrite node list --maintenance --fields name,fault,last_error\"; they come back by themselves when the BMC answers"))
 	} else {
 		e.add(areaConductor.OK("maintenance", "no node with a fault, %d by users", f.Maintenance["none"]))
@@ -184,8 +184,8 @@ func (e *examination) operations() {
 	e.add(areaConductor.OK("operations", "%s", found))
 }
 
-// tally is "3 active, 2 manageable", the most first.
-func tally(counts map[string]int) string {
+// countsText is "3 active, 2 manageable", the most first.
+func countsText(counts map[string]int) string {
 	keys := slices.Sorted(maps.Keys(counts))
 	slices.SortStableFunc(keys, func(a, b string) int { return cmp.Compare(counts[b], counts[a]) })
 	parts := make([]string, len(keys))

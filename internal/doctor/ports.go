@@ -107,7 +107,7 @@ func listeners(network string, port uint16, host netip.Addr) []string {
 	return out
 }
 
-// States of a socket that waits for whoever comes, as the kernel writes them: of TCP, and of UDP, which knows no other.
+// States of a listening socket, as the kernel writes them: of TCP, and of UDP, which knows no other.
 const (
 	tcpListens = "0A"
 	udpOpen    = "07"

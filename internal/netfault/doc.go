@@ -13,7 +13,7 @@
 //
 // It is for tests, and no part of a normal ferrite: only a build with -tags cuttable has it (docs/adr/0014-switch-in-the-cables.md).
 //
-// A cut is what a broken cable is, not what a closed port is. A new connection waits for its answer, as long as whoever asks
+// A cut is what a broken cable is, not what a closed port is. A new connection waits for its answer, as long as the caller
 // waits. Of one that exists nothing more arrives, ends and resets included; what was sent meanwhile arrives after the cut, as
 // TCP sends again, if both sides still want the connection. Datagrams are lost. Each direction is cut by itself.
 //

@@ -28,7 +28,7 @@ func (l *logger) Noticef(format string, v ...any) {
 // Warnf writes a warning.
 func (l *logger) Warnf(format string, v ...any) { l.log.Warn("nats server", "says", line(format, v)) }
 
-// Errorf writes an error. That the server of a conductor which is gone does not answer is told of the conductor already.
+// Errorf writes an error. A dead conductor is reported elsewhere, so failures to reach its server are no news.
 func (l *logger) Errorf(format string, v ...any) {
 	if text := line(format, v); strings.HasPrefix(text, "Error trying to connect to route") {
 		l.log.Debug("nats server", "says", text)

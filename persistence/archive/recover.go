@@ -29,7 +29,7 @@ const termJump = 1000
 // lost for good. What only the lost ones held is lost; and if one of them runs on, there are two logs that know nothing of
 // each other. So it is an explicit act of an operator, who first makes sure that the others are stopped.
 //
-// The log is that of another cluster from there on, with an id of its own: whoever comes back with an old folder is refused,
+// The log is that of another cluster from there on, with an id of its own: a member that comes back with an old folder is refused,
 // and what is told from now on bears ids that nothing earlier had (N2). A process that is killed leaves a folder that is
 // refused until Recover has come to its end.
 func Recover(dir, name string, log *slog.Logger) error {

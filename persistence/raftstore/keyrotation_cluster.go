@@ -22,7 +22,7 @@ import (
 // with either key, which key.rotation holds beside the other.
 //
 //	keeping   every member writes both keys into key.rotation: none can be started without one of them any more
-//	sealing   every member seals with the new key; then the log's leader seals anew what the old one sealed
+//	sealing   every member seals with the new key; then the log's leader reseals what the old one sealed
 //	sealed    nothing is left that the old key sealed but in logs and snapshots, and it opens them
 //	dropping  every member cuts its log, and forgets the old key; then the record of the rotation is gone
 

@@ -318,7 +318,7 @@ func TestTwoMembersHaveOneVoter(t *testing.T) { // L5
 	c.commit(c1, putSetting("a", "1", 0)) // the voter alone is a quorum
 }
 
-// Members that take connections and say nothing are asked at once, not one after another: the last of them and whoever joins would
+// Members that take connections and say nothing are asked at once, not one after another: the last of them and a joining member would
 // wait for all of them.
 func TestTheSilentAreAskedAtOnce(t *testing.T) {
 	c := newCrowd(t)
@@ -447,7 +447,7 @@ func hear(r io.Reader) string {
 	return fmt.Sprint(string(b), err)
 }
 
-// A member that speaks another version of the log's protocol is refused by both sides, whoever calls, and both say which is to be upgraded.
+// A member that speaks another version of the log's protocol is refused by both sides, in either direction, and both say which is to be upgraded.
 func TestAnOldVersionIsRefusedByBothSides(t *testing.T) { // L1
 	c := newCrowd(t)
 	c.join("c1", true)

@@ -41,7 +41,7 @@ func Open(cfg Config) (*Store, error) {
 	return s, nil
 }
 
-// Begin is the first half of Open: it returns when the local copy can be read, whoever else is there. Held tells whether that holds
+// Begin is the first half of Open: it returns when the local copy can be read, without waiting for other members. Held tells whether that holds
 // anything.
 func Begin(cfg Config) (*Store, error) {
 	cfg, err := cfg.defaults()

@@ -11,8 +11,8 @@ import (
 	"ferrite/bmc/ipmi/rmcp"
 )
 
-// What happens when a BMC says that it is busy. It may say so for good of a single sensor or record, so that whoever asks it
-// something gives it back while pausing: a power command or a reading that comes meanwhile goes first. A command that
+// What happens when a BMC says that it is busy. It may say so for good of a single sensor or record, so a query
+// gives up the BMC's turn while pausing: a power command or a reading that comes meanwhile goes first. A command that
 // changes something keeps its turn (exchange.go), since its permit has just been checked.
 
 const (

@@ -65,7 +65,7 @@ func FuzzReceive(f *testing.F) {
 		case 3: // message as given, encrypted and signed well
 			s = p.poll()
 			b.sh.packet(seal(p.s, data), p.r.Addr)
-			s.state = node.PowerUnknown // whoever has the keys may say what it wants
+			s.state = node.PowerUnknown // a sender that has the keys may report any state
 		case 4: // right header and session, but without the keys
 			s = p.poll()
 			good := seal(p.s, data)

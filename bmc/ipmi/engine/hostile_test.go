@@ -141,7 +141,7 @@ func renumber(b []byte, id, seq uint32) {
 	copy(b[10:], word(seq))
 }
 
-// lie and truth are the answers "on" and "off" to Get Chassis Status: whoever believes the lie fails the test.
+// lie and truth are the answers "on" and "off" to Get Chassis Status: a driver that believes the lie fails the test.
 func lie(q seen) []byte   { return message(q, 0, 0x01, 0, 0, 0) }
 func truth(q seen) []byte { return message(q, 0, 0x00, 0, 0, 0) }
 
