@@ -91,6 +91,7 @@ var house = map[string]place{
 	"routing":       {2, append([]string{"cluster"}, contracts...), "who looks after a node follows from who is alive; it sees the actors as whoever does what is asked"},
 	"sensors":       {2, contracts, "rounds of readings; whose machines these are, and who reads them, is told to it"},
 	"web":           {2, contracts, "pages that talk to the API alone"},
+	"web/bundle":    {2, nil, "a build tool; nothing imports it"},
 
 	"conductor/admin":      {3, append([]string{"actors", "cluster", "httpapi", "persistence/raftstore", "routing"}, contracts...), "an operator's view joins gossip, log and placement; it starts none of them"},
 	"conductor/agreement":  {3, []string{"cluster", "node", "persistence"}, "compares settings across gossip and log"},
@@ -140,6 +141,7 @@ var fences = []fence{
 	{"github.com/fasthttp", []string{"httpapi"}, "its requests are reused after the handler returns: nobody else may hold one"},
 	{"github.com/stmcginnis/gofish", []string{"bench"}, "a contender and a referee, not our client (docs/adr/0030)"},
 	{"github.com/spf13/cobra", []string{"cmd/ferrite"}, "libraries do not parse command lines"},
+	{"github.com/evanw/esbuild", []string{"web/bundle"}, "a build tool stays out of the binary"},
 	{"github.com/prometheus/client_golang", []string{"conductor"}, "parts offer Stats; the conductor turns them into metrics"},
 }
 

@@ -25,6 +25,7 @@ import (
 	"ferrite/node"
 	"ferrite/notify"
 	"ferrite/persistence"
+	"ferrite/web"
 )
 
 // makeAPI makes the HTTP front, which reads the users' file. It answers from answer on; what it is made of comes as waiting.go tells.
@@ -36,6 +37,7 @@ func (c *Conductor) makeAPI() error {
 	c.telling.inner.Store(&notify.Encoder{Host: c.cfg.Name, Level: c.cfg.NotificationLevel, Format: c.cfg.NotificationFormat, Topics: c.cfg.Topics})
 	api, err := c.cfg.newAPI(httpapi.Config{
 		Commands: entry{c}, Reader: &c.shelf, Health: c, Waits: c.waits, Metrics: c.metricsHandler(),
+		Dashboard: web.File, Hosts: c.cfg.APIHosts, Keys: c.clusterKeys,
 		Members:  &members{self: self, store: &c.shelf, alive: c.living, place: c.placement, policy: &c.cfg.Policy},
 		Hardware: &c.hardware, Resources: &c.resources, Discovery: c.cfg.Discovery, Jobs: c.jobs,
 		Logger: c.log, TLS: c.cfg.APITLS, PublicEndpoint: c.cfg.PublicEndpoint, Limits: c.cfg.APILimits,

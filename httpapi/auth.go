@@ -215,6 +215,11 @@ func remote(ctx *fasthttp.RequestCtx) netip.Addr {
 func (s *Server) signIn(r *request) (stop bool) {
 	header := string(r.ctx.Request.Header.Peek("Authorization"))
 	if header == "" {
+		if user, ok := r.sessionUser(); ok {
+			r.user, r.who = user, s.roles.of(user)
+			r.header("Cache-Control", "private") // shared caches know Authorization, but not our cookie
+			return false
+		}
 		return s.unauthorized(r, http.StatusUnauthorized, "Authorization required")
 	}
 	user, password, err := credentials(header)
@@ -237,7 +242,7 @@ func (s *Server) signIn(r *request) (stop bool) {
 // unauthorized answers in form C.
 func (s *Server) unauthorized(r *request, status int, text string) bool {
 	if status == http.StatusUnauthorized {
-		r.header("WWW-Authenticate", `Basic realm="Baremetal API"`)
+		r.challenge(`Basic realm="Baremetal API"`)
 	}
 	r.json(status, wire.AppendAuth(r.buffer(), status, text))
 	return true

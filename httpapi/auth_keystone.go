@@ -28,7 +28,7 @@ func (s *Server) checkToken(r *request) (stop bool) {
 	t, err := s.cfg.Tokens.Validate(string(r.ctx.Request.Header.Peek("X-Auth-Token")))
 	switch {
 	case errors.Is(err, keystone.ErrInvalid):
-		r.header("WWW-Authenticate", "Keystone uri="+strconv.Quote(s.cfg.Tokens.URL()))
+		r.challenge("Keystone uri=" + strconv.Quote(s.cfg.Tokens.URL()))
 		r.json(http.StatusUnauthorized, append(r.buffer(),
 			`{"error":{"code":401,"title":"Unauthorized","message":"The request you have made requires authentication."}}`...))
 		return true

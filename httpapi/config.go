@@ -5,6 +5,7 @@ package httpapi
 
 import (
 	"context"
+	"crypto/rand"
 	"crypto/tls"
 	"log/slog"
 	"net/http"
@@ -114,6 +115,11 @@ type Config struct {
 
 	Discovery Discovery // of machines that no node stands for
 
+	Dashboard Files    // below /ui; nil = 404
+	Hosts     []string // further names by which browsers may reach a loopback API without users
+	// Keys are the cluster keys, the current one first. They sign cookies and tokens; nil = a random key does.
+	Keys func() [][]byte
+
 	Logger *slog.Logger // failures; nil = slog.Default()
 	Audit  *slog.Logger // one line a change; nil = Logger
 	// Observe is told each request's route ("GET /nodes/{node}"), status and time taken; nil = nobody.
@@ -132,6 +138,10 @@ type Config struct {
 }
 
 func (c Config) withDefaults() Config {
+	if c.Keys == nil {
+		keys := [][]byte{[]byte(rand.Text())}
+		c.Keys = func() [][]byte { return keys }
+	}
 	if c.Logger == nil {
 		c.Logger = slog.Default()
 	}

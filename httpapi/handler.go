@@ -76,7 +76,12 @@ func (s *Server) finish(r *request, start time.Time) {
 // ofAgents are the resources that nobody signs in for: agents have tokens of their own (spec api-rules.md).
 var ofAgents = map[string]bool{"lookup": true, "heartbeat": true, "continue_inspection": true}
 
-// answer is the way of a request: auth, version, route, read index, policy, handler.
+// isPublic reports whether a path below /v1 needs no credentials.
+func isPublic(segs []string) bool {
+	return ofAgents[segs[0]] || len(segs) == 2 && segs[0] == "x" && segs[1] == "logout"
+}
+
+// answer is the way of a request: origin, auth, version, route, read index, policy, handler.
 func (s *Server) answer(r *request) error {
 	path := r.path()
 	segs, ok := split(path)
@@ -95,7 +100,12 @@ func (s *Server) answer(r *request) error {
 	if v1 {
 		segs = segs[1:]
 	}
-	if stop := s.authenticate(r, root || v1 && (len(segs) == 0 || ofAgents[segs[0]])); stop {
+	if len(segs) > 0 { // any site may link to the version documents
+		if err := r.checkSite(); err != nil {
+			return err
+		}
+	}
+	if stop := s.authenticate(r, len(segs) == 0 || v1 && isPublic(segs)); stop {
 		return nil
 	}
 	if err := s.negotiate(r, root || v1 && len(segs) == 0); err != nil {

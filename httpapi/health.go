@@ -9,7 +9,7 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// internal answers what is not Ironic's: health, metrics and the OpenAPI document, without auth and version headers.
+// internal answers what is not Ironic's: health, metrics, the dashboard and the OpenAPI document, without auth and version headers.
 func (s *Server) internal(ctx *fasthttp.RequestCtx) bool {
 	switch string(ctx.URI().PathOriginal()) { // as sent: a proxy that hides /metrics hides it all
 	case "/healthz":
@@ -38,12 +38,12 @@ func (s *Server) internal(ctx *fasthttp.RequestCtx) bool {
 		ctx.SetContentType("application/json")
 		ctx.Response.SetBodyRaw(doc)
 	case "/metrics", "/metrics/sensors":
-		if s.metrics == nil {
+		if s.metrics == nil || s.checkHost(ctx) != nil {
 			return false
 		}
 		s.metrics(ctx)
 	default:
-		return false
+		return s.serveDashboard(ctx)
 	}
 	return true
 }

@@ -128,7 +128,7 @@ func (c components) operation(t *route, e endpoint) schema {
 	if e.body != nil {
 		op["requestBody"] = schema{"content": c.content("", e.body), "required": e.body["required"] != nil || e.body["title"] != nil}
 	}
-	if ofAgents[segs[0]] {
+	if isPublic(segs) {
 		op["security"] = []schema{}
 	}
 	return op

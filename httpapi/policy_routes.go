@@ -95,6 +95,10 @@ var routeRules = map[string]byMethod{
 	"/x/secrets/rotate":        {"POST": "secrets:manage"},
 	"/x/secrets/drop":          {"POST": "secrets:manage"},
 	"/x/policy/explain":        {"GET": "policy:explain"},
+
+	"/x/me":     {"GET": "session"},
+	"/x/login":  {"POST": "session"},
+	"/x/logout": {"POST": "session"},
 }
 
 func crud(kind string) byMethod {

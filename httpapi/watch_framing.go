@@ -7,9 +7,7 @@ import (
 	"bytes"
 	"fmt"
 	"io"
-	"net/url"
 	"strconv"
-	"strings"
 
 	"github.com/gobwas/ws"
 
@@ -50,22 +48,6 @@ func (r *request) chooseFraming() (framing, []byte, error) {
 		return nil, nil, invalid("Invalid WebSocket request: %s.", err)
 	}
 	return webSocket{}, answer.Bytes(), nil
-}
-
-// checkOrigin refuses pages of other sites. Browsers let any page open a WebSocket, with the user's credentials.
-func (r *request) checkOrigin() error {
-	h := &r.ctx.Request.Header
-	origin := string(h.Peek("Origin"))
-	switch string(h.Peek("Sec-Fetch-Site")) {
-	case "same-origin", "none":
-		return nil
-	case "":
-		u, err := url.Parse(origin)
-		if origin == "" || strings.EqualFold(origin, r.base) || err == nil && strings.EqualFold(u.Host, string(h.Host())) {
-			return nil
-		}
-	}
-	return refuse(node.Forbidden, "Pages of other sites may not open a WebSocket: wanted the origin %s, found %q.", r.base, wire.Shown(origin))
 }
 
 func failureJSON(e *plainError) []byte {

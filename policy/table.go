@@ -123,6 +123,7 @@ var Rules = []Rule{
 	{"backup:get", Admin, None, None, NoService},
 	{"secrets:manage", Admin, None, None, NoService},
 	{"policy:explain", Reader, Reader, Reader, OwnerService},
+	{"session", Reader, Reader, Reader, OwnerService},
 	{"policy:explain_user", Admin, None, None, NoService},
 	{"default", Admin, None, None, NoService},
 }

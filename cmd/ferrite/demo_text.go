@@ -35,7 +35,7 @@ func (d *demo) introduce(took time.Duration) {
 	if d.cluster != nil {
 		rows = append(d.cluster.addresses(), rows[2], rows[4])
 	}
-	for _, row := range rows {
+	for _, row := range append([][2]string{{"dashboard", d.apiURL() + "/ui/"}}, rows...) {
 		d.say("  %-15s %s", row[0], d.colour.paint(cyan, row[1]))
 	}
 	d.say("")

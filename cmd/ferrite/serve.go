@@ -102,7 +102,7 @@ func serve(c *cobra.Command) error {
 		}
 		return err
 	}
-	log.Info("ready", "api", run.APIURL(), "nats", withoutPassword(run.NATSURL()), "data_dir", cfg.DataDir, "name", cfg.Name, "version", version, "pid", os.Getpid())
+	log.Info("ready", "api", run.APIURL(), "nats", withoutPassword(run.NATSURL()), "data_dir", cfg.DataDir, "name", cfg.Name, "version", version, "pid", os.Getpid(), "dashboard", run.APIURL()+"/ui/")
 	re.take, re.limit = run.Reload, func(d time.Duration) { cfg.DrainTimeout = d }
 	tellSystemd(log, sdnotify.Ready, "STATUS=API at "+run.APIURL())
 	watch(run)
