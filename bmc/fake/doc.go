@@ -12,7 +12,7 @@
 //
 // # Concurrency
 //
-// It has no state; all methods may be called from anywhere.
+// Its only state is the open serial lines; all methods may be called from anywhere.
 //
 // # Failure
 //

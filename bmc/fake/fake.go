@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"sync"
 
 	"ferrite/bmc"
 	"ferrite/node"
@@ -54,7 +55,7 @@ func New(cfg Config) *bmc.Driver {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.Default()
 	}
-	f := &driver{log: cfg.Logger, delays: map[string]span{}}
+	f := &driver{log: cfg.Logger, delays: map[string]span{}, lines: map[string]*line{}}
 	for kind, text := range cfg.delays() {
 		f.delays[kind], _ = parse(text)
 	}
@@ -65,7 +66,7 @@ func New(cfg Config) *bmc.Driver {
 			PowerSync:    true, Recorded: true, BootDevices: devices,
 			CleanSteps: []node.StepSpec{{Interface: "vendor", Step: "log_passthrough", Priority: 1}},
 		},
-		Validate: f, Power: f, Boot: f, Console: f, Poller: f, Steps: f, Sensors: f,
+		Validate: f, Power: f, Boot: f, Console: f, Serial: f, Poller: f, Steps: f, Sensors: f,
 		Media: f, Indicators: f, BootMode: f, SecureBoot: f,
 		Properties: map[string]string{"B1": "B1 description. Required.", "B2": "B2 description. Required."},
 	}
@@ -75,6 +76,9 @@ func New(cfg Config) *bmc.Driver {
 type driver struct {
 	log    *slog.Logger
 	delays map[string]span
+
+	mu    sync.Mutex
+	lines map[string]*line // open serial lines by node UUID
 }
 
 var (
@@ -108,6 +112,7 @@ func (f *driver) SetPower(ctx context.Context, n *node.Node, a bmc.Action, p bmc
 	if err := permitted(ctx, p); err != nil {
 		return err
 	}
+	f.switchMachine(n, a)
 	return f.wait(ctx, "power")
 }
 
