@@ -53,14 +53,15 @@ func parseCSV(file string, text []byte) (records []Record, err error) {
 	}
 }
 
-// findHeader returns the first row that has a name column under some separator, and a reader of the rows after it.
+// findHeader returns the first row that has a name or uuid column under some separator, and a reader of the rows after it.
 func findHeader(text []byte) (*csv.Reader, []string) {
 	for _, comma := range ",;\t|" {
 		r := csv.NewReader(bytes.NewReader(text))
 		r.Comma, r.FieldsPerRecord, r.TrimLeadingSpace = comma, -1, comma != '\t'
 		for range maxTitleRows {
-			if row, err := r.Read(); err == nil && slices.Contains(keys(row), "name") {
-				if Key(row[0]) == "name" { // no name begins with #, but a password may
+			if row, err := r.Read(); err == nil && (slices.Contains(keys(row), "name") || slices.Contains(keys(row), "uuid")) {
+				r.LazyQuotes = slices.Contains(keys(row), "driver_info") // mysql prints JSON text without quoting it
+				if Key(row[0]) == "name" {                               // no name begins with #, but a password may
 					r.Comment = '#'
 				}
 				return r, keys(row)

@@ -1,11 +1,11 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package enroll turns host ranges and CSV, YAML or JSON files into the nodes and ports to create.
+// Package enroll turns host ranges, CSV, YAML or JSON files and the lists of an Ironic into the nodes and ports to create.
 //
 // # Usage
 //
-// [FromRanges] and [ReadFile] return records. [Plan] validates them by the API's own tables and compares them with one another and
+// [FromRanges], [ReadFile] and [Import.Records] return records. [Plan] validates them by the API's own tables and compares them with one another and
 // with the enrolled nodes. The package sends no request.
 //
 // # Concurrency

@@ -23,11 +23,12 @@ import (
 // Machine is a node to create, with its ports.
 type Machine struct {
 	Source string
-	Name   string
+	Name   string           // the UUID for a nameless node from Ironic
 	BMC    string           // what its power commands reach, in one spelling; "" = the driver has no BMC
 	Body   map[string]any   // of POST /v1/nodes
 	Ports  []map[string]any // bodies of POST /v1/ports, without node_uuid
 	UUID   string           // of the node if it is already enrolled
+	Origin *Origin          // nil unless it comes from Ironic
 }
 
 // loginKeys map the short keys to the endings of their keys in driver_info.
@@ -35,7 +36,7 @@ var loginKeys = map[string]string{"bmc": "address", "bmc_port": "port", "bmc_use
 
 // newMachine builds the requests of a record. Its own values take precedence over the defaults.
 func newMachine(r Record, defaults map[string]any, drivers node.Drivers) (*Machine, error) {
-	m := &Machine{Source: r.Source, Body: map[string]any{}}
+	m := &Machine{Source: r.Source, Body: map[string]any{}, Origin: r.Origin}
 	text := func(key string) string {
 		own, _ := r.Values[key].(string)
 		other, _ := defaults[key].(string)
@@ -57,15 +58,23 @@ func newMachine(r Record, defaults map[string]any, drivers node.Drivers) (*Machi
 	if err != nil {
 		return nil, err
 	}
-	if n.Name == "" {
+	if n.Name == "" && r.Origin == nil {
 		return nil, errors.New("the name is missing")
 	}
 	probe.DriverInfo = n.DriverInfo
-	m.Name, m.BMC = n.Name, drivers.MachineOf(probe)
+	m.Name, m.BMC = cmp.Or(n.Name, n.UUID), drivers.MachineOf(probe)
 	if reach.Address == "" {
 		return m, nil
 	}
-	return m, checkLogin(drivers.Endpoint(probe), n.DriverInfo[infoKey(reach, "bmc_password")])
+	password := n.DriverInfo[infoKey(reach, "bmc_password")]
+	switch {
+	case r.Origin == nil:
+	case m.BMC == "" && r.Origin.State == node.Enroll: // discovered, and not configured yet
+		return m, nil
+	case password == nil:
+		return nil, errors.New("the BMC password is not in Ironic's answer: wanted the node in --bmc-passwords, or --bmc-password-file for all nodes")
+	}
+	return m, checkLogin(drivers.Endpoint(probe), password)
 }
 
 // probeNode returns a node with just enough of a driver to ask how its BMC is reached.
@@ -155,7 +164,7 @@ func checkLogin(endpoint string, password any) error {
 	case notPort != nil || notIP != nil && !hostName.MatchString(host):
 		return fmt.Errorf("BMC %.80q: wanted a host name or an IP address without leading zeros, and an IPMI port in bmc_port", endpoint[strings.LastIndexByte(endpoint, '@')+1:])
 	case password == nil:
-		return errors.New("the BMC password is missing: wanted --bmc-password-file or the column bmc_password (--user and --password-file are for the API)")
+		return errors.New("the BMC password is missing: wanted --bmc-user and --bmc-password-file, or the column bmc_password (--user and --password-file are for the API)")
 	case password == node.Masked:
 		return errors.New("the BMC password is masked, as in an answer of the API: wanted the real one")
 	}

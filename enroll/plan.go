@@ -24,7 +24,8 @@ type Enrolled struct {
 const maxProblems = 20
 
 // Plan returns the machines of the records. A machine whose name and BMC are already enrolled has its UUID set and keeps only its
-// missing ports, so an interrupted run can be repeated. Any other name, BMC or MAC address that occurs twice is an error.
+// missing ports, so an interrupted run can be repeated. A node from Ironic is recognized by its UUID instead. Any other name,
+// UUID, BMC or MAC address that occurs twice is an error.
 func Plan(records []Record, defaults map[string]any, enrolled []Enrolled, drivers node.Drivers) ([]*Machine, error) {
 	existing := map[string]*Enrolled{} // by unique key
 	bmcOf := func(e *Enrolled) string {
@@ -32,7 +33,7 @@ func Plan(records []Record, defaults map[string]any, enrolled []Enrolled, driver
 	}
 	for i := range enrolled {
 		e := &enrolled[i]
-		existing["name "+e.Name], existing["BMC "+bmcOf(e)] = e, e
+		existing["name "+e.Name], existing["BMC "+bmcOf(e)], existing["UUID "+e.UUID] = e, e, e
 		for _, mac := range e.MACs {
 			existing["MAC "+mac] = e
 		}
@@ -55,8 +56,14 @@ func Plan(records []Record, defaults map[string]any, enrolled []Enrolled, driver
 			found.add(r.Source, err.Error())
 			continue
 		}
-		if e := existing["name "+m.Name]; e != nil && bmcOf(e) == m.BMC {
+		id := strings.ToLower(textOf(m.Body, "uuid"))
+		if e := existing["UUID "+id]; e != nil && m.Origin != nil {
 			m.UUID = e.UUID
+		} else if e := existing["name "+m.Name]; e != nil && m.Origin == nil && bmcOf(e) == m.BMC {
+			m.UUID = e.UUID
+		}
+		if id != "" {
+			claim(m, "UUID "+id)
 		}
 		if claim(m, "name "+m.Name); m.BMC != "" {
 			claim(m, "BMC "+m.BMC)

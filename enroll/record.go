@@ -25,6 +25,7 @@ const (
 type Record struct {
 	Source string         // like "rack.csv:7"
 	Values map[string]any // by the names that Key returns
+	Origin *Origin        // nil unless it comes from Ironic
 }
 
 var (

@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"os"
 	"strings"
 
 	"github.com/jedib0t/go-pretty/v6/table"
@@ -26,6 +27,7 @@ import (
 // enrollment is what "node enroll" was asked for.
 type enrollment struct {
 	many
+	ironic                                 ironicFlags
 	file, bmcs, driver, user, passwordFile string
 	set                                    []string
 	dryRun                                 bool
@@ -34,16 +36,21 @@ type enrollment struct {
 func newNodeEnroll(a *apiFlags) *cobra.Command {
 	e := &enrollment{}
 	c := &cobra.Command{
-		Use: "enroll [NAMES...]", Short: "Create nodes and their ports from host ranges or a file",
+		Use: "enroll [NAMES...]", Short: "Create nodes and their ports from host ranges, a file or an Ironic",
 		Long: `Create nodes and their ports from host ranges, or from a CSV, YAML or JSON file.
 
 Columns: name, bmc, bmc_port, bmc_user, bmc_password, mac, any field of a node such as driver or resource_class, and members such as
 extra.rack. Flags give the values that the file leaves out.
 
 Nothing is written if a name, BMC or MAC address occurs twice, in the input or among the enrolled nodes. A node that exists with
-the same name and BMC only gets its missing ports, so the command can be repeated.`,
+the same name and BMC only gets its missing ports, so the command can be repeated.
+
+--from-ironic copies the named nodes, or all, with their UUIDs, ports, port groups and traits. The copies stay in state enroll,
+where Ferrite leaves the machines alone. --wait takes them over: they must be in maintenance in Ironic, and active ones are
+adopted without a reboot. See docs/MIGRATING.md.`,
 		Example: "  ferrite node enroll 'r07n[01-40]' --bmc '10.1.7.[1-40]' --bmc-user admin --bmc-password-file pw --wait\n" +
-			"  ferrite node enroll --file rack7.csv --driver redfish --set extra.rack=r07 --dry-run",
+			"  ferrite node enroll --file rack7.csv --driver redfish --set extra.rack=r07 --dry-run\n" +
+			"  ferrite node enroll --from-ironic http://ironic.example:6385 --bmc-passwords nodes.tsv --dry-run",
 		RunE: func(c *cobra.Command, args []string) error { return e.enroll(c, a, args) },
 	}
 	f := c.Flags()
@@ -55,11 +62,13 @@ the same name and BMC only gets its missing ports, so the command can be repeate
 	f.StringArrayVar(&e.set, "set", nil, "COLUMN=VALUE for all nodes; may be repeated")
 	f.BoolVar(&e.dryRun, "dry-run", false, "check the input and show what would be created")
 	f.BoolVar(&e.wait, "wait", false, "also verify each BMC login, and wait until the node is manageable")
+	e.ironic.bind(f)
 	e.plainFlags(c)
 	return c
 }
 
 func (e *enrollment) enroll(c *cobra.Command, a *apiFlags, args []string) error {
+	e.borrowLogin(c, a)
 	records, err := e.records(args)
 	defaults, flagErr := e.defaults()
 	if err := cmp.Or(e.check(), err, flagErr); err != nil {
@@ -71,8 +80,15 @@ func (e *enrollment) enroll(c *cobra.Command, a *apiFlags, args []string) error 
 	}
 	defer api.Close()
 	enrolled, err := enrolledNodes(c.Context(), api)
-	if err != nil {
+	if client.Status(err) == http.StatusUnauthorized && e.bmcs != "" && e.passwordFile == "" {
+		return fmt.Errorf("%w; the login of the BMCs goes into --bmc-user and --bmc-password-file", explain(err, a))
+	} else if err != nil {
 		return explain(err, a)
+	}
+	if e.ironic.url != "" {
+		if records, err = e.fromIronic(c, api, args, defaults); err != nil {
+			return err
+		}
 	}
 	machines, err := enroll.Plan(records, defaults, enrolled, conductor.Skills())
 	if err != nil {
@@ -89,8 +105,14 @@ func (e *enrollment) enroll(c *cobra.Command, a *apiFlags, args []string) error 
 }
 
 func (e *enrollment) records(args []string) ([]enroll.Record, error) {
+	if e.ironic != (ironicFlags{}) {
+		if e.ironic.url == "" || e.file != "" || e.bmcs != "" {
+			return nil, errors.New("--bmc-passwords and the --ironic-* flags need --from-ironic, which takes neither --file nor --bmc")
+		}
+		return nil, nil
+	}
 	if (e.file == "") == (len(args) == 0) || e.file != "" && e.bmcs != "" {
-		return nil, errors.New("wanted either names with --bmc, or --file")
+		return nil, errors.New("wanted either names with --bmc, or --file, or --from-ironic")
 	}
 	if e.file != "" {
 		return enroll.ReadFile(e.file)
@@ -155,6 +177,9 @@ func (e *enrollment) create(ctx context.Context, api *client.Client, m *enroll.M
 		end = "already enrolled"
 		n, err = api.GetNode(ctx, m.UUID)
 	}
+	if err == nil && m.Origin != nil && n.ProvisionState == node.Enroll {
+		err = completeCopy(ctx, api, m)
+	}
 	if err != nil {
 		return "", err
 	}
@@ -163,16 +188,13 @@ func (e *enrollment) create(ctx context.Context, api *client.Client, m *enroll.M
 			return "", err
 		}
 	}
+	if e.wait && m.Origin != nil {
+		return takeOver(ctx, api, m, n.ProvisionState)
+	}
 	if !e.wait || n.ProvisionState != node.Enroll && n.ProvisionState != node.Verifying {
 		return end, nil
 	}
-	if n.ProvisionState == node.Enroll {
-		if err := api.SetProvision(ctx, m.Name, "manage"); err != nil {
-			return "", err
-		}
-	}
-	_, err = api.WaitProvision(ctx, m.Name, node.Manageable)
-	return string(node.Manageable), err
+	return string(node.Manageable), advance(ctx, api, m.Name, "manage", n.ProvisionState == node.Verifying, node.Manageable)
 }
 
 func printPlan(out io.Writer, machines []*enroll.Machine, form string) error {
@@ -183,6 +205,9 @@ func printPlan(out io.Writer, machines []*enroll.Machine, form string) error {
 		state, macs := "new", []string{}
 		if m.UUID != "" {
 			state = "exists"
+		}
+		if m.Origin != nil {
+			state += ", " + plain(string(m.Origin.State)) + " in Ironic"
 		}
 		for _, port := range m.Ports {
 			macs = append(macs, fmt.Sprint(port["address"]))
@@ -195,4 +220,32 @@ func printPlan(out io.Writer, machines []*enroll.Machine, form string) error {
 	}
 	_, err := fmt.Fprintln(out, w.Render())
 	return err
+}
+
+// borrowLogin takes --user and --password-file as the login of the BMCs of --bmc if there is no other, and if they cannot be meant
+// for the API. An API password must never be sent to BMCs.
+func (e *enrollment) borrowLogin(c *cobra.Command, a *apiFlags) {
+	given := c.Flags().Changed
+	if e.bmcs == "" || e.user != "" || e.passwordFile != "" || !given("user") || !given("password-file") {
+		return
+	}
+	if values, err := e.defaults(); err != nil || values["bmc_password"] != nil {
+		return
+	}
+	probe := func(flags *apiFlags, opts ...client.Option) error {
+		api, err := flags.client(opts...)
+		if err != nil {
+			return err
+		}
+		defer api.Close()
+		return api.Do(c.Context(), http.MethodGet, "/v1/nodes?limit=1", nil, nil)
+	}
+	without := *a
+	without.user, without.passwordFile = os.Getenv("FERRITE_API_USER"), ""
+	noAuth := probe(&without, client.WithBasicAuth("", ""), client.WithToken("")) == nil
+	if noAuth || probe(&without) == nil && client.Status(probe(a, client.WithToken(""))) == http.StatusUnauthorized {
+		e.user, e.passwordFile = a.user, a.passwordFile
+		*a = without
+		fmt.Fprintln(c.ErrOrStderr(), "--user and --password-file are no login of the API, so they are taken as --bmc-user and --bmc-password-file")
+	}
 }
