@@ -81,9 +81,8 @@ chaos-short: build ## each of these once, a minute and a half
 	NEMESIS=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 20m -count 1 -v -run '^TestClusterNemesis$$' ./test
 
 .PHONY: upgrade
-upgrade: build ## a rolling upgrade of three real conductors from the release, which is built from git
-	d=$$(mktemp -d) && trap 'rm -rf "$$d"' EXIT && git archive 0434569 | tar -x -C "$$d" && $(GO) -C "$$d" build -o released ./cmd/ferrite && \
-	RELEASED_BIN="$$d/released" FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -count 1 -run '^TestRollingUpgradeFromTheRelease$$' ./test
+upgrade: deb ## a rolling upgrade of three conductors under load, from the package of the release to this one
+	scripts/test-upgrade bin/ferrite_*.deb
 
 tempest: build ## Ironic's own API tests against a conductor with Keystone tokens; installs Debian's tempest and ironic-tempest-plugin
 	@scripts/test-deps tempest
@@ -99,18 +98,42 @@ tidy:
 
 NFPM ?= $(GO) run github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.43.0
 
-release: ## the binary of packages and images: without debug information and paths of this machine
-	$(GO) build -trimpath -ldflags "-s -w $(LDFLAGS)" -o $(BIN) ./cmd/ferrite
+ARCH = $(shell $(GO) env GOARCH)
+VERSION_OF_BIN = $$($(BIN) version | sed -n '1s/^ferrite \([^ ]*\).*/\1/p')
+PACKAGES = bin
+# Packaged files carry the time of the commit, so that two builds of a commit are identical.
+SOURCE_DATE_EPOCH ?= $(or $(shell git log -1 --format=%ct 2>/dev/null),315532800)
+export SOURCE_DATE_EPOCH
+PREFIX ?= /usr/local
 
-deb: release ## a Debian package in bin/
-	mkdir -p bin/completion
+.PHONY: static rpm install
+static: ## the binary of packages and images, its shell completion and its manual pages, in bin/
+	CGO_ENABLED=0 $(GO) build -trimpath -buildvcs=false -ldflags "-s -w $(LDFLAGS)" -o $(BIN) ./cmd/ferrite
+	rm -rf bin/man && mkdir -p bin/completion bin/man
 	$(BIN) completion bash > bin/completion/ferrite.bash
 	$(BIN) completion zsh > bin/completion/_ferrite
 	$(BIN) completion fish > bin/completion/ferrite.fish
-	rm -f bin/ferrite_*.deb
-	VERSION=$$($(BIN) version | sed -n '1s/^ferrite \([^ ]*\).*/\1/p') && test -n "$$VERSION" && \
-		VERSION="$$VERSION" ARCH=$$($(GO) env GOARCH) $(NFPM) package --config packaging/nfpm.yaml --packager deb --target bin/
+	env -i TZ=UTC SOURCE_DATE_EPOCH=$(SOURCE_DATE_EPOCH) $(BIN) man bin/man && gzip -9nr bin/man
+
+deb rpm: static ## one package in bin/
+	mkdir -p $(PACKAGES) && rm -f $(PACKAGES)/ferrite*.$@
+	VERSION=$(VERSION_OF_BIN) && test -n "$$VERSION" && \
+		VERSION="$$VERSION" ARCH=$(ARCH) $(NFPM) package --config packaging/nfpm.yaml --packager $@ --target $(PACKAGES)/
+
+release: PACKAGES = dist
+release: deb rpm ## both packages, an archive that is also the container's build context, and checksums, in dist/
+	rm -f dist/ferrite*.tar.gz
+	tar --create --use-compress-program 'gzip -n' --file dist/ferrite_$(VERSION_OF_BIN)_linux_$(ARCH).tar.gz --transform 's,^,ferrite/,' \
+		--format gnu --sort name --mtime @$(SOURCE_DATE_EPOCH) --owner 0 --group 0 --numeric-owner --mode u=rwX,go=rX,a-s \
+		$(BIN) bin/completion bin/man docs packaging README.md CHANGELOG.md LICENSE NOTICE
+	cd dist && LC_ALL=C sha256sum *.deb *.rpm *.tar.gz > SHA256SUMS
+
+install: static ## binary, manual pages, bash completion and docs below PREFIX, without a service
+	install -D -t "$(DESTDIR)$(PREFIX)/bin" $(BIN)
+	install -D -m 0644 -t "$(DESTDIR)$(PREFIX)/share/man/man1" bin/man/*
+	install -D -m 0644 -t "$(DESTDIR)$(PREFIX)/share/doc/ferrite" docs/*.md CHANGELOG.md LICENSE NOTICE
+	install -D -m 0644 bin/completion/ferrite.bash "$(DESTDIR)$(PREFIX)/share/bash-completion/completions/ferrite"
 
 alerts: ## check the alert rules (promtool: apt-get install prometheus)
-	promtool check rules packaging/prometheus/alerts.yaml
+	promtool check config packaging/prometheus/prometheus.yml
 	promtool test rules packaging/prometheus/alerts_test.yaml

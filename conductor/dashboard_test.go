@@ -97,6 +97,7 @@ func TestEveryAlarmIsTried(t *testing.T) {
 		t.Errorf("found %+v", rules)
 	}
 	promtool(t, "check", "rules", "../packaging/prometheus/alerts.yaml")
+	promtool(t, "check", "config", "../packaging/prometheus/prometheus.yml")
 	promtool(t, "test", "rules", "../packaging/prometheus/alerts_test.yaml")
 }
 

@@ -29,7 +29,7 @@ import (
 )
 
 func newBackup() *cobra.Command {
-	a, force := &apiFlags{}, false
+	a, force, keep := &apiFlags{}, false, 0
 	c := &cobra.Command{
 		Use: "backup FILE", Short: "Write a backup of a running conductor", Args: wantArgs("FILE"),
 		Long: `Write a backup of a running conductor to FILE: nodes, ports, history, settings and notifications not yet sent, as they
@@ -39,9 +39,15 @@ Passwords in it are sealed with the cluster key, which is not in it. Keep the ke
 it the passwords in the backup are lost; with it they can be read.`,
 		Example: "  ferrite backup ferrite-$(date +%F).backup\n" +
 			"  ferrite backup --api https://conductor:6385 --user admin --password-file admin.pw /srv/backups/ferrite.backup",
-		RunE: func(c *cobra.Command, args []string) error { return backup(c, args[0], a, force) },
+		RunE: func(c *cobra.Command, args []string) error {
+			if c.Flags().Changed("keep") {
+				return backupAndPrune(c, args[0], a, keep)
+			}
+			return backup(c, args[0], a, force)
+		},
 	}
 	bindAPI(c, a)
+	c.Flags().IntVar(&keep, "keep", 0, "treat FILE as a folder: write a dated backup there, and keep only this many of them")
 	c.Flags().BoolVar(&force, "force", false, "replace FILE if it is there")
 	return c
 }

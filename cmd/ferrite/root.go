@@ -36,7 +36,7 @@ func newRoot() *cobra.Command {
 		}
 		return usageError{fmt.Errorf("%w: see \"%s --help\"", err, c.CommandPath())}
 	})
-	root.AddCommand(newServe(), newDemo(), newSim(), newBoot(), newConfig(), newCluster(), newNode(), newJob(), newPolicy(), newNotifications(), newBackup(), newVerify(), newRestore(), newSecrets(), newDoctor(), newSupportBundle(), newBench(), newVersion())
+	root.AddCommand(newServe(), newDemo(), newSim(), newBoot(), newConfig(), newCluster(), newNode(), newJob(), newPolicy(), newNotifications(), newBackup(), newVerify(), newRestore(), newSecrets(), newDoctor(), newSupportBundle(), newBench(), newMan(), newVersion())
 	complete(root)
 	return root
 }

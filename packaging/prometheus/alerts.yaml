@@ -1,4 +1,4 @@
-# Alert rules for Prometheus. What each means and what to do: docs/OPERATIONS.md. Checked by "make alerts".
+# Alert rules for Prometheus. What each means and what to do: docs/MONITORING.md. Checked by "make alerts".
 # The scrape job may have any name; each cluster needs one of its own, since what a cluster shares is put together by job.
 groups:
   - name: ferrite
@@ -87,6 +87,13 @@ groups:
         annotations:
           summary: 'power states on {{ $labels.instance }} are not confirmed for minutes'
           description: 'The sweep does not keep up, or many BMCs fail. Compare conductor_bmc_request_seconds and the CPU.'
+      - alert: FerriteRatesTooLow
+        expr: 'max by (job, setting) (conductor_bmc_rate_short) > 0'
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.setting }} does not allow a power reading in every interval'
+          description: 'Raise that rate or sync_power_state_interval. `ferrite doctor` shows the figures.'
       - alert: FerriteShedding
         expr: 'rate(conductor_requests_shed_total[5m]) > 0'
         for: 5m

@@ -3,6 +3,19 @@ evaluation_interval: 1m
 tests:
   - interval: 1m
     input_series:
+      - {series: 'conductor_bmc_rate_short{job="a",instance="c1",setting="ipmi.rate"}', values: '0x4 1x20'}
+      - {series: 'conductor_bmc_rate_short{job="a",instance="c2",setting="ipmi.rate"}', values: '0x4 1x20'}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: FerriteRatesTooLow, exp_alerts: []}
+      - eval_time: 20m
+        alertname: FerriteRatesTooLow
+        exp_alerts:
+          - exp_labels: {severity: warning, job: a, setting: ipmi.rate}
+            exp_annotations:
+              summary: 'ipmi.rate does not allow a power reading in every interval'
+              description: 'Raise that rate or sync_power_state_interval. `ferrite doctor` shows the figures.'
+  - interval: 1m
+    input_series:
       - {series: 'up{job="rack-a",instance="c1"}', values: '1 1 0x10'}
       - {series: 'up{job="rack-a",instance="switch"}', values: '0x12'} # another target, and never a conductor
       - {series: 'conductor_info{job="rack-a",instance="c1",name="c1"}', values: '1 1 stale'}

@@ -1,0 +1,54 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"os"
+	"regexp"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/cobra/doc"
+	"github.com/spf13/pflag"
+)
+
+func newMan() *cobra.Command {
+	return &cobra.Command{
+		Use: "man DIR", Short: "Write a manual page for each command", Args: wantArgs("DIR"),
+		Long:    "Write a manual page for each command into DIR. SOURCE_DATE_EPOCH sets the date of the pages.",
+		Example: "  ferrite man /usr/local/share/man/man1",
+		RunE: func(_ *cobra.Command, args []string) error {
+			if err := os.MkdirAll(args[0], 0o755); err != nil { //nolint:gosec // manual pages are public
+				return err
+			}
+			root := newRoot()
+			helpAsMarkdown(root)
+			return doc.GenManTree(root, &doc.GenManHeader{Source: "Ferrite " + version, Manual: "Ferrite Manual"}, args[0])
+		},
+	}
+}
+
+var markup = regexp.MustCompile(`[\\*_<>\[\]]`)
+
+// helpAsMarkdown rewrites the plain help texts of a command tree, because cobra reads them as Markdown.
+func helpAsMarkdown(c *cobra.Command) {
+	escape := func(text string) string { return markup.ReplaceAllString(text, `\$0`) }
+	paragraphs := strings.Split(c.Long, "\n\n")
+	for i, p := range paragraphs {
+		if paragraphs[i] = escape(p); strings.Contains("\n"+p, "\n  ") { // a table keeps its lines
+			paragraphs[i] = "```\n" + p + "\n```"
+		}
+	}
+	c.Long, c.DisableAutoGenTag = strings.Join(paragraphs, "\n\n"), true
+	host, _ := os.Hostname()
+	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
+		f.Usage = escape(f.Usage)
+		if f.Name == "name" && f.DefValue == host { // the build host must not show in a package
+			f.DefValue = "HOSTNAME"
+		}
+	})
+	for _, child := range c.Commands() {
+		helpAsMarkdown(child)
+	}
+}
