@@ -32,11 +32,10 @@ func newBackup() *cobra.Command {
 	a, force, keep := &apiFlags{}, false, 0
 	c := &cobra.Command{
 		Use: "backup FILE", Short: "Write a backup of a running conductor", Args: wantArgs("FILE"),
-		Long: `Write a backup of a running conductor to FILE: nodes, ports, history, settings and notifications not yet sent, as they
-were at one moment. The conductor goes on meanwhile. FILE appears only when it is whole, checked and on the disk.
+		Long: `Write a consistent backup of a running conductor to FILE: nodes, ports, history, settings and unsent notifications. One
+backup covers a whole cluster and blocks nothing. FILE appears only when it is complete, checked and on disk.
 
-Passwords in it are sealed with the cluster key, which is not in it. Keep the key too, and not in the same place: without
-it the passwords in the backup are lost; with it they can be read.`,
+The passwords in it are encrypted with the cluster key, which it does not contain. Keep a copy of the key in another place.`,
 		Example: "  ferrite backup ferrite-$(date +%F).backup\n" +
 			"  ferrite backup --api https://conductor:6385 --user admin --password-file admin.pw /srv/backups/ferrite.backup",
 		RunE: func(c *cobra.Command, args []string) error {
@@ -148,12 +147,11 @@ func newVerify() *cobra.Command {
 	var keyFiles []string
 	c := &cobra.Command{
 		Use: "verify FILE|DATA_DIR", Short: "Check a backup or a data folder", Args: wantArgs("FILE or DATA_DIR"),
-		Long: `Check a backup, or the data folder of a conductor that does not run: every checksum, that every record can be read, and
-that records, unique names and addresses, log and snapshots agree. Each problem is told with its place; the exit code is
-1 if there is any.
+		Long: `Check a backup, or the data folder of a stopped conductor: every checksum and record, and that records, names, addresses,
+log and snapshots agree. Each problem is printed with its location; the exit code is 1 if there is one.
 
-Nothing is changed and no socket is opened. A data folder is looked at in a copy in the temporary folder (TMPDIR).
-With the cluster key the sealed passwords are opened too, and nothing is shown of them.`,
+It changes nothing and opens no socket. A data folder is copied to TMPDIR first. With the cluster key it also decrypts the
+passwords, without showing them.`,
 		Example: "  ferrite verify ferrite-2026-11-21.backup\n" +
 			"  ferrite verify /var/lib/ferrite --cluster-key-file /var/lib/ferrite/cluster.key",
 		RunE: func(c *cobra.Command, args []string) error { return verify(c, args[0], keyFiles) },
@@ -218,17 +216,14 @@ func newRestore() *cobra.Command {
 	var dir, name string
 	var keyFiles []string
 	c := &cobra.Command{
-		Use: "restore FILE --data-dir DIR --cluster-key-file FILE", Short: "Make a data folder of a backup", Args: wantArgs("FILE"),
-		Long: `Make a data folder of a backup, for "ferrite serve" to run on. DIR must be empty, or not there: a restore never
-overwrites. The backup is read through and checked before anything is written; a wrong key or a damaged file is refused
-and leaves nothing behind.
+		Use: "restore FILE --data-dir DIR --cluster-key-file FILE", Short: "Restore a backup into an empty data folder", Args: wantArgs("FILE"),
+		Long: `Restore a backup into DIR, which must be empty or missing. The whole file is checked first; a wrong key or a damaged file
+leaves nothing behind.
 
-Stop the conductor that the backup was taken of first: two that believe in the same machines would both command them.
-All that happened after the backup is not known to the new conductor; it reads every machine's power and goes on from
-there. Notifications of before are not told again. "docs/BACKUP.md" tells the rest.
+Stop all old conductors first, or both they and the new one will command the same machines. Changes made after the backup
+are lost, and its notifications are not sent again. See docs/BACKUP.md.
 
-A backup that was taken while the cluster key was being rotated may need both keys: repeat --cluster-key-file; the first
-one is that of the new folder.`,
+A backup taken during a key rotation may need both keys: repeat --cluster-key-file. The new folder uses the first one.`,
 		Example: "  ferrite restore ferrite.backup --data-dir /var/lib/ferrite --cluster-key-file cluster.key",
 		RunE:    func(c *cobra.Command, args []string) error { return restore(c, args[0], dir, name, keyFiles) },
 	}

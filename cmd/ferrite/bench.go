@@ -19,11 +19,12 @@ import (
 
 func newBench() *cobra.Command {
 	return group("bench", "Measure Ferrite against raw limits and other tools",
-		`Measure Ferrite against raw limits and other tools, in turns within one run. Load goes to loopback only. Each bench prints a
-Markdown table; --out keeps it, with JSON, a file for benchstat, and plots; --compare holds it against what was kept: ratios to
-others (the raw echo, the tools, the disk), memory, allocations, commits and the seconds of a takeover, and that a node of a large
-fleet costs no more than one of a small fleet. With both, only what stands the comparison takes the place of what was kept: a run
-that is too much worse is saved beside it, with "-worse" in its names, and one that lacks something kept with "-part".`,
+		`Measure Ferrite against raw limits and other tools, which take turns within one run. All load goes to loopback. Each bench
+prints a Markdown table. --out saves it with JSON, a file for benchstat, and plots.
+
+--compare checks the run against saved results: ratios to the raw echo, the tools and the disk, memory, allocations, commits,
+takeover time, and the cost of a node in large and small fleets. With both flags, only a run that passes replaces the saved
+one. A worse run is saved as "-worse", an incomplete one as "-part".`,
 		"  ferrite bench sync --bmcs 1000\n  ferrite bench all --out bench/results",
 		newBenchSync(), newBenchGrowth(), newBenchAPI(), newBenchCommit(), newBenchTakeover(), newBenchConsole(), newBenchDeploy(), newBenchScale(), newBenchAll(), newWorker())
 }
@@ -258,7 +259,7 @@ func takeoverFlags(c *cobra.Command, cfg *bench.TakeoverConfig) {
 func newWorker() *cobra.Command {
 	return &cobra.Command{
 		Use: "worker", Short: "One contender of a bench", Args: noArgs, Hidden: true,
-		Long:    "One contender of a bench, which tells it over standard input what to do. It ends with its input.",
+		Long:    "Run one contender of a bench. It reads commands from standard input and exits at its end.",
 		Example: "  (started by the benches)",
 		RunE: func(c *cobra.Command, _ []string) error {
 			signal.Ignore(syscall.SIGPIPE) // when the bench is gone there is still a folder to remove

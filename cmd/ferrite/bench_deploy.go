@@ -16,9 +16,9 @@ func newBenchDeploy() *cobra.Command {
 	var f benchFlags
 	c := &cobra.Command{
 		Use: "deploy", Short: "Installation of a simulated fleet by its agents", Args: noArgs,
-		Long: `Installs a simulated fleet at once: each machine boots an agent, is written with a small image, and started from its disk. Tells
-the seconds from the first request to the last active machine, the CPU of the conductor for each, how long it took to read a node
-meanwhile, and how many have failed. Conductor and machines are processes of their own.`,
+		Long: `Installs a simulated fleet at once: each machine boots an agent, gets a small image, and boots from disk. Reports the time
+from the first request to the last active node, the conductor's CPU for each node, the latency of reads meanwhile, and the
+failures. The conductor and the machines are separate processes.`,
 		Example: "  ferrite bench deploy --bmcs 100\n  ferrite bench deploy --bmcs 1000 --rounds 1 --out bench/results",
 		PreRunE: func(c *cobra.Command, _ []string) error { return f.check(c, "deploy", cfg.BMCs) },
 		RunE: func(c *cobra.Command, _ []string) error {

@@ -19,10 +19,9 @@ func newBenchScale() *cobra.Command {
 	from, d, p := "bench/results", bench.DefaultDemand(), bench.DefaultPlan()
 	memory := p.Memory / 1e9
 	c := &cobra.Command{
-		Use: "scale", Short: "Where each resource ends, from what was measured", Args: noArgs,
-		Long: `Works out, from the newest kept results, what a large fleet takes that is cut into cells (a log with conductors of its own
-each), at which size of a cell each resource ends, and lets cells of several sizes live through a simulated day with a wave of
-commands and the loss of a conductor. Nothing is measured.`,
+		Use: "scale", Short: "Compute the limits of a cluster from saved results", Args: noArgs,
+		Long: `Computes from the newest saved results what a fleet needs that is split into cells (independent clusters), and at which
+cell size each resource runs out. Simulates a day with a wave of commands and a lost conductor. Nothing is measured.`,
 		Example: "  ferrite bench scale --from bench/results\n  ferrite bench scale --nodes 200000 --cell 20000 --conductors 5 --interval 2m",
 		PreRunE: func(c *cobra.Command, _ []string) error {
 			if err := countsAreCounts(c.Flags()); err != nil {

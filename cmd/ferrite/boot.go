@@ -18,7 +18,7 @@ func newBoot() *cobra.Command {
 func newBootDnsmasq() *cobra.Command {
 	var tftp string
 	c := &cobra.Command{
-		Use: "dnsmasq", Short: "Print what the site's dnsmasq must know", Args: noArgs,
+		Use: "dnsmasq", Short: "Print the configuration for the site's dnsmasq", Args: noArgs,
 		Long: `Print the lines that the site's dnsmasq needs, so that machines get iPXE, and iPXE its scripts.
 
 Firmware loads undionly.kpxe (BIOS) or snponly.efi (UEFI) by TFTP; both are in /usr/lib/ipxe with Debian's package ipxe. UEFI that boots

@@ -85,8 +85,9 @@ const hidden = "******"
 func newConfigCheck() *cobra.Command {
 	c := &cobra.Command{
 		Use: "check", Short: "Check settings without starting anything", Args: noArgs,
-		Long: `Check flags, environment and file as "ferrite serve" would, without starting anything. Files that settings name are
-read; a line that is passed over in them, such as a user without a bcrypt hash, is named. Each error names the key, the value, where it came from and what is allowed. The exit code is 2 when there is one.`,
+		Long: `Check flags, environment and file as "ferrite serve" would, without starting anything. It also reads the files that the
+settings name and reports ignored lines, such as a user without a bcrypt hash. Each error names the key, the value, its
+source and the allowed values. The exit code is 2 if there is one.`,
 		Example: "  ferrite config check --config ferrite.yaml",
 		RunE: func(c *cobra.Command, _ []string) error {
 			var files []fileLook

@@ -50,18 +50,17 @@ func newDemo() *cobra.Command {
 	o := demoOptions{bmcs: 200, conductors: 1, api: "127.0.0.1:6385", nats: embedded.DefaultListen, sim: sim.Defaults().Listen, control: "127.0.0.1:6231", sync: 5 * time.Second}
 	c := &cobra.Command{
 		Use: "demo", Short: "Run a conductor with simulated machines, to play with", Args: noArgs,
-		Long: fmt.Sprintf(`Run a conductor with simulated machines, to play with.
+		Long: fmt.Sprintf(`Run a conductor with simulated machines.
 
-It starts a conductor on a temporary data folder with a NATS server inside, and simulated BMCs that answer real IPMI
-and Redfish on loopback; enrolls --bmcs of them through the HTTP API and brings them to "available" (%d more are left for
-you to enroll); has a rack of them cleaned by an agent, and some installed from a small image; prints what to try; and shows a live status line, or a line every 5 s off a terminal. A port that is
-taken is named and another one used. Ctrl-C ends all of it and leaves nothing behind.
+The demo starts a conductor in a temporary folder, a NATS server, and simulated BMCs that speak IPMI and Redfish on loopback.
+It enrolls --bmcs machines (%d more are left for you), cleans one rack, installs a few machines, and prints what to try.
+If a port is taken, it names the one that it uses instead. Ctrl-C stops everything and leaves nothing behind.
 
-With --conductors 3 three conductors, each a process of its own, share the machines. Keys kill one (SIGKILL) and start it
-again, and the status line shows who takes its nodes over and how long that took; off a terminal --kill-after does so once.
+With --conductors 3, three processes share the machines. Keys kill one (SIGKILL) and restart it, and the status line shows
+the takeover. Without a terminal, --kill-after does that once, and the status is printed every 5 s.
 
-Other than Ironic, the demo believes the machine and not the record when their power differs; with
---force-power-state-during-sync it puts the machine back, as Ironic does by default.`, demoSpare),
+If a machine's power differs from its record, the demo updates the record. With --force-power-state-during-sync it switches
+the machine back, as Ironic and "ferrite serve" do by default.`, demoSpare),
 		Example: "  ferrite demo\n" +
 			"  ferrite demo --bmcs 1000 --for 60s\n" +
 			"  ferrite demo --conductors 3\n" +
@@ -100,7 +99,7 @@ Other than Ironic, the demo believes the machine and not the record when their p
 	f.StringVar(&o.nats, "nats-listen", o.nats, "address of the NATS server inside")
 	f.StringVar(&o.sim, "sim-listen", o.sim, "UDP address of the simulated BMCs")
 	f.StringVar(&o.control, "sim-control", o.control, "address of the simulator's control API")
-	f.BoolVar(&o.force, "force-power-state-during-sync", o.force, "put machines back whose power changed behind our back")
+	f.BoolVar(&o.force, "force-power-state-during-sync", o.force, "switch a machine back if its power differs from its record")
 	config.DurationFlag(f, &o.sync, "sync-power-state-interval", "how often each machine's power is read")
 	config.DurationFlag(f, &o.ends, "for", "end this long after the machines are ready, 0 = at Ctrl-C")
 	return c

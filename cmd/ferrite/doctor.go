@@ -30,7 +30,7 @@ func newDoctor() *cobra.Command {
 	var quiet bool
 	a := &apiFlags{}
 	c := &cobra.Command{
-		Use: "doctor", Short: "Look at a conductor and its machine, and say what to do", Args: noArgs,
+		Use: "doctor", Short: "Check a conductor and its host, and suggest fixes", Args: noArgs,
 		Long: `Look at the settings, the data folder, clocks, limits, ports, the running conductor, NATS and each class of BMCs (driver and
 vendor), and say of each whether it is in order; if not, what was wanted and what to do. The exit code is 1 if anything fails.
 

@@ -24,11 +24,10 @@ import (
 	"ferrite/internal/textfile"
 )
 
-const nodeLong = `See and change nodes through a conductor's API.
+const nodeLong = `Show and change nodes through a conductor's API.
 
 TARGETS are names or UUIDs, with host ranges: r[01-10]n[01-20], node[1,3,5-9], a[01-10],b3. Leading zeros are kept. Quote
-them, since the shell has ideas of its own about brackets. A list with a name on each line will do, too: "$(cat hosts)". What is
-behind a # there is left out.` + apiEnvironment
+ranges to protect them from the shell. A list with one name on each line also works: "$(cat hosts)"; # starts a comment.` + apiEnvironment
 
 // apiEnvironment ends the help of commands that ask the API.
 const apiEnvironment = `

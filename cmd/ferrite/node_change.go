@@ -38,10 +38,10 @@ func newNodePower(a *apiFlags) *cobra.Command {
 	m := &many{}
 	c := &cobra.Command{
 		Use: "power on|off|reboot|soft-off|soft-reboot TARGETS...", Short: "Switch nodes",
-		Long: `Switch nodes on or off or reboot them, many at once, and say who ended how.
+		Long: `Switch nodes on or off, or reboot them, and print the results.
 
-Without --wait it ends when the conductor has accepted all: what is accepted is carried out, or shows in last_error.
-The exit code is 1 when any node failed.` + jobHelp,
+Without --wait the command returns when the conductor has accepted the requests; a later failure shows in last_error.
+The exit code is 1 if any node failed.` + jobHelp,
 		Example: "  ferrite node power on r07n09\n" +
 			"  ferrite node power off 'r[01-10]n[01-20]' --wait --yes\n" +
 			"  ferrite node power soft-reboot 'node[1,3,5-9]' --wait --timeout 10m\n" +
@@ -85,11 +85,11 @@ func newNodeProvision(a *apiFlags) *cobra.Command {
 	m := &many{steps: &steps{}}
 	c := &cobra.Command{
 		Use: "provision VERB TARGETS...", Short: "Move nodes on in their provision states",
-		Long: `Ask for a provision verb, many nodes at once, and say who ended how.
+		Long: `Send a provision verb to nodes, and print the results.
 
-Verbs: manage, provide, active (deploy), rebuild, deleted (undeploy), adopt, inspect; the rest of Ironic's, such as abort,
-without --wait. With --wait the steps of cleaning and deployment are told as they go. What needs a body of its own, such as clean, goes
-through the API or the "baremetal" CLI; "ferrite node deploy" installs from an image.` + jobHelp,
+Verbs: manage, provide, active (deploy), rebuild, deleted (undeploy), adopt, inspect. Ironic's other verbs, such as abort, work
+without --wait. With --wait, the steps of cleaning and deployment are shown as they run. For verbs that need arguments, such as
+clean, use the "baremetal" CLI. "ferrite node deploy" installs from an image.` + jobHelp,
 		Example: "  ferrite node provision manage 'r[01-10]n[01-20]' --wait --yes\n" +
 			"  ferrite node provision provide node1,node2 --wait",
 		RunE: func(c *cobra.Command, args []string) error {
@@ -200,13 +200,12 @@ func newNodeRelease(a *apiFlags) *cobra.Command {
 	var output string
 	c := &cobra.Command{
 		Use: "release NODE --force", Short: "End the operation that holds a node, by force", Args: oneNode,
-		Long: `End the operation that holds a node, by force, and lift its quarantine if it has one.
+		Long: `End the operation that holds a stuck node, and lift the node's quarantine if it has one.
 
-For a node that would be stuck else: its conductor lives, but the operation neither ends nor fails. The operation ends
-with an error; what the machine does then, nobody knows: look at it before the next change. It takes about 11 seconds, the
-time for which commands that are already on their way may still be sent. The audit log says who did it.
+The operation ends with an error, and the state of the machine is unknown: check it before the next change. The release takes
+about 11 seconds, until no earlier command can reach the BMC any more. It is recorded in the audit log.
 
-Without --force nothing is done; the refusal says what would be ended.`,
+Without --force the command only shows what it would end.`,
 		Example: "  ferrite node release r07n09            # what holds it?\n" +
 			"  ferrite node release r07n09 --force",
 		RunE: func(c *cobra.Command, args []string) error {

@@ -28,8 +28,8 @@ func newNodeDeploy(a *apiFlags) *cobra.Command {
 	var source, checksum, drive string
 	c := &cobra.Command{
 		Use: "deploy TARGETS... --image URL", Short: "Install nodes from an image",
-		Long: `Install nodes from an image, many at once: write its name into their instance_info, ask for "active", and with --wait say
-how far each is, step by step, and who ended how.
+		Long: `Install nodes from an image, many at once: write its name into their instance_info, ask for "active", and with --wait show
+the steps and the results.
 
 The image is raw or qcow2. The machines fetch it themselves, and check its sum. Without --checksum the sum is taken from IMAGE.sha256,
 SHA256SUMS or SHA512SUMS beside the image, or computed here, for which the image is read once. With image_download_source local, and

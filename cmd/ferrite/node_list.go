@@ -72,13 +72,13 @@ func newNodeList(a *apiFlags) *cobra.Command {
 	l := &listing{flags: a}
 	c := &cobra.Command{
 		Use: "list [TARGETS...]", Short: "List nodes",
-		Long: `List nodes, all or those that are named. Pages are fetched and printed as they come. Names that no node has are told at
-the end, and the exit code is 1. --fields also knows power_confirmed_at: when the BMC last said what the record has, None while its
-conductor does not know; and sensor_health (ok, warning, critical), sensor_health_at and sensor_health_sensors: what the machine's
-sensors said when they were read last, None when they were not.
+		Long: `List all nodes or the named ones. Unknown names are reported at the end, with exit code 1.
+
+--fields also takes power_confirmed_at, the time when the BMC last confirmed the power state, and sensor_health (ok, warning,
+critical), sensor_health_at and sensor_health_sensors, from the last sensor reading. They are None until the first reading.
 
 --fold prints one line for each power state, provision state and maintenance, with the nodes as host ranges.
---watch shows the list anew again and again; off a terminal it prints what there is and then one line a change.`,
+--watch keeps the list up to date; without a terminal it prints the list and then one line for each change.`,
 		Example: "  ferrite node list --fold\n" +
 			"  ferrite node list --provision-state active --power-state off\n" +
 			"  ferrite node list 'r07n[1-9]' --fields name,power_state,last_error\n" +
@@ -101,7 +101,7 @@ sensors said when they were read last, None when they were not.
 	f.BoolVar(&l.fold, "fold", false, "group by state, with host ranges")
 	f.StringVarP(&l.output, "output", "o", "table", "table, json or yaml")
 	f.BoolVar(&l.watch, "watch", false, "go on showing it until Ctrl-C")
-	f.DurationVar(&l.every, "interval", 2*time.Second, "with --watch: how often to look")
+	f.DurationVar(&l.every, "interval", 2*time.Second, "with --watch: time between updates")
 	return c
 }
 

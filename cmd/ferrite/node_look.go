@@ -27,9 +27,9 @@ func newNodeSensors(a *apiFlags) *cobra.Command {
 	var alarms bool
 	c := &cobra.Command{
 		Use: "sensors TARGETS...", Short: "Read temperatures, fans, power supplies ... of nodes now",
-		Long: `Ask the BMCs of nodes for all their sensors now. It takes a second or two for each node, and gives way to the power sweep.
+		Long: `Read all sensors of the nodes from their BMCs. It takes a second or two for each node; power readings go first.
 
-A value has a unit; a sensor without one tells what is the case. json and yaml have the thresholds too.`,
+A sensor has a value with a unit, or states. json and yaml include the thresholds.`,
 		Example: "  ferrite node sensors r07n09\n" +
 			"  ferrite node sensors 'r07n[01-20]' --type temperature --alarms\n" +
 			"  ferrite node sensors r07n09 -o json | jq '.[] | select(.status != \"ok\")'",
@@ -90,11 +90,10 @@ func newNodeEvents(a *apiFlags) *cobra.Command {
 	limit, erase := 0, false
 	c := &cobra.Command{
 		Use: "events TARGETS...", Aliases: []string{"sel"}, Short: "Show or empty the event logs (SEL) of nodes",
-		Long: `Show what the BMCs of nodes have logged themselves (IPMI's System Event Log), or empty it. It is not the node's history, which
-Ferrite keeps: that is "baremetal node history list".
+		Long: `Show or erase the event logs of the nodes' BMCs (IPMI's System Event Log). For Ferrite's own record of a node, use
+"ferrite node timeline" or "baremetal node history list".
 
---clear erases; what is logged while it does makes it begin anew. It is never sent twice: after a lost answer it fails and
-says so.`,
+--clear erases the log, and starts over if an event arrives meanwhile. After a lost answer it fails instead of sending again.`,
 		Example: "  ferrite node events r07n09 --limit 20\n" +
 			"  ferrite node sel 'r07n[01-20]' -o json\n" +
 			"  ferrite node events 'r07n[01-20]' --clear",

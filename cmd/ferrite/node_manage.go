@@ -17,9 +17,9 @@ func newNodeIdentify(a *apiFlags) *cobra.Command {
 	seconds := 0
 	c := &cobra.Command{
 		Use: "identify on|off TARGETS...", Short: "Switch the identify lights of nodes",
-		Long: `Switch the identify lights of nodes on, for good or for a while, or out. It is done when the command ends.
+		Long: `Switch the identify lights of nodes on or off. The change is complete when the command returns.
 
-A light that is on for good stays so until it is put out. BMCs before IPMI 2.0 know a while only.`,
+Without --seconds a light stays on until it is switched off. BMCs before IPMI 2.0 support only a limited time.`,
 		Example: "  ferrite node identify on r07n09\n" +
 			"  ferrite node identify on 'r07n[1-4]' --seconds 120\n" +
 			"  ferrite node identify off r07n09",
@@ -56,10 +56,10 @@ func newNodeResetBMC(a *apiFlags) *cobra.Command {
 	m := &many{}
 	c := &cobra.Command{
 		Use: "bmc-reset warm|cold TARGETS...", Short: "Restart the BMCs of nodes",
-		Long: `Restart the BMCs of nodes, not the machines. Which settings and sessions a warm reset keeps is the maker's business; a
-cold one begins anew. A BMC is away for a minute or two then, and its power cannot be read.
+		Long: `Restart the BMCs of nodes; the machines keep running. What a warm reset keeps depends on the vendor. A cold reset is a full
+restart. The BMC is then unreachable for a minute or two.
 
-The command ends when the conductor has accepted all. What goes wrong shows in last_error. It is never sent twice.`,
+The command returns when the conductor has accepted the requests. A failure shows in last_error. A reset is never sent twice.`,
 		Example: "  ferrite node bmc-reset cold r07n09\n" +
 			"  ferrite node bmc-reset warm 'r07n[01-20]'",
 		RunE: func(c *cobra.Command, args []string) error {
@@ -85,8 +85,8 @@ func newNodeBootDevice(a *apiFlags) *cobra.Command {
 	persistent := false
 	c := &cobra.Command{
 		Use: "boot-device show|DEVICE TARGETS...", Short: "Show or set what nodes boot from",
-		Long: `Show or set what nodes boot from: pxe, disk, cdrom, bios or safe, for the next start alone or for all of them. It is done
-when the command ends. Boot mode (UEFI or BIOS) is the node's capability boot_mode.`,
+		Long: `Show or set the boot device of nodes: pxe, disk, cdrom, bios or safe, for the next boot or permanently. The change is
+complete when the command returns. The node's capability boot_mode selects UEFI or BIOS.`,
 		Example: "  ferrite node boot-device show 'r07n[01-20]'\n" +
 			"  ferrite node boot-device pxe r07n09\n" +
 			"  ferrite node boot-device disk 'r07n[01-20]' --persistent",

@@ -27,9 +27,9 @@ func newNodeShow(a *apiFlags) *cobra.Command {
 	var every time.Duration
 	c := &cobra.Command{
 		Use: "show NODE", Short: "Show a node", Args: oneNode,
-		Long: `Show a node's fields. What is empty is left out of the table unless --all is said; json and yaml have everything.
+		Long: `Show a node's fields. The table omits empty fields unless --all is given; json and yaml have all of them.
 
---watch shows it anew again and again; off a terminal it prints what there is and then each field that changes.`,
+--watch keeps it up to date; without a terminal it prints the node and then each field that changes.`,
 		Example: "  ferrite node show r07n09\n" +
 			"  ferrite node show r07n09 -o json | jq .last_error\n" +
 			"  ferrite node show r07n09 --watch",
@@ -60,7 +60,7 @@ func newNodeShow(a *apiFlags) *cobra.Command {
 	c.Flags().StringVarP(&output, "output", "o", "table", "table, json or yaml")
 	c.Flags().BoolVar(&all, "all", false, "show empty fields too")
 	c.Flags().BoolVar(&watch, "watch", false, "go on showing it until Ctrl-C")
-	c.Flags().DurationVar(&every, "interval", time.Second, "with --watch: how often to look")
+	c.Flags().DurationVar(&every, "interval", time.Second, "with --watch: time between updates")
 	return c
 }
 

@@ -34,14 +34,13 @@ type replay struct {
 func newNotificationsReplay() *cobra.Command {
 	var r replay
 	c := &cobra.Command{
-		Use: "replay --from REV", Short: "Print or publish again what a conductor has already told", Args: noArgs,
-		Long: `Print the notifications that a running conductor still keeps (outbox_keep), in their order, from a revision on.
+		Use: "replay --from REV", Short: "Print or republish past notifications", Args: noArgs,
+		Long: `Print the notifications that a conductor still keeps (outbox_keep), in order, starting at a revision.
 
-REV is the header Ferrite-Rev of a notification, "120.1", or the part before the dot; "oldest" is the first that is kept.
-When older ones are asked for than are kept, it says so and prints nothing: there would be a gap.
+REV is a notification's Ferrite-Rev header, like "120.1", or the part before the dot, or "oldest". If REV is no longer kept,
+the command says so and prints no notifications.
 
-With --publish they are published on NATS again, with the same message ids, headers and bodies: who has seen them drops
-them by these, who has not gets them.`,
+--publish sends them to NATS again with the same ids, headers and bodies, so consumers can drop those that they have seen.`,
 		Example: "  ferrite notifications replay --from oldest\n" +
 			"  ferrite notifications replay --from 120.1 --to 200 --subject '*.error.>'\n" +
 			"  ferrite notifications replay --from 120 -o json | jq .event_type\n" +

@@ -52,12 +52,12 @@ func newNotificationsTail() *cobra.Command {
 	var t tail
 	c := &cobra.Command{
 		Use: "tail", Short: "Print notifications as they come, one line each", Args: noArgs,
-		Long: `Print notifications as they come, one line each, until Ctrl-C.
+		Long: `Print notifications as they arrive, one line each, until Ctrl-C.
 
-Subjects are ironic_versioned_notifications.<priority>.<event_type>; NATS's wildcards choose among them.
+Subjects are ironic_versioned_notifications.<priority>.<event_type>; select them with NATS wildcards.
 
-What is told while the line to NATS is broken is not heard. When it is back, the "ferrite notifications replay" that shows it is named
-on the standard error. Of several conductors name the servers of all, with commas between: when one is gone, another is heard. The API is asked once, whether the conductor tells anything at all (notification_level).`,
+After a lost connection, standard error shows the "ferrite notifications replay" command for the gap. In a cluster, list
+all servers, separated by commas. The command asks the API once whether notifications are on (notification_level).`,
 		Example: "  ferrite notifications tail\n" +
 			"  ferrite notifications tail --subject 'ironic_versioned_notifications.error.>'\n" +
 			"  ferrite notifications tail --subject '*.*.baremetal.node.power_state_corrected.*'\n" +

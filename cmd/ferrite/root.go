@@ -12,11 +12,11 @@ import (
 )
 
 const rootLong = `Ferrite is a bare-metal conductor in one binary. It speaks OpenStack Ironic's Bare Metal API,
-drives the power of machines over IPMI, keeps its record of them true, and tells the world
-about every change through NATS. The "baremetal" CLI, openstacksdk and gophercloud work with it.
+switches, inspects and installs machines through IPMI and Redfish, and publishes every
+change to NATS. The "baremetal" CLI, openstacksdk and gophercloud work with it.
 
 Exit codes:
-  0    the command did what it should (serve and demo: ended in order)
+  0    success (serve and demo: a clean shutdown)
   1    it failed; the line on standard error says why
   2    the command line or the configuration is wrong
   130  ended at once by a second Ctrl-C or SIGTERM

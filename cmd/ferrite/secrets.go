@@ -19,8 +19,8 @@ import (
 )
 
 func newSecrets() *cobra.Command {
-	return group("secrets", "The key that BMC passwords are sealed with", `BMC passwords and other secrets are sealed with the cluster key before they are stored. Keys are named by their
-fingerprints here, which tell nothing of them.`,
+	return group("secrets", "The key that BMC passwords are sealed with", `BMC passwords and other secrets are sealed (encrypted) with the cluster key before they are stored. These commands name
+keys by fingerprints, which are safe to share. See docs/KEYS.md.`,
 		"  ferrite secrets status\n  ferrite secrets rotate\n  ferrite secrets drop", newSecretsRotate(), newSecretsDrop(), newSecretsStatus())
 }
 
@@ -28,21 +28,17 @@ func newSecretsRotate() *cobra.Command {
 	a, file, finger := &apiFlags{}, "", ""
 	c := &cobra.Command{
 		Use: "rotate", Short: "Seal all secrets with a new cluster key", Args: noArgs,
-		Long: `Replace the cluster key of a running conductor, or of several. The new key seals from the first moment on, the old one
-opens until every record is sealed anew. Nothing waits meanwhile, and a conductor that is killed in the middle goes on at
-its next start, with either key.
+		Long: `Replace the cluster key and seal every record with the new one. Requests are not blocked. A conductor that is killed
+meanwhile continues at its next start, with either key.
 
-One conductor: without --new-key-file it makes a key. The file must be readable for the conductor, on its machine. At the
-end the new key takes the place of the old one in the file that the conductor read it from; the old one stays beside it as
-FILE.old-FINGERPRINT. Backups of before need it: delete it when they are gone.
+A single conductor generates the key, or reads --new-key-file on its own host. The new key replaces the old one in the key
+file. The old one is kept as FILE.old-FINGERPRINT: delete it when no backup needs it any more.
 
-Several conductors (started with --gossip-listen): no key travels. First put the new key on a line of its own below the
-present one into the --cluster-key-file of every conductor, and reload each (SIGHUP, "systemctl reload ferrite").
-"ferrite secrets status" tells who knows which key. Then run this once, with the API of any of them; it refuses unless all
-know the new key. At the end the old key still opens: "ferrite secrets drop" ends the rotation.
+A cluster does not send the new key over the network. Append it to the --cluster-key-file of every conductor, reload each
+("systemctl reload ferrite"), and check with "ferrite secrets status". Then run this command once; it refuses unless all
+have the key. Finish with "ferrite secrets drop".
 
-If the old key has become known to others, change the passwords of the BMCs too: whoever has the key and an old backup or
-disk can read them.`,
+If the old key has leaked, change the BMC passwords too: it still opens old backups and disks.`,
 		Example: "  ferrite secrets rotate\n" +
 			"  (umask 077; ferrite cluster key > new.key) && ferrite secrets rotate --new-key-file new.key",
 		RunE: func(c *cobra.Command, _ []string) error { return rotateSecrets(c, a, file, finger) },
@@ -79,13 +75,11 @@ func newSecretsDrop() *cobra.Command {
 	a := &apiFlags{}
 	c := &cobra.Command{
 		Use: "drop", Short: "Drop the old cluster key of several conductors, after a rotation", Args: noArgs,
-		Long: `End a rotation of several conductors. Each makes sure that nothing is sealed with the old key, cuts its log behind a
-snapshot of that, takes the old key out of its --cluster-key-file, and forgets it. It stays beside the file as
-FILE.old-FINGERPRINT: backups of before need it. Where the file cannot be written, "ferrite secrets status" on that
-conductor says which line is to be taken out.
+		Long: `Finish the key rotation of a cluster. Each conductor checks that the old key is unused, truncates its log after a new
+snapshot, and moves the key from its --cluster-key-file to FILE.old-FINGERPRINT, which older backups need. If it cannot write
+the file, "ferrite secrets status" on that conductor names the line to remove.
 
-It refuses while a rotation is under way, and while a conductor is away that must forget the key too: start it, or evict it
-if it is gone for good.`,
+The command refuses while a rotation is running or a conductor is down: start that conductor, or evict it if it is lost.`,
 		Example: "  ferrite secrets drop",
 		RunE: func(c *cobra.Command, _ []string) error {
 			return turnKey(c, a, "dropping",
@@ -157,9 +151,9 @@ func newSecretsStatus() *cobra.Command {
 	a := &apiFlags{}
 	var output string
 	c := &cobra.Command{
-		Use: "status", Short: "Tell which key seals, and how far a rotation is", Args: noArgs,
-		Long: `Tell the fingerprint of the cluster key of a running conductor, and how far a rotation is. Of several conductors, tell which
-keys each knows, and what is to be done next.`,
+		Use: "status", Short: "Show the key in use and the progress of a rotation", Args: noArgs,
+		Long: `Show the fingerprint of the cluster key and the progress of a rotation. In a cluster, also show the keys of each conductor
+and the next step.`,
 		Example: "  ferrite secrets status\n" +
 			"  ferrite secrets status -o json | jq .left",
 		RunE: func(c *cobra.Command, _ []string) error {

@@ -31,16 +31,15 @@ func newSupportBundle() *cobra.Command {
 	a := &apiFlags{}
 	o := supportOptions{}
 	c := &cobra.Command{
-		Use: "support-bundle FILE.tar.gz", Short: "Collect what is needed to look into a problem, without secrets", Args: wantArgs("FILE.tar.gz"),
-		Long: `Collect in one file what somebody needs who looks into a problem: what "ferrite doctor" finds, the settings in effect, metrics,
-versions, counts of nodes, the end of the log and its audit lines, goroutines (with pprof_listen), a check of the store.
+		Use: "support-bundle FILE.tar.gz", Short: "Collect diagnostics in one file, without secrets", Args: wantArgs("FILE.tar.gz"),
+		Long: `Collect diagnostics in one file: the findings of "ferrite doctor", settings, metrics, versions, node counts, the end of the
+log with its audit lines, goroutines (with pprof_listen), and a check of the store.
 
-Passwords, keys, hashes and tokens are taken out: those that are known from settings, environment, command lines and files,
-wherever and however they are written, and whatever stands where secrets stand. Names and addresses of nodes stay in. Before
-FILE is written every part is searched once more; if a secret is left in one, no file is written. Look into it all the same
-before you give it away: a log line can hold anything.
+Passwords, keys, hashes and tokens are removed, both by their known values and by their context. Names and addresses of nodes
+stay. If a final search still finds a secret, no file is written. Read the bundle before you share it: a log line can hold
+anything.
 
-It changes nothing, like doctor, and works with the conductor running and stopped. FILE has mode 0600.`,
+It changes nothing and works whether or not the conductor runs. FILE has mode 0600.`,
 		Example: "  ferrite support-bundle ferrite-support.tar.gz --config /etc/ferrite/ferrite.yaml --data-dir /var/lib/ferrite\n" +
 			"  ferrite support-bundle s.tar.gz --data-dir ferrite-data --log-file ferrite.log\n" +
 			"  tar xzOf ferrite-support.tar.gz --wildcards '*/doctor.txt'",
