@@ -33,6 +33,9 @@ contents:
   - {src: docs/INSTALL.md, dst: /usr/share/doc/ferrite/INSTALL.md, file_info: {mode: 0644}}
   - {src: docs/MIGRATING.md, dst: /usr/share/doc/ferrite/MIGRATING.md, file_info: {mode: 0644}}
   - {src: docs/ARCHITECTURE.md, dst: /usr/share/doc/ferrite/ARCHITECTURE.md, file_info: {mode: 0644}}
+  - {src: docs/KEYS.md, dst: /usr/share/doc/ferrite/KEYS.md, file_info: {mode: 0644}}
+  - {src: docs/MONITORING.md, dst: /usr/share/doc/ferrite/MONITORING.md, file_info: {mode: 0644}}
+  - {src: docs/GLOSSARY.md, dst: /usr/share/doc/ferrite/GLOSSARY.md, file_info: {mode: 0644}}
   - {src: docs/OPERATIONS.md, dst: /usr/share/doc/ferrite/OPERATIONS.md, file_info: {mode: 0644}}
   - {src: docs/CLUSTER.md, dst: /usr/share/doc/ferrite/CLUSTER.md, file_info: {mode: 0644}}
   - {src: docs/BACKUP.md, dst: /usr/share/doc/ferrite/BACKUP.md, file_info: {mode: 0644}}
