@@ -106,7 +106,7 @@ func (m *Machine) set(key string, value any, reach node.Reach) error {
 		key, value = name, map[string]any{member: value}
 	}
 	if _, known := wire.Nodes.Field(key); !known {
-		return fmt.Errorf("unknown column %.40q: wanted name, bmc, bmc_port, bmc_user, bmc_password, mac, or a field of a node; call it extra.%.40s to keep it as a note", key, key)
+		return fmt.Errorf("unknown column %.40q: wanted name, bmc, bmc_port, bmc_user, bmc_password, mac, or a field of a node; call it extra.%.40s to keep it as a note, or drop it with --ignore-columns", key, key)
 	}
 	if object, ok := value.(map[string]any); ok {
 		merged, _ := m.Body[key].(map[string]any)

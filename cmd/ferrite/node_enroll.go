@@ -29,7 +29,7 @@ type enrollment struct {
 	many
 	ironic                                 ironicFlags
 	file, bmcs, driver, user, passwordFile string
-	set                                    []string
+	set, ignore                            []string
 	dryRun                                 bool
 }
 
@@ -60,6 +60,7 @@ adopted without a reboot. See docs/MIGRATING.md.`,
 	f.StringVar(&e.user, "bmc-user", "", "user of the BMCs")
 	f.StringVar(&e.passwordFile, "bmc-password-file", "", "file that holds that user's password")
 	f.StringArrayVar(&e.set, "set", nil, "COLUMN=VALUE for all nodes; may be repeated")
+	f.StringSliceVar(&e.ignore, "ignore-columns", nil, "columns of the file to leave out")
 	f.BoolVar(&e.dryRun, "dry-run", false, "check the input and show what would be created")
 	f.BoolVar(&e.wait, "wait", false, "also verify each BMC login, and wait until the node is manageable")
 	e.ironic.bind(f)
@@ -115,7 +116,13 @@ func (e *enrollment) records(args []string) ([]enroll.Record, error) {
 		return nil, errors.New("wanted either names with --bmc, or --file, or --from-ironic")
 	}
 	if e.file != "" {
-		return enroll.ReadFile(e.file)
+		records, err := enroll.ReadFile(e.file)
+		for _, r := range records {
+			for _, column := range e.ignore {
+				delete(r.Values, enroll.Key(column))
+			}
+		}
+		return records, err
 	}
 	names, err := targets(args)
 	if err != nil {
@@ -246,6 +253,6 @@ func (e *enrollment) borrowLogin(c *cobra.Command, a *apiFlags) {
 	if noAuth || probe(&without) == nil && client.Status(probe(a, client.WithToken(""))) == http.StatusUnauthorized {
 		e.user, e.passwordFile = a.user, a.passwordFile
 		*a = without
-		fmt.Fprintln(c.ErrOrStderr(), "--user and --password-file are no login of the API, so they are taken as --bmc-user and --bmc-password-file")
+		fmt.Fprintln(c.ErrOrStderr(), "--user and --password-file are not an API login here: using them as --bmc-user and --bmc-password-file")
 	}
 }

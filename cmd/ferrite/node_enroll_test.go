@@ -35,4 +35,8 @@ func TestNodeEnroll(t *testing.T) {
 	ports, err := api.Ports(t.Context(), "")
 	require.NoError(t, err)
 	assert.Len(t, ports, 2)
+
+	require.NoError(t, os.WriteFile("notes.csv", fmt.Appendf(nil, "name,bmc,Remarks\nn2,%s,loud\n", b), 0o600))
+	assert.Regexp(t, "^2\n.*--ignore-columns", transcript(command+"-f notes.csv"))
+	assert.Equal(t, "0\nalready enrolled: n2\n", transcript(command+"-f notes.csv --ignore-columns Remarks"))
 }

@@ -1,0 +1,92 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+var (
+	codeInMarkdown = regexp.MustCompile("(?ms)^```.*?^```|^ {4}[^\n]*|`[^`]+`")
+	ferriteCall    = regexp.MustCompile("(?m)(?:^|[`(;&|$]|bin/|sudo |do |-- ) *ferrite ((?:'[^'\n]*'|\"[^\"\n]*\"|[^'\"`\n;&|#<>)])+)")
+	shellWord      = regexp.MustCompile(`(?:'[^']*'|"[^"]*"|\S)+`)
+	placeholder    = regexp.MustCompile(`^[A-Z$.…]`)
+)
+
+// checkCommandLine reports an unknown command or flag, or a value of the wrong type. Prose may name a flag without its value.
+func checkCommandLine(root *cobra.Command, line string) error {
+	c, rest, err := root.Find(shellWord.FindAllString(line, -1))
+	if err != nil {
+		return err
+	}
+	c.InitDefaultHelpFlag()
+	err = c.Flags().ParseAll(rest, func(f *pflag.Flag, value string) error {
+		if value = strings.Trim(value, `'"`); !placeholder.MatchString(value) {
+			return f.Value.Set(value)
+		}
+		return nil
+	})
+	if err != nil && !errors.As(err, new(*pflag.ValueRequiredError)) {
+		return err
+	}
+	if first := c.Flags().Arg(0); len(rest) > 0 && c.HasSubCommands() && c.Use == c.Name() && first != "" && !placeholder.MatchString(first) {
+		return fmt.Errorf("%q has no command %q", c.CommandPath(), first)
+	}
+	return nil
+}
+
+func TestDocumentedCommandsExist(t *testing.T) {
+	root := newRoot()
+	root.InitDefaultCompletionCmd()
+	for _, wrong := range []string{"nod list", "node lst", "node list --flod", "demo --bmcs many"} {
+		require.Error(t, checkCommandLine(root, wrong), wrong)
+	}
+	checked := 0
+	check := func(where, code string) {
+		for _, m := range ferriteCall.FindAllStringSubmatch(code, -1) {
+			checked++
+			if err := checkCommandLine(root, m[1]); err != nil {
+				t.Errorf("%s: ferrite %s: %v", where, m[1], err)
+			}
+		}
+	}
+	pages, err := filepath.Glob("../../docs/*.md")
+	require.NoError(t, err)
+	for _, page := range append(pages, "../../README.md", "../../CHANGELOG.md", "../../CONTRIBUTING.md") {
+		text, err := os.ReadFile(page)
+		require.NoError(t, err)
+		for _, code := range codeInMarkdown.FindAllString(strings.ReplaceAll(string(text), "\\\n", " "), -1) {
+			check(page, strings.ReplaceAll(code, `\|`, "|"))
+		}
+	}
+	for commands := []*cobra.Command{root}; len(commands) > 0; commands = append(commands[1:], commands[0].Commands()...) {
+		check("help of "+commands[0].CommandPath(), commands[0].Example)
+	}
+	assert.Greater(t, checked, 300, "the patterns no longer find the commands")
+}
+
+func TestEveryAlertIsDocumented(t *testing.T) {
+	rules, err := os.ReadFile("../../packaging/prometheus/alerts.yaml")
+	require.NoError(t, err)
+	page, err := os.ReadFile("../../docs/MONITORING.md")
+	require.NoError(t, err)
+	alerts := regexp.MustCompile(`(?s)alert: (\w+).*?severity: (\w+)`).FindAllStringSubmatch(string(rules), -1)
+	require.NotEmpty(t, alerts)
+	for _, m := range alerts {
+		if row := "| " + m[1] + " | " + m[2] + " |"; !strings.Contains(string(page), row) {
+			t.Errorf("docs/MONITORING.md has no row %q", row)
+		}
+	}
+}
