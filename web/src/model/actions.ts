@@ -1,0 +1,149 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+import type { Row } from "./row";
+
+/** A value that an action asks for. */
+export interface Input {
+  name: string;
+  label: string;
+  type?: "url" | "password";
+  pattern?: string;
+  required?: boolean;
+}
+
+/** A request for one node or many. Verb and target are those of a bulk job. */
+export interface Action {
+  label: string;
+  verb: "power" | "provision" | "maintenance" | "patch" | "delete";
+  target?: string;
+  /** The policy rule that the server checks. */
+  rule: string;
+  /** What the action interrupts or destroys. An action with a warning needs confirmation. */
+  warning?: string;
+  inputs?: Input[];
+  /** The provision states in which the action is offered; all if omitted. The server has the last word. */
+  from?: string[];
+}
+
+const power = (label: string, target: string, warning?: string): Action => ({
+  label,
+  verb: "power",
+  target,
+  rule: "node:set_power_state",
+  warning,
+});
+
+const provision = (label: string, target: string, from: string[], warning?: string): Action => ({
+  label,
+  verb: "provision",
+  target,
+  rule: "node:set_provision_state",
+  from,
+  warning,
+});
+
+const HOLDS = ["deploy hold", "clean hold", "service hold"];
+const RESCUED = ["rescue", "rescue failed", "unrescue failed"];
+const WAITS = ["wait call-back", "rescue wait", "service wait"];
+
+/** The action menus with their shortcuts. */
+export const MENUS: { label: string; shortcut: string; actions: Action[] }[] = [
+  {
+    label: "Power",
+    shortcut: "p",
+    actions: [
+      power("Power on", "power on"),
+      power("Power off", "power off", "Power is cut without a shutdown."),
+      power("Reboot", "rebooting", "Power is cycled without a shutdown."),
+      power("Soft power off", "soft power off", "The operating system shuts down."),
+      power("Soft reboot", "soft rebooting", "The operating system restarts."),
+    ],
+  },
+  {
+    label: "Provision",
+    shortcut: "v",
+    actions: [
+      provision("Manage", "manage", ["enroll", "available", "clean failed", "inspect failed", "adopt failed"]),
+      provision("Inspect", "inspect", ["manageable", "inspect failed"], "Inspection may reboot the machine."),
+      provision("Provide", "provide", ["manageable"], "Automated cleaning erases the disks."),
+      {
+        label: "Set image",
+        verb: "patch",
+        rule: "node:update_instance_info",
+        from: ["available", "active", "deploy failed", "error"],
+        inputs: [
+          { name: "image", label: "Image URL", type: "url", required: true },
+          { name: "checksum", label: "SHA-256 or SHA-512", pattern: "([0-9a-fA-F]{64}){1,2}", required: true },
+        ],
+      },
+      provision("Deploy", "active", ["available", "deploy failed"], "The node's image overwrites the root disk."),
+      provision("Rebuild", "rebuild", ["active", "deploy failed", "error"], "The node's image overwrites the root disk."),
+      {
+        ...provision("Rescue", "rescue", ["active", "service failed", ...RESCUED], "The machine reboots into the rescue system."),
+        inputs: [{ name: "rescue_password", label: "Rescue password", type: "password", required: true }],
+      },
+      provision("Unrescue", "unrescue", RESCUED, "The machine reboots into its instance."),
+      provision("Unhold", "unhold", HOLDS),
+      provision("Abort", "abort", ["clean wait", "inspect wait", "service failed", ...WAITS, ...HOLDS], "The remaining steps are not run."),
+      provision(
+        "Undeploy",
+        "deleted",
+        ["active", "error", "deploy failed", "service failed", ...WAITS, ...RESCUED],
+        "The instance is destroyed, and automated cleaning erases the disks.",
+      ),
+      {
+        label: "Delete",
+        verb: "delete",
+        rule: "node:delete",
+        from: ["enroll", "manageable", "available", "adopt failed"],
+        warning: "The record is deleted with its ports and timeline.",
+      },
+    ],
+  },
+  {
+    label: "Maintenance",
+    shortcut: "m",
+    actions: [
+      {
+        label: "Set maintenance",
+        verb: "maintenance",
+        target: "on",
+        rule: "node:set_maintenance",
+        inputs: [{ name: "reason", label: "Reason" }],
+      },
+      { label: "Clear maintenance", verb: "maintenance", target: "off", rule: "node:clear_maintenance" },
+    ],
+  },
+];
+
+/** Reports whether a node's provision state allows an action. */
+export const applies = (action: Action, row: Row) => action.from?.includes(row.provision) ?? true;
+
+/** Names a job's request as the menus do. */
+export function requestLabel(verb: string, target?: string): string {
+  if (verb === "patch") return "Update";
+  return MENUS.flatMap((menu) => menu.actions).find((action) => action.verb === verb && action.target === target)?.label ?? target ?? verb;
+}
+
+/** Builds the JSON patch that sets a node's image. */
+export function imagePatch({ image, checksum }: Record<string, string>) {
+  const add = (key: string, value: string) => ({ op: "add", path: `/instance_info/${key}`, value });
+  // Removing a missing key is an error, so facts about a previous image are added first.
+  const drop = (key: string) => [add(key, ""), { op: "remove", path: `/instance_info/${key}` }];
+  return [
+    add("image_source", image),
+    add("image_os_hash_algo", checksum.length === 64 ? "sha256" : "sha512"),
+    add("image_os_hash_value", checksum.toLowerCase()),
+    ...drop("image_checksum"),
+    ...drop("image_disk_format"),
+  ];
+}
+
+/** The API takes bodies of 1 MB, which hold about this many UUIDs. */
+const MAX_UUIDS = 25_000;
+
+/** Builds a selector for exactly these nodes. It prefers UUIDs, which cannot pass to another node. */
+export function selectorOf(rows: Row[]): string {
+  return rows.map((row) => (rows.length > MAX_UUIDS && /^[\w.-]+$/.test(row.name) ? row.name : row.uuid)).join(",");
+}

@@ -1,0 +1,56 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+import { groupBy } from "./collections";
+import { some } from "./format";
+import { rackName } from "./place";
+import type { Row } from "./row";
+import type { Status } from "./status";
+
+/** One line of the attention list: a node, or several with the same cause. */
+export interface Trouble {
+  cause: string;
+  title: string;
+  message: string;
+  status: Status;
+  rows: Row[];
+}
+
+/** Fewer nodes than this are listed one by one. */
+const MIN_GROUP = 3;
+
+/** Says why a node needs attention, or returns "". */
+export function problemOf(row: Row): string {
+  if (row.status === "fault")
+    return row.error || row.maintenanceReason || row.fault || (row.phase === "fault" ? row.provision : "power error");
+  if (row.status === "held" || row.status === "moving") return "";
+  return row.overdue ? "The BMC has stopped confirming the power state." : row.error;
+}
+
+const causes = new WeakMap<Row, { problem: string; cause: string }>();
+
+/** Returns a short ID that is equal for problems that differ only in node name, UUIDs and numbers. */
+export function causeOf(row: Row): string {
+  const problem = problemOf(row);
+  if (!problem) return "";
+  const known = causes.get(row);
+  if (known?.problem === problem) return known.cause;
+  const words = problem.split(/[^\w-]+/).filter((word) => word !== row.name && !/\d/.test(word));
+  let hash = 0;
+  for (const letter of words.join(" ")) hash = (Math.imul(hash, 31) + letter.charCodeAt(0)) >>> 0;
+  const cause = hash.toString(36);
+  causes.set(row, { problem, cause });
+  return cause;
+}
+
+function trouble(cause: string, rows: Row[]): Trouble {
+  const names = rows.length === 1 ? [rows[0].name] : [...new Set(rows.map((row) => rackName(row) || row.name))];
+  return { cause, rows, title: some(names, 2), message: problemOf(rows[0]), status: rows[0].overdue ? rows[0].status : "fault" };
+}
+
+/** Lists the fleet's problems, the most widespread first. */
+export function troubles(rows: Row[]): Trouble[] {
+  return [...groupBy(rows.filter(problemOf), causeOf)]
+    .flatMap(([cause, group]) => (group.length >= MIN_GROUP ? [trouble(cause, group)] : group.map((row) => trouble(cause, [row]))))
+    .sort((a, b) => b.rows.length - a.rows.length);
+}

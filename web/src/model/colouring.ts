@@ -1,0 +1,88 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+import { compare, groupBy } from "./collections";
+import { term } from "./filter";
+import { AGE_LABELS, ageClass } from "./freshness";
+import type { Row } from "./row";
+import { PHASE_LABELS, type Status, STATUS_LABELS, STATUSES } from "./status";
+
+/** What the map can be coloured by. */
+export const COLOUR_MODES = ["power", "provision", "freshness", "conductor", "owner"];
+
+/** One entry of the legend. */
+export interface Category {
+  label: string;
+  /** The name of a colour in tokens.css. */
+  token: string;
+  shape: Status;
+  /** The filter term that selects the category, if there is one. */
+  term?: string;
+}
+
+/** The categories, the size of each, and the category of each row by its index. */
+export interface Colouring {
+  categories: Category[];
+  counts: number[];
+  codes: Uint8Array;
+}
+
+type Scheme = [categories: Category[], classify: (row: Row) => number];
+
+const SERIES_COLOURS = 5;
+
+/** Returns the colour token for the nth value of a field without an order. */
+export const seriesToken = (n: number) => `--c-${n % SERIES_COLOURS}`;
+
+const statusCategories = (key: string, labels: Record<Status, string>) =>
+  STATUSES.map((shape) => ({ label: labels[shape], token: `--s-${shape}`, shape, term: term(key, labels[shape]) }));
+
+/** Gives the most frequent values a colour each. */
+function byValue(rows: Row[], key: "conductor" | "owner"): Scheme {
+  const groups = groupBy(rows, (row) => row[key]);
+  groups.delete("");
+  const largest = [...groups].sort((a, b) => b[1].length - a[1].length).slice(0, SERIES_COLOURS);
+  const values = [...largest.map(([value]) => value).sort(compare), ""];
+  const categories = values.map((value, n): Category => ({
+    label: value || "none",
+    token: value ? seriesToken(n) : "--s-off",
+    shape: value ? "on" : "off",
+    term: term(key, value),
+  }));
+  if (groups.size > SERIES_COLOURS) categories.push({ label: "others", token: "--s-unknown", shape: "on" });
+  const codes = new Map(values.map((value, n) => [value, n]));
+  return [categories, (row) => codes.get(row[key]) ?? values.length];
+}
+
+function scheme(rows: Row[], mode: string): Scheme {
+  switch (mode) {
+    case "provision":
+      return [statusCategories("phase", PHASE_LABELS), (row) => STATUSES.indexOf(row.phase)];
+    case "freshness":
+      return [
+        AGE_LABELS.map((label, n) => ({
+          label,
+          term: term("age", label),
+          ...(n === ageClass(null) ? { token: "--s-off", shape: "off" } : { token: `--q-${n}`, shape: "on" }),
+        })),
+        (row) => ageClass(row.age),
+      ];
+    case "conductor":
+    case "owner":
+      return byValue(rows, mode);
+    default:
+      return [statusCategories("state", STATUS_LABELS), (row) => STATUSES.indexOf(row.status)];
+  }
+}
+
+/** Puts each row into exactly one category. */
+export function colour(rows: Row[], mode: string): Colouring {
+  const [categories, classify] = scheme(rows, mode);
+  const counts = categories.map(() => 0);
+  const codes = new Uint8Array(rows.length);
+  for (let i = 0; i < rows.length; i++) {
+    codes[i] = classify(rows[i]);
+    counts[codes[i]]++;
+  }
+  return { categories, counts, codes };
+}

@@ -1,0 +1,75 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+import type { Row } from "./row";
+
+/** The six states that the dashboard draws. Each has a colour token (--s-NAME) and a shape. */
+export const STATUSES = ["on", "off", "moving", "held", "fault", "unknown"] as const;
+export type Status = (typeof STATUSES)[number];
+
+/** What the states mean for a node as a whole. */
+export const STATUS_LABELS: Record<Status, string> = {
+  on: "on",
+  off: "off",
+  moving: "changing",
+  held: "maintenance",
+  fault: "failed",
+  unknown: "unconfirmed",
+};
+
+/** What the states mean for provision states. */
+export const PHASE_LABELS: Record<Status, string> = {
+  on: "active",
+  off: "available",
+  moving: "changing",
+  held: "held",
+  fault: "failed",
+  unknown: "not provided",
+};
+
+/** The shapes as SVG paths in a box of 10 by 10, filled by the even-odd rule. */
+export const SHAPES: Record<Status, string> = {
+  on: "M1 1h8v8H1z",
+  off: "M1 1h8v8H1zM2 2v6h6V2z",
+  moving: "M5 .5a4.5 4.5 0 1 0 .01 0zM5 2a3 3 0 0 0 0 6z",
+  held: "M5 0l5 5-5 5-5-5z",
+  fault: "M5 .5l5 9H0z",
+  unknown: "M5 .5a4.5 4.5 0 1 0 .01 0zM5 3a2 2 0 1 0 .01 0z",
+};
+
+/** Classifies a provision state. */
+export function phaseOf(state: string): Status {
+  if (state === "active") return "on";
+  if (state === "available") return "off";
+  if (state === "enroll" || state === "manageable") return "unknown";
+  if (state === "error" || state.endsWith(" failed")) return "fault";
+  if (state === "rescue" || state.endsWith(" hold")) return "held";
+  return "moving";
+}
+
+/** Classifies a power state. */
+export function powerStatus(state: string): Status {
+  if (state === "power on") return "on";
+  if (state === "power off") return "off";
+  return state === "error" ? "fault" : "unknown";
+}
+
+/** Gives a node exactly one state. Maintenance set by an operator hides a failure, because somebody has seen it. */
+export function statusOf(row: Row): Status {
+  if (row.fault) return "fault";
+  if (row.maintenance) return "held";
+  if (row.phase === "fault") return "fault";
+  if (row.targetPower || row.phase === "moving") return "moving";
+  return row.overdue ? "unknown" : powerStatus(row.power);
+}
+
+/** Shortens "power on" to "on". */
+export const powerLabel = (state: string) => state.replace("power ", "") || "unknown";
+
+/** Describes a change of a node for the list of recent changes. Other fields than its states give "". */
+export function describeChange(before: Pick<Row, "provision" | "maintenance" | "power">, after: Row): string {
+  if (!before.provision) return "enrolled";
+  if (before.provision !== after.provision) return `${before.provision} → ${after.provision}`;
+  if (before.maintenance !== after.maintenance) return after.maintenance ? "maintenance set" : "maintenance cleared";
+  return before.power !== after.power ? `power ${powerLabel(after.power)}` : "";
+}

@@ -1,0 +1,58 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+import { compare, sortedGroups } from "./collections";
+import { rackName } from "./place";
+import type { Row } from "./row";
+import { STATUS_LABELS } from "./status";
+
+/** The heading of a group of rows. */
+export interface Group {
+  name: string;
+  rows: Row[];
+}
+
+/** A line of the node table. */
+export type Line = Row | Group;
+
+/** The table's columns, with the value that each sorts by. */
+export const COLUMNS: { key: string; title: string; value: (row: Row) => string | number }[] = [
+  { key: "name", title: "Name", value: (row) => row.index },
+  { key: "power", title: "Power", value: (row) => row.power },
+  { key: "provision", title: "Provision", value: (row) => row.provision },
+  { key: "class", title: "Class", value: (row) => row.resourceClass },
+  { key: "owner", title: "Owner", value: (row) => row.owner },
+  { key: "conductor", title: "Conductor", value: (row) => row.conductor },
+  { key: "age", title: "Confirmed", value: (row) => row.age ?? Infinity },
+  { key: "note", title: "Maintenance, last error", value: noteOf },
+];
+
+/** What the table can be grouped by. */
+export const GROUPINGS = new Map<string, (row: Row) => string>([
+  ["rack", rackName],
+  ["site", (row) => row.site],
+  ["state", (row) => STATUS_LABELS[row.status]],
+  ["provision", (row) => row.provision],
+  ["owner", (row) => row.owner],
+  ["class", (row) => row.resourceClass],
+  ["conductor", (row) => row.conductor],
+]);
+
+/** Joins a node's maintenance reason and last error. */
+export function noteOf(row: Row): string {
+  if (!row.maintenance) return row.error;
+  return [...new Set([row.fault || "maintenance", row.maintenanceReason, row.error])].filter(Boolean).join(" · ");
+}
+
+/** Returns the rows that a line stands for. */
+export const rowsOf = (line: Line) => ("rows" in line ? line.rows : [line]);
+
+/** Sorts by a column's key ("-KEY" descends), then groups. Folded groups show only their heading. */
+export function tableLines(rows: Row[], sort: string, grouping: string, folded: ReadonlySet<string>): Line[] {
+  const sign = sort.startsWith("-") ? -1 : 1;
+  const column = COLUMNS.find(({ key }) => key === sort.replace("-", ""));
+  const sorted = column ? [...rows].sort((a, b) => sign * compare(column.value(a), column.value(b))) : rows;
+  const keyOf = GROUPINGS.get(grouping);
+  if (!keyOf) return sorted;
+  return sortedGroups(sorted, keyOf).flatMap(([name, rows]) => [{ name, rows }, ...(folded.has(name) ? [] : rows)]);
+}

@@ -1,0 +1,65 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+/** An entry of GET /v1/x/nodes/NODE/timeline. */
+export interface TimelineEvent {
+  time: string;
+  kind: string;
+  failed: boolean;
+  from?: string;
+  to?: string;
+  text?: string;
+  user?: string;
+  request_id?: string;
+  job?: string;
+}
+
+/** A span of time in milliseconds since the epoch. */
+export interface Span {
+  start: number;
+  end: number;
+}
+
+/** A span in which a field had one value, with the event that set it. */
+export interface Segment extends Span {
+  value: string;
+  event?: TimelineEvent;
+}
+
+/** Turns the transitions of one kind into segments. The time before the oldest event is unknown and stays empty. */
+export function segments(events: TimelineEvent[], kind: string, current: string, span: Span): Segment[] {
+  const changes = events.filter((event) => event.kind === kind);
+  const all: Segment[] = [
+    {
+      value: changes.length ? (changes[0].from ?? "") : current,
+      start: events.length ? Date.parse(events[0].time) : span.end,
+      end: span.end,
+    },
+  ];
+  for (const event of changes) {
+    const previous = all.at(-1)!;
+    // Events are ordered by revision, and the clocks of two conductors may disagree.
+    previous.end = Math.max(previous.start, Date.parse(event.time));
+    all.push({ value: event.to ?? "", start: previous.end, end: span.end, event });
+  }
+  return all
+    .map((segment) => ({ ...segment, start: Math.max(segment.start, span.start), end: Math.min(segment.end, span.end) }))
+    .filter((segment) => segment.value && segment.start < segment.end);
+}
+
+/** Describes an event in one line. */
+export function describeEvent(event: TimelineEvent): string {
+  const transition = [event.from, event.to].filter(Boolean).join(" → ");
+  return [transition, event.text].filter(Boolean).join(": ");
+}
+
+/** Lists the steps that the latest provisioning operation has reached, in order. */
+export function stepsReached(events: TimelineEvent[]): string[] {
+  let steps: string[] = [];
+  for (const { kind, text = "" } of events) {
+    if (kind === "request" && /^provision target=(?!abort|unhold)/.test(text)) steps = [];
+    const step = kind === "operation" && /^[\w ]+, step (.+)/.exec(text)?.[1];
+    if (step && step !== steps.at(-1)) steps.push(step);
+  }
+  return steps;
+}
