@@ -2,5 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { render } from "preact";
+import { App } from "./shell/App";
+import { startPolling } from "./state/polled";
+import { watchFleet } from "./state/watch";
+import "./styles/index.css";
 
-render(<h1>Ferrite</h1>, document.body);
+watchFleet();
+startPolling();
+render(<App />, document.getElementById("app")!);

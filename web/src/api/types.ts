@@ -1,0 +1,115 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// The parts of the API's answers that the dashboard reads.
+
+import type { PlaceFields } from "../model/row";
+
+export interface Me {
+  user: string;
+  role: string;
+  auth: string;
+  rules: string[];
+  sync_power_state_interval?: number;
+  place?: PlaceFields;
+}
+
+export interface NodeChange {
+  uuid: string;
+  fields?: Record<string, unknown>;
+  removed?: boolean;
+}
+
+export interface WatchMessage {
+  revision: number;
+  placement: string;
+  changes: NodeChange[];
+  error?: { code: number; message: string };
+}
+
+export interface NodeDetail {
+  description: string | null;
+  lessee: string | null;
+  instance_uuid: string | null;
+  conductor_group: string;
+  boot_mode: string | null;
+  console_interface: string;
+  protected: boolean;
+  retired: boolean;
+  traits: string[];
+  power_confirmed_at: string | null;
+  properties: Record<string, unknown>;
+  extra: Record<string, unknown>;
+  driver_info: Record<string, unknown>;
+  instance_info: Record<string, unknown>;
+}
+
+export interface Sensor {
+  sensor_id: string;
+  name: string;
+  type: string;
+  value: number | null;
+  unit: string | null;
+  status: string;
+  states: string[];
+  reason: string | null;
+}
+
+export interface Job {
+  uuid: string;
+  verb: string;
+  target?: string;
+  state: string;
+  reason?: string;
+  user?: string;
+  wave: number;
+  waves: number;
+  dry_run: boolean;
+  created_at: string;
+  retried_by?: string;
+  counts: Record<"total" | "pending" | "running" | "succeeded" | "failed" | "unconfirmed" | "skipped", number>;
+}
+
+export interface JobNode {
+  uuid?: string;
+  name?: string;
+  state: string;
+  error?: string;
+}
+
+export interface Member {
+  name: string;
+  state: string;
+  role: string;
+  api: string;
+  version: string;
+  conductor_group: string;
+  lag: number;
+  nodes: number;
+  problem?: string;
+}
+
+export interface Cluster {
+  conductor: string;
+  quorum: boolean;
+  survives: number;
+  advice: string;
+  warnings: string[] | null;
+  nodes: number;
+  members: Member[];
+}
+
+export interface ConsoleSummary {
+  uuid: string;
+  name: string;
+  state: string;
+  lines: string[] | null;
+  matches?: { text: string }[] | null;
+}
+
+export interface ConsoleList {
+  total: number;
+  matched: number;
+  consoles: ConsoleSummary[];
+  missing?: string[];
+}

@@ -1,0 +1,103 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+import { useState } from "preact/hooks";
+import { type Machine, planEnrollment } from "../api/enroll";
+import { may } from "../state/session";
+import { Choice, chosen } from "../ui/Choice";
+import { Form } from "../ui/Form";
+import { useAPI } from "../ui/hooks";
+import { Plan } from "./Plan";
+
+const SOURCES = ["form", "file"];
+
+/** Enrolls machines from ranges or a file, after a check of the whole input. */
+export function EnrollPage() {
+  const [plan, setPlan] = useState<Machine[]>();
+  const drivers = useAPI<{ drivers: { name: string }[] }>("drivers").data?.drivers ?? [];
+  const fromFile = chosen("from", SOURCES) === "file";
+  if (!may("node:create"))
+    return (
+      <div class="sheet">
+        <h1>Enroll machines</h1>
+        <p class="muted">Only an admin may enroll machines.</p>
+      </div>
+    );
+
+  async function check({ names, bmcs, ...defaults }: Record<string, string>, data: FormData) {
+    setPlan(await planEnrollment(fromFile ? (data.get("file") as File) : { names, bmcs }, defaults));
+  }
+
+  return (
+    <div class="sheet">
+      <h1>Enroll machines</h1>
+      <div class="card" hidden={!!plan}>
+        <Form submit="Check" onSubmit={check}>
+          <div class="buttons">
+            <Choice label="Source" param="from" options={SOURCES} />
+          </div>
+          {fromFile ? (
+            <>
+              <label>
+                CSV, YAML or JSON file
+                <input type="file" name="file" required />
+              </label>
+              <p class="muted">
+                Columns: <code>name, bmc, mac, extra.rack</code> or any field of a node. The values below fill in what a row leaves out.
+              </p>
+            </>
+          ) : (
+            <div class="fields">
+              <label>
+                Names
+                <input name="names" required placeholder="r07n[01-40]" />
+              </label>
+              <label>
+                BMC addresses
+                <input name="bmcs" placeholder="10.1.7.[1-40]" />
+              </label>
+              <label>
+                MAC addresses, for a single machine
+                <input name="mac" placeholder="optional" />
+              </label>
+            </div>
+          )}
+          <div class="fields">
+            <label>
+              BMC user
+              <input name="bmc_user" autocomplete="off" />
+            </label>
+            <label>
+              BMC password
+              <input name="bmc_password" type="password" autocomplete="new-password" />
+            </label>
+            <label>
+              BMC port
+              <input name="bmc_port" type="number" min={1} max={65535} placeholder="default" />
+            </label>
+          </div>
+          <div class="fields">
+            <label>
+              Driver
+              <select name="driver">
+                <option value="">default (ipmi)</option>
+                {drivers.map(({ name }) => (
+                  <option key={name}>{name}</option>
+                ))}
+              </select>
+            </label>
+            <label>
+              Resource class
+              <input name="resource_class" placeholder="optional" />
+            </label>
+            <label>
+              Owner
+              <input name="owner" placeholder="optional" />
+            </label>
+          </div>
+        </Form>
+      </div>
+      {plan && <Plan machines={plan} onBack={() => setPlan(undefined)} />}
+    </div>
+  );
+}

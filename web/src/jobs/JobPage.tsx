@@ -1,0 +1,104 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+import { request } from "../api/http";
+import type { Job, JobNode } from "../api/types";
+import { requestLabel } from "../model/actions";
+import { count, number } from "../model/format";
+import { href, nodeHref } from "../model/route";
+import { isRunning } from "../state/polled";
+import { go } from "../state/route";
+import { may } from "../state/session";
+import { Choice, chosen } from "../ui/Choice";
+import { closeDialog, openDialog } from "../ui/Dialog";
+import { CountCheck, Form } from "../ui/Form";
+import { useAPI } from "../ui/hooks";
+import { Mark } from "../ui/Mark";
+import { JobProgress, jobStatus } from "./JobProgress";
+
+const STATES = ["all", "failed", "unconfirmed", "skipped", "running", "pending", "succeeded"];
+const LIMIT = 500;
+
+function retry(job: Job, nodes: number) {
+  const send = async () => go(href("job", {}, (await request<Job>("POST", `x/bulk/${job.uuid}/retry`, {})).uuid));
+  openDialog(
+    `${requestLabel(job.verb, job.target)}: ${count(nodes, "node")}`,
+    <Form submit="Retry" onCancel={closeDialog} onSubmit={send}>
+      <p>A new job repeats the request for the failed and skipped nodes.</p>
+      <CountCheck count={nodes} />
+    </Form>,
+  );
+}
+
+/** One bulk job with its results by node. */
+export function JobPage({ id }: { id: string }) {
+  const path = `x/bulk/${encodeURIComponent(id)}`;
+  const state = chosen("state", STATES);
+  const { data: job, error } = useAPI<Job>(path, 1000);
+  const results = useAPI<{ nodes: JobNode[]; next?: string }>(
+    !!job && `${path}/nodes?limit=${LIMIT}${state === "all" ? "" : `&state=${state}`}`,
+    0,
+    JSON.stringify(job?.counts),
+  ).data;
+  const retriable = job && !isRunning(job) && !job.retried_by && may("bulk:create") ? job.counts.failed + job.counts.skipped : 0;
+  return (
+    <div class="sheet">
+      <h1>Job</h1>
+      {error && (
+        <p class="error" role="alert">
+          {error}
+        </p>
+      )}
+      {job && (
+        <>
+          <div class="card flush">
+            <JobProgress job={job} />
+          </div>
+          <div class="buttons">
+            <Choice label="Results" param="state" options={STATES} />
+            {retriable > 0 && (
+              <button class="push" onClick={() => retry(job, retriable)}>
+                Retry {count(retriable, "node")}
+              </button>
+            )}
+            {job.retried_by && (
+              <a class="push link" href={href("job", {}, job.retried_by)}>
+                Show the retry
+              </a>
+            )}
+          </div>
+          <table>
+            <thead>
+              <tr>
+                <th>Node</th>
+                <th>Result</th>
+                <th>Error</th>
+              </tr>
+            </thead>
+            <tbody>
+              {results?.nodes.map((node) => (
+                <tr>
+                  <td>
+                    <a class="mono" href={node.uuid && nodeHref(node.uuid)}>
+                      {node.name || node.uuid}
+                    </a>
+                  </td>
+                  <td>
+                    <Mark status={jobStatus(node.state)} />
+                    {node.state}
+                  </td>
+                  <td class="wide">{node.error}</td>
+                </tr>
+              ))}
+            </tbody>
+          </table>
+          {results?.next && (
+            <p class="muted">
+              These are the first {number(LIMIT)}. For all, run <code>ferrite job show {job.uuid}</code>.
+            </p>
+          )}
+        </>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,97 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+import { JobProgress } from "../jobs/JobProgress";
+import { troubles } from "../model/attention";
+import { sortedGroups } from "../model/collections";
+import { term } from "../model/filter";
+import { clock, count, number } from "../model/format";
+import { href, nodeHref } from "../model/route";
+import { recent, rows } from "../state/fleet";
+import { isRunning, jobs } from "../state/polled";
+import { Mark } from "../ui/Mark";
+
+const MAX_TROUBLES = 6;
+
+function Attention() {
+  const all = troubles(rows.value);
+  return (
+    <section aria-label="Needs attention">
+      <h2>
+        Needs attention <span>{number(all.length)}</span>
+      </h2>
+      {all.length === 0 && <p class="note">Nothing.</p>}
+      {all.slice(0, MAX_TROUBLES).map(({ cause, title, message, status, rows }) => (
+        <a key={rows[0].uuid} class="entry" href={rows.length === 1 ? nodeHref(rows[0].uuid) : href("nodes", { q: term("cause", cause) })}>
+          <Mark status={status} />
+          <strong class="clip">{title}</strong>
+          <span class="muted">{rows.length === 1 ? rows[0].fault || rows[0].provision : count(rows.length, "node")}</span>
+          <p class="brief">{message}</p>
+        </a>
+      ))}
+      {all.length > MAX_TROUBLES && (
+        <p class="note">
+          <a class="link" href={href("nodes", { q: `!${term("cause", "")}` })}>
+            Show all
+          </a>
+        </p>
+      )}
+    </section>
+  );
+}
+
+function UnderWay() {
+  const running = jobs.value.filter(isRunning);
+  const states = sortedGroups(
+    rows.value.filter((row) => row.phase === "moving"),
+    (row) => row.provision,
+  );
+  return (
+    <section aria-label="Under way">
+      <h2>
+        Under way <span>{running.length + states.length}</span>
+      </h2>
+      {running.length + states.length === 0 && <p class="note">Nothing.</p>}
+      {running.map((job) => (
+        <JobProgress key={job.uuid} job={job} />
+      ))}
+      {states.map(([state, members]) => (
+        <a key={state} class="entry" href={href("nodes", { q: term("provision", state) })}>
+          <Mark status="moving" />
+          <strong>{state}</strong>
+          <span class="muted">{count(members.length, "node")}</span>
+        </a>
+      ))}
+    </section>
+  );
+}
+
+function Recent() {
+  return (
+    <section aria-label="Recent changes">
+      <h2>Now</h2>
+      {recent.value.length === 0 && <p class="note">Changes appear here as they happen.</p>}
+      <ol class="recent">
+        {recent.value.map(({ time, row, text }) => (
+          <li>
+            <time class="mono muted">{clock(time)}</time>
+            <a href={nodeHref(row.uuid)}>
+              <span class="mono">{row.name}</span> {text}
+            </a>
+          </li>
+        ))}
+      </ol>
+    </section>
+  );
+}
+
+/** What needs attention, what is under way and what has just changed. */
+export function Sidebar() {
+  return (
+    <div class="sidebar">
+      <Attention />
+      <UnderWay />
+      <Recent />
+    </div>
+  );
+}

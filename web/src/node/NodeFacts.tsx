@@ -1,0 +1,63 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+import type { NodeDetail } from "../api/types";
+import { number } from "../model/format";
+import { rackName } from "../model/place";
+import type { Row } from "../model/row";
+import { Facts } from "../ui/Facts";
+import { useAPI } from "../ui/hooks";
+
+/** What the record says about the machine, its BMC and its instance. */
+export function NodeFacts({ row, version, node }: { row: Row; version: number; node: NodeDetail }) {
+  const ports = useAPI<{ ports: { address: string }[] }>(`nodes/${row.uuid}/ports`, 10_000, version).data?.ports ?? [];
+  const { vendor, cpus, cpu_arch, memory_mb, local_gb } = node.properties;
+  // Each driver has its own prefix for the same keys.
+  const bmc = (key: string) => Object.entries(node.driver_info).find(([name]) => name.slice(name.indexOf("_") + 1) === key)?.[1];
+  const gib = (size: number) => (size ? `${number(size)} GiB` : "");
+  return (
+    <>
+      <Facts
+        title="Machine"
+        facts={[
+          ["UUID", row.uuid],
+          ["Description", node.description],
+          ["Vendor", vendor],
+          ["CPUs", cpus],
+          ["Architecture", cpu_arch],
+          ["Memory", gib(Number(memory_mb) / 1024)],
+          ["Disk", gib(Number(local_gb))],
+          ["Place", [rackName(row), row.unit && `unit ${row.unit}`].filter(Boolean).join(", ")],
+          ["Class", row.resourceClass],
+          ["Traits", node.traits.join("\n")],
+          ["Boot mode", node.boot_mode],
+          ["Ports", ports.map((port) => port.address).join("\n")],
+          ["Retired", node.retired ? "yes" : ""],
+        ]}
+      />
+      <Facts
+        title="BMC"
+        facts={[
+          ["Address", bmc("address")],
+          ["Port", bmc("port")],
+          ["User", bmc("username")],
+          ["Driver", row.driver],
+          ["Conductor", row.conductor],
+          ["Group", node.conductor_group],
+        ]}
+      />
+      <Facts
+        title="Instance"
+        facts={[
+          ["Name", row.instance],
+          ["UUID", node.instance_uuid],
+          ["Owner", row.owner],
+          ["Lessee", node.lessee],
+          ["Image", node.instance_info.image_source],
+          ["Protected", node.protected ? "yes" : ""],
+        ]}
+      />
+      <Facts title="Extra" facts={Object.entries(node.extra)} />
+    </>
+  );
+}

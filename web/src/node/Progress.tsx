@@ -1,0 +1,41 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+import { adviceFor } from "../model/advice";
+import { problemOf } from "../model/attention";
+import type { Row } from "../model/row";
+import { stepsReached, type TimelineEvent } from "../model/timeline";
+import { Mark } from "../ui/Mark";
+
+/** The steps of a running or failed operation, the node's problem and what to do about it. */
+export function Progress({ row, events }: { row: Row; events: TimelineEvent[] }) {
+  const steps = row.phase === "moving" || row.phase === "fault" || row.provision.endsWith(" hold") ? stepsReached(events) : [];
+  const problem = problemOf(row) || row.error;
+  const reason = row.maintenanceReason !== problem && row.maintenanceReason;
+  if (!steps.length && !problem && !reason) return null;
+  return (
+    <section class="progress" aria-label="Steps and problems" tabIndex={0}>
+      {steps.length > 0 && (
+        <ol class="buttons">
+          {steps.map((step, n) => {
+            const last = n === steps.length - 1;
+            return (
+              <li class="chip" aria-current={last && "step"}>
+                <Mark status={last ? row.phase : "on"} />
+                {step}
+              </li>
+            );
+          })}
+        </ol>
+      )}
+      {problem && <p class="error">{problem}</p>}
+      {problem && adviceFor(row) && <p>{adviceFor(row)}</p>}
+      {reason && (
+        <p>
+          <Mark status="held" />
+          Maintenance: {reason}
+        </p>
+      )}
+    </section>
+  );
+}

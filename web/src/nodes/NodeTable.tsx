@@ -1,0 +1,152 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+import { useMemo, useRef, useState } from "preact/hooks";
+import { clamp } from "../model/collections";
+import { number } from "../model/format";
+import { nodeHref } from "../model/route";
+import type { Row } from "../model/row";
+import { COLUMNS, rowsOf, tableLines } from "../model/table";
+import { matching } from "../state/fleet";
+import { go } from "../state/route";
+import { allSelected, select, toggle } from "../state/selection";
+import { useSize } from "../ui/hooks";
+import { useKeys } from "../ui/keys";
+import { GroupCells, Heading, NodeCells } from "./cells";
+
+/** A table this short is rendered whole, so that the browser's own search finds every line. */
+const SHORT = 250;
+const OVERSCAN = 8;
+
+/** Returns the lines to show. While hold is set they keep their order, and the nodes that have begun or ceased to match are counted. */
+function useLines(sort: string, grouping: string, folded: ReadonlySet<string>, hold: boolean) {
+  const current = matching.value;
+  const basis = useRef<Row[]>(current);
+  const [, render] = useState({});
+  if (!hold) basis.current = current;
+  const shown = basis.current;
+  const lines = useMemo(() => tableLines(shown, sort, grouping, folded), [shown, sort, grouping, folded]);
+  const waiting = useMemo(() => {
+    if (shown.length === current.length && shown.every((row, n) => row === current[n])) return 0;
+    return 2 * new Set([...shown, ...current]).size - shown.length - current.length;
+  }, [shown, current]);
+  const update = () => {
+    basis.current = current;
+    render({});
+  };
+  return { lines, waiting, update };
+}
+
+/** A table of any length, of which only the visible lines are in the document. */
+export function NodeTable({ sort, grouping }: { sort: string; grouping: string }) {
+  const scroller = useRef<HTMLDivElement>(null);
+  const { height } = useSize(scroller);
+  const lineHeight = useMemo(() => parseFloat(getComputedStyle(document.body).getPropertyValue("--row")), []);
+  const [top, setTop] = useState(0);
+  const [cursor, setCursor] = useState(-1);
+  const [folded, setFolded] = useState<ReadonlySet<string>>(new Set());
+  const { lines, waiting, update } = useLines(sort, grouping, folded, top > 0);
+  const whole = lines.length <= SHORT;
+  const first = whole ? 0 : clamp(top - OVERSCAN, 0, lines.length);
+  const end = whole ? lines.length : Math.min(lines.length, top + Math.ceil(height / lineHeight) + OVERSCAN);
+
+  const fold = (name: string) => setFolded(new Set(folded.has(name) ? [...folded].filter((other) => other !== name) : [...folded, name]));
+
+  function pick(at: number, range: boolean) {
+    if (range && cursor >= 0) {
+      const between = lines.slice(Math.min(at, cursor), Math.max(at, cursor) + 1);
+      select(
+        between.filter((line) => "uuid" in line),
+        true,
+      );
+    } else if (lines[at]) toggle(rowsOf(lines[at]));
+    setCursor(at);
+  }
+
+  const move = (step: number) => (event: KeyboardEvent) => {
+    const at = clamp(cursor < 0 ? top : cursor + step, 0, lines.length - 1);
+    const element = scroller.current!;
+    if (event.shiftKey) pick(at, true);
+    setCursor(at);
+    element.focus();
+    // The heading and the selection bar cover some lines.
+    element.scrollTop = clamp(element.scrollTop, (at + 5) * lineHeight - height, at * lineHeight);
+  };
+
+  function open(tab: string) {
+    const line = lines[cursor];
+    if (line && "uuid" in line) go(nodeHref(line.uuid, tab));
+    else if (line) fold(line.name);
+  }
+
+  useKeys({
+    j: move(1),
+    k: move(-1),
+    J: move(1),
+    K: move(-1),
+    ArrowDown: move(1),
+    ArrowUp: move(-1),
+    x: () => pick(cursor, false),
+    Enter: () => open(""),
+    c: () => open("console"),
+  });
+
+  const spacer = (count: number) =>
+    count > 0 && (
+      <tr aria-hidden="true">
+        <td colSpan={COLUMNS.length + 1} style={{ height: `${count * lineHeight}px` }} />
+      </tr>
+    );
+  return (
+    <>
+      <div
+        class="node-table"
+        ref={scroller}
+        tabIndex={-1}
+        onScroll={(event) => setTop(Math.floor(event.currentTarget.scrollTop / lineHeight))}
+      >
+        <table aria-label="Nodes" aria-rowcount={lines.length + 1}>
+          <Heading sort={sort} />
+          <tbody>
+            {spacer(first)}
+            {lines.slice(first, end).map((line, n) => {
+              const at = first + n;
+              const checked = allSelected(rowsOf(line));
+              return (
+                <tr
+                  key={"uuid" in line ? line.uuid : line.name}
+                  aria-rowindex={at + 2}
+                  aria-current={at === cursor}
+                  class={checked ? "selected" : undefined}
+                >
+                  <td>
+                    <input
+                      type="checkbox"
+                      aria-label={`Select ${line.name}`}
+                      checked={checked}
+                      onClick={(event) => pick(at, event.shiftKey)}
+                    />
+                  </td>
+                  {"uuid" in line ? (
+                    <NodeCells row={line} />
+                  ) : (
+                    <GroupCells group={line} folded={folded.has(line.name)} onFold={() => fold(line.name)} />
+                  )}
+                </tr>
+              );
+            })}
+            {spacer(lines.length - end)}
+          </tbody>
+        </table>
+      </div>
+      {waiting > 0 && (
+        <button class="primary waiting" onClick={update}>
+          {number(waiting)} new or gone: update
+        </button>
+      )}
+      <p class="unseen" aria-live="polite">
+        {lines[cursor]?.name}
+      </p>
+    </>
+  );
+}

@@ -1,0 +1,51 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+import { Legend } from "../fleet/Legend";
+import { NoNodes } from "../fleet/NoNodes";
+import { SelectionBar } from "../fleet/SelectionBar";
+import { JobProgress } from "../jobs/JobProgress";
+import { colour } from "../model/colouring";
+import { GROUPINGS } from "../model/table";
+import { rows } from "../state/fleet";
+import { isRunning, jobs } from "../state/polled";
+import { route, setParams } from "../state/route";
+import { may } from "../state/session";
+import { NodeTable } from "./NodeTable";
+
+/** Every node as a line of one table. */
+export function NodesPage() {
+  const { q = "", sort = "", group = "" } = route.value.params;
+  return (
+    <>
+      <h1 class="unseen">Nodes</h1>
+      <div class="toolbar">
+        <Legend colouring={colour(rows.value, "power")} />
+        <label class="push inline">
+          Group by
+          <select value={group} onChange={(event) => setParams({ group: event.currentTarget.value })}>
+            <option value="">nothing</option>
+            {[...GROUPINGS.keys()].map((name) => (
+              <option key={name}>{name}</option>
+            ))}
+          </select>
+        </label>
+        {may("node:create") && (
+          <a class="button" href="#enroll">
+            Enroll
+          </a>
+        )}
+      </div>
+      <div class="stage">
+        <NodeTable key={`${q}/${group}`} sort={sort} grouping={group} />
+        <NoNodes />
+        <SelectionBar />
+      </div>
+      <div class="running-jobs">
+        {jobs.value.filter(isRunning).map((job) => (
+          <JobProgress key={job.uuid} job={job} />
+        ))}
+      </div>
+    </>
+  );
+}

@@ -1,0 +1,104 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+import type { FunctionComponent } from "preact";
+import { useEffect, useErrorBoundary } from "preact/hooks";
+import { challenge, messageOf } from "../api/http";
+import { ClusterPage } from "../cluster/ClusterPage";
+import { ConsolesPage } from "../console/ConsolesPage";
+import { EnrollPage } from "../enroll/EnrollPage";
+import { JobPage } from "../jobs/JobPage";
+import { JobsPage } from "../jobs/JobsPage";
+import { MapPage } from "../map/MapPage";
+import { NodePage } from "../node/NodePage";
+import { NodesPage } from "../nodes/NodesPage";
+import { loaded } from "../state/fleet";
+import { notice } from "../state/notice";
+import { route } from "../state/route";
+import { connection, connectionError } from "../state/watch";
+import { Dialog } from "../ui/Dialog";
+import { Header } from "./Header";
+import { SignIn } from "./SignIn";
+
+const PAGES = new Map<string, FunctionComponent<{ id: string }>>(
+  Object.entries({
+    map: MapPage,
+    nodes: NodesPage,
+    node: NodePage,
+    cluster: ClusterPage,
+    consoles: ConsolesPage,
+    jobs: JobsPage,
+    job: JobPage,
+    enroll: EnrollPage,
+  }),
+);
+
+function Page({ page, id }: { page: string; id: string }) {
+  const [error] = useErrorBoundary((error) => console.error(error));
+  useEffect(() => {
+    document.title = `${document.querySelector("h1")?.textContent} · Ferrite`;
+  });
+  const Content = PAGES.get(page);
+  if (error)
+    return (
+      <div class="sheet">
+        <h1>This page failed</h1>
+        <p class="error">{messageOf(error)}</p>
+      </div>
+    );
+  if (!Content)
+    return (
+      <div class="sheet">
+        <h1>No such page</h1>
+        <a class="link" href="#map">
+          Show the map
+        </a>
+      </div>
+    );
+  return loaded.value ? <Content id={id} /> : <h1 class="note">Loading the fleet…</h1>;
+}
+
+function Notice() {
+  const shown = notice.value;
+  return (
+    <div role="status">
+      {shown && (
+        <div class="notice">
+          <span class={shown.failed ? "bad" : ""}>
+            {shown.text}{" "}
+            {shown.link && (
+              <a class="link" href={shown.link}>
+                Show
+              </a>
+            )}
+          </span>
+          <button class="quiet" aria-label="Dismiss" onClick={() => (notice.value = undefined)}>
+            ×
+          </button>
+        </div>
+      )}
+    </div>
+  );
+}
+
+/** The whole dashboard. */
+export function App() {
+  if (challenge.value) return <SignIn strategy={challenge.value} />;
+  const { page, id } = route.value;
+  const offline = connection.value === "offline";
+  return (
+    <>
+      <Header />
+      <main class={offline ? "column offline" : "column"}>
+        {offline && (
+          <p class="error" role="alert">
+            {connectionError.value} {loaded.value && "This is the last known state."} Trying again.
+          </p>
+        )}
+        <Page key={`${page}=${id}`} page={page} id={id} />
+        <Notice />
+      </main>
+      <Dialog />
+    </>
+  );
+}

@@ -1,0 +1,80 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+import { count } from "../model/format";
+import { href } from "../model/route";
+import { report } from "../state/notice";
+import { cluster } from "../state/polled";
+import { theme } from "../state/preferences";
+import { go, query, route } from "../state/route";
+import { me, signOut } from "../state/session";
+import { connection } from "../state/watch";
+import { useKeys } from "../ui/keys";
+import { Mark } from "../ui/Mark";
+import { Menu } from "../ui/Menu";
+import { Find } from "./Find";
+import { showHelp } from "./help";
+import { Logo } from "./Logo";
+
+/** The main navigation. A section links to its first page, and the map and the table pass their filter on. */
+const SECTIONS = [
+  { label: "Map", keys: "g m", pages: ["map"], filtered: true },
+  { label: "Nodes", keys: "g n", pages: ["nodes", "node", "enroll"], filtered: true },
+  { label: "Cluster", keys: "g c", pages: ["cluster"] },
+  { label: "Consoles", keys: "g t", pages: ["consoles"] },
+  { label: "Jobs", keys: "g j", pages: ["jobs", "job"] },
+];
+
+const CONNECTION_MARKS = { live: "on", connecting: "moving", offline: "fault" } as const;
+
+function Conductors() {
+  const members = cluster.value?.members;
+  if (!members) return null;
+  const up = members.filter(({ state }) => state !== "gone" && state !== "cut").length;
+  return (
+    <a href="#cluster" class={up < members.length ? "bad" : ""}>
+      {up < members.length && `${up} of `}
+      {count(members.length, "conductor")}
+    </a>
+  );
+}
+
+function UserMenu() {
+  const user = me.value?.auth === "http_basic" ? me.value : undefined;
+  const items = [
+    ...["Light", "Dark", "System"].map((name) => ({ label: `${name} theme`, run: () => (theme.value = name.toLowerCase()) })),
+    { label: "Keys and filters", run: showHelp },
+    ...(user ? [{ label: "Sign out", run: () => report(signOut()) }] : []),
+  ];
+  return <Menu label={user ? `${user.user} · ${user.role}` : "Options"} items={items} />;
+}
+
+/** The bar at the top of every page. */
+export function Header() {
+  const sections = SECTIONS.map((section) => ({ ...section, link: href(section.pages[0], section.filtered ? { q: query.value } : {}) }));
+  useKeys({ "?": showHelp, ...Object.fromEntries(sections.map(({ keys, link }) => [keys, () => go(link)])) });
+  return (
+    <header>
+      <a class="inline" href="#map">
+        <Logo />
+        <strong>Ferrite</strong>
+      </a>
+      <nav aria-label="Pages">
+        {sections.map(({ label, pages, link }) => (
+          <a key={label} href={link} aria-current={pages.includes(route.value.page) && "page"}>
+            {label}
+          </a>
+        ))}
+      </nav>
+      <Find />
+      <div class="status push">
+        <span id="connection" role="status">
+          <Mark status={CONNECTION_MARKS[connection.value]} />
+          {connection.value}
+        </span>
+        <Conductors />
+        <UserMenu />
+      </div>
+    </header>
+  );
+}

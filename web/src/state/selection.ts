@@ -1,0 +1,39 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+import { computed, signal } from "@preact/signals";
+import type { Row } from "../model/row";
+import { rows } from "./fleet";
+
+/** The selection that the map and the table share. It may still hold deleted nodes. */
+export const selection = signal<ReadonlySet<Row>>(new Set());
+
+/** The selected nodes that exist, by name. */
+export const selected = computed(() => {
+  const chosen = selection.value;
+  return chosen.size ? rows.value.filter((row) => chosen.has(row)) : [];
+});
+
+/** Adds nodes to the selection or removes them. */
+export function select(changed: Row[], on: boolean) {
+  const next = new Set(selection.value);
+  for (const row of changed) {
+    if (on) next.add(row);
+    else next.delete(row);
+  }
+  selection.value = next;
+}
+
+/** Reports whether there are nodes and all are selected. */
+export function allSelected(some: Row[]): boolean {
+  const chosen = selection.value;
+  return some.length > 0 && some.every((row) => chosen.has(row));
+}
+
+/** Selects nodes, or deselects them if all are selected. */
+export const toggle = (some: Row[]) => select(some, !allSelected(some));
+
+/** Replaces the selection. */
+export function selectOnly(only: Row[]) {
+  selection.value = new Set(only);
+}

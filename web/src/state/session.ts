@@ -1,0 +1,25 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+import { signal } from "@preact/signals";
+import { base64 } from "../api/enroll";
+import { request } from "../api/http";
+import type { Me } from "../api/types";
+
+/** The signed-in user. */
+export const me = signal<Me | undefined>(undefined);
+
+/** Reports whether the user passes a policy rule. This only hides controls; the server enforces the rule. */
+export const may = (rule: string) => me.value?.rules.includes(rule) ?? false;
+
+/** Gets the session cookie. The reload drops whatever a previous user had loaded. */
+export async function signIn(user: string, password: string) {
+  await request("POST", "x/login", undefined, { Authorization: `Basic ${base64(new TextEncoder().encode(`${user}:${password}`))}` });
+  location.reload();
+}
+
+/** Deletes the session cookie. */
+export async function signOut() {
+  await request("POST", "x/logout");
+  location.reload();
+}

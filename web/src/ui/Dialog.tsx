@@ -1,0 +1,37 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+import { signal } from "@preact/signals";
+import type { ComponentChildren } from "preact";
+import { useLayoutEffect, useRef } from "preact/hooks";
+
+const current = signal<{ title: string; body: ComponentChildren } | undefined>(undefined);
+
+/** Opens the modal dialog. */
+export function openDialog(title: string, body: ComponentChildren) {
+  current.value = { title, body };
+}
+
+/** Closes the modal dialog. */
+export function closeDialog() {
+  current.value = undefined;
+}
+
+addEventListener("hashchange", closeDialog);
+
+/** The page's one dialog element. */
+export function Dialog() {
+  const element = useRef<HTMLDialogElement>(null);
+  const shown = current.value;
+  useLayoutEffect(() => (shown ? element.current!.showModal() : element.current!.close()), [shown]);
+  return (
+    <dialog ref={element} aria-label={shown?.title} onCancel={closeDialog}>
+      {shown && (
+        <>
+          <h2>{shown.title}</h2>
+          {shown.body}
+        </>
+      )}
+    </dialog>
+  );
+}

@@ -1,0 +1,64 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
+import { messageOf } from "../api/http";
+
+interface Props {
+  /** The label of the submit button. */
+  submit: string;
+  danger?: boolean;
+  /** Receives the text fields that are not empty. What it throws is shown in the form. */
+  onSubmit: (values: Record<string, string>, data: FormData) => Promise<unknown>;
+  onCancel?: () => void;
+  children: ComponentChildren;
+}
+
+/** A form that is submitted once at a time and shows its error. */
+export function Form({ submit, danger, onSubmit, onCancel, children }: Props) {
+  const [busy, setBusy] = useState(false);
+  const [error, setError] = useState("");
+
+  async function send(event: Event) {
+    event.preventDefault();
+    if (busy) return;
+    const data = new FormData(event.target as HTMLFormElement);
+    const filled = [...data].filter((entry): entry is [string, string] => typeof entry[1] === "string" && entry[1] !== "");
+    setBusy(true);
+    setError("");
+    await onSubmit(Object.fromEntries(filled), data).catch((error) => setError(messageOf(error)));
+    setBusy(false);
+  }
+
+  return (
+    <form class="form" onSubmit={send}>
+      {children}
+      {error && (
+        <p class="error" role="alert">
+          {error}
+        </p>
+      )}
+      <div class="buttons">
+        <button type="submit" class={danger ? "primary danger" : "primary"} aria-disabled={busy}>
+          {submit}
+        </button>
+        {onCancel && (
+          <button type="button" onClick={onCancel}>
+            Cancel
+          </button>
+        )}
+      </div>
+    </form>
+  );
+}
+
+/** A field that keeps its form from being submitted until the user types the number of affected nodes. */
+export function CountCheck({ count }: { count: number }) {
+  return (
+    <label>
+      Type {count} to confirm
+      <input name="count" required pattern={String(count)} inputMode="numeric" autocomplete="off" />
+    </label>
+  );
+}

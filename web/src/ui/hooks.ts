@@ -1,0 +1,50 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+import type { RefObject } from "preact";
+import { useLayoutEffect, useMemo, useState } from "preact/hooks";
+import { get, messageOf } from "../api/http";
+import type { Size } from "../model/layout";
+import { Poller } from "../state/poller";
+
+/** Reads an API path, and again after each pause and whenever version changes. The last answer stays until the next one comes. */
+export function useAPI<T>(path: string | false, pause = 0, version: unknown = 0): { data?: T; error?: string } {
+  const [result, setResult] = useState<{ data?: T; error?: string }>({});
+  const source = useMemo(() => {
+    const read = async () => {
+      if (!path) return;
+      const outcome = await get<T>(path).then(
+        (data) => ({ data }),
+        (error) => ({ error: messageOf(error) }),
+      );
+      if (source.wanted) setResult((last) => ({ data: last.data, ...outcome }));
+    };
+    return { poller: new Poller(read, () => pause), wanted: true };
+  }, [path, pause]);
+  useLayoutEffect(
+    () => () => {
+      source.wanted = false;
+      source.poller.stop();
+    },
+    [source],
+  );
+  useLayoutEffect(() => void source.poller.refresh(), [source, version]);
+  return result;
+}
+
+/** Follows the size of an element. */
+export function useSize(element: RefObject<HTMLElement | null>): Size {
+  const [size, setSize] = useState({ width: 0, height: 0 });
+  useLayoutEffect(() => {
+    const target = element.current!;
+    const measure = () => {
+      const { clientWidth: width, clientHeight: height } = target;
+      setSize((last) => (last.width === width && last.height === height ? last : { width, height }));
+    };
+    const observer = new ResizeObserver(measure);
+    observer.observe(target);
+    measure();
+    return () => observer.disconnect();
+  }, []);
+  return size;
+}
