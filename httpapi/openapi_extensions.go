@@ -7,50 +7,55 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+
+	"ferrite/httpapi/wire"
 )
 
 // extensions describes Ferrite's own routes (P6).
 func (c catalog) extensions() {
-	call := func(route, summary string, status int, body schema) {
-		c[route] = endpoint{summary: summary, status: status, body: body, reply: objectOf()}
+	call := func(route, summary string, status int, body, reply schema) {
+		c[route] = endpoint{summary: summary, status: status, body: body, reply: reply}
 	}
 	stream := func(path, summary, media string, query ...string) {
 		c["GET "+path] = endpoint{summary: summary, status: http.StatusOK, reply: schema{}, media: media, query: query}
 	}
-	c.get("/x/nodes/{node}/sensors", "Read a machine's sensors", objectOf("sensors!", "array of object", "missing!", "array of string"))
-	c.get("/x/nodes/{node}/events", "Read a machine's event log", objectOf("events!", "array of object", "missing!", "array of string"), "limit")
+	c.get("/x/nodes/{node}/sensors", "Read a machine's sensors", objectOf("sensors!", arrayOf(sensorSchema()), "missing!", "array of string"))
+	c.get("/x/nodes/{node}/events", "Read a machine's event log", objectOf("events!", arrayOf(logEventSchema()), "missing!", "array of string"), "limit")
 	c.sync("DELETE /x/nodes/{node}/events", "Clear a machine's event log", nil)
 	c.sync("PUT /x/nodes/{node}/identify", "Switch a machine's identify light", objectOf("seconds", "int", "state", enumOf("on", "off")))
-	call("POST /x/nodes/{node}/release", "End the operation that holds a node by force", http.StatusOK, objectOf("force!", "bool"))
-	c.get("/x/nodes/{node}/timeline", "List what happened to a node", objectOf(), "since", "request_id", "kind", "limit")
+	call("POST /x/nodes/{node}/release", "End the operation that holds a node by force", http.StatusOK, objectOf("force!", "bool"), schemaFor[held]("Operation"))
+	timeline := objectOf("node_uuid!", "string", "events!", arrayOf(schemaFor[timelineEvent]("TimelineEvent")))
+	c.get("/x/nodes/{node}/timeline", "List what happened to a node", timeline, "since", "request_id", "kind", "limit")
 
 	fleet := slices.DeleteFunc(append(slices.Sorted(maps.Keys(filters)), "fields"), func(name string) bool { return name == "include_children" })
-	c.get("/x/summary", "Count nodes by state", objectOf())
-	c.get("/x/fleet", "List all nodes as columns", objectOf(), fleet...)
+	c.get("/x/summary", "Count nodes by state", schemaFor[summary]("Summary"))
+	c.get("/x/fleet", "List all nodes as columns", fleetSchema(), fleet...)
 	watch := slices.DeleteFunc(slices.Concat(fleet, []string{"from", "kinds"}), func(name string) bool { return name == "conductor" })
 	stream("/x/watch", "Follow changes as server-sent events or over a WebSocket", "text/event-stream", watch...)
 	stream("/x/notifications", "Replay notifications", "application/x-ndjson", "from", "to", "subject")
 
 	options := []any{"uuid", "string", "concurrency", "int", "wave_size", "int", "interval", "any", "max_failures", "any", "timeout", "any", "wait", "bool", "dry_run", "bool"}
 	job := []any{"selector!", "string", "verb!", "string", "target", "any", "args", "object", "patch", "array of object"}
-	call("POST /x/bulk", "Start a bulk job", http.StatusAccepted, objectOf(slices.Concat(job, options)...))
-	c.get("/x/bulk", "List bulk jobs", objectOf("jobs!", "array of object"), "state", "limit")
-	c.get("/x/bulk/{job}", "Show a job's progress", objectOf())
-	c.get("/x/bulk/{job}/nodes", "List a job's results by node", objectOf(), "state", "limit", "marker")
-	call("POST /x/bulk/{job}/cancel", "Cancel a job", http.StatusAccepted, nil)
-	call("POST /x/bulk/{job}/retry", "Retry the failed nodes of a job", http.StatusAccepted, objectOf(options...))
+	progress, results := schemaFor[wire.Job]("Job"), objectOf("nodes!", arrayOf(schemaFor[wire.JobNode]("JobNode")), "next", "string")
+	call("POST /x/bulk", "Start a bulk job", http.StatusAccepted, objectOf(slices.Concat(job, options)...), progress)
+	c.get("/x/bulk", "List bulk jobs", objectOf("jobs!", arrayOf(progress)), "state", "limit")
+	c.get("/x/bulk/{job}", "Show a job's progress", progress)
+	c.get("/x/bulk/{job}/nodes", "List a job's results by node", results, "state", "limit", "marker")
+	call("POST /x/bulk/{job}/cancel", "Cancel a job", http.StatusAccepted, nil, progress)
+	call("POST /x/bulk/{job}/retry", "Retry the failed nodes of a job", http.StatusAccepted, objectOf(options...), progress)
 
-	c.get("/x/cluster", "Show the cluster's members and health", objectOf())
-	c.get("/x/cluster/owners", "Count nodes by conductor", objectOf())
-	c.get("/x/cluster/owners/{node}", "Show which conductor owns a node", objectOf())
-	call("PUT /x/cluster/self", "Change this conductor's state", http.StatusOK, objectOf("state!", enumOf(SelfStates...), "conductor", "string"))
+	c.get("/x/cluster", "Show the cluster's members and health", schemaFor[ClusterStatus]("ClusterStatus"))
+	c.get("/x/cluster/owners", "Count nodes by conductor", schemaFor[Owners]("Owners"))
+	c.get("/x/cluster/owners/{node}", "Show which conductor owns a node", schemaFor[NodeOwner]("NodeOwner"))
+	memberState := objectOf("conductor!", "string", "state!", enumOf(SelfStates...))
+	call("PUT /x/cluster/self", "Change this conductor's state", http.StatusOK, objectOf("state!", enumOf(SelfStates...), "conductor", "string"), memberState)
 	c.sync("DELETE /x/cluster/members/{conductor}", "Evict a conductor", nil)
-	c.get("/x/policy/explain", "Explain an access decision", objectOf(), "user", "verb", "node")
+	c.get("/x/policy/explain", "Explain an access decision", decisionSchema(), "user", "verb", "node")
 	c.get("/x/me", "Show the caller's name, role and rights", objectOf("user!", "string", "role!", "string", "auth!", "string", "conductor!", "string", "rules!", "array of string"))
-	call("POST /x/login", "Trade Basic credentials for a session cookie", http.StatusOK, nil)
+	call("POST /x/login", "Trade Basic credentials for a session cookie", http.StatusOK, nil, c["GET /x/me"].reply)
 	c.sync("POST /x/logout", "Remove the session cookie", nil)
 	stream("/x/backup", "Download a backup", "application/octet-stream")
-	c.get("/x/secrets", "Show the state of the cluster key", objectOf())
-	call("POST /x/secrets/rotate", "Rotate the cluster key", http.StatusOK, objectOf("key_file", "string", "fingerprint", "string"))
-	call("POST /x/secrets/drop", "Drop the former cluster key", http.StatusOK, nil)
+	c.get("/x/secrets", "Show the state of the cluster key", schemaFor[KeyStatus]("KeyStatus"))
+	c.async("POST /x/secrets/rotate", "Rotate the cluster key", objectOf("key_file", "string", "fingerprint", "string"))
+	c.async("POST /x/secrets/drop", "Drop the former cluster key", nil)
 }
