@@ -42,6 +42,9 @@ type resource[T any] struct {
 	send  func(r *request, old *T, m node.Msg) (*T, error)  // to the part that carries it out; nil = Config.Resources
 	args  []string                                          // query arguments of lists besides those of paging
 	keep  func(r *request, l *listing[T]) error             // narrows a list by args
+
+	// settle applies what a PATCH implies for other fields and returns their names; nil = it implies nothing.
+	settle func(r *request, old, want *T) (changed []string, err error)
 }
 
 // kind is a resource, whatever it is of.
@@ -192,52 +195,6 @@ func (k *resource[T]) show(r *request) error {
 	}
 	k.answer(r, http.StatusOK, x, fields)
 	return nil
-}
-
-func (k *resource[T]) change(r *request) error {
-	if err := r.allow(); err != nil {
-		return err
-	}
-	ops, err := k.table.ParsePatch(r.ctx.PostBody(), r.minor())
-	if err != nil {
-		return err
-	}
-	done, err := patched(r, func() (*T, error) {
-		x, err := k.one(r, r.param(0))
-		if err != nil {
-			return nil, err
-		}
-		if err := r.checkPatchBase(k.version(x).Version); err != nil {
-			return nil, err
-		}
-		return k.apply(r, x, ops)
-	})
-	if err != nil {
-		return err
-	}
-	k.answer(r, http.StatusOK, done, k.table.Detail(r.minor()))
-	return nil
-}
-
-// apply carries out the operations of a PATCH on x.
-func (k *resource[T]) apply(r *request, x *T, ops []wire.Op) (*T, error) {
-	if k.patch != nil {
-		if err := k.patch(ops); err != nil {
-			return nil, err
-		}
-	}
-	want := *x
-	done, err := k.table.Patch(&want, ops)
-	if err == nil {
-		err = resolve(r, k.table, &want)
-	}
-	if err == nil && k.check != nil {
-		err = k.check(r, nil, &want)
-	}
-	if err != nil {
-		return nil, err
-	}
-	return k.carry(r, x, inventory.Update[T]{Want: &want, Changed: done.Changed})
 }
 
 func (k *resource[T]) delete(r *request) error {

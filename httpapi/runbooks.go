@@ -12,6 +12,7 @@ import (
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
+	"ferrite/policy"
 )
 
 // runbooks are found by their names, too.
@@ -27,7 +28,8 @@ var runbooks = &resource[inventory.Runbook]{
 		}
 		return nil
 	},
-	args: []string{"project"},
+	settle: settleRunbookOwner,
+	args:   []string{"project"},
 	keep: func(r *request, l *listing[inventory.Runbook]) error {
 		if project, _ := r.arg("project"); project != "" {
 			l.keep = append(l.keep, func(x *inventory.Runbook) bool { return x.Public || x.PlacedOwner == project })
@@ -39,6 +41,23 @@ var runbooks = &resource[inventory.Runbook]{
 		x, _ := persistence.One[inventory.Runbook](r.s.cfg.Reader, k.ID)
 		return x, nil
 	},
+}
+
+// settleRunbookOwner guards a change of the owner, and clears the owner of a runbook that becomes public.
+func settleRunbookOwner(r *request, old, want *inventory.Runbook) ([]string, error) {
+	switch {
+	case want.PlacedOwner != old.PlacedOwner:
+		err := r.require(policy.Must("runbook:update:owner"), policy.Target{Owner: old.PlacedOwner})
+		if err == nil && want.Public && want.PlacedOwner != "" {
+			err = invalid("Runbook %s cannot be public and have an owner: set public to false, or leave owner out.", old.Name)
+		}
+		return nil, err
+	case want.Public && !old.Public:
+		want.PlacedOwner = ""
+		return []string{"owner"}, nil
+	default:
+		return nil, nil
+	}
 }
 
 // runbookTraits are the routes of a runbook's traits.
@@ -108,6 +127,9 @@ func (r *request) runbookTraits(change func(now []string) []string) error {
 func (r *request) runbookFor(n *node.Node) func(ident string) (*inventory.Runbook, error) {
 	return func(ident string) (*inventory.Runbook, error) {
 		x, err := runbooks.one(r, ident)
+		if err == nil && !x.Public {
+			err = r.require(policy.Must("runbook:use"), policy.Target{Owner: x.PlacedOwner})
+		}
 		if err == nil && !x.Fits(n) {
 			err = invalid("Runbook %s is not for node %s: wanted a node with one of the traits %s, found %s.",
 				x.Name, n.UUID, strings.Join(x.Wants(), ", "), listed(n.Traits))
