@@ -110,9 +110,13 @@ func (r *request) machineOf(uuid string, macs []string) *node.Node {
 	return found
 }
 
-// heartbeat takes an agent's sign of life (spec agent.md section 3).
+// heartbeat takes an agent's sign of life (spec agent.md section 3). The path or the argument node_ident names the node.
 func heartbeat(r *request) error {
-	args, err := r.arguments("callback_url", "agent_version", "agent_token", "agent_verify_ca", "agent_status", "agent_status_message")
+	known := []string{"callback_url", "agent_version", "agent_token", "agent_verify_ca", "agent_status", "agent_status_message"}
+	if len(r.params) == 0 {
+		known = append(known, "node_ident")
+	}
+	args, err := r.arguments(known...)
 	if err != nil {
 		return err
 	}
@@ -139,7 +143,13 @@ func heartbeat(r *request) error {
 	case text["agent_token"] == "":
 		return invalid("Agent token is required for heartbeat processing.")
 	}
-	n, err := r.findNode(r.param(0))
+	ident := text["node_ident"]
+	if len(r.params) > 0 {
+		ident = r.param(0)
+	} else if ident == "" {
+		return invalid("Missing mandatory parameter: node_ident")
+	}
+	n, err := r.findNode(ident)
 	if err != nil {
 		return err
 	}

@@ -158,8 +158,12 @@ func (c catalog) services() {
 	c.get("/shards", "Count nodes by shard", objectOf("shards!", arrayOf(objectOf("name!", "string", "count!", "int"))))
 	c.sync("POST /events", "Report network events", objectOf("events!", arrayOf(objectOf("event!", "string"))))
 	c.get("/lookup", "Find the node that an agent runs on", objectOf("node!", "object", "config!", "object"), "addresses", "node_uuid")
-	c.async("POST /heartbeat/{node}", "Report that an agent is alive", objectOf("callback_url!", "string", "agent_token!", "string",
-		"agent_version", "string", "agent_verify_ca", "string", "agent_status", "string", "agent_status_message", "string"))
+	beat := []any{
+		"callback_url!", "string", "agent_token!", "string",
+		"agent_version", "string", "agent_verify_ca", "string", "agent_status", "string", "agent_status_message", "string",
+	}
+	c.async("POST /heartbeat/{node}", "Report that an agent is alive", objectOf(beat...))
+	c.async("POST /heartbeat", "Report that an agent is alive", objectOf(append(beat, "node_ident!", "string")...))
 	c["POST /continue_inspection"] = endpoint{
 		summary: "Deliver an agent's inventory", status: http.StatusAccepted, body: objectOf("inventory!", "object"), reply: objectOf(), query: []string{"node_uuid"},
 	}

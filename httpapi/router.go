@@ -146,6 +146,18 @@ func (b *branch) find(segs []string, params []string) (*branch, []string) {
 	return nil, nil
 }
 
+// hiddenRoute returns a route of a path that does not exist at a microversion, so that every method gets its 404. It returns nil
+// for any other path.
+func (b *branch) hiddenRoute(minor int) *route {
+	for _, t := range b.methods {
+		if t.since <= minor || t.old != gone && t.old != gonePlain {
+			return nil
+		}
+	}
+	first, _, _ := strings.Cut(b.allow, ",")
+	return b.methods[first]
+}
+
 // segments splits a path: "/nodes/x" is [nodes x], "/" is [].
 func segments(path string) []string {
 	path = strings.TrimPrefix(path, "/")
@@ -191,6 +203,9 @@ func (s *Server) match(r *request, segs []string) (*route, error) {
 	}
 	r.params = params
 	t := b.methods[r.method()]
+	if t == nil {
+		t = b.hiddenRoute(r.minor())
+	}
 	if t == nil {
 		return nil, &routing{status: http.StatusMethodNotAllowed, allow: b.allow}
 	}

@@ -127,6 +127,7 @@ func routes() []route {
 		{method: post, path: "/events", since: 54, handle: takeEvents, local: true},
 		{method: get, path: "/lookup", since: 22, old: gonePlain, handle: lookUp, rank: command},
 		{method: post, path: "/heartbeat/{node}", since: 22, old: gonePlain, handle: heartbeat, rank: command},
+		{method: post, path: "/heartbeat", since: 22, old: gonePlain, handle: heartbeat, rank: command},
 		{method: post, path: "/continue_inspection", handle: continueInspection},
 
 		{method: get, path: "/shards", since: 82, oldText: "The API version does not allow shards", handle: listShards, rank: bulk},
