@@ -189,3 +189,18 @@ func TestAnAllocationThatItsNodeForgotCanBeDeleted(t *testing.T) {
 		t.Errorf("%d %s", code, text)
 	}
 }
+
+// Spec microversions.tsv, 1.79. Neither the order of creation nor its reverse gives this result.
+func TestAnAllocationPrefersTheNodeWithItsName(t *testing.T) {
+	c := start(t, settings(t))
+	available(t, c, "gold", "n1", "n2", "n3", "n4", "n5")
+	for _, name := range []string{"n3", "n2", "n4"} {
+		if code, text := ask(t, c, "POST", "/v1/allocations", `{"name":"`+name+`","resource_class":"gold"}`); code != 201 {
+			t.Fatalf("%d %s", code, text)
+		}
+		until(t, name+" has a node", func() bool { return allocated(t, c, name).State == inventory.Allocated })
+		if n, _ := c.store.Node(allocated(t, c, name).NodeUUID); n.Name != name {
+			t.Errorf("allocation %s got node %s", name, n.Name)
+		}
+	}
+}
