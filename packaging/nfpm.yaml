@@ -42,6 +42,7 @@ contents:
   - {src: docs/AUTH.md, dst: /usr/share/doc/ferrite/AUTH.md, file_info: {mode: 0644}}
   - {src: docs/policy.md, dst: /usr/share/doc/ferrite/policy.md, file_info: {mode: 0644}}
   - {src: docs/BMCS.md, dst: /usr/share/doc/ferrite/BMCS.md, file_info: {mode: 0644}}
+  - {src: docs/SOL.md, dst: /usr/share/doc/ferrite/SOL.md, file_info: {mode: 0644}}
   - {src: docs/REDFISH.md, dst: /usr/share/doc/ferrite/REDFISH.md, file_info: {mode: 0644}}
   - {src: docs/DEPLOY.md, dst: /usr/share/doc/ferrite/DEPLOY.md, file_info: {mode: 0644}}
   - {src: docs/INSPECTION.md, dst: /usr/share/doc/ferrite/INSPECTION.md, file_info: {mode: 0644}}

@@ -3,7 +3,8 @@
 
 // Package ipmi is the hardware type "ipmi": what a machine is asked through its BMC, and what driver_info says of that.
 //
-// It stands on two floors of its own: engine keeps sessions with tens of thousands of BMCs, rmcp makes and reads their packets.
+// It stands on three floors of its own: engine keeps sessions with tens of thousands of BMCs, sol is the protocol of serial
+// consoles, rmcp makes and reads their packets.
 //
 // # Usage
 //

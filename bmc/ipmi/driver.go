@@ -102,11 +102,17 @@ func (d driver) send(ctx context.Context, n *node.Node, name string, c *engine.C
 	if err != nil {
 		return nil, err
 	}
-	c.Request, c.Patient, c.Known, c.By = r, reserves(r), n.Refused, bmc.Insists(ctx)
-	if c.By == nil && n.Intent.Asked() {
-		c.By = n.Intent.ID
-	}
+	c.Request, c.Patient, c.Known, c.By = r, reserves(r), n.Refused, requester(ctx, n)
 	return d.e.Do(ctx, name, k, c)
+}
+
+// requester identifies the person's request that a call is for; nil = the conductor acts by itself.
+func requester(ctx context.Context, n *node.Node) any {
+	by := bmc.Insists(ctx)
+	if by == nil && n.Intent.Asked() {
+		return n.Intent.ID
+	}
+	return by
 }
 
 // PowerState asks the BMC.

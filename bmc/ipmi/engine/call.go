@@ -36,12 +36,13 @@ type Call struct {
 	Spare    *int // how many tries more "busy" may take, of all calls that have it together; nil = until the caller gives up
 
 	next       *Call
-	lost       bool  // a packet of it got no answer, or one that does not tell what became of it
-	renewed    bool  // was outstanding when its session turned out to be gone
-	handshakes byte  // handshakes that it has begun afresh
-	denied     error // why it may not be done in a session that the BMC has opened: others are tried
-	ended      bool  // owned by the shard's goroutine
-	until      int64 // shard time at which its caller gives up, 0 = never
+	opening    *opening // set if the call opens a serial line
+	lost       bool     // a packet of it got no answer, or one that does not tell what became of it
+	renewed    bool     // was outstanding when its session turned out to be gone
+	handshakes byte     // handshakes that it has begun afresh
+	denied     error    // why it may not be done in a session that the BMC has opened: others are tried
+	ended      bool     // owned by the shard's goroutine
+	until      int64    // shard time at which its caller gives up, 0 = never
 	state      atomic.Uint32
 	gone       atomic.Bool           // the caller has gone: no retransmission any more
 	held       atomic.Pointer[error] // what keeps it from being tried, nil = nothing
@@ -56,6 +57,9 @@ type outcome struct {
 	unknown bool
 	unasked bool // nothing was sent
 }
+
+// fenced reports whether the call needs a permit. An opening does (S14), but it may be repeated and delays no power command.
+func (c *Call) fenced() bool { return c.Mutating || c.opening != nil }
 
 func (c *Call) end(o outcome) {
 	if c.ended {

@@ -49,6 +49,8 @@ type Config struct {
 	BusyDelay time.Duration
 	// SessionIdle is how long a session without traffic is taken to be open; BMCs drop theirs after 60 s.
 	SessionIdle time.Duration
+	// LineKeepalive is how often a console checks that it still has its line, +-20 %. Some BMCs drop a session after 30 s.
+	LineKeepalive time.Duration
 	// AuthBackOff is how long a BMC that refused the login is left alone, so that accounts are not locked.
 	AuthBackOff time.Duration
 	// AuthRest is how long readings leave a BMC alone that refused the login again after AuthBackOff: a third try could be the
@@ -67,6 +69,7 @@ func Defaults() Config {
 	return config.Defaults(Config{
 		Window: 8192, ReceiveBuffer: 8 << 20, Timeouts: []time.Duration{time.Second, 2 * time.Second, 4 * time.Second},
 		BusyDelay: time.Second, SessionIdle: 50 * time.Second, AuthBackOff: 5 * time.Minute, AuthRest: 4 * time.Hour, SlotBackOff: 20 * time.Second,
+		LineKeepalive: 20 * time.Second,
 	})
 }
 
@@ -91,6 +94,8 @@ func (c Config) Validate() error {
 		return fmt.Errorf("the IPMI window is %d: wanted at least 1", c.Window)
 	case c.CommandRetryTimeout <= 0:
 		return fmt.Errorf("ipmi.command_retry_timeout is %s: wanted more than 0", c.CommandRetryTimeout)
+	case c.LineKeepalive <= 0:
+		return fmt.Errorf("the keepalive interval of consoles is %s: wanted more than 0", c.LineKeepalive)
 	case c.MinCommandInterval < 0:
 		return fmt.Errorf("ipmi.min_command_interval is %s: wanted 0 or more", c.MinCommandInterval)
 	default:

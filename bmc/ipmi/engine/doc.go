@@ -27,6 +27,8 @@
 // read less often than its sessions live keeps none. The end of a session is a command like others: the next one waits for
 // its answer (closesession.go).
 //
+// A serial console (OpenLine) has a second session on the same socket and goroutine; package sol decides what it sends.
+//
 // # Failure
 //
 // A BMC that gave no answer is asked outside of a session before the next reading (probe.go). A process that keeps dying

@@ -164,7 +164,7 @@ func (e *Engine) shard(a netip.AddrPort) (*shard, error) {
 
 // Do runs a call and waits for its outcome, with all tries. name is the command as Ironic words it.
 func (e *Engine) Do(ctx context.Context, name string, k BMC, c *Call) ([]byte, error) {
-	limit, cancel := context.WithTimeoutCause(ctx, e.cfg.CommandRetryTimeout, fmt.Errorf("no success within %s (command_retry_timeout)", e.cfg.CommandRetryTimeout))
+	limit, cancel := e.limited(ctx)
 	defer cancel()
 	data, err := e.once(limit, name, k, c)
 	for try := 1; err != nil && e.later(limit, err, c, try); try++ {
@@ -172,6 +172,11 @@ func (e *Engine) Do(ctx context.Context, name string, k BMC, c *Call) ([]byte, e
 		data, err = e.once(limit, name, k, c)
 	}
 	return data, err
+}
+
+// limited bounds a command with all its tries.
+func (e *Engine) limited(ctx context.Context) (context.Context, context.CancelFunc) {
+	return context.WithTimeoutCause(ctx, e.cfg.CommandRetryTimeout, fmt.Errorf("no success within %s (command_retry_timeout)", e.cfg.CommandRetryTimeout))
 }
 
 // once hands a call to its BMC's shard and waits for the outcome, until limit ends.
@@ -183,7 +188,7 @@ func (e *Engine) once(limit context.Context, name string, k BMC, c *Call) ([]byt
 	if err != nil {
 		return nil, wrap(outcome{err: err})
 	}
-	if c.Mutating {
+	if c.fenced() {
 		if err := e.permitted(limit, sh, k, c); err != nil {
 			return nil, wrap(outcome{err: err})
 		}
@@ -223,7 +228,7 @@ func (e *Engine) permitted(ctx context.Context, sh *shard, k BMC, c *Call) error
 	if p == nil {
 		return fmt.Errorf("%w: none was given", bmc.ErrPermit)
 	}
-	for !c.Follows {
+	for c.Mutating && !c.Follows {
 		sh.mu.Lock()
 		left := sh.pauseLocked(k, sh.clock())
 		sh.mu.Unlock()

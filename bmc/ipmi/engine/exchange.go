@@ -64,7 +64,7 @@ func (sh *shard) transmit(r *record) {
 			sh.endJob(r, withdrawn(c))
 			return
 		}
-		if c.Mutating && !c.Permit.Live() {
+		if c.fenced() && !c.Permit.Live() {
 			sh.stats.fenced.Add(1)
 			sh.fail(r, bmc.ErrPermit)
 			return
@@ -72,6 +72,9 @@ func (sh *shard) transmit(r *record) {
 		if !c.state.CompareAndSwap(callQueued, callSent) && c.state.Load() != callSent {
 			sh.endJob(r, outcome{err: errWithdrawn}) // withdrawn in time
 			return
+		}
+		if c.opening != nil {
+			c.opening.sentAt = sh.now
 		}
 		if data = c.Request.Data; c.Once || c.Patient {
 			wait = sh.patience()
@@ -222,7 +225,7 @@ func (sh *shard) sessionPacket(b []byte, h rmcp.Header, from netip.AddrPort) rmc
 	r := sh.bySession(h.ID)
 	open := r != nil && r.sess != nil && r.sess.Own == h.ID
 	if !open && (r == nil || r.closing.Session == nil || r.closing.Own != h.ID) {
-		return rmcp.DropSession
+		return sh.linePacket(b, h, from)
 	}
 	if from != r.Addr {
 		sh.dropped.stray(r.Addr, sh.now)
@@ -268,6 +271,8 @@ func (sh *shard) replied(r *record, p rmcp.Reply) {
 		sh.command(r)
 	case c == nil:
 		sh.reading(r, p)
+	case c.opening != nil:
+		sh.activating(r, p)
 	case p.Code == 0:
 		sh.endJob(r, outcome{data: append([]byte(nil), p.Data...)})
 	case rmcp.Completion(p.Code).Busy() && c.pauses() && !(c.Careful && rmcp.Completion(p.Code).Vague()):

@@ -184,6 +184,8 @@ func (sh *shard) handshakeFailed(r *record, err error) {
 		sh.failAll(r, err)
 		sh.fail(r, err)
 		return
+	case errors.Is(err, rmcp.ErrNoSlot) && sh.yieldLine(r):
+		return
 	case errors.Is(err, rmcp.ErrNoSlot):
 		d := sh.cfg.SlotBackOff + time.Duration(2*sh.rng.Float64()*float64(sh.cfg.SlotBackOff))
 		r.heldTill, r.cause = sh.now+int64(d), err

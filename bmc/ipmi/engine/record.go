@@ -75,6 +75,9 @@ type record struct {
 	restCause error
 	lockout
 
+	lineSession uint32 // the BMC's id of the session that a console took last
+	crowdedTill int64  // no console is opened before: the last one had to give up its session slot
+
 	due                  int64 // tick of the timer, 0 = not armed
 	timerNext, timerPrev *record
 	queueNext            *record

@@ -40,6 +40,8 @@ func (sh *shard) request(q *request) {
 			return
 		}
 		switch {
+		case q.call.opening != nil && r.crowdedTill > sh.now:
+			q.call.end(outcome{err: errCrowded, unasked: true})
 		case q.call.Follows: // before what others want
 			q.call.next, r.mut = r.mut, q.call
 		case q.call.Mutating:

@@ -205,6 +205,9 @@ func (sh *shard) endJob(r *record, o outcome) {
 		if c.Mutating && c.state.Load() == callSent {
 			sh.paceFrom(r)
 		}
+		if c.opening != nil && c.lost { // the payload may be active in the record's session
+			sh.closeSession(r)
+		}
 		c.end(o)
 		r.cur = nil
 	}

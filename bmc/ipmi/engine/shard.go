@@ -58,6 +58,9 @@ type shard struct {
 	probing map[netip.AddrPort]*record // probes under way
 	quiet   int64                      // no session is opened for readings before
 
+	lines      map[uint32]*line // by our session id
+	lineTimers lineTimers
+
 	mu       sync.Mutex // guards below
 	nets     map[netip.Prefix]*bucket
 	inbox    []request
@@ -65,6 +68,9 @@ type shard struct {
 	paced    map[netip.AddrPort]int64   // when the last mutating command to a BMC ended
 	sleeping bool                       // the goroutine waits for packets: wake it
 	closed   bool                       // the goroutine has ended or is about to
+
+	newestLine map[netip.AddrPort]*line
+	wokenLines []*line // have new input, or were closed
 }
 
 func newShard(cfg *Config, sock transport, rate float64) *shard {
@@ -76,6 +82,7 @@ func newShard(cfg *Config, sock transport, rate float64) *shard {
 		rng: rand.New(rand.NewChaCha8(seed)), //nolint:gosec // spreads load
 		all: newBucket(cfg.Rate/float64(cfg.shards()), 1), probing: map[netip.AddrPort]*record{}, nets: map[netip.Prefix]*bucket{},
 		handshakes: map[netip.AddrPort]*record{}, records: map[netip.AddrPort]*record{}, paced: map[netip.AddrPort]int64{},
+		lines: map[uint32]*line{}, newestLine: map[netip.AddrPort]*line{},
 	}
 	if room := sock.capacity() / packetWeight; room > 0 { // more answers at once than fit would be lost
 		sh.window = min(sh.window, max(room, batch))
@@ -121,7 +128,10 @@ func (sh *shard) loop() {
 func (sh *shard) take() {
 	sh.mu.Lock()
 	sh.work, sh.inbox = sh.inbox, sh.work[:0]
+	woken := sh.wokenLines
+	sh.wokenLines = nil
 	sh.mu.Unlock()
+	sh.tickLines(woken)
 	for i := range sh.work {
 		sh.request(&sh.work[i])
 		sh.work[i] = request{}
@@ -142,6 +152,9 @@ func (sh *shard) sleep() (int, error) {
 	if sh.loginQueue.head != nil || sh.urgentLogins.head != nil {
 		next, ok = min(sh.now+int64(tick), orMax(next, ok)), true
 	}
+	if len(sh.lineTimers) > 0 {
+		next, ok = min(sh.lineTimers[0].due, orMax(next, ok)), true
+	}
 	if sh.shuttingDown {
 		next, ok = min(sh.shutdownBy, orMax(next, ok)), true
 	}
@@ -150,7 +163,7 @@ func (sh *shard) sleep() (int, error) {
 	}
 	sh.sock.arm(until) // before sleeping is set, so that a wake is not overwritten
 	sh.mu.Lock()
-	if len(sh.inbox) > 0 || sh.stopped() {
+	if len(sh.inbox) > 0 || len(sh.wokenLines) > 0 || sh.stopped() {
 		sh.mu.Unlock()
 		return 0, nil
 	}
@@ -231,7 +244,7 @@ func (sh *shard) newID(r *record, before uint32) uint32 {
 	}
 	for {
 		id := binary.LittleEndian.Uint32(sh.iv())&^slotMask | r.slot
-		if id != before && (r.closing.Session == nil || id != r.closing.Own) {
+		if id != before && sh.lines[id] == nil && (r.closing.Session == nil || id != r.closing.Own) {
 			return id
 		}
 	}

@@ -75,6 +75,7 @@ func (sh *shard) shutdown() {
 	sh.mu.Unlock()
 	sh.loginQueue, sh.urgentLogins = queue{}, queue{}
 	sh.ready = queue{}
+	sh.shutdownLines()
 	for _, r := range all {
 		sh.step(r, sh.shutdownRecord)
 	}
@@ -128,7 +129,7 @@ func (sh *shard) endAtShutdown(r *record) {
 
 // finished reports whether the shard has nothing more to wait for after leave, and shuts it.
 func (sh *shard) finished() bool {
-	if !sh.shuttingDown || sh.now < sh.shutdownBy && (sh.inflight > 0 || sh.ready.head != nil) {
+	if !sh.shuttingDown || sh.now < sh.shutdownBy && (sh.inflight > 0 || sh.ready.head != nil || len(sh.lines) > 0) {
 		return false
 	}
 	sh.mu.Lock()

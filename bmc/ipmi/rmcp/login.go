@@ -24,13 +24,15 @@ type Quirk uint16
 
 // What BMCs do unlike the standard, each a bit.
 const (
-	QuirkOpenPriv Quirk = 1 << iota // the privilege level stands in the Open Session Request
-	QuirkPadUser                    // the user name is filled up to 16 bytes
-	QuirkShort                      // only 16 bytes of the password count
-	QuirkSuite3                     // suite 17 is not to be offered
-	QuirkNoProbe                    // questions outside of a session are not answered
-	QuirkMixed                      // discrete sensors have a number too
-	QuirkAwake                      // sensors that are said to be switched off are not
-	QuirkOwned                      // sensors that are said to be behind another controller are the BMC's own
-	QuirkOld                        // of FreeIPMI, about what is not spoken here or needs no quirk
+	QuirkOpenPriv      Quirk = 1 << iota // the privilege level stands in the Open Session Request
+	QuirkPadUser                         // the user name is filled up to 16 bytes
+	QuirkShort                           // only 16 bytes of the password count
+	QuirkSuite3                          // suite 17 is not to be offered
+	QuirkNoProbe                         // questions outside of a session are not answered
+	QuirkMixed                           // discrete sensors have a number too
+	QuirkAwake                           // sensors that are said to be switched off are not
+	QuirkOwned                           // sensors that are said to be behind another controller are the BMC's own
+	QuirkOld                             // of FreeIPMI, about what is not spoken here or needs no quirk
+	QuirkSOLPlainFlags                   // Activate Payload must not ask for encryption
+	QuirkSOLStatus                       // Get Payload Instance Info names the wrong session
 )

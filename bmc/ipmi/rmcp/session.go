@@ -81,7 +81,16 @@ func (s *Session) Seal(b []byte, netfn, cmd byte, data, iv []byte) int {
 }
 
 // Protect encrypts and signs the message of n bytes that stands in b behind header and IV.
-func (s *Session) Protect(b []byte, n int, iv []byte) int {
+func (s *Session) Protect(b []byte, n int, iv []byte) int { return s.protect(b, PayloadIPMI, n, iv) }
+
+// SealSOL is Seal for a Serial over LAN payload.
+func (s *Session) SealSOL(b, header, chars, iv []byte) int {
+	body := b[HeaderSize+aes.BlockSize:]
+	n := copy(body, header)
+	return s.protect(b, PayloadSOL, n+copy(body[n:], chars), iv)
+}
+
+func (s *Session) protect(b []byte, kind byte, n int, iv []byte) int {
 	const start = HeaderSize + aes.BlockSize
 	pad := (aes.BlockSize - (n+1)%aes.BlockSize) % aes.BlockSize
 	for i := range pad {
@@ -97,7 +106,7 @@ func (s *Session) Protect(b []byte, n int, iv []byte) int {
 		s.block.Encrypt(x, x)
 		prev = x
 	}
-	return s.Frame(b, PayloadIPMI|FlagEncrypted|FlagAuthentic, aes.BlockSize+n)
+	return s.Frame(b, kind|FlagEncrypted|FlagAuthentic, aes.BlockSize+n)
 }
 
 // Frame puts the header before a payload of n bytes, whatever it is, and the AuthCode behind it.
@@ -125,7 +134,12 @@ func (s *Session) sign(b []byte, end int) int {
 // Open checks a packet of this session, decrypts its payload in place and returns the message. Nothing is
 // believed before the AuthCode is.
 func (s *Session) Open(b []byte, h Header) ([]byte, Reason) {
-	if h.Kind != PayloadIPMI {
+	return s.OpenPayload(b, h, PayloadIPMI)
+}
+
+// OpenPayload is Open for a payload of the given type.
+func (s *Session) OpenPayload(b []byte, h Header, kind byte) ([]byte, Reason) {
+	if h.Kind != kind {
 		return nil, DropType
 	}
 	if !h.Encrypted || !h.Authentic {

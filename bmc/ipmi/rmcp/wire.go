@@ -15,6 +15,7 @@ const (
 // Payload types (IPMI v2.0, table 13-16).
 const (
 	PayloadIPMI         = 0x00
+	PayloadSOL          = 0x01
 	PayloadOpenRequest  = 0x10
 	PayloadOpenResponse = 0x11
 	PayloadRAKP1        = 0x12

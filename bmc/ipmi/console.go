@@ -1,0 +1,49 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package ipmi
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"ferrite/bmc"
+	"ferrite/bmc/ipmi/engine"
+	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/node"
+)
+
+// ConsoleSkills is what ConsoleDriver can do.
+var ConsoleSkills = node.Skills{Kinds: []string{"console"}}
+
+// ConsoleDriver is the console interface that Ironic calls "ipmitool-socat": Serial over LAN, here without either program.
+func (e *Client) ConsoleDriver() *bmc.Driver {
+	d := driver{e}
+	return &bmc.Driver{Name: "ipmi", Skills: &ConsoleSkills, Validate: d, Console: d, Serial: d}
+}
+
+// StartConsole only checks driver_info: OpenLine talks to the BMC.
+func (d driver) StartConsole(_ context.Context, n *node.Node, _ bmc.Permit) error {
+	return d.ValidateManagement(n)
+}
+
+// StopConsole has nothing to do: closing the line releases the BMC.
+func (driver) StopConsole(context.Context, *node.Node, bmc.Permit) error { return nil }
+
+// ConsoleInfo is empty, because the conductor serves the line.
+func (driver) ConsoleInfo(*node.Node) map[string]any { return map[string]any{} }
+
+// OpenLine activates Serial over LAN in a session of its own.
+func (d driver) OpenLine(ctx context.Context, n *node.Node, p bmc.Permit, s bmc.LineSink, force bool) (bmc.Line, error) {
+	k, err := d.key(ctx, n, engine.SOLActivate)
+	if err != nil {
+		return nil, err
+	}
+	l, err := d.e.OpenLine(ctx, k, &engine.Call{Permit: p, Known: n.Refused, By: requester(ctx, n)}, s, force)
+	if errors.Is(err, rmcp.ErrAnswered) {
+		user, _ := str(n.DriverInfo["ipmi_username"])
+		err = fmt.Errorf("%w (ipmi_username is %q)", err, user)
+	}
+	return l, err
+}
