@@ -44,6 +44,8 @@ type BMC struct {
 	lightOn    bool      // until it is switched off
 	boots      int
 	cd         string // URL of the virtual CD
+	solFault   SOLFault
+	serial     *serial // nil until the console is used
 }
 
 // boot is the system boot options that matter (IPMI 28.13): parameter 5 and what keeps it.
@@ -82,7 +84,7 @@ func (b *BMC) SetDead(dead bool) {
 	defer b.mu.Unlock()
 	b.dead = dead
 	if dead {
-		b.sessions = nil
+		b.reset()
 	}
 }
 
@@ -174,6 +176,9 @@ func (b *BMC) log(c Command) {
 func (b *BMC) switchPower(on bool) {
 	was := b.power
 	b.power = on
+	if !on && b.serial != nil {
+		b.serial.machine.Off()
+	}
 	if changed := b.f.onPower.Load(); changed != nil && on != was {
 		(*changed)(b.index, on)
 	}
@@ -188,6 +193,10 @@ func (b *BMC) switchPower(on bool) {
 // start is the machine's boot: it takes flags that are for one time.
 func (b *BMC) start() {
 	b.boots++
+	if b.serial != nil {
+		device, _ := b.bootDevice()
+		b.serial.boot(device)
+	}
 	if b.f.machines != nil {
 		device, _ := b.bootDevice()
 		b.f.machines.Boot(b.index, device)
@@ -219,5 +228,6 @@ var names = map[[2]byte]string{
 	{6, 0x38}: "get channel authentication capabilities", {6, 0x3b}: "set session privilege level", {6, 0x3c}: "close session",
 	{6, 0x3d}: "get session info", {6, 0x54}: "get channel cipher suites", {0xa, 0x20}: "get sdr repository info", {0xa, 0x40}: "get sel info",
 	{0xa, 0x22}: "reserve sdr repository", {0xa, 0x23}: "get sdr", {0xa, 0x42}: "reserve sel", {0xa, 0x43}: "get sel entry", {0xa, 0x47}: "clear sel",
+	{6, 0x48}: "activate payload", {6, 0x49}: "deactivate payload", {6, 0x4b}: "get payload instance info",
 	{0xa, 0x48}: "get sel time", {4, 0x23}: "get sensor reading factors", {4, 0x25}: "get sensor hysteresis", {4, 0x27}: "get sensor thresholds", {4, 0x2d}: "get sensor reading",
 }

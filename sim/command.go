@@ -34,6 +34,7 @@ const (
 	sensorEvent      = 0x04
 	app              = 0x06
 	storage          = 0x0a
+	transport        = 0x0c
 	manufacturerID   = 343 // Intel
 	makerHP          = 11
 	bootProgress     = 0
@@ -129,6 +130,8 @@ func (b *BMC) execute(s *session, netfn, cmd byte, d, out []byte) (cc byte, n in
 		return b.chassis(s, cmd, d, out)
 	case app:
 		return b.app(s, cmd, d, out)
+	case transport:
+		return solConfiguration(cmd, d, out)
 	case sensorEvent:
 		if b.withholds(s) {
 			return ccPrivilege, 0
@@ -282,9 +285,12 @@ func (b *BMC) app(s *session, cmd byte, d, out []byte) (byte, int) {
 			maker = makerHP
 		}
 		return ok, copy(out, []byte{0x20, 1, 2, 3, 2, 0xbf, byte(maker), byte(maker >> 8), 0, 0x0b, 0x09}) //nolint:gosec // two halves
-	case 0x02, 0x03: // Cold and Warm Reset: taken, but the BMC goes on
+	case 0x02, 0x03: // Cold and Warm Reset: the console's session ends, the others go on
 		if s.priv < privAdmin {
 			return ccPrivilege, 0
+		}
+		if b.serial != nil && b.serial.holder != nil {
+			b.drop(b.serial.holder.id)
 		}
 		return ok, 0
 	case 0x04:
@@ -316,14 +322,17 @@ func (b *BMC) app(s *session, cmd byte, d, out []byte) (byte, int) {
 			b.silent = true
 			return ok, 0
 		}
+		if other := b.find(le.Uint32(d)); other != nil && other != s && s.priv < privAdmin {
+			return ccPrivilege, 0
+		}
 		if !b.drop(le.Uint32(d)) {
 			return 0x87, 0
 		}
 		return ok, 0
 	case 0x3d: // Get Session Info
-		return ok, copy(out, []byte{1, byte(b.f.cfg.Sessions), byte(len(b.sessions)), 2, s.priv, 0x11})
+		return b.sessionInfo(s, d, out)
 	default:
-		return ccInvalid, 0
+		return b.payloadCommand(s, cmd, d, out)
 	}
 }
 

@@ -22,11 +22,14 @@ type Config struct {
 	Loss        float64           // share of datagrams lost, each way
 	Dead        float64           // share of BMCs that never answer
 	Faults      map[Fault]float64 // share of BMCs with each fault
-	Hurry       float64           // what the times of faults around power commands are divided by, for tests; 0 = 1
+	Hurry       float64           // what the times of faults around power commands and consoles are divided by, for tests; 0 = 1
 	Seed        int64
 	Control     string // loopback address of the control API, "" = none
 	Sessions    int    // session slots of a BMC
 	SDRChunk    int    // most bytes of a sensor record in one answer, as BMCs with small buffers have it; 0 = 62
+
+	SOLFaults  map[SOLFault]float64 // share of BMCs with each fault of the console; independent of Faults
+	SOLRetries int                  // how often unacknowledged console output is repeated; 0 = as the kind of BMC does
 }
 
 func (c Config) sdrChunk() int {
@@ -71,6 +74,9 @@ func (c Config) validate() error {
 		}
 	}
 	if err := checkFaults(c.Faults); err != nil {
+		return err
+	}
+	if err := checkFaults(c.SOLFaults); err != nil {
 		return err
 	}
 	last := add(c.AddressBase, c.BMCs-1)

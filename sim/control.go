@@ -118,6 +118,8 @@ func (f *Fleet) handler() *http.ServeMux {
 		}
 		reply(w, http.StatusOK, f.document(b))
 	})
+	mux.HandleFunc("GET /bmcs/{i}/console", f.serveConsole)
+	mux.HandleFunc("PUT /bmcs/{i}/console", f.serveConsole)
 	return mux
 }
 

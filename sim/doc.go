@@ -23,6 +23,8 @@
 // {"power":"on|off","dead":bool,"latency":"3s","refuse_power":bool,"lose_replies":bool,"password":"new",
 // "event":"13 bytes in hex","fault":"slow"}. docs/BMCS.md tells what each does.
 //
+// Each BMC has Serial over LAN with a toy shell behind it, and faults of its own for that (SOLFault, docs/SOL.md).
+//
 // # What a client can rely on
 //
 // Each message of a handshake is a new one, also when it is sent again: Open Session takes another slot, RAKP 1 gets another

@@ -174,7 +174,10 @@ func (f Fault) valid() error {
 }
 
 // checkFaults says what is wrong with shares of faulty BMCs.
-func checkFaults(shares map[Fault]float64) error {
+func checkFaults[F interface {
+	~string
+	valid() error
+}](shares map[F]float64) error {
 	sum := 0.0
 	for f, share := range shares {
 		if f == "" {
@@ -195,12 +198,12 @@ func checkFaults(shares map[Fault]float64) error {
 }
 
 // spread gives the faults to BMCs, which ones is fixed by the seed.
-func (f *Fleet) spread(shares map[Fault]float64, seed int64) {
-	order := rand.New(rand.NewSource(seed + 1)).Perm(len(f.bmcs)) //nolint:gosec // simulation
+func spread[F ~string](shares map[F]float64, bmcs int, seed int64, give func(int, F)) {
+	order := rand.New(rand.NewSource(seed)).Perm(bmcs) //nolint:gosec // simulation
 	for _, fault := range slices.Sorted(maps.Keys(shares)) {
-		n := min(int(shares[fault]*float64(len(f.bmcs))+0.5), len(order))
+		n := min(int(shares[fault]*float64(bmcs)+0.5), len(order))
 		for _, i := range order[:n] {
-			f.bmcs[i].fault = fault
+			give(i, fault)
 		}
 		order = order[n:]
 	}

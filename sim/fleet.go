@@ -28,10 +28,13 @@ type Fleet struct {
 	control  net.Listener
 	routes   *http.ServeMux // of the control API
 	server   *http.Server
-	rnd      *rand.Rand // owned by the goroutine that answers
+	rnd      *rand.Rand // only the goroutine that answers may call Read
 	late     delays
 	stats    stats
 	once     sync.Once
+
+	pushing sync.Mutex      // guards below
+	pushed  *udpbatch.Batch // room for a packet that answers no request; nil after Close
 }
 
 type stats struct {
@@ -59,15 +62,17 @@ func New(cfg Config) (*Fleet, error) {
 	if err != nil {
 		return nil, fmt.Errorf("sim: listening for IPMI on UDP %s: %w; stop what holds the port or choose another with --listen", cfg.Listen, err)
 	}
-	f := &Fleet{cfg: cfg, conn: conn, bmcs: make([]BMC, cfg.BMCs), rnd: rand.New(rand.NewSource(cfg.Seed))} //nolint:gosec // simulation
+	f := &Fleet{cfg: cfg, conn: conn, bmcs: make([]BMC, cfg.BMCs), rnd: rand.New(&lockedSource{Source: rand.NewSource(cfg.Seed)})} //nolint:gosec // simulation
 	f.late.wake = make(chan struct{}, 1)
+	f.pushed = udpbatch.NewBatch(1)
 	for i := range f.bmcs {
 		f.bmcs[i].f, f.bmcs[i].index = f, i
 	}
 	for _, i := range rand.New(rand.NewSource(cfg.Seed)).Perm(cfg.BMCs)[:int(cfg.Dead*float64(cfg.BMCs)+0.5)] { //nolint:gosec // simulation
 		f.bmcs[i].dead = true
 	}
-	f.spread(cfg.Faults, cfg.Seed)
+	spread(cfg.Faults, cfg.BMCs, cfg.Seed+1, func(i int, x Fault) { f.bmcs[i].fault = x })
+	spread(cfg.SOLFaults, cfg.BMCs, cfg.Seed+2, func(i int, x SOLFault) { f.bmcs[i].solFault = x })
 	if cfg.Control != "" {
 		ln, err := net.Listen("tcp", cfg.Control)
 		if err != nil {
@@ -154,6 +159,9 @@ func (f *Fleet) Run(ctx context.Context) error {
 // Close ends the fleet; Run returns.
 func (f *Fleet) Close() {
 	f.once.Do(func() {
+		f.pushing.Lock()
+		f.pushed = nil
+		f.pushing.Unlock()
 		_ = f.conn.Close()
 		if f.server != nil {
 			_ = f.server.Close()
@@ -176,21 +184,34 @@ func (f *Fleet) receive(in, out *udpbatch.Msg) int {
 		return 0
 	}
 	n := b.answer(in.Peer, in.Data(), out.Buf())
-	delay := f.cfg.Latency
-	if b.latency != nil {
-		delay = *b.latency
-	}
+	delay := b.delay()
 	b.mu.Unlock()
-	if n == 0 {
-		f.stats.drops.Add(1)
+	if n == handled {
 		return 0
 	}
-	if f.lost() {
+	if n == 0 {
 		f.stats.drops.Add(1)
 		return 0
 	}
 	out.Peer, out.Local = in.Peer, in.Local
 	out.Len(n)
+	return f.dispatch(out, fault, delay)
+}
+
+// delay is the BMC's latency. The BMC is locked.
+func (b *BMC) delay() time.Duration {
+	if b.latency != nil {
+		return *b.latency
+	}
+	return b.f.cfg.Latency
+}
+
+// dispatch applies loss, fault and latency to an outgoing datagram; it returns 1 when out is to be sent at once.
+func (f *Fleet) dispatch(out *udpbatch.Msg, fault Fault, delay time.Duration) int {
+	if f.lost() {
+		f.stats.drops.Add(1)
+		return 0
+	}
 	if fault != "" {
 		var send bool
 		if delay, send = f.spoil(fault, out, delay); !send {

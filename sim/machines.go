@@ -61,14 +61,18 @@ type EnrollPort struct {
 	Address string `json:"address"`
 }
 
+// name is the name of machine i, as a node and as a host.
+func (f *Fleet) name(i int) string {
+	return fmt.Sprintf("sim%0*d", len(strconv.Itoa(len(f.bmcs)-1)), i)
+}
+
 // Nodes describes all machines for their enrolment.
 func (f *Fleet) Nodes() []EnrollNode {
 	out := make([]EnrollNode, len(f.bmcs))
-	width := len(strconv.Itoa(len(f.bmcs) - 1))
 	for i := range out {
 		a := f.Addr(i)
 		out[i] = EnrollNode{
-			Name: fmt.Sprintf("sim%0*d", width, i), Driver: "ipmi", Ports: []EnrollPort{{f.MAC(i)}},
+			Name: f.name(i), Driver: "ipmi", Ports: []EnrollPort{{f.MAC(i)}},
 			DriverInfo: map[string]any{"ipmi_address": a.Addr().String(), "ipmi_port": int(a.Port()), "ipmi_username": f.cfg.User, "ipmi_password": f.cfg.Password},
 		}
 	}

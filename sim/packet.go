@@ -15,6 +15,7 @@ var le = binary.LittleEndian
 // Payload types of RMCP+ (IPMI 13.27.3).
 const (
 	payloadIPMI            = 0x00
+	payloadSOL             = 0x01
 	payloadOpen            = 0x10
 	payloadOpenReply       = 0x11
 	payloadRAKP1           = 0x12
@@ -28,6 +29,9 @@ const (
 	rmcpPlus          byte = 6
 	nextHeader             = 7 // ends the integrity pad
 )
+
+// handled is what answer returns for a SOL packet, whose replies travel by push.
+const handled = -1
 
 // answer reads one datagram and writes the reply; 0 = there is none. The BMC is locked.
 func (b *BMC) answer(from netip.AddrPort, in, out []byte) int {
@@ -130,21 +134,25 @@ func (b *BMC) inSession(from netip.AddrPort, typ byte, id uint32, in, payload, o
 	if t := body[len(body)-2:]; t[1] != nextHeader || plusLen+len(payload)+int(t[0])+2+n != len(in) || !s.fresh(le.Uint32(in[10:])) {
 		return 0
 	}
-	if typ&flagEncrypted == 0 || typ&0x3f != payloadIPMI {
+	if typ&flagEncrypted == 0 || typ&0x3f != payloadIPMI && !(typ&0x3f == payloadSOL && b.holds(s)) {
 		return 0
 	}
 	msg := s.decrypt(payload)
 	if msg == nil {
 		return 0
 	}
-	s.last = time.Now()
+	s.last, s.peer = time.Now(), from
+	if typ&0x3f == payloadSOL {
+		b.serial.receive(msg)
+		return handled
+	}
 	b.f.stats.commands.Add(1)
 	const room = plusLen + 16
 	k := b.message(s, from, msg, out[room:])
 	if k == 0 {
 		return 0
 	}
-	return s.seal(out, k, b.fault)
+	return s.seal(out, payloadIPMI, k, b.fault)
 }
 
 // decrypt opens AES-CBC-128 in place (IPMI 13.29); nil = not a proper payload.
@@ -176,11 +184,11 @@ func (s *session) decrypt(p []byte) []byte {
 }
 
 // seal builds the reply around a message of k bytes that stands behind header and IV.
-func (s *session) seal(out []byte, k int, fault Fault) int {
+func (s *session) seal(out []byte, kind byte, k int, fault Fault) int {
 	if s.out++; fault == Gaps {
 		s.out++
 	}
-	copy(out, []byte{6, 0, 0xff, 7, rmcpPlus, flagEncrypted | flagAuthenticated | payloadIPMI})
+	copy(out, []byte{6, 0, 0xff, 7, rmcpPlus, flagEncrypted | flagAuthenticated | kind})
 	le.PutUint32(out[6:], s.console)
 	le.PutUint32(out[10:], s.out)
 	iv := out[plusLen : plusLen+16]

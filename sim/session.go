@@ -10,6 +10,7 @@ import (
 	"crypto/sha1" //nolint:gosec // IPMI cipher suite 3
 	"crypto/sha256"
 	"hash"
+	"net/netip"
 	"time"
 )
 
@@ -41,6 +42,7 @@ type session struct {
 	suite   *suite
 	active  bool
 	last    time.Time
+	peer    netip.AddrPort
 	asked   byte // privilege level of the Open Session Request, 0 = the highest
 	maxPriv byte // what that is
 	priv    byte
@@ -54,6 +56,8 @@ type session struct {
 	in    uint32 // highest sequence seen
 	seen  uint32 // bit i: sequence in-i was seen
 	out   uint32
+
+	stranger bool // made up to hold the console; never active
 
 	scratch [sha256.Size]byte
 
@@ -127,7 +131,7 @@ func (b *BMC) room() bool {
 	live := b.sessions[:0]
 	for _, s := range b.sessions {
 		limit := sessionIdle
-		if !s.active {
+		if !s.active && !s.stranger {
 			limit = handshakeIdle
 		}
 		if time.Since(s.last) < limit {
@@ -145,6 +149,9 @@ func (b *BMC) drop(id uint32) bool {
 	for i, s := range b.sessions {
 		if s.id == id {
 			b.sessions = append(b.sessions[:i], b.sessions[i+1:]...)
+			if b.holds(s) && b.solFault != SOLOrphan {
+				b.serial.release()
+			}
 			return true
 		}
 	}

@@ -22,8 +22,9 @@ import (
 
 // openipmi is a BMC that others wrote: OpenIPMI's ipmi_sim with the files of testdata/ipmi_sim.
 type openipmi struct {
-	addr  netip.AddrPort
-	state string // folder of chassis.sh: power, boot, calls
+	addr   netip.AddrPort
+	state  string       // folder of chassis.sh: power, boot, calls
+	serial net.Listener // it connects here as to the machine's serial port
 }
 
 // more is put into the LAN section of its configuration.
@@ -57,7 +58,7 @@ func startOpenIPMI(t *testing.T, more string) openipmi {
 	put("chassis.sh", 0o700)
 	put("min.emu", 0o600)
 	put("lan.conf", 0o600, "  endlan", more+"\n  endlan", "@DIR@", dir, "@PORT@", fmt.Sprint(addr.Port()), "@CONSOLE@", fmt.Sprint(console.Addr().(*net.TCPAddr).Port))
-	o := openipmi{addr: addr, state: filepath.Join(dir, "chassis")}
+	o := openipmi{addr: addr, serial: console, state: filepath.Join(dir, "chassis")}
 	for _, d := range []string{o.state, filepath.Join(dir, "state")} {
 		if err := os.Mkdir(d, 0o700); err != nil {
 			t.Fatal(err)

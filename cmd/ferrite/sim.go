@@ -22,7 +22,7 @@ import (
 func newSim() *cobra.Command {
 	cfg := sim.Defaults()
 	base := cfg.AddressBase.String()
-	var faults map[string]string
+	var faults, solFaults map[string]string
 	var ramdisk simAgents
 	var rf simRedfish
 	var nodesFile string
@@ -43,6 +43,9 @@ Faults, of --fault and of PUT, one a BMC:
 ` + faultLines(sim.Faults()) + `
 docs/BMCS.md tells what comes of each fault and what each key of PUT does.
 
+Each BMC has a serial console (SOL) with a small shell behind it. --loss, --latency and faults such as lossy and
+reordered apply to it too. Faults, of --sol-fault and of PUT /bmcs/3/console (docs/SOL.md):
+` + faultLines(sim.SOLFaults()) + `
 With --agents the machines have a disk, and a ramdisk with an agent where they boot from network or CD. The control API
 tells what each was told and what is on its disk: GET /bmcs/3/agent. Faults, of --agent-fault and of PUT /bmcs/3/agent:
 ` + faultLines(agents.Faults()) + `
@@ -60,6 +63,9 @@ as ipmi nodes, or with --redfish as redfish nodes.`,
 			}
 			cfg.AddressBase = a
 			if cfg.Faults, err = shares[sim.Fault]("fault", faults); err != nil {
+				return usageError{err}
+			}
+			if cfg.SOLFaults, err = shares[sim.SOLFault]("sol-fault", solFaults); err != nil {
 				return usageError{err}
 			}
 			if err := cfg.Validate(); err != nil {
@@ -86,6 +92,8 @@ as ipmi nodes, or with --redfish as redfish nodes.`,
 	f.Float64Var(&cfg.Dead, "dead", cfg.Dead, "share of BMCs that never answer, 0 to 1")
 	f.StringToStringVar(&faults, "fault", nil, "shares of BMCs with a fault each, like slow=0.1,garbage=0.01 (listed above)")
 	_ = c.RegisterFlagCompletionFunc("fault", completeShares(sim.Faults())) // the flag is there
+	f.StringToStringVar(&solFaults, "sol-fault", nil, "shares of BMCs with a console fault each, like silent=0.5,reset=0.1 (listed above)")
+	_ = c.RegisterFlagCompletionFunc("sol-fault", completeShares(sim.SOLFaults()))
 	f.Int64Var(&cfg.Seed, "seed", cfg.Seed, "seed of all random choices")
 	f.StringVar(&cfg.Control, "control", cfg.Control, "loopback address of the control API, none when empty")
 	f.StringVar(&nodesFile, "nodes-file", "", "write all machines to this file, for their enrolment")
