@@ -153,7 +153,7 @@ func (i *Intent) switches() PowerState {
 
 // BootsAgent reports whether the machine is to boot its agent now: it is being switched on for that, or is waited for.
 func (n *Node) BootsAgent() bool {
-	if cmp.Or(n.Intent, n.Paused).bootsAgentFromCD() {
+	if cmp.Or(n.Paused, n.Intent).bootsAgentFromCD() {
 		return true
 	}
 	if p := n.Paused; p != nil && p.Agent && (p.Waits == WaitAgent || p.Waits == WaitTask) { // it may have started by itself

@@ -31,7 +31,7 @@ const isoLifetime = 20 * 365 * 24 * time.Hour
 // reveals a later token.
 func (s *Server) isoSubject(n *node.Node) string {
 	subject := "iso " + n.UUID
-	op := cmp.Or(n.Intent, n.Paused)
+	op := cmp.Or(n.Paused, n.Intent)
 	switch {
 	case n.BootsInstance():
 		return subject + " instance " + n.InstanceUUID

@@ -32,7 +32,7 @@ func (c Config) cachedImage(n *node.Node) (image.Source, bool) {
 
 // ImageInUse returns the cached image that a running deployment has yet to write.
 func (c Config) ImageInUse(n *node.Node) (image.Source, bool) {
-	if i := cmp.Or(n.Intent, n.Paused); i == nil || !slices.ContainsFunc(i.Steps, node.StepSpec.WritesImage) {
+	if i := cmp.Or(n.Paused, n.Intent); i == nil || !slices.ContainsFunc(i.Steps, node.StepSpec.WritesImage) {
 		return image.Source{}, false
 	}
 	return c.cachedImage(n)
