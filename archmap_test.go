@@ -14,7 +14,7 @@ type place struct {
 // suites are no contracts: a caller that uses a contract must not know who fulfils it.
 var (
 	rules     = []string{"node", "inventory"}
-	contracts = append([]string{"bmc", "command", "deploy/agent", "httpapi/wire", "notify", "persistence", "policy", "selector"}, rules...)
+	contracts = append([]string{"bmc", "command", "console/stream", "deploy/agent", "httpapi/wire", "notify", "persistence", "policy", "selector"}, rules...)
 	parts     = append([]string{
 		"actors",
 		"bmc/fake", "bmc/ipmi", "bmc/redfish",
@@ -55,6 +55,7 @@ var house = map[string]place{
 	"cluster/clustertest":   {1, nil, "networks in memory that fulfil cluster's contracts, for tests"},
 	"command":               {1, rules, "hop bytes of requests to a node, both ways"},
 	"cluster":               {1, nil, "membership and placement know names and keys, not nodes"},
+	"console/stream":        {1, nil, "what hubs, the API and the client exchange about a console"},
 	"deploy/agent":          {1, nil, "speaks to a machine's ramdisk by address and token; what is said of which node is for its users to know"},
 	"deploy/boot":           {1, nil, "texts for firmware, made from data; whose machine it is comes by an interface"},
 	"deploy/image":          {1, nil, "files by URL and checksum; it knows no nodes"},
@@ -85,7 +86,7 @@ var house = map[string]place{
 	"actors":        {2, contracts, "steps the rules, commits, acts; peers meet through interfaces that the user declares"},
 	"bulk":          {2, contracts, "runs bulk jobs from their records; the API sends each request for it"},
 	"client":        {2, contracts, "the API from outside: its words, none of the server"},
-	"console":       {2, contracts, "sessions of a BMC, kept by the log"},
+	"console":       {2, contracts, "shares and records serial lines; the actors decide when one opens"},
 	"deploy/direct": {2, append([]string{"deploy/configdrive", "deploy/image"}, contracts...), "a driver like those of BMCs, whose other side is the agent"},
 	"enroll":        {2, contracts, "reads lists of machines and checks them by the tables of the API; it sends nothing"},
 	"httpapi":       {2, contracts, "reads the replica, hands commands over; it does not know that actors exist"},

@@ -109,6 +109,7 @@ type nodeActor struct {
 	gone    bool             // off the map and about to stop: forwards what still comes
 	looks   uint8            // reviews since the console was tried last
 	tries   uint8            // how often it was
+	hasLine bool             // Lines tracks its console
 	guest   bool             // here only to release the node by force
 	orphan  bool             // a review is on its way for what a dead owner has left, see orphaned
 
@@ -128,7 +129,7 @@ func (a *nodeActor) Receive(c actor.Context) {
 	case *committed:
 		a.committed(c, m)
 		a.work(c)
-	case *call, *outcome, *changed, *expired, *readDone, *proved, *again, *review, *retold:
+	case *call, *outcome, *changed, *expired, *readDone, *proved, *again, *review, *retold, *lineDue:
 		if o, ok := m.(*outcome); ok && o.sample && a.commit != nil {
 			a.f.settled(o) // the sweep comes back; the reading may be older than the commit (P3)
 			return
@@ -150,6 +151,7 @@ func (a *nodeActor) work(c actor.Context) {
 	if len(a.queue) == 0 {
 		a.queue = nil
 	}
+	a.tendLine(c)
 	a.now = nil
 	a.leave(c)
 	a.retire(c)

@@ -30,6 +30,8 @@ type Config struct {
 	Wanted  func(*node.Node) bool // S3: Owner(node, View) is me; nil = all
 	Groups  func() []string       // conductor groups that somebody serves now; nil = those of Policy
 	Logger  *slog.Logger
+	// Lines holds the serial lines; nil = consoles carry no bytes.
+	Lines Lines
 	// Machines tells which nodes have one machine; nil = none have.
 	Machines Machines
 	// Inspector processes inventories; nil = none is stored. Webhook runs the api-call actions of its rules.

@@ -93,14 +93,7 @@ func (f *Fleet) perform(self *actor.PID, n *node.Node, e node.Effect) (d node.Do
 	case node.CallPassthru:
 		return f.passthru(self, n, e)
 	case node.SwitchConsole:
-		d := f.driver(n, "console")
-		if d == nil || d.Console == nil {
-			return notBuilt(n, "console"), true
-		}
-		if e.On {
-			return f.mutate(self, n, opOther, func(p bmc.Permit) error { return d.Console.StartConsole(f.cmd, n, p) }) // S14
-		}
-		return f.mutate(self, n, opOther, func(p bmc.Permit) error { return d.Console.StopConsole(f.cmd, n, p) })
+		return f.switchConsole(self, n, e.On)
 	case node.SendNMI:
 		d := f.driver(n, "power")
 		if d == nil || d.Power == nil {

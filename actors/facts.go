@@ -42,7 +42,7 @@ type ImageCacher interface {
 
 // facts asks the node's drivers, without IO, what the rules need to know for this message.
 func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
-	x := node.Facts{Drivers: f.skills, Shared: f.shared(n)}
+	x := node.Facts{Drivers: f.skills, Shared: f.shared(n), SerialLine: f.serial(n) != nil}
 	if x.Shared == "" && f.cfg.Machines != nil {
 		x.Unsure = f.cfg.Machines.Unsure()
 	}

@@ -45,6 +45,7 @@ type Fleet struct {
 	live     atomic.Pointer[Settings] // what may change while it runs
 	updating sync.Mutex               // one Update at a time
 
+	lineRetries sync.Map // operation id -> context.CancelFunc
 	parentIndex parentIndex
 	turns       turns
 	sensorReads sensorReads

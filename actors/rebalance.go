@@ -68,7 +68,7 @@ func (f *Fleet) abandoned(n *node.Node) bool {
 	if n.Paused != nil && (n.Owner.Incarnation != f.cfg.Self.Incarnation || n.Paused.Late(f.cfg.Clock())) {
 		return true
 	}
-	return f.skills.ConsoleLost(n, f.cfg.Self) && f.off(n, "console") == ""
+	return f.skills.ConsoleLost(n, f.cfg.Self) && f.off(n, "console") == "" && f.serial(n) == nil // tendLine restores lines
 }
 
 // reviewed goes on with what a former owner left open. What is not wanted leaves: see leave.

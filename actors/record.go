@@ -15,6 +15,7 @@ import (
 // take makes a record the actor's own: it is what the sweep compares with from now on.
 func (a *nodeActor) take(c actor.Context, n *node.Node) {
 	a.n = n
+	a.trackLine()
 	a.f.withdraw(a.uuid, n)
 	if a.fence != n.Fenced {
 		if a.fence = n.Fenced; a.fence != 0 { // no earlier permit is younger than this moment
@@ -93,6 +94,7 @@ func under(n *node.Node) string {
 // lost ends all that hangs on a node which does not exist any more. by asked for it, nil = found so.
 func (a *nodeActor) lost(by *call) {
 	a.n = nil
+	a.trackLine()
 	a.f.sweep.remove(a.entry)
 	a.entry = nil
 	a.f.withdraw(a.uuid, nil)

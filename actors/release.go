@@ -82,6 +82,10 @@ func (a *nodeActor) leave(c actor.Context) {
 		a.guest = false
 		return
 	}
+	if a.hasLine { // first, because the node's next actor may start as soon as this one is off the map
+		a.hasLine = false
+		a.f.cfg.Lines.Release(a.uuid)
+	}
 	if a.gone = a.f.forget(a.uuid, c.Self()); a.gone {
 		a.f.sweep.remove(a.entry)
 		a.n, a.entry = nil, nil

@@ -23,6 +23,7 @@ import (
 	"ferrite/cluster"
 	"ferrite/conductor/clusterkey"
 	"ferrite/conductor/founding"
+	"ferrite/console"
 	"ferrite/notify"
 	"ferrite/notify/embedded"
 	"ferrite/notify/nova"
@@ -46,6 +47,8 @@ type Conductor struct {
 	relay       *routing.Relay                 // of traps for the nodes of others; nil = there are no other conductors
 	drivers     map[string]*bmc.Driver         // by interface name
 	fleet       *actors.Fleet
+	consoles    *console.Service
+	peers       routing.Peers
 	sharedBMCs  *routing.SharedBMCs
 	nats        *embedded.Server
 	publisher   *notify.Publisher

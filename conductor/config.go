@@ -17,6 +17,7 @@ import (
 	"ferrite/bmc/fake"
 	"ferrite/bmc/ipmi"
 	"ferrite/bmc/redfish"
+	"ferrite/console"
 	"ferrite/deploy/bootserver"
 	"ferrite/deploy/direct"
 	imagecache "ferrite/deploy/image"
@@ -26,6 +27,7 @@ import (
 	"ferrite/node"
 	"ferrite/notify/nova"
 	"ferrite/persistence/state"
+	"ferrite/policy"
 	"ferrite/sensors"
 )
 
@@ -84,6 +86,9 @@ type Config struct {
 	Images    imagecache.Config // the cache of what they install
 
 	Sensors sensors.Settings
+
+	Console       console.Settings
+	ConsoleAccess []string `setting:"console_access"`
 
 	Inspect   inspect.Config
 	Discovery httpapi.Discovery
@@ -147,6 +152,12 @@ func (c Config) Validate() error {
 		return err
 	}
 	if err := c.Sensors.Validate(); err != nil {
+		return err
+	}
+	if err := c.Console.Validate(); err != nil {
+		return err
+	}
+	if _, err := policy.ParseConsoleAccess(c.ConsoleAccess); err != nil {
 		return err
 	}
 	return c.checkMessaging()

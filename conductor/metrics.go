@@ -253,6 +253,7 @@ func (c *Conductor) metricsHandler() http.Handler {
 	r.MustRegister(c.redfishMetrics()...)
 	mux := http.NewServeMux()
 	mux.Handle("/metrics", promhttp.HandlerFor(r, promhttp.HandlerOpts{}))
+	r.MustRegister(prometheus.CollectorFunc(c.consoleMetrics))
 	if c.cfg.Sensors.Wanted() {
 		r.MustRegister(c.sensorCounters()...)
 		mux.HandleFunc("/metrics/sensors", func(w http.ResponseWriter, q *http.Request) { c.sensors.Load().ServeHTTP(w, q) })

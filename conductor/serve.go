@@ -42,6 +42,7 @@ func (c *Conductor) makeAPI() error {
 		Hardware: &c.hardware, Resources: &c.resources, Discovery: c.cfg.Discovery, Jobs: c.jobs,
 		Logger: c.log, TLS: c.cfg.APITLS, PublicEndpoint: c.cfg.PublicEndpoint, Limits: c.cfg.APILimits,
 		Changes: &c.shelf, Placement: func() uint64 { return c.placement.View().Digest() },
+		Consoles: c.consoles, HasSerialLine: c.hardware.hasSerialLine, ConsoleAccess: c.cfg.ConsoleAccess,
 		Confirmed: c.confirmedAt, SensorHealth: c.sensorHealth,
 		Notifications: kept{&c.shelf, &c.telling}, Backups: &c.shelf, Secrets: c.keys, Cluster: admin.API(c.parts),
 	})

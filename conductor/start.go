@@ -68,6 +68,9 @@ func (c *Conductor) prepare(context.Context) error {
 		return err
 	}
 	c.spawn("certificates", func(ctx context.Context) error { certs.Watch(ctx, c.log, c.expiries); return nil })
+	if err := c.makeConsoles(); err != nil {
+		return err
+	}
 	return c.makeAPI()
 }
 
@@ -241,7 +244,7 @@ func (c *Conductor) act(context.Context) error {
 	f := actors.New(actors.Config{
 		Settings: c.cfg.Settings, History: c.cfg.History,
 		Machines: c.sharedBMCs, Store: c.store, Drivers: c.drivers, Self: node.Owner{Name: c.cfg.Name, Incarnation: c.incarnation},
-		Logger: c.log, Encoder: c.encoder(),
+		Logger: c.log, Encoder: c.encoder(), Lines: c.consoles,
 		Inspector: c.cfg.Inspect, Webhook: webhook.Call,
 		Wanted: c.placement.Mine, Groups: c.placement.Groups, Members: c.placement.Members, SubnetSettle: c.cfg.subnetSettle, Hints: c.cfg.takesHints(),
 		Do: func(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error) {
@@ -251,6 +254,7 @@ func (c *Conductor) act(context.Context) error {
 	})
 	c.fleet = f
 	c.sharedBMCs.Told, c.sharedBMCs.Every = f.Retell, func() time.Duration { return f.Settings().SyncInterval }
+	c.spawn("consoles", c.consoles.Run)
 	c.began("actors", func(context.Context) error { f.Close(); return nil })
 	c.spawn("fleet", f.Run)
 	c.spawn("rates", c.watchRates)
@@ -259,7 +263,8 @@ func (c *Conductor) act(context.Context) error {
 	c.hop = &routing.Hop{Fleet: f, Place: c.placement, Store: c.store}
 	if c.membership != nil {
 		c.spawn("keys", c.tellKeys)
-		c.router = cluster.NewRouter(c.transport, c.hop.Serve)
+		c.router = cluster.NewRouter(c.transport, c.consoles.Serve(c.hop.Serve))
+		c.peers.Router.Store(c.router)
 		c.hop.Router = c.router
 		c.began("hop", func(context.Context) error { return c.router.Close() })
 		if c.relay != nil {

@@ -114,8 +114,8 @@ func showCaller(r *request) error {
 		return err
 	}
 	own, rules := policy.Target{Owner: r.who.Project}, []string{}
-	for _, rule := range policy.Rules {
-		if rule.Allows(r.who, own) {
+	for i, rule := range policy.Rules {
+		if r.s.rules.Of(&policy.Rules[i]).Allows(r.who, own) {
 			rules = append(rules, rule.Name)
 		}
 	}

@@ -113,6 +113,10 @@ type Config struct {
 	Secrets       Secrets       // GET /v1/x/secrets, POST /v1/x/secrets/{rotate,drop}; nil = 404
 	Cluster       Cluster       // below /v1/x/cluster; nil = 404
 
+	Consoles      Consoles              // nil = their routes answer 404
+	HasSerialLine func(*node.Node) bool // needed with Consoles
+	ConsoleAccess []string              // ROLE:RIGHT
+
 	Discovery Discovery // of machines that no node stands for
 
 	Dashboard Files    // below /ui; nil = 404

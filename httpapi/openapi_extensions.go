@@ -28,6 +28,7 @@ func (c catalog) extensions() {
 	c.get("/x/nodes/{node}/timeline", "List what happened to a node", timeline, "since", "request_id", "kind", "limit")
 
 	fleet := slices.DeleteFunc(append(slices.Sorted(maps.Keys(filters)), "fields"), func(name string) bool { return name == "include_children" })
+	c.consoles()
 	c.get("/x/summary", "Count nodes by state", schemaFor[summary]("Summary"))
 	c.get("/x/fleet", "List all nodes as columns", fleetSchema(), fleet...)
 	watch := slices.DeleteFunc(slices.Concat(fleet, []string{"from", "kinds"}), func(name string) bool { return name == "conductor" })

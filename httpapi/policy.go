@@ -33,7 +33,7 @@ func (s *Server) authenticate(r *request, public bool) (stop bool) {
 // authorize applies the route's rule before the handler runs (A1). With a node in the path it checks that node. Otherwise it
 // checks that the caller could act on a resource of its own project, and the lookup of the resource checks the rest.
 func (r *request) authorize() error {
-	rule := r.route.rule
+	rule := r.s.rules.Of(r.route.rule)
 	if !r.who.System && strings.Contains(r.route.path, "/nodes/{node}") {
 		n, err := r.findNode(r.param(0))
 		if err != nil {

@@ -25,6 +25,7 @@ func explainPolicy(r *request) error {
 	if !ok {
 		return invalid("Unknown verb %q: wanted one of %s, or a rule that \"ferrite policy list\" shows.", verb, strings.Join(slices.Sorted(maps.Keys(policy.Verbs)), ", "))
 	}
+	rule = r.s.rules.Of(rule)
 	user, _ := r.arg("user")
 	who, source, err := r.principalNamed(user)
 	if err != nil {

@@ -73,6 +73,10 @@ var routeRules = map[string]byMethod{
 	"/drivers/{driver}/vendor_passthru":              always("driver:vendor_passthru"),
 	"/drivers/{driver}/vendor_passthru/methods":      {"GET": "driver:vendor_passthru"},
 
+	"/x/consoles":                 {"GET": "node:console:read"},
+	"/x/nodes/{node}/console":     {"GET": "node:console:read", "POST": "node:console:write"},
+	"/x/nodes/{node}/console/log": {"GET": "node:console:read"},
+
 	"/x/nodes/{node}/release":  {"POST": "node:release"},
 	"/x/bulk":                  {"GET": "bulk:get", "POST": "bulk:create"}, // each request of a job passes its own rule
 	"/x/bulk/{job}/nodes":      {"GET": "bulk:get"},

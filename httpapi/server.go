@@ -18,6 +18,7 @@ import (
 	"github.com/valyala/fasthttp/fasthttpadaptor"
 
 	"ferrite/node"
+	"ferrite/policy"
 )
 
 // Server is the API of one conductor.
@@ -28,6 +29,7 @@ type Server struct {
 	openAPI  func() ([]byte, error)
 	auth     *htpasswd // nil = not http_basic
 	roles    rolesFile
+	rules    policy.Overrides
 	http     *fasthttp.Server
 	metrics  fasthttp.RequestHandler // nil = none
 	requests sync.Pool               // *request
@@ -83,6 +85,11 @@ func New(cfg Config) (*Server, error) {
 	if err := s.cfg.Limits.check(); err != nil {
 		return nil, err
 	}
+	rules, err := policy.ParseConsoleAccess(cfg.ConsoleAccess)
+	if err != nil {
+		return nil, err
+	}
+	s.rules = rules
 	s.gate = newGate(s.cfg, &s.limits)
 	s.take(s.cfg.Limits)
 	s.requests.New = func() any { return &request{s: s} }

@@ -185,7 +185,11 @@ func showConsole(r *request) error {
 		r.json(http.StatusOK, append(r.buffer(), `{"console_enabled":false,"console_info":null}`...))
 		return nil
 	}
-	b := wire.AppendValue(append(r.buffer(), `{"console_enabled":true,"console_info":`...), r.s.cfg.Hardware.Console(n))
+	info, err := r.consoleInfo(n)
+	if err != nil {
+		return err
+	}
+	b := wire.AppendValue(append(r.buffer(), `{"console_enabled":true,"console_info":`...), info)
 	r.json(http.StatusOK, append(b, '}'))
 	return nil
 }

@@ -57,6 +57,9 @@ func Timeline(old, next *node.Node, meta node.Meta, m node.Msg, now time.Time) *
 		t.RequestID, t.User = i.Request, i.By
 	}
 	t.takeover(old, next)
+	if len(t.Events) == 0 && meta.RequestID == "" && next.ConsoleError != "" && (old.RetriesLine() || next.RetriesLine()) {
+		return nil // endless retries would push everything else out of the timeline
+	}
 	switch m.(type) {
 	case node.Heartbeat, node.Lookup: // an agent's calls belong to the request that booted it
 	default:

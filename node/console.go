@@ -19,10 +19,13 @@ func (m SetConsole) apply(s *step) (Decision, error) {
 	if n.ConsoleEnabled == m.Enabled && (m.Enabled || !n.ConsoleWanted) {
 		return Decision{}, nil
 	}
+	if x := s.env.Facts; m.Enabled && x.SerialLine && x.PowerInvalid != "" && !x.Drivers.Of(n, "console").Pretends { // both use one BMC
+		return s.d, refuse(op, n, Invalid, "%s", x.PowerInvalid)
+	}
 	if err := s.locked(op); err != nil {
 		return s.d, err
 	}
-	n.LastError = ""
+	n.LastError, n.ConsoleError = "", ""
 	if n.ConsoleEnabled == m.Enabled { // it could not be restored, and is no longer wanted
 		n.ConsoleWanted = m.Enabled
 		return s.commit()
@@ -48,7 +51,7 @@ func (d Drivers) ConsoleLost(n *Node, self Owner) bool {
 
 // wantConsole restores what the user wanted, whatever the provision state (N4): the claim and console_restore.start are one entry.
 func (s *step) wantConsole() (Decision, error) {
-	if !s.env.Facts.Drivers.ConsoleLost(s.n, s.env.Self) || s.env.Policy.Off(s.n, "console") != "" {
+	if s.env.Facts.SerialLine || !s.env.Facts.Drivers.ConsoleLost(s.n, s.env.Self) || s.env.Policy.Off(s.n, "console") != "" {
 		return Decision{}, nil
 	}
 	s.notice(Notice{Action: "console_restore", Status: Start, Node: s.snap()})
@@ -67,10 +70,13 @@ func (s *step) consoleDone(m Done) (Decision, error) {
 	switch {
 	case m.Err == "":
 		n.ConsoleEnabled = on
+		s.clearConsoleError()
 		if phase != consoleRestore { // what else has failed on the node is not the console's to forget
 			n.LastError = ""
 		}
 		s.notice(Notice{Action: action, Status: End})
+	case phase == consoleRestore && s.env.Facts.SerialLine:
+		s.lineFailed(m)
 	case phase == consoleRestore: // it stays wanted: the owner tries again, ever more seldom
 		n.ConsoleEnabled = false
 		s.fail("takeover", "Failed to restore the console of node %s on conductor %s: %s", n.UUID, s.env.Self.Name, m.Err)

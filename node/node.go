@@ -57,7 +57,8 @@ type Node struct {
 	SecureBoot           *bool
 	Health               string
 	ConsoleEnabled       bool
-	ConsoleWanted        bool // what the user asked for (N4); ConsoleEnabled is what is
+	ConsoleWanted        bool   // what the user asked for (N4); ConsoleEnabled is what is
+	ConsoleError         string // why its serial line could not be restored, as last_error says; "" = no attempt has failed
 	CleanStep            map[string]any
 	DeployStep           map[string]any
 	ServiceStep          map[string]any

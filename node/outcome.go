@@ -93,10 +93,10 @@ func (s *step) tornDown(m Done) (Decision, error) {
 	return s.commit()
 }
 
-// restoreConsole tells that an enabled console is back, right before event done (spec console.md section 3): the fake
-// console has nothing to start.
+// restoreConsole tells that an enabled console is back, right before event done (spec console.md section 3).
+// Its line has stayed open, unless it is being restored anyway.
 func (s *step) restoreConsole() {
-	if !s.n.ConsoleEnabled {
+	if !s.n.ConsoleEnabled || s.n.ConsoleError != "" {
 		return
 	}
 	s.notice(Notice{Action: "console_restore", Status: Start, Node: s.snap()})

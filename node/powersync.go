@@ -29,10 +29,10 @@ func Recovering(n *Node) bool {
 }
 
 // SyncClearsError reports whether a good reading clears the node's last_error. Unlike in Ironic, a failed or held node keeps it: that the
-// BMC answers says nothing about why provisioning stopped, and the operator has yet to read the reason.
+// BMC answers says nothing about why provisioning stopped, and the operator has yet to read the reason. So does a node whose console is down.
 func (p *Policy) SyncClearsError(n *Node) bool {
 	state := fsm[n.ProvisionState]
-	return p.History && !state.Failure && !state.Hold
+	return p.History && !state.Failure && !state.Hold && n.ConsoleError == ""
 }
 
 // apply judges one reading of the power sync (spec power.md section 5, rows in order; SAFETY P1-P4).

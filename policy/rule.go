@@ -45,6 +45,9 @@ func (r *Rule) Allows(p Principal, t Target) bool {
 
 // Needs lists the least roles that the rule allows.
 func (r *Rule) Needs() string {
+	if r.System == None {
+		return "a role that the configuration allows"
+	}
 	ways := []string{Principal{Role: r.System, System: true}.String()}
 	if r.Owner != None {
 		ways = append(ways, r.Owner.String()+" of the owner project")

@@ -112,6 +112,8 @@ var Rules = []Rule{
 	{"events:post", Admin, None, None, NoService},
 
 	// Ferrite's own actions. "default" guards a route that names no rule.
+	{"node:console:read", Member, Member, None, OwnerService},
+	{"node:console:write", Member, Member, None, OwnerService},
 	{"node:sensors:get", Reader, Reader, None, OwnerService},
 	{"node:event_log:get", Reader, Reader, None, OwnerService},
 	{"node:event_log:clear", Member, Manager, None, NoService},

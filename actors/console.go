@@ -1,0 +1,122 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package actors
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/asynkron/protoactor-go/actor"
+
+	"ferrite/bmc"
+	"ferrite/node"
+)
+
+// Lines holds the serial lines of this conductor's consoles. Only Open blocks.
+type Lines interface {
+	// Track announces a wanted console. A change of claim closes its line.
+	Track(n *node.Node, claim string)
+	// Due reports whether the line should be opened now.
+	Due(uuid string) bool
+	Open(ctx context.Context, n *node.Node, serial bmc.Serial, p bmc.Permit) error
+	Release(uuid string)
+}
+
+// An attempt to open a line locks its node, so it is bounded.
+const (
+	lineTimeout      = 30 * time.Second
+	lineRetryTimeout = 15 * time.Second
+)
+
+// serial returns what opens a node's line; nil = its console has none.
+func (f *Fleet) serial(n *node.Node) bmc.Serial {
+	if d := f.driver(n, "console"); d != nil && f.cfg.Lines != nil {
+		return d.Serial
+	}
+	return nil
+}
+
+// lineDue makes an actor run tendLine.
+type lineDue struct{}
+
+// WakeLine makes a node's actor check whether its line is due.
+func (f *Fleet) WakeLine(uuid string) {
+	if pid := f.pid(uuid); pid != nil {
+		f.post(uuid, pid, &lineDue{})
+	}
+}
+
+// trackLine keeps Lines in step with the actor's record.
+func (a *nodeActor) trackLine() {
+	n, had := a.n, a.hasLine
+	a.hasLine = n != nil && (n.ConsoleWanted || n.ConsoleEnabled) && a.f.serial(n) != nil
+	if a.hasLine {
+		a.f.cfg.Lines.Track(n, fmt.Sprintln(n.Owner.Epoch, n.Interfaces["console"], a.f.skills.Endpoint(n)))
+	} else if had {
+		a.f.cfg.Lines.Release(a.uuid)
+	}
+}
+
+// tendLine restores a line that is not open, as soon as the node is idle (N4).
+func (a *nodeActor) tendLine(c actor.Context) {
+	switch n := a.n; {
+	case !a.hasLine || n == nil || a.commit != nil:
+	case n.RetriesLine() && len(a.parked) > 0: // a dead line must not keep users from the node
+		if cancel, ok := a.f.lineRetries.Load(n.Intent.ID); ok {
+			cancel.(context.CancelFunc)()
+		}
+	case n.Intent != nil || n.Quarantined != "" || a.reading != nil || a.guest || a.f.draining.Load():
+	case a.f.cfg.Lines.Due(a.uuid) && a.f.cfg.Wanted(n):
+		a.handle(c, &outcome{msg: node.RestoreLine{}, sample: true}) // if it is dropped, the line is due again
+	}
+}
+
+// switchConsole starts or stops a console (S14). The line of a stopped console closes when the outcome is committed.
+func (f *Fleet) switchConsole(self *actor.PID, n *node.Node, on bool) (node.Done, bool) {
+	d := f.driver(n, "console")
+	if d == nil || d.Console == nil {
+		return notBuilt(n, "console"), true
+	}
+	if !on {
+		return f.mutate(self, n, opOther, func(p bmc.Permit) error { return d.Console.StopConsole(f.cmd, n, p) })
+	}
+	done, finished := f.mutate(self, n, opOther, func(p bmc.Permit) error { return d.Console.StartConsole(f.cmd, n, p) })
+	if !finished || f.serial(n) == nil {
+		return done, finished
+	}
+	if done.Err != "" {
+		_ = f.cfg.Lines.Open(f.ctx, n, refusedLine(done.Err), nil) // viewers see the reason, and the back-off grows
+		return done, true
+	}
+	return f.openLine(self, n, d.Serial)
+}
+
+// refusedLine is the line of a console that did not start.
+type refusedLine string
+
+// OpenLine implements bmc.Serial.
+func (why refusedLine) OpenLine(context.Context, *node.Node, bmc.Permit, bmc.LineSink, bool) (bmc.Line, error) {
+	return nil, errors.New(string(why))
+}
+
+func (f *Fleet) openLine(self *actor.PID, n *node.Node, serial bmc.Serial) (node.Done, bool) {
+	timeout := lineTimeout
+	if n.RetriesLine() {
+		timeout = lineRetryTimeout
+	}
+	ctx, cancel := context.WithTimeoutCause(f.ctx, timeout, errors.New("the BMC does not answer"))
+	defer cancel()
+	if n.RetriesLine() {
+		f.lineRetries.Store(n.Intent.ID, cancel)
+		defer f.lineRetries.Delete(n.Intent.ID)
+		f.WakeLine(n.UUID) // a request may be waiting already
+	}
+	done, finished := f.mutate(self, n, opOther, func(p bmc.Permit) error { return f.cfg.Lines.Open(ctx, n, serial, p) })
+	if done.Err != "" && errors.Is(ctx.Err(), context.Canceled) {
+		done.Cause = node.Locked
+	}
+	return done, finished
+}

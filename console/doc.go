@@ -1,0 +1,13 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package console shares the serial line of each machine among its viewers, and records it.
+//
+// Each conductor runs one [Service]. The actor of a node calls Track, Open and Release, so the node's owner has a hub for it: the
+// line, the recent output and the list of viewers. A hub has no goroutine, timer or file descriptor.
+//
+// A viewer on any conductor is a cursor that long-polls the owner's hub. Nothing is queued for it, so a slow viewer slows nobody.
+// When the owner changes, the viewer polls the new one. Input is sent once and never repeated.
+//
+// Recordings stay on the conductor that made them, and readers ask all conductors. A failing disk stops the recording only.
+package console

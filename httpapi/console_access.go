@@ -1,0 +1,52 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import (
+	"net/http"
+
+	"github.com/valyala/fasthttp"
+
+	"ferrite/console/stream"
+	"ferrite/node"
+	"ferrite/policy"
+)
+
+// attachment returns the most that the caller may do on a node's console. Its Mode is empty if that is nothing.
+func (r *request) attachment(n *node.Node) stream.Attachment {
+	a := stream.Attachment{Node: n.UUID, User: r.user}
+	switch {
+	case r.s.rules.Of(policy.ConsoleWrite).Allows(r.who, targetOf(n)):
+		a.Mode, a.MayWrite = stream.Write, true
+	case r.s.rules.Of(policy.ConsoleRead).Allows(r.who, targetOf(n)):
+		a.Mode = stream.Read
+	}
+	return a
+}
+
+// reauthorizer returns a check for a connection that outlives its request: the credentials must still be valid, and give at
+// least the same right to the same node.
+func (r *request) reauthorizer(n *node.Node) func() *plainError {
+	var original fasthttp.Request
+	r.ctx.Request.Header.CopyTo(&original.Header)
+	s, addr, base, had := r.s, r.ctx.RemoteAddr(), r.base, r.attachment(n)
+	return func() *plainError {
+		now, ok := s.cfg.Reader.Node(n.UUID)
+		if !ok || now.Created != n.Created {
+			return &plainError{status: http.StatusNotFound, text: "Node " + n.UUID + " was deleted."}
+		}
+		again := &request{s: s, base: base, ctx: &fasthttp.RequestCtx{}}
+		again.ctx.Init(&original, addr, nil)
+		if stop := s.authenticate(again, false); stop {
+			if again.ctx.Response.StatusCode() == http.StatusServiceUnavailable { // consoles are needed most during an outage
+				return nil
+			}
+			return &plainError{status: http.StatusUnauthorized, text: "The credentials of this connection are no longer valid: sign in again."}
+		}
+		if has := again.attachment(now); has.Mode == "" || had.MayWrite && !has.MayWrite {
+			return &plainError{status: http.StatusForbidden, text: "The right to " + string(had.Mode) + " this console was withdrawn."}
+		}
+		return nil
+	}
+}
