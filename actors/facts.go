@@ -69,6 +69,9 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 		x.Templates = f.templates(n)
 	}
 	x.CleanSteps = f.cleanSteps(n)
+	if _, starts := m.(node.SetProvision); starts || n.Paused != nil || n.Intent != nil && len(n.Intent.Steps) > 0 {
+		x.ChildrenOn = f.childrenOn(n)
+	}
 	d := f.driver(n, "management")
 	if d == nil {
 		x.ManagementInvalid = f.missing(n, "management")
@@ -77,6 +80,7 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 	if d.Validate != nil {
 		x.ManagementInvalid = text(d.Validate.ValidateManagement(n))
 	}
+	x.VerifySteps = d.Caps.VerifySteps
 	if d.Boot != nil {
 		x.BootDevices = d.Boot.BootDevices(n)
 	}

@@ -71,6 +71,7 @@ func New(cfg Config) *Fleet {
 	}), actor.WithDeadLetterThrottleInterval(time.Millisecond)) // its goroutine must not outlive Close
 	f.props = actor.PropsFromProducer(func() actor.Actor { return &nodeActor{f: f} }, actor.WithMailbox(actor.UnboundedLockfree()))
 	f.sweep = newSweep(f)
+	f.parentIndex.orphans = make(chan struct{}, 1)
 	return f
 }
 
@@ -89,6 +90,7 @@ func (f *Fleet) Run(ctx context.Context) error {
 	defer wg.Wait()
 	rev := f.cfg.Store.Applied()
 	f.catchUp() // there may be actors already, made by requests
+	wg.Go(func() { f.releaseOrphans(ctx) })
 	for {
 		f.Reconcile()
 		seen, err := f.follow(ctx, rev)
@@ -132,6 +134,7 @@ func (f *Fleet) follow(ctx context.Context, from node.Rev) (node.Rev, error) {
 			if c.Key.Kind == persistence.KindNode {
 				n, _ := c.Value.(*node.Node)
 				f.parentIndex.see(c.Key.ID, parentOf(n))
+				f.noticeOrphans(c.Key.ID, n)
 				f.follows(c.Key.ID, &changed{n, c.Rev})
 			}
 		}

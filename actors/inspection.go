@@ -46,6 +46,7 @@ func (a *nodeActor) findings(env node.Env, m node.Msg) *node.Findings {
 	var rules []*inventory.InspectionRule
 	persistence.Each(a.f.cfg.Store, 0, "", func(r *inventory.InspectionRule) bool { rules = append(rules, r); return true })
 	at := a.around()
+	at.Hardware, _ = persistence.One[inventory.Hardware](a.f.cfg.Store, a.uuid)
 	result := a.f.cfg.Inspector.Process(at, *report, inBand, rules)
 	if result.Err == "" {
 		tx, err := a.inspectedRecords(env, at, &result)

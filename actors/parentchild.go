@@ -23,6 +23,7 @@ type parentIndex struct {
 	mu       sync.RWMutex
 	parent   map[string]string          // by child
 	children map[string]map[string]bool // by parent
+	orphans  chan struct{}              // wakes releaseOrphans
 	whole    bool                       // all nodes have been seen
 }
 
@@ -86,6 +87,14 @@ const ownSupply = "has_dedicated_power_supply"
 func fed(n *node.Node) bool {
 	own := fmt.Sprint(n.DriverInfo[ownSupply]) // clients send text, too
 	return n.ParentNode != "" && !strings.EqualFold(own, "true")
+}
+
+// childrenOn lists the children that n feeds and that are on.
+func (f *Fleet) childrenOn(n *node.Node) []string {
+	return slices.DeleteFunc(f.childrenOf(n.UUID), func(id string) bool {
+		c, ok := f.cfg.Store.Node(id)
+		return !ok || !fed(c) || c.PowerState != node.PowerOn
+	})
 }
 
 // before are the nodes that must have a power state before this one is switched: a child has power when its parent is on, and children are off

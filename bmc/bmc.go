@@ -126,6 +126,7 @@ type Capabilities struct {
 	Recorded     bool              // power state is what is recorded: nothing to poll, nothing to wait for (fake)
 	BootDevices  []string
 	CleanSteps   []node.StepSpec // automated cleaning, highest priority first
+	VerifySteps  []node.StepSpec // of the management interface, at the end of manage from enroll; none may wait
 	// Retry is for how long a power command is tried that the BMC refuses for now, or whose answer was lost; 0 = once.
 	Retry time.Duration
 }

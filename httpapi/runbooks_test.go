@@ -102,3 +102,14 @@ func TestRunbookRefusals(t *testing.T) {
 	w.at("1.91").want(404, "GET", all, "")
 	w.at("1.111").want(404, "GET", all+"/CUSTOM_A/traits", "")
 }
+
+func TestStoredStepsHideBIOSPasswords(t *testing.T) {
+	w, _ := withChassis(t)
+	const step = `"interface":"bios","step":"apply_configuration","args":{"settings":[{"name":"SetupPwd","value":"xyzzy"},{"name":"Mode","value":"quiet"}]}`
+	for path, rank := range map[string]string{"/v1/runbooks": "order", "/v1/deploy_templates": "priority"} {
+		shown := w.want(201, "POST", path, `{"name":"CUSTOM_A","steps":[{`+step+`,"`+rank+`":1}]}`).text + w.want(200, "GET", path+"?detail=true", "").text
+		if strings.Contains(shown, "xyzzy") || strings.Count(shown, "quiet") != 2 {
+			t.Errorf("%s shows %s", path, shown)
+		}
+	}
+}

@@ -47,6 +47,8 @@ type Around struct {
 	Ports  []*Port                               // of this node
 	Groups []*Portgroup                          // of this node
 	Nodes  func(which func(*node.Node) bool) int // counts nodes
+
+	Hardware *Hardware // in an inspection: the result of the last one, nil = none
 }
 
 // Decision is what Step decided: commit Next (or its removal) and Notices in one entry, under the condition that the record is still the one

@@ -67,24 +67,29 @@ func (s *step) stopped(i *Intent) (Decision, error) {
 	return s.failFlow(Unsupported, "%s was aborted after step %s.%s, as was asked for.", s.n.ProvisionState.flow().title, st.Interface, st.Step)
 }
 
-// leaveRamdisk powers off the machine of a flow that failed or was aborted in state from. That is a power action of its own, so the
-// failure shows at once, and last_error survives it.
+// leaveRamdisk powers off the machine of a flow that failed or was aborted in state from, and ejects its CD. That is an operation of its own,
+// so the failure shows at once, and last_error survives it.
 func (s *step) leaveRamdisk(from State, i *Intent) {
 	n, off := s.n, from.flow().offAfterFailure
 	if i != nil && flowOf[from] == servicing && slices.ContainsFunc(i.Steps, func(st StepSpec) bool { return st.is("", stepBack) }) {
 		n.DriverInternalInfo = With(n.DriverInternalInfo, leftInRamdisk, true)
 	}
-	if i == nil || !i.Agent || off == nil || !off(&s.env.Policy) || !fsm[n.ProvisionState].Failure {
+	if i == nil || !i.Agent || !fsm[n.ProvisionState].Failure {
+		return
+	}
+	if i.onBMC() || i.flashes() || n.DriverInternalInfo[unfinishedTask] != nil { // a step that must not be broken off may still run
 		return
 	}
 	released := s.old.Intent != nil && s.old.Intent.Released != nil // a release by force must leave the node idle (S13)
-	if i.Stop || i.onBMC() || i.flashes() {                         // a step that must not be broken off may still run
-		return
-	}
-	if released || i.switches() != "" || n.PowerState != PowerOn || n.DisablePowerOff || s.env.Facts.PowerInvalid != "" {
+	if released || i.switches() != "" || s.env.Facts.PowerInvalid != "" {
 		return // a BMC that has just failed would fail again and overwrite last_error
 	}
-	s.openPower(PowerOff, 0, false)
+	switch powerOff := off != nil && off(&s.env.Policy) && !i.Stop && n.PowerState == PowerOn && !n.DisablePowerOff; {
+	case i.Inserted:
+		s.ejectAfterFailure(powerOff)
+	case powerOff:
+		s.openPower(PowerOff, 0, false)
+	}
 }
 
 // leftInRamdisk is the key of driver_internal_info that says that a service ended without starting the instance again.

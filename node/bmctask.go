@@ -41,7 +41,7 @@ func (s *step) guardBMCTask(m Msg) error {
 	case SetProvision:
 		event := m.fsmEvent()
 		_, legal := Next(n.ProvisionState, event)
-		interrupts = legal && event != "manage" && (event != "abort" || n.Paused == nil)
+		interrupts = legal && event != "manage" && (event != "abort" || n.Paused == nil || n.ProvisionState == ServiceHold) // that abort reboots
 	case RunChildStep, CallVendor, InjectNMI, SetBootMode, SetSecureBoot:
 		interrupts = true
 	}
@@ -57,9 +57,20 @@ func (s *step) guardBMCTask(m Msg) error {
 // abandonBMCTask keeps the guard up when a flow fails before its task has ended. Cause Internal is the BMC's report of a failed task.
 func (s *step) abandonBMCTask(i *Intent, cause Kind, fault string) {
 	released := s.old.Intent != nil && s.old.Intent.Released != nil
-	if !i.onBMC() || cause == Internal || i.Task == "" && !released {
+	unrecorded := i.startsBMCTask() && (released || !s.mine(i.Owner))
+	if !unrecorded && (!i.onBMC() || cause == Internal || i.Task == "" && !released) {
 		return
 	}
+	s.markBMCTask(i, fault)
+}
+
+// startsBMCTask reports whether the current phase may have started a task whose address is not in the record yet.
+func (i *Intent) startsBMCTask() bool {
+	return (i.onBMC() || i.flashes()) && i.Class == Once && !i.Steps[0].OnChildren && i.switches() == ""
+}
+
+// markBMCTask forbids switching the machine until an operator unsets maintenance.
+func (s *step) markBMCTask(i *Intent, fault string) {
 	n := s.n
 	n.DriverInternalInfo = With(n.DriverInternalInfo, unfinishedTask, i.Steps[0].Interface+"."+i.Steps[0].Step)
 	n.Maintenance, n.Fault = true, fault // never a power failure, whose recovery would end the maintenance

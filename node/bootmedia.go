@@ -37,3 +37,19 @@ func viaMedia(st StepSpec, parts []part) []part {
 func (i *Intent) bootsAgentFromCD() bool {
 	return i != nil && i.Media && len(i.Steps) > 0 && slices.ContainsFunc(i.parts(i.Steps[0]), func(p part) bool { return p.waits == WaitAgent })
 }
+
+// trackCD notes in the intent, before the command is sent, that the drive may hold the flow's CD.
+func (i *Intent) trackCD(e Effect) {
+	if e.Step.is("boot", StepInsert) || e.Step.is("boot", StepEject) {
+		i.Inserted = e.Step.Step == StepInsert
+	}
+}
+
+// ejectAfterFailure removes the CD of a flow that has ended early.
+func (s *step) ejectAfterFailure(powerOff bool) {
+	var steps []StepSpec
+	if powerOff {
+		steps = append(steps, StepSpec{Interface: "power", Step: "power_off"})
+	}
+	s.begin(Intent{Verb: VerbSteps, Cleanup: true, Steps: append(steps, *mediaPart(StepEject).step)})
+}

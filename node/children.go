@@ -3,7 +3,10 @@
 
 package node
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // RunChildStep runs a step of the parent's flow on a child, under an intent of the child's own. The reply (nil) comes when it has ended.
 type RunChildStep struct {
@@ -49,4 +52,40 @@ func childrenClass(st StepSpec) Class {
 		return Repeat
 	}
 	return Once
+}
+
+// trackChildren records the children that a flow's power off takes down. It runs before they are switched, so a takeover keeps the list.
+func (s *step) trackChildren(i *Intent, e Effect) {
+	switch {
+	case e.Act == PowerOff && !i.IsPowerAction() && len(s.env.Facts.ChildrenOn) > 0:
+		i.ChildrenOff = slices.Compact(slices.Sorted(slices.Values(slices.Concat(i.ChildrenOff, s.env.Facts.ChildrenOn))))
+	case e.Step.OnChildren && e.Step.Step == "power_off": // the user wants these off
+		i.ChildrenOff = slices.DeleteFunc(slices.Clone(i.ChildrenOff), func(id string) bool {
+			return len(e.Step.Children) == 0 || slices.Contains(e.Step.Children, id)
+		})
+	}
+}
+
+// restoreChildren adds a last step that switches those children on again if the machine ends up on, and reports whether it did.
+func (s *step) restoreChildren(i *Intent) bool {
+	if len(i.ChildrenOff) == 0 || s.n.PowerState != PowerOn {
+		return false
+	}
+	i.Steps, i.ChildrenOff = []StepSpec{{Interface: "power", Step: "power_on", OnChildren: true, Children: i.ChildrenOff}}, nil
+	return true
+}
+
+// ParentDeleted clears parent_node if it still names Parent. The child's own conductor sends it. The reply is nil.
+type ParentDeleted struct{ Parent string }
+
+// MsgName names the message.
+func (ParentDeleted) MsgName() string { return "ParentDeleted" }
+
+func (m ParentDeleted) apply(s *step) (Decision, error) {
+	if err := s.locked(m.MsgName()); err != nil || s.n.ParentNode != m.Parent {
+		return Decision{}, err
+	}
+	s.n.ParentNode = ""
+	s.history("conductor", fmt.Sprintf("Parent node %s was deleted, so parent_node is cleared.", m.Parent), false)
+	return s.commit()
 }

@@ -63,6 +63,8 @@ type Facts struct {
 	BootInvalid       string         // SetBootDevice: why it cannot be set so, "" = it can
 	BootInternal      map[string]any // SetBootDevice: driver_internal_info as it must be stored, nil = unchanged
 	CleanSteps        []StepSpec     // automated cleaning
+	VerifySteps       []StepSpec     // run at the end of manage from enroll
+	ChildrenOn        []string       // UUIDs of the children that are on and have their power from this node
 	RamdiskInvalid    string         // why no agent can be booted on the machine, "" = one can
 	ImageInvalid      string         // SetProvision: what is wrong with the image that the instance names, "" = nothing
 	Templates         []StepSpec     // SetProvision: steps of the deploy templates that the instance's traits name

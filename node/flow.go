@@ -61,7 +61,7 @@ func (s *step) stepDone(m Done) (Decision, error) {
 // proceed begins what comes next in an operation with steps.
 func (s *step) proceed() (Decision, error) {
 	i := s.n.Intent
-	for len(i.Steps) > 0 {
+	for len(i.Steps) > 0 || s.restoreChildren(i) {
 		s.keepAgent(i)
 		if p, more := i.part(); more {
 			s.showStep(i)

@@ -53,7 +53,7 @@ func redfishType(name string, own ...string) HardwareType {
 	return HardwareType{Name: name, Agent: map[string]string{"deploy": "direct"}, Interfaces: map[string][]string{
 		"power": own, "management": or("noop"),
 		"bios": or("no-bios"), "firmware": {"redfish", "no-firmware"}, "inspect": or("agent", "no-inspect"), "raid": or("no-raid", "agent"), "vendor": or("no-vendor"),
-		"boot":    append(boot, "fake"),
+		"boot":    append(boot, "redfish-https", "fake"),
 		"console": {"no-console", "fake"}, "deploy": {"fake", "direct", "autodetect", "ramdisk", "bootc", "custom-agent"}, "network": {"noop", "flat"},
 		"rescue": {"no-rescue", "agent"}, "storage": {"noop", "cinder", "external"},
 	}}

@@ -151,6 +151,10 @@ type Intent struct {
 	StaysOn     bool // disable_power_off: the steps reset the machine instead of switching it off and on
 	Seen        Sign `json:",omitzero"` // of this boot
 
+	Inserted    bool     `json:",omitzero"` // the virtual drive may hold this flow's CD
+	Cleanup     bool     `json:",omitzero"` // VerbSteps: it follows a failed flow, and its own failures go to the history only
+	ChildrenOff []string `json:",omitzero"` // UUIDs of the children that were on when the flow switched the machine off
+
 	Released *Released // VerbRelease: the operation that is ended
 }
 

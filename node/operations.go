@@ -70,7 +70,7 @@ var (
 		offAfterFailure: func(*Policy) bool { return true },
 	}
 	adoption  = &flow{history: "adoption", console: true}
-	verifying = &flow{history: "verify"}
+	verifying = &flow{history: "verify", steps: "verify"}
 )
 
 // operations by the verbs of their intents.
@@ -96,7 +96,8 @@ func init() { // the rules refer to the table, and the table to the rules
 		VerbBootMode:    managementOperation(bootModeEffect, (*step).bootModeDone),
 		VerbSecureBoot:  managementOperation(secureBootEffect, (*step).secureBootDone),
 
-		VerbVerify: {effect: verifyEffect, phase: "verify", done: (*step).verifyDone, through: []string{"power"}, login: true, readOnly: true, flow: verifying},
+		VerbVerify:      {effect: verifyEffect, phase: "verify", done: (*step).verifyDone, through: []string{"power"}, login: true, readOnly: true, flow: verifying},
+		VerbVerifySteps: {effect: (*step).nextStep, done: (*step).stepDone, through: []string{"management"}, flow: verifying},
 
 		VerbDeploy:   {effect: (*step).nextStep, done: (*step).stepDone, through: []string{"deploy", "power"}, flow: deploying},
 		VerbRebuild:  {effect: (*step).nextStep, done: (*step).stepDone, through: []string{"deploy", "power"}, flow: deploying},

@@ -33,15 +33,20 @@ func (s *step) verifyDone(m Done) (Decision, error) {
 	if cause != "" {
 		return s.failFlow(m.Cause, "Failed to get power state for node %s. Error: %s", n.UUID, cause)
 	}
-	n.Intent = nil
 	from := n.PowerState
 	n.PowerState = m.State
 	s.learnBootSettings(m.Learned)
 	if v, _ := n.Properties["vendor"].(string); v == "" && m.Vendor != "" {
 		n.Properties = With(n.Properties, "vendor", m.Vendor)
 	}
-	if err := s.event("done", false, ""); err != nil {
-		return Decision{}, err
+	if i, steps := n.Intent, s.env.Facts.VerifySteps; len(steps) > 0 {
+		i.Verb, i.Steps, i.Agent = VerbVerifySteps, steps, false // they send commands, so a takeover must wait for their permits (S11)
+		s.next(s.nextStep(i))
+	} else {
+		n.Intent = nil
+		if err := s.event("done", false, ""); err != nil {
+			return Decision{}, err
+		}
 	}
 	if from != m.State {
 		s.notice(Notice{Action: "power_state_corrected", Status: Success, FromPower: from})

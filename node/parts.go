@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -185,6 +186,9 @@ func (s *step) nextStep(i *Intent) Effect {
 		name = st.Step
 	}
 	p, ok := i.part()
+	if p.boot == MediaCD {
+		p.boot = cmp.Or(s.env.Facts.Drivers.Of(s.n, "boot").MediaDevice, p.boot)
+	}
 	if p.name != "" {
 		name += ", " + p.name
 	}
@@ -204,9 +208,21 @@ func (s *step) nextStep(i *Intent) Effect {
 	case p.boot != "" && !slices.Contains(s.env.Facts.BootDevices, p.boot): // a driver that does not set it leaves it to those who manage the machine
 		e.Kind = None
 	case p.boot != "":
-		e.Kind, e.Device, e.Persist = SetBoot, p.boot, p.persist
+		e.Kind, e.Device, e.Persist = SetBoot, p.boot, s.n.persistsBoot(p.persist)
 	default:
 		e.Kind, e.Step, e.Class = RunStep, st, s.env.Facts.Drivers.class(s.n, st)
 	}
 	return e
+}
+
+// persistsBoot applies driver_info's force_persistent_boot_device to a boot device that a flow sets. Any other value means Default.
+func (n *Node) persistsBoot(planned bool) bool {
+	switch strings.ToLower(fmt.Sprint(n.DriverInfo["force_persistent_boot_device"])) {
+	case "always", "true":
+		return true
+	case "never":
+		return false
+	default:
+		return planned
+	}
 }

@@ -125,8 +125,14 @@ func (s *step) holds() bool {
 
 // askAbout leaves it to a person how a flow goes on whose step may or may not have been done, and must not be done twice (S12).
 func (s *step) askAbout(st StepSpec, why string) (Decision, error) {
+	i := s.n.Intent
 	if err := s.halt(WaitPerson); err != nil {
 		return Decision{}, err
+	}
+	if f := s.n.ProvisionState.flow(); i.startsBMCTask() {
+		s.fail(f.history, "Nobody can tell whether step %s.%s has ended: %s. Check on the BMC that no task runs, and unset maintenance; then unhold the node, which runs the step again, or abort.", st.Interface, st.Step, why)
+		s.markBMCTask(i, f.fault)
+		return s.commit()
 	}
 	s.fail(s.n.ProvisionState.flow().history, "Nobody can tell whether step %s.%s has ended: %s. Look at the machine; then unhold the node, which runs the step again, or abort.", st.Interface, st.Step, why)
 	return s.commit()

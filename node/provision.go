@@ -5,16 +5,17 @@ package node
 
 // Verbs of provision intents.
 const (
-	VerbVerify   = "verify"
-	VerbDeploy   = "deploy"
-	VerbRebuild  = "rebuild"
-	VerbTearDown = "tear down"
-	VerbClean    = "clean"
-	VerbAdopt    = "adopt"
-	VerbInspect  = "inspect"
-	VerbRescue   = "rescue"
-	VerbUnrescue = "unrescue"
-	VerbService  = "service"
+	VerbVerify      = "verify"
+	VerbVerifySteps = "finish verifying"
+	VerbDeploy      = "deploy"
+	VerbRebuild     = "rebuild"
+	VerbTearDown    = "tear down"
+	VerbClean       = "clean"
+	VerbAdopt       = "adopt"
+	VerbInspect     = "inspect"
+	VerbRescue      = "rescue"
+	VerbUnrescue    = "unrescue"
+	VerbService     = "service"
 )
 
 // apply is PUT states/provision, from the FSM check on (spec fsm.json request_check_order 4, 5, 14).

@@ -3,7 +3,10 @@
 
 package node
 
-import "cmp"
+import (
+	"cmp"
+	"fmt"
+)
 
 // VerbSteps runs steps without moving the provision state. It has no wait state, so none of its steps may pause.
 const VerbSteps = "run steps"
@@ -23,7 +26,9 @@ func (s *step) stepsDone(m Done) (Decision, error) {
 			failed = err.Error()
 		}
 	}
-	if failed != "" {
+	if failed != "" && i.Cleanup { // last_error keeps the flow's failure
+		s.history("conductor", fmt.Sprintf("Failed to clean up in phase %q: %s", i.Phase, MaskURLs(failed)), true)
+	} else if failed != "" {
 		n.Intent = nil
 		s.fail("conductor", "Failed on node %s in phase %q: %s", n.UUID, i.Phase, failed)
 		s.d.Reply = &Error{Op: i.Verb, Node: n.UUID, Kind: cmp.Or(m.Cause, Internal), Text: failed}
@@ -34,6 +39,10 @@ func (s *step) stepsDone(m Done) (Decision, error) {
 			s.next(s.nextStep(i))
 			return s.commit()
 		}
+	}
+	if s.restoreChildren(i) {
+		s.next(s.nextStep(i))
+		return s.commit()
 	}
 	n.Intent = nil
 	return s.commit()

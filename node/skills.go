@@ -37,7 +37,8 @@ type Skills struct {
 	Install []StepSpec // deploy with Agent: the steps between booting the agent and ending it; nil = write an image
 	Netboot bool       // deploy with Agent: the instance is a ramdisk, and the agent only cleans
 
-	BootMedia bool // boot: the machine boots ramdisks from a virtual CD
+	BootMedia   bool   // boot: the machine boots ramdisks from a virtual CD
+	MediaDevice string // with BootMedia: the boot device that reads the image; "" = cdrom
 }
 
 // StepRow is a step that a driver runs.

@@ -143,6 +143,8 @@ func (s *step) want(e Effect) {
 	if e.Kind == DrivePower && !i.IsPowerAction() && !e.Again {
 		s.notice(Notice{Action: "power_set", Status: Start, ToPower: e.Act.Final(), Node: s.snap()})
 	}
+	i.trackCD(e)
+	s.trackChildren(i, e)
 	e.Op, e.Count = i.ID, i.Count
 	s.d.Effects = append(s.d.Effects, e)
 }

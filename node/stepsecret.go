@@ -23,6 +23,14 @@ func SecretSetting(name string) bool {
 	return SecretKey(name) || strings.Contains(strings.ToLower(name), "pwd")
 }
 
+// ShownArgs returns the step's arguments for answers and notifications. The caller still masks secret keys.
+func (st StepSpec) ShownArgs() map[string]any {
+	if st.Args == nil {
+		return nil
+	}
+	return shownArgument(st.Args).(map[string]any)
+}
+
 // shownArgument copies a step's argument without the secrets that Mask cannot tell by their keys: those in URLs and in name-value pairs.
 func shownArgument(v any) any {
 	switch v := v.(type) {

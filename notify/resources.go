@@ -177,7 +177,7 @@ func (w *writer) steps(list []node.StepSpec, rank string) {
 		if i > 0 {
 			w.raw(",")
 		}
-		w.object(map[string]any{"interface": s.Interface, "step": s.Step, "args": s.Args, rank: float64(s.Priority)}, true)
+		w.object(map[string]any{"interface": s.Interface, "step": s.Step, "args": s.ShownArgs(), rank: float64(s.Priority)}, true)
 	}
 	w.raw("]")
 }

@@ -120,7 +120,7 @@ func stepList[T any](name string, by rank, p func(*T) *[]node.StepSpec) Field[T]
 				}
 				b = AppendString(append(b, `{"interface":`...), s.Interface)
 				b = AppendString(append(b, `,"step":`...), s.Step)
-				b = appendObject(append(b, `,"args":`...), s.Args, true)
+				b = appendObject(append(b, `,"args":`...), s.ShownArgs(), true)
 				if s.OnChildren {
 					b = AppendStrings(append(b, `,"execute_on_child_nodes":true,"limit_child_node_execution":`...), s.Children)
 				}
