@@ -107,6 +107,9 @@ func Start(ctx context.Context, cfg Config) (*Conductor, error) {
 	cfg.Policy.Groups = []string{cfg.Group} // one conductor, one group
 	cfg.Policy.Ramdisk = cfg.Direct.Kernel != "" && cfg.Direct.Ramdisk != ""
 	cfg.SubnetTopic = cfg.subnetTopic()
+	if err := readAccelerators(&cfg.Inspect); err != nil {
+		return nil, fmt.Errorf("inspector.known_accelerators: %w", err)
+	}
 	if file := cfg.Inspect.RulesFile; file != "" {
 		var err error
 		if cfg.Inspect.BuiltIn, err = BuiltInRules(file); err != nil {

@@ -19,7 +19,7 @@ import (
 var skills = merged(redfish.Skills, node.Drivers{
 	"ipmitool": &ipmi.Skills, "ipmitool-socat": &ipmi.ConsoleSkills, "fake": &fake.Skills, "noop": &fake.NoopSkills, "flat": &fake.FlatSkills,
 	"direct": &direct.Skills, "agent": &direct.AgentSkills, "ramdisk": &direct.RamdiskSkills, "bootc": &direct.BootcSkills, "custom-agent": &direct.CustomSkills,
-	"redfish-virtual-media": &direct.MediaSkills, "idrac-redfish-virtual-media": &direct.MediaSkills,
+	"redfish-virtual-media": &direct.MediaSkills, "idrac-redfish-virtual-media": &direct.MediaSkills, "redfish-https": &direct.HTTPBootSkills,
 })
 
 // Skills returns what the drivers can do, by the names of their interfaces. Callers must not change it.
@@ -31,6 +31,7 @@ func driversOn(e *ipmi.Client, r *redfish.Client, cfg fake.Config, agents direct
 	all["ipmitool-socat"] = e.ConsoleDriver()
 	media := direct.VirtualMedia(agents, all["redfish"].Media)
 	all["redfish-virtual-media"], all["idrac-redfish-virtual-media"] = media, media
+	all["redfish-https"] = direct.HTTPBoot(agents, r.HTTPBoot())
 	return merged(direct.Drivers(agents), all)
 }
 

@@ -44,6 +44,7 @@ type BMC struct {
 	lightOn    bool      // until it is switched off
 	boots      int
 	cd         string // URL of the virtual CD
+	httpBoot   string // URL that a network boot fetches instead of asking DHCP
 	solFault   SOLFault
 	serial     *serial // nil until the console is used
 }

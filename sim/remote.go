@@ -78,5 +78,11 @@ func (b *BMC) CD() string { b.mu.Lock(); defer b.mu.Unlock(); return b.cd }
 // SetCD puts an image into the virtual CD drive; "" ejects.
 func (b *BMC) SetCD(url string) { b.mu.Lock(); defer b.mu.Unlock(); b.cd = url }
 
+// HTTPBoot returns the URL of the image that the firmware fetches in a network boot, "" if it asks DHCP.
+func (b *BMC) HTTPBoot() string { b.mu.Lock(); defer b.mu.Unlock(); return b.httpBoot }
+
+// SetHTTPBoot sets that URL.
+func (b *BMC) SetHTTPBoot(url string) { b.mu.Lock(); defer b.mu.Unlock(); b.httpBoot = url }
+
 // OnPower sets the function that is called when machine i's power changes. It runs while the BMC is locked and must not call it.
 func (f *Fleet) OnPower(changed func(i int, on bool)) { f.onPower.Store(&changed) }

@@ -82,12 +82,12 @@ func (b *bootSite) set(path string, value any) {
 func (b *bootSite) cd() string { return b.fleet.BMC(0).CD() }
 
 // newMediaSite has a machine that cannot boot from the network.
-func newMediaSite(t *testing.T) (_ *bootSite, _ *agents.Farm, folder string) {
+func newMediaSite(t *testing.T, args ...string) (_ *bootSite, _ *agents.Farm, folder string) {
 	folder = t.TempDir()
 	for _, name := range []string{"kernel", "ramdisk", "instance", "disk"} {
 		require.NoError(t, os.WriteFile(folder+"/"+name, []byte("bytes of the "+name), 0o600))
 	}
-	b := newBootSite(t, folder, "redfish-virtual-media")
+	b := newBootSite(t, folder, "redfish-virtual-media", args...)
 	cfg := agents.Defaults()
 	cfg.BootURL, cfg.Speed = "http://"+b.boot+"/nothing", 50
 	farm, err := agents.New(cfg, b.fleet)
@@ -159,4 +159,23 @@ func TestVirtualMediaURLs(t *testing.T) {
 	require.Equal(t, live.URL+"/ready.iso", b.cd())
 	b.move("deleted", "available", nil)
 	require.Empty(t, b.cd())
+}
+
+func TestAbortEjectsAndHTTPBootDeploys(t *testing.T) {
+	t.Parallel()
+	b, farm, folder := newMediaSite(t, "--enabled-boot-interfaces", "ipxe,redfish-virtual-media,redfish-https", "--redfish-enable-verify-bmc-clock")
+	b.move("clean", "clean hold", map[string]any{"clean_steps": manualSteps("hold")})
+	require.NotEmpty(t, b.cd())
+	b.move("abort", "clean failed", nil)
+	require.Empty(t, b.cd())
+	require.Contains(t, b.node("m")["last_error"], "aborted")
+
+	b.move("manage", "manageable", nil)
+	b.set("/boot_interface", "redfish-https")
+	b.set("/automated_clean", false)
+	b.move("provide", "available", nil)
+	b.set("/instance_info/image_source", "file://"+folder+"/disk")
+	b.move("active", "active", nil)
+	require.True(t, farm.Look(0).Disk.Checked)
+	until(t, "the instance", func() bool { return farm.Look(0).State == agents.System })
 }

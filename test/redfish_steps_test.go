@@ -7,8 +7,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"os"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 
 	"ferrite/sim/redfish"
 )
@@ -89,4 +92,25 @@ func TestRedfishEventBringsAReading(t *testing.T) {
 	}
 	s.expect(http.StatusOK, "DELETE", call+"delete_subscription", map[string]any{"id": id})
 	s.expect(http.StatusNotFound, "GET", fmt.Sprint(call, "get_subscription&id=", id), nil)
+}
+
+func TestRedfishFlashWithoutARecordedTaskKeepsItsPower(t *testing.T) {
+	t.Parallel()
+	bin, file := killable(t), t.TempDir()+"/killpoints"
+	s, _, bmcs := redfishSite(t)
+	s.p.kill()
+	s.bin, s.env = bin, append(s.env, "KILLPOINTS_FILE="+file)
+	s.start()
+	require.NoError(t, os.WriteFile(file, []byte("after-reply 1"), 0o600))
+	s.cleanWith("hpe", `[{"interface":"firmware","step":"update","args":{"settings":[{"component":"bios","url":"nfs://h/bios-2.1.bin"}]}}]`)
+	until(t, "the BMC's answer", func() bool { _, err := os.Stat(file + ".reached"); return err == nil })
+	s.p.kill()
+	require.NoError(t, os.Remove(file))
+	s.start()
+	s.await("hpe", map[string]any{"provision_state": "clean hold", "maintenance": true})
+	s.expect(http.StatusConflict, "PUT", "/v1/nodes/hpe/states/power", map[string]any{"target": "power off"})
+	s.expect(http.StatusConflict, "PUT", "/v1/nodes/hpe/states/provision", map[string]any{"target": "unhold"})
+	require.Len(t, bmcs.BMC(1).Stats().Log, 1)
+	s.expect(http.StatusAccepted, "DELETE", "/v1/nodes/hpe/maintenance", nil)
+	s.power("hpe", "power off")
 }

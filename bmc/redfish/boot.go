@@ -80,6 +80,9 @@ func (o override) change(boot object) error {
 }
 
 func (o override) setDevice(device, enabled string) error {
+	if done, err := o.setDellDevice(device, enabled); done || err != nil {
+		return err
+	}
 	target, values := bootTargets[device], allowed(o.system.Object("Boot"), keyTarget)
 	if target == "Cd" && o.has(usbCD) && slices.Contains(values, "UsbCd") {
 		target = "UsbCd"
@@ -122,6 +125,9 @@ func (d driver) BootDevice(ctx context.Context, n *node.Node) (bmc.BootDevice, e
 		o, err := m.override()
 		if err != nil {
 			return bmc.BootDevice{}, err
+		}
+		if dell, err := m.dellBoot(); err != nil || bootsVirtualCD(dell) {
+			return bmc.BootDevice{Device: node.MediaCD, Known: true, Persistent: dell.Text("Attributes", dellBootOnce) == "Disabled"}, err
 		}
 		boot, stored := o.active(), text(n.DriverInternalInfo[storedDevice])
 		b := bmc.BootDevice{Known: boot != nil, Persistent: boot.Text(keyEnabled) == continuous}

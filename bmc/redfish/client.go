@@ -27,9 +27,11 @@ type Config struct {
 	Retry time.Duration `setting:"redfish.command_retry_timeout"`
 	Pause time.Duration // between two tries while a BMC is busy
 
-	PollInterval time.Duration `setting:"redfish.firmware_update_status_interval"`
-	TaskTimeout  time.Duration `setting:"redfish.task_timeout"`
-	EventListen  string        `setting:"redfish.event_listen"`
+	PollInterval  time.Duration `setting:"redfish.firmware_update_status_interval"`
+	TaskTimeout   time.Duration `setting:"redfish.task_timeout"`
+	FirmwareQuiet time.Duration `setting:"redfish.firmware_update_wait_unresponsive_bmc"`
+	VerifyClock   bool          `setting:"redfish.enable_verify_bmc_clock"`
+	EventListen   string        `setting:"redfish.event_listen"`
 }
 
 const defaultPause = 3 * time.Second
@@ -89,6 +91,9 @@ func (c *Client) Drivers() map[string]*bmc.Driver {
 			},
 			Validate: d, Power: d, Poller: d, Boot: d, Identity: d, Sensors: d, Locate: d.locate, NewLogin: d.newLogin,
 			Media: d, Indicators: d, BootMode: d, SecureBoot: d, BIOS: d, Firmware: d, Steps: d, Passthru: d,
+		}
+		if c.cfg.VerifyClock {
+			all[name].Caps.VerifySteps = []node.StepSpec{{Interface: "management", Step: "verify_bmc_clock", Priority: 1}}
 		}
 	}
 	return all

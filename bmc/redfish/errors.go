@@ -49,6 +49,12 @@ func fail(uuid string, at engine.Endpoint, command string, err error) error {
 		return &failure{fmt.Sprintf("Redfish connection failed for node %s: %v", uuid, err), &b}
 	case command == powerStatus:
 		return &failure{fmt.Sprintf("Redfish exception occurred. Error: %v", err), &b}
+	case command == "reboot":
+		return &failure{fmt.Sprintf("Redfish exception occurred. Error: Reboot failed for node %s when setting power state to rebooting. Error: %v", uuid, err), &b}
+	case node.PowerState(command).Final() != node.PowerUnknown && resource.Status(err) != 0:
+		return &failure{err.Error(), &b}
+	case node.PowerState(command).Final() != node.PowerUnknown:
+		return &failure{fmt.Sprintf("Redfish exception occurred. Error: Setting power state to %s failed for node %s. Error: %v", command, uuid, err), &b}
 	default:
 		return &failure{fmt.Sprintf("Redfish exception occurred. Error: Redfish %s failed for node %s. Error: %v", command, uuid, err), &b}
 	}

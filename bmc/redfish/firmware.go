@@ -6,11 +6,13 @@ package redfish
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"ferrite/bmc"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
@@ -67,13 +69,13 @@ func (m *machine) checkUpdates(list []any) error {
 	}
 	for i, item := range list {
 		s, _ := item.(map[string]any)
-		wait, err := strconv.ParseUint(cmp.Or(text(s["wait"]), "0"), 10, 32)
+		_, validWait := waitTime(s["wait"])
 		switch component := text(s["component"]); {
 		case component != "bios" && component != "bmc" && !strings.HasPrefix(component, "nic:"):
 			return m.badArgument("settings[%d] has the component %.100q: wanted bios, bmc or nic:ID", i, component)
 		case !isURL(text(s["url"])):
 			return m.badArgument("settings[%d] needs a url that the BMC can fetch, like http://host/image.bin", i)
-		case err != nil || wait > 3600:
+		case !validWait:
 			return m.badArgument("settings[%d] has wait %.100q: wanted 0 to 3600 seconds", i, text(s["wait"]))
 		case component != "bmc" && m.node.DisablePowerOff:
 			return mayReboot(m.node)
@@ -118,10 +120,7 @@ func (m *machine) updateFirmware(args object) (*node.Learned, error) {
 		return nil, err
 	}
 	component, l := first.Text("component"), &node.Learned{Firmware: before}
-	if component != "bmc" {
-		l.Then = append(l.Then, spec("firmware.await_task", object{"task": task, "staged": true}), node.RebootStep)
-	}
-	l.Then = append(l.Then, spec("firmware.await_task", object{"task": task}),
+	l.Then = append(m.awaitFlash("firmware", task, first.Text("url"), component != "bmc"),
 		spec("firmware.await_version", object{"component": component, "before": versionOf(before, component), "wait": text(first["wait"])}))
 	if len(list) > 1 {
 		l.Then = append(l.Then, spec("firmware.update", object{"settings": list[1:]}))
@@ -146,7 +145,7 @@ func (m *machine) simpleUpdate(url string) (task string, _ error) {
 	}
 	r, err := m.post(target, body)
 	if err == nil && taskOf(r) == "" { // without a task nobody can tell when a reboot is safe
-		err = refusal(m.node, node.Internal, "The BMC has accepted the firmware but names no task to follow. Check the update there, and reboot the machine when it has ended.")
+		err = fmt.Errorf("the BMC has accepted the firmware but names no task to follow: %w", bmc.ErrLost)
 	}
 	return taskOf(r), err
 }

@@ -52,6 +52,7 @@ func (m *machine) inspect(object) (*node.Learned, error) {
 		}
 	}
 	m.inspectExtras(x)
+	m.inspectDellSwitches(x)
 	missing := slices.DeleteFunc([]string{"memory_mb", "cpu_arch"}, func(key string) bool { return x.Properties[key] != nil || m.node.Properties[key] != nil })
 	if len(missing) > 0 {
 		return nil, m.invalid("Failed to inspect hardware. Reason: Failed to discover the following properties: %s on node %s", strings.Join(missing, ", "), m.node.UUID)
@@ -124,7 +125,7 @@ func (m *machine) inspectDisks(x *node.Inspection) error {
 
 func (m *machine) inspectInterfaces(x *node.Inspection) error {
 	all, err := m.members(m.system.Link("EthernetInterfaces"))
-	interfaces := []any{}
+	interfaces, pxe := []any{}, m.dellPXEInterfaces()
 	for _, o := range all {
 		mac, _ := net.ParseMAC(cmp.Or(o.Text("MACAddress"), o.Text("PermanentMACAddress")))
 		if len(mac) != 6 || [6]byte(mac) == [6]byte{} {
@@ -132,7 +133,7 @@ func (m *machine) inspectInterfaces(x *node.Inspection) error {
 		}
 		interfaces = append(interfaces, node.With(pick(o, "name=Id speed_mbps=SpeedMbps"), "mac_address", mac.String()))
 		if state := o.Text("Status", "State"); state != "Disabled" && state != "Absent" {
-			x.NICs = append(x.NICs, node.NIC{Address: mac.String(), PXE: true})
+			x.NICs = append(x.NICs, node.NIC{Address: mac.String(), PXE: permits(pxe, o.Text("Id"))})
 		}
 	}
 	x.Inventory["interfaces"] = interfaces

@@ -45,6 +45,19 @@ func (m *machine) setClock(args object) (*node.Learned, error) {
 	return nil, m.patch(manager, body)
 }
 
+// verifyClock sets a clock that is off by more than a second. A wrong one makes the BMC refuse the certificates of image servers.
+func (m *machine) verifyClock(object) (*node.Learned, error) {
+	earliest := time.Now().Truncate(time.Second).Add(-time.Second) // the BMC reads its clock at some point of the request
+	manager, err := m.optional(m.managerPaths()...)
+	if !manager.Has("DateTime") {
+		return nil, err
+	}
+	if at, _ := time.Parse(time.RFC3339, manager.Text("DateTime")); !at.Before(earliest) && time.Until(at) <= time.Second {
+		return nil, nil
+	}
+	return nil, m.patch(manager, object{"DateTime": time.Now().UTC().Round(time.Second).Format("2006-01-02T15:04:05-07:00")})
+}
+
 func (m *machine) clearJobQueue(object) (*node.Learned, error) {
 	manager, err := m.optional(m.managerPaths()...)
 	if err != nil {

@@ -72,6 +72,9 @@ func (d driver) AttachMedia(ctx context.Context, n *node.Node, device, url strin
 		if err != nil {
 			return err
 		}
+		if slots, err = m.bootableSlots(slots, device); err != nil {
+			return err
+		}
 		if slots = slotsFor(slots, device); slots == nil {
 			return m.invalid("No suitable virtual media device found for node %s to mount image %s", n.UUID, url)
 		}

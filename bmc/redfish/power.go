@@ -24,7 +24,7 @@ var resets = map[bmc.Action]struct {
 	bmc.Off:       {"ForceOff", "power off", node.PowerOff, false},
 	bmc.SoftOff:   {"GracefulShutdown", "soft power off", node.PowerOff, false},
 	bmc.Reset:     {"ForceRestart", "reboot", "", true},
-	bmc.SoftReset: {"GracefulRestart", "soft reboot", "", true},
+	bmc.SoftReset: {"GracefulRestart", "soft rebooting", "", true},
 	bmc.NMI:       {"Nmi", "inject NMI", "", false},
 }
 

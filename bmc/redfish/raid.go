@@ -69,7 +69,7 @@ func deletions(all []controller) (steps []node.StepSpec) {
 
 func (m *machine) deleteRAID(object) (*node.Learned, error) {
 	all, err := m.controllers()
-	return then(append(deletions(all), spec("raid.cache_configuration", nil))...), err
+	return m.raidChanges(deletions(all), m.dellAfterDelete(all)), err
 }
 
 // createRAID ignores delete_existing, as Ironic does.
@@ -102,20 +102,22 @@ func (m *machine) applyRAID(args object) (*node.Learned, error) {
 	if err != nil {
 		return nil, m.badArgument("Invalid RAID configuration for node %s: %s", m.node.UUID, resource.Clip(err.Error()))
 	}
-	var steps []node.StepSpec
+	var deletes, steps []node.StepSpec
+	var planned []any
 	if options["delete_existing"] {
-		steps = deletions(all)
+		deletes = append(deletions(all), m.dellAfterDelete(all)...)
 	}
 	for _, d := range plan {
 		var drives []any
 		for _, id := range d.drives {
 			drives = append(drives, id)
 		}
+		planned = append(planned, drives...)
 		steps = append(steps, spec("raid.create_volume", object{
 			"controller": d.controller, "physical_disks": drives, "raid_level": d.Value("raid_level"), "size_gb": d.Value("size_gb"), "volume_name": d.Text("volume_name"),
 		}))
 	}
-	return then(append(steps, spec("raid.cache_configuration", nil))...), nil
+	return m.raidChanges(deletes, m.dellBeforeCreate(all, planned), steps), nil
 }
 
 // controller finds a controller, and when it applies changes: "Immediate", "OnReset", or "" if it does not say.

@@ -43,4 +43,7 @@ var properties = map[string]string{
 	"redfish_tls_minimum_version": "Oldest TLS version to accept: 1.1, 1.2 (the default) or 1.3. Optional.",
 	"redfish_tls_ciphers":         "Cipher suites up to TLS 1.2 as an OpenSSL list. Optional.",
 	"redfish_quirks":              "Workarounds beside those of the BMC's vendor: bootfull, bootenabled, usbcd, onceonly. Optional.",
+
+	keyQuiet:                       "Seconds to leave the BMC alone after it has accepted a firmware update. Optional.",
+	"force_persistent_boot_device": "Always, Never or Default: whether the boot devices that provisioning sets are persistent. Optional.",
 }

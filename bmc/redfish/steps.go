@@ -35,7 +35,7 @@ var steps = []step{
 	{name: "bios.await_settings", arguments: "attributes before", run: (*machine).awaitBIOS, waits: true},
 
 	{name: "firmware.update", arguments: "settings", run: (*machine).updateFirmware, once: true},
-	{name: "firmware.await_task", arguments: "task staged", run: (*machine).awaitTask, waits: true},
+	{name: "firmware.await_task", arguments: "task staged firmware quiet", run: (*machine).awaitTask, waits: true},
 	{name: "firmware.await_version", arguments: "component before wait", run: (*machine).awaitVersion, waits: true},
 
 	{name: "raid.create_configuration", arguments: raidOptions, run: (*machine).createRAID},
@@ -45,10 +45,19 @@ var steps = []step{
 	{name: "raid.delete_volume", arguments: "controller id", run: (*machine).deleteVolume, once: true},
 	{name: "raid.await_task", arguments: "task", run: (*machine).awaitTask, waits: true},
 	{name: "raid.cache_configuration", run: (*machine).cacheRAID},
+	{name: "raid.await_controller", run: (*machine).awaitRealTime, dell: true},
+	{name: "raid.convert_drives", arguments: "drives", run: (*machine).convertDrives, once: true, dell: true},
+	{name: "raid.clear_foreign_config", arguments: "controller", run: (*machine).clearForeign, once: true, dell: true},
+	{name: "raid.convert_controller", arguments: "controller", run: (*machine).convertController, once: true, dell: true},
 
 	{name: "management.reset_secure_boot_keys_to_default", run: resetKeys("ResetAllKeysToDefault")},
 	{name: "management.clear_secure_boot_keys", run: resetKeys("DeleteAllKeys")},
 	{name: "management.set_bmc_clock", arguments: "target_datetime datetime_local_offset", run: (*machine).setClock},
+	{name: "management.verify_bmc_clock", run: (*machine).verifyClock},
+	{name: "management.update_firmware", arguments: "firmware_images", run: (*machine).updateImages, reboots: true},
+	{name: "management.flash_image", arguments: "url wait", run: (*machine).flashImage, once: true},
+	{name: "management.await_task", arguments: "task staged firmware quiet", run: (*machine).awaitTask, waits: true},
+	{name: "management.await_firmware", arguments: "quiet", run: (*machine).cacheFirmware, waits: true},
 	{name: "management.clear_job_queue", run: (*machine).clearJobQueue, dell: true},
 	{name: "management.reset_idrac", run: (*machine).resetManager, once: true, dell: true},
 	{name: "management.known_good_state", run: (*machine).knownGoodState, dell: true},
@@ -127,7 +136,11 @@ func (d driver) FollowStep(ctx context.Context, n *node.Node, st node.StepSpec, 
 	if err != nil {
 		return r, err
 	}
-	r.Learned, err = query(ctx, d, n, s.name, func(m *machine) (*node.Learned, error) { return s.run(m, st.Args) })
+	if quiet, _ := waitTime(st.Args["quiet"]); waited(n).Seconds() < float64(quiet) {
+		err = errPending
+	} else {
+		r.Learned, err = query(ctx, d, n, s.name, func(m *machine) (*node.Learned, error) { return s.run(m, st.Args) })
+	}
 	switch _, verdict := errors.AsType[*node.Error](err); {
 	case err == nil || verdict:
 		return r, err

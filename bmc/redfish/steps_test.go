@@ -200,3 +200,62 @@ func TestSubscriptions(t *testing.T) {
 		equal(t, "CD", r.host.CD(), "")
 	})
 }
+
+func TestUpdateFirmwareImages(t *testing.T) {
+	const name = "management.update_firmware"
+	eachVendor(t, func(t *testing.T, _ string, r *rig) {
+		r.fails(name, `{"firmware_images":[{"url":"nfs://h/a.bin"},{"url":"nfs://h/b.bin","source":"swift"}]}`, `firmware_images[1] has source "swift"`)
+		all := must(r.flow(name, `{"firmware_images":[{"url":"nfs://h/bios-2.1.bin"},{"url":"nfs://h/nic-9.bin"}]}`)).Firmware
+		equal(t, "versions, boots", []any{all[0].Version, all[2].Version, r.host.Condition().Boots}, []any{"2.1", "9", 2})
+		r.bmc.SetFault(simredfish.TaskFails)
+		r.fails(name, `{"firmware_images":[{"url":"nfs://h/a.bin?sig=1"}]}`, "Firmware update failed for node U, firmware nfs://h/a.bin?******")
+	})
+}
+
+func TestUnresponsiveBMCIsLeftAlone(t *testing.T) {
+	r := newRig(t, "hpe")
+	r.n.DriverInfo[keyQuiet] = "soon"
+	says(t, r.ValidatePower(r.n), "0 to 3600 seconds")
+	r.n.DriverInfo[keyQuiet] = 600.0
+	update := spec("firmware.update", parse(`{"settings":[{"component":"bios","url":"nfs://h/b.bin"}]}`))
+	wait := must(r.RunStep(t.Context(), bmc.StepCall{Node: r.n, Step: update, Permit: permit})).Learned.Then[0]
+	for _, waited := range []time.Duration{0, time.Hour} {
+		before := r.bmc.Stats().Requests
+		r.n.Paused = &node.Intent{Phased: time.Now().Add(-waited)}
+		must(r.FollowStep(t.Context(), r.n, wait, "task"))
+		equal(t, "asked", r.bmc.Stats().Requests > before, waited > 0)
+	}
+}
+
+func TestVerifyClock(t *testing.T) {
+	r := newRig(t, "hpe")
+	must(r.flow("management.verify_bmc_clock", `{}`))
+	equal(t, "changes of a right clock", r.bmc.Stats().Mutations, 0)
+	must(r.flow("management.set_bmc_clock", `{"target_datetime":"1990-01-31T12:00:00Z"}`))
+	must(r.flow("management.verify_bmc_clock", `{}`))
+	says(t, r.bmc.Stats().Log[1:], "+00:00")
+}
+
+func TestHTTPBoot(t *testing.T) {
+	eachVendor(t, func(t *testing.T, vendor string, r *rig) {
+		drive := r.HTTPBoot()
+		if vendor == "lenovo" {
+			says(t, drive.CheckBoot(t.Context(), r.n), "does not allow BootSourceOverrideTarget UefiHttp")
+			return
+		}
+		ok(t, drive.CheckBoot(t.Context(), r.n))
+		ok(t, drive.AttachMedia(t.Context(), r.n, node.MediaCD, "https://h/a.iso", permit))
+		ok(t, r.SetBootDevice(t.Context(), r.n, "uefihttp", false, permit))
+		equal(t, "URL", r.host.HTTPBoot(), "https://h/a.iso")
+		ok(t, drive.DetachMedia(t.Context(), r.n, nil, permit))
+		equal(t, "URL", r.host.HTTPBoot(), "")
+	})
+}
+
+func TestPowerErrorTexts(t *testing.T) {
+	refused := &resource.Error{Method: http.MethodPost, Status: http.StatusConflict}
+	var at target
+	equal(t, "text", fail("U", at.Endpoint, "power on", refused).Error(), refused.Error())
+	says(t, fail("U", at.Endpoint, "soft power off", errIncomplete), "Error: Setting power state to soft power off failed for node U. Error:")
+	says(t, fail("U", at.Endpoint, "reboot", refused), "Error: Reboot failed for node U when setting power state to")
+}

@@ -20,6 +20,8 @@ import (
 	"ferrite/node"
 )
 
+const keyQuiet = "firmware_update_unresponsive_bmc_wait"
+
 const wantedCiphers = "an OpenSSL list that selects a supported suite, like ECDHE+AESGCM:AES256-SHA"
 
 var (
@@ -32,6 +34,7 @@ type target struct {
 	engine.Place
 	systemID string   // path of the system, "" = the only one
 	quirks   []string // beside those of the vendor
+	quiet    int      // seconds without a request after a firmware update has begun
 }
 
 func refusal(n *node.Node, kind node.Kind, format string, args ...any) error {
@@ -79,6 +82,11 @@ func (c *Client) target(n *node.Node) (t target, err error) {
 	t.Auth = cmp.Or(text(info["redfish_auth_type"]), c.cfg.AuthType)
 	if !slices.Contains([]string{engine.AuthAuto, engine.AuthBasic, engine.AuthSession}, t.Auth) {
 		return t, badValue(n, "redfish_auth_type", "basic, session or auto")
+	}
+	if t.quiet = int(c.cfg.FirmwareQuiet.Seconds()); info[keyQuiet] != nil {
+		if t.quiet, ok = waitTime(info[keyQuiet]); !ok {
+			return t, badValue(n, keyQuiet, "0 to 3600 seconds")
+		}
 	}
 	t.quirks = words(text(info["redfish_quirks"]))
 	if slices.ContainsFunc(t.quirks, func(q string) bool { return !slices.Contains(allQuirks, q) }) {

@@ -36,12 +36,16 @@ func (m *machine) awaitTask(args object) (*node.Learned, error) {
 	if path == "" {
 		return nil, nil
 	}
+	subject := ""
+	if url := args.Text("firmware"); url != "" {
+		subject = fmt.Sprintf("Firmware update failed for node %s, firmware %s. ", m.node.UUID, url)
+	}
 	r, err := m.client.Do(m.ctx, m.by, engine.Request{Method: http.MethodGet, Path: path})
 	switch status := resource.Status(err); {
 	case status == http.StatusNotFound || status == http.StatusGone:
 		return nil, nil
 	case status == http.StatusBadRequest || status == http.StatusConflict: // a monitor answers as the operation would have
-		return nil, refusal(m.node, node.Internal, "The BMC's task has failed. Error: %v", err)
+		return nil, refusal(m.node, node.Internal, "%sThe BMC's task has failed. Error: %v", subject, err)
 	case err != nil:
 		return nil, err
 	}
@@ -63,7 +67,7 @@ func (m *machine) awaitTask(args object) (*node.Learned, error) {
 		for _, message := range r.Object.Objects("Messages") {
 			messages = append(messages, cmp.Or(message.Text("Message"), message.Text("MessageId")))
 		}
-		return nil, refusal(m.node, node.Internal, "The BMC's task %s has failed (%s). Error: %s", path, state, resource.Clip(strings.Join(messages, " ")))
+		return nil, refusal(m.node, node.Internal, "%sThe BMC's task %s has failed (%s). Error: %s", subject, path, state, resource.Clip(strings.Join(messages, " ")))
 	}
 	return nil, fmt.Errorf("task %s is %w in state %.40q", path, errPending, state)
 }

@@ -46,6 +46,7 @@ func configOf(t *testing.T, args ...string) (conductor.Config, error) {
 // other is a value of an option that is not its default, by key where one cannot be made up.
 func other(o config.Option) string {
 	special := map[string]string{
+		"inspector.physical_network_cidr_map": "10.0.0.0/8:a", "inspector.pci_device_alias": `{"vendor_id":"1","product_id":"2","name":"a"}`,
 		"inspector.hooks": "memory",
 		"auth_strategy":   "http_basic", "enabled_hardware_types": "ipmi", "ipmi.cipher_suite_versions": "3,17", "ipmi.quirks": "acme:padding",
 		"pprof_listen": "127.0.0.1:6060", "api_listen": "127.0.0.1:1", "nats_url": "nats://127.0.0.1:1",

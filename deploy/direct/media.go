@@ -24,9 +24,28 @@ func VirtualMedia(cfg Config, drive bmc.VirtualMedia) *bmc.Driver {
 	return &bmc.Driver{Name: "virtual-media", Skills: &MediaSkills, Steps: mediaBoot{cfg, drive}}
 }
 
+// HTTPBootSkills is what a boot interface can do whose firmware fetches the ISO image itself.
+var HTTPBootSkills = node.Skills{Kinds: []string{"boot"}, BootMedia: true, MediaDevice: "uefihttp"}
+
+// HTTPBoot makes the driver of such a boot interface. The drive stands for the machine's HTTP boot URL.
+func HTTPBoot(cfg Config, drive Drive) *bmc.Driver {
+	return &bmc.Driver{Name: "http-boot", Skills: &HTTPBootSkills, Steps: mediaBoot{cfg, drive}}
+}
+
+// Drive is the part of bmc.VirtualMedia that a boot needs.
+type Drive interface {
+	AttachMedia(ctx context.Context, n *node.Node, device, url string, p bmc.Permit) error
+	DetachMedia(ctx context.Context, n *node.Node, devices []string, p bmc.Permit) error
+}
+
+// bootChecker is a Drive that can tell, before the machine is switched off, that it will not boot this way.
+type bootChecker interface {
+	CheckBoot(ctx context.Context, n *node.Node) error
+}
+
 type mediaBoot struct {
 	cfg   Config
-	drive bmc.VirtualMedia
+	drive Drive
 }
 
 func (c Config) bootsMedia(n *node.Node) bool { return c.Drivers.Of(n, "boot").BootMedia }
@@ -88,6 +107,11 @@ func (m mediaBoot) RunStep(ctx context.Context, c bmc.StepCall) (res bmc.StepRes
 	n := c.Node
 	switch c.Step.Step {
 	case node.StepMakeISO:
+		if drive, ok := m.drive.(bootChecker); ok {
+			if err := drive.CheckBoot(ctx, n); err != nil {
+				return res, err
+			}
+		}
 		return m.prepare(ctx, n, lockedWait)
 	case node.StepToken:
 		if m.cfg.ReadyISO(n) == "" && !n.BootsInstance() { // the agent on a ready-made CD gets its token at the lookup

@@ -24,6 +24,12 @@ var hooks = map[string]func(*run) error{
 	"cpu-capabilities":      (*run).cpuCapabilities,
 	"root-device":           (*run).rootDevice,
 	"local-link-connection": (*run).localLinks,
+	"parse-lldp":            (*run).parseLLDP,
+	"physical-network":      (*run).physicalNetworks,
+	"pci-devices":           (*run).countPCIDevices,
+	"accelerators":          (*run).accelerators,
+	"extra-hardware":        (*run).extraHardware,
+	"raid-device":           (*run).raidDevice,
 }
 
 // hookNames expands $default_hooks.
@@ -45,11 +51,16 @@ func (c Config) Validate() error {
 		if hooks[name] == nil {
 			return fmt.Errorf("inspector.hooks has %q: wanted $default_hooks or some of %s", name, strings.Join(slices.Sorted(maps.Keys(hooks)), ", "))
 		}
-		if (name == "ports" || name == "local-link-connection") && !slices.Contains(names[:i], "validate-interfaces") {
+		if (name == "ports" || name == "local-link-connection" || name == "physical-network") && !slices.Contains(names[:i], "validate-interfaces") {
 			return fmt.Errorf("inspector.hooks has %q: wanted validate-interfaces before it", name)
 		}
 	}
-	return nil
+	if slices.Contains(names, "accelerators") && c.AcceleratorsFile == "" {
+		return errors.New(`inspector.hooks has "accelerators": wanted the file of devices in inspector.known_accelerators`)
+	}
+	_, networks := c.networks()
+	_, aliases := c.pciAliases()
+	return errors.Join(networks, aliases)
 }
 
 func (r *run) runHooks() error {

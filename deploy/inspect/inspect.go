@@ -24,6 +24,11 @@ type Config struct {
 	UpdatePXE bool                        `setting:"inspector.update_pxe_enabled"`
 	RulesFile string                      `setting:"inspection_rules.built_in_rules"`
 	BuiltIn   []*inventory.InspectionRule // read from RulesFile by the caller
+
+	Networks         []string         `setting:"inspector.physical_network_cidr_map"` // CIDR:NAME
+	PCIAliases       string           `setting:"inspector.pci_device_alias"`
+	AcceleratorsFile string           `setting:"inspector.known_accelerators"`
+	Accelerators     []map[string]any // read from AcceleratorsFile by the caller
 }
 
 // Limits that keep the result within one log entry.
@@ -41,13 +46,14 @@ type run struct {
 	cfg       Config
 	inventory map[string]any
 	plugin    map[string]any
-	nics      []nic // set by hook validate-interfaces
-	expanded  int   // bytes that interpolation has produced
+	previous  *inventory.Hardware // nil = this is the first inspection
+	nics      []nic               // set by hook validate-interfaces
+	expanded  int                 // bytes that interpolation has produced
 }
 
 // Process runs the hooks, for an in-band inspection, and then the rules.
 func (c Config) Process(at inventory.Around, report node.Inspection, inBand bool, rules []*inventory.InspectionRule) inventory.Inspected {
-	r := &run{cfg: c, inventory: report.Inventory, plugin: node.Without(report.PluginData, node.AutoDiscovered)} // the sender cannot claim it
+	r := &run{cfg: c, previous: at.Hardware, inventory: report.Inventory, plugin: node.Without(report.PluginData, node.AutoDiscovered)} // the sender cannot claim it
 	r.Want, r.Ports = at.Node.Clone(), slices.Clone(at.Ports)
 	if at.Node.Discovered() {
 		r.plugin = node.With(r.plugin, node.AutoDiscovered, true)

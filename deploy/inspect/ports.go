@@ -5,7 +5,6 @@ package inspect
 
 import (
 	"cmp"
-	"encoding/hex"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -18,9 +17,9 @@ import (
 // nic is a network interface of the inventory that has a usable MAC address.
 type nic struct {
 	name, mac string
-	pxe       bool // the ramdisk was booted through it
-	wanted    bool // by inspector.add_ports
-	lldp      any
+	pxe       bool           // the ramdisk was booted through it
+	wanted    bool           // by inspector.add_ports
+	fields    map[string]any // as in the inventory
 }
 
 func usableMAC(address string) (string, bool) {
@@ -51,7 +50,7 @@ func (r *run) validateInterfaces() error {
 		if !ok || name == "lo" {
 			continue
 		}
-		card := nic{name: cmp.Or(name, mac), mac: mac, pxe: booted == "" || booted == mac, wanted: true, lldp: fields["lldp"]}
+		card := nic{name: cmp.Or(name, mac), mac: mac, pxe: booted == "" || booted == mac, wanted: true, fields: fields}
 		switch r.cfg.AddPorts {
 		case "active":
 			card.wanted = configured(fields["ipv4_address"]) || configured(fields["ipv6_address"])
@@ -112,11 +111,7 @@ func (r *run) addPort(mac string, pxe bool) {
 // localLinks fills in local_link_connection from LLDP where a port has none.
 func (r *run) localLinks() error {
 	for _, card := range r.nics {
-		tlvs, ok := at(r.plugin, "lldp_raw", card.name).([]any)
-		if !ok {
-			tlvs, _ = card.lldp.([]any)
-		}
-		i, link := r.port(card.mac), neighbour(tlvs)
+		i, link := r.port(card.mac), neighbour(r.tlvs(card.fields))
 		if i < 0 || link["switch_id"] == nil || link["port_id"] == nil || len(r.Ports[i].LocalLinkConnection) > 0 {
 			continue
 		}
@@ -127,30 +122,37 @@ func (r *run) localLinks() error {
 	return nil
 }
 
-// Types and subtypes of LLDP TLVs (IEEE 802.1AB).
-const (
-	tlvChassis, tlvPort, tlvSystemName = 1, 2, 5
-	chassisMAC, portMAC                = 4, 3
-)
+// network is a pair of inspector.physical_network_cidr_map.
+type network struct {
+	prefix netip.Prefix
+	name   string
+}
 
-// neighbour reads the switch and its port from TLVs, each a pair of type and hexadecimal value. It skips malformed ones.
-func neighbour(tlvs []any) map[string]any {
-	link := map[string]any{}
-	colons := func(mac []byte) string { return strings.ReplaceAll(fmt.Sprintf("% x", mac), " ", ":") }
-	for _, tlv := range tlvs {
-		kind, _ := number(at(tlv, "0"))
-		value, err := hex.DecodeString(text(at(tlv, "1")))
-		switch {
-		case err != nil || len(value) < 2 || len(value) > 256:
-		case kind == tlvChassis && value[0] == chassisMAC && len(value) == 7:
-			link["switch_id"] = colons(value[1:])
-		case kind == tlvPort && value[0] == portMAC:
-			link["port_id"] = colons(value[1:])
-		case kind == tlvPort:
-			link["port_id"] = printable(string(value[1:]))
-		case kind == tlvSystemName:
-			link["switch_info"] = printable(string(value))
+func (c Config) networks() (all []network, _ error) {
+	for _, pair := range c.Networks {
+		colon := strings.LastIndexByte(pair, ':')
+		prefix, err := netip.ParsePrefix(pair[:max(colon, 0)])
+		name := strings.TrimSpace(pair[colon+1:])
+		if err != nil || name == "" || len(name) > 64 {
+			return nil, fmt.Errorf("inspector.physical_network_cidr_map has %q: wanted a pair like 10.1.0.0/16:physnet1, with a name of up to 64 characters", pair)
+		}
+		all = append(all, network{prefix, name})
+	}
+	return all, nil
+}
+
+// physicalNetworks gives each port the first network that contains its IPv4 address, or else its IPv6 address.
+func (r *run) physicalNetworks() error {
+	all, err := r.cfg.networks()
+	for _, card := range r.nics {
+		for _, key := range []string{"ipv4_address", "ipv6_address"} {
+			ip, _ := netip.ParseAddr(text(card.fields[key])) // no prefix contains the zero address
+			i, k := r.port(card.mac), slices.IndexFunc(all, func(n network) bool { return n.prefix.Contains(ip.WithZone("")) })
+			if i >= 0 && k >= 0 {
+				err = cmp.Or(err, r.editPort(i, []string{"physical_network"}, set(all[k].name)))
+				break
+			}
 		}
 	}
-	return link
+	return err
 }

@@ -147,6 +147,9 @@ func (m *machine) load(device string) (*ramdisk, error) {
 	if image := f.fleet.BMC(m.index).CD(); device == "cdrom" && image != "" {
 		return m.loadCD(image)
 	}
+	if image := f.fleet.BMC(m.index).HTTPBoot(); device == "pxe" && image != "" {
+		return m.loadCD(image)
+	}
 	own := &ramdisk{params: map[string]string{"ipa-api-url": f.cfg.APIURL}}
 	if f.cfg.BootURL == "" {
 		return own, nil

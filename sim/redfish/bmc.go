@@ -38,6 +38,8 @@ type BMC struct {
 
 	boots        int // of the machine, when the BMC last looked
 	target, mode string
+	httpBootURI  any // nil = none
+	dell         dellState
 	secureBoot   bool
 	blinking     bool
 	staging      []func() // changes for the next boot

@@ -11,10 +11,11 @@ import (
 )
 
 const (
-	keyTarget  = "BootSourceOverrideTarget"
-	keyEnabled = "BootSourceOverrideEnabled"
-	keyMode    = "BootSourceOverrideMode"
-	allowable  = "@Redfish.AllowableValues"
+	keyTarget   = "BootSourceOverrideTarget"
+	keyEnabled  = "BootSourceOverrideEnabled"
+	keyMode     = "BootSourceOverrideMode"
+	keyHTTPBoot = "HttpBootUri"
+	allowable   = "@Redfish.AllowableValues"
 )
 
 func (v *vendor) bootRoutes(r routes) {
@@ -84,7 +85,7 @@ func (c *call) override() object {
 	} else if persistent {
 		enabled = "Continuous"
 	}
-	return object{keyTarget: target, keyEnabled: enabled, keyMode: c.mode}
+	return object{keyTarget: target, keyEnabled: enabled, keyMode: c.mode, keyHTTPBoot: c.httpBootURI}
 }
 
 func (v *vendor) enabledValues() []string {
@@ -116,13 +117,13 @@ func (c *call) patchBoot() answer {
 		allowed[keyTarget] = slices.Collect(maps.Keys(c.devices()))
 	}
 	for key, value := range sent {
-		if key != "HttpBootUri" && !slices.Contains(allowed[key], text(sent, key)) {
+		if key != keyHTTPBoot && !slices.Contains(allowed[key], text(sent, key)) {
 			return badValue(key, value)
 		}
 	}
 	next := c.override()
 	for key := range next {
-		if c.bootInSettings && sent[key] == nil {
+		if c.bootInSettings && sent[key] == nil && key != keyHTTPBoot {
 			return missing(key)
 		}
 	}
@@ -131,6 +132,11 @@ func (c *call) patchBoot() answer {
 	}
 	maps.Copy(next, sent)
 	c.target = text(next, keyTarget)
+	c.httpBootURI = next[keyHTTPBoot]
+	if c.target != "UefiHttp" {
+		delete(next, keyHTTPBoot)
+	}
+	c.machine.SetHTTPBoot(text(next, keyHTTPBoot))
 	device := c.device(c.target)
 	if next[keyEnabled] == "Disabled" {
 		device = ""

@@ -44,6 +44,7 @@ const (
 	TaskVanishes    Fault = "task-vanishes"
 	TaskFails       Fault = "task-fails"
 	TaskStalls      Fault = "task-stalls"
+	SecondHand      Fault = "second-hand"
 )
 
 var faults = map[Fault]string{
@@ -72,6 +73,7 @@ var faults = map[Fault]string{
 	TaskVanishes:    "deletes a task when it ends",
 	TaskFails:       "fails each task",
 	TaskStalls:      "keeps its tasks running until the fault is removed",
+	SecondHand:      "Dell only: controller in HBA mode, a foreign and two non-RAID drives, PXE on the second card, LLDP only in Dell's form",
 }
 
 // Faults lists them all.

@@ -13,7 +13,7 @@ func (v *vendor) managerRoutes(r routes) {
 	r.get(v.manager, func(c *call) answer {
 		related := object{"ManagerForServers": links(v.system)}
 		if v.jobService {
-			related["Oem"] = object{"Dell": object{"DellJobService": link(jobs)}}
+			related["Oem"] = object{"Dell": object{"DellJobService": link(jobs), "DellLCService": link(v.manager + dellLifecycle)}}
 		}
 		return found(object{
 			"ManagerType": "BMC", "Model": v.model, "FirmwareVersion": c.bmcVersion, "VirtualMedia": link(v.media), "Links": related,

@@ -97,7 +97,7 @@ func (c *call) createVolume() answer {
 	if !known {
 		return badValue("RAIDType", c.body["RAIDType"])
 	}
-	if len(members) < level.least || members[0] < 0 {
+	if len(members) < level.least || members[0] < 0 || slices.ContainsFunc(members, func(i int) bool { return c.raidStatus(i) != "Ready" }) {
 		return badValue("Drives", members)
 	}
 	room := c.freeBytes(members[0])

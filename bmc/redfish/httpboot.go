@@ -1,0 +1,51 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package redfish
+
+import (
+	"context"
+
+	"ferrite/bmc"
+	"ferrite/node"
+)
+
+const keyHTTPBoot = "HttpBootUri"
+
+// HTTPBoot treats a system's UEFI HTTP boot URL as a drive, for boot interface redfish-https.
+type HTTPBoot struct{ d driver }
+
+// HTTPBoot returns that drive.
+func (c *Client) HTTPBoot() HTTPBoot { return HTTPBoot{driver{c, Skills["redfish"]}} }
+
+// CheckBoot refuses a system that lists its boot targets without UefiHttp.
+func (h HTTPBoot) CheckBoot(ctx context.Context, n *node.Node) error {
+	return h.d.call(ctx, n, "get boot device", nil, func(m *machine) error {
+		if values := allowed(m.system.Object("Boot"), keyTarget); !permits(values, bootTargets["uefihttp"]) {
+			return m.badArgument("%v Use boot interface redfish-virtual-media.", m.notAllowed(keyTarget, bootTargets["uefihttp"], values))
+		}
+		return nil
+	})
+}
+
+// AttachMedia sets the URL, together with the target that uses it.
+func (h HTTPBoot) AttachMedia(ctx context.Context, n *node.Node, _, url string, p bmc.Permit) error {
+	return h.d.call(ctx, n, "set boot device", p, func(m *machine) error {
+		o, err := m.override()
+		if err != nil {
+			return err
+		}
+		return o.change(object{keyHTTPBoot: url, keyTarget: bootTargets["uefihttp"]})
+	})
+}
+
+// DetachMedia clears the URL.
+func (h HTTPBoot) DetachMedia(ctx context.Context, n *node.Node, _ []string, p bmc.Permit) error {
+	return h.d.call(ctx, n, "set boot device", p, func(m *machine) error {
+		o, err := m.override()
+		if err != nil || o.value(keyHTTPBoot) == "" {
+			return err
+		}
+		return o.change(object{keyHTTPBoot: nil})
+	})
+}
