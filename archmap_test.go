@@ -20,7 +20,7 @@ var (
 		"bmc/fake", "bmc/ipmi", "bmc/redfish",
 		"bulk",
 		"cluster",
-		"conductor/admin", "conductor/agreement", "conductor/certs", "conductor/clusterkey", "conductor/founding",
+		"conductor/admin", "conductor/agreement", "conductor/certs", "conductor/clusterkey", "conductor/founding", "conductor/join",
 		"console",
 		"deploy/inspect", "deploy/webhook",
 		"deploy/boot", "deploy/bootserver", "deploy/configdrive", "deploy/direct", "deploy/image",
@@ -99,6 +99,7 @@ var house = map[string]place{
 	"conductor/agreement":  {3, []string{"cluster", "node", "persistence"}, "compares settings across gossip and log"},
 	"conductor/founding":   {3, []string{"cluster"}, "decides from gossip alone, before a log exists"},
 	"conductor/certs":      {3, []string{"conductor/admin", "persistence/raftstore"}, "certificates and their expiry; it opens no port"},
+	"conductor/join":       {3, []string{"cluster", "conductor/certs", "conductor/clusterkey", "httpapi", "node", "persistence", "persistence/datadir"}, "both ends of a join, and the files of a new cluster; it starts no conductor"},
 	"conductor/clusterkey": {3, []string{"cluster", "httpapi", "persistence/datadir", "persistence/raftstore", "persistence/seal"}, "between the operator's key file, the API and the store that seals"},
 
 	"deploy/bootserver": {2, append([]string{"deploy/boot", "deploy/image"}, contracts...), "answers machines and BMCs from the replica, as httpapi answers users"},
@@ -107,7 +108,7 @@ var house = map[string]place{
 
 	"bench": {4, append([]string{"bmc/ipmi", "bmc/redfish", "sim/redfish", "client", "cluster", "conductor", "persistence/raftstore", "persistence/seal", "sim", "sim/agents"}, contracts...), "measures from outside: the whole, and the parts whose cost the docs name"},
 
-	"cmd/ferrite": {5, append([]string{"bench", "conductor", "conductor/clusterkey", "sim", "sim/agents", "sim/redfish", "client", "enroll", "bmc/fake", "deploy/boot", "deploy/configdrive", "deploy/image", "notify/embedded", "notify/nova", "persistence/archive", "persistence/raftstore", "persistence/seal"}, contracts...), "flags, subcommands, signals; names the parts' settings, so it sees their Config"},
+	"cmd/ferrite": {5, append([]string{"bench", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "sim", "sim/agents", "sim/redfish", "client", "enroll", "bmc/fake", "deploy/boot", "deploy/configdrive", "deploy/image", "notify/embedded", "notify/nova", "persistence/archive", "persistence/raftstore", "persistence/seal"}, contracts...), "flags, subcommands, signals; names the parts' settings, so it sees their Config"},
 	"test":        {5, append([]string{"bench", "conductor", "sim", "sim/agents", "client"}, contracts...), "drives the real binary"},
 }
 
@@ -120,7 +121,7 @@ var floors = [][]string{
 		"persistence/datadir", "persistence/harm", "persistence/logfile", "persistence/seal", "persistence/storage",
 		"persistence", "persistence/storetest", "persistence/state", "persistence/memory", "persistence/archive", "persistence/raftstore",
 	},
-	{"conductor/admin", "conductor/agreement", "conductor/founding", "conductor/clusterkey", "conductor/certs", "conductor"},
+	{"conductor/admin", "conductor/agreement", "conductor/founding", "conductor/clusterkey", "conductor/certs", "conductor/join", "conductor"},
 }
 
 // fence says that a library stays behind our own door.

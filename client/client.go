@@ -16,6 +16,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"ferrite/internal/failover"
 )
 
 // DefaultVersion is the microversion that a Client asks for unless told otherwise.
@@ -50,6 +52,7 @@ type Client struct {
 	look     func(ident string, n *Node) // nil = nobody
 	stale    func(time.Duration)         // nil = nobody
 	extended bool
+	fallback []string
 }
 
 // Option changes a Client in New.
@@ -74,6 +77,10 @@ func WithConnections(n int) Option { return func(c *Client) { c.http = newHTTP(n
 func WithRetry(tries int, pause time.Duration) Option {
 	return func(c *Client) { c.tries, c.pause = max(tries, 1), pause }
 }
+
+// WithFallback names further conductors of the same cluster; their URLs may differ from the first in host and port only. A request
+// moves on when it gets no connection, and a GET also after a broken connection or a 503. No change is sent twice.
+func WithFallback(urls ...string) Option { return func(c *Client) { c.fallback = urls } }
 
 // WithExtensions asks for what Ferrite tells of nodes beyond Ironic's API, like power_confirmed_at: RawNode and RawNodes have it.
 func WithExtensions() Option { return func(c *Client) { c.extended = true } }
@@ -105,6 +112,13 @@ func New(base string, opts ...Option) *Client {
 	}
 	if c.http == nil {
 		c.http = newHTTP(64)
+	}
+	if len(c.fallback) > 0 && c.baseErr == nil {
+		var hosts []string
+		hosts, c.baseErr = failover.Hosts(append([]string{base}, c.fallback...))
+		own := *c.http
+		own.Transport = failover.New(own.Transport, hosts)
+		c.http = &own
 	}
 	return c
 }

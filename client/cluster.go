@@ -149,3 +149,22 @@ func (c *Client) SetState(ctx context.Context, conductor, state string) error {
 func (c *Client) Evict(ctx context.Context, conductor string) error {
 	return c.call(ctx, http.MethodDelete, clusterPath+"/members/"+url.PathEscape(conductor), nil, nil)
 }
+
+// JoinToken lets one conductor join: "ferrite serve --join URL --token Token".
+type JoinToken struct {
+	Token   string    `json:"token"`
+	URL     string    `json:"url"`
+	Expires time.Time `json:"expires_at"`
+}
+
+// CreateJoinToken creates a token that is valid once, for ttl. Its holder obtains the cluster's keys.
+func (c *Client) CreateJoinToken(ctx context.Context, ttl time.Duration) (JoinToken, error) {
+	var t JoinToken
+	err := c.call(ctx, http.MethodPost, clusterPath+"/tokens", map[string]string{"ttl": ttl.String()}, &t)
+	return t, err
+}
+
+// RevokeJoinTokens invalidates all unused join tokens.
+func (c *Client) RevokeJoinTokens(ctx context.Context) error {
+	return c.call(ctx, http.MethodDelete, clusterPath+"/tokens", nil, nil)
+}

@@ -24,6 +24,8 @@ type Cluster struct {
 	Join      []string `setting:"join"`               // host:port of others' gossip
 	Expect    int      `setting:"bootstrap_expect"`   // members to wait for before a new log begins
 	Profile   string   `setting:"gossip_profile"`     // a name of cluster.Profiles
+	// Inherited gives the settings to pass on to a conductor that joins by token; nil = tokens are refused. It needs Config.APITLS.
+	Inherited func() map[string]string
 	// TLS gives what each new connection is made with, and taken with: certificates are renewed meanwhile. nil = in clear.
 	TLS func() *tls.Config
 	// Cable is what all that goes to other conductors goes through; nil = the network.

@@ -16,6 +16,8 @@ import (
 	"ferrite/conductor/agreement"
 	"ferrite/conductor/clusterkey"
 	"ferrite/conductor/founding"
+	"ferrite/conductor/join"
+	"ferrite/httpapi"
 	"ferrite/persistence/datadir"
 	"ferrite/persistence/raftstore"
 )
@@ -129,4 +131,16 @@ func (c *Conductor) agreed() agreement.Settings { return agreement.Of(&c.cfg.Pol
 func (c *Conductor) agree(ctx context.Context) error {
 	party := agreement.Party{Name: c.cfg.Name, Version: c.cfg.Version, Settings: c.agreed(), Store: c.store, Membership: c.membership}
 	return party.Agree(ctx)
+}
+
+// sponsor serves join tokens; nil = this conductor refuses them.
+func (c *Conductor) sponsor() httpapi.Joins {
+	x := c.cfg.Cluster
+	if x == nil || x.Inherited == nil || c.cfg.APITLS == nil {
+		return nil
+	}
+	return &join.Sponsor{
+		Name: c.cfg.Name, Store: &c.shelf, TLS: c.cfg.APITLS, Keys: c.gossipKeyring.Get, Settings: x.Inherited,
+		View: func() *cluster.View { return c.membership.View() },
+	}
 }

@@ -45,6 +45,7 @@ func (c *Conductor) makeAPI() error {
 		Consoles: c.consoles, HasSerialLine: c.hardware.hasSerialLine, ConsoleAccess: c.cfg.ConsoleAccess,
 		Confirmed: c.confirmedAt, SensorHealth: c.sensorHealth,
 		Notifications: kept{&c.shelf, &c.telling}, Backups: &c.shelf, Secrets: c.keys, Cluster: admin.API(c.parts),
+		Joins: c.sponsor(),
 	})
 	if err != nil {
 		return err

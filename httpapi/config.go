@@ -111,6 +111,7 @@ type Config struct {
 	Jobs          Jobs          // below /v1/x/bulk; nil = 404
 	Backups       Backups       // GET /v1/x/backup; nil = 404
 	Secrets       Secrets       // GET /v1/x/secrets, POST /v1/x/secrets/{rotate,drop}; nil = 404
+	Joins         Joins         // /v1/x/cluster/{tokens,join}; nil = refused
 	Cluster       Cluster       // below /v1/x/cluster; nil = 404
 
 	Consoles      Consoles              // nil = their routes answer 404

@@ -59,4 +59,7 @@ func (c catalog) extensions() {
 	c.get("/x/secrets", "Show the state of the cluster key", schemaFor[KeyStatus]("KeyStatus"))
 	c.async("POST /x/secrets/rotate", "Rotate the cluster key", objectOf("key_file", "string", "fingerprint", "string"))
 	c.async("POST /x/secrets/drop", "Drop the former cluster key", nil)
+	call("POST /x/cluster/tokens", "Create a join token", http.StatusOK, objectOf("ttl", "string"), schemaFor[JoinToken]("JoinToken"))
+	c.sync("DELETE /x/cluster/tokens", "Revoke all unused join tokens", nil)
+	call("POST /x/cluster/join", "Exchange a join token for keys and settings", http.StatusOK, objectOf("secret!", "string", "name!", "string", "address!", "string", "gossip_port", "string"), objectOf("settings!", "object", "files!", "object", "omitted", "array of string"))
 }

@@ -3,13 +3,13 @@
 
 package httpapi
 
-// RouteRules returns the name of each served route's rule by "METHOD /v1/path". It leaves out the agents' public routes.
+// RouteRules returns the name of each served route's rule by "METHOD /v1/path". It leaves out the routes that agent and join tokens authenticate.
 func (s *Server) RouteRules() map[string]string {
 	all := map[string]string{}
 	var walk func(*branch)
 	walk = func(b *branch) {
 		for _, t := range b.methods {
-			if !ofAgents[segments(t.path)[0]] {
+			if !ofAgents[segments(t.path)[0]] && !isJoin(segments(t.path)) {
 				all[t.name()] = t.rule.Name
 			}
 		}

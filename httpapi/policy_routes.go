@@ -97,6 +97,7 @@ var routeRules = map[string]byMethod{
 	"/x/backup":                {"GET": "backup:get"},
 	"/x/secrets":               {"GET": "secrets:manage"},
 	"/x/secrets/rotate":        {"POST": "secrets:manage"},
+	"/x/cluster/tokens":        {"POST": "secrets:manage", "DELETE": "secrets:manage"},
 	"/x/secrets/drop":          {"POST": "secrets:manage"},
 	"/x/policy/explain":        {"GET": "policy:explain"},
 

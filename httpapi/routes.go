@@ -127,6 +127,9 @@ func routes() []route {
 		{method: get, path: "/x/secrets", handle: showKey, local: true},
 		{method: post, path: "/x/secrets/rotate", handle: rotateKey, local: true},
 		{method: post, path: "/x/secrets/drop", handle: dropKey, local: true},
+		{method: post, path: "/x/cluster/tokens", handle: createJoinToken, local: true},
+		{method: del, path: "/x/cluster/tokens", handle: revokeJoinTokens, local: true},
+		{method: post, path: "/x/cluster/join", handle: joinCluster, local: true},
 
 		{method: post, path: "/events", since: 54, handle: takeEvents, local: true},
 		{method: get, path: "/lookup", since: 22, old: gonePlain, handle: lookUp, rank: command},

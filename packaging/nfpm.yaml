@@ -38,6 +38,7 @@ contents:
   - {src: docs/GLOSSARY.md, dst: /usr/share/doc/ferrite/GLOSSARY.md, file_info: {mode: 0644}}
   - {src: docs/OPERATIONS.md, dst: /usr/share/doc/ferrite/OPERATIONS.md, file_info: {mode: 0644}}
   - {src: docs/CLUSTER.md, dst: /usr/share/doc/ferrite/CLUSTER.md, file_info: {mode: 0644}}
+  - {src: docs/FORMING.md, dst: /usr/share/doc/ferrite/FORMING.md, file_info: {mode: 0644}}
   - {src: docs/BACKUP.md, dst: /usr/share/doc/ferrite/BACKUP.md, file_info: {mode: 0644}}
   - {src: docs/AUTH.md, dst: /usr/share/doc/ferrite/AUTH.md, file_info: {mode: 0644}}
   - {src: docs/policy.md, dst: /usr/share/doc/ferrite/policy.md, file_info: {mode: 0644}}

@@ -36,6 +36,9 @@ func TestMain(m *testing.M) {
 	if err := flag.Set("test.parallel", "5"); err != nil { // they mostly wait
 		panic(err)
 	}
+	if err := os.Setenv("FERRITE_CONFIG", ""); err != nil { // ignore a conductor that is installed on this machine
+		panic(err)
+	}
 	code := func() int {
 		dir, err := os.MkdirTemp("", "ferrite-test")
 		if err != nil {

@@ -31,15 +31,16 @@ Environment:
 
 func newCluster() *cobra.Command {
 	a := &apiFlags{}
-	online := []*cobra.Command{newClusterMembers(a), newClusterOwners(a), newClusterDrain(a), newClusterCordon(a), newClusterUncordon(a), newClusterWait(a), newClusterEvict(a)}
+	online := []*cobra.Command{newClusterMembers(a), newClusterOwners(a), newClusterDrain(a), newClusterCordon(a), newClusterUncordon(a), newClusterWait(a), newClusterEvict(a), newClusterToken(a)}
 	for _, c := range online {
 		a.bind(c.Flags())
 	}
-	c := group("cluster", "The conductors of a cluster: see them, drain, evict, recover; its key", clusterLong,
-		"  ferrite cluster members --watch\n"+
+	c := group("cluster", "The conductors of a cluster: form one, see them, drain, evict, recover; its key", clusterLong,
+		"  ferrite cluster init --hosts 10.0.0.1,10.0.0.2,10.0.0.3\n"+
+			"  ferrite cluster members --watch\n"+
 			"  ferrite cluster owners r07n09\n"+
 			"  ferrite cluster drain c2\n"+
-			"  ferrite cluster key > cluster.key", append(online, newClusterRecover(), newClusterKey())...)
+			"  ferrite cluster key > cluster.key", append(online, newClusterInit(), newClusterRecover(), newClusterKey())...)
 	return c
 }
 
@@ -67,7 +68,7 @@ type crew struct {
 	last  *client.Cluster
 }
 
-func newCrew(a *apiFlags) *crew { return &crew{flags: a, urls: []string{a.url}} }
+func newCrew(a *apiFlags) *crew { return &crew{flags: a, urls: apiAddresses(a.url)} }
 
 // status asks for all conductors.
 func (w *crew) status(ctx context.Context) (*client.Cluster, error) {

@@ -117,6 +117,7 @@ func fixed(place string) (out []string) {
 
 // asked is a client as the command line says so far; nil = it says nothing that works.
 func asked(c *cobra.Command) *client.Client {
+	useLocalAPI(c)
 	a := &apiFlags{}
 	for name, to := range map[string]*string{"api": &a.url, "user": &a.user, "password-file": &a.passwordFile, "ca-file": &a.ca} {
 		*to, _ = c.Flags().GetString(name)

@@ -187,7 +187,7 @@ func withoutPassword(v string) string {
 	if !strings.Contains(v, "@") {
 		return v
 	}
-	parts := strings.Split(v, ",")
+	parts := strings.Split(nextAddress.ReplaceAllString(v, ",$1"), ",")
 	for i, p := range parts {
 		if u, err := url.Parse(p); err == nil && u.User != nil {
 			parts[i] = u.Redacted()

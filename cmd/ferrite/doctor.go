@@ -151,7 +151,7 @@ func (e *examination) rows(all bool) []config.Row {
 // maskRow hides what a setting holds of secrets.
 func maskRow(r config.Row) config.Row {
 	r.Value = withoutPassword(r.Value)
-	if (strings.HasSuffix(r.Key, "password") || strings.HasSuffix(r.Key, "secret")) && r.Value != "" {
+	if (strings.HasSuffix(r.Key, "password") || strings.HasSuffix(r.Key, "secret") || r.Key == "join_token") && r.Value != "" {
 		r.Value = hidden
 	}
 	return r

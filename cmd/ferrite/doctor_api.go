@@ -45,9 +45,12 @@ const headerStale = "Ferrite-Stale"
 func newAPITarget(a *apiFlags, s *config.Config) (*apiTarget, error) {
 	t := &apiTarget{user: a.user, password: os.Getenv("FERRITE_API_PASSWORD")}
 	trust := &tls.Config{MinVersion: tls.VersionTLS12}
-	where := a.url
+	where := firstListening(apiAddresses(a.url))
 	if where == "" {
 		where, t.derived = ownAPI(s), true
+		if s.IssuesAPICertificate() {
+			trust.RootCAs, _ = textfile.Roots(s.String("tls_ca")) // a bad file is a finding of its own
+		}
 		if file := s.String("api_tls_cert"); file != "" && a.ca == "" {
 			trust.InsecureSkipVerify = true //nolint:gosec // exactly the certificate of the file is trusted, whatever its names
 			trust.VerifyConnection = func(c tls.ConnectionState) error { return sameCertificate(file, c.PeerCertificates) }
@@ -80,7 +83,7 @@ func newAPITarget(a *apiFlags, s *config.Config) (*apiTarget, error) {
 // ownAPI is the address of the API that the settings describe, as seen from this machine.
 func ownAPI(s *config.Config) string {
 	scheme := "http://"
-	if s.String("api_tls_cert") != "" {
+	if s.HTTPS() {
 		scheme = "https://"
 	}
 	host, port, err := net.SplitHostPort(s.String("api_listen"))

@@ -112,7 +112,7 @@ func (e *examination) secretFiles() {
 	} else {
 		e.add(doctor.Private(areaFiles, "cluster key", key))
 	}
-	for _, f := range []struct{ what, setting string }{{"TLS key", "api_tls_key"}, {"conductors' TLS key", "tls_key"}, {"users", "htpasswd_file"}, {"who may listen", "nats_htpasswd_file"}} {
+	for _, f := range []struct{ what, setting string }{{"TLS key", "api_tls_key"}, {"conductors' TLS key", "tls_key"}, {"authority's key", "tls_ca_key"}, {"users", "htpasswd_file"}, {"who may listen", "nats_htpasswd_file"}} {
 		if file := e.settings.String(f.setting); file != "" {
 			e.add(doctor.Private(areaFiles, f.what, file))
 		}
@@ -130,7 +130,7 @@ func (e *examination) secretFiles() {
 			in[strings.TrimPrefix(r.Source, "file ")] = true
 		}
 	}
-	for file := range in { // one at most
+	for file := range in {
 		e.add(doctor.Private(areaFiles, "settings file", file))
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"os"
 	"time"
 
+	"ferrite/conductor/certs"
 	"ferrite/internal/doctor"
 	"ferrite/internal/textfile"
 )
@@ -24,6 +25,11 @@ const renewal = 30 * 24 * time.Hour
 // certificates looks at how long they are still good: those that the conductor shows at its ports, and where nobody listens those
 // of the files. A file that is good says nothing of a conductor that has not taken it.
 func (e *examination) certificates() {
+	if file := e.settings.String("tls_ca_key"); file != "" {
+		if ca, err := certs.ReadAuthority(e.settings.String("tls_ca"), file); err == nil { // an error fails the settings
+			e.add(judgeEnd("tls_ca", "certificates are renewed from an authority", ca.Expires(), time.Now()))
+		}
+	}
 	for _, x := range []struct{ setting, listen string }{
 		{"api_tls_cert", e.settings.String("api_listen")},
 		{"tls_cert", cmp.Or(e.settings.String("raft_listen"), beside(e.settings.String("gossip_listen"), portRaft))},

@@ -20,6 +20,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"ferrite/client"
+	"ferrite/internal/failover"
 	"ferrite/internal/hostrange"
 	"ferrite/internal/textfile"
 )
@@ -33,7 +34,7 @@ ranges to protect them from the shell. A list with one name on each line also wo
 const apiEnvironment = `
 
 Environment:
-  FERRITE_API           where the API is, like --api
+  FERRITE_API           where the API is, like --api; without both, /etc/ferrite/ferrite.yaml says it
   FERRITE_API_USER      user for http_basic, like --user
   FERRITE_API_PASSWORD  that user's password, like --password-file
   FERRITE_API_TOKEN     Keystone token, from "openstack token issue -f value -c id"
@@ -59,7 +60,7 @@ func newNode() *cobra.Command {
 
 // bind adds the flags.
 func (a *apiFlags) bind(f *pflag.FlagSet) {
-	f.StringVar(&a.url, "api", cmp.Or(os.Getenv("FERRITE_API"), "http://127.0.0.1:6385"), "where the API is")
+	f.StringVar(&a.url, "api", cmp.Or(os.Getenv("FERRITE_API"), defaultAPI), "where the API is; several URLs with commas")
 	f.StringVar(&a.user, "user", os.Getenv("FERRITE_API_USER"), "user for http_basic")
 	f.StringVar(&a.passwordFile, "password-file", "", "file that holds its password")
 	f.StringVar(&a.ca, "ca-file", os.Getenv("FERRITE_API_CA"), "PEM file of the certificate authorities to trust instead of the system's")
@@ -68,17 +69,24 @@ func (a *apiFlags) bind(f *pflag.FlagSet) {
 // access is where the API is and what opens it.
 type access struct {
 	base           *url.URL // without user and password
+	addresses      []string // base and its fallbacks
+	hosts          []string // host:port of each
 	user, password string
 	roots          *x509.CertPool // nil = the system's
 }
 
 // access is what flags and environment say.
 func (a *apiFlags) access() (*access, error) {
-	u, err := url.Parse(a.url)
+	addresses := apiAddresses(a.url)
+	u, err := url.Parse(addresses[0])
 	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
 		return nil, usageError{fmt.Errorf("--api is %q: wanted http://host:port or https://host:port", withoutPassword(a.url))}
 	}
 	w := &access{base: u, user: a.user, password: os.Getenv("FERRITE_API_PASSWORD")}
+	w.addresses = addresses
+	if w.hosts, err = failover.Hosts(addresses); err != nil {
+		return nil, usageError{fmt.Errorf("--api: %w", err)}
+	}
 	if u.User != nil {
 		w.user = u.User.Username()
 		w.password, _ = u.User.Password()
@@ -107,7 +115,7 @@ func (a *apiFlags) client(more ...client.Option) (*client.Client, error) {
 		return nil, err
 	}
 	opts := []client.Option{client.WithUserAgent("ferrite-node/" + version), client.WithPoll(500 * time.Millisecond), client.WithStale(tellStale(os.Stderr))}
-	opts = append(opts, client.WithToken(apiToken()))
+	opts = append(opts, client.WithToken(apiToken()), client.WithFallback(w.addresses[1:]...))
 	if w.user != "" {
 		opts = append(opts, client.WithBasicAuth(w.user, w.password))
 	}

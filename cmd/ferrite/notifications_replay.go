@@ -21,6 +21,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"ferrite/internal/failover"
 	"ferrite/notify"
 )
 
@@ -186,7 +187,7 @@ type keptNotification struct {
 // plainClient is for what package client has no call for; done lets its connections go.
 func (a *access) plainClient() (c *http.Client, done func()) {
 	line := &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: a.roots}}
-	return &http.Client{Timeout: time.Minute, Transport: line}, line.CloseIdleConnections
+	return &http.Client{Timeout: time.Minute, Transport: failover.New(line, a.hosts)}, line.CloseIdleConnections
 }
 
 // address is where notifications are read.

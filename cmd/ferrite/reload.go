@@ -7,6 +7,7 @@ import (
 	"crypto/tls"
 	"log/slog"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -22,6 +23,7 @@ type reloader struct {
 	level   *slog.LevelVar
 	certs   *followed[*tls.Certificate] // of the API; nil = no TLS
 	started *config.Config
+	mu      sync.Mutex // guards current, which only reload writes
 	current *config.Config
 	take    func(conductor.Config) error
 	limit   func(time.Duration) // of the end, as graceful_shutdown_timeout says now; nil = nobody asks
@@ -55,11 +57,20 @@ func (r *reloader) reload() {
 	}
 	live, _ := config.Changed(r.current, next)
 	_, restart := config.Changed(r.started, next)
+	r.mu.Lock()
 	r.current = next
+	r.mu.Unlock()
 	if len(restart) > 0 {
 		r.log.Warn("reload: some settings have changed that a running conductor cannot take; restart it", "settings", strings.Join(restart, ", "))
 	}
 	r.log.Info("reloaded", "changed", strings.Join(live, ", "))
+}
+
+// given returns the settings that were set at the last reload.
+func (r *reloader) given() map[string]string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.current.AllGiven()
 }
 
 // setLevel sets log_level.

@@ -38,6 +38,7 @@ func newRoot() *cobra.Command {
 	})
 	root.AddCommand(newServe(), newDemo(), newSim(), newBoot(), newConfig(), newCluster(), newNode(), newJob(), newPolicy(), newNotifications(), newBackup(), newVerify(), newRestore(), newSecrets(), newDoctor(), newSupportBundle(), newBench(), newMan(), newVersion())
 	complete(root)
+	root.PersistentPreRun = func(c *cobra.Command, _ []string) { useLocalAPI(c) }
 	return root
 }
 

@@ -17,6 +17,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
+	systemFile = "" // tests must not find a conductor that is installed on this machine
 	testscript.Main(m, map[string]func(){"ferrite": main})
 }
 

@@ -38,6 +38,7 @@ the limits of the API and the keys in --cluster-key-file change at once, other c
 		Example: "  ferrite serve --data-dir /var/lib/ferrite\n" +
 			"  ferrite serve --config /etc/ferrite.yaml --sync-power-state-interval 30s\n" +
 			"  ferrite serve --api-listen 0.0.0.0:6385 --auth-strategy http_basic --htpasswd-file /etc/ferrite.htpasswd\n" +
+			"  ferrite serve --data-dir /var/lib/ferrite --join https://10.0.0.1:6385 --token TOKEN\n" +
 			"  FERRITE_NOTIFICATION_LEVEL=info ferrite serve --nats-url nats://nats.example:4222",
 		RunE: func(c *cobra.Command, _ []string) error { return serve(c) },
 	}
@@ -46,6 +47,9 @@ the limits of the API and the keys in --cluster-key-file change at once, other c
 }
 
 func serve(c *cobra.Command) error {
+	if err := joinByToken(c); err != nil {
+		return err
+	}
 	settings, err := loadSettings(c)
 	if err != nil {
 		return err
@@ -79,7 +83,10 @@ func serve(c *cobra.Command) error {
 	onHangup.Store(&hangup)
 	defer onHangup.Store(nil)
 	re := &reloader{cmd: c, log: log, level: level, started: settings, current: settings}
-	if cfg.APITLS != nil {
+	if settings.Bool("allow_join") {
+		cfg.Cluster.Inherited = re.given
+	}
+	if settings.String("api_tls_cert") != "" {
 		if re.certs, err = newCertificate(settings.String("api_tls_cert"), settings.String("api_tls_key")); err != nil {
 			return usageError{err}
 		}

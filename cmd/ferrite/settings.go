@@ -6,9 +6,7 @@ package main
 import (
 	"cmp"
 	"crypto/tls"
-	"errors"
 	"fmt"
-	"io/fs"
 	"log/slog"
 	"maps"
 	"os"
@@ -17,11 +15,11 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"ferrite/conductor"
 	"ferrite/conductor/clusterkey"
 	"ferrite/internal/config"
-	"ferrite/internal/textfile"
 	"ferrite/node"
 	"ferrite/notify"
 )
@@ -30,42 +28,12 @@ import (
 func addSettings(c *cobra.Command) {
 	c.Flags().String("config", "", "file of settings, YAML or Ironic's INI (environment: FERRITE_CONFIG)")
 	config.RegisterFlags(c.Flags())
-}
-
-// configFile is the file that a command shall read, "" = none.
-func configFile(c *cobra.Command) string {
-	if file, _ := c.Flags().GetString("config"); file != "" || c.Flags().Changed("config") {
-		return file
-	}
-	return os.Getenv("FERRITE_CONFIG")
-}
-
-// loadSettings reads flags, environment and file.
-func loadSettings(c *cobra.Command) (*config.Config, error) {
-	file, err := readSettings(configFile(c))
-	if err != nil {
-		return nil, usageError{err}
-	}
-	s, err := config.Load(c.Flags(), os.Environ(), file)
-	if err != nil {
-		return nil, usageError{err}
-	}
-	return s, nil
-}
-
-// readSettings reads a settings file, "" = none.
-func readSettings(name string) (config.File, error) {
-	if name == "" {
-		return config.File{}, nil
-	}
-	text, err := textfile.ReadUTF8(name)
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
-		return config.File{}, fmt.Errorf("--config %s: there is no such file", name)
-	case err != nil:
-		return config.File{}, fmt.Errorf("--config: %w", err)
-	}
-	return config.File{Name: name, Text: text}, nil
+	c.Flags().SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+		if name == "token" {
+			return "join-token"
+		}
+		return pflag.NormalizedName(name)
+	})
 }
 
 // conductorConfig is what the settings mean to package conductor. Most are fields that name their setting; the functions below
@@ -77,7 +45,7 @@ func conductorConfig(s *config.Config) (conductor.Config, error) {
 	if name := s.String("name"); name != "" {
 		c.Name = name
 	}
-	for _, part := range []func(*config.Config, *conductor.Config) error{policySettings, driverSettings, novaSettings, clusterSettings, fileSettings} {
+	for _, part := range []func(*config.Config, *conductor.Config) error{policySettings, driverSettings, novaSettings, clusterSettings, fileSettings, issuedAPICertificate} {
 		if err := part(s, &c); err != nil {
 			return c, usageError{err}
 		}

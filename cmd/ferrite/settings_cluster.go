@@ -11,6 +11,8 @@ import (
 	"slices"
 
 	"ferrite/conductor"
+	"ferrite/conductor/certs"
+	"ferrite/conductor/join"
 	"ferrite/internal/config"
 	"ferrite/internal/textfile"
 	"ferrite/persistence/raftstore"
@@ -24,6 +26,9 @@ const (
 
 // clusterSettings is what makes a conductor one of several.
 func clusterSettings(s *config.Config, c *conductor.Config) error {
+	if s.JoinsByURL() {
+		return fmt.Errorf("join is a URL, but %s is missing or unreadable: \"ferrite serve\" fetches it at its first start, with join_token", join.SettingsFile(c.DataDir))
+	}
 	gossip := s.String("gossip_listen")
 	if gossip == "" {
 		for _, key := range []string{"raft_listen", "remote_listen", "advertise_address", "tls_ca", "tls_cert", "tls_key", "nats_routes_listen"} {
@@ -48,7 +53,12 @@ func clusterSettings(s *config.Config, c *conductor.Config) error {
 	if x.Remote == "" {
 		x.Remote = net.JoinHostPort(host, portRemote)
 	}
-	if x.TLS, err = mutualTLS(s.String("tls_ca"), s.String("tls_cert"), s.String("tls_key"), reachedAt(x)); err != nil {
+	if s.String("tls_ca_key") != "" && s.String("tls_cert") == "" && s.String("tls_key") == "" {
+		x.TLS, err = issued(s, certs.Request{Name: c.Name, Hosts: reachedAt(x), Peer: true})
+	} else {
+		x.TLS, err = mutualTLS(s.String("tls_ca"), s.String("tls_cert"), s.String("tls_key"), reachedAt(x))
+	}
+	if err != nil {
 		return err
 	}
 	if s.String("cluster_key_file") == "" && x.Expect+len(x.Join) > 1 {
@@ -102,9 +112,7 @@ func readMutualTLS(ca, cert, key string, hosts []string) (*tls.Config, error) {
 	if err != nil {
 		return nil, fmt.Errorf("tls_cert %s and tls_key %s: %w", cert, key, err)
 	}
-	both := &tls.Config{
-		MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{pair}, RootCAs: pool, ClientCAs: pool, ClientAuth: tls.RequireAndVerifyClientCert,
-	}
+	both := certs.Mutual(pair, pool)
 	if err := raftstore.CheckTLS(both, hosts...); err != nil {
 		return nil, fmt.Errorf("tls_cert %s, tls_ca %s: %w", cert, ca, err)
 	}

@@ -1,17 +1,19 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package certs watches the expiry of a conductor's certificates.
+// Package certs issues a conductor's certificates from the cluster's authority, renews them, and warns before any certificate expires.
 //
 // # Usage
 //
-//	go certs.Watch(ctx, log, func() []certs.Expiry { return certs.Expiries(peer, api) })
+//	ca, err := certs.ReadAuthority("ca.pem", "ca.key")
+//	peer, err := ca.Renewing(certs.Request{Name: "c1", Hosts: []string{"10.0.0.1"}, Lifetime: lifetime, Peer: true})
+//	conn := tls.Server(raw, peer.TLS())
 //
 // # Concurrency
 //
-// All functions are safe for concurrent use.
+// All types are safe for concurrent use.
 //
 // # Failure
 //
-// An expired certificate cuts a conductor off, so Watch warns a month ahead and then daily.
+// Renewal needs neither disk nor network. It cannot outlast the authority, so Watch warns a month ahead and then daily.
 package certs

@@ -29,13 +29,8 @@ func Expiries(peer, api *tls.Config) (out []Expiry) {
 			out = append(out, Expiry{"tls_cert", e.At})
 		}
 	}
-	if api != nil {
-		shown := &tls.Config{Certificates: api.Certificates, RootCAs: x509.NewCertPool()} //nolint:gosec // for no connection
-		if api.GetCertificate != nil {
-			if pair, err := api.GetCertificate(&tls.ClientHelloInfo{}); err == nil && pair != nil {
-				shown.Certificates = []tls.Certificate{*pair}
-			}
-		}
+	if pair := Shown(api); pair != nil {
+		shown := Mutual(*pair, x509.NewCertPool())
 		if e := raftstore.ExpiryOf(shown); !e.At.IsZero() {
 			out = append(out, Expiry{"api_tls_cert", e.At})
 		}

@@ -51,6 +51,16 @@ var forms = []rule{
 // rules are what options say of one another.
 var rules = []rule{
 	func(c *Config) (bool, string) {
+		return c.String("tls_ca_key") != "" && c.String("tls_ca") == "", "tls_ca_key is set, but tls_ca is not: wanted the authority's certificate too"
+	},
+	func(c *Config) (bool, string) {
+		return c.IssuesAPICertificate() && c.String("tls_ca_key") == "", "api_tls_auto is set, but tls_ca_key is not: wanted it, or api_tls_cert and api_tls_key"
+	},
+	func(c *Config) (bool, string) {
+		return c.Bool("allow_join") && (!c.HTTPS() || c.String("gossip_listen") == "" || c.String("auth_strategy") == "noauth"),
+			"allow_join hands out the cluster's keys: wanted gossip_listen, an auth_strategy other than noauth, and api_tls_cert or api_tls_auto"
+	},
+	func(c *Config) (bool, string) {
 		return (c.String("api_tls_cert") == "") != (c.String("api_tls_key") == ""),
 			"api_tls_cert and api_tls_key go together: wanted both or neither"
 	},

@@ -16,6 +16,8 @@ import (
 type File struct {
 	Name string
 	Text []byte // UTF-8, without a byte-order mark
+	// Joined marks the file that a join by token wrote. Its gossip addresses replace the URL that is still in join.
+	Joined bool
 }
 
 // entry is one setting as it stands in a file.

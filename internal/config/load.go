@@ -29,8 +29,21 @@ type value struct {
 }
 
 // Load reads all sources, weakest first, and returns every error that it finds, joined. env is like os.Environ; flags may
-// be nil. The options' relations to one another are checked once each value is good.
-func Load(flags *pflag.FlagSet, env []string, file File) (*Config, error) {
+// be nil; a later file overrides an earlier one. The options' relations to one another are checked once each value is good.
+func Load(flags *pflag.FlagSet, env []string, files ...File) (*Config, error) {
+	c, err := Read(flags, env, files...)
+	if err != nil {
+		return nil, err
+	}
+	c.settle()
+	if err := errors.Join(c.check()...); err != nil {
+		return nil, err
+	}
+	return c, nil
+}
+
+// Read is Load without the relations, for settings that are still incomplete.
+func Read(flags *pflag.FlagSet, env []string, files ...File) (*Config, error) {
 	c := &Config{values: map[string]value{}}
 	for _, o := range Options {
 		v, err := o.parse(o.Default, byDefault)
@@ -40,15 +53,20 @@ func Load(flags *pflag.FlagSet, env []string, file File) (*Config, error) {
 		c.values[o.Key] = v
 	}
 	var all []error
-	all = append(all, c.file(file)...)
+	var peers value
+	for _, file := range files {
+		all = append(all, c.file(file)...)
+		if file.Joined {
+			peers = c.values["join"]
+		}
+	}
 	all = append(all, c.environment(env)...)
 	all = append(all, c.flags(flags)...)
-	if len(all) == 0 {
-		c.settle()
-		all = c.check()
-	}
 	if err := errors.Join(all...); err != nil {
 		return nil, err
+	}
+	if peers.text != "" && c.JoinsByURL() {
+		c.values["join"] = peers
 	}
 	return c, nil
 }

@@ -1,0 +1,115 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package join
+
+import (
+	"cmp"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"ferrite/conductor/certs"
+	"ferrite/conductor/clusterkey"
+	"ferrite/internal/config"
+	"ferrite/persistence/datadir"
+
+	"golang.org/x/crypto/bcrypt"
+)
+
+// Ports of a new cluster. That of the NATS routes is fixed so that a firewall can name it.
+const (
+	portAPI    = "6385"
+	portGossip = "7946"
+	portRoutes = "7949"
+	portNATS   = "4222"
+)
+
+// Plan describes a new cluster.
+type Plan struct {
+	Hosts    []Host   // from ParseHosts
+	User     string   // the first admin
+	Password string   // "" = a random one
+	Keys     [][]byte // cluster keys of existing data; nil = a new key
+}
+
+var userForm = regexp.MustCompile(`^\w[\w.@-]{0,63}$`)
+
+// Write creates dir with a folder for each host, and admin.env and ca.pem for clients. A host's files belong in /etc/ferrite;
+// those of a loopback host work where they are.
+func (p Plan) Write(dir string) error {
+	if !userForm.MatchString(p.User) {
+		return fmt.Errorf("--user is %q: wanted up to 64 letters, digits, dots, @, - and _", p.User)
+	}
+	dir, err := filepath.Abs(dir)
+	if err != nil {
+		return err
+	}
+	p.Password = cmp.Or(p.Password, rand.Text())
+	hash, err := bcrypt.GenerateFromPassword([]byte(p.Password), bcrypt.DefaultCost)
+	if err != nil {
+		return fmt.Errorf("--password-file: %w", err)
+	}
+	files := map[string][]byte{"htpasswd_file": fmt.Appendf(nil, "%s:%s\n", p.User, hash), "cluster_key_file": keyText(p.Keys)}
+	if len(p.Keys) == 0 {
+		files["cluster_key_file"] = []byte(clusterkey.New() + "\n")
+	}
+	if files["tls_ca"], files["tls_ca_key"], err = certs.NewAuthority(); err != nil {
+		return err
+	}
+	return createFolder(dir, func(tmp string) error {
+		for _, h := range p.Hosts {
+			settings, home := p.settings(h), filepath.Dir(config.SystemFile)
+			if h.Loopback() {
+				home = filepath.Join(dir, h.Name)
+				settings["data_dir"], settings["nats_listen"] = filepath.Join(home, "data"), h.at(portNATS)
+			}
+			comment := "Settings of conductor " + h.Name + `. "ferrite config show --effective" lists all.`
+			if err := writeHost(filepath.Join(tmp, h.Name), home, comment, settings, files); err != nil {
+				return err
+			}
+		}
+		return errors.Join(
+			datadir.WriteFile(filepath.Join(tmp, "ca.pem"), files["tls_ca"]),
+			datadir.WriteFile(filepath.Join(tmp, "admin.env"), p.environment(filepath.Join(dir, "ca.pem"))))
+	})
+}
+
+func (p Plan) settings(h Host) map[string]string {
+	var peers []string
+	for _, peer := range p.Hosts {
+		peers = append(peers, peer.at(portGossip))
+	}
+	return map[string]string{
+		"name": h.Name, "data_dir": config.SystemDataDir,
+		"api_listen": h.at(portAPI), "api_tls_auto": "true", "auth_strategy": "http_basic",
+		"gossip_listen": h.at(portGossip), "nats_routes_listen": h.at(portRoutes),
+		"join": strings.Join(peers, ","), "bootstrap_expect": strconv.Itoa(len(peers)), "allow_join": "true",
+	}
+}
+
+// environment is a shell script that signs in both ferrite and Ironic's baremetal client.
+func (p Plan) environment(ca string) (script []byte) {
+	var urls []string
+	for _, h := range p.Hosts {
+		urls = append(urls, "https://"+h.at(portAPI))
+	}
+	for _, v := range [][2]string{
+		{"FERRITE_API", strings.Join(urls, ",")},
+		{"FERRITE_API_CA", ca},
+		{"FERRITE_API_USER", p.User},
+		{"FERRITE_API_PASSWORD", p.Password},
+		{"OS_AUTH_TYPE", "http_basic"},
+		{"OS_ENDPOINT", urls[0]},
+		{"OS_CACERT", ca},
+		{"OS_USERNAME", p.User},
+		{"OS_PASSWORD", p.Password},
+	} {
+		script = fmt.Appendf(script, "export %s='%s'\n", v[0], strings.ReplaceAll(v[1], "'", `'\''`))
+	}
+	return script
+}

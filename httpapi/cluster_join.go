@@ -1,0 +1,120 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"time"
+
+	"ferrite/node"
+)
+
+// Joins admits new conductors by token. Its errors are *node.Error or the store's.
+type Joins interface {
+	CreateToken(ctx context.Context, ttl time.Duration) (JoinToken, error)
+	RevokeTokens(ctx context.Context) error
+	Redeem(ctx context.Context, r JoinRequest) (JoinGrant, error)
+}
+
+// JoinToken is the answer to POST /v1/x/cluster/tokens.
+type JoinToken struct {
+	Token   string    `json:"token"`
+	URL     string    `json:"url"`
+	Expires time.Time `json:"expires_at"`
+}
+
+// JoinRequest is the body of POST /v1/x/cluster/join.
+type JoinRequest struct {
+	Secret     string `json:"secret"` // the last part of a token
+	Name       string `json:"name"`
+	Address    string `json:"address"`
+	GossipPort string `json:"gossip_port,omitempty"`
+}
+
+// JoinGrant is the answer to a JoinRequest. It contains the cluster's keys.
+type JoinGrant struct {
+	Settings map[string]string `json:"settings"`
+	Files    map[string][]byte `json:"files"`             // by the setting that names each
+	Omitted  []string          `json:"omitted,omitempty"` // settings that could not be adapted to the new host
+}
+
+const (
+	defaultTokenTTL = 15 * time.Minute
+	maxTokenTTL     = 24 * time.Hour
+	maxJoinRequest  = 4 << 10 // bytes
+)
+
+// isJoin reports whether a path is the route that a join token authenticates, instead of a user.
+func isJoin(segs []string) bool {
+	return len(segs) == 3 && segs[0] == "x" && segs[1] == "cluster" && segs[2] == "join"
+}
+
+// withJoins runs one call of Joins, whose answer no cache may keep.
+func (r *request) withJoins(call func(context.Context, Joins) error) error {
+	if r.s.cfg.Joins == nil {
+		return refuse(node.Conflict, "This conductor does not accept join tokens: start it with allow_join, which \"ferrite cluster init\" sets (docs/FORMING.md).")
+	}
+	r.header("Cache-Control", "no-store")
+	r.leave()
+	ctx, cancel := context.WithTimeout(context.Background(), r.s.cfg.CommandWait)
+	defer cancel()
+	return call(ctx, r.s.cfg.Joins)
+}
+
+// createJoinToken is POST /v1/x/cluster/tokens with an optional {"ttl": "15m"}.
+func createJoinToken(r *request) error {
+	args, err := r.arguments("ttl")
+	if err != nil {
+		return err
+	}
+	ttl := defaultTokenTTL
+	if v, ok := args["ttl"]; ok {
+		text := fmt.Sprint(v)
+		if ttl, err = time.ParseDuration(text); err != nil || ttl < time.Second || ttl > maxTokenTTL {
+			return invalid("Invalid ttl: wanted a duration from 1s to 24h, like \"15m\"; found %.40q.", text)
+		}
+	}
+	r.tell("action", "create join token", "ttl", ttl.String())
+	return r.withJoins(func(ctx context.Context, j Joins) error {
+		token, err := j.CreateToken(ctx, ttl)
+		if err != nil {
+			return err
+		}
+		return r.document(token)
+	})
+}
+
+// revokeJoinTokens is DELETE /v1/x/cluster/tokens.
+func revokeJoinTokens(r *request) error {
+	if err := r.allow(); err != nil {
+		return err
+	}
+	r.tell("action", "revoke join tokens")
+	return r.withJoins(func(ctx context.Context, j Joins) error {
+		if err := j.RevokeTokens(ctx); err != nil {
+			return err
+		}
+		r.empty(http.StatusNoContent)
+		return nil
+	})
+}
+
+// joinCluster is POST /v1/x/cluster/join (A4). It ignores unknown fields, so that a newer version can join.
+func joinCluster(r *request) error {
+	var q JoinRequest
+	if body := r.ctx.PostBody(); len(body) > maxJoinRequest || json.Unmarshal(body, &q) != nil || q.Secret == "" {
+		return invalid("Invalid join request: wanted a JSON object of up to %d bytes with the strings secret, name and address.", maxJoinRequest)
+	}
+	r.tell("action", "join", "conductor", q.Name, "address", q.Address)
+	return r.withJoins(func(ctx context.Context, j Joins) error {
+		grant, err := j.Redeem(ctx, q)
+		if err != nil {
+			return err
+		}
+		return r.document(grant)
+	})
+}

@@ -1,0 +1,34 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package config
+
+import "strings"
+
+// Where the packages put a conductor's settings and data.
+const (
+	SystemFile    = "/etc/ferrite/ferrite.yaml"
+	SystemDataDir = "/var/lib/ferrite"
+)
+
+// JoinsByURL reports whether join names an API instead of gossip addresses.
+func (c *Config) JoinsByURL() bool { return strings.Contains(c.String("join"), "://") }
+
+// HTTPS reports whether the API speaks TLS.
+func (c *Config) HTTPS() bool { return c.Bool("api_tls_auto") || c.String("api_tls_cert") != "" }
+
+// IssuesAPICertificate reports whether the API's certificate comes from tls_ca_key.
+func (c *Config) IssuesAPICertificate() bool {
+	return c.Bool("api_tls_auto") && c.String("api_tls_cert") == ""
+}
+
+// AllGiven returns the settings that were set anywhere, by key. It includes passwords.
+func (c *Config) AllGiven() map[string]string {
+	all := map[string]string{}
+	for key, v := range c.values {
+		if c.Given(key) {
+			all[key] = v.text
+		}
+	}
+	return all
+}
