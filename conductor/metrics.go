@@ -61,6 +61,7 @@ var metrics = []metric{
 	{"conductor_bmc_retransmits_total", "IPMI packets sent again.", prometheus.CounterValue, func(f figures) float64 { return float64(f.ipmi.Retransmits) }},
 	{"conductor_bmc_probes_total", "Questions outside of a session to BMCs that had not answered.", prometheus.CounterValue, func(f figures) float64 { return float64(f.ipmi.Probes) }},
 	{"conductor_bmc_paced_total", "Power readings that waited for their turn because of ipmi.rate or ipmi.subnet_rate.", prometheus.CounterValue, func(f figures) float64 { return float64(f.ipmi.Paced) }},
+	{"conductor_time_seconds", "This conductor's clock, as Unix time.", prometheus.GaugeValue, func(figures) float64 { return float64(time.Now().Unix()) }},
 	{"conductor_bmc_rate_share", "This conductor's part of ipmi.rate, ipmi.subnet_rate and ipmi.handshake_rate: one by the number of conductors of its group that have nodes.", prometheus.GaugeValue, func(f figures) float64 { return 1 / float64(f.rounds.Share) }},
 	{"conductor_bmc_round_seconds", "How long these rates let a reading of each node take, in the subnet where it takes longest; 0 = nothing is limited. More than sync_power_state_interval: that is not kept.", prometheus.GaugeValue, func(f figures) float64 { return f.rounds.Longest().Seconds() }},
 	{"conductor_bmc_traps_total", "Datagrams received at ipmi.pet_listen.", prometheus.CounterValue, func(f figures) float64 { return float64(f.traps.Received) }},

@@ -90,6 +90,8 @@ func TestClusterInit(t *testing.T) {
 	lone := newSite(t)
 	code, _ := lone.call("POST", "/v1/nodes", map[string]any{"name": "older", "driver": "fake-hardware"})
 	require.Equal(t, http.StatusCreated, code)
+	code, _ = lone.call("POST", "/v1/x/cluster/tokens", nil)
+	assert.Equal(t, http.StatusConflict, code, "tokens need allow_join")
 	lone.p.kill()
 	password := filepath.Join(t.TempDir(), "password")
 	require.NoError(t, os.WriteFile(password, []byte("it's $HOME, \"here\"\r\n"), 0o600))
@@ -111,6 +113,7 @@ func TestClusterInit(t *testing.T) {
 	}
 	first.kill()
 	f.await("older", "ferrite node power on older --wait")
+	f.await("no further voter while c1 is missing", "ferrite doctor --no-probe --config c2/ferrite.yaml; true")
 	f.serve("c1", "--data-dir", lone.dir)
 	f.await(threeVoters, "ferrite cluster members")
 }

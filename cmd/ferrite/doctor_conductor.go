@@ -15,6 +15,7 @@ import (
 	"syscall"
 	"time"
 
+	"ferrite/client"
 	"ferrite/internal/doctor"
 	"ferrite/internal/hostrange"
 )
@@ -54,6 +55,7 @@ func (e *examination) conductor() {
 	e.figures()
 	e.readings()
 	e.members()
+	e.quorum()
 	e.nodes()
 }
 
@@ -119,6 +121,23 @@ func (e *examination) members() {
 		return
 	}
 	e.add(areaConductor.OK("members", "%s", found))
+}
+
+// quorum reports how many conductors may fail, and the warnings of "ferrite cluster members".
+func (e *examination) quorum() {
+	var s client.Cluster
+	if _, err := e.api.json(e.ctx, "/v1/x/cluster", &s); err != nil || len(s.Members) < 2 || !s.Quorum {
+		return // readings reports a missing login or quorum
+	}
+	const do = "see \"ferrite cluster members\""
+	if s.Survives == 0 {
+		e.add(areaConductor.Warn("quorum", s.Advice, "a voter to spare", do))
+	} else {
+		e.add(areaConductor.OK("quorum", "%s", s.Advice))
+	}
+	for _, warning := range s.Warnings {
+		e.add(areaConductor.Warn("cluster", warning, "no warning", do))
+	}
 }
 
 // tooLong is how old an operation may be: the longest timeout of a phase is 10 minutes by default.

@@ -257,6 +257,9 @@ func drawn(w io.Writer) bool { _, _, ok := terminal(w); return ok }
 
 // nodeBar is nodeProgress with a writer whose lines go above the bar, and with steps below it, nil = there are none.
 func nodeBar(c *cobra.Command, what string, total int, below *steps) (above io.Writer, step, finish func()) {
+	if drawn(c.ErrOrStderr()) && total == 1 && below == nil { // neither a bar nor steps
+		return c.ErrOrStderr(), func() {}, sync.OnceFunc(sayWaiting(c.ErrOrStderr(), 3*time.Second, what))
+	}
 	if !drawn(c.ErrOrStderr()) || total < 2 {
 		return c.ErrOrStderr(), func() {}, func() {}
 	}

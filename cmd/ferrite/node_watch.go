@@ -170,3 +170,17 @@ func (l *listing) redraw(ctx context.Context, out io.Writer) error {
 	}
 	return redraw(out, l.every, b.String(), "narrow it by filters, or --fold")
 }
+
+// sayWaiting explains a silence: it writes what the command waits for unless stop is called within the delay.
+func sayWaiting(w io.Writer, delay time.Duration, what string) (stop func()) {
+	said := make(chan struct{})
+	timer := time.AfterFunc(delay, func() {
+		defer close(said)
+		fmt.Fprintf(w, "waiting for %s; after Ctrl-C the conductor goes on\n", plain(what))
+	})
+	return func() {
+		if !timer.Stop() {
+			<-said
+		}
+	}
+}

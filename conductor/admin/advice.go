@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"ferrite/cluster"
 	"ferrite/internal/prose"
@@ -77,4 +78,19 @@ func thin(v *cluster.View, unserved map[string]int) (out []string) {
 		}
 	}
 	return out
+}
+
+// maxSkew is far more than NTP leaves, and far less than what breaks a join token or a certificate.
+const maxSkew = 5 * time.Second
+
+// skewed warns of a member whose clock differs from this conductor's.
+func skewed(name, self string, ahead time.Duration) []string {
+	if ahead.Abs() < maxSkew {
+		return nil
+	}
+	direction := "ahead of"
+	if ahead < 0 {
+		direction = "behind"
+	}
+	return []string{fmt.Sprintf("the clock of %s is %s %s that of %s: check NTP on both, because timestamps, tokens and certificates depend on it", name, ahead.Abs().Round(time.Second), direction, self)}
 }

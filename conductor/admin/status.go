@@ -83,6 +83,7 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 				x.Role = "non-voter"
 			}
 			if m.Status != nil {
+				s.Warnings = append(s.Warnings, skewed(m.Name, c.Name, m.Status.Ahead)...)
 				x.Applied = uint64(m.Status.Applied)
 				newest = max(newest, uint64(m.Status.Last))
 				if at := m.Status.Certificate.At; !at.IsZero() {

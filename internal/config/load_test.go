@@ -21,7 +21,7 @@ func load(t *testing.T, args, env []string, text string) (*Config, error) {
 	}
 	file := File{}
 	if text != "" {
-		file = File{"f.yaml", []byte(text)}
+		file = File{Name: "f.yaml", Text: []byte(text)}
 	}
 	c, err := Load(flags, env, file)
 	return c, err

@@ -157,6 +157,13 @@ groups:
         annotations:
           summary: 'the log of {{ $labels.instance }} changes its leader again and again'
           description: 'Each change stops writes for up to a second. Look for slow disks (fsync), an overloaded machine, packet loss between the conductors.'
+      - alert: FerriteClockSkew
+        expr: 'abs(conductor_time_seconds - timestamp(conductor_time_seconds)) > 30'
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'the clock of {{ $labels.instance }} differs from that of Prometheus'
+          description: 'Check NTP on both. Timestamps, tokens and certificates depend on the clock.'
       - alert: FerriteFenced
         expr: 'increase(conductor_fence_rejections_total[15m]) > 0'
         for: 0m

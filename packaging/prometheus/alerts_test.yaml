@@ -16,6 +16,19 @@ tests:
               description: 'Raise that rate or sync_power_state_interval. `ferrite doctor` shows the figures.'
   - interval: 1m
     input_series:
+      - {series: 'conductor_time_seconds{instance="c1"}', values: '2+60x10'}
+      - {series: 'conductor_time_seconds{instance="c2"}', values: '-90+60x10'}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: FerriteClockSkew, exp_alerts: []}
+      - eval_time: 8m
+        alertname: FerriteClockSkew
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: c2}
+            exp_annotations:
+              summary: 'the clock of c2 differs from that of Prometheus'
+              description: 'Check NTP on both. Timestamps, tokens and certificates depend on the clock.'
+  - interval: 1m
+    input_series:
       - {series: 'up{job="rack-a",instance="c1"}', values: '1 1 0x10'}
       - {series: 'up{job="rack-a",instance="switch"}', values: '0x12'} # another target, and never a conductor
       - {series: 'conductor_info{job="rack-a",instance="c1",name="c1"}', values: '1 1 stale'}

@@ -44,6 +44,9 @@ type MemberStatus struct {
 	Turn   Rotation // how far it has rotated the key
 
 	Certificate Expiry `json:"-"` // of what it has just shown, whatever its files hold
+
+	Clock time.Time     `json:",omitzero"` // for warnings only (S11); zero = an old version
+	Ahead time.Duration `json:"-"`         // how far Clock is at least ahead of the asker's; negative = behind
 }
 
 // Member is one of the log's members.
@@ -60,6 +63,7 @@ func (ms *Members) status() MemberStatus {
 	if ms.s.cfg.Net != nil {
 		m.Version, m.Settings = ms.s.cfg.Net.Version, ms.s.cfg.Net.Settings
 	}
+	m.Clock = time.Now()
 	m.Term = ms.s.termAt(uint64(m.Applied))
 	m.Flying = ms.s.Keys.flights.old() // before the keys: what is sealed with the old one from here on would be told of
 	m.Turn = ms.s.Keys.Rotation()
@@ -85,12 +89,23 @@ func (ms *Members) statusOf(ctx context.Context, name string) (MemberStatus, err
 		return st, err
 	}
 	defer l.end()
+	asked := time.Now()
 	b, err := l.ask(ctx, callStatus, nil)
 	if err != nil {
 		return st, err
 	}
 	st.Certificate = expiryOn(l.conn)
-	return st, json.Unmarshal(b, &st)
+	err = json.Unmarshal(b, &st)
+	st.Ahead = ahead(st.Clock, asked, time.Now())
+	return st, err
+}
+
+// ahead is how far a peer's clock lies outside of the round trip that read it, so a slow answer is no skew.
+func ahead(clock, asked, answered time.Time) time.Duration {
+	if clock.IsZero() {
+		return 0
+	}
+	return max(clock.Sub(answered), 0) + min(clock.Sub(asked), 0)
 }
 
 // atOnce is how many members are asked at once: a member that is silent holds up the others only when they are many.
