@@ -1,22 +1,28 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { messageOf, request } from "./http";
+import { base64, messageOf, request } from "./http";
 
-/** A machine of an enrollment plan. It has a UUID if its node exists. */
+/** A machine of an enrollment. It has a UUID if its node exists. */
 export interface Machine {
   name: string;
   bmc: string;
-  node: object;
   macs: string[] | null;
   uuid?: string;
+  error?: string;
+}
+
+/** A checked input and the machines that it describes. */
+export interface Enrollment {
+  input: object;
+  machines: Machine[];
 }
 
 /** Base64 adds a third, and the API takes bodies of 1 MB. */
 const MAX_FILE = 750_000;
 
-/** Encodes bytes as base64. */
-export const base64 = (bytes: Uint8Array) => btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""));
+/** The most machines that the API enrolls in one request. */
+const BATCH = 100;
 
 async function upload(file: File) {
   if (file.size > MAX_FILE)
@@ -24,29 +30,22 @@ async function upload(file: File) {
   return { filename: file.name, file: base64(new Uint8Array(await file.arrayBuffer())) };
 }
 
+const post = async (path: string, body: object) => (await request<{ machines: Machine[] }>("POST", path, body)).machines;
+
 /** Has the server parse and check a file or ranges of names. Nothing is written. */
 export async function planEnrollment(
   source: File | { names: string; bmcs?: string },
   defaults: Record<string, string>,
-): Promise<Machine[]> {
-  const input = source instanceof File ? await upload(source) : source;
-  return (await request<{ machines: Machine[] }>("POST", "x/enroll/plan", { ...input, defaults })).machines;
+): Promise<Enrollment> {
+  const input = { ...(source instanceof File ? await upload(source) : source), defaults };
+  return { input, machines: await post("x/enroll/plan", input) };
 }
 
-async function enrollOne(machine: Machine, manage: boolean) {
-  const uuid = machine.uuid || (await request<{ uuid: string }>("POST", "nodes", machine.node)).uuid;
-  for (const address of machine.macs ?? []) await request("POST", "ports", { node_uuid: uuid, address });
-  if (manage && !machine.uuid) await request("PUT", `nodes/${uuid}/states/provision`, { target: "manage" });
-}
-
-/** Leaves two of the browser's six connections to the rest of the page. */
-const WORKERS = 4;
-
-/** Creates the nodes and ports of a plan, and reports each machine with its error or "". */
-export async function enroll(machines: Machine[], manage: boolean, report: (machine: Machine, error: string) => void) {
-  const queue = machines.values();
-  const work = async () => {
-    for (const machine of queue) report(machine, await enrollOne(machine, manage).then(() => "", messageOf));
-  };
-  await Promise.all(Array.from({ length: WORKERS }, work));
+/** Creates the nodes and ports in batches, and yields the results of each. */
+export async function* enroll({ input, machines }: Enrollment, manage: boolean): AsyncGenerator<Machine[]> {
+  for (let at = 0; at < machines.length; at += BATCH) {
+    const batch = machines.slice(at, at + BATCH);
+    const failed = (error: unknown) => batch.map((machine) => ({ ...machine, error: messageOf(error) }));
+    yield post("x/enroll", { ...input, manage, only: batch.map(({ name }) => name) }).catch(failed);
+  }
 }

@@ -33,6 +33,9 @@ export const openSocket = (path: string) => new WebSocket(apiURL(path).replace(/
 /** Returns a random pause that grows with the number of failures, from 0.3 s to 5 s. */
 export const backoff = (failures: number) => 300 + Math.random() * Math.min(4700, 200 * 2 ** failures);
 
+/** Encodes bytes as base64. */
+export const base64 = (bytes: Uint8Array) => btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""));
+
 /** Returns the message of anything thrown. */
 export const messageOf = (error: unknown) => (error instanceof Error ? error.message : String(error));
 

@@ -10,8 +10,8 @@ export interface Me {
   role: string;
   auth: string;
   rules: string[];
-  sync_power_state_interval?: number;
-  place?: PlaceFields;
+  sync_power_state_interval: number;
+  place: PlaceFields;
 }
 
 export interface NodeChange {
@@ -37,6 +37,8 @@ export interface NodeDetail {
   protected: boolean;
   retired: boolean;
   traits: string[];
+  sensor_health: string | null;
+  sensor_health_sensors: string[] | null;
   power_confirmed_at: string | null;
   properties: Record<string, unknown>;
   extra: Record<string, unknown>;

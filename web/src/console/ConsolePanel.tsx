@@ -9,6 +9,7 @@ import { route, setParams } from "../state/route";
 import { may } from "../state/session";
 import { useAPI } from "../ui/hooks";
 import { LiveControls } from "./LiveControls";
+import { NoConsole } from "./NoConsole";
 import { ReplayControls } from "./ReplayControls";
 import type { Screen } from "./screen";
 
@@ -68,13 +69,14 @@ function GraphicalLink({ uuid }: { uuid: string }) {
 
 interface Props {
   uuid: string;
+  driver: string;
   enabled: boolean;
   consoleInterface?: string;
   tabs: ComponentChildren;
 }
 
 /** A node's console, live or replayed, below a toolbar that begins with the page's tabs. */
-export function ConsolePanel({ uuid, enabled, consoleInterface, tabs }: Props) {
+export function ConsolePanel({ uuid, driver, enabled, consoleInterface, tabs }: Props) {
   const [screen, setScreen] = useState<Screen>();
   const [replaying, setReplaying] = useState(false);
   const absent = consoleInterface === "no-console";
@@ -102,11 +104,7 @@ export function ConsolePanel({ uuid, enabled, consoleInterface, tabs }: Props) {
           )}
         </div>
       </div>
-      {absent && (
-        <p class="note">
-          This node has no console. Give it one with <code>baremetal node set {uuid} --console-interface NAME</code>.
-        </p>
-      )}
+      {absent && <NoConsole uuid={uuid} driver={driver} />}
       {!absent && !enabled && !replaying && <p class="note">The console is disabled.</p>}
       {graphical && enabled && <GraphicalLink uuid={uuid} />}
       {serial && (enabled || replaying) && <TerminalHost onScreen={setScreen} />}

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { useState } from "preact/hooks";
-import { type Machine, planEnrollment } from "../api/enroll";
+import { type Enrollment, planEnrollment } from "../api/enroll";
 import { may } from "../state/session";
 import { Choice, chosen } from "../ui/Choice";
 import { Form } from "../ui/Form";
@@ -13,7 +13,7 @@ const SOURCES = ["form", "file"];
 
 /** Enrolls machines from ranges or a file, after a check of the whole input. */
 export function EnrollPage() {
-  const [plan, setPlan] = useState<Machine[]>();
+  const [plan, setPlan] = useState<Enrollment>();
   const drivers = useAPI<{ drivers: { name: string }[] }>("drivers").data?.drivers ?? [];
   const fromFile = chosen("from", SOURCES) === "file";
   if (!may("node:create"))
@@ -97,7 +97,7 @@ export function EnrollPage() {
           </div>
         </Form>
       </div>
-      {plan && <Plan machines={plan} onBack={() => setPlan(undefined)} />}
+      {plan && <Plan plan={plan} onBack={() => setPlan(undefined)} />}
     </div>
   );
 }

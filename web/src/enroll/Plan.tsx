@@ -1,65 +1,20 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { useRef, useState } from "preact/hooks";
-import { enroll, type Machine } from "../api/enroll";
+import { useState } from "preact/hooks";
+import { enroll, type Enrollment, type Machine } from "../api/enroll";
 import { count, number } from "../model/format";
 import { nodeHref } from "../model/route";
-import { rows } from "../state/fleet";
+import { findRow } from "../state/fleet";
 import { Form } from "../ui/Form";
 import { Mark } from "../ui/Mark";
 
 const MAX_SHOWN = 200;
 
-/** The checked machines, and what becomes of each once the user enrolls them. */
-export function Plan({ machines, onBack }: { machines: Machine[]; onBack: () => void }) {
-  const errors = useRef(new Map<Machine, string>()).current;
-  const [done, setDone] = useState<number>();
-  const existing = machines.filter((machine) => machine.uuid).length;
-  const shown = [...errors.keys(), ...machines.filter((machine) => !errors.has(machine))].slice(0, MAX_SHOWN);
-  const names = new Set(shown.map((machine) => machine.name));
-  const enrolled = new Map(rows.value.filter((row) => names.has(row.name)).map((row) => [row.name, row]));
-
-  function start({ manage }: Record<string, string>) {
-    setDone(0);
-    return enroll(machines, !!manage, (machine, error) => {
-      if (error) errors.set(machine, error);
-      setDone((before = 0) => before + 1);
-    });
-  }
-
+function MachineTable({ machines }: { machines: Machine[] }) {
+  const failedFirst = [...machines].sort((a, b) => Number(!a.error) - Number(!b.error));
   return (
     <>
-      <div class="card">
-        {done === undefined ? (
-          <Form submit={`Enroll ${count(machines.length, "machine")}`} onSubmit={start} onCancel={onBack}>
-            <p role="status">
-              {number(machines.length - existing)} new, {number(existing)} already enrolled. Nothing has been written yet.
-            </p>
-            <label class="inline">
-              <input type="checkbox" name="manage" defaultChecked />
-              Verify the BMC logins and make the new nodes manageable
-            </label>
-          </Form>
-        ) : (
-          <>
-            <p role="status">
-              Enrolled {number(done - errors.size)} of {count(machines.length, "machine")}
-              {errors.size > 0 && `, ${number(errors.size)} failed`}.
-            </p>
-            {done < machines.length ? (
-              <progress aria-label="Progress" value={done} max={machines.length} />
-            ) : (
-              <div class="buttons">
-                <a class="button" href="#nodes">
-                  Show nodes
-                </a>
-                <button onClick={onBack}>Enroll more</button>
-              </div>
-            )}
-          </>
-        )}
-      </div>
       <table>
         <thead>
           <tr>
@@ -71,26 +26,75 @@ export function Plan({ machines, onBack }: { machines: Machine[]; onBack: () => 
           </tr>
         </thead>
         <tbody>
-          {shown.map((machine) => {
-            const row = enrolled.get(machine.name);
+          {failedFirst.slice(0, MAX_SHOWN).map(({ name, bmc, macs, uuid, error }) => {
+            const row = uuid ? findRow(uuid) : undefined;
             return (
-              <tr key={machine.name}>
+              <tr key={name}>
                 <td class="mono">
-                  <a href={row && nodeHref(row.uuid)}>{machine.name}</a>
+                  <a href={row && nodeHref(row.uuid)}>{name}</a>
                 </td>
-                <td class="mono">{machine.bmc}</td>
-                <td class="mono">{machine.macs?.join(" ")}</td>
+                <td class="mono">{bmc}</td>
+                <td class="mono">{macs?.join(" ")}</td>
                 <td>
                   {row && <Mark status={row.phase} />}
                   {row?.provision ?? "new"}
                 </td>
-                <td class="wide bad">{errors.get(machine) ?? row?.error}</td>
+                <td class="wide bad">{error ?? row?.error}</td>
               </tr>
             );
           })}
         </tbody>
       </table>
       {machines.length > MAX_SHOWN && <p class="muted">And {number(machines.length - MAX_SHOWN)} more.</p>}
+    </>
+  );
+}
+
+/** The checked machines, and what becomes of each once the user enrolls them. */
+export function Plan({ plan, onBack }: { plan: Enrollment; onBack: () => void }) {
+  const [results, setResults] = useState<Machine[]>();
+  const total = plan.machines.length;
+  const existing = plan.machines.filter((machine) => machine.uuid).length;
+  const failed = results?.filter((machine) => machine.error).length ?? 0;
+
+  async function start({ manage }: Record<string, string>) {
+    setResults([]);
+    for await (const batch of enroll(plan, !!manage)) setResults((before = []) => [...before, ...batch]);
+  }
+
+  return (
+    <>
+      <div class="card">
+        {!results ? (
+          <Form submit={`Enroll ${count(total, "machine")}`} onSubmit={start} onCancel={onBack}>
+            <p role="status">
+              {number(total - existing)} new, {number(existing)} already enrolled. Nothing has been written yet.
+            </p>
+            <label class="inline">
+              <input type="checkbox" name="manage" defaultChecked />
+              Verify the BMC logins and make the nodes manageable
+            </label>
+          </Form>
+        ) : (
+          <>
+            <p role="status">
+              Enrolled {number(results.length - failed)} of {count(total, "machine")}
+              {failed > 0 && `, ${number(failed)} failed`}.
+            </p>
+            {results.length < total ? (
+              <progress aria-label="Progress" value={results.length} max={total} />
+            ) : (
+              <div class="buttons">
+                <a class="button" href="#nodes">
+                  Show nodes
+                </a>
+                <button onClick={onBack}>Enroll more</button>
+              </div>
+            )}
+          </>
+        )}
+      </div>
+      <MachineTable machines={results?.length ? results : plan.machines} />
     </>
   );
 }

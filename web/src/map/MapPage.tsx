@@ -65,9 +65,9 @@ export function MapPage() {
         <div class="stage">
           <MapCanvas />
           <NoNodes />
-          <SelectionBar />
         </div>
         <div class="map-footer">
+          <SelectionBar />
           <span class="clip">Scroll to zoom · drag to pan · Shift and drag to select · double-click to open · ? for keys</span>
           <button class="push" aria-label="Zoom in" onClick={zoomIn}>
             +

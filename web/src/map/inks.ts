@@ -33,14 +33,14 @@ function ink([red, green, blue]: number[], opacity: number): Ink {
   return { pixel: pack([red, green, blue]), text: `rgb(${light ? "0 0 0" : "255 255 255"} / ${opacity})` };
 }
 
-/** Returns the inks by category and Emphasis. A selected cell keeps some of its colour, so that its changes show. */
-export function inksOf(categories: Category[], palette: (token: string) => string): Ink[][] {
+/** Returns the inks by category and Emphasis. Tint is the share of the accent colour in a selected cell. */
+export function inksOf(categories: Category[], palette: (token: string) => string, tint: number): Ink[][] {
   return categories.map(({ token }) => {
     const colour = channels(palette(token));
     return [
       ink(mix(colour, channels(palette("--bg")), 0.85), 0.2),
       ink(colour, 0.8),
-      ink(mix(colour, channels(palette("--accent")), 0.6), 1),
+      ink(mix(colour, channels(palette("--accent")), tint), 1),
     ];
   });
 }

@@ -6,7 +6,7 @@ import { type Camera, cellCorner, locate, racksWithin, toLayout, toScreen } from
 import { type Layout, type Rack, RACK_GAP, type Size } from "../model/layout";
 import type { Row } from "../model/row";
 import { SHAPES, STATUSES } from "../model/status";
-import { type Ink, inksOf, pixelOf } from "./inks";
+import { Emphasis, type Ink, inksOf, pixelOf } from "./inks";
 
 /** Everything that a frame shows, apart from the camera. */
 export interface Scene {
@@ -53,13 +53,18 @@ export class Painter {
       this.canvas.width = width;
       this.canvas.height = height;
     }
-    const inks = inksOf(colouring.categories, scene.palette);
+    // Large cells show their selection as a frame and keep the colour of their state.
+    const large = Math.min(layout.cell.width, layout.cell.height) * camera.zoom >= DETAIL.shape;
+    const inks = inksOf(colouring.categories, scene.palette, large ? 0 : 0.7);
     const inkOf = (row: Row) => inks[colouring.codes[row.index]][emphasis[row.index]];
     const racks = racksWithin(layout, toLayout(camera, { x: 0, y: 0 }), toLayout(camera, { x: size.width, y: size.height }));
     this.fillCells(scene, camera, ratio, racks, inkOf);
     this.context.setTransform(ratio, 0, 0, ratio, 0, 0);
     this.context.textBaseline = "middle";
-    this.labelCells(scene, camera, racks, inkOf);
+    if (large) {
+      this.labelCells(scene, camera, racks, inkOf);
+      this.frameSelection(scene, camera, racks);
+    }
     this.labelPlaces(scene, camera, racks);
     this.outlineCursor(scene, camera);
   }
@@ -97,7 +102,6 @@ export class Painter {
     const { context } = this;
     const width = layout.cell.width * camera.zoom;
     const height = layout.cell.height * camera.zoom;
-    if (Math.min(width, height) < DETAIL.shape) return;
     const named = width >= DETAIL.name;
     context.font = MONO;
     context.textAlign = "center";
@@ -117,6 +121,18 @@ export class Painter {
         context.scale(0.8, 0.8);
         context.fill(PATHS.get(shape)!, "evenodd");
         context.restore();
+      });
+    }
+  }
+
+  private frameSelection({ layout, emphasis, palette }: Scene, camera: Camera, racks: Rack[]) {
+    this.context.strokeStyle = palette("--accent");
+    this.context.lineWidth = 2;
+    for (const rack of racks) {
+      rack.rows.forEach((row, n) => {
+        if (emphasis[row.index] !== Emphasis.Selected) return;
+        const { x, y } = toScreen(camera, cellCorner(layout, rack, n));
+        this.context.strokeRect(x + 1, y + 1, layout.cell.width * camera.zoom - 3, layout.cell.height * camera.zoom - 3);
       });
     }
   }

@@ -3,6 +3,7 @@
 
 import { causeOf } from "./attention";
 import { AGE_LABELS, ageClass } from "./freshness";
+import { namePattern } from "./names";
 import type { Row } from "./row";
 import { PHASE_LABELS, powerLabel, STATUS_LABELS } from "./status";
 
@@ -32,7 +33,7 @@ export const isMAC = (query: string) => /^([0-9a-f]{2}:){5}[0-9a-f]{2}$/i.test(q
 export const termsOf = (query: string): string[] => query.match(/(?:"(?:\\.|[^"\\])*"?|[^\s"])+/g) ?? [];
 
 /** Builds the term that selects a value. */
-export const term = (key: string, value: string) => `${key}:${/^[^\s"]+$/.test(value) ? value : `"${value.replace(/["\\]/g, "\\$&")}"`}`;
+export const term = (key: string, value: string) => `${key}:${/^[^\s"*[]+$/.test(value) ? value : `"${value.replace(/["\\]/g, "\\$&")}"`}`;
 
 /** Adds a term to a query, or removes it if it is there. */
 export function toggleTerm(query: string, toggled: string): string {
@@ -59,20 +60,26 @@ function contains(word: string): Predicate {
     (uuid && row.uuid.startsWith(word));
 }
 
+function predicate(key: string | undefined, source: string): Predicate {
+  const value = unquote(source);
+  const isPattern = value === source && /[*[]/.test(value);
+  if (!key && !isPattern) return contains(value);
+  const read = KEYS.get(key ?? "name")!;
+  const fits = isPattern ? namePattern(value) : (text: string) => text === value;
+  // The command line's selectors call the provision state "state", so both meanings work.
+  if (key === "state") return (row) => fits(read(row)) || fits(row.status) || fits(row.provision);
+  return (row) => fits(read(row).toLowerCase());
+}
+
 /** Compiles a query. Terms with the same key are alternatives, all other terms must hold, and "!" negates one. */
 export function compileFilter(query: string): { matches: Predicate; hint?: string } {
   if (isMAC(query)) return { matches: () => false, hint: "Press Enter to open the node with this MAC address." };
   const clauses = new Map<string, Predicate[]>();
   for (const source of termsOf(query.toLowerCase())) {
     const [, negated, key, rest] = /^(!?)(?:([a-z_]+)[:=])?(.*)$/s.exec(source)!;
-    const read = KEYS.get(key);
-    if (key && !read) return { matches: () => false, hint: `Unknown filter "${key}". Use one of ${[...KEYS.keys()].join(", ")}.` };
+    if (key && !KEYS.has(key)) return { matches: () => false, hint: `Unknown filter "${key}". Use one of ${[...KEYS.keys()].join(", ")}.` };
     if (!rest) continue;
-    const value = unquote(rest);
-    let test = contains(value);
-    if (read) test = (row) => read(row).toLowerCase() === value;
-    // The command line's selectors call the provision state "state", so both meanings work.
-    if (key === "state") test = (row) => STATUS_LABELS[row.status] === value || row.status === value || row.provision === value;
+    const test = predicate(key, rest);
     const clause = key && !negated ? `${key}:` : source;
     clauses.set(clause, [...(clauses.get(clause) ?? []), negated ? (row) => !test(row) : test]);
   }

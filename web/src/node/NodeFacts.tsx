@@ -57,6 +57,13 @@ export function NodeFacts({ row, version, node }: { row: Row; version: number; n
           ["Protected", node.protected ? "yes" : ""],
         ]}
       />
+      <Facts
+        title="Sensors"
+        facts={[
+          ["Health", node.sensor_health],
+          ["Alarms", node.sensor_health_sensors?.join("\n")],
+        ]}
+      />
       <Facts title="Extra" facts={Object.entries(node.extra)} />
     </>
   );

@@ -8,7 +8,7 @@ import { Actions } from "../fleet/Actions";
 import { duration } from "../model/format";
 import type { TimelineEvent } from "../model/timeline";
 import { findRow } from "../state/fleet";
-import { go, setParams } from "../state/route";
+import { go, lastOverview, setParams } from "../state/route";
 import { may } from "../state/session";
 import { Choice, chosen } from "../ui/Choice";
 import { useAPI } from "../ui/hooks";
@@ -31,7 +31,7 @@ export function NodePage({ id }: { id: string }) {
     row?.version,
   );
   useKeys({
-    Escape: () => go("#nodes"),
+    Escape: () => go(lastOverview),
     c: () => {
       setParams({ tab: "console" });
       document.querySelector<HTMLElement>(".terminal-host textarea")?.focus();
@@ -89,12 +89,22 @@ export function NodePage({ id }: { id: string }) {
           <Timeline events={events} now={serverNow()} current={{ power: row.power, provision: row.provision, takeover: row.conductor }} />
           <div class="column details">
             {tab === "console" ? (
-              <ConsolePanel uuid={row.uuid} enabled={row.console} consoleInterface={node?.console_interface} tabs={switcher} />
+              <ConsolePanel
+                uuid={row.uuid}
+                driver={row.driver}
+                enabled={row.console}
+                consoleInterface={node?.console_interface}
+                tabs={switcher}
+              />
             ) : (
               <>
                 <div class="toolbar">{switcher}</div>
                 <section class="scroll" aria-label={tab} tabIndex={0}>
-                  {tab === "sensors" ? <Sensors uuid={row.uuid} /> : <EventTable events={events} error={timeline.error} />}
+                  {tab === "sensors" ? (
+                    <Sensors uuid={row.uuid} alarms={node?.sensor_health_sensors ?? []} />
+                  ) : (
+                    <EventTable events={events} error={timeline.error} />
+                  )}
                 </section>
               </>
             )}

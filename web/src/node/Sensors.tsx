@@ -3,7 +3,7 @@
 
 import { useMemo, useRef } from "preact/hooks";
 import type { Sensor } from "../api/types";
-import { number } from "../model/format";
+import { count, number } from "../model/format";
 import { useAPI } from "../ui/hooks";
 import { Mark } from "../ui/Mark";
 
@@ -23,13 +23,16 @@ function Plot({ values }: { values: number[] }) {
       <svg class="plot" viewBox="0 0 1 1" preserveAspectRatio="none" aria-hidden="true">
         <polyline points={points.join(" ")} />
       </svg>
-      <p class="muted">{low === high ? "steady" : `${number(low)} to ${number(high)}`}</p>
+      <p class="muted">
+        {count(values.length, "reading")}
+        {low < high && `, ${number(low)} to ${number(high)}`}
+      </p>
     </>
   );
 }
 
-/** A machine's sensors, with plots of the readings taken while they are shown. */
-export function Sensors({ uuid }: { uuid: string }) {
+/** A machine's sensors, with plots of the readings taken while they are shown. Alarms has the IDs of unhealthy sensors. */
+export function Sensors({ uuid, alarms }: { uuid: string; alarms: string[] }) {
   const { data, error } = useAPI<{ sensors: Sensor[]; missing: string[] }>(`x/nodes/${uuid}/sensors`, PAUSE_MS);
   const history = useRef(new Map<string, number[]>()).current;
   const sensors = useMemo(() => {
@@ -54,7 +57,9 @@ export function Sensors({ uuid }: { uuid: string }) {
               )}
             </p>
             {sensor.value === null ? (
-              <p class="muted">{sensor.reason || sensor.states.join(", ") || sensor.status}</p>
+              <p class={alarms.includes(sensor.sensor_id) ? "bad" : "muted"}>
+                {sensor.reason || sensor.states.join(", ") || sensor.status || "no state asserted"}
+              </p>
             ) : (
               <Plot values={history.get(keyOf(sensor))!} />
             )}

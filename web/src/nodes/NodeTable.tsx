@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { useMemo, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { clamp } from "../model/collections";
 import { number } from "../model/format";
 import { nodeHref } from "../model/route";
@@ -17,6 +17,11 @@ import { GroupCells, Heading, NodeCells } from "./cells";
 /** A table this short is rendered whole, so that the browser's own search finds every line. */
 const SHORT = 250;
 const OVERSCAN = 8;
+
+const START = { view: "", top: 0, cursor: -1, folded: new Set() as ReadonlySet<string> };
+
+/** Where the user left the table, so that it is the same after a visit to a node. */
+let left = START;
 
 /** Returns the lines to show. While hold is set they keep their order, and the nodes that have begun or ceased to match are counted. */
 function useLines(sort: string, grouping: string, folded: ReadonlySet<string>, hold: boolean) {
@@ -37,14 +42,20 @@ function useLines(sort: string, grouping: string, folded: ReadonlySet<string>, h
   return { lines, waiting, update };
 }
 
-/** A table of any length, of which only the visible lines are in the document. */
-export function NodeTable({ sort, grouping }: { sort: string; grouping: string }) {
+/** A table of any length, of which only the visible lines are in the document. View identifies the filter and grouping. */
+export function NodeTable({ view, sort, grouping }: { view: string; sort: string; grouping: string }) {
   const scroller = useRef<HTMLDivElement>(null);
   const { height } = useSize(scroller);
   const lineHeight = useMemo(() => parseFloat(getComputedStyle(document.body).getPropertyValue("--row")), []);
-  const [top, setTop] = useState(0);
-  const [cursor, setCursor] = useState(-1);
-  const [folded, setFolded] = useState<ReadonlySet<string>>(new Set());
+  const start = left.view === view ? left : START;
+  const [top, setTop] = useState(start.top);
+  const [cursor, setCursor] = useState(start.cursor);
+  const [folded, setFolded] = useState(start.folded);
+  left = { view, top, cursor, folded };
+  useLayoutEffect(() => {
+    scroller.current!.scrollTop = top * lineHeight;
+    setTop(Math.round(scroller.current!.scrollTop / lineHeight));
+  }, []);
   const { lines, waiting, update } = useLines(sort, grouping, folded, top > 0);
   const whole = lines.length <= SHORT;
   const first = whole ? 0 : clamp(top - OVERSCAN, 0, lines.length);

@@ -16,6 +16,7 @@ import { NodeTable } from "./NodeTable";
 /** Every node as a line of one table. */
 export function NodesPage() {
   const { q = "", sort = "", group = "" } = route.value.params;
+  const view = `${group}/${q}`;
   return (
     <>
       <h1 class="unseen">Nodes</h1>
@@ -37,7 +38,7 @@ export function NodesPage() {
         )}
       </div>
       <div class="stage">
-        <NodeTable key={`${q}/${group}`} sort={sort} grouping={group} />
+        <NodeTable key={view} view={view} sort={sort} grouping={group} />
         <NoNodes />
         <SelectionBar />
       </div>

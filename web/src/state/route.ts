@@ -8,6 +8,12 @@ import { href, parseRoute } from "../model/route";
 export const route = signal(parseRoute(location.hash));
 addEventListener("hashchange", () => (route.value = parseRoute(location.hash)));
 
+/** The address of the last page that was not a node's, to which Esc returns. */
+export let lastOverview = "#nodes";
+route.subscribe(({ page, params, id }) => {
+  if (page !== "node") lastOverview = href(page, params, id);
+});
+
 /** The filter of the map and the table. */
 export const query = computed(() => route.value.params.q ?? "");
 

@@ -2,8 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { signal } from "@preact/signals";
-import { base64 } from "../api/enroll";
-import { request } from "../api/http";
+import { base64, request } from "../api/http";
 import type { Me } from "../api/types";
 
 /** The signed-in user. */

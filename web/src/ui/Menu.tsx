@@ -48,7 +48,8 @@ export function Menu({ label, shortcut, items }: { label: string; shortcut?: str
         {label}
       </button>
       {open && (
-        <div role="menu" aria-label={label} onKeyDown={onKeyDown}>
+        // Safari does not focus a clicked button, so the menu would lose the focus and close before the click.
+        <div role="menu" onMouseDown={(event) => event.preventDefault()} aria-label={label} onKeyDown={onKeyDown}>
           {items.map((item) => (
             <button
               key={item.label}

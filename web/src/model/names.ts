@@ -1,0 +1,45 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+/** Returns the positions at which a part of a pattern can end if it begins at the given one. */
+type Part = (name: string, at: number) => number[];
+
+function ranges(list: string): Part {
+  const bounds = list.split(",").map((range) => range.split("-"));
+  return (name, at) => {
+    const ends = [];
+    for (let end = at + 1; /\d/.test(name.charAt(end - 1)); end++) {
+      const digits = name.slice(at, end);
+      const value = Number(digits);
+      if (
+        bounds.some(
+          ([low, high = low]) => value >= Number(low) && value <= Number(high) && digits === String(value).padStart(low.length, "0"),
+        )
+      )
+        ends.push(end);
+    }
+    return ends;
+  };
+}
+
+function partOf(source: string): Part {
+  if (source === "*") return (name, at) => Array.from({ length: name.length - at + 1 }, (_, n) => at + n);
+  if (/^\[.+\]$/.test(source)) return ranges(source.slice(1, -1));
+  return (name, at) => (name.startsWith(source, at) ? [at + source.length] : []);
+}
+
+/** Compiles a pattern of names as the command line takes it, such as "r0[1-4,7]n*". It never backtracks. */
+export function namePattern(pattern: string): (name: string) => boolean {
+  const parts = pattern
+    .split(/(\*|\[[\d,-]+\])/)
+    .filter(Boolean)
+    .map(partOf);
+  return (name) => {
+    let ends = [0];
+    for (const part of parts) {
+      ends = ends.length === 1 ? part(name, ends[0]) : [...new Set(ends.flatMap((at) => part(name, at)))];
+      if (!ends.length) return false;
+    }
+    return ends.includes(name.length);
+  };
+}

@@ -1,0 +1,11 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// The unit tests of web/src/model. TestDashboardModel bundles this file and runs it in a browser.
+
+import "./filter";
+import "./fleet";
+import "./map";
+import "./timeline";
+
+export { results } from "./harness";
