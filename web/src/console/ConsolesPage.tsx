@@ -3,7 +3,7 @@
 
 import { useEffect, useState } from "preact/hooks";
 import type { ConsoleList, ConsoleSummary } from "../api/types";
-import { compare, naturalKey } from "../model/collections";
+import { compareNames } from "../model/collections";
 import { count, number } from "../model/format";
 import { nodeHref } from "../model/route";
 import { findRow } from "../state/fleet";
@@ -71,7 +71,7 @@ export function ConsolesPage() {
 
   // The server orders by the latest output, which would shuffle the tiles under the pointer.
   const consoles = [...(data?.consoles ?? [])].sort(
-    (a, b) => Number(matches(b)) - Number(matches(a)) || compare(naturalKey(a.name || a.uuid), naturalKey(b.name || b.uuid)),
+    (a, b) => Number(matches(b)) - Number(matches(a)) || compareNames(a.name || a.uuid, b.name || b.uuid),
   );
   const targets = grep ? consoles.filter(matches) : consoles;
   const set = (param: string) => (event: Event) => setParams({ [param]: (event.target as HTMLInputElement).value });

@@ -58,7 +58,7 @@ export class Painter {
     const inks = inksOf(colouring.categories, scene.palette, large ? 0 : 0.7);
     const inkOf = (row: Row) => inks[colouring.codes[row.index]][emphasis[row.index]];
     const racks = racksWithin(layout, toLayout(camera, { x: 0, y: 0 }), toLayout(camera, { x: size.width, y: size.height }));
-    this.fillCells(scene, camera, ratio, racks, inkOf);
+    this.fillCells(scene, camera, ratio, racks, inks);
     this.context.setTransform(ratio, 0, 0, ratio, 0, 0);
     this.context.textBaseline = "middle";
     if (large) {
@@ -69,32 +69,44 @@ export class Painter {
     this.outlineCursor(scene, camera);
   }
 
-  private fillCells({ layout, palette }: Scene, camera: Camera, ratio: number, racks: Rack[], inkOf: (row: Row) => Ink) {
+  private fillCells(
+    { layout, colouring: { codes }, emphasis, palette }: Scene,
+    camera: Camera,
+    ratio: number,
+    racks: Rack[],
+    inks: Ink[][],
+  ) {
     const { width, height, data } = this.image;
     const pixels = new Uint32Array(data.buffer).fill(pixelOf(palette("--bg")));
     const cellWidth = layout.cell.width * camera.zoom * ratio;
     const cellHeight = layout.cell.height * camera.zoom * ratio;
     const gap = Math.min(cellWidth, cellHeight) < DETAIL.gap * ratio ? 0 : Math.round(cellWidth < DETAIL.name * ratio ? ratio : 2 * ratio);
+    const { columns } = layout;
+    const edges = Int32Array.from({ length: columns + 1 }, (_, column) => Math.round(column * cellWidth));
+    const colours = inks.map((variants) => Int32Array.from(variants, (ink) => ink.pixel));
+    // Only the top line of pixels of each cell is written. Racks side by side share it, so it is then copied down at full width.
+    const bottoms = new Int32Array(height);
     for (const rack of racks) {
+      const { indexes } = rack;
       const corner = toScreen(camera, rack);
       const rackLeft = Math.round(corner.x * ratio);
       const rackTop = Math.round(corner.y * ratio);
-      for (let first = 0, line = 0; first < rack.rows.length; first += layout.columns, line++) {
+      for (let first = 0, line = 0; first < indexes.length; first += columns, line++) {
         const top = Math.max(0, rackTop + Math.round(line * cellHeight));
         const bottom = Math.min(height, rackTop + Math.round((line + 1) * cellHeight) - gap);
         if (top >= bottom) continue;
-        // Write the first line of pixels, then copy it downwards.
-        const start = top * width;
-        let right = 0;
-        for (let column = 0; column < layout.columns && first + column < rack.rows.length; column++) {
-          const { pixel } = inkOf(rack.rows[first + column]);
-          right = Math.min(width, rackLeft + Math.round((column + 1) * cellWidth) - gap);
-          for (let x = Math.max(0, rackLeft + Math.round(column * cellWidth)); x < right; x++) pixels[start + x] = pixel;
+        bottoms[top] = bottom;
+        for (let column = 0; column < columns && first + column < indexes.length; column++) {
+          const index = indexes[first + column];
+          const pixel = colours[codes[index]][emphasis[index]];
+          const end = top * width + Math.min(width, rackLeft + edges[column + 1] - gap);
+          for (let at = top * width + Math.max(0, rackLeft + edges[column]); at < end; at++) pixels[at] = pixel;
         }
-        const left = Math.max(0, rackLeft);
-        if (left < right) for (let y = top + 1; y < bottom; y++) pixels.copyWithin(y * width + left, start + left, start + right);
       }
     }
+    bottoms.forEach((bottom, top) => {
+      for (let y = top + 1; y < bottom; y++) pixels.copyWithin(y * width, top * width, (top + 1) * width);
+    });
     this.context.putImageData(this.image, 0, 0);
   }
 

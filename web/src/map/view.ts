@@ -27,7 +27,8 @@ export const hover = signal<{ row: Row; at: Point } | undefined>(undefined);
 /** The corners of the rectangle that is being dragged. */
 export const band = signal<[Point, Point] | undefined>(undefined);
 
-export const colouring = computed(() => colour(rows.value, chosen("colour", COLOUR_MODES)));
+const mode = computed(() => chosen("colour", COLOUR_MODES));
+export const colouring = computed(() => colour(rows.value, mode.value));
 
 const layout = computed(() => layOut(roster.value, size.value));
 const emphasis = computed(() => emphasize(rows.value.length, matching.value, selected.value));

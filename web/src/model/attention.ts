@@ -27,6 +27,9 @@ export function problemOf(row: Row): string {
   return row.overdue ? "The BMC has stopped confirming the power state." : row.error;
 }
 
+/** Drops the node's own UUID and the phase from a message, so that the reason fits into a short line. */
+export const brief = (row: Row, message: string) => message.replaceAll(` ${row.uuid}`, "").replace(/ in phase "[^"]*"/, "");
+
 const causes = new WeakMap<Row, { problem: string; cause: string }>();
 
 /** Returns a short ID that is equal for problems that differ only in node name, UUIDs and numbers. */
@@ -45,7 +48,13 @@ export function causeOf(row: Row): string {
 
 function trouble(cause: string, rows: Row[]): Trouble {
   const names = rows.length === 1 ? [rows[0].name] : [...new Set(rows.map((row) => rackName(row) || row.name))];
-  return { cause, rows, title: some(names, 2), message: problemOf(rows[0]), status: rows[0].overdue ? rows[0].status : "fault" };
+  return {
+    cause,
+    rows,
+    title: some(names, 2),
+    message: brief(rows[0], problemOf(rows[0])),
+    status: rows[0].overdue ? rows[0].status : "fault",
+  };
 }
 
 /** Lists the fleet's problems, the most widespread first. */

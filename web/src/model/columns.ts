@@ -29,12 +29,22 @@ function decoder(column: Column): (row: number) => unknown {
   };
 }
 
-/** Calls visit with the UUID of each node and a function that reads its fields. */
+/** Formats all UUIDs in one string, which saves nine small strings a node. */
+function withHyphens({ uuids, count }: Fleet): string {
+  const bytes = new Uint8Array(count * 36).fill("-".charCodeAt(0));
+  for (let from = 0, to = 0; from < uuids.length; from++) {
+    const digit = from % 32;
+    if (digit === 8 || digit === 12 || digit === 16 || digit === 20) to++;
+    bytes[to++] = uuids.charCodeAt(from);
+  }
+  return new TextDecoder().decode(bytes);
+}
+
+/** Calls visit with the UUID of each node and a function that reads its fields during the call. */
 export function eachNode(fleet: Fleet, visit: (uuid: string, field: (name: string) => unknown) => void) {
   const decoders = new Map(Object.entries(fleet.columns).map(([name, column]) => [name, decoder(column)]));
-  for (let row = 0; row < fleet.count; row++) {
-    const hex = fleet.uuids.slice(row * 32, row * 32 + 32);
-    const uuid = `${hex.slice(0, 8)}-${hex.slice(8, 12)}-${hex.slice(12, 16)}-${hex.slice(16, 20)}-${hex.slice(20)}`;
-    visit(uuid, (name) => decoders.get(name)?.(row));
-  }
+  const uuids = withHyphens(fleet);
+  let row = 0;
+  const field = (name: string) => decoders.get(name)?.(row);
+  for (; row < fleet.count; row++) visit(uuids.slice(row * 36, (row + 1) * 36), field);
 }

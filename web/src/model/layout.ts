@@ -18,6 +18,8 @@ export interface Size {
 export interface Rack extends Point {
   name: string;
   rows: Row[];
+  /** The index of each row, so that a frame need not touch 50,000 objects. */
+  indexes: number[];
 }
 
 /** The floor plan, in CSS pixels of the map at zoom 1. */
@@ -45,12 +47,10 @@ function racksOf(rows: Row[], nameOf: (row: Row) => string): Rack[] {
   return sortedGroups(rows, nameOf).flatMap(([name, members]) => {
     members.sort((a, b) => a.unit - b.unit);
     const size = members.length > MAX_RACK ? BLOCK : MAX_RACK;
-    return Array.from({ length: Math.ceil(members.length / size) }, (_, n) => ({
-      name,
-      rows: members.slice(n * size, (n + 1) * size),
-      x: 0,
-      y: 0,
-    }));
+    return Array.from({ length: Math.ceil(members.length / size) }, (_, n) => {
+      const rows = members.slice(n * size, (n + 1) * size);
+      return { name, rows, indexes: rows.map((row) => row.index), x: 0, y: 0 };
+    });
   });
 }
 

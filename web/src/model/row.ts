@@ -1,7 +1,6 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { naturalKey } from "./collections";
 import { text } from "./format";
 import { type Place, placeOf } from "./place";
 import { phaseOf, type Status, statusOf } from "./status";
@@ -36,7 +35,6 @@ export class Row implements Place {
   version = 0;
   /** The node's name, or its UUID if it has none. */
   name = "";
-  sortKey = "";
   site = "";
   rack = "";
   unit = 0;
@@ -68,7 +66,6 @@ export class Row implements Place {
     const recorded = { site: text(field(places.site)), rack: text(field(places.rack)), unit: Number(text(field(places.unit))) };
     const { site, rack, unit } = placeOf(recorded, name, text(field("chassis_uuid")));
     const moved = name !== this.name || site !== this.site || rack !== this.rack || unit !== this.unit;
-    if (moved) this.sortKey = naturalKey(name);
     this.name = name;
     this.site = site;
     this.rack = rack;

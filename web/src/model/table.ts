@@ -1,6 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
+import { brief } from "./attention";
 import { compare, sortedGroups } from "./collections";
 import { rackName } from "./place";
 import type { Row } from "./row";
@@ -40,8 +41,8 @@ export const GROUPINGS = new Map<string, (row: Row) => string>([
 
 /** Joins a node's maintenance reason and last error. */
 export function noteOf(row: Row): string {
-  if (!row.maintenance) return row.error;
-  return [...new Set([row.fault || "maintenance", row.maintenanceReason, row.error])].filter(Boolean).join(" · ");
+  if (!row.maintenance) return row.error && brief(row, row.error);
+  return brief(row, [...new Set([row.fault || "maintenance", row.maintenanceReason, row.error])].filter(Boolean).join(" · "));
 }
 
 /** Returns the rows that a line stands for. */

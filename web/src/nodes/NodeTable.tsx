@@ -16,7 +16,7 @@ import { GroupCells, Heading, NodeCells } from "./cells";
 
 /** A table this short is rendered whole, so that the browser's own search finds every line. */
 const SHORT = 250;
-const OVERSCAN = 8;
+const OVERSCAN = 5;
 
 const START = { view: "", top: 0, cursor: -1, folded: new Set() as ReadonlySet<string> };
 
@@ -122,14 +122,11 @@ export function NodeTable({ view, sort, grouping }: { view: string; sort: string
             {spacer(first)}
             {lines.slice(first, end).map((line, n) => {
               const at = first + n;
+              // A long table reuses its elements while it scrolls.
+              const key = whole && "uuid" in line ? line.uuid : n;
               const checked = allSelected(rowsOf(line));
               return (
-                <tr
-                  key={"uuid" in line ? line.uuid : line.name}
-                  aria-rowindex={at + 2}
-                  aria-current={at === cursor}
-                  class={checked ? "selected" : undefined}
-                >
+                <tr key={key} aria-rowindex={at + 2} aria-current={at === cursor} class={checked ? "selected" : undefined}>
                   <td>
                     <input
                       type="checkbox"

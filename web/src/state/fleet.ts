@@ -4,7 +4,7 @@
 import { batch, computed, signal } from "@preact/signals";
 import { serverNow } from "../api/http";
 import type { NodeChange } from "../api/types";
-import { compare } from "../model/collections";
+import { compareNames } from "../model/collections";
 import { eachNode, type Fleet } from "../model/columns";
 import { compileFilter } from "../model/filter";
 import { type PlaceFields, Row } from "../model/row";
@@ -48,7 +48,7 @@ function publish() {
   timer = 0;
   batch(() => {
     if (rosterChanged) {
-      const sorted = [...byUUID.values()].sort((a, b) => compare(a.sortKey, b.sortKey));
+      const sorted = [...byUUID.values()].sort((a, b) => compareNames(a.name, b.name));
       sorted.forEach((row, index) => (row.index = index));
       roster.value = sorted;
     }

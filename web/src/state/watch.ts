@@ -81,6 +81,8 @@ export async function watchFleet() {
       connectionError.value = messageOf(error);
       connection.value = "offline";
       failures++;
+      // The address may come back with a restored or a new log, in which the revision means something else.
+      revision = undefined;
     }
     await new Promise((resolve) => setTimeout(resolve, backoff(failures)));
   }

@@ -3,6 +3,7 @@
 
 import { selectorOf } from "../../src/model/actions";
 import { troubles } from "../../src/model/attention";
+import { compareNames } from "../../src/model/collections";
 import { colour } from "../../src/model/colouring";
 import { eachNode } from "../../src/model/columns";
 import { equal, node, test } from "./harness";
@@ -22,6 +23,11 @@ test("columns decode in every encoding", () => {
     [uuid, "a", true, 63],
     [uuid, null, true, 129],
   ]);
+});
+
+test("names sort by their numbers", () => {
+  const sorted = ["n", "n-1", "n1", "n1a", "n2", "n10", "n19", "n100", "r2n10", "r10n2"];
+  sorted.forEach((a, i) => sorted.forEach((b, j) => equal(Math.sign(compareNames(a, b)), Math.sign(i - j), `${a} ${b}`)));
 });
 
 test("each node has one state", () => {
