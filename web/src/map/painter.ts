@@ -20,7 +20,7 @@ export interface Scene {
 }
 
 /** The cell sizes, in CSS pixels, from which each detail is drawn. */
-const DETAIL = { gap: 6, shape: 12, name: 44 };
+const DETAIL = { gap: 6, rackName: 9, shape: 12, name: 44 };
 
 const PATHS = new Map(STATUSES.map((status) => [status, new Path2D(SHAPES[status])]));
 const MONO = '10px "JetBrains Mono Variable", monospace';
@@ -152,7 +152,7 @@ export class Painter {
   private labelPlaces({ layout, palette }: Scene, camera: Camera, racks: Rack[]) {
     const { context } = this;
     const aisle = RACK_GAP.y * layout.cell.height * camera.zoom;
-    const racksNamed = aisle >= 11;
+    const racksNamed = aisle >= DETAIL.rackName;
     context.textAlign = "left";
     context.fillStyle = palette("--text-2");
     context.font = `580 12px ${SANS}`;
@@ -161,7 +161,7 @@ export class Painter {
       context.fillText(hall.name, Math.max(x, hall.x), y + aisle - (racksNamed ? 26 : 10));
     }
     if (!racksNamed) return;
-    context.font = `11px ${SANS}`;
+    context.font = `${Math.min(11, Math.floor(aisle))}px ${SANS}`;
     for (const rack of racks) {
       const { x, y } = toScreen(camera, rack);
       context.fillText(tail(rack.name, layout.columns * layout.cell.width * camera.zoom), x, y - Math.min(10, aisle / 2));

@@ -32,7 +32,7 @@ export interface Layout {
 }
 
 /** The space between racks, in cells. */
-export const RACK_GAP = { x: 0.7, y: 0.8 };
+export const RACK_GAP = { x: 0.7, y: 1 };
 
 const MARGIN = 16;
 const HALL_HEADING = 20;
