@@ -53,6 +53,7 @@ contents:
   - {src: docs/AGENTS.md, dst: /usr/share/doc/ferrite/AGENTS.md, file_info: {mode: 0644}}
   - {src: docs/WATCH.md, dst: /usr/share/doc/ferrite/WATCH.md, file_info: {mode: 0644}}
   - {src: docs/BULK.md, dst: /usr/share/doc/ferrite/BULK.md, file_info: {mode: 0644}}
+  - {src: docs/DASHBOARD.md, dst: /usr/share/doc/ferrite/DASHBOARD.md, file_info: {mode: 0644}}
   - {src: docs/ENROLL.md, dst: /usr/share/doc/ferrite/ENROLL.md, file_info: {mode: 0644}}
   - {src: docs/TIMELINE.md, dst: /usr/share/doc/ferrite/TIMELINE.md, file_info: {mode: 0644}}
   - {src: docs/API.md, dst: /usr/share/doc/ferrite/API.md, file_info: {mode: 0644}}
