@@ -3,7 +3,7 @@
 
 import type { Cluster } from "../api/types";
 import { seriesToken } from "../model/colouring";
-import { count, number } from "../model/format";
+import { count } from "../model/format";
 import { cluster } from "../state/polled";
 import { may } from "../state/session";
 import { Mark } from "../ui/Mark";
@@ -45,7 +45,7 @@ function Ownership({ of: { members, nodes } }: { of: Cluster }) {
         <div key={name} class="clip" style={{ flexGrow: nodes, borderColor: `var(${token})` }}>
           {nodes > 0 && (
             <>
-              {name} <span class="muted">{number(nodes)}</span>
+              {name} <span class="muted">· {count(nodes, "node")}</span>
             </>
           )}
         </div>

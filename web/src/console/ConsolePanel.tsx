@@ -22,7 +22,8 @@ function TerminalHost({ onScreen }: { onScreen: (screen?: Screen) => void }) {
         if (!host.current) return;
         screen = new Screen(host.current);
         // Without an explicit request the keys stay shortcuts, and do not reach the machine by accident.
-        if (route.value.params.tab === "console") screen.terminal.focus();
+        const typingElsewhere = document.activeElement?.closest("input, [role=menu]");
+        if (route.value.params.tab === "console" && !typingElsewhere) screen.terminal.focus();
         onScreen(screen);
       }),
     );

@@ -27,8 +27,9 @@ export function problemOf(row: Row): string {
   return row.overdue ? "The BMC has stopped confirming the power state." : row.error;
 }
 
-/** Drops the node's own UUID and the phase from a message, so that the reason fits into a short line. */
-export const brief = (row: Row, message: string) => message.replaceAll(` ${row.uuid}`, "").replace(/ in phase "[^"]*"/, "");
+/** Drops the node's own UUID and the standard preambles from a message, so that the reason fits into a short line. */
+export const brief = (row: Row, message: string) =>
+  message.replaceAll(` ${row.uuid}`, "").replace(/ in phase "[^"]*"|During sync_power_state, .{1,300}? Error: /g, "");
 
 const causes = new WeakMap<Row, { problem: string; cause: string }>();
 
@@ -38,7 +39,9 @@ export function causeOf(row: Row): string {
   if (!problem) return "";
   const known = causes.get(row);
   if (known?.problem === problem) return known.cause;
-  const words = problem.split(/[^\w-]+/).filter((word) => word !== row.name && !/\d/.test(word));
+  const words = brief(row, problem)
+    .split(/[^\w-]+/)
+    .filter((word) => word !== row.name && !/\d/.test(word));
   let hash = 0;
   for (const letter of words.join(" ")) hash = (Math.imul(hash, 31) + letter.charCodeAt(0)) >>> 0;
   const cause = hash.toString(36);

@@ -9,6 +9,7 @@ export interface TimelineEvent {
   from?: string;
   to?: string;
   text?: string;
+  conductor?: string;
   user?: string;
   request_id?: string;
   job?: string;

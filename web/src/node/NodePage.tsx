@@ -86,7 +86,11 @@ export function NodePage({ id }: { id: string }) {
         </section>
         <div class="column">
           <Progress row={row} events={events} />
-          <Timeline events={events} now={serverNow()} current={{ power: row.power, provision: row.provision, takeover: row.conductor }} />
+          <Timeline
+            events={events}
+            now={serverNow()}
+            current={{ power: row.power, provision: row.provision, takeover: events.at(-1)?.conductor ?? "" }}
+          />
           <div class="column details">
             {tab === "console" ? (
               <ConsolePanel

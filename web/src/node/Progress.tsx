@@ -10,7 +10,7 @@ import { Mark } from "../ui/Mark";
 /** The steps of a running or failed operation, the node's problem and what to do about it. */
 export function Progress({ row, events }: { row: Row; events: TimelineEvent[] }) {
   const steps = row.phase === "moving" || row.phase === "fault" || row.provision.endsWith(" hold") ? stepsReached(events) : [];
-  const problem = problemOf(row) || row.error;
+  const problem = row.error || problemOf(row);
   const reason = row.maintenanceReason !== problem && row.maintenanceReason;
   if (!steps.length && !problem && !reason) return null;
   return (

@@ -17,7 +17,7 @@ const TICKS = [0, 1, 2, 3, 4, 5, 6];
 const LANES: { kind: string; title: string; status: (value: string) => Status }[] = [
   { kind: "power", title: "Power", status: powerStatus },
   { kind: "provision", title: "Provision", status: phaseOf },
-  { kind: "takeover", title: "Conductor", status: () => "off" },
+  { kind: "takeover", title: "Claimed by", status: () => "off" },
 ];
 
 const explain = (event: TimelineEvent) =>

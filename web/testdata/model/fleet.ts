@@ -70,6 +70,15 @@ test("three problems of one cause are one line", () => {
   );
 });
 
+test("silent BMCs share a line whatever their machines' power was", () => {
+  const message = (power: string) => `During sync_power_state, actual state None does not match 'power ${power}'. Error: no answer`;
+  const rows = ["on", "off", "on"].map((power) => node("n", { fault: "power failure", last_error: message(power) }));
+  equal(
+    troubles(rows).map((trouble) => trouble.message),
+    ["no answer"],
+  );
+});
+
 test("a selector uses only plain names, and only when UUIDs would not fit", () => {
   equal(selectorOf([node("a"), node("b")]), "uuid-of-a,uuid-of-b");
   equal(selectorOf([node("a~"), ...Array(25_000).fill(node("b"))]).slice(0, 14), "uuid-of-a~,b,b");
