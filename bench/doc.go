@@ -11,7 +11,8 @@
 //	file, err := r.Save("bench/results", "")             // JSON, Markdown, benchstat, plots
 //
 // Sync and Growth measure the power sync, API the requests, Commit the log and the hop, Takeover the loss of a conductor, Deploy the
-// installation of machines. Measured, Ends, Simulate and Scale work out from kept results what a fleet of a million takes. docs/PERFORMANCE.md shows
+// installation of machines, Console serial consoles.
+// Measured, Ends, Simulate and Scale work out from kept results what a fleet of a million takes. docs/PERFORMANCE.md shows
 // what came of it.
 //
 // # Concurrency

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"ferrite/conductor"
+	"ferrite/console/stream"
 	"ferrite/node"
 )
 
@@ -25,11 +26,7 @@ func newMember(ctx context.Context, s setup) (role, error) {
 	cc := conductor.Defaults()
 	cc.Name, cc.DataDir, cc.APIListen, cc.NATSListen, cc.Key = s.Name, s.Dir, net.JoinHostPort(s.Host, "6385"), "", s.Key
 	cc.Logger, cc.SyncInterval, cc.ServeOn = slog.New(slog.DiscardHandler), s.Interval, 0 // it complains of the dead
-	cc.Policy.Enabled, cc.Policy.Defaults = maps.Clone(cc.Policy.Enabled), maps.Clone(cc.Policy.Defaults)
-	if cc.Policy.Defaults == nil {
-		cc.Policy.Defaults = map[string]string{}
-	}
-	cc.Policy.Enabled["console"], cc.Policy.Defaults["console"] = []string{"fake", "no-console"}, "fake"
+	defaultToSOL(&cc)
 	cc.Cluster = &conductor.Cluster{
 		Gossip: net.JoinHostPort(s.Host, "7946"), Raft: net.JoinHostPort(s.Host, "7947"), Remote: net.JoinHostPort(s.Host, "7948"),
 		Join: s.Join, Expect: len(s.Join), Profile: s.Profile,
@@ -39,6 +36,14 @@ func newMember(ctx context.Context, s setup) (role, error) {
 		return nil, fmt.Errorf("%s: %w", s.Name, err)
 	}
 	return &member{c, s}, nil
+}
+
+// defaultToSOL gives new nodes a serial console.
+func defaultToSOL(cc *conductor.Config) {
+	defaults := map[string]string{}
+	maps.Copy(defaults, cc.Policy.Defaults)
+	defaults["console"] = solInterface
+	cc.Policy.Defaults = defaults
 }
 
 func (m *member) do(ctx context.Context, q request) (reply, error) {
@@ -61,6 +66,7 @@ func (m *member) do(ctx context.Context, q request) (reply, error) {
 			}
 			return true
 		})
+		a.Count = min(a.Count, m.c.ConsoleStats().Lines[stream.Open]) // a console that could not be restored stays enabled
 		return a, nil
 	case "count":
 		leader, _, _ := m.c.Store().Role()

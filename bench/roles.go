@@ -73,6 +73,9 @@ func newConductorWorker(ctx context.Context, s setup) (role, error) {
 	pace(&cc.IPMI, s)
 	cc.Redfish = s.redfishConfig()
 	installs(&cc, s)
+	if s.Consoles {
+		defaultToSOL(&cc)
+	}
 	if cc.SyncInterval = s.Interval; s.Interval == 0 {
 		cc.SyncInterval = time.Hour // rounds are run by hand
 	}
@@ -130,6 +133,11 @@ func (w *conductorWorker) do(ctx context.Context, q request) (reply, error) {
 		var a reply
 		w.c.Fleet().Sweep().Ages(time.Now(), func(d time.Duration) { a.Values = append(a.Values, d.Seconds()) })
 		return a, nil
+	case "sessions": // opens those of the power sync
+		w.c.Round(ctx, q.Window)
+		return reply{}, nil
+	case "output": // bytes from all consoles
+		return reply{Count: int(w.c.ConsoleStats().Output)}, nil //nolint:gosec // a count
 	case "url":
 		return reply{Text: w.c.APIURL()}, nil
 	case "cpu":

@@ -27,7 +27,7 @@ const (
 func tool(name string) (string, error) {
 	path, err := exec.LookPath(name)
 	if err != nil {
-		return "", fmt.Errorf("%w; install it: apt-get install %s", err, map[string]string{"ipmipower": "freeipmi-tools", "ipmitool": "ipmitool"}[name])
+		return "", fmt.Errorf("%w; install it: apt-get install %s", err, map[string]string{"ipmipower": "freeipmi-tools", "ipmiconsole": "freeipmi-tools", "ipmitool": "ipmitool"}[name])
 	}
 	return path, nil
 }

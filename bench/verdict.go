@@ -180,6 +180,7 @@ var absolute = []struct {
 	{"read_gap_s", Limit, 0.5, false},
 	{"open_intents_s", Limit, 0.5, false},
 	{"consoles_s", Limit, 0.5, false},
+	{figConsoleBytes, Limit, 4e6, true},
 }
 
 // figures are the second kind.

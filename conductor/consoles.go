@@ -37,6 +37,9 @@ func (h *hardware) hasSerialLine(n *node.Node) bool {
 	return d != nil && d.Serial != nil && h.policy.Off(n, "console") == ""
 }
 
+// ConsoleStats returns the counters of this conductor's consoles.
+func (c *Conductor) ConsoleStats() console.Stats { return c.consoles.Stats() }
+
 // consoleMetrics collects the figures of the consoles.
 func (c *Conductor) consoleMetrics(out chan<- prometheus.Metric) {
 	s := c.consoles.Stats()

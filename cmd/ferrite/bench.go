@@ -192,7 +192,7 @@ kills one with SIGKILL: a follower of the log, then its leader. Measures when th
 a write, when all are in a sweep again and confirmed by their BMCs, and the longest time without an answer for a reader.`,
 		Example: "  ferrite bench takeover --bmcs 10000 --rounds 3 --out bench/results",
 		PreRunE: func(c *cobra.Command, _ []string) error { return f.checkTakeover(c, "takeover", cfg) },
-		RunE:    func(c *cobra.Command, _ []string) error { return f.takeover(c, "takeover", cfg) },
+		RunE:    func(c *cobra.Command, _ []string) error { return f.takeover(c, cfg) },
 	}
 	f.add(c)
 	takeoverFlags(c, &cfg)
@@ -200,15 +200,16 @@ a write, when all are in a sweep again and confirmed by their BMCs, and the long
 }
 
 func newBenchConsole() *cobra.Command {
-	cfg := bench.TakeoverConfig{}
+	cfg := bench.ConsoleConfig{}
 	var f benchFlags
 	c := &cobra.Command{
-		Use: "console", Short: "kill -9 of one of three conductors: when its consoles are back", Args: noArgs,
-		Long: `Starts three conductors as "ferrite bench takeover" does, and consoles of the fake interface on some of their nodes, and kills
-a conductor: measures how fast consoles are started, and when all are restored. Fake consoles carry no bytes.`,
-		Example: "  ferrite bench console --bmcs 3000 --consoles 500 --out bench/results",
+		Use: "console", Short: "Serial consoles: memory, latency, viewers, and kill -9", Args: noArgs,
+		Long: `Starts three conductors as "ferrite bench takeover" does, opens --consoles serial consoles, kills a conductor and measures when
+all are open again. Then one conductor carries a console on each of --bmcs nodes: while 1 % of the machines print, while one
+prints for many viewers, and while all are idle. ipmitool and ipmiconsole take turns with it if they are installed.`,
+		Example: "  ferrite bench console --bmcs 10000 --consoles 6000 --rounds 1",
 		PreRunE: func(c *cobra.Command, _ []string) error {
-			if err := f.checkTakeover(c, "console", cfg); err != nil {
+			if err := f.checkTakeover(c, "console", cfg.TakeoverConfig); err != nil {
 				return err
 			}
 			if cfg.Consoles > cfg.Nodes {
@@ -216,11 +217,18 @@ a conductor: measures how fast consoles are started, and when all are restored. 
 			}
 			return nil
 		},
-		RunE: func(c *cobra.Command, _ []string) error { return f.takeover(c, "console", cfg) },
+		RunE: func(c *cobra.Command, _ []string) error {
+			return f.run(c, "console", cfg.Nodes, func(ctx context.Context, at place, p bench.Progress) (*bench.Report, error) {
+				cfg.Self, cfg.Dir, cfg.Progress = at.self, at.dir, p
+				return bench.Console(ctx, cfg)
+			})
+		},
 	}
 	f.add(c)
-	takeoverFlags(c, &cfg)
-	c.Flags().IntVar(&cfg.Consoles, "consoles", 500, "how many of the nodes have a console")
+	takeoverFlags(c, &cfg.TakeoverConfig)
+	c.Flags().IntVar(&cfg.Consoles, "consoles", 500, "how many of the nodes have a console when a conductor is killed")
+	c.Flags().IntVar(&cfg.Viewers, "viewers", 500, "how many viewers share one console")
+	c.Flags().DurationVar(&cfg.For, "for", 10*time.Second, "length of one measurement")
 	return c
 }
 
@@ -240,8 +248,8 @@ func (f *benchFlags) checkTakeover(c *cobra.Command, what string, cfg bench.Take
 	return f.check(c, what, cfg.Nodes)
 }
 
-func (f *benchFlags) takeover(c *cobra.Command, what string, cfg bench.TakeoverConfig) error {
-	return f.run(c, what, cfg.Nodes, func(ctx context.Context, at place, p bench.Progress) (*bench.Report, error) {
+func (f *benchFlags) takeover(c *cobra.Command, cfg bench.TakeoverConfig) error {
+	return f.run(c, "takeover", cfg.Nodes, func(ctx context.Context, at place, p bench.Progress) (*bench.Report, error) {
 		cfg.Self, cfg.Dir, cfg.Progress = at.self, at.dir, p
 		return bench.Takeover(ctx, cfg)
 	})

@@ -210,6 +210,6 @@ var (
 	quickBenches = []string{
 		"sync --bmcs 200 --rounds 2 --against echo,portable --dead 0.05 --interval 1s", "growth --sizes 100,200 --rounds 2", "api --rounds 1 --for 200ms",
 		"commit --rounds 1 --for 200ms --calls 640", "takeover --bmcs 100 --rounds 1 --sample 20 --interval 1s",
-		"console --bmcs 100 --consoles 30 --rounds 1 --sample 20 --interval 1s", "deploy --bmcs 10 --rounds 1",
+		"console --bmcs 100 --consoles 30 --rounds 1 --for 500ms --viewers 20 --sample 20 --interval 1s", "deploy --bmcs 10 --rounds 1",
 	}
 )
