@@ -105,7 +105,7 @@ func (sh *shard) startLine(r *record, o *opening) {
 // the record's job will try again.
 func (sh *shard) yieldLine(r *record) bool {
 	l := sh.lineAt(r.Addr)
-	if l == nil || l.ended.Load() || r.cur != nil && r.cur.Slow && r.polls == nil && !r.awaited() {
+	if l == nil || r.cur != nil && r.cur.Slow && r.polls == nil && !r.awaited() {
 		return false
 	}
 	l.fail(errCrowded.Error())

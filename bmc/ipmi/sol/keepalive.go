@@ -96,6 +96,7 @@ func (c *Conn) Reply(now time.Duration, p rmcp.Reply) bool {
 	} else {
 		c.sawLoss(now)
 	}
+	c.tx.unheard = 0
 	holder, known := parseHolder(p, c.params.Quirks)
 	if c.state == closing {
 		c.release(now, q.cmd == cmdInstanceInfo && holder == c.params.Session)

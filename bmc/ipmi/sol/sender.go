@@ -51,6 +51,10 @@ type sender struct {
 	resume   time.Duration // no new number before: the BMC is full
 	refusals int           // packets in a row of which the BMC accepted nothing
 	counts   bool          // the BMC fills in the count of accepted characters
+
+	// unheard is the number whose repeats got no answer, until the BMC answers anything later. It may only have paused, and would
+	// then type a packet again that follows a probe.
+	unheard byte
 }
 
 // wait is the time between the first tries (rule 3).
@@ -73,7 +77,7 @@ func (s *sender) tick(now time.Duration) {
 	case s.phase != classifying || s.tries < testRepeats || s.lossy(now) && s.tries < 2*testRepeats:
 		s.transmit(now)
 	default:
-		s.kind = silentOnRepeats
+		s.kind, s.unheard = silentOnRepeats, s.seq
 		s.finish(now)
 	}
 }
@@ -105,7 +109,7 @@ func (s *sender) transmit(now time.Duration) {
 	if step := s.probeStep(); step > 0 {
 		s.probed = max(s.probed, step)
 		s.link.SendPayload(Header{advance(s.seq, step)}, nil)
-	} else {
+	} else if s.unheard == 0 || s.probed == 0 {
 		s.link.SendPayload(Header{s.seq, 0, 0, s.flags}, s.chars)
 	}
 	if s.tries == 0 {
@@ -121,6 +125,9 @@ func (s *sender) transmit(now time.Duration) {
 
 // acknowledged handles an acknowledgement. If it rides on a repeated packet of the BMC it is no new answer.
 func (s *sender) acknowledged(now time.Duration, seq byte, count int, nack, repeated bool) {
+	if seq == s.unheard && !repeated {
+		s.kind = answersRepeats
+	}
 	step := distance(s.seq, seq)
 	switch {
 	case step > s.probed:
@@ -141,6 +148,7 @@ func (s *sender) acknowledged(now time.Duration, seq byte, count int, nack, repe
 
 // settle ends the outstanding packet. The answer to a probe, step numbers later, proves that it arrived.
 func (s *sender) settle(now time.Duration, step, count int, nack bool) {
+	s.unheard = 0
 	if s.tries > 1 {
 		s.sawLoss(now)
 	}
