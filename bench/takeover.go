@@ -65,7 +65,7 @@ func Takeover(ctx context.Context, cfg TakeoverConfig) (*Report, error) {
 	r.compare(leader, follower, "write_p99_s")
 	if cfg.Consoles > 0 {
 		r.compare(leader, follower, "consoles_s")
-		r.Notes = append(r.Notes, fmt.Sprintf("%d nodes had a console. consoles_s: all of them are started again, by an owner that lives. Each has an open SOL session with its simulated BMC again. The default rates apply, with 256 BMCs in a subnet.", cfg.Consoles))
+		r.Notes = append(r.Notes, fmt.Sprintf("%d nodes had a console. consoles_s: all of them are started again, by an owner that lives. Each has an open SOL session with its simulated BMC again. The default rates apply, with 256 BMCs in a subnet. None of these nodes is in a power operation, which would hold its console back for 11 s.", cfg.Consoles))
 	}
 	r.Charts = []Chart{{
 		Name: "takeover", Title: fmt.Sprintf("kill -9 of one of %d conductors with %d nodes", members, cfg.Nodes),

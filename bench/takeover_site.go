@@ -153,30 +153,33 @@ func (s *site) ask(i int, method, path, body string, into any) (int, error) {
 }
 
 // owned lists nodes that belong to a member: those that will be lost with it. Some are to be written to, others to be in the middle
-// of an operation.
+// of an operation. Those have no console, which would have to wait for the operation (S11).
 func (s *site) owned(i int) (written, busy []string, err error) {
-	var out []string
 	marker := ""
-	for len(out) < s.cfg.Sample+openIntents {
+	for len(written) < s.cfg.Sample || len(busy) < openIntents {
 		var list struct {
 			Nodes []struct {
-				UUID string `json:"uuid"`
+				UUID    string `json:"uuid"`
+				Console bool   `json:"console_enabled"`
 			} `json:"nodes"`
 		}
-		if err := s.get(i, "/v1/nodes?fields=uuid&limit=1000&conductor="+name(i)+marker, &list); err != nil {
+		if err := s.get(i, "/v1/nodes?fields=uuid,console_enabled&limit=1000&conductor="+name(i)+marker, &list); err != nil {
 			return nil, nil, err
 		}
 		for _, n := range list.Nodes {
-			out = append(out, n.UUID)
+			if len(written) < s.cfg.Sample {
+				written = append(written, n.UUID)
+			} else if len(busy) < openIntents && !n.Console {
+				busy = append(busy, n.UUID)
+			}
 		}
 		if len(list.Nodes) < 1000 {
 			break
 		}
 		marker = "&marker=" + list.Nodes[len(list.Nodes)-1].UUID
 	}
-	if len(out) == 0 {
+	if len(written) == 0 {
 		return nil, nil, fmt.Errorf("%s owns nothing", name(i))
 	}
-	written = out[:min(len(out), s.cfg.Sample)]
-	return written, out[len(written):min(len(out), len(written)+openIntents)], nil
+	return written, busy, nil
 }
