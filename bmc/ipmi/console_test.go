@@ -184,6 +184,16 @@ func TestConsoleRefusals(t *testing.T) {
 	require.EqualValues(t, 1, e.Stats().Refused, "retries must not lock the account")
 }
 
+func TestConsoleOpeningStartsOverWithoutAnAnswer(t *testing.T) {
+	t.Parallel()
+	b, n := consoleBMC(t, "")
+	b.SetDead(true)
+	e := started(t, quick())
+	_, err := tryConsole(t, e, n, true)
+	require.ErrorContains(t, err, "no answer")
+	require.EqualValues(t, 3*2, e.Stats().Probes, "three tries with two probes each")
+}
+
 func TestConsoleYieldsTheLastSlot(t *testing.T) {
 	t.Parallel()
 	f := fleet(t, func(c *sim.Config) { c.Sessions = 1 })

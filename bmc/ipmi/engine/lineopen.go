@@ -5,6 +5,7 @@ package engine
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -19,8 +20,8 @@ import (
 // SOLActivate names the opening of a line in errors.
 const SOLActivate = "sol activate"
 
-// openSessions is how many sessions an opening tries when its commands get no answer.
-const openSessions = 4
+// openTries is how often an opening starts over when the BMC does not answer. Each try gives up early, so that other work gets its turn.
+const openTries = 3
 
 var errCrowded = fmt.Errorf("%w for a console: power management needs the last one", bmc.ErrNoSlot)
 
@@ -49,7 +50,7 @@ func (e *Engine) OpenLine(ctx context.Context, k BMC, as *Call, sink bmc.LineSin
 		if _, err = e.once(ctx, SOLActivate, k, c); err == nil {
 			return l, nil
 		}
-		if retry := Silent(err) && try < openSessions || e.later(ctx, err, c, try); !retry {
+		if retry := errors.Is(err, errNoAnswer) && try < openTries || e.later(ctx, err, c, try); !retry {
 			l.Close() // the answer may still arrive
 			return nil, err
 		}

@@ -15,6 +15,7 @@ import (
 var (
 	// ErrClosed is what a closed engine answers.
 	ErrClosed      = errors.New("the IPMI engine is shutting down")
+	errNoAnswer    = errors.New("no answer")
 	errQuarantined = errors.New("our own code failed on this BMC (see the log); it is left alone for a while")
 )
 
@@ -306,5 +307,5 @@ func (sh *shard) unanswered(r *record, what string) error {
 	if r.try == 1 {
 		tries = "try"
 	}
-	return fmt.Errorf("no answer to %s after %d %s%s", what, r.try, tries, nonsense)
+	return fmt.Errorf("%w to %s after %d %s%s", errNoAnswer, what, r.try, tries, nonsense)
 }
