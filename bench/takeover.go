@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"slices"
 	"sync"
+	"syscall"
 	"time"
 )
 
@@ -99,7 +100,7 @@ func (s *site) consoles(r *Report) error {
 	for range 16 {
 		wg.Go(func() {
 			for i := range work {
-				if err := s.order(i%members, http.MethodPut, fmt.Sprintf("/v1/nodes/n%06d/states/console", i), `{"enabled":true}`); err != nil {
+				if err := s.enableConsole(i); err != nil {
 					mu.Lock()
 					failed = err
 					mu.Unlock()
@@ -121,6 +122,15 @@ func (s *site) consoles(r *Report) error {
 	}
 	row.set("consoles_per_s", float64(s.cfg.Consoles)/time.Since(began).Seconds())
 	return nil
+}
+
+// enableConsole may repeat its request, which a busy cluster can refuse for a moment.
+func (s *site) enableConsole(i int) (err error) {
+	_ = await(s.ctx, 30*time.Second, func() bool {
+		err = s.order(i%members, http.MethodPut, fmt.Sprintf("/v1/nodes/n%06d/states/console", i), `{"enabled":true}`)
+		return err == nil || errors.Is(err, syscall.ECONNREFUSED)
+	})
+	return err
 }
 
 // order asks for something that is accepted and done later.
