@@ -30,6 +30,7 @@ var fileNames = map[string]string{
 	"nats_htpasswd_file":              "nats-htpasswd",
 	"keystone_authtoken.cafile":       "keystone-ca.pem",
 	"nova.cafile":                     "nova-ca.pem",
+	"inspector.known_accelerators":    "accelerators.yaml",
 	"inspection_rules.built_in_rules": "inspection-rules.yaml",
 }
 
