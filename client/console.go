@@ -20,6 +20,13 @@ func (c *Client) SetConsole(ctx context.Context, ident string, enabled bool) err
 	return c.call(ctx, http.MethodPut, "/v1/nodes/"+url.PathEscape(ident)+"/states/console", map[string]bool{"enabled": enabled}, nil)
 }
 
+// WaitConsole waits for the outcome of SetConsole.
+func (c *Client) WaitConsole(ctx context.Context, ident string, enabled bool) (*Node, error) {
+	return c.wait(ctx, ident, "console_enabled "+strconv.FormatBool(enabled), func(n *Node) (bool, bool) {
+		return n.ConsoleEnabled == enabled, n.Reservation == ""
+	})
+}
+
 // ConsoleStatus returns the state and the viewers of a node's serial console.
 func (c *Client) ConsoleStatus(ctx context.Context, ident string) (status stream.Status, err error) {
 	err = c.call(ctx, http.MethodGet, consolePath(ident), nil, &status)

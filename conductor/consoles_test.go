@@ -21,6 +21,8 @@ import (
 
 	"ferrite/client"
 	"ferrite/console/stream"
+	"ferrite/sim"
+	"ferrite/sim/simtest"
 )
 
 // consoleUser is a client with a deadline for its whole test.
@@ -226,4 +228,32 @@ func TestConsoleOverTCP(t *testing.T) {
 	ask(t, c, "PATCH", "/v1/nodes/n1", `[{"op":"add","path":"/instance_uuid","value":"cccccccc-0000-4000-8000-000000000003"}]`)
 	_, err = io.ReadAll(conn)
 	require.NoError(t, err, "a new tenant ends the connection")
+}
+
+func TestConsoleReturnsAfterResetAndTheft(t *testing.T) {
+	t.Parallel()
+	cfg, bmcs := settings(t), simtest.Fleet(t, func(c *sim.Config) { c.BMCs, c.SOLRetries = 1, 1000 })
+	cfg.IPMI.LineKeepalive = 200 * time.Millisecond
+	c, machine := start(t, cfg), bmcs.BMC(0)
+	u := newConsoleUser(t, c)
+	ask(t, c, "POST", "/v1/nodes", simulatedNode(bmcs, 0, "n1", `,"console_interface":"ipmitool-socat"`))
+	u.enable("n1")
+	_, text := ask(t, c, "GET", "/v1/nodes/n1/states/console", "")
+	assert.Contains(t, text, `"type":"websocket"`)
+	viewer := u.attach("n1", client.ConsoleOptions{})
+	u.expect(viewer, "<open")
+
+	machine.SetStolen(true)
+	u.expect(viewer, "<taken")
+	require.NoError(t, viewer.Send(stream.Command{Type: stream.ModeCommand, Mode: stream.Steal}))
+	u.expect(viewer, "[the line is back")
+	machine.Reset()
+	u.expect(viewer, "[the line is back")
+	machine.Print("\x1b]52;c;aGk=\a\x1b[31mred")
+	u.expect(viewer, "\x1b[31mred")
+	for raw, want := range map[bool]string{false: "\x1b[31mred", true: "\x1b]52;c;aGk=\a\x1b[31mred"} {
+		records, err := u.ConsoleLog(u.ctx, "n1", time.Time{}, raw)
+		require.NoError(t, err)
+		assert.Equal(t, want, string(stream.Raw(records)))
+	}
 }

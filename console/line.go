@@ -123,7 +123,7 @@ func (h *hub) settle(k *sink, line bmc.Line, err error) {
 		}
 	case errors.Is(err, bmc.ErrLineTaken):
 		h.drop(stream.Taken, err.Error())
-	case errors.Is(err, context.Canceled):
+	case errors.Is(err, context.Canceled), errors.Is(err, bmc.ErrPermit): // these say nothing about the line
 		h.drop(h.state, h.reason)
 	case err != nil:
 		h.drop(stream.Down, err.Error())

@@ -59,6 +59,7 @@ contents:
   - {src: docs/API.md, dst: /usr/share/doc/ferrite/API.md, file_info: {mode: 0644}}
   - {src: docs/FAKE-HARDWARE.md, dst: /usr/share/doc/ferrite/FAKE-HARDWARE.md, file_info: {mode: 0644}}
   - {src: docs/SENSORS.md, dst: /usr/share/doc/ferrite/SENSORS.md, file_info: {mode: 0644}}
+  - {src: docs/CONSOLES.md, dst: /usr/share/doc/ferrite/CONSOLES.md, file_info: {mode: 0644}}
   - {src: docs/NOTIFICATIONS.md, dst: /usr/share/doc/ferrite/NOTIFICATIONS.md, file_info: {mode: 0644}}
   - {src: docs/SCALING.md, dst: /usr/share/doc/ferrite/SCALING.md, file_info: {mode: 0644}}
   - {src: docs/PERFORMANCE.md, dst: /usr/share/doc/ferrite/PERFORMANCE.md, file_info: {mode: 0644}}

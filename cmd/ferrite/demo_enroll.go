@@ -20,10 +20,11 @@ import (
 )
 
 const (
-	enrollers  = 16               // nodes enrolled at the same time
-	enrollWait = 60 * time.Second // for one node to become available
-	rackSize   = 20
-	onEvery    = 4 // one machine in so many is switched on
+	enrollers    = 16               // nodes enrolled at the same time
+	enrollWait   = 60 * time.Second // for one node to become available
+	rackSize     = 20
+	onEvery      = 4  // one machine in so many is switched on
+	demoConsoles = 60 // among the first so many machines, those that are on have their consoles enabled
 )
 
 // demoName is the name of the node on BMC i: rack and place, counted from 1.
@@ -88,12 +89,15 @@ func (d *demo) client(connections int, more ...client.Option) *client.Client {
 // enrollOne makes machine i available.
 func (d *demo) enrollOne(ctx context.Context, api *client.Client, i int) error {
 	wait, agent := enrollWait, d.o.byAgent(i)
-	wanted := client.NewNode{Driver: "ipmi", Name: demoName(i), DriverInfo: d.driverInfo(i), ResourceClass: "demo"}
+	wanted := client.NewNode{Driver: "ipmi", Name: demoName(i), DriverInfo: d.driverInfo(i), ResourceClass: "demo", Fields: map[string]any{}}
 	if byRedfish(i) {
 		wanted.Driver, wanted.DriverInfo = "redfish", d.redfish.DriverInfo(i)
 	}
 	if agent {
 		wait, wanted.Fields = installWait, d.bootable(wanted.DriverInfo)
+	}
+	if !byRedfish(i) {
+		wanted.Fields["console_interface"] = "ipmitool-socat"
 	}
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
@@ -121,6 +125,14 @@ func (d *demo) enrollOne(ctx context.Context, api *client.Client, i int) error {
 			}
 		}
 		if _, err := api.WaitProvision(ctx, demoName(i), move.to); err != nil {
+			return err
+		}
+	}
+	if i < demoConsoles && demoOn(i) && !byRedfish(i) { // before the power, so that the boot is recorded
+		if err := api.SetConsole(ctx, demoName(i), true); err != nil {
+			return err
+		}
+		if _, err := api.WaitConsole(ctx, demoName(i), true); err != nil {
 			return err
 		}
 	}

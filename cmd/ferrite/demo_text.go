@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"time"
 )
@@ -53,7 +54,7 @@ func (d *demo) introduce(took time.Duration) {
 	}
 	d.say("")
 	d.say("Try, in another terminal:")
-	for _, t := range append(d.installs(), d.tries()...) {
+	for _, t := range slices.Concat(d.installs(), d.tries(), d.consoles()) {
 		d.say("  %s", d.colour.paint(dim, "# "+t.why))
 		d.say("  %s", t.command)
 	}
@@ -77,6 +78,18 @@ func (d *demo) installs() []try {
 	return []try{{
 		fmt.Sprintf("%s node deploy '%s' --image %s --wait%s", self(), nodesOf(from, to), d.site.image(demoImage), flagUnless("--api", api, "http://127.0.0.1:6385")),
 		"install some machines from an image, and see the steps",
+	}}
+}
+
+// consoles is the command that opens a serial console.
+func (d *demo) consoles() []try {
+	api := d.apiURL()
+	if d.cluster != nil {
+		api = d.site.url
+	}
+	return []try{{
+		self() + " console " + demoName(0) + flagUnless("--api", api, "http://127.0.0.1:6385"),
+		"open a serial console: type help, and &. to leave",
 	}}
 }
 

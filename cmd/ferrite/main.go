@@ -19,6 +19,7 @@ import (
 const (
 	exitFailed      = 1
 	exitUsage       = 2
+	exitConsoleGone = 3
 	exitInterrupted = 130
 )
 
@@ -45,6 +46,9 @@ func run(args []string, out, errOut io.Writer) int {
 	case errors.As(err, &usage):
 		fmt.Fprintln(errOut, "ferrite:", oneLine(err))
 		return exitUsage
+	case errors.Is(err, errConsoleGone):
+		fmt.Fprintln(errOut, "ferrite:", oneLine(err))
+		return exitConsoleGone
 	default:
 		fmt.Fprintln(errOut, "ferrite:", oneLine(err))
 		return exitFailed

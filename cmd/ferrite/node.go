@@ -171,13 +171,17 @@ const manyNodes = 50
 
 // confirm asks before many nodes are changed. A user who cannot be asked must have said yes.
 func confirm(c *cobra.Command, what string, names []string, yes bool) error {
-	if len(names) <= manyNodes || yes {
+	return confirmAbove(manyNodes, c, what, names, yes)
+}
+
+func confirmAbove(limit int, c *cobra.Command, what string, names []string, yes bool) error {
+	if len(names) <= limit || yes {
 		return nil
 	}
 	in, out := c.InOrStdin(), c.ErrOrStderr()
 	_, _, seen := terminal(out)
 	if w, ok := in.(io.Writer); !ok || !seen || !typed(w) {
-		return usageError{fmt.Errorf("%s would change %d nodes, more than %d: say --yes to do so (nobody can be asked here)", what, len(names), manyNodes)}
+		return usageError{fmt.Errorf("%s would change %d nodes, more than %d: say --yes to do so (nobody can be asked here)", what, len(names), limit)}
 	}
 	fmt.Fprintf(out, "%s of %d nodes: %s\nGo on? [y/N] ", what, len(names), hostrange.Fold(names))
 	line, err := bufio.NewReader(in).ReadString('\n')

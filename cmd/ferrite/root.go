@@ -19,6 +19,7 @@ Exit codes:
   0    success (serve and demo: a clean shutdown)
   1    it failed; the line on standard error says why
   2    the command line or the configuration is wrong
+  3    "ferrite console" lost its node or the API
   130  ended at once by a second Ctrl-C or SIGTERM
 
 Environment:
@@ -36,7 +37,7 @@ func newRoot() *cobra.Command {
 		}
 		return usageError{fmt.Errorf("%w: see \"%s --help\"", err, c.CommandPath())}
 	})
-	root.AddCommand(newServe(), newDemo(), newSim(), newBoot(), newConfig(), newCluster(), newNode(), newJob(), newPolicy(), newNotifications(), newBackup(), newVerify(), newRestore(), newSecrets(), newDoctor(), newSupportBundle(), newBench(), newMan(), newVersion())
+	root.AddCommand(newServe(), newDemo(), newSim(), newBoot(), newConfig(), newCluster(), newNode(), newSerialConsole(), newJob(), newPolicy(), newNotifications(), newBackup(), newVerify(), newRestore(), newSecrets(), newDoctor(), newSupportBundle(), newBench(), newMan(), newVersion())
 	complete(root)
 	root.PersistentPreRun = func(c *cobra.Command, _ []string) { useLocalAPI(c) }
 	return root

@@ -1,0 +1,66 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package actors
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+
+	"ferrite/bmc"
+	"ferrite/node"
+)
+
+// dyingLines opens a line once. The second attempt fails, and later ones hang.
+type dyingLines struct {
+	due, tracked atomic.Bool
+	attempts     atomic.Int32
+	ended        chan error
+}
+
+func (l *dyingLines) Track(*node.Node, string) { l.tracked.Store(true) }
+func (l *dyingLines) Release(string)           { l.tracked.Store(false) }
+func (l *dyingLines) Due(string) bool          { return l.due.Swap(false) }
+
+func (l *dyingLines) Open(ctx context.Context, _ *node.Node, _ bmc.Serial, _ bmc.Permit) error {
+	switch l.attempts.Add(1) {
+	case 1:
+		return nil
+	case 2:
+		return errors.New("no cable")
+	}
+	<-ctx.Done()
+	l.ended <- ctx.Err()
+	return ctx.Err()
+}
+
+// N4.
+func TestRetryOfALineGivesWayToRequests(t *testing.T) {
+	lines := &dyingLines{ended: make(chan error, 1)}
+	w := newWorld(t, func(cfg *Config) {
+		cfg.Lines, cfg.LockRetry = lines, time.Minute
+		cfg.Drivers["fake"].Console, cfg.Drivers["fake"].Serial = &console{}, refusedLine("unused")
+	})
+	id := w.create(withConsole)
+	w.must(id, node.SetConsole{Enabled: true})
+	w.wait(id, "an enabled console", func(n *node.Node) bool { return n.ConsoleEnabled && idle(n) })
+
+	lines.due.Store(true)
+	w.f.WakeLine(id)
+	n := w.wait(id, "a failed attempt", func(n *node.Node) bool { return n.LastError != "" })
+	assert.True(t, n.ConsoleEnabled)
+	assert.False(t, (&node.Policy{History: true}).SyncClearsError(n))
+
+	lines.due.Store(true)
+	w.f.WakeLine(id)
+	w.wait(id, "a retry", (*node.Node).RetriesLine)
+	w.must(id, node.SetConsole{})
+	assert.Equal(t, context.Canceled, <-lines.ended)
+	n = w.wait(id, "a released line", func(n *node.Node) bool { return !n.ConsoleEnabled && !lines.tracked.Load() })
+	assert.Empty(t, n.LastError+n.ConsoleError)
+}

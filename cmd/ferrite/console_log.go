@@ -1,0 +1,149 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jedib0t/go-pretty/v6/table"
+	"github.com/spf13/cobra"
+
+	"ferrite/console/stream"
+)
+
+const (
+	maxReplayPause = 2 * time.Second
+	listedConsoles = 50_000
+	// resetTerminal undoes what a machine may have left: scroll region, colours, character set, hidden cursor, mouse and paste modes.
+	resetTerminal = "\x1b7\x1b[r\x1b8\x1b[0m\x1b(B\x0f\x1b[?7;25h\x1b[?1000;1002;1003;2004l\r\n"
+)
+
+func (o *consoleCommand) start() time.Time {
+	if o.since == 0 {
+		return time.Unix(0, 0)
+	}
+	return time.Now().Add(-o.since)
+}
+
+func (o *consoleCommand) recording(ctx context.Context, name string) ([]stream.Record, error) {
+	records, err := o.api.ConsoleLog(ctx, name, o.start(), o.raw)
+	if err == nil && len(records) == 0 && o.since == 0 {
+		err = fmt.Errorf("nothing is recorded of %s: a console is recorded while it is enabled (--enable)", name)
+	}
+	return records, err
+}
+
+func (o *consoleCommand) printLog(c *cobra.Command, args []string) error {
+	records, err := o.recording(c.Context(), args[0])
+	switch out := c.OutOrStdout(); {
+	case err != nil:
+	case o.export != "":
+		_, err = out.Write(stream.Cast(args[0], records))
+	case o.raw:
+		_, err = out.Write(stream.Raw(records))
+	default:
+		_, err = out.Write(stream.Text(records))
+	}
+	return err
+}
+
+func (o *consoleCommand) replay(c *cobra.Command, args []string) error {
+	records, err := o.recording(c.Context(), args[0])
+	out := c.OutOrStdout()
+	if err == nil && drawn(out) {
+		defer fmt.Fprint(out, resetTerminal)
+	}
+	for i := 0; i < len(records) && err == nil; i++ {
+		r := records[i]
+		select {
+		case <-c.Context().Done():
+			return nil
+		case <-time.After(time.Duration(float64(min(r.Time.Sub(records[max(i-1, 0)].Time), maxReplayPause)) / o.speed)):
+		}
+		if r.Marker != "" && !o.raw {
+			r.Data = stream.MarkerLine(r.Marker)
+		}
+		_, err = out.Write(r.Data)
+	}
+	return err
+}
+
+// listing returns the selected consoles by name, and warns of what it lacks.
+func (o *consoleCommand) listing(c *cobra.Command, args []string, q stream.Query) (stream.Listing, error) {
+	text, err := o.selection(args)
+	if err != nil {
+		return stream.Listing{}, err
+	}
+	q.Limit = listedConsoles
+	list, err := o.api.Consoles(c.Context(), text, q)
+	if len(list.Missing) > 0 {
+		fmt.Fprintf(c.ErrOrStderr(), "ferrite: this is incomplete: no answer from conductor %s\n", plain(strings.Join(list.Missing, ", ")))
+	}
+	if list.Total > len(list.Consoles) {
+		fmt.Fprintf(c.ErrOrStderr(), "ferrite: this covers %d of %d consoles\n", len(list.Consoles), list.Total)
+	}
+	slices.SortFunc(list.Consoles, func(a, b stream.Summary) int { return cmp.Compare(a.Name, b.Name) })
+	return list, err
+}
+
+func (o *consoleCommand) list(c *cobra.Command, args []string) error {
+	list, err := o.listing(c, args, stream.Query{})
+	switch {
+	case err != nil:
+		return err
+	case o.output != "table":
+		return printValue(c.OutOrStdout(), list, o.output)
+	case list.Total == 0:
+		_, err = fmt.Fprintln(c.OutOrStdout(), `No console is enabled. "ferrite console NODE" enables and opens one.`)
+		return err
+	}
+	w := plainTable()
+	w.AppendHeader(table.Row{"Node", "Line", "Conductor", "Viewers", "Last output (UTC)"})
+	for _, s := range list.Consoles {
+		last := "-"
+		if !s.LastOutput.IsZero() {
+			last = s.LastOutput.UTC().Format(time.DateTime)
+		}
+		w.AppendRow(table.Row{plain(cmp.Or(s.Name, s.UUID)), s.State, plain(s.Conductor), s.Viewers, last})
+	}
+	_, err = fmt.Fprintln(c.OutOrStdout(), w.Render())
+	return err
+}
+
+func (o *consoleCommand) search(c *cobra.Command, args []string) error {
+	list, err := o.listing(c, args, stream.Query{Grep: o.grep, Since: o.start()})
+	if err != nil {
+		return err
+	}
+	list.Consoles = slices.DeleteFunc(list.Consoles, func(s stream.Summary) bool { return s.MatchCount == 0 })
+	if o.output == "table" {
+		printMatches(c.OutOrStdout(), c.ErrOrStderr(), list.Consoles)
+	} else {
+		err = printValue(c.OutOrStdout(), list, o.output)
+	}
+	if list.Matched == 0 {
+		err = errors.Join(err, fmt.Errorf("no recorded line matches (enabled consoles in the selection: %d)", list.Total))
+	}
+	return err
+}
+
+func printMatches(out, notes io.Writer, consoles []stream.Summary) {
+	colour := paletteFor(out)
+	for _, s := range consoles {
+		name := plain(cmp.Or(s.Name, s.UUID))
+		if more := s.MatchCount - len(s.Matches); more > 0 {
+			fmt.Fprintf(notes, "ferrite: %s has %d older matches: see --log\n", name, more)
+		}
+		for _, m := range s.Matches {
+			fmt.Fprintln(out, colour.paint(cyan, name), colour.paint(dim, m.Time.UTC().Format(time.RFC3339)), plain(m.Text))
+		}
+	}
+}
