@@ -6,6 +6,7 @@ package actors
 import (
 	"context"
 	"errors"
+	"sync/atomic"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -109,9 +110,12 @@ type nodeActor struct {
 	gone    bool             // off the map and about to stop: forwards what still comes
 	looks   uint8            // reviews since the console was tried last
 	tries   uint8            // how often it was
-	hasLine bool             // Lines tracks its console
 	guest   bool             // here only to release the node by force
 	orphan  bool             // a review is on its way for what a dead owner has left, see orphaned
+
+	hasLine     bool        // Lines tracks its console
+	restoreOwed bool        // openLineEarly has run, and the record does not show it yet
+	openingLine atomic.Bool // openLineEarly is running; its goroutine clears this
 
 	unstorable error // why the store refused the inspection that is being stepped again; nil otherwise
 }

@@ -56,11 +56,12 @@ func (a *nodeActor) trackLine() {
 	if a.hasLine {
 		a.f.cfg.Lines.Track(n, fmt.Sprintln(n.Owner.Epoch, n.Interfaces["console"], a.f.skills.Endpoint(n)))
 	} else if had {
+		a.restoreOwed = false
 		a.f.cfg.Lines.Release(a.uuid)
 	}
 }
 
-// tendLine restores a line that is not open, as soon as the node is idle (N4).
+// tendLine restores a line that is not open (N4).
 func (a *nodeActor) tendLine(c actor.Context) {
 	switch n := a.n; {
 	case !a.hasLine || n == nil || a.commit != nil:
@@ -68,10 +69,34 @@ func (a *nodeActor) tendLine(c actor.Context) {
 		if cancel, ok := a.f.lineRetries.Load(n.Intent.ID); ok {
 			cancel.(context.CancelFunc)()
 		}
-	case n.Intent != nil || n.Quarantined != "" || a.reading != nil || a.guest || a.f.draining.Load():
-	case a.f.cfg.Lines.Due(a.uuid) && a.f.cfg.Wanted(n):
-		a.handle(c, &outcome{msg: node.RestoreLine{}, sample: true}) // if it is dropped, the line is due again
+	case n.Quarantined != "" || a.reading != nil || a.guest || a.openingLine.Load() || a.f.draining.Load():
+	case n.Intent != nil:
+		running := n.Intent.Verb != node.VerbConsole && n.Intent.Released == nil && a.effect == under(n)
+		if running && !time.Now().Before(a.quiet) && a.f.cfg.Lines.Due(a.uuid) { // S11
+			a.openLineEarly(c.Self(), n)
+		}
+	case (a.f.cfg.Lines.Due(a.uuid) || a.restoreOwed) && a.f.cfg.Wanted(n):
+		o := &outcome{msg: node.RestoreLine{}, sample: !a.restoreOwed} // a closed line becomes due again, so that one may be dropped
+		a.restoreOwed = false
+		a.handle(c, o)
 	}
+}
+
+// openLineEarly opens the line under the permit of the operation under way, which may last minutes and is what viewers want to see.
+// The record and the notifications follow when the node is idle.
+func (a *nodeActor) openLineEarly(self *actor.PID, n *node.Node) {
+	f := a.f
+	if !f.begin() {
+		return
+	}
+	a.restoreOwed = true
+	a.openingLine.Store(true)
+	go func() {
+		defer f.running.Done()
+		f.perform(self, n, node.Effect{Kind: node.SwitchConsole, On: true})
+		a.openingLine.Store(false)
+		f.WakeLine(n.UUID)
+	}()
 }
 
 // switchConsole starts or stops a console (S14). The line of a stopped console closes when the outcome is committed.

@@ -6,6 +6,7 @@ package actors
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -16,7 +17,7 @@ import (
 	"ferrite/node"
 )
 
-// dyingLines opens a line once. The second attempt fails, and later ones hang.
+// dyingLines opens lines up to attempt 1. Attempt 2 fails, and later ones hang.
 type dyingLines struct {
 	due, tracked atomic.Bool
 	attempts     atomic.Int32
@@ -27,9 +28,12 @@ func (l *dyingLines) Track(*node.Node, string) { l.tracked.Store(true) }
 func (l *dyingLines) Release(string)           { l.tracked.Store(false) }
 func (l *dyingLines) Due(string) bool          { return l.due.Swap(false) }
 
-func (l *dyingLines) Open(ctx context.Context, _ *node.Node, _ bmc.Serial, _ bmc.Permit) error {
+func (l *dyingLines) Open(ctx context.Context, _ *node.Node, _ bmc.Serial, p bmc.Permit) error {
+	if err := p.OK(context.WithoutCancel(ctx)); err != nil {
+		return err
+	}
 	switch l.attempts.Add(1) {
-	case 1:
+	case -1, 0, 1:
 		return nil
 	case 2:
 		return errors.New("no cable")
@@ -39,9 +43,7 @@ func (l *dyingLines) Open(ctx context.Context, _ *node.Node, _ bmc.Serial, _ bmc
 	return ctx.Err()
 }
 
-// N4.
-func TestRetryOfALineGivesWayToRequests(t *testing.T) {
-	lines := &dyingLines{ended: make(chan error, 1)}
+func lineWorld(t *testing.T, lines Lines) (*world, string) {
 	w := newWorld(t, func(cfg *Config) {
 		cfg.Lines, cfg.LockRetry = lines, time.Minute
 		cfg.Drivers["fake"].Console, cfg.Drivers["fake"].Serial = &console{}, refusedLine("unused")
@@ -49,7 +51,13 @@ func TestRetryOfALineGivesWayToRequests(t *testing.T) {
 	id := w.create(withConsole)
 	w.must(id, node.SetConsole{Enabled: true})
 	w.wait(id, "an enabled console", func(n *node.Node) bool { return n.ConsoleEnabled && idle(n) })
+	return w, id
+}
 
+// N4.
+func TestRetryOfALineGivesWayToRequests(t *testing.T) {
+	lines := &dyingLines{ended: make(chan error, 1)}
+	w, id := lineWorld(t, lines)
 	lines.due.Store(true)
 	w.f.WakeLine(id)
 	n := w.wait(id, "a failed attempt", func(n *node.Node) bool { return n.LastError != "" })
@@ -63,4 +71,17 @@ func TestRetryOfALineGivesWayToRequests(t *testing.T) {
 	assert.Equal(t, context.Canceled, <-lines.ended)
 	n = w.wait(id, "a released line", func(n *node.Node) bool { return !n.ConsoleEnabled && !lines.tracked.Load() })
 	assert.Empty(t, n.LastError+n.ConsoleError)
+}
+
+// S14.
+func TestLineReopensDuringAnOperation(t *testing.T) {
+	lines := &dyingLines{}
+	lines.attempts.Store(-2)
+	w, id := lineWorld(t, lines)
+	gate := w.hang(id, node.SetPower{Target: node.PowerOn})
+	lines.due.Store(true)
+	w.f.WakeLine(id)
+	w.wait(id, "an attempt", func(n *node.Node) bool { return lines.attempts.Load() == 0 && !idle(n) })
+	close(gate)
+	w.wait(id, "its notification", func(*node.Node) bool { return slices.Contains(w.events(id), "node.console_restore.end") })
 }
