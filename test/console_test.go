@@ -4,8 +4,10 @@
 package test
 
 import (
+	"encoding/json"
 	"fmt"
 	"io"
+	"net/http"
 	"regexp"
 	"slices"
 	"strconv"
@@ -52,20 +54,29 @@ func TestConsoleSurvivesItsOwner(t *testing.T) {
 		})
 	}
 	typeUntil(`(?s)(\nk\d+\..*){5}`)
+	watcher := run(t, "console", "n1", "--read-only", "--api", owner.api+","+api) // it loses its own conductor
+	until(t, "a second viewer", func() bool { return strings.Contains(watcher.out.String(), "echo k") })
 	owner.p.kill()
 	typeUntil(`(?s)took over from ` + owner.name() + `.*(\nk\d+\..*){5}`)
+	until(t, "its reconnection", func() bool { return strings.Contains(watcher.out.String(), "took over from "+owner.name()) })
 	fmt.Fprint(keyboard, "&.")
 	assert.Zero(t, cli.exit())
 
 	assert.NotContains(t, screen.String(), "reconnecting")
-	var run []int
-	for _, m := range regexp.MustCompile(`echo k(\d+)\.`).FindAllStringSubmatch(screen.String(), -1) {
+	r, err := http.Get(fmt.Sprintf("http://%s/bmcs/0/console", f.control))
+	require.NoError(t, err)
+	defer r.Body.Close()
+	var machine struct{ Typed string }
+	require.NoError(t, json.NewDecoder(r.Body).Decode(&machine))
+	var numbers []int
+	for _, m := range regexp.MustCompile(`echo k(\d+)\.`).FindAllStringSubmatch(machine.Typed, -1) {
 		k, err := strconv.Atoi(m[1])
 		require.NoError(t, err)
-		run = append(run, k)
+		numbers = append(numbers, k)
 	}
-	assert.IsIncreasing(t, run, "nothing is typed twice or out of order")
-	for flag, want := range map[string]string{"--log": "anything that " + owner.name() + " recorded is missing", "--grep=^k": fmt.Sprintf(" k%d.", run[len(run)-2])} {
+	assert.GreaterOrEqual(t, len(numbers), 10)
+	assert.IsIncreasing(t, numbers, "nothing is typed twice or out of order")
+	for flag, want := range map[string]string{"--log": "anything that " + owner.name() + " recorded is missing", "--grep=^k": "Z k"} {
 		until(t, want, func() bool {
 			out, _ := command(t, "console", "n1", flag, "--api", api)
 			return strings.Contains(out, want)
