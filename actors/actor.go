@@ -113,9 +113,8 @@ type nodeActor struct {
 	guest   bool             // here only to release the node by force
 	orphan  bool             // a review is on its way for what a dead owner has left, see orphaned
 
-	hasLine     bool        // Lines tracks its console
-	restoreOwed bool        // openLineEarly has run, and the record does not show it yet
-	openingLine atomic.Bool // openLineEarly is running; its goroutine clears this
+	hasLine               bool        // Lines tracks its console
+	lineBusy, restoreOwed atomic.Bool // shared with the goroutine of beforeRestore
 
 	unstorable error // why the store refused the inspection that is being stepped again; nil otherwise
 }

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime/debug"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -56,7 +57,7 @@ func (a *nodeActor) trackLine() {
 	if a.hasLine {
 		a.f.cfg.Lines.Track(n, fmt.Sprintln(n.Owner.Epoch, n.Interfaces["console"], a.f.skills.Endpoint(n)))
 	} else if had {
-		a.restoreOwed = false
+		a.restoreOwed.Store(false)
 		a.f.cfg.Lines.Release(a.uuid)
 	}
 }
@@ -69,34 +70,65 @@ func (a *nodeActor) tendLine(c actor.Context) {
 		if cancel, ok := a.f.lineRetries.Load(n.Intent.ID); ok {
 			cancel.(context.CancelFunc)()
 		}
-	case n.Quarantined != "" || a.reading != nil || a.guest || a.openingLine.Load() || a.f.draining.Load():
+	case n.Quarantined != "" || a.reading != nil || a.guest || a.lineBusy.Load() || a.f.draining.Load():
 	case n.Intent != nil:
 		running := n.Intent.Verb != node.VerbConsole && n.Intent.Released == nil && a.effect == under(n)
 		if running && !time.Now().Before(a.quiet) && a.f.cfg.Lines.Due(a.uuid) { // S11
 			a.openLineEarly(c.Self(), n)
 		}
-	case (a.f.cfg.Lines.Due(a.uuid) || a.restoreOwed) && a.f.cfg.Wanted(n):
-		o := &outcome{msg: node.RestoreLine{}, sample: !a.restoreOwed} // a closed line becomes due again, so that one may be dropped
-		a.restoreOwed = false
-		a.handle(c, o)
+	case a.restoreOwed.Swap(false) && a.f.cfg.Wanted(n):
+		a.handle(c, &outcome{msg: node.RestoreLine{}})
+	case !a.f.cfg.Lines.Due(a.uuid) || !a.f.cfg.Wanted(n):
+	case n.ConsoleError != "":
+		a.beforeRestore(func() bool { return a.f.probeForLine(n) })
+	default:
+		a.handle(c, &outcome{msg: node.RestoreLine{}, sample: true}) // if it is dropped, the line is due again
 	}
 }
 
-// openLineEarly opens the line under the permit of the operation under way, which may last minutes and is what viewers want to see.
-// The record and the notifications follow when the node is idle.
-func (a *nodeActor) openLineEarly(self *actor.PID, n *node.Node) {
-	f := a.f
+// beforeRestore runs work outside the actor. If it returns true, the line is restored as soon as the node is idle.
+func (a *nodeActor) beforeRestore(work func() bool) {
+	f, uuid := a.f, a.uuid
 	if !f.begin() {
 		return
 	}
-	a.restoreOwed = true
-	a.openingLine.Store(true)
+	a.lineBusy.Store(true)
 	go func() {
 		defer f.running.Done()
-		f.perform(self, n, node.Effect{Kind: node.SwitchConsole, On: true})
-		a.openingLine.Store(false)
-		f.WakeLine(n.UUID)
+		defer func() {
+			if p := recover(); p != nil {
+				f.cfg.Logger.Error("panic while restoring a console", "node", uuid, "panic", p, "stack", string(debug.Stack()))
+			}
+			a.lineBusy.Store(false)
+			f.WakeLine(uuid)
+		}()
+		a.restoreOwed.Store(work())
 	}()
+}
+
+// openLineEarly opens the line under the permit of the operation under way, which may last minutes and is what viewers want to see.
+// The record and the notifications follow later.
+func (a *nodeActor) openLineEarly(self *actor.PID, n *node.Node) {
+	a.beforeRestore(func() bool {
+		a.f.switchConsole(self, n, true)
+		return true
+	})
+}
+
+// probeForLine reports whether the BMC answers a read, which needs no commit. Without this check, the commits of retries would
+// void the failed readings of the power sync (P3), and a dead BMC would not be reported.
+func (f *Fleet) probeForLine(n *node.Node) bool {
+	d := f.driver(n, "power")
+	if d == nil || d.Power == nil {
+		return true
+	}
+	ctx, cancel := context.WithTimeoutCause(f.ctx, lineRetryTimeout, errSilent)
+	defer cancel()
+	if _, err := d.Power.PowerState(ctx, n); err != nil && !passes(err) {
+		_ = f.cfg.Lines.Open(f.ctx, n, refusedLine(err.Error()), nil) // the back-off grows
+		return false
+	}
+	return true
 }
 
 // switchConsole starts or stops a console (S14). The line of a stopped console closes when the outcome is committed.

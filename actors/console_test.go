@@ -19,9 +19,9 @@ import (
 
 // dyingLines opens lines up to attempt 1. Attempt 2 fails, and later ones hang.
 type dyingLines struct {
-	due, tracked atomic.Bool
-	attempts     atomic.Int32
-	ended        chan error
+	due, tracked       atomic.Bool
+	attempts, refusals atomic.Int32
+	ended              chan error
 }
 
 func (l *dyingLines) Track(*node.Node, string) { l.tracked.Store(true) }
@@ -29,6 +29,10 @@ func (l *dyingLines) Release(string)           { l.tracked.Store(false) }
 func (l *dyingLines) Due(string) bool          { return l.due.Swap(false) }
 
 func (l *dyingLines) Open(ctx context.Context, _ *node.Node, _ bmc.Serial, p bmc.Permit) error {
+	if p == nil {
+		l.refusals.Add(1)
+		return errSilent
+	}
 	if err := p.OK(context.WithoutCancel(ctx)); err != nil {
 		return err
 	}
@@ -43,10 +47,13 @@ func (l *dyingLines) Open(ctx context.Context, _ *node.Node, _ bmc.Serial, p bmc
 	return ctx.Err()
 }
 
-func lineWorld(t *testing.T, lines Lines) (*world, string) {
+func lineWorld(t *testing.T, lines Lines, more ...func(*Config)) (*world, string) {
 	w := newWorld(t, func(cfg *Config) {
 		cfg.Lines, cfg.LockRetry = lines, time.Minute
 		cfg.Drivers["fake"].Console, cfg.Drivers["fake"].Serial = &console{}, refusedLine("unused")
+		for _, change := range more {
+			change(cfg)
+		}
 	})
 	id := w.create(withConsole)
 	w.must(id, node.SetConsole{Enabled: true})
@@ -84,4 +91,25 @@ func TestLineReopensDuringAnOperation(t *testing.T) {
 	w.wait(id, "an attempt", func(n *node.Node) bool { return lines.attempts.Load() == 0 && !idle(n) })
 	close(gate)
 	w.wait(id, "its notification", func(*node.Node) bool { return slices.Contains(w.events(id), "node.console_restore.end") })
+}
+
+type deadPower struct{ bmc.Power }
+
+func (deadPower) PowerState(context.Context, *node.Node) (node.PowerState, error) {
+	return node.PowerUnknown, errSilent
+}
+
+// P3.
+func TestLineOfADeadBMCCostsNoCommits(t *testing.T) {
+	lines := &dyingLines{}
+	w, id := lineWorld(t, lines, func(cfg *Config) { cfg.Drivers["ipmitool"].Power = deadPower{} })
+	lines.due.Store(true)
+	w.f.WakeLine(id)
+	failed := w.wait(id, "a failed attempt", func(n *node.Node) bool { return n.LastError != "" })
+	for i := range int32(3) {
+		lines.due.Store(true)
+		w.f.WakeLine(id)
+		n := w.wait(id, "a probe", func(*node.Node) bool { return lines.refusals.Load() > i })
+		assert.Equal(t, failed.Rev, n.Rev)
+	}
 }
