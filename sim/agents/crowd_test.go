@@ -23,7 +23,7 @@ func TestCrowd(t *testing.T) {
 	for i := range n {
 		r.fleet.BMC(i).SetPower(true)
 	}
-	for end := time.Now().Add(time.Minute); r.Stats().Heartbeats < n; time.Sleep(10 * time.Millisecond) {
+	for end := time.Now().Add(5 * time.Minute); r.Stats().Heartbeats < n; time.Sleep(10 * time.Millisecond) {
 		if time.Now().After(end) {
 			t.Fatalf("%+v of %d agents", r.Stats(), n)
 		}

@@ -156,7 +156,7 @@ func TestTraps(t *testing.T) {
 	r := newRig(t, 1, nil)
 	a := r.on(0)
 	// Ten waits that were given up make the agent deaf until the command ends.
-	c, err := a.Tell(t.Context(), "clean.execute_clean_step", sleepStep(300)) // three seconds here
+	c, err := a.Tell(t.Context(), "clean.execute_clean_step", sleepStep(1000)) // ten seconds here: a busy machine needs some for the handshakes
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -42,14 +42,14 @@ func (f *Farm) serve(w http.ResponseWriter, r *http.Request) {
 	}
 	body, err := io.ReadAll(io.LimitReader(r.Body, mostSent))
 	if err != nil {
-		return
+		panic(http.ErrAbortHandler)
 	}
 	select {
 	case p.threads <- struct{}{}:
 	case <-p.over:
 		panic(http.ErrAbortHandler)
 	case <-r.Context().Done():
-		return
+		panic(http.ErrAbortHandler)
 	}
 	leave := true
 	defer func() {
@@ -72,7 +72,7 @@ func (f *Farm) serve(w http.ResponseWriter, r *http.Request) {
 			panic(http.ErrAbortHandler)
 		case <-r.Context().Done(): // the agent does not see that, and goes on waiting
 			leave = !p.abandon(c)
-			return
+			panic(http.ErrAbortHandler) // a return would send an empty 200, which a closing client may still read
 		}
 		m.mu.Lock()
 		answer = c.document()
