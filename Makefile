@@ -25,6 +25,10 @@ build:
 deps: ## Debian packages that the tests need
 	@scripts/test-deps
 
+# One commit gets one verdict: property tests and the nemesis draw the same cases in every run. "make explore" and
+# "make chaos" draw new ones.
+test: export RAPID_SEED ?= 1
+test: export NEMESIS_SEED ?= 1
 test: deps ## unit and story tests with -race, then what goes further or only without it, process tests against a normal binary, then the nemesis, which wants the machine for itself
 	$(GO) vet ./...
 	$(GO) build -ldflags "$(LDFLAGS)" -o $(BIN) ./cmd/ferrite
@@ -52,6 +56,10 @@ stories: ## rewrite the expected answers of the stories; read the diff
 golden: ## rewrite the documents that are made from tables; read the diff
 	$(GO) test ./internal/config ./node ./policy ./httpapi/wire -update
 	$(GO) test ./httpapi -run EndpointsPage -update
+
+.PHONY: explore
+explore: ## the property tests with a new seed and twenty times the cases; a failure prints its seed
+	RAPID_CHECKS=2000 $(GO) test -count 1 -timeout 60m $$(git grep -l pgregory.net/rapid -- '*.go' | xargs dirname | sort -u | sed 's|^|./|') ./persistence/memory
 
 FUZZTIME ?= 1m
 
