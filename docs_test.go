@@ -4,6 +4,7 @@
 package ferrite_test
 
 import (
+	"cmp"
 	"io/fs"
 	"maps"
 	"net/url"
@@ -36,6 +37,30 @@ func TestDocuments(t *testing.T) {
 	}
 	for _, w := range slices.Concat(links, cited, pages) {
 		t.Error(w)
+	}
+}
+
+// TestLinksToSections: the heading that a link names exists.
+func TestLinksToSections(t *testing.T) {
+	pages, anchors := map[string]string{}, map[string]bool{}
+	heading, punctuation := regexp.MustCompile(`(?m)^#+ (.*)`), regexp.MustCompile(`[^\w -]`)
+	err := eachFile(os.DirFS("."), ".md", func(name, text string) {
+		pages[name] = block.ReplaceAllString(text, "")
+		for _, m := range heading.FindAllStringSubmatch(strings.ToLower(text), -1) {
+			anchors[name+"#"+strings.ReplaceAll(punctuation.ReplaceAllString(m[1], ""), " ", "-")] = true
+		}
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, text := range pages {
+		for _, m := range link.FindAllStringSubmatch(text, -1) {
+			file, anchor, found := strings.Cut(m[1], "#")
+			target := path.Join(path.Dir(name), cmp.Or(file, path.Base(name)))
+			if found && pages[target] != "" && !anchors[target+"#"+anchor] {
+				t.Errorf("%s links to %s, which has no such heading", name, m[1])
+			}
+		}
 	}
 }
 

@@ -30,6 +30,8 @@ contents:
   - {src: bin/completion/_ferrite, dst: /usr/share/zsh/vendor-completions/_ferrite, packager: deb, file_info: {mode: 0644}}
   - {src: bin/completion/ferrite.fish, dst: /usr/share/fish/vendor_completions.d/ferrite.fish, file_info: {mode: 0644}}
   - {src: docs/README.md, dst: /usr/share/doc/ferrite/README.md, file_info: {mode: 0644}}
+  - {src: docs/DEMO.md, dst: /usr/share/doc/ferrite/DEMO.md, file_info: {mode: 0644}}
+  - {src: docs/FIRST-RACK.md, dst: /usr/share/doc/ferrite/FIRST-RACK.md, file_info: {mode: 0644}}
   - {src: docs/INSTALL.md, dst: /usr/share/doc/ferrite/INSTALL.md, file_info: {mode: 0644}}
   - {src: docs/MIGRATING.md, dst: /usr/share/doc/ferrite/MIGRATING.md, file_info: {mode: 0644}}
   - {src: docs/ARCHITECTURE.md, dst: /usr/share/doc/ferrite/ARCHITECTURE.md, file_info: {mode: 0644}}

@@ -41,13 +41,7 @@ func helpAsMarkdown(c *cobra.Command) {
 		}
 	}
 	c.Long, c.DisableAutoGenTag = strings.Join(paragraphs, "\n\n"), true
-	host, _ := os.Hostname()
-	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
-		f.Usage = escape(f.Usage)
-		if f.Name == "name" && f.DefValue == host { // the build host must not show in a package
-			f.DefValue = "HOSTNAME"
-		}
-	})
+	c.LocalFlags().VisitAll(func(f *pflag.Flag) { f.Usage = escape(f.Usage) })
 	for _, child := range c.Commands() {
 		helpAsMarkdown(child)
 	}

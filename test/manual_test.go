@@ -1,0 +1,119 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package test
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+const rehearsalHeading = "\n## Rehearse without hardware\n"
+
+var shellBlock = regexp.MustCompile("(?ms)^```sh\n(.*?)^```")
+
+func manualPage(t *testing.T, name string) string {
+	t.Helper()
+	text, err := os.ReadFile("../" + name)
+	require.NoError(t, err)
+	return string(text)
+}
+
+// privateSubnet returns the first three bytes of a loopback network that no other test has, so that default ports are free there.
+func privateSubnet(t *testing.T) string {
+	t.Helper()
+	n := freePort(t, "tcp")
+	return fmt.Sprintf("127.%d.%d.", n>>8, n&255)
+}
+
+// followManual runs the sh blocks of a page in one shell, in a new folder that holds the files, and returns the output. edits are
+// pairs of old and new text. Every command must succeed.
+func followManual(t *testing.T, page string, files map[string]string, edits ...string) string {
+	t.Helper()
+	root := t.TempDir()
+	source, err := filepath.Abs("..")
+	require.NoError(t, err)
+	program, err := filepath.Abs(binary)
+	require.NoError(t, err)
+	for _, dir := range []string{"bin", "etc/ferrite"} {
+		require.NoError(t, os.MkdirAll(filepath.Join(root, dir), 0o700))
+	}
+	require.NoError(t, os.Symlink(program, filepath.Join(root, "bin/ferrite")))
+	for name, text := range files {
+		require.NoError(t, os.WriteFile(filepath.Join(root, name), []byte(text), 0o600))
+	}
+	local := strings.NewReplacer(append(edits, "/etc/ferrite", root+"/etc/ferrite", "/var/lib", root+"/var/lib", " -g ferrite", "", "/path/of/the/clone", source)...)
+	script := manualPage(t, "test/testdata/manual.sh")
+	for _, block := range shellBlock.FindAllStringSubmatch(page, -1) {
+		script += local.Replace(block[1])
+	}
+
+	ctx, cancel := context.WithTimeout(t.Context(), 10*patience)
+	defer cancel()
+	output, err := os.Create(filepath.Join(root, "output")) // a pipe would stay open while servers run
+	require.NoError(t, err)
+	defer output.Close()
+	shell := exec.CommandContext(ctx, "bash", "-c", script+"\nkill $(jobs -p) 2>/dev/null || true; wait")
+	shell.Dir, shell.Stdout, shell.Stderr, shell.SysProcAttr = root, output, output, &syscall.SysProcAttr{Setpgid: true}
+	shell.Env = append(shell.Environ(), "ROOT="+root, "SOURCE="+source, "TMPDIR="+t.TempDir(), "FERRITE_CONFIG=", "PATH="+root+"/bin:"+os.Getenv("PATH"))
+	require.NoError(t, shell.Start())
+	failure := shell.Wait()
+	if failure != nil {
+		_ = syscall.Kill(-shell.Process.Pid, syscall.SIGKILL)
+	}
+	text, err := os.ReadFile(output.Name())
+	require.NoError(t, err)
+	require.NoError(t, failure, "%s", text)
+	return string(text)
+}
+
+func TestManualReadmeAndTour(t *testing.T) {
+	t.Parallel()
+	readme := manualPage(t, "README.md")
+	assert.LessOrEqual(t, strings.Count(readme, "\n"), 110)
+	address := func() string { return fmt.Sprint("127.0.0.1:", freePort(t, "tcp")) }
+	api, control, bmcPort := address(), address(), fmt.Sprint(freePort(t, "udp"))
+	start := fmt.Sprintf("DEMO_FLAGS='--api-listen %s --nats-listen %s --sim-control %s --sim-listen 0.0.0.0:%s' make run\nexport FERRITE_API=http://%[1]s", api, address(), control, bmcPort)
+	out := followManual(t, readme+manualPage(t, "docs/DEMO.md"),
+		map[string]string{"go.mod": "module mine\n", "mine.go": "package mine\nimport _ \"ferrite/client\"\n"},
+		"make run", start, "127.0.0.1:6385", api, "127.0.0.1:6231", control, "6230", bmcPort, "http://127.0.0.1:6386/images/tiny.raw", "$IMAGE")
+	for _, want := range []string{"power on: r[01-02]n[01-20]", "power on: spare", "active: r07n[05-08]"} {
+		assert.Contains(t, out, want)
+	}
+}
+
+func TestManualFirstRack(t *testing.T) {
+	t.Parallel()
+	page, _, _ := strings.Cut(manualPage(t, "docs/FIRST-RACK.md"), rehearsalHeading)
+	page += "```sh\nexport FERRITE_API_USER=ann FERRITE_API_PASSWORD=secret\nferrite node power on r07n02 --wait\nferrite backup denied || echo ann is no admin\n```"
+	bmcs := newFarm(t, 200)
+	spreadsheet := "\uFEFFHall 2;;;\r\nName;BMC;BMC Port;MAC\r\n"
+	for i := range 200 {
+		spreadsheet += fmt.Sprintf("r%02dn%02d;%s;%d;52-54-00-07-00-%02X\r\n", 7+i/40, 1+i%40, bmcs.address(i), bmcs.port, i)
+	}
+	out := followManual(t, page, map[string]string{"pw": "password\n", "rack.csv": spreadsheet}, "10.0.0.", privateSubnet(t))
+	for _, want := range []string{"manageable: r[07-11]n[01-40]", "200 nodes, 200 ports", "ann is no admin"} {
+		assert.Contains(t, out, want)
+	}
+	assert.Empty(t, bmcs.commands(0), "the page promises to switch nothing")
+	assert.Equal(t, "on", bmcs.get(1)["power"])
+}
+
+func TestManualRehearsal(t *testing.T) {
+	t.Parallel()
+	_, page, _ := strings.Cut(manualPage(t, "docs/FIRST-RACK.md"), rehearsalHeading)
+	out := followManual(t, page, nil, "ferrite node enroll", "despite_elections ferrite node enroll", "ferrite backup", "despite_elections ferrite backup",
+		"127.0.0.", privateSubnet(t), "6230", fmt.Sprint(freePort(t, "udp")))
+	assert.Contains(t, out, "restored 200 nodes")
+	assert.Regexp(t, `power on.* r01n\[01-40\],r05n40\n`, out)
+}
