@@ -77,7 +77,10 @@ func upgradeLoad(t *testing.T, e *ensemble) (finish func()) {
 		e.must(http.StatusCreated, "POST", "/v1/nodes", map[string]any{"name": r.node, "driver": "fake-hardware"})
 		e.must(http.StatusCreated, "POST", "/v1/nodes", map[string]any{"name": name, "driver": "ipmi", "driver_info": bmcs.driverInfo(i)})
 		repeat(func(round int) { r.touch(0, round%2 == 0) })
-		repeat(func(int) {
+		repeat(func(round int) {
+			if round%10 != 0 || asked[i] == 40 { // the simulator lists only its last 64 commands
+				return
+			}
 			if _, n, err := e.ask("GET", "/v1/nodes/"+name, nil); err != nil || asked[i] > 0 && !has(n, power(targets[asked[i]%2])) {
 				return
 			}
