@@ -102,7 +102,9 @@ func (e *enrollment) enroll(c *cobra.Command, a *apiFlags, args []string) error 
 	for i, m := range machines {
 		names[i], byName[m.Name] = m.Name, m
 	}
-	return e.run(c, "enroll", names, func(ctx context.Context, name string) (string, error) { return e.create(ctx, api, byName[name]) })
+	return e.run(c, "enroll", names, func(ctx context.Context, name string) (string, error) {
+		return e.createWithRetries(ctx, api, byName[name])
+	})
 }
 
 func (e *enrollment) records(args []string) ([]enroll.Record, error) {

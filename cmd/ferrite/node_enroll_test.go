@@ -5,7 +5,12 @@ package main
 
 import (
 	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"os"
+	"sync/atomic"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -39,4 +44,29 @@ func TestNodeEnroll(t *testing.T) {
 	require.NoError(t, os.WriteFile("notes.csv", fmt.Appendf(nil, "name,bmc,Remarks\nn2,%s,loud\n", b), 0o600))
 	assert.Regexp(t, "^2\n.*--ignore-columns", transcript(command+"-f notes.csv"))
 	assert.Equal(t, "0\nalready enrolled: n2\n", transcript(command+"-f notes.csv --ignore-columns Remarks"))
+}
+
+// The first POST is refused. The next two, of the node and of a port, take effect and get 503 too.
+func TestEnrollSurvivesUnknownOutcomes(t *testing.T) {
+	api, address := conductorWithNodes(t, 0)
+	target, err := url.Parse(address)
+	require.NoError(t, err)
+	proxy := httputil.NewSingleHostReverseProxy(target)
+	proxy.Transport = &http.Transport{DisableKeepAlives: true}
+	var posts atomic.Int32
+	unsteady := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method != http.MethodPost || posts.Add(1) > 3 {
+			proxy.ServeHTTP(w, r)
+			return
+		}
+		if posts.Load() > 1 {
+			proxy.ServeHTTP(httptest.NewRecorder(), r)
+		}
+		w.WriteHeader(http.StatusServiceUnavailable)
+	}))
+	defer unsteady.Close()
+	assert.Equal(t, "0\nmanageable: n1\n", transcript("node enroll n1 --driver fake-hardware --set mac=52:54:00:00:00:01,52:54:00:00:00:02 --wait --api "+unsteady.URL))
+	ports, err := api.Ports(t.Context(), "n1")
+	require.NoError(t, err)
+	assert.Len(t, ports, 2)
 }
