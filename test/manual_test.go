@@ -85,7 +85,7 @@ func TestManualReadmeAndTour(t *testing.T) {
 	api, control, bmcPort := address(), address(), fmt.Sprint(freePort(t, "udp"))
 	start := fmt.Sprintf("DEMO_FLAGS='--api-listen %s --nats-listen %s --sim-control %s --sim-listen 0.0.0.0:%s' make run\nexport FERRITE_API=http://%[1]s", api, address(), control, bmcPort)
 	out := followManual(t, readme+manualPage(t, "docs/DEMO.md"),
-		map[string]string{"go.mod": "module mine\n", "mine.go": "package mine\nimport _ \"ferrite/client\"\n"},
+		map[string]string{"go.mod": "module mine\ngo 1.26.0\n", "mine.go": "package mine\nimport _ \"ferrite/client\"\n"},
 		"make run", start, "127.0.0.1:6385", api, "127.0.0.1:6231", control, "6230", bmcPort, "http://127.0.0.1:6386/images/tiny.raw", "$IMAGE")
 	for _, want := range []string{"power on: r[01-02]n[01-20]", "power on: spare", "active: r07n[05-08]"} {
 		assert.Contains(t, out, want)
@@ -115,5 +115,5 @@ func TestManualRehearsal(t *testing.T) {
 	out := followManual(t, page, nil, "ferrite node enroll", "despite_elections ferrite node enroll", "ferrite backup", "despite_elections ferrite backup",
 		"127.0.0.", privateSubnet(t), "6230", fmt.Sprint(freePort(t, "udp")))
 	assert.Contains(t, out, "restored 200 nodes")
-	assert.Regexp(t, `power on.* r01n\[01-40\],r05n40\n`, out)
+	assert.Regexp(t, `on, manageable +41 +r01n\[01-40\],r05n40\n`, out)
 }

@@ -9,9 +9,12 @@ htpasswd() { echo secret | command htpasswd -i "$@"; }
 # A cluster on an overloaded test host can lose its leader at any time, and refuses requests until it has a new one.
 despite_elections() { for _ in 1 2 3 4; do "$@" && return; sleep 3; done; "$@"; }
 
-# The module cache may lack the tests of dependencies, which "go mod tidy" would fetch.
+# "go mod tidy" would use the network. This takes the requirements from the clone instead, and resolves the imports.
 go() {
-  if [ "$2" = tidy ]; then GOPROXY=off GOSUMDB=off command go list -mod=mod -deps . >/dev/null; else command go "$@"; fi
+  if [ "$2" != tidy ]; then command go "$@"; return; fi
+  sed -n '/^require (/,/^)/p' "$SOURCE/go.mod" >>go.mod
+  cp "$SOURCE/go.sum" .
+  GOPROXY=off command go list -deps . >/dev/null
 }
 
 make() {
