@@ -88,6 +88,10 @@ chaos: build ## conductors killed, paused, upgraded, cut off and robbed of disk 
 chaos-short: build ## each of these once, a minute and a half
 	NEMESIS=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 20m -count 1 -v -run '^TestClusterNemesis$$' ./test
 
+.PHONY: manual
+manual: deps build ## the commands of the README and the tour against the full demo; make test runs those of "Your first rack"
+	MANUAL=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -count 1 -run '^TestManual' ./test
+
 .PHONY: upgrade
 upgrade: deb ## a rolling upgrade of three conductors under load, from the package of the release to this one
 	scripts/test-upgrade bin/ferrite_*.deb

@@ -81,6 +81,9 @@ func TestManualReadmeAndTour(t *testing.T) {
 	t.Parallel()
 	readme := manualPage(t, "README.md")
 	assert.LessOrEqual(t, strings.Count(readme, "\n"), 110)
+	if os.Getenv("MANUAL") == "" {
+		t.Skip("make manual runs this: the full demo needs a quiet machine")
+	}
 	address := func() string { return fmt.Sprint("127.0.0.1:", freePort(t, "tcp")) }
 	api, control, bmcPort := address(), address(), fmt.Sprint(freePort(t, "udp"))
 	start := fmt.Sprintf("DEMO_FLAGS='--api-listen %s --nats-listen %s --sim-control %s --sim-listen 0.0.0.0:%s' make run\nexport FERRITE_API=http://%[1]s", api, address(), control, bmcPort)

@@ -1,5 +1,5 @@
 # Stand-ins for the commands of the manual that would change this host or rebuild the program. All others are real.
-set -euo pipefail
+set -Eeuo pipefail
 trap 'echo "failed: $BASH_COMMAND"; tail -n 20 ./*.log' ERR
 
 sudo() { "$@"; }
