@@ -23,8 +23,9 @@ import (
 type DeployConfig struct {
 	BMCs   int
 	Rounds int
-	Self   string // the ferrite binary, for workers
-	Dir    string // for their data
+	For    time.Duration // of a round of DeployWaiting
+	Self   string        // the ferrite binary, for workers
+	Dir    string        // for their data
 	Progress
 }
 
@@ -38,7 +39,7 @@ const (
 func Deploy(ctx context.Context, cfg DeployConfig) (*Report, error) {
 	s := &installation{ctx: ctx, cfg: cfg, crew: crew{ctx: ctx, self: cfg.Self, dir: cfg.Dir}}
 	defer s.close()
-	if err := s.begin(); err != nil {
+	if err := s.begin(s.startAlone, 0); err != nil {
 		return nil, err
 	}
 	r := newReport("deploy", cfg.BMCs, cfg.Rounds)
@@ -59,13 +60,14 @@ func Deploy(ctx context.Context, cfg DeployConfig) (*Report, error) {
 	return r, nil
 }
 
-// installation is a lone conductor, machines, and an image.
+// installation is conductors, machines, and an image.
 type installation struct {
 	ctx    context.Context
 	cfg    DeployConfig
 	crew   crew
 	images *http.Server
 	at     *helper
+	yard   *helper
 	api    *client.Client
 	source map[string]any
 	curves []Curve // one a round
@@ -81,8 +83,8 @@ func (s *installation) close() {
 	}
 }
 
-// begin brings all machines to available.
-func (s *installation) begin() error {
+// begin brings all machines to available. conductors starts s.at and returns the URL of its API; step is how long an agent's step takes.
+func (s *installation) begin(conductors func(setup) (string, error), step time.Duration) error {
 	image, err := s.serve()
 	if err != nil {
 		return err
@@ -95,23 +97,19 @@ func (s *installation) begin() error {
 	if err != nil {
 		return err
 	}
-	s.cfg.say("starting a conductor and %d machines", s.cfg.BMCs)
-	if s.at, err = s.crew.hire(setup{Kind: "conductor", Port: port, Boot: boot, Image: image}); err != nil {
-		return err
-	}
-	yard, err := s.crew.hire(setup{Kind: "yard", BMCs: s.cfg.BMCs, Port: port, Boot: boot})
+	s.cfg.say("starting conductors and %d machines", s.cfg.BMCs)
+	url, err := conductors(setup{Port: port, Boot: boot, Image: image})
 	if err != nil {
 		return err
 	}
-	cards, err := yard.ask(request{})
+	if s.yard, err = s.crew.hire(setup{Kind: "yard", BMCs: s.cfg.BMCs, Port: port, Boot: boot, Step: step}); err != nil {
+		return err
+	}
+	cards, err := s.yard.ask(request{})
 	if err != nil {
 		return err
 	}
-	a, err := s.at.ask(request{Do: "url"})
-	if err != nil {
-		return err
-	}
-	s.api = client.New(a.Text, client.WithConnections(askers), client.WithVersion("1.89"), client.WithPoll(lookEvery))
+	s.api = client.New(url, client.WithConnections(askers), client.WithVersion("1.89"), client.WithPoll(lookEvery))
 	s.cfg.say("enrolling %d nodes", s.cfg.BMCs)
 	return s.each(func(i int) error {
 		n, err := s.api.CreateNode(s.ctx, client.NewNode{
@@ -128,6 +126,20 @@ func (s *installation) begin() error {
 		}
 		return err
 	})
+}
+
+func (s *installation) startAlone(c setup) (url string, err error) {
+	c.Kind = "conductor"
+	if s.at, err = s.crew.hire(c); err != nil {
+		return "", err
+	}
+	a, err := s.at.ask(request{Do: "url"})
+	return a.Text, err
+}
+
+func (s *installation) setImage(i int) error {
+	_, err := s.api.Patch(s.ctx, ident(i), client.Op{Op: "add", Path: "/instance_info", Value: s.source})
+	return err
 }
 
 func ident(i int) string { return fmt.Sprintf("n%06d", i) }
@@ -178,10 +190,7 @@ func (s *installation) turn(i int, verb string, want node.State) error {
 
 // round installs all machines at once, and takes them back.
 func (s *installation) round(row *Row) error {
-	if err := s.each(func(i int) error {
-		_, err := s.api.Patch(s.ctx, ident(i), client.Op{Op: "add", Path: "/instance_info", Value: s.source})
-		return err
-	}); err != nil {
+	if err := s.each(s.setImage); err != nil {
 		return err
 	}
 	cpu, commits, err := s.used()

@@ -36,7 +36,7 @@ func newYardWorker(ctx context.Context, s setup) (role, error) {
 		return nil, err
 	}
 	a := agents.Defaults()
-	a.BootURL = "http://" + s.Boot
+	a.BootURL, a.Step = "http://"+s.Boot, s.Step
 	farm, err := agents.New(a, f)
 	if err != nil {
 		f.Close()
@@ -47,10 +47,18 @@ func newYardWorker(ctx context.Context, s setup) (role, error) {
 	return yardWorker{simWorker{f}, farm, s.BMCs}, nil
 }
 
-// do tells the addresses of the machines' network cards.
+// do tells the addresses of the machines' network cards, their heartbeats as Seen, and as Count the steps that ran again.
 func (w yardWorker) do(context.Context, request) (a reply, _ error) {
 	for i := range w.n {
 		a.Names = append(a.Names, w.f.MAC(i))
+		ledger, ran := w.farm.Look(i), map[string]bool{}
+		a.Seen += ledger.Heartbeats
+		for _, c := range ledger.Commands {
+			if c.Step != "" && ran[c.Step] {
+				a.Count++
+			}
+			ran[c.Step] = true
+		}
 	}
 	return a, nil
 }

@@ -31,6 +31,7 @@ func newMember(ctx context.Context, s setup) (role, error) {
 		Gossip: net.JoinHostPort(s.Host, "7946"), Raft: net.JoinHostPort(s.Host, "7947"), Remote: net.JoinHostPort(s.Host, "7948"),
 		Join: s.Join, Expect: len(s.Join), Profile: s.Profile,
 	}
+	installs(&cc, s)
 	c, err := conductor.Start(ctx, cc)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", s.Name, err)
@@ -68,6 +69,8 @@ func (m *member) do(ctx context.Context, q request) (reply, error) {
 		})
 		a.Count = min(a.Count, m.c.ConsoleStats().Lines[stream.Open]) // a console that could not be restored stays enabled
 		return a, nil
+	case "resumed":
+		return m.resumed(ctx, q.To)
 	case "count":
 		leader, _, _ := m.c.Store().Role()
 		return reply{Count: m.c.Activated(), Text: leader}, nil

@@ -138,6 +138,11 @@ func (w *conductorWorker) do(ctx context.Context, q request) (reply, error) {
 		return reply{}, nil
 	case "output": // bytes from all consoles
 		return reply{Count: int(w.c.ConsoleStats().Output)}, nil //nolint:gosec // a count
+	case "add redfish": // as many Redfish nodes again, at port N
+		more := setup{Redfish: true, Port: q.N}
+		return reply{}, w.c.SeedAs(ctx, more.hardwareType(), w.n, func(i int) (string, map[string]any) { return ident(w.n + i), more.driverInfo(w.n + i) })
+	case "ages of": // hardware type To
+		return w.agesOf(q.To), nil
 	case "url":
 		return reply{Text: w.c.APIURL()}, nil
 	case "cpu":

@@ -18,6 +18,7 @@ type SyncConfig struct {
 	BMCs     int
 	Rounds   int
 	Redfish  bool          // instead of IPMI
+	Mixed    bool          // both protocols in one conductor, against each alone
 	Window   int64         // readings under way at a time
 	Against  []string      // some of Contenders
 	Dead     []float64     // shares of dead BMCs to measure freshness with; none = freshness is not measured
@@ -53,6 +54,9 @@ const slots = 32
 // Sync reads the power of a whole simulated fleet, round by round: through a whole conductor and through the engine alone, with
 // sessions that are kept and with one for each reading, alternately with the raw UDP echo and the tools of today.
 func Sync(ctx context.Context, cfg SyncConfig) (*Report, error) {
+	if cfg.Mixed {
+		return syncMixed(ctx, cfg)
+	}
 	if cfg.Redfish {
 		return syncRedfish(ctx, cfg)
 	}

@@ -46,6 +46,7 @@ type setup struct {
 	Profile  string        `json:"profile,omitempty"`
 	Boot     string        `json:"boot,omitempty"`  // address where machines ask what to boot; "" = none does
 	Image    string        `json:"image,omitempty"` // URL of what they boot
+	Step     time.Duration `json:"step,omitempty"`  // how long a step of an agent takes
 }
 
 // request is one thing to do.

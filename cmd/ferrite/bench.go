@@ -46,8 +46,11 @@ Simulator, echo server and each contender are processes of their own.`,
 			if err := oneOf("pacing", pacing, "off", "on"); err != nil {
 				return err
 			}
-			if err := oneOf("protocol", protocol, "ipmi", "redfish"); err != nil {
+			if err := oneOf("protocol", protocol, "ipmi", "redfish", "mixed"); err != nil {
 				return err
+			}
+			if cfg.Mixed = protocol == "mixed"; cfg.Mixed {
+				name = "sync-mixed"
 			}
 			contenders := bench.Contenders()
 			if cfg.Redfish = protocol == "redfish"; cfg.Redfish {
@@ -82,7 +85,7 @@ Simulator, echo server and each contender are processes of their own.`,
 	f.add(c)
 	syncFlags(c, &cfg, 1000, 7)
 	c.Flags().StringVar(&against, "against", "echo,ipmipower", "what to compare with: "+strings.Join(bench.Contenders(), ", "))
-	c.Flags().StringVar(&protocol, "protocol", "ipmi", "ipmi, or redfish, which is compared with "+strings.Join(bench.RedfishContenders(), ", "))
+	c.Flags().StringVar(&protocol, "protocol", "ipmi", "ipmi; mixed, which sweeps --bmcs of each protocol at --interval, alone and together; or redfish, which is compared with "+strings.Join(bench.RedfishContenders(), ", "))
 	c.Flags().StringVar(&pacing, "pacing", "off", "off = as fast as it goes; on = with the rates that spare real BMCs, which takes seconds for each 250 BMCs")
 	c.Flags().Float64SliceVar(&cfg.Dead, "dead", nil, "shares of dead BMCs to measure the age of the others' power state with, like 0.05,0.2; 0 = with none")
 	c.Flags().DurationVar(&cfg.Interval, "interval", 5*time.Second, "how often each BMC is read then")

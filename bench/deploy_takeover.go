@@ -1,0 +1,131 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package bench
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"slices"
+	"time"
+
+	"ferrite/node"
+)
+
+// takeoverStep keeps the first deployments running until the last one has been accepted.
+const takeoverStep = 3 * time.Second
+
+// DeployTakeover kills one of three conductors while all machines are being installed. Each round has a new cluster.
+func DeployTakeover(ctx context.Context, cfg DeployConfig) (*Report, error) {
+	r := newReport("deploy-takeover", cfg.BMCs, cfg.Rounds)
+	r.Notes = append(r.Notes, fmt.Sprintf("One of three conductors gets SIGKILL when the last request has been accepted; it owns about a third of the nodes. "+
+		"Machines and requests use a survivor. A deployment has moved on when its new owner has finished a part of a step, "+
+		"which includes the agent's %s for a step. Times count from the kill.", takeoverStep))
+	row := r.row("ferrite, owner killed", "")
+	for range cfg.Rounds {
+		s := &installation{ctx: ctx, cfg: cfg, crew: crew{ctx: ctx, self: cfg.Self, dir: cfg.Dir}}
+		err := s.killOwner(row)
+		if s.close(); err != nil {
+			return nil, err
+		}
+	}
+	r.sum()
+	return r, nil
+}
+
+// startCluster makes the members the first workers of the crew. The first member serves the machines.
+func (s *installation) startCluster(c setup) (url string, err error) {
+	host := func(i int) string { return fmt.Sprintf("127.0.%d.%d", 100+os.Getpid()%100, i+1) }
+	c.Kind, c.Interval, c.Profile, c.Key = "member", time.Hour, "fast", []byte(rand.Text() + rand.Text())[:32]
+	for i := range members {
+		c.Join = append(c.Join, net.JoinHostPort(host(i), "7946"))
+	}
+	for i := range members {
+		if c.Dir, err = os.MkdirTemp(s.cfg.Dir, name(i)); err != nil {
+			return "", err
+		}
+		if c.Name, c.Host = name(i), host(i); i > 0 {
+			c.Boot = net.JoinHostPort(c.Host, "0")
+		}
+		h, err := start(s.ctx, s.cfg.Self, c)
+		if err != nil {
+			return "", err
+		}
+		s.crew.all = append(s.crew.all, h)
+	}
+	for _, h := range s.crew.all {
+		if err := h.ready(); err != nil {
+			return "", err
+		}
+	}
+	s.at = s.crew.all[0]
+	return "http://" + net.JoinHostPort(host(0), "6385"), nil
+}
+
+func (s *installation) killOwner(row *Row) error {
+	const victim = members - 1
+	if err := s.begin(s.startCluster, takeoverStep); err != nil {
+		return err
+	}
+	if err := s.each(s.setImage); err != nil {
+		return err
+	}
+	if err := s.each(func(i int) error { return s.api.SetProvision(s.ctx, ident(i), "active") }); err != nil {
+		return err
+	}
+	s.cfg.say("killing %s", name(victim))
+	s.crew.all[victim].kill()
+	killed := time.Now()
+	resumed, err := s.at.ask(request{Do: "resumed", To: name(victim)})
+	if err != nil {
+		return err
+	}
+	_, failed, err := s.watch(killed)
+	if err != nil {
+		return err
+	}
+	row.add("seconds_to_last_active", time.Since(killed).Seconds())
+	ledgers, err := s.yard.ask(request{})
+	row.add("deploys_taken_over", float64(len(resumed.Values)))
+	row.add("moved_on_p50_s", percentile(resumed.Values, 50))
+	row.add("moved_on_max_s", slices.Max(resumed.Values))
+	row.add("steps_run_twice", float64(ledgers.Count))
+	row.add("failed", float64(len(failed)))
+	if len(failed) > 0 {
+		row.Note = failed[0]
+	}
+	return err
+}
+
+// resumed returns, in ascending order, the seconds until each flow of a dead conductor has moved on.
+func (m *member) resumed(ctx context.Context, dead string) (a reply, _ error) {
+	began, stalled := time.Now(), map[string]*node.Intent{}
+	m.c.Store().Nodes(nil, func(n *node.Node) bool {
+		if i := cmp.Or(n.Intent, n.Paused); i != nil && n.Owner.Name == dead {
+			stalled[n.UUID] = i
+		}
+		return true
+	})
+	if len(stalled) == 0 {
+		return a, errors.New("the killed conductor had no running deployment: raise --bmcs")
+	}
+	err := await(ctx, longest, func() bool {
+		for id, was := range stalled {
+			n, _ := m.c.Store().Node(id)
+			switch i := cmp.Or(n.Intent, n.Paused); {
+			case i != nil && n.Owner.Name == dead: // its last entries may arrive after its death
+				stalled[id] = i
+			case i == nil || i.Part != was.Part || len(i.Steps) != len(was.Steps) || i.Waits == node.WaitPerson:
+				a.Values = append(a.Values, time.Since(began).Seconds())
+				delete(stalled, id)
+			}
+		}
+		return len(stalled) == 0
+	})
+	return a, err
+}

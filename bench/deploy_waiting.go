@@ -1,0 +1,75 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package bench
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"ferrite/node"
+)
+
+// DeployWaiting measures what agents cost that only send heartbeats.
+func DeployWaiting(ctx context.Context, cfg DeployConfig) (*Report, error) {
+	s := &installation{ctx: ctx, cfg: cfg, crew: crew{ctx: ctx, self: cfg.Self, dir: cfg.Dir}}
+	defer s.close()
+	if err := s.begin(s.startAlone, 0); err != nil {
+		return nil, err
+	}
+	cfg.say("booting %d agents", cfg.BMCs)
+	if err := s.holdAll(); err != nil {
+		return nil, err
+	}
+	r := newReport("deploy-waiting", cfg.BMCs, cfg.Rounds)
+	r.Notes = append(r.Notes, fmt.Sprintf("All nodes are in clean hold, and their agents send heartbeats at the real pace. A round lasts %s. "+
+		"The CPU is the whole conductor's, in percent of a core, with the power sync at one reading an hour.", cfg.For))
+	row := r.row("ferrite, waiting agents", "")
+	for i := range cfg.Rounds {
+		cfg.say("round %d of %d: waiting for %s", i+1, cfg.Rounds, cfg.For)
+		if err := s.observe(row); err != nil {
+			return nil, err
+		}
+	}
+	r.sum()
+	return r, nil
+}
+
+func (s *installation) holdAll() error {
+	hold := map[string]any{"clean_steps": []any{map[string]any{"interface": "deploy", "step": "hold"}}}
+	ctx, cancel := context.WithTimeout(s.ctx, longest)
+	defer cancel()
+	return s.each(func(i int) error {
+		err := s.turn(i, "manage", node.Manageable)
+		if err == nil {
+			err = s.api.SetProvisionWith(ctx, ident(i), "clean", hold)
+		}
+		for ; err == nil; err = pause(ctx, 5*lookEvery) {
+			switch n, err := s.api.GetNode(ctx, ident(i)); {
+			case err != nil || n.ProvisionState == node.CleanHold:
+				return err
+			case n.ProvisionState == node.CleanFailed:
+				return fmt.Errorf("its agent did not come up: %s", n.LastError)
+			}
+		}
+		return err
+	})
+}
+
+func (s *installation) observe(row *Row) error {
+	before, errYard := s.yard.ask(request{})
+	cpu, commits, err := s.used()
+	began := time.Now()
+	if err := cmp.Or(err, errYard, pause(s.ctx, s.cfg.For)); err != nil {
+		return err
+	}
+	cpuNow, commitsNow, err := s.used()
+	seconds := time.Since(began).Seconds()
+	after, errYard := s.yard.ask(request{})
+	row.add("cpu_percent", (cpuNow-cpu)/seconds/1e4)
+	row.add("heartbeats", float64(after.Seen-before.Seen))
+	row.add("log_entries", commitsNow-commits)
+	return cmp.Or(err, errYard)
+}
