@@ -102,22 +102,25 @@ func TestClusterDeploysOutliveTheirOwner(t *testing.T) {
 func TestClusterDeploysOutliveAPause(t *testing.T) {
 	t.Parallel()
 	x := newExpedition(t)
-	x.travels(func() {
-		x.away.Store(x.victim)
-		x.victim.p.halt()
-		x.each(x.again)
-		x.each(func(v *traveller) { x.arrives(v, v.journey()) })
-		if err := os.Remove(x.file); err != nil {
-			t.Fatal(err)
-		}
-		x.victim.p.signal(syscall.SIGCONT)
-		x.whole()
-		x.away.Store(nil)
-		x.each(func(v *traveller) { // its late answers have been judged when it takes part again
-			x.must(http.StatusOK, "PATCH", "/v1/nodes/"+v.uuid, []map[string]any{{"op": "add", "path": "/extra/after", "value": 1}})
-			x.arrives(v, v.journey())
-		})
-	}, 4)
+	x.travels(x.pauseOwner, 4)
+}
+
+// pauseOwner stops the victim until the others have ended its flows, and then lets it go on.
+func (x *expedition) pauseOwner() {
+	x.away.Store(x.victim)
+	x.victim.p.halt()
+	x.each(x.again)
+	x.each(func(v *traveller) { x.arrives(v, v.journey()) })
+	if err := os.Remove(x.file); err != nil {
+		x.t.Fatal(err)
+	}
+	x.victim.p.signal(syscall.SIGCONT)
+	x.whole()
+	x.away.Store(nil)
+	x.each(func(v *traveller) { // its late answers have been judged when it takes part again
+		x.must(http.StatusOK, "PATCH", "/v1/nodes/"+v.uuid, []map[string]any{{"op": "add", "path": "/extra/after", "value": 1}})
+		x.arrives(v, v.journey())
+	})
 }
 
 // travels lets all go on their journeys, with a blow when each stands at its place: at some by turns, or in the long form

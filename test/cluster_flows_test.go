@@ -9,11 +9,14 @@ import (
 	"testing"
 )
 
+const ramdiskJourney = "ramdisk deployment"
+
 // rescueJourneys follow the first two of journeys, which bring a machine to where each begins.
 var rescueJourneys = []journey{
 	{name: "inspection", from: "manageable", ask: map[string]any{"target": "inspect"}, to: "manageable"},
 	{name: "rescue", from: "active", ask: map[string]any{"target": "rescue", "rescue_password": "s3cret"}, to: "rescue"},
 	{name: "unrescue", from: "rescue", ask: map[string]any{"target": "unrescue"}, to: "active"},
+	{name: ramdiskJourney, from: "available", ask: map[string]any{"target": "active"}, to: "active"},
 }
 
 // killpoint is a boundary of one of rescueJourneys, and which time the flow passes it.
@@ -37,6 +40,7 @@ func flowKillpoints() []killpoint {
 			{1, "after-reply", 4}, // the agent has the password and has closed its API
 			{2, "after-intent", 1},
 			{2, "after-reply", 2},
+			{3, "after-reply", 2},
 		}
 	}
 	var all []killpoint
@@ -50,9 +54,26 @@ func flowKillpoints() []killpoint {
 	return all
 }
 
-// TestClusterInspectionAndRescueOutliveTheirOwner kills the conductor of machines that are inspected, rescued and unrescued.
+// TestClusterInspectionAndRescueOutliveTheirOwner kills the conductor of machines that are inspected, rescued, unrescued
+// and booted into a ramdisk instance.
 func TestClusterInspectionAndRescueOutliveTheirOwner(t *testing.T) {
 	t.Parallel()
+	interruptFlows(t, func(x *expedition) {
+		x.victim.p.kill()
+		x.each(x.again)
+	})
+}
+
+// TestClusterInspectionAndRescueOutliveAPause stops that conductor instead, at every boundary.
+func TestClusterInspectionAndRescueOutliveAPause(t *testing.T) {
+	if !long() {
+		t.Skip("make chaos runs it")
+	}
+	t.Parallel()
+	interruptFlows(t, (*expedition).pauseOwner)
+}
+
+func interruptFlows(t *testing.T, interrupt func(*expedition)) {
 	points := flowKillpoints()
 	x := enrollExpedition(t, len(points), "--agent-speed", "2") // an agent gives up on its inventory after five tries
 	x.each(func(v *traveller) {
@@ -64,10 +85,15 @@ func TestClusterInspectionAndRescueOutliveTheirOwner(t *testing.T) {
 			{"op": "add", "path": "/automated_clean", "value": false},
 		})
 		x.reach(v, journeys[0], journeys[1], rescueJourneys[1])
+		if v.own.name == ramdiskJourney {
+			x.must(http.StatusOK, "PATCH", "/v1/nodes/"+v.uuid, []map[string]any{
+				{"op": "add", "path": "/deploy_interface", "value": "ramdisk"},
+				{"op": "add", "path": "/instance_info", "value": map[string]any{"kernel": x.image, "ramdisk": x.image}},
+			})
+		}
 	})
 	x.depart()
-	x.victim.p.kill()
-	x.each(x.again)
+	interrupt(x)
 	x.each(func(v *traveller) {
 		if !v.stood && !long() {
 			t.Errorf("%s: the flow never came there", v)

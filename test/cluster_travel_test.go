@@ -139,7 +139,7 @@ func (x *expedition) depart() {
 			x.must(http.StatusAccepted, "PUT", "/v1/nodes/"+v.uuid+"/states/provision", map[string]any{"target": "manage"})
 			x.await(v.uuid, provision("manageable"))
 		}
-		if v.journey().to == "active" && v.journey().from == "available" {
+		if v.journey().to == "active" && v.journey().from == "available" && v.own == nil {
 			x.prepare(v.uuid)
 		}
 		v.told, v.stood = len(x.ledger(v.machine).Commands), false
