@@ -93,6 +93,9 @@ func (s *step) unknownOutcome(from Owner) (Decision, error) {
 		s.d.History[len(s.d.History)-1].EventType = "takeover" // spec takeover.md section 5: that is why
 		return s.commit()
 	}
+	if want := i.switches(); want != "" { // a reset under disable_power_off, whose power_set.start needs an end
+		s.notice(Notice{Action: "power_set", Status: Failure, ToPower: want, Node: s.snap()})
+	}
 	if i.movesState() {
 		if len(i.Steps) > 0 && s.holds() {
 			return s.askAbout(i.Steps[0], "conductor "+from.Name+" was lost while it was under way")
