@@ -24,6 +24,7 @@ var (
 		"console",
 		"deploy/inspect", "deploy/webhook",
 		"deploy/boot", "deploy/bootserver", "deploy/configdrive", "deploy/direct", "deploy/image",
+		"enroll",
 		"httpapi",
 		"notify/embedded", "notify/nova",
 		"persistence/archive", "persistence/datadir", "persistence/raftstore", "persistence/seal", "persistence/state",

@@ -57,6 +57,7 @@ type Config struct {
 	APITLS         *tls.Config    // nil = plain HTTP
 	PublicEndpoint string         `setting:"public_endpoint"` // base of links, "" = from the request
 	APIHosts       []string       `setting:"api_hosts"`       // see httpapi.Config.Hosts
+	UIPlace        []string       `setting:"ui_place"`        // see httpapi.Config.Place
 	APILimits      httpapi.Limits // of what clients can make the API hold
 	AuthStrategy   string         `setting:"auth_strategy"` // "noauth", "http_basic" or "keystone"
 	HtpasswdFile   string         `setting:"htpasswd_file"`

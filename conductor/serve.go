@@ -20,6 +20,7 @@ import (
 	"ferrite/cluster"
 	"ferrite/conductor/admin"
 	"ferrite/conductor/founding"
+	"ferrite/enroll"
 	"ferrite/httpapi"
 	"ferrite/internal/redact"
 	"ferrite/node"
@@ -37,7 +38,8 @@ func (c *Conductor) makeAPI() error {
 	c.telling.inner.Store(&notify.Encoder{Host: c.cfg.Name, Level: c.cfg.NotificationLevel, Format: c.cfg.NotificationFormat, Topics: c.cfg.Topics})
 	api, err := c.cfg.newAPI(httpapi.Config{
 		Commands: entry{c}, Reader: &c.shelf, Health: c, Waits: c.waits, Metrics: c.metricsHandler(),
-		Dashboard: web.File, Hosts: c.cfg.APIHosts, Keys: c.clusterKeys,
+		Dashboard: web.File, Hosts: c.cfg.APIHosts, Keys: c.clusterKeys, Place: c.cfg.UIPlace, Planner: enroll.PlanRequest,
+		SetMemberState: admin.API(c.parts).SetMemberState, SyncInterval: c.syncInterval,
 		Members:  &members{self: self, store: &c.shelf, alive: c.living, place: c.placement, policy: &c.cfg.Policy},
 		Hardware: &c.hardware, Resources: &c.resources, Discovery: c.cfg.Discovery, Jobs: c.jobs,
 		Logger: c.log, TLS: c.cfg.APITLS, PublicEndpoint: c.cfg.PublicEndpoint, Limits: c.cfg.APILimits,
@@ -52,6 +54,14 @@ func (c *Conductor) makeAPI() error {
 	}
 	c.front.Store(api)
 	return nil
+}
+
+// syncInterval follows reloads. It is 0 until the power sync runs.
+func (c *Conductor) syncInterval() time.Duration {
+	if c.stage.Load() != serving {
+		return 0
+	}
+	return c.fleet.Settings().SyncInterval
 }
 
 // answer has the API answer.

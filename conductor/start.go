@@ -15,6 +15,7 @@ import (
 	"ferrite/actors"
 	"ferrite/bmc/ipmi"
 	"ferrite/cluster"
+	"ferrite/conductor/admin"
 	"ferrite/conductor/certs"
 	"ferrite/conductor/clusterkey"
 	"ferrite/deploy/webhook"
@@ -263,7 +264,7 @@ func (c *Conductor) act(context.Context) error {
 	c.hop = &routing.Hop{Fleet: f, Place: c.placement, Store: c.store}
 	if c.membership != nil {
 		c.spawn("keys", c.tellKeys)
-		c.router = cluster.NewRouter(c.transport, c.consoles.Serve(c.hop.Serve))
+		c.router = cluster.NewRouter(c.transport, c.consoles.Serve(admin.API(c.parts).Serve(c.cfg.Name, c.hop.Serve)))
 		c.peers.Router.Store(c.router)
 		c.hop.Router = c.router
 		c.began("hop", func(context.Context) error { return c.router.Close() })

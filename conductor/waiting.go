@@ -54,7 +54,7 @@ func (c *Conductor) parts() admin.Conductor {
 		p.Store, p.ID = c.store, knownIdentity(c.store)
 	}
 	if stage == serving {
-		p.Fleet = c.fleet
+		p.Fleet, p.Router = c.fleet, c.router
 	}
 	return p
 }

@@ -77,6 +77,10 @@ func ReadFile(name string) ([]Record, error) {
 	if err != nil {
 		return nil, err
 	}
+	return parseFile(name, text)
+}
+
+func parseFile(name string, text []byte) ([]Record, error) {
 	parse := parseCSV
 	if ext := strings.ToLower(filepath.Ext(name)); ext == ".json" || ext == ".yaml" || ext == ".yml" {
 		parse = parseYAML

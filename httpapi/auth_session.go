@@ -6,13 +6,11 @@ package httpapi
 import (
 	"bytes"
 	"encoding/base64"
-	"encoding/json"
 	"net/http"
 	"strings"
 	"time"
 
 	"ferrite/node"
-	"ferrite/policy"
 )
 
 const (
@@ -106,28 +104,4 @@ func (s *Server) authStrategy() string {
 		return "http_basic"
 	}
 	return "noauth"
-}
-
-// showCaller is GET /v1/x/me. For a project, the rules are those that apply to what it owns.
-func showCaller(r *request) error {
-	if err := r.allow(); err != nil {
-		return err
-	}
-	own, rules := policy.Target{Owner: r.who.Project}, []string{}
-	for i, rule := range policy.Rules {
-		if r.s.rules.Of(&policy.Rules[i]).Allows(r.who, own) {
-			rules = append(rules, rule.Name)
-		}
-	}
-	role := r.who.Role.String()
-	if r.who.System && r.who.Role == policy.Member {
-		role = "operator" // its name in roles_file
-	}
-	b, err := json.Marshal(map[string]any{"user": r.user, "role": role, "auth": r.s.authStrategy(), "conductor": r.s.cfg.Members.Self(), "rules": rules})
-	if err != nil {
-		return err
-	}
-	r.header("Cache-Control", "no-store")
-	r.json(http.StatusOK, append(r.buffer(), b...))
-	return nil
 }

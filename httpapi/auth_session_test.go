@@ -100,3 +100,14 @@ func TestSessionRefusals(t *testing.T) {
 	assert.Equal(t, "http_basic", wrong.Header.Get("Ferrite-Auth"))
 	assert.Contains(t, newWorld(t).want(403, "POST", "/v1/x/login", "").text, "found noauth")
 }
+
+func TestMeNamesThePlaceFields(t *testing.T) {
+	t.Parallel()
+	var cfg httpapi.Config
+	w := newWorld(t, func(c *httpapi.Config) { c.Place = []string{"shard", "properties.rack", "extra.u"}; cfg = *c })
+	assert.Equal(t, map[string]any{"site": "shard", "rack": "properties.rack", "unit": "extra.u"}, w.want(200, "GET", "/v1/x/me", "").get("place"))
+	for _, cfg.Place = range [][]string{{"extra.rack"}, {"site", "rack", "unit"}} {
+		_, err := httpapi.New(cfg)
+		require.ErrorContains(t, err, "ui_place: wanted three fields")
+	}
+}

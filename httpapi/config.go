@@ -125,6 +125,12 @@ type Config struct {
 	// Keys are the cluster keys, the current one first. They sign cookies and tokens; nil = a random key does.
 	Keys func() [][]byte
 
+	Place        []string             // the fields that hold a node's site, rack and unit; nil = not reported
+	SyncInterval func() time.Duration // of the power sync; nil = not reported
+	Planner      Planner              // below /v1/x/enroll; nil = 404
+	// SetMemberState is Cluster.SetState for any member; nil = 404.
+	SetMemberState func(ctx context.Context, name, state string) error
+
 	Logger *slog.Logger // failures; nil = slog.Default()
 	Audit  *slog.Logger // one line a change; nil = Logger
 	// Observe is told each request's route ("GET /nodes/{node}"), status and time taken; nil = nobody.

@@ -93,7 +93,7 @@ var routeRules = map[string]byMethod{
 	"/x/cluster":               {"GET": "cluster:get"},
 	"/x/cluster/owners":        {"GET": "cluster:get"},
 	"/x/cluster/self":          {"PUT": "cluster:update"},
-	"/x/cluster/members":       {"DELETE": "cluster:update"},
+	"/x/cluster/members":       {"PUT": "cluster:update", "DELETE": "cluster:update"},
 	"/x/backup":                {"GET": "backup:get"},
 	"/x/secrets":               {"GET": "secrets:manage"},
 	"/x/secrets/rotate":        {"POST": "secrets:manage"},
@@ -101,9 +101,11 @@ var routeRules = map[string]byMethod{
 	"/x/secrets/drop":          {"POST": "secrets:manage"},
 	"/x/policy/explain":        {"GET": "policy:explain"},
 
-	"/x/me":     {"GET": "session"},
-	"/x/login":  {"POST": "session"},
-	"/x/logout": {"POST": "session"},
+	"/x/me":          {"GET": "session"},
+	"/x/login":       {"POST": "session"},
+	"/x/logout":      {"POST": "session"},
+	"/x/enroll":      {"POST": "node:enroll"},
+	"/x/enroll/plan": {"POST": "node:enroll"},
 }
 
 func crud(kind string) byMethod {

@@ -105,6 +105,9 @@ func New(cfg Config) (*Server, error) {
 			return nil, fmt.Errorf("roles_file: %w", err)
 		}
 	}
+	if err := checkPlace(cfg.Place); err != nil {
+		return nil, err
+	}
 	if cfg.Metrics != nil {
 		s.metrics = fasthttpadaptor.NewFastHTTPHandler(cfg.Metrics)
 	}

@@ -128,6 +128,7 @@ var Rules = []Rule{
 	{"secrets:manage", Admin, None, None, NoService},
 	{"policy:explain", Reader, Reader, Reader, OwnerService},
 	{"session", Reader, Reader, Reader, OwnerService},
+	{"node:enroll", Admin, None, None, NoService}, // a plan names the nodes of all projects
 	{"policy:explain_user", Admin, None, None, NoService},
 	{"default", Admin, None, None, NoService},
 }

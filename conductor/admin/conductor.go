@@ -27,6 +27,7 @@ type Conductor struct {
 	Membership    *cluster.Membership // nil = it runs alone
 	Store         persistence.Store   // nil = the log is not open yet
 	Fleet         *actors.Fleet       // nil = it does not serve yet
+	Router        *cluster.Router     // nil = it runs alone or does not serve yet
 	WaitsFor      func() string       // what its start waits for
 }
 

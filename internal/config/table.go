@@ -23,6 +23,7 @@ var Options = []Option{
 	{Key: "api_tls_auto", Kind: Bool, Default: "false", Help: "without api_tls_cert, serve the API with a certificate issued from tls_ca_key"},
 	{Key: "public_endpoint", Kind: String, Help: "base of the links in answers, like https://ironic.example:6385 (default: as requested)"},
 	{Key: "api_hosts", Kind: List, Help: "host names by which browsers may reach a loopback API without users, besides localhost and that of public_endpoint"},
+	{Key: "ui_place", Kind: List, Default: "extra.site,extra.rack,extra.unit", Help: "the three fields of a node by which the dashboard's map finds its site, rack and unit"},
 	{Key: "api.max_limit", Kind: Int, Default: "1000", Min: "1", Reload: NextRequest, Help: "largest page of a list"},
 	{Key: "api.max_connections", Kind: Int, Default: "0", Min: "0", Zero: "8192, or half of the files that the process may open", Reload: NextRequest, Help: "connections of API clients open at once; beyond it the one idle for longest makes room, or the new one gets 503"},
 	{Key: "api.max_connections_per_address", Kind: Int, Default: "2048", Min: "1", Reload: NextRequest, Help: "the same from one IPv4 address or IPv6 /64"},

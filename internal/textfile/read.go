@@ -79,17 +79,25 @@ func ReadPassword(name string) (string, error) {
 // ReadUTF8 is Read for a file in which every letter counts.
 func ReadUTF8(name string) ([]byte, error) {
 	text, err := Read(name)
+	if err == nil {
+		err = CheckUTF8(name, text)
+	}
 	if err != nil {
 		return nil, err
 	}
+	return text, nil
+}
+
+// CheckUTF8 reports the first line of a file's decoded text that is not UTF-8.
+func CheckUTF8(name string, text []byte) error {
 	number := 0
 	for line := range bytes.Lines(text) {
 		number++
 		if why := foreign(line); why != "" {
-			return nil, fmt.Errorf("%s, line %d: %s", name, number, why)
+			return fmt.Errorf("%s, line %d: %s", name, number, why)
 		}
 	}
-	return text, nil
+	return nil
 }
 
 // foreign says why bytes are no text in UTF-8; "" = they are.

@@ -1,0 +1,80 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package enroll
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+
+	"ferrite/httpapi/wire"
+	"ferrite/internal/hostrange"
+	"ferrite/internal/textfile"
+	"ferrite/node"
+)
+
+// Ranges and defaults multiply in the memory of a conductor, so they are limited more than on the command line.
+const (
+	maxRequestMachines = 10_000
+	maxRequestDefaults = 32
+	maxDefaultBytes    = 1024
+	maxRangeBytes      = 2048
+)
+
+// PlanRequest is Plan for a request to the API. macs are the addresses of the existing ports by node UUID.
+func PlanRequest(q wire.Enrollment, nodes []*node.Node, macs map[string][]string, drivers node.Drivers) ([]wire.Machine, error) {
+	records, err := requestRecords(q)
+	if err != nil {
+		return nil, err
+	}
+	if len(records) > maxRequestMachines {
+		return nil, fmt.Errorf(`wanted at most %d machines, found %d: split the file or use "ferrite node enroll"`, maxRequestMachines, len(records))
+	}
+	defaults := map[string]any{"driver": "ipmi"}
+	for column, value := range q.Defaults {
+		if len(q.Defaults) > maxRequestDefaults || len(column)+len(value) > maxDefaultBytes {
+			return nil, fmt.Errorf("wanted at most %d defaults of %d bytes each: put the others in a file", maxRequestDefaults, maxDefaultBytes)
+		}
+		defaults[Key(column)] = value
+	}
+	enrolled := make([]Enrolled, len(nodes))
+	for i, n := range nodes {
+		enrolled[i] = Enrolled{UUID: n.UUID, Name: n.Name, Power: n.Interfaces["power"], DriverInfo: n.DriverInfo, MACs: macs[n.UUID]}
+	}
+	planned, err := Plan(records, defaults, enrolled, drivers)
+	if err != nil {
+		return nil, err
+	}
+	machines := make([]wire.Machine, len(planned))
+	for i, m := range planned {
+		machines[i] = wire.Machine{Name: m.Name, BMC: m.BMC, MACs: []string{}, UUID: m.UUID, Node: m.Body, Ports: m.Ports}
+		for _, port := range m.Ports {
+			machines[i].MACs = append(machines[i].MACs, fmt.Sprint(port["address"]))
+		}
+	}
+	return machines, nil
+}
+
+func requestRecords(q wire.Enrollment) ([]Record, error) {
+	if (q.File == nil) == (q.Names == "") || q.File != nil && q.BMCs != "" {
+		return nil, errors.New("wanted either names with bmcs, or a file")
+	}
+	if q.File == nil {
+		if size := len(q.Names) + len(q.BMCs); size > maxRangeBytes {
+			return nil, fmt.Errorf("wanted host ranges of at most %d bytes, found %d: use a file", maxRangeBytes, size)
+		}
+		names, err := hostrange.Expand(q.Names, maxRequestMachines)
+		if err != nil {
+			return nil, err
+		}
+		return FromRanges(names, q.BMCs)
+	}
+	name := cmp.Or(q.Filename, "file")
+	name = name[max(0, len(name)-255):] // each record repeats it
+	text, err := textfile.Decode(q.File)
+	if err = cmp.Or(err, textfile.CheckUTF8(name, text)); err != nil {
+		return nil, err
+	}
+	return parseFile(name, text)
+}

@@ -1,0 +1,68 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi_test
+
+import (
+	"encoding/base64"
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"ferrite/enroll"
+	"ferrite/httpapi"
+)
+
+func withPlanner(c *httpapi.Config) { c.Planner = enroll.PlanRequest }
+
+func upload(csv, more string) string {
+	return fmt.Sprintf(`{"filename":"rack.csv","file":%q%s}`, base64.StdEncoding.EncodeToString([]byte(csv)), more)
+}
+
+func TestEnrollAFileInBatches(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, withPlanner)
+	const csv = "\ufeffName;BMC;MAC;BMC Password\r\nn1;127.1.0.1;52-54-00-00-00-01;hush\r\nn2;127.1.0.2;;hush\r\n"
+	assert.JSONEq(t, `{"machines":[{"name":"n1","bmc":"127.1.0.1:623","macs":["52:54:00:00:00:01"]},{"name":"n2","bmc":"127.1.0.2:623","macs":[]}]}`,
+		w.want(200, "POST", "/v1/x/enroll/plan", upload(csv, "")).text)
+	w.want(404, "GET", "/v1/nodes/n1", "")
+
+	first := w.want(200, "POST", "/v1/x/enroll", upload(csv, `,"only":["n1"],"manage":true,"defaults":{"owner":"lab"}`))
+	n1 := w.want(200, "GET", "/v1/nodes/n1", "")
+	assert.Contains(t, first.text, n1.get("uuid"))
+	assert.Equal(t, "lab", n1.get("owner"))
+	assert.NotEqual(t, "enroll", n1.get("provision_state"))
+	w.want(404, "GET", "/v1/nodes/n2", "")
+
+	again := w.want(200, "POST", "/v1/x/enroll", upload(csv, ""))
+	assert.NotRegexp(t, "error|hush", first.text+again.text)
+	assert.Equal(t, "enroll", w.want(200, "GET", "/v1/nodes/n2", "").get("provision_state"))
+	assert.Len(t, w.want(200, "GET", "/v1/ports", "").list("ports"), 1)
+}
+
+func TestEnrollGoesOnAfterARefusedMachine(t *testing.T) {
+	t.Parallel()
+	a := newWorld(t, withPlanner).want(200, "POST", "/v1/x/enroll", upload("name,driver,boot_interface\nn1,fake-hardware,nonesuch\nn2,fake-hardware,fake\n", ""))
+	assert.Regexp(t, `"n1"[^}]*"error":[^}]*nonesuch.*"n2"[^}]*"uuid"`, a.text)
+}
+
+func TestEnrollRefusesBadInputBeforeItWrites(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, withPlanner)
+	const fake = `,"defaults":{"driver":"fake-hardware"}`
+	for body, want := range map[string]string{
+		`{}`:                               "either names",
+		`{"name":"n1"}`:                    "unknown field",
+		`{"file":"%"}`:                     "base64",
+		`{"names":"n[1-99999]"}`:           "10000",
+		`{"names":"n[1-101]"` + fake + `}`: "at most 100 machines",
+		`{"names":"n1","only":["n2"]` + fake + `}`: "found 1 that",
+		upload("name\nn1\nn1\n", fake):             "rack.csv:3",
+		upload("name\nn\xe4\n", fake):              "rack.csv, line 2",
+		upload("", fake):                           "rack.csv",
+	} {
+		assert.Contains(t, w.want(400, "POST", "/v1/x/enroll", body).text, want)
+	}
+	assert.Empty(t, w.want(200, "GET", "/v1/nodes", "").list("nodes"))
+}

@@ -1,0 +1,46 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import (
+	"fmt"
+
+	"ferrite/httpapi/wire"
+	"ferrite/policy"
+)
+
+// showCaller is GET /v1/x/me. For a project, the rules are those that apply to what it owns.
+func showCaller(r *request) error {
+	if err := r.allow(); err != nil {
+		return err
+	}
+	own, rules := policy.Target{Owner: r.who.Project}, []string{}
+	for i, rule := range policy.Rules {
+		if r.s.rules.Of(&policy.Rules[i]).Allows(r.who, own) {
+			rules = append(rules, rule.Name)
+		}
+	}
+	role := r.who.Role.String()
+	if r.who.System && r.who.Role == policy.Member {
+		role = "operator" // its name in roles_file
+	}
+	cfg := &r.s.cfg
+	me := map[string]any{"user": r.user, "role": role, "auth": r.s.authStrategy(), "conductor": cfg.Members.Self(), "rules": rules}
+	if len(cfg.Place) > 0 {
+		me["place"] = map[string]string{"site": cfg.Place[0], "rack": cfg.Place[1], "unit": cfg.Place[2]}
+	}
+	if cfg.SyncInterval != nil {
+		me["sync_power_state_interval"] = cfg.SyncInterval().Seconds()
+	}
+	r.header("Cache-Control", "no-store")
+	return r.document(me)
+}
+
+// checkPlace refuses at the start what would make the dashboard's first request fail.
+func checkPlace(fields []string) error {
+	if _, err := wire.Columns(fields); err != nil || len(fields) != 0 && len(fields) != 3 {
+		return fmt.Errorf("ui_place: wanted three fields of a node, like extra.site,extra.rack,extra.unit, found %q", fields)
+	}
+	return nil
+}
