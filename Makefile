@@ -92,6 +92,11 @@ chaos-short: build ## each of these once, a minute and a half
 manual: deps build ## the commands of the README and the tour against the full demo; make test runs those of "Your first rack"
 	MANUAL=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -count 1 -run '^TestManual' ./test
 
+.PHONY: browser
+browser: build ## the dashboard in Chromium against real conductors; SCREENSHOTS=/a/folder keeps pictures of the pages
+	@scripts/test-deps browser
+	FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 30m -count 1 -v ./web/test
+
 .PHONY: upgrade
 upgrade: deb ## a rolling upgrade of three conductors under load, from the package of the release to this one
 	scripts/test-upgrade bin/ferrite_*.deb

@@ -185,6 +185,7 @@ type Driver struct {
 	Boot     Boot
 	Console  Console
 	Serial   Serial // nil = the console carries no bytes
+	Screen   Screen // set if Skills.Graphical
 	Identity Identity
 	Poller   Poller
 	Steps    StepRunner

@@ -111,6 +111,8 @@ func (h *hardware) Properties(driver string) (map[string]string, bool) {
 	return nil, false
 }
 
+func (h *hardware) screen(n *node.Node) bmc.Screen { return h.drivers[n.Interfaces["console"]].Screen }
+
 // Drivers are the skills of all drivers.
 func (*hardware) Drivers() node.Drivers { return skills }
 

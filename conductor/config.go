@@ -52,12 +52,13 @@ type Config struct {
 	// Waiting is told, every few seconds, what a start waits for that cannot go on without other conductors; nil = nobody.
 	Waiting func(c *Conductor, missing string)
 
-	APIListen      string         `setting:"api_listen"` // host:port; port 0 = any
-	APIListener    net.Listener   // instead of APIListen
-	APITLS         *tls.Config    // nil = plain HTTP
-	PublicEndpoint string         `setting:"public_endpoint"` // base of links, "" = from the request
-	APIHosts       []string       `setting:"api_hosts"`       // see httpapi.Config.Hosts
-	UIPlace        []string       `setting:"ui_place"`        // see httpapi.Config.Place
+	APIListen      string       `setting:"api_listen"` // host:port; port 0 = any
+	APIListener    net.Listener // instead of APIListen
+	APITLS         *tls.Config  // nil = plain HTTP
+	PublicEndpoint string       `setting:"public_endpoint"` // base of links, "" = from the request
+	APIHosts       []string     `setting:"api_hosts"`       // see httpapi.Config.Hosts
+	UIPlace        []string     `setting:"ui_place"`        // see httpapi.Config.Place
+	VNC            httpapi.VNC
 	APILimits      httpapi.Limits // of what clients can make the API hold
 	AuthStrategy   string         `setting:"auth_strategy"` // "noauth", "http_basic" or "keystone"
 	HtpasswdFile   string         `setting:"htpasswd_file"`

@@ -17,7 +17,7 @@ import (
 // skills are those of drivers by the names of their interfaces. Nodes are placed by the addresses of their BMCs, and shown, before any
 // driver has begun.
 var skills = merged(redfish.Skills, node.Drivers{
-	"ipmitool": &ipmi.Skills, "ipmitool-socat": &ipmi.ConsoleSkills, "fake": &fake.Skills, "noop": &fake.NoopSkills, "flat": &fake.FlatSkills,
+	"ipmitool": &ipmi.Skills, "ipmitool-socat": &ipmi.ConsoleSkills, "fake": &fake.Skills, "noop": &fake.NoopSkills, "flat": &fake.FlatSkills, "fake-graphical": &fake.GraphicalSkills,
 	"direct": &direct.Skills, "agent": &direct.AgentSkills, "ramdisk": &direct.RamdiskSkills, "bootc": &direct.BootcSkills, "custom-agent": &direct.CustomSkills,
 	"redfish-virtual-media": &direct.MediaSkills, "idrac-redfish-virtual-media": &direct.MediaSkills, "redfish-https": &direct.HTTPBootSkills,
 })
@@ -29,6 +29,7 @@ func Skills() node.Drivers { return skills }
 func driversOn(e *ipmi.Client, r *redfish.Client, cfg fake.Config, agents direct.Config) map[string]*bmc.Driver {
 	all := merged(r.Drivers(), map[string]*bmc.Driver{"ipmitool": e.Driver(), "fake": fake.New(cfg), "noop": fake.Noop(), "flat": fake.Flat()})
 	all["ipmitool-socat"] = e.ConsoleDriver()
+	all["fake-graphical"] = fake.Graphical(cfg)
 	media := direct.VirtualMedia(agents, all["redfish"].Media)
 	all["redfish-virtual-media"], all["idrac-redfish-virtual-media"] = media, media
 	all["redfish-https"] = direct.HTTPBoot(agents, r.HTTPBoot())

@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"time"
 
+	"ferrite/bmc"
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
 	"ferrite/node"
@@ -130,6 +131,9 @@ type Config struct {
 	Planner      Planner              // below /v1/x/enroll; nil = 404
 	// SetMemberState is Cluster.SetState for any member; nil = 404.
 	SetMemberState func(ctx context.Context, name, state string) error
+
+	VNC    VNC
+	Screen func(*node.Node) bmc.Screen // needed if a driver is graphical
 
 	Logger *slog.Logger // failures; nil = slog.Default()
 	Audit  *slog.Logger // one line a change; nil = Logger

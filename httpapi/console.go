@@ -108,6 +108,9 @@ func typeOnConsole(ctx context.Context, r *request) error {
 
 // consoleInfo is console_info of an enabled console.
 func (r *request) consoleInfo(n *node.Node) (map[string]any, error) {
+	if r.s.cfg.Hardware.Drivers().Of(n, "console").Graphical {
+		return r.vncInfo(n), nil
+	}
 	if r.s.cfg.Consoles == nil || !r.s.cfg.HasSerialLine(n) {
 		return r.s.cfg.Hardware.Console(n), nil
 	}

@@ -59,7 +59,7 @@ func (r *request) startConsoleSocket(n *node.Node, a stream.Attachment) error {
 	s.cfg.Audit.Info("audit", "user", cmp.Or(r.user, "anonymous"), "remote", r.ctx.RemoteAddr().String(), "node", n.UUID,
 		"request_id", r.id, "action", "console attach", "mode", a.Mode)
 	release := func() { c.viewer.Close(); s.pacer.leave() }
-	dropped := time.AfterFunc(s.limits.Load().WriteTimeout+time.Minute, release) // see watchStream.start
+	dropped := time.AfterFunc(s.limits.Load().WriteTimeout+time.Minute, release) // see Server.hijack
 	r.ctx.HijackSetNoResponse(true)
 	r.ctx.Hijack(func(buffered net.Conn) {
 		if dropped.Stop() {

@@ -78,7 +78,7 @@ var ofAgents = map[string]bool{"lookup": true, "heartbeat": true, "continue_insp
 
 // isPublic reports whether a path below /v1 needs no credentials.
 func isPublic(segs []string) bool {
-	return ofAgents[segs[0]] || isJoin(segs) || len(segs) == 2 && segs[0] == "x" && segs[1] == "logout"
+	return ofAgents[segs[0]] || segs[0] == vncPath || isJoin(segs) || len(segs) == 2 && segs[0] == "x" && segs[1] == "logout"
 }
 
 // answer is the way of a request: origin, auth, version, route, read index, policy, handler.
@@ -105,7 +105,7 @@ func (s *Server) answer(r *request) error {
 			return err
 		}
 	}
-	if stop := s.authenticate(r, len(segs) == 0 || v1 && isPublic(segs)); stop {
+	if stop := s.authenticate(r, len(segs) == 0 || (v1 || segs[0] == vncPath) && isPublic(segs)); stop {
 		return nil
 	}
 	if err := s.negotiate(r, root || v1 && len(segs) == 0); err != nil {

@@ -56,6 +56,7 @@ func (c catalog) extensions() {
 	c.get("/x/me", "Show the caller's name, role and rights", objectOf("user!", "string", "role!", "string", "auth!", "string", "conductor!", "string", "rules!", "array of string", "place", "object", "sync_power_state_interval", "any"))
 	call("POST /x/login", "Trade Basic credentials for a session cookie", http.StatusOK, nil, c["GET /x/me"].reply)
 	c.sync("POST /x/logout", "Remove the session cookie", nil)
+	c.get("/websockify", "Open a graphical console over a WebSocket", objectOf("name!", "string", "may_write!", "bool"), "node", "token")
 	enrollment := objectOf("names", "string", "bmcs", "string", "file", "string", "filename", "string", "defaults", "object", "only", "array of string", "manage", "bool")
 	machines := objectOf("machines!", arrayOf(schemaFor[wire.Machine]("Machine")))
 	call("POST /x/enroll/plan", "Check host ranges or a file of machines", http.StatusOK, enrollment, machines)

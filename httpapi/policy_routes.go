@@ -104,6 +104,7 @@ var routeRules = map[string]byMethod{
 	"/x/me":          {"GET": "session"},
 	"/x/login":       {"POST": "session"},
 	"/x/logout":      {"POST": "session"},
+	"/websockify":    {"GET": "node:get_console"}, // checked when the token is issued
 	"/x/enroll":      {"POST": "node:enroll"},
 	"/x/enroll/plan": {"POST": "node:enroll"},
 }

@@ -125,6 +125,7 @@ func routes() []route {
 		{method: get, path: "/x/me", handle: showCaller, local: true},
 		{method: post, path: "/x/login", handle: logIn, local: true},
 		{method: post, path: "/x/logout", handle: logOut, local: true},
+		{method: get, path: "/websockify", handle: openVNC},
 		{method: post, path: "/x/enroll", handle: enrollMachines, noHost: bad, rank: bulk},
 		{method: post, path: "/x/enroll/plan", handle: showEnrollment, rank: bulk},
 		{method: get, path: "/x/secrets", handle: showKey, local: true},

@@ -60,7 +60,7 @@ func watchChanges(r *request) error {
 	if w.failure = r.s.checkHeld(t, from); w.failure != nil && !r.wantsWebSocket() {
 		return w.failure
 	}
-	return w.start(r.ctx)
+	return r.s.hijack(r.ctx, w.serve)
 }
 
 // watchStart is the revision behind which a watch begins. An EventSource resumes by Last-Event-ID and keeps its first URL.

@@ -39,7 +39,8 @@ func (r *request) chooseFraming() (framing, []byte, error) {
 		return nil, nil, err
 	}
 	var answer bytes.Buffer
-	_, err := ws.Upgrader{Header: ws.HandshakeHeaderString(id)}.Upgrade(struct {
+	isBinary := func(name []byte) bool { return string(name) == "binary" } // older VNC clients insist on this subprotocol
+	_, err := ws.Upgrader{Protocol: isBinary, Header: ws.HandshakeHeaderString(id)}.Upgrade(struct {
 		io.Reader
 		io.Writer
 	}{bytes.NewReader(r.ctx.Request.Header.Header()), &answer})

@@ -36,18 +36,18 @@ type watchStream struct {
 	conn    net.Conn
 }
 
-// start takes the connection over once the handler has returned.
-func (w *watchStream) start(ctx *fasthttp.RequestCtx) error {
-	if err := w.s.pacer.join(); err != nil {
+// hijack takes the connection over once the handler has returned, and counts it as a watch.
+func (s *Server) hijack(ctx *fasthttp.RequestCtx, serve func(buffered net.Conn)) error {
+	if err := s.pacer.join(); err != nil {
 		return err
 	}
 	// fasthttp drops the hijack without a word when the connection breaks first.
-	dropped := time.AfterFunc(w.s.limits.Load().WriteTimeout+time.Minute, w.s.pacer.leave)
+	dropped := time.AfterFunc(s.limits.Load().WriteTimeout+time.Minute, s.pacer.leave)
 	ctx.HijackSetNoResponse(true)
 	ctx.Hijack(func(buffered net.Conn) {
 		if dropped.Stop() {
-			defer w.s.pacer.leave()
-			w.serve(buffered)
+			defer s.pacer.leave()
+			serve(buffered)
 		}
 	})
 	return nil

@@ -165,7 +165,7 @@ func taken(m node.Msg, err error) error {
 }
 
 // drivers are what the real ones can do.
-var drivers = node.Drivers{"ipmitool": &ipmi.Skills, "fake": &fake.Skills, "noop": &fake.NoopSkills, "flat": &fake.FlatSkills}
+var drivers = node.Drivers{"ipmitool": &ipmi.Skills, "fake": &fake.Skills, "noop": &fake.NoopSkills, "flat": &fake.FlatSkills, "fake-graphical": &fake.GraphicalSkills}
 
 // hardware is a driver catalogue without drivers.
 type hardware struct{}

@@ -10,6 +10,9 @@ const (
 	consoleRestore = "restore" // it was wanted before this conductor had the node (N4)
 )
 
+// ConsoleSession is a key of driver_internal_info. Its value changes each time a graphical console is enabled, which voids earlier URLs.
+const ConsoleSession = "console_session"
+
 // apply is PUT states/console. The answer promises the intent; the console itself comes a moment later.
 func (m SetConsole) apply(s *step) (Decision, error) {
 	op, n := m.MsgName(), s.n
@@ -35,6 +38,9 @@ func (m SetConsole) apply(s *step) (Decision, error) {
 	phase := consoleStop
 	if m.Enabled {
 		phase = consoleStart
+		if s.env.Facts.Drivers.Of(n, "console").Graphical {
+			n.DriverInternalInfo = With(n.DriverInternalInfo, ConsoleSession, s.env.ID)
+		}
 	}
 	s.begin(Intent{Verb: VerbConsole, Phase: phase})
 	return s.commit()

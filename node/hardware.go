@@ -26,7 +26,7 @@ type HardwareType struct {
 // (beyond Ironic's list), and has it as default where no ramdisk with an agent is named: nothing else could work there.
 var HardwareTypes = []HardwareType{
 	{Name: "ipmi", Agent: map[string]string{"deploy": "direct"}, Interfaces: map[string][]string{
-		"bios": {"no-bios"}, "boot": {"ipxe", "pxe", "http-ipxe", "http", "fake"}, "console": {"no-console", "fake", "ipmitool-socat"},
+		"bios": {"no-bios"}, "boot": {"ipxe", "pxe", "http-ipxe", "http", "fake"}, "console": {"no-console", "fake", "ipmitool-socat", "fake-graphical"},
 		"deploy":   {"fake", "direct", "autodetect", "ramdisk", "ansible", "anaconda", "bootc", "custom-agent"},
 		"firmware": {"no-firmware"}, "inspect": {"no-inspect", "agent"}, "management": {"ipmitool", "noop"},
 		"network": {"noop", "flat", "neutron"}, "power": {"ipmitool"}, "raid": {"no-raid", "agent"},
@@ -54,7 +54,7 @@ func redfishType(name string, own ...string) HardwareType {
 		"power": own, "management": or("noop"),
 		"bios": or("no-bios"), "firmware": {"redfish", "no-firmware"}, "inspect": or("agent", "no-inspect"), "raid": or("no-raid", "agent"), "vendor": or("no-vendor"),
 		"boot":    append(boot, "redfish-https", "fake"),
-		"console": {"no-console", "fake"}, "deploy": {"fake", "direct", "autodetect", "ramdisk", "bootc", "custom-agent"}, "network": {"noop", "flat"},
+		"console": {"no-console", "fake", "fake-graphical"}, "deploy": {"fake", "direct", "autodetect", "ramdisk", "bootc", "custom-agent"}, "network": {"noop", "flat"},
 		"rescue": {"no-rescue", "agent"}, "storage": {"noop", "cinder", "external"},
 	}}
 }
@@ -63,7 +63,7 @@ func redfishType(name string, own ...string) HardwareType {
 func EnabledInterfaces() map[string][]string {
 	enabled := map[string][]string{
 		"bios": {"no-bios", "fake"}, "boot": {"ipxe", "pxe", "http-ipxe", "http", "fake"},
-		"console": {"no-console", "fake", "ipmitool-socat"}, "deploy": {"fake", "direct", "autodetect", "ramdisk"},
+		"console": {"no-console", "fake", "ipmitool-socat", "fake-graphical"}, "deploy": {"fake", "direct", "autodetect", "ramdisk"},
 		"firmware": {"no-firmware", "fake"}, "inspect": {"no-inspect", "agent", "fake"},
 		"management": {"ipmitool", "noop", "fake"}, "network": {"noop", "flat"}, "power": {"ipmitool", "fake"},
 		"raid": {"no-raid", "agent", "fake"}, "rescue": {"no-rescue", "agent", "fake"}, "storage": {"noop", "cinder", "fake"},

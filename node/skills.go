@@ -15,6 +15,7 @@ import (
 type Skills struct {
 	Kinds         []string  // of interface that the driver serves
 	Pretends      bool      // there is no machine behind it: what it does only goes through the states
+	Graphical     bool      // console: it shows the screen over RFB
 	NMI           bool      // management: inject_nmi
 	Identify      bool      // management: the machine's light
 	EventLog      bool      // management: the machine's own log

@@ -1,0 +1,89 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"net/url"
+	"time"
+
+	"ferrite/httpapi/wire"
+	"ferrite/node"
+)
+
+// vncPath is where noVNC clients expect the WebSocket.
+const vncPath = "websockify"
+
+// VNC holds the settings of graphical consoles.
+type VNC struct {
+	PublicURL    string        `setting:"vnc.public_url"`    // of the viewer page; "" = /ui/vnc of this API
+	TokenTimeout time.Duration `setting:"vnc.token_timeout"` // how long a URL and its connections last
+	ReadOnly     bool          `setting:"vnc.read_only"`
+}
+
+// vncFacts are what a token is bound to. It ends when the console is enabled again or the machine passes to another tenant.
+func vncFacts(n *node.Node, mayWrite bool) []string {
+	return []string{"vnc", n.UUID, fmt.Sprint(n.DriverInternalInfo[node.ConsoleSession]), n.PlacedOwner, n.Lessee, n.InstanceUUID, fmt.Sprint(mayWrite)}
+}
+
+// vncInfo is the console_info of a graphical console (spec console.md section 4). Its URL carries the caller's right.
+func (r *request) vncInfo(n *node.Node) map[string]any {
+	right, cfg := r.attachment(n), r.s.cfg.VNC
+	if right.Mode == "" {
+		return map[string]any{}
+	}
+	token := r.s.signer().sign(time.Now().Add(cfg.TokenTimeout), vncFacts(n, right.MayWrite)...)
+	r.validator.volatile = true
+	r.auditVNC(n, "vnc token", right.MayWrite)
+	socket := vncPath + "?node=" + n.UUID + "&token=" + token
+	return map[string]any{"type": "vnc", "url": cmp.Or(cfg.PublicURL, r.base+"/ui/vnc") + "?path=" + url.QueryEscape(socket)}
+}
+
+func (r *request) auditVNC(n *node.Node, action string, mayWrite bool) {
+	r.s.cfg.Audit.Info("audit", "user", cmp.Or(r.user, "anonymous"), "remote", r.ctx.RemoteAddr().String(), "node", n.UUID,
+		"request_id", r.id, "action", action, "may_write", mayWrite)
+}
+
+// checkVNCToken returns the node that a token opens now, or nil.
+func (s *Server) checkVNCToken(uuid, token string) (n *node.Node, mayWrite bool) {
+	n, ok := s.cfg.Reader.Node(uuid)
+	if !ok || !n.ConsoleEnabled || !s.cfg.Hardware.Drivers().Of(n, "console").Graphical {
+		return nil, false
+	}
+	for _, mayWrite := range []bool{true, false} {
+		if s.signer().verify(token, time.Now(), vncFacts(n, mayWrite)...) {
+			return n, mayWrite && !s.cfg.VNC.ReadOnly
+		}
+	}
+	return nil, false
+}
+
+// openVNC is GET /websockify?node=&token=, the route of Ironic's noVNC proxy. The token is the only credential. Without an upgrade
+// it describes the console, because a browser cannot read why a WebSocket was refused.
+func openVNC(r *request) error {
+	if err := r.allow("node", "token"); err != nil {
+		return err
+	}
+	uuid, _ := r.arg("node")
+	token, _ := r.arg("token")
+	n, mayWrite := r.s.checkVNCToken(uuid, token)
+	if n == nil {
+		return refuse(node.Forbidden, `This console link is wrong or has expired, or the console was disabled. Get a new one from the node's page or "baremetal node console show".`)
+	}
+	if !r.wantsWebSocket() {
+		r.validator.volatile = true
+		r.json(http.StatusOK, wire.AppendValue(r.buffer(), map[string]any{"name": cmp.Or(n.Name, n.UUID), "may_write": mayWrite}))
+		return nil
+	}
+	_, greeting, err := r.chooseFraming()
+	if err != nil {
+		return err
+	}
+	r.auditVNC(n, "vnc attach", mayWrite)
+	v := &vncSocket{s: r.s, conn: r.ctx.Conn(), token: token, readOnly: !mayWrite, greeting: greeting}
+	v.node.Store(n)
+	return r.s.hijack(r.ctx, v.serve)
+}

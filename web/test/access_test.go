@@ -1,0 +1,67 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package test
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+
+	"github.com/chromedp/chromedp/kb"
+	"github.com/stretchr/testify/assert"
+)
+
+func TestRolesBehindAProxy(t *testing.T) {
+	s := newSite(t, 1, withUsers(t)...).enroll(1, 1)
+	p := browse(t, newProxy(t, httptest.NewServer, s.url()).url+"/ui#node=r1n1")
+	p.fill("[name=user]", "reader")
+	p.fill("[name=password]", "wrong"+kb.Enter)
+	p.sees("[role=alert]", "Incorrect")
+	p.audit("sign-in")
+
+	for _, user := range []string{"reader", "operator", "admin"} {
+		p.signIn(user)
+		assert.Empty(t, eval[string](p, "document.cookie"))
+		p.sees("#power", "^on$")
+		assert.Equal(t, user != "reader", eval[bool](p, `!!$(".node-heading button")`), "%s has buttons", user)
+		if user == "reader" {
+			assert.Equal(t, 403, eval[int](p, `(await fetch("../v1/nodes/r1n1/maintenance", { method: "DELETE" })).status`))
+		}
+		p.click("Nodes")
+		p.sees("#total", "1 node")
+		assert.Equal(t, user == "admin", eval[bool](p, `!!$("a[href='#enroll']")`), "%s may enroll", user)
+		p.click("r1n1")
+		p.sees("h1", "r1n1")
+		p.click(user + " · " + user)
+		eval[bool](p, "window.stale = true")
+		p.click("Sign out")
+		p.until("!window.stale") // the form may appear just before the reload
+	}
+	p.sees("button", "Sign in")
+}
+
+// A3. Another port of the same host is the hardest case, because the browser sends even a SameSite cookie there.
+func TestPagesOfOtherOriginsGetNothing(t *testing.T) {
+	const attempt = `fetch("%[1]s/v1/nodes", { method: "POST", mode: "no-cors", credentials: "include", body: '{"driver":"fake-hardware"}' })
+		.catch(() => {}).then(() => new Promise(done => Object.assign(new WebSocket("%[1]s/v1/x/watch"), { onmessage: () => done(true), onclose: () => done(false) })))`
+	other := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "<!doctype html>") }))
+	t.Cleanup(other.Close)
+	for host, flags := range map[string][]string{"127.0.0.1": nil, "metal.test": withUsers(t)} {
+		t.Run(host, func(t *testing.T) {
+			s := newSite(t, 1, flags...)
+			api := named(s.url(), host)
+			own := browse(t, api+"/ui/")
+			if flags != nil {
+				own.signIn("admin")
+			} else {
+				own.newTab(named(api, "unknown.test")+"/ui/").sees("body", "api_hosts")
+			}
+			assert.False(t, eval[bool](own.newTab(named(other.URL, host)), attempt, api))
+			assert.Empty(t, s.call("GET", "nodes", nil)["nodes"])
+			assert.True(t, eval[bool](own, attempt, api), "the same script works in the dashboard")
+			assert.Len(t, s.call("GET", "nodes", nil)["nodes"], 1)
+		})
+	}
+}

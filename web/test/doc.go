@@ -1,0 +1,8 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package test walks through the dashboard in Chromium, against real conductor processes and simulated machines.
+//
+// "make browser" runs it. FERRITE_BIN names the binary, and without it the tests are skipped. With SCREENSHOTS=DIR, each page that is
+// checked for accessibility is saved there in both themes, and so is the page of a failed test.
+package test

@@ -1,0 +1,199 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package test
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"golang.org/x/crypto/bcrypt"
+	"golang.org/x/sync/errgroup"
+
+	"ferrite/client"
+	"ferrite/conductor/clusterkey"
+	"ferrite/node"
+	"ferrite/sim"
+	"ferrite/sim/simtest"
+)
+
+const (
+	patience = 90 * time.Second
+	password = "pässwort"
+)
+
+// site is a set of conductor processes and their machines.
+type site struct {
+	t          *testing.T
+	conductors []conductor
+	api        *client.Client // of the first conductor, as admin
+	machines   *sim.Fleet
+}
+
+type conductor struct {
+	name, url string
+	kill      func() // SIGKILL
+}
+
+// newSite starts conductors with the given flags and waits until all of them serve.
+func newSite(t *testing.T, size int, flags ...string) *site {
+	if os.Getenv("FERRITE_BIN") == "" {
+		t.Skip(`run by "make browser"`)
+	}
+	s := &site{t: t}
+	key := writeFile(t, "key", clusterkey.New())
+	gossip := make([]string, size)
+	for i := range gossip {
+		gossip[i] = freeAddress(t)
+	}
+	for i := range size {
+		own := []string{"--cluster-key-file", key}
+		if size > 1 {
+			own = append(own, "--gossip-listen", gossip[i], "--join", strings.Join(gossip, ","), "--bootstrap-expect", strconv.Itoa(size),
+				"--raft-listen", freeAddress(t), "--remote-listen", freeAddress(t), "--nats-routes-listen", freeAddress(t))
+		}
+		s.conductors = append(s.conductors, startConductor(t, fmt.Sprint("c", i+1), append(own, flags...)))
+	}
+	s.api = client.New(s.url(), client.WithVersion("latest"), client.WithBasicAuth("admin", password), client.WithConnections(64), client.WithRetry(20, 50*time.Millisecond))
+	t.Cleanup(s.api.Close)
+	s.until("the conductors serve", func() bool {
+		state, err := s.api.Cluster(t.Context())
+		return err == nil && state.Quorum && state.Survives == size/2 && strings.Count(string(state.Raw), `"alive"`) == size
+	})
+	return s
+}
+
+func startConductor(t *testing.T, name string, flags []string) conductor {
+	address := freeAddress(t)
+	log, err := os.Create(filepath.Join(t.TempDir(), "log"))
+	require.NoError(t, err)
+	defer log.Close()
+	cmd := exec.Command(os.Getenv("FERRITE_BIN"), append([]string{
+		"serve", "--name", name, "--data-dir", t.TempDir(), "--api-listen", address, "--nats-listen", freeAddress(t),
+		"--ipmi-subnet-rate", "0", "--ipmi-min-command-interval", "0",
+	}, flags...)...)
+	cmd.Env, cmd.Stderr, cmd.SysProcAttr = []string{}, log, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	require.NoError(t, cmd.Start())
+	kill := func() { _ = cmd.Process.Kill(); _ = cmd.Wait() }
+	t.Cleanup(func() {
+		if kill(); t.Failed() {
+			text, _ := os.ReadFile(log.Name())
+			t.Logf("the log of %s ends with:\n%s", name, text[max(0, len(text)-1000):])
+		}
+	})
+	return conductor{name, "http://" + address, kill}
+}
+
+// withUsers returns the flags for three users who are named after their roles.
+func withUsers(t *testing.T) []string {
+	hash, err := bcrypt.GenerateFromPassword([]byte(password), bcrypt.MinCost)
+	require.NoError(t, err)
+	return []string{
+		"--auth-strategy", "http_basic",
+		"--htpasswd-file", writeFile(t, "users", fmt.Sprintf("reader:%[1]s\noperator:%[1]s\nadmin:%[1]s\n", hash)),
+		"--roles-file", writeFile(t, "roles", "reader:reader\noperator:operator\nadmin:admin\n"),
+	}
+}
+
+func writeFile(t *testing.T, name, text string) string {
+	path := filepath.Join(t.TempDir(), name)
+	require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
+	return path
+}
+
+var portsTried atomic.Int64
+
+// freeAddress stays below the ports that the kernel, the demo and the other process tests hand out.
+func freeAddress(t *testing.T) string {
+	const first, count = 10000, 2000
+	for range count {
+		address := fmt.Sprint("127.0.0.1:", first+(int64(os.Getpid())*101+portsTried.Add(1))%count)
+		if ln, err := net.Listen("tcp", address); err == nil {
+			require.NoError(t, ln.Close())
+			return address
+		}
+	}
+	t.Fatal("no port is free")
+	return ""
+}
+
+func (s *site) url() string { return s.conductors[0].url }
+
+func (s *site) until(what string, holds func() bool) {
+	s.t.Helper()
+	require.Eventually(s.t, holds, patience, 20*time.Millisecond, what)
+}
+
+// call sends a request that must succeed.
+func (s *site) call(method, path string, body any) (answer map[string]any) {
+	s.t.Helper()
+	var out any
+	if method != "PUT" {
+		out = &answer
+	}
+	require.NoError(s.t, s.api.Do(s.t.Context(), method, "/v1/"+path, body, out))
+	return answer
+}
+
+func (s *site) set(name, field string, value any) {
+	s.t.Helper()
+	s.call("PATCH", "nodes/"+name, []map[string]any{{"op": "add", "path": "/" + field, "value": value}})
+}
+
+// nameOf puts 40 machines in a rack: r1n1, r1n2 and so on.
+func nameOf(i int) string { return fmt.Sprintf("r%dn%d", i/40+1, i%40+1) }
+
+func (s *site) simulate(count int) {
+	s.machines = simtest.Fleet(s.t, func(c *sim.Config) { c.BMCs = count })
+}
+
+// enroll creates IPMI nodes. The first running ones are verified and on.
+func (s *site) enroll(count, running int) *site {
+	s.simulate(count)
+	limited, cancel := context.WithTimeout(s.t.Context(), 5*patience)
+	defer cancel()
+	all, ctx := errgroup.WithContext(limited)
+	all.SetLimit(64)
+	for i := range count {
+		all.Go(func() error {
+			at := s.machines.Addr(i)
+			login := map[string]any{"ipmi_address": at.Addr().String(), "ipmi_port": at.Port(), "ipmi_username": "admin", "ipmi_password": "password"}
+			_, err := s.api.CreateNode(ctx, client.NewNode{Name: nameOf(i), Driver: "ipmi", DriverInfo: login})
+			if err != nil || i >= running {
+				return err
+			}
+			s.machines.BMC(i).SetPower(true)
+			if err = s.api.SetProvision(ctx, nameOf(i), "manage"); err == nil {
+				_, err = s.api.WaitProvision(ctx, nameOf(i), node.Manageable)
+			}
+			return err
+		})
+	}
+	require.NoError(s.t, all.Wait())
+	return s
+}
+
+// enableConsole returns the console's URL, if it has one.
+func (s *site) enableConsole(name, consoleInterface string) string {
+	s.set(name, "console_interface", consoleInterface)
+	s.call("PUT", "nodes/"+name+"/states/console", map[string]any{"enabled": true})
+	var console struct {
+		Enabled bool                 `json:"console_enabled"`
+		Info    struct{ URL string } `json:"console_info"`
+	}
+	s.until("the console is enabled", func() bool {
+		return s.api.Do(s.t.Context(), "GET", "/v1/nodes/"+name+"/states/console", nil, &console) == nil && console.Enabled
+	})
+	return console.Info.URL
+}
