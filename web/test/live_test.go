@@ -23,11 +23,11 @@ func powerOffOnTheMap(s *site, p *tab) {
 	p.until(`document.activeElement.blur() ?? true`)
 	p.press(kb.ArrowRight)
 	p.sees(".tooltip", "r1n2")
-	p.press("+", "+", "+", "+") // until the cursor's frame leaves the centre free
-	centre := eval[string](p, `["left", "top"].map(side => parseFloat($(".tooltip").style[side])).join()`)
+	p.press("++++++++++++") // until there is plain colour beside the name
+	pixel := eval[string](p, `["left", "top"].map(side => parseFloat($(".tooltip").style[side]) + 25).join()`)
 	const painted = `"rgb(" + $("canvas").getContext("2d").getImageData(%s, 1, 1).data.slice(0, 3).join(", ") + ")" ===
 		(document.head.style.color = "var(--s-%s)", getComputedStyle(document.head).color)`
-	p.until(painted, centre, "on")
+	p.until(painted, pixel, "on")
 
 	p.press("x", "p")
 	p.click("Power off")
@@ -35,7 +35,7 @@ func powerOffOnTheMap(s *site, p *tab) {
 	p.press(kb.Enter)
 	p.click("Clear")
 	p.counts("off", "1")
-	p.until(painted, centre, "off")
+	p.until(painted, pixel, "off")
 	assert.Equal(s.t, []bool{true, false}, []bool{s.machines.BMC(0).Power(), s.machines.BMC(1).Power()})
 }
 
@@ -60,7 +60,7 @@ func TestSevenTabsStayLive(t *testing.T) {
 	for _, p := range tabs {
 		p.sees("#connection", "live")
 	}
-	require.Equal(t, 202, eval[int](tabs[6], `(await fetch("../v1/nodes/r1n1/maintenance", { method: "PUT" })).status`))
+	require.Equal(t, 202, eval[int](tabs[6], `(await fetch("../v1/nodes/r1n1/maintenance", { method: "PUT", headers: { "X-OpenStack-Ironic-API-Version": "latest" } })).status`))
 	committed := time.Now()
 	for _, p := range tabs {
 		p.counts("maintenance", "1")

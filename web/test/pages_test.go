@@ -40,7 +40,7 @@ func everyPage(t *testing.T, check func(p *tab, name string)) {
 		{"node", "node=r1n1", "", ".node-facts", text},
 		{"menu", "node=r1n1", "p", "[role=menu]", "Reboot"},
 		{"node-error", "node=r1n2", "", "table", text},
-		{"sensors", "node=r1n2?tab=sensors", "", "[aria-label=sensors]", "RPM"},
+		{"sensors", "node=r1n2?tab=sensors", "", "[aria-label=sensors]", "rpm"},
 		{"console", "node=r1n3", "", ".xterm-rows", text},
 		{"no-such-node", "node=" + markup, "", "code", text},
 		{"consoles", "consoles?grep=img", "", "mark", text},
