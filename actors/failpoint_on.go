@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build killpoints
+//go:build failpoints
 
 package actors
 
@@ -16,7 +16,7 @@ import (
 )
 
 // Places in an operation's life, in their order. What a node does stands still at the place that the file named by
-// KILLPOINTS_FILE names ("PLACE COUNT"); once COUNT nodes stand there, FILE.reached appears, and a test that waits for it
+// FAILPOINTS_FILE names ("PLACE COUNT"); once COUNT nodes stand there, FILE.reached appears, and a test that waits for it
 // may kill or suspend the process. Without the file they go on.
 //
 // A flow with an agent passes each place many times. Lines "PLACE PASS UUID" name for each node its own place, and which
@@ -37,7 +37,7 @@ var failpoints struct {
 }
 
 func failpoint(place, uuid string) {
-	file := os.Getenv("KILLPOINTS_FILE")
+	file := os.Getenv("FAILPOINTS_FILE")
 	if line := own(file, place, uuid); line != "" {
 		if turn(line) {
 			_ = os.WriteFile(file+"."+uuid, nil, 0o600)

@@ -19,17 +19,17 @@ var rescueJourneys = []journey{
 	{name: ramdiskJourney, from: "available", ask: map[string]any{"target": "active"}, to: "active"},
 }
 
-// killpoint is a boundary of one of rescueJourneys, and which time the flow passes it.
-type killpoint struct {
+// failpoint is a boundary of one of rescueJourneys, and which time the flow passes it.
+type failpoint struct {
 	journey int
 	place   string
 	pass    int
 }
 
 // flowKillpoints are the boundaries at which these flows differ from the others; in the long form, all.
-func flowKillpoints() []killpoint {
+func flowKillpoints() []failpoint {
 	if !long() {
-		return []killpoint{
+		return []failpoint{
 			{0, "after-reply", 3},   // the machine is on, and the log does not know
 			{0, "before-intent", 2}, // the inventory is processed, not stored
 			{0, "after-intent", 2},  // it is stored, the agent has no answer
@@ -43,11 +43,11 @@ func flowKillpoints() []killpoint {
 			{3, "after-reply", 2},
 		}
 	}
-	var all []killpoint
+	var all []failpoint
 	for j := range rescueJourneys {
 		for place, passes := range map[string]int{"before-intent": 2, "after-intent": 2, "before-send": 4, "in-step": 1, "after-reply": 4, "after-result": 2} {
 			for pass := range passes {
-				all = append(all, killpoint{j, place, pass + 1})
+				all = append(all, failpoint{j, place, pass + 1})
 			}
 		}
 	}

@@ -38,7 +38,7 @@ type play struct {
 	farm   *farm
 	heard  *tidings
 	victim *site
-	file   string // of the victim's killpoints
+	file   string // of the victim's failpoints
 	deeds  []deed
 	bmc    []int
 	uuid   []string
@@ -53,7 +53,7 @@ func newPlay(t *testing.T, bin string, deeds []deed) *play {
 	p := &play{ensemble: prepared(t, 3, "--automated-clean=false", "--sync-power-state-interval", "2s"), farm: newFarm(t, spare), deeds: deeds}
 	dir := t.TempDir()
 	for _, s := range p.all {
-		s.bin, s.env = bin, []string{"KILLPOINTS_FILE=" + filepath.Join(dir, s.name())}
+		s.bin, s.env = bin, []string{"FAILPOINTS_FILE=" + filepath.Join(dir, s.name())}
 	}
 	p.startAll()
 	p.heard = p.listen()

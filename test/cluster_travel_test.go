@@ -38,7 +38,7 @@ func (v *traveller) String() string {
 type expedition struct {
 	*yard
 	victim *site
-	file   string // of its killpoints
+	file   string // of its failpoints
 	group  []*traveller
 }
 
@@ -68,7 +68,7 @@ func (x *expedition) reach(v *traveller, way ...journey) {
 func enrollExpedition(t *testing.T, size int, simFlags ...string) *expedition {
 	t.Helper()
 	dir, bin := t.TempDir(), killable(t)
-	x := &expedition{yard: newYard(t, bin, func(s *site) []string { return []string{"KILLPOINTS_FILE=" + filepath.Join(dir, s.name())} }, 5*size, simFlags...)}
+	x := &expedition{yard: newYard(t, bin, func(s *site) []string { return []string{"FAILPOINTS_FILE=" + filepath.Join(dir, s.name())} }, 5*size, simFlags...)}
 	of := map[*site][]*traveller{}
 	for i := 0; x.victim == nil; i++ {
 		if i == 5*size {

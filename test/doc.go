@@ -14,7 +14,7 @@
 // Where there are no network namespaces, or with NEMESIS_SWITCH=1, a build with a switch in its cables is cut off instead.
 // NEMESIS_SEED=n deals the same blows again, NEMESIS_ONLY=part,kill only some of them.
 //
-// Conductors are also killed and paused exactly where an operation or a deployment stands (KILLPOINTS_BIN, or a build made
+// Conductors are also killed and paused exactly where an operation or a deployment stands (FAILPOINTS_BIN, or a build made
 // here): at some places, and with FERRITE_LONG=1 at every one that a flow passes.
 //
 // # Concurrency

@@ -50,23 +50,23 @@ func provision(state string) map[string]any {
 	return map[string]any{"provision_state": state, "target_provision_state": nil, "reservation": nil}
 }
 
-// killable is a ferrite with the places where operations can be made to stand still: KILLPOINTS_BIN, or one built here for all tests.
+// killable is a ferrite with the places where operations can be made to stand still: FAILPOINTS_BIN, or one built here for all tests.
 func killable(t *testing.T) string {
 	t.Helper()
-	bin, err := killpoints()
+	bin, err := failpoints()
 	if err != nil {
 		t.Fatal(err)
 	}
 	return bin
 }
 
-var killpoints = sync.OnceValues(func() (string, error) {
-	if bin := os.Getenv("KILLPOINTS_BIN"); bin != "" {
+var failpoints = sync.OnceValues(func() (string, error) {
+	if bin := os.Getenv("FAILPOINTS_BIN"); bin != "" {
 		return bin, nil
 	}
-	bin := filepath.Join(builds, "ferrite-killpoints")
-	if out, err := exec.Command("go", "build", "-tags", "killpoints", "-o", bin, "ferrite/cmd/ferrite").CombinedOutput(); err != nil {
-		return "", fmt.Errorf("building with killpoints: %w\n%s", err, out)
+	bin := filepath.Join(builds, "ferrite-failpoints")
+	if out, err := exec.Command("go", "build", "-tags", "failpoints", "-o", bin, "ferrite/cmd/ferrite").CombinedOutput(); err != nil {
+		return "", fmt.Errorf("building with failpoints: %w\n%s", err, out)
 	}
 	return bin, nil
 })
@@ -82,9 +82,9 @@ type scene struct {
 	mark  []int      // events of each node before the act
 }
 
-// TestKillPoints kills the conductor with every kind of operation under way, at each place of its life. After the
+// TestFailpoints kills the conductor with every kind of operation under way, at each place of its life. After the
 // restart each has ended as if undisturbed (S3, S8, S11, S12, N1).
-func TestKillPoints(t *testing.T) {
+func TestFailpoints(t *testing.T) {
 	t.Parallel()
 	bin := killable(t)
 	for _, place := range []string{"before-intent", "after-intent", "after-packet", "after-reply", "after-result"} {
@@ -114,9 +114,9 @@ func newScene(t *testing.T, bin string) *scene {
 		t.Fatal(err)
 	}
 	t.Cleanup(bus.Shutdown)
-	s := &scene{file: filepath.Join(t.TempDir(), "killpoint"), farm: newFarm(t, len(acts))}
+	s := &scene{file: filepath.Join(t.TempDir(), "failpoint"), farm: newFarm(t, len(acts))}
 	s.site = &site{
-		t: t, dir: t.TempDir(), bin: bin, env: []string{"KILLPOINTS_FILE=" + s.file},
+		t: t, dir: t.TempDir(), bin: bin, env: []string{"FAILPOINTS_FILE=" + s.file},
 		api: fmt.Sprintf("http://127.0.0.1:%d", freePort(t, "tcp")), nats: strings.TrimPrefix(bus.ClientURL(), "nats://"),
 		args: []string{"--nats-url", bus.ClientURL(), "--sync-power-state-interval", "1s", "--ipmi-min-command-interval", "0", "--automated-clean=false"},
 	}

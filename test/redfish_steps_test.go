@@ -96,10 +96,10 @@ func TestRedfishEventBringsAReading(t *testing.T) {
 
 func TestRedfishFlashWithoutARecordedTaskKeepsItsPower(t *testing.T) {
 	t.Parallel()
-	bin, file := killable(t), t.TempDir()+"/killpoints"
+	bin, file := killable(t), t.TempDir()+"/failpoints"
 	s, _, bmcs := redfishSite(t)
 	s.p.kill()
-	s.bin, s.env = bin, append(s.env, "KILLPOINTS_FILE="+file)
+	s.bin, s.env = bin, append(s.env, "FAILPOINTS_FILE="+file)
 	s.start()
 	require.NoError(t, os.WriteFile(file, []byte("after-reply 1"), 0o600))
 	s.cleanWith("hpe", `[{"interface":"firmware","step":"update","args":{"settings":[{"component":"bios","url":"nfs://h/bios-2.1.bin"}]}}]`)

@@ -47,10 +47,10 @@ const suspended = 15 * time.Second
 // on, the old permit must not be used: a new one is committed, and the command leaves once (S9, S10).
 func TestSuspendedProcess(t *testing.T) {
 	t.Parallel()
-	file := filepath.Join(t.TempDir(), "killpoint")
+	file := filepath.Join(t.TempDir(), "failpoint")
 	f := newFarm(t, 1)
 	s := &site{
-		t: t, dir: t.TempDir(), bin: killable(t), env: []string{"KILLPOINTS_FILE=" + file}, args: []string{"--ipmi-min-command-interval", "0"},
+		t: t, dir: t.TempDir(), bin: killable(t), env: []string{"FAILPOINTS_FILE=" + file}, args: []string{"--ipmi-min-command-interval", "0"},
 		api: fmt.Sprintf("http://127.0.0.1:%d", freePort(t, "tcp")), nats: fmt.Sprintf("127.0.0.1:%d", freePort(t, "tcp")),
 	}
 	s.start()
