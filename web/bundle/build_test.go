@@ -60,7 +60,7 @@ func TestLibrariesMatchTheirListAndAreCredited(t *testing.T) {
 		require.NoError(t, err)
 		var manifest struct{ Name, Version, License string }
 		require.NoError(t, json.Unmarshal(text, &manifest))
-		assert.Equal(t, row[:2], []string{manifest.Name + "@" + manifest.Version, manifest.License})
+		assert.Equal(t, []string{manifest.Name + "@" + manifest.Version, manifest.License}, row[:2])
 		licences, _ := filepath.Glob(filepath.Join("../third_party", name, "LICENSE*"))
 		assert.NotEmpty(t, licences, name)
 		assert.Contains(t, string(notice), name)

@@ -46,9 +46,11 @@ func (w *network) after(d time.Duration, f func()) {
 	w.n++
 	heap.Push(&w.queue, event{w.now + d, w.n, f})
 }
+
 func (w *network) delay() time.Duration {
 	return w.base + time.Duration(w.rnd.Float64()*float64(w.jitter))
 }
+
 func (w *network) send(p packet, to func(packet)) {
 	p.data = bytes.Clone(p.data)
 	if w.rnd.Float64() >= w.loss { // a datagram that the network doubles is dropped by the session's replay window
