@@ -29,6 +29,9 @@ type Machine struct {
 	Ports  []map[string]any // bodies of POST /v1/ports, without node_uuid
 	UUID   string           // of the node if it is already enrolled
 	Origin *Origin          // nil unless it comes from Ironic
+
+	// Login holds the members of driver_info with the BMC user and password.
+	Login map[string]any
 }
 
 // loginKeys map the short keys to the endings of their keys in driver_info.
@@ -65,6 +68,11 @@ func newMachine(r Record, defaults map[string]any, drivers node.Drivers) (*Machi
 	m.Name, m.BMC = cmp.Or(n.Name, n.UUID), drivers.MachineOf(probe)
 	if reach.Address == "" {
 		return m, nil
+	}
+	for _, key := range []string{infoKey(reach, "bmc_user"), infoKey(reach, "bmc_password")} {
+		if value := n.DriverInfo[key]; value != nil {
+			m.Login = node.With(m.Login, key, value)
+		}
 	}
 	password := n.DriverInfo[infoKey(reach, "bmc_password")]
 	switch {

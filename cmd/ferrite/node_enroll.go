@@ -43,7 +43,8 @@ Columns: name, bmc, bmc_port, bmc_user, bmc_password, mac, any field of a node s
 extra.rack. Flags give the values that the file leaves out.
 
 Nothing is written if a name, BMC or MAC address occurs twice, in the input or among the enrolled nodes. A node that exists with
-the same name and BMC only gets its missing ports, so the command can be repeated.
+the same name and BMC only gets its missing ports, so the command can be repeated. With --wait, a node that failed verification
+also gets the BMC user and password again.
 
 --from-ironic copies the named nodes, or all, with their UUIDs, ports, port groups and traits. The copies stay in state enroll,
 where Ferrite leaves the machines alone. --wait takes them over: they must be in maintenance in Ironic, and active ones are
@@ -189,6 +190,9 @@ func (e *enrollment) create(ctx context.Context, api *client.Client, m *enroll.M
 	if err == nil && m.Origin != nil && n.ProvisionState == node.Enroll {
 		err = completeCopy(ctx, api, m)
 	}
+	if err == nil && m.Origin == nil && e.wait && n.ProvisionState == node.Enroll && n.LastError != "" {
+		err = replaceLogin(ctx, api, m)
+	}
 	if err != nil {
 		return "", err
 	}
@@ -204,6 +208,19 @@ func (e *enrollment) create(ctx context.Context, api *client.Client, m *enroll.M
 		return end, nil
 	}
 	return string(node.Manageable), advance(ctx, api, m.Name, "manage", n.ProvisionState == node.Verifying, node.Manageable)
+}
+
+// replaceLogin gives a node that failed verification the login of the input, so that a repeated command corrects a typo.
+func replaceLogin(ctx context.Context, api *client.Client, m *enroll.Machine) error {
+	var ops []client.Op
+	for key, value := range m.Login {
+		ops = append(ops, client.Op{Op: "add", Path: "/driver_info/" + key, Value: value})
+	}
+	if len(ops) == 0 {
+		return nil
+	}
+	_, err := api.Patch(ctx, m.UUID, ops...)
+	return err
 }
 
 func printPlan(out io.Writer, machines []*enroll.Machine, form string) error {

@@ -46,6 +46,20 @@ func TestNodeEnroll(t *testing.T) {
 	assert.Equal(t, "0\nalready enrolled: n2\n", transcript(command+"-f notes.csv --ignore-columns Remarks"))
 }
 
+func TestEnrollAgainCorrectsARefusedLogin(t *testing.T) {
+	bmc := simtest.Fleet(t, func(c *sim.Config) { c.BMCs = 1 }).Addr(0)
+	api, _ := conductorWithNodes(t, 0)
+	enrollAs := func(user, password string) string {
+		return transcript(fmt.Sprintf("node enroll n1 --wait --bmc %s --set bmc_port=%d --bmc-user %s --set bmc_password=%s", bmc.Addr(), bmc.Port(), user, password))
+	}
+	assert.Regexp(t, "^1\nfailed", enrollAs("root", "typo"))
+	assert.Equal(t, "0\nmanageable: n1\n", enrollAs("admin", "password"))
+	assert.Equal(t, "0\nalready enrolled: n1\n", enrollAs("root", "typo"))
+	n, err := api.GetNode(t.Context(), "n1")
+	require.NoError(t, err)
+	assert.Equal(t, "admin", n.DriverInfo["ipmi_username"], "a verified login stays")
+}
+
 // The first POST is refused. The next two, of the node and of a port, take effect and get 503 too.
 func TestEnrollSurvivesUnknownOutcomes(t *testing.T) {
 	api, address := conductorWithNodes(t, 0)
