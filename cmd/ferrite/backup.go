@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"slices"
@@ -25,14 +24,13 @@ import (
 	"ferrite/conductor"
 	"ferrite/conductor/clusterkey"
 	"ferrite/persistence/archive"
-	"ferrite/persistence/seal"
 )
 
 func newBackup() *cobra.Command {
 	a, force, keep := &apiFlags{}, false, 0
 	c := &cobra.Command{
 		Use: "backup FILE", Short: "Write a backup of a running conductor", Args: wantArgs("FILE"),
-		Long: `Write a consistent backup of a running conductor to FILE: nodes, ports, history, settings and unsent notifications. One
+		Long: `Write a consistent backup of a running conductor to FILE: nodes, ports, history and unsent notifications. One
 backup covers a whole cluster and blocks nothing. FILE appears only when it is complete, checked and on disk.
 
 The passwords in it are encrypted with the cluster key, which it does not contain. Keep a copy of the key in another place.`,
@@ -210,88 +208,6 @@ func verifyFile(path string, keys [][]byte, step func(done, about int)) (*archiv
 	}
 	defer f.Close()
 	return archive.CheckBackup(f, keys, step)
-}
-
-func newRestore() *cobra.Command {
-	var dir, name string
-	var keyFiles []string
-	c := &cobra.Command{
-		Use: "restore FILE --data-dir DIR --cluster-key-file FILE", Short: "Restore a backup into an empty data folder", Args: wantArgs("FILE"),
-		Long: `Restore a backup into DIR, which must be empty or missing. The whole file is checked first; a wrong key or a damaged file
-leaves nothing behind.
-
-Stop all old conductors first, or both they and the new one will command the same machines. Changes made after the backup
-are lost, and its notifications are not sent again. See docs/BACKUP.md.
-
-A backup taken during a key rotation may need both keys: repeat --cluster-key-file. The new folder uses the first one.`,
-		Example: "  ferrite restore ferrite.backup --data-dir /var/lib/ferrite --cluster-key-file cluster.key",
-		RunE:    func(c *cobra.Command, args []string) error { return restore(c, args[0], dir, name, keyFiles) },
-	}
-	f := c.Flags()
-	f.StringVar(&dir, "data-dir", "", "folder to make (needed)")
-	f.StringVar(&name, "name", "", "name of the conductor that will run on it (default: the host's name)")
-	f.StringSliceVar(&keyFiles, "cluster-key-file", nil, "cluster key that the backup is sealed with (needed)")
-	return c
-}
-
-func restore(c *cobra.Command, file, dir, name string, keyFiles []string) error {
-	switch {
-	case dir == "":
-		return usageError{errors.New("--data-dir is missing: wanted the folder to restore into")}
-	case len(keyFiles) == 0:
-		return usageError{errors.New("--cluster-key-file is missing: wanted the cluster key that the backup is sealed with")}
-	case name == "":
-		name = conductor.Defaults().Name
-	}
-	keys, err := readKeys(keyFiles)
-	if err != nil {
-		return err
-	}
-	f, err := os.Open(file) //nolint:gosec // the operator names it
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	bars := [2]string{"checking", "restoring"}
-	step, finish := progress(c.ErrOrStderr(), bars[0])
-	at := 1
-	out, err := conductor.Restore(f, dir, name, keys, slog.New(slog.DiscardHandler), func(round, done, about int) {
-		if round != at {
-			finish()
-			at = round
-			step, finish = progress(c.ErrOrStderr(), bars[1])
-		}
-		step(done, about)
-	})
-	finish()
-	if err != nil {
-		return fmt.Errorf("%s was not restored: %w%s", file, err, keptBeside(keyFiles, err))
-	}
-	w := c.OutOrStdout()
-	fmt.Fprintf(w, "%s: restored %s of revision %d\n", dir, contents(&out.Report), out.Info.Rev)
-	if out.Events > 0 {
-		fmt.Fprintf(w, "%d notifications of before are not told again\n", out.Events)
-	}
-	fmt.Fprintf(w, "next: ferrite serve --data-dir %s --cluster-key-file %s --name %s\n", dir, keyFiles[0], name)
-	return nil
-}
-
-// keptBeside names the file that a rotation has left the wanted key in, if there is one.
-func keptBeside(keyFiles []string, err error) string {
-	var wrong *seal.WrongKey
-	if !errors.As(err, &wrong) {
-		return ""
-	}
-	for _, file := range keyFiles {
-		for _, finger := range strings.Split(wrong.Want, " and ") {
-			if old := file + ".old-" + finger; finger != "" {
-				if _, err := os.Stat(old); err == nil {
-					return fmt.Sprintf("; it is in %s: give that by --cluster-key-file", old)
-				}
-			}
-		}
-	}
-	return ""
 }
 
 func readKeys(files []string) ([][]byte, error) {

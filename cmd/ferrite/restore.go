@@ -1,0 +1,136 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"ferrite/conductor"
+	"ferrite/internal/config"
+	"ferrite/persistence/seal"
+)
+
+// restoreFlags describe the conductor that a backup is restored for.
+type restoreFlags struct {
+	config, dir, name string
+	keyFiles          []string
+}
+
+func newRestore() *cobra.Command {
+	var to restoreFlags
+	c := &cobra.Command{
+		Use: "restore FILE --data-dir DIR --cluster-key-file FILE", Short: "Restore a backup into an empty data folder", Args: wantArgs("FILE"),
+		Long: `Restore a backup into DIR, which must be empty or missing. The whole file is checked first; a wrong key or a damaged file
+leaves nothing behind.
+
+Stop all old conductors first, or both they and the new one will command the same machines. Changes made after the backup
+are lost, and its notifications are not sent again. See docs/BACKUP.md.
+
+A backup taken during a key rotation may need both keys: repeat --cluster-key-file. The new folder uses the first one.`,
+		Example: "  ferrite restore ferrite.backup --config /etc/ferrite/ferrite.yaml\n" +
+			"  ferrite restore ferrite.backup --data-dir /var/lib/ferrite --cluster-key-file cluster.key",
+		RunE: func(c *cobra.Command, args []string) error { return restore(c, args[0], to) },
+	}
+	f := c.Flags()
+	f.StringVar(&to.config, "config", "", "settings of the conductor; they supply the other flags")
+	f.StringVar(&to.dir, "data-dir", "", "folder to make (needed)")
+	f.StringVar(&to.name, "name", "", "name of the conductor that will run on it (default: the host's name)")
+	f.StringSliceVar(&to.keyFiles, "cluster-key-file", nil, "cluster key that the backup is sealed with (needed)")
+	return c
+}
+
+// complete fills in missing flags from --config. It returns the arguments of "serve" for the restored folder.
+func (r *restoreFlags) complete() (serve string, err error) {
+	if r.config != "" {
+		file, err := readSettings(r.config)
+		if err != nil {
+			return "", err
+		}
+		s, err := config.Read(nil, os.Environ(), file)
+		if err != nil {
+			return "", err
+		}
+		if r.dir == "" && s.Given("data_dir") {
+			r.dir = s.String("data_dir")
+		}
+		if key := s.String("cluster_key_file"); len(r.keyFiles) == 0 && key != "" {
+			r.keyFiles = []string{key}
+		}
+		r.name, serve = cmp.Or(r.name, s.String("name")), "--config "+r.config+" "
+	}
+	r.name = cmp.Or(r.name, conductor.Defaults().Name)
+	switch {
+	case r.dir == "":
+		return "", errors.New("--data-dir is missing: wanted the folder to restore into")
+	case len(r.keyFiles) == 0:
+		return "", errors.New("--cluster-key-file is missing: wanted the cluster key that the backup is sealed with")
+	}
+	return fmt.Sprintf("%s--data-dir %s --cluster-key-file %s --name %s", serve, r.dir, r.keyFiles[0], r.name), nil
+}
+
+func restore(c *cobra.Command, file string, to restoreFlags) error {
+	serve, err := to.complete()
+	if err != nil {
+		return usageError{err}
+	}
+	keys, err := readKeys(to.keyFiles)
+	if err != nil {
+		return err
+	}
+	f, err := os.Open(file) //nolint:gosec // the operator names it
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	bars := [2]string{"checking", "restoring"}
+	step, finish := progress(c.ErrOrStderr(), bars[0])
+	at := 1
+	out, err := conductor.Restore(f, to.dir, to.name, keys, slog.New(slog.DiscardHandler), func(round, done, about int) {
+		if round != at {
+			finish()
+			at = round
+			step, finish = progress(c.ErrOrStderr(), bars[1])
+		}
+		step(done, about)
+	})
+	finish()
+	if err != nil {
+		return fmt.Errorf("%s was not restored: %w%s", file, err, keptBeside(to.keyFiles, err))
+	}
+	w := c.OutOrStdout()
+	fmt.Fprintf(w, "%s: restored %s of revision %d\n", to.dir, contents(&out.Report), out.Info.Rev)
+	if out.Events > 0 {
+		fmt.Fprintf(w, "%d notifications of before are not told again\n", out.Events)
+	}
+	if to.config == "" {
+		fmt.Fprintln(w, "users, TLS and addresses are not in a backup: start the service, or add your --config to this command")
+	}
+	fmt.Fprintln(w, "next: ferrite serve", serve)
+	return nil
+}
+
+// keptBeside names the file that a rotation has left the wanted key in, if there is one.
+func keptBeside(keyFiles []string, err error) string {
+	var wrong *seal.WrongKey
+	if !errors.As(err, &wrong) {
+		return ""
+	}
+	for _, file := range keyFiles {
+		for _, finger := range strings.Split(wrong.Want, " and ") {
+			if old := file + ".old-" + finger; finger != "" {
+				if _, err := os.Stat(old); err == nil {
+					return fmt.Sprintf("; it is in %s: give that by --cluster-key-file", old)
+				}
+			}
+		}
+	}
+	return ""
+}
