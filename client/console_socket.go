@@ -24,7 +24,8 @@ import (
 )
 
 const (
-	consoleSilence = 45 * time.Second // a conductor pings far more often
+	consoleSilence = 20 * time.Second // a conductor pings every 5 s
+	consoleConnect = 45 * time.Second
 	maxConsoleRead = 1 << 20
 	consoleFrame   = 32 << 10
 )
@@ -54,7 +55,7 @@ func (c *Client) Console(ctx context.Context, ident string, o ConsoleOptions) (*
 		v.Set("mode", string(o.Mode))
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	defer time.AfterFunc(consoleSilence, cancel).Stop()
+	defer time.AfterFunc(consoleConnect, cancel).Stop()
 	conn, err := c.upgrade(ctx, consolePath(ident)+"?"+v.Encode())
 	if err != nil {
 		cancel()

@@ -36,7 +36,7 @@ type hub struct {
 
 	buf        []byte // the newest output
 	end        uint64 // offset after buf
-	inherited  uint64 // the output before this offset is the former owner's
+	inherited  uint64 // the output before this offset precedes the present claim
 	lastOutput time.Time
 	markers    []stream.Event
 	marked     uint64 // counts all markers
@@ -153,6 +153,7 @@ func (h *hub) read(c *cursor, mode stream.Mode) (events []stream.Event) {
 	for _, m := range tail(h.markers, int(min(h.marked-c.Marked, maxMarkers))) { //nolint:gosec // bounded
 		if m.Position.Offset >= at {
 			output(m.Position.Offset)
+			m.InputLost = m.InputLost && !replay // it was not this viewer's input
 			events = append(events, m)
 		}
 	}

@@ -5,6 +5,7 @@ package console
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -113,6 +114,47 @@ func TestOnlyAPersonTakesALineBack(t *testing.T) {
 	r.c1.Track(r.n, "another owner")
 	assert.Equal(t, 3, r.closes)
 	require.Error(t, r.input(v, "x"))
+}
+
+func TestInputThatWaitedInAPausedConductorIsDropped(t *testing.T) {
+	r := newRig(t)
+	v, now, pause := r.attach(r.c2, "ann"), time.Now(), &r.c2.pause
+	pause.tick(now.Add(-time.Minute))
+	require.ErrorContains(t, r.input(v, "reboot"), "input was dropped: conductor c2 was paused")
+	require.ErrorContains(t, v.Send(r.ctx, stream.Command{Type: stream.BreakCommand}), "was paused")
+	assert.Empty(t, r.typed)
+	pause.tick(now)
+	assert.True(t, pause.recent(now.Add(time.Second)))
+	assert.False(t, pause.recent(now.Add(pauseDrain)))
+}
+
+func TestLostInputIsFlaggedForPresentViewersOnly(t *testing.T) {
+	r := newRig(t)
+	flagged := func(v stream.Viewer) bool {
+		events, err := v.Next(r.ctx)
+		require.NoError(t, err)
+		return slices.ContainsFunc(events, func(e stream.Event) bool { return e.InputLost })
+	}
+	ann := r.attach(r.c2, "ann")
+	r.next(ann)
+	r.Event(bmc.LineEvent{Kind: bmc.LineGap})
+	assert.False(t, flagged(ann))
+	r.Event(bmc.LineEvent{Kind: bmc.LineLost, Unconfirmed: 3})
+	assert.True(t, flagged(ann))
+	assert.False(t, flagged(r.attach(r.c2, "bob")))
+}
+
+func TestReturningOwnerRepeatsNoOutput(t *testing.T) {
+	r := newRig(t)
+	v := r.attach(r.c2, "ann")
+	r.print("before\n")
+	r.next(v)
+	r.failover.Store(true)
+	r.open(r.c2)
+	r.next(v)
+	r.failover.Store(false)
+	r.c1.Track(r.n, "a later epoch")
+	assert.Equal(t, "<opening write>[the node's owner or BMC has changed]", r.next(v))
 }
 
 func TestSettingsAreChecked(t *testing.T) {

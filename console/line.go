@@ -38,6 +38,7 @@ func (s *Service) Track(n *node.Node, claim string) {
 	defer h.mu.Unlock()
 	if h.claim != claim && h.sink != nil {
 		h.force = true
+		h.inherited = h.end // viewers that return from an interim owner have seen this output
 		h.drop(stream.Opening, "")
 		h.mark("the node's owner or BMC has changed")
 	}
@@ -218,5 +219,8 @@ func (k *sink) Event(e bmc.LineEvent) {
 		h.s.losses.Add(1)
 		h.mark("the line is down: %s", text)
 		h.drop(stream.Down, e.Reason)
+	default:
+		return
 	}
+	h.markers[len(h.markers)-1].InputLost = e.Unconfirmed > 0
 }

@@ -21,6 +21,7 @@ type Service struct {
 	cfg      Config
 	parsed   parsedSettings
 	recorder *recorder
+	pause    pauseDetector
 	life     context.Context // ends with Run
 	end      context.CancelFunc
 
@@ -59,6 +60,7 @@ func (s *Service) Run(ctx context.Context) error {
 	var loops sync.WaitGroup
 	loops.Go(func() { s.recorder.run(s.life) })
 	loops.Go(func() { every(ctx, time.Second, func() { s.pushScreens(ctx) }) })
+	loops.Go(func() { every(ctx, time.Second, func() { s.pause.tick(time.Now()) }) })
 	loops.Go(func() { every(ctx, time.Minute, s.pruneScreens) })
 	every(ctx, time.Second, func() {
 		now := time.Now()

@@ -87,6 +87,9 @@ func (v *viewer) ask(ctx context.Context, q request) (reply, error) {
 	if !ok || !n.ConsoleWanted && !n.ConsoleEnabled {
 		return reply{}, errDisabled
 	}
+	if q.Op == opCommand && q.Command.Type != stream.ModeCommand && v.s.pause.recent(time.Now()) {
+		return reply{}, fmt.Errorf("conductor %s was paused", v.s.cfg.Name)
+	}
 	q.Node, q.Member = v.Node, v.member()
 	return v.s.call(ctx, v.s.cfg.Peers.Owner(n), q)
 }
@@ -136,7 +139,9 @@ func (v *viewer) detached(why error) []stream.Event {
 	defer v.mu.Unlock()
 	if time.Since(v.typed) < inputAtRisk {
 		v.typed = time.Time{}
-		events = append(events, marker("what you typed last may not have arrived; it is not sent again"))
+		m := marker("what you typed last may not have arrived; it is not sent again")
+		m.InputLost = true
+		events = append(events, m)
 	}
 	return events
 }

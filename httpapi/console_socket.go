@@ -142,7 +142,7 @@ func (c *consoleSocket) receive(ctx context.Context, in io.Reader) error {
 	send := func(command stream.Command) {
 		err := c.viewer.Send(ctx, command)
 		if err != nil && (err.Error() != refused.Text || time.Since(refused.Time) > consoleCheckEvery) { // not once for each key
-			refused = stream.Event{Type: stream.MarkerEvent, Time: time.Now().UTC(), Text: err.Error()}
+			refused = stream.Event{Type: stream.MarkerEvent, Time: time.Now().UTC(), Text: err.Error(), InputLost: command.Type == stream.InputCommand}
 			c.write(textFrame(refused))
 		}
 	}

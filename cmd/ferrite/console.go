@@ -27,7 +27,7 @@ Escapes, at the beginning of a line:
 ` + escapeHelp + `
 Input from a pipe is typed without escapes, and the command ends when the console has been quiet for --linger.
 
-Exit codes: 0 you left, 1 refused or --grep found nothing, 2 wrong command line, 3 the node or the API went away.` + apiEnvironment
+Exit codes: 0 you left, 1 refused, piped input was lost or --grep found nothing, 2 wrong command line, 3 the node or the API went away.` + apiEnvironment
 
 // consoleCommand holds the flags of "ferrite console".
 type consoleCommand struct {

@@ -89,9 +89,24 @@ func (o *consoleCommand) listing(c *cobra.Command, args []string, q stream.Query
 	}
 	if list.Total > len(list.Consoles) {
 		fmt.Fprintf(c.ErrOrStderr(), "ferrite: this covers %d of %d consoles\n", len(list.Consoles), list.Total)
+	} else if err == nil && len(args) > 0 && o.selector == "" {
+		warnOfUnlisted(c.ErrOrStderr(), args, list.Consoles)
 	}
 	slices.SortFunc(list.Consoles, func(a, b stream.Summary) int { return cmp.Compare(a.Name, b.Name) })
 	return list, err
+}
+
+// warnOfUnlisted keeps a mistyped name or a disabled console from looking like a machine without matches.
+func warnOfUnlisted(notes io.Writer, args []string, consoles []stream.Summary) {
+	listed := map[string]bool{}
+	for _, s := range consoles {
+		listed[s.Name], listed[s.UUID] = true, true
+	}
+	names, _ := targets(args) // selection has checked them
+	names = slices.DeleteFunc(names, func(name string) bool { return listed[name] || strings.ContainsAny(name, "*?=") })
+	if len(names) > 0 {
+		fmt.Fprintf(notes, "ferrite: no such node, or its console is not enabled: %s\n", plain(selectorOf(names)))
+	}
 }
 
 func (o *consoleCommand) list(c *cobra.Command, args []string) error {
@@ -101,6 +116,9 @@ func (o *consoleCommand) list(c *cobra.Command, args []string) error {
 		return err
 	case o.output != "table":
 		return printValue(c.OutOrStdout(), list, o.output)
+	case list.Total == 0 && (len(args) > 0 || o.selector != ""):
+		_, err = fmt.Fprintln(c.OutOrStdout(), "No selected node has an enabled console.")
+		return err
 	case list.Total == 0:
 		_, err = fmt.Fprintln(c.OutOrStdout(), `No console is enabled. "ferrite console NODE" enables and opens one.`)
 		return err

@@ -26,6 +26,12 @@ const reconnectTime = 2 * time.Minute
 // errConsoleGone ends a session that had started: exit code 3.
 var errConsoleGone = errors.New("the console is gone")
 
+// errInputLost ends piped input, because a script with a missing line can do harm.
+var errInputLost = errors.New("some input may not have arrived, so no more was typed: --log shows what the machine echoed")
+
+// pipedAtRisk is how long piped input may have waited in a connection before its loss is noticed.
+const pipedAtRisk = 30 * time.Second
+
 // consoleSession is a terminal or a pipe that is connected to a console.
 type consoleSession struct {
 	*consoleCommand
@@ -41,6 +47,7 @@ type consoleSession struct {
 	midLine bool
 	quiet   bool      // markers are hidden
 	active  time.Time // of the last output
+	piped   time.Time // of the last input from a pipe
 }
 
 func (o *consoleCommand) connect(c *cobra.Command, args []string) error {
@@ -119,10 +126,16 @@ func (s *consoleSession) follow(ctx context.Context) error {
 		e, err := conn.Next()
 		if err == nil {
 			s.show(e)
+			if e.InputLost && !s.lastPiped().IsZero() {
+				return errInputLost
+			}
 			continue
 		}
 		conn.Close()
 		if ctx.Err() == nil && client.Status(err) == 0 {
+			if time.Since(s.lastPiped()) < pipedAtRisk {
+				return fmt.Errorf("%w: %w", errConsoleGone, errInputLost)
+			}
 			conn, err = s.reconnect(ctx, conn.Position())
 		}
 		switch status := client.Status(err); {
@@ -152,6 +165,11 @@ func (s *consoleSession) locked(fn func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	fn()
+}
+
+func (s *consoleSession) lastPiped() (t time.Time) {
+	s.locked(func() { t = s.piped })
+	return t
 }
 
 func (s *consoleSession) show(e stream.Event) {
@@ -255,7 +273,10 @@ func (s *consoleSession) readPipe(ctx context.Context, in io.Reader) (err error)
 		limit, cancel := context.WithTimeout(ctx, reconnectTime)
 		open := s.await(limit, func() bool { return s.status.State == stream.Open })
 		cancel()
-		if !open || s.transmit(stream.Command{Type: stream.InputCommand, Data: keys}) != nil {
+		if len(keys) > 0 {
+			s.locked(func() { s.piped = time.Now() })
+		}
+		if !open || ctx.Err() != nil || s.transmit(stream.Command{Type: stream.InputCommand, Data: keys}) != nil {
 			return fmt.Errorf("%w: the rest of the input was not typed", errConsoleGone)
 		}
 	}

@@ -71,6 +71,9 @@ type Event struct {
 	Data     []byte    `json:"data,omitempty"`    // output
 	Time     time.Time `json:"time,omitzero"`     // marker
 	Text     string    `json:"text,omitempty"`    // marker
+
+	// InputLost is set on a marker which says that input was dropped or may not have arrived.
+	InputLost bool `json:"input_lost,omitempty"`
 	*Status
 }
 
