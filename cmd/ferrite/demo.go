@@ -4,6 +4,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -195,16 +196,23 @@ func (d *demo) natsURL() string {
 func (d *demo) startSim() error {
 	cfg := sim.Defaults()
 	cfg.BMCs = d.o.bmcs + demoSpare
-	control, err := d.free("the BMCs' control API", "sim-control", d.o.control, listenTCP)
-	if err != nil {
-		return err
-	}
-	cfg.Control = control
-	_, err = d.free("the BMCs", "sim-listen", d.o.sim, func(address string) error {
-		cfg.Listen = address
-		d.fleet, err = sim.New(cfg)
-		return err
+	// Nested, because another demo may take the control port between the probe and its use.
+	var bmcsErr error
+	_, err := d.free("the BMCs' control API", "sim-control", d.o.control, func(control string) error {
+		if err := listenTCP(control); err != nil {
+			return err
+		}
+		_, bmcsErr = d.free("the BMCs", "sim-listen", d.o.sim, func(address string) (err error) {
+			cfg.Control, cfg.Listen = control, address
+			d.fleet, err = sim.New(cfg)
+			return err
+		})
+		if errors.Is(bmcsErr, syscall.EADDRINUSE) {
+			return bmcsErr
+		}
+		return nil
 	})
+	err = cmp.Or(err, bmcsErr)
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"strings"
 	"sync"
+	"syscall"
 )
 
 // logger hands the server's lines to slog. What the server calls fatal is remembered for Start and never ends the
@@ -49,6 +50,11 @@ func (l *logger) Fatalf(format string, v ...any) {
 	defer l.mu.Unlock()
 	if l.cause == nil {
 		l.cause = errors.New(line(format, v))
+		if len(v) > 0 {
+			if err, ok := v[len(v)-1].(error); ok && errors.Is(err, syscall.EADDRINUSE) {
+				l.cause = err // the port was taken after the probe, and the caller may try another
+			}
+		}
 	}
 	l.log.Error("nats server", "says", line(format, v))
 }
