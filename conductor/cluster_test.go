@@ -413,6 +413,9 @@ func TestWhoBeginsALogSaysSoFirst(t *testing.T) {
 	}
 	defer ln.Close()
 	c := &Conductor{cfg: cfg, log: slog.New(slog.DiscardHandler), incarnation: 1, listener: ln, placement: routing.Alone("c1", "", 1, skills)}
+	if err := c.makeConsoles(); err != nil {
+		t.Fatal(err)
+	}
 	if err := c.makeAPI(); err != nil {
 		t.Fatal(err)
 	}
