@@ -5,6 +5,7 @@ package conductor
 
 import (
 	"context"
+	"maps"
 	"testing"
 
 	"ferrite/bmc/fake"
@@ -33,6 +34,11 @@ func TestDriversHaveTheSkillsThatNodesArePlacedBy(t *testing.T) {
 	for name, d := range all {
 		if d.Skills == nil || d.Skills != skills[name] {
 			t.Errorf("driver %s has other skills than are known before it begins", name)
+		}
+		for otherName, other := range all {
+			if d.Name == other.Name && !maps.Equal(d.Properties, other.Properties) {
+				t.Errorf("drivers %s and %s are both called %q, so its properties would be those of either", name, otherName, d.Name)
+			}
 		}
 	}
 }
