@@ -1,13 +1,21 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { type Action, imagePatch, selectorOf } from "../model/actions";
+import { type Action, imagePatch, loginPatch, selectorOf } from "../model/actions";
 import type { Row } from "../model/row";
-import { request } from "./http";
-import type { Job } from "./types";
+import { get, request } from "./http";
+import type { Job, NodeDetail } from "./types";
+
+async function patchOf(sets: Action["sets"], rows: Row[], inputs: Record<string, string>) {
+  if (sets === "image") return imagePatch(inputs);
+  const drivers = [...new Set(rows.map((row) => row.driver))];
+  if (drivers.length > 1)
+    throw new Error(`The nodes must share a driver, but have ${drivers.join(", ")}. Filter by driver:${drivers[0]} and select again.`);
+  return loginPatch(Object.keys((await get<NodeDetail>(`nodes/${rows[0].uuid}`)).driver_info), inputs);
+}
 
 /** Sends an action to one node. The watch brings the outcome. */
-export function sendAction({ verb, target }: Action, row: Row, inputs: Record<string, string>): Promise<void> {
+export async function sendAction({ verb, target, sets }: Action, row: Row, inputs: Record<string, string>): Promise<void> {
   const path = `nodes/${row.uuid}`;
   switch (verb) {
     case "power":
@@ -16,15 +24,15 @@ export function sendAction({ verb, target }: Action, row: Row, inputs: Record<st
     case "maintenance":
       return target === "on" ? request("PUT", `${path}/maintenance`, inputs) : request("DELETE", `${path}/maintenance`);
     case "patch":
-      return request("PATCH", path, imagePatch(inputs));
+      return request("PATCH", path, await patchOf(sets, [row], inputs));
     case "delete":
       return request("DELETE", path);
   }
 }
 
 /** Starts a bulk job that sends an action to many nodes. */
-export function startJob(
-  { verb, target }: Action,
+export async function startJob(
+  { verb, target, sets }: Action,
   rows: Row[],
   inputs: Record<string, string>,
   options: Record<string, number>,
@@ -34,7 +42,7 @@ export function startJob(
     selector: selectorOf(rows),
     verb,
     target,
-    ...(verb === "patch" ? { patch: imagePatch(inputs) } : { args }),
+    ...(verb === "patch" ? { patch: await patchOf(sets, rows, inputs) } : { args }),
     ...options,
   });
 }

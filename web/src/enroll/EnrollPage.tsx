@@ -36,6 +36,7 @@ export function EnrollPage() {
           <div class="buttons">
             <Choice label="Source" param="from" options={SOURCES} />
           </div>
+          {/* Without keys, Preact reuses the inputs of one row for the next, and the password appears as an address. */}
           {fromFile ? (
             <>
               <label>
@@ -47,7 +48,7 @@ export function EnrollPage() {
               </p>
             </>
           ) : (
-            <div class="fields">
+            <div key="ranges" class="fields">
               <label>
                 Names
                 <input name="names" required placeholder="r07n[01-40]" />
@@ -62,7 +63,7 @@ export function EnrollPage() {
               </label>
             </div>
           )}
-          <div class="fields">
+          <div key="login" class="fields">
             <label>
               BMC user
               <input name="bmc_user" autocomplete="off" />
@@ -76,7 +77,7 @@ export function EnrollPage() {
               <input name="bmc_port" type="number" min={1} max={65535} placeholder="default" />
             </label>
           </div>
-          <div class="fields">
+          <div key="node" class="fields">
             <label>
               Driver
               <select name="driver">

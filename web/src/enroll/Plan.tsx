@@ -11,6 +11,11 @@ import { Mark } from "../ui/Mark";
 
 const MAX_SHOWN = 200;
 
+function failedVerification({ uuid }: Machine): boolean {
+  const row = uuid ? findRow(uuid) : undefined;
+  return row?.provision === "enroll" && row.error !== "";
+}
+
 function MachineTable({ machines }: { machines: Machine[] }) {
   const failedFirst = [...machines].sort((a, b) => Number(!a.error) - Number(!b.error));
   return (
@@ -56,6 +61,7 @@ export function Plan({ plan, onBack }: { plan: Enrollment; onBack: () => void })
   const total = plan.machines.length;
   const existing = plan.machines.filter((machine) => machine.uuid).length;
   const failed = results?.filter((machine) => machine.error).length ?? 0;
+  const unverified = results?.filter(failedVerification).length ?? 0;
 
   async function start({ manage }: Record<string, string>) {
     setResults([]);
@@ -69,6 +75,7 @@ export function Plan({ plan, onBack }: { plan: Enrollment; onBack: () => void })
           <Form submit={`Enroll ${count(total, "machine")}`} onSubmit={start} onCancel={onBack}>
             <p role="status">
               {number(total - existing)} new, {number(existing)} already enrolled. Nothing has been written yet.
+              {existing > 0 && " Enrolled nodes keep their BMC login."}
             </p>
             <label class="inline">
               <input type="checkbox" name="manage" defaultChecked />
@@ -81,6 +88,12 @@ export function Plan({ plan, onBack }: { plan: Enrollment; onBack: () => void })
               Enrolled {number(results.length - failed)} of {count(total, "machine")}
               {failed > 0 && `, ${number(failed)} failed`}.
             </p>
+            {unverified > 0 && (
+              <p class="error" role="alert">
+                Verification failed for {count(unverified, "node")}. To correct a login, select the nodes and choose Set BMC login in the
+                Maintenance menu, then Manage in the Provision menu.
+              </p>
+            )}
             {results.length < total ? (
               <progress aria-label="Progress" value={results.length} max={total} />
             ) : (

@@ -61,7 +61,7 @@ function Confirmation({ action, rows, skipped }: { action: Action; rows: Row[]; 
       {action.inputs?.map(({ label, type, ...input }) => (
         <label key={label}>
           {label}
-          <input {...input} type={type as "text"} autocomplete="off" />
+          <input autocomplete="off" {...input} type={type as "text"} />
         </label>
       ))}
       {many && action.warning && <CountCheck count={rows.length} />}

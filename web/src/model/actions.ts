@@ -10,6 +10,7 @@ export interface Input {
   type?: "url" | "password";
   pattern?: string;
   required?: boolean;
+  autocomplete?: string;
 }
 
 /** A request for one node or many. Verb and target are those of a bulk job. */
@@ -17,6 +18,8 @@ export interface Action {
   label: string;
   verb: "power" | "provision" | "maintenance" | "patch" | "delete";
   target?: string;
+  /** What a patch changes. */
+  sets?: "image" | "login";
   /** The policy rule that the server checks. */
   rule: string;
   /** What the action interrupts or destroys. An action with a warning needs confirmation. */
@@ -66,10 +69,11 @@ export const MENUS: { label: string; shortcut: string; actions: Action[] }[] = [
     actions: [
       provision("Manage", "manage", ["enroll", "available", "clean failed", "inspect failed", "adopt failed"]),
       provision("Inspect", "inspect", ["manageable", "inspect failed"], "Inspection may reboot the machine."),
-      provision("Provide", "provide", ["manageable"], "Automated cleaning erases the disks."),
+      provision("Provide", "provide", ["manageable"], "Automated cleaning, if set up, erases the disks."),
       {
         label: "Set image",
         verb: "patch",
+        sets: "image",
         rule: "node:update_instance_info",
         from: ["available", "active", "deploy failed", "error"],
         inputs: [
@@ -77,7 +81,7 @@ export const MENUS: { label: string; shortcut: string; actions: Action[] }[] = [
           { name: "checksum", label: "SHA-256 or SHA-512", pattern: "([0-9a-fA-F]{64}){1,2}", required: true },
         ],
       },
-      provision("Deploy", "active", ["available", "deploy failed"], "The node's image overwrites the root disk."),
+      provision("Deploy", "active", ["available", "deploy failed"], "The image chosen with Set image overwrites the root disk."),
       provision("Rebuild", "rebuild", ["active", "deploy failed", "error"], "The node's image overwrites the root disk."),
       {
         ...provision("Rescue", "rescue", ["active", "service failed", ...RESCUED], "The machine reboots into the rescue system."),
@@ -90,7 +94,7 @@ export const MENUS: { label: string; shortcut: string; actions: Action[] }[] = [
         "Undeploy",
         "deleted",
         ["active", "error", "deploy failed", "service failed", ...WAITS, ...RESCUED],
-        "The instance is destroyed, and automated cleaning erases the disks.",
+        "The instance is destroyed, and automated cleaning, if set up, erases the disks.",
       ),
       {
         label: "Delete",
@@ -113,6 +117,17 @@ export const MENUS: { label: string; shortcut: string; actions: Action[] }[] = [
         inputs: [{ name: "reason", label: "Reason" }],
       },
       { label: "Clear maintenance", verb: "maintenance", target: "off", rule: "node:clear_maintenance" },
+      {
+        label: "Set BMC login",
+        verb: "patch",
+        sets: "login",
+        rule: "node:update:driver_info",
+        warning: "This replaces the stored login. The account on the BMC does not change.",
+        inputs: [
+          { name: "username", label: "BMC user", required: true },
+          { name: "password", label: "BMC password", type: "password", required: true, autocomplete: "new-password" },
+        ],
+      },
     ],
   },
 ];
@@ -138,6 +153,15 @@ export function imagePatch({ image, checksum }: Record<string, string>) {
     ...drop("image_checksum"),
     ...drop("image_disk_format"),
   ];
+}
+
+/** Builds the JSON patch that sets a BMC login. Its keys have the same prefix as the BMC address among the keys of driver_info. */
+export function loginPatch(keys: string[], login: Record<string, string>) {
+  const addresses = keys.filter((key) => /^[a-z]+_address$/.test(key));
+  if (addresses.length !== 1)
+    throw new Error(`Wanted one BMC address in driver_info, found ${addresses.length}. Use "baremetal node set".`);
+  const [prefix] = addresses[0].split("_");
+  return Object.entries(login).map(([key, value]) => ({ op: "add", path: `/driver_info/${prefix}_${key}`, value }));
 }
 
 /** The API takes bodies of 1 MB, which hold about this many UUIDs. */

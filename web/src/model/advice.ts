@@ -4,7 +4,7 @@
 import type { Row } from "./row";
 
 const BY_STATE: Record<string, string> = {
-  enroll: "Check the BMC's address, user and password, then choose Manage.",
+  enroll: "Check the BMC's address, correct the login with Set BMC login in the Maintenance menu if needed, then choose Manage.",
   "clean failed": "Fix the cause, clear maintenance if it is set, then choose Manage and Provide to clean again.",
   "deploy failed": "Fix the cause and choose Deploy again, or Undeploy to make the node available.",
   "inspect failed": "Fix the cause and choose Inspect again, or Manage to go on without inspection.",

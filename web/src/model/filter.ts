@@ -33,7 +33,7 @@ export const isMAC = (query: string) => /^([0-9a-f]{2}:){5}[0-9a-f]{2}$/i.test(q
 export const termsOf = (query: string): string[] => query.match(/(?:"(?:\\.|[^"\\])*"?|[^\s"])+/g) ?? [];
 
 /** Builds the term that selects a value. */
-export const term = (key: string, value: string) => `${key}:${/^[^\s"*[]+$/.test(value) ? value : `"${value.replace(/["\\]/g, "\\$&")}"`}`;
+export const term = (key: string, value: string) => `${key}:${/^[^\s",*[]+$/.test(value) ? value : `"${value.replace(/["\\]/g, "\\$&")}"`}`;
 
 /** Adds a term to a query, or removes it if it is there. */
 export function toggleTerm(query: string, toggled: string): string {
@@ -57,10 +57,17 @@ function contains(word: string): Predicate {
     has(row.resourceClass) ||
     has(row.instance) ||
     has(row.error) ||
+    has(row.maintenanceReason) ||
     (uuid && row.uuid.startsWith(word));
 }
 
 function predicate(key: string | undefined, source: string): Predicate {
+  // Commas outside quotes and brackets separate alternatives, as in a host list.
+  const listed = source.startsWith('"') ? [] : source.split(/,(?![\d,-]*\])/).filter(Boolean);
+  if (listed.length > 1) {
+    const tests = listed.map((item) => predicate(key ?? "name", item));
+    return (row) => tests.some((test) => test(row));
+  }
   const value = unquote(source);
   const isPattern = value === source && /[*[]/.test(value);
   if (!key && !isPattern) return contains(value);

@@ -3,7 +3,7 @@
 
 import { signal } from "@preact/signals";
 import { APIError, backoff, challenge, get, messageOf, openSocket } from "../api/http";
-import type { Me, WatchMessage } from "../api/types";
+import type { Cluster, Me, WatchMessage } from "../api/types";
 import type { Fleet } from "../model/columns";
 import { type PlaceFields, ROW_FIELDS } from "../model/row";
 import { applyChanges, replaceFleet } from "./fleet";
@@ -55,6 +55,14 @@ function follow(from: number, fields: string, places: PlaceFields): Promise<numb
   });
 }
 
+/** A conductor without a quorum refuses the socket, and the browser hides that reason. */
+async function whyNoSocket(): Promise<string> {
+  const cluster = await get<Cluster>("x/cluster").catch(() => undefined);
+  return cluster && !cluster.quorum
+    ? "No quorum: too few conductors are reachable, so nothing can be changed."
+    : "The WebSocket for live changes did not open.";
+}
+
 /** Reads the fleet and keeps it current until the session ends. */
 export async function watchFleet() {
   let revision: number | undefined;
@@ -71,7 +79,7 @@ export async function watchFleet() {
         revision = fleet.revision;
       }
       revision = await follow(revision, fields, places);
-      if (connection.value !== "live") throw new Error("The WebSocket for live changes did not open.");
+      if (connection.value !== "live") throw new Error(await whyNoSocket());
       // The server ends every stream after some minutes, which is no reason to alarm anybody.
       connection.value = "connecting";
       failures = 0;

@@ -11,9 +11,9 @@ const fleet = [
   node("r1n01", { owner: "Research" }),
   node("r1n02", { power_state: "power off" }),
   node("r2n01", { provision_state: "clean failed", last_error: "disk (sdb) is gone" }),
-  node("r10n01", { maintenance: true }),
+  node("r10n01", { maintenance: true, maintenance_reason: "ticket 4711" }),
 ];
-const ODD = ['a "b" c', "back\\slash ", "*", "[1-2]", "a:b=c", "<img src=x>", "50% & #?+", "two\nlines", "__proto__"];
+const ODD = ['a "b" c', "back\\slash ", "*", "a,b", "[1-2]", "a:b=c", "<img src=x>", "50% & #?+", "two\nlines", "__proto__"];
 
 test("queries select nodes", () => {
   for (const [query, wanted] of [
@@ -24,6 +24,10 @@ test("queries select nodes", () => {
     ['owner:"" n01', "r2n01 r10n01"],
     ['state:"clean failed"', "r2n01"],
     ["state:maintenance", "r10n01"],
+    ["4711", "r10n01"],
+    ["r1n02,r[2,10]n01", "r1n02 r2n01 r10n01"],
+    ["r1n0,r2n01", "r2n01"],
+    ["!rack:r1,r2", "r10n01"],
     ["(sdb", "r2n01"],
     ["r[2-10]n*", "r2n01 r10n01"],
     ["provision:*failed", "r2n01"],
