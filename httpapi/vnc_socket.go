@@ -5,6 +5,7 @@ package httpapi
 
 import (
 	"context"
+	"errors"
 	"io"
 	"net"
 	"runtime/debug"
@@ -57,7 +58,7 @@ func (v *vncSocket) serve(buffered net.Conn) {
 
 // supervise closes the socket once its token is invalid. It sends nothing before, so a stalled viewer cannot delay it.
 func (v *vncSocket) supervise(ctx context.Context) {
-	defer v.Close()
+	defer func() { _ = v.Close() }()
 	for {
 		select {
 		case <-ctx.Done():
@@ -97,7 +98,7 @@ func (v *vncSocket) Read(b []byte) (int, error) {
 		v.inMessage = h.OpCode.IsData()
 	}
 	n, err := v.frames.Read(b)
-	if err == io.EOF { // of this message only
+	if errors.Is(err, io.EOF) { // of this message only
 		v.inMessage, err = false, nil
 	}
 	return n, err

@@ -84,7 +84,7 @@ func TestVNCSocketIgnoresFrameBoundariesAndEndsWithItsToken(t *testing.T) {
 	in := cmp.Or(buffered, bufio.NewReader(conn))
 	next := func() string {
 		for {
-			frame, err := ws.ReadFrame(in)
+			frame, err := ws.ReadFrame(in) //nolint:staticcheck // the peer is the server under test
 			require.NoError(t, err)
 			if frame.Header.OpCode != ws.OpPing {
 				return string(frame.Payload)

@@ -41,7 +41,7 @@ func Serve(conn io.ReadWriteCloser, name string, d Display) error {
 	}()
 	defer func() {
 		_ = conn.Close()
-		for range messages { //nolint:revive // waits for the reader
+		for range messages { // waits for the reader
 		}
 	}()
 
