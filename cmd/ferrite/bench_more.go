@@ -204,7 +204,7 @@ var (
 		"sync --bmcs 50000 --rounds 7 --against echo,portable,ipmipower,ipmitool --dead 0 --interval 2s",
 		"growth --rounds 7",
 		"api", "api --bmcs 50000 --clients 64 --watchers 5000", "commit",
-		"takeover --bmcs 3000", "takeover --bmcs 10000", "takeover --bmcs 50000 --rounds 2", "console --bmcs 10000 --consoles 6000 --rounds 1 --for 5s --sample 10",
+		"takeover --bmcs 3000", "takeover --bmcs 10000", "takeover --bmcs 50000 --rounds 2", "console",
 		"deploy --bmcs 100", "deploy --bmcs 1000",
 	}
 	quickBenches = []string{
