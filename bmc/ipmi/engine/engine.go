@@ -193,6 +193,10 @@ func (e *Engine) once(limit context.Context, name string, k BMC, c *Call) ([]byt
 			return nil, wrap(outcome{err: err})
 		}
 	}
+	// The shard may send a queued call before the select below notices the context.
+	if limit.Err() != nil {
+		return nil, wrap(outcome{err: c.late(context.Cause(limit))})
+	}
 	c.done = make(chan outcome, 1)
 	if by, ok := limit.Deadline(); ok {
 		c.until = int64(by.Sub(sh.start))
