@@ -39,7 +39,7 @@ func (s *step) startAbort(op string, _ SetProvision) error {
 	}
 	s.fail(from.flow().history, "%s was aborted by request of %s while in state %q.", from.flow().title, by(s.env.Meta.By), from)
 	n.CleanStep, n.DeployStep, n.ServiceStep = nil, nil, nil
-	s.d.Notices[len(s.d.Notices)-1].Node = nil // it tells last_error too
+	s.d.Notices[len(s.d.Notices)-1].Node = nil // the notice includes last_error too
 	s.leaveRamdisk(from, n.Paused)
 	s.backToInstance()
 	return nil
@@ -54,7 +54,7 @@ func (s *step) startUnhold(_ string, _ SetProvision) error {
 	if err := s.event("unhold", false, target); err != nil {
 		return err
 	}
-	if p := s.n.Paused; p != nil { // nobody else has to say anything
+	if p := s.n.Paused; p != nil { // no further input is needed
 		s.n.LastError = ""
 		s.look(p)
 	}

@@ -9,16 +9,16 @@ import (
 )
 
 type (
-	// Lookup is an agent that asks who it is. Reply: AgentToken.
-	Lookup struct{ Token string } // a fresh one, for the first who asks
+	// Lookup is an agent's request for its node. Reply: AgentToken.
+	Lookup struct{ Token string } // a fresh token, issued to the first caller
 	// Heartbeat is a sign of life of an agent (spec agent.md section 3). The reply is nil.
 	Heartbeat struct {
-		Callback    string // where its commands are taken
+		Callback    string // URL of the agent's command API
 		Version     string
 		Token       string
 		Certificate string // PEM, "" = none
 	}
-	// AgentToken is what an agent is to show from now on; Masked when somebody has it already.
+	// AgentToken is the token that the agent must present from now on; Masked if it was already issued.
 	AgentToken struct{ Token string }
 )
 
@@ -26,7 +26,7 @@ type (
 func (Lookup) MsgName() string    { return "Lookup" }
 func (Heartbeat) MsgName() string { return "Heartbeat" }
 
-// Manner says how it is treated: agents wait for nobody's lock.
+// Manner marks the request as lock-free: agents never wait for the node lock.
 func (Lookup) Manner() Manner    { return Manner{Free: true, Told: []any{"action", "lookup"}} }
 func (Heartbeat) Manner() Manner { return Manner{Free: true, Told: []any{"action", "heartbeat"}} }
 
@@ -40,7 +40,7 @@ const (
 	agentTime      = "2006-01-02T15:04:05.000000"
 )
 
-// MayLookUp reports whether a node in this state may be asked for by its agent.
+// MayLookUp reports whether an agent may look up a node in this state.
 func (s State) MayLookUp() bool { return fsm[s].Lookup }
 
 // apply gives the token to the first agent that asks after a boot.
@@ -59,7 +59,7 @@ func (m Lookup) apply(s *step) (Decision, error) {
 	return s.commit()
 }
 
-// apply records the agent, and goes on with what has waited for it.
+// apply records the agent and resumes the operation that waited for it.
 func (m Heartbeat) apply(s *step) (Decision, error) {
 	op, n := m.MsgName(), s.n
 	info := n.DriverInternalInfo
@@ -90,7 +90,7 @@ func (m Heartbeat) apply(s *step) (Decision, error) {
 	}
 	if n.Maintenance || n.Intent != nil || p == nil || n.ProvisionState.flow().inventory || p.Waits == WaitPerson || p.Waits == WaitFile || p.Waits == WaitTime && seconds(p.Steps[0].Args) > 0 {
 		if known && s.env.Now.Sub(last) < heartbeatKept {
-			return Decision{}, nil // nobody needs to know it so exactly
+			return Decision{}, nil // the stored heartbeat time is recent enough
 		}
 		return s.commit()
 	}
@@ -105,7 +105,7 @@ func (m Heartbeat) apply(s *step) (Decision, error) {
 	return s.stepDone(Done{})
 }
 
-// heartbeatKept is for how long the time of a heartbeat stays good enough when nothing else has changed.
+// heartbeatKept is how long the stored heartbeat time goes without an update when nothing else has changed.
 const heartbeatKept = 5 * time.Minute
 
 func str(v any) string { s, _ := v.(string); return s }

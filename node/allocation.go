@@ -13,7 +13,7 @@ type (
 		Backfill   bool     // the node was deployed without one
 		Traits     []string // they become instance_info.traits, which select deploy templates
 	}
-	// Deallocate takes the node away from an allocation, which ends with that. Reply: nil.
+	// Deallocate removes the node from an allocation, which ends the allocation. Reply: nil.
 	Deallocate struct{ Allocation string }
 )
 
@@ -26,7 +26,7 @@ func Free(n *Node) bool {
 	return n.ProvisionState == Available && n.PowerState != PowerUnknown && !n.Maintenance && n.InstanceUUID == "" && n.AllocationUUID == ""
 }
 
-// apply gives a free node away, or one that was deployed without an allocation the allocation of its instance.
+// apply allocates a free node, or backfills the allocation of a node that was deployed without one.
 func (m Allocate) apply(s *step) (Decision, error) {
 	op, n := m.MsgName(), s.n
 	if err := s.locked(op); err != nil {
@@ -57,7 +57,7 @@ func (m Allocate) apply(s *step) (Decision, error) {
 	return s.commit()
 }
 
-// apply frees the node; where its instance is in use that needs maintenance, as PATCH of instance_uuid does.
+// apply frees the node. If its instance is in use, this requires maintenance, like a PATCH of instance_uuid.
 func (m Deallocate) apply(s *step) (Decision, error) {
 	op, n := m.MsgName(), s.n
 	if n.AllocationUUID != m.Allocation {

@@ -5,7 +5,7 @@ package node
 
 import "time"
 
-// BIOSSetting is a setting of a machine's BIOS. What its driver does not know of it is zero or nil.
+// BIOSSetting is a setting of a machine's BIOS. Fields that the driver does not know are zero or nil.
 type BIOSSetting struct {
 	Name, Value          string
 	Type                 string   // "Enumeration", "String", "Integer", "Boolean", "Password"

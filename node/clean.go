@@ -29,7 +29,7 @@ func (s *step) autoSteps() []StepSpec {
 	return s.withAgent(s.driverCleanSteps(), stepEnd)
 }
 
-// autoCleans reports whether automated cleaning is on: the node's word comes before the policy's.
+// autoCleans reports whether automated cleaning is on: the node's setting overrides the policy.
 func (s *step) autoCleans() bool {
 	if s.n.AutomatedClean != nil {
 		return *s.n.AutomatedClean
@@ -37,7 +37,7 @@ func (s *step) autoCleans() bool {
 	return s.env.Policy.AutomatedClean
 }
 
-// openCleaning starts the steps of a node that has just come to cleaning.
+// openCleaning starts the steps of a node that has just entered cleaning.
 func (s *step) openCleaning(steps []StepSpec, manual bool) {
 	i := Intent{Verb: VerbClean, Steps: steps, Manual: manual}
 	s.begin(i)

@@ -5,15 +5,15 @@ package node
 
 // Phases of a console operation (spec console.md sections 2 and 3).
 const (
-	consoleStart   = "start"   // the user wants it
-	consoleStop    = "stop"    // the user does not want it any more
-	consoleRestore = "restore" // it was wanted before this conductor had the node (N4)
+	consoleStart   = "start"   // the user enables the console
+	consoleStop    = "stop"    // the user disables the console
+	consoleRestore = "restore" // it was enabled before this conductor owned the node (N4)
 )
 
 // ConsoleSession is a key of driver_internal_info. Its value changes each time a graphical console is enabled, which voids earlier URLs.
 const ConsoleSession = "console_session"
 
-// apply is PUT states/console. The answer promises the intent; the console itself comes a moment later.
+// apply is PUT states/console. The response confirms the intent; the console starts or stops a moment later.
 func (m SetConsole) apply(s *step) (Decision, error) {
 	op, n := m.MsgName(), s.n
 	if !s.env.Facts.Drivers.Serves(n, "console") {
@@ -50,7 +50,7 @@ func consoleEffect(_ *step, i *Intent) Effect {
 	return Effect{Kind: SwitchConsole, Phase: i.Phase, Class: Repeat, On: i.Phase != consoleStop}
 }
 
-// ConsoleLost reports whether a console is wanted that an owner other than self has started, or nobody.
+// ConsoleLost reports whether a console is wanted but was not started by self.
 func (d Drivers) ConsoleLost(n *Node, self Owner) bool {
 	return n.ConsoleWanted && d.Serves(n, "console") && (!n.ConsoleEnabled || n.Owner.Incarnation != self.Incarnation)
 }
@@ -77,13 +77,13 @@ func (s *step) consoleDone(m Done) (Decision, error) {
 	case m.Err == "":
 		n.ConsoleEnabled = on
 		s.clearConsoleError()
-		if phase != consoleRestore { // what else has failed on the node is not the console's to forget
+		if phase != consoleRestore { // a restore must not clear an unrelated error
 			n.LastError = ""
 		}
 		s.notice(Notice{Action: action, Status: End})
 	case phase == consoleRestore && s.env.Facts.SerialLine:
 		s.lineFailed(m)
-	case phase == consoleRestore: // it stays wanted: the owner tries again, ever more seldom
+	case phase == consoleRestore: // the console stays wanted: the owner retries with backoff
 		n.ConsoleEnabled = false
 		s.fail("takeover", "Failed to restore the console of node %s on conductor %s: %s", n.UUID, s.env.Self.Name, m.Err)
 		s.notice(Notice{Action: action, Status: Failure})

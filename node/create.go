@@ -103,7 +103,7 @@ func (DeleteNode) apply(s *step) (Decision, error) {
 	if err := s.locked(op); err != nil {
 		return s.refused("delete", err)
 	}
-	if n.Fenced != 0 && !s.env.Quiet { // the mark would go with the record, and a node that is enrolled at this BMC next would not wait (S11)
+	if n.Fenced != 0 && !s.env.Quiet { // deleting would drop the fence, so the next node enrolled at this BMC would not wait (S11)
 		return s.refused("delete", refuse(op, n, Conflict, "Node %s was taken over in the middle of an operation: a command of its former conductor may reach the BMC for up to %s more. Try again then.", n.UUID, s.env.Policy.Valid+s.env.Policy.Valid/10))
 	}
 	s.notice(Notice{Action: "delete", Status: Start, API: true, Node: s.old})
@@ -118,7 +118,7 @@ func (DeleteNode) apply(s *step) (Decision, error) {
 	return s.d, nil
 }
 
-// refused gives a refusal together with the start and error notices that Ironic sends for it (N1).
+// refused returns a refusal together with the start and error notices that Ironic sends for it (N1).
 func (s *step) refused(action string, err error) (Decision, error) {
 	return Decision{Notices: RefusedNotices(s.env.Now, action, s.n)}, err
 }

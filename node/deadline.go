@@ -19,7 +19,7 @@ func (s *step) wait(i *Intent) {
 	}
 }
 
-// patience is how long the present phase may pass without a sign of life; 0 = for ever.
+// patience is how long the current phase may go without a sign of life; 0 = no limit.
 func (s *step) patience(i *Intent) time.Duration {
 	n, p := s.n, &s.env.Policy
 	limit := p.callback(n.ProvisionState)
@@ -41,7 +41,7 @@ func (s *step) patience(i *Intent) time.Duration {
 	}
 }
 
-// waited checks a paused operation: a late one is retried or fails, and a new owner asks how its step is doing.
+// waited checks a paused operation: a late one is retried or fails, and a new owner polls its step.
 func (s *step) waited(p *Intent) (Decision, error) {
 	n, late := s.n, p.Late(s.env.Now)
 	switch {

@@ -8,13 +8,13 @@ import "time"
 // Decision is what Step decided: commit first (Node, History, Notices in one entry), then run the effects.
 type Decision struct {
 	Node     *Node // the record to write; nil = nothing to write
-	Delete   bool  // remove the node and what hangs on it
+	Delete   bool  // remove the node and its dependent records
 	Create   bool  // the record must not exist yet
 	History  []Entry
 	Notices  []Notice
 	Effects  []Effect
 	Synced   *Synced   // what the power sync has decided about the machine's power, for the log; nil = nothing
-	Findings *Findings // were accepted: their records belong in the same entry; nil = none
+	Findings *Findings // accepted findings, whose records belong in the same entry; nil = none
 	Reply    any       // for the requester, once committed
 	Wait     bool      // the requester waits for the outcome (Done) of the operation instead of the commit
 }
@@ -32,8 +32,8 @@ const (
 	// SwitchConsole starts or stops the console (On).
 	SwitchConsole EffectKind = "switch console"
 	HoldOff       EffectKind = "hold off"    // wait for Hold, touch nothing: permits of a former owner end (S13), or a step waits
-	FollowStep    EffectKind = "follow step" // ask how a step gets on that runs elsewhere; nothing mutating
-	None          EffectKind = "none"        // go on at once: a flow's next phase is decided by its outcome
+	FollowStep    EffectKind = "follow step" // poll a step that runs remotely; read-only
+	None          EffectKind = "none"        // continue at once: a flow's next phase is decided by its outcome
 )
 
 // Effect is one thing to do in the outside world after the commit. Its outcome comes back as Done with the same Op and
@@ -41,7 +41,7 @@ const (
 type Effect struct {
 	Kind  EffectKind
 	Op    string // intent id
-	Phase string // of the intent, for people
+	Phase string // of the intent, for display
 	Count int    // of the intent
 	Class Class
 
@@ -49,12 +49,12 @@ type Effect struct {
 	Read    bool          // DrivePower: read first; already there means nothing is sent
 	Want    PowerState    // DrivePower: the state to wait for
 	Again   bool          // DrivePower, RunStep: a former owner may have sent the command already
-	Grace   time.Duration // DrivePower: the machine may get there by itself for so long
-	Insist  bool          // DrivePower: the BMC must take the command: that the machine is as wanted may be old, as it was not seen otherwise
+	Grace   time.Duration // DrivePower: time allowed for the machine to reach the state by itself
+	Insist  bool          // DrivePower: the BMC must accept the command; the machine was never seen in another state, so a match may be stale
 	Pause   time.Duration // DrivePower: wait this long after the command before the first read
-	Timeout time.Duration // DrivePower: limit of the waiting; Light: for how long
+	Timeout time.Duration // DrivePower: limit of the wait; Light: duration
 	Step    StepSpec      // RunStep, FollowStep
-	Task    string        // FollowStep: what runs it elsewhere, by its name there
+	Task    string        // FollowStep: ID of the remote task
 	Device  string        // SetBoot, InsertMedia; SwitchIndicator: its name
 	Devices []string      // EjectMedia: none = all
 	URL     string        // InsertMedia; may hold a secret
@@ -66,28 +66,28 @@ type Effect struct {
 	Hold    time.Duration // wait before touching the BMC: a foreign permit may still be good (S11)
 }
 
-// Done is its outcome as far as that is known before anything was done.
+// Done returns the effect's outcome with only the identifying fields set.
 func (e Effect) Done() Done { return Done{Op: e.Op, Phase: e.Phase, Count: e.Count} }
 
 // Done is the outcome of an effect.
 type Done struct {
 	Op, Phase    string
 	Count        int        // of the phase that it is the outcome of
-	ReadErr      string     // DrivePower, Verify: the first read failed so; nothing was sent
+	ReadErr      string     // DrivePower, Verify: error of the first read; nothing was sent
 	Already      bool       // DrivePower: the first read found the wanted state; nothing was sent
 	State        PowerState // DrivePower, Verify: the power state found last; with Err "" = none was read since the command
 	Vendor       string     // Verify
-	Address      string     // where the host name of the BMC led to; "" = it has none
-	Err          string     // the command or the waiting failed so
-	Taken        bool       // with Err: the BMC has taken the command
+	Address      string     // resolved address of the BMC's host name; "" = it has no host name
+	Err          string     // error of the command or of the wait
+	Taken        bool       // with Err: the BMC has accepted the command
 	Unknown      bool       // with Err: the command may or may not have been executed
 	Cause        Kind       // with Err: kind of refusal for a waiting requester, "" = Internal
-	Task         string     // RunStep, FollowStep: the step goes on elsewhere, under this name there
+	Task         string     // RunStep, FollowStep: ID of the remote task that still runs the step
 	Gone         bool       // FollowStep: the agent that got the step does not answer, or has forgotten it
-	StepsChanged bool       // RunStep, FollowStep: the agent has other steps now than when it was asked: nothing was done
+	StepsChanged bool       // RunStep, FollowStep: the agent's steps changed since they were fetched; nothing ran
 	Learned      *Learned   // RunStep, FollowStep: what the step has found out, nil = nothing
 
-	Poll   time.Duration  // FollowStep, with Task: look again after this time; 0 = at the next heartbeat
+	Poll   time.Duration  // FollowStep, with Task: poll again after this time; 0 = at the next heartbeat
 	Result map[string]any // CallPassthru
 }
 
@@ -102,7 +102,7 @@ type SyncSample struct {
 	Failed bool
 
 	Refused *Refusal // with Failed: how the BMC refused the login, if it did
-	Address string   // where the host name of the BMC led to; "" = it has none, or with Failed
+	Address string   // resolved address of the BMC's host name; "" = it has no host name, or Failed
 }
 
 // MsgName names the message.
@@ -117,7 +117,7 @@ type RecoverySample struct {
 // MsgName names the message.
 func (RecoverySample) MsgName() string { return "RecoverySample" }
 
-// Activated is the first message of an owner to a node with an open intent or a state on the way (S3).
+// Activated is the first message of an owner to a node with an open intent or a transient state (S3).
 type Activated struct{}
 
 // MsgName names the message.

@@ -9,9 +9,8 @@ import (
 	"strings"
 )
 
-// Refuses is the refusal of an operation that works through these interfaces of a node, nil = they are enabled.
-// enabled_hardware_types and enabled_X_interfaces hold for nodes that were stored before, too: they are what an operator has to
-// keep our hands off a kind of machine.
+// Refuses returns an error unless these interfaces of the node are enabled. enabled_hardware_types and enabled_X_interfaces also apply
+// to existing nodes: operators use them to keep Ferrite away from a kind of machine.
 func (p *Policy) Refuses(op string, n *Node, kinds ...string) error {
 	if len(p.HardwareTypes) > 0 && !slices.Contains(p.HardwareTypes, n.Driver) {
 		e := NoConductor(op, n)
@@ -26,7 +25,7 @@ func (p *Policy) Refuses(op string, n *Node, kinds ...string) error {
 	return nil
 }
 
-// Off says why nothing is done through an interface of a node, "" = it is enabled.
+// Off returns why an interface of a node is disabled; "" = it is enabled.
 func (p *Policy) Off(n *Node, kind string) string {
 	if err := p.Refuses("", n, kind); err != nil {
 		return err.Error()
@@ -38,13 +37,13 @@ func (p *Policy) notFound(kind, name string) string {
 	return fmt.Sprintf("Could not find the following interface in the 'ironic.hardware.interfaces.%s' entrypoint: %s. Valid interfaces are %q.", kind, name, p.Enabled[kind])
 }
 
-// NoConductor is the refusal of a node that no conductor looks after.
+// NoConductor returns the error for a node that no conductor serves.
 func NoConductor(op string, n *Node) *Error {
 	return refuse(op, n, NoHost, "No valid host was found. Reason: No conductor service registered which supports driver %s for conductor group %q.", n.Driver, n.ConductorGroup)
 }
 
-// works is a request that works through interfaces of a node, which must be enabled. Records are kept all the same: a node whose hardware type
-// is switched off can be changed, set to maintenance, given another driver and deleted.
+// works is a request that uses interfaces of a node, which must be enabled. Records stay editable: a node whose hardware type is
+// disabled can be changed, set to maintenance, given another driver and deleted.
 type works interface {
 	through(n *Node) []string
 }
@@ -80,7 +79,7 @@ func opens(from State, event string) string {
 	}
 }
 
-// forsaken ends an operation whose owner is gone, and which nobody may go on with.
+// forsaken ends an operation whose owner is gone and that no conductor may resume.
 func (s *step) forsaken(why error) (Decision, error) {
 	i := s.n.Intent
 	return s.endedBy("takeover", fmt.Sprintf("operation %q (phase %q) of conductor %s is not gone on with, and how far it came is unknown: %s", i.Verb, i.Phase, i.Owner.Name, why))

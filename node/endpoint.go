@@ -10,8 +10,7 @@ import (
 	"strings"
 )
 
-// Host is a BMC's address as people write it, in the spelling that is looked up: names have no case, and neither the brackets of a URL nor
-// blanks around it belong to it.
+// Host normalizes a user-supplied BMC address for lookup: it folds case and strips URL brackets and surrounding blanks.
 func Host(s string) string {
 	s = strings.ToLower(strings.TrimSpace(s))
 	if strings.HasPrefix(s, "[") && strings.HasSuffix(s, "]") {
@@ -20,9 +19,9 @@ func Host(s string) string {
 	return s
 }
 
-// Endpoint is the network address of the node's BMC, "192.0.2.7:623" or "bmc7.example:623", in one spelling for each
-// address; "" when its power interface has no BMC, or driver_info no usable address. Names are not resolved: a name and
-// its address are two endpoints, and MachineOf tells that they are one BMC.
+// Endpoint is the network address of the node's BMC, "192.0.2.7:623" or "bmc7.example:623", in canonical form; "" when its power
+// interface has no BMC, or driver_info no usable address. Names are not resolved: a name and its address are two endpoints, and
+// MachineOf detects that they are one BMC.
 func (d Drivers) Endpoint(n *Node) string {
 	host, port := d.whereIs(n)
 	if host == "" {
@@ -32,7 +31,7 @@ func (d Drivers) Endpoint(n *Node) string {
 	return host + ":" + port
 }
 
-// spelled gives an address its one spelling, as it stands before a port; ip false = it is a name.
+// spelled returns the canonical form of a host, ready for a port to be appended; ip false = it is a name.
 func spelled(host string) (s string, ip bool) {
 	a, err := netip.ParseAddr(host)
 	switch a = a.Unmap(); {
@@ -83,7 +82,7 @@ func ofURL(s, port string) (host, at string) {
 	if i := strings.IndexAny(rest, "/?#"); i >= 0 {
 		rest = rest[:i]
 	}
-	if i := strings.LastIndexByte(rest, ':'); i > 0 && (strings.HasSuffix(rest[:i], "]") || !strings.Contains(rest[:i], ":")) { // else it is of IPv6
+	if i := strings.LastIndexByte(rest, ':'); i > 0 && (strings.HasSuffix(rest[:i], "]") || !strings.Contains(rest[:i], ":")) { // otherwise the colon belongs to an IPv6 address
 		rest, port = rest[:i], rest[i+1:]
 	}
 	return rest, port

@@ -39,7 +39,7 @@ type Policy struct {
 	Valid                time.Duration // S9: how long a permit lasts
 }
 
-// NewPolicy is one without its settings: config.Defaults(NewPolicy()) has those that nobody set.
+// NewPolicy returns a Policy without its settings; config.Defaults(NewPolicy()) fills in the defaults.
 func NewPolicy() Policy { return Policy{Enabled: EnabledInterfaces(), Valid: 10 * time.Second} }
 
 // callback is how long an agent may be silent in a state; 0 = for ever.
@@ -60,7 +60,7 @@ type Facts struct {
 	Shared            string         // S15: which other node has the same machine, "" = none as far as is known
 	Unsure            bool           // S15: it is not known yet which machines some nodes have
 	BootDevices       []string       // supported ones
-	BootInvalid       string         // SetBootDevice: why it cannot be set so, "" = it can
+	BootInvalid       string         // SetBootDevice: why the request is invalid, "" = valid
 	BootInternal      map[string]any // SetBootDevice: driver_internal_info as it must be stored, nil = unchanged
 	CleanSteps        []StepSpec     // automated cleaning
 	VerifySteps       []StepSpec     // run at the end of manage from enroll
@@ -70,15 +70,15 @@ type Facts struct {
 	Templates         []StepSpec     // SetProvision: steps of the deploy templates that the instance's traits name
 	InspectInvalid    string         // SetProvision: why no inspection ramdisk can be booted, "" = one can
 	RescueInvalid     string         // likewise for rescue
-	Findings          *Findings      // what hooks and rules make of the inspection in the message; nil = it has none
+	Findings          *Findings      // result of hooks and rules for the inspection in the message; nil = it has none
 	CachesImage       bool           // SetProvision: the conductors fetch the image and serve it to the agent
-	Drivers           Drivers        // what else they can do
+	Drivers           Drivers        // the drivers' other capabilities
 }
 
-// Env is all that a Step takes from the world: time, chance, settings and the driver's facts.
+// Env holds every external input of a Step: time, randomness, settings and the driver's facts.
 type Env struct {
 	Now    time.Time
-	Self   Owner  // this conductor: Name and Incarnation (Epoch is the node's matter)
+	Self   Owner  // this conductor: Name and Incarnation (Epoch is per node)
 	ID     string // fresh UUID: the operation's id; further ids are derived from it
 	Meta   Meta
 	Policy Policy

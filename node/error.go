@@ -30,8 +30,8 @@ const (
 	PreconditionFailed Kind = "precondition failed" // 412 the record is not at the version of If-Match
 )
 
-// Error is a refused or failed request: Op and Node say what was asked of whom, Kind what sort of failure it is, Text
-// what was wanted and what was found. Err is the cause, if any.
+// Error is a refused or failed request: Op and Node identify the request, Kind classifies the failure, and Text says what was expected
+// and what was found. Err is the cause, if any.
 type Error struct {
 	Op   string // the message's name: "SetPower"
 	Node string // UUID or the ident as given
@@ -39,11 +39,11 @@ type Error struct {
 	Text string // one sentence for the client
 	Err  error
 
-	// Ahead is how many requests waited where this one was refused because they are too many; 0 = for another reason.
+	// Ahead is the number of waiting requests if this one was refused for overload; 0 = refused for another reason.
 	Ahead int
 }
 
-// Error is the text for clients, with the cause behind it.
+// Error returns the text for clients, followed by the cause.
 func (e *Error) Error() string {
 	if e.Err != nil && e.Text == "" {
 		return e.Err.Error()
@@ -54,7 +54,7 @@ func (e *Error) Error() string {
 	return e.Text
 }
 
-// Unwrap gives the cause.
+// Unwrap returns the cause.
 func (e *Error) Unwrap() error { return e.Err }
 
 // kindOf is the kind of a refusal.

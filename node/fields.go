@@ -8,9 +8,9 @@ import (
 	"strings"
 )
 
-// Fields are the fields of a T that a request may change, by the names that Ironic has for them. A field is one of them by its tag:
-// `patch:"driver_info"`, or `patch:"node_uuid,node_ident"` if it has two names. Who may change it, and from which microversion on, stands
-// in the tables of package wire.
+// Fields are the fields of a T that a request may change, by the names that Ironic has for them. A tag marks such a field:
+// `patch:"driver_info"`, or `patch:"node_uuid,node_ident"` if it has two names. The tables of package wire hold its permissions and
+// minimum microversion.
 type Fields[T any] map[string]int
 
 // FieldsOf reads the tags of a T.

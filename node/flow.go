@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// stepDone goes on with the next part of a step, with the next step of a deployment, cleaning or service, or ends it.
+// stepDone continues with the next part of a step, with the next step of a deployment, cleaning or service, or ends it.
 func (s *step) stepDone(m Done) (Decision, error) {
 	n, i := s.n, s.n.Intent
 	if len(i.Steps) == 0 {
@@ -45,9 +45,9 @@ func (s *step) stepDone(m Done) (Decision, error) {
 		return s.pause(WaitTask)
 	case m.Task != "" && p.step != nil:
 		return s.pause(WaitFile)
-	case p.waits != "" && waited == "": // the first part of all
+	case p.waits != "" && waited == "": // the very first part
 		return s.pause(p.waits)
-	case waited == WaitPerson && p.waits == "": // it was not known whether it has ended
+	case waited == WaitPerson && p.waits == "": // the step's outcome was unknown
 		return s.proceed()
 	}
 	if err := s.learn(m.Learned); err != nil {
@@ -58,7 +58,7 @@ func (s *step) stepDone(m Done) (Decision, error) {
 	return s.proceed()
 }
 
-// proceed begins what comes next in an operation with steps.
+// proceed starts the next phase of an operation with steps.
 func (s *step) proceed() (Decision, error) {
 	i := s.n.Intent
 	for len(i.Steps) > 0 || s.restoreChildren(i) {
@@ -84,7 +84,7 @@ func (s *step) proceed() (Decision, error) {
 	return s.flowEnds()
 }
 
-// flowEnds ends an operation with steps well.
+// flowEnds completes an operation with steps successfully.
 func (s *step) flowEnds() (Decision, error) {
 	n, i := s.n, s.n.Intent
 	n.Intent = nil
@@ -102,7 +102,7 @@ func (s *step) flowEnds() (Decision, error) {
 	return s.commit()
 }
 
-// switched records what became of the machine's power in the middle of a flow, and tells it as every power action is told.
+// switched records the result of a power change within a flow and emits the usual power notifications.
 func (s *step) switched(want PowerState, m Done, failed string) {
 	n := s.n
 	if failed != "" {
@@ -122,9 +122,9 @@ func (s *step) switched(want PowerState, m Done, failed string) {
 	s.notice(Notice{Action: "power_set", Status: End, ToPower: want, Node: s.snap()})
 }
 
-// showStep keeps the wire's clean_step, deploy_step or service_step true.
+// showStep updates the API's clean_step, deploy_step or service_step.
 func (s *step) showStep(i *Intent) {
-	if operations[i.Verb].flow.shown == nil { // it has one step, which the state tells
+	if operations[i.Verb].flow.shown == nil { // the flow has one step, implied by the state
 		return
 	}
 	shown := map[string]any{}

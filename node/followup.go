@@ -5,11 +5,11 @@ package node
 
 import "slices"
 
-// RebootStep is the follow-up by which a driver has the machine started again, or started if it is off.
+// RebootStep is the follow-up by which a driver reboots the machine, or powers it on if it is off.
 var RebootStep = StepSpec{Interface: "power", Step: "reboot"}
 
-// followUp inserts steps behind the current one. So long work on a BMC becomes a series of short steps that the log holds, and a new
-// owner continues with the next. A reboot brings back the agent if one is running.
+// followUp inserts steps after the current one. Long BMC work thus becomes a series of short steps that the log holds, and a new owner
+// continues with the next. A reboot brings back the agent if one is running.
 func (s *step) followUp(then []StepSpec) {
 	i := s.n.Intent
 	if len(then) == 0 || len(i.Steps) == 0 {
@@ -25,7 +25,7 @@ func (s *step) followUp(then []StepSpec) {
 	i.Steps = slices.Concat(i.Steps[:1], then, rest)
 }
 
-// pollAgain schedules the next look at a task that no heartbeat prompts. The new count outdates other looks, so only one timer
+// pollAgain schedules the next poll of a task that no heartbeat prompts. The new count invalidates other polls, so only one timer
 // runs. The driver bounds the wait, and its answer counts as a sign of life.
 func (s *step) pollAgain(p *Intent, m Done) (Decision, error) {
 	p.Count++

@@ -15,10 +15,10 @@ type stateFacts struct {
 	Failure  bool  // a failed state: last_error survives a power action
 	Wait     bool  // waits for an agent or hardware
 	Hold     bool  // paused by a hold step
-	Target   State // default target of a state on the way, "" = none
+	Target   State // default target of a transient state, "" = none
 	Stuck    bool  // work that dies with its conductor and has no intent ends by event fail
 	Patch    bool  // PATCH is allowed while a target is set
-	NoSync   bool  // power sync passes by
+	NoSync   bool  // power sync skips the node
 	Lookup   bool  // an agent may look its node up
 	Fast     bool  // an agent may look its node up with fast track
 	Events   map[string]State
@@ -96,7 +96,7 @@ func Verbs() []string { return slices.Sorted(maps.Keys(verbs)) }
 // StateKnown reports whether s is one of the FSM's states.
 func StateKnown(s State) bool { _, ok := fsm[s]; return ok }
 
-// VerbSince tells the minimum microversion of a provision verb, by the node's state where that matters (abort).
+// VerbSince returns the minimum microversion of a provision verb, by the node's state where that matters (abort).
 func VerbSince(target string, s State) (minor int, known bool) {
 	v, ok := verbs[target]
 	if !ok {
@@ -108,7 +108,7 @@ func VerbSince(target string, s State) (minor int, known bool) {
 	return v.Since, true
 }
 
-// Next is where an event leads from a state.
+// Next returns the state that an event leads to from s.
 func Next(s State, event string) (State, bool) { t, ok := fsm[s].Events[event]; return t, ok }
 
 // Unstable reports whether a state is on Ironic's list that decides between start and end notifications.

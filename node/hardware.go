@@ -19,7 +19,7 @@ type HardwareType struct {
 	Name       string
 	Interfaces map[string][]string // kind -> supported names; the first enabled one is the default
 	AnyEnabled bool                // accepts whatever the conductor has enabled (fake-hardware)
-	Agent      map[string]string   // defaults that go before the first one where the machine can boot an agent
+	Agent      map[string]string   // preferred defaults if the machine can boot an agent
 }
 
 // HardwareTypes are the hardware types that can be enabled. An ipmi node may use deploy interface "fake"
@@ -77,7 +77,7 @@ func EnabledInterfaces() map[string][]string {
 	return enabled
 }
 
-// Absent reports whether the name of an interface stands for nothing, as Ironic's "no-raid" does.
+// Absent reports whether an interface name means "none", like Ironic's "no-raid".
 func Absent(name string) bool { return name == "" || strings.HasPrefix(name, "no-") }
 
 // FindHardware returns the hardware type of that name.
@@ -108,9 +108,9 @@ func (h HardwareType) Supported(kind string, enabled map[string][]string) []stri
 	return out
 }
 
-// Default is the interface that a new node of this hardware type gets when it names none: the configured one where the type supports it,
-// else the one that works through an agent if the machine can boot one, else the first supported one; "" = none. driverInfo is the node's,
-// nil = what holds for all.
+// Default is the interface that a new node of this hardware type gets when it names none: the configured one where the type supports
+// it, else the one that works through an agent if the machine can boot one, else the first supported one; "" = none. driverInfo is the
+// node's, nil = the default for all nodes.
 func (p *Policy) Default(h HardwareType, kind string, driverInfo map[string]any) string {
 	s := h.Supported(kind, p.Enabled)
 	if c := p.Defaults[kind]; c != "" && slices.Contains(s, c) {

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// States of a machine's health, each worse than the one before.
+// Health states of a machine, from best to worst.
 const (
 	HealthOK       = "ok"
 	HealthWarning  = "warning"
@@ -20,7 +20,7 @@ const (
 // HealthStates lists them, the worst last.
 func HealthStates() []string { return []string{HealthOK, HealthWarning, HealthCritical} }
 
-// Health is the worst that a machine's sensors said when they were read last. It is kept in memory alone: no rule depends on it.
+// Health is the worst state in a machine's latest sensor readings. It is kept only in memory: no rule depends on it.
 type Health struct {
 	State   string    // one of HealthStates
 	At      time.Time // when they were read
@@ -30,9 +30,8 @@ type Health struct {
 // mostNamed bounds the sensors that a Health names: each node of a fleet has one.
 const mostNamed = 8
 
-// brokenStates is what the states of discrete sensors say of the machine, in the words of Sensor.States: those alone which say
-// that something is broken now. Others may be as they should (a drive bay that is empty, a redundancy that nobody has
-// bought), or are over (a watchdog that bit once).
+// brokenStates maps discrete sensor states (Sensor.States) to a health. It lists only states that indicate a current fault. Others may
+// be normal (an empty drive bay, redundancy that was never installed) or past (a watchdog that fired once).
 var brokenStates = map[string]string{
 	// generic (IPMI v2.0, table 42-2)
 	"Predictive Failure asserted":                    HealthWarning,
@@ -83,10 +82,10 @@ var brokenStates = map[string]string{
 	"battery failed":                   HealthCritical,
 }
 
-// BrokenStates lists the words of Sensor.States that Judge knows.
+// BrokenStates lists the values of Sensor.States that Judge knows.
 func BrokenStates() []string { return slices.Sorted(maps.Keys(brokenStates)) }
 
-// Judge is what a sensor says of its machine: one of HealthStates, "" = nothing, it was not read.
+// Judge returns the health that a sensor indicates: one of HealthStates, or "" if it was not read.
 func (s *Sensor) Judge() string {
 	switch {
 	case !s.Known:
@@ -105,10 +104,10 @@ func (s *Sensor) Judge() string {
 	return worst
 }
 
-// severity orders states of health; what is none comes first.
+// severity orders health states; an unknown state sorts first.
 func severity(state string) int { return slices.Index(HealthStates(), state) }
 
-// HealthOf sums up what a machine's sensors said; nil = nothing.
+// HealthOf summarizes a machine's sensor readings; nil = no readings.
 func HealthOf(all []Sensor, at time.Time) *Health {
 	by := map[string][]string{}
 	for i := range all {

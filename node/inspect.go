@@ -95,7 +95,7 @@ func (m ContinueInspection) apply(s *step) (Decision, error) {
 	switch {
 	case !n.TakesInventory():
 		return Decision{}, refuse(op, n, NotFound, "Resource could not be found.")
-	case n.Inspects() && cmp.Or(n.Paused, n.Intent).Inventoried: // the agent missed the answer and repeats itself
+	case n.Inspects() && cmp.Or(n.Paused, n.Intent).Inventoried: // the agent missed the response and retries
 		return Decision{}, nil
 	case n.Inspects() && n.Paused == nil && n.Intent.Released == nil && n.Intent.switches() == PowerOn:
 		// A takeover can confirm the power later than the agent reports, and the agent gives up after five tries.

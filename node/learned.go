@@ -6,10 +6,10 @@ package node
 // Learned is what a step has found out.
 type Learned struct {
 	Steps      []StepSpec     // what an agent offers, in the order of its answer
-	Internal   map[string]any // for driver_internal_info; nil takes a key away
+	Internal   map[string]any // for driver_internal_info; nil deletes a key
 	Inspection *Inspection    // result of an out-of-band inspection; nil = none
-	RaidConfig map[string]any // as the disks are now; nil = nothing is known
-	BIOS       []BIOSSetting  // all that there are; nil = nothing is known
+	RaidConfig map[string]any // current disk configuration; nil = unknown
+	BIOS       []BIOSSetting  // the complete list; nil = unknown
 
 	Firmware   []FirmwareComponent // merged into the known ones by Component
 	BootMode   string              // "" = unknown
@@ -18,7 +18,7 @@ type Learned struct {
 	Then []StepSpec // follow-ups that run next
 }
 
-// learn keeps it.
+// learn stores a step's findings.
 func (s *step) learn(l *Learned) error {
 	if l == nil {
 		return nil

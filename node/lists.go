@@ -18,8 +18,8 @@ var coreSteps = []StepSpec{
 	{Interface: "deploy", Step: "boot_instance", Priority: 20},
 }
 
-// deploySteps are the steps of a deployment. Those of the request come before those of deploy templates, and both before ours; who gives
-// one of them priority 0 leaves it out (spec flows.md section 2).
+// deploySteps are the steps of a deployment. Those of the request come before those of deploy templates, and both before ours;
+// priority 0 disables a step (spec flows.md section 2).
 func (s *step) deploySteps(wanted []StepSpec) []StepSpec {
 	steps := slices.Clone(coreSteps)
 	driver := s.env.Facts.Drivers.Of(s.n, "deploy")
@@ -67,7 +67,7 @@ func (s *step) withoutAgentSteps(steps []StepSpec) []StepSpec {
 	return steps
 }
 
-// withAgent are steps that an agent is booted for, as far as they need one; end is what becomes of the machine then.
+// withAgent wraps steps in an agent boot if they need one; end says what happens to the machine afterwards.
 func (s *step) withAgent(steps []StepSpec, end string) []StepSpec {
 	if !s.agentWorks() {
 		return steps

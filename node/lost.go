@@ -10,14 +10,14 @@ import (
 )
 
 const (
-	// soughtFor is how long an agent may take from asking who it is to its first heartbeat.
+	// soughtFor is how long an agent may take from its lookup to its first heartbeat.
 	soughtFor = time.Minute
 	// mostRevived is how often in one operation a lost agent is booted again.
 	mostRevived = 3
 )
 
-// sought is what a second lookup comes to. An agent that has restarted gets no token and stays silent; but anybody may ask,
-// so that alone nothing follows from it: the agent that is known is asked, or its first heartbeat waited for.
+// sought handles a second lookup. A restarted agent gets no token and stays silent. But anybody can send a lookup, so it proves
+// nothing by itself: the conductor polls the known agent or waits for its first heartbeat.
 func (s *step) sought() (Decision, error) {
 	i := s.n.Intent
 	if i == nil {
@@ -34,7 +34,7 @@ func (s *step) sought() (Decision, error) {
 	return s.commit()
 }
 
-// revive goes on after an agent was lost: the machine boots it again. A step that may be repeated is; a person is asked about the others (S12).
+// revive reboots the machine into a lost agent. A repeatable step runs again; an operator decides about any other (S12).
 func (s *step) revive(why string) (Decision, error) {
 	if s.n.Intent == nil {
 		if err := s.goOn(); err != nil {
@@ -51,7 +51,7 @@ func (s *step) revive(why string) (Decision, error) {
 		return s.failFlow("", "Failed to %s node %s: its agent was lost %d times: %s.", i.Verb, s.n.UUID, i.Revived, why)
 	}
 	rest := i.Steps
-	if waited == WaitAgent { // the step is a boot, or ends with one: that is what is done again
+	if waited == WaitAgent { // the step is a boot, or ends with one: repeat the boot
 		rest = rest[1:]
 	}
 	i.Steps, i.Part = append([]StepSpec{{Step: stepBoot}}, refreshed(rest)...), 0
@@ -62,7 +62,7 @@ func (s *step) revive(why string) (Decision, error) {
 	return s.proceed()
 }
 
-// reloadSteps asks the agent for its steps again, which are others than they were: cleaning begins from the first one, others go on.
+// reloadSteps refetches the agent's steps after they changed. Cleaning restarts from the first step; other flows continue.
 func (s *step) reloadSteps(i *Intent) (Decision, error) {
 	if i.Replanned++; i.Replanned > mostRevived {
 		return s.failFlow("", "Failed to %s node %s: its agent reported other hardware managers %d times. Check the ramdisk.", i.Verb, s.n.UUID, i.Replanned)
@@ -76,7 +76,7 @@ func (s *step) reloadSteps(i *Intent) (Decision, error) {
 	return s.proceed()
 }
 
-// refreshed are steps before which an agent that has just started is asked for its own: it may have other ones, and it remembers that it was.
+// refreshed prepends a fetch of a newly started agent's steps: they may differ, and the agent remembers that they were fetched.
 func refreshed(steps []StepSpec) []StepSpec {
 	if len(steps) == 0 || steps[0].Step == StepPlan || !slices.ContainsFunc(steps, func(st StepSpec) bool { return st.Agent }) {
 		return steps

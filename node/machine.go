@@ -10,8 +10,8 @@ import (
 
 // Requests about how a machine is set up. The reply of each is nil.
 type (
-	// SetRaidConfig is PUT states/raid: what cleaning and deployment are to make of the disks. The API has checked its
-	// form; an empty one takes the wish back.
+	// SetRaidConfig is PUT states/raid: the target RAID configuration for cleaning and deployment. The API has checked its form; an empty
+	// one clears the target.
 	SetRaidConfig struct{ Config map[string]any }
 	// SetBootMode is PUT states/boot_mode: "uefi" or "bios".
 	SetBootMode struct{ Mode string }
@@ -24,8 +24,7 @@ func (SetRaidConfig) MsgName() string { return "SetRaidConfig" }
 func (SetBootMode) MsgName() string   { return "SetBootMode" }
 func (SetSecureBoot) MsgName() string { return "SetSecureBoot" }
 
-// apply stores the wish; whose raid interface is none has nowhere to keep it (spec conductor-rpc.md,
-// set_target_raid_config). Subscribers are told nothing.
+// apply stores the target, which requires a raid interface (spec conductor-rpc.md, set_target_raid_config). It emits no notification.
 func (m SetRaidConfig) apply(s *step) (Decision, error) {
 	op, n := m.MsgName(), s.n
 	if i := n.Interfaces["raid"]; Absent(i) {

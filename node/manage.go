@@ -26,14 +26,14 @@ const (
 )
 
 type (
-	// CallVendor is POST vendor_passthru. The reply (nil) comes once the intent is committed: the method runs behind it.
+	// CallVendor is POST vendor_passthru. The reply (nil) comes once the intent is committed: the method runs afterwards.
 	CallVendor struct {
 		Method string // VerbResetBMC or VerbRaw
 		Cold   bool   // VerbResetBMC
 		Raw    []byte // VerbRaw: network function, command, data
 	}
-	// Identify is PUT x/nodes/NODE/identify: the machine's light is on for Span, out (0), or on for good (below 0). The
-	// reply (nil) comes when the BMC has answered.
+	// Identify is PUT x/nodes/NODE/identify: the machine's light is on for Span, off (0), or on indefinitely (below 0). The reply (nil)
+	// comes when the BMC has answered.
 	Identify struct{ Span time.Duration }
 	// ClearEvents is DELETE x/nodes/NODE/events: the machine's event log is emptied. The reply (nil) comes when it is.
 	ClearEvents struct{}
@@ -71,8 +71,8 @@ func (m Identify) apply(s *step) (Decision, error) {
 	return s.commit()
 }
 
-// apply opens the erasure of the machine's log. A second one could take away what was logged after the first, so it
-// is of class once (S12).
+// apply opens the erasure of the machine's log. A second one could erase what was logged after the first, so it is of class once
+// (S12).
 func (m ClearEvents) apply(s *step) (Decision, error) {
 	if err := s.manageable(m.MsgName(), "an event log", s.env.Facts.Drivers.Of(s.n, "management").EventLog); err != nil {
 		return s.d, err
@@ -100,8 +100,8 @@ func lightEffect(_ *step, i *Intent) Effect {
 	return Effect{Kind: Light, Phase: i.Phase, Class: Repeat, Timeout: i.Timeout}
 }
 
-// vendorDone ends a vendor method. Nobody waits for it: a failure is kept, unless the node keeps an older one (spec
-// ipmi-driver.md section 3).
+// vendorDone ends a vendor method. No caller waits: a failure is recorded unless the node has an older one (spec ipmi-driver.md
+// section 3).
 func (s *step) vendorDone(m Done) (Decision, error) {
 	verb := s.n.Intent.Verb
 	s.n.Intent = nil

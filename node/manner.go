@@ -23,7 +23,7 @@ func (ClearEvents) Manner() Manner  { return told("clear events") }
 func (m UpdateNode) Manner() Manner { return told("update", "fields", strings.Join(m.Changed, ",")) }
 
 func (m CreateNode) Manner() Manner { return Manner{Free: true, Told: []any{"action", m.MsgName()}} }
-func (Release) Manner() Manner      { return Manner{Free: true} } // it tells more itself
+func (Release) Manner() Manner      { return Manner{Free: true} } // it logs more detail itself
 func (m GetBootDevice) Manner() Manner {
 	return Manner{Reads: true, Told: []any{"action", m.MsgName()}}
 }

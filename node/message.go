@@ -16,12 +16,12 @@ type ruled interface {
 
 // Manner says how a request is treated on its way to its node.
 type Manner struct {
-	Reads bool  // it changes nothing, so that it may be sent again when its answer was lost
-	Free  bool  // it needs no lock: nothing under way minds it
-	Told  []any // keys and values for the audit line: words of the API, no values that a user wrote
+	Reads bool  // read-only, so it may be retried when its response was lost
+	Free  bool  // it needs no lock: it cannot conflict with a running operation
+	Told  []any // keys and values for the audit line: API terms only, no user-supplied values
 }
 
-// MannerOf is how m is treated. One that says nothing about it changes the node, needs the lock, and is told by its name.
+// MannerOf returns m's Manner. By default a message changes the node, needs the lock and is audited under its name.
 func MannerOf(m Msg) Manner {
 	if x, ok := m.(interface{ Manner() Manner }); ok {
 		return x.Manner()
@@ -29,12 +29,12 @@ func MannerOf(m Msg) Manner {
 	return Manner{Told: []any{"action", m.MsgName()}}
 }
 
-// Meta tells who asked, for the audit line, history and callbacks.
+// Meta identifies the caller, for the audit line, history and callbacks.
 type Meta struct {
-	By        string // user name, "" = nobody signed in
-	RequestID string // "req-UUID": the caller's own, else the one that the answer has
+	By        string // user name, "" = anonymous
+	RequestID string // "req-UUID": the caller's own, else the one in the response
 	Minor     int    // microversion of the request, 115 = 1.115
-	Rank      Rank   // who goes first when more is asked than can be done
+	Rank      Rank   // priority under overload
 
 	If Precondition `json:",omitzero"` // must hold when the request is carried out
 
@@ -42,18 +42,17 @@ type Meta struct {
 	DryRun bool   `json:",omitzero"` // the rules check the request, and nothing is committed
 }
 
-// Rank orders requests when more is asked than can be done: commands, records, bulk; what the power sync finds comes
-// after all of them.
+// Rank orders requests under overload: commands, records, bulk. Power sync results come last.
 type Rank uint8
 
-// The ranks. What says nothing is about a record.
+// The ranks. The default is RankRecord.
 const (
 	RankRecord  Rank = iota // one record is read or changed
-	RankCommand             // somebody commands one machine and waits for it
-	RankBulk                // many are made, or whole collections read
+	RankCommand             // a caller commands one machine and waits for it
+	RankBulk                // many records are created, or whole collections read
 )
 
-// String is what documents and tests call the rank.
+// String returns the rank's name as used in documents and tests.
 func (r Rank) String() string {
 	switch r {
 	case RankCommand:
@@ -82,7 +81,7 @@ type (
 		Veto            string // why the owner refuses it although the rules allow it, "" = it does not
 		VetoKind        Kind   // of Veto, "" = Invalid
 	}
-	// DeleteNode removes a node and what hangs on it. Reply: nil.
+	// DeleteNode removes a node and its dependent records. Reply: nil.
 	DeleteNode struct{}
 	// SetMaintenance is PUT and DELETE /maintenance. Reply: nil.
 	SetMaintenance struct {
@@ -115,16 +114,16 @@ type (
 	InjectNMI struct{}
 	// SetConsole is PUT states/console. Reply: nil.
 	SetConsole struct{ Enabled bool }
-	// SetTraits replaces all traits, or with Add or Remove changes one of those that the node has when its turn comes,
-	// so that two clients who add one each both succeed. Names are checked by the API. Reply: nil.
+	// SetTraits replaces all traits, or with Add or Remove changes one in the node's current set, so that two clients who add one each
+	// both succeed. Names are checked by the API. Reply: nil.
 	SetTraits struct {
 		Traits []string // sorted; not used with Add or Remove
 		Add    string
 		Remove string
 	}
-	// Release is "ferrite node release --force" (S13): it takes the open operation from the conductor that holds it and ends it with
-	// an error when no command of it can be on its way any more. The conductor that is asked does it, owner or not: it is
-	// never sent on. The reply (nil) comes when the operation has ended.
+	// Release is "ferrite node release --force" (S13): it takes the open operation from the conductor that holds it and ends it with an
+	// error when no command of it can be in flight any more. The receiving conductor handles it, owner or not: it is never forwarded. The
+	// reply (nil) comes when the operation has ended.
 	Release struct{ Op string } // only this operation; "" = any
 )
 

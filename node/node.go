@@ -13,7 +13,7 @@ type Node struct {
 	UUID string // lower case, immutable
 	Name string `patch:"name"` // unique, "" = none
 
-	// What the operator gave.
+	// Set by the operator.
 	Driver         string         `patch:"driver"` // hardware type: "ipmi", "fake-hardware"
 	DriverInfo     map[string]any `patch:"driver_info"`
 	Properties     map[string]any `patch:"properties"`
@@ -46,7 +46,7 @@ type Node struct {
 	RetiredReason     string `patch:"retired_reason"`
 	DisablePowerOff   bool   `patch:"disable_power_off"`
 
-	// What the conductor found and does.
+	// Set by the conductor.
 	PowerState           PowerState
 	TargetPowerState     PowerState // on, off or ""
 	ProvisionState       State
@@ -57,7 +57,7 @@ type Node struct {
 	SecureBoot           *bool
 	Health               string
 	ConsoleEnabled       bool
-	ConsoleWanted        bool   // what the user asked for (N4); ConsoleEnabled is what is
+	ConsoleWanted        bool   // what the user asked for (N4); ConsoleEnabled is the actual state
 	ConsoleError         string // why its serial line could not be restored, as last_error says; "" = no attempt has failed
 	CleanStep            map[string]any
 	DeployStep           map[string]any
@@ -73,18 +73,18 @@ type Node struct {
 	InspectionStartedAt  time.Time
 	InspectionFinishedAt time.Time
 
-	// What makes the node safe; never shown as such.
+	// Safety state; never exposed directly.
 	Owner       Owner    // S1: who may write; Epoch counts owners and only grows
 	Intent      *Intent  // S8: the operation under way; nil = none, and then there is no reservation
-	Paused      *Intent  // the operation that waits for something outside of the conductors: nothing of it is under way here, and nobody holds the node for it
+	Paused      *Intent  // the operation that waits for an external event; it runs nothing here and does not reserve the node
 	SyncFails   int      // P2: consecutive power-sync failures or mismatches
 	Refused     *Refusal // the BMC's refusal of the login that driver_info gives; nil = none since a login was accepted or changed
-	Resolved    string   // address that the host name of its BMC was last; "" = it has none, or was never resolved
+	Resolved    string   // last resolved address of the BMC's host name; "" = no host name, or never resolved
 	Shared      string   // S15: why the power sync does not switch the machine, as last_error says when nothing else does; "" = it does
-	Overdue     *Overdue // what the last power command asked for and had not brought about when its operation ended; nil = nothing
+	Overdue     *Overdue // target that the last power command had not reached when its operation ended; nil = none
 	TimelineSeq uint64   // counts the records written to its timeline
 	Outer       uint64   // P7: counts changes that a client can see: the ETag
-	Fenced      uint64   // S11: epoch of the claim over another owner's operation whose permits may still be good; 0 = none may
+	Fenced      uint64   // S11: epoch of the claim over another owner's operation whose permits may still be valid; 0 = none may
 	Quarantined string   // S13: why Step must not run on this node any more; "" = healthy
 
 	AgentStart time.Duration // from fetching the ramdisk to the lookup, at the last boot; 0 = unknown
@@ -116,8 +116,8 @@ const (
 type Intent struct {
 	ID      string    // operation id (UUID)
 	Verb    string    // a Verb constant: what was asked
-	Phase   string    // the part of it that is under way, for people; each phase commits its own intent
-	Count   int       // phases begun, this one included: the outcome of an earlier one is old news
+	Phase   string    // the current phase, for display; each phase commits its own intent
+	Count   int       // phases begun, this one included: the outcome of an earlier one is stale
 	Class   Class     // what to do when the outcome of this phase is lost
 	Owner   Owner     // who opened or claimed it
 	Since   time.Time // when the operation began, for humans only
@@ -135,12 +135,12 @@ type Intent struct {
 	Manual  bool          // manual cleaning: ends in manageable
 	Steps   []StepSpec    // steps still to run, the running one first
 	Agent   bool          // flows: an agent that the machine boots does the work
-	Part    int           // of the first of Steps: its parts that are done
-	Task    string        // what does the first of Steps elsewhere, by its name there: the id of an agent's command
+	Part    int           // number of finished parts of Steps[0]
+	Task    string        // ID of the remote task that runs Steps[0], such as an agent's command
 	Stop    bool          // it ends after the step that runs: an abort was asked for
 	Waits   Wait          // Paused: for what
-	Till    time.Time     // Paused: when it has waited too long; zero = never
-	Sought  time.Time     // when an agent has asked in vain who it is since the machine was booted, as one does that has started again; zero = none
+	Till    time.Time     // Paused: the deadline; zero = none
+	Sought  time.Time     // time of a lookup that got no token since the last boot, as a restarted agent sends; zero = none
 	Tries   int           // how often the first of Steps has failed
 	Revived int           // how often a lost agent was booted again
 

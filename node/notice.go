@@ -16,8 +16,8 @@ const (
 	Failure Status = "error"
 )
 
-// Notice is one notification to be written in the entry of the change that it tells of (N1). Package notify turns it
-// into Ironic's versioned payload. Level is error for Failure, else info.
+// Notice is one notification to be written in the entry of the change that it reports (N1). Package notify turns it into Ironic's
+// versioned payload. Level is error for Failure, else info.
 type Notice struct {
 	Object string // "node", "port"
 	Action string // "create", "update", "delete", "maintenance_set", "power_set", "power_state_corrected", "provision_set", "console_set", "console_restore", "console_stop"

@@ -5,34 +5,34 @@ package node
 
 import "time"
 
-// operation is what the rules must know of a kind of operation. A new one is a row in the table below, and a message whose apply begins it.
+// operation describes a kind of operation. To add one, add a row to the table below and a message whose apply begins it.
 type operation struct {
-	// effect does the phase that the operation is in: when it begins there, and when a new owner goes on with it.
+	// effect returns the effect of the current phase, both when the phase begins and when a new owner resumes it.
 	effect func(s *step, i *Intent) Effect
-	phase  string // the first one; "" = who begins it says, or its steps do
-	// done goes on with the outcome of a phase.
+	phase  string // the first phase; "" = set by the caller or by the steps
+	// done handles the outcome of a phase.
 	done func(s *step, m Done) (Decision, error)
 
-	through  []string // the kinds of interfaces that it works through
-	login    bool     // when it ends well, the BMC has let us in
+	through  []string // the interface kinds that it uses
+	login    bool     // success implies that the BMC accepted the login
 	readOnly bool     // it sends no mutating command, so a takeover need not wait for its permits (S11)
 	power    bool     // it is a power action: when it is cut short, the power fields and notifications are settled too
 
 	flow *flow // what it does to the provision state; nil = nothing: it is about the machine's power or its BMC
 }
 
-// flow is how an operation on the provision state is told.
+// flow describes an operation that changes the provision state.
 type flow struct {
-	title           string                        // as texts begin: "Cleaning"
+	title           string                        // prefix of messages: "Cleaning"
 	history         string                        // event type of its entries: "cleaning"
 	fault           string                        // of a node whose step failed while it ran, "" = none
-	console         bool                          // an enabled console is restored when it ends well
+	console         bool                          // an enabled console is restored on success
 	driver          string                        // the interface kind whose driver says whether an agent does the work; "" = deploy
 	inventory       bool                          // its agent announces itself with an inventory, and heartbeats do not move it on
 	rescue          bool                          // it boots the rescue ramdisk
 	timeout         func(p *Policy) time.Duration // of a wait for the agent; nil = none
 	offAfterFailure func(p *Policy) bool          // a machine left in the ramdisk is powered off; nil = never
-	// Of one that has steps: the word before them in phases, and where the API shows the running one.
+	// For flows with steps: their prefix in phase names, and the API field that shows the running step.
 	steps string
 	shown func(n *Node) *map[string]any
 }
@@ -112,7 +112,7 @@ func init() { // the rules refer to the table, and the table to the rules
 	}
 }
 
-// movesState reports whether the operation is one on the provision state. One that is not known, by a newer Ferrite, is taken for such.
+// movesState reports whether the operation changes the provision state. An unknown operation, from a newer Ferrite, is assumed to.
 func (i *Intent) movesState() bool {
 	op, known := operations[i.Verb]
 	return !known || op.flow != nil
@@ -144,7 +144,7 @@ func stepsOr(single func(*step, *Intent) Effect) func(*step, *Intent) Effect {
 	}
 }
 
-// flowOf finds what is under way in a state.
+// flowOf maps a state to the flow that runs in it.
 var flowOf = map[State]*flow{
 	Verifying: verifying, Adopting: adoption, Deleting: unprovision,
 	Cleaning: cleaning, CleanWait: cleaning, CleanHold: cleaning,
@@ -154,7 +154,7 @@ var flowOf = map[State]*flow{
 	Servicing: servicing, ServiceWait: servicing, ServiceHold: servicing,
 }
 
-// flow is what is under way in the node's state, or nothing.
+// flow returns the flow that runs in this state, or the zero flow.
 func (s State) flow() flow {
 	if f := flowOf[s]; f != nil {
 		return *f

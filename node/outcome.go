@@ -5,8 +5,8 @@ package node
 
 import "cmp"
 
-// apply takes the outcome of an effect to the operation that asked for it. An outcome of another operation or phase is
-// old news and changes nothing; neither does one that comes to a conductor that no longer holds the operation (S4).
+// apply delivers the outcome of an effect to the operation that asked for it. An outcome of another operation or phase is stale and
+// changes nothing; neither does one that reaches a conductor that no longer holds the operation (S4).
 func (m Done) apply(s *step) (Decision, error) {
 	i := s.n.Intent
 	if p := s.n.Paused; i == nil && p != nil && p.ID == m.Op && p.Count == m.Count {
@@ -70,7 +70,7 @@ func (s *step) tearDownDone(m Done) (Decision, error) {
 	return s.stepDone(m)
 }
 
-// tornDown goes from deleting on to cleaning. Instance data is cleared also when tear down failed.
+// tornDown moves from deleting to cleaning. Instance data is cleared also when tear down failed.
 func (s *step) tornDown(m Done) (Decision, error) {
 	n := s.n
 	s.clearInstance()
@@ -98,8 +98,8 @@ func (s *step) tornDown(m Done) (Decision, error) {
 	return s.commit()
 }
 
-// restoreConsole tells that an enabled console is back, right before event done (spec console.md section 3).
-// Its line has stayed open, unless it is being restored anyway.
+// restoreConsole announces that an enabled console is back, right before event done (spec console.md section 3). Its line has stayed
+// open, unless it is being restored anyway.
 func (s *step) restoreConsole() {
 	if !s.n.ConsoleEnabled || s.n.ConsoleError != "" {
 		return
@@ -117,7 +117,7 @@ func (s *step) flowDone(m Done) (Decision, error) {
 	if m.Err != "" {
 		return s.failFlow(m.Cause, "Failed to %s node %s: %s", verb, n.UUID, m.Err)
 	}
-	if i := n.Intent; m.Task != "" { // it goes on elsewhere, and is asked for there
+	if i := n.Intent; m.Task != "" { // the step continues remotely and is polled
 		i.Steps, i.Task = []StepSpec{operations[verb].effect(s, i).Step}, m.Task
 		return s.pause(WaitTask)
 	}
@@ -162,7 +162,7 @@ func (s *step) failFlow(cause Kind, format string, args ...any) (Decision, error
 		n.Maintenance, n.MaintenanceReason, n.Fault = true, n.LastError, fault
 	}
 	s.abandonBMCTask(i, cause, from.flow().fault)
-	s.d.Notices[len(s.d.Notices)-1].Node = nil // the error notice tells last_error too
+	s.d.Notices[len(s.d.Notices)-1].Node = nil // the error notice includes last_error too
 	s.leaveRamdisk(from, i)
 	return s.commit()
 }

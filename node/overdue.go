@@ -8,20 +8,20 @@ import (
 	"time"
 )
 
-// Overdue is what a power command asked for and had not brought about when its operation ended. The machine may still get there: its
-// BMC was away and nobody knows, or its operating system takes longer to end than it was given.
+// Overdue is a target that a power command had not reached when its operation ended. The machine may still reach it: its BMC was
+// unreachable and the result is unknown, or its operating system takes longer to shut down than the timeout.
 type Overdue struct {
 	State PowerState // on or off
-	Till  time.Time  // when nobody expects it any more
+	Till  time.Time  // when the expectation expires
 }
 
-// switched reports whether a power operation that has failed may have changed the machine: its command was sent, or that of the
-// phase before, as in a reboot that has come to its "on".
+// switched reports whether a power operation that has failed may have changed the machine: its command was sent, or that of the phase
+// before, as in a reboot that has reached its "on" phase.
 func (i *Intent) switched(m Done) bool {
 	return m.Taken || m.Unknown || i.Target.IsReboot() && i.Phase == phaseOn
 }
 
-// failure words what has failed. Where the machine's state was read at the end, that is no secret, whatever became of the command.
+// failure describes the failure. A power state read at the end counts as known, whatever happened to the command.
 func (i *Intent) failure(m Done) string {
 	if m.Unknown && i.Class == Once || i.switched(m) && m.State == PowerUnknown {
 		return "outcome unknown: " + m.Err
@@ -29,9 +29,9 @@ func (i *Intent) failure(m Done) string {
 	return m.Err
 }
 
-// unsettled records what is known of a machine whose power command has not ended well. The power sync puts machines back to what
-// is recorded, and a record from before the command would undo what was asked for: then the state that was read is recorded, or none,
-// and the next reading is believed (P8). What equals the wish stays, and so does what the power sync itself wanted.
+// unsettled records the power state after a failed power command. Power sync forces machines back to the recorded state, so a record
+// from before the command would undo the request. It therefore records the state that was read, or none, and the next reading is
+// trusted (P8). A record that equals the target stays, as does the target of power sync itself.
 func (s *step) unsettled(m Done) {
 	n, i := s.n, s.n.Intent
 	want := i.Target.Final()
@@ -48,13 +48,12 @@ func (s *step) unsettled(m Done) {
 	}
 }
 
-// expect notes that a machine may come to a state by itself.
+// expect notes that a machine may reach a state by itself.
 func (s *step) expect(p PowerState) {
 	s.n.Overdue = &Overdue{State: p, Till: s.env.Now.Add(s.env.Policy.SoftTimeout)}
 }
 
-// arrives reports whether a reading is what a power command asked for that had not brought it about in its time. The power sync
-// does not undo that (P8).
+// arrives reports whether a reading matches the target of an overdue power command. Power sync does not undo that (P8).
 func (s *step) arrives(hw PowerState) bool {
 	n := s.n
 	if n.Overdue == nil || n.Overdue.State != hw {
@@ -70,8 +69,8 @@ func (s *step) arrives(hw PowerState) bool {
 	return true
 }
 
-// found notes in the history what a machine is whose power command had an outcome that was not known. It reports whether that is what
-// was asked for. What a BMC says first may be old: the machine is expected for some time more.
+// found writes to the history the state found after a power command with an unknown outcome, and reports whether it is the target. A
+// BMC's first reading may be stale, so the target stays expected for a while.
 func (s *step) found(hw PowerState) bool {
 	o := s.n.Overdue
 	switch {

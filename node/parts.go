@@ -11,14 +11,14 @@ import (
 	"time"
 )
 
-// part is one thing that is done for a step, with a phase of its own in the log: the conductor that takes the operation over goes on with it.
-// One that says nothing is what the step's driver does, or the agent.
+// part is one action of a step. It has its own phase in the log, so a conductor that takes over can resume there. The zero part is run
+// by the step's driver or by the agent.
 type part struct {
-	name    string        // of its phase, for people
-	power   PowerState    // the machine is switched so
+	name    string        // of its phase, for display
+	power   PowerState    // power state to set
 	grace   time.Duration // power: how long it may take to get there by itself
-	boot    string        // the machine boots from there next
-	persist bool          // boot: and from then on
+	boot    string        // boot device to set
+	persist bool          // boot: set it persistently
 	waits   Wait          // nothing is done: the operation waits for this
 	step    *StepSpec     // a driver runs this step of ours, which needs no agent
 }
@@ -70,7 +70,7 @@ const (
 	stepBack = "boot the instance"
 )
 
-// agentSteps are what is done for the steps of a machine that an agent works on, beside what the agent does.
+// agentSteps are the conductor's parts of the steps in a flow with an agent.
 var agentSteps = map[string][]part{
 	"." + stepBoot: bootAgent, "." + StepPlan: run, "." + stepEnd: {{name: "power off", power: PowerOff}},
 	"." + StepImage: {{step: &StepSpec{Step: StepImage}}},
@@ -85,7 +85,7 @@ var agentSteps = map[string][]part{
 	"deploy.boot_instance":            {{name: "power on", power: PowerOn}},
 }
 
-// parts are those of a step.
+// parts returns the parts of a step.
 func (i *Intent) parts(st StepSpec) []part {
 	if i.Media {
 		return viaMedia(st, i.networkParts(st))
@@ -131,7 +131,7 @@ func (s *step) usesAgent(f *flow) bool {
 	return s.env.Facts.Drivers.Of(s.n, f.driver).Agent
 }
 
-// part is the one that an operation is at, and whether there is one: else its step is over.
+// part returns the operation's current part; false = its step is over.
 func (i *Intent) part() (part, bool) {
 	parts := i.parts(i.Steps[0])
 	if i.Part >= len(parts) {
@@ -140,7 +140,7 @@ func (i *Intent) part() (part, bool) {
 	return parts[i.Part], true
 }
 
-// switches is what the machine is switched to in the middle of a flow; "" = it is not.
+// switches returns the power state that the flow's current part sets; "" = none.
 func (i *Intent) switches() PowerState {
 	if len(i.Steps) == 0 {
 		return ""
@@ -171,7 +171,7 @@ func (n *Node) BootsAgent() bool {
 	return heard >= 0 && i.Part <= heard && i.Part >= heard-2
 }
 
-// nextStep does the part that an operation is at; with none the flow's end is decided by an empty effect, and so is a wait.
+// nextStep returns the effect of the current part. For a wait or the flow's end it returns an empty effect, whose outcome decides.
 func (s *step) nextStep(i *Intent) Effect {
 	word := "step"
 	if f := operations[i.Verb].flow; f != nil {
@@ -205,7 +205,7 @@ func (s *step) nextStep(i *Intent) Effect {
 	case p.power != "":
 		e.Kind, e.Act, e.Want, e.Read, e.Grace = DrivePower, p.power, p.power, true, p.grace
 		e.Timeout = s.env.Policy.ChangeTimeout
-	case p.boot != "" && !slices.Contains(s.env.Facts.BootDevices, p.boot): // a driver that does not set it leaves it to those who manage the machine
+	case p.boot != "" && !slices.Contains(s.env.Facts.BootDevices, p.boot): // if the driver cannot set the device, the operator must
 		e.Kind = None
 	case p.boot != "":
 		e.Kind, e.Device, e.Persist = SetBoot, p.boot, s.n.persistsBoot(p.persist)

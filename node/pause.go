@@ -16,8 +16,8 @@ func (s *step) pause(w Wait) (Decision, error) {
 	return s.commit()
 }
 
-// halt takes an operation out of the conductor's hands. What is left of it stays in the record, but nothing of it is under way: the
-// node is not reserved, and may change its conductor without anybody waiting for permits to end.
+// halt pauses an operation. Its remaining work stays in the record, but nothing runs: the node is not reserved and may move to another
+// conductor without a wait for permits to expire.
 func (s *step) halt(w Wait) error {
 	n, i := s.n, *s.n.Intent
 	event := "wait"
@@ -44,7 +44,7 @@ func (s *step) halt(w Wait) error {
 	return nil
 }
 
-// look asks how what a paused operation waits for is getting on, as far as there is somebody to ask. That reads only, and needs no permit.
+// look polls the task that a paused operation waits for, if there is one. Polling is read-only and needs no permit.
 func (s *step) look(i *Intent) {
 	e := Effect{Kind: None, Op: i.ID, Count: i.Count, Phase: i.Phase, Class: Repeat}
 	heard := str(s.n.DriverInternalInfo[agentURL]) != ""
@@ -55,7 +55,7 @@ func (s *step) look(i *Intent) {
 		e.Kind, e.Step, e.Task = FollowStep, i.Steps[0], i.Task
 	case i.Waits == WaitTime && seconds(i.Steps[0].Args) > 0:
 		e.Kind, e.Hold = HoldOff, seconds(i.Steps[0].Args)
-	case i.Waits == WaitPerson && fsm[s.n.ProvisionState].Wait: // who has unheld it has said all
+	case i.Waits == WaitPerson && fsm[s.n.ProvisionState].Wait: // the unhold was all that it waited for
 	case i.Waits == WaitAgent && s.n.ProvisionState.flow().inventory:
 		if !i.Inventoried {
 			return
@@ -70,24 +70,24 @@ func (s *step) look(i *Intent) {
 // longestWait is how long a step "wait" may be (spec flows.md section 2).
 const longestWait = 30 * time.Second
 
-// seconds is for how long a step "wait" waits; 0 = until the agent is heard.
+// seconds returns the duration of a "wait" step; 0 = until the next heartbeat.
 func seconds(args map[string]any) time.Duration {
 	sec, _ := args["seconds"].(float64)
 	return min(time.Duration(sec*float64(time.Second)), longestWait)
 }
 
-// woken takes the outcome of what a paused operation waited for.
+// woken handles the outcome of what a paused operation waited for.
 func (s *step) woken(m Done) (Decision, error) {
 	if m.Poll > 0 && s.n.Paused.Waits == WaitTask && s.mine(s.n.Owner) {
 		return s.pollAgain(s.n.Paused, m)
 	}
 	switch p := s.n.Paused; {
-	case m.Task != "" && p.Waits == WaitFile && s.mine(s.n.Owner): // no heartbeat will prompt the next look
+	case m.Task != "" && p.Waits == WaitFile && s.mine(s.n.Owner): // no heartbeat will prompt the next poll
 		s.look(p)
 		return s.commit()
-	case m.Task != "" || !s.mine(s.n.Owner): // it still runs; or somebody else looks after the node
+	case m.Task != "" || !s.mine(s.n.Owner): // the task still runs, or another conductor owns the node
 		return Decision{}, nil
-	case m.Gone && p.Sought.IsZero(): // it may come back, or its heartbeat tells
+	case m.Gone && p.Sought.IsZero(): // the agent may return, or its heartbeat will decide
 		return Decision{}, nil
 	case m.Gone:
 		return s.revive(m.Err)
@@ -98,7 +98,7 @@ func (s *step) woken(m Done) (Decision, error) {
 	return operations[s.n.Intent.Verb].done(s, m)
 }
 
-// goOn makes a paused operation one that is under way.
+// goOn resumes a paused operation.
 func (s *step) goOn() error {
 	n, i, target := s.n, *s.n.Paused, s.manualTarget()
 	if err := s.event("resume", false, target); err != nil {
@@ -109,7 +109,7 @@ func (s *step) goOn() error {
 	return nil
 }
 
-// manualTarget is what manual cleaning leads to through all its waits.
+// manualTarget is the target state that manual cleaning keeps through all its waits.
 func (s *step) manualTarget() State {
 	if s.n.ProvisionState.flow().history == cleaning.history && s.n.TargetProvisionState == Manageable {
 		return Manageable
@@ -117,13 +117,13 @@ func (s *step) manualTarget() State {
 	return ""
 }
 
-// holds reports whether the node's state can wait for a person.
+// holds reports whether the node's state can wait for an operator.
 func (s *step) holds() bool {
 	_, ok := Next(s.n.ProvisionState, "hold")
 	return ok
 }
 
-// askAbout leaves it to a person how a flow goes on whose step may or may not have been done, and must not be done twice (S12).
+// askAbout lets an operator decide how a flow continues when an unrepeatable step may or may not have run (S12).
 func (s *step) askAbout(st StepSpec, why string) (Decision, error) {
 	i := s.n.Intent
 	if err := s.halt(WaitPerson); err != nil {

@@ -9,8 +9,8 @@ import (
 	"slices"
 )
 
-// plan makes the list of steps from what the agent offers: an automated cleaning runs what has a priority, a list that a person gave
-// is completed by what the agent says of each step.
+// plan builds the step list from the agent's steps. Automated cleaning runs those with a priority; a user's list is completed with the
+// agent's details for each step.
 func (s *step) plan(i *Intent, offered []StepSpec) error {
 	done, rest := i.Steps[:1], slices.Clone(i.Steps[1:])
 	find := func(st StepSpec) int {

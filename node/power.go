@@ -18,7 +18,7 @@ const (
 	VerbNMI     = "inject nmi"
 )
 
-// Phases of a power operation. They are words of this list, as records of 0.1.0 have them, and shown to people as they are.
+// Phases of a power operation. Records of 0.1.0 contain these strings, and users see them unchanged.
 const (
 	phaseOn        = "on"
 	phaseOff       = "off"
@@ -87,7 +87,7 @@ func (s *step) openPower(target PowerState, timeout time.Duration, sync bool) {
 	s.begin(Intent{Verb: VerbPower, Phase: s.firstPhase(target), Target: target, Timeout: timeout, Sync: sync})
 }
 
-// firstPhase is where a power target begins; a reboot goes on to phaseOn.
+// firstPhase returns the first phase for a power target; a reboot continues with phaseOn.
 func (s *step) firstPhase(target PowerState) string {
 	switch n := s.n; {
 	case target == PowerOn:
@@ -118,7 +118,7 @@ func powerEffect(target PowerState, phase string, timeout time.Duration) Effect 
 		e.Act, e.Want = PowerOff, PowerOff
 	case phaseSoftOff:
 		e.Act, e.Want = SoftPowerOff, PowerOff
-	case phaseReset: // over once the BMC has taken it: the shorter a once effect, the less can be lost with its owner
+	case phaseReset: // over once the BMC has accepted it: the shorter a once effect, the less can be lost with its owner
 		e.Act, e.Class, e.Read = target, Once, false
 	case phaseResetWait:
 		e.Want, e.Class, e.Read, e.Pause = PowerOn, Probe, false, resetPause
@@ -142,7 +142,7 @@ func (s *step) powerDone(m Done) (Decision, error) {
 			s.powerFailed(target, fmt.Sprintf("Failed to change power state to '%s': %s", target, m.ReadErr))
 		}
 	case target.IsReboot() && off && (m.Err == "" || m.Taken || m.Unknown):
-		// What may have been switched off is switched on again, whatever the BMC tells of it.
+		// A machine that may have been powered off is powered on again, whatever the BMC reports.
 		if m.Err != "" && (m.Unknown || m.State != PowerUnknown) {
 			i.OffErr = i.failure(m)
 		}
@@ -171,9 +171,9 @@ func (s *step) powerDone(m Done) (Decision, error) {
 	return s.commit()
 }
 
-// powerChanged records what a power command entails, be it that it failed (spec power.md section 2 rows 5, 6): when the
-// state was last changed through us, and that the agent of the machine is gone. Where the first read failed or found
-// the wanted state, no command was sent (rows 4a, 4b); a reboot has no such read.
+// powerChanged records the side effects of a power command, even a failed one (spec power.md section 2 rows 5, 6): when the state was
+// last changed through us, and that the agent of the machine is gone. Where the first read failed or found the wanted state, no
+// command was sent (rows 4a, 4b); a reboot has no such read.
 func (s *step) powerChanged(m Done) {
 	n, target := s.n, s.n.Intent.Target
 	sent := target.IsReboot() || m.ReadErr == "" && !m.Already

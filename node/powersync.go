@@ -5,7 +5,7 @@ package node
 
 import "fmt"
 
-// SyncSkipped reports why the power sync passes a node by, "" = it does not (spec power.md section 4 row 4).
+// SyncSkipped reports why the power sync skips a node, "" = it does not (spec power.md section 4 row 4).
 func SyncSkipped(n *Node) string {
 	switch {
 	case n.Maintenance:
@@ -37,7 +37,7 @@ func (p *Policy) SyncClearsError(n *Node) bool {
 
 // apply judges one reading of the power sync (spec power.md section 5, rows in order; SAFETY P1-P4).
 func (m SyncSample) apply(s *step) (Decision, error) {
-	if s.env.Policy.Off(s.n, "power") != "" { // nobody follows such a reading
+	if s.env.Policy.Off(s.n, "power") != "" { // ignore readings of a disabled interface
 		return Decision{}, nil
 	}
 	n := s.n
@@ -110,7 +110,7 @@ func (s *step) counter(fails int) (Decision, error) {
 	return s.commit()
 }
 
-// correct takes over what the hardware says, and tells it.
+// correct adopts the power state that the hardware reports and emits a notification.
 func (s *step) correct(hw PowerState) (Decision, error) {
 	from := s.n.PowerState
 	s.n.PowerState = hw
