@@ -61,7 +61,7 @@ func bindAPI(c *cobra.Command, a *apiFlags) {
 	c.Long += apiEnvironment
 }
 
-// wantArgs wants exactly these arguments.
+// wantArgs requires exactly these arguments.
 func wantArgs(names ...string) cobra.PositionalArgs {
 	return func(c *cobra.Command, args []string) error {
 		if len(args) != len(names) {
@@ -117,7 +117,7 @@ func backup(c *cobra.Command, file string, a *apiFlags, force bool) (err error) 
 	return nil
 }
 
-// fetch writes the conductor's backup to w and checks it on its way.
+// fetch writes the conductor's backup to w and verifies it while streaming.
 func fetch(ctx context.Context, from *client.Client, w, bar io.Writer) (*archive.Report, error) {
 	pr, pw := io.Pipe()
 	type result struct {
@@ -132,7 +132,7 @@ func fetch(ctx context.Context, from *client.Client, w, bar io.Writer) (*archive
 		checked <- result{report, err}
 	}()
 	_, err := from.Backup(ctx, io.MultiWriter(w, pw))
-	_ = pw.CloseWithError(err) // nil is the end
+	_ = pw.CloseWithError(err) // nil means EOF
 	check := <-checked
 	finish()
 	if err != nil && (check.err == nil || !errors.Is(err, check.err)) {

@@ -12,7 +12,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// bars draws progress bars of so many columns on a terminal. One that does not tell its size (0x0: serial lines, terminals of
+// bars draws progress bars of the given width on a terminal. A terminal that reports no size (0x0: serial lines, terminals of
 // scripts) has 80 columns, as for everything else; mpb would draw nothing there.
 func bars(w io.Writer, width int, every time.Duration) *mpb.Progress {
 	options := []mpb.ContainerOption{mpb.WithOutput(w), mpb.WithWidth(width), mpb.WithRefreshRate(every)}
@@ -20,7 +20,7 @@ func bars(w io.Writer, width int, every time.Duration) *mpb.Progress {
 		size, err := unix.IoctlGetWinsize(int(f.Fd()), unix.TIOCGWINSZ) //nolint:gosec // a descriptor
 		if err == nil && (size.Col == 0 || size.Row == 0) {
 			wide, _, _ := terminal(w)
-			options = append(options, mpb.WithOutput(struct{ io.Writer }{w}), mpb.WithWidth(wide), mpb.WithAutoRefresh()) // as no terminal
+			options = append(options, mpb.WithOutput(struct{ io.Writer }{w}), mpb.WithWidth(wide), mpb.WithAutoRefresh()) // hides the terminal from mpb
 		}
 	}
 	return mpb.New(options...)

@@ -235,7 +235,7 @@ prints for many viewers, and while all are idle. ipmitool and ipmiconsole take t
 	return c
 }
 
-// leastTakeover is the smallest fleet of which each of three conductors has a share for certain.
+// leastTakeover is the smallest fleet in which each of three conductors is sure to own nodes.
 const leastTakeover = 100
 
 func (f *benchFlags) checkTakeover(c *cobra.Command, what string, cfg bench.TakeoverConfig) error {
@@ -266,7 +266,7 @@ func takeoverFlags(c *cobra.Command, cfg *bench.TakeoverConfig) {
 	c.Flags().StringVar(&cfg.Profile, "profile", "fast", "of the gossip: fast, mid, lan")
 }
 
-// newWorker is what the benches start beside themselves.
+// newWorker returns the command that benchmarks run as child processes.
 func newWorker() *cobra.Command {
 	return &cobra.Command{
 		Use: "worker", Short: "One contender of a bench", Args: noArgs, Hidden: true,

@@ -14,7 +14,7 @@ import (
 	"ferrite/bench"
 )
 
-// newBenchScale works out what the measured costs come to.
+// newBenchScale extrapolates from the measured costs.
 func newBenchScale() *cobra.Command {
 	from, d, p := "bench/results", bench.DefaultDemand(), bench.DefaultPlan()
 	memory := p.Memory / 1e9
@@ -62,7 +62,7 @@ cell size each resource runs out. Simulates a day with a wave of commands and a 
 	return c
 }
 
-// newBenchAll runs all benches as the kept results were made.
+// newBenchAll runs all benchmarks with the parameters of the saved results.
 func newBenchAll() *cobra.Command {
 	var f benchFlags
 	var other otherwise
@@ -115,7 +115,7 @@ console with 100 at least), and growth with a hundredth, a tenth and all of them
 	c.Flags().IntVar(&other.rounds, "rounds", 7, "rounds of each bench (default as the kept results were made)")
 	c.Flags().StringVar(&other.against, "against", strings.Join(bench.Contenders(), ","), "what sync is compared with")
 	for _, name := range []string{"bmcs", "rounds"} {
-		c.Flags().Lookup(name).DefValue = "0" // the help tells it in words
+		c.Flags().Lookup(name).DefValue = "0" // the help text describes the default
 	}
 	c.PreRun = func(c *cobra.Command, _ []string) {
 		other.isBMCs, other.isRounds, other.isAgainst = c.Flags().Changed("bmcs"), c.Flags().Changed("rounds"), c.Flags().Changed("against")
@@ -125,7 +125,7 @@ console with 100 at least), and growth with a hundredth, a tenth and all of them
 	return c
 }
 
-// looksWrong is what a bench says of its flags before it starts; nil = nothing.
+// looksWrong validates a benchmark's flags without running it.
 func looksWrong(args []string) error {
 	c, rest, err := newBench().Find(args)
 	if err == nil {
@@ -140,7 +140,7 @@ func looksWrong(args []string) error {
 	return nil
 }
 
-// otherwise is what "bench all" is to do unlike the kept results.
+// otherwise holds the parameters in which "bench all" deviates from the saved results.
 type otherwise struct {
 	bmcs, rounds                int
 	against                     string

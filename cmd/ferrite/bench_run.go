@@ -23,10 +23,10 @@ import (
 	"ferrite/bench"
 )
 
-// benchFlags are those of every bench.
+// benchFlags are the flags that all benchmarks share.
 type benchFlags struct {
 	out, compare string
-	quick        bool   // a short run: kept under other names, and compared with its like
+	quick        bool   // a short run: saved under other names, and compared only with quick runs
 	disk         string // folder on the disk that is measured; "" = where temporary files go
 }
 
@@ -44,8 +44,8 @@ func (f *benchFlags) set() string {
 	return ""
 }
 
-// check refuses, before anything runs, what would be told only after it: counts below one, and nothing to compare with. bmcs is
-// the size of the fleet, or bench.AnySize. A size of which nothing is kept yet is made when there is a folder to keep it in.
+// check fails early on counts below one and on a missing baseline. bmcs is the fleet size, or bench.AnySize. A size without a baseline is
+// allowed if there is a folder to save its result in.
 func (f *benchFlags) check(c *cobra.Command, what string, bmcs int) error {
 	if err := countsAreCounts(c.Flags()); err != nil {
 		return err
@@ -92,7 +92,7 @@ func scratch(disk string) (dir string, end func(), err error) {
 	return dir, func() { remove(); atOnce.Store(nil) }, nil
 }
 
-// countsAreCounts refuses numbers and times that make no bench.
+// countsAreCounts rejects counts and durations that a benchmark cannot run with.
 func countsAreCounts(flags *pflag.FlagSet) (err error) {
 	flags.VisitAll(func(p *pflag.Flag) {
 		if (p.Value.Type() == "int" || p.Value.Type() == "int64") && !atLeastOne(p.Value.String()) {
@@ -113,10 +113,10 @@ func atLeastOne(s string) bool {
 	return err == nil && n > 0
 }
 
-// place is where a bench finds the binary for its workers, and has its data.
+// place holds a benchmark's worker binary and data folder.
 type place struct{ self, dir string }
 
-// run makes one report, shows how far it is, and does what the flags say.
+// run makes one report, shows progress, and does what the flags say.
 func (f *benchFlags) run(c *cobra.Command, what string, bmcs int, work func(ctx context.Context, at place, p bench.Progress) (*bench.Report, error)) error {
 	if err := f.check(c, what, bmcs); err != nil {
 		return err
@@ -133,7 +133,7 @@ func (f *benchFlags) run(c *cobra.Command, what string, bmcs int, work func(ctx 
 	p, end := benchProgress(c.ErrOrStderr(), what)
 	r, err := work(c.Context(), place{self, dir}, p)
 	end()
-	if c.Context().Err() != nil { // whatever came of it then
+	if c.Context().Err() != nil { // interrupted: ignore the result
 		return fmt.Errorf("bench %s: interrupted; nothing of this run is kept", what)
 	}
 	if err != nil {
@@ -144,8 +144,8 @@ func (f *benchFlags) run(c *cobra.Command, what string, bmcs int, work func(ctx 
 	return f.keep(c, r)
 }
 
-// keep compares a report with what was kept and saves it: in the place of that only if it stands the comparison, so that the next
-// run is not held against a bad one.
+// keep compares a report with the baseline and saves it. It replaces the baseline only if it passes, so that the next run is not compared
+// with a bad one.
 func (f *benchFlags) keep(c *cobra.Command, r *bench.Report) error {
 	r.Set = f.set()
 	beside, verdict := f.verdict(c.OutOrStdout(), r)
@@ -164,7 +164,7 @@ func (f *benchFlags) keep(c *cobra.Command, r *bench.Report) error {
 	return verdict
 }
 
-// verdict compares with what was kept. beside says as what a run is saved that must not take the place of it.
+// verdict compares a report with the baseline. beside is the label under which to save a run that must not replace the baseline.
 func (f *benchFlags) verdict(w io.Writer, r *bench.Report) (beside string, err error) {
 	if f.compare == "" {
 		return "", nil
@@ -194,7 +194,7 @@ func benchProgress(w io.Writer, what string) (p bench.Progress, end func()) {
 	var now atomic.Pointer[string]
 	say := func(text string) { now.Store(&text) }
 	say("starting")
-	// Of 0: one that begins with a total keeps it, and is full at the first step.
+	// Start with total 0: a bar created with a total keeps it, and is full at the first step.
 	bar := all.AddBar(0, mpb.BarRemoveOnComplete(), mpb.PrependDecorators(decor.Any(func(decor.Statistics) string { return what + ": " + *now.Load() + "  " })),
 		mpb.AppendDecorators(decor.Percentage(), decor.Elapsed(decor.ET_STYLE_GO, decor.WCSyncSpace)))
 	progress := bench.Progress{
@@ -204,7 +204,7 @@ func benchProgress(w io.Writer, what string) (p bench.Progress, end func()) {
 			bar.SetCurrent(0)
 		},
 		Step: func(done, of int) {
-			bar.SetTotal(int64(of)+1, false) // the end is told by end
+			bar.SetTotal(int64(of)+1, false) // only end completes the bar
 			bar.SetCurrent(int64(done))
 		},
 	}

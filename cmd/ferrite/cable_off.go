@@ -7,5 +7,5 @@ package main
 
 import "ferrite/conductor"
 
-// cable is the network as it is; see cable_on.go.
+// cable leaves the network unchanged; see cable_on.go.
 func cable(string) (conductor.Cable, error) { return nil, nil } //nolint:nilnil // none is needed

@@ -14,8 +14,8 @@ import (
 	cables "ferrite/internal/netfault"
 )
 
-// cable goes through a switch: the file that CUTS_FILE names says between which hosts nothing flows, as long as it does. It
-// lasts as long as the process.
+// cable routes traffic through a simulated switch, which blocks the host pairs currently listed in the file CUTS_FILE. The switch lives as
+// long as the process.
 func cable(host string) (conductor.Cable, error) {
 	file := os.Getenv("CUTS_FILE")
 	if file == "" {

@@ -61,7 +61,7 @@ loses the key loses the passwords; whoever has it can read them.`,
 	}
 }
 
-// crew is any conductor's API: the one that was named, and when that does not answer those that it told of.
+// crew is a client of the cluster: it calls the named conductor, and falls back to the members which that conductor listed.
 type crew struct {
 	flags *apiFlags
 	urls  []string
@@ -97,7 +97,7 @@ func (w *crew) status(ctx context.Context) (*client.Cluster, error) {
 	return nil, explain(first, w.flags)
 }
 
-// learn keeps the addresses of all who live, the one that answered first.
+// learn stores the addresses of all live members, starting with the one that answered.
 func (w *crew) learn(url string, s *client.Cluster) {
 	w.last = s
 	w.urls = append([]string{url}, slices.DeleteFunc(w.urls, func(u string) bool { return u == url })...)
@@ -108,19 +108,19 @@ func (w *crew) learn(url string, s *client.Cluster) {
 	}
 }
 
-// at is a client of a conductor's own address, with the same user and authorities.
+// at returns a client for a conductor's own address, with the same user and CAs.
 func (w *crew) at(url string) (*client.Client, error) {
 	a := *w.flags
 	a.url = url
 	return a.client()
 }
 
-// strangerError says that a name is no member's.
+// strangerError means that no member has the name.
 type strangerError struct{ text string }
 
 func (e *strangerError) Error() string { return e.text }
 
-// left reports whether a name that is no member's is still on the list of conductors: an eviction came no further.
+// left reports whether a non-member is still in the conductor list, which means that its eviction did not finish.
 func (w *crew) left(ctx context.Context, name string) bool {
 	api, err := w.at(w.urls[0])
 	if err != nil {
@@ -131,7 +131,7 @@ func (w *crew) left(ctx context.Context, name string) bool {
 	return err == nil && slices.ContainsFunc(all, func(x *client.Conductor) bool { return x.Hostname == name && !x.Alive })
 }
 
-// member finds one by name, and its API.
+// member returns the named member and a client for its API.
 func (w *crew) member(ctx context.Context, name string) (client.Member, *client.Client, error) {
 	s, err := w.status(ctx)
 	if err != nil {
@@ -172,7 +172,7 @@ func (w *crew) reach(err error, m client.Member) error {
 	return explain(err, w.flags)
 }
 
-// oneMember wants one conductor's name.
+// oneMember requires one conductor's name.
 func oneMember(c *cobra.Command, args []string) error {
 	if len(args) != 1 || args[0] == "" {
 		return usageError{fmt.Errorf("%s: wanted one conductor by name, found %d arguments: \"ferrite cluster members\" lists them", c.CommandPath(), len(args))}
@@ -180,7 +180,7 @@ func oneMember(c *cobra.Command, args []string) error {
 	return nil
 }
 
-// document prints what the service wrote, as json or yaml.
+// document prints the server's response as json or yaml.
 func document(out io.Writer, raw json.RawMessage, form string) error {
 	var v any
 	if err := decode(raw, &v); err != nil {

@@ -121,7 +121,7 @@ func (w *crew) drained(c *cobra.Command, m client.Member, api *client.Client, ti
 		ctx, cancel = context.WithTimeout(ctx, timeout)
 		defer cancel()
 	}
-	began, total, left, silent := time.Now(), 0, m.Nodes, 0 // left: until it says
+	began, total, left, silent := time.Now(), 0, m.Nodes, 0 // left: an estimate until the conductor reports
 	operations := 0
 	var show func(done, total int)
 	finish := func() {}
@@ -230,7 +230,7 @@ lives is not evicted: stop it first. An eviction that failed half-way is finishe
 	return c
 }
 
-// sure asks before something that cannot be undone. A user who cannot be asked must have said --yes.
+// sure asks for confirmation of an irreversible action. A non-interactive user must pass --yes.
 func sure(c *cobra.Command, yes bool, question string) error {
 	if yes {
 		return nil

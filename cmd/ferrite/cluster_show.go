@@ -72,7 +72,7 @@ there is and then one line a change.`,
 	return c
 }
 
-// stateColours are those of members' states.
+// stateColours maps member states to colours.
 var stateColours = map[string]string{"alive": green, "starting": yellow, "draining": yellow, "cordoned": yellow, "cut": red, "gone": red}
 
 func printMembers(out io.Writer, s *client.Cluster, colour palette) error {
@@ -98,7 +98,7 @@ func printMembers(out io.Writer, s *client.Cluster, colour palette) error {
 	return err
 }
 
-// nextExpiry names the certificate that ends first.
+// nextExpiry names the certificate that expires first.
 func nextExpiry(s *client.Cluster) string {
 	var first client.Member
 	for _, m := range s.Members {
@@ -119,7 +119,7 @@ func capital(s string) string {
 	return strings.ToUpper(s[:1]) + s[1:]
 }
 
-// watch shows the members afresh again and again.
+// watch redraws the member list periodically.
 func (w *crew) watch(c *cobra.Command, every time.Duration) error {
 	out := c.OutOrStdout()
 	_, _, live := terminal(out)
@@ -161,7 +161,7 @@ func redrawMembers(out io.Writer, s *client.Cluster, every time.Duration) error 
 	return err
 }
 
-// memberChanges prints a line for each member that is otherwise than known says.
+// memberChanges prints a line for each member whose state differs from known.
 func memberChanges(out io.Writer, s *client.Cluster, known map[string]string) {
 	at, seen := time.Now().Format("15:04:05"), map[string]bool{}
 	tell := func(name, now string) {

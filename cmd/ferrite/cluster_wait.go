@@ -52,7 +52,7 @@ func (w *crew) wait(c *cobra.Command, names []string, timeout time.Duration) err
 		s, err := w.status(ctx)
 		var why string
 		switch {
-		case client.Status(err)/100 == 4: // the address is wrong, or the login
+		case client.Status(err)/100 == 4: // wrong address or credentials
 			return err
 		case err == nil:
 			why = lacking(s, names)
@@ -81,10 +81,10 @@ func (w *crew) wait(c *cobra.Command, names []string, timeout time.Duration) err
 	}
 }
 
-// behind is how many revisions a conductor may lack and still keep up: others are written while it is asked.
+// behind is how many revisions a conductor may lag and still count as caught up: writes continue while it is queried.
 const behind = 1000
 
-// lacking says what keeps these conductors, or all and the quorum, from being there; "" = nothing.
+// lacking returns why the named conductors, or all conductors and the quorum, are not ready; "" = they are.
 func lacking(s *client.Cluster, names []string) string {
 	var out []string
 	for _, name := range wanted(s, names) {
@@ -122,7 +122,7 @@ func wanted(s *client.Cluster, names []string) []string {
 	return names
 }
 
-// present says that all that was waited for is there.
+// present returns the message for a successful wait.
 func present(s *client.Cluster, names []string) string {
 	all := slices.Clone(wanted(s, names))
 	if len(all) == 1 {

@@ -18,16 +18,16 @@ import (
 	"ferrite/node"
 )
 
-// Bounds of what the shell's Tab asks a conductor: a user who types does not wait longer, nor read more names.
+// Limits of shell completion requests: a typing user will not wait longer or read more names.
 const (
 	completeTime  = 2 * time.Second
 	completeNames = 500
 )
 
-// asking are the words of usage lines that stand for names: a conductor is asked for these.
+// asking maps the placeholders of usage lines to functions that fetch names from a conductor.
 var asking = map[string]func(*cobra.Command, string) []string{"TARGETS": nodeNames, "NODE": nodeNames, "NAME": memberNames}
 
-// listed are the words of usage lines that stand for others.
+// listed maps the placeholders of usage lines to fixed completions.
 var listed = map[string][]string{"VERB": node.Verbs(), "DEVICE": {"pxe", "disk", "cdrom", "bios", "safe"}}
 
 // flagValues are the values of flags that take one of a few words, by the flag's name. Settings have theirs in their table.
@@ -72,7 +72,7 @@ func complete(c *cobra.Command) {
 
 func completeFlag(c *cobra.Command, name string, words []string) {
 	if c.LocalFlags().Lookup(name) != nil {
-		// It fails for a flag that has its words already, which is as good.
+		// This fails if the flag already has a completion, which is fine.
 		_ = c.RegisterFlagCompletionFunc(name, cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp))
 	}
 }
@@ -85,7 +85,7 @@ func provisionStates() []string {
 	return out
 }
 
-// arguments are what may stand at place at of a usage line. The last place stands for all that follow when it ends in dots.
+// arguments returns the completions for position at of a usage line. A last placeholder that ends in dots repeats.
 func arguments(c *cobra.Command, places []string, at int, typed string) []string {
 	if at >= len(places) {
 		if len(places) == 0 || !strings.HasSuffix(strings.Trim(places[len(places)-1], "[]"), "...") {
@@ -102,7 +102,7 @@ func arguments(c *cobra.Command, places []string, at int, typed string) []string
 	return slices.DeleteFunc(out, func(s string) bool { return !strings.HasPrefix(s, typed) })
 }
 
-// fixed are the words that may stand at a place like on|off or VERB.
+// fixed returns the completions of a placeholder like on|off or VERB.
 func fixed(place string) (out []string) {
 	for word := range strings.SplitSeq(place, "|") {
 		switch values := listed[word]; {
@@ -115,7 +115,7 @@ func fixed(place string) (out []string) {
 	return out
 }
 
-// asked is a client as the command line says so far; nil = it says nothing that works.
+// asked returns a client for the flags typed so far; nil = they are invalid.
 func asked(c *cobra.Command) *client.Client {
 	useLocalAPI(c)
 	a := &apiFlags{}
@@ -140,7 +140,7 @@ func nodeNames(c *cobra.Command, typed string) (out []string) {
 	defer cancel()
 	for n, err := range api.Nodes(ctx, client.Query{Fields: []string{"name", "uuid"}}) {
 		if err != nil || len(out) == completeNames {
-			break // what there is helps more than nothing
+			break // a partial list is better than none
 		}
 		name := n.UUID
 		if n.Name != "" {

@@ -62,7 +62,7 @@ The YAML output is a file for --config, without the passwords, which are not sho
 	return c
 }
 
-// inEffect fills in what an empty setting comes to.
+// inEffect fills in the effective value of an empty setting.
 func inEffect(r config.Row, c *conductor.Config) config.Row {
 	if r.Value != "" {
 		return r
@@ -131,7 +131,7 @@ source and the allowed values. The exit code is 2 if there is one.`,
 	return c
 }
 
-// hideSettings keeps a hundred flags out of a command's help; it takes them all the same.
+// hideSettings keeps a hundred flags out of a command's help; the command still accepts them.
 func hideSettings(c *cobra.Command) {
 	for _, o := range config.Options {
 		if err := c.Flags().MarkHidden(o.Flag()); err != nil {
@@ -152,7 +152,7 @@ func rowsAsTable(c *cobra.Command, rows []config.Row) error {
 
 func rowsAsJSON(c *cobra.Command, rows []config.Row) error { return printJSON(c, rows) }
 
-// rowsAsYAML writes a file that --config takes. What holds a password is a comment, else its mask would be taken for one.
+// rowsAsYAML writes a file for --config. Settings with a password are commented out, or the mask would be read as the password.
 func rowsAsYAML(c *cobra.Command, rows []config.Row) error {
 	var all []error
 	for _, r := range rows {
@@ -176,7 +176,7 @@ func yamlScalar(v string) string {
 	if v == "true" || v == "false" {
 		return v
 	}
-	if n, err := strconv.Atoi(v); err == nil && strconv.Itoa(n) == v { // 0042 is a text
+	if n, err := strconv.Atoi(v); err == nil && strconv.Itoa(n) == v { // 0042 is a string
 		return v
 	}
 	return strconv.Quote(v)

@@ -29,7 +29,7 @@ import (
 // demoSpare is how many BMCs are left for the user to enroll.
 const demoSpare = 5
 
-// demoPause is what BMCs get between two commands that change something: simulated ones need none, and installing takes many.
+// demoPause is the gap between two mutating BMC commands: simulated BMCs need none, and a deployment sends many.
 const demoPause = 50 * time.Millisecond
 
 // demoOptions are the flags of "ferrite demo".
@@ -106,7 +106,7 @@ the machine back, as Ironic and "ferrite serve" do by default.`, demoSpare),
 	return c
 }
 
-// demo is one run of it.
+// demo is one run of "ferrite demo".
 type demo struct {
 	o      demoOptions
 	screen *screen
@@ -117,7 +117,7 @@ type demo struct {
 	fleet     *sim.Fleet
 	redfish   *redfish.Server
 	farm      *agents.Farm
-	boot      string               // where the conductor answers machines that boot
+	boot      string               // address of the boot server
 	conductor *conductor.Conductor // nil = cluster
 	cluster   *demoCluster
 	keys      keyboard
@@ -149,7 +149,7 @@ func (d *demo) run(ctx context.Context) (err error) {
 	return d.watch(ctx)
 }
 
-// stopped turns an error that Ctrl-C caused into none.
+// stopped drops an error that Ctrl-C caused.
 func stopped(ctx context.Context, err error) error {
 	if ctx.Err() != nil {
 		return nil //nolint:nilerr // its own end
@@ -178,7 +178,7 @@ func (d *demo) start(ctx context.Context) error {
 	return d.startConductor(ctx)
 }
 
-// apiURL is where the API is: any conductor's.
+// apiURL returns the API URL of any conductor.
 func (d *demo) apiURL() string {
 	if d.cluster != nil {
 		return "http://" + d.cluster.members[0].api
@@ -234,7 +234,7 @@ func (d *demo) startConductor(ctx context.Context) error {
 	cfg.Logger = slog.New(newConsole(d.screen, slog.LevelWarn, d.colour))
 	cfg.Policy.ForcePower = d.o.force
 	cfg.SyncInterval, cfg.NotificationLevel = d.o.sync, "info"
-	cfg.IPMI.SubnetRate = 0 // hundreds of simulated BMCs to a /24, each read every few seconds: nobody is to be spared
+	cfg.IPMI.SubnetRate = 0 // hundreds of simulated BMCs to a /24, each read every few seconds: they need no rate limit
 	cfg.IPMI.MinCommandInterval = demoPause
 	cfg.ServeOn, cfg.DrainTimeout = 0, time.Second // Ctrl-C ends all within 2 s
 	var err error
@@ -259,7 +259,7 @@ func (d *demo) startConductor(ctx context.Context) error {
 		if err := listenTCP(nats); err != nil {
 			return err
 		}
-		if api == nil { // closed by the try before
+		if api == nil { // closed by the previous attempt
 			if api, err = net.Listen("tcp", address); err != nil {
 				return err
 			}
@@ -289,13 +289,13 @@ func (d *demo) free(who, flag, address string, use func(string) error) (string, 
 	return got, err
 }
 
-// onLoopback reports whether an address is on loopback, or none at all, which is told where it is used.
+// onLoopback reports whether an address is on loopback or invalid. The code that uses an invalid address reports it.
 func onLoopback(address string) bool {
 	host, _, err := net.SplitHostPort(address)
 	return err != nil || host == "localhost" || net.ParseIP(host).IsLoopback()
 }
 
-// listenTCP tries whether an address is free.
+// listenTCP checks whether an address is free.
 func listenTCP(address string) error {
 	l, err := net.Listen("tcp", address)
 	if err == nil {
@@ -304,7 +304,7 @@ func listenTCP(address string) error {
 	return err
 }
 
-// end stops everything and says what is left: nothing.
+// end stops everything and prints that nothing is left behind.
 func (d *demo) end() error {
 	d.screen.Leave()
 	if d.fleet == nil && d.dir == "" {
@@ -335,7 +335,7 @@ func (d *demo) end() error {
 	} else {
 		if d.cluster == nil {
 			d.say("Ended in %.1f s. BMC sessions that remained open: %d. Data folder %s: removed.", time.Since(began).Seconds(), left, d.dir)
-		} else { // killed, not asked: sessions end with the simulator
+		} else { // killed, not shut down: sessions end with the simulator
 			d.say("Ended in %.1f s. Conductors that still run: %d. Data folder %s: removed.", time.Since(began).Seconds(), len(d.cluster.living()), d.dir)
 		}
 	}

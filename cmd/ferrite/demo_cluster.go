@@ -35,7 +35,7 @@ type demoCluster struct {
 
 	mu       sync.Mutex // guards below
 	ending   bool
-	takeover string // what the last one took
+	takeover string // duration of the last takeover
 }
 
 // startCluster starts the conductors and waits until they are one cluster.
@@ -70,7 +70,7 @@ func (d *demo) startCluster(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		for _, at := range []*string{&m.api, &m.nats} { // port 0 becomes a number: a conductor that is started again is where it was
+		for _, at := range []*string{&m.api, &m.nats} { // port 0 becomes a number: a restarted conductor keeps its address
 			if host, port, _ := net.SplitHostPort(*at); port == "0" {
 				if *at, err = ports.next(host); err != nil {
 					return err
@@ -111,7 +111,7 @@ func above(address string) string {
 	return net.JoinHostPort(host, strconv.Itoa(n+1))
 }
 
-// together waits until every conductor is a member, and as many vote as shall.
+// together waits until every conductor is a member, and the cluster has the expected number of voters.
 func (c *demoCluster) together(ctx context.Context) error {
 	for {
 		s := c.status(ctx)
@@ -167,7 +167,7 @@ func (c *demoCluster) find(name string) *demoMember {
 	return nil
 }
 
-// kill kills one by SIGKILL, "" = the one that leads the log, and measures what becomes of its nodes.
+// kill sends SIGKILL to a conductor, "" = the raft leader, and measures the takeover of its nodes.
 func (c *demoCluster) kill(ctx context.Context, name string) {
 	s := c.status(ctx)
 	if name == "" && s != nil {
@@ -179,7 +179,7 @@ func (c *demoCluster) kill(ctx context.Context, name string) {
 			c.d.say("Nobody to kill: no conductor runs.")
 			return
 		}
-		m = living[0] // nobody leads just now
+		m = living[0] // there is no leader at the moment
 		name = m.name
 	}
 	nodes, whom := 0, name
@@ -196,7 +196,7 @@ func (c *demoCluster) kill(ctx context.Context, name string) {
 	go c.measure(ctx, m, nodes, began)
 }
 
-// presented is who a conductor is: "c1, the log's leader, with 11 nodes".
+// presented describes a conductor: "c1, the log's leader, with 11 nodes".
 func presented(m client.Member) string {
 	if m.Role == "leader" {
 		return fmt.Sprintf("%s, the log's leader, with %s", m.Name, count(m.Nodes, "node"))
@@ -204,7 +204,7 @@ func presented(m client.Member) string {
 	return fmt.Sprintf("%s with %s", m.Name, count(m.Nodes, "node"))
 }
 
-// measure waits until the others look after all nodes.
+// measure waits until the surviving conductors own all nodes.
 func (c *demoCluster) measure(ctx context.Context, dead *demoMember, nodes int, began time.Time) {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
@@ -242,7 +242,7 @@ func (c *demoCluster) measure(ctx context.Context, dead *demoMember, nodes int, 
 	}
 }
 
-// struck is called for a conductor that somebody else has killed.
+// struck is called for a conductor that was killed from outside the demo.
 func (c *demoCluster) struck(m *demoMember) {
 	c.mu.Lock()
 	ending := c.ending
@@ -254,7 +254,7 @@ func (c *demoCluster) struck(m *demoMember) {
 	go c.measure(c.life, m, -1, time.Now())
 }
 
-// restart starts one again that was killed, "" = all of them.
+// restart restarts a killed conductor, "" = all of them.
 func (c *demoCluster) restart(name string) {
 	none := true
 	for _, m := range c.members {
@@ -273,7 +273,7 @@ func (c *demoCluster) restart(name string) {
 	}
 }
 
-// end kills all of them: nothing is kept.
+// end kills all conductors: nothing is kept.
 func (c *demoCluster) end() {
 	c.mu.Lock()
 	c.ending = true
@@ -283,7 +283,7 @@ func (c *demoCluster) end() {
 	}
 }
 
-// ended is called for a conductor's end that nobody asked for.
+// ended is called when a conductor exits unexpectedly.
 func (c *demoCluster) ended(m *demoMember, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -39,7 +39,7 @@ func (d *demo) driverInfo(i int) map[string]any {
 	return map[string]any{"ipmi_address": a.Addr().String(), "ipmi_port": int(a.Port()), "ipmi_username": "admin", "ipmi_password": "password"}
 }
 
-// enroll brings the machines into the record and to "available", as any client would. It ends at the first failure.
+// enroll creates the nodes and moves them to "available", as any client would. It stops at the first failure.
 func (d *demo) enroll(ctx context.Context) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -81,7 +81,7 @@ func (d *demo) enroll(ctx context.Context) error {
 	return nil
 }
 
-// client is one of the API with so many connections.
+// client returns an API client with the given number of connections.
 func (d *demo) client(connections int, more ...client.Option) *client.Client {
 	return client.New(d.apiURL(), append(more, client.WithConnections(connections), client.WithRetry(10, 100*time.Millisecond), client.WithUserAgent("ferrite-demo"))...)
 }
@@ -102,7 +102,7 @@ func (d *demo) enrollOne(ctx context.Context, api *client.Client, i int) error {
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	n, err := api.CreateNode(ctx, wanted)
-	if doneBefore(err) { // nobody else makes nodes here
+	if doneBefore(err) { // no other client creates nodes here
 		n, err = api.GetNode(ctx, demoName(i))
 	}
 	if err == nil && agent {
@@ -142,8 +142,7 @@ func (d *demo) enrollOne(ctx context.Context, api *client.Client, i int) error {
 	return api.SetPower(ctx, demoName(i), node.PowerOn, 0) // settle waits for all of them at once: each takes a second
 }
 
-// doneBefore reports whether a refusal may be that of a request which was sent again because its first answer was lost, as when
-// another conductor came to lead the log meanwhile.
+// doneBefore reports whether an error may come from retrying a request whose first response was lost, for example in a leader change.
 func doneBefore(err error) bool {
 	var e *client.Error
 	return errors.As(err, &e) && (e.Status == http.StatusConflict || e.Status == http.StatusBadRequest)

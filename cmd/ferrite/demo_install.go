@@ -16,8 +16,8 @@ import (
 
 const (
 	agentRack   = 7                      // its machines are cleaned and installed by an agent; the last rack of a smaller fleet, but not the first
-	installed   = 4                      // so many run an image when the demo is ready
-	agentStep   = 100 * time.Millisecond // what a step takes: the least that can be seen
+	installed   = 4                      // number of machines that are deployed when the demo is ready
+	agentStep   = 100 * time.Millisecond // duration of a step: just long enough to be seen
 	agentSpeed  = 100                    // pauses between heartbeats are a hundredth of real ones
 	installWait = 3 * time.Minute        // for one machine to be cleaned and installed
 )
@@ -38,7 +38,7 @@ func (o demoOptions) byAgent(i int) bool {
 	return i >= from && i < to
 }
 
-// nodesOf names machines in short.
+// nodesOf returns a short name for a range of machines.
 func nodesOf(from, to int) string {
 	var names []string
 	for i := from; i < to; i++ {
@@ -47,13 +47,13 @@ func nodesOf(from, to int) string {
 	return hostrange.Fold(names)
 }
 
-// bootable names what machine i boots an agent from, and gives the node's fields that let one work on it.
+// bootable adds the agent's boot images to info and returns the node fields that agent deployment needs.
 func (d *demo) bootable(info map[string]any) map[string]any {
 	info["deploy_kernel"], info["deploy_ramdisk"] = d.site.image("agent.kernel"), d.site.image("agent.ramdisk")
 	return map[string]any{"deploy_interface": "direct"}
 }
 
-// installAll enrolls, cleans and installs the machines that an agent works on, and tells the steps. It returns at once.
+// installAll enrolls, cleans and installs the machines that an agent works on, and prints the steps. It returns at once.
 func (d *demo) installAll(ctx context.Context, wg *sync.WaitGroup, did func(error)) {
 	from, written, to := d.o.agents()
 	if from == to {

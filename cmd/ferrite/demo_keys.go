@@ -14,13 +14,13 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// keyboard gives single keys, without Enter; Ctrl-C stays what it is.
+// keyboard reads single keys, without Enter; Ctrl-C still interrupts.
 type keyboard struct {
 	once sync.Once
 	was  *unix.Termios // nil = no terminal
 }
 
-// listen puts the terminal into that mode; nil = there is none.
+// listen puts the terminal into single-key mode; nil = no terminal.
 func (k *keyboard) listen() <-chan byte {
 	fd := int(os.Stdin.Fd()) //nolint:gosec // a descriptor
 	was, err := unix.IoctlGetTermios(fd, unix.TCGETS)
@@ -103,7 +103,7 @@ func (d *demo) watchCluster(ctx context.Context) error {
 	}
 }
 
-// after is time.After that never comes for 0.
+// after is like time.After, but never fires for 0.
 func after(d time.Duration) <-chan time.Time {
 	if d <= 0 {
 		return make(chan time.Time)
@@ -111,7 +111,7 @@ func after(d time.Duration) <-chan time.Time {
 	return time.After(d)
 }
 
-// line is members with their nodes, what may be lost, and the last takeover.
+// line returns the status line: members with their node counts, failure tolerance and the last takeover.
 func (c *demoCluster) line(ctx context.Context) string {
 	s := c.status(ctx)
 	if s == nil {
@@ -138,7 +138,7 @@ func (c *demoCluster) line(ctx context.Context) string {
 	return strings.Join(parts, " | ")
 }
 
-// addresses are those of all conductors.
+// addresses returns the addresses of all conductors.
 func (c *demoCluster) addresses() (out [][2]string) {
 	for _, m := range c.members {
 		out = append(out, [2]string{m.name, fmt.Sprintf("http://%s  nats://%s  process %d", m.api, m.nats, m.pid)})
@@ -146,7 +146,7 @@ func (c *demoCluster) addresses() (out [][2]string) {
 	return out
 }
 
-// introduce says how to kill.
+// introduce prints how to kill a conductor.
 func (c *demoCluster) introduce() {
 	d := c.d
 	d.say("Any conductor answers for all. Which ones there are, and whose a machine is:")

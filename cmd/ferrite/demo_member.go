@@ -26,7 +26,7 @@ type demoMember struct {
 	name      string
 	args      []string
 	api, nats string
-	boot      string // where it answers machines that boot
+	boot      string // address of its boot server
 	cluster   *demoCluster
 
 	mu     sync.Mutex // guards below
@@ -34,11 +34,11 @@ type demoMember struct {
 	killed bool       // by us
 	gone   chan struct{}
 	pid    int
-	line   string // the last of its log
+	line   string // its last log line
 }
 
-// launcher runs what starts processes on one thread for the whole demo: a child that shall die with its parent dies with the
-// thread that began it.
+// launcher starts all child processes from one thread that lives as long as the demo, because Pdeathsig kills a child when the thread that
+// started it exits.
 func launcher(work <-chan func()) {
 	runtime.LockOSThread()
 	for f := range work {
@@ -69,7 +69,7 @@ func (m *demoMember) start() error {
 	return nil
 }
 
-// withoutSettings is the environment without settings that are the user's own conductor's.
+// withoutSettings removes the settings of the user's own conductor from the environment.
 func withoutSettings(env []string) (out []string) {
 	for _, kv := range env {
 		if !strings.HasPrefix(kv, "FERRITE_") {
@@ -103,7 +103,7 @@ func (m *demoMember) attend(cmd *exec.Cmd, log io.Reader) {
 	}
 }
 
-// heard shows warnings, and who leads.
+// heard handles a log line: it shows warnings and leader changes.
 func (m *demoMember) heard(line string) {
 	m.mu.Lock()
 	m.line = line
@@ -130,7 +130,7 @@ func (m *demoMember) heard(line string) {
 	}
 }
 
-// quiet reports lines that tell what the demo tells itself, or what belongs to a start.
+// quiet reports whether a log line repeats the demo's own output or is normal at startup.
 func (c *demoCluster) quiet(text string) bool {
 	for _, s := range []string{"a peer does not answer", "waiting for the other conductors", "a conductor is gone", "a member of the gossip cannot be taken into the log"} {
 		if strings.HasPrefix(text, s) {
@@ -152,7 +152,7 @@ func (m *demoMember) alive() bool {
 	return m.cmd != nil && !m.killed
 }
 
-// kill ends it as a power cut would, and waits until it is gone.
+// kill stops the process as a power cut would, and waits until it is gone.
 func (m *demoMember) kill() {
 	m.mu.Lock()
 	cmd, gone := m.cmd, m.gone

@@ -20,7 +20,7 @@ func (d *demo) startRedfish(ctx context.Context) (err error) {
 	return err
 }
 
-// sessions counts those of both protocols.
+// sessions counts the BMC sessions of both protocols.
 func (d *demo) sessions() int {
 	n := d.fleet.Sessions()
 	for i := 0; d.redfish != nil && i < d.fleet.Len(); i++ {

@@ -20,7 +20,7 @@ import (
 // demoImage is the name of the image that the demo installs machines from.
 const demoImage = "tiny.raw"
 
-// demoSiteAt is where the site's web server is, or one of the next ports.
+// demoSiteAt is the address of the site's web server; if it is taken, one of the next ports is used.
 const demoSiteAt = "127.0.0.1:6386"
 
 // demoSite is what a site has beside its conductors: a web server with images, and one address for boot and API that outlives a conductor.
@@ -29,10 +29,10 @@ type demoSite struct {
 	server *http.Server
 }
 
-// startSite serves images, and sends what machines and their agents ask on to a conductor that lives.
+// startSite serves images, and proxies requests of machines and agents to a live conductor.
 func (d *demo) startSite() error {
 	var ln net.Listener
-	_, _, err := elsewhere(demoSiteAt, func(address string) (err error) { // told where it is used
+	_, _, err := elsewhere(demoSiteAt, func(address string) (err error) { // the address is printed where it is used
 		ln, err = net.Listen("tcp", address)
 		return err
 	})
@@ -64,10 +64,10 @@ func (d *demo) startSite() error {
 	return nil
 }
 
-// anyConductor asks a conductor that lives, and the next one if it dies meanwhile.
+// anyConductor sends a request to a live conductor, and retries on another if that one dies.
 type anyConductor struct{ d *demo }
 
-// handover is how long it may take until others do a dead conductor's work.
+// handover is how long the takeover from a dead conductor may take.
 const handover = 15 * time.Second
 
 func (a anyConductor) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -97,7 +97,7 @@ func (a anyConductor) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 }
 
-// conductorFor is the address at which a living conductor answers a path: that of the API, or for machines that boot.
+// conductorFor returns the address at which a live conductor serves a path: its API or its boot server.
 func (d *demo) conductorFor(path string) string {
 	api, boot := "", d.boot
 	if d.cluster == nil {

@@ -72,7 +72,7 @@ func (d *demo) installs() []try {
 		return nil
 	}
 	api := d.apiURL()
-	if d.cluster != nil { // one that outlives a conductor: kill one meanwhile
+	if d.cluster != nil { // an address that outlives a conductor: kill one meanwhile
 		api = d.site.url
 	}
 	return []try{{
@@ -140,7 +140,7 @@ func findCLI() string {
 	return ""
 }
 
-// self is this binary as it was typed.
+// self returns this binary's name as the user typed it.
 func self() string {
 	if strings.Contains(os.Args[0], "/") {
 		return os.Args[0]

@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	statusLive  = 500 * time.Millisecond // the line on a terminal
-	statusLines = 5 * time.Second        // a line each elsewhere
+	statusLive  = 500 * time.Millisecond // refresh interval on a terminal
+	statusLines = 5 * time.Second        // interval between lines otherwise
 	rateOver    = 5 * time.Second        // syncs/s are an average over this
 )
 
@@ -52,7 +52,7 @@ func (d *demo) watch(ctx context.Context) error {
 	}
 }
 
-// statusLine is nodes by provision and power state, syncs/s and what was told.
+// statusLine shows nodes by provision and power state, syncs/s and the notification count.
 func (d *demo) statusLine(s conductor.Stats, perSecond float64) string {
 	line := fmt.Sprintf("%d nodes: %s | %s | %.0f syncs/s", s.Nodes, counts(s.ByProvision), counts(s.ByPower), perSecond)
 	if s.SyncFailures > 0 {

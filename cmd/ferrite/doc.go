@@ -9,7 +9,7 @@
 //	ferrite serve --data-dir /var/lib/ferrite     # a conductor
 //	ferrite demo                                  # a conductor with 200 simulated BMCs, to play with
 //	ferrite sim --bmcs 1000                       # simulated BMCs alone
-//	ferrite notifications tail                    # what the conductor tells the world
+//	ferrite notifications tail                    # the conductor's notifications
 //	ferrite config check --config ferrite.yaml
 //
 // This package holds flags, subcommands and signals only; the work is done by packages conductor, sim, client and
@@ -17,7 +17,7 @@
 //
 // # Concurrency
 //
-// One signal asks the running command to end in order, a second one ends the process at once.
+// One signal asks the running command to shut down gracefully, a second one ends the process at once.
 //
 // # Failure
 //

@@ -77,7 +77,7 @@ func doctorFlags(c *cobra.Command, a *apiFlags) {
 	f.StringVar(&a.ca, "ca-file", os.Getenv("FERRITE_API_CA"), "PEM file of the certificate authorities to trust instead of the system's")
 }
 
-// examination is one look at everything.
+// examination is one run of all checks.
 type examination struct {
 	ctx      context.Context //nolint:containedctx // of one command
 	settings *config.Config
@@ -89,12 +89,12 @@ type examination struct {
 	pid      int            // of the conductor on this machine, 0 = none is seen
 	up       bool           // the API answers as a conductor's does
 	metrics  doctor.Metrics // nil = none were read
-	fleet    *fleetSummary  // nil = it was not told
+	fleet    *fleetSummary  // nil = the API returned none
 	findings []doctor.Finding
 	known    *redact.Redactor
 }
 
-// examine looks at everything. The error is for a wrong command line.
+// examine runs all checks. The error is for a wrong command line.
 func examine(c *cobra.Command, a *apiFlags, probe bool) (*examination, error) {
 	e := &examination{ctx: c.Context(), probe: probe}
 	e.configuration(c)
@@ -104,7 +104,7 @@ func examine(c *cobra.Command, a *apiFlags, probe bool) (*examination, error) {
 	}
 	e.pid = doctor.Holder(e.cfg.DataDir)
 	at := len(e.findings)
-	e.conductor() // first, for what it knows of the others; told after the machine
+	e.conductor() // first, because other checks need its data; reported after the machine
 	told := slices.Clone(e.findings[at:])
 	e.findings = e.findings[:at]
 	e.machine()
@@ -113,7 +113,7 @@ func examine(c *cobra.Command, a *apiFlags, probe bool) (*examination, error) {
 	e.nova()
 	e.classes()
 	e.known = knownSecrets(e)
-	for i := range e.findings { // errors hold what they were given
+	for i := range e.findings { // errors may quote their input
 		e.findings[i].Found = e.known.Text(e.findings[i].Found)
 	}
 	return e, nil
@@ -148,7 +148,7 @@ func (e *examination) rows(all bool) []config.Row {
 	return rows
 }
 
-// maskRow hides what a setting holds of secrets.
+// maskRow masks the secrets in a setting.
 func maskRow(r config.Row) config.Row {
 	r.Value = withoutPassword(r.Value)
 	if (strings.HasSuffix(r.Key, "password") || strings.HasSuffix(r.Key, "secret") || r.Key == "join_token") && r.Value != "" {
@@ -174,7 +174,7 @@ func (e *examination) print(c *cobra.Command, output string) error {
 
 var statusColour = map[doctor.Status]string{doctor.OK: green, doctor.Warn: yellow, doctor.Fail: red}
 
-// printReport writes the findings as a table; below those that are not well stand what was wanted and what to do.
+// printReport writes the findings as a table, with the expected value and the remedy below each problem.
 func printReport(w io.Writer, r doctorReport) error {
 	colour := paletteFor(w)
 	columns, _, seen := terminal(w)

@@ -24,21 +24,21 @@ import (
 	"ferrite/internal/textfile"
 )
 
-// apiTarget is the API that doctor and support-bundle ask: any path, with any answer.
+// apiTarget is the raw API client of doctor and support-bundle: it takes any path and accepts any status.
 type apiTarget struct {
 	base           *url.URL
-	derived        bool // from the settings: it is that of the conductor on this machine
+	derived        bool // taken from the settings: the API of the local conductor
 	http           *http.Client
 	user, password string
-	stale          string // of the last answer: for how many seconds no quorum could confirm it; "" = it is confirmed
+	stale          string // of the last response: seconds without confirmation by a quorum; "" = fresh
 }
 
 const (
 	doctorTimeout = 10 * time.Second // of one request
-	doctorAnswer  = 8 << 20          // bytes of an answer
+	doctorAnswer  = 8 << 20          // size limit of a response, in bytes
 )
 
-// headerStale asks for an answer that need not be confirmed, and tells of one that is not (docs/CLUSTER.md).
+// headerStale allows a stale read in a request, and marks a stale response (docs/CLUSTER.md).
 const headerStale = "Ferrite-Stale"
 
 // newAPITarget finds the API: --api, else where the settings say that this machine's conductor listens.
@@ -96,7 +96,7 @@ func ownAPI(s *config.Config) string {
 	return scheme + net.JoinHostPort(host, port)
 }
 
-// elsewhere reports that the API which is asked is not that of the settings: what else they say is not about its conductor.
+// elsewhere reports whether the queried API differs from the one in the settings, which then describe another conductor.
 func (e *examination) elsewhere() bool {
 	if e.api.derived {
 		return false
@@ -110,7 +110,7 @@ func (e *examination) elsewhere() bool {
 		here, err := net.ResolveTCPAddr("tcp", net.JoinHostPort(own, port))
 		return err != nil || !here.IP.Equal(at.IP) || here.Port != at.Port
 	}
-	addresses, _ := net.InterfaceAddrs() // none: it is elsewhere
+	addresses, _ := net.InterfaceAddrs() // on error, the API counts as remote
 	ours := at.IP.IsLoopback() || slices.ContainsFunc(addresses, func(a net.Addr) bool {
 		n, ok := a.(*net.IPNet)
 		return ok && n.IP.Equal(at.IP)
@@ -118,7 +118,7 @@ func (e *examination) elsewhere() bool {
 	return !ours || port != strconv.Itoa(at.Port)
 }
 
-// hostPort is where the API is asked.
+// hostPort returns the API's host:port.
 func (t *apiTarget) hostPort() string {
 	port := t.base.Port()
 	if port == "" {
@@ -127,7 +127,7 @@ func (t *apiTarget) hostPort() string {
 	return net.JoinHostPort(t.base.Hostname(), port)
 }
 
-// sameCertificate wants the server to show the certificate of a file.
+// sameCertificate checks that the server presented the certificate in file.
 func sameCertificate(file string, shown []*x509.Certificate) error {
 	own, err := textfile.Certificates(file)
 	if err != nil {
@@ -139,7 +139,7 @@ func sameCertificate(file string, shown []*x509.Certificate) error {
 	return nil
 }
 
-// get asks for a path; what cannot be confirmed will do. The error is for no answer at all.
+// get requests a path and accepts stale data. It returns an error only if there is no response.
 func (t *apiTarget) get(ctx context.Context, path string) (status int, body []byte, err error) {
 	q, err := http.NewRequestWithContext(ctx, http.MethodGet, t.base.String()+path, nil)
 	if err != nil {
@@ -158,7 +158,7 @@ func (t *apiTarget) get(ctx context.Context, path string) (status int, body []by
 	if err != nil {
 		var u *url.Error
 		if errors.As(err, &u) {
-			err = u.Err // the address is told with it
+			err = u.Err // the caller prints the address
 		}
 		return 0, nil, err
 	}
@@ -168,7 +168,7 @@ func (t *apiTarget) get(ctx context.Context, path string) (status int, body []by
 	return r.StatusCode, body, err
 }
 
-// json asks for a path and reads its answer into out; an answer that is none of 200 is an error.
+// json requests a path and decodes the response into out. Any status but 200 is an error.
 func (t *apiTarget) json(ctx context.Context, path string, out any) (status int, err error) {
 	status, body, err := t.get(ctx, path)
 	if err == nil && status != http.StatusOK {
@@ -193,7 +193,7 @@ type fleetSummary struct {
 	Operations  int             `json:"operations"`
 	Oldest      *oldOperation   `json:"oldest_operation"`
 	Classes     []nodeClass     `json:"classes"`
-	raw         json.RawMessage // as it came
+	raw         json.RawMessage // as received
 }
 
 type troubledNode struct {

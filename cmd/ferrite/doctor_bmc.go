@@ -25,7 +25,7 @@ type sampled struct {
 	err    error
 }
 
-// classes looks at the BMCs by driver and vendor.
+// classes checks the BMCs by driver and vendor.
 func (e *examination) classes() {
 	if e.fleet == nil {
 		return
@@ -54,7 +54,7 @@ func (e *examination) classes() {
 	}
 }
 
-// class judges one class: what its BMCs did for the conductor, and what the sample said.
+// class evaluates one class of BMCs from the conductor's results and from the sample.
 func (e *examination) class(c nodeClass, s *sampled) {
 	check := c.Driver
 	if c.Vendor != "" {
@@ -106,7 +106,7 @@ func (e *examination) latency(vendor string) string {
 	return fmt.Sprintf("; half of the readings within %s, 99 %% within %s", seconds(half), seconds(most))
 }
 
-// suitesAsked tells which cipher suites driver_info asks for.
+// suitesAsked lists the cipher suites that driver_info requests.
 func suitesAsked(counts map[string]int) string {
 	var parts []string
 	for _, k := range slices.Sorted(maps.Keys(counts)) {

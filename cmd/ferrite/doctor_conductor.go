@@ -59,7 +59,7 @@ func (e *examination) conductor() {
 	e.nodes()
 }
 
-// absent is what there is to say without an answer.
+// absent reports the findings for a conductor that does not respond.
 func (e *examination) absent(where string, err error) {
 	switch {
 	case e.pid != 0 && e.api.derived:
@@ -79,7 +79,7 @@ func clip(s string) string {
 	return s
 }
 
-// reason is what an answer with an error says, without the JSON around it.
+// reason extracts the message from a JSON error response.
 func reason(body []byte) string {
 	var outer struct {
 		Inner string `json:"error_message"`
@@ -93,7 +93,7 @@ func reason(body []byte) string {
 	return clip(inner.Text)
 }
 
-// members looks at who serves.
+// members checks which conductors are serving.
 func (e *examination) members() {
 	var doc struct {
 		Conductors []struct {
@@ -102,7 +102,7 @@ func (e *examination) members() {
 		} `json:"conductors"`
 	}
 	if status, err := e.api.json(e.ctx, "/v1/conductors", &doc); err != nil {
-		if status != http.StatusUnauthorized { // said already
+		if status != http.StatusUnauthorized { // already reported
 			e.add(areaConductor.Warn("members", err.Error(), "the list of conductors", "look at the conductor's log"))
 		}
 		return
@@ -143,7 +143,7 @@ func (e *examination) quorum() {
 // tooLong is how old an operation may be: the longest timeout of a phase is 10 minutes by default.
 const tooLong = 30 * time.Minute
 
-// nodes looks at the states of all nodes.
+// nodes checks the states of all nodes.
 func (e *examination) nodes() {
 	status, body, err := e.api.get(e.ctx, "/v1/x/summary")
 	if err == nil && status == http.StatusOK {
@@ -158,7 +158,7 @@ func (e *examination) nodes() {
 		e.add(areaConductor.Warn("nodes", err.Error(), "their states", "look at the conductor's log"))
 		return
 	case status == http.StatusUnauthorized:
-		return // said already
+		return // already reported
 	case status == http.StatusNotFound:
 		e.add(areaConductor.Warn("nodes", "this conductor's version does not tell of them", "a newer one", "restart the conductor to take the new binary into use"))
 		return

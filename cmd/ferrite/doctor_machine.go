@@ -34,7 +34,7 @@ const (
 
 func (e *examination) add(f ...doctor.Finding) { e.findings = append(e.findings, f...) }
 
-// configuration reads the settings as "serve" would. With bad ones the machine is looked at with the defaults.
+// configuration reads the settings as "serve" would. If they are invalid, the machine checks use the defaults.
 func (e *examination) configuration(c *cobra.Command) {
 	const do = "correct it; \"ferrite config check\" tells the same, docs/config.md what is allowed"
 	var err error
@@ -81,7 +81,7 @@ func loopbackHost(host string) bool {
 	return host == "localhost" || ip != nil && ip.IsLoopback()
 }
 
-// machine looks at everything but the conductor.
+// machine checks everything but the conductor.
 func (e *examination) machine() {
 	e.add(doctor.Folder(e.cfg.DataDir, e.cfg.MinFree, e.probe)...)
 	e.secretFiles()
@@ -104,7 +104,7 @@ func (e *examination) limits() doctor.Fleet {
 	return f
 }
 
-// secretFiles looks at who may read what must stay secret.
+// secretFiles checks the permissions of secret files.
 func (e *examination) secretFiles() {
 	key := cmp.Or(e.settings.String("cluster_key_file"), filepath.Join(e.cfg.DataDir, "cluster.key"))
 	if _, err := os.Stat(key); errors.Is(err, os.ErrNotExist) && e.settings.String("cluster_key_file") == "" && !hasState(e.cfg.DataDir) {
@@ -135,7 +135,7 @@ func (e *examination) secretFiles() {
 	}
 }
 
-// filesLook tells of lines that are passed over. Who may not read the file, and whether it is there, is told elsewhere.
+// filesLook reports skipped lines. Other checks report missing and unreadable files.
 func filesLook(f fileLook) (out []doctor.Finding) {
 	wanted, do := "certificates that can all be read", "take out what is damaged, or put it right"
 	if strings.HasSuffix(f.setting, "htpasswd_file") {
@@ -167,7 +167,7 @@ func hasState(dir string) bool {
 	return false
 }
 
-// ports looks at who holds what a conductor listens on.
+// ports checks which processes hold the conductor's ports.
 func (e *examination) ports() {
 	list := [][2]string{{"api_listen", e.cfg.APIListen}, {"pprof_listen", e.cfg.PprofListen}}
 	if e.cfg.NATSURL == "" {
@@ -198,7 +198,7 @@ func (e *examination) ports() {
 	}
 }
 
-// nats looks at the server that notifications go to.
+// nats checks the server that notifications go to.
 func (e *examination) nats() {
 	if e.cfg.NATSURL == "" {
 		if e.cfg.NATSListen == "" {
@@ -220,7 +220,7 @@ func (e *examination) nats() {
 	}
 }
 
-// natsInfo is what a NATS server says to a client that connects.
+// natsInfo is the INFO greeting of a NATS server.
 type natsInfo struct {
 	Version   string `json:"version"`
 	Auth      bool   `json:"auth_required"`
@@ -279,7 +279,7 @@ func askNATS(address string) (info natsInfo, took time.Duration, err error) {
 	return info, time.Since(began), json.Unmarshal([]byte(text), &info)
 }
 
-// nova looks at whether Nova or Keystone can be reached.
+// nova checks whether Nova or Keystone can be reached.
 func (e *examination) nova() {
 	where := cmp.Or(e.cfg.Nova.Endpoint, e.cfg.Nova.AuthURL)
 	if !e.cfg.NovaPower || where == "" {

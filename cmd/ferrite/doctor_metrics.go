@@ -14,7 +14,7 @@ import (
 	"ferrite/internal/doctor"
 )
 
-// figures looks at what /metrics tells.
+// figures checks the values in /metrics.
 func (e *examination) figures() {
 	status, body, err := e.api.get(e.ctx, "/metrics")
 	if err == nil && status == http.StatusOK {
@@ -64,7 +64,7 @@ var figureRows = []struct {
 	{"logins", "conductor_bmc_logins_refused_total", "%d logins were refused by BMCs since the start", "correct user and password in driver_info, or unlock the account; such a BMC is left alone for 5 minutes", false},
 }
 
-// backlog looks at what waits to be told.
+// backlog checks the backlog of unpublished notifications.
 func (e *examination) backlog() {
 	const long = 60
 	waiting, lag := e.metrics.Count("conductor_notify_outbox"), e.metrics.Count("conductor_notify_lag_seconds")
@@ -89,7 +89,7 @@ func (e *examination) backlog() {
 	}
 }
 
-// seconds is a bound of a histogram for people.
+// seconds formats a histogram bound for display.
 func seconds(s float64) string {
 	if math.IsInf(s, 1) {
 		return "longer than is counted"
@@ -97,12 +97,12 @@ func seconds(s float64) string {
 	return time.Duration(s * float64(time.Second)).String()
 }
 
-// replica looks at the log: who leads, how far this conductor's copy is behind, and how many may be lost.
+// replica checks the raft log: its leader, this replica's lag, and how many members may fail.
 func (e *examination) replica() {
 	m := e.metrics
 	voters, known := m.Value("conductor_raft_voters")
 	if !known {
-		return // of an older version
+		return // an older conductor
 	}
 	lag, silence := m.Count("conductor_raft_lag_entries"), m.Count("conductor_raft_contact_age_seconds")
 	role := "follows"
@@ -122,13 +122,13 @@ func (e *examination) replica() {
 	}
 }
 
-// rates says whether the limits that spare BMCs and their networks let the interval of the power sync be kept.
+// rates checks that the rate limits for BMCs and their networks allow the power sync interval.
 func (e *examination) rates() {
 	const short = "conductor_bmc_rate_short"
 	m := e.metrics
 	share, known := m.Value("conductor_bmc_rate_share")
 	if !known || share <= 0 {
-		return // of an older version
+		return // an older conductor
 	}
 	longest, _ := m.Value("conductor_bmc_round_seconds")
 	found := fmt.Sprintf("1/%.0f of the BMC rates is this conductor's, which lets it read each node every %s", 1/share, time.Duration(longest*float64(time.Second)).Round(100*time.Millisecond))
@@ -154,7 +154,7 @@ func (e *examination) rates() {
 
 const quorumNeeded = "without a quorum of the conductors nothing is confirmed: start the others, or mend the network to them"
 
-// readings times a read that the log's leader has confirmed: what a client waits for at least (R1).
+// readings times a read that the log's leader has confirmed: the minimum latency for a client (R1).
 func (e *examination) readings() {
 	began := time.Now()
 	status, body, err := e.api.get(e.ctx, "/v1/nodes?limit=1&fields=uuid")

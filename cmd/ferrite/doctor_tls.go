@@ -19,11 +19,11 @@ import (
 	"ferrite/internal/textfile"
 )
 
-// renewal is how long before its end a certificate is worth a word, as long as the alarm has it.
+// renewal is how long before its expiry a certificate causes a warning; the alert uses the same period.
 const renewal = 30 * 24 * time.Hour
 
-// certificates looks at how long they are still good: those that the conductor shows at its ports, and where nobody listens those
-// of the files. A file that is good says nothing of a conductor that has not taken it.
+// certificates checks the expiry of the certificates that the conductor presents, or of the files if a port is closed. A valid file does
+// not prove that the conductor has loaded it.
 func (e *examination) certificates() {
 	if file := e.settings.String("tls_ca_key"); file != "" {
 		if ca, err := certs.ReadAuthority(e.settings.String("tls_ca"), file); err == nil { // an error fails the settings
@@ -56,7 +56,7 @@ func beside(address, port string) string {
 	return net.JoinHostPort(host, port)
 }
 
-// shown is the certificate that is shown at an address of this machine, nil = none.
+// shown returns the certificate presented at a local address, nil = none.
 func (e *examination) shown(listen string) (cert *x509.Certificate, at string) {
 	host, port, err := net.SplitHostPort(listen)
 	if err != nil || port == "0" {
@@ -68,7 +68,7 @@ func (e *examination) shown(listen string) (cert *x509.Certificate, at string) {
 	at = net.JoinHostPort(host, port)
 	t := &tls.Config{InsecureSkipVerify: true} //nolint:gosec // it is looked at, and told nothing
 	if x := e.cfg.Cluster; x != nil && x.TLS != nil {
-		t.Certificates = x.TLS().Certificates // else the conductor logs a stranger
+		t.Certificates = x.TLS().Certificates // else the conductor logs an unknown peer
 	}
 	ctx, cancel := context.WithTimeout(e.ctx, doctorTimeout)
 	defer cancel()
@@ -96,7 +96,7 @@ func certificateIn(file string) (*x509.Certificate, error) {
 
 const renewIt = "renew it: CLUSTER.md, \"Renew the certificates\"; the conductor reads it again by itself"
 
-// judgeShown is about a certificate that is in use at a port.
+// judgeShown evaluates a certificate that is in use at a port.
 func judgeShown(setting, at, file string, shown, held *x509.Certificate, unread error, now time.Time) doctor.Finding {
 	f := judgeEnd(setting, "the conductor at "+at+" shows one", shown.NotAfter, now)
 	if unread == nil && !held.Equal(shown) {
@@ -109,7 +109,7 @@ func judgeShown(setting, at, file string, shown, held *x509.Certificate, unread 
 	return f
 }
 
-// judgeHeld is about a certificate that nobody uses yet.
+// judgeHeld evaluates a certificate file that is not in use yet.
 func judgeHeld(setting, file string, held *x509.Certificate, err error, now time.Time) doctor.Finding {
 	switch {
 	case errors.Is(err, os.ErrPermission):

@@ -11,14 +11,14 @@ import (
 	"ferrite/internal/textfile"
 )
 
-// fileLook is what one file that a setting names holds in vain.
+// fileLook lists the unusable content of a file that a setting names.
 type fileLook struct {
 	setting, file string
 	remarks       []textfile.Remark
-	err           error // it is no good at all
+	err           error // the whole file is unusable
 }
 
-// lookAtFiles reads the files that are held against what they should be: users and certificates, of which some may be passed over, and rules.
+// lookAtFiles validates the files of users and certificates, whose bad entries may be skipped, and those of rules.
 func lookAtFiles(s *config.Config) []fileLook {
 	users := func(file string) ([]textfile.Remark, error) {
 		_, remarks, err := textfile.ReadUsers(file)
@@ -55,8 +55,7 @@ func lookAtFiles(s *config.Config) []fileLook {
 	return out
 }
 
-// checkFiles is lookAtFiles for a conductor that is to start: what would stop it later on does so before it takes part in
-// anything.
+// checkFiles runs lookAtFiles at startup, so that a bad file stops the conductor before it takes part in the cluster.
 func checkFiles(s *config.Config) ([]fileLook, error) {
 	looks := lookAtFiles(s)
 	for _, l := range looks {

@@ -21,7 +21,7 @@ func newLogger(w io.Writer, level slog.Leveler) *slog.Logger {
 	return slog.New(slog.NewJSONHandler(w, &slog.HandlerOptions{Level: level}))
 }
 
-// console is a slog.Handler for people: "15:04:05 WARN message key=value".
+// console is a human-readable slog.Handler: "15:04:05 WARN message key=value".
 type console struct {
 	mu     *sync.Mutex // guards w
 	w      io.Writer

@@ -15,7 +15,7 @@ import (
 	"syscall"
 )
 
-// Exit codes, as "ferrite --help" tells.
+// Exit codes, as "ferrite --help" lists them.
 const (
 	exitFailed      = 1
 	exitUsage       = 2
@@ -30,7 +30,7 @@ func (e usageError) Unwrap() error { return e.error }
 
 func main() { os.Exit(run(os.Args[1:], os.Stdout, os.Stderr)) }
 
-// run is main with its outside passed in, so that tests can call it.
+// run is main with its arguments and streams passed in, so that tests can call it.
 func run(args []string, out, errOut io.Writer) int {
 	ctx, release := untilSignal(context.Background())
 	defer release()
@@ -60,10 +60,10 @@ func oneLine(err error) string {
 	return strings.Join(strings.FieldsFunc(err.Error(), func(r rune) bool { return r == '\n' || r == '\r' }), "; ")
 }
 
-// atOnce is what must still be done when a second signal ends the process: the demo removes its folder.
+// atOnce is the cleanup to run when a second signal ends the process: the demo removes its folder.
 var atOnce atomic.Pointer[func()]
 
-// onHangup is what SIGHUP means to a command that runs as a service: read the settings again. nil = the terminal is gone.
+// onHangup is the SIGHUP handler of a service, which reloads the settings. nil = SIGHUP means that the terminal is gone.
 var onHangup atomic.Pointer[func()]
 
 // untilSignal ends ctx at the first SIGINT, SIGTERM or SIGHUP (the terminal is gone) and the process at the second.

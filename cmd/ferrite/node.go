@@ -40,7 +40,7 @@ Environment:
   FERRITE_API_TOKEN     Keystone token, from "openstack token issue -f value -c id"
   FERRITE_API_CA        certificate authority for https, like --ca-file`
 
-// apiFlags say where the API is and who asks.
+// apiFlags hold the API's address and the credentials.
 type apiFlags struct {
 	url, user, passwordFile, ca string
 }
@@ -66,7 +66,7 @@ func (a *apiFlags) bind(f *pflag.FlagSet) {
 	f.StringVar(&a.ca, "ca-file", os.Getenv("FERRITE_API_CA"), "PEM file of the certificate authorities to trust instead of the system's")
 }
 
-// access is where the API is and what opens it.
+// access is the resolved API address with its credentials.
 type access struct {
 	base           *url.URL // without user and password
 	addresses      []string // base and its fallbacks
@@ -75,7 +75,7 @@ type access struct {
 	roots          *x509.CertPool // nil = the system's
 }
 
-// access is what flags and environment say.
+// access resolves flags and environment.
 func (a *apiFlags) access() (*access, error) {
 	addresses := apiAddresses(a.url)
 	u, err := url.Parse(addresses[0])
@@ -108,7 +108,7 @@ func (a *apiFlags) access() (*access, error) {
 	return w, nil
 }
 
-// client is a client of the API as flags and environment say.
+// client returns an API client configured by flags and environment.
 func (a *apiFlags) client(more ...client.Option) (*client.Client, error) {
 	w, err := a.access()
 	if err != nil {
@@ -128,7 +128,7 @@ func (a *apiFlags) client(more ...client.Option) (*client.Client, error) {
 // apiToken is the Keystone token to send, "" = none.
 func apiToken() string { return strings.TrimSpace(os.Getenv("FERRITE_API_TOKEN")) }
 
-// tellStale makes what says on w, once, that an answer is what was known some time ago (R4).
+// tellStale returns a callback that warns on w, once, that a response is stale (R4).
 func tellStale(w io.Writer) func(time.Duration) {
 	var once sync.Once
 	return func(since time.Duration) {
@@ -150,7 +150,7 @@ func targets(args []string) ([]string, error) {
 	if err != nil {
 		return nil, usageError{err}
 	}
-	for i, name := range names { // names have a case, UUIDs have none: answers are compared with what was asked for
+	for i, name := range names { // names are case-sensitive, UUIDs are not, and responses are matched against these
 		if id := strings.ToLower(name); len(id) == 36 && uuidText.MatchString(id) {
 			names[i] = id
 		}
@@ -158,7 +158,7 @@ func targets(args []string) ([]string, error) {
 	return names, nil
 }
 
-// oneNode wants one name or UUID.
+// oneNode requires one name or UUID.
 func oneNode(c *cobra.Command, args []string) error {
 	if len(args) != 1 {
 		return usageError{fmt.Errorf("%s: wanted one node by name or UUID, found %d arguments", c.CommandPath(), len(args))}
@@ -166,10 +166,10 @@ func oneNode(c *cobra.Command, args []string) error {
 	return nil
 }
 
-// manyNodes is how many nodes may be changed without being asked.
+// manyNodes is how many nodes may be changed without confirmation.
 const manyNodes = 50
 
-// confirm asks before many nodes are changed. A user who cannot be asked must have said yes.
+// confirm asks before many nodes are changed. A non-interactive user must pass --yes.
 func confirm(c *cobra.Command, what string, names []string, yes bool) error {
 	return confirmAbove(manyNodes, c, what, names, yes)
 }
@@ -194,7 +194,7 @@ func confirmAbove(limit int, c *cobra.Command, what string, names []string, yes 
 	return nil
 }
 
-// typed reports whether what is read comes from somebody at a terminal.
+// typed reports whether the input is a terminal.
 func typed(in io.Writer) bool { _, _, ok := terminal(in); return ok }
 
 // explain adds what to do next to an error of the API.

@@ -25,7 +25,7 @@ import (
 // uuidText finds UUIDs in errors.
 var uuidText = regexp.MustCompile(`[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}`)
 
-// powerVerbs are the verbs of "node power": what is asked and what is then waited for.
+// powerVerbs are the verbs of "node power": the target to request and the state to wait for.
 var powerVerbs = map[string]struct{ ask, want node.PowerState }{
 	"on":          {node.PowerOn, node.PowerOn},
 	"off":         {node.PowerOff, node.PowerOff},
@@ -124,7 +124,7 @@ clean, use the "baremetal" CLI. "ferrite node deploy" installs from an image.` +
 	return c
 }
 
-// provisionHint says what to do about nodes that failed on their way, "" = nobody knows.
+// provisionHint returns advice for nodes whose provisioning failed, "" = none.
 func provisionHint(verb, nodes string) string {
 	switch verb {
 	case "provide", "deleted", "undeploy":
@@ -175,7 +175,7 @@ func newNodeMaintenance(a *apiFlags) *cobra.Command {
 	return c
 }
 
-// verbAndTargets reads VERB TARGETS...; allowed nil = the service knows best.
+// verbAndTargets reads VERB TARGETS...; allowed nil = the server validates the verb.
 func verbAndTargets(args, allowed []string) (verb string, names []string, err error) {
 	if _, err := verbOf(args, allowed); err != nil {
 		return "", nil, err

@@ -24,7 +24,7 @@ import (
 )
 
 func newNodeDeploy(a *apiFlags) *cobra.Command {
-	m := &many{steps: &steps{}, timeout: time.Hour, fanout: 256} // most of the time is the machines'
+	m := &many{steps: &steps{}, timeout: time.Hour, fanout: 256} // most of the time is spent waiting for machines
 	var source, checksum, drive string
 	c := &cobra.Command{
 		Use: "deploy TARGETS... --image URL", Short: "Install nodes from an image",
@@ -92,10 +92,10 @@ Nodes whose deploy interface writes nothing are refused. Nodes that failed are d
 	return c
 }
 
-// notAsked is why a node was not even asked: its record tells nothing of it.
+// notAsked is a failure before the request was sent, so the node's record does not explain it.
 type notAsked struct{ error }
 
-// deployOne tells a node its image and begins.
+// deployOne sets a node's image and starts the deployment.
 func deployOne(ctx context.Context, api *client.Client, name string, image diskImage, drive any) error {
 	n, err := api.GetNode(ctx, name)
 	if err != nil {
@@ -114,7 +114,7 @@ func deployOne(ctx context.Context, api *client.Client, name string, image diskI
 	} {
 		ops = append(ops, client.Op{Op: "add", Path: "/instance_info/" + key, Value: value})
 	}
-	if _, old := n.InstanceInfo["image_checksum"]; old { // that of another image
+	if _, old := n.InstanceInfo["image_checksum"]; old { // left from another image
 		ops = append(ops, client.Op{Op: "remove", Path: "/instance_info/image_checksum"})
 	}
 	if _, err := api.Patch(ctx, n.UUID, ops...); err != nil {

@@ -33,14 +33,14 @@ type many struct {
 	wait    bool
 	yes     bool
 	output  string // table, json or yaml
-	watch   bool   // tell each change of a node that is waited for
+	watch   bool   // print each change of an awaited node
 	news    news
 	job     jobFlags
-	steps   *steps                       // tells how far the nodes are that are waited for; nil = what is done has no steps
+	steps   *steps                       // shows the progress of awaited nodes; nil = the operation has no steps
 	hint    func(failed []string) string // what to do about nodes that failed; nil = nothing is known
 }
 
-// saw is what a client calls for each look at a node that is waited for.
+// saw is the client's callback for each poll of an awaited node.
 func (m *many) saw(name string, n *client.Node) {
 	m.news.saw(name, n)
 	if m.steps != nil {
@@ -54,7 +54,7 @@ func (m *many) flags(c *cobra.Command) {
 	m.plainFlags(c)
 }
 
-// plainFlags are those of commands that have nothing to wait for.
+// plainFlags adds the flags of commands that have nothing to wait for.
 func (m *many) plainFlags(c *cobra.Command) {
 	f := c.Flags()
 	f.StringVarP(&m.output, "output", "o", "table", "table, json or yaml; json and yaml list each node")
@@ -74,7 +74,7 @@ func (m *many) check() error {
 	return oneOf("output", m.output, "table", "json", "yaml")
 }
 
-// run does one thing to every node and prints who ended how. do returns what the summary calls the end.
+// run applies do to every node and prints the outcomes. do returns the outcome's label in the summary.
 func (m *many) run(c *cobra.Command, what string, names []string, do func(ctx context.Context, name string) (string, error)) error {
 	if err := m.check(); err != nil {
 		return err
@@ -135,14 +135,13 @@ func isMissing(err error) bool {
 	return client.Status(err) == http.StatusNotFound && strings.Contains(err.Error(), "could not be found")
 }
 
-// isRecorded reports whether the node's record may tell more than an error: not when the conductor could do nothing, or was not
-// reached.
+// isRecorded reports whether the node's record may explain an error. It cannot if the conductor was unable to act or unreachable.
 func isRecorded(err error) bool {
 	var unreached *url.Error
 	return client.Status(err) < http.StatusInternalServerError && !errors.As(err, &unreached) && !errors.As(err, new(notAsked))
 }
 
-// failure begins the ends of nodes that failed.
+// failure is the prefix of a failed node's outcome.
 const failure = "failed: "
 
 func (m *many) one(ctx context.Context, name string, do func(context.Context, string) (string, error)) (string, error) {
@@ -154,13 +153,13 @@ func (m *many) one(ctx context.Context, name string, do func(context.Context, st
 	return do(ctx, name)
 }
 
-// nodeReason is why a node failed, without its name, so that nodes that failed alike are told as one.
+// nodeReason is why a node failed, without its name, so that identical failures are grouped.
 func nodeReason(err error, name string) string {
 	text := uuidText.ReplaceAllString(wholeReason(err, name), "...")
 	return strings.ReplaceAll(text, plain(name), "...")
 }
 
-// nameLone puts the whole reason in the place of one that a single node has: there is nothing to fold.
+// nameLone restores the full reason where only one node has it, because there is nothing to group.
 func nameLone(reasons map[string][]string, whole map[string]string) {
 	for reason, full := range whole {
 		if who := reasons[reason]; len(who) == 1 && full != reason {
@@ -183,7 +182,7 @@ func wholeReason(err error, name string) string {
 	return plain(strings.TrimPrefix(text, "node "+name+": "))
 }
 
-// ending is how one node ended, for programs.
+// ending is one node's outcome in machine-readable output.
 type ending struct {
 	Node  string `json:"node"`
 	OK    bool   `json:"ok"`
@@ -191,7 +190,7 @@ type ending struct {
 	Error string `json:"error,omitempty" yaml:",omitempty"`
 }
 
-// print tells who ended how, in the form asked for; programs get the nodes in the order in which they were named.
+// print writes the outcomes in the requested format. Machine-readable output keeps the order in which the nodes were named.
 func (m *many) print(c *cobra.Command, names []string, ends map[string][]string) error {
 	if m.output == "table" {
 		printEnds(c, ends)
@@ -225,7 +224,7 @@ func (m *many) print(c *cobra.Command, names []string, ends map[string][]string)
 	return err
 }
 
-// printEnds prints one line an end with the nodes folded, failures last.
+// printEnds prints one line per outcome with the nodes folded, failures last.
 func printEnds(c *cobra.Command, ends map[string][]string) {
 	out, colour := c.OutOrStdout(), paletteFor(c.OutOrStdout())
 	var good, bad []string
@@ -252,7 +251,7 @@ func nodeProgress(c *cobra.Command, what string, total int) (step, finish func()
 	return step, finish
 }
 
-// drawn reports whether somebody looks at what is drawn on w.
+// drawn reports whether w is a terminal.
 func drawn(w io.Writer) bool { _, _, ok := terminal(w); return ok }
 
 // nodeBar is nodeProgress with a writer whose lines go above the bar, and with steps below it, nil = there are none.

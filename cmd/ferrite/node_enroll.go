@@ -24,7 +24,7 @@ import (
 	"ferrite/node"
 )
 
-// enrollment is what "node enroll" was asked for.
+// enrollment holds the options of "node enroll".
 type enrollment struct {
 	many
 	ironic                                 ironicFlags
@@ -178,7 +178,7 @@ func enrolledNodes(ctx context.Context, api *client.Client) (nodes []enroll.Enro
 	return nodes, nil
 }
 
-// create writes what is missing of a machine and returns its end for the summary.
+// create writes a machine's missing records and returns its outcome for the summary.
 func (e *enrollment) create(ctx context.Context, api *client.Client, m *enroll.Machine) (end string, err error) {
 	var n *client.Node
 	if end = "enrolled"; m.UUID == "" {

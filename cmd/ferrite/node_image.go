@@ -41,8 +41,7 @@ func describeImage(ctx context.Context, log io.Writer, source, checksum string) 
 	return diskImage{url: source, algo: image.Algorithm(checksum), sum: checksum}, nil
 }
 
-// findImage learns what nodes must know of an image: its sum, which is read or computed if none is given, and its format. What it does
-// is told to log.
+// findImage determines an image's format and checksum. If no checksum is given, it reads or computes one. It reports its progress to log.
 func findImage(ctx context.Context, log io.Writer, source, checksum string) (diskImage, error) {
 	i := diskImage{url: source, format: "raw"}
 	u, err := url.Parse(source)
@@ -69,7 +68,7 @@ func findImage(ctx context.Context, log io.Writer, source, checksum string) (dis
 	switch {
 	case err != nil && i.sum == "":
 		return i, fmt.Errorf("--image: %w: without it no checksum can be computed: name one by --checksum if the machines reach the image", err)
-	case err != nil: // they may all the same
+	case err != nil: // the nodes may still reach it
 		fmt.Fprintf(log, "ferrite: the image cannot be looked at from here (%s); the machines will try\n", plain(err.Error()))
 		if strings.HasSuffix(u.Path, ".qcow2") {
 			i.format = "qcow2"
@@ -126,7 +125,7 @@ func (i *diskImage) readSum(ctx context.Context, web *http.Client, at string) er
 	return nil
 }
 
-// algoOf is the algorithm of a sum by its length, "" = it is none that agents take by default.
+// algoOf infers a checksum's algorithm from its length; "" = not one that agents accept by default.
 func algoOf(sum string) string {
 	if algo := image.Algorithm(sum); algo != "md5" {
 		return algo
@@ -134,7 +133,7 @@ func algoOf(sum string) string {
 	return ""
 }
 
-// firstOf reads at most so many bytes from the beginning.
+// firstOf reads at most the given number of bytes from the start of a file.
 func firstOf(ctx context.Context, web *http.Client, from string, most int64) ([]byte, error) {
 	res, err := openWeb(ctx, web, from, most)
 	if err != nil {
@@ -144,7 +143,7 @@ func firstOf(ctx context.Context, web *http.Client, from string, most int64) ([]
 	return io.ReadAll(io.LimitReader(res.Body, most))
 }
 
-// openWeb asks for a file; most 0 = for all of it.
+// openWeb requests a file; most 0 = the whole file.
 func openWeb(ctx context.Context, web *http.Client, from string, most int64) (*http.Response, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, from, nil)
 	if err != nil {

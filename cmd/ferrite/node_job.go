@@ -101,7 +101,7 @@ func (m *many) offerJob(api *client.Client, a *apiFlags, request client.JobReque
 	}
 }
 
-// awaited is the end of a node that reaches a state only if the command waits for it.
+// awaited is the outcome of a node that reaches a state only if the command waits for it.
 func (m *many) awaited(state string) string {
 	if m.wait {
 		return state

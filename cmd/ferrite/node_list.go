@@ -25,11 +25,11 @@ import (
 var (
 	nodeFields = []string{"uuid", "name", "instance_uuid", "power_state", "provision_state", "maintenance"}
 	longFields = append(slices.Clone(nodeFields), "driver", "target_power_state", "target_provision_state", "reservation", "fault", "last_error")
-	// stateFields are what --fold groups by and --watch looks at.
+	// stateFields are what --fold groups by and --watch compares.
 	stateFields = []string{"power_state", "provision_state", "maintenance"}
 )
 
-// heads are the heads of columns as the baremetal CLI has them; others are made of the field's name.
+// heads are the column headers of the baremetal CLI; others are made of the field's name.
 var heads = map[string]string{"uuid": "UUID", "instance_uuid": "Instance UUID", "provision_state": "Provisioning State"}
 
 func head(field string) string {
@@ -47,15 +47,15 @@ func head(field string) string {
 	return strings.Join(words, " ")
 }
 
-// listing is what "node list" was asked for.
+// listing holds the options of "node list".
 type listing struct {
 	api         *client.Client
 	flags       *apiFlags
-	filter      map[string]string // as the service takes them
-	power       string            // ours: the service has no such filter
+	filter      map[string]string // server-side filters
+	power       string            // applied here: the server has no such filter
 	names       []string          // names or UUIDs that were asked for, in order; nil = all
-	found       map[string]bool   // of each of them: whether the last look found it
-	sort        string            // field, or field:desc; "" = as the service likes
+	found       map[string]bool   // by name: whether the last poll found it
+	sort        string            // field, or field:desc; "" = the server's order
 	fields      []string
 	output      string
 	long, fold  bool
@@ -185,7 +185,7 @@ func (l *listing) check(args []string) error {
 	return nil
 }
 
-// item is a node as it came, with its fields.
+// item is a node as received, with its fields.
 type item struct {
 	raw    json.RawMessage
 	fields map[string]any
@@ -283,7 +283,7 @@ func (l *listing) asked(i item) bool {
 	return named
 }
 
-// missing is the error about names that the last look did not find, nil = it found all.
+// missing is the error for names that the last poll did not find, nil = it found all.
 func (l *listing) missing() error {
 	gone := slices.DeleteFunc(slices.Clone(l.names), func(n string) bool { return l.found[n] })
 	if len(gone) == 0 {
@@ -292,7 +292,7 @@ func (l *listing) missing() error {
 	return fmt.Errorf("no node has such a name or UUID, %d of %d: %s", len(gone), len(l.names), plain(hostrange.Fold(gone)))
 }
 
-// order is what the service shall sort by.
+// order returns the sort key for the server.
 func (l *listing) order() (field string, desc bool) {
 	field, way, _ := strings.Cut(l.sort, ":")
 	return field, way == "desc"

@@ -64,7 +64,7 @@ A sensor has a value with a unit, or states. json and yaml include the threshold
 // alarming reports whether a sensor is beyond a threshold of its own.
 func alarming(s client.Sensor) bool { return s.Readable && s.Status != nil && *s.Status != "ok" }
 
-// sensorValue is a number with its unit, or what is the case, or both.
+// sensorValue is a number with its unit, or the sensor's discrete states, or both.
 func sensorValue(s client.Sensor) string {
 	switch {
 	case s.Value != nil:
@@ -147,13 +147,13 @@ func eventText(e client.Event) string {
 	return what
 }
 
-// seen is one thing that was read of a node: for programs, and as cells of a table.
+// seen is one item read from a node, as a machine-readable value and as table cells.
 type seen struct {
 	object any
 	cells  []string
 }
 
-// lookFlags are those of commands that ask BMCs.
+// lookFlags adds the flags of commands that query BMCs.
 func (m *many) lookFlags(c *cobra.Command) {
 	f := c.Flags()
 	f.StringVarP(&m.output, "output", "o", "table", "table, json or yaml")
@@ -174,8 +174,8 @@ func (m *many) whom(args []string, a *apiFlags) ([]string, *client.Client, error
 	return names, api, err
 }
 
-// look reads of every node, and prints what was seen in the order in which nodes were named. What a BMC has and could not be
-// read is told on the error output, and so are nodes that fail.
+// look reads from every node and prints the results in the order in which the nodes were named. It reports unreadable items and failed
+// nodes on standard error.
 func (m *many) look(c *cobra.Command, what string, names, columns []string, read func(ctx context.Context, name string) ([]seen, []string, error)) error {
 	step, finish := nodeProgress(c, what, len(names))
 	all, missing := make([][]seen, len(names)), make([][]string, len(names))

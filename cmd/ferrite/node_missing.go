@@ -13,7 +13,7 @@ import (
 	"ferrite/internal/hostrange"
 )
 
-// widths are the digits that numbers in names of nodes are tried with, when a name is not known as it was written.
+// widths is the widest zero padding that is tried when a node name is not found.
 const widths = 4
 
 var number = regexp.MustCompile(`\d+`)

@@ -18,8 +18,8 @@ const neverAsked = "interrupted before it was asked"
 // outcomes collects how the nodes of one command ended.
 type outcomes struct {
 	mu       sync.Mutex          // guards the fields below
-	ends     map[string][]string // nodes by their end, with names taken out of error texts
-	whole    map[string]string   // the full text of such an end
+	ends     map[string][]string // nodes by their outcome, with names taken out of error texts
+	whole    map[string]string   // the full text of such an outcome
 	failed   int
 	missing  []string // failed because there is no such node
 	recorded []string // failed in a way that the node's record may explain
@@ -30,7 +30,7 @@ func newOutcomes() *outcomes {
 	return &outcomes{ends: map[string][]string{}, whole: map[string]string{}}
 }
 
-// add records the end or the error of a node and returns how the summary words it.
+// add records the outcome or the error of a node and returns how the summary words it.
 func (o *outcomes) add(name, end string, err error) string {
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -98,7 +98,7 @@ func printNode(out io.Writer, raw json.RawMessage, output string, all bool) erro
 	return err
 }
 
-// hollow reports what says nothing: null, "", {}, []. Lists of links to further pages say nothing either.
+// hollow reports whether a value is empty: null, "", {}, [] or a list of links.
 func hollow(v any) bool {
 	switch v := v.(type) {
 	case nil:
@@ -118,7 +118,7 @@ func hollow(v any) bool {
 	return false
 }
 
-// changes prints nodes that are in another state than known says, and those that came and went.
+// changes prints the nodes whose state differs from known, and added and removed nodes.
 func (l *listing) changes(ctx context.Context, out io.Writer, known map[string]string, first bool) error {
 	if first {
 		if err := l.print(ctx, out); err != nil {
@@ -155,7 +155,7 @@ func (l *listing) changes(ctx context.Context, out io.Writer, known map[string]s
 	return nil
 }
 
-// terminalSize is the width and height of a terminal, 80 by 24 when it does not tell.
+// terminalSize is the width and height of a terminal, 80 by 24 if it reports no size.
 func terminalSize(w io.Writer) (width, height int) {
 	width, height = 80, 24
 	if f, ok := w.(*os.File); ok {

@@ -18,27 +18,27 @@ import (
 	"ferrite/node"
 )
 
-// Nodes that come to a step one soon after the other are told in one line: when none has come for stepsQuiet, or the first one has waited
-// for stepsMost.
+// Nodes that reach a step in quick succession share one line. It is printed when no node has arrived for stepsQuiet, or the first has
+// waited for stepsMost.
 const (
 	stepsQuiet = 400 * time.Millisecond
 	stepsMost  = 2 * time.Second
 )
 
-// coming is the nodes that have come to a step since its last line.
+// coming holds the nodes that have reached a step since its last line.
 type coming struct {
 	nodes       []string
 	first, last time.Time
 }
 
-// steps tells what many nodes are at while they are cleaned and installed. Its zero value listens and says nothing.
+// steps shows the current steps of many nodes during cleaning and deployment. Its zero value records but prints nothing.
 type steps struct {
 	mu    sync.Mutex                 // guards the fields below
-	now   map[string]string          // what each node is at
-	seen  map[string]map[string]bool // what it was at before: a flow comes back to some of its states
-	order []string                   // of steps, as they came
+	now   map[string]string          // current step of each node
+	seen  map[string]map[string]bool // its earlier steps: a flow revisits some states
+	order []string                   // steps in order of first appearance
 	fresh map[string]*coming         // by step
-	w     io.Writer                  // takes lines; nil = nobody does
+	w     io.Writer                  // nil = no output
 	stop  chan struct{}
 	ended sync.WaitGroup
 }
@@ -71,7 +71,7 @@ func (s *steps) end() {
 	}
 }
 
-// saw takes a look at a node.
+// saw records one poll of a node.
 func (s *steps) saw(name string, n *client.Node) {
 	flow, step := stepOf(n)
 	if flow == "" {
@@ -114,7 +114,7 @@ func (s *steps) over(name string) {
 	delete(s.now, name)
 }
 
-// flush writes a line for each step that nodes have come to.
+// flush writes a line for each step that nodes have reached.
 func (s *steps) flush(now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -128,7 +128,7 @@ func (s *steps) flush(now time.Time) {
 	}
 }
 
-// Fill draws what all nodes are at now, a line each step, below a progress bar.
+// Fill draws the nodes' current steps below a progress bar, one line per step.
 func (s *steps) Fill(w io.Writer, _ decor.Statistics) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

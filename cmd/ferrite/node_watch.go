@@ -21,8 +21,7 @@ import (
 	"ferrite/client"
 )
 
-// watch looks again and again until Ctrl-C, or until what is looked at is gone. An API that does not answer is asked
-// again, but for the first time.
+// watch polls until Ctrl-C or until the watched object is gone. It retries an unreachable API, except on the first poll.
 func (a *apiFlags) watch(c *cobra.Command, every time.Duration, look func(live, first bool) error) error {
 	_, _, live := terminal(c.OutOrStdout())
 	for first := true; ; first = false {
@@ -43,7 +42,7 @@ func (a *apiFlags) watch(c *cobra.Command, every time.Duration, look func(live, 
 	}
 }
 
-// checkInterval wants no more than ten looks a second.
+// checkInterval allows at most ten polls a second.
 func checkInterval(every time.Duration) error {
 	if every < 100*time.Millisecond {
 		return usageError{fmt.Errorf("--interval is %s: wanted 100ms or more", every)}
@@ -51,7 +50,7 @@ func checkInterval(every time.Duration) error {
 	return nil
 }
 
-// redraw clears a terminal and writes as many lines as it may have; hint says what to do about the rest.
+// redraw clears a terminal and writes as many lines as fit; hint says what to do about the rest.
 func redraw(out io.Writer, every time.Duration, body, hint string) error {
 	width, height := terminalSize(out)
 	lines := strings.Split(strings.TrimRight(body, "\n"), "\n")
@@ -67,7 +66,7 @@ func redraw(out io.Writer, every time.Duration, body, hint string) error {
 	return err
 }
 
-// watchNode shows a node afresh again and again; off a terminal it prints it and then each field that changes.
+// watchNode redraws a node periodically; off a terminal it prints it and then each field that changes.
 func (a *apiFlags) watchNode(c *cobra.Command, api *client.Client, ident string, every time.Duration, all bool) error {
 	out := c.OutOrStdout()
 	var was item
@@ -105,10 +104,10 @@ func (a *apiFlags) watchNode(c *cobra.Command, api *client.Client, ident string,
 	})
 }
 
-// news are lines about nodes that are waited for: one when what is shown of a node is not what was shown before.
+// news prints a line whenever the displayed state of an awaited node changes.
 type news struct {
 	mu   sync.Mutex // guards the fields below
-	w    io.Writer  // nil = nobody reads it
+	w    io.Writer  // nil = no output
 	told map[string]string
 }
 
@@ -128,7 +127,7 @@ func (n *news) tell(name, text string) {
 	fmt.Fprintf(n.w, "%s  %s  %s\n", time.Now().Format("15:04:05"), plain(name), plain(text))
 }
 
-// saw tells the states of a node, with those that it is on its way to.
+// saw prints a node's current and target states.
 func (n *news) saw(name string, x *client.Node) {
 	power := strings.TrimPrefix(string(x.PowerState), "power ")
 	if power == "" {
@@ -144,10 +143,10 @@ func (n *news) saw(name string, x *client.Node) {
 	n.tell(name, power+", "+provision)
 }
 
-// errWatchForm refuses --watch for programs.
+// errWatchForm refuses --watch with machine-readable output.
 var errWatchForm = usageError{errors.New("--watch goes with -o table only")}
 
-// follow shows the list afresh again and again; off a terminal it prints changes.
+// follow redraws the list periodically; off a terminal it prints changes.
 func (l *listing) follow(c *cobra.Command) error {
 	out := c.OutOrStdout()
 	known := map[string]string{} // state by name

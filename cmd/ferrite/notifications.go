@@ -22,7 +22,7 @@ func newNotifications() *cobra.Command {
 // statusColours are by the last word of an event type.
 var statusColours = map[string]string{"start": cyan, "end": green, "success": green, "error": red, "down": red, "late": yellow, "up": green}
 
-// eventLine is one notification for people: time, what it is about, event, what has changed.
+// eventLine formats a notification for display: time, subject, event and change.
 func eventLine(h notify.Heard, colour palette) string {
 	about := cmp.Or(word(h.Data, "name"), word(h.Data, "uuid"), word(h.Data, "subnet"))
 	event := strings.TrimPrefix(strings.TrimPrefix(h.Event, "baremetal."), "ferrite.")
@@ -51,7 +51,7 @@ var eventDetails = map[string]func(d map[string]any) string{
 	"up":     subnetDetail,
 }
 
-// subnetDetail is of a rack that fails as a whole.
+// subnetDetail describes a rack that fails as a whole.
 func subnetDetail(d map[string]any) string {
 	return fmt.Sprintf("%v of %v BMCs fail: %s", d["failing"], d["nodes"], word(d, "text"))
 }

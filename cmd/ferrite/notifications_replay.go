@@ -25,7 +25,7 @@ import (
 	"ferrite/notify"
 )
 
-// replay is what "ferrite notifications replay" was asked for.
+// replay holds the options of "ferrite notifications replay".
 type replay struct {
 	flags                           apiFlags
 	from, to, subject, output, nats string
@@ -84,7 +84,7 @@ func (r *replay) run(c *cobra.Command) error {
 		return r.again(c, base)
 	}
 	out, colour, none := bufio.NewWriter(c.OutOrStdout()), paletteFor(c.OutOrStdout()), true
-	defer func() { _ = out.Flush() }() // the reader has gone: nobody to tell
+	defer func() { _ = out.Flush() }() // fails only if the reader is gone
 	level, err := r.each(c.Context(), base, func(k keptNotification) error {
 		none = false
 		if r.output == "json" {
@@ -105,15 +105,15 @@ func (r *replay) run(c *cobra.Command) error {
 	return err
 }
 
-// levelNone is the notification_level of a conductor that tells nothing.
+// levelNone is the notification_level of a conductor that publishes nothing.
 const levelNone = "none"
 
-// silent says so, and what helps.
+// silent returns the warning that notifications are off, with the remedy.
 func silent(api string) string {
 	return "notification_level is none at " + withoutPassword(api) + ": nothing is told; start the conductor with --notification-level info, or set it in its file and reload"
 }
 
-// nothing says why there is nothing.
+// nothing explains an empty result.
 func (r *replay) nothing(what, level string) string {
 	text := "nothing " + what + ": no such notification is kept"
 	if level == levelNone {
@@ -122,7 +122,7 @@ func (r *replay) nothing(what, level string) string {
 	return text
 }
 
-// state asks for the notification_level, "" = an older conductor does not tell, and for the log's newest revision.
+// state fetches the notification_level ("" from an older conductor) and the log's newest revision.
 func (r *replay) state(ctx context.Context) (level string, newest uint64, err error) {
 	base, err := r.flags.access()
 	if err != nil {
@@ -138,7 +138,7 @@ func (r *replay) state(ctx context.Context) (level string, newest uint64, err er
 	return head.Get("Ferrite-Notification-Level"), newest, err
 }
 
-// again publishes what was read.
+// again republishes the notifications that it reads.
 func (r *replay) again(c *cobra.Command, base *access) error {
 	bus, err := notify.Connect(notify.Link{URL: r.nats, Name: "ferrite notifications replay"})
 	if err != nil {
@@ -184,7 +184,7 @@ type keptNotification struct {
 	Body                   json.RawMessage
 }
 
-// plainClient is for what package client has no call for; done lets its connections go.
+// plainClient returns an HTTP client for routes that package client lacks; done closes its connections.
 func (a *access) plainClient() (c *http.Client, done func()) {
 	line := &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: a.roots}}
 	return &http.Client{Timeout: time.Minute, Transport: failover.New(line, a.hosts)}, line.CloseIdleConnections
@@ -200,8 +200,8 @@ func (r *replay) address(base *access, q url.Values) string {
 	return u.String()
 }
 
-// each calls fn for every notification asked for, answer by answer, and returns the conductor's notification_level. What happens
-// meanwhile is not waited for.
+// each calls fn for every notification asked for, page by page, and returns the conductor's notification_level. It does not wait for newer
+// notifications.
 func (r *replay) each(ctx context.Context, base *access, fn func(keptNotification) error) (level string, err error) {
 	client, done := base.plainClient()
 	defer done()
@@ -222,13 +222,13 @@ func (r *replay) each(ctx context.Context, base *access, fn func(keptNotificatio
 	return level, nil
 }
 
-// page reads one answer.
+// page reads one response.
 func (r *replay) page(ctx context.Context, client *http.Client, address string, fn func(keptNotification) error) (http.Header, error) {
 	q, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
 		return nil, err
 	}
-	answer, err := client.Do(q) // signs in by the user of the URL
+	answer, err := client.Do(q) // authenticates with the URL's user info
 	if err != nil {
 		return nil, fmt.Errorf("the conductor at %s does not answer: %w", withoutPassword(r.flags.url), err)
 	}

@@ -18,25 +18,25 @@ import (
 	"ferrite/notify"
 )
 
-// tail is what "ferrite notifications tail" was asked for.
+// tail holds the options of "ferrite notifications tail".
 type tail struct {
 	flags                apiFlags
 	url, subject, output string
 	count                int
 
-	next   string // where a replay goes on behind what was heard; "" = not known
-	lost   string // the same, when the line broke
-	broken bool   // it has not come back yet
+	next   string // replay position after the last notification received; "" = unknown
+	lost   string // next, at the time the connection broke
+	broken bool   // not reconnected yet
 	seen   repeats
 }
 
-// repeats are the ids of what was heard, the last ones at least: after a crash notifications come again.
+// repeats holds the ids of recent notifications, because a crash causes redelivery.
 type repeats struct{ now, before map[string]bool }
 
-// manyRepeats is more than comes again, and few bytes.
+// manyRepeats exceeds any redelivery and needs little memory.
 const manyRepeats = 10_000
 
-// again notes an id, and reports whether it was there. "" never is.
+// again records an id and reports whether it is a duplicate. "" never is.
 func (r *repeats) again(id string) bool {
 	if id == "" || r.now[id] || r.before[id] {
 		return id != ""
@@ -117,7 +117,7 @@ func (t *tail) run(c *cobra.Command) error {
 	return err
 }
 
-// begin asks the API where the log is, and warns of a conductor that tells nothing. Without an answer both stay unknown.
+// begin fetches the log position, and warns if the conductor publishes nothing. Without a response both stay unknown.
 func (t *tail) begin(ctx context.Context, w io.Writer) {
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
 	defer cancel()
@@ -133,18 +133,18 @@ func (t *tail) begin(ctx context.Context, w io.Writer) {
 	}
 }
 
-// heard notes what need not be replayed.
+// heard advances the replay position past a received notification.
 func (t *tail) heard(place string) {
 	rev, index, err := notify.ParsePlace(place)
 	if err != nil {
 		return
 	}
-	if r, i, err := notify.ParsePlace(t.next); err != nil || rev > r || rev == r && index >= i { // else somebody publishes old ones again
+	if r, i, err := notify.ParsePlace(t.next); err != nil || rev > r || rev == r && index >= i { // else it is a republished old notification
 		t.next = notify.Place(rev, index+1)
 	}
 }
 
-// line tells that notifications get lost, and how to see them.
+// line warns that notifications are missed while disconnected, and shows how to replay them.
 func (t *tail) line(w io.Writer, err error) {
 	now := time.Now().Format("15:04:05.000")
 	if err != nil {

@@ -11,15 +11,15 @@ import (
 	"ferrite/internal/sdnotify"
 )
 
-// tellSystemd sends a state; systemd that does not listen stops nothing.
+// tellSystemd sends a state to systemd; a failure is not fatal.
 func tellSystemd(log *slog.Logger, lines ...string) {
 	if err := sdnotify.Send(lines...); err != nil {
 		log.Warn("systemd was not told", "error", err)
 	}
 }
 
-// feedWatchdog tells systemd every so often that the conductor works, for as long as alive says so; it ends with ctx. A
-// conductor that is not alive is not fed, and systemd restarts it.
+// feedWatchdog pings systemd's watchdog periodically while the alive check passes, until ctx ends. Without pings, systemd restarts the
+// conductor.
 func feedWatchdog(ctx context.Context, log *slog.Logger, every time.Duration, alive func(context.Context) error) {
 	if every <= 0 {
 		return

@@ -21,7 +21,7 @@ func decode(raw []byte, out any) error {
 // asYAML writes what decode has read.
 func asYAML(v any) ([]byte, error) { return yaml.Marshal(numbers(v)) }
 
-// numbers puts YAML's numbers in the place of JSON's, which are texts to the library.
+// numbers converts JSON numbers, which the YAML library treats as strings, to YAML numbers.
 func numbers(v any) any {
 	switch v := v.(type) {
 	case json.Number:

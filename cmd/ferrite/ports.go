@@ -15,8 +15,8 @@ import (
 // portTries is how many ports above a taken one are tried before any free one will do.
 const portTries = 20
 
-// elsewhere tries an address and then, while its port is taken, the ones above it. use is told each address and must
-// say with EADDRINUSE when it is taken. It returns the address in use; moved when it is not the one asked for.
+// elsewhere tries an address and then, while its port is taken, the ones above it. use gets each address and must
+// return EADDRINUSE when it is taken. It returns the address in use; moved when it is not the one asked for.
 func elsewhere(address string, use func(address string) error) (got string, moved bool, err error) {
 	host, text, err := net.SplitHostPort(address)
 	if err != nil {
@@ -40,13 +40,13 @@ func elsewhere(address string, use func(address string) error) (got string, move
 	return got, true, err
 }
 
-// quietPorts finds ports for processes that start later, or are started again. They are below those that the system gives to who
-// asks for any port and to outgoing connections: nobody gets one of them by chance meanwhile.
+// quietPorts finds ports for processes that start later or restart. They are below the ephemeral range, so no other listener or outgoing
+// connection gets one by chance in the meantime.
 type quietPorts struct{ tried int }
 
 const firstQuiet, quietCount = 12000, 8000
 
-// next is an address of a host that nobody listens at and that was not given out before.
+// next returns a free address on a host that it has not returned before.
 func (q *quietPorts) next(host string) (string, error) {
 	if q.tried == 0 {
 		q.tried = 1 + rand.IntN(quietCount)

@@ -16,7 +16,7 @@ import (
 	"ferrite/internal/config"
 )
 
-// reloader takes the settings again at SIGHUP.
+// reloader reloads the settings on SIGHUP.
 type reloader struct {
 	cmd     *cobra.Command
 	log     *slog.Logger
@@ -26,10 +26,10 @@ type reloader struct {
 	mu      sync.Mutex // guards current, which only reload writes
 	current *config.Config
 	take    func(conductor.Config) error
-	limit   func(time.Duration) // of the end, as graceful_shutdown_timeout says now; nil = nobody asks
+	limit   func(time.Duration) // receives the current graceful_shutdown_timeout; may be nil
 }
 
-// reload reads all sources again. Nothing changes unless everything is good.
+// reload reads all sources again. Nothing changes unless everything is valid.
 func (r *reloader) reload() {
 	const kept = "reload: the old configuration stays in force"
 	next, err := loadSettings(r.cmd)

@@ -15,17 +15,17 @@ import (
 	"ferrite/internal/textfile"
 )
 
-// followed is what is made of some files, and made again when they change. While they are no good (half written, the key of
-// another, not valid yet) the old one stays in force, and they are tried again.
+// followed is a value loaded from files and reloaded when they change. While they are invalid (half written, mismatched key, not valid yet)
+// the old value stays in use and loading is retried.
 type followed[T any] struct {
-	what  string                          // they are, for the log
+	what  string                          // describes the files in the log
 	read  func(files []string) (T, error) // names the settings in its errors
-	every time.Duration                   // how often the files are looked at, at most
+	every time.Duration                   // minimum interval between checks of the files
 
 	mu     sync.Mutex // guards the fields below
 	files  []string
 	stamp  string // of the files as they were read last, good or bad
-	good   bool   // they were
+	good   bool   // the last read succeeded
 	looked time.Time
 	now    T
 }
@@ -35,7 +35,7 @@ func follow[T any](what string, read func(files []string) (T, error), files ...s
 	return f, f.use(files...)
 }
 
-// use reads files now, and takes what they hold when it is good.
+// use reads the files now and adopts their content if it is valid.
 func (f *followed[T]) use(files ...string) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -48,7 +48,7 @@ func (f *followed[T]) use(files ...string) error {
 	return nil
 }
 
-// get is what the files hold now, or held when they were good.
+// get returns the latest valid content of the files.
 func (f *followed[T]) get() T {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -86,7 +86,7 @@ func stampOf(files []string) string {
 	return s
 }
 
-// newCertificate is the API's, of the files of its certificate and key.
+// newCertificate loads the API's certificate and key from files.
 func newCertificate(cert, key string) (*followed[*tls.Certificate], error) {
 	return follow("the API's certificate", func(files []string) (*tls.Certificate, error) {
 		pair, err := textfile.KeyPair(files[0], files[1])
@@ -97,7 +97,7 @@ func newCertificate(cert, key string) (*followed[*tls.Certificate], error) {
 	}, cert, key)
 }
 
-// shows makes it tls.Config.GetCertificate.
+// shows adapts c to tls.Config.GetCertificate.
 func shows(c *followed[*tls.Certificate]) func(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 	return func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return c.get(), nil }
 }

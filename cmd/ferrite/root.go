@@ -52,7 +52,7 @@ func group(use, short, long, example string, children ...*cobra.Command) *cobra.
 	return c
 }
 
-// noArgs refuses arguments; of a group it says which command may have been meant.
+// noArgs refuses arguments; for a group it suggests a subcommand.
 func noArgs(c *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return nil
@@ -67,7 +67,7 @@ func noArgs(c *cobra.Command, args []string) error {
 // ironicAlone are commands that Ironic's own client has for nodes and this one does not: it works with the same API.
 var ironicAlone = []string{"add", "create", "delete", "history", "remove", "set", "trait", "unset", "validate"}
 
-// meant is which command a word below a group may stand for, "" = none that is known.
+// meant suggests a subcommand for an unknown word, "" = none.
 func meant(c *cobra.Command, word string) string {
 	if near := c.SuggestionsFor(word); len(near) > 0 {
 		return fmt.Sprintf(": did you mean %s?", strings.Join(near, " or "))

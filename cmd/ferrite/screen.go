@@ -17,7 +17,7 @@ type screen struct {
 	w     io.Writer
 	live  bool
 	line  string    // on display now
-	above io.Writer // who draws just now instead of us (a progress bar), nil = nobody
+	above io.Writer // the writer that draws instead of the screen (a progress bar), nil = none
 }
 
 func newScreen(w io.Writer) *screen {
@@ -43,7 +43,7 @@ func (s *screen) Write(b []byte) (int, error) {
 	return n, err
 }
 
-// Through lets somebody else draw until Through(nil).
+// Through lets another writer draw until Through(nil).
 func (s *screen) Through(w io.Writer) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

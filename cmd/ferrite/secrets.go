@@ -218,7 +218,7 @@ func keysOf(w io.Writer, members []client.KeyMember) error {
 	return t.Flush()
 }
 
-// tellKey says where the key is kept, or what is to be done about it.
+// tellKey prints where the key is stored, or what the user must do with it.
 func tellKey(c *cobra.Command, s client.KeyStatus) {
 	switch {
 	case s.NextStep != "":

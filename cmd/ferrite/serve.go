@@ -73,7 +73,7 @@ func serve(c *cobra.Command) error {
 		textfile.Tell(log, f.setting, f.file, f.remarks)
 	}
 	ctx := c.Context()
-	hangups := make(chan struct{}, 1) // one that waits reads the newest file
+	hangups := make(chan struct{}, 1) // one pending signal is enough: its reload reads the newest file
 	hangup := func() {
 		select {
 		case hangups <- struct{}{}:
@@ -99,13 +99,13 @@ func serve(c *cobra.Command) error {
 		begun.Do(func() { go feedWatchdog(feed, log, sdnotify.WatchdogInterval(), run.Alive) })
 	}
 	cfg.Waiting = func(run *conductor.Conductor, missing string) {
-		tellSystemd(log, sdnotify.Ready, "STATUS=waits for "+missing) // it answers, and hosts that are started after this one may be waited for
+		tellSystemd(log, sdnotify.Ready, "STATUS=waits for "+missing) // it responds, and may be waiting for hosts that start after this one
 		watch(run)
 	}
 	run, err := conductor.Start(ctx, cfg)
 	if err != nil {
 		if ctx.Err() != nil {
-			return nil // told to end before it was up
+			return nil // stopped during startup
 		}
 		return err
 	}

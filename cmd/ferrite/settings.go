@@ -36,8 +36,8 @@ func addSettings(c *cobra.Command) {
 	})
 }
 
-// conductorConfig is what the settings mean to package conductor. Most are fields that name their setting; the functions below
-// read what is more than a field, and the files that settings name.
+// conductorConfig converts the settings to a conductor.Config. Most are fields that name their setting; the functions below
+// read the more complex ones, and the files that settings name.
 func conductorConfig(s *config.Config) (conductor.Config, error) {
 	c := conductor.Defaults()
 	c.Version = version
@@ -51,7 +51,7 @@ func conductorConfig(s *config.Config) (conductor.Config, error) {
 		}
 	}
 	if c.NATSURL != "" {
-		if _, err := notify.Connect(notify.Link{URL: c.NATSURL}); err != nil { // only looks at the URL
+		if _, err := notify.Connect(notify.Link{URL: c.NATSURL}); err != nil { // only validates the URL
 			return c, usageError{err}
 		}
 	}
@@ -122,7 +122,7 @@ func knownInterfaces(kind string) []string {
 	return slices.Sorted(maps.Keys(all))
 }
 
-// driverSettings reads the cipher suites, and checks what the drivers are told.
+// driverSettings reads the cipher suites, and validates the drivers' options.
 func driverSettings(s *config.Config, c *conductor.Config) error {
 	for _, text := range s.Strings("ipmi.cipher_suite_versions") {
 		n, err := strconv.Atoi(text)

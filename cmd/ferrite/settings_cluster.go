@@ -18,13 +18,13 @@ import (
 	"ferrite/persistence/raftstore"
 )
 
-// Ports of a conductor's address that are not said otherwise.
+// Default ports of a conductor.
 const (
 	portRaft   = "7947"
 	portRemote = "7948"
 )
 
-// clusterSettings is what makes a conductor one of several.
+// clusterSettings reads the settings of a cluster member.
 func clusterSettings(s *config.Config, c *conductor.Config) error {
 	if s.JoinsByURL() {
 		return fmt.Errorf("join is a URL, but %s is missing or unreadable: \"ferrite serve\" fetches it at its first start, with join_token", join.SettingsFile(c.DataDir))
@@ -85,7 +85,7 @@ func reachedAt(x *conductor.Cluster) (hosts []string) {
 	return hosts
 }
 
-// mutualTLS is for the ports between conductors: both sides show certificates of one CA. It gives what the files hold now; nil =
+// mutualTLS configures the ports between conductors: both sides present certificates of one CA. It follows changes of the files; nil =
 // none of the three is given.
 func mutualTLS(ca, cert, key string, hosts []string) (func() *tls.Config, error) {
 	if ca == "" && cert == "" && key == "" {

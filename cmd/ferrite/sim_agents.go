@@ -75,7 +75,7 @@ func shares[F ~string](flag string, in map[string]string) (map[F]float64, error)
 	return out, nil
 }
 
-// completeShares completes the last name of such a flag; its share is for the user to say.
+// completeShares completes the last name of such a flag; the user types the share.
 func completeShares[F ~string](names []F) cobra.CompletionFunc {
 	return func(_ *cobra.Command, _ []string, typed string) ([]string, cobra.ShellCompDirective) {
 		last := strings.LastIndexByte(typed, ',') + 1

@@ -81,7 +81,7 @@ func supportBundle(c *cobra.Command, file string, a *apiFlags, o supportOptions)
 	}
 	b := &bundle{options: o, out: c.ErrOrStderr()}
 	step, finish := stages(c.ErrOrStderr())
-	step("doctor", 0, 13) // about
+	step("doctor", 0, 13) // an estimate
 	var err error
 	if b.e, err = examine(c, a, !o.quiet); err != nil {
 		finish()
@@ -133,7 +133,7 @@ func (b *bundle) collect(p part) {
 	b.files = append(b.files, f)
 }
 
-// keepEnd is the end of a text in whole lines, with a word about what is missing.
+// keepEnd returns the last whole lines of a text, with a note about the truncation.
 func keepEnd(text string, most int) string {
 	if len(text) <= most {
 		return text
@@ -147,7 +147,7 @@ func keepEnd(text string, most int) string {
 
 // write makes the file, 0600, whole or not at all.
 func (b *bundle) write(file string) (err error) {
-	for _, f := range b.files { // look before it is given away (L3)
+	for _, f := range b.files { // check before the bundle is shared (L3)
 		if b.redactor.Holds(f.text) || b.redactor.Holds(f.missing) {
 			return fmt.Errorf("%s still holds a secret after masking: this is a bug, please report it", f.name)
 		}
@@ -207,7 +207,7 @@ func (b *bundle) contents(at time.Time) string {
 	return out.String()
 }
 
-// tell says what is in the file and what is not.
+// tell prints what the bundle contains and omits.
 func (b *bundle) tell(w io.Writer, file string) {
 	size := int64(0)
 	if info, err := os.Stat(file); err == nil {

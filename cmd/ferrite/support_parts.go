@@ -58,7 +58,7 @@ func (b *bundle) doctorText() (string, error) {
 
 var errStopped = errors.New("no conductor answers")
 
-// fetched is what the API answers.
+// fetched returns the API's response for a path.
 func (b *bundle) fetched(path string) (string, error) {
 	if !b.e.up {
 		return "", errStopped
@@ -79,7 +79,7 @@ func (b *bundle) nodes() (string, error) {
 	return out.String(), err
 }
 
-// versions is what this binary is made of and runs on.
+// versions describes this binary's build and platform.
 func versions() (string, error) {
 	doc := map[string]any{
 		"version": version, "go": runtime.Version(), "os": runtime.GOOS, "arch": runtime.GOARCH, "cpus": runtime.NumCPU(),
@@ -102,7 +102,7 @@ func versions() (string, error) {
 	return indented(doc)
 }
 
-// machine is what the kernel tells. Nothing of it is a command line or an environment.
+// machine returns system information from the kernel, without command lines or environments.
 func (b *bundle) machine() (string, error) {
 	files := []string{"/proc/loadavg", "/proc/meminfo", "/proc/net/snmp", "/proc/net/udp", "/proc/pressure/cpu", "/proc/pressure/io", "/proc/pressure/memory", "/proc/sys/net/core/rmem_max"}
 	if b.e.pid != 0 {
@@ -121,7 +121,7 @@ func (b *bundle) machine() (string, error) {
 	return out.String(), nil
 }
 
-// store checks the store: by a backup that nobody keeps, or in a copy of the folder of a conductor that does not run.
+// store verifies the store through a discarded backup, or in a copy of a stopped conductor's folder.
 func (b *bundle) store() (string, error) {
 	if b.options.noVerify {
 		return "", errors.New("--no-verify")
@@ -167,7 +167,7 @@ func checkRunning(ctx context.Context, api *apiTarget) (*archive.Report, error) 
 	pr, pw := io.Pipe()
 	go func() {
 		_, err := from.Backup(ctx, pw)
-		_ = pw.CloseWithError(err) // nil is the end
+		_ = pw.CloseWithError(err) // nil means EOF
 	}()
 	report, err := archive.CheckBackup(pr, nil, nil)
 	_ = pr.CloseWithError(err)
