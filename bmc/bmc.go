@@ -64,7 +64,7 @@ type Validator interface {
 
 // BootDevice is what a machine boots from next.
 type BootDevice struct {
-	Device     string // pxe, disk, cdrom, bios, safe; "" = none that has a name, or unknown: shown as null
+	Device     string // pxe, disk, cdrom, bios, safe; "" = unnamed or unknown, shown as null
 	Persistent bool
 	Known      bool // false: persistent is shown as null too
 }
@@ -99,23 +99,23 @@ type HealthSink interface {
 
 // Poller is the sweep's way to read power: no goroutine and no allocation per poll.
 type Poller interface {
-	// Prepare makes (or finds, for nodes behind one BMC) the handle for a node. Call it again after driver_info changed. What the
-	// node's record says of a refused login (node.Refused) counts where this process has no knowledge of its own.
+	// Prepare makes (or finds, for nodes behind one BMC) the handle for a node. Call it again after driver_info changed. A refused
+	// login in the node's record (node.Refused) applies unless this process has its own result.
 	Prepare(n *node.Node) (Handle, error)
 }
 
-// Handle is one node's place in a poller.
+// Handle is one node's registration with a poller.
 type Handle interface {
 	// Poll asks for the power state; the answer goes to the sink exactly once. It never blocks.
 	Poll(s Sink)
-	// Close gives the place back; the last user of a BMC closes its session (fire and forget).
+	// Close releases the handle; the last user of a BMC closes its session (fire and forget).
 	Close()
 }
 
 // Named is a Handle of a BMC that is given by its host name.
 type Named interface {
 	Handle
-	// Address is what the name was at the last Poll that has ended; zero = it could not be resolved.
+	// Address is the address that the name resolved to at the last finished Poll; zero = the lookup failed.
 	Address() netip.Addr
 }
 
@@ -127,7 +127,7 @@ type Capabilities struct {
 	BootDevices  []string
 	CleanSteps   []node.StepSpec // automated cleaning, highest priority first
 	VerifySteps  []node.StepSpec // of the management interface, at the end of manage from enroll; none may wait
-	// Retry is for how long a power command is tried that the BMC refuses for now, or whose answer was lost; 0 = once.
+	// Retry is how long a power command is retried after a temporary refusal or a lost response; 0 = no retry.
 	Retry time.Duration
 }
 
@@ -135,15 +135,15 @@ type Capabilities struct {
 type StepCall struct {
 	Node   *node.Node
 	Step   node.StepSpec
-	Permit Permit // to be asked before whatever changes the machine
-	Run    string // names this step of this operation, for a driver that remembers what it was told
-	Again  bool   // it may have been begun before, by a conductor that is gone: look first
+	Permit Permit // must be checked before any change to the machine
+	Run    string // identifies this step of this operation, for a driver that remembers its calls
+	Again  bool   // a previous owner may have started the step: check first
 }
 
-// StepResult is what has become of a step that has not failed.
+// StepResult is the result of a step that has not failed.
 type StepResult struct {
-	Task    string        // it goes on elsewhere, under this name there; "" = it has ended
-	Learned *node.Learned // what it has found out, nil = nothing
+	Task    string        // name of the remote task that is still running; "" = the step has ended
+	Learned *node.Learned // facts that the step discovered, nil = none
 	Poll    time.Duration // FollowStep, with Task: when to ask again; 0 = at the next heartbeat
 }
 
@@ -153,17 +153,17 @@ type StepRunner interface {
 	RunStep(ctx context.Context, c StepCall) (StepResult, error)
 }
 
-// StepFollower is a StepRunner whose steps may go on elsewhere. It changes nothing, and may wait a little for the end.
+// StepFollower is a StepRunner whose steps may run asynchronously. It changes nothing, and may wait a little for the end.
 type StepFollower interface {
 	FollowStep(ctx context.Context, n *node.Node, step node.StepSpec, task string) (StepResult, error)
 }
 
-// StepValidator is a StepRunner that needs something of a node before it can do anything.
+// StepValidator is a StepRunner that has requirements on the node.
 type StepValidator interface {
 	ValidateRamdisk(n *node.Node) error // why no agent can be booted
-	ValidateImage(n *node.Node) error   // what is wrong with what the instance is to be installed from
-	// CheckSources asks the servers of the ramdisk, and with image of the image, too, whether they have them: what is missing, nil = nothing
-	// that is known of.
+	ValidateImage(n *node.Node) error   // why the instance's image source is invalid
+	// CheckSources checks that the ramdisk, and the image if image is set, exist on their servers. The error names the missing file;
+	// nil = none is known to be missing.
 	CheckSources(ctx context.Context, n *node.Node, image bool) error
 }
 
@@ -171,7 +171,7 @@ type StepValidator interface {
 type AgentValidator interface {
 	// ValidateAgent says why that agent cannot be booted. It does no IO.
 	ValidateAgent(n *node.Node, kind string) error
-	// CheckAgent asks the servers of its kernel and ramdisk whether they have them.
+	// CheckAgent checks that the agent's kernel and ramdisk exist on their servers.
 	CheckAgent(ctx context.Context, n *node.Node, kind string) error
 }
 
@@ -201,10 +201,9 @@ type Driver struct {
 	BIOS       BIOS
 	Firmware   Firmware
 
-	// Locate is what the host name of a node's BMC is now, as its commands find it; zero = it has none, or that is not known. nil = BMCs
-	// have no names.
+	// Locate resolves the host name of a node's BMC as its commands do; zero = no name, or address unknown. nil = BMCs have no names.
 	Locate func(ctx context.Context, n *node.Node) netip.Addr
-	// NewLogin reports whether changed says to log in to the same BMC in another way; nil = there is no login.
+	// NewLogin reports whether changed has different credentials for the same BMC; nil = there is no login.
 	NewLogin   func(n, changed *node.Node) bool
 	Properties map[string]string // GET /v1/drivers/NAME/properties
 }
@@ -217,13 +216,13 @@ type Console interface {
 	ConsoleInfo(n *node.Node) map[string]any
 }
 
-// ErrLogin says that a BMC refused user, password or what they may do. Its text is in last_error, where nodes are counted by it.
+// ErrLogin says that a BMC refused user, password or privilege level. Its text is in last_error, where nodes are counted by it.
 var ErrLogin = errors.New("the BMC refused the login")
 
 // ErrNoSlot says that a BMC's session table is full, so that it cannot be logged in to.
 var ErrNoSlot = errors.New("the BMC has no free session slot")
 
-// ErrBusy says that a BMC was busy all the time with what is asked of it under another login.
+// ErrBusy says that a BMC stayed busy with requests under another login.
 var ErrBusy = errors.New("the BMC is busy with what is asked of it under another login")
 
 // ErrLost says that a step may or may not have been done.
@@ -232,11 +231,11 @@ var ErrLost = errors.New("whether the step was done is not known")
 var (
 	// ErrGone says that the agent which was to do a step is not there any more.
 	ErrGone = errors.New("the agent does not answer any more")
-	// ErrStepsChanged says that the agent does not have the steps any more that it was asked for: nothing was done.
+	// ErrStepsChanged says that the agent no longer offers the requested steps; nothing ran.
 	ErrStepsChanged = errors.New("the agent has other steps than before")
 )
 
-// ErrNoWord says that the agent that runs a step could not be asked how it gets on.
+// ErrNoWord says that the agent could not be queried for a step's progress.
 var ErrNoWord = errors.New("nothing is known of the step now")
 
 // ErrPermit says that the right to command the BMC was lost before the packet left (S10).
@@ -249,8 +248,8 @@ type Error struct {
 	Address string // host:port
 	Unknown bool   // the command may have been executed
 	Auth    bool   // the BMC refused user, password or privilege
-	Unasked bool   // nothing was sent: the BMC is left alone for a while, because of what Err says of an earlier time
-	Later   bool   // the same command may go otherwise a few seconds later: the BMC refuses it for now, or was not heard
+	Unasked bool   // nothing was sent: the BMC is in back-off after the earlier failure in Err
+	Later   bool   // a retry in a few seconds may succeed: the BMC refused temporarily or did not respond
 	Err     error
 
 	Refused *node.Refusal // how the BMC has refused this login; nil = it has not, as far as is known
@@ -264,17 +263,16 @@ func (e *Error) Error() string {
 	return fmt.Sprintf("%s call failed: %s. BMC %s: %v", e.By, e.Command, e.Address, e.Err)
 }
 
-// Unwrap gives the cause.
+// Unwrap returns the cause.
 func (e *Error) Unwrap() error { return e.Err }
 
 type insisting struct{}
 
-// Insist makes a driver ask the BMC again, even if it has refused this login a short while ago and is left alone so that
-// accounts are not locked. It is for single requests of a person: when the BMC refuses the login again, that is the answer to all
-// that is asked under ctx.
+// Insist makes a driver try a recently refused login despite the back-off that prevents account lockout. It is for single user
+// requests: if the BMC refuses the login again, every call under ctx gets that error.
 func Insist(ctx context.Context) context.Context {
 	return context.WithValue(ctx, insisting{}, new(byte))
 }
 
-// Insists names who has made ctx by Insist, nil = nobody has.
+// Insists returns the identity of the Insist call behind ctx, or nil.
 func Insists(ctx context.Context) any { return ctx.Value(insisting{}) }

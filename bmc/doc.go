@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package bmc says what we ask of a BMC: interfaces of one to three methods, and what a driver can do as data.
+// Package bmc defines the driver contract: interfaces of one to three methods, and a driver's capabilities as data.
 //
 // # Usage
 //

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package bmctest is what every BMC driver must do, as one suite of tests.
+// Package bmctest is the test suite that every BMC driver must pass.
 //
 // # Usage
 //
@@ -9,7 +9,7 @@
 //		bmctest.Run(t, func(t *testing.T) bmctest.Harness { ... })
 //	}
 //
-// A Harness is a driver, a node of it and a look at the machine behind the driver's back.
+// A Harness holds a driver, one of its nodes, and direct access to the machine.
 //
 // # Concurrency
 //
@@ -17,5 +17,5 @@
 //
 // # Failure
 //
-// What a driver cannot do (nil fields, Capabilities) is not asked of it; everything else that differs fails the test.
+// The suite skips features that a driver lacks (nil fields, Capabilities); any other deviation fails the test.
 package bmctest

@@ -81,7 +81,7 @@ func manages(t *testing.T, h Harness) {
 	}
 }
 
-// skills: what the driver says that it can do has code behind it, and the other way round; driver_info is explained.
+// skills: the declared skills match the implemented interfaces, and driver_info is documented.
 func skills(t *testing.T, h Harness) {
 	d := h.Driver
 	if d.Skills == nil {

@@ -12,7 +12,7 @@ import (
 	"ferrite/bmc"
 )
 
-// Screen is a bmc.LineSink that keeps what it gets.
+// Screen is a bmc.LineSink that records output and events.
 type Screen struct {
 	mu     sync.Mutex
 	text   strings.Builder

@@ -15,7 +15,7 @@ import (
 	"ferrite/node"
 )
 
-// patience is how long something may take that is not expected to take long.
+// patience is the timeout for operations that should be quick.
 const patience = 20 * time.Second
 
 // Harness is one driver under test with one machine, which is off at first.
@@ -24,14 +24,14 @@ type Harness struct {
 	Node   *node.Node // of a machine that answers
 	Bad    *node.Node // driver_info that cannot work; nil when the driver accepts everything
 
-	// On and SetOn look at the machine and switch it behind the driver's back; nil when there is no machine (Recorded).
+	// On and SetOn read and switch the machine's power, bypassing the driver; nil when there is no machine (Recorded).
 	On    func() bool
 	SetOn func(bool)
 	// Mutations counts the mutating commands that have reached the machine; nil when there is no machine.
 	Mutations func() int
 	// Devices are the boot devices that the machine knows; nil = all of the driver's.
 	Devices []string
-	// Silence makes the machine deaf; nil when it cannot be.
+	// Silence makes the BMC stop responding; nil if unsupported.
 	Silence func()
 }
 
@@ -55,7 +55,7 @@ type answer struct {
 	err   error
 }
 
-// PowerPolled takes an answer in.
+// PowerPolled records a poll result.
 func (s sink) PowerPolled(state node.PowerState, err error) { s <- answer{state, err} }
 
 func (s sink) next(t *testing.T) answer {
@@ -69,7 +69,7 @@ func (s sink) next(t *testing.T) answer {
 	}
 }
 
-// Run holds a driver against the contract of package bmc.
+// Run tests a driver against the contract of package bmc.
 func Run(t *testing.T, start func(t *testing.T) Harness) {
 	for _, test := range []struct {
 		name string
@@ -276,7 +276,7 @@ func closedHandle(t *testing.T, h Harness) {
 	}
 }
 
-// sharedHandles: nodes behind one BMC have a place each, and closing one leaves the other alone.
+// sharedHandles: nodes behind one BMC have a handle each, and closing one leaves the other alone.
 func sharedHandles(t *testing.T, h Harness) {
 	one, err := h.Driver.Poller.Prepare(h.Node)
 	if err != nil {

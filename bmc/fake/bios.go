@@ -9,7 +9,7 @@ import (
 	"ferrite/node"
 )
 
-// bios is what a step of the fake BIOS leaves behind: the settings that it is given, or none (spec fake-driver.md). nil = as before.
+// bios returns the settings after a step of the fake BIOS: those given, or none (spec fake-driver.md). nil = unchanged.
 func bios(s node.StepSpec) ([]node.BIOSSetting, error) {
 	switch s.Step {
 	case "factory_reset":

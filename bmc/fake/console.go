@@ -11,7 +11,7 @@ import (
 	"ferrite/node"
 )
 
-// ConsoleError is a key of driver_info: with it the fake console fails to start, and says this.
+// ConsoleError is a driver_info key that makes the fake console fail to start, with the value as the error.
 const ConsoleError = "fake_console_error"
 
 // StartConsole waits the console's delay.
@@ -28,7 +28,7 @@ func (f *driver) StartConsole(ctx context.Context, n *node.Node, p bmc.Permit) e
 	return nil
 }
 
-// StopConsole likewise.
+// StopConsole waits the console's delay.
 func (f *driver) StopConsole(ctx context.Context, _ *node.Node, p bmc.Permit) error {
 	if err := permitted(ctx, p); err != nil {
 		return err
@@ -36,5 +36,5 @@ func (f *driver) StopConsole(ctx context.Context, _ *node.Node, p bmc.Permit) er
 	return f.wait(ctx, "console")
 }
 
-// ConsoleInfo has nothing to tell.
+// ConsoleInfo is empty.
 func (*driver) ConsoleInfo(*node.Node) map[string]any { return map[string]any{} }

@@ -38,7 +38,7 @@ func (s span) draw(u float64) time.Duration {
 	return time.Duration(math.Round(float64(s.high)-math.Sqrt(1-u)*float64(s.high-s.low))) * time.Second
 }
 
-// wait takes the interface's delay, or less when the context ends.
+// wait sleeps for the interface's delay, or less when the context ends.
 func (f *driver) wait(ctx context.Context, kind string) error {
 	d := f.delays[kind].draw(rand.Float64()) //nolint:gosec // plays time, no secret
 	if d <= 0 {

@@ -27,7 +27,7 @@ type Config struct {
 	StorageDelay    string `setting:"fake.storage_delay"`
 	RescueDelay     string `setting:"fake.rescue_delay"`
 	FirmwareDelay   string `setting:"fake.firmware_delay"`
-	ConsoleDelay    string `setting:"fake.console_delay"` // ours
+	ConsoleDelay    string `setting:"fake.console_delay"` // Ferrite only
 }
 
 // delays are the options by the interface that they belong to.
@@ -40,7 +40,7 @@ func (c Config) delays() map[string]string {
 	}
 }
 
-// Validate names the option whose text is no delay.
+// Validate reports an option that is not a valid delay.
 func (c Config) Validate() error {
 	for kind, text := range c.delays() {
 		if _, err := parse(text); err != nil {
@@ -104,7 +104,7 @@ func (f *driver) PowerState(ctx context.Context, n *node.Node) (node.PowerState,
 	return n.PowerState, f.wait(ctx, "power")
 }
 
-// SetPower takes every action that has a fake: the rules record the outcome. NMI has none.
+// SetPower accepts every action except NMI; the rules record the outcome.
 func (f *driver) SetPower(ctx context.Context, n *node.Node, a bmc.Action, p bmc.Permit) error {
 	if a == bmc.NMI {
 		return &node.Error{Op: "SetPower", Node: n.UUID, Kind: node.Unsupported, Text: "Driver fake-hardware does not support inject_nmi (disabled or not implemented)."}
@@ -116,7 +116,7 @@ func (f *driver) SetPower(ctx context.Context, n *node.Node, a bmc.Action, p bmc
 	return f.wait(ctx, "power")
 }
 
-// BootDevice is always pxe, once.
+// BootDevice is always pxe, not persistent.
 func (*driver) BootDevice(context.Context, *node.Node) (bmc.BootDevice, error) {
 	return bmc.BootDevice{Device: "pxe", Known: true}, nil
 }
@@ -157,7 +157,7 @@ func permitted(ctx context.Context, p bmc.Permit) error {
 	return nil
 }
 
-// RunStep takes the interface's delay.
+// RunStep sleeps for the interface's delay.
 func (f *driver) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResult, error) {
 	s := c.Step
 	if !Skills.Runs(s) {
@@ -204,5 +204,5 @@ type handle node.PowerState
 // Poll answers at once.
 func (h handle) Poll(s bmc.Sink) { s.PowerPolled(node.PowerState(h), nil) }
 
-// Close has nothing to give back.
+// Close does nothing.
 func (handle) Close() {}

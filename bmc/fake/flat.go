@@ -11,6 +11,6 @@ import (
 // FlatSkills is what Flat can do.
 var FlatSkills = node.Skills{Kinds: []string{"network"}, VIFs: true}
 
-// Flat is the driver of network interface "flat": machines stay in the network that they are in. Which port has which virtual interface is kept
-// in the records of the ports; no Neutron is told.
+// Flat is the driver of network interface "flat": machines stay in the network that they are in. VIF attachments are stored in the
+// port records; Neutron is not called.
 func Flat() *bmc.Driver { return &bmc.Driver{Skills: &FlatSkills} }

@@ -28,10 +28,10 @@ func (noop) ValidatePower(n *node.Node) error {
 // ValidateManagement passes: nothing is needed.
 func (noop) ValidateManagement(*node.Node) error { return nil }
 
-// BootDevices are taken by name alone.
+// BootDevices lists the accepted device names.
 func (noop) BootDevices(*node.Node) []string { return []string{"pxe", "disk"} }
 
-// BootDevice is always pxe, for good.
+// BootDevice is always pxe, persistent.
 func (noop) BootDevice(context.Context, *node.Node) (bmc.BootDevice, error) {
 	return bmc.BootDevice{Device: "pxe", Persistent: true, Known: true}, nil
 }

@@ -37,14 +37,14 @@ var deviceBits = map[string]byte{"pxe": 0x04, "disk": 0x08, "safe": 0x0c, "cdrom
 // deviceNames maps the selector in bits 5:2 back; others are shown as null.
 var deviceNames = map[byte]string{1: "pxe", 2: "disk", 3: "safe", 5: "cdrom", 6: "bios"}
 
-// Plan is what setting a boot device takes (spec ipmi-driver.md section 4).
+// Plan is the work needed to set a boot device (spec ipmi-driver.md section 4).
 type Plan struct {
 	Commands []rmcp.Request
 	// Internal is driver_internal_info as it must be stored before the commands are sent; nil = unchanged.
 	Internal map[string]any
 }
 
-// BootPlan decides how a node's boot device is set. It talks to nobody.
+// BootPlan decides how a node's boot device is set. It does no IO.
 func BootPlan(n *node.Node, device string, persistent bool, cfg Config) (Plan, error) {
 	if !slices.Contains(bootDevices, device) {
 		return Plan{}, invalid(n, "Invalid boot device %s specified.", device)
@@ -91,12 +91,12 @@ func bootCommands(n *node.Node, device string, persistent bool, mode string, cfg
 // keepFlags makes the BMC keep the flags until the machine boots (parameter 3).
 var keepFlags = rmcp.Request{NetFn: rmcp.NetChassis, Cmd: rmcp.CmdSetBootOptions, Data: []byte{0x03, 0x08}}
 
-// acknowledge says that the BIOS has not used the boot flags yet (IPMI v2.0, table 28-14, parameter 4). Some BIOSes leave them
-// aside where something else was left there.
+// acknowledge says that the BIOS has not used the boot flags yet (IPMI v2.0, table 28-14, parameter 4). Some BIOSes ignore the
+// flags if this parameter has another value.
 var acknowledge = rmcp.Request{NetFn: rmcp.NetChassis, Cmd: rmcp.CmdSetBootOptions, Data: []byte{0x04, 0x01, 0x01}}
 
-// boot sends the commands that set a boot device, each as a call of its own. They are one change: MinCommandInterval lies before
-// the first of them and behind the last one. The flags count without the acknowledgement, too, so that a BMC need not know it.
+// boot sends the commands that set a boot device, each as a call of its own. They are one change: MinCommandInterval applies before
+// the first and after the last. The flags work without the acknowledgement, so a BMC need not support it.
 func (d driver) boot(ctx context.Context, n *node.Node, name string, commands []rmcp.Request, p bmc.Permit) error {
 	for i, raw := range commands {
 		c := &engine.Call{Priv: rmcp.PrivOperator, Mutating: true, Permit: p, Follows: i > 0}
@@ -119,7 +119,7 @@ func (d driver) boot(ctx context.Context, n *node.Node, name string, commands []
 	return nil
 }
 
-// reapply are the commands that must go out before power on for BMCs that forget; nil = none.
+// reapply returns the commands to send before power on to BMCs that forget the boot device; nil = none.
 func reapply(n *node.Node, cfg Config) ([]rmcp.Request, error) {
 	if !lenient(n.DriverInfo["ipmi_force_boot_device"]) {
 		return nil, nil
@@ -135,7 +135,7 @@ func reapply(n *node.Node, cfg Config) ([]rmcp.Request, error) {
 	return bootCommands(n, device, false, mode, cfg), nil
 }
 
-// stored is the boot device that the record knows better than the BMC.
+// stored returns the boot device from the node's record, if that overrides the BMC's.
 func stored(n *node.Node) (bmc.BootDevice, bool) {
 	device, _ := n.DriverInternalInfo[keyPersistent].(string)
 	next, ok := n.DriverInternalInfo[keyNext].(bool)
@@ -145,9 +145,9 @@ func stored(n *node.Node) (bmc.BootDevice, bool) {
 	return bmc.BootDevice{Device: device, Persistent: true, Known: true}, true
 }
 
-// parseBoot reads the answer to Get Boot Options 5: parameter version, parameter, then its data. Of an answer that is
-// cut short or about another parameter nothing is known. Flags that were used or have timed out are not valid any more, though the
-// device often stands there still. Some BMCs keep the device alone, and no flag at all: that is believed.
+// parseBoot reads the answer to Get Boot Options 5: parameter version, parameter, then its data. A truncated response, or one for
+// another parameter, means unknown. Used or expired flags are invalid, though the device often remains set. Some BMCs store only
+// the device and no flags: that is accepted.
 func parseBoot(data []byte) bmc.BootDevice {
 	switch {
 	case len(data) < 4 || data[1]&0x7f != 5:

@@ -15,7 +15,7 @@ import (
 type Config struct {
 	engine.Config
 
-	// Quirks are those of vendors, instead of the built-in ones: "VENDOR:QUIRK+QUIRK", or "VENDOR:none".
+	// Quirks override the built-in vendor quirks: "VENDOR:QUIRK+QUIRK", or "VENDOR:none".
 	Quirks []string `setting:"ipmi.quirks"`
 	// DisableBootTimeout tells BMCs to keep boot flags beyond 60 s.
 	DisableBootTimeout bool `setting:"ipmi.disable_boot_timeout"`
@@ -23,10 +23,10 @@ type Config struct {
 	DefaultBootMode string `setting:"deploy.default_boot_mode"`
 }
 
-// Defaults are those of the settings, and good values where there is none.
+// Defaults returns the settings' defaults, and sensible values for fields without a setting.
 func Defaults() Config { return config.Defaults(Config{Config: engine.Defaults()}) }
 
-// Validate names the setting that cannot be.
+// Validate reports an invalid setting.
 func (c Config) Validate() error {
 	if _, err := vendorQuirks(c.Quirks); err != nil {
 		return err
@@ -37,7 +37,7 @@ func (c Config) Validate() error {
 	return c.Config.Validate()
 }
 
-// Client asks machines over an engine of its own, which it is closed with.
+// Client sends commands through its own engine; closing the client closes the engine.
 type Client struct {
 	*engine.Engine
 	cfg     Config
@@ -61,6 +61,6 @@ func New(cfg Config) (*Client, error) {
 		return nil, err
 	}
 	c := &Client{Engine: e, cfg: cfg}
-	c.quirks, _ = vendorQuirks(cfg.Quirks) // Validate has seen them
+	c.quirks, _ = vendorQuirks(cfg.Quirks) // Validate has checked them
 	return c, nil
 }

@@ -1,10 +1,10 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package ipmi is the hardware type "ipmi": what a machine is asked through its BMC, and what driver_info says of that.
+// Package ipmi is the hardware type "ipmi": the commands for a machine's BMC, and the driver_info that configures them.
 //
-// It stands on three floors of its own: engine keeps sessions with tens of thousands of BMCs, sol is the protocol of serial
-// consoles, rmcp makes and reads their packets.
+// It builds on three packages: engine keeps sessions with tens of thousands of BMCs, sol is the protocol of serial consoles, rmcp
+// encodes and decodes their packets.
 //
 // # Usage
 //
@@ -18,12 +18,11 @@
 //
 // # Concurrency
 //
-// All methods may be called from anywhere; package engine says what goes before what.
+// All methods are safe for concurrent use; package engine describes the order of commands.
 //
 // # Failure
 //
-// What driver_info lacks is a *node.Error, what a BMC refuses or does not answer a *bmc.Error. What a vendor's BMCs do unlike the
-// standard is in quirks.txt. What BMCs tell of their sensors and events is not believed: lengths are checked, and how much is asked and
-// kept of one BMC is bounded. What it does not say of one of them ends nothing: the others are read, and what is missing is told
-// (trail.go, sensorround.go).
+// Invalid driver_info is a *node.Error; a refusal or timeout of the BMC is a *bmc.Error. quirks.txt lists vendors' deviations from
+// the standard. Sensor and event data is untrusted: lengths are checked, and requests and memory per BMC are bounded. An unreadable
+// sensor or event does not abort the read: the others are read and the gap is reported (trail.go, sensorround.go).
 package ipmi

@@ -40,7 +40,7 @@ func newLogin(n, changed *node.Node) bool {
 	return x != y
 }
 
-// driver is a client in the words of package bmc.
+// driver adapts a Client to the interfaces of package bmc.
 type driver struct{ e *Client }
 
 var (
@@ -61,7 +61,7 @@ var controls = map[bmc.Action]struct {
 // ValidatePower checks driver_info.
 func (d driver) ValidatePower(n *node.Node) error { return d.ValidateManagement(n) }
 
-// ValidateManagement checks driver_info. What cannot be commanded here says so now, not at the first command.
+// ValidateManagement checks driver_info. An unsupported configuration fails here, not at the first command.
 func (driver) ValidateManagement(n *node.Node) error {
 	t, err := parseInfo(n)
 	if err == nil && t.why != nil {
@@ -70,7 +70,7 @@ func (driver) ValidateManagement(n *node.Node) error {
 	return err
 }
 
-// key finds the node's BMC. Errors of driver_info are *node.Error; what cannot be commanded here is *bmc.Error.
+// key finds the node's BMC. Errors of driver_info are *node.Error; an unsupported configuration is *bmc.Error.
 func (d driver) key(ctx context.Context, n *node.Node, name string) (engine.BMC, error) {
 	t, err := d.e.target(n)
 	if err != nil {
@@ -86,7 +86,7 @@ func (d driver) key(ctx context.Context, n *node.Node, name string) (engine.BMC,
 	return k, nil
 }
 
-// locate is what a BMC's host name is: the resolver keeps what it was for the last command.
+// locate resolves a BMC's host name; the resolver caches the address of the last command.
 func (d driver) locate(ctx context.Context, n *node.Node) netip.Addr {
 	t, err := d.e.target(n)
 	if err != nil || t.Addr.IsValid() {
@@ -106,7 +106,7 @@ func (d driver) send(ctx context.Context, n *node.Node, name string, c *engine.C
 	return d.e.Do(ctx, name, k, c)
 }
 
-// requester identifies the person's request that a call is for; nil = the conductor acts by itself.
+// requester identifies the user request that a call is for; nil = the conductor acts by itself.
 func requester(ctx context.Context, n *node.Node) any {
 	by := bmc.Insists(ctx)
 	if by == nil && n.Intent.Asked() {
@@ -147,7 +147,7 @@ func (d driver) SetPower(ctx context.Context, n *node.Node, a bmc.Action, p bmc.
 	if err := d.boot(ctx, n, "chassis bootdev", before, p); err != nil {
 		var b *bmc.Error
 		if errors.As(err, &b) {
-			b.Unknown = false // of the power: no command for it was sent
+			b.Unknown = false // no power command was sent
 		}
 		return err
 	}
@@ -156,7 +156,7 @@ func (d driver) SetPower(ctx context.Context, n *node.Node, a bmc.Action, p bmc.
 	return err
 }
 
-// BootDevice tells the stored device where the BMC forgets it, else asks the BMC.
+// BootDevice returns the stored device where the BMC forgets it, else asks the BMC.
 func (d driver) BootDevice(ctx context.Context, n *node.Node) (bmc.BootDevice, error) {
 	if err := d.ValidateManagement(n); err != nil {
 		return bmc.BootDevice{}, err
@@ -171,7 +171,7 @@ func (d driver) BootDevice(ctx context.Context, n *node.Node) (bmc.BootDevice, e
 	return parseBoot(data), nil
 }
 
-// SetBootDevice sends the commands of BootPlan; what it wants stored must have been stored before (PlanBoot).
+// SetBootDevice sends the commands of BootPlan; the caller must first store the result of PlanBoot.
 func (d driver) SetBootDevice(ctx context.Context, n *node.Node, device string, persistent bool, p bmc.Permit) error {
 	plan, err := BootPlan(n, device, persistent, d.e.cfg)
 	if err != nil {
@@ -180,7 +180,7 @@ func (d driver) SetBootDevice(ctx context.Context, n *node.Node, device string, 
 	return d.boot(ctx, n, "chassis bootdev "+device, plan.Commands, p)
 }
 
-// PlanBoot is what must be stored in driver_internal_info before SetBootDevice; nil = nothing. It talks to nobody.
+// PlanBoot returns the data to store in driver_internal_info before SetBootDevice; nil = nothing. It does no IO.
 func (d driver) PlanBoot(n *node.Node, device string, persistent bool) (map[string]any, error) {
 	plan, err := BootPlan(n, device, persistent, d.e.cfg)
 	return plan.Internal, err
@@ -203,7 +203,7 @@ type poller struct{ e *Client }
 
 var _ bmc.Poller = poller{}
 
-// Prepare makes a handle. driver_info that is invalid or cannot be commanded is an error here, not at each Poll.
+// Prepare makes a handle. driver_info that is invalid or unsupported is an error here, not at each Poll.
 func (p poller) Prepare(n *node.Node) (bmc.Handle, error) {
 	t, err := p.e.target(n)
 	if err != nil {

@@ -11,29 +11,29 @@ import (
 	"ferrite/bmc/ipmi/rmcp"
 )
 
-// What happens when a BMC says that it is busy. It may say so for good of a single sensor or record, so a query
-// gives up the BMC's turn while pausing: a power command or a reading that comes meanwhile goes first. A command that
-// changes something keeps its turn (exchange.go), since its permit has just been checked.
+// Handling of "busy" responses. A BMC may stay busy forever for one sensor or record, so a query gives up the BMC's turn while
+// pausing: a power command or a reading that comes meanwhile goes first. A mutating command keeps its turn (exchange.go), since its
+// permit has just been checked.
 
 const (
-	// MostBusy is how often one of many commands that nobody waits for is tried.
+	// MostBusy is the number of attempts for a background command.
 	MostBusy = 3
 )
 
-// Unheard is a command that got no answer in an open session.
+// Unheard is the error of a command that got no answer in an open session.
 type Unheard struct{ Err error }
 
-// Error is what the last try ended with.
+// Error returns the error text of the last attempt.
 func (u Unheard) Error() string { return u.Err.Error() }
 
-// Unwrap gives that.
+// Unwrap returns the error of the last attempt.
 func (u Unheard) Unwrap() error { return u.Err }
 
-// Silent reports whether a BMC lives and says nothing to this one command. It has then been asked in two sessions, and outside
-// of one in between.
+// Silent reports whether a BMC is alive but ignores this one command. By then the command was tried in two sessions, with a
+// sessionless probe in between.
 func Silent(err error) bool { var u Unheard; return errors.As(err, &u) }
 
-// pauses reports whether the call keeps the BMC while that is busy, and is sent again.
+// pauses reports whether the call keeps its turn while the BMC is busy, and is then resent.
 func (c *Call) pauses() bool { return c.Mutating && !c.Once && c.Spare == nil }
 
 // later reports whether the call that ended with err is worth another try, and waits until it is time for it.
@@ -51,10 +51,10 @@ func (e *Engine) later(ctx context.Context, err error, c *Call, try int) bool {
 		}
 		*c.Spare--
 	}
-	return e.Rest(ctx, e.cfg.BusyDelay) // else that it was busy says more
+	return e.Rest(ctx, e.cfg.BusyDelay) // if ctx ends, "busy" is the more useful error
 }
 
-// Rest leaves a busy BMC alone for a while; false = ctx has ended.
+// Rest backs off from a busy BMC for d; false = ctx has ended.
 func (e *Engine) Rest(ctx context.Context, d time.Duration) bool {
 	t := time.NewTimer(d)
 	defer t.Stop()
@@ -66,7 +66,7 @@ func (e *Engine) Rest(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// repeat is the same call for another try.
+// repeat copies the call for a retry.
 func (c *Call) repeat() *Call {
 	return &Call{Request: c.Request, Patient: c.Patient, Known: c.Known, Priv: c.Priv, Slow: c.Slow, By: c.By, Look: c.Look, Spare: c.Spare}
 }

@@ -19,33 +19,33 @@ const (
 	callAbandoned        // its caller has gone
 )
 
-// Call is one command that somebody waits for. Each Do needs one of its own.
+// Call is one blocking command. Each Do needs a new Call.
 type Call struct {
 	Request  rmcp.Request
-	Known    *node.Refusal // what the node's record says of the login, nil = nothing
+	Known    *node.Refusal // login refusal from the node's record, nil = none
 	Priv     byte          // privilege level that it needs
 	Mutating bool          // it needs a permit
 	Permit   bmc.Permit
 	Once     bool // never sent again (S12)
-	Patient  bool // its answer is waited for as long as that of one that is never sent again
-	Slow     bool // gives way to readings: one of many commands that nobody waits for (sensors, event log)
-	Careful  bool // its caller looks at the machine before it is sent again: an answer that does not tell what became of it ends it
-	Look     bool // of a person's who only wants to see something: refusals are rationed
-	Follows  bool // goes with the mutating call before it: MinCommandInterval does not lie between them
-	By       any  // the person's request that it is for, which is tried although the BMC has refused the login a while ago; nil = ours
-	Spare    *int // how many tries more "busy" may take, of all calls that have it together; nil = until the caller gives up
+	Patient  bool // uses the long response timeout of a Once call
+	Slow     bool // background command that yields to power readings (sensors, event log)
+	Careful  bool // an ambiguous response ends the call, so that the caller can check the machine before a retry
+	Look     bool // read-only user request: refused logins are rate-limited
+	Follows  bool // belongs to the previous mutating call: no MinCommandInterval between them
+	By       any  // the user request behind the call, which may retry a recently refused login; nil = internal
+	Spare    *int // retry budget for "busy", shared between calls; nil = retry until the caller gives up
 
 	next       *Call
 	opening    *opening // set if the call opens a serial line
-	lost       bool     // a packet of it got no answer, or one that does not tell what became of it
+	lost       bool     // a packet got no response, or an ambiguous one
 	renewed    bool     // was outstanding when its session turned out to be gone
-	handshakes byte     // handshakes that it has begun afresh
-	denied     error    // why it may not be done in a session that the BMC has opened: others are tried
+	handshakes byte     // number of restarted handshakes
+	denied     error    // why the BMC denied it in an open session; other sessions are tried
 	ended      bool     // owned by the shard's goroutine
 	until      int64    // shard time at which its caller gives up, 0 = never
 	state      atomic.Uint32
 	gone       atomic.Bool           // the caller has gone: no retransmission any more
-	held       atomic.Pointer[error] // what keeps it from being tried, nil = nothing
+	held       atomic.Pointer[error] // why the call is blocked, nil = it is not
 	done       chan outcome
 }
 
@@ -66,10 +66,10 @@ func (c *Call) end(o outcome) {
 		return
 	}
 	c.ended = true
-	c.done <- o // holds 1
+	c.done <- o // capacity 1
 }
 
-// late is the error of a call whose caller has given up, with what kept it from being tried.
+// late is the error of a call whose caller has given up, with the reason why it was blocked.
 func (c *Call) late(err error) error {
 	if why := c.held.Load(); why != nil {
 		return fmt.Errorf("%w: %w", err, *why)

@@ -10,8 +10,8 @@ import (
 	"ferrite/bmc/ipmi/rmcp"
 )
 
-// closingSession is a session that was told to close and has not answered yet. Close Session is a command like any other: until its
-// answer is there, or closeWait is over, nothing else is asked of the BMC. Leaving does not wait for that.
+// closingSession is a session that awaits the response to Close Session. That is a command like any other: until its answer is
+// there, or closeWait is over, nothing else is asked of the BMC. Shutdown does not wait for that.
 type closingSession struct {
 	*rmcp.Session
 	till int64 // shard time
@@ -21,7 +21,7 @@ type closingSession struct {
 // forgotten the session never answers it. Where BMCs are known to be quicker (Timeouts) it is less.
 const closeWait = time.Second
 
-// closeSession forgets the session and tells the BMC so, once. Nobody waits for the answer but the BMC's next job.
+// closeSession drops the session and sends Close Session once. Only the BMC's next job waits for the response.
 func (sh *shard) closeSession(r *record) {
 	s := r.sess
 	if s == nil {
@@ -55,8 +55,8 @@ func (sh *shard) closeWhenIdle(r *record) {
 	sh.wheel.set(r, sh.now, time.Duration(left))
 }
 
-// closingPacket takes a packet of a session in that was told to close: the answer to that, or one that comes late. It says nothing
-// of the handshake that may fail next: neither counts as nonsense, and fails stays as it is.
+// closingPacket handles a packet of a closing session: the response to Close Session, or a late one. Neither says anything about
+// the next handshake, so it is not counted as invalid and fails is unchanged.
 func (sh *shard) closingPacket(r *record, b []byte, h rmcp.Header) rmcp.Reason {
 	s := r.closing.Session
 	msg, why := s.Open(b, h)
@@ -80,18 +80,18 @@ func (sh *shard) closingPacket(r *record, b []byte, h rmcp.Header) rmcp.Reason {
 	return rmcp.Accepted
 }
 
-// sessionClosed goes on with what waited for the end of a session.
+// sessionClosed resumes the work that waited for a session to close.
 func (sh *shard) sessionClosed(r *record) {
 	switch {
 	case r.stage == awaitingClose:
 		sh.wheel.clear(r)
 		sh.step(r, sh.proceed)
 	case r.stage == idle && r.flags&(flagReleased|flagAnonymous) != 0:
-		sh.want(r, false) // to be forgotten
+		sh.want(r, false) // so that the record is removed
 	}
 }
 
-// stillClosing is for how long the BMC may still be busy with the end of a session, under whatever login.
+// stillClosing returns how long the BMC may still be busy closing a session, under any login.
 func (sh *shard) stillClosing(r *record) time.Duration {
 	till := r.closing.till
 	for k := range r.siblings() {

@@ -17,25 +17,25 @@ import (
 type Config struct {
 	Logger *slog.Logger
 
-	// Shards is how many sockets with one goroutine each share the BMCs; 0 = one for each two CPUs, two at the most: one does
-	// 100,000 readings a second of its CPU, and two that share the CPUs with the rest of the process take a tenth more for each.
+	// Shards is how many sockets with one goroutine each share the BMCs; 0 = one for each two CPUs, two at the most: one handles
+	// 100,000 readings per CPU second, and two that share CPUs with the rest of the process cost 10 % more per reading.
 	Shards int `setting:"bmc_shards"`
-	// Window is how many BMCs of a shard may have a command outstanding at once; fewer if their answers would not fit into its
-	// receive buffer. Those that are dead hold a place each until it is known.
+	// Window is how many BMCs of a shard may have a command outstanding at once; fewer if their answers would not fit into its receive
+	// buffer. A dead BMC occupies a slot until it times out.
 	Window int
-	// ReceiveBuffer is the wished size of a socket's receive buffer in bytes.
+	// ReceiveBuffer is the requested size of a socket's receive buffer in bytes.
 	ReceiveBuffer int
-	// Handshakes is how many sessions are opened a second at most; 0 = no limit. Those that somebody waits for go first.
+	// Handshakes is how many sessions are opened a second at most; 0 = no limit. Foreground calls go first.
 	Handshakes float64 `setting:"ipmi.handshake_rate"`
-	// Rate is how many readings a second are begun at most, SubnetRate how many in one subnet (a /24 of IPv4 or a /64 of
-	// IPv6); 0 = no limit. A second's worth may come at once. Commands that somebody waits for count, and do not wait.
-	// An engine that is one of several keeps to its part of all three: see Engine.Share.
+	// Rate is how many readings a second are begun at most, SubnetRate how many in one subnet (a /24 of IPv4 or a /64 of IPv6); 0 = no
+	// limit. A second's worth may come at once. Foreground calls count but do not wait. An engine that is one of several uses only its
+	// share of all three: see Engine.Share.
 	Rate       float64 `setting:"ipmi.rate"`
 	SubnetRate float64 `setting:"ipmi.subnet_rate"`
-	// Portable leaves batches of datagrams aside, as on systems that have none.
+	// Portable disables datagram batching, as on systems without it.
 	Portable bool
-	// StartsFile is where New and Close keep account of starts and ends, so that a process that keeps dying does not fill
-	// the session tables of its BMCs; "" = no account.
+	// StartsFile is where New and Close record starts and clean stops, so that a process that keeps dying does not fill the session
+	// tables of its BMCs; "" = disabled.
 	StartsFile string
 
 	// Timeouts are the waits for an answer: the first try waits Timeouts[0], and so on, each +-20 %. Their sum is how
@@ -53,18 +53,18 @@ type Config struct {
 	LineKeepalive time.Duration
 	// AuthBackOff is how long a BMC that refused the login is left alone, so that accounts are not locked.
 	AuthBackOff time.Duration
-	// AuthRest is how long readings leave a BMC alone that refused the login again after AuthBackOff: a third try could be the
-	// one that locks the account. Commands that somebody waits for may try after AuthBackOff.
+	// AuthRest is how long readings leave a BMC alone that refused the login again after AuthBackOff: a third try could be the one
+	// that locks the account. Foreground calls may try after AuthBackOff.
 	AuthRest time.Duration
-	// SlotBackOff is how long a BMC without a free session slot is left alone: between it and three times it.
+	// SlotBackOff is the back-off for a BMC without a free session slot; the actual wait is one to three times this.
 	SlotBackOff time.Duration
 
-	// CipherSuiteVersions is [ipmi]cipher_suite_versions: suites to fall back to, the last one first. Empty = 3. Suites
-	// other than 3 and 17 are passed over: 0, 1 and 2 do not protect anything.
+	// CipherSuiteVersions is [ipmi]cipher_suite_versions: suites to fall back to, the last one first. Empty = 3. Suites other than 3
+	// and 17 are skipped: 0, 1 and 2 do not protect anything.
 	CipherSuiteVersions []int
 }
 
-// Defaults are those of the settings, and good values where there is none.
+// Defaults returns the settings' defaults, and sensible values for fields without a setting.
 func Defaults() Config {
 	return config.Defaults(Config{
 		Window: 8192, ReceiveBuffer: 8 << 20, Timeouts: []time.Duration{time.Second, 2 * time.Second, 4 * time.Second},
@@ -73,7 +73,7 @@ func Defaults() Config {
 	})
 }
 
-// Validate names the setting that cannot be.
+// Validate reports an invalid setting.
 func (c Config) Validate() error {
 	for _, s := range c.CipherSuiteVersions {
 		if s < 0 || s > 255 {

@@ -13,23 +13,23 @@ import (
 	"time"
 )
 
-// A process that is killed leaves a session in every BMC, which lives for a minute. Two such starts within that time are
-// let pass, which is three slots with the sessions of a process that had lived long before; the next one opens sessions
-// for readings only when the older of the two is out of all tables. One slot of the usual four stays for people.
+// A killed process leaves a session in every BMC for a minute. Two such starts within that time are allowed, which takes three
+// slots with the session of an earlier long-lived process. The next start opens sessions for readings only after those of the older
+// start have expired. One of the usual four slots stays free for operators.
 const (
 	startsMost = 2
 	startsTime = 63 * time.Second // sessions without traffic end after 60 s, +-3 (IPMI v2.0, section 6.12.15)
 )
 
-// startAccount is the account of this start.
+// startAccount is this start's entry in the starts file.
 type startAccount struct {
 	file string
 	from time.Time // sessions are opened for readings from then on; zero = at once
 	mine string    // line of this start
 }
 
-// noteStart notes a start and tells when sessions may be opened. The file has a line for each start that did not end
-// properly: the time from which it opened sessions.
+// noteStart records a start and returns when sessions may be opened. The file has a line for each start that did not end properly:
+// the time from which it opened sessions.
 func noteStart(file string, now time.Time) (startAccount, error) {
 	s := startAccount{file: file}
 	if file == "" {
@@ -39,7 +39,7 @@ func noteStart(file string, now time.Time) (startAccount, error) {
 	if err != nil {
 		return s, err
 	}
-	times = slices.DeleteFunc(times, func(t time.Time) bool { return t.After(now) || now.Sub(t) > startsTime }) // those never came to it, or are forgotten
+	times = slices.DeleteFunc(times, func(t time.Time) bool { return t.After(now) || now.Sub(t) > startsTime }) // these never opened sessions, or their sessions expired
 	slices.SortFunc(times, time.Time.Compare)
 	at := now
 	if n := len(times); n >= startsMost {
@@ -51,7 +51,7 @@ func noteStart(file string, now time.Time) (startAccount, error) {
 	return s, writeStarts(file, times)
 }
 
-// end takes this start out of the account: its sessions are closed.
+// end removes this start from the file, because its sessions are closed.
 func (s startAccount) end() error {
 	if s.file == "" {
 		return nil
@@ -63,7 +63,7 @@ func (s startAccount) end() error {
 	return writeStarts(s.file, slices.DeleteFunc(times, func(t time.Time) bool { return t.UTC().Format(time.RFC3339Nano) == s.mine }))
 }
 
-// readStarts reads the file; lines that are no times are passed over: an account is worth no refusal to start.
+// readStarts reads the file. It skips malformed lines, which must not prevent a start.
 func readStarts(file string) ([]time.Time, error) {
 	b, err := os.ReadFile(file) //nolint:gosec // ours
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -78,7 +78,7 @@ func readStarts(file string) ([]time.Time, error) {
 	return out, nil
 }
 
-// writeStarts writes the file again. It is not synced: what it tells of is forgotten after a minute.
+// writeStarts rewrites the file without fsync: its entries expire after a minute.
 func writeStarts(file string, times []time.Time) error {
 	var b strings.Builder
 	for _, t := range times {

@@ -11,15 +11,14 @@ import (
 	"ferrite/bmc/ipmi/rmcp"
 )
 
-// Senders of packets that were not believed are remembered until their BMC gives an answer or an error tells of them, at
-// most droppedMost at once: packets with forged senders must not fill the memory. A full list begins afresh after
-// droppedTime.
+// Senders of rejected packets are remembered until their BMC responds or an error reports them, at most droppedMost at once:
+// packets with forged senders must not fill the memory. A full list is cleared after droppedTime.
 const (
 	droppedMost = 1024
 	droppedTime = time.Minute
 )
 
-// dropped tells a BMC that is silent from one that talks nonsense.
+// droppedPackets distinguishes a silent BMC from one that sends invalid packets.
 type droppedPackets struct {
 	by    map[netip.AddrPort]droppedFrom
 	since int64 // shard time of the oldest entry
@@ -31,12 +30,12 @@ type droppedFrom struct {
 	strays  int // packets of this BMC's session that came from elsewhere
 }
 
-// note counts a packet that was not believed.
+// note counts a rejected packet.
 func (s *droppedPackets) note(from netip.AddrPort, why rmcp.Reason, now int64) {
 	s.count(from, now, func(e *droppedFrom) { e.packets, e.last = e.packets+1, why })
 }
 
-// stray counts a packet that named the session of a BMC and came from elsewhere: of one behind a translated address, say.
+// stray counts a packet with a BMC's session id but another source address, as happens behind NAT.
 func (s *droppedPackets) stray(of netip.AddrPort, now int64) {
 	s.count(of, now, func(e *droppedFrom) { e.strays++ })
 }
@@ -66,7 +65,7 @@ func (s *droppedPackets) clear(from netip.AddrPort) {
 	}
 }
 
-// take is what the error of a BMC's command adds, "" = nothing came; the next one counts from 0.
+// take returns the text to add to a BMC's error, "" = no drops, and resets the counts.
 func (s *droppedPackets) take(from netip.AddrPort) string {
 	e, ok := s.by[from]
 	if !ok {

@@ -19,7 +19,7 @@ import (
 	"ferrite/bmc"
 )
 
-// Protocol begins the texts of errors.
+// Protocol is the prefix of error texts.
 const Protocol = "IPMI"
 
 // Engine talks to all BMCs. Close it: open sessions would else block slots of the BMCs for a minute.
@@ -86,12 +86,11 @@ func (e *Engine) begin(six bool, rate float64) (*shard, error) {
 	return sh, nil
 }
 
-// Share keeps this engine to one n-th of Rate, SubnetRate and Handshakes from now on, for n engines that look after the same
-// BMCs together; 1 is what it begins with, and less than 1 counts as 1. Readings that wait for their turn move to where they
-// are due at the new rate. Calls that somebody waits for do not become slower by it.
+// Share limits this engine to 1/n of Rate, SubnetRate and Handshakes, for n engines that manage the same BMCs. The initial n is 1;
+// smaller values count as 1. Waiting readings are rescheduled at the new rate. Foreground calls are not slowed down.
 func (e *Engine) Share(n int) {
 	e.share.Store(int32(max(1, min(n, math.MaxInt16)))) //nolint:gosec // bounded
-	for _, sh := range e.shards() {                     // one that is being made reads it under mu
+	for _, sh := range e.shards() {                     // a shard being created reads it under mu
 		sh.wanted.Store(e.share.Load())
 		sh.mu.Lock()
 		sh.rouseLocked()
@@ -101,7 +100,7 @@ func (e *Engine) Share(n int) {
 // Shared is the n of Share.
 func (e *Engine) Shared() int { return int(e.share.Load()) }
 
-// shards are all there are.
+// shards returns all shards.
 func (e *Engine) shards() []*shard {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -139,7 +138,7 @@ func (e *Engine) Close(ctx context.Context) error {
 	return nil
 }
 
-// shard is where a BMC lives: one place per address and port, so that its sessions share a socket.
+// shard returns a BMC's shard, chosen by address and port so that its sessions share a socket.
 func (e *Engine) shard(a netip.AddrPort) (*shard, error) {
 	switch {
 	case a.Addr().Is4() && len(e.four) == 1:
@@ -210,7 +209,7 @@ func (e *Engine) once(limit context.Context, name string, k BMC, c *Call) ([]byt
 	sh.rouseLocked()
 	select {
 	case o := <-c.done:
-		if errors.Is(o.err, errWithdrawn) { // the shard looked at the clock before the context did
+		if errors.Is(o.err, errWithdrawn) { // the shard noticed the deadline before the context did
 			<-limit.Done()
 			o.err = c.late(context.Cause(limit))
 		}
@@ -225,8 +224,8 @@ func (e *Engine) once(limit context.Context, name string, k BMC, c *Call) ([]byt
 	}
 }
 
-// permitted waits for the BMC's turn (min_command_interval) and then makes the dear check of the permit, right before
-// the command is handed over (S9, S10).
+// permitted waits for the BMC's turn (min_command_interval) and then makes the expensive check of the permit, right before the
+// command is handed over (S9, S10).
 func (e *Engine) permitted(ctx context.Context, sh *shard, k BMC, c *Call) error {
 	p := c.Permit
 	if p == nil {

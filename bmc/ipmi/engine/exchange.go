@@ -22,7 +22,7 @@ var errWithdrawn = errors.New("withdrawn")
 func (sh *shard) command(r *record) {
 	r.flags &^= flagPriv
 	if c := r.cur; r.has(flagRaise) && r.sess.Priv < r.sess.Most || c != nil && (r.sess.Priv < min(c.Priv, r.sess.Most) || c.Once && !r.has(flagProbed)) {
-		// A command of class once is sent in a session that has just answered: what gets lost is then rarely it.
+		// A command of class once is sent in a session that has just answered, so it is rarely lost.
 		r.flags |= flagPriv
 	}
 	r.sess.RqSeq = (r.sess.RqSeq + 1) & 0x3f
@@ -91,7 +91,7 @@ func (sh *shard) transmit(r *record) {
 	sh.wheel.set(r, sh.now, sh.within(c, sh.jittered(wait)))
 }
 
-// within cuts a wait off at the time at which the call's caller gives up.
+// within caps a wait at the caller's deadline.
 func (sh *shard) within(c *Call, wait time.Duration) time.Duration {
 	if c == nil || c.until == 0 {
 		return wait
@@ -102,8 +102,8 @@ func (sh *shard) within(c *Call, wait time.Duration) time.Duration {
 // over reports whether the call's caller has given up.
 func (sh *shard) over(c *Call) bool { return c.gone.Load() || c.until != 0 && sh.now >= c.until }
 
-// again reports whether the outstanding command is worth one more try in its session. If the caller would give up
-// before that could tell, a new session is the better use of the time that is left.
+// again reports whether the outstanding command is worth one more try in its session. If the caller would give up before that try
+// times out, a new session is the better use of the time that is left.
 func (sh *shard) again(r *record) bool {
 	if int(r.try) >= sh.tries(r) {
 		return false
@@ -121,7 +121,7 @@ func (sh *shard) patience() time.Duration {
 	return d
 }
 
-// expired is the record's timer.
+// expired handles the record's timer.
 func (sh *shard) expired(r *record) { sh.step(r, sh.timer) }
 
 func (sh *shard) timer(r *record) {
@@ -150,8 +150,8 @@ func (sh *shard) timer(r *record) {
 	}
 }
 
-// exchangeTimer goes on after a wait without an answer. A job that ends so takes its session with it: the BMC may have
-// forgotten it, and the next job must not find that out once more.
+// exchangeTimer handles a response timeout. A job that times out also ends its session: the BMC may have dropped it, and the next
+// job should not have to discover that again.
 func (sh *shard) exchangeTimer(r *record) {
 	c := r.cur
 	if c != nil && !r.has(flagPriv|flagClosing) {
@@ -172,7 +172,7 @@ func (sh *shard) exchangeTimer(r *record) {
 		sh.fail(r, fmt.Errorf("no answer; it is not sent twice, so whether it was executed is unknown%s", sh.dropped.take(r.Addr)))
 	case sh.again(r):
 		sh.transmit(r)
-	case c != nil && c.Slow: // it may be for what is asked: others go first, and the caller tries again
+	case c != nil && c.Slow: // this command may be the cause: others go first, and the caller retries
 		err := sh.unanswered(r, "the command")
 		sh.closeSession(r)
 		sh.fail(r, Unheard{err})
@@ -200,7 +200,7 @@ func (sh *shard) exchangeTimer(r *record) {
 	}
 }
 
-// packet takes one received datagram in. Nothing in it is believed before it is checked.
+// packet handles one received datagram. Nothing in it is trusted before it is checked.
 func (sh *shard) packet(b []byte, from netip.AddrPort) {
 	sh.at = nil
 	defer sh.rescue()
@@ -253,7 +253,7 @@ func (sh *shard) sessionPacket(b []byte, h rmcp.Header, from netip.AddrPort) rmc
 	return rmcp.Accepted
 }
 
-// replied goes on with the answer to the outstanding command.
+// replied handles the response to the outstanding command.
 func (sh *shard) replied(r *record, p rmcp.Reply) {
 	sh.wheel.clear(r)
 	c := r.cur
@@ -266,7 +266,7 @@ func (sh *shard) replied(r *record, p rmcp.Reply) {
 		r.sess.Priv = r.sess.Most
 		r.flags |= flagProbed
 		sh.command(r)
-	case p.Code == rmcp.CodePrivilege && r.sess.Priv < r.sess.Most: // it wants more than the standard says
+	case p.Code == rmcp.CodePrivilege && r.sess.Priv < r.sess.Most: // the BMC demands a higher privilege than the standard
 		r.flags |= flagRaise
 		sh.command(r)
 	case c == nil:

@@ -5,9 +5,9 @@ package engine
 
 import "time"
 
-// Some BMCs end sessions sooner than the standard's 60 s. One that has forgotten a kept session at two readings in a row, each
-// of which costs 7 s and three lost packets, is taken to keep them half as long as lay between; so that at the usual pace each
-// reading has a session of its own. After shortTime that is tried again.
+// Some BMCs expire sessions before the standard's 60 s. If a BMC has dropped its session at two readings in a row (each costs 7 s
+// and three lost packets), its idle timeout is assumed to be half the gap between readings, so each reading normally opens its own
+// session. After shortTime the engine tries to keep a session again.
 const (
 	forgotMost = 2
 	shortTime  = 4 * time.Hour
@@ -31,7 +31,7 @@ func (sh *shard) missing(r *record) {
 	r.short = uint32(min(gap, sh.cfg.SessionIdle) / 2 / time.Millisecond) //nolint:gosec // minutes at most
 }
 
-// remembers judges by a reading that was answered: in a new session after silence in the old one, or in a kept one.
+// remembers updates the idle estimate after a successful reading: in a kept session, or in a new one after the old one timed out.
 func (sh *shard) remembers(r *record) {
 	switch {
 	case !r.has(flagLost):

@@ -20,7 +20,7 @@ type line struct {
 	addr     netip.AddrPort
 	sink     bmc.LineSink
 	input    sol.Input
-	ended    atomic.Bool   // closed or lost: the sink hears no more
+	ended    atomic.Bool   // closed or lost: the sink is no longer called
 	woken    atomic.Bool   // the line is in shard.wokenLines
 	released chan struct{} // closed when the session has ended
 

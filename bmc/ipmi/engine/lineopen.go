@@ -33,7 +33,7 @@ type opening struct {
 	roundTrip time.Duration
 }
 
-// OpenLine opens the serial line of a BMC as bmc.Serial describes. Of as it uses Permit, Known and By.
+// OpenLine opens the serial line of a BMC as bmc.Serial describes. It uses only as.Permit, as.Known and as.By.
 func (e *Engine) OpenLine(ctx context.Context, k BMC, as *Call, sink bmc.LineSink, force bool) (bmc.Line, error) {
 	ctx, cancel := e.limited(ctx)
 	defer cancel()
@@ -68,7 +68,7 @@ func (sh *shard) awaitRelease(ctx context.Context, k BMC) {
 	}
 }
 
-// activating goes on with the answer to a command of an opening.
+// activating handles the response to a command that opens a line.
 func (sh *shard) activating(r *record, p rmcp.Reply) {
 	c, o := r.cur, r.cur.opening
 	o.roundTrip = max(o.roundTrip, time.Duration(sh.now-o.sentAt))

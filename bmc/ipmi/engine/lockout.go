@@ -13,14 +13,14 @@ import (
 	"ferrite/node"
 )
 
-// Readings get logins refused so often within so long at one BMC, whatever logins they use: it may count for all users together,
-// or by where they come from.
+// Limit on the refused logins that readings may cause at one BMC within a period, across all credentials: the BMC may count
+// failures for all users together, or by source address.
 const (
 	lockoutMost = 2
 	lockoutSpan = time.Hour
 )
 
-// errRefusedBefore says that the login was refused in an earlier life of this process, or to another conductor.
+// errRefusedBefore says that the login was refused before this process restarted, or to another conductor.
 var errRefusedBefore = fmt.Errorf("%w some time ago, as the node's record says; nobody has changed it since", rmcp.ErrLogin)
 
 // errSpent says that other logins were refused too often to try this one.
@@ -29,14 +29,14 @@ var errSpent = errors.New("this BMC has refused other logins a while ago, and on
 // lockout is what a record remembers of the refusals of its login.
 type lockout struct {
 	last  *node.Refusal      // nil = none since a login was accepted
-	spent [lockoutMost]int64 // when the last ones are longer ago than lockoutSpan (shard time), oldest first
+	spent [lockoutMost]int64 // when the latest refusals leave lockoutSpan (shard time), oldest first
 	letIn int64              // when the login was last accepted (shard time), 0 = not yet
-	by    any                // the person's request that was refused last, nil = it was not one
+	by    any                // the user request that was refused last, nil = not a user request
 }
 
-// insist lets a person's request try a login that was refused: somebody may have put it right on the BMC. Each has one try, so that an
-// operation of many commands is one refused login at most, and a caller that only looks has none once lockoutMost were refused lately:
-// that may be a script that asks again and again. Readings go on resting.
+// insist lets a user request retry a refused login, which may have been fixed on the BMC. Each request gets one attempt, so an
+// operation of many commands causes at most one refusal. A read-only request gets none after lockoutMost recent refusals, because
+// it may come from a polling script. Readings stay in back-off.
 func (sh *shard) insist(r *record, c *Call) {
 	if c.By == nil || c.By == r.by || r.stage == quarantined || !errors.Is(r.cause, rmcp.ErrLogin) || c.Look && r.spent[0] > sh.now {
 		return
@@ -47,7 +47,7 @@ func (sh *shard) insist(r *record, c *Call) {
 	r.heldTill, r.cause = 0, nil
 }
 
-// later adds to a refusal when the login is tried again, and what to do until then.
+// later adds the retry time, and advice until then, to a refusal.
 func (sh *shard) later(r *record, err error) error {
 	if !errors.Is(err, rmcp.ErrLogin) {
 		return err
@@ -56,7 +56,7 @@ func (sh *shard) later(r *record, err error) error {
 	return fmt.Errorf("%w. It is tried again from %s on, and at once when somebody gives a power command or changes the node's login", err, at.Format(time.TimeOnly+"Z"))
 }
 
-// refuse notes that the BMC has refused the login now, or age ago as the node's record says: times counts in a row.
+// refuse notes that the BMC has refused the login now, or age ago as the node's record says. Times counts consecutive refusals.
 func (sh *shard) refuse(r *record, err error, last *node.Refusal, age time.Duration) {
 	r.last = last
 	at := sh.now - int64(age)
@@ -81,8 +81,8 @@ func (sh *shard) refusedNow(r *record, err error) {
 	}
 }
 
-// remember takes over what a node's record says of the login, unless this process knows better: it has been let in, or refused
-// later. A clock that was set back since is no reason to be bold: what is to come counts as now.
+// remember adopts the refusal in a node's record, unless this process has logged in or was refused later. If the clock was set
+// back, a time in the future counts as now.
 func (sh *shard) remember(r *record, known *node.Refusal) {
 	if known == nil || known.Times < 1 || r.lastUse != 0 || r.stage == quarantined || r.last != nil && !known.At.After(r.last.At) {
 		return
@@ -94,8 +94,8 @@ func (sh *shard) remember(r *record, known *node.Refusal) {
 	}
 }
 
-// overspent says why a reading may not try the login: the logins that this BMC is asked under were refused too often lately, and
-// this one was not let in since the first of those. Refusals of logins that nobody uses any more do not count.
+// overspent returns why a reading may not try the login: this BMC's logins were refused too often recently, and this one has not
+// succeeded since the first of those refusals. Refusals of logins that are no longer used do not count.
 func (sh *shard) overspent(r *record) error {
 	if r.sibling.Load() == nil || r.sess != nil {
 		return nil
@@ -120,7 +120,7 @@ func (sh *shard) overspent(r *record) error {
 	return errSpent
 }
 
-// remembered is until when a record that nobody holds is kept for what it knows of refusals.
+// remembered returns until when an unused record is kept for its refusal history.
 func (r *record) remembered() int64 {
 	till := max(r.heldTill, r.restTill)
 	if !r.has(flagReleased) {

@@ -83,7 +83,7 @@ func (sh *shard) handshakeTimer(r *record) {
 	}
 }
 
-// handshakePacket takes a handshake message in: from the right BMC, for the session that is being opened, in its turn.
+// handshakePacket accepts a handshake message only from the right BMC, for the session that is being opened, in order.
 func (sh *shard) handshakePacket(h rmcp.Header, from netip.AddrPort) rmcp.Reason {
 	if h.Encrypted || h.Authentic || h.Kind != rmcp.PayloadOpenResponse && h.Kind != rmcp.PayloadRAKP2 && h.Kind != rmcp.PayloadRAKP4 {
 		return rmcp.DropType
@@ -129,7 +129,7 @@ func (sh *shard) endHandshake(r *record) {
 	r.hs = nil
 }
 
-// opened goes on in the new session.
+// opened continues the job in the new session.
 func (sh *shard) opened(r *record, s *rmcp.Session) {
 	sh.endHandshake(r)
 	r.sess, r.lastUse, r.fails = s, sh.now, 0

@@ -8,10 +8,10 @@ import (
 	"time"
 )
 
-// bucket spreads what is begun in a subnet, or by a whole shard: one every step, and a second's worth at once after a
-// pause. It belongs to its shard's goroutine; nil limits nothing.
+// bucket is a token bucket for a subnet or a whole shard: one token per step, with a burst of one second's worth. It belongs to its
+// shard's goroutine; nil limits nothing.
 type bucket struct {
-	whole int64 // nanoseconds from one to the next at the rate as it is set
+	whole int64 // nanoseconds per token at the configured rate
 	step  int64 // the same at this engine's share of it
 	next  int64 // shard time at which the next one is due if nothing is saved up
 }
@@ -24,18 +24,18 @@ func newBucket(rate float64, share int32) *bucket {
 	return &bucket{whole: whole, step: whole * int64(share)}
 }
 
-// take books the next place and tells when it is.
+// take reserves the next token and returns when it is due.
 func (b *bucket) take(now int64) int64 {
 	if b == nil {
 		return now
 	}
-	t := max(b.next, now-max(0, int64(time.Second)-b.step)) // one at least, however rare they are
+	t := max(b.next, now-max(0, int64(time.Second)-b.step)) // a burst of at least one, however low the rate
 	b.next = t + b.step
 	return t
 }
 
-// share makes the rate one n-th of the whole one. What is saved up is kept as time, so it is a second's worth at most at
-// any rate; the places that are booked move closer together or farther apart.
+// share makes the rate one n-th of the whole one. The burst is kept as time, so it is a second's worth at most at any rate;
+// reservations move closer together or farther apart.
 func (b *bucket) share(n int32, now int64) {
 	if b == nil {
 		return
@@ -45,7 +45,7 @@ func (b *bucket) share(n int32, now int64) {
 	b.step = step
 }
 
-// moved is a time to come so many times as far away; one that is past stays.
+// moved scales the distance to a future time by times; a past time is unchanged.
 func moved(t, now int64, times float64) int64 {
 	if t <= now {
 		return t
@@ -53,12 +53,11 @@ func moved(t, now int64, times float64) int64 {
 	return now + int64(float64(t-now)*times)
 }
 
-// logins rations the sessions that are opened. Readings, and calls that give way, wait for a token of this engine's share and
-// for one of the whole rate. Calls that somebody waits for need the latter alone: however many engines share the rate, they
-// are as quick as with one, and readings make up for them.
+// logins rate-limits new sessions. Readings and background calls need a token of this engine's share and one of the whole rate.
+// Foreground calls need only the latter, so they are equally fast with any number of engines; readings slow down to compensate.
 type logins struct {
 	rate       float64 // tokens a second, all engines together; 0 = no limit
-	share      int32   // one in so many of them is this engine's
+	share      int32   // this engine gets 1/share of the rate
 	whole, own float64 // tokens
 	at         int64   // when they were counted
 }
@@ -85,7 +84,7 @@ func (l *logins) take(awaited bool) bool {
 	return true
 }
 
-// awaited reports whether somebody waits for what the record's BMC does next, under whatever login.
+// awaited reports whether a foreground call waits for the record's BMC, under any login.
 func (r *record) awaited() bool {
 	if r.cur != nil && !r.cur.Slow || r.mut != nil || r.reads != nil {
 		return true
@@ -98,7 +97,7 @@ func (r *record) awaited() bool {
 	return false
 }
 
-// prioritise lets a record, and others of its BMC, that wait for their login among readings go before them: a call has come.
+// prioritise moves a record and its siblings ahead of readings in the login queue, because a call has arrived.
 func (sh *shard) prioritise(r *record) {
 	if r.stage == waiting && sh.loginQueue.remove(r) {
 		sh.urgentLogins.append(r)
@@ -113,7 +112,7 @@ func (sh *shard) prioritise(r *record) {
 // outstanding is how many BMCs owe an answer: a login that waits for its token is no reason for others to wait.
 func (sh *shard) outstanding() int { return sh.inflight - sh.loginQueue.n - sh.urgentLogins.n }
 
-// reshare takes over a share that was set since. Waits that were worked out by the old one are worked out again.
+// reshare applies a changed share and recomputes the pending waits.
 func (sh *shard) reshare() {
 	n := sh.wanted.Load()
 	if n == sh.logins.share {
@@ -165,8 +164,8 @@ func (sh *shard) subnetLocked(a netip.Addr) *bucket {
 	return b
 }
 
-// wait is how long a record's next job must wait for its turn. Calls that somebody waits for take a place and do not
-// wait; readings and calls that give way do, and readings that would need a new session while those are not to be opened.
+// wait is how long a record's next job must wait for its turn. Foreground calls take a token without waiting. Readings and
+// background calls wait, as do readings that need a new session during a quiet start.
 func (sh *shard) wait(r *record) time.Duration {
 	if c := r.cur; c != nil && !c.Slow {
 		sh.all.take(sh.now)

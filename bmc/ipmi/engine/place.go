@@ -20,7 +20,7 @@ type Place struct {
 	Port  uint16
 	Addr  netip.AddrPort // when host is an IP address
 	Login unique.Handle[rmcp.Login]
-	// Known is what the node's record says of refusals of the login, nil = nothing.
+	// Known is the login refusal from the node's record, nil = none.
 	Known *node.Refusal
 }
 
@@ -32,7 +32,7 @@ func (t Place) String() string {
 	return fmt.Sprintf("%s:%d", t.Host, t.Port)
 }
 
-// Find is the BMC at a place; a host name is looked up.
+// Find returns the BMC for a Place, resolving its host name.
 func (e *Engine) Find(ctx context.Context, t Place) (BMC, error) {
 	if !t.Addr.IsValid() {
 		a, err := e.names.wait(ctx, t.Host)

@@ -18,14 +18,14 @@ const PowerStatus = "power status"
 
 var errReleased = errors.New("this BMC's handle was closed")
 
-// handle is a place at a BMC with a known address.
+// handle is a bmc.Handle for a BMC with a known address.
 type handle struct {
 	sh     *shard
 	rec    *record
 	closed bool // guarded by sh.mu
 }
 
-// Handle makes a handle at a place.
+// Handle returns a poll handle for the BMC at t.
 func (e *Engine) Handle(t Place) (bmc.Handle, error) {
 	if t.Addr.IsValid() {
 		return e.hold(BMC{t.Addr, t.Login}, t.Known)
@@ -67,7 +67,7 @@ func (h *handle) Poll(s bmc.Sink) {
 	sh.rouseLocked()
 }
 
-// Close gives the place back; the last one closes the session.
+// Close releases the handle; the last one closes the session.
 func (h *handle) Close() {
 	sh := h.sh
 	sh.mu.Lock()
@@ -87,11 +87,11 @@ func (h *handle) Close() {
 
 var _ bmc.Named = (*named)(nil)
 
-// named is a place at a BMC whose address must be looked up first, and again from time to time.
+// named is a bmc.Handle for a BMC whose address must be looked up first, and again from time to time.
 type named struct {
 	e *Engine
 	t Place
-	// address is what the name was at the last Poll, nil = it could not be resolved. A caller that was polled may ask for it with locks held.
+	// address is the result of the last Poll's lookup, nil = it failed. A sink may read it with locks held.
 	address atomic.Pointer[netip.Addr]
 
 	mu     sync.Mutex // guards below
@@ -117,7 +117,7 @@ func (h *named) Poll(s bmc.Sink) {
 	})
 }
 
-// Address is what the name was at the last Poll.
+// Address returns the address that the name resolved to at the last Poll.
 func (h *named) Address() netip.Addr {
 	if a := h.address.Load(); a != nil {
 		return *a
@@ -125,10 +125,10 @@ func (h *named) Address() netip.Addr {
 	return netip.Addr{}
 }
 
-// found notes another address; only then something is allocated.
+// found stores a changed address; only this path allocates.
 func (h *named) found(a netip.Addr) { h.address.Store(&a) }
 
-// moved gives the handle for the address that the name has now.
+// moved returns the handle for the name's current address.
 func (h *named) moved(a netip.Addr, err error) (bmc.Handle, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -152,7 +152,7 @@ func (h *named) moved(a netip.Addr, err error) (bmc.Handle, error) {
 	return h.at, nil
 }
 
-// Close gives the place back.
+// Close releases the handle.
 func (h *named) Close() {
 	h.mu.Lock()
 	defer h.mu.Unlock()

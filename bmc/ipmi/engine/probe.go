@@ -9,16 +9,15 @@ import (
 	"ferrite/bmc/ipmi/rmcp"
 )
 
-// A BMC that gave no answer at all is asked something outside of a session first: two datagrams that take no session slot
-// show whether its IPMI stack lives. Every fourth time the session is tried nevertheless, for BMCs that do not answer
-// such questions.
+// A BMC that gave no answer at all is probed outside a session first: two datagrams that take no session slot show whether its IPMI
+// stack lives. Every fourth time the session is tried nevertheless, for BMCs that ignore probes.
 const (
 	probeTries  = 2
 	probeTrust  = 4
 	probeHeader = 14 // RMCP, authentication type, sequence, session, length
 )
 
-// doubtful reports whether a handshake that nobody waits for should come after a probe.
+// doubtful reports whether a probe should precede a background handshake.
 func (sh *shard) doubtful(r *record) bool {
 	if r.cur != nil && !r.cur.Slow || r.Login.Value().Quirks&rmcp.QuirkNoProbe != 0 || sh.probing[r.Addr] != nil {
 		return false
@@ -65,7 +64,7 @@ func (sh *shard) probeTimer(r *record) {
 	sh.failPolls(r, err)
 }
 
-// probePacket takes an answer outside of a session in. Nothing proves its origin; all that follows is a handshake.
+// probePacket handles a sessionless response. Nothing proves its origin; all that follows is a handshake.
 func (sh *shard) probePacket(b []byte, from netip.AddrPort) rmcp.Reason {
 	r := sh.probing[from]
 	if r == nil || r.stage != probing || len(b) < probeHeader || int(b[probeHeader-1]) > len(b)-probeHeader {

@@ -40,7 +40,7 @@ func (q *queue) pop() *record {
 	return r
 }
 
-// remove takes a record out, wherever it stands; false = it does not stand here.
+// remove unlinks a record; false = it is not in this queue.
 func (q *queue) remove(r *record) bool {
 	var prev *record
 	for x := q.head; x != nil; prev, x = x, x.queueNext {

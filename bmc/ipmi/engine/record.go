@@ -23,18 +23,18 @@ type stage uint8
 
 const (
 	idle          stage = iota // nothing outstanding
-	queued                     // in the queue of those that are ready
+	queued                     // in the ready queue
 	waiting                    // in the handshake queue
 	handshaking                // handshake outstanding
-	awaitingClose              // the end of a session is outstanding, then the job goes on
+	awaitingClose              // Close Session outstanding; the job continues afterwards
 	exchanging                 // command outstanding: only then a reply is taken
 	pausing                    // the BMC said busy; the command goes out again when the timer fires
-	probing                    // a question outside of a session outstanding: does it live at all?
-	quarantined                // our code failed on it; it answers with an error
+	probing                    // sessionless liveness probe outstanding
+	quarantined                // our code panicked on it; requests fail
 )
 
-// record is a BMC. An idle one is a few hundred bytes; session and handshake hang on it only while there are any.
-// All fields belong to the shard's goroutine but users, which the shard's mutex guards, and sibling.
+// record is a BMC. An idle one is a few hundred bytes; session and handshake are allocated only while they exist. All fields belong
+// to the shard's goroutine but users, which the shard's mutex guards, and sibling.
 type record struct {
 	BMC
 	users int32 // handles
@@ -45,29 +45,29 @@ type record struct {
 
 	slot  uint32 // index in shard.slots, 0 = none yet
 	stage stage
-	suite uint8 // index in the order of suites of what is tried or known to work
+	suite uint8 // index of the cipher suite being tried or known to work
 	try   uint8 // how often the outstanding message was sent
 	flags flag
 
 	sess    *rmcp.Session
-	closing closingSession // the session before
+	closing closingSession // the previous session
 	hs      *rmcp.Handshake
 
 	polls  *waiter // ask for the next reading
 	asking *waiter // are answered by the outstanding reading
 	mut    *Call   // mutating calls in order
 	reads  *Call   // other calls in order
-	slow   *Call   // calls that give way to everything else, in order
+	slow   *Call   // background calls in order
 	cur    *Call   // the outstanding command is this call's; nil = a reading for asking
 
 	net  *bucket // of its subnet, nil = no limit
 	turn int64   // when its next reading may begin, as the buckets have it; 0 = not asked yet
 
-	mute      uint8  // logins in a row that the BMC has begun and then said nothing to
+	mute      uint8  // consecutive logins that the BMC began and then left unanswered
 	fails     uint8  // jobs in a row that got no answer at all
 	probe     byte   // rqSeq of the probe that is outstanding or was last
 	forgot    uint8  // readings in a row that found a kept session forgotten
-	short     uint32 // milliseconds: half of the time after which the last of them did
+	short     uint32 // milliseconds: half the idle time before the last such reading
 	lastUse   int64  // when the BMC last proved that the session lives (shard time)
 	heldTill  int64  // no login before: cause says why
 	cause     error
@@ -95,8 +95,8 @@ const (
 	flagProven                     // suite is known to work
 	flagAnonymous                  // made by a blocking call, without a handle
 	flagSteady                     // two readings in a row found the session alive: it is kept for the next one
-	flagBrief                      // asked less often than sessions live: each reading ends its session
-	flagDoubt                      // the next handshake of this job comes after an answer outside of a session
+	flagBrief                      // polled less often than sessions expire: each reading closes its session
+	flagDoubt                      // this job's next handshake waits for a successful probe
 	flagLost                       // the session that this reading began in got no answer
 	flagSilent                     // this job is counted in fails
 	flagRaise                      // the BMC wants the login's own privilege level for this job

@@ -11,16 +11,16 @@ import (
 	"ferrite/node"
 )
 
-// request is what other goroutines ask of a shard. release gives a handle back.
+// request is a message from another goroutine to a shard. release closes a handle.
 type request struct {
 	rec     *record
 	sink    bmc.Sink
 	call    *Call
-	known   *node.Refusal // what a node's record says of the login
+	known   *node.Refusal // login refusal from the node's record
 	release bool
 }
 
-// request takes one request in.
+// request handles one request.
 func (sh *shard) request(q *request) {
 	sh.at = q.rec
 	defer sh.rescue()
@@ -42,7 +42,7 @@ func (sh *shard) request(q *request) {
 		switch {
 		case q.call.opening != nil && r.crowdedTill > sh.now:
 			q.call.end(outcome{err: errCrowded, unasked: true})
-		case q.call.Follows: // before what others want
+		case q.call.Follows: // ahead of other calls
 			q.call.next, r.mut = r.mut, q.call
 		case q.call.Mutating:
 			push(&r.mut, q.call)
@@ -78,7 +78,7 @@ func (sh *shard) request(q *request) {
 	}
 }
 
-// restCause says why a request cannot even be queued.
+// refusal returns why a request cannot even be queued.
 func (sh *shard) refusal(r *record) error {
 	switch {
 	case sh.shuttingDown:

@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// How long an answer of the resolver holds, and how long one question may take.
+// Cache lifetime and timeout of DNS lookups.
 const (
 	nameKept   = 5 * time.Minute
 	nameFailed = 15 * time.Second
@@ -20,18 +20,18 @@ const (
 	nameAtOnce = 16
 )
 
-// resolver turns host names into addresses; answers are kept for a while. Addresses never come here.
+// resolver turns host names into addresses; results are cached. IP literals bypass it.
 type resolver struct {
 	ctx    context.Context
 	close  context.CancelFunc
-	slots  chan struct{} // questions at once
+	slots  chan struct{} // limits concurrent lookups
 	lookup func(ctx context.Context, network, host string) ([]netip.Addr, error)
 
 	mu    sync.Mutex // guards below
 	names map[string]*name
 }
 
-// name is what is known of one host.
+// name is the cache entry of one host.
 type name struct {
 	addr    netip.Addr
 	err     error
@@ -45,7 +45,7 @@ func newResolver() *resolver {
 	return &resolver{ctx: ctx, close: cancel, slots: make(chan struct{}, nameAtOnce), lookup: net.DefaultResolver.LookupNetIP, names: map[string]*name{}}
 }
 
-// get answers at once when the answer is known, else later from another goroutine.
+// get calls then at once on a cache hit, else later from another goroutine.
 func (v *resolver) get(host string, then func(netip.Addr, error)) {
 	v.mu.Lock()
 	n := v.names[host]
@@ -97,7 +97,7 @@ func (v *resolver) query(host string) (netip.Addr, error) {
 	if err != nil {
 		return netip.Addr{}, fmt.Errorf("find the address of %s: %w", host, err)
 	}
-	for _, a := range addrs { // IPv4 first: what BMCs have
+	for _, a := range addrs { // prefer IPv4, which BMCs usually have
 		if a = a.Unmap(); a.Is4() {
 			return a, nil
 		}

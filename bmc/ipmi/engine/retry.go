@@ -5,29 +5,28 @@ package engine
 
 import "ferrite/bmc/ipmi/rmcp"
 
-// What a job does whose handshake, or whose command in a fresh session, got no answer. Every job
-// has one handshake more; a call that somebody waits for goes on with growing pauses until its caller gives up, as Ironic
-// does until command_retry_timeout. So that a dead BMC holds neither a place in the window nor a reader of sensors for long,
-// readings and calls that give way go on only when the BMC answers a question outside of a session, unless it has just been
-// heard.
+// Retries after a handshake, or a command in a fresh session, times out. Every job gets one more handshake. A foreground call
+// retries with growing pauses until its caller gives up, as Ironic does until command_retry_timeout. Readings and background calls
+// retry only if the BMC has just responded or answers a probe, so that a dead BMC blocks neither a window slot nor a sensor reader
+// for long.
 const (
 	mostHandshakes = 12 // Ironic's number of tries
-	slowHandshakes = 3  // those of a call that gives way
+	slowHandshakes = 3  // for a background call
 	mostDoubled    = 3  // pauses between handshakes: none, then 2, 4, 8, 8 ... times the first timeout
-	slowTries      = 2  // of a message to a BMC that nobody waits for and that may be dead
+	slowTries      = 2  // for a background message to a BMC that may be dead
 
-	// mostForgotten is how often a call begins afresh with a BMC that says each time that it does not know the session which it has
-	// just opened: some may mean the login by that, and count it.
+	// mostForgotten limits a call's restarts when the BMC keeps rejecting the session that it has just opened as unknown: some BMCs
+	// may mean a failed login by that, and count it.
 	mostForgotten = 2
 
-	// Some BMCs say nothing to a user whom they do not know, and count it. So many such logins in a row are taken for a refusal: ipmitool sends
-	// four for a command. Fewer come of a network that loses packets, too, at one of some thousand BMCs. Where the login was good before, it is
-	// more likely that the BMC is busy.
+	// Some BMCs ignore an unknown user and count a failed login. This many unanswered logins in a row count as a refusal; ipmitool
+	// sends four per command. Packet loss alone causes shorter runs at one BMC in a few thousand. If the login worked before, the BMC
+	// is more likely busy.
 	mostMute      = 3
 	mostMuteSince = 6
 )
 
-// muted counts a login that was not answered, and reports whether that is a refusal. On a way that loses packets it says nothing.
+// muted counts a login that was not answered, and reports whether that is a refusal. On a lossy network it is not.
 func (sh *shard) muted(r *record) bool {
 	most := uint8(mostMute)
 	if r.letIn != 0 {
@@ -45,8 +44,8 @@ func (sh *shard) muted(r *record) bool {
 	return true
 }
 
-// insists reports whether the job may go on with another handshake although it has had its fresh one. What changes something and
-// was sent does not: whether it was executed is for its caller to find out.
+// insists reports whether the job may try another handshake although it has had its fresh one. A mutating command that was sent may
+// not: its caller must find out whether it ran.
 func (r *record) insists() bool {
 	c := r.cur
 	most := mostHandshakes
@@ -56,8 +55,8 @@ func (r *record) insists() bool {
 	return c != nil && c.until != 0 && int(c.handshakes) < most && !(c.Mutating && c.state.Load() == callSent)
 }
 
-// retry goes on with the job after silence; it reports false when there is nothing left to try. heard says that the BMC has
-// answered something in this handshake.
+// retry continues the job after a timeout; it reports false when there is nothing left to try. heard says that the BMC has answered
+// something in this handshake.
 func (sh *shard) retry(r *record, why error, heard bool) bool {
 	c := r.cur
 	meek := c == nil || c.Slow

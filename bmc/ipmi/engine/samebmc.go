@@ -13,7 +13,7 @@ import (
 // A BMC that is asked under several logins has a record for each: nodes with other credentials behind one BMC, or a new
 // login that is tried while the old one is in use. To the BMC they are one: one command at a time, one session at a time.
 
-// siblingPause is when a record whose BMC is busy under another login looks again at the latest; the end of that job wakes it.
+// siblingPause is the longest wait of a record whose BMC is busy under another login; the end of that job wakes it sooner.
 const siblingPause = time.Second
 
 // recordLocked finds or makes the record of a BMC and login. sh.mu is held.
@@ -83,7 +83,7 @@ func (r *record) active() bool {
 	return r.stage == waiting || r.stage == awaitingClose || r.stage == handshaking || r.stage == probing || r.stage == exchanging || r.stage == pausing
 }
 
-// wanted reports whether somebody wants something of the record.
+// wanted reports whether the record has pending work.
 func (r *record) wanted() bool {
 	return r.mut != nil || r.reads != nil || r.polls != nil || r.slow != nil
 }
@@ -101,7 +101,7 @@ func (r *record) siblingBusy() bool {
 // errSiblingBusy keeps calls from being tried.
 var errSiblingBusy error = bmc.ErrBusy
 
-// waitForSibling tells the calls that wait what for, while the BMC answers: of a silent one the other login's job knows no more.
+// waitForSibling marks waiting calls as blocked by another login, but only while the BMC responds: a silent BMC fails both alike.
 func (r *record) waitForSibling() {
 	lives := false
 	for k := range r.siblings() {

@@ -13,7 +13,7 @@ import (
 )
 
 var (
-	// ErrClosed is what a closed engine answers.
+	// ErrClosed is the error of a closed engine.
 	ErrClosed      = errors.New("the IPMI engine is shutting down")
 	errNoAnswer    = errors.New("no answer")
 	errQuarantined = errors.New("our own code failed on this BMC (see the log); it is left alone for a while")
@@ -32,7 +32,7 @@ func (sh *shard) want(r *record, first bool) {
 	}
 }
 
-// pump begins what may begin: as many handshakes as there are tokens, as many commands as the window has room for.
+// pump starts queued work: as many handshakes as there are tokens, as many commands as the window has room for.
 func (sh *shard) pump() {
 	sh.reshare()
 	sh.logins.fill(sh.now)
@@ -49,15 +49,15 @@ func (sh *shard) pump() {
 	}
 }
 
-// step does something for a record; a failure of ours stays with it.
+// step runs do on a record; a panic affects only that record.
 func (sh *shard) step(r *record, do func(*record)) {
 	sh.at = r
 	defer sh.rescue()
 	do(r)
 }
 
-// begin picks the record's next job: a mutating call whose turn has come, another call, a reading for all who asked, or
-// a call that gives way to those.
+// begin picks the record's next job: a mutating call whose turn has come, another call, a reading for all waiting polls, or a
+// background call.
 func (sh *shard) begin(r *record) {
 	if r.has(flagClosing) {
 		sh.closeAtShutdown(r)
@@ -146,7 +146,7 @@ func (sh *shard) paceFrom(r *record) {
 	}
 	sh.mu.Lock()
 	defer sh.mu.Unlock()
-	if len(sh.paced) > 4096 { // those whose BMC was never commanded again
+	if len(sh.paced) > 4096 { // prune BMCs that got no further command
 		for a, at := range sh.paced {
 			if time.Duration(sh.now-at) > sh.cfg.MinCommandInterval {
 				delete(sh.paced, a)
@@ -156,7 +156,7 @@ func (sh *shard) paceFrom(r *record) {
 	sh.paced[r.Addr] = sh.now
 }
 
-// proceed goes on with the job: the end of the session before, a new one, then the command.
+// proceed continues the job: it closes the previous session, opens a new one, then sends the command.
 func (sh *shard) proceed(r *record) {
 	stale := r.lastUse != 0 && sh.now-r.lastUse > int64(sh.idle(r))
 	if stale {
@@ -244,7 +244,7 @@ func (sh *shard) fail(r *record, err error) {
 	sh.endJob(r, o)
 }
 
-// failPolls answers those who wait for a reading with an error.
+// failPolls fails all waiting polls.
 func (sh *shard) failPolls(r *record, err error) {
 	if r.asking == nil && r.polls == nil {
 		return
@@ -254,14 +254,14 @@ func (sh *shard) failPolls(r *record, err error) {
 	sh.answerAll(&r.polls, node.PowerUnknown, e)
 }
 
-// restPolls answers those who wait for a reading that nothing is sent for.
+// restPolls fails the waiting polls without contacting the BMC.
 func (sh *shard) restPolls(r *record, err error) {
 	if r.polls != nil {
 		sh.answerAll(&r.polls, node.PowerUnknown, sh.unasked(r, err))
 	}
 }
 
-// failAll answers everybody who waits for this BMC with an error.
+// failAll fails all polls and calls that wait for this BMC.
 func (sh *shard) failAll(r *record, err error) {
 	sh.failPolls(r, err)
 	for _, q := range []**Call{&r.mut, &r.reads, &r.slow} {
@@ -273,8 +273,7 @@ func (sh *shard) failAll(r *record, err error) {
 	}
 }
 
-// hold serves a record whose BMC must be left alone for a while: a poller is told at once; calls wait for their turn
-// unless the login was refused.
+// hold serves a record whose BMC is in back-off: polls fail at once; calls wait for their turn unless the login was refused.
 func (sh *shard) hold(r *record) {
 	sh.restPolls(r, r.cause)
 	if denied(r.cause) {
@@ -293,11 +292,11 @@ func (sh *shard) hold(r *record) {
 	sh.settle(r)
 }
 
-// unanswered is the error of a BMC that gave no answer which could be believed.
+// unanswered is the error of a BMC that sent no valid response.
 func (sh *shard) unanswered(r *record, what string) error {
 	nonsense := sh.dropped.take(r.Addr)
 	switch {
-	case nonsense != "": // it talks
+	case nonsense != "": // it sends invalid packets
 		r.fails = 0
 	case r.fails == 0 || !r.has(flagSilent):
 		r.fails++

@@ -23,7 +23,7 @@ type shard struct {
 	cfg    *Config
 	log    *slog.Logger
 	order  []*rmcp.Suite
-	wanted atomic.Int32 // share of the rates: one in so many; see reshare
+	wanted atomic.Int32 // divisor of the rates; see reshare
 	spread int          // shards that a subnet's BMCs are on
 	window int          // BMCs that may have something outstanding at once
 	stats  counters
@@ -37,8 +37,8 @@ type shard struct {
 	wheel        wheel
 	fire         func(*record)
 	ready        queue // records that want to begin
-	urgentLogins queue // records that somebody waits for, and that wait for a handshake token
-	loginQueue   queue // others that do
+	urgentLogins queue // records with a foreground call that wait for a handshake token
+	loginQueue   queue // other records that wait for one
 	logins       logins
 	inflight     int
 	slots        []*record // by console session id; slot 0 is never used
@@ -124,7 +124,7 @@ func (sh *shard) loop() {
 	}
 }
 
-// take handles what was asked since the last turn.
+// take handles the requests queued since the last turn.
 func (sh *shard) take() {
 	sh.mu.Lock()
 	sh.work, sh.inbox = sh.inbox, sh.work[:0]
@@ -206,7 +206,7 @@ func (sh *shard) rouseLocked() {
 	}
 }
 
-// iv gives fresh random bytes for one packet.
+// iv returns fresh random bytes for one packet.
 func (sh *shard) iv() []byte {
 	if sh.randomAt+aes.BlockSize > len(sh.random) {
 		_, _ = crand.Read(sh.random[:]) // never fails
@@ -222,7 +222,7 @@ func (sh *shard) jittered(d time.Duration) time.Duration {
 	return time.Duration(float64(d) * (0.8 + 0.4*sh.rng.Float64()))
 }
 
-// packetWeight is what a small datagram weighs in a receive buffer, in bytes, by the kernel's account.
+// packetWeight is the receive buffer space that the kernel charges for a small datagram, in bytes.
 const packetWeight = 1024
 
 const (
@@ -258,7 +258,7 @@ func (sh *shard) bySession(id uint32) *record {
 	return nil
 }
 
-// rescue keeps a failure of ours to the record that it happened on.
+// rescue confines a panic to the record that caused it.
 func (sh *shard) rescue() {
 	p := recover()
 	if p == nil {

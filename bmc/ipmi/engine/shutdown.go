@@ -17,8 +17,8 @@ const (
 	shutdownTime = 900 * time.Millisecond
 )
 
-// settle is called when a record has nothing to do: one that nobody holds loses its session and, once the BMC has answered
-// that, itself.
+// settle is called when a record has nothing to do: if it has no users, its session is closed, and the record is removed once the
+// BMC responds.
 func (sh *shard) settle(r *record) {
 	if r.flags&(flagReleased|flagAnonymous) == 0 {
 		sh.closeWhenIdle(r)
@@ -61,7 +61,7 @@ func (sh *shard) settle(r *record) {
 	}
 }
 
-// shutdown begins the end: everybody who waits is told, and all sessions are closed.
+// shutdown fails all waiting requests and closes all sessions.
 func (sh *shard) shutdown() {
 	sh.shuttingDown, sh.shutdownBy = true, sh.now+int64(shutdownTime)
 	sh.mu.Lock()
@@ -127,7 +127,7 @@ func (sh *shard) endAtShutdown(r *record) {
 	sh.inflight--
 }
 
-// finished reports whether the shard has nothing more to wait for after leave, and shuts it.
+// finished reports whether the shard has nothing more to wait for after shutdown, and closes it.
 func (sh *shard) finished() bool {
 	if !sh.shuttingDown || sh.now < sh.shutdownBy && (sh.inflight > 0 || sh.ready.head != nil || len(sh.lines) > 0) {
 		return false
@@ -144,7 +144,7 @@ func (sh *shard) finished() bool {
 	return true
 }
 
-// quarantine takes a record that our code failed on out of service, and answers all who wait for it.
+// quarantine takes a record out of service after a panic, and fails its waiting requests.
 func (sh *shard) quarantine(r *record) {
 	active := r.active() || r.cur != nil || r.asking != nil
 	sh.wheel.clear(r)
@@ -169,7 +169,7 @@ func (sh *shard) quarantine(r *record) {
 			w := *list
 			*list = w.next
 			func() {
-				defer func() { _ = recover() }() // a sink that fails again
+				defer func() { _ = recover() }() // the sink may panic again
 				w.sink.PowerPolled(node.PowerUnknown, e)
 			}()
 		}
