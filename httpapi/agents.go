@@ -17,7 +17,7 @@ import (
 	"ferrite/persistence"
 )
 
-// heartbeatSeconds is the longest time between two signs of life that agents are told to give.
+// heartbeatSeconds is the longest heartbeat interval that the lookup response allows agents.
 const heartbeatSeconds = 300
 
 // heartbeatLimits are the bytes allowed in the long fields of a heartbeat, which end up in the node's record.
@@ -33,7 +33,7 @@ func lookUp(r *request) error {
 	addresses, _ := r.arg("addresses")
 	uuid, _ := r.arg("node_uuid")
 	var macs []string
-	for _, a := range strings.Split(addresses, ",") { // a card without a MAC address, InfiniBand for one, is passed over
+	for _, a := range strings.Split(addresses, ",") { // a card without a MAC address, InfiniBand for one, is skipped
 		if mac, err := inventory.NormalizeMAC(strings.TrimSpace(a)); err == nil {
 			macs = append(macs, mac)
 		}
@@ -42,7 +42,7 @@ func lookUp(r *request) error {
 		return invalid("No valid addresses of network cards and no node_uuid: wanted one of them.")
 	}
 	n := r.machineOf(uuid, macs)
-	if n == nil || !n.ProvisionState.MayLookUp() { // the same words, so that nobody learns which machines there are
+	if n == nil || !n.ProvisionState.MayLookUp() { // the same error for both, so that callers cannot enumerate nodes
 		return refuse(node.NotFound, "Resource could not be found.")
 	}
 	token, err := r.agentToken(n)
@@ -89,7 +89,7 @@ func plainObject(m map[string]any) map[string]any {
 	return m
 }
 
-// machineOf finds a node by its id, else by the ports that have these addresses; nil = none, or not one alone.
+// machineOf finds a node by its UUID, else by the MAC addresses of its ports; nil = no match or several.
 func (r *request) machineOf(uuid string, macs []string) *node.Node {
 	if uuid != "" {
 		n, _ := r.s.cfg.Reader.Node(strings.ToLower(uuid))
@@ -110,7 +110,7 @@ func (r *request) machineOf(uuid string, macs []string) *node.Node {
 	return found
 }
 
-// heartbeat takes an agent's sign of life (spec agent.md section 3). The path or the argument node_ident names the node.
+// heartbeat handles an agent's heartbeat (spec agent.md section 3). The path or the argument node_ident names the node.
 func heartbeat(r *request) error {
 	known := []string{"callback_url", "agent_version", "agent_token", "agent_verify_ca", "agent_status", "agent_status_message"}
 	if len(r.params) == 0 {

@@ -16,7 +16,7 @@ import (
 	"ferrite/policy"
 )
 
-// allocations are served with a node in the background: the answer to a POST does not wait for it.
+// allocations get their node in the background: a POST does not wait for it.
 var allocations = &resource[inventory.Allocation]{
 	path: "allocations", param: "{allocation}", ident: "allocation_ident", since: 52, old: notAllowed, patchSince: 57,
 	table: wire.Allocations, rules: inventory.AllocationRules,
@@ -31,7 +31,7 @@ var allocations = &resource[inventory.Allocation]{
 	args: []string{"node", "resource_class", "state", "owner"}, keep: filterAllocations,
 }
 
-// allocationRoutes are those of the allocation of a node.
+// allocationRoutes serve a node's allocation.
 var allocationRoutes = []route{
 	{method: http.MethodGet, path: "/nodes/{node}/allocation", since: 52, handle: func(r *request) error {
 		names, err := r.fields(0)
@@ -105,7 +105,7 @@ func checkAllocation(r *request, body map[string]any, x *inventory.Allocation) e
 	}
 	x.Backfill = n.UUID
 	if x.UUID == "" {
-		x.UUID = n.InstanceUUID // which it becomes
+		x.UUID = n.InstanceUUID // the allocation's UUID becomes the instance UUID
 	}
 	switch {
 	case x.ResourceClass == "":
@@ -124,7 +124,7 @@ func checkAllocation(r *request, body map[string]any, x *inventory.Allocation) e
 	return nil
 }
 
-// sendAllocation hands a change to the part that carries it out: that of one with a node is the node's matter, too.
+// sendAllocation dispatches a change. If the allocation has a node, the change affects that node too.
 func sendAllocation(r *request, x *inventory.Allocation, m node.Msg) (*inventory.Allocation, error) {
 	n, there := r.s.cfg.Reader.Node(x.NodeUUID)
 	held := there && n.AllocationUUID == x.UUID // a conductor of 0.1.0 frees a node without ending its allocation
@@ -144,7 +144,7 @@ func sendAllocation(r *request, x *inventory.Allocation, m node.Msg) (*inventory
 	return r.backfilled(done)
 }
 
-// backfilled waits until an allocation has the node that it was made for; if it does not get it, it goes.
+// backfilled waits until an allocation has its requested node, and deletes the allocation if that fails.
 func (r *request) backfilled(x *inventory.Allocation) (*inventory.Allocation, error) {
 	for end := time.Now().Add(r.s.cfg.CommandWait); time.Now().Before(end); time.Sleep(5 * time.Millisecond) {
 		now, ok := persistence.One[inventory.Allocation](r.s.cfg.Reader, x.UUID)

@@ -7,8 +7,7 @@ import (
 	"net/http"
 )
 
-// audit writes one line a change: who did what to which node, and how it ended. Bodies are left out: they may hold
-// secrets.
+// audit logs one line per change: user, action, node and outcome. It omits bodies because they may hold secrets.
 func (s *Server) audit(r *request) {
 	switch r.method() {
 	case http.MethodGet, http.MethodHead, http.MethodOptions:
@@ -25,7 +24,7 @@ func (s *Server) audit(r *request) {
 	}, more...)...)
 }
 
-// auditKey is where a request keeps what its audit line says besides.
+// auditKey is the key under which a request stores extra fields for its audit line.
 type auditKey struct{}
 
 // tell adds keys and values to the request's audit line. Nothing secret may be among them.

@@ -31,7 +31,7 @@ type htpasswd struct {
 	file   string
 	log    *slog.Logger
 	slots  chan struct{} // bounds bcrypt runs: each takes tens of milliseconds of a core
-	secret [32]byte      // of the cache's keys
+	secret [32]byte      // keys the hashes in the cache
 	guess  *backoff
 
 	mu    sync.Mutex // guards the fields below
@@ -39,15 +39,15 @@ type htpasswd struct {
 	size  int64
 	users map[string][]byte
 	cost  int                   // highest of the users' hashes
-	shut  bool                  // nobody can sign in, and that has been told
-	good  map[[32]byte]struct{} // sign-ins that were right
+	shut  bool                  // all sign-ins are refused, and that has been logged
+	good  map[[32]byte]struct{} // cache of successful sign-ins
 }
 
 // maxRemembered bounds the cache of good sign-ins.
 const maxRemembered = 1024
 
-// nobody is a hash that unknown users are compared with, so that they take as long as known ones: it has the cost of the
-// file's hashes, and no password is known that has it.
+// nobody returns a dummy hash for unknown users, so that checking them takes as long as checking known ones. It has the cost of the file's
+// hashes and matches no known password.
 func nobody(cost int) []byte {
 	const saltAndHash = 53
 	return fmt.Appendf(nil, "$2a$%02d$%s", cost, strings.Repeat(".", saltAndHash))
@@ -59,7 +59,7 @@ func newHtpasswd(file string, log *slog.Logger) *htpasswd {
 	return h
 }
 
-// usable tells at the start what would let nobody in.
+// usable returns an error at startup if no user could sign in.
 func (h *htpasswd) usable() error {
 	if _, _, err := textfile.ReadUsers(h.file); err != nil {
 		return fmt.Errorf("htpasswd_file: %w", err)
@@ -70,7 +70,7 @@ func (h *htpasswd) usable() error {
 	return nil
 }
 
-// loadLocked reads the file again if it changed; a file that cannot be read lets nobody in. Changes are logged once each.
+// loadLocked reloads the file if it changed. An unreadable file blocks all sign-ins. Each change is logged once.
 func (h *htpasswd) loadLocked() {
 	info, err := os.Stat(h.file)
 	if err != nil {
@@ -85,7 +85,7 @@ func (h *htpasswd) loadLocked() {
 		h.close(err)
 		return
 	}
-	began := h.users == nil && !h.shut // the first reading: the operator who starts the conductor looks at it
+	began := h.users == nil && !h.shut // the first load, which the operator sees at startup
 	h.stamp, h.size, h.good, h.shut = info.ModTime(), info.Size(), map[[32]byte]struct{}{}, false
 	users, remarks := textfile.Users(text)
 	h.users, h.cost = map[string][]byte{}, textfile.MinCost
@@ -104,7 +104,7 @@ func (h *htpasswd) loadLocked() {
 	}
 }
 
-// close lets nobody in while the file cannot be read.
+// close blocks all sign-ins while the file cannot be read.
 func (h *htpasswd) close(err error) {
 	h.users, h.good, h.stamp = nil, nil, time.Time{}
 	if !h.shut {
@@ -113,9 +113,9 @@ func (h *htpasswd) close(err error) {
 	}
 }
 
-// from is check for a request of an address. wait > 0: too many wrong passwords came from there, and this one was not
-// looked at. A user who was right before is not locked out by them. Requests that come at once are looked at one after another, so
-// that each knows what became of those before: many connections guess no faster than one, and keep nobody else waiting.
+// from is check with a backoff per address. wait > 0 means that the address sent too many wrong passwords and this one was not checked.
+// Cached sign-ins bypass the backoff. Checks from one address are serialized, so that each sees the earlier failures: many connections
+// guess no faster than one, and do not delay other addresses.
 func (h *htpasswd) from(a netip.Addr, user, password string) (ok bool, wait time.Duration) {
 	if _, _, good := h.remembered(user, password); good {
 		return true, 0
@@ -138,7 +138,7 @@ func (h *htpasswd) from(a netip.Addr, user, password string) (ok bool, wait time
 	return true, 0
 }
 
-// remembered looks a sign-in up among the good ones; an unknown user has nobody's hash.
+// remembered looks a sign-in up in the cache. An unknown user gets the dummy hash.
 func (h *htpasswd) remembered(user, password string) (hash []byte, known, good bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -180,7 +180,7 @@ func (h *htpasswd) check(user, password string) bool {
 	return true
 }
 
-// key stands for one user, password and hash; without the process's secret it tells nothing.
+// key returns the cache key of a user, password and hash. It reveals nothing without the process's secret.
 func (h *htpasswd) key(user, password string, hash []byte) (out [32]byte) {
 	m := hmac.New(sha256.New, h.secret[:])
 	for _, part := range []string{user, password, string(hash)} {

@@ -9,14 +9,14 @@ import (
 	"time"
 )
 
-// Guessing passwords is slowed down for each address: after freeFailures wrong ones each further failure doubles the time
-// in which all sign-ins from there that are not remembered as good are refused unread, without a run of bcrypt.
+// Password guessing is throttled per address. After freeFailures wrong passwords, each failure doubles the lockout, during which uncached
+// sign-ins from that address are refused without running bcrypt.
 const (
 	freeFailures = 5
 	firstPause   = time.Second
 	longestPause = time.Minute
 	forgetAfter  = 10 * time.Minute
-	maxAddresses = 4096 // the memory of a backoff is bounded: the address that failed longest ago is forgotten first
+	maxAddresses = 4096 // bounds memory: the address with the oldest failure is evicted first
 )
 
 type backoff struct {
@@ -27,23 +27,23 @@ type backoff struct {
 	turns map[netip.Addr]*turns
 }
 
-// turns are the sign-ins from an address that are looked at or wait for that.
+// turns serializes the sign-ins from one address.
 type turns struct {
-	one  sync.Mutex // held while one is looked at
+	one  sync.Mutex // held during a password check
 	many int        // guarded by backoff.mu
 }
 
 type failures struct {
 	count int
 	last  time.Time
-	until time.Time // no sign-in is looked at before
+	until time.Time // end of the lockout
 }
 
 func newBackoff() *backoff {
 	return &backoff{now: time.Now, from: map[netip.Addr]*failures{}, turns: map[netip.Addr]*turns{}}
 }
 
-// origin is what failures are counted by: an IPv4 address, or the /64 of an IPv6 one, of which one machine has many.
+// origin returns the key that failures are counted by: the IPv4 address, or the IPv6 /64, since one host has many addresses.
 func origin(a netip.Addr) netip.Addr {
 	a = a.Unmap().WithZone("")
 	if a.Is6() {
@@ -54,7 +54,7 @@ func origin(a netip.Addr) netip.Addr {
 	return a
 }
 
-// turn waits until no other sign-in from the address is looked at; end lets the next one.
+// turn waits until no other sign-in from the address is being checked; end admits the next one.
 func (b *backoff) turn(a netip.Addr) (end func()) {
 	a = origin(a)
 	b.mu.Lock()
@@ -76,7 +76,7 @@ func (b *backoff) turn(a netip.Addr) (end func()) {
 	}
 }
 
-// wait is for how long an address has still to wait, 0 = it may try.
+// wait returns the remaining lockout of an address, 0 = none.
 func (b *backoff) wait(a netip.Addr) time.Duration {
 	b.mu.Lock()
 	defer b.mu.Unlock()

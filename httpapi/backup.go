@@ -14,13 +14,12 @@ import (
 	"ferrite/node"
 )
 
-// Backups writes a consistent copy of all that is stored, and tells its revision.
+// Backups writes a consistent copy of the store and returns its revision.
 type Backups interface {
 	Backup(w io.Writer) (node.Rev, error)
 }
 
-// writeBackup is GET /v1/x/backup (P6): the backup as a stream. Its last bytes are a checksum: a client that gets one that ends
-// early knows it by that.
+// writeBackup is GET /v1/x/backup (P6). It streams the backup, which ends with a checksum so that a client can detect truncation.
 func writeBackup(r *request) error {
 	if err := r.allow(); err != nil {
 		return err
@@ -37,7 +36,7 @@ func writeBackup(r *request) error {
 	s.cfg.Audit.Info("audit", "user", orAnonymous(user), "remote", remote, "method", r.method(), "path", r.path(), "request_id", id)
 	r.ctx.Response.SetStatusCode(http.StatusOK)
 	r.ctx.Response.Header.SetContentType("application/octet-stream")
-	r.ctx.SetConnectionClose() // so that an end that came too early is one for every client
+	r.ctx.SetConnectionClose() // so that every client sees a truncated stream end
 	r.ctx.SetBodyStreamWriter(func(w *bufio.Writer) {
 		rev, err := source.Backup(&patient{s: s, w: w, conn: conn})
 		if err == nil {
@@ -52,7 +51,7 @@ func writeBackup(r *request) error {
 	return nil
 }
 
-// patient gives the reader of a long answer time again with every part that it takes, and none when the server ends.
+// patient extends the write deadline for each chunk of a long response, until the server shuts down.
 type patient struct {
 	s    *Server
 	w    io.Writer
@@ -72,8 +71,7 @@ func (p *patient) Write(b []byte) (int, error) {
 	return p.w.Write(b)
 }
 
-// operator refuses what only those may ask for who run the service: who has signed in, or, where nobody has to, who is
-// on the same machine.
+// operator restricts a request to operators: authenticated callers or, without authentication, callers on the same host.
 func (r *request) operator() error {
 	if r.s.authenticates() {
 		return nil

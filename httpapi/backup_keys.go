@@ -14,37 +14,37 @@ import (
 
 // Secrets rotates the key that secrets are sealed with (L3).
 type Secrets interface {
-	// RotateKey begins a rotation to the key in a file of the conductor's machine; "" = to a new one. Several conductors rotate
-	// to a key that all know already: to is its fingerprint, "" = the only one.
+	// RotateKey starts a rotation to the key in a file on the conductor's host; "" = to a new key. A cluster rotates to a key that all
+	// conductors already have: to is its fingerprint, "" = the only candidate.
 	RotateKey(ctx context.Context, file, to string) error
-	// DropKey begins to drop the old key of several conductors, when nothing is sealed with it any more.
+	// DropKey starts dropping a cluster's old key, once nothing is sealed with it.
 	DropKey(ctx context.Context) error
-	// KeyStatus tells how far it is.
+	// KeyStatus reports the progress of a rotation.
 	KeyStatus(ctx context.Context) KeyStatus
 }
 
 // KeyStatus is the answer to GET /v1/x/secrets: fingerprints, never keys.
 type KeyStatus struct {
-	Key      string `json:"key"`                 // that seals
-	Rotating string `json:"rotating,omitempty"`  // that is being replaced; none = no rotation is under way
+	Key      string `json:"key"`                 // the current key
+	Rotating string `json:"rotating,omitempty"`  // the key being replaced; empty = no rotation in progress
 	Resealed int    `json:"resealed"`            // records sealed again since the conductor started
-	Left     int    `json:"left"`                // records to do, as of the last look
+	Left     int    `json:"left"`                // records left to reseal at the last scan
 	Problem  string `json:"problem,omitempty"`   // why a rotation waits
 	Kept     string `json:"key_file,omitempty"`  // where the conductor keeps its key
 	Advice   string `json:"next_step,omitempty"` // what the operator has to do
 
-	// Of several conductors:
+	// Only with several conductors:
 	Phase   string      `json:"phase,omitempty"`   // keeping, sealing, sealed, dropping; none = no rotation is under way
-	New     string      `json:"new_key,omitempty"` // of a rotation that is under way
-	Old     string      `json:"old_key,omitempty"` // that may be dropped
+	New     string      `json:"new_key,omitempty"` // target of the rotation in progress
+	Old     string      `json:"old_key,omitempty"` // the key that may be dropped
 	Members []KeyMember `json:"members,omitempty"`
 }
 
-// KeyMember tells which keys one of several conductors knows.
+// KeyMember lists the keys that one conductor has.
 type KeyMember struct {
 	Name    string   `json:"name"`
-	Key     string   `json:"key,omitempty"`    // that it seals with
-	Others  []string `json:"others,omitempty"` // that it can open with too
+	Key     string   `json:"key,omitempty"`    // its current key
+	Others  []string `json:"others,omitempty"` // further keys that it can decrypt with
 	Problem string   `json:"problem,omitempty"`
 }
 
@@ -63,8 +63,8 @@ func showKey(r *request) error {
 	return nil
 }
 
-// rotateKey is POST /v1/x/secrets/rotate with {"key_file": "/a/file/there"}, of several conductors with {"fingerprint": "..."},
-// or with nothing: 202, and showKey tells the rest.
+// rotateKey is POST /v1/x/secrets/rotate with {"key_file": "/a/file/there"}, with {"fingerprint": "..."} for several conductors, or with no
+// body. It returns 202; showKey reports the progress.
 func rotateKey(r *request) error {
 	if err := r.keys(); err != nil {
 		return err
@@ -89,7 +89,7 @@ func rotateKey(r *request) error {
 	return nil
 }
 
-// dropKey is POST /v1/x/secrets/drop: 202, and showKey tells the rest.
+// dropKey is POST /v1/x/secrets/drop: 202, and showKey reports the progress.
 func dropKey(r *request) error {
 	if err := r.keys(); err != nil {
 		return err
@@ -107,13 +107,13 @@ func dropKey(r *request) error {
 	return nil
 }
 
-// patience is how long the conductors are asked; nothing of the request is needed from here on.
+// patience returns a context with the timeout for calls to the conductors. It does not depend on the request.
 func (r *request) patience() (context.Context, context.CancelFunc) {
 	r.leave()
 	return context.WithTimeout(context.Background(), r.s.cfg.CommandWait)
 }
 
-// unturned is the answer to a rotation that has not begun.
+// unturned converts the error of a rotation that did not start.
 func unturned(err error) error {
 	if errors.Is(err, persistence.ErrNoQuorum) || errors.Is(err, persistence.ErrUnknown) {
 		return err

@@ -13,7 +13,7 @@ import (
 	"ferrite/persistence"
 )
 
-// belonging hands a message about a thing to the owner of its node.
+// belonging sends a message about a resource to the owner of its node.
 func belonging[T any](nodeOf func(*T) string) func(r *request, x *T, m node.Msg) (*T, error) {
 	return func(r *request, x *T, m node.Msg) (*T, error) {
 		reply, err := r.do(nodeOf(x), inventory.ToOwner(m))
@@ -22,7 +22,7 @@ func belonging[T any](nodeOf func(*T) string) func(r *request, x *T, m node.Msg)
 	}
 }
 
-// ofNode are the routes of the lists of a node's things.
+// ofNode returns the routes that list a node's resources.
 func ofNode[T any](k *resource[T], since int) []route {
 	list := func(whole bool) func(*request) error {
 		known := slices.Clone(pageArgs)
@@ -50,7 +50,7 @@ func ofNode[T any](k *resource[T], since int) []route {
 	return all
 }
 
-// within narrows a listing to one node's things, without a walk over all.
+// within narrows a listing to one node's resources without a full scan.
 func within[T any](r *request, l *listing[T], n *node.Node) {
 	l.walk = func(after *T, fn func(*T) bool) {
 		for _, x := range persistence.Of[T](r.s.cfg.Reader, n.UUID) {
@@ -61,7 +61,7 @@ func within[T any](r *request, l *listing[T], n *node.Node) {
 	}
 }
 
-// placed narrows a listing by a query argument about the nodes that things belong to; ok = it is such a one.
+// placed narrows a listing by a filter on the resources' nodes; ok = the query argument is such a filter.
 func placed[T any](r *request, l *listing[T], nodeOf func(*T) string, key, value string) (ok bool, err error) {
 	owner := func(x *T) *node.Node {
 		if n, ok := r.s.cfg.Reader.Node(nodeOf(x)); ok {
@@ -88,7 +88,7 @@ func placed[T any](r *request, l *listing[T], nodeOf func(*T) string, key, value
 	return true, nil
 }
 
-// filters reads the query arguments of a list that exist since some minor; at most one of places may be given.
+// filters reads a list's query arguments, each with its minimum minor. At most one of places may be given.
 func (r *request) filters(since map[string]int, places []string, apply func(key, value string) error) (given int, err error) {
 	seen := map[string]bool{}
 	for _, a := range r.query {

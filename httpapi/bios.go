@@ -12,7 +12,7 @@ import (
 	"ferrite/persistence"
 )
 
-// bios are the settings of a node's BIOS; none where no step has learnt any.
+// bios returns a node's BIOS settings, which are empty until a step has read them.
 func (r *request) bios(n *node.Node) []wire.BIOSSetting {
 	x, ok := persistence.One[inventory.BIOS](r.s.cfg.Reader, n.UUID)
 	if !ok {

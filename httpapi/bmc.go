@@ -15,20 +15,20 @@ import (
 	"ferrite/node"
 )
 
-// vendorMethod is what a vendor interface offers besides Ironic's own API (spec ipmi-driver.md section 6).
+// vendorMethod describes a vendor_passthru method (spec ipmi-driver.md section 6).
 type vendorMethod struct {
 	name, description string
 	arguments         []string
 	message           func(args map[string]any) (node.Msg, error)
 }
 
-// vendorMethods are all that a driver may have; all are POST, asynchronous and under the lock.
+// vendorMethods lists the methods that a driver may have; all are POST, asynchronous and under the lock.
 var vendorMethods = []vendorMethod{
 	{node.VerbResetBMC, "Restart the BMC, warm (true, the default) or cold (false).", []string{"warm"}, bmcReset},
 	{node.VerbRaw, "Send a raw IPMI request: raw_bytes is the network function, the command and its data, like \"0x06 0x01\".", []string{"raw_bytes"}, sendRaw},
 }
 
-// vendorMethods are those of the node's driver.
+// vendorMethods returns the methods of the node's driver.
 func (r *request) vendorMethods(n *node.Node) (out []vendorMethod) {
 	has := r.s.cfg.Hardware.Drivers().Of(n, "vendor").VendorMethods
 	for _, m := range vendorMethods {
@@ -47,7 +47,7 @@ func bmcReset(args map[string]any) (node.Msg, error) {
 	return node.CallVendor{Method: node.VerbResetBMC, Cold: !warm}, nil
 }
 
-// lenientBool reads a boolean as Ironic's strutils.bool_from_string does: what is unknown is false.
+// lenientBool reads a boolean as Ironic's strutils.bool_from_string does: unknown values are false.
 func lenientBool(v any) bool {
 	b, err := wire.ParseBool("warm", v)
 	return err == nil && b
@@ -143,7 +143,7 @@ func callMethod(r *request) error {
 	return nil
 }
 
-// showSensors is GET /v1/x/nodes/{node}/sensors: what the machine measures now, asked of its BMC.
+// showSensors is GET /v1/x/nodes/{node}/sensors: live readings from the BMC.
 func showSensors(r *request) error {
 	if err := r.allow(); err != nil {
 		return err
@@ -198,7 +198,7 @@ func appendSensor(b []byte, s node.Sensor) []byte {
 	return append(wire.AppendValue(append(b, `,"reason":`...), reason), '}')
 }
 
-// mostEvents is how many events of a machine's log one answer tells when nobody says how many.
+// mostEvents is the default number of BMC log events in a response.
 const mostEvents = 1000
 
 // showEvents is GET /v1/x/nodes/{node}/events: the newest events of the machine's own log, oldest first.
@@ -231,7 +231,7 @@ func showEvents(r *request) error {
 	return nil
 }
 
-// clearEvents is DELETE /v1/x/nodes/{node}/events: the log is empty when it is answered.
+// clearEvents is DELETE /v1/x/nodes/{node}/events: the log is empty when the request returns.
 func clearEvents(r *request) error {
 	if err := r.allow(); err != nil {
 		return err
@@ -254,13 +254,13 @@ func appendEvent(b []byte, e node.Event) []byte {
 	return append(wire.AppendString(append(b, `,"data":`...), hex.EncodeToString(e.Data)), '}')
 }
 
-// How long the light is on when nobody says so, and at most.
+// Default and maximum duration of the identify LED.
 const (
 	lightSpan    = 15
 	longestLight = 255
 )
 
-// identifyNode is PUT /v1/x/nodes/{node}/identify: the machine's light is on for so many seconds, on for good or out.
+// identifyNode is PUT /v1/x/nodes/{node}/identify. It turns the LED on for some seconds, on indefinitely, or off.
 func identifyNode(r *request) error {
 	args, err := r.arguments("seconds", "state")
 	if err != nil {

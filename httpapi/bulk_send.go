@@ -19,7 +19,7 @@ import (
 	"ferrite/policy"
 )
 
-// jobCall is what a request has in addition when a bulk job sends it.
+// jobCall holds the extra state of a request that a bulk job sends.
 type jobCall struct {
 	ctx    context.Context //nolint:containedctx // handlers take no context
 	ticket node.Ticket

@@ -31,7 +31,7 @@ var jobOptions = []string{"uuid", "concurrency", "wave_size", "interval", "max_f
 // jobVerbs turn the target and the arguments of a job into the body of the single request. They refuse what would be wrong
 // for every node; the handler of that request checks the rest.
 var jobVerbs = map[string]struct {
-	keys []string // of the job that the verb takes
+	keys []string // the job keys that the verb accepts
 	body func(target string, args map[string]any, patch any) (any, error)
 }{
 	inventory.JobPower:       {[]string{"target", "args"}, powerJobBody},

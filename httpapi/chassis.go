@@ -12,7 +12,7 @@ import (
 	"ferrite/node"
 )
 
-// chassis have no names, and nodes below them.
+// chassis have no names and contain nodes.
 var chassis = &resource[inventory.Chassis]{
 	path: "chassis", param: "{chassis}", ident: "chassis_uuid", table: wire.Chassis, rules: inventory.ChassisRules, fieldsSince: 8, detail: true,
 }

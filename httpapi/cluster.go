@@ -12,17 +12,17 @@ import (
 	"ferrite/node"
 )
 
-// Cluster is the conductors as those see them who run the service. Errors of its changes are *node.Error or the store's.
+// Cluster is the operator's view of the conductors. Its mutating methods return *node.Error or store errors.
 type Cluster interface {
-	// Status asks every member how it is; one that does not answer costs up to a second.
+	// Status queries every member. An unresponsive member delays it by up to a second.
 	Status(ctx context.Context) ClusterStatus
 	// Owners counts the nodes by conductor.
 	Owners() Owners
-	// Owner tells where a node belongs and who has written it last.
+	// Owner returns the conductor that a node is placed on and the one that last wrote it.
 	Owner(n *node.Node) NodeOwner
-	// SetState makes this conductor one of SelfStates.
+	// SetState puts this conductor into one of SelfStates.
 	SetState(ctx context.Context, state string) error
-	// Evict takes a member that is gone out of the log for good.
+	// Evict permanently removes a dead member from the raft configuration.
 	Evict(ctx context.Context, name string) error
 }
 
@@ -30,20 +30,20 @@ type Cluster interface {
 const (
 	StateActive   = "active"   // takes nodes
 	StateDraining = "draining" // gives all its nodes away
-	StateCordoned = "cordoned" // takes nothing new and keeps what it has
+	StateCordoned = "cordoned" // keeps its nodes but takes no new ones
 )
 
-// SelfStates are what PUT /v1/x/cluster/self takes.
+// SelfStates are the states that PUT /v1/x/cluster/self accepts.
 var SelfStates = []string{StateActive, StateCordoned, StateDraining}
 
 // ClusterStatus is the answer to GET /v1/x/cluster.
 type ClusterStatus struct {
-	Conductor string          `json:"conductor"` // that answers
+	Conductor string          `json:"conductor"` // the responding conductor
 	ID        string          `json:"cluster_id"`
-	Leader    string          `json:"leader"`   // of the log, "" = none is known
-	Quorum    bool            `json:"quorum"`   // changes are taken
+	Leader    string          `json:"leader"`   // the raft leader, "" = unknown
+	Quorum    bool            `json:"quorum"`   // the cluster accepts writes
 	Survives  int             `json:"survives"` // voters that may be lost at once, any of them (L5)
-	Advice    string          `json:"advice"`   // the same in a sentence, with what to do for more
+	Advice    string          `json:"advice"`   // Survives as a sentence, with how to raise it
 	Warnings  []string        `json:"warnings"`
 	Nodes     int             `json:"nodes"`
 	Members   []ClusterMember `json:"members"` // by name
@@ -62,33 +62,33 @@ type ClusterMember struct {
 	Version     string `json:"version"`
 	Applied     uint64 `json:"applied"` // revision
 	Lag         uint64 `json:"lag"`     // revisions that it is behind
-	Nodes       int    `json:"nodes"`   // that should be there
+	Nodes       int    `json:"nodes"`   // nodes placed on it
 	Problem     string `json:"problem,omitempty"`
 
-	CertificateEnds *time.Time `json:"certificate_ends,omitempty"` // that it shows to other conductors; nil = it has none, or was not asked
+	CertificateEnds *time.Time `json:"certificate_ends,omitempty"` // expiry of its peer certificate; nil = it has none, or was not asked
 }
 
-// HereStatus is what only the conductor that answers knows of itself.
+// HereStatus is the local status of the responding conductor.
 type HereStatus struct {
-	State      string `json:"state"`      // of SelfStates, or ending
-	Active     int    `json:"active"`     // nodes that it looks after now
-	Operations int    `json:"operations"` // under way on them
+	State      string `json:"state"`      // one of SelfStates, or ending
+	Active     int    `json:"active"`     // nodes that it manages now
+	Operations int    `json:"operations"` // in progress on those nodes
 }
 
 // Owners is the answer to GET /v1/x/cluster/owners.
 type Owners struct {
 	Nodes      int         `json:"nodes"`
-	Unserved   int         `json:"unserved"` // of a group that no conductor serves, or none that takes nodes
+	Unserved   int         `json:"unserved"` // nodes whose group has no conductor that takes nodes
 	Conductors []OwnerRow  `json:"conductors"`
 	Recorded   RecordedSum `json:"recorded"`
 }
 
-// RecordedSum sums up who has written the nodes last. A node moves without a write, so these differ after a change of the
-// members until somebody writes it.
+// RecordedSum counts nodes by their last writer. A node moves without a write, so after a membership change its last writer differs from
+// its placement until the next write.
 type RecordedSum struct {
 	Here    int `json:"in_place"`  // by the conductor that they belong to
-	Other   int `json:"elsewhere"` // by another one that lives
-	Gone    int `json:"gone"`      // by one that does not
+	Other   int `json:"elsewhere"` // by another live conductor
+	Gone    int `json:"gone"`      // by a dead conductor
 	Nobody  int `json:"nobody"`
 	Pending int `json:"operations"` // nodes with an operation under way
 }
@@ -97,9 +97,9 @@ type RecordedSum struct {
 type OwnerRow struct {
 	Conductor  string `json:"conductor"`
 	Alive      bool   `json:"alive"`
-	Placed     int    `json:"placed"`     // nodes that should be there
+	Placed     int    `json:"placed"`     // nodes placed on it
 	Recorded   int    `json:"recorded"`   // nodes that it has written last
-	Operations int    `json:"operations"` // that it has under way
+	Operations int    `json:"operations"` // its operations in progress
 }
 
 // NodeOwner is the answer to GET /v1/x/cluster/owners/{node}.
@@ -113,7 +113,7 @@ type NodeOwner struct {
 	Owner       string `json:"recorded"` // conductor in the record, "" = none
 	Incarnation string `json:"incarnation"`
 	Epoch       uint64 `json:"epoch"`
-	Alive       bool   `json:"recorded_alive"` // that very process lives
+	Alive       bool   `json:"recorded_alive"` // the recorded process is still alive
 	Operation   *held  `json:"operation"`
 }
 
@@ -134,7 +134,7 @@ func (r *request) document(v any) error {
 	return nil
 }
 
-// showCluster is GET /v1/x/cluster (P6). It answers without a quorum, too: then it is asked most.
+// showCluster is GET /v1/x/cluster (P6). It works without a quorum, when operators need it most.
 func showCluster(r *request) error {
 	c, err := r.cluster()
 	if err == nil {
@@ -182,8 +182,8 @@ func showOwner(r *request) error {
 	return r.document(o)
 }
 
-// setSelf is PUT /v1/x/cluster/self with {"state": "draining", "conductor": "c2"}: it is about the conductor that answers. With
-// a name it is refused by any other, so that an address that leads elsewhere drains nobody by mistake.
+// setSelf is PUT /v1/x/cluster/self with {"state": "draining", "conductor": "c2"}. It applies to the responding conductor, which refuses
+// any name but its own, so that a misrouted request cannot drain the wrong one.
 func setSelf(r *request) error {
 	c, err := r.cluster()
 	if err != nil {

@@ -34,14 +34,14 @@ type Reader interface {
 	LeaderContact() time.Time
 }
 
-// Resources changes the things that belong to no node.
+// Resources changes the resources that belong to no node.
 type Resources interface {
-	// Change steps a request and commits it; the reply is the thing as it is then, nil when it was deleted. Errors are *node.Error or those
-	// of persistence.
+	// Change applies a request and commits it. It returns the updated resource, or nil after a deletion. Errors are *node.Error or
+	// persistence errors.
 	Change(ctx context.Context, meta node.Meta, m inventory.Change) (any, error)
 }
 
-// Hardware is what drivers say without asking a BMC.
+// Hardware provides the driver information that needs no BMC call.
 type Hardware interface {
 	// Types are the enabled hardware types.
 	Types() []node.HardwareType
@@ -49,29 +49,29 @@ type Hardware interface {
 	Enabled() map[string][]string
 	// Default is the interface of a kind that a new node of a hardware type gets when it names none.
 	Default(t node.HardwareType, kind string) string
-	// Validate tells by interface kind whether the node has what the driver needs.
+	// Validate reports by interface kind whether the node has what the driver needs.
 	Validate(n *node.Node) map[string]node.Validity
-	// Missing says what a provision verb needs from other servers that they do not have, nil = nothing that is known of.
+	// Missing returns an error if another server is known to lack something that a provision verb needs.
 	Missing(ctx context.Context, n *node.Node, verb string) error
 	// BootDevices are the boot devices that the node's driver can set.
 	BootDevices(n *node.Node) ([]string, error)
 	// Properties describe the driver_info keys of a hardware type.
 	Properties(driver string) (map[string]string, bool)
-	// Drivers are the skills of all drivers.
+	// Drivers returns the capabilities of all drivers.
 	Drivers() node.Drivers
-	// Console is what a node's console that has been started can be reached by.
+	// Console returns the connection details of a node's started console.
 	Console(n *node.Node) map[string]any
 }
 
 // Conductor is a member of the cluster as the API shows it.
 type Conductor = wire.Conductor
 
-// Members tells who serves.
+// Members reports the conductors and which nodes they own.
 type Members interface {
 	Conductors() []Conductor
-	// OwnerOf is the conductor that looks after a node, "" = nobody.
+	// OwnerOf returns the conductor that manages a node, "" = none.
 	OwnerOf(n *node.Node) string
-	// Served is the refusal of what a node's conductor would be asked where no living one serves its group; nil = one does.
+	// Served returns an error if no live conductor serves the node's group.
 	Served(n *node.Node) error
 	// Self is this conductor's name.
 	Self() string
@@ -79,13 +79,13 @@ type Members interface {
 
 // Health says whether this conductor may be sent requests.
 type Health interface {
-	// Ready is why not, nil = it may.
+	// Ready returns the reason why the conductor is not ready, or nil.
 	Ready() error
-	// Ails is what does not go on although requests are served, "" = all does.
+	// Ails describes what is degraded although requests are served, "" = nothing.
 	Ails() string
 }
 
-// Config is what a Server is made of. Commands, Reader, Hardware and Members are needed; the rest may be zero.
+// Config configures a Server. Commands, Reader, Hardware and Members are required; the rest may be zero.
 type Config struct {
 	Commands  Commands
 	Reader    Reader
@@ -93,19 +93,19 @@ type Config struct {
 	Members   Members
 	Resources Resources // nil = there are only nodes and their ports
 	Health    Health    // nil = always ready
-	// Waits is why a request cannot be served yet by a conductor that still starts; reads are those that its copy of the log can
-	// answer. Until it is nil, the parts that such a request needs are not touched. nil = all are there.
+	// Waits returns why a starting conductor cannot serve a request yet; reads = the local replica can answer the request. Until it returns
+	// nil, the server does not touch the components that the request needs. A nil Waits means that all are ready.
 	Waits   func(reads bool) error
 	Metrics http.Handler // GET /metrics; nil = 404
 
-	// Changes are those of Reader's store; nil = no watch, no long polling and no indexes.
+	// Changes is the change log of Reader's store; nil = no watch, no long polling and no indexes.
 	Changes persistence.ChangeLog
 	// Placement changes whenever Members.OwnerOf may answer differently for an unchanged node; nil = encoded nodes are not cached.
 	Placement func() uint64
 
-	// Confirmed tells when a node's BMC last confirmed its power state, zero = not yet; nil = never.
+	// Confirmed returns when a node's BMC last confirmed its power state, zero = not yet; nil = never.
 	Confirmed func(uuid string) time.Time
-	// SensorHealth tells what a node's sensors said when they were read last, nil = they were not; nil = they are not read.
+	// SensorHealth returns a node's last sensor health, or nil if there is none. A nil func means that sensors are not read.
 	SensorHealth func(uuid string) *node.Health
 
 	Notifications Notifications // GET /v1/x/notifications; nil = 404
@@ -119,7 +119,7 @@ type Config struct {
 	HasSerialLine func(*node.Node) bool // needed with Consoles
 	ConsoleAccess []string              // ROLE:RIGHT
 
-	Discovery Discovery // of machines that no node stands for
+	Discovery Discovery // of machines that are not enrolled
 
 	Dashboard Files    // below /ui; nil = 404
 	Hosts     []string // further names by which browsers may reach a loopback API without users
@@ -136,8 +136,8 @@ type Config struct {
 	Screen func(*node.Node) bmc.Screen // needed if a driver is graphical
 
 	Logger *slog.Logger // failures; nil = slog.Default()
-	Audit  *slog.Logger // one line a change; nil = Logger
-	// Observe is told each request's route ("GET /nodes/{node}"), status and time taken; nil = nobody.
+	Audit  *slog.Logger // one line per change; nil = Logger
+	// Observe receives each request's route ("GET /nodes/{node}"), status and duration; may be nil.
 	Observe func(route string, status int, took time.Duration)
 
 	TLS            *tls.Config   // nil = plain HTTP
@@ -148,8 +148,8 @@ type Config struct {
 	ServiceProject string        // the role service in this project counts as system member; "" = in none
 	ReadWait       time.Duration // how long a read index may take (R4); 0 = 2 s
 	CommandWait    time.Duration // how long a change may take, BMC calls included; 0 = 90 s
-	StaleAfter     time.Duration // after a silence of the log's leader for so long, reads are served stale (R4); 0 = 10 s
-	Limits         Limits        // of what clients can make the API hold
+	StaleAfter     time.Duration // reads are served stale once the leader has been silent this long (R4); 0 = 10 s
+	Limits         Limits        // on the resources that clients can consume
 }
 
 func (c Config) withDefaults() Config {

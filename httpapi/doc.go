@@ -1,8 +1,8 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package httpapi answers OpenStack Ironic's Bare Metal API v1 over HTTP: it reads from the local replica, hands every
-// change to the node's owner, and words the outcome as Ironic does.
+// Package httpapi answers OpenStack Ironic's Bare Metal API v1 over HTTP: it reads from the local replica, hands every change to the node's
+// owner, and formats the response as Ironic does.
 //
 // # Usage
 //
@@ -11,8 +11,8 @@
 //	...
 //	err := s.Shutdown(ctx)
 //
-// What the API can be asked for is one table (routes.go): method, path, the microversion since which it exists, what
-// older requests are told, and the handler. What a node or port looks like is another (package wire).
+// One table (routes.go) lists the routes: method, path, minimum microversion, the error for older requests, and the handler. Tables in
+// package wire define the fields of nodes and ports.
 //
 // # Concurrency
 //
@@ -21,22 +21,22 @@
 //
 // # Limits
 //
-// No client can make the API hold more than these. Config.Limits has the first ones, whose defaults are those of the settings
-// api.max_* and api.*_timeout (docs/config.md); Server.Update changes them while it runs, but for two timeouts. A client cannot know the
-// others, so they are fixed. Refusals have Ironic's error form, are counted by reason (Stats), and each 503 has Retry-After.
+// These limits bound the resources that clients can consume. The first ones are in Config.Limits and default to the settings api.max_* and
+// api.*_timeout (docs/config.md); Server.Update changes them at runtime, except for two timeouts. The others are fixed, because a client
+// cannot discover them. Refusals have Ironic's error form and are counted by reason (Stats); each 503 has Retry-After.
 //
-//	Limits.Page                  entries of a list; a client that asks for more gets as many
+//	Limits.Page                  entries of a list; a client that asks for more gets this many
 //	Limits.Connections           open at once, or half of the process's descriptors where that is less; the one idle for
 //	                             longest makes room, or the new one gets 503
 //	Limits.PerAddress            open at once from one IPv4 address or IPv6 /64; then 503
-//	Limits.HeldBytes             bodies, what they parse to, and answers; then 503, before the body is read. One address
-//	                             may hold half. The first 16 KB of each are free, so that small requests go on
+//	Limits.HeldBytes             bodies, their parsed form, and responses; then 503, before the body is read. One address
+//	                             may hold half. The first 16 KB of each are free, so that small requests still work
 //	Limits.CachedBytes           JSON of nodes that is kept between requests; further nodes are encoded each time
 //	Limits.Working               requests at once that parse or read the store, three quarters of them bulk; others wait up to
 //	                             ReadWait, then 503. Requests that wait for a node's owner do not count: the owner bounds those
-//	Limits.HeaderTimeout         from the first byte to the whole header, however it is dribbled; TLS handshake; then 408
+//	Limits.HeaderTimeout         from the first byte to the whole header, however slowly it arrives; TLS handshake; then 408
 //	Limits.BodyTimeout           from the header to the whole body; then 408
-//	Limits.WriteTimeout          for an answer to be taken; then the connection is reset
+//	Limits.WriteTimeout          for the client to read the response; then the connection is reset
 //	Limits.IdleTimeout           between two requests; then it is closed
 //	watches, long polls          three quarters of Limits.Connections; then 503
 //	header               16 KB   with the request line; 431
@@ -47,24 +47,24 @@
 //	framing              one length: both Content-Length and Transfer-Encoding, or one of them twice, are 400; HTTP/1
 //	                     alone, others 505
 //
-// A member that is twice in a JSON object has its last value, as in Ironic. A TLS client beyond the number of connections
-// is closed without an answer. There are about as many goroutines as connections.
+// A duplicate key in a JSON object takes its last value, as in Ironic. A TLS client beyond the connection limit is closed without an
+// answer. There are about as many goroutines as connections.
 //
-// # Who goes first
+// # Priority
 //
-// Each route has a rank (routes.go): a command to one machine goes before what reads or changes one record, and that
-// before bulk, which makes records or reads whole collections. The rank decides who still finds a place where many wait
-// (here for Limits.Working, at the nodes' owners for what those bound) and what a 503 says in Retry-After. That is the
-// rank's seconds, once more for each 1024 requests that wait where it was refused, and at most 60:
+// Each route has a rank (routes.go): commands to one machine come first, then reads and changes of one record, then bulk requests, which
+// create records or read whole collections. The rank decides which requests are admitted under load (here for Limits.Working, at the nodes'
+// owners for their limits) and the Retry-After of a 503. That is the rank's seconds, added again for each 1024 requests in the queue that
+// refused it, and at most 60:
 //
 //	command   1    states, maintenance, boot device, NMI, vendor methods, identify, release, drain
-//	record    2    one node, port or chassis, its traits, history, sensors ...; what was refused unread
+//	record    2    one node, port or chassis, its traits, history, sensors ...; requests refused unread
 //	bulk      5    POST and lists of nodes, ports and chassis; notifications, backup, summary
 //
-// A 429 says how long wrong passwords have shut the address out.
+// A 429 says how long the address is locked out after wrong passwords.
 //
 // # Failure
 //
-// Errors from below are *node.Error; one table (errors.go) turns their Kind into a status. A read that cannot be
-// confirmed within 2 s is 503 with Retry-After (R4). A panic is 500 and a log line; the process lives.
+// Errors from lower layers are *node.Error; one table (errors.go) turns their Kind into a status. A read that cannot be confirmed within 2
+// s is 503 with Retry-After (R4). A panic is 500 and a log line; the process survives.
 package httpapi

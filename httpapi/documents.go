@@ -10,13 +10,13 @@ import (
 	"ferrite/httpapi/wire"
 )
 
-// named is what GET /v1 names, with the minor since which it does.
+// named is a resource that GET /v1 lists, with its minimum minor.
 type named struct {
 	name  string
 	since int
 }
 
-// others are named beside the resources of Server.kinds.
+// others are listed in addition to the resources of Server.kinds.
 var others = []named{{"nodes", 1}, {"volume", 32}, {"drivers", 1}, {"conductors", 49}, {"events", 54}, {"lookup", 22}, {"heartbeat", 22}, {"shards", 82}, {"continue_inspection", 84}}
 
 // rootDocument is GET /; it answers any method.
@@ -28,7 +28,7 @@ func (s *Server) rootDocument(r *request) error {
 	return nil
 }
 
-// appendVersion appends what there is to say of v1.
+// appendVersion appends the description of v1.
 func (s *Server) appendVersion(b []byte, r *request) []byte {
 	b = append(b, `{"id":"v1","links":[{"href":`...)
 	b = append(wire.AppendString(b, r.base+"/v1/"), `,"rel":"self"}],"status":"CURRENT","min_version":"`...)

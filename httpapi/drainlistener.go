@@ -9,12 +9,12 @@ import (
 	"time"
 )
 
-// backlogTime is how long connections that the system has already taken are let in after stopAccepting.
+// backlogTime is how long the server drains the kernel's accept backlog after stopAccepting.
 const backlogTime = 100 * time.Millisecond
 
-// stopAccepting lets the system take no more connections for a listener: a client that asks for one now is kept waiting and refused once
-// it is closed, and so knows that nothing was done. Without it, a client whose connection nobody had accepted yet has sent
-// its request already when the close resets it.
+// stopAccepting makes the kernel stop completing connections for a listener. A new client waits and is refused once the listener closes, so
+// it knows that nothing was done. Otherwise a client in the backlog would already have sent its request when the close resets its
+// connection.
 func stopAccepting(ln net.Listener) bool {
 	in, ok := ln.(syscall.Conn)
 	if !ok {

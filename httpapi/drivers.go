@@ -12,7 +12,7 @@ import (
 	"ferrite/node"
 )
 
-// drivers are the enabled hardware types in order of their names, with the living conductors that serve them.
+// drivers are the enabled hardware types in order of their names, with the live conductors that serve them.
 func (r *request) drivers() []wire.Driver {
 	h, conductors := r.s.cfg.Hardware, r.s.cfg.Members.Conductors()
 	enabled := h.Enabled()
@@ -130,7 +130,7 @@ func showDriverProperties(r *request) error {
 	return nil
 }
 
-// showDiskProperties explains logical disks for a driver whose default raid interface is one.
+// showDiskProperties describes the logical disk properties of a driver whose default interface supports RAID.
 func showDiskProperties(r *request) error {
 	d, err := r.driver(r.param(0))
 	if err != nil {

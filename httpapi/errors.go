@@ -14,7 +14,7 @@ import (
 	"ferrite/persistence"
 )
 
-// statuses is the one table from a refusal to its status.
+// statuses maps error kinds to HTTP statuses.
 var statuses = map[node.Kind]int{
 	node.Invalid:       http.StatusBadRequest,
 	node.Unsupported:   http.StatusBadRequest,
@@ -47,8 +47,8 @@ type plainError struct {
 	status int
 	text   string
 	allow  string
-	reason string // of a refusal that is counted, "" = it is not
-	ahead  int    // requests before the refused one, 0 = it was not refused for their sake
+	reason string // label of the refusal counter, "" = not counted
+	ahead  int    // requests queued ahead of this one, 0 = not refused because of a queue
 }
 
 func (e *plainError) Error() string { return e.text }
@@ -57,7 +57,7 @@ func (e *plainError) Error() string { return e.text }
 type flatError struct {
 	status int
 	text   string
-	reason string // of a refusal that is counted, "" = it is not
+	reason string // label of the refusal counter, "" = not counted
 }
 
 func (e *flatError) Error() string { return e.text }

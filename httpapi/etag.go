@@ -21,7 +21,7 @@ import (
 // varies names the request headers that change an answer but not the version of its record.
 const varies = wire.HeaderVersion + ", " + wire.HeaderStandard + ", " + wire.HeaderExtensions
 
-// validator is what a handler has said about the version of its answer.
+// validator holds the version information that a handler sets for its response.
 type validator struct {
 	tag      string // "" = the body is hashed
 	volatile bool   // the body shows something that the tag does not cover: no 304

@@ -13,7 +13,7 @@ import (
 	"ferrite/inventory"
 )
 
-// eventNames are what Neutron tells of; eventKeys are what it says of each, and whether it must.
+// eventNames are the events that Neutron sends; eventKeys are their keys, and whether each is required.
 var (
 	eventNames = []string{"network.bind_port", "network.unbind_port", "network.delete_port"}
 	eventKeys  = map[string]bool{
@@ -22,7 +22,7 @@ var (
 	}
 )
 
-// takeEvents checks what another service tells, and writes it to the log. As in Ironic, nothing waits for it.
+// takeEvents validates and logs events from another service. As in Ironic, nothing waits for them.
 func takeEvents(r *request) error {
 	if err := r.allow(); err != nil {
 		return err

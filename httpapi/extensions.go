@@ -25,20 +25,20 @@ func (r *request) nodeFields(names []string) ([]*wire.Field[node.Node], error) {
 	return append(slices.Clip(fields), more...), err
 }
 
-// confirmedWait is how long an answer about nodes waits for their owners to say what they alone know.
+// confirmedWait is how long a response waits for data that only the nodes' owners have.
 const confirmedWait = 500 * time.Millisecond
 
-// confirmedAtOnce bounds the nodes that one owner is asked of in one call: its answer is some 80 bytes a node, 250 with health.
+// confirmedAtOnce bounds the nodes in one call to an owner. The reply takes about 80 bytes per node, 250 with health.
 const confirmedAtOnce = 10_000
 
-// hearsay is what conductors have reported about the nodes that they look after.
+// hearsay holds the data that conductors have reported about their nodes.
 type hearsay struct {
-	mu     sync.Mutex // guards the maps while others are asked
+	mu     sync.Mutex // guards the maps during the remote calls
 	at     map[string]time.Time
 	health map[string]*node.Health
 }
 
-// here notes what this conductor knows of a node, and reports whether that is anything.
+// here records this conductor's data about a node, and reports whether there is any.
 func (k *hearsay) here(v *wire.View, uuid string) bool {
 	if v.Confirmed != nil {
 		if at := v.Confirmed(uuid); !at.IsZero() {
@@ -53,7 +53,7 @@ func (k *hearsay) here(v *wire.View, uuid string) bool {
 	return !k.at[uuid].IsZero() || k.health[uuid] != nil
 }
 
-// told notes what another one said of the nodes that it was asked of.
+// told records another conductor's reply about the requested nodes.
 func (k *hearsay) told(asked []string, c node.Confirmed) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -67,8 +67,8 @@ func (k *hearsay) told(asked []string, c node.Confirmed) {
 	}
 }
 
-// askConfirmed has an answer tell what the owners of its nodes know: this conductor, and others by one call to each. Who does
-// not answer in time is as good as one who does not know.
+// askConfirmed fetches data for a response from the nodes' owners: locally, and with one call to each other conductor. A timeout counts as
+// no data.
 func (r *request) askConfirmed(nodes []*node.Node, fields []*wire.Field[node.Node]) {
 	if !r.extended() && !r.ownPath() {
 		return
@@ -99,7 +99,7 @@ func (r *request) askConfirmed(nodes []*node.Node, fields []*wire.Field[node.Nod
 	r.view.Health = func(uuid string) *node.Health { return known.health[uuid] }
 }
 
-// askOthers asks each owner of the nodes that it looks after, and waits for all.
+// askOthers queries each owner about its nodes and waits for all replies.
 func (r *request) askOthers(known *hearsay, others map[string][]string, health bool) {
 	ctx, cancel := context.WithTimeout(context.Background(), confirmedWait)
 	defer cancel()
@@ -118,7 +118,7 @@ func (r *request) askOthers(known *hearsay, others map[string][]string, health b
 	wg.Wait()
 }
 
-// extensions are the fields beyond Ironic's that the request wants, and the other names that it gave.
+// extensions splits the requested names into extension fields and the rest.
 func (r *request) extensions(names []string) ([]*wire.Field[node.Node], []string) {
 	if !r.extended() {
 		return nil, names

@@ -22,7 +22,7 @@ func (s *Server) Handler(ctx *fasthttp.RequestCtx) {
 	}
 	if s.internal(ctx) {
 		if ctx.Request.IsBodyStream() {
-			ctx.SetConnectionClose() // nobody reads it
+			ctx.SetConnectionClose() // the body stays unread
 		}
 		return
 	}
@@ -73,7 +73,7 @@ func (s *Server) finish(r *request, start time.Time) {
 	s.requests.Put(r)
 }
 
-// ofAgents are the resources that nobody signs in for: agents have tokens of their own (spec api-rules.md).
+// ofAgents are the resources that need no authentication: agents have tokens of their own (spec api-rules.md).
 var ofAgents = map[string]bool{"lookup": true, "heartbeat": true, "continue_inspection": true}
 
 // isPublic reports whether a path below /v1 needs no credentials.
@@ -81,7 +81,7 @@ func isPublic(segs []string) bool {
 	return ofAgents[segs[0]] || segs[0] == vncPath || isJoin(segs) || len(segs) == 2 && segs[0] == "x" && segs[1] == "logout"
 }
 
-// answer is the way of a request: origin, auth, version, route, read index, policy, handler.
+// answer runs the request pipeline: origin, auth, version, route, read index, policy, handler.
 func (s *Server) answer(r *request) error {
 	path := r.path()
 	segs, ok := split(path)
@@ -163,7 +163,7 @@ func (s *Server) negotiate(r *request, document bool) error {
 	return nil
 }
 
-// base is what links begin with.
+// base returns the URL prefix of links.
 func (s *Server) base(ctx *fasthttp.RequestCtx) string {
 	if s.cfg.PublicEndpoint != "" {
 		return strings.TrimSuffix(strings.TrimSuffix(s.cfg.PublicEndpoint, "/"), "/v1")

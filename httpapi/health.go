@@ -9,7 +9,7 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// internal answers what is not Ironic's: health, metrics, the dashboard and the OpenAPI document, without auth and version headers.
+// internal serves the non-Ironic paths: health, metrics, the dashboard and the OpenAPI document, without auth and version headers.
 func (s *Server) internal(ctx *fasthttp.RequestCtx) bool {
 	switch string(ctx.URI().PathOriginal()) { // as sent: a proxy that hides /metrics hides it all
 	case "/healthz":

@@ -15,8 +15,8 @@ import (
 // theNode resolves the node in the request's path.
 func (r *request) theNode() (*node.Node, error) { return r.served(r.findNode(r.param(0))) }
 
-// served refuses a node that no conductor looks after where Ironic would ask its conductor, even if the record has the answer
-// (spec power.md section 1 row 2).
+// served refuses a node that no conductor manages where Ironic would ask its conductor, even if the record has the answer (spec power.md
+// section 1 row 2).
 func (r *request) served(n *node.Node, err error) (*node.Node, error) {
 	if err == nil { // the node may come from the query, or have changed since authorize
 		err = r.require(r.route.rule, targetOf(n))
@@ -73,7 +73,7 @@ func (r *request) lookupNode(ident string) *node.Node {
 // ownPath reports whether the path is one of our own (P6), which no microversion changes.
 func (r *request) ownPath() bool { return r.route != nil && strings.HasPrefix(r.route.path, "/x/") }
 
-// referenced resolves a node that a body names: one that is not there is 400, not 404.
+// referenced resolves a node that a body names: a missing one is 400, not 404.
 func (r *request) referenced(ident string) (*node.Node, error) {
 	if n := r.lookupNode(ident); n != nil {
 		return n, nil

@@ -11,7 +11,7 @@ import (
 	"ferrite/persistence"
 )
 
-// checkIfMatch holds If-Match against the record that a write is about. This check only refuses early. The version then travels with the
+// checkIfMatch compares If-Match with the record that a write targets. This check only refuses early. The version then travels with the
 // request, and the writer checks it again in the step that it commits.
 func (r *request) checkIfMatch() error {
 	header := r.ctx.Request.Header.Peek("If-Match")
@@ -39,8 +39,8 @@ func (r *request) checkIfMatch() error {
 	return nil
 }
 
-// checkPatchBase holds If-Match against the record that a PATCH is applied to. An update names that version itself, so conductors of
-// every release enforce it.
+// checkPatchBase compares If-Match with the record that a PATCH is applied to. An update names that version itself, so conductors of every
+// release enforce it.
 func (r *request) checkPatchBase(version uint64) error { return r.precondition.Check("PATCH", version) }
 
 // forwardedPrecondition is the precondition that the writer must check; see checkPatchBase for why PATCH has none.

@@ -21,7 +21,7 @@ import (
 type Discovery struct {
 	Enabled  bool   `setting:"auto_discovery.enabled"`
 	Driver   string `setting:"auto_discovery.driver"`
-	MaxNodes int    `setting:"auto_discovery.max_nodes"` // that wait in enroll; the endpoint has no authentication
+	MaxNodes int    `setting:"auto_discovery.max_nodes"` // limit on nodes in enroll; the endpoint has no authentication
 }
 
 func showInventory(r *request) error {

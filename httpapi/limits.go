@@ -11,10 +11,10 @@ import (
 	"ferrite/internal/config"
 )
 
-// Limits bound what clients can make the API hold. A zero field is the default of its setting; the package documentation
-// lists them all, with the answer that a client gets beyond each.
+// Limits bound the resources that clients can consume. A zero field is the default of its setting; the package documentation lists them
+// all, with the response that a client gets beyond each.
 type Limits struct {
-	Page          int           `setting:"api.max_limit"`                   // the largest one of a list
+	Page          int           `setting:"api.max_limit"`                   // maximum page size of a list
 	Connections   int           `setting:"api.max_connections"`             // open at once; 0 = 8192, at most half of the process's file descriptors
 	PerAddress    int           `setting:"api.max_connections_per_address"` // open at once from one address (IPv6: one /64)
 	HeldBytes     int64         `setting:"api.max_held_mb*MB"`              // bodies, their parsed form and answers held at once
@@ -22,11 +22,11 @@ type Limits struct {
 	Working       int           `setting:"api.max_requests_at_work"`        // requests at once that read the store or parse a body
 	HeaderTimeout time.Duration `setting:"api.header_timeout"`              // from a request's first byte to its last header line, and for a TLS handshake
 	BodyTimeout   time.Duration `setting:"api.body_timeout"`                // from the header to the last byte of the body
-	WriteTimeout  time.Duration `setting:"api.write_timeout"`               // for the client to take the answer
+	WriteTimeout  time.Duration `setting:"api.write_timeout"`               // for the client to read the response
 	IdleTimeout   time.Duration `setting:"api.idle_timeout"`                // between two requests of a connection
 }
 
-// check names the limit that cannot be.
+// check returns an error that names an invalid limit.
 func (l Limits) check() error {
 	if most := descriptors() / 2; l.Connections > most {
 		return fmt.Errorf("api.max_connections is %d: wanted at most %d, half of the files that the process may open (the store and the BMCs need theirs), or a higher limit of those (LimitNOFILE=)", l.Connections, most)
@@ -34,9 +34,8 @@ func (l Limits) check() error {
 	return nil
 }
 
-// Update takes other limits from now on; zero fields are the defaults. HeaderTimeout and IdleTimeout stay as they were at
-// the start, as their settings say. A connection that is open stays so. An error names the limit that cannot be, and
-// changes nothing.
+// Update applies new limits; zero fields mean the defaults. HeaderTimeout and IdleTimeout keep their startup values, as their settings
+// document. Open connections stay open. If a limit is invalid, the error names it and nothing changes.
 func (s *Server) Update(l Limits) error {
 	l = l.withDefaults()
 	if err := l.check(); err != nil {
@@ -49,12 +48,12 @@ func (s *Server) Update(l Limits) error {
 func (s *Server) take(l Limits) {
 	s.gate.budget.bound(l.HeldBytes)
 	if now := s.working.Load(); now == nil || cap(now.all) != l.Working {
-		s.working.Store(newPlaces(l.Working)) // those at work give their place back where they took it
+		s.working.Store(newPlaces(l.Working)) // running requests release their slots to the old pool
 	}
 	s.limits.Store(&l)
 }
 
-// Limits of one request: they are not configured, since clients could not know.
+// Limits of one request. They are fixed, because clients could not discover them.
 const (
 	maxHeader = 16 << 10 // bytes, request line included: 431
 	maxBody   = 1 << 20  // bytes: 413; the log takes half of it in one change
@@ -62,12 +61,12 @@ const (
 )
 
 const (
-	freeBytes   = 16 << 10         // of a request and of its answer are held without asking: the number of connections bounds them
+	freeBytes   = 16 << 10         // per request and response, exempt from the budget: the connection limit bounds them
 	valueBytes  = 256              // of memory for each value of a parsed body, a generous guess
-	maxDiscard  = 96 << 20         // bytes of a refused request that are read, so that the client gets to see why: a configdrive of 64 MB in base64
-	discardTime = 10 * time.Second // for those
+	maxDiscard  = 96 << 20         // bytes of a refused request to drain, so that the client sees the error: a configdrive of 64 MB in base64
+	discardTime = 10 * time.Second // timeout for that draining
 	maxRefusing = 64               // refused connections at once that get an answer; others are only closed
-	refuseTime  = 2 * time.Second  // for such an answer
+	refuseTime  = 2 * time.Second  // timeout for such a response
 )
 
 func (l Limits) withDefaults() Limits {
@@ -77,7 +76,7 @@ func (l Limits) withDefaults() Limits {
 	return config.Complete(l)
 }
 
-// descriptors is how many files the process may open; the store and the BMCs need theirs whatever clients do.
+// descriptors returns the open file limit. Clients must not use up the descriptors that the store and the BMCs need.
 func descriptors() int {
 	var l syscall.Rlimit
 	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &l); err != nil || l.Cur > 1<<20 {

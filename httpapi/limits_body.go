@@ -18,10 +18,10 @@ import (
 	"ferrite/httpapi/wire"
 )
 
-// refused marks a request whose body is not read, by the key of refusals. No client can send the mark: it is deleted.
+// refused marks a request whose body is not read; its value is a key of refusals. A client's own copy of this header is deleted.
 const refused = "Ferrite-Refused"
 
-// refusals of a request by its header.
+// refusals are the errors for requests that are rejected by their header alone.
 var refusals = map[string]error{
 	"size":    errSize,
 	"drive":   &plainError{status: http.StatusRequestEntityTooLarge, text: bodyTooLarge + " A configdrive may have some 380 KB: give a larger one as a http(s) URL.", reason: refusedSize}, // clients show it
@@ -37,13 +37,13 @@ const noRoom = "The conductor holds as many request and answer bytes as it may. 
 
 var bodyTooLarge = fmt.Sprintf("Request body too large: wanted at most %d bytes.", maxBody)
 
-// errSize is a request whose body is too large.
+// errSize rejects a request whose body is too large.
 var errSize = &flatError{status: http.StatusRequestEntityTooLarge, text: bodyTooLarge, reason: refusedSize}
 
-// errNoRoom is a request whose body or answer does not fit into the budget.
+// errNoRoom rejects a request whose body or response does not fit into the budget.
 var errNoRoom = &flatError{status: http.StatusServiceUnavailable, text: noRoom, reason: refusedMemory}
 
-// received judges a header before anything of the body is read; a refused request goes on to the handler without one.
+// received checks a header before the body is read. A refused request reaches the handler without its body.
 func (s *Server) received(h *fasthttp.RequestHeader) fasthttp.RequestConfig {
 	h.Del(refused)
 	if why := s.judge(h); why != "" {
@@ -93,7 +93,7 @@ func headed(h *fasthttp.RequestHeader, name string) bool {
 	return false
 }
 
-// tooLarge is the refusal of a request's body for its size, by its key.
+// tooLarge returns the key in refusals for an oversized body.
 func tooLarge(h *fasthttp.RequestHeader) string {
 	if h.IsPut() && provisions(string(h.RequestURI())) {
 		return "drive"
@@ -121,8 +121,8 @@ func provisions(uri string) bool {
 	return strings.HasSuffix(strings.TrimSuffix(path, "/"), "/states/provision")
 }
 
-// readBody reads the body, piece by piece, and holds bytes of the budget as they come. An error is the answer; what the
-// client still sends is then not read, and the connection is closed.
+// readBody reads the body in chunks and charges them to the budget. On an error, which becomes the response, the rest stays unread and the
+// connection is closed.
 func (r *request) readBody() error {
 	h := &r.ctx.Request.Header
 	err := error(nil)
@@ -150,7 +150,7 @@ func (r *request) collect(in io.Reader, buf []byte) ([]byte, error) {
 	}
 	for {
 		if len(buf) == cap(buf) {
-			size := min(max(2*cap(buf), 4<<10), limit+1) // one more, to see that there is more
+			size := min(max(2*cap(buf), 4<<10), limit+1) // one extra byte detects an oversized body
 			if size <= len(buf) {
 				size = len(buf) + 1
 			}
@@ -173,7 +173,7 @@ func (r *request) collect(in io.Reader, buf []byte) ([]byte, error) {
 	}
 }
 
-// checkBody refuses bodies that no parser should see, and holds what their parsed form will take.
+// checkBody refuses bodies that no parser should see, and reserves budget for the parsed form.
 func (r *request) checkBody() error {
 	body := r.ctx.PostBody()
 	if len(body) == 0 {
@@ -205,10 +205,10 @@ func badBody(format string, args ...any) error {
 	return &flatError{status: http.StatusBadRequest, text: "Malformed JSON in request body: " + fmt.Sprintf(format, args...), reason: refusedJSON}
 }
 
-// holdAnswer takes the answer into the budget until the client has it. What was only read is refused if there is no
-// room; what was done is told.
+// holdAnswer charges the response to the budget until it is sent. If there is no room, a read is refused, but the response to a change is
+// still sent.
 func (r *request) holdAnswer() {
-	if r.conn == nil || r.ctx.Response.IsBodyStream() { // a stream is made as the client takes it
+	if r.conn == nil || r.ctx.Response.IsBodyStream() { // a stream is generated as the client reads it
 		return
 	}
 	n := int64(len(r.ctx.Response.Body())) - freeBytes
@@ -224,7 +224,7 @@ func (r *request) holdAnswer() {
 	}
 }
 
-// reading words why a request could not be read.
+// reading converts a read error into an error response.
 func reading(err error) *flatError {
 	var small *fasthttp.ErrSmallBuffer
 	var timeout net.Error

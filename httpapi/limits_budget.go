@@ -18,14 +18,14 @@ type budget struct {
 
 func newBudget(most int64) *budget { return &budget{most: most, of: map[netip.Addr]int64{}} }
 
-// bound sets how much may be held from now on.
+// bound sets the size of the budget.
 func (b *budget) bound(most int64) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.most = most
 }
 
-// take holds n more bytes for an address, or none if there is no room.
+// take reserves n more bytes for an address, or none if there is no room.
 func (b *budget) take(from netip.Addr, n int64) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -36,14 +36,14 @@ func (b *budget) take(from netip.Addr, n int64) bool {
 	return true
 }
 
-// force holds n more bytes: what was done must be told.
+// force reserves n bytes even beyond the limit: a completed change must get its response.
 func (b *budget) force(from netip.Addr, n int64) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.addLocked(from, n)
 }
 
-// give lets go of n bytes.
+// give releases n bytes.
 func (b *budget) give(from netip.Addr, n int64) { b.force(from, -n) }
 
 // room reports whether n bytes could be held.

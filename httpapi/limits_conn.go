@@ -24,15 +24,14 @@ import (
 	"ferrite/node"
 )
 
-// gate lets connections in and keeps count. When there are too many, the one that has waited longest for its next
-// request, or for its header, makes room.
+// gate admits and counts connections. At the limit it evicts the one that has waited longest for its next request or header.
 type gate struct {
 	limits  *atomic.Pointer[Limits]
 	refused counters // connections, by reason
-	secure  bool     // TLS: a refusal cannot be told
+	secure  bool     // TLS: refused connections get no response
 	budget  *budget
 	log     *slog.Logger
-	telling chan struct{} // one for each refusal being told
+	telling chan struct{} // semaphore for refusals being written
 
 	mu      sync.Mutex // guards the fields below
 	open    int
@@ -62,8 +61,7 @@ func (e *entrance) Close() error {
 	return e.err
 }
 
-// Accept waits for a connection that may come in. Without free descriptors one that waits is closed; clients beyond
-// those stay in the kernel's queue.
+// Accept waits for an admitted connection. When descriptors run out it closes an idle one; further clients stay in the kernel's queue.
 func (e *entrance) Accept() (net.Conn, error) {
 	for {
 		c, err := e.Listener.Accept()
@@ -92,15 +90,15 @@ type conn struct {
 	from netip.Addr // "" = not TCP: counts in the total only
 
 	held atomic.Int64 // bytes of the budget
-	rest atomic.Bool  // the client may still be sending what nobody reads
-	deaf atomic.Bool  // the client did not take an answer
-	said bool         // the client's first words are read
+	rest atomic.Bool  // the client may still be sending an unread body
+	deaf atomic.Bool  // the client did not read a response
+	said bool         // the first bytes have been read
 
 	place  *list.Element // in gate.waiting; guarded by gate.mu
 	closed bool          // guarded by gate.mu
 }
 
-// admit counts a new connection in, or refuses it and returns nil.
+// admit registers a new connection, or refuses it and returns nil.
 func (g *gate) admit(raw net.Conn) net.Conn {
 	c, l := &conn{Conn: raw, gate: g, from: address(raw)}, g.limits.Load()
 	g.mu.Lock()
@@ -140,7 +138,7 @@ func (g *gate) evict() bool {
 	return out != nil && out.Conn.Close() == nil
 }
 
-// longestLocked counts the connection out that has waited longest.
+// longestLocked unregisters the connection that has waited longest.
 func (g *gate) longestLocked() *conn {
 	first := g.waiting.Front()
 	if first == nil {
@@ -151,7 +149,7 @@ func (g *gate) longestLocked() *conn {
 	return c
 }
 
-// outLocked counts a connection out, once.
+// outLocked unregisters a connection, once.
 func (g *gate) outLocked(c *conn) {
 	if c.closed {
 		return
@@ -173,14 +171,14 @@ func (g *gate) worksLocked(c *conn) {
 	}
 }
 
-// works: the header of a request is there.
+// works marks a connection as busy once a request's header has arrived.
 func (g *gate) works(c *conn) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.worksLocked(c)
 }
 
-// waits: the answer is out.
+// waits marks a connection as idle once the response is sent.
 func (g *gate) waits(c *conn) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -220,10 +218,10 @@ func discard(c net.Conn, limit time.Duration) {
 	}
 }
 
-// inClear is what a client hears that speaks HTTP to a port with TLS. Without it the connection just ends.
+// inClear is the response to plain HTTP on a TLS port. Without it the connection would just close.
 const inClear = "This port speaks https, and was asked by http: write https:// in the address of the API."
 
-// Read looks at the client's first words where TLS is wanted: its records begin with no letter, requests do.
+// Read detects plain HTTP on a TLS port by the first bytes: a request starts with a letter, a TLS record does not.
 func (c *conn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
 	if c.said || n == 0 {
@@ -239,14 +237,14 @@ func (c *conn) Read(p []byte) (int, error) {
 	return 0, io.EOF
 }
 
-// lastWords are an answer after which the connection is closed.
+// lastWords builds a response after which the connection is closed.
 func lastWords(status int, text, header string) []byte {
 	body := wire.AppendFlat(nil, status, text)
 	return append([]byte("HTTP/1.1 "+strconv.Itoa(status)+" "+http.StatusText(status)+"\r\nContent-Type: application/json\r\n"+header+
 		"Connection: close\r\nContent-Length: "+strconv.Itoa(len(body))+"\r\n\r\n"), body...)
 }
 
-// Write remembers whether the client takes what it is sent.
+// Write records whether the client has stopped reading.
 func (c *conn) Write(p []byte) (int, error) {
 	n, err := c.Conn.Write(p)
 	if err != nil {
@@ -255,9 +253,9 @@ func (c *conn) Write(p []byte) (int, error) {
 	return n, err
 }
 
-// Close gives back what the connection holds. It is called by the connection's goroutine.
+// Close releases the connection's resources. It is called by the connection's goroutine.
 func (c *conn) Close() error {
-	if c.deaf.Load() { // the kernel need not keep for it what it does not take
+	if c.deaf.Load() { // the kernel need not buffer data that the client does not read
 		if l, ok := c.Conn.(interface{ SetLinger(sec int) error }); ok {
 			_ = l.SetLinger(0)
 		}
@@ -271,7 +269,7 @@ func (c *conn) Close() error {
 	return c.Conn.Close()
 }
 
-// hold takes n bytes of the budget until the answer is out.
+// hold reserves n bytes of the budget until the response is sent.
 func (c *conn) hold(n int64) bool {
 	if c == nil || n <= 0 {
 		return true
@@ -283,7 +281,7 @@ func (c *conn) hold(n int64) bool {
 	return true
 }
 
-// mustHold is hold where there is no way back.
+// mustHold is like hold, but may exceed the budget.
 func (c *conn) mustHold(n int64) {
 	if c != nil && n > 0 {
 		c.gate.budget.force(c.from, n)
@@ -297,7 +295,7 @@ func (c *conn) release() {
 	}
 }
 
-// state is told by fasthttp what becomes of a connection, in the connection's goroutine.
+// state is fasthttp's ConnState callback. It runs in the connection's goroutine.
 func (g *gate) state(nc net.Conn, state fasthttp.ConnState) {
 	if c := ours(nc); c != nil && state == fasthttp.StateIdle {
 		c.release()
@@ -305,7 +303,7 @@ func (g *gate) state(nc net.Conn, state fasthttp.ConnState) {
 	}
 }
 
-// ours is the conn behind what fasthttp serves; nil when a test serves another.
+// ours unwraps fasthttp's connection to our conn; nil when a test serves another type.
 func ours(nc net.Conn) *conn {
 	if t, ok := nc.(*tls.Conn); ok {
 		nc = t.NetConn()
@@ -314,8 +312,7 @@ func ours(nc net.Conn) *conn {
 	return c
 }
 
-// address is what connections are counted by: the IPv4 address or the IPv6 network of 64 bits, since one machine has
-// all of that.
+// address returns the key that connections are counted by: the IPv4 address, or the IPv6 /64, since one host has the whole prefix.
 func address(c net.Conn) netip.Addr {
 	t, ok := c.RemoteAddr().(*net.TCPAddr)
 	if !ok {

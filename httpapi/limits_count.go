@@ -8,16 +8,16 @@ import "sync/atomic"
 // Reasons why a connection was refused, or closed for another.
 const (
 	refusedAddress = "address"     // too many from its address
-	refusedTotal   = "total"       // all that may be open are at work
-	closedIdle     = "idle"        // it had waited longest, and a new one came
+	refusedTotal   = "total"       // the limit is reached and no connection is idle
+	closedIdle     = "idle"        // idle the longest, and evicted for a new one
 	closedForFiles = "descriptors" // the process had no file descriptor left
 )
 
-// Reasons why a request was refused before anything looked at what it asks for.
+// Reasons why a request was refused before its handler ran.
 const (
 	refusedHeader    = "header"    // 431: larger than maxHeader
 	refusedSize      = "size"      // 413
-	refusedFraming   = "framing"   // 400: says twice how long it is
+	refusedFraming   = "framing"   // 400: declares its length twice
 	refusedCoding    = "coding"    // 415: compressed
 	refusedVersion   = "version"   // 505
 	refusedSlow      = "slow"      // 408
@@ -25,7 +25,7 @@ const (
 	refusedJSON      = "json"      // 400: no UTF-8, too deep, too many values
 	refusedMemory    = "memory"    // 503: Limits.HeldBytes
 	refusedBusy      = "busy"      // 503: Limits.Working
-	refusedPassword  = "password"  // 429: too many wrong ones from its address
+	refusedPassword  = "password"  // 429: too many wrong passwords from its address
 )
 
 // Reasons by which refusals are counted, in a fixed order.
@@ -63,7 +63,7 @@ func (s *Server) Stats() Stats {
 	}
 }
 
-// NoStats are the figures of a server that has not begun: every reason at 0.
+// NoStats returns the stats of a server that has not started: every reason at 0.
 func NoStats() Stats {
 	return Stats{RefusedConnections: newCounters(connectionReasons).read(), RefusedRequests: newCounters(requestReasons).read()}
 }

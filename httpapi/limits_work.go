@@ -10,16 +10,16 @@ import (
 	"ferrite/node"
 )
 
-// places are one for each request that parses a body or reads the store. Bulk has three quarters of them: lists of the
-// whole fleet leave room for what is quick.
+// places are the work slots, one per request that parses a body or reads the store. Bulk requests may use three quarters of them, so that
+// fleet-wide lists leave room for quick requests.
 type places struct{ all, bulk chan struct{} }
 
 func newPlaces(n int) *places {
 	return &places{all: make(chan struct{}, n), bulk: make(chan struct{}, n-n/4)}
 }
 
-// enter waits for its turn to parse and to read the store: what those hold in memory is bounded by how many there are.
-// A request that waits for a node's owner has left.
+// enter waits for a work slot. The slots bound the memory used for parsing and for reading the store. A request releases its slot before it
+// waits for a node's owner.
 func (r *request) enter() error {
 	p := r.s.working.Load()
 	var late *time.Timer
@@ -60,7 +60,7 @@ func (r *request) enter() error {
 	return nil
 }
 
-// tooBusy refuses a request behind all that are at work and those that waited when it came.
+// tooBusy refuses a request, counting the running requests and those queued on its arrival as ahead of it.
 func tooBusy(p *places, queue int64) error {
 	return &plainError{
 		status: http.StatusServiceUnavailable, text: "The conductor has more requests than it can answer. Try again later.",
@@ -68,7 +68,7 @@ func tooBusy(p *places, queue int64) error {
 	}
 }
 
-// leave lets the next one in; it may be called again.
+// leave releases the work slot. It is idempotent.
 func (r *request) leave() {
 	if r.working == nil {
 		return

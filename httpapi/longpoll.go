@@ -83,7 +83,7 @@ func (s *Server) longPoll(r *request) error {
 	}
 }
 
-// dropAnswer frees the memory and the working place that the last run of a request holds.
+// dropAnswer frees the memory and the work slot that the last run of a request holds.
 func (r *request) dropAnswer() {
 	r.leave()
 	r.ctx.Response.SwapBody(nil)

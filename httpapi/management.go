@@ -56,7 +56,7 @@ func showBootDevice(r *request) error {
 	if err != nil {
 		return err
 	}
-	var device, persistent any // null where the BMC has not said, or names a device that Ironic has no word for
+	var device, persistent any // null if the BMC reports nothing, or a device that Ironic has no name for
 	if d.Device != "" {
 		device = d.Device
 	}
@@ -117,7 +117,7 @@ func showBootDevices(r *request) error {
 	return nil
 }
 
-// asRefusal makes a driver's error a refusal (400) unless it says itself what it is.
+// asRefusal makes a driver's error a refusal (400) unless it already has a kind.
 func asRefusal(err error) error {
 	if e := (*node.Error)(nil); errors.As(err, &e) {
 		return e

@@ -9,15 +9,15 @@ import (
 	"time"
 )
 
-// Bounds of what a server remembers of lists that somebody may be paging through.
+// Bounds of the cache of paging markers.
 const (
 	maxMarkers = 1024
 	markerLife = 10 * time.Minute
 )
 
-// markers remembers the last item of each page that has a next one, as it was then. A marker that is deleted or changed
-// before the next page is asked for still names its place, so that nobody else in the list is left out or seen twice.
-// Only the server that made the page remembers; elsewhere the item as it is now counts.
+// markers caches the last item of each non-final page. If that item is deleted or changed before the next page is requested, the marker
+// keeps its position, so that no other item is skipped or repeated. Only the server that produced the page has the entry; other servers use
+// the item's current value.
 type markers struct {
 	mu   sync.Mutex // guards below
 	at   map[string]int
@@ -48,7 +48,7 @@ func (m *markers) keep(key string, item any) {
 	m.ring[i] = marker{key, item, time.Now()}
 }
 
-// find gives the item, nil = not remembered.
+// find returns the item, nil = not cached.
 func (m *markers) find(key string) any {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -59,7 +59,7 @@ func (m *markers) find(key string) any {
 	return m.ring[i].item
 }
 
-// markerKey tells lists, orders and items apart.
+// markerKey is unique per list, sort order and item.
 func markerKey(envelope, sortKey, id string) string {
 	return envelope + " " + sortKey + " " + strings.ToLower(id)
 }

@@ -37,7 +37,7 @@ func showCaller(r *request) error {
 	return r.document(me)
 }
 
-// checkPlace refuses at the start what would make the dashboard's first request fail.
+// checkPlace refuses at startup any fields that would make the dashboard's first request fail.
 func checkPlace(fields []string) error {
 	if _, err := wire.Columns(fields); err != nil || len(fields) != 0 && len(fields) != 3 {
 		return fmt.Errorf("ui_place: wanted three fields of a node, like extra.site,extra.rack,extra.unit, found %q", fields)

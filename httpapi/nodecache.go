@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	cacheLife      = 10 * time.Minute // then a variant starts over, which frees deleted nodes and what nobody reads
+	cacheLife      = 10 * time.Minute // then a variant starts over, which frees deleted nodes and unused entries
 	maxVariants    = 16
 	cacheEntryCost = 96 // bytes of an entry besides its JSON
 )

@@ -113,7 +113,7 @@ func (x *nodeIndex) catchUp(cfg *Config) bool {
 	}
 }
 
-// walkIndex gives the candidates for a page in its order, from behind its marker. It reports false if no index helps.
+// walkIndex yields the candidates for a page in its order, starting after its marker. It reports false if no index helps.
 func (r *request) walkIndex(p *paging[node.Node], fn func(*node.Node) bool) bool {
 	key, start := p.sortKey, p.after
 	var probe *node.Node

@@ -11,7 +11,7 @@ import (
 	"ferrite/node"
 )
 
-// filter is one query argument of the node list: since when, and what it keeps.
+// filter is one query argument of the node list: its minimum minor and its predicate.
 type filter struct {
 	since int
 	parse func(r *request, value string) (func(*node.Node) bool, error)
@@ -57,7 +57,7 @@ func parentFilter(r *request, want string) (func(*node.Node) bool, error) {
 	return func(n *node.Node) bool { return n.ParentNode == want }, nil
 }
 
-// caseless is a textFilter for what is stored in lower case, however it came.
+// caseless is a case-insensitive textFilter for fields stored in lower case.
 func caseless(get func(*node.Node) string) func(*request, string) (func(*node.Node) bool, error) {
 	fits := textFilter(get)
 	return func(r *request, want string) (func(*node.Node) bool, error) { return fits(r, strings.ToLower(want)) }
@@ -108,8 +108,7 @@ func conductorFilter(r *request, value string) (func(*node.Node) bool, error) {
 	return func(n *node.Node) bool { return r.s.cfg.Members.OwnerOf(n) == value }, nil
 }
 
-// containsFilter is SQL's LIKE %x%: in any case, % is any text and _ any character; a node without description has none
-// that fits.
+// containsFilter is SQL's case-insensitive LIKE %x%: % is any text and _ any character. A node without a description never matches.
 func containsFilter(_ *request, value string) (func(*node.Node) bool, error) {
 	fits := like(value)
 	return func(n *node.Node) bool { return n.Description != "" && fits(n.Description) }, nil
@@ -124,7 +123,7 @@ func shardFilter(_ *request, value string) (func(*node.Node) bool, error) {
 	return func(n *node.Node) bool { return n.Shard != "" && slices.Contains(shards, n.Shard) }, nil
 }
 
-// childrenFilter only checks its value; that child nodes are hidden without it is nodeFilters' matter.
+// childrenFilter only validates its value. nodeFilters hides child nodes when it is absent.
 func childrenFilter(_ *request, value string) (func(*node.Node) bool, error) {
 	_, err := wire.ParseBool("include_children", value)
 	return func(*node.Node) bool { return true }, err

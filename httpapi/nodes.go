@@ -42,10 +42,10 @@ func createNode(r *request) error {
 	return nil
 }
 
-// mostAncestors bounds the search for a circle among parents: there may be one already.
+// mostAncestors bounds the search for a parent cycle, since one may already exist.
 const mostAncestors = 100
 
-// references resolves what a node's fields name, and refuses a circle of parents.
+// references resolves the references in a node's fields and refuses a parent cycle.
 func (r *request) references(n *node.Node) error {
 	self := r.node
 	err := resolve(r, wire.Nodes, n)
@@ -81,7 +81,7 @@ func showNode(r *request) error {
 	return r.showFields(names)
 }
 
-// showNodeField reads an unknown part behind a node as a field, as Ironic does: /v1/nodes/x/uuid.
+// showNodeField treats an unknown path segment after a node as a field, as Ironic does: /v1/nodes/x/uuid.
 func showNodeField(r *request) error {
 	if err := r.allow(); err != nil {
 		return err
@@ -238,7 +238,7 @@ func validateNode(r *request) error {
 		first = false
 		b = append(append(append(b, '"'), kind...), `":{"result":`...)
 		b = wire.AppendValue(b, v.OK)
-		if !v.OK || v.Reason != "" { // Ironic gives a reason with false alone; ours may be a warning (S15)
+		if !v.OK || v.Reason != "" { // Ironic gives a reason only with false; ours may be a warning (S15)
 			b = wire.AppendString(append(b, `,"reason":`...), v.Reason)
 		}
 		b = append(b, '}')

@@ -14,31 +14,31 @@ import (
 	"ferrite/notify"
 )
 
-// Notifications are those that the outbox still keeps, sent or not.
+// Notifications reads the notifications that the outbox retains, sent or not.
 type Notifications interface {
-	// Kept gives up to max of them at or after (rev, index), oldest first, ready for the wire; none = there is none.
+	// Kept returns up to max encoded notifications at or after (rev, index), oldest first; empty = no more.
 	Kept(rev node.Rev, index, max int) ([]notify.Packet, error)
 	// Applied is the newest revision here.
 	Applied() node.Rev
-	// Level is the notification_level of now; "" = nothing is told.
+	// Level returns the current notification_level; "" = nothing is published.
 	Level() string
 }
 
 const (
 	keptPage  = 256     // notifications read at a time
-	keptMost  = 1000    // of one answer
-	keptBytes = 4 << 20 // of one answer, about
+	keptMost  = 1000    // per response
+	keptBytes = 4 << 20 // per response, approximately
 )
 
 // Headers of GET /v1/x/notifications.
 const (
-	headerTo   = "Ferrite-To"   // the last revision that the answer and those after it tell of
+	headerTo   = "Ferrite-To"   // the last revision that this response and its continuations cover
 	headerNext = "Ferrite-Next" // from= of the request for the rest; none = that was all
 	headerTold = "Ferrite-Notification-Level"
 )
 
-// listNotifications is GET /v1/x/notifications?from=REV[.INDEX]|oldest&to=REV&subject=PATTERN (P6): one JSON object a
-// line, in the order of the log. A beginning that is no longer kept is refused: what follows would hide a gap.
+// listNotifications is GET /v1/x/notifications?from=REV[.INDEX]|oldest&to=REV&subject=PATTERN (P6): one JSON object per line, in the order
+// of the log. A start position that has been trimmed is refused, because the response would hide a gap.
 func listNotifications(r *request) error {
 	if err := r.allow("from", "to", "subject"); err != nil {
 		return err
@@ -124,7 +124,7 @@ func (r *request) span(newest node.Rev) (rev node.Rev, index int, to node.Rev, e
 	return rev, index, to, nil
 }
 
-// keptFrom refuses a beginning that may already have been trimmed.
+// keptFrom refuses a start position that may already have been trimmed.
 func keptFrom(source Notifications, rev node.Rev, index int, newest node.Rev) error {
 	if rev == 0 || rev > newest {
 		return nil

@@ -26,14 +26,14 @@ var pageArgs = []string{"limit", "marker", "sort_key", "sort_dir"}
 type listing[T any] struct {
 	table       *wire.Table[T]
 	envelope    string // "nodes"
-	of          string // UUID of the node whose list it is, "" = of none
+	of          string // UUID of the node that the list belongs to, "" = none
 	whole       bool   // a /detail path: all fields, always
 	since       int    // minimum minor of ?fields=, 0 = there is no such argument
 	detailSince int    // minimum minor of ?detail=, 0 = 43
-	noNext      bool   // never paged on
-	changing    bool   // items may change or go between two pages
+	noNext      bool   // never has a next link
+	changing    bool   // items may change or be deleted between two pages
 
-	// walk gives the items in order of creation, starting behind after (nil = from the start).
+	// walk yields the items that follow after, in order of creation (nil = from the start).
 	walk func(after *T, fn func(*T) bool)
 	// older is the order of creation.
 	older func(a, b *T) int
@@ -43,9 +43,9 @@ type listing[T any] struct {
 	id func(*T) string
 	// keep says which items are wanted; nil = all.
 	keep []func(*T) bool
-	// more takes the fields beyond Ironic's out of the names that a request gives (nil = none); nil = there are none.
+	// more extracts the extension fields from the requested names (nil = no names). A nil func means no extensions.
 	more func(names []string) ([]*wire.Field[T], []string)
-	// ask learns from others what they know of the items of a page, if the fields want it; nil = nothing.
+	// ask fetches data about a page's items from other conductors if the fields need it; may be nil.
 	ask func(r *request, items []*T, fields []*wire.Field[T])
 	// show changes an item for the short view; nil = as it is.
 	show func(*T) *T
@@ -57,7 +57,7 @@ type listing[T any] struct {
 	encoder func(fields []*wire.Field[T]) func(b []byte, x *T) []byte
 }
 
-// paging is what a request asked of a list.
+// paging holds the parsed list arguments of a request.
 type paging[T any] struct {
 	fields  []*wire.Field[T]
 	named   bool   // fields are spelled out in next: ?fields= or the short list
@@ -221,13 +221,13 @@ func (l *listing[T]) answer(r *request) error {
 	return nil
 }
 
-// followsLinks reports a client that looks for the next page elsewhere than in Ironic's next, finds none, and takes the first page for
-// all there is: gophercloud up to v2.15, and with it Metal3's operator, exporters and Terraform.
+// followsLinks detects clients that ignore Ironic's next field and so mistake the first page for the whole list: gophercloud up to v2.15,
+// and with it Metal3's operator, exporters and Terraform.
 func (r *request) followsLinks() bool {
 	return bytes.Contains(r.ctx.UserAgent(), []byte("gophercloud/"))
 }
 
-// next is the URL of the page behind this one. It keeps every filter, which Ironic's own does not.
+// next is the URL of the following page. It keeps every filter, which Ironic's own does not.
 func (l *listing[T]) next(r *request, p *paging[T], marker string) string {
 	segs, _ := split(r.path())
 	if len(segs) > 0 && segs[0] == "v1" {

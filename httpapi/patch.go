@@ -12,7 +12,7 @@ import (
 	"ferrite/node"
 )
 
-// ask hands m to the actor of a node and takes its reply, which is a T.
+// ask sends m to a node's actor and returns its reply as a T.
 func ask[T any](r *request, id string, m node.Msg) (T, error) {
 	reply, err := r.do(id, m)
 	t, ok := reply.(T)
@@ -22,13 +22,13 @@ func ask[T any](r *request, id string, m node.Msg) (T, error) {
 	return t, err
 }
 
-// patchTries is how often a PATCH is applied again when the thing changed between reading and writing.
+// patchTries bounds the attempts of a PATCH when the resource changes between read and write.
 const patchTries = 5
 
 // firstPatchPause bounds the random pause before the second try. It triples with each try, so the pauses add up to 2 s at most.
 const firstPatchPause = 50 * time.Millisecond
 
-// patched makes a PATCH: attempt reads, changes and writes, and does so again if somebody else wrote meanwhile.
+// patched runs attempt, a read-modify-write, and retries it after a concurrent write.
 func patched[T any](r *request, attempt func() (T, error)) (T, error) {
 	leave, waited := r.s.patches.enter(string(r.ctx.Path()))
 	defer leave()
@@ -50,7 +50,7 @@ func patched[T any](r *request, attempt func() (T, error)) (T, error) {
 	}
 }
 
-// chosen are the fields of a thing that are shown: those that the query names, or all.
+// chosen returns the fields to show: those that the query names, or all.
 func chosen[T any](t *wire.Table[T], names []string, minor int) ([]*wire.Field[T], error) {
 	if names == nil {
 		return t.Detail(minor), nil

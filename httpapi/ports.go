@@ -14,14 +14,14 @@ import (
 	"ferrite/persistence"
 )
 
-// ports hang on nodes, whose owners change them.
+// ports belong to nodes, whose owners change them.
 var ports = &resource[inventory.Port]{
 	path: "ports", param: "{port}", table: wire.Ports, rules: inventory.PortRules, fieldsSince: 8, detail: true,
 	blank: inventory.Defaults, check: checkPort, patch: wire.CheckPortPatch, find: portByName, send: belonging(nodeOfPort),
 	args: slices.Sorted(maps.Keys(portFilters)), keep: filterPorts,
 }
 
-// checkPort checks what the table of fields cannot know of a port.
+// checkPort checks the port rules that the field table cannot express.
 func checkPort(r *request, body map[string]any, p *inventory.Port) error {
 	if body != nil {
 		if err := wire.CheckNewPort(body, p); err != nil {
@@ -40,7 +40,7 @@ func checkPort(r *request, body map[string]any, p *inventory.Port) error {
 	return nil
 }
 
-// portByName finds a port by its name, from 1.88 on; it is deleted by its UUID alone.
+// portByName finds a port by its name, from 1.88 on; DELETE accepts only the UUID.
 func portByName(r *request, ident string) (*inventory.Port, error) {
 	if r.minor() < 88 || r.method() == http.MethodDelete {
 		return nil, invalid("Expected a UUID but received %s.", ident)
@@ -92,7 +92,7 @@ func filterPorts(r *request, l *listing[inventory.Port]) error {
 	return err
 }
 
-// portAt narrows a listing to the one port that can have an address, without a walk over all.
+// portAt narrows a listing to the one port that can have an address, without a full scan.
 func (r *request) portAt(l *listing[inventory.Port], address string) {
 	l.walk = func(after *inventory.Port, fn func(*inventory.Port) bool) {
 		mac, _ := inventory.NormalizeMAC(address) // checked by the filter

@@ -16,18 +16,18 @@ import (
 	"ferrite/persistence"
 )
 
-// HeaderStale in a request asks for an answer from the local replica at once, even when it cannot be confirmed; in a reply it
-// tells for how many seconds the log's leader has not been heard (R4).
+// HeaderStale in a request asks for an answer from the local replica at once, even when it cannot be confirmed; in a response it gives the
+// seconds since the last contact with the leader (R4).
 const HeaderStale = "Ferrite-Stale"
 
 const (
-	leaderLost = time.Second            // a client that asks for a stale answer does not wait for a leader that was silent for so long
-	lastGlance = 100 * time.Millisecond // but for so long: this process may have been paused, and the leader be there
-	lookPause  = 50 * time.Millisecond  // between two looks of the lookout
+	leaderLost = time.Second            // a request that accepts stale data does not wait for a leader that has been silent this long
+	lastGlance = 100 * time.Millisecond // except for this grace period: this process may have been paused while the leader was up
+	lookPause  = 50 * time.Millisecond  // between two quorum probes
 )
 
-// fresh waits until the local replica holds every write acknowledged before this request (R1, R2). A GET may do without: at
-// once if it asks for that, and when the leader has been away for StaleAfter (R4).
+// fresh waits until the local replica holds every write acknowledged before this request (R1, R2). A GET may skip the wait: at once if it
+// asks for that, and when the leader has been silent for StaleAfter (R4).
 func (s *Server) fresh(r *request) error {
 	get := r.method() == http.MethodGet
 	asked := get && len(r.ctx.Request.Header.Peek(HeaderStale)) > 0
@@ -44,7 +44,7 @@ func (s *Server) fresh(r *request) error {
 	}
 	s.lookOut()
 	took, silent := time.Since(began), s.silence()
-	late := silent > s.cfg.StaleAfter && took < 2*s.cfg.ReadWait // a process that was paused has heard nobody
+	late := silent > s.cfg.StaleAfter && took < 2*s.cfg.ReadWait // a pause of this process also looks like silence
 	if get && (late || asked) && !errors.Is(err, persistence.ErrClosed) {
 		r.stale(max(silent, took))
 		return nil
@@ -57,11 +57,11 @@ func (s *Server) fresh(r *request) error {
 	return &node.Error{Op: "read", Kind: node.Unavailable, Text: what + s.why(err, silent, get)}
 }
 
-// startTime is how long a start mostly takes at most.
+// startTime is the usual upper bound of a startup.
 const startTime = 5 * time.Second
 
-// begun is nil once the parts are there that a request needs. A start mostly takes a moment, which is waited for; one that has to wait
-// for other conductors may take hours, and then the answer comes at once.
+// begun returns nil once the components that a request needs have started. It waits for a normal, short startup. A startup that waits for
+// other conductors may take hours, and then begun fails at once.
 func (s *Server) begun(t *route) error {
 	if s.cfg.Waits == nil || t.always {
 		return nil
@@ -75,7 +75,7 @@ func (s *Server) begun(t *route) error {
 	}
 }
 
-// why is what a client is told about a read index that failed, and what to do.
+// why returns the error text and advice for a failed read index.
 func (s *Server) why(err error, silent time.Duration, get bool) string {
 	within := "within " + s.cfg.ReadWait.String()
 	switch {
@@ -102,7 +102,7 @@ func (r *request) stale(d time.Duration) {
 	r.header(HeaderStale, strconv.Itoa(max(0, int(d/time.Second))))
 }
 
-// confirm is a read index of a request; one that takes a stale answer too waits only while there is a leader.
+// confirm runs a read index. A request that accepts stale data waits only while there is a leader.
 func (s *Server) confirm(hasty bool) error {
 	ctx, cancel := context.WithTimeout(context.Background(), s.cfg.ReadWait)
 	defer cancel()
@@ -123,28 +123,28 @@ func (s *Server) confirm(hasty bool) error {
 	return err
 }
 
-// silence is for how long the log's leader has not been heard: what is here may lack what was written since.
+// silence returns the time since the last contact with the leader. The replica may lack writes from that period.
 func (s *Server) silence() time.Duration {
 	heard := s.cfg.Reader.LeaderContact()
-	if heard.IsZero() { // never yet; a server is made when its log has a leader
+	if heard.IsZero() { // no contact yet; a server is created when its log has a leader
 		heard = s.began
 	}
 	return time.Since(heard)
 }
 
-// lookout looks for the quorum while there is none, so that reads need not wait for it each on its own.
+// lookout probes for a lost quorum, so that each read need not wait for it separately.
 type lookout struct {
-	at    atomic.Bool               // somebody looks
-	blind atomic.Pointer[time.Time] // when the last look ended in vain; nil = none did
+	at    atomic.Bool               // a probe loop is running
+	blind atomic.Pointer[time.Time] // when the last probe failed; nil = none did
 }
 
-// lost reports that the quorum was looked for in vain a moment ago.
+// lost reports whether a quorum probe failed within the given time.
 func (l *lookout) lost(moment time.Duration) bool {
 	at := l.blind.Load()
 	return at != nil && time.Since(*at) < moment
 }
 
-// lookOut begins to look for the quorum, until there is one or the server ends.
+// lookOut starts probing until the quorum returns or the server shuts down.
 func (s *Server) lookOut() {
 	if s.life.Err() != nil || !s.out.at.CompareAndSwap(false, true) {
 		return
@@ -160,7 +160,7 @@ func (s *Server) lookOut() {
 				s.out.blind.Store(nil)
 				return
 			}
-			if now := time.Now(); now.Sub(began) < 2*s.cfg.ReadWait { // else the process was paused, and saw nothing
+			if now := time.Now(); now.Sub(began) < 2*s.cfg.ReadWait { // else the process was paused, and the probe proves nothing
 				s.out.blind.Store(&now)
 			}
 			select {

@@ -11,7 +11,7 @@ import (
 	"ferrite/persistence"
 )
 
-// resolve replaces what the fields of x name by its UUID. What is not there is 400, not 404.
+// resolve replaces the references in x with UUIDs. A missing target is 400, not 404.
 func resolve[T any](r *request, t *wire.Table[T], x *T) error {
 	for i := range t.Fields {
 		ref := t.Fields[i].Refers
@@ -27,7 +27,7 @@ func resolve[T any](r *request, t *wire.Table[T], x *T) error {
 	return nil
 }
 
-// named is the UUID of what a field names.
+// named returns the UUID of a referenced resource.
 func (r *request) named(to wire.Target, ident string) (string, error) {
 	found := ""
 	switch to {

@@ -14,7 +14,7 @@ import (
 	"ferrite/node"
 )
 
-// held is what keeps a node from being used, as the release tells it.
+// held describes what blocks a node, for the response to a release.
 type held struct {
 	Node        string     `json:"node_uuid"`
 	Name        *string    `json:"node_name"`
@@ -37,14 +37,14 @@ func heldBy(n *node.Node) held {
 	if i := n.Intent; i != nil {
 		h.Operation, h.Verb, h.Phase, h.Target = i.ID, i.Verb, i.Phase, string(i.Target)
 		h.Owner, h.Since, h.By, h.Request = i.Owner.Name, &i.Since, i.By, i.Request
-		if was := i.Released; was != nil { // a release under way: what it ends
+		if was := i.Released; was != nil { // a release is in progress: show the operation that it ends
 			h.Operation, h.Verb, h.Phase, h.Owner, h.Since, h.By, h.Request = was.ID, was.Verb, was.Phase, was.Owner.Name, &was.Since, was.By, was.Request
 		}
 	}
 	return h
 }
 
-// String says it in a sentence.
+// String describes it in a sentence.
 func (h held) String() string {
 	s := ""
 	if h.Operation != "" {
@@ -67,10 +67,10 @@ func target(t string) string {
 	return " to " + t
 }
 
-// releaseNode is POST /v1/x/nodes/{node}/release with {"force": true} (S13). Without force it is refused, and the refusal
-// says what would be dropped. The node's actor of this conductor claims it over the conductor that owns it and waits until no permit is
-// left, which takes as long as one may live; the request then answers what was released. A request that gets no answer need
-// not be repeated: what has begun is ended by the conductor that looks after the node.
+// releaseNode is POST /v1/x/nodes/{node}/release with {"force": true} (S13). Without force it is refused, and the refusal says what would
+// be dropped. The node's actor on this conductor claims it from its owner and waits one permit lifetime, until all permits have expired;
+// the response then lists what was released. A request that gets no response needs no retry: the node's owner completes a release that has
+// started.
 func releaseNode(r *request) error {
 	args, err := r.arguments("force")
 	if err != nil {

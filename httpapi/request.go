@@ -25,16 +25,16 @@ type request struct {
 	version wire.Version
 	view    wire.View
 	id      string   // "req-UUID", of the answer
-	global  string   // the caller's own id of what it does, else id: what becomes of the request bears it
-	user    string   // who signed in, "" = nobody
+	global  string   // the caller's own request ID, else id; the request's effects carry it
+	user    string   // the authenticated user, "" = none
 	node    string   // UUID of the node that the request is about, for the audit line
 	base    string   // "http://host:6385"
 	query   []pair   // decoded, in order; read by parseQuery
 	conn    *conn    // nil in tests without one
-	body    []byte   // what the body is read into
-	working *places  // where it holds a place, nil = nowhere
+	body    []byte   // buffer for the body
+	working *places  // the pool in which it holds a work slot, nil = none
 	job     *jobCall // nil = a client sent it
-	bulk    bool     // it holds one of those for bulk too
+	bulk    bool     // it also holds a bulk slot
 
 	who          policy.Principal // roles and scope of the caller
 	validator    validator
@@ -58,7 +58,7 @@ func (r *request) parseQuery() {
 	}
 }
 
-// readable reports whether the decoded path and query are UTF-8: answers repeat parts of them.
+// readable reports whether the decoded path and query are UTF-8: responses echo parts of them.
 func (r *request) readable(segs []string) bool {
 	for _, s := range segs {
 		if !utf8.ValidString(s) {
@@ -137,7 +137,7 @@ func (r *request) arguments(names ...string) (map[string]any, error) {
 	return out, unexpected(unknown)
 }
 
-// needed is an argument that must be there.
+// needed returns a required argument.
 func needed(args map[string]any, name string) (any, error) {
 	v, ok := args[name]
 	if !ok {
@@ -146,7 +146,7 @@ func needed(args map[string]any, name string) (any, error) {
 	return v, nil
 }
 
-// neededString is a string argument that must be there.
+// neededString returns a required string argument.
 func neededString(args map[string]any, name string) (string, error) {
 	v, err := needed(args, name)
 	if err != nil {
@@ -201,8 +201,8 @@ func (r *request) accepted(path string) {
 // location sets an absolute URL below the base.
 func (r *request) location(path string) { r.header("Location", r.base+path) }
 
-// callersID is the request's X-Openstack-Request-Id, by which a caller follows what it does through several services
-// (oslo.middleware); anything else than "req-UUID" is passed over for our own id.
+// callersID returns the request's X-Openstack-Request-Id, which traces a call across services (oslo.middleware). It falls back to our own
+// ID unless the value has the form "req-UUID".
 func callersID(h *fasthttp.RequestHeader, own string) string {
 	b := h.Peek("X-Openstack-Request-Id")
 	if len(b) != len("req-")+36 || string(b[:4]) != "req-" {

@@ -18,15 +18,15 @@ import (
 	"ferrite/persistence"
 )
 
-// resource is how the API serves a kind of things beside nodes. Fields that are left out are as with most kinds.
+// resource describes how the API serves a resource kind other than nodes. Zero fields select the common behavior.
 type resource[T any] struct {
 	path       string // below /v1: "deploy_templates"
 	envelope   string // around lists, "" = path
 	param      string // of paths: "{template}"
-	ident      string // argument that PATCH and DELETE of the collection miss; "" = there are no such routes
-	since      int    // minor since which there are any
-	old        hidden // what older requests are told that do not read
-	oldReads   hidden // what those are told that read
+	ident      string // argument reported missing on PATCH and DELETE of the collection; "" = no such routes
+	since      int    // minimum minor
+	old        hidden // error for writes with an older microversion
+	oldReads   hidden // error for reads with an older microversion
 	patchSince int    // minor since which PATCH is known, 0 = since
 	table      *wire.Table[T]
 	rules      *inventory.Resource[T]
@@ -35,11 +35,11 @@ type resource[T any] struct {
 	detail      bool // there is a /detail
 	detailSince int  // minor since which ?detail= is known, 0 = 43
 
-	blank func() *T                                         // what POST starts from; nil = with nothing
-	check func(r *request, body map[string]any, x *T) error // what the table cannot know of a POST (body) or PATCH (nil); nil = nothing
-	patch func(ops []wire.Op) error                         // operations that cannot be; nil = the table says
-	find  func(r *request, ident string) (*T, error)        // by something else than its UUID; nil, nil = nothing found
-	send  func(r *request, old *T, m node.Msg) (*T, error)  // to the part that carries it out; nil = Config.Resources
+	blank func() *T                                         // initial value for POST; nil = the zero value
+	check func(r *request, body map[string]any, x *T) error // extra validation of a POST (body) or PATCH (nil); may be nil
+	patch func(ops []wire.Op) error                         // rejects invalid operations; nil = only the table does
+	find  func(r *request, ident string) (*T, error)        // by an identifier other than its UUID; nil, nil = nothing found
+	send  func(r *request, old *T, m node.Msg) (*T, error)  // dispatches a change; nil = Config.Resources
 	args  []string                                          // query arguments of lists besides those of paging
 	keep  func(r *request, l *listing[T]) error             // narrows a list by args
 
@@ -47,7 +47,7 @@ type resource[T any] struct {
 	settle func(r *request, old, want *T) (changed []string, err error)
 }
 
-// kind is a resource, whatever it is of.
+// kind is a resource of any type.
 type kind interface {
 	routes() []route
 	named() named
@@ -63,7 +63,7 @@ var (
 
 func (k *resource[T]) named() named { return named{k.path, k.since} }
 
-// routes are those of the resource.
+// routes returns the resource's routes.
 func (k *resource[T]) routes() []route {
 	one := "/" + k.path + "/" + k.param
 	all := []route{
@@ -89,7 +89,7 @@ func (k *resource[T]) routes() []route {
 	return all
 }
 
-// one resolves what a request calls by its UUID, or as find allows.
+// one looks a resource up by UUID, or through find.
 func (k *resource[T]) one(r *request, ident string) (*T, error) {
 	if stem, ok := r.jsonStem(ident); ok {
 		if x, err := k.one(r, stem); err == nil || wire.IsUUID(stem) {
@@ -117,7 +117,7 @@ func (k *resource[T]) answer(r *request, status int, x *T, fields []*wire.Field[
 	r.json(status, k.table.Append(r.buffer(), &r.view, x, fields))
 }
 
-// carry hands a message to the part that carries it out.
+// carry dispatches a message to the component that executes it.
 func (k *resource[T]) carry(r *request, old *T, m node.Msg) (*T, error) {
 	err := r.authorizeChange(old)
 	if update, ok := m.(inventory.Update[T]); ok && err == nil {
@@ -132,7 +132,7 @@ func (k *resource[T]) carry(r *request, old *T, m node.Msg) (*T, error) {
 	return free(r, k.rules, m)
 }
 
-// free hands a message to the store of things that belong to no node.
+// free hands a message to the store of resources that belong to no node.
 func free[T any](r *request, rules *inventory.Resource[T], m node.Msg) (*T, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), r.s.cfg.CommandWait)
 	defer cancel()
@@ -233,7 +233,7 @@ func (k *resource[T]) list(whole bool) func(*request) error {
 	}
 }
 
-// listing is the list of all before its filters are known.
+// listing returns the unfiltered list.
 func (k *resource[T]) listing(r *request) listing[T] {
 	age := func(x *T) (node.Rev, string) { h := k.rules.Head(x); return *h.Created, *h.UUID }
 	return listing[T]{

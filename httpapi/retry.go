@@ -10,22 +10,20 @@ import (
 	"ferrite/node"
 )
 
-// patience is for how many seconds a request that is refused with 503 shall stay away, by its rank, when nobody waits:
-// a client that commands a machine comes back first, who reads the whole fleet last.
+// patience is the base Retry-After of a 503 in seconds, by rank: commands to a machine retry first, fleet-wide reads last.
 var patience = [...]int{node.RankCommand: 1, node.RankRecord: 2, node.RankBulk: 5}
 
 const (
-	doneInASecond   = 1024 // requests of a queue: a modest guess, so that clients that keep to Retry-After find the queue drained
+	doneInASecond   = 1024 // queued requests: a low estimate, so that clients that honor Retry-After find the queue drained
 	longestPatience = 60   // seconds
 )
 
-// retryAfter is the Retry-After of a refusal behind so many others, in seconds. It depends on nothing else: equal
-// requests that meet an equal queue are told the same.
+// retryAfter returns the Retry-After in seconds. It is deterministic: the same rank and queue length give the same value.
 func retryAfter(rank node.Rank, ahead int) int {
 	return min(longestPatience, patience[rank]*(1+ahead/doneInASecond))
 }
 
-// rank is who goes first; a request that was refused before its route was known is as one for a record.
+// rank returns the request's priority. A request refused before routing has the record rank.
 func (r *request) rank() node.Rank {
 	if r.route == nil {
 		return node.RankRecord
@@ -33,8 +31,8 @@ func (r *request) rank() node.Rank {
 	return r.route.rank
 }
 
-// askBack tells the client in how many seconds to ask again, if that does not break it: python-ironicclient (5.0, the "baremetal"
-// CLI) fails with a TypeError on an error that has Retry-After, where it would try a 503 again by itself. Ironic never sends one.
+// askBack sets Retry-After unless that breaks the client: python-ironicclient (5.0, the "baremetal" CLI) fails with a TypeError on an error
+// that has Retry-After, where it would retry a 503 by itself. Ironic never sends one.
 func (r *request) askBack(seconds int) {
 	if !bytes.HasPrefix(r.ctx.Request.Header.UserAgent(), []byte("python-ironicclient")) {
 		r.header("Retry-After", strconv.Itoa(seconds))

@@ -14,7 +14,7 @@ import (
 	"ferrite/policy"
 )
 
-// hidden says what a request of an older microversion than the route's is told.
+// hidden selects the error for a request whose microversion is older than the route's.
 type hidden int
 
 const (
@@ -24,19 +24,19 @@ const (
 	notMine                  // 406 form A
 )
 
-// route is one thing that the API can be asked.
+// route is one API endpoint.
 type route struct {
 	method  string
 	path    string // "/nodes/{node}/states/power", below /v1
 	since   int    // minimum minor
-	old     hidden // what older requests are told
+	old     hidden // error for older microversions
 	oldText string // with gone: the description
 	handle  func(r *request) error
 	noHost  int       // status of node.NoHost, 0 = 404
 	asks    bool      // Ironic asks the node's conductor before anything else: without one the request is refused
-	local   bool      // needs no read index: it tells nothing of the store
-	always  bool      // is answered by a conductor that still waits for others, too
-	rank    node.Rank // who goes first when more is asked than can be done
+	local   bool      // needs no read index: it returns nothing from the store
+	always  bool      // served even while the conductor waits for its peers
+	rank    node.Rank // priority under overload
 
 	rule   *policy.Rule // newRouter takes it from routeRules
 	target versionFunc  // the record that If-Match is about; nil = the node in the path, if there is one
@@ -77,11 +77,11 @@ func newRouter(routes []route) *branch {
 	return root
 }
 
-// leading are parts of a node that may also stand before it: no node has one of these names.
+// leading are node sub-resources that may also precede the node in a path. No node has one of these names.
 var leading = []string{"states", "management", "maintenance", "vendor_passthru", "validate"}
 
-// ways are the paths that lead to a route. /nodes/{node}/states/console is /nodes/states/console/{node}, too: so Ironic's own
-// tests ask.
+// ways returns the paths that lead to a route. /nodes/{node}/states/console is /nodes/states/console/{node}, too: Ironic's own tests use
+// that form.
 func (t *route) ways() [][]string {
 	segs := segments(t.path)
 	ways := [][]string{segs}
@@ -127,7 +127,7 @@ func (b *branch) finish() {
 	}
 }
 
-// find walks the path's segments; a literal goes before a variable. Variables are appended to params.
+// find walks the path's segments; a literal takes precedence over a variable. Variables are appended to params.
 func (b *branch) find(segs []string, params []string) (*branch, []string) {
 	if len(segs) == 0 {
 		if b.methods == nil {

@@ -9,7 +9,7 @@ import (
 	"ferrite/node"
 )
 
-// routes is everything that the API can be asked (spec api-endpoints.md). A new endpoint is a line here.
+// routes lists all endpoints (spec api-endpoints.md). A new endpoint is a line here.
 func routes() []route {
 	const get, post, put, patch, del = http.MethodGet, http.MethodPost, http.MethodPut, http.MethodPatch, http.MethodDelete
 	const bad = http.StatusBadRequest

@@ -123,7 +123,7 @@ func (r *request) runbookTraits(change func(now []string) []string) error {
 	return nil
 }
 
-// runbookFor finds a runbook that a node may be worked on by.
+// runbookFor finds a runbook that may run on a node.
 func (r *request) runbookFor(n *node.Node) func(ident string) (*inventory.Runbook, error) {
 	return func(ident string) (*inventory.Runbook, error) {
 		x, err := runbooks.one(r, ident)

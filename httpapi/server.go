@@ -38,7 +38,7 @@ type Server struct {
 	gate     *gate
 	limits   atomic.Pointer[Limits]
 	working  atomic.Pointer[places]
-	queue    atomic.Int64 // requests that ask for a place
+	queue    atomic.Int64 // requests waiting for a work slot
 	refused  counters     // requests, by reason
 	began    time.Time
 	out      lookout
@@ -57,12 +57,12 @@ type Server struct {
 	listeners []net.Listener
 	stopped   bool
 
-	leaving atomic.Bool // clients are asked to go
+	leaving atomic.Bool // responses ask clients to close their connections
 
 	keystoneWarned atomic.Int64 // Unix minute of the last warning about Keystone
 }
 
-// New makes a server; it answers once Serve is called. An error names the setting that cannot be.
+// New makes a server; it answers once Serve is called. An error names the invalid setting.
 func New(cfg Config) (*Server, error) {
 	if cfg.Commands == nil || cfg.Reader == nil || cfg.Hardware == nil || cfg.Members == nil {
 		return nil, errors.New("httpapi: Commands, Reader, Hardware and Members are needed, one of them is nil")
@@ -116,7 +116,7 @@ func New(cfg Config) (*Server, error) {
 		ErrorHandler:          s.unreadable,
 		HeaderReceived:        s.received,
 		ConnState:             s.gate.state,
-		Concurrency:           1 << 20, // the gate counts
+		Concurrency:           1 << 20, // the gate enforces the limit
 		ReadBufferSize:        maxHeader,
 		StreamRequestBody:     true, // request.readBody reads it
 		MaxRequestBodySize:    1,    // byte of a body that is read before the handler runs
@@ -129,12 +129,12 @@ func New(cfg Config) (*Server, error) {
 		SecureErrorLogMessage: true,
 		Logger:                quiet{s},
 
-		DisablePreParseMultipartForm: true, // bodies are JSON, whatever they say
+		DisablePreParseMultipartForm: true, // bodies are JSON, whatever their Content-Type
 	}
 	return s, nil
 }
 
-// Serve answers on ln until Shutdown; then it returns nil. A Serve that comes after Shutdown answers nobody.
+// Serve answers on ln until Shutdown; then it returns nil. After Shutdown it serves nothing.
 func (s *Server) Serve(ln net.Listener) error {
 	ln = &entrance{Listener: ln, gate: s.gate}
 	s.mu.Lock()
@@ -157,8 +157,8 @@ func (s *Server) Serve(ln net.Listener) error {
 	return err
 }
 
-// Leave asks every client, with its next answer, to use another connection: so that none sends a request just when Shutdown
-// closes the one that it kept. Requests are answered as before.
+// Leave makes every response close its connection, so that no client sends a request on a keep-alive connection just as Shutdown closes it.
+// Requests are still served.
 func (s *Server) Leave() { s.leaving.Store(true) }
 
 // Shutdown takes no new connections and waits for requests under way, at most until ctx ends.

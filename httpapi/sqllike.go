@@ -8,10 +8,10 @@ import (
 	"unicode/utf8"
 )
 
-// like is the condition "LIKE %pattern%" of SQL, as the databases under Ironic judge it: upper and lower case are the
-// same, % stands for any text and _ for any one character. It takes time in proportion to pattern times text at worst.
+// like is the condition "LIKE %pattern%" of SQL, as Ironic's databases evaluate it: case is ignored, % stands for any text and _ for any
+// one character. It takes time in proportion to pattern times text at worst.
 func like(pattern string) func(text string) bool {
-	parts := strings.Split(strings.ToLower(pattern), "%") // what must follow one another, with anything between
+	parts := strings.Split(strings.ToLower(pattern), "%") // must match in order, with anything between
 	return func(text string) bool {
 		text = strings.ToLower(text)
 		for _, part := range parts {
@@ -25,7 +25,7 @@ func like(pattern string) func(text string) bool {
 	}
 }
 
-// find gives where the first place in text that part fits ends, -1 = nowhere.
+// find returns the end of the first match of part in text, or -1.
 func find(text, part string) int {
 	if !strings.Contains(part, "_") {
 		if i := strings.Index(text, part); i >= 0 {
@@ -41,7 +41,7 @@ func find(text, part string) int {
 	return -1
 }
 
-// fit gives where part ends if text begins with it, -1 = it does not.
+// fit returns the end of the match if text begins with part, or -1.
 func fit(text, part string) int {
 	end := 0
 	for _, want := range part {

@@ -30,7 +30,7 @@ func showStates(r *request) error {
 // powerTargets are the targets of PUT states/power.
 var powerTargets = []node.PowerState{node.PowerOn, node.PowerOff, node.Rebooting, node.SoftPowerOff, node.SoftRebooting}
 
-// setPower checks version and form, in the order of spec power.md section 1 rows 3 to 5; the rest is the node's rules.
+// setPower checks version and form, in the order of spec power.md section 1 rows 3 to 5; package node checks the rest.
 func setPower(r *request) error {
 	args, err := r.arguments("target", "timeout")
 	if err != nil {
@@ -71,7 +71,7 @@ func setPower(r *request) error {
 	return nil
 }
 
-// maxSeconds is the longest timeout that is taken: a year.
+// maxSeconds is the longest accepted timeout: a year.
 const maxSeconds = 366 * 24 * 3600
 
 // wholeSeconds reads a number of seconds; a fraction is cut off (spec power.md section 12).
@@ -95,8 +95,8 @@ var provisionArgs = []string{
 	"target", "configdrive", "clean_steps", "deploy_steps", "rescue_password", "disable_ramdisk", "service_steps", "runbook",
 }
 
-// setProvision checks in the order of spec fsm.json request_check_order; the FSM itself is the node's rules. What they
-// would refuse anyway is left to them when an argument is wrong too: both are 400.
+// setProvision checks in the order of spec fsm.json request_check_order; package node checks the FSM. If an argument is wrong and the FSM
+// would refuse too, the refusal is left to the FSM: both are 400.
 func setProvision(r *request) error {
 	args, err := r.arguments(provisionArgs...)
 	if err != nil {
@@ -143,14 +143,14 @@ func setProvision(r *request) error {
 	return nil
 }
 
-// missing asks other servers for what a verb needs of them. The request's own context is not theirs to keep.
+// missing checks that other servers have what a verb needs. Those calls must not retain the request's own context.
 func (r *request) missing(n *node.Node, verb string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), r.s.cfg.CommandWait)
 	defer cancel()
 	return r.s.cfg.Hardware.Missing(ctx, n, verb)
 }
 
-// setRaid stores what cleaning is to make of the disks (spec api-endpoints.md, PUT states/raid).
+// setRaid stores the target RAID configuration for cleaning (spec api-endpoints.md, PUT states/raid).
 func setRaid(r *request) error {
 	n, err := r.theNode()
 	if err != nil {
@@ -160,7 +160,7 @@ func setRaid(r *request) error {
 	if err != nil {
 		return err
 	}
-	if !node.Absent(n.Interfaces["raid"]) { // else the rules answer 404 before the document counts
+	if !node.Absent(n.Interfaces["raid"]) { // else the node's rules return 404, whatever the document
 		if err := wire.CheckRAID(doc); err != nil {
 			return err
 		}
@@ -234,7 +234,7 @@ func setSecureBoot(r *request) error {
 	})
 }
 
-// bootSetting takes a request for a setting of the firmware: 202, and what becomes of it is in the node.
+// bootSetting handles a change of a firmware setting. It returns 202, and the outcome appears in the node.
 func (r *request) bootSetting(read func(any) (node.Msg, error)) error {
 	args, err := r.arguments("target")
 	if err != nil {

@@ -44,7 +44,7 @@ func (r *request) history(n *node.Node) listing[node.Entry] {
 	}
 	walk := func(after *node.Entry, fn func(*node.Entry) bool) {
 		var all []*node.Entry
-		from := 0 // behind after; the oldest entries are trimmed, so a marker that is gone was before what is left
+		from := 0 // the entry after the marker; old entries are trimmed, so a missing marker preceded all that remain
 		r.s.cfg.Reader.Scan(persistence.KindHistory, n.UUID+"/", func(rec persistence.Record) bool {
 			if e, ok := rec.Value.(*node.Entry); ok {
 				if all = append(all, e); after != nil && e.UUID == after.UUID {

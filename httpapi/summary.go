@@ -16,8 +16,8 @@ import (
 )
 
 const (
-	summaryClasses = 64 // classes told apart; the rest is one
-	summaryNames   = 20 // nodes named of each kind of trouble
+	summaryClasses = 64 // distinct classes; the rest are merged into one
+	summaryNames   = 20 // nodes listed per kind of trouble
 	otherClass     = "(others)"
 )
 
@@ -52,8 +52,8 @@ type class struct {
 	Failing int            `json:"failing"`       // power sync failed on them last time, retries are left
 	GivenUp int            `json:"given_up"`      // in fault "power failure"
 	Refused int            `json:"login_refused"` // whose last error is that the BMC refused the login
-	Suites  map[string]int `json:"cipher_suites"` // as driver_info asks for; "" = found out
-	Sample  *troubled      `json:"sample"`        // a node that is well, if any is; why is where its BMC is
+	Suites  map[string]int `json:"cipher_suites"` // as set in driver_info; "" = autodetected
+	Sample  *troubled      `json:"sample"`        // a healthy node, if there is one; its why holds the BMC address
 	well    bool
 }
 
@@ -119,7 +119,7 @@ func (s *summary) count(n *node.Node) {
 	}
 }
 
-// count takes in a node whose BMC is at an address, "" = it has none.
+// count adds a node; at is its BMC address, "" = none.
 func (c *class) count(n *node.Node, at string) {
 	c.Nodes++
 	c.Power[powerWord(n)]++

@@ -24,7 +24,7 @@ func listTraits(r *request) error {
 	return nil
 }
 
-// traits are those in the body of a PUT.
+// traits parses the traits in the body of a PUT.
 func (r *request) traits() ([]string, error) {
 	args, err := r.arguments("traits")
 	if err != nil {

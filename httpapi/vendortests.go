@@ -13,8 +13,8 @@ import (
 // vendorTest is a vendor method of a driver without a machine: clients try vendor_passthru with it (spec fake-driver.md, Vendor methods).
 type vendorTest struct {
 	description string
-	word        string // wanted as argument bar for the answer true; "" = the method takes anything
-	sync        bool   // it answers; others are accepted, and their answers dropped
+	word        string // the value of argument bar that yields true; "" = the method accepts anything
+	sync        bool   // returns its result; other methods are accepted and their results dropped
 	shared      bool   // it runs while an operation is under way, too
 }
 

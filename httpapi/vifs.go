@@ -13,7 +13,7 @@ import (
 	"ferrite/persistence"
 )
 
-// network is the node of the request, and whether its network interface keeps virtual interfaces. One that does not takes and forgets them.
+// network returns the request's node and whether its network interface stores VIFs. Other interfaces accept and discard them.
 func (r *request) network(feature string) (n *node.Node, keeps bool, err error) {
 	if n, err = r.theNode(); err != nil {
 		return nil, false, err

@@ -11,7 +11,7 @@ import (
 	"ferrite/inventory"
 )
 
-// volumeConnectors and volumeTargets hang on nodes, whose owners change them.
+// volumeConnectors and volumeTargets belong to nodes, whose owners change them.
 var (
 	volumeConnectors = volume("connectors", wire.VolumeConnectors, inventory.VolumeConnectorRules, func(x *inventory.VolumeConnector) string { return x.NodeUUID })
 	volumeTargets    = volume("targets", wire.VolumeTargets, inventory.VolumeTargetRules, func(x *inventory.VolumeTarget) string { return x.NodeUUID })
@@ -33,7 +33,7 @@ func volume[T any](name string, table *wire.Table[T], rules *inventory.Resource[
 	}
 }
 
-// volumeRoutes are all that is said of volumes.
+// volumeRoutes are the routes of volume resources.
 var volumeRoutes = slices.Concat([]route{
 	{method: http.MethodGet, path: "/volume", since: 32, old: gonePlain, handle: func(r *request) error { return r.volumes("volume") }, local: true},
 	{method: http.MethodGet, path: "/nodes/{node}/volume", since: 32, handle: func(r *request) error {
@@ -45,7 +45,7 @@ var volumeRoutes = slices.Concat([]route{
 	}},
 }, volumeConnectors.routes(), volumeTargets.routes(), ofNode(volumeConnectors, 32), ofNode(volumeTargets, 32))
 
-// volumes points at the connectors and targets below a path.
+// volumes returns links to the connectors and targets below a path.
 func (r *request) volumes(path string) error {
 	if err := r.allow(); err != nil {
 		return err

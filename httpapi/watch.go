@@ -63,7 +63,7 @@ func watchChanges(r *request) error {
 	return r.s.hijack(r.ctx, w.serve)
 }
 
-// watchStart is the revision behind which a watch begins. An EventSource resumes by Last-Event-ID and keeps its first URL.
+// watchStart is the revision after which a watch begins. An EventSource resumes by Last-Event-ID and keeps its first URL.
 func (r *request) watchStart() (node.Rev, error) {
 	from, given := r.arg("from")
 	if from = cmp.Or(string(r.ctx.Request.Header.Peek("Last-Event-ID")), from); from == "" && !given {

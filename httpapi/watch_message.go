@@ -34,7 +34,7 @@ func errNotHeld(from node.Rev) *plainError {
 		"This conductor does not hold the changes after revision %d. Read GET /v1/x/fleet or the list again, and watch from its revision.", from)}
 }
 
-// topic is what a watcher asks for. Watchers whose topics have one key get the same bytes.
+// topic is what a watcher asks for. Watchers whose topics have the same key get the same bytes.
 type topic struct {
 	key    string
 	kinds  map[persistence.Kind]watchedKind
@@ -49,7 +49,7 @@ func (t *topic) shows(value any) bool {
 }
 
 // changes are the changes after from: all of them while the store has them, else the changed set. A filtered watch cannot use the changed
-// set, because only a node's old value tells that it has left the view.
+// set, because only a node's old value shows that it has left the view.
 func (s *Server) changes(t *topic, from, upto node.Rev) (list []persistence.Delta, coalesced, ok bool) {
 	if list, ok = s.cfg.Changes.Deltas(from, upto, messageChanges); ok || len(t.keep) > 0 {
 		return list, false, ok

@@ -41,7 +41,7 @@ func (s *Server) hijack(ctx *fasthttp.RequestCtx, serve func(buffered net.Conn))
 	if err := s.pacer.join(); err != nil {
 		return err
 	}
-	// fasthttp drops the hijack without a word when the connection breaks first.
+	// fasthttp silently drops the hijack when the connection breaks first.
 	dropped := time.AfterFunc(s.limits.Load().WriteTimeout+time.Minute, s.pacer.leave)
 	ctx.HijackSetNoResponse(true)
 	ctx.Hijack(func(buffered net.Conn) {

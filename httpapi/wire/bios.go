@@ -36,7 +36,7 @@ var BIOSSettings = newTable("bios setting", nil,
 	}).since(40).short(),
 )
 
-// known is a number that a driver may know.
+// known is an optional number that a driver reports.
 func known(name string, p func(*BIOSSetting) *int) Field[BIOSSetting] {
 	return computed(name, "int or null", func(b []byte, _ *View, x *BIOSSetting) []byte {
 		if n := p(x); n != nil {

@@ -22,7 +22,7 @@ var Chassis = newTable("chassis", nil,
 	nested(links("nodes", "chassis", "/nodes", func(x *chassis) string { return x.UUID })),
 )
 
-// nested puts a list around a pair of links: what Ironic does with the nodes of a chassis, and clients have got used to.
+// nested wraps a pair of links in a list. Ironic does that for the nodes of a chassis, and clients expect it.
 func nested[T any](f Field[T]) Field[T] {
 	pair := f.Append
 	f.Type = "array[1] of array[2]"

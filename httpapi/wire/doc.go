@@ -20,5 +20,5 @@
 //
 // # Failure
 //
-// A request that cannot be is a *node.Error in Ironic's words, of kind Invalid (400) or NotAcceptable (406).
+// An invalid request yields a *node.Error with Ironic's text, of kind Invalid (400) or NotAcceptable (406).
 package wire

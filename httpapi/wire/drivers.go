@@ -8,7 +8,7 @@ import "time"
 // Driver is a hardware type as the API shows it.
 type Driver struct {
 	Name     string
-	Hosts    []string // living conductors that serve it
+	Hosts    []string // live conductors that serve it
 	Enabled  map[string][]string
 	Defaults map[string]string
 }
@@ -53,7 +53,7 @@ func driverInterfaces() []Field[Driver] {
 	return out
 }
 
-// interfaceKind tells the kind of an interface field: "power_interface" is "power".
+// interfaceKind returns the kind of an interface field: "power_interface" is "power".
 func interfaceKind(field string) (string, bool) {
 	const tail = "_interface"
 	if len(field) <= len(tail) || field[len(field)-len(tail):] != tail {

@@ -15,8 +15,7 @@ const HeaderExtensions = "Ferrite-Extensions"
 // PowerConfirmedAt is when a node's power state was last confirmed by its BMC.
 const PowerConfirmedAt = "power_confirmed_at"
 
-// What a node's sensors said when they were read last: the worst of it, when that was, and which are not ok. All are null when
-// they were not read.
+// Fields of a node's last sensor reading: the worst status, the time, and the sensors that are not ok. All are null without a reading.
 const (
 	SensorHealth        = "sensor_health"
 	SensorHealthAt      = "sensor_health_at"
@@ -39,7 +38,7 @@ var NodeExtensions = []*Field[node.Node]{
 	health(SensorHealthSensors, "array of strings or null", func(b []byte, h *node.Health) []byte { return AppendStrings(b, h.Sensors) }),
 }
 
-// health is a field of what a node's sensors said.
+// health builds a field of a node's sensor health.
 func health(name, kind string, fn func(b []byte, h *node.Health) []byte) *Field[node.Node] {
 	return &Field[node.Node]{Name: name, Type: kind, Append: func(b []byte, v *View, n *node.Node) []byte {
 		if v.Health != nil {
@@ -51,7 +50,7 @@ func health(name, kind string, fn func(b []byte, h *node.Health) []byte) *Field[
 	}}
 }
 
-// OfOwner reports whether the conductor that looks after a node is who knows a field, besides healthy = of its sensors.
+// OfOwner reports whether a field's value comes from the node's owner; healthy = it is a sensor health field.
 func OfOwner(name string) (owner, healthy bool) {
 	switch name {
 	case PowerConfirmedAt:
@@ -63,7 +62,7 @@ func OfOwner(name string) (owner, healthy bool) {
 	}
 }
 
-// Extensions are those of NodeExtensions that are asked for, and the other names: by nothing (nil) all of them.
+// Extensions splits names into fields of NodeExtensions and the rest. nil selects all extensions.
 func Extensions(names []string) (fields []*Field[node.Node], rest []string) {
 	if names == nil {
 		return NodeExtensions, nil

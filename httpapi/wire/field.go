@@ -29,40 +29,40 @@ type Field[T any] struct {
 
 	// Append appends the value as JSON.
 	Append func(b []byte, v *View, x *T) []byte
-	// Set takes a JSON value into x; nil is null or a removed field: the default.
+	// Set stores a JSON value in x. nil, for null or a removed field, sets the default.
 	Set func(x *T, val any) error
 	// Inner is the present value of an object or a list, for PATCH paths that lead into it; nil = it has no members.
 	Inner func(x *T) any
-	// Refers is set on a field that names another thing.
+	// Refers is set on a field that names another resource.
 	Refers *Reference[T]
 	// Compare orders by this field, nulls first; nil = not sortable.
 	Compare func(a, b *T) int
 }
 
-// Reference is a field that names another thing: the UUID that it has is looked up before it is stored.
+// Reference is a field that names another resource. It is resolved to a UUID before it is stored.
 type Reference[T any] struct {
 	To Target
 	At func(x *T) *string
 }
 
-// Target is a kind of things that fields name, as error texts call it.
+// Target is the kind of a referenced resource, as error texts call it.
 type Target string
 
-// What fields name. Nodes may be named by their names, too.
+// Reference targets. Nodes may also be referenced by name.
 const (
 	ToNode      Target = "Node"
 	ToChassis   Target = "Chassis"
 	ToPortgroup Target = "Portgroup"
 )
 
-// reference is a text that names another thing.
+// reference is a string field that names another resource.
 func reference[T any](to Target, name string, limit int, at func(*T) *string) Field[T] {
 	f := text(name, limit, at)
 	f.Refers = &Reference[T]{to, at}
 	return f
 }
 
-// refers makes a field one that names another thing.
+// refers marks a field as a reference to another resource.
 func (f Field[T]) refers(to Target, at func(*T) *string) Field[T] {
 	f.Refers = &Reference[T]{to, at}
 	return f
@@ -71,11 +71,11 @@ func (f Field[T]) refers(to Target, at func(*T) *string) Field[T] {
 // View is what encoders need to know of the request. Reset fills it.
 type View struct {
 	Minor int
-	// Conductor tells who looks after a node, "" = nobody; nil = nobody ever.
+	// Conductor returns the conductor that manages a node, "" = none. A nil func means none for every node.
 	Conductor func(n *node.Node) string
-	// Confirmed tells when a node's power state was last confirmed by its BMC, zero = not yet; nil = never.
+	// Confirmed returns when a node's power state was last confirmed by its BMC, zero = not yet; nil = never.
 	Confirmed func(uuid string) time.Time
-	// Health tells what a node's sensors said when they were read last, nil = nothing; nil = nothing ever.
+	// Health returns a node's last sensor health, nil = none. A nil func means none for every node.
 	Health func(uuid string) *node.Health
 	// Redact returns the JSON to show instead of a field of x, "" = the value. If it is set, the encoded form is for one
 	// caller and must not be shared.
@@ -84,7 +84,7 @@ type View struct {
 	base []byte // escaped for JSON
 }
 
-// Reset makes it a view at a microversion whose links begin with base ("http://host:6385"), be it new or used; Conductor, Confirmed and Health stay.
+// Reset sets the microversion and link base ("http://host:6385") of a new or reused view. It keeps Conductor, Confirmed and Health.
 func (v *View) Reset(minor int, base string) {
 	v.Minor, v.base = minor, jsontext.AppendEscaped(v.base[:0], base)
 }
@@ -104,10 +104,10 @@ func (f Field[T]) creatable() Field[T] { f.Create = true; return f }
 // patchable lets PATCH write it.
 func (f Field[T]) patchable() Field[T] { f.Patch = true; return f }
 
-// unsorted takes it from the sort keys.
+// unsorted removes it from the sort keys.
 func (f Field[T]) unsorted() Field[T] { f.Compare = nil; return f }
 
-// check lets ok refuse a value before it is set; nil passes unseen.
+// check validates a value with ok before it is set; nil is not validated.
 func (f Field[T]) check(ok func(val any) error) Field[T] {
 	set := f.Set
 	f.Set = func(x *T, val any) error {
@@ -121,7 +121,7 @@ func (f Field[T]) check(ok func(val any) error) Field[T] {
 	return f
 }
 
-// caseless takes text in lower case, as it is stored: a caller that compares it before that meets no other spelling.
+// caseless lowercases text on input, so that comparisons before it is stored already see the stored spelling.
 func (f Field[T]) caseless(p func(*T) *string) Field[T] {
 	set := f.Set
 	f.Set = func(x *T, val any) error {
@@ -134,7 +134,7 @@ func (f Field[T]) caseless(p func(*T) *string) Field[T] {
 	return f
 }
 
-// maker of fields for one resource: p points at the Go field behind the wire field.
+// Field constructors for one resource: p points at the Go field behind the wire field.
 
 // text is a nullable string of at most limit bytes (0 = no limit); "" is null.
 func text[T any, S ~string](name string, limit int, p func(*T) *S) Field[T] {
@@ -160,7 +160,7 @@ func plain[T any](name string, limit int, p func(*T) *string) Field[T] {
 	return f
 }
 
-// integer is a whole number, digits in quotes too.
+// integer is an int field that also accepts quoted digits.
 func integer[T any](name string, p func(*T) *int) Field[T] {
 	return Field[T]{
 		Name: name, Type: "int",

@@ -26,7 +26,7 @@ var InspectionRules = newTable("inspection_rule", []string{"actions"},
 	links("links", "inspection_rules", "", func(x *rule) string { return x.UUID }).short(),
 )
 
-// operations are shown as they came, and not at all if the rule is sensitive.
+// operations are shown as submitted, and not at all if the rule is sensitive.
 func operations(name string) Field[rule] {
 	return Field[rule]{
 		Name: name, Type: "array of object or null", Create: true, Patch: true,

@@ -11,13 +11,13 @@ import (
 	"ferrite/node"
 )
 
-// secrets remembers node.SecretKey by key, since the same few hundred keys are asked for in each node of a list.
+// secrets caches node.SecretKey by key, since the same few hundred keys are asked for in each node of a list.
 var secrets keyCache
 
 // maxKeys bounds the cache: clients choose keys.
 const maxKeys = 1024
 
-// keyCache is a bounded memory of answers of node.SecretKey.
+// keyCache is a bounded cache of node.SecretKey results.
 type keyCache struct {
 	known atomic.Pointer[map[string]bool] // replaced, never written to
 	mu    sync.Mutex                      // held by writers

@@ -111,12 +111,12 @@ func appendConductor(b []byte, v *View, x *node.Node) []byte {
 	return appendNullable(b, v.Conductor(x))
 }
 
-// computedUUID is the identity: POST may choose it, nobody changes it.
+// computedUUID is the identity: POST may choose it, and it is immutable.
 func computedUUID[T any](name string, p func(*T) *string) Field[T] {
 	return plain(name, 36, p).check(checkUUID(name)).caseless(p)
 }
 
-// ignored fields are the driver's: POST checks the value and leaves it.
+// ignored marks a field that the driver owns: POST validates the value and discards it.
 func (f Field[T]) ignored() Field[T] {
 	set := f.Set
 	f.Create = true

@@ -72,8 +72,8 @@ func DecodeObject(body []byte) (map[string]any, error) {
 	return m, nil
 }
 
-// settle turns numbers into float64 where that keeps all digits. A number that float64 cannot hold at all is refused:
-// what is stored must be read again by every conductor.
+// settle turns numbers into float64 where that keeps all digits. A number that float64 cannot hold at all is refused: every conductor must
+// be able to decode stored values.
 func settle(v any) (any, error) {
 	var err error
 	switch v := v.(type) {
@@ -102,7 +102,7 @@ func settle(v any) (any, error) {
 	return v, nil
 }
 
-// Empty reports whether a JSON value says nothing: null, {}, [], "", 0 and false.
+// Empty reports whether a JSON value is empty: null, {}, [], "", 0 and false.
 func Empty(v any) bool {
 	switch v := v.(type) {
 	case map[string]any:

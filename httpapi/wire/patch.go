@@ -34,8 +34,8 @@ type pathForm struct {
 	re    *regexp.Regexp
 }
 
-// newPathForm compiles a pattern of Ironic's, which is Python: its \w stands for the letters and digits of all scripts. Marks
-// belong to letters that are written in two parts, as file names of a Mac are.
+// newPathForm compiles a pattern of Ironic's, which is Python: its \w stands for the letters and digits of all scripts. It includes
+// combining marks for decomposed letters, as in macOS file names.
 func newPathForm(pattern string) pathForm {
 	return pathForm{pattern, regexp.MustCompile(strings.ReplaceAll(pattern, `\w`, `\p{L}\p{M}\p{N}_`))}
 }
@@ -113,7 +113,7 @@ func parseOp(m map[string]any, form pathForm, i int) (Op, error) {
 	return Op{Op: name, Path: path, Parts: parts, Value: val}, nil
 }
 
-// clears reports an operation that leaves nothing behind.
+// clears reports whether the operation removes a value or sets it to null.
 func (o Op) clears() bool { return o.Op == "remove" || o.Value == nil }
 
 // Patch applies ops in order to x, which must be a copy; the maps behind it are replaced, not written to. On an error x
@@ -165,7 +165,7 @@ func (t *Table[T]) Patch(x *T, ops []Op) (Patched, error) {
 	return out, nil
 }
 
-// deeper reports whether a value has more than so many levels. Operations could nest what each of them may not.
+// deeper reports whether a value is nested beyond levels. Several shallow operations can build a deep value.
 func deeper(v any, levels int) bool {
 	switch v := v.(type) {
 	case map[string]any:
@@ -186,7 +186,7 @@ func deeper(v any, levels int) bool {
 	return false
 }
 
-// failed words why an operation cannot be applied. The value is left out: it may be a secret.
+// failed explains why an operation cannot be applied. The value is left out: it may be a secret.
 func (o Op) failed(reason string) error {
 	return invalid("Couldn't apply patch '%s %s'. Reason: %s", o.Op, o.Path, reason)
 }

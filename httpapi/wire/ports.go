@@ -64,8 +64,8 @@ func checkPortName(val any) error {
 	return nil
 }
 
-// linkConnection is where a port is plugged in. The switch's id is taken in lower case if it is one of hexadecimal digits: a MAC address or
-// an OpenFlow datapath. Others look ports up by it.
+// linkConnection is where a port is plugged in. The switch's id is lowercased if it is hexadecimal: a MAC address or an OpenFlow datapath.
+// Other services look ports up by it.
 func linkConnection(name string, p func(*port) *map[string]any) Field[port] {
 	f := object(name, false, p).check(checkLinkConnection)
 	set := f.Set

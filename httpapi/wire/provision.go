@@ -13,8 +13,8 @@ import (
 	"ferrite/node"
 )
 
-// Provision reads the arguments of PUT states/provision but for target, in the order of checks of spec fsm.json
-// request_check_order 6 to 13. verb is known and not too new; find looks for a runbook that the node may be worked on by.
+// Provision reads the arguments of PUT states/provision except target, in the order of checks of spec fsm.json request_check_order 6 to 13.
+// verb is known and not too new; find looks for a runbook that may run on the node.
 func Provision(verb string, args map[string]any, minor int, find func(ident string) (*inventory.Runbook, error)) (node.SetProvision, error) {
 	m := node.SetProvision{Verb: verb}
 	for _, check := range []func(*node.SetProvision, map[string]any, int) error{

@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// diskField is one property of a logical disk: what it is good for and how its value is checked.
+// diskField is one property of a logical disk: its description and its validator.
 type diskField struct {
 	name, help string
 	needed     bool
@@ -63,7 +63,7 @@ func DiskProperties() map[string]string {
 	return out
 }
 
-// CheckRAID checks the document of PUT states/raid; an empty one takes the wish back.
+// CheckRAID checks the document of PUT states/raid; an empty one clears the target configuration.
 func CheckRAID(doc map[string]any) error {
 	if len(doc) == 0 {
 		return nil

@@ -79,8 +79,8 @@ func nodeOps(ops []Op, minor int) error {
 	return nil
 }
 
-// CheckNewPort holds a port, read from the body of a POST, against what its table cannot say. NodeUUID is what the client gave: a UUID, or
-// from 1.94 on a name.
+// CheckNewPort checks a port from a POST against the rules that its table cannot express. NodeUUID is what the client gave: a UUID, or from
+// 1.94 on a name.
 func CheckNewPort(body map[string]any, p *inventory.Port) error {
 	if body["node_uuid"] != nil && body["node_ident"] != nil {
 		return invalid("Schema error for port: node_uuid and node_ident are mutually exclusive: wanted one of them")
@@ -101,7 +101,7 @@ func CheckPortPatch(ops []Op) error {
 	return nil
 }
 
-// checkName refuses what cannot be a node's name at this microversion.
+// checkName refuses a node name that is invalid at this microversion.
 func checkName(name string, minor int) error {
 	switch {
 	case slices.Contains(reserved, name):
@@ -117,7 +117,7 @@ func checkName(name string, minor int) error {
 	}
 }
 
-// checkCapacity wants memory_mb and local_gb as integers of 0 or more (spec api-rules.md section 8).
+// checkCapacity requires memory_mb and local_gb as integers of 0 or more (spec api-rules.md section 8).
 func checkCapacity(n *node.Node) error {
 	var bad []string
 	for _, key := range []string{"local_gb", "memory_mb"} {
@@ -129,7 +129,7 @@ func checkCapacity(n *node.Node) error {
 		return nil
 	}
 	of := ""
-	if n.UUID != "" { // a client that makes one may leave the choice to us
+	if n.UUID != "" { // a client may omit the UUID on create
 		of = " for node " + n.UUID
 	}
 	return invalid("The following properties%s should be non-negative integers, but provided values are: %s", of, strings.Join(bad, ", "))
@@ -155,7 +155,7 @@ var traitPrefixes = []string{"CUSTOM_", "COMPUTE_", "HW_", "MISC_", "OWNER_", "S
 // MaxTraits is how many traits a node may have.
 const MaxTraits = 50
 
-// CheckTrait refuses what cannot be a trait.
+// CheckTrait refuses an invalid trait name.
 func CheckTrait(t string) error {
 	ok := len(t) <= 255 && strings.Trim(t, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_") == ""
 	if ok {

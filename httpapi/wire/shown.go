@@ -11,8 +11,8 @@ import (
 // mostShown is how much of a value an error text repeats.
 const mostShown = 255
 
-// Shown is a value of a request as error texts repeat it: text as it came, everything else as JSON, a number with all of its
-// digits. Values of secret keys are left out, and so is what is too long to be read.
+// Shown formats a request value for an error text: strings verbatim, everything else as JSON, numbers with all their digits. It omits the
+// values of secret keys and truncates long values.
 func Shown(v any) string {
 	s, ok := v.(string)
 	if !ok {
@@ -28,8 +28,8 @@ func Shown(v any) string {
 	return s[:end] + "..."
 }
 
-// misread words what came where text was wanted, "a MAC address" for one. Clients that read a YAML file send what YAML takes for a
-// number or a boolean as such: 52:54:00:11:22:01 is a number of base 60 there.
+// misread describes a value that came instead of a string such as "a MAC address". Clients that read YAML send unquoted values as numbers
+// or booleans: YAML parses 52:54:00:11:22:01 as a base 60 number.
 func misread(v any, wanted string) string {
 	switch v.(type) {
 	case float64, json.Number:

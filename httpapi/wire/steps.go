@@ -14,14 +14,14 @@ import (
 
 var stepInterfaces = []string{"bios", "deploy", "firmware", "management", "power", "raid", "vendor"}
 
-// stepKeys say what each key of a step wants.
+// stepKeys describe the expected value of each key of a step.
 var stepKeys = map[string]string{
 	"interface": "one of " + strings.Join(stepInterfaces, ", "), "step": "the name of a step", "args": "an object",
 	"priority": "a whole number of 0 or more", "order": "a whole number of 0 or more",
 	"execute_on_child_nodes": "true or false", "limit_child_node_execution": "a list of node UUIDs",
 }
 
-// whole reads a number that counts, digits in quotes too, as Ironic does.
+// whole reads a whole number, also from quoted digits, as Ironic does.
 func whole(v any) (int, bool) {
 	switch v := v.(type) {
 	case float64:
@@ -34,7 +34,7 @@ func whole(v any) (int, bool) {
 	}
 }
 
-// rank is the key by which the steps of a list are ordered; "" = by their place.
+// rank is the key by which the steps of a list are ordered; "" = by position.
 type rank string
 
 const (

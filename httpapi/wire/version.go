@@ -32,7 +32,7 @@ type Version struct {
 // VersionString is a minor as it stands in headers and documents: "1.115".
 func VersionString(minor int) string { return "1." + strconv.Itoa(minor) }
 
-// supported ends the refusal of a version.
+// supported is the suffix of the error text for an unsupported version.
 var supported = fmt.Sprintf("The supported version range is: [%s, %s].", VersionString(MinMinor), VersionString(MaxMinor))
 
 // ParseVersion reads the two headers; "" is an absent one. The standard header wins. The error's text is for the client
