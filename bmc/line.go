@@ -62,7 +62,7 @@ const (
 // LineEvent is something other than output that happened on a line.
 type LineEvent struct {
 	Kind LineEventKind
-	// Reason is a phrase for people, such as "the BMC stopped answering". It contains no text from the BMC or the machine.
+	// Reason is a phrase for users, such as "the BMC stopped answering". It contains no text from the BMC or the machine.
 	Reason string
 	// Unconfirmed is how many written bytes may not have reached the machine (LineTaken, LineLost). They are not sent again.
 	Unconfirmed int

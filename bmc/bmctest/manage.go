@@ -14,7 +14,7 @@ import (
 	"ferrite/node"
 )
 
-// sensors: what is read can be told, twice alike in kind, and reading changes nothing.
+// sensors: readings are well-formed, two reads return as many sensors, and reading changes nothing.
 func sensors(t *testing.T, h Harness) {
 	if h.Driver.Sensors == nil {
 		return

@@ -39,20 +39,20 @@ func (d driver) ResetBMC(ctx context.Context, n *node.Node, cold bool, p bmc.Per
 	return err
 }
 
-// Identify is Chassis Identify (IPMI v2.0, section 28.5). That the light stays on for good is an addition of v2.0.
+// Identify is Chassis Identify (IPMI v2.0, section 28.5). Keeping the light on indefinitely is new in v2.0.
 func (d driver) Identify(ctx context.Context, n *node.Node, span time.Duration, p bmc.Permit) error {
 	if span > longestLight {
 		return invalid(n, "The identify light can be on for %d seconds at most, or for good: found %s.", int(longestLight.Seconds()), span)
 	}
 	data := []byte{byte((span + time.Second - 1) / time.Second)} // rounded up: a part of a second is not "off"
 	if span < 0 {
-		data = []byte{0xff, 1} // a BMC that does not know the second byte lights it for as long as can be
+		data = []byte{0xff, 1} // a BMC that does not know the second byte lights it for the maximum time
 	}
 	_, err := d.send(ctx, n, "chassis identify", &engine.Call{Priv: rmcp.PrivOperator, Mutating: true, Permit: p}, rmcp.Request{NetFn: rmcp.NetChassis, Cmd: cmdChassisIdentify, Data: data})
 	return err
 }
 
-// SendRaw sends any request once: nobody here knows what it does.
+// SendRaw sends any request at most once, because its effect is unknown.
 func (d driver) SendRaw(ctx context.Context, n *node.Node, request []byte, p bmc.Permit) ([]byte, error) {
 	if len(request) < 2 || len(request) > maxRaw || request[0] > 0x3f || request[0]&1 != 0 {
 		return nil, invalid(n, "A raw request has an even network function below 0x40, a command and up to %d bytes of data: found %s.", maxRaw-2, hexBytes(request))
@@ -61,7 +61,7 @@ func (d driver) SendRaw(ctx context.Context, n *node.Node, request []byte, p bmc
 		rmcp.Request{NetFn: request[0], Cmd: request[1], Data: request[2:]})
 }
 
-// shown is a request as errors may tell it: the data of Set User Password is nobody's business (IPMI v2.0, section 22.30).
+// shown formats a request for errors, redacting the data of Set User Password (IPMI v2.0, section 22.30).
 func shown(request []byte) string {
 	if request[0] == rmcp.NetApp && request[1] == 0x47 {
 		return hexBytes(request[:2]) + " " + node.Masked
@@ -69,10 +69,10 @@ func shown(request []byte) string {
 	return hexBytes(request)
 }
 
-// maxRaw is what fits into one packet of any BMC's.
+// maxRaw is the largest request that fits into one packet on every BMC.
 const maxRaw = 200
 
-// hexBytes words bytes as Ironic's raw_bytes do.
+// hexBytes formats bytes as Ironic's raw_bytes do.
 func hexBytes(b []byte) string {
 	words := make([]string, len(b))
 	for i, x := range b {

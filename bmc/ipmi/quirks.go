@@ -15,7 +15,7 @@ import (
 	"ferrite/node"
 )
 
-// quirkNames are the words for them; those that FreeIPMI knows too have its names.
+// quirkNames are the names of the quirks; they match FreeIPMI's where it has one.
 var quirkNames = map[string]struct {
 	bit  rmcp.Quirk
 	text string
@@ -68,8 +68,7 @@ func parseTable(text string) map[string]rmcp.Quirk {
 	return out
 }
 
-// parseQuirks reads names; one with "+" is added to the earlier ones and one with "-" taken away, others stand for
-// themselves alone.
+// parseQuirks parses names: "+name" adds to the earlier quirks, "-name" removes one, and plain names replace them.
 func parseQuirks(names []string, before rmcp.Quirk) (rmcp.Quirk, error) {
 	var q rmcp.Quirk
 	if slices.ContainsFunc(names, func(s string) bool { return s != "" && strings.ContainsRune("+-", rune(s[0])) }) || len(names) == 0 {
@@ -93,7 +92,7 @@ func parseQuirks(names []string, before rmcp.Quirk) (rmcp.Quirk, error) {
 	return q, nil
 }
 
-// vendorQuirks are the built-in quirks with those that the configuration gives instead.
+// vendorQuirks returns the built-in quirks with the configured overrides.
 func vendorQuirks(given []string) (map[string]rmcp.Quirk, error) {
 	out := maps.Clone(builtIn)
 	for _, entry := range given {
@@ -111,7 +110,7 @@ func vendorQuirks(given []string) (map[string]rmcp.Quirk, error) {
 	return out, nil
 }
 
-// nodeQuirks are a node's: what its driver_info or properties say, else what its vendor has.
+// nodeQuirks returns the quirks from a node's driver_info or properties, else those of its vendor.
 func nodeQuirks(n *node.Node, vendors map[string]rmcp.Quirk) (rmcp.Quirk, error) {
 	vendor, _ := n.Properties["vendor"].(string)
 	q := vendors[strings.ToLower(strings.TrimSpace(vendor))]

@@ -11,17 +11,17 @@ import (
 	"time"
 )
 
-// The settings that may keep an interval from being kept.
+// The settings that can make the sync miss its interval.
 const (
 	rateOfAll    = "ipmi.rate"
 	rateOfSubnet = "ipmi.subnet_rate"
 	rateOfLogins = "ipmi.handshake_rate"
 )
 
-// RateSettings are all of them: those that Rounds.Short counts by.
+// RateSettings lists those settings; they are the keys of Rounds.Short.
 var RateSettings = []string{rateOfAll, rateOfSubnet, rateOfLogins}
 
-// round is how long a limit lets a reading of each of some nodes take.
+// round is the time that one rate limit needs to poll a set of nodes.
 type round struct {
 	setting string
 	subnet  string // "" = all nodes of this conductor
@@ -30,7 +30,7 @@ type round struct {
 	takes   time.Duration
 }
 
-// rounds are those of all limits, the longest first.
+// rounds returns the round of each limit, longest first.
 func rounds(d Demand, cfg Config, share int) (out []round) {
 	add := func(setting, subnet string, nodes int, rate float64) {
 		if rate > 0 && nodes > 0 && d.Interval > 0 {
@@ -51,9 +51,9 @@ func rounds(d Demand, cfg Config, share int) (out []round) {
 	return out
 }
 
-// Rounds is how long the limits let a reading of all nodes take.
+// Rounds is the time needed to poll all nodes under the rate limits.
 type Rounds struct {
-	Share    int // this client has one in so many of each rate
+	Share    int // this client gets 1/Share of each rate
 	interval time.Duration
 	rounds   []round
 }
@@ -65,13 +65,13 @@ type Demand struct {
 	Subnets  map[string]int // of them, by the /24 or /64 of their BMC
 }
 
-// Rounds works out what the limits make of a demand now.
+// Rounds computes the rounds for a demand under the current limits.
 func (c *Client) Rounds(d Demand) Rounds {
 	share := c.Shared()
 	return Rounds{share, d.Interval, rounds(d, c.cfg, share)}
 }
 
-// Short counts, by setting, the limits that do not let the interval be kept.
+// Short counts, by setting, the limits that are too low for the interval.
 func (r Rounds) Short() map[string]int {
 	out := map[string]int{}
 	for _, x := range r.rounds {
@@ -90,15 +90,15 @@ func (r Rounds) Longest() time.Duration {
 	return r.rounds[0].takes
 }
 
-const ratesMost = 5 // lines of one look
+const ratesMost = 5 // log lines per check
 
-// Shortfalls tells of limits that do not let the interval be kept.
+// Shortfalls logs limits that are too low for the interval.
 type Shortfalls struct {
-	seen map[string]int // by setting and subnet: looks in a row that found it so; told from the second on
+	seen map[string]int // by setting and subnet: consecutive checks with a shortfall; logged at the second
 }
 
-// look compares with the look before. What lasts for two looks is told, since nodes that move are counted twice for a moment;
-// and it is over when there is a tenth to spare.
+// look compares with the previous check. A shortfall is reported after two checks, since moving nodes are briefly counted twice. It
+// ends when there is 10 % headroom.
 func (s *Shortfalls) look(r Rounds) (begun []round, over []string) {
 	now := map[string]int{}
 	for _, x := range r.rounds {
@@ -123,7 +123,7 @@ func (s *Shortfalls) look(r Rounds) (begun []round, over []string) {
 	return begun, over
 }
 
-// Tell logs what a look has found.
+// Tell logs the shortfalls that have begun or ended.
 func (s *Shortfalls) Tell(log *slog.Logger, r Rounds) {
 	begun, over := s.look(r)
 	for i, x := range begun {
@@ -143,5 +143,5 @@ func (s *Shortfalls) Tell(log *slog.Logger, r Rounds) {
 	}
 }
 
-// tenths rounds for people.
+// tenths rounds to one decimal place.
 func tenths(x float64) float64 { return float64(int(x*10+0.5)) / 10 }

@@ -10,7 +10,7 @@ import (
 	"ferrite/bmc/ipmi/rmcp"
 )
 
-// Record types of the SDR repository (IPMI v2.0, section 43); all others are passed over.
+// Record types of the SDR repository (IPMI v2.0, section 43); all others are skipped.
 const (
 	sdrFull    = 0x01
 	sdrCompact = 0x02
@@ -45,14 +45,14 @@ var (
 // sensor is a full or compact sensor record.
 type sensor struct {
 	full          bool
-	owner, lun    byte // whom to ask: 20h is the BMC itself
+	owner, lun    byte // controller address: 20h is the BMC itself
 	channel       byte
 	number        byte
 	entity, inst  byte
 	limitsSet     bool // the record's thresholds are those that the sensor begins with
 	caps          byte
 	kind, reading byte // sensor type (table 42-3) and event/reading type (table 42-1)
-	status        byte // thresholds whose crossing a reading tells
+	status        byte // thresholds whose crossing a reading reports
 	readable      byte
 	settable      byte
 	units         [3]byte
@@ -63,11 +63,11 @@ type sensor struct {
 	limit                 [limits]byte
 	hystUp, hystDown, oem byte
 	name                  string
-	mixed                 bool // tells states, and a number
+	mixed                 bool // reports both states and a number
 	awake                 bool // is read although the BMC says that it is switched off
 }
 
-// known changes what a record says to what is known of such BMCs.
+// known applies quirks to the record.
 func (s *sensor) known(q rmcp.Quirk) {
 	s.mixed = q&rmcp.QuirkMixed != 0 && s.reading != eventThreshold && (s.units[0]&0x07 != 0 || s.units[1] != 0 || s.units[2] != 0)
 	s.awake = q&rmcp.QuirkAwake != 0
@@ -102,8 +102,8 @@ func twos(v, bits int) int {
 	return v
 }
 
-// parseSensors reads one record. A compact record can stand for up to 15 sensors; records of other types are none.
-// Nothing in it is believed: what is too short for its type is an error.
+// parseSensors reads one record. A compact record can stand for up to 15 sensors; records of other types yield none. The record is
+// untrusted: one that is too short for its type is an error.
 func parseSensors(b []byte) ([]sensor, error) {
 	if len(b) < sdrHeader {
 		return nil, fmt.Errorf("a sensor record has %d bytes: wanted at least %d", len(b), sdrHeader)
@@ -173,12 +173,12 @@ func letters(i int) string {
 	return string(rune('A' + i))
 }
 
-// analog reports whether readings are numbers. Of the sensors that are no threshold sensors only those of some makers are.
+// analog reports whether readings are numbers. Discrete sensors are analog only for some vendors.
 func (s *sensor) analog() bool {
 	return s.full && (s.reading == eventThreshold || s.mixed) && s.units[0]>>6 != 3
 }
 
-// number of a raw reading in the record's format: unsigned, 1's or 2's complement.
+// raw decodes a reading in the record's format: unsigned, 1's or 2's complement.
 func (s *sensor) raw(x byte) float64 {
 	switch s.units[0] >> 6 {
 	case 0:
@@ -191,7 +191,7 @@ func (s *sensor) raw(x byte) float64 {
 	return float64(int8(x)) //nolint:gosec // that is 2's complement
 }
 
-// value of a raw reading in the sensor's unit. It may be infinite or no number.
+// value of a raw reading in the sensor's unit. It may be infinite or NaN.
 func (s *sensor) value(x byte) float64 {
 	y := (float64(s.m)*s.raw(x) + float64(s.b)*math.Pow10(s.bExp)) * math.Pow10(s.rExp)
 	return s.linearised(y)

@@ -10,8 +10,8 @@ import (
 	"github.com/bougou/go-ipmi/pkg/types"
 )
 
-// The words of sensors are ipmitool's, since Ironic's sensor data is ipmitool's output. Types, units and states that
-// go-ipmi words alike come from there (docs/adr/0007).
+// Sensor texts are ipmitool's, since Ironic's sensor data is ipmitool's output. Types, units and states that go-ipmi spells the
+// same come from there (docs/adr/0007).
 
 // sensorKind names a sensor type.
 func sensorKind(kind byte) string {

@@ -12,14 +12,14 @@ import (
 	"ferrite/bmc/ipmi/rmcp"
 )
 
-// Bounds on what a BMC may make us ask and keep. Large servers have some 300 records of 50 to 70 bytes.
+// Bounds on requests and memory per BMC. Large servers have some 300 records of 50 to 70 bytes.
 const (
 	maxRecords = 2048
 	maxSensors = 2048      // a record can stand for 15
 	maxImage   = 128 << 10 // bytes of all records together
 	maxAsked   = 16 << 10  // commands of one reading of the repository
 	maxRetried = 16        // chunks that were too large
-	maxReserve = 32        // cancelled reservations: somebody else reads, too
+	maxReserve = 32        // cancelled reservations: another client reads, too
 	firstChunk = 32        // bytes of a record asked for at once, halved when the BMC cannot
 	leastChunk = 8
 	lastRecord = 0xffff
@@ -36,11 +36,10 @@ func reserves(q rmcp.Request) bool {
 	}
 }
 
-// asker sends one command and gives the answer's data without the completion code.
+// asker sends one command and returns the answer's data without the completion code.
 type asker func(rmcp.Request) ([]byte, error)
 
-// repository is what a BMC tells of its sensors: all records of full and compact sensors behind one another. The text is
-// shared by all machines that tell the same.
+// repository holds a BMC's full and compact sensor records, concatenated. Machines with identical records share the string.
 type repository struct {
 	stamp   string // record count and times of the last changes
 	image   string
@@ -56,7 +55,7 @@ var (
 	sdrDevice     = sdrCommands{rmcp.NetSensor, 0x20, 0x22, 0x21}
 )
 
-// sdrPlace finds out where the BMC keeps its records, and their stamp. The device of sensors tells no times.
+// sdrPlace finds out where the BMC keeps its records, and their stamp. The sensor device has no timestamps.
 func sdrPlace(ask asker) (sdrCommands, string, error) {
 	d, err := ask(rmcp.Request{NetFn: sdrRepository.netfn, Cmd: sdrRepository.info, Data: nil})
 	switch {
@@ -69,7 +68,7 @@ func sdrPlace(ask asker) (sdrCommands, string, error) {
 	}
 	d, other := ask(rmcp.Request{NetFn: sdrDevice.netfn, Cmd: sdrDevice.info, Data: nil})
 	switch {
-	case rmcp.RefusedWith(err, 0xc1) && rmcp.RefusedWith(other, 0xc1): // some have records, and cannot sum them up
+	case rmcp.RefusedWith(err, 0xc1) && rmcp.RefusedWith(other, 0xc1): // some BMCs have records but no info command
 		return sdrRepository, "", nil
 	case other != nil:
 		return sdrCommands{}, "", err // the repository's error says more
@@ -83,7 +82,7 @@ func sdrPlace(ask asker) (sdrCommands, string, error) {
 // errNonsense marks answers that no BMC should give.
 var errNonsense = errors.New("the BMC told nonsense of its sensors")
 
-// claims is how many records a repository has by its stamp; 0 = unknown. The device of sensors counts sensors.
+// claims is how many records a repository has by its stamp; 0 = unknown. The sensor device counts sensors.
 func (where sdrCommands) claims(stamp string) int {
 	if where != sdrRepository || len(stamp) < 2 {
 		return 0
@@ -111,7 +110,7 @@ func readRepository(where sdrCommands, stamp string, ask asker) (repository, err
 			return repository{}, fmt.Errorf("sensor record %04xh: %w", id, err)
 		case err != nil:
 			way.lose(id, err)
-		case wanted(record) && known[string(record[2:])]: // the same once more, under another number
+		case wanted(record) && known[string(record[2:])]: // a duplicate under another id
 		case image.Len()+len(record) > maxImage:
 			way.lose(id, fmt.Errorf("%w: its records have more than %d bytes", errNonsense, maxImage))
 			next = lastRecord
@@ -133,7 +132,7 @@ func readRepository(where sdrCommands, stamp string, ask asker) (repository, err
 // wanted reports whether a record is one of a sensor that can be read.
 func wanted(record []byte) bool { return record[3] == sdrFull || record[3] == sdrCompact }
 
-// sensors are those of the image, maxSensors at most, and what is wrong with the records that make no sense.
+// sensors parses up to maxSensors sensors from the image, and describes the malformed records.
 func (r repository) sensors() (out []sensor, bad []string) {
 	for rest := []byte(r.image); len(rest) >= sdrHeader && len(out) < maxSensors; {
 		n := min(sdrHeader+int(rest[4]), len(rest))
@@ -158,14 +157,14 @@ type sdrReader struct {
 	cancelled   int
 }
 
-// record reads one record, in parts as large as the BMC can give, from the start again when the reservation ended. next is
-// told when the record's beginning could be read, 0 = it is not known.
+// record reads one record, in parts as large as the BMC can give, from the start again when the reservation ended. next is set when
+// the record's beginning could be read, 0 = it is not known.
 func (r *sdrReader) record(id uint16) (next uint16, record []byte, err error) {
 	chunk, careful := r.chunk, false
 	for {
 		next, record, err = r.whole(id, careful)
 		switch {
-		case rmcp.RefusedWith(err, rmcp.CodeReservation) && r.cancelled < maxReserve: // somebody has changed the repository, or reserved it to read it
+		case rmcp.RefusedWith(err, rmcp.CodeReservation) && r.cancelled < maxReserve: // another client has changed the repository, or reserved it to read it
 			r.cancelled++
 			r.reserved = false
 		case rmcp.RefusedWith(err, 0xca, 0xc7, 0xc8, 0xff) && r.chunk > leastChunk && r.retried < maxRetried:
@@ -174,7 +173,7 @@ func (r *sdrReader) record(id uint16) (next uint16, record []byte, err error) {
 		case err != nil && told(err) && next != 0 && !careful: // it may be shorter than it says
 			careful = true
 		case err != nil:
-			r.chunk = chunk // it was not for the size of the parts
+			r.chunk = chunk // the chunk size was not the cause
 			return next, nil, err
 		default:
 			return next, record, nil

@@ -56,8 +56,8 @@ func (d driver) Events(ctx context.Context, n *node.Node, limit int) (node.Event
 	return out, nil
 }
 
-// readEvents reads the newest entries, limit of them when that is above 0, and says what is missing. Whatever the BMC answers,
-// it ends.
+// readEvents reads the newest entries, limit of them when that is above 0, and says what is missing. It terminates for any BMC
+// response.
 func readEvents(ask asker, limit int) (out [][selEntry]byte, missing []string, err error) {
 	info, err := ask(rmcp.Request{NetFn: rmcp.NetStorage, Cmd: cmdSELInfo, Data: nil})
 	claims := 0
@@ -96,7 +96,7 @@ func readEvents(ask asker, limit int) (out [][selEntry]byte, missing []string, e
 		}
 		id, more = way.after(id, next)
 	}
-	if way.left() > 0 { // the newest event has a name of its own
+	if way.left() > 0 { // the newest event has a special id
 		way.forget()
 		if _, entry, err := readEvent(ask, lastRecord); err == nil {
 			keep(entry)
@@ -108,8 +108,7 @@ func readEvents(ask asker, limit int) (out [][selEntry]byte, missing []string, e
 	return out, way.report(), nil
 }
 
-// readEvent reads one entry. next = 0 says that the BMC does not tell what comes next: some say so now and then, and have to be
-// asked once more.
+// readEvent reads one entry. next = 0 means that the BMC gave no next id: some do that occasionally, and need a retry.
 func readEvent(ask asker, id uint16) (next uint16, entry [selEntry]byte, err error) {
 	for range 2 {
 		// A whole entry needs no reservation (IPMI v2.0, section 31.5).
@@ -148,7 +147,7 @@ func (d driver) ClearEvents(ctx context.Context, n *node.Node, p bmc.Permit) err
 	for try := 1; ; try++ {
 		id, err := send(&engine.Call{}, cmdSELReserve)
 		switch {
-		case rmcp.RefusedWith(err, 0xc1): // then none is asked for
+		case rmcp.RefusedWith(err, 0xc1): // the BMC needs no reservation
 			id = []byte{0, 0}
 		case err != nil:
 			return err
@@ -186,7 +185,7 @@ func parseEvent(b [selEntry]byte, names map[byte]string) bmc.Event {
 	case e.Record >= oemUntimed:
 		e.Data = slices.Clone(b[3:])
 		return e
-	case e.Record >= oemTimed: // what is below has the form of a system event, whatever it is called
+	case e.Record >= oemTimed: // lower record types all have the format of a system event
 		e.Data = slices.Clone(b[7:])
 		return e
 	}
@@ -200,8 +199,8 @@ func parseEvent(b [selEntry]byte, names map[byte]string) bmc.Event {
 	return e
 }
 
-// eventTime is when an entry was made. All ones say that nobody knows; up to 20000000h are seconds since the BMC began,
-// before it was told the time (IPMI v2.0, section 37).
+// eventTime is when an entry was made. All ones means unknown; up to 20000000h are seconds since the BMC started, before its clock
+// was set (IPMI v2.0, section 37).
 func eventTime(s uint32) time.Time {
 	if s == 0xffffffff || s <= 0x20000000 {
 		return time.Time{}

@@ -81,7 +81,7 @@ func (s *sensor) measured(out *bmc.Sensor, text string, crossed byte) {
 
 var eventControl = [4]string{"Per-threshold", "Entire Sensor Only", "Global Disable Only", "No Events From Sensor"}
 
-// thresholds lists a mask's in ipmitool's order.
+// thresholds lists the thresholds of a mask in ipmitool's order.
 func thresholds(mask byte) string {
 	var on []string
 	for _, i := range [limits]int{limitLNR, limitLCR, limitLNC, limitUNC, limitUCR, limitUNR} {
@@ -92,7 +92,7 @@ func thresholds(mask byte) string {
 	return strings.Join(on, " ")
 }
 
-// fixed words a raw value of the record: a number in the sensor's unit, or the raw value.
+// fixed formats a raw value of the record: a number in the sensor's unit, or the raw value.
 func (s *sensor) fixed(raw byte) string {
 	if s.units[0]>>6 == 3 {
 		return fmt.Sprintf("0x%02X", raw)
@@ -141,7 +141,7 @@ func (s *sensor) hysteresis(raw byte) string {
 	}
 }
 
-// bound is an end of the sensor's range; none says what means "not given" in each format.
+// bound is an end of the sensor's range; none holds the value for "not given" in each format.
 func (s *sensor) bound(raw byte, none [3]byte) string {
 	format := s.units[0] >> 6
 	switch {

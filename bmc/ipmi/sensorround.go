@@ -13,14 +13,14 @@ import (
 	"ferrite/bmc/ipmi/rmcp"
 )
 
-// habits are the sensors of a BMC, by their place, that do not tell what they measure: zero = it was busy whenever it was asked for
-// them, as some are where nothing is fitted; else when it last gave no answer at all.
+// habits lists a BMC's unreadable sensors by index. Zero = the BMC was always busy for the sensor, as some are for empty sockets;
+// otherwise the time of its last timeout.
 type habits map[int]time.Time
 
-// avoidFor is how long a sensor is not asked for that the BMC is silent on: each time takes seconds, in which it does nothing else.
+// avoidFor is how long a sensor is skipped after a timeout: each attempt blocks the BMC for seconds.
 const avoidFor = time.Hour
 
-// habits are those of the last round.
+// habits returns the habits of the last round.
 func (m *repositories) habits(k engine.BMC) habits {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -36,9 +36,9 @@ func (m *repositories) learn(k engine.BMC, h habits) {
 	}
 }
 
-// readSensors reads each sensor. One that the BMC will not read has no reading, and says why. Those that it is too busy for are
-// asked for again together, after a rest, so that many of them take no longer than one; rest reports false when there is no time for
-// it. It ends at the first error that is none of a sensor.
+// readSensors reads each sensor. A refused sensor gets a reason instead of a reading. Sensors that return "busy" are retried
+// together after one pause, so many cost no more time than one; rest returns false when no time is left. It stops at the first
+// error that is not specific to a sensor.
 func readSensors(all []sensor, ask asker, rest func() bool, before habits) ([]bmc.Sensor, habits, error) {
 	out, learnt := make([]bmc.Sensor, len(all)), habits{}
 	left := make([]int, len(all))
@@ -87,8 +87,8 @@ func (s *sensor) unread(why error) bmc.Sensor {
 	return x
 }
 
-// readSensor reads one sensor. One that is behind another controller has no reading, since nothing is asked across bridges. The
-// error is the reason, which the sensor tells too.
+// readSensor reads one sensor. One that is behind another controller has no reading, since bridging is not supported. The error is
+// the reason, which is also stored in the sensor.
 func readSensor(s *sensor, ask asker) (bmc.Sensor, error) {
 	if s.owner != rmcp.BMCAddress || s.channel != 0 {
 		return s.unread(errBridged), nil

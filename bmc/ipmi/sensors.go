@@ -26,19 +26,18 @@ const (
 	cmdSensorReading = 0x2d
 )
 
-// repositories remember what BMCs reported about their sensors, so that a round of readings asks for readings alone. Machines
-// that tell the same share it.
+// repositories caches the BMCs' sensor records, so that a round fetches only readings. Machines with identical records share them.
 type repositories struct {
 	mu  sync.Mutex // guards by
 	by  map[engine.BMC]remembered
-	cap int // how many are kept before old ones are looked for
+	cap int // size at which old entries are evicted
 }
 
 type remembered struct {
 	place sdrCommands
 	repository
 	shared  unique.Handle[string] // of the image: equal ones are kept once
-	settled bool                  // what is missing was missing before, too
+	settled bool                  // the same records were missing last time
 	habits  habits
 	read    time.Time
 	used    time.Time
@@ -50,7 +49,7 @@ const (
 	forgetAfter  = time.Hour       // not used for so long: the node is gone, or sensors are not collected any more
 )
 
-// fresh reports whether what is remembered need not be read again.
+// fresh reports whether the cached records are still valid.
 func (r remembered) fresh() bool {
 	if len(r.missing) > 0 && !r.settled {
 		return time.Since(r.read) < rememberPart
@@ -87,12 +86,11 @@ func (m *repositories) put(k engine.BMC, r remembered) {
 	m.by[k] = r
 }
 
-// spareBusy is how often all commands of a round together are tried again while the BMC is busy: a BMC that is busy with everything is told
-// as such soon.
+// spareBusy is the "busy" retry budget of a whole round, so that a BMC that is always busy is reported soon.
 const spareBusy = 8
 
-// asking is a way to ask a node's BMC one command at a time, behind everything else that is asked of it. While it is busy it is
-// asked so many times more, for all commands together.
+// asking returns an asker that sends background commands to a node's BMC, one at a time. spare is the "busy" retry budget that all
+// its commands share.
 func (d driver) asking(ctx context.Context, n *node.Node, name string, spare int) (asker, engine.BMC, error) {
 	k, err := d.key(ctx, n, name)
 	if err != nil {
@@ -100,7 +98,7 @@ func (d driver) asking(ctx context.Context, n *node.Node, name string, spare int
 	}
 	return func(q rmcp.Request) ([]byte, error) {
 		data, err := d.e.Do(ctx, name, k, &engine.Call{Slow: true, Look: true, Known: n.Refused, By: bmc.Insists(ctx), Spare: &spare, Request: q, Patient: reserves(q)})
-		if rmcp.RefusedWith(err, rmcp.CodeReservation) { // of all who read at once one must get on
+		if rmcp.RefusedWith(err, rmcp.CodeReservation) { // one of the concurrent readers must make progress
 			d.e.Rest(ctx, rand.N(d.e.cfg.BusyDelay+1))
 		}
 		return data, err
@@ -133,7 +131,7 @@ func (d driver) Sensors(ctx context.Context, n *node.Node) (node.Sensors, error)
 	return node.Sensors{All: all, Missing: few(slices.Concat(r.missing, bad))}, nil
 }
 
-// repository is what the BMC tells of its sensors, from memory while it has not changed.
+// repository returns the BMC's sensor records, from the cache if they are unchanged.
 func (d driver) repository(k engine.BMC, ask asker) (repository, error) {
 	known, ok := d.e.sensors.get(k)
 	place, stamp, err := sdrPlace(ask)
@@ -153,7 +151,7 @@ func (d driver) repository(k engine.BMC, ask asker) (repository, error) {
 	return r, nil
 }
 
-// wrapped makes an error of the walk one of the BMC.
+// wrapped converts an error of the walk to a BMC error.
 func (d driver) wrapped(k engine.BMC, err error) error {
 	if b := (*bmc.Error)(nil); errors.As(err, &b) {
 		return err
@@ -161,7 +159,7 @@ func (d driver) wrapped(k engine.BMC, err error) error {
 	return &bmc.Error{By: engine.Protocol, Command: "sdr", Address: k.Addr.String(), Err: err}
 }
 
-// answered reports whether an error is the BMC's word about this one sensor.
+// answered reports whether an error is the BMC's response about this one sensor.
 func answered(err error) bool {
 	var c rmcp.Completion
 	return errors.As(err, &c)
@@ -213,7 +211,7 @@ func (s *sensor) read(d []byte) bmc.Sensor {
 	return out
 }
 
-// readingText words a reading as ipmitool does.
+// readingText formats a reading as ipmitool does.
 func (s *sensor) readingText(raw byte, out *bmc.Sensor) string {
 	switch {
 	case s.mixed:
@@ -229,8 +227,8 @@ func (s *sensor) readingText(raw byte, out *bmc.Sensor) string {
 	}
 }
 
-// number words a value: with three places, or none where whole allows it and it needs none. What no machine measures is
-// worded short.
+// number formats a value with three decimals, or none if whole is set and it is an integer. Implausibly large values get a short
+// form.
 func number(v float64, whole bool) string {
 	if math.Abs(v) >= 1e30 {
 		return fmt.Sprintf("%.6g", v)

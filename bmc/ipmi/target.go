@@ -74,8 +74,8 @@ func addressed(n *node.Node) (string, error) {
 	return a, nil
 }
 
-// hostName reports whether s is a host name: letters, digits, "-" and dots. One that ends in a label of digits is an address that was
-// mistyped, and no resolver is asked for it.
+// hostName reports whether s is a host name: letters, digits, "-" and dots. One that ends in a label of digits is an address that
+// was mistyped, and is not looked up.
 func hostName(s string) bool {
 	if len(s) > 255 || numeric(s) {
 		return false
@@ -195,7 +195,7 @@ func parseInfo(n *node.Node) (target, error) {
 	return t, nil
 }
 
-// unusable finds what is valid for Ironic but cannot be done here, and completes the login.
+// unusable finds settings that are valid for Ironic but unsupported here, and completes the login.
 func (t *target) unusable(who *rmcp.Login, version, bridging, kg string, given bool, number int) error {
 	raw, err := hex.DecodeString(kg)
 	who.KG = string(raw)

@@ -11,13 +11,12 @@ import (
 	"ferrite/bmc/ipmi/rmcp"
 )
 
-// trail is the way through a BMC's sensor records or events, each of which names the next one. Some BMCs lose it: a record
-// answers with an error, the last one names 0000h or one that is not there, or the way leads back. What can be read counts all
-// the same, and what is missing is said.
+// trail walks a BMC's linked list of sensor records or events. Some BMCs break the list: a record returns an error, the last one
+// points to 0000h or a missing record, or the list loops. Readable records are still returned, and the missing ones are reported.
 type trail struct {
 	what   string // "sensor record"
-	claims int    // how many there are, as the BMC says; 0 = it does not
-	most   int    // are asked for
+	claims int    // record count according to the BMC; 0 = unknown
+	most   int    // limit on requested records
 
 	seen    map[uint16]bool
 	got     int
@@ -29,17 +28,17 @@ type trail struct {
 	cause   error    // of the first failure
 }
 
-// mostBlind is how many records in a row are looked for that the BMC has not named: most count them up by one.
+// mostBlind is how many record ids in a row may be guessed: most BMCs number them consecutively.
 const mostBlind = 2
 
 func newTrail(what string, claims, most int) *trail {
 	return &trail{what: what, claims: claims, most: most, seen: map[uint16]bool{0: true}}
 }
 
-// told reports whether an error is the BMC's word about what it was asked for, and not about the BMC.
+// told reports whether an error concerns the requested record and not the BMC as a whole.
 func told(err error) bool { return answered(err) || errors.Is(err, errNonsense) || engine.Silent(err) }
 
-// plainly words an error of the BMC for those who know that it is one.
+// plainly formats a BMC error for a message that already names the BMC.
 func plainly(err error) string {
 	var c rmcp.Completion
 	switch {
@@ -54,7 +53,7 @@ func plainly(err error) string {
 	return c.Error()
 }
 
-// few keeps a list of what is missing short enough for people.
+// few shortens a list of missing records for display.
 func few(missing []string) []string {
 	if n := len(missing) - mostMissing; n > 0 {
 		return append(missing[:mostMissing:mostMissing], fmt.Sprintf("and %d more", n))
@@ -88,7 +87,7 @@ func (t *trail) forget() { t.lost = t.lost[:t.sure] }
 // left is how many more there are, as the BMC says.
 func (t *trail) left() int { return t.claims - t.got - len(t.missing) - t.sure }
 
-// after is what to read behind id, of which the BMC says that next comes; 0 = it says nothing. false is the end.
+// after returns the id to read after id. next is the BMC's link, 0 = none. false means the end.
 func (t *trail) after(id, next uint16) (uint16, bool) {
 	if t.blind == 0 {
 		t.closed = next == lastRecord
@@ -107,7 +106,7 @@ func (t *trail) after(id, next uint16) (uint16, bool) {
 	return next, true
 }
 
-// report is what is missing when the way has ended. What is behind as many as the BMC has, and was only guessed, is not.
+// report lists the missing records after the walk. Guessed ids beyond the BMC's record count are not included.
 func (t *trail) report() []string {
 	out := append(t.missing, t.lost[:t.sure]...)
 	room := len(out)

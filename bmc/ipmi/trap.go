@@ -12,13 +12,13 @@ import (
 	"sync/atomic"
 )
 
-// Trap is a platform event trap: a BMC tells over SNMPv1 that something happened (IPMI Platform Event Trap Format v1.0).
-// Nothing proves who sent it; all that may follow from it is a question to the BMC that it names.
+// Trap is a platform event trap: a BMC reports an event over SNMPv1 (IPMI Platform Event Trap Format v1.0). It is unauthenticated,
+// so it only triggers a poll of the BMC that it names.
 type Trap struct {
 	Agent     netip.Addr // the BMC, as it names itself
 	Sensor    byte       // sensor type, as in the event log
 	Event     byte       // event type
-	Offset    byte       // of the event; bit 7 = it is over
+	Offset    byte       // of the event; bit 7 = deasserted
 	GUID      [16]byte   // of the machine
 	Sequence  uint16
 	Severity  byte
@@ -50,7 +50,7 @@ var (
 
 var errTrap = errors.New("not a platform event trap")
 
-// ParseTrap reads a datagram. It believes no length in it.
+// ParseTrap reads a datagram. It trusts no length in it.
 func ParseTrap(b []byte) (Trap, error) {
 	var t Trap
 	message, rest, ok := ber(b, berSequence)
@@ -134,8 +134,8 @@ type TrapStats struct {
 	Received  uint64 // datagrams
 	Malformed uint64 // were no platform event traps
 	Unknown   uint64 // of a BMC that no node here has
-	Limited   uint64 // their BMC was to be read for another one already
-	Followed  uint64 // brought a reading
+	Limited   uint64 // an earlier trap had already scheduled a reading
+	Followed  uint64 // triggered a reading
 }
 
 // Traps listens for platform event traps. Close it.
@@ -147,9 +147,9 @@ type Traps struct {
 	received, malformed, unknown, limited, followed atomic.Uint64
 }
 
-// ListenTraps receives traps at a UDP address and calls hint, from one goroutine, with the BMC's address: the sender's,
-// or the one in the trap when no node has the sender's (a relay). hint tells how many nodes are there, and whether that BMC
-// will be read for a trap before this one anyway.
+// ListenTraps receives traps at a UDP address and calls hint, from one goroutine, with the BMC's address: the sender's, or the one
+// in the trap when no node has the sender's (a relay). hint returns the number of nodes at that address, and whether an earlier
+// trap has already scheduled a reading.
 func ListenTraps(address string, hint func(netip.Addr) (nodes int, joined bool)) (*Traps, error) {
 	at, err := net.ResolveUDPAddr("udp", address)
 	if err != nil {
@@ -210,7 +210,7 @@ func (t *Traps) Stats() TrapStats {
 	return TrapStats{Received: t.received.Load(), Malformed: t.malformed.Load(), Unknown: t.unknown.Load(), Limited: t.limited.Load(), Followed: t.followed.Load()}
 }
 
-// Close ends it.
+// Close stops the listener.
 func (t *Traps) Close() error {
 	err := t.conn.Close()
 	<-t.ended

@@ -85,7 +85,7 @@ func (m *machine) applyBIOS(args object) (*node.Learned, error) {
 	return then(node.RebootStep, spec("bios.await_settings", object{"attributes": expected})), nil
 }
 
-// withoutPasswords drops the BMC's words from a refusal of settings that include a password: BMCs quote values, also escaped or in part.
+// withoutPassmessage drops the BMC's words from a refusal of settings that include a password: BMCs quote values, also escaped or in part.
 func withoutPasswords(err error, wanted, readable object) error {
 	if e, ok := errors.AsType[*resource.Error](err); ok {
 		for _, name := range slices.Sorted(maps.Keys(wanted)) {

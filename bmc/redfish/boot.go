@@ -46,7 +46,7 @@ func (m *machine) override() (override, error) {
 	return override{m, settings}, err
 }
 
-// value returns a property as the resource has it that a change would go to.
+// value returns a property from the resource that a change would be sent to.
 func (o override) value(key string) string {
 	return cmp.Or(o.settings.Text("Boot", key), o.system.Text("Boot", key))
 }

@@ -41,7 +41,7 @@ func Defaults() Config {
 	return config.Defaults(Config{Config: engine.Defaults(), Pause: defaultPause})
 }
 
-// Validate names the setting that cannot work.
+// Validate reports an invalid setting.
 func (c Config) Validate() error {
 	if _, known := tlsVersions[c.TLSMinVersion]; !known {
 		return fmt.Errorf("redfish.tls_minimum_version is %q: wanted 1.1, 1.2 or 1.3", c.TLSMinVersion)

@@ -71,7 +71,7 @@ func (m *machine) raidChanges(changes ...[]node.StepSpec) *node.Learned {
 	return then(append(steps, spec("raid.cache_configuration", nil))...)
 }
 
-// awaitRealTime waits until the Lifecycle Controller accepts RAID changes. It keeps the lock, because the question is a POST and needs
+// awaitRealTime waits until the Lifecycle Controller accepts RAID changes. It keeps the lock, because the query is a POST and needs
 // a permit.
 func (m *machine) awaitRealTime(object) (*node.Learned, error) {
 	began := time.Now()

@@ -8,10 +8,10 @@ import (
 	"time"
 )
 
-// batch is how many datagrams one system call takes or gives.
+// batch is how many datagrams one system call sends or receives.
 const batch = 64
 
-// past wakes a shard that waits for packets: a deadline that is over.
+// past is an expired deadline, used to wake a shard that waits for packets.
 var past = time.Unix(1, 0)
 
 // transport is a shard's socket. All methods but wake and address belong to the shard's goroutine.
@@ -26,7 +26,7 @@ type transport interface {
 	packet(i int) ([]byte, netip.AddrPort)
 	// room is the buffer to build the next datagram in, of rmcp.MaxPacket bytes.
 	room() []byte
-	// push puts the datagram of n bytes that was built in room on its way; it leaves with the batch, flush at the latest.
+	// push queues the n-byte datagram built in room. It is sent with its batch, at the latest by flush.
 	push(n int, to netip.AddrPort)
 	flush()
 	wake()

@@ -61,20 +61,20 @@ type socket struct {
 
 var _ transport = (*socket)(nil)
 
-// listen opens a socket on any free port, for IPv6 or IPv4. buffer is the wish for the receive buffer in bytes.
+// listen opens a socket on any free port, for IPv6 or IPv4. buffer is the requested receive buffer size in bytes.
 func listen(six bool, buffer int) (transport, error) {
 	s := &socket{rx: newVector(), tx: newVector(), six: six}
 	fd, err := bound(six)
 	if err != nil {
 		return nil, fmt.Errorf("open a UDP socket for IPMI: %w", err)
 	}
-	// FORCE needs CAP_NET_ADMIN; without it the kernel's maximum is what there is.
+	// FORCE needs CAP_NET_ADMIN; without it the kernel's maximum applies.
 	if unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_RCVBUFFORCE, buffer) != nil {
 		_ = unix.SetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_RCVBUF, buffer)
 	}
 	if !six {
-		// Never in fragments: our largest datagram fits into the smallest MTU (RFC 791: 576 bytes), and a header that needs no
-		// identification (RFC 6864) spares the kernel a shared counter for each.
+		// Never fragment: our largest datagram fits into the smallest MTU (RFC 791: 576 bytes), and a header that needs no identification
+		// (RFC 6864) spares the kernel a shared counter for each.
 		_ = unix.SetsockoptInt(fd, unix.IPPROTO_IP, unix.IP_MTU_DISCOVER, unix.IP_PMTUDISC_DO)
 	}
 	if s.gate, err = udpbatch.NewGate(fd, "ipmi-udp"); err != nil {
@@ -100,8 +100,8 @@ func bound(six bool) (int, error) {
 	return fd, nil
 }
 
-// once tries to receive; false = nothing is there. It does not block, so the scheduler is not told (RawSyscall): it would hand our
-// processor on while a batch is at work, which takes longer than the 20 us it allows, and watch for that all the time.
+// once tries to receive; false = nothing is there. It does not block, so it uses RawSyscall: a batch takes longer than the
+// scheduler's 20 us limit, which would make it hand off our processor and keep polling for that.
 func (s *socket) once() bool {
 	v := s.rx
 	for i := range v.hdrs {

@@ -14,8 +14,8 @@ import (
 	"ferrite/bmc/ipmi/rmcp"
 )
 
-// portable is the form for every system: one system call a datagram, which scheduler and poller hear of. On Linux, where
-// Config.Portable chooses it, that is 1.8 times the CPU.
+// portable works on every system: one system call per datagram, through the scheduler and the netpoller. On Linux, where
+// Config.Portable selects it, it costs 1.8 times the CPU.
 type portable struct {
 	udp  *net.UDPConn
 	in   [rmcp.MaxPacket]byte
@@ -26,7 +26,7 @@ type portable struct {
 
 var _ transport = (*portable)(nil)
 
-// listenPortable opens a socket on any free port, for IPv6 or IPv4. buffer is the wish for the receive buffer in bytes.
+// listenPortable opens a socket on any free port, for IPv6 or IPv4. buffer is the requested receive buffer size in bytes.
 func listenPortable(six bool, buffer int) (transport, error) {
 	u, err := net.ListenUDP(map[bool]string{true: "udp6", false: "udp4"}[six], nil)
 	if err != nil {

@@ -20,15 +20,15 @@ type Stats struct {
 	Handshakes   uint64 // begun
 	Refused      uint64 // logins that a BMC refused
 	Retransmits  uint64
-	Probes       uint64 // questions outside of a session, to BMCs that had not answered
+	Probes       uint64 // sessionless probes of unresponsive BMCs
 	Paced        uint64 // readings that waited for their turn (Rate, SubnetRate)
-	Fenced       uint64 // mutating commands not sent for want of a live permit (S10)
+	Fenced       uint64 // mutating commands not sent for lack of a live permit (S10)
 	Sent         uint64 // datagrams
 	Received     uint64 // datagrams
-	Panics       uint64 // failures of our own code, each with a BMC left alone
+	Panics       uint64 // recovered panics; each quarantined a BMC
 	SocketErrors uint64 // of receiving
 
-	Drops map[string]uint64 // received datagrams that were not believed, by reason (Reasons); absent = 0
+	Drops map[string]uint64 // received datagrams that were rejected, by reason (Reasons); absent = 0
 }
 
 // counters are one shard's; its goroutine writes, anybody reads.
@@ -40,7 +40,7 @@ type counters struct {
 	drops                                                     [rmcp.ReasonCount]atomic.Uint64
 }
 
-// Stats reads the counters; they are not one moment's.
+// Stats reads the counters; they are not an atomic snapshot.
 func (e *Engine) Stats() Stats {
 	s := Stats{Drops: map[string]uint64{}}
 	for _, sh := range e.shards() {

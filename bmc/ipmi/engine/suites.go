@@ -10,8 +10,8 @@ import (
 	"ferrite/bmc/ipmi/rmcp"
 )
 
-// Which cipher suite a BMC takes is found out by trying: those of Config in their order, unless the node says which. What a login or a
-// command teaches stays with the record.
+// The engine finds a BMC's cipher suite by trying those of Config in order, unless the node names one. The record caches the result
+// of each login and command.
 
 // guesses reports whether the suite that the BMC knows has yet to be found.
 func (sh *shard) guesses(r *record) bool {
@@ -19,8 +19,8 @@ func (sh *shard) guesses(r *record) bool {
 	return who.Suite == 0 && who.Quirks&rmcp.QuirkSuite3 == 0 && !r.has(flagProven)
 }
 
-// otherSuite chooses the suite to try after a refused one, if there is one left. One that has worked until now is followed by all: the
-// BMC has other firmware, or other settings.
+// otherSuite chooses the suite to try after a refused one, if there is one left. If a proven suite is refused, all are tried again:
+// the BMC's firmware or settings have changed.
 func (sh *shard) otherSuite(r *record) bool {
 	if who := r.Login.Value(); who.Suite != 0 || who.Quirks&rmcp.QuirkSuite3 != 0 {
 		return false
@@ -51,8 +51,8 @@ func (sh *shard) noSuite(r *record, err error) error {
 	return fmt.Errorf("%w; it takes no other that is spoken here either: allow 17 or 3 for this privilege level (\"ipmitool lan print\" shows what is)", err)
 }
 
-// higher goes on in another session when the BMC lets the login have less than its level in this one: it may allow that for another
-// cipher suite (ipmitool's "lan set 1 cipher_privs"). why is what to say if it does not.
+// higher retries in a new session when the BMC grants less than the login's privilege level: another cipher suite may allow it
+// (ipmitool's "lan set 1 cipher_privs"). why is the error if none does.
 func (sh *shard) higher(r *record, why error) bool {
 	if who := r.Login.Value(); r.cur == nil || who.Suite != 0 || who.Quirks&rmcp.QuirkSuite3 != 0 || int(r.suite)+1 >= len(sh.order) {
 		return false

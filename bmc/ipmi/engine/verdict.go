@@ -12,10 +12,10 @@ import (
 	"ferrite/bmc/ipmi/rmcp"
 )
 
-// lasting are errors that another try a few seconds later would meet again.
+// lasting are errors that a retry does not fix.
 var lasting = []error{rmcp.ErrLogin, rmcp.ErrPrivilege, rmcp.ErrSuite, rmcp.ErrRestart, ErrClosed, errQuarantined, bmc.ErrPermit}
 
-// passes reports whether a later try may go otherwise: the BMC refuses for now, was busy, or was not heard.
+// passes reports whether err is transient: a temporary refusal, a busy BMC or a timeout.
 func passes(err error) bool {
 	var c rmcp.Completion
 	if err == nil || errors.As(err, &c) && c.Final() {
@@ -38,8 +38,8 @@ func (sh *shard) putOff(r *record, code byte) {
 	sh.wheel.set(r, sh.now, sh.within(c, sh.jittered(sh.cfg.BusyDelay)))
 }
 
-// notRaised decides what follows when the session did not get the privilege level that was asked for. Nothing of the call was sent yet, and
-// it may do with less: some BMCs let an operator log in as administrator, and say so only here.
+// notRaised decides what follows when the session did not get the privilege level that was asked for. Nothing of the call was sent
+// yet, and it may work at a lower level: some BMCs let an operator log in as administrator, and say so only here.
 func (sh *shard) notRaised(r *record, code byte) {
 	err := fmt.Errorf("%w: Set Session Privilege Level to %d: %w", rmcp.ErrAnswered, r.sess.Most, rmcp.Completion(code))
 	need := r.sess.Priv + 1
@@ -58,7 +58,7 @@ func (sh *shard) notRaised(r *record, code byte) {
 		if !sh.higher(r, err) {
 			sh.fail(r, err)
 		}
-	case r.cur != nil && r.cur.Mutating && passes(err): // others are asked again by their callers
+	case r.cur != nil && r.cur.Mutating && passes(err): // others are retried by their callers
 		sh.putOff(r, code)
 	default:
 		sh.fail(r, err)

@@ -63,7 +63,7 @@ func (w *wheel) advance(now int64, fire func(*record)) {
 			if r.due <= w.now {
 				w.clear(r)
 				fire(r)
-				next = w.slots[i] // fire may have changed the list; those that are not due stay and are passed over
+				next = w.slots[i] // fire may have changed the list; those that are not due stay and are skipped
 				for next != nil && next.due > w.now {
 					next = next.timerNext
 				}
@@ -73,7 +73,7 @@ func (w *wheel) advance(now int64, fire func(*record)) {
 	}
 }
 
-// next is when the wheel must be looked at again; false = never.
+// next returns when advance must be called next; false = never.
 func (w *wheel) next() (int64, bool) {
 	if w.armed == 0 {
 		return 0, false

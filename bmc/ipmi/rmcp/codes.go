@@ -12,7 +12,7 @@ import (
 var (
 	// ErrAnswered marks errors that the BMC answered with.
 	ErrAnswered = errors.New("the BMC refused")
-	// ErrPrivilege marks those for want of privilege.
+	// ErrPrivilege marks refusals for insufficient privilege.
 	ErrPrivilege = errors.New("insufficient privilege")
 )
 
@@ -33,9 +33,9 @@ var codes = map[byte]struct {
 	0xff: {"unspecified error", false},
 }
 
-// Codes that are asked for in several places.
+// Codes that are checked in several places.
 const (
-	CodeReservation = 0xc5 // somebody else has reserved the same since
+	CodeReservation = 0xc5 // another client has made a newer reservation
 	CodePrivilege   = 0xd4 // a higher privilege level is wanted
 )
 
@@ -45,16 +45,16 @@ type Completion byte
 // Busy reports whether the command is worth another try.
 func (c Completion) Busy() bool { return codes[byte(c)].busy }
 
-// Words say what the code means, "" = no standard knows it.
+// Words returns the code's description, "" = not a standard code.
 func (c Completion) Words() string { return codes[byte(c)].text }
 
-// Vague reports whether the code does not tell whether the command was carried out.
+// Vague reports whether the code leaves open whether the command was carried out.
 func (c Completion) Vague() bool { return bytes.IndexByte(unsaid, byte(c)) >= 0 }
 
-// Final reports whether the code is a verdict, which another try a few seconds later would meet again.
+// Final reports whether the code is permanent, so that a retry would get it again.
 func (c Completion) Final() bool { return bytes.IndexByte(final, byte(c)) >= 0 }
 
-// Denies reports whether Set Session Privilege Level says by the code that the user may not have the level.
+// Denies reports whether the code, from Set Session Privilege Level, denies the user that level.
 func (c Completion) Denies() bool { return bytes.IndexByte(denials, byte(c)) >= 0 }
 
 // Error names the code.
@@ -65,7 +65,7 @@ func (c Completion) Error() string {
 	return fmt.Sprintf("completion code 0x%02x", byte(c))
 }
 
-// Is makes the code that says so ErrPrivilege.
+// Is matches CodePrivilege to ErrPrivilege.
 func (c Completion) Is(target error) bool { return c == CodePrivilege && target == ErrPrivilege }
 
 // CodeError is the error of a BMC that answered with this code.
@@ -77,12 +77,12 @@ func RefusedWith(err error, codes ...byte) bool {
 	return errors.As(err, &c) && bytes.IndexByte(codes, byte(c)) >= 0
 }
 
-// What completion codes say of the command that they answer (IPMI v2.0, table 5-2). Only those in final are a verdict; any other
-// may be another one a few seconds later, which is why Ironic tries again after all of them.
+// Classes of completion codes (IPMI v2.0, table 5-2). Only those in final are permanent; any other may clear within seconds, which
+// is why Ironic retries after all of them.
 var (
 	final = []byte{0xc1, 0xc2, 0xc6, 0xc7, 0xc8, 0xc9, 0xca, 0xcb, 0xcc, 0xcd, 0xd4}
-	// unsaid do not tell whether the command was carried out.
+	// unsaid codes leave open whether the command was carried out.
 	unsaid = []byte{0xc3, 0xce, 0xff}
-	// denials are what Set Session Privilege Level has for users who may not have the level (section 22.18).
+	// denials are the codes of Set Session Privilege Level for users who may not have the level (section 22.18).
 	denials = []byte{0x80, 0x81, 0x82, 0xd4}
 )

@@ -1,8 +1,8 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package rmcp makes and reads the packets of IPMI v2.0: handshakes, sessions with their keys, commands and their answers. It sends
-// nothing and keeps no time.
+// Package rmcp encodes and decodes the packets of IPMI v2.0: handshakes, sessions with their keys, commands and their answers. It
+// does no IO and uses no clock.
 //
 // # Usage
 //
@@ -19,6 +19,6 @@
 //
 // # Failure
 //
-// Nothing in a packet is believed before it is checked; a Reason says why one is dropped. Errors of a handshake tell whether the login,
-// the cipher suite or a session slot was refused.
+// Nothing in a packet is trusted before it is checked; a Reason says why one is dropped. Errors of a handshake tell whether the
+// login, the cipher suite or a session slot was refused.
 package rmcp

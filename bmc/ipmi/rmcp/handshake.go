@@ -24,14 +24,14 @@ const (
 	PhaseRAKP4
 )
 
-// Handshake opens one session (IPMI v2.0, section 13.15 and on). It lives until the session stands or it failed.
+// Handshake opens one session (IPMI v2.0, section 13.15 and on). It lives until the session is open or the handshake fails.
 type Handshake struct {
 	Phase       phase
 	Suite       *Suite
 	Login       *Login
 	Own         uint32 // console session id
 	BMC         uint32
-	Undisturbed bool // the message before was answered at its first try: the way to the BMC is good
+	Undisturbed bool // the previous message was answered at the first try: the network is good
 	Tag         byte // of the message that awaits its answer
 	asked       byte // privilege level in the Open Session Request, 0 = the highest
 	hashed      byte // role byte that the BMC makes its codes and keys with
@@ -45,7 +45,7 @@ type Handshake struct {
 
 // Outcomes of a handshake message.
 var (
-	ErrIgnore     = errors.New("not the awaited message")                               // drop it, go on waiting
+	ErrIgnore     = errors.New("not the awaited message")                               // drop it, keep waiting
 	ErrSuite      = errors.New("cipher suite refused")                                  // try the next suite
 	ErrNoSlot     = bmc.ErrNoSlot                                                       // back off
 	ErrRestart    = errors.New("the BMC forgot the handshake")                          // begin again
@@ -57,10 +57,10 @@ var (
 	errShort      = errors.New("the BMC answered a handshake message with too few bytes") //
 )
 
-// freeASlot is what to do about a full session table: BMCs have four slots at least, and we take one.
+// freeASlot is the advice for a full session table: BMCs have four slots at least, and we take one.
 const freeASlot = "; end sessions that others hold (ipmitool session info all lists them), or wait until the BMC drops unused ones, after a minute"
 
-// statuses are the RMCP+ status codes that a BMC refuses with (IPMI v2.0, table 13-15), and what follows from one to RAKP 1 or 3.
+// statuses are the RMCP+ status codes that a BMC refuses with (IPMI v2.0, table 13-15), and their handling after RAKP 1 or 3.
 var statuses = map[byte]struct {
 	text string
 	err  error
@@ -86,8 +86,8 @@ var statuses = map[byte]struct {
 	0x12: {"illegal or unrecognized parameter", ErrLogin, ": ipmi_username is missing, or unknown to the BMC"},
 }
 
-// statusError is a refusal. Open Session names no user yet, so that whatever is refused there is the cipher suite, in whatever words:
-// BMCs say 0x09, 0x0a or 0x12 of a suite that is disabled. Whatever a BMC says to RAKP 1 and 3 it may count as a failed login.
+// statusError converts a refusal. Open Session names no user yet, so any refusal there is about the cipher suite: BMCs return 0x09,
+// 0x0a or 0x12 for a disabled suite. A BMC may count any refusal of RAKP 1 or 3 as a failed login.
 func (h *Handshake) statusError(code byte) error {
 	s, known := statuses[code]
 	if !known {
@@ -144,8 +144,7 @@ func (h *Handshake) Begin(tag byte) {
 	h.Size = Plain(h.Packet[:], PayloadOpenRequest, p)
 }
 
-// Receive takes an answer in and makes the next message. done is the finished session. All errors but ErrIgnore end the
-// handshake.
+// Receive handles a response and builds the next message. done is the finished session. All errors but ErrIgnore end the handshake.
 func (h *Handshake) Receive(kind byte, p []byte) (done *Session, err error) {
 	switch {
 	case kind != messages[h.Phase].answer || !h.ours(p):
@@ -164,8 +163,8 @@ func (h *Handshake) Receive(kind byte, p []byte) (done *Session, err error) {
 	}
 }
 
-// ours reports whether an answer is to the message that was sent last. Some BMCs leave the tag out, and a BMC that refuses the session id too
-// (OpenBMC does): nothing is lost by believing that, for a refusal that has them proves no more.
+// ours reports whether an answer is to the message that was sent last. Some BMCs omit the tag, and in a refusal also the session id
+// (OpenBMC). Accepting that is safe: a refusal that has them is not authenticated either.
 func (h *Handshake) ours(p []byte) bool {
 	if len(p) < 2 || p[0] != h.Tag && p[0] != 0 {
 		return false
@@ -214,7 +213,7 @@ func (h *Handshake) rakp2(p []byte) error {
 	copy(h.guid[:], p[24:40])
 	switch code := p[40 : 40+h.Suite.Size]; {
 	case h.recognises(code):
-	case !slices.ContainsFunc(code, func(b byte) bool { return b != 0 }): // seen of firmware that offers suite 17 and cannot do it
+	case !slices.ContainsFunc(code, func(b byte) bool { return b != 0 }): // seen with firmware that offers suite 17 and cannot do it
 		return fmt.Errorf("%w: the code in RAKP 2 is empty: the BMC cannot do suite %d", errSuiteLogin, h.Suite.ID)
 	default:
 		return errPassword
@@ -236,9 +235,9 @@ func (h *Handshake) rakp2(p []byte) error {
 	return nil
 }
 
-// recognises reports whether the code of RAKP 2 was made with our password, and finds out how: some BMCs take the role byte from the Open
-// Session Request, as FreeIPMI's list has it of boards by Supermicro, Sun, Intel, Quanta and Inventec, and some keep 16 bytes of a
-// password. From then on the handshake does as the BMC does.
+// recognises reports whether the code of RAKP 2 was made with our password, and finds out how: some BMCs take the role byte from
+// the Open Session Request, as FreeIPMI lists for boards by Supermicro, Sun, Intel, Quanta and Inventec, and some keep 16 bytes of
+// a password. From then on the handshake does as the BMC does.
 func (h *Handshake) recognises(code []byte) bool {
 	whole := h.Login.Password
 	for _, password := range []string{whole, whole[:min(16, len(whole))]} {
@@ -257,7 +256,7 @@ func userTail(role byte, user string) []byte {
 	return append([]byte{role, byte(len(user))}, user...) //nolint:gosec // at most 16
 }
 
-// orUnlike names the other cause of a refusal: a BMC that makes its codes unlike the standard, of a vendor that nobody named.
+// orUnlike adds the other possible cause of a refusal: a BMC of unspecified vendor that computes non-standard codes.
 func (h *Handshake) orUnlike(err error) error {
 	if h.Login.Quirks&(QuirkOpenPriv|QuirkPadUser) != 0 {
 		return err

@@ -19,20 +19,20 @@ type Login struct {
 	Quirks         Quirk
 }
 
-// Quirk is a set of ways in which a BMC is unlike the standard.
+// Quirk is a set of a BMC's deviations from the standard.
 type Quirk uint16
 
-// What BMCs do unlike the standard, each a bit.
+// Deviations from the standard, one bit each.
 const (
-	QuirkOpenPriv      Quirk = 1 << iota // the privilege level stands in the Open Session Request
-	QuirkPadUser                         // the user name is filled up to 16 bytes
+	QuirkOpenPriv      Quirk = 1 << iota // the privilege level goes in the Open Session Request
+	QuirkPadUser                         // the user name is padded to 16 bytes
 	QuirkShort                           // only 16 bytes of the password count
 	QuirkSuite3                          // suite 17 is not to be offered
-	QuirkNoProbe                         // questions outside of a session are not answered
+	QuirkNoProbe                         // sessionless probes get no response
 	QuirkMixed                           // discrete sensors have a number too
-	QuirkAwake                           // sensors that are said to be switched off are not
+	QuirkAwake                           // sensors reported as disabled work anyway
 	QuirkOwned                           // sensors that are said to be behind another controller are the BMC's own
-	QuirkOld                             // of FreeIPMI, about what is not spoken here or needs no quirk
+	QuirkOld                             // a FreeIPMI quirk that is unsupported or unnecessary here
 	QuirkSOLPlainFlags                   // Activate Payload must not ask for encryption
 	QuirkSOLStatus                       // Get Payload Instance Info names the wrong session
 )

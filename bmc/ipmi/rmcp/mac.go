@@ -11,9 +11,9 @@ import (
 
 // The AuthCode of a packet is an HMAC (RFC 2104) over the suite's hash. crypto/hmac, which does it everywhere else here, keeps two
 // states of a hash for a key, 700 bytes of each session, and to restore them for a packet of two blocks costs as much as to hash
-// it. So the packets of sessions have the construction spelt out over the one-shot functions; a test holds it to crypto/hmac.
+// it. So the packets of sessions have the construction spelt out over the one-shot functions; a test compares it with crypto/hmac.
 
-// macKey is a key of at most 32 bytes, filled up with zeros, as words in the order of its bytes.
+// macKey is a key of at most 32 bytes, padded with zeros, as words in the order of its bytes.
 type macKey [4]uint64
 
 // macBlock is the block of SHA-1 and SHA-256 in bytes.
@@ -37,7 +37,7 @@ const (
 	outer = 0x5c5c5c5c5c5c5c5c
 )
 
-// put begins with the padded key and lets data follow; it returns both.
+// put writes the padded key followed by data, and returns both.
 func (b *macRoom) put(key *macKey, pad uint64, data []byte) []byte {
 	for i := range macBlock / 8 {
 		w := pad

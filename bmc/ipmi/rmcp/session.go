@@ -24,7 +24,7 @@ type Suite struct {
 	ICV                     int                                                    // of AuthCode and of the integrity check in RAKP 4
 }
 
-// Suites are those we speak: both authenticate and encrypt. 0, 1 and 2 do not and are refused for good.
+// Suites are those we speak: both authenticate and encrypt. 0, 1 and 2 do not and are always refused.
 var Suites = map[byte]*Suite{
 	3:  {ID: 3, Auth: 1, Integrity: 1, Cipher: 1, New: sha1.New, mac: macSHA1, Size: sha1.Size, ICV: 12},
 	17: {ID: 17, Auth: 3, Integrity: 4, Cipher: 1, New: sha256.New, mac: macSHA256, Size: sha256.Size, ICV: 16},
@@ -40,7 +40,7 @@ type Session struct {
 	seen  uint64 // bit k: in-k was received
 	RqSeq byte   // of the command that is outstanding or was last
 	Priv  byte   // privilege level that is set
-	Most  byte   // privilege level that it may be raised to: the login's own, or what the BMC has left of it
+	Most  byte   // privilege level that it may be raised to: the login's own, or the BMC's lower limit
 	block cipher.Block
 	key   macKey
 	tag   [sha256.Size]byte // room for a computed AuthCode
@@ -80,7 +80,7 @@ func (s *Session) Seal(b []byte, netfn, cmd byte, data, iv []byte) int {
 	return s.Protect(b, PutMessage(b[HeaderSize+aes.BlockSize:], netfn, cmd, s.RqSeq, data), iv)
 }
 
-// Protect encrypts and signs the message of n bytes that stands in b behind header and IV.
+// Protect encrypts and signs the message of n bytes that is in b after header and IV.
 func (s *Session) Protect(b []byte, n int, iv []byte) int { return s.protect(b, PayloadIPMI, n, iv) }
 
 // SealSOL is Seal for a Serial over LAN payload.
@@ -131,8 +131,8 @@ func (s *Session) sign(b []byte, end int) int {
 	return end + copy(b[end:], s.tag[:s.suite.ICV])
 }
 
-// Open checks a packet of this session, decrypts its payload in place and returns the message. Nothing is
-// believed before the AuthCode is.
+// Open checks a packet of this session, decrypts its payload in place and returns the message. Nothing is trusted before the
+// AuthCode is verified.
 func (s *Session) Open(b []byte, h Header) ([]byte, Reason) {
 	return s.OpenPayload(b, h, PayloadIPMI)
 }
@@ -165,8 +165,8 @@ func (s *Session) OpenPayload(b []byte, h Header, kind byte) ([]byte, Reason) {
 	return s.decrypt(h.Payload)
 }
 
-// decrypt undoes AES-CBC and takes the confidentiality padding off. What stands in it is not looked at: the AuthCode has proved that it is
-// as the BMC sent it, and some count from 0.
+// decrypt undoes AES-CBC and takes the confidentiality padding off. The padding bytes are not checked: the AuthCode has proved that
+// the BMC sent them, and some BMCs count from 0.
 func (s *Session) decrypt(p []byte) ([]byte, Reason) {
 	if len(p) < 2*aes.BlockSize || len(p)%aes.BlockSize != 0 {
 		return nil, DropCipher

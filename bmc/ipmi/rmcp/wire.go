@@ -5,7 +5,7 @@ package rmcp
 
 import "encoding/binary"
 
-// Sizes of an RMCP+ packet (IPMI v2.0, section 13.6): RMCP header, session header, and what is too much for a whole one.
+// Sizes of an RMCP+ packet (IPMI v2.0, section 13.6): RMCP header, session header, and the limit of a whole packet.
 const (
 	rmcpSize   = 4
 	HeaderSize = rmcpSize + 12
@@ -24,7 +24,7 @@ const (
 	PayloadRAKP4        = 0x15
 )
 
-// Parts of headers: who speaks, and what was done to the payload.
+// Header fields: addresses and payload flags.
 const (
 	authRMCPPlus   = 0x06
 	FlagEncrypted  = 0x80
@@ -60,7 +60,7 @@ const (
 	DropShort            // shorter than its headers or its own length field
 	DropRMCP             // not RMCP with class IPMI
 	DropVersion          // IPMI v1.5 or another authentication format
-	DropType             // a payload type that nobody asked for
+	DropType             // an unexpected payload type
 	DropSession          // no session of ours has this id
 	DropSource           // not from the BMC that the session is with
 	DropPlain            // inside a session, but not both encrypted and authenticated
@@ -95,7 +95,7 @@ var reasonTexts = [ReasonCount]struct{ label, text string }{
 // String is the reason's label in Stats.
 func (r Reason) String() string { return reasonTexts[r].label }
 
-// Told says it in an error, after "not believed".
+// Told returns the reason's text for errors, where it follows "not believed".
 func (r Reason) Told() string { return reasonTexts[r].text }
 
 // Reasons are all keys that Stats.Drops can have.
@@ -117,7 +117,7 @@ type Header struct {
 	Payload   []byte
 }
 
-// Parse takes a packet apart without believing it: everything is checked against its length.
+// Parse splits an untrusted packet and checks every field against its length.
 func Parse(b []byte) (h Header, why Reason) {
 	if len(b) >= MaxPacket { // the rest was cut off by the socket
 		return h, DropLong

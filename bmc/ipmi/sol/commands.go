@@ -54,7 +54,7 @@ func parseHolder(p rmcp.Reply, quirks rmcp.Quirk) (session uint32, known bool) {
 	return binary.LittleEndian.Uint32(p.Data), true
 }
 
-// describe names a session for people, from Get Session Info.
+// describe names a session for users, from Get Session Info.
 func describe(session uint32, p rmcp.Reply) string {
 	if p.Code != 0 || len(p.Data) < 6 {
 		return fmt.Sprintf("BMC session 0x%08x", session)

@@ -28,7 +28,7 @@ type connState uint8
 const (
 	open    connState = iota
 	taken             // another session has the payload; only the keepalive goes on
-	closing           // the user hears nothing any more
+	closing           // the sink is no longer called
 	closed
 )
 
@@ -70,7 +70,7 @@ func (c *Conn) Payload(now time.Duration, b []byte) {
 	}
 }
 
-// EndNotice handles the BMC's word that the payload ends: it asks who has it now.
+// EndNotice handles the BMC's notice that the payload ends: it asks which session has it now.
 func (c *Conn) EndNotice(now time.Duration) {
 	c.ending = true
 	c.checkSoon(now)

@@ -42,7 +42,7 @@ func (in *Input) Break() {
 	}
 }
 
-// Close empties the queue for good and returns how many characters it held.
+// Close empties the queue permanently and returns how many characters it held.
 func (in *Input) Close() int {
 	in.mu.Lock()
 	defer in.mu.Unlock()

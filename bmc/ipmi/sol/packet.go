@@ -57,7 +57,7 @@ type path struct {
 }
 
 const (
-	maxRoundTrip = 2 * time.Second // a longer one was a pause of the process, and must not slow the line for good
+	maxRoundTrip = 2 * time.Second // a longer one was a pause of the process, and must not slow the line permanently
 	lossMemory   = time.Minute
 )
 

@@ -148,7 +148,7 @@ func unauthorized(err error) bool {
 	return status == http.StatusUnauthorized || status == http.StatusForbidden && resource.Mentions(err, "NoValidSession")
 }
 
-// Describe returns what the contract of package bmc wants to know about an error of this package.
+// Describe classifies an error of this package as a bmc.Error.
 func Describe(err error) bmc.Error {
 	b := bmc.Error{By: "Redfish", Err: err}
 	if e, ok := errors.AsType[*loginError](err); ok {
