@@ -21,18 +21,18 @@ import (
 type (
 	activate struct {
 		uuid  string
-		alone bool // nothing else was sent with it
-		guest bool // a release by force was: the node is not ours before that
+		alone bool // no request follows the activation
+		guest bool // a forced release follows; the node is not ours until then
 	}
-	// outcome is an effect's Done, a sample of the sweep, or what an actor asks of itself (renewal, panicked).
+	// outcome is an effect's Done, a sample of the sweep, or an actor's message to itself (renewal, panicked).
 	outcome struct {
 		msg    node.Msg
 		sample bool // may be dropped when the node is busy
 		held   bool // Drain waits until it is settled
 		turn   bool // it has one of the sweep's turns, until it is settled
 		bare   bool // its entry was too big: it goes without notices and history
-		tries  int  // how often the store did not take it
-		reply  any  // what the last try would have answered to those who wait
+		tries  int  // number of failed commits
+		reply  any  // the reply that the last attempt would have sent to the waiters
 	}
 	// committed is the store's answer to the commit under way.
 	committed struct {
@@ -44,7 +44,7 @@ type (
 		n   *node.Node
 		rev node.Rev
 	}
-	// expired ends the waiting of a call that met a lock.
+	// expired ends a call's wait for the lock.
 	expired struct{ c *call }
 	// readDone ends a read of the BMC on behalf of a call.
 	readDone struct {
@@ -52,7 +52,7 @@ type (
 		value any
 		err   error
 	}
-	// again asks to look at the store afresh after a write whose fate is not known, and to step o once more if there is one.
+	// again makes the actor reload from the store after a write with an unknown outcome, and step o again if it is set.
 	again struct{ o *outcome }
 )
 
@@ -62,8 +62,8 @@ type call struct {
 	meta   node.Meta
 	msg    node.Msg
 	reply  chan reply  // holds 1
-	timer  *time.Timer // ends the waiting for a lock; nil = has not met one
-	late   bool        // has waited for a lock as long as it may
+	timer  *time.Timer // ends the wait for the lock; nil = it has not waited
+	late   bool        // its wait for the lock has timed out
 	proven bool        // a new login was tried on the BMC already
 	steps  int         // how often it was stepped again after a conflict (S5)
 }
@@ -86,8 +86,8 @@ func (c *call) answer(value any, err error) {
 // pending is the decision whose commit is under way.
 type pending struct {
 	d     node.Decision
-	c     *call            // who asked, nil for outcomes
-	o     *outcome         // what came back, nil for requests
+	c     *call            // the request, nil for outcomes
+	o     *outcome         // the outcome, nil for requests
 	stamp stamp            // read before proposing (S9)
 	thing inventory.Change // it writes only something that belongs to the node; nil = the node
 }
@@ -104,14 +104,14 @@ type nodeActor struct {
 	waiters map[string]*call // by operation id: requests that wait for an outcome
 	reading *call            // a read of the BMC under the lock
 	effect  string           // operation and phase of the effect that was started last, see under
-	fence   uint64           // the claim over another owner's operation that is known of (S11)
-	quiet   time.Time        // until then a permit from before it may be good
+	fence   uint64           // the last known claim over another owner's operation (S11)
+	quiet   time.Time        // permits from before that claim may be valid until then
 	entry   *entry           // place in the sweep
-	gone    bool             // off the map and about to stop: forwards what still comes
+	gone    bool             // removed from the map and about to stop; forwards late messages
 	looks   uint8            // reviews since the console was tried last
-	tries   uint8            // how often it was
+	tries   uint8            // attempts to restore the console
 	guest   bool             // here only to release the node by force
-	orphan  bool             // a review is on its way for what a dead owner has left, see orphaned
+	orphan  bool             // a review of a dead owner's operation is scheduled, see orphaned
 
 	hasLine               bool        // Lines tracks its console
 	lineBusy, restoreOwed atomic.Bool // shared with the goroutine of beforeRestore
@@ -134,7 +134,7 @@ func (a *nodeActor) Receive(c actor.Context) {
 		a.work(c)
 	case *call, *outcome, *changed, *expired, *readDone, *proved, *again, *review, *retold, *lineDue:
 		if o, ok := m.(*outcome); ok && o.sample && a.commit != nil {
-			a.f.settled(o) // the sweep comes back; the reading may be older than the commit (P3)
+			a.f.settled(o) // the sweep will read again; the reading may be older than the commit (P3)
 			return
 		}
 		a.enqueue(m)
@@ -142,7 +142,7 @@ func (a *nodeActor) Receive(c actor.Context) {
 	}
 }
 
-// work handles what is queued until a commit is under way; then it sees to what may have been waiting.
+// work handles queued messages until a commit is in flight; afterwards it checks for waiting work.
 func (a *nodeActor) work(c actor.Context) {
 	for a.commit == nil && len(a.queue) > 0 {
 		next := a.queue[0]
@@ -193,7 +193,7 @@ func (a *nodeActor) handle(c actor.Context, m any) {
 	}
 }
 
-// activate loads the node and goes on with what a former owner left open (S3).
+// activate loads the node and resumes what a former owner left open (S3).
 func (a *nodeActor) activate(c actor.Context) {
 	a.reload(c)
 	if !a.guest && a.n != nil && a.f.cfg.Wanted(a.n) && (a.n.Intent != nil || a.n.TargetPowerState != "" || a.n.ProvisionState.Unstable() || a.f.abandoned(a.n)) {
@@ -256,7 +256,7 @@ func (a *nodeActor) request(c actor.Context, q *call) {
 	a.submit(c, &pending{d: d, c: q})
 }
 
-// outcome steps what came back from outside. It is never dropped (S13).
+// outcome steps an external result. It is never dropped (S13).
 func (a *nodeActor) outcome(c actor.Context, o *outcome) {
 	switch m := o.msg.(type) {
 	case renewal:

@@ -12,15 +12,15 @@ import (
 	"ferrite/node"
 )
 
-// Bounds of what waits. Users go before power sync: what the sweep finds takes turns, what users ask for is carried out
-// at once or refused at once. Among users commands go before records and records before bulk: see share.
+// Queue limits. Users have priority over power sync: sweep findings queue for a turn, while user requests are admitted or refused at
+// once. Among user requests, commands rank above records and records above bulk: see share.
 const (
 	maxParked  = 64  // requests that wait for one node's lock
 	maxQueued  = 256 // requests behind one node's commit
-	maxSamples = 256 // findings of the sweep that are with actors at a time; the next ones stand in line
+	maxSamples = 256 // sweep findings handed to actors at a time; the rest queue
 )
 
-// turns lets so many findings of the sweep through at a time. A node stands in line once, with its newest finding.
+// turns limits how many sweep findings are processed at a time. A node is queued once, with its newest finding.
 type turns struct {
 	mu   sync.Mutex // guards all, and entry.late
 	out  int
@@ -83,8 +83,8 @@ func (f *Fleet) post(uuid string, pid *actor.PID, m any) bool {
 	return true
 }
 
-// share is how many may wait when the next one of a rank comes: the last quarter of a queue is closed to bulk, the last
-// eighth to records, so that a command still finds a place when others fill the queue.
+// share returns the queue limit for a rank. The last quarter of a queue is closed to bulk and the last eighth to records, so that a
+// command is still admitted when others fill the queue.
 func share(most int, r node.Rank) int {
 	switch r {
 	case node.RankCommand:
@@ -96,7 +96,7 @@ func share(most int, r node.Rank) int {
 	}
 }
 
-// crowded refuses a request when as many wait as may. A release by force is what may end the crowd.
+// crowded refuses a request when the queue is full. A forced release is exempt, because it may clear the backlog.
 func (f *Fleet) crowded(uuid string, r node.Rank, m node.Msg) error {
 	most, waiting := share(f.Settings().MaxWaiting, r), int(f.stats.waiting.Load())-1 // without this one
 	if _, release := m.(node.Release); release || waiting < most {

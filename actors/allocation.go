@@ -9,7 +9,7 @@ import (
 	"ferrite/persistence"
 )
 
-// allocation puts what happens to an allocation into the entry of the node's change: it has the node now, or ends with losing it. next is nil
+// allocation adds the allocation's change to the node's log entry: the allocation gets the node, or ends when it loses it. next is nil
 // when the node is deleted.
 func (a *nodeActor) allocation(tx *persistence.Tx, next *node.Node) {
 	was, now := "", ""
@@ -35,7 +35,7 @@ func (a *nodeActor) allocation(tx *persistence.Tx, next *node.Node) {
 	}
 	key := persistence.Key{Kind: persistence.KindAllocation, ID: now}
 	x, ok := persistence.One[inventory.Allocation](a.f.cfg.Store, now)
-	if !ok { // it went meanwhile: the condition cannot hold, and the next try finds that out
+	if !ok { // it was deleted meanwhile: the condition cannot hold, and the next try finds that out
 		tx.If = append(tx.If, persistence.Cond{Key: key, Rev: 1})
 		return
 	}

@@ -20,8 +20,8 @@ import (
 	"ferrite/persistence"
 )
 
-// Allocator finds nodes for the allocations that want one. One conductor of a cluster runs it, so that no two look for the same node; what it
-// leaves undone when it dies stands in the log, and the next one goes on with it.
+// Allocator finds nodes for pending allocations. Only one conductor of a cluster runs it, so that no two compete for a node. If it
+// dies, its unfinished work is in the log and the next one resumes it.
 type Allocator struct {
 	Store     persistence.Store
 	Resources *Resources
@@ -43,7 +43,7 @@ func (a *Allocator) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
 		from := a.Store.Applied()
 		left, gave := a.round(ctx)
-		if left && gave { // what was wanted by several is seen again
+		if left && gave { // retry the allocations that competed for a node
 			continue
 		}
 		if err := a.wait(ctx, from, left); err != nil {
@@ -53,7 +53,7 @@ func (a *Allocator) Run(ctx context.Context) error {
 	return nil
 }
 
-// wait ends when an allocation that wants a node has come since from, or after a pause, which is short if some are left.
+// wait returns when a pending allocation appears after revision from, or after a pause, which is short if some are left.
 func (a *Allocator) wait(ctx context.Context, from node.Rev, left bool) error {
 	pause := allocatorIdle
 	if left {
@@ -69,7 +69,7 @@ func (a *Allocator) wait(ctx context.Context, from node.Rev, left bool) error {
 		case ctx.Err() != nil:
 			a.free = freeNodes{} // they would keep old versions of nodes in memory
 			return nil
-		case errors.Is(err, persistence.ErrCompacted), errors.Is(err, persistence.ErrClosed): // all are read again, if there is a next time
+		case errors.Is(err, persistence.ErrCompacted), errors.Is(err, persistence.ErrClosed): // the next round, if any, reads them all again
 			return nil
 		case err != nil:
 			return err
@@ -82,8 +82,8 @@ func (a *Allocator) wait(ctx context.Context, from node.Rev, left bool) error {
 	}
 }
 
-// round serves all that wait, oldest first, with one look at the nodes for all of them. It reports whether some are left, and whether any got
-// a node.
+// round serves all pending allocations, oldest first, with one scan of the nodes for all of them. It reports whether some are left,
+// and whether any got a node.
 func (a *Allocator) round(ctx context.Context) (left, gave bool) {
 	var waiting []*inventory.Allocation
 	persistence.Each(a.Store, 0, "", func(x *inventory.Allocation) bool {
@@ -102,7 +102,7 @@ func (a *Allocator) round(ctx context.Context) (left, gave bool) {
 		mu    sync.Mutex // guards taken, left and gave
 		taken = map[string]bool{}
 	)
-	take := func(nodes iter.Seq[*node.Node]) *node.Node { // the first that nobody else of this round tries
+	take := func(nodes iter.Seq[*node.Node]) *node.Node { // the first node that no other allocation of this round is trying
 		mu.Lock()
 		defer mu.Unlock()
 		for n := range nodes {
@@ -173,8 +173,8 @@ func (a *Allocator) namesakeFirst(x *inventory.Allocation, nodes iter.Seq[*node.
 	}
 }
 
-// place asks the owners of the fitting nodes, one after the other, until one gives his. It has not ended while others have the nodes that it
-// could get, or their owners cannot be asked.
+// place asks the owners of the fitting nodes in turn until one accepts. The allocation stays pending while other allocations hold its
+// candidates, or their owners are unreachable.
 func (a *Allocator) place(ctx context.Context, x *inventory.Allocation, fits iter.Seq[*node.Node], why string, take func(iter.Seq[*node.Node]) *node.Node) (got, ended bool) {
 	tried, later := 0, false
 	for n := take(fits); n != nil; n = take(fits) {
@@ -186,7 +186,7 @@ func (a *Allocator) place(ctx context.Context, x *inventory.Allocation, fits ite
 			return true, true
 		case ctx.Err() != nil:
 			return false, true
-		case errors.As(err, &refused) && refused.Kind == node.NotFound && refused.Op == (node.Allocate{}).MsgName(): // it was withdrawn, or has one
+		case errors.As(err, &refused) && refused.Kind == node.NotFound && refused.Op == (node.Allocate{}).MsgName(): // the allocation was deleted, or already has a node
 			return false, true
 		case errors.As(err, &refused) && (refused.Kind == node.Unavailable || refused.Kind == node.NoHost || refused.Op == ""): // "" = an older version, which does not know the request
 			later = true
@@ -210,7 +210,7 @@ func (a *Allocator) place(ctx context.Context, x *inventory.Allocation, fits ite
 	return false, true
 }
 
-// silent changes things without telling of it: Ironic tells of requests alone.
+// silent returns Resources that emit no notifications: Ironic notifies of API requests only.
 func (r *Resources) silent() *Resources {
 	return &Resources{Store: r.Store, Encoder: mute{}, Logger: r.Logger}
 }

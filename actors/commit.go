@@ -16,7 +16,7 @@ import (
 	"ferrite/persistence"
 )
 
-// Retry pauses of an outcome that the store did not take.
+// Retry pauses of an outcome that the store did not accept.
 const (
 	retryFirst = 100 * time.Millisecond
 	retryMost  = 5 * time.Second
@@ -53,14 +53,14 @@ func opens(before, after *node.Node) bool {
 	return before != nil && after != nil && before.Intent == nil && after.Intent != nil
 }
 
-// tx is the one log entry of a decision: node, history, notices, and with a deletion all that hangs on the node.
+// tx is the one log entry of a decision: node, history, notices, and with a deletion the node's dependent records.
 func (a *nodeActor) tx(d node.Decision) persistence.Tx {
 	key := persistence.Key{Kind: persistence.KindNode, ID: a.uuid}
 	tx := persistence.Tx{Events: a.events(d.Notices)}
 	if d.Create {
 		tx.If = []persistence.Cond{{Key: key}}
 		if r, ok := a.f.cfg.Store.Get(persistence.Key{Kind: persistence.KindTombstone, ID: a.uuid}); ok {
-			d.Node.Owner.Epoch += r.Value.(*persistence.Tombstone).Epoch // S15: epochs go on across a deletion
+			d.Node.Owner.Epoch += r.Value.(*persistence.Tombstone).Epoch // S15: epochs continue across a deletion
 		}
 	} else {
 		tx.If = []persistence.Cond{{Key: key, Rev: a.n.Rev}}
@@ -110,7 +110,7 @@ func (a *nodeActor) events(notices []node.Notice) []persistence.Event {
 	return encoded(a.f.cfg.Encoder, a.f.cfg.Logger, notices)
 }
 
-// encoded are notices as the outbox takes them; one that cannot be encoded is logged and left out, it must not stop the work.
+// encoded encodes notices for the outbox. A notice that cannot be encoded is logged and skipped: it must not stop the work.
 func encoded(enc Encoder, log *slog.Logger, notices []node.Notice) []persistence.Event {
 	var out []persistence.Event
 	for _, x := range notices {
@@ -130,7 +130,7 @@ func encoded(enc Encoder, log *slog.Logger, notices []node.Notice) []persistence
 	return out
 }
 
-// committed takes the store's answer: the decision is now true, or it is not.
+// committed handles the result of a commit.
 func (a *nodeActor) committed(c actor.Context, m *committed) {
 	p := a.commit
 	a.commit, a.now = nil, p
@@ -199,7 +199,7 @@ func (a *nodeActor) settle(p *pending) {
 			a.waiters = map[string]*call{}
 		}
 		a.waiters[a.n.Intent.ID] = p.c
-		a.tell(a.cutShort()) // a release took the place of what others wait for
+		a.tell(a.cutShort()) // a release replaced the operation that callers wait for
 		return
 	}
 	if p.c != nil {
@@ -247,8 +247,8 @@ func (a *nodeActor) rejected(c actor.Context, p *pending, err error) {
 	}
 }
 
-// longHeldUp is after which time a request is not made again: what a conductor holds that was silent for so long may be another's (S7), and who
-// asked may have asked again there.
+// longHeldUp is the age after which a request is not retried: a conductor that stalled for so long may have lost the node (S7), and
+// the client may have retried at the new owner.
 const longHeldUp = 5 * time.Second
 
 // stepAgain reloads and steps again after a conflict, three times (S5).
@@ -270,7 +270,7 @@ func (a *nodeActor) stepAgain(c actor.Context, p *pending) {
 	}
 }
 
-// retry keeps an outcome alive until the store takes it; a request is refused with the reason.
+// retry keeps an outcome alive until the store accepts it; a request is refused with the reason.
 func (a *nodeActor) retry(c actor.Context, p *pending, err error) {
 	closed, big := errors.Is(err, persistence.ErrClosed), errors.Is(err, persistence.ErrTooBig)
 	switch {
@@ -279,7 +279,7 @@ func (a *nodeActor) retry(c actor.Context, p *pending, err error) {
 		if big {
 			kind = node.Invalid
 		}
-		if errors.Is(err, persistence.ErrDiskLow) { // the caller may be far away
+		if errors.Is(err, persistence.ErrDiskLow) { // the caller may be remote
 			text = "conductor " + a.f.cfg.Self.Name + ": " + text
 		}
 		p.c.answer(nil, &node.Error{Op: p.c.msg.MsgName(), Node: a.uuid, Kind: kind, Text: text})
@@ -318,7 +318,7 @@ func (a *nodeActor) later(c actor.Context, pause time.Duration, o *outcome) {
 	})
 }
 
-// notUnique words a taken key as Ironic does.
+// notUnique builds Ironic's error for a duplicate key.
 func notUnique(uuid string, p *pending, t *persistence.NotUnique) *node.Error {
 	op := "commit"
 	if p.c != nil {

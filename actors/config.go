@@ -28,18 +28,18 @@ type Config struct {
 	Self    node.Owner             // Name and Incarnation of this process
 	Encoder Encoder
 	Wanted  func(*node.Node) bool // S3: Owner(node, View) is me; nil = all
-	Groups  func() []string       // conductor groups that somebody serves now; nil = those of Policy
+	Groups  func() []string       // conductor groups that are served now; nil = those of Policy
 	Logger  *slog.Logger
 	// Lines holds the serial lines; nil = consoles carry no bytes.
 	Lines Lines
-	// Machines tells which nodes have one machine; nil = none have.
+	// Machines reports which nodes share a machine; nil = none do.
 	Machines Machines
 	// Inspector processes inventories; nil = none is stored. Webhook runs the api-call actions of its rules.
 	Inspector Inspector
 	Webhook   func(ctx context.Context, args map[string]any) error
-	// SubnetSettle is for how long a subnet must not fail before its end is told, where there are other conductors; 20 s.
+	// SubnetSettle is how long a subnet must be healthy before its recovery is announced, if there are other conductors; 20 s.
 	SubnetSettle time.Duration
-	// Members are the conductors that live and hear the log, this one included; nil = it is alone.
+	// Members are the conductors that are alive and follow the log, this one included; nil = it is alone.
 	Members func() []node.Owner
 	// Do asks the owner of any node; nil = all nodes are ours.
 	Do    func(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error)
@@ -51,7 +51,7 @@ type Config struct {
 	MaxOperations int           // effects that may run at once; more wait
 }
 
-// Defaults fills in what a Config leaves open, as Ironic has it.
+// Defaults fills unset fields with Ironic's defaults.
 func (c Config) Defaults() Config {
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)

@@ -8,8 +8,8 @@ import "time"
 // Demand is what the sweep asks for: one reading of each of its nodes in each interval.
 type Demand struct {
 	Interval time.Duration
-	Nodes    int            // in power sync, whose power a BMC tells
-	Subnets  map[string]int // of them, by the /24 or /64 of their BMC, of a name by what it was last
+	Nodes    int            // nodes in power sync whose power is read from a BMC
+	Subnets  map[string]int // those nodes by the /24 or /64 of their BMC; a host name counts by its last address
 }
 
 // Demand counts them now; without power sync there is none.

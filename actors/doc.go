@@ -12,14 +12,14 @@
 //
 // # Concurrency
 //
-// An actor handles one message at a time and never blocks: commits, BMC calls and waiting run outside and come back as
-// messages. While a commit is under way the messages behind it queue in order. Requests that meet an open operation wait
-// up to the lock retry time and are then refused (S8). All that waits is bounded; where a queue gets full, commands find
-// a place longest, then records, then bulk (share), and a refusal says how many are before it. Looks at a machine (sensors, events) pass by its actor: they need
-// no lock, and those who ask for the same at a time share one. There is one power sweep a conductor, not a timer a node.
+// An actor handles one message at a time and never blocks: commits, BMC calls and waiting run outside and come back as messages. While
+// a commit is under way the messages behind it queue in order. Requests that meet an open operation wait up to the lock retry time and
+// are then refused (S8). Every queue is bounded. A filling queue refuses bulk first, then records, then commands (share), and the
+// refusal gives its length. Reads of a machine (sensors, events) bypass its actor: they need no lock, and identical concurrent reads
+// are merged. There is one power sweep per conductor, not a timer per node.
 //
-// A subnet that fails as a whole is frozen by each conductor on its own; that one of them tells of it is settled by a record in
-// the log (netEvent), which one goroutine a fleet holds against what its sweep sees.
+// Each conductor freezes a failing subnet on its own. A record in the log (netEvent) ensures that only one of them announces it; one
+// goroutine per fleet reconciles that record with the sweep.
 //
 // # Failure
 //

@@ -16,7 +16,7 @@ func (f *Fleet) drains(m node.Msg, uuid string) error {
 	return &node.Error{Op: m.MsgName(), Node: uuid, Kind: node.Unavailable, Text: "this conductor is shutting down: send the request again in a moment"}
 }
 
-// begin counts an effect in; false = the fleet drains, nothing may begin.
+// begin registers an effect; false = the fleet is draining and no effect may start.
 func (f *Fleet) begin() bool {
 	f.life.Lock()
 	defer f.life.Unlock()
@@ -27,7 +27,7 @@ func (f *Fleet) begin() bool {
 	return true
 }
 
-// settled counts an outcome out that needs nothing any more; o may be nil.
+// settled releases an outcome that is fully handled; o may be nil.
 func (f *Fleet) settled(o *outcome) {
 	if o != nil && o.held {
 		o.held = false
@@ -39,9 +39,8 @@ func (f *Fleet) settled(o *outcome) {
 	}
 }
 
-// Drain refuses new requests, lets commands that are on their way to a BMC finish and their outcomes be committed, and
-// stops waiting for power states: those intents stay open and go on after the restart. It returns when no effect runs or
-// ctx ends; then commands are cut off.
+// Drain refuses new requests, lets in-flight BMC commands finish and their outcomes be committed, and stops waiting for power states:
+// those intents stay open and resume after the restart. It returns when no effect runs or ctx ends; then commands are cancelled.
 func (f *Fleet) Drain(ctx context.Context) error {
 	f.life.Lock()
 	f.draining.Store(true)
@@ -61,7 +60,7 @@ func (f *Fleet) Drain(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// cutTime is how long commands that were cut off may take to notice.
+// cutTime is how long cancelled commands may take to return.
 const cutTime = time.Second
 
 // Close stops all actors; requests that are still waiting are answered that their outcome is not known. Call it after

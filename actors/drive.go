@@ -21,14 +21,14 @@ var actions = map[node.PowerState]bmc.Action{
 	node.PowerOn: bmc.On, node.PowerOff: bmc.Off, node.SoftPowerOff: bmc.SoftOff, node.Rebooting: bmc.Reset, node.SoftRebooting: bmc.SoftReset,
 }
 
-// drivePower is read, act, wait (spec power.md section 2 rows 4 and 9). The machine alone tells whether it is as wanted: what a BMC
-// answers to a question, or to a command that it may have carried out, is no verdict.
+// drivePower is read, act, wait (spec power.md section 2 rows 4 and 9). Only the machine's power state decides success: a BMC's error
+// for a read, or for a command that it may have executed, does not.
 func (f *Fleet) drivePower(self *actor.PID, n *node.Node, e node.Effect) (node.Done, bool) {
 	d := f.driver(n, "power")
 	if d == nil || d.Power == nil {
 		return node.Done{ReadErr: fmt.Sprintf("power interface %q is not built yet", n.Interfaces["power"])}, true
 	}
-	if e.Grace > 0 { // its agent or operating system is on the way there
+	if e.Grace > 0 { // its agent or operating system is already switching it
 		if s, ok := f.watch(d, n, e.Want, 0, e.Grace); !ok {
 			return node.Done{}, false
 		} else if s.state == e.Want {
@@ -37,7 +37,7 @@ func (f *Fleet) drivePower(self *actor.PID, n *node.Node, e node.Effect) (node.D
 	}
 	if e.Read {
 		state, err := f.ask(d, n)
-		if err != nil && e.Again { // as after a command that was taken: it may have been
+		if err != nil && e.Again { // the command may have been accepted, so act as if it was
 			s, _ := f.watch(d, n, e.Want, 0, e.Timeout)
 			state, err = s.state, s.err
 		}
@@ -66,7 +66,7 @@ func (f *Fleet) drivePower(self *actor.PID, n *node.Node, e node.Effect) (node.D
 	}
 	var again func() bool
 	if e.Act == node.PowerOn || e.Act == node.PowerOff {
-		again = func() bool { // what the BMC says to it is no verdict either: it has taken the first one
+		again = func() bool { // the response to a resend decides nothing either: the BMC accepted the first command
 			_, finished := f.mutate(self, n, opOf(actions[e.Act]), func(p bmc.Permit) error { return d.Power.SetPower(f.cmd, n, actions[e.Act], p) })
 			return finished
 		}
@@ -74,10 +74,10 @@ func (f *Fleet) drivePower(self *actor.PID, n *node.Node, e node.Effect) (node.D
 	return f.await(d, n, e, again)
 }
 
-// command sends a power command until the BMC takes it, or the machine is as wanted all the same: an answer may be lost or say
-// nothing, and a BMC may refuse now what it does a few seconds later. Ironic goes on like this for command_retry_timeout. Here the
-// machine is looked at before each further try, so that none is switched more often than was asked for. What can happen once only
-// is sent once (S12).
+// command sends a power command until the BMC accepts it or the machine reaches the state anyway: a response may be lost or
+// inconclusive, and a BMC may refuse a command that it accepts seconds later. Ironic retries like this for command_retry_timeout. Here
+// the state is read before each retry, so that no machine is switched more often than requested. An at-most-once command is sent once
+// (S12).
 func (f *Fleet) command(self *actor.PID, d *bmc.Driver, n *node.Node, e node.Effect, act bmc.Action) (node.Done, bool) {
 	unknown := e.Again
 	for left := d.Caps.Retry; ; {
@@ -95,10 +95,10 @@ func (f *Fleet) command(self *actor.PID, d *bmc.Driver, n *node.Node, e node.Eff
 		if act == bmc.SoftOff && done.Unknown { // it may be going down already: pressing the button again is no help
 			pause = d.Caps.Retry / 2
 		}
-		if left -= pause; left <= 0 && unknown { // the last look: it may be on its way there
+		if left -= pause; left <= 0 && unknown { // the last read: the machine may still be switching
 			pause = max(pause, e.Timeout)
 		}
-		s, ok := f.watch(d, n, e.Want, pause, max(pause, e.Timeout)) // a BMC that is away meanwhile has refused nothing
+		s, ok := f.watch(d, n, e.Want, pause, max(pause, e.Timeout)) // a BMC that is unreachable meanwhile has refused nothing
 		switch {
 		case !ok:
 			return node.Done{}, false
@@ -113,7 +113,7 @@ func (f *Fleet) command(self *actor.PID, d *bmc.Driver, n *node.Node, e node.Eff
 	}
 }
 
-// passes reports whether what has failed may go otherwise a few seconds later.
+// passes reports whether an error is transient, so that a retry a few seconds later may succeed.
 func passes(err error) bool {
 	var b *bmc.Error
 	return errors.As(err, &b) && b.Later

@@ -16,8 +16,8 @@ import (
 	"ferrite/node"
 )
 
-// run starts an effect outside the actor; its outcome comes back as a message. On shutdown an effect that only waits is
-// abandoned: its intent stays open and goes on after the restart.
+// run starts an effect outside the actor; its outcome comes back as a message. On shutdown an effect that only waits is abandoned: its
+// intent stays open and resumes after the restart.
 func (f *Fleet) run(self *actor.PID, n *node.Node, e node.Effect) {
 	if !f.begin() {
 		return
@@ -72,13 +72,13 @@ func (f *Fleet) perform(self *actor.PID, n *node.Node, e node.Effect) (d node.Do
 			d, finished = node.Done{Err: fmt.Sprintf("internal error: %v", p), Unknown: true}, true
 		}
 	}()
-	if e.Kind == node.DrivePower && n.Intent.Sync { // S15: the second node may have come since
+	if e.Kind == node.DrivePower && n.Intent.Sync { // S15: the second node may have appeared since
 		if why := f.shared(n); why != "" {
 			return node.Done{ReadErr: why}, true
 		}
 	}
 	switch e.Kind {
-	case node.HoldOff: // S13: it was only about the time
+	case node.HoldOff: // S13: the wait was the whole effect
 		return node.Done{}, true
 	case node.DrivePower:
 		return f.drivePower(self, n, e)
@@ -109,7 +109,7 @@ func (f *Fleet) perform(self *actor.PID, n *node.Node, e node.Effect) (d node.Do
 	}
 }
 
-// notBuilt is the outcome of a command for an interface that nothing of ours serves (any more).
+// notBuilt is the outcome of a command for an interface that no driver serves (any more).
 func notBuilt(n *node.Node, kind string) node.Done {
 	return node.Done{Err: fmt.Sprintf("%s interface %q is not built yet", kind, n.Interfaces[kind]), Cause: node.Unsupported}
 }
@@ -126,12 +126,12 @@ func (f *Fleet) sleep(d time.Duration) bool {
 	}
 }
 
-// mostLost is under how many permits in a row a command is sent that gets no answer: a minute, as long as a BMC is tried else.
+// mostLost is for how many permits in a row an unanswered command is resent: a minute, the usual retry time for a BMC.
 const mostLost = 6
 
-// mutate runs one mutating command under a permit; an expired permit is renewed, never a failed operation (S9). A command
-// of class once that may have been sent is not sent again, whatever became of its permit (S12). A power command that may have been
-// carried out is its caller's again, who looks at the machine first; other commands have an end, too, when a BMC never answers them.
+// mutate runs one mutating command under a permit; an expired permit is renewed, never a failed operation (S9). A command of class
+// once that may have been sent is not sent again, whatever became of its permit (S12). A power command that may have been carried out
+// returns to the caller, which reads the state first. Retries of other unanswered commands are bounded too.
 func (f *Fleet) mutate(self *actor.PID, n *node.Node, op int, command func(bmc.Permit) error) (node.Done, bool) {
 	for lost := 0; ; {
 		p, err := f.permit(f.ctx, self, n)
@@ -151,7 +151,7 @@ func (f *Fleet) mutate(self *actor.PID, n *node.Node, op int, command func(bmc.P
 			return node.Done{}, false
 		case errors.Is(err, bmc.ErrPermit) && (!unknown || n.Intent.Class != node.Once):
 			if !f.stillOurs(n) {
-				return node.Done{}, false // the new owner goes on from the intent
+				return node.Done{}, false // the new owner resumes from the intent
 			}
 			if unknown {
 				lost++
@@ -181,7 +181,7 @@ func (f *Fleet) stillOurs(n *node.Node) bool {
 	return ok && cur.Intent != nil && cur.Intent.ID == n.Intent.ID && cur.Owner == n.Owner
 }
 
-// verify checks credentials by reading the power state, and looks who made the machine (spec power.md section 8).
+// verify checks credentials by reading the power state, and detects the vendor (spec power.md section 8).
 func (f *Fleet) verify(n *node.Node) (node.Done, bool) {
 	d := f.driver(n, "power")
 	if d == nil || d.Power == nil {
@@ -246,7 +246,7 @@ func (a *nodeActor) read(c actor.Context, q *call) {
 	}()
 }
 
-// bootDevice asks the BMC; a failure of our own code is an error like another.
+// bootDevice asks the BMC; a panic in our own code becomes an ordinary error.
 func (f *Fleet) bootDevice(ctx context.Context, d *bmc.Driver, n *node.Node) (b bmc.BootDevice, err error) {
 	defer func() {
 		if p := recover(); p != nil {

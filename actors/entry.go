@@ -36,21 +36,21 @@ type entry struct {
 	mode     atomic.Uint32
 	recorded atomic.Bool // the driver's power is the recorded one (fake)
 	busy     atomic.Bool // a reading is under way
-	hurried  atomic.Bool // its next reading is to be thought over
+	hurried  atomic.Bool // its next reading must be rescheduled
 	differs  atomic.Bool // the last answer was not what is recorded
 	unheeded atomic.Bool // an answer was dropped because its subnet was down
-	hinted   atomic.Bool // its BMC has said that something happened, and no reading has begun since
+	hinted   atomic.Bool // its BMC has reported an event, and no reading has begun since
 	between  bool        // the reading under way is an extra one; owned by the goroutine that set busy
-	turns    uint32      // readings in turn that failed in a row; likewise
+	turns    uint32      // consecutive failures of regular readings; likewise
 	missed   atomic.Uint32
 	fails    atomic.Uint32               // failures that the record counts
 	eager    atomic.Uint32               // quick readings left after a change
-	rests    atomic.Bool                 // the last reading was not asked: its BMC is left alone, so that the next one comes in its turn
+	rests    atomic.Bool                 // the last reading was skipped because of the BMC's backoff, so the next is a regular one
 	refused  atomic.Int64                // unix nanoseconds of the last refused login, as recorded; 0 = none
 	seen     atomic.Int64                // unix nanoseconds of the last answer that matched: power confirmed at
 	asked    node.Rev                    // revision when the reading began; owned by the goroutine that set busy
 	began    time.Time                   // when the reading began; likewise
-	health   atomic.Pointer[node.Health] // what its sensors said when they were read last, nil = nothing
+	health   atomic.Pointer[node.Health] // health from the latest sensor reading, nil = none
 	times    atomic.Pointer[latencies]   // of its vendor; set before the first poll
 
 	bmcHealth bmcHealth
@@ -62,14 +62,14 @@ type entry struct {
 	power  string         // likewise: the name of the interface
 	closed bool
 
-	stake                             // in the subnet where its BMC is
+	stake                             // its membership in the BMC's subnet
 	hostName atomic.Pointer[hostName] // nil = its BMC is given by address
-	polled   bmc.Handle               // what the reading under way was asked of; owned by the goroutine that set busy
+	polled   bmc.Handle               // handle of the reading in flight; owned by the goroutine that set busy
 
-	late *outcome // finding that stands in line, nil = none; guarded by turns.mu
+	late *outcome // queued finding, nil = none; guarded by turns.mu
 
-	at         netip.Addr // of its BMC, when Hint wants to know; guarded by behind.mu
-	hintFrom   uint64     // tick from which on a hint may bring the next reading; guarded by Sweep.mu like all below
+	at         netip.Addr // of its BMC, if hints are enabled; guarded by behind.mu
+	hintFrom   uint64     // first tick at which a hint may trigger the next reading; guarded by Sweep.mu like all below
 	extra      bool       // the reading at due comes between two turns
 	scouts     uint64     // tick of its next reading for its subnet, see scouted
 	base, due  uint64     // ticks: its phase in the coming round, and that with jitter; guarded by Sweep.mu, like the links
@@ -92,7 +92,7 @@ func code(p node.PowerState) uint64 {
 	}
 }
 
-// expect takes over a committed record.
+// expect updates the entry from a committed record.
 func (e *entry) expect(n *node.Node) {
 	v := code(n.PowerState)
 	if n.SyncFails == 0 && n.Refused == nil && (n.LastError == n.Shared || !e.s.f.live.Load().Policy.SyncClearsError(n)) && n.Shared == e.s.f.shared(n) && !e.hostName.Load().strays() {
@@ -100,7 +100,7 @@ func (e *entry) expect(n *node.Node) {
 	}
 	mode := modeSkip
 	switch {
-	case e.s.f.off(n, "power") != "": // an operator wants our hands off it
+	case e.s.f.off(n, "power") != "": // the operator has disabled the interface
 	case node.Recovering(n) && e.s.f.live.Load().RecoveryEvery > 0:
 		mode = modeRecover
 	case node.SyncSkipped(n) == "" && e.s.f.live.Load().SyncInterval > 0:
@@ -145,7 +145,7 @@ func vendorOf(n *node.Node) string {
 	return v
 }
 
-// release gives the BMC back.
+// release closes the BMC handle.
 func (e *entry) release() {
 	e.mode.Store(modeSkip)
 	e.mu.Lock()
@@ -200,7 +200,7 @@ func (e *entry) PowerPolled(hw node.PowerState, err error) {
 	where, named := e.address()
 	turns := e.lostTurns(err)
 	e.busy.Store(false)
-	if e.hinted.Load() { // meanwhile: this reading may have been too early for it
+	if e.hinted.Load() { // a hint arrived meanwhile, and this reading may predate its event
 		e.s.soon(e)
 	}
 	defer e.landed()
@@ -222,7 +222,7 @@ func (e *entry) PowerPolled(hw node.PowerState, err error) {
 		if mode != modeRecover { // its pause began with this reading
 			e.s.soon(e)
 		}
-		if mode == modeSkip { // given back meanwhile, as all are in the end: that says nothing about the network
+		if mode == modeSkip { // released meanwhile, as at shutdown: that says nothing about the network
 			return
 		}
 		if e.unheard(where, named, err) {
@@ -248,7 +248,7 @@ func (e *entry) PowerPolled(hw node.PowerState, err error) {
 	if named && mode != modeSkip {
 		e.s.resolved(e, where)
 	}
-	if e.missed.Load() != 0 { // whatever it says: it answers
+	if e.missed.Load() != 0 { // any answer shows that the BMC is reachable
 		e.missed.Store(0)
 		e.s.soon(e) // its turn may be far away
 	}
@@ -264,7 +264,7 @@ func (e *entry) PowerPolled(hw node.PowerState, err error) {
 		}
 		return
 	}
-	if net := e.subnet.Load(); net != nil && net.answered(&e.stake, true) { // nothing is switched or believed in this trouble
+	if net := e.subnet.Load(); net != nil && net.answered(&e.stake, true) { // no machine is switched and no reading is recorded during the outage
 		stats.frozen.Add(1)
 		e.unheeded.Store(true)
 		return
@@ -289,7 +289,7 @@ func (e *entry) PowerPolled(hw node.PowerState, err error) {
 	}
 }
 
-// lostTurns counts the readings in turn that failed in a row, with this one. Only the goroutine that set busy may call it.
+// lostTurns counts consecutive failures of regular readings, including this one. Only the goroutine that set busy may call it.
 func (e *entry) lostTurns(err error) uint32 {
 	switch {
 	case err == nil:

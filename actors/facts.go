@@ -14,7 +14,7 @@ import (
 	"ferrite/persistence"
 )
 
-// driver is what serves an interface kind of a node; nil = nothing of ours does, or it is switched off.
+// driver returns the driver of a node's interface kind; nil = there is none, or it is disabled.
 func (f *Fleet) driver(n *node.Node, kind string) *bmc.Driver {
 	if f.off(n, kind) != "" {
 		return nil
@@ -22,7 +22,7 @@ func (f *Fleet) driver(n *node.Node, kind string) *bmc.Driver {
 	return f.cfg.Drivers[n.Interfaces[kind]]
 }
 
-// off says why an interface of a node is left alone, "" = it is not: see node.Policy.
+// off says why an interface of a node is disabled, "" = it is not: see node.Policy.
 func (f *Fleet) off(n *node.Node, kind string) string { return f.live.Load().Policy.Off(n, kind) }
 
 // missing says why an interface of a node has no driver.
@@ -93,7 +93,7 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 	return x
 }
 
-// cleanSteps are those of automated cleaning that the drivers of the node's interfaces have, each for its own.
+// cleanSteps collects the automated clean steps of the node's drivers, each for its own interface.
 func (f *Fleet) cleanSteps(n *node.Node) (steps []node.StepSpec) {
 	for _, kind := range node.InterfaceKinds {
 		if d := f.driver(n, kind); d != nil {
@@ -108,7 +108,7 @@ func (f *Fleet) cleanSteps(n *node.Node) (steps []node.StepSpec) {
 	return steps
 }
 
-// with is a node with the config drive that a request brings.
+// with returns the node with the request's config drive.
 func with(n *node.Node, p node.SetProvision) *node.Node {
 	if p.Configdrive == nil {
 		return n
@@ -142,7 +142,7 @@ func text(err error) string {
 
 // Validate says of each interface whether it could work (GET validate). It never talks to a BMC.
 func (f *Fleet) Validate(n *node.Node) map[string]node.Validity {
-	x := f.facts(n, node.SetProvision{}) // what it takes to be installed is asked, too
+	x := f.facts(n, node.SetProvision{}) // also check the requirements of a deployment
 	out := map[string]node.Validity{}
 	for _, kind := range node.InterfaceKinds {
 		if kind == "vendor" {

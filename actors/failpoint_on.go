@@ -15,13 +15,13 @@ import (
 	"time"
 )
 
-// Places in an operation's life, in their order. What a node does stands still at the place that the file named by
-// FAILPOINTS_FILE names ("PLACE COUNT"); once COUNT nodes stand there, FILE.reached appears, and a test that waits for it
-// may kill or suspend the process. Without the file they go on.
+// Failpoints of an operation, in order. A node's work blocks at the place given in the file that FAILPOINTS_FILE names ("PLACE
+// COUNT"). Once COUNT nodes are blocked there, FILE.reached appears, and a test that waits for it may kill or suspend the process.
+// Without the file they continue.
 //
-// A flow with an agent passes each place many times. Lines "PLACE PASS UUID" name for each node its own place, and which
-// time counts, 1 being the first; FILE.UUID appears when it stands there. Each line counts for itself: a word before UUID
-// tells one from another that was the same.
+// A flow with an agent passes each place many times. Lines "PLACE PASS UUID" give each node its own place and the pass to block at, 1
+// being the first; FILE.UUID appears when it blocks. Each line has its own counter: a word before UUID distinguishes otherwise equal
+// lines.
 //
 //	before-intent  decided, not yet proposed
 //	after-intent   committed, no effect started
@@ -68,7 +68,7 @@ func failpoint(place, uuid string) {
 
 // own is the line about a node at a place, "" = none.
 func own(file, place, uuid string) string {
-	text, _ := os.ReadFile(file) // none: nothing stands still
+	text, _ := os.ReadFile(file) // without the file nothing blocks
 	lines := strings.Split(string(text), "\n")
 	i := slices.IndexFunc(lines, func(l string) bool { return strings.HasPrefix(l, place+" ") && strings.HasSuffix(l, " "+uuid) })
 	if i < 0 {
@@ -77,11 +77,11 @@ func own(file, place, uuid string) string {
 	return lines[i]
 }
 
-// turn counts, and reports whether it is the time that a line is about.
+// turn counts a pass and reports whether it is the one that the line names.
 func turn(line string) bool {
 	var place string
 	var pass int
-	_, _ = fmt.Sscan(line, &place, &pass) // a line without a number is about no time
+	_, _ = fmt.Sscan(line, &place, &pass) // a line without a number matches no pass
 	k := &failpoints
 	k.Lock()
 	defer k.Unlock()
@@ -92,14 +92,14 @@ func turn(line string) bool {
 	return k.passed[line] == pass
 }
 
-// armed is how many nodes are to stand at a place, 0 = none.
+// armed is how many nodes are to block at a place, 0 = none.
 func armed(file, place string) (count int) {
 	text, err := os.ReadFile(file)
 	if err != nil {
 		return 0
 	}
 	if f := strings.Fields(string(text)); len(f) == 2 && f[0] == place {
-		count, _ = strconv.Atoi(f[1]) // what is no number is none
+		count, _ = strconv.Atoi(f[1]) // an invalid number counts as 0
 	}
 	return count
 }

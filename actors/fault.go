@@ -16,7 +16,7 @@ func (a *nodeActor) failing(before, after *node.Node) {
 	}
 }
 
-// untouched tells the log what a flow has not done to the disk of a machine, where there is one.
+// untouched logs the disk work that a flow skipped, if the node has a real machine.
 func (a *nodeActor) untouched(before, after *node.Node) {
 	if before == nil || a.f.skills.Of(after, "power").Pretends {
 		return

@@ -31,7 +31,7 @@ type Fleet struct {
 	ctx     context.Context
 	cancel  context.CancelFunc // ends all waiting: Drain has begun
 	cmd     context.Context
-	cut     context.CancelFunc // ends commands on their way to a BMC: Drain's time is over
+	cut     context.CancelFunc // cancels in-flight BMC commands when Drain times out
 	closed  chan struct{}      // no request is answered any more
 	closing sync.Once
 
@@ -42,7 +42,7 @@ type Fleet struct {
 	mu   sync.RWMutex          // guards pids
 	pids map[string]*actor.PID // by node UUID
 
-	live     atomic.Pointer[Settings] // what may change while it runs
+	live     atomic.Pointer[Settings] // settings that may change at run time
 	updating sync.Mutex               // one Update at a time
 
 	lineRetries sync.Map // operation id -> context.CancelFunc
@@ -67,7 +67,7 @@ func New(cfg Config) *Fleet {
 	f.ctx, f.cancel = context.WithCancel(context.Background())
 	f.cmd, f.cut = context.WithCancel(context.Background())
 	f.system = actor.NewActorSystem(actor.WithLoggerFactory(func(*actor.ActorSystem) *slog.Logger {
-		return slog.New(slog.DiscardHandler) // protoactor's own lines tell nothing that ours do not
+		return slog.New(slog.DiscardHandler) // protoactor's own log lines add nothing to ours
 	}), actor.WithDeadLetterThrottleInterval(time.Millisecond)) // its goroutine must not outlive Close
 	f.props = actor.PropsFromProducer(func() actor.Actor { return &nodeActor{f: f} }, actor.WithMailbox(actor.UnboundedLockfree()))
 	f.sweep = newSweep(f)
@@ -78,7 +78,7 @@ func New(cfg Config) *Fleet {
 // Sweep is the power sweep of this fleet.
 func (f *Fleet) Sweep() *Sweep { return f.sweep }
 
-// Run activates all wanted nodes, keeps them true to the store, and sweeps their power until ctx ends (S3).
+// Run activates all wanted nodes, keeps them in sync with the store, and sweeps their power until ctx ends (S3).
 func (f *Fleet) Run(ctx context.Context) error {
 	if _, err := f.cfg.Store.ReadIndex(ctx); err != nil {
 		return err
@@ -114,8 +114,8 @@ func (f *Fleet) Run(ctx context.Context) error {
 	}
 }
 
-// follow reacts to changes of nodes until the periodic full look is due or the watch ends. It returns how far it came, where the
-// next one is to go on: a change that no actor heard of would leave that actor behind for as long as nothing else changes.
+// follow handles node changes until the periodic reconciliation is due or the watch ends. It returns the revision to resume from: a
+// missed change would leave its actor stale until the next change.
 func (f *Fleet) follow(ctx context.Context, from node.Rev) (node.Rev, error) {
 	ctx, cancel := context.WithTimeout(ctx, reconcileEvery)
 	defer cancel()
@@ -144,7 +144,7 @@ func (f *Fleet) follow(ctx context.Context, from node.Rev) (node.Rev, error) {
 // reconcileEvery is how often activation is checked in full (S3).
 const reconcileEvery = 30 * time.Second
 
-// catchUp tells every actor what the store holds.
+// catchUp sends every actor its stored record.
 func (f *Fleet) catchUp() {
 	applied, known := f.cfg.Store.Applied(), map[string]bool{}
 	f.meet()
@@ -162,7 +162,7 @@ func (f *Fleet) catchUp() {
 	}
 }
 
-// follows tells a node's actor of a change, or makes it one if the node is wanted.
+// follows forwards a change to a node's actor, or spawns the actor if the node is wanted.
 func (f *Fleet) follows(uuid string, m *changed) {
 	f.mu.RLock()
 	pid := f.pids[uuid]
@@ -206,9 +206,9 @@ func (f *Fleet) deliver(uuid string, c *call) {
 	f.system.Root.Send(f.ensureLocked(uuid, false, release), c)
 }
 
-// ensureLocked returns the node's actor, making it if there is none; its first message activates it. alone says that no
-// request follows: if the node is gone by then, so is the actor. guest says that a release by force follows: what the node
-// has under way is not gone on with before.
+// ensureLocked returns the node's actor, making it if there is none; its first message activates it. alone says that no request
+// follows: if the node is gone by then, so is the actor. guest says that a forced release follows: the node's open operation is not
+// resumed before it.
 func (f *Fleet) ensureLocked(uuid string, alone, guest bool) *actor.PID {
 	if pid := f.pids[uuid]; pid != nil {
 		return pid

@@ -9,8 +9,8 @@ import (
 	"ferrite/node"
 )
 
-// Health is what a node's sensors said at their last reading. It is nil if this conductor does not own the node, or has
-// not read them since it took the node.
+// Health returns a node's latest sensor health. It is nil if this conductor does not own the node, or has not read its sensors since
+// it took the node.
 func (s *Sweep) Health(uuid string) *node.Health {
 	s.mu.Lock()
 	e := s.all[uuid]

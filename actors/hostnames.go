@@ -12,15 +12,15 @@ import (
 	"ferrite/node"
 )
 
-// A BMC may be given by its host name. Where it is shows with each reading, and the node is counted in the subnet of that
-// address from then on. Names that cannot be resolved say nothing about machines, nor about the subnet in which they were: all
-// nodes with a name are a network of their own besides, which fails as others do.
+// A BMC may be given by host name. Each reading reveals its address, and the node then counts in that address's subnet. A failure to
+// resolve says nothing about the machine or its subnet, so all nodes with host names also form a separate network, which can fail like
+// any other.
 
 // namesNet is the name of that network.
 const namesNet = "names"
 
-// namesHold is how long a name must have been lost before its node goes to maintenance, where many nodes have names. Drivers
-// remember what names are for some minutes, so that an outage of DNS shows with one name after the other.
+// namesHold is how long a name must be unresolvable before its node goes to maintenance, where many nodes have names. Drivers cache
+// addresses for some minutes, so that a DNS outage hits one name after the other.
 const namesHold = 2 * time.Minute
 
 // hostName is the host name of an entry's BMC, with what it last resolved to.
@@ -31,8 +31,8 @@ type hostName struct {
 	mu   sync.Mutex // guards below, and in which subnet the entry is
 	gone bool       // its node has left, or has another address
 	sync bool       // the node is in power sync
-	at   netip.Addr // what the name was last, zero = it was never resolved
-	told netip.Addr // the same as the node's record has it
+	at   netip.Addr // last resolved address, zero = it was never resolved
+	told netip.Addr // the address in the node's record
 	lost time.Time  // since when it cannot be resolved, zero = it can
 }
 
@@ -48,7 +48,7 @@ func (e *entry) address() (at netip.Addr, named bool) {
 	return h.Address(), true
 }
 
-// unheard notes that a reading failed which found the BMC there; it reports whether nothing may follow from it now.
+// unheard notes a failed reading of the BMC at this address, and reports whether the failure must be ignored for now.
 func (e *entry) unheard(where netip.Addr, named bool, err error) (frozen bool) {
 	if named {
 		frozen = e.s.resolved(e, where)
@@ -59,8 +59,8 @@ func (e *entry) unheard(where netip.Addr, named bool, err error) (frozen bool) {
 	return frozen
 }
 
-// resolved takes in what an entry's name was at a reading, zero = it could not be resolved. It reports whether nothing may
-// follow from that failure now.
+// resolved notes the address that an entry's name resolved to at a reading, zero = resolution failed. It reports whether that failure
+// must be ignored for now.
 func (s *Sweep) resolved(e *entry, at netip.Addr) (frozen bool) {
 	x := e.hostName.Load()
 	if x == nil {
@@ -76,7 +76,7 @@ func (s *Sweep) resolved(e *entry, at netip.Addr) (frozen bool) {
 			x.lost = time.Now()
 		}
 		frozen = x.subnet.Load().answered(&x.stake, false)
-		site := e.subnet.Load() // if that is cut off, so may be its names
+		site := e.subnet.Load() // if that subnet is cut off, its DNS may be too
 		return frozen || site != nil && site.frozen()
 	}
 	x.lost = time.Time{}
@@ -87,7 +87,7 @@ func (s *Sweep) resolved(e *entry, at netip.Addr) (frozen bool) {
 		return false
 	}
 	if x.at = at; at != x.told {
-		e.record.And(^uint64(cleanBit)) // the record is to have it (S15)
+		e.record.And(^uint64(cleanBit)) // the address must be written to the record (S15)
 	}
 	s.moved(e, at)
 	s.settle(e, subnetAt(at))
@@ -97,7 +97,7 @@ func (s *Sweep) resolved(e *entry, at netip.Addr) (frozen bool) {
 	return false
 }
 
-// takes counts a node in or out, in namesNet and where its BMC is.
+// takes adds the node to, or removes it from, the counts of namesNet and of its BMC's subnet.
 func (x *hostName) takes(e *entry, synced bool) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -108,7 +108,7 @@ func (x *hostName) takes(e *entry, synced bool) {
 	}
 }
 
-// record notes what the node's record says that the name was last.
+// record notes the resolved address that the node's record holds.
 func (x *hostName) record(n *node.Node) {
 	at, _ := netip.ParseAddr(n.Resolved)
 	x.mu.Lock()
@@ -116,7 +116,7 @@ func (x *hostName) record(n *node.Node) {
 	x.told = at
 }
 
-// strays reports whether the name is another address than the record says; nil has none.
+// strays reports whether the name resolves to an address other than the recorded one; false for nil.
 func (x *hostName) strays() bool {
 	if x == nil {
 		return false
@@ -135,7 +135,7 @@ func (x *hostName) leave() {
 	x.subnet.Load().forget(&x.stake)
 }
 
-// early reports whether a name has been lost too shortly to tell whether it is alone in that; nil has none.
+// early reports whether a name became unresolvable too recently to know whether others will follow; false for nil.
 func (x *hostName) early() bool {
 	if x == nil {
 		return false

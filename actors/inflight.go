@@ -9,17 +9,17 @@ import "sync"
 type inflight struct {
 	mu   sync.Mutex // guards below
 	n    int
-	zero chan struct{} // closed when n comes to 0; nil = nobody waits
+	zero chan struct{} // closed when n reaches 0; nil = nobody waits
 }
 
-// Add counts one that begins.
+// Add counts an operation that begins.
 func (i *inflight) Add() {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	i.n++
 }
 
-// Done counts one that has ended.
+// Done counts an operation that has ended.
 func (i *inflight) Done() {
 	i.mu.Lock()
 	defer i.mu.Unlock()

@@ -11,7 +11,7 @@ import (
 // tickOf is the time between two slots of the wheel.
 func tickOf(interval, recovery time.Duration) time.Duration {
 	if interval <= 0 {
-		interval = recovery // recovery goes on without power sync
+		interval = recovery // recovery runs without power sync
 	}
 	return max(interval*turnShare/turnParts/roundTicks, minTick)
 }
@@ -44,7 +44,7 @@ func (s *Sweep) setInterval(interval, recovery time.Duration) {
 	}
 }
 
-// patience is for how long a BMC that is given up on is left alone: power_failure_recovery_interval, however often it has
-// failed (spec power.md section 7). It is counted from one reading's beginning to the next one's, and is shorter by the share
-// that turns are, so that none comes later than promised.
+// patience is the pause between readings of a BMC in power failure: power_failure_recovery_interval, however often it has failed (spec
+// power.md section 7). It is counted from one reading's beginning to the next one's, and is shortened in the same proportion as turns,
+// so that none comes later than promised.
 func patience(recovery time.Duration) time.Duration { return max(1, recovery*turnShare/turnParts) }

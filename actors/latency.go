@@ -26,13 +26,13 @@ const (
 	codes
 )
 
-// codeNames are the words of a metric.
+// codeNames are the metric's label values.
 var codeNames = [codes]string{"ok", "failed", "auth", "unknown"}
 
-// opNames are the requests that are timed, by the word of their metric.
+// opNames are the requests that are timed, by metric label.
 var opNames = [...]string{"power status", "power on", "power off", "soft off", "reset", "nmi", "boot device", "other"}
 
-// histogram counts request times without locks or allocations: it stands on the sweep's path (P1).
+// histogram counts request times without locks or allocations: it is on the sweep's hot path (P1).
 type histogram struct {
 	buckets [len(LatencyBounds) + 1]atomic.Uint64
 	nanos   atomic.Int64
@@ -55,7 +55,7 @@ type latencies struct {
 
 func (l *latencies) observe(op int, err error, d time.Duration) { l.by[op][codeOf(err)].observe(d) }
 
-// codeOf sorts an outcome.
+// codeOf classifies an outcome.
 func codeOf(err error) int {
 	if err == nil { // before anything that would reach the heap
 		return codeOK
@@ -133,7 +133,7 @@ func (l *latencies) read(vendor vendorKey, out []Latency) []Latency {
 	return out
 }
 
-// vendors are the request times by vendor of the machine. Vendors are words that users write, so there are not many.
+// vendors are the request times by vendor of the machine. Vendor names are user input, so their number is capped.
 type vendors struct {
 	mu sync.RWMutex // guards by
 	by map[vendorKey]*latencies
@@ -173,8 +173,8 @@ func (f *Fleet) timesOf(n *node.Node) *latencies {
 	return v.by[key]
 }
 
-// Breakers count the nodes of the power sync by how their BMC does: "closed" answers, "failing" has retries left, "open"
-// is given up (fault "power failure") and tried less often.
+// Breakers count the nodes of the power sync by BMC state: "closed" answers, "failing" has retries left, "open" is given up (fault
+// "power failure") and tried less often.
 func (s *Sweep) Breakers() map[string]int {
 	out := map[string]int{"closed": 0, "failing": 0, "open": 0}
 	s.mu.Lock()

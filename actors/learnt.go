@@ -9,7 +9,7 @@ import (
 	"ferrite/persistence"
 )
 
-// learnt puts what a step has found out about the machine, and is no part of the node's record, into the entry of its outcome.
+// learnt adds a step's findings that are stored outside the node's record to the log entry of its outcome.
 func (a *nodeActor) learnt(tx *persistence.Tx, o *outcome) {
 	if o == nil {
 		return

@@ -37,8 +37,7 @@ func (a *nodeActor) wait(c actor.Context, q *call, d node.Decision, err error) {
 	a.parked = append(a.parked, q)
 }
 
-// expired gives a request whose waiting is over its last chance: it is carried out, or its refusal names the operation
-// that is in its way.
+// expired retries a request once more when its wait times out: it is carried out, or its refusal names the blocking operation.
 func (a *nodeActor) expired(c actor.Context, q *call) {
 	q.late = true
 	for i, p := range a.parked {

@@ -15,10 +15,10 @@ import (
 	"ferrite/node"
 )
 
-// proofTime is how long a BMC may take to say whether it knows a new login.
+// proofTime is how long a BMC may take to accept or refuse a new login.
 const proofTime = 5 * time.Second
 
-// errProofTime ends it.
+// errProofTime is the error when proofTime expires.
 var errProofTime = fmt.Errorf("no success within %s", proofTime)
 
 // proved ends the trial of a new login.
@@ -59,8 +59,8 @@ func (a *nodeActor) prove(c actor.Context, q *call, m node.UpdateNode, changed *
 	}()
 }
 
-// untried reports whether a trial was not made although the BMC lives: it has no session slot left, which tries of wrong
-// passwords alone can bring about, or it is busy, or is left alone.
+// untried reports whether a live BMC could not be tried: it is out of session slots, which wrong passwords alone can cause, or it is
+// busy or in backoff.
 func untried(err error) bool {
 	var b *bmc.Error
 	return errors.Is(err, bmc.ErrNoSlot) || errors.Is(err, bmc.ErrBusy) || errors.As(err, &b) && b.Unasked

@@ -32,7 +32,7 @@ func (f *Fleet) manage(self *actor.PID, n *node.Node, e node.Effect) (node.Done,
 			return d.Manager.ClearEvents(f.cmd, n, p)
 		default:
 			answer, err := d.Manager.SendRaw(f.cmd, n, e.Raw, p)
-			if err == nil { // Ironic logs it too, and tells it nobody; what was sent may be a password
+			if err == nil { // Ironic also only logs it; the request may contain a password
 				f.cfg.Logger.Info("a raw request was answered", "node", n.UUID, "request", hex.EncodeToString(e.Raw[:2]), "answer", hex.EncodeToString(answer))
 			}
 			return err

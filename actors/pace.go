@@ -13,17 +13,17 @@ import (
 	"ferrite/node"
 )
 
-// A settled node is read once a turn. One whose power just changed, or whose BMC just failed, is read sooner: after an
-// eighth, a quarter and a half of a turn. A BMC that goes on failing is asked less and less often.
+// A settled node is read once a turn. One whose power just changed, or whose BMC just failed, is read sooner: after an eighth, a
+// quarter and a half of a turn. A BMC that keeps failing is polled less and less often.
 const (
 	quickReadings = 3
 	steadyMisses  = 5 // failures in a row before the pauses double
 	backOffMax    = 15 * time.Minute
-	hintEvery     = 5 * time.Second // a BMC's traps bring one reading in this time
+	hintEvery     = 5 * time.Second // a BMC's traps trigger at most one reading in this time
 )
 
-// special is when an entry is read that is not in its turn: in so many ticks, 0 = it is settled. An extra reading comes
-// between two turns; if it fails, no retry of the power sync is used up.
+// special returns the ticks until an entry's out-of-turn reading, 0 = it is settled. An extra reading comes between two turns; if it
+// fails, no retry of the power sync is used up.
 func (s *Sweep) special(e *entry) (ticks uint64, extra bool) {
 	missed, mode := e.missed.Load(), e.mode.Load()
 	switch {
@@ -57,12 +57,12 @@ func (s *Sweep) pause() uint64 {
 	return max(1, min(uint64(patience(s.f.live.Load().RecoveryEvery)/s.tick), 1<<40)) //nolint:gosec // positive
 }
 
-// shaken spreads a pause by +-1/8.
+// shaken adds jitter of +-1/8 to a pause.
 func (*Sweep) shaken(ticks uint64) uint64 {
 	return max(1, ticks-ticks/8+rand.Uint64N(ticks/4+1)) //nolint:gosec // spreads load, no secret
 }
 
-// again is when an entry's turn comes next.
+// again returns the tick of an entry's next turn.
 func (s *Sweep) again(e *entry) uint64 {
 	ticks, extra := s.special(e)
 	if e.extra = extra; ticks > 0 {
@@ -78,15 +78,15 @@ func (s *Sweep) again(e *entry) uint64 {
 	return uint64(max(int(e.base)+at, int(s.now)+1)) //nolint:gosec // likewise
 }
 
-// stray is how many ticks after its phase an entry is read next, when it was so many this time: a walk of small steps within
-// +-jitterTick. A place drawn again each time could only lie as far apart as gaps may, or readings would have to be as many
-// more as it strays. What was read out of its turn begins at its phase.
+// stray returns an entry's next offset from its phase, in ticks, given the current one: a random walk of small steps within
+// +-jitterTick. Independent random offsets could spread only as far as the gap between readings may vary, or would need more readings.
+// An entry that was read out of turn restarts at its phase.
 func stray(at int) int {
 	if at < -jitterTick || at > jitterTick {
 		at = 0
 	}
 	at += rand.IntN(2*strayTick+1) - strayTick //nolint:gosec // spreads load, no secret
-	switch {                                   // thrown back at the ends, where it would stick otherwise
+	switch {                                   // reflected at the ends, where it would stick otherwise
 	case at > jitterTick:
 		return 2*jitterTick - at
 	case at < -jitterTick:
@@ -95,14 +95,14 @@ func stray(at int) int {
 	return at
 }
 
-// hurried are entries whose next reading has to be thought over. Drivers' goroutines put them here; the wheel takes
-// them up at its next tick.
+// hurried are entries whose next reading must be rescheduled. Drivers' goroutines put them here; the wheel takes them up at its next
+// tick.
 type hurried struct {
 	mu  sync.Mutex // guards all
 	all []*entry
 }
 
-// soon has an entry's next reading thought over.
+// soon queues an entry for rescheduling.
 func (s *Sweep) soon(e *entry) {
 	if !e.hurried.CompareAndSwap(false, true) {
 		return
@@ -112,7 +112,7 @@ func (s *Sweep) soon(e *entry) {
 	s.hurried.mu.Unlock()
 }
 
-// rethink gives those their new place. mu is held.
+// rethink reschedules the queued entries. mu is held.
 func (s *Sweep) rethink() {
 	s.hurried.mu.Lock()
 	all := s.hurried.all
@@ -130,8 +130,7 @@ func (s *Sweep) rethink() {
 		} else {
 			s.place(e)
 		}
-		// The reading that a hint wants comes when the time since the last such reading allows it. While another one is under
-		// way it waits for its end, since that one may have been asked too early.
+		// Hinted readings are rate-limited. A hinted reading also waits for one in flight, which may have begun before the event.
 		if at := max(s.now+1, e.hintFrom); e.hinted.Load() && !e.busy.Load() && at < e.due {
 			e.due, e.extra = at, true
 		}
@@ -154,8 +153,8 @@ func (s *Sweep) changed(e *entry, known bool, before uint64, missed uint32) {
 	}
 }
 
-// ConfirmedAt is when a node's power state was last confirmed by its BMC; zero = not yet since this conductor looks
-// after it, or it does not.
+// ConfirmedAt is when a node's power state was last confirmed by its BMC; zero = not since this conductor became its owner, or it is
+// not the owner.
 func (s *Sweep) ConfirmedAt(uuid string) time.Time {
 	s.mu.Lock()
 	e := s.all[uuid]
@@ -169,9 +168,8 @@ func (s *Sweep) ConfirmedAt(uuid string) time.Time {
 	return time.Time{}
 }
 
-// Hint has the nodes behind a BMC read: it has said that something happened. They are read at once, or when hintEvery is over
-// since the last reading that a hint brought. It reports how many there are, and whether a hint before this one has brought
-// the same reading.
+// Hint schedules readings of the nodes behind a BMC that has reported an event: at once, or hintEvery after the last hinted reading.
+// It returns their number, and whether an earlier hint had already scheduled the same reading.
 func (s *Sweep) Hint(from netip.Addr) (nodes int, joined bool) {
 	found := s.behind.find(from.Unmap())
 	for _, e := range found {
@@ -182,7 +180,7 @@ func (s *Sweep) Hint(from netip.Addr) (nodes int, joined bool) {
 	return len(found), joined
 }
 
-// hintNode is Hint for one node, told by another conductor.
+// hintNode is Hint for one node, forwarded by another conductor.
 func (s *Sweep) hintNode(uuid string) {
 	s.mu.Lock()
 	e := s.all[uuid]
@@ -192,7 +190,7 @@ func (s *Sweep) hintNode(uuid string) {
 	}
 }
 
-// hint has an entry read; false = it is to be read for another hint already.
+// hint schedules a reading of an entry; false = another hint already has.
 func (s *Sweep) hint(e *entry) bool {
 	if !e.hinted.CompareAndSwap(false, true) {
 		return false
@@ -201,7 +199,7 @@ func (s *Sweep) hint(e *entry) bool {
 	return true
 }
 
-// followed notes that a reading has begun which a hint wanted. mu is held.
+// followed notes that a hinted reading has begun. mu is held.
 func (s *Sweep) followed(e *entry) { e.hintFrom = s.now + s.hintTicks() }
 
 // hintTicks is hintEvery in ticks.
@@ -209,7 +207,7 @@ func (s *Sweep) hintTicks() uint64 {
 	return max(1, uint64((hintEvery+s.tick-1)/s.tick)) //nolint:gosec // positive
 }
 
-// behind are the entries by the address of their BMC, for Hint.
+// behind indexes the entries by BMC address, for Hint.
 type behind struct {
 	mu sync.Mutex // guards by, and entry.at
 	by map[netip.Addr][]*entry
@@ -221,7 +219,7 @@ func (b *behind) find(at netip.Addr) []*entry {
 	return slices.Clone(b.by[at])
 }
 
-// moved keeps them: an entry's BMC is at this address now, zero = nowhere.
+// moved updates that index with an entry's new BMC address, zero = none.
 func (s *Sweep) moved(e *entry, to netip.Addr) {
 	if !s.f.cfg.Hints {
 		return
