@@ -30,7 +30,7 @@ type Sign struct {
 type BootProgress struct {
 	Stage BootStage
 	From  string
-	Ago   time.Duration // no time, because clocks of conductors are not compared
+	Ago   time.Duration // a duration, because conductors' clocks are not compared
 }
 
 // MsgName names the message.
@@ -45,7 +45,7 @@ const (
 	leastAgentStart  = 10 * time.Minute
 )
 
-// Awaits reports whether a boot stage would be news. Each counts once a boot, so a machine in a boot loop cannot extend its deadline.
+// Awaits reports whether a boot stage is new. Each counts once a boot, so a machine in a boot loop cannot extend its deadline.
 func (n *Node) Awaits(stage BootStage) bool {
 	i := cmp.Or(n.Paused, n.Intent)
 	return n.BootsAgent() && stage > i.Seen.Stage && n.DriverInternalInfo[agentToken] == nil

@@ -3,9 +3,9 @@
 
 package node
 
-// Quarantine takes a node whose rules failed out of service (S13): cause is the panic, as one line. Step then refuses
-// everything but DeleteNode and Release, so that one broken record neither loops nor takes others along. An operation
-// that was open stays open until Release ends it.
+// Quarantine takes a node whose rules failed out of service (S13): cause is the panic, as one line. Step then refuses everything but
+// DeleteNode and Release, so that one broken record neither loops nor affects others. An operation that was open stays open until
+// Release ends it.
 func Quarantine(env Env, n *Node, cause string) (Decision, error) {
 	s := &step{env: env, old: n, n: n.Clone()}
 	s.n.Quarantined = cause

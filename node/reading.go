@@ -8,9 +8,9 @@ import (
 	"time"
 )
 
-// What a machine tells of itself. It is read when somebody asks and kept nowhere: no rule depends on it.
+// Readings of a machine. They are fetched on request and never stored: no rule depends on them.
 type (
-	// Sensor is one thing that a machine measures or watches, as it was read once.
+	// Sensor is one reading of one of a machine's sensors.
 	Sensor struct {
 		ID     string             // Ironic's: name and number, "Inlet Temp (0x5)"
 		Name   string             // "Inlet Temp"
@@ -22,9 +22,9 @@ type (
 		Known  bool               // the BMC had a reading
 		Reason string             `json:",omitempty"` // why there is none
 		Status string             // of a threshold sensor: "ok", "Lower Critical" ...; "" = none
-		States []string           // of a discrete sensor: what is the case, as the specification names it
+		States []string           // of a discrete sensor: the asserted states, as the specification names them
 		Limits map[string]float64 // "Upper critical": 83
-		Fields []Field            // all of it in the words and order of `ipmitool -v sdr`, which is Ironic's sensor data
+		Fields []Field            // all data with the names and order of `ipmitool -v sdr`, which is Ironic's sensor data
 	}
 	// Field is a name and a value.
 	Field struct {
@@ -36,26 +36,26 @@ type (
 	Event struct {
 		ID        uint16
 		Time      time.Time // zero = not known
-		Record    byte      // record type: 2 = system event, C0h and above are the maker's own
+		Record    byte      // record type: 2 = system event, C0h and above are OEM records
 		Sensor    string    // "Temp (0x1)", or the number alone when the BMC's sensors are not known
 		Type      string    // of the sensor
 		Text      string    // what happened; "" = nothing that the specification names
-		Deassert  bool      // it is over
-		Generator uint16    // who logged it: 20h is the BMC
-		Data      []byte    // event data, or all of a maker's own record behind its type
+		Deassert  bool      // the condition has ended
+		Generator uint16    // source of the event: 20h is the BMC
+		Data      []byte    // event data, or the rest of an OEM record after its type
 	}
 
 	// Sensors is the reply to GetSensors, in the BMC's order.
 	Sensors struct {
 		All     []Sensor
-		Missing []string `json:",omitempty"` // what the BMC has and could not be read, and why: "sensor record 0012h: ..."
+		Missing []string `json:",omitempty"` // records that could not be read, and why: "sensor record 0012h: ..."
 
 		Extra map[string]string `json:",omitempty"` // facts about the machine that go with its sensor data
 	}
 	// Events is the reply to GetEvents, oldest first.
 	Events struct {
 		All     []Event
-		Missing []string `json:",omitempty"` // as of Sensors
+		Missing []string `json:",omitempty"` // as in Sensors
 	}
 
 	// GetSensors reads the machine's sensors. It needs no lock and commits nothing. Reply: Sensors.
@@ -63,21 +63,20 @@ type (
 	// GetEvents reads the newest events of the machine's log. Reply: Events.
 	GetEvents struct{ Limit int } // 0 = all
 
-	// GetConfirmed asks the conductor that looks after a node when its power state was last confirmed, and with Health what its
-	// sensors said when they were read last. It asks no BMC; with
-	// Hint that conductor reads the node's power soon, because the BMC has said that something happened. Reply: Confirmed.
+	// GetConfirmed asks a node's owner when its power state was last confirmed and, with Health, for its latest sensor health. It contacts
+	// no BMC. With Hint the owner reads the node's power soon, because the BMC has reported an event. Reply: Confirmed.
 	GetConfirmed struct {
 		Hint   bool
 		Health bool     `json:",omitempty"`
-		Nodes  []string `json:",omitempty"` // UUIDs of nodes of the same conductor that it is to tell of, too
-		// BMCs have said that something happened, and some of them may be known to that conductor under their names.
+		Nodes  []string `json:",omitempty"` // UUIDs of further nodes of the same conductor to report on
+		// BMCs have reported an event; that conductor may know some of them by host name.
 		BMCs []netip.Addr `json:",omitempty"`
 	}
 	// Confirmed is the reply to GetConfirmed.
 	Confirmed struct {
-		At  time.Time            // zero = not yet since that conductor looks after it
+		At  time.Time            // zero = not since that conductor became the owner
 		All map[string]time.Time `json:",omitempty"` // of Nodes, those whose power was confirmed; nil from an older conductor
-		// Health is what was asked of the node and of Nodes, of those whose sensors were read.
+		// Health holds the requested health of the node and of Nodes, where sensors were read.
 		Health map[string]Health `json:",omitempty"`
 	}
 )

@@ -8,18 +8,17 @@ import (
 	"time"
 )
 
-// Refusal is how a BMC refused a login. It is in the node's record so that the next process, or the next conductor that looks
-// after the node, knows of it: many BMCs lock an account at the third refusal. It is never written to; make a new one.
+// Refusal is how a BMC refused a login. It is in the node's record so that the next process, or the next owner, knows of it: many BMCs
+// lock an account at the third refusal. It is never written to; make a new one.
 type Refusal struct {
 	At    time.Time // of the last one, by the wall clock of the conductor that was refused
 	Times int       // in a row
 }
 
-// Asked reports whether somebody's request opened the operation, and not the conductor by itself.
+// Asked reports whether a user's request opened the operation, rather than the conductor.
 func (i *Intent) Asked() bool { return i != nil && !i.Sync && i.Request != "" }
 
-// LoginRefused tells that a BMC has refused the node's login, where no reading of the power sync tells it: the record keeps
-// it, and nothing else changes.
+// LoginRefused reports a login refusal that no power sync sample carries. It is recorded, and nothing else changes.
 type LoginRefused struct {
 	Rev     Rev // of the record that the reading was compared under
 	Refused *Refusal
@@ -30,20 +29,20 @@ func (LoginRefused) MsgName() string { return "LoginRefused" }
 
 // apply notes a refusal.
 func (m LoginRefused) apply(s *step) (Decision, error) {
-	if s.env.Policy.Off(s.n, "power") != "" || m.Rev != s.old.Rev || !s.keepRefusal(m.Refused) { // P3: the login may be another one by now
+	if s.env.Policy.Off(s.n, "power") != "" || m.Rev != s.old.Rev || !s.keepRefusal(m.Refused) { // P3: the credentials may have changed since
 		return Decision{}, nil
 	}
 	return s.commit()
 }
 
-// letIn forgets a refusal when a command has succeeded that the BMC was logged in to for.
+// letIn clears a refusal after a successful command that required a login.
 func (s *step) letIn(m Done) {
 	if m.Err == "" && m.ReadErr == "" && operations[s.n.Intent.Verb].login {
 		s.n.Refused = nil
 	}
 }
 
-// keepRefusal takes a refusal into the record and reports whether that changes it; nil says nothing.
+// keepRefusal records a refusal and reports whether the record changed; nil is ignored.
 func (s *step) keepRefusal(r *Refusal) bool {
 	if r == nil || s.old.Refused != nil && s.old.Refused.At.Equal(r.At) {
 		return false
@@ -52,8 +51,8 @@ func (s *step) keepRefusal(r *Refusal) bool {
 	return true
 }
 
-// sameLogin reports whether two versions of a node log in to the same BMC in the same way. Another value of any driver's keys ends what a
-// refusal says: the node may have had another power interface when it was refused.
+// sameLogin reports whether two versions of a node log in to the same BMC in the same way. A change to any driver's keys voids a
+// refusal: the node may have had another power interface when it was refused.
 func (d Drivers) sameLogin(a, b *Node) bool {
 	for _, s := range d {
 		if !sameValues(a.DriverInfo, b.DriverInfo, s.Reach.Login) || !sameValues(a.Properties, b.Properties, s.Reach.Properties) {

@@ -8,11 +8,11 @@ import (
 	"time"
 )
 
-// VerbRelease is the intent of a release by force: it has taken the place of the operation that it ends (S13). A Ferrite
-// that does not know the verb leaves it alone.
+// VerbRelease is the intent of a forced release: it replaces the operation that it ends (S13). A Ferrite that does not know the verb
+// leaves it alone.
 const VerbRelease = "release"
 
-// Released is the operation that a release by force ends, as it was found.
+// Released is the operation that a forced release ends, as it was found.
 type Released struct {
 	ID      string
 	Verb    string
@@ -24,10 +24,10 @@ type Released struct {
 	Request string // id of that request
 }
 
-// apply takes the open operation away from the conductor that holds it, a living owner and ourselves included (S13): the claim, with
-// which no permit of the operation can be made or renewed any more, is committed first; its effect waits until those that
-// were made have ended, and released closes the operation. The claim is an intent of its own and says all that is needed
-// for that: the conductor that finds it after a crash goes on with it, and nobody has to ask again. A quarantine is lifted.
+// apply takes the open operation from the conductor that holds it, even a live one or this one (S13). It first commits the claim,
+// after which no permit of the operation can be issued or renewed. The claim's effect waits until existing permits have expired, and
+// released closes the operation. The claim is a self-contained intent: a conductor that finds it after a crash resumes it without a
+// new request. A quarantine is lifted.
 func (m Release) apply(s *step) (Decision, error) {
 	n, i := s.n, s.n.Intent
 	switch {
@@ -52,7 +52,7 @@ func (m Release) apply(s *step) (Decision, error) {
 	}
 	s.history("conductor", fmt.Sprintf("operation %q (phase %q) is taken from conductor %s by force by %s; it ends when no command of it can be on its way",
 		i.Released.Verb, i.Released.Phase, from.Name, by(s.env.Meta.By)), false)
-	c := *i // what the operation was about stays: its end tells of it
+	c := *i // keep the operation's details, which its end reports
 	c.Verb, c.Phase, c.Renewed = VerbRelease, "", 0
 	s.begin(c)
 	s.d.Wait = true
@@ -68,7 +68,7 @@ func holdOff(s *step, i *Intent) Effect {
 // released ends the operation with an error, once no command of it can be sent any more.
 func (s *step) released(Done) (Decision, error) {
 	n, was := s.n, s.n.Intent.Released
-	s.env.Meta = Meta{By: n.Intent.By, RequestID: was.Request} // its end is told with its beginning
+	s.env.Meta = Meta{By: n.Intent.By, RequestID: was.Request} // the end is reported under the request id of the start
 	i := *n.Intent
 	i.ID, i.Verb, i.Phase, i.Class = was.ID, was.Verb, was.Phase, was.Class
 	i.Since, i.By, i.Request, i.Released = was.Since, was.By, was.Request, nil

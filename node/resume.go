@@ -18,7 +18,7 @@ func (Activated) apply(s *step) (Decision, error) {
 	if n.Paused != nil {
 		return s.waited(n.Paused)
 	}
-	// No intent, but something on the way: nobody knows how far it came (older records, a restored backup).
+	// A transition without an intent: its progress is unknown (older records, a restored backup).
 	lost := n.TargetPowerState
 	n.TargetPowerState = ""
 	if n.Forgotten() {
@@ -33,15 +33,15 @@ func (Activated) apply(s *step) (Decision, error) {
 	return s.commit()
 }
 
-// Forgotten reports whether the node is on its way somewhere and nothing in the record says what brings it there: a conductor of an older
-// version, which did not know what waited, has written the record.
+// Forgotten reports whether the node is in a transition that no recorded operation drives. That happens when an older conductor, which
+// did not know paused operations, wrote the record.
 func (n *Node) Forgotten() bool {
 	f := fsm[n.ProvisionState]
 	return n.Intent == nil && n.Paused == nil && (f.Stuck || f.Wait)
 }
 
-// resume claims an operation under way. What can be repeated or probed goes on; what must happen at most once ends
-// with an error, because its outcome is lost with its owner (S12).
+// resume claims an operation under way. A phase that can be repeated or probed continues; an at-most-once phase ends with an error,
+// because its outcome is lost with its owner (S12).
 func (s *step) resume() (Decision, error) {
 	n, i := s.n, s.n.Intent
 	from := i.Owner
@@ -90,7 +90,7 @@ func (s *step) unknownOutcome(from Owner) (Decision, error) {
 	if i.IsPowerAction() {
 		s.powerChanged(Done{}) // it may have been sent
 		s.powerFailed(i.Target, fmt.Sprintf("Failed to change power state to '%s' by '%s': %s", i.Target.Final(), i.Target, text))
-		s.d.History[len(s.d.History)-1].EventType = "takeover" // spec takeover.md section 5: that is why
+		s.d.History[len(s.d.History)-1].EventType = "takeover" // spec takeover.md section 5: the takeover is the cause
 		return s.commit()
 	}
 	if want := i.switches(); want != "" { // a reset under disable_power_off, whose power_set.start needs an end

@@ -17,8 +17,8 @@ var secretWords = []string{
 	"configdrive", // user data: may hold passwords and keys
 }
 
-// SecretKey reports whether the value under this key of a node's object fields is secret: sealed at rest (L3) and masked
-// in answers, logs and notifications.
+// SecretKey reports whether the value under this key of a node's object fields is secret: sealed at rest (L3) and masked in responses,
+// logs and notifications.
 func SecretKey(key string) bool {
 	if key == "image_url" { // may be a signed temporary URL
 		return true

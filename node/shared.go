@@ -10,11 +10,11 @@ import (
 	"strings"
 )
 
-// Two nodes with one machine want it in two states, and each would switch it for ever. So the power sync never switches a machine
-// that has a second node: its records follow it. What a person asks for is done (S15).
+// Two nodes that share a machine may want different states and would switch it back and forth forever. So power sync never switches a
+// shared machine: the records follow it. User requests are still carried out (S15).
 
-// MachineOf names what the power commands of a node reach: its BMC by address, also if that is given by host name, once it was
-// resolved; behind a bridge the controller there, as the blades of a chassis have one address. Nodes with equal names have one machine. "" = it has no BMC.
+// MachineOf identifies the target of a node's power commands: its BMC's address (a host name counts once resolved) and, behind a
+// bridge, the controller there, since the blades of a chassis share an address. Nodes with equal results share a machine. "" = no BMC.
 func (d Drivers) MachineOf(n *Node) string {
 	host, port := d.whereIs(n)
 	if host == "" {
@@ -37,7 +37,7 @@ func (d Drivers) MachineOf(n *Node) string {
 	return at
 }
 
-// number gives a channel or an address one spelling: "0x20", "32" and 32 are one.
+// number normalizes a channel or an address: "0x20", "32" and 32 are equal.
 func number(v any) string {
 	s := strings.TrimSpace(fmt.Sprint(v))
 	if i, err := strconv.ParseUint(s, 0, 64); err == nil {
@@ -53,7 +53,7 @@ func (d Drivers) Lost(n *Node) bool {
 	return host != "" && !ip && n.Resolved == ""
 }
 
-// resolved takes over where the host name of the node's BMC has led to; it reports whether that is news.
+// resolved records the resolved address of the BMC's host name and reports whether it changed.
 func (s *step) resolved(address string) bool {
 	if address == "" || address == s.n.Resolved {
 		return false
@@ -62,8 +62,8 @@ func (s *step) resolved(address string) bool {
 	return true
 }
 
-// share keeps in last_error that another node has the machine (why, "" = none has), for as long as that is so and there is no other
-// error. Both ends of it are in the history.
+// share notes in last_error that another node shares the machine (why; "" = none does), while that holds and there is no other error.
+// The history records the start and the end.
 func (s *step) share(why string) {
 	n := s.n
 	switch why {

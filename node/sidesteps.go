@@ -11,7 +11,7 @@ import (
 // VerbSteps runs steps without moving the provision state. It has no wait state, so none of its steps may pause.
 const VerbSteps = "run steps"
 
-// stepsDone goes on with the next part of a VerbSteps operation, or ends it.
+// stepsDone continues with the next part of a VerbSteps operation, or ends it.
 func (s *step) stepsDone(m Done) (Decision, error) {
 	n, i := s.n, s.n.Intent
 	failed := cmp.Or(m.Err, m.ReadErr)

@@ -14,7 +14,7 @@ import (
 // changes neither.
 type Skills struct {
 	Kinds         []string  // of interface that the driver serves
-	Pretends      bool      // there is no machine behind it: what it does only goes through the states
+	Pretends      bool      // there is no real machine: operations only move through the states
 	Graphical     bool      // console: it shows the screen over RFB
 	NMI           bool      // management: inject_nmi
 	Identify      bool      // management: the machine's light
@@ -24,9 +24,9 @@ type Skills struct {
 	BootMode      bool      // management: it can be set
 	SecureBoot    bool      // management: it can be set
 	VendorMethods []string  // vendor: VerbResetBMC, VerbRaw
-	VendorTests   []string  // vendor: methods that ask no machine and only answer
+	VendorTests   []string  // vendor: methods that respond without contacting a machine
 	Agent         bool      // deploy, inspect, rescue, raid: an agent that the machine boots does the work
-	Steps         []StepRow // of flows, that it runs
+	Steps         []StepRow // the flow steps that it runs
 	VIFs          bool      // network: it keeps where virtual interfaces are attached
 	Reach         Reach     // power
 
@@ -46,7 +46,7 @@ type Skills struct {
 type StepRow struct {
 	Interface, Step string
 	Class           Class  // "" = Repeat
-	Tries           int    // how often it is run again when it has failed
+	Tries           int    // retries after a failure
 	Arguments       string // of an OutOfBand driver: the names that the step takes, separated by spaces
 }
 
@@ -79,7 +79,7 @@ func (k Skills) row(st StepSpec) *StepRow {
 	return nil
 }
 
-// class says what becomes of a step whose conductor is lost in the middle. An agent remembers what it was told: it is asked.
+// class says how a step is recovered when its conductor is lost. An agent remembers its commands, so it is probed.
 func (d Drivers) class(n *Node, st StepSpec) Class {
 	if st.OnChildren {
 		return childrenClass(st)
@@ -99,7 +99,7 @@ func (d Drivers) repeats(n *Node, st StepSpec) bool {
 	return r != nil && (r.Class == "" || r.Class == Repeat)
 }
 
-// tries is how often a step is run again when it has failed.
+// tries returns how often a failed step is retried.
 func (d Drivers) tries(n *Node, st StepSpec) int {
 	if r := d.step(n, st); r != nil {
 		return r.Tries
@@ -126,8 +126,8 @@ type Reach struct {
 	DefaultPort   string              // of a node that names none
 	Bridge        string              // of driver_info: its value says how the machine is reached behind the BMC
 	Behind        map[string][]string // by that value: the keys that name the machine there
-	Login         []string            // of driver_info: all that the BMC is found and logged in to by
-	Properties    []string            // of properties: those that change how
+	Login         []string            // of driver_info: all keys that locate the BMC and log in to it
+	Properties    []string            // of properties: keys that affect the login
 
 	System       string   // of driver_info: a path whose last segment names one of the BMC's machines
 	FirstSystems []string // such segments that stand for the machine which a node without the key gets
@@ -136,7 +136,7 @@ type Reach struct {
 // Drivers are the skills of all drivers, by the names of their interfaces.
 type Drivers map[string]*Skills
 
-// Serves reports whether a driver serves the node's interface of a kind. What Ironic has and Ferrite has not built yet is served by none.
+// Serves reports whether a driver serves the node's interface of a kind. None serves an Ironic interface that Ferrite lacks.
 func (d Drivers) Serves(n *Node, kind string) bool { return d.of(n, kind) != nil }
 
 // Of is what the driver of a node's interface can do: nothing, if it has none.

@@ -50,10 +50,10 @@ type step struct {
 // commit ends a step that writes the node: ownership, times and the outer counter follow from what changed.
 func (s *step) commit() (Decision, error) {
 	if f := fsm[s.n.ProvisionState]; !f.Wait && !f.Hold {
-		s.n.Paused = nil // what waited has gone on, or is not wanted any more
+		s.n.Paused = nil // the paused operation has resumed or was abandoned
 	}
 	if p := s.n.Paused; p != nil && s.n.Intent == nil && s.old.Intent != nil && s.old.Paused != nil {
-		s.look(p) // what it waited for may have come while something else was under way
+		s.look(p) // the awaited event may have arrived during another operation
 	}
 	if !s.n.Maintenance {
 		s.n.DriverInternalInfo = Without(s.n.DriverInternalInfo, unfinishedTask)
@@ -86,8 +86,8 @@ func (s *step) own() {
 	}
 }
 
-// fence marks a node whose operation another owner held: that one may only be paused, and what it was permitted good for a while.
-// The mark is in the record because the conductor that has made it may be gone before that while is over: nobody sends a command earlier (S11).
+// fence marks a node whose operation another owner held. That owner may only be suspended, and its permits stay valid for a while. The
+// mark is stored because this conductor may die before they expire, and no conductor may send a command until then (S11).
 func (s *step) fence() {
 	switch {
 	case s.old != nil && s.old.Intent != nil && !operations[s.old.Intent.Verb].readOnly && !s.mine(s.old.Intent.Owner):
@@ -97,12 +97,12 @@ func (s *step) fence() {
 	}
 }
 
-// mine reports whether an owner is this conductor in its present life.
+// mine reports whether an owner is this conductor in its current incarnation.
 func (s *step) mine(o Owner) bool {
 	return o.Name == s.env.Self.Name && o.Incarnation == s.env.Self.Incarnation
 }
 
-// begin starts an operation at its first phase, or at that of i. The effect may still be told details that only one owner needs.
+// begin starts an operation at its first phase, or at that of i. The caller may add details to the effect that only this owner needs.
 func (s *step) begin(i Intent) *Effect {
 	op := operations[i.Verb]
 	i.Phase, i.Agent = cmp.Or(i.Phase, op.phase), i.Agent || op.flow != nil && s.usesAgent(op.flow)
@@ -163,7 +163,7 @@ func (s *step) history(kind, text string, failed bool) {
 	})
 }
 
-// fail sets last_error and tells it in the history.
+// fail sets last_error and adds it to the history.
 func (s *step) fail(kind, format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
 	s.n.LastError = text
@@ -176,8 +176,8 @@ func (s *step) notice(x Notice) {
 	s.d.Notices = append(s.d.Notices, x)
 }
 
-// request is the id of the API request that this step is about: the one that is being answered, or the one that began the
-// operation whose outcome is told now, before a restart or on another conductor though it was.
+// request returns the id of the API request behind this step: the one being answered, or the one that began the operation whose
+// outcome is now reported, even before a restart or on another conductor.
 func (s *step) request() string {
 	if id := s.env.Meta.RequestID; id != "" || s.old == nil {
 		return id

@@ -23,7 +23,7 @@ func SecretSetting(name string) bool {
 	return SecretKey(name) || strings.Contains(strings.ToLower(name), "pwd")
 }
 
-// ShownArgs returns the step's arguments for answers and notifications. The caller still masks secret keys.
+// ShownArgs returns the step's arguments for responses and notifications. The caller still masks secret keys.
 func (st StepSpec) ShownArgs() map[string]any {
 	if st.Args == nil {
 		return nil
@@ -31,7 +31,7 @@ func (st StepSpec) ShownArgs() map[string]any {
 	return shownArgument(st.Args).(map[string]any)
 }
 
-// shownArgument copies a step's argument without the secrets that Mask cannot tell by their keys: those in URLs and in name-value pairs.
+// shownArgument copies a step's argument without the secrets that Mask cannot detect by their keys: those in URLs and in name-value pairs.
 func shownArgument(v any) any {
 	switch v := v.(type) {
 	case string:

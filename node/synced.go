@@ -22,7 +22,7 @@ func (s *step) synced(x Synced) {
 	s.history("monitoring", fmt.Sprintf(text, s.n.UUID, x.From, x.To), false)
 }
 
-// unforced says why a machine is not put back to what is recorded.
+// unforced explains why a machine is not forced back to the recorded state.
 func (s *step) unforced() string {
 	switch {
 	case !s.env.Policy.ForcePower:
@@ -34,7 +34,7 @@ func (s *step) unforced() string {
 	}
 }
 
-// believe takes over another state than was recorded.
+// believe replaces the recorded power state with the hardware's.
 func (s *step) believe(hw PowerState, why string) (Decision, error) {
 	s.synced(Synced{From: s.n.PowerState, To: hw, Why: why})
 	return s.correct(hw)

@@ -3,8 +3,8 @@
 
 package node
 
-// Untouched says what a flow that has just ended has not done to the machine's disk, although the states say so: "" = none has ended.
-// Scripts and other services go by the states; an operator who gives the machine to somebody else has to know.
+// Untouched describes the disk work that a just-finished flow skipped although the states imply it; "" = no such flow has ended.
+// Scripts and other services trust the states, so an operator who hands the machine to another user has to know.
 func Untouched(before, after *Node) string {
 	from, to := before.ProvisionState, after.ProvisionState
 	switch {
@@ -19,11 +19,11 @@ func Untouched(before, after *Node) string {
 	}
 }
 
-// UntouchedWarning is what validate says of a deploy interface that does neither.
+// UntouchedWarning is validate's warning about a deploy interface that neither writes nor erases disks.
 const UntouchedWarning = "Warning: nothing is written to the disk, and nothing wiped from it: deploy interface \"fake\" only goes through the states. " +
 	"\"direct\" installs and cleans machines, and needs deploy_kernel and deploy_ramdisk, in the settings or in driver_info."
 
-// untouched tells it in the history.
+// untouched adds the text of Untouched to the history.
 func (s *step) untouched() {
 	if s.old == nil {
 		return

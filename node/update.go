@@ -44,7 +44,7 @@ func (m UpdateNode) apply(s *step) (Decision, error) {
 	return s.commit()
 }
 
-// refusedUpdate tells a refused PATCH: its notices show the new values, which are not stored.
+// refusedUpdate reports a refused PATCH: its notices show the new values, which are not stored.
 func (s *step) refusedUpdate(m UpdateNode, err error) (Decision, error) {
 	s.assign(m)
 	return s.refused("update", err)
@@ -67,7 +67,7 @@ func (s *step) assign(m UpdateNode) {
 	s.n.ConductorGroup = strings.ToLower(s.n.ConductorGroup)
 }
 
-// patchAllowed refuses a PATCH while the node is on its way (spec fsm.json patch.transition).
+// patchAllowed refuses a PATCH while the node is in a state transition (spec fsm.json patch.transition).
 func (s *step) patchAllowed(op string, m UpdateNode) error {
 	n := s.old
 	onlyInstance := slices.Equal(m.Changed, []string{"instance_uuid"}) && m.Want.InstanceUUID == "" && n.Maintenance
@@ -89,7 +89,7 @@ func (s *step) patchRules(op string, m UpdateNode) error {
 		if s.env.Policy.Refuses(op, a) == nil {
 			return refuse(op, a, Conflict, "Node %s has its console enabled: wanted it disabled before the driver changes.", a.UUID)
 		}
-		b.ConsoleEnabled, b.ConsoleWanted = false, false // a hardware type that is switched off has none, and could not disable it
+		b.ConsoleEnabled, b.ConsoleWanted = false, false // a disabled hardware type has no console, and could not disable it
 	}
 	var kinds []string
 	for _, f := range m.Changed {
@@ -149,7 +149,7 @@ func keep(in map[string]string, changed []string) map[string]string {
 	return out
 }
 
-// sideEffects are what a PATCH brings along (spec api-rules.md section 5 row 7).
+// sideEffects applies the changes that a PATCH implies (spec api-rules.md section 5 row 7).
 func (s *step) sideEffects(m UpdateNode) {
 	n := s.n
 	if !s.env.Facts.Drivers.sameLogin(s.old, n) {
@@ -191,7 +191,7 @@ func (m SetMaintenance) apply(s *step) (Decision, error) {
 // MaxTraits is how many traits a node may have.
 const MaxTraits = 50
 
-// traits are what a node has after a change.
+// traits returns the node's traits after the change.
 func (m SetTraits) traits(now []string) []string {
 	switch {
 	case m.Add != "":

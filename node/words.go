@@ -9,7 +9,7 @@ type Rev uint64
 // PowerState is what a machine's power is, or (as a target) what it is asked to do. "" is the wire's null: unknown.
 type PowerState string
 
-// Power words as on the wire (spec power.md). power_state only ever holds on, off, error or ""; the rest are targets.
+// Power states as on the wire (spec power.md). power_state only ever holds on, off, error or ""; the rest are targets.
 const (
 	PowerUnknown  PowerState = ""
 	PowerOn       PowerState = "power on"
