@@ -35,7 +35,7 @@ func busy(err error) bool {
 	return errors.Is(err, errIncomplete) || resource.Mentions(err, "SYS518", "UnableToModifyDuringSystemPOST", "ServiceTemporarilyUnavailable")
 }
 
-// fail words the error of a command (spec redfish-driver.md sections 2 to 5).
+// fail formats the error of a command (spec redfish-driver.md sections 2 to 5).
 func fail(uuid string, at engine.Endpoint, command string, err error) error {
 	if _, ours := errors.AsType[*node.Error](err); err == nil || ours {
 		return err

@@ -46,7 +46,7 @@ func query[T any](ctx context.Context, d driver, n *node.Node, command string, r
 	return value, err
 }
 
-// call reads the node's system, runs do and words its error.
+// call reads the node's system, runs do and formats its error.
 func (d driver) call(ctx context.Context, n *node.Node, command string, p bmc.Permit, do func(*machine) error) error {
 	t, err := d.target(n)
 	if err != nil {
@@ -66,7 +66,7 @@ func (d driver) call(ctx context.Context, n *node.Node, command string, p bmc.Pe
 	return fail(n.UUID, t.Endpoint, command, err)
 }
 
-// whileBusy repeats what the BMC is too busy for, within Config.Retry.
+// whileBusy retries while the BMC is busy, within Config.Retry.
 func (m *machine) whileBusy(try func() error) error {
 	for end := time.Now().Add(m.cfg.Retry); ; {
 		if err := try(); !busy(err) || time.Now().After(end) || !m.pause() {
@@ -75,7 +75,7 @@ func (m *machine) whileBusy(try func() error) error {
 	}
 }
 
-// pause waits between two tries and reports whether the call goes on.
+// pause waits between two tries and reports whether the call may continue.
 func (m *machine) pause() bool {
 	select {
 	case <-time.After(m.cfg.Pause):

@@ -10,7 +10,7 @@ import (
 	"ferrite/node"
 )
 
-// restartLead is how long a BMC may go on answering after it has accepted its own reset.
+// restartLead is how long a BMC may keep answering after it has accepted its own reset.
 const restartLead = 30 * time.Second
 
 // act calls an action of the resource at the first of the paths.

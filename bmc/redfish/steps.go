@@ -67,7 +67,7 @@ var steps = []step{
 // errPending says that what a step waits for has not happened yet.
 var errPending = errors.New("still pending")
 
-// spec names a follow-up. None may be aborted: the BMC would go on regardless.
+// spec names a follow-up. None may be aborted: the BMC would continue regardless.
 func spec(name string, args map[string]any) node.StepSpec {
 	kind, name, _ := strings.Cut(name, ".")
 	return node.StepSpec{Interface: kind, Step: name, Args: args, Kept: true}
@@ -129,8 +129,8 @@ func graceful(ctx context.Context) (context.Context, context.CancelFunc) {
 	return late, func() { stop(); cancel() }
 }
 
-// FollowStep looks once at what a step waits for. A BMC that fails meanwhile is asked again, because updates restart it. Only a
-// *node.Error is a verdict.
+// FollowStep polls a waiting step once. A BMC that fails meanwhile is asked again, because updates restart it. Only a *node.Error
+// is final.
 func (d driver) FollowStep(ctx context.Context, n *node.Node, st node.StepSpec, task string) (r bmc.StepResult, err error) {
 	s, err := d.step(n, st)
 	if err != nil {

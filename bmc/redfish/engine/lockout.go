@@ -61,7 +61,7 @@ func (c *Client) refusalError(r *refusal, unasked bool) error {
 	return &loginError{err, &r.Refusal, unasked}
 }
 
-// mayConnect returns why the client's own refusals forbid a try now. The node's record counts until this process knows better.
+// mayConnect returns why the client's own refusals forbid a try now. The node's record counts until this process has its own result.
 func (c *Client) mayConnect(by Caller) error {
 	if by.Refused != nil && !c.loggedIn.Load() {
 		c.refusal.CompareAndSwap(nil, &refusal{Refusal: *by.Refused, cause: errRecorded})

@@ -60,7 +60,7 @@ type namedHandle struct{ *Handle }
 // Address implements bmc.Named.
 func (h namedHandle) Address() netip.Addr { return h.c.Address() }
 
-// Handle returns the sweep's handle for a system; wrap words its errors.
+// Handle returns the sweep's handle for a system; wrap formats its errors.
 func (e *Engine) Handle(p Place, system string, refused *node.Refusal, wrap func(error) error) bmc.Handle {
 	h := &Handle{c: e.Open(p), system: system, by: Caller{Refused: refused}, wrap: wrap}
 	if h.c.named {
