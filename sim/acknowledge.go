@@ -12,7 +12,7 @@ type acknowledge struct {
 
 const (
 	handledByBIOS = 0x01 // 0 = it has used the boot flags
-	leftOver      = 0xfe // what is there after a tool that wrote FFh, and a boot
+	leftOver      = 0xfe // the value after a tool wrote FFh and the machine booted
 )
 
 func (a *acknowledge) write(mask, data byte) {
@@ -22,7 +22,7 @@ func (a *acknowledge) write(mask, data byte) {
 	a.bits = a.bits&^mask | data&mask
 }
 
-// acknowledged is the option as it is now. With fault BootAcknowledge another tool has been there before.
+// acknowledged returns the option's current value. Fault BootAcknowledge simulates an earlier write by another tool.
 func (b *BMC) acknowledged() byte {
 	if b.fault == BootAcknowledge && !b.ack.written {
 		return leftOver

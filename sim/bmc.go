@@ -73,13 +73,13 @@ type Command struct {
 	Completion byte
 }
 
-// Power tells whether the machine is on.
+// Power reports whether the machine is on.
 func (b *BMC) Power() bool { b.mu.Lock(); defer b.mu.Unlock(); return b.power }
 
-// SetPower switches the machine behind everybody's back: a pulled plug, a pressed button, its own operating system.
+// SetPower switches the machine without a command: a pulled plug, a pressed button, its own operating system.
 func (b *BMC) SetPower(on bool) { b.mu.Lock(); defer b.mu.Unlock(); b.switchPower(on) }
 
-// SetDead makes the BMC deaf, or well again. A deaf one forgets its sessions.
+// SetDead makes the BMC stop or resume responding. A dead BMC forgets its sessions.
 func (b *BMC) SetDead(dead bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -109,8 +109,8 @@ func (b *BMC) password() []byte {
 	return p
 }
 
-// SetLoseReplies makes the BMC carry out chassis control and boot options without answering them, as when the reply is
-// lost or the asker has died.
+// SetLoseReplies makes the BMC carry out chassis control and boot options without answering them, as when the reply is lost or the
+// client has died.
 func (b *BMC) SetLoseReplies(lose bool) { b.mu.Lock(); defer b.mu.Unlock(); b.mute = lose }
 
 // Sessions counts the live sessions.
@@ -156,7 +156,7 @@ func (b *BMC) bootDevice() (device string, persistent bool) {
 
 var bootNames = map[byte]string{1: "pxe", 2: "disk", 3: "safe", 5: "cdrom", 6: "bios", 9: "disk"}
 
-// flags are the boot flags as they are now: cleared after 60 s unless told not to.
+// flags are the boot flags as they are now: cleared after 60 s unless parameter 3 keeps them.
 func (b *BMC) flags() [5]byte {
 	if !b.boot.keep && !b.boot.set.IsZero() && time.Since(b.boot.set) > keepFlags {
 		b.boot.data[0] &^= 0x80
@@ -173,7 +173,7 @@ func (b *BMC) log(c Command) {
 	b.logAt = (b.logAt + 1) % ringSize
 }
 
-// switchPower changes the machine's power; boot flags for one time are used up when it comes on.
+// switchPower changes the machine's power; one-time boot flags are used up when it comes on.
 func (b *BMC) switchPower(on bool) {
 	was := b.power
 	b.power = on
@@ -191,7 +191,7 @@ func (b *BMC) switchPower(on bool) {
 	}
 }
 
-// start is the machine's boot: it takes flags that are for one time.
+// start boots the machine and consumes one-time flags.
 func (b *BMC) start() {
 	b.boots++
 	if b.serial != nil {

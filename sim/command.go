@@ -88,8 +88,8 @@ func (b *BMC) message(s *session, from netip.AddrPort, m, out []byte) int {
 	return end + 1
 }
 
-// mutating are the commands that must not be done twice when they are sent again: chassis control, boot options, resets,
-// the erasure of the event log.
+// mutating reports whether a retransmitted command must not run twice: chassis control, boot options, resets, the erasure of the
+// event log.
 func mutating(netfn, cmd byte) bool {
 	return netfn == chassis && (cmd == 2 || cmd == 8) || netfn == app && (cmd == 2 || cmd == 3) || netfn == storage && cmd == 0x47
 }
@@ -97,7 +97,7 @@ func mutating(netfn, cmd byte) bool {
 // repeatWithin is how long a request with the same rqSeq and content counts as sent again: rqSeq has only 64 values.
 const repeatWithin = 5 * time.Second
 
-// repeated reports whether a request is the last one that changed something, sent again.
+// repeated reports whether a request is a retransmission of the last mutating one.
 func (s *session) repeated(seq, netfn, cmd byte, data []byte) bool {
 	r := s.lastReq
 	return len(r) == 3+len(data) && r[0] == seq && r[1] == netfn && r[2] == cmd && bytes.Equal(r[3:], data) && time.Since(s.lastAt) < repeatWithin
@@ -113,7 +113,7 @@ func sum(p []byte) byte {
 
 // execute runs one command; its answer data goes to out.
 func (b *BMC) execute(s *session, netfn, cmd byte, d, out []byte) (cc byte, n int) {
-	if s == nil { // what may be asked without a session (IPMI appendix G)
+	if s == nil { // commands allowed without a session (IPMI appendix G)
 		switch [2]byte{netfn, cmd} {
 		case [2]byte{app, 0x38}:
 			return b.authCapabilities(d, out)
@@ -285,7 +285,7 @@ func (b *BMC) app(s *session, cmd byte, d, out []byte) (byte, int) {
 			maker = makerHP
 		}
 		return ok, copy(out, []byte{0x20, 1, 2, 3, 2, 0xbf, byte(maker), byte(maker >> 8), 0, 0x0b, 0x09}) //nolint:gosec // two halves
-	case 0x02, 0x03: // Cold and Warm Reset: the console's session ends, the others go on
+	case 0x02, 0x03: // Cold and Warm Reset: the console's session ends, the others stay open
 		if s.priv < privAdmin {
 			return ccPrivilege, 0
 		}

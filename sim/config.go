@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// Config says how many BMCs there are and how they behave. All chance comes from Seed.
+// Config says how many BMCs there are and how they behave. All randomness comes from Seed.
 type Config struct {
 	BMCs        int
 	Listen      string     // UDP address of the one socket; the host must cover all BMCs: 0.0.0.0
@@ -22,7 +22,7 @@ type Config struct {
 	Loss        float64           // share of datagrams lost, each way
 	Dead        float64           // share of BMCs that never answer
 	Faults      map[Fault]float64 // share of BMCs with each fault
-	Hurry       float64           // what the times of faults around power commands and consoles are divided by, for tests; 0 = 1
+	Hurry       float64           // divides the durations of power and console faults, for tests; 0 = 1
 	Seed        int64
 	Control     string // loopback address of the control API, "" = none
 	Sessions    int    // session slots of a BMC

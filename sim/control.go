@@ -189,8 +189,8 @@ func (b *BMC) change(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// parseLogged reads a system event: time (4 bytes, 0 = now), who logged it (2), event format, kind and number of the
-// sensor, direction and event type, three bytes of data (IPMI 32.1).
+// parseLogged reads a system event: time (4 bytes, 0 = now), generator id (2), event format, kind and number of the sensor,
+// direction and event type, three bytes of data (IPMI 32.1).
 func parseLogged(text *string) (out [13]byte, err error) {
 	if text == nil {
 		return out, nil

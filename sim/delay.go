@@ -11,12 +11,12 @@ import (
 	"ferrite/internal/udpbatch"
 )
 
-// delays holds replies that are on their way: one heap, no timer a packet, and buffers that are used again.
+// delays holds delayed replies in one heap, with reused buffers and no timer per packet.
 type delays struct {
 	mu   sync.Mutex // guards heap and free
 	heap []latePacket
 	free [][]byte
-	wake chan struct{} // holds 1: the first one changed
+	wake chan struct{} // capacity 1: the earliest reply changed
 }
 
 type latePacket struct {
@@ -48,7 +48,7 @@ func (d *delays) add(at time.Time, m *udpbatch.Msg) {
 	}
 }
 
-// due moves what is due into b; next is how long until more is.
+// due moves the due replies into b; next is the time until the next one.
 func (d *delays) due(now time.Time, b *udpbatch.Batch) (n int, next time.Duration) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

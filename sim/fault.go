@@ -14,10 +14,10 @@ import (
 	"ferrite/internal/udpbatch"
 )
 
-// Fault is a way in which a BMC is not as it should be; "" = it is healthy.
+// Fault is a way in which a BMC misbehaves; "" = it is healthy.
 type Fault string
 
-// Faults, each seen in the field. Fault.Does tells what they do.
+// Faults, each seen in the field. Fault.Does describes them.
 const (
 	Slow        Fault = "slow"
 	Lossy       Fault = "lossy"
@@ -45,7 +45,7 @@ const (
 	BootFlagsOnly   Fault = "boot-flags-only"
 	ShortLight      Fault = "short-light"
 
-	// BMCs that refuse a login, or take their time for it, in a way of their own.
+	// BMCs that refuse or delay a login in a non-standard way.
 	SlowLogin        Fault = "slow-login"
 	OpenBMC          Fault = "openbmc"
 	Suite17Role      Fault = "suite17-0a"
@@ -57,12 +57,12 @@ const (
 	MuteLogin        Fault = "mute-login"
 	OperatorOnly     Fault = "operator-only"
 
-	// BMCs whose packets are unlike the standard's inside a session; Padding is one, too.
+	// BMCs that send non-standard packets inside a session; Padding is one, too.
 	Checksums Fault = "checksums"
 	Gaps      Fault = "gaps"
 	NoGoodbye Fault = "no-goodbye"
 
-	// BMCs that answer power commands, and questions after them, oddly.
+	// BMCs that answer power commands, and status queries after them, oddly.
 	StatusErrors Fault = "status-errors"
 	StrictOff    Fault = "strict-off"
 	LateOn       Fault = "late-on"
@@ -70,13 +70,13 @@ const (
 	Vague        Fault = "vague"
 	Away         Fault = "away"
 
-	// BMCs that open sessions in a way of their own, as FreeIPMI's workarounds of these names describe them.
+	// BMCs that open sessions in a non-standard way, as FreeIPMI's workarounds of these names describe them.
 	Supermicro20 Fault = "supermicro20"
 	Sun20        Fault = "sun20"
 	Intel20      Fault = "intel20"
 )
 
-// faults says in a few words what a BMC does; docs/BMCS.md says it to users, and what comes of it.
+// faults describes each fault briefly; docs/BMCS.md explains them and their effects to users.
 var faults = []struct {
 	name Fault
 	does string
@@ -197,7 +197,7 @@ func checkFaults[F interface {
 	return nil
 }
 
-// spread gives the faults to BMCs, which ones is fixed by the seed.
+// spread assigns the faults to BMCs, chosen by the seed.
 func spread[F ~string](shares map[F]float64, bmcs int, seed int64, give func(int, F)) {
 	order := rand.New(rand.NewSource(seed)).Perm(bmcs) //nolint:gosec // simulation
 	for _, fault := range slices.Sorted(maps.Keys(shares)) {
@@ -220,7 +220,7 @@ func (b *BMC) SetFault(f Fault) error {
 	return nil
 }
 
-// spoil does to a reply what its BMC's fault does; delay is when it goes out, send = whether.
+// spoil applies the BMC's fault to a reply, and returns its delay and whether to send it.
 func (f *Fleet) spoil(fault Fault, out *udpbatch.Msg, delay time.Duration) (_ time.Duration, send bool) {
 	half := f.rnd.Float64() < 0.5
 	switch fault {
@@ -254,7 +254,7 @@ func (f *Fleet) spoil(fault Fault, out *udpbatch.Msg, delay time.Duration) (_ ti
 		if half {
 			out.Len(1 + f.rnd.Intn(len(out.Data())))
 		}
-	default: // they show in what is answered, not in how
+	default: // other faults change a reply's content, not its delivery
 	}
 	return delay, true
 }

@@ -47,7 +47,7 @@ type Stats struct {
 	Commands              uint64 // inside sessions
 	Repeats               uint64 // of these, requests sent again, answered and not executed
 	AuthFailures          uint64
-	Drops                 uint64 // lost on purpose, malformed, or for nobody
+	Drops                 uint64 // lost on purpose, malformed, or for no BMC
 }
 
 // New binds the socket (and the control API); Run answers.

@@ -126,8 +126,8 @@ func (b *BMC) rakp1(p, out []byte) int {
 	case role&0xf > s.maxPriv:
 		return refuse(statusRoleTooHigh)
 	}
-	// Each request gets a random number of its own, as from OpenBMC: a client that sends it again because the answer is late, and then goes on
-	// from that answer, has a number that is void.
+	// Each request gets a random number of its own, as from OpenBMC: a client that sends it again because the answer is late, and then
+	// uses the first answer, has a stale number.
 	copy(s.rc[:], p[8:24])
 	s.role, s.user = role, append([]byte{}, user...)
 	_, _ = rand.Read(s.rm[:]) // never fails
@@ -172,7 +172,7 @@ func (b *BMC) rakp3(p, out []byte) int {
 	refuse := func(status byte) int {
 		copy(out, []byte{p[0], status, 0, 0})
 		copy(out[4:8], console[:])
-		if !s.active { // nobody without the password ends a live session
+		if !s.active { // only a client with the password may end a live session
 			b.drop(s.id)
 		}
 		return 8
@@ -193,7 +193,7 @@ func (b *BMC) rakp3(p, out []byte) int {
 		b.badLogin()
 		return refuse(statusBadCheck)
 	}
-	// Sent again, the message makes other keys, out of those before, as OpenBMC does: a session that stands is spoilt by it.
+	// A retransmission derives new keys from the previous ones, as in OpenBMC, which breaks an established session.
 	s.sik = append(s.integrityKey(b.password(), b.hashed(s)), s.sik...)
 	s.keys(s.sik)
 	b.badLogins = 0

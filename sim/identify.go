@@ -5,7 +5,7 @@ package sim
 
 import "time"
 
-// identify is Chassis Identify (IPMI 28.5): the light is on for 15 s, for as long as is said, or until it is put out.
+// identify is Chassis Identify (IPMI 28.5): the light is on for 15 s, for the given time, or until it is switched off.
 func (b *BMC) identify(s *session, d []byte) byte {
 	switch {
 	case s.priv < privOperator:
@@ -22,7 +22,7 @@ func (b *BMC) identify(s *session, d []byte) byte {
 	return ok
 }
 
-// Light tells whether the machine's identify light is on.
+// Light reports whether the machine's identify light is on.
 func (b *BMC) Light() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -17,7 +17,7 @@ type Machines interface {
 	Off(i int)
 }
 
-// Attach gives the machines something to run, before Run.
+// Attach sets the software that the machines run. Call it before Run.
 func (f *Fleet) Attach(m Machines) { f.machines = m }
 
 // Handle adds a route to the control API, if there is one, before Run. The handler gets the number of the BMC that {i} of the
@@ -33,7 +33,7 @@ func (f *Fleet) Handle(pattern string, h func(w http.ResponseWriter, r *http.Req
 	})
 }
 
-// Restart is what a machine's operating system does at "reboot": the BMC sees it on all the while.
+// Restart simulates a reboot by the operating system: the BMC reports power on throughout.
 func (b *BMC) Restart() {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -183,7 +183,7 @@ func (s *session) decrypt(p []byte) []byte {
 	return data[:len(data)-1-pad]
 }
 
-// seal builds the reply around a message of k bytes that stands behind header and IV.
+// seal builds the reply around a message of k bytes that follows header and IV.
 func (s *session) seal(out []byte, kind byte, k int, fault Fault) int {
 	if s.out++; fault == Gaps {
 		s.out++

@@ -5,19 +5,18 @@ package sim
 
 import "time"
 
-// How BMCs take power commands, and what they answer to questions afterwards, has faults of its own. Their times are divided by
-// Config.Hurry.
+// Durations of the faults in power commands and the status queries after them. They are divided by Config.Hurry.
 const (
 	statusLag = 3 * time.Second
 	onLag     = 8 * time.Second
 	awayMost  = 2 * time.Minute
 )
 
-// trouble is what a power command has left behind.
+// trouble is the fault state after a power command.
 type trouble struct {
 	changed time.Time // when a command changed the machine's power
 	away    time.Time // until then nothing is answered
-	unheard bool      // that goes for the command itself
+	unheard bool      // the command itself gets no response either
 }
 
 // hurried is how long a fault lasts.
@@ -36,7 +35,7 @@ func (b *BMC) changedWithin(d time.Duration) bool {
 // isAway reports whether the BMC is silent for a while.
 func (b *BMC) isAway() bool { return !b.trouble.away.IsZero() && time.Now().Before(b.trouble.away) }
 
-// any is one of some completion codes, by the seed.
+// any picks one of the completion codes by the seed.
 func (b *BMC) any(codes ...byte) byte { return codes[b.f.rnd.Intn(len(codes))] }
 
 // statusCode is the completion code of Get Chassis Status.
@@ -47,7 +46,7 @@ func (b *BMC) statusCode() byte {
 	return ok
 }
 
-// command is Chassis Control by a BMC that may have a fault there.
+// command runs Chassis Control with the BMC's fault applied.
 func (b *BMC) command(s *session, d []byte) byte {
 	was := b.power
 	switch {

@@ -8,7 +8,7 @@ import (
 	"sync"
 )
 
-// lockedSource lets the timers of consoles share the fleet's seeded chance.
+// lockedSource lets the timers of consoles share the fleet's seeded random source.
 type lockedSource struct {
 	mu sync.Mutex
 	rand.Source

@@ -3,11 +3,11 @@
 
 package sim
 
-// suite17Refused are BMCs that are told to do without cipher suite 17, by the status that their Open Session Response gives.
+// suite17Refused maps the faults that disable cipher suite 17 to the status in their Open Session Response.
 var suite17Refused = map[Fault]byte{Suite17Role: statusRoleTooHigh, Suite17Parameter: statusBadParameter, Suite17Full: statusNoResources}
 
-// deny answers a handshake message with a status other than 0; console is the asker's session id, 0 = the BMC does not know it.
-// OpenBMC fills its answer in only once all is well: what it refuses with is a message of full length that holds the status alone.
+// deny answers a handshake message with a status other than 0; console is the client's session id, 0 = the BMC does not know it.
+// OpenBMC fills its answer in only on success: its refusal is a message of full length that holds the status alone.
 func (b *BMC) deny(out []byte, tag, status byte, console uint32) int {
 	if b.fault == OpenBMC {
 		clear(out[:rakp2Len])

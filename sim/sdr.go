@@ -63,7 +63,7 @@ func (s Sensor) record(id uint16) []byte {
 	return b
 }
 
-// repository is what a machine's BMC tells of its sensors.
+// repository holds a BMC's sensor records.
 type repository struct {
 	records [][]byte
 	sensors []Sensor
@@ -105,12 +105,12 @@ var standardSensors = []Sensor{
 	{Name: "Intrusion", Compact: true, Number: 0x73, Type: 5, Reading: 0x6f, Entity: 7, Inst: 1, Units: [3]byte{0xc0, 0, 0}, Off: true},
 }
 
-// standard is what every simulated machine has until it is told otherwise: the sensors, and two records that are none.
+// standard is the default repository: the sensors, and two records of other types.
 var standard = newRepository(standardSensors,
 	[]byte{0, 0, 0x51, 0x11, 16, 0x20, 0, 0x80, 0, 0, 0x10, 0, 7, 1, 0, 0xc5, 'B', 'o', 'a', 'r', 'd'}, // FRU device locator
 	[]byte{0, 0, 0x51, 0x12, 14, 0x20, 0, 0, 0xbf, 0, 0, 0, 7, 1, 0, 0xc3, 'B', 'M', 'C'})              // management controller locator
 
-// mixed is a machine with sensors that tell states and a number, as HP's have them.
+// mixed is a machine with sensors that report states and a number, as HP's do.
 var mixed = newRepository(append(StandardSensors(),
 	Sensor{Name: "Fan Block 1", Number: 0x90, Type: 4, Reading: 0x0a, Entity: 7, Inst: 1, Units: [3]byte{1, 0, 0}, M: 392, RExp: -3, Raw: 55, States: 1},
 	Sensor{Name: "Power Supply 1", Number: 0x91, Type: 8, Reading: 0x6f, Entity: 10, Inst: 1, Units: [3]byte{0, 6, 0}, M: 5, Raw: 19, States: 1},
@@ -119,7 +119,7 @@ var mixed = newRepository(append(StandardSensors(),
 // StandardSensors are the sensors that every machine begins with.
 func StandardSensors() []Sensor { return slices.Clone(standardSensors) }
 
-// SetSensors gives the machine other sensors, and besides any records that it shall tell of: more may be nonsense.
+// SetSensors replaces the machine's sensors. more adds raw records, which may be malformed.
 func (b *BMC) SetSensors(s []Sensor, more ...[]byte) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -163,13 +163,13 @@ func (b *BMC) recordFault(id, at, records int) byte {
 		return ccTimeout
 	case b.fault == LostRecord && id == (1+b.index)%records && b.index%2 == 0:
 		return ccAbsent
-	case b.fault == LostRecord && id == (1+b.index)%records && at > 0: // what comes next is still told
+	case b.fault == LostRecord && id == (1+b.index)%records && at > 0: // the next record's id is still returned
 		return ccParameterRange
 	}
 	return ok
 }
 
-// sdrCommand are the commands of the SDR repository (IPMI 33).
+// sdrCommand executes the commands of the SDR repository (IPMI 33).
 func (b *BMC) sdrCommand(cmd byte, d, out []byte) (byte, int) {
 	r := b.repository()
 	switch cmd {

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// LogEvent appends an event to the machine's System Event Log: 13 bytes behind the record type (IPMI 32.1). The first
-// four are the time, filled in here when they are 0 and the type has one.
+// LogEvent appends an event to the machine's System Event Log: 13 bytes after the record type (IPMI 32.1). The first four are the
+// time, filled in here when they are 0 and the type has one.
 func (b *BMC) LogEvent(kind byte, data [13]byte) {
 	if kind < 0xe0 && le.Uint32(data[:]) == 0 {
 		le.PutUint32(data[:], uint32(time.Now().Unix())) //nolint:gosec // until 2106
@@ -23,7 +23,7 @@ func (b *BMC) LogEvent(kind byte, data [13]byte) {
 	b.reserve++
 }
 
-// selCommand are the commands of the System Event Log (IPMI 31).
+// selCommand executes the commands of the System Event Log (IPMI 31).
 func (b *BMC) selCommand(s *session, cmd byte, d, out []byte) (byte, int) {
 	switch cmd {
 	case 0x40: // Get SEL Info

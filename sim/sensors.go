@@ -3,7 +3,7 @@
 
 package sim
 
-// sensorCommand are the commands of sensors (IPMI 35).
+// sensorCommand executes the sensor commands (IPMI 35).
 func (b *BMC) sensorCommand(cmd byte, d, out []byte) (byte, int) {
 	if len(d) < 1 {
 		return ccLength, 0
@@ -55,7 +55,7 @@ func (b *BMC) sensorCommand(cmd byte, d, out []byte) (byte, int) {
 	}
 }
 
-// withholds reports whether sensors and events are not for this session.
+// withholds reports whether sensors and events are denied to this session.
 func (b *BMC) withholds(s *session) bool { return b.fault == AdminOnly && s.priv < privAdmin }
 
 // reading is the answer to Get Sensor Reading.

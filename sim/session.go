@@ -17,7 +17,7 @@ import (
 // sessionIdle is how long a BMC keeps a silent session (IPMI 6.12.15: 60 s +- 3).
 const sessionIdle = 60 * time.Second
 
-// handshakeIdle is how long a handshake that does not go on holds its slot.
+// handshakeIdle is how long a stalled handshake holds its slot.
 const handshakeIdle = 5 * time.Second
 
 // window is how far a session sequence may be from the highest seen (IPMI 6.12.13).
@@ -35,7 +35,7 @@ var suites = []suite{
 	{auth: 3, integrity: 4, hash: sha256.New, authLen: 16},
 }
 
-// session is one session, or one on its way to be.
+// session is an open session or a handshake in progress.
 type session struct {
 	id      uint32 // ours (managed system)
 	console uint32
@@ -44,7 +44,7 @@ type session struct {
 	last    time.Time
 	peer    netip.AddrPort
 	asked   byte // privilege level of the Open Session Request, 0 = the highest
-	maxPriv byte // what that is
+	maxPriv byte // the level that asked resolves to
 	priv    byte
 	role    byte
 	user    []byte
@@ -61,7 +61,7 @@ type session struct {
 
 	scratch [sha256.Size]byte
 
-	// The last command that changed something, as asked and as answered: sent again, it is answered but not executed.
+	// Request and response of the last mutating command: a retransmission is answered but not executed.
 	lastReq   []byte // rqSeq, netfn, command, data
 	lastReply []byte
 	lastAt    time.Time

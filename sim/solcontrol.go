@@ -55,7 +55,7 @@ func (b *BMC) SetStolen(stolen bool) {
 	})
 }
 
-// Reset restarts the BMC: it forgets all sessions without a word.
+// Reset restarts the BMC: it forgets all sessions without notice.
 func (b *BMC) Reset() { b.mu.Lock(); defer b.mu.Unlock(); b.reset() }
 
 // SetSOLFault makes the console faulty, or healthy by "". An unknown fault changes nothing.

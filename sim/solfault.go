@@ -14,7 +14,7 @@ import (
 // SOLFault is a way in which a BMC's serial console misbehaves; "" = it does not.
 type SOLFault string
 
-// Faults of consoles. Does tells what they do.
+// Faults of consoles. Does describes them.
 const (
 	SOLSilent    SOLFault = "silent"
 	SOLSmall     SOLFault = "small"

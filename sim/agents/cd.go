@@ -14,7 +14,7 @@ import (
 
 const cdSector = 2048
 
-// cd reads an ISO 9660 image by ranges, as a BMC does. It shares no code with what writes the images. The first error sticks.
+// cd reads an ISO 9660 image by ranges, as a BMC does. It shares no code with the image writer. The first error sticks.
 type cd struct {
 	farm *Farm
 	url  string

@@ -16,7 +16,7 @@ import (
 	"time"
 )
 
-// newCertificate makes one as agents do: signed by itself, for its own address, good for 30 days from an hour ago.
+// newCertificate makes a certificate as agents do: self-signed, for the agent's address, valid for 30 days from an hour ago.
 func newCertificate() (pair tls.Certificate, text string, err error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {

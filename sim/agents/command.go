@@ -20,36 +20,36 @@ const (
 	mismatch  = "CLEAN_VERSION_MISMATCH"
 )
 
-// command is one command of an agent. The machine's mu guards what changes.
+// command is one command of an agent. The machine's mu guards its mutable fields.
 type command struct {
 	id, name  string // without its extension
 	status    string
 	result    any
 	err       *failure
 	done      chan struct{} // closed at its end
-	abandoned int           // threads that wait for it, for nobody
+	abandoned int           // threads still waiting for it after their client left
 	entry     int           // in the ledger
 	then      func(*process)
 }
 
-// order is how a command is done. No function is called with the machine locked, but check.
+// order implements a command. Only check is called with the machine locked.
 type order struct {
-	quick bool                                   // has ended when it is answered
+	quick bool                                   // synchronous: done before the response
 	takes []string                               // of a quick one: all parameters that it knows
 	check func(fields) string                    // what is wrong with the parameters, "" = nothing
 	names func(fields) mark                      // of a step, for the ledger
 	do    func(*process, fields) (any, *failure) // nil = there is nothing to do
-	then  func(*process)                         // what becomes of the machine when the answer is out
+	then  func(*process)                         // runs after the response is sent
 }
 
-// mark is what the ledger has of a step.
+// mark identifies a step in the ledger.
 type mark struct {
 	Interface string `json:"interface"`
 	Step      string `json:"step"`
 	Run       string `json:"run"`
 }
 
-// told takes a command, or says why not.
+// told accepts or rejects a command.
 func (p *process) told(body []byte) (int, any, *command) {
 	m := p.m
 	m.mu.Lock()
@@ -81,7 +81,7 @@ func (p *process) told(body []byte) (int, any, *command) {
 	}
 	if o.quick {
 		for key := range *b.Params {
-			if !slices.Contains(o.takes, key) { // the agent notes a failure that it cannot tell
+			if !slices.Contains(o.takes, key) { // the agent records a failure that it cannot report
 				p.poisoned = true
 				m.refused++
 				return http.StatusInternalServerError, refusal{"Server", spoiled}, nil
@@ -102,7 +102,7 @@ func (p *process) told(body []byte) (int, any, *command) {
 	m.told, p.commands, p.running = append(m.told, entry), append(p.commands, c), c
 	m.farm.commands.Add(1)
 	if o.quick {
-		m.mu.Unlock() // nobody else begins one: this one runs
+		m.mu.Unlock() // no other command starts while this one runs
 		result, err := o.run(p, *b.Params)
 		m.mu.Lock()
 		p.ends(c, result, err)
@@ -113,7 +113,7 @@ func (p *process) told(body []byte) (int, any, *command) {
 	return http.StatusOK, c.document(), c
 }
 
-// does carries out a long command.
+// does runs an asynchronous command.
 func (p *process) does(o order, c *command, params fields) {
 	if !p.alive() {
 		return
@@ -139,7 +139,7 @@ func (o order) run(p *process, params fields) (any, *failure) {
 	return o.do(p, params)
 }
 
-// ends notes what came of a command; the caller holds mu.
+// ends records a command's result; the caller holds mu.
 func (p *process) ends(c *command, result any, err *failure) {
 	if p.m.agent != p {
 		return

@@ -11,19 +11,19 @@ import (
 	"time"
 )
 
-// Config says how machines boot and how their agents behave. All chance comes from Seed.
+// Config says how machines boot and how their agents behave. All randomness comes from Seed.
 type Config struct {
-	BootURL string // what serves /boot/mac/MAC; "" = nothing does
-	APIURL  string // for agents whose boot told none, because there is no BootURL or nobody answers there
+	BootURL string // server of /boot/mac/MAC; "" = none
+	APIURL  string // fallback for agents when BootURL is unset or does not answer
 	Listen  string // address of all agents, on loopback
 	Boot    time.Duration
-	Step    time.Duration     // what a step or another long command takes
-	Speed   float64           // how much faster than real ones agents pause: between heartbeats, tries and before power off
+	Step    time.Duration     // duration of a step or another long command
+	Speed   float64           // divides the agents' pauses: between heartbeats, between retries and before power off
 	Faults  map[Fault]float64 // share of machines with each fault
 	Seed    int64
 }
 
-// Defaults are agents that lose no time at work, and pause as real ones do.
+// Defaults returns agents whose steps take no time and whose pauses match real ones.
 func Defaults() Config { return Config{Listen: "127.0.0.1:0", Speed: 1, Seed: 1} }
 
 // Validate says which value is wrong and what is allowed. New does it too.

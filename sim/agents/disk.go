@@ -34,7 +34,7 @@ func erase(how string) func(*process, fields) (any, *failure) {
 	}
 }
 
-// applyRAID takes the configuration from an argument, or from the node; "" = there is none any more.
+// applyRAID takes the configuration from an argument, or from the node; "" = delete it.
 func applyRAID(key string) func(*process, fields) (any, *failure) {
 	return func(p *process, f fields) (any, *failure) {
 		var config any
@@ -43,7 +43,7 @@ func applyRAID(key string) func(*process, fields) (any, *failure) {
 		case "target_raid_config":
 			var node fields
 			if json.Unmarshal(f["node"], &node) == nil {
-				_ = json.Unmarshal(node[key], &config) // what is none stays nil
+				_ = json.Unmarshal(node[key], &config) // invalid input leaves it nil
 			}
 		default:
 			_ = json.Unmarshal(f[key], &config)

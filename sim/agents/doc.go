@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package agents gives simulated machines a disk, firmware and a ramdisk whose agent does as ironic-python-agent does.
+// Package agents gives simulated machines a disk, firmware and a ramdisk whose agent behaves like ironic-python-agent.
 //
 // # Usage
 //
@@ -13,11 +13,11 @@
 //	go farm.Run(ctx)
 //	farm.Look(3).Commands                 // what the agent of machine 3 was told, since the fleet is there
 //
-// A machine that is switched on or reset boots from its boot device. It reads a virtual CD by ranges.
-// From the network it asks BootURL/boot/mac/MAC for its iPXE
-// script, follows the lines "kernel" and "initrd", and the agent goes on by the kernel's parameters: inventory if asked for, lookup,
-// heartbeats at the times of the real one (docs/ironic/agent.md sections 1 to 3). It takes the commands of sections 4 and 5, with
-// their traps. A disk that an image was written to boots without an agent. Control API: GET and PUT /bmcs/{i}/agent.
+// A machine that is switched on or reset boots from its boot device. It reads a virtual CD by ranges. From the network it asks
+// BootURL/boot/mac/MAC for its iPXE script, follows the lines "kernel" and "initrd", and the agent follows the kernel's parameters:
+// inventory if asked for, lookup, heartbeats at the times of the real one (docs/ironic/agent.md sections 1 to 3). It takes the
+// commands of sections 4 and 5, with their pitfalls. A disk that an image was written to boots without an agent. Control API: GET
+// and PUT /bmcs/{i}/agent.
 //
 // # Concurrency
 //
@@ -26,6 +26,6 @@
 //
 // # Failure
 //
-// Nothing outside of loopback is ever asked: kernels and images from elsewhere are believed to be as their sums say. What stops a
-// machine on its way up is in its ledger, under "note". Faults of agents are in Config.Faults.
+// No request leaves loopback: remote kernels and images are assumed to match their checksums. The reason for a failed boot is in
+// the machine's ledger, under "note". Faults of agents are in Config.Faults.
 package agents

@@ -28,30 +28,30 @@ type Farm struct {
 	listener net.Listener
 	server   *http.Server
 	shown    string // certificate of the port, PEM
-	other    string // one that nobody shows
+	other    string // a certificate that no agent presents
 	client   *http.Client
 	slots    chan struct{} // requests to API and boot servers that are under way
 
 	ctx    context.Context // ends with the farm
 	cancel context.CancelFunc
-	mu     sync.Mutex // guards closed, so that nothing begins behind the end
+	mu     sync.Mutex // guards closed, so that nothing starts after Close
 	closed bool
 	work   sync.WaitGroup
 
 	starts, beats, commands atomic.Uint64
 }
 
-// requests is how many the agents send at a time.
+// requests limits the agents' concurrent requests.
 const requests = 64
 
 // Stats are a farm's counters since its start.
 type Stats struct {
 	Starts     uint64 // of agents
-	Heartbeats uint64 // that were taken
+	Heartbeats uint64 // accepted
 	Commands   uint64 // that were begun
 }
 
-// New binds the agents' port and gives the fleet's machines something to run. Do it before either runs.
+// New binds the agents' port and attaches the farm to the fleet. Call it before either runs.
 func New(cfg Config, fleet *sim.Fleet) (*Farm, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -87,7 +87,7 @@ func New(cfg Config, fleet *sim.Fleet) (*Farm, error) {
 	return f, nil
 }
 
-// newClient asks nobody outside of loopback, wherever names and redirects lead.
+// newClient returns a client that connects only to loopback, regardless of DNS and redirects.
 func newClient() *http.Client {
 	d := net.Dialer{Timeout: 10 * time.Second, Control: func(_, address string, _ syscall.RawConn) error {
 		if host, _, err := net.SplitHostPort(address); err != nil || !loopback(host) {
@@ -121,7 +121,7 @@ func (f *Farm) Run(ctx context.Context) error {
 	return fmt.Errorf("agents: %w", err)
 }
 
-// Close ends all agents, and waits until none does anything any more.
+// Close stops all agents and waits for them.
 func (f *Farm) Close() {
 	f.mu.Lock()
 	f.closed = true
@@ -133,7 +133,7 @@ func (f *Farm) Close() {
 	f.client.CloseIdleConnections()
 }
 
-// later does something after a while, unless the farm has ended.
+// later calls do after d, unless the farm has closed.
 func (f *Farm) later(d time.Duration, do func()) *time.Timer {
 	return time.AfterFunc(d, func() {
 		f.mu.Lock()

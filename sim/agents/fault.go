@@ -55,7 +55,7 @@ func Faults() []Fault {
 	return out
 }
 
-// Does says what an agent with this fault does, "" if there is none of that name.
+// Does describes the fault; "" = there is no such fault.
 func (f Fault) Does() string {
 	for _, x := range faults {
 		if x.name == f {
@@ -90,7 +90,7 @@ func checkFaults(shares map[Fault]float64) error {
 	return nil
 }
 
-// spread gives shares of the machines their faults; which ones depends on the seed alone.
+// spread assigns each fault to its share of the machines, chosen by the seed alone.
 func (f *Farm) spread() {
 	order := rand.New(rand.NewPCG(uint64(f.cfg.Seed), 0)).Perm(len(f.machines)) //nolint:gosec // simulation
 	for _, fault := range slices.Sorted(maps.Keys(f.cfg.Faults)) {

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// heartbeat tells the API where the agent is, and plans the next one.
+// heartbeat tells the API where the agent is, and schedules the next one.
 func (p *process) heartbeat() {
 	m, f := p.m, p.m.farm
 	m.mu.Lock()
@@ -74,8 +74,8 @@ func (p *process) plan(in time.Duration) {
 	p.beat = p.m.farm.later(in, p.heartbeat)
 }
 
-// hurry brings the next heartbeat forward, since a command has ended. Agents look every 5 s whether one has, and forget one that ends
-// while a heartbeat is under way: a caller that waits for the next one then waits for minutes. The caller holds mu.
+// hurry brings the next heartbeat forward, since a command has ended. Agents check every 5 s whether one has, and miss one that
+// ends while a heartbeat is under way: a caller that waits for the next one then waits for minutes. The caller holds mu.
 func (p *process) hurry() {
 	if p.sending {
 		return

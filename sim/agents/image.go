@@ -63,7 +63,7 @@ func writeImage(p *process, f fields) (any, *failure) {
 	skip := p.kept[info.ID]
 	p.m.mu.Unlock()
 	streamed := info.Format == "raw" && info.Stream
-	if !skip { // an image that the agent believes to have written is not written again, whatever its URL
+	if !skip { // an image that the agent has recorded as written is not written again, whatever its URL
 		d, err := p.download(info)
 		if err != nil {
 			return nil, &failure{"ImageDownloadError", 500, "Error downloading image.", err.Error()}
@@ -109,7 +109,7 @@ func (p *process) download(info imageInfo) (Disk, error) {
 		d.RootUUID = uuid.NewString()
 	}
 	if !local(d.Image) {
-		return d, nil // believed
+		return d, nil // assumed valid
 	}
 	if p.harm(Image) {
 		return d, fmt.Errorf("image %s: the connection broke in the middle, %d times", d.Image, downloadTries)
@@ -167,7 +167,7 @@ func (p *process) check(where string, info imageInfo) (size int64, checked bool,
 	return size, true, nil
 }
 
-// summer is the hash of an image's checksum and its value; "" = the value is a URL, or of another kind.
+// summer returns the hash function and the value of an image's checksum; "" = the value is a URL, or of another kind.
 func summer(info imageInfo) (hash.Hash, string) {
 	algo, value := strings.ToLower(info.Algo), strings.ToLower(info.Value)
 	if value == "" {
@@ -193,12 +193,12 @@ func plainSum(value string) string {
 	return value
 }
 
-// readDrive unpacks a config drive: base64 of gzip, or a URL that leads to it. Agents write whatever is inside; label is that of an ISO
-// 9660 image, "" = it is none.
+// readDrive unpacks a config drive: base64 of gzip, or a URL that leads to it. Agents write whatever is inside; label is that of an
+// ISO 9660 image, "" = another format.
 func (p *process) readDrive(text string) (sum, label string, err error) {
 	if strings.HasPrefix(text, "http://") || strings.HasPrefix(text, "https://") {
 		if !local(text) {
-			return "from " + text, "", nil // believed
+			return "from " + text, "", nil // assumed valid
 		}
 		res, err := p.m.farm.client.Get(text)
 		if err != nil {

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// inspect sends the inventory where the kernel's parameters say so, before the lookup. If nobody takes it, the lookup comes all the same.
+// inspect sends the inventory before the lookup, if the kernel parameters ask for it. The lookup follows even if that fails.
 func (p *process) inspect() {
 	where := p.params["ipa-inspection-callback-url"]
 	if where == "" {

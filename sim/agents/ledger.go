@@ -39,7 +39,7 @@ func (c *Command) close(status, why string) {
 type Disk struct {
 	Image       string    `json:"image,omitempty"` // URL; "" = no system
 	Checksum    string    `json:"checksum,omitempty"`
-	Checked     bool      `json:"checked"` // the image was read, and is as its checksum says
+	Checked     bool      `json:"checked"` // the image was read, and matches its checksum
 	Bytes       int64     `json:"bytes"`
 	Type        string    `json:"type,omitempty"` // whole-disk or partition
 	RootUUID    string    `json:"root_uuid,omitempty"`
@@ -54,14 +54,14 @@ type Disk struct {
 
 func (d *Disk) bootable() bool { return d != nil && d.Image != "" }
 
-// Ledger is what is known of a machine and its agents.
+// Ledger is the recorded state of a machine and its agents.
 type Ledger struct {
 	Index         int        `json:"index"`
 	MAC           string     `json:"mac"`
 	State         State      `json:"state"`
 	Note          string     `json:"note"`
 	Boots         int        `json:"boots"`
-	Node          string     `json:"node"`       // whom the lookup has found last
+	Node          string     `json:"node"`       // result of the last lookup
 	StartedAt     *time.Time `json:"started_at"` // of the agent, by its own clock
 	Heartbeats    int        `json:"heartbeats"`
 	LastHeartbeat *time.Time `json:"last_heartbeat"`
@@ -72,7 +72,7 @@ type Ledger struct {
 	RescueHash    string     `json:"rescue_hash,omitempty"` // of the rescue user's password, while the rescue system runs
 }
 
-// Look tells of machine i.
+// Look returns the ledger of machine i.
 func (f *Farm) Look(i int) Ledger {
 	m := &f.machines[i]
 	m.mu.Lock()

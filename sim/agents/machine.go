@@ -19,7 +19,7 @@ type State string
 // The states of a machine.
 const (
 	Off      State = "off"
-	Firmware State = "firmware" // on its way up
+	Firmware State = "firmware" // booting
 	Lookup   State = "lookup"   // the agent runs, and looks for its node
 	Agent    State = "agent"    // it takes commands
 	Lost     State = "lost"     // the agent has no token, and says nothing until the machine restarts
@@ -29,15 +29,15 @@ const (
 	Nothing  State = "nothing"  // there was nothing to boot
 )
 
-// machine is one machine. No method of its BMC is called while it is locked: the BMC calls Boot and Off while it is.
+// machine is one machine. No method of its BMC is called while it is locked: the BMC calls Boot and Off under its own lock.
 type machine struct {
 	farm  *Farm
 	index int
 
 	mu       sync.Mutex // guards below
-	life     int        // grows with each start and end: what was planned in a former one does nothing
+	life     int        // generation, incremented at each start and stop; timers of older ones do nothing
 	state    State      // "" = off
-	note     string     // why it is not further, or what came last
+	note     string     // why it is stuck, or the last event
 	boots    int
 	agent    *process // nil = none
 	node     string
@@ -47,7 +47,7 @@ type machine struct {
 	beats    int
 	lastBeat time.Time
 	fault    Fault
-	harmed   bool // a fault that comes once has come
+	harmed   bool // a one-time fault has fired
 	steps    int  // that were begun
 
 	rescueHash string
@@ -79,7 +79,7 @@ func (m *machine) end(next State) int {
 	return m.life
 }
 
-// moves changes the state, if this life of the machine still goes on.
+// moves changes the state, if life is still the current generation.
 func (m *machine) moves(life int, to State, note string) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -93,7 +93,7 @@ func (m *machine) moves(life int, to State, note string) bool {
 func (m *machine) mac() string { return m.farm.fleet.MAC(m.index) }
 
 const (
-	bootTries = 10 // as long as iPXE goes on
+	bootTries = 10 // as long as iPXE retries
 	bootPause = 5 * time.Second
 )
 
@@ -197,5 +197,5 @@ func (m *machine) load(device string) (*ramdisk, error) {
 	return r, nil
 }
 
-// errAway is what an agent sees of an API that is not on loopback.
+// errAway is the error for an API that is not on loopback.
 var errAway = errors.New("it is not on loopback, where all simulated machines are")

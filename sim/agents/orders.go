@@ -64,7 +64,7 @@ func lacks(info map[string]json.RawMessage) string {
 }
 
 func named(f fields) (m mark) {
-	_ = json.Unmarshal(f["step"], &m) // what is no step has no name
+	_ = json.Unmarshal(f["step"], &m) // an invalid step has no name
 	return m
 }
 
@@ -92,7 +92,7 @@ func leaves(s State) func(*process) {
 	}
 }
 
-// partitions tells nothing before an image was written, and the disk's id, as GPT has it, for a whole one.
+// partitions returns nothing before an image is written, and the GPT disk id after a whole-disk image.
 func partitions(p *process, _ fields) (any, *failure) {
 	p.m.mu.Lock()
 	defer p.m.mu.Unlock()

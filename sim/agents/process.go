@@ -15,7 +15,7 @@ import (
 	"time"
 )
 
-// process is an agent from its start to its end. The machine's mu guards what changes.
+// process is an agent from its start to its end. The machine's mu guards its mutable fields.
 type process struct {
 	m       *machine
 	life    int
@@ -38,7 +38,7 @@ type process struct {
 	commands []*command
 	running  *command
 	managers string // version of its hardware managers
-	forged   bool   // its heartbeats bring another certificate than it shows
+	forged   bool   // its heartbeats carry a different certificate than it serves
 	poisoned bool
 	kept     map[string]bool // images that were not streamed, by id
 }
@@ -80,7 +80,7 @@ func (m *machine) run(life int, params map[string]string, uuid string) {
 	p.lookup(0, time.Now())
 }
 
-// endAgent ends the agent, and cuts what it does; the caller holds mu.
+// endAgent ends the agent, and aborts its work; the caller holds mu.
 func (m *machine) endAgent() {
 	p := m.agent
 	if p == nil {
@@ -106,7 +106,7 @@ func (p *process) alive() bool {
 	}
 }
 
-// says notes what happens to the agent.
+// says records the agent's state and a note.
 func (p *process) says(s State, note string) bool {
 	p.m.mu.Lock()
 	defer p.m.mu.Unlock()
@@ -141,7 +141,7 @@ func (p *process) call(method, path string, newest int, body any) (status int, d
 	return 0, nil, err
 }
 
-// version asks for the API's newest version; what cannot be read is 1.31.
+// version asks for the API's newest version; an unreadable one counts as 1.31.
 func (p *process) version() {
 	p.minor = 31
 	var doc struct {
@@ -165,7 +165,7 @@ type found struct {
 	}
 }
 
-// lookup asks which node this is, until somebody knows.
+// lookup asks which node this is, retrying until the API finds it.
 func (p *process) lookup(try int, since time.Time) {
 	if !p.alive() {
 		return
@@ -176,7 +176,7 @@ func (p *process) lookup(try int, since time.Time) {
 	}
 	path := "/v1/lookup?" + query.Encode()
 	if p.harm(Token) {
-		_, _, _ = p.call(http.MethodGet, path, 62, nil) // somebody else, who keeps what is answered
+		_, _, _ = p.call(http.MethodGet, path, 62, nil) // another client looks the node up and keeps the response
 	}
 	status, data, err := p.call(http.MethodGet, path, 62, nil)
 	var doc found
@@ -203,7 +203,7 @@ func (p *process) lookup(try int, since time.Time) {
 	f.later(f.cfg.pause(pause), func() { p.lookup(try+1, since) })
 }
 
-// knows goes on with what the lookup has told.
+// knows handles a successful lookup.
 func (p *process) knows(doc found) {
 	m := p.m
 	m.mu.Lock()
@@ -229,7 +229,7 @@ func (p *process) knows(doc found) {
 	p.heartbeat()
 }
 
-// harm reports whether a fault that comes once comes now.
+// harm reports whether a one-time fault fires now.
 func (p *process) harm(fault Fault) bool {
 	m := p.m
 	m.mu.Lock()

@@ -14,8 +14,8 @@ type ramdisk struct {
 	params         map[string]string // for the agent, on the kernel's command line
 }
 
-// parse reads an iPXE script as far as it matters here: the first kernel and the initrd behind it. nil = it boots none; again = but says
-// that the machine shall ask again.
+// parse reads an iPXE script as far as it matters here: the first kernel and the initrd after it. nil = it boots none; again = it
+// tells the machine to retry.
 func parse(text string, from *url.URL, mac string) (r *ramdisk, again bool) {
 	text = strings.NewReplacer("${mac}", mac, "${net0/mac}", mac, "${netX/mac}", mac, "${mac:hexhyp}", strings.ReplaceAll(mac, ":", "-")).Replace(text)
 	for line := range strings.Lines(text) {
@@ -47,7 +47,7 @@ func parse(text string, from *url.URL, mac string) (r *ramdisk, again bool) {
 	return r, false
 }
 
-// options leaves out "--name x" before an image's URL; rest is what stands behind it.
+// options leaves out "--name x" before an image's URL; rest is what follows the URL.
 func options(words []string) (rest []string, where string) {
 	for len(words) > 0 && strings.HasPrefix(words[0], "-") {
 		skip := 2
@@ -62,7 +62,7 @@ func options(words []string) (rest []string, where string) {
 	return words[1:], words[0]
 }
 
-// parameters are those that the agent reads, as copies: ten thousand agents need not keep their scripts.
+// parameters copies the parameters that the agent reads, so that ten thousand agents need not keep their scripts.
 func parameters(words []string) map[string]string {
 	out := map[string]string{}
 	for _, w := range words {

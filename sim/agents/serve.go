@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// refusal is how agents refuse.
+// refusal is an agent's error response.
 type refusal struct {
 	Code string `json:"faultcode"`
 	Text string `json:"faultstring"`
@@ -38,7 +38,7 @@ func (f *Farm) serve(w http.ResponseWriter, r *http.Request) {
 	late := m.fault == Late
 	m.mu.Unlock()
 	if p == nil || !listens {
-		panic(http.ErrAbortHandler) // as a port where nobody listens
+		panic(http.ErrAbortHandler) // like a closed port
 	}
 	body, err := io.ReadAll(io.LimitReader(r.Body, mostSent))
 	if err != nil {
@@ -70,7 +70,7 @@ func (f *Farm) serve(w http.ResponseWriter, r *http.Request) {
 		case <-c.done:
 		case <-p.over:
 			panic(http.ErrAbortHandler)
-		case <-r.Context().Done(): // the agent does not see that, and goes on waiting
+		case <-r.Context().Done(): // the agent does not see that, and keeps waiting
 			leave = !p.abandon(c)
 			panic(http.ErrAbortHandler) // a return would send an empty 200, which a closing client may still read
 		}
@@ -139,7 +139,7 @@ func (p *process) refuses() {
 	p.m.refused++
 }
 
-// abandon leaves a thread waiting for a command that nobody asks for any more; false = it has ended.
+// abandon leaves a thread waiting for a command whose client has left; false = it has ended.
 func (p *process) abandon(c *command) bool {
 	p.m.mu.Lock()
 	defer p.m.mu.Unlock()
@@ -152,7 +152,7 @@ func (p *process) abandon(c *command) bool {
 	}
 }
 
-// document is a command as the agent tells it.
+// document is a command as the agent reports it.
 type document struct {
 	ID     string   `json:"id"`
 	Name   string   `json:"command_name"`

@@ -27,7 +27,7 @@ type argument struct {
 
 const manager = "GenericHardwareManager"
 
-// steps are those of a stock agent, as far as something can be seen of them here, and three examples for tests.
+// steps are those of a stock agent that have a visible effect here, and three examples for tests.
 var steps = []step{
 	{iface: "deploy", name: "erase_devices", kinds: "cs", priority: 10, abortable: true, do: erase("erase_devices")},
 	{iface: "deploy", name: "erase_devices_metadata", kinds: "cds", priority: 99, abortable: true, do: erase("erase_devices_metadata")},
@@ -171,7 +171,7 @@ func (p *process) survives() bool {
 	return true
 }
 
-// poison is the end of the agent's lists, if that is its fault.
+// poison breaks the agent's command lists, if it has that fault.
 func (p *process) poison() {
 	p.m.mu.Lock()
 	defer p.m.mu.Unlock()

@@ -103,7 +103,7 @@ func (v *vendor) dellRAIDRoutes(r routes) {
 		if c.realTimeReady() {
 			return found(object{"RTStatus": "Ready"})
 		}
-		c.dell.readyBoot = c.boots // the first question after a boot always comes too early
+		c.dell.readyBoot = c.boots // the first query after a boot always comes too early
 		return found(object{"RTStatus": "NotReady"})
 	})
 	r.amend(v.system, func(_ *call, o object) { o["Links"].(object)["Oem"] = oem("DellRaidService", link(service)) })

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package redfish serves the machines of package sim over Redfish, with the habits of five vendors.
+// Package redfish serves the machines of package sim over Redfish, with the quirks of five vendors.
 //
 // # Usage
 //

@@ -21,7 +21,7 @@ func (b *BMC) outbound() *http.Client {
 	}
 }
 
-// reach sends a request and reports whether it succeeded. A URL beyond loopback, or of NFS or CIFS, is believed without a request.
+// reach sends a request and reports whether it succeeded. A URL beyond loopback, or of NFS or CIFS, succeeds without a request.
 func (b *BMC) reach(method, url string, body []byte) bool {
 	r, err := http.NewRequest(method, url, bytes.NewReader(body))
 	if err != nil || r.URL.Host == "" {

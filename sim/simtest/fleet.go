@@ -11,7 +11,7 @@ import (
 	"ferrite/sim"
 )
 
-// Fleet is four simulated BMCs on loopback, or what change makes of them (nil = nothing), until the test ends.
+// Fleet runs four simulated BMCs on loopback until the test ends. change, if not nil, edits the configuration.
 func Fleet(t testing.TB, change func(*sim.Config)) *sim.Fleet {
 	t.Helper()
 	cfg := sim.Defaults()
