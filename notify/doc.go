@@ -1,8 +1,8 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package notify tells the world what happened: it turns notices into Ironic's versioned notifications and hands them
-// from the log to NATS, in order, at least once.
+// Package notify turns notices into Ironic's versioned notifications and publishes them from the log to NATS, in order, at least
+// once.
 //
 // # Usage
 //
@@ -22,15 +22,15 @@
 //	nats sub 'ironic_versioned_notifications.error.>'                   // failures
 //	nats sub 'ironic_versioned_notifications.*.baremetal.node.power_set.*'
 //
-// Headers: Nats-Msg-Id is the message_id; Ferrite-Rev the place in the log, "revision.index"; Ironic-Node the node's
-// UUID. A consumer that remembers the greatest Ferrite-Rev drops what comes twice. With Link.JetStream the stream does it, by
-// the ids, and the publisher where the stream has forgotten them: by the last message on the subject (stream.go). Others may
-// write to the same stream.
+// Headers: Nats-Msg-Id is the message_id; Ferrite-Rev the position in the log, "revision.index"; Ironic-Node the node's UUID. A
+// consumer that remembers the greatest Ferrite-Rev can drop duplicates. With Link.JetStream the stream does it, by the ids, and the
+// publisher where the stream has forgotten them: by the last message on the subject (stream.go). Others may write to the same
+// stream.
 //
-// An outbox may hold events of other consumers (package nova): their subjects begin with $, and a Publisher passes them by
-// unless Config.Takes says that they are its own.
+// An outbox may hold events of other consumers (package nova): their subjects begin with $, and a Publisher skips them unless
+// Config.Takes says that they are its own.
 //
-// Sensor data is in no log and goes another way: a SensorEncoder makes the message and a Casual sends it, once at most.
+// Sensor data bypasses the log: a SensorEncoder makes the message and a Casual sends it, at most once.
 //
 // A payload is a table of fields (payload.go), an event family a row (family.go).
 //
@@ -41,8 +41,8 @@
 //
 // # Failure
 //
-// Nothing here can fail or slow down an operation: a notice that cannot be encoded is an error to be logged, and a NATS
-// that is dead or slow holds up the publisher alone, which tries again with growing pauses, for ever. Events wait in
-// the log. After a crash or a change of leader some come twice, with the same message_id; none is skipped, but for one
-// that the server refuses for good (too big), which is logged and counted.
+// Nothing here can fail or slow down an operation: a notice that cannot be encoded is an error to be logged, and a NATS that is
+// dead or slow holds up the publisher alone, which retries forever with back-off. Events wait in the log. After a crash or a change
+// of leader some come twice, with the same message_id; none is skipped, except one that the server refuses permanently (too big),
+// which is logged and counted.
 package notify

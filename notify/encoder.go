@@ -41,7 +41,7 @@ type Encoder struct {
 	plan plan
 }
 
-// plan is what follows from an Encoder's fields, worked out once.
+// plan caches the values derived from an Encoder's fields.
 type plan struct {
 	err       error
 	threshold int
@@ -59,14 +59,14 @@ var levels = map[string]int{
 
 const never = 5 // above every level
 
-// priority is the word of a level on the wire and the level's rank.
+// priority is the name of a level on the wire and the level's rank.
 type priority struct {
 	wire  string // upper case, of the envelope
 	lower string // of the subject
 	rank  int
 }
 
-// All of Ironic's events are info, but for status error (spec notifications.md section 1).
+// All of Ironic's events are info, except status error (spec notifications.md section 1).
 var (
 	prioInfo  = priority{"INFO", "info", levels["info"]}
 	prioError = priority{"ERROR", "error", levels["error"]}
@@ -79,7 +79,7 @@ func priorityOf(s node.Status) priority {
 	return prioInfo
 }
 
-// Check reports the first setting that makes no sense, naming it as in the configuration file.
+// Check reports the first invalid setting, naming it as in the configuration file.
 func (e *Encoder) Check() error {
 	return e.prepared().err
 }
@@ -90,8 +90,8 @@ func (e *Encoder) Enabled() bool {
 	return p.err == nil && p.threshold < never
 }
 
-// Encode returns one message for each topic, or nil when notification_level keeps the notice back. It fails for a
-// notice that no family of Ironic's knows, or without its object.
+// Encode returns one message for each topic, or nil when notification_level filters the notice out. It fails for a notice of an
+// unknown event family, or without its object.
 func (e *Encoder) Encode(n node.Notice) ([]Message, error) {
 	p := e.prepared()
 	if p.err != nil {

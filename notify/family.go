@@ -43,7 +43,7 @@ var families = []family{
 	{"node", "provision_set", nodeSetProvision, every},
 }
 
-// eventKey finds an event by the words of a notice.
+// eventKey finds an event by the fields of a notice.
 type eventKey struct {
 	object, action string
 	status         node.Status

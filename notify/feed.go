@@ -14,7 +14,7 @@ import (
 // Outgoing is an event as the log hands it over, in order of (Rev, Index).
 type Outgoing struct {
 	Rev   node.Rev
-	Index int // place among the events of its entry
+	Index int // position among the events of its entry
 	Message
 }
 
@@ -23,9 +23,9 @@ type Feed interface {
 	// Next returns up to max events after (afterRev, afterIndex), oldest first, and waits for one when there is none.
 	// It returns an error when ctx ends.
 	Next(ctx context.Context, afterRev node.Rev, afterIndex, max int) ([]Outgoing, error)
-	// Cursor is the place of the last event known to be published; 0, 0 = none.
+	// Cursor is the position of the last event known to be published; 0, 0 = none.
 	Cursor() (node.Rev, int)
-	// SetCursor commits that place. It should refuse to move it backwards: a former leader may come late.
+	// SetCursor commits that position. It should refuse to move it backwards: a former leader may come late.
 	SetCursor(ctx context.Context, rev node.Rev, index int) error
 }
 
@@ -40,18 +40,18 @@ type Packet struct {
 
 // Bus carries packets. Connect returns the one that speaks NATS. A Bus is used by one goroutine.
 type Bus interface {
-	// Publish hands a packet over, connecting first when there is no connection. taken: the server has it, for good; else
-	// only Confirm tells. An error that is ErrRefused concerns this packet alone. After any other error nothing more may
-	// be published before Reset.
+	// Publish sends a packet, connecting first when there is no connection. taken means that the server has stored it; otherwise only
+	// Confirm can confirm that. An error that is ErrRefused concerns this packet alone. After any other error nothing more may be
+	// published before Reset.
 	Publish(ctx context.Context, p Packet) (taken bool, err error)
-	// Confirm returns nil once the server has taken every packet since the last Confirm or Reset. What has arrived
-	// when it fails is a prefix of them.
+	// Confirm returns nil once the server has taken every packet since the last Confirm or Reset. If it fails, the server has a prefix
+	// of them.
 	Confirm(ctx context.Context) error
-	// Reset drops the connection with all that is under way; the next Publish connects again.
+	// Reset drops the connection and the packets in flight; the next Publish connects again.
 	Reset()
 }
 
-// ErrRefused is a packet that will never be taken, however often it is sent: too big, or a subject that is none.
+// ErrRefused marks a packet that no retry can deliver: it is too big, or its subject is invalid.
 var ErrRefused = errors.New("refused for good")
 
 // Clock is the time for pauses and for the cursor. Tests bring their own.

@@ -21,16 +21,16 @@ const (
 	osloTail = `"}`
 )
 
-// Place names an event by its place in the log, "revision.index": header Ferrite-Rev, and the name that the message id
-// is made from.
+// Place names an event by its position in the log, "revision.index": header Ferrite-Rev, and the name that the message id is made
+// from.
 func Place(rev node.Rev, index int) string {
 	b := strconv.AppendUint(make([]byte, 0, 24), uint64(rev), 10)
 	b = append(b, '.')
 	return string(strconv.AppendInt(b, int64(index), 10))
 }
 
-// messageID is the id of the event at a place in the log: the UUIDv5 of "revision.index" (N2). It is the same however often the event is
-// published, so that consumers can drop what they have seen.
+// messageID is the id of the event at a position in the log: the UUIDv5 of "revision.index" (N2). It is the same however often the
+// event is published, so that consumers can drop duplicates.
 func messageID(space uuid.UUID, place string) string {
 	return uuid.NewSHA1(space, []byte(place)).String()
 }

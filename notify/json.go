@@ -40,8 +40,8 @@ func (w *writer) object(m map[string]any, hide bool) {
 	w.keys = w.keys[:base]
 }
 
-// value writes any JSON value. Types that JSON decoding does not yield take the long way through encoding/json; what
-// cannot be written at all is null, since a notification never fails an operation.
+// value writes any JSON value. Types that JSON decoding does not yield take the long way through encoding/json; an unencodable
+// value is null, since a notification never fails an operation.
 func (w *writer) value(v any, hide bool) {
 	switch v := v.(type) {
 	case nil:
@@ -97,7 +97,7 @@ func viaJSON(v any) any {
 	return out
 }
 
-// float writes a number as encoding/json does; what JSON has no word for is null.
+// float writes a number as encoding/json does; NaN and infinities become null.
 func (w *writer) float(f float64) {
 	if math.IsNaN(f) || math.IsInf(f, 0) {
 		w.raw("null")

@@ -23,13 +23,13 @@ type Link struct {
 	Credentials string // path of a NATS credentials file, "" = none
 	Name        string // shown in the server's list of connections
 	JetStream   bool   // wait for a stream's acknowledgement of each message
-	Cluster     string // as in Config: tells our own messages in a stream
+	Cluster     string // as in Config: identifies our own messages in a stream
 }
 
 // Local is a NATS server in this process.
 type Local interface {
 	InProcessConn() (net.Conn, error)
-	Login() (user, password string) // who may publish there; no user = everybody
+	Login() (user, password string) // credentials for publishing; no user = none needed
 }
 
 const (
@@ -44,9 +44,9 @@ const (
 	headerNode  = "Ironic-Node"
 )
 
-// natsBus is a Bus over NATS. It makes a connection of its own for every try and lets it go at the first error: the
-// client library's reconnecting would join the end of a batch, sent on the new connection, to a beginning that was lost
-// with the old one, and confirm both (N2: in revision order).
+// natsBus is a Bus over NATS. It makes a new connection for every attempt and closes it at the first error: the client library's
+// reconnecting would join the end of a batch, sent on the new connection, to a beginning that was lost with the old one, and
+// confirm both (N2: in revision order).
 type natsBus struct {
 	link Link
 	opts []nats.Option
@@ -206,7 +206,7 @@ func (b *natsBus) dial(ctx context.Context) error {
 	return nil
 }
 
-// dialer opens the line under a connection and closes it when ctx ends.
+// dialer opens the transport under a connection and closes it when ctx ends.
 type dialer struct {
 	ctx   context.Context
 	inner Local
@@ -214,13 +214,13 @@ type dialer struct {
 	stop  func() bool
 }
 
-// Dial opens a line to a server over the network.
+// Dial connects to a server over the network.
 func (d *dialer) Dial(network, address string) (net.Conn, error) {
 	c, err := (&net.Dialer{Timeout: dialWait}).DialContext(d.ctx, network, address)
 	return d.keep(c, err)
 }
 
-// InProcessConn opens a line to a server in this process.
+// InProcessConn connects to a server in this process.
 func (d *dialer) InProcessConn() (net.Conn, error) {
 	c, err := d.inner.InProcessConn()
 	return d.keep(c, err)
@@ -236,7 +236,7 @@ func (d *dialer) keep(c net.Conn, err error) (net.Conn, error) {
 	return c, nil
 }
 
-// cut lets go of a line that led to no connection.
+// cut closes a transport whose NATS connection failed.
 func (d *dialer) cut() {
 	if d.conn != nil {
 		d.stop()

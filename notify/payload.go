@@ -112,7 +112,7 @@ var provisionFields = []field{
 	{"previous_target_provision_state", func(w *writer) { w.text(string(w.n.PrevTarget)) }},
 }
 
-// Makers of field writers, by the field's type in notifications.json ("?" = "" is null).
+// Constructors of field writers, by the field's type in notifications.json ("?" = "" is null).
 
 func text(get func(*node.Node) string) func(*writer) { // string?
 	return func(w *writer) { w.text(get(w.n.Node)) }

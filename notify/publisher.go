@@ -25,7 +25,7 @@ type Config struct {
 	// Cluster makes message ids differ between clusters that share one NATS: it is mixed into the namespace of the
 	// UUIDs. Let it change when a backup is restored, since revisions are then used a second time. "" = those of no cluster.
 	Cluster string
-	// Takes says which events are this publisher's, by their subject; it passes by the others. nil = all but Internal ones.
+	// Takes selects this publisher's events by subject; it skips the others. nil = all but Internal ones.
 	Takes func(subject string) bool
 }
 
@@ -122,13 +122,13 @@ func (p *Publisher) next(ctx context.Context) ([]Outgoing, error) {
 	}
 	batch, err := p.feed.Next(wait, p.done.rev, p.done.index, batchSize)
 	if err != nil && wait.Err() != nil {
-		return nil, nil // the cursor's turn, or the end
+		return nil, nil // the cursor is due, or ctx has ended
 	}
 	return batch, err
 }
 
-// deliver publishes the batch until NATS has confirmed it, however long that takes. What NATS has taken of it does not go
-// again when the rest fails.
+// deliver publishes the batch until NATS has confirmed it, however long that takes. Events that NATS has accepted are not resent
+// when the rest fails.
 func (p *Publisher) deliver(ctx context.Context, batch []Outgoing) {
 	if len(batch) == 0 {
 		return
@@ -156,13 +156,13 @@ func (p *Publisher) deliver(ctx context.Context, batch []Outgoing) {
 			p.save(ctx, cursorWait)
 		}
 	}
-	if len(batch) == 0 { // what follows is somebody else's
+	if len(batch) == 0 { // the remaining events belong to other consumers
 		p.done = end
 		p.stats.confirmed(0, 0, end)
 	}
 }
 
-// settle goes on behind events that were taken, or never will be.
+// settle advances past events that were accepted or permanently refused.
 func (p *Publisher) settle(events []Outgoing, refused map[int]error) {
 	n := 0
 	for i, o := range events {
@@ -175,13 +175,13 @@ func (p *Publisher) settle(events []Outgoing, refused map[int]error) {
 	p.stats.confirmed(len(events)-n, n, p.done)
 }
 
-// mine leaves out what others take.
+// mine filters out the events of other consumers.
 func (p *Publisher) mine(batch []Outgoing) []Outgoing {
 	return slices.DeleteFunc(batch, func(o Outgoing) bool { return !p.takes(o.Subject) })
 }
 
-// attempt publishes the batch once and waits for the confirmation. settled is how many of its first events need not go again:
-// NATS has them, or will never take them, which refused tells by their index.
+// attempt publishes the batch once and waits for the confirmation. settled is how many of its first events need no retry: NATS has
+// accepted or permanently refused them. refused lists the latter by index.
 func (p *Publisher) attempt(ctx context.Context, batch []Outgoing) (settled int, refused map[int]error, err error) {
 	for i, o := range batch {
 		taken, err := p.bus.Publish(ctx, seal(p.space, o))
@@ -205,7 +205,7 @@ func (p *Publisher) attempt(ctx context.Context, batch []Outgoing) (settled int,
 	return len(batch), refused, nil
 }
 
-// cursorDue is how long the cursor may still wait; far away when it is where it should be.
+// cursorDue returns the time until the cursor must be saved; very long if it is up to date.
 func (p *Publisher) cursorDue() time.Duration {
 	if p.done == p.saved {
 		return cursorEvery
@@ -213,7 +213,7 @@ func (p *Publisher) cursorDue() time.Duration {
 	return p.savedAt.Add(cursorEvery).Sub(p.clock.Now())
 }
 
-// save commits the cursor. A failure is not waited for: the next turn tries again.
+// save commits the cursor. After a failure the next iteration retries.
 func (p *Publisher) save(ctx context.Context, limit time.Duration) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
@@ -226,17 +226,17 @@ func (p *Publisher) save(ctx context.Context, limit time.Duration) {
 	p.worked(&p.saving)
 }
 
-// outage is a trouble that is logged when it begins and when it is over.
+// outage is a run of failures that is logged when it begins and when it is over.
 type outage struct {
 	what, over string
 	since      time.Time
-	tries      int // failures in a row, 0 = no trouble
+	tries      int // failures in a row, 0 = no outage
 }
 
-// failed notes a failure and pauses, longer each time and never in step with others.
+// failed records a failure and backs off exponentially, with jitter.
 func (p *Publisher) failed(ctx context.Context, o *outage, err error) {
 	if ctx.Err() != nil {
-		return // the end is not a failure
+		return // shutdown is not a failure
 	}
 	p.note(o, err)
 	pause := pauseMax

@@ -13,7 +13,7 @@ import (
 	"ferrite/node"
 )
 
-// The payloads of things beside nodes.
+// The payloads of resources other than nodes.
 var (
 	portCRUD = about("PortCRUDPayload", "1.8", func(x *inventory.Port) string { return x.NodeUUID }, map[string]func(*writer, *inventory.Port){
 		"address":                         textOf(func(x *inventory.Port) string { return x.Address }),

@@ -13,12 +13,11 @@ import (
 	"ferrite/node"
 )
 
-// Internal reports whether an event of the outbox is none of NATS's: its subject begins with $, which no topic may. Such
-// events are another consumer's, with a cursor of its own (N3).
+// Internal reports whether an event of the outbox is not meant for NATS: its subject begins with $, which no topic may. Such events
+// are another consumer's, with a cursor of its own (N3).
 func Internal(subject string) bool { return strings.HasPrefix(subject, "$") }
 
-// Seal makes an event of the outbox ready for the wire: with the id and the place that it always bears (N2). cluster is
-// the one of Config.
+// Seal turns an outbox event into a packet with its stable id and position (N2). cluster is Config.Cluster.
 func Seal(cluster string, o Outgoing) Packet { return seal(spaceOf(cluster), o) }
 
 func seal(space uuid.UUID, o Outgoing) Packet {

@@ -23,11 +23,11 @@ import (
 // DefaultSensorTopic is oslo.messaging's default of the topics of unversioned notifications, which sensor data is.
 const DefaultSensorTopic = "notifications"
 
-// allTypes is the word of [sensor_data]data_types that keeps everything.
+// allTypes is the value of [sensor_data]data_types that keeps everything.
 const allTypes = "ALL"
 
-// SensorEncoder turns what a machine's sensors say into Ironic's message hardware.<driver>.metrics (spec notifications.md
-// section 5). Its fields are to be left alone once it is used.
+// SensorEncoder turns sensor readings into Ironic's message hardware.<driver>.metrics (spec notifications.md section 5). Its fields
+// must not change after the first use.
 type SensorEncoder struct {
 	Host   string   // publisher_id None.<Host>, as Ironic has it
 	Format string   // Bare ("" too) or Oslo
@@ -35,7 +35,7 @@ type SensorEncoder struct {
 	Types  []string // [sensor_data]data_types: types to send, in any case; none or ALL = every one
 }
 
-// Check reports the first setting that makes no sense.
+// Check reports the first invalid setting.
 func (e *SensorEncoder) Check() error {
 	for _, t := range e.Topics {
 		if err := checkTopic(t); err != nil {
@@ -45,8 +45,8 @@ func (e *SensorEncoder) Check() error {
 	return nil
 }
 
-// Sorted are the fields of sensors by type and id as Ironic has them: the type is its first word, of two sensors with one
-// id the later one counts.
+// Sorted groups sensor fields by type and id, as Ironic does: the type is cut to its first word, and the later of two sensors with
+// one id wins.
 func (e *SensorEncoder) Sorted(all []node.Sensor) map[string]map[string]map[string]string {
 	out := map[string]map[string]map[string]string{}
 	for i := range all {
@@ -99,15 +99,15 @@ func (e *SensorEncoder) wants(kind string) bool {
 	})
 }
 
-// Encode makes one packet a topic; sensors are those of Sorted or Payload. Each message has an id of its own: it is in no log.
+// Encode makes one packet per topic; sensors are those of Sorted or Payload. Each message has an id of its own: it is in no log.
 func (e *SensorEncoder) Encode(n *node.Node, at time.Time, sensors any) ([]Packet, error) {
 	return e.message("hardware."+n.Driver+".metrics", at, n.UUID, map[string]any{
 		"node_uuid": n.UUID, "node_name": nullable(n.Name), "instance_uuid": nullable(n.InstanceUUID), "payload": sensors,
 	})
 }
 
-// Figure is something that a conductor tells of itself, under the name that Ironic has for it, in the form of Ironic's own
-// collector. Its JSON is one of timer, gauge and counter.
+// Figure is a conductor metric, under Ironic's name, in the form of Ironic's own collector. Its JSON is one of timer, gauge and
+// counter.
 type Figure struct {
 	Count *uint64  `json:"count,omitempty"` // of timers and counters
 	Sum   *float64 `json:"sum,omitempty"`   // of timers, in milliseconds
@@ -115,16 +115,16 @@ type Figure struct {
 	Type  string   `json:"type"`
 }
 
-// Timer is how often something was done, and how long all of it took.
+// Timer returns a metric with a count and a total duration.
 func Timer(count uint64, sum time.Duration) Figure {
 	ms := float64(sum) / float64(time.Millisecond)
 	return Figure{Count: &count, Sum: &ms, Type: "timer"}
 }
 
-// Gauge is how much there is of something now.
+// Gauge returns a metric with a current value.
 func Gauge(v float64) Figure { return Figure{Value: &v, Type: "gauge"} }
 
-// EncodeFigures makes one packet a topic of ironic.metrics: what a conductor tells of itself.
+// EncodeFigures encodes the conductor's metrics as ironic.metrics, one packet per topic.
 func (e *SensorEncoder) EncodeFigures(at time.Time, figures map[string]Figure) ([]Packet, error) {
 	return e.message("ironic.metrics", at, "", map[string]any{"hostname": e.Host, "payload": figures})
 }
@@ -163,11 +163,11 @@ func nullable(s string) any {
 	return s
 }
 
-// casualPause is how long nothing is sent after a failure: what is in no log is not worth waiting for.
+// casualPause is how long nothing is sent after a failure: best-effort messages are not worth waiting for.
 const casualPause = 15 * time.Second
 
-// Casual sends packets that are in no log: at most once, and not at all for a while after NATS did not take one. It may be
-// used from any goroutine.
+// Casual sends packets that bypass the log: at most once, and not at all for a while after NATS did not take one. It may be used
+// from any goroutine.
 type Casual struct {
 	log  *slog.Logger
 	life context.Context // of the connection: it outlives the caller who happened to make it
@@ -185,8 +185,7 @@ func NewCasual(bus Bus, log *slog.Logger) *Casual {
 	return c
 }
 
-// Send reports whether NATS has taken the packets, which are of one message. A connection that has broken meanwhile is
-// made again, once.
+// Send reports whether NATS accepted the packets of one message. It reconnects once if the connection has broken.
 func (c *Casual) Send(packets []Packet) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -221,7 +220,7 @@ func (c *Casual) send(packets []Packet) error {
 	return c.bus.Confirm(c.life)
 }
 
-// Close ends what is being sent and lets go of the connection.
+// Close aborts any send and closes the connection.
 func (c *Casual) Close() {
 	c.end()
 	c.mu.Lock()

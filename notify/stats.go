@@ -33,7 +33,7 @@ type counters struct {
 	s  Stats
 }
 
-// Stats returns the figures; from any goroutine.
+// Stats returns the counters. It is safe for concurrent use.
 func (p *Publisher) Stats() Stats {
 	p.stats.mu.Lock()
 	defer p.stats.mu.Unlock()
@@ -50,7 +50,7 @@ func (c *counters) begin(p place) {
 	c.change(func(s *Stats) { s.Rev, s.Index, s.Runs = p.rev, p.index, true })
 }
 
-// end leaves no trouble behind that the conductor that publishes next may not have.
+// end clears the failure state, which may not apply to the next publishing conductor.
 func (c *counters) end() {
 	c.change(func(s *Stats) { s.Runs, s.Stuck, s.Lag, s.Waits = false, false, 0, time.Time{} })
 }

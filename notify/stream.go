@@ -14,28 +14,27 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 )
 
-// streams publishes with acknowledgements, each message after the one before it was taken. So a stream gets our events for
-// the first time in the order of the log, even with other publishers on it, and even while a publisher that was deposed without
-// noticing goes on beside its successor: neither writes an event before all earlier ones are there (N2).
+// streams publishes with acknowledgements, each message after the one before it was accepted. So a stream gets our events for the
+// first time in the order of the log, even with other publishers on it, and even while a publisher that was deposed without
+// noticing keeps running beside its successor: neither writes an event before all earlier ones are there (N2).
 //
-// What comes a second time is dropped by the stream, which remembers ids for a while (its window). What it may have
-// forgotten is looked up.
+// The stream drops duplicates by id within its duplicate window. Older events are looked up.
 type streams struct {
 	js    jetstream.JetStream
 	space uuid.UUID
 	known map[string]jetstream.Stream // by name
 	homes map[string]home             // by subject
 	heard time.Time                   // when a stream last answered
-	trust time.Duration               // after so long without an answer homes are looked up again: another one may have published
+	trust time.Duration               // after so long without an answer homes are looked up again: another conductor may have published
 }
 
 // home is where the messages of a subject go.
 type home struct {
 	stream string
-	last   place // of our last message there; zero = there is none, or somebody else's came after it
+	last   place // of our last message there; zero = there is none, or a foreign one came after it
 }
 
-// usualWindow is that of a stream whose configuration names none.
+// usualWindow is a stream's default duplicate window.
 const usualWindow = 2 * time.Minute
 
 func newStreams(c *nats.Conn, space uuid.UUID) (*streams, error) {
@@ -53,7 +52,7 @@ func (s *streams) publish(ctx context.Context, m *nats.Msg) error {
 		clear(s.homes)
 	}
 	rev, index, err := ParsePlace(m.Header.Get(headerPlace))
-	logged := err == nil // else it is sent at most once, and there is nothing to double
+	logged := err == nil // else it is sent at most once, so it has no duplicates
 	h, ok := s.homes[m.Subject]
 	if !ok {
 		if h, err = s.find(ctx, m.Subject, logged); err != nil {
@@ -71,7 +70,7 @@ func (s *streams) publish(ctx context.Context, m *nats.Msg) error {
 	return nil
 }
 
-// find looks up the stream that takes a subject and, for what is in the log, how far it has our events there.
+// find looks up a subject's stream and, for logged events, the position of our last one there.
 func (s *streams) find(ctx context.Context, subject string, logged bool) (home, error) {
 	name, err := s.js.StreamNameBySubject(ctx, subject)
 	if err != nil {
@@ -102,7 +101,7 @@ func (s *streams) find(ctx context.Context, subject string, logged bool) (home, 
 	return h, nil
 }
 
-// ours is the place of a message of this cluster, as its id proves; zero for others.
+// ours returns the position of a message of this cluster, as its id proves; zero for others.
 func (s *streams) ours(h nats.Header) place {
 	rev, index, err := ParsePlace(h.Get(headerPlace))
 	if err != nil || h.Get(headerID) != messageID(s.space, Place(rev, index)) {

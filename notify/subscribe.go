@@ -15,14 +15,14 @@ import (
 	"github.com/nats-io/nats.go"
 )
 
-// AllSubjects takes every notification of the default topic.
+// AllSubjects matches every notification of the default topic.
 const AllSubjects = "ironic_versioned_notifications.>"
 
 // Heard is one notification as a subscriber gets it.
 type Heard struct {
 	Subject   string
 	ID        string // message_id
-	Place     string // header Ferrite-Rev, "revision.index"; "" when somebody else sent it
+	Place     string // header Ferrite-Rev, "revision.index"; "" when another publisher sent it
 	Node      string // header Ironic-Node: UUID, "" = about no node
 	Publisher string // publisher_id
 	Event     string // event_type: "baremetal.node.power_set.end"
@@ -39,16 +39,16 @@ const ownEvents = "ferrite."
 // heardBuffer is how many messages may wait for the callback before NATS's client drops some, which is an error.
 const heardBuffer = 64 << 10
 
-// errNoLine is a line that ended without a word.
+// errNoLine reports a connection that closed without an error.
 var errNoLine = errors.New("the line to NATS is gone")
 
-// Subscribe calls fn for every notification on a subject (wildcards allowed) of the NATS at url, one after another,
-// until ctx ends (then it returns nil) or fn returns an error (then it returns that). A NATS that is not there is an error; one
-// that goes away later is waited for.
+// Subscribe calls fn for every notification on a subject (wildcards allowed) of the NATS at url, one after another, until ctx ends
+// (then it returns nil) or fn returns an error (then it returns that). An unreachable NATS is an error at the start; later,
+// Subscribe reconnects.
 //
-// line, if not nil, is told whether notifications arrive: nil when the server has taken the subscription, an error when some get
-// lost from now on, nil again when that is over. It is called between two calls of fn: what was heard before an error came before the gap,
-// what is heard after the next nil comes behind it.
+// line, if not nil, receives the connection state: nil when the server has the subscription, an error when messages start to get
+// lost, and nil again on recovery. It is called between two calls of fn: messages before an error precede the gap, and those after
+// the next nil follow it.
 //
 // A body that is no notification is an error that fn decides about: Heard then has Subject and Raw only.
 func Subscribe(ctx context.Context, url, subject string, line func(error), fn func(Heard, error) error) error {
@@ -89,7 +89,7 @@ func Subscribe(ctx context.Context, url, subject string, line func(error), fn fu
 	line(nil)
 	for {
 		select {
-		case err := <-l.news: // before any message: it may be the first one behind the gap
+		case err := <-l.news: // before any message: it may be the first one after the gap
 			l.tell(ctx, conn, err, line)
 			continue
 		default:
@@ -118,11 +118,11 @@ func flush(ctx context.Context, conn *nats.Conn) error {
 	return conn.FlushWithContext(ctx)
 }
 
-// hearing is what a subscriber's connection says of itself.
+// hearing carries the state changes of a subscriber's connection.
 type hearing struct {
-	news chan error    // as Subscribe's line is told
-	over chan error    // holds 1: the connection has ended for good
-	gone chan struct{} // closed when nobody hears the news any more
+	news chan error    // values for Subscribe's line callback
+	over chan error    // capacity 1: the connection has closed permanently
+	gone chan struct{} // closed when news has no reader any more
 }
 
 func (l *hearing) options() []nats.Option {
@@ -146,10 +146,10 @@ func (l *hearing) options() []nats.Option {
 	}
 }
 
-// tell passes the news on. A server that is back has the subscription before that is told.
+// tell calls line. It reports a reconnect only once the server has the subscription.
 func (l *hearing) tell(ctx context.Context, conn *nats.Conn, err error, line func(error)) {
 	if err == nil && flush(ctx, conn) != nil && !conn.IsConnected() {
-		return // it has gone again, which comes next
+		return // disconnected again; that is reported next
 	}
 	line(err)
 }
@@ -181,7 +181,7 @@ func Read(subject string, body []byte) (Heard, error) {
 	}
 	layout, into := timestampLayout, any(&payload)
 	switch {
-	case strings.HasPrefix(e.Event, ownEvents): // it is no object of Ironic's
+	case strings.HasPrefix(e.Event, ownEvents): // not an Ironic object
 		layout, into = time.RFC3339Nano, &payload.Data
 	case !strings.HasPrefix(e.Event, "baremetal."):
 		return h, fmt.Errorf("wanted a notification on %s, found event_type %q", subject, e.Event)

@@ -10,8 +10,8 @@
 //	fmt.Println(s.ClientURL())                          // nats://127.0.0.1:4222, for consumers
 //	bus, err := notify.Connect(notify.Link{InProcess: s}) // for ourselves
 //
-// It is NATS core only: nothing is stored, a subscriber that does not listen misses the message. The outbox in ferrite's log is
-// the memory; a consumer that needs its own uses an external NATS with JetStream.
+// It is NATS core only: nothing is stored, a subscriber that does not listen misses the message. The outbox in ferrite's log is the
+// only storage; a consumer that needs its own uses an external NATS with JetStream.
 //
 // # Concurrency
 //
@@ -19,6 +19,6 @@
 //
 // # Failure
 //
-// Start names the address that it could not have; errors.Is(err, syscall.EADDRINUSE) tells a taken port. No signal is
-// caught and the process is never ended from here.
+// Start names the address that it could not bind; errors.Is(err, syscall.EADDRINUSE) identifies a port in use. No signal is caught
+// and the process is never ended from here.
 package embedded

@@ -12,8 +12,8 @@ import (
 	"syscall"
 )
 
-// logger hands the server's lines to slog. What the server calls fatal is remembered for Start and never ends the
-// process; its notices are chatter for us and become debug lines.
+// logger hands the server's lines to slog. A fatal error is kept for Start and never ends the process; its notices are noise here
+// and become debug lines.
 type logger struct {
 	log *slog.Logger
 
@@ -29,7 +29,7 @@ func (l *logger) Noticef(format string, v ...any) {
 // Warnf writes a warning.
 func (l *logger) Warnf(format string, v ...any) { l.log.Warn("nats server", "says", line(format, v)) }
 
-// Errorf writes an error. A dead conductor is reported elsewhere, so failures to reach its server are no news.
+// Errorf writes an error. A dead conductor is reported elsewhere, so failures to reach its server are expected.
 func (l *logger) Errorf(format string, v ...any) {
 	if text := line(format, v); strings.HasPrefix(text, "Error trying to connect to route") {
 		l.log.Debug("nats server", "says", text)

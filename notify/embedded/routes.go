@@ -13,7 +13,7 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 )
 
-// clusterName is what NATS calls servers that route to one another.
+// clusterName is the NATS cluster name of the embedded servers.
 const clusterName = "ferrite"
 
 // routed makes the options of a server that takes routes.
@@ -53,8 +53,8 @@ func (s *Server) Routes(to []string) error {
 	return s.route()
 }
 
-// SetSecrets makes secret the one that this server signs in with at others; it and the further ones are taken from them. Routes
-// are made again when the first has changed: for a moment, what is published at one server does not come to the others.
+// SetSecrets sets the secret that this server presents to its peers; it accepts that one and those in also. Routes reconnect when
+// secret changes, so for a moment messages do not reach the other servers.
 func (s *Server) SetSecrets(secret string, also ...string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -76,13 +76,13 @@ func (s *Server) route() error {
 		}
 		next.Routes = append(next.Routes, &url.URL{Scheme: "nats-route", Host: net.JoinHostPort(host, port), User: url.UserPassword(s.user, s.auth.first())})
 	}
-	if err := s.nats.ReloadOptions(next); err != nil { // it keeps the ports that a random choice has become
+	if err := s.nats.ReloadOptions(next); err != nil { // it keeps the randomly chosen ports
 		return fmt.Errorf("the routes to %v: %w", to, err)
 	}
 	return nil
 }
 
-// SetTLS makes what new routes are secured with. Those that are there stay as they are.
+// SetTLS sets the TLS configuration of new routes. Existing routes are unchanged.
 func (s *Server) SetTLS(t *tls.Config) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

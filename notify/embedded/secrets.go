@@ -10,7 +10,7 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 )
 
-// secrets are what other servers sign in with for a route: any of them will do.
+// secrets are the passwords that peers may use for a route.
 type secrets struct {
 	mu   sync.Mutex // guards below
 	list []string
@@ -22,7 +22,7 @@ func newSecrets(first string, also ...string) *secrets {
 	return &secrets{list: append([]string{first}, also...)}
 }
 
-// set reports whether the first one is another one now.
+// set replaces the secrets and reports whether the first one changed.
 func (s *secrets) set(first string, also ...string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -30,10 +30,10 @@ type Config struct {
 	Listen string // host:port; port 0 = any free one, "" = DefaultListen
 	Name   string // server name shown to clients, "" = one that NATS makes up
 	Logger *slog.Logger
-	Users  []User // who may listen, and nothing else; none = any client that reaches the server may listen and publish
+	Users  []User // subscribe-only users; none = any client may subscribe and publish
 
-	// Cluster is host:port for routes to other servers; "" = none. Secret is what they sign in with, Secrets are further ones
-	// that are taken from others, TLS is what they speak.
+	// Cluster is host:port for routes to other servers; "" = none. Secret is the route password, Secrets are further passwords
+	// accepted from peers, and TLS secures the routes.
 	Cluster string
 	Secret  string
 	Secrets []string
@@ -64,7 +64,7 @@ func Start(cfg Config) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	// The server itself only logs that it could not listen; asking first gives an error that can be told apart.
+	// The server itself only logs that it could not listen; a probe gives an error that callers can inspect.
 	probe, err := net.Listen("tcp", net.JoinHostPort(host, strconv.Itoa(port)))
 	if err != nil {
 		return nil, cannotListen(cfg.Listen, err)

@@ -14,10 +14,10 @@ import (
 	"ferrite/internal/textfile"
 )
 
-// ourselves is a name that no file can give a user: with a colon.
+// ourselves is the conductor's user name. The colon keeps a users file from defining it.
 const ourselves = "ferrite:conductor"
 
-// User is one who may listen: its name, and the bcrypt hash of its password.
+// User is a subscriber: its name, and the bcrypt hash of its password.
 type User struct{ Name, Hash string }
 
 // ReadUsers reads a file of "user:$2y$..." lines, as "htpasswd -B" writes them. The file is read once.
@@ -33,8 +33,8 @@ func ReadUsers(file string) ([]User, error) {
 	return out, nil
 }
 
-// admit makes a server that knows its users: we publish, they listen. So what a consumer hears in the conductor's name is from
-// the conductor.
+// admit configures authentication: only the conductor may publish, and users may subscribe. So nobody can forge a message from the
+// conductor.
 func admit(o *server.Options, users []User) (password string, err error) {
 	if len(users) == 0 {
 		return "", nil
@@ -54,7 +54,7 @@ func admit(o *server.Options, users []User) (password string, err error) {
 	return password, nil
 }
 
-// Login is what a client in this process signs in with, to publish; no user where any client that reaches the server may.
+// Login returns the credentials for an in-process publisher; user is empty if the server needs none.
 func (s *Server) Login() (user, password string) {
 	if s.password == "" {
 		return "", ""
@@ -62,13 +62,13 @@ func (s *Server) Login() (user, password string) {
 	return ourselves, s.password
 }
 
-// open admits everybody to a server without users, and forgets who they say they are: a change of the routes is a reload of the
-// server's options, and that cuts each client with a name that is none of its users'.
+// open admits every client to a server without users and discards its user name: a route change reloads the server's options, which
+// disconnects each client whose name is not a configured user.
 type open struct{}
 
 var _ server.Authentication = open{}
 
-// helloWait is for how long, in seconds, a client of a server with open may keep silent; of one without any check it may for ever.
+// helloWait is how many seconds a new client may stay silent under open; a server without any check has no limit.
 const helloWait = 60
 
 // Check implements server.Authentication.

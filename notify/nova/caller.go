@@ -42,10 +42,10 @@ type waiting struct {
 
 // Stats are a Caller's figures since it was made.
 type Stats struct {
-	Sent       uint64 // events that Nova has taken
+	Sent       uint64 // events that Nova has accepted
 	Superseded uint64 // events that were not sent because a newer one of the same server was
 	Failed     uint64 // requests to Nova or Keystone that failed; each is tried up to three times
-	Dropped    uint64 // events that Nova has not taken: refused, or three tries failed
+	Dropped    uint64 // events that Nova has not accepted: refused, or three tries failed
 }
 
 // New returns a caller. It sends nothing.
@@ -70,7 +70,7 @@ func New(cfg Config) (*Caller, error) {
 	return &Caller{cfg: cfg, log: cfg.Logger, http: client}, nil
 }
 
-// Stats returns the figures; from any goroutine.
+// Stats returns the counters. It is safe for concurrent use.
 func (c *Caller) Stats() Stats {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -94,7 +94,7 @@ func (c *Caller) Publish(_ context.Context, p notify.Packet) (taken bool, err er
 	return false, nil
 }
 
-// Confirm tells Nova what was collected, trying three times. It fails only when ctx ends: then nothing counts as told.
+// Confirm sends the batch to Nova, with up to three attempts. It fails only when ctx ends: then nothing counts as sent.
 func (c *Caller) Confirm(ctx context.Context) error {
 	batch := newest(c.batch)
 	if len(batch) == 0 {
@@ -127,13 +127,13 @@ func (c *Caller) Confirm(ctx context.Context) error {
 	return nil
 }
 
-// Reset forgets what was collected; the publisher will bring it again.
+// Reset drops the batch; the publisher will resend it.
 func (c *Caller) Reset() {
 	c.batch = c.batch[:0]
 	c.http.CloseIdleConnections()
 }
 
-// newest leaves of each server its last record, in the order of these.
+// newest keeps only the last record of each server, in order.
 func newest(batch []waiting) []waiting {
 	last := make(map[string]int, len(batch))
 	for i, w := range batch {
@@ -148,14 +148,14 @@ func newest(batch []waiting) []waiting {
 	return out
 }
 
-// verdict is what Nova said of one event: its code.
+// verdict is Nova's status code for one event.
 type verdict struct {
 	Server string `json:"server_uuid"`
 	Code   int    `json:"code"`
 	Status string `json:"status"`
 }
 
-// heard counts an answer of Nova. An event that it did not name counts as taken.
+// heard counts Nova's response. An event that it does not mention counts as accepted.
 func (c *Caller) heard(batch []waiting, told []verdict) {
 	if c.deaf {
 		c.log.Info("Nova answers again", "after", time.Since(c.deafened).Round(time.Millisecond))
@@ -177,7 +177,7 @@ func (c *Caller) heard(batch []waiting, told []verdict) {
 	}
 }
 
-// lost counts and logs what Nova will not hear of.
+// lost counts and logs dropped events.
 func (c *Caller) lost(batch []waiting, err error) {
 	c.count(func(s *Stats) { s.Dropped += uint64(len(batch)) })
 	if !c.deaf {

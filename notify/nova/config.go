@@ -20,7 +20,7 @@ import (
 	"ferrite/internal/textfile"
 )
 
-// How to sign in (nova.auth_type), in keystoneauth's words.
+// Authentication types (nova.auth_type), with keystoneauth's names.
 const (
 	None                  = "none"                    // no token: tests, and a Nova behind noauth
 	Password              = "password"                // name and password at Keystone, API v3
@@ -36,11 +36,11 @@ type Config struct {
 	AuthURL         string `setting:"nova.auth_url"` // Keystone, with or without /v3
 	User            string `setting:"nova.username"`
 	Password        string `setting:"nova.password"`
-	UserDomainID    string `setting:"nova.user_domain_id"`   // it goes before the name
+	UserDomainID    string `setting:"nova.user_domain_id"`   // overrides the name
 	UserDomain      string `setting:"nova.user_domain_name"` // "" = Default
-	ProjectID       string `setting:"nova.project_id"`       // it goes before the name
+	ProjectID       string `setting:"nova.project_id"`       // overrides the name
 	Project         string `setting:"nova.project_name"`
-	ProjectDomainID string `setting:"nova.project_domain_id"`   // it goes before the name
+	ProjectDomainID string `setting:"nova.project_domain_id"`   // overrides the name
 	ProjectDomain   string `setting:"nova.project_domain_name"` // "" = Default
 
 	CredentialID     string `setting:"nova.application_credential_id"`
@@ -58,10 +58,10 @@ type Config struct {
 	Pause  func(try int) time.Duration // before try 2 and 3; nil = about 1 s, 2 s
 }
 
-// Configured reports whether it is said where Nova is.
+// Configured reports whether Endpoint or AuthURL is set.
 func (c Config) Configured() bool { return c.Endpoint != "" || c.AuthURL != "" }
 
-// Validate names the setting that cannot be.
+// Validate reports an invalid setting.
 func (c Config) Validate() error {
 	if !c.Configured() {
 		return nil
@@ -143,7 +143,7 @@ func (c Config) client() (*http.Client, error) {
 	}
 	return &http.Client{
 		Timeout: c.Timeout,
-		// A POST that is sent elsewhere is no POST any more: say so rather than follow.
+		// A redirect can turn a POST into a GET, so report it instead of following it.
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		Transport: &http.Transport{
 			Proxy:               http.ProxyFromEnvironment,

@@ -1,13 +1,13 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package nova tells Nova when the power of a machine with an instance has changed, as Ironic's "power-update" callback
-// does (spec power.md section 9).
+// Package nova notifies Nova when the power of a machine with an instance has changed, as Ironic's "power-update" callback does
+// (spec power.md section 9).
 //
 // # Usage
 //
-// An Encoder stands before the one of the notifications. It adds a record to the entry of the change itself (N1), in the
-// same outbox under a subject that NATS never sees:
+// An Encoder wraps the notification encoder. It adds a record to the entry of the change itself (N1), in the same outbox under a
+// subject that NATS never sees:
 //
 //	enc := &nova.Encoder{Inner: notifications, Logger: log}
 //
@@ -16,9 +16,9 @@
 //	caller, err := nova.New(nova.Config{Endpoint: "http://nova.example:8774/v2.1", Auth: nova.None})
 //	err = notify.New(notify.Config{Feed: feed, Bus: caller, Takes: nova.Takes, Logger: log}).Run(ctx)
 //
-// What waits is sent in one request, the newest state of each server only: a server that was switched twice while Nova
-// was away is reported once. A request of one event bears the id of the request that caused it, as Ironic's global request
-// id; one of several bears an id of its own.
+// Pending records are sent in one request, the newest state of each server only: a server that was switched twice while Nova was
+// down is reported once. A request of one event carries the id of the request that caused it, as Ironic's global request id; one of
+// several carries an id of its own.
 //
 // # Concurrency
 //
@@ -27,7 +27,7 @@
 //
 // # Failure
 //
-// Nothing here can fail or slow down an operation. A request is tried three times; what Nova then still has not heard is
-// logged, counted and dropped, and the next is sent. What Nova refuses (an instance that it does not know) is not tried
-// again. After a crash a change may be told twice, which changes nothing for Nova.
+// Nothing here can fail or slow down an operation. A request is tried three times; then its events are logged, counted and dropped,
+// and the next is sent. An event that Nova refuses (an unknown instance) is not retried. After a crash a change may be reported
+// twice, which is harmless.
 package nova

@@ -48,7 +48,7 @@ func (c *Caller) find(ctx context.Context, catalogue []service) (string, error) 
 	return c.discover(ctx, u, at)
 }
 
-// versioned ends a path with a version of the API, and perhaps a project.
+// versioned matches a path that ends in a version of the API, and perhaps a project.
 var versioned = regexp.MustCompile(`/(v[0-9]+(?:\.[0-9]+)?)(?:/[^/]+)?/*$`)
 
 // split cuts a path into what is before the version and the version, "" = it has none.
@@ -60,8 +60,8 @@ func split(at string) (root, version string) {
 	return at[:m[0]], at[m[2]:m[3]]
 }
 
-// discover asks Nova which versions it has. Of their links only the path counts: behind a proxy, scheme and host are often those of
-// the inside.
+// discover asks Nova which versions it has. Of their links only the path counts: behind a proxy, scheme and host are often
+// internal.
 func (c *Caller) discover(ctx context.Context, root *url.URL, at string) (string, error) {
 	answer, err := c.get(ctx, strings.TrimRight(root.String(), "/")+"/")
 	if err != nil {
@@ -81,7 +81,7 @@ func (c *Caller) discover(ctx context.Context, root *url.URL, at string) (string
 		} `json:"versions"`
 	}
 	if listed := answer.status <= http.StatusMultipleChoices && json.Unmarshal(answer.body, &told) == nil; !listed {
-		return at, nil // a service that lists no versions is taken at the catalogue's word, as keystoneauth does
+		return at, nil // without a version list, trust the catalogue, as keystoneauth does
 	}
 	for _, v := range told.Versions {
 		if v.ID != apiVersion {

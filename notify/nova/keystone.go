@@ -14,10 +14,10 @@ import (
 	"ferrite/internal/keystone"
 )
 
-// early is how long before its end a token is replaced.
+// early is how long before its expiry a token is replaced.
 const early = time.Minute
 
-// token is what Keystone gave, and where its catalogue says that Nova is.
+// token is a Keystone token, with Nova's address from its catalogue.
 type token struct {
 	key      string
 	ends     time.Time
@@ -32,7 +32,7 @@ type authAnswer struct {
 	} `json:"token"`
 }
 
-// request is how this configuration asks for a token.
+// request builds the body of the token request.
 func (c Config) request() any {
 	return keystone.Login{
 		User: c.User, Password: c.Password, UserDomainID: c.UserDomainID, UserDomain: c.UserDomain,
@@ -50,7 +50,7 @@ func (c Config) who() string {
 	return "user " + c.User + " of project " + cmp.Or(c.ProjectID, c.Project)
 }
 
-// sign returns a token that still holds, and Nova's address.
+// sign returns a valid token, and Nova's address.
 func (c *Caller) sign(ctx context.Context) (key, endpoint string, err error) {
 	if c.cfg.Auth == None {
 		return "", c.cfg.Endpoint, nil

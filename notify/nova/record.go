@@ -13,7 +13,7 @@ import (
 	"ferrite/notify"
 )
 
-// Subject is the one of Nova's records in the outbox.
+// Subject is the subject of Nova's records in the outbox.
 const Subject = "$nova.power-update"
 
 // Takes reports whether an event of the outbox is for Nova.
@@ -26,7 +26,7 @@ type record struct {
 	Request string `json:"request,omitempty"` // id of the request that caused the change
 }
 
-// tags are Nova's words. A power state that has none is not told.
+// tags maps power states to Nova's tags. Other states are not reported.
 var tags = map[node.PowerState]string{node.PowerOn: "POWER_ON", node.PowerOff: "POWER_OFF"}
 
 // Inner encodes notifications.
@@ -43,7 +43,7 @@ type Encoder struct {
 	begun sync.Map // node UUIDs whose power action under way began here
 }
 
-// Encode returns what the outbox shall keep of a notice.
+// Encode returns the outbox messages for a notice.
 func (e *Encoder) Encode(n node.Notice) ([]notify.Message, error) {
 	rest, err := e.Inner.Encode(n)
 	r, ok := e.update(n)
@@ -60,7 +60,7 @@ func (e *Encoder) Encode(n node.Notice) ([]notify.Message, error) {
 	return append([]notify.Message{{Subject: Subject, Node: n.Node.UUID, Body: body}}, rest...), nil
 }
 
-// update is the record of a change of power that Nova has to hear of.
+// update returns the record for a power change that must be reported to Nova.
 func (e *Encoder) update(n node.Notice) (r record, ok bool) {
 	if n.Object != "node" || n.Node == nil {
 		return r, false
@@ -94,10 +94,10 @@ func (e *Encoder) resumed(n node.Notice) bool {
 // changeLayout is how node stores last_power_state_change.
 const changeLayout = "2006-01-02T15:04:05.000000"
 
-// changed reports whether a notice tells of power that was changed, by us or by others (spec power.md section 9, When
-// and Not sent): the end of a power action that sent a command, not of one that found the wanted state; a correction,
-// but not the one of verification, which is a step of the provision state. A resumed action may well find the wanted
-// state because of the command that was sent before the crash: it counts, as telling Nova too often is harmless.
+// changed reports whether a notice describes a power change, by us or by others (spec power.md section 9, When and Not sent): the
+// end of a power action that sent a command, not of one that found the wanted state; a correction, but not the one of verification,
+// which is a step of the provision state. A resumed action may well find the wanted state because of the command that was sent
+// before the crash: it counts, as notifying Nova too often is harmless.
 func changed(n node.Notice, resumed bool) bool {
 	switch {
 	case n.Action == "power_set" && n.Status == node.End:

@@ -19,7 +19,7 @@ const (
 	maxShown     = 300     // bytes of it in an error
 )
 
-// refusal is an answer that will not change when asked again.
+// refusal is a permanent error response.
 type refusal struct{ text string }
 
 func (e *refusal) Error() string { return e.text }
@@ -31,7 +31,7 @@ type event struct {
 	Tag    string `json:"tag"`
 }
 
-// tell makes one request of all records. An error is a *refusal when it is of no use to try again.
+// tell sends all records in one request. An error is a *refusal if a retry cannot help.
 func (c *Caller) tell(ctx context.Context, batch []waiting) ([]verdict, error) {
 	key, endpoint, err := c.sign(ctx)
 	if err != nil {
@@ -56,7 +56,7 @@ func (c *Caller) tell(ctx context.Context, batch []waiting) ([]verdict, error) {
 		return nil, err
 	}
 	switch code := answer.status; {
-	case code == http.StatusUnauthorized && key != "": // the token was taken back before its time
+	case code == http.StatusUnauthorized && key != "": // the token was revoked early
 		c.key = token{}
 		return nil, answer.errorf("Nova refused the token")
 	case answer.passing():
