@@ -142,7 +142,7 @@ func (a *nodeActor) Receive(c actor.Context) {
 	}
 }
 
-// work handles queued messages until a commit is in flight; afterwards it checks for waiting work.
+// work handles queued messages until a commit is in flight; it then checks the console and whether the actor should stop.
 func (a *nodeActor) work(c actor.Context) {
 	for a.commit == nil && len(a.queue) > 0 {
 		next := a.queue[0]

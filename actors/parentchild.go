@@ -27,7 +27,7 @@ type parentIndex struct {
 	whole    bool                       // all nodes have been seen
 }
 
-// see takes a node as it is now; parent is "" when it has none or is gone.
+// see updates the index for a node; parent is "" when it has none or is gone.
 func (k *parentIndex) see(uuid, parent string) {
 	k.mu.RLock()
 	was := k.parent[uuid]
@@ -60,7 +60,7 @@ func parentOf(n *node.Node) string {
 	return n.ParentNode
 }
 
-// meet takes in all nodes of the store, before any of them is worked on.
+// meet indexes all nodes of the store before any of them is worked on.
 func (f *Fleet) meet() {
 	f.cfg.Store.Nodes(nil, func(n *node.Node) bool { f.parentIndex.see(n.UUID, n.ParentNode); return true })
 	f.parentIndex.mu.Lock()
@@ -68,12 +68,12 @@ func (f *Fleet) meet() {
 	f.parentIndex.mu.Unlock()
 }
 
-// childrenOf are the nodes whose parent this is.
+// childrenOf returns a node's children.
 func (f *Fleet) childrenOf(uuid string) []string {
 	f.parentIndex.mu.RLock()
 	whole, ids := f.parentIndex.whole, slices.Sorted(maps.Keys(f.parentIndex.children[uuid]))
 	f.parentIndex.mu.RUnlock()
-	if !whole { // we have only just begun
+	if !whole { // the index is not loaded yet
 		f.meet()
 		return f.childrenOf(uuid)
 	}
@@ -83,7 +83,7 @@ func (f *Fleet) childrenOf(uuid string) []string {
 // ownSupply is the key of driver_info that says that a child's power is not its parent's.
 const ownSupply = "has_dedicated_power_supply"
 
-// fed reports whether a node has its power from its parent.
+// fed reports whether a node gets its power from its parent.
 func fed(n *node.Node) bool {
 	own := fmt.Sprint(n.DriverInfo[ownSupply]) // clients send text, too
 	return n.ParentNode != "" && !strings.EqualFold(own, "true")
@@ -97,15 +97,15 @@ func (f *Fleet) childrenOn(n *node.Node) []string {
 	})
 }
 
-// before are the nodes that must have a power state before this one is switched: a child has power when its parent is on, and children are off
-// before their parent is (spec power.md section 3).
+// before returns the nodes that must reach a power state before this one is switched: a child has power when its parent is on, and
+// children are off before their parent is (spec power.md section 3).
 func (f *Fleet) before(n *node.Node, e node.Effect) (others []string, want node.PowerState) {
 	act := e.Act
 	if i := n.Intent; i != nil && i.IsPowerAction() {
-		act = i.Target // a reboot switches nobody else
+		act = i.Target // a reboot switches no other node
 	}
 	switch {
-	case f.circle(n): // everybody would wait for everybody
+	case f.circle(n): // a cycle would deadlock
 		return nil, ""
 	case act == node.PowerOn && fed(n):
 		return []string{n.ParentNode}, node.PowerOn
@@ -121,7 +121,7 @@ func (f *Fleet) before(n *node.Node, e node.Effect) (others []string, want node.
 	}
 }
 
-// circle reports whether a node's ancestors go round in a circle.
+// circle reports whether a node's ancestors form a cycle.
 func (f *Fleet) circle(n *node.Node) bool {
 	if n.ParentNode == "" {
 		return false
@@ -133,8 +133,8 @@ func (f *Fleet) circle(n *node.Node) bool {
 	return n != nil
 }
 
-// kinFirst switches those nodes, before the effect takes one of the places that they need, too. It reports whether the effect is to go on; if
-// not, its outcome is settled.
+// kinFirst switches those nodes, before the effect takes one of the operation slots that they need, too. It reports whether the effect
+// should proceed; if not, its outcome is settled.
 func (f *Fleet) kinFirst(self *actor.PID, n *node.Node, e node.Effect, o *outcome) bool {
 	if e.Kind != node.DrivePower {
 		return true
@@ -155,7 +155,7 @@ func (f *Fleet) kinFirst(self *actor.PID, n *node.Node, e node.Effect, o *outcom
 		all.Go(func() { errs[i] = f.bring(id, want) })
 	}
 	all.Wait()
-	if f.ctx.Err() != nil { // it goes on after the restart
+	if f.ctx.Err() != nil { // it resumes after the restart
 		f.settled(o)
 		return false
 	}
@@ -183,10 +183,10 @@ func (f *Fleet) busyChild(n *node.Node) string {
 	return ""
 }
 
-// kinLook is how often another node is looked at while its power changes.
+// kinLook is how often another node is polled while its power changes.
 const kinLook = 50 * time.Millisecond
 
-// bring makes another node have a power state, by its owner.
+// bring sets another node's power state through its owner.
 func (f *Fleet) bring(uuid string, want node.PowerState) error {
 	do := f.cfg.Do
 	if do == nil {
@@ -207,9 +207,9 @@ func (f *Fleet) bring(uuid string, want node.PowerState) error {
 		}
 		ctx, cancel := context.WithTimeout(f.ctx, f.live.Load().LockRetry+time.Minute)
 		_, refusal := do(ctx, uuid, node.Meta{Rank: node.RankCommand}, node.SetPower{Target: want})
-		_, err := f.cfg.Store.ReadIndex(ctx) // what it has under way is seen here, too
+		_, err := f.cfg.Store.ReadIndex(ctx) // so that this replica shows the node's open operation
 		cancel()
-		if n, ok = f.cfg.Store.Node(uuid); refusal != nil && (!ok || !goes(n, want)) { // else a sister was faster
+		if n, ok = f.cfg.Store.Node(uuid); refusal != nil && (!ok || !goes(n, want)) { // else a sibling was faster
 			return refusal
 		}
 		if err != nil {

@@ -37,16 +37,16 @@ type permit struct {
 	from  stamp // the clock before the commit that granted it
 	over  *atomic.Bool
 
-	self    *actor.PID // of the node, and the record with the operation, to renew it by; nil = it ends for good
+	self    *actor.PID // the node's actor, and the record with the operation, for renewals; nil = not renewable
 	n       *node.Node
 	renewed atomic.Pointer[stamp] // in place of from
 }
 
 var _ bmc.Permit = (*permit)(nil)
 
-// OK is check (1) of S10: a read index that began after the call, and the record still has this owner and operation. It is
-// asked when the BMC's turn has come: a permit that has grown old by then is renewed first (S9). An operation of several
-// commands would else run out of its permit between two of them, begin afresh, and never end.
+// OK is check (1) of S10: a read index that began after the call, and the record still has this owner and operation. It is called when
+// the BMC's turn has come, and first renews a permit that has aged by then (S9). Otherwise an operation of several commands could lose
+// its permit between two of them, restart, and never end.
 func (p *permit) OK(ctx context.Context) error {
 	if p.self != nil && !p.over.Load() && !p.granted().within(p.f.cfg.Policy.Valid/2) {
 		fresh, err := p.f.permit(ctx, p.self, p.n)
@@ -74,8 +74,8 @@ func (p *permit) OK(ctx context.Context) error {
 	return nil
 }
 
-// Live is check (2) of S10: the deadline holds on both clocks. It ends before when this process has seen that the operation is
-// over or another owner's: a command that was late does not come after one of the next operation.
+// Live is check (2) of S10: the deadline holds on both clocks. The permit ends early once this process sees that the operation is over
+// or has another owner, so a late command cannot follow one of the next operation.
 func (p *permit) Live() bool { return !p.over.Load() && p.granted().within(p.f.cfg.Policy.Valid) }
 
 // granted is the clock before the newest commit that granted it.
@@ -89,14 +89,14 @@ func (p *permit) granted() stamp {
 // renewal asks the actor for one more commit under an operation.
 type renewal struct {
 	op    string
-	owner node.Owner // under whom it was begun: a claim since then has ended its right
+	owner node.Owner // the owner when the effect began; a later claim voids the renewal
 	c     *call
 }
 
 // MsgName names the message.
 func (renewal) MsgName() string { return "RenewPermit" }
 
-// grant is what the permits of one operation under one owner come from.
+// grant is the source of the permits of one operation under one owner.
 type grant struct {
 	op    string
 	owner node.Owner
@@ -117,7 +117,7 @@ func (f *Fleet) granted(n *node.Node, at stamp) {
 	f.grants.Store(n.UUID, fresh)
 }
 
-// withdraw ends what was granted on a node, unless its record n (nil = it is gone) still has that operation and owner.
+// withdraw revokes a node's permits, unless its record n (nil = it is gone) still has that operation and owner.
 func (f *Fleet) withdraw(uuid string, n *node.Node) {
 	if g, ok := f.grants.Load(uuid); ok && !g.(*grant).of(n) {
 		g.(*grant).over.Store(true)

@@ -13,14 +13,14 @@ import (
 	"ferrite/node"
 )
 
-// panicked asks an actor to quarantine its node, whose rules have failed so.
+// panicked asks an actor to quarantine its node after a panic in the rules.
 type panicked struct{ cause string }
 
 // MsgName names the message.
 func (panicked) MsgName() string { return "Panicked" }
 
-// recovered keeps a failure of the rules to the node that they failed on; the process and all other nodes go on (S13).
-// A caller that waits for the message that failed, or for an operation that cannot end now, is answered.
+// recovered confines a panic in the rules to its node; the process and all other nodes keep running (S13). A caller that waits for the
+// message that failed, or for an operation that cannot end now, is answered.
 func (a *nodeActor) recovered(c actor.Context) {
 	p := recover()
 	if p == nil {
@@ -51,7 +51,7 @@ func (a *nodeActor) recovered(c actor.Context) {
 	}
 }
 
-// quarantine commits that the node is out of service; like every outcome until the store has taken it.
+// quarantine commits that the node is out of service; like any outcome, it is retried until the store accepts it.
 func (a *nodeActor) quarantine(c actor.Context, o *outcome, m panicked) {
 	if a.n == nil || a.n.Quarantined != "" {
 		return

@@ -17,7 +17,7 @@ import (
 // maxSensorReads is how many machines are read on behalf of requests at once; more wait.
 const maxSensorReads = 64
 
-// sensorRead is one reading of a machine's sensors or event log. Requests for the same share it while it runs.
+// sensorRead is one reading of a machine's sensors or event log. Identical requests share it while it runs.
 type sensorRead struct {
 	done  chan struct{}
 	value any
@@ -31,7 +31,7 @@ type sensorReads struct {
 	room chan struct{} // one token each
 }
 
-// enter waits for room; the func that it returns makes room again, nil = the fleet drains.
+// enter waits for a slot and returns the func that frees it; nil = the fleet is draining.
 func (s *sensorReads) enter(ctx context.Context) func() {
 	s.once.Do(func() { s.room = make(chan struct{}, maxSensorReads) })
 	select {
@@ -81,7 +81,7 @@ func (f *Fleet) readSensors(ctx context.Context, n *node.Node, meta node.Meta, m
 	}
 }
 
-// asked is ctx for what a request wants to know of a BMC, be its login refused a while ago. Our own readings wait.
+// asked marks ctx so that a user's request tries the BMC even after a recent login refusal. Background readings wait.
 func asked(ctx context.Context, meta node.Meta) context.Context {
 	if meta.RequestID == "" {
 		return ctx

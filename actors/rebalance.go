@@ -9,18 +9,18 @@ import (
 	"ferrite/node"
 )
 
-// review asks an actor whether its node is still to be here, and whether what somebody else has left open is to be gone on
-// with: the View has changed, or half a minute has passed.
+// review makes an actor check whether its node still belongs here, and whether to resume another owner's open operation. It is sent
+// when the View changes and every half minute.
 type review struct{}
 
-// Reconcile activates every wanted node that has no actor, and lets every actor go whose node is not wanted any more (S3). It
-// returns how many it activated.
+// Reconcile activates every wanted node that has no actor, and stops every actor whose node is not wanted any more (S3). It returns
+// how many it activated.
 func (f *Fleet) Reconcile() int {
 	gained, _ := f.Rebalance()
 	return gained
 }
 
-// Rebalance is Reconcile that also tells how many actors were asked to go. They go once nothing of theirs is under way.
+// Rebalance is like Reconcile, but also returns how many actors were asked to stop. They stop once they are idle.
 func (f *Fleet) Rebalance() (gained, left int) {
 	var missing, asked []string
 	f.cfg.Store.Nodes(nil, func(n *node.Node) bool {
@@ -56,8 +56,8 @@ func (f *Fleet) Len() int {
 	return len(f.pids)
 }
 
-// abandoned reports whether a node that is wanted here has an operation of another owner, who by S4 is not alive, or lacks the
-// console that its user wants (N4), or waits under nobody's eyes or for too long.
+// abandoned reports whether a node that is wanted here has an operation of another owner, who by S4 is not alive, or lacks the console
+// that its user wants (N4), or is paused unattended or past its deadline.
 func (f *Fleet) abandoned(n *node.Node) bool {
 	if n.Intent != nil {
 		return n.Intent.Owner.Incarnation != f.cfg.Self.Incarnation
@@ -71,7 +71,7 @@ func (f *Fleet) abandoned(n *node.Node) bool {
 	return f.skills.ConsoleLost(n, f.cfg.Self) && f.off(n, "console") == "" && f.serial(n) == nil // tendLine restores lines
 }
 
-// reviewed goes on with what a former owner left open. What is not wanted leaves: see leave.
+// reviewed resumes a former owner's open operation. For an unwanted node, see leave.
 func (a *nodeActor) reviewed(c actor.Context) {
 	a.orphan = false
 	a.reload(c)
@@ -84,8 +84,8 @@ func (a *nodeActor) reviewed(c actor.Context) {
 	a.outcome(c, &outcome{msg: node.Activated{}})
 }
 
-// waits reports whether it is too early to try the node's console once more: after the first failure the next look of
-// Reconcile tries, then every second, every fourth ... every 64th.
+// waits reports whether a console retry is still in backoff: after the first failure the next Reconcile retries, then every second,
+// every fourth ... every 64th.
 func (a *nodeActor) waits() bool {
 	if a.n.Owner.Incarnation != a.f.cfg.Self.Incarnation {
 		a.looks, a.tries = 0, 0

@@ -12,7 +12,7 @@ import (
 	"ferrite/node"
 )
 
-// take makes a record the actor's own: it is what the sweep compares with from now on.
+// take installs a record as the actor's state; the sweep compares with it from now on.
 func (a *nodeActor) take(c actor.Context, n *node.Node) {
 	a.n = n
 	a.trackLine()
@@ -23,7 +23,7 @@ func (a *nodeActor) take(c actor.Context, n *node.Node) {
 		}
 	}
 	if n.Intent != nil && n.Intent.Owner.Incarnation != a.f.cfg.Self.Incarnation {
-		a.effect = "" // what was begun here has ended with its permit: should the operation come back, it begins afresh
+		a.effect = "" // the local effect ended with its permit; if the operation returns, the effect restarts
 	}
 	if a.entry == nil {
 		a.entry = a.f.sweep.add(n, c.Self())
@@ -45,23 +45,23 @@ func (a *nodeActor) reload(c actor.Context) {
 	}
 }
 
-// changed keeps the actor true to the store whatever became of its own commits: a write whose fate was not known may be
-// applied at any later time (S3, S13).
+// changed keeps the actor in sync with the store whatever became of its own commits: a write with an unknown outcome may be applied at
+// any later time (S3, S13).
 func (a *nodeActor) changed(c actor.Context, m *changed) {
 	switch {
 	case a.n == nil || m.rev > a.n.Rev:
 		a.reload(c)
 		a.orphaned(c)
 	case m.n != nil && m.n.Rev == a.n.Rev:
-		a.n = m.n // what we know already: two copies of a record are one too many
+		a.n = m.n // the same record: keep only one copy in memory
 	}
 }
 
-// orphanAfter is how long a View may take to know of the owner that a record has come with.
+// orphanAfter is how long a View may take to include the owner that a record names.
 const orphanAfter = time.Second
 
-// orphaned sees to an operation that its owner left open with its last breath: the change came when the View had given us the
-// node already, and nothing else would look at it before the next full look (S3).
+// orphaned handles an operation that its owner opened just before dying. The change arrived after the View had given us the node, so
+// nothing else would notice it before the next full reconciliation (S3).
 func (a *nodeActor) orphaned(c actor.Context) {
 	if a.orphan || a.n == nil || a.n.Intent == nil || a.guest || !a.f.cfg.Wanted(a.n) || !a.f.abandoned(a.n) {
 		return
@@ -71,9 +71,9 @@ func (a *nodeActor) orphaned(c actor.Context) {
 	time.AfterFunc(orphanAfter, func() { f.post(uuid, self, &review{}) })
 }
 
-// resume runs the operation of a record whose effect was never started here, because the answer to its commit was lost;
-// it is treated like one found at a start (S3, S13). So is one of an earlier life of this conductor, whose last write the
-// store took only now. An operation of another conductor is not touched (S4).
+// resume runs the operation of a record whose effect was never started here, because the answer to its commit was lost; it is treated
+// like one found at a start (S3, S13). So is one of an earlier incarnation of this conductor, whose last write the store applied only
+// now. An operation of another conductor is not touched (S4).
 func (a *nodeActor) resume(c actor.Context) {
 	n := a.n
 	if a.commit != nil || n == nil || n.Intent == nil || n.Quarantined != "" || a.f.draining.Load() ||
@@ -91,7 +91,7 @@ func under(n *node.Node) string {
 	return n.Intent.ID + " " + strconv.Itoa(n.Intent.Count)
 }
 
-// lost ends all that hangs on a node which does not exist any more. by asked for it, nil = found so.
+// lost cleans up after a deleted node. by is the request that deleted it; nil = it was found deleted.
 func (a *nodeActor) lost(by *call) {
 	a.n = nil
 	a.trackLine()
@@ -112,7 +112,7 @@ func (a *nodeActor) lost(by *call) {
 	a.tell(a.notFound(node.DeleteNode{}))
 }
 
-// tell answers those who waited for an operation that is not open any more: with an error if result is one.
+// tell answers the callers that wait for an operation that has ended, with an error if result is one.
 func (a *nodeActor) tell(result any) {
 	for op, q := range a.waiters {
 		if a.n != nil && a.n.Intent != nil && a.n.Intent.ID == op {
@@ -141,7 +141,7 @@ func (a *nodeActor) retire(c actor.Context) {
 	a.gone = a.f.forget(a.uuid, c.Self())
 }
 
-// forward hands on what reaches an actor that is off the map: a node of this UUID may have been made again.
+// forward passes on messages that reach a removed actor: a node with this UUID may have been recreated.
 func (a *nodeActor) forward(m any) {
 	switch m := m.(type) {
 	case *call:

@@ -10,19 +10,17 @@ import (
 	"ferrite/node"
 )
 
-// settledAt is how many refusals of a login in a row settle it: nobody expects another answer, and readings ask for one only
-// every few hours.
+// settledAt is the number of consecutive login refusals that count as final; readings then retry only every few hours.
 const settledAt = 2
 
-// denied reports whether a BMC has refused the login: an answer, which the network has brought.
+// denied reports whether a BMC has refused the login, which proves that the network works.
 func denied(err error) bool {
 	var b *bmc.Error
 	return errors.As(err, &b) && b.Auth
 }
 
-// unasked reports whether an error says nothing of the machine: nothing was sent, as the BMC is left alone for a while. A login
-// that is settled as refused does say something: that there is no way to see the machine's power for hours, which is what the
-// retries of the power sync count.
+// unasked reports whether an error says nothing about the machine, because the BMC is in backoff and nothing was sent. A finally
+// refused login does count against the retries of the power sync: the machine's power will be unreadable for hours.
 func unasked(err error) bool {
 	var b *bmc.Error
 	return errors.As(err, &b) && b.Unasked && (!b.Auth || b.Refused == nil || b.Refused.Times < settledAt)
@@ -37,7 +35,7 @@ func (e *entry) news(err error) *node.Refusal {
 	return b.Refused
 }
 
-// refusal has a refused login recorded that no sample of the power sync tells.
+// refusal records a login refusal that no power sync sample carries.
 func (e *entry) refusal(mode uint32, asked node.Rev, r *node.Refusal) {
 	if r != nil && mode != modeSkip {
 		e.send(&outcome{msg: node.LoginRefused{Rev: asked, Refused: r}, sample: true})

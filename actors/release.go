@@ -11,7 +11,7 @@ import (
 	"ferrite/node"
 )
 
-// A release by force (S13) is carried out by the actor of the conductor that is asked, even if another owns the node:
+// A forced release (S13) is carried out by the actor of the conductor that receives it, even if another owns the node:
 //
 //	1. the claim: owner is this conductor, epoch + 1, and an intent of its own in the place of the operation's. From its
 //	   commit on no permit of the former owner can be made or renewed; its next write meets a conflict.
@@ -19,10 +19,10 @@ import (
 //	   was made before, be it in this process.
 //	3. the end: the operation is closed with an error, and the request answered.
 //
-// The intent of 1 says all that 3 needs. An answer that got lost, a crash, a drain in between: the release goes on at the
-// next activation like any operation, and nobody has to ask again.
+// The intent of 1 holds all that 3 needs. After a lost response, a crash or a drain in between, the release resumes at the next
+// activation like any operation, without a new request.
 
-// releases reports whether a node is being released: nothing of its driver is asked then, which may be what fails.
+// releases reports whether a node is being released. Its driver is not called then, because it may be the part that fails.
 func releases(n *node.Node) bool { return n != nil && n.Intent != nil && n.Intent.Released != nil }
 
 // releaseTries is how often a release is stepped again after a conflict: its owner lives and may write meanwhile (S5).
@@ -36,7 +36,7 @@ func maySteps(m node.Msg) int {
 	return 3
 }
 
-// telling logs the two ends of a release, with who wanted it.
+// telling logs the start and the end of a release, with the requesting user.
 func (a *nodeActor) telling(before, after *node.Node) {
 	switch {
 	case releases(after) && !(releases(before) && before.Intent.ID == after.Intent.ID):
@@ -51,12 +51,12 @@ func (a *nodeActor) telling(before, after *node.Node) {
 	}
 }
 
-// cutShort is the answer to those who wait for an operation that something else has ended.
+// cutShort is the error for callers that wait for an operation that something else has ended.
 func (a *nodeActor) cutShort() error {
 	return &node.Error{Op: "wait", Node: a.uuid, Kind: node.Internal, Text: "the operation was ended before its outcome was known"}
 }
 
-// stolen answers those who wait here for an operation that another conductor has taken: nobody else will.
+// stolen answers the local callers that wait for an operation that another conductor has taken over; nothing else would.
 func (a *nodeActor) stolen() {
 	n := a.n
 	if len(a.waiters) == 0 || n == nil || n.Owner.Name == a.f.cfg.Self.Name && n.Owner.Incarnation == a.f.cfg.Self.Incarnation {
@@ -66,8 +66,8 @@ func (a *nodeActor) stolen() {
 		"the operation was taken from conductor %s by conductor %s: its outcome is not known here, read the node", a.f.cfg.Self.Name, n.Owner.Name)})
 }
 
-// leave takes the actor of a node off the map that is another conductor's now, or that this one was only asked to release:
-// the conductor that is to own it goes on with it, and one sweep is enough. What is under way here ends here (S4).
+// leave removes the actor of a node that now belongs to another conductor, or that this one was only asked to release. The owner
+// continues with the node, and one sweep is enough. An operation that runs here finishes here (S4).
 func (a *nodeActor) leave(c actor.Context) {
 	if a.n == nil || !a.guest && a.f.cfg.Wanted(a.n) {
 		return

@@ -14,8 +14,8 @@ import (
 	"ferrite/persistence"
 )
 
-// Resources changes the things that belong to no node, and so to no actor: each change is stepped here and committed under the condition that
-// the record is still the one that was stepped. Any member may do that. It may be used by several goroutines.
+// Resources changes the resources that belong to no node, and so to no actor: each change is stepped here and committed under the
+// condition that the record is still the one that was stepped. Any member may do that. It may be used by several goroutines.
 type Resources struct {
 	Store   persistence.Store
 	Encoder Encoder
@@ -25,8 +25,8 @@ type Resources struct {
 // resourceTries is how often a change is stepped again when the record moved on (S5).
 const resourceTries = 3
 
-// Change steps a request and commits what it decides, with its notices in the same entry (N1). The reply is the thing as it is stored then, nil
-// when it was deleted. A node that comes to refer to a thing while that is deleted is not noticed: it then names one that is gone.
+// Change steps a request and commits what it decides, with its notices in the same entry (N1). The reply is the stored resource, nil
+// when it was deleted. A node that starts to refer to a resource during its deletion is not detected, and keeps a dangling reference.
 func (r *Resources) Change(ctx context.Context, meta node.Meta, m inventory.Change) (any, error) {
 	key := persistence.Key{Kind: persistence.KindFor(m.Kind()), ID: m.UUID()}
 	for range resourceTries {

@@ -10,26 +10,26 @@ import (
 	"ferrite/node"
 )
 
-// Settings are what a running fleet may be told again.
+// Settings are the options that can change while a fleet runs.
 type Settings struct {
 	SyncInterval  time.Duration `setting:"sync_power_state_interval"`                             // 0 = no power sync
 	RecoveryEvery time.Duration `setting:"power_failure_recovery_interval"`                       // 0 = none
 	LockRetry     time.Duration `setting:"node_locked_retry_attempts*node_locked_retry_interval"` // S8
-	MaxWaiting    int           `setting:"max_waiting_requests"`                                  // for their nodes, at once; more are refused; 0 = the default
-	// SubnetTopic is the first word of the subjects that tell of failing subnets; "" = they are not told.
+	MaxWaiting    int           `setting:"max_waiting_requests"`                                  // requests that may wait for their nodes; more are refused; 0 = the default
+	// SubnetTopic is the subject prefix of subnet outage notifications; "" = none are published.
 	SubnetTopic string
 	Policy      node.Policy // Update takes what its settings allow
 }
 
-// Settings are those of now.
+// Settings returns the current settings.
 func (f *Fleet) Settings() Settings { return *f.live.Load() }
 
-// policy is the one of now.
+// policy returns the current policy.
 func (f *Fleet) policy() node.Policy { return f.live.Load().Policy }
 
-// Update takes other settings, from the next message of each node on; an operation under way keeps what its intent says.
-// The power sweep keeps its phases: a new interval counts for every node from now on, and no two readings come closer
-// together for it. How long a permit lasts, hardware types and interfaces stay (S9, L4).
+// Update applies new settings, from the next message of each node on; an operation under way keeps what its intent says. The power
+// sweep keeps its phases: a new interval applies to every node from now on, and no two readings come closer together as a result.
+// Permit validity, hardware types and interfaces do not change (S9, L4).
 func (f *Fleet) Update(s Settings) {
 	f.updating.Lock()
 	defer f.updating.Unlock()
@@ -39,12 +39,12 @@ func (f *Fleet) Update(s Settings) {
 	f.sweep.setInterval(s.SyncInterval, s.RecoveryEvery)
 	f.mu.RLock()
 	defer f.mu.RUnlock()
-	for _, pid := range f.pids { // what takes part in the sweep may have changed
+	for _, pid := range f.pids { // the set of nodes in the sweep may have changed
 		f.system.Root.Send(pid, &retold{})
 	}
 }
 
-// retold asks an actor to tell the sweep again what it knows.
+// retold makes an actor refresh its entry in the sweep.
 type retold struct{}
 
 func (a *nodeActor) retold() {

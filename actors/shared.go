@@ -5,15 +5,15 @@ package actors
 
 import "ferrite/node"
 
-// Machines tells which nodes have one machine, of all conductors (S15).
+// Machines reports which nodes share a machine, across all conductors (S15).
 type Machines interface {
-	// Shared says who else has the machine of n, "" = nobody.
+	// Shared names the other nodes that share n's machine, "" = none.
 	Shared(n *node.Node) string
-	// Unsure reports whether that may still turn out of more nodes.
+	// Unsure reports whether more nodes may still turn out to share a machine.
 	Unsure() bool
 }
 
-// shared says who else has a node's machine, "" = nobody.
+// shared names the other nodes that share a node's machine, "" = none.
 func (f *Fleet) shared(n *node.Node) string {
 	if f.cfg.Machines == nil {
 		return ""
@@ -21,14 +21,14 @@ func (f *Fleet) shared(n *node.Node) string {
 	return f.cfg.Machines.Shared(n)
 }
 
-// Retell has a node compared again with what Machines says of it.
+// Retell rechecks a node against Machines.
 func (f *Fleet) Retell(uuid string) {
 	if pid := f.pid(uuid); pid != nil {
 		f.post(uuid, pid, &retold{})
 	}
 }
 
-// sharing logs that another node has a node's machine, and that none has any more.
+// sharing logs when a node starts or stops sharing its machine with another.
 func (a *nodeActor) sharing(before, after *node.Node) {
 	switch log := a.f.cfg.Logger; {
 	case before == nil || before.Shared == after.Shared:
@@ -50,7 +50,7 @@ func (a *nodeActor) synced(x *node.Synced, n *node.Node) {
 	}
 }
 
-// locate is what the host name of a node's BMC was for the effect that has just ended, "" = it has none.
+// locate returns the address that the BMC's host name resolved to for the effect that just ended, "" = no host name.
 func (f *Fleet) locate(n *node.Node) string {
 	d := f.driver(n, "power")
 	if d == nil || d.Locate == nil {

@@ -20,13 +20,13 @@ type counters struct {
 type Stats struct {
 	Actors, Operations                int64  // now
 	Waiting                           int64  // requests that wait for their node's actor, now
-	Late                              int64  // findings of the sweep that stand in line, now
+	Late                              int64  // queued findings of the sweep, now
 	SubnetsDown                       int64  // subnets in which many BMCs fail at once, now
-	Frozen                            uint64 // readings that nothing followed from because of that
+	Frozen                            uint64 // readings ignored because of that
 	Shed                              uint64 // requests refused because too many wait
 	Commits, Conflicts, Fenced        uint64 // since start
-	Expired                           uint64 // permits that were too old when it came to sending (S9)
-	Renewed                           uint64 // permits that had grown old until the BMC's turn came, and were renewed (S9)
+	Expired                           uint64 // permits that had expired at send time (S9)
+	Renewed                           uint64 // permits that aged while waiting for the BMC and were renewed (S9)
 	Parked, LockRefusals, Quarantined uint64
 	Released                          uint64 // operations ended by force (S13)
 	Claims                            uint64 // nodes that this conductor became the owner of by a write (S4)

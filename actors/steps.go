@@ -15,7 +15,7 @@ import (
 	"ferrite/node"
 )
 
-// stepDriver is what runs a step: the agent's belong to the driver that talks to the agent.
+// stepDriver returns the driver that runs a step. Agent steps belong to the driver that talks to the agent.
 func (f *Fleet) stepDriver(n *node.Node, s node.StepSpec) *bmc.Driver {
 	if s.Agent || s.Interface == "" {
 		return f.driver(n, "deploy")
@@ -52,7 +52,7 @@ func (f *Fleet) runStep(self *actor.PID, n *node.Node, e node.Effect) (node.Done
 	return stepped(done, r, failed), finished
 }
 
-// followStep asks how a step gets on that runs elsewhere. Nobody minds when there is no answer: it is asked again with the next sign of life.
+// followStep polls a step that runs remotely. A missing response is harmless: the next sign of life triggers another poll.
 func (f *Fleet) followStep(n *node.Node, e node.Effect) (node.Done, bool) {
 	d := f.stepDriver(n, e.Step)
 	if d == nil {
@@ -76,7 +76,7 @@ func (f *Fleet) followStep(n *node.Node, e node.Effect) (node.Done, bool) {
 	return stepped(done, r, err), true
 }
 
-// stepped completes the outcome of a step by what its driver says.
+// stepped fills in a step's outcome from its driver's result.
 func stepped(done node.Done, r bmc.StepResult, err error) node.Done {
 	done.Task, done.Learned, done.Poll = r.Task, r.Learned, r.Poll
 	done.Unknown = done.Unknown || errors.Is(err, bmc.ErrLost)

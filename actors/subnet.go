@@ -12,13 +12,13 @@ import (
 	"ferrite/node"
 )
 
-// When many BMCs of one subnet stop answering at once (whichever conductors look after them, see subnetpeers.go), it is the network that failed, not the machines: nobody's power
-// record is touched, no node goes to maintenance, nothing is switched, until most of them answer again. That is not for
-// ever: BMCs that stay away are what they seem to be.
+// When many BMCs of one subnet stop answering at once (whichever conductors own them, see subnetpeers.go), it is the network that
+// failed, not the machines: no power record is touched, no node goes to maintenance, nothing is switched, until most of them answer
+// again. The freeze has a time limit, after which silent BMCs count as failed.
 const (
-	subnetLeast  = 20        // nodes in power sync, for a share to mean something
-	subnetDown   = 30        // percent of them that fail: it begins
-	subnetUp     = 10        // percent: it is over; so it is below subnetDown when nothing has changed for two intervals
+	subnetLeast  = 20        // minimum of nodes in power sync for a percentage to be meaningful
+	subnetDown   = 30        // percentage of failing nodes that starts an outage
+	subnetUp     = 10        // percentage that ends it; it also ends below subnetDown after two intervals without change
 	subnetFreeze = time.Hour // how long power states are frozen at most
 )
 
@@ -30,18 +30,18 @@ type subnet struct {
 	down   atomic.Bool  // written under mu
 	silent atomic.Int32 // BMCs whose last reading had no answer, in power sync or given up on; written under mu
 
-	scout, called uint64 // ticks: of the last place that a silent one has for the subnet, and when all were asked; guarded by Sweep.mu
+	scout, called uint64 // ticks of the last scheduled scout reading and of the last recall; guarded by Sweep.mu
 
 	mu      sync.Mutex // guards below, and stake.synced; stake.failing is written under it
 	synced  int        // nodes in power sync
 	failing int        // those of them whose last reading failed
-	moved   time.Time  // when that was another number last
+	moved   time.Time  // when failing last changed
 	since   time.Time  // when it went down last; zero = never
 	wall    time.Time  // the same by the wall clock
 	until   time.Time  // when it came up last
 	late    bool       // it has been down for longer than states are frozen
-	follows bool       // it is down because others say so: too few of this conductor's nodes fail to tell
-	lost    bool       // nodes that failed have left since it went down: somebody else is to say how they do
+	follows bool       // it is down on other conductors' evidence: too few local nodes fail to decide
+	lost    bool       // failing nodes have moved away since it went down: their new owners must report on them
 }
 
 // subnetOf names the subnet of a node's BMC, and its address; "" = it is a name, or there is none.
@@ -74,7 +74,7 @@ type stake struct {
 	synced  bool                   // counted there as in power sync; guarded by subnet.mu
 }
 
-// locate puts an entry into the subnet that its record names now. One with a name stays where that has led.
+// locate puts an entry into the subnet that its record names now. An entry with a host name stays in its resolved subnet.
 func (s *Sweep) locate(e *entry, n *node.Node) {
 	name, addr := s.f.subnetOf(n)
 	host := ""
@@ -100,7 +100,7 @@ func (s *Sweep) locate(e *entry, n *node.Node) {
 	}
 }
 
-// settle makes a subnet an entry's, "" = none. The entry is counted there by the caller.
+// settle assigns an entry to a subnet, "" = none. The entry is counted there by the caller.
 func (s *Sweep) settle(e *entry, name string) {
 	at := e.subnet.Load()
 	if at == nil && name == "" || at != nil && at.name == name {
@@ -136,7 +136,7 @@ func (s *Sweep) counted(e *entry, synced, first bool) {
 	}
 }
 
-// nets are the subnets that a sweep has ever seen: as many as there are, not as there are nodes.
+// nets are the subnets that a sweep has ever seen: their number does not grow with that of nodes.
 type nets struct {
 	mu    sync.Mutex // guards all
 	all   map[string]*subnet
@@ -175,7 +175,7 @@ func (u *subnet) count(e *stake, synced bool) {
 	u.judge()
 }
 
-// answered notes whether a node's reading came; it reports whether nothing may follow from it now.
+// answered notes whether a node's BMC answered, and reports whether the reading must be ignored for now.
 func (u *subnet) answered(e *stake, yes bool) (frozen bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -189,9 +189,9 @@ func (u *subnet) answered(e *stake, yes bool) (frozen bool) {
 	return u.down.Load() && !u.late
 }
 
-// early reports whether a failure comes too soon to tell a node's from its network's, where there are enough nodes for one: it is
-// the first in turn that this conductor sees, however many retries there are (power_state_sync_max_retries 0, or a node that
-// is taken over with all of them used up). All others that fail with it have been read at the next one.
+// early reports whether it is too soon to distinguish a node's failure from a network outage, given enough nodes for one. That holds
+// for the first regular failure that this conductor sees, even with no retries left (power_state_sync_max_retries 0, or a node taken
+// over with all used up). By the next one, all nodes that fail with it have been read.
 func (e *entry) early(where netip.Addr, named bool, turns uint32, err error) bool {
 	if named && !where.IsValid() {
 		return e.hostName.Load().early()
@@ -211,7 +211,7 @@ func (u *subnet) crowd() bool {
 	return !known || u.synced+rest.nodes >= subnetLeast
 }
 
-// frozen reports whether nothing may follow from readings here now.
+// frozen reports whether readings in this subnet must be ignored for now.
 func (u *subnet) frozen() bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -221,7 +221,7 @@ func (u *subnet) frozen() bool {
 // judge begins and ends a failure of the whole subnet. mu is held.
 func (u *subnet) judge() {
 	down, most := u.down.Load(), u.failing*100 > u.synced*subnetDown
-	few := u.failing <= max(u.synced*subnetUp/100, min(1, u.synced*subnetDown/100)) // of a small share one may be dead
+	few := u.failing <= max(u.synced*subnetUp/100, min(1, u.synced*subnetDown/100)) // a small share may have one dead BMC
 	switch {
 	case !down && most && u.many():
 		u.fail(false)
@@ -243,7 +243,7 @@ func (u *subnet) judge() {
 	}
 }
 
-// fail begins one. mu is held.
+// fail starts an outage. mu is held.
 func (u *subnet) fail(follows bool) {
 	u.since, u.wall, u.late, u.lost, u.follows = time.Now(), u.f.cfg.Clock(), false, false, follows
 	u.down.Store(true)
@@ -251,8 +251,8 @@ func (u *subnet) fail(follows bool) {
 	u.tell("down")
 }
 
-// many reports whether what fails is more than some machines: this conductor's share of the subnet is large enough to tell,
-// or it is with the shares of the others. mu is held.
+// many reports whether enough nodes fail to indicate an outage, in this conductor's share of the subnet if that is large enough, or
+// together with the other conductors' shares. mu is held.
 func (u *subnet) many() bool {
 	if u.synced >= subnetLeast {
 		return true
@@ -262,7 +262,7 @@ func (u *subnet) many() bool {
 	return known && nodes >= subnetLeast && (u.failing+rest.failing)*100 > nodes*subnetDown
 }
 
-// tell writes a log line of this conductor's share, and has the failure told if no other conductor has. mu is held.
+// tell logs this conductor's share, and has the outage announced unless another conductor has done so. mu is held.
 func (u *subnet) tell(what string) {
 	title := "many BMCs of a subnet failed at once"
 	if u.name == namesNet {

@@ -19,8 +19,8 @@ import (
 // conductors die or nodes move meanwhile. This record does not say which conductors have frozen the subnet: see subnet.
 type netEvent struct {
 	Since time.Time         // when the first conductor saw it, by its wall clock
-	Topic string            // first word of the subjects that it is told under; "" = who sees it tells nothing
-	Late  bool              // it has been told that it lasts
+	Topic string            // subject prefix of its notifications; "" = the conductors that see it publish none
+	Late  bool              // the notification that it persists was sent
 	Seen  map[string]uint64 // the conductors that see it: incarnation by name
 }
 
@@ -31,7 +31,7 @@ func netEventKey(subnet string) persistence.Key {
 	return persistence.Key{Kind: persistence.KindSetting, ID: netEventPrefix + subnet}
 }
 
-// netEventSettle is the time in which a reading fails that was begun before the network came back, and some more.
+// netEventSettle covers the timeout of a reading that began before the network came back, plus a margin.
 const netEventSettle = 20 * time.Second
 
 // shareSeen is what this conductor sees of a subnet.
@@ -42,9 +42,9 @@ type shareSeen struct {
 	since time.Time
 }
 
-// next is the record after what this conductor sees, and what is to be told with it; e nil = there is none, next nil = there
-// is to be none. topic is where this conductor tells, "" = nowhere. gone says of a conductor that it has been dead for long
-// enough: its nodes are somebody else's, who has read them meanwhile.
+// next returns the record updated with this conductor's observation, and the notification to send with it; a nil e or next = no
+// record. topic is where this conductor publishes, "" = nowhere. gone reports whether a conductor has been dead long enough for new
+// owners to have read its nodes.
 func (e *netEvent) next(mine shareSeen, self node.Owner, topic string, gone func(node.Owner) bool) (next *netEvent, told []string) {
 	next = &netEvent{Since: mine.since.UTC(), Seen: map[string]uint64{}}
 	if e != nil {
@@ -81,7 +81,7 @@ func (e *netEvent) next(mine shareSeen, self node.Owner, topic string, gone func
 	return next, told
 }
 
-// topic is where a step from e to next is told.
+// topic is where a step from e to next is published.
 func (e *netEvent) topic(next *netEvent) string {
 	switch {
 	case next != nil:
@@ -101,7 +101,7 @@ func (e *netEvent) same(next *netEvent) bool {
 	return e.Topic == next.Topic && e.Late == next.Late && maps.Equal(e.Seen, next.Seen)
 }
 
-// teller is the living conductor that the metrics tell of this failure: one of those that see it, if there is one.
+// teller returns the live conductor whose metrics report this outage, preferably one that sees it.
 func (e *netEvent) teller(living []node.Owner) string {
 	first := func(ok func(node.Owner) bool) string {
 		name := ""
@@ -142,8 +142,7 @@ func (f *Fleet) netEvents() map[string]openEvent {
 	return out
 }
 
-// SubnetFailures are the failures of whole subnets that the log knows and that this conductor is to be asked about, now: each
-// is one conductor's.
+// SubnetFailures counts the subnet outages in the log that this conductor reports now. Each is reported by exactly one conductor.
 func (f *Fleet) SubnetFailures() (n int) {
 	var living []node.Owner
 	for _, o := range f.netEvents() {
@@ -157,7 +156,7 @@ func (f *Fleet) SubnetFailures() (n int) {
 	return n
 }
 
-// netEventTx is the one entry of a step: the record and what is told with it, or nothing.
+// netEventTx is the one entry of a step: the record and its notification, or nothing.
 func (f *Fleet) netEventTx(subnet string, before openEvent, next *netEvent, told []string) (persistence.Tx, error) {
 	key := netEventKey(subnet)
 	tx := persistence.Tx{If: []persistence.Cond{{Key: key, Rev: before.rev}}}
@@ -192,14 +191,14 @@ func (f *Fleet) netEventTx(subnet string, before openEvent, next *netEvent, told
 	return tx, nil
 }
 
-// netEventWords are what is said of each step, in the log and in notifications.
+// netEventWords are the texts of each step, in the log and in notifications.
 var netEventWords = map[string]struct{ priority, text string }{
 	"down": {"error", "power states are frozen: this is the network, not the machines"},
 	"late": {"error", "BMCs that still fail are treated one by one from now on"},
 	"up":   {"info", "power states are followed again"},
 }
 
-// netEventText is what is said of a step of this network.
+// netEventText returns the text of a step for this network.
 func netEventText(subnet, what string) string {
 	if subnet == namesNet && what == "down" {
 		return "power states of the nodes are frozen whose BMC's host name cannot be resolved: this is DNS, not the machines"
@@ -210,8 +209,8 @@ func netEventText(subnet, what string) string {
 	return netEventWords[what].text
 }
 
-// figures are how many nodes of a subnet are in power sync, of all conductors, and how many of them fail: of the others' as far
-// as their records say so.
+// figures counts a subnet's nodes in power sync across all conductors, and those that fail. Other conductors' nodes are judged by
+// their records.
 func (s *Sweep) figures(name string) (nodes, failing int) {
 	if !s.f.alone {
 		rest := s.shares()[name]

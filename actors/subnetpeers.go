@@ -11,12 +11,12 @@ import (
 	"ferrite/node"
 )
 
-// A subnet's nodes may be spread over several conductors, and each sees the failures of its own share alone. Of the others
-// it knows what the log says: a node that has failed a reading has a count of that in its record. The shares are counted when
-// somebody has to know, for all subnets at once, and not by the caller: that takes some milliseconds in a large fleet.
+// A subnet's nodes may be spread over several conductors, and each sees the failures of its own share alone. Of the others it knows
+// what the log says: a node that has failed a reading has a count of that in its record. The shares are counted on demand, for all
+// subnets at once, and not by the caller: that takes some milliseconds in a large fleet.
 
-// part is what the other conductors have of a subnet.
-type part struct{ nodes, failing, silent int } // silent are also those that are given up on
+// part is the other conductors' share of a subnet.
+type part struct{ nodes, failing, silent int } // silent includes nodes in power failure
 
 // subnetPeers are the shares that other conductors have of the subnets, as they were counted last.
 type subnetPeers struct {
@@ -77,12 +77,12 @@ func (s *Sweep) silentAtPeers(u *subnet) int {
 	return p.by[u.name].silent
 }
 
-// sharesAge is for how long shares are good.
+// sharesAge is how long counted shares stay valid.
 func (s *Sweep) sharesAge() time.Duration {
 	return min(max(s.f.live.Load().SyncInterval/8, sharesLeast), sharesMost)
 }
 
-// shares are the others', counted now if need be.
+// shares returns the other conductors' shares, recounted if necessary.
 func (s *Sweep) shares() map[string]part {
 	p := &s.peers
 	p.mu.Lock()
@@ -102,7 +102,7 @@ func (s *Sweep) countOthers() map[string]part {
 		if node.SyncSkipped(n) != "" && !givenUp || s.f.off(n, "power") != "" || s.f.cfg.Wanted(n) {
 			return true
 		}
-		name := s.f.networkOf(n) // what their names resolve to is known to them alone
+		name := s.f.networkOf(n) // only their owners know what their host names resolve to
 		x := by[name]
 		switch {
 		case givenUp:
@@ -132,8 +132,8 @@ func (s *Sweep) countOthers() map[string]part {
 	return by
 }
 
-// seenByPeers reports whether another conductor has written to the log that the subnet is down. Of a rack that fails one may have so few nodes
-// among others of the subnet that it could not tell.
+// seenByPeers reports whether another conductor has written to the log that the subnet is down. A conductor may own too few nodes of a
+// failed rack to detect the outage itself.
 func (u *subnet) seenByPeers() bool {
 	if u.f.alone {
 		return false

@@ -8,20 +8,20 @@ import (
 	"time"
 )
 
-// BMCs that fall silent together come back together: a rack, its switch, the power of a row. Each by itself is asked less and less
-// often, so that after a long outage most would be found late. So a few of a subnet's silent BMCs are asked in every turn, one after the
-// other, and as soon as one answers all are asked at once; the driver's rates spread that.
+// BMCs that fall silent together come back together: a rack, its switch, the power of a row. Each one backs off on its own, so that
+// after a long outage most would be found late. So a few of a subnet's silent BMCs are polled in every turn, one after the other, and
+// as soon as one answers all are polled at once; the driver's rates spread that.
 const (
-	herdLeast = 3 // silent BMCs of a subnet, of all conductors, that are taken to be so for one reason
-	scouts    = 3 // of them that a conductor asks in a turn
+	herdLeast = 3 // minimum of silent BMCs in a subnet, across all conductors, to assume a common cause
+	scouts    = 3 // how many of them a conductor polls per turn
 )
 
-// scouted is when a silent BMC is asked next: in so many ticks by itself, or sooner for its subnet. mu is held.
+// scouted returns the ticks until a silent BMC's next poll: own, or fewer if it scouts for its subnet. mu is held.
 func (s *Sweep) scouted(e *entry, u *subnet, own uint64) uint64 {
 	if u == nil || !u.frozen() && int(u.silent.Load())+s.silentAtPeers(u) < herdLeast {
 		return own
 	}
-	if e.scouts <= s.now { // else it has its place already: that is worked out when a reading begins, and again when it has failed
+	if e.scouts <= s.now { // otherwise it is already scheduled: this runs when a reading begins and again when it fails
 		e.scouts = max(u.scout+roundTicks/scouts, s.now+roundTicks)
 		if e.scouts >= s.now+own {
 			e.scouts = 0
@@ -47,8 +47,8 @@ type recalls struct {
 	all map[*subnet]bool
 }
 
-// recall has a subnet's silent BMCs asked, and those that were not listened to. up = it is back as a whole; else one of them has
-// answered, of which there may be many: they count once in half a turn.
+// recall schedules polls of a subnet's silent BMCs and of those whose answers were dropped. up = the whole subnet is back; otherwise a
+// single BMC has answered, which triggers at most one recall per half turn.
 func (s *Sweep) recall(u *subnet, up bool) {
 	s.recalls.mu.Lock()
 	defer s.recalls.mu.Unlock()
@@ -58,7 +58,7 @@ func (s *Sweep) recall(u *subnet, up bool) {
 	s.recalls.all[u] = s.recalls.all[u] || up
 }
 
-// recalled makes them due. One look at all nodes serves all subnets. mu is held.
+// recalled makes them due. One scan of all nodes serves all subnets. mu is held.
 func (s *Sweep) recalled() {
 	s.recalls.mu.Lock()
 	nets := s.recalls.all
@@ -86,7 +86,7 @@ func (s *Sweep) recalled() {
 		if e.missed.Load() > quickReadings { // a BMC that is still silent is asked again soon, as others come back one by one
 			e.missed.Store(quickReadings)
 		}
-		if e.busy.Load() { // that question may have been too early: another one follows it
+		if e.busy.Load() { // the poll in flight may have been too early, so another follows
 			e.hinted.Store(true)
 		}
 		s.unlink(e)
@@ -102,7 +102,7 @@ func (u *subnet) mute(e *stake) {
 	u.hears(e, false)
 }
 
-// forget takes a node out whose BMC is asked no more.
+// forget removes a node whose BMC is no longer polled.
 func (u *subnet) forget(e *stake) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -111,7 +111,7 @@ func (u *subnet) forget(e *stake) {
 	}
 }
 
-// hears notes whether a BMC has answered. When one does that was silent, the others are asked. mu is held.
+// hears notes whether a BMC has answered. When a silent one does, the others are polled. mu is held.
 func (u *subnet) hears(e *stake, yes bool) {
 	switch {
 	case e.silent.Load() != yes:
@@ -126,7 +126,7 @@ func (u *subnet) hears(e *stake, yes bool) {
 	}
 }
 
-// steady reports whether no BMC has come or gone for so long that those which are silent are so for reasons of their own. mu is held.
+// steady reports whether the subnet has been unchanged long enough to assume that its silent BMCs failed individually. mu is held.
 func (u *subnet) steady() bool {
 	return time.Since(u.moved) > 2*u.f.live.Load().SyncInterval+u.f.cfg.SubnetSettle
 }

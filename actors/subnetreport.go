@@ -18,10 +18,10 @@ import (
 // than follow events: a failed write, an election, a restart or a dead conductor then needs no code of its own.
 type subnetReporter struct {
 	f     *Fleet
-	dead  map[node.Owner]time.Time // conductors in records that do not live, and since when that is known here
+	dead  map[node.Owner]time.Time // dead conductors that records name, and when each was first seen dead
 	cut   bool                     // there was no contact to the log's leader at the last report
-	heard time.Time                // when there was again; zero = there always was
-	stuck bool                     // that something cannot be told was logged
+	heard time.Time                // when contact returned; zero = it was never lost
+	stuck bool                     // the failure to report was already logged
 }
 
 const (
@@ -93,7 +93,7 @@ func (r *subnetReporter) report(ctx context.Context) time.Duration {
 	return again
 }
 
-// count notes since when the conductors are dead that records name.
+// count tracks since when the conductors named in records have been dead.
 func (r *subnetReporter) count(now time.Time, events map[string]openEvent, living []node.Owner) {
 	dead := map[node.Owner]time.Time{}
 	for _, o := range events {
@@ -122,7 +122,7 @@ func (r *subnetReporter) passed() time.Duration {
 	return r.f.live.Load().SyncInterval + 2*r.f.cfg.SubnetSettle
 }
 
-// share is what this conductor sees of a subnet. Its end is said when no reading from before can fail any more, here or at
+// share is what this conductor sees of a subnet. An outage is reported as over when no earlier reading can fail any more, here or at
 // another conductor, and when nodes that have left have been read by their new owners.
 func (r *subnetReporter) share(now time.Time, u *subnet, e *netEvent, others bool) shareSeen {
 	if u == nil {
@@ -133,7 +133,7 @@ func (r *subnetReporter) share(now time.Time, u *subnet, e *netEvent, others boo
 	quiet := now.Sub(u.until)
 	seen := shareSeen{down: u.down.Load(), late: u.late, since: u.wall}
 	switch {
-	case seen.down && u.follows: // or two that believe one another would never see its end
+	case seen.down && u.follows: // otherwise two conductors that follow each other would never see the end
 		return shareSeen{over: true}
 	case seen.down && r.doubted(now, u, e):
 		return shareSeen{}
@@ -152,12 +152,12 @@ func (r *subnetReporter) share(now time.Time, u *subnet, e *netEvent, others boo
 // either. That is known when all nodes have been read since. mu of u is held.
 func (r *subnetReporter) doubted(now time.Time, u *subnet, e *netEvent) bool {
 	if e != nil && e.Seen[r.f.cfg.Self.Name] == r.f.cfg.Self.Incarnation {
-		return false // said before
+		return false // already reported
 	}
 	return u.since.Before(r.heard) && now.Sub(r.heard) < r.passed()
 }
 
-// step writes what follows from what is seen, if anything does.
+// step writes the change that the observation implies, if any.
 func (r *subnetReporter) step(ctx context.Context, name string, before openEvent, mine shareSeen) error {
 	f := r.f
 	if before.e == nil && !mine.down {

@@ -41,7 +41,7 @@ type Sweep struct {
 	slots   [wheelSlots]*entry
 	all     map[string]*entry
 	added   uint64   // counts entries ever taken in
-	inOrder []*entry // all by the time they came, for Round; nil = to be made again
+	inOrder []*entry // all entries in order of arrival, for Round; nil = must be rebuilt
 	now     uint64   // ticks since the start
 	started time.Time
 	closed  bool
@@ -69,8 +69,8 @@ func newSweep(f *Fleet) *Sweep {
 	return s
 }
 
-// add takes a node in; its first reading comes at its phase of the coming interval, of power_failure_recovery_interval if that
-// is shorter and the node is given up on.
+// add adds a node; its first reading comes at its phase of the coming interval, of power_failure_recovery_interval if that is shorter
+// and the node is in power failure.
 func (s *Sweep) add(n *node.Node, pid *actor.PID) *entry {
 	e := &entry{s: s, uuid: n.UUID, pid: pid, phase: uint64(phase(n.UUID))}
 	s.update(e, n)
@@ -120,7 +120,7 @@ func (s *Sweep) unlink(e *entry) {
 	e.next, e.prev = nil, nil
 }
 
-// remove takes a node out and gives its BMC back.
+// remove removes a node and closes its BMC handle.
 func (s *Sweep) remove(e *entry) {
 	if e == nil {
 		return
@@ -246,7 +246,7 @@ func (s *Sweep) advance(to uint64) {
 	}
 }
 
-// close gives all BMCs back.
+// close closes all BMC handles.
 func (s *Sweep) close() {
 	s.mu.Lock()
 	s.closed = true
@@ -271,7 +271,7 @@ func (s *Sweep) Round(ctx context.Context, window int64) int {
 	return s.roundOf(ctx, s.ordered(), window)
 }
 
-// ordered lists the entries as they came: neighbours in memory are asked one after another, which spares cache misses.
+// ordered lists the entries in order of arrival: neighbours in memory are asked one after another, which avoids cache misses.
 func (s *Sweep) ordered() []*entry {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -296,7 +296,7 @@ func (s *Sweep) roundOf(ctx context.Context, entries []*entry, window int64) int
 	return asked
 }
 
-// none is no number of readings under way that a Round waits for.
+// none is the value of enough while no Round waits.
 const none = -1
 
 // landing waits until at most so many readings are under way.
@@ -310,8 +310,7 @@ func (s *Sweep) landing(ctx context.Context, most int64) {
 	}
 }
 
-// Ages tells how long ago the power of each node that takes part in the sync was confirmed; a node not confirmed yet is
-// left out.
+// Ages reports how long ago the power of each node that takes part in the sync was confirmed; a node not confirmed yet is left out.
 func (s *Sweep) Ages(now time.Time, fn func(time.Duration)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

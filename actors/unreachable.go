@@ -27,7 +27,7 @@ func (s *Sweep) Silent(uuid string) bool {
 	return net.down.Load() && e.seen.Load() < net.since.UnixNano()
 }
 
-// Net names the network that a node's BMC is in: those of one fail together. "" = it is not known.
+// Net names the network that a node's BMC is in: BMCs of one network fail together. "" = it is not known.
 func (s *Sweep) Net(n *node.Node) string {
 	s.mu.Lock()
 	e := s.all[n.UUID]

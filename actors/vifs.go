@@ -9,12 +9,12 @@ import (
 	"ferrite/persistence"
 )
 
-// around is what the rules of things may know of the node.
+// around returns the node context that the inventory rules need.
 func (a *nodeActor) around() inventory.Around {
 	return inventory.Around{Node: a.n, Ports: persistence.Of[inventory.Port](a.f.cfg.Store, a.uuid), Groups: persistence.Of[inventory.Portgroup](a.f.cfg.Store, a.uuid)}
 }
 
-// vifs takes all virtual interfaces off the node in the entry that ends the work for its instance, as Ironic does: the next one brings its own.
+// vifs takes all virtual interfaces off the node in the entry that ends the work for its instance, as Ironic does: the next instance brings its own.
 func (a *nodeActor) vifs(tx *persistence.Tx, next *node.Node) {
 	if a.n == nil || a.n.ProvisionState != node.Deleting || next.ProvisionState == node.Deleting || next.ProvisionState == node.ErrorState {
 		return
@@ -22,7 +22,7 @@ func (a *nodeActor) vifs(tx *persistence.Tx, next *node.Node) {
 	at := a.around()
 	env := node.Env{Now: a.f.cfg.Clock().UTC(), Self: a.f.cfg.Self}
 	open := *next
-	open.Intent = nil // it is the one that takes them off
+	open.Intent = nil // the open operation itself detaches them
 	at.Node = &open
 	for _, id := range inventory.VIFs(at.Ports, at.Groups) {
 		if err := a.detach(tx, env, at, id); err != nil {

@@ -20,14 +20,13 @@ const (
 	jitter = 0.1
 )
 
-// glances are when a machine is looked at before the first of these reads, as parts of that pause: after an eighth and after half
-// a second.
+// glances are early reads before the first regular one, as fractions of its pause: after an eighth and after half a second.
 var glances = []float64{0.125, 0.5}
 
-// soonest is when a command that the BMC has taken may be sent again: until then the machine may be on its way.
+// soonest is the minimum delay before an accepted command is resent: until then the machine may still be switching.
 const soonest = 5 * time.Second
 
-// leastRead is how long a reading may take at the end of the time for it, in first pauses.
+// leastRead is the timeout of a read near the end of the wait, as a multiple of the first pause.
 const leastRead = 10
 
 var (
@@ -35,15 +34,15 @@ var (
 	errSilent  = errors.New("no answer")
 )
 
-// sight is what was seen of a machine.
+// sight is the result of reading a machine's power.
 type sight struct {
-	state  node.PowerState // what the last reading said, "" = nothing
-	err    error           // why it said nothing
+	state  node.PowerState // state from the last reading, "" = none
+	err    error           // why the reading gave no state
 	waited time.Duration
 }
 
-// ask reads the power state before anything is done. A BMC may answer with a code for some seconds after another change, which is
-// no reason to give up.
+// ask reads the power state before anything is done. A BMC may answer with an error code for some seconds after another change, which
+// is no reason to give up.
 func (f *Fleet) ask(d *bmc.Driver, n *node.Node) (node.PowerState, error) {
 	for began, pause := time.Now(), f.cfg.FirstRead; ; pause = longer(pause) {
 		state, err := d.Power.PowerState(f.ctx, n)
@@ -53,9 +52,9 @@ func (f *Fleet) ask(d *bmc.Driver, n *node.Node) (node.PowerState, error) {
 	}
 }
 
-// await reads until the state is there that a command which the BMC has taken brings about. Only a state that was read, and is
-// another one at the end, says that it has failed. A machine that has not changed half-way gets the command again: some BMCs take "on" for
-// some seconds after "off", and do nothing. nil = it cannot be repeated.
+// await polls until the machine reaches the target of an accepted command. Only reading a different state at the end counts as
+// failure. A machine that has not changed half-way gets the command again: for some seconds after "off", some BMCs accept "on" and do
+// nothing. again nil = the command cannot be repeated.
 func (f *Fleet) await(d *bmc.Driver, n *node.Node, e node.Effect, again func() (finished bool)) (node.Done, bool) {
 	span := e.Timeout
 	if again != nil {
@@ -84,9 +83,9 @@ func (f *Fleet) await(d *bmc.Driver, n *node.Node, e node.Effect, again func() (
 	}
 }
 
-// watch reads a machine's power with growing pauses until it is as wanted. Without that it ends after span, or, as long as the BMC
-// tells no state, after most. Pauses count, and readings that have told nothing. Before the first one there are glances, which many
-// machines answer already. false = shutdown came first.
+// watch polls a machine's power with backoff until it is as wanted. It gives up after span, or after most while the BMC reports no
+// state. Pauses and failed reads count towards these limits. Early reads (glances) come first and suffice for many machines. false =
+// shutdown came first.
 func (f *Fleet) watch(d *bmc.Driver, n *node.Node, want node.PowerState, span, most time.Duration) (s sight, ok bool) {
 	pause, began := f.cfg.FirstRead, time.Now()
 	for _, part := range glances {
@@ -123,7 +122,7 @@ func (f *Fleet) watch(d *bmc.Driver, n *node.Node, want node.PowerState, span, m
 	}
 }
 
-// read asks for the power state, and waits for limit at most. A BMC that answers with an error, or not at all, has told nothing.
+// read asks for the power state, and waits for limit at most. A BMC that answers with an error, or not at all, yields no state.
 func (s *sight) read(f *Fleet, d *bmc.Driver, n *node.Node, limit time.Duration) {
 	ctx, cancel := context.WithTimeoutCause(f.ctx, limit, errSilent)
 	defer cancel()
@@ -135,7 +134,7 @@ func (s *sight) read(f *Fleet, d *bmc.Driver, n *node.Node, limit time.Duration)
 	}
 }
 
-// longer is the pause after a pause.
+// longer returns the next pause of the backoff.
 func longer(pause time.Duration) time.Duration {
 	return time.Duration(float64(pause) * growth * (1 - jitter + 2*jitter*rand.Float64())) //nolint:gosec // spreads load, no secret
 }
