@@ -65,7 +65,7 @@ func (h *hardware) Validate(n *node.Node) map[string]node.Validity {
 	return out
 }
 
-// Missing asks for what an agent is booted from, and a machine installed from.
+// Missing checks for the files that the agent boots from and that the machine is installed from.
 func (h *hardware) Missing(ctx context.Context, n *node.Node, verb string) error {
 	if d := h.drivers[n.Interfaces[verb]]; d != nil { // inspect and rescue are named like their interfaces
 		if v, ok := d.Steps.(bmc.AgentValidator); ok && v.ValidateAgent(n, verb) == nil {
@@ -89,7 +89,7 @@ func (h *hardware) Missing(ctx context.Context, n *node.Node, verb string) error
 	return nil
 }
 
-// BootDevices are what the node's management interface takes.
+// BootDevices returns the devices that the node's management interface supports.
 func (h *hardware) BootDevices(n *node.Node) ([]string, error) {
 	if err := h.policy.Refuses("BootDevices", n, "management"); err != nil {
 		return nil, err
@@ -116,7 +116,7 @@ func (h *hardware) screen(n *node.Node) bmc.Screen { return h.drivers[n.Interfac
 // Drivers are the skills of all drivers.
 func (*hardware) Drivers() node.Drivers { return skills }
 
-// Console is what a started console can be reached by.
+// Console returns the connection details of a started console.
 func (h *hardware) Console(n *node.Node) map[string]any {
 	if d := h.drivers[n.Interfaces["console"]]; d != nil && d.Console != nil {
 		return d.Console.ConsoleInfo(n)
@@ -166,7 +166,7 @@ func (m *members) OwnerOf(n *node.Node) string {
 	return m.place.Owner(n)
 }
 
-// Served is the refusal of what a node's conductor would be asked, nil = there is one.
+// Served returns an error if no conductor serves the node.
 func (m *members) Served(n *node.Node) error {
 	if err := m.policy.Refuses("request", n); err != nil {
 		return err
@@ -226,7 +226,7 @@ type feed struct {
 	name  string
 }
 
-// Next gives the events after a place.
+// Next returns the events after a position.
 func (f feed) Next(ctx context.Context, rev node.Rev, index, limit int) ([]notify.Outgoing, error) {
 	events, err := f.store.Outbox(ctx, rev, index, limit)
 	out := make([]notify.Outgoing, len(events))
@@ -239,7 +239,7 @@ func (f feed) Next(ctx context.Context, rev node.Rev, index, limit int) ([]notif
 // Cursor is how far the publisher got.
 func (f feed) Cursor() (node.Rev, int) { return f.store.Cursor(f.name) }
 
-// SetCursor commits that.
+// SetCursor commits the publisher's position.
 func (f feed) SetCursor(ctx context.Context, rev node.Rev, index int) error {
 	return f.store.SetCursor(ctx, f.name, rev, index)
 }

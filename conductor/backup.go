@@ -16,12 +16,12 @@ import (
 // clusterID is the setting that message ids are made from (N2): see identity.
 const clusterID = "cluster_id"
 
-// SyncFolder puts the names in a folder on the disk.
+// SyncFolder flushes a folder's entries to disk.
 func SyncFolder(dir string) error { return datadir.SyncDir(dir) }
 
-// Restore makes the data folder of a conductor of that name from a backup (L5). The cluster gets a new id: the message
-// ids of what it tells from now on are none of the cluster that the backup was taken of, which may have gone on since.
-// The first key seals what is restored; all open the backup.
+// Restore makes the data folder of a conductor of that name from a backup (L5). The cluster gets a new id, so that its message ids
+// cannot collide with those of the original cluster, which may have kept running. The first key seals what is restored; all open the
+// backup.
 func Restore(from io.ReadSeeker, dir, name string, keys [][]byte, log *slog.Logger, progress func(round, done, about int)) (*archive.Restored, error) {
 	return archive.Restore(from, archive.RestoreConfig{
 		Dir: dir, Name: name, Keys: keys, Logger: log, Progress: progress,

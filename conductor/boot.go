@@ -81,7 +81,7 @@ func (c *Conductor) clusterKeys() [][]byte {
 	return slices.Concat(c.gossipKeyring.Get(), [][]byte{c.cfg.Key}, c.cfg.Keys)
 }
 
-// reachable reports whether other machines may reach a URL, as far as its host tells.
+// reachable reports whether other machines may reach a URL, judging by its host.
 func reachable(text string) bool {
 	u, err := url.Parse(text)
 	if err != nil {

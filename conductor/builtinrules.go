@@ -14,8 +14,8 @@ import (
 	"ferrite/inventory"
 )
 
-// BuiltInRules reads the inspection rules of a file (inspection_rules.built_in_rules): a list as POST /v1/inspection_rules takes each. They are
-// no things of the API, and may go before or after all that are. An error names the rule, beginning with 1.
+// BuiltInRules reads the inspection rules of a file (inspection_rules.built_in_rules): a list of POST /v1/inspection_rules bodies.
+// They are not API resources, and may run before or after all API rules. An error names the rule, counting from 1.
 func BuiltInRules(file string) ([]*inventory.InspectionRule, error) {
 	text, err := os.ReadFile(file)
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"ferrite/notify/embedded"
 )
 
-// natsConfig is that of the server inside; one of several conductors takes routes from the others.
+// natsConfig configures the embedded NATS server; in a cluster it accepts routes from the other conductors.
 func (c *Conductor) natsConfig() (embedded.Config, error) {
 	cfg := embedded.Config{Listen: c.cfg.NATSListen, Name: c.cfg.Name, Logger: c.log}
 	if file := c.cfg.NATSHtpasswdFile; file != "" {
@@ -36,7 +36,7 @@ func (c *Conductor) natsConfig() (embedded.Config, error) {
 	return cfg, nil
 }
 
-// joinBus tells the others where to route to.
+// joinBus announces this conductor's NATS route address.
 func (c *Conductor) joinBus() error {
 	if c.membership == nil {
 		return nil

@@ -13,10 +13,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// peerTLS is what a new connection to another conductor is made with, or taken with. Only where there is TLS.
+// peerTLS returns the configuration for new connections to and from other conductors. Call it only when TLS is on.
 func (c *Conductor) peerTLS() *tls.Config { return (*c.secured.Load())() }
 
-// security is peerTLS for a port that may speak in clear; nil = it does.
+// security is peerTLS for a port that may use plaintext; nil = plaintext.
 func (c *Conductor) security() func() *tls.Config {
 	if !c.speaksTLS() {
 		return nil
@@ -24,7 +24,7 @@ func (c *Conductor) security() func() *tls.Config {
 	return c.peerTLS
 }
 
-// speaksTLS reports whether the ports between conductors do.
+// speaksTLS reports whether the ports between conductors use TLS.
 func (c *Conductor) speaksTLS() bool { return c.secured.Load() != nil }
 
 func (c *Conductor) expiries() []certs.Expiry {
@@ -34,7 +34,7 @@ func (c *Conductor) expiries() []certs.Expiry {
 	return certs.Expiries(nil, c.cfg.APITLS)
 }
 
-// renewRoutes has the NATS server inside show what the conductor shows.
+// renewRoutes makes the embedded NATS server present the conductor's current certificate.
 func (c *Conductor) renewRoutes(ctx context.Context) error {
 	for last := c.peerTLS(); ctx.Err() == nil; wait(ctx, time.Second) {
 		now := c.peerTLS()
@@ -49,7 +49,7 @@ func (c *Conductor) renewRoutes(ctx context.Context) error {
 	return nil
 }
 
-// certificateCollector tells Prometheus how long the certificates last.
+// certificateCollector exports certificate expiry to Prometheus.
 type certificateCollector struct {
 	c    *Conductor
 	days *prometheus.Desc

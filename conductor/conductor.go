@@ -53,7 +53,7 @@ type Conductor struct {
 	nats        *embedded.Server
 	publisher   *notify.Publisher
 	telling     liveEncoder
-	nova        *nova.Caller                      // nil = Nova is told nothing
+	nova        *nova.Caller                      // nil = no callbacks to Nova
 	sensors     atomic.Pointer[sensors.Collector] // nil = they are not collected, or not yet
 	keys        *clusterkey.Keeper
 	apiURL      string
@@ -63,7 +63,7 @@ type Conductor struct {
 	placement   *routing.Placement
 	hop         *routing.Hop
 
-	// What the API is made of, filled in the course of the start; see waiting.go.
+	// The API's dependencies, filled in during startup; see waiting.go.
 	stage     atomic.Int32
 	copied    bool // there was a copy of the log before; from joining on
 	shelf     shelf
@@ -71,15 +71,15 @@ type Conductor struct {
 	jobs      *bulk.Jobs
 	resources actors.Resources // likewise
 
-	// Of one of several conductors; nil in a lone one.
+	// Cluster only; nil in a lone conductor.
 	gossipKeyring clusterkey.Ring
-	secured       atomic.Pointer[func() *tls.Config] // what the ports between conductors speak; nil = in clear
+	secured       atomic.Pointer[func() *tls.Config] // TLS of the ports between conductors; nil = plaintext
 	membership    *cluster.Membership
 	transport     cluster.Transport
 	router        *cluster.Router
 	starting      context.Context // ends with the start, or with the cause for which it is refused
 	candidate     *founding.Candidate
-	started       func() // its start is over: nobody refuses it any more
+	started       func() // marks startup as finished: peers can no longer refuse this conductor
 	follower      *routing.Follower
 
 	stopping atomic.Bool
@@ -103,7 +103,7 @@ func Start(ctx context.Context, cfg Config) (*Conductor, error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	cfg.Group = strings.ToLower(cfg.Group)  // as nodes have theirs
+	cfg.Group = strings.ToLower(cfg.Group)  // nodes store theirs in lower case
 	cfg.Policy.Groups = []string{cfg.Group} // one conductor, one group
 	cfg.Policy.Ramdisk = cfg.Direct.Kernel != "" && cfg.Direct.Ramdisk != ""
 	cfg.SubnetTopic = cfg.subnetTopic()
@@ -162,10 +162,10 @@ func (c *Conductor) Ready() error {
 	return c.notReady()
 }
 
-// fullDisk is what a conductor without room does not do.
+// fullDisk describes the restrictions of a conductor with a full disk.
 const fullDisk = "the disk is nearly full: changes of this conductor's nodes are refused until there is room"
 
-// Ails says what does not go on although requests are served: readers, and requests for the nodes of others, find all they need.
+// Ails describes what is degraded while requests are still served: reads and requests for other conductors' nodes keep working.
 func (c *Conductor) Ails() string {
 	if c.stage.Load() >= joining && c.store.Stats().DiskLow {
 		return fullDisk

@@ -63,7 +63,7 @@ func (c Conductor) SetState(_ context.Context, state string) error {
 }
 
 // Evict takes a member that is gone out of the log and off the list of conductors. A member that is on the list only, because an
-// earlier eviction came no further, is taken off it.
+// earlier eviction stopped half-way, is taken off it.
 func (c Conductor) Evict(ctx context.Context, name string) error {
 	log, ok := c.Store.(*raftstore.Store)
 	if !ok || c.Membership == nil {

@@ -15,7 +15,7 @@ import (
 	"ferrite/routing"
 )
 
-// Conductor is what has started of one conductor at the moment of a request.
+// Conductor holds the parts of a conductor that have started at the moment of a request.
 type Conductor struct {
 	Name, Version string
 	API           string // its URL

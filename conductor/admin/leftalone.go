@@ -12,8 +12,8 @@ import (
 	"ferrite/persistence"
 )
 
-// LeftAlone tells which machines are neither read nor switched because the settings say so: of each setting what it lacks, and how
-// many nodes have that.
+// LeftAlone reports the machines that settings exclude from reads and commands: the value that each setting lacks, and how many nodes
+// use it.
 func LeftAlone(store persistence.Store, p *node.Policy) (out []string) {
 	lacking := map[[2]string]int{}
 	store.Nodes(nil, func(n *node.Node) bool {

@@ -21,7 +21,7 @@ func (c Conductor) Owners() httpapi.Owners {
 	return out
 }
 
-// owners counts besides the nodes that nobody has by group.
+// owners is like Owners, but also counts the unserved nodes by group.
 func (c Conductor) owners() (out httpapi.Owners, unserved map[string]int) {
 	unserved = map[string]int{}
 	v := c.Placement.View()
@@ -32,7 +32,7 @@ func (c Conductor) owners() (out httpapi.Owners, unserved map[string]int) {
 		}
 		return rows[name]
 	}
-	seen := c.Gossip() // who lives; v may be frozen
+	seen := c.Gossip() // the live members; v may be frozen
 	for _, m := range v.Members {
 		_, row(m.Name).Alive = seen.Find(m.Name)
 	}
@@ -71,7 +71,7 @@ func (c Conductor) owners() (out httpapi.Owners, unserved map[string]int) {
 	return out, unserved
 }
 
-// Owner tells where a node belongs.
+// Owner reports where a node belongs.
 func (c Conductor) Owner(n *node.Node) httpapi.NodeOwner {
 	v := c.Placement.View()
 	out := httpapi.NodeOwner{

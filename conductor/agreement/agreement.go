@@ -84,7 +84,7 @@ func (c Party) agreeOn(ctx context.Context, key persistence.Key, mine Settings, 
 		}
 		switch {
 		case !ok || c.Membership == nil:
-		case what == "" && c.othersKeep(dissents): // another version's words for the same: they stay until nobody there uses them
+		case what == "" && c.othersKeep(dissents): // another version's encoding of the same settings: keep it while a member uses it
 			return nil
 		case what != "" && (c.othersKeep(dissents) || theirs.Valid != mine.Valid && len(c.Membership.View().Members) > 1):
 			return fmt.Errorf(differing, what+c.otherVersions())
@@ -99,8 +99,8 @@ func (c Party) agreeOn(ctx context.Context, key persistence.Key, mine Settings, 
 	}
 }
 
-// othersKeep reports that another living conductor has other settings than these. Those that are being started with the same new
-// ones, after all were stopped, do not keep each other from it.
+// othersKeep reports that another living conductor has different settings. Conductors that restart with the same new settings after a
+// full stop do not block each other.
 func (c Party) othersKeep(dissents func(cluster.Member) bool) bool {
 	return slices.ContainsFunc(c.Membership.View().Members, func(m cluster.Member) bool {
 		return m.Name != c.Name && dissents(m)
@@ -114,7 +114,7 @@ func (a Settings) hash() string {
 	return hex.EncodeToString(sum[:4])
 }
 
-// differing is what a conductor is told that has other settings.
+// differing is the message for a conductor whose settings differ.
 const differing = "the cluster's settings differ from this conductor's: %s. Give all conductors the same; to change it, stop all, and start all with the new ones"
 
 // Of extracts the settings from a policy.
@@ -157,8 +157,8 @@ func decode(b []byte) (a Settings, err error) {
 	return a, err
 }
 
-// difference names the first setting that differs, "" = none does. What only one side has a value for is not known to the version
-// of the other one, and no difference.
+// difference names the first setting that differs, "" = none does. A setting that only one side has is unknown to the other's version
+// and does not count.
 func difference(theirs, mine Settings) string {
 	if theirs.HardwareTypes != nil && !slices.Equal(theirs.HardwareTypes, mine.HardwareTypes) {
 		return differs("enabled_hardware_types", theirs.HardwareTypes, mine.HardwareTypes)

@@ -62,10 +62,10 @@ func Watch(ctx context.Context, log *slog.Logger, expiries func() []Expiry) {
 	}
 }
 
-// reminders are when the end of each certificate was told last.
+// reminders holds the time of the last warning for each certificate.
 type reminders map[Expiry]time.Time
 
-// due reports whether an end is to be told, and notes that it is.
+// due reports whether a warning is due, and records it if so.
 func (r reminders) due(e Expiry, now time.Time) bool {
 	last, told := r[e]
 	switch {

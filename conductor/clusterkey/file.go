@@ -55,11 +55,11 @@ func readOne(file string) ([]byte, error) {
 	return key, nil
 }
 
-// maxKeys is how many keys a file may hold: the ids of all go by gossip.
+// maxKeys is how many keys a file may hold: all their ids are gossiped.
 const maxKeys = 4
 
-// ReadAll reads a key file that may hold several keys, each on a line of its own; empty lines, and those that begin with #,
-// are passed over.
+// ReadAll reads a key file that may hold several keys, each on a line of its own; empty lines, and those that begin with #, are
+// skipped.
 func ReadAll(file string) ([][]byte, error) {
 	text, err := textfile.Read(file)
 	if err != nil {
@@ -119,8 +119,7 @@ func OfFolder(dir string) ([][]byte, error) {
 	return [][]byte{key}, err
 }
 
-// writeKey makes the file, and has it on the disk before anything is sealed with what it holds. One that could not be
-// written whole does not stay.
+// writeKey creates the file and syncs it before anything is sealed with the key. A partly written file is removed.
 func writeKey(file, text string) error {
 	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600) //nolint:gosec // the operator names the folder
 	if err != nil {
@@ -137,8 +136,7 @@ func writeKey(file, text string) error {
 	return nil
 }
 
-// rewriteKeys makes a key the first in a file, and takes out the one with a fingerprint, which stays beside the file under that;
-// the rest stays.
+// rewriteKeys puts key first in the file and moves the key with fingerprint drop to a sibling file named after it. Other keys stay.
 func rewriteKeys(file, drop string, key []byte) error {
 	data, err := textfile.Read(file)
 	if err != nil {

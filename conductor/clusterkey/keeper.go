@@ -22,11 +22,10 @@ import (
 	"ferrite/persistence/seal"
 )
 
-// Keeper rotates the cluster key and keeps the file that it was read from: when the new key has sealed everything, it
-// takes the place of the old one there, and the old one stays beside it for older backups. Of several conductors each does so
-// with its own file.
+// Keeper rotates the cluster key and maintains the file that it was read from: when the new key has sealed everything, it replaces the
+// old one there, and the old one stays beside it for older backups. In a cluster each conductor does so with its own file.
 type Keeper struct {
-	file    string // where the key is kept; "" = nowhere that we know
+	file    string // where the key is kept; "" = unknown
 	log     *slog.Logger
 	store   *raftstore.Keyring
 	members *raftstore.Members
@@ -36,7 +35,7 @@ type Keeper struct {
 	advice string
 }
 
-// NewKeeper keeps the keys in a file; "" = in none that is known. Attach must follow before any other method.
+// NewKeeper keeps the keys in a file; "" = the file is unknown. Attach must follow before any other method.
 func NewKeeper(file string, log *slog.Logger) *Keeper { return &Keeper{file: file, log: log} }
 
 // Attach names the store whose keys are kept. The store is made later than the Keeper, because it calls Keep and Drop.
@@ -57,8 +56,8 @@ func (k *Keeper) Reload() error {
 	return nil
 }
 
-// RotateKey begins a rotation: alone, to the key in a file, to the other one in our own file, or to a new one; with others, to
-// the one with that fingerprint, or to the only other one that all know.
+// RotateKey begins a rotation. A lone conductor rotates to the key in file, to the other key in its own file, or to a new key. A
+// cluster rotates to the key with that fingerprint, or to the only other key that all members know.
 func (k *Keeper) RotateKey(ctx context.Context, file, to string) error {
 	if !k.store.Alone() {
 		if file != "" {
@@ -103,7 +102,7 @@ func (k *Keeper) RotateKey(ctx context.Context, file, to string) error {
 	return nil
 }
 
-// others are the keys in our file beside the one that seals.
+// others returns the keys in our file other than the sealing key.
 func (k *Keeper) others() ([][]byte, error) {
 	if k.file == "" {
 		return nil, nil
@@ -122,7 +121,7 @@ func (k *Keeper) others() ([][]byte, error) {
 // DropKey begins to drop the old key of a rotation of several conductors.
 func (k *Keeper) DropKey(ctx context.Context) error { return k.store.DropOldKey(ctx) }
 
-// KeyStatus tells how far a rotation is, and, of several conductors, which keys each knows.
+// KeyStatus reports a rotation's progress and, in a cluster, which keys each member knows.
 func (k *Keeper) KeyStatus(ctx context.Context) httpapi.KeyStatus {
 	r := k.store.Rotation()
 	k.mu.Lock()
@@ -171,7 +170,7 @@ func nextStep(s httpapi.KeyStatus) string {
 	if len(all) == 0 {
 		return ""
 	}
-	key := all[0] // of several, one after the other
+	key := all[0] // several keys are handled one at a time
 	var without []string
 	for _, m := range s.Members {
 		if !slices.Contains(know[key], m.Name) {
@@ -184,8 +183,7 @@ func nextStep(s httpapi.KeyStatus) string {
 	return "all conductors know " + key + ": \"ferrite secrets rotate\" makes it the one that seals"
 }
 
-// Keep puts a key into our file. If that cannot be written but the operator has the key in a file, it is for them to put
-// that in its place.
+// Keep puts a key into our file. If that cannot be written but the operator has the key in a file, the operator must install it.
 func (k *Keeper) Keep(key []byte) error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -201,7 +199,7 @@ func (k *Keeper) Keep(key []byte) error {
 	return err
 }
 
-// Drop takes a key out of our file that nothing is sealed with any more. If it cannot be written, that is for the operator.
+// Drop removes a key that no longer seals anything from our file. If the file is not writable, the operator must do it.
 func (k *Keeper) Drop(old, key []byte) {
 	k.mu.Lock()
 	defer k.mu.Unlock()

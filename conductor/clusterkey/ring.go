@@ -51,7 +51,7 @@ func (r *Ring) Poke() {
 	defer r.mu.Unlock()
 	select {
 	case r.news <- struct{}{}:
-	default: // alone, or it is to come already
+	default: // a lone conductor, or a signal is already pending
 	}
 }
 
@@ -61,7 +61,7 @@ func derived(key []byte, purpose string, size int) []byte {
 	return out
 }
 
-// GossipKeys are what the gossip is encrypted with.
+// GossipKeys derives the keys that encrypt gossip.
 func GossipKeys(keys [][]byte) (out []cluster.Key, err error) {
 	for _, k := range keys {
 		finger, err := seal.Fingerprint(k)
@@ -73,7 +73,7 @@ func GossipKeys(keys [][]byte) (out []cluster.Key, err error) {
 	return out, nil
 }
 
-// RouteSecrets are what the NATS servers know one another by.
+// RouteSecrets derives the secrets with which the NATS servers authenticate each other.
 func RouteSecrets(keys [][]byte) (out []string) {
 	for _, k := range keys {
 		out = append(out, hex.EncodeToString(derived(k, "ferrite nats routes v1", 24)))
