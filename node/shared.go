@@ -82,7 +82,7 @@ func (s *step) share(why string) {
 	}
 }
 
-// moved is what a change of driver_info means for all that.
+// moved clears Resolved and Shared when a change of driver_info makes them obsolete.
 func (s *step) moved() {
 	d := s.env.Facts.Drivers
 	was, _ := d.whereIs(s.old)
