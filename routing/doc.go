@@ -1,12 +1,11 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package routing knows who looks after a node, and brings requests there.
+// Package routing finds a node's owner and forwards requests to it.
 //
-// Placement works out the owner of a node from a View of the conductors that live and from the node's record. A Follower gives it each
-// new View of the gossip once the log has answered since (S3, S7). A Hop does what is asked of a node here, or by one call to the
-// conductor that owns it (S6). A Relay passes on what BMCs tell of nodes that are others'. SharedBMCs knows which nodes have one
-// machine (S15).
+// Placement computes a node's owner from a View of the live conductors and the node's record. A Follower passes it each new gossip
+// View once a later read of the log has succeeded (S3, S7). A Hop runs a request locally, or by one call to the node's owner (S6). A
+// Relay forwards BMC traps for other conductors' nodes. SharedBMCs tracks which nodes share a machine (S15).
 //
 // # Usage
 //
@@ -22,6 +21,6 @@
 //
 // # Failure
 //
-// A request that no conductor takes within 2 s is refused and may be tried again; one whose owner went away before it answered says
-// that its outcome is not known. A View that errs makes nothing unsafe: only the log decides who owns a node (S1).
+// A request that no conductor accepts within 2 s is refused and may be retried; one whose owner went away before it answered says that
+// its outcome is not known. A wrong View makes nothing unsafe: only the log decides who owns a node (S1).
 package routing

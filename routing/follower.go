@@ -19,8 +19,8 @@ const (
 	CutAfter    = 5 * time.Second
 )
 
-// Follower follows the gossip: it gives the newest View to the part that places nodes, once the log has been asked since it came, unless
-// S7 has frozen it; and it does what is due when members come and go.
+// Follower passes the newest gossip View to Placement once a later read of the log has succeeded, unless S7 has frozen the View. It
+// also handles members that join and leave.
 type Follower struct {
 	Name       string // of this conductor
 	Place      *Placement
@@ -33,22 +33,22 @@ type Follower struct {
 	Moved      func(v *cluster.View) // is called with a View before nodes are placed by it
 	Logger     *slog.Logger
 
-	views         atomic.Uint64 // taken over
+	views         atomic.Uint64 // number of Views adopted
 	takeoverTimes takeoverTimes
 }
 
-// Rebalancer begins with the nodes that are wanted here now, and ends with the others: the actors do.
+// Rebalancer activates the nodes that are now wanted here and drops the others. Package actors implements it.
 type Rebalancer interface {
 	Rebalance() (gained, left int)
 }
 
 // Stats are what a follower counts.
 type Stats struct {
-	Views     uint64 // taken over
+	Views     uint64 // number of Views adopted
 	Takeovers Takeovers
 }
 
-// Stats reads them; those of nil, in a lone conductor, are zero.
+// Stats returns the counters. A nil Follower, as in a lone conductor, returns zeros.
 func (f *Follower) Stats() Stats {
 	if f == nil {
 		f = &Follower{}
@@ -72,7 +72,7 @@ func (f *Follower) Run(ctx context.Context) error {
 			sure.came = true
 		}
 		now := f.Ours(f.Membership.View())
-		for _, m := range known.Members { // nobody waits for the dead, frozen or not
+		for _, m := range known.Members { // no call waits for a dead member, even while frozen
 			if !now.Lives(m.Name, m.Incarnation) {
 				f.Logger.Warn("a conductor is gone", "name", m.Name)
 				f.takeoverTimes.lost()
@@ -80,7 +80,7 @@ func (f *Follower) Run(ctx context.Context) error {
 			}
 		}
 		known = now
-		for _, m := range now.Members { // nor for a member that has lost the log: it ends nothing any more (S6, S7)
+		for _, m := range now.Members { // nor for a member that has lost the log: it cannot finish anything (S6, S7)
 			if m.Cut && m.Name != f.Name {
 				f.Calls.GiveUp(m.Remote)
 			}
@@ -88,7 +88,7 @@ func (f *Follower) Run(ctx context.Context) error {
 		quiet := time.Since(f.Store.LeaderContact())
 		leader, _, _ := f.Store.Role()
 		_, seen := now.Find(leader)
-		lone := leader != "" && !seen // the log speaks with one that the gossip takes for dead: the gossip errs
+		lone := leader != "" && !seen // the log has a leader that gossip considers dead, so gossip is wrong
 		if !lone {
 			f.Calls.Keep(remotes(now))
 		}
@@ -96,7 +96,7 @@ func (f *Follower) Run(ctx context.Context) error {
 			if err := f.Membership.Update(func(m *cluster.Member) { m.Cut = cut }); err != nil {
 				f.Logger.Error("the other conductors cannot be told that this one is cut off from the log, or is not any more", "error", err)
 			}
-			now = f.Ours(f.Membership.View()) // the one before says otherwise of ourselves
+			now = f.Ours(f.Membership.View()) // the previous View has our old state
 		}
 		if full := f.Store.Stats().DiskLow; full != f.Membership.Self().Full {
 			if err := f.Membership.Update(func(m *cluster.Member) { m.Full = full }); err != nil {
@@ -121,22 +121,22 @@ func (f *Follower) Run(ctx context.Context) error {
 			if !sure.of(now) {
 				sure = f.prove(ctx, sure, now)
 			}
-		case f.Place.old.Swap(false): // nobody has come or gone meanwhile
+		case f.Place.old.Swap(false): // no member has joined or left meanwhile
 			f.Fleet.Rebalance()
 		}
 	}
 }
 
-// proof is a read index that began after a View was seen. Without one a View gives nobody nodes: a conductor that sees no other conductor any
-// more may be the one that is cut off, and the gossip notices that before the silence of the log's leader does (S3, S7).
+// proof is a read index that began after a View was seen. Without one a View assigns no nodes: a conductor that sees no other
+// conductor any more may be the one that is cut off, and the gossip notices that before the silence of the log's leader does (S3, S7).
 type proof struct {
 	seq  uint64        // of the View
 	done chan struct{} // closed once the read index has come
 	stop context.CancelFunc
-	came bool // that was seen
+	came bool // done was seen closed
 }
 
-// prove asks the log for as long as that takes, for one View in the place of another one.
+// prove retries a read index for a View until it succeeds. It replaces the previous proof.
 func (f *Follower) prove(ctx context.Context, before *proof, v *cluster.View) *proof {
 	if before != nil {
 		before.stop()
@@ -156,10 +156,10 @@ func (f *Follower) prove(ctx context.Context, before *proof, v *cluster.View) *p
 	return p
 }
 
-// of reports whether it is for a View.
+// of reports whether the proof is for v.
 func (p *proof) of(v *cluster.View) bool { return p != nil && p.seq == v.Seq }
 
-// pending is closed when it comes; nil = nothing is waited for.
+// pending returns a channel that is closed when the proof arrives; nil = none is pending.
 func (p *proof) pending() <-chan struct{} {
 	if p == nil || p.came {
 		return nil
@@ -167,7 +167,7 @@ func (p *proof) pending() <-chan struct{} {
 	return p.done
 }
 
-// remotes are where the members take calls.
+// remotes returns the members' call addresses.
 func remotes(v *cluster.View) (out []string) {
 	for _, m := range v.Members {
 		out = append(out, m.Remote)

@@ -27,7 +27,7 @@ type Hop struct {
 	sent, served, refused atomic.Uint64
 }
 
-// Fleet does what is asked of the nodes that this conductor looks after: the actors do.
+// Fleet runs requests for the nodes that this conductor owns. Package actors implements it.
 type Fleet interface {
 	Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error)
 }
@@ -37,7 +37,7 @@ const routeTime = 2 * time.Second
 
 // Do is httpapi's Commands: here if the node is ours, else by one call to its owner.
 func (h *Hop) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error) {
-	if _, ok := m.(node.Release); ok { // S13: done by whom it is asked of
+	if _, ok := m.(node.Release); ok { // S13: the receiving conductor handles it
 		return h.Fleet.Do(ctx, uuid, meta, m)
 	}
 	end := time.Now().Add(routeTime)
@@ -48,7 +48,7 @@ func (h *Hop) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (
 			n, ok = create.Node, true
 		}
 		if !ok {
-			return h.Fleet.Do(ctx, uuid, meta, m) // it words the refusal
+			return h.Fleet.Do(ctx, uuid, meta, m) // the fleet builds the error
 		}
 		wanted := h.as(n, m)
 		to := h.Place.Owner(wanted)
@@ -81,8 +81,8 @@ func (h *Hop) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (
 	return nil, h.unavailable(m, uuid, last+": nothing was done, try again")
 }
 
-// stuck is the refusal of a request for a node that nobody looks after. To change its group is the way out, unless an operation is
-// under way: that is said.
+// stuck returns the error for a node that no conductor serves. Changing its group is the remedy, unless an operation is open, which
+// the error then says.
 func (h *Hop) stuck(n *node.Node, m node.Msg, refusal error) error {
 	if u, ok := m.(node.UpdateNode); ok && n.Intent != nil && u.Want != nil && h.Place.Serves(u.Want.ConductorGroup) {
 		return &node.Error{Op: m.MsgName(), Node: n.UUID, Kind: node.Locked, Text: fmt.Sprintf(
@@ -92,7 +92,7 @@ func (h *Hop) stuck(n *node.Node, m node.Msg, refusal error) error {
 	return refusal
 }
 
-// as is a node as a request wants it to be: a PATCH of what places a node is checked and made by its new owner (S6).
+// as returns the node as the request would leave it: a PATCH that changes placement is checked and applied by the new owner (S6).
 func (h *Hop) as(n *node.Node, m node.Msg) *node.Node {
 	u, ok := m.(node.UpdateNode)
 	if !ok || n.Intent != nil || u.Want == nil || u.Want.ConductorGroup == n.ConductorGroup && u.Want.Driver == n.Driver && h.Place.drivers.Endpoint(u.Want) == h.Place.drivers.Endpoint(n) {

@@ -14,8 +14,8 @@ import (
 // Placement says who should own a node: a View of the members, and the node's key in it.
 type Placement struct {
 	view    atomic.Pointer[cluster.View]
-	known   atomic.Pointer[cluster.View] // what the gossip says, before the log has proved that view may follow; nil = view
-	old     atomic.Bool                  // view is frozen, or the gossip errs: see mine
+	known   atomic.Pointer[cluster.View] // gossip's View, before the log has confirmed it; nil = same as view
+	old     atomic.Bool                  // view is frozen, or the gossip is wrong: see mine
 	self    string
 	drivers node.Drivers // that know the addresses of BMCs
 }
@@ -30,10 +30,10 @@ func Alone(name, group string, incarnation uint64, drivers node.Drivers) *Placem
 // View is the one that places nodes.
 func (p *Placement) View() *cluster.View { return p.view.Load() }
 
-// Set makes a View the one that places nodes. Once a Follower runs, that alone does so.
+// Set installs the View that places nodes. Once a Follower runs, only the Follower calls it.
 func (p *Placement) Set(v *cluster.View) { p.view.Store(v) }
 
-// Frozen reports whether the View may be an old one: the log is not heard, or the gossip errs (S7).
+// Frozen reports whether the View may be stale: the log is unreachable, or gossip is wrong (S7).
 func (p *Placement) Frozen() bool { return p.old.Load() }
 
 // Key is what is hashed: the BMC's address where there is one, so that nodes behind one BMC share an owner and a
@@ -66,8 +66,7 @@ func (p *Placement) Owner(n *node.Node) string {
 	return m.Name
 }
 
-// Mine is what S3 calls wanted. By an old View an operation of another conductor is not: its owner may have come meanwhile (S4,
-// S7).
+// Mine is what S3 calls wanted. Under a stale View another conductor's operation is not: its owner may have joined since (S4, S7).
 func (p *Placement) Mine(n *node.Node) bool {
 	if n.Intent != nil && n.Intent.Owner.Name != p.self && p.old.Load() {
 		return false
@@ -83,13 +82,13 @@ func (p *Placement) Newest() *cluster.View {
 	return p.view.Load()
 }
 
-// answers reports whether a member that places nodes is still there to be asked.
+// answers reports whether a member that places nodes is still reachable.
 func (p *Placement) answers(m cluster.Member) bool {
 	now, ok := p.Newest().Find(m.Name)
 	return ok && now.Incarnation == m.Incarnation && !now.Cut
 }
 
-// Members are the conductors that live and hear the log's leader.
+// Members returns the live conductors that have contact with the log's leader.
 func (p *Placement) Members() (out []node.Owner) {
 	for _, m := range p.view.Load().Members {
 		if !m.Cut {
@@ -99,11 +98,11 @@ func (p *Placement) Members() (out []node.Owner) {
 	return out
 }
 
-// Serves reports whether a living conductor is of a group, whether it takes nodes at the moment or not.
+// Serves reports whether a living conductor belongs to a group, whether it takes nodes at the moment or not.
 func (p *Placement) Serves(group string) bool { return slices.Contains(p.Groups(), group) }
 
-// Unserved is Ironic's refusal of a request for a node of a group that no living conductor serves: conductors of other groups let
-// such nodes alone, and most likely do not reach their BMCs. nil = the group has somebody, or the node is its conductor's.
+// Unserved is Ironic's refusal of a request for a node of a group that no living conductor serves: conductors of other groups leave
+// such nodes alone, and most likely do not reach their BMCs. nil = the group is served, or the node still has its conductor.
 func (p *Placement) Unserved(op string, n *node.Node) error {
 	if p.Owner(n) != "" || p.Serves(n.ConductorGroup) {
 		return nil
@@ -111,7 +110,7 @@ func (p *Placement) Unserved(op string, n *node.Node) error {
 	return node.NoConductor(op, n)
 }
 
-// Groups are the conductor groups that somebody serves.
+// Groups returns the conductor groups that are served.
 func (p *Placement) Groups() (out []string) {
 	for _, m := range p.view.Load().Members {
 		if !slices.Contains(out, m.Group) {

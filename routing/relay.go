@@ -12,36 +12,36 @@ import (
 	"ferrite/node"
 )
 
-// A trap comes to whichever conductor the BMC was configured with. What is not for this one's nodes is told to the conductor of the
-// node, a batch at a time: nobody who sends traps makes a conductor look through its nodes more often than that.
+// A trap arrives at the conductor that the BMC was configured with. Traps for other conductors' nodes are forwarded to their owners in
+// batches, so that a sender cannot cause more than one scan of the nodes per batch.
 const (
-	relayMost  = 1024                   // BMCs in a batch; more are passed over, the power sync finds what they meant
+	relayMost  = 1024                   // BMCs in a batch; more are dropped, and the power sync catches up
 	relayEvery = 250 * time.Millisecond // between two batches
 	relayCalls = 8                      // calls at once
 	relayTime  = 2 * time.Second        // for each of them
 )
 
-// Relay tells other conductors of traps of their nodes' BMCs.
+// Relay forwards BMC traps to the conductors that own the nodes.
 type Relay struct {
 	Hop  *Hop // to be set before Run
 	bmcs chan netip.Addr
 }
 
-// NewRelay makes one that has nothing to tell yet.
+// NewRelay returns an empty Relay.
 func NewRelay() *Relay { return &Relay{bmcs: make(chan netip.Addr, relayMost)} }
 
-// Add takes the BMC of a trap that is for no node of this conductor. A nil Relay, in a lone one, passes it over.
+// Add queues the BMC of a trap that is for no node of this conductor. A nil Relay, in a lone conductor, drops it.
 func (r *Relay) Add(bmc netip.Addr) {
 	if r == nil {
 		return
 	}
 	select {
 	case r.bmcs <- bmc:
-	default: // too much to tell
+	default: // the queue is full
 	}
 }
 
-// Run tells of them until ctx ends.
+// Run forwards traps until ctx ends.
 func (r *Relay) Run(ctx context.Context) error {
 	room := make(chan struct{}, relayCalls)
 	var calls sync.WaitGroup
@@ -83,9 +83,8 @@ func (r *Relay) Run(ctx context.Context) error {
 	}
 }
 
-// behind are the nodes of other conductors that have one of these BMCs, and what they are to be told. What names resolve to is
-// known to the conductors of their nodes alone: each that has one with a name is told, at one of those, of all BMCs that no
-// record has.
+// behind returns other conductors' nodes behind these BMCs, with the hint for each. Only a node's owner knows what its host name
+// resolves to, so each owner of such nodes gets, through one of them, all BMCs that match no record.
 func (r *Relay) behind(bmcs map[netip.Addr]bool) map[string]node.GetConfirmed {
 	place, out := r.Hop.Place, map[string]node.GetConfirmed{}
 	named, found := map[string]string{}, map[netip.Addr]bool{}

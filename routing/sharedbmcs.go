@@ -17,15 +17,15 @@ import (
 	"ferrite/persistence"
 )
 
-// SharedBMCs knows which nodes have one machine (S15): who they are does not depend on who owns them. It follows the store, so that
-// a question costs one look-up however many nodes there are, and keeps hashes alone: 30 bytes a node. An answer may lag a
-// commit by the time a watcher needs.
+// SharedBMCs tracks which nodes share a machine (S15), whichever conductors own them. It follows the store, so that a query costs one
+// look-up however many nodes there are, and keeps only hashes: 30 bytes a node. An answer may lag a commit by the time a watcher
+// needs.
 type SharedBMCs struct {
 	store   persistence.Store
 	began   time.Time
 	from    node.Rev     // up to where it was loaded
 	drivers node.Drivers // that know the addresses of BMCs
-	// Told hears of each node whose machine has got other nodes besides it, or lost some; nil = nobody wants to know.
+	// Told is called for each node whose machine has gained or lost other nodes; it may be nil.
 	Told func(uuid string)
 	// Every is how long it takes until all nodes were read; nil = no time.
 	Every func() time.Duration
@@ -35,11 +35,11 @@ type SharedBMCs struct {
 	nodes  map[uint64]uint32   // nodes by hash of the machine
 	second int                 // nodes beyond the first of their machine
 	twins  map[uint64][]string // UUIDs by hash of the machine, where there are several, as listed last
-	stale  bool                // they are to be listed again
+	stale  bool                // twins must be rebuilt
 	lost   map[uint64]struct{} // nodes in power sync whose machine is not known yet
 }
 
-// NewSharedBMCs knows all nodes that the store has.
+// NewSharedBMCs indexes all nodes in the store.
 func NewSharedBMCs(s persistence.Store, drivers node.Drivers) *SharedBMCs {
 	e := &SharedBMCs{store: s, drivers: drivers, began: time.Now(), where: map[uint64]uint64{}, nodes: map[uint64]uint32{}, lost: map[uint64]struct{}{}}
 	e.load()
@@ -135,7 +135,7 @@ func (e *SharedBMCs) put(uuid string, n *node.Node) {
 	}
 }
 
-// list notes who the nodes are that have one machine, and returns the previous lists.
+// list rebuilds the lists of nodes that share a machine, and returns the previous lists.
 func (e *SharedBMCs) list() (before map[uint64][]string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -153,7 +153,7 @@ func (e *SharedBMCs) list() (before map[uint64][]string) {
 	return before
 }
 
-// tell lists them again and tells of each node that has got others beside it, or lost some.
+// tell rebuilds the lists and calls Told for each node whose machine has gained or lost other nodes.
 func (e *SharedBMCs) tell() {
 	before := e.list()
 	if e.Told == nil {
@@ -178,7 +178,7 @@ func (e *SharedBMCs) tell() {
 	}
 }
 
-// Shared says who else has the machine of n, "" = nobody.
+// Shared names the other nodes that share n's machine, "" = none.
 func (e *SharedBMCs) Shared(n *node.Node) string {
 	at := e.drivers.MachineOf(n)
 	if at == "" {
@@ -223,8 +223,8 @@ func (e *SharedBMCs) Shared(n *node.Node) string {
 	return text + ": operations on one drive the other too, and the power sync leaves the machine as it is. Correct driver_info, or delete the node that is one too many."
 }
 
-// Unsure reports whether nodes may turn out to have one machine when their BMCs' host names are resolved for the first time: some time
-// after the start, where records come from a version that did not keep what names were.
+// Unsure reports whether nodes may turn out to share a machine when their BMCs' host names are resolved for the first time: for a
+// while after the start, where records come from a version that did not store resolved addresses.
 func (e *SharedBMCs) Unsure() bool {
 	if e.Every == nil || time.Since(e.began) > 2*e.Every() {
 		return false

@@ -5,16 +5,15 @@ package routing
 
 import "ferrite/cluster"
 
-// ipmi.rate, ipmi.subnet_rate and ipmi.handshake_rate spare BMCs and their networks, so they are the cluster's: each conductor keeps
-// to its part of them. Nodes are spread over the conductors of their group alike, and so are the nodes of a subnet; the conductors
-// of other groups have BMCs of their own.
+// ipmi.rate, ipmi.subnet_rate and ipmi.handshake_rate protect BMCs and their networks, so they are cluster-wide: each conductor uses
+// its share. Nodes are spread evenly over the conductors of their group, and so are the nodes of a subnet; the conductors of other
+// groups have BMCs of their own.
 //
-// A member that comes and goes is seen by each conductor a moment sooner or later, and for that moment their parts may come to more than the
-// whole. That is no harm: readings change nothing and need no fence (S9, S10 are about commands).
+// Conductors see a member join or leave at slightly different times, so their shares may briefly exceed the limit. That is harmless:
+// readings change nothing and need no fence (S9, S10 are about commands).
 
-// Sharers is by how many a conductor divides the rates: itself, and the others of its group that may have nodes. One without contact
-// to the log goes on reading what it had, and a cordoned one keeps what it has; one that starts or drains has no nodes, or will
-// soon have none.
+// Sharers is the divisor of the rates: this conductor and the others of its group that may have nodes. One without contact to the log
+// keeps reading its nodes, and a cordoned one keeps what it has; one that starts or drains has no nodes, or will soon have none.
 func Sharers(v *cluster.View, name string) int {
 	n := 1
 	self, _ := v.Find(name)

@@ -10,7 +10,7 @@ import (
 	"ferrite/internal/prose"
 )
 
-// States of a member, as the list of members tells them.
+// States of a member, as the list of members shows them.
 const (
 	Alive    = "alive"
 	Starting = "starting" // takes no requests yet
@@ -19,7 +19,7 @@ const (
 	Cut      = "cut"
 )
 
-// StateOf is the state of a member that lives.
+// StateOf is the state of a live member.
 func StateOf(m cluster.Member) string {
 	switch {
 	case m.Joining:

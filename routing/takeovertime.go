@@ -11,8 +11,8 @@ import (
 	"ferrite/node"
 )
 
-// takeoverTimes measures how long the nodes of a conductor that is gone take until they are active here. What came before, the
-// time until its silence was noticed, is the gossip profile's.
+// takeoverTimes measures how long the nodes of a conductor that is gone take until they are active here. The detection time before
+// that depends on the gossip profile.
 type takeoverTimes struct {
 	mu     sync.Mutex // guards below
 	gone   time.Time  // when a member was first seen gone whose nodes are not all active yet; zero = none
@@ -46,7 +46,7 @@ func (t *takeoverTimes) lost() {
 }
 
 // watchTakeover is called for each View once nodes are placed by it; if a member was lost it waits until all wanted nodes are active.
-// One that had handed over leaves nothing to be gained.
+// A member that had handed over its nodes leaves none to take over.
 func (f *Follower) watchTakeover(ctx context.Context, gained int) {
 	t := &f.takeoverTimes
 	t.mu.Lock()
@@ -79,7 +79,7 @@ func (f *Follower) watchTakeover(ctx context.Context, gained int) {
 	}()
 }
 
-// done ends the measurement of a View; a newer one goes on by itself.
+// done ends the measurement of a View; a newer one continues independently.
 func (t *takeoverTimes) done(turn int, took time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
