@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// APIConfig says how the API bench asks.
+// APIConfig configures the API benchmark.
 type APIConfig struct {
 	Nodes    int
 	Clients  int
@@ -24,7 +24,7 @@ type APIConfig struct {
 
 const figRequests = "requests_per_s"
 
-// healthName is the least that the HTTP server does: what the others are held against.
+// healthName names the cheapest request, the baseline for the other cases.
 const healthName = "an answer of two bytes (/healthz)"
 
 // apiCase is one row of the report.

@@ -158,7 +158,7 @@ func allColumns(ctx context.Context, s *apiSite, row *Row) error {
 	return err
 }
 
-// beside measures run while a paced load goes on.
+// beside measures run while a paced load runs.
 func (s *apiSite) beside(ctx context.Context, other apiLoad, run apiRun, row *Row) error {
 	done := make(chan error, 1)
 	go func() { _, err := s.load(ctx, other, nil); done <- err }()

@@ -59,7 +59,7 @@ func (s *apiSite) close() {
 	_ = s.conductor.Shutdown(context.Background()) // the bench is over
 }
 
-// name is that of the i-th stored node, counted in a circle.
+// name returns the name of the i-th stored node; i wraps around.
 func (s *apiSite) name(i int) string {
 	i %= s.Nodes
 	return fmt.Sprintf("dc1-r%05d-n%02d", i/40, i%40)

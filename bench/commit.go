@@ -51,7 +51,7 @@ func (g *quorum) address(name string) (string, bool) {
 	return at, ok
 }
 
-// live are the members that have begun.
+// live returns the members that have started.
 func (g *quorum) live() (out []string) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -109,7 +109,7 @@ func (g *quorum) leader() *raftstore.Store {
 	return g.all[0]
 }
 
-// follower is one whose writes are forwarded; nil = there is none.
+// follower is a member whose writes are forwarded; nil = there is none.
 func (g *quorum) follower() *raftstore.Store {
 	for _, s := range g.all {
 		if _, _, yes := s.Role(); !yes {

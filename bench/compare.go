@@ -38,7 +38,7 @@ func (r *Report) Benchstat() string {
 	return b.String()
 }
 
-// plain makes a name that benchstat takes for one word.
+// plain makes a name that benchstat reads as one word.
 func plain(name string) string {
 	return strings.Join(strings.FieldsFunc(name, func(c rune) bool {
 		return (c < 'a' || c > 'z') && (c < 'A' || c > 'Z') && (c < '0' || c > '9')
@@ -48,23 +48,23 @@ func plain(name string) string {
 // unit writes nodes_per_s as nodes/s.
 func unit(figure string) string { return strings.ReplaceAll(figure, "_per_", "/") }
 
-// us begins the names of our own contenders.
+// us is the name prefix of Ferrite's contenders.
 const us = "ferrite"
 
-// ErrNothingKept is that a folder has nothing to compare with.
+// ErrNothingKept means that a folder has no baseline.
 var ErrNothingKept = errors.New("no kept result")
 
 // AnySize is a number of BMCs that is not known before the run.
 const AnySize = -1
 
-// Kept reports, before a run, whether a folder has a result that it can be compared with: of any bench if its name is "".
-// The error is ErrNothingKept if it has none; no folder is another one.
+// Kept checks, before a run, that a folder has a baseline for it; bench "" matches any benchmark. It returns ErrNothingKept if there is
+// none, and another error if the folder is missing.
 func Kept(dir, bench string, bmcs int, set string) error {
 	_, err := keptFiles(dir, bench, bmcs, set)
 	return err
 }
 
-// keptFiles are the JSON files of a bench, size and set, the oldest first. What was saved beside is none of them.
+// keptFiles are the JSON files of a bench, size and set, the oldest first. Reports saved with a beside label are excluded.
 func keptFiles(dir, bench string, bmcs int, set string) ([]string, error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {

@@ -136,7 +136,7 @@ func (b *consoleBench) start() (err error) {
 	return err
 }
 
-// memory is the conductor's, with the sessions of the power sync open.
+// memory returns the conductor's memory use, with the sessions of the power sync open.
 func (b *consoleBench) memory() (reply, error) {
 	if _, err := b.conductor.ask(request{Do: "sessions", Window: 512}); err != nil {
 		return reply{}, err

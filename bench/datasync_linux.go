@@ -8,5 +8,5 @@ import (
 	"syscall"
 )
 
-// datasync puts what was written on the disk, as the log does.
+// datasync flushes the file's data to disk, as the log does.
 func datasync(f *os.File) error { return syscall.Fdatasync(int(f.Fd())) } //nolint:gosec // a descriptor

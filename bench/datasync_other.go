@@ -7,5 +7,5 @@ package bench
 
 import "os"
 
-// datasync puts what was written on the disk.
+// datasync flushes the file's data to disk.
 func datasync(f *os.File) error { return f.Sync() }

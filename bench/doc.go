@@ -13,7 +13,7 @@
 // Sync and Growth measure the power sync, API the requests, Commit the log and the hop, Takeover the loss of a conductor, Deploy the
 // installation of machines, Console serial consoles.
 // Measured, Ends, Simulate and Scale work out from kept results what a fleet of a million takes. docs/PERFORMANCE.md shows
-// what came of it.
+// the results.
 //
 // # Concurrency
 //

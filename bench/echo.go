@@ -132,7 +132,7 @@ func echoRound(c *udpbatch.Conn, base netip.Addr, port uint16, n, window int) (i
 	return got, nil
 }
 
-// echoWorker is the raw limit's own side.
+// echoWorker is the client side of the echo.
 type echoWorker struct {
 	c       *udpbatch.Conn
 	n, port int
@@ -156,7 +156,7 @@ func (w echoWorker) do(_ context.Context, q request) (reply, error) {
 }
 func (w echoWorker) close() { _ = w.c.Close() }
 
-// echoServer is its other side.
+// echoServer is the server side of the echo.
 type echoServer struct{ c *udpbatch.Conn }
 
 func newEchoServer(_ context.Context, s setup) (role, error) {

@@ -9,7 +9,7 @@ import (
 	"slices"
 )
 
-// freshness lets conductors with living and with dead BMCs sweep side by side, and looks how long ago each living node's power
+// freshness lets conductors with live and with dead BMCs sweep side by side, and measures how long ago each live node's power
 // was confirmed.
 func freshness(ctx context.Context, cfg SyncConfig, r *Report) error {
 	w := &crew{ctx: ctx, self: cfg.Self, dir: cfg.Dir}
@@ -37,7 +37,7 @@ func freshness(ctx context.Context, cfg SyncConfig, r *Report) error {
 		}
 		fleets = append(fleets, &fleet{row: r.row(name, "age of the living nodes' power state"), h: h})
 	}
-	const warm, looks = 3, 40 // intervals until it is settled; looks at it afterwards, over four intervals
+	const warm, looks = 3, 40 // warm-up intervals; samples taken afterwards, over four intervals
 	cfg.say("sweeping for %s", (warm+4)*cfg.Interval)
 	if err := pause(ctx, warm*cfg.Interval); err != nil {
 		return err

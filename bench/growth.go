@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// What Growth needs: of each node of each fleet (a conductor, an engine and an echo), and of each simulated BMC.
+// Memory that Growth needs per node of each fleet (a conductor, an engine and an echo), and per simulated BMC.
 const (
 	growthNode = 15_000
 	growthBMC  = 5_000
@@ -34,8 +34,8 @@ func growthFits(sizes []int, available int64) (fit []int, why string) {
 	return fit, strings.TrimSpace(why)
 }
 
-// Growth measures what a node costs in fleets of several sizes. All fleets are there at once and take turns, so that the hour
-// of the day is the same for all.
+// Growth measures what a node costs in fleets of several sizes. All fleets are there at once and take turns, so that background load is the
+// same for all.
 func Growth(ctx context.Context, cfg SyncConfig) (*Report, error) {
 	sizes, why := cfg.Sizes, ""
 	if kb, ok := proc("/proc/meminfo", "MemAvailable:"); ok {

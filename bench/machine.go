@@ -64,7 +64,7 @@ func cpuTime() time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// newReport begins one. tools are programs whose versions count.
+// newReport starts a report. tools are the programs whose versions it records.
 func newReport(name string, bmcs, rounds int, tools ...string) *Report {
 	r := &Report{
 		Bench: name, BMCs: bmcs, Rounds: rounds, Machine: machine(), Versions: map[string]string{}, Date: time.Now().UTC().Format(time.RFC3339),
@@ -84,7 +84,7 @@ func newReport(name string, bmcs, rounds int, tools ...string) *Report {
 	return r
 }
 
-// version asks a program for its own.
+// version returns a program's version.
 func version(tool string) string {
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()

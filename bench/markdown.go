@@ -33,7 +33,7 @@ func (r *Report) Markdown() string {
 	return b.String()
 }
 
-// figures are the names of what a row has.
+// figures returns the names of a row's figures.
 func (x *Row) figures() (out []string) {
 	for _, name := range []string{figRate, figCPU} {
 		if _, ok := x.figure(name); ok {
@@ -120,7 +120,7 @@ func cell(s Spread, ok bool) string {
 	}
 }
 
-// digits writes three significant ones.
+// digits formats a number with three significant digits.
 func digits(v float64) string {
 	switch {
 	case v >= 100 || v == 0 || v <= -100:

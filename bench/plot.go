@@ -116,7 +116,7 @@ func (c Chart) plot() (*plot.Plot, error) {
 	return p, nil
 }
 
-// ends are where the axes go: no curve lies on the right end, and a time line begins shortly before anything happens.
+// ends returns the axis limits: no curve lies on the right end, and a time line begins shortly before anything happens.
 func (c Chart) ends() (from, to, most float64) {
 	from = math.Inf(1)
 	for _, curve := range c.Curves {
@@ -139,7 +139,7 @@ func (c Chart) ends() (from, to, most float64) {
 	}
 }
 
-// points are those of a curve that can be drawn; what a time line had before it begins is at its beginning.
+// points returns a curve's drawable points. Points before the start of a time line move to its start.
 func (c Chart) points(curve Curve, from float64) (xy plotter.XYs) {
 	for k, x := range curve.X {
 		if c.Steps {

@@ -113,7 +113,7 @@ func rest(ctx context.Context, w *crew) error {
 	return err
 }
 
-// counted adds to each turn what the BMCs have seen of it.
+// counted adds to each turn the counts from the BMCs' side.
 func counted(c contender, bmcs *helper, readings int) contender {
 	return contender{c.row, c.every, func() (sample, error) {
 		before, err := bmcs.ask(request{})

@@ -18,7 +18,7 @@ type Spread struct {
 	Max    float64 `json:"max"`
 }
 
-// SpreadOf sums several figures up.
+// SpreadOf returns the median, minimum and maximum of v.
 func SpreadOf(v []float64) Spread {
 	if len(v) == 0 {
 		return Spread{}
@@ -60,7 +60,7 @@ func (x *Row) add(figure string, v float64) {
 	x.rounds[figure] = append(x.rounds[figure], v)
 }
 
-// set is add of a figure that there is once.
+// set is add for a figure that is measured only once.
 func (x *Row) set(figure string, v float64) *Row {
 	x.add(figure, v)
 	return x
@@ -113,7 +113,7 @@ type Curve struct {
 	Name   string    `json:"name"`
 	X      []float64 `json:"x"`
 	Y      []float64 `json:"y"`
-	Colour int       `json:"colour,omitempty"` // curves of one kind have one; 0 = one of its own
+	Colour int       `json:"colour,omitempty"` // related curves share a colour; 0 = its own
 	Dashed bool      `json:"dashed,omitempty"`
 }
 
@@ -125,7 +125,7 @@ type Chart struct {
 	Y      string  `json:"y"`
 	LogX   bool    `json:"log_x,omitempty"`
 	Share  bool    `json:"share,omitempty"` // Y goes from 0 to 1
-	Steps  bool    `json:"steps,omitempty"` // what was reached stays reached until the next point; X is time, and begins shortly before anything happens
+	Steps  bool    `json:"steps,omitempty"` // a value holds until the next point; X is time, and begins shortly before anything happens
 	Curves []Curve `json:"curves"`
 }
 
@@ -153,7 +153,7 @@ func (r *Report) row(name, note string) *Row {
 	return x
 }
 
-// nodes is how many a contender had.
+// nodes returns a contender's node count.
 func (r *Report) nodes(x *Row) int {
 	if x.Nodes > 0 {
 		return x.Nodes
@@ -200,7 +200,7 @@ func (r *Report) sum() {
 // Quick is the Set of short runs, which show that a bench works and little else.
 const Quick = "quick"
 
-// base is a report's file name without its end: the day, the bench, the number of BMCs if it has one, and its set.
+// base is a report's file name without its extension: the day, the bench, the number of BMCs if it has one, and its set.
 func (r *Report) base() string {
 	name := r.Date[:10] + "-" + r.Bench
 	if r.BMCs > 0 {
@@ -212,8 +212,8 @@ func (r *Report) base() string {
 	return name
 }
 
-// Save writes JSON, Markdown, a file for benchstat, and plots into a folder; it returns the Markdown file's name. What is
-// saved beside ("worse", say) has a name of its own, writes over no kept result, and is compared with by nobody.
+// Save writes JSON, Markdown, a file for benchstat, and plots into a folder; it returns the Markdown file's name. A report with a beside
+// label (such as "worse") gets its own name, overwrites no baseline and never becomes one.
 func (r *Report) Save(dir, beside string) (string, error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil { //nolint:gosec // results are for everybody
 		return "", err

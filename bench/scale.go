@@ -20,11 +20,11 @@ type Costs struct {
 	ShakeCPU     float64 // us of the first reading, with its handshake
 	CommitCPU    float64 // us of a commit, of all voters together
 	Commits      float64 // a second, three voters, 64 writers
-	OwnedBytes   float64 // of memory a node that a conductor looks after, beside its copy of the record
-	CopyBytes    float64 // of memory a node of the cell, in each of its conductors
+	OwnedBytes   float64 // memory per owned node, beyond the copy of its record
+	CopyBytes    float64 // memory per node of the cell, in each of its conductors
 	Detect       float64 // s until a loss is noticed
 	From         []string
-	Missing      []string // what no kept result tells, and is assumed
+	Missing      []string // costs that no saved result has, and that are assumed
 	Cores        float64
 	EventsPerSec float64 // that a publisher hands to NATS
 }
@@ -32,15 +32,15 @@ type Costs struct {
 // Demand is what a fleet asks for.
 type Demand struct {
 	Interval   time.Duration // of the power sync
-	Writes     float64       // commits a node and day
+	Writes     float64       // commits per node and day
 	Wave       float64       // share of the nodes that are commanded in one wave
 	WaveFor    time.Duration
 	WaveWrites float64 // commits of each of them
 	WriteBytes float64 // of a commit in the log, with its event
 }
 
-// What a reading sends and gets: a command and its answer, and in a session of its own besides that Open Session, RAKP 1 and 3,
-// and Close Session with theirs.
+// Packets of a reading: a command and its response. A session of its own adds Open Session, RAKP 1 and 3, and Close Session, each with a
+// response.
 const (
 	keptPackets = 2
 	eachPackets = 10
@@ -49,14 +49,14 @@ const (
 // keeps reports whether sessions live from one reading to the next.
 func (d Demand) keeps() bool { return d.Interval <= ipmi.Defaults().SessionIdle }
 
-// Plan is how the fleet is cut: each cell is a log with conductors of its own.
+// Plan is how the fleet is partitioned: each cell is a log with conductors of its own.
 type Plan struct {
 	Nodes      int
 	Cell       int     // nodes of a cell
 	Conductors int     // of a cell
 	Memory     float64 // bytes that a conductor may have
-	Shakes     float64 // a second that the conductors of a cell allow themselves together (ipmi.handshake_rate)
-	Rate       float64 // readings a second that they allow themselves together (ipmi.rate)
+	Shakes     float64 // limit of handshakes per second for a whole cell (ipmi.handshake_rate)
+	Rate       float64 // limit of readings per second for a whole cell (ipmi.rate)
 	Load       float64 // share of a resource that may be used in the worst hour, so that there is room for a loss
 }
 
@@ -74,7 +74,7 @@ func DefaultPlan() Plan {
 func Measured(dir string) (Costs, error) {
 	c := Costs{Cores: 2}
 	load := func(what string) *Report {
-		names, _ := keptFiles(dir, what, AnySize, "") // none is no error: what it would tell is assumed
+		names, _ := keptFiles(dir, what, AnySize, "") // without a result the costs are assumed
 		var best *Report
 		for _, name := range names {
 			if r, err := Load(name); err == nil && (best == nil || r.BMCs > best.BMCs || r.BMCs == best.BMCs && r.Date > best.Date) {
@@ -119,7 +119,7 @@ func Measured(dir string) (Costs, error) {
 	return c, nil
 }
 
-// End is where one resource ends.
+// End is the limit of one resource.
 type End struct {
 	Resource string
 	Used     float64 // share of it in a cell of the plan, in the worst minute
@@ -127,7 +127,7 @@ type End struct {
 	Why      string
 }
 
-// Ends works out how far each resource of a cell reaches. All but the gossip's are of one cell: cells do not know of each
+// Ends computes the limit of each resource. All but gossip are per cell: cells do not know of each
 // other, so the number of cells, and with it of nodes, is bounded by none of them.
 func Ends(c Costs, d Demand, p Plan) []End {
 	cell, per := float64(p.Cell), float64(p.Conductors)
@@ -171,7 +171,7 @@ func Ends(c Costs, d Demand, p Plan) []End {
 	return out
 }
 
-// Scale is the model as a page: what each resource comes to, and what happens in cells of several sizes.
+// Scale renders the model as a page: the use of each resource, and what happens in cells of several sizes.
 func Scale(c Costs, d Demand, p Plan) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "Costs from %s: a reading %.1f us of CPU (%.0f us with a session of its own, at intervals above %s), a login %.0f us, a commit %.0f us (all voters), %.0f commits/s; %.1f KB a node in each conductor of its cell and %.1f KB more in its owner.\n\n",

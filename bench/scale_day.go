@@ -8,20 +8,20 @@ import (
 	"math/rand/v2"
 )
 
-// Day is what a simulated day of one cell came to.
+// Day is the result of one cell's simulated day.
 type Day struct {
 	Commits      int
 	PeakRate     float64 // commits offered in the busiest second
 	PeakBacklog  int     // commits that waited at the end of a second
 	LongestWait  float64 // s that a commit waited for the log, at most
-	BusySeconds  int     // in which the log did all it can, but for the election after the loss
+	BusySeconds  int     // seconds in which the log was saturated, excluding the election after the loss
 	Readings     int
 	ReadingsLate int     // that were made more than a tenth of an interval after they were due
 	Every        float64 // s from one reading of a node to the next, on average
 	LoginsTook   float64 // s from the loss of a conductor until its last BMC was logged in to
 }
 
-// Simulate lets a cell live through a day in steps of a second, all chance from the seed: changes that come at random, a wave
+// Simulate models a cell's day in steps of a second, with all randomness from the seed: random changes, a wave
 // of commands at eight o'clock, and the loss of a conductor in the middle of the wave, when the others must log in to its BMCs.
 func Simulate(c Costs, d Demand, p Plan, seed uint64) Day {
 	r := rand.New(rand.NewPCG(seed, 1)) //nolint:gosec // simulation
@@ -69,7 +69,7 @@ type sweepModel struct {
 	p        Plan
 	limit    float64   // readings a second
 	step     int       // the interval, in whole seconds
-	weight   float64   // for what that leaves out
+	weight   float64   // corrects for the rounding of step
 	due      []float64 // by second, modulo step
 	first    []float64 // those of a lost conductor's nodes
 	from     int       // when those begin
@@ -89,7 +89,7 @@ type due struct {
 // waiting is readings that are due, the oldest first.
 type waiting []due
 
-// least is what is nothing.
+// least is the threshold below which an amount counts as zero.
 const least = 1e-6
 
 func (w *waiting) add(t int, n float64) {
@@ -98,7 +98,7 @@ func (w *waiting) add(t int, n float64) {
 	}
 }
 
-// take makes the oldest readings, most at most.
+// take removes and returns the oldest readings, up to most.
 func (w *waiting) take(most float64) due {
 	k := due{(*w)[0].at, min(most, (*w)[0].n)}
 	if (*w)[0].n -= k.n; (*w)[0].n <= least {
@@ -174,7 +174,7 @@ func (m *sweepModel) second(t int) {
 	m.due[slot] += made // due again an interval later, with a session
 }
 
-// poisson draws how many come in a second.
+// poisson draws the number of arrivals in a second.
 func poisson(r *rand.Rand, mean float64) int {
 	if mean > 50 { // the normal distribution is near enough
 		return max(0, int(mean+math.Sqrt(mean)*r.NormFloat64()+0.5))

@@ -31,7 +31,7 @@ type SyncConfig struct {
 }
 
 // Contenders are what Sync can be compared with: the raw limit, our own engine on the socket of systems without batches, and
-// the tools of today.
+// existing tools.
 func Contenders() []string { return []string{"echo", "portable", "ipmipower", "ipmitool"} }
 
 // Names of the contenders.
@@ -48,11 +48,11 @@ const (
 	toolName   = "ipmitool power status"
 )
 
-// slots of a simulated BMC: two contenders keep a session each, and two open one a round, which lives a minute if its end is lost.
+// slots of a simulated BMC: two contenders keep a session each, and two open one a round, which lives a minute if its close request is lost.
 const slots = 32
 
 // Sync reads the power of a whole simulated fleet, round by round: through a whole conductor and through the engine alone, with
-// sessions that are kept and with one for each reading, alternately with the raw UDP echo and the tools of today.
+// sessions that are kept and with one for each reading, alternately with the raw UDP echo and existing tools.
 func Sync(ctx context.Context, cfg SyncConfig) (*Report, error) {
 	if cfg.Mixed {
 		return syncMixed(ctx, cfg)
@@ -114,7 +114,7 @@ func finishSync(ctx context.Context, w *crew, cfg SyncConfig, r *Report) error {
 	return nil
 }
 
-// pacing says in the result whether rounds were held back.
+// pacing says in the result whether rounds were rate-limited.
 func (c SyncConfig) pacing() string {
 	if c.Paced {
 		d := ipmi.Defaults()
@@ -131,7 +131,7 @@ func (c SyncConfig) least() int {
 	return 20_000
 }
 
-// ours starts the contenders of ours.
+// ours starts Ferrite's contenders.
 func ours(w *crew, cfg SyncConfig, r *Report, port int) ([]contender, error) {
 	var all []contender
 	for _, x := range []struct {
@@ -225,7 +225,7 @@ func echoing(w *crew, row *Row, bmcs int, window int64) (contender, error) {
 	return byWorker(row, h, bmcs, window, 20_000), err
 }
 
-// ratios are ours to the limit, the tools' to ours.
+// ratios compares Ferrite with the raw limit, and the tools with Ferrite.
 func ratios(r *Report) {
 	for _, a := range []string{keptEngine, keptWhole, eachEngine, eachWhole, portEngine} {
 		if x, echo := r.find(a), r.find(echoName); x != nil && echo != nil {

@@ -35,7 +35,7 @@ const (
 
 const members = 3
 
-// Takeover kills one of three conductors, real processes with a share of the nodes each, and looks how long it takes until the
+// Takeover kills one of three conductors, real processes with a share of the nodes each, and measures how long it takes until the
 // others have noticed, write to the lost nodes, and sweep them: in turns a follower of the log and its leader.
 func Takeover(ctx context.Context, cfg TakeoverConfig) (*Report, error) {
 	r := newReport(cfg.bench(), cfg.Nodes, cfg.Rounds)
@@ -85,7 +85,7 @@ func (c TakeoverConfig) bench() string {
 	return "takeover"
 }
 
-// consoles starts them through the API, at all members.
+// consoles starts the consoles through the API, at all members.
 func (s *site) consoles(r *Report) error {
 	if s.cfg.Consoles == 0 {
 		return nil
@@ -133,7 +133,7 @@ func (s *site) enableConsole(i int) (err error) {
 	return err
 }
 
-// order asks for something that is accepted and done later.
+// order sends an asynchronous request.
 func (s *site) order(i int, method, path, body string) error {
 	if code, err := s.ask(i, method, path, body, nil); code != http.StatusAccepted {
 		return fmt.Errorf("%s: %d %w", path, code, err)
@@ -267,7 +267,7 @@ func (s *site) kill(row *Row) ([]Curve, error) {
 	return c.curves(row, curve), s.back(victim)
 }
 
-// back starts the lost conductor again and waits for its nodes to be with it.
+// back restarts the killed conductor and waits until it owns its nodes again.
 func (s *site) back(victim int) (err error) {
 	s.cfg.say("starting %s again", name(victim))
 	if s.at[victim], err = hire(s.ctx, s.cfg.Self, s.setup[victim]); err != nil {

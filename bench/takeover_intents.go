@@ -14,11 +14,11 @@ import (
 // openIntents is how many nodes, at most, have a power operation under way when their owner dies.
 const openIntents = 64
 
-// quietTime is how long nobody looks whether operations have ended: they cannot before the dead one's permits have, and what
-// else is measured is over by then.
+// quietTime delays the polling of operations: they cannot end before the dead owner's permits expire, and the other measurements are over
+// by then.
 const quietTime = 8 * time.Second
 
-// switching is what a node's API representation tells of its power.
+// switching holds the power fields of a node in the API.
 type switching struct {
 	Power       string  `json:"power_state"`
 	Target      *string `json:"target_power_state"`
@@ -30,7 +30,7 @@ func (s *site) switching(i int, uuid string) (w switching, err error) {
 	return w, err
 }
 
-// begin switches nodes on or off through their owner, which then has no time left to look at them again: a first look comes a
+// begin switches nodes on or off through their owner, which dies before it can check them: the first power reading comes a
 // second after the command. It returns those that were accepted.
 func (s *site) begin(owner int, nodes []string) (open []string, err error) {
 	var mu sync.Mutex

@@ -111,7 +111,7 @@ func (s *site) settle() error {
 		if err != nil {
 			return err
 		}
-		if nodes == s.cfg.Nodes && seen >= s.cfg.Nodes && fewest >= s.cfg.Nodes/members/2 { // a member that has just come has its share
+		if nodes == s.cfg.Nodes && seen >= s.cfg.Nodes && fewest >= s.cfg.Nodes/members/2 { // a member that has just joined has its share
 			return nil
 		}
 		if time.Now().After(end) {

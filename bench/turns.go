@@ -5,7 +5,7 @@ package bench
 
 import "fmt"
 
-// contender is one of those that take turns.
+// contender is one competitor in a benchmark.
 type contender struct {
 	row   *Row
 	every int // takes part in every n-th round: slow ones less often

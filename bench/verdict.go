@@ -12,10 +12,10 @@ import (
 // Limit is how much worse a ratio or a figure may become.
 const Limit = 0.20
 
-// Standing is what a regression check makes of something.
+// Standing is the outcome of a regression check.
 type Standing string
 
-// What there is. BestHolds: the median is worse than it may be, but one round was as good as what was kept.
+// Values of Standing. BestHolds: the median exceeds the limit, but one round was as good as the baseline.
 const (
 	Holds     Standing = "holds"
 	BestHolds Standing = "holds by its best round"
@@ -23,15 +23,15 @@ const (
 	Told      Standing = "for information"
 )
 
-// Verdict is one ratio or figure now and as it was kept.
+// Verdict is one ratio or figure in this run and in the baseline.
 type Verdict struct {
 	What      string
 	Kept, Now Spread
-	Wanted    string // like "<= 1.24"; "" = nothing is wanted of it
+	Wanted    string // like "<= 1.24"; "" = no limit
 	Standing  Standing
 }
 
-// Worse tells by how much, like "+12 %"; less than nothing is better. "" = there is no telling, of what was 0.
+// Worse formats the regression, like "+12 %"; negative is an improvement. "" = undefined, because a median is 0.
 func (v Verdict) Worse() string {
 	if v.Kept.Median <= 0 || v.Now.Median <= 0 {
 		return ""
@@ -43,14 +43,14 @@ func (v Verdict) Worse() string {
 	return fmt.Sprintf("%+.0f %%", worse*100)
 }
 
-// Comparison is what came of Compare.
+// Comparison is the result of Compare.
 type Comparison struct {
 	Kept     string // file that was compared with
 	Verdicts []Verdict
-	Missing  []string // kept, and not measured by this run: it was made with less
+	Missing  []string // in the baseline, but not measured by this smaller run
 }
 
-// Failed are the names of what fails; judged is of how many.
+// Failed returns the names of the failed checks, and the number of checks.
 func (c Comparison) Failed() (names []string, judged int) {
 	for _, v := range c.Verdicts {
 		if v.Standing != Told {
@@ -76,16 +76,16 @@ func (c Comparison) Markdown() string {
 	return b.String()
 }
 
-// Compare holds a report against the newest kept report of the same bench, size and set in a folder; ErrNothingKept if there is
+// Compare checks a report against the newest kept report of the same bench, size and set in a folder; ErrNothingKept if there is
 // none. Three kinds of things are judged:
 //
-//   - ratios to somebody else (the raw echo, the tools, the disk): rates and CPU of two moments cannot be compared themselves. A
-//     ratio with ours on both sides is told only: it becomes "worse" when the other side becomes better.
-//   - figures that the hour of the day does not change, by themselves: memory, allocations, commits, and the seconds of a takeover,
-//     which timers make.
-//   - what the run alone tells: that the cost of a node does not grow with the fleet.
+//   - ratios to a reference (the raw echo, the tools, the disk): rates and CPU of two moments cannot be compared themselves. A
+//     ratio with ours on both sides is only shown: it becomes "worse" when the other side becomes better.
+//   - figures that background load does not change, by themselves: memory, allocations, commits, and the seconds of a takeover,
+//     which timers determine.
+//   - a property of the run alone: the cost of a node does not grow with the fleet.
 //
-// What is judged fails when its median is worse than it may be and its best round is worse than the kept median: one bad round on
+// A check fails when its median exceeds the limit and its best round is worse than the kept median: one bad round on
 // a busy machine is no regression.
 func (r *Report) Compare(dir string) (Comparison, error) {
 	names, err := keptFiles(dir, r.Bench, r.BMCs, r.Set)
@@ -106,7 +106,7 @@ func (r *Report) Compare(dir string) (Comparison, error) {
 	return out, nil
 }
 
-// ratios are the first kind.
+// ratios checks the ratios, the first kind in Compare.
 func (c *Comparison) ratios(r, old *Report) {
 	for _, k := range old.Ratios {
 		what := fmt.Sprintf("%s : %s (%s)", k.A, k.B, k.Figure)
@@ -130,7 +130,7 @@ func (c *Comparison) ratios(r, old *Report) {
 	}
 }
 
-// atMost judges what is the better the smaller it is.
+// atMost checks a value for which smaller is better.
 func atMost(v Verdict, most float64) Verdict {
 	v.Wanted, v.Standing = "<= "+digits(most), Holds
 	if v.Now.Median > most {
@@ -141,7 +141,7 @@ func atMost(v Verdict, most float64) Verdict {
 	return v
 }
 
-// atLeast judges what is the better the greater it is.
+// atLeast checks a value for which greater is better.
 func atLeast(v Verdict, least float64) Verdict {
 	v.Wanted, v.Standing = ">= "+digits(least), Holds
 	if v.Now.Median < least {
@@ -152,7 +152,7 @@ func atLeast(v Verdict, least float64) Verdict {
 	return v
 }
 
-// smaller reports whether a smaller ratio is better: our cost above the line, or our rate below it.
+// smaller reports whether a smaller ratio is better: our cost is the numerator, or our rate the denominator.
 func smaller(q Ratio) bool {
 	ours := strings.HasPrefix(q.A, us)
 	return ours != strings.Contains(q.Figure, "_per_s")
@@ -161,7 +161,7 @@ func smaller(q Ratio) bool {
 // figAllocs is a figure that a row has a field for.
 const figAllocs = "allocs_per_node"
 
-// absolute are the figures of ours that are judged by themselves: at most (1 + share) of what was kept, and more on top.
+// absolute lists Ferrite's figures that are checked directly. The limit is baseline * (1 + share) + more.
 var absolute = []struct {
 	figure string
 	share  float64
@@ -183,7 +183,7 @@ var absolute = []struct {
 	{figConsoleBytes, Limit, 4e6, true},
 }
 
-// figures are the second kind.
+// figures checks the absolute figures, the second kind in Compare.
 func (c *Comparison) figures(r, old *Report) {
 	for _, k := range old.Results {
 		if !strings.HasPrefix(k.Name, us) {
@@ -213,11 +213,11 @@ func (c *Comparison) figures(r, old *Report) {
 	}
 }
 
-// leastFlat is the size of the smallest fleet whose costs are held against those of larger ones: rounds of less take too little time.
+// leastFlat is the smallest fleet that is compared with larger ones: rounds of smaller fleets are too short.
 const leastFlat = 1000
 
-// flat is the third kind: in fleets of several sizes, no size costs more than the smallest one and Limit of that, by the medians
-// of the whole conductor.
+// flat checks the third kind in Compare: no fleet size may exceed the smallest one's cost by more than Limit, by the medians of the whole
+// conductor.
 func (c *Comparison) flat(r, old *Report) {
 	now, kept := r.growth(), map[string]float64{}
 	for _, x := range old.growth() {
@@ -234,13 +234,13 @@ func (c *Comparison) flat(r, old *Report) {
 
 func spreadOfOne(v float64) Spread { return Spread{v, v, v} }
 
-// grown is what a size costs, as times of what the smallest one costs.
+// grown is the cost of a fleet size as a multiple of the smallest one's.
 type grown struct {
 	name  string
 	times float64
 }
 
-// growth is what each size but the smallest costs; none of other benches, and of fleets too small to tell.
+// growth returns the relative cost of each size but the smallest. It ignores other benchmarks and fleets below leastFlat.
 func (r *Report) growth() (out []grown) {
 	var first *Row
 	for _, x := range r.Results {

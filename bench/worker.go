@@ -20,11 +20,10 @@ import (
 	"time"
 )
 
-// Each contender of ours is a process of its own, a worker: this binary once more, which is told over its standard input what
-// to do and answers on its standard output, a line of JSON each. So CPU and memory are one contender's alone, and contenders
-// can take turns.
+// Each contender of ours is a process of its own, a worker: this binary once more, which reads requests from its standard input and answers
+// on its standard output, a line of JSON each. So CPU and memory are one contender's alone, and contenders can take turns.
 
-// setup is what a worker is to be.
+// setup configures a worker.
 type setup struct {
 	Kind     string        `json:"kind"` // a key of workers
 	Name     string        `json:"name,omitempty"`
@@ -37,14 +36,14 @@ type setup struct {
 	Consoles bool          `json:"consoles,omitempty"` // nodes have Serial over LAN
 	Plain    bool          `json:"plain,omitempty"`    // Redfish without TLS
 	PerPoll  bool          `json:"per_poll,omitempty"` // a session for each reading
-	Paced    bool          `json:"paced,omitempty"`    // with the rates that spare BMCs
+	Paced    bool          `json:"paced,omitempty"`    // with the rate limits that protect BMCs
 	Portable bool          `json:"portable,omitempty"` // of an engine: the socket of systems without batches
 	Interval time.Duration `json:"interval,omitempty"` // of the power sync; 0 = rounds are asked for
 	Host     string        `json:"host,omitempty"`     // of a member: its address
 	Join     []string      `json:"join,omitempty"`
 	Key      []byte        `json:"key,omitempty"`
 	Profile  string        `json:"profile,omitempty"`
-	Boot     string        `json:"boot,omitempty"`  // address where machines ask what to boot; "" = none does
+	Boot     string        `json:"boot,omitempty"`  // address of the boot server; "" = none
 	Image    string        `json:"image,omitempty"` // URL of what they boot
 	Step     time.Duration `json:"step,omitempty"`  // how long a step of an agent takes
 }
@@ -57,7 +56,7 @@ type request struct {
 	To     string `json:"to,omitempty"`
 }
 
-// reply is what came of it; which fields count depends on the request.
+// reply is the result of a request; which fields count depends on the request.
 type reply struct {
 	Err    string    `json:"err,omitempty"`
 	Sample sample    `json:"sample"`
@@ -93,20 +92,20 @@ func measure(n int, f func() error) (sample, error) {
 	}, err
 }
 
-// role is a worker at work.
+// role is the behaviour of a running worker.
 type role interface {
 	do(ctx context.Context, q request) (reply, error)
 	close()
 }
 
-// workers makes them by kind.
+// workers maps kinds to their constructors.
 var workers = map[string]func(context.Context, setup) (role, error){
 	"sim": newSimWorker, "conductor": newConductorWorker, "engine": newEngineWorker, "echo": newEchoWorker, "echo-server": newEchoServer,
 	"tcp": clientsOf(connectPlain), "gofish": clientsOf(connectGofish),
 	"member": newMember, "hop": newHopWorker, "yard": newYardWorker,
 }
 
-// Work makes this process a worker until its input ends, whatever it does then. The bench makes the folder of its data and removes
+// Work makes this process a worker until its input ends, even in mid-request. The bench makes the folder of its data and removes
 // it; if the bench is gone by then, the worker removes it, and the bench's folder with it if it is the last one.
 func Work(ctx context.Context, in io.Reader, out io.Writer) error {
 	ctx, cancel := context.WithCancel(ctx)
@@ -120,7 +119,7 @@ func Work(ctx context.Context, in io.Reader, out io.Writer) error {
 	defer func() {
 		if s.Dir != "" && os.Getppid() != parent {
 			_ = os.RemoveAll(s.Dir)
-			_ = os.Remove(filepath.Dir(s.Dir)) // not while others have theirs there
+			_ = os.Remove(filepath.Dir(s.Dir)) // fails while other workers have folders there
 		}
 	}()
 	requests := make(chan request)
@@ -130,7 +129,7 @@ func Work(ctx context.Context, in io.Reader, out io.Writer) error {
 		for {
 			var q request
 			if dec.Decode(&q) != nil {
-				return // the bench has ended, or has let go of this worker
+				return // the bench has ended, or has stopped this worker
 			}
 			requests <- q
 		}
@@ -161,7 +160,7 @@ func Work(ctx context.Context, in io.Reader, out io.Writer) error {
 	return nil
 }
 
-// memory is this process's, after what is garbage has gone back to the system.
+// memory returns this process's memory use after returning garbage to the system.
 func memory() reply {
 	debug.FreeOSMemory()
 	var m runtime.MemStats
@@ -172,7 +171,7 @@ func memory() reply {
 // helper is a worker as the bench sees it.
 type helper struct {
 	what string
-	row  *Row // what it did goes there; nil = it is no contender
+	row  *Row // receives its results; nil = it is no contender
 
 	commits bool // it has a log
 	cmd     *exec.Cmd
@@ -215,7 +214,7 @@ func start(ctx context.Context, self string, s setup) (*helper, error) {
 	return h, nil
 }
 
-// ready waits until a worker is.
+// ready waits until a worker is ready.
 func (h *helper) ready() error {
 	_, err := h.answer()
 	if err != nil {
@@ -245,7 +244,7 @@ func (h *helper) answer() (reply, error) {
 	return a, nil
 }
 
-// fire lets a worker go; it may end in order.
+// fire stops a worker gracefully.
 func (h *helper) fire() {
 	h.once.Do(func() {
 		_ = h.in.Close()
@@ -255,7 +254,7 @@ func (h *helper) fire() {
 	})
 }
 
-// kill ends a worker without a word.
+// kill stops a worker abruptly.
 func (h *helper) kill() {
 	h.once.Do(func() {
 		_ = h.cmd.Process.Kill()
@@ -263,7 +262,7 @@ func (h *helper) kill() {
 	})
 }
 
-// crew is workers that go together.
+// crew is a group of workers that are stopped together.
 type crew struct {
 	ctx  context.Context
 	self string
@@ -286,7 +285,7 @@ func (c *crew) hire(s setup) (*helper, error) {
 	return h, err
 }
 
-// goHome lets all go, the last one first.
+// goHome stops all workers in reverse order.
 func (c *crew) goHome() {
 	for i := len(c.all) - 1; i >= 0; i-- {
 		c.all[i].fire()
@@ -298,7 +297,7 @@ func quiet() *slog.Logger {
 	return slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError}))
 }
 
-// Progress tells the user how far a bench is.
+// Progress reports a benchmark's progress to the user.
 type Progress struct {
 	Say  func(format string, args ...any) // a new piece of work
 	Step func(done, of int)               // within the bench

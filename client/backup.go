@@ -11,7 +11,7 @@ import (
 )
 
 // Backup writes the conductor's backup (GET /v1/x/backup) to w, however long it takes. It returns the bytes written; a
-// backup that broke off is an error, but a caller that keeps it should check it (persistence.CheckBackup) all the same.
+// backup that broke off is an error, but a caller that keeps it should still verify it (archive.CheckBackup).
 func (c *Client) Backup(ctx context.Context, w io.Writer) (int64, error) {
 	const path = "/v1/x/backup"
 	if c.baseErr != nil {
@@ -45,28 +45,28 @@ func (c *Client) Backup(ctx context.Context, w io.Writer) (int64, error) {
 	return n, nil
 }
 
-// KeyStatus tells of the key that secrets are sealed with: fingerprints, never keys.
+// KeyStatus describes the key that secrets are sealed with: fingerprints, never keys.
 type KeyStatus struct {
-	Key      string `json:"key"`       // that seals
-	Rotating string `json:"rotating"`  // that is being replaced; "" = no rotation is under way
+	Key      string `json:"key"`       // the key that seals
+	Rotating string `json:"rotating"`  // the key that is being replaced; "" = no rotation is under way
 	Resealed int    `json:"resealed"`  // records sealed again since the conductor started
-	Left     int    `json:"left"`      // records to do, as of the last look
+	Left     int    `json:"left"`      // records still to reseal, as of the last scan
 	Problem  string `json:"problem"`   // why a rotation waits
 	KeyFile  string `json:"key_file"`  // where the conductor keeps its key
 	NextStep string `json:"next_step"` // what the operator has to do
 
-	// Of several conductors:
+	// In a cluster only:
 	Phase   string      `json:"phase,omitempty"`   // keeping, sealing, sealed, dropping; "" = no rotation is under way
 	NewKey  string      `json:"new_key,omitempty"` // of a rotation that is under way
-	OldKey  string      `json:"old_key,omitempty"` // that may be dropped
+	OldKey  string      `json:"old_key,omitempty"` // the key that may be dropped
 	Members []KeyMember `json:"members,omitempty"`
 }
 
-// KeyMember tells which keys one of several conductors knows.
+// KeyMember lists the keys that one cluster member has.
 type KeyMember struct {
 	Name    string   `json:"name"`
-	Key     string   `json:"key,omitempty"`    // that it seals with
-	Others  []string `json:"others,omitempty"` // that it can open with too
+	Key     string   `json:"key,omitempty"`    // the key that it seals with
+	Others  []string `json:"others,omitempty"` // further keys that it can unseal with
 	Problem string   `json:"problem,omitempty"`
 }
 
@@ -77,8 +77,8 @@ func (c *Client) KeyStatus(ctx context.Context) (KeyStatus, error) {
 	return out, err
 }
 
-// RotateKey begins to seal all secrets with the key in a file on the conductor's machine; "" = with a new one. Several
-// conductors take no file but the fingerprint of a key that all know, "" = the only one. KeyStatus tells of the end.
+// RotateKey starts resealing all secrets with the key in a file on the conductor's machine; "" = a new key. A cluster takes no file, but
+// the fingerprint of a key that all members have, "" = the only one. KeyStatus reports completion.
 func (c *Client) RotateKey(ctx context.Context, file, fingerprint string) error {
 	in := map[string]string{}
 	if file != "" {
@@ -90,7 +90,7 @@ func (c *Client) RotateKey(ctx context.Context, file, fingerprint string) error 
 	return c.call(ctx, http.MethodPost, "/v1/x/secrets/rotate", in, nil)
 }
 
-// DropKey begins to drop the old key of several conductors, when nothing is sealed with it any more. KeyStatus tells of the end.
+// DropKey starts dropping a cluster's old key, once nothing is sealed with it. KeyStatus reports completion.
 func (c *Client) DropKey(ctx context.Context) error {
 	return c.call(ctx, http.MethodPost, "/v1/x/secrets/drop", nil, nil)
 }

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// Sensor is one thing that a machine measures or watches, as its BMC tells it now.
+// Sensor is the current reading of one of a machine's sensors, as its BMC reports it.
 type Sensor struct {
 	ID         string             `json:"sensor_id"` // "Inlet Temp (0x5)"
 	Name       string             `json:"name"`
@@ -21,12 +21,12 @@ type Sensor struct {
 	Unit       *string            `json:"unit"`
 	Readable   bool               `json:"readable"`
 	Status     *string            `json:"status"` // of a sensor with thresholds: "ok", "Upper Critical" ...
-	States     []string           `json:"states"` // of one without
+	States     []string           `json:"states"` // of a discrete sensor
 	Thresholds map[string]float64 `json:"thresholds"`
 	Reason     *string            `json:"reason"` // why it is not readable
 }
 
-// Told is what a BMC tells of many things, and what it has and could not be read, each with the reason.
+// Told holds the items that a BMC returned, and those that could not be read, each with the reason.
 type Told[T any] struct {
 	All     []T
 	Missing []string
@@ -54,13 +54,13 @@ func extensionPath(ident, what string) string {
 	return "/v1/x/nodes/" + url.PathEscape(ident) + "/" + what
 }
 
-// Sensors reads a machine's sensors now (GET /v1/x/nodes/IDENT/sensors, Ferrite alone).
+// Sensors reads a machine's sensors now (GET /v1/x/nodes/IDENT/sensors, Ferrite only).
 func (c *Client) Sensors(ctx context.Context, ident string) ([]Sensor, error) {
 	out, err := c.ToldSensors(ctx, ident)
 	return out.All, err
 }
 
-// ToldSensors is Sensors with what is missing.
+// ToldSensors is like Sensors, but also returns the items that could not be read.
 func (c *Client) ToldSensors(ctx context.Context, ident string) (Told[Sensor], error) {
 	var out struct {
 		Sensors []Sensor
@@ -76,7 +76,7 @@ func (c *Client) Events(ctx context.Context, ident string, limit int) ([]Event, 
 	return out.All, err
 }
 
-// ToldEvents is Events with what is missing.
+// ToldEvents is like Events, but also returns the items that could not be read.
 func (c *Client) ToldEvents(ctx context.Context, ident string, limit int) (Told[Event], error) {
 	var out struct {
 		Events  []Event
@@ -95,8 +95,7 @@ func (c *Client) ClearEvents(ctx context.Context, ident string) error {
 	return c.call(ctx, http.MethodDelete, extensionPath(ident, "events"), nil, nil)
 }
 
-// Identify lights a machine's identify light for a while (whole seconds, 255 at most), puts it out (0), or on for good
-// (below 0).
+// Identify turns a machine's identify light on for span (whole seconds, 255 at most), off (0), or on indefinitely (below 0).
 func (c *Client) Identify(ctx context.Context, ident string, span time.Duration) error {
 	body := map[string]any{"seconds": int(span / time.Second)}
 	switch {
@@ -108,19 +107,19 @@ func (c *Client) Identify(ctx context.Context, ident string, span time.Duration)
 	return c.call(ctx, http.MethodPut, extensionPath(ident, "identify"), body, nil)
 }
 
-// ResetBMC restarts a machine's BMC, which is not the machine. The answer only says that the work has begun.
+// ResetBMC restarts a machine's BMC, not the machine. It returns once the reset has been accepted.
 func (c *Client) ResetBMC(ctx context.Context, ident string, cold bool) error {
 	return c.call(ctx, http.MethodPost, nodePath(ident, "vendor_passthru", "bmc_reset"), map[string]any{"warm": !cold}, nil)
 }
 
-// GetBootDevice tells what a machine boots from next.
+// GetBootDevice returns the device that a machine boots from next.
 func (c *Client) GetBootDevice(ctx context.Context, ident string) (BootDevice, error) {
 	var out BootDevice
 	err := c.call(ctx, http.MethodGet, nodePath(ident, "management", "boot_device"), nil, &out)
 	return out, err
 }
 
-// SetBootDevice sets it, for the next start alone or for all of them.
+// SetBootDevice sets the boot device, for the next boot only or persistently.
 func (c *Client) SetBootDevice(ctx context.Context, ident, device string, persistent bool) error {
 	return c.call(ctx, http.MethodPut, nodePath(ident, "management", "boot_device"), map[string]any{"boot_device": device, "persistent": persistent}, nil)
 }

@@ -32,14 +32,14 @@ const (
 	headerRequest    = "Openstack-Request-Id"
 
 	defaultPoll    = 200 * time.Millisecond
-	requestTimeout = 100 * time.Second // of one request: a conductor says within 90 s why it has no answer
+	requestTimeout = 100 * time.Second // of one request: a conductor responds within 90 s, if only with an error
 	maxAnswer      = 256 << 20         // bytes: a page of 1000 nodes in detail is about 5 MB
 )
 
 // Client speaks to one Bare Metal API.
 type Client struct {
 	base     *url.URL
-	baseErr  error // why base is no use; every call returns it
+	baseErr  error // why base is invalid; every call returns it
 	http     *http.Client
 	version  string
 	agent    string
@@ -49,8 +49,8 @@ type Client struct {
 	tries    int
 	pause    time.Duration
 	poll     time.Duration
-	look     func(ident string, n *Node) // nil = nobody
-	stale    func(time.Duration)         // nil = nobody
+	look     func(ident string, n *Node) // may be nil
+	stale    func(time.Duration)         // may be nil
 	extended bool
 	fallback []string
 }
@@ -66,14 +66,14 @@ func WithBasicAuth(user, password string) Option {
 	return func(c *Client) { c.user, c.password = user, password }
 }
 
-// WithHTTPClient brings a client of one's own: TLS, proxies, timeouts.
+// WithHTTPClient sets a custom HTTP client, for TLS, proxies or timeouts.
 func WithHTTPClient(h *http.Client) Option { return func(c *Client) { c.http = h } }
 
-// WithConnections keeps up to n connections open between requests; the default is 64. Not after WithHTTPClient.
+// WithConnections keeps up to n connections open between requests; the default is 64. Do not use it after WithHTTPClient.
 func WithConnections(n int) Option { return func(c *Client) { c.http = newHTTP(n) } }
 
 // WithRetry sends a request up to tries times in all, pause apart, while the answer is 409 or 503 or the connection is
-// refused, as python-ironicclient does (6 times, 2 s). An answer that says in Retry-After when to come again is believed.
+// refused, as python-ironicclient does (6 times, 2 s). It honours Retry-After.
 func WithRetry(tries int, pause time.Duration) Option {
 	return func(c *Client) { c.tries, c.pause = max(tries, 1), pause }
 }
@@ -82,17 +82,17 @@ func WithRetry(tries int, pause time.Duration) Option {
 // moves on when it gets no connection, and a GET also after a broken connection or a 503. No change is sent twice.
 func WithFallback(urls ...string) Option { return func(c *Client) { c.fallback = urls } }
 
-// WithExtensions asks for what Ferrite tells of nodes beyond Ironic's API, like power_confirmed_at: RawNode and RawNodes have it.
+// WithExtensions requests Ferrite's node fields beyond Ironic's API, like power_confirmed_at. RawNode and RawNodes return them.
 func WithExtensions() Option { return func(c *Client) { c.extended = true } }
 
-// WithPoll sets how long the Wait calls pause between two looks; the default is 200 ms.
+// WithPoll sets how long the Wait calls pause between two polls; the default is 200 ms.
 func WithPoll(every time.Duration) Option { return func(c *Client) { c.poll = every } }
 
-// WithLook tells what the Wait calls see of a node each time that they look at it. It is called by their goroutines.
+// WithLook sets a callback for each poll of a node by the Wait calls. It runs on their goroutines.
 func WithLook(fn func(ident string, n *Node)) Option { return func(c *Client) { c.look = fn } }
 
-// WithStale tells of each answer that Ferrite could not confirm for want of a quorum, and for how long it could not. The calls
-// do not fail for it.
+// WithStale sets a callback for each response that Ferrite served without a quorum; it gets the time since the last confirmation. Such
+// calls do not fail.
 func WithStale(fn func(since time.Duration)) Option { return func(c *Client) { c.stale = fn } }
 
 // WithUserAgent names the program to the service's audit log.
@@ -132,7 +132,7 @@ func newHTTP(conns int) *http.Client {
 	}}
 }
 
-// Close lets go of idle connections.
+// Close closes idle connections.
 func (c *Client) Close() { c.http.CloseIdleConnections() }
 
 // call sends one request, with in as its JSON body (nil = none), and decodes the answer into out (nil = not wanted).
@@ -165,7 +165,7 @@ func (c *Client) call(ctx context.Context, method, path string, in, out any) err
 	}
 }
 
-// again reports whether the same request may well succeed a little later. A refused connection carried nothing.
+// again reports whether a request is worth retrying. A refused connection has sent nothing.
 func again(err error) bool {
 	var e *Error
 	if errors.As(err, &e) {
@@ -216,7 +216,7 @@ func (c *Client) once(ctx context.Context, method, path string, body []byte, out
 	return nil
 }
 
-// clip keeps foreign text in errors short.
+// clip shortens server text that is quoted in errors.
 func clip(s string) string {
 	const most = 200
 	s = strings.TrimSpace(s)
@@ -226,7 +226,7 @@ func clip(s string) string {
 	return strings.ToValidUTF8(s[:most], "") + "..."
 }
 
-// tellStale tells of an answer that could not be confirmed.
+// tellStale passes a stale response's age to the WithStale callback.
 func (c *Client) tellStale(r *http.Response) {
 	if seconds, err := strconv.Atoi(r.Header.Get(headerStale)); err == nil && c.stale != nil {
 		c.stale(time.Duration(seconds) * time.Second)

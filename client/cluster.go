@@ -18,12 +18,12 @@ const (
 	StateCordoned = "cordoned" // takes nothing new and keeps what it has
 )
 
-// StateGone is the state of a member that does not live; the others are alive, starting, draining, cordoned and cut.
+// StateGone is the state of a dead member; the others are alive, starting, draining, cordoned and cut.
 const StateGone = "gone"
 
-// Cluster is what a conductor knows of all conductors (GET /v1/x/cluster, Ferrite alone).
+// Cluster is what a conductor knows of all conductors (GET /v1/x/cluster, Ferrite only).
 type Cluster struct {
-	Conductor string   `json:"conductor"` // that answered
+	Conductor string   `json:"conductor"` // the conductor that responded
 	ID        string   `json:"cluster_id"`
 	Leader    string   `json:"leader"` // of the log, "" = none is known
 	Quorum    bool     `json:"quorum"`
@@ -34,10 +34,10 @@ type Cluster struct {
 	Members   []Member `json:"members"`
 	Here      struct {
 		State      string `json:"state"`      // active, draining, cordoned or ending
-		Active     int    `json:"active"`     // nodes that the conductor which answered looks after
+		Active     int    `json:"active"`     // nodes that the responding conductor owns
 		Operations int    `json:"operations"` // under way on them
 	} `json:"here"`
-	Raw json.RawMessage `json:"-"` // as the service wrote it
+	Raw json.RawMessage `json:"-"` // the raw response
 }
 
 // Member is one conductor.
@@ -52,10 +52,10 @@ type Member struct {
 	Version     string `json:"version"`
 	Applied     uint64 `json:"applied"`
 	Lag         uint64 `json:"lag"`   // revisions that it is behind
-	Nodes       int    `json:"nodes"` // that should be there
+	Nodes       int    `json:"nodes"` // nodes that it should own
 	Problem     string `json:"problem"`
 
-	CertificateEnds *time.Time `json:"certificate_ends,omitempty"` // that it shows to other conductors; nil = none, or not known
+	CertificateEnds *time.Time `json:"certificate_ends,omitempty"` // expiry of the certificate that it presents to peers; nil = none or unknown
 }
 
 // Member finds a member by name.
@@ -89,13 +89,13 @@ type Owners struct {
 	Raw json.RawMessage `json:"-"`
 }
 
-// NodeOwner tells where a node belongs (GET /v1/x/cluster/owners/NODE).
+// NodeOwner describes a node's placement (GET /v1/x/cluster/owners/NODE).
 type NodeOwner struct {
 	Node        string          `json:"node_uuid"`
 	Name        string          `json:"node_name"`
 	Group       string          `json:"conductor_group"`
 	Key         string          `json:"placed_by"`
-	Placed      string          `json:"placed"` // "" = nobody serves its group
+	Placed      string          `json:"placed"` // "" = no conductor serves its group
 	Why         string          `json:"why"`
 	Owner       string          `json:"recorded"`
 	Incarnation string          `json:"incarnation"`
@@ -115,7 +115,7 @@ func (c *Client) Cluster(ctx context.Context) (*Cluster, error) {
 	return out, err
 }
 
-// Owners asks who has how many nodes.
+// Owners returns the node count of each conductor.
 func (c *Client) Owners(ctx context.Context) (*Owners, error) {
 	out := new(Owners)
 	raw, err := c.raw(ctx, clusterPath+"/owners", out)
@@ -123,7 +123,7 @@ func (c *Client) Owners(ctx context.Context) (*Owners, error) {
 	return out, err
 }
 
-// Owner asks where a node belongs.
+// Owner returns a node's placement.
 func (c *Client) Owner(ctx context.Context, ident string) (*NodeOwner, error) {
 	out := new(NodeOwner)
 	raw, err := c.raw(ctx, clusterPath+"/owners/"+url.PathEscape(ident), out)
@@ -139,13 +139,12 @@ func (c *Client) raw(ctx context.Context, path string, out any) (json.RawMessage
 	return raw, json.Unmarshal(raw, out)
 }
 
-// SetState makes the conductor at the client's address drain, cordon or take nodes again. It refuses if it is not the one of
-// that name.
+// SetState makes the conductor at the client's address drain, cordon or take nodes again. The conductor refuses if its name differs.
 func (c *Client) SetState(ctx context.Context, conductor, state string) error {
 	return c.call(ctx, http.MethodPut, clusterPath+"/self", map[string]string{"conductor": conductor, "state": state}, nil)
 }
 
-// Evict takes a conductor that is gone for good out of the log.
+// Evict removes a permanently lost conductor from the raft group.
 func (c *Client) Evict(ctx context.Context, conductor string) error {
 	return c.call(ctx, http.MethodDelete, clusterPath+"/members/"+url.PathEscape(conductor), nil, nil)
 }

@@ -98,7 +98,7 @@ func (c *Client) upgrade(ctx context.Context, path string) (io.ReadWriteCloser, 
 	return nil, readError(http.MethodGet, path, r, b)
 }
 
-// Next waits for an event. An *Error means that the conductor has refused to go on. After other errors, connect again from Position.
+// Next waits for an event. An *Error means that the conductor has refused to continue. After other errors, connect again from Position.
 func (c *Console) Next() (stream.Event, error) {
 	for {
 		op, data, err := c.readMessage()

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package client is the Bare Metal API as Go calls: what the demo, the benches and the tests say to a conductor.
+// Package client is a Go client of the Bare Metal API. The demo, the benchmarks and the tests use it.
 //
 // # Usage
 //
@@ -19,8 +19,8 @@
 //
 // # Failure
 //
-// An answer of 400 and above is an *Error with the status, the text of the service and the request id, whatever of the
+// A response of 400 and above is an *Error with the status, the text of the service and the request id, whichever of the
 // API's four forms of error it came in. Requests that found the node locked (409) or the service short of workers (503)
-// are tried again only when WithRetry asks for it. The Wait calls end with an error that says what was wanted, what was
+// are retried only when WithRetry asks for it. The Wait calls end with an error that says what was wanted, what was
 // found and the node's last_error, as soon as it is clear that the wanted state will not come.
 package client

@@ -13,18 +13,17 @@ import (
 	"time"
 )
 
-// Error is an answer of 300 and above.
+// Error is a response with status 300 or above.
 type Error struct {
 	Method, Path string // the request
 	Status       int    // HTTP status
 	Code         string // faultcode: "Client" or "Server"; "" in the forms that have none
-	Text         string // what the service said
-	RequestID    string // under which the service logged it, "" = not told
+	Text         string // the server's message
+	RequestID    string // under which the service logged it, "" = unknown
 
-	RetryAfter time.Duration // of a refusal that says when to come again, 0 = it does not
+	RetryAfter time.Duration // the Retry-After header, 0 = none
 
-	// MinVersion and MaxVersion are the microversions that the service speaks, as it said in this answer ("" = it did
-	// not); they are what a 406 is about.
+	// MinVersion and MaxVersion are the supported microversions according to this response ("" = not stated). They explain a 406.
 	MinVersion, MaxVersion string
 }
 
@@ -70,7 +69,7 @@ func (f fault) text() string {
 	return ""
 }
 
-// maxRetryAfter is the longest Retry-After that is believed, in seconds.
+// maxRetryAfter is the longest Retry-After that is honoured, in seconds.
 const maxRetryAfter = 3600
 
 // readError reads the forms A (error_message is a string that holds JSON with faultstring), B (the same with

@@ -130,7 +130,7 @@ func (c *Client) JobNodes(ctx context.Context, id string, states ...string) iter
 	return pages[JobNode](ctx, c, jobPath(id)+"/nodes?"+url.Values{"state": states}.Encode(), "nodes")
 }
 
-// CancelJob stops a job from starting more nodes. Operations that have started go on.
+// CancelJob stops a job from starting more nodes. Operations that have started continue.
 func (c *Client) CancelJob(ctx context.Context, id string) (*Job, error) {
 	return c.job(ctx, http.MethodPost, jobPath(id)+"/cancel", nil)
 }
@@ -145,7 +145,7 @@ func (c *Client) RetryJob(ctx context.Context, id string, o JobOptions) (*Job, e
 const jobOutage = 30 * time.Second
 
 // WaitJob polls a job until it has finished, in whichever state, and passes each reading to progress (nil = none).
-// It tolerates an API that is unavailable for up to 30 seconds. The job goes on if ctx ends.
+// It tolerates an API that is unavailable for up to 30 seconds. The job continues if ctx ends.
 func (c *Client) WaitJob(ctx context.Context, id string, progress func(*Job)) (*Job, error) {
 	answered := time.Now()
 	for pause := min(c.poll, 20*time.Millisecond); ; pause = min(2*pause, c.poll) {

@@ -14,13 +14,13 @@ import (
 	"strings"
 )
 
-// Query says what a list shall hold. The zero value is the short list of everything.
+// Query selects the content of a list. The zero value is the short list of everything.
 type Query struct {
 	Detail   bool              // all fields
 	Fields   []string          // these fields only, by wire name; not together with Detail
-	PageSize int               // nodes a page, 0 = what the service likes best
+	PageSize int               // nodes per page, 0 = the server's default
 	Sort     string            // sort_key
-	Desc     bool              // the other way round
+	Desc     bool              // descending order
 	Filter   map[string]string // as in the URL: {"provision_state": "available"}; {"selector": ...} needs WithExtensions
 }
 

@@ -81,7 +81,7 @@ type Node struct {
 	ProvisionUpdatedAt *time.Time `json:"provision_updated_at"`
 }
 
-// NewNode is the body of CreateNode: what is empty is left to the service. Fields takes further ones by wire name.
+// NewNode is the body of CreateNode: empty fields get the server's defaults. Fields takes further ones by wire name.
 type NewNode struct {
 	UUID          string
 	Name          string
@@ -160,7 +160,7 @@ func (c *Client) Patch(ctx context.Context, ident string, ops ...Op) (*Node, err
 	return out, nil
 }
 
-// Delete removes a node from the record.
+// Delete deletes a node.
 func (c *Client) Delete(ctx context.Context, ident string) error {
 	return c.call(ctx, http.MethodDelete, nodePath(ident), nil, nil)
 }

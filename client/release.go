@@ -14,7 +14,7 @@ import (
 	"time"
 )
 
-// Released is what kept a node from being used and was ended by force.
+// Released describes the operation that blocked a node and was ended by force.
 type Released struct {
 	Node        string     `json:"node_uuid"`
 	Name        string     `json:"node_name"`
@@ -29,7 +29,7 @@ type Released struct {
 	Quarantined string     `json:"quarantined"`
 }
 
-// Release ends a node's open operation (POST /v1/x/nodes/IDENT/release, Ferrite alone). Without force the service refuses
+// Release ends a node's open operation (POST /v1/x/nodes/IDENT/release, Ferrite only). Without force the service refuses
 // and the error says what would be ended. It takes about as long as a permit lasts, 11 s.
 func (c *Client) Release(ctx context.Context, ident string, force bool) (*Released, error) {
 	out := new(Released)
@@ -56,7 +56,7 @@ func (c *Client) RawNode(ctx context.Context, ident string) (json.RawMessage, er
 	return out, err
 }
 
-// WithRoots trusts these certificate authorities instead of the system's. Not after WithHTTPClient.
+// WithRoots trusts these certificate authorities instead of the system's. Do not use it after WithHTTPClient.
 func WithRoots(pool *x509.CertPool) Option {
 	return func(c *Client) {
 		if c.http == nil {

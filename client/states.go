@@ -28,8 +28,8 @@ func (c *Client) SetProvisionWith(ctx context.Context, ident, verb string, more 
 	return c.call(ctx, http.MethodPut, nodePath(ident, "states", "provision"), body, nil)
 }
 
-// WaitProvision looks at a node until it is in the wanted provision state and returns it. It gives up as soon as the
-// node has come to rest in another state with a last_error, or in a failed state. A node whose work has not begun yet
+// WaitProvision polls a node until it is in the wanted provision state and returns it. It gives up as soon as the
+// node has settled in another state with a last_error, or in a failed state. A node whose work has not begun yet
 // must not carry an old last_error; the service clears it when it accepts a verb.
 func (c *Client) WaitProvision(ctx context.Context, ident string, want node.State) (*Node, error) {
 	return c.wait(ctx, ident, fmt.Sprintf("provision state %q", want), func(n *Node) (bool, bool) {
@@ -50,8 +50,8 @@ func (c *Client) SetPower(ctx context.Context, ident string, target node.PowerSt
 	return c.call(ctx, http.MethodPut, nodePath(ident, "states", "power"), body, nil)
 }
 
-// WaitPower looks at a node until no power change is under way and its power is as wanted, and returns it. It gives up
-// when the change has ended otherwise.
+// WaitPower polls a node until no power change is under way and its power is as wanted, and returns it. It gives up
+// when the change has ended with another result.
 func (c *Client) WaitPower(ctx context.Context, ident string, want node.PowerState) (*Node, error) {
 	return c.wait(ctx, ident, fmt.Sprintf("power state %q", want), func(n *Node) (bool, bool) {
 		rest := n.TargetPowerState == "" && n.Reservation == ""
@@ -59,7 +59,7 @@ func (c *Client) WaitPower(ctx context.Context, ident string, want node.PowerSta
 	})
 }
 
-// wait polls a node until done or hopeless.
+// wait polls a node until it reaches the wanted state or no longer can.
 func (c *Client) wait(ctx context.Context, ident, wanted string, look func(*Node) (done, hopeless bool)) (*Node, error) {
 	for {
 		n, err := c.GetNode(ctx, ident)
@@ -100,12 +100,12 @@ func (c *Client) SetMaintenance(ctx context.Context, ident, reason string) error
 	return c.call(ctx, http.MethodPut, nodePath(ident, "maintenance"), map[string]any{"reason": reason}, nil)
 }
 
-// UnsetMaintenance takes it out again.
+// UnsetMaintenance takes a node out of maintenance.
 func (c *Client) UnsetMaintenance(ctx context.Context, ident string) error {
 	return c.call(ctx, http.MethodDelete, nodePath(ident, "maintenance"), nil, nil)
 }
 
-// Validity is what the service thinks of one interface of a node.
+// Validity is the validation result of one interface of a node.
 type Validity struct {
 	Result *bool  `json:"result"` // nil = the driver has no such interface
 	Reason string `json:"reason"`

@@ -13,15 +13,15 @@ import (
 	"ferrite/internal/textfile"
 )
 
-// knownSecrets are all that can be known here: of the settings, the environment, command lines and the files that settings
-// name, of this process and of the conductor's.
+// knownSecrets collects the secrets of this process and of the conductor: from settings, environment, command lines and the files that
+// settings name.
 func knownSecrets(e *examination) *redact.Redactor {
 	r := redact.New(e.api.password, apiToken())
 	for _, row := range e.settings.Effective() {
 		r.Learn([]string{row.Key + "=" + row.Value})
 	}
 	lines := [][]string{os.Args, os.Environ()}
-	if e.pid != 0 { // its flags and environment may be others; only root and its user may look
+	if e.pid != 0 { // its flags and environment may differ; only root and its user may read them
 		for _, f := range []string{"cmdline", "environ"} {
 			if b, err := os.ReadFile(filepath.Join("/proc", strconv.Itoa(e.pid), f)); err == nil { //nolint:gosec // of the kernel
 				lines = append(lines, strings.Split(string(b), "\x00"))
@@ -45,14 +45,14 @@ func knownSecrets(e *examination) *redact.Redactor {
 	return r
 }
 
-// learnFile makes the lines of a small secret file known: keys, hashes behind a user's name, the body of a PEM.
+// learnFile registers the lines of a small secret file: keys, hashes after a user name, the body of a PEM.
 func learnFile(r *redact.Redactor, file string) {
 	if info, err := os.Stat(file); file == "" || err != nil || info.Size() > 1<<20 {
 		return
 	}
 	b, err := textfile.Read(file)
 	if err != nil {
-		return // what cannot be read here is not in any part either, but for where secrets stand
+		return // an unreadable file's secrets can reach the bundle only in places that the patterns redact
 	}
 	for line := range strings.Lines(string(b)) {
 		line = strings.TrimSpace(line)
@@ -66,7 +66,7 @@ func learnFile(r *redact.Redactor, file string) {
 	}
 }
 
-// learnSettings makes known what the settings file that a command line or an environment names holds, were it not valid.
+// learnSettings registers the secrets of the settings file that a command line or environment names, even if it is invalid.
 func learnSettings(r *redact.Redactor, args []string) {
 	for i, a := range args {
 		file, ok := strings.CutPrefix(a, "--config=")

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// terminal is what w is when somebody looks at it: width in columns and whether colours are welcome. ok is false for
+// terminal returns w's width in columns and whether colours are enabled. ok is false for
 // files, pipes and terminals that cannot rewrite a line.
 func terminal(w io.Writer) (width int, colour, ok bool) {
 	f, isFile := w.(*os.File)
@@ -29,7 +29,7 @@ func terminal(w io.Writer) (width int, colour, ok bool) {
 	return width, os.Getenv("NO_COLOR") == "", true
 }
 
-// palette paints words, or does not.
+// palette colours text if it is true.
 type palette bool
 
 func paletteFor(w io.Writer) palette {
@@ -54,7 +54,7 @@ func (p palette) paint(colour, s string) string {
 	return "\x1b[" + colour + "m" + s + "\x1b[0m"
 }
 
-// plain replaces control characters, so that foreign text cannot drive the terminal.
+// plain replaces control characters, so that untrusted text cannot drive the terminal.
 func plain(s string) string {
 	return strings.Map(func(r rune) rune {
 		if r < ' ' || r == 0x7f || r >= 0x80 && r < 0xa0 {

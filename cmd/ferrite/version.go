@@ -20,12 +20,12 @@ import (
 	"ferrite/persistence/raftstore"
 )
 
-// next is the release that this source leads to; CHANGELOG.md tells what is in it.
+// next is the upcoming release; CHANGELOG.md lists its changes.
 const next = "0.2.0"
 
 var (
 	// version of this binary. A release is built with -ldflags "-X main.version=0.2.0"; the others are named by time and
-	// hash of their commit, so that dpkg and people see which of two is newer.
+	// hash of their commit, so that dpkg and users see which of two is newer.
 	version string
 	// commit is time and hash, like 202612181530.0434569: make gives it, since not every build has git's stamp.
 	commit string
@@ -38,7 +38,7 @@ func init() {
 	}
 }
 
-// between names a build on the way to the next release. The tilde sorts before the release itself.
+// between names a build that precedes the next release. The tilde sorts before the release itself.
 func between(commit string) string {
 	if commit == "" {
 		return next + "~dev"
@@ -62,7 +62,7 @@ func stamp(info *debug.BuildInfo) string {
 	return ""
 }
 
-// about is what "ferrite version" tells.
+// about is the output of "ferrite version".
 type about struct {
 	Version string `json:"version"`
 	Go      string `json:"go"`
