@@ -11,10 +11,10 @@
 //
 // A nemesis kills, pauses, ends, upgrades and cuts off real conductors under load, fills their disks and cuts their power
 // (NEMESIS=1, or make chaos-short); the long form of that, with 2,000 machines, three and five conductors, is make chaos.
-// Where there are no network namespaces, or with NEMESIS_SWITCH=1, a build with a switch in its cables is cut off instead.
-// NEMESIS_SEED=n deals the same blows again, NEMESIS_ONLY=part,kill only some of them.
+// Where there are no network namespaces, or with NEMESIS_SWITCH=1, a build with simulated partitions (netfault) is used instead.
+// NEMESIS_SEED=n repeats the same faults, NEMESIS_ONLY=part,kill only some of them.
 //
-// Conductors are also killed and paused exactly where an operation or a deployment stands (FAILPOINTS_BIN, or a build made
+// Conductors are also killed and paused at exact points of an operation or a deployment (FAILPOINTS_BIN, or a build made
 // here): at some places, and with FERRITE_LONG=1 at every one that a flow passes.
 //
 // # Concurrency

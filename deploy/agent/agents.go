@@ -13,12 +13,12 @@ import (
 	"time"
 )
 
-// Config holds the limits of all conversations with agents.
+// Config holds the limits of all requests to agents.
 type Config struct {
 	Timeout time.Duration // of a request; Wait has none but its context's
-	Connect time.Duration // until a connection stands, TLS included
-	Idle    time.Duration // how long a connection is kept that nobody uses
-	Largest int64         // bytes of an answer. A list repeats what finished steps were told, a config drive too
+	Connect time.Duration // until a connection is established, TLS included
+	Idle    time.Duration // how long an idle connection is kept
+	Largest int64         // bytes of a response. A list repeats the arguments of finished steps, including a config drive
 }
 
 // Defaults are Ironic's timeout, and limits that real agents keep to.
@@ -26,7 +26,7 @@ func Defaults() Config {
 	return Config{Timeout: 60 * time.Second, Connect: 10 * time.Second, Idle: 30 * time.Second, Largest: 16 << 20}
 }
 
-// Address is where an agent answers, as its heartbeat has told.
+// Address is where an agent answers, as its heartbeat reported.
 type Address struct {
 	URL         string // callback_url; its path is kept
 	Certificate string // agent_verify_ca, PEM; "" = by the system's authorities
@@ -56,7 +56,7 @@ func New(cfg Config) *Agents {
 	return a
 }
 
-// Close ends the connections that nobody uses.
+// Close closes idle connections.
 func (a *Agents) Close() { a.transport.CloseIdleConnections() }
 
 // Agent is one agent at one address.

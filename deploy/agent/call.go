@@ -19,7 +19,7 @@ import (
 	"ferrite/internal/redact"
 )
 
-// Commands asks what the agent was told since its start, and when that was.
+// Commands returns the commands that the agent has received since its start, and its start time.
 func (ag *Agent) Commands(ctx context.Context) (Said, error) {
 	const op = "list of commands"
 	said, _, err := ag.status(ctx, op)
@@ -48,7 +48,7 @@ func (ag *Agent) Commands(ctx context.Context) (Said, error) {
 		if kept {
 			return said, nil
 		}
-		// The list came over a new connection: the agent may have restarted since it told when it had started.
+		// The list came over a new connection: the agent may have restarted since it reported its start time.
 		again, _, err := ag.status(ctx, op)
 		if err != nil {
 			return Said{}, err
@@ -60,7 +60,7 @@ func (ag *Agent) Commands(ctx context.Context) (Said, error) {
 	}
 }
 
-// status asks when the agent started; kept tells whether an older connection was used.
+// status asks when the agent started; kept reports whether a connection was reused.
 func (ag *Agent) status(ctx context.Context, op string) (said Said, kept bool, err error) {
 	var s struct {
 		Started *float64 `json:"started_at"`
@@ -79,7 +79,7 @@ func (ag *Agent) status(ctx context.Context, op string) (said Said, kept bool, e
 	return Said{Started: at, Version: clip(s.Version, 40)}, kept, nil
 }
 
-// Tell gives the agent a command, once. The answer comes at once; a quick command has ended by then, others run.
+// Tell sends the agent a command, without retries, and returns at once. A synchronous command has ended by then; others still run.
 func (ag *Agent) Tell(ctx context.Context, name string, params map[string]any) (Command, error) {
 	if err := check(name, params); err != nil {
 		return Command{}, &Error{Kind: Invalid, Op: clip(name, 60), Agent: ag.name, Err: err}
@@ -94,7 +94,7 @@ func (ag *Agent) Tell(ctx context.Context, name string, params map[string]any) (
 	return ag.one(ctx, name, http.MethodPost, "/v1/commands/", url.Values{"wait": {"false"}}, body)
 }
 
-// Wait answers when a command has ended, or ctx has. Wait once at most for a command.
+// Wait blocks until a command or ctx has ended. Call it at most once per command.
 func (ag *Agent) Wait(ctx context.Context, id string) (Command, error) {
 	const op = "wait for a command"
 	if !plain(id) {
@@ -115,7 +115,7 @@ func (ag *Agent) one(ctx context.Context, op, method, path string, query url.Val
 	return c, nil
 }
 
-// ask sends one request and reads its answer; kept tells whether an older connection was used.
+// ask sends one request and reads its answer; kept reports whether a connection was reused.
 func (ag *Agent) ask(ctx context.Context, op, method, path string, query url.Values, body []byte, into any) (kept bool, err error) {
 	if query.Get("wait") != "true" {
 		var cancel context.CancelFunc
@@ -133,7 +133,7 @@ func (ag *Agent) ask(ctx context.Context, op, method, path string, query url.Val
 	if query == nil {
 		query = url.Values{}
 	}
-	if path != "/v1/status" { // which needs none
+	if path != "/v1/status" { // /v1/status needs no token
 		query.Set("agent_token", ag.at.Token)
 	}
 	u := url.URL{Scheme: ag.url.Scheme, Host: ag.key, Path: strings.TrimRight(ag.url.Path, "/") + path, RawQuery: query.Encode()}

@@ -14,7 +14,7 @@ import (
 	"unicode/utf8"
 )
 
-// Status is how far a command is.
+// Status is the state of a command.
 type Status string
 
 // The states of a command, as the agent writes them.
@@ -35,7 +35,7 @@ type Command struct {
 	Failure *Failure        // nil = none
 }
 
-// Step is what the agent repeats of a step that it was told; the step's arguments are left out.
+// Step is the agent's echo of a requested step; the step's arguments are left out.
 type Step struct {
 	Interface string `json:"interface"`
 	Name      string `json:"step"`
@@ -50,10 +50,10 @@ type Failure struct {
 	Details string `json:"details"`
 }
 
-// Ended reports whether the command is over, well or not.
+// Ended reports whether the command is over, successfully or not.
 func (c Command) Ended() bool { return c.Status != Running }
 
-// Err is what a command came to: nil, or an *Error of kind Failed or Mismatch.
+// Err returns a command's outcome: nil, or an *Error of kind Failed or Mismatch.
 func (c Command) Err() error {
 	kind := Failed
 	switch c.Status {
@@ -73,9 +73,9 @@ func (c Command) Err() error {
 	return e
 }
 
-// Said is what an agent has been told since its start, oldest first.
+// Said holds the commands that an agent has received since its start, oldest first.
 type Said struct {
-	Started  time.Time // by its own clock: another one means another start
+	Started  time.Time // by the agent's clock: a change means a restart
 	Version  string
 	Commands []Command
 }
@@ -113,7 +113,7 @@ func (ag *Agent) command(w wire) (Command, error) {
 				return Command{}, fmt.Errorf("%s: wanted a step with its interface and step", kind)
 			}
 		}
-		c.Result = append(json.RawMessage(nil), parts[strings.TrimSuffix(kind, "_step")+"_result"]...) // a copy lets go of the arguments
+		c.Result = append(json.RawMessage(nil), parts[strings.TrimSuffix(kind, "_step")+"_result"]...) // a copy lets the arguments be freed
 	}
 	if string(c.Result) == "null" {
 		c.Result = nil
@@ -124,7 +124,7 @@ func (ag *Agent) command(w wire) (Command, error) {
 // longest is how much is kept of a text that an agent gives as a reason.
 const longest = 4000
 
-// clip shortens a text, and makes it one that can be shown.
+// clip shortens a text, and makes it printable.
 func clip(s string, most int) string {
 	s = strings.Map(func(r rune) rune {
 		if r == '\n' || r == '\t' || unicode.IsPrint(r) {

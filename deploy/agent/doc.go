@@ -7,25 +7,25 @@
 //
 //	agents := agent.New(agent.Defaults())
 //	a, err := agents.At(agent.Address{URL: callbackURL, Certificate: pem, Token: token, Version: "11.9.0"}) // as its heartbeat said
-//	said, err := a.Commands(ctx)                                   // what it was told since its start, and when that was
+//	said, err := a.Commands(ctx)                                   // its commands since its start, and the start time
 //	c, err := a.Tell(ctx, "clean.execute_clean_step", params)      // answers at once; quick commands have ended by then
 //	c, err = a.Wait(ctx, c.ID)                                     // until it has ended
 //
 // The protocol is in docs/ironic/agent.md, sections 4, 5 and 7.
 //
-// # What a caller must keep to
+// # Rules for callers
 //
-// Ask for the list before a command is told again whose outcome got lost. Wait once at most for a command: the agent has ten
+// List the commands before resending one whose outcome was lost. Wait once at most for a command: the agent has ten
 // threads, and a wait that was given up holds one until the command ends. A command whose token was refused is not to be
-// sent again before the node's record was read afresh.
+// sent again before the node's record was reread.
 //
 // # Concurrency
 //
-// Everything may be used from anywhere. An agent that is busy has one kept connection; it is closed when nothing was asked for
+// Everything is safe for concurrent use. An agent that is busy has one kept connection; it is closed when nothing was asked for
 // Config.Idle. An Agent costs nothing by itself and need not be kept or closed.
 //
 // # Failure
 //
 // Each error is an *Error, whose Kind says what to do next, and whose Sent says whether the agent may have got the request.
-// Neither tokens nor what a command was told are in its text. What a command came to is no error here: see Command.Err.
+// Neither tokens nor command arguments are in its text. A command's own failure is no error here: see Command.Err.
 package agent

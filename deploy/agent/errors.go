@@ -15,16 +15,16 @@ type Kind string
 const (
 	Invalid      Kind = "cannot be asked"        // the address or a parameter is wrong; nothing was sent
 	Gone         Kind = "does not answer"        // no connection, or no answer in time: it may come back, or be another one then
-	Busy         Kind = "is busy"                // it does another command: read the list
+	Busy         Kind = "is busy"                // it is running another command: read the list
 	Unauthorized Kind = "refuses the token"      // another agent, or one that has restarted: read the record again
 	Missing      Kind = "does not know this"     // a command's id from before its start, or a command that it does not have
-	Refused      Kind = "refuses this"           // what it was told is wrong, and will be
-	Broken       Kind = "gives no proper answer" // not an agent, or one that has lost its way: it ends with its restart
+	Refused      Kind = "refuses this"           // the request is wrong; a retry will not help
+	Broken       Kind = "gives no proper answer" // not an agent, or one that stays broken until it restarts
 	Failed       Kind = "has failed"             // a command's outcome
 	Mismatch     Kind = "has other hardware managers than when its steps were read"
 )
 
-// Error tells what went wrong with an agent.
+// Error describes a failed request to an agent.
 type Error struct {
 	Kind  Kind
 	Op    string // what was wanted: "standby.sync", "list of commands"

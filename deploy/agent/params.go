@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// known are the parameters that every agent with a token takes for the commands that it answers at once. One that it does not know
+// known are the parameters that every agent with a token takes for its synchronous commands. One that it does not know
 // makes an agent fail at each list of commands from then on, until it restarts (spec agent.md section 4).
 var known = map[string][]string{
 	"clean.get_clean_steps":       {"node", "ports"},
@@ -24,7 +24,7 @@ var known = map[string][]string{
 	"poll.set_node_info":          {"node_info"},
 }
 
-// check refuses what would spoil an agent. Commands of a site's own ramdisk pass.
+// check refuses parameters that would break an agent. Commands of a site's own ramdisk pass.
 func check(name string, params map[string]any) error {
 	ext, command, ok := strings.Cut(name, ".")
 	if !ok || !plain(ext) || !plain(command) {

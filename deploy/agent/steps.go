@@ -12,7 +12,7 @@ import (
 	"strings"
 )
 
-// Offer is what an agent can do, as get_..._steps has told.
+// Offer is what an agent can do, as get_..._steps reported.
 type Offer struct {
 	Steps    []OfferedStep
 	Managers map[string]string // version by hardware manager; execute_..._step takes it back as ..._version

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package boot makes what machines ask for on their way into a ramdisk, from data and when they ask: there is no file to keep up to date.
+// Package boot generates, on request, the files that machines need to boot a ramdisk: there is no file to keep up to date.
 //
 // # Usage
 //
@@ -17,8 +17,8 @@
 //
 // Template builds one ISO image for many nodes, and OpenISO puts a node's parameters into it. ServeTFTP and ProxyDHCP get firmware to iPXE.
 //
-// A machine that nobody knows gets 404, one that should boot from its disk the command to go on: no ramdisk by accident. While nobody can
-// tell, it is told to come again.
+// An unknown machine gets 404, one that should boot from its disk an exit command: no ramdisk by accident. While the lookup fails, the
+// machine is told to retry.
 //
 // # Concurrency
 //
@@ -26,6 +26,6 @@
 //
 // # Failure
 //
-// Parameters that would say something else in a script are refused and named. What goes wrong with a request is answered in the plain
+// Parameters that would change the meaning of a script are refused and named. A failed request is answered in the plain
 // words that iPXE shows on the machine's screen.
 package boot

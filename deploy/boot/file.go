@@ -15,7 +15,7 @@ import (
 
 // File is a kernel or a ramdisk. Its user closes Content.
 type File struct {
-	URL      string // it is elsewhere, and the machine is sent there
+	URL      string // of a remote file, to which the machine is redirected
 	Content  io.ReadSeekCloser
 	Modified time.Time
 }

@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// Machines is what a conductor knows of machines that boot. from is who asks, as a sign of life.
+// Machines is what a conductor knows of machines that boot. from is the client's address, used as a sign of life.
 type Machines interface {
 	// Ramdisk is what the machine with a network card (52:54:00:00:00:01) should boot now.
 	Ramdisk(ctx context.Context, mac, from string) (Ramdisk, error)
@@ -38,14 +38,14 @@ const (
 	Initrd Part = "ramdisk"
 )
 
-// ErrUnknown is what Machines answers of cards and nodes that are not there. Other errors pass: the machine asks again.
+// ErrUnknown is returned by Machines for unknown cards and nodes. Other errors are transient: the machine retries.
 var ErrUnknown = errors.New("nobody knows this machine")
 
 // Handler answers below /boot/.
 type Handler struct {
 	Machines Machines
 	Keys     func() [][]byte // for signatures, the newest first
-	URL      string          // what machines are told; "" = what they have asked
+	URL      string          // base URL given to machines; "" = that of their request
 	EFI      string          // file with iPXE for firmware that boots by HTTP, "" = none
 }
 
@@ -130,7 +130,7 @@ func (h Handler) file(w http.ResponseWriter, r *http.Request, node, signature st
 func script(w http.ResponseWriter, text string) {
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.Header().Set("Cache-Control", "no-store")
-	_, _ = w.Write([]byte(text)) // a caller that has gone asks again
+	_, _ = w.Write([]byte(text)) // a disconnected client retries
 }
 
 func host(r *http.Request) string {

@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// First is the script that DHCP names. It asks for the script of each network card, three times, as a conductor may just be changing places, and
-// goes on with the next device if there is none.
+// First is the script that DHCP names. It asks for the script of each network card, three times, as a failover may be under way, and
+// continues with the next device if there is none.
 const First = `#!ipxe
 set tries:int32 0
 :again
@@ -33,7 +33,7 @@ goto again
 // FromDisk ends a machine's boot from the network: the next device is its disk.
 const FromDisk = "#!ipxe\nexit 0\n"
 
-// Script boots a ramdisk, and tries again until it has come whole.
+// Script boots a ramdisk, and retries until the download is complete.
 func Script(kernel, ramdisk string, p Params) (string, error) {
 	words, err := p.words()
 	if err != nil {

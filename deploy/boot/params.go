@@ -12,17 +12,17 @@ import (
 // Params is what the kernel's command line tells the agent (spec agent.md section 9).
 type Params struct {
 	API        string // URLs of the API, with commas between them
-	Token      string // of the agent. Only for media that nobody else reads: a script is for everybody who asks
+	Token      string // of the agent. Only for private media: any client can read a script
 	Inspection string // where the inventory goes, "" = nowhere
 	Request    string // id of the request that began it, for the agent's log
 	Debug      bool
-	LLDP       bool   // collect what switches say
+	LLDP       bool   // collect LLDP data from switches
 	Instance   bool   // the ramdisk is a user's system, not an agent
 	Media      string // publisher id of the CD that this is for, "" = booted from the network
 	Append     string // kernel_append_params: words of the site's own
 }
 
-// words are the parameters one by one. None has a blank, or anything that iPXE or GRUB would understand as theirs.
+// words are the parameters one by one. None has a blank, or anything that iPXE or GRUB would interpret.
 func (p Params) words() ([]string, error) {
 	var out []string
 	add := func(key, value string) {

@@ -13,13 +13,13 @@ import (
 	"time"
 )
 
-// Sign makes the part of a path that lets a machine have something until a time: firmware has no passwords, and loses query strings.
+// Sign returns a path segment that grants access until a time: firmware has no passwords, and loses query strings.
 func Sign(key []byte, what string, until time.Time) string {
 	at := strconv.FormatInt(until.Unix(), 10)
 	return at + "." + base64.RawURLEncoding.EncodeToString(mac(key, what, at))
 }
 
-// Check says what is wrong with a signature, under any of the keys that are good now.
+// Check verifies a signature against all currently valid keys.
 func Check(keys [][]byte, what, signature string, now time.Time) error {
 	at, sum, _ := strings.Cut(signature, ".")
 	until, err := strconv.ParseInt(at, 10, 64)

@@ -17,5 +17,5 @@
 //
 // # Failure
 //
-// A URL works only while its node needs the file. An error that may pass is a 503, which agents and iPXE retry.
+// A URL works only while its node needs the file. A transient error is a 503, which agents and iPXE retry.
 package bootserver

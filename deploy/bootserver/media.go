@@ -139,7 +139,7 @@ func (s *Server) openISO(ctx context.Context, n *node.Node, wait time.Duration) 
 	}{cd, f}, nil
 }
 
-// serveISO answers at once, outside the queue of disk images: a BMC reads many small ranges and has little patience.
+// serveISO answers at once, outside the queue of disk images: a BMC reads many small ranges and times out quickly.
 func (s *Server) serveISO(w http.ResponseWriter, r *http.Request) {
 	n := s.signedNode(w, r, strings.TrimSuffix(r.PathValue("file"), ".iso"), s.isoSubject)
 	if n == nil {

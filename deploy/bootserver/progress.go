@@ -11,7 +11,7 @@ import (
 	"ferrite/node"
 )
 
-// progressDelay holds a report back, so that a machine that has gone on by then costs no log entry.
+// progressDelay holds a report back, so that a machine that has advanced by then costs no log entry.
 const progressDelay = 2 * time.Second
 
 type progressKey struct {

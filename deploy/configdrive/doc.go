@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package configdrive makes what a client gives as a config drive into what the agent writes behind an image.
+// Package configdrive converts a client's config drive into the form that the agent writes after an image.
 //
 // # Usage
 //
@@ -13,7 +13,7 @@
 //
 // # Concurrency
 //
-// Pack may be called from anywhere. It takes some milliseconds, and for an object its size in a folder of its own below $TMPDIR, which it
+// Pack is safe for concurrent use. It takes some milliseconds, and for an object its size in a folder of its own below $TMPDIR, which it
 // removes.
 //
 // # Failure

@@ -9,8 +9,8 @@ import (
 	"errors"
 )
 
-// relink mends the Joliet half of an image, which Windows reads. The library's folders there lead to those of the other half, so that all
-// names but the first folder's are garbage; its path table has the right places. Where nothing is wrong nothing changes.
+// relink repairs the Joliet half of an image, which Windows reads. The library's folders there point to those of the other half, so that
+// all names but the first folder's are garbage; its path table has the right locations. Where nothing is wrong nothing changes.
 func relink(iso []byte) error {
 	le := binary.LittleEndian
 	var volume []byte
@@ -47,7 +47,7 @@ func relink(iso []byte) error {
 	return nil
 }
 
-// link lets the record of a folder lead to its place.
+// link points a folder's record at its location.
 func link(iso []byte, parent uint32, name []byte, place uint32) error {
 	self, err := part(iso, parent, sector)
 	if err != nil {

@@ -20,10 +20,10 @@ import (
 // Largest is how many bytes of a config drive an agent writes, unpacked.
 const Largest = 64 << 20
 
-// Node is whom a config drive is for.
+// Node identifies the node that a config drive is for.
 type Node struct{ UUID, Name string }
 
-// Pack makes what the agent takes. given is what the API took: nil, a text or an object.
+// Pack converts a config drive for the agent. given is the value from the API: nil, a string or an object.
 func Pack(given any, n Node) (string, error) {
 	switch v := given.(type) {
 	case nil:

@@ -32,7 +32,7 @@ type Config struct {
 }
 
 // Skills is what the driver can do.
-var Skills = node.Skills{Kinds: []string{"deploy"}, Agent: true, Steps: []node.StepRow{ // of the agent's own those that may be done twice
+var Skills = node.Skills{Kinds: []string{"deploy"}, Agent: true, Steps: []node.StepRow{ // the agent's own steps that are safe to repeat
 	{Interface: "deploy", Step: "write_image", Tries: 2},
 	{Interface: "deploy", Step: "erase_devices"},
 	{Interface: "deploy", Step: "erase_devices_metadata"},
@@ -68,13 +68,13 @@ var (
 	_ bmc.StepValidator = (*runner)(nil)
 )
 
-// flows are the agent's names of what a node is in, by its state: they are part of its commands.
+// flows maps a node's state to the agent's name for the flow, which is part of its command names.
 var flows = map[node.State]string{
 	node.Deploying: "deploy", node.WaitCallBack: "deploy", node.Servicing: "service", node.ServiceWait: "service",
 	node.Cleaning: "clean", node.CleanWait: "clean",
 }
 
-// at is a node's agent, as its heartbeats have told.
+// at returns a node's agent, at the address from its heartbeats.
 func (r *runner) at(n *node.Node) (*agent.Agent, error) {
 	info := n.DriverInternalInfo
 	text := func(key string) string { s, _ := info[key].(string); return s }
@@ -93,7 +93,7 @@ func (r *runner) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResult, e
 		"." + node.StepPlan: r.offer, "deploy.prepare_instance_boot": r.bootLoader, "deploy.tear_down_agent": r.powerOff,
 	}[c.Step.Interface+"."+c.Step.Step]
 	if own == nil && !c.Step.Agent {
-		if c.Step.Step == "take_over" { // nothing of a machine that is at work depends on its conductor
+		if c.Step.Step == "take_over" { // a deployed machine does not depend on its conductor
 			return bmc.StepResult{}, nil
 		}
 		return bmc.StepResult{}, &node.Error{Op: "RunStep", Node: c.Node.UUID, Kind: node.Unsupported, Text: fmt.Sprintf("node does not support this step: %s.%s", c.Step.Interface, c.Step.Step)}
@@ -122,7 +122,7 @@ func permitted(ctx context.Context, p bmc.Permit) error {
 	return nil
 }
 
-// params are what commands about steps have in common: of the node what an agent reads.
+// params returns the parameters that all step commands share: the node fields that an agent reads.
 func (r *runner) params(n *node.Node) map[string]any {
 	ports := []any{}
 	for _, mac := range r.cfg.MACs(n.UUID) {
@@ -170,7 +170,7 @@ func (r *runner) offer(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc
 	return bmc.StepResult{Learned: l}, nil
 }
 
-// powerOff has the agent end the ramdisk in good order. One that does not answer any more may be on its way already: the machine's power tells.
+// powerOff has the agent shut the ramdisk down cleanly. A silent agent may be shutting down already: the power state decides.
 func (r *runner) powerOff(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc.StepResult, error) {
 	name := "standby.power_off"
 	if c.Node.Intent.StaysOn { // the BMC resets the machine next

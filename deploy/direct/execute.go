@@ -44,7 +44,7 @@ func (r *runner) execute(ctx context.Context, a *agent.Agent, c bmc.StepCall) (b
 	params[flow+"_version"] = c.Node.DriverInternalInfo[managers]
 	said, err := command(ctx, a, c, flow+".execute_"+flow+"_step", params)
 	var e *agent.Error
-	if errors.As(err, &e) && e.Sent && (e.Kind == agent.Gone || e.Kind == agent.Broken) { // it may run: the agent knows
+	if errors.As(err, &e) && e.Sent && (e.Kind == agent.Gone || e.Kind == agent.Broken) { // it may be running: ask the agent
 		if res, known, err := r.begun(ctx, a, c); known {
 			return res, err
 		}
@@ -55,18 +55,18 @@ func (r *runner) execute(ctx context.Context, a *agent.Agent, c bmc.StepCall) (b
 	return explained(ctx, a, c.Node, said)
 }
 
-// Pauses of tell: an agent does one thing at a time, quick ones too.
+// Retry pauses of tell: an agent runs one command at a time, even synchronous ones.
 const (
 	busyPause = time.Second
 	busyMost  = time.Minute
 )
 
-// tell gives a command to an agent that may be busy, or away for a moment. What it may have got is not sent again.
+// tell sends a command, retrying while the agent is busy or briefly unreachable. It never resends one that may have arrived.
 func tell(ctx context.Context, a *agent.Agent, name string, params map[string]any) (agent.Command, error) {
 	return tellUntil(ctx, a, nil, time.Now().Add(busyMost), name, params)
 }
 
-// command is tell for what changes the machine: every try needs the permit (S10). A renewed permit starts the step again, so the
+// command is tell for commands that change the machine: every try needs the permit (S10). A renewed permit starts the step again, so the
 // time limit counts from the phase.
 func command(ctx context.Context, a *agent.Agent, c bmc.StepCall, name string, params map[string]any) (agent.Command, error) {
 	return tellUntil(ctx, a, c.Permit, c.Node.Intent.Phased.Add(busyMost), name, params)
@@ -99,7 +99,7 @@ func tellUntil(ctx context.Context, a *agent.Agent, p bmc.Permit, end time.Time,
 	}
 }
 
-// gone is the error of an agent that is not there any more, else otherwise.
+// gone wraps err in bmc.ErrGone if the agent is gone or refuses the token. Else it returns otherwise.
 func gone(err, otherwise error) error {
 	if agent.Is(err, agent.Gone) || agent.Is(err, agent.Unauthorized) {
 		return fmt.Errorf("%w: %w", bmc.ErrGone, err)
@@ -107,7 +107,7 @@ func gone(err, otherwise error) error {
 	return otherwise
 }
 
-// begun looks for a step among what the agent was told. known false: the agent never got it.
+// begun looks for a step among the agent's commands. known false: the agent never got it.
 func (r *runner) begun(ctx context.Context, a *agent.Agent, c bmc.StepCall) (res bmc.StepResult, known bool, err error) {
 	said, err := a.Commands(ctx)
 	if err != nil {
@@ -132,7 +132,7 @@ func (r *runner) begun(ctx context.Context, a *agent.Agent, c bmc.StepCall) (res
 
 func lost(err error) error { return fmt.Errorf("%w: %w", bmc.ErrLost, err) }
 
-// outcome is what a command of the agent has come to so far.
+// outcome converts the current state of an agent command to a step result.
 func outcome(c agent.Command) (bmc.StepResult, error) {
 	if !c.Ended() {
 		return bmc.StepResult{Task: c.ID}, nil
@@ -148,10 +148,10 @@ func outcome(c agent.Command) (bmc.StepResult, error) {
 	return bmc.StepResult{}, err
 }
 
-// patience is for how long an agent is waited for at once; what takes longer is looked at with its next heartbeat, which comes when it has ended.
+// patience limits the wait for a command. A longer one is checked at the next heartbeat, which the agent sends when it ends.
 const patience = 10 * time.Second
 
-// FollowStep asks how a command gets on. The first question waits a little for the end.
+// FollowStep polls a command. The first poll waits briefly for its end.
 func (r *runner) FollowStep(ctx context.Context, n *node.Node, step node.StepSpec, task string) (bmc.StepResult, error) {
 	if step.PreparesFile() {
 		return r.fetchImage(ctx, n, pausedWait)

@@ -72,7 +72,7 @@ func imageArgs(n *node.Node, given map[string]any) (map[string]any, error) {
 		sum = str(i, "image_checksum")
 	}
 	info := map[string]any{
-		// An agent does not write what it has written under the same id: the last part of the URL would not do.
+		// An agent skips an image that it has written under the same id: the last part of the URL would not do.
 		"id": sum, "urls": []any{source}, "node_uuid": n.UUID,
 		"disk_format": formatByName(source), "container_format": "bare", "stream_raw_images": true,
 	}
@@ -113,7 +113,7 @@ func formatByName(source string) any {
 	return nil
 }
 
-// partitions reports whether the image is one of a partition.
+// partitions reports whether the image is a partition image.
 func partitions(n *node.Node) bool {
 	return str(n.InstanceInfo, "image_type") == "partition" || str(n.InstanceInfo, "kernel") != "" && str(n.InstanceInfo, "ramdisk") != ""
 }

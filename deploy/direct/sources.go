@@ -18,7 +18,7 @@ import (
 
 const (
 	sourceWait  = 5 * time.Second  // for a server's answer
-	sourceKnown = 30 * time.Second // for so long a file that was there counts as there: many machines get the same
+	sourceKnown = 30 * time.Second // how long a successful check is cached: many machines fetch the same file
 )
 
 // sources asks servers whether they have what machines are to fetch.
@@ -28,8 +28,8 @@ type sources struct {
 	there  sync.Map     // URL -> when it was found
 }
 
-// CheckSources says which of the files that a node is to fetch is not there, while nothing was done to its machine yet. Only a server that says
-// so counts: one that does not answer us may answer the machine.
+// CheckSources reports missing files that a node must fetch, before its machine is touched. Only an explicit response counts: a server that
+// does not answer the conductor may answer the machine.
 func (r *runner) CheckSources(ctx context.Context, n *node.Node, image bool) error {
 	if len(r.cfg.MACs(n.UUID)) == 0 {
 		return fmt.Errorf("the node has no port: a machine that boots from the network is known by the address of its card. Wanted: baremetal port create MAC --node %s", n.UUID)

@@ -51,7 +51,7 @@ func Drivers(cfg Config) map[string]*bmc.Driver {
 
 type ramdiskDeploy struct{ *runner }
 
-// ValidateImage wants the kernel and ramdisk of the instance.
+// ValidateImage requires the kernel and ramdisk of the instance.
 func (d ramdiskDeploy) ValidateImage(n *node.Node) error {
 	if d.cfg.instanceISO(n) != "" {
 		return nil
@@ -95,7 +95,7 @@ func (d customDeploy) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResu
 
 type bootcDeploy struct{ customDeploy }
 
-// ValidateImage wants a container reference.
+// ValidateImage requires a container reference.
 func (bootcDeploy) ValidateImage(n *node.Node) error {
 	_, err := bootcArgs(n)
 	return err

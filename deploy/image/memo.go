@@ -16,7 +16,7 @@ const (
 	memoMax   = 256
 )
 
-// memo remembers a server's answers, so that a thousand deployments of one image ask it once.
+// memo caches a server's responses, so that a thousand deployments of one image ask it once.
 type memo[T any] struct {
 	calls singleflight.Group
 	mu    sync.Mutex

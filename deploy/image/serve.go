@@ -55,7 +55,7 @@ func (c *Cache) Serve(w http.ResponseWriter, r *http.Request, img Image) {
 // acceptsGzip matches gzip without a weight, or with one above zero.
 var acceptsGzip = regexp.MustCompile(`(?i)\bgzip\s*($|,|;\s*q=[0.]*[1-9])`)
 
-// stream is a response that shares the line: it sends at full speed while it has a slot, and trickles while it is queued.
+// stream is a response that shares the bandwidth: it sends at full speed while it has a slot, and trickles while it is queued.
 type stream struct {
 	http.ResponseWriter
 	cache *Cache

@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// Call sends GET to args["url"]. It tries again after a connection error, 429 or 5xx, and follows no redirect.
+// Call sends GET to args["url"]. It retries after a connection error, 429 or 5xx, and follows no redirect.
 func Call(ctx context.Context, args map[string]any) error {
 	target, _ := args["url"].(string)
 	q, err := http.NewRequestWithContext(ctx, http.MethodGet, target, nil)

@@ -11,7 +11,7 @@ import (
 	"strconv"
 )
 
-// settle gives settings that nobody set the value that others imply.
+// settle gives unset settings the values that other settings imply.
 func (c *Config) settle() {
 	if c.String("nats_url") != "" && !c.Given("nats_listen") {
 		c.values["nats_listen"] = value{source: byDefault} // an existing NATS: no embedded one
@@ -48,7 +48,7 @@ var forms = []rule{
 	},
 }
 
-// rules are what options say of one another.
+// rules are the constraints between options.
 var rules = []rule{
 	func(c *Config) (bool, string) {
 		return c.String("tls_ca_key") != "" && c.String("tls_ca") == "", "tls_ca_key is set, but tls_ca is not: wanted the authority's certificate too"

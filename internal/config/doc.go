@@ -9,7 +9,7 @@
 //	c, err := config.Load(cmd.Flags(), os.Environ(), config.File{Name: "ferrite.yaml", Text: text})
 //	every := c.Duration("sync_power_state_interval")
 //
-// Mostly nobody asks by key: a field of a part's own Config names its setting in a tag, `setting:"max_waiting_requests"`, and Fill
+// Few callers read by key: a field of a component's Config names its setting in a tag, `setting:"max_waiting_requests"`, and Fill
 // writes it there. The table says once what the default is (Defaults, Complete), and what may change in a running conductor (Reloaded).
 //
 // A flag wins over the environment, that over the file (YAML, or INI as Ironic's), that over the default. Keys bear Ironic's names; a group

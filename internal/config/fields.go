@@ -38,7 +38,7 @@ func fields(v reflect.Value) (all []field) {
 	return all
 }
 
-// every reports whether something holds for all settings of the field.
+// every reports whether a predicate holds for all settings of the field.
 func (f field) every(holds func(Option) bool) bool {
 	for _, key := range f.keys {
 		if o, ok := Find(key); ok && !holds(o) {
@@ -101,13 +101,13 @@ var defaults = sync.OnceValue(func() *Config {
 	return c
 })
 
-// Defaults is a struct with the settings that it names as they are when nobody sets them.
+// Defaults returns the struct with its tagged fields set to their defaults.
 func Defaults[T any](of T) T {
 	defaults().Fill(&of)
 	return of
 }
 
-// Complete is a struct with the defaults of the settings that it leaves zero, unless 0 is a value of theirs.
+// Complete fills the struct's zero fields with their defaults, unless 0 is a valid value of the setting.
 func Complete[T any](of T) T {
 	for _, f := range fields(reflect.ValueOf(&of).Elem()) {
 		if f.IsZero() && f.every(func(o Option) bool { least, _ := duration(o.Min); return least > 0 }) {
@@ -117,8 +117,7 @@ func Complete[T any](of T) T {
 	return of
 }
 
-// Reloaded is a struct whose settings were changed while it is in use: those that may change are as in next, all else is
-// as in now.
+// Reloaded merges a reload into a struct that is in use: reloadable settings come from next, all other fields from now.
 func Reloaded[T any](now, next T) T {
 	from := fields(reflect.ValueOf(&next).Elem())
 	for i, f := range fields(reflect.ValueOf(&now).Elem()) {

@@ -20,7 +20,7 @@ type File struct {
 	Joined bool
 }
 
-// entry is one setting as it stands in a file.
+// entry is one setting as it appears in a file.
 type entry struct {
 	key  string // behind its group and a dot; mainGroups are left out
 	line int
@@ -55,8 +55,8 @@ func isINI(text []byte) bool {
 	return false
 }
 
-// file takes the settings of a file. What an INI file holds beyond Ferrite's options is noted, since Ironic's has much that
-// is for other parts of it; in YAML, which is written for Ferrite, it is an error.
+// file applies the settings of a file. Unknown keys of an INI file get a note, because ironic.conf has many for other parts of Ironic. In
+// YAML, which is written for Ferrite, they are errors.
 func (c *Config) file(f File) []error {
 	if f.Name == "" {
 		return nil
@@ -108,10 +108,10 @@ func (c *Config) file(f File) []error {
 	return all
 }
 
-// typo is below how many wrong letters a key of Ironic's is taken for a misspelt one of ours.
+// typo is the edit distance below which an Ironic key counts as a misspelt Ferrite key.
 const typo = 3
 
-// foreign notes what an INI file holds for others, a section at a time.
+// foreign notes the INI keys that Ferrite does not use, by section.
 func (c *Config) foreign(file string, keys []string) {
 	group := func(key string) string { before, _, _ := strings.Cut(key, "."); return before }
 	for len(keys) > 0 {
@@ -146,7 +146,7 @@ var aliases = []alias{
 	{key: "nova.tenant_id", is: "nova.project_id"},
 }
 
-// inFile finds the option that a key of a file sets, in capitals too.
+// inFile finds the option that a key of a file sets, ignoring case.
 func inFile(key string) (o Option, convert func(string) string, ok bool) {
 	key = strings.ToLower(key)
 	if i := slices.IndexFunc(aliases, func(a alias) bool { return a.key == key }); i >= 0 {
@@ -156,7 +156,7 @@ func inFile(key string) (o Option, convert func(string) string, ok bool) {
 	return o, convert, ok
 }
 
-// inOrder sorts entries by their lines, as errors and notes shall tell of them.
+// inOrder sorts entries by line, the order in which errors and notes are reported.
 func inOrder(list []entry) {
 	slices.SortStableFunc(list, func(a, b entry) int { return cmp.Or(cmp.Compare(a.line, b.line), strings.Compare(a.key, b.key)) })
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // iniEntries reads an INI file by the rules of oslo.config, which reads Ironic's: "key = value" or "key: value" below a
-// [section], comments on lines of their own, a value goes on in lines that begin with a blank.
+// [section], comments on lines of their own, a value continues in lines that begin with a blank.
 func iniEntries(text []byte) (list []entry, all []error) {
 	group, number, open := "", 0, false // open: the line above belongs to a value
 	say := func(what string) { all = append(all, fmt.Errorf(", line %d: %s", number, what)) }
@@ -67,14 +67,14 @@ func unquote(s string) string {
 // reference is what oslo.config replaces: another option by its name, and two dollars or \$ by one.
 var reference = regexp.MustCompile(`(?i)\$\$|\\\$|\$(?:[_a-z][._a-z0-9]*|\{[_a-z][._a-z0-9]*\})`)
 
-// iniText is what a value says to an option.
+// iniText converts an INI value to an option's text.
 func iniText(text string, o Option) (string, error) {
 	var err error
 	text = reference.ReplaceAllStringFunc(text, func(found string) string {
 		if found == "$$" || found == `\$` {
 			return "$"
 		}
-		if o.Note == "" { // else nobody asks what it says
+		if o.Note == "" { // otherwise the value is unused
 			err = errors.New("holds a $ with a name behind it, which Ironic replaces by the value of that option: wanted the value itself, and $$ for a dollar sign")
 		}
 		return found

@@ -15,10 +15,10 @@ import (
 // Config is the settings of one run.
 type Config struct {
 	values map[string]value // one for each option
-	notes  []string         // of the file: what it holds and nobody reads
+	notes  []string         // about unused keys in the file
 }
 
-// byDefault is the source of a value that nobody set.
+// byDefault is the source of an unset value.
 const byDefault = "default"
 
 // value is one setting in its plain form, and where it came from.
@@ -71,7 +71,7 @@ func Read(flags *pflag.FlagSet, env []string, files ...File) (*Config, error) {
 	return c, nil
 }
 
-// set takes one text from a source that is stronger than those before it.
+// set stores one value, overriding weaker sources.
 func (c *Config) set(key, text, source string) error {
 	o, ok := Find(key)
 	if !ok {
@@ -92,7 +92,7 @@ func unknown(source, key string) error {
 // String reads a setting as text. An unknown key is a defect of the caller, here as in the other readers: it panics.
 func (c *Config) String(key string) string { return c.get(key).text }
 
-// Bool reads a switch.
+// Bool reads a boolean.
 func (c *Config) Bool(key string) bool { return c.get(key).text == "true" }
 
 // Int reads a number.
@@ -101,7 +101,7 @@ func (c *Config) Int(key string) int {
 	return n
 }
 
-// Duration reads a time.
+// Duration reads a duration.
 func (c *Config) Duration(key string) time.Duration {
 	d, _ := duration(c.get(key).text) // parse has checked it
 	return d
@@ -110,7 +110,7 @@ func (c *Config) Duration(key string) time.Duration {
 // Strings reads a list; nil = empty.
 func (c *Config) Strings(key string) []string { return c.get(key).list }
 
-// Given reports whether a setting was set anywhere, were it to its default.
+// Given reports whether a setting was set anywhere, even to its default.
 func (c *Config) Given(key string) bool { return c.get(key).source != byDefault }
 
 func (c *Config) get(key string) value {

@@ -16,7 +16,7 @@ func nearest(wrong string, form func(Option) string) string {
 	return near(wrong, form, len(strings.TrimPrefix(wrong, "FERRITE_"))/2+1)
 }
 
-// near is nearest for fewer than least wrong letters.
+// near is nearest, limited to an edit distance below least.
 func near(wrong string, form func(Option) string, least int) string {
 	best := ""
 	for _, o := range Options {
@@ -24,7 +24,7 @@ func near(wrong string, form func(Option) string, least int) string {
 		if d := distance(wrong, name); d < least {
 			best, least = name, d
 		}
-		// Ironic writes a group apart from its keys, so it is easily joined by the wrong sign.
+		// Ironic writes a group apart from its keys, so it is easily joined by the wrong separator.
 		if d := distance(wrong, strings.ReplaceAll(name, ".", "_")); d < least {
 			best, least = name, d
 		}
@@ -35,7 +35,7 @@ func near(wrong string, form func(Option) string, least int) string {
 	return fmt.Sprintf("; did you mean %q?", best)
 }
 
-// distance is Levenshtein's: how many letters must be put in, left out or changed.
+// distance is the Levenshtein edit distance.
 func distance(a, b string) int {
 	row := make([]int, len(b)+1)
 	for j := range row {

@@ -15,10 +15,10 @@ const (
 	Bool     Kind = "boolean"
 	String   Kind = "string"
 	List     Kind = "list" // commas in flags and environment
-	Enum     Kind = "word" // in capitals too
+	Enum     Kind = "word" // case-insensitive
 )
 
-// Reload is from when on a running conductor takes an option's new value at SIGHUP; "" = it wants a restart.
+// Reload says when a running conductor applies an option's new value after SIGHUP; "" = it needs a restart.
 type Reload string
 
 // Values of Reload.
@@ -41,7 +41,7 @@ type Option struct {
 	Reload  Reload
 	Help    string
 	Note    string // accepted, but has no effect here, and why
-	Exact   bool   // of a String: blanks at its ends in a file belong to it
+	Exact   bool   // for a String: keep leading and trailing blanks from a file
 }
 
 // Flag is the option's flag without dashes.

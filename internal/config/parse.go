@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// parse checks a text against its option and brings it to its plain form.
+// parse checks a text against its option and normalizes it.
 func (o Option) parse(text, source string) (value, error) {
 	v := value{text: strings.TrimSpace(text), source: source}
 	if o.Exact {
@@ -75,7 +75,7 @@ func (o Option) int(text string) (plain, want string) {
 	return strconv.Itoa(n), ""
 }
 
-// words lists what is allowed; the empty word has to be seen.
+// words lists the allowed values, making the empty one visible.
 func words(allowed []string) string {
 	out := slices.Clone(allowed)
 	if i := slices.Index(out, ""); i >= 0 {

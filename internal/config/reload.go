@@ -5,8 +5,8 @@ package config
 
 import "strings"
 
-// Changed lists the keys whose values differ, in the table's order: those that a running conductor can take, and those
-// that want a restart. Settings without effect are left out.
+// Changed lists the keys whose values differ, in the table's order: those that a running conductor can apply, and those
+// that need a restart. Settings without effect are left out.
 func Changed(from, to *Config) (live, restart []string) {
 	for _, o := range Options {
 		if o.Note != "" || from.String(o.Key) == to.String(o.Key) {

@@ -51,7 +51,7 @@ func (c *Config) flags(flags *pflag.FlagSet) []error {
 // unconfigured are FERRITE_ variables that are no options of a conductor: of tests, of the client, and the name of the file.
 var unconfigured = []string{"FERRITE_BIN", "FERRITE_LONG", "FERRITE_CONFIG", "FERRITE_API", "FERRITE_API_USER", "FERRITE_API_PASSWORD", "FERRITE_API_TOKEN", "FERRITE_API_CA"}
 
-// environment takes all FERRITE_ variables. An unknown one is an error: a misspelt setting must not be passed over.
+// environment takes all FERRITE_ variables. An unknown one is an error: a misspelt setting must not be ignored.
 func (c *Config) environment(env []string) []error {
 	byEnv := map[string]string{}
 	for _, o := range Options {

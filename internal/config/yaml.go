@@ -69,16 +69,16 @@ func isGroup(key string) bool {
 	return !option && (isMain(key) || slices.ContainsFunc(Options, func(o Option) bool { return strings.HasPrefix(o.Key, strings.ToLower(key)+".") }))
 }
 
-// yamlLine is where the library says that an error is; it has none for some errors.
+// yamlLine matches the line number in a library error; some errors have none.
 var yamlLine = regexp.MustCompile(`^line ([0-9]+): `)
 
-// yamlHints say what mostly leads to an error of the library's.
+// yamlHints give the usual causes of the library's errors.
 var yamlHints = []struct{ says, means string }{
 	{"mapping values are not allowed", `; a value with ": " in it wants quotes`},
 	{"cannot start any token", "; indent with blanks, not with tabs, and put a value that begins with @, % or ` in quotes"},
 }
 
-// yamlError tells what was wanted, and leaves out what the library quotes: it may be part of a password.
+// yamlError says what was expected, and leaves out what the library quotes: it may be part of a password.
 func yamlError(err error, file []byte) error {
 	text := strings.TrimPrefix(err.Error(), "yaml: ")
 	var kind *yaml.TypeError
@@ -133,7 +133,7 @@ func resolve(n *yaml.Node) *yaml.Node {
 	return n
 }
 
-// yamlText is what a value says to an option; the items of a list with commas.
+// yamlText converts a YAML value to an option's text; list items are joined by commas.
 func yamlText(n *yaml.Node, o Option) (string, error) {
 	switch {
 	case n.Kind == yaml.MappingNode:

@@ -13,11 +13,11 @@ import (
 	"time"
 )
 
-// Answer is what a BMC tells anybody, before any session (IPMI v2.0, sections 22.13 and 22.15).
+// Answer is what a BMC reports without a session (IPMI v2.0, sections 22.13 and 22.15).
 type Answer struct {
-	Took   time.Duration // of the first question that was answered
+	Took   time.Duration // round-trip time of the first answered request
 	IPMI2  bool          // it speaks IPMI 2.0 (RMCP+)
-	Suites []int         // cipher suites that it offers, sorted; nil = it does not tell
+	Suites []int         // cipher suites that it offers, sorted; nil = not reported
 }
 
 // probeWaits is how long each try waits for an answer.
@@ -33,7 +33,7 @@ func Probe(ctx context.Context, address string) (Answer, error) {
 	}
 	defer conn.Close()
 	began := time.Now()
-	// Channel 0Eh is the one that is asked on, its top bit asks for the IPMI 2.0 part; 4 is administrator.
+	// Channel 0Eh is the current channel, its top bit asks for the IPMI 2.0 part; 4 is administrator.
 	data, err := ask(ctx, conn, 0x38, 0x8e, 4)
 	if err != nil {
 		return a, err
@@ -43,7 +43,7 @@ func Probe(ctx context.Context, address string) (Answer, error) {
 	if a.IPMI2 {
 		a.Suites, err = suites(ctx, conn)
 		if err != nil {
-			a.Suites = nil // older firmware does not know the question
+			a.Suites = nil // older firmware does not know the command
 		}
 	}
 	return a, nil
@@ -130,7 +130,7 @@ func question(seq, cmd byte, data []byte) []byte {
 	return append(p, sum(p[17:]...))
 }
 
-// answer reads the packet that answers a question, if it is one.
+// answer parses p if it is the response to cmd.
 func answer(p []byte, cmd byte) (data []byte, code byte, ok bool) {
 	const head = 14
 	if len(p) < head+8 || p[0] != 6 || p[3] != 7 || p[4] != 0 {

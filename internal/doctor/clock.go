@@ -12,10 +12,10 @@ import (
 
 const clock Area = "clock"
 
-// Clock looks at the clocks: that of permits, which must go on in suspension, and that of the calendar.
+// Clock checks the permit clock, which must keep running during suspend, and the wall clock.
 func Clock() []Finding { return []Finding{asleep(), synchronised()} }
 
-// asleep compares the clock that goes on while the machine sleeps with the one that does not (S9).
+// asleep compares the clock that keeps running while the machine sleeps with the one that does not (S9).
 func asleep() Finding {
 	const check = "permits"
 	var boot, mono unix.Timespec

@@ -17,8 +17,8 @@ import (
 
 const folder Area = "data folder"
 
-// Folder looks at the data folder: room against the watermark (minFree bytes, 0 = the default share of the disk), inodes,
-// the kind of file system, permissions, and how long the disk takes to keep a small write.
+// Folder checks the data folder: free space against the watermark (minFree bytes, 0 = the default share of the disk), inodes,
+// the kind of file system, permissions, and how long the disk takes to sync a small write.
 func Folder(dir string, minFree uint64, probe bool) []Finding {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
@@ -95,7 +95,7 @@ func inodes(free, all uint64) Finding {
 	return folder.OK("inodes", "%s", found)
 }
 
-// kind is a file system by its magic number (statfs(2)): its name, and why it is no place for a log.
+// kind is a file system by its magic number (statfs(2)): its name, and why it is unsuitable for a log.
 type kind struct{ name, trouble string }
 
 const network = "it is on the network: locks and fsync depend on a server"
@@ -125,7 +125,7 @@ const (
 	maxProbe = 2 * time.Second
 )
 
-// diskSpeed times small writes that must be on the disk, in a file of its own.
+// diskSpeed times small synced writes, in a file of its own.
 func diskSpeed(dir string) Finding {
 	const check = "fsync"
 	f, err := os.CreateTemp(dir, ".ferrite-doctor-")
@@ -168,7 +168,7 @@ func round(d time.Duration) time.Duration {
 	return d
 }
 
-// Private looks at a file that nobody else may read.
+// Private checks that other users cannot read a file.
 func Private(area Area, what, file string) Finding {
 	info, err := os.Stat(file)
 	switch {

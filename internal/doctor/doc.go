@@ -1,23 +1,23 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package doctor looks at the machine under a conductor and says what is in order, what is not, and what to do about it.
+// Package doctor checks a conductor's machine and reports problems with their remedies.
 //
 // # Usage
 //
-//	all := doctor.Folder("/var/lib/ferrite", 0)
+//	all := doctor.Folder("/var/lib/ferrite", 0, true)
 //	all = append(all, doctor.Clock()...)
 //	fmt.Println(doctor.Counted(all))
 //
-// Each look is a function that returns findings. Probe asks a BMC what it answers to anybody: no session is opened, none
+// Each check is a function that returns findings. Probe sends a BMC only unauthenticated commands: no session is opened, none
 // of its slots is taken.
 //
 // # Concurrency
 //
-// All functions may be called at once from anywhere.
+// All functions are safe for concurrent use.
 //
 // # Failure
 //
-// What cannot be looked at is a finding too, a warning that says why. Nothing is changed but for one small file, which is
+// A check that cannot run yields a warning that says why. Nothing is changed but for one small file, which is
 // written and removed again to time the disk.
 package doctor

@@ -5,24 +5,24 @@ package doctor
 
 import "fmt"
 
-// Status is how grave a finding is.
+// Status is the severity of a finding.
 type Status string
 
 // Statuses.
 const (
 	OK   Status = "ok"
-	Warn Status = "warn" // it works; it will hurt
+	Warn Status = "warn" // it works, but will cause trouble
 	Fail Status = "fail" // it does not work, or is not safe
 )
 
-// Finding is one thing that was looked at.
+// Finding is the result of one check.
 type Finding struct {
 	Area   string `json:"area" yaml:"area"`
 	Check  string `json:"check" yaml:"check"`
 	Status Status `json:"status" yaml:"status"`
 	Found  string `json:"found" yaml:"found"`
 	Wanted string `json:"wanted,omitempty" yaml:"wanted,omitempty"`
-	Do     string `json:"do,omitempty" yaml:"do,omitempty"` // what helps; "" when all is well
+	Do     string `json:"do,omitempty" yaml:"do,omitempty"` // the remedy; "" when all is well
 }
 
 // Area makes findings of one area.
@@ -33,7 +33,7 @@ func (a Area) OK(check, found string, args ...any) Finding {
 	return Finding{Area: string(a), Check: check, Status: OK, Found: fmt.Sprintf(found, args...)}
 }
 
-// Warn is a finding that will hurt.
+// Warn is a finding of something that will cause trouble.
 func (a Area) Warn(check, found, wanted, do string) Finding {
 	return Finding{string(a), check, Warn, found, wanted, do}
 }
@@ -66,7 +66,7 @@ func Counted(all []Finding) Count {
 	return c
 }
 
-// bytesText is a size for people.
+// bytesText formats a size for display.
 func bytesText(n uint64) string {
 	const unit = 1024
 	if n < unit {

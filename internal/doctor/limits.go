@@ -19,17 +19,17 @@ const limits Area = "limits"
 
 // Fleet is what limits are measured against.
 type Fleet struct {
-	PID        int // of the conductor, 0 = it does not run: what this process may is looked at instead
+	PID        int // of the conductor; 0 = not running, so this process's limits are checked
 	Nodes      int // 0 = not known
 	Sockets    int // UDP sockets that share the BMCs
 	Window     int // BMCs of a socket that may be asked at once
-	Buffer     int // receive buffer that each socket wishes for, bytes
+	Buffer     int // receive buffer that each socket requests, bytes
 	Files      int // descriptors open now, 0 = not known
 	MaxFiles   int // descriptors allowed, 0 = not known
 	GoMaxProcs int // 0 = not known
 }
 
-// Limits looks at descriptors, receive buffers, memory and CPUs.
+// Limits checks descriptors, receive buffers, memory and CPUs.
 func Limits(f Fleet) []Finding {
 	group := cgroupOf(f.PID)
 	return []Finding{files(f), receive(f, number("/proc/sys/net/core/rmem_max")), memory(f, group), cpus(f, group)}
@@ -59,7 +59,7 @@ func files(f Fleet) Finding {
 	return limits.OK("descriptors", "%s", found)
 }
 
-// weight is what a small datagram weighs in a receive buffer by the kernel's account, in bytes.
+// weight is how many bytes of a receive buffer the kernel charges for a small datagram.
 const weight = 1024
 
 // receive compares the receive buffer that the kernel allows with the answers that may arrive at once.
@@ -68,7 +68,7 @@ func receive(f Fleet, most int) Finding {
 	if most == 0 {
 		return limits.Warn(check, "net.core.rmem_max is not readable", "to know the limit", "see \"sysctl net.core.rmem_max\" on the host")
 	}
-	need := f.Buffer // of a fleet that is not known: what is wished for
+	need := f.Buffer // for an unknown fleet, the requested size
 	if f.Nodes > 0 && f.Sockets > 0 {
 		need = min(need, max(min((f.Nodes+f.Sockets-1)/f.Sockets, f.Window)*weight, 64<<10))
 	}
@@ -84,7 +84,7 @@ func receive(f Fleet, most int) Finding {
 	return limits.OK(check, "%s", found)
 }
 
-// bytesANode is what a node costs in memory, about; bytesAlone what a conductor without any does.
+// bytesANode is the approximate memory per node; bytesAlone is that of a conductor without nodes.
 const bytesANode, bytesAlone = 12 << 10, 64 << 20
 
 func memory(f Fleet, group string) Finding {

@@ -23,7 +23,7 @@ type Series struct {
 // Metrics is such a page.
 type Metrics []Series
 
-// ReadMetrics reads the text format. Lines that are none are passed over.
+// ReadMetrics reads the text format. It skips lines that are not samples.
 func ReadMetrics(r io.Reader) (Metrics, error) {
 	var out Metrics
 	s := bufio.NewScanner(r)

@@ -21,9 +21,9 @@ import (
 // Port is the state of an address that a conductor listens on.
 type Port struct {
 	Free    bool
-	PID     int    // who listens there, 0 = not known
+	PID     int    // the listening process, 0 = not known
 	Command string // its name, "" = not known
-	Err     error  // why it can neither be taken nor is taken
+	Err     error  // why binding failed although the port is not in use
 }
 
 // String says who holds the port.
@@ -125,7 +125,7 @@ func listening(line string) (at netip.AddrPort, inode string, ok bool) {
 	if err != nil || perr != nil || len(b)%4 != 0 {
 		return at, "", false
 	}
-	for i := 0; i < len(b); i += 4 { // words in the order of this machine, which is little-endian where we run
+	for i := 0; i < len(b); i += 4 { // words in host byte order, which is little-endian where we run
 		slices.Reverse(b[i : i+4])
 	}
 	addr, ok := netip.AddrFromSlice(b)

@@ -10,7 +10,7 @@
 //	fmt.Println(hostrange.Fold(names)) // login1,r[01-40]n[1-9]
 //
 // A number keeps its leading zeros: [08-11] is 08, 09, 10, 11. Brackets hold numbers and ranges of them, any number of
-// brackets may follow one another in a name, commas outside of brackets part the names, and so do line ends.
+// brackets may follow one another in a name, commas outside of brackets separate the names, and so do line ends.
 //
 // # Concurrency
 //

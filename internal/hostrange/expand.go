@@ -22,17 +22,17 @@ type span struct {
 
 func (s span) size() int64 { return s.hi - s.lo + 1 }
 
-// part is text, or in brackets what stands for it in turn.
+// part is literal text, or the alternatives in a pair of brackets.
 type part struct {
 	text  string
 	spans []span
 }
 
-// ends are line ends, with or without a comma beside them: they part names too, so that a list of one name a line can be given
+// ends are line ends, with or without a comma beside them: they separate names too, so that a list of one name a line can be given
 // as it is.
 var ends = regexp.MustCompile(`\s*,?\s*[\r\n]\s*,?\s*`)
 
-// remarks are what people write beside the names of a list. No name holds the sign.
+// remarks matches comments in a list. No name contains #.
 var remarks = regexp.MustCompile(`(?m)(^|\s)#.*$`)
 
 // Expand gives the names that expr stands for, in its order, each once. It refuses more than limit names, repeated ones
@@ -79,7 +79,7 @@ func Expand(expr string, limit int) ([]string, error) {
 
 var braces = regexp.MustCompile(`\{([0-9]+)\.\.([0-9]+)\}|\{([0-9]+(?:,[0-9]+)*)\}`)
 
-// brackets writes a shell's braces as they are written here; an example where they hold something else than numbers.
+// brackets rewrites shell braces as brackets. It returns an example if they hold anything but numbers.
 func brackets(expr string) string {
 	out := braces.ReplaceAllStringFunc(expr, func(s string) string {
 		return "[" + strings.ReplaceAll(s[1:len(s)-1], "..", "-") + "]"
@@ -199,7 +199,7 @@ func count(parts []part, most int64) int64 {
 	return n
 }
 
-// each calls fn with every name, the last bracket turning fastest.
+// each calls fn with every name, the last bracket varying fastest.
 func each(parts []part, before string, fn func(string)) {
 	if len(parts) == 0 {
 		fn(before)

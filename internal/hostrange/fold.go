@@ -47,7 +47,7 @@ func unique(names []string) []string {
 	return slices.Compact(out)
 }
 
-// cutName parts a name into text and numbers. Digits too many for a number are text.
+// cutName splits a name into text and numbers. Digits too many for a number are text.
 func cutName(name string) block {
 	var b block
 	text := 0 // where the text before the next number begins
@@ -125,7 +125,7 @@ func (b block) String() string {
 	return s.String() + b.texts[len(b.texts)-1]
 }
 
-// ranges writes numbers as 01-40,42. A range goes on as long as the next number, written as wide as the first, is there.
+// ranges writes numbers as 01-40,42. A range continues as long as the next number, written as wide as the first, is there.
 func ranges(numbers []string) string {
 	left := map[string]bool{}
 	for _, s := range numbers {

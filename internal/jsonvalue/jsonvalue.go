@@ -35,8 +35,8 @@ var keepNumbers = jsonv2.JoinOptions(jsonv1.DefaultOptionsV1(), jsonv2.WithUnmar
 		return err
 	})))
 
-// longNumber reports whether data has 16 digits in a row: no shorter integer loses any in a float64. Of 16 bytes in a row one
-// has an index that 16 divides, so the others are looked at only where such a one is a digit.
+// longNumber reports whether data has 16 digits in a row: no shorter integer loses any in a float64. Any such run covers an index divisible
+// by 16, so it scans only around digits at those indexes.
 func longNumber(data []byte) bool {
 	for i := 0; i < len(data); i += 16 {
 		if !digit(data[i]) {
@@ -70,7 +70,7 @@ func Number(n json.Number) any {
 	return f
 }
 
-// Settle does so with all numbers in a value, in place.
+// Settle applies Number to all numbers in a value, in place.
 func Settle(v any) any {
 	switch v := v.(type) {
 	case json.Number:

@@ -76,7 +76,7 @@ func within(name, domainID, domainName string) named {
 func (l Login) Request() any {
 	var q authRequest
 	who := within(l.User, l.UserDomainID, l.UserDomain)
-	if l.ByCredential { // it has its project in it
+	if l.ByCredential { // the credential implies its project
 		a := &credentialAuth{ID: l.CredentialID, Secret: l.CredentialSecret}
 		if a.ID == "" {
 			a.Name, a.User = l.CredentialName, &who

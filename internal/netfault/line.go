@@ -14,7 +14,7 @@ import (
 	"time"
 )
 
-// line carries the bytes of one connection: between inside, whose other end somebody here has, and the far side.
+// line carries the bytes of one connection: between inside, whose other end a local caller has, and the far side.
 type line struct {
 	s           *Switch
 	inside, far net.Conn
@@ -44,7 +44,7 @@ func (l *line) end() {
 // chunk is how much is carried at a time.
 const chunk = 32 << 10
 
-// send carries what somebody here writes. Its end is the line's.
+// send forwards local writes. The line ends when it returns.
 func (l *line) send() {
 	defer l.end()
 	b := make([]byte, chunk)
@@ -54,7 +54,7 @@ func (l *line) send() {
 			return
 		}
 		if n > 0 {
-			if _, err := l.far.Write(b[:n]); err != nil { // the far side is gone; who can tell us so?
+			if _, err := l.far.Write(b[:n]); err != nil { // the far side is gone, but the news must wait until the return path is open
 				l.s.pass(l.over, l.back)
 				return
 			}
@@ -65,7 +65,7 @@ func (l *line) send() {
 	}
 }
 
-// receive carries what the far side writes, and its end.
+// receive forwards the far side's writes and its close.
 func (l *line) receive() {
 	b := make([]byte, chunk)
 	for {
@@ -80,7 +80,7 @@ func (l *line) receive() {
 		}
 		if errors.Is(err, io.EOF) {
 			if c, ok := l.inside.(interface{ CloseWrite() error }); ok {
-				_ = c.CloseWrite() // one may still write
+				_ = c.CloseWrite() // half-close: the local side may still write
 				return
 			}
 		}
@@ -91,7 +91,7 @@ func (l *line) receive() {
 	}
 }
 
-// conn is somebody's end of a line; it says who is at the other one.
+// conn is the caller's end of a line; it reports the real connection's addresses.
 type conn struct {
 	net.Conn
 	local, remote net.Addr
@@ -133,7 +133,7 @@ func pair() (near, inside net.Conn, err error) {
 	return ends[0], ends[1], nil
 }
 
-// relay takes connections for somebody else.
+// relay accepts connections on behalf of a remote address.
 type relay struct {
 	s      *Switch
 	ln     net.Listener
@@ -169,7 +169,7 @@ func (s *Switch) Relay(address string) (string, error) {
 		s.relays[address] = r
 	}
 	s.mu.Unlock()
-	if other != nil { // another one was quicker
+	if other != nil { // a concurrent call was first
 		r.end()
 		r = other
 	}
@@ -188,7 +188,7 @@ func (r *relay) accept() {
 		if errors.Is(err, net.ErrClosed) {
 			return
 		}
-		if err != nil { // out of descriptors: others end
+		if err != nil { // out of descriptors: wait for connections to close
 			time.Sleep(look)
 			continue
 		}
@@ -198,7 +198,7 @@ func (r *relay) accept() {
 	}
 }
 
-// lead takes one connection to the far side.
+// lead forwards one connection to the far side.
 func (r *relay) lead(c net.Conn) {
 	defer r.s.forget(held{c})
 	ctx, cancel := context.WithTimeout(r.ctx, relayWait)

@@ -20,10 +20,10 @@ import (
 // Way is one direction between two hosts, by their addresses.
 type Way struct{ From, To string }
 
-// String tells of a direction, in words.
+// String describes the direction in words.
 func (w Way) String() string { return w.From + " to " + w.To }
 
-// Switch is one host's cables.
+// Switch controls one host's connections.
 type Switch struct {
 	self string
 	done chan struct{} // closed by Close
@@ -31,9 +31,9 @@ type Switch struct {
 
 	mu      sync.Mutex // guards below
 	cut     map[Way]bool
-	changed chan struct{}     // closed when cut is another one
+	changed chan struct{}     // closed when cut changes
 	ends    map[ender]bool    // what Close ends
-	relays  map[string]*relay // by where they lead
+	relays  map[string]*relay // by target address
 	closed  bool
 }
 
@@ -48,7 +48,7 @@ func New(self string) *Switch {
 // look is how often the file is read.
 const look = 10 * time.Millisecond
 
-// Follow makes the switch of a host that cuts what a file says, as it is at any time.
+// Follow returns a host's switch that cuts the directions currently listed in a file.
 func Follow(self, file string, log *slog.Logger) (*Switch, error) {
 	if _, err := netip.ParseAddr(self); err != nil {
 		return nil, fmt.Errorf("the switch of %q: wanted an IP address", self)
@@ -126,7 +126,7 @@ func Text(ways []Way) string {
 	return b.String()
 }
 
-// Set cuts these, and mends all others.
+// Set cuts these directions and restores all others.
 func (s *Switch) Set(ways ...Way) {
 	next := map[Way]bool{}
 	for _, w := range ways {
@@ -191,7 +191,7 @@ func (s *Switch) Dial(ctx context.Context, address string) (net.Conn, error) {
 	return &conn{Conn: near, local: far.LocalAddr(), remote: far.RemoteAddr()}, nil
 }
 
-// reach opens the way to host:port; it takes both directions.
+// reach connects to host:port, which needs both directions open.
 func (s *Switch) reach(ctx context.Context, address string) (net.Conn, error) {
 	peer := host(address)
 	if !s.pass(ctx.Done(), Way{s.self, peer}, Way{peer, s.self}) {
@@ -245,7 +245,7 @@ func (s *Switch) Close() {
 	s.wg.Wait()
 }
 
-// place is an address as an error tells it.
+// place is an address for use in errors.
 type place string
 
 func (place) Network() string  { return "tcp" }

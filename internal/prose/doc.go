@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package prose makes parts of sentences for people.
+// Package prose formats parts of user-facing sentences.
 package prose
 
 import "strings"

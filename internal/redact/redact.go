@@ -14,10 +14,10 @@ import (
 	"strings"
 )
 
-// Mask is what stands for a secret.
+// Mask replaces a secret.
 const Mask = "******"
 
-// shortest is the length of a known secret that is looked for everywhere; shorter ones are parts of words.
+// shortest is the minimum length of a known secret that is looked for everywhere; shorter ones are parts of words.
 const shortest = 4
 
 // Redactor knows secrets.
@@ -26,7 +26,7 @@ type Redactor struct {
 	forms   []string // as they may be written, the longest first
 }
 
-// New returns a Redactor that knows these secrets. Empty ones are passed over.
+// New returns a Redactor that knows these secrets. Empty ones are ignored.
 func New(secrets ...string) *Redactor {
 	r := &Redactor{}
 	r.Add(secrets...)
@@ -63,8 +63,8 @@ func forms(s string) []string {
 	return out
 }
 
-// inner is the part of a base64 text that says the same whatever stands around the secret, when before bytes stand before
-// it in its group of three.
+// inner returns the part of a secret's base64 text that does not depend on the surrounding bytes. before is the secret's offset in its
+// group of three bytes.
 func inner(enc *base64.Encoding, s string, before int) string {
 	text := enc.EncodeToString([]byte(strings.Repeat("\x00", before) + s))
 	skip := (8*before + 5) / 6
@@ -75,13 +75,13 @@ func inner(enc *base64.Encoding, s string, before int) string {
 	return text[skip:whole]
 }
 
-// words after which secrets stand.
+// words are the keywords that precede secrets.
 const words = `password|passwd|passphrase|secret|token|credential|private_?key|auth_key|priv_key|cluster_?key|hmac_?key|ipmi_hex_kg_key|community|cookie`
 
-// rest is what a name may go on with behind such a word: clients choose names, in letters of any script.
+// rest matches the rest of a name after such a word: clients choose names, in letters of any script.
 const rest = `[\p{L}\p{M}\p{N}_.-]`
 
-// rule finds secrets by where they stand.
+// rule finds secrets by their context.
 type rule struct {
 	pattern *regexp.Regexp
 	to      string
@@ -122,7 +122,7 @@ var (
 	userinfo = regexp.MustCompile(`://[^\s"'<>@]*@`)
 )
 
-// Learn makes known what is secret in a command line, an environment ("NAME=value") or the values of settings: what
+// Learn registers the secrets in a command line, an environment ("NAME=value") or the values of settings: what
 // follows a flag or name like password, and passwords in URLs.
 func (r *Redactor) Learn(args []string) {
 	for i, a := range args {

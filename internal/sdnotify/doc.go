@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package sdnotify tells systemd how a service of Type=notify does.
+// Package sdnotify reports the state of a Type=notify service to systemd.
 //
 // # Usage
 //
@@ -10,7 +10,7 @@
 //
 // # Concurrency
 //
-// All functions may be called at once from anywhere.
+// All functions are safe for concurrent use.
 //
 // # Failure
 //

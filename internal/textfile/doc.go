@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package textfile reads the files that people write for Ferrite, as their editors save them.
+// Package textfile reads the files that users write for Ferrite, as their editors save them.
 //
 // # Usage
 //
@@ -17,6 +17,6 @@
 //
 // # Failure
 //
-// An error names the file, the line where there is one, and what to do. What is passed over in a file that is good for the
-// rest comes back as remarks, for the caller to tell: nothing is left out in silence.
+// An error names the file, the line where there is one, and what to do. Skipped lines of an otherwise valid file are returned as remarks
+// for the caller to report: nothing is skipped silently.
 package textfile

@@ -32,7 +32,7 @@ func KeyPair(cert, key string) (tls.Certificate, error) {
 	return pair, nil
 }
 
-// unfit finds the cause that crypto/tls does not tell.
+// unfit finds the cause that crypto/tls does not report.
 func unfit(cert, key []byte, err error) error {
 	if why := lockedKey(key); why != "" {
 		return errors.New(why)
@@ -59,7 +59,7 @@ func unfit(cert, key []byte, err error) error {
 	return err
 }
 
-// lockedKey says why the first key of a file cannot be opened, whatever the certificate; "" = it is another matter.
+// lockedKey says why the first key of a file cannot be opened, whatever the certificate; "" = the cause is elsewhere.
 func lockedKey(text []byte) string {
 	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
 		switch {
@@ -76,10 +76,10 @@ func lockedKey(text []byte) string {
 
 const binaryPEM = "is binary: wanted PEM, as \"openssl x509\" and \"openssl pkey\" make of DER, and \"openssl pkcs12\" of PKCS 12"
 
-// isBinary reports whether a file holds ASN.1 as it is: a sequence whose length takes more than a byte.
+// isBinary reports whether a file holds raw ASN.1: a sequence whose length takes more than a byte.
 func isBinary(b []byte) bool { return len(b) > 1 && b[0] == 0x30 && b[1] > 0x80 }
 
-// Certificates reads the certificates of a file, in its order. Wanted is at least one.
+// Certificates reads the certificates of a file, in its order. It requires at least one.
 func Certificates(file string) ([]*x509.Certificate, error) {
 	text, err := Read(file)
 	if err != nil {
@@ -97,8 +97,7 @@ func Certificates(file string) ([]*x509.Certificate, error) {
 	return nil, fmt.Errorf("%s: wanted certificates in PEM, found none", file)
 }
 
-// Roots reads the certificates of authorities that shall be trusted. What else the file holds is passed over, since
-// systems' own collections have certificates that Go does not take; see Unread.
+// Roots reads trusted CA certificates. It skips other content, because system bundles have certificates that Go rejects; see Unread.
 func Roots(file string) (*x509.CertPool, error) {
 	certs, err := Certificates(file)
 	if err != nil {
@@ -111,7 +110,7 @@ func Roots(file string) (*x509.CertPool, error) {
 	return pool, nil
 }
 
-// Unread are the certificates of a file that are passed over.
+// Unread reports the certificates of a file that are skipped.
 func Unread(file string) ([]Remark, error) {
 	text, err := Read(file)
 	if err != nil {
@@ -131,7 +130,7 @@ func parse(text []byte) (certs []*x509.Certificate, remarks []Remark) {
 		if block == nil {
 			read, rest = text, nil
 		}
-		var begun []int // lines of all blocks in what was read: the last one is the block, those before it were passed over
+		var begun []int // lines of all blocks in what was read: the last one is the block, those before it were skipped
 		for l := range bytes.Lines(read) {
 			if bytes.HasPrefix(bytes.TrimSpace(l), []byte(begin)) {
 				begun = append(begun, line)

@@ -18,7 +18,7 @@ import (
 const mark = "\uFEFF"
 
 // Read returns the text of a file without its byte-order mark, nor those of files that were put together to make it; UTF-16
-// becomes UTF-8. Other bytes stay as they are: a comment in an old code page harms nobody.
+// becomes UTF-8. Other bytes stay as they are: a comment in an old code page is harmless.
 func Read(name string) ([]byte, error) {
 	b, err := os.ReadFile(name) //nolint:gosec // the operator names it
 	if err != nil {

@@ -8,14 +8,14 @@ import (
 	"log/slog"
 )
 
-// Remark is what there is to say of one line of a file that is good for the rest.
+// Remark describes a problem with one line of an otherwise valid file.
 type Remark struct {
 	Line int
 	User string // of a users' file; "" = the line has none
 	Why  string
 }
 
-// String is how a remark is told behind the file's name.
+// String formats a remark to follow the file's name.
 func (r Remark) String() string {
 	if r.User == "" {
 		return fmt.Sprintf("line %d: %s", r.Line, r.Why)

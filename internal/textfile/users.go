@@ -14,7 +14,7 @@ import (
 	"unicode/utf8"
 )
 
-// User is one whom a users' file lets in.
+// User is a valid entry of a users' file.
 type User struct {
 	Name string // without a colon
 	Hash string // bcrypt, $2a$, $2b$ or $2y$
@@ -22,14 +22,14 @@ type User struct {
 	Line int    // of the file
 }
 
-// Costs of a hash that are taken. MaxCost is what "htpasswd -B" offers at most: five seconds a sign-in. Beyond it one
+// Accepted bcrypt costs. MaxCost is what "htpasswd -B" offers at most: five seconds a sign-in. Beyond it one
 // password would take a core for hours.
 const (
 	MinCost = 4
 	MaxCost = 17
 )
 
-// ReadUsers reads a users' file, which must let in one at least.
+// ReadUsers reads a users' file, which must have at least one valid user.
 func ReadUsers(file string) ([]User, []Remark, error) {
 	text, err := Read(file)
 	if err != nil {
@@ -46,9 +46,8 @@ func ReadUsers(file string) ([]User, []Remark, error) {
 	return users, remarks, nil
 }
 
-// Users takes the users out of a file's text: lines of user:bcrypt hash; empty lines and those that begin with # are for
-// people. Of a user who is there twice the last line counts. Each other line lets nobody in, and gets a remark; none of
-// them holds a password or a hash.
+// Users parses lines of user:bcrypt hash, ignoring empty lines and # comments. If a user appears twice, the last line wins. Any other line
+// admits no user and gets a remark; no remark contains a password or a hash.
 func Users(text []byte) (users []User, remarks []Remark) {
 	at := map[string]int{} // index in users by name
 	number := 0
@@ -113,7 +112,7 @@ var otherHashes = []struct{ begins, name string }{
 	{"$7$", "scrypt"},
 }
 
-// bcryptCost is the cost of a hash, or why it lets nobody in.
+// bcryptCost is the cost of a hash, or why the hash is unusable.
 func bcryptCost(hash string) (cost int, why string) {
 	if m := bcryptForm.FindStringSubmatch(hash); m != nil {
 		if cost, _ = strconv.Atoi(m[1]); cost < MinCost || cost > MaxCost {

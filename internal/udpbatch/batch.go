@@ -39,7 +39,7 @@ func (m *Msg) Set(peer netip.AddrPort, local netip.Addr, data []byte) {
 
 // Options of Listen.
 type Options struct {
-	PktInfo bool // tell and choose the local address of each datagram
+	PktInfo bool // report and choose the local address of each datagram
 	Buffer  int  // socket buffers in bytes, best effort; 0 = the system's
 }
 

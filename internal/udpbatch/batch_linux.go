@@ -93,7 +93,7 @@ func (c *Conn) setup(u *net.UDPConn, o Options) error {
 		return err
 	}
 	c.pktinfo, c.recvFn, c.sendFn = o.PktInfo, c.recvOnce, c.sendAll
-	_ = u.Close() // its number, not the socket
+	_ = u.Close() // closes its descriptor, not the socket
 	return nil
 }
 

@@ -20,7 +20,7 @@ import (
 // The runtime asks the kernel to be woken by every datagram that such a socket receives and of every one that has left it, and the
 // kernel wakes a thread for it, whether a goroutine waits or not. With datagrams of a few dozen bytes that is an eighth of what
 // they cost (epoll(7): EPOLLOUT of a socket is raised by each datagram sent). A Gate holds the socket in an epoll set of its own,
-// only while somebody waits and only for what arrives; the runtime watches that set.
+// only while a goroutine waits and only for input; the runtime watches that set.
 //
 // One goroutine waits at a time; the other methods may be called by any.
 type Gate struct {
@@ -48,7 +48,7 @@ func NewGate(fd int, name string) (*Gate, error) {
 		g.raw, err = g.file.SyscallConn()
 	}
 	if err == nil {
-		err = g.file.SetReadDeadline(time.Time{}) // fails if the poller would not have it
+		err = g.file.SetReadDeadline(time.Time{}) // fails if the poller rejected it
 	}
 	if err != nil {
 		if g.file == nil {
@@ -77,7 +77,7 @@ func (g *Gate) Wait(try func() bool) error {
 	return net.ErrClosed // and the set is gone
 }
 
-// once tries. It arms the gate before it says that there is nothing: what arrives in between shows when the kernel adds the socket.
+// once makes one attempt. It arms the gate before it reports no data: a datagram that arrives in between shows when the kernel adds the socket.
 func (g *Gate) once(uintptr) bool {
 	if g.try() {
 		g.disarm()
@@ -106,10 +106,10 @@ func (g *Gate) control(op uintptr) syscall.Errno {
 	return e
 }
 
-// SetDeadline ends waits at a time; the zero time is never. One that is over ends the present wait and those to come.
+// SetDeadline ends waits at a time; the zero time is never. A past deadline ends the current and all future waits.
 func (g *Gate) SetDeadline(t time.Time) { _ = g.file.SetReadDeadline(t) }
 
-// hold runs f while the socket is sure to stay open; net.ErrClosed = it is closed, and f did not run. What f is told is the set.
+// hold runs f while the socket is sure to stay open; net.ErrClosed = it is closed, and f did not run. f gets the epoll set.
 func (g *Gate) hold(f func(set uintptr)) error {
 	if g.raw.Control(f) != nil {
 		return net.ErrClosed
@@ -120,9 +120,9 @@ func (g *Gate) hold(f func(set uintptr)) error {
 // Close ends the wait, if there is one, and then the socket.
 func (g *Gate) Close() error {
 	var err error
-	if g.file != nil { // Close returns when nobody is inside any more: the socket's number may be given away then
+	if g.file != nil { // Close waits for all users of the file; only then may the socket's descriptor be reused
 		if err = g.file.Close(); errors.Is(err, os.ErrClosed) {
-			return net.ErrClosed // it was closed before, and the number is somebody else's
+			return net.ErrClosed // already closed, and the descriptor may have been reused
 		}
 	}
 	return errors.Join(err, unix.Close(g.fd))
