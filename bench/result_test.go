@@ -94,7 +94,7 @@ func TestShapeOfTheJSON(t *testing.T) {
 	}
 }
 
-// What would have hidden a regression, or made one of an improvement.
+// Cases that could hide a regression, or report an improvement as one.
 func TestRegressionIsJudgedByWhatCounts(t *testing.T) {
 	type figures struct{ kept, each, echo, bytes, allocs, commits, portable float64 }
 	usual := figures{kept: 8, each: 40, echo: 8, bytes: 2200, allocs: 0.002, portable: 9}
@@ -149,7 +149,7 @@ func TestRegressionIsJudgedByWhatCounts(t *testing.T) {
 	}
 }
 
-// A large fleet's node must not cost more than a small one's, whatever was kept.
+// A large fleet's node must not cost more than a small one's, regardless of the baseline.
 func TestGrowthMustBeFlat(t *testing.T) {
 	grow := func(day string, cpu map[int]float64) *Report {
 		r := &Report{Bench: "growth", BMCs: 100_000, Date: day + "T10:00:00Z"}
@@ -261,7 +261,7 @@ func TestTimeLinesHaveTheirEnds(t *testing.T) {
 	}
 }
 
-// TestEveryBenchLeavesAChart: people look before they read, also at a run that has no curves of its own.
+// TestEveryBenchLeavesAChart: readers look at charts first, so a run without curves gets one too.
 func TestEveryBenchLeavesAChart(t *testing.T) {
 	kept, err := filepath.Glob("results/*.json")
 	if err != nil || len(kept) < 5 {

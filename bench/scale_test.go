@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// costs are round figures, so that what comes of them can be worked out by hand.
+// costs are round figures, so that the results can be worked out by hand.
 func costs() Costs {
 	return Costs{ReadingCPU: 10, EachCPU: 60, ShakeCPU: 40, CommitCPU: 300, Commits: 4000, OwnedBytes: 6000, CopyBytes: 5000, Detect: 1.2, Cores: 2, EventsPerSec: 50_000}
 }

@@ -272,7 +272,7 @@ func TestRetryOn409And503Only(t *testing.T) {
 	}
 }
 
-// A client that is told to come back in a second comes back then, whatever pause was asked for.
+// Retry-After overrides the configured pause.
 func TestRetryAfterIsBelieved(t *testing.T) {
 	asked := 0
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -296,7 +296,7 @@ func TestRetryAfterIsBelieved(t *testing.T) {
 	}
 }
 
-// An answer that could not be confirmed is told, and is an answer all the same (R4).
+// A stale response is reported to the callback and still returned (R4).
 func TestAStaleAnswerIsTold(t *testing.T) {
 	stale := "31"
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -322,7 +322,7 @@ func TestAStaleAnswerIsTold(t *testing.T) {
 	}
 }
 
-// What a Wait call sees is told each time.
+// Each poll of a Wait call reaches the callback.
 func TestLookIsTold(t *testing.T) {
 	s := newService(t, func(n int, _ *http.Request) (int, string) {
 		if n < 3 {

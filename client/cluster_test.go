@@ -12,7 +12,7 @@ import (
 	"ferrite/client"
 )
 
-// What is asked for arrives at its place, and what is answered is understood.
+// Requests go to the right paths, and responses are decoded.
 func TestCluster(t *testing.T) {
 	answers := map[string]string{
 		"GET /v1/x/cluster":               `{"conductor":"c1","survives":1,"members":[{"name":"c2","state":"draining","nodes":3}],"here":{"state":"active","active":4}}`,

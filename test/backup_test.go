@@ -17,7 +17,7 @@ import (
 	"testing"
 )
 
-// command runs ferrite to its end and returns what it said and its exit code.
+// command runs ferrite to its end and returns its output and its exit code.
 func command(t *testing.T, args ...string) (string, int) {
 	t.Helper()
 	p := run(t, args...)
@@ -25,7 +25,7 @@ func command(t *testing.T, args ...string) (string, int) {
 	return p.out.String(), code
 }
 
-// must runs ferrite and wants it to succeed and to say something.
+// must runs ferrite and requires success and the given output.
 func must(t *testing.T, say string, args ...string) string {
 	t.Helper()
 	out, code := command(t, args...)
@@ -35,7 +35,7 @@ func must(t *testing.T, say string, args ...string) string {
 	return out
 }
 
-// refused runs ferrite and wants it to fail and to say why.
+// refused runs ferrite and requires failure with the given reason.
 func refused(t *testing.T, say string, args ...string) {
 	t.Helper()
 	out, code := command(t, args...)
@@ -64,7 +64,7 @@ func holders(t *testing.T, path, text string) []string {
 	return out
 }
 
-// TestBackupAndRestore backs a conductor up while nodes are being made, restores it elsewhere, and goes on there.
+// TestBackupAndRestore backs a conductor up while nodes are being made, restores it elsewhere, and continues there.
 func TestBackupAndRestore(t *testing.T) { // L3, L5
 	t.Parallel()
 	const secret = "planted-5f1c2a"
@@ -180,7 +180,7 @@ func TestBackupAndRestore(t *testing.T) { // L3, L5
 
 // TestSecretsStaySealed plants a password in the places that secrets belong to (extra and properties are shown to all,
 // as in Ironic), and looks for it in all that a conductor
-// writes, answers and tells, before and after the key is rotated.
+// writes, returns and publishes, before and after the key is rotated.
 func TestSecretsStaySealed(t *testing.T) { // L3
 	t.Parallel()
 	const secret = "planted-77d0e4"
@@ -281,7 +281,7 @@ func TestSecretsStaySealed(t *testing.T) { // L3
 	look("after a restart")
 }
 
-// TestRotationSurvivesKill kills the conductor right after it has taken the order; the next start finishes it.
+// TestRotationSurvivesKill kills the conductor right after it has accepted the request; the next start finishes it.
 func TestRotationSurvivesKill(t *testing.T) { // L3
 	t.Parallel()
 	s := newSite(t)

@@ -149,7 +149,7 @@ func pairs(t *testing.T, events []string) {
 	}
 }
 
-// TestBaremetalCLIOnChassisAndTraits: what hangs on no power and no provisioning.
+// TestBaremetalCLIOnChassisAndTraits: commands that involve neither power nor provisioning.
 func TestBaremetalCLIOnChassisAndTraits(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)

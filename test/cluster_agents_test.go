@@ -20,13 +20,13 @@ import (
 	"time"
 )
 
-// yard is a site where machines boot agents: BMCs, agents, an image, and one address before all conductors, as agents need it that
-// outlive one.
+// yard is a site where machines boot agents: BMCs, agents, an image, and one address in front of all conductors, which agents need to
+// outlive a conductor.
 type yard struct {
 	*ensemble
 	farm  *farm
 	boots []string             // where each conductor serves machines that boot
-	away  atomic.Pointer[site] // one that the balancer passes by, because it does not answer
+	away  atomic.Pointer[site] // a conductor that the balancer skips, because it does not answer
 	image string               // URL
 	sum   string
 }
@@ -53,7 +53,7 @@ func newYard(t *testing.T, bin string, env func(*site) []string, machines int, s
 	return y
 }
 
-// passOn gives a request to a conductor, as a balancer does: to another one if nobody takes the connection, and never twice.
+// passOn proxies a request like a load balancer: it tries another conductor if the connection is refused, and never sends twice.
 func (y *yard) passOn(w http.ResponseWriter, r *http.Request) {
 	body, err := io.ReadAll(r.Body)
 	if err != nil {
@@ -88,14 +88,14 @@ func (y *yard) passOn(w http.ResponseWriter, r *http.Request) {
 	w.WriteHeader(http.StatusBadGateway)
 }
 
-// instruction is what a machine's agents were told.
+// instruction is a command that a machine's agent received.
 type instruction struct {
 	Name, Interface, Step, Run, Status, Error string
 	Boot                                      int
 	Time                                      time.Time
 }
 
-// ledger is how a machine's agent is, and what its agents were told since the simulator started.
+// ledger is the state of a machine's agent, and the commands that its agents received since the simulator started.
 type ledger struct {
 	State, Note string
 	Commands    []instruction
@@ -114,7 +114,7 @@ func (y *yard) ledger(machine int) (l ledger) {
 	return l
 }
 
-// steps are those among them, each by its name, and the marks of those that were begun more than once.
+// steps returns the names of the steps among the commands, and the marks of those that were started more than once.
 func steps(all []instruction) (names, twice []string) {
 	runs := map[string]bool{}
 	for _, c := range all {

@@ -17,7 +17,7 @@ type journey struct {
 	from  string // provision state
 	ask   map[string]any
 	to    string
-	steps string // that the agent does, whatever becomes of the conductors
+	steps string // the steps that the agent must run, regardless of conductor failures
 }
 
 func stepList(names ...string) (out []any) {
@@ -36,7 +36,7 @@ func manualSteps(names ...string) (out []any) {
 
 const wiped = "erase_devices_metadata erase_devices"
 
-// journeys are a round that a machine can go again and again. The steps named example_... must not be done twice.
+// journeys form a cycle that a machine can repeat. The steps named example_... must not be done twice.
 var journeys = []journey{
 	{name: "automated cleaning", from: "manageable", ask: map[string]any{"target": "provide"}, to: "available", steps: wiped},
 	{name: "deployment", from: "available", ask: map[string]any{"target": "active", "deploy_steps": stepList("example_sleep")}, to: "active", steps: "write_image example_sleep"},
@@ -49,18 +49,18 @@ var journeys = []journey{
 // boundaries are where a conductor may be lost.
 var boundaries = []string{"before-intent", "after-intent", "before-send", "in-step", "taken", "after-reply", "after-result"}
 
-// stops are those around the first step of an agent, which all journeys have; the first is before there is anything in the log.
+// stops are the failpoints around the first step of an agent, which all journeys have; the first is before there is anything in the log.
 var stops = []struct {
 	place string
 	pass  int
 }{{"before-intent", 1}, {"after-intent", 3}, {"before-send", 4}, {"in-step", 2}, {"taken", 1}, {"after-reply", 5}, {"after-result", 2}}
 
-// chart knows how often each journey has been stopped at each place; never = nobody comes there so often.
+// chart counts how often each journey was stopped at each failpoint; never = the flow does not pass it that often.
 type chart map[[2]string]int
 
 const never = 1000
 
-// spread gives each traveller a place and a time at which nobody has stood in its journey; false = there was none left.
+// spread assigns each traveller a failpoint and occurrence not yet tested for its journey; false = none was left.
 func (c chart) spread(x *expedition) (more bool) {
 	for i, v := range x.group {
 		v.place, v.pass = "", 0
@@ -76,7 +76,7 @@ func (c chart) spread(x *expedition) (more bool) {
 	return more || len(c) < len(journeys)*len(boundaries)
 }
 
-// learn takes away what no traveller has come to.
+// learn removes the failpoints that no traveller reached.
 func (c chart) learn(x *expedition) {
 	for _, v := range x.group {
 		if v.place != "" && !v.stood {
@@ -85,8 +85,8 @@ func (c chart) learn(x *expedition) {
 	}
 }
 
-// TestClusterDeploysOutliveTheirOwner kills the conductor of ten machines that are cleaned, installed, serviced and given back, each at
-// another point. The others end the work as if nothing had been.
+// TestClusterDeploysOutliveTheirOwner kills the conductor of ten machines that are cleaned, installed, serviced and undeployed, each at
+// another point. The others finish the work as if undisturbed.
 func TestClusterDeploysOutliveTheirOwner(t *testing.T) {
 	t.Parallel()
 	x := newExpedition(t)
@@ -97,15 +97,15 @@ func TestClusterDeploysOutliveTheirOwner(t *testing.T) {
 	}, 0, 1)
 }
 
-// TestClusterDeploysOutliveAPause stops it instead, for longer than a permit lasts. What it still wanted to do is not done any more, a
-// rebuild among it that was asked for again meanwhile.
+// TestClusterDeploysOutliveAPause pauses the owner instead, for longer than a permit lasts. Its pending work must not run afterwards,
+// including a rebuild that was requested again in the meantime.
 func TestClusterDeploysOutliveAPause(t *testing.T) {
 	t.Parallel()
 	x := newExpedition(t)
 	x.travels(x.pauseOwner, 4)
 }
 
-// pauseOwner stops the victim until the others have ended its flows, and then lets it go on.
+// pauseOwner stops the victim until the others have ended its flows, and then resumes it.
 func (x *expedition) pauseOwner() {
 	x.away.Store(x.victim)
 	x.victim.p.halt()
@@ -117,14 +117,14 @@ func (x *expedition) pauseOwner() {
 	x.victim.p.signal(syscall.SIGCONT)
 	x.whole()
 	x.away.Store(nil)
-	x.each(func(v *traveller) { // its late answers have been judged when it takes part again
+	x.each(func(v *traveller) { // its late replies have been handled by the time it rejoins
 		x.must(http.StatusOK, "PATCH", "/v1/nodes/"+v.uuid, []map[string]any{{"op": "add", "path": "/extra/after", "value": 1}})
 		x.arrives(v, v.journey())
 	})
 }
 
-// travels lets all go on their journeys, with a blow when each stands at its place: at some by turns, or in the long form
-// wherever there is one.
+// travels runs all journeys and injects a fault once each traveller waits at its failpoint: a few failpoints in turn, or all of them in the
+// long form.
 func (x *expedition) travels(blow func(), turns ...int) {
 	x.t.Helper()
 	c := chart{}

@@ -42,7 +42,7 @@ func newDisk(t *testing.T, dir, size string) *disk {
 
 func (d *disk) filler() string { return filepath.Join(d.dir, "filler") }
 
-// fill takes all room but so many bytes.
+// fill fills the disk until only leave bytes are free.
 func (d *disk) fill(leave uint64) {
 	d.t.Helper()
 	f, err := os.Create(d.filler())

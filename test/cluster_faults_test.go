@@ -17,7 +17,7 @@ import (
 	"time"
 )
 
-// crew writes: each member changes a node of its own again and again, and knows what a client knows.
+// crew is a group of writers: each repeatedly changes its own node and tracks what was sent and acknowledged.
 type crew struct {
 	e    *ensemble
 	all  []*client
@@ -67,7 +67,7 @@ func (w *crew) write(x *client) {
 			x.acked.Store(v)
 			continue
 		}
-		if !unsent(err) { // that one asked nobody: every conductor refused
+		if !unsent(err) { // an unsent request was refused by every conductor
 			w.mu.Lock()
 			w.refusals = append(w.refusals, fmt.Sprintf("%s=%d: %d %v %v", x.name, v, code, doc["error_message"], err))
 			w.mu.Unlock()
@@ -90,7 +90,7 @@ func (w *crew) more(n int64) {
 	untilLong(w.e.t, fmt.Sprintf("%d more changes", n), func() bool { return w.acked() >= enough })
 }
 
-// kept looks at every conductor for what was acknowledged: none may have less, or what nobody asked for (R1).
+// kept checks that every conductor has all acknowledged changes and no value that was never sent (R1).
 func (w *crew) kept() {
 	t := w.e.t
 	t.Helper()
@@ -109,7 +109,7 @@ func (w *crew) kept() {
 	}
 }
 
-// confirmed is a node as one conductor knows it for sure; while it cannot, for want of a leader, it says so and is asked again.
+// confirmed reads a node from one conductor, retrying while it has no leader to confirm the read.
 func (e *ensemble) confirmed(s *site, ident string) map[string]any {
 	e.t.Helper()
 	for end := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
@@ -127,8 +127,8 @@ func (e *ensemble) confirmed(s *site, ident string) map[string]any {
 // right answer.
 func calm() bool { return os.Getenv("FERRITE_LONG") != "" }
 
-// unharmed: no change failed. On a busy machine, none that was asked for in vain counts, and few may have no answer: what
-// fails as a rule fails dozens.
+// unharmed: checks that no change failed. On a busy machine it ignores refused changes and allows a few without a response: a systematic
+// fault fails dozens.
 func (w *crew) unharmed() {
 	t := w.e.t
 	t.Helper()
@@ -150,7 +150,7 @@ func (w *crew) unharmed() {
 }
 
 // TestClusterLeaderIsKilled kills the log's leader under writers, twice: what was acknowledged is at every conductor, and
-// all of it was told (L2, R3, N2).
+// all of it was published (L2, R3, N2).
 func TestClusterLeaderIsKilled(t *testing.T) {
 	t.Parallel()
 	e := newEnsemble(t, 3)
@@ -332,7 +332,7 @@ func (e *ensemble) refused(s *site, here, there string) {
 }
 
 // TestClusterRefusesStrangers: another key, a taken name, another cluster's folder and other settings. Each gets a clear
-// line, and the cluster goes on unharmed (L3, L4).
+// line, and the cluster continues unharmed (L3, L4).
 func TestClusterRefusesStrangers(t *testing.T) {
 	t.Parallel()
 	e := newEnsemble(t, 3)
@@ -376,7 +376,7 @@ func swapped(args []string, flag, value string) []string {
 	return args
 }
 
-// TestClusterWipedFolder: a conductor that lost its folder comes back with an empty one and gets everything (L5).
+// TestClusterWipedFolder: a conductor that lost its folder rejoins with an empty one and catches up (L5).
 func TestClusterWipedFolder(t *testing.T) {
 	t.Parallel()
 	e := newEnsemble(t, 3)

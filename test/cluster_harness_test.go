@@ -44,7 +44,7 @@ func newEnsemble(t *testing.T, n int, args ...string) *ensemble {
 	return e
 }
 
-// prepared is an ensemble that nobody has started yet.
+// prepared is an ensemble that is not started yet.
 func prepared(t *testing.T, n int, args ...string) *ensemble {
 	t.Helper()
 	hosts := make([]string, n)
@@ -167,7 +167,7 @@ func (s *site) runs() bool {
 	}
 }
 
-// do is one request to one conductor, decoded; an error tells that there was no answer.
+// do is one request to one conductor, decoded; an error means that there was no response.
 func (e *ensemble) do(s *site, method, path string, body any, header map[string]string) (int, map[string]any, http.Header, error) {
 	var in io.Reader
 	if body != nil {
@@ -205,7 +205,7 @@ func (e *ensemble) ask(method, path string, body any) (code int, doc map[string]
 	for try, i := range rand.Perm(len(e.all)) {
 		var header http.Header
 		code, doc, header, err = e.do(e.all[i], method, path, body, nil)
-		if err == nil && header.Get("Ferrite-Stale") != "" { // R4: a client that wants to know how things are now asks on
+		if err == nil && header.Get("Ferrite-Stale") != "" { // R4: a client that needs fresh data asks again
 			err = errors.New("the answer may be old")
 		}
 		again := unsent(err) || method == http.MethodGet && (err != nil || code == http.StatusServiceUnavailable)
@@ -216,13 +216,13 @@ func (e *ensemble) ask(method, path string, body any) (code int, doc map[string]
 	return code, doc, err
 }
 
-// unsent tells of an error that the request never left: nobody took the connection.
+// unsent reports whether an error means that the request was never sent: no server accepted the connection.
 func unsent(err error) bool {
 	var e *net.OpError
 	return errors.As(err, &e) && e.Op == "dial"
 }
 
-// must is ask with the answer that it must get; what is refused with 503, or finds nobody, is asked for again.
+// must is ask with a required status. It retries after a 503 or when no conductor is reachable.
 func (e *ensemble) must(want int, method, path string, body any) map[string]any {
 	e.t.Helper()
 	var code int
@@ -276,7 +276,7 @@ func has(doc, want map[string]any) bool {
 	return true
 }
 
-// ends is a SIGTERM and the exit that follows; one that does not end says where it hangs, and is killed.
+// ends sends SIGTERM and waits for the exit. A process that hangs dumps its stacks and is killed.
 func (s *site) ends() {
 	s.t.Helper()
 	s.p.signal(syscall.SIGTERM)
@@ -323,13 +323,13 @@ func (e *ensemble) others(not *site) (out []*site) {
 	return out
 }
 
-// tidings are what subscribers at every conductor heard together.
+// tidings are the notifications that the subscribers at all conductors received.
 type tidings struct {
 	mu   sync.Mutex // guards byID
 	byID map[string]*nats.Msg
 }
 
-// listen subscribes at every conductor, with patience for those that come and go.
+// listen subscribes at every conductor, and tolerates restarts.
 func (e *ensemble) listen() *tidings {
 	e.t.Helper()
 	h := &tidings{byID: map[string]*nats.Msg{}}

@@ -35,9 +35,9 @@ func sizes() []size {
 }
 
 // TestClusterNemesis lets clients read, write and switch machines while conductors are killed, paused, ended, exchanged for
-// another build, cut off from one another, robbed of room on their disks and of the power.
+// another build, cut off from one another, given full disks and power cuts.
 // Afterwards nothing that was acknowledged is lost, reads and writes have one order, no two conductors have commanded one
-// machine at a time, nothing was done twice, all was told, and nothing is stuck (S1, S3, S9, S10, S11, S12, R1, R3, L2, N2).
+// machine at a time, nothing was done twice, all was published, and nothing is stuck (S1, S3, S9, S10, S11, S12, R1, R3, L2, N2).
 // It wants the machine for itself: "make test" runs it alone, after all else.
 func TestClusterNemesis(t *testing.T) {
 	if os.Getenv("FERRITE_LONG") == "" && os.Getenv("NEMESIS") == "" {
@@ -64,7 +64,7 @@ func TestClusterNemesis(t *testing.T) {
 	}
 }
 
-// soak is one run, with cables between namespaces or else with a switch in them, or with neither.
+// soak is one run, with partitions by network namespaces, by netfault, or without partitions.
 func soak(t *testing.T, s size, l *lan, w *switched, seed uint64) {
 	hosts, here := []string{}, "127.0.0.1"
 	for i := range s.conductors {
@@ -80,7 +80,7 @@ func soak(t *testing.T, s size, l *lan, w *switched, seed uint64) {
 	}
 	bus := newStream(t, here)
 	e := preparedAt(t, hosts, "--nats-url", bus.url, "--nats-jetstream", "--automated-clean=false", "--sync-power-state-interval", "3s",
-		"--power-state-sync-max-retries", "60") // the sessions of the dead may fill a BMC for a minute: that is no reason for maintenance
+		"--power-state-sync-max-retries", "60") // the sessions of dead conductors may fill a BMC for a minute: that is no reason for maintenance
 	e.http.Timeout = 8 * time.Second
 	n := &nemesis{ensemble: e, lan: l, rnd: rand.New(rand.NewPCG(seed, uint64(s.conductors))), size: s, done: map[string]int{}, full: map[*site]bool{}} //nolint:gosec // a test
 	for i, x := range e.all {

@@ -30,7 +30,7 @@ const (
 	lanBMCs = "127.1.0.0/16"
 )
 
-// inOwnNet runs the test again in a process with a network and mounts of its own; false = that is not allowed here, or this is it.
+// inOwnNet runs the test again in a process with a network and mounts of its own; false = that is not allowed here, or this is that process.
 func inOwnNet(t *testing.T) bool {
 	t.Helper()
 	if os.Getenv(netVariable) != "" {
@@ -40,7 +40,7 @@ func inOwnNet(t *testing.T) bool {
 		t.Logf("%s: no network namespaces, partitions are made by a switch in the transports", switchVariable)
 		return false
 	}
-	var own []string // a user who is not root may be it in a user namespace
+	var own []string // an unprivileged user can be root in a user namespace
 	for _, own = range [][]string{{"-n", "-m"}, {"-r", "-n", "-m"}} {
 		if out, err := exec.Command("unshare", append(own, "ip", "link", "add", "name", "probe0", "type", "bridge")...).CombinedOutput(); err != nil { //nolint:gosec // our own words
 			t.Logf("unshare %v: %v %s", own, err, out)
@@ -90,7 +90,7 @@ func absolute(t *testing.T, file string) string {
 	return full
 }
 
-// newLAN lays the cables for so many conductors; nil where this process has no network of its own.
+// newLAN builds the network for the conductors; nil where this process has no network of its own.
 func newLAN(t *testing.T, conductors int) *lan {
 	t.Helper()
 	if os.Getenv(netVariable) == "" {

@@ -14,7 +14,7 @@ import (
 	"testing"
 )
 
-// deed is an operation that is under way on its owner when something happens to that.
+// deed is an operation that is in progress when its owner fails.
 type deed struct {
 	name   string
 	fake   bool   // on fake-hardware: a step of a driver instead of a BMC
@@ -32,7 +32,7 @@ var deeds = []deed{
 	{name: "deploy", fake: true, before: "provide", do: "provision active", want: provision("active"), family: "node.provision_set"},
 }
 
-// play is a cluster with deeds that all belong to one conductor, and can be made to stand still there.
+// play is a cluster with deeds that all belong to one conductor, and can be held at its failpoints.
 type play struct {
 	*ensemble
 	farm   *farm
@@ -113,7 +113,7 @@ func newPlay(t *testing.T, bin string, deeds []deed) *play {
 	return p
 }
 
-// settled is the conductor that all agree on; members that have just come take a moment until others count on them.
+// settled returns the owner that all members agree on; new members take a moment to be included in placement.
 func (p *play) settled(id string) (at *site) {
 	p.t.Helper()
 	last := ""
@@ -147,7 +147,7 @@ func (p *play) turn(id, do string, want map[string]any) {
 	p.await(id, want)
 }
 
-// standAt begins all deeds through conductors that do not own the nodes and waits until they stand at a place.
+// standAt begins all deeds through conductors that do not own the nodes and waits until they reach a failpoint.
 func (p *play) standAt(place string) {
 	p.t.Helper()
 	if err := os.WriteFile(p.file, fmt.Appendf(nil, "%s %d", place, len(p.deeds)), 0o600); err != nil {
@@ -178,7 +178,7 @@ func (p *play) standAt(place string) {
 	until(p.t, "all operations at "+place, func() bool { _, err := os.Stat(p.file + ".reached"); return err == nil })
 }
 
-// ended looks at the end of a deed: it is as if undisturbed, but for a once effect, which is never sent twice.
+// ended checks the outcome of a deed: it is as if undisturbed, but for a once effect, which is never sent twice.
 func (p *play) ended(i int, place string) {
 	t, d := p.t, p.deeds[i]
 	t.Helper()
@@ -239,7 +239,7 @@ func deedsAt(names []string) (out []deed) {
 }
 
 // TestClusterOwnerIsLost takes the owner of running operations away. The others end them: nothing is lost, nothing is done
-// twice. One that was only paused does nothing on the BMCs any more when it goes on (S3, S9, S10, S11, S12).
+// twice. One that was only paused does nothing on the BMCs any more when it resumes (S3, S9, S10, S11, S12).
 func TestClusterOwnerIsLost(t *testing.T) {
 	t.Parallel()
 	bin := killable(t)
@@ -274,7 +274,7 @@ func TestClusterOwnerIsLost(t *testing.T) {
 			}
 			p.victim.p.signal(syscall.SIGCONT)
 			p.whole()
-			for i, d := range p.deeds { // it takes part again, and its late answers have been judged by then
+			for i, d := range p.deeds { // it rejoins, and its late replies have been handled by then
 				doc := p.must(http.StatusOK, "GET", "/v1/nodes/"+p.uuid[i], nil)
 				if doc["reservation"] != nil {
 					t.Errorf("%s is reserved again: %v", d.name, doc["reservation"])

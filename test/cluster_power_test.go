@@ -24,9 +24,9 @@ type machine struct {
 
 	acked, maybe map[string]int    // requests by target that were accepted, and whose outcome is not known
 	sent         []pushed          // mutating commands that the BMC has executed
-	reigns       map[uint64]string // who owned the node in an epoch, as far as somebody looked
+	reigns       map[uint64]string // the node's owner by epoch, as far as observed
 	reign        uint64            // the first epoch in which the newest command can have been sent
-	judged       int               // of sent: their reign is known
+	judged       int               // number of commands in sent whose epoch is known
 }
 
 // pushed is a mutating chassis command as the BMC logged it.
@@ -38,7 +38,7 @@ type pushed struct {
 type operators struct {
 	e    *ensemble
 	farm *farm
-	net  wires // nil = nobody knows whose command it was
+	net  wires // nil = senders cannot be identified
 	all  []*machine
 
 	mu      sync.Mutex // guards below
@@ -46,7 +46,7 @@ type operators struct {
 	ops     int
 	unknown int
 
-	anonymous atomic.Int64 // commands whose sender nobody knows
+	anonymous atomic.Int64 // commands whose sender is unknown
 }
 
 func (o *operators) violation(format string, args ...any) {
@@ -135,7 +135,7 @@ func (o *operators) operate(m *machine, stop <-chan struct{}) {
 	case err == nil && code == want:
 		m.acked[target]++
 		accepted = true
-	case unsent(err), err == nil && code == http.StatusConflict: // nobody was asked; another operation is under way
+	case unsent(err), err == nil && code == http.StatusConflict: // not sent, or another operation is under way
 		return
 	case err == nil && code >= 500 && target == "nmi" && strings.Contains(fmt.Sprint(doc), "outcome unknown"):
 		m.maybe[target]++
@@ -168,7 +168,7 @@ func (o *operators) operate(m *machine, stop <-chan struct{}) {
 	if !accepted || unclear+sum(m.maybe) > 0 { // a request of unknown outcome may have come later
 		return
 	}
-	if said, _ := n["last_error"].(string); strings.Contains(said, "no free session slot") { // the dead hold them all for a minute
+	if said, _ := n["last_error"].(string); strings.Contains(said, "no free session slot") { // dead conductors hold all sessions for a minute
 		return
 	}
 	switch target {
@@ -227,7 +227,7 @@ func (o *operators) epoch(m *machine) (uint64, bool) {
 	return uint64(v), true
 }
 
-// judge finds for each new command a reign in which its sender owned the node, none before that of the command before it:
+// judge finds for each new command an epoch in which its sender owned the node, none before that of the command before it:
 // a conductor that has lost a node sends nothing once its new owner has (S1, S9, S10, S11). upTo is an epoch that was read after them.
 func (o *operators) judge(m *machine, upTo uint64) {
 	if o.net == nil {
@@ -253,7 +253,7 @@ func (o *operators) judge(m *machine, upTo uint64) {
 	}
 }
 
-// collect takes over what the BMC has logged since; its log is short.
+// collect copies the BMC's new log entries; its log is short.
 func (o *operators) collect(m *machine) {
 	list, _ := o.farm.get(m.i)["commands"].([]any)
 	var fresh []pushed
@@ -276,7 +276,7 @@ func (o *operators) collect(m *machine) {
 	m.sent = append(m.sent, fresh[known:]...)
 }
 
-// check looks at the end: every node idle, owned and as its machine is, and no once effect more often than asked for (S12).
+// check verifies the final state: every node idle, owned and matching its machine, and no once effect more often than asked for (S12).
 func (o *operators) check(told func(string)) {
 	t := o.e.t
 	t.Helper()
@@ -350,8 +350,8 @@ func (o *operators) check(told func(string)) {
 	}
 }
 
-// untilLong has the patience that a BMC takes whose sessions are all those of dead processes: they end after a minute, and what
-// waits for one of them may have waited for an old permit before, and waits as long as a command is tried.
+// untilLong waits long enough for a BMC whose sessions all belong to dead processes. These expire after a minute; an operation may first
+// wait for an old permit, and then for as long as a command is retried.
 func untilLong(t *testing.T, what string, ok func() bool) {
 	t.Helper()
 	for end := time.Now().Add(3 * patience); !ok(); time.Sleep(100 * time.Millisecond) {
@@ -361,7 +361,7 @@ func untilLong(t *testing.T, what string, ok func() bool) {
 	}
 }
 
-// explain tells what is known of nodes that are stuck, and where each conductor hangs.
+// explain logs what is known of nodes that are stuck, and where each conductor hangs.
 func (o *operators) explain(open []string, listed int) {
 	t := o.e.t
 	if !t.Failed() || listed == len(o.all) && len(open) == 0 {

@@ -19,21 +19,21 @@ import (
 	"time"
 )
 
-// nemesis harms conductors, one or several at a time, in an order that its seed gives.
+// nemesis injects faults into conductors, one or several at a time, in an order that its seed gives.
 type nemesis struct {
 	*ensemble
 	lan   *lan  // nil = there are no namespaces
-	net   wires // nil = nobody can be cut off
+	net   wires // nil = partitions are unavailable
 	disks []*disk
 	own   string // build of ferrite that all begin with, "" = the one under test
 	other string // another one, "" = there is none
 	rnd   *rand.Rand
 	size  size
-	done  map[string]int // blows by kind
+	done  map[string]int // faults by kind
 	full  map[*site]bool // whose disk was full to the last byte
 }
 
-// blow is one kind of harm.
+// blow is one kind of fault.
 type blow struct {
 	name  string
 	lacks func(n *nemesis) string                                // why it cannot be done here, "" = it can
@@ -49,8 +49,8 @@ func cables(n *nemesis) string {
 	return ""
 }
 
-// blows are dealt in this order, each in turn; then as it comes. Deaths come first: a conductor that has died again and again
-// waits for a while before it reads all BMCs, and what follows takes that time anyway.
+// blows are injected in this order once, then at random. Kills come first: a conductor that has crashed repeatedly backs off before it
+// reads all BMCs, and the later faults take that long anyway.
 var blows = []blow{
 	{"kill", nothing, func(_ *nemesis, _ int, s *site, outage time.Duration) {
 		s.p.kill()
@@ -143,7 +143,7 @@ var blows = []blow{
 	}},
 }
 
-// part cuts what one conductor sends to another, or mends it. both = also what the other one sends to it.
+// part cuts what one conductor sends to another, or restores it. both = also what the other one sends to it.
 func (n *nemesis) part(v, i int, both, yes bool) {
 	n.net.cut(v, i, yes)
 	if both {
@@ -156,7 +156,7 @@ func (n *nemesis) part(v, i int, both, yes bool) {
 	}
 }
 
-// rage harms until there was enough of it; in between all is well for a moment, or not quite.
+// rage injects faults until the run is long enough. In between the cluster recovers, not always fully.
 func (n *nemesis) rage() {
 	var can []blow
 	only := os.Getenv("NEMESIS_ONLY") // kinds by name, with commas between: to look for one cause
@@ -186,7 +186,7 @@ func (n *nemesis) rage() {
 		n.alive()
 		b.do(n, v, s, outage)
 		n.revive()
-		if n.rnd.IntN(3) > 0 { // else the next blow falls on a cluster that is not whole yet
+		if n.rnd.IntN(3) > 0 { // else the next fault hits a cluster that has not recovered
 			n.whole()
 		}
 		time.Sleep(time.Duration(n.rnd.Int64N(int64(time.Second))))
@@ -194,7 +194,7 @@ func (n *nemesis) rage() {
 	n.whole()
 }
 
-// revive starts those that are gone.
+// revive restarts the conductors that have exited.
 func (n *nemesis) revive() {
 	for _, s := range n.all {
 		if !s.runs() {
@@ -203,7 +203,7 @@ func (n *nemesis) revive() {
 	}
 }
 
-// alive: nobody ends by itself, unless its disk has not a byte left; then it says so.
+// alive checks that no conductor exited by itself, unless its disk was completely full and it said so.
 func (n *nemesis) alive() {
 	n.t.Helper()
 	for _, s := range n.all {
@@ -278,7 +278,7 @@ func (n *nemesis) tally() string {
 	return strings.Join(append(out, fmt.Sprintf("of these to the last byte %d", n.done["of these to the last byte"])), ", ")
 }
 
-// versionOf is what a build says that it is; "" = the one under test.
+// versionOf returns the version that a build reports; "" = the one under test.
 func versionOf(t *testing.T, bin string) string {
 	t.Helper()
 	if bin == "" {
@@ -295,7 +295,7 @@ func versionOf(t *testing.T, bin string) string {
 	return about.Version
 }
 
-// otherVersion is what the other build says that it is.
+// otherVersion is the version of the other build.
 const otherVersion = "0.0.0-other"
 
 // anotherBuild is ferrite with another version; "" where it cannot be built.

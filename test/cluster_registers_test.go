@@ -30,12 +30,12 @@ type register struct {
 	next    int        // values are never used twice
 	history []porcupine.Operation
 	unsure  []porcupine.Operation // writes whose outcome the client does not know
-	stale   int                   // answers that said that they may be old
+	stale   int                   // responses marked as stale
 }
 
 var began = time.Now()
 
-// registers is what a register does: it tells what was written last.
+// registers models a register: a read returns the last write.
 var registers = porcupine.Model{
 	Init: func() any { return 0 },
 	Step: func(state, input, output any) (bool, any) {
@@ -65,7 +65,7 @@ func (r *register) touch(client int, write bool) {
 		switch {
 		case err == nil && code == http.StatusOK:
 			r.history = append(r.history, o)
-		case unsent(err): // nobody was asked
+		case unsent(err): // never sent
 		default:
 			o.Return = math.MaxInt64 // it may happen at any time from now on, or never
 			r.unsure = append(r.unsure, o)
@@ -102,9 +102,9 @@ func (r *register) check(t *testing.T) {
 	}
 	all := r.history
 	known := len(all)
-	for i, o := range r.unsure { // one that nobody ever saw may as well be the last of all
+	for i, o := range r.unsure { // a write that no read saw may as well be the last of all
 		if a, _ := o.Input.(access); seen[a.value] {
-			o.ClientId = 1000 + i // its client went on while it was open
+			o.ClientId = 1000 + i // its client continued while it was open
 			all = append(all, o)
 		}
 	}
@@ -118,7 +118,7 @@ func (r *register) check(t *testing.T) {
 	t.Errorf("the history of %s is not linearizable (%v), drawn in %s", r.node, result, file)
 }
 
-// TestRegistersNoticeWrongHistories: what must be found is found.
+// TestRegistersNoticeWrongHistories: the checker rejects histories that are not linearizable.
 func TestRegistersNoticeWrongHistories(t *testing.T) {
 	ok := func(all ...porcupine.Operation) bool { return porcupine.CheckOperations(registers, all) }
 	write := porcupine.Operation{ClientId: 1, Call: 1, Return: 2, Input: access{true, 1}}

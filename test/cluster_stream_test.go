@@ -49,7 +49,7 @@ func newStream(t *testing.T, host string) *stream {
 	return &stream{t: t, url: s.ClientURL(), in: in}
 }
 
-// compare holds what the stream keeps against what was committed: each once, in the order of the commits (N2).
+// compare checks what the stream keeps against what was committed: each once, in the order of the commits (N2).
 func (b *stream) compare(e *ensemble) {
 	t := b.t
 	t.Helper()

@@ -24,15 +24,15 @@ import (
 // switchVariable asks for the switch where there could be namespaces.
 const switchVariable = "NEMESIS_SWITCH"
 
-// wires is how a nemesis cuts conductors off from one another, and how it knows whose a command is. Conductors go by number.
+// wires is how a nemesis cuts conductors off from one another, and how it identifies a command's sender. Conductors go by number.
 type wires interface {
 	// cut lets nothing through from one conductor to another, or lets it through again.
 	cut(from, to int, yes bool)
-	// senders are the conductors that may have sent from an address; none = nobody knows.
+	// senders are the conductors that may have sent from an address; none = unknown.
 	senders(source string) []string
 }
 
-// switched is conductors of a build that has a switch in its cables, each with an address on the loopback. It needs no rights.
+// switched is conductors of a build that includes netfault, each with an address on the loopback. It needs no privileges.
 type switched struct {
 	t     *testing.T
 	bin   string // the build
@@ -42,7 +42,7 @@ type switched struct {
 
 	mu    sync.Mutex          // guards below
 	pids  map[int]string      // names of processes
-	ports map[string][]string // who has ever had a UDP port
+	ports map[string][]string // the conductors that have ever held each UDP port
 }
 
 // newSwitched builds the conductors' binary; nil = that is not possible here.
@@ -89,7 +89,7 @@ func (w *switched) cut(from, to int, yes bool) {
 	}
 	err := os.WriteFile(w.file+".new", []byte(switches.Text(w.ways)), 0o600)
 	if err == nil {
-		err = os.Rename(w.file+".new", w.file) // never half
+		err = os.Rename(w.file+".new", w.file) // atomic
 	}
 	if err != nil {
 		w.t.Fatal(err)
@@ -107,7 +107,7 @@ func (w *switched) senders(source string) []string {
 	return slices.Clone(w.ports[port])
 }
 
-// watch notes whose ports are whose, until a test is over. A process opens those to BMCs long before it sends a command.
+// watch records which conductor holds each port, until a test is over. A process opens those to BMCs long before it sends a command.
 func (w *switched) watch(t *testing.T) {
 	w.t = t
 	stop, ended := make(chan struct{}), make(chan struct{})
@@ -128,7 +128,7 @@ func (w *switched) watch(t *testing.T) {
 func (w *switched) look() {
 	text, err := os.ReadFile("/proc/net/udp")
 	if err != nil {
-		return // no Linux: nobody knows
+		return // not Linux: senders stay unknown
 	}
 	inodes := map[string]string{} // port by "socket:[INODE]"
 	for lines := bufio.NewScanner(bytes.NewReader(text)); lines.Scan(); {

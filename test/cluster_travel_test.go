@@ -20,7 +20,7 @@ type traveller struct {
 	machine int
 	uuid    string
 	next    int    // of journeys
-	place   string // where it shall stand, and at which time it comes there
+	place   string // the failpoint to stop at, and which occurrence of it
 	pass    int
 	stood   bool
 	told    int // commands of its agents before
@@ -94,7 +94,7 @@ func enrollExpedition(t *testing.T, size int, simFlags ...string) *expedition {
 	return x
 }
 
-// placed is the conductor that all agree on, nil = they do not yet.
+// placed is the owner that all agree on, nil = they do not yet.
 func (x *expedition) placed(id string) (at *site) {
 	for _, s := range x.all {
 		_, doc, _, err := x.do(s, "GET", "/v1/x/cluster/owners/"+id, nil, nil)
@@ -129,7 +129,7 @@ func (x *expedition) prepare(id string) {
 	}}})
 }
 
-// depart begins the next journey of all, and waits until each traveller stands at its place, or has never come there.
+// depart begins the next journey of all, and waits until each traveller is at its failpoint or has finished without reaching it.
 func (x *expedition) depart() {
 	x.t.Helper()
 	var lines []string
@@ -153,7 +153,7 @@ func (x *expedition) depart() {
 	}
 	x.each(func(v *traveller) {
 		answer := make(chan int, 1)
-		go func() { // one that stands before its first entry is not answered
+		go func() { // a request held before its first log entry gets no response
 			code, _, _, _ := x.do(x.victim, "PUT", "/v1/nodes/"+v.uuid+"/states/provision", v.journey().ask, nil)
 			answer <- code
 		}()
@@ -208,7 +208,7 @@ func (x *expedition) arrives(v *traveller, j journey) {
 	v.lost = !has(doc, want) || doc["last_error"] != nil
 }
 
-// judge looks at the end of a journey: it is as if nothing had happened, and no step was begun twice.
+// judge checks the outcome of a journey: it is as if nothing had happened, and no step was begun twice.
 func (x *expedition) judge(v *traveller) {
 	x.t.Helper()
 	if v.lost {

@@ -40,7 +40,7 @@ func (e *ensemble) opens(s *site) {
 	})
 }
 
-// waits holds what a conductor without the others says of itself against whom it waits for.
+// waits checks that a conductor without its peers reports which ones it waits for.
 func (e *ensemble) waits(s *site, whom string) {
 	e.t.Helper()
 	if code, text := e.text(s, "/readyz"); code != http.StatusServiceUnavailable || !strings.Contains(text, "waits for "+whom) {
@@ -113,7 +113,7 @@ func TestAConductorWithoutTheOthersAnswers(t *testing.T) { // R4
 	until(t, "c1 to be ready", func() bool { code, _ := e.text(c1, "/readyz"); return code == http.StatusOK })
 }
 
-// TestWhatCannotWorkEndsBeforeTheClusterBegins: the others go on waiting, and begin with the member that comes once that is put right.
+// TestWhatCannotWorkEndsBeforeTheClusterBegins: the others keep waiting, and begin with the member once it is fixed.
 func TestWhatCannotWorkEndsBeforeTheClusterBegins(t *testing.T) {
 	t.Parallel()
 	e := prepared(t, 3)

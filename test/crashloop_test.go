@@ -39,7 +39,7 @@ func TestCrashLoopLeavesASlotFree(t *testing.T) {
 	s.enroll("n1", f.driverInfo(0))
 	s.enroll("n2", f.driverInfo(1))
 	for life := range 7 {
-		if life < 2 { // the first ones read all BMCs; later ones wait with that
+		if life < 2 { // the first starts read all BMCs; later ones back off
 			until(t, "readings", func() bool { return s.matches() >= 4 })
 		}
 		if life == 4 { // commands do not wait

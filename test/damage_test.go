@@ -27,7 +27,7 @@ func (s *site) begin() {
 	s.p = runAs(s.t, bin, s.env, append([]string{"serve", "--name", "c1", "--data-dir", s.dir, "--api-listen", strings.TrimPrefix(s.api, "http://"), "--nats-listen", s.nats}, s.args...)...)
 }
 
-// refused starts the conductor and wants it to end by itself, with exit code 1 and a last line that holds all of want.
+// refused starts the conductor and expects it to end by itself, with exit code 1 and a last line that holds all of want.
 func (s *site) refused(want ...string) {
 	s.t.Helper()
 	s.begin()
@@ -120,7 +120,7 @@ func TestTooFullForANewFolder(t *testing.T) { // R4
 	}
 }
 
-// TestFailingDisk lets the disk fail under a conductor that works: it ends by itself and says why, and what it had
+// TestFailingDisk lets the disk fail under a running conductor: it ends by itself and says why, and what it had
 // acknowledged is there on a disk that works.
 func TestFailingDisk(t *testing.T) {
 	t.Parallel()
@@ -163,7 +163,7 @@ func fail(t *testing.T, dir string) {
 	}
 }
 
-// TestFewDescriptors starts with a limit that cannot do.
+// TestFewDescriptors starts with a limit that is too low.
 func TestFewDescriptors(t *testing.T) {
 	t.Parallel()
 	for _, n := range []int{16, 32, 64} {
@@ -177,7 +177,7 @@ func TestFewDescriptors(t *testing.T) {
 	}
 }
 
-// TestDescriptorsRunOut takes the descriptors away from a conductor that works, until the store needs one more: it ends
+// TestDescriptorsRunOut takes the descriptors away from a running conductor, until the store needs one more: it ends
 // and says why, and what it had acknowledged is there after a start with enough.
 func TestDescriptorsRunOut(t *testing.T) {
 	t.Parallel()

@@ -47,7 +47,7 @@ func (p *process) inside(path string) string {
 	return fmt.Sprintf("/proc/%d/root%s", p.cmd.Process.Pid, path)
 }
 
-// fill takes all room but so many bytes.
+// fill fills the disk until only leave bytes are free.
 func fill(t *testing.T, dir string, leave uint64) string {
 	t.Helper()
 	var st syscall.Statfs_t
@@ -69,8 +69,8 @@ func fill(t *testing.T, dir string, leave uint64) string {
 	return f.Name()
 }
 
-// TestFullDisk fills the disk: changes are refused with the reason, reads and power readings go on, and when there is room
-// again all goes on by itself.
+// TestFullDisk fills the disk: changes are refused with the reason, reads and power readings continue, and when there is room
+// again everything resumes by itself.
 func TestFullDisk(t *testing.T) { // R4
 	t.Parallel()
 	f := newFarm(t, 1)
@@ -110,7 +110,7 @@ func TestFullDisk(t *testing.T) { // R4
 }
 
 // TestAStartWithoutRoom kills a conductor whose disk is below the watermark and starts it again: readers are answered, its machines
-// are looked at, changes are refused with the reason, and the next start has room.
+// are polled, changes are refused with the reason, and the next start has room.
 func TestAStartWithoutRoom(t *testing.T) { // R4
 	t.Parallel()
 	f := newFarm(t, 1)

@@ -63,7 +63,7 @@ func unlike(all map[string]finding, wanted map[string]string) (out []string) {
 	return out
 }
 
-// TestDoctor examines a conductor that runs, one that does not, and one whose place somebody else has taken.
+// TestDoctor examines a conductor that runs, one that does not, and one whose place another process has taken.
 func TestDoctor(t *testing.T) {
 	t.Parallel()
 	f := newFarm(t, 3)

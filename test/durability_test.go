@@ -22,7 +22,7 @@ import (
 	"ferrite/notify/embedded"
 )
 
-// client changes one node again and again; what it knows is what a client knows.
+// client repeatedly changes one node and tracks what was sent and acknowledged.
 type client struct {
 	name  string
 	asked atomic.Int64 // the newest value that was sent
@@ -134,7 +134,7 @@ func (d *durability) check(w *client) {
 	w.acked.Store(int64(value)) // known from now on
 }
 
-// told checks the events: every acknowledged change of every node was told, once and in order.
+// told checks the events: every acknowledged change of every node was published, once and in order.
 func (d *durability) told() {
 	t := d.t
 	t.Helper()

@@ -50,7 +50,7 @@ func provision(state string) map[string]any {
 	return map[string]any{"provision_state": state, "target_provision_state": nil, "reservation": nil}
 }
 
-// killable is a ferrite with the places where operations can be made to stand still: FAILPOINTS_BIN, or one built here for all tests.
+// killable is a ferrite with failpoints: FAILPOINTS_BIN, or one built here for all tests.
 func killable(t *testing.T) string {
 	t.Helper()
 	bin, err := failpoints()
@@ -82,7 +82,7 @@ type scene struct {
 	mark  []int      // events of each node before the act
 }
 
-// TestFailpoints kills the conductor with every kind of operation under way, at each place of its life. After the
+// TestFailpoints kills the conductor with every kind of operation under way, at each failpoint. After the
 // restart each has ended as if undisturbed (S3, S8, S11, S12, N1).
 func TestFailpoints(t *testing.T) {
 	t.Parallel()
@@ -93,7 +93,7 @@ func TestFailpoints(t *testing.T) {
 			s := newScene(t, bin)
 			s.stopAt(place)
 			s.start()
-			if place == "before-intent" { // nobody was told that it is under way: it is asked for again
+			if place == "before-intent" { // the request was never acknowledged, so it is sent again
 				for i, a := range acts {
 					if a.do != "plug" { // the plug is out; again would be while it is put in
 						s.ask(i, a)
@@ -168,7 +168,7 @@ func (s *scene) provision(ident, verb, state string) {
 	s.await(ident, provision(state))
 }
 
-// ask sends an act's request and does not mind the answer: the conductor may be dead by then.
+// ask sends an act's request and ignores the response: the conductor may be dead by then.
 func (s *scene) ask(i int, a act) {
 	kind, target, _ := strings.Cut(a.do, " ")
 	switch kind {
@@ -181,11 +181,11 @@ func (s *scene) ask(i int, a act) {
 	}
 }
 
-// stopAt brings all acts to a place and kills the conductor there.
+// stopAt brings all acts to a failpoint and kills the conductor there.
 func (s *scene) stopAt(place string) {
 	s.t.Helper()
 	hook, count := place, len(acts)
-	if place == "after-packet" { // the BMC has carried out what was sent, the answer is never heard
+	if place == "after-packet" { // the BMC has carried out what was sent, the answer is never received
 		hook, count = "in-step", 0
 		for i, a := range acts {
 			if a.step {
@@ -221,7 +221,7 @@ func (s *scene) stopAt(place string) {
 	}
 }
 
-// check looks at the end of an act.
+// check verifies the outcome of an act.
 func (s *scene) check(t *testing.T, place string, i int, a act) {
 	t.Helper()
 	if a.sent != "" { // before power sync has seen the plug, the record says what is wanted in the end
@@ -253,7 +253,7 @@ func (s *scene) check(t *testing.T, place string, i int, a act) {
 	}
 }
 
-// events are what was heard of a node; what came twice counts once (N2).
+// events returns a node's notifications without duplicates (N2).
 func (s *scene) events(i int) []string {
 	s.heard.mu.Lock()
 	defer s.heard.mu.Unlock()
@@ -269,7 +269,7 @@ func (s *scene) events(i int) []string {
 	return out
 }
 
-// completed reports whether so many operations of a family have been heard from start to end. Wait for the number that is expected:
+// completed reports whether so many operations of a family have been reported from start to end. Wait for the number that is expected:
 // as many ends as starts is also true before the next operation is reported.
 func completed(events []string, family string, operations int) bool {
 	starts, ends := 0, 0

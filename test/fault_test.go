@@ -11,8 +11,8 @@ import (
 	"ferrite/sim"
 )
 
-// TestFaultyFleet runs a fleet in which many BMCs are not as they should be. None of them may harm the others, the
-// process, or what is believed of a machine.
+// TestFaultyFleet runs a fleet in which many BMCs are faulty. None of them may harm the others, the
+// process, or a machine's recorded state.
 func TestFaultyFleet(t *testing.T) {
 	t.Parallel()
 	faults := sim.Faults()

@@ -60,7 +60,7 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// patience is how long a test waits for something that must happen; it asserts no time.
+// patience is how long a test waits for something that must happen; it is not a timing assertion.
 const patience = 60 * time.Second
 
 // until polls a condition.
@@ -82,7 +82,7 @@ var ports atomic.Int64
 
 const firstPort, lastPort = 20000, 32000
 
-// freePort finds a port of the given network that nobody holds and no other test was given.
+// freePort finds a port of the given network that is free and no other test was given.
 func freePort(t *testing.T, network string) int {
 	t.Helper()
 	for range lastPort - firstPort {
@@ -205,7 +205,7 @@ type site struct {
 	bin  string        // build of ferrite; "" = the one under test
 	env  []string      // more environment of it
 	in   []string      // command that runs it somewhere else
-	born func(pid int) // hears of each process, nil = nobody does
+	born func(pid int) // called for each new process; may be nil
 	p    *process
 }
 
@@ -339,7 +339,7 @@ func (s *site) listen() *heard {
 		h.all = append(h.all, m)
 	})
 	if err == nil {
-		err = sub.SetPendingLimits(-1, -1) // a slow test must not drop what was told
+		err = sub.SetPendingLimits(-1, -1) // a slow test must not drop notifications
 	}
 	if err != nil {
 		s.t.Fatal(err)
@@ -350,7 +350,7 @@ func (s *site) listen() *heard {
 	return h
 }
 
-// events are the event types heard for a node, in order, without "baremetal.". What came twice, as it may after a restart, counts
+// events are the event types received for a node, in order, without "baremetal.". A duplicate, as may follow a restart, counts
 // once (N2).
 func (h *heard) events(uuid string) []string {
 	h.mu.Lock()

@@ -137,7 +137,7 @@ func TestHostileConnectionsLeaveOthersServedAndNothingBehind(t *testing.T) {
 	if n := s.node("n1")["extra"].(map[string]any)["round"]; n != 49.0 {
 		t.Errorf("the last change is %v, wanted 49", n)
 	}
-	// The dribbled headers are cut off while the client goes on sending; the bodies and the idle ones have longer.
+	// The dribbled headers are cut off while the client keeps sending; the bodies and the idle ones have longer.
 	for i := 0; i < len(dribbling); i += 2 {
 		_ = dribbling[i].SetReadDeadline(time.Now().Add(patience))
 		r, err := http.ReadResponse(bufio.NewReader(dribbling[i]), nil)

@@ -42,9 +42,9 @@ func (p *process) descriptors() int {
 	return len(all)
 }
 
-// TestLoad asks for far more than may wait: writes are refused with what to do, commands being asked back before records
-// and those before bulk, or done; reads take their turn while the queue is full; nothing grows, and when it is over all is
-// as before. FERRITE_LONG=1 makes it last minutes.
+// TestLoad overloads the queue. Writes succeed or are refused with advice; commands are asked to retry sooner than record changes, and
+// those sooner than bulk requests. Reads are served in turn while the queue is full, nothing grows, and afterwards the conductor recovers.
+// FERRITE_LONG=1 makes it last minutes.
 func TestLoad(t *testing.T) {
 	const waiting, writers, nodes = 64, 256, 40
 	lasting := 2000 // writes done
@@ -128,7 +128,7 @@ func TestLoad(t *testing.T) {
 		})
 	}
 	var among []int64 // of each read: the changes that were answered while it was under way
-	full := 0         // reads while which a change was refused
+	full := 0         // reads during which a change was refused
 	all.Go(func() {
 		for done.Load() < int64(lasting) {
 			others, refusals := answers.Load(), shed.Load()

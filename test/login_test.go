@@ -36,7 +36,7 @@ func TestPasswordRotation(t *testing.T) { // L3
 	pairs(t, h.events(id))
 	s.p.kill()
 	s.start()
-	again := s.listen() // the first one may come back in the middle of what is told now
+	again := s.listen() // the first subscriber may reconnect in the middle of the next notifications
 	s.power("n1", "power on")
 	s.await("n1", power("power on"))
 	until(t, "the end of that to be told", func() bool { return completed(again.events(id), "node.power_set", 1) })

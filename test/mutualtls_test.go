@@ -129,7 +129,7 @@ func TestConductorsSpeakTLS(t *testing.T) {
 	}
 	until(t, "the notification of a node that the first has made, at the second", func() bool {
 		m, err := sub.NextMsg(100 * time.Millisecond)
-		if err != nil { // interest travels: once more
+		if err != nil { // the subscription may not have propagated yet: retry
 			m1.call("PUT", "/v1/nodes/n0/maintenance", nil)
 			m1.call("DELETE", "/v1/nodes/n0/maintenance", nil)
 		}

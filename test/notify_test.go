@@ -107,7 +107,7 @@ func (d *natsd) kill() {
 	}
 }
 
-// line is a TCP line to a server that can be cut, held up and mended.
+// line is a TCP proxy to a server that can be cut, stalled and restored.
 type line struct {
 	t  *testing.T
 	ln net.Listener
@@ -182,7 +182,7 @@ func (l *line) pass(to, from net.Conn) {
 	}
 }
 
-// set cuts the line or mends it.
+// set cuts the line or restores it.
 func (l *line) set(cut bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -195,7 +195,7 @@ func (l *line) set(cut bool) {
 	}
 }
 
-// hold lets no byte pass, or all again.
+// hold stalls or resumes all traffic.
 func (l *line) hold(on bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -214,7 +214,7 @@ func (l *line) hold(on bool) {
 // told is a notification as its headers name it.
 type told struct{ rev, id, subject, node string }
 
-// consumer listens to NATS and drops what it has seen, by header Ferrite-Rev.
+// consumer listens to NATS and drops duplicates, by header Ferrite-Rev.
 type consumer struct {
 	t    *testing.T
 	conn *nats.Conn
@@ -272,7 +272,7 @@ func (c *consumer) len() int { c.mu.Lock(); defer c.mu.Unlock(); return len(c.or
 
 func (c *consumer) all() []told { c.mu.Lock(); defer c.mu.Unlock(); return slices.Clone(c.order) }
 
-// verdict counts what came twice, and says what should not have come at all.
+// verdict counts duplicates and lists unexpected notifications.
 func (c *consumer) verdict() (doubles int, wrong []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -289,7 +289,7 @@ func (s *site) kept() []told {
 // idBytes are the bytes of a message_id in a body, which the outbox does not hold.
 const idBytes = len(`"message_id":"12345678-1234-1234-1234-123456789012",`)
 
-// outbox is kept with the bytes that the outbox counts.
+// outbox is like kept, and also returns the size that the outbox counts.
 func (s *site) outbox() (out []told, size int) {
 	s.t.Helper()
 	for from := "oldest"; from != ""; {
@@ -366,7 +366,7 @@ func (s *site) write(n int) *writers {
 					w.acked[id]++
 					w.mu.Unlock()
 				}
-				time.Sleep(5 * time.Millisecond) // a pace that leaves the machine room, no condition
+				time.Sleep(5 * time.Millisecond) // paces the load; it waits for no condition
 			}
 		})
 	}
@@ -393,7 +393,7 @@ func (w *writers) more(n int) {
 
 func (w *writers) end() { w.stop.Store(true); w.wg.Wait() }
 
-// check holds what was told against what was committed: the same, in the same order, each once; and every acknowledged
+// check compares what was published with what was committed: the same, in the same order, each once; and every acknowledged
 // change is among it with start and end.
 func (w *writers) check(got []told) {
 	t := w.s.t
@@ -430,8 +430,8 @@ func next(list []told, at int) any {
 	return "nothing"
 }
 
-// The line to NATS is cut and held up, NATS is killed, the conductor is killed, and both at once, while nodes change: a
-// consumer that drops by Ferrite-Rev sees every committed notification once and in order (N1, N2).
+// The connection to NATS is cut and stalled, NATS is killed, the conductor is killed, and both at once, while nodes change: a
+// consumer that deduplicates by Ferrite-Rev sees every committed notification once and in order (N1, N2).
 func TestNATSAwaySlowAndBack(t *testing.T) {
 	d := newNATS(t, "")
 	l := newLine(t, d.address())
@@ -519,7 +519,7 @@ func TestJetStreamHoldsEachOnce(t *testing.T) {
 		before := holds()
 		until(t, "news in the stream", func() bool { return holds() > before+20 })
 		if round%3 != 1 {
-			s.p.kill() // the cursor is written once a second: what was published since then is not known to be
+			s.p.kill() // the cursor is written once a second: it lacks the latest publications
 		}
 		if round%3 != 0 {
 			d.kill()
@@ -547,7 +547,7 @@ func TestJetStreamHoldsEachOnce(t *testing.T) {
 	t.Logf("%d changes, %d notifications in the stream", w.total(), len(got))
 }
 
-// A deaf NATS fills the outbox up to its bound: the oldest are dropped, counted and logged; what is left is told once
+// An unresponsive NATS fills the outbox up to its bound: the oldest are dropped, counted and logged; what is left is published once
 // NATS is back (N2). Nothing else notices.
 func TestOutboxBound(t *testing.T) {
 	d := newNATS(t, "")
@@ -592,7 +592,7 @@ func TestOutboxBound(t *testing.T) {
 	}
 }
 
-// What was sent is kept for replay, through a restart; publishing it again doubles nothing for a subscriber that drops by Ferrite-Rev.
+// What was sent is kept for replay, through a restart; publishing it again doubles nothing for a subscriber that deduplicates by Ferrite-Rev.
 func TestReplay(t *testing.T) {
 	s := newSite(t)
 	c := newConsumer(t, "nats://"+s.nats)

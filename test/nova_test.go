@@ -19,7 +19,7 @@ import (
 // instance is the UUID of the server on machine i.
 func instance(i int) string { return fmt.Sprintf("%08d-0000-4000-8000-000000000000", i) }
 
-// openStack is a Keystone and a Nova that writes down what it is told.
+// openStack is a Keystone and a Nova that records its requests.
 type openStack struct {
 	t   *testing.T
 	web *httptest.Server
@@ -104,7 +104,7 @@ func (o *openStack) refuse(i, code int) {
 	o.codes[instance(i)] = code
 }
 
-// look reads what was written down.
+// look returns the recorded requests.
 func (o *openStack) look() (heads []http.Header, sizes []int, logins int) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -124,7 +124,7 @@ func (o *openStack) hang(on bool) {
 	}
 }
 
-// tags are what Nova was told of one server.
+// tags returns the tags that Nova received for one server.
 func (o *openStack) tags(i int) (out []string) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -166,13 +166,13 @@ func (s *site) switched(ident, target string) {
 	}
 }
 
-// Nova hears of what we switch and of what others switch, not of what changes nothing, and bears the request's id
-// (spec power.md section 9).
+// Nova is notified of power changes by Ferrite and by others, but not of no-ops, and the call carries the request's id (spec power.md
+// section 9).
 func TestNovaIsTold(t *testing.T) { // N3
 	f := newFarm(t, 1)
 	o := newOpenStack(t)
 	s := newSite(t, o.flags("--sync-power-state-interval", "1s", "--force-power-state-during-sync=false", "--ipmi-min-command-interval", "0")...)
-	s.enroll("n1", f.driverInfo(0)) // verification reads the power: no word to Nova
+	s.enroll("n1", f.driverInfo(0)) // verification reads the power: Nova is not notified
 	if code, doc := s.call("PATCH", "/v1/nodes/n1", []map[string]any{{"op": "add", "path": "/instance_uuid", "value": instance(1)}}); code != http.StatusOK {
 		t.Fatalf("%d %v", code, doc)
 	}
@@ -202,7 +202,7 @@ func TestNovaIsTold(t *testing.T) { // N3
 	}
 }
 
-// Nova hangs with one call in hand when a second change is committed, and the conductor is killed: after the restart Nova
+// Nova hangs with one call in flight when a second change is committed, and the conductor is killed: after the restart Nova
 // gets both events. The operations had long ended (N3).
 func TestNovaHearsAfterKill9(t *testing.T) {
 	o := newOpenStack(t)
@@ -231,7 +231,7 @@ func TestNovaHearsAfterKill9(t *testing.T) {
 }
 
 // The conductor is killed in the middle of switching, before or after the machine has obeyed: the conductor that ends the operation
-// after the restart, Nova is told.
+// after the restart notifies Nova.
 func TestNovaHearsOfWhatARestartEnded(t *testing.T) { // N3, S8
 	t.Parallel() // it waits for old permits to end (S11)
 	f := newFarm(t, 1)
@@ -260,7 +260,7 @@ func TestNovaHearsOfWhatARestartEnded(t *testing.T) { // N3, S8
 	}
 }
 
-// While Nova hangs, machines are switched to and fro: it is then told of each server once, as it is now.
+// While Nova hangs, machines are switched on and off: it then gets one event per server, with the current state.
 func TestNovaIsToldTheNewest(t *testing.T) {
 	o := newOpenStack(t)
 	s := newSite(t, o.flags("--nova-timeout", "50s")...)
@@ -269,7 +269,7 @@ func TestNovaIsToldTheNewest(t *testing.T) {
 	}
 	o.hang(true)
 	s.switched("s3", "power on")
-	<-o.caught // Nova has this one in hand
+	<-o.caught // this request now hangs in Nova
 	for range 2 {
 		for i := range 3 {
 			s.switched(fmt.Sprintf("s%d", i), "power on")
@@ -294,7 +294,7 @@ func TestNovaIsToldTheNewest(t *testing.T) {
 }
 
 // A Nova that is dead, mute or refuses neither fails nor slows an operation, nor NATS; what it missed after three tries
-// is dropped, counted and logged, and what happens later it hears (N3).
+// is dropped, counted and logged, and later events are delivered (N3).
 func TestDeadNovaHarmsNothing(t *testing.T) {
 	o := newOpenStack(t)
 	s := newSite(t, o.flags("--nova-timeout", "2s")...)
@@ -342,7 +342,7 @@ func TestDeadNovaHarmsNothing(t *testing.T) {
 	until(t, "an empty outbox", func() bool { return s.figure("conductor_notify_outbox") == 0 })
 }
 
-// Switched off, Nova hears nothing, and nothing waits for it; switched on again, it hears of what happens from then on.
+// With the callback disabled, nothing is sent or queued for Nova. Once re-enabled, it sends only new events.
 func TestNovaSwitchedOffAndOn(t *testing.T) {
 	o := newOpenStack(t)
 	s := newSite(t, o.flags()...)

@@ -92,7 +92,7 @@ func TestKilledConductorEndsItsOperationAfterTheRestart(t *testing.T) { // S3, S
 	id := s.enroll("n1", f.driverInfo(0))
 	f.put(0, map[string]any{"latency": "400ms"})
 	s.power("n1", "power on")
-	s.p.kill() // the 202 is out: the intent is committed, the BMC may or may not have been told
+	s.p.kill() // the 202 is out: the intent is committed, the BMC may or may not have got the command
 	f.put(0, map[string]any{"latency": "0s"})
 	s.start()
 	n := s.await(id, map[string]any{"power_state": "power on", "target_power_state": nil, "reservation": nil})
@@ -233,7 +233,7 @@ func TestDemoEndsByItself(t *testing.T) {
 	}
 }
 
-// A network that fails is told once, on NATS too, and puts nobody into maintenance.
+// A failing subnet is reported once, on NATS too, and puts no node into maintenance.
 func TestAFailingSubnetIsOneEvent(t *testing.T) {
 	t.Parallel()
 	const nodes = 24

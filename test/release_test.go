@@ -100,7 +100,7 @@ func TestReleaseOutlivesKill9(t *testing.T) { // S13
 	}
 }
 
-// TestARequestOutlivesKill9: a caller's own id is in the end of what it began, though another process tells it.
+// TestARequestOutlivesKill9: the end notification carries the caller's request id, although another process publishes it.
 func TestARequestOutlivesKill9(t *testing.T) {
 	t.Parallel()
 	const id = "req-01234567-89ab-cdef-0123-456789abcdef"

@@ -78,10 +78,10 @@ func sparse(name string, r io.Reader, size int64) error {
 	return f.Truncate(size)
 }
 
-// underWay are nodes whose operations go on when the folder is opened: what they end in is asked for by itself.
+// underWay are nodes whose operations resume when the folder is opened; their outcome is checked separately.
 var underWay = []string{"5eed0000-0000-4000-8000-000000000003", "5eed0000-0000-4000-8000-000000000024"}
 
-// whole is all that the API tells of nodes and what hangs on them, without links.
+// whole is everything that the API returns for nodes and their resources, without links.
 func whole(t *testing.T, get func(path string) map[string]any) map[string]any {
 	t.Helper()
 	out := map[string]any{}
@@ -125,7 +125,7 @@ func unlinked(v any) any {
 	return v
 }
 
-// lost finds what was told and is not told any more, or is another thing. More may be told.
+// lost lists the fields that are missing or changed. New fields are allowed.
 func lost(at string, was, is any) (out []string) {
 	switch x := was.(type) {
 	case map[string]any:
@@ -153,8 +153,8 @@ func lost(at string, was, is any) (out []string) {
 	return nil
 }
 
-// same compares with what the released version itself told of the same data. RELEASED_BIN=its binary writes that again. What goes
-// on when the data is opened, like a console that is restored, ends first.
+// same compares with the released version's responses for the same data. RELEASED_BIN=its binary regenerates them. Work that starts when
+// the data is opened, like restoring a console, finishes first.
 func same(t *testing.T, file string, look func() map[string]any) {
 	t.Helper()
 	file = "testdata/released/" + file

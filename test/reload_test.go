@@ -49,8 +49,8 @@ func TestSIGHUPTakesWhatCanChange(t *testing.T) {
 	until(t, "a second reload", func() bool { return strings.Count(s.p.out.String(), `"msg":"reloaded"`) == 2 })
 }
 
-// TestSIGHUPTakesThePowerSync: the sweep turns at its new speed, believes the machines and pages as it was told, without a
-// restart; what wants one is named.
+// TestSIGHUPTakesThePowerSync: without a restart, the sweep applies its new interval, paging and trust in the machines' state; settings
+// that need a restart are named.
 func TestSIGHUPTakesThePowerSync(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "f.yaml")
@@ -88,7 +88,7 @@ func TestSIGHUPTakesThePowerSync(t *testing.T) {
 	until(t, "the sweep to go on", func() bool { return s.metric("conductor_power_sync_total") > before })
 }
 
-// systemd listens as it does. next waits for a message that begins so, and returns it.
+// systemd fakes systemd's notify socket. next waits for a message with the given prefix and returns it.
 func systemd(t *testing.T) (env string, next func(want string) string) {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "notify")

@@ -44,7 +44,7 @@ func newSecured(t *testing.T, subnet string, by *authority) *secured {
 	return x
 }
 
-// trust makes these the authorities that a conductor believes.
+// trust makes these the authorities that a conductor trusts.
 func (x *secured) trust(i int, all ...*authority) {
 	x.t.Helper()
 	var text []byte
@@ -162,7 +162,7 @@ func TestCertificatesAreRenewedWithoutARestart(t *testing.T) {
 	})
 }
 
-// A certificate that the others would refuse is not taken, the log says why, and the previous one goes on.
+// A certificate that the others would refuse is not taken, the log says why, and the previous one stays in use.
 func TestACertificateThatIsNoGoodIsNotTaken(t *testing.T) {
 	t.Parallel()
 	ca, other := newAuthority(t), newAuthority(t)

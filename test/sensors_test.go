@@ -27,7 +27,7 @@ func (f *farm) named(i int, name string) int {
 	return n
 }
 
-// TestSensorsAreCollected: the real binary reads the sensors of a machine, tells NATS and Prometheus, and asks the BMC in
+// TestSensorsAreCollected: the real binary reads the sensors of a machine, publishes them to NATS and Prometheus, and asks the BMC in
 // the one session that the power sweep has too.
 func TestSensorsAreCollected(t *testing.T) {
 	t.Parallel()
@@ -110,8 +110,8 @@ func TestSensorsAreCollected(t *testing.T) {
 	}
 }
 
-// TestVendorMethods: a BMC reset that was sent is never sent again, even if the conductor is killed before it hears of it
-// (S12); the light is set and put out.
+// TestVendorMethods: a BMC reset that was sent is never sent again, even if the conductor is killed before the response
+// (S12); the light is turned on and off.
 func TestVendorMethods(t *testing.T) {
 	t.Parallel()
 	f := newFarm(t, 1)

@@ -18,7 +18,7 @@ import (
 	"time"
 )
 
-// soakFor is how long the test runs where nobody says otherwise; SOAK_FOR says so ("make soak": an hour).
+// soakFor is the default duration of the test; SOAK_FOR overrides it ("make soak": an hour).
 const soakFor = 75 * time.Second
 
 // soakSample is what a conductor holds at one moment.
@@ -28,9 +28,9 @@ type soakSample struct {
 	descriptors float64
 }
 
-// TestSoak lets a conductor sweep a fleet in which everything goes wrong that a BMC can do, while machines are switched behind
-// its back and in front, BMCs die and come back, and readers come and go. What it holds must not grow: it is bounded by the
-// fleet, not by time.
+// TestSoak lets a conductor sweep a fleet in which everything goes wrong that a BMC can do, while machines are switched out of band and
+// through the API, BMCs die and come back, and readers come and go. Its resource use must not grow: it is bounded by the fleet, not by
+// time.
 func TestSoak(t *testing.T) {
 	t.Parallel()
 	long := soakFor
@@ -63,7 +63,7 @@ func TestSoak(t *testing.T) {
 	}
 	var all []soakSample
 	polls := s.metric("conductor_power_sync_total")
-	const enough = 12 // looks for grown; on a busy machine each may take long
+	const enough = 12 // samples for grown; on a busy machine each may take long
 	for end := time.Now().Add(long); time.Now().Before(end) || len(all) < enough; {
 		select {
 		case <-s.p.done:
@@ -82,8 +82,8 @@ func TestSoak(t *testing.T) {
 	}
 }
 
-// grown says what has grown beyond all excuse. The first quarter is for caches and pools to fill. Of the rest, the
-// last third is held against the first, with room for a busy machine: a leak of one goroutine, descriptor or KB a reading is far
+// grown lists the resources that have grown too much. The first quarter is for caches and pools to fill. Of the rest, the
+// last third is compared with the first, with room for a busy machine: a leak of one goroutine, descriptor or KB a reading is far
 // beyond these bounds.
 func grown(all []soakSample, say func(string, ...any)) (problems []string) {
 	rest := all[len(all)/4:]
@@ -109,7 +109,7 @@ func grown(all []soakSample, say func(string, ...any)) (problems []string) {
 	return problems
 }
 
-// TestSoakSeesLeaks holds the measure itself to account: one that leaks a little each second is found, one that breathes is not.
+// TestSoakSeesLeaks tests the detector: it finds a slow leak and ignores fluctuation.
 func TestSoakSeesLeaks(t *testing.T) {
 	var level, leaks []soakSample
 	for i := range 60 {
@@ -136,7 +136,7 @@ func middle(all []soakSample, of func(soakSample) float64) float64 {
 	return v[len(v)/2]
 }
 
-// soakTrouble does something every 50 ms; what is refused is refused.
+// soakTrouble causes a disturbance every 50 ms and ignores refusals.
 func (s *site) soakTrouble(f *farm, nodes int, seed uint64, stop chan struct{}) {
 	r := rand.New(rand.NewPCG(seed, 5)) //nolint:gosec // which node is next
 	for {

@@ -106,7 +106,7 @@ func TestSupportBundle(t *testing.T) { // L3
 	}
 	users := write("htpasswd", "admin:"+string(hash)+"\n")
 	settings := write("ferrite.yaml", "nova:\n  auth_url: http://127.0.0.1:1/v3\n  username: ironic\n  project_name: service\n  password: "+secrets["password of a settings file"]+"\n")
-	natsURL := "nats://svc:" + secrets["password of a URL"] + "@127.0.0.1:1" // nobody is there: the log says so, again and again
+	natsURL := "nats://svc:" + secrets["password of a URL"] + "@127.0.0.1:1" // nothing listens there: the log says so, again and again
 	pprof := fmt.Sprintf("127.0.0.1:%d", freePort(t, "tcp"))
 
 	s := &site{t: t, dir: filepath.Join(home, "data"), env: []string{"FERRITE_NOVA_PASSWORD=" + secrets["password of an environment variable"]}}
@@ -142,7 +142,7 @@ func TestSupportBundle(t *testing.T) { // L3
 		}
 		lines = append(lines, "a sentence with "+x+" in it", base64.StdEncoding.EncodeToString([]byte("xy"+x+"z")), "q="+url.QueryEscape(x), hex.EncodeToString([]byte(x)), fmt.Sprintf("%q", "'"+x))
 	}
-	lines = append(lines, // the others, where secrets stand
+	lines = append(lines, // the others, in contexts that the patterns match
 		`{"msg":"request","body":"{\"driver_info\":{\"ipmi_password\":\"`+secrets["BMC password"]+`\"}}"}`,
 		"ipmi_password="+secrets["BMC password"]+" ipmi_port=1", "ipmitool -H h --password "+secrets["BMC password"],
 		"X-Auth-Token: "+secrets["token of a log line"], "GET http://u:"+secrets["token of a log line"]+"@h/", "Authorization: Bearer "+secrets["token of a log line"],

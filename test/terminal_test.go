@@ -68,7 +68,7 @@ func seen(t *testing.T, env []string, args ...string) string {
 	return out
 }
 
-// TestProgress: what takes long shows a bar on a terminal and none elsewhere, colours or not; the end of it is told to both.
+// TestProgress: long commands show a bar only on a terminal, with or without colours; the final message is always printed.
 func TestProgress(t *testing.T) {
 	t.Parallel()
 	const nodes = 4
@@ -88,7 +88,7 @@ func TestProgress(t *testing.T) {
 		args    []string // DIR is a folder of the run, ONOFF another one than before
 		bars    []string
 		say     string
-		colours bool // in what is told at the end
+		colours bool // in the final message
 	}{
 		{[]string{"backup", "DIR/b", "--api", s.api}, []string{"backup  "}, "4 nodes", false},
 		{[]string{"verify", file, "--cluster-key-file", key}, []string{"verify  "}, "is in order", false},

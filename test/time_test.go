@@ -43,8 +43,8 @@ func (s *site) metric(name string) float64 {
 // suspended is longer than a permit lasts (S9: 10 s).
 const suspended = 15 * time.Second
 
-// TestSuspendedProcess stops the process for longer than a permit lasts, between the permit and the command. When it goes
-// on, the old permit must not be used: a new one is committed, and the command leaves once (S9, S10).
+// TestSuspendedProcess stops the process for longer than a permit lasts, between the permit and the command. When it resumes, the old
+// permit must not be used: a new one is committed, and the command leaves once (S9, S10).
 func TestSuspendedProcess(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "failpoint")
@@ -78,7 +78,7 @@ func TestSuspendedProcess(t *testing.T) {
 	}
 }
 
-// TestSuspendedInAWait stops the process while it waits for a machine to come on; the operation goes on where it was.
+// TestSuspendedInAWait stops the process while it waits for a machine to come on; the operation resumes where it was.
 func TestSuspendedInAWait(t *testing.T) {
 	t.Parallel()
 	f := newFarm(t, 1)

@@ -40,7 +40,7 @@ func pseudo(t *testing.T, columns, rows uint16) (screen, tty *os.File) {
 	return screen, tty
 }
 
-// A bar is there on every terminal, also on one that does not tell its size.
+// A bar is there on every terminal, also on one that does not report its size.
 func TestProgressIsShownOnTerminalsOfAnySize(t *testing.T) {
 	for _, size := range [][2]uint16{{80, 24}, {120, 1}, {0, 0}, {80, 0}} {
 		screen, tty := pseudo(t, size[0], size[1])

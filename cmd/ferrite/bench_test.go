@@ -26,7 +26,7 @@ func measured(ours float64, against ...string) *bench.Report {
 	return r
 }
 
-// benched runs a bench that comes to this report; it tells the error and what the files in dir are called.
+// benched runs a benchmark that produces this report. It returns the error and the names of the files in dir.
 func benched(t *testing.T, dir string, quick bool, r *bench.Report, flags ...string) (files []string, ran bool, err error) {
 	t.Helper()
 	f := benchFlags{}
@@ -52,7 +52,7 @@ func benched(t *testing.T, dir string, quick bool, r *bench.Report, flags ...str
 	return files, ran, err
 }
 
-// A run that is worse must not become what the next one is held against, nor one that measured less.
+// A run that is worse, or that measured less, must not become the baseline.
 func TestBenchKeepsOnlyWhatStandsTheComparison(t *testing.T) {
 	dir := t.TempDir()
 	const kept, worse, part, quick = "2026-01-02-sync-10.json", "2026-01-02-sync-10-worse.json", "2026-01-02-sync-10-part.json", "2026-01-02-sync-10-quick.json"
@@ -87,7 +87,7 @@ func TestBenchKeepsOnlyWhatStandsTheComparison(t *testing.T) {
 	}
 }
 
-// What cannot end well is refused before hours are spent on it.
+// A run that must fail is refused before hours are spent on it.
 func TestBenchRefusesBeforeItRuns(t *testing.T) {
 	dir := t.TempDir()
 	empty := t.TempDir()
@@ -133,7 +133,7 @@ func TestBenchWantsNumbersAboveZero(t *testing.T) {
 		c.SetErr(&b)
 		c.SilenceUsage = true
 		ctx, cancel := context.WithCancel(t.Context())
-		cancel() // whatever begins ends at once
+		cancel() // anything that starts stops at once
 		err := c.ExecuteContext(ctx)
 		var usage usageError
 		if flag := strings.Fields(args)[1]; !errors.As(err, &usage) || !strings.Contains(err.Error(), strings.TrimSuffix(flag, "=")+" is ") {
@@ -142,7 +142,7 @@ func TestBenchWantsNumbersAboveZero(t *testing.T) {
 	}
 }
 
-// Nothing is started, stored or measured before a wrong flag is told, with the exit code of wrong use.
+// Nothing is started, stored or measured before a wrong flag is reported, with the usage exit code.
 func TestBenchTellsWrongFlagsFirst(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "file")
 	if err := os.WriteFile(file, nil, 0o600); err != nil {
@@ -181,7 +181,7 @@ func TestBenchTellsWrongFlagsFirst(t *testing.T) {
 		c.SetErr(&b)
 		c.SilenceUsage, c.SilenceErrors = true, true
 		ctx, cancel := context.WithCancel(t.Context())
-		cancel() // whatever begins ends at once
+		cancel() // anything that starts stops at once
 		err := c.ExecuteContext(ctx)
 		var usage usageError
 		if !errors.As(err, &usage) || !strings.Contains(err.Error(), want) || b.Len() > 0 {

@@ -28,7 +28,7 @@ type fakeConductor struct {
 type fakeCluster struct {
 	mu      sync.Mutex // guards below
 	members []client.Member
-	holds   map[string]int // nodes that a draining conductor still looks after; one less each time it is asked
+	holds   map[string]int // nodes that a draining conductor still owns; one less each time it is asked
 	stuck   bool           // they stay
 	lost    bool           // there is no quorum
 	asked   []string
@@ -164,7 +164,7 @@ func TestMembersWithoutQuorumFail(t *testing.T) {
 	wantLine(t, "cluster members -o json", 1, `"quorum": false`)
 }
 
-// A user who waits for a conductor hears what is missing, and by the exit code whether it has come.
+// Waiting for a conductor prints what is missing, and the exit code says whether it arrived.
 func TestWaitForConductors(t *testing.T) {
 	f, _ := newFakeCluster(t, 3)
 	wantLine(t, "cluster wait", 0, "c1, c2, c3 are there, after")
@@ -208,7 +208,7 @@ func TestWaitForConductors(t *testing.T) {
 	}
 }
 
-// What changes is told a line each; a member that was evicted is told, too.
+// Each change, including an eviction, is printed as one line.
 func TestMemberChanges(t *testing.T) {
 	known := map[string]string{}
 	s := &client.Cluster{Members: []client.Member{{Name: "c1", State: "alive", Role: "leader", Nodes: 2}, {Name: "c2", State: "alive", Role: "voter", Nodes: 1}}}
@@ -223,14 +223,14 @@ func TestMemberChanges(t *testing.T) {
 	}
 }
 
-// The conductor that was asked may go away: the others, of whom it told, are asked then.
+// If the named conductor goes away, the members that it listed are asked.
 func TestAnyConductorWillDo(t *testing.T) {
 	_, all := newFakeCluster(t, 2)
 	w := newCrew(&apiFlags{url: all[0].url})
 	if s, err := w.status(t.Context()); err != nil || s.Conductor != "c1" {
 		t.Fatal(s, err)
 	}
-	w.urls[0] = "http://127.0.0.1:1" // nobody is there
+	w.urls[0] = "http://127.0.0.1:1" // nothing listens there
 	if s, err := w.status(t.Context()); err != nil || s.Conductor != "c2" {
 		t.Fatal(s, err)
 	}

@@ -31,7 +31,7 @@ func fewNodes(t *testing.T) {
 	t.Setenv("FERRITE_API", s.URL)
 }
 
-// TestTabKnowsVerbsEnumsAndNames: what a command line may go on with, and never the files of the folder instead.
+// TestTabKnowsVerbsEnumsAndNames: completion offers valid next words, and never falls back to file names.
 func TestTabKnowsVerbsEnumsAndNames(t *testing.T) {
 	fewNodes(t)
 	for line, want := range map[string]string{
@@ -67,7 +67,7 @@ func TestTabKnowsVerbsEnumsAndNames(t *testing.T) {
 	}
 }
 
-// TestNamesWithOtherZeros: the usual cause of unknown names is told, with a name that is there.
+// TestNamesWithOtherZeros: the usual cause of unknown names is reported, with an existing name.
 func TestNamesWithOtherZeros(t *testing.T) {
 	fewNodes(t)
 	for names, want := range map[string]string{
@@ -80,7 +80,7 @@ func TestNamesWithOtherZeros(t *testing.T) {
 	}
 }
 
-// TestWhyNodesFailed: only nodes that are not there are called so, and a node's record is named where it can tell more.
+// TestWhyNodesFailed: only missing nodes are reported as missing, and the hint names a node's record if it can explain more.
 func TestWhyNodesFailed(t *testing.T) {
 	for text, want := range map[string]struct {
 		status int
@@ -102,7 +102,7 @@ func TestWhyNodesFailed(t *testing.T) {
 	}
 }
 
-// TestANodeThatNobodyServesIsThere: nobody is sent to the list of nodes for a node that is in it.
+// TestANodeThatNobodyServesIsThere: an unserved node is not reported as missing.
 func TestANodeThatNobodyServesIsThere(t *testing.T) {
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.WriteHeader(http.StatusNotFound)

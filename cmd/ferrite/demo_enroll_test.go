@@ -17,7 +17,7 @@ import (
 	"ferrite/sim"
 )
 
-// forgetful does what it is asked for and loses its first answer: the client asks again, and is refused.
+// forgetful executes a request but loses its first response, so the client's retry is refused.
 type forgetful struct {
 	mu    sync.Mutex // guards below
 	state string     // "" = there is no node
@@ -51,7 +51,7 @@ func (f *forgetful) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// TestDemoEnrollsThroughLostAnswers: what was done under a leader that is gone is no failure; what was not done is.
+// TestDemoEnrollsThroughLostAnswers: a request that took effect under a lost leader is no failure; one that did not is.
 func TestDemoEnrollsThroughLostAnswers(t *testing.T) {
 	cfg := sim.Defaults()
 	cfg.BMCs, cfg.Listen = 2, "0.0.0.0:0"
@@ -64,7 +64,7 @@ func TestDemoEnrollsThroughLostAnswers(t *testing.T) {
 	for _, row := range []struct {
 		state string // before
 		ok    bool
-	}{{"", true}, {"clean failed", false}} { // there is a node of that name, and it goes nowhere
+	}{{"", true}, {"clean failed", false}} { // there is a node of that name, and it is stuck
 		f := &forgetful{state: row.state, asked: map[string]int{}}
 		s := httptest.NewServer(f)
 		api := client.New(s.URL, client.WithPoll(time.Millisecond), client.WithRetry(3, time.Millisecond))

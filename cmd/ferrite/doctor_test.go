@@ -15,7 +15,7 @@ import (
 	"ferrite/internal/doctor"
 )
 
-// ward is a conductor that tells what a test wants, and is otherwise well.
+// ward is a fake conductor that reports what a test sets, and is otherwise healthy.
 type ward struct {
 	ready    string // "" = ready
 	metrics  string // further lines
@@ -65,7 +65,7 @@ func (w ward) ServeHTTP(rw http.ResponseWriter, q *http.Request) {
 	_, _ = rw.Write([]byte(body))
 }
 
-// TestDoctorJudges: what a conductor tells of trouble is a finding, as grave as it is, with what to do.
+// TestDoctorJudges: each problem that a conductor reports becomes a finding with the right severity and a remedy.
 func TestDoctorJudges(t *testing.T) {
 	const acme = `{"nodes":20,"maintenance":{},"classes":[{"driver":"ipmi","vendor":"acme","nodes":20,"failing":F,"given_up":G,"login_refused":R,"cipher_suites":{"":20},"sample":{"node_name":"a1","why":"127.0.0.1:623"}}]}`
 	class := func(failing, givenUp, refused string) string {

@@ -106,8 +106,7 @@ func (i *installing) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_ = json.NewEncoder(w).Encode(n)
 }
 
-// TestNodesAreInstalledByOneCommand: it tells the nodes their image, the steps as they go, who ended how, and what to do about those that
-// failed.
+// TestNodesAreInstalledByOneCommand: the command sets the image, and prints the steps, the outcomes and advice for failed nodes.
 func TestNodesAreInstalledByOneCommand(t *testing.T) {
 	api := &installing{looks: map[string]int{}, asked: map[string]string{}}
 	s := httptest.NewServer(api)

@@ -83,13 +83,13 @@ func TestNodeSensors(t *testing.T) {
 	code, out, errOut := ferrite("node", "sensors", "n1")
 	want := "Sensor            Type          Value                       Status\n" +
 		"Inlet Temp (0x5)  Temperature   21.5 degrees C              ok\n" +
-		"Fan [2J (0x31)    Fan           360 RPM                     Lower Critical\n" + // what a BMC names does not reach the terminal's control
+		"Fan [2J (0x31)    Fan           360 RPM                     Lower Critical\n" + // a BMC's names cannot inject terminal escapes
 		"Status (0x85)     Power Supply  Presence detected, Failure\n" +
 		"Fan2 (0x32)       Fan           no reading: node busy       Not Available\n"
 	if code != 0 || out != want || errOut != "n1: missing: sensor record 0012h: timeout\n" {
 		t.Errorf("%d %s\n%s\nwanted\n%s", code, errOut, out, want)
 	}
-	// Of many: in the order in which they are named, failures apart.
+	// Several nodes are printed in the order given, with failures listed separately.
 	code, out, errOut = ferrite("node", "sensors", "n[8-9],n[1-2]", "--alarms")
 	if want := "Node  Sensor          Type  Value    Status\nn1    Fan [2J (0x31)  Fan   360 RPM  Lower Critical\nn2    Fan [2J (0x31)  Fan   360 RPM  Lower Critical\n"; code != 1 || out != want {
 		t.Errorf("%d %s\n%s\nwanted\n%s", code, errOut, out, want)
@@ -130,7 +130,7 @@ func TestNodeEvents(t *testing.T) {
 	}
 }
 
-// TestNodeBMCCommands: what is sent, and what is told.
+// TestNodeBMCCommands: what is sent, and what is printed.
 func TestNodeBMCCommands(t *testing.T) {
 	m := newMachines(t)
 	for _, x := range []struct {

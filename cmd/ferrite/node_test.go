@@ -26,8 +26,8 @@ type fakeAPI struct {
 	power []string
 	pages int
 	asked url.Values  // of the last list
-	slow  int         // looks at a node until its power has changed
-	under map[int]int // looks that are left, by node
+	slow  int         // polls of a node until its power has changed
+	under map[int]int // polls that are left, by node
 
 	maintenance int // nodes in it
 
@@ -55,7 +55,7 @@ func (f *fakeAPI) node(i int) map[string]any {
 		"provision_state": "available", "maintenance": false, "instance_uuid": nil,
 	}
 	if f.confirmed {
-		f.age++ // every look finds a newer reading
+		f.age++ // every poll finds a newer reading
 		n["power_confirmed_at"] = time.Unix(int64(f.age), 0).UTC().Format(time.RFC3339)
 		if strings.Contains(f.asked.Get("fields"), "sensor_health") {
 			n["sensor_health"], n["sensor_health_sensors"] = "critical", []string{"Fan (0x1)"}
@@ -154,7 +154,7 @@ func TestNodeListOfManyPages(t *testing.T) {
 	}
 }
 
-// What Ironic's API has no field for is asked for by name, and shown.
+// A field beyond Ironic's API is requested by name, and shown.
 func TestNodeTellsWhenPowerWasConfirmed(t *testing.T) {
 	f := newFakeAPI(t, 2)
 	code, out, errOut := ferrite("node", "list", "n0002", "--fields", "name,sensor_health,sensor_health_sensors")
@@ -215,7 +215,7 @@ func TestNodePowerAsksBeforeMany(t *testing.T) {
 	}
 }
 
-// TestNodeWatchPrintsChanges off a terminal: what there is, then a line a change.
+// TestNodeWatchPrintsChanges off a terminal: the current list, then one line per change.
 func TestNodeWatchPrintsChanges(t *testing.T) {
 	f := newFakeAPI(t, 3)
 	w := watch(t, "node", "list", "--fold", "--watch", "--interval", "100ms")

@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// A user who names nodes is told which of them are not there; the others are printed, and what is hidden by a filter is there.
+// Named nodes that do not exist are reported and the others are printed. A node hidden by a filter is not missing.
 func TestNodeListNamesWhatIsNotThere(t *testing.T) {
 	f := newFakeAPI(t, 12)
 	f.power[1] = "power on"
@@ -78,7 +78,7 @@ func TestNodeShowWatchPrintsChanges(t *testing.T) {
 	}
 }
 
-// --watch waits, and tells what becomes of each node on the way; programs get their document alone on stdout.
+// --watch waits and prints each node's changes. With machine-readable output, stdout has only the document.
 func TestNodePowerWatchTellsChanges(t *testing.T) {
 	f := newFakeAPI(t, 12)
 	f.slow = 2
@@ -108,7 +108,7 @@ func TestNodeMaintenance(t *testing.T) {
 	}
 }
 
-// watched is a command that goes on, and what it has printed so far.
+// watched is a running command, and what it has printed so far.
 type watched struct {
 	t      *testing.T
 	cancel context.CancelFunc

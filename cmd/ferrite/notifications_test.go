@@ -40,7 +40,7 @@ func natsAt(t *testing.T, listen string) *embedded.Server {
 	return s
 }
 
-// speech is what a command says on its standard error.
+// speech collects a command's standard error.
 type speech struct {
 	mu  sync.Mutex
 	all strings.Builder
@@ -52,7 +52,7 @@ func (s *speech) Write(p []byte) (int, error) {
 	return s.all.Write(p)
 }
 
-// wait waits until it has been said since the last time.
+// wait waits for a text in the output since the last call.
 func (s *speech) wait(t *testing.T, what string) {
 	t.Helper()
 	for end := time.Now().Add(30 * time.Second); ; time.Sleep(5 * time.Millisecond) {
@@ -70,7 +70,7 @@ func (s *speech) wait(t *testing.T, what string) {
 	}
 }
 
-// The line breaks twice, before anything was heard and after: each time the command that shows what is missing is named.
+// The connection breaks before and after the first notification: each time tail prints the replay command.
 func TestTailNamesWhatItMissed(t *testing.T) {
 	s := natsAt(t, "127.0.0.1:0")
 	at := strings.TrimPrefix(s.ClientURL(), "nats://")
@@ -111,7 +111,7 @@ func TestTailNamesWhatItMissed(t *testing.T) {
 	}
 }
 
-// After a crash notifications come again, and old ones may be published afresh: each is printed once, and a replay begins behind the newest.
+// Notifications may be redelivered after a crash or republished: each is printed once, and a replay starts after the newest.
 func TestTailPrintsEachOnce(t *testing.T) {
 	s := natsAt(t, "127.0.0.1:0")
 	root, errs, out := newRoot(), &speech{}, &bytes.Buffer{}
@@ -141,7 +141,7 @@ func TestTailPrintsEachOnce(t *testing.T) {
 	}
 }
 
-// A subscriber that ends while the line is broken is told what was missed, too.
+// A subscriber that ends while disconnected is told what was missed, too.
 func TestTailNamesWhatItMissedAtItsEnd(t *testing.T) {
 	s := natsAt(t, "127.0.0.1:0")
 	ctx, cancel := context.WithCancel(t.Context())
@@ -161,7 +161,7 @@ func TestTailNamesWhatItMissedAtItsEnd(t *testing.T) {
 	}
 }
 
-// Where nothing is told, nobody waits without knowing.
+// The user is warned if the conductor publishes no notifications.
 func TestWhoTellsNothingIsNamed(t *testing.T) {
 	s := natsAt(t, "127.0.0.1:0")
 	for line, wanted := range map[string]string{

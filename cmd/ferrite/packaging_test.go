@@ -63,7 +63,7 @@ func TestPackagesStartServe(t *testing.T) {
 	}
 }
 
-// TestPackagedSettings: the settings file of the packages is valid as it is, and with every line that waits in a comment.
+// TestPackagedSettings: the settings file of the packages is valid as it is, and with every commented-out setting enabled.
 func TestPackagedSettings(t *testing.T) {
 	b, err := os.ReadFile("../../packaging/ferrite.yaml")
 	if err != nil {

@@ -59,7 +59,7 @@ func TestElsewhereGivesUpOnOtherErrors(t *testing.T) {
 	}
 }
 
-// TestQuietPorts: no port comes twice, none is one that somebody holds, and none is among those that anybody gets by chance.
+// TestQuietPorts: no port is repeated, in use or in the ephemeral range.
 func TestQuietPorts(t *testing.T) {
 	var q quietPorts
 	first, err := q.next("127.0.0.1")

@@ -106,7 +106,7 @@ func TestWatchdogIsFedOnlyWhileAlive(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = end.Close() }()
-	if _, err := end.Write([]byte("the end")); err != nil { // behind all that was fed
+	if _, err := end.Write([]byte("the end")); err != nil { // after all watchdog pings
 		t.Fatal(err)
 	}
 	fed := 0

@@ -26,7 +26,7 @@ import (
 	"ferrite/node"
 )
 
-// configOf is what flags mean to a conductor.
+// configOf converts flags to a conductor.Config.
 func configOf(t *testing.T, args ...string) (conductor.Config, error) {
 	t.Helper()
 	c := &cobra.Command{Use: "x"}
@@ -114,7 +114,7 @@ var needs = map[string][]string{
 	"nova.endpoint_override": {"--nova-auth-type=none"},
 }
 
-// A domain for both stands where user or project have none of their own, as in keystoneauth.
+// A domain for both applies where user or project have none of their own, as in keystoneauth.
 func TestNovaDomains(t *testing.T) {
 	login := []string{"--nova-auth-url=http://127.0.0.1:1", "--nova-username=u", "--nova-password=p", "--nova-project-name=s"}
 	for want, more := range map[[4]string][]string{

@@ -14,7 +14,7 @@ import (
 	"testing"
 )
 
-// docs/OPERATIONS.md tells in its table of formats what this binary has.
+// The table of formats in docs/OPERATIONS.md matches this binary.
 func TestFormatsAreDocumented(t *testing.T) {
 	code, out, errOut := ferrite("version", "-o", "json")
 	var a about

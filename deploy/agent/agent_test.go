@@ -28,7 +28,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// certificate makes one for an address that nobody has, good from one time to another; by = nil signs it itself.
+// certificate creates a certificate for an unused address, valid between two times; by = nil makes it self-signed.
 func certificate(t *testing.T, from, to time.Time, ca bool, by *tls.Certificate) tls.Certificate {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -221,7 +221,7 @@ func TestTokenStaysHere(t *testing.T) {
 	}
 }
 
-// TestNobodyThere: what was never sent is known not to have been.
+// TestNobodyThere: the error of an unsent request says that it was not sent.
 func TestNobodyThere(t *testing.T) {
 	s := serve(t, nil, answerSynced)
 	s.Close()
@@ -259,7 +259,7 @@ func TestWaitEndsWithItsContext(t *testing.T) {
 	}
 }
 
-// TestRestartBetweenTwoQuestions: a list belongs to the start that is told with it.
+// TestRestartBetweenTwoQuestions: a list belongs to the start time that is returned with it.
 func TestRestartBetweenTwoQuestions(t *testing.T) {
 	var asked []string
 	s := serve(t, nil, func(w http.ResponseWriter, r *http.Request) {

@@ -19,7 +19,7 @@ import (
 
 func quiet() *log.Logger { return log.New(io.Discard, "", 0) }
 
-// TestNoAnswers: what is no answer of an agent is told as such, never taken for one.
+// TestNoAnswers: a response that is not an agent's is reported as such, never accepted.
 func TestNoAnswers(t *testing.T) {
 	for _, c := range []struct {
 		status int

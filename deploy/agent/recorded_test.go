@@ -49,7 +49,7 @@ func recorded(t *testing.T, name string) (out []exchange) {
 	return out
 }
 
-// TestRecordedExchanges: what the real agent was asked is asked in the same words, and each of its answers is understood.
+// TestRecordedExchanges: requests match those recorded with the real agent, and each of its responses is parsed.
 func TestRecordedExchanges(t *testing.T) {
 	for name, want := range map[string]struct {
 		asked int
@@ -96,7 +96,7 @@ func TestRecordedExchanges(t *testing.T) {
 	}
 }
 
-// repeat asks what was asked, and compares what was understood with what was answered.
+// repeat replays a recorded request and compares the parsed result with the recorded response.
 func repeat(t *testing.T, ag *Agent, x exchange) error {
 	if x.Method == http.MethodPost {
 		var body struct {

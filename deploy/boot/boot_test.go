@@ -71,7 +71,7 @@ func TestBadParameters(t *testing.T) {
 	}
 }
 
-// TestNoParameterBecomesACommand, whatever stands in it.
+// TestNoParameterBecomesACommand, whatever it contains.
 func TestNoParameterBecomesACommand(t *testing.T) {
 	plain, err := Script("http://b/k", "http://b/r", Params{})
 	if err != nil {
@@ -122,7 +122,7 @@ func TestDnsmasqTakesItsLines(t *testing.T) {
 	}
 }
 
-// TestSignatures hold for one thing, until their time, under the keys of today and yesterday.
+// TestSignatures checks that a signature is valid for one subject, until it expires, under the current and the previous key.
 func TestSignatures(t *testing.T) {
 	now := time.Unix(1_800_000_000, 0)
 	today, yesterday, other := []byte("today"), []byte("yesterday"), []byte("other")

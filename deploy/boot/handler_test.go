@@ -65,7 +65,7 @@ func ask(t *testing.T, h http.Handler, method, path string, header ...string) (i
 	return w.Code, string(b), w.Result().Header
 }
 
-// TestWhatMachinesAreTold, one that nobody can tell about included: it must not go on to its disk.
+// TestWhatMachinesAreTold includes a machine whose lookup fails: it must not fall through to its disk.
 func TestWhatMachinesAreTold(t *testing.T) {
 	efi := filepath.Join(t.TempDir(), "snponly.efi")
 	if err := os.WriteFile(efi, []byte("MZ"), 0o600); err != nil {
@@ -97,7 +97,7 @@ func TestWhatMachinesAreTold(t *testing.T) {
 	}
 }
 
-// TestFilesOfAScript: each URL of a script is good for its node, for ranges and HEAD too; the conductor hears who asks.
+// TestFilesOfAScript: each URL of a script is good for its node, for ranges and HEAD too; the conductor learns the client's address.
 func TestFilesOfAScript(t *testing.T) {
 	c := &conductor{}
 	h := Handler{Machines: c, Keys: func() [][]byte { return [][]byte{[]byte("k")} }, URL: "http://vip/"}

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// TestRules: what options say of one another. want "" = accepted.
+// TestRules: constraints between options. want "" = accepted.
 func TestRules(t *testing.T) {
 	for _, c := range []struct{ args, want string }{
 		{"", ""},

@@ -38,7 +38,7 @@ func TestFieldsHoldTheSettingsThatTheyName(t *testing.T) {
 	}
 }
 
-// TestDefaultsAreNobodysToChange: a caller that writes into a list that is a default changes his own.
+// TestDefaultsAreNobodysToChange: a caller that modifies a default list changes only its own copy.
 func TestDefaultsAreNobodysToChange(t *testing.T) {
 	Defaults(part{}).Topics[0] = "mine"
 	if b := Defaults(part{}); b.Topics[0] != "ironic_versioned_notifications" || !b.Clean || b.Waiting.Most == 0 {
@@ -46,7 +46,7 @@ func TestDefaultsAreNobodysToChange(t *testing.T) {
 	}
 }
 
-// TestZeroIsKeptWhereItMeansSomething: ipmi.rate 0 is no limit, max_waiting_requests 0 cannot be.
+// TestZeroIsKeptWhereItMeansSomething: ipmi.rate 0 is no limit, max_waiting_requests 0 is invalid.
 func TestZeroIsKeptWhereItMeansSomething(t *testing.T) {
 	p := Complete(part{Held: 1})
 	if p.Waiting.Most != Defaults(part{}).Waiting.Most || p.Held != 1 || p.Rate != 0 || p.Retry != 0 || p.Free != 0 || p.Clean || p.Name != "" || p.Topics != nil {

@@ -41,7 +41,7 @@ min_command_interval = 0.25
 terminal_pid_dir = $state_path/pids
 `
 
-// TestIronicsOwnFile: it is read by the rules of oslo.config, and what is for other parts of Ironic is noted, without what it says.
+// TestIronicsOwnFile: it is read by the rules of oslo.config, and keys for other parts of Ironic are noted without their values.
 func TestIronicsOwnFile(t *testing.T) {
 	c := mustLoad(t, nil, nil, ironicConf)
 	for key, want := range map[string]string{

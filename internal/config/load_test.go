@@ -36,7 +36,7 @@ func mustLoad(t *testing.T, args, env []string, text string) *Config {
 	return c
 }
 
-// sourceOf is the source as Effective tells it.
+// sourceOf is the source as Effective reports it.
 func sourceOf(t *testing.T, c *Config, key string) string {
 	t.Helper()
 	for _, r := range c.Effective() {

@@ -47,7 +47,7 @@ func TestTheTableIsSound(t *testing.T) {
 	}
 }
 
-// TestDocsAreTheTable holds docs/config.md against the table; -update writes it.
+// TestDocsAreTheTable checks docs/config.md against the table; -update writes it.
 func TestDocsAreTheTable(t *testing.T) {
 	path := filepath.Join("..", "..", "docs", "config.md")
 	want := page()
@@ -144,7 +144,7 @@ func code(s string) string {
 	return "`" + s + "`"
 }
 
-// limits tells what is allowed, and what 0 means.
+// limits describes the allowed values, and what 0 means.
 func limits(o Option) string {
 	var parts []string
 	if o.Min != "" {

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// TestTextStaysAsItIsWritten: YAML has its own ideas of numbers, dates and switches, and none of them are asked for here.
+// TestTextStaysAsItIsWritten: YAML's implicit numbers, dates and booleans do not apply to text.
 func TestTextStaysAsItIsWritten(t *testing.T) {
 	for written, want := range map[string]string{
 		"0042": "0042", "1.10": "1.10", "0x1F": "0x1F", "01234567": "01234567", "0012345678": "0012345678", "1e3": "1e3", "12345678901234567890123": "12345678901234567890123",
@@ -31,7 +31,7 @@ func TestTextStaysAsItIsWritten(t *testing.T) {
 	}
 }
 
-// TestBlanksOfAPassword: in quotes they belong to it; around a name, and in a variable, nobody means them.
+// TestBlanksOfAPassword: in quotes they belong to it; around a name, and in a variable, they are trimmed.
 func TestBlanksOfAPassword(t *testing.T) {
 	file := "name: ' c1 '\nnova.password: ' se cret '\n"
 	if c := mustLoad(t, nil, nil, file); c.String("nova.password") != " se cret " || c.String("name") != "c1" {
@@ -45,7 +45,7 @@ func TestBlanksOfAPassword(t *testing.T) {
 	}
 }
 
-// TestNumbersInYAML: what an option that is a number takes, and what could be two of them.
+// TestNumbersInYAML: the forms that a numeric option accepts, and ambiguous ones.
 func TestNumbersInYAML(t *testing.T) {
 	for written, want := range map[string]int{"1000": 1000, "1_000": 1000, "0x10": 16, "0o17": 15, "+5": 5, "1e3": 1000, "9.0": 9, "007": 7, "08": 8, "'010'": 10} {
 		if got := mustLoad(t, nil, nil, "api.max_limit: "+written+"\n").Int("api.max_limit"); got != want {
@@ -62,7 +62,7 @@ func TestNumbersInYAML(t *testing.T) {
 	}
 }
 
-// TestWhatYAMLWouldSwallow: a password with a sign in front that is YAML's own, and what stands behind the first document.
+// TestWhatYAMLWouldSwallow: a password that starts with a YAML indicator, and content after the first document.
 func TestWhatYAMLWouldSwallow(t *testing.T) {
 	for text, want := range map[string]string{
 		"nova.password: !secret hidden\n":                  "line 1: nova.password: begins with ! or &",

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// TestVerdicts: each judgement at both sides of its bound, and what is not well says what to do.
+// TestVerdicts: each check on both sides of its threshold; every problem has a remedy.
 func TestVerdicts(t *testing.T) {
 	const gb = 1 << 30
 	big := Fleet{Nodes: 50_000, Sockets: 2, Window: 4096, Buffer: 8 << 20, PID: os.Getpid()}
@@ -141,7 +141,7 @@ func TestQuota(t *testing.T) {
 	}
 }
 
-// TestMachine: this machine can be looked at.
+// TestMachine: the checks run on this machine.
 func TestMachine(t *testing.T) {
 	all := append(Clock(), Limits(Fleet{Buffer: 8 << 20})...)
 	if len(all) != 6 {

@@ -42,7 +42,7 @@ func TestLook(t *testing.T) {
 	if p := Look("127.0.0.1:0"); !p.Free {
 		t.Errorf("any port: %+v", p)
 	}
-	if p := Look("192.0.2.1:80"); p.Err == nil { // of nobody (RFC 5737)
+	if p := Look("192.0.2.1:80"); p.Err == nil { // a documentation address (RFC 5737)
 		t.Errorf("an address that is not ours: %+v", p)
 	}
 }
@@ -141,7 +141,7 @@ func TestSuiteNumbers(t *testing.T) {
 	}
 }
 
-// bmc answers like one, after it has ignored as many packets as told and sent others' answers before its own.
+// bmc starts a fake BMC that drops the given number of packets and sends unrelated responses before its own.
 func bmc(t *testing.T, lost int32, answers map[byte][]byte) (address string, asked *atomic.Int32) {
 	t.Helper()
 	conn, err := net.ListenPacket("udp", "127.0.0.1:0")

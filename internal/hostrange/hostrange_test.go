@@ -134,7 +134,7 @@ func same(t failer, names []string) {
 	}
 }
 
-// FuzzExpand holds that whatever is typed is refused or stays below the limit, and that what it stands for folds.
+// FuzzExpand checks that any input is refused or stays below the limit, and that its expansion folds.
 func FuzzExpand(f *testing.F) {
 	for _, s := range []string{"r[01-40]n[1-9]", "node[1,3,5-9]", "a[01-10],b3", "[", "a[9-1]", "[0-0][00-01]", "a[1-2]]", "n[1-999999999999999999]"} {
 		f.Add(s)

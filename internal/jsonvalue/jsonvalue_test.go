@@ -14,7 +14,7 @@ import (
 )
 
 // The decoder of records reads what encoding/json reads, and refuses what it refuses: members of two versions of ferrite must
-// come to the same state (L4).
+// reach the same state (L4).
 func FuzzUnmarshal(f *testing.F) {
 	for _, seed := range []string{
 		`{}`, `null`, `[]`, `{"UUID":"a","uuid":"b"}`, `{"Extra":{"a":1,"a":{"b":[1e3,-0.5,null]}}}`, `{"Extra":{"A":1},"Extra":{"B":2}}`,

@@ -10,7 +10,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestLongNumber: the quick look says what a plain one would, wherever the digits lie.
+// TestLongNumber: the fast scan agrees with a naive one, wherever the digits lie.
 func TestLongNumber(t *testing.T) {
 	plain := regexp.MustCompile(`[0-9]{16}`)
 	rapid.Check(t, func(t *rapid.T) {

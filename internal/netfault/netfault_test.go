@@ -27,13 +27,13 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 const (
 	here  = "127.0.0.1"
 	there = "127.0.0.2"
-	long  = 30 * time.Second       // nothing takes so long
-	quiet = 100 * time.Millisecond // for so long nothing may come
+	long  = 30 * time.Second       // a timeout that nothing should reach
+	quiet = 100 * time.Millisecond // how long a connection must stay silent
 )
 
 var out, back = Way{here, there}, Way{there, here}
 
-// far is the other host: what it accepts.
+// far returns the other host's listener.
 func far(t *testing.T) net.Listener {
 	t.Helper()
 	ln, err := net.Listen("tcp", there+":0")
@@ -89,7 +89,7 @@ func reads(t *testing.T, c net.Conn, want string) {
 	}
 }
 
-// silent fails the test if something comes, be it the end.
+// silent fails the test if anything arrives, even EOF.
 func silent(t *testing.T, c net.Conn) {
 	t.Helper()
 	if err := c.SetReadDeadline(time.Now().Add(quiet)); err != nil {
@@ -215,7 +215,7 @@ func TestWritesWaitForRoom(t *testing.T) {
 func TestANewConnectionWaits(t *testing.T) {
 	s := newSwitch(t)
 	ln := far(t)
-	for _, way := range []Way{out, back} { // it takes both
+	for _, way := range []Way{out, back} { // dialling needs both directions
 		s.Set(way)
 		ctx, cancel := context.WithTimeout(t.Context(), quiet)
 		c, err := s.Dial(ctx, ln.Addr().String())
@@ -278,7 +278,7 @@ func TestRelay(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer near.Close()
-	ends(t, near) // nobody is there
+	ends(t, near) // nothing listens there
 }
 
 func TestCloseEndsAll(t *testing.T) {
@@ -339,7 +339,7 @@ func TestFollow(t *testing.T) {
 	becomes(true)
 	say("nonsense")
 	time.Sleep(5 * look)
-	becomes(true) // the last that made sense
+	becomes(true) // the last valid file still applies
 	say(Text([]Way{back, {here, "127.0.0.3"}}))
 	becomes(false)
 	say(Text([]Way{out, back}))
@@ -354,7 +354,7 @@ func TestFollow(t *testing.T) {
 	}
 }
 
-// TestNormalFerriteHasNoSwitch: it is no part of the binary, unless somebody builds it in.
+// TestNormalFerriteHasNoSwitch: netfault is in the binary only with its build tag.
 func TestNormalFerriteHasNoSwitch(t *testing.T) {
 	for tags, want := range map[string]bool{"": false, "cuttable": true} {
 		list, err := exec.Command("go", "list", "-deps", "-tags", tags, "ferrite/cmd/ferrite").CombinedOutput()

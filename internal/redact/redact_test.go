@@ -36,7 +36,7 @@ func TestKnown(t *testing.T) {
 	}
 }
 
-// TestPlaces: secrets that nobody told of are found by where they stand, and what stands beside them is left.
+// TestPlaces: unregistered secrets are found by context, and the text around them is kept.
 func TestPlaces(t *testing.T) {
 	r := New()
 	const key = "q2x3Yk9mZ0hWb1R5c0x2N3d4UnQ1cDhBYzZFZkcxSGk="

@@ -90,7 +90,7 @@ func TestKeyPairs(t *testing.T) {
 	}
 }
 
-// TestCertificatesThatArePassedOverAreNamed: one that is damaged is no reason to do without the others, nor to keep silent.
+// TestCertificatesThatArePassedOverAreNamed: a damaged certificate is reported, and the others are still used.
 func TestCertificatesThatArePassedOverAreNamed(t *testing.T) {
 	a, b := issue(t, "a", nil), issue(t, "b", nil)
 	cut := a.cert[:len(a.cert)/2] + "\n"

@@ -32,7 +32,7 @@ func utf16(text string, bigEndian bool) string {
 	return b.String()
 }
 
-// TestTextIsReadAsEditorsSaveIt: what stands before the first letter, and how letters are written, is no part of the text.
+// TestTextIsReadAsEditorsSaveIt: the byte-order mark and the encoding do not change the text.
 func TestTextIsReadAsEditorsSaveIt(t *testing.T) {
 	const want = "name: Größe\r\n"
 	for what, text := range map[string]string{

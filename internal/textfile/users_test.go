@@ -63,7 +63,7 @@ func TestEveryLineThatLetsNobodyInIsNamed(t *testing.T) {
 	}
 }
 
-// TestAWrongFileDoesNotFloodTheLog: somebody may name any file.
+// TestAWrongFileDoesNotFloodTheLog: a user may name any file.
 func TestAWrongFileDoesNotFloodTheLog(t *testing.T) {
 	var out bytes.Buffer
 	_, remarks := Users([]byte(strings.Repeat("no user\n", 1000)))
@@ -73,7 +73,7 @@ func TestAWrongFileDoesNotFloodTheLog(t *testing.T) {
 	}
 }
 
-// FuzzUsers: whatever stands in the file, each user has a hash that bcrypt takes and that is quick enough, and a good line
+// FuzzUsers: for any file content, each user has a hash that bcrypt takes and that is quick enough, and a good line
 // after it counts.
 func FuzzUsers(f *testing.F) {
 	for _, seed := range []string{

@@ -61,7 +61,7 @@ func TestGateOpensForWhatArrives(t *testing.T) {
 	}
 }
 
-// TestGateDeadline: what is over ends a wait at once, also one set meanwhile by somebody else; the gate opens after it as before.
+// TestGateDeadline: a past deadline ends a wait at once, even if another goroutine sets it; the gate still works afterwards.
 func TestGateDeadline(t *testing.T) {
 	g, peer, receive := gated(t)
 	g.SetDeadline(time.Unix(1, 0))
@@ -111,7 +111,7 @@ func TestGateCloses(t *testing.T) {
 	if err := g.Wait(receive); !errors.Is(err, net.ErrClosed) {
 		t.Fatalf("a wait at a closed gate: %v", err)
 	}
-	if err := g.Close(); !errors.Is(err, net.ErrClosed) { // and closes nobody else's descriptor
+	if err := g.Close(); !errors.Is(err, net.ErrClosed) { // and does not close a reused descriptor
 		t.Fatalf("closed twice: %v", err)
 	}
 }
