@@ -127,7 +127,7 @@ func (e *ensemble) confirmed(s *site, ident string) map[string]any {
 // right answer.
 func calm() bool { return os.Getenv("FERRITE_LONG") != "" }
 
-// unharmed: checks that no change failed. On a busy machine it ignores refused changes and allows a few without a response: a systematic
+// unharmed checks that no change failed. On a busy machine it ignores refused changes and allows a few without a response: a systematic
 // fault fails dozens.
 func (w *crew) unharmed() {
 	t := w.e.t
