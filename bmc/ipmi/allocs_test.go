@@ -12,7 +12,7 @@ import (
 	"ferrite/sim"
 )
 
-// tally is a sink that counts answers and tells of the last one that is awaited.
+// tally is a sink that counts answers and signals the last expected one.
 type tally struct {
 	left, failed int // only the shard's goroutine writes, between two sends on done
 	done         chan struct{}

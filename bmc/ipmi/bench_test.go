@@ -154,7 +154,7 @@ func BenchmarkOpen(b *testing.B) {
 	b.ReportMetric(float64(cpu(b)-before)/float64(b.N), "cpu-ns/op")
 }
 
-// BenchmarkMemory is what a BMC with an open session and a handle weighs.
+// BenchmarkMemory measures the memory of a BMC with an open session and a handle.
 func BenchmarkMemory(b *testing.B) {
 	const n = 20000
 	cfg := Defaults()

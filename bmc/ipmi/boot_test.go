@@ -120,7 +120,7 @@ func TestParseBoot(t *testing.T) {
 	}
 }
 
-// names are the commands that a simulated BMC has executed in class chassis, as netfn command data.
+// executed returns the commands that a simulated BMC has executed in class chassis, as netfn command data.
 func executed(b *sim.BMC) string {
 	var list []rmcp.Request
 	for _, c := range b.Commands() {

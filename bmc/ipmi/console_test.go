@@ -25,7 +25,7 @@ func consoleClient(t *testing.T) *Client {
 	return started(t, cfg)
 }
 
-// consoleBMC has a running machine. It never gives output up, however busy the host of the test is.
+// consoleBMC has a running machine. It never drops output, however busy the host of the test is.
 func consoleBMC(t *testing.T, fault sim.SOLFault) (*sim.BMC, *node.Node) {
 	f := fleet(t, func(c *sim.Config) { c.BMCs, c.SOLRetries = 1, 1000 })
 	f.BMC(0).SetPower(true)

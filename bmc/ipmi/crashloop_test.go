@@ -14,7 +14,7 @@ import (
 	"ferrite/sim"
 )
 
-// An account that cannot be kept stops nothing.
+// An unwritable starts file does not prevent a start.
 func TestNoAccountOfStarts(t *testing.T) {
 	cfg := quick()
 	cfg.StartsFile = filepath.Join(t.TempDir(), "no", "such", "folder")
@@ -24,7 +24,7 @@ func TestNoAccountOfStarts(t *testing.T) {
 	}
 }
 
-// The third start after two that did not end properly opens sessions for those alone who wait for a command.
+// The third start after two that did not end properly opens sessions only for foreground calls.
 func TestQuietStart(t *testing.T) {
 	cfg := quick()
 	cfg.StartsFile = filepath.Join(t.TempDir(), "starts")

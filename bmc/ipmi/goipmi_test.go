@@ -15,7 +15,7 @@ import (
 	"ferrite/node"
 )
 
-// go-ipmi's client shares no code with the engine's sessions nor with the simulator: all three must tell the same story.
+// go-ipmi's client shares no code with the engine's sessions nor with the simulator: all three must agree.
 func TestGoIPMISeesWhatTheEngineDoes(t *testing.T) {
 	f := fleet(t, nil)
 	e := started(t, patient())

@@ -10,7 +10,7 @@ import (
 	"ferrite/node"
 )
 
-// Package node judges states by the words that this package has for them: each word that it knows must be one of ours.
+// Package node judges health by this package's state names: each name that it knows must exist here.
 func TestHealthKnowsOurWords(t *testing.T) {
 	judged := map[string]string{}
 	for kind := range byte(0x2d) {

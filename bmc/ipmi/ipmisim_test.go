@@ -20,7 +20,7 @@ import (
 	"ferrite/node"
 )
 
-// openipmi is a BMC that others wrote: OpenIPMI's ipmi_sim with the files of testdata/ipmi_sim.
+// openipmi is a third-party BMC: OpenIPMI's ipmi_sim with the files of testdata/ipmi_sim.
 type openipmi struct {
 	addr   netip.AddrPort
 	state  string       // folder of chassis.sh: power, boot, calls
@@ -105,8 +105,8 @@ func (o openipmi) calls(match func(string) bool) []string {
 	return out
 }
 
-// TestOpenIPMI holds the driver against a BMC of other hands. It refuses cipher suite 17, so this is also the test of
-// the fallback to suite 3.
+// TestOpenIPMI tests the driver against a third-party BMC. It refuses cipher suite 17, so this is also the test of the fallback to
+// suite 3.
 func TestOpenIPMI(t *testing.T) {
 	startWith := func(t *testing.T, more string, info ...any) (openipmi, *Client, *node.Node) {
 		cfg := quick()

@@ -240,7 +240,7 @@ func TestMinCommandInterval(t *testing.T) {
 	}
 }
 
-// The commands that set a boot device are one change: the interval lies before and behind them, and not between.
+// The commands that set a boot device are one change: the interval applies before and after them, and not between.
 func TestMinCommandIntervalAndBootDevices(t *testing.T) {
 	cfg := patient()
 	cfg.MinCommandInterval = 200 * time.Millisecond
@@ -276,7 +276,7 @@ func TestMinCommandIntervalAndBootDevices(t *testing.T) {
 	}
 }
 
-// The dear check of the permit is made when the BMC's turn has come, not before the pause (S9, S10).
+// The expensive check of the permit is made when the BMC's turn has come, not before the pause (S9, S10).
 func TestPermitIsCheckedAfterThePause(t *testing.T) {
 	cfg := quick()
 	cfg.MinCommandInterval = 300 * time.Millisecond

@@ -117,8 +117,8 @@ func (m *meddler) OK(context.Context) error {
 	return nil
 }
 
-// TestClearEvents: the log is empty when it returns; what is logged while it is asked for makes it begin afresh, some times;
-// it needs a permit and is not sent again when its answer is lost (S10, S12).
+// TestClearEvents: the log is empty when it returns; an event logged meanwhile causes a bounded number of retries; it needs a
+// permit and is not sent again when its answer is lost (S10, S12).
 func TestClearEvents(t *testing.T) {
 	f, e := fleet(t, nil), started(t, quick())
 	d := e.Driver()

@@ -17,10 +17,9 @@ import (
 	"ferrite/sim"
 )
 
-// BMCs that fail in one sensor, record or event, and BIOSes that want more than boot flags: what personalities_test.go holds of
-// each.
+// BMCs that fail in one sensor, record or event, and BIOSes that want more than boot flags: checks for personalities_test.go.
 
-// sensorsBut reads all standard sensors of BMC 0 and wants a reason for each that has no reading, but the two that never have.
+// sensorsBut reads all standard sensors of BMC 0 and expects a reason for each that has no reading, except the two that never have.
 func sensorsBut(t *testing.T, e *Client, f *sim.Fleet, missed, reason string) {
 	t.Helper()
 	got, err := e.Driver().Sensors.Sensors(t.Context(), at(f.Addr(0)))
@@ -76,7 +75,7 @@ func mixedSensors(t *testing.T, e *Client, f *sim.Fleet) {
 	}
 }
 
-// TestSensorsThatAreToldWrongly: two more words of FreeIPMI's for sensors that are there, whatever is said of them.
+// TestSensorsThatAreToldWrongly: two more FreeIPMI quirks, for working sensors that the BMC misreports.
 func TestSensorsThatAreToldWrongly(t *testing.T) {
 	f, e := fleet(t, nil), started(t, patient())
 	f.BMC(0).SetSensors([]sim.Sensor{{Name: "Off", Number: 1, Type: 1, Reading: 1, Units: [3]byte{0, 1}, M: 1, Raw: 7, Off: true}, {Name: "Other", Number: 2, Type: 1, Reading: 1, Units: [3]byte{0, 1}, M: 1, Raw: 8, Owner: 0x22}})
@@ -171,7 +170,7 @@ func TestPowerGoesBeforeABusySensor(t *testing.T) {
 	}
 }
 
-// bootFlagsOnly: boot info acknowledge is for those who know it; whether flags may vanish is for the user to say.
+// bootFlagsOnly: BMCs need not support boot info acknowledge; the user decides whether flags may expire.
 func bootFlagsOnly(t *testing.T, e *Client, f *sim.Fleet) {
 	set := func(n *node.Node) error {
 		return e.Driver().Boot.SetBootDevice(t.Context(), n, "pxe", false, bmctest.Permit{})

@@ -39,8 +39,8 @@ func read(t *testing.T, h bmc.Handle) reading {
 	}
 }
 
-// truthful reads again and again while the machine is switched behind the engine's back: what is told must be true.
-// It reports how many readings succeeded.
+// truthful reads again and again while the machine is switched behind the engine's back: every reading must be true. It reports how
+// many readings succeeded.
 func truthful(t *testing.T, b *sim.BMC, h bmc.Handle, times int) (good int) {
 	t.Helper()
 	for i := range times {
@@ -308,7 +308,7 @@ func TestPersonalities(t *testing.T) {
 	}
 }
 
-// unnoticed is the check of a BMC whose oddity costs neither an error nor a login.
+// unnoticed checks a BMC whose oddity costs neither an error nor a login.
 func unnoticed(t *testing.T, e *Client, f *sim.Fleet) {
 	d, n, before := e.Driver(), at(f.Addr(0)), e.Stats().Handshakes
 	if err := d.Power.SetPower(t.Context(), n, bmc.On, bmctest.Permit{}); err != nil || !f.BMC(0).Power() {
@@ -322,7 +322,7 @@ func unnoticed(t *testing.T, e *Client, f *sim.Fleet) {
 	}
 }
 
-// onlySuite3 is the check of a BMC that is told to do without suite 17, in whatever words it refuses it.
+// onlySuite3 checks a BMC that has suite 17 disabled, whichever status it refuses it with.
 func onlySuite3(t *testing.T, e *Client, f *sim.Fleet) {
 	if n := truthful(t, f.BMC(0), prepare(t, e, at(f.Addr(0))), 10); n != 10 {
 		t.Errorf("%d of 10 readings succeeded", n)
@@ -338,8 +338,8 @@ func onlySuite3(t *testing.T, e *Client, f *sim.Fleet) {
 	}
 }
 
-// oddPower is the check of a BMC with a fault around power commands: one that it does not take may be sent again later, and what it
-// says of the machine, be it late, is true.
+// oddPower checks a BMC with a fault around power commands: a refused one may be retried later, and the reported power state is
+// true, even if late.
 func oddPower(t *testing.T, e *Client, f *sim.Fleet) {
 	d, n := e.Driver(), at(f.Addr(0))
 	for _, a := range []bmc.Action{bmc.On, bmc.Off, bmc.On, bmc.Off, bmc.Off} {
@@ -358,7 +358,7 @@ func oddPower(t *testing.T, e *Client, f *sim.Fleet) {
 	}
 }
 
-// quirky is the check of a BMC that opens a session with the quirk alone. It counts one login without it.
+// quirky checks a BMC that opens a session only with the quirk. It counts one login without it.
 func quirky(name string) func(t *testing.T, e *Client, f *sim.Fleet) {
 	return func(t *testing.T, e *Client, f *sim.Fleet) {
 		h := prepare(t, e, at(f.Addr(0)))

@@ -11,8 +11,7 @@ import (
 	"ferrite/node"
 )
 
-// FuzzQuirks: whatever a setting and a node say of quirks, it is refused with the word, or sets known ones; the rest of the
-// vendors keeps its own.
+// FuzzQuirks: any quirks in a setting or a node are either refused by name or set known quirks; other vendors keep theirs.
 func FuzzQuirks(f *testing.F) {
 	for _, s := range [][2]string{
 		{"Supermicro:none", "+padding"},

@@ -53,7 +53,7 @@ func TestRoundsOfLimits(t *testing.T) {
 	}
 }
 
-// What comes and goes is not told, and what lasts is told once.
+// A transient shortfall is not logged; a lasting one is logged once.
 func TestWhatLastsIsTold(t *testing.T) {
 	var s Shortfalls
 	for i, x := range []struct {
@@ -70,7 +70,7 @@ func TestWhatLastsIsTold(t *testing.T) {
 	}
 }
 
-// logged is what a log has been told.
+// logged captures log output.
 type logged struct{ bytes.Buffer }
 
 func (l *logged) count(text string) int { return strings.Count(l.String(), text) }
@@ -85,7 +85,7 @@ func (l *logged) has(words ...string) bool {
 	return false
 }
 
-// The log names subnets and figures, of many subnets the worst.
+// The log names subnets and figures, and only the worst of many subnets.
 func TestWhatTheLogSaysOfRates(t *testing.T) {
 	told := &logged{}
 	log := slog.New(slog.NewTextHandler(told, nil))

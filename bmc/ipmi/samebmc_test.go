@@ -11,7 +11,7 @@ import (
 	"ferrite/node"
 )
 
-// Several logins at once over a real socket: never two sessions at the BMC, and everybody is answered.
+// Several logins at once over a real socket: never two sessions at the BMC, and every call is answered.
 func TestOneSessionForAllLogins(t *testing.T) {
 	f, e := fleet(t, nil), started(t, patient())
 	levels := []string{"USER", "OPERATOR", "ADMINISTRATOR"}

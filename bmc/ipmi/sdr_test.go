@@ -216,7 +216,7 @@ func TestWalk(t *testing.T) {
 	})
 }
 
-// TestTooManySensors: a machine that claims more sensors than any has is believed the first of them.
+// TestTooManySensors: a machine that claims too many sensors is cut off at the limit.
 func TestTooManySensors(t *testing.T) {
 	one := compactRecord(1, "", 0x0f, 0)
 	r := repository{image: strings.Repeat(string(one), maxImage/len(one))}
@@ -249,7 +249,7 @@ func TestDeviceRecords(t *testing.T) {
 	}
 }
 
-// TestReadSensors: what a BMC says of one sensor ends nothing; a BMC that is silent ends it all.
+// TestReadSensors: an error for one sensor does not end the round; a silent BMC does.
 func TestReadSensors(t *testing.T) {
 	all := []sensor{{name: "a", owner: 0x20, number: 1, reading: 1, full: true}, {name: "b", owner: 0x22, number: 2, reading: 1}, {name: "c", owner: 0x20, lun: 2, number: 3, reading: 0x6f}}
 	var asked []rmcp.Request
@@ -263,7 +263,7 @@ func TestReadSensors(t *testing.T) {
 	if err != nil || len(got) != 3 || got[0].Known || got[1].Known || !got[2].Known {
 		t.Errorf("read %+v, %v: wanted a reading of c only", got, err)
 	}
-	if len(asked) != 2 || asked[1].NetFn != 0x84 || asked[1].Data[0] != 3 { // nobody asks across a bridge
+	if len(asked) != 2 || asked[1].NetFn != 0x84 || asked[1].Data[0] != 3 { // no request crosses a bridge
 		t.Errorf("asked %+v: wanted sensors 1 and, on LUN 2, 3", asked)
 	}
 	silent := errors.New("no answer")

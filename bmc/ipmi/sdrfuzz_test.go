@@ -15,8 +15,8 @@ import (
 	"ferrite/bmc/ipmi/rmcp"
 )
 
-// tape is a BMC whose answers are read from a tape, over and over: a completion code, a length, and so many bytes. With
-// keep, the header of each record is a good one, so that what lies behind it is reached too.
+// tape is a BMC whose answers are read from a tape, over and over: a completion code, a length, and so many bytes. With keep, the
+// header of each record is a good one, so that the code after that check is reached too.
 type tape struct {
 	bytes []byte
 	at    int
@@ -53,7 +53,7 @@ func (p *tape) ask(q rmcp.Request) ([]byte, error) {
 	return d, nil
 }
 
-// sane wants sensors that can be told: finite numbers, text that is UTF-8 without control characters, a few fields.
+// sane expects well-formed sensors: finite numbers, text that is UTF-8 without control characters, a few fields.
 func sane(t *testing.T, all []bmc.Sensor) {
 	t.Helper()
 	text := func(s string) {
@@ -86,8 +86,8 @@ func sane(t *testing.T, all []bmc.Sensor) {
 	}
 }
 
-// FuzzSDR reads sensor records: the bytes as one record with a reading of it, and as all answers of a BMC. Nothing
-// panics, the commands sent and the memory kept are bounded, and every value can be told.
+// FuzzSDR reads sensor records: the bytes as one record with a reading of it, and as all answers of a BMC. Nothing panics, the
+// commands sent and the memory kept are bounded, and every value is well-formed.
 func FuzzSDR(f *testing.F) {
 	f.Add(fullRecord(1, nil))
 	f.Add(fullRecord(1, func(b []byte) { b[23], b[20] = 7, 0x80 }))

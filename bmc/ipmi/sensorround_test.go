@@ -13,8 +13,8 @@ import (
 	"ferrite/bmc/ipmi/rmcp"
 )
 
-// TestManySensorsThatAreBusy: where nothing is fitted some BMCs are "busy", for dozens of sensors. They take two rests together the
-// first time, and none from then on, until one of them has a reading.
+// TestManySensorsThatAreBusy: where nothing is fitted some BMCs are "busy", for dozens of sensors. They share two pauses the first
+// time, and none from then on, until one of them has a reading.
 func TestManySensorsThatAreBusy(t *testing.T) {
 	const sensors = 40
 	all := make([]sensor, sensors)
@@ -45,7 +45,7 @@ func TestManySensorsThatAreBusy(t *testing.T) {
 	}
 }
 
-// TestASensorThatIsBusyForAMoment has a reading after a rest.
+// TestASensorThatIsBusyForAMoment has a reading after a pause.
 func TestASensorThatIsBusyForAMoment(t *testing.T) {
 	busy := true
 	got, learnt, err := readSensors([]sensor{{owner: rmcp.BMCAddress, reading: eventThreshold}}, func(rmcp.Request) ([]byte, error) {
@@ -59,7 +59,7 @@ func TestASensorThatIsBusyForAMoment(t *testing.T) {
 	}
 }
 
-// TestSilentSensorsAreAvoided: what a BMC is silent on is not asked for again within an hour.
+// TestSilentSensorsAreAvoided: a sensor that timed out is skipped for an hour.
 func TestSilentSensorsAreAvoided(t *testing.T) {
 	all := []sensor{{number: 0, owner: rmcp.BMCAddress, reading: eventThreshold}, {number: 1, owner: rmcp.BMCAddress, reading: eventThreshold}}
 	var before habits

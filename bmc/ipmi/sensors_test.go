@@ -20,7 +20,7 @@ import (
 	"ferrite/sim"
 )
 
-// tool runs a client that others wrote.
+// tool runs a third-party client.
 func tool(t *testing.T, pkg, name string, args ...string) string {
 	t.Helper()
 	path, err := exec.LookPath(name)
@@ -61,7 +61,7 @@ func ironic(out string) (names []string, fields map[string]map[string]string) {
 	return names, fields
 }
 
-// notAsked are fields for which ipmitool asks the BMC two more questions a sensor; nobody reads them.
+// notAsked are fields for which ipmitool sends two more requests per sensor; nobody reads them.
 var notAsked = []string{"Assertion Events", "Deassertion Events", "Assertions Enabled", "Deassertions Enabled", "Event Status", "Event Enable"}
 
 // same compares our reading of a BMC with ipmitool's.
@@ -144,7 +144,7 @@ func kinds(from, to int) []sim.Sensor {
 func discrete() []sim.Sensor {
 	var out []sim.Sensor
 	for kind := range byte(0x2d) {
-		if kind == 0x2a { // session audit: ipmitool 1.8.19 has no words for its states
+		if kind == 0x2a { // session audit: ipmitool 1.8.19 has no names for its states
 			continue
 		}
 		out = append(out, sim.Sensor{Name: fmt.Sprintf("D%d", kind), Compact: true, Number: kind, Type: kind, Reading: 0x6f, Entity: 7, Inst: 1, Units: [3]byte{0xc0}, States: 0x7fff, Raw: kind})
@@ -175,7 +175,7 @@ func TestSensorsAsIpmitool(t *testing.T) {
 	}
 }
 
-// TestMixedSensorsAsIpmitool: HP's sensors that tell states have numbers too, in two places.
+// TestMixedSensorsAsIpmitool: HP's sensors that report states have numbers too, in two places.
 func TestMixedSensorsAsIpmitool(t *testing.T) {
 	f, e := fleet(t, nil), started(t, patient())
 	n := at(f.Addr(0))
@@ -206,7 +206,7 @@ func TestMixedSensorsAsIpmitool(t *testing.T) {
 func TestSensorsAsFreeIPMI(t *testing.T) {
 	f, e := fleet(t, nil), started(t, patient())
 	odd := curious()
-	f.BMC(0).SetSensors(slices.Concat(sim.StandardSensors(), odd[:11], odd[12:30])) // FreeIPMI 1.6 has another cube root than mathematics
+	f.BMC(0).SetSensors(slices.Concat(sim.StandardSensors(), odd[:11], odd[12:30])) // FreeIPMI 1.6 computes the cube root wrongly
 	got, err := e.Driver().Sensors.Sensors(t.Context(), at(f.Addr(0)))
 	if err != nil {
 		t.Fatal(err)
@@ -239,7 +239,7 @@ func TestSensorsAsFreeIPMI(t *testing.T) {
 	}
 }
 
-// TestSensorsReadByManyAtOnce: each who reads a BMC's records ends the reservations of the others.
+// TestSensorsReadByManyAtOnce: each reader of a BMC's records ends the reservations of the others.
 func TestSensorsReadByManyAtOnce(t *testing.T) {
 	cfg := patient()
 	cfg.BusyDelay = time.Second
@@ -274,7 +274,7 @@ func TestSensorsOfASlowBMC(t *testing.T) {
 	}
 }
 
-// TestNonsenseRecords: a machine with records that make no sense keeps those that do, and harms nobody.
+// TestNonsenseRecords: malformed records do no harm, and the valid ones are kept.
 func TestNonsenseRecords(t *testing.T) {
 	f, e := fleet(t, nil), started(t, quick())
 	good := sim.StandardSensors()[:2]

@@ -16,8 +16,8 @@ import (
 	"ferrite/node"
 )
 
-// What Ironic's rules say of driver_info (as JSON), in their order; refused is the text, "" = accepted. What Ironic accepts and cannot be done
-// here is refused too.
+// Ironic's rules for driver_info (as JSON), in order; refused is the error text, "" = accepted. Settings that Ironic accepts but
+// Ferrite does not support are refused too.
 var rules = []struct{ info, refused string }{
 	{`{}`, "Missing the following IPMI credentials in node's driver_info: ['ipmi_address']."},
 	{`{"ipmi_address": ""}`, "Missing the following IPMI credentials in node's driver_info: ['ipmi_address']."},
@@ -103,7 +103,7 @@ func TestDriverInfo(t *testing.T) {
 	}
 }
 
-// What Ironic accepts, but we cannot do, is refused in clear words, when it is validated as well as when it is asked for.
+// Settings that Ironic accepts but Ferrite does not support get a clear error, at validation and at use.
 func TestNotBuilt(t *testing.T) {
 	e := started(t, quick())
 	d := e.Driver()

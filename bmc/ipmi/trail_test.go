@@ -23,8 +23,8 @@ func numbered(n int) [][]byte {
 	return out
 }
 
-// TestOneBadRecordIsOneMissingLine: whatever a BMC does with one of its sensor records, the others are read, and what is
-// missing is said.
+// TestOneBadRecordIsOneMissingLine: whatever a BMC does with one of its sensor records, the others are read, and the gap is
+// reported.
 func TestOneBadRecordIsOneMissingLine(t *testing.T) {
 	for _, x := range []struct {
 		name    string
@@ -71,7 +71,7 @@ func TestOneBadRecordIsOneMissingLine(t *testing.T) {
 	}
 }
 
-// missing holds what was not read against a part of each line, with | between them.
+// missing compares the reported gaps with want: one substring per line, separated by |.
 func missing(t *testing.T, got []string, want string) {
 	t.Helper()
 	parts := strings.Split(want, "|")
@@ -87,7 +87,7 @@ func missing(t *testing.T, got []string, want string) {
 	}
 }
 
-// TestNoRecordAtAll: where nothing can be read, the first error says why; a repository without end has one here.
+// TestNoRecordAtAll: where nothing can be read, the first error says why; an endless repository is cut off.
 func TestNoRecordAtAll(t *testing.T) {
 	s := newScripted(numbered(3)...)
 	s.claims, s.fails = 3, map[uint16]byte{0: 0xd0, 1: 0xd0, 2: 0xd0}
@@ -105,7 +105,7 @@ func TestNoRecordAtAll(t *testing.T) {
 	}
 }
 
-// TestRecordsWithoutSummary: a BMC that has sensor records and does not know the command that sums them up.
+// TestRecordsWithoutSummary: a BMC that has sensor records and no repository info command.
 func TestRecordsWithoutSummary(t *testing.T) {
 	s := newScripted(numbered(3)...)
 	ask := func(q rmcp.Request) ([]byte, error) {
@@ -168,7 +168,7 @@ func TestOneBadEventIsOneMissingLine(t *testing.T) {
 			}
 		}, "01234", "", nil},
 		{"the first one names itself as the last", names(0, lastRecord), "01234", "", nil},
-		{"the newest one is told as such alone", func(l *logbook) { // as where a ring of events begins afresh
+		{"the newest one is told as such alone", func(l *logbook) { // as when a ring of events wraps around
 			l.next = func(i int) uint16 { return [...]uint16{1, 2, 3, 0, lastRecord}[i] }
 			l.hidden = true
 		}, "01234", "", nil},

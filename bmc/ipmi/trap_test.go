@@ -87,7 +87,7 @@ func FuzzPET(f *testing.F) {
 	})
 }
 
-// Traps bring hints by sender, or by what the trap says when a relay sent it; what is no trap brings none.
+// A trap gives a hint for its sender, or for the address inside if a relay sent it; other datagrams give none.
 func TestListenTraps(t *testing.T) {
 	known := map[netip.Addr]int{netip.MustParseAddr("127.0.0.1"): 1, netip.MustParseAddr("192.0.2.7"): 2}
 	hints := make(chan netip.Addr, 16)

@@ -13,7 +13,7 @@ import (
 	"ferrite/bmc/ipmi/rmcp"
 )
 
-// status asks for the power state as a blocking call does whose caller waits for d.
+// status asks for the power state in a blocking call with timeout d.
 func (p *peer) status(d time.Duration) *Call {
 	c := &Call{Request: rmcp.Request{NetFn: rmcp.NetChassis, Cmd: rmcp.CmdChassisStatus, Data: nil}, done: make(chan outcome, 1), until: p.b.sh.now + int64(d)}
 	p.b.sh.request(&request{rec: p.r, call: c})
@@ -21,8 +21,8 @@ func (p *peer) status(d time.Duration) *Call {
 	return c
 }
 
-// A BMC that restarted knows no session. Whatever ends a command without an answer, the session goes with it: the next
-// command begins with a handshake.
+// A BMC that restarted knows no session. Any command that ends without a response also ends its session: the next command begins
+// with a handshake.
 func TestTimeoutTakesTheSessionWithIt(t *testing.T) {
 	for _, c := range []struct {
 		name string

@@ -20,7 +20,7 @@ func (b *table) opens() int {
 	return len(ids)
 }
 
-// stale makes a BMC whose session was not used for too long, asks it for its power, and gives the Close Session that went out.
+// stale makes a BMC whose session was not used for too long, asks it for its power, and returns the Close Session that went out.
 func stale(t *testing.T) (*table, *peer, *one, seen) {
 	b := onTable(t, nil)
 	p := b.peer(1)
@@ -33,8 +33,8 @@ func stale(t *testing.T) (*table, *peer, *one, seen) {
 	return b, p, s, q
 }
 
-// The answer to our own Close Session is believed. It says nothing of a BMC that dies then: the error does not speak of it, and
-// the next reading begins with a probe.
+// The answer to our own Close Session is accepted. It says nothing of a BMC that dies then: the error does not mention it, and the
+// next reading begins with a probe.
 func TestAnswerToCloseSessionIsNoNonsense(t *testing.T) {
 	b, p, s, q := stale(t)
 	answer := p.answer(q, 0)
@@ -62,7 +62,7 @@ func TestAnswerToCloseSessionIsNoNonsense(t *testing.T) {
 	}
 }
 
-// Nothing is asked of a BMC while it closes a session; one that does not answer that is waited for a moment only.
+// Nothing is sent to a BMC while it closes a session; the wait for its response is short.
 func TestOpenSessionWaitsForCloseSession(t *testing.T) {
 	b, p, _, q := stale(t)
 	if n := b.opens(); n != 0 || b.sh.inflight != 1 {
@@ -86,7 +86,7 @@ func TestOpenSessionWaitsForCloseSession(t *testing.T) {
 	}
 }
 
-// A caller that gives up while a session is being closed is told so; nothing was sent.
+// A caller that gives up while a session is being closed gets an error; nothing was sent.
 func TestCallsEndWhileASessionIsBeingClosed(t *testing.T) {
 	b := onTable(t, nil)
 	p := b.peer(1)
@@ -111,7 +111,7 @@ func TestCallsEndWhileASessionIsBeingClosed(t *testing.T) {
 	}
 }
 
-// A record that nobody holds any more stays until its BMC has answered Close Session, so that the answer is known.
+// An unused record stays until its BMC has answered Close Session, so that the answer is recognised.
 func TestReleasedRecordsWaitForCloseSession(t *testing.T) {
 	for _, answers := range []bool{true, false} {
 		b := onTable(t, nil)

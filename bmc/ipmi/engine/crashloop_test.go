@@ -10,12 +10,12 @@ import (
 	"time"
 )
 
-// However often a process is killed, in no minute more than three of its lives open sessions with a BMC.
+// However often a process is killed, at most three of its runs open sessions with a BMC in any minute.
 func TestCrashLoopIsSlowed(t *testing.T) {
 	for _, every := range []time.Duration{time.Second, 5 * time.Second, 20 * time.Second, 40 * time.Second, 70 * time.Second} {
 		file := filepath.Join(t.TempDir(), "starts")
 		now := time.Date(2026, 11, 21, 10, 0, 0, 0, time.UTC)
-		var opened []time.Time // lives that lasted until they opened sessions
+		var opened []time.Time // runs that lasted until they opened sessions
 		quiet := 0
 		for range 100 {
 			s, err := noteStart(file, now)
@@ -35,7 +35,7 @@ func TestCrashLoopIsSlowed(t *testing.T) {
 				opened = append(opened, from)
 			}
 		}
-		const most = 2 // and one that had lived long before: a slot of the usual four stays free
+		const most = 2 // plus one earlier long run: one of the usual four slots stays free
 		for i := most; i < len(opened); i++ {
 			if gap := opened[i].Sub(opened[i-most]); gap < time.Minute {
 				t.Fatalf("a start every %s: %d of them opened sessions within %s", every, most+1, gap)

@@ -12,9 +12,9 @@ import (
 	"ferrite/node"
 )
 
-// The targets' corpus is in testdata/fuzz; plain `go test` runs it, `make fuzz` goes on from there.
+// The targets' corpus is in testdata/fuzz; plain `go test` runs it, `make fuzz` continues from there.
 
-// settled wants a poll that was answered once and a shard that waits for nothing, a minute later.
+// settled checks, a minute later, that the poll was answered once and the shard is idle.
 func (b *table) settled(s *one) {
 	b.t.Helper()
 	if s.n > 1 {
@@ -32,9 +32,9 @@ func (b *table) settled(s *one) {
 	}
 }
 
-// FuzzReceive feeds packets to the whole receive path of a shard, as they are and with a right AuthCode, so that what
-// lies behind it is reached too. Nothing may crash, no poll may be answered twice, and nobody without the session's keys
-// is believed.
+// FuzzReceive feeds packets to the whole receive path of a shard, as they are and with a right AuthCode, so that the code after
+// that check is reached too. Nothing may crash, no poll may be answered twice, and no packet without the session's keys is
+// accepted.
 func FuzzReceive(f *testing.F) {
 	f.Add([]byte{}, byte(0))
 	f.Add([]byte{6, 0, 0xff, 7, 6, 0xc0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0}, byte(0))
@@ -81,8 +81,8 @@ func FuzzReceive(f *testing.F) {
 	})
 }
 
-// FuzzHandshake answers one message of a handshake with bytes behind the right tag, status and session id, and all others
-// as a BMC should. Whatever the bytes are, they open no session; and a right RAKP 2 is right with any numbers in it.
+// FuzzHandshake answers one message of a handshake with bytes after the right tag, status and session id, and all others as a BMC
+// should. Whatever the bytes are, they open no session; and a right RAKP 2 is right with any numbers in it.
 func FuzzHandshake(f *testing.F) {
 	open := append(word(0x4711), 0, 0, 0, 8, 3, 0, 0, 0, 1, 0, 0, 8, 4, 0, 0, 0, 2, 0, 0, 8, 1, 0, 0, 0)
 	f.Add(open, byte(0), byte(0))

@@ -288,7 +288,7 @@ var misdeeds = []struct {
 		for n := range 8 {
 			out = append(out, each(seal(h.s, good[:n]))...)
 		}
-		for _, i := range []int{0, 3} { // addresses; that the rest is as the BMC sent it has the AuthCode proved
+		for _, i := range []int{0, 3} { // addresses; the AuthCode proves the rest
 			bad := bytes.Clone(good)
 			bad[i]++
 			out = append(out, each(seal(h.s, bad))...)
@@ -328,14 +328,14 @@ var misdeeds = []struct {
 	}, []rmcp.Reason{rmcp.DropVersion, rmcp.DropAuth}, true},
 }
 
-// keep remembers a packet for the next command and gives a copy.
+// keep remembers a packet for the next command and returns a copy.
 func (h *hostile) keep(p []byte) []byte {
 	h.last = bytes.Clone(p)
 	return p
 }
 
-// 50 healthy BMCs and a hostile one in one shard, a poll a second for a minute, with a clock of its own: the healthy ones
-// are read as often as they would be alone, and nobody believes the hostile one.
+// 50 healthy BMCs and a hostile one in one shard, a poll a second for a minute, with a clock of its own: the healthy ones are read
+// as often as they would be alone, and no forged response is accepted.
 func TestHostileBMCSpoilsOnlyItself(t *testing.T) {
 	for _, m := range misdeeds {
 		t.Run(m.name, func(t *testing.T) {
@@ -460,11 +460,11 @@ func sweeps(t *testing.T, h *hostile) (good []int, liar *verdict, b *table) {
 			}
 		}
 	}
-	b.advance(60e9) // what is still being tried comes to its end
+	b.advance(60e9) // let pending retries end
 	return good, liar, b
 }
 
-// verdict is a sink that remembers what it was told of the hostile BMC.
+// verdict is a sink that records the hostile BMC's results.
 type verdict struct {
 	mu             sync.Mutex
 	on, off, other int
@@ -490,7 +490,7 @@ func (v *verdict) PowerPolled(s node.PowerState, err error) {
 	}
 }
 
-// check wants errors of that node alone, or the truth alone.
+// check expects only errors for that node, or only true readings.
 func (v *verdict) check(t *testing.T, right bool) {
 	t.Helper()
 	v.mu.Lock()
@@ -555,7 +555,7 @@ func TestHostileBMCOverUDP(t *testing.T) {
 	}
 }
 
-// A BMC that sends without being asked, as fast as it can, delays nobody for good: what others lose by it is asked again.
+// A BMC that floods the socket blocks no other BMC: their lost packets are retried.
 func TestFloodOverUDP(t *testing.T) {
 	const times, flood = 10, 100_000
 	f := fleet(t, func(c *sim.Config) { c.BMCs = healthy })

@@ -12,7 +12,7 @@ import (
 	"ferrite/bmc/ipmi/rmcp"
 )
 
-// badHandshakes are ways to get a handshake wrong. The commands afterwards, if it comes to that, are answered by the lie.
+// badHandshakes are ways to get a handshake wrong. The commands afterwards, if any, are answered by the lie.
 func badHandshakes() map[string]func(h *hostile, kind byte, p []byte) []byte {
 	out := map[string]func(*hostile, byte, []byte) []byte{}
 	for _, kind := range []byte{rmcp.PayloadOpenResponse, rmcp.PayloadRAKP2, rmcp.PayloadRAKP4} {
@@ -59,7 +59,7 @@ func badHandshakes() map[string]func(h *hostile, kind byte, p []byte) []byte {
 			return p
 		}
 	}
-	// What the open session says is refused before the login is shown.
+	// A bad Open Session Response is rejected before the login is sent.
 	out["chosen: no authentication"] = alone(func(p []byte) { p[16] = 0 })
 	out["chosen: no integrity"] = alone(func(p []byte) { p[24] = 0 })
 	out["chosen: no encryption"] = alone(func(p []byte) { p[32] = 0 })
@@ -67,8 +67,7 @@ func badHandshakes() map[string]func(h *hostile, kind byte, p []byte) []byte {
 	return out
 }
 
-// A handshake that is not as it should be opens no session, is not tried more often than it should be, and costs the
-// others nothing.
+// A bad handshake opens no session, has bounded retries, and does not affect other BMCs.
 func TestHostileHandshake(t *testing.T) {
 	for name, shake := range badHandshakes() {
 		t.Run(name, func(t *testing.T) {

@@ -72,7 +72,7 @@ func TestHostNames(t *testing.T) {
 	found(netip.Addr{})
 	a := f.Addr(0).Addr()
 	where.Store(&a)
-	e.names.names = map[string]*name{} // as if the failed answer's time were over
+	e.names.names = map[string]*name{} // as if the cached failure had expired
 	if err := pollOnce(t, h); err != nil {
 		t.Error(err)
 	}

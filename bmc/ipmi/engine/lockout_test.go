@@ -15,21 +15,21 @@ import (
 	"ferrite/node"
 )
 
-// sibling makes a place at the same BMC under another login.
+// sibling makes a peer at the same BMC under another login.
 func (p *peer) sibling(user string) *peer {
 	r := p.b.sh.recordLocked(BMC{p.r.Addr, unique.Make(rmcp.Login{User: user, Password: "password", Priv: 4})})
 	r.users = 1
 	return &peer{b: p.b, r: r}
 }
 
-// handshakes counts the logins that were begun since the last call.
+// openRequests counts the logins that were begun since the last call.
 func (b *table) openRequests() int {
 	_, ids := b.handshakes(rmcp.PayloadOpenRequest)
 	b.wire.sent = nil
 	return len(ids)
 }
 
-// rested wants a reading that was answered without a packet; denied = for a refused login.
+// rested expects a reading that was answered without a packet; denied = for a refused login.
 func (b *table) rested(s *one, denied bool) *bmc.Error {
 	b.t.Helper()
 	var e *bmc.Error
@@ -39,13 +39,13 @@ func (b *table) rested(s *one, denied bool) *bmc.Error {
 	return e
 }
 
-// refuseUser has the login that is being tried refused.
+// refuseUser refuses the login in progress.
 func (p *peer) refuseUser() {
 	p.b.openSession(p.r)
 	p.b.rakp2(p.r, 0x0d)
 }
 
-// What a node's record says of a refused login holds in the next process: what is left of the rest is kept.
+// A refusal in a node's record applies in the next process, which keeps the remaining back-off.
 func TestARefusalOutlivesTheProcess(t *testing.T) {
 	for name, c := range map[string]struct {
 		known *node.Refusal
@@ -81,7 +81,7 @@ func TestARefusalOutlivesTheProcess(t *testing.T) {
 	}
 }
 
-// A command that somebody gives may insist, and what was found since is not forgotten for an old record.
+// A user's command may retry the login, and an old record does not override a newer result.
 func TestAnOldRecordIsNoNews(t *testing.T) {
 	b := onTable(t, nil)
 	p := b.peer(1)
@@ -106,7 +106,7 @@ func TestAnOldRecordIsNoNews(t *testing.T) {
 	}
 }
 
-// All logins of a BMC have two refusals an hour together: it may lock by where they come from.
+// All logins of a BMC share a budget of two refusals an hour: it may lock by source address.
 func TestABudgetOfRefusalsForABMC(t *testing.T) {
 	b := onTable(t, nil)
 	one := b.peer(1)
@@ -121,7 +121,7 @@ func TestABudgetOfRefusalsForABMC(t *testing.T) {
 	b.rested(three.poll(), false)
 	b.advance(time.Hour - time.Second)
 	b.rested(three.poll(), false)
-	b.rested(one.poll(), false) // its five minutes are over, but two would be three
+	b.rested(one.poll(), false) // its five minutes are over, but this would be the third refusal
 	b.advance(2 * time.Second)
 	if three.poll(); b.openRequests() != 1 {
 		t.Fatal("no login after the hour")
@@ -130,7 +130,7 @@ func TestABudgetOfRefusalsForABMC(t *testing.T) {
 	if one.poll(); b.openRequests() != 1 {
 		t.Fatal("no second login in the next hour")
 	}
-	b.sh.opened(one.r, rmcp.NewSession(rmcp.Suites[17], sik, one.r.hs.Own, 0x4711)) // which ends its part of the account
+	b.sh.opened(one.r, rmcp.NewSession(rmcp.Suites[17], sik, one.r.hs.Own, 0x4711)) // its refusals no longer count
 	// It waits for its turn.
 	if s := good.poll(); s.n != 0 {
 		t.Errorf("one refusal in the hour keeps others away: %+v", s)
@@ -155,7 +155,7 @@ func TestACallTellsOfABusyBMC(t *testing.T) {
 	}
 }
 
-// asks is a call of a person's request, or ours with nil.
+// asks makes a call for a user request, or an internal one if by is nil.
 func (p *peer) asks(by any, look bool) *Call {
 	c := &Call{Request: rmcp.Request{NetFn: rmcp.NetChassis, Cmd: rmcp.CmdChassisStatus, Data: nil}, By: by, Look: look, done: make(chan outcome, 1)}
 	p.b.sh.request(&request{rec: p.r, call: c})
@@ -163,7 +163,7 @@ func (p *peer) asks(by any, look bool) *Call {
 	return c
 }
 
-// What a person asks for tries a refused login, once for each request. What the conductor does by itself rests meanwhile.
+// Each user request tries a refused login once. The conductor's own work stays in back-off.
 func TestEachRequestHasOneTry(t *testing.T) {
 	b := onTable(t, nil)
 	p := b.peer(1)
@@ -209,7 +209,7 @@ func (p *peer) letIn() {
 	p.b.sh.opened(p.r, p.r.sess)
 }
 
-// A caller that only looks may be a script that never ends: it has no more tries than readings have.
+// A read-only caller may be a script that never ends: it has no more tries than readings have.
 func TestLooksAreRationed(t *testing.T) {
 	b := onTable(t, nil)
 	p := b.peer(1)

@@ -138,7 +138,7 @@ func TestNoFreeSlot(t *testing.T) {
 	}
 }
 
-// A caller that gives up while a BMC has no free slot is told that, and what to do; a caller that got a slot is not.
+// A caller that gives up while a BMC has no free slot gets that cause and advice; a caller that got a slot does not.
 func TestNoFreeSlotIsTold(t *testing.T) {
 	for name, refuse := range map[string]func(*table, *record){
 		"Open Session answered 0x01": func(b *table, r *record) { b.refuse(r, rmcp.PayloadOpenResponse, 0x01) },

@@ -15,7 +15,7 @@ import (
 	"ferrite/bmc"
 )
 
-// probes counts the questions outside of a session that were sent.
+// probes counts the sessionless probes that were sent.
 func (b *table) probes() int {
 	n := 0
 	for _, d := range b.wire.sent {
@@ -92,7 +92,7 @@ func TestReadingsOfASubnetAreSpread(t *testing.T) {
 	}
 }
 
-// The rate of all is one limit over all subnets.
+// The global rate is one limit over all subnets.
 func TestReadingsOfAllAreSpread(t *testing.T) {
 	b := onTable(t, func(c *Config) { c.Shards, c.Rate = 1, 20 })
 	var peers []*peer
@@ -112,7 +112,7 @@ func TestReadingsOfAllAreSpread(t *testing.T) {
 	}
 }
 
-// Commands that somebody waits for do not stand behind readings.
+// Foreground calls do not queue behind readings.
 func TestCommandsDoNotWaitForTheBucket(t *testing.T) {
 	b := onTable(t, func(c *Config) { c.Shards, c.SubnetRate = 1, 1 })
 	p, q := b.peer(1), b.peer(2)
@@ -136,7 +136,7 @@ func TestCommandsDoNotWaitForTheBucket(t *testing.T) {
 	}
 }
 
-// But they count: what commands have used of a rate readings wait for.
+// Commands still use tokens, which delays readings.
 func TestCommandsCountInTheBucket(t *testing.T) {
 	for name, change := range map[string]func(*Config){
 		"subnet": func(c *Config) { c.Shards, c.SubnetRate = 1, 10 },

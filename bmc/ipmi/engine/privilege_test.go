@@ -10,7 +10,7 @@ import (
 	"ferrite/node"
 )
 
-// TestReadingAtTheLoginsLevel: a BMC that tells its power state to administrators alone is asked as one, for as long as the
+// TestReadingAtTheLoginsLevel: a BMC that reports its power state to administrators alone is asked as one, for as long as the
 // session lasts.
 func TestReadingAtTheLoginsLevel(t *testing.T) {
 	b := onTable(t, nil)

@@ -30,7 +30,7 @@ func (p *peer) silence() *one {
 	return s
 }
 
-// A BMC that gave no answer is asked outside of a session first: two packets and no session slot.
+// A BMC that gave no answer is probed outside a session first: two packets and no session slot.
 func TestSilentBMCsAreProbed(t *testing.T) {
 	b := onTable(t, nil)
 	p := b.peer(1)

@@ -13,7 +13,7 @@ import (
 	"ferrite/bmc/ipmi/rmcp"
 )
 
-// share is Engine.Share for a shard on a table.
+// share is Engine.Share for a shard under test.
 func (b *table) share(n int32) {
 	b.sh.wanted.Store(n)
 	b.sh.pump()
@@ -108,7 +108,7 @@ func TestBookedTurnsMoveWithTheShare(t *testing.T) {
 	}
 }
 
-// What a pause has saved up is a second's worth at the share of now, one reading at least.
+// The burst after a pause is one second's worth at the current share, and at least one reading.
 func TestSavingsAreThoseOfTheShare(t *testing.T) {
 	for _, x := range []struct {
 		rate     float64
@@ -139,7 +139,7 @@ func TestSavingsAreThoseOfTheShare(t *testing.T) {
 	}
 }
 
-// Logins for readings keep to the share; those that somebody waits for are as quick as with the whole rate, and go first.
+// Logins for readings keep to the share; those for foreground calls are as quick as with the whole rate, and go first.
 func TestLoginsOfCommandsDoNotShare(t *testing.T) {
 	b := onTable(t, func(c *Config) { c.Handshakes = 100 })
 	b.share(10)
@@ -177,7 +177,7 @@ func TestLoginsOfCommandsDoNotShare(t *testing.T) {
 	}
 }
 
-// What commands have used of the rate readings wait for.
+// Logins for commands use tokens, which delays readings.
 func TestLoginsOfCommandsCount(t *testing.T) {
 	l := logins{rate: 100, share: 10}
 	l.fill(int64(time.Hour))

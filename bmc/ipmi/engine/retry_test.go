@@ -13,7 +13,7 @@ import (
 	"ferrite/bmc/ipmi/rmcp"
 )
 
-// until asks as somebody does who waits for d.
+// until submits a call with timeout d.
 func (p *peer) until(c *Call, d time.Duration) *Call {
 	c.done, c.until = make(chan outcome, 1), p.b.sh.now+int64(d)
 	p.b.sh.request(&request{rec: p.r, call: c})
@@ -30,8 +30,7 @@ func (c *Call) ending() (outcome, bool) {
 	}
 }
 
-// A call that somebody waits for goes on with handshakes until its time is over, with few packets; its reading neighbours are
-// told sooner.
+// A foreground call retries handshakes until its deadline, with few packets; concurrent readings fail sooner.
 func TestCallsGoOnUntilTheirTime(t *testing.T) {
 	b := onTable(t, nil)
 	p := b.peer(1)
@@ -64,7 +63,7 @@ func TestCallsGoOnUntilTheirTime(t *testing.T) {
 	}
 }
 
-// A BMC that is heard again is commanded: handshakes that were lost before do no harm to a command.
+// A command succeeds once the BMC responds again, despite earlier lost handshakes.
 func TestALateHandshakeSucceeds(t *testing.T) {
 	b := onTable(t, nil)
 	p := b.peer(1)
@@ -102,7 +101,7 @@ func TestALateHandshakeSucceeds(t *testing.T) {
 	}
 }
 
-// What changes something and was sent is not sent afresh again and again: its caller looks what became of it.
+// A mutating command that was sent is not retried indefinitely: its caller checks the outcome.
 func TestACommandThatWasSentIsNotInsistedOn(t *testing.T) {
 	b := onTable(t, nil)
 	p := b.peer(1)
@@ -153,7 +152,7 @@ func TestReadingsHaveOneHandshakeMore(t *testing.T) {
 	}
 }
 
-// Calls that give way let go of a BMC that has just died within some seconds, and go on with one that lives.
+// Background calls give up on a dead BMC within seconds, and keep retrying with a live one.
 func TestSlowCallsLetGoOfADeadBMC(t *testing.T) {
 	for _, session := range []bool{true, false} {
 		b := onTable(t, nil)

@@ -102,8 +102,8 @@ func TestRecordsOfOneBMC(t *testing.T) {
 	}
 }
 
-// A refused login is tried once more by readings, and then they leave it alone for hours: the third one could lock the
-// account. Somebody's command may try every few minutes, and one that is let in ends it all.
+// A refused login is tried once more by readings, and then they leave it alone for hours: the third one could lock the account. A
+// user's command may try every few minutes, and a successful login ends the back-off.
 func TestRefusedLoginTwice(t *testing.T) {
 	b := onTable(t, func(c *Config) { c.AuthRest = time.Hour })
 	p := b.peer(1)
@@ -129,7 +129,7 @@ func TestRefusedLoginTwice(t *testing.T) {
 	if len(b.wire.sent) != 0 {
 		t.Fatalf("%d packets were sent meanwhile: wanted none", len(b.wire.sent))
 	}
-	c := p.mutate(bmc.On, bmctest.Permit{}) // somebody asks
+	c := p.mutate(bmc.On, bmctest.Permit{}) // a user request
 	if _, ids := b.handshakes(rmcp.PayloadOpenRequest); len(ids) != 1 {
 		t.Fatalf("%d handshakes for a command: wanted one", len(ids))
 	}
@@ -154,7 +154,7 @@ func TestRefusedLoginTwice(t *testing.T) {
 	}
 }
 
-// A rest outlives the handle: a caller that comes back with the same login is not the first to try it.
+// A back-off outlives the handle: it still applies when a caller returns with the same login.
 func TestRestIsRemembered(t *testing.T) {
 	b := onTable(t, func(c *Config) { c.AuthRest = time.Hour })
 	p := b.peer(1)

@@ -216,7 +216,7 @@ func TestWithdrawnCallIsNeverSent(t *testing.T) {
 	s := p.poll()
 	q := p.only()
 	c := p.mutate(bmc.On, bmctest.Permit{})
-	c.gone.Store(true) // what do does when its context ends
+	c.gone.Store(true) // as Do does when its context ends
 	if !c.state.CompareAndSwap(callQueued, callAbandoned) {
 		t.Fatal("it counts as sent")
 	}
@@ -251,7 +251,7 @@ func TestWindow(t *testing.T) {
 	}
 }
 
-// bomb is a sink that fails.
+// bomb is a sink that panics.
 type bomb struct{}
 
 func (bomb) PowerPolled(node.PowerState, error) { panic("a sink failed") }

@@ -52,7 +52,7 @@ func TestShardsShareTheLimits(t *testing.T) {
 	}
 }
 
-// What many BMCs wait for at once does not end at once: back-offs and retries are spread.
+// Back-offs and retries have jitter, so the waits of many BMCs do not end together.
 func TestWaitsAreSpread(t *testing.T) {
 	b := onTable(t, nil)
 	held, retry := map[time.Duration]bool{}, map[int64]bool{}
@@ -74,7 +74,7 @@ func TestWaitsAreSpread(t *testing.T) {
 	}
 }
 
-// A shard that leaves before the BMC has answered the last message of the handshake closes the session all the same.
+// A shard that shuts down before the BMC has answered the last message of the handshake closes the session all the same.
 func TestLeavingWhileASessionOpens(t *testing.T) {
 	b, h := onTable(t, nil), newHostile(nil)
 	p := b.peer(1)
@@ -108,7 +108,7 @@ func TestLeavingWhileASessionOpens(t *testing.T) {
 	}
 }
 
-// Closing an engine is an orderly end: the account of starts says so.
+// Closing an engine records a clean stop in the starts file.
 func TestOrderlyEndsOfEngines(t *testing.T) {
 	cfg := quick()
 	cfg.StartsFile = filepath.Join(t.TempDir(), "starts")

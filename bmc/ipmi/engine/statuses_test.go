@@ -22,7 +22,7 @@ func (b *table) say(r *record, kind byte, p ...byte) {
 	b.sh.pump()
 }
 
-// A BMC that refuses may leave out whom: OpenBMC sends a message of full length with the status alone, OpenIPMI one of two bytes.
+// A refusal may omit tag and session id: OpenBMC sends a full-length message with the status alone, OpenIPMI one of two bytes.
 func TestARefusalWithoutTagAndSession(t *testing.T) {
 	forms := map[string]func(r *record, status byte) []byte{
 		"all there":  func(r *record, status byte) []byte { return append([]byte{r.hs.Tag, status, 0, 0}, word(r.hs.Own)...) },
@@ -59,7 +59,7 @@ func TestARefusalWithoutTagAndSession(t *testing.T) {
 	}
 }
 
-// An answer that names another session or another message is not believed, be it a refusal; nor is one of another kind.
+// A response for another session or message, or of another type, is dropped, even if it is a refusal.
 func TestARefusalOfSomethingElse(t *testing.T) {
 	b := onTable(t, nil)
 	p := b.peer(1)
@@ -184,8 +184,8 @@ func TestAnswersWithoutTag(t *testing.T) {
 	}
 }
 
-// Some BMCs say nothing to a user whom they do not know, and count it. On a way that loses packets silence says nothing, and where the login
-// was good before the BMC is busy, for all that is known at first.
+// Some BMCs ignore an unknown user and count a failed login. On a lossy network silence proves nothing, and if the login worked
+// before, the BMC is first assumed to be busy.
 func TestSilentRefusals(t *testing.T) {
 	for _, x := range []struct {
 		name       string

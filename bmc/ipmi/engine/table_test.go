@@ -45,7 +45,7 @@ func (w *wire) wake()         {}
 func (w *wire) capacity() int { return 0 }
 func (w *wire) close() error  { return nil }
 
-// table is a shard on a table: no goroutine, no socket, and time moves when told to.
+// table is a shard under test: no goroutine, no socket, and time moves when told to.
 type table struct {
 	t    *testing.T
 	sh   *shard
@@ -55,7 +55,7 @@ type table struct {
 // sik is any session integrity key.
 var sik = []byte("a session integrity key of 32 b.")
 
-// word is a number as packets have it.
+// word encodes a number in wire order.
 func word(v uint32) []byte { return binary.LittleEndian.AppendUint32(nil, v) }
 
 // authCode is a suite's HMAC over all parts.
@@ -140,7 +140,7 @@ type one struct {
 
 func (o *one) PowerPolled(s node.PowerState, err error) { o.n++; o.state, o.err = s, err }
 
-// request is a command as the BMC sees it.
+// seen is a command as the BMC sees it.
 type seen struct {
 	netfn, cmd, rqSeq byte
 	seq               uint32
@@ -201,7 +201,7 @@ func chassis(a bmc.Action) rmcp.Request {
 	return rmcp.Request{NetFn: rmcp.NetChassis, Cmd: rmcp.CmdChassisControl, Data: []byte{value}}
 }
 
-// cmdSensorReading stands for commands that nobody waits for.
+// cmdReading stands for background commands.
 const cmdReading = 0x2d
 
 func (p *peer) mutate(a bmc.Action, permit bmc.Permit) *Call {

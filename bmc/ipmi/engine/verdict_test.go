@@ -16,7 +16,7 @@ import (
 
 // Answers to the packets of a call: completion codes, and
 const (
-	level   = 0x100 // with a code: to Set Session Privilege Level, which is else taken
+	level   = 0x100 // with a code: to Set Session Privilege Level, which is otherwise accepted
 	silence = 0x200 // none
 )
 
@@ -48,15 +48,14 @@ func converse(p *peer, c *Call, answers ...int) (outcome, string) {
 	return outcome{}, ""
 }
 
-// What a completion code says of a command: refused for good, refused for now, or nothing that tells whether it was carried out. A
-// packet that got no answer leaves that open whatever comes later. Power commands are not sent again after such: their caller looks
-// at the machine first.
+// A completion code is a permanent refusal, a temporary one, or ambiguous. After an unanswered packet the outcome stays unknown
+// regardless of later responses. Power commands with an unknown outcome are not resent: their caller checks the machine first.
 func TestWhatCompletionCodesSay(t *testing.T) {
 	for _, x := range []struct {
 		act                  bmc.Action
 		answers              []int
 		unknown, later, auth bool
-		sent, err            string // "" = taken
+		sent, err            string // "" = accepted
 	}{
 		{act: bmc.Off, answers: []int{0}, sent: "level control"},
 		{act: bmc.Off, answers: []int{0xd5}, later: true, sent: "level control", err: "0xd5"},
@@ -76,7 +75,7 @@ func TestWhatCompletionCodesSay(t *testing.T) {
 		{act: bmc.Off, answers: []int{level | 0xc0, level | 0xc0, level, 0}, sent: "level level level control"},
 		{act: bmc.Reset, answers: []int{level | 0xc0, level, 0}, sent: "level level control"},
 		{act: bmc.Off, answers: []int{level | 0xff, level, 0}, sent: "level level control"},
-		{act: bmc.Off, answers: []int{level | 0x81, level, 0}, sent: "level level control"}, // it does with less
+		{act: bmc.Off, answers: []int{level | 0x81, level, 0}, sent: "level level control"}, // a lower level is enough
 		{act: bmc.Off, answers: []int{level | 0xcc}, sent: "level", err: "Set Session Privilege Level to 4: completion code 0xcc"},
 	} {
 		t.Run(fmt.Sprintf("%s %#x", x.act, x.answers), func(t *testing.T) {
@@ -92,7 +91,7 @@ func TestWhatCompletionCodesSay(t *testing.T) {
 	}
 }
 
-// A BMC that is busy until the time is over has done nothing, and the error says that it was.
+// A BMC that is busy until the deadline has done nothing, and the error says that it was busy.
 func TestBusyToTheEnd(t *testing.T) {
 	for _, x := range []struct {
 		answers []int

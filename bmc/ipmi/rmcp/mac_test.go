@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// TestPacketMAC holds the HMAC of packets to crypto/hmac: every length of a packet, keys of the length that each suite has.
+// TestPacketMAC compares the HMAC of packets to crypto/hmac: every length of a packet, keys of the length that each suite has.
 func TestPacketMAC(t *testing.T) {
 	rng := rand.New(rand.NewPCG(2104, 1)) //nolint:gosec // a test
 	random := func(n int) []byte {

@@ -9,7 +9,6 @@ import (
 	"testing"
 )
 
-// Packets that an independent client (ipmitool 1.8.19) and BMC (OpenIPMI) exchange are laid out alike.
 // sik is any session integrity key.
 var sik = []byte("a session integrity key of 32 b.")
 
