@@ -25,7 +25,7 @@ func rewind(b *BMC) {
 	b.mu.Unlock()
 }
 
-// TestStatusAllocatesNothing holds the promise that benchmarks rest upon.
+// TestStatusAllocatesNothing checks an assumption of the benchmarks.
 func TestStatusAllocatesNothing(t *testing.T) {
 	for _, suite := range []int{3, 17} {
 		c := newConsole(t, fleet(t, nil), 0, suite).login()
@@ -63,7 +63,7 @@ func BenchmarkStatus(b *testing.B) {
 	}
 }
 
-// BenchmarkSessionMemory tells what a live session costs.
+// BenchmarkSessionMemory measures the memory of a live session.
 func BenchmarkSessionMemory(b *testing.B) {
 	for _, suite := range []int{3, 17} {
 		b.Run(fmt.Sprintf("suite=%d", suite), func(b *testing.B) {

@@ -63,7 +63,7 @@ func TestChassisControl(t *testing.T) {
 
 func TestPrivileges(t *testing.T) {
 	c := newConsole(t, fleet(t, nil), 0, 17).login()
-	c.want(0, 0, 1) // a session starts as user: it may look
+	c.want(0, 0, 1) // a session starts as user: it may read
 	for _, cmd := range [][]byte{{2, 1}, {8, 5, 0x80, 4, 0, 0, 0}, {4}} {
 		c.want(0xd4, 0, cmd[0], cmd[1:]...)
 	}
@@ -239,7 +239,7 @@ func TestDeadAndBack(t *testing.T) {
 	c.login().want(0, 0, 1)
 }
 
-// Replies wait in the order of their time, whatever the order they came in; a full batch leaves the rest for at once.
+// Replies leave in order of due time, not of arrival; after a full batch the rest is due at once.
 func TestDelays(t *testing.T) {
 	f := fleet(t, func(c *Config) { c.Latency = 20 * time.Millisecond })
 	c := newConsole(t, f, 1, 17)

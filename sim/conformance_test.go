@@ -164,7 +164,7 @@ func TestIpmitoolWithBadCredentials(t *testing.T) {
 	}
 }
 
-// A login that is an administrator's, and nobody is more than OPERATOR then: ipmitool does not go on by itself with less.
+// The BMC caps an administrator's login at OPERATOR; ipmitool does not fall back to that level by itself.
 func TestIpmitoolAsOperator(t *testing.T) {
 	f := start(t, nil)
 	_ = f.BMC(0).SetFault(OperatorOnly)
@@ -189,8 +189,8 @@ func TestIpmipower(t *testing.T) {
 	}
 }
 
-// TestIpmipowerWorkarounds: FreeIPMI's own workarounds are the referee of the personalities that have their names. Without
-// them ipmipower is refused; with them, in the session level that it asks for, it is let in.
+// TestIpmipowerWorkarounds: FreeIPMI's own workarounds check the personalities that have their names. Without them ipmipower is
+// refused; with them, in the session level that it asks for, it logs in.
 func TestIpmipowerWorkarounds(t *testing.T) {
 	f := start(t, nil)
 	for i, x := range []struct {

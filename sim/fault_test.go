@@ -125,7 +125,7 @@ func TestSuite17IsRefused(t *testing.T) {
 	}
 }
 
-// Nothing is said to a user who is unknown; the login is counted all the same.
+// An unknown user gets no response, but the login is counted.
 func TestMuteLogin(t *testing.T) {
 	f := fleet(t, nil)
 	_ = f.BMC(1).SetFault(MuteLogin)

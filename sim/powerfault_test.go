@@ -84,7 +84,7 @@ func TestDeafOn(t *testing.T) {
 	})
 }
 
-// Sent again, a command is done again and told what it finds: the first answer was lost.
+// A command resent after a lost response runs again, against the changed state.
 func TestStrictOffKnowsNoRepeats(t *testing.T) {
 	c := newConsole(t, fleet(t, nil), 0, 17).login().admin()
 	b := c.f.BMC(0)

@@ -218,7 +218,7 @@ func TestSessionSlots(t *testing.T) {
 	})
 }
 
-// What does not prove that it comes from the session's owner, or comes twice, gets no answer and does nothing.
+// An unauthenticated or replayed packet gets no response and has no effect.
 func TestBadPackets(t *testing.T) {
 	c := newConsole(t, fleet(t, nil), 0, 17).login().admin() // admin took sequence 1
 	on := func() []byte { return message(0, 2, 3, 1) }

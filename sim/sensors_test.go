@@ -53,7 +53,7 @@ func TestSDRCommands(t *testing.T) {
 	}
 }
 
-// TestSensorTools: ipmitool reads sensors, logs and clears, and lights the machine.
+// TestSensorTools: ipmitool reads sensors, reads and clears the event log, and sets the identify light.
 func TestSensorTools(t *testing.T) {
 	f := start(t, nil)
 	f.BMC(1).LogEvent(2, [13]byte{4: 0x20, 6: 4, 7: 1, 8: 5, 9: 1, 10: 0x59, 11: 0x30, 12: 0x2f})

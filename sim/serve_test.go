@@ -128,7 +128,7 @@ func TestControlDocuments(t *testing.T) {
 	}
 }
 
-// A fleet that never ran gives its ports back too.
+// A fleet that never ran releases its ports too.
 func TestCloseWithoutRun(t *testing.T) {
 	cfg := Defaults()
 	cfg.BMCs, cfg.Listen, cfg.Control = 2, "0.0.0.0:0", "127.0.0.1:0"

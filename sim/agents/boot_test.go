@@ -73,7 +73,7 @@ func TestWhatAMachineBoots(t *testing.T) {
 	}
 }
 
-// TestUnwellServers: machines go on until boot server and API have what they need.
+// TestUnwellServers: machines retry until boot server and API have what they need.
 func TestUnwellServers(t *testing.T) {
 	r := newRig(t, 1, func(c *Config) { c.Speed = 1000 })
 	mac := r.fleet.MAC(0)

@@ -26,7 +26,7 @@ func (r *rig) restart(i int) *agent.Agent {
 	return r.on(i)
 }
 
-// TestFaults: each is seen by a conductor as docs/AGENTS.md says, and those that come once are over with the next start.
+// TestFaults: each is seen by a conductor as docs/AGENTS.md says, and one-time faults end with the next start.
 func TestFaults(t *testing.T) {
 	get := map[string]any{"node": map[string]any{}, "ports": []any{}}
 	tries := map[Fault]func(*testing.T, *rig, *agent.Agent){
@@ -46,7 +46,7 @@ func TestFaults(t *testing.T) {
 		Late: func(t *testing.T, r *rig, a *agent.Agent) {
 			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Millisecond)
 			defer cancel()
-			if _, err := a.Commands(ctx); !errors.Is(err, context.DeadlineExceeded) { // a hundredth of a second at the soonest
+			if _, err := a.Commands(ctx); !errors.Is(err, context.DeadlineExceeded) { // a hundredth of a second at the earliest
 				t.Errorf("an answer at once: %v", err)
 			}
 			r.tell(a, "standby.sync", nil)
@@ -151,11 +151,11 @@ func stepsUntil(t *testing.T, r *rig, a *agent.Agent, come func() bool) {
 	t.Fatal("the fault did not come")
 }
 
-// TestTraps of real agents are here too.
+// TestTraps the simulator has the pitfalls of real agents.
 func TestTraps(t *testing.T) {
 	r := newRig(t, 1, nil)
 	a := r.on(0)
-	// Ten waits that were given up make the agent deaf until the command ends.
+	// Ten abandoned waits block the agent until the command ends.
 	c, err := a.Tell(t.Context(), "clean.execute_clean_step", sleepStep(1000)) // ten seconds here: a busy machine needs some for the handshakes
 	if err != nil {
 		t.Fatal(err)

@@ -18,7 +18,7 @@ import (
 // recordedToken is that of the recordings of a real agent.
 const recordedToken = "invented-token-of-43-characters-00000000000"
 
-// TestRecordedExchanges: what a real agent was asked is answered here as it was there. Ids and lists of steps are this agent's own.
+// TestRecordedExchanges: recorded requests get the same responses as from the real agent. Ids and lists of steps are this agent's own.
 func TestRecordedExchanges(t *testing.T) {
 	files, err := filepath.Glob("../../deploy/agent/testdata/recorded/*.json")
 	if err != nil || len(files) < 6 {
@@ -43,7 +43,7 @@ func TestRecordedExchanges(t *testing.T) {
 			if err := json.Unmarshal(text, &doc); err != nil {
 				t.Fatal(err)
 			}
-			r := newRig(t, 1, func(c *Config) { c.Speed = 1 }) // a step of a second is busy for as long as it was there
+			r := newRig(t, 1, func(c *Config) { c.Speed = 1 }) // a step of a second is busy for as long as it was in the recording
 			r.on(0)
 			h := http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
 			defer h.CloseIdleConnections()
@@ -52,7 +52,7 @@ func TestRecordedExchanges(t *testing.T) {
 				if x.Way != "conductor->agent" {
 					continue
 				}
-				// What had time to end there gets it here.
+				// Commands that had finished in the recording must finish here too.
 				r.until(0, "nothing under way", func(l Ledger) bool {
 					return len(l.Commands) == 0 || l.Commands[len(l.Commands)-1].Ended != nil || strings.Contains(string(x.Answer), "RUNNING") || x.Status == http.StatusConflict
 				})
@@ -87,7 +87,7 @@ func TestRecordedExchanges(t *testing.T) {
 	}
 }
 
-// compare wants the same in both answers, but for what each agent has of its own.
+// compare expects equal responses, except for agent-specific values.
 func compare(t *testing.T, what string, here, there []byte, ids map[string]string) {
 	t.Helper()
 	var a, b any
