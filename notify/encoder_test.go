@@ -125,7 +125,7 @@ func fullPort() *inventory.Port {
 	}
 }
 
-// things are those beside nodes, with nothing set but what is never null, and with everything set.
+// things returns the resources other than nodes, with only non-null fields set, and with everything set.
 func things() map[string][2]any {
 	extra := map[string]any{"a": "b"}
 	steps := []node.StepSpec{{Interface: "bios", Step: "apply_configuration", Args: map[string]any{"settings": []any{}}, Priority: 150}}
@@ -171,8 +171,8 @@ func notice(object, action string, s node.Status, full bool) node.Notice {
 	return n
 }
 
-// TestFamilies holds every family, status, priority, payload name, version, field and type against the list, once with
-// all fields set and once with none.
+// TestFamilies checks every family, status, priority, payload name, version, field and type against the list, once with all fields
+// set and once with none.
 func TestFamilies(t *testing.T) {
 	s := readSpec(t)
 	enc := &Encoder{Host: "host1", Level: "debug"}
@@ -284,7 +284,7 @@ func hasType(typ string, v any) bool {
 	return false
 }
 
-// TestSensitiveRules: what one does is told to nobody.
+// TestSensitiveRules: a sensitive rule's operations are never published.
 func TestSensitiveRules(t *testing.T) {
 	x := &inventory.InspectionRule{UUID: "u", Sensitive: true, Does: map[string]any{"actions": []any{map[string]any{"op": "fail", "args": []any{"pa55"}}}}}
 	if err := x.Settle(); err != nil {

@@ -22,7 +22,7 @@ import (
 	"ferrite/notify/embedded"
 )
 
-const patience = 30 * time.Second // of a test that waits for what must come
+const patience = 30 * time.Second // timeout for an expected event
 
 // consumer subscribes to all notifications and keeps what it gets.
 type consumer struct {
@@ -220,7 +220,7 @@ func TestServerKilled(t *testing.T) {
 	}
 	p := New(Config{Feed: feed, Bus: bus, Clock: clock, Logger: log.logger()})
 	stop := start(t, p)
-	for range 2 { // two batches in peace; core NATS forgets what it has not delivered when it dies
+	for range 2 { // two batches without a failure; core NATS forgets what it has not delivered when it dies
 		feed.add(20)
 		c.places(t, feed.places())
 		n := uint64(len(feed.places()))
@@ -260,7 +260,7 @@ func TestServerKilled(t *testing.T) {
 	}
 }
 
-// relay passes bytes between clients and a server, and cuts the first line after limit bytes towards the server.
+// relay passes bytes between clients and a server, and cuts the first connection after limit bytes towards the server.
 type relay struct {
 	net.Listener
 	target string
@@ -299,8 +299,8 @@ func (r *relay) run() {
 	}
 }
 
-// paused stops before the hundredth packet until the line that carried the first ones has been noticed to be gone. On a
-// busy machine the line may break before, and then there is nothing to wait for.
+// paused stops before the hundredth packet until the connection that carried the first ones has been noticed to be gone. On a busy
+// machine the connection may break before, and then there is nothing to wait for.
 type paused struct {
 	*natsBus
 	t     *testing.T
@@ -325,8 +325,8 @@ func (p *paused) Publish(ctx context.Context, packet Packet) (bool, error) {
 	return p.natsBus.Publish(ctx, packet)
 }
 
-// TestLineCut: the line breaks within a batch of which NATS has already delivered a part. The batch comes again as a
-// whole: never a later event before an earlier one that was lost, even if there is a new line before the next packet.
+// TestLineCut: the connection breaks within a batch of which NATS has already delivered a part. The batch comes again as a whole:
+// never a later event before an earlier one that was lost, even if there is a new connection before the next packet.
 func TestLineCut(t *testing.T) {
 	s := serve(t, "127.0.0.1:0")
 	c := consume(t, s.ClientURL())
@@ -354,8 +354,8 @@ func TestLineCut(t *testing.T) {
 	r.wg.Wait()
 }
 
-// TestDeadOrMute: a NATS that is not there, or accepts and never says a word, holds up nothing but the publisher, which
-// ends at once when told.
+// TestDeadOrMute: a NATS that is not there, or accepts and never responds, holds up nothing but the publisher, which ends at once
+// when cancelled.
 func TestDeadOrMute(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -377,7 +377,7 @@ func TestDeadOrMute(t *testing.T) {
 	p := New(Config{Feed: feed, Bus: connect(t, Link{URL: "nats://" + l.Addr().String()})})
 	stop := start(t, p)
 	mute := <-accepted
-	stop() // while the publisher waits for the first word
+	stop() // while the publisher waits for the server's greeting
 	if s := p.Stats(); s.Published != 0 || s.Up {
 		t.Errorf("mute: %+v", s)
 	}
@@ -398,7 +398,7 @@ func TestDeadOrMute(t *testing.T) {
 	}
 }
 
-// TestTooBig: what exceeds the server's limit is refused for good, and the connection goes on.
+// TestTooBig: a message above the server's limit is refused permanently, and the connection stays usable.
 func TestTooBig(t *testing.T) {
 	s := serve(t, "127.0.0.1:0")
 	c := consume(t, s.ClientURL())
@@ -503,8 +503,8 @@ func TestJetStream(t *testing.T) {
 	}
 }
 
-// TestJetStreamForgets: long after JetStream has forgotten the ids, an old cursor still doubles nothing: the place of the last
-// message on a subject tells what the stream holds. Another cluster's places say nothing.
+// TestJetStreamForgets: long after JetStream has forgotten the ids, an old cursor still causes no duplicates: the position of the
+// last message on a subject tells what the stream holds. Another cluster's positions are ignored.
 func TestJetStreamForgets(t *testing.T) {
 	s := run(t, &server.Options{JetStream: true, StoreDir: t.TempDir()})
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
@@ -559,7 +559,7 @@ func TestJetStreamForgets(t *testing.T) {
 	holds(8)
 }
 
-// TestBadURL: a wrong URL is told at once, without its password; a NATS that is not there is not an error.
+// TestBadURL: a wrong URL is reported at once, without its password; a NATS that is not there is not an error.
 func TestBadURL(t *testing.T) {
 	for _, u := range []string{"", "127.0.0.1", "nats://", "nats://:4222", "nats://a:4222,", "nats://u:pa55@", "u:pa55@ho st:%zz"} {
 		if _, err := Connect(Link{URL: u}); err == nil || strings.Contains(err.Error(), "pa55") || !strings.Contains(err.Error(), "nats-url") {

@@ -253,7 +253,7 @@ func TestCursor(t *testing.T) {
 		if !slices.Equal(bus.got(), feed.places()) {
 			t.Errorf("published %v", bus.got())
 		}
-		// A second run goes on where the first one ended.
+		// A second run continues where the first one ended.
 		before := len(bus.got())
 		again := start(t, p)
 		feed.add(1)
@@ -339,7 +339,7 @@ func TestRefusedEvent(t *testing.T) {
 	})
 }
 
-// TestSickLog: when the log cannot be read or the cursor not be written, the publisher waits and goes on by itself.
+// TestSickLog: when the log cannot be read or the cursor not be written, the publisher waits and recovers by itself.
 func TestSickLog(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		feed, bus, log := newOutbox(), &wire{}, &lines{}

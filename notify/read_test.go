@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// FuzzRead: what comes over NATS is refused or is a notification, bare and in oslo's wrapping alike.
+// FuzzRead: any NATS message is refused or is a notification, bare and in oslo's wrapping alike.
 func FuzzRead(f *testing.F) {
 	const whole = `{"message_id":"m","publisher_id":"ironic-conductor.c1","event_type":"baremetal.node.power_set.end","priority":"INFO","timestamp":"2026-11-21 05:06:07.891000","payload":{"ironic_object.name":"NodePayload","ironic_object.data":{"uuid":"1be2","name":null}}}`
 	for _, s := range []string{

@@ -31,7 +31,7 @@ func TestParsePlace(t *testing.T) {
 	}
 }
 
-// N3: what others take is passed by without a word to NATS, and the cursor goes on behind it.
+// N3: events of other consumers are not sent to NATS, and the cursor advances past them.
 func TestInternalEvents(t *testing.T) {
 	feed := newOutbox()
 	feed.add(1)

@@ -18,7 +18,7 @@ import (
 	"ferrite/node"
 )
 
-// faulty is a bus that keeps what it takes, and breaks a number of times.
+// faulty is a bus that records packets, and fails a number of times.
 type faulty struct {
 	taken  []string
 	breaks int

@@ -44,7 +44,7 @@ func share(t *testing.T, window time.Duration) *shared {
 	return &shared{t, s.ClientURL(), conn, stream}
 }
 
-// strange writes a message of somebody else's, which is in the stream when it returns.
+// strange writes a foreign message, which is in the stream when it returns.
 func (s *shared) strange(subject string) {
 	s.t.Helper()
 	if _, err := s.conn.Request(subject, []byte("{}"), patience); err != nil {
@@ -52,7 +52,7 @@ func (s *shared) strange(subject string) {
 	}
 }
 
-// holds are the places of our messages, in the stream's order.
+// holds returns the positions of our messages, in the stream's order.
 func (s *shared) holds() (places []string) {
 	s.t.Helper()
 	info, err := s.stream.Info(s.t.Context())
@@ -82,7 +82,7 @@ func (b before) Publish(ctx context.Context, p Packet) (bool, error) {
 	return b.Bus.Publish(ctx, p)
 }
 
-// Somebody else writes a message to the stream before each of ours, on our subject too: none of them costs a further try, and
+// Another publisher writes a message to the stream before each of ours, on our subject too: none of them costs a further try, and
 // ours are there once and in order.
 func TestAStrangerInTheStreamHoldsNothingUp(t *testing.T) {
 	s := share(t, 0)
@@ -107,8 +107,8 @@ func TestAStrangerInTheStreamHoldsNothingUp(t *testing.T) {
 	}
 }
 
-// A publisher that was deposed without noticing goes on beside its successor, and the stream has forgotten the ids: what a
-// consumer gets for the first time is in order, whatever comes twice.
+// A publisher that was deposed without noticing keeps running beside its successor, and the stream has forgotten the ids: first
+// deliveries stay in order despite duplicates.
 func TestTwoPublishersKeepTheOrder(t *testing.T) {
 	const window = 100 * time.Millisecond
 	s := share(t, window)
@@ -141,7 +141,7 @@ func TestTwoPublishersKeepTheOrder(t *testing.T) {
 	}
 }
 
-// After a pause a publisher looks up what the stream has: its successor may have gone on meanwhile.
+// After a pause a publisher looks up what the stream has: its successor may have published meanwhile.
 func TestWhoHasSleptDoublesNothing(t *testing.T) {
 	const window = 100 * time.Millisecond
 	s := share(t, window)
@@ -164,7 +164,7 @@ func TestWhoHasSleptDoublesNothing(t *testing.T) {
 	}
 }
 
-// sure is a bus that knows of each packet at once whether it was taken.
+// sure is a bus that acknowledges each packet at once.
 type sure struct {
 	wire
 	broken func(p Packet) bool
@@ -183,7 +183,7 @@ func (s *sure) Publish(_ context.Context, p Packet) (bool, error) {
 	return true, nil
 }
 
-// What was acknowledged of a batch does not go again when the line breaks in the middle of it, and the cursor stands behind it.
+// If the connection breaks within a batch, the acknowledged part is not resent and the cursor advances past it.
 func TestWhatWasAcknowledgedIsKept(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		feed, log := newOutbox(), &lines{}

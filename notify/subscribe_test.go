@@ -15,7 +15,7 @@ import (
 	"ferrite/node"
 )
 
-// publish sends the notice of a power change, as a conductor would, and a body that is none.
+// publish sends the notice of a power change, as a conductor would, and a body that is not a notification.
 func publish(t *testing.T, url, format string) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
@@ -70,7 +70,7 @@ func TestSubscribeReadsWhatAConductorPublishes(t *testing.T) {
 	}
 }
 
-// What is not Ironic's has a payload of its own.
+// Ferrite's own events have their own payload format.
 func TestReadOfAnOwnEvent(t *testing.T) {
 	body := `{"event_type":"ferrite.bmc_subnet.down","timestamp":"2026-11-21T05:06:07.891Z","publisher_id":"ferrite-conductor.c1","payload":{"subnet":"192.0.2.0/24","nodes":24}}`
 	h, err := Read("s", []byte(body))
@@ -85,7 +85,7 @@ func TestReadOfAnOwnEvent(t *testing.T) {
 	}
 }
 
-// What is lost while the server is away is no secret: before and behind the gap the subscriber is told.
+// The subscriber is notified before and after the gap that a server outage causes.
 func TestSubscribeTellsOfAGap(t *testing.T) {
 	s := serve(t, "127.0.0.1:0")
 	url, enough := s.ClientURL(), errors.New("enough")
@@ -139,7 +139,7 @@ func TestReadRefusesWhatIsNoNotification(t *testing.T) {
 	}
 }
 
-// TestSubscribeTellsNoPassword: what goes wrong is told with the address, and without what is secret in it.
+// TestSubscribeTellsNoPassword: errors name the address but not its password.
 func TestSubscribeTellsNoPassword(t *testing.T) {
 	s := serve(t, "127.0.0.1:0")
 	at := strings.TrimPrefix(s.ClientURL(), "nats://")

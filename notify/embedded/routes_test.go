@@ -22,7 +22,7 @@ func peer(t *testing.T, name, secret string) *Server {
 	return s
 }
 
-// routes says whom a server is to reach.
+// routes sets the peers of a server.
 func routes(t *testing.T, s *Server, to ...*Server) {
 	t.Helper()
 	var at []string
@@ -34,7 +34,7 @@ func routes(t *testing.T, s *Server, to ...*Server) {
 	}
 }
 
-// reader is a client of a server, who reads the news.
+// reader subscribes to the test subject on a server.
 func reader(t *testing.T, s *Server) *nats.Subscription {
 	t.Helper()
 	c, err := nats.Connect(s.ClientURL())
@@ -49,7 +49,7 @@ func reader(t *testing.T, s *Server) *nats.Subscription {
 	return sub
 }
 
-// hearing returns what waits until news told in one server reach a reader of another.
+// hearing returns a function that waits until a message published on one server reaches a subscriber on another.
 func hearing(t *testing.T, from, to *Server) (heard func(when string)) {
 	t.Helper()
 	sub := reader(t, to)
@@ -74,7 +74,7 @@ func hearing(t *testing.T, from, to *Server) (heard func(when string)) {
 	}
 }
 
-// deaf fails the test if one who is to hear nothing has heard something.
+// deaf fails the test if the subscription has received a message.
 func deaf(t *testing.T, sub *nats.Subscription, who string) {
 	t.Helper()
 	if m, err := sub.NextMsg(100 * time.Millisecond); err == nil {
@@ -96,7 +96,7 @@ func TestRoutesMakeOneBus(t *testing.T) {
 	deaf(t, none, "a server with another secret")
 }
 
-// The secret of the routes is replaced server by server: each takes either, and the bus is whole at every step.
+// The secret of the routes is replaced server by server: each accepts either, and the bus stays connected at every step.
 func TestRoutesWithAnotherSecret(t *testing.T) {
 	a, b := peer(t, "a", "old"), peer(t, "b", "old")
 	heard := hearing(t, a, b)
@@ -128,7 +128,7 @@ func TestRoutesWithAnotherSecret(t *testing.T) {
 	deaf(t, none, "a server with the old secret")
 }
 
-// A change of the routes cuts no client: neither us, nor one that says a name which nobody asked for.
+// A route change disconnects no client: neither the conductor nor one that sends an unneeded user name.
 func TestRoutesLeaveClientsAlone(t *testing.T) {
 	hash, err := bcrypt.GenerateFromPassword([]byte("secret"), bcrypt.MinCost)
 	if err != nil {

@@ -82,7 +82,7 @@ func TestWhoMayListen(t *testing.T) {
 	}
 }
 
-// TestWithoutAnyUserTheCauseIsNamed: else everybody would be shut out, and nobody knew why.
+// TestWithoutAnyUserTheCauseIsNamed: otherwise every client would be locked out without explanation.
 func TestWithoutAnyUserTheCauseIsNamed(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                        "found no user",

@@ -32,7 +32,7 @@ type openStack struct {
 	tokens  int // given out; their names are token-1, token-2 ...
 	valid   string
 	life    time.Duration
-	answers []func(http.ResponseWriter) // of the next requests to Nova; none = taken
+	answers []func(http.ResponseWriter) // of the next requests to Nova; none = accepted
 	logins  []func(http.ResponseWriter) // of the next requests to Keystone
 	login   string                      // the last login's body
 	compute string                      // where the catalogue says that Nova is, below our URL; "" = several, each at an API v2.1
@@ -186,7 +186,7 @@ func TestRequest(t *testing.T) { // spec power.md section 9, Request
 	}
 }
 
-// What waits goes in one request, the newest state of each server only.
+// Pending records go in one request, the newest state of each server only.
 func TestNewestOfEachServer(t *testing.T) {
 	o := newOpenStack(t)
 	c := caller(t, o.open())
@@ -286,7 +286,7 @@ func TestNovaIsFoundWhereverTheCataloguePoints(t *testing.T) {
 		{"/v2/0af3", "/", versions("", ""), "/v2.1"},
 		{"/", "/", versions("2.72", ""), ""},
 		{"/", "/", `{"versions": [{"id": "v2.0"}]}`, ""},
-		{"/compute", "/compute/", "<html>", "/compute"}, // a service that lists no versions is taken at the catalogue's word
+		{"/compute", "/compute/", "<html>", "/compute"}, // without a version list, the catalogue is trusted
 		{"/compute", "/", versions("2.96", ""), "/compute"},
 	} {
 		o := newOpenStack(t)
@@ -381,7 +381,7 @@ func TestRegionAndInterface(t *testing.T) {
 	}
 }
 
-// The end of the conductor is no failure: what was not told stays in the outbox.
+// Shutdown is not a failure: unsent records stay in the outbox.
 func TestEndWhileNovaHangs(t *testing.T) {
 	reached, release := make(chan struct{}), make(chan struct{})
 	s := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { close(reached); <-release }))

@@ -82,7 +82,7 @@ func tell(t *testing.T, e *Encoder, n *node.Node, policy node.Policy, msgs ...no
 	return out
 }
 
-// N3, spec power.md section 9: when Nova is told and when not, by the rules of the node themselves.
+// N3, spec power.md section 9: when Nova is notified and when not, by the rules of the node themselves.
 func TestWhatNovaIsTold(t *testing.T) {
 	force, believe := config.Defaults(node.NewPolicy()), config.Defaults(node.NewPolicy())
 	believe.ForcePower = false
@@ -187,7 +187,7 @@ func TestRequestOfAnotherAction(t *testing.T) {
 	}
 }
 
-// Nova hears of a change whose notification cannot be written.
+// Nova is notified of a change whose notification cannot be written.
 func TestBrokenNotification(t *testing.T) {
 	at := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 	e := &Encoder{Inner: plain{err: errors.New("broken")}, Logger: slog.New(slog.DiscardHandler)}
