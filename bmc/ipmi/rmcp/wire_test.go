@@ -12,6 +12,7 @@ import (
 // sik is any session integrity key.
 var sik = []byte("a session integrity key of 32 b.")
 
+// Packets have the same layout as those between an independent client (ipmitool 1.8.19) and BMC (OpenIPMI).
 func TestLayout(t *testing.T) {
 	b := make([]byte, MaxPacket)
 	n := PutMessage(b, NetApp, CmdDeviceID, 1, nil)
