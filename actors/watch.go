@@ -26,7 +26,7 @@ var glances = []float64{0.125, 0.5}
 // soonest is the minimum delay before an accepted command is resent: until then the machine may still be switching.
 const soonest = 5 * time.Second
 
-// leastRead is the timeout of a read near the end of the wait, as a multiple of the first pause.
+// leastRead is the minimum timeout of a read, even near the end of the wait, as a multiple of the first pause.
 const leastRead = 10
 
 var (
