@@ -163,7 +163,7 @@ func (s *Jobs) markRetried(retry *inventory.Job) (tx persistence.Tx, err error) 
 	return persistence.Tx{If: []persistence.Cond{{Key: key, Rev: j.rev}}, Put: []persistence.Put{{Key: key, Value: j.Job}}}, nil
 }
 
-// Cancel stops a job from starting more nodes. Operations that have started go on. A finished job is returned unchanged.
+// Cancel stops a job from starting more nodes. Operations that have started continue. A finished job is returned unchanged.
 func (s *Jobs) Cancel(ctx context.Context, id, reason string) (*inventory.Job, error) {
 	for { // it races with the runner; a conflict brings the replica up to date
 		j, err := s.load(id)
