@@ -14,13 +14,13 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// Cable is what bytes to other members go through, where it is not the network as it is: tests cut it.
+// Cable replaces the network between members, so that tests can cut it.
 type Cable interface {
 	// Dial connects to host:port over TCP.
 	Dial(ctx context.Context, address string) (net.Conn, error)
 	// Lost reports whether a datagram to host:port is lost.
 	Lost(address string) bool
-	// Relay is an address here that leads to host:port, for a caller that dials by itself.
+	// Relay returns a local address that forwards to host:port, for a caller that dials by itself.
 	Relay(address string) (string, error)
 }
 

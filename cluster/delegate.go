@@ -10,19 +10,19 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// events hears of members. Its methods run under memberlist's lock: they copy what they need and ask nothing back.
+// events receives membership events. Its methods run under memberlist's lock: they copy what they need and never call back.
 type events Membership
 
-// NotifyJoin takes a new member in.
+// NotifyJoin adds a new member.
 func (e *events) NotifyJoin(n *memberlist.Node) { (*Membership)(e).saw(n, true) }
 
-// NotifyUpdate takes in what a member says now, a quick restart included.
+// NotifyUpdate stores a member's new metadata, also after a quick restart.
 func (e *events) NotifyUpdate(n *memberlist.Node) { (*Membership)(e).saw(n, true) }
 
 // NotifyLeave forgets a member that left or died.
 func (e *events) NotifyLeave(n *memberlist.Node) { (*Membership)(e).saw(n, false) }
 
-// NotifyConflict hears of another living member with a name that is known at another address.
+// NotifyConflict handles a live member with a name that is known at another address.
 func (e *events) NotifyConflict(known, other *memberlist.Node) {
 	m := (*Membership)(e)
 	if other.Name != m.cfg.Member.Name {
@@ -35,7 +35,7 @@ func (e *events) NotifyConflict(known, other *memberlist.Node) {
 	}
 }
 
-// lines are memberlist's own lines; what hints at another key is told, the rest is for an operator who looks closely.
+// lines receives memberlist's log lines. Those that suggest a wrong key are reported; the rest are debug output.
 type lines struct {
 	log  *slog.Logger
 	keys func() string
@@ -51,10 +51,10 @@ func (l lines) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// delegate says what this member says of itself; nothing else goes by gossip.
+// delegate supplies this member's metadata; nothing else is gossiped.
 type delegate Membership
 
-// NodeMeta is the member's words.
+// NodeMeta returns the member's encoded metadata.
 func (d *delegate) NodeMeta(int) []byte {
 	m := (*Membership)(d)
 	m.mu.Lock()

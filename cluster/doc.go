@@ -3,10 +3,10 @@
 
 // Package cluster knows which conductors are alive, and which of them should own what.
 //
-// Members find each other by gossip. What they say of themselves becomes an immutable View, and the owner of a key is
-// worked out from a View alone, by rendezvous hashing on stable names: every member that sees the same View names the same
-// owner, and a member that comes or goes moves its own share only. None of this makes anything safe: two members may see
-// different Views. Safety is the log's (S1); a View says where to begin.
+// Members find each other by gossip. Their metadata becomes an immutable View, and the owner of a key is worked out from a View alone,
+// by rendezvous hashing on stable names: every member that sees the same View names the same owner, and a member that joins or leaves
+// moves its own share only. None of this makes anything safe: two members may see different Views. The log provides safety (S1); a
+// View says where to begin.
 //
 // # Usage
 //
@@ -20,6 +20,6 @@
 //
 // # Failure
 //
-// Join fails when its port is taken or a setting cannot be. Peers that do not answer are tried again for ever: a cluster
-// that was cut in two heals. Members with another key are not heard; this is logged.
+// Join fails when its port is taken or a setting is invalid. Peers that do not answer are retried forever, so a partition heals.
+// Members with another key are ignored; this is logged.
 package cluster

@@ -16,11 +16,11 @@ import (
 
 // Key is a key of the gossip.
 type Key struct {
-	ID     string // short, tells nothing of it; no comma
+	ID     string // short, reveals nothing about the key; no comma
 	Secret []byte // 16, 24 or 32 bytes
 }
 
-// deafRounds is after how many rounds in which no peer was heard gossip goes on with the next key.
+// deafRounds is the number of rounds without a response from any peer after which gossip tries the next key.
 const deafRounds = 2
 
 // ids are the ids of keys as Member.Keys has them.
@@ -58,7 +58,7 @@ func (k *keyring) fill(keys []Key) (*memberlist.Keyring, error) {
 	return ring, nil
 }
 
-// set makes these the keys, the first the one that sends.
+// set replaces the keys; the first is used for sending.
 func (k *keyring) set(keys []Key) error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -77,7 +77,7 @@ func (k *keyring) set(keys []Key) error {
 		if slices.ContainsFunc(keys, func(x Key) bool { return bytes.Equal(x.Secret, old) }) {
 			continue
 		}
-		// The ring drops its last key without writing into a list that others read at the time: so it becomes the last one.
+		// The ring can drop only its last key without writing to a slice that others are reading, so move the key there.
 		for _, key := range slices.Backward(keys) {
 			if err := k.ring.UseKey(key.Secret); err != nil {
 				return err
@@ -119,11 +119,10 @@ func (k *keyring) primary() string {
 	return ""
 }
 
-// SetKeys makes these the keys of the gossip, the first the one that it sends with. Nobody is missed who knows that one.
-// TellKeys is to follow.
+// SetKeys replaces the gossip keys; the first is used for sending. Members that know it stay in contact. Call TellKeys next.
 func (m *Membership) SetKeys(keys []Key) error { return m.keys.set(keys) }
 
-// TellKeys tells the others which keys this member knows; as every Update it may take a second.
+// TellKeys announces which keys this member knows; like any Update it may take a second.
 func (m *Membership) TellKeys() error {
 	m.keys.mu.Lock()
 	now := ids(m.keys.keys)
@@ -131,11 +130,11 @@ func (m *Membership) TellKeys() error {
 	return m.Update(func(x *Member) { x.Keys = now })
 }
 
-// door lets nobody in who could not hear the others: a member that has missed a change of the key is heard by those that still
-// know the old one, would be taken for dead a moment later, and come again for ever.
+// door rejects members that could not decrypt our gossip. A member that missed a key change is understood by peers that still know the
+// old key, so it would join, be declared dead a moment later, and rejoin forever.
 type door Membership
 
-// NotifyAlive refuses who does not know the key that this member sends with.
+// NotifyAlive rejects a member that lacks the key that this member sends with.
 func (d *door) NotifyAlive(n *memberlist.Node) error {
 	m := (*Membership)(d)
 	mine := m.keys.primary()

@@ -8,8 +8,8 @@ import (
 	"maps"
 )
 
-// Letters go where memberlist exchanges whole states: when a member joins, every ten seconds with one at random, and when one
-// calls another because it has heard of a letter that it does not have.
+// Letters (overflow metadata, see words.go) travel in memberlist's full state exchanges: on a join, every ten seconds with a random
+// member, and when a member contacts another to fetch a missing letter.
 
 // LocalState is the letters that this member knows.
 func (d *delegate) LocalState(bool) []byte {
@@ -23,16 +23,16 @@ func (d *delegate) LocalState(bool) []byte {
 	for _, letter := range m.letters {
 		all = append(all, letter)
 	}
-	b, _ := json.Marshal(all) // of JSON that was read
+	b, _ := json.Marshal(all) // cannot fail: the values were parsed as JSON
 	return b
 }
 
-// MergeRemoteState takes those letters in that somebody's words name.
+// MergeRemoteState stores the letters that some member's metadata refers to.
 func (d *delegate) MergeRemoteState(b []byte, _ bool) {
 	m := (*Membership)(d)
 	var all []json.RawMessage
 	if json.Unmarshal(b, &all) != nil {
-		return // of a version that says something else there
+		return // a version with another format
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -48,7 +48,7 @@ func (d *delegate) MergeRemoteState(b []byte, _ bool) {
 	}
 }
 
-// named reports whether a member's words name a letter. The caller holds mu.
+// named reports whether any member's metadata refers to a letter. The caller holds mu.
 func (m *Membership) named(letter string) bool {
 	for _, x := range m.seen {
 		if x.Letter == letter {
@@ -58,7 +58,7 @@ func (m *Membership) named(letter string) bool {
 	return letter == m.letter
 }
 
-// tidy forgets letters that nobody names any more, and has those asked for that are missing. The caller holds mu.
+// tidy drops unreferenced letters and requests missing ones. The caller holds mu.
 func (m *Membership) tidy() {
 	maps.DeleteFunc(m.letters, func(name string, _ json.RawMessage) bool { return !m.named(name) })
 	if len(m.unread()) > 0 {
@@ -69,7 +69,7 @@ func (m *Membership) tidy() {
 	}
 }
 
-// unread is where the members are whose letters are missing. The caller holds mu.
+// unread returns the addresses of members whose letters are missing. The caller holds mu.
 func (m *Membership) unread() (out []string) {
 	for _, x := range m.seen {
 		if _, has := m.letters[x.Letter]; x.Letter != "" && !has {

@@ -23,20 +23,20 @@ import (
 
 // Config is what a member needs to join.
 type Config struct {
-	Member    Member   // what it says of itself; Name and Incarnation are needed
+	Member    Member   // its metadata; Name and Incarnation are needed
 	Listen    string   // host:port of gossip, TCP and UDP; port 0 = any
 	Advertise string   // address that others reach this one at, when it listens on all; "" = Listen's
 	Peers     []string // host:port of other members; none = it is the first
 	Profile   string   // a name of Profiles; "" = DefaultProfile
-	Keys      []Key    // gossip is encrypted with the first, and heard with any; members with another key are not heard; none = in clear
-	Label     string   // name of the cluster: members with another one are not heard
+	Keys      []Key    // the first encrypts gossip, any decrypts; members with another key are ignored; none = plaintext
+	Label     string   // name of the cluster: members with another one are ignored
 	Cable     Cable    // what its sockets send through; nil = the network
-	// Through makes what its gossip goes through in the place of sockets; nil = nothing does.
+	// Through creates a gossip transport that replaces the sockets; nil = use sockets.
 	Through func(host string, port int) (memberlist.Transport, error)
 	Logger  *slog.Logger
 }
 
-// rejoinEvery is how often peers that are not members are tried again: gossip alone does not heal a cut that has lasted.
+// rejoinEvery is how often peers that are not members are retried: gossip alone does not heal a long partition.
 const rejoinEvery = 5 * time.Second
 
 // Membership is this process's part in the gossip.
@@ -61,9 +61,9 @@ type Membership struct {
 	letter  string                     // name of this one's own letter, "" = it has none
 	letters map[string]json.RawMessage // by name, of all members
 	old     map[string]bool            // members that read no letters
-	unheard bool                       // those do not hear what this one keeps
+	unheard bool                       // those members cannot see this member's Kept
 
-	refused string // whom the door logged last
+	refused string // the member whose rejection was logged last
 }
 
 // Join starts to gossip. Peers that do not answer now are tried again later.
@@ -145,18 +145,18 @@ func address(listen string) (host string, port int, err error) {
 // View is the newest View.
 func (m *Membership) View() *View { return m.view.Load() }
 
-// Changes gets a value when there is a newer View than at the last one.
+// Changes receives a value when the View has changed since the last receive.
 func (m *Membership) Changes() <-chan struct{} { return m.changes }
 
 // Addr is where this member gossips.
 func (m *Membership) Addr() string { return m.addr }
 
-// SetDraining tells all members that this one wants nothing new, or does again.
+// SetDraining announces that this member starts or stops draining.
 func (m *Membership) SetDraining(yes bool) error {
 	return m.Update(func(x *Member) { x.Draining = yes })
 }
 
-// Update tells all members what this one now says of itself; its name and incarnation stay.
+// Update changes this member's metadata and announces it; its name and incarnation stay.
 func (m *Membership) Update(change func(*Member)) error {
 	m.mu.Lock()
 	self := m.self
@@ -172,12 +172,12 @@ func (m *Membership) Update(change func(*Member)) error {
 		return err
 	}
 	if err := m.list.UpdateNode(time.Second); err != nil {
-		m.cfg.Logger.Debug("the gossip is slow to carry what this member says of itself, it goes on trying", "error", err) // it is said either way
+		m.cfg.Logger.Debug("the gossip is slow to carry what this member says of itself, it goes on trying", "error", err) // the update spreads anyway
 	}
 	return nil
 }
 
-// say makes this what the member says of itself. The caller holds mu.
+// say sets this member's metadata. The caller holds mu.
 func (m *Membership) say(self Member) error {
 	meta, letter, err := encode(self)
 	if err != nil {
@@ -199,25 +199,25 @@ func (m *Membership) say(self Member) error {
 	return nil
 }
 
-// Self is what this member says of itself now.
+// Self returns this member's current metadata.
 func (m *Membership) Self() Member {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.self
 }
 
-// Taken gets the address of another living member of this one's name, whenever it is heard of.
+// Taken receives the address of another live member with this member's name, whenever one is seen.
 func (m *Membership) Taken() <-chan string { return m.taken }
 
-// Leave says good-bye, so that nobody has to find out, and ends.
+// Leave announces the departure, so that peers need not detect it, and shuts down.
 func (m *Membership) Leave(wait time.Duration) error {
 	if err := m.list.Leave(wait); err != nil && !strings.Contains(err.Error(), "timeout waiting for leave broadcast") {
 		return errors.Join(err, m.Close())
 	}
-	return m.Close() // those who did not hear it in time find out
+	return m.Close() // peers that missed the announcement detect the departure
 }
 
-// Close ends without a word, as a crash does.
+// Close shuts down without an announcement, like a crash.
 func (m *Membership) Close() error {
 	var err error
 	m.once.Do(func() {
@@ -228,7 +228,7 @@ func (m *Membership) Close() error {
 	return err
 }
 
-// saw takes a member's own words in, nil = it is gone.
+// saw stores a member's metadata, or forgets the member if there is false.
 func (m *Membership) saw(n *memberlist.Node, there bool) {
 	var x words
 	if there {

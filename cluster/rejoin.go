@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// rejoin calls peers that are no members, at once and again for ever.
+// rejoin contacts peers that are not members, at once and then periodically.
 func (m *Membership) rejoin() {
 	t := time.NewTimer(0)
 	defer t.Stop()
@@ -38,13 +38,13 @@ func (m *Membership) rejoin() {
 		}
 		if len(m.View().Members) > 1 || len(missing) == 0 {
 			deaf = 0
-		} else if deaf++; deaf%deafRounds == 0 { // all others may have dropped the key that this one knows as the first
+		} else if deaf++; deaf%deafRounds == 0 { // all others may have dropped this member's primary key
 			m.keys.turn()
 		}
 	}
 }
 
-// strangers are the peers at whose address nobody is known.
+// strangers returns the peer addresses without a known member.
 func (m *Membership) strangers() (out []string) {
 	known := map[string]bool{m.Addr(): true}
 	for _, x := range m.View().Members {

@@ -23,8 +23,8 @@ import (
 // gate is the one actor of a member that others may send to.
 const gate = "gate"
 
-// joined is how many waiting packets protoactor puts into one message of gRPC's. A receiver takes as many of the
-// largest: one that is too large ends the stream, and all that is on it is lost.
+// joined is how many waiting packets protoactor puts into one message of gRPC's. A receiver accepts that many of the largest size,
+// because an oversized message ends the stream, and all that is on it is lost.
 const (
 	joined      = 8
 	mostMessage = joined * (MostBody + 2*maxPacket)
@@ -41,9 +41,9 @@ type actors struct {
 	fn func([]byte)
 }
 
-// Remote makes a Transport of protoactor's remote that listens on host:port. With t both sides show certificates; it is asked again
-// for each connection, because they are renewed while the transport runs.
-// Its Start writes a global of gRPC's: several in one process are a data race that is not ours (use Network in tests).
+// Remote makes a Transport of protoactor's remote that listens on host:port. With t both sides present certificates; t is called for
+// each connection, because they are renewed while the transport runs. Its Start writes a global of gRPC's: several in one process are
+// a data race that is not ours (use Network in tests).
 func Remote(listen string, t func() *tls.Config) (tr Transport, err error) {
 	return RemoteThrough(nil, listen, t)
 }
@@ -58,12 +58,12 @@ func RemoteThrough(cable Cable, listen string, t func() *tls.Config) (tr Transpo
 	if err != nil || net.ParseIP(host) == nil {
 		return nil, fmt.Errorf("remote-listen is %q: wanted ADDRESS:PORT, like 10.0.0.1:6387", listen)
 	}
-	if port == 0 { // it can only be told a number
+	if port == 0 { // remote needs an explicit port
 		if port, err = freePort(host); err != nil {
 			return nil, fmt.Errorf("remote-listen %s: %w", listen, err)
 		}
 	}
-	if c, err := net.Listen("tcp", net.JoinHostPort(host, strconv.Itoa(port))); err != nil { // its own answer is a panic
+	if c, err := net.Listen("tcp", net.JoinHostPort(host, strconv.Itoa(port))); err != nil { // remote would panic on a busy port
 		return nil, fmt.Errorf("remote-listen %s: %w; stop what holds it or choose another address", listen, err)
 	} else if err := c.Close(); err != nil {
 		return nil, err
@@ -84,7 +84,7 @@ func RemoteThrough(cable Cable, listen string, t func() *tls.Config) (tr Transpo
 		remote.WithDialOptions(options...),
 		remote.WithServerOptions(grpc.Creds(serve), grpc.MaxRecvMsgSize(mostMessage), grpc.KeepaliveEnforcementPolicy(keepalive.EnforcementPolicy{MinTime: 5 * time.Second, PermitWithoutStream: true})),
 		remote.WithEndpointWriterBatchSize(joined),
-		remote.WithEndpointWriterQueueSize(1024), remote.WithEndpointManagerQueueSize(1024), // else a million places are made for each peer
+		remote.WithEndpointWriterQueueSize(1024), remote.WithEndpointManagerQueueSize(1024), // the default allocates a million slots per peer
 	)
 	a.remote = remote.NewRemote(a.system, c)
 	defer func() {

@@ -25,11 +25,11 @@ var (
 	ErrTooLarge = fmt.Errorf("the request is too large to go from one conductor to another: wanted at most %d MB", MostBody>>20)
 )
 
-// MostBody is how many bytes a call or an answer may have: twice what the longest event log of a machine takes. Who serves calls
-// sees to it that answers do not have more.
+// MostBody is how many bytes a call or an answer may have: twice what the longest event log of a machine takes. Handlers must keep
+// their answers within it.
 const MostBody = 16 << 20
 
-// What a packet holds: the sender's address, then frames of a sort, a number, and for calls the time left.
+// What a packet holds: the sender's address, then frames with a kind, a number, and for calls the time left.
 const (
 	frameCall   = 1
 	frameReply  = 2
@@ -40,18 +40,17 @@ const (
 	frameLost   = 7 // it is not
 )
 
-// A packet may be lost with its stream, and with it a call or an answer. So who waits asks every askTime whether the call is
+// A packet may be lost with its stream, and with it a call or an answer. So a waiting caller asks every askTime whether the call is
 // under way, and gives up after maxSilence without an answer to that.
 const (
 	askTime    = time.Second
 	maxSilence = 3 // times askTime
 )
 
-// Where much is on its way between two members, what they ask one another waits behind it: silence says nothing for as long as
-// that may take.
+// Under heavy traffic between two members, probes queue behind it. Silence is ignored for as long as the transfer may take.
 const (
-	bulk     = 64 << 10 // bytes from which on a frame or a packet is counted
-	bulkRate = 4 << 20  // bytes a second that pass at worst
+	bulk     = 64 << 10 // minimum size in bytes at which a frame or a packet is counted
+	bulkRate = 4 << 20  // worst-case throughput in bytes per second
 	bulkMost = 30 * time.Second
 )
 
@@ -84,9 +83,9 @@ type outgoing struct {
 	to   string
 	done chan []byte // holds 1; nil = lost
 	busy bool
-	quit bool // its caller gives up: the member is to be told
+	quit bool // its caller gives up: the member must be notified
 
-	heard atomic.Bool // since it was asked for
+	heard atomic.Bool // since the last probe
 }
 
 type origin struct {
@@ -94,16 +93,15 @@ type origin struct {
 	corr uint64
 }
 
-// peer is what waits for one member.
+// peer is the send queue for one member.
 type peer struct {
 	out   chan []byte
 	stop  chan struct{}
 	ended chan struct{} // closed when nothing is sent any more
-	quiet time.Time     // until then its silence says nothing; guarded by the router's mu
+	quiet time.Time     // until then its silence is ignored; guarded by the router's mu
 }
 
-// carries notes that so many bytes are on their way to a member, or have come from it, and reports whether its silence says
-// nothing now.
+// carries accounts for n bytes sent to or received from a member, and reports whether its silence is to be ignored now.
 func (r *Router) carries(member string, n int) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -193,11 +191,11 @@ func (r *Router) Call(ctx context.Context, to string, body []byte) ([]byte, erro
 	return nil, ErrLost
 }
 
-// flushTime is how long the transport has to write what tells a member that is gone of calls nobody waits for.
+// flushTime is how long the transport may take to send cancellations to a member that is gone.
 const flushTime = 20 * time.Millisecond
 
-// Gone fails what waits for a member that has left the View. It may be paused only, and read later what was sent: so it is
-// told that nobody waits any more, on the same stream, before that is dropped (S6).
+// Gone fails the pending calls to a member that has left the View. The member may only be paused and read them later, so cancellations
+// are sent on the same stream before it is dropped (S6).
 func (r *Router) Gone(addr string) {
 	var lost []byte
 	r.mu.Lock()
@@ -222,8 +220,8 @@ func (r *Router) Gone(addr string) {
 	r.t.Drop(addr)
 }
 
-// Keep fails what waits for members that are not at any of these addresses: a call may begin after Gone was told, by a View
-// that is frozen (S7), and nobody would answer it.
+// Keep fails the pending calls to all other addresses: under a frozen View (S7) a call may begin after Gone, and would never be
+// answered.
 func (r *Router) Keep(living []string) {
 	var gone []string
 	r.mu.Lock()
@@ -238,8 +236,8 @@ func (r *Router) Keep(living []string) {
 	}
 }
 
-// GiveUp fails what waits for a member that lives and cannot do it. It is told so on the same stream, behind the call: what it has
-// not begun it does not begin (S6).
+// GiveUp fails the pending calls to a live member that cannot serve them. Cancellations follow the calls on the same stream, so the
+// member does not start those that it has not started yet (S6).
 func (r *Router) GiveUp(addr string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -252,7 +250,7 @@ func (r *Router) GiveUp(addr string) {
 	}
 }
 
-// top is what every packet begins with: where it comes from.
+// top returns the packet header: the sender's address.
 func (r *Router) top() []byte {
 	return append(binary.AppendUvarint(nil, uint64(len(r.t.Addr()))), r.t.Addr()...)
 }

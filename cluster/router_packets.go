@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// post puts a frame into the next packet for a member; false = it takes none.
+// post puts a frame into the next packet for a member; false = it was not queued.
 func (r *Router) post(to string, frame []byte) bool {
 	r.mu.Lock()
 	p := r.peers[to]
@@ -33,7 +33,7 @@ func (r *Router) post(to string, frame []byte) bool {
 	}
 }
 
-// pump sends what waits for a member, as much as there is in one packet.
+// pump sends a member's queued frames, batched into packets.
 func (r *Router) pump(to string, p *peer) {
 	defer close(p.ended)
 	for {
@@ -65,7 +65,7 @@ func head(kind byte, corr uint64, size int) []byte {
 	return binary.BigEndian.AppendUint32(b, uint32(size)) //nolint:gosec // bodies are far smaller
 }
 
-// packet takes one in. What does not parse is dropped: deadlines see to the rest.
+// packet handles an incoming packet. Malformed data is dropped; the affected calls time out.
 func (r *Router) packet(b []byte) {
 	n, at := binary.Uvarint(b)
 	if at <= 0 || n > uint64(len(b)-at) { //nolint:gosec // at is positive

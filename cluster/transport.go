@@ -3,16 +3,16 @@
 
 package cluster
 
-// Transport carries bytes between members: no order between members, no answer, and nothing is promised. Send never waits.
+// Transport carries bytes between members: no order between members, no answer, and no delivery guarantee. Send never waits.
 type Transport interface {
 	// Addr is where others send to.
 	Addr() string
 	// Send hands bytes over for another member. They may be lost.
 	Send(to string, b []byte)
-	// Handle sets who hears what comes in; it is called once, before anything comes. fn must not keep b.
+	// Handle sets the handler for incoming data; it is called once, before any arrives. fn must not keep b.
 	Handle(fn func(b []byte))
 	// Drop forgets a member that is gone, so that nothing waits for it.
 	Drop(to string)
-	// Close ends it.
+	// Close shuts the transport down.
 	Close() error
 }

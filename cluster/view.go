@@ -21,20 +21,20 @@ type Member struct {
 	Group       string `json:"g,omitempty"` // conductor_group that it serves
 	Draining    bool   `json:"d,omitempty"` // gets nothing new and hands over what it has
 	Cordoned    bool   `json:"c,omitempty"` // gets nothing new and keeps what it has
-	Kept        string `json:"k,omitempty"` // of a cordoned one: what it has, in the words of View.Hold
+	Kept        string `json:"k,omitempty"` // a cordoned member's share, as encoded by View.Hold
 	Cut         bool   `json:"x,omitempty"` // has no contact to the log's leader: what it holds may be claimed (S7)
 	Full        bool   `json:"u,omitempty"` // its disk is nearly full: it refuses changes of its nodes
 	Joining     bool   `json:"j,omitempty"` // is not part of the log yet, or takes no requests yet: it owns nothing
 	Fresh       bool   `json:"f,omitempty"` // its data folder has no log yet
 	Expect      int    `json:"e,omitempty"` // members it waits for before a new log begins
-	Gossip      string `json:"-"`           // where it gossips, host:port; as seen, not as said
+	Gossip      string `json:"-"`           // where it gossips, host:port; observed, not self-reported
 	API         string `json:"a,omitempty"` // URL of its API
 	Raft        string `json:"r,omitempty"` // address of its log
 	Remote      string `json:"m,omitempty"` // address for calls from other members
-	NATS        string `json:"b,omitempty"` // address for routes between the NATS servers inside
+	NATS        string `json:"b,omitempty"` // address for routes between the embedded NATS servers
 	Version     string `json:"v,omitempty"` // of its binary
-	Keys        string `json:"q,omitempty"` // short ids of the keys that it hears, with commas between; "" = an old version
-	Settings    string `json:"s,omitempty"` // hash of its settings that all must have alike; "" = an old version
+	Keys        string `json:"q,omitempty"` // comma-separated short ids of the keys that it accepts; "" = an old version
+	Settings    string `json:"s,omitempty"` // hash of the settings that must be equal on all members; "" = an old version
 	Cluster     string `json:"z,omitempty"` // beginning of the id of its log, "" = has none yet
 
 	AddedSettings string `json:"t,omitempty"` // like Settings, of those that version 0.1.0 does not know
@@ -55,7 +55,7 @@ func (v *View) Digest() uint64 { return v.digest }
 // share is what a cordoned member keeps.
 type share struct {
 	member int    // index
-	at     uint64 // what is younger goes elsewhere
+	at     uint64 // keys created after this revision go elsewhere
 	others []uint64
 }
 
@@ -79,7 +79,7 @@ func NewView(seq uint64, members []Member) *View {
 			v.held = append(v.held, h)
 		}
 	}
-	slices.SortStableFunc(v.held, func(a, b share) int { // the later one found fewer that take
+	slices.SortStableFunc(v.held, func(a, b share) int { // a member cordoned later saw fewer active members
 		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(len(b.others), len(a.others)))
 	})
 	return v
@@ -98,8 +98,8 @@ func heldBy(i int, m Member) (share, bool) {
 	return h, true
 }
 
-// Hold words what the member of a name has now, for it to keep when it is cordoned: of what was made up to the revision at, the
-// keys that hash highest with it, among all who take keys of its group. Every member reads the same in it at any later time.
+// Hold encodes the named member's current share, which it keeps when cordoned: the keys created up to revision at that hash highest
+// with it among the members that take keys of its group. Every member decodes the same share at any later time.
 func (v *View) Hold(name string, at uint64) string {
 	self, _ := v.Find(name)
 	b := binary.AppendUvarint(nil, at)
@@ -132,8 +132,8 @@ func (m *Member) Takes(group string) bool {
 	return !m.Joining && !m.Draining && !m.Cordoned && !m.Cut && m.Group == group
 }
 
-// Owner is who should own a key among the members of a group: the one whose name and the key hash highest. Draining
-// members own nothing, nor do joining ones. false = the group has nobody.
+// Owner returns the member that should own a key among the members of a group: the one whose name and the key hash highest. Draining
+// members own nothing, nor do joining ones. false = the group has no such member.
 func (v *View) Owner(key, group string) (Member, bool) {
 	h := xxhash.Sum64String(key)
 	best, at := uint64(0), -1
@@ -152,7 +152,7 @@ func (v *View) Owner(key, group string) (Member, bool) {
 	return v.Members[at], true
 }
 
-// Find is the member of a name.
+// Find returns the member with this name.
 func (v *View) Find(name string) (Member, bool) {
 	i, ok := slices.BinarySearchFunc(v.Members, name, func(m Member, name string) int { return strings.Compare(m.Name, name) })
 	if !ok {

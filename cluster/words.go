@@ -14,25 +14,25 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// ErrUnheard is that a member cannot tell conductors of an older version what it keeps: it is more than they hear.
+// ErrUnheard means that a cordoned member's share is too large to announce to conductors of an older version.
 var ErrUnheard = errors.New("more than conductors of an older version hear")
 
-// letters is what members say of the delegate's protocol: from 1 on they read letters.
+// letters is the delegate protocol version that members announce: from version 1 they read letters.
 const letters = 1
 
-// words are what gossip carries of a member. Its 512 bytes have what every version has to know at once; what does not fit there is
-// in a letter, which the others ask for when they hear of it.
+// words is a member's gossiped metadata. Its 512 bytes hold what every version must know at once. The overflow goes into a letter,
+// which other members fetch when they see its name.
 type words struct {
 	Member
 	Letter string `json:"l,omitempty"` // name of the letter, "" = there is none
 }
 
-// mayWait are the fields that a letter may have, those first that are missed least by a user who reads none.
+// mayWait returns the fields that may move to a letter, starting with those that a member without letter support needs least.
 func mayWait(x *Member) []*string {
 	return []*string{&x.Version, &x.API, &x.Settings, &x.Keys, &x.Kept}
 }
 
-// encode is what a member says of itself, with as little as possible in the letter; nil = there is none.
+// encode returns a member's metadata, with as little as possible in the letter; a nil letter = none is needed.
 func encode(x Member) (meta, letter []byte, err error) {
 	for later := range 1 << len(mayWait(&x)) { // a bit for each field
 		short, rest := words{Member: x}, Member{Name: x.Name}
@@ -56,13 +56,13 @@ func encode(x Member) (meta, letter []byte, err error) {
 		len(x.Name), len(x.Group), x.Name, len(meta), memberlist.MetaMaxSize, len(meta)-memberlist.MetaMaxSize)
 }
 
-// fits reports whether there is room for all that a member may come to say of itself while it runs.
+// fits reports whether there is room for the largest metadata that a member may have while it runs.
 func fits(x Member) error {
 	x.Cordoned, x.Cut, x.Full, x.Joining, x.Fresh = true, true, true, true, true
 	if x.Cluster == "" {
 		x.Cluster = "01234567"
 	}
-	if i := strings.LastIndexByte(x.Raft, ':'); i > 0 && x.NATS == "" { // its server inside has the same host
+	if i := strings.LastIndexByte(x.Raft, ':'); i > 0 && x.NATS == "" { // its embedded NATS server has the same host
 		x.NATS = x.Raft[:i] + ":65535"
 	}
 	x.Kept = strings.Repeat("k", memberlist.MetaMaxSize)
@@ -72,7 +72,7 @@ func fits(x Member) error {
 
 func nameOf(letter []byte) string { return strconv.FormatUint(xxhash.Sum64(letter)>>24, 36) }
 
-// decode reads what the member of that name says of itself.
+// decode parses the named member's metadata.
 func decode(meta []byte, name string) (words, error) {
 	var x words
 	if err := json.Unmarshal(meta, &x); err != nil {
@@ -84,8 +84,8 @@ func decode(meta []byte, name string) (words, error) {
 	return x, nil
 }
 
-// with is a member with what its letter adds. Until that is there, nobody knows what a cordoned member keeps: it is taken for one
-// that is not cordoned yet.
+// with returns the member with its letter's fields. Until the letter arrives, a cordoned member's share is unknown, so it counts as
+// not cordoned.
 func (w words) with(letter []byte) Member {
 	x := w.Member
 	if w.Letter == "" {

@@ -1,8 +1,8 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package clustertest has networks in memory for tests of several members in one process: Gossip for what they say of themselves,
-// Network for their calls. Every direction between two members can be cut. Both work in a synctest bubble.
+// Package clustertest has in-memory networks for tests of several members in one process: Gossip for their metadata, Network for their
+// calls. Every direction between two members can be cut. Both work in a synctest bubble.
 //
 // # Usage
 //

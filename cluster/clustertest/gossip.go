@@ -15,14 +15,13 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// Gossip is what members of one process gossip through in memory: memberlist itself runs over it, so that a synctest
-// bubble has its time. Any direction between two members can be cut, and a member can be paused as SIGSTOP does it: what is
-// sent to it waits, and what it was about to send does too.
+// Gossip is an in-memory gossip network. The real memberlist runs over it, so a synctest bubble controls its time. Any direction
+// between two members can be cut, and a member can be paused as by SIGSTOP: its incoming and outgoing traffic waits.
 type Gossip struct {
 	mu     sync.Mutex // guards below
 	at     map[string]*gossipEnd
 	cut    map[[2]string]bool
-	paused map[string]chan struct{} // closed when it goes on
+	paused map[string]chan struct{} // closed on resume
 	port   int
 }
 
@@ -31,14 +30,14 @@ func NewGossip() *Gossip {
 	return &Gossip{at: map[string]*gossipEnd{}, cut: map[[2]string]bool{}, paused: map[string]chan struct{}{}, port: 20000}
 }
 
-// Cut lets nothing through from one address to another, or lets it through again.
+// Cut blocks or unblocks traffic from one address to another.
 func (g *Gossip) Cut(from, to string, yes bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.cut[[2]string{from, to}] = yes
 }
 
-// Pause stops what comes and goes at an address, or lets it go on.
+// Pause suspends or resumes all traffic of an address.
 func (g *Gossip) Pause(addr string, yes bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -68,7 +67,7 @@ func (g *Gossip) pace(addr string, done <-chan struct{}) bool {
 	}
 }
 
-// end is who is reached at an address from another one, nil = nobody.
+// end returns the endpoint at address to as seen from address from, nil = unreachable.
 func (g *Gossip) end(from, to string) *gossipEnd {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -78,7 +77,7 @@ func (g *Gossip) end(from, to string) *gossipEnd {
 	return g.at[to]
 }
 
-// Listen makes the end of a member; port 0 = any. It is what cluster.Config's Through wants.
+// Listen creates a member's endpoint; port 0 = any. It fits cluster.Config's Through.
 func (g *Gossip) Listen(host string, port int) (memberlist.Transport, error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -119,7 +118,7 @@ var _ memberlist.Transport = (*gossipEnd)(nil)
 func (e *gossipEnd) Network() string { return "memory" }
 func (e *gossipEnd) String() string  { return e.addr }
 
-// receive hands on what came, unless the member is paused.
+// receive delivers incoming traffic unless the member is paused.
 func (e *gossipEnd) receive() {
 	for {
 		select {
@@ -147,7 +146,7 @@ func (e *gossipEnd) receive() {
 	}
 }
 
-// put is what the network does: what finds no room is lost.
+// put queues x, or drops it when the queue is full, as a network does.
 func (e *gossipEnd) put(x any) bool {
 	select {
 	case e.in <- x:
@@ -219,7 +218,7 @@ type pipe struct {
 
 func newPipe() *pipe { return &pipe{more: make(chan struct{}, 1)} }
 
-// add puts bytes in; none = there come no more.
+// add appends bytes; none = end of stream.
 func (p *pipe) add(b []byte) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

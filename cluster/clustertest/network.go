@@ -8,7 +8,7 @@ import (
 	"sync"
 )
 
-// Network is members of one process that send to one another in memory: each link can be cut.
+// Network is an in-memory network between members of one process; each link can be cut.
 type Network struct {
 	mu  sync.Mutex // guards below
 	at  map[string]*End
@@ -20,14 +20,14 @@ func NewNetwork() *Network {
 	return &Network{at: map[string]*End{}, cut: map[[2]string]bool{}}
 }
 
-// Cut lets nothing through from one member to another, or lets it through again.
+// Cut blocks or unblocks traffic from one member to another.
 func (n *Network) Cut(from, to string, yes bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.cut[[2]string{from, to}] = yes
 }
 
-// Listen makes the end of a member.
+// Listen creates a member's endpoint.
 func (n *Network) Listen(addr string) (*End, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -63,7 +63,7 @@ func (e *End) Send(to string, b []byte) {
 	}
 	select {
 	case far.in <- append([]byte(nil), b...):
-	default: // as a full socket: lost
+	default: // dropped, as by a full socket
 	}
 }
 
