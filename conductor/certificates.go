@@ -62,7 +62,7 @@ func newCertificateCollector(c *Conductor) *certificateCollector {
 // Describe lists the series.
 func (m *certificateCollector) Describe(ch chan<- *prometheus.Desc) { ch <- m.days }
 
-// Collect reads them.
+// Collect reads the series.
 func (m *certificateCollector) Collect(ch chan<- prometheus.Metric) {
 	for _, e := range m.c.expiries() {
 		ch <- prometheus.MustNewConstMetric(m.days, prometheus.GaugeValue, time.Until(e.At).Hours()/24, e.Setting)

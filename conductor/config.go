@@ -37,10 +37,10 @@ type Config struct {
 	Name    string   // stable name: reservation, conductor, publisher ids; default the host's name
 	DataDir string   `setting:"data_dir"` // log, state and cluster.key; made when missing
 	Key     []byte   // 32 bytes, the cluster key; nil = read or make cluster.key in DataDir
-	Keys    [][]byte // further keys, which only open until a rotation makes one of them the one in use
+	Keys    [][]byte // further keys; they only decrypt until a rotation makes one of them the active key
 	KeyFile string   // where Key and Keys were read from, and where a new one is kept when it is rotated; "" = nowhere
 	Group   string   `setting:"conductor_group"`
-	Version string   // of the binary, for metrics and answers
+	Version string   // of the binary, for metrics and responses
 	Logger  *slog.Logger
 
 	actors.Settings // power sync and operations; SubnetTopic follows from Topics
@@ -49,7 +49,7 @@ type Config struct {
 	JobRetention    time.Duration `setting:"bulk_job_retention"`
 
 	Cluster *Cluster // nil = a lone conductor
-	// Waiting is told, every few seconds, what a start waits for that cannot go on without other conductors; nil = nobody.
+	// Waiting is called every few seconds with what is missing while startup waits for other conductors; it may be nil.
 	Waiting func(c *Conductor, missing string)
 
 	APIListen      string       `setting:"api_listen"` // host:port; port 0 = any
@@ -59,7 +59,7 @@ type Config struct {
 	APIHosts       []string     `setting:"api_hosts"`       // see httpapi.Config.Hosts
 	UIPlace        []string     `setting:"ui_place"`        // see httpapi.Config.Place
 	VNC            httpapi.VNC
-	APILimits      httpapi.Limits // of what clients can make the API hold
+	APILimits      httpapi.Limits // limits on the resources that clients can tie up
 	AuthStrategy   string         `setting:"auth_strategy"` // "noauth", "http_basic" or "keystone"
 	HtpasswdFile   string         `setting:"htpasswd_file"`
 	RolesFile      string         `setting:"roles_file"`
@@ -67,14 +67,14 @@ type Config struct {
 	PprofListen    string `setting:"pprof_listen"` // loopback host:port, "" = off
 
 	NATSListen         string      `setting:"nats_listen"`         // embedded server; "" = none
-	NATSHtpasswdFile   string      `setting:"nats_htpasswd_file"`  // who may listen there; "" = everybody
+	NATSHtpasswdFile   string      `setting:"nats_htpasswd_file"`  // users who may subscribe there; "" = everybody
 	NATSURL            string      `setting:"nats_url"`            // existing NATS instead
 	NATSJetStream      bool        `setting:"nats_jetstream"`      // with NATSURL: a stream there takes the notifications, and acknowledges each
 	NotificationLevel  string      `setting:"notification_level"`  // "" = nothing is sent
 	NotificationFormat string      `setting:"notification_format"` // "bare" or "oslo"
 	Topics             []string    `setting:"versioned_notifications_topics"`
 	NovaPower          bool        `setting:"nova.send_power_notifications"`
-	Nova               nova.Config // where Nova is; nowhere = it is told nothing
+	Nova               nova.Config // Nova's endpoint; none = no callbacks
 
 	DrainTimeout time.Duration `setting:"graceful_shutdown_timeout"`
 	ServeOn      time.Duration // how long requests are still served after /readyz has turned red
@@ -98,7 +98,7 @@ type Config struct {
 	subnetSettle time.Duration // see actors.Config; 0 = its default: tests are quicker
 }
 
-// Defaults is a lone conductor as the settings have it when none is set.
+// Defaults returns the default configuration: a lone conductor.
 func Defaults() Config {
 	name, err := os.Hostname()
 	if err != nil || name == "" {
@@ -110,10 +110,10 @@ func Defaults() Config {
 	})
 }
 
-// hostName is what clients and notifications can name a conductor by.
+// hostName matches the conductor names that clients and notifications can use.
 var hostName = regexp.MustCompile(`^[A-Za-z0-9_]([A-Za-z0-9._-]{0,254})$`)
 
-// Validate names the setting that cannot be.
+// Validate returns an error that names the invalid setting.
 func (c Config) Validate() error {
 	switch {
 	case c.Name == "":

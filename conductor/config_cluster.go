@@ -11,30 +11,30 @@ import (
 	"ferrite/cluster"
 )
 
-// Cable is what bytes to other conductors go through, where it is not the network as it is: tests cut it.
+// Cable replaces the network between conductors, so that tests can cut it.
 type Cable = cluster.Cable
 
-// Cluster is what a conductor needs to be one of several.
+// Cluster configures a conductor as a member of a cluster.
 type Cluster struct {
 	Gossip    string   `setting:"gossip_listen"` // host:port; port 0 = any, here and below
 	Raft      string   `setting:"raft_listen"`
 	Remote    string   `setting:"remote_listen"`
-	NATS      string   `setting:"nats_routes_listen"` // for routes between the NATS servers inside; "" = any port beside Gossip's address
+	NATS      string   `setting:"nats_routes_listen"` // for routes between the embedded NATS servers; "" = any port beside Gossip's address
 	Advertise string   `setting:"advertise_address"`  // address that others reach all of these at; "" = the ones listened on
 	Join      []string `setting:"join"`               // host:port of others' gossip
 	Expect    int      `setting:"bootstrap_expect"`   // members to wait for before a new log begins
 	Profile   string   `setting:"gossip_profile"`     // a name of cluster.Profiles
 	// Inherited gives the settings to pass on to a conductor that joins by token; nil = tokens are refused. It needs Config.APITLS.
 	Inherited func() map[string]string
-	// TLS gives what each new connection is made with, and taken with: certificates are renewed meanwhile. nil = in clear.
+	// TLS returns the configuration for each new connection, in or out, because certificates are renewed. nil = plaintext.
 	TLS func() *tls.Config
-	// Cable is what all that goes to other conductors goes through; nil = the network.
+	// Cable carries all traffic to other conductors; nil = the network.
 	Cable Cable
-	// Transport makes the hop's other than by protoactor's remote, for tests in one process.
+	// Transport replaces protoactor's remote as the hop's transport, for tests in one process.
 	Transport func(listen string) (cluster.Transport, error)
 }
 
-// Validate names the setting that cannot be.
+// Validate returns an error that names the invalid setting.
 func (c *Cluster) Validate() error {
 	for _, row := range []struct{ name, listen string }{{"gossip_listen", c.Gossip}, {"raft_listen", c.Raft}, {"remote_listen", c.Remote}} {
 		host, _, err := net.SplitHostPort(row.listen)

@@ -17,6 +17,6 @@
 //
 // # Failure
 //
-// Start names what it could not have (a taken port, a folder in use, a wrong key) and leaves nothing running. A failure
-// later that the process cannot survive (an fsync error) ends it; Failed reports anything else that stopped by itself.
+// Start names the cause of its failure (a taken port, a folder in use, a wrong key) and leaves nothing running. A failure later that
+// the process cannot survive (an fsync error) ends it; Failed reports anything else that stopped by itself.
 package conductor

@@ -14,8 +14,8 @@ import (
 	"ferrite/node"
 )
 
-// skills are those of drivers by the names of their interfaces. Nodes are placed by the addresses of their BMCs, and shown, before any
-// driver has begun.
+// skills are the drivers' skills by interface name. Nodes are placed by the addresses of their BMCs, and shown, before any driver has
+// started.
 var skills = merged(redfish.Skills, node.Drivers{
 	"ipmitool": &ipmi.Skills, "ipmitool-socat": &ipmi.ConsoleSkills, "fake": &fake.Skills, "noop": &fake.NoopSkills, "flat": &fake.FlatSkills, "fake-graphical": &fake.GraphicalSkills,
 	"direct": &direct.Skills, "agent": &direct.AgentSkills, "ramdisk": &direct.RamdiskSkills, "bootc": &direct.BootcSkills, "custom-agent": &direct.CustomSkills,
@@ -25,7 +25,7 @@ var skills = merged(redfish.Skills, node.Drivers{
 // Skills returns what the drivers can do, by the names of their interfaces. Callers must not change it.
 func Skills() node.Drivers { return skills }
 
-// driversOn are the drivers under the same names.
+// driversOn returns the drivers under the same names.
 func driversOn(e *ipmi.Client, r *redfish.Client, cfg fake.Config, agents direct.Config) map[string]*bmc.Driver {
 	all := merged(r.Drivers(), map[string]*bmc.Driver{"ipmitool": e.Driver(), "fake": fake.New(cfg), "noop": fake.Noop(), "flat": fake.Flat()})
 	all["ipmitool-socat"] = e.ConsoleDriver()

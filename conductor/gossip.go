@@ -62,7 +62,7 @@ func (c *Conductor) gossip(ctx context.Context, keys [][]byte) (*raftstore.Net, 
 	starting, refuse := context.WithCancelCause(ctx)
 	c.starting, c.started = starting, func() { refuse(nil) }
 	c.began("gossip", func(context.Context) error { c.started(); return c.membership.Leave(time.Second) })
-	c.placement.Set(cluster.NewView(0, nil)) // nobody is known to look after anything
+	c.placement.Set(cluster.NewView(0, nil)) // no owner is known yet
 	c.spawn("waiting", c.tellWaiting)
 	c.answer()
 	go c.candidate.RefuseDuplicate(starting, refuse)
@@ -74,7 +74,7 @@ func (c *Conductor) gossip(ctx context.Context, keys [][]byte) (*raftstore.Net, 
 	if err != nil {
 		return nil, errors.Join(err, raft.Close())
 	}
-	if begin { // before the disk has its say: whose name comes first, and comes late, does not begin another one
+	if begin { // announce it before touching the disk, so that a latecomer whose name sorts first begins no second log
 		if err := c.membership.Update(func(m *cluster.Member) { m.Fresh = false }); err != nil {
 			return nil, errors.Join(err, raft.Close())
 		}

@@ -9,7 +9,7 @@ import (
 	"ferrite/conductor/clusterkey"
 )
 
-// newKeys takes the keys of now: the gossip hears with all of them at once, the rest follows.
+// newKeys installs the current keys. Gossip accepts all of them at once; the other users follow.
 func (c *Conductor) newKeys(keys [][]byte) {
 	if c.membership == nil {
 		return
@@ -25,7 +25,7 @@ func (c *Conductor) newKeys(keys [][]byte) {
 	c.gossipKeyring.Poke()
 }
 
-// tellKeys tells the others which keys are known here, and has the NATS servers use those of now.
+// tellKeys announces which keys are known here, and makes the NATS servers use the current ones.
 func (c *Conductor) tellKeys(ctx context.Context) error {
 	for {
 		select {
@@ -46,10 +46,10 @@ func (c *Conductor) tellKeys(ctx context.Context) error {
 	}
 }
 
-// reloadKeys reads the key file again: what was put there opens from now on.
+// reloadKeys rereads the key file; added keys can decrypt from now on.
 func (c *Conductor) reloadKeys() error {
 	err := c.keys.Reload()
-	if err != nil && c.membership == nil { // the key of a lone conductor is its own affair: it has always passed over what is in the file
+	if err != nil && c.membership == nil { // a lone conductor manages its own key and has always ignored the file's content here
 		c.log.Warn("reload: the cluster key stays as it is", "error", err)
 		return nil
 	}

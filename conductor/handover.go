@@ -19,7 +19,7 @@ func takers(v *cluster.View, name string) bool {
 	return !ok || slices.ContainsFunc(v.Members, func(m cluster.Member) bool { return m.Name != name && m.Takes(self.Group) })
 }
 
-// handOver gives every node to the others before this conductor ends: it takes nothing new, running operations end here, and
+// handOver gives every node to the others before this conductor stops: it accepts no new nodes, running operations finish here, and
 // another one leads the log.
 func (c *Conductor) handOver(ctx context.Context) {
 	if c.membership == nil || c.fleet == nil || len(c.membership.View().Members) < 2 {
@@ -38,7 +38,7 @@ func (c *Conductor) handOver(ctx context.Context) {
 			c.log.Warn("no other conductor of this group takes the nodes: they wait for the next one")
 			break
 		}
-		if time.Since(c.store.LeaderContact()) > routing.FreezeAfter { // nobody takes anything, and the View would not tell
+		if time.Since(c.store.LeaderContact()) > routing.FreezeAfter { // no member could take over, and the frozen View would not show it
 			c.log.Warn("no contact to the leader of the log: the nodes go to the others once there is one")
 			break
 		}
@@ -53,7 +53,7 @@ func (c *Conductor) handOver(ctx context.Context) {
 	}
 	hand := s.Members.HandOver
 	if !slices.ContainsFunc(c.membership.View().Members, func(m cluster.Member) bool { return m.Name != c.cfg.Name && !m.Draining }) {
-		hand = func(context.Context) error { return s.Members.Yield() } // a member that ends too takes no vote
+		hand = func(context.Context) error { return s.Members.Yield() } // a member that is also stopping gets no vote
 	}
 	if err := hand(ctx); err != nil {
 		c.log.Info("no other conductor leads the log yet", "error", err)

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// downloadGrace is how long an ending conductor lets downloads finish.
+// downloadGrace is how long a stopping conductor lets downloads finish.
 const downloadGrace = time.Second
 
 // serveHTTP runs a server beside the API until the conductor ends. Such servers change nothing, so connections that are still open after

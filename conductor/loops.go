@@ -71,11 +71,11 @@ func wait(ctx context.Context, d time.Duration) {
 	}
 }
 
-// startTries is how long a start bears it that nobody leads the log.
+// startTries is how long startup tolerates a log without a leader.
 const startTries = 30 * time.Second
 
-// again repeats what a start reads from the log or writes into it: an election in the middle of it ends no process. Each of these
-// looks first at what is there, so that a write of unknown outcome does no harm a second time.
+// again retries a read or write of the log during startup, so that an election does not end the process. Each such call checks the
+// current state first, so repeating a write of unknown outcome is harmless.
 func again(ctx context.Context, do func() error) error {
 	for end := time.Now().Add(startTries); ; wait(ctx, 50*time.Millisecond) {
 		err := do()

@@ -158,12 +158,12 @@ func (m *collector) Describe(ch chan<- *prometheus.Desc) {
 	}
 }
 
-// Collect reads them.
+// Collect reads the series.
 func (m *collector) Collect(ch chan<- prometheus.Metric) {
 	ch <- prometheus.MustNewConstMetric(m.info, prometheus.GaugeValue, 1, m.c.cfg.Name, m.c.cfg.Version, runtime.Version())
 	at := m.c.stage.Load()
 	if at < joining {
-		return // there is no log to tell of
+		return // there is no log to report on
 	}
 	f := m.c.figures()
 	for i, row := range metrics {
@@ -217,7 +217,7 @@ func (m *collector) requests(ch chan<- prometheus.Metric) {
 	}
 }
 
-// lagging is how long NATS has owed the confirmation of what it was given.
+// lagging returns how long NATS has left published messages unconfirmed.
 func lagging(s notify.Stats) time.Duration {
 	if s.Waits.IsZero() {
 		return 0

@@ -52,7 +52,7 @@ func (m *apiCollector) Describe(ch chan<- *prometheus.Desc) {
 	}
 }
 
-// Collect reads them.
+// Collect reads the series.
 func (m *apiCollector) Collect(ch chan<- prometheus.Metric) {
 	s := m.front.stats()
 	gauge := func(d *prometheus.Desc, v float64) { ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v) }

@@ -12,8 +12,8 @@ import (
 	"ferrite/notify/nova"
 )
 
-// callback starts the worker of Nova's callback, or forgets how far it was when there is none any more (N3). A callback
-// that is switched on later begins with what happens from then on.
+// callback starts the worker of Nova's callback, or deletes its cursor when the callback is disabled (N3). A callback that is enabled
+// later sees only new events.
 func (c *Conductor) callback(ctx context.Context) error {
 	if !c.cfg.tellsNova() {
 		return again(ctx, func() error { return leave(ctx, c.store, novaCursor) })
@@ -35,7 +35,7 @@ func (c *Conductor) callback(ctx context.Context) error {
 	return nil
 }
 
-// tellsNova reports whether Nova shall hear of power changes, and it is said where it is.
+// tellsNova reports whether Nova's power callback is enabled and has an endpoint.
 func (c Config) tellsNova() bool { return c.NovaPower && c.Nova.Configured() }
 
 // encoder writes the notifications of a change, and Nova's record.
@@ -46,7 +46,7 @@ func (c *Conductor) encoder() actors.Encoder {
 	return &nova.Encoder{Inner: &c.telling, Logger: c.log}
 }
 
-// subnetTopic is where failing subnets are told, "" = nowhere: the first topic, so that a stream takes them.
+// subnetTopic returns the topic of subnet outages, "" = none. It is the first topic, so that a stream captures them.
 func (c Config) subnetTopic() string {
 	switch {
 	case c.NotificationLevel == "" || c.NotificationLevel == "critical":
@@ -58,7 +58,7 @@ func (c Config) subnetTopic() string {
 	}
 }
 
-// checkMessaging names the setting of NATS, the outbox or Nova that cannot be.
+// checkMessaging returns an error that names an invalid setting of NATS, the outbox or Nova.
 func (c Config) checkMessaging() error {
 	switch {
 	case c.NATSJetStream && c.NATSURL == "":

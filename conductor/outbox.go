@@ -19,8 +19,8 @@ const (
 	novaCursor = "nova"
 )
 
-// enter makes a publisher's cursor before anything is published: what waits for it is not trimmed because another was
-// faster (N3). from is where it begins.
+// enter creates a publisher's cursor at from before anything is published, so that a faster publisher does not get its pending events
+// trimmed (N3).
 func enter(ctx context.Context, s persistence.Store, name string, from node.Rev) error {
 	if _, ok := s.Get(persistence.Key{Kind: persistence.KindCursor, ID: name}); ok {
 		return nil
@@ -31,7 +31,7 @@ func enter(ctx context.Context, s persistence.Store, name string, from node.Rev)
 	return nil
 }
 
-// leave takes the cursor of a publisher away that does not run any more, so that nothing waits for it.
+// leave deletes the cursor of a publisher that no longer runs, so that no events are kept for it.
 func leave(ctx context.Context, s persistence.Store, name string) error {
 	key := persistence.Key{Kind: persistence.KindCursor, ID: name}
 	r, ok := s.Get(key)
@@ -51,16 +51,16 @@ type kept struct {
 	telling *liveEncoder
 }
 
-// Level is the notification_level of now.
+// Level returns the current notification_level.
 func (k kept) Level() string { return k.telling.inner.Load().Level }
 
 // Applied is the newest revision in the local replica.
 func (k kept) Applied() node.Rev { return k.store.Applied() }
 
-// Kept gives NATS's events at or after a place, without waiting for more.
+// Kept returns NATS's events at or after a position, without waiting for more.
 func (k kept) Kept(rev node.Rev, index, limit int) ([]notify.Packet, error) {
 	now, cancel := context.WithCancel(context.Background())
-	cancel() // what is there now, and no waiting
+	cancel() // return the available events without blocking
 	var out []notify.Packet
 	cluster := knownIdentity(k.store)
 	for after := index - 1; ; {
@@ -84,7 +84,7 @@ func (k kept) Kept(rev node.Rev, index, limit int) ([]notify.Packet, error) {
 	}
 }
 
-// outgoing is an event as package notify has it.
+// outgoing converts an event to package notify's type.
 func outgoing(e persistence.Outgoing) notify.Outgoing {
 	return notify.Outgoing{Rev: e.Rev, Index: e.Index, Message: notify.Message{Subject: e.Subject, Node: e.Node, Body: e.Body}}
 }

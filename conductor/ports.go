@@ -40,8 +40,8 @@ func (c Config) doorways() []doorway {
 	return out
 }
 
-// vacant refuses a start for which a port is not free, before any other conductor hears of this one: a conductor that began a log with others and
-// then ended would leave them waiting. All of them are named, with who holds them.
+// vacant refuses a start for which a port is not free, before any other conductor learns of this one: a conductor that began a log
+// with others and then ended would leave them waiting. The error names every busy port and its holder.
 func (c Config) vacant() error {
 	var all []error
 	ours := map[string]string{} // settings by network and address
@@ -51,7 +51,7 @@ func (c Config) vacant() error {
 		}
 		held, err := d.open()
 		if err == nil {
-			defer func() { _ = held.Close() }() // at the end: two settings may be alike
+			defer func() { _ = held.Close() }() // held until the end: two settings may name the same address
 			ours[d.network+d.address] = d.setting
 			continue
 		}

@@ -12,11 +12,11 @@ import (
 	"ferrite/routing"
 )
 
-// ration divides the rates by a View that places nodes. A View that is frozen or not proved comes not this far: who is cut off, and
-// sees nobody, takes no part of the others' (S3, S7).
+// ration divides the rates by a View that places nodes. A frozen or unconfirmed View never gets here, so an isolated conductor does
+// not take the others' shares (S3, S7).
 func (c *Conductor) ration(v *cluster.View) { c.engine.Share(routing.Sharers(v, c.cfg.Name)) }
 
-// rounds is how long the rates let a reading of this conductor's nodes take.
+// rounds returns how long reading all of this conductor's nodes takes under the rate limits.
 func (c *Conductor) rounds() ipmi.Rounds {
 	return c.engine.Rounds(ipmi.Demand(c.fleet.Sweep().Demand()))
 }

@@ -17,9 +17,9 @@ import (
 	"ferrite/persistence"
 )
 
-// Reload takes of a new configuration what may change while the conductor runs: notifications, the power sync and the
-// rules of operations, the limits of the API, the certificates between conductors, and the cluster keys in their file. The rest of it is passed over. On an error all
-// that was stays in force.
+// Reload applies the settings that may change while the conductor runs: notifications, the power sync and the rules of operations, the
+// limits of the API, the certificates between conductors, and the cluster keys in their file. The rest is ignored. On an error the old
+// configuration stays in force.
 func (c *Conductor) Reload(next Config) error {
 	e := &notify.Encoder{Host: c.cfg.Name, Level: next.NotificationLevel, Format: next.NotificationFormat, Topics: next.Topics}
 	if err := e.Check(); err != nil {
@@ -47,14 +47,13 @@ type liveEncoder struct {
 	inner atomic.Pointer[notify.Encoder]
 }
 
-// Encode asks the encoder of now.
+// Encode calls the current encoder.
 func (l *liveEncoder) Encode(n node.Notice) ([]notify.Message, error) {
 	return l.inner.Load().Encode(n)
 }
 
-// Alive reports whether this conductor does its work: a write of the log comes to an end and the API answers, both before
-// ctx ends. A write that is refused (a full disk: reads go on) has come to an end; one that hangs has not. One that waits for the
-// others writes nothing.
+// Alive reports whether this conductor works: a log write returns and the API responds, both before ctx ends. A refused write (a full
+// disk, where reads still work) passes; a hanging one fails. A conductor that waits for the others skips the write.
 func (c *Conductor) Alive(ctx context.Context) error {
 	if c.stage.Load() == serving {
 		if err := c.writes(ctx); err != nil {
@@ -65,7 +64,7 @@ func (c *Conductor) Alive(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	// Ourselves, by address: there is no name to check a certificate against.
+	// This call goes to our own address: there is no name to check a certificate against.
 	t := &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, DisableKeepAlives: true} //nolint:gosec // see above
 	r, err := (&http.Client{Transport: t}).Do(req)
 	if err != nil {
@@ -78,7 +77,7 @@ func (c *Conductor) Alive(ctx context.Context) error {
 	return nil
 }
 
-// writes reports that a write of the log hangs.
+// writes returns an error if a log write hangs.
 func (c *Conductor) writes(ctx context.Context) error {
 	key := persistence.Key{Kind: persistence.KindSetting, ID: "alive/" + c.cfg.Name}
 	was, _ := c.store.Get(key)

@@ -70,7 +70,7 @@ type SweepFigures struct {
 	Transactions             uint64 // accepted by the store
 }
 
-// SweepFigures reads them.
+// SweepFigures returns the current counters.
 func (c *Conductor) SweepFigures() SweepFigures {
 	f := c.fleet.Stats()
 	return SweepFigures{Polls: f.Polls, Matches: f.Matches, Failures: f.Failures, Transactions: c.store.Stats().Transactions}

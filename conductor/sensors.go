@@ -41,7 +41,7 @@ func (c *Conductor) collect(context.Context) error {
 	return nil
 }
 
-// requestTimes are the requests to BMCs by what was asked for.
+// requestTimes returns the BMC request timers by operation.
 func (c *Conductor) requestTimes() map[string]sensors.Timer {
 	out := map[string]sensors.Timer{}
 	for _, l := range c.fleet.Latencies() {

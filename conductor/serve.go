@@ -29,7 +29,7 @@ import (
 	"ferrite/web"
 )
 
-// makeAPI makes the HTTP front, which reads the users' file. It answers from answer on; what it is made of comes as waiting.go tells.
+// makeAPI makes the HTTP front, which reads the users' file. It serves once answer is called; waiting.go explains how its parts arrive.
 func (c *Conductor) makeAPI() error {
 	self := member{Hostname: c.cfg.Name, Group: c.cfg.Group, Drivers: c.cfg.Policy.HardwareTypes}
 	c.hardware.policy = c.cfg.Policy
@@ -64,7 +64,7 @@ func (c *Conductor) syncInterval() time.Duration {
 	return c.fleet.Settings().SyncInterval
 }
 
-// answer has the API answer.
+// answer starts serving the API.
 func (c *Conductor) answer() {
 	api := c.front.Load()
 	go func() {
@@ -82,7 +82,7 @@ func (c *Conductor) confirmedAt(uuid string) time.Time {
 	return c.fleet.Sweep().ConfirmedAt(uuid)
 }
 
-// sensorHealth is what a node's sensors said last, nil = nothing yet.
+// sensorHealth returns a node's latest sensor health, nil = none yet.
 func (c *Conductor) sensorHealth(uuid string) *node.Health {
 	if c.stage.Load() < serving {
 		return nil

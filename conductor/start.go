@@ -38,8 +38,8 @@ func (c *Conductor) start(ctx context.Context) error {
 	return nil
 }
 
-// prepare takes all ports and reads all files, before any other conductor hears of this one: a conductor that ended later would leave those waiting
-// that had counted on it.
+// prepare binds all ports and reads all files before any other conductor learns of this one: a later failure would leave peers waiting
+// for it.
 func (c *Conductor) prepare(context.Context) error {
 	if err := c.cfg.vacant(); err != nil {
 		return err
@@ -96,7 +96,7 @@ func (c *Conductor) settle(ctx context.Context) error {
 	return again(ctx, func() error { return c.agree(ctx) })
 }
 
-// listen takes the port of the API.
+// listen binds the port of the API.
 func (c *Conductor) listen() error {
 	c.listener = c.cfg.APIListener
 	if c.listener == nil {
@@ -109,7 +109,7 @@ func (c *Conductor) listen() error {
 	if c.cfg.APITLS != nil {
 		c.apiURL = "https://" + c.listener.Addr().String()
 	}
-	c.began("port of the API", func(context.Context) error { _ = c.listener.Close(); return nil }) // mostly the server has done so
+	c.began("port of the API", func(context.Context) error { _ = c.listener.Close(); return nil }) // the server has usually closed it already
 	return nil
 }
 
@@ -133,7 +133,7 @@ func (c *Conductor) readKeys() (err error) {
 	return err
 }
 
-// open opens the log. Of several conductors it waits for as many as that needs, and readers are answered as soon as there is a copy.
+// open opens the log. In a cluster it waits for enough members; reads are served as soon as there is a replica.
 func (c *Conductor) open(ctx context.Context) error {
 	var members *raftstore.Net
 	if c.cfg.Cluster != nil {
@@ -174,7 +174,7 @@ func (c *Conductor) open(ctx context.Context) error {
 	return nil
 }
 
-// startNATS starts the server inside, if there is to be one.
+// startNATS starts the embedded NATS server, if one is configured.
 func (c *Conductor) startNATS() error {
 	if c.cfg.NATSURL != "" || c.cfg.NATSListen == "" {
 		return nil
@@ -240,7 +240,7 @@ func (c *Conductor) act(context.Context) error {
 	agents.MACs = c.macs
 	c.drivers = driversOn(engine, c.startRedfish(), c.cfg.Fake, agents)
 	c.sharedBMCs = routing.NewSharedBMCs(c.store, skills) // before any machine is switched
-	routed := make(chan struct{})                         // until there is a way to other nodes' owners
+	routed := make(chan struct{})                         // closed once requests can be routed to other owners
 	defer close(routed)
 	f := actors.New(actors.Config{
 		Settings: c.cfg.Settings, History: c.cfg.History,

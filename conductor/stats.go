@@ -55,7 +55,7 @@ func (c *Conductor) Stats() Stats {
 	return s
 }
 
-// figures is one consistent look at all counters, for the metrics.
+// figures is one consistent snapshot of all counters, for the metrics.
 type figures struct {
 	fleet actors.Stats
 	store persistence.Stats
@@ -66,14 +66,14 @@ type figures struct {
 	traps ipmi.TrapStats
 	twice int // nodes behind a BMC that another node has too
 
-	failures int // of whole subnets that this conductor counts for all
+	failures int // subnet outages that this conductor reports for the cluster
 
 	cluster clusterFigures
 	rounds  ipmi.Rounds
 	images  imagecache.Stats
 }
 
-// figures reads them. What does not run yet has done nothing.
+// figures takes the snapshot. Parts that have not started count as zero.
 func (c *Conductor) figures() figures {
 	f := figures{store: c.store.Stats(), base: c.Stats(), cluster: c.clusterFigures(), traps: c.traps.Stats(), rounds: ipmi.Rounds{Share: 1}}
 	if cache := c.cfg.Direct.Cache; cache != nil {

@@ -13,7 +13,7 @@ import (
 
 func (c Config) takesHints() bool { return c.PETListen != "" || c.Redfish.EventListen != "" }
 
-// listenTraps receives platform event traps and Redfish events where configured: each brings a reading of the BMC that sent it.
+// listenTraps receives platform event traps and Redfish events where configured: each triggers a reading of the BMC that sent it.
 func (c *Conductor) listenTraps() error {
 	if !c.cfg.takesHints() {
 		return nil

@@ -17,16 +17,16 @@ import (
 	"ferrite/routing"
 )
 
-// One of several conductors may have to wait for the others, for as long as those are away: to begin a cluster, or for a majority of
-// its log. It answers meanwhile what it can, so that an operator who looks at it is told what is missing: health, metrics, the list of members,
-// and reads from its copy of the log, as stale ones (R4). It changes nothing and looks after no node.
+// A cluster member may have to wait for the others for as long as they are down: to found a cluster, or for a quorum of its log.
+// Meanwhile it serves what it can, so that an operator can see what is missing: health, metrics, the member list, and stale reads from
+// its replica (R4). It changes nothing and owns no node.
 
-// Stages of a start. What a conductor gets between two of them is written before the later one is stored, and read after.
+// Startup stages. A field that is set between two stages is written before the later stage is stored, and read only after that.
 const (
-	gathering int32 = iota // the others are looked for, there is no log yet
+	gathering int32 = iota // looking for the other members; there is no log yet
 	opening                // the data folder is being read
 	joining                // the log is open here, and has no leader yet
-	serving                // all of it runs
+	serving                // all parts run
 )
 
 // shelf is the store as the API reads it: it is there before the store is.
@@ -35,7 +35,7 @@ type shelf struct {
 	written           time.Time // when the copy was written last before this process, or made
 }
 
-// LeaderContact is when the log's leader was heard last; before that has happened here, when its last words were written down.
+// LeaderContact returns the time of the last contact with the leader or, before the first, of the replica's last write.
 func (s *shelf) LeaderContact() time.Time {
 	if heard := s.Store.LeaderContact(); !heard.IsZero() {
 		return heard
@@ -43,7 +43,7 @@ func (s *shelf) LeaderContact() time.Time {
 	return s.written
 }
 
-// parts are those that have started by now.
+// parts returns the parts that have started so far.
 func (c *Conductor) parts() admin.Conductor {
 	p := admin.Conductor{
 		Name: c.cfg.Name, Version: c.cfg.Version, API: c.apiURL, Stopping: c.stopping.Load(), Policy: &c.cfg.Policy, Log: c.log,
@@ -59,7 +59,7 @@ func (c *Conductor) parts() admin.Conductor {
 	return p
 }
 
-// waits is why a request cannot be served yet; nil = it can. A read can once there is a copy that was filled before.
+// waits returns why a request cannot be served yet; nil = it can. Reads are served once a previously filled replica is open.
 func (c *Conductor) waits(reads bool) error {
 	switch at := c.stage.Load(); {
 	case at == serving, at == joining && reads && c.copied:
@@ -71,7 +71,7 @@ func (c *Conductor) waits(reads bool) error {
 // ownFolder is what a start waits for while it reads a large log or a slow disk.
 const ownFolder = "its data folder to be read"
 
-// missing words whom or what a start waits for, to be read after "waits for".
+// missing describes what startup waits for. The text follows the words "waits for".
 func (c *Conductor) missing() string {
 	stage := c.stage.Load()
 	if stage == opening {
@@ -94,7 +94,7 @@ func (c *Conductor) living() *cluster.View {
 	return c.placement.Newest()
 }
 
-// longWait is how long a start may wait for others before that is told.
+// longWait is how long a start may wait for others before that is reported.
 const longWait = 5 * time.Second
 
 // tellWaiting tells the operator who runs this conductor what it waits for, until it serves.
@@ -108,7 +108,7 @@ func (c *Conductor) tellWaiting(ctx context.Context) error {
 	return nil
 }
 
-// entry is what the API's changes go through: nothing does before all runs.
+// entry is the gate for the API's changes: none passes before startup is complete.
 type entry struct{ c *Conductor }
 
 // Do implements httpapi.Commands.

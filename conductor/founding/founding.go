@@ -42,7 +42,7 @@ func (c *Candidate) Gather(ctx context.Context, fresh bool) (begin bool, err err
 		}
 		begin, ready := begins(v, c.Name, c.Expect, fresh)
 		if begin && c.Expect == 1 && c.Membership.Others() {
-			begin, ready = false, false // it was told of others, and not that it shall found a cluster with them
+			begin, ready = false, false // it has peers to join, but is not configured to found a cluster
 		}
 		if ready && (!begin || c.Expect == 1 || time.Since(since) > settled) {
 			return begin, nil
@@ -62,7 +62,7 @@ func (c *Candidate) Gather(ctx context.Context, fresh bool) (begin bool, err err
 	}
 }
 
-// begins says whether it is clear who begins the log, and whether that is the one of this name.
+// begins reports whether self begins the log, and whether the founder is decided yet.
 func begins(v *cluster.View, self string, expect int, fresh bool) (begin, ready bool) {
 	if !fresh {
 		return false, true

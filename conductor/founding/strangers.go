@@ -11,8 +11,8 @@ import (
 	"ferrite/cluster"
 )
 
-// RefuseDuplicate refuses a start under a name that another living conductor has. One that died a moment ago, and is not yet taken for
-// dead, is no rival.
+// RefuseDuplicate refuses a start under a name that another living conductor has. One that died a moment ago, and is not yet declared
+// dead, does not count.
 func (c *Candidate) RefuseDuplicate(starting context.Context, refuse context.CancelCauseFunc) {
 	const sure = 12 * time.Second // longer than any profile takes to notice a death
 	var first time.Time
