@@ -11,7 +11,7 @@ import (
 	"ferrite/internal/config"
 )
 
-// TestCreateTakesNoSystemFields: what the conductor keeps cannot be given by a client that creates a node.
+// TestCreateTakesNoSystemFields: a client that creates a node cannot set fields that the conductor maintains.
 func TestCreateTakesNoSystemFields(t *testing.T) {
 	now := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
 	env := Env{Now: now, Self: Owner{Name: "c1", Incarnation: 1}, Policy: config.Defaults(NewPolicy())}

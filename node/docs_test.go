@@ -16,7 +16,7 @@ import (
 
 var update = flag.Bool("update", false, "write docs/fsm.md anew")
 
-// TestDocsAreTheTable holds docs/fsm.md against the table that the code runs on; -update writes it.
+// TestDocsAreTheTable checks docs/fsm.md against the table that the code runs on; -update writes it.
 func TestDocsAreTheTable(t *testing.T) {
 	path := filepath.Join("..", "docs", "fsm.md")
 	want := fsmPage()

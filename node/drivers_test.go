@@ -15,14 +15,14 @@ import (
 	"ferrite/node"
 )
 
-// The stories are told with what the real drivers can do; tests inside the package cannot import them.
+// The stories use the real drivers' skills; tests inside the package cannot import them.
 func init() {
 	node.RealDrivers = node.Drivers{"ipmitool": &ipmi.Skills, "fake": &fake.Skills, "noop": &fake.NoopSkills, "direct": &direct.Skills}
 	node.MoreDrivers = node.Drivers{"agent": &direct.AgentSkills, "ramdisk": &direct.RamdiskSkills}
 	node.RealDrivers["redfish-virtual-media"] = &direct.MediaSkills
 }
 
-// A driver that no rule has heard of gets all that it says it can do, and nothing else.
+// A driver unknown to the rules gets exactly the skills that it declares.
 func TestANewDriverNeedsNoRule(t *testing.T) {
 	able := node.Skills{
 		Kinds: node.InterfaceKinds, NMI: true, Identify: true, EventLog: true, VendorMethods: []string{node.VerbResetBMC},
@@ -62,7 +62,7 @@ func TestANewDriverNeedsNoRule(t *testing.T) {
 	}
 }
 
-// What a refusal says of a login holds until something changes that the BMC is found or logged in to by.
+// A login refusal holds until the BMC's address or credentials change.
 func TestAnotherLoginEndsARefusal(t *testing.T) {
 	env := node.Env{Self: node.Owner{Name: "c1", Incarnation: 1}, ID: "op", Policy: config.Defaults(node.NewPolicy()), Facts: node.Facts{Drivers: node.RealDrivers}}
 	d, err := node.Step(env, nil, node.CreateNode{Node: &node.Node{UUID: "n1", Driver: "ipmi", DriverInfo: map[string]any{"ipmi_address": "192.0.2.7"}}})
