@@ -1,8 +1,8 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package sensors reads the sensors of machines in rounds, and tells NATS and Prometheus, as Ironic and ironic-prometheus-exporter name
-// them.
+// Package sensors reads the sensors of machines in rounds, and publishes them to NATS and Prometheus under the names of Ironic and
+// ironic-prometheus-exporter.
 //
 // # Usage
 //
@@ -16,6 +16,6 @@
 //
 // # Failure
 //
-// A machine that cannot be read is logged, counted and tried again in the next round; its old values are shown no longer. A message
-// that NATS does not take is counted and not sent again.
+// A machine that cannot be read is logged, counted and retried in the next round; its old values are dropped. A message that NATS does
+// not accept is counted and not sent again.
 package sensors

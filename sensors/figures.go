@@ -44,7 +44,7 @@ type figure struct {
 	Timer
 }
 
-// Timer is how often something was done, and how long it took together.
+// Timer holds a call count and the total duration.
 type Timer struct {
 	Count uint64
 	Sum   time.Duration

@@ -16,7 +16,7 @@ type category struct {
 	label          func(entry string) string
 }
 
-// categories are the types that it knows; others it leaves out, and so do we.
+// categories are the types that the exporter knows. It omits the others, and so do we.
 var categories = map[string]category{
 	"management":  {prefix: "baremetal_", label: plainLabel},
 	"temperature": {prefix: "baremetal_", suffix: "_celsius", label: plainLabel},
@@ -39,7 +39,7 @@ var (
 	underlines = regexp.MustCompile(`_+`)
 )
 
-// plainLabel makes "inlet_temp" of "Inlet Temp (0x5)": no digits, and no number behind.
+// plainLabel turns "Inlet Temp (0x5)" into "inlet_temp": no digits and no trailing number.
 func plainLabel(entry string) string {
 	words := strings.Fields(strings.ToLower(digits.ReplaceAllString(entry, "")))
 	if len(words) > 0 {
@@ -56,13 +56,13 @@ func memoryLabel(entry string) string {
 	return l
 }
 
-// fanLabel makes "fan" of "Fan4B (0x43)" and "fan_redundancy" of "Fan Redundancy (0x78)".
+// fanLabel turns "Fan4B (0x43)" into "fan" and "Fan Redundancy (0x78)" into "fan_redundancy".
 func fanLabel(entry string) string {
 	e := fanNumber.ReplaceAllString(strings.ToLower(entry), "fan")
 	return strings.Join(strings.Fields(brackets.ReplaceAllString(e, "")), "_")
 }
 
-// voltageLabel makes "b_pg" of "3.3V B PG (0x15)", and nothing of "Voltage 1 (0x6d)", which its prefix says already.
+// voltageLabel turns "3.3V B PG (0x15)" into "b_pg", and "Voltage 1 (0x6d)", which only repeats the prefix, into "".
 func voltageLabel(entry string) string {
 	l := plainLabel(volts.ReplaceAllString(strings.ToLower(entry), ""))
 	if strings.Contains("baremetal_voltage_", l) {
@@ -86,7 +86,7 @@ func gauge(kind, entry, reading string) (name string, value float64, ok bool) {
 			return "", 0, false
 		}
 		value = v
-	case reading != "0h": // a discrete sensor with anything to say
+	case reading != "0h": // a discrete sensor with an asserted state
 		value = 1
 	}
 	name = c.prefix + c.label(entry) + c.suffix

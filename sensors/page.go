@@ -17,13 +17,13 @@ import (
 	"ferrite/node"
 )
 
-// samples are the newest values of one machine. Words are shared by all machines, so that a sample takes 40 bytes.
+// samples are the newest values of one machine. Strings are shared by all machines, so that a sample takes 40 bytes.
 type samples struct {
 	name, uuid, instance string
 	at                   time.Time
 	health               string // one of node.HealthStates, "" = not known
 	all                  []sample
-	missing              []string // what the BMC has and could not be read
+	missing              []string // records that could not be read
 }
 
 type sample struct {
@@ -54,10 +54,10 @@ func newSamples(n *node.Node, at time.Time, sorted map[string]map[string]map[str
 
 const payloadTime = "baremetal_last_payload_timestamp_seconds"
 
-// HealthMetric is the worst that a machine's sensors say; the exporter has no such thing.
+// HealthMetric reports the worst state of a machine's sensors; the exporter has no equivalent.
 const HealthMetric = "ferrite_node_health"
 
-// ServeHTTP is GET /metrics/sensors: every machine's sensors under the names of ironic-prometheus-exporter. That of nil is empty.
+// ServeHTTP is GET /metrics/sensors: every machine's sensors under the names of ironic-prometheus-exporter. A nil Collector serves an empty page.
 func (s *Collector) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
 	w.Header().Set("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
 	if s == nil {
@@ -110,7 +110,7 @@ func (s *Collector) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
 	}
 }
 
-// writeHealth appends what each machine's sensors say together.
+// writeHealth appends each machine's overall sensor health.
 func writeHealth(out *bufio.Writer, nodes []*samples) {
 	nodes = slices.DeleteFunc(slices.Clone(nodes), func(x *samples) bool { return x.health == "" })
 	if len(nodes) > 0 {
@@ -125,7 +125,7 @@ func (x *samples) labels() string {
 	return `node_name="` + escape(x.name) + `",node_uuid="` + escape(x.uuid) + `",instance_uuid="` + escape(x.instance) + `"`
 }
 
-// escape makes a label's value of a text.
+// escape escapes a label value.
 func escape(s string) string { return labelEscapes.Replace(s) }
 
 var labelEscapes = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`)

@@ -9,8 +9,8 @@ import (
 	"ferrite/node"
 )
 
-// queue is the machines that a round of sensor readings has yet to read, by the network that their BMCs are in. A worker that is free
-// goes where the fewest are: a rack whose BMCs have all just died, each of which holds its reader for seconds, does not keep
+// queue is the machines that a round of sensor readings has yet to read, by the network that their BMCs are in. A free worker picks
+// the network with the fewest readers: a rack whose BMCs have all just died, each of which holds its reader for seconds, does not keep
 // the others waiting.
 type queue struct {
 	mu   sync.Mutex // guards below
@@ -21,7 +21,7 @@ type queue struct {
 // subnet is the machines of one network, those whose last reading is the oldest first.
 type subnet struct {
 	nodes []*node.Node
-	busy  int // readers that are there
+	busy  int // active readers
 	lost  int // readings in a row that failed: they count as readers
 }
 
@@ -40,7 +40,7 @@ func newQueue(due []*node.Node, net func(*node.Node) string) *queue {
 	return q
 }
 
-// take is the next machine and its network, which is given back to done; nil = there is none left.
+// take returns the next machine and its network, which the caller passes to done; nil = none is left.
 func (q *queue) take() (*node.Node, *subnet) {
 	q.mu.Lock()
 	defer q.mu.Unlock()

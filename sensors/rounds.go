@@ -16,39 +16,39 @@ import (
 	"ferrite/notify"
 )
 
-// Config is what the rounds need to know, and whom they work through.
+// Config holds the settings and dependencies of the rounds.
 type Config struct {
 	Settings
 	Host     string                  // this conductor's name
 	Format   string                  // of the messages: "bare" or "oslo"
 	Out      *notify.Casual          // nil = there is no NATS
 	Store    Store                   // has the nodes of all conductors
-	Wanted   func(n *node.Node) bool // whether this conductor looks after a node
+	Wanted   func(n *node.Node) bool // whether this conductor owns a node
 	Fleet    Fleet                   // reads a machine's sensors
-	Sweep    Sweep                   // knows who answers
+	Sweep    Sweep                   // knows which BMCs respond
 	Drivers  map[string]*bmc.Driver  // by interface name
 	Policy   *node.Policy            // which interfaces are enabled
 	Requests func() map[string]Timer // to BMCs since the start, by the op of conductor_bmc_request_seconds
 	Logger   *slog.Logger
 }
 
-// Store lists nodes: persistence.Store does.
+// Store lists nodes; persistence.Store implements it.
 type Store interface {
 	Nodes(after *node.Node, fn func(n *node.Node) bool)
 }
 
-// Fleet has a node's actor do something.
+// Fleet sends a request to a node's actor.
 type Fleet interface {
 	Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error)
 }
 
-// Sweep is the power sweep: it knows who answers, and names the network that a BMC is in.
+// Sweep is the power sweep: it knows which BMCs respond, and names the network that a BMC is in.
 type Sweep interface {
 	Silent(uuid string) bool
 	Net(n *node.Node) string
 }
 
-// Collector reads the sensors of this conductor's machines in rounds, tells NATS and keeps the newest values for Prometheus.
+// Collector reads the sensors of this conductor's machines in rounds, publishes to NATS and keeps the newest values for Prometheus.
 // Each BMC is asked by one reader at a time, one command at a time, and every command gives way to the power sweep's.
 type Collector struct {
 	cfg     Config
@@ -69,8 +69,8 @@ type Stats struct {
 	Read   uint64 // machines
 	Failed uint64 // machines that could not be read, or have no sensor that is wanted
 	Late   uint64 // machines that a round did not reach
-	Sent   uint64 // messages that NATS has taken
-	Unsent uint64 // messages that it did not take
+	Sent   uint64 // messages that NATS accepted
+	Unsent uint64 // messages that it did not accept
 }
 
 // New makes the collector; Run makes the rounds.
@@ -81,7 +81,7 @@ func New(cfg Config) *Collector {
 	}
 }
 
-// Stats reads the figures; those of nil are zero.
+// Stats returns the counters; a nil Collector returns zeros.
 func (s *Collector) Stats() Stats {
 	if s == nil {
 		return Stats{}
@@ -144,7 +144,7 @@ func (s *Collector) Round(ctx context.Context) {
 	}
 }
 
-// due are this conductor's machines whose sensors are to be read, and forgets the others.
+// due returns this conductor's machines whose sensors are to be read, and forgets the others.
 func (s *Collector) due() []*node.Node {
 	var out []*node.Node
 	wanted := map[string]bool{}
@@ -171,8 +171,8 @@ func (s *Collector) due() []*node.Node {
 	return out
 }
 
-// wants reports whether a node's sensors are to be read here: Ironic's filters, and besides nobody asks a BMC that does not
-// answer the power sweep.
+// wants reports whether a node's sensors are to be read here: Ironic's filters apply, and a BMC that does not answer the power sweep
+// is skipped.
 func (s *Collector) wants(n *node.Node) bool {
 	d := s.cfg.Drivers[n.Interfaces["management"]]
 	switch {
@@ -189,8 +189,8 @@ func (s *Collector) wants(n *node.Node) bool {
 	}
 }
 
-// one reads one machine, unless it has fallen silent since the round began. What fails is tried again in the next round; it
-// reports whether the machine could be read.
+// one reads one machine, unless it has fallen silent since the round began. A failed machine is retried in the next round; it reports
+// whether the machine could be read.
 func (s *Collector) one(ctx context.Context, n *node.Node) (ok bool) {
 	if s.cfg.Sweep.Silent(n.UUID) {
 		s.keep(n.UUID, nil)
@@ -242,7 +242,7 @@ func (s *Collector) send(packets []notify.Packet, err error) {
 	}
 }
 
-// keep replaces the newest values of a node; nil = there are none. It returns those before.
+// keep replaces the newest values of a node; nil = there are none. It returns the previous values.
 func (s *Collector) keep(uuid string, x *samples) (last *samples) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -23,7 +23,7 @@ type Settings struct {
 	Topics     []string      `setting:"oslo_messaging_notifications.topics"` // of the messages
 }
 
-// Validate names the setting that cannot be.
+// Validate returns an error that names the invalid setting.
 func (s Settings) Validate() error {
 	switch e := (&notify.SensorEncoder{Topics: s.Topics}).Check(); {
 	case !s.Send:
