@@ -27,9 +27,9 @@ import (
 //	after-intent   committed, no effect started
 //	in-step        a step of a driver is about to run
 //	before-send    the permit is there, the command not yet with the driver
-//	taken          the agent has taken a step, which nobody has noted yet
+//	taken          the agent has accepted a step, which is not recorded yet
 //	after-reply    the effect is over, its outcome not yet proposed
-//	after-result   the outcome is committed, nobody told
+//	after-result   the outcome is committed, no caller answered yet
 var failpoints struct {
 	sync.Mutex // guards below
 	seen       map[string]bool

@@ -16,7 +16,7 @@ import (
 //	1. the claim: owner is this conductor, epoch + 1, and an intent of its own in the place of the operation's. From its
 //	   commit on no permit of the former owner can be made or renewed; its next write meets a conflict.
 //	2. the wait: valid + 10 % from the return of that commit, on our own monotonic clock (S11). Then no permit is left that
-//	   was made before, be it in this process.
+//	   was made before, not even in this process.
 //	3. the end: the operation is closed with an error, and the request answered.
 //
 // The intent of 1 holds all that 3 needs. After a lost response, a crash or a drain in between, the release resumes at the next

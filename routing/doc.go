@@ -11,7 +11,7 @@
 //
 //	place := routing.Alone("c1", group, incarnation, drivers)                 // a cluster of one, until there are others
 //	hop := &routing.Hop{Fleet: fleet, Place: place, Store: store}
-//	hop.Router = cluster.NewRouter(transport, hop.Serve)                      // of several conductors
+//	hop.Router = cluster.NewRouter(transport, hop.Serve)                      // in a cluster
 //	go (&routing.Follower{Place: place, Membership: m, Store: store, ...}).Run(ctx)
 //	value, err := hop.Do(ctx, uuid, meta, message)
 //
