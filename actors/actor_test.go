@@ -247,7 +247,7 @@ func (w *world) wait(id, what string, ok func(*node.Node) bool) *node.Node {
 	}
 }
 
-// round sweeps once, after the actor has taken in all that the store has told it.
+// round sweeps once, after the actor has processed all changes from the store.
 func (w *world) round(id string) int {
 	_, _ = w.do(id, node.RenewPermit{Op: "none"}) // refused, in its turn
 	return w.f.Sweep().Round(context.Background(), 10)
@@ -255,7 +255,7 @@ func (w *world) round(id string) int {
 
 func idle(n *node.Node) bool { return n.Intent == nil }
 
-// events lists the notifications of a node in order, without the family's common beginning.
+// events lists the notifications of a node in order, without their common prefix.
 func (w *world) events(id string) []string {
 	w.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)

@@ -16,7 +16,7 @@ import (
 	"ferrite/persistence/memory"
 )
 
-// gated lets transactions that fit through only while the gate is open, and counts those that stand before it.
+// gated lets matching transactions through only while the gate is open, and counts those that wait at it.
 type gated struct {
 	open   chan struct{}
 	before atomic.Int64
@@ -59,7 +59,7 @@ func TestTooManyRequestsAreRefused(t *testing.T) {
 	w.must(id, node.SetMaintenance{})
 }
 
-// When records fill the queue to their share, bulk and further records are refused, and commands still find a place.
+// When records fill the queue to their share, bulk and further records are refused, and commands are still admitted.
 func TestCommandsFindAPlaceWhereOthersDoNot(t *testing.T) {
 	const most = 16
 	w := newWorld(t, func(c *Config) { c.MaxWaiting = most })
@@ -108,12 +108,12 @@ func TestFindingsTakeTurns(t *testing.T) {
 		w.wait(id, "manageable", func(n *node.Node) bool { return n.ProvisionState == node.Manageable && idle(n) })
 	}
 	untilLong(t, time.Minute, "the sweep to know all", func() bool { return w.round(ids[0]) == nodes })
-	w.m.set(func() { w.m.power = node.PowerOn }) // every plug is pulled, so to speak
+	w.m.set(func() { w.m.power = node.PowerOn }) // every machine now differs from its record
 	g := &gated{open: make(chan struct{})}
 	w.store.SetHook(g.hook)
 	w.f.Sweep().Round(context.Background(), nodes)
 	until(t, "a line", func() bool { return w.f.Stats().Late == nodes-maxSamples })
-	w.f.Sweep().Round(context.Background(), nodes) // a node stands in line once
+	w.f.Sweep().Round(context.Background(), nodes) // a node is queued once
 	w.f.Sweep().Round(context.Background(), nodes)
 	if late := w.f.Stats().Late; late > nodes {
 		t.Errorf("%d stand in line, wanted each node once", late)

@@ -21,9 +21,9 @@ import (
 	"ferrite/node"
 )
 
-// What was asked for is what remains: orders of lost, repeated, late and odd answers to power commands, with and without force,
-// through restarts, in a time that is not real. In the end record and machine agree; they are as was asked for, or the operation has
-// said that it failed or does not know; and the machine was never switched the other way.
+// The requested state wins. The test runs sequences of lost, repeated, late and odd answers to power commands, with and without force,
+// through restarts, in virtual time. In the end record and machine agree; they match the request, or the operation has reported a
+// failure or an unknown outcome; and the machine was never switched the other way.
 func TestWhatWasAskedForRemains(t *testing.T) {
 	for range 10 { // a life takes half a millisecond
 		rapid.Check(t, func(r *rapid.T) {
@@ -37,7 +37,7 @@ func TestWhatWasAskedForRemains(t *testing.T) {
 	}
 }
 
-// TestOddAnswersToPowerCommands are samples of these orders, with the commands that come of them.
+// TestOddAnswersToPowerCommands runs examples of these sequences and checks the resulting commands.
 func TestOddAnswersToPowerCommands(t *testing.T) {
 	const s = time.Second
 	on, off, soft := bmc.On, bmc.Off, bmc.SoftOff
@@ -47,7 +47,7 @@ func TestOddAnswersToPowerCommands(t *testing.T) {
 		target node.PowerState
 		moods  []mood
 		sent   []bmc.Action
-		told   string // "" = it ended well
+		told   string // "" = success
 	}{
 		{"off, then error codes instead of the state", true, node.PowerOff, []mood{{Mumble: 3 * s}}, []bmc.Action{off}, ""},
 		{"on, then error codes instead of the state", false, node.PowerOn, []mood{{Mumble: 30 * s}}, []bmc.Action{on}, ""},
@@ -76,14 +76,14 @@ func TestOddAnswersToPowerCommands(t *testing.T) {
 	}
 }
 
-// mood is how a BMC takes one power command.
+// mood is how a BMC handles one power command.
 type mood struct {
 	Code   byte          // 0 = taken, 1 = no answer, 2 = its answer comes late, else the completion code
 	Lost   bool          // it is not carried out, whatever the answer says
 	Lag    time.Duration // until the machine has changed
 	Away   time.Duration // for how long the BMC is silent afterwards
-	Mumble time.Duration // for how long it answers questions with an error code when it is back
-	Stale  time.Duration // for how long it then tells the previous state
+	Mumble time.Duration // for how long it answers reads with an error code when it is back
+	Stale  time.Duration // for how long it then reports the previous state
 }
 
 // life is one request to a machine with such a BMC, and half an hour of power sync.
@@ -95,14 +95,14 @@ type life struct {
 	restarts []time.Duration // the process dies so long after the request, after the one before
 	log      []string
 	sent     []bmc.Action // commands that came to the BMC
-	told     string       // what the operation said when it did not end well
+	told     string       // the operation's error, if it failed
 
 	on       bool
 	changes  time.Time // when the machine changes its power, zero = it does not
 	away     time.Time
 	mumbles  time.Time
 	stale    time.Time
-	before   node.PowerState // what it tells until then
+	before   node.PowerState // the state that it reports until then
 	switched map[node.PowerState]int
 }
 
@@ -166,7 +166,7 @@ func (l *life) machine() node.PowerState {
 	return word(l.on)
 }
 
-// answer is the BMC's time: it waits for a silent one as long as the driver does.
+// answer simulates the BMC's delay: it waits for a silent BMC as long as the driver does.
 func (l *life) answer(ctx context.Context, most time.Duration) error {
 	left := time.Until(l.away)
 	if left <= 0 {

@@ -30,8 +30,8 @@ func (s *slow) PowerState(ctx context.Context, _ *node.Node) (node.PowerState, e
 	return s.at(ctx, since)
 }
 
-// A machine is looked at twice in the second after its command, then as spec power.md section 12 has it. What a BMC answers to these
-// questions but a state says nothing: whether the machine is as wanted is known when a state was read, or not at all.
+// A machine is polled twice in the second after its command, then as spec power.md section 12 has it. A response without a state is
+// ignored: only a state that was read decides the result.
 func TestAwait(t *testing.T) {
 	busy := errors.New("completion code 0xff")
 	on := func(after time.Duration, until error) func(context.Context, time.Duration) (node.PowerState, error) {

@@ -54,7 +54,7 @@ type chaos struct {
 	rng   *rand.Rand
 	calm  bool
 	once  map[string]int // NMIs by operation
-	wrong []string       // what must not happen
+	wrong []string       // invariant violations
 	asked int
 	told  int
 	all   sync.WaitGroup
@@ -203,7 +203,7 @@ func (c *chaos) begin() {
 		d := c.rack.driver()
 		d.Power, d.Boot, d.Poller = c.rack, c.rack, c.rack
 		cfg.Drivers["ipmitool"], cfg.LockRetry = d, 20*time.Millisecond
-		cfg.Clock = func() time.Time { return time.Now().Add(time.Duration(c.below(48)-24) * time.Hour) } // it jumps, and nothing may mind
+		cfg.Clock = func() time.Time { return time.Now().Add(time.Duration(c.below(48)-24) * time.Hour) } // the clock jumps, which must not matter
 		cfg.Policy.Valid, cfg.Policy.ChangeTimeout = 30*time.Millisecond, 10*time.Millisecond
 	})
 }

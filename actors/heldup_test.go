@@ -11,7 +11,7 @@ import (
 	"ferrite/node"
 )
 
-// A conductor that stood still does not make a request again that somebody else may have answered meanwhile: a machine would be installed twice.
+// A stalled conductor does not retry a request that another conductor may have answered meanwhile: a machine would be installed twice.
 func TestRequestThatWasHeldUpIsNotMadeAnew(t *testing.T) { // S5
 	for name, at := range map[string]stamp{
 		"paused":    {time.Now().Add(-2 * longHeldUp), boot() - 2*longHeldUp},

@@ -18,7 +18,7 @@ import (
 
 var errNoName = errors.New("no such host")
 
-// dns is what names are; it is the driver of BMCs that have one, too.
+// dns is a fake resolver, and also the driver of BMCs with host names.
 type dns struct {
 	*rack
 	mu  sync.Mutex // guards below
@@ -122,14 +122,14 @@ func TestNamedBMCsHaveASubnet(t *testing.T) {
 	if got := w.nets(); got != "0/1 0/0 0/25 0/25" || w.f.Stats().SubnetsDown != 0 {
 		t.Errorf("failing nodes of nodes: %s, %d subnets down", got, w.f.Stats().SubnetsDown)
 	}
-	// A trap is known by the address that the name was last.
+	// A trap is matched by the name's last resolved address.
 	if n, _ := w.f.Sweep().Hint(netip.MustParseAddr("203.0.113.7")); n != 1 {
 		t.Errorf("%d nodes are at the address that a name is now: wanted 1", n)
 	}
 	if n, _ := w.f.Sweep().Hint(netip.MustParseAddr("198.51.100.7")); n != 0 {
 		t.Errorf("%d nodes are at the address that a name was: wanted none", n)
 	}
-	// One that gets an address is no name any more, one that goes is counted nowhere.
+	// A node that gets an IP address no longer counts as named; a deleted node is counted nowhere.
 	n, _ := w.store.Node(ids[0])
 	want := n.Clone()
 	want.DriverInfo = map[string]any{"ipmi_address": "192.0.2.99"}
@@ -141,7 +141,7 @@ func TestNamedBMCsHaveASubnet(t *testing.T) {
 	}
 }
 
-// An outage of DNS is no failure of machines, nor of the subnet in which they are. Those whose name is known go on.
+// An outage of DNS is no failure of machines, nor of the subnet in which they are. Nodes whose name resolves keep working.
 func TestNamesThatAreLost(t *testing.T) {
 	w, ids, ms, d := namedRack(t, 25, nil)
 	d.set(func() { d.out = true })

@@ -20,7 +20,7 @@ type door struct {
 	*machine
 	password string
 	dead     bool
-	full     error  // it lives, but takes no login
+	full     error  // it is alive, but accepts no login
 	whom     string // of this password
 	tried    []string
 }
@@ -50,7 +50,7 @@ func TestANewLoginIsTriedBeforeTheOldOneIsDropped(t *testing.T) { // L3
 		maintenance bool
 		full        error
 		whom        string    // takes no login of this password, "" = the new one
-		wrong       node.Kind // wanted: refused so, "" = not
+		wrong       node.Kind // expected kind of refusal, "" = none
 		tried       string    // passwords that the BMC saw
 	}{
 		{name: "changed at the BMC before", knows: "new", tried: "new"},
@@ -100,7 +100,7 @@ func TestANewLoginIsTriedBeforeTheOldOneIsDropped(t *testing.T) { // L3
 				t.Errorf("stored password %v", got)
 			}
 			var ev string
-			until(t, "its events", func() bool { // those of a refusal are written behind the answer
+			until(t, "its events", func() bool { // those of a refusal are written after the response
 				ev = strings.Join(w.events(id), " ")
 				return strings.Contains(ev, "node.update.end") || strings.Contains(ev, "node.update.error")
 			})

@@ -22,7 +22,7 @@ type managed struct {
 	*machine
 	calls []string      // guarded by mu
 	looks int           // guarded by mu
-	view  chan struct{} // nil = open; a look waits for it
+	view  chan struct{} // nil = open; a read waits for it
 	fail  error         // of the next commands
 }
 
@@ -166,7 +166,7 @@ func TestIdentifyWaitsForTheBMC(t *testing.T) {
 	}
 }
 
-// TestLooks: sensors are read beside an operation, once for all who ask at a time, and what fails is an error.
+// TestLooks: sensors are read during an operation, once for all concurrent callers, and a failure is an error.
 func TestLooks(t *testing.T) {
 	w, m := newManaged(t)
 	id := w.create(nil)
@@ -192,7 +192,7 @@ func TestLooks(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
-	for range 5 { // each joins the look under way, and gives up
+	for range 5 { // each joins the read in flight, and gives up
 		if _, err := w.f.Do(ctx, id, node.Meta{}, node.GetSensors{}); err == nil {
 			t.Error("who has given up was answered")
 		}

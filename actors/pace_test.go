@@ -17,7 +17,7 @@ import (
 	"ferrite/node"
 )
 
-// benchSweep is a sweep on a table: nobody turns its wheel but the test, and BMCs answer at once.
+// benchSweep is a sweep whose wheel only the test turns; its BMCs answer at once.
 type benchSweep struct {
 	t     *testing.T
 	s     *Sweep
@@ -25,7 +25,7 @@ type benchSweep struct {
 	bmcs  []*tableBMC
 }
 
-// tableBMC is a BMC on the table. A dead one fails after patience; times are ticks.
+// tableBMC is a BMC of a benchSweep. A dead one fails after patience; times are ticks.
 type tableBMC struct {
 	b        *benchSweep
 	e        *entry
@@ -187,7 +187,7 @@ func TestChangedNodesAreReadSooner(t *testing.T) {
 	}
 }
 
-// The same after a reading that is not what is recorded; while it stays so there is no more of it.
+// The same holds after a reading that differs from the record, but only once while the difference lasts.
 func TestNodesThatDifferAreReadSooner(t *testing.T) {
 	b := sweepOnTable(t, 1, nil)
 	b.pass(3 * testInterval)
@@ -240,13 +240,13 @@ func TestFailingBMCsAreAskedSoonerThenLess(t *testing.T) {
 	}
 }
 
-// What is asked between two turns and fails is not told to the node, whose retries it would use up.
+// A failed extra reading is not reported to the node, whose retries it would use up.
 func TestFailuresBetweenTurnsUseNoRetry(t *testing.T) {
 	b := sweepOnTable(t, 1, nil)
 	b.pass(2 * testInterval)
 	m, line := b.bmcs[0], &b.fleet.turns
 	m.dead = true
-	line.out = maxSamples // findings stand in line, where they can be seen
+	line.out = maxSamples // findings queue up, so the test can see them
 	var told []bool
 	for range 100_000 {
 		missed := m.e.missed.Load()
@@ -265,7 +265,7 @@ func TestFailuresBetweenTurnsUseNoRetry(t *testing.T) {
 	}
 }
 
-// Dead BMCs do not make what is known of the living older (p99 changes by less than a tenth).
+// Dead BMCs do not delay the readings of live ones (p99 changes by less than a tenth).
 func TestDeadBMCsDoNotSlowTheLiving(t *testing.T) {
 	const nodes = 2000
 	p99 := map[int]uint64{}
@@ -294,7 +294,7 @@ func TestDeadBMCsDoNotSlowTheLiving(t *testing.T) {
 	}
 }
 
-// A hint brings one reading of the nodes behind that BMC, and not another one at once.
+// A hint triggers one reading of the nodes behind that BMC, and not another one at once.
 func TestHintBringsOneReading(t *testing.T) {
 	b := sweepOnTable(t, 40, nil)
 	b.pass(2 * testInterval)
@@ -327,8 +327,8 @@ func TestHintBringsOneReading(t *testing.T) {
 	}
 }
 
-// A hint soon after another one has its reading when the time is over that lies between two; what changed meanwhile is seen. However
-// many they are, it is one reading at once and one then.
+// A hint soon after another is served once the minimum gap has passed, so changes in between are seen. Any number of hints cause one
+// reading at once and one after the gap.
 func TestHintsSoonAfterAnother(t *testing.T) {
 	b := sweepOnTable(t, 1, nil)
 	b.pass(2 * testInterval)
@@ -363,7 +363,7 @@ func TestHintsSoonAfterAnother(t *testing.T) {
 	}
 }
 
-// A hint during a reading has one of its own when that one has ended, which may have been asked before the change.
+// A hint during a reading triggers another reading afterwards, because the first may predate the change.
 func TestAHintDuringAReading(t *testing.T) {
 	b := sweepOnTable(t, 1, nil)
 	b.pass(2 * testInterval)
@@ -412,7 +412,7 @@ func TestHintsDoNotPutTurnsOff(t *testing.T) {
 	}
 }
 
-// What a BMC did not answer confirms nothing, and what takes no part in the sync has no age.
+// A failed reading confirms nothing, and a node outside the power sync has no age.
 func TestFailuresConfirmNothing(t *testing.T) {
 	b := sweepOnTable(t, 3, nil)
 	b.pass(2 * testInterval)
@@ -439,7 +439,7 @@ func TestFailuresConfirmNothing(t *testing.T) {
 	}
 }
 
-// A node that leaves the sweep gives its BMC back, and so do all when it ends.
+// A node that leaves the sweep closes its BMC handle, and all do when the sweep ends.
 func TestNodesThatLeaveGiveTheirBMCBack(t *testing.T) {
 	b := sweepOnTable(t, 3, nil)
 	b.s.remove(b.bmcs[1].e)
@@ -454,7 +454,7 @@ func TestNodesThatLeaveGiveTheirBMCBack(t *testing.T) {
 	}
 }
 
-// A conductor that ends gives up the readings that are under way: no network has failed.
+// A conductor that stops cancels the readings that are under way: no network has failed.
 func TestTheEndIsNoFailureOfASubnet(t *testing.T) {
 	b := sweepOnTable(t, 25, func(i int, n *node.Node) { n.DriverInfo["ipmi_address"] = fmt.Sprintf("192.0.2.%d", i+1) })
 	b.pass(2 * testInterval)

@@ -79,7 +79,7 @@ func TestParentsAndChildrenArePoweredInOrder(t *testing.T) {
 	}
 }
 
-// TestParentStaysOnWhenAChildDoes: nobody is cut off.
+// TestParentStaysOnWhenAChildDoes: no child loses power.
 func TestParentStaysOnWhenAChildDoes(t *testing.T) {
 	f := newFamily(t, true)
 	f.power(f.child, node.PowerOn)

@@ -14,8 +14,8 @@ import (
 	"ferrite/node"
 )
 
-// TestAPermitEndsOnEitherClock: what suspends a process or a machine stops at most one of the two, and a permit that its
-// operation has outlived ends at once.
+// TestAPermitEndsOnEitherClock: suspending a process or a machine stops at most one of the two, and a permit that its operation has
+// outlived ends at once.
 func TestAPermitEndsOnEitherClock(t *testing.T) { // S9, S10
 	f := &Fleet{}
 	f.cfg.Policy.Valid = time.Hour
@@ -43,7 +43,7 @@ func TestAPermitEndsOnEitherClock(t *testing.T) { // S9, S10
 	}
 }
 
-// An operation of several commands, with a pause between them that is longer than valid, is not begun afresh for ever: a permit is
+// An operation of several commands, with a pause between them that is longer than valid, does not restart for ever: a permit is
 // renewed when the BMC's turn has come. One whose operation has another owner is not.
 func TestAnOldPermitIsRenewedWhenItsTurnHasCome(t *testing.T) { // S9, S10
 	w := newWorld(t, func(c *Config) { c.Policy.Valid = time.Second })

@@ -17,7 +17,7 @@ import (
 	"ferrite/persistence"
 )
 
-// console is a fake console that fails while it is told to.
+// console is a fake console that fails on demand.
 type console struct {
 	fails  atomic.Bool
 	starts atomic.Int32
@@ -46,8 +46,8 @@ func withConsole(n *node.Node) {
 	n.Interfaces = map[string]string{"console": "fake"}
 }
 
-// A console that its user wants is restored by the next owner, told once with the claim and once with the outcome; one that
-// cannot be started stays wanted and is tried again (N4).
+// A console that its user wants is restored by the next owner, notified once with the claim and once with the outcome; one that cannot
+// be started stays wanted and is retried (N4).
 func TestConsolesAreRestored(t *testing.T) {
 	c := &console{}
 	w := newWorld(t, c.drive)
@@ -85,7 +85,7 @@ func TestConsolesAreRestored(t *testing.T) {
 		}
 	}
 	started := c.starts.Load()
-	for range 300 { // what is well is left alone
+	for range 300 { // a healthy console is left alone
 		w.f.Reconcile()
 	}
 	if _, err := w.do(id, node.RenewPermit{Op: "none"}); err == nil {
@@ -96,7 +96,7 @@ func TestConsolesAreRestored(t *testing.T) {
 	}
 }
 
-// A node that another conductor is to own is let go once nothing of it is under way, and comes back when it is wanted again (S3, S4).
+// A node that another conductor is to own is dropped once it is idle, and comes back when it is wanted again (S3, S4).
 func TestNodesComeAndGo(t *testing.T) {
 	var mine atomic.Bool
 	mine.Store(true)
@@ -127,7 +127,7 @@ func TestNodesComeAndGo(t *testing.T) {
 	until(t, "both are swept again", func() bool { return w.f.Sweep().Len() == 2 })
 }
 
-// An operation of a former owner is gone on with once the View gives it to us, not before, although the actor is there (S4).
+// An operation of a former owner is resumed once the View gives it to us, not before, although the actor is there (S4).
 func TestWhatIsAbandonedIsGoneOnWith(t *testing.T) {
 	var mine atomic.Bool
 	w := newWorld(t, brief(50*time.Millisecond))
@@ -138,7 +138,7 @@ func TestWhatIsAbandonedIsGoneOnWith(t *testing.T) {
 	id := w.create(nil)
 	gate := w.hang(id, node.SetPower{Target: node.PowerOn})
 	defer close(gate)
-	w.end() // the process is gone; what it held up never left
+	w.end() // the process is gone; its blocked command was never sent
 	w.m.set(func() { w.m.gate = nil })
 	if _, err := o.do(id, node.SetMaintenance{On: true}); err != nil { // one that does not wait for the lock
 		t.Logf("while the operation is another's: %v", err)
@@ -154,8 +154,8 @@ func TestWhatIsAbandonedIsGoneOnWith(t *testing.T) {
 	}
 }
 
-// An operation that another conductor took, and left open when it died, begins afresh where it was begun first, although that
-// actor has been there all the time.
+// An operation that another conductor took, and left open when it died, restarts on its original conductor, although that actor has
+// been there all the time.
 func TestWhatComesBackBeginsAnew(t *testing.T) {
 	w := newWorld(t, brief(50*time.Millisecond))
 	id := w.create(nil)
@@ -169,7 +169,7 @@ func TestWhatComesBackBeginsAnew(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.m.set(func() { w.m.gate = nil })
-	close(gate) // the first try is fenced, and ends without a word
+	close(gate) // the first try is fenced, and ends silently
 	until(t, "the first try has ended", func() bool { return w.f.Stats().Operations == 0 })
 	w.f.Reconcile() // c2 is dead: by placement the node is ours
 	if n := w.wait(id, "the end of the operation", idle); n.PowerState != node.PowerOn || n.Owner.Name != "c1" {
@@ -198,8 +198,7 @@ func (w *world) goneOnWith(id string) {
 	}
 }
 
-// What a dead owner wrote last comes after the View that gave its node to us: it is gone on with all the same, and nobody has to
-// look at all nodes for that (S3).
+// A dead owner's last write arrives after the View that gave us its node. The operation is still resumed, without a full scan (S3).
 func TestTheLastWriteOfADeadOwnerIsGoneOnWith(t *testing.T) {
 	w := newWorld(t, brief(50*time.Millisecond))
 	id := w.create(nil)
@@ -207,7 +206,7 @@ func TestTheLastWriteOfADeadOwnerIsGoneOnWith(t *testing.T) {
 	w.goneOnWith(id)
 }
 
-// deafStore is a store whose first watch hears nothing and ends as one does whose time is over.
+// deafStore is a store whose first watch delivers nothing and ends as if it had timed out.
 type deafStore struct {
 	persistence.Store
 	over    chan struct{}
@@ -230,8 +229,8 @@ func (w *deafWatcher) Next() ([]persistence.Change, error) {
 
 func (*deafWatcher) Close() {}
 
-// A change that came while the watch was over, for the full look that is due every half minute, reaches its actor all the same:
-// else that would never hear of it (S3).
+// A change that arrives between two watches, during the reconciliation every half minute, still reaches its actor, which would
+// otherwise never see it (S3).
 func TestAChangeBetweenTwoWatchesIsHeard(t *testing.T) {
 	deaf := &deafStore{over: make(chan struct{})}
 	w := newWorld(t, func(c *Config) {

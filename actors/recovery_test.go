@@ -10,7 +10,7 @@ import (
 	"ferrite/node"
 )
 
-// fail puts a node on the table in maintenance, as the power sync does when its retries are used up.
+// fail puts a node of the benchSweep in maintenance, as the power sync does when its retries are used up.
 func (b *benchSweep) fail(m *tableBMC, rev node.Rev) {
 	b.s.update(m.e, &node.Node{
 		UUID: m.e.uuid, Driver: "ipmi", ProvisionState: node.Manageable, PowerState: node.PowerError, Maintenance: true, Fault: node.FaultPower, Rev: rev,
@@ -48,7 +48,7 @@ func TestRecoveryIsTriedEveryInterval(t *testing.T) {
 			}
 		}
 		m.dead = false
-		b.fleet.turns.out = maxSamples // what is found stands in line, where it can be seen
+		b.fleet.turns.out = maxSamples // findings queue up, so the test can see them
 		b.pass(every + 14*time.Second)
 		if m.e.late == nil || m.e.missed.Load() != 0 {
 			t.Errorf("every %s: the BMC is back, found %v, failures in a row %d: wanted a finding and none", every, m.e.late != nil, m.e.missed.Load())

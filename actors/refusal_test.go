@@ -18,8 +18,8 @@ func refusedAs(at time.Time, times int, unasked bool) error {
 	return &bmc.Error{Command: "power status", Auth: true, Unasked: unasked, Refused: &node.Refusal{At: at, Times: times}, Err: errors.New("unknown user")}
 }
 
-// A refused login is in the record: once for each refusal, not for each reading, with the failure that it is. Readings that
-// were not asked count as failures only when the login was refused again; one that is let in ends it.
+// A refused login is in the record: once for each refusal, not for each reading, with the failure that it is. Skipped readings count
+// as failures only when the login was refused again; a successful login clears the refusal.
 func TestARefusedLoginIsRecorded(t *testing.T) { // P1, P2
 	w := newWorld(t, nil)
 	id := w.create(nil)
@@ -77,7 +77,7 @@ func TestARefusedLoginIsRecorded(t *testing.T) { // P1, P2
 	w.wait(id, "recovery", func(n *node.Node) bool { return !n.Maintenance && n.Refused == nil })
 }
 
-// Another login ends what is known of the old one; what has nothing to do with it does not. No client sees any of it.
+// New credentials clear the refusal; unrelated changes do not. Clients see none of it.
 func TestAnotherLoginIsNotRefusedYet(t *testing.T) { // P7
 	for _, row := range []struct {
 		name   string

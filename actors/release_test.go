@@ -41,7 +41,7 @@ func (w *world) second(change func(*Config)) *world {
 	return o
 }
 
-// hang makes an operation that never ends: its command stands before the check of its permit until the gate opens.
+// hang makes an operation that never ends: its command blocks before the check of its permit until the gate opens.
 func (w *world) hang(id string, m node.Msg) (gate chan struct{}) {
 	w.t.Helper()
 	gate = make(chan struct{})
@@ -52,7 +52,7 @@ func (w *world) hang(id string, m node.Msg) (gate chan struct{}) {
 	return gate
 }
 
-// release asks for a release and returns where its answer comes.
+// release asks for a release and returns the channel of its result.
 func (w *world) release(id string) chan error {
 	answer := make(chan error, 1)
 	go func() {
@@ -64,7 +64,7 @@ func (w *world) release(id string) chan error {
 	return answer
 }
 
-// freed checks a node whose operation was released by root: free, with an error, and told.
+// freed checks a node whose operation was released by root: free, with an error, and reported.
 func (w *world) freed(id, verb string) *node.Node {
 	w.t.Helper()
 	n := w.wait(id, "the end of the operation", idle)
@@ -189,7 +189,7 @@ func TestReleaseWaitsForPermits(t *testing.T) { // S11, S13
 	}
 }
 
-// TestReleaseGoesOn: what comes between the claim and the end leaves nothing that must be asked for again.
+// TestReleaseGoesOn: an interruption between the claim and the end requires no second request.
 func TestReleaseGoesOn(t *testing.T) { // S13
 	t.Run("after a crash", func(t *testing.T) {
 		w := newWorld(t, brief(time.Hour))
@@ -310,8 +310,8 @@ func TestAReleasedResetIsNotSentAgain(t *testing.T) { // S12, S13
 	}
 }
 
-// TestAGuestTouchesNothing: a conductor that is asked to release a node which is not its own, and refuses, does not go on
-// with what the living owner has under way (S4).
+// TestAGuestTouchesNothing: a conductor that is asked to release a node which is not its own, and refuses, does not resume the live
+// owner's operation (S4).
 func TestAGuestTouchesNothing(t *testing.T) { // S4, S13
 	w := newWorld(t, nil)
 	id := w.create(nil)
@@ -351,7 +351,7 @@ func TestWhoWaitsIsToldOfAReleaseElsewhere(t *testing.T) { // S13
 	}
 }
 
-// TestAReleaseIsLogged says who did it, at its beginning and at its end.
+// TestAReleaseIsLogged checks that the log names the user, at its beginning and at its end.
 func TestAReleaseIsLogged(t *testing.T) { // S13
 	var log lines
 	w := newWorld(t, func(c *Config) {

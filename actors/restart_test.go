@@ -22,8 +22,8 @@ import (
 	"ferrite/persistence/raftstore"
 )
 
-// TestARequestOutlivesItsConductor: the id of the caller's request is with every notification of its operation, the end
-// included that another process tells, from the log that the first one has left.
+// TestARequestOutlivesItsConductor: the id of the caller's request is in every notification of its operation, including the end, which
+// another process emits from the log that the first one left.
 func TestARequestOutlivesItsConductor(t *testing.T) { // N1, S3
 	const request = "req-01234567-89ab-cdef-0123-456789abcdef"
 	m := &machine{power: node.PowerOff, gate: make(chan struct{})}
@@ -67,7 +67,7 @@ func TestARequestOutlivesItsConductor(t *testing.T) { // N1, S3
 	if n, _ := s.Node(id); n.Intent == nil || n.Intent.Request != request {
 		t.Fatalf("intent %+v", n.Intent)
 	}
-	end() // the command still stands at the gate: nothing of it was told
+	end() // the command is still blocked at the gate, so no result was reported
 	m.set(func() { m.gate = nil })
 	s, _, end = open(dir, 2)
 	defer end()

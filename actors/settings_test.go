@@ -45,8 +45,8 @@ func (s *Sweep) places() map[string]uint64 {
 	return out
 }
 
-// TestAnotherIntervalMovesNobody: readings are as far apart on the wheel as before, so there is no burst; and the wheel goes
-// on where it stands, at another speed.
+// TestAnotherIntervalMovesNobody: readings are as far apart on the wheel as before, so there is no burst; and the wheel continues from
+// its position, at another speed.
 func TestAnotherIntervalMovesNobody(t *testing.T) {
 	for _, c := range []struct{ from, to time.Duration }{{time.Hour, time.Second}, {time.Second, time.Hour}, {45 * time.Second, 0}, {0, 45 * time.Second}} {
 		s := standing(t, 200, Config{Settings: Settings{SyncInterval: c.from, RecoveryEvery: time.Minute}})
@@ -71,7 +71,7 @@ func TestAnotherIntervalMovesNobody(t *testing.T) {
 	}
 }
 
-// TestAnotherIntervalIsNotForWhoIsGivenUpOn: their pauses are times, not turns.
+// TestAnotherIntervalIsNotForWhoIsGivenUpOn: nodes in power failure pause for a duration, not a number of turns.
 func TestAnotherIntervalIsNotForWhoIsGivenUpOn(t *testing.T) {
 	s := standing(t, 1, Config{Settings: Settings{SyncInterval: 512 * time.Second, RecoveryEvery: 300 * time.Second}})
 	for _, e := range s.all {

@@ -26,7 +26,7 @@ func until(t *testing.T, what string, ok func() bool) {
 	untilLong(t, within, what, ok)
 }
 
-// untilLong is for what takes a busy machine long.
+// untilLong is until for conditions that are slow on a busy machine.
 func untilLong(t *testing.T, most time.Duration, what string, ok func() bool) {
 	t.Helper()
 	for end := time.Now().Add(most); !ok(); time.Sleep(time.Millisecond) {
@@ -36,7 +36,7 @@ func untilLong(t *testing.T, most time.Duration, what string, ok func() bool) {
 	}
 }
 
-// once makes a hook that answers the first write of records that fits with a fault.
+// once makes a hook that injects a fault into the first matching write of records.
 func once(f memory.Fault, fits func(persistence.Tx) bool) func(persistence.Tx) memory.Fault {
 	var done atomic.Bool
 	return func(tx persistence.Tx) memory.Fault {
@@ -74,14 +74,14 @@ func TestLostAnswersToCreateAndDelete(t *testing.T) { // S13: what was written c
 	until(t, "the node is out of the sweep, its actor gone", func() bool { return w.f.Sweep().Len() == 0 && w.f.Stats().Actors == 0 })
 }
 
-// A write whose fate was not known may be applied long after the actor has looked for it.
+// A write with an unknown outcome may be applied long after the actor has looked for it.
 func TestALateIntentIsRun(t *testing.T) { // S3, S13
 	t.Run("in the same life", func(t *testing.T) { lateIntent(t, false) })
 	t.Run("after a restart", func(t *testing.T) { lateIntent(t, true) })
 }
 
 func lateIntent(t *testing.T, restart bool) {
-	brief := func(c *Config) { c.Policy.Valid = 50 * time.Millisecond } // what a new life waits for (S11)
+	brief := func(c *Config) { c.Policy.Valid = 50 * time.Millisecond } // what a new incarnation waits for (S11)
 	w := newWorld(t, brief)
 	id := w.create(nil)
 	late := make(chan persistence.Tx, 1)
@@ -165,7 +165,7 @@ func TestWaitersAreAlwaysAnswered(t *testing.T) {
 		if err := <-got; !errors.As(err, &e) || e.Kind != node.Unavailable {
 			t.Errorf("wanted 503, got %v", err)
 		}
-		w.f.Close() // twice is once
+		w.f.Close() // idempotent
 	})
 }
 
@@ -194,7 +194,7 @@ func TestRefusedCreatesLeaveNoActor(t *testing.T) {
 	until(t, "no actors", func() bool { return w.f.Stats().Actors == 0 })
 }
 
-// Whatever meets a deletion is answered, and a node may be made again under the UUID at once.
+// Every request that races with a deletion is answered, and a node may be recreated under the UUID at once.
 func TestDeleteAndCreateMeet(t *testing.T) {
 	w := newWorld(t, nil)
 	id := w.create(nil)
@@ -245,8 +245,8 @@ func TestALostClaimStillWaitsForTheOldPermit(t *testing.T) { // S11
 	})
 }
 
-// A once effect of an owner that is gone ends with the claim. That owner may only be paused, and its permit good: what is asked
-// for next waits as long as a resumed operation would.
+// A once effect of an owner that is gone ends with the claim. That owner may only be paused, and its permit valid: the next request
+// waits as long as a resumed operation would.
 func TestWhatFollowsALostResetWaitsForTheOldPermit(t *testing.T) { // S11, S12
 	const valid = time.Second
 	w := newWorld(t, nil)
@@ -268,8 +268,8 @@ func TestWhatFollowsALostResetWaitsForTheOldPermit(t *testing.T) { // S11, S12
 	})
 }
 
-// The wait is in the record: the conductor that owns the node next waits too, though the claim was another's, and the mark goes with a write
-// after it.
+// The wait is in the record: the conductor that owns the node next waits too, though the claim was another's, and a later write clears
+// the mark.
 func TestTheNextOwnerWaitsForTheOldPermitToo(t *testing.T) { // S11, S12
 	const valid = time.Second
 	brief := func(c *Config) { c.Policy.Valid = valid }
@@ -300,8 +300,8 @@ func TestTheNextOwnerWaitsForTheOldPermitToo(t *testing.T) { // S11, S12
 	}
 }
 
-// The mark goes with the record: so the record stays until nothing earlier can reach the BMC, quarantined or not, and a node
-// that is made again has nothing to wait for.
+// Deletion would drop the mark, so the record stays until no earlier command can reach the BMC, quarantined or not, and a node that is
+// recreated has nothing to wait for.
 func TestNoNodeIsDeletedBeforeTheOldPermitHasEnded(t *testing.T) { // S11, S13
 	const valid = 2 * time.Second
 	for name, broken := range map[string]bool{"healthy": false, "quarantined": true} {
@@ -432,7 +432,7 @@ func TestAnUnansweredResetIsNotRepeated(t *testing.T) { // S12
 	})
 }
 
-// A BMC that obeys and never answers power commands: the machine tells that it was carried out, however many permits end meanwhile.
+// A BMC that obeys and never answers power commands: a reading confirms the command, however many permits expire meanwhile.
 func TestAPowerCommandWithoutAnswersEnds(t *testing.T) { // S9
 	w := newWorld(t, nil)
 	id := w.create(nil)
@@ -452,7 +452,7 @@ func TestAPowerCommandWithoutAnswersEnds(t *testing.T) { // S9
 	})
 }
 
-// A command that no reading can tell of ends as well when it is never answered, and says so.
+// A command that no reading can confirm ends as well when it is never answered, and says so.
 func TestABootDeviceWithoutAnswersEnds(t *testing.T) { // S9
 	w := newWorld(t, nil)
 	id := w.create(nil)
@@ -462,7 +462,7 @@ func TestABootDeviceWithoutAnswersEnds(t *testing.T) { // S9
 	}
 }
 
-// Old news of a node that has been deleted since must not leave an actor behind.
+// A stale change of a node that has been deleted since must not leave an actor behind.
 func TestOldNewsLeavesNoActor(t *testing.T) {
 	w := newWorld(t, nil)
 	id := w.create(nil)
@@ -473,7 +473,7 @@ func TestOldNewsLeavesNoActor(t *testing.T) {
 	until(t, "no actor after old news", func() bool { return w.f.Stats().Actors == 0 && w.f.pid(id) == nil })
 }
 
-// A node that waits for old permits takes nobody's place: others go on, however many operations were taken over.
+// A node that waits for old permits holds no slot: other nodes proceed, however many operations were taken over.
 func TestWhoWaitsForOldPermitsTakesNoPlace(t *testing.T) { // S11
 	w := newWorld(t, nil)
 	taken, other := w.create(nil), w.create(nil)

@@ -14,7 +14,7 @@ import (
 	"ferrite/persistence"
 )
 
-// twins says of which nodes another one has the machine; nil = of none.
+// twins reports which nodes share their machine; nil = none.
 type twins struct {
 	when atomic.Pointer[func(*node.Node) bool]
 }
@@ -35,7 +35,7 @@ func (x *twins) are(when func(*node.Node) bool) { x.when.Store(&when) }
 func always(*node.Node) bool { return true }
 func never(*node.Node) bool  { return false }
 
-// switching reports whether the power sync has a node's machine under way.
+// switching reports whether the power sync is switching a node's machine.
 func switching(n *node.Node) bool { return n.Intent != nil && n.Intent.Sync }
 
 func (w *world) managed() string {
@@ -56,7 +56,7 @@ func (w *world) history(id string) (out []string) {
 	return out
 }
 
-// Who had a hand in a machine that was switched on finds out who did it: one line in the log and one entry in the node's history.
+// An operator can see that the power sync switched a machine: there is one log line and one entry in the node's history.
 func TestEachMachineThatThePowerSyncSwitchesIsTold(t *testing.T) {
 	for _, x := range []struct {
 		force            bool
@@ -88,8 +88,8 @@ func TestEachMachineThatThePowerSyncSwitchesIsTold(t *testing.T) {
 	}
 }
 
-// The power sync puts no machine back that two nodes have; a person's command is carried out. A reading that equals the record costs no
-// commit there either.
+// The power sync never forces a machine that two nodes share; a user's command is carried out. A reading that equals the record costs
+// no commit there either.
 func TestAMachineWithTwoNodesIsNotPutBack(t *testing.T) { // S15
 	x := &twins{}
 	x.are(always)
@@ -124,7 +124,7 @@ func TestAMachineWithTwoNodesIsNotPutBack(t *testing.T) { // S15
 	until(t, "the machine to be put back", func() bool { return w.m.sent() == "[off off]" })
 }
 
-// The second node comes when the decision to switch the machine has just been taken, or while the conductor that took it is away.
+// The second node appears when the decision to switch the machine has just been taken, or while the conductor that took it is down.
 func TestAPowerSyncUnderWayEndsWhenASecondNodeComes(t *testing.T) { // S15
 	x := &twins{}
 	w := newWorld(t, func(c *Config) { c.Machines = x })

@@ -70,7 +70,7 @@ func (w *world) subnetEvents() (out []string) {
 	return out
 }
 
-// A switch fails: the nodes behind it keep their power state and stay out of maintenance; one event tells of it.
+// A switch fails: the nodes behind it keep their power state and stay out of maintenance; one event reports it.
 func TestASubnetThatFailsIsNotItsMachines(t *testing.T) {
 	w, ids, ms := rackOf(t, 30)
 	for _, m := range ms {
@@ -168,8 +168,8 @@ func TestAFewFailuresAreTheMachines(t *testing.T) {
 	}
 }
 
-// Without retries a rack that fails is one all the same: no node is given up on at the first reading of its turn that fails. A few
-// dead ones go to maintenance at the second, and where there are few nodes at the first.
+// A rack outage is detected even without retries: no node goes to maintenance at its first failed regular reading. A few dead ones go
+// to maintenance at the second, and where there are few nodes at the first.
 func TestASubnetThatFailsWithoutRetries(t *testing.T) {
 	none := func(c *Config) { c.Policy.MaxRetries = 0 }
 	kept := func(w *world, ids []string, rounds, dead int) {
@@ -207,7 +207,7 @@ func TestASubnetThatFailsWithoutRetries(t *testing.T) {
 	kept(w, ids, 1, 3)
 }
 
-// A rack whose BMCs refuse the login has a network: these are the nodes' own failures.
+// A rack whose BMCs refuse the login is reachable: these are the nodes' own failures.
 func TestRefusedLoginsAreNoFailureOfASubnet(t *testing.T) {
 	w, ids, ms := rackOf(t, 30)
 	for _, m := range ms {

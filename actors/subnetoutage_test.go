@@ -38,7 +38,7 @@ type crew struct {
 	alive []string
 	ms    map[string]*crewman
 	dark  func(who string, i int) bool // node i does not answer this conductor
-	takes func(i int) string           // who gets node i, "" = in turn; nil = all in turn
+	takes func(i int) string           // owner of node i, "" = in turn; nil = all in turn
 }
 
 // crewman is one of them.
@@ -132,7 +132,7 @@ func crewIndex(n *node.Node) int {
 	}
 }
 
-// owner is whose a node is.
+// owner returns a node's owner.
 func (c *crew) owner(n *node.Node) string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -212,7 +212,7 @@ func (c *crew) start(names ...string) {
 	c.rebalance()
 }
 
-// kill ends processes without a word.
+// kill ends processes abruptly.
 func (c *crew) kill(names ...string) {
 	for _, name := range names {
 		m := c.ms[name]
@@ -237,7 +237,7 @@ func (c *crew) rebalance() {
 	}
 }
 
-// cut and mend are the way to the log.
+// cut disconnects these conductors from the log, or reconnects them.
 func (c *crew) cut(yes bool, names ...string) {
 	for _, name := range names {
 		c.ms[name].log.set(yes)
@@ -255,7 +255,7 @@ func (c *crew) place(takes func(i int) string) {
 
 func all(string, int) bool { return true }
 
-// told are the last words of all that the log tells, with the conductor that told it.
+// told returns the last word of each notification in the log, with the conductor that published it.
 func (c *crew) told() (out []string) {
 	now, cancel := context.WithCancel(context.Background())
 	cancel()
@@ -288,10 +288,10 @@ func (c *crew) counted() (n int) {
 	return n
 }
 
-// calm lasts long enough for everything to be read and told.
+// calm lasts long enough for everything to be read and published.
 const calm = 3 * time.Minute
 
-// One failure of a rack is told once, and its end is, whatever its conductors see of it and even if some die (N1).
+// One failure of a rack and its end are each published once, whatever its conductors see of it and even if some die (N1).
 func TestAFailureOfASubnetIsToldOnce(t *testing.T) {
 	for name, life := range map[string]func(c *crew){
 		"nothing happens": func(c *crew) {
@@ -464,7 +464,7 @@ func TestAFailureOfASubnetIsToldOnce(t *testing.T) {
 			time.Sleep(calm)
 			c.expect("in the end", "down", "up")
 		},
-		"one is cut off from all": func(c *crew) { // the BMCs are well
+		"one is cut off from all": func(c *crew) { // the BMCs are healthy
 			c.start("c1", "c2")
 			time.Sleep(calm)
 			c.cut(true, "c1")
@@ -526,7 +526,7 @@ func TestAFailureOfASubnetIsToldOnce(t *testing.T) {
 			c.kill("c2")
 			c.fail(nil)
 			time.Sleep(calm)
-			c.expect("in the end", "down", "up") // a mute one ends what was told
+			c.expect("in the end", "down", "up") // a conductor without notifications ends the published outage
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -556,7 +556,7 @@ func (c *crew) events() (out []string) {
 	return out
 }
 
-// teller is who has told last.
+// teller returns the conductor that published last.
 func (c *crew) teller() string {
 	now, cancel := context.WithCancel(context.Background())
 	cancel()
@@ -574,7 +574,7 @@ func (c *crew) teller() string {
 	return strings.TrimPrefix(doc.Publisher, "ferrite-conductor.")
 }
 
-// However conductors die, come, and are cut off from the log: each darkness that lasts is told once, and so is each light.
+// However conductors die, join, and are cut off from the log: each lasting outage and each recovery is published once.
 func TestAFailureOfASubnetIsToldOnceInAnyLife(t *testing.T) {
 	for seed := range uint64(3) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -583,7 +583,7 @@ func TestAFailureOfASubnetIsToldOnceInAnyLife(t *testing.T) {
 				c := newCrew(t, 30+rng.IntN(30))
 				names := []string{"c1", "c2", "c3"}
 				c.start(names...)
-				// trouble is some of what may happen, for so long.
+				// trouble injects random faults for this many steps.
 				trouble := func(steps int) {
 					for range steps {
 						who := names[rng.IntN(3)]
@@ -631,7 +631,7 @@ func TestAFailureOfASubnetIsToldOnceInAnyLife(t *testing.T) {
 	}
 }
 
-// What a version of tomorrow has written is left alone.
+// A record written by a future version is left alone.
 func TestAStrangeRecordOfASubnetIsLeftAlone(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCrew(t, 48)

@@ -13,8 +13,8 @@ import (
 	"ferrite/persistence"
 )
 
-// spread makes a rack of nodes that several conductors look after: this one has the first of them. The others' nodes are
-// in the store, where their conductors write.
+// spread makes a rack of nodes that several conductors own: this one has the first of them. The others' nodes are in the store, where
+// their conductors write.
 func spread(t *testing.T, mine, theirs int) (w *world, ids []string, ms []*machine) {
 	w, ids, ms = rackWith(t, mine, func(c *Config) {
 		c.Wanted = func(n *node.Node) bool { return n.Extra["of"] == nil }
@@ -43,7 +43,7 @@ func (w *world) theirs(i, fails int) {
 	}
 }
 
-// Each of three conductors sees a third of a rack that fails, too little to tell. Together they have it.
+// Each of three conductors sees a third of a rack that fails, too little to detect an outage. Together they detect it.
 func TestASubnetOfSeveralConductors(t *testing.T) {
 	w, ids, ms := spread(t, 8, 16)
 	for _, m := range ms {
@@ -67,7 +67,7 @@ func TestASubnetOfSeveralConductors(t *testing.T) {
 	until(t, "the subnet to be up", func() bool { return w.f.Stats().SubnetsDown == 0 })
 }
 
-// All of a small share fail, and nobody else's: these are machines.
+// Only one conductor's small share fails: these count as machine failures.
 func TestAShareThatFailsAlone(t *testing.T) {
 	w, ids, ms := spread(t, 4, 20)
 	for _, m := range ms {
@@ -103,8 +103,8 @@ func TestAFewNodesOfSeveralConductors(t *testing.T) {
 	})
 }
 
-// A rack fails of which this conductor has a few nodes among many others of the /24: it could not tell, and believes who could, for as long
-// as they say so. A conductor that follows does not say it itself, or two would believe one another for ever.
+// This conductor owns too few nodes of a failing rack, among many others of the /24, to detect the outage. It follows the conductors
+// that can, while they report it. A follower does not report it itself, or two would follow each other forever.
 func TestAShareWithFewNodesOfARackFollowsTheOthers(t *testing.T) {
 	w, ids, ms := spread(t, 30, 40)
 	key := netEventKey("192.0.2.0/24")
@@ -144,7 +144,7 @@ func TestAShareWithFewNodesOfARackFollowsTheOthers(t *testing.T) {
 	}
 }
 
-// What others have given up on is silent, and no part of the power sync any more.
+// Other conductors' nodes in power failure count as silent, and no longer as part of the power sync.
 func TestSharesOfOthersCountWhomTheyGaveUpOn(t *testing.T) {
 	w, _, _ := spread(t, 1, 10)
 	w.theirs(0, 1)

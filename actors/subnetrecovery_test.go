@@ -34,8 +34,8 @@ func readsSince(ms []*tableBMC, since uint64) (n int) {
 }
 
 // While a subnet is down a few of its BMCs are asked in each turn, never the same ones, and none of them less than every 15 minutes.
-// When they are back, all are read within an interval, however long it has lasted, and what they said before the subnet was up is asked
-// once more.
+// When they are back, all are read within an interval, however long it has lasted, and those that answered before the subnet was up
+// are read again.
 func TestARackThatIsBackIsFollowedWithinAnInterval(t *testing.T) {
 	for _, outage := range []time.Duration{2 * time.Minute, 10 * time.Minute, 50 * time.Minute} {
 		b := rackOnTable(t, 100, nil)
@@ -64,7 +64,7 @@ func TestARackThatIsBackIsFollowedWithinAnInterval(t *testing.T) {
 		for _, m := range rack {
 			m.dead = false
 		}
-		b.fleet.turns.out = maxSamples // what is found stands in line, where it can be seen
+		b.fleet.turns.out = maxSamples // findings queue up, so the test can see them
 		b.pass(testInterval)
 		for i, m := range rack {
 			if n := readsSince(rack[i:i+1], back); n == 0 || m.e.late == nil {
@@ -140,7 +140,7 @@ func TestAPartOfARackThatStaysDeadDoesNotHoldTheRest(t *testing.T) {
 	}
 }
 
-// A BMC that was silent for long and then says something new is read in its turns from then on, whatever becomes of its finding.
+// A BMC that was silent for long and then reports a new state is read in its turns from then on, whatever becomes of its finding.
 func TestASilentBMCWithNewsIsReadInItsTurns(t *testing.T) {
 	b := sweepOnTable(t, 1, nil)
 	b.pass(2 * testInterval)
@@ -177,7 +177,7 @@ func TestOneSilentBMCIsAskedForTheRackOfOtherConductors(t *testing.T) {
 	}
 }
 
-// A question that is under way when the rack comes back may fail all the same. Another one follows it at once.
+// A poll that is in flight when the rack comes back may still fail. Another one follows it at once.
 func TestAQuestionFromBeforeARackWasBackIsAskedAgain(t *testing.T) {
 	b := rackOnTable(t, 10, func(_ int, n *node.Node) { n.Maintenance, n.Fault, n.PowerState = true, node.FaultPower, "" })
 	for _, m := range b.bmcs {
