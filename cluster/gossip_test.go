@@ -22,8 +22,8 @@ import (
 	"ferrite/cluster/clustertest"
 )
 
-// sky is members that gossip through memory in a bubble: memberlist is the real one, the time is not. What each of them made
-// of it is held against the rules of a View at every step.
+// sky is a set of members that gossip in memory in a bubble, with the real memberlist and virtual time. Every step checks each
+// member's View against the invariants.
 type sky struct {
 	t       *testing.T
 	gossip  *clustertest.Gossip
@@ -41,11 +41,11 @@ type seen struct {
 	text string
 }
 
-// bears is how long a member may be silent and no other may take it for dead: a probe, and the shortest suspicion.
+// bears is how long a member may be silent without being declared dead: a probe, and the shortest suspicion.
 func bears(p Profile) time.Duration { return p.ProbeInterval * time.Duration(1+p.SuspicionMult) }
 
-// notices is after how long a silent member must be gone from the Views of so many: two rounds of probes, each prolonged by what
-// the prober thinks of its own health, and the longest suspicion.
+// notices is after how long a silent member must be gone from the Views in a cluster of this size: two rounds of probes, each
+// prolonged by the prober's local health score, and the longest suspicion.
 func notices(p Profile, members int) time.Duration {
 	return p.ProbeInterval*time.Duration(4*members+p.SuspicionMult*p.SuspicionMost) + time.Second
 }
@@ -100,7 +100,7 @@ func (s *sky) start(name string) {
 	s.is(name, m)
 }
 
-// is makes a member the one of a name; what was seen of the one before says nothing of it.
+// is registers m under a name and forgets the observations of its predecessor.
 func (s *sky) is(name string, m *Membership) {
 	delete(s.first, name)
 	s.at[name] = m
@@ -119,7 +119,7 @@ func (s *sky) names() (out []string) {
 	return out
 }
 
-// cut parts two members, or lets them meet again.
+// cut disconnects or reconnects two members.
 func (s *sky) cut(a, b string, yes bool) {
 	s.gossip.Cut(s.addr(a), s.addr(b), yes)
 	s.gossip.Cut(s.addr(b), s.addr(a), yes)
@@ -145,8 +145,8 @@ func memberNames(v *View) (out []string) {
 	return out
 }
 
-// check holds every View against the rules: none changes once it is made, later ones have higher numbers, names are stable and
-// single, each member sees itself as it is, and a member that sees the same members places every node alike.
+// check checks every View against the rules: none changes once it is made, later ones have higher numbers, names are stable and
+// unique, each member sees itself as it is, and a member that sees the same members places every node alike.
 func (s *sky) check() {
 	s.t.Helper()
 	news := false
@@ -188,7 +188,7 @@ func (s *sky) check() {
 	}
 }
 
-// pass lets time pass, and looks at the Views meanwhile; each is what must hold besides, nil = nothing.
+// pass advances time and checks the Views meanwhile; each is an extra check, nil = none.
 func (s *sky) pass(d time.Duration, each func()) {
 	s.t.Helper()
 	const step = 100 * time.Millisecond
@@ -224,7 +224,7 @@ func (s *sky) until(what string, most time.Duration, ok func() bool) time.Durati
 	return time.Since(began)
 }
 
-// settled waits until all see all, each in its present life.
+// settled waits until every member sees the current incarnation of every other.
 func (s *sky) settled(when string) {
 	s.t.Helper()
 	s.until("all see all "+when, heals+notices(Profiles[s.profile], len(s.at)), func() bool {
@@ -242,15 +242,14 @@ func (s *sky) settled(when string) {
 	})
 }
 
-// rest lets pass what may be left of the past: no suspicion lasts as long, and a refutation that somebody has not heard is made up
-// for.
+// rest waits until earlier faults have no effect: all suspicions have expired and missed refutations have arrived.
 func (s *sky) rest(when string) {
 	s.t.Helper()
 	s.pass(notices(Profiles[s.profile], len(s.at)), nil)
 	s.settled(when)
 }
 
-// stays fails if somebody besides misses any of the members meanwhile.
+// stays returns a check that fails if a View loses a member; besides lists the exceptions.
 func (s *sky) stays(what string, besides ...string) func() {
 	all := s.names()
 	return func() {
@@ -262,8 +261,8 @@ func (s *sky) stays(what string, besides ...string) func() {
 	}
 }
 
-// A dead member is missed by all, not sooner than the profile bears silence and not later than it allows; one that says good-bye
-// is missed at once. Its name comes back as another process, at the same address or elsewhere.
+// A dead member leaves all Views, not sooner than the profile tolerates silence and not later than it allows; one that announces its
+// departure leaves them at once. Its name comes back as another process, at the same address or elsewhere.
 func TestDeathLeaveAndReturn(t *testing.T) {
 	under(t, 5, "fast mid lan", func(s *sky, p Profile) {
 		old := s.at["c2"].Self().Incarnation
@@ -303,7 +302,7 @@ func TestDeathLeaveAndReturn(t *testing.T) {
 	})
 }
 
-// A restart that is quicker than its notice shows as the same name with another incarnation: the old one does not live.
+// A restart that is quicker than failure detection shows as the same name with another incarnation: the old one is dead.
 func TestQuickRestartIsAnotherIncarnation(t *testing.T) {
 	under(t, 3, "fast lan", func(s *sky, _ Profile) {
 		old := s.at["c2"].Self().Incarnation
@@ -320,8 +319,8 @@ func TestQuickRestartIsAnotherIncarnation(t *testing.T) {
 	})
 }
 
-// A pause that the profile bears costs nobody a member. A longer one is a death, and a member that wakes is back in all Views, and all in
-// its own.
+// A pause that the profile tolerates changes no View. A longer one is a death, and a member that wakes is back in all Views, and all
+// in its own.
 func TestPauseAndResume(t *testing.T) {
 	under(t, 5, "fast mid lan", func(s *sky, p Profile) {
 		for _, name := range []string{"c1", "c5"} {
@@ -340,7 +339,7 @@ func TestPauseAndResume(t *testing.T) {
 	})
 }
 
-// Two sides of a cut each go on alone, and find each other when it is mended, however long it lasted.
+// Both sides of a partition keep running, and rejoin when it heals, however long it lasted.
 func TestPartitionHeals(t *testing.T) {
 	under(t, 5, "fast", func(s *sky, p Profile) {
 		for _, d := range []time.Duration{0, 40 * time.Second} {
@@ -356,7 +355,7 @@ func TestPartitionHeals(t *testing.T) {
 }
 
 // Two members that do not reach each other, in one direction or both, stay in all Views as long as a third reaches both. One that
-// is heard by nobody, or hears nobody, is gone and comes back.
+// cannot send at all, or cannot receive, is gone and comes back.
 func TestAsymmetricReachability(t *testing.T) {
 	under(t, 5, "fast", func(s *sky, p Profile) {
 		s.gossip.Cut(s.addr("c1"), s.addr("c2"), true)
@@ -383,8 +382,8 @@ func TestAsymmetricReachability(t *testing.T) {
 	})
 }
 
-// A member whose links come and go quicker than the profile notices a death is missed by nobody. It may itself, which thinks ill
-// of its own health, take longer to hear that others live; afterwards nothing is left of it.
+// A member whose links flap faster than the profile detects a death stays in all Views. With its poor local health score it may itself
+// take longer to learn that others are alive; there is no lasting effect.
 func TestFlapping(t *testing.T) {
 	under(t, 3, "fast mid", func(s *sky, p Profile) {
 		for range 8 {
@@ -401,7 +400,7 @@ func TestFlapping(t *testing.T) {
 	})
 }
 
-// What a member says of itself reaches all, in at most 512 bytes, and what is too long is refused and changes nothing.
+// A member's metadata reaches all members in at most 512 bytes. Oversized metadata is refused and changes nothing.
 func TestWhatMembersSay(t *testing.T) {
 	under(t, 3, "fast", func(s *sky, _ Profile) {
 		m := s.at["c2"]
@@ -438,10 +437,10 @@ func TestWhatMembersSay(t *testing.T) {
 	})
 }
 
-// What a cordoned member keeps among sixty is more than 512 bytes: all hear it, and a member that comes later; a cut that is told with it
-// reaches them too.
+// A cordoned member's share among sixty exceeds 512 bytes. It reaches all members, including one that joins later, and so does a Cut
+// announced with it.
 func TestAllHearWhatOneOfSixtyKeeps(t *testing.T) {
-	const heard = time.Minute // mostly at once; whom the gossip passes over hears it by an exchange with another member, every 10 s
+	const heard = time.Minute // usually at once; a member that gossip misses gets it from the state exchange every 10 s
 	under(t, 5, "lan", func(s *sky, _ Profile) {
 		m := s.at["c2"]
 		var sixty []string
@@ -483,8 +482,8 @@ func TestAllHearWhatOneOfSixtyKeeps(t *testing.T) {
 	})
 }
 
-// Members of an older version read no letters: a cordon that they could not hear of is refused, and they are named. What is said
-// already is said on when one of them comes.
+// Members of an older version read no letters: a cordon that they could not receive is refused, and they are named. An existing cordon
+// stays announced when one of them joins.
 func TestACordonThatAnOldMemberCannotHearIsRefused(t *testing.T) {
 	under(t, 1, "fast", func(s *sky, _ Profile) {
 		m := s.at["c1"]
@@ -514,7 +513,7 @@ func TestACordonThatAnOldMemberCannotHearIsRefused(t *testing.T) {
 	})
 }
 
-// A member that has another key or another label is nobody, to either side; another key is logged.
+// A member that has another key or another label and the cluster ignore each other; another key is logged.
 func TestStrangersAreNotSeen(t *testing.T) { // L4
 	key := func(k string) []byte { return []byte(strings.Repeat(k, 32)) }
 	synctest.Test(t, func(t *testing.T) {
@@ -545,7 +544,7 @@ func TestStrangersAreNotSeen(t *testing.T) { // L4
 	})
 }
 
-// A second living conductor of a name is told so and displaces nobody; when the first is dead the name is the second's.
+// A second live conductor with the same name learns of the conflict and displaces nobody; it gets the name when the first dies.
 func TestATakenNameIsTold(t *testing.T) {
 	under(t, 3, "fast", func(s *sky, p Profile) {
 		first := s.at["c2"].Self().Incarnation
@@ -575,20 +574,20 @@ func TestATakenNameIsTold(t *testing.T) {
 	})
 }
 
-// Whatever happens to whom, Views keep their rules, nobody who was well the whole time is missed by another who was, and in the
-// end all that live are seen by all (S7: what a View is taken for is the conductor's).
+// Under any faults, Views keep their invariants, members that were healthy throughout never lose each other, and in the end all live
+// members see each other (S7: how a View is used is up to the conductor).
 func TestWhateverTheGossipGoesThrough(t *testing.T) {
 	for seed := range uint64(gossipWalks) {
 		rng := rand.New(rand.NewPCG(seed, 3))
 		under(t, 5, "fast mid", func(s *sky, p Profile) {
-			well := map[string]time.Time{}   // from when on a member is well
+			well := map[string]time.Time{}   // since when a member is healthy
 			missed := map[string]time.Time{} // since when one misses another
 			trouble := func(names ...string) {
 				for _, name := range names {
 					well[name] = time.Now().Add(heals + notices(p, 5))
 				}
 			}
-			held := func() { // what somebody in trouble says of another may be believed for a moment
+			held := func() { // a faulty member's suspicion of another may be believed for a moment
 				for a, m := range s.at {
 					for b, other := range s.at {
 						pair, now := a+" "+b, time.Now()
@@ -666,7 +665,7 @@ func TestWhateverTheGossipGoesThrough(t *testing.T) {
 	}
 }
 
-// syncBuffer is what several write to.
+// syncBuffer is a buffer for concurrent writers.
 type syncBuffer struct {
 	mu sync.Mutex
 	b  bytes.Buffer

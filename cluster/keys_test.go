@@ -44,7 +44,7 @@ func (w *told) wait(t *testing.T, text string) {
 	}
 }
 
-// L3: the key of a running gossip is replaced member by member, and nobody is missed; then the old key opens nothing.
+// L3: the key of a running gossip is replaced member by member, and no member drops out; then the old key opens nothing.
 func TestKeysAreReplaced(t *testing.T) {
 	a := start(t, "a", 1, withKeys(keyA))
 	b := start(t, "b", 2, func(c *Config) { withKeys(keyA)(c); peers(a)(c) })
@@ -62,7 +62,7 @@ func TestKeysAreReplaced(t *testing.T) {
 			sees(t, a, "a", "b")
 			sees(t, b, "a", "b")
 		}
-		for end := time.Now().Add(30 * time.Second); ; time.Sleep(10 * time.Millisecond) { // what it says now is heard: so the keys fit
+		for end := time.Now().Add(30 * time.Second); ; time.Sleep(10 * time.Millisecond) { // its new metadata arrives, so the keys match
 			if x, _ := a.View().Find("b"); x.Keys == ids(keysOf(keys...)) {
 				break
 			}
@@ -80,8 +80,8 @@ func TestKeysAreReplaced(t *testing.T) {
 	sees(t, c, "c")
 }
 
-// A member that knows both keys but begins with the one that the others have dropped is heard after a while; a member that knows the old one alone
-// is let in by nobody, although those who still know it too could hear it, and both sides say which key is missing.
+// A member that knows both keys but begins with the one that the others have dropped joins after a while; a member that knows the old one
+// alone is rejected by all, although members that still know it too could decrypt its gossip, and both sides say which key is missing.
 func TestWhoKnowsTheKeyIsHeard(t *testing.T) {
 	var log told
 	logged := func(c *Config) { c.Logger = slog.New(slog.NewTextHandler(&log, nil)) }

@@ -228,7 +228,7 @@ func (m *Membership) Close() error {
 	return err
 }
 
-// saw stores a member's metadata, or forgets the member if there is false.
+// saw stores a member's metadata; there = false removes the member.
 func (m *Membership) saw(n *memberlist.Node, there bool) {
 	var x words
 	if there {

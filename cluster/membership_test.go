@@ -16,7 +16,7 @@ import (
 )
 
 // TestMain looks for goroutines that outlive the tests. memberlist's probes and exchanges that were under way as it was shut down end
-// within their own timeouts, so that there is time for that.
+// within their own timeouts, so it waits for them.
 func TestMain(m *testing.M) {
 	code := m.Run()
 	left := goleak.Find()
@@ -95,7 +95,7 @@ func TestThreeFindEachOtherAndMissTheDead(t *testing.T) {
 			t.Errorf("c2 is seen as %+v", x)
 		}
 	}
-	_ = c2.Close() // as by SIGKILL: without a word
+	_ = c2.Close() // as by SIGKILL: no announcement
 	sees(t, c1, "c1", "c3")
 	sees(t, c3, "c1", "c3")
 	start(t, "c2", 9, peers(c3)) // back, another process
@@ -183,7 +183,7 @@ func TestTakenPort(t *testing.T) {
 	}
 }
 
-// Peers may be given without a port: the members' own is meant, and who is a member already is no stranger.
+// Peers without a port get this member's port, and a peer that is already a member is no stranger.
 func TestPeersWithoutPort(t *testing.T) {
 	c1 := start(t, "c1", 1, nil)
 	for peers, want := range map[string]bool{"127.0.0.1": false, "127.0.0.9": true} {

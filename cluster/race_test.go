@@ -5,8 +5,7 @@
 
 package cluster
 
-// How many random walks the gossip goes through, and of how many steps, under the race detector: fewer and shorter
-// ones, by the same rules. Go 1.26.8's ends the process with SIGSEGV now and then (StackDepotBase::Put) when a synctest
-// bubble lives through very many timers, so the long way is gone without it: by a plain go test, and in a step of its own of
-// make test.
+// Number and length of the gossip's random walks under the race detector: fewer and shorter, with the same checks. Go 1.26.8's race
+// detector sometimes crashes with SIGSEGV (StackDepotBase::Put) when a synctest bubble runs very many timers, so the full walks go
+// without it: in a plain go test, and in a separate step of make test.
 const gossipWalks, gossipSteps = 1, 8

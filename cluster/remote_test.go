@@ -18,7 +18,7 @@ import (
 	"ferrite/internal/netfault"
 )
 
-// The same over protoactor's remote; one of the two is started before the other is heard of.
+// The same over protoactor's remote; one of the two is started before the other is known.
 func TestRemote(t *testing.T) {
 	var rs []*Router
 	for range 2 {

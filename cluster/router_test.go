@@ -54,7 +54,7 @@ func callsFindTheirAnswers(t *testing.T, r *Router, to string) {
 	wg.Wait()
 }
 
-// A member that has left answers nothing: its callers hear so at once, not at their deadlines.
+// A member that has left answers nothing: its callers fail at once, not at their deadlines.
 func TestGoneMembersKeepNobodyWaiting(t *testing.T) {
 	n := clustertest.NewNetwork()
 	rs := routers(t, n, echo, "a", "b")
@@ -96,7 +96,7 @@ func (h *held) Send(_ string, b []byte) { h.mu.Lock(); defer h.mu.Unlock(); h.se
 
 func (h *held) Drop(string) { h.mu.Lock(); defer h.mu.Unlock(); h.sent = append(h.sent, nil) }
 
-// An answer that was lost with its stream keeps nobody waiting, though both members live; a call that takes long goes on.
+// An answer that was lost with its stream blocks no caller, though both members live; a slow call continues.
 func TestLostAnswersKeepNobodyWaiting(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := clustertest.NewNetwork()
@@ -116,7 +116,7 @@ func TestLostAnswersKeepNobodyWaiting(t *testing.T) {
 		<-began
 		time.Sleep(18 * askTime)
 		n.Cut("b", "a", true)
-		time.Sleep(2*askTime + askTime/2) // the answer is lost, what tells of life not for long enough to matter
+		time.Sleep(2*askTime + askTime/2) // the answer is lost; probes are not lost for long enough to matter
 		n.Cut("b", "a", false)
 		if err := <-lost; !errors.Is(err, ErrLost) {
 			t.Errorf("%v, wanted ErrLost", err)
@@ -141,7 +141,7 @@ func (n *narrow) Send(to string, b []byte) {
 	}
 }
 
-// What is large takes its time on a slow line, and small calls behind it do too: neither is given up meanwhile.
+// On a slow link, large calls and the small calls behind them take long, and neither is abandoned.
 func TestLargeCallsMayTakeTheirTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := clustertest.NewNetwork()
@@ -176,7 +176,7 @@ func TestLargeCallsMayTakeTheirTime(t *testing.T) {
 	})
 }
 
-// A caller that calls a member that has left, by an old View, is not kept waiting either; calls to the living go on.
+// A caller that calls a member that has left, by an old View, is not kept waiting either; calls to live members continue.
 func TestCallsToThoseWhoLeftEnd(t *testing.T) {
 	hold := make(chan struct{})
 	n := clustertest.NewNetwork()
@@ -258,7 +258,7 @@ func TestAPausedMemberDoesNotRunWhatNobodyWaitsFor(t *testing.T) {
 	}
 }
 
-// A caller that gives up tells so: the context of what is served ends (S6).
+// A caller that gives up sends a cancellation: the handler's context ends (S6).
 func TestWhoGivesUpTellsSo(t *testing.T) {
 	begun, cancelled := make(chan struct{}), make(chan struct{})
 	var calls atomic.Int32
@@ -295,8 +295,8 @@ func FuzzPacket(f *testing.F) {
 	})
 }
 
-// A member that was killed and is back at its address does not take the answer to a call of its former life for one to its own: the
-// client of the new one would be told that something was done which was not.
+// A member that restarts at the same address does not mistake an answer to its previous incarnation for its own: a client would get a
+// success for a request that never ran.
 func TestAnAnswerOfTheFormerLifeIsNobodys(t *testing.T) { // S6
 	synctest.Test(t, func(t *testing.T) {
 		n, held := clustertest.NewNetwork(), make(chan struct{})
@@ -311,7 +311,7 @@ func TestAnAnswerOfTheFormerLifeIsNobodys(t *testing.T) { // S6
 		killed := NewRouter(first, echo)
 		go func() { _, _ = killed.Call(t.Context(), "b", []byte("old")) }()
 		synctest.Wait()
-		n.Cut("a", "b", true) // its last words are not heard, nor is what it asks when it is back
+		n.Cut("a", "b", true) // its last packets are lost, and so are its calls after the restart
 		if err := killed.Close(); err != nil {
 			t.Fatal(err)
 		}
@@ -329,7 +329,7 @@ func TestAnAnswerOfTheFormerLifeIsNobodys(t *testing.T) { // S6
 	})
 }
 
-// A member that lives and cannot answer keeps nobody waiting either: it is told that nobody waits, and other calls between the two go on (S6).
+// A live member that cannot answer blocks no caller either: it gets cancellations, and other calls between the two continue (S6).
 func TestWhoCannotAnswerIsGivenUp(t *testing.T) {
 	began, ended := make(chan struct{}), make(chan error)
 	rs := routers(t, clustertest.NewNetwork(), func(ctx context.Context, body []byte) []byte {

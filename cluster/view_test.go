@@ -40,7 +40,7 @@ func TestSharesAreEven(t *testing.T) {
 	}
 }
 
-// A member that goes moves its own keys only, and gets the same ones when it is back.
+// A member that leaves moves its own keys only, and gets the same ones when it is back.
 func TestOnlyTheSharesOfWhoGoesMove(t *testing.T) {
 	all := NewView(1, members("c1", "c2", "c3", "c4"))
 	less := NewView(2, members("c1", "c3", "c4"))
@@ -81,7 +81,7 @@ func TestGroupsAndDraining(t *testing.T) {
 	}
 }
 
-// Two members that know the same members name the same owner, in whatever order they heard of them.
+// Two members that know the same members name the same owner, in whatever order they learned of them.
 func TestTheOrderOfHearingDoesNotMatter(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		names := rapid.SliceOfNDistinct(rapid.StringMatching(`[a-z]{1,8}`), 1, 12, rapid.ID[string]).Draw(t, "names")

@@ -33,7 +33,7 @@ func TestWordsComeBackAsSaid(t *testing.T) {
 	}
 }
 
-// first is what the first version reads of what a member says.
+// first is the part of a member's metadata that the first version reads.
 type first struct {
 	Name        string `json:"n"`
 	Incarnation uint64 `json:"i"`
@@ -48,8 +48,8 @@ type first struct {
 	Cluster     string `json:"z"`
 }
 
-// Whatever the sizes: a member that may start can say all that it may come to say, in 512 bytes and a letter. The first version, which reads
-// no letters, hears all that it needs, and of a cordon as well where a few conductors have names and groups of usual lengths.
+// For any field sizes, all later metadata of a member that may start fits in 512 bytes and a letter. The first version, which reads no
+// letters, gets all that it needs, even a cordon if there are few conductors with names and groups of usual lengths.
 func TestWhateverTheSizesAllIsHeard(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		text := func(what string, least, most int) string {
@@ -95,8 +95,8 @@ func TestWhateverTheSizesAllIsHeard(t *testing.T) {
 	})
 }
 
-// FuzzWords: whatever a member says of itself, it is left out or has the name that gossip knows it by, and a view with it
-// finds an owner among those that may own.
+// FuzzWords: for any metadata, a member is left out or has the name that gossip knows it by, and a view with it finds an owner among
+// those that may own.
 func FuzzWords(f *testing.F) {
 	b, _, _ := encode(Member{Name: "c1", Incarnation: 7, Group: "g", API: "http://h:6385", Raft: "h:6386"})
 	f.Add(b, "c1", "g")
