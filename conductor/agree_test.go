@@ -86,8 +86,8 @@ func TestAllAreStartedWithOtherSettings(t *testing.T) { // L4
 	alone(old, "enabled_hardware_types is [fake-hardware] there and [fake-hardware ipmi] here")
 }
 
-// During a rolling upgrade the settings stand in the log as another version has written them. A conductor joins if they mean the
-// same; if not, it is told which one differs, and who runs another version.
+// During a rolling upgrade the log holds the settings in another version's encoding. A conductor joins if they mean the same; if not,
+// the error names the setting that differs and the members that run another version.
 func TestSettingsInTheWordsOfAnotherVersion(t *testing.T) { // L4
 	cs := several(t, 1, func(_ int, c *Config) { c.Version = "0.1.0" })
 	first := cs[0]

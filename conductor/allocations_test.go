@@ -15,7 +15,7 @@ import (
 	"ferrite/persistence"
 )
 
-// available makes nodes without hardware that can be given away.
+// available makes nodes without hardware that can be allocated.
 func available(t *testing.T, c *Conductor, class string, names ...string) {
 	t.Helper()
 	put := func(name, what, body string) {
@@ -59,7 +59,7 @@ func allocated(t *testing.T, c *Conductor, ident string) (x struct {
 	return x
 }
 
-// More allocations than nodes, all at once: each node is given once, and an allocation that gets none is told.
+// More allocations than nodes, all at once: each node is given once, and an allocation that gets none reports that.
 func TestEachNodeIsAllocatedOnce(t *testing.T) {
 	c := start(t, settings(t))
 	const nodes, asked = 8, 12

@@ -14,8 +14,8 @@ import (
 	"ferrite/sim"
 )
 
-// Machines whose BMCs answer power commands and the questions after them late, oddly or not at all: each ends as was asked for, or
-// somebody is told, and none is ever sent a command for the opposite, by the power sync either.
+// Machines whose BMCs answer power commands and the reads after them late, oddly or not at all: each ends as requested or reports an
+// error, and none is ever sent a command for the opposite, not even by the power sync.
 func TestPowerIsAsAskedBehindOddBMCs(t *testing.T) {
 	odd := []sim.Fault{sim.StatusErrors, sim.StrictOff, sim.LateOn, sim.DeafOn, sim.Vague, sim.Away}
 	targets := []node.PowerState{node.PowerOn, node.PowerOff, node.SoftPowerOff, node.Rebooting}

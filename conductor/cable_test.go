@@ -17,8 +17,8 @@ import (
 	"ferrite/routing"
 )
 
-// TestACutCableIsFeltAndHeals cuts one of three off from the others, on real sockets: the gossip, the log and the bus feel it
-// in each direction that is cut, and all is well again when the cable is (R4, S7, N2).
+// TestACutCableIsFeltAndHeals cuts one of three off from the others, on real sockets: the gossip, the log and the bus notice it in
+// each direction that is cut, and all recover when the cable is restored (R4, S7, N2).
 func TestACutCableIsFeltAndHeals(t *testing.T) {
 	var all []*cables.Switch
 	cs := several(t, 3, func(i int, cfg *Config) {
@@ -63,7 +63,7 @@ func TestACutCableIsFeltAndHeals(t *testing.T) {
 		}
 	}
 	word := 0
-	// tells reports whether what is said at one conductor comes to another one.
+	// tells reports whether a message published at one conductor reaches another.
 	tells := func(from, to int, patience time.Duration) bool {
 		t.Helper()
 		word++

@@ -41,7 +41,7 @@ func oneOf(t *testing.T, net *clustertest.Network, name string, join ...string) 
 	return c
 }
 
-// several are so many conductors, of which the later ones join the first; change sets what is special to each, nil = nothing.
+// several starts n conductors, of which the later ones join the first; change sets what is special to each, nil = nothing.
 func several(t *testing.T, n int, change func(i int, c *Config)) (cs []*Conductor) {
 	t.Helper()
 	net := clustertest.NewNetwork()
@@ -64,7 +64,7 @@ func three(t *testing.T) []*Conductor {
 	return cs
 }
 
-// agree waits until each of these counts on all of them: a member that has just come is said to take nodes a moment after it is ready.
+// agree waits until each of these counts on all of them: a member that has just joined announces that it takes nodes a moment after it is ready.
 func agree(t *testing.T, cs ...*Conductor) {
 	t.Helper()
 	until(t, "all count on all", func() bool {
@@ -95,8 +95,8 @@ func until(t *testing.T, what string, ok func() bool) {
 	}
 }
 
-// ask makes a request, once more while it is refused with 503: on a busy machine a conductor may be taken for dead for a moment,
-// and clients are told to try again.
+// ask makes a request and retries while it is refused with 503: on a busy machine a conductor may be declared dead for a moment, and
+// clients are told to try again.
 func ask(t *testing.T, c *Conductor, method, path, body string) (code int, text string) {
 	t.Helper()
 	for end, again := time.Now().Add(testTime), false; ; again = true {
@@ -159,7 +159,7 @@ func TestAnyConductorAnswersAnyRequest(t *testing.T) { // R1, S6
 		if code, text := ask(t, cs[(i+1)%3], "PUT", fmt.Sprintf("/v1/nodes/n%d/states/power", i), `{"target":"power on"}`); code != 202 {
 			t.Fatalf("%d %s", code, text)
 		}
-		// What was answered is visible on every other conductor (R1).
+		// An acknowledged write is visible on every other conductor (R1).
 		if code, text := ask(t, cs[(i+2)%3], "GET", fmt.Sprintf("/v1/nodes/n%d?fields=target_power_state,power_state,conductor", i), ""); code != 200 || !strings.Contains(text, "power on") {
 			t.Fatalf("%d %s", code, text)
 		}
@@ -204,7 +204,7 @@ func TestAConductorThatEndsHandsOver(t *testing.T) {
 	})
 }
 
-// A subscriber at any conductor hears of what happens at all of them, once.
+// A subscriber at any conductor receives the events of all of them, once.
 func TestOneBus(t *testing.T) { // N2
 	cs := three(t)
 	heard := make(chan *nats.Msg, 1000)
@@ -271,7 +271,7 @@ func TestOneBus(t *testing.T) { // N2
 			t.Fatalf("heard of %v only", created)
 		}
 	}
-	for id, n := range ids { // the conductor that leads next sends again what is not known to have been sent: on a busy machine a leader may be missed
+	for id, n := range ids { // a new leader resends unconfirmed messages, and a busy machine may cause an election
 		if n != 1 && term() == first || id == "" {
 			t.Errorf("message %q came %d times", id, n)
 		}
@@ -287,7 +287,7 @@ func TestOneBus(t *testing.T) { // N2
 	})
 }
 
-// A PATCH of what places a node is made by its new owner (S6).
+// A PATCH that changes a node's placement is applied by its new owner (S6).
 func TestAPatchOfThePlaceIsMadeByTheNewOwner(t *testing.T) {
 	cs := three(t)
 	by := map[string]*Conductor{"c1": cs[0], "c2": cs[1], "c3": cs[2]}

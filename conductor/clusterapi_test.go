@@ -24,7 +24,7 @@ func overviewOf(t *testing.T, c *Conductor) (s httpapi.ClusterStatus) {
 	return s
 }
 
-// sees waits until a conductor's overview is right; if it never is, the last one is told.
+// sees waits until a conductor's overview is right; if it never is, the last one is printed.
 func sees(t *testing.T, c *Conductor, what string, ok func(httpapi.ClusterStatus) bool) {
 	t.Helper()
 	var s httpapi.ClusterStatus
@@ -54,7 +54,7 @@ func TestDrainAndCordon(t *testing.T) { // S4
 		}
 	}
 	until(t, "all three vote", func() bool { return roles(overviewOf(t, cs[0])) == "c1 alive voter, c2 alive voter, c3 alive voter" })
-	if _, err := cs[1].store.ReadIndex(t.Context()); err != nil { // the overview asks nobody: it is for bad days
+	if _, err := cs[1].store.ReadIndex(t.Context()); err != nil { // the overview uses no read index, because it must work during outages
 		t.Fatal(err)
 	}
 	had := 0
@@ -112,7 +112,7 @@ func TestDrainAndCordon(t *testing.T) { // S4
 	}
 }
 
-// crash ends a conductor's gossip without a word; what it still does then does not matter.
+// crash ends a conductor's gossip abruptly; what it still does then does not matter.
 func crash(t *testing.T, c *Conductor) {
 	t.Helper()
 	c.cfg.DrainTimeout = time.Millisecond // nobody takes anything from it
@@ -127,7 +127,7 @@ func crash(t *testing.T, c *Conductor) {
 	}
 }
 
-// Whose a node is, who is evicted, and what the figures say of a takeover.
+// Node owners, eviction, and the takeover metrics.
 func TestOwnersAndEvict(t *testing.T) {
 	cs := three(t)
 	const nodes = 20
@@ -208,7 +208,7 @@ func TestOwnersAndEvict(t *testing.T) {
 		}
 	}
 
-	// Of an eviction that came no further than the log a row is left: the next one takes it off, through any conductor.
+	// An eviction that only changed the log's members leaves a row. The next eviction removes it, through any conductor.
 	for i, name := range []string{"left1", "left2"} {
 		key := persistence.Key{Kind: persistence.KindConductor, ID: name}
 		if _, err := cs[0].store.Commit(t.Context(), persistence.Tx{
@@ -230,7 +230,7 @@ func TestOwnersAndEvict(t *testing.T) {
 	}
 }
 
-// A lone conductor tells of itself, and has nobody to hand over to.
+// A lone conductor reports itself, and has nobody to hand over to.
 func TestLoneOverview(t *testing.T) {
 	c := start(t, settings(t))
 	s := overviewOf(t, c)
@@ -244,7 +244,7 @@ func TestLoneOverview(t *testing.T) {
 	}
 }
 
-// Whose disk is full is said by the refusal, wherever it is asked for, by the list of members and by that conductor itself.
+// A conductor with a full disk is named in the refusal, through any conductor, in the member list and in its own status.
 func TestAFullDiskHasAName(t *testing.T) {
 	cs := several(t, 2, nil)
 	agree(t, cs...)

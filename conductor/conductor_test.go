@@ -22,15 +22,15 @@ import (
 	"go.uber.org/goleak"
 )
 
-// lasting are goroutines of fasthttp: its cleaner sleeps up to 10 s before it sees that its server has ended, its clock is one a
-// process, for good.
+// lasting are goroutines of fasthttp: its cleaner sleeps up to 10 s before it sees that its server has ended, and its per-process
+// clock never stops.
 var lasting = []goleak.Option{
 	goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.(*workerPool).Start.func2"),
 	goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.updateServerDate.func1"),
 }
 
 // TestMain looks for goroutines that outlive the tests. memberlist's probes and exchanges that were under way as it was shut down end
-// within their own timeouts, so that there is time for that.
+// within their own timeouts, so it waits for them.
 func TestMain(m *testing.M) {
 	code := m.Run()
 	left := goleak.Find(lasting...)
@@ -106,7 +106,7 @@ func TestItServesAndEnds(t *testing.T) {
 		t.Errorf("%+v", s)
 	}
 	stop(t, c)
-	stop(t, c) // twice is once
+	stop(t, c) // idempotent
 	if at, err := net.ListenPacket("udp", c.TrapsAt()); err != nil {
 		t.Errorf("an ended conductor still listens for traps: %v", err)
 	} else {
@@ -146,7 +146,7 @@ func TestAFailedStartLeavesNothing(t *testing.T) {
 			continue
 		}
 		again := settings(t)
-		again.DataDir = cfg.DataDir // it was let go
+		again.DataDir = cfg.DataDir // the folder was released
 		stop(t, start(t, again))
 	}
 }
@@ -203,7 +203,7 @@ func TestSeedIsActivated(t *testing.T) {
 	}
 }
 
-// Whether a conductor lives is asked of its log, too.
+// The liveness check covers the log too.
 func TestAliveWritesTheLog(t *testing.T) {
 	c := start(t, settings(t))
 	for range 2 {

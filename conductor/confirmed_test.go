@@ -15,8 +15,8 @@ import (
 	"ferrite/httpapi/wire"
 )
 
-// TestAnyConductorKnowsWhenPowerWasConfirmed: the owner alone reads the BMC, and each conductor tells what it knows, of one node
-// and in lists of nodes of several owners.
+// TestAnyConductorKnowsWhenPowerWasConfirmed: the owner alone reads the BMC, and each conductor reports the owner's result, for one
+// node and in lists of nodes of several owners.
 func TestAnyConductorKnowsWhenPowerWasConfirmed(t *testing.T) {
 	const nodes = 6
 	f := simulated(t, nodes)
@@ -41,7 +41,7 @@ func TestAnyConductorKnowsWhenPowerWasConfirmed(t *testing.T) {
 		_ = json.NewDecoder(r.Body).Decode(&doc) // 503 while they find one another
 		return doc
 	}
-	// Each tells of readings that came after the question was thought of, while one alone looks after the node.
+	// Each conductor reports readings made after this moment, although only one owns the node.
 	began := time.Now()
 	late := func(x told) bool { return x.At != nil && x.At.After(began) }
 	until(t, "every conductor tells of readings from now on", func() bool {

@@ -18,7 +18,7 @@ import (
 	"ferrite/sensors"
 )
 
-// What alarms and the dashboard ask for must be what /metrics says.
+// Every metric that the alarms and the dashboard query must exist in /metrics.
 func TestAlarmsAndDashboardKnowTheMetrics(t *testing.T) {
 	known := map[string]bool{}
 	ch := make(chan *prometheus.Desc)
@@ -101,7 +101,7 @@ func TestEveryAlarmIsTried(t *testing.T) {
 	promtool(t, "test", "rules", "../packaging/prometheus/alerts_test.yaml")
 }
 
-// promtool must be content.
+// promtool runs promtool and requires success.
 func promtool(t *testing.T, args ...string) {
 	t.Helper()
 	tool, err := exec.LookPath("promtool")
@@ -116,8 +116,8 @@ func promtool(t *testing.T, args ...string) {
 	}
 }
 
-// Every conductor knows all nodes, commits and notifications: the dashboard must not add them up. What each counts of its own is added
-// up, and what another cluster has stays out.
+// Every conductor knows all nodes, commits and notifications: the dashboard must not add them up. Per-conductor counts are summed, and
+// other clusters are excluded.
 func TestDashboardCountsOnceWhatAllConductorsKnow(t *testing.T) {
 	b, err := os.ReadFile("../packaging/grafana/ferrite.json")
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// TestNewNodesAreInstalledWhereThereIsARamdisk: nobody needs to name "direct" there; elsewhere validate tells what is missing.
+// TestNewNodesAreInstalledWhereThereIsARamdisk: nobody needs to name "direct" there; elsewhere validate reports what is missing.
 func TestNewNodesAreInstalledWhereThereIsARamdisk(t *testing.T) {
 	const node = `{"name":"m","driver":"ipmi","driver_info":{"ipmi_address":"127.0.0.1"}`
 	for _, row := range []struct{ ramdisk, more, deploy, says string }{

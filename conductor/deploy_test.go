@@ -45,7 +45,7 @@ func ramdisks(t *testing.T, c *Conductor, n int, change func(*agents.Config)) (*
 	return f, farm
 }
 
-// image serves a small image, and says its sum.
+// image serves a small image, and returns its checksum.
 func image(t *testing.T) (url, sum string) {
 	t.Helper()
 	data := []byte(strings.Repeat("a disk ", 5000))
@@ -155,14 +155,14 @@ func field(text, name string) string {
 	return s
 }
 
-// TestAgentsThatFail: what real ramdisks do wrong ends well all the same.
+// TestAgentsThatFail: flows succeed despite the faults of real ramdisks.
 func TestAgentsThatFail(t *testing.T) {
 	url, sum := image(t)
 	cfg := settings(t)
 	cfg.IPMI.MinCommandInterval = 10 * time.Millisecond
 	cfg.Boot.Listen, cfg.Direct.Kernel, cfg.Direct.Ramdisk = "127.0.0.1:0", url, url
 	c := start(t, cfg)
-	faults := slices.DeleteFunc(agents.Faults(), func(f agents.Fault) bool { return f == agents.Token }) // a minute: node/testdata/stories/agent_lost tells it
+	faults := slices.DeleteFunc(agents.Faults(), func(f agents.Fault) bool { return f == agents.Token }) // a minute: node/testdata/stories/agent_lost covers it
 	f, farm := ramdisks(t, c, len(faults), nil)
 	for i, fault := range faults {
 		if err := farm.SetFault(i, fault); err != nil {

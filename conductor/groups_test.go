@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// unservedAsks are requests for a node "g" of a group that nobody alive serves, with what they are answered: as Ironic does.
+// unservedAsks are requests for a node "g" of a group that no live conductor serves, with Ironic's responses.
 var unservedAsks = []struct {
 	method, path, body string
 	code               int
@@ -40,7 +40,7 @@ var unservedAsks = []struct {
 	{"GET", "/v1/nodes?conductor_group=rack7", "", 200},
 }
 
-// refusesUnserved asks for all of that; no actor and no new revision may come of it.
+// refusesUnserved sends all these requests; they must create no actor and no new revision.
 func refusesUnserved(t *testing.T, uuid string, cs ...*Conductor) {
 	t.Helper()
 	before, _ := cs[0].store.Node(uuid)
@@ -113,7 +113,7 @@ func TestNobodyTouchesTheNodesOfADeadGroup(t *testing.T) { // S6, S13
 	until(t, "the others have both", func() bool { return owned(others...) == 2 })
 }
 
-// A lone conductor that was started with another group lets the nodes of its former one alone.
+// A lone conductor that was started with another group leaves the nodes of its former one alone.
 func TestALoneConductorLetsOtherGroupsAlone(t *testing.T) {
 	cfg := settings(t)
 	cfg.Group = "rack7"
@@ -135,7 +135,7 @@ func TestALoneConductorLetsOtherGroupsAlone(t *testing.T) {
 	until(t, "it has the node", func() bool { return owned(c) == 1 })
 }
 
-// The spelling of the settings, of a request and of a filter is the same group: one is in lower case wherever it is kept.
+// Group names in settings, requests and filters are case-insensitive, and are stored in lower case.
 func TestAConductorGroupIsServedInAnyCase(t *testing.T) {
 	cfg := settings(t)
 	cfg.Group = "Rack-A"

@@ -8,8 +8,7 @@ import (
 	"testing"
 )
 
-// What the log cannot take is refused in the same words by the node's owner and by another conductor; what it can take is taken by
-// both.
+// The node's owner and another conductor refuse an oversized record with the same text, and both accept one that fits.
 func TestLargeRecordsMeetTheSameLimitEverywhere(t *testing.T) {
 	cs := several(t, 2, nil)
 	agree(t, cs...)

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// leftAloneAsks are requests for a node m0 whose hardware type, or power interface, is switched off, with what they are answered.
+// leftAloneAsks are requests for a node m0 whose hardware type, or power interface, is disabled, with their responses.
 var leftAloneAsks = []struct {
 	method, path, body string
 	code               int // without the hardware type
@@ -41,8 +41,8 @@ var managementAsks = []struct{ method, path, body string }{
 	{"POST", "/v1/nodes/m0/vendor_passthru/bmc_reset", `{}`},
 }
 
-// A machine that was enrolled before its hardware type, or an interface, was switched off is neither read nor switched nor put back,
-// while its record can be put right.
+// A machine that was enrolled before its hardware type, or an interface, was disabled is neither read nor switched nor put back, while
+// its record stays editable.
 func TestWhatIsSwitchedOffIsLeftAlone(t *testing.T) {
 	bmcs := simulated(t, 1)
 	cfg := settings(t)

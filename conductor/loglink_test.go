@@ -16,8 +16,8 @@ import (
 	"ferrite/routing"
 )
 
-// loglinks are three conductors, and what cuts the third one off from the log alone: its gossip and the calls between the
-// conductors go on.
+// loglinks returns three conductors, and a func that cuts the third one off from the log alone: its gossip and the calls between the
+// conductors keep working.
 func loglinks(t *testing.T) (cs []*Conductor, cut func(bool)) {
 	t.Helper()
 	host := func(i int) string { return fmt.Sprintf("127.80.0.%d", i+1) }
@@ -42,8 +42,8 @@ func loglinks(t *testing.T) (cs []*Conductor, cut func(bool)) {
 	}
 }
 
-// Where only the log's connections of an owner are cut, a request through another conductor is refused in seconds, and not done
-// when the owner hears the log again; then another one is the owner.
+// Where only the log's connections of an owner are cut, a request through another conductor is refused in seconds, and not done when
+// the owner reaches the log again; then another one is the owner.
 func TestAnOwnerWithoutTheLogKeepsNobodyWaiting(t *testing.T) { // S6, S7
 	cs, cut := loglinks(t)
 	c1, c3 := cs[0], cs[2]
@@ -85,7 +85,7 @@ func TestAnOwnerWithoutTheLogKeepsNobodyWaiting(t *testing.T) { // S6, S7
 					refused = append(refused, key)
 				}
 				seen = strings.Contains(a.text, "conductor c3, which owns the node, has no contact to the leader of the log: nothing was done")
-			case <-time.After(testTime): // long before the end of the API's own patience
+			case <-time.After(testTime): // long before the API's own timeout
 				t.Fatal("no answer while the owner lacks the log")
 			}
 		}

@@ -27,7 +27,7 @@ func tell(t *testing.T, s persistence.Store, subjects ...string) {
 	}
 }
 
-// What the API shows is NATS's alone, however much of Nova's lies between, and in any portion.
+// The API shows only NATS's events, however many of Nova's lie between them, at any page size.
 func TestKept(t *testing.T) {
 	s := memory.New(memory.Options{})
 	defer s.Close()

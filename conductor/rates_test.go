@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// Three conductors read the BMCs of a subnet as fast as ipmi.subnet_rate says of it, not three times as fast. The bound is in readings
-// for the time that they took: a busy machine reads less.
+// Three conductors read the BMCs of a subnet at ipmi.subnet_rate in total, not three times as fast. The bound is in readings for the
+// time that they took: a busy machine reads less.
 func TestConductorsShareTheRateOfASubnet(t *testing.T) {
 	const bmcs, rate, readings = 24, 30, 4 * 30
 	f := simulated(t, bmcs)

@@ -11,7 +11,7 @@ import (
 	"ferrite/node"
 )
 
-// Somebody puts a password right on the BMC: the next command works, however short a time ago the login was refused.
+// After the password is fixed on the BMC, the next command works, however recently the login was refused.
 func TestACommandTriesARefusedLogin(t *testing.T) {
 	f, c := simulated(t, 1), start(t, settings(t))
 	managed(t, c, f, 1)

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// TestReload: what may change does, what cannot be leaves everything as it was, and the API counts whom it refuses.
+// TestReload: reloadable settings change, invalid ones leave everything as it was, and the API counts its refusals.
 func TestReload(t *testing.T) {
 	cfg := settings(t)
 	cfg.APILimits.PerAddress = 2

@@ -55,8 +55,8 @@ func keyStatus(t *testing.T, c *Conductor) (s httpapi.KeyStatus) {
 	return s
 }
 
-// L3: an operator's way to another cluster key of three conductors: files, reload, rotate, drop. Changes go on meanwhile, the bus
-// is one at the end, the files hold the new key alone, and a member that comes with the old one is told which is wanted.
+// L3: an operator rotates the cluster key of three conductors: files, reload, rotate, drop. Changes continue meanwhile, the bus is
+// connected at the end, the files hold the new key alone, and a member that comes with the old one is told which is wanted.
 func TestRotateThreeConductors(t *testing.T) {
 	net, dir := clustertest.NewNetwork(), t.TempDir()
 	old, fresh := clusterkey.New(), clusterkey.New()
@@ -208,7 +208,7 @@ func mustKey(t *testing.T, text string) []byte {
 	return key
 }
 
-// theBusIsOne waits until a subscriber at each conductor hears of a change at another one.
+// theBusIsOne waits until a subscriber at each conductor receives a change made at another one.
 func theBusIsOne(t *testing.T, cs []*Conductor) {
 	t.Helper()
 	for i, c := range cs {
@@ -254,7 +254,7 @@ func TestRotateToTheOtherKeyOfTheFile(t *testing.T) {
 	if text, err := os.ReadFile(cfg.KeyFile); err != nil || string(text) != fresh+"\n" {
 		t.Errorf("the file holds %d bytes, %v", len(text), err)
 	}
-	keyFile(t, cfg.KeyFile, third) // a lone conductor has always passed this over
+	keyFile(t, cfg.KeyFile, third) // a lone conductor has always ignored this
 	if err := c.Reload(c.cfg); err != nil {
 		t.Errorf("reload with another key in the file: %v", err)
 	}

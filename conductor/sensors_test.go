@@ -88,7 +88,7 @@ func (r *rack) call(method, path, body string, want int, extensions ...string) m
 	return doc
 }
 
-// message is the next one that NATS had.
+// message returns the next message from NATS.
 func (r *rack) message() (*nats.Msg, map[string]any) {
 	r.t.Helper()
 	m, err := r.told.NextMsg(30 * time.Second)
@@ -189,7 +189,7 @@ func TestSensorData(t *testing.T) {
 	if got, series := health(), `ferrite_node_health{node_name="m1",node_uuid="`+uuid+`",instance_uuid="`+uuid+`"} 2`+"\n"; !reflect.DeepEqual(got, broken) || !strings.Contains(text, series) {
 		t.Errorf("its health is %v: wanted %v, and %s in\n%s", got, broken, series, text)
 	}
-	// The next round is told over the same connection.
+	// The next round is published over the same connection.
 	r.bmcs.BMC(0).Change(5, func(s *sim.Sensor) { s.Raw = 25 })
 	r.c.sensors.Load().Round(t.Context())
 	if _, doc := r.message(); within(doc, "payload", "payload", "Temperature", "Inlet Temp (0x5)", "Sensor Reading") != "25 (+/- 1) degrees C" || r.c.sensors.Load().Stats().Unsent != 0 {
@@ -209,7 +209,7 @@ func TestSensorData(t *testing.T) {
 	}
 }
 
-// TestMissingSensorsAreLoggedOnce: what a BMC cannot tell of is no reason to leave out the rest, and is logged when it changes.
+// TestMissingSensorsAreLoggedOnce: unreadable sensors do not hide the others, and are logged when the set changes.
 func TestMissingSensorsAreLoggedOnce(t *testing.T) {
 	log := &lines{}
 	r := newRack(t, func(c *Config) { c.Logger = slog.New(slog.NewTextHandler(log, nil)) })

@@ -15,7 +15,7 @@ import (
 	"ferrite/persistence"
 )
 
-// Three nodes of three conductors have one BMC, whose address each writes in another way. People's commands are carried out and nothing
+// Three nodes of three conductors have one BMC, whose address each writes in another way. Users' commands are carried out and nothing
 // else is, on any owner, also when a conductor dies: the records follow the machine, and say why.
 func TestAMachineOfSeveralNodesIsSwitchedByPeopleOnly(t *testing.T) { // S15
 	f := simulatedFrom(t, 1, netip.MustParseAddr("127.0.0.1"))
@@ -73,7 +73,7 @@ func TestAMachineOfSeveralNodesIsSwitchedByPeopleOnly(t *testing.T) { // S15
 }
 
 // A conductor that starts knows of machines with two nodes before it reads any, also when the records come from a version that did not
-// keep what host names were.
+// store resolved addresses.
 func TestAConductorStartsWithKnowledgeOfSharedMachines(t *testing.T) { // S15
 	f := simulatedFrom(t, 1, netip.MustParseAddr("127.0.0.1"))
 	cfg := settings(t)

@@ -12,19 +12,19 @@ import (
 	"ferrite/sim/simtest"
 )
 
-// simulated is so many simulated BMCs, for as long as the test lasts.
+// simulated starts n simulated BMCs for the duration of the test.
 func simulated(t *testing.T, n int) *sim.Fleet {
 	t.Helper()
 	return simulatedFrom(t, n, sim.Defaults().AddressBase)
 }
 
-// simulatedFrom is simulated from an address on.
+// simulatedFrom is like simulated, with a base address.
 func simulatedFrom(t *testing.T, n int, base netip.Addr) *sim.Fleet {
 	t.Helper()
 	return simtest.Fleet(t, func(c *sim.Config) { c.BMCs, c.AddressBase = n, base })
 }
 
-// simulatedNode is what makes a node of a simulated BMC; more is further fields, after a comma.
+// simulatedNode returns the request body that creates a node for a simulated BMC; more is further fields, after a comma.
 func simulatedNode(f *sim.Fleet, i int, name, more string) string {
 	a := f.Addr(i)
 	return fmt.Sprintf(`{"name":%q,"driver":"ipmi","driver_info":{"ipmi_address":%q,"ipmi_port":%d,"ipmi_username":"admin","ipmi_password":"password"}%s}`, name, a.Addr(), a.Port(), more)

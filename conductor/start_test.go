@@ -15,8 +15,7 @@ import (
 	"ferrite/persistence/memory"
 )
 
-// An election in the middle of a start is borne: what was refused or is not known to be written is written in the end. What will not
-// pass is told at once.
+// Startup survives an election: refused writes and writes of unknown outcome are retried. A permanent error is returned at once.
 func TestAStartBearsElections(t *testing.T) {
 	self := member{Hostname: "c1", CreatedAt: time.Unix(1, 0)}
 	writes := map[string]func(ctx context.Context, s persistence.Store) error{

@@ -20,7 +20,7 @@ import (
 	"ferrite/sim"
 )
 
-// rackOfThree is a rack whose nodes are spread over three conductors, and what subscribers at all of them hear of it.
+// rackOfThree is a rack whose nodes are spread over three conductors, and what subscribers at all of them receive.
 type rackOfThree struct {
 	t     *testing.T
 	f     *sim.Fleet
@@ -28,7 +28,7 @@ type rackOfThree struct {
 	heard chan *nats.Msg
 	ids   map[string]bool
 	told  []string // "down", "up", as they came, each once
-	by    string   // who told the last one
+	by    string   // publisher of the last one
 }
 
 const rackNodes = 27
@@ -79,7 +79,7 @@ func (r *rackOfThree) dark(yes bool) {
 	}
 }
 
-// hears takes what has come by now. The same message may come several times, and to several subscribers (N2).
+// hears collects the messages received so far. The same message may be delivered several times, and to several subscribers (N2).
 func (r *rackOfThree) hears() []string {
 	for {
 		select {
@@ -103,7 +103,7 @@ func (r *rackOfThree) hears() []string {
 	}
 }
 
-// frozen reports whether all that live see the rack down, or none of them does.
+// frozen reports whether all live conductors see the rack down, or none of them does.
 func (r *rackOfThree) frozen(yes bool) bool {
 	return r.all(func(c *Conductor) bool { return c.fleet.Stats().SubnetsDown > 0 == yes })
 }
@@ -120,14 +120,14 @@ func (r *rackOfThree) counted() (sum int) {
 	return sum
 }
 
-// die ends a conductor without a word to the others.
+// die ends a conductor without notifying the others.
 func die(t *testing.T, c *Conductor) {
 	t.Helper()
 	c.once.Do(func() {
 		c.stopping.Store(true)
 		_ = c.membership.Close()
 		first := slices.IndexFunc(c.steps, func(s step) bool { return s.name == "gossip" })
-		c.steps = slices.Delete(c.steps, first, first+1) // it would take its leave
+		c.steps = slices.Delete(c.steps, first, first+1) // that step would announce the departure
 		down, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 		defer cancel()
 		_ = c.unwind(down)
@@ -135,8 +135,8 @@ func die(t *testing.T, c *Conductor) {
 	http.DefaultClient.CloseIdleConnections()
 }
 
-// A rack whose nodes are spread over three conductors goes dark: a subscriber hears of it once, and once of its end; also when
-// the one that has told of it dies meanwhile (N1).
+// A rack whose nodes are spread over three conductors goes dark: a subscriber is notified of it once, and once of its end; also when
+// the publisher dies meanwhile (N1).
 func TestADarkRackIsToldOnce(t *testing.T) {
 	r := newRackOfThree(t)
 	r.dark(true)

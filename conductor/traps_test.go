@@ -27,8 +27,8 @@ func platformTrap(agent net.IP) []byte {
 		element(0x30, element(0x30, element(6, append(bytes.Clone(enterprise), 1)), element(4, make([]byte, 46))))))
 }
 
-// TestTrapsReachTheOwner: a trap comes to a conductor that does not look after the node, and the other one reads it. One of the
-// BMCs is given by its name, which the sweep of its conductor has resolved.
+// TestTrapsReachTheOwner: a trap comes to a conductor that does not own the node, and the other one reads it. One of the BMCs is given
+// by its name, which the sweep of its conductor has resolved.
 func TestTrapsReachTheOwner(t *testing.T) {
 	f := simulatedFrom(t, 2, netip.MustParseAddr("127.0.0.1"))
 	cs := several(t, 2, func(_ int, c *Config) { c.SyncInterval, c.PETListen = 10*time.Minute, "127.0.0.1:0" })

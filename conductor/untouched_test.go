@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// Deployment and cleaning go through the states alone so far. The states are what scripts rely on; history, validate and log tell who
-// gives the machine to somebody else that its disk is as it was.
+// Here deployment and cleaning only move through the states. Scripts rely on the states, so history, validate and the log warn an
+// operator who hands the machine on that its disk is untouched.
 func TestWhoDeploysOrCleansIsToldThatTheDiskIsUntouched(t *testing.T) {
 	told := &lines{}
 	cfg := settings(t)

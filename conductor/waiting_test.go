@@ -103,7 +103,7 @@ func TestEveryRequestIsAnsweredWhileAConductorStarts(t *testing.T) { // R4
 	}
 }
 
-// early makes a request, "METHOD PATH BODY", that takes an old answer; 0 = there was none.
+// early makes a request, "METHOD PATH BODY", that accepts a stale response; 0 = there was none.
 func early(ctx context.Context, t *testing.T, api, what string) (int, string) {
 	t.Helper()
 	method, rest, _ := strings.Cut(what, " ")

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// The end of a certificate is told a month ahead, every day, and once more when it has come.
+// A certificate's expiry is logged daily from a month ahead, and once more when it has expired.
 func TestTheEndOfACertificateIsToldInTime(t *testing.T) {
 	const day = 24 * time.Hour
 	end := time.Date(2028, 1, 31, 12, 0, 0, 0, time.UTC)

@@ -57,7 +57,7 @@ func TestKeyFiles(t *testing.T) {
 	if keys, err := ReadAll(file); err != nil || len(keys) != 1 || !bytes.Equal(keys[0], keyB) {
 		t.Errorf("after a rotation the file holds %d keys, %v", len(keys), err)
 	}
-	// What cannot be written is said, with what the operator has to do.
+	// If the file cannot be written, the operator learns what to do.
 	k := &Keeper{file: filepath.Join(t.TempDir(), "none", "key"), log: slog.New(slog.DiscardHandler)}
 	k.Drop(keyA, keyB)
 	if !strings.Contains(k.advice, "take out the one with "+fingerA) || !strings.Contains(k.advice, k.file) {
