@@ -28,7 +28,7 @@ func TestRaidIsAWishThatIsStored(t *testing.T) {
 	}
 }
 
-// TestWhatNoDriverCanSetFailsAfterwards: the request is taken, the node says why nothing came of it.
+// TestWhatNoDriverCanSetFailsAfterwards: the request is accepted, and the node then reports why it failed.
 func TestWhatNoDriverCanSetFailsAfterwards(t *testing.T) {
 	env := Env{Now: time.Date(2026, 5, 1, 9, 0, 0, 0, time.UTC), Self: Owner{Name: "c1"}, Policy: config.Defaults(NewPolicy())}
 	for _, c := range []struct {

@@ -14,9 +14,9 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestRandomLives sends random messages to one node, with crashes, takeovers and outcomes that come late, twice or to
-// the wrong conductor, and holds every step against the promises of the design (the checks of life.step). At the end,
-// running what is asked for always leads to an idle node.
+// TestRandomLives sends random messages to one node, with crashes, takeovers and outcomes that come late, twice or to the wrong
+// conductor, and checks every step against the invariants of the design (the checks of life.step). At the end, running the pending
+// effects always leads to an idle node.
 func TestRandomLives(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		l := newLife(t)
@@ -38,13 +38,13 @@ func TestRandomLives(t *testing.T) {
 	})
 }
 
-// life is one node, the conductor that owns it, and what is on its way.
+// life is one node, the conductor that owns it, and the pending effects.
 type life struct {
 	env     Env
 	n       *Node
 	first   *Node
 	pending []Effect
-	past    []Done // outcomes that have been told already
+	past    []Done // outcomes that have been delivered already
 	former  []Env  // conductors as they were before a crash
 	log     []entry
 	owners  map[uint64]Owner // S1: by epoch
@@ -77,7 +77,7 @@ func newLife(t *rapid.T) *life {
 	return &life{env: s.env, n: n, first: n, owners: map[uint64]Owner{n.Owner.Epoch: n.Owner}}
 }
 
-// step takes a message to the node and checks what comes of it.
+// step delivers a message to the node and checks the result.
 func (l *life) step(t *rapid.T, env Env, m Msg) {
 	l.env.Now = l.env.Now.Add(time.Second)
 	env.Now, env.ID = l.env.Now, fmt.Sprintf("op%d", len(l.log))
@@ -120,7 +120,7 @@ func (l *life) step(t *rapid.T, env Env, m Msg) {
 	l.pending = append(l.pending, d.Effects...)
 }
 
-// twin lets another node have the same machine, or have it no more.
+// twin toggles whether another node shares the machine.
 func (l *life) twin(*rapid.T) {
 	if l.env.Facts.Shared == "" {
 		l.env.Facts.Shared = "node n2 has the same BMC"
@@ -145,7 +145,7 @@ func (l *life) checkOwner(t *rapid.T, m Msg, n *Node) {
 func (l *life) checkIntent(t *rapid.T, m Msg, d Decision) {
 	n := d.Node
 	if n.Intent == nil {
-		for _, e := range d.Effects { // one that waits is only looked after
+		for _, e := range d.Effects { // a paused operation is only polled
 			if p := n.Paused; p == nil || Commands(e) || e.Op != p.ID || e.Count != p.Count {
 				t.Fatalf("%s: idle, but %+v is asked for", m.MsgName(), e)
 			}
@@ -169,7 +169,7 @@ func (l *life) checkIntent(t *rapid.T, m Msg, d Decision) {
 		t.Fatalf("%s: %q towards %q shows target %q", m.MsgName(), i.Verb, i.Target, n.TargetPowerState)
 	}
 	switch m.(type) {
-	case RenewPermit, Lookup, Heartbeat: // what is under way stays so
+	case RenewPermit, Lookup, Heartbeat: // the running operation is unchanged
 		return
 	}
 	if len(d.Effects) != 1 || d.Effects[0].Op != i.ID || d.Effects[0].Count != i.Count || d.Effects[0].Phase != i.Phase || d.Effects[0].Class != i.Class {
@@ -336,7 +336,7 @@ func (l *life) patch(t *rapid.T) {
 	l.step(t, l.env, m)
 }
 
-// outcome tells how an effect under way went, well or badly.
+// outcome delivers a success or a failure for a pending effect.
 func (l *life) outcome(t *rapid.T) {
 	if len(l.pending) == 0 {
 		t.Skip("nothing under way")
@@ -382,7 +382,7 @@ func drawOutcome(t *rapid.T, e Effect) Done {
 	return m
 }
 
-// late tells an outcome again, or to a conductor that lost the node: nothing may come of it.
+// late delivers an outcome again, or to a conductor that lost the node: nothing may change.
 func (l *life) late(t *rapid.T) {
 	var env Env
 	var m Done
@@ -432,7 +432,7 @@ func (l *life) sample(t *rapid.T) {
 	}
 }
 
-// crash loses the effects under way; the same conductor or another one begins a new life and activates the node.
+// crash loses the effects under way; the same conductor or another one starts and activates the node.
 func (l *life) crash(t *rapid.T) {
 	l.former = append(l.former, l.env)
 	l.env.Self.Incarnation = uint64(100 + len(l.former))
@@ -453,8 +453,8 @@ func (l *life) crash(t *rapid.T) {
 	}
 }
 
-// release takes the operation from its owner, be it ourselves: whatever it has under way counts no more, and the end waits
-// until no permit of it is left (S13).
+// release takes the operation from its owner, even ourselves. Its pending effects become void, and the end waits until its permits
+// have expired (S13).
 func (l *life) release(t *rapid.T) {
 	before := l.n
 	l.step(t, l.env, Release{})
@@ -481,7 +481,7 @@ func (l *life) renew(t *rapid.T) {
 	}
 }
 
-// settle runs what is asked for, well or badly: no intent stays open for ever.
+// settle runs the pending effects, with successes and failures: no intent stays open for ever.
 func (l *life) settle(t *rapid.T) {
 	for range 60 {
 		if l.n.Intent == nil {
@@ -496,7 +496,7 @@ func (l *life) settle(t *rapid.T) {
 	t.Fatalf("still open after 60 outcomes: %+v", l.n.Intent)
 }
 
-// replay: the same messages in the same surroundings lead to the same node.
+// replay: the same messages in the same environment lead to the same node.
 func (l *life) replay(t *rapid.T) {
 	n := l.first
 	for _, e := range l.log {

@@ -11,7 +11,7 @@ import (
 	"ferrite/node"
 )
 
-// A command that the BMC was logged in to for proves that the login is good again; what needs no BMC, or failed, proves nothing.
+// A successful command that needed a login clears the refusal. A failed command, or one that needs no BMC, does not.
 func TestASuccessEndsARefusal(t *testing.T) {
 	self := node.Owner{Name: "c1", Incarnation: 1}
 	env := node.Env{Self: self, ID: "other", Policy: config.Defaults(node.NewPolicy())}

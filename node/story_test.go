@@ -183,7 +183,7 @@ func (s *story) command(t *testing.T, d *datadriven.TestData) string {
 	}
 }
 
-// tick is the surroundings of the next step; each comes a minute after the other.
+// tick returns the Env of the next step; steps are a minute apart.
 func (s *story) tick() Env {
 	env := s.env
 	s.ids++
@@ -217,7 +217,7 @@ func (s *story) step(m Msg, dry bool) string {
 	return out
 }
 
-// run gives each effect that is asked for its good outcome, until nothing is under way.
+// run completes each pending effect successfully until none is left.
 func (s *story) run() string {
 	var b strings.Builder
 	for len(s.effects) > 0 {

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// print words a decision for a story: the refusal, what changed, the operation, effects, notices and history.
+// print formats a decision for a story: the refusal, what changed, the operation, effects, notices and history.
 func (s *story) print(d Decision, err error) string {
 	var b strings.Builder
 	if err != nil {
@@ -48,7 +48,7 @@ func (s *story) print(d Decision, err error) string {
 	return b.String()
 }
 
-// quiet are fields that change with every message and are told in a better way, or not at all.
+// quiet are fields that change with every message and are printed in a better way, or not at all.
 var quiet = map[string]bool{"Rev": true, "Created": true, "Intent": true, "Paused": true, "UpdatedAt": true, "CreatedAt": true, "UUID": true}
 
 // changes lists the fields that differ, old -> new.
@@ -76,7 +76,7 @@ func shownField(n *Node, name string) string {
 	return shown(reflect.ValueOf(*n).FieldByName(name).Interface())
 }
 
-// shown words a value of a node's field.
+// shown formats a value of a node's field.
 func shown(v any) string {
 	switch v := v.(type) {
 	case time.Time:
@@ -168,7 +168,7 @@ func effect(e Effect) string {
 	return text
 }
 
-// noticeLine words a notification with the fields that its subscribers look at.
+// noticeLine formats a notification with the fields that its subscribers look at.
 func noticeLine(x Notice) string {
 	text := fmt.Sprintf("%s.%s.%s", x.Object, x.Action, x.Status)
 	n := x.Node
@@ -193,7 +193,7 @@ func noticeLine(x Notice) string {
 	return text
 }
 
-// brief words a decision in one line, for tables over all states.
+// brief formats a decision in one line, for tables over all states.
 func brief(d Decision, err error) string {
 	if err != nil {
 		return "refused, " + string(refusal(err).Kind)

@@ -37,7 +37,7 @@ func TestTraitsAddedByTwoClientsAreBothKept(t *testing.T) {
 	}
 }
 
-// TestTraitChangesAreToldAndKeepTheLock: what changes nothing is told too; what cannot be done is told as an error.
+// TestTraitChangesAreToldAndKeepTheLock: a no-op change is notified too, and a refused one is notified as an error.
 func TestTraitChangesAreToldAndKeepTheLock(t *testing.T) { // N1, S8
 	n := &node.Node{UUID: "n1", Driver: "fake-hardware", ProvisionState: node.Available, Traits: []string{"CUSTOM_B"}}
 	locked := n.Clone()
