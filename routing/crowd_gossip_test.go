@@ -16,7 +16,7 @@ import (
 	"ferrite/cluster/clustertest"
 )
 
-// Role is the log's leader as this member knows it: of those that live the first, until it is cut off.
+// Role is the log's leader as this member knows it: the first live member, until it is cut off.
 func (s *sight) Role() (leader string, voter, leads bool) {
 	s.c.mu.Lock()
 	leader = s.c.leader
@@ -44,7 +44,7 @@ func (c *crowd) gossips(ctx context.Context, m *crowdMember, log *slog.Logger) {
 	go func() { _ = f.Run(ctx) }()
 }
 
-// alarm makes others take a member for dead, which is not.
+// alarm makes the others declare a live member dead.
 func (c *crowd) alarm(who string) {
 	if c.gossip == nil {
 		c.see(who, who)
@@ -66,7 +66,7 @@ func (c *crowd) part(a, b string, yes bool) {
 	}
 }
 
-// weather is the trouble of a crowd that gossips; false = another sort of thing is to happen.
+// weather injects a fault into a crowd that gossips; false = the caller should pick another action.
 func (c *crowd) weather(who string, what int) bool {
 	other := c.names[c.below(len(c.names))]
 	switch what {
@@ -117,7 +117,7 @@ func TestTheCrowdKeepsTheLawByGossip(t *testing.T) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				crowdLife(t, seed, gossipSteps, clustertest.NewGossip())
-				time.Sleep(2 * time.Minute) // what the gossip has begun ends
+				time.Sleep(2 * time.Minute) // let the gossip's goroutines end
 			})
 		})
 	}

@@ -125,7 +125,7 @@ func (s *sight) Watch(ctx context.Context, from node.Rev) persistence.Watcher {
 	return &lateWatcher{Watcher: s.Store.Watch(ctx, from), s: s, ctx: ctx}
 }
 
-// lateWatcher tells of changes once its member sees the log.
+// lateWatcher delivers changes once its member sees the log.
 type lateWatcher struct {
 	persistence.Watcher
 	s   *sight
@@ -176,7 +176,7 @@ type crowd struct {
 	last   map[string]uint64     // epoch of the newest command to a node
 	owner  map[string]node.Owner // who wrote a node last
 	open   map[string]bool       // nodes with an operation under way
-	taken  int                   // operations that another owner has gone on with
+	taken  int                   // operations that another owner has resumed
 	right  map[string]time.Time  // when an operation was committed last, under its owner
 	once   map[string]int        // commands of class once by operation
 	sent   int
@@ -187,7 +187,7 @@ type crowd struct {
 // under names a node's operation under its owner.
 func under(n *node.Node) string { return fmt.Sprintf("%s %s %+v", n.UUID, n.Intent.ID, n.Owner) }
 
-// committed holds what was written against S1: an epoch has one owner, and epochs only grow.
+// committed checks each write against S1: an epoch has one owner, and epochs only grow.
 func (c *crowd) committed(tx persistence.Tx) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -318,7 +318,7 @@ func (c *crowd) kill(name string) {
 	_ = m.hop.Router.Close()
 }
 
-// see gives a member a View of these; one that does not hear the log keeps the View that it has (S7).
+// see gives a member a View of these; one that cannot reach the log keeps the View that it has (S7).
 func (c *crowd) see(of string, names ...string) {
 	m := c.ms[of]
 	if m.sight.blind() || c.gossip != nil {
@@ -356,8 +356,8 @@ func (c *crowd) ask(through, id string) {
 	})
 }
 
-// Whatever the gossip says to whom, whichever member is cut off from the log or dies: commands to a BMC leave in the order of epochs,
-// nothing of class once leaves twice, and in the end nothing is open and every node is somebody's (S3-S7, S9-S12).
+// Whatever Views gossip produces, whichever member is cut off from the log or dies: commands to a BMC leave in the order of epochs,
+// nothing of class once leaves twice, and in the end nothing is open and every node has an owner (S3-S7, S9-S12).
 func TestTheCrowdKeepsTheLaw(t *testing.T) {
 	for seed := range uint64(6) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
@@ -366,14 +366,14 @@ func TestTheCrowdKeepsTheLaw(t *testing.T) {
 	}
 }
 
-// shown reports whether enough has happened in so many steps for the law to have been at stake.
+// shown reports whether enough has happened in so many steps to exercise the invariants.
 func (c *crowd) shown(steps int) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.sent >= steps/30 && c.taken >= 5 && len(c.once) > 0
 }
 
-// crowdLife takes so many steps, and more while little has happened: who runs first is chance.
+// crowdLife takes so many steps, and more while little has happened: scheduling is random.
 func crowdLife(t *testing.T, seed uint64, steps int, gossip *clustertest.Gossip) {
 	c := &crowd{
 		t: t, log: memory.New(memory.Options{}), net: clustertest.NewNetwork(), ms: map[string]*crowdMember{},

@@ -13,7 +13,7 @@ import (
 	"ferrite/persistence/memory"
 )
 
-// Where a group's conductors live and none takes nodes, nothing is refused for good: the client is told why, and to try again.
+// If a group's conductors are alive but none takes nodes, the refusal is temporary: it gives the reason and asks for a retry.
 func TestAGroupWhoseConductorsTakeNothing(t *testing.T) {
 	p := &Placement{self: "c1", drivers: skills}
 	p.view.Store(cluster.NewView(1, []cluster.Member{{Name: "c1"}, {Name: "c2", Group: "rack7", Cordoned: true}, {Name: "c3", Group: "rack7", Cut: true}, {Name: "c4", Group: "rack7", Joining: true}}))

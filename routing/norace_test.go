@@ -5,5 +5,5 @@
 
 package routing
 
-// How many lives the crowd lives by gossip, and of how many steps; the race detector gets less (race_test.go).
+// Number and length of the crowd's runs with gossip; the race detector gets fewer (race_test.go).
 const gossipLives, gossipSteps = 3, 300

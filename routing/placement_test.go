@@ -46,7 +46,7 @@ func TestPlacement(t *testing.T) { // S3, S15
 	}
 }
 
-// An operation stays with its owner while that lives and hears the log's leader, even if placement prefers another (S4, S7).
+// An operation stays with its owner while the owner is alive and reaches the log's leader, even if placement prefers another (S4, S7).
 func TestOperationsStayWithTheirOwner(t *testing.T) {
 	p := &Placement{self: "c1", drivers: skills}
 	see := func(c2 cluster.Member) {

@@ -25,7 +25,7 @@ import (
 	"ferrite/persistence/memory"
 )
 
-// mute is a log that may not answer reads, though its leader was heard a moment ago.
+// mute is a log that may not answer reads, though its leader was in contact a moment ago.
 type mute struct {
 	*memory.Store
 	quiet atomic.Bool
@@ -42,8 +42,8 @@ func (*mute) LeaderContact() time.Time { return time.Now() }
 
 func (*mute) Role() (leader string, voter, leads bool) { return "", true, false }
 
-// A conductor that sees the others no more gains no node, reads no BMC of theirs and still counts on them, until the log has answered since,
-// however fresh its leader's last word is (S3, S7).
+// A conductor that no longer sees the others gains no node, reads no BMC of theirs and still counts on them, until a later read of the
+// log succeeds, however recent its last leader contact is (S3, S7).
 func TestAViewNeedsTheLogsAnswer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const nodes = 40
@@ -100,7 +100,7 @@ func TestAViewNeedsTheLogsAnswer(t *testing.T) {
 
 		s.quiet.Store(true)
 		gossip.Pause("10.0.0.1:7946", true)
-		time.Sleep(time.Minute) // the full look of every 30 s comes, too
+		time.Sleep(time.Minute) // includes the full reconciliation every 30 s
 		if m := c2.View().Members; len(m) != 1 {
 			t.Fatalf("c1 is not taken for dead: %+v", m)
 		}
@@ -141,6 +141,6 @@ func TestAViewNeedsTheLogsAnswer(t *testing.T) {
 		_ = h.Router.Close()
 		_ = c2.Close()
 		_ = c1.Close()
-		time.Sleep(time.Minute) // what the gossip has begun ends
+		time.Sleep(time.Minute) // let the gossip's goroutines end
 	})
 }

@@ -5,8 +5,7 @@
 
 package routing
 
-// How many lives the crowd lives by gossip, and of how many steps, under the race detector: fewer and shorter
-// ones, by the same rules. Go 1.26.8's ends the process with SIGSEGV now and then (StackDepotBase::Put) when a synctest
-// bubble lives through very many timers, so the long way is gone without it: by a plain go test, and in a step of its own of
-// make test.
+// Number and length of the crowd's runs with gossip under the race detector: fewer and shorter, with the same checks. Go 1.26.8's race
+// detector sometimes crashes with SIGSEGV (StackDepotBase::Put) when a synctest bubble runs very many timers, so the full runs go
+// without it: in a plain go test, and in a separate step of make test.
 const gossipLives, gossipSteps = 1, 60
