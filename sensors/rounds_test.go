@@ -75,7 +75,7 @@ func (*rack) Sensors(context.Context, *node.Node) (node.Sensors, error) {
 func (*rack) Silent(string) bool    { return false }
 func (*rack) Net(*node.Node) string { return "192.0.2.0/24" }
 
-// TestWhoseSensorsAreRead: Ironic's filters, and those of politeness.
+// TestWhoseSensorsAreRead: Ironic's filters, and ours that protect BMCs.
 func TestWhoseSensorsAreRead(t *testing.T) {
 	r := newRack(func(s *Settings) { s.Undeployed = false }, "m1")
 	for name, x := range map[string]struct {
