@@ -5,7 +5,7 @@ package node
 
 import "time"
 
-// Entry is one line of a node's history (spec api-endpoints.md, history): written from now on, shown by the API later.
+// Entry is one line of a node's history (spec api-endpoints.md, history).
 type Entry struct {
 	UUID                 string
 	Node                 string // UUID of the node
