@@ -1,8 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package ferrite is the root of the module; it holds no code but the tests of the house: who may import whom, and that
-// the documents are about what is there.
+// Package ferrite is the root of the module. It holds only the tests that check the import rules and that the documents match the code.
 //
 // # Usage
 //

@@ -22,13 +22,13 @@ type Request struct {
 	Meta  node.Meta
 	Msg   node.Msg
 	Owner node.Owner // of the record as the sender saw it: the receiver runs it only if that still holds (S6)
-	Serve bool       // serve it whatever your own View says
+	Serve bool       // serve it regardless of the receiver's View
 }
 
 // Reply is the answer.
 type Reply struct {
 	Value any
-	Err   *node.Error // nil = Value counts
+	Err   *node.Error // nil = Value is valid
 	// NotOwner: nothing was done, the receiver thinks that another conductor owns the node.
 	NotOwner bool
 }
@@ -112,7 +112,7 @@ type wireError struct {
 // conditional ends the name of a request with a precondition. An older conductor would ignore Meta.If, but refuses a name that it does not know.
 const conditional = " with If-Match"
 
-// EncodeRequest is the request as bytes.
+// EncodeRequest encodes a request.
 func EncodeRequest(r Request) ([]byte, error) {
 	if _, ok := messages[r.Msg.MsgName()]; !ok {
 		return nil, fmt.Errorf("message %s does not travel between conductors", r.Msg.MsgName())
@@ -131,7 +131,7 @@ func EncodeRequest(r Request) ([]byte, error) {
 	return json.Marshal(wireRequest{r.Node, r.Meta, name, b, r.Owner, r.Serve})
 }
 
-// DecodeRequest is the other way.
+// DecodeRequest decodes a request.
 func DecodeRequest(b []byte) (Request, error) {
 	var w wireRequest
 	if err := json.Unmarshal(b, &w); err != nil {
@@ -148,7 +148,7 @@ func DecodeRequest(b []byte) (Request, error) {
 	return Request{w.Node, w.Meta, v.Elem().Interface().(node.Msg), w.Owner, w.Serve}, nil
 }
 
-// EncodeReply is the answer as bytes.
+// EncodeReply encodes a reply.
 func EncodeReply(r Reply) ([]byte, error) {
 	w := wireReply{NotOwner: r.NotOwner}
 	if e := r.Err; e != nil {
@@ -178,7 +178,7 @@ func EncodeReply(r Reply) ([]byte, error) {
 	return json.Marshal(w)
 }
 
-// DecodeReply is the other way.
+// DecodeReply decodes a reply.
 func DecodeReply(b []byte) (Reply, error) {
 	var w wireReply
 	if err := json.Unmarshal(b, &w); err != nil {

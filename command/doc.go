@@ -1,12 +1,12 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package command writes requests to nodes, and their replies, as the bytes that one conductor sends to another.
+// Package command encodes the node requests and replies that conductors exchange.
 //
 // # Usage
 //
-// EncodeRequest and DecodeRequest for what is asked, EncodeReply and DecodeReply for the answer. A message has its MsgName
-// as its type; every message of packages node and inventory that a client can cause is known here.
+// EncodeRequest and DecodeRequest handle requests, EncodeReply and DecodeReply handle replies. A message has its MsgName as its type; every
+// message of packages node and inventory that a client can cause is known here.
 //
 // # Concurrency
 //
@@ -14,5 +14,5 @@
 //
 // # Failure
 //
-// A message of an unknown name is refused by name: conductors of different versions then answer "upgrade", not nonsense.
+// An unknown message is refused by name, so a version mismatch yields an "upgrade" error instead of a misread request.
 package command

@@ -133,7 +133,7 @@ func sendAllocation(r *request, x *inventory.Allocation, m node.Msg) (*inventory
 		return nil, err
 	}
 	done, err := free(r, inventory.AllocationRules, m)
-	if gone := new(node.Error); errors.As(err, &gone) && gone.Kind == node.Stale && m.MsgName() == "DeleteAllocation" { // it has a node since
+	if gone := new(node.Error); errors.As(err, &gone) && gone.Kind == node.Stale && m.MsgName() == "DeleteAllocation" { // it got a node since
 		if now, ok := persistence.One[inventory.Allocation](r.s.cfg.Reader, x.UUID); ok && now.NodeUUID != "" {
 			return sendAllocation(r, now, m)
 		}

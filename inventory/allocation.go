@@ -25,7 +25,7 @@ type Allocation struct {
 	CandidateNodes []string // UUIDs, tried in this order; none = any node
 	Traits         []string // that the node must have, sorted
 	PlacedOwner    string   // the project that asks
-	Backfill       string   // UUID of a node that was deployed without an allocation, "" = one is looked for
+	Backfill       string   // UUID of a node that was deployed without an allocation, "" = search for a node
 	State          string   `patch:"state"`
 	LastError      string   `patch:"last_error"`
 	NodeUUID       string   // written with the node, by its owner
@@ -36,7 +36,7 @@ type Allocation struct {
 	Created node.Rev // filled by the store
 }
 
-// AllocationRules are those of allocations. One that has a node ends with the node's own change: see node.Deallocate.
+// AllocationRules are the rules for allocations. One with a node is deleted in that node's commit: see node.Deallocate.
 var AllocationRules = resource(Resource[Allocation]{
 	Object: "allocation", Title: "Allocation",
 	Head: func(x *Allocation) Head { return Head{&x.UUID, &x.CreatedAt, &x.UpdatedAt, &x.Rev, &x.Created} },
@@ -58,7 +58,7 @@ var AllocationRules = resource(Resource[Allocation]{
 	},
 })
 
-// Given is the allocation once it has a node.
+// Given returns the allocation with its node assigned.
 func (x *Allocation) Given(to string, now time.Time) *Allocation {
 	y := *x
 	y.NodeUUID, y.State, y.LastError, y.UpdatedAt = to, Allocated, "", now

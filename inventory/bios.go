@@ -12,8 +12,8 @@ import (
 	"ferrite/node"
 )
 
-// BIOS has the settings of a node's BIOS as they were written or read last (spec api-endpoints.md, bios). The node's owner writes it (S2) when
-// a step has learnt them. It is kept on disk alone: machines have hundreds.
+// BIOS has the settings of a node's BIOS as they were written or read last (spec api-endpoints.md, bios). The node's owner writes it (S2)
+// when a step has read them. It is kept on disk only: machines have hundreds.
 type BIOS struct {
 	UUID      string // of the node
 	Settings  []node.BIOSSetting
@@ -24,13 +24,13 @@ type BIOS struct {
 	Created node.Rev // filled by the store
 }
 
-// BIOSRules have no rules: there are no requests about it.
+// BIOSRules only describe the record: no request changes it.
 var BIOSRules = resource(Resource[BIOS]{
 	Object: "bios", Title: "BIOS",
 	Head: func(x *BIOS) Head { return Head{&x.UUID, &x.CreatedAt, &x.UpdatedAt, &x.Rev, &x.Created} },
 })
 
-// Learnt is the BIOS with these settings; x may be nil. Each keeps the time when it was seen first.
+// Learnt returns the record with these settings; x may be nil. Each setting keeps its creation time.
 func (x *BIOS) Learnt(uuid string, settings []node.BIOSSetting, now time.Time) *BIOS {
 	y := &BIOS{UUID: uuid, CreatedAt: now, Settings: slices.Clone(settings)}
 	if x == nil {

@@ -5,19 +5,19 @@ package inventory
 
 import "ferrite/node"
 
-// Change is a request about a thing that no node owns, for those who carry it out whatever the thing is.
+// Change is a type-erased request about a resource, so that one code path can execute it for every kind.
 type Change interface {
 	node.Msg
-	// UUID is that of the thing, Kind a nil pointer of its type.
+	// UUID returns the resource's UUID, and Kind a nil pointer of its type.
 	UUID() string
 	Kind() any
-	// Step, Refusal and Stored are those of its Resource.
+	// Step, Refusal and Stored delegate to its Resource.
 	Step(env node.Env, at Around, old any) (Outcome, error)
 	Refusal(op, key string) *node.Error
 	Stored(x any, rev node.Rev) any
 }
 
-// Outcome is a Decision without its type.
+// Outcome is a type-erased Decision.
 type Outcome struct {
 	Next    any // only to be read when there was no error
 	Unique  []string
@@ -26,7 +26,7 @@ type Outcome struct {
 	Notices []node.Notice
 }
 
-// Change is a Create, Update or Delete without its type.
+// Change wraps a Create, Update or Delete as a type-erased request.
 func (k *Resource[T]) Change(m node.Msg) Change { return untyped[T]{m, k} }
 
 type untyped[T any] struct {

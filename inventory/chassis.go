@@ -21,7 +21,7 @@ type Chassis struct {
 	Created node.Rev // filled by the store
 }
 
-// ChassisRules are those of chassis: one with nodes in it stays.
+// ChassisRules are the rules for chassis. A chassis with nodes cannot be deleted.
 var ChassisRules = resource(Resource[Chassis]{
 	Object: "chassis", Title: "Chassis",
 	Head: func(x *Chassis) Head { return Head{&x.UUID, &x.CreatedAt, &x.UpdatedAt, &x.Rev, &x.Created} },

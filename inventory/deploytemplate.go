@@ -24,7 +24,7 @@ type DeployTemplate struct {
 	Created node.Rev // filled by the store
 }
 
-// DeployTemplateRules are those of deploy templates.
+// DeployTemplateRules are the rules for deploy templates.
 var DeployTemplateRules = resource(Resource[DeployTemplate]{
 	Object: "deploytemplate", Title: "Deploy template",
 	Head:   func(x *DeployTemplate) Head { return Head{&x.UUID, &x.CreatedAt, &x.UpdatedAt, &x.Rev, &x.Created} },
@@ -33,7 +33,7 @@ var DeployTemplateRules = resource(Resource[DeployTemplate]{
 	Settle: func(_ Around, x *DeployTemplate) error { return twice("deploy template", x.Steps) },
 })
 
-// twice refuses a list in which a step stands more than once.
+// twice refuses a list with duplicate steps.
 func twice(what string, steps []node.StepSpec) error {
 	seen := map[[2]string]bool{}
 	for _, s := range steps {

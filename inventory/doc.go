@@ -1,14 +1,14 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package inventory holds the things beside nodes (ports and port groups, volumes, chassis, allocations, deploy templates, runbooks, inspection rules) and their rules.
+// Package inventory holds the other resources (ports and port groups, volumes, chassis, allocations, deploy templates, runbooks, inspection rules) and their rules.
 //
 // # Usage
 //
-// A Resource says what sets a kind of things apart: PortRules, ChassisRules and so on. Its Step is pure: the thing as it is, what is around it
-// and a message (Create, Update, Delete) go in, a Decision comes out; commit it under the condition that the record is still the same, then
-// answer. A port belongs to a node, whose owner writes it (S2); what belongs to no node may be written by any conductor. A Change is a message
-// for those who carry it out whatever the thing is.
+// A Resource defines the rules of one kind: PortRules, ChassisRules and so on. Its Step is pure: it takes the current record, its context
+// and a message (Create, Update, Delete) and returns a Decision. Commit that on condition that the record is unchanged, then reply. A port
+// belongs to a node, whose owner writes it (S2); any conductor may write a resource that belongs to no node. A Change is a type-erased
+// message.
 //
 // # Concurrency
 //

@@ -27,7 +27,7 @@ var HardwareRules = resource(Resource[Hardware]{
 	Head: func(x *Hardware) Head { return Head{&x.UUID, &x.CreatedAt, &x.UpdatedAt, &x.Rev, &x.Created} },
 })
 
-// Inspected is what hooks and rules make of an inspection.
+// Inspected is the result of an inspection's hooks and rules.
 type Inspected struct {
 	node.Findings
 	Ports    []*Port   // all ports that the node is to have; a new one has no UUID yet

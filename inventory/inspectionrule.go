@@ -15,7 +15,7 @@ type InspectionRule struct {
 	Description string `patch:"description"`
 	Phase       string `patch:"phase"`     // "main"
 	Priority    int    `patch:"priority"`  // 0 to MaxPriority; the highest runs first
-	Sensitive   bool   `patch:"sensitive"` // for good: what it does is sealed and never shown
+	Sensitive   bool   `patch:"sensitive"` // irreversible: its operations are sealed and never shown
 	// Does has the operations, below "conditions" and "actions". Those of a sensitive rule are one level deeper, below a key whose value is
 	// sealed. Read them by Operations.
 	Does      map[string]any `patch:"conditions,actions"`
@@ -27,15 +27,15 @@ type InspectionRule struct {
 }
 
 const (
-	// MaxPriority is the highest that a person may give; built-in rules may be above it, and below 0.
+	// MaxPriority is the highest priority that a user may set; built-in rules may be above it, and below 0.
 	MaxPriority = 9999
 	// mainPhase is the only one that Ironic has.
 	mainPhase = "main"
-	// secretly is the key below which a sensitive rule keeps what it does: node.SecretKey knows it.
+	// secretly is the key below which a sensitive rule keeps its operations; node.SecretKey matches it.
 	secretly = "secret"
 )
 
-// InspectionRuleRules are those of inspection rules.
+// InspectionRuleRules are the rules for inspection rules.
 var InspectionRuleRules = resource(Resource[InspectionRule]{
 	Object: "inspectionrule", Title: "Inspection rule",
 	Head: func(x *InspectionRule) Head { return Head{&x.UUID, &x.CreatedAt, &x.UpdatedAt, &x.Rev, &x.Created} },
@@ -53,7 +53,7 @@ var InspectionRuleRules = resource(Resource[InspectionRule]{
 	},
 })
 
-// Settle checks a rule but for its priority, and brings it into the form in which it is stored.
+// Settle validates a rule, except for its priority, and normalizes it for storage.
 func (x *InspectionRule) Settle() error {
 	if x.Phase == "" {
 		x.Phase = mainPhase
@@ -85,7 +85,7 @@ func (x *InspectionRule) Operations(name string) []any {
 	return list
 }
 
-// SetOperations puts others in their place.
+// SetOperations replaces the conditions or the actions.
 func (x *InspectionRule) SetOperations(name string, list []any) {
 	if deep, ok := x.Does[secretly].(map[string]any); ok {
 		x.Does = map[string]any{secretly: node.With(deep, name, list)}

@@ -75,7 +75,7 @@ func (s *JobSpec) FieldTerms() string {
 type Job struct {
 	UUID      string
 	Spec      JobSpec
-	User      string // name of the creator, "" = nobody signed in
+	User      string // name of the creator, "" = anonymous
 	Project   string // of the creator, "" = system scope
 	Caller    string // identity of the creator, encoded by the API
 	RequestID string // carried by every request of the job

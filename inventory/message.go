@@ -32,39 +32,39 @@ func (UpdatePort) MsgName() string { return "UpdatePort" }
 // MsgName names the message.
 func (DeletePort) MsgName() string { return "DeletePort" }
 
-// Belongs is a request about a thing that belongs to a node: the node's owner carries it out (S2).
+// Belongs is a request about a resource that belongs to a node: the node's owner carries it out (S2).
 type Belongs interface {
 	node.Msg
-	// Change is the request without its type. What it is about may be chosen by what is around.
+	// Change returns the type-erased request. Its target may depend on at.
 	Change(at Around) (Change, error)
 }
 
-// Change is the request without its type.
+// Change returns the type-erased request.
 func (m CreatePort) Change(Around) (Change, error) {
 	return PortRules.Change(Create[Port]{m.Port}), nil
 }
 
-// Change is the request without its type.
+// Change returns the type-erased request.
 func (m UpdatePort) Change(Around) (Change, error) { return PortRules.Change(Update[Port](m)), nil }
 
-// Change is the request without its type.
+// Change returns the type-erased request.
 func (m DeletePort) Change(Around) (Change, error) { return PortRules.Change(Delete[Port](m)), nil }
 
-// Change is the request without its type.
+// Change returns the type-erased request.
 func (m Create[T]) Change(Around) (Change, error) { return rulesOf[T]().Change(m), nil }
 
-// Change is the request without its type.
+// Change returns the type-erased request.
 func (m Update[T]) Change(Around) (Change, error) { return rulesOf[T]().Change(m), nil }
 
-// Change is the request without its type.
+// Change returns the type-erased request.
 func (m Delete[T]) Change(Around) (Change, error) { return rulesOf[T]().Change(m), nil }
 
 func rulesOf[T any]() *Resource[T] { return rules[reflect.TypeFor[T]()].(*Resource[T]) }
 
-// Manner says how it is treated: nothing under way knows of a new port yet.
+// Manner says how the request is handled: no running operation can depend on a new port.
 func (m CreatePort) Manner() node.Manner { return Create[Port]{}.Manner() }
 
-// Manner says how it is treated: nothing under way knows of a new thing yet.
+// Manner says how the request is handled: no running operation can depend on a new resource.
 func (m Create[T]) Manner() node.Manner {
 	return node.Manner{Free: true, Told: []any{"action", m.MsgName()}}
 }
@@ -83,8 +83,8 @@ func ToOwner(m node.Msg) node.Msg {
 	}
 }
 
-// Travelling are the requests that conductors send one another about things of nodes, and the things that they answer with. What belongs
-// to a node has a row here.
+// Travelling returns the request and reply types that conductors exchange about nodes' resources. Each kind that belongs to a node has a
+// row here.
 func Travelling() (requests []node.Msg, things []any) {
 	return []node.Msg{
 		CreatePort{},

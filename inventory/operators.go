@@ -10,15 +10,15 @@ import (
 	"strings"
 )
 
-// operators are the words that a list of an inspection rule knows, with the arguments of each.
+// operators are the valid conditions or actions of an inspection rule, with their arguments.
 type operators struct {
 	name  string // of the list
-	not   bool   // a "!" before the word turns its meaning round
+	not   bool   // a "!" prefix negates the operator
 	keys  []string
 	known map[string]arguments
 }
 
-// arguments in the order in which a list gives them. needed is how many there must be.
+// arguments are listed in positional order. needed is the number of required ones.
 type arguments struct {
 	names  []string
 	needed int
@@ -26,7 +26,7 @@ type arguments struct {
 
 func args(needed int, names ...string) arguments { return arguments{names, needed} }
 
-// What conditions and actions there are is Ironic's.
+// The conditions and actions are the same as Ironic's.
 var (
 	conditions = operators{name: "conditions", not: true, keys: []string{"op", "args", "loop", "multiple"}, known: map[string]arguments{
 		"eq": args(1, "values", "force_strings"), "lt": args(1, "values", "force_strings"), "gt": args(1, "values", "force_strings"),
@@ -44,10 +44,10 @@ var (
 		"del-port-attribute": args(2, "port_id", "path"),
 		"api-call":           args(1, "url", "headers", "proxies", "timeout", "retries", "backoff_factor"),
 	}}
-	multiples = []any{"any", "all", "first", "last"} // of the items of a loop must fit
+	multiples = []any{"any", "all", "first", "last"} // which items of a loop must match
 )
 
-// check refuses a list with an operation that cannot be.
+// check refuses a list with an invalid operation.
 func (of operators) check(list []any) error {
 	for i, item := range list {
 		m, ok := item.(map[string]any)
@@ -90,7 +90,7 @@ func (of operators) checkOne(m map[string]any) error {
 	return nil
 }
 
-// check holds what is given, by place in a list or by name in an object, against what is taken.
+// check validates positional (list) or named (object) arguments.
 func (a arguments) check(given any) error {
 	switch given := given.(type) {
 	case []any:

@@ -26,7 +26,7 @@ type Port struct {
 	PhysicalNetwork     string         `patch:"physical_network"`
 	PortgroupUUID       string         `patch:"portgroup_uuid"`
 	Extra               map[string]any `patch:"extra"`
-	InternalInfo        map[string]any `patch:"internal_info"` // by us alone
+	InternalInfo        map[string]any `patch:"internal_info"` // written only by the conductor
 	LocalLinkConnection map[string]any `patch:"local_link_connection"`
 	PXEEnabled          bool           `patch:"pxe_enabled"` // true by default
 	IsSmartNIC          bool           `patch:"is_smartnic"`
@@ -38,11 +38,11 @@ type Port struct {
 	Created node.Rev // filled by the store
 }
 
-// Defaults is a port as it is before a client has said anything: what POST starts from.
+// Defaults returns a port with the default values that POST starts from.
 func Defaults() *Port { return &Port{PXEEnabled: true, DynamicPortgroup: true} }
 
-// PortRules are those of ports. What may change depends on the node that a port hangs on (spec api-endpoints.md, Ports;
-// conductor-rpc.md, update_port); maintenance lifts all but the lock.
+// PortRules are the rules for ports. What may change depends on the port's node (spec api-endpoints.md, Ports; conductor-rpc.md,
+// update_port); maintenance lifts every restriction but the lock.
 var PortRules = resource(Resource[Port]{
 	Object: "port", Title: "Port",
 	Head: func(x *Port) Head { return Head{&x.UUID, &x.CreatedAt, &x.UpdatedAt, &x.Rev, &x.Created} },
@@ -65,7 +65,7 @@ var PortRules = resource(Resource[Port]{
 		return nil
 	},
 	Allow: func(at Around, old, next *Port) error {
-		if old == nil { // it takes no lock (spec api-rules.md section 8): nothing under way knows of it yet
+		if old == nil { // it takes no lock (spec api-rules.md section 8): no running operation depends on it
 			return mayJoin(at, next)
 		}
 		if err := locked(at.Node); err != nil {
@@ -125,7 +125,7 @@ func deletable(n *node.Node, p *Port) error {
 	return nil
 }
 
-// wiring are the states in which a port's place in the network may change without maintenance.
+// wiring are the states in which a port's connectivity may change without maintenance.
 var wiring = []node.State{node.Enroll, node.Inspecting, node.InspectWait, node.Manageable}
 
 func changeable(n *node.Node, old, p *Port) error {

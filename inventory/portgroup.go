@@ -10,7 +10,7 @@ import (
 	"ferrite/node"
 )
 
-// Portgroup are ports of a node that work as one (spec api-endpoints.md, portgroups). The node's owner writes it (S2).
+// Portgroup is a set of a node's bonded ports (spec api-endpoints.md, portgroups). The node's owner writes it (S2).
 type Portgroup struct {
 	UUID            string
 	NodeUUID        string         `patch:"node_uuid"`
@@ -22,8 +22,8 @@ type Portgroup struct {
 	PhysicalNetwork string         `patch:"physical_network"`
 	Category        string         `patch:"category"`
 	Extra           map[string]any `patch:"extra"`
-	InternalInfo    map[string]any `patch:"internal_info"` // by us alone
-	Dynamic         bool           // made by a network interface, not by a person
+	InternalInfo    map[string]any `patch:"internal_info"` // written only by the conductor
+	Dynamic         bool           // made by a network interface, not by a user
 	CreatedAt       time.Time
 	UpdatedAt       time.Time
 
@@ -31,10 +31,10 @@ type Portgroup struct {
 	Created node.Rev // filled by the store
 }
 
-// BlankPortgroup is a port group as it is before a client has said anything.
+// BlankPortgroup returns a port group with default values.
 func BlankPortgroup() *Portgroup { return &Portgroup{Mode: "active-backup", StandalonePorts: true} }
 
-// PortgroupRules are those of port groups: one with ports in it stays, and where it hangs changes as a port's place in the network does.
+// PortgroupRules are the rules for port groups. A group with ports cannot be deleted; moving it is restricted like rewiring a port.
 var PortgroupRules = resource(Resource[Portgroup]{
 	Object: "portgroup", Title: "Portgroup",
 	Head: func(x *Portgroup) Head { return Head{&x.UUID, &x.CreatedAt, &x.UpdatedAt, &x.Rev, &x.Created} },

@@ -13,20 +13,20 @@ import (
 	"ferrite/node"
 )
 
-// Resource is a kind of things beside nodes: what sets it apart from the others. How a thing is made, changed and deleted, and what is
-// told of it, is the same for all of them (Step).
+// Resource holds the rules specific to one resource kind other than nodes. Creation, update, deletion and their notifications are common to
+// all kinds (Step).
 type Resource[T any] struct {
 	Object string // as notifications call it: "deploytemplate"
 	Title  string // as errors begin: "Deploy template"
 	Head   func(*T) Head
 
-	// Unique are keys that no other record may hold, like "mac/52:54:..."; nil = it has none but its UUID. Taken is what is said when another one
-	// does, by the word before the first slash; each %s in it is a part of the key.
+	// Unique are keys that no other record may hold, like "mac/52:54:..."; nil = it has none but its UUID. Taken is the error text for a
+	// duplicate, keyed by the word before the first slash; each %s in it is a part of the key.
 	Unique func(*T) []string
 	Taken  map[string]string
-	// Settle brings a new or changed thing into the form in which it is stored, or refuses it; nil = it is stored as it is.
+	// Settle validates a new or changed resource and normalizes it for storage; nil = store it unchanged.
 	Settle func(at Around, x *T) error
-	// Allow refuses what the things around do not allow; old is nil when it is made, next when it is deleted; nil = all is allowed.
+	// Allow checks a change against related records. old is nil on create, next on delete. A nil Allow permits everything.
 	Allow func(at Around, old, next *T) error
 	// Cascade returns the ports of the node that an update changes too; nil = none.
 	Cascade func(at Around, old, next *T, now time.Time) []*Port
@@ -34,16 +34,16 @@ type Resource[T any] struct {
 	fields node.Fields[T]
 }
 
-// Head points at the fields that things of every kind have.
+// Head points at the fields common to all resources.
 type Head struct {
 	UUID                 *string
 	CreatedAt, UpdatedAt *time.Time
 	Rev, Created         *node.Rev // filled by the store
 }
 
-// Around is what the rules may know beside the thing itself.
+// Around holds the related records that the rules may read.
 type Around struct {
-	Node   *node.Node                            // that it belongs to, nil = to none
+	Node   *node.Node                            // the resource's node, nil = none
 	Ports  []*Port                               // of this node
 	Groups []*Portgroup                          // of this node
 	Nodes  func(which func(*node.Node) bool) int // counts nodes
@@ -51,8 +51,8 @@ type Around struct {
 	Hardware *Hardware // in an inspection: the result of the last one, nil = none
 }
 
-// Decision is what Step decided: commit Next (or its removal) and Notices in one entry, under the condition that the record is still the one
-// that was shown. With no Next there are only notices.
+// Decision is what Step decided: commit Next (or its removal) and Notices in one entry, under the condition that the record is unchanged.
+// With no Next there are only notices.
 type Decision[T any] struct {
 	Next    *T       // the record to write or, with Delete, to remove
 	Unique  []string // the keys that it holds
@@ -61,7 +61,7 @@ type Decision[T any] struct {
 	Notices []node.Notice
 }
 
-// Requests about a thing.
+// Requests about a resource.
 type (
 	// Create stores a new one.
 	Create[T any] struct{ New *T }
@@ -84,17 +84,17 @@ func (Update[T]) MsgName() string { return "Update" + reflect.TypeFor[T]().Name(
 // MsgName names the message.
 func (Delete[T]) MsgName() string { return "Delete" + reflect.TypeFor[T]().Name() }
 
-// rules are those of all kinds, by the types of things.
+// rules holds the rules of all kinds by resource type.
 var rules = map[reflect.Type]any{}
 
-// resource fills in what follows from the type.
+// resource fills in the fields derived from the type.
 func resource[T any](k Resource[T]) *Resource[T] {
 	k.fields = node.FieldsOf[T]()
 	rules[reflect.TypeFor[T]()] = &k
 	return &k
 }
 
-// About is the UUID of the thing that a message is about, "" = of none of this kind.
+// About returns the UUID that a message targets, "" = the message is not for this kind.
 func (k *Resource[T]) About(m node.Msg) string {
 	switch m := m.(type) {
 	case Create[T]:
@@ -108,9 +108,9 @@ func (k *Resource[T]) About(m node.Msg) string {
 	}
 }
 
-// Step decides what a message does to a thing; old is the thing as it is, nil when there is none. It changes neither. A refusal is a
-// *node.Error; the decision that comes with it holds only the start and error notices (N1). That unique keys are unique is the store's
-// matter: it refuses with node.Exists.
+// Step decides what a message does to a resource; old is the current record, nil when there is none. It changes neither. A refusal is a
+// *node.Error; the decision that comes with it holds only the start and error notices (N1). The store enforces unique keys and refuses
+// duplicates with node.Exists.
 func (k *Resource[T]) Step(env node.Env, at Around, old *T, m node.Msg) (Decision[T], error) {
 	d, err := k.step(env, at, old, m)
 	if d.Next != nil && k.Unique != nil {
@@ -142,7 +142,7 @@ func (k *Resource[T]) step(env node.Env, at Around, old *T, m node.Msg) (Decisio
 	}
 }
 
-// oneOf begins a sentence about some thing of the kind: "An allocation".
+// oneOf returns the kind with its article, to start a sentence: "An allocation".
 func (k *Resource[T]) oneOf() string {
 	if strings.ContainsAny(k.Title[:1], "AEIOU") {
 		return "An " + strings.ToLower(k.Title)
@@ -150,7 +150,7 @@ func (k *Resource[T]) oneOf() string {
 	return "A " + strings.ToLower(k.Title)
 }
 
-// Refusal words that another record holds a unique key, as Ironic does.
+// Refusal returns Ironic's error for a duplicate unique key.
 func (k *Resource[T]) Refusal(op, key string) *node.Error {
 	what, value, _ := strings.Cut(key, "/")
 	text := k.Taken[what]
@@ -179,7 +179,7 @@ type stepping[T any] struct {
 }
 
 func (s *stepping[T]) create(want T, old *T) (Decision[T], error) {
-	h := s.Head(&want) // start shows the thing to be created: created_at is null (spec notifications.md section 2)
+	h := s.Head(&want) // start shows the resource to be created: created_at is null (spec notifications.md section 2)
 	*h.CreatedAt, *h.UpdatedAt, *h.Rev, *h.Created = time.Time{}, time.Time{}, 0, 0
 	if err := s.settled(&want); err != nil {
 		return Decision[T]{}, err
@@ -237,7 +237,7 @@ func (s *stepping[T]) allowed(old, next *T) error {
 	return s.signed(s.Allow(s.at, old, next))
 }
 
-// signed says in a rule's refusal what was asked of whom.
+// signed adds the operation and its target to a rule's refusal.
 func (s *stepping[T]) signed(err error) error {
 	var e *node.Error
 	if !errors.As(err, &e) {
@@ -246,12 +246,12 @@ func (s *stepping[T]) signed(err error) error {
 	return s.refuse(e.Kind, "%s", e.Text)
 }
 
-// refused gives a refusal with the notices that Ironic sends for it: they show the thing as it was wanted (N1).
+// refused returns a refusal with the notices that Ironic sends for it: they show the requested resource (N1).
 func (s *stepping[T]) refused(action string, x *T, err error) (Decision[T], error) {
 	return Decision[T]{Notices: s.tell(action, x, node.Failure, x)}, err
 }
 
-// tell makes the notices of a change: its start, which shows first, and its end, which shows last.
+// tell builds the notices of a change: the start notice carries first, and the end notice carries last.
 func (s *stepping[T]) tell(action string, first *T, end node.Status, last *T) []node.Notice {
 	n := node.Notice{Object: s.Object, Action: action, Status: node.Start, API: true, At: s.env.Now, Node: s.at.Node, Other: first, Request: s.env.Meta.RequestID}
 	e := n
@@ -267,7 +267,7 @@ func (s *stepping[T]) refuse(kind node.Kind, format string, args ...any) error {
 	return e
 }
 
-// no is a refusal by a rule.
+// no builds a rule's refusal.
 func no(kind node.Kind, format string, args ...any) error {
 	return &node.Error{Kind: kind, Text: fmt.Sprintf(format, args...)}
 }

@@ -21,7 +21,7 @@ type Runbook struct {
 	Public         bool            `patch:"public"`
 	PlacedOwner    string          `patch:"owner"` // the project that owns it
 	Extra          map[string]any  `patch:"extra"`
-	Traits         []string        `patch:"traits"` // sorted; none = the one that the runbook is called after
+	Traits         []string        `patch:"traits"` // sorted; empty = the runbook's name is its trait
 	CreatedAt      time.Time
 	UpdatedAt      time.Time
 
@@ -29,7 +29,7 @@ type Runbook struct {
 	Created node.Rev // filled by the store
 }
 
-// RunbookRules are those of runbooks.
+// RunbookRules are the rules for runbooks.
 var RunbookRules = resource(Resource[Runbook]{
 	Object: "runbook", Title: "Runbook",
 	Head:   func(x *Runbook) Head { return Head{&x.UUID, &x.CreatedAt, &x.UpdatedAt, &x.Rev, &x.Created} },
@@ -38,7 +38,7 @@ var RunbookRules = resource(Resource[Runbook]{
 	Settle: func(_ Around, x *Runbook) error { return twice("runbook", x.Steps) },
 })
 
-// Fits reports whether a node may be worked on by the runbook: it has one of its traits.
+// Fits reports whether the runbook may run on a node, which must have one of its traits.
 func (x *Runbook) Fits(n *node.Node) bool {
 	return slices.ContainsFunc(x.Wants(), func(t string) bool { return slices.Contains(n.Traits, t) })
 }
@@ -51,7 +51,7 @@ func (x *Runbook) Wants() []string {
 	return x.Traits
 }
 
-// InOrder are its steps as they run.
+// InOrder returns the steps in execution order.
 func (x *Runbook) InOrder() []node.StepSpec {
 	steps := slices.Clone(x.Steps)
 	slices.SortStableFunc(steps, func(a, b node.StepSpec) int { return cmp.Compare(a.Priority, b.Priority) })

@@ -176,7 +176,7 @@ func stage(i *node.Intent) string {
 	return "phase " + i.Phase
 }
 
-// describe words a request as its audit line does, which holds no values that a user wrote.
+// describe formats a request as its audit line does, which holds no values that a user wrote.
 func describe(m node.Msg) string {
 	told := node.MannerOf(m).Told
 	if len(told) < 2 {

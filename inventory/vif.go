@@ -12,13 +12,13 @@ import (
 
 // Requests about virtual interfaces (VIFs) of a node. Which of its ports or port groups one is attached to is chosen by the node's owner.
 type (
-	// AttachVIF attaches one to a free port or port group.
+	// AttachVIF attaches a VIF to a free port or port group.
 	AttachVIF struct {
 		VIF             string
-		Port, Portgroup string // UUID of the one that it must be, "" = any
-		PhysicalNetwork string // that it is in, "" = not known: then any will do
+		Port, Portgroup string // UUID of the required port or group, "" = any
+		PhysicalNetwork string // the VIF's network; "" = unknown, so any matches
 	}
-	// DetachVIF takes it off.
+	// DetachVIF detaches a VIF.
 	DetachVIF struct{ VIF string }
 )
 
@@ -31,7 +31,7 @@ func (DetachVIF) MsgName() string { return "DetachVIF" }
 // tenantVIF is the key of internal_info that names the VIF, as in Ironic.
 const tenantVIF = "tenant_vif_port_id"
 
-// VIFs are those that are attached to ports and port groups.
+// VIFs returns the VIFs attached to ports and port groups.
 func VIFs(ports []*Port, groups []*Portgroup) (ids []string) {
 	for _, p := range plugs(ports, groups) {
 		if p.vif != "" {
@@ -41,7 +41,7 @@ func VIFs(ports []*Port, groups []*Portgroup) (ids []string) {
 	return ids
 }
 
-// Change is that of the port or port group to which the VIF is attached.
+// Change returns the update of the port or port group to which the VIF is attached.
 func (m AttachVIF) Change(at Around) (Change, error) {
 	if err := locked(at.Node); err != nil {
 		return nil, err
@@ -54,13 +54,13 @@ func (m AttachVIF) Change(at Around) (Change, error) {
 	if len(free) == 0 {
 		return nil, no(node.Invalid, "Unable to attach VIF %s, not enough free physical ports.", m.VIF)
 	}
-	best := slices.MaxFunc(free, func(a, b plug) int { // of equal ones the oldest
+	best := slices.MaxFunc(free, func(a, b plug) int { // the oldest wins a tie
 		return cmp.Or(yes(m.in(a), m.in(b)), yes(a.group, b.group), yes(a.pxe, b.pxe))
 	})
 	return best.change(m.VIF), nil
 }
 
-// Change is that of the port or port group to which the VIF was attached.
+// Change returns the update of the port or port group to which the VIF was attached.
 func (m DetachVIF) Change(at Around) (Change, error) {
 	if err := locked(at.Node); err != nil {
 		return nil, err
@@ -73,11 +73,11 @@ func (m DetachVIF) Change(at Around) (Change, error) {
 	return nil, no(node.Invalid, "Unable to detach VIF %s from node %s because it is not attached to it.", m.VIF, at.Node.UUID)
 }
 
-// in reports whether a place is known to be in the VIF's network.
+// in reports whether a port or group is known to be in the VIF's network.
 func (m AttachVIF) in(p plug) bool { return m.PhysicalNetwork != "" && p.network == m.PhysicalNetwork }
 
-// free are the places that the VIF may have. A group is taken as a whole, unless one of its ports has a VIF already: then the others may
-// have one each.
+// free returns the ports and groups that the VIF may use. A group is taken as a whole, unless one of its ports has a VIF already: then the
+// others may have one each.
 func (m AttachVIF) free(all []plug) (free []plug) {
 	split, whole := map[string]bool{}, map[string]plug{} // groups by UUID
 	for _, p := range all {
@@ -158,7 +158,7 @@ func withVIF(internal map[string]any, vif string) map[string]any {
 	return node.With(internal, tenantVIF, vif)
 }
 
-// yes compares two answers: true is more.
+// yes compares two booleans; true is greater.
 func yes(a, b bool) int {
 	switch {
 	case a == b:

@@ -43,7 +43,7 @@ type VolumeTarget struct {
 	Created node.Rev // filled by the store
 }
 
-// VolumeConnectorRules are those of volume connectors.
+// VolumeConnectorRules are the rules for volume connectors.
 var VolumeConnectorRules = resource(Resource[VolumeConnector]{
 	Object: "volumeconnector", Title: "Volume connector",
 	Head: func(x *VolumeConnector) Head { return Head{&x.UUID, &x.CreatedAt, &x.UpdatedAt, &x.Rev, &x.Created} },
@@ -56,7 +56,7 @@ var VolumeConnectorRules = resource(Resource[VolumeConnector]{
 	},
 })
 
-// VolumeTargetRules are those of volume targets.
+// VolumeTargetRules are the rules for volume targets.
 var VolumeTargetRules = resource(Resource[VolumeTarget]{
 	Object: "volumetarget", Title: "Volume target",
 	Head: func(x *VolumeTarget) Head { return Head{&x.UUID, &x.CreatedAt, &x.UpdatedAt, &x.Rev, &x.Created} },
@@ -69,13 +69,13 @@ var VolumeTargetRules = resource(Resource[VolumeTarget]{
 	},
 })
 
-// slashless keeps the first part of a key of two apart from the second.
+// slashless escapes slashes, so that the two parts of a key stay distinct.
 var slashless = strings.NewReplacer("%", "%25", "/", "%2F")
 
-// gone are the states in which a node's volumes may go whatever its power is.
+// gone are the states in which a node's volumes may be deleted in any power state.
 var gone = []node.State{node.Enroll, node.Manageable, node.AdoptFailed}
 
-// unplugged refuses to change or delete what a running machine may be using. What is new is used by nobody.
+// unplugged refuses to change or delete a volume record that a running machine may be using. Creating one is always allowed.
 func unplugged(n *node.Node, what string, made, deleted bool) error {
 	if made {
 		return nil

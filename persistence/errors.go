@@ -8,7 +8,7 @@ import (
 	"fmt"
 )
 
-// Conflict says that a condition did not hold: the record moved on. Cur is the record as it is; Cur.Rev 0 = absent.
+// Conflict says that a condition did not hold: the record has changed. Cur is the current record; Cur.Rev 0 = absent.
 type Conflict struct{ Cur Record }
 
 func (c *Conflict) Error() string {

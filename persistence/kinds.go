@@ -86,7 +86,7 @@ var kinds = map[Kind]Info{
 	KindFirmware:   onDisk(resource(inventory.FirmwareRules, nil)),
 }
 
-// infos is the same by number: each record that is read asks for one.
+// infos indexes kinds by number, because every record read looks one up.
 var infos = func() (all [1 << 8]Info) {
 	for k, info := range kinds {
 		all[k] = info
@@ -94,13 +94,13 @@ var infos = func() (all [1 << 8]Info) {
 	return all
 }()
 
-// Info tells of a kind. That of one that this version does not know has no name.
+// Info describes a kind. An unknown kind has an empty name.
 func (k Kind) Info() *Info { return &infos[k] }
 
 // Known reports whether there is such a kind.
 func (k Kind) Known() bool { return k.Info().Name != "" }
 
-// Kinds are all that there are, in the order of their numbers.
+// Kinds returns all kinds in numeric order.
 func Kinds() []Kind { return slices.Sorted(maps.Keys(kinds)) }
 
 func nodeHead(v any, rev, created node.Rev) string {
@@ -145,7 +145,7 @@ var kindOf = func() map[reflect.Type]Kind {
 	return m
 }()
 
-// OfNodes are the kinds of things that belong to nodes, and go with them.
+// OfNodes returns the kinds of resources that belong to a node and are deleted with it.
 func OfNodes() []Kind {
 	var out []Kind
 	for k, info := range kinds {

@@ -19,14 +19,14 @@ func One[T any](r Reader, uuid string) (*T, bool) {
 	return x, ok
 }
 
-// Each calls fn for every resource of a type in order of creation, beginning behind the one that was created at after with that UUID (zero =
-// from the start), until fn returns false. It walks one consistent point in time.
+// Each calls fn for every resource of a type in order of creation, starting after the one with that creation revision and UUID (zero = from
+// the start), until fn returns false. It walks one consistent point in time.
 func Each[T any](r Reader, created node.Rev, uuid string, fn func(*T) bool) {
 	k := KindOf[T]()
 	r.List(k, Record{Key: Key{k, uuid}, Created: created}, func(rec Record) bool { return fn(rec.Value.(*T)) })
 }
 
-// Of are the resources of a type that belong to a node, in order of creation.
+// Of returns the resources of a type that belong to a node, in order of creation.
 func Of[T any](r Reader, node string) []*T {
 	recs := r.Owned(KindOf[T](), node)
 	out := make([]*T, len(recs))

@@ -40,8 +40,8 @@ type Put struct {
 	Uniq  []string
 }
 
-// Event is a notification in the outbox: written in the entry of the change that it tells of (N1). Body is complete
-// but for its message_id, which follows from revision and index (N2).
+// Event is a notification in the outbox: written in the entry of the change that it reports (N1). Body is complete except for its
+// message_id, which follows from revision and index (N2).
 type Event struct {
 	Subject string // NATS subject
 	Node    string // UUID for the header, "" = none
@@ -66,7 +66,7 @@ type Outgoing struct {
 	Event
 }
 
-// Change tells a watcher of one written or deleted record.
+// Change describes one written or deleted record.
 type Change struct {
 	Rev   node.Rev
 	Key   Key
@@ -97,7 +97,7 @@ type Store interface {
 	// Nodes calls fn for every node in order of creation, starting after the given creation key (nil = from the start),
 	// until fn returns false. It walks one consistent point in time.
 	Nodes(after *node.Node, fn func(*node.Node) bool)
-	// List walks the records of a resource likewise; One, Each and Of read them as what they are.
+	// List walks the records of a resource likewise; One, Each and Of are typed wrappers.
 	List(k Kind, after Record, fn func(Record) bool)
 	// Owned lists a node's records of a kind in order of creation.
 	Owned(k Kind, node string) []Record
@@ -125,7 +125,7 @@ type Store interface {
 
 	// LeaderContact is when the log's leader was last heard of, on the monotonic clock (S7).
 	LeaderContact() time.Time
-	// Role tells the log's leader and what this member is.
+	// Role returns the leader and this member's role.
 	Role() (leader string, voter, isLeader bool)
 	// Stats are figures for metrics and benches.
 	Stats() Stats
@@ -150,5 +150,5 @@ type Stats struct {
 	OutboxDropped uint64 // of these, dropped beyond the bounds
 	Applied       node.Rev
 	DiskFree      uint64 // bytes free on the disk of the data folder; 0 = there is no disk
-	DiskLow       bool   // writes are refused for want of room
+	DiskLow       bool   // writes are refused for lack of space
 }

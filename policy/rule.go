@@ -92,7 +92,7 @@ func Must(name string) *Rule {
 	return r
 }
 
-// Verbs are short names of the rules that people ask about most.
+// Verbs are short names of the rules that users ask about most.
 var Verbs = map[string]string{
 	"list": "node:list", "show": "node:get", "create": "node:create", "patch": "node:update", "delete": "node:delete",
 	"power": "node:set_power_state", "provision": "node:set_provision_state", "deploy": "node:set_provision_state",

@@ -1,8 +1,8 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package archive works on what is at rest: it looks at backups and data folders, makes a folder of a backup, and a log of its own of one
-// that has lost its other members.
+// Package archive works on data at rest. It verifies backups and data folders, restores a folder from a backup, and recovers a folder that
+// has lost its peers as a single-voter log.
 //
 // # Usage
 //
@@ -12,10 +12,10 @@
 //
 // # Concurrency
 //
-// A folder is locked while it is worked on; one that a conductor runs with is refused.
+// A folder is locked during the work. A folder in use by a conductor is refused.
 //
 // # Failure
 //
-// Nothing is written before all is known to be good. What is wrong inside stands in the Report, by its place. A process that is killed
-// leaves a folder that says so, which no conductor starts with; the same command done again ends it.
+// Nothing is written until the input is verified. The Report lists problems with their locations. A killed process leaves a marker in the
+// folder, which keeps conductors from starting; repeating the command finishes the work.
 package archive

@@ -21,17 +21,16 @@ import (
 	"ferrite/persistence/storage"
 )
 
-// termJump is by how much a recovery raises the term: the lost members' entries, and those of elections that they hold when they
-// are started again, are never taken for entries of the recovered log.
+// termJump is how much a recovery raises the term, so that the lost members' entries, including those of elections after they restart, are
+// never mistaken for entries of the recovered log.
 const termJump = 1000
 
-// Recover makes the log in a stopped conductor's folder one of a single voter, itself: the way out when most voters are
-// lost for good. What only the lost ones held is lost; and if one of them runs on, there are two logs that know nothing of
-// each other. So it is an explicit act of an operator, who first makes sure that the others are stopped.
+// Recover makes a stopped conductor the only voter of the log in its folder, for when a majority of voters is permanently lost. Entries
+// that only those held are lost, and if one of them keeps running there are two independent logs. An operator must therefore request it
+// explicitly, after making sure that the others are stopped.
 //
-// The log is that of another cluster from there on, with an id of its own: a member that comes back with an old folder is refused,
-// and what is told from now on bears ids that nothing earlier had (N2). A process that is killed leaves a folder that is
-// refused until Recover has come to its end.
+// The recovered log gets a new cluster id: a member that returns with an old folder is refused, and new notifications get ids that no
+// earlier one had (N2). A killed process leaves a folder that is refused until Recover completes.
 func Recover(dir, name string, log *slog.Logger) error {
 	d := datadir.Folder(dir)
 	if fresh, err := datadir.Fresh(dir); err != nil || fresh {
@@ -63,7 +62,7 @@ func Recover(dir, name string, log *slog.Logger) error {
 	return errors.Join(err, w.Close())
 }
 
-// recovery is what Recover finds.
+// recovery holds what Recover has read from the folder.
 type recovery struct {
 	d          datadir.Folder
 	log        *logfile.Logger
@@ -93,7 +92,7 @@ func (r *recovery) look(w logfile.Store) error {
 	if err != nil {
 		return fmt.Errorf("the snapshots in %s: %w", r.d, err)
 	}
-	if len(list) > 0 { // one that came from the leader may be all there is
+	if len(list) > 0 { // a snapshot from the leader may be the only data
 		r.last, r.term, r.servers = max(r.last, list[0].Index), max(r.term, list[0].Term), list[0].Configuration
 	}
 	applied, err := r.state()
@@ -120,7 +119,7 @@ func (r *recovery) look(w logfile.Store) error {
 	return nil
 }
 
-// owned refuses a name that is not the folder's by its log: the one that began it has no member.id.
+// owned refuses a name that does not match the folder's log. The bootstrapping member has no member.id.
 func (r *recovery) owned(id raft.ServerID, name string) error {
 	var founders []string
 	for _, m := range r.servers.Servers {
@@ -132,7 +131,7 @@ func (r *recovery) owned(id raft.ServerID, name string) error {
 		}
 	}
 	switch {
-	case string(id) != name: // member.id says who it is, and the newest change of the members may have come after its leaving
+	case string(id) != name: // member.id identifies it, and the newest configuration may postdate its removal
 		return nil
 	case datadir.IDOf(r.servers.Servers, name) != "":
 		return fmt.Errorf("the log in %s knows %s as %q, but the folder has no %s: it is that of another conductor, or the file is gone; give the right name, or write that text into it",
@@ -144,7 +143,7 @@ func (r *recovery) owned(id raft.ServerID, name string) error {
 	}
 }
 
-// state reads the cluster's id from the state, and up to which entry that is.
+// state reads the cluster id and the applied index from the state.
 func (r *recovery) state() (applied uint64, err error) {
 	path, err := r.d.State()
 	if err != nil {
@@ -199,12 +198,11 @@ func (r *recovery) named(body []byte) error {
 
 // plainCodec is for records without secrets.
 func plainCodec() *state.Codec {
-	s, _ := seal.NewRing() // what is not given cannot be wrong
+	s, _ := seal.NewRing() // cannot fail without keys
 	return state.NewCodec(s)
 }
 
-// write makes the folder that of another cluster, and the log one of a single voter. The two entries are one batch of the log's
-// file, which is there as a whole or not at all.
+// write gives the folder a new cluster id and a single-voter configuration. The two entries form one atomic batch in the log file.
 func (r *recovery) write(w logfile.Store, id raft.ServerID) error {
 	before, err := r.d.Cluster()
 	if err != nil {
@@ -215,8 +213,8 @@ func (r *recovery) write(w logfile.Store, id raft.ServerID) error {
 	if err != nil {
 		return err
 	}
-	e := &state.Entry{Puts: []state.EntryPut{{Key: state.ClusterKey, Data: body}}} // without a condition: it is so
-	_ = e.Stamp(time.Now())                                                        // chance never fails
+	e := &state.Entry{Puts: []state.EntryPut{{Key: state.ClusterKey, Data: body}}} // unconditional
+	_ = e.Stamp(time.Now())                                                        // crypto/rand never fails
 	servers := raft.Configuration{Servers: []raft.Server{{ID: id, Address: raft.ServerAddress(id)}}}
 	term := r.term + termJump
 	if err := datadir.WriteFile(r.d.Recovering(), []byte("ferrite cluster recover\n")); err != nil {
@@ -229,7 +227,7 @@ func (r *recovery) write(w logfile.Store, id raft.ServerID) error {
 		return err
 	}
 	if err := w.StoreLogs([]*raft.Log{
-		// An entry like any other change of the members: the newest one counts, committed or not.
+		// An ordinary configuration entry: raft uses the newest one, committed or not.
 		{Index: r.last + 1, Term: term, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(servers)},
 		{Index: r.last + 2, Term: term, Type: raft.LogCommand, Data: e.Encode()},
 	}); err != nil {

@@ -25,9 +25,8 @@ import (
 	"ferrite/persistence/storage"
 )
 
-// What a restore raises, so that nothing of the restored cluster is taken for something of the one before: epochs, for
-// an owner of then may still run (L5), and revisions, for consumers drop notifications that are older than those that
-// they have seen (N2).
+// A restore raises two counters to separate the restored cluster from the old one: epochs, because an old owner may still run (L5), and
+// revisions, because consumers drop notifications older than those that they have seen (N2).
 const (
 	epochJump = 1000
 	revJump   = 1_000_000_000
@@ -35,27 +34,26 @@ const (
 
 // RestoreConfig is what Restore needs.
 type RestoreConfig struct {
-	Dir  string // a folder that is empty, or not there
+	Dir  string // an empty or missing folder
 	Name string // of the conductor that will open it
 	// Keys are cluster keys: the first seals what is restored; the others only open what the backup holds.
 	Keys [][]byte
 	// Settings replace those of the backup (L4).
 	Settings map[string][]byte
-	// Progress, if given, hears in each of the two rounds how many pairs of about so many are done.
+	// Progress, if set, receives the pairs done and the estimated total in each of the two passes.
 	Progress func(round, done, about int)
 	Logger   *slog.Logger // nil = slog.Default
 }
 
-// Restored tells what came of it.
+// Restored is the result of Restore.
 type Restored struct {
 	Report          // of the backup
-	Rev    node.Rev // the log begins behind it
+	Rev    node.Rev // the log starts after it
 }
 
-// Restore makes a data folder of a backup (L5): all epochs are raised by 1000, revisions by a thousand million, and
-// earlier notifications are not told again. The backup is read through once before anything is written: a wrong key,
-// damage and records that do not fit are refused, and the folder is left as it was. Only a process that is killed leaves
-// part of a folder; Open refuses it, and a second Restore begins it again.
+// Restore creates a data folder from a backup (L5): all epochs are raised by 1000, revisions by a billion, and earlier notifications are
+// not republished. The backup is read through once before anything is written: a wrong key, damage and inconsistent records are refused,
+// and the folder is left as it was. Only a killed process leaves a partial folder; Open refuses it, and a second Restore starts over.
 func Restore(from io.ReadSeeker, cfg RestoreConfig) (*Restored, error) {
 	if cfg.Name == "" || len(cfg.Keys) == 0 {
 		return nil, errors.New("a restore needs the conductor's name and its cluster key")
@@ -88,7 +86,7 @@ func Restore(from io.ReadSeeker, cfg RestoreConfig) (*Restored, error) {
 	return out, nil
 }
 
-// check is the first round: nothing is written before all of the backup is known to be good.
+// check is the first pass: it verifies the whole backup before anything is written.
 func (cfg RestoreConfig) check(from io.Reader) (*Report, error) {
 	ring, err := seal.NewRing(cfg.Keys...)
 	if err != nil {
@@ -133,7 +131,7 @@ func overlap(a, b []string) bool {
 	return false
 }
 
-// fill is the second round: state, log and snapshot of the new folder.
+// fill is the second pass: it writes the state, log and snapshot of the new folder.
 func (cfg RestoreConfig) fill(d datadir.Folder, from io.Reader, out *Restored) (err error) {
 	lock, err := datadir.Lock(cfg.Dir)
 	if err != nil {
@@ -190,7 +188,7 @@ func (cfg RestoreConfig) fill(d datadir.Folder, from io.Reader, out *Restored) (
 	return datadir.SyncDir(cfg.Dir)
 }
 
-// log makes a log that begins behind the state: a snapshot of it, with this conductor as the only voter, and no entry.
+// log creates an empty log that starts after a snapshot of the state, with this conductor as the only voter.
 func (cfg RestoreConfig) log(d datadir.Folder, store *storage.Badger, t *transplant) (err error) {
 	const term = 1
 	if err := os.MkdirAll(d.Log(), 0o700); err != nil {
@@ -237,7 +235,7 @@ func (t *transplant) pair(key, value []byte, set func(key, value []byte) error) 
 	case state.KeyApplied:
 		return t.put(set, key, binary.BigEndian.AppendUint64(nil, uint64(t.rev)))
 	case state.KeyEvent:
-		return nil // from before: its id would be another one now
+		return nil // an old notification: it would get a different id now
 	}
 	k, err := state.ParseRecordKey(key)
 	if err != nil {
@@ -266,7 +264,7 @@ func (t *transplant) pair(key, value []byte, set func(key, value []byte) error) 
 		v = state.EncodeCursor(t.rev, 0)
 	case persistence.KindConductor:
 		if k.ID != t.cfg.Name {
-			return nil // it registers itself when it is there again
+			return nil // a conductor registers itself when it starts
 		}
 	case persistence.KindSetting:
 		if _, replaced := t.cfg.Settings[k.ID]; replaced || k == state.RotationKey { // all is sealed with one key now
@@ -280,7 +278,7 @@ func (t *transplant) pair(key, value []byte, set func(key, value []byte) error) 
 	return t.put(set, key, c.Encode(body))
 }
 
-// settings writes those that replace the backup's.
+// settings writes the settings that override the backup's.
 func (t *transplant) settings(set func(key, value []byte) error) error {
 	for id, v := range t.cfg.Settings {
 		k := persistence.Key{Kind: persistence.KindSetting, ID: id}

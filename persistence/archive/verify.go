@@ -17,7 +17,7 @@ import (
 // maxProblems is how many problems a Report spells out.
 const maxProblems = 20
 
-// Report is what a look at a backup or a data folder has found.
+// Report is the result of checking a backup or a data folder.
 type Report struct {
 	Info     state.BackupInfo // of a backup
 	Applied  node.Rev         // newest log entry whose effects are in the state
@@ -46,9 +46,9 @@ func (r *Report) problem(format string, args ...any) {
 	r.Problems = append(r.Problems, fmt.Sprintf(format, args...))
 }
 
-// CheckBackup reads a backup to its end: checksums, every record, and whether indexes and records agree. Without keys
-// the secrets stay closed. progress, if given, is told how many pairs of about so many have been read. The error is for
-// a file that is no backup, or one that cannot be read on; what is wrong inside stands in the Report.
+// CheckBackup verifies a whole backup: checksums, every record, and that indexes and records agree. Without keys it does not decrypt
+// secrets. progress, if set, receives the pairs read and the estimated total. It returns an error if the file is not a backup or cannot be
+// read further; the Report lists problems in the content.
 func CheckBackup(r io.Reader, keys [][]byte, progress func(done, about int)) (*Report, error) {
 	ring, err := seal.NewRing(keys...)
 	if err != nil {
@@ -77,7 +77,7 @@ func CheckBackup(r io.Reader, keys [][]byte, progress func(done, about int)) (*R
 	return &i.Report, nil
 }
 
-// inspection looks at the pairs of a storage one after another, and at the end at how they fit together.
+// inspection checks each pair of a storage, and then their consistency.
 type inspection struct {
 	Report
 	codec   *state.Codec
@@ -85,10 +85,10 @@ type inspection struct {
 	applied bool
 	last    state.EventKey
 	nodes   map[string]bool
-	owners  map[string]string // node by what hangs on it
+	owners  map[string]string // maps a resource to its node
 	uniq    map[string]persistence.Key
 	newest  node.Rev // of all revisions seen
-	where   string   // of it
+	where   string   // where newest was seen
 }
 
 func newInspection(c *state.Codec) *inspection {
@@ -151,7 +151,7 @@ func (i *inspection) record(key, value []byte) {
 	i.value(c, name)
 }
 
-// value holds a record against its key and its unique keys.
+// value checks a record against its key and its unique keys.
 func (i *inspection) value(c *state.Stored, name string) {
 	holds := func(prefix, what string) {
 		if what != "" && !slices.Contains(c.Uniq, prefix+what) {
@@ -198,7 +198,7 @@ func (i *inspection) event(key, value []byte) {
 	}
 }
 
-// finish looks at what can be told only when all pairs were there.
+// finish runs the checks that need all pairs.
 func (i *inspection) finish() {
 	if !i.applied {
 		if i.pairs > 0 {

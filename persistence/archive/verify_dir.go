@@ -23,9 +23,9 @@ import (
 	"ferrite/persistence/storage"
 )
 
-// CheckDir looks at the data folder of a conductor that does not run: state, log and snapshots, each by itself and how
-// they fit together. It opens a copy in a temporary folder (TMPDIR), so that nothing is changed, and no socket. keys and
-// progress are as in CheckBackup. The error is for a folder that cannot be looked at.
+// CheckDir verifies the data folder of a stopped conductor: state, log and snapshots, separately and against each other. It works on a copy
+// in TMPDIR, so it changes nothing, and it opens no socket. keys and progress are as in CheckBackup. It returns an error if the folder
+// cannot be checked.
 func CheckDir(dir string, keys [][]byte, progress func(done, about int)) (r *Report, err error) {
 	d := datadir.Folder(dir)
 	if err := errors.Join(d.CheckIdle(), d.CheckWhole()); err != nil {
@@ -64,7 +64,7 @@ func CheckDir(dir string, keys [][]byte, progress func(done, about int)) (r *Rep
 	return &i.Report, nil
 }
 
-// state looks at badger: the checksums of its tables and value logs, and every pair.
+// state verifies badger: the checksums of its tables and value logs, and every pair.
 func (i *inspection) state(dir, tmp string, progress func(done, about int)) error {
 	if err := datadir.Copy(dir, tmp); err != nil {
 		return err
@@ -98,7 +98,7 @@ func (i *inspection) state(dir, tmp string, progress func(done, about int)) erro
 	return nil
 }
 
-// snapshots looks at each snapshot of the log, and returns the index of the newest.
+// snapshots verifies each snapshot of the log, and returns the index of the newest.
 func (i *inspection) snapshots(dir string, keys [][]byte) (newest node.Rev) {
 	entries, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -107,7 +107,7 @@ func (i *inspection) snapshots(dir string, keys [][]byte) (newest node.Rev) {
 	for _, e := range entries {
 		name := filepath.Join(dir, e.Name())
 		if !e.IsDir() || strings.HasSuffix(name, ".tmp") {
-			continue // one that was under way when the process died
+			continue // incomplete: the process died while writing it
 		}
 		rev, err := checkSnapshot(name, keys)
 		if err != nil {
@@ -142,7 +142,7 @@ func checkSnapshot(dir string, keys [][]byte) (node.Rev, error) {
 	return node.Rev(meta.Index), r.Err()
 }
 
-// log looks at every entry of the log, and whether it reaches from the state on.
+// log verifies every log entry, and that there is no gap between the state and the log.
 func (i *inspection) log(dir, tmp string, snapshot node.Rev) error {
 	if err := datadir.Copy(dir, tmp); err != nil {
 		return err
@@ -185,7 +185,7 @@ func (i *inspection) log(dir, tmp string, snapshot node.Rev) error {
 	return nil
 }
 
-// entry looks at the values of an entry that has yet to be applied as it will be, and at the form of all.
+// entry checks an entry's format and, if it is not applied yet, decodes its values as Apply will.
 func (i *inspection) entry(data []byte) error {
 	e, err := state.DecodeEntry(data)
 	if err != nil {
@@ -193,7 +193,7 @@ func (i *inspection) entry(data []byte) error {
 	}
 	blind := i.codec
 	if len(i.codec.Ring.Keys()) > 0 {
-		ring, err := seal.NewRing() // an entry of long ago may be sealed with a key that was replaced since
+		ring, err := seal.NewRing() // an old entry may be sealed with a key that has since been replaced
 		if err != nil {
 			return err
 		}

@@ -14,10 +14,10 @@ import (
 	"slices"
 )
 
-// The id of a cluster is a record of its log, and, from the first recovery on, also a file of each member's folder: a folder that
-// is behind the recovery in the log, because it was empty and is being filled, belongs to the new cluster all the same.
+// The cluster id is a record in the log and, after the first recovery, also a file in each member's folder. A new member that has not yet
+// caught up to the recovery entry thus still belongs to the new cluster.
 
-// Cluster is which cluster a folder belongs to.
+// Cluster identifies the cluster that a folder belongs to.
 type Cluster struct {
 	Cluster string   // "" = what the log says
 	Former  []string `json:",omitempty"` // ids of the log before it was recovered or restored, the newest last
@@ -26,7 +26,7 @@ type Cluster struct {
 // maxFormer bounds the ids that are remembered.
 const maxFormer = 16
 
-// After is the belonging to a new cluster that comes from this one.
+// After returns the identity of a new cluster that succeeds this one.
 func (b Cluster) After(id string, former ...string) Cluster {
 	out := Cluster{Cluster: id}
 	for _, x := range append(append(slices.Clone(b.Former), b.Cluster), former...) {

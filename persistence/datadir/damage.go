@@ -9,10 +9,10 @@ import (
 	"runtime/debug"
 )
 
-// Damage says that a file of the data folder is not what was written, so that nothing can be started upon it.
+// Damage reports a corrupt file in the data folder, which prevents a start.
 type Damage struct {
 	File  string // its path
-	Found string // what is there, and what was wanted
+	Found string // what was found and what was expected
 }
 
 func (d *Damage) Error() string {
@@ -21,7 +21,7 @@ func (d *Damage) Error() string {
 		"\"ferrite verify\" tells what else is damaged", d.File, d.Found)
 }
 
-// Plain words an error without the advice of a start.
+// Plain returns an error's text without the startup advice.
 func Plain(err error) string {
 	if d := (*Damage)(nil); errors.As(err, &d) {
 		return d.File + " is damaged: " + d.Found
@@ -29,7 +29,7 @@ func Plain(err error) string {
 	return err.Error()
 }
 
-// Stranger is a file that bears the name of one of ours without being one.
+// Stranger reports a foreign file whose name looks like one of ours.
 type Stranger struct{ File, Like string }
 
 func (s *Stranger) Error() string {
@@ -39,12 +39,12 @@ func (s *Stranger) Error() string {
 // ErrNewer says that data was written by a newer ferrite (L1).
 var ErrNewer = errors.New("written by a newer ferrite: upgrade this one")
 
-// Damaged is a *Damage.
+// Damaged returns a *Damage.
 func Damaged(file, format string, args ...any) error {
 	return &Damage{File: file, Found: fmt.Sprintf(format, args...)}
 }
 
-// Sheltered runs what reads a file through a library that answers damage by a panic or by a fault of a mapped page.
+// Sheltered runs fn, which reads a file through a library, and turns a panic or mmap fault on corrupt data into an error.
 func Sheltered(file string, fn func() error) (err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer func() {

@@ -1,17 +1,17 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package datadir is the folder in which a conductor keeps its log and its state: where each file lies, who holds the folder,
-// whose it is, and whether a start may begin with it.
+// Package datadir manages the folder that holds a conductor's log and state: file paths, the lock, the member and cluster ids, and startup
+// checks.
 //
 // # Usage
 //
-//	claim, err := datadir.Take(datadir.Disk{Dir: dir}) // refuses what could not be opened whatever comes
+//	claim, err := datadir.Take(datadir.Disk{Dir: dir}) // refuses a folder that cannot be opened
 //	state, err := datadir.Folder(dir).State()
-//	err = datadir.WriteFile(path, data)                // whole or not at all, durably
+//	err = datadir.WriteFile(path, data)                // atomic and durable
 //
-// In the folder lie wal/ (the log), snapshots/, state-N/ (CURRENT names the one that counts), LOCK, member.id, cluster.id, key.check
-// and key.rotation; RESTORING and RECOVERING are there while it is being made.
+// The folder contains wal/ (the log), snapshots/, state-N/ (CURRENT names the active one), LOCK, member.id, cluster.id, key.check and
+// key.rotation; RESTORING and RECOVERING exist during a restore or recovery.
 //
 // # Concurrency
 //
@@ -20,6 +20,5 @@
 //
 // # Failure
 //
-// A file that is not what was written is a *Damage with its name. What the system lacks (room, files, rights) is told as that, with
-// what helps: CannotOpen.
+// A corrupt file yields a *Damage with its name. CannotOpen reports a lack of space, descriptors or permissions as such, with a remedy.
 package datadir

@@ -68,7 +68,7 @@ func (d Folder) State() (string, error) {
 	return filepath.Join(string(d), name), nil
 }
 
-// NewestLog is the file of the log that is written to, or the log's folder.
+// NewestLog returns the active log file, or the log's folder.
 func (d Folder) NewestLog() string {
 	list, err := filepath.Glob(filepath.Join(d.Log(), "*"+LogSuffix))
 	if err != nil || len(list) == 0 {
@@ -91,12 +91,12 @@ func (d Folder) NextState() (string, error) {
 	return path, os.RemoveAll(path)
 }
 
-// UseState makes a state folder the one that counts.
+// UseState makes a state folder the active one.
 func (d Folder) UseState(path string) error {
 	return WriteFile(d.Current(), []byte(filepath.Base(path)+"\n"))
 }
 
-// WriteFile replaces a file whole or not at all, durably.
+// WriteFile replaces a file atomically and durably.
 func WriteFile(path string, data []byte) error {
 	tmp := path + ".tmp"
 	f, err := os.OpenFile(tmp, os.O_CREATE|os.O_WRONLY|os.O_TRUNC, 0o600)
@@ -125,22 +125,21 @@ func SyncDir(path string) error {
 	return errors.Join(dir.Sync(), dir.Close())
 }
 
-// Sync makes the names of the folder and of what is in it durable: a new file is of no use in a folder that a power
-// cut takes away.
+// Sync makes the directory entries of the folder and its contents durable, so that a power cut cannot lose the folder of a new file.
 func (d Folder) Sync() error {
 	if err := SyncDir(string(d)); err != nil {
 		return err
 	}
 	err := SyncDir(filepath.Dir(filepath.Clean(string(d))))
 	if errors.Is(err, fs.ErrPermission) {
-		return nil // a process that may not read the folder above did not make this one just now
+		return nil // if this process cannot read the parent, it did not just create the folder
 	}
 	return err
 }
 
-// LastWritten is when an entry was written into the log last, by this machine's clock; zero = there is none.
+// LastWritten returns the local time of the last write to the log; zero = none.
 func (d Folder) LastWritten() (last time.Time) {
-	entries, _ := os.ReadDir(d.Log()) // what cannot be read is told by the part that opens it
+	entries, _ := os.ReadDir(d.Log()) // opening the log reports read errors
 	for _, e := range entries {
 		if info, err := e.Info(); err == nil && strings.HasSuffix(e.Name(), LogSuffix) && info.ModTime().After(last) {
 			last = info.ModTime()
@@ -161,5 +160,5 @@ func (d Folder) StateInUse() (string, error) {
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// SumText is the checksum of a short file, as the file beside it or its last line has it.
+// SumText formats the checksum of a short file, for its sidecar file or its last line.
 func SumText(data []byte) string { return fmt.Sprintf("%08x\n", crc32.Checksum(data, castagnoli)) }

@@ -15,11 +15,11 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Claim is a data folder that this process has taken, before it opens the log in it.
+// Claim is the lock on a data folder, held before the log is opened.
 type Claim struct{ lock *os.File }
 
-// Take takes a data folder, and refuses one that could not be opened whatever comes: in use, not whole, or without room on its disk.
-// So a conductor ends before others count on it.
+// Take locks a data folder. It refuses one that is in use, incomplete or out of disk space, so that the conductor exits before its peers
+// depend on it.
 func Take(disk Disk) (*Claim, error) {
 	if err := os.MkdirAll(disk.Dir, 0o700); err != nil {
 		return nil, CannotOpen("data folder", disk.Dir, err)
@@ -34,7 +34,7 @@ func Take(disk Disk) (*Claim, error) {
 	return &Claim{lock}, nil
 }
 
-// Release gives the folder back, unless a log was opened in it: that has it then.
+// Release unlocks the folder, unless an opened log has taken over the lock.
 func (c *Claim) Release() error {
 	if c.lock == nil {
 		return nil
@@ -44,7 +44,7 @@ func (c *Claim) Release() error {
 	return err
 }
 
-// Use gives the lock of a folder to the part that opens the log in it: that of Take, or, without a claim, a new one.
+// Use transfers the lock from Take to the caller that opens the log. Without a claim it takes a new lock.
 func (c *Claim) Use(dir string) (*os.File, error) {
 	if c == nil || c.lock == nil {
 		return Lock(dir)
@@ -54,7 +54,7 @@ func (c *Claim) Use(dir string) (*os.File, error) {
 	return lock, nil
 }
 
-// Lock takes the data folder for this process; closing the file gives it back, as does the end of the process.
+// Lock locks the data folder until the file is closed or the process exits.
 func Lock(dir string) (*os.File, error) {
 	path := filepath.Join(dir, "LOCK")
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o600)
@@ -80,7 +80,7 @@ func Lock(dir string) (*os.File, error) {
 	return f, nil
 }
 
-// whoHolds names the process whose id the lock file tells.
+// whoHolds names the process whose PID is in the lock file.
 func whoHolds(f *os.File) string {
 	buf := make([]byte, 32)
 	n, _ := f.ReadAt(buf, 0)

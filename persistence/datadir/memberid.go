@@ -16,8 +16,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// A member's id in the log is its name, or name#random when it joined a log that existed: a member whose folder was lost
-// comes back as another one, because what it once voted and stored is gone.
+// A member's raft id is its name, or name#random if it joined an existing log. A member that lost its folder rejoins under a new id,
+// because its votes and entries are gone.
 
 // MemberName is the stable name in a member's id.
 func MemberName(id raft.ServerID) string {
@@ -25,7 +25,7 @@ func MemberName(id raft.ServerID) string {
 	return name
 }
 
-// IDOf is the id that a log knows a name by.
+// IDOf returns the raft id of the member with this name.
 func IDOf(servers []raft.Server, name string) raft.ServerID {
 	for _, m := range servers {
 		if MemberName(m.ID) == name {
@@ -41,7 +41,7 @@ func Fresh(dir string) (bool, error) {
 	return !used, err
 }
 
-// MemberFile holds the id of one that joined.
+// MemberFile is the file with the id of a member that joined.
 func (d Folder) MemberFile() string { return filepath.Join(string(d), "member.id") }
 
 // MemberID reads this folder's member id, or makes one for a folder that shall join.
@@ -61,7 +61,7 @@ func (d Folder) MemberID(name string, joins bool) (raft.ServerID, error) {
 		return raft.ServerID(name), nil
 	}
 	if used, err := d.used(); err != nil || used {
-		return raft.ServerID(name), err // from before it had others
+		return raft.ServerID(name), err // the folder was created before it had peers
 	}
 	var x [4]byte
 	_, _ = rand.Read(x[:])

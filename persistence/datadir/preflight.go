@@ -12,29 +12,29 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// What a start takes of the system. A file of the log is reserved whole, 64 MB; a memory table and a value log take 16 MB
-// before the first write is refused for want of room. The store holds some 30 files open, and one for each table, value
-// log and file of the log: about 100 with 50,000 nodes.
+// System resources that a start needs. A log file preallocates 64 MB; a memory table and a value log take 16 MB before the first write is
+// refused for lack of space. The store holds some 30 files open, and one for each table, value log and file of the log: about 100 with
+// 50,000 nodes.
 const (
 	roomForNew = 80 << 20
 	roomForOld = 16 << 20
 	leastFiles = 128
 )
 
-// Disk is what a data folder lies on.
+// Disk describes the disk of a data folder.
 type Disk struct {
 	Dir     string                           // the data folder
 	MinFree uint64                           // free bytes below which writes of records are refused; 0 = a share of the disk
-	Free    func(dir string) (uint64, error) // tells the free bytes; nil = the system
+	Free    func(dir string) (uint64, error) // returns the free bytes; nil = ask the OS
 }
 
 const (
 	leastMinFree = 64 << 20
 	mostMinFree  = 2 << 30
-	minFreeShare = 20 // one part in so many
+	minFreeShare = 20 // divisor of the disk size
 )
 
-// Space is what is free, in bytes.
+// Space returns the free bytes.
 func (k Disk) Space() (uint64, error) {
 	if k.Free != nil {
 		return k.Free(k.Dir)
@@ -42,7 +42,7 @@ func (k Disk) Space() (uint64, error) {
 	return freeSpace(k.Dir)
 }
 
-// Watermark is the free space below which writes end: as configured, or a share of the disk.
+// Watermark is the free space below which writes are refused: as configured, or a share of the disk.
 func (k Disk) Watermark() uint64 {
 	if k.MinFree > 0 {
 		return k.MinFree
@@ -54,8 +54,7 @@ func (k Disk) Watermark() uint64 {
 	return min(max(all/minFreeShare, leastMinFree), mostMinFree)
 }
 
-// Check refuses a start for which the system has too little: later it would end in the middle of a write, or be taken for
-// damage.
+// Check refuses to start without enough system resources. The shortage would otherwise interrupt a write or look like corruption.
 func (k Disk) Check() error {
 	var l unix.Rlimit
 	if err := unix.Getrlimit(unix.RLIMIT_NOFILE, &l); err == nil && l.Cur < leastFiles {
@@ -76,7 +75,7 @@ func (k Disk) Check() error {
 	return nil
 }
 
-// diskSpace is what is free for us, and all that there is, in bytes.
+// diskSpace returns the available and the total bytes.
 func diskSpace(dir string) (free, all uint64, err error) {
 	var st unix.Statfs_t
 	if err := unix.Statfs(dir, &st); err != nil {
@@ -85,7 +84,7 @@ func diskSpace(dir string) (free, all uint64, err error) {
 	return st.Bavail * uint64(st.Bsize), st.Blocks * uint64(st.Bsize), nil //nolint:gosec // never negative
 }
 
-// freeSpace is what is free for us in bytes.
+// freeSpace returns the available bytes.
 func freeSpace(dir string) (uint64, error) {
 	free, _, err := diskSpace(dir)
 	return free, err

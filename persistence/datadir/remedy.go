@@ -10,12 +10,12 @@ import (
 	"syscall"
 )
 
-// CannotOpen words why a part of the data folder cannot be opened: what the system lacks is no damage.
+// CannotOpen explains why a part of the data folder cannot be opened. It distinguishes a resource shortage from corruption.
 func CannotOpen(what, dir string, err error) error {
 	var damage *Damage
 	var other *Stranger
 	if errors.As(err, &damage) || errors.As(err, &other) {
-		return err // it says all
+		return err // needs no further context
 	}
 	advice := Remedy(err)
 	if advice == "" {
@@ -24,17 +24,17 @@ func CannotOpen(what, dir string, err error) error {
 	return fmt.Errorf("the %s in %s cannot be opened (%s): %w", what, dir, advice, err)
 }
 
-// Remedy says what helps against an error of the system; "" = not known.
+// Remedy returns advice for an OS error; "" = none.
 func Remedy(err error) string {
 	for _, l := range lacks {
-		if errors.Is(err, l.errno) || strings.Contains(err.Error(), l.errno.Error()) { // badger passes texts on
+		if errors.Is(err, l.errno) || strings.Contains(err.Error(), l.errno.Error()) { // badger keeps only text
 			return l.advice
 		}
 	}
 	return ""
 }
 
-// lacks are the errors of the system that are no damage, with what helps.
+// lacks are the OS errors that do not mean corruption, with their remedies.
 var lacks = []struct {
 	errno  syscall.Errno
 	advice string

@@ -11,16 +11,16 @@ import (
 	"path/filepath"
 )
 
-// Unfinished is there while a folder is being restored.
+// Unfinished is the marker file that exists while a folder is being restored.
 func (d Folder) Unfinished() string { return filepath.Join(string(d), "RESTORING") }
 
-// Recovering is there while a folder is being recovered.
+// Recovering is the marker file that exists while a folder is being recovered.
 func (d Folder) Recovering() string { return filepath.Join(string(d), "RECOVERING") }
 
-// CheckWhole refuses a folder whose restore or recovery did not come to its end.
+// CheckWhole refuses a folder whose restore or recovery did not finish.
 func (d Folder) CheckWhole() error { return errors.Join(d.CheckRestored(), d.recovered()) }
 
-// CheckRestored refuses one whose restore did not.
+// CheckRestored refuses a folder whose restore did not finish.
 func (d Folder) CheckRestored() error {
 	if _, err := os.Lstat(d.Unfinished()); err == nil {
 		return fmt.Errorf("the restore into %s did not come to its end: run \"ferrite restore\" again", d)
@@ -30,7 +30,7 @@ func (d Folder) CheckRestored() error {
 	return nil
 }
 
-// recovered refuses a folder whose recovery did not come to its end.
+// recovered refuses a folder whose recovery did not finish.
 func (d Folder) recovered() error {
 	if _, err := os.Lstat(d.Recovering()); err == nil {
 		return fmt.Errorf("the recovery of %s did not come to its end: run \"ferrite cluster recover\" again", d)
@@ -40,7 +40,7 @@ func (d Folder) recovered() error {
 	return nil
 }
 
-// CheckVacant refuses a folder that holds anything but what a file system puts there itself or a killed restore left.
+// CheckVacant refuses a non-empty folder. It ignores the file system's own entries and leftovers of a killed restore.
 func (d Folder) CheckVacant() error {
 	entries, err := os.ReadDir(string(d))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -74,7 +74,7 @@ func (d Folder) Occupy() (made bool, err error) {
 	return made, d.clear(filepath.Base(d.Unfinished()))
 }
 
-// Vacate undoes occupy and what came after it.
+// Vacate undoes Occupy and all later writes.
 func (d Folder) Vacate(made bool) error {
 	if made {
 		return os.RemoveAll(string(d))
@@ -82,7 +82,7 @@ func (d Folder) Vacate(made bool) error {
 	return errors.Join(d.clear(filepath.Base(d.Unfinished())), d.clear())
 }
 
-// clear removes what a restore makes, but keep.
+// clear removes the files of a restore, except those in keep.
 func (d Folder) clear(keep ...string) error {
 	entries, err := os.ReadDir(string(d))
 	if err != nil {

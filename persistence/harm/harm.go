@@ -1,8 +1,8 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package harm damages files, for the tests of all who read them back: whatever is done, they start with what was there, or refuse and
-// say where.
+// Package harm corrupts files for tests. After any damage, the code under test must either start with the original data or refuse and name
+// the location.
 //
 //	for _, h := range harm.All {
 //		what := harm.Do(t, path, h, rng)
@@ -23,13 +23,13 @@ import (
 	"ferrite/persistence/datadir"
 )
 
-// Harm is a kind of damage to what a file holds.
+// Harm is a kind of file corruption.
 type Harm struct {
 	Name string
 	do   func(data []byte, at int, rng *rand.Rand) []byte // at is somewhere in its used bytes; nil = the file is gone
 }
 
-// All are the harms that a disk, a file system or a hand does.
+// All lists the kinds of damage that a disk, a file system or an operator can cause.
 var All = []Harm{
 	{"bit flipped", func(d []byte, at int, rng *rand.Rand) []byte { d[at] ^= 1 << rng.IntN(8); return d }},
 	{"cut", func(d []byte, at int, _ *rand.Rand) []byte { return d[:at] }},
@@ -41,14 +41,14 @@ var All = []Harm{
 	{"gone", func([]byte, int, *rand.Rand) []byte { return nil }},
 }
 
-// Do does a harm to a file, and says where.
+// Do damages a file and describes where.
 func Do(t *testing.T, path string, h Harm, rng *rand.Rand) (what string) {
 	t.Helper()
 	data, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	used := len(bytes.TrimRight(data, "\x00")) // files are allocated ahead of what is in them
+	used := len(bytes.TrimRight(data, "\x00")) // files are preallocated
 	at := rng.IntN(max(used, 1))
 	what = fmt.Sprintf("%s %s at %d of %d", filepath.Base(path), h.Name, at, used)
 	if data = h.do(data, min(at, max(len(data)-1, 0)), rng); data == nil {
@@ -62,7 +62,7 @@ func Do(t *testing.T, path string, h Harm, rng *rand.Rand) (what string) {
 	return what
 }
 
-// Copy is a copy of a folder, to do harm to.
+// Copy returns a copy of a folder to damage.
 func Copy(t *testing.T, dir string) string {
 	t.Helper()
 	to := t.TempDir()
@@ -72,7 +72,7 @@ func Copy(t *testing.T, dir string) string {
 	return to
 }
 
-// Files are the files of a folder with that end, in order.
+// Files returns a folder's files with a suffix, sorted.
 func Files(t *testing.T, dir, suffix string) []string {
 	t.Helper()
 	list, err := filepath.Glob(filepath.Join(dir, "*"+suffix))
@@ -83,7 +83,7 @@ func Files(t *testing.T, dir, suffix string) []string {
 	return list
 }
 
-// Hollow leaves nothing of a file, or as much as there was in zeros.
+// Hollow empties a file or overwrites it with zeros.
 func Hollow(t *testing.T, file string, zeros bool) {
 	t.Helper()
 	info, err := os.Stat(file)

@@ -21,10 +21,10 @@ import (
 	"ferrite/persistence/datadir"
 )
 
-// The log's files as raft-wal writes them (its package segment): a head of 32 bytes, then frames of 8 bytes and a payload
-// that is filled up to a multiple of 8. Entries (type 1) and at the end an index of them (2) are followed by a commit (3)
-// that holds the Castagnoli sum of everything since the commit before. raft-wal writes a batch only when the one before
-// is on the disk, and at a start it looks at no sum but the last.
+// The log's files as raft-wal writes them (its package segment): a header of 32 bytes, then frames of 8 bytes and a payload that is padded
+// to a multiple of 8. Entries (type 1) and at the end an index of them (2) are followed by a commit (3) that holds the CRC-32C of
+// everything since the previous commit. raft-wal writes a batch only when the one before is on the disk, and at startup it verifies only
+// the last checksum.
 const (
 	walHead      = 32
 	walFrame     = 8
@@ -39,9 +39,9 @@ const (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// walked is what a segment holds up to the last commit whose sum is right.
+// walked describes a segment up to the last commit with a valid checksum.
 type walked struct {
-	id, base, codec uint64 // of its head
+	id, base, codec uint64 // from its header
 	end             int64  // after that commit; 0 = there is none
 	entries         uint64
 	index           uint64 // where its index begins; 0 = there is none
@@ -49,9 +49,8 @@ type walked struct {
 	why             string // what ended the walk, when that is not zeros
 }
 
-// checkSegments reads every file of the log that counts, before it is opened: what was acknowledged must all be there.
-// A batch at the end of the newest file that is not whole is the trace of a crash and was never acknowledged, unless a
-// whole one follows.
+// checkSegments reads every live log file before the log is opened: all acknowledged entries must be present. An incomplete batch at the
+// end of the newest file comes from a crash and was never acknowledged, unless a complete batch follows it.
 func checkSegments(dir string, state types.PersistentState) (tail walked, err error) {
 	if err := strangers(dir); err != nil {
 		return tail, err
@@ -69,7 +68,7 @@ func checkSegments(dir string, state types.PersistentState) (tail walked, err er
 		switch {
 		case errors.Is(err, fs.ErrNotExist) && !sealed:
 			tail = walked{}
-			continue // a crash came before the file that was to be begun; checkLog sees what is missing otherwise
+			continue // a crash preceded the creation of this file; checkLog detects other gaps
 		case errors.Is(err, fs.ErrNotExist):
 			return tail, fmt.Errorf("%w (it held the entries %d to %d of the log)", datadir.Damaged(file, "it is gone"), info.MinIndex, info.MaxIndex)
 		case err != nil:
@@ -83,7 +82,7 @@ func checkSegments(dir string, state types.PersistentState) (tail walked, err er
 	return tail, nil
 }
 
-// strangers refuses files that raft-wal would take for its own.
+// strangers refuses files that raft-wal would mistake for its own.
 func strangers(dir string) error {
 	list, err := filepath.Glob(filepath.Join(dir, "*"+datadir.LogSuffix))
 	if err != nil {
@@ -99,7 +98,7 @@ func strangers(dir string) error {
 	return nil
 }
 
-// fits holds a walk against what the log's table says of the file.
+// fits compares a walk with the file's entry in the log's metadata.
 func (w walked) fits(file string, info types.SegmentInfo, sealed bool) error {
 	if w.end > 0 && (w.id != info.ID || w.base != info.BaseIndex || w.codec != info.Codec) {
 		return datadir.Damaged(file, "its head says number %d from entry %d on, wanted number %d from entry %d on", w.id, w.base, info.ID, info.BaseIndex)
@@ -120,7 +119,7 @@ func (w walked) fits(file string, info types.SegmentInfo, sealed bool) error {
 	return nil
 }
 
-// torn tells a crash from damage: after a batch that is not whole there may not be one that is.
+// torn distinguishes a crash from corruption: no complete batch may follow an incomplete one.
 func (w walked) torn(file string) error {
 	f, err := os.Open(file)
 	if err != nil {
@@ -142,7 +141,7 @@ func (w walked) torn(file string) error {
 	return nil
 }
 
-// wholeBatch reports whether b begins with frames and the commit of just these.
+// wholeBatch reports whether b begins with frames and their matching commit.
 func wholeBatch(b []byte) bool {
 	at := 0
 	for at+walFrame <= len(b) && b[at+1]|b[at+2]|b[at+3] == 0 {
@@ -177,7 +176,7 @@ func walkSegment(file string) (w walked, err error) {
 		entries uint64
 		index   uint64
 	)
-	// take reads up to the next n bytes of the file into the sum; short is its end.
+	// take reads up to the next n bytes of the file into the checksum; short means EOF.
 	take := func(n int64) (short bool, err error) {
 		for n > 0 {
 			part, err := r.Peek(int(min(n, walReadAhead)))

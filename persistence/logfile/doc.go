@@ -1,8 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package logfile keeps the entries of the log, and the snapshots that stand for those before them, in files that say when they are
-// not what was written.
+// Package logfile stores the raft log's entries and snapshots in files, and detects their corruption.
 //
 // # Usage
 //
@@ -10,15 +9,15 @@
 //	logs := logfile.FailStop{Store: w, Fail: end}             // what raft gets
 //	snaps, err := logfile.OpenSnapshots(string(dir), logger)
 //
-// The library raft-wal takes what it can read for all that there is. check.go reads its files first, and meta.go keeps a sum of the one
+// raft-wal silently ignores data that it cannot read. check.go therefore verifies its files first, and meta.go keeps a checksum of the file
 // that lists them.
 //
 // # Concurrency
 //
-// As raft wants it: one goroutine writes, others read. A folder is opened by one process.
+// As raft requires: one goroutine writes, others read. A folder is opened by one process.
 //
 // # Failure
 //
-// What was acknowledged and is not there is a *datadir.Damage with the file's name. A batch at the end that a crash has torn was never
-// acknowledged, and goes. A write that fails ends the process by FailStop.Fail: a second try may succeed without having written.
+// Missing acknowledged data yields a *datadir.Damage with the file's name. A torn last batch was never acknowledged and is dropped. A
+// failed write ends the process through FailStop.Fail, because a retry may succeed without writing.
 package logfile

@@ -17,12 +17,12 @@ type Store interface {
 	Close() error
 }
 
-// FailStop ends the process on the first failed write: hashicorp/raft would go on, and an fsync that is tried again may
-// succeed without having written.
+// FailStop ends the process on the first failed write: hashicorp/raft would continue, and a retried fsync may succeed without having
+// written.
 type FailStop struct {
 	Store
 	Fail func(error) // ends the process
-	// Apart refuses to cut the log off from an entry on; nil = nothing does.
+	// Apart may veto truncating the log from an entry on; nil = no veto.
 	Apart func(from uint64) error
 }
 
@@ -34,8 +34,8 @@ func (g FailStop) must(what string, err error) error {
 	return err
 }
 
-// GetLog finds nothing before the first entry. The log file goes on finding what was cut off for as long as it lies in the
-// segment that is written to, and a newcomer would be sent that in place of the snapshot, sealed with a key that was dropped.
+// GetLog returns nothing before the first index. raft-wal still finds truncated entries while they are in the active segment, and a new
+// member would receive those, sealed with a dropped key, instead of the snapshot.
 func (g FailStop) GetLog(index uint64, l *raft.Log) error {
 	first, err := g.FirstIndex()
 	if err == nil && index < first {
@@ -53,7 +53,7 @@ func (g FailStop) StoreLog(l *raft.Log) error { return g.must("append", g.Store.
 // StoreLogs implements raft.LogStore.
 func (g FailStop) StoreLogs(l []*raft.Log) error { return g.must("append", g.Store.StoreLogs(l)) }
 
-// DeleteRange cuts off the log's head, or its tail when the leader has other entries.
+// DeleteRange truncates the log's head, or its tail when the leader has conflicting entries.
 func (g FailStop) DeleteRange(from, to uint64) error {
 	first, err := g.FirstIndex()
 	if err == nil && from > first && g.Apart != nil {

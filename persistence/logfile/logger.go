@@ -21,9 +21,8 @@ func NewLogger(log *slog.Logger) *Logger {
 
 type lines struct{ log *slog.Logger }
 
-// ordinary begins raft's lines about what belongs to the life of several members: one that is away or comes back, and
-// elections. Each comes again and again, by the number of members and tries; the conductor logs a lost member once from the
-// gossip, and tellLeaders logs a new leader.
+// ordinary lists the prefixes of raft's routine log lines: unreachable or returning members, and elections. They repeat for each member and
+// retry. The conductor instead logs a lost member once from gossip, and tellLeaders logs a new leader.
 var ordinary = []string{
 	"failed to contact", "failed to heartbeat to", "failed to appendEntries to", "failed to pipeline appendEntries", "failed to start pipeline replication",
 	"failed to make requestVote RPC", "failed to make pre-vote RPC", "failed to decode incoming command", "failed to flush response", "failed to get previous log",

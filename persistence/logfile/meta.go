@@ -21,14 +21,14 @@ import (
 	"ferrite/persistence/datadir"
 )
 
-// metaStore is raft-wal's table of its files, with term and vote: a bbolt file, which keeps no checksum of its pages but
-// two. A flipped bit there makes raft-wal delete files of the log. So the sum of the whole is kept beside it.
+// metaStore holds raft-wal's file list, the term and the vote. It is a bbolt file, which checksums only two of its pages. A flipped bit
+// there makes raft-wal delete log files, so a sidecar file holds a checksum of the whole.
 type metaStore struct {
 	metadb.BoltMetaDB
 	dir  string
 	sums *os.File // nil = none yet
 
-	changing sync.Mutex // one change at a time: the log's files are changed by another goroutine than term and vote
+	changing sync.Mutex // serializes changes: different goroutines write the file list and the term and vote
 }
 
 const walSumName = "wal-meta.sum"
@@ -79,7 +79,7 @@ func (m *metaStore) Close() error {
 	return err
 }
 
-// change says first that the sum is no longer valid, and writes the new one afterwards.
+// change invalidates the checksum, runs fn and then writes the new checksum.
 func (m *metaStore) change(fn func() error) error {
 	m.changing.Lock()
 	defer m.changing.Unlock()
@@ -92,7 +92,7 @@ func (m *metaStore) change(fn func() error) error {
 	return m.note(false)
 }
 
-// The note is the file's newest transaction, its sum, whether it is being changed, and the sum of these.
+// The note holds the file's newest transaction, its checksum, a change-in-progress flag, and a checksum of these.
 const noteSize = 8 + 4 + 4 + 4
 
 func (m *metaStore) note(changing bool) error {
@@ -114,8 +114,8 @@ func (m *metaStore) note(changing bool) error {
 	return m.sums.Sync()
 }
 
-// check holds the file against its sum. An old folder, or one that an older ferrite has written meanwhile, has none
-// that fits; a note that is itself not whole says nothing.
+// check verifies the file's checksum. An old folder, or one that an older ferrite has since written, has no matching note. A corrupt note
+// is ignored.
 func (m *metaStore) check() error {
 	data, err := os.ReadFile(m.file())
 	if errors.Is(err, fs.ErrNotExist) {
@@ -148,8 +148,8 @@ func (m *metaStore) check() error {
 	return nil
 }
 
-// boltTx is the newest transaction of a bbolt file. Its two first pages tell of the two newest ones; bbolt silently takes
-// the older when the newer is damaged, and so forgets what was written last.
+// boltTx is the newest transaction of a bbolt file. Its first two pages describe the two newest ones; bbolt silently takes the older when
+// the newer is damaged, and so loses the last write.
 func boltTx(file string, data []byte) (newest uint64, err error) {
 	const (
 		head, length, sumAt = 16, 64, 56
@@ -175,8 +175,8 @@ func boltTx(file string, data []byte) (newest uint64, err error) {
 	return newest, nil
 }
 
-// finishSeal does what a crash has left undone after the newest file was closed: raft-wal opens such a file, but can never
-// write behind it.
+// finishSeal completes a rotation that a crash interrupted after the newest file was sealed. raft-wal opens such a log but can never append
+// to it.
 func (m *metaStore) finishSeal(state types.PersistentState, tail walked) error {
 	last := &state.Segments[len(state.Segments)-1]
 	if !last.SealTime.IsZero() || tail.entries == 0 {

@@ -17,9 +17,8 @@ import (
 	"ferrite/persistence/datadir"
 )
 
-// Snapshots is raft's store of snapshots, with the sum of each one's meta.json beside it: raft itself keeps one of the
-// content only, passes over a snapshot whose meta.json it cannot read, and believes what else that says, the members of
-// the log among it.
+// Snapshots is raft's snapshot store plus a checksum of each meta.json. Raft checksums only the content, skips a snapshot whose meta.json
+// is unreadable, and otherwise trusts that file, including its membership.
 type Snapshots struct {
 	*raft.FileSnapshotStore
 	dir string
@@ -31,8 +30,7 @@ const (
 	contentName = "state.bin"
 )
 
-// OpenSnapshots opens the store of snapshots, unless the newest is not what was written. Its content is checked when it
-// is needed.
+// OpenSnapshots opens the store of snapshots, unless the newest is corrupt. Its content is checked when it is needed.
 func OpenSnapshots(dir string, log *Logger) (*Snapshots, error) {
 	store, err := raft.NewFileSnapshotStoreWithLogger(dir, 2, log)
 	if err != nil {
@@ -112,7 +110,7 @@ type summedSink struct {
 	dir string
 }
 
-// Close implements raft.SnapshotSink: the snapshot takes its place. Without a sum it counts as well.
+// Close implements raft.SnapshotSink: it moves the snapshot into place. A snapshot without a checksum is still valid.
 func (k summedSink) Close() error {
 	if err := k.SnapshotSink.Close(); err != nil {
 		return err

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package memory is a persistence.Store without a disk, for tests and benches: the same state machine, encodings and errors as those of a
-// conductor, and faults at will.
+// conductor, and fault injection.
 //
 // # Usage
 //
@@ -12,10 +12,9 @@
 //
 // # Concurrency
 //
-// All methods may be called from any goroutine. It has none of its own but while a Submit is under way, and so may live in a synctest
-// bubble.
+// All methods may be called from any goroutine. The store runs a goroutine only during a Submit, so it works in a synctest bubble.
 //
 // # Failure
 //
-// Only what a hook or SetQuorum asks for. A fault of its own is a defect, and panics.
+// Only a hook or SetQuorum causes failures. An internal error is a bug and panics.
 package memory

@@ -16,24 +16,23 @@ import (
 	"ferrite/persistence/storage"
 )
 
-// Options are the settings of NewMemory; the zero value is good.
+// Options are the settings of New; the zero value is valid.
 type Options struct {
 	Name   string           // Role's leader; "" = "memory"
 	Clock  func() time.Time // nil = time.Now
 	Bounds state.Bounds     // of the outbox
 }
 
-// Fault is what a hook does to a transaction: it waits for Delay, then answers Err instead of applying it, or (Applied)
-// after applying it, as when the answer is lost.
+// Fault is what a hook does to a transaction: it waits for Delay, then returns Err instead of applying it, or (Applied) after applying it,
+// as when the response is lost.
 type Fault struct {
 	Delay   time.Duration
 	Err     error
 	Applied bool
 }
 
-// Store is a Store without a disk: the same state machine, encodings and errors as Raft, for tests and simulation. It
-// has no goroutine of its own but while a Submit is under way, so that it may be used inside a synctest bubble; its
-// revisions count 1, 2, 3.
+// Store is a Store without a disk: the same state machine, encodings and errors as raftstore, for tests and simulation. It runs a goroutine
+// only during a Submit, so that it may be used inside a synctest bubble; its revisions count 1, 2, 3.
 type Store struct {
 	*state.Replica
 	opts Options
@@ -54,7 +53,7 @@ type memCall struct {
 	tx   persistence.Tx
 	done func(node.Rev, error)
 	mu   sync.Mutex // guards the fields below
-	took bool       // its outcome is on the way: it cannot be withdrawn any more
+	took bool       // being applied: it can no longer be withdrawn
 	gone bool       // withdrawn
 }
 
@@ -82,8 +81,8 @@ func (m *Store) SetHook(hook func(persistence.Tx) Fault) {
 	m.hook = hook
 }
 
-// SetQuorum takes the quorum away and gives it back: without it, writes and read indexes answer ErrNoQuorum and
-// LeaderContact stands still.
+// SetQuorum simulates losing and regaining the quorum. Without it, writes and read indexes return ErrNoQuorum and LeaderContact stops
+// advancing.
 func (m *Store) SetQuorum(have bool) {
 	m.mem.Lock()
 	defer m.mem.Unlock()
@@ -140,7 +139,7 @@ func (m *Store) enqueue(tx persistence.Tx, done func(node.Rev, error)) *memCall 
 	return c
 }
 
-// drain works off the pending calls and ends.
+// drain processes the pending calls and returns.
 func (m *Store) drain() {
 	for {
 		m.mem.Lock()
@@ -205,7 +204,7 @@ func (m *Store) commit(tx persistence.Tx) (node.Rev, error) {
 	return rev, err
 }
 
-// propose is the log of a store in memory: it encodes the entry and applies what comes out of decoding it.
+// propose stands in for the log: it encodes the entry, decodes it and applies the result.
 func (m *Store) propose(e *state.Entry) (node.Rev, error) {
 	if !m.hasQuorum() {
 		return 0, persistence.ErrNoQuorum
@@ -233,7 +232,7 @@ func (m *Store) propose(e *state.Entry) (node.Rev, error) {
 func (m *Store) trim() {
 	for t := m.Overdue(m.opts.Clock()); t != nil; t = m.Overdue(m.opts.Clock()) {
 		if _, err := m.propose(&state.Entry{Trim: t}); err != nil {
-			return // without quorum it is tried again with the next event
+			return // without a quorum, the next event retries it
 		}
 	}
 }

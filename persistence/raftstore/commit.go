@@ -18,18 +18,16 @@ import (
 	"ferrite/persistence/state"
 )
 
-// The committer hands at most groupSize transactions to the log in one go, and at most groups of such groups are under
-// way (in the log file, in the state machine, on the way back). Without that bound every transaction would go alone: the
-// state machine is the slowest station, and a writer that it has answered would queue up behind all others with a batch
-// of one.
-// settleTime bounds the search for an unknown outcome.
+// The committer submits at most groupSize transactions to the log at once, with at most groups such groups in flight (in the log file, in
+// the state machine, or returning). Without that bound nothing would be batched: the state machine is the slowest stage, and each writer
+// that it answers would queue up again with a batch of one. settleTime bounds the search for an unknown outcome.
 const (
 	groupSize  = 256
 	groups     = 3
 	settleTime = 2 * time.Second
 )
 
-// proposal is a transaction on its way.
+// proposal is a transaction in flight.
 type proposal struct {
 	entry  *state.Entry
 	data   []byte
@@ -37,12 +35,12 @@ type proposal struct {
 	state  atomic.Int32 // waiting, sent or withdrawn
 	future future
 	born   time.Time
-	// foreign: it came from another member, which settles what is not known.
+	// foreign: it came from another member, which resolves an unknown outcome itself.
 	foreign bool
-	flight  *atomic.Int64 // counts it; nil = nobody does
+	flight  *atomic.Int64 // its in-flight counter; may be nil
 }
 
-// future is where the log's answer comes: Error waits for it, Response is an outcome.
+// future delivers the log's result: Error waits for it, Response is an outcome.
 type future interface {
 	Error() error
 	Response() any
@@ -183,7 +181,7 @@ func (s *Store) failed(p *proposal, err error) {
 	switch {
 	case p.foreign:
 		p.done(0, err)
-	case s.port != nil && unwritten(err) && time.Since(p.born) < leaderWait: // an election: once more, to the new leader
+	case s.port != nil && unwritten(err) && time.Since(p.born) < leaderWait: // an election: retry at the new leader
 		p.state.Store(waiting)
 		s.again(p)
 	case errors.Is(err, errNotLeader), errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrEnqueueTimeout), errors.Is(err, raft.ErrLeadershipTransferInProgress):
@@ -191,7 +189,7 @@ func (s *Store) failed(p *proposal, err error) {
 	case errors.Is(err, raft.ErrRaftShutdown):
 		p.done(0, fmt.Errorf("%w: %w", persistence.ErrUnknown, persistence.ErrClosed))
 	default:
-		s.committer.ended.Go(func() { // of the committer's, which has not ended while it settles
+		s.committer.ended.Go(func() { // safe: the committer is still running while it settles
 			rev, unsettled := s.lookFor(p.entry)
 			if unsettled != nil {
 				unsettled = fmt.Errorf("%w: %w", unsettled, err)
@@ -201,8 +199,8 @@ func (s *Store) failed(p *proposal, err error) {
 	}
 }
 
-// lookFor settles an unknown outcome: after a read index, mine among the ids of the records means committed; a
-// condition that still holds means not written (L2).
+// lookFor resolves an unknown outcome after a read index. Our transaction id in a record means committed; a condition that still holds
+// means not written (L2).
 func (s *Store) lookFor(e *state.Entry) (node.Rev, error) {
 	ctx, cancel := context.WithTimeout(s.life, settleTime)
 	defer cancel()
@@ -284,7 +282,7 @@ func (s *Store) Commit(ctx context.Context, tx persistence.Tx) (node.Rev, error)
 	return s.wait(ctx, func(done func(node.Rev, error)) (*proposal, error) { return s.submit(tx, done) })
 }
 
-// propose commits an entry of the store's own.
+// propose commits an internal entry.
 func (s *Store) propose(ctx context.Context, e *state.Entry) (node.Rev, error) {
 	return s.wait(ctx, func(done func(node.Rev, error)) (*proposal, error) { return s.enqueue(e, done) })
 }
@@ -323,7 +321,7 @@ func (s *Store) wait(ctx context.Context, send func(func(node.Rev, error)) (*pro
 	return 0, fmt.Errorf("%w: %w", persistence.ErrUnknown, ctx.Err())
 }
 
-// SetCursor implements Store. It passes a low disk: it is what lets the outbox shrink.
+// SetCursor implements Store. It is allowed on a low disk, because it lets the outbox shrink.
 func (s *Store) SetCursor(ctx context.Context, name string, rev node.Rev, index int) error {
 	if err := s.Stopped(); err != nil {
 		return err

@@ -21,25 +21,24 @@ type Config struct {
 	Dir string
 	// Name is this conductor's stable name: its identity in the log's membership. A folder belongs to one name.
 	Name string
-	// Claim is what Take has given for Dir; nil = the folder is taken now.
+	// Claim is the result of Take for Dir; nil = the folder is locked now.
 	Claim *datadir.Claim
 	// Incarnation is random per process start (S1). The store only logs it, beside the process that holds the folder.
 	Incarnation uint64
 	// Key is the cluster key, KeySize bytes. Secrets are sealed with a key derived from it (L3).
 	Key []byte
-	// Keys are further ones, which only open, until a rotation makes one of them the one that seals. What the folder is sealed
-	// with counts more than which of them is Key.
+	// Keys are additional keys that only decrypt, until a rotation makes one of them current. The key that the folder is sealed with takes
+	// precedence over Key.
 	Keys [][]byte
-	// Net makes the log one of several members; nil = a log of its own.
+	// Net makes the log replicated; nil = a standalone log.
 	Net *Net
-	// KeepKey is told a new cluster key when everything is sealed with it, before the old one is dropped: it keeps the key
-	// for the next start. An error puts the end off. nil = nobody.
+	// KeepKey persists a new cluster key for the next start. It is called once everything is resealed, before the old key is dropped. An
+	// error postpones the end of the rotation. May be nil.
 	KeepKey func(key []byte) error
-	// KeysChanged is told, of a log of several members, the keys that are known now, the one that seals first: what else is
-	// derived from them follows. It must not wait for the store. nil = nobody.
+	// KeysChanged receives the keys of a replicated log, the current one first, so that derived keys can follow. It must not wait for the
+	// store. May be nil.
 	KeysChanged func(keys [][]byte)
-	// DropKey is told the key that a log of several members is done with, and the one that has taken its place; it takes the
-	// old one out of where the keys are kept. nil = nobody.
+	// DropKey receives the retired key of a replicated log and its replacement, and removes the old one from key storage. May be nil.
 	DropKey func(old, key []byte)
 	// Logger receives few lines: what was found at the start, and what fails. nil = slog.Default.
 	Logger *slog.Logger
@@ -51,11 +50,11 @@ type Config struct {
 
 	free   func(dir string) (uint64, error)      // see Disk.Free
 	wrap   func(logfile.Store) logfile.Store     // tests: a log that fails
-	hold   func(storage.Storage) storage.Storage // tests: a storage that takes its time
-	second time.Duration                         // how often the disk and the outbox are looked at; 0 = 1 s
+	hold   func(storage.Storage) storage.Storage // tests: a slow storage
+	second time.Duration                         // how often the disk and the outbox are checked; 0 = 1 s
 }
 
-// disk is what the data folder lies on.
+// disk describes the data folder's disk.
 func (c Config) disk() datadir.Disk {
 	return datadir.Disk{Dir: c.Dir, MinFree: c.MinFree, Free: c.free}
 }

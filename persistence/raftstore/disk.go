@@ -12,10 +12,10 @@ import (
 	"ferrite/persistence/state"
 )
 
-// looksPerSecond is how often the disk is looked at: at full speed it must not fill up from the watermark between two.
+// looksPerSecond is the rate of disk checks. At full write speed, the space below the watermark must last between two checks.
 const looksPerSecond = 5
 
-// keep looks after the disk five times a second, after the outbox once, and after badger's value log every five minutes.
+// keep checks the disk five times a second, the outbox once a second, and badger's value log every five minutes.
 func (s *Store) keep(ctx context.Context) {
 	tick := time.NewTicker(s.cfg.second)
 	defer tick.Stop()
@@ -37,7 +37,7 @@ func (s *Store) keep(ctx context.Context) {
 	}
 }
 
-// checkDisk sets and clears the watermark: badger dies of SIGBUS on a full disk, so writes end before.
+// checkDisk sets and clears the watermark: badger dies of SIGBUS on a full disk, so writes stop earlier.
 func (s *Store) checkDisk() {
 	free, err := s.cfg.disk().Space()
 	if err != nil {
@@ -52,7 +52,7 @@ func (s *Store) checkDisk() {
 	level := slog.LevelInfo
 	if low {
 		level = slog.LevelError
-		if s.raft != nil { // another member has room, perhaps
+		if s.raft != nil { // another member may have space
 			if err := s.Members.Yield(); err != nil {
 				s.log.Debug("no other member leads the log", "err", err)
 			}

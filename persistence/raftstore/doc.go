@@ -1,20 +1,19 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package raftstore is the persistence.Store of a conductor: hashicorp/raft as the log, alone or with other members, and the state that
-// it makes on this disk.
+// Package raftstore is the persistence.Store of a conductor: hashicorp/raft as the log, alone or with other members, and the resulting
+// state on the local disk.
 //
 // # Usage
 //
 //	s, err := raftstore.Open(raftstore.Config{Dir: dir, Name: "c1", Key: key})
 //	defer s.Close()
 //
-// With Config.Net the log has several members. They speak over one port (rpcserver.go): raft's own messages, and calls that hand writes and
-// read indexes to the leader (rpc.go, forward.go). The leader takes newcomers in and gives votes: Store.Members (members.go). Store.Keys
-// rotates the cluster key (keyring.go).
+// With Config.Net the log has several members. They communicate over one port (rpcserver.go): raft's own messages, and calls that hand
+// writes and read indexes to the leader (rpc.go, forward.go). The leader admits new members and promotes voters: Store.Members
+// (members.go). Store.Keys rotates the cluster key (keyring.go).
 //
-// A write is answered when the log has it and memory shows it; badger gets it moments later, together with others
-// (docs/adr/0016).
+// A write returns once it is in the log and visible in memory; badger gets it moments later, in a batch (docs/adr/0016).
 //
 // # Concurrency
 //
@@ -22,6 +21,6 @@
 //
 // # Failure
 //
-// A damaged file is refused by its name, as is a start without room or files. An fsync error ends the process at once, because a second
-// fsync may succeed without having written; what was acknowledged is in the log, and the next start reads it.
+// Open refuses and names a corrupt file, or a lack of space or descriptors. An fsync error ends the process at once, because a second fsync
+// may succeed without having written; what was acknowledged is in the log, and the next start reads it.
 package raftstore

@@ -19,8 +19,8 @@ import (
 // ErrNoMember says that a name is not among the log's members.
 var ErrNoMember = errors.New("is not a member of the log")
 
-// Evict takes a member out of the log for good. An election on the way is waited for. The error is ErrNoMember for who is no
-// member, which may be an earlier eviction's doing.
+// Evict permanently removes a member from the log. It waits for a running election. It returns ErrNoMember for an unknown name, which may
+// result from an earlier eviction.
 func (ms *Members) Evict(ctx context.Context, name string) error {
 	end := time.Now().Add(leaderWait)
 	for try := 0; ; try++ {
@@ -30,7 +30,7 @@ func (ms *Members) Evict(ctx context.Context, name string) error {
 			again = again || errors.Is(err, passing)
 		}
 		switch {
-		case try > 0 && errors.Is(err, ErrNoMember): // the try before has done it
+		case try > 0 && errors.Is(err, ErrNoMember): // the previous attempt succeeded
 			return nil
 		case !again:
 			return err

@@ -10,13 +10,13 @@ import (
 	"time"
 )
 
-// Expiry is when a conductor's certificate will be refused by the others, if the clocks are right.
+// Expiry is when a conductor's certificate chain expires.
 type Expiry struct {
 	At        time.Time // zero = there is no certificate
-	Authority bool      // it is the certificate of its authority that ends first, or one between the two
+	Authority bool      // the CA or an intermediate certificate expires first
 }
 
-// ExpiryOf tells when what a conductor shows to others ends.
+// ExpiryOf returns the expiry of a conductor's own certificate.
 func ExpiryOf(c *tls.Config) Expiry {
 	if c == nil || len(c.Certificates) == 0 {
 		return Expiry{}
@@ -26,13 +26,13 @@ func ExpiryOf(c *tls.Config) Expiry {
 		return Expiry{}
 	}
 	chains, err := leaf.Verify(x509.VerifyOptions{Roots: c.RootCAs, Intermediates: between, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny}})
-	if err != nil { // it has ended
+	if err != nil { // it has expired
 		return Expiry{At: leaf.NotAfter}
 	}
 	return earliest(chains)
 }
 
-// expiryOn tells when that ends which the other side of a connection has shown.
+// expiryOn returns the expiry of the peer's certificate.
 func expiryOn(c net.Conn) Expiry {
 	over, ok := c.(*tls.Conn)
 	if !ok {
@@ -41,7 +41,7 @@ func expiryOn(c net.Conn) Expiry {
 	return earliest(over.ConnectionState().VerifiedChains)
 }
 
-// earliest is the end of the chain that lasts longest: a chain lasts as long as each of its certificates.
+// earliest returns the expiry of the longest-lived chain. A chain expires with its first expiring certificate.
 func earliest(chains [][]*x509.Certificate) (last Expiry) {
 	for _, chain := range chains {
 		e := Expiry{At: chain[0].NotAfter}
@@ -57,7 +57,7 @@ func earliest(chains [][]*x509.Certificate) (last Expiry) {
 	return last
 }
 
-// parsed is a pair's own certificate, and those between it and its authority.
+// parsed returns a key pair's leaf and intermediate certificates.
 func parsed(pair tls.Certificate) (leaf *x509.Certificate, between *x509.CertPool, err error) {
 	between = x509.NewCertPool()
 	for i, der := range pair.Certificate {

@@ -9,7 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// LogFigures are what a member knows of the log without asking others.
+// LogFigures are a member's local raft statistics.
 type LogFigures struct {
 	Term     uint64
 	Voters   int    // in the newest configuration
@@ -19,7 +19,7 @@ type LogFigures struct {
 	HasVoter bool // this member is a voter
 }
 
-// LogFigures reads them.
+// LogFigures returns the local raft statistics.
 func (s *Store) LogFigures() LogFigures {
 	f := LogFigures{Leads: s.leading()}
 	f.Term, _ = strconv.ParseUint(s.raft.Stats()["term"], 10, 64) // raft's own number: it parses

@@ -22,7 +22,7 @@ import (
 // leaderWait is how long a write waits for the election of a leader.
 const leaderWait = 2 * time.Second
 
-// upstream is the line to the leader that this member follows.
+// upstream is the connection to the leader that this member follows.
 type upstream struct {
 	mu      sync.Mutex // guards below
 	line    *line
@@ -30,7 +30,7 @@ type upstream struct {
 	closed  bool
 }
 
-// dialing is a line on its way.
+// dialing is a connection attempt in progress.
 type dialing struct {
 	to    string
 	ended chan struct{}
@@ -45,7 +45,7 @@ func (l *upstream) close() {
 	}
 }
 
-// toLeader is a line to the log's leader; nil = none was found within wait (0 = one look), or we lead ourselves.
+// toLeader returns a connection to the leader; nil = none was found within wait (0 = one attempt), or we are the leader.
 func (s *Store) toLeader(ctx context.Context, wait time.Duration) *line {
 	end := time.Now().Add(wait)
 	for {
@@ -70,8 +70,8 @@ func (s *Store) toLeader(ctx context.Context, wait time.Duration) *line {
 	}
 }
 
-// lineTo is a line to a member for as long as leads says that it leads; nil = it does not answer. A leader that is silent may hold
-// up who dials it: that is nobody who looks for the next leader.
+// lineTo connects to a member for as long as leads reports it as leader; nil = no response. Dialing an unresponsive leader may block, but
+// must not block callers that look for the next leader.
 func (s *Store) lineTo(id string, leads func() bool) *line {
 	l := &s.leader
 	l.mu.Lock()
@@ -115,7 +115,7 @@ func (s *Store) lineTo(id string, leads func() bool) *line {
 	}
 }
 
-// dialLeader makes a line, unless another one is wanted when it is there.
+// dialLeader dials, and discards the connection if another one is wanted by then.
 func (s *Store) dialLeader(d *dialing) {
 	defer close(d.ended)
 	fresh, err := s.port.open(d.to, time.Second)
@@ -139,8 +139,8 @@ func (s *Store) dialLeader(d *dialing) {
 	}
 }
 
-// follow lets go of the line to a member that leads no more: a member that has handed the log over still answers what it was asked, so
-// that it is asked of the new leader; nobody waits for one that is silent.
+// follow retires the connection to a former leader. After a handover that member still answers pending calls, so that they are retried at
+// the new leader. Callers do not wait for an unresponsive one.
 func (s *Store) follow() {
 	_, id := s.raft.LeaderWithID()
 	l := &s.leader
@@ -152,7 +152,7 @@ func (s *Store) follow() {
 	}
 }
 
-// forwarded is a proposal in the hands of the leader.
+// forwarded is a proposal that was sent to the leader.
 type forwarded struct {
 	ready chan struct{}
 	out   state.Outcome
@@ -168,7 +168,7 @@ func (f *forwarded) Error() error {
 // Response implements future.
 func (f *forwarded) Response() any { return f.out }
 
-// hand gives a proposal to the log, at the leader that to leads to.
+// hand submits a proposal to the leader at the other end of to.
 func (s *Store) hand(p *proposal, to *line) future {
 	if s.port == nil || s.leading() {
 		return s.raft.Apply(p.data, 0)
@@ -199,7 +199,7 @@ func (s *Store) hand(p *proposal, to *line) future {
 	return f
 }
 
-// here makes what the leader has applied visible in the local replica, before it is answered.
+// here waits until the local replica has what the leader applied, before the caller gets the result.
 func (s *Store) here(out state.Outcome) state.Outcome {
 	rev := out.Rev
 	var conflict *persistence.Conflict
@@ -224,7 +224,7 @@ func unwritten(err error) bool {
 	return errors.Is(err, errNotLeader) || errors.Is(err, raft.ErrNotLeader) || errors.Is(err, raft.ErrLeadershipTransferInProgress)
 }
 
-// again proposes once more after a moment.
+// again retries a proposal after a short delay.
 func (s *Store) again(p *proposal) {
 	time.AfterFunc(10*time.Millisecond, func() {
 		if err := s.committer.add(p); err != nil && p.withdraw() {
@@ -233,9 +233,9 @@ func (s *Store) again(p *proposal) {
 	})
 }
 
-// joinLog waits until this member is part of a log with a leader, and has caught up. It tells what it waits for.
+// joinLog waits until this member is part of a log with a leader, and has caught up. It logs what it waits for.
 func (s *Store) joinLog(servers []raft.Server) error {
-	if len(servers) == 1 { // nobody else's silence is to be waited for
+	if len(servers) == 1 { // a sole member need not wait for an election timeout
 		req := &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}
 		if err := s.network.TimeoutNow(s.id, raft.ServerAddress(s.id), req, &raft.TimeoutNowResponse{}); err != nil {
 			s.log.Debug("no early election", "err", err)
@@ -278,7 +278,7 @@ func (s *Store) joinLog(servers []raft.Server) error {
 	}
 }
 
-// WaitsFor words whom or what this member waits for while the log has no leader here, to be read after "waits for".
+// WaitsFor describes what this member needs while it knows no leader. The text completes "waits for".
 func (ms *Members) WaitsFor() string {
 	servers := ms.s.raft.GetConfiguration().Configuration().Servers
 	if len(servers) == 0 {

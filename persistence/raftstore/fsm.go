@@ -59,7 +59,7 @@ type snapshot struct {
 	done func()
 }
 
-// Persist implements raft.FSMSnapshot. The stream has the form of a backup and takes no memory to speak of.
+// Persist implements raft.FSMSnapshot. The stream has the form of a backup and takes little memory.
 func (s *snapshot) Persist(sink raft.SnapshotSink) error {
 	if _, err := state.WriteBackup(sink, s.view, s.info); err != nil {
 		_ = sink.Cancel()
@@ -90,8 +90,8 @@ func (m fsm) Restore(rc io.ReadCloser) error {
 	return end()
 }
 
-// restoreInto fills a new database from a backup and loads it. What says up to which entry all is there is written last: pairs
-// come in many transactions, and a disk that loses the newest of them must not leave a part that counts as the whole.
+// restoreInto fills a new database from a backup and loads it. It writes the applied index last: the pairs span many transactions, and if
+// the disk loses the newest ones, the rest must not look complete.
 func (s *Store) restoreInto(path string, from io.Reader) (*storage.Badger, *state.Loaded, error) {
 	store, err := storage.Open(path, s.log)
 	if err != nil {

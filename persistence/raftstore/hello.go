@@ -15,10 +15,10 @@ import (
 	"ferrite/persistence/state"
 )
 
-// What a connection to the log's port is for: its first byte.
+// The first byte of a connection to the log's port selects its protocol.
 const (
 	lineRaft = 'r' // raft's own messages
-	lineCall = 'c' // what members ask one another: rpc.go
+	lineCall = 'c' // calls between members: rpc.go
 )
 
 // portVersion is the version of hello and calls.
@@ -29,28 +29,28 @@ const (
 	maxHello  = 64 << 10
 )
 
-// hello is what both sides of a new connection say first: members of different clusters, or with different keys, do each
-// other no harm (L3, L4).
+// hello is the handshake that both sides of a new connection send. It keeps members of different clusters, or with different keys, apart
+// (L3, L4).
 type hello struct {
 	Version int
 	Cluster string   // id of the cluster, "" = none yet
 	Former  []string `json:",omitempty"` // ids of its log before it was recovered or restored
-	Open    bool     `json:",omitempty"` // its store is open: it is no start that may still be refused
+	Open    bool     `json:",omitempty"` // its store is open, so its start can no longer be refused
 	Name    string   // stable name
 	ID      string   // of the member in the log: see memberID
 	Keys    []string // fingerprints of the cluster keys
-	Process uint64   // random: two that have one are one
-	Refused string   // in an answer: why the connection is not taken, "" = it is
+	Process uint64   // random; equal values mean the same process
+	Refused string   // in a response: why the connection is refused, "" = accepted
 }
 
-// Refused says that another member would not talk to us, or we not to it.
+// Refused reports that a peer rejected our handshake, or we rejected the peer's.
 type Refused struct{ Peer, Reason string }
 
 func (e *Refused) Error() string { return e.Peer + " refuses this conductor: " + e.Reason }
 
 func (s *Store) hello() hello { return s.helloAs(s.Members.cluster()) }
 
-// helloAs is what a member of that cluster says.
+// helloAs builds the handshake for a member of that cluster.
 func (s *Store) helloAs(b datadir.Cluster) hello {
 	h := hello{Version: portVersion, Name: s.cfg.Name, ID: string(s.id), Keys: s.Codec.Ring.Fingerprints(), Process: s.process, Open: s.open.Load()}
 	h.Cluster, h.Former = b.Cluster, b.Former
@@ -60,7 +60,7 @@ func (s *Store) helloAs(b datadir.Cluster) hello {
 	return h
 }
 
-// opens reports whether who has these keys opens what the other one seals.
+// opens reports whether keys include the current key of others.
 func opens(keys, others []string) bool { return len(others) > 0 && slices.Contains(keys, others[0]) }
 
 func writeJSON(w io.Writer, v any) error {

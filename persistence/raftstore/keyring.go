@@ -13,8 +13,8 @@ import (
 	"ferrite/persistence/seal"
 )
 
-// The ring of cluster keys that a conductor knows: the first seals, all open. Where there are several, the folder says which
-// is the first, not the order in a file: key.check is sealed with it, and key.rotation holds both keys of a rotation.
+// A conductor has a ring of cluster keys: the first encrypts, all decrypt. The data folder decides which is first, not the order in the key
+// file: key.check is sealed with it, and key.rotation holds both keys of a rotation.
 
 // Keyring holds the cluster keys of a store that runs, and rotates them: alone (rotate.go) or together with the other members
 // (keyrotation_cluster.go).
@@ -44,13 +44,13 @@ func (kr *Keyring) takeKeys(into *seal.Ring) error {
 		kr.turn.pinned = turn.To
 		return nil
 	}
-	into.First(turn.To) // alone, the new key seals at once
+	into.First(turn.To) // a standalone store uses the new key at once
 	kr.turn.key, kr.turn.old = fresh.Raw, old.Raw
 	kr.turn.status.From = turn.From
 	return nil
 }
 
-// useRing changes the ring. What was sealed with the one before is on its way to the log when it returns, and counted.
+// useRing replaces the ring. When it returns, all transactions sealed with the old ring are queued and counted.
 func (kr *Keyring) useRing(ring ...*seal.Key) {
 	kr.sealing.Lock()
 	defer kr.sealing.Unlock()
@@ -60,15 +60,15 @@ func (kr *Keyring) useRing(ring ...*seal.Key) {
 	kr.s.Codec.Ring.Use(ring...)
 }
 
-// told tells the owner of other keys that are derived from these.
+// told notifies Config.KeysChanged, so that derived keys follow.
 func (kr *Keyring) told() {
 	if kr.s.cfg.KeysChanged != nil {
 		kr.s.cfg.KeysChanged(kr.s.Codec.Ring.Raw())
 	}
 }
 
-// SetKeys takes the keys of a file that was read again: they open from now on, and those that are not among them no more. The
-// key that seals, and those of a rotation, must stay. Alone, a rotation that is under way passes it over: it owns the file.
+// SetKeys replaces the decryption keys with those of a reloaded key file. The current key and the keys of a rotation must remain. A
+// standalone store ignores the call during a rotation, which owns the file.
 func (kr *Keyring) SetKeys(keys [][]byte) error {
 	given, err := seal.NewRing(keys...)
 	if err != nil {
@@ -109,12 +109,12 @@ func (kr *Keyring) SetKeys(keys [][]byte) error {
 	return nil
 }
 
-// flights count transactions under way by the key that sealed them. All but old hold Raft.sealing.
+// flights count in-flight transactions by sealing key. All methods except old need Keyring.sealing.
 type flights struct {
 	all atomic.Pointer[[]*atomic.Int64] // one for each key that has sealed, the present one last
 }
 
-// now is where a transaction is counted.
+// now returns the counter of the current key.
 func (f *flights) now() *atomic.Int64 {
 	if list := f.all.Load(); list != nil {
 		return (*list)[len(*list)-1]
@@ -123,7 +123,7 @@ func (f *flights) now() *atomic.Int64 {
 	return f.now()
 }
 
-// next begins to count those of another key.
+// next starts a counter for a new key.
 func (f *flights) next() {
 	f.now()
 	var left []*atomic.Int64
@@ -136,7 +136,7 @@ func (f *flights) next() {
 	f.all.Store(&left)
 }
 
-// old counts those of keys that seal no more.
+// old counts the in-flight transactions of former keys.
 func (f *flights) old() (n int64) {
 	list := f.all.Load()
 	if list == nil {

@@ -16,15 +16,14 @@ import (
 	"ferrite/persistence/state"
 )
 
-// Rotation in a log of several members. No key travels: the operator gives every member the new one beside the old one, and
-// the log says which seals. Each phase begins when every member of the log, in its own words, has ended the one before; who is
-// away holds the rotation up, and does no harm: nothing is given up before all are done, and each goes on at its next start
-// with either key, which key.rotation holds beside the other.
+// Key rotation in a replicated log. No key crosses the network: the operator gives every member both keys, and the log says which is
+// current. A phase begins when every member has reported finishing the previous one. An absent member only delays the rotation: nothing is
+// dropped until all are done, and a member resumes at its next start with either key, because key.rotation holds both.
 //
 //	keeping   every member writes both keys into key.rotation: none can be started without one of them any more
 //	sealing   every member seals with the new key; then the log's leader reseals what the old one sealed
-//	sealed    nothing is left that the old key sealed but in logs and snapshots, and it opens them
-//	dropping  every member cuts its log, and forgets the old key; then the record of the rotation is gone
+//	sealed    only logs and snapshots still need the old key
+//	dropping  every member truncates its log, and forgets the old key; then the rotation record is deleted
 
 // Phases of turnRecord.
 const (
@@ -37,14 +36,14 @@ const (
 // TurnSealed is the phase in which all is sealed with the new key and the old one may be dropped.
 const TurnSealed = "sealed"
 
-// turnRecord says how far a rotation is, in fingerprints.
+// turnRecord stores the phase and the key fingerprints of a rotation.
 type turnRecord struct {
 	Format   int
 	From, To string
 	Phase    string
 }
 
-// turnRecord reads it; false = no rotation is under way.
+// turnRecord reads the rotation record; false = no rotation is under way.
 func (kr *Keyring) turnRecord() (t turnRecord, rev node.Rev, ok bool) {
 	r, ok := kr.s.Get(state.RotationKey)
 	b, _ := r.Value.([]byte)
@@ -65,11 +64,11 @@ func (kr *Keyring) turnTo(ctx context.Context, t turnRecord, was node.Rev) error
 	return err
 }
 
-// Alone reports whether the log is this conductor's own and cannot have other members: Rotate is for it, else RotateTogether.
+// Alone reports whether the log is standalone and cannot have peers. Use Rotate if so, else RotateTogether.
 func (kr *Keyring) Alone() bool { return kr.s.port == nil }
 
-// RotateTogether begins to replace the cluster key in a log of several members by the one with a fingerprint, "" = by the only
-// other one that this member knows. It refuses unless every member of the log answers and knows that key.
+// RotateTogether starts rotating a replicated log to the key with fingerprint to, "" = the only other key that this member knows. It
+// refuses unless every member of the log answers and knows that key.
 func (kr *Keyring) RotateTogether(ctx context.Context, to string) error {
 	if err := errors.Join(kr.s.Stopped(), kr.s.life.Err()); err != nil {
 		return err
@@ -117,7 +116,7 @@ func (kr *Keyring) RotateTogether(ctx context.Context, to string) error {
 
 const addKey = "Put it on a line of its own below the present one in the cluster_key_file and reload (systemctl reload ferrite)"
 
-// choose finds the key that shall seal.
+// choose finds the key to rotate to.
 func choose(mine []string, to string) (string, error) {
 	others := mine[1:]
 	switch {
@@ -152,7 +151,7 @@ func (ms *Members) everybody(ctx context.Context) ([]Member, error) {
 	return members, nil
 }
 
-// DropOldKey begins the end of a rotation: every member cuts its log and forgets the old key.
+// DropOldKey starts the last phase of a rotation: every member truncates its log and forgets the old key.
 func (kr *Keyring) DropOldKey(ctx context.Context) error {
 	if err := errors.Join(kr.s.Stopped(), kr.s.life.Err()); err != nil {
 		return err

@@ -17,7 +17,7 @@ import (
 	"ferrite/persistence/state"
 )
 
-// turnAtStart takes the key that the log says before anything is sealed.
+// turnAtStart switches to the key that the log names, before anything is sealed.
 func (kr *Keyring) turnAtStart() {
 	if t, _, ok := kr.turnRecord(); ok && t.Phase != turnKeeping {
 		if k := kr.s.Codec.Ring.Of(t.To); k != nil {
@@ -27,10 +27,10 @@ func (kr *Keyring) turnAtStart() {
 	kr.told()
 }
 
-// turnEvery is how often a member looks whether there is something to do for a rotation.
+// turnEvery is how often a member polls for rotation work.
 const turnEvery = 50 * time.Millisecond
 
-// turnTogether does this member's part of rotations until the store ends, and, where it leads the log, the leader's.
+// turnTogether runs this member's rotation steps, and the leader's while it leads, until the store closes.
 func (kr *Keyring) turnTogether(ctx context.Context) {
 	tick := time.NewTicker(turnEvery)
 	defer tick.Stop()
@@ -71,7 +71,7 @@ func (kr *Keyring) idleTurn() bool {
 	return kr.turn.pinned == "" && kr.turn.status.Problem == ""
 }
 
-// turnStep does what is to be done in the present phase. An error says what it waits for.
+// turnStep does the work of the current phase. An error says what it waits for.
 func (kr *Keyring) turnStep(ctx context.Context, t turnRecord, rev node.Rev, ok bool) error {
 	if !ok { // it has ended without us: evicted meanwhile, or the folder was restored
 		kr.turn.mu.Lock()
@@ -120,7 +120,7 @@ func (kr *Keyring) keepBoth(t turnRecord) error {
 	return nil
 }
 
-// sealWith makes the new key the one that seals, here and in what is derived from it.
+// sealWith makes the new key current, for the store and for derived keys.
 func (kr *Keyring) sealWith(t turnRecord) error {
 	kr.turn.mu.Lock()
 	defer kr.turn.mu.Unlock()
@@ -140,7 +140,7 @@ func (kr *Keyring) sealWith(t turnRecord) error {
 	return nil
 }
 
-// forget cuts the log and drops the old key, when nothing is left that it sealed.
+// forget truncates the log and drops the old key, once nothing is sealed with it.
 func (kr *Keyring) forget(t turnRecord) error {
 	from := kr.s.Codec.Ring.Of(t.From)
 	if from != nil {
@@ -183,7 +183,7 @@ func (kr *Keyring) turnLead(ctx context.Context, t turnRecord, rev node.Rev) err
 	if ended == nil {
 		return nil
 	}
-	if t.Phase == turnDropping { // a change that was late
+	if t.Phase == turnDropping { // a late write
 		if err := kr.sealAll(ctx); err != nil {
 			return err
 		}
@@ -219,7 +219,7 @@ func (kr *Keyring) turnLead(ctx context.Context, t turnRecord, rev node.Rev) err
 	return kr.turnTo(ctx, t, rev)
 }
 
-// sealAll seals again until nothing is left that another key than the first one sealed.
+// sealAll reseals until every record uses the current key.
 func (kr *Keyring) sealAll(ctx context.Context) error {
 	for {
 		n, err := kr.resealAll(ctx)
@@ -235,7 +235,7 @@ func (kr *Keyring) sealAll(ctx context.Context) error {
 	}
 }
 
-// keyless refuses a newcomer that would seal with another key than this cluster, or could not open what is sealed in its log.
+// keyless refuses a new member whose current key differs from the cluster's, or that could not decrypt the log.
 func (kr *Keyring) keyless(ctx context.Context, st MemberStatus, refused map[string]string) bool {
 	if len(st.Keys) == 0 {
 		return false

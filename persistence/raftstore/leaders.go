@@ -11,9 +11,9 @@ import (
 	"ferrite/persistence/datadir"
 )
 
-// tellLeaders writes a line whenever another member leads the log. An election that the same one wins is none.
+// tellLeaders logs each change of leader. A re-election is not logged.
 func (s *Store) tellLeaders(ctx context.Context) {
-	seen := make(chan raft.Observation, 16) // one that is dropped is made up for by those before it: the state is read
+	seen := make(chan raft.Observation, 16) // dropping one is harmless: each queued one rereads the state
 	o := raft.NewObserver(seen, false, func(o *raft.Observation) bool { _, ok := o.Data.(raft.LeaderObservation); return ok })
 	s.raft.RegisterObserver(o)
 	defer s.raft.DeregisterObserver(o)

@@ -14,8 +14,8 @@ import (
 	"ferrite/persistence/datadir"
 )
 
-// HandOver makes another member lead the log before this one ends. The only voter gives away its vote with it (L5): else nothing
-// could be written until it is back. For as long as both vote, some milliseconds, both are needed.
+// HandOver transfers leadership before this member stops. A sole voter also hands over its vote (L5), or writes would stop until it
+// returns. For the few milliseconds in which both vote, both are needed.
 func (ms *Members) HandOver(ctx context.Context) error {
 	if ms.s.port == nil || !ms.s.leading() {
 		return nil
@@ -24,7 +24,7 @@ func (ms *Members) HandOver(ctx context.Context) error {
 	if !ok {
 		return ms.Yield()
 	}
-	ms.handing.Store(true) // nobody is to take the vote back meanwhile
+	ms.handing.Store(true) // prevents the vote from being revoked meanwhile
 	defer ms.handing.Store(false)
 	ms.s.log.Info("the only voter ends: its vote goes to another conductor", "name", next.Name)
 	id, at := raft.ServerID(next.ID), raft.ServerAddress(next.ID)
@@ -34,7 +34,7 @@ func (ms *Members) HandOver(ctx context.Context) error {
 	if err := ms.s.raft.LeadershipTransferToServer(id, at).Error(); err != nil {
 		return err
 	}
-	for end := time.Now().Add(handTime); time.Now().Before(end); { // the new leader sees that two vote where one is enough
+	for end := time.Now().Add(handTime); time.Now().Before(end); { // the new leader demotes the surplus voter
 		if !slices.ContainsFunc(ms.s.raft.GetConfiguration().Configuration().Servers, func(m raft.Server) bool { return m.ID == ms.s.id && m.Suffrage == raft.Voter }) {
 			return nil
 		}

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// logOnce keeps what comes again and again from becoming as many lines: each text once, then once in a sayAgain at most.
+// logOnce rate-limits repeated log lines: each text is logged at most once per sayAgain.
 type logOnce struct {
 	mu sync.Mutex // guards at
 	at map[string]time.Time

@@ -17,17 +17,17 @@ import (
 	"ferrite/persistence/datadir"
 )
 
-// Members are those who have a part in the log: who they are, how far each is, who votes, and who must not talk with whom.
+// Members manages raft membership: the members, their progress, their votes and incompatible peers.
 type Members struct {
 	s *Store
 
 	clusterID    clusterID
 	incompatible incompatiblePeers
 	handing      atomic.Bool // the only vote is being given away
-	refused      chan string // holds 1: why the log's leader does not take this member in
+	refused      chan string // capacity 1: why the leader refuses this member
 }
 
-// MemberStatus is what a member says of its log.
+// MemberStatus is a member's report on its log.
 type MemberStatus struct {
 	Name    string
 	ID      string
@@ -36,14 +36,14 @@ type MemberStatus struct {
 	Last    node.Rev // newest entry in its log
 	Term    uint64   `json:",omitempty"` // of the entry at Applied; 0 = not known
 
-	Settings []byte `json:",omitempty"` // that all must have alike
+	Settings []byte `json:",omitempty"` // must be equal on all members
 
-	Keys   []string `json:",omitempty"` // fingerprints of its cluster keys, the one that seals first; none = an old version
+	Keys   []string `json:",omitempty"` // fingerprints of its cluster keys, the current one first; none = an old version
 	Pinned string   `json:",omitempty"` // of the new key of a rotation, once its folder holds it
-	Flying int64    `json:",omitempty"` // its transactions under way that a key sealed which seals no more
+	Flying int64    `json:",omitempty"` // its in-flight transactions sealed with a former key
 	Turn   Rotation // how far it has rotated the key
 
-	Certificate Expiry `json:"-"` // of what it has just shown, whatever its files hold
+	Certificate Expiry `json:"-"` // of the certificate that it presented, regardless of its files
 
 	Clock time.Time     `json:",omitzero"` // for warnings only (S11); zero = an old version
 	Ahead time.Duration `json:"-"`         // how far Clock is at least ahead of the asker's; negative = behind
@@ -108,10 +108,10 @@ func ahead(clock, asked, answered time.Time) time.Duration {
 	return max(clock.Sub(answered), 0) + min(clock.Sub(asked), 0)
 }
 
-// atOnce is how many members are asked at once: a member that is silent holds up the others only when they are many.
+// atOnce is how many members are queried concurrently, so that a few unresponsive ones do not delay the rest.
 const atOnce = 16
 
-// statuses asks members how far they are; each gets a second, and one for the connection.
+// statuses queries the members' progress. Each gets one second to connect and one to respond.
 func (ms *Members) statuses(ctx context.Context, names []string) (map[string]MemberStatus, map[string]error) {
 	var mu sync.Mutex // guards the maps
 	at, problems := map[string]MemberStatus{}, map[string]error{}
@@ -137,7 +137,7 @@ func (ms *Members) statuses(ctx context.Context, names []string) (map[string]Mem
 	return at, problems
 }
 
-// List gives the log's members and asks each how far it is.
+// List returns the log's members and queries the progress of each.
 func (ms *Members) List(ctx context.Context) []Member {
 	leader, _, _ := ms.s.Role()
 	servers := ms.s.raft.GetConfiguration().Configuration().Servers
@@ -175,7 +175,7 @@ func (ms *Members) membership(f raft.IndexFuture) {
 	}
 }
 
-// Yield hands the lead of the log to another member, if this one has it.
+// Yield transfers leadership to another member if this one is the leader.
 func (ms *Members) Yield() error {
 	if ms.s.port == nil || !ms.s.leading() {
 		return nil

@@ -10,35 +10,34 @@ import (
 	"time"
 )
 
-// Net is a conductor's part in a log of several members. A Config without one is a log of its own, without a port.
+// Net configures a member of a replicated log. Without it the log is standalone and has no port.
 type Net struct {
 	// Listener is the log's port. The store closes it.
 	Listener net.Listener
-	// Address tells where the log's port of a member is (by gossip). It is asked for each connection, so that members may
-	// come back elsewhere.
+	// Address returns a member's log address from gossip. It is called for each connection, so members may change their address.
 	Address func(name string) (hostPort string, ok bool)
-	// Dial connects to a member's log's port; nil = over TCP as the network is.
+	// Dial connects to a member's log's port; nil = a plain TCP dial.
 	Dial func(ctx context.Context, hostPort string) (net.Conn, error)
-	// Live lists the members that are alive by gossip, this one included. The log's leader takes them in, and replaces
-	// voters that are not among them.
+	// Live lists the members that are alive by gossip, this one included. The log's leader admits them, and replaces voters that are not
+	// among them.
 	Live func() []string
-	// Bootstrap begins a new log with this member as its only voter, if the folder has none. Without it a new folder waits
-	// to be taken in by the leader of a log that exists.
+	// Bootstrap begins a new log with this member as its only voter, if the folder has none. Without it a new folder waits to be admitted by
+	// the leader of an existing log.
 	Bootstrap bool
-	// TLS gives what a new connection is made with, in both directions and with certificates on both sides: these are renewed
-	// while the log runs. nil = plain TCP.
+	// TLS returns the mutual TLS configuration for each new connection, inbound or outbound, so certificates can be renewed at runtime. nil =
+	// plain TCP.
 	TLS func() *tls.Config
-	// Stop ends the waiting for a log at the start; nil = nothing does.
+	// Stop cancels the wait for a log at startup; may be nil.
 	Stop <-chan struct{}
-	// Patience is how long the silence of a leader lasts before others stand; 0 = 500 ms.
+	// Patience is how long a leader may be silent before followers start an election; 0 = 500 ms.
 	Patience time.Duration
-	// Grace is how long a voter may be away before another member takes its place, and how long a start among strangers waits
-	// for members of its own log; 0 = 10 s.
+	// Grace is how long a voter may be away before another member takes its place, and how long a starting member that sees only other
+	// clusters waits for its own peers; 0 = 10 s.
 	Grace time.Duration
 	// Version of this binary, for the list of members.
 	Version string
-	// Settings are those of this conductor that all must have alike; Differ holds a newcomer's against them and words the
-	// difference for it and for us, "" = there is none (L4). A member that differs is not taken in. nil = nothing is compared.
+	// Settings must be equal on all members. Differ compares a new member's settings with them and describes the difference for each side, ""
+	// = none (L4). A member that differs is refused. nil = no comparison.
 	Settings []byte
 	Differ   func(theirs []byte) (told, tell string)
 }

@@ -24,8 +24,7 @@ import (
 // startTime bounds the start: election and replay of the log's tail.
 const startTime = time.Minute
 
-// recentEntries is how many of the newest entries stay in memory (some 6 KB each) for those who read them right after they
-// were written.
+// recentEntries is how many of the newest entries stay in memory (some 6 KB each) because they are read right after they are written.
 const recentEntries = 256
 
 // Open takes the data folder and returns the store when there is a leader and it has applied the whole log. It refuses a folder in
@@ -41,8 +40,8 @@ func Open(cfg Config) (*Store, error) {
 	return s, nil
 }
 
-// Begin is the first half of Open: it returns when the local copy can be read, without waiting for other members. Held tells whether that holds
-// anything.
+// Begin is the first half of Open: it returns when the local copy can be read, without waiting for other members. Held reports whether the
+// copy holds anything.
 func Begin(cfg Config) (*Store, error) {
 	cfg, err := cfg.defaults()
 	if err != nil {
@@ -132,11 +131,11 @@ func (s *Store) begin(c *state.Codec) error {
 	return nil
 }
 
-// Held reports whether there was anything in the local copy when it was opened, and when it was written last: a new one is filled piece
-// by piece, and must not be taken for the state of the cluster (R5).
+// Held reports whether there was anything in the local copy when it was opened, and when it was written last: a new one is filled
+// gradually, and must not be mistaken for the state of the cluster (R5).
 func (s *Store) Held() (written time.Time, held bool) { return s.written, s.known > 0 }
 
-// Join is the second half of Open: it waits for the others, as far as the log needs them. After an error the store is to be closed.
+// Join is the second half of Open: it waits for the peers that the log needs. After an error the caller must close the store.
 func (s *Store) Join() error {
 	if err := s.lead(); err != nil {
 		s.end()
@@ -220,7 +219,7 @@ func (s *Store) behind(snaps raft.SnapshotStore) (index uint64, restored bool, e
 	return index, true, fsm{s}.Restore(rc)
 }
 
-// checkLog refuses a log that does not reach from the state on: applying it would lose acknowledged writes in silence.
+// checkLog refuses a gap between the state and the log, which would silently lose acknowledged writes.
 func (s *Store) checkLog(snapshot uint64) error {
 	first, err := s.logs.FirstIndex()
 	if err != nil {
@@ -238,7 +237,7 @@ func (s *Store) checkLog(snapshot uint64) error {
 		return datadir.Damaged(s.dir.Current(), "the log begins at %d, but the state ends at %d: part of the state is gone", first, applied)
 	}
 	if last > 0 && last < snapshot {
-		// A crash while a snapshot was taken over from the leader: what is before it would keep the log from going on.
+		// A crash interrupted the install of a leader's snapshot. The older entries would block new appends.
 		return s.logs.DeleteRange(first, last)
 	}
 	if first > snapshot+1 {
@@ -266,7 +265,7 @@ func raftConfig(id raft.ServerID, log *logfile.Logger) *raft.Config {
 	return c
 }
 
-// startRaft bootstraps a new log with ourselves as its only voter, unless we shall join another, and starts.
+// startRaft bootstraps a new log with this member as its only voter, unless it joins an existing log, and starts raft.
 func (s *Store) startRaft(snaps raft.SnapshotStore, c *raft.Config) error {
 	addr := raft.ServerAddress(s.id)
 	var trans raft.Transport

@@ -20,8 +20,8 @@ import (
 const (
 	compatible   = iota
 	otherVersion // of the log's protocol
-	olderFolder  // the other one's folder is of our log before it was recovered or restored
-	newerFolder  // the other one's log is ours, recovered or restored
+	olderFolder  // the peer's folder predates a recovery or restore of our log
+	newerFolder  // the peer has a recovered or restored version of our log
 	otherCluster
 	otherKey
 	sameName
@@ -116,8 +116,8 @@ func (p *incompatiblePeers) forget(theirs hello) {
 	delete(p.by, theirs.Name)
 }
 
-// fatalIncompatibility is why this conductor can never start as it is; nil = it may. One that has a log does not give up because of a
-// member of another version, which may be upgraded next, nor at once because of another cluster: a majority of its own may appear.
+// fatalIncompatibility returns why this conductor can never start, or nil. A member with a log does not give up on a peer of another
+// version, which may be upgraded next, nor at once on another cluster, since its own majority may still appear.
 func (ms *Members) fatalIncompatibility() error {
 	ms.incompatible.mu.Lock()
 	defer ms.incompatible.mu.Unlock()
@@ -156,15 +156,14 @@ func (ms *Members) fatalIncompatibility() error {
 	return refused
 }
 
-// meetTime bounds the waiting for anybody to be there at a start, wordTime the first words with those who are.
+// meetTime bounds the wait for any peer at startup; wordTime bounds the first handshakes.
 const (
 	meetTime = time.Second
 	wordTime = 5 * time.Second
 )
 
-// meet speaks with all that are alive before a log that was there before is used: one of them may know better. The only voter needs
-// nobody, and would ask nobody; where there are others, or were before a recovery, it waits a moment for the gossip, which is as
-// young as its process.
+// meet handshakes with all live members before an existing log is used, because one may know that the log is outdated. A sole voter would
+// otherwise contact no peer. If there are peers, or were before a recovery, it waits briefly for gossip, which has only just started.
 func (ms *Members) meet() {
 	known := len(ms.s.raft.GetConfiguration().Configuration().Servers) > 1 || len(ms.cluster().Former) > 0
 	others := ms.others()
@@ -193,7 +192,7 @@ func (ms *Members) meet() {
 	}
 }
 
-// others are the names of those who are alive beside us.
+// others returns the names of the other live members.
 func (ms *Members) others() []string {
 	return slices.DeleteFunc(slices.Clone(ms.s.cfg.Net.Live()), func(name string) bool { return name == ms.s.cfg.Name })
 }

@@ -13,15 +13,14 @@ import (
 // rpcTime is how long a member has to answer one of raft's messages.
 const rpcTime = 5 * time.Second
 
-// transport is raft's own, except that a send into a pipeline ends for certain.
+// transport is raft's own, except that a send into a pipeline always returns.
 //
-// Raft's does not: its reader goes when a follower tells of a newer term, and a send that comes later waits for a reader, for
-// ever. Nobody closes that pipeline, for it is the sender who would; and raft's end waits for the sender. A leader that was
-// paused, deposed meanwhile, and is then told to end, would never end.
+// Raft's may block: its reader exits when a follower reports a newer term, and a later send waits for a reader forever. Only the sender
+// would close that pipeline, and raft's shutdown waits for the sender. A leader that was paused and deposed would then never shut down.
 type transport struct {
 	*raft.NetworkTransport
-	ending   <-chan struct{} // nobody waits any more
-	patience time.Duration   // longer than any send takes: of the one before and of this one
+	ending   <-chan struct{} // closed at shutdown
+	patience time.Duration   // longer than the previous send and this one can take
 }
 
 // AppendEntriesPipeline implements raft.Transport.
@@ -41,7 +40,7 @@ func (t *transport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAd
 	return w, nil
 }
 
-// pipeline is one whose sends do not wait for ever.
+// pipeline is an AppendPipeline whose sends time out.
 type pipeline struct {
 	raft.AppendPipeline
 	patience time.Duration

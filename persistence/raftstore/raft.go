@@ -29,7 +29,7 @@ import (
 type Store struct {
 	*state.Replica
 	Keys    *Keyring // the cluster key, and its rotation
-	Members *Members // who has a part in the log
+	Members *Members // raft membership
 
 	cfg       Config
 	dir       datadir.Folder
@@ -40,7 +40,7 @@ type Store struct {
 	process   uint64                 // random, of this process's store
 	trans     *raft.InmemTransport   // nil = port
 	network   *raft.NetworkTransport // likewise
-	port      *port                  // nil = a log of one
+	port      *port                  // nil = standalone
 	leader    upstream
 	committer *committer
 	rounds    rounds
@@ -48,11 +48,11 @@ type Store struct {
 	leaderRounds rounds
 	lock         *os.File
 	loaded       chan struct{} // closed when the state is in memory
-	known        node.Rev      // the state held so much when it was opened
+	known        node.Rev      // the applied revision when the state was opened
 	written      time.Time     // when the log was written last before this process; zero = never
 
 	logged logOnce
-	open   atomic.Bool // the start is over
+	open   atomic.Bool // startup has finished
 
 	led        atomic.Pointer[time.Time] // when it was last seen to lead
 	term       atomic.Uint64             // the newest term that openTerm has opened
@@ -68,8 +68,7 @@ type Store struct {
 
 var _ persistence.Store = (*Store)(nil)
 
-// lead waits until we lead and the log is applied. A single voter need not wait for the silence of a leader: it tells
-// itself to stand at once.
+// lead waits until we lead and the log is applied. A single voter need not wait for the election timeout: it starts an election at once.
 func (s *Store) lead() error {
 	servers := s.raft.GetConfiguration().Configuration().Servers
 	if len(servers) > 0 && !slices.ContainsFunc(servers, func(m raft.Server) bool { return datadir.MemberName(m.ID) == s.cfg.Name }) {
@@ -162,14 +161,14 @@ func (s *Store) Close() error {
 	return s.closeErr
 }
 
-// release undoes Open, as far as it came.
+// release undoes a complete or partial Open.
 func (s *Store) release() error {
 	var errs []error
 	if s.committer != nil {
 		s.committer.close(5 * time.Second)
 	}
 	if s.raft != nil && s.port != nil && s.leading() {
-		if err := s.raft.LeadershipTransfer().Error(); err != nil { // else the others wait for our silence
+		if err := s.raft.LeadershipTransfer().Error(); err != nil { // else peers wait for a timeout
 			s.log.Debug("no other member leads the log yet", "err", err)
 		}
 	}

@@ -24,7 +24,7 @@ type rounds struct {
 
 	mu      sync.Mutex // guards the fields below
 	running bool
-	next    *round // the round that has not started yet, nil = nobody waits for one
+	next    *round // the round that has not started yet, nil = no waiters
 }
 
 type round struct {
@@ -97,7 +97,7 @@ func (s *Store) ReadIndex(ctx context.Context) (node.Rev, error) {
 	}
 }
 
-// round asks the leader, be it ourselves or another member.
+// round asks the leader, local or remote, for a read index.
 func (s *Store) round() (node.Rev, error) {
 	if s.port == nil || s.leading() {
 		return s.readRound()
@@ -119,15 +119,15 @@ func (s *Store) round() (node.Rev, error) {
 	return rev, nil
 }
 
-// readRound is one round of R1 on the leader: an entry of its own once per term, so that all of former terms is
-// committed; then the commit index; then proof that it still leads.
+// readRound is one round of R1 on the leader. It commits an entry once per term, so that all earlier terms are committed, then reads the
+// commit index, then verifies its leadership.
 func (s *Store) readRound() (node.Rev, error) {
 	if err := s.openTerm(); err != nil {
 		return 0, err
 	}
 	rev := node.Rev(s.raft.CommitIndex())
 	if s.alone() {
-		return rev, nil // a quorum of one is ourselves: no other can lead until we have added it
+		return rev, nil // we are the only voter: no other member can lead until we add it
 	}
 	if err := s.raft.VerifyLeader().Error(); err != nil {
 		return 0, fmt.Errorf("%w: %w", persistence.ErrNoQuorum, err)
@@ -138,8 +138,8 @@ func (s *Store) readRound() (node.Rev, error) {
 	return rev, nil
 }
 
-// openTerm commits an empty entry once in each term that we lead. Not raft's barrier, which the state machine does not
-// see: from here on every entry moves applied, so that waiting for the commit index ends.
+// openTerm commits an empty entry once in each term that we lead. Raft's barrier would not do, because the state machine does not see it.
+// From here on every entry moves applied, so that waiting for the commit index ends.
 func (s *Store) openTerm() error {
 	if !s.leading() {
 		return persistence.ErrNoQuorum

@@ -17,34 +17,34 @@ import (
 	"ferrite/persistence/state"
 )
 
-// Rotation of the cluster key: the new key seals at once, both open; every record that is sealed with the old one is
-// sealed again; then the log is cut behind a snapshot of that, and the old key is dropped. Meanwhile the folder holds each
-// key sealed with the other (key.rotation), so that it opens with either, and a start goes on where the process died.
+// Key rotation: the new key encrypts at once and both decrypt. Every record sealed with the old key is resealed, the log is truncated at a
+// new snapshot, and the old key is dropped. Meanwhile key.rotation holds each key sealed with the other, so that the folder opens with
+// either and a restart resumes the rotation.
 //
-// A record sealed again keeps its revision and its ids: it is no change, nobody conflicts with it and nobody is told.
+// A resealed record keeps its revision and ids, so it causes no conflict and no notification.
 
 // ErrRotating says that the key is being rotated already.
 var ErrRotating = errors.New("the cluster key is being rotated already: wait for its end")
 
-// Rotation tells how far the rotation of the cluster key is.
+// Rotation is the progress of a cluster key rotation.
 type Rotation struct {
 	Current string   // fingerprint of the key that seals
 	From    string   // of the key that is being replaced; "" = no rotation is under way
 	Sealed  int      // records sealed again since the process started
-	Left    int      // records still to do, as of the last look
-	Problem string   // why it does not come to its end at present
-	Phase   string   // of several members: one of the phases of turnRecord; "" = none
+	Left    int      // records still to do, as of the last scan
+	Problem string   // why the rotation is stalled
+	Phase   string   // replicated log only: one of the phases of turnRecord; "" = none
 	To      string   // likewise: of the key that takes From's place
 	Keys    []string // of all that are known here, Current first
 }
 
 // rotating is a rotation under way.
 type rotating struct {
-	mu     sync.Mutex // guards the fields below, and who changes the ring
+	mu     sync.Mutex // guards the fields below, and changes of the ring
 	status Rotation
 	key    []byte // the new one; nil = none under way
 	old    []byte
-	pinned string // of several members: fingerprint of the new key, once it is in the folder
+	pinned string // replicated log only: fingerprint of the new key, once it is in the folder
 }
 
 // resealBatch bounds an entry of records that are sealed again.
@@ -54,7 +54,7 @@ const (
 	resealPause = 2 * time.Second // after something failed
 )
 
-// Rotation tells how far a rotation is.
+// Rotation returns the progress of a rotation.
 func (kr *Keyring) Rotation() Rotation {
 	kr.turn.mu.Lock()
 	defer kr.turn.mu.Unlock()
@@ -70,8 +70,8 @@ func (kr *Keyring) Rotation() Rotation {
 	return r
 }
 
-// Rotate begins to replace the cluster key by another one. When it returns nil the new key is known to the folder, and a
-// process that dies goes on at its next start; Rotation tells of the end.
+// Rotate starts a rotation of the cluster key. When it returns nil, the folder holds the new key and a restart resumes the rotation.
+// Rotation reports its completion.
 func (kr *Keyring) Rotate(key []byte) error {
 	fresh, err := seal.NewKey(key)
 	if err != nil {
@@ -122,7 +122,7 @@ func (kr *Keyring) rotate() {
 }
 
 func (kr *Keyring) turnKey(ctx context.Context) error {
-	// What was sealed with the old key before the change went into the queue before this entry, and is applied with it.
+	// Transactions sealed with the old key were queued before this entry, so they are applied once it is.
 	if _, err := kr.s.propose(ctx, &state.Entry{Reseal: true}); err != nil {
 		return err
 	}
@@ -150,7 +150,7 @@ func (kr *Keyring) turnKey(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if _, rev, ok := kr.turnRecord(); ok { // of when it had others
+	if _, rev, ok := kr.turnRecord(); ok { // left over from when the log had peers
 		if _, err := kr.s.propose(ctx, &state.Entry{Conds: []persistence.Cond{{Key: state.RotationKey, Rev: rev}}, Dels: []persistence.Key{state.RotationKey}}); err != nil {
 			return err
 		}
@@ -208,7 +208,7 @@ func (kr *Keyring) resealAll(ctx context.Context) (int, error) {
 	return len(found), nil
 }
 
-// cutLog takes the two snapshots that are kept, and drops the log behind them: neither holds what the old key sealed.
+// cutLog takes the two snapshots that are kept, and drops the log up to them, so that no data sealed with the old key remains.
 func (s *Store) cutLog() error {
 	usual := s.raft.ReloadableConfig()
 	short := usual

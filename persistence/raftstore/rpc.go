@@ -20,14 +20,13 @@ import (
 	"ferrite/persistence/state"
 )
 
-// What members ask one another. A frame is its length (4 bytes), a number that the answer carries too (8), the sort of
-// call (1), and the rest.
+// Calls between members. A frame has its length (4 bytes), a correlation id (8), the call type (1) and the body.
 const (
 	callPropose = 1 // an entry; answered with an encoded outcome
 	callRead    = 2 // nothing; answered with an encoded outcome whose rev is the read index
 	callStatus  = 3 // nothing; answered with a MemberStatus in JSON
 	callEvict   = 4 // the name of a member; answered with an encoded outcome
-	callRefuse  = 5 // why a newcomer is not taken in; answered with nothing
+	callRefuse  = 5 // why a new member is refused; answered with nothing
 )
 
 const (
@@ -48,7 +47,7 @@ const (
 // refusals are errors for which an entry certainly was not written, and never will be.
 var refusals = map[byte]error{6: persistence.ErrUnreadable, 7: persistence.ErrNoCondition, 8: persistence.ErrTooBig, 9: ErrNoMember}
 
-// refusal is one of them, in another member's words.
+// refusal is one of refusals, with the peer's error text.
 type refusal struct {
 	text string
 	err  error
@@ -87,7 +86,7 @@ func encodeOutcome(rev node.Rev, err error) []byte {
 	}
 }
 
-// decodeOutcome is the other way; local is where the record of a conflict is looked up.
+// decodeOutcome decodes an encoded outcome.
 func decodeOutcome(b []byte) (node.Rev, error) {
 	if len(b) == 0 {
 		return 0, errLost
@@ -122,7 +121,7 @@ func frame(corr uint64, kind byte, body []byte) []byte {
 	return append(b, body...)
 }
 
-// frames reads a connection until it breaks. body is good during fn only.
+// frames reads a connection until it breaks. body is valid during fn only.
 func frames(c net.Conn, fn func(corr uint64, kind byte, body []byte)) error {
 	in := bufio.NewReaderSize(c, 64<<10)
 	var buf []byte
@@ -146,7 +145,7 @@ func frames(c net.Conn, fn func(corr uint64, kind byte, body []byte)) error {
 	}
 }
 
-// pump writes frames, as many as there are to a flush.
+// pump writes frames, batching all queued ones into one flush.
 func pump(c net.Conn, out <-chan []byte, done <-chan struct{}) {
 	w := bufio.NewWriterSize(c, 64<<10)
 	for {
@@ -196,7 +195,7 @@ func (p *port) serve(c net.Conn) {
 			pr := &proposal{data: data, foreign: true, done: p.s.Remember(e, func(rev node.Rev, err error) {
 				select {
 				case out <- frame(corr, 0, encodeOutcome(rev, err)):
-				default: // it does not take its answers: the committer must not wait for it
+				default: // the peer does not read its responses: the committer must not wait for it
 					_ = c.Close()
 				}
 			})}

@@ -25,7 +25,7 @@ type line struct {
 	broken  bool
 }
 
-// open makes a line to a member.
+// open connects to a member.
 func (p *port) open(to string, timeout time.Duration) (*line, error) {
 	c, err := p.dial(to, lineCall, timeout)
 	if err != nil {
@@ -53,7 +53,7 @@ func (p *port) open(to string, timeout time.Duration) (*line, error) {
 	return l, nil
 }
 
-// end breaks the line: waiting callers hear that the outcome is not known.
+// end closes the connection. Pending calls fail with an unknown outcome.
 func (l *line) end() {
 	l.mu.Lock()
 	if l.broken {
@@ -119,12 +119,12 @@ func (l *line) send(kind byte, body []byte, done func([]byte, error)) error {
 	l.mu.Unlock()
 	select {
 	case l.out <- frame(corr, kind, body):
-	case <-l.done: // end has told done, or will
+	case <-l.done: // end has called done, or will
 	}
 	return nil
 }
 
-// ask is send that waits.
+// ask is a synchronous send.
 func (l *line) ask(ctx context.Context, kind byte, body []byte) ([]byte, error) {
 	type answer struct {
 		b   []byte

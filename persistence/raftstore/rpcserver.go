@@ -22,13 +22,13 @@ import (
 type port struct {
 	s     *Store
 	ln    net.Listener
-	of    atomic.Pointer[raft.Raft] // whose port it is; nil = it has not begun
+	of    atomic.Pointer[raft.Raft] // the raft instance that it serves; nil = not started
 	raft  chan net.Conn
 	done  chan struct{}
 	once  sync.Once
 	ended sync.WaitGroup
 
-	ending chan struct{} // nobody waits for members that are not there
+	ending chan struct{} // closed to stop waiting for absent members
 	gone   sync.Once
 
 	mu    sync.Mutex // guards conns
@@ -39,7 +39,7 @@ func newPort(s *Store) *port {
 	return &port{s: s, ln: s.cfg.Net.Listener, raft: make(chan net.Conn), done: make(chan struct{}), ending: make(chan struct{}), conns: map[net.Conn]bool{}}
 }
 
-// begin takes connections from now on.
+// begin starts accepting connections.
 func (p *port) begin() { p.ended.Go(p.accept) }
 
 func (p *port) accept() {
@@ -49,7 +49,7 @@ func (p *port) accept() {
 			select {
 			case <-p.done:
 				return
-			case <-time.After(20 * time.Millisecond): // out of descriptors: others end
+			case <-time.After(20 * time.Millisecond): // out of descriptors: wait for others to close
 			}
 			if errors.Is(err, net.ErrClosed) {
 				return
@@ -62,7 +62,7 @@ func (p *port) accept() {
 	}
 }
 
-// greet takes a connection in, or says why not.
+// greet runs the handshake and accepts or refuses a connection.
 func (p *port) greet(c net.Conn) {
 	_ = c.SetDeadline(time.Now().Add(helloTime))
 	c, ok := p.secure(c)
@@ -95,7 +95,7 @@ func (p *port) greet(c net.Conn) {
 	}
 	mine.Refused = why.text
 	err := writeJSON(c, mine)
-	if why.kind != compatible { // the other one has heard it: this one may end
+	if why.kind != compatible { // the peer has the refusal, so this member may exit
 		p.s.Members.noteIncompatible(theirs, why, c.RemoteAddr().String())
 	} else {
 		p.s.Members.incompatible.forget(theirs)
@@ -121,7 +121,7 @@ func (p *port) greet(c net.Conn) {
 	}
 }
 
-// heldConn is a connection that the port closes at its end, if raft has not: raft's transport leaves its own ones open.
+// heldConn is a connection that the port closes at shutdown, if raft has not: raft's transport leaves its own ones open.
 type heldConn struct {
 	net.Conn
 	p *port
@@ -181,7 +181,7 @@ func (p *port) dial(name string, kind byte, timeout time.Duration) (net.Conn, er
 	if err == nil && theirs.Name != name {
 		err = fmt.Errorf("at %s is conductor %s, wanted %s", at, theirs.Name, name)
 	}
-	if err == nil && kind == lineRaft && theirs.ID != id { // what is meant for one that is gone would be taken for words to this one
+	if err == nil && kind == lineRaft && theirs.ID != id { // messages for a former member id must not reach its successor
 		err = fmt.Errorf("at %s is %s, wanted its former self %s", at, theirs.ID, id)
 	}
 	if err != nil {
@@ -193,7 +193,7 @@ func (p *port) dial(name string, kind byte, timeout time.Duration) (net.Conn, er
 	return c, nil
 }
 
-// end lets nobody wait for members any more; raft can end then.
+// end cancels all waits for members, so that raft can shut down.
 func (p *port) end() { p.gone.Do(func() { close(p.ending) }) }
 
 func (p *port) close() {
@@ -228,7 +228,7 @@ func (p *port) spawn(f func()) bool {
 	return true
 }
 
-// hold keeps a connection on the list of those that close ends; false = the port is closed.
+// hold registers a connection to be closed with the port; false = the port is closed.
 func (p *port) hold(c net.Conn) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -13,7 +13,7 @@ import (
 	"ferrite/persistence/datadir"
 )
 
-// layer is the port as raft's transport wants it; addresses are member ids.
+// layer adapts the port to raft.StreamLayer; addresses are member ids.
 type layer struct{ *port }
 
 var _ raft.StreamLayer = layer{}
@@ -37,9 +37,9 @@ func (l layer) Close() error {
 // Addr implements net.Listener: the member's id, whatever its address is.
 func (l layer) Addr() net.Addr { return memberAddr(l.s.id) }
 
-// Dial implements raft.StreamLayer. The leader's waits for a member that is not alive: raft would try ever more seldom, up to
-// ten seconds, and a member that is back would be without the log for so long. A member that stands for election asks again in each try:
-// its does not wait for long, or what asks the dead would pile up for as long as there is no quorum.
+// Dial implements raft.StreamLayer. On the leader it waits for a dead member to return: raft would back off for up to ten seconds, and a
+// returning member would lack the log that long. A candidate dials again in each election, so it waits only briefly, or dials to dead
+// members would pile up while there is no quorum.
 func (l layer) Dial(address raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
 	for began := time.Now(); ; {
 		if _, ok := l.s.cfg.Net.Address(datadir.MemberName(raft.ServerID(address))); ok {

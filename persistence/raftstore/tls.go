@@ -14,8 +14,8 @@ import (
 	"time"
 )
 
-// CheckTLS holds a conductor's own certificate against its own authority, for both directions, before another one has to refuse it.
-// hosts are where the others reach it; "" = not known.
+// CheckTLS verifies a conductor's certificate against its own CA, as client and as server, before a peer has to refuse it. hosts are the
+// addresses that peers use; "" = unknown.
 func CheckTLS(c *tls.Config, hosts ...string) error {
 	if c == nil || len(c.Certificates) == 0 || len(c.Certificates[0].Certificate) == 0 {
 		return nil
@@ -64,7 +64,7 @@ func (n *Net) trusted(name string) error {
 	return nil
 }
 
-// untrusted words what is wrong with a certificate, and what to do.
+// untrusted explains what is wrong with a certificate, and what to do.
 func untrusted(err error) string {
 	var invalid x509.CertificateInvalidError
 	var unknown x509.UnknownAuthorityError
@@ -88,7 +88,7 @@ const (
 	inTLS   = "speaks TLS, this conductor speaks in clear: give both --tls-ca, --tls-cert and --tls-key, or neither"
 )
 
-// unsafe is why a connection could not be made safe.
+// unsafe is the reason why TLS failed on a connection.
 type unsafe struct {
 	text string
 	err  error
@@ -97,7 +97,7 @@ type unsafe struct {
 func (u *unsafe) Error() string { return u.text }
 func (u *unsafe) Unwrap() error { return u.err }
 
-// named finds the setting behind an error of a handshake; err itself when it is none.
+// named attributes a handshake error to a setting, or returns err unchanged.
 func named(err error) error {
 	var cert *tls.CertificateVerificationError
 	var clear tls.RecordHeaderError
@@ -118,7 +118,7 @@ func named(err error) error {
 // tlsRecord is the first byte of a connection under TLS.
 const tlsRecord = 0x16
 
-// secure makes a connection that was taken one under TLS. One in clear is told so in clear.
+// secure runs the TLS handshake on an accepted connection. A plaintext peer gets a plaintext refusal.
 func (p *port) secure(c net.Conn) (net.Conn, bool) {
 	if p.s.cfg.Net.TLS == nil {
 		return c, true
@@ -145,7 +145,7 @@ func (p *port) secure(c net.Conn) (net.Conn, bool) {
 	return nil, false
 }
 
-// complain tells of one that could not be spoken with, by its address.
+// complain logs a failed connection with the peer's address.
 func (p *port) complain(at, text string) {
 	host, _, _ := net.SplitHostPort(at)
 	if p.s.logged.due(host + text) {
@@ -153,7 +153,7 @@ func (p *port) complain(at, text string) {
 	}
 }
 
-// unsecured answers one that speaks TLS to a port in clear: with what its side takes for no TLS.
+// unsecured answers a TLS client on a plaintext port with bytes that it recognizes as not TLS.
 func (p *port) unsecured(c net.Conn) {
 	p.complain(c.RemoteAddr().String(), "it "+inTLS)
 	_, _ = io.WriteString(c, "ferrite: this port speaks in clear\n")
@@ -173,5 +173,5 @@ func drainAndClose(c net.Conn) {
 
 var portNumbers = regexp.MustCompile(`:\d+\b`)
 
-// withoutPorts is a text that does not change with the port of a connection.
+// withoutPorts strips port numbers, so that a text is the same for each connection.
 func withoutPorts(text string) string { return portNumbers.ReplaceAllString(text, "") }

@@ -16,7 +16,7 @@ import (
 	"ferrite/persistence/datadir"
 )
 
-// care is the leader's care for the members of its log.
+// care is the leader's membership loop.
 func (ms *Members) care(ctx context.Context) {
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
@@ -39,10 +39,10 @@ func (ms *Members) care(ctx context.Context) {
 	}
 }
 
-// lagOK is how many entries a member may be behind and still vote from now on.
+// lagOK is how many entries a member may be behind and still be promoted to voter.
 const lagOK = 1024
 
-// votersFor is how many of so many members vote (L5).
+// votersFor returns the number of voters for a cluster size (L5).
 func votersFor(members int) int {
 	switch {
 	case members >= 5:
@@ -54,14 +54,14 @@ func votersFor(members int) int {
 	}
 }
 
-// tend makes at most one change: take a newcomer in, give one a vote, take the vote of one that is gone.
+// tend makes at most one change: it adds a member, promotes one, or demotes a dead voter.
 func (ms *Members) tend(ctx context.Context, away map[raft.ServerID]time.Time, refused map[string]string) {
 	servers := ms.s.raft.GetConfiguration().Configuration().Servers
 	known := map[string]raft.ServerID{}
 	live := map[raft.ServerID]bool{}
 	at, problems := ms.statuses(ctx, ms.s.cfg.Net.Live())
 	for name, err := range problems {
-		if told := (*Refused)(nil); !errors.As(err, &told) && ms.s.logged.due(name+withoutPorts(err.Error())) { // a refusal is logged where it is heard
+		if told := (*Refused)(nil); !errors.As(err, &told) && ms.s.logged.due(name+withoutPorts(err.Error())) { // a refusal is logged on receipt
 			ms.s.log.Warn("a member of the gossip cannot be taken into the log", "name", name, "reason", err)
 		}
 	}
@@ -159,14 +159,14 @@ func (ms *Members) differs(ctx context.Context, st MemberStatus, refused map[str
 	return true
 }
 
-// turnAway tells a newcomer why it is not taken in.
+// turnAway tells a new member why it is refused.
 func (ms *Members) turnAway(ctx context.Context, name, told string) {
 	l, err := ms.s.port.open(name, time.Second)
 	if err != nil {
 		return
 	}
 	ask, cancel := context.WithTimeout(ctx, time.Second)
-	_, _ = l.ask(ask, callRefuse, []byte(told)) // asked again as long as it is there
+	_, _ = l.ask(ask, callRefuse, []byte(told)) // retried while the member is alive
 	cancel()
 	l.end()
 }

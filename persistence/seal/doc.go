@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package seal keeps secrets under the cluster key (L3), and says in a data folder which key that is.
+// Package seal encrypts secrets with the cluster key (L3), and records in a data folder which key that is.
 //
 // # Usage
 //
@@ -14,9 +14,9 @@
 //
 // # Concurrency
 //
-// A Ring may be used from any goroutine; one at a time changes its keys.
+// A Ring may be used from any goroutine; only one at a time may change its keys.
 //
 // # Failure
 //
-// A *WrongKey tells by fingerprints which key is wanted and which are there. Nothing tells a key itself.
+// A *WrongKey has the fingerprints of the needed and the available keys. No error reveals a key.
 package seal

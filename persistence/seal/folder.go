@@ -46,17 +46,17 @@ func MarkFolder(d datadir.Folder, s *Ring) error {
 	return datadir.WriteFile(checkFile(d), []byte(sealed+"\n"))
 }
 
-// checkedWith is the fingerprint of the key that key.check is sealed with, "" = it does not tell.
+// checkedWith is the fingerprint of the key that key.check is sealed with, "" = unknown.
 func checkedWith(d datadir.Folder) string {
 	data, err := os.ReadFile(checkFile(d))
 	if err != nil {
-		return "" // the part that opens the folder says what is wrong
+		return "" // opening the folder reports the error
 	}
 	finger, _, _ := sealedWith(strings.TrimSpace(string(data)))
 	return finger
 }
 
-// VerifyFolder holds the check of the cluster key against the keys given; without any it must only be there.
+// VerifyFolder verifies key.check with the given keys. Without keys the file only has to exist.
 func VerifyFolder(d datadir.Folder, s *Ring) error {
 	data, err := os.ReadFile(checkFile(d))
 	if err != nil {

@@ -18,7 +18,7 @@ import (
 // KeySize is the length of the cluster key in bytes.
 const KeySize = 32
 
-// Fingerprint names a cluster key without telling anything of it: 16 hexadecimal digits.
+// Fingerprint names a cluster key without revealing it: 16 hexadecimal digits.
 func Fingerprint(clusterKey []byte) (string, error) {
 	if len(clusterKey) != KeySize {
 		return "", fmt.Errorf("the cluster key has %d bytes, wanted %d", len(clusterKey), KeySize)
@@ -27,14 +27,14 @@ func Fingerprint(clusterKey []byte) (string, error) {
 	return hex.EncodeToString(b), err
 }
 
-// Key is what seals and opens under one cluster key.
+// Key encrypts and decrypts under one cluster key.
 type Key struct {
 	Fingerprint string
 	aead        cipher.AEAD
 	Raw         []byte // the cluster key
 }
 
-// NewKey derives what seals from a cluster key.
+// NewKey derives the encryption key from a cluster key.
 func NewKey(clusterKey []byte) (*Key, error) {
 	finger, err := Fingerprint(clusterKey)
 	if err != nil {
@@ -54,7 +54,7 @@ func NewKey(clusterKey []byte) (*Key, error) {
 // ErrWrongKeyText begins every error about a wrong key.
 const ErrWrongKeyText = "the cluster key does not fit"
 
-// ErrWrongKey is what every *WrongKey is.
+// ErrWrongKey matches every *WrongKey.
 var ErrWrongKey = errors.New(ErrWrongKeyText + ": it was sealed with another key")
 
 // WrongKey says that something is sealed with a cluster key that we do not have.

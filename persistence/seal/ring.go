@@ -8,13 +8,12 @@ import (
 	"sync/atomic"
 )
 
-// Ring encrypts secrets with XChaCha20-Poly1305 under a key derived from the cluster key (L3). A sealed value is bound
-// to its record and path: copied elsewhere, it does not open. It holds a ring of keys: the first seals, all open; there
-// is more than one only while the key is being rotated, or is going to be. Without any key it opens nothing and says hidden
-// instead.
+// Ring encrypts secrets with XChaCha20-Poly1305 under a key derived from the cluster key (L3). A sealed value is bound to its record and
+// path: copied elsewhere, it does not open. It holds a ring of keys: the first seals, all open; there is more than one only while the key
+// is being rotated, or is going to be. Without any key it opens nothing and returns hidden instead.
 type Ring struct{ ring atomic.Pointer[[]*Key] }
 
-// NewRing is a ring of cluster keys, the one that seals first.
+// NewRing returns a ring of cluster keys. The first key seals.
 func NewRing(clusterKeys ...[]byte) (*Ring, error) {
 	var ring []*Key
 	for _, key := range clusterKeys {
@@ -29,13 +28,13 @@ func NewRing(clusterKeys ...[]byte) (*Ring, error) {
 	return s, nil
 }
 
-// Use makes these the ring.
+// Use replaces the ring's keys.
 func (s *Ring) Use(keys ...*Key) { s.ring.Store(&keys) }
 
-// Keys are those of the ring, the one that seals first.
+// Keys returns the ring's keys, the current one first.
 func (s *Ring) Keys() []*Key { return *s.ring.Load() }
 
-// Fingerprints are theirs, in the same order.
+// Fingerprints returns the keys' fingerprints, in the same order.
 func (s *Ring) Fingerprints() []string {
 	out := []string{}
 	for _, k := range s.Keys() {
@@ -44,7 +43,7 @@ func (s *Ring) Fingerprints() []string {
 	return out
 }
 
-// First makes the key of a fingerprint the one that seals; one that is not there changes nothing.
+// First makes the key with this fingerprint current. It ignores an unknown fingerprint.
 func (s *Ring) First(finger string) {
 	ring := slices.Clone(s.Keys())
 	i := slices.IndexFunc(ring, func(k *Key) bool { return k.Fingerprint == finger })

@@ -17,12 +17,12 @@ import (
 	"ferrite/persistence/datadir"
 )
 
-// Rotation is key.rotation.
+// Rotation is the content of key.rotation.
 type Rotation struct {
 	Format   int
 	From, To string // fingerprints
 	Old, New string // the keys, each sealed with the other
-	// Several: of a log of several members, which says when the new key seals; until then key.check names the old one.
+	// Several marks a replicated log, which decides when the new key seals; until then key.check names the old one.
 	Several bool `json:",omitempty"`
 }
 
@@ -112,10 +112,10 @@ func rotationOf(d datadir.Folder, keys [][]byte) (turn *Rotation, fresh, old []b
 			return turn, fresh, old, nil
 		}
 	}
-	return nil, nil, nil, err // of the last one: each says the same
+	return nil, nil, nil, err // the last key's error; all are alike
 }
 
-// EndRotation forgets key.rotation.
+// EndRotation removes key.rotation.
 func EndRotation(d datadir.Folder) error {
 	if err := os.Remove(rotationPath(d)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err

@@ -150,8 +150,8 @@ func (s *Ring) Seal(id, path string, v any) (string, error) {
 	return keyedMark + k.Fingerprint + ":" + base64.RawStdEncoding.EncodeToString(box), nil
 }
 
-// sealedWith tells with which key a stored string is sealed: its fingerprint ("" = not recorded) and the box in base64.
-// ok is false when it is not sealed.
+// sealedWith splits a stored string into its key's fingerprint ("" = not recorded) and the box in base64. ok is false when it is not
+// sealed.
 func sealedWith(stored string) (finger, box string, ok bool) {
 	if text, ok := strings.CutPrefix(stored, keyedMark); ok {
 		finger, box, ok = strings.Cut(text, ":")
@@ -212,7 +212,7 @@ func binding(id, path string) []byte {
 	return bytes.Join([][]byte{[]byte(id), []byte(path)}, []byte{0})
 }
 
-// Marked reports whether a stored string is not what the user wrote: open it.
+// Marked reports whether a stored string must be decoded with Open.
 func Marked(stored string) bool { return strings.HasPrefix(stored, sealMark) }
 
 // JoinPath is a JSON pointer: no two places of a record have the same.

@@ -14,7 +14,7 @@ func Count(data []byte) int {
 	return bytes.Count(data, []byte(`"`+keyedMark)) + bytes.Count(data, []byte(`"`+sealedMark))
 }
 
-// SealedByOther reports whether an encoded value holds a secret that another key than this sealed.
+// SealedByOther reports whether an encoded value holds a secret sealed with a key other than present.
 func SealedByOther(body []byte, present string) (bool, error) {
 	n := Count(body)
 	if n == 0 || n == bytes.Count(body, []byte(`"`+keyedMark+present+":")) {

@@ -18,7 +18,7 @@ type LogEntry struct {
 	Data []byte
 }
 
-// Outcome is what became of an entry.
+// Outcome is the result of applying an entry.
 type Outcome struct {
 	Rev node.Rev
 	Err error
@@ -27,17 +27,17 @@ type Outcome struct {
 // prefixChunk is how many records of a prefix one storage transaction may delete.
 const prefixChunk = 2000
 
-// applying is the work on one batch. tx holds the effects of the entries since the last commit, up to and with done.
+// applying is the work on one batch. tx holds the effects of the entries since the last commit, up to and including done.
 type applying struct {
 	r    *Replica
 	tx   storage.Tx
 	done node.Rev
 }
 
-// Apply runs a batch of the log through the state machine: conditions, storage with the applied index in one
-// transaction, memory, watchers; then the outcomes are known. It depends on nothing but the log (L4). The entries are
-// durable in the log before they come here, so that memory, Applied, watchers and the answer need not wait until the
-// storage has them as well; who reads the storage does (storage.WriteBehind).
+// Apply runs a batch of the log through the state machine: conditions, storage with the applied index in one transaction, memory, watchers;
+// then the outcomes are known. It depends on nothing but the log (L4). The entries are durable in the log before they come here, so that
+// memory, Applied, watchers and the answer need not wait until the storage has them as well; only readers of the storage wait
+// (storage.WriteBehind).
 func (r *Replica) Apply(batch []LogEntry) []Outcome {
 	out := make([]Outcome, len(batch))
 	a := &applying{r: r, tx: r.store.Begin(), done: r.Applied()}
@@ -49,7 +49,7 @@ func (r *Replica) Apply(batch []LogEntry) []Outcome {
 			continue
 		}
 		if le.Rev <= a.done {
-			continue // its effects are here since before the restart
+			continue // applied before the restart
 		}
 		if le.Data != nil {
 			var refused error
@@ -99,7 +99,7 @@ func (a *applying) failed(err error) error {
 	return a.r.CannotWrite(err)
 }
 
-// CannotWrite ends the replica: the storage has not taken what the log holds.
+// CannotWrite stops the replica after a failed storage write.
 func (r *Replica) CannotWrite(err error) error {
 	err = fmt.Errorf("the state on disk cannot be written: %w", err)
 	r.Stop(err)
@@ -147,7 +147,7 @@ func (a *applying) entry(le LogEntry) (refused, err error) {
 	return nil, nil
 }
 
-// check holds an entry's conditions and unique keys against the present state.
+// check tests an entry's conditions and unique keys against the present state.
 func (a *applying) check(e *Entry) (refused, err error) {
 	for _, c := range e.Conds {
 		cur, err := a.current(c.Key)

@@ -22,12 +22,12 @@ import (
 
 // A backup of format 2 is
 //
-//	backupMagic, version byte, rev8, length and JSON of the head, CRC-32C of all that
+//	backupMagic, version byte, rev8, length and JSON of the header, CRC-32C of all that
 //	blocks: length4, pairs of the storage as length and bytes each, CRC-32C of length and pairs
 //	a block of length 0 without CRC, SHA-256 of all before
 //
-// so that damage is told by its place. Format 1 has no head and one stream of pairs that an empty key ends. Snapshots of
-// the log have the same form. Secrets in it are sealed; of the key there is the fingerprint alone (L3).
+// so that damage can be located. Format 1 has no header and one stream of pairs that an empty key ends. Snapshots of the log have the same
+// form. Secrets in it are sealed; it holds only the key's fingerprint (L3).
 const (
 	backupMagic   = "ferrite-backup\n"
 	backupVersion = 2
@@ -39,17 +39,17 @@ const (
 
 var blockSums = crc32.MakeTable(crc32.Castagnoli)
 
-// BackupInfo is what a backup says of itself.
+// BackupInfo is the header of a backup.
 type BackupInfo struct {
 	Format int      `json:"-"`
 	Rev    node.Rev `json:"-"`               // the log's position that it is a copy of
 	Keys   []string `json:"keys,omitempty"`  // fingerprints of the cluster keys that its secrets may be sealed with
-	Pairs  int      `json:"pairs,omitempty"` // records and events in it, about
+	Pairs  int      `json:"pairs,omitempty"` // approximate number of records and events
 }
 
-// BackupDamage says where a backup is not what was written.
+// BackupDamage reports where a backup is corrupt.
 type BackupDamage struct {
-	Offset int64 // bytes from the beginning; what is wrong lies at it or, for a block, begins there
+	Offset int64 // byte offset of the damage, or of the start of the damaged block
 	What   string
 }
 
@@ -138,8 +138,8 @@ func (b *blockWriter) end() error {
 	return err
 }
 
-// ReadBackup passes the pairs of a backup to fn, which may keep them. They are good only if it returns no error: the
-// checksum of the whole comes last.
+// ReadBackup passes the pairs of a backup to fn, which may keep them. They are valid only if it returns no error: the checksum of the whole
+// comes last.
 func ReadBackup(r io.Reader, fn func(key, value []byte) error) (node.Rev, error) {
 	b, err := OpenBackup(r)
 	if err != nil {
@@ -156,7 +156,7 @@ type BackupReader struct {
 	Info BackupInfo
 }
 
-// OpenBackup reads the head.
+// OpenBackup reads the header.
 func OpenBackup(r io.Reader) (*BackupReader, error) {
 	b := &BackupReader{r: bufio.NewReaderSize(r, blockSize), sum: sha256.New()}
 	start := make([]byte, len(backupMagic)+1+8)
@@ -191,7 +191,7 @@ func OpenBackup(r io.Reader) (*BackupReader, error) {
 	return b, nil
 }
 
-// Each passes all pairs to fn, which may keep them. They are good only if it returns no error: the checksum of the whole comes last.
+// Each passes all pairs to fn, which may keep them. They are valid only if it returns no error: the checksum of the whole comes last.
 func (b *BackupReader) Each(fn func(key, value []byte) error) error {
 	pairs := b.blocks
 	if b.Info.Format == 1 {
@@ -305,7 +305,7 @@ func (b *BackupReader) ReadByte() (byte, error) {
 	return p[0], err
 }
 
-// damage tells an end that comes too early and a file that cannot be read from other damage.
+// damage distinguishes truncation and read errors from other corruption.
 func (b *BackupReader) damage(at int64, err error, what string) error {
 	switch {
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):

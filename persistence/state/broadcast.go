@@ -5,7 +5,7 @@ package state
 
 import "sync"
 
-// broadcast wakes everybody who waits. Take the channel before looking at what is waited for, or a wake-up is missed.
+// broadcast wakes all waiters. Take the channel before checking the condition, or a wake-up is missed.
 type broadcast struct {
 	mu sync.Mutex
 	ch chan struct{} // nil = nobody waits

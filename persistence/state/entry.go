@@ -53,11 +53,11 @@ type EntryPut struct {
 	Key  persistence.Key
 	uniq []string
 	Data []byte // encoded value
-	// value is what data decodes to; nil = not decoded yet. Only the member that proposes knows it before.
+	// value is what data decodes to; nil = not decoded yet. Only the proposer has it in advance.
 	value any
 }
 
-// Trim deletes the outbox up to and with (rev, index), at most maxTrim events of it.
+// Trim deletes the outbox up to and including (rev, index), at most maxTrim events of it.
 type Trim struct {
 	rev     node.Rev
 	index   uint32
@@ -74,7 +74,7 @@ func (e *Entry) parts() int {
 	return n
 }
 
-// cost is at least what the entry will take of a storage transaction.
+// cost is an upper bound of the entry's size in a storage transaction.
 func (e *Entry) cost(encoded int) int {
 	n := encoded + 2*storage.KeyCost*e.parts()
 	if e.Trim != nil {
@@ -90,7 +90,7 @@ func (e *Entry) Stamp(now time.Time) error {
 	return err
 }
 
-// Pack encodes an entry for the log, which takes none that is too large.
+// Pack encodes an entry for the log and refuses an oversized one.
 func (e *Entry) Pack() ([]byte, error) {
 	data := e.Encode()
 	if len(data) > MaxEntry {
@@ -146,7 +146,7 @@ func (e *Entry) Encode() []byte {
 	return binary.AppendUvarint(b, uint64(e.Trim.index))
 }
 
-// DecodeEntry reads them. An error wraps datadir.ErrNewer when a newer ferrite wrote them.
+// DecodeEntry decodes an entry. An error wraps datadir.ErrNewer when a newer ferrite wrote it.
 func DecodeEntry(b []byte) (*Entry, error) {
 	if len(b) == 0 {
 		return nil, errDamaged
@@ -182,7 +182,7 @@ func appendBytes(b, v []byte) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(v))), v...)
 }
 
-// AppendString appends a text behind its length.
+// AppendString appends a length-prefixed string.
 func AppendString(b []byte, v string) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(v))), v...)
 }
@@ -209,7 +209,7 @@ func appendStrings(b []byte, list []string) []byte {
 	return b
 }
 
-// Reader takes values off b; the first that does not fit sets bad, and all later ones are zero.
+// Reader decodes values from b. The first failure sets bad, and all later values are zero.
 type Reader struct {
 	Rest []byte
 	bad  bool
@@ -232,7 +232,7 @@ func (r *Reader) byte() byte {
 	return 0
 }
 
-// Uint64 takes eight bytes.
+// Uint64 reads eight bytes.
 func (r *Reader) Uint64() uint64 {
 	if v := r.take(8); v != nil {
 		return binary.BigEndian.Uint64(v)
@@ -240,7 +240,7 @@ func (r *Reader) Uint64() uint64 {
 	return 0
 }
 
-// Uvarint takes a number of any length.
+// Uvarint reads a variable-length integer.
 func (r *Reader) Uvarint() uint64 {
 	v, n := binary.Uvarint(r.Rest)
 	if r.bad || n <= 0 {
@@ -264,7 +264,7 @@ func (r *Reader) count() int {
 func (r *Reader) bytes() []byte  { return r.take(r.count()) }
 func (r *Reader) String() string { return string(r.bytes()) }
 
-// Key takes a record's key.
+// Key reads a record's key.
 func (r *Reader) Key() persistence.Key {
 	return keyFrom(persistence.Key{Kind: persistence.Kind(r.byte()), ID: r.String()})
 }

@@ -16,7 +16,7 @@ import (
 
 // form is how the values of a kind are stored. Kinds of plain bytes have none.
 type form struct {
-	seal func(c *Codec, id string, v any) (any, error) // gives what is encoded; nil = the value itself, which holds no secrets
+	seal func(c *Codec, id string, v any) (any, error) // returns the value to encode; nil = the value itself, which holds no secrets
 	open func(c *Codec, id string, data []byte) (any, error)
 }
 
@@ -39,8 +39,8 @@ var forms = func() map[persistence.Kind]form {
 	return all
 }()
 
-// resourceForm is that of a resource: its fields are stored under their Go names, secrets in its objects and in the arguments of
-// its steps sealed.
+// resourceForm is the form of a resource: its fields are stored under their Go names, secrets in its objects and in the arguments of its
+// steps sealed.
 func resourceForm(info *persistence.Info) form {
 	of := info.Value.Elem()
 	stored := stored(of)

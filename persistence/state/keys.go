@@ -16,8 +16,8 @@ var ClusterKey = persistence.Key{Kind: persistence.KindSetting, ID: "cluster_id"
 // RotationKey is the record of a rotation.
 var RotationKey = persistence.Key{Kind: persistence.KindSetting, ID: "cluster_key_rotation"}
 
-// Conductors of the first release end when they meet a kind that they do not know. Later kinds are therefore written as settings, which those
-// keep, copy and back up without a look at their bytes: versions run side by side whatever has been added.
+// Conductors of the first release exit on an unknown kind. Later kinds are therefore written as settings, which those keep, copy and back
+// up as opaque bytes: versions run side by side whatever has been added.
 const (
 	firstKinds  = persistence.KindChassis // the last kind that the first release knows
 	laterPrefix = "kind/"                 // of a setting's ID: "kind/9/UUID"

@@ -66,8 +66,8 @@ type sighting struct {
 	at  time.Time
 }
 
-// look notes what is newest now, and returns the newest that has been here for age by our own clock. An event bears the time of
-// who wrote it, and that clock may be days behind: what nobody has been told yet is not given up for that alone.
+// look records the newest event, and returns the newest one that has been here for age by the local clock. An event carries its writer's
+// time, which may be days behind; that alone must not expire an unpublished event.
 func (q *outboxQueue) look(now time.Time, age time.Duration) (known node.Rev) {
 	newest, ok := q.newest()
 	if n := len(q.seen); ok && (n == 0 || now.Sub(q.seen[n-1].at) >= age/sightings) {
@@ -79,7 +79,7 @@ func (q *outboxQueue) look(now time.Time, age time.Duration) (known node.Rev) {
 	return q.known
 }
 
-// sightings is how many there are in the time that an unsent event is kept.
+// sightings is the number of samples per retention period of unsent events.
 const sightings = 256
 
 // beyond finds the newest event that is over the bounds. Those after known are not old, whatever their time says.
@@ -95,8 +95,8 @@ func (q *outboxQueue) beyond(b Bounds, now time.Time, known node.Rev) (EventKey,
 	return last(live[:i])
 }
 
-// Overdue is the trim that the bounds ask for now; nil = none. What every publisher has confirmed goes first and is no
-// loss: beyond the time that it is kept for, or to make room.
+// Overdue returns the trim that the bounds require now, or nil. Events that every publisher has confirmed are trimmed first, when they
+// expire or to make room, and do not count as lost.
 func (r *Replica) Overdue(now time.Time) *Trim {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -117,7 +117,7 @@ func (r *Replica) Overdue(now time.Time) *Trim {
 	return nil
 }
 
-// lowest is the place that every publisher has confirmed, with name's cursor at (rev, index); "" = as they are.
+// lowest is the position that every publisher has confirmed, with name's cursor at (rev, index); "" = as they are.
 func (r *Replica) lowest(name string, rev node.Rev, index uint32) (low EventKey, some bool) {
 	if name != "" {
 		low, some = EventKey{Rev: rev, Index: index}, true

@@ -11,7 +11,7 @@ import (
 	"ferrite/persistence"
 )
 
-// Prepare turns a transaction into an entry; what is wrong with it is said before anything reaches the log.
+// Prepare validates a transaction and turns it into an entry, before anything reaches the log.
 func (c *Codec) Prepare(tx persistence.Tx) (*Entry, error) {
 	e := &Entry{Conds: tx.If, Dels: tx.Del, prefix: tx.DelPrefix, events: tx.Events}
 	changes := len(tx.Put) + len(tx.Del) + len(tx.DelPrefix)
@@ -50,7 +50,7 @@ func (c *Codec) Prepare(tx persistence.Tx) (*Entry, error) {
 	return e, nil
 }
 
-// unreadable refuses what every member would end over when it came to it in the log.
+// unreadable refuses an entry that would stop every member that applies it.
 func unreadable(err error) error {
 	return fmt.Errorf("%w: %w", persistence.ErrUnreadable, err)
 }
@@ -64,7 +64,7 @@ func (r *Replica) Remember(e *Entry, done func(node.Rev, error)) func(node.Rev, 
 	}
 }
 
-// Discard drops what remember has kept of an entry that never reached the log.
+// Discard drops the cached values of an entry that never reached the log.
 func (r *Replica) Discard(e *Entry) { r.proposed.Delete(e.id) }
 
 // Waiting counts the entries that were proposed here and have no outcome yet.

@@ -74,7 +74,7 @@ func (r *Replica) decodeWhole(k persistence.Key, data []byte) (*Stored, error) {
 	return c, nil
 }
 
-// fill decodes a record's value, unless v is it already, and gives it its place in the log.
+// fill decodes a record's value, unless v already holds it, and sets its revisions.
 func (r *Replica) fill(c *Stored, body []byte, v any) (err error) {
 	if v == nil {
 		if v, err = r.Codec.Decode(c.Key, body); err != nil {
@@ -82,7 +82,7 @@ func (r *Replica) fill(c *Stored, body []byte, v any) (err error) {
 		}
 	}
 	if head := c.Key.Kind.Info().Head; head != nil {
-		c.Key.ID = head(v, c.Rev, c.Created) // the same text, held once
+		c.Key.ID = head(v, c.Rev, c.Created) // shares the string's memory
 	}
 	c.Value = v
 	return nil

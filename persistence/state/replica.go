@@ -19,8 +19,8 @@ import (
 	"ferrite/persistence/storage"
 )
 
-// Replica is the state machine with its readers: all that the stores share. One goroutine at a time calls apply;
-// readers come from anywhere.
+// Replica is the state machine with its readers: all that the stores share. One goroutine at a time calls apply; readers may run in any
+// goroutine.
 type Replica struct {
 	Codec  *Codec
 	bounds Bounds
@@ -46,7 +46,7 @@ type Replica struct {
 	Err      error                                        // why nothing is applied or served any more
 }
 
-// NewReplica is an empty one over a storage; onFail is told when that cannot be written or read.
+// NewReplica returns an empty replica over a storage. It calls onFail on a read or write error.
 func NewReplica(c *Codec, bounds Bounds, store storage.Storage, onFail func(error)) *Replica {
 	r := &Replica{Codec: c, bounds: config.Complete(bounds), onFail: onFail, store: &sharedKV{Storage: store}, x: newIndex(), ageTrees: map[persistence.Kind]**btree.BTreeG[*Stored]{}}
 	for k := range r.x.byAge {
@@ -55,7 +55,7 @@ func NewReplica(c *Codec, bounds Bounds, store storage.Storage, onFail func(erro
 	return r
 }
 
-// sharedKV counts its readers, so that it is closed under none of them.
+// sharedKV counts its readers, so that it is not closed while in use.
 type sharedKV struct {
 	storage.Storage
 	users sync.WaitGroup
@@ -81,7 +81,7 @@ func (r *Replica) View() (v storage.View, done func(), err error) {
 	return v, func() { v.Close(); s.users.Done() }, nil
 }
 
-// TidyStorage gives back the room of what was overwritten.
+// TidyStorage reclaims the space of overwritten values.
 func (r *Replica) TidyStorage() error {
 	r.mu.RLock()
 	store := r.store
@@ -97,10 +97,10 @@ func (r *Replica) TidyStorage() error {
 	return store.Tidy()
 }
 
-// StartAt says how far the storage is, before it is loaded.
+// StartAt sets the applied revision before the storage is loaded.
 func (r *Replica) StartAt(applied node.Rev) { r.applied.Store(uint64(applied)) }
 
-// Stop makes every later call answer err; the first reason stays.
+// Stop makes every later call return err; the first reason stays.
 func (r *Replica) Stop(err error) {
 	r.mu.Lock()
 	if r.Err == nil {
@@ -183,7 +183,7 @@ func (r *Replica) Backup(w io.Writer) (node.Rev, error) {
 	return WriteBackup(w, v, r.BackupInfo())
 }
 
-// BackupInfo is the head of a backup or snapshot.
+// BackupInfo returns the header of a backup or snapshot.
 func (r *Replica) BackupInfo() BackupInfo {
 	r.mu.RLock()
 	defer r.mu.RUnlock()

@@ -8,8 +8,7 @@ import (
 	"ferrite/persistence/seal"
 )
 
-// reseal puts new bytes of the same values in place of the old ones. A record that was written meanwhile is passed by:
-// the new key has sealed it.
+// reseal replaces values with their re-encrypted form. It skips records written in the meantime, which already use the new key.
 func (a *applying) reseal(e *Entry) error {
 	if len(e.Conds) != len(e.Puts) {
 		return errDamaged
@@ -35,7 +34,7 @@ func (a *applying) reseal(e *Entry) error {
 	return nil
 }
 
-// SealedOtherwise finds the records with values that another key than this sealed.
+// SealedOtherwise finds the records with values sealed with a key other than present.
 func (r *Replica) SealedOtherwise(present string) ([]persistence.Key, error) {
 	v, done, err := r.View()
 	if err != nil {

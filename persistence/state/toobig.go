@@ -16,8 +16,8 @@ func tooMany(parts int) error {
 	return fmt.Errorf("%w: it has %d parts, wanted at most %d", persistence.ErrTooBig, parts, maxParts)
 }
 
-// tooBig names what takes most of a change that does not fit into one entry of the log, as it is stored: a secret takes a third
-// more there than as text. The records come first, since notifications repeat what is in them.
+// tooBig names the largest part of a change that does not fit into one log entry, by stored size: a secret takes a third more there than as
+// text. The records come first, since notifications repeat what is in them.
 func tooBig(size int, puts []EntryPut) error {
 	most, records, of := 0, 0, persistence.Key{}
 	var record []byte

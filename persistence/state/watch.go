@@ -12,8 +12,8 @@ import (
 	"ferrite/persistence"
 )
 
-// ring holds the newest changes in log order. It is bounded by the bytes of the records behind them; what falls out
-// raises floor. It has no lock: see replica.
+// ring holds the newest changes in log order. It is bounded by the bytes of the records behind them; each eviction raises floor. It has no
+// lock: see replica.
 type ring struct {
 	list  []ringEntry // list[head:] are live
 	head  int

@@ -20,7 +20,7 @@ type Badger struct {
 	log badgerLog
 }
 
-// mostFlushes is how often badger fails to write its memory to the disk, a second apart, until close gives up.
+// mostFlushes is how many failed memtable flushes, a second apart, Close waits for before it gives up.
 const mostFlushes = 3
 
 // Open opens the database with settings for little memory: 4 MB tables in memory, values from 1 KB on in 32 MB
@@ -50,8 +50,8 @@ func Open(dir string, log *slog.Logger) (*Badger, error) {
 	return &Badger{db: db, log: words}, nil
 }
 
-// Close writes to the disk what is in memory alone. Badger tries that for ever; on a disk that has failed a conductor would
-// never end. What is left is in badger's own log, and is read from there at the next start.
+// Close flushes the memtables. Badger retries that forever, so on a failed disk a conductor would never exit. Unflushed data is in badger's
+// own log and is replayed at the next start.
 func (b *Badger) Close() error {
 	done := make(chan error, 1)
 	go func() { done <- b.db.Close() }()
@@ -67,7 +67,7 @@ func (b *Badger) Close() error {
 	}
 }
 
-// Tidy gives the space of overwritten values back; the time that it takes is that of one value log.
+// Tidy reclaims the space of overwritten values. A call takes as long as processing one value log.
 func (b *Badger) Tidy() error {
 	err := b.db.RunValueLogGC(0.5)
 	if errors.Is(err, badger.ErrNoRewrite) || errors.Is(err, badger.ErrRejected) {
@@ -178,10 +178,10 @@ func (t *badgerTx) Size() int     { return t.taken }
 func (t *badgerTx) Commit() error { return t.txn.Commit() }
 func (t *badgerTx) Discard()      { t.txn.Discard() }
 
-// badgerLog brings badger's words to slog; its information is our debug.
+// badgerLog forwards badger's log to slog, with its info level as debug.
 type badgerLog struct {
 	log       *slog.Logger
-	unflushed chan error // the last failure to write memory to the disk, which badger tells nobody else
+	unflushed chan error // the last flush failure, which badger only logs
 }
 
 func (l badgerLog) say(level func(string, ...any), format string, args []any) {
@@ -193,7 +193,7 @@ func (l badgerLog) Errorf(f string, a ...any) {
 	if err, ok := first(a).(error); ok && strings.HasPrefix(f, "error flushing memtable") {
 		select {
 		case l.unflushed <- err:
-		default: // nobody closes it yet
+		default: // Close is not waiting yet
 		}
 	}
 }
@@ -206,7 +206,7 @@ func first(a []any) any {
 }
 
 func (l badgerLog) Warningf(f string, a ...any) {
-	if strings.HasPrefix(f, "%s might be too small") || strings.HasPrefix(f, "Cache life expectancy") { // as it was chosen
+	if strings.HasPrefix(f, "%s might be too small") || strings.HasPrefix(f, "Cache life expectancy") { // intentional
 		l.say(l.log.Debug, f, a)
 		return
 	}

@@ -22,13 +22,13 @@ import (
 	"ferrite/persistence/datadir"
 )
 
-// checkState reads every file of badger's folder before badger does. Badger itself takes what it can read for all that
-// there is: it cuts MANIFEST, memory tables and the newest value log at the first byte that is not right, deletes tables
-// that MANIFEST does not list, and meets a damaged table in a goroutine whose panic nobody can catch.
+// checkState verifies every file of badger's folder before badger does. Badger silently drops what it cannot read: it truncates MANIFEST,
+// memory tables and the newest value log at the first bad byte, deletes tables that MANIFEST does not list, and panics on a damaged table
+// in a goroutine where we cannot recover.
 //
-// What a crash may leave passes: the end of the newest memory table or value log torn, the end of MANIFEST torn, a table
-// that was never listed, a memory table or value log without a byte (these last are removed). The state is then a little
-// older than the log, which is applied from there: so it is, too, when a disk has lost the newest memory table.
+// Crash leftovers are accepted: a torn end of the newest memory table, value log or MANIFEST, an unlisted table, and empty memory tables or
+// value logs (which are removed). The state is then slightly behind the log, which is replayed from there. The same holds when a disk has
+// lost the newest memory table.
 func checkState(dir string, o badger.Options, log *slog.Logger) error {
 	s := &stateFiles{dir: dir, options: o, ends: map[uint32]int64{}, marks: map[uint32][]mark{}}
 	if err := s.list(); err != nil || s.fresh {
@@ -42,21 +42,21 @@ func checkState(dir string, o badger.Options, log *slog.Logger) error {
 	return errors.Join(s.discard(log), s.dropEmpty(log))
 }
 
-// stateFiles is badger's folder while it is looked at.
+// stateFiles is badger's folder during the check.
 type stateFiles struct {
 	dir     string
 	options badger.Options
 	fresh   bool // there is nothing yet
 
 	sst, mem, vlog []uint64 // numbers of the files, in order; value logs that are empty are not among them
-	empty          []string // memory tables and value logs without a byte
+	empty          []string // empty memory tables and value logs
 	tables         []*tableFile
 	mems           []*memFile
 	listed         map[uint64]bool // tables in MANIFEST
 
 	newest  uint64                                                    // newest version in listed tables
 	ends    map[uint32]int64                                          // how far each value log is in use, or was
-	marks   map[uint32][]mark                                         // the places in each that are
+	marks   map[uint32][]mark                                         // the referenced positions in each
 	missing pointers                                                  // values that lie in value logs that are not there
 	seen    func(key []byte, version uint64, meta byte, value []byte) // instead of entry
 }
@@ -76,7 +76,7 @@ var stateKinds = []struct{ suffix, format string }{
 
 const kindTable, kindMem, kindValues = 0, 1, 2 // in stateKinds
 
-// list finds the files by their names. Others are left alone, unless badger would take them for its own.
+// list finds the files by their names. Others are left alone, unless badger would mistake them for its own.
 func (s *stateFiles) list() error {
 	entries, err := os.ReadDir(s.dir)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -105,7 +105,7 @@ func (s *stateFiles) list() error {
 			if i != kindTable && info.Size() == 0 {
 				s.empty = append(s.empty, s.path(e.Name()))
 				if i == kindValues {
-					continue // what should lie in it is not there
+					continue // its expected content is missing
 				}
 			}
 			to := []*[]uint64{&s.sst, &s.mem, &s.vlog}[i]
@@ -128,7 +128,7 @@ func (s *stateFiles) file(kind int, n uint64) string {
 	return s.path(fmt.Sprintf(stateKinds[kind].format, n))
 }
 
-// keyRegistry looks at the list of badger's own keys: it holds none, as values are sealed by us.
+// keyRegistry checks badger's key registry, which must be empty because we seal values ourselves.
 func (s *stateFiles) keyRegistry() error {
 	const iv, text = 16, "Hello Badger"
 	data, err := os.ReadFile(s.path(registryName))
@@ -168,9 +168,8 @@ func (s *stateFiles) manifest() error {
 	return s.openTables()
 }
 
-// versions holds the files against one another. Each transaction has a version, one higher than the last, and leaves the
-// newest in the table or memory table that it went to: so it is seen when one is missing between two others, or behind
-// the tables that MANIFEST lists.
+// versions cross-checks the files. Transactions have consecutive versions, and each table or memory table records its newest one. A gap
+// therefore reveals a missing file, between two others or after the tables that MANIFEST lists.
 func (s *stateFiles) versions() error {
 	for _, t := range s.tables {
 		if s.listed[t.id] || t.err != nil || t.newest <= s.newest {
@@ -205,8 +204,8 @@ func (s *stateFiles) versions() error {
 	return nil
 }
 
-// valueLogs holds every value log against what the tables and memory tables say lies in it: so far it must be whole, and at
-// each place there must be the value of that key. One that is sound in itself may be another's copy.
+// valueLogs checks every value log against the pointers in the tables and memory tables. It must be intact up to the last pointer, with the
+// right key at each position: a file that is valid by itself may be a copy of another.
 func (s *stateFiles) valueLogs() error {
 	for _, n := range s.vlog {
 		file, id := s.file(kindValues, n), uint32(n) //nolint:gosec // parsed with 32 bits
@@ -228,7 +227,7 @@ func (s *stateFiles) valueLogs() error {
 	return nil
 }
 
-// strange refuses a value log that has something else at a place where the value of a key must lie.
+// strange refuses a value log that lacks the expected key at a referenced position.
 func strange(file string, data []byte, marks []mark) error {
 	for _, m := range marks {
 		h, ok := badgerHeaderAt(data[m.offset:])
@@ -239,7 +238,7 @@ func strange(file string, data []byte, marks []mark) error {
 	return nil
 }
 
-// discard drops badger's notes on what is worth tidying when they make no sense: they are only a help.
+// discard drops badger's garbage collection statistics if they are corrupt. They are only a hint.
 func (s *stateFiles) discard(log *slog.Logger) error {
 	const slot, least = 16, 1 << 20
 	data, err := os.ReadFile(s.path(discardName))
@@ -266,9 +265,9 @@ func (s *stateFiles) discard(log *slog.Logger) error {
 	return os.Remove(s.path(discardName))
 }
 
-// dropEmpty removes the memory tables and value logs without a byte, which badger would not open. A process that is killed
-// leaves them: badger makes such a file before it gives it its size, and cuts it to nothing before it removes it. It comes
-// last, when nothing that is in use is known to be missing, so that a state that is refused stays as it was.
+// dropEmpty removes empty memory tables and value logs, which badger would not open. A killed process leaves them, because badger creates a
+// file before sizing it and truncates it before removing it. dropEmpty runs last, once no live data is known to be missing, so that a
+// refused state stays unchanged.
 func (s *stateFiles) dropEmpty(log *slog.Logger) error {
 	for _, file := range s.empty {
 		log.Warn("a file of the state is empty, holds nothing that is in use and is removed", "file", file)

@@ -18,9 +18,9 @@ import (
 	"ferrite/persistence/datadir"
 )
 
-// Memory tables (.mem) and value logs (.vlog) of badger: a head of 20 bytes (number of the key that it is encrypted with,
-// ours is 0, and a nonce), then entries: meta, user meta, lengths of key and value and expiry as varints, key, value,
-// Castagnoli sum. A key ends in its version. In a memory table the entries of a transaction are followed by a marker.
+// Memory tables (.mem) and value logs (.vlog) of badger: a header of 20 bytes (number of the key that it is encrypted with, ours is 0, and
+// a nonce), then entries: meta, user meta, lengths of key and value and expiry as varints, key, value, CRC-32C. A key ends in its version.
+// In a memory table the entries of a transaction are followed by a marker.
 const (
 	badgerHead    = 20
 	badgerDeleted = 1 << 0
@@ -34,7 +34,7 @@ const (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// badgerEntry is an entry whose sum is right.
+// badgerEntry is an entry with a valid checksum.
 type badgerEntry struct {
 	meta       byte
 	key, value []byte // key without its version
@@ -42,12 +42,12 @@ type badgerEntry struct {
 	size       int
 }
 
-// badgerHeader is the beginning of an entry, before its sum was looked at.
+// badgerHeader is the beginning of an entry, before its checksum is verified.
 type badgerHeader struct {
 	key     []byte // without its version
 	version uint64
 	value   int // where it begins
-	end     int // behind the value
+	end     int // end of the value
 }
 
 // badgerHeaderAt reads the beginning of what may be an entry; ok = there is one that fits into b.
@@ -101,17 +101,17 @@ func pointerOf(meta byte, value []byte) (pointer, bool) {
 	return pointer{file: u(value), size: int64(u(value[4:])), offset: int64(u(value[8:]))}, true
 }
 
-// memFile is a memory table that was not made a table yet.
+// memFile is a memory table that was not flushed yet.
 type memFile struct {
 	n           uint64
 	file        string
 	first, last uint64   // versions of its transactions; 0 = none
 	end         int64    // of what can be read
-	markers     []uint64 // versions of transactions whose markers are whole behind that
+	markers     []uint64 // versions of transactions with intact markers after end
 }
 
-// beyond is a transaction behind the readable part that was written after another one there: what comes before it was on
-// the disk once, so that no crash has torn it. 0 = none.
+// beyond returns a transaction past the readable part that follows another one there, or 0. The data before it was once durable, so a crash
+// cannot have torn it.
 func (m *memFile) beyond(known uint64) uint64 {
 	for _, v := range m.markers {
 		if v > max(known, m.last)+1 {
@@ -174,7 +174,7 @@ func (s *stateFiles) memTable(m *memFile, data []byte) error {
 				m.first = open
 			}
 			m.last, open, pending = open, 0, pending[:0]
-		default: // moved by the tidying of value logs
+		default: // moved by value log garbage collection
 			if ok = open == 0; ok {
 				s.entry(e.key, e.version, e.meta, e.value)
 			}
@@ -221,7 +221,7 @@ func walkValues(data []byte) (end int64, why string) {
 	}
 }
 
-// headOf refuses a file that says that it is encrypted. A file too short for a head is one that a crash has left.
+// headOf refuses a file that says that it is encrypted. A file too short for a header is a crash leftover.
 func headOf(file string, data []byte) error {
 	if len(data) >= badgerHead && binary.BigEndian.Uint64(data) != 0 {
 		return datadir.Damaged(file, "its head names key %x, wanted none", data[:8])
@@ -229,7 +229,7 @@ func headOf(file string, data []byte) error {
 	return nil
 }
 
-// mapped shows a file's bytes without reading them all into memory.
+// mapped passes a memory-mapped file to fn.
 func mapped(file string, fn func(data []byte) error) (err error) {
 	f, err := os.Open(file)
 	if err != nil {

@@ -48,7 +48,7 @@ func (s *stateFiles) openTables() error {
 	return nil
 }
 
-// readTable checks a table's sums and shows its entries, with keys that are valid during the call only.
+// readTable verifies a table's checksums and yields its entries, with keys that are valid during the call only.
 func readTable(file string, block int, compression options.CompressionType, visit func(key []byte, version uint64, meta byte, value []byte)) (newest uint64, err error) {
 	f, err := z.OpenMmapFile(file, os.O_RDONLY, 0)
 	if err != nil {
@@ -95,7 +95,7 @@ type missingValue struct {
 // mark is a place in a value log where the value of some key must lie.
 type mark struct{ offset, size, sum uint32 }
 
-// keySum stands for a key and its version.
+// keySum hashes a key and its version.
 func keySum(key []byte, version uint64) uint32 {
 	var v [versionSize]byte
 	binary.BigEndian.PutUint64(v[:], version)
@@ -125,8 +125,8 @@ func (s *stateFiles) entry(key []byte, version uint64, meta byte, value []byte) 
 	}
 }
 
-// values refuses a state whose value logs are not all there, or empty. Old versions of values may lack theirs: it was tidied
-// away after what was still of use had been written once more.
+// values refuses a state with missing or empty value logs. Old versions may lack theirs: garbage collection removes a log after rewriting
+// its live values.
 func (s *stateFiles) values() error {
 	if len(s.missing) == 0 {
 		return nil
@@ -159,8 +159,8 @@ func (s *stateFiles) values() error {
 	return s.lost(lost)
 }
 
-// lost names the value log that values are missing from. The newest one was never tidied away, so that it may not lack old
-// versions either: badger would give its number to the next.
+// lost names the value log that values are missing from. The newest one is never garbage collected, so it must not lack even old versions:
+// badger would reuse its number.
 func (s *stateFiles) lost(values pointers) error {
 	count := map[uint32]int{}
 	for _, m := range values {

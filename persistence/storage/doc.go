@@ -12,14 +12,14 @@
 //	v := s.View()                         // holds all that was committed before
 //	defer v.Close()
 //
-// Badger takes what it can read for all that there is. check.go and its neighbours read its files first, and hold them against one another.
+// Badger silently drops data that it cannot read, so check.go and its neighbours verify and cross-check its files first.
 //
 // # Concurrency
 //
-// One goroutine writes; views may be opened from any, and each is for one.
+// One goroutine writes. Any goroutine may open a view, but must not share it.
 //
 // # Failure
 //
-// What cannot be read back is a *datadir.Damage with the file's name. What a crash may leave passes: the state is then a little older than
-// the log, which is applied from there.
+// Unreadable data yields a *datadir.Damage with the file's name. Crash leftovers are accepted: the state is then slightly behind the log,
+// which is replayed from there.
 package storage

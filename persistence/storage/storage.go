@@ -14,7 +14,7 @@ import (
 type Storage interface {
 	Begin() Tx
 	View() View
-	Tidy() error // gives room back
+	Tidy() error // reclaims space
 	Close() error
 }
 
@@ -51,7 +51,7 @@ type memItem struct {
 	value []byte
 }
 
-// NewTree is an empty one.
+// NewTree returns an empty Tree.
 func NewTree() *Tree {
 	return &Tree{tree: btree.NewG(32, func(a, b memItem) bool { return a.key < b.key })}
 }
@@ -59,7 +59,7 @@ func NewTree() *Tree {
 // Begin implements Storage.
 func (m *Tree) Begin() Tx { return &memTx{m: m} }
 
-// Tidy implements Storage: there is nothing to give back.
+// Tidy implements Storage: there is nothing to reclaim.
 func (m *Tree) Tidy() error { return nil }
 
 // Close implements Storage.
@@ -100,7 +100,7 @@ func (v *memView) Scan(prefix, from []byte, fn func([]byte, func() ([]byte, erro
 	return err
 }
 
-// memTx writes through: the state machine never takes a change back, it stops instead.
+// memTx writes through: the state machine never rolls back; it stops instead.
 type memTx struct{ m *Tree }
 
 func (t *memTx) Get(key []byte) ([]byte, error) {

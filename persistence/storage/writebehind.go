@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// behindBytes is how much may wait for the storage, in bytes of keys and values. gather is how long changes wait for more
-// when nobody asks for them: a transaction costs two synchronous writes, however much is in it.
+// behindBytes bounds the queued keys and values, in bytes. gather is the batching delay when no reader is waiting: a transaction costs two
+// synchronous writes regardless of its size.
 const (
 	behindBytes = 4 << 20
 	gather      = 30 * time.Millisecond
@@ -19,23 +19,23 @@ const (
 // Behind is a storage that is written by a goroutine of its own: commit returns when the changes are queued, and
 // whatever has queued up becomes one transaction, so that the busier the log is, the less each entry costs.
 //
-// Nothing is lost by it. What comes here is durable in the log before, and the storage holds, with the index of the last
-// entry that it has, a prefix of the log: a start applies the rest again, and the log is cut only behind a snapshot, which
-// is a view. A view waits for all that was queued before it. A write that fails ends the replica.
+// This loses nothing. Changes are already durable in the log, and the storage holds a prefix of the log with its last index. A start
+// replays the rest, and the log is truncated only up to a snapshot, which is a view. A view waits for all changes queued before it. A
+// failed write stops the replica.
 type Behind struct {
 	Storage
 	failed func(error)
 
 	mu     sync.Mutex // guards the fields below
 	change sync.Cond  // of stored, of room in open, of err
-	open   *changes   // gathers
+	open   *changes   // collects new changes
 	busy   *changes   // is being written; nil = nothing
 	queued uint64     // commits so far
 	stored uint64     // of these, in the storage
 	err    error
 
-	some   chan struct{} // holds 1: open is not empty
-	urgent chan struct{} // holds 1: somebody waits
+	some   chan struct{} // capacity 1: open is not empty
+	urgent chan struct{} // capacity 1: a caller is waiting
 	ended  chan struct{}
 	ending sync.Once
 	writer sync.WaitGroup
@@ -57,7 +57,7 @@ func (c *changes) put(key, value []byte, size int) {
 	c.bytes += len(key) + len(value)
 }
 
-// WriteBehind begins to write into store; failed is told once if that cannot be done.
+// WriteBehind starts writing to store. It calls failed once if a write fails.
 func WriteBehind(store Storage, failed func(error)) *Behind {
 	w := &Behind{
 		Storage: store, failed: failed, open: newChanges(),
@@ -89,7 +89,7 @@ func (w *Behind) write() {
 	}
 }
 
-// next writes what has gathered; false = that has failed.
+// next writes the queued changes and reports whether that succeeded.
 func (w *Behind) next() bool {
 	w.mu.Lock()
 	if w.open.upTo == 0 {
@@ -101,7 +101,7 @@ func (w *Behind) next() bool {
 	w.mu.Unlock()
 	err := w.flush(w.busy)
 	if err != nil {
-		w.failed(err) // before anybody who waits goes on
+		w.failed(err) // before any waiter resumes
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -142,7 +142,7 @@ func (w *Behind) settle() error {
 	return w.err
 }
 
-// hint leaves a word for the writer, unless one lies there.
+// hint signals the writer, unless a signal is pending.
 func hint(c chan<- struct{}) {
 	select {
 	case c <- struct{}{}:
@@ -150,20 +150,20 @@ func hint(c chan<- struct{}) {
 	}
 }
 
-// View implements kv.
+// View implements Storage.
 func (w *Behind) View() View {
-	_ = w.settle() // who failed has stopped the replica
+	_ = w.settle() // a failure has already stopped the replica
 	return w.Storage.View()
 }
 
-// Close implements kv: what is queued is written first.
+// Close implements Storage: what is queued is written first.
 func (w *Behind) Close() error {
 	w.ending.Do(func() { close(w.ended) })
 	w.writer.Wait()
 	return w.Storage.Close()
 }
 
-// Begin implements kv.
+// Begin implements Storage.
 func (w *Behind) Begin() Tx { return &behindTx{w: w, own: newChanges()} }
 
 type behindTx struct {

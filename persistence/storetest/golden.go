@@ -57,7 +57,7 @@ func GoldenTx() persistence.Tx {
 // Secret is the password of the node with that number in fill.
 func Secret(i int) string { return fmt.Sprintf("plain-secret-%d", i) }
 
-// Commit writes, or ends the test.
+// Commit commits tx or fails the test.
 func Commit(t *testing.T, s persistence.Store, tx persistence.Tx) node.Rev {
 	t.Helper()
 	rev, err := s.Commit(t.Context(), tx)

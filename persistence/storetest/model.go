@@ -27,7 +27,7 @@ type modelRec struct {
 	name         string
 }
 
-// apply says what a transaction must answer, and changes the model when that is success. rev is what the store gave.
+// apply returns a transaction's expected result and updates the model on success. rev comes from the store.
 func (m *model) apply(tx persistence.Tx, rev node.Rev) (conflict *persistence.Key, notUnique string) {
 	for _, c := range tx.If {
 		if m.recs[c.Key].rev != c.Rev {
@@ -103,7 +103,7 @@ func drawTx(rt *rapid.T, m *model) persistence.Tx {
 		switch rapid.IntRange(0, 5).Draw(rt, "what") {
 		case 0:
 			tx.Del = append(tx.Del, k)
-		case 1: // only looked at
+		case 1: // no write
 		case 2:
 			tx.DelPrefix = append(tx.DelPrefix, persistence.Key{Kind: k.Kind, ID: k.ID[:len(k.ID)-1]})
 		default:

@@ -52,7 +52,7 @@ func testOutboxWaits(t *testing.T, s *suite) {
 		list, err := s.s.Outbox(s.ctx, 0, 0, 10)
 		ch <- answer{list, err}
 	}()
-	rev := s.create(putNode(1, ""))                                                  // no event: it must go on waiting
+	rev := s.create(putNode(1, ""))                                                  // no event: it must keep waiting
 	first := s.must(persistence.Tx{Events: []persistence.Event{event(1), event(2)}}) // wakes it
 	a := <-ch
 	if a.err != nil || len(a.list) != 2 || a.list[0].Rev != first || first <= rev {

@@ -18,11 +18,10 @@ import (
 // patience bounds every wait of the suite; nothing measures time.
 const patience = 30 * time.Second
 
-// Run holds the stores that open makes against the contract of persistence.Store.
+// Run tests the stores that open returns against the contract of persistence.Store.
 func Run(t *testing.T, open func(t *testing.T) persistence.Store) { run(t, open, false) }
 
-// RunFollower does so with stores that do not lead their log. Without the random transactions: each of these needs a log of
-// its own, and an election is a second.
+// RunFollower is Run for follower stores. It skips the random transactions: each run needs a new log, and an election takes a second.
 func RunFollower(t *testing.T, open func(t *testing.T) persistence.Store) { run(t, open, true) }
 
 func run(t *testing.T, open func(t *testing.T) persistence.Store, follower bool) {

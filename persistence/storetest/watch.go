@@ -15,7 +15,7 @@ import (
 	"ferrite/persistence"
 )
 
-// collect reads a watcher up to and with revision last.
+// collect reads a watcher up to and including revision last.
 func (s *suite) collect(w persistence.Watcher, last node.Rev) []persistence.Change {
 	s.t.Helper()
 	var all []persistence.Change

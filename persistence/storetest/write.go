@@ -36,7 +36,7 @@ func testCAS(t *testing.T, s *suite) {
 		t.Fatal("the node is still there after its deletion")
 	}
 	s.conflict(persistence.Tx{If: cond(k, second), Put: []persistence.Put{putNode(1, "d")}}, 0)
-	if _, err := s.s.ReadIndex(s.ctx); err != nil { // a follower hears of it a moment later
+	if _, err := s.s.ReadIndex(s.ctx); err != nil { // a follower applies it a moment later
 		t.Fatal(err)
 	}
 	if st := s.s.Stats(); st.Conflicts != 3 {
@@ -216,7 +216,7 @@ func testValues(t *testing.T, s *suite) {
 		SyncFails: 2, Refused: &node.Refusal{At: at, Times: 2}, Outer: 7,
 	}
 	given := want.Clone()
-	given.Rev, given.Created = 99, 98 // not the caller's to say
+	given.Rev, given.Created = 99, 98 // the store must ignore these
 	rev := s.create(persistence.Put{Key: nodeKey(1), Value: given})
 	got, _ := s.s.Node(uuid(1))
 	want.Rev, want.Created = rev, rev
