@@ -13,7 +13,7 @@ import (
 	"testing/fstest"
 )
 
-// TestHouse holds every Go file of the module against the map in archmap_test.go.
+// TestHouse checks every Go file of the module against the map in archmap_test.go.
 func TestHouse(t *testing.T) {
 	wrong, err := check(os.DirFS("."))
 	if err != nil {
@@ -40,7 +40,7 @@ func TestMapPointsDown(t *testing.T) {
 	}
 }
 
-// TestCheckSeesEveryPackage: a walk that finds nothing finds nothing wrong.
+// TestCheckSeesEveryPackage: a walk that found no packages would pass every check.
 func TestCheckSeesEveryPackage(t *testing.T) {
 	packages, _, err := parse(os.DirFS("."))
 	if err != nil {
@@ -141,7 +141,7 @@ func goodTree() fstest.MapFS {
 	return tree
 }
 
-// expect wants exactly one thing wrong that holds a text, or nothing if that is "".
+// expect requires exactly one violation that contains want, or none if want is "".
 func expect(t *testing.T, tree fs.FS, want string) {
 	t.Helper()
 	wrong, err := check(tree)

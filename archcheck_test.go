@@ -31,8 +31,8 @@ type source struct {
 	ast  *ast.File
 }
 
-// check holds a tree of Go files against the house and returns what is wrong, one line each, sorted. Build tags are
-// passed over: a file for another system must keep the rules too.
+// check tests a tree of Go files against the package map and returns the violations, one line each, sorted. Build tags are ignored: a file
+// for another system must keep the rules too.
 func check(tree fs.FS) ([]string, error) {
 	packages, wrong, err := parse(tree)
 	if err != nil {
@@ -89,7 +89,7 @@ func parse(tree fs.FS) (packages map[string][]source, wrong []string, err error)
 	return packages, wrong, err
 }
 
-// checkPackage wants a row in the map and a package comment.
+// checkPackage requires a row in the map and a package comment.
 func checkPackage(pkg string, files []source) []string {
 	var wrong []string
 	if _, ok := house[pkg]; !ok && !internal(pkg) {
@@ -107,7 +107,7 @@ func checkPackage(pkg string, files []source) []string {
 	return append(wrong, fmt.Sprintf("%s: has no package comment: wanted a doc.go that begins with \"Package ...\"", pkg))
 }
 
-// checkImports holds one file's imports against the house and the fences.
+// checkImports checks one file's imports against the package map and the fences.
 func checkImports(pkg string, f source) []string {
 	var wrong []string
 	say := func(s *ast.ImportSpec, format string, args ...any) {
@@ -132,7 +132,7 @@ func checkImports(pkg string, f source) []string {
 	return wrong
 }
 
-// checkPurity keeps IO, clocks and chance out of the rules.
+// checkPurity keeps IO, clocks and randomness out of the rules.
 func checkPurity(pkg string, f source) []string {
 	if !slices.Contains(purity.packages, pkg) {
 		return nil
@@ -172,7 +172,7 @@ func checkPurity(pkg string, f source) []string {
 	return wrong
 }
 
-// driverNames are those of all hardware types and interfaces. "http" is one, and a word of its own.
+// driverNames are the names of all hardware types and interfaces. "http" is one, but also an ordinary word.
 var driverNames = func() map[string]bool {
 	names := map[string]bool{}
 	for _, h := range node.HardwareTypes {
@@ -186,7 +186,7 @@ var driverNames = func() map[string]bool {
 	return names
 }()
 
-// checkNames finds what is compared with a driver's name, looked up by one, or searched for one.
+// checkNames finds comparisons, lookups and searches that use a driver's name.
 func checkNames(pkg string, f source) []string {
 	if !slices.Contains(nameless.packages, pkg) || f.name == nameless.list {
 		return nil
@@ -241,7 +241,7 @@ func below(floors [][]string, to, pkg string) bool {
 	})
 }
 
-// checkHouse holds the map against itself: every import points down, or to the package that this one lies in.
+// checkHouse validates the map itself: every import points down, or to the package that this one lies in.
 func checkHouse(house map[string]place, floors [][]string) []string {
 	var wrong []string
 	for _, pkg := range slices.Sorted(maps.Keys(house)) {

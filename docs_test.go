@@ -17,7 +17,7 @@ import (
 	"testing/fstest"
 )
 
-// invariants is the page that numbers them.
+// invariants is the page that numbers the invariants.
 const invariants = "docs/ARCHITECTURE.md"
 
 // TestDocuments: links lead somewhere, and what code cites is written down.
@@ -132,7 +132,7 @@ var (
 	link  = regexp.MustCompile(`\]\(([^)\s]+)\)`)
 	block = regexp.MustCompile("(?s)```.*?```|`[^`\n]*`")
 	rule  = regexp.MustCompile(`\b[JSRLNP][1-9][0-9]?\b`)
-	wrap  = regexp.MustCompile(`\n\s*//\s*`)                                             // where a comment goes on in the next line
+	wrap  = regexp.MustCompile(`\n\s*//\s*`)                                             // where a comment continues on the next line
 	spec  = regexp.MustCompile(`\bspec [a-z-]+\.(?:md|json|tsv)\b(?:[^().\n]|\.[a-z])*`) // up to the end of the sentence or bracket
 	cited = regexp.MustCompile(`([a-z-]+\.(?:md|json|tsv))\b(?: (?:sections? )?([0-9]+))?`)
 	row   = regexp.MustCompile(`(?m)^\| ([JSRLNP][1-9][0-9]?) \|`)
@@ -197,7 +197,7 @@ func unknownRules(tree fs.FS) (wrong []string, err error) {
 	return wrong, err
 }
 
-// specs are the pages that tell how Ironic behaves.
+// specs are the pages that describe how Ironic behaves.
 const specs = "docs/ironic/"
 
 // unknownSpecs finds pages and sections of specs that comments cite and that are not there.

@@ -96,7 +96,7 @@ func TestUnknownMessagesAreNamed(t *testing.T) {
 	}
 }
 
-// Every request that package node names is either sent on, or served where it is asked.
+// Every request that package node names is either forwarded or served locally.
 func TestEveryRequestIsKnown(t *testing.T) {
 	here := map[string]bool{"Release": true} // S13
 	for _, file := range []string{"../node/message.go", "../node/machine.go", "../inventory/message.go"} {

@@ -8,14 +8,14 @@ import (
 	"testing"
 )
 
-// An agent finds its node by the addresses of its cards, gets a token that only the first one gets, and shows it from then on.
+// An agent finds its node by MAC address. Only the first lookup gets the token, which later calls must present.
 func TestAnAgentIsKnownByItsToken(t *testing.T) {
 	w := newWorld(t)
 	w.seed()
 	const as = "X-OpenStack-Ironic-API-Version: 1.68"
 	look := "/v1/lookup?addresses=52:54:00:99:99:99,80:00:02:08:fe:80,"
 	mac := w.want(200, "GET", "/v1/ports/"+samplePort, "").get("address").(string)
-	w.want(404, "GET", look+mac, "", as) // nobody works on the machine
+	w.want(404, "GET", look+mac, "", as) // no operation is running on the node
 	w.want(200, "PATCH", "/v1/nodes/"+sampleNode, `[{"op":"replace","path":"/deploy_interface","value":"fake"}]`)
 	w.owner.open = true
 	w.want(202, "PUT", "/v1/nodes/"+sampleNode+"/states/provision", `{"target":"active"}`)

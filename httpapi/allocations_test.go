@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// TestAllocationIsIronics: the answer is the sample, but for the time of creation (spec samples/21).
+// TestAllocationIsIronics: the response matches the sample, except for the creation time (spec samples/21).
 func TestAllocationIsIronics(t *testing.T) {
 	w, _ := withChassis(t)
 	sample, err := os.ReadFile("testdata/21-allocation-at-1.60.json")

@@ -63,7 +63,7 @@ func TestHTTPBasic(t *testing.T) {
 		{"/v1/nodes", "Authorization: Basic %%%", 400, "Could not decode authorization header"},
 		{"/v1/nodes", "Authorization: Basic " + base64.StdEncoding.EncodeToString([]byte("ann")), 400, "Could not decode authorization header"},
 		{"/v1/nodes", basic("ann", "eins"), 200, ""},
-		{"/v1/nodes", basic("ann", "eins"), 200, ""}, // remembered
+		{"/v1/nodes", basic("ann", "eins"), 200, ""}, // cached
 		{"/v1/nodes", basic("ann", "zwei"), 401, "Incorrect username or password"},
 	}
 	for _, row := range rows {
@@ -99,7 +99,7 @@ func TestHTTPBasic(t *testing.T) {
 		t.Errorf("the audit does not name the user: %s", w.audit)
 	}
 
-	// The file is read again when it changes; a remembered sign-in ends with it.
+	// A changed file is reloaded, which invalidates cached sign-ins.
 	if err := os.WriteFile(file, []byte(htpasswdLine(t, "ann", "drei")+htpasswdLine(t, "bob", "vier")), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -134,7 +134,7 @@ func TestNewRefusesWhatCannotBe(t *testing.T) {
 
 // With TLS the same listener speaks HTTPS, and links say so.
 func TestTLS(t *testing.T) {
-	borrowed := httptest.NewTLSServer(http.NotFoundHandler()) // its certificate is what is wanted
+	borrowed := httptest.NewTLSServer(http.NotFoundHandler()) // only for its certificate
 	defer borrowed.Close()
 	w := newWorld(t, func(c *httpapi.Config) {
 		c.TLS = &tls.Config{Certificates: borrowed.TLS.Certificates, MinVersion: tls.VersionTLS12}
@@ -157,9 +157,9 @@ func TestTLS(t *testing.T) {
 	client.CloseIdleConnections()
 }
 
-// A client that speaks HTTP to a port with TLS is told so, instead of a connection that just ends.
+// Plain HTTP on a TLS port gets an explanation instead of a closed connection.
 func TestHTTPAtAPortWithTLSIsAnswered(t *testing.T) {
-	borrowed := httptest.NewTLSServer(http.NotFoundHandler()) // its certificate is what is wanted
+	borrowed := httptest.NewTLSServer(http.NotFoundHandler()) // only for its certificate
 	defer borrowed.Close()
 	w := newWorld(t, func(c *httpapi.Config) {
 		c.TLS = &tls.Config{Certificates: borrowed.TLS.Certificates, MinVersion: tls.VersionTLS12}
@@ -183,7 +183,7 @@ func TestHTTPAtAPortWithTLSIsAnswered(t *testing.T) {
 	http.DefaultClient.CloseIdleConnections()
 }
 
-// A client that is told to go uses another connection next time; it is answered all the same.
+// After Leave a request is still served, but the response closes the connection.
 func TestLeave(t *testing.T) {
 	w := newWorld(t)
 	ask := func() (status int, closes bool) {

@@ -75,7 +75,7 @@ func TestMemoryOfTheBackoffIsBounded(t *testing.T) {
 	}
 }
 
-// TestAGuesserIsRefusedUnread: in the pause even the right password is refused, but a user who has signed in before is not locked out.
+// TestAGuesserIsRefusedUnread: during the lockout even the right password is refused, but a user who has signed in before is not locked out.
 func TestAGuesserIsRefusedUnread(t *testing.T) {
 	hash, err := bcrypt.GenerateFromPassword([]byte("right"), bcrypt.MinCost)
 	if err != nil {
@@ -142,7 +142,7 @@ func TestParallelGuesses(t *testing.T) {
 	}
 }
 
-// TestUnknownUsersTakeAsLong: what an unknown user is compared with costs as much as the hashes of the file.
+// TestUnknownUsersTakeAsLong: the dummy hash for unknown users costs as much as the hashes of the file.
 func TestUnknownUsersTakeAsLong(t *testing.T) {
 	for _, cost := range []int{bcrypt.MinCost, 5, 7} {
 		h := newHtpasswd(usersFile(t, cost), slog.New(slog.DiscardHandler))

@@ -25,7 +25,7 @@ import (
 	"ferrite/persistence/raftstore"
 )
 
-// keys is a rotation that answers as it is told.
+// keys is a stub of key rotation.
 type keys struct {
 	asked []string
 	err   error
@@ -48,7 +48,7 @@ func (broken) Backup(w io.Writer) (node.Rev, error) {
 	return 0, errors.New("the disk is gone")
 }
 
-// serveTCP serves over real connections, whose other end is at an address.
+// serveTCP serves over real connections, which have a remote address.
 func serveTCP(t *testing.T, change func(*httpapi.Config)) string {
 	t.Helper()
 	w := newWorld(t, change)
@@ -78,7 +78,7 @@ func fetch(t *testing.T, method, url, user string) (int, []byte, error) {
 	return r.StatusCode, b, err
 }
 
-// A backup is the store's, whole; it is for operators alone, and one that breaks off is not taken for a whole one.
+// A backup holds the whole store, only operators may fetch it, and truncation is detected.
 func TestBackup(t *testing.T) { // L5
 	store := memory.New(memory.Options{})
 	with := func(c *httpapi.Config) { c.Backups, c.Secrets = store, &keys{} }

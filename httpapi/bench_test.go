@@ -17,7 +17,7 @@ import (
 	"ferrite/persistence"
 )
 
-// shelf is a Reader over slices: what a list costs beyond the store.
+// shelf is a Reader over slices: it measures the cost of a list without the store.
 type shelf struct {
 	nodes  []*node.Node
 	byUUID map[string]*node.Node
@@ -67,7 +67,7 @@ func (s *shelf) Nodes(after *node.Node, fn func(*node.Node) bool) {
 	}
 }
 
-// yes answers every update with what was wanted.
+// yes accepts every update and returns the requested value.
 type yes struct{}
 
 func (yes) Do(_ context.Context, _ string, _ node.Meta, m node.Msg) (any, error) {

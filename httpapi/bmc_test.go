@@ -12,7 +12,7 @@ import (
 	"ferrite/node"
 )
 
-// TestVendorMethodsOfFakeHardware are there to try vendor_passthru with (spec fake-driver.md).
+// TestVendorMethodsOfFakeHardware covers the methods for trying out vendor_passthru (spec fake-driver.md).
 func TestVendorMethodsOfFakeHardware(t *testing.T) {
 	w := newWorld(t)
 	id := w.create(`{"name":"m2","driver":"fake-hardware"}`)

@@ -10,7 +10,7 @@ import (
 	"ferrite/node"
 )
 
-// A device without a name in Ironic is null; whether it is for good is known all the same (spec ipmi-driver.md section 4).
+// A device without a name in Ironic is null; persistent is still reported (spec ipmi-driver.md section 4).
 func TestBootDeviceWithoutANameIsNull(t *testing.T) {
 	for _, c := range []struct {
 		found node.BootDevice

@@ -22,12 +22,12 @@ import (
 	"ferrite/persistence"
 )
 
-// clerk changes what belongs to no node as a conductor does. It writes down what is told.
+// clerk changes node-independent resources as a conductor does, and records the notifications.
 type clerk struct {
 	*actors.Resources
 	mu    sync.Mutex
 	told  []string
-	spoil int // so many changes find the thing changed meanwhile
+	spoil int // number of changes that will hit a concurrent write
 }
 
 func (c *clerk) Encode(x node.Notice) ([]notify.Message, error) {
@@ -50,7 +50,7 @@ func (c *clerk) Change(ctx context.Context, meta node.Meta, m inventory.Change) 
 	return c.Resources.Change(ctx, meta, m)
 }
 
-// withChassis is a world that has chassis, and the other things that belong to no node.
+// withChassis is a world that has chassis, and the other resources that belong to no node.
 func withChassis(t *testing.T) (*world, *clerk) {
 	c := &clerk{}
 	w := newWorld(t, func(cfg *httpapi.Config) { cfg.Resources = c })
@@ -60,7 +60,7 @@ func withChassis(t *testing.T) (*world, *clerk) {
 
 const sampleChassis = "0e6c7a1b-55a1-4a1b-9d70-6f3c1f2a9b03"
 
-// TestChassisIsIronics: the answer is the sample, but for the time of creation (spec samples/24).
+// TestChassisIsIronics: the response matches the sample, except for the creation time (spec samples/24).
 func TestChassisIsIronics(t *testing.T) {
 	w, _ := withChassis(t)
 	sample, err := os.ReadFile("testdata/24-chassis-detail-nested-nodes.json")

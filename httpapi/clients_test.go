@@ -12,8 +12,8 @@ import (
 	"ferrite/node"
 )
 
-// gophercloud up to v2.15 looks for the next page in nodes_links, which Ironic does not send, and takes the first page for the whole
-// fleet. It finds them here; nobody else is shown the key.
+// gophercloud up to v2.15 looks for the next page in nodes_links, which Ironic does not send, and mistakes the first page for the whole
+// fleet. Only gophercloud gets that key.
 func TestGophercloudReadsMoreThanTheFirstPage(t *testing.T) {
 	w := newWorld(t)
 	w.fleet()
@@ -58,7 +58,7 @@ func TestAPortIsCalledAsItsInventoryCallsIt(t *testing.T) {
 	w.want(400, "POST", "/v1/ports", `{"node_uuid":"`+sampleNode+`","address":"02:00:00:00:02:00","name":"`+samplePort+`"}`)
 }
 
-// A switch is found by its id however that was written.
+// A switch is found by its id in upper or lower case.
 func TestASwitchIDHasNoCase(t *testing.T) {
 	w := newWorld(t)
 	w.seed()

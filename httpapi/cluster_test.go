@@ -17,7 +17,7 @@ import (
 	"ferrite/persistence"
 )
 
-// gathering is a cluster that answers as it is told.
+// gathering is a stub cluster.
 type gathering struct {
 	asked []string
 	err   error

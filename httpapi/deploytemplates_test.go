@@ -17,7 +17,7 @@ const (
 	sampleSteps    = `[{"interface":"bios","step":"apply_configuration","args":{},"priority":150}]`
 )
 
-// TestDeployTemplateIsIronics: the answer is the sample, but for the time of creation (spec samples/28).
+// TestDeployTemplateIsIronics: the response matches the sample, except for the creation time (spec samples/28).
 func TestDeployTemplateIsIronics(t *testing.T) {
 	w, _ := withChassis(t)
 	sample, err := os.ReadFile("testdata/28-deploy-template.json")

@@ -14,7 +14,7 @@ import (
 	"ferrite/node"
 )
 
-// Fields of our own are shown to those alone that ask for them by header (P6).
+// Extension fields are shown only to clients that request them by header (P6).
 func TestExtensionsAreAskedFor(t *testing.T) {
 	at := time.Date(2026, 11, 21, 10, 20, 30, 4000, time.UTC)
 	w := newWorld(t, func(c *httpapi.Config) {
@@ -54,7 +54,7 @@ func TestExtensionsAreAskedFor(t *testing.T) {
 	}
 }
 
-// shared are members of which two look after nodes.
+// shared is a cluster in which two members own nodes.
 type shared struct {
 	httpapi.Members
 	of map[string]string // owner by UUID, cond-a where there is none
@@ -64,7 +64,7 @@ func (m shared) OwnerOf(n *node.Node) string {
 	return cmp.Or(m.of[n.UUID], m.Self())
 }
 
-// What other conductors know is asked of them, by one call to each for one page; a member that does not answer spoils nothing.
+// A page costs one call to each other owner. An unresponsive member does not fail the request.
 func TestConfirmedAtIsAskedOfTheOwners(t *testing.T) {
 	of := map[string]string{fleetID(0): "cond-b", fleetID(3): "cond-b", fleetID(5): "cond-b", fleetID(1): "cond-c", fleetID(7): "cond-c"}
 	here := time.Date(2026, 11, 21, 10, 0, 0, 0, time.UTC)
@@ -169,7 +169,7 @@ func TestConfirmedAtIsAskedOfTheOwners(t *testing.T) {
 	}
 }
 
-// What a node's sensors said when they were read last is told by the same call, and only where it is wanted.
+// The same call returns sensor health, but only if it is requested.
 func TestSensorHealthIsAskedOfTheOwners(t *testing.T) {
 	of := map[string]string{fleetID(0): "cond-b", fleetID(3): "cond-b", fleetID(1): "cond-c"}
 	at := time.Date(2026, 11, 21, 10, 20, 30, 0, time.UTC)
@@ -188,7 +188,7 @@ func TestSensorHealthIsAskedOfTheOwners(t *testing.T) {
 		switch {
 		case !ok:
 			return nil, nil, false
-		case of[first] == "cond-c": // an older one, which knows nothing of it
+		case of[first] == "cond-c": // an older version without sensor health
 			return node.Confirmed{At: at}, nil, true
 		case !q.Health:
 			return node.Confirmed{}, nil, true

@@ -55,8 +55,7 @@ func FuzzRequest(f *testing.F) {
 	})
 }
 
-// FuzzConnection: whatever a client sends, the server answers in HTTP and JSON with less than 500 (505 apart), comes to
-// an end, and serves others.
+// FuzzConnection: whatever a client sends, the server answers in HTTP and JSON with less than 500 (505 apart), finishes, and serves others.
 func FuzzConnection(f *testing.F) {
 	w := newWorld(f)
 	w.seed()

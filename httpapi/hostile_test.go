@@ -218,7 +218,7 @@ func TestWhatIsOddButRightIsServed(t *testing.T) {
 	})
 }
 
-// short are limits that a test reaches; what it does not mean to reach it makes long, or it depends on the machine.
+// short sets limits that a test can reach. A test must raise those that it does not target, or it depends on machine speed.
 func short(c *httpapi.Config) {
 	c.Limits = httpapi.Limits{
 		Connections: 20, PerAddress: 18, HeldBytes: 1 << 20, HeaderTimeout: 500 * time.Millisecond, BodyTimeout: 500 * time.Millisecond,
@@ -226,7 +226,7 @@ func short(c *httpapi.Config) {
 	}
 }
 
-// unhurried takes the times of short away, for tests of its numbers.
+// unhurried lifts the timeouts of short, for tests of its counts.
 func unhurried(c *httpapi.Config) {
 	c.Limits.HeaderTimeout, c.Limits.BodyTimeout, c.Limits.WriteTimeout = time.Minute, time.Minute, time.Minute
 }
@@ -245,7 +245,7 @@ func TestSlowClientsAreCutOff(t *testing.T) {
 			k := dial(t, addr).send(head)
 			ended := make(chan struct{})
 			defer close(ended)
-			go func() { // a byte now and then does not win time
+			go func() { // trickling bytes does not extend the deadline
 				for {
 					select {
 					case <-ended:
@@ -309,7 +309,7 @@ func TestConnectionsAreCounted(t *testing.T) {
 		return &client{t: t, Conn: c, in: bufio.NewReader(c)}
 	}
 	open[0].send("GET /v1/nodes HTT") // in mid-header: still among those that wait
-	for i := range 5 {                // 2 find room, 3 take that of the longest idle
+	for i := range 5 {                // 2 fit, 3 evict the longest idle connections
 		k := from("127.0.0.2").send(get)
 		if status, text, _ := k.next(); status != http.StatusOK {
 			t.Fatalf("connection %d of another address: %d %s", i, status, text)
@@ -329,7 +329,7 @@ func TestConnectionsAreCounted(t *testing.T) {
 	for _, k := range open {
 		_ = k.Close()
 	}
-	for end := time.Now().Add(patience); ; { // what was closed is counted out
+	for end := time.Now().Add(patience); ; { // until the closed connections are unregistered
 		if status, _, _ := dial(t, addr).send(get).next(); status == http.StatusOK {
 			break
 		}
@@ -386,7 +386,7 @@ func TestALargeConfigdriveIsRefusedByName(t *testing.T) {
 	body := `{"target":"active","configdrive":"` + strings.Repeat("x", 20<<20) + `"}`
 	k := dial(t, w.real())
 	if _, err := fmt.Fprintf(k, "PUT /v1/nodes/%s/states/provision HTTP/1.1\r\nHost: h\r\nContent-Length: %d\r\n\r\n%s", sampleNode, len(body), body); err != nil {
-		t.Errorf("it cannot be sent whole: %v", err) // many clients tell that, and not the answer
+		t.Errorf("it cannot be sent whole: %v", err) // many clients report that error instead of the response
 	}
 	if status, text, _ := k.next(); status != http.StatusRequestEntityTooLarge || !strings.Contains(text, "http(s) URL") {
 		t.Errorf("it is answered with %d %s", status, text)
@@ -394,7 +394,7 @@ func TestALargeConfigdriveIsRefusedByName(t *testing.T) {
 }
 
 func TestTLSConnectionsAreCountedAndGivenBack(t *testing.T) {
-	borrowed := httptest.NewTLSServer(http.NotFoundHandler()) // its certificate is what is wanted
+	borrowed := httptest.NewTLSServer(http.NotFoundHandler()) // only for its certificate
 	defer borrowed.Close()
 	w := newWorld(t, short, unhurried, func(c *httpapi.Config) {
 		c.Limits.HeldBytes = 0

@@ -78,7 +78,7 @@ func TestInspectionRuleLifeCycle(t *testing.T) {
 	}
 }
 
-// TestSensitiveRulesAreNotShown: neither when they are made nor later, and they stay so; what they do can still be changed.
+// TestSensitiveRulesAreNotShown: their operations are hidden from creation on and stay hidden, but can still be changed.
 func TestSensitiveRulesAreNotShown(t *testing.T) {
 	w, _ := withChassis(t)
 	a := w.want(201, "POST", rulesAt, `{"sensitive":true,"actions":[{"op":"set-attribute","args":{"path":"/driver_info/ipmi_password","value":"geheim"}}]}`)

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// Small things in which clients and Ironic's own tests meet a difference.
+// Minor behaviors that clients and Ironic's own tests depend on.
 func TestSmallThingsAreAsInIronic(t *testing.T) {
 	w := newWorld(t)
 	w.seed()

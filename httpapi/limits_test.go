@@ -20,7 +20,7 @@ func counted(m map[string]uint64) map[string]uint64 {
 	return m
 }
 
-// wantCounts waits for counters: a refusal is told a moment before or after it is counted.
+// wantCounts waits for counters: a refusal is sent a moment before or after it is counted.
 func (w *world) wantCounts(what string, read func(httpapi.Stats) map[string]uint64, want map[string]uint64) {
 	w.t.Helper()
 	var got map[string]uint64
@@ -32,7 +32,7 @@ func (w *world) wantCounts(what string, read func(httpapi.Stats) map[string]uint
 	w.t.Errorf("%s: counted %v, wanted %v", what, got, want)
 }
 
-// idle waits until so many connections wait for their next request: a client has its answer a moment before.
+// idle waits until want connections wait for their next request: a client has its answer a moment before.
 func (w *world) idle(want int) {
 	w.t.Helper()
 	for end := time.Now().Add(patience); w.api.Stats().Idle != want; time.Sleep(time.Millisecond) {
@@ -42,7 +42,7 @@ func (w *world) idle(want int) {
 	}
 }
 
-// working waits until so many requests are at work: a client has its answer a moment before its request has ended.
+// working waits until want requests are running: a client has its answer a moment before its request has ended.
 func (w *world) working(want int) {
 	w.t.Helper()
 	for end := time.Now().Add(patience); w.api.Stats().Working != want; time.Sleep(time.Millisecond) {
@@ -101,7 +101,7 @@ func (s slowMembers) Conductors() []httpapi.Conductor {
 	return s.members.Conductors()
 }
 
-// held is a world with a request at work until release.
+// held is a world with a request blocked until release.
 func held(t *testing.T, change func(*httpapi.Config)) (w *world, addr string, first *client, release func()) {
 	t.Helper()
 	slow := slowMembers{entered: make(chan struct{}, 8), gate: make(chan struct{})}
@@ -162,8 +162,7 @@ func TestRefusedConnectionsAreCounted(t *testing.T) {
 	})
 }
 
-// TestLimitsAreTakenAnew: what a running API is told counts from the next connection and request on; what cannot be
-// changes nothing.
+// TestLimitsAreTakenAnew: updated limits apply from the next connection and request. Invalid limits change nothing.
 func TestLimitsAreTakenAnew(t *testing.T) {
 	first := httpapi.Limits{PerAddress: 1, HeldBytes: 100 << 10, Working: 1}
 	w := newWorld(t, func(c *httpapi.Config) { c.Limits = first })

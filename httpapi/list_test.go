@@ -279,7 +279,7 @@ func TestOtherReads(t *testing.T) {
 	}
 }
 
-// Long events are cut in the short list alone.
+// Long events are truncated only in the short list.
 func TestHistory(t *testing.T) {
 	w := newWorld(t)
 	w.seed()

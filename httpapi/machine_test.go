@@ -12,7 +12,7 @@ import (
 	"ferrite/node"
 )
 
-// TestRAID: PUT states/raid stores what the node then shows; {} takes it back.
+// TestRAID: PUT states/raid stores what the node then shows; {} clears it.
 func TestRAID(t *testing.T) {
 	w := newWorld(t)
 	id := w.create(`{"driver":"fake-hardware","raid_interface":"fake"}`)
@@ -49,7 +49,7 @@ func TestRAID(t *testing.T) {
 	}
 }
 
-// TestBootSettings: the request is taken, the node says afterwards that no driver can do it.
+// TestBootSettings: the request is accepted, and the node then reports that no driver can do it.
 func TestBootSettings(t *testing.T) {
 	w := newWorld(t)
 	id := w.create(`{"driver":"ipmi","name":"n1"}`)
@@ -67,8 +67,8 @@ func TestBootSettings(t *testing.T) {
 	}
 }
 
-// TestAnEmptyPatchIsAnUpdate: it goes to the owner, who minds the lock and tells subscribers start and end, as Ironic's
-// does; nothing changes.
+// TestAnEmptyPatchIsAnUpdate: it goes to the owner, which checks the lock and publishes start and end notifications, as Ironic's does;
+// nothing changes.
 func TestAnEmptyPatchIsAnUpdate(t *testing.T) {
 	w := newWorld(t)
 	id := w.create(`{"driver":"fake-hardware"}`)

@@ -16,7 +16,7 @@ import (
 	"ferrite/notify"
 )
 
-// kept is an outbox of places "rev.index".
+// kept is an outbox of positions "rev.index".
 type kept struct {
 	places []string
 	newest node.Rev
@@ -40,7 +40,7 @@ func (k *kept) Kept(rev node.Rev, index, limit int) ([]notify.Packet, error) {
 	return out, nil
 }
 
-// read asks for notifications and goes on until the end, as the CLI does.
+// read pages through all notifications, as the CLI does.
 func (w *world) read(query string) (places []string, answers int) {
 	w.t.Helper()
 	for next := ""; ; {

@@ -14,7 +14,7 @@ import (
 	"ferrite/persistence"
 )
 
-// herd is a large fleet that changes while somebody pages through it. Of ten nodes each, number 9 may go at any time.
+// herd is a large fleet that changes while a client pages through it. Every tenth node may be deleted at any time.
 type herd struct {
 	w    *world
 	size int
@@ -89,8 +89,8 @@ func (h *herd) churn(turns <-chan int) {
 	}
 }
 
-// TestPagesUnderChange: a node that is there all the time is seen exactly once, in any order and under any filter, although
-// others come and go and every marker is deleted before the page behind it is asked for.
+// TestPagesUnderChange: a node that is there all the time is seen exactly once, in any order and under any filter, although others come and
+// go and every marker is deleted before the next page is requested.
 func TestPagesUnderChange(t *testing.T) {
 	const size = 50_000
 	w := newWorld(t)
@@ -171,7 +171,7 @@ func TestPagesUnderChange(t *testing.T) {
 	}
 }
 
-// TestAMarkerThatNobodyKnows is refused as before.
+// TestAMarkerThatNobodyKnows: an unknown marker is refused.
 func TestAMarkerThatNobodyKnows(t *testing.T) {
 	w := newWorld(t)
 	w.fleet()

@@ -12,7 +12,7 @@ import (
 	"ferrite/node"
 )
 
-// One row a rule of spec api-rules.md section 5; each begins with the node of the samples, in state available.
+// One row per rule of spec api-rules.md section 5; each begins with the node of the samples, in state available.
 func TestPatchRules(t *testing.T) {
 	rows := []struct {
 		name, minor, body string
@@ -129,7 +129,7 @@ func TestPatchOfAMovingNode(t *testing.T) {
 			return nil, nil, false
 		}
 		times--
-		n, _ := w.store.Node(id) // somebody else was faster
+		n, _ := w.store.Node(id) // a concurrent write
 		c := n.Clone()
 		c.Extra, c.Outer = node.With(c.Extra, "theirs", float64(times)), c.Outer+1
 		w.rewrite(c)
@@ -205,7 +205,7 @@ func TestAudit(t *testing.T) {
 	}
 }
 
-// TestParentsAreNoCircle: nodes wait for their parents when they are switched.
+// TestParentsAreNoCircle: parent cycles are refused, because power changes wait for the parent.
 func TestParentsAreNoCircle(t *testing.T) {
 	w := newWorld(t)
 	for _, x := range [][2]string{{"a", ""}, {"b", "a"}, {"c", "b"}} {

@@ -14,7 +14,7 @@ const (
 	nobodysID   = "0e6c7a1b-55a1-4a1b-9d70-000000000000"
 )
 
-// TestPortGroupIsIronics: the answer is the sample, but for the time of creation (spec samples/20).
+// TestPortGroupIsIronics: the response matches the sample, except for the creation time (spec samples/20).
 func TestPortGroupIsIronics(t *testing.T) {
 	w := newWorld(t)
 	w.seed()

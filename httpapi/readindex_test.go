@@ -22,8 +22,8 @@ type replica struct {
 	*memory.Store
 
 	mu      sync.Mutex // guards the fields below
-	heard   time.Time  // the leader last, zero = now, and there is a quorum
-	refuses bool       // a read index without quorum, at once
+	heard   time.Time  // last leader contact; zero = now, with a quorum
+	refuses bool       // without a quorum, a read index fails at once
 	begun   int        // read indexes
 	waiting int        // of these, those that wait
 }
@@ -75,7 +75,7 @@ const (
 	glance  = 20 * time.Millisecond
 )
 
-// staleFor is for how many seconds an answer says that it could not be confirmed; -1 = it says nothing.
+// staleFor returns the seconds in Ferrite-Stale; -1 = no header.
 func (a answer) staleFor(t *testing.T) int {
 	t.Helper()
 	text := a.Header.Get(httpapi.HeaderStale)
@@ -135,15 +135,14 @@ func TestStaleAtOnce(t *testing.T) {
 	}
 }
 
-// When the leader has been away for long, no read waits for it again; one looks out for it, and when it is back, all reads
-// are confirmed (R4).
+// After a long leader outage reads no longer wait. One goroutine probes, and once the leader is back all reads are confirmed (R4).
 func TestOneLooksForTheQuorum(t *testing.T) {
 	w, r := newReplica(t, 2*patience)
 	w.http.Timeout = patience
 	r.change(func() { r.heard, r.refuses = time.Now().Add(-time.Minute), true })
 	before := r.looks()
 	w.want(200, "GET", oneNode, "")
-	reach(t, "three looks", func() bool { return r.looks() >= before+3 }) // of the request, of who looks out, and of them again
+	reach(t, "three looks", func() bool { return r.looks() >= before+3 }) // the request's and two probes
 	r.change(func() { r.refuses = false })
 	reach(t, "a long look", func() bool { r.mu.Lock(); defer r.mu.Unlock(); return r.waiting == 1 })
 	known := r.looks()
@@ -163,7 +162,7 @@ func TestOneLooksForTheQuorum(t *testing.T) {
 
 func (r *replica) looks() int { r.mu.Lock(); defer r.mu.Unlock(); return r.begun }
 
-// reach waits until something is so.
+// reach waits until ok returns true.
 func reach(t *testing.T, what string, ok func() bool) {
 	t.Helper()
 	for end := time.Now().Add(patience); !ok(); time.Sleep(time.Millisecond) {
@@ -173,7 +172,7 @@ func reach(t *testing.T, what string, ok func() bool) {
 	}
 }
 
-// Why a read cannot be confirmed is said in words for people, and what to do (R4).
+// The error for an unconfirmed read gives the reason and advice in plain words (R4).
 func TestUnconfirmedSaysWhy(t *testing.T) {
 	w, r := newReplica(t, glance, func(c *httpapi.Config) { c.StaleAfter = time.Hour })
 	says := func(method, path string, wanted, unwanted string) {
@@ -186,6 +185,6 @@ func TestUnconfirmedSaysWhy(t *testing.T) {
 	r.lose(time.Now().Add(-3 * time.Second))
 	says("GET", oneNode, header, "copy")
 	says("PUT", oneNode+"/maintenance", "no leader of the log within 20ms, the last one was heard ", header)
-	r.lose(time.Now().Add(time.Hour)) // it is heard
+	r.lose(time.Now().Add(time.Hour)) // the leader is in contact
 	says("GET", oneNode, "this conductor's copy is behind", header)
 }

@@ -43,7 +43,7 @@ func TestRefusals(t *testing.T) {
 		{"POST", "/v1", "1.115", "{}", 405, 'A', "not allowed"},
 		{"GET", id + "/states/power", "1.115", "", 405, 'B', ""},
 		{"GET", "/v1/nodes/bad%20name", "1.115", "", 400, 'B', "bad name"},
-		// What older requests are told about newer endpoints.
+		// Errors for newer endpoints at older microversions.
 		{"GET", id + "/traits", "1.36", "", 406, 'A', "1.37"},
 		{"PUT", id + "/traits", "1.36", "{}", 405, 'B', ""},
 		{"DELETE", id + "/traits", "1.36", "", 404, 'B', ""},

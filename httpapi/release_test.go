@@ -13,7 +13,7 @@ import (
 	"ferrite/persistence"
 )
 
-// TestRelease: only by force, with the claim before the end, and it says what it dropped to the client and to the audit.
+// TestRelease: a release needs force, claims the node first, and reports what it dropped to the client and the audit log.
 func TestRelease(t *testing.T) { // S13
 	w := newWorld(t)
 	id := w.create(`{"driver":"fake-hardware","name":"n1"}`)
@@ -52,7 +52,7 @@ func TestRelease(t *testing.T) { // S13
 	}
 }
 
-// TestReleaseOfWhatEndedMeanwhile ends nothing that began after the one that was to be released.
+// TestReleaseOfWhatEndedMeanwhile: a release does not end an operation that started after its target.
 func TestReleaseOfWhatEndedMeanwhile(t *testing.T) { // S13
 	w := newWorld(t)
 	id := w.create(`{"driver":"fake-hardware","name":"n1"}`)

@@ -95,7 +95,7 @@ func TestJSONSuffix(t *testing.T) {
 	}
 }
 
-// What the owner is asked, for each way of asking it.
+// Each form of request sends the expected message to the owner.
 func TestMessages(t *testing.T) {
 	w := newWorld(t)
 	w.seed()
@@ -135,7 +135,7 @@ func TestMessages(t *testing.T) {
 		{"DELETE", id, ``, 204, "", node.DeleteNode{}},
 		{"POST", id + "/vifs", `{"id":"x"}`, 204, "", nil},
 		{"DELETE", id + "/vifs/x", ``, 204, "", nil},
-		{"PUT", id + "/traits/CUSTOM_GOLD", ``, 204, id + "/traits/CUSTOM_GOLD", node.SetTraits{Add: "CUSTOM_GOLD"}}, // there already: still an update, as Ironic tells it
+		{"PUT", id + "/traits/CUSTOM_GOLD", ``, 204, id + "/traits/CUSTOM_GOLD", node.SetTraits{Add: "CUSTOM_GOLD"}}, // there already: still an update, as Ironic reports
 	}
 	for _, row := range rows {
 		w.owner.asked = nil
@@ -156,7 +156,7 @@ func TestMessages(t *testing.T) {
 	}
 }
 
-// While an operation is under way, others get 409 in Ironic's words (S8); reads go on.
+// While an operation is under way, others get 409 in Ironic's words (S8); reads still work.
 func TestLocked(t *testing.T) {
 	w := newWorld(t)
 	w.seed()
@@ -225,7 +225,7 @@ func (slow) Do(ctx context.Context, _ string, _ node.Meta, _ node.Msg) (any, err
 	return nil, ctx.Err()
 }
 
-// The owner hears who asked, at which version, under which id.
+// The owner receives the user, the microversion and the request ID.
 func TestMeta(t *testing.T) {
 	var meta node.Meta
 	w := newWorld(t, func(c *httpapi.Config) { c.Commands = listener{&meta} })
@@ -234,7 +234,7 @@ func TestMeta(t *testing.T) {
 	if want := (node.Meta{RequestID: a.Header.Get("Openstack-Request-Id"), Minor: 50}); meta != want {
 		t.Errorf("meta is %+v, wanted %+v", meta, want)
 	}
-	// A caller that follows what it does through several services brings an id of its own; anything else is passed over.
+	// A caller may supply its own request ID for tracing. A malformed one is ignored.
 	const callers = "req-01234567-89ab-cdef-0123-456789abcdef"
 	for _, id := range []string{callers, "", callers + "0", "req-", strings.ToUpper(callers), "req-0123456789abcdef0123456789abcdef0123", "req-01234567-89ab-cdef-0123-456789abcde\""} {
 		a := w.want(204, "DELETE", "/v1/nodes/rack7-u12", "", "X-Openstack-Request-Id: "+id)

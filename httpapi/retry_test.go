@@ -12,7 +12,7 @@ import (
 	"ferrite/persistence/memory"
 )
 
-// A refusal says when to come again: by what was asked, and by how many are before it; equal ones say the same.
+// Retry-After depends only on the request's rank and the queue length.
 func TestRetryAfterGoesByRankAndQueue(t *testing.T) {
 	w := newWorld(t)
 	w.seed()

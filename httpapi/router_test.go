@@ -5,7 +5,7 @@ package httpapi_test
 
 import "testing"
 
-// A part of a node answers the same with the node before it and behind it: Ironic's own API tests ask the second way.
+// A sub-resource responds the same whether the node precedes or follows it. Ironic's own API tests use the second form.
 func TestTheNodeMayStandBehindItsPart(t *testing.T) {
 	w := newWorld(t)
 	w.seed()

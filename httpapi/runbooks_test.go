@@ -44,7 +44,7 @@ func TestRunbookLifeCycle(t *testing.T) {
 	}
 }
 
-// A runbook is for nodes that have one of its traits, or the one that it is called after.
+// A runbook is for nodes that have one of its traits, or the one that it is named after.
 func TestANodeIsCleanedByARunbook(t *testing.T) {
 	w, _ := withChassis(t)
 	w.seed()

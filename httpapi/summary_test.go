@@ -17,7 +17,7 @@ import (
 	"ferrite/persistence"
 )
 
-// TestSummary: every node is counted once, trouble has names, secrets have none, and only operators may ask.
+// TestSummary: every node is counted once, troubled nodes are named, no secret appears, and only operators may ask.
 func TestSummary(t *testing.T) { // P6
 	w := newWorld(t)
 	w.want(http.StatusForbidden, "GET", "/v1/x/summary", "")

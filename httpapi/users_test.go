@@ -13,7 +13,7 @@ import (
 
 const someHash = "$2y$05$abcdefghijklmnopqrstuuEKm5yIqYYsZqH3fOqVh8wV9q7m9h6Da"
 
-// What the file's changes do to those who sign in is logged, once each.
+// Each change of the users file that affects sign-ins is logged once.
 func TestUsersFileChangesAreLogged(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "users")
 	write := func(text string) {

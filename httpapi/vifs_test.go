@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// TestVIFs are those of a node whose network keeps them; TestRequests has one that forgets them.
+// TestVIFs covers a network interface that stores VIFs and one that discards them.
 func TestVIFs(t *testing.T) {
 	w := newWorld(t)
 	id := w.create(`{"driver":"fake-hardware","name":"n1","network_interface":"flat"}`)
@@ -41,7 +41,7 @@ func TestVIFs(t *testing.T) {
 	w.want(204, "DELETE", vifs+"/blue", "")
 	w.want(204, "DELETE", "/v1/ports/"+port, "")
 	w.create(`{"driver":"fake-hardware","name":"n2","network_interface":"noop"}`)
-	w.want(204, "POST", "/v1/nodes/n2/vifs", `{"id":"blue"}`) // taken and forgotten, as Ironic's noop network does
+	w.want(204, "POST", "/v1/nodes/n2/vifs", `{"id":"blue"}`) // accepted and discarded, as Ironic's noop network does
 	if a := w.want(200, "GET", "/v1/nodes/n2/vifs", ""); a.text != `{"vifs":[]}` {
 		t.Errorf("noop: %s", a.text)
 	}

@@ -164,7 +164,7 @@ func TestVolumeRefusals(t *testing.T) {
 		{"PATCH", connectorsAt + "/" + second, `[{"op":"replace","path":"/type","value":"ip"}]`, 400, `The requested action "volume connector update" can not be performed on node "` + sampleNode + `" while it is in state "power on"`},
 		{"DELETE", targetsAt + "/" + sampleVolume, "", 400, `The requested action "volume target deletion" can not be performed`},
 	})
-	w.want(201, "POST", targetsAt, `{"boot_index":9,`+aVolume+`,`+ofSampleNode+`}`) // what is new is in nobody's use
+	w.want(201, "POST", targetsAt, `{"boot_index":9,`+aVolume+`,`+ofSampleNode+`}`) // a new target is not in use
 	known := running.Clone()
 	known.ProvisionState = node.Manageable
 	w.rewrite(known)

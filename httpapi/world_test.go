@@ -38,7 +38,7 @@ type owner struct {
 	policy node.Policy
 	open   bool                                             // effects stay under way
 	before func(uuid string, m node.Msg) (any, error, bool) // true: answered already
-	heard  func(node.Meta)                                  // nil = nobody
+	heard  func(node.Meta)                                  // may be nil
 	asked  []node.Msg
 }
 
@@ -164,7 +164,7 @@ func taken(m node.Msg, err error) error {
 	return err
 }
 
-// drivers are what the real ones can do.
+// drivers are the capabilities of the real drivers.
 var drivers = node.Drivers{"ipmitool": &ipmi.Skills, "fake": &fake.Skills, "noop": &fake.NoopSkills, "flat": &fake.FlatSkills, "fake-graphical": &fake.GraphicalSkills}
 
 // hardware is a driver catalogue without drivers.
@@ -219,7 +219,7 @@ func (members) OwnerOf(*node.Node) string { return "cond-a" }
 func (members) Served(*node.Node) error   { return nil }
 func (members) Self() string              { return "cond-a" }
 
-// ready is a health that tests can spoil.
+// ready is a Health that tests can make fail.
 type ready struct{ err error }
 
 func (r *ready) Ready() error { return r.err }

@@ -10,7 +10,7 @@ import (
 	"ferrite/node"
 )
 
-// TestBIOSSettingsKeepTheirTimes: one that is still there is as old as before, and was changed when its value was.
+// TestBIOSSettingsKeepTheirTimes: a setting keeps its creation time, and its update time follows its value.
 func TestBIOSSettingsKeepTheirTimes(t *testing.T) {
 	set := func(pairs ...string) (list []node.BIOSSetting) {
 		for i := 0; i < len(pairs); i += 2 {

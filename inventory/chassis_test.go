@@ -11,7 +11,7 @@ import (
 	"ferrite/node"
 )
 
-// TestChassisRules: one row a message; what is committed, what is told, with which times.
+// TestChassisRules: one row per message, with the expected commit, notifications and timestamps.
 func TestChassisRules(t *testing.T) {
 	there := &Chassis{UUID: "c1", Description: "row 3", Extra: map[string]any{"a": 1.0}, CreatedAt: noon.Add(-time.Hour), Rev: 7, Created: 3}
 	edited := *there

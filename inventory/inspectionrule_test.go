@@ -9,7 +9,7 @@ import (
 	"ferrite/node"
 )
 
-// TestSensitiveRulesAreSealed: all that one does lies below keys whose values are sealed, also after it was changed.
+// TestSensitiveRulesAreSealed: all operations are below keys whose values are sealed, also after an update.
 func TestSensitiveRulesAreSealed(t *testing.T) {
 	x := &InspectionRule{UUID: "u", Sensitive: true}
 	fail := func(text string) []any { return []any{map[string]any{"op": "fail", "args": []any{text}}} }

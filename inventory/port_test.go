@@ -53,7 +53,7 @@ func change(p *Port, set func(*Port), fields ...string) UpdatePort {
 	return UpdatePort{Want: &want, Changed: fields}
 }
 
-// told words notices: "port.update.start port.update.end".
+// told formats notices: "port.update.start port.update.end".
 func told(d Decision[Port]) string {
 	var w []string
 	for _, x := range d.Notices {

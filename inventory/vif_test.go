@@ -10,7 +10,7 @@ import (
 	"ferrite/node"
 )
 
-// TestWhereVIFsGo: one row a node. Ports are written as name, group behind a slash, network behind an at, "-" without PXE, VIF behind "="; groups
+// TestWhereVIFsGo: one row per node. Ports are written as name, group after "/", network after "@", "-" without PXE, VIF after "="; groups
 // begin with a capital, and with "!" when their ports have no VIFs of their own.
 func TestWhereVIFsGo(t *testing.T) {
 	for _, c := range []struct {

@@ -48,8 +48,8 @@ func TestNodeFieldsAreIronics(t *testing.T) {
 	}
 }
 
-// What a table lets PATCH change, the rules can copy: the Go field has a patch tag with the name. And what has a tag, PATCH may
-// change, unless it changes in another way.
+// Every patchable field has a matching patch tag, so that the rules can copy it. Every tagged field is patchable, unless it changes in
+// another way.
 func TestPatchedFieldsHaveTags(t *testing.T) {
 	tagged(t, Nodes, func(name string) bool { return strings.HasSuffix(name, "_interface") })
 	tagged(t, Ports, nil, "internal_info")
@@ -63,8 +63,8 @@ func TestPatchedFieldsHaveTags(t *testing.T) {
 	tagged(t, InspectionRules, nil)
 }
 
-// tagged holds a table and the tags of its Go type against each other. Some that PATCH changes need no tag (other); some tags
-// are for changes by the conductor or by a route of their own (own).
+// tagged compares a table with the tags of its Go type. Some patchable fields need no tag (other); some tags are for changes by the
+// conductor or by a route of their own (own).
 func tagged[T any](t *testing.T, table *Table[T], other func(string) bool, own ...string) {
 	t.Helper()
 	known, patched := node.FieldsOf[T](), table.Patchable()

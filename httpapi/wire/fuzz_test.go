@@ -32,7 +32,7 @@ func FuzzShape(f *testing.F) {
 	})
 }
 
-// count walks over a JSON text: a member that is there twice counts twice.
+// count walks over a JSON text: a duplicate key counts twice.
 func count(body []byte) (depth, values int) {
 	d := json.NewDecoder(bytes.NewReader(body))
 	var open []json.Delim // what is open, with 0 behind a key whose value comes next
@@ -61,7 +61,7 @@ func count(body []byte) (depth, values int) {
 	}
 }
 
-// FuzzBody: a body that is taken for a node, a port, a chassis or traits shows as JSON; others are errors.
+// FuzzBody: a body that is accepted as a node, a port, a chassis or traits encodes as JSON; others are errors.
 func FuzzBody(f *testing.F) {
 	for _, s := range []string{
 		`{"driver":"ipmi","name":"n","properties":{"memory_mb":1e400,"local_gb":12345678901234567890},"extra":{"a":[null]}}`,

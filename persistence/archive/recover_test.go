@@ -16,8 +16,8 @@ import (
 	"ferrite/persistence/seal"
 )
 
-// A member that got a snapshot from the leader may have nothing but that: the recovery's entry comes behind it, or the log would
-// be cut at the snapshot and the recovery lost without a word.
+// A member may have only a snapshot from the leader. The recovery entry must follow it, or the log would be truncated at the snapshot and
+// the recovery silently lost.
 func TestRecoverBehindASnapshotThatIsAllThereIs(t *testing.T) {
 	dir, quiet := t.TempDir(), slog.New(slog.DiscardHandler)
 	s, err := raftstore.Open(raftstore.Config{Dir: dir, Name: "c1", Key: make([]byte, seal.KeySize), Logger: quiet})

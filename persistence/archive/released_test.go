@@ -84,7 +84,7 @@ func TestGoldenFolder(t *testing.T) {
 	}
 }
 
-// L1: backups of every version are looked at and restored.
+// L1: backups of every version are verified and restored.
 func TestGoldenBackupIsRestored(t *testing.T) {
 	for version := 1; version <= raftstore.Formats()["backup"]; version++ {
 		t.Run(fmt.Sprint(version), func(t *testing.T) {

@@ -37,7 +37,7 @@ func filled(t *testing.T, dir string, nodes int) *raftstore.Store {
 	return s
 }
 
-// L5: everything is there again, with epochs raised by 1000 and nothing earlier told afresh; and the log goes on.
+// L5: all data is restored, epochs rise by 1000, old notifications are not republished, and the log accepts writes.
 func TestRestore(t *testing.T) {
 	s := filled(t, t.TempDir(), 30)
 	was := s.Applied()
@@ -209,7 +209,7 @@ func TestRestoreFolders(t *testing.T) {
 	}
 }
 
-// What a look finds is what is wrong, with its place.
+// The check reports each problem with its location.
 func TestInspection(t *testing.T) {
 	view := func(change func(tx storage.Tx)) *Report {
 		ring, err := seal.NewRing(storetest.GoldenKey)

@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// What the system lacks is not called damage, whether its error comes as an error or as a text.
+// A resource shortage is not reported as corruption, whether it arrives as an errno or as text.
 func TestLacksAreNoDamage(t *testing.T) {
 	for _, l := range lacks {
 		for _, err := range []error{fmt.Errorf("opening: %w", l.errno), errors.New("While opening: " + l.errno.Error() + ".")} {

@@ -98,8 +98,8 @@ func readLog(t *testing.T, w raft.LogStore) (all []string) {
 	return all
 }
 
-// TestDamagedLog harms each file of a killed log in each way: it opens with all that it held, or without its very last
-// batch (which a crash may have torn), or it is refused by the file's name, and then not a byte was changed.
+// TestDamagedLog damages each file of a killed log in each way. The log opens complete or without its last batch (which a crash may have
+// torn), or it is refused with the file's name and left unchanged.
 func TestDamagedLog(t *testing.T) {
 	dir, want, lastBatch := killedLog(t)
 	names, err := filepath.Glob(filepath.Join(dir, "*"))
@@ -146,7 +146,7 @@ func TestDamagedLog(t *testing.T) {
 				case filepath.Base(name) == tail && len(got) >= lastBatch && slices.Equal(got, want[:len(got)]):
 					torn++
 				case filepath.Base(name) == tail && h.Name != "bit flipped" && slices.Equal(got, want[:len(got)]):
-					torn++ // nothing in the log tells that there was more: the state does, see TestDamagedFiles
+					torn++ // nothing in the log shows that there was more: the state does, see TestDamagedFiles
 				default:
 					t.Errorf("%s: opened with %d entries, wanted %d", what, len(got), len(want))
 				}
@@ -179,7 +179,7 @@ func contents(t *testing.T, dir string) string {
 	return b.String()
 }
 
-// A crash in the middle of a write leaves a part of a batch, its pages in any order: the log goes on where it was.
+// A crash in the middle of a write leaves a part of a batch, its pages in any order: the log resumes where it was.
 func TestTornLog(t *testing.T) {
 	dir, want, lastBatch := killedLog(t)
 	list, _ := filepath.Glob(filepath.Join(dir, "*"+datadir.LogSuffix))
@@ -309,8 +309,8 @@ func TestKilledAtTheEndOfAFile(t *testing.T) {
 	}
 }
 
-// Term and vote are written while the log goes from file to file, and a process is killed at any time: the table of files
-// always fits its sum.
+// Term and vote are written while the log rotates its files, and a process is killed at any time: the table of files always matches its
+// checksum.
 func TestKilledWhileTheTableChanges(t *testing.T) {
 	smallSegments(t, 8<<10)
 	dir := t.TempDir()

@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// What belongs to the life of several members is for an operator who looks closely; trouble is for everybody.
+// Routine membership messages get a lower log level than real trouble.
 func TestRaftLinesBySort(t *testing.T) {
 	var out bytes.Buffer
 	log := NewLogger(slog.New(slog.NewTextHandler(&out, &slog.HandlerOptions{Level: slog.LevelDebug})))

@@ -16,7 +16,7 @@ import (
 	"ferrite/persistence/storage"
 )
 
-// heldKV is a storage that takes nothing while there is a gate, until that is closed.
+// heldKV is a storage whose writes block until its gate is closed.
 type heldKV struct {
 	storage.Storage
 	gate *atomic.Pointer[chan struct{}]

@@ -22,7 +22,7 @@ import (
 	"ferrite/persistence/state"
 )
 
-// R1: a caller never joins a round that began before it arrived, and those who wait share the next one.
+// R1: a caller never joins a round that began before it arrived, and waiting callers share the next one.
 func TestRounds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var started atomic.Int64
@@ -90,7 +90,7 @@ func (l slow) StoreLogs(logs []*raft.Log) error {
 	return l.Store.StoreLogs(logs)
 }
 
-// A commit that is given up while it waits its turn is not written; one that the log has taken is settled (L2).
+// A commit that is canceled while it waits its turn is not written; one that the log has taken is settled (L2).
 func TestCommitGivenUp(t *testing.T) {
 	var gate sync.RWMutex
 	var waits atomic.Bool
@@ -162,7 +162,7 @@ func TestCommitGivenUp(t *testing.T) {
 	}
 }
 
-// L2: after a lost answer the ids that the records keep say what became of the transaction.
+// L2: after a lost response, the transaction ids in the records reveal the outcome.
 func TestLookFor(t *testing.T) {
 	s := openRaft(t, raftConfigIn(t.TempDir()))
 	k := persistence.Key{Kind: persistence.KindSetting, ID: "x"}
@@ -203,7 +203,7 @@ func TestLookFor(t *testing.T) {
 	}
 }
 
-// A history longer than one storage transaction holds goes with its node.
+// A history longer than one storage transaction holds is deleted with its node.
 func TestLongPrefix(t *testing.T) {
 	dir := t.TempDir()
 	s := openRaft(t, raftConfigIn(dir))

@@ -25,7 +25,7 @@ import (
 
 const crashDir = "FERRITE_PERSISTENCE_CRASH_DIR"
 
-// TestMain runs the writer of TestKill when it is asked to, and sees that every store has ended with all its goroutines.
+// TestMain runs the writer of TestKill when it is asked to, and checks that every store has ended with all its goroutines.
 func TestMain(m *testing.M) {
 	if dir := os.Getenv(crashDir); dir != "" {
 		crashWriter(dir)
@@ -117,7 +117,7 @@ func TestKill(t *testing.T) {
 	t.Logf("%d acknowledged writes checked", len(at))
 }
 
-// crashRound runs the writer until it has acknowledged so many writes, kills it, and notes all that it said.
+// crashRound runs the writer until it has acknowledged enough writes, kills it, and records its output.
 func crashRound(t *testing.T, dir string, writes int, acked map[int]int, at map[string]node.Rev) {
 	t.Helper()
 	cmd := exec.Command(os.Args[0])

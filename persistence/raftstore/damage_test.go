@@ -42,8 +42,7 @@ func picture(t *testing.T, s *Store) string {
 	return b.String()
 }
 
-// full is a data folder with records, events, a snapshot and a log behind it, and what it holds: as a conductor leaves it
-// that ends, or as one that is killed.
+// full returns a data folder with records, events, a snapshot and later log entries, and its content, after a clean shutdown or a kill.
 func full(t *testing.T, killed bool) (dir, want string) {
 	dir = t.TempDir()
 	s := openRaft(t, raftConfigIn(dir))
@@ -73,8 +72,8 @@ func full(t *testing.T, killed bool) (dir, want string) {
 	return dir, want
 }
 
-// TestDamagedFiles harms each file of a data folder in each way: the store starts with all that was acknowledged, or it
-// refuses and says where. Never is there less than all without a word.
+// TestDamagedFiles damages each file of a data folder in each way: the store starts with all that was acknowledged, or it refuses and says
+// where. It never loses data silently.
 func TestDamagedFiles(t *testing.T) { // R3
 	for name, killed := range map[string]bool{"killed": true, "closed": false} {
 		t.Run(name, func(t *testing.T) { harmAll(t, killed) })
@@ -124,7 +123,7 @@ func harmAll(t *testing.T, killed bool) {
 	}
 }
 
-// TestSwappedValueLogs puts value logs in one another's place: each is sound in itself, and the state is not.
+// TestSwappedValueLogs swaps value logs: each file is valid, but the state is not.
 func TestSwappedValueLogs(t *testing.T) { // R3
 	live := t.TempDir()
 	for _, records := range []int{6, 3} { // in a value log each
@@ -177,14 +176,13 @@ func TestSwappedValueLogs(t *testing.T) { // R3
 	}
 }
 
-// namesFile reports whether a refusal leads to the file that was harmed: by its path, or by that of the file that shows
-// that it lacks something.
+// namesFile reports whether a refusal names the damaged file, or the file that reveals the loss.
 func namesFile(err error, dir, name string) bool {
 	text := err.Error()
 	switch {
 	case strings.Contains(text, filepath.Join(dir, name)):
 		return true
-	case strings.HasSuffix(name, ".mem"): // values that only it told of; a state that ends before the log begins
+	case strings.HasSuffix(name, ".mem"): // values that only it referenced; a state that ends before the log begins
 		return strings.Contains(text, ".vlog is damaged") || strings.Contains(text, "part of the state is gone")
 	case strings.HasPrefix(name, "wal/"):
 		return strings.Contains(text, filepath.Join(dir, "wal")) && strings.Contains(text, "part of the log is gone")

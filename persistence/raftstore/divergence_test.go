@@ -13,7 +13,7 @@ import (
 	"ferrite/persistence/seal"
 )
 
-// A leader with other entries in the place of what is applied here would have them cut off: the process ends before that.
+// The process exits before a leader with conflicting entries can truncate applied ones.
 func TestWhatIsAppliedIsNeverCutOff(t *testing.T) {
 	var said bytes.Buffer
 	ended := 0

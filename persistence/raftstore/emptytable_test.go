@@ -77,7 +77,7 @@ func TestEmptyMemoryTableIsAppliedAgain(t *testing.T) {
 	}
 }
 
-// R3: a state that is being filled from a snapshot says up to which entry it holds all only when it does.
+// R3: a state that is restored from a snapshot records its applied index only when it is complete.
 func TestEmptyMemoryTableOfRestoredState(t *testing.T) {
 	const records = 9000 // of 700 bytes: more than one memory table
 	from := memory.New(memory.Options{})

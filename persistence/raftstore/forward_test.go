@@ -19,7 +19,7 @@ import (
 	"ferrite/persistence/storetest"
 )
 
-// A leader that takes the connection and says nothing, as a paused one does, holds up nobody who looks for the next one.
+// A leader that accepts a connection but never responds, like a paused one, does not block the search for the next leader.
 func TestASilentLeaderHoldsUpNobody(t *testing.T) {
 	mute, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -64,7 +64,7 @@ func TestASilentLeaderHoldsUpNobody(t *testing.T) {
 	s.port.close()
 }
 
-// What a leader refuses for good is not unknown: the asker need not look for it, and knows the error.
+// A leader's permanent refusal reaches the caller as that error, not as an unknown outcome.
 func TestRefusalsAreToldAsSuch(t *testing.T) {
 	for _, want := range []error{persistence.ErrUnreadable, persistence.ErrNoCondition, persistence.ErrTooBig, ErrNoMember} {
 		told := fmt.Errorf("%w: because", want)

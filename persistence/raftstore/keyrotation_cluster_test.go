@@ -28,7 +28,7 @@ var (
 	thirdKey = bytes.Repeat([]byte{78}, seal.KeySize)
 )
 
-// joinWith is join with these cluster keys, the first the one that Config.Key is.
+// joinWith is join with these cluster keys; the first is Config.Key.
 func (c *crowd) joinWith(name string, bootstrap bool, keys ...[]byte) *raftstore.Store {
 	c.t.Helper()
 	s, err := raftstore.Open(c.withKeys(name, bootstrap, keys...))
@@ -55,7 +55,7 @@ func (c *crowd) threeWith(keys ...[]byte) []*raftstore.Store {
 	return all
 }
 
-// phase waits until each of them says so of its rotation, "" = there is none.
+// phase waits until all stores report this rotation phase, "" = no rotation.
 func (c *crowd) phase(want string, all ...*raftstore.Store) {
 	c.t.Helper()
 	c.eventually("the phase is "+want, func() bool {
@@ -83,8 +83,8 @@ func sealedBy(t *testing.T, s *raftstore.Store, key []byte) int {
 	return bytes.Count(b.Bytes(), []byte("ferrite-sealed:2:"+raftstore.FingerprintOf(t, key)))
 }
 
-// L3: the key of several members is replaced while all of them write: no write is refused, no record that nobody writes gets
-// another revision, and at the end the old key opens nothing and is known to nobody.
+// L3: a cluster rotates its key while all members write. No write is refused, untouched records keep their revision, and afterwards the old
+// key opens nothing and no member has it.
 func TestRotateTogether(t *testing.T) {
 	c := newCrowd(t)
 	var mu sync.Mutex
@@ -209,7 +209,7 @@ func TestRotateTogether(t *testing.T) {
 		if _, err := seal.KeysFor(dir, [][]byte{testKey}); err == nil || !strings.Contains(err.Error(), is) || !strings.Contains(err.Error(), was) {
 			t.Errorf("%s's folder with the old key: %v", name, err)
 		}
-		if i == 0 { // with two of three there is a log
+		if i == 0 { // two of three are a quorum
 			s := c.joinWith(name, false, newKey)
 			if n, _ := s.Node(secretNode(7, "").UUID); n == nil || n.DriverInfo["ipmi_password"] != "quiet-7" {
 				t.Errorf("a member with the new key alone reads %v", n)
@@ -219,7 +219,7 @@ func TestRotateTogether(t *testing.T) {
 	}
 }
 
-// Each reason not to begin is told with what is to be done.
+// Each refusal to start comes with advice.
 func TestRotateTogetherRefuses(t *testing.T) {
 	c := newCrowd(t)
 	all := c.threeWith(testKey)
@@ -255,7 +255,7 @@ func TestRotateTogetherRefuses(t *testing.T) {
 	refused(rotate(all[2], ""), "several other keys", is, raftstore.FingerprintOf(t, thirdKey))
 	refused(all[0].Keys.DropOldKey(t.Context()), "no key is to be dropped")
 	refused(all[0].Keys.SetKeys([][]byte{newKey}), raftstore.FingerprintOf(t, testKey), "put it back", "ferrite secrets rotate")
-	// A newcomer that would seal with another key than the others is not taken in: nobody has to know that key.
+	// A new member with a different current key is refused, because the others may not have that key.
 	if s, err := raftstore.Open(c.withKeys("c4", false, newKey, testKey)); err == nil || !strings.Contains(err.Error(), "put "+raftstore.FingerprintOf(t, testKey)+" first") {
 		t.Errorf("a newcomer with the other key first: %v, %v", s, err)
 	}
@@ -325,7 +325,7 @@ func TestRotateTogetherGoesOn(t *testing.T) {
 	c.mu.Lock()
 	delete(c.live, "c4")
 	c.mu.Unlock()
-	c.leave("c1") // it led the log; its rotation goes on without it as soon as it is back
+	c.leave("c1") // it was the leader; the rotation resumes as soon as it is back
 	c.eventually("another one leads", func() bool { leader, _, _ := c3.Role(); return leader == "c2" || leader == "c3" })
 	c1 := c.joinWith("c1", false, testKey, newKey)
 	all = []*raftstore.Store{c1, all[1], c3}

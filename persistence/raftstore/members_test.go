@@ -124,7 +124,7 @@ func (c *crowd) three() (a, b, d *raftstore.Store) {
 	return a, b, d
 }
 
-// voters waits until these vote and nobody else.
+// voters waits until exactly these members vote.
 func (c *crowd) voters(names ...string) {
 	c.t.Helper()
 	c.eventually(fmt.Sprintf("voters are %v", names), func() bool {
@@ -161,7 +161,7 @@ func putSetting(id, value string, rev node.Rev) persistence.Tx {
 	return persistence.Tx{If: []persistence.Cond{{Key: key, Rev: rev}}, Put: []persistence.Put{{Key: key, Value: []byte(value)}}}
 }
 
-// commit writes a setting, again and again while there is no leader, and when one was lost meanwhile.
+// commit writes a setting, and retries when there is no leader or the leader is lost.
 func (c *crowd) commit(s *raftstore.Store, tx persistence.Tx) node.Rev {
 	c.t.Helper()
 	ctx, cancel := context.WithTimeout(c.t.Context(), 60*time.Second)
@@ -173,7 +173,7 @@ func (c *crowd) commit(s *raftstore.Store, tx persistence.Tx) node.Rev {
 		case err == nil:
 			return rev
 		case tries > 1 && asConflict(err, &conflict) && conflict.Cur.Value != nil && bytes.Equal(conflict.Cur.Value.([]byte), tx.Put[0].Value.([]byte)):
-			return conflict.Cur.Rev // an unknown one was written after all
+			return conflict.Cur.Rev // the write with an unknown outcome was committed
 		case ctx.Err() != nil || !errors.Is(err, persistence.ErrUnknown) && !errors.Is(err, persistence.ErrNoQuorum):
 			c.t.Fatalf("commit: %v\n%s", err, c.logs)
 		}
@@ -211,7 +211,7 @@ func TestThreeMembersShareOneLog(t *testing.T) { // R1, R3
 		}
 	}
 	var conflict *persistence.Conflict
-	c.eventually("a stale write through a follower is refused", func() bool { // not by want of a leader, which a busy machine may bring
+	c.eventually("a stale write through a follower is refused", func() bool { // not for lack of a leader, which a busy machine may bring
 		_, err := c3.Commit(t.Context(), putSetting("a", "late", 0))
 		if err == nil {
 			t.Fatal("a stale write was made")
@@ -275,7 +275,7 @@ func TestWritesSurviveElections(t *testing.T) {
 				case err == nil:
 					rev = next
 					i++
-				case asConflict(err, &conflict): // an unknown one was written after all
+				case asConflict(err, &conflict): // the write with an unknown outcome was committed
 					if string(conflict.Cur.Value.([]byte)) != fmt.Sprint(i) {
 						t.Errorf("writer %d finds %s, wanted %d", w, conflict.Cur.Value, i)
 						return
@@ -295,7 +295,7 @@ func TestWritesSurviveElections(t *testing.T) {
 				break
 			}
 		}
-		time.Sleep(100 * time.Millisecond) // the writers go on meanwhile
+		time.Sleep(100 * time.Millisecond) // the writers continue meanwhile
 	}
 	wg.Wait()
 	for _, s := range stores {
@@ -318,8 +318,7 @@ func TestTwoMembersHaveOneVoter(t *testing.T) { // L5
 	c.commit(c1, putSetting("a", "1", 0)) // the voter alone is a quorum
 }
 
-// Members that take connections and say nothing are asked at once, not one after another: the last of them and a joining member would
-// wait for all of them.
+// Unresponsive members are queried concurrently. Otherwise the last of them, and a joining member, would wait for all timeouts.
 func TestTheSilentAreAskedAtOnce(t *testing.T) {
 	c := newCrowd(t)
 	c.join("c1", true)
@@ -357,7 +356,7 @@ func TestTheSilentAreAskedAtOnce(t *testing.T) {
 	c.mu.Unlock()
 }
 
-// The only voter that ends gives its vote away, so that the other one goes on; it comes back without one, and may get it again.
+// A sole voter hands over its vote at shutdown, so the other member continues. It returns as a non-voter and may regain the vote.
 func TestTheOnlyVoterGivesItsVoteAway(t *testing.T) { // L5
 	c := newCrowd(t)
 	c1, c2 := c.join("c1", true), c.join("c2", false)
@@ -407,7 +406,7 @@ func TestADeadVoterIsReplaced(t *testing.T) {
 	})
 }
 
-// Without a quorum nothing is written, and all goes on by itself when there is one again.
+// Without a quorum nothing is written. Writes resume when it returns.
 func TestWithoutQuorum(t *testing.T) { // R4
 	c := newCrowd(t)
 	c1, _, _ := c.three()
@@ -431,12 +430,12 @@ func TestWithoutQuorum(t *testing.T) { // R4
 	c.commit(c1, putSetting("a", "2", rev))
 }
 
-// say is a hello of another version, as it goes over the wire.
+// say writes a raw hello of another version.
 func say(w io.Writer, text string) {
 	_, _ = w.Write(append(binary.BigEndian.AppendUint32(nil, uint32(len(text))), text...))
 }
 
-// hear reads one.
+// hear reads a hello.
 func hear(r io.Reader) string {
 	var n [4]byte
 	if _, err := io.ReadFull(r, n[:]); err != nil {
@@ -523,7 +522,7 @@ func TestForeignersAreRefused(t *testing.T) { // L3, L4
 	}
 }
 
-// Most voters are lost for good: one of the others makes the log its own.
+// After the permanent loss of a majority, a survivor recovers the log as its sole voter.
 func TestRecover(t *testing.T) {
 	c := newCrowd(t)
 	c1, _, _ := c.three()

@@ -339,7 +339,7 @@ func (f failing) StoreLogs(l []*raft.Log) error {
 	return f.Store.StoreLogs(l)
 }
 
-// A failed fsync ends the process: it is never tried again, and nothing is acknowledged.
+// A failed fsync ends the process: it is never retried, and nothing is acknowledged.
 func TestFailedWriteExits(t *testing.T) {
 	var armed atomic.Bool
 	var log bytes.Buffer
@@ -384,7 +384,7 @@ func TestDiskLow(t *testing.T) {
 	free.Store(1 << 40)
 	cfg := raftConfigIn(t.TempDir())
 	cfg.free = func(string) (uint64, error) { return free.Load(), nil }
-	cfg.second, cfg.MinFree = time.Hour, leastFree // the test looks itself
+	cfg.second, cfg.MinFree = time.Hour, leastFree // the test runs the checks itself
 	s := openRaft(t, cfg)
 	rev := putText(t, s, "a", "1")
 	free.Store(leastFree - 1)
@@ -443,7 +443,7 @@ func TestOutboxBounds(t *testing.T) {
 	}
 }
 
-// N2: what bears the time of a clock that is days behind is kept as long as all else.
+// N2: events stamped by a clock that is days behind are kept as long as others.
 func TestOutboxKeepsWhatASlowClockWrote(t *testing.T) {
 	now := time.Date(2026, 3, 4, 0, 0, 0, 0, time.UTC)
 	var clock atomic.Pointer[time.Time]
@@ -466,7 +466,7 @@ func TestOutboxKeepsWhatASlowClockWrote(t *testing.T) {
 	}
 }
 
-// N2: what is confirmed is kept for a while, counts neither as waiting nor as dropped, and makes room first.
+// N2: confirmed events are kept for a while, count neither as waiting nor as dropped, and are trimmed first.
 func TestOutboxKeepsWhatWasSent(t *testing.T) {
 	now := time.Date(2026, 3, 1, 0, 0, 0, 0, time.UTC)
 	var clock atomic.Pointer[time.Time]
@@ -508,7 +508,7 @@ func TestOutboxKeepsWhatWasSent(t *testing.T) {
 	check(5, 2, revs[10])
 }
 
-// A process that dies while it takes over a snapshot leaves a log that ends before it: the log goes on behind the snapshot.
+// A crash during a snapshot install leaves a log that ends before the snapshot. The log resumes after the snapshot.
 func TestKilledBetweenSnapshotAndLog(t *testing.T) {
 	dir := t.TempDir()
 	s := openRaft(t, raftConfigIn(dir))
@@ -540,7 +540,7 @@ func TestKilledBetweenSnapshotAndLog(t *testing.T) {
 	}
 }
 
-// CURRENT that is gone or names another folder never costs the state that is there.
+// A missing or wrong CURRENT never destroys the existing state.
 func TestCurrent(t *testing.T) {
 	for name, c := range map[string]struct {
 		text  string // of CURRENT; "" = gone

@@ -27,7 +27,7 @@ func (c *crowd) greeted(name, hello string) string {
 	return hear(conn)
 }
 
-// opened starts a member beside the test.
+// opened starts a member in the background.
 func opened(cfg raftstore.Config) <-chan error {
 	ended := make(chan error, 1)
 	go func() {
@@ -42,7 +42,7 @@ func opened(cfg raftstore.Config) <-chan error {
 
 const another = `{"Version":99,"Name":"c9","ID":"c9#1","Process":1}`
 
-// A newcomer of another version ends: nobody will take it in. A member that is asked again and again tells of it once.
+// A new member of another version exits, because no peer will admit it. A peer logs its repeated attempts once.
 func TestANewcomerOfAnotherVersionEnds(t *testing.T) { // L1
 	t.Parallel()
 	c := newCrowd(t)
@@ -71,7 +71,7 @@ func TestANewcomerOfAnotherVersionEnds(t *testing.T) { // L1
 	}
 }
 
-// newcomer is c2, which nobody hears of.
+// newcomer is c2, which the other members do not see.
 func newcomer(c *crowd) raftstore.Config {
 	cfg := c.config("c2", false)
 	c.mu.Lock()
@@ -110,7 +110,7 @@ func TestAMemberWaitsForTheOthersToBeUpgraded(t *testing.T) { // L1
 	}
 }
 
-// A folder of another cluster whose own members do not come ends, among strangers; it says whose it is.
+// A member that finds only another cluster's members exits and names its own cluster.
 func TestAFolderAmongStrangersEnds(t *testing.T) { // L4
 	t.Parallel()
 	b := newCrowd(t)

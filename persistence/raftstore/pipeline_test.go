@@ -11,8 +11,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// TestASendThatNobodyReadsEnds: raft's reader of a pipeline goes when a follower knows a newer term. What is sent after that
-// must not wait for ever, or raft would never end.
+// TestASendThatNobodyReadsEnds: raft's reader of a pipeline exits when a follower knows a newer term. Later sends must not block forever,
+// or raft would never shut down.
 func TestASendThatNobodyReadsEnds(t *testing.T) {
 	for name, patience := range map[string]time.Duration{"by the end of the port": time.Hour, "by itself": 50 * time.Millisecond} {
 		t.Run(name, func(t *testing.T) {

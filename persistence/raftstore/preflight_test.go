@@ -12,7 +12,7 @@ import (
 	"ferrite/persistence"
 )
 
-// What docs and settings say of the free space, in bytes.
+// The documented free space limits, in bytes.
 const (
 	leastFree  = 64 << 20 // the least watermark
 	freeForNew = 80 << 20 // more than that for a new folder

@@ -89,7 +89,7 @@ func TestAFolderOfBeforeTheRecoveryIsRefused(t *testing.T) { // L4
 	c.commit(c2, putSetting("a", "3", rev))
 }
 
-// One that runs on with the old log is not disturbed; the recovered one does not start beside it, or two would command the same machines.
+// A member that still runs the old log is undisturbed. The recovered one refuses to start, or both would command the same machines.
 func TestARecoveredOneDoesNotStartBesideTheOldLog(t *testing.T) {
 	t.Parallel()
 	c := newCrowd(t)
@@ -108,7 +108,7 @@ func TestARecoveredOneDoesNotStartBesideTheOldLog(t *testing.T) {
 	}
 }
 
-// Two of three come back with a log that they could go on with.
+// Two of three come back with a log that they could continue.
 func TestAMajorityOfBeforeTheRecoveryIsRefused(t *testing.T) {
 	t.Parallel()
 	c := newCrowd(t)
@@ -144,7 +144,7 @@ func TestAMajorityOfBeforeTheRecoveryIsRefused(t *testing.T) {
 	c.commit(c3, putSetting("a", "1", 0))
 }
 
-// The folder of the one that began the log does not say whose it is; its log does.
+// The bootstrapping member's folder has no member id, so its log identifies it.
 func TestAFolderIsRecoveredUnderItsOwnNameOnly(t *testing.T) {
 	t.Parallel()
 	c := newCrowd(t)
@@ -168,7 +168,7 @@ func TestAFolderIsRecoveredUnderItsOwnNameOnly(t *testing.T) {
 	}
 }
 
-// A recovery that was killed is finished by another one, wherever it was.
+// A second recovery completes one that was killed at any point.
 func TestARecoveryThatWasKilled(t *testing.T) {
 	t.Parallel()
 	c := newCrowd(t)
@@ -203,7 +203,7 @@ func TestARecoveryThatWasKilled(t *testing.T) {
 	}
 }
 
-// A member that has another entry in the place of one of ours is not taken in, though its cluster is ours, and hears why.
+// A member of our cluster with a conflicting entry is refused and receives the reason.
 func TestALogThatWentAnotherWayIsNotTakenIn(t *testing.T) {
 	t.Parallel()
 	c := newCrowd(t)
@@ -255,7 +255,7 @@ func TestALogThatWentAnotherWayIsNotTakenIn(t *testing.T) {
 	c.mu.Unlock()
 }
 
-// member speaks for a conductor: its hello, its status, and what it is refused for.
+// member fakes a conductor: it sends a hello and a status, and records why it is refused.
 func member(conn net.Conn, hello string, status []byte, heard chan<- string) {
 	defer conn.Close()
 	if _, err := conn.Read(make([]byte, 1)); err != nil {

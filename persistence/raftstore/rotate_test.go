@@ -32,8 +32,8 @@ func rotated(t *testing.T, s *Store) {
 	}
 }
 
-// L3: under a running load everything comes to be sealed with the new key; records that nobody writes keep their
-// revision, nobody hears of it, and the old key opens nothing any more.
+// L3: under load everything is resealed with the new key. Untouched records keep their revision, no change is published, and the old key
+// opens nothing afterwards.
 func TestRotate(t *testing.T) {
 	dir := t.TempDir()
 	var kept []byte
@@ -125,7 +125,7 @@ func checkSecrets(t *testing.T, dir string, key []byte, nodes int) {
 	}
 }
 
-// A process that dies in the middle goes on at its next start, whichever of the two keys that one is given.
+// An interrupted rotation resumes at the next start, with either key.
 func TestRotateGoesOn(t *testing.T) {
 	third := bytes.Repeat([]byte{44}, seal.KeySize)
 	for name, key := range map[string][]byte{"old": storetest.GoldenKey, "new": storetest.OtherKey} {

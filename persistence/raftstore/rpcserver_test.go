@@ -21,8 +21,8 @@ func dialling() (out []string) {
 	return out
 }
 
-// A member that is left alone stands for election again and again: what asks the dead for their votes must end, or a night
-// without a quorum would fill the memory.
+// An isolated member keeps starting elections. Its vote requests to dead members must end, or a night without a quorum would exhaust
+// memory.
 func TestElectionsWithoutQuorumLeaveNothingBehind(t *testing.T) {
 	c := newCrowd(t)
 	c1, _, _ := c.three()

@@ -58,7 +58,7 @@ func (a *authority) issue(c *x509.Certificate) (*x509.Certificate, []byte, *ecds
 	return made, der, key
 }
 
-// config is a conductor's that trusts this authority, with a certificate by another one, or by it.
+// config returns a TLS configuration that trusts this CA, with a certificate issued by by.
 func (a *authority) config(by *authority, c *x509.Certificate) *tls.Config {
 	_, der, key := by.issue(c)
 	pool := x509.NewCertPool()
@@ -75,7 +75,7 @@ func good() *x509.Certificate {
 	return &x509.Certificate{IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)}, ExtKeyUsage: bothWays}
 }
 
-// What others would refuse a certificate for is told by its own conductor, at its start.
+// A conductor reports at startup why peers would refuse its certificate.
 func TestACertificateThatCannotBeIsRefusedAtTheStart(t *testing.T) {
 	t.Parallel()
 	ca, other := newAuthority(t), newAuthority(t)
@@ -101,7 +101,7 @@ func TestACertificateThatCannotBeIsRefusedAtTheStart(t *testing.T) {
 	}
 }
 
-// One of two speaks TLS: each says what the other one does, and what to do.
+// Only one of two members uses TLS: both report the mismatch and the remedy.
 func TestTLSOnOneSideIsNamedOnBoth(t *testing.T) {
 	t.Parallel()
 	ca := newAuthority(t)
@@ -147,7 +147,7 @@ func TestTLSOnOneSideIsNamedOnBoth(t *testing.T) {
 	}
 }
 
-// What fails again and again with another port each time is reported once.
+// A repeated failure that differs only in the port is reported once.
 func TestTheSameTroubleIsToldOfOnce(t *testing.T) {
 	t.Parallel()
 	ln, err := net.Listen("tcp", "127.0.0.1:0")

@@ -136,7 +136,7 @@ func TestNumbersKeepTheirDigits(t *testing.T) {
 	}
 }
 
-// A new object field of a node or port must be looked into for secrets too (L3).
+// A new object field of a node or port must be searched for secrets too (L3).
 func TestEveryObjectFieldIsSealed(t *testing.T) {
 	object := reflect.TypeFor[map[string]any]()
 	for _, c := range []struct {

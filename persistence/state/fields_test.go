@@ -64,7 +64,7 @@ func setAll(v reflect.Value, path string) {
 	}
 }
 
-// missingKeys are the keys of was, at any depth, that is lacks or has with another value.
+// missingKeys returns the keys of "was", at any depth, that are missing or different in "is".
 func missingKeys(path string, was, is any) (out []string) {
 	if x, ok := was.(map[string]any); ok {
 		now, _ := is.(map[string]any)
@@ -88,8 +88,8 @@ func missingKeys(path string, was, is any) (out []string) {
 }
 
 // TestEveryStoredFieldKeepsItsName: records take their names from Go's fields. The file has each field of each kind of record set, as
-// versions before this one wrote them: one that is renamed or dropped would be lost in silence (L1). -update adds new fields, and
-// takes none away.
+// versions before this one wrote them: one that is renamed or dropped would be silently lost (L1). -update adds new fields, and removes
+// none.
 func TestEveryStoredFieldKeepsItsName(t *testing.T) {
 	const file, id = "testdata/fields-v1.json", "44444444-0000-4000-8000-000000000001"
 	var golden map[string]map[string]any

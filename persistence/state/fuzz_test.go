@@ -11,8 +11,7 @@ import (
 	"ferrite/persistence/storetest"
 )
 
-// What is read from the log, from another member's port or from a file that somebody hands over is refused or read, whatever
-// it is.
+// Any input from the log, a peer or a user's file is either decoded or refused.
 func FuzzEntry(f *testing.F) {
 	e := &Entry{
 		Conds: []persistence.Cond{{Key: persistence.Key{Kind: persistence.KindNode, ID: "a"}, Rev: 7}}, Dels: []persistence.Key{{Kind: persistence.KindPort, ID: "b"}}, prefix: []persistence.Key{{Kind: persistence.KindHistory, ID: "a/"}},

@@ -34,7 +34,7 @@ func goldenReplica(t testing.TB) *Replica {
 	return NewReplica(NewCodec(s), Bounds{}, storage.NewTree(), func(err error) { t.Errorf("storage: %v", err) })
 }
 
-// checkGolden holds a replica against goldenTx applied at revision 7.
+// checkGolden compares a replica with goldenTx applied at revision 7.
 func checkGolden(t *testing.T, r *Replica) {
 	t.Helper()
 	for _, p := range storetest.GoldenTx().Put {
@@ -155,7 +155,7 @@ func checkGoldenBackup(t *testing.T, version int) {
 	}
 }
 
-// L1: what is newer stops the store, and says so.
+// L1: a newer format stops the store with an error that says so.
 func TestNewerFormats(t *testing.T) {
 	good, err := goldenReplica(t).Codec.Prepare(storetest.GoldenTx())
 	if err != nil {

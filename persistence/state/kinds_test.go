@@ -9,7 +9,7 @@ import (
 	"ferrite/persistence"
 )
 
-// Conductors of the first release end when they meet a kind that they do not know: later ones come to them as settings.
+// Conductors of the first release exit on an unknown kind, so later kinds are stored as settings.
 func TestLaterKindsAreWrittenAsSettings(t *testing.T) {
 	for _, k := range persistence.Kinds() {
 		key := persistence.Key{Kind: k, ID: "u/1"}

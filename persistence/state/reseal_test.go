@@ -10,7 +10,7 @@ import (
 	"ferrite/persistence"
 )
 
-// A record that was written after it was read for sealing again keeps what was written.
+// Resealing does not overwrite a concurrent write.
 func TestResealPassesChanges(t *testing.T) {
 	r := goldenReplica(t)
 	k := persistence.Key{Kind: persistence.KindNode, ID: "u"}

@@ -13,8 +13,8 @@ import (
 	"time"
 )
 
-// TestCloseEndsOnALostDisk: a store whose disk takes nothing any more is closed with an error, so that its conductor ends. What was
-// committed is there when the disk is back.
+// TestCloseEndsOnALostDisk: a store on a failed disk closes with an error, so that its conductor exits. What was committed is there when
+// the disk is back.
 func TestCloseEndsOnALostDisk(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "state")
 	store, err := Open(dir, slog.New(slog.DiscardHandler))
@@ -43,7 +43,7 @@ func TestCloseEndsOnALostDisk(t *testing.T) {
 		t.Fatal(err)
 	}
 	var again *Badger
-	for end := time.Now().Add(30 * time.Second); again == nil; time.Sleep(50 * time.Millisecond) { // badger itself goes on, and has the folder
+	for end := time.Now().Add(30 * time.Second); again == nil; time.Sleep(50 * time.Millisecond) { // badger itself still holds the folder
 		if again, err = Open(dir, slog.New(slog.DiscardHandler)); err != nil && time.Now().After(end) {
 			t.Fatal(err)
 		}

@@ -25,7 +25,7 @@ var quiet = slog.New(slog.NewTextHandler(io.Discard, nil))
 // stepKey holds the newest transaction.
 var stepKey = []byte("a")
 
-// stepped is a database of transactions that each say which one they are, so that what it holds can be told whole from half.
+// stepped is a database of numbered transactions, so that a test can detect a partial one.
 type stepped struct {
 	b    *Badger
 	done int
@@ -48,7 +48,7 @@ func (s *stepped) step(t *testing.T, n int) {
 	}
 }
 
-// stepOf is the transaction that a database ends with, or why it does not hold what that must leave.
+// stepOf returns a database's last transaction, or an error if its content does not match that step.
 func stepOf(b *Badger) (int, error) {
 	v := b.View()
 	defer v.Close()
@@ -116,7 +116,7 @@ func killedState(t *testing.T) (dir string, steps int) {
 	return dir, s.done
 }
 
-// halve makes two memory tables of one, as there are while the older one is being made a table.
+// halve splits a memory table in two, as during a flush of the older one.
 func halve(t *testing.T, dir string) {
 	t.Helper()
 	list, err := filepath.Glob(filepath.Join(dir, "*.mem"))
@@ -126,7 +126,7 @@ func halve(t *testing.T, dir string) {
 	split(t, list[0], 30)
 }
 
-// split leaves so many transactions in a memory table, and puts the others, as many at least, into the next one.
+// split leaves keep transactions in a memory table, and puts the others, as many at least, into the next one.
 func split(t *testing.T, file string, keep int) {
 	t.Helper()
 	data, err := os.ReadFile(file)
@@ -163,8 +163,8 @@ func split(t *testing.T, file string, keep int) {
 	}
 }
 
-// TestDamagedState harms each file of a killed database in each way. It opens at a step that it was at, with all that
-// belongs to that step (the log is applied from there), or it is refused by the file's name.
+// TestDamagedState damages each file of a killed database in each way. It opens at a step that it was at, with all that belongs to that
+// step (the log is applied from there), or it is refused by the file's name.
 func TestDamagedState(t *testing.T) {
 	dir, steps := killedState(t)
 	names, err := filepath.Glob(filepath.Join(dir, "*"))
@@ -270,8 +270,8 @@ func TestForeignFiles(t *testing.T) {
 	}
 }
 
-// A crash tears the end of the newest memory table and of the newest value log, in pages of any order, and leaves a table
-// that nobody lists: the database opens at the last step that is whole.
+// A crash tears the end of the newest memory table and of the newest value log, in pages of any order, and leaves an unlisted table: the
+// database opens at the last step that is whole.
 func TestTornState(t *testing.T) {
 	dir, steps := killedState(t)
 	list, _ := filepath.Glob(filepath.Join(dir, "*.mem"))

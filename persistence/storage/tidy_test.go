@@ -13,8 +13,7 @@ import (
 	"ferrite/persistence/harm"
 )
 
-// TestTidiedStateIsWhole: a state whose value logs were tidied, values being moved to other logs, is taken for whole when
-// the process is killed then, and holds all that it should.
+// TestTidiedStateIsWhole: a state that is killed after value log garbage collection passes the check and has all its data.
 func TestTidiedStateIsWhole(t *testing.T) {
 	const keys = 24
 	dir, log := t.TempDir(), slog.New(slog.DiscardHandler)
@@ -37,7 +36,7 @@ func TestTidiedStateIsWhole(t *testing.T) {
 	text := func(life, i int) string { return fmt.Sprintf("life %d, key %d %s", life, i, padding) }
 	want := map[string]string{}
 	gone := 0
-	for life := 0; gone <= 0; life++ { // each makes a table: some of them, and badger compacts and sees what is old
+	for life := 0; gone <= 0; life++ { // each run adds a table; after a few, badger compacts and finds stale values
 		if life == 60 {
 			t.Fatal("no value log was ever tidied away")
 		}

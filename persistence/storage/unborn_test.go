@@ -16,7 +16,7 @@ import (
 	"ferrite/persistence/harm"
 )
 
-// opened is the step that a folder opens at, twice over: what the first time leaves must not bar the second.
+// opened opens a folder twice and returns its step. The first open must not break the second.
 func opened(t *testing.T, dir string, log *slog.Logger) (steps int) {
 	t.Helper()
 	for range 2 {
@@ -36,8 +36,8 @@ func opened(t *testing.T, dir string, log *slog.Logger) (steps int) {
 	return steps
 }
 
-// A kill between the making of a file and its first byte, or between its cutting and its removal, leaves an empty one: the
-// state opens all the same, and says which files it removed.
+// A kill between creating and writing a file, or between truncating and removing it, leaves an empty file. The state still opens, and logs
+// which files it removed.
 func TestEmptyFilesAreNoDamage(t *testing.T) {
 	dir, steps := killedState(t)
 	mems, logs := harm.Files(t, dir, ".mem"), harm.Files(t, dir, ".vlog")
@@ -98,7 +98,7 @@ func TestEmptyValueLogInUse(t *testing.T) {
 	}
 }
 
-// The newest value log was never tidied away: it may not lack even old versions, as badger would give its number to the next.
+// The newest value log is never garbage collected, so it must not lack even old versions: badger would reuse its number.
 func TestEmptyValueLogOfOldVersions(t *testing.T) {
 	for name, do := range map[string]func(string) error{
 		"it is empty":  func(file string) error { return os.Truncate(file, 0) },
@@ -129,7 +129,7 @@ func TestEmptyValueLogOfOldVersions(t *testing.T) {
 	}
 }
 
-// A memory table that a damaged disk has emptied: the newest one leaves the state as it was before, whole, an older one is named.
+// An emptied newest memory table leaves a consistent earlier state. An emptied older one is reported by name.
 func TestEmptyMemoryTables(t *testing.T) {
 	dir, steps := killedState(t)
 	split(t, harm.Files(t, dir, ".mem")[1], 10)

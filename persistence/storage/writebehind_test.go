@@ -127,7 +127,7 @@ func TestWritesGatherWhileTheStorageIsBusy(t *testing.T) {
 	})
 }
 
-// Nobody has to ask: what is queued is written soon, by itself; and a view does not wait for that.
+// Queued changes are written after a short delay without any request. A view does not wait for that delay.
 func TestWhatIsQueuedIsWritten(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSlowKV()
@@ -151,7 +151,7 @@ func TestWhatIsQueuedIsWritten(t *testing.T) {
 	})
 }
 
-// A storage that does not keep up stops the log; what waits is bounded.
+// A slow storage blocks the log, so the queue stays bounded.
 func TestAFullQueueWaits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSlowKV()
@@ -178,7 +178,7 @@ func TestAFullQueueWaits(t *testing.T) {
 	})
 }
 
-// A caller that waits for the storage hears of its failure after the replica has.
+// A storage failure reaches the replica before it reaches a waiting caller.
 func TestAFailedWriteEndsAll(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSlowKV()
