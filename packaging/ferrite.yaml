@@ -1,7 +1,7 @@
 # Settings of "ferrite serve"; "ferrite config show --effective" lists all, "ferrite config check --config FILE" checks this.
-# "systemctl reload ferrite" takes most changes of how it works; docs/OPERATIONS.md and docs/config.md tell which want a restart.
+# "systemctl reload ferrite" applies most changes; docs/OPERATIONS.md and docs/config.md list those that need a restart.
 
-# The API is for this machine alone until users can sign in:
+# The API listens on loopback only. Set up users to open it:
 #api_listen: 0.0.0.0:6385
 #auth_strategy: http_basic
 #htpasswd_file: /etc/ferrite/htpasswd   # htpasswd -B -c /etc/ferrite/htpasswd admin; chgrp ferrite, mode 0640
@@ -9,5 +9,5 @@
 #api_tls_key: /etc/ferrite/tls.key
 
 #notification_level: info
-#nats_url: nats://nats.example:4222     # none: a NATS server inside, on 127.0.0.1:4222
+#nats_url: nats://nats.example:4222     # default: the built-in server on 127.0.0.1:4222
 log_format: json
