@@ -45,7 +45,7 @@ The passwords in it are encrypted with the cluster key, which it does not contai
 	}
 	bindAPI(c, a)
 	c.Flags().IntVar(&keep, "keep", 0, "treat FILE as a folder: write a dated backup there, and keep only this many of them")
-	c.Flags().BoolVar(&force, "force", false, "replace FILE if it is there")
+	c.Flags().BoolVar(&force, "force", false, "overwrite an existing FILE")
 	return c
 }
 
@@ -154,7 +154,7 @@ passwords, without showing them.`,
 			"  ferrite verify /var/lib/ferrite --cluster-key-file /var/lib/ferrite/cluster.key",
 		RunE: func(c *cobra.Command, args []string) error { return verify(c, args[0], keyFiles) },
 	}
-	c.Flags().StringSliceVar(&keyFiles, "cluster-key-file", nil, "open the secrets with this key (may be repeated)")
+	c.Flags().StringSliceVar(&keyFiles, "cluster-key-file", nil, "decrypt the secrets with this key (may be repeated)")
 	return c
 }
 

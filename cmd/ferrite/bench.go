@@ -36,11 +36,11 @@ func newBenchSync() *cobra.Command {
 	name := "sync"
 	c := &cobra.Command{
 		Use: "sync", Short: "Power sync of a simulated fleet through a whole conductor", Args: noArgs,
-		Long: `Reads the power of a whole simulated fleet as fast as it goes (--pacing off): through a whole conductor and through the IPMI
-engine alone, with sessions that are kept and with a session for each reading, in turns with a raw UDP echo that has the same
-crypto and batching, with the engine on the socket of systems that have no batches (portable), with "ipmipower --stat" (5,000 hosts at a time), and with "ipmitool power status" (200 of the BMCs).
-With --dead, conductors then sweep side by side at --interval, and the age of the living nodes' power state is looked at.
-Simulator, echo server and each contender are processes of their own.`,
+		Long: `Reads the power of a simulated fleet at full speed (--pacing off): through a whole conductor and through the IPMI engine
+alone, with kept sessions and with a session for each reading. These take turns with a raw UDP echo (same crypto and
+batching), the engine without batching (portable), "ipmipower --stat" (5,000 hosts at a time) and "ipmitool power status"
+(200 BMCs). With --dead, conductors then sweep side by side at --interval, to measure the age of the live nodes' power
+states. The simulator, the echo server and each contender are separate processes.`,
 		Example: "  ferrite bench sync --bmcs 1000 --rounds 9\n  ferrite bench sync --bmcs 50000 --rounds 5 --against echo --dead 0.05,0.2 --out bench/results",
 		PreRunE: func(c *cobra.Command, _ []string) error {
 			if err := oneOf("pacing", pacing, "off", "on"); err != nil {
@@ -86,16 +86,16 @@ Simulator, echo server and each contender are processes of their own.`,
 	syncFlags(c, &cfg, 1000, 7)
 	c.Flags().StringVar(&against, "against", "echo,ipmipower", "what to compare with: "+strings.Join(bench.Contenders(), ", "))
 	c.Flags().StringVar(&protocol, "protocol", "ipmi", "ipmi; mixed, which sweeps --bmcs of each protocol at --interval, alone and together; or redfish, which is compared with "+strings.Join(bench.RedfishContenders(), ", "))
-	c.Flags().StringVar(&pacing, "pacing", "off", "off = as fast as it goes; on = with the rates that spare real BMCs, which takes seconds for each 250 BMCs")
-	c.Flags().Float64SliceVar(&cfg.Dead, "dead", nil, "shares of dead BMCs to measure the age of the others' power state with, like 0.05,0.2; 0 = with none")
-	c.Flags().DurationVar(&cfg.Interval, "interval", 5*time.Second, "how often each BMC is read then")
+	c.Flags().StringVar(&pacing, "pacing", "off", "off = full speed; on = with the rate limits for real BMCs, which takes seconds for each 250 BMCs")
+	c.Flags().Float64SliceVar(&cfg.Dead, "dead", nil, "measure the age of power states with these shares of dead BMCs, like 0.05,0.2; 0 = none dead")
+	c.Flags().DurationVar(&cfg.Interval, "interval", 5*time.Second, "time between readings, with --dead or --protocol mixed")
 	return c
 }
 
 func syncFlags(c *cobra.Command, cfg *bench.SyncConfig, bmcs, rounds int) {
 	c.Flags().IntVar(&cfg.BMCs, "bmcs", bmcs, "how many BMCs")
 	c.Flags().IntVar(&cfg.Rounds, "rounds", rounds, "how many rounds")
-	c.Flags().Int64Var(&cfg.Window, "window", 512, "readings under way at a time")
+	c.Flags().Int64Var(&cfg.Window, "window", 512, "concurrent readings")
 }
 
 func newBenchGrowth() *cobra.Command {
@@ -103,10 +103,9 @@ func newBenchGrowth() *cobra.Command {
 	var f benchFlags
 	c := &cobra.Command{
 		Use: "growth", Short: "What a node costs in fleets of several sizes", Args: noArgs,
-		Long: `Sets up fleets of several sizes at once, and reads each as fast as it goes, in turns: CPU for each reading and memory for each
-node, of the whole conductor, of the engine alone, and of the raw echo. Needs about 15 KB of memory for each node of all sizes
-together, and 5 KB for each BMC of the simulator; sizes that do not fit into the memory that is available are left out, and it
-says so.`,
+		Long: `Sets up fleets of several sizes at once, and reads them in turns at full speed. Reports CPU per reading and memory per node
+for the whole conductor, the engine alone, and the raw echo. Needs about 15 KB of memory for each node of all fleets, and
+5 KB for each simulated BMC. Sizes that do not fit into memory are skipped and named.`,
 		Example: "  ferrite bench growth --sizes 1000,10000,100000 --out bench/results",
 		PreRunE: func(c *cobra.Command, _ []string) error { return f.check(c, "growth", bench.AnySize) },
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -120,7 +119,7 @@ says so.`,
 	f.add(c)
 	c.Flags().IntSliceVar(&cfg.Sizes, "sizes", []int{1000, 5000, 10_000, 20_000, 50_000, 100_000}, "sizes of the fleets")
 	c.Flags().IntVar(&cfg.Rounds, "rounds", 7, "how many rounds")
-	c.Flags().Int64Var(&cfg.Window, "window", 512, "readings under way at a time")
+	c.Flags().Int64Var(&cfg.Window, "window", 512, "concurrent readings")
 	return c
 }
 
@@ -145,7 +144,7 @@ a time. Reads and PATCH also run on a tenth of the fleet. Client and server shar
 	f.add(c)
 	c.Flags().IntVar(&cfg.Nodes, "bmcs", 1000, "how many nodes are stored")
 	c.Flags().IntVar(&cfg.Rounds, "rounds", 3, "how many rounds")
-	c.Flags().IntVar(&cfg.Clients, "clients", 8, "how many clients ask at a time")
+	c.Flags().IntVar(&cfg.Clients, "clients", 8, "concurrent clients")
 	c.Flags().IntVar(&cfg.Watchers, "watchers", 100, "how many watches are open; each needs two file descriptors")
 	c.Flags().StringVar(&cfg.Only, "only", "", "run the cases whose names contain one of these comma-separated texts")
 	c.Flags().DurationVar(&cfg.For, "for", 3*time.Second, "how long each kind of request is made in a round")
@@ -177,11 +176,11 @@ TCP, at the leader and at a follower; and calls another process as conductors ca
 	}
 	f.add(c)
 	c.Flags().IntVar(&cfg.Rounds, "rounds", 3, "how many rounds")
-	c.Flags().IntVar(&cfg.Writers, "writers", 64, "how many write at a time")
-	c.Flags().IntSliceVar(&cfg.Voters, "voters", []int{1, 3, 5}, "sizes of the logs")
+	c.Flags().IntVar(&cfg.Writers, "writers", 64, "concurrent writers")
+	c.Flags().IntSliceVar(&cfg.Voters, "voters", []int{1, 3, 5}, "numbers of voters to measure")
 	c.Flags().DurationVar(&cfg.For, "for", 2*time.Second, "how long each turn lasts")
 	c.Flags().IntVar(&cfg.Calls, "calls", 4000, "calls to the other process in a turn")
-	c.Flags().StringVar(&f.disk, "dir", "", "folder on the disk to measure (default the system's for temporary files)")
+	c.Flags().StringVar(&f.disk, "dir", "", "folder on the disk to measure (default: the system's temporary folder)")
 	return c
 }
 
@@ -189,10 +188,10 @@ func newBenchTakeover() *cobra.Command {
 	cfg := bench.TakeoverConfig{}
 	var f benchFlags
 	c := &cobra.Command{
-		Use: "takeover", Short: "kill -9 of one of three conductors: when its nodes go on", Args: noArgs,
-		Long: `Starts three conductors as processes of their own, on loopback addresses of their own, with a share of the nodes each, and
-kills one with SIGKILL: a follower of the log, then its leader. Measures when the others have noticed, when each lost node takes
-a write, when all are in a sweep again and confirmed by their BMCs, and the longest time without an answer for a reader.`,
+		Use: "takeover", Short: "Takeover time after kill -9 of one of three conductors", Args: noArgs,
+		Long: `Starts three conductor processes on separate loopback addresses, and kills one with SIGKILL: first a follower, then the
+leader. Measures the time until the others notice, until each lost node accepts a write, and until all are back in the power
+sync and read from their BMCs. Also reports the longest time that a reader gets no answer.`,
 		Example: "  ferrite bench takeover --bmcs 10000 --rounds 3 --out bench/results",
 		PreRunE: func(c *cobra.Command, _ []string) error { return f.checkTakeover(c, "takeover", cfg) },
 		RunE:    func(c *cobra.Command, _ []string) error { return f.takeover(c, cfg) },
@@ -263,7 +262,7 @@ func takeoverFlags(c *cobra.Command, cfg *bench.TakeoverConfig) {
 	c.Flags().IntVar(&cfg.Rounds, "rounds", 3, "how many rounds, of two kills each")
 	c.Flags().IntVar(&cfg.Sample, "sample", 200, "lost nodes that are written to")
 	c.Flags().DurationVar(&cfg.Interval, "interval", 10*time.Second, "sync_power_state_interval")
-	c.Flags().StringVar(&cfg.Profile, "profile", "fast", "of the gossip: fast, mid, lan")
+	c.Flags().StringVar(&cfg.Profile, "profile", "fast", "gossip profile: fast, mid, lan")
 }
 
 // newWorker returns the command that benchmarks run as child processes.

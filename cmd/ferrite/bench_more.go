@@ -51,13 +51,13 @@ cell size each resource runs out. Simulates a day with a wave of commands and a 
 		},
 	}
 	f := c.Flags()
-	f.StringVar(&from, "from", from, "folder of kept results")
+	f.StringVar(&from, "from", from, "folder of saved results")
 	f.IntVar(&p.Nodes, "nodes", p.Nodes, "nodes of the whole fleet")
 	f.IntVar(&p.Cell, "cell", p.Cell, "nodes of a cell")
 	f.IntVar(&p.Conductors, "conductors", p.Conductors, "conductors of a cell")
 	f.Float64Var(&memory, "memory", memory, "memory of a conductor in GB")
 	f.DurationVar(&d.Interval, "interval", d.Interval, "sync_power_state_interval")
-	f.Float64Var(&d.Writes, "writes", d.Writes, "commits a node and day")
+	f.Float64Var(&d.Writes, "writes", d.Writes, "commits per node and day")
 	f.Float64Var(&d.Wave, "wave", d.Wave, "share of the nodes that are commanded at once")
 	return c
 }
@@ -67,12 +67,12 @@ func newBenchAll() *cobra.Command {
 	var f benchFlags
 	var other otherwise
 	c := &cobra.Command{
-		Use: "all", Short: "All benches, one after the other, as the kept results were made", Args: noArgs,
-		Long: `Runs all benches with the sizes of the kept results, which takes about half an hour and 6 GB of memory. --quick takes small
-fleets and few rounds, to see that all of them work; its results have "-quick" in their names and are compared with such only.
---bmcs takes one size instead: sync (with 5 % and 20 % dead), api, takeover and console once each, with so many nodes (takeover and
-console with 100 at least), and growth with a hundredth, a tenth and all of them; commit has none. --rounds is for all of them,
---against for sync. All flags are looked at before the first bench starts; one that fails does not keep the others from running.`,
+		Use: "all", Short: "Run all benches with the sizes of the saved results", Args: noArgs,
+		Long: `Runs all benches with the sizes of the saved results, in about half an hour and 6 GB of memory. --quick uses small fleets
+and few rounds as a smoke test; its results are named "-quick" and compared only with each other.
+--bmcs sets one size for sync (with 5 % and 20 % dead), api, takeover and console (at least 100 for the last two); growth
+uses a hundredth, a tenth and all of it, and commit ignores it. --rounds applies to all benches, --against to sync.
+All flags are checked before the first bench starts. A failed bench does not stop the others.`,
 		Example: "  ferrite bench all --out bench/results\n  ferrite bench all --quick\n  ferrite bench all --bmcs 2000 --rounds 3 --against echo",
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := f.check(c, "", bench.AnySize); err != nil {
@@ -111,8 +111,8 @@ console with 100 at least), and growth with a hundredth, a tenth and all of them
 		},
 	}
 	f.add(c)
-	c.Flags().IntVar(&other.bmcs, "bmcs", 1000, "one size for all benches (default the sizes of the kept results)")
-	c.Flags().IntVar(&other.rounds, "rounds", 7, "rounds of each bench (default as the kept results were made)")
+	c.Flags().IntVar(&other.bmcs, "bmcs", 1000, "one size for all benches (default the sizes of the saved results)")
+	c.Flags().IntVar(&other.rounds, "rounds", 7, "rounds of each bench (default as in the saved results)")
 	c.Flags().StringVar(&other.against, "against", strings.Join(bench.Contenders(), ","), "what sync is compared with")
 	for _, name := range []string{"bmcs", "rounds"} {
 		c.Flags().Lookup(name).DefValue = "0" // the help text describes the default

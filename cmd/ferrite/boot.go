@@ -12,20 +12,20 @@ import (
 )
 
 func newBoot() *cobra.Command {
-	return group("boot", "How machines boot from the network", "", "  ferrite boot dnsmasq --config ferrite.yaml --tftp 192.0.2.1", newBootDnsmasq())
+	return group("boot", "Set up network boot", "", "  ferrite boot dnsmasq --config ferrite.yaml --tftp 192.0.2.1", newBootDnsmasq())
 }
 
 func newBootDnsmasq() *cobra.Command {
 	var tftp string
 	c := &cobra.Command{
 		Use: "dnsmasq", Short: "Print the configuration for the site's dnsmasq", Args: noArgs,
-		Long: `Print the lines that the site's dnsmasq needs, so that machines get iPXE, and iPXE its scripts.
+		Long: `Print the dnsmasq configuration that directs machines to iPXE, and iPXE to its scripts.
 
 Firmware loads undionly.kpxe (BIOS) or snponly.efi (UEFI) by TFTP; both are in /usr/lib/ipxe with Debian's package ipxe. UEFI that boots
-by HTTP gets snponly.efi from a conductor, which has it from there or from one of boot_folders. From then on all goes over HTTP: the first
+by HTTP gets snponly.efi from a conductor, which reads it from that folder or from boot_folders. iPXE then uses HTTP: the first
 script is BOOT-URL/boot/ipxe.
 
-BOOT-URL is the setting boot_url, of which flag, environment and file are read as by "ferrite serve".`,
+BOOT-URL is the setting boot_url, from a flag, the environment or the file, as for "ferrite serve".`,
 		Example: "  ferrite boot dnsmasq --config ferrite.yaml --tftp 192.0.2.1 > /etc/dnsmasq.d/ferrite.conf\n" +
 			"  ferrite boot dnsmasq --boot-url http://boot.example:6386 --tftp 192.0.2.1\n" +
 			"  dnsmasq --test",

@@ -17,22 +17,21 @@ func newClusterRecover() *cobra.Command {
 	var dir, name string
 	var yes bool
 	c := &cobra.Command{
-		Use: "recover", Short: "Make the log of a stopped conductor one of its own, when most voters are lost for good", Args: noArgs,
-		Long: `Make the log in a stopped conductor's data folder one of a single voter: itself. It is the way out when most of the voters
-are lost for good, with their disks. It changes that folder and asks nobody.
+		Use: "recover", Short: "Rebuild a cluster from one survivor after most voters are permanently lost", Args: noArgs,
+		Long: `Make a stopped conductor the only voter of its log. Use this when most voters are permanently lost, with their disks.
+The command changes that conductor's data folder and contacts no other conductor.
 
-It is dangerous, because it ends the promise that nothing acknowledged is lost:
-  - What only the lost conductors held is lost. Choose the survivor that is furthest: "ferrite verify DIR" tells the newest
-    revision of a folder.
-  - If another conductor of the old cluster runs on, there are two logs, and two conductors that command the same BMCs. Stop
-    all others first, and see to it that they stay stopped. (Where they reach each other, the one that is started second ends
-    by itself and says why.)
+It is dangerous:
+  - Acknowledged changes that only the lost conductors held are lost. Choose the survivor with the highest revision;
+    "ferrite verify DIR" prints it.
+  - If a conductor of the old cluster still runs, two clusters command the same BMCs. Stop all others first, and keep them
+    stopped. (If the two can reach each other, the one that starts second exits and says why.)
 
-If the others are only down or cut off, do not do this: start them, or mend the network, and all goes on by itself.
+If the others are only down or cut off, do not do this: start them or repair the network, and the cluster resumes by itself.
 
-Afterwards start this conductor with the same name, key file and --bootstrap-expect as before. The log is that of a new cluster
-then, with another id: it refuses the old data folders of the others. Move these away: the others join as new members, and get
-everything from this one. A recovery that was interrupted is begun anew by the same command.`,
+Afterwards start this conductor with the same name, key file and --bootstrap-expect as before. The cluster has a new id and
+refuses the others' old data folders. Move those aside; the others then join as new members and copy everything from this
+one. If a recovery is interrupted, repeat the command.`,
 		Example: "  systemctl stop ferrite                              # on every host\n" +
 			"  cp -a /var/lib/ferrite /var/lib/ferrite.before\n" +
 			"  ferrite cluster recover --data-dir /var/lib/ferrite --name c1\n" +
@@ -56,7 +55,7 @@ everything from this one. A recovery that was interrupted is begun anew by the s
 	}
 	f := c.Flags()
 	f.StringVar(&dir, "data-dir", "", "data folder of the conductor that survived; it must be stopped")
-	f.StringVar(&name, "name", "", "its name")
+	f.StringVar(&name, "name", "", "name of that conductor")
 	f.BoolVar(&yes, "yes", false, "do not ask")
 	return c
 }

@@ -26,13 +26,14 @@ func newClusterMembers(a *apiFlags) *cobra.Command {
 		Use: "members", Short: "List the conductors, and say what the cluster survives", Args: noArgs,
 		Long: `List the conductors, and say what the cluster survives.
 
-State: alive; starting (takes no requests yet); draining (gives its nodes away); cordoned (takes nothing new); cut (has no contact to the log, so that others
-may take its nodes); gone. Role: the log's leader, a voter, or a non-voter, which keeps everything and takes over the vote of
-a voter that is lost. Lag: revisions of the log that it is behind. Nodes: how many belong there. The exit code is 1 while the cluster
-has no quorum.
+State: alive, starting (takes no requests yet), draining (hands over its nodes), cordoned (takes no new nodes),
+       cut (cannot reach the log, so others may take its nodes), or gone.
+Role:  leader, voter, or non-voter (keeps a full replica and can replace a lost voter).
+Lag:   revisions behind the log.
+Nodes: the number assigned to it.
 
---watch shows the list anew again and again, also when the conductor that was asked goes away; off a terminal it prints what
-there is and then one line a change.`,
+The exit code is 1 without a quorum. --watch keeps the list up to date, even if the conductor that it asks goes down;
+without a terminal it prints the list and then one line for each change.`,
 		Example: "  ferrite cluster members\n" +
 			"  ferrite cluster members --watch\n" +
 			"  ferrite cluster members -o json | jq -r '.members[] | select(.state != \"alive\") | .name'",
@@ -67,8 +68,8 @@ there is and then one line a change.`,
 	}
 	f := c.Flags()
 	f.StringVarP(&output, "output", "o", "table", "table, json or yaml")
-	f.BoolVar(&watch, "watch", false, "go on showing it until Ctrl-C")
-	f.DurationVar(&every, "interval", time.Second, "with --watch: how often to look")
+	f.BoolVar(&watch, "watch", false, "keep updating until Ctrl-C")
+	f.DurationVar(&every, "interval", time.Second, "with --watch: time between updates")
 	return c
 }
 
@@ -194,12 +195,12 @@ func newClusterOwners(a *apiFlags) *cobra.Command {
 	var output string
 	var summary bool
 	c := &cobra.Command{
-		Use: "owners [NODE]", Short: "Tell which conductor has which nodes, or whose a node is",
-		Long: `Tell how many nodes each conductor has, or of one node where it belongs and why, who has written it last and in which
-epoch, and what is under way on it.
+		Use: "owners [NODE]", Short: "Show node counts by conductor, or the owner of a node",
+		Long: `Show how many nodes each conductor has. For one node, show which conductor it belongs to and why, which one wrote it last
+and in which epoch, and its running operation.
 
-A node moves without being written; whoever writes it next becomes its owner in the record. So after a change of the members
-"belongs" and "in the record" differ for a while, and that is well.`,
+A node moves without a write, and its record names the new owner only after the next write. So it is normal that "belongs"
+and "in the record" differ after a membership change.`,
 		Example: "  ferrite cluster owners\n" +
 			"  ferrite cluster owners --summary -o json\n" +
 			"  ferrite cluster owners r07n09",
@@ -240,7 +241,7 @@ A node moves without being written; whoever writes it next becomes its owner in 
 		},
 	}
 	c.Flags().StringVarP(&output, "output", "o", "table", "table, json or yaml")
-	c.Flags().BoolVar(&summary, "summary", false, "the counts; what it shows without a node anyhow")
+	c.Flags().BoolVar(&summary, "summary", false, "show the counts (the default without NODE)")
 	return c
 }
 

@@ -20,11 +20,10 @@ func newClusterWait(a *apiFlags) *cobra.Command {
 	var timeout time.Duration
 	c := &cobra.Command{
 		Use: "wait [NAME...]", Short: "Wait until conductors are back and take nodes",
-		Long: `Wait until conductors are there, keep up with the log and take nodes; without a name, until all members are and the log has a
-quorum. So a script can restart one after the other without being one too many away.
+		Long: `Wait until the named conductors are alive, have caught up with the log and take nodes. Without a name, wait for all members
+and for a quorum. Use it between the steps of a rolling restart.
 
-What is waited for is told on standard error, each time that it changes. When --timeout is over the exit code is 1, and the error
-says what is missing.`,
+Standard error shows what the command is waiting for. After --timeout it names what is missing and exits with 1.`,
 		Example: "  ferrite cluster wait c2 --timeout 2m\n" +
 			"  ferrite cluster drain c2 && ssh c2 systemctl restart ferrite && ferrite cluster wait c2\n" +
 			"  ferrite cluster wait",

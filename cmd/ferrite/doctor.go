@@ -31,14 +31,14 @@ func newDoctor() *cobra.Command {
 	a := &apiFlags{}
 	c := &cobra.Command{
 		Use: "doctor", Short: "Check a conductor and its host, and suggest fixes", Args: noArgs,
-		Long: `Look at the settings, the data folder, clocks, limits, ports, the running conductor, NATS and each class of BMCs (driver and
-vendor), and say of each whether it is in order; if not, what was wanted and what to do. The exit code is 1 if anything fails.
+		Long: `Check the settings, the data folder, clocks, limits, ports, the running conductor, NATS and each class of BMCs (driver and
+vendor). Each problem comes with the expected value and advice. The exit code is 1 if a check fails.
 
-It works with the conductor running and stopped. Give it the settings that the conductor has (--config, FERRITE_...), and run
-it as root or as the conductor's user: others cannot see all.
+It works whether or not the conductor runs. Give it the conductor's settings (--config, FERRITE_...), and run it as root or
+as the conductor's user, because other users cannot read everything.
 
-It changes nothing. A small file in the data folder times the disk, and one BMC of each class is asked what it answers to
-anybody, without a session; --no-probe leaves both out.`,
+It changes nothing. It times the disk with a small file in the data folder, and probes one BMC of each class without a
+login; --no-probe skips both.`,
 		Example: "  ferrite doctor --config /etc/ferrite/ferrite.yaml --data-dir /var/lib/ferrite\n" +
 			"  ferrite doctor --data-dir ferrite-data -o json | jq '.findings[] | select(.status != \"ok\")'\n" +
 			"  ferrite doctor --api https://conductor:6385 --user admin --password-file admin.pw",
@@ -71,7 +71,7 @@ anybody, without a session; --no-probe leaves both out.`,
 // doctorFlags say where the API is; without them the settings do.
 func doctorFlags(c *cobra.Command, a *apiFlags) {
 	f := c.Flags()
-	f.StringVar(&a.url, "api", os.Getenv("FERRITE_API"), "where the API is (default: as the settings say)")
+	f.StringVar(&a.url, "api", os.Getenv("FERRITE_API"), "API URL (default: from the settings)")
 	f.StringVar(&a.user, "user", os.Getenv("FERRITE_API_USER"), "user for http_basic")
 	f.StringVar(&a.passwordFile, "password-file", "", "file that holds its password")
 	f.StringVar(&a.ca, "ca-file", os.Getenv("FERRITE_API_CA"), "PEM file of the certificate authorities to trust instead of the system's")

@@ -95,12 +95,12 @@ critical), sensor_health_at and sensor_health_sensors, from the last sensor read
 	f.StringVar(&l.driver, "driver", "", "only nodes of this driver")
 	f.StringVar(&l.maintenance, "maintenance", "", "only nodes in maintenance (true), or not (false)")
 	f.Lookup("maintenance").NoOptDefVal = "true"
-	f.StringVar(&l.given, "fields", "", "columns by wire name, with commas between them")
+	f.StringVar(&l.given, "fields", "", "columns as comma-separated API field names")
 	f.BoolVar(&l.long, "long", false, "more columns; with -o json or yaml all fields")
-	f.StringVar(&l.sort, "sort", "", "field to sort by, with :desc the other way round")
+	f.StringVar(&l.sort, "sort", "", "field to sort by; append :desc to reverse")
 	f.BoolVar(&l.fold, "fold", false, "group by state, with host ranges")
 	f.StringVarP(&l.output, "output", "o", "table", "table, json or yaml")
-	f.BoolVar(&l.watch, "watch", false, "go on showing it until Ctrl-C")
+	f.BoolVar(&l.watch, "watch", false, "keep updating until Ctrl-C")
 	f.DurationVar(&l.every, "interval", 2*time.Second, "with --watch: time between updates")
 	return c
 }

@@ -55,7 +55,7 @@ A sensor has a value with a unit, or states. json and yaml include the threshold
 			})
 		},
 	}
-	c.Flags().StringVar(&kind, "type", "", "only sensors whose type begins so, like temperature, fan, voltage, \"power supply\"")
+	c.Flags().StringVar(&kind, "type", "", "only sensors of types with this prefix, like temperature, fan, voltage, \"power supply\"")
 	c.Flags().BoolVar(&alarms, "alarms", false, "only sensors beyond a threshold")
 	m.lookFlags(c)
 	return c
@@ -121,7 +121,7 @@ func newNodeEvents(a *apiFlags) *cobra.Command {
 			})
 		},
 	}
-	c.Flags().IntVar(&limit, "limit", 0, "only the newest so many of each node; 0 = up to 1000")
+	c.Flags().IntVar(&limit, "limit", 0, "number of newest events for each node; 0 = up to 1000")
 	c.Flags().BoolVar(&erase, "clear", false, "erase them")
 	c.Flags().BoolVar(&m.yes, "yes", false, fmt.Sprintf("with --clear: do not ask before more than %d nodes are changed", manyNodes))
 	m.lookFlags(c)

@@ -47,7 +47,7 @@ Without --seconds a light stays on until it is switched off. BMCs before IPMI 2.
 			})
 		},
 	}
-	c.Flags().IntVar(&seconds, "seconds", 0, "for how long the light is on, up to 255; for good if not given")
+	c.Flags().IntVar(&seconds, "seconds", 0, "how long the light stays on, up to 255 (default: until switched off)")
 	m.plainFlags(c)
 	return c
 }
@@ -123,7 +123,7 @@ complete when the command returns. The node's capability boot_mode selects UEFI 
 			})
 		},
 	}
-	c.Flags().BoolVar(&persistent, "persistent", false, "for all starts, not only the next one")
+	c.Flags().BoolVar(&persistent, "persistent", false, "for every boot, not only the next one")
 	m.plainFlags(c)
 	return c
 }

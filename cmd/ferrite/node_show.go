@@ -59,7 +59,7 @@ func newNodeShow(a *apiFlags) *cobra.Command {
 	}
 	c.Flags().StringVarP(&output, "output", "o", "table", "table, json or yaml")
 	c.Flags().BoolVar(&all, "all", false, "show empty fields too")
-	c.Flags().BoolVar(&watch, "watch", false, "go on showing it until Ctrl-C")
+	c.Flags().BoolVar(&watch, "watch", false, "keep updating until Ctrl-C")
 	c.Flags().DurationVar(&every, "interval", time.Second, "with --watch: time between updates")
 	return c
 }

@@ -14,7 +14,7 @@ import (
 )
 
 func newNotifications() *cobra.Command {
-	return group("notifications", "Watch what a conductor tells the world",
+	return group("notifications", "Follow and replay notifications",
 		"Ironic's versioned notifications, as a conductor publishes them on NATS.",
 		"  ferrite notifications tail\n  ferrite notifications replay --from oldest", newNotificationsTail(), newNotificationsReplay())
 }

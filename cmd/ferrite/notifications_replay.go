@@ -50,11 +50,11 @@ the command says so and prints no notifications.
 	}
 	f := c.Flags()
 	f.StringVar(&r.from, "from", "", "first revision (needed)")
-	f.StringVar(&r.to, "to", "", "last revision (default: what there is now)")
+	f.StringVar(&r.to, "to", "", "last revision (default: the newest)")
 	f.StringVar(&r.subject, "subject", "", "which notifications, with NATS's wildcards (default: all)")
 	f.StringVarP(&r.output, "output", "o", "text", "text, or json: the bodies as they are")
 	f.BoolVar(&r.publish, "publish", false, "publish them again instead of printing them")
-	f.StringVar(&r.nats, "nats-url", "nats://127.0.0.1:4222", "with --publish: where NATS is")
+	f.StringVar(&r.nats, "nats-url", "nats://127.0.0.1:4222", "with --publish: NATS URL")
 	bindAPI(c, &r.flags)
 	return c
 }

@@ -66,10 +66,10 @@ all servers, separated by commas. The command asks the API once whether notifica
 		RunE: func(c *cobra.Command, _ []string) error { return t.run(c) },
 	}
 	f := c.Flags()
-	f.StringVar(&t.url, "nats-url", "nats://127.0.0.1:4222", "where NATS is; several servers with commas between")
+	f.StringVar(&t.url, "nats-url", "nats://127.0.0.1:4222", "NATS URLs, separated by commas")
 	f.StringVar(&t.subject, "subject", notify.AllSubjects, "which notifications")
 	f.StringVarP(&t.output, "output", "o", "text", "text, or json: the bodies as they are")
-	f.IntVar(&t.count, "count", 0, "end after so many, 0 = never")
+	f.IntVar(&t.count, "count", 0, "exit after this many, 0 = never")
 	bindAPI(c, &t.flags)
 	return c
 }

@@ -19,7 +19,7 @@ import (
 )
 
 func newSecrets() *cobra.Command {
-	return group("secrets", "The key that BMC passwords are sealed with", `BMC passwords and other secrets are sealed (encrypted) with the cluster key before they are stored. These commands name
+	return group("secrets", "Rotate the key that encrypts BMC passwords", `BMC passwords and other secrets are sealed (encrypted) with the cluster key before they are stored. These commands name
 keys by fingerprints, which are safe to share. See docs/KEYS.md.`,
 		"  ferrite secrets status\n  ferrite secrets rotate\n  ferrite secrets drop", newSecretsRotate(), newSecretsDrop(), newSecretsStatus())
 }
@@ -44,8 +44,8 @@ If the old key has leaked, change the BMC passwords too: it still opens old back
 		RunE: func(c *cobra.Command, _ []string) error { return rotateSecrets(c, a, file, finger) },
 	}
 	bindAPI(c, a)
-	c.Flags().StringVar(&file, "new-key-file", "", "of one conductor: file with the new key, as \"ferrite cluster key\" prints it (default: the conductor makes one)")
-	c.Flags().StringVar(&finger, "key", "", "of several conductors: fingerprint of the new key (default: the only other one that they know)")
+	c.Flags().StringVar(&file, "new-key-file", "", "single conductor: file with the new key, as \"ferrite cluster key\" prints it (default: the conductor makes one)")
+	c.Flags().StringVar(&finger, "key", "", "cluster: fingerprint of the new key (default: the only other one that they know)")
 	return c
 }
 

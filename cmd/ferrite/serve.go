@@ -25,16 +25,17 @@ func newServe() *cobra.Command {
 		Long: `Run a conductor until SIGTERM or SIGINT.
 
 Every setting is a flag, an environment variable (FERRITE_ and the flag's name in capitals with underscores) and a key
-of the file that --config names, YAML or Ironic's own INI; a flag wins over the environment, that over the file. Ironic's
+of the file that --config names, YAML or Ironic's own INI; flags override the environment, and both the file. Ironic's
 options keep their names; a group other than conductor is a prefix: --ipmi-min-command-interval,
 FERRITE_IPMI_MIN_COMMAND_INTERVAL, ipmi.min_command_interval. Durations are like 2s, 500ms or plain seconds. Settings that
-make no sense here are accepted and explained ("ferrite config show --effective").
+have no effect here are accepted and explained ("ferrite config show --effective").
 
 At SIGTERM /readyz turns 503 at once, requests are served for another second, running operations reach a safe point,
 BMC sessions are closed, and the exit code is 0. A second signal ends the process at once.
 
-At SIGHUP the settings are read again: log level, notifications, certificates, the power sync, the rules of operations,
-the limits of the API and the keys in --cluster-key-file change at once, other changes are named in a warning, and a bad file changes nothing. Certificates and the htpasswd file are read again whenever they change.`,
+SIGHUP reloads the settings: log level, notifications, certificates, power sync, operation settings, API limits and the
+keys in --cluster-key-file. A warning names changes that need a restart, and a bad file changes nothing. Certificates and
+the htpasswd file are reread whenever they change.`,
 		Example: "  ferrite serve --data-dir /var/lib/ferrite\n" +
 			"  ferrite serve --config /etc/ferrite.yaml --sync-power-state-interval 30s\n" +
 			"  ferrite serve --api-listen 0.0.0.0:6385 --auth-strategy http_basic --htpasswd-file /etc/ferrite.htpasswd\n" +

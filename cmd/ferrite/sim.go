@@ -33,24 +33,24 @@ func newSim() *cobra.Command {
 BMC number i (from 0) answers at address-base + i, all on one UDP socket; its machine is off at first. Which BMCs are
 dead is fixed by the seed. Datagrams whose destination is outside 127.0.0.0/8 are dropped.
 
-With --control, a small HTTP API shows and changes what no conductor can:
+With --control, a small HTTP API inspects and changes the BMCs directly:
   GET /bmcs/3    power, boot device, sessions, log of commands
   PUT /bmcs/3    {"power":"on|off", "dead":bool, "latency":"3s", "refuse_power":bool,
                  "lose_replies":bool, "password":"new", "fault":"garbage",
                  "event":"13 bytes in hex"}, any of them
 
-Faults, of --fault and of PUT, one a BMC:
+Faults for --fault and PUT, one per BMC:
 ` + faultLines(sim.Faults()) + `
-docs/BMCS.md tells what comes of each fault and what each key of PUT does.
+docs/BMCS.md explains each fault and each key of PUT.
 
 Each BMC has a serial console (SOL) with a small shell behind it. --loss, --latency and faults such as lossy and
-reordered apply to it too. Faults, of --sol-fault and of PUT /bmcs/3/console (docs/SOL.md):
+reordered apply to it too. Faults for --sol-fault and PUT /bmcs/3/console (docs/SOL.md):
 ` + faultLines(sim.SOLFaults()) + `
-With --agents the machines have a disk, and a ramdisk with an agent where they boot from network or CD. The control API
-tells what each was told and what is on its disk: GET /bmcs/3/agent. Faults, of --agent-fault and of PUT /bmcs/3/agent:
+With --agents each machine has a disk, and runs an agent when it boots from network or CD. GET /bmcs/3/agent shows the
+agent's commands and the disk's content. Faults for --agent-fault and PUT /bmcs/3/agent:
 ` + faultLines(agents.Faults()) + `
 ` + simRedfishHelp() + `
---nodes-file writes all machines, with the addresses of their network cards, as "baremetal create FILE" takes them:
+--nodes-file writes all machines, with their MAC addresses, for "baremetal create FILE":
 as ipmi nodes, or with --redfish as redfish nodes.`,
 		Example: "  ferrite sim --bmcs 50 --control 127.0.0.1:6231\n" +
 			"  ipmitool -I lanplus -H 127.1.0.1 -p 6230 -U admin -P password power status\n" +

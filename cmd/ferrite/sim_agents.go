@@ -30,12 +30,12 @@ func (a *simAgents) register(c *cobra.Command) {
 	a.cfg = agents.Defaults()
 	f := c.Flags()
 	f.BoolVar(&a.on, "agents", false, "let machines that boot from network or CD run a ramdisk with an agent")
-	f.StringVar(&a.cfg.BootURL, "boot-url", "", "what serves their boot scripts, at /boot/mac/MAC")
-	f.StringVar(&a.cfg.APIURL, "api-url", "", "their API, where no boot script names one")
+	f.StringVar(&a.cfg.BootURL, "boot-url", "", "server of the machines' boot scripts, at /boot/mac/MAC")
+	f.StringVar(&a.cfg.APIURL, "api-url", "", "agents' API URL, if no boot script names one")
 	f.StringVar(&a.cfg.Listen, "agents-listen", a.cfg.Listen, "loopback address at which all agents answer")
 	config.DurationFlag(f, &a.cfg.Boot, "agent-boot", "time from power on to the boot script")
 	config.DurationFlag(f, &a.cfg.Step, "agent-step", "time that each step takes")
-	f.Float64Var(&a.cfg.Speed, "agent-speed", a.cfg.Speed, "how much faster than real ones agents pause between heartbeats and tries")
+	f.Float64Var(&a.cfg.Speed, "agent-speed", a.cfg.Speed, "divide the agents' pauses between heartbeats and retries by this factor")
 	f.StringToStringVar(&a.faults, "agent-fault", nil, "shares of agents with a fault each, like dies=0.1,late=0.01 (listed above)")
 	_ = c.RegisterFlagCompletionFunc("agent-fault", completeShares(agents.Faults())) // the flag is there
 }

@@ -25,7 +25,7 @@ type simRedfish struct {
 func simRedfishHelp() string {
 	return `With --redfish the same machines answer Redfish at https://(address-base + i):PORT. BMC i has vendor i mod 5 of
 ` + strings.Join(redfish.Vendors(), ", ") + `. GET /bmcs/3/redfish of the control API shows its counters and requests.
-Faults, of --redfish-fault and of PUT /bmcs/3/redfish:
+Faults for --redfish-fault and PUT /bmcs/3/redfish:
 ` + faultLines(redfish.Faults())
 }
 

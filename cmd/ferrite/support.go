@@ -49,9 +49,9 @@ It changes nothing and works whether or not the conductor runs. FILE has mode 06
 	hideSettings(c)
 	doctorFlags(c, a)
 	f := c.Flags()
-	f.BoolVar(&o.force, "force", false, "replace FILE if it is there")
+	f.BoolVar(&o.force, "force", false, "overwrite an existing FILE")
 	f.StringVar(&o.logFile, "log-file", "", "the conductor's log (default: systemd's journal of ferrite.service)")
-	f.IntVar(&o.logLines, "log-lines", 5000, "how many of its last lines")
+	f.IntVar(&o.logLines, "log-lines", 5000, "number of log lines to include")
 	f.BoolVar(&o.quiet, "no-probe", false, "write no file to time the disk, and send nothing to BMCs")
 	f.BoolVar(&o.noVerify, "no-verify", false, "leave out the check of the store, which reads all of it")
 	return c

@@ -33,17 +33,17 @@ var faults = []struct {
 	name Fault
 	does string
 }{
-	{Dies, "ends once in one of its first three steps and starts anew, without its token, as after a boot from the network"},
+	{Dies, "crashes once in its first three steps and restarts without its token, as after a network boot"},
 	{Reboots, "is in a machine that restarts by itself, once, in one of its first three steps"},
 	{Late, "takes 1 to 5 s for each answer"},
-	{Busy, "refuses every other command as busy, though it does nothing"},
-	{Versions, "gets other hardware managers once, after its steps were read"},
-	{Certificate, "shows another certificate than its heartbeats bring, once"},
+	{Busy, "refuses every other command as busy while it is idle"},
+	{Versions, "changes its hardware managers once, after its steps were read"},
+	{Certificate, "once presents a certificate that differs from the one in its heartbeats"},
 	{Silent, "loses two of three heartbeats"},
-	{Token, "finds its token taken by somebody who was quicker, once"},
+	{Token, "once finds that an earlier lookup took its token"},
 	{Image, "gets only the first half of its first image"},
-	{Poisoned, "answers 500 to each question for its commands after its first step, once"},
-	{Clock, "believes that it is 1970"},
+	{Poisoned, "answers 500 to each request for command status after its first step, once"},
+	{Clock, "has its clock at 1970"},
 }
 
 // Faults lists all faults.
