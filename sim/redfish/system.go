@@ -72,6 +72,7 @@ func (c *call) getSystem() answer {
 	if !c.managerMedia {
 		o["VirtualMedia"] = link(c.media)
 	}
+	c.addDetail(o)
 	return found(c.withLED(o))
 }
 
