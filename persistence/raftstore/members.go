@@ -65,9 +65,9 @@ func (ms *Members) status() MemberStatus {
 	}
 	m.Clock = time.Now()
 	m.Term = ms.s.termAt(uint64(m.Applied))
-	m.Flying = ms.s.Keys.flights.old() // before the keys: what is sealed with the old one from here on would be told of
 	m.Turn = ms.s.Keys.Rotation()
 	m.Keys = m.Turn.Keys
+	m.Flying = ms.s.Keys.flights.old() // after the keys: a status that names the new key must count the writes of the old one
 	ms.s.Keys.turn.mu.Lock()
 	m.Pinned = ms.s.Keys.turn.pinned
 	ms.s.Keys.turn.mu.Unlock()
