@@ -89,12 +89,13 @@ func (s *Service) accept(t ticket, ln *net.TCPListener) net.Conn {
 		_ = ln.Close()
 	}()
 	for {
-		conn, err := ln.Accept()
+		conn, err := ln.AcceptTCP()
 		if err != nil {
 			return nil
 		}
 		from := conn.RemoteAddr().(*net.TCPAddr).AddrPort().Addr().Unmap()
 		if from == t.from || slices.ContainsFunc(s.parsed.from, func(p netip.Prefix) bool { return p.Contains(from) }) {
+			_ = conn.SetWriteBuffer(stream.SendBuffer) // Write reports a closed connection
 			return conn
 		}
 		_, _ = conn.Write(stream.MarkerLine("this port was not issued to " + from.String() + "; see console_tcp_from"))

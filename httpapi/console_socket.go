@@ -73,6 +73,7 @@ func (r *request) startConsoleSocket(n *node.Node, a stream.Attachment) error {
 func (c *consoleSocket) serve(greeting []byte, in io.Reader) {
 	var ctx context.Context
 	ctx, c.end = context.WithCancelCause(c.s.life)
+	limitSendBuffer(c.conn)
 	c.write(greeting)
 	var loops sync.WaitGroup
 	loops.Go(func() { c.run(func() error { return c.receive(ctx, in) }) })
@@ -87,6 +88,16 @@ func (c *consoleSocket) serve(greeting []byte, in io.Reader) {
 	}
 	c.write(ws.MustCompileFrame(ws.NewCloseFrame(ws.NewCloseFrameBody(code, ""))))
 	loops.Wait() // fasthttp reuses the buffer
+}
+
+// limitSendBuffer applies stream.SendBuffer to a connection of the API.
+func limitSendBuffer(nc net.Conn) {
+	if c := ours(nc); c != nil {
+		nc = c.Conn
+	}
+	if tcp, ok := nc.(*net.TCPConn); ok {
+		_ = tcp.SetWriteBuffer(stream.SendBuffer) // Write reports a closed connection
+	}
 }
 
 // run ends the socket when a loop returns or panics.

@@ -126,3 +126,7 @@ type Viewer interface {
 	Send(ctx context.Context, c Command) error
 	Close()
 }
+
+// SendBuffer is the kernel's buffer for a viewer's socket, in bytes. By default it grows to megabytes, and a slow viewer would see
+// minutes of old output instead of skipping ahead.
+const SendBuffer = 32 << 10
