@@ -94,7 +94,7 @@ func certificateIn(file string) (*x509.Certificate, error) {
 	return all[0], nil
 }
 
-const renewIt = "renew it: CLUSTER.md, \"Renew the certificates\"; the conductor reads it again by itself"
+const renewIt = "renew it: FORMING.md, \"Certificates\"; the conductor reads it again by itself"
 
 // judgeShown evaluates a certificate that is in use at a port.
 func judgeShown(setting, at, file string, shown, held *x509.Certificate, unread error, now time.Time) doctor.Finding {

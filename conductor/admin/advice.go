@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"ferrite/cluster"
@@ -93,4 +94,19 @@ func skewed(name, self string, ahead time.Duration) []string {
 		direction = "behind"
 	}
 	return []string{fmt.Sprintf("the clock of %s is %s %s that of %s: check NTP on both, because timestamps, tokens and certificates depend on it", name, ahead.Abs().Round(time.Second), direction, self)}
+}
+
+// pendingVotes is the advice while the leader is about to restore a spare vote by promoting ready non-voters (L5); "" otherwise.
+func pendingVotes(voters, answering, ready []string) string {
+	needed := len(voters)/2 + 1
+	if len(answering) != needed || len(ready) == 0 || len(answering)+len(ready) < 3 {
+		return ""
+	}
+	loss, promoted := "no voter", strings.Join(ready, " or ")+" has a vote"
+	if len(answering) < len(voters) {
+		loss = "no further voter"
+	} else if len(ready) > 1 {
+		promoted = prose.And(ready) + " have votes"
+	}
+	return fmt.Sprintf("survives the loss of %s until %s, which needs no action and takes about ten seconds", loss, promoted)
 }

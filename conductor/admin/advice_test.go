@@ -62,3 +62,21 @@ func TestMembersWhoseCertificatesEndAreNamed(t *testing.T) {
 		t.Errorf("%q", got)
 	}
 }
+
+func TestAdviceNamesTheConductorThatGetsTheVote(t *testing.T) {
+	abc := []string{"a", "b", "c"}
+	for _, c := range []struct {
+		voters, answering, ready []string
+		want                     string
+	}{
+		{abc, abc[:2], []string{"d"}, "survives the loss of no further voter until d has a vote, which needs no action and takes about ten seconds"},
+		{abc[:1], abc[:1], abc[1:], "survives the loss of no voter until b and c have votes, which needs no action and takes about ten seconds"},
+		{abc[:1], abc[:1], abc[1:2], ""},
+		{abc, abc, []string{"d"}, ""},
+		{abc, abc[:2], nil, ""},
+	} {
+		if got := pendingVotes(c.voters, c.answering, c.ready); got != c.want {
+			t.Errorf("%v: %q, wanted %q", c, got, c.want)
+		}
+	}
+}

@@ -17,7 +17,7 @@ import (
 const RenewSoon = 30 * 24 * time.Hour
 
 // RenewPage is the page of the manual that tells how to renew.
-const RenewPage = "docs/CLUSTER.md, \"Renew the certificates\""
+const RenewPage = "docs/FORMING.md, \"Certificates\""
 
 // TimeLeft is a time to come for people: days, and less where it is urgent.
 func TimeLeft(d time.Duration) string {

@@ -64,7 +64,7 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 		return s
 	}
 	s.ID = c.ID
-	var voters, answering, others, mute []string
+	var voters, answering, others, mute, ready []string
 	if log, ok := c.Store.(*raftstore.Store); ok {
 		s.Leader, _, _ = log.Role()
 		newest := uint64(0)
@@ -96,6 +96,9 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 			switch {
 			case !m.Voter:
 				others = append(others, m.Name)
+				if m.Status != nil && x.State == routing.Alive {
+					ready = append(ready, m.Name)
+				}
 			default:
 				voters = append(voters, m.Name)
 				if m.Status != nil && x.State != stateGone {
@@ -112,7 +115,7 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 	for name, x := range by {
 		x.Nodes = placed[name]
 	}
-	for _, names := range [][]string{voters, answering, others, mute} {
+	for _, names := range [][]string{voters, answering, others, mute, ready} {
 		slices.Sort(names)
 	}
 	for _, name := range slices.Sorted(maps.Keys(by)) {
@@ -121,6 +124,9 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 	s.Quorum = s.Leader != "" && time.Since(c.Store.LeaderContact()) < routing.FreezeAfter
 	s.Survives = max(len(answering)-len(voters)/2-1, 0)
 	s.Advice = survival(s.Quorum, voters, answering, others, mute)
+	if s.Quorum {
+		s.Advice = cmp.Or(pendingVotes(voters, answering, ready), s.Advice)
+	}
 	s.Warnings = append(s.Warnings, expiring(s.Members, time.Now())...)
 	for _, m := range v.Members {
 		if m.Full || m.Name == c.Name && c.Store.Stats().DiskLow {

@@ -179,11 +179,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.setting }} of {{ $labels.instance }} ends in {{ $value | printf "%.0f" }} days'
-          description: 'Renew it; the conductor reads it again by itself (docs/CLUSTER.md, "Renew the certificates"). Those of a cluster were mostly made on one day, and end on one.'
+          description: 'Renew it; the conductor reads it again by itself (docs/FORMING.md, "Certificates"). Those of a cluster were mostly made on one day, and end on one.'
       - alert: FerriteCertificateEndsAtOnce
         expr: 'conductor_certificate_days_left < 3'
         for: 0m
         labels: {severity: critical}
         annotations:
           summary: '{{ $labels.setting }} of {{ $labels.instance }} ends in {{ $value | printf "%.1f" }} days'
-          description: 'From then on other conductors, or clients, refuse this one. Renew it now: docs/CLUSTER.md, "Renew the certificates".'
+          description: 'From then on other conductors, or clients, refuse this one. Renew it now: docs/FORMING.md, "Certificates".'

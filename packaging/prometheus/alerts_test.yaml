@@ -285,7 +285,7 @@ tests:
           - exp_labels: {severity: warning, instance: c1, setting: tls_cert}
             exp_annotations:
               summary: 'tls_cert of c1 ends in 29 days'
-              description: 'Renew it; the conductor reads it again by itself (docs/CLUSTER.md, "Renew the certificates"). Those of a cluster were mostly made on one day, and end on one.'
+              description: 'Renew it; the conductor reads it again by itself (docs/FORMING.md, "Certificates"). Those of a cluster were mostly made on one day, and end on one.'
       - {eval_time: 37m, alertname: FerriteCertificateEndsAtOnce, exp_alerts: []}
       - eval_time: 41m
         alertname: FerriteCertificateEndsAtOnce
@@ -293,4 +293,4 @@ tests:
           - exp_labels: {severity: critical, instance: c1, setting: tls_cert}
             exp_annotations:
               summary: 'tls_cert of c1 ends in -1.0 days'
-              description: 'From then on other conductors, or clients, refuse this one. Renew it now: docs/CLUSTER.md, "Renew the certificates".'
+              description: 'From then on other conductors, or clients, refuse this one. Renew it now: docs/FORMING.md, "Certificates".'
