@@ -107,7 +107,7 @@ func (m *Machine) set(key string, value any, reach node.Reach) error {
 	case key == "mac" || key == "ports":
 		return m.addPorts(value)
 	case key == "bmc_port" && reach.URL:
-		return errors.New("bmc_port: this driver takes the port in the address, like https://bmc7:8443")
+		return errPortInURL
 	case loginKeys[key] != "":
 		key, value = "driver_info", map[string]any{infoKey(reach, key): value}
 	case dotted:

@@ -72,8 +72,8 @@ func newCrew(a *apiFlags) *crew { return &crew{flags: a, urls: apiAddresses(a.ur
 
 // status asks for all conductors.
 func (w *crew) status(ctx context.Context) (*client.Cluster, error) {
-	var first error
-	for k, url := range w.urls {
+	var failures error
+	for _, url := range w.urls {
 		api, err := w.at(url)
 		if err != nil {
 			return nil, err
@@ -84,17 +84,15 @@ func (w *crew) status(ctx context.Context) (*client.Cluster, error) {
 			w.learn(url, s)
 			return s, nil
 		}
-		if k == 0 {
-			first = err
-		}
+		failures = errors.Join(failures, err)
 		if client.Status(err) != 0 || ctx.Err() != nil {
 			break
 		}
 	}
-	if client.Status(first) == 404 {
-		return nil, fmt.Errorf("%w: %s is no conductor of this version", first, withoutPassword(w.flags.url))
+	if client.Status(failures) == 404 {
+		return nil, fmt.Errorf("%w: %s is no conductor of this version", failures, withoutPassword(w.flags.url))
 	}
-	return nil, explain(first, w.flags)
+	return nil, explain(failures, w.flags)
 }
 
 // learn stores the addresses of all live members, starting with the one that answered.

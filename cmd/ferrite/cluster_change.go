@@ -123,6 +123,9 @@ func (w *crew) drained(c *cobra.Command, m client.Member, api *client.Client, ti
 	}
 	began, total, left, silent := time.Now(), 0, m.Nodes, 0 // left: an estimate until the conductor reports
 	operations := 0
+	if !drawn(c.ErrOrStderr()) {
+		defer sayWaiting(c.ErrOrStderr(), quietWait, m.Name+" to finish its operations and hand over "+count(m.Nodes, "node"))()
+	}
 	var show func(done, total int)
 	finish := func() {}
 	defer func() { finish() }()

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -44,13 +45,18 @@ func checkCommandLine(root *cobra.Command, line string) error {
 	if first := c.Flags().Arg(0); len(rest) > 0 && c.HasSubCommands() && c.Use == c.Name() && first != "" && !placeholder.MatchString(first) {
 		return fmt.Errorf("%q has no command %q", c.CommandPath(), first)
 	}
+	if places, verb := strings.Fields(c.Use), c.Flags().Arg(0); len(rest) > 0 && len(places) > 2 && verb != "" && !placeholder.MatchString(verb) {
+		if verbs := fixed(places[1]); len(verbs) > 0 && !slices.Contains(verbs, verb) {
+			return fmt.Errorf("%q has no verb %q", c.CommandPath(), verb)
+		}
+	}
 	return nil
 }
 
 func TestDocumentedCommandsExist(t *testing.T) {
 	root := newRoot()
 	root.InitDefaultCompletionCmd()
-	for _, wrong := range []string{"nod list", "node lst", "node list --flod", "demo --bmcs many"} {
+	for _, wrong := range []string{"nod list", "node lst", "node list --flod", "demo --bmcs many", "node maintenance set n1"} {
 		require.Error(t, checkCommandLine(root, wrong), wrong)
 	}
 	checked := 0

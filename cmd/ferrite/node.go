@@ -52,7 +52,8 @@ func newNode() *cobra.Command {
 			"  ferrite node power on 'r[01-10]n[01-20]' --wait\n"+
 			"  ferrite node deploy 'r07n[01-20]' --image http://images.example/debian.raw --wait\n"+
 			"  ferrite node show r07n09",
-		newNodeList(a), newNodeShow(a), newNodeEnroll(a), newNodePower(a), newNodeProvision(a), newNodeDeploy(a), newNodeMaintenance(a), newNodeRelease(a),
+		newNodeList(a), newNodeShow(a), newNodeEnroll(a), newNodeSet(a), newNodeDelete(a),
+		newNodePower(a), newNodeProvision(a), newNodeDeploy(a), newNodeMaintenance(a), newNodeRelease(a),
 		newNodeSensors(a), newNodeEvents(a), newNodeTimeline(a), newNodeIdentify(a), newNodeBootDevice(a), newNodeResetBMC(a))
 	a.bind(c.PersistentFlags())
 	return c

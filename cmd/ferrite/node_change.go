@@ -59,13 +59,13 @@ The exit code is 1 if any node failed.` + jobHelp,
 			v := powerVerbs[verb]
 			m.offerJob(api, a, client.JobRequest{Verb: "power", Target: string(v.ask)}, m.awaited(string(v.want)))
 			return m.run(c, "power "+verb, names, func(ctx context.Context, name string) (string, error) {
-				if err := api.SetPower(ctx, name, v.ask, 0); err != nil {
+				if err := m.outage.retry(ctx, v.ask == v.want, func() error { return api.SetPower(ctx, name, v.ask, 0) }); err != nil {
 					return "", explain(err, a)
 				}
 				if !m.wait {
 					return "accepted", nil
 				}
-				_, err := api.WaitPower(ctx, name, v.want)
+				err := m.outage.await(ctx, func() (*client.Node, error) { return api.WaitPower(ctx, name, v.want) })
 				return string(v.want), err
 			})
 		},
@@ -108,13 +108,13 @@ clean, use the "baremetal" CLI. "ferrite node deploy" installs from an image.` +
 			m.offerJob(api, a, client.JobRequest{Verb: "provision", Target: verb}, m.awaited(string(want)))
 			m.hint = func(failed []string) string { return provisionHint(verb, hostrange.Fold(failed)) }
 			return m.run(c, "provision "+verb, names, func(ctx context.Context, name string) (string, error) {
-				if err := api.SetProvision(ctx, name, verb); err != nil {
+				if err := m.outage.retry(ctx, false, func() error { return api.SetProvision(ctx, name, verb) }); err != nil {
 					return "", explain(err, a)
 				}
 				if !m.wait {
 					return "accepted", nil
 				}
-				_, err := api.WaitProvision(ctx, name, want)
+				err := m.outage.await(ctx, func() (*client.Node, error) { return api.WaitProvision(ctx, name, want) })
 				return string(want), err
 			})
 		},
@@ -162,10 +162,12 @@ func newNodeMaintenance(a *apiFlags) *cobra.Command {
 			}
 			m.offerJob(api, a, job, "maintenance "+verb)
 			return m.run(c, "maintenance "+verb, names, func(ctx context.Context, name string) (string, error) {
-				if verb == "on" {
-					return "maintenance on", explain(api.SetMaintenance(ctx, name, reason), a)
-				}
-				return "maintenance off", explain(api.UnsetMaintenance(ctx, name), a)
+				return "maintenance " + verb, explain(m.outage.retry(ctx, true, func() error {
+					if verb == "on" {
+						return api.SetMaintenance(ctx, name, reason)
+					}
+					return api.UnsetMaintenance(ctx, name)
+				}), a)
 			})
 		},
 	}

@@ -79,7 +79,7 @@ Nodes whose deploy interface writes nothing are refused. Nodes that failed are d
 				if !m.wait {
 					return "accepted", nil
 				}
-				_, err := api.WaitProvision(ctx, name, node.Active)
+				err := m.outage.await(ctx, func() (*client.Node, error) { return api.WaitProvision(ctx, name, node.Active) })
 				return string(node.Active), err
 			})
 		},

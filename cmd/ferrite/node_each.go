@@ -36,6 +36,7 @@ type many struct {
 	watch   bool   // print each change of an awaited node
 	news    news
 	job     jobFlags
+	outage  outage
 	steps   *steps                       // shows the progress of awaited nodes; nil = the operation has no steps
 	hint    func(failed []string) string // what to do about nodes that failed; nil = nothing is known
 }
@@ -89,6 +90,9 @@ func (m *many) run(c *cobra.Command, what string, names []string, do func(ctx co
 	case m.wait && m.steps != nil && m.output == "table" && (len(names) == 1 || !drawn(c.ErrOrStderr())): // they are not drawn
 		m.steps.begin(above)
 		defer m.steps.end()
+	}
+	if m.wait && !m.watch && !drawn(c.ErrOrStderr()) && m.output == "table" {
+		finish = sayWaiting(above, quietWait, what+" of "+count(len(names), "node"))
 	}
 	results := newOutcomes()
 	ran, err := m.asJob(c, names, results, above, step)
@@ -257,7 +261,7 @@ func drawn(w io.Writer) bool { _, _, ok := terminal(w); return ok }
 // nodeBar is nodeProgress with a writer whose lines go above the bar, and with steps below it, nil = there are none.
 func nodeBar(c *cobra.Command, what string, total int, below *steps) (above io.Writer, step, finish func()) {
 	if drawn(c.ErrOrStderr()) && total == 1 && below == nil { // neither a bar nor steps
-		return c.ErrOrStderr(), func() {}, sync.OnceFunc(sayWaiting(c.ErrOrStderr(), 3*time.Second, what))
+		return c.ErrOrStderr(), func() {}, sync.OnceFunc(sayWaiting(c.ErrOrStderr(), quietWait, what))
 	}
 	if !drawn(c.ErrOrStderr()) || total < 2 {
 		return c.ErrOrStderr(), func() {}, func() {}

@@ -146,7 +146,7 @@ func (m *many) startJob(ctx context.Context, names []string) (*client.Job, error
 	q := j.request
 	q.Selector, q.JobOptions = strings.TrimSpace(selectorOf(names)+" "+j.fieldTerms), j.options()
 	q.Concurrency, q.Timeout, q.Wait, q.DryRun = m.fanout, m.timeout.Seconds(), &m.wait, j.dryRun
-	job, err := j.api.CreateJob(context.WithoutCancel(ctx), q) // an interrupt must not leave a job that nobody cancels
+	job, err := m.outage.createJob(ctx, j.api, q)
 	switch {
 	case err == nil:
 		return job, nil

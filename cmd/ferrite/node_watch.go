@@ -170,6 +170,9 @@ func (l *listing) redraw(ctx context.Context, out io.Writer) error {
 	return redraw(out, l.every, b.String(), "narrow it by filters, or --fold")
 }
 
+// quietWait is how long a command waits before it says for what.
+var quietWait = 3 * time.Second
+
 // sayWaiting explains a silence: it writes what the command waits for unless stop is called within the delay.
 func sayWaiting(w io.Writer, delay time.Duration, what string) (stop func()) {
 	said := make(chan struct{})

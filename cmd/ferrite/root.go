@@ -65,7 +65,7 @@ func noArgs(c *cobra.Command, args []string) error {
 }
 
 // ironicAlone are commands that Ironic's own client has for nodes and this one does not: it works with the same API.
-var ironicAlone = []string{"add", "create", "delete", "history", "remove", "set", "trait", "unset", "validate"}
+var ironicAlone = []string{"add", "create", "history", "remove", "trait", "unset", "validate"}
 
 // meant suggests a subcommand for an unknown word, "" = none.
 func meant(c *cobra.Command, word string) string {

@@ -17,7 +17,8 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	systemFile = "" // tests must not find a conductor that is installed on this machine
+	systemFile = ""       // tests must not find a conductor that is installed on this machine
+	quietWait = time.Hour // output must not depend on the load of this machine
 	testscript.Main(m, map[string]func(){"ferrite": main})
 }
 

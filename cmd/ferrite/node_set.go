@@ -1,0 +1,155 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"ferrite/client"
+	"ferrite/conductor"
+	"ferrite/enroll"
+	"ferrite/internal/textfile"
+)
+
+// fieldChange is what "node set" was asked for.
+type fieldChange struct {
+	many
+	unset              []string
+	user, passwordFile string
+}
+
+func newNodeSet(a *apiFlags) *cobra.Command {
+	s := &fieldChange{}
+	c := &cobra.Command{
+		Use: "set TARGETS... KEY=VALUE...", Short: "Change fields of nodes, or the login of their BMCs",
+		Long: `Change fields of nodes. Each node gets all changes or none.
+
+Keys: bmc, bmc_port, bmc_user, bmc_password, any field such as name or resource_class, and members such as extra.rack.
+KEY=VALUE stores text; KEY:=JSON stores a number, a boolean, a list or an object. A new login changes what Ferrite
+sends, not the account on the BMC.` + jobHelp,
+		Example: "  ferrite node set 'r07n[01-40]' resource_class=gpu extra.rack=r07 properties.cpus:=64\n" +
+			"  ferrite node set --select 'r07*' --bmc-user admin --bmc-password-file pw\n" +
+			"  ferrite node set r07n09 --unset extra.ticket",
+		RunE: func(c *cobra.Command, args []string) error { return s.set(c, a, args) },
+		ValidArgsFunction: func(c *cobra.Command, _ []string, typed string) ([]string, cobra.ShellCompDirective) {
+			return nodeNames(c, typed), cobra.ShellCompDirectiveNoFileComp
+		},
+	}
+	f := c.Flags()
+	f.StringArrayVar(&s.unset, "unset", nil, "key to remove, or to reset to its default; may be repeated")
+	f.StringVar(&s.user, "bmc-user", "", "user of the BMCs")
+	f.StringVar(&s.passwordFile, "bmc-password-file", "", "file that holds that user's password")
+	s.plainFlags(c)
+	s.job.bind(c)
+	return c
+}
+
+func (s *fieldChange) set(c *cobra.Command, a *apiFlags, args []string) error {
+	ops, ranges, err := s.parse(args)
+	if err != nil {
+		return usageError{err}
+	}
+	_, names, err := s.verbAndNodes(c, a, append([]string{"set"}, ranges...), nil)
+	if err != nil {
+		return err
+	}
+	api, err := a.client(client.WithVersion("latest"))
+	if err != nil {
+		return err
+	}
+	defer api.Close()
+	var power string
+	idempotent := len(s.unset) == 0
+	for i := range ops {
+		key := ops[i].Path
+		if ops[i].Op == "add" && (key == "name" || key == "bmc") && len(names) > 1 {
+			return usageError{fmt.Errorf("each node needs its own %s: wanted one node, found %d", key, len(names))}
+		}
+		idempotent = idempotent && key != "name"
+		if power == "" && enroll.DependsOnDriver(key) {
+			if power, err = commonPowerInterface(c.Context(), api, names); err != nil {
+				return explain(err, a)
+			}
+		}
+		if ops[i].Path, err = enroll.PatchPath(key, power, conductor.Skills()); err != nil {
+			return usageError{err}
+		}
+	}
+	s.offerJob(api, a, client.JobRequest{Verb: "patch", Patch: ops}, "changed")
+	return s.run(c, "set", names, func(ctx context.Context, name string) (string, error) {
+		return "changed", explain(s.outage.retry(ctx, idempotent, func() error {
+			_, err := api.Patch(ctx, name, ops...)
+			return err
+		}), a)
+	})
+}
+
+// parse separates changes from host ranges. Each operation still has its key in place of a path. Errors quote no value, which may be a password.
+func (s *fieldChange) parse(args []string) (ops []client.Op, ranges []string, err error) {
+	add := func(key string, value any) {
+		ops = append(ops, client.Op{Op: "add", Path: enroll.Key(key), Value: value})
+	}
+	for _, key := range s.unset {
+		ops = append(ops, client.Op{Op: "remove", Path: enroll.Key(key)})
+	}
+	for _, arg := range args {
+		key, value, assigns := strings.Cut(arg, "=")
+		key, typed := strings.CutSuffix(key, ":")
+		switch {
+		case !assigns || strings.ContainsAny(key, "#\n"): // a list of hosts may have = in a comment
+			ranges = append(ranges, arg)
+		case !typed:
+			add(key, value)
+		case json.Valid([]byte(value)):
+			add(key, json.RawMessage(value))
+		default:
+			return nil, nil, fmt.Errorf("%.40q: wanted JSON after :=; use = for text", key)
+		}
+	}
+	if s.user != "" {
+		add("bmc_user", s.user)
+	}
+	if s.passwordFile != "" {
+		password, err := textfile.ReadPassword(s.passwordFile)
+		if err != nil {
+			return nil, nil, fmt.Errorf("--bmc-password-file: %w", err)
+		}
+		add("bmc_password", password)
+	}
+	if len(ops) == 0 {
+		return nil, nil, errors.New("no change is given: wanted KEY=VALUE, --unset, --bmc-user or --bmc-password-file")
+	}
+	return ops, ranges, nil
+}
+
+// commonPowerInterface returns the power interface of the nodes. They must share it, because all get the same patch.
+func commonPowerInterface(ctx context.Context, api *client.Client, names []string) (string, error) {
+	sorted, found := slices.Sorted(slices.Values(names)), map[string]bool{}
+	for n, err := range api.Nodes(ctx, client.Query{Fields: []string{"uuid", "name", "power_interface"}, Filter: map[string]string{"include_children": "true"}}) {
+		if err != nil {
+			return "", err
+		}
+		for _, ident := range []string{n.Name, n.UUID} {
+			if _, named := slices.BinarySearch(sorted, ident); named {
+				found[n.PowerInterface] = true
+			}
+		}
+	}
+	switch kinds := slices.Sorted(maps.Keys(found)); len(kinds) {
+	case 0:
+		return "", noSuchNodes(ctx, api, "set", sorted, len(names))
+	case 1:
+		return kinds[0], nil
+	default:
+		return "", usageError{fmt.Errorf("BMC settings need nodes of one power interface, found %s: add --select driver=NAME", strings.Join(kinds, ", "))}
+	}
+}

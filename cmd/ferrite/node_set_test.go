@@ -1,0 +1,54 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"fmt"
+	"os"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/sim"
+	"ferrite/sim/simtest"
+)
+
+func TestNodeSetAndDelete(t *testing.T) {
+	api, _ := conductorWithNodes(t, 3)
+	for _, row := range [][2]string{
+		{"set n[1-2] resource_class=gpu extra.a/b=007 extra.old=x properties.cpus:=64", `^0\nchanged: n\[1-2\]\n$`},
+		{"set --select resource_class=gpu --unset extra.old --wave-size 1", `^0\nchanged: n\[1-2\]\n`},
+		{"set n1 extra.dry=x --dry-run", "^0\nwould be accepted: n1\n$"},
+		{"set n1", "^2\n.*no change is given"},
+		{"set extra.a=b", "^2\n.*no node is named"},
+		{"set n1 rack=7", `^2\n.*unknown key "rack"`},
+		{"set n1 extra.a:=b", "^2\n.*wanted JSON"},
+		{"set n[1-2] name=x", "^2\n.*wanted one node, found 2"},
+		{"set n1 bmc_user=x", "^2\n.*has no BMC"},
+		{"set n9 bmc_user=x", "^1\n.*there is no n9"},
+		{"delete n2", "^2\n.*--yes"},
+		{"delete n2 --dry-run", "^0\nwould be accepted: n2\n$"},
+		{"delete n[2-4] --yes", `(?s)^1\ndeleted: n\[2-3\]\n.*there is no n4`},
+		{"timeline n1 --since 1d12h", "^0\n"},
+		{"timeline n1 --since yesterday", "^2\n.*wanted a duration"},
+	} {
+		assert.Regexp(t, row[1], transcript("node "+row[0]), row[0])
+	}
+	n, err := api.GetNode(t.Context(), "n1")
+	require.NoError(t, err)
+	assert.Equal(t, map[string]any{"a/b": "007"}, n.Extra)
+	assert.Equal(t, map[string]any{"cpus": 64.0}, n.Properties)
+}
+
+func TestNodeSetChangesTheLogin(t *testing.T) {
+	bmc := simtest.Fleet(t, func(c *sim.Config) { c.BMCs = 1 }).Addr(0)
+	conductorWithNodes(t, 1)
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.WriteFile("pw", []byte("password\r\n"), 0o600))
+	transcript(fmt.Sprintf("node enroll m --bmc %s --set bmc_port=%d --bmc-user root --set bmc_password=typo", bmc.Addr(), bmc.Port()))
+	assert.Regexp(t, "^2\n.*found fake, ipmitool", transcript("node set m,n1 --bmc-user admin"))
+	assert.Equal(t, "0\nchanged: m\n", transcript("node set m --bmc-user admin --bmc-password-file pw"))
+	assert.Regexp(t, "^0\nmanageable: m\n", transcript("node provision manage m --wait"))
+}

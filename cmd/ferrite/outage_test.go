@@ -1,0 +1,88 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"errors"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/client"
+	"ferrite/persistence"
+)
+
+// The first write of each command gets 503. With an unknown outcome it has taken effect.
+func TestCommandsOutlastATakeover(t *testing.T) {
+	api, address := conductorWithNodes(t, 4)
+	target, err := url.Parse(address)
+	require.NoError(t, err)
+	proxy := httputil.NewSingleHostReverseProxy(target)
+	proxy.Transport = &http.Transport{DisableKeepAlives: true}
+	for _, row := range []struct {
+		line     string
+		answer   error
+		repeated bool
+	}{
+		{"on n1", persistence.ErrUnknown, true},
+		{"reboot n2", persistence.ErrNoQuorum, true},
+		{"reboot n3", persistence.ErrUnknown, false},
+		{"reboot n4 --wave-size 1", persistence.ErrUnknown, true},
+	} {
+		var writes atomic.Int32
+		unsteady := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if r.Method == http.MethodGet || writes.Add(1) > 1 {
+				proxy.ServeHTTP(w, r)
+				return
+			}
+			if errors.Is(row.answer, persistence.ErrUnknown) {
+				proxy.ServeHTTP(httptest.NewRecorder(), r)
+			}
+			http.Error(w, row.answer.Error(), http.StatusServiceUnavailable)
+		}))
+		out := transcript("node power " + row.line + " --wait --api " + unsteady.URL)
+		unsteady.Close()
+		assert.Equal(t, row.repeated, strings.HasPrefix(out, "0\npower on: n"), "%s: %s", row.line, out)
+		assert.Equal(t, row.repeated, writes.Load() > 1, row.line)
+	}
+	jobs, err := api.ListJobs(t.Context())
+	require.NoError(t, err)
+	assert.Len(t, jobs, 1)
+}
+
+func TestALastingOutageEndsTheCommand(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var o outage
+		answer, began := persistence.ErrUnknown, time.Now()
+		request := func() error {
+			defer func() { answer = persistence.ErrNoQuorum }()
+			return &client.Error{Status: http.StatusServiceUnavailable, Text: answer.Error()}
+		}
+		require.ErrorContains(t, o.retry(t.Context(), true, request), "is not known")
+		require.ErrorContains(t, o.retry(t.Context(), true, request), "no quorum")
+		assert.Equal(t, outageLimit+outagePause, time.Since(began))
+	})
+}
+
+func TestEveryUnreachableAddressIsNamed(t *testing.T) {
+	var urls []string
+	for range 2 {
+		s := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }))
+		t.Cleanup(s.Close)
+		urls = append(urls, s.URL)
+	}
+	for _, command := range []string{"cluster members", "node list"} {
+		out := transcript(command + " --api " + strings.Join(urls, ","))
+		assert.Equal(t, 2, strings.Count(out, "EOF"), out)
+	}
+}
