@@ -89,7 +89,9 @@ chaos-short: build ## each of these once, a minute and a half
 	NEMESIS=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 20m -count 1 -v -run '^TestClusterNemesis$$' ./test
 
 .PHONY: manual
-manual: deps build ## the commands of the README and the tour against the full demo; make test runs those of "Your first rack"
+manual: release ## the commands of the manual, against the packages on throwaway hosts and against the full demo; needs root
+	@scripts/test-deps manual && scripts/released-deb
+	MANUAL=1 $(GO) test -timeout 60m -count 1 ./test/manual
 	MANUAL=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -count 1 -run '^TestManual' ./test
 
 .PHONY: browser

@@ -117,6 +117,7 @@ func TestManualRehearsal(t *testing.T) {
 	_, page, _ := strings.Cut(manualPage(t, "docs/FIRST-RACK.md"), rehearsalHeading)
 	out := followManual(t, page, nil, "ferrite node enroll", "despite_elections ferrite node enroll", "ferrite backup", "despite_elections ferrite backup",
 		"ferrite node power on 'r01", "despite_elections ferrite node power on 'r01",
+		" --tls-cert-lifetime 1m", "", "until grep 'certificate renewed'", "until true", // package manual waits for the renewal
 		"127.0.0.", privateSubnet(t), "6230", fmt.Sprint(freePort(t, "udp")))
 	assert.Contains(t, out, "restored 200 nodes")
 	assert.Regexp(t, `on, manageable +41 +r01n\[01-40\],r05n40\n`, out)

@@ -1,0 +1,154 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package manual
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+const source = "../.."
+
+var (
+	codeBlock = regexp.MustCompile("(?m)^ *```(\\w*).*\n((?s:.*?))^ *```|^\n((?:(?: {4}|\t).*\n)+)")
+	indent    = regexp.MustCompile(`(?m)^[ \t]+`)
+	prompted  = regexp.MustCompile(`(?m)^\$ ((?:.*\\\n)*.*\n)`)
+	directive = regexp.MustCompile(`(?m)^@run (\S+) ?(.*)\n((?:@(?:edit|skip) .*\n)*)`)
+	andList   = regexp.MustCompile(`(?m)^.* && .*[^\\\n]$`)
+)
+
+// commandBlocks returns the commands of a page. A block counts unless its fence names another language.
+func commandBlocks(page string) (blocks []string) {
+	for _, m := range codeBlock.FindAllStringSubmatch(page, -1) {
+		text := indent.ReplaceAllString(m[2]+m[3], "")
+		switch m[1] {
+		case "", "sh", "bash", "shell":
+			blocks = append(blocks, text)
+		case "console":
+			commands := ""
+			for _, line := range prompted.FindAllStringSubmatch(text, -1) {
+				commands += line[1]
+			}
+			blocks = append(blocks, commands)
+		}
+	}
+	return blocks
+}
+
+// manual is the command blocks by page, and the set of those that a test runs.
+type manual struct {
+	pages map[string][]string
+	run   map[string]bool
+}
+
+func readFile(t *testing.T, name string) string {
+	t.Helper()
+	text, err := os.ReadFile(name)
+	require.NoError(t, err)
+	return string(text)
+}
+
+func glob(t *testing.T, pattern string) []string {
+	t.Helper()
+	files, err := filepath.Glob(pattern)
+	require.NoError(t, err)
+	require.NotEmpty(t, files, pattern)
+	return files
+}
+
+func readManual(t *testing.T) *manual {
+	t.Helper()
+	m := &manual{pages: map[string][]string{}, run: map[string]bool{}}
+	for _, file := range glob(t, source+"/docs/*.md") {
+		m.pages[filepath.Base(file)] = commandBlocks(readFile(t, file))
+	}
+	for _, file := range glob(t, source+"/*.md") {
+		m.pages["../"+filepath.Base(file)] = commandBlocks(readFile(t, file))
+	}
+	return m
+}
+
+// expand replaces the directives of a scenario with commands. A directive that matches nothing is an error.
+func (m *manual) expand(scenario string) (script string, err error) {
+	script = directive.ReplaceAllStringFunc(scenario, func(lines string) (commands string) {
+		d := directive.FindStringSubmatch(lines)
+		for _, block := range m.pages[d[1]] {
+			if strings.Contains(block, d[2]) {
+				m.run[block] = true
+				commands += block
+			}
+		}
+		if commands == "" {
+			err = errors.Join(err, fmt.Errorf("%s has no command block with %q", d[1], d[2]))
+		}
+		for line := range strings.Lines(d[3]) {
+			verb, rule, _ := strings.Cut(strings.TrimSpace(line), " ")
+			old, text, complete := strings.Cut(rule, " => ")
+			changed := strings.ReplaceAll(commands, old, text)
+			if verb == "@skip" {
+				changed = strings.ReplaceAll("\n"+commands, "\n"+old, "\n# "+old)[1:]
+			}
+			if !complete || changed == commands {
+				err = errors.Join(err, fmt.Errorf("%s: %q changes nothing, or lacks =>", d[1], line))
+			}
+			commands = changed
+		}
+		return andList.ReplaceAllString(commands, "$0\n[ $$? = 0 ]") // set -e ignores a failure before &&
+	})
+	return script, err
+}
+
+func (m *manual) notRun() (blocks []string) {
+	for _, page := range slices.Sorted(maps.Keys(m.pages)) {
+		for _, block := range m.pages[page] {
+			if !m.run[block] {
+				blocks = append(blocks, page+":\n"+block)
+			}
+		}
+	}
+	return blocks
+}
+
+func TestEveryCommandBlockIsRun(t *testing.T) {
+	t.Parallel()
+	m := readManual(t)
+	for _, page := range []string{"README.md", "docs/DEMO.md"} { // TestManualReadmeAndTour of package test runs their sh blocks
+		for _, block := range regexp.MustCompile("(?ms)^```sh\n.*?^```").FindAllString(readFile(t, source+"/"+page), -1) {
+			m.run[commandBlocks(block)[0]] = true
+		}
+	}
+	for _, file := range glob(t, "testdata/scenarios/*.sh") {
+		if _, err := m.expand(readFile(t, file)); err != nil {
+			t.Errorf("%s: %v", file, err)
+		}
+	}
+	for _, block := range m.notRun() {
+		t.Errorf("no scenario runs this block; add it to one (see doc.go), or fence it as ```text if it is no command. %s", block)
+	}
+	t.Log(len(m.run), "blocks")
+}
+
+func TestPlantedBlocks(t *testing.T) {
+	t.Parallel()
+	page := "Text\n\n    one A\n    two\n\n```yaml\na:\n\n    b: c\n```\n1. Step\n\n       three\n\n```console\n$ four\noutput\n```\n```\nfive\n```\n"
+	m := &manual{pages: map[string][]string{"P": commandBlocks(page)}, run: map[string]bool{}}
+	script, err := m.expand("@run P one\n@edit A => B\n@skip two => a reason\ncheck\n")
+	require.NoError(t, err)
+	assert.Equal(t, "one B\n# two\ncheck\n", script)
+	assert.Equal(t, []string{"P:\nthree\n", "P:\nfour\n", "P:\nfive\n"}, m.notRun())
+	for _, stale := range []string{"@run P six\n", "@run P one\n@edit C => D\n", "@run P one\n@skip two\n"} {
+		_, err := m.expand(stale)
+		require.Error(t, err, stale)
+	}
+}

@@ -1,0 +1,18 @@
+# The commands of the measurements at small sizes: a later flag overrides an earlier one.
+install_on c1
+mkdir bench
+cp -r /source/bench/results bench/
+bin/ferrite() {
+  case $2 in
+  scale) ferrite "$@" ;;
+  growth) ferrite "$@" --rounds 1 --sizes 100,200 ;;
+  commit) ferrite "$@" --rounds 1 --for 200ms --calls 100 ;;
+  api) ferrite "$@" --rounds 1 --bmcs 100 --for 200ms --watchers 5 ;;
+  console) ferrite "$@" --rounds 1 --bmcs 30 --consoles 10 --viewers 5 --for 1s ;;
+  *) ferrite "$@" --rounds 1 --bmcs 30 ;;
+  esac
+}
+@run SCALING.md
+@run PERFORMANCE.md
+@skip make bench => full sizes need half an hour on a quiet machine
+@skip make soak => it takes an hour; make test runs two minutes of it

@@ -1,0 +1,41 @@
+# Three packaged conductors on their own hosts, and a fourth that joins.
+install_on c1 c2 c3 c4
+{
+@run FORMING.md cluster init
+} >printed
+eval "$(grep 'ssh root@10.0.0.[23]' printed)"
+cd ferrite-cluster
+@run FORMING.md sudo install
+cd
+(. ferrite-cluster/admin.env; eventually says 'any 1' ferrite cluster members)
+@run FORMING.md admin.env
+ferrite node enroll 'r07n[01-10]' --driver fake-hardware --set driver_info.fake_password=x --wait
+@run CLUSTER.md cluster owners
+@run CLUSTER.md cluster drain c2
+says 'c2 +draining +\w+ +0 ' ferrite cluster members
+@run CLUSTER.md systemctl restart
+@edit || break => || false
+@run OPERATIONS.md ssh c$n systemctl stop
+ferrite cluster wait
+
+@run KEYS.md ferrite secrets status
+eventually says 'secrets rotate' ferrite secrets status
+@run KEYS.md on any one conductor
+@run KEYS.md secrets drop
+ferrite backup rotated.backup
+ferrite verify rotated.backup --cluster-key-file new.key
+
+ssh c2 'cp /source/dist/ferrite_*.deb ferrite_NEW.deb'
+@run OPERATIONS.md ssh c2 apt
+
+{
+@run FORMING.md cluster token
+} >token
+@run FORMING.md --join
+@edit ferrite serve => terminal c4 ready ssh c4 ferrite serve
+@edit ferrite1.… => $(grep -om1 'ferrite1\.[^ ]*' token)
+ferrite cluster wait c4
+
+ssh c2 'kill -9 $(cat /run/ferrite.service.pid)'
+ferrite node power on 'r07n[01-10]' --wait
+eventually says 'until c4 has a vote|any 1 of the voters c1, c3 and c4' ferrite cluster members

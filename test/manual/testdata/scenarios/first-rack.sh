@@ -1,0 +1,39 @@
+# One host from the package to its first backup, then a restore and the removal.
+cp /source/dist/ferrite_*.deb .
+@run FIRST-RACK.md apt install
+says '^750 root ferrite$' stat -c '%a %U %G' /etc/ferrite
+says '^700 ferrite$' stat -c '%a %U' /var/lib/ferrite
+@run FIRST-RACK.md htpasswd
+ferrite sim --bmcs 40 --listen 0.0.0.0:623
+printf 'name,bmc,mac\nr07n01,127.1.0.1,52:54:00:07:00:01\n' | tee rack.csv >rack7.csv
+@run FIRST-RACK.md rack.csv
+@run FIRST-RACK.md node sensors
+# Address and authority come from /etc/ferrite.
+says r07n01 env -i FERRITE_API_USER=ann FERRITE_API_PASSWORD=PASSWORD ferrite node list
+@run ENROLL.md
+@edit 10.1.7. => 127.1.0.
+says '^64$' field r07n09 properties.cpus
+@run FIRST-RACK.md backup.env
+@run BACKUP.md ferrite-backup.timer
+says '39 nodes' ferrite verify "$(ls /var/lib/ferrite-backups/* | tail -n 1)"
+@run OPERATIONS.md as root
+@run OPERATIONS.md support-bundle
+says doctor tar tf FILE.tar.gz
+
+echo "$FERRITE_API_PASSWORD" >admin.pw
+@run BACKUP.md admin.pw
+@edit //conductor: => //c1:
+cp /srv/backups/ferrite.backup /etc/ferrite/cluster.key .
+cp ferrite.backup /srv/backups/ferrite-2026-11-20.backup
+ferrite node delete r07n02 --yes
+@run BACKUP.md systemctl stop
+@run BACKUP.md ferrite verify
+@run BACKUP.md ferrite.kept
+@run BACKUP.md ferrite restore
+@run BACKUP.md && rm
+ferrite cluster wait
+ferrite node power on r07n02 --wait
+
+dpkg --purge ferrite
+fails curl --insecure https://10.0.0.1:6385/healthz
+ls /var/lib/ferrite/wal /etc/ferrite/cluster.key

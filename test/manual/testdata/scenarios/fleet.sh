@@ -1,0 +1,44 @@
+# Daily work with IPMI machines and fake ones.
+install_on c1
+@run BMCS.md ferrite sim
+@run SOL.md ferrite sim
+@edit ipmitool -I => eventually ipmitool -I
+@edit sol activate => sol activate <<<'~.'
+ferrite sim --bmcs 30 --control 127.0.0.1:6231
+@run SENSORS.md ferrite serve
+enroll 'r01n[01-20],r07n01,r07n09' '127.1.0.[1-22]'
+ferrite node power on 'r01n[01-03]' --wait
+@run BULK.md job list
+@edit show JOB => show "$(ferrite job list -o json | jq -r '.[0].uuid')"
+@run BULK.md curl
+eventually says r07 field r07n09 extra.rack
+
+API=$OS_ENDPOINT UUID=$(field r07n09 uuid)
+etag=$(curl -o /dev/null -w '%header{etag}' "$API/v1/nodes/$UUID")
+@run WATCH.md If-Match
+@edit 'If-Match: "7"' => "If-Match: $etag"
+@run WATCH.md If-None-Match
+@edit 'If-None-Match: "7"' => "If-None-Match: $etag"
+@run WATCH.md x/fleet
+@run WATCH.md x/watch
+@edit curl => terminal watch '^data:' curl -s
+@edit 4711 => $(curl $API/v1/x/fleet | jq .revision)
+ferrite node power on r07n09 --wait
+eventually grep 'power on' /shared/watch.log
+@run TIMELINE.md
+@run CLUSTER.md curl
+
+@run CONSOLES.md
+says '' ferrite console r07n09 --log --since 2d
+@run FAKE-HARDWARE.md
+says raid_level field n1 raid_config
+ferrite node delete n1 --yes
+enroll n1 127.1.0.23
+@run SOL.md console enable
+eventually says true field n1 console_enabled
+
+@run SENSORS.md sensor_health
+@run SENSORS.md node sensors
+says 'pxe, always' ferrite node boot-device show r01n20
+@run BMCS.md ipmi_quirks
+@run BMCS.md curl

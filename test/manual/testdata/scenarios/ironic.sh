@@ -1,0 +1,49 @@
+# Two machines of a rack move from a real Ironic to Ferrite, and back.
+install_on c1
+ferrite sim --bmcs 2 --control 127.0.0.1:6231
+export FERRITE_API=http://127.0.0.2:6385
+ferrite serve --api-listen 127.0.0.2:6385
+cp /source/test/manual/testdata/ironic.conf .
+python3 -c 'from ironic.cmd.dbsync import main; main()' --config-file ironic.conf create_schema
+start_ironic() {
+  setsid python3 -c 'from ironic.cmd.singleprocess import main; main()' --config-file ironic.conf >/shared/ironic.log 2>&1 &
+  ironic_pid=$!
+  eventually says ipmi ironic drivers
+}
+ironic() { curl -H 'X-OpenStack-Ironic-API-Version: latest' "$OS_ENDPOINT/v1/$1" "${@:2}"; }
+start_ironic
+for n in 1 2; do
+  uuid=$(ironic nodes --json '{"name": "r07n0'$n'", "driver": "ipmi",
+    "driver_info": {"ipmi_address": "127.1.0.'$n'", "ipmi_port": 6230, "ipmi_username": "admin", "ipmi_password": "password",
+    "deploy_kernel": "file:///srv/kernel", "deploy_ramdisk": "file:///srv/ramdisk"}}' | jq .uuid)
+  ironic ports -o /dev/null --json '{"address": "52:54:00:07:00:0'$n'", "node_uuid": '$uuid'}'
+  ironic nodes/r07n0$n/states/provision -X PUT --json '{"target": "manage"}'
+  eventually says '"provision_state": "manageable' ironic nodes/r07n0$n/states
+done
+eventually ironic nodes/r07n02/states/provision -X PUT --json '{"target": "provide"}'
+eventually says '"provision_state": "available' ironic nodes/r07n02/states
+
+@run MIGRATING.md sqlite3
+@skip mysql => this Ironic uses SQLite; TestEveryExportGivesTheSamePassword reads that format
+@skip psql => the same
+@run MIGRATING.md --dry-run
+@run MIGRATING.md moved to Ferrite
+@edit 40 => 02
+ferrite node set r07n02 deploy_interface=fake
+ferrite node provision provide r07n02 --wait
+ferrite node provision deploy r07n02 --wait
+ferrite node power on 'r07n[01-02]' --wait
+
+@run MIGRATING.md back in Ironic
+@edit 40 => 02
+kill -9 -- -$ironic_pid
+sed -i '/^\[conductor\]/a force_power_state_during_sync = false' ironic.conf
+start_ironic
+@run MIGRATING.md node adopt
+@run MIGRATING.md in r07n{01..40}; do baremetal node maintenance unset
+@edit 40 => 02
+says '"provision_state": "active' ironic nodes/r07n02/states
+for n in 1 2; do
+  eventually says '"power_state": "power on' ironic nodes/r07n0$n/states
+  says '"power": ?"on"' curl http://127.0.0.1:6231/bmcs/$((n - 1))
+done

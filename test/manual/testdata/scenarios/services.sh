@@ -1,0 +1,37 @@
+# Notifications, Nova and users.
+install_on c1
+notified() {
+  ferrite node enroll "$1" --driver fake-hardware
+  eventually grep "$1" /shared/tail.log
+}
+export FERRITE_NOTIFICATION_LEVEL=info
+@run NOTIFICATIONS.md in a second terminal
+notified r07n09
+@run NOTIFICATIONS.md listeners
+notified signed-in
+close serve
+
+terminal nats 'Server is ready' /source/bin/nats-server --jetstream
+stream='{"name":"ironic","subjects":["ironic_versioned_notifications.>"]}'
+printf 'CONNECT {}\r\nSUB reply 1\r\nPUB $JS.API.STREAM.CREATE.ironic reply %d\r\n%s\r\n' ${#stream} "$stream" |
+  says created socat -t 5 - TCP:127.0.0.1:4222,shut-none
+@run NOTIFICATIONS.md --nats-jetstream
+@skip nats stream => Debian has no nats command; the request above does the same
+@run NOTIFICATIONS.md 10.0.0.3
+notified streamed
+ferrite node enroll 'n[1-200]' --driver fake-hardware --yes --fanout 1
+{
+@run NOTIFICATIONS.md replay
+} >replayed
+grep r07n09 replayed
+
+export FERRITE_NATS_URL=nats://nats.example:4222 FERRITE_NOVA_PASSWORD=secret
+@run NOTIFICATIONS.md --nova-auth-url
+unset FERRITE_NOVA_PASSWORD
+
+@run AUTH.md htpasswd
+export FERRITE_API_USER=ann FERRITE_API_PASSWORD=PASSWORD
+@run AUTH.md policy explain
+@edit ferrite policy => says 'bob: system member' fails ferrite policy
+@run AUTH.md openstack token
+@skip export => the hosts have no Keystone; TestKeystoneWithTheCLI passes a token this way

@@ -1,0 +1,17 @@
+# The package of the release is upgraded and downgraded while its service runs.
+cp /source/bin/released-*.deb ferrite_OLD.deb
+cp /source/dist/ferrite_*.deb ferrite_NEW.deb
+dpkg --install ferrite_OLD.deb
+echo 'name: edited' >>/etc/ferrite/ferrite.yaml
+systemctl enable --now ferrite
+baremetal node create --driver fake-hardware --name n1 --driver-info fake_password=x -f value -c uuid
+install -D -m 600 /var/lib/ferrite/cluster.key /srv/keys/cluster.key
+@run OPERATIONS.md /tmp/new
+@run OPERATIONS.md restarts a running service
+says "edited .* $(dpkg-deb --field ferrite_NEW.deb Version)" ferrite cluster members
+@run OPERATIONS.md diff /tmp/before
+@skip journalctl => the hosts do not run systemd
+ferrite node maintenance on n1
+@run OPERATIONS.md ferrite_OLD.deb
+says 'edited .* 0\.1\.0' ferrite cluster members
+says true field n1 maintenance
