@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/google/uuid"
 	"github.com/valyala/fasthttp"
 
 	"ferrite/httpapi/wire"
@@ -33,7 +32,7 @@ func (s *Server) Handler(ctx *fasthttp.RequestCtx) {
 	}
 	r.ctx, r.route, r.user, r.node, r.params = ctx, nil, "", "", r.params[:0]
 	r.version = wire.Version{Minor: wire.MinMinor}
-	r.id = "req-" + uuid.NewString()
+	r.id = newRequestID()
 	r.global = callersID(&ctx.Request.Header, r.id)
 	r.base = s.base(ctx)
 	r.parseQuery()
@@ -56,6 +55,7 @@ func (s *Server) finish(r *request, start time.Time) {
 	}
 	r.leave()
 	r.holdAnswer()
+	r.sendParts()
 	r.header("Openstack-Request-Id", r.id)
 	r.header("x-openstack-request-id", r.id)
 	s.audit(r)

@@ -4,7 +4,6 @@
 package httpapi
 
 import (
-	"bytes"
 	"slices"
 	"sync"
 	"time"
@@ -42,7 +41,7 @@ type variant struct {
 
 type encodedNode struct {
 	rev  node.Rev
-	json []byte
+	json []byte // a comma, then the node; never modified
 }
 
 // variant finds or makes the entries for a key; nil = there is no room.
@@ -86,30 +85,47 @@ func (c *nodeCache) clear() { c.drop(func(*variant) bool { return true }) }
 func (c *nodeCache) get(v *variant, n *node.Node) []byte {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	if e := v.nodes[n.UUID]; e.rev == n.Rev {
-		return e.json
+	if e := v.nodes[n.UUID]; e.json != nil && e.rev == n.Rev {
+		return e.json[1:]
 	}
 	return nil
 }
 
-func (c *nodeCache) put(v *variant, n *node.Node, json []byte, limit int64) {
+// getAll appends the entry of each node to parts, or nil if it has none.
+func (c *nodeCache) getAll(parts [][]byte, v *variant, nodes []*node.Node) [][]byte {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	for _, n := range nodes {
+		e := v.nodes[n.UUID]
+		if e.rev != n.Rev {
+			e.json = nil
+		}
+		parts = append(parts, e.json)
+	}
+	return parts
+}
+
+// put returns the new entry, or nil if it was not admitted.
+func (c *nodeCache) put(v *variant, n *node.Node, json []byte, limit int64) (entry []byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	old, known := v.nodes[n.UUID]
 	if v.nodes == nil || old.rev > n.Rev {
-		return
+		return nil
 	}
 	var growth int64
 	if known { // it makes room for others even if its successor does not fit
 		delete(v.nodes, n.UUID)
 		growth = -int64(len(old.json) + cacheEntryCost)
 	}
-	if size := int64(len(json) + cacheEntryCost); c.bytes+growth+size <= limit {
-		v.nodes[n.UUID] = encodedNode{n.Rev, bytes.Clone(json)}
+	if size := int64(1 + len(json) + cacheEntryCost); c.bytes+growth+size <= limit {
+		entry = slices.Concat([]byte{','}, json)
+		v.nodes[n.UUID] = encodedNode{n.Rev, entry}
 		growth += size
 	}
 	v.bytes += growth
 	c.bytes += growth
+	return entry
 }
 
 // nodeEncoder appends nodes of the store with the fields of one request.
@@ -139,9 +155,7 @@ func (e nodeEncoder) append(b []byte, n *node.Node) []byte {
 	}
 	if b = append(b, s.encoded.get(e.variant, n)...); len(b) == start {
 		b = wire.Nodes.Append(b, view, n, e.fields)
-		if s.placement() == e.variant.placement {
-			s.encoded.put(e.variant, n, b[start:], s.limits.Load().CachedBytes)
-		}
+		e.store(n, b[start:])
 	}
 	if len(e.more) > 0 { // joins two objects
 		seam := len(b) - 1
@@ -149,4 +163,33 @@ func (e nodeEncoder) append(b []byte, n *node.Node) []byte {
 		b[seam] = ','
 	}
 	return b
+}
+
+func (e nodeEncoder) store(n *node.Node, json []byte) (entry []byte) {
+	s := e.r.s
+	if s.placement() != e.variant.placement {
+		return nil
+	}
+	return s.encoded.put(e.variant, n, json, s.limits.Load().CachedBytes)
+}
+
+// cachedNodes returns head followed by the cache entries of the nodes, or nil if the cache cannot hold all of them.
+func (r *request) cachedNodes(head []byte, fields []*wire.Field[node.Node], nodes []*node.Node) [][]byte {
+	e := r.nodeEncoder(fields)
+	if e.variant == nil || len(e.more) > 0 {
+		return nil
+	}
+	parts := r.s.encoded.getAll(append(make([][]byte, 0, len(nodes)+2), head), e.variant, nodes)
+	var json []byte
+	for i, n := range nodes {
+		if parts[i+1] != nil {
+			continue
+		}
+		json = wire.Nodes.Append(json[:0], &r.view, n, fields)
+		if parts[i+1] = e.store(n, json); parts[i+1] == nil {
+			return nil
+		}
+	}
+	parts[1] = parts[1][1:] // no comma before the first node
+	return parts
 }

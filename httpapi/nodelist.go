@@ -166,7 +166,7 @@ func (r *request) nodeFilters() ([]func(*node.Node) bool, error) {
 func (r *request) nodeListing() listing[node.Node] {
 	return listing[node.Node]{
 		table: wire.Nodes, envelope: "nodes", since: 8, changing: true, walk: r.s.cfg.Reader.Nodes, more: r.extensions, ask: (*request).askConfirmed,
-		index: r.walkIndex, tagged: r.taggedNodes,
+		index: r.walkIndex, tagged: r.taggedNodes, cached: r.cachedNodes,
 		encoder: func(fields []*wire.Field[node.Node]) func([]byte, *node.Node) []byte {
 			return r.nodeEncoder(fields).append
 		},
@@ -192,9 +192,11 @@ func listNodes(r *request) error {
 func listNodesDetail(r *request) error { return r.listNodes(true, pageArgs) }
 
 func (r *request) listNodes(whole bool, known []string, more ...func(*node.Node) bool) error {
-	known = slices.Clone(known)
-	for name := range filters {
-		known = append(known, name)
+	known = slices.Clip(known)
+	for _, a := range r.query {
+		if _, ok := filters[a.key]; ok {
+			known = append(known, a.key)
+		}
 	}
 	if err := r.allow(known...); err != nil {
 		return err

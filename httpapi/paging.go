@@ -55,6 +55,8 @@ type listing[T any] struct {
 	tagged func(rev node.Rev, fields []*wire.Field[T], collect func() []*T) ([]*T, bool)
 	// encoder gives a faster way to append items than the table's; nil = there is none.
 	encoder func(fields []*wire.Field[T]) func(b []byte, x *T) []byte
+	// cached returns head and the encoded items without copying them, or nil if it cannot; nil = there is no cache.
+	cached func(head []byte, fields []*wire.Field[T], items []*T) [][]byte
 }
 
 // paging holds the parsed list arguments of a request.
@@ -188,6 +190,12 @@ func (l *listing[T]) answer(r *request) error {
 	if unchanged {
 		return nil
 	}
+	if l.cached != nil && r.mayWritev(len(items)) {
+		if parts := l.cached([]byte(`{"`+l.envelope+`":[`), p.fields, items); parts != nil {
+			r.jsonParts(append(parts, l.appendEnd(nil, r, &p, items, more)))
+			return nil
+		}
+	}
 	encode := func(b []byte, x *T) []byte { return l.table.Append(b, &r.view, x, p.fields) }
 	if l.encoder != nil {
 		encode = l.encoder(p.fields)
@@ -208,17 +216,22 @@ func (l *listing[T]) answer(r *request) error {
 		}
 		b = encode(b, x)
 	}
+	r.json(http.StatusOK, l.appendEnd(b, r, &p, items, more))
+	return nil
+}
+
+// appendEnd closes a page, with a link to the next one if there may be more.
+func (l *listing[T]) appendEnd(b []byte, r *request, p *paging[T], items []*T, more bool) []byte {
 	b = append(b, ']')
 	if more {
-		next := l.next(r, &p, l.id(items[len(items)-1]))
+		next := l.next(r, p, l.id(items[len(items)-1]))
 		b = wire.AppendString(append(b, `,"next":`...), next)
 		if r.followsLinks() {
 			b = wire.AppendString(append(b, `,"`+l.envelope+`_links":[{"rel":"next","href":`...), next)
 			b = append(b, "}]"...)
 		}
 	}
-	r.json(http.StatusOK, append(b, '}'))
-	return nil
+	return append(b, '}')
 }
 
 // followsLinks detects clients that ignore Ironic's next field and so mistake the first page for the whole list: gophercloud up to v2.15,

@@ -104,13 +104,17 @@ func (r *request) stale(d time.Duration) {
 
 // confirm runs a read index. A request that accepts stale data waits only while there is a leader.
 func (s *Server) confirm(hasty bool) error {
-	ctx, cancel := context.WithTimeout(context.Background(), s.cfg.ReadWait)
-	defer cancel()
+	ctx := s.readWait.after(s.cfg.ReadWait)
 	if hasty {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithCancel(ctx)
+		defer cancel()
+		done := ctx.Done()
 		go func() {
-			for ctx.Err() == nil {
+			for {
 				select {
-				case <-ctx.Done():
+				case <-done:
+					return
 				case <-time.After(max(leaderLost-s.silence(), lastGlance)):
 					if s.silence() >= leaderLost {
 						cancel()
@@ -169,4 +173,24 @@ func (s *Server) lookOut() {
 			}
 		}
 	}()
+}
+
+// sharedTimeout gives requests that arrive at about the same time one context, because a timer costs more than most read indexes.
+type sharedTimeout struct{ current atomic.Pointer[timeout] }
+
+type timeout struct {
+	ctx    context.Context
+	cancel context.CancelFunc // not needed: the deadline releases the context
+	until  time.Time          // later requests need a new one
+}
+
+// after returns a context that ends in d, or up to 1 % later. d must be the same in all calls.
+func (s *sharedTimeout) after(d time.Duration) context.Context {
+	t := s.current.Load()
+	if t == nil || time.Until(t.until) < 0 {
+		t = &timeout{until: time.Now().Add(d / 100)}
+		t.ctx, t.cancel = context.WithDeadline(context.Background(), t.until.Add(d))
+		s.current.Store(t)
+	}
+	return t.ctx
 }

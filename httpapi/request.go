@@ -5,10 +5,13 @@ package httpapi
 
 import (
 	"context"
+	"encoding/binary"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
+	"github.com/google/uuid"
 	"github.com/valyala/fasthttp"
 
 	"ferrite/httpapi/wire"
@@ -38,6 +41,7 @@ type request struct {
 
 	who          policy.Principal // roles and scope of the caller
 	validator    validator
+	parts        [][]byte          // the body of the answer, if jsonParts gave it
 	precondition node.Precondition // of If-Match
 }
 
@@ -215,4 +219,13 @@ func callersID(h *fasthttp.RequestHeader, own string) string {
 		}
 	}
 	return string(b)
+}
+
+// newRequestID returns "req-" and a random UUID. The ID is no secret, so it needs no entropy from the kernel.
+func newRequestID() string {
+	var id uuid.UUID
+	binary.LittleEndian.PutUint64(id[:], rand.Uint64())  //nolint:gosec // see above
+	binary.LittleEndian.PutUint64(id[8:], rand.Uint64()) //nolint:gosec // see above
+	id[6], id[8] = id[6]&0x0f|0x40, id[8]&0x3f|0x80      // version 4, RFC 9562 variant
+	return "req-" + id.String()
 }

@@ -42,6 +42,7 @@ type Server struct {
 	refused  counters     // requests, by reason
 	began    time.Time
 	out      lookout
+	readWait sharedTimeout
 	life     context.Context // ends with Shutdown
 	end      context.CancelFunc
 

@@ -74,6 +74,7 @@ func (s *Server) checkHeld(t *topic, from node.Rev) *plainError {
 type message struct {
 	to    node.Rev // the resume token
 	frame []byte   // nil = nothing that the topic shows has changed
+	file  frameFile
 }
 
 // encodeMessage makes the message that follows from; nil = the changes are not held.

@@ -130,17 +130,23 @@ func (w *watchStream) advance(now position) error {
 		defer c.release()
 	}
 	w.at = m.to
-	_, err := w.Write(m.frame)
+	w.writing.Lock()
+	defer w.writing.Unlock()
+	_, err := w.writeLocked(m.frame[m.file.send(w.conn, m.frame):])
 	return err
 }
 
 // Write sends whole frames.
 func (w *watchStream) Write(frames []byte) (int, error) {
+	w.writing.Lock()
+	defer w.writing.Unlock()
+	return w.writeLocked(frames)
+}
+
+func (w *watchStream) writeLocked(frames []byte) (int, error) {
 	if len(frames) == 0 {
 		return 0, nil
 	}
-	w.writing.Lock()
-	defer w.writing.Unlock()
 	if err := w.conn.SetWriteDeadline(time.Now().Add(w.s.limits.Load().WriteTimeout)); err != nil {
 		return 0, err
 	}

@@ -30,7 +30,20 @@ type Version struct {
 }
 
 // VersionString is a minor as it stands in headers and documents: "1.115".
-func VersionString(minor int) string { return "1." + strconv.Itoa(minor) }
+func VersionString(minor int) string {
+	if minor >= 0 && minor < len(versionStrings) {
+		return versionStrings[minor]
+	}
+	return "1." + strconv.Itoa(minor)
+}
+
+// versionStrings saves three allocations in every request.
+var versionStrings = func() (all [MaxMinor + 1]string) {
+	for minor := range all {
+		all[minor] = "1." + strconv.Itoa(minor)
+	}
+	return all
+}()
 
 // supported is the suffix of the error text for an unsupported version.
 var supported = fmt.Sprintf("The supported version range is: [%s, %s].", VersionString(MinMinor), VersionString(MaxMinor))
