@@ -69,7 +69,8 @@ func New(cfg Config) *Fleet {
 	f.system = actor.NewActorSystem(actor.WithLoggerFactory(func(*actor.ActorSystem) *slog.Logger {
 		return slog.New(slog.DiscardHandler) // protoactor's own log lines add nothing to ours
 	}), actor.WithDeadLetterThrottleInterval(time.Millisecond)) // its goroutine must not outlive Close
-	f.props = actor.PropsFromProducer(func() actor.Actor { return &nodeActor{f: f} }, actor.WithMailbox(actor.UnboundedLockfree()))
+	f.props = actor.PropsFromProducer(func() actor.Actor { return &nodeActor{f: f} }, actor.WithMailbox(actor.UnboundedLockfree()),
+		actor.WithDispatcher(&dispatcher{work: make(chan func()), closed: f.closed}))
 	f.sweep = newSweep(f)
 	f.parentIndex.orphans = make(chan struct{}, 1)
 	return f

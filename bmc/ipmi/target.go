@@ -117,8 +117,8 @@ func wrongAddress(host string) error {
 }
 
 // port is rules 5 and 6: absent, or 0..65535 as a number or digits.
-func port(n *node.Node, key string) (uint16, error) {
-	s, ok := str(n.DriverInfo[key])
+func port(n *node.Node, key string, value any) (uint16, error) {
+	s, ok := str(value)
 	if !ok {
 		return 0, nil
 	}
@@ -151,7 +151,7 @@ func parseInfo(n *node.Node) (target, error) {
 		return t, invalid(n, "Invalid IPMI protocol version value %s, the valid value can be one of ('2.0', '1.5')", version)
 	}
 	for _, key := range []string{"ipmi_terminal_port", "ipmi_port"} {
-		p, err := port(n, key)
+		p, err := port(n, key, info[key])
 		if err != nil {
 			return t, err
 		}
@@ -159,7 +159,7 @@ func parseInfo(n *node.Node) (target, error) {
 			t.Port = p
 		}
 	}
-	if _, err := port(&node.Node{UUID: n.UUID, DriverInfo: map[string]any{"ipmi_terminal_port": n.DriverInternalInfo["allocated_ipmi_terminal_port"]}}, "ipmi_terminal_port"); err != nil {
+	if _, err := port(n, "ipmi_terminal_port", n.DriverInternalInfo["allocated_ipmi_terminal_port"]); err != nil {
 		return t, err
 	}
 	bridging, err := bridge(n)

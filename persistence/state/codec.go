@@ -4,6 +4,7 @@
 package state
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"reflect"
@@ -49,11 +50,11 @@ func (c *Codec) Encode(k persistence.Key, v any) ([]byte, error) {
 		}
 		v = sealed
 	}
-	data, err := json.Marshal(v)
-	if err != nil {
+	data := bytes.NewBuffer([]byte{valueVersion})
+	if err := json.NewEncoder(data).Encode(v); err != nil {
 		return nil, fmt.Errorf("%s %s: %w", info.Name, k.ID, err)
 	}
-	return append([]byte{valueVersion}, data...), nil
+	return data.Bytes()[:data.Len()-1], nil // without the encoder's newline
 }
 
 // Decode is encode's inverse. Numbers in maps come back as float64, or as json.Number where a float64 would lose digits.
@@ -102,6 +103,9 @@ func sealNode(c *Codec, id string, v any) (any, error) {
 	}
 	n = n.Clone()
 	for _, f := range nodeMaps(n) {
+		if len(*f.m) == 0 {
+			continue
+		}
 		sealed, err := c.Ring.SealMap(id, f.name, *f.m)
 		if err != nil {
 			return nil, err

@@ -65,11 +65,8 @@ func older(ac node.Rev, aid string, bc node.Rev, bid string) bool {
 	return aid < bid
 }
 
-// put stores r in place of old (nil = none).
-func (x *index) put(old, r *Stored) {
-	if old != nil {
-		x.drop(old)
-	}
+// put stores r. The record that it replaces must have been released.
+func (x *index) put(r *Stored) {
 	for _, u := range r.Uniq {
 		x.uniq[u] = r.Key
 	}
@@ -90,8 +87,8 @@ func (x *index) put(old, r *Stored) {
 	}
 }
 
-// drop removes r with all that points to it.
-func (x *index) drop(r *Stored) {
+// release takes r out of the counts, the unique keys and its node's list. It stays in the trees, where put overwrites it in place.
+func (x *index) release(r *Stored) {
 	for _, u := range r.Uniq {
 		if x.uniq[u] == r.Key {
 			delete(x.uniq, u)
@@ -102,15 +99,23 @@ func (x *index) drop(r *Stored) {
 		return
 	}
 	x.bytes -= r.size
+	if x.byAge[r.Key.Kind] != nil {
+		x.detach(r)
+	}
+}
+
+// drop removes r with all that points to it.
+func (x *index) drop(r *Stored) {
+	x.release(r)
+	if r.Key.Kind.Info().OnDisk {
+		return
+	}
 	delete(x.recs, r.Key)
 	x.byID[r.Key.Kind].Delete(r)
 	if n, ok := r.Value.(*node.Node); ok {
 		x.nodes.Delete(n)
-		return
-	}
-	if t := x.byAge[r.Key.Kind]; t != nil {
+	} else if t := x.byAge[r.Key.Kind]; t != nil {
 		t.Delete(r)
-		x.detach(r)
 	}
 }
 

@@ -98,7 +98,7 @@ func (r *Replica) loadRecords(v storage.View, x *index) error {
 					failed = err
 				}
 				for _, c := range recs {
-					x.put(nil, c)
+					x.put(c)
 				}
 				mu.Unlock()
 			}

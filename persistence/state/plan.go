@@ -164,11 +164,11 @@ func (a *applying) show(p *plan) {
 	for _, w := range p.puts {
 		r.stale(w.rec.Key.Kind)
 		if w.old != nil {
-			r.x.drop(w.old)
+			r.x.release(w.old)
 		}
 	}
 	for _, w := range p.puts { // after all drops: a unique key may have moved from one to the other
-		r.x.put(nil, w.rec)
+		r.x.put(w.rec)
 		r.ring.add(persistence.Change{Rev: p.rev, Key: w.rec.Key, Value: w.rec.Value}, w.old, w.rec.size, limit)
 	}
 	if p.trim != nil && p.cut > 0 {

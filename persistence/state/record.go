@@ -57,7 +57,11 @@ func ParseRecordKey(b []byte) (persistence.Key, error) {
 
 // Encode puts the header before an encoded value.
 func (r *Stored) Encode(value []byte) []byte {
-	b := make([]byte, 0, 64+len(value))
+	size := 64 + len(value)
+	for _, u := range r.Uniq {
+		size += len(u) + 2
+	}
+	b := make([]byte, 0, size)
 	b = append(b, recordVersion)
 	b = binary.BigEndian.AppendUint64(b, uint64(r.Rev))
 	b = binary.BigEndian.AppendUint64(b, uint64(r.Created))
