@@ -59,6 +59,7 @@ func (a *nodeActor) tx(d node.Decision) persistence.Tx {
 	tx := persistence.Tx{Events: a.events(d.Notices)}
 	if d.Create {
 		tx.If = []persistence.Cond{{Key: key}}
+		d.Node.Outer = firstVersion()
 		if r, ok := a.f.cfg.Store.Get(persistence.Key{Kind: persistence.KindTombstone, ID: a.uuid}); ok {
 			d.Node.Owner.Epoch += r.Value.(*persistence.Tombstone).Epoch // S15: epochs continue across a deletion
 		}

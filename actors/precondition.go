@@ -4,6 +4,8 @@
 package actors
 
 import (
+	"math/rand/v2"
+
 	"github.com/asynkron/protoactor-go/actor"
 
 	"ferrite/node"
@@ -38,3 +40,6 @@ func addPrecondition(tx *persistence.Tx, want node.Precondition) {
 func preconditionKey(p node.Precondition) persistence.Key {
 	return persistence.Key{Kind: persistence.Kind(p.Kind), ID: p.UUID}
 }
+
+// firstVersion is the version of a new node. It is random, so that the ETag of an earlier node with the same name or UUID does not match.
+func firstVersion() uint64 { return 1 + rand.Uint64N(1<<48) } //nolint:gosec // no secret
