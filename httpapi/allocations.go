@@ -70,6 +70,9 @@ func (r *request) allocationOfNode(args ...string) (*inventory.Allocation, error
 		return nil, err
 	}
 	n, err := r.theNode()
+	if e := new(node.Error); r.ctx.IsGet() && errors.As(err, &e) && e.Kind == node.NotFound {
+		return nil, invalid("%s", e.Text) // Ironic treats the node as a filter of the list of allocations
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -18,10 +18,11 @@ import (
 type hidden int
 
 const (
-	gone       hidden = iota // 404 form B
-	gonePlain                // 404 form A, "Resource could not be found."
-	notAllowed               // 405 form B
-	notMine                  // 406 form A
+	gone            hidden = iota // 404 form B
+	gonePlain                     // 404 form A, "Resource could not be found."
+	notAllowed                    // 405 form B
+	goneAfterPolicy               // gonePlain, but a caller whom the policy refuses gets 403
+	notMine                       // 406 form A
 )
 
 // route is one API endpoint.
@@ -150,7 +151,7 @@ func (b *branch) find(segs []string, params []string) (*branch, []string) {
 // for any other path.
 func (b *branch) hiddenRoute(minor int) *route {
 	for _, t := range b.methods {
-		if t.since <= minor || t.old != gone && t.old != gonePlain {
+		if t.since <= minor || t.old != gone && t.old != gonePlain && t.old != goneAfterPolicy {
 			return nil
 		}
 	}
@@ -198,6 +199,9 @@ func (s *Server) match(r *request, segs []string) (*route, error) {
 			b, params = fixed, p
 		}
 	}
+	if b == nil && r.ctx.IsPut() && len(segs) == 4 && segs[0] == "nodes" && segs[2] == "states" { // Ironic takes it for a PUT of states
+		return nil, &routing{status: http.StatusMethodNotAllowed, allow: http.MethodGet}
+	}
 	if b == nil {
 		return nil, &routing{status: http.StatusNotFound}
 	}
@@ -213,6 +217,14 @@ func (s *Server) match(r *request, segs []string) (*route, error) {
 		return t, nil
 	}
 	switch t.old {
+	case goneAfterPolicy:
+		if r.who.System && t.method == r.method() {
+			r.route = t
+			if err := r.authorize(); err != nil {
+				return nil, err
+			}
+		}
+		fallthrough
 	case gonePlain:
 		return nil, &plainError{status: http.StatusNotFound, text: "Resource could not be found."}
 	case notAllowed:

@@ -33,8 +33,8 @@ func routes() []route {
 		{method: put, path: "/nodes/{node}/states/raid", asks: true, since: 12, old: notMine, handle: setRaid},
 		{method: get, path: "/nodes/{node}/states/console", asks: true, handle: showConsole},
 		{method: put, path: "/nodes/{node}/states/console", asks: true, handle: setConsole, rank: command},
-		{method: put, path: "/nodes/{node}/states/boot_mode", asks: true, since: 76, old: gonePlain, handle: setBootMode, rank: command},
-		{method: put, path: "/nodes/{node}/states/secure_boot", asks: true, since: 76, old: gonePlain, handle: setSecureBoot, rank: command},
+		{method: put, path: "/nodes/{node}/states/boot_mode", asks: true, since: 76, old: goneAfterPolicy, handle: setBootMode, rank: command},
+		{method: put, path: "/nodes/{node}/states/secure_boot", asks: true, since: 76, old: goneAfterPolicy, handle: setSecureBoot, rank: command},
 
 		{method: put, path: "/nodes/{node}/maintenance", handle: setMaintenance, noHost: bad, rank: command},
 		{method: del, path: "/nodes/{node}/maintenance", handle: clearMaintenance, noHost: bad, rank: command},
