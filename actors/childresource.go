@@ -50,16 +50,24 @@ func (a *nodeActor) thing(c actor.Context, q *call, m inventory.Belongs) {
 		If:     []persistence.Cond{{Key: persistence.Key{Kind: persistence.KindNode, ID: a.uuid}, Rev: a.n.Rev}, {Key: key, Rev: old.Rev}},
 		Events: a.events(d.Notices),
 	}
+	addOutcome(&tx, key, d)
 	reply := d.Next
 	if d.Delete {
-		tx.Del, reply = []persistence.Key{key}, nil
+		reply = nil
+	}
+	a.propose(c, &pending{d: node.Decision{Notices: d.Notices, Reply: reply}, c: q, thing: change}, tx)
+}
+
+// addOutcome adds the write or deletion of a record to tx, with the ports that change along with it.
+func addOutcome(tx *persistence.Tx, key persistence.Key, d inventory.Outcome) {
+	if d.Delete {
+		tx.Del = append(tx.Del, key)
 	} else {
-		tx.Put = []persistence.Put{{Key: key, Value: d.Next, Uniq: d.Unique}}
+		tx.Put = append(tx.Put, persistence.Put{Key: key, Value: d.Next, Uniq: d.Unique})
 	}
 	for _, p := range d.Ports {
 		key := persistence.Key{Kind: persistence.KindPort, ID: p.UUID}
 		tx.If = append(tx.If, persistence.Cond{Key: key, Rev: p.Rev})
 		tx.Put = append(tx.Put, persistence.Put{Key: key, Value: p, Uniq: inventory.PortRules.Unique(p)})
 	}
-	a.propose(c, &pending{d: node.Decision{Notices: d.Notices, Reply: reply}, c: q, thing: change}, tx)
 }

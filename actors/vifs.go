@@ -43,6 +43,6 @@ func (a *nodeActor) detach(tx *persistence.Tx, env node.Env, at inventory.Around
 		return err
 	}
 	tx.If = append(tx.If, persistence.Cond{Key: key, Rev: old.Rev})
-	tx.Put = append(tx.Put, persistence.Put{Key: key, Value: d.Next, Uniq: d.Unique})
+	addOutcome(tx, key, d)
 	return nil
 }

@@ -63,6 +63,7 @@ type Config struct {
 	AuthStrategy   string         `setting:"auth_strategy"` // "noauth", "http_basic" or "keystone"
 	HtpasswdFile   string         `setting:"htpasswd_file"`
 	RolesFile      string         `setting:"roles_file"`
+	NetworkTraits  string         `setting:"trait_based_networking_config_file"`
 	Keystone       Keystone
 	PprofListen    string `setting:"pprof_listen"` // loopback host:port, "" = off
 

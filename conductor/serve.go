@@ -47,13 +47,19 @@ func (c *Conductor) makeAPI() error {
 		Consoles: c.consoles, HasSerialLine: c.hardware.hasSerialLine, ConsoleAccess: c.cfg.ConsoleAccess,
 		Confirmed: c.confirmedAt, SensorHealth: c.sensorHealth,
 		Notifications: kept{&c.shelf, &c.telling}, Backups: &c.shelf, Secrets: c.keys, Cluster: admin.API(c.parts),
-		Joins: c.sponsor(),
+		Joins: c.sponsor(), NetworkTraits: c.cfg.NetworkTraits,
 	})
 	if err != nil {
 		return err
 	}
 	c.front.Store(api)
 	return nil
+}
+
+// CheckNetworkTraits reports the first mistake in a trait_based_networking_config_file.
+func CheckNetworkTraits(file string) error {
+	_, err := httpapi.ReadNetworkTraits(file)
+	return err
 }
 
 // syncInterval follows reloads. It is 0 until the power sync runs.

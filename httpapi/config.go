@@ -144,6 +144,7 @@ type Config struct {
 	PublicEndpoint string        // base of all links, "http://host:6385"; "" = as the request has it
 	HtpasswdFile   string        // http_basic with this file; "" = noauth
 	RolesFile      string        // roles of its users; "" = all are admins
+	NetworkTraits  string        // file of trait-based networking; "" = off
 	Tokens         Tokens        // Keystone tokens instead of http_basic; nil = none
 	ServiceProject string        // the role service in this project counts as system member; "" = in none
 	ReadWait       time.Duration // how long a read index may take (R4); 0 = 2 s

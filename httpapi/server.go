@@ -17,6 +17,7 @@ import (
 	"github.com/valyala/fasthttp"
 	"github.com/valyala/fasthttp/fasthttpadaptor"
 
+	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/policy"
 )
@@ -57,6 +58,8 @@ type Server struct {
 	mu        sync.Mutex // guards the fields below
 	listeners []net.Listener
 	stopped   bool
+
+	networkTraits inventory.NetworkTraits
 
 	leaving atomic.Bool // responses ask clients to close their connections
 
@@ -104,6 +107,11 @@ func New(cfg Config) (*Server, error) {
 		s.roles.name, s.roles.log = cfg.RolesFile, s.cfg.Logger
 		if err := s.roles.refresh(); err != nil {
 			return nil, fmt.Errorf("roles_file: %w", err)
+		}
+	}
+	if cfg.NetworkTraits != "" {
+		if s.networkTraits, err = ReadNetworkTraits(cfg.NetworkTraits); err != nil {
+			return nil, fmt.Errorf("trait_based_networking_config_file: %w", err)
 		}
 	}
 	if err := checkPlace(cfg.Place); err != nil {

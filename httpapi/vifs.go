@@ -77,6 +77,11 @@ func attachVIF(r *request) error {
 		return invalid("Schema error for vif: Expected a UUID but received %s", wire.Shown(m.Port+m.Portgroup))
 	}
 	m.Port, m.Portgroup = strings.ToLower(m.Port), strings.ToLower(m.Portgroup)
+	if n, err := r.findNode(r.param(0)); err == nil { // vif reports an unknown node
+		if err := r.applyNetworkTraits(&m, n, body); err != nil {
+			return err
+		}
+	}
 	return r.vif("vif_attach", m)
 }
 

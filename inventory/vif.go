@@ -17,6 +17,11 @@ type (
 		VIF             string
 		Port, Portgroup string // UUID of the required port or group, "" = any
 		PhysicalNetwork string // the VIF's network; "" = unknown, so any matches
+
+		Actions      []NetworkAction // of the instance's network traits; none = the best free place
+		NetworkName  string          // for their filters
+		NetworkTags  []string
+		NewPortgroup string // UUID for a dynamic port group
 	}
 	// DetachVIF detaches a VIF.
 	DetachVIF struct{ VIF string }
@@ -53,6 +58,9 @@ func (m AttachVIF) Change(at Around) (Change, error) {
 	free := m.free(all)
 	if len(free) == 0 {
 		return nil, no(node.Invalid, "Unable to attach VIF %s, not enough free physical ports.", m.VIF)
+	}
+	if len(m.Actions) > 0 && m.Port+m.Portgroup == "" {
+		return m.byActions(free)
 	}
 	best := slices.MaxFunc(free, func(a, b plug) int { // the oldest wins a tie
 		return cmp.Or(yes(m.in(a), m.in(b)), yes(a.group, b.group), yes(a.pxe, b.pxe))
@@ -116,6 +124,9 @@ type plug struct {
 	in         string // UUID of the group that a port is in
 	standalone bool   // the ports of a group may have VIFs of their own
 	change     func(vif string) Change
+
+	address, category, vendor string
+	groupable                 bool // a port that may join a dynamic port group
 }
 
 func (p plug) kind() string {
@@ -129,18 +140,29 @@ func plugs(ports []*Port, groups []*Portgroup) (all []plug) {
 	networks := map[string]string{} // of groups: that of their ports
 	for _, x := range ports {
 		networks[x.PortgroupUUID] = cmp.Or(networks[x.PortgroupUUID], x.PhysicalNetwork)
-		all = append(all, plug{uuid: x.UUID, vif: attachedVIF(x.InternalInfo), network: x.PhysicalNetwork, pxe: x.PXEEnabled, in: x.PortgroupUUID, change: func(vif string) Change {
-			want := *x
-			want.InternalInfo = withVIF(x.InternalInfo, vif)
-			return untold{PortRules.Change(Update[Port]{&want, []string{"internal_info"}})}
-		}})
+		all = append(all, plug{
+			uuid: x.UUID, vif: attachedVIF(x.InternalInfo), network: x.PhysicalNetwork, pxe: x.PXEEnabled, in: x.PortgroupUUID,
+			address: x.Address, category: x.Category, vendor: x.Vendor, groupable: x.DynamicPortgroup && x.PortgroupUUID == "",
+			change: func(vif string) Change {
+				want := *x
+				want.InternalInfo = withVIF(x.InternalInfo, vif)
+				return untold{PortRules.Change(Update[Port]{&want, []string{"internal_info"}})}
+			},
+		})
 	}
 	for _, x := range groups {
-		all = append(all, plug{uuid: x.UUID, vif: attachedVIF(x.InternalInfo), network: cmp.Or(networks[x.UUID], x.PhysicalNetwork), group: true, pxe: true, standalone: x.StandalonePorts, change: func(vif string) Change {
-			want := *x
-			want.InternalInfo = withVIF(x.InternalInfo, vif)
-			return untold{PortgroupRules.Change(Update[Portgroup]{&want, []string{"internal_info"}})}
-		}})
+		all = append(all, plug{
+			uuid: x.UUID, vif: attachedVIF(x.InternalInfo), network: cmp.Or(networks[x.UUID], x.PhysicalNetwork), group: true, pxe: true, standalone: x.StandalonePorts,
+			address: x.Address, category: x.Category,
+			change: func(vif string) Change {
+				if x.Dynamic && vif == "" {
+					return deleteGroup(x.UUID)
+				}
+				want := *x
+				want.InternalInfo = withVIF(x.InternalInfo, vif)
+				return untold{PortgroupRules.Change(Update[Portgroup]{&want, []string{"internal_info"}})}
+			},
+		})
 	}
 	return all
 }

@@ -36,6 +36,7 @@ func lookAtFiles(s *config.Config) []fileLook {
 		{"api_tls_cert", textfile.Unread},
 		{"tls_ca", textfile.Unread},
 		{"tls_cert", textfile.Unread},
+		{"trait_based_networking_config_file", func(file string) ([]textfile.Remark, error) { return nil, conductor.CheckNetworkTraits(file) }},
 		{"nova.cafile", textfile.Unread},
 		{"inspection_rules.built_in_rules", func(file string) ([]textfile.Remark, error) {
 			_, err := conductor.BuiltInRules(file)

@@ -32,6 +32,8 @@ var fileNames = map[string]string{
 	"nova.cafile":                     "nova-ca.pem",
 	"inspector.known_accelerators":    "accelerators.yaml",
 	"inspection_rules.built_in_rules": "inspection-rules.yaml",
+
+	"trait_based_networking_config_file": "network-traits.yaml",
 }
 
 func keyText(keys [][]byte) (text []byte) {

@@ -72,6 +72,7 @@ var Options = []Option{
 	{Key: "tls_cert_lifetime", Kind: Duration, Default: "2160h", Min: "10s", Help: "lifetime of certificates issued from tls_ca_key; they are renewed after a third of it"},
 	{Key: "conductor_group", Kind: String, Help: "group of nodes that this conductor serves"},
 	{Key: "enabled_hardware_types", Kind: List, Default: "ipmi,fake-hardware,redfish", Help: "hardware types that are served; machines of others are left alone, those that were enrolled before too"},
+	{Key: "trait_based_networking_config_file", Kind: String, Help: "YAML file that picks or groups the ports for a VIF by the traits of the instance"},
 	{Key: "default_resource_class", Kind: String, Reload: NextOperation, Help: "resource_class of a new node that names none"},
 
 	{Key: "sync_power_state_interval", Kind: Duration, Default: "45s", Min: "0", Zero: "no power sync", Reload: NextInterval, Help: "how often each node's power is read; Ironic's default is 120 s (docs/adr tells why not here)"},
