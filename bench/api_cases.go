@@ -78,8 +78,12 @@ func getNodes(ctx context.Context, s *apiSite, row *Row) error {
 	if _, err := s.pages(ctx, detailPath); err != nil {
 		return err
 	}
+	paths := make([]string, s.Nodes)
+	for i := range paths {
+		paths[i] = "/v1/nodes/" + s.name(i)
+	}
 	runtime.GC() // that pass has filled the cache
-	return requests(func(s *apiSite, i int) apiRequest { return get("/v1/nodes/" + s.name(i)) })(ctx, s, row)
+	return requests(func(s *apiSite, i int) apiRequest { return get(paths[i%s.Nodes]) })(ctx, s, row)
 }
 
 func (s *apiSite) patch(int) apiRequest {

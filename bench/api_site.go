@@ -7,11 +7,9 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"io"
 	"net/http"
 	"os"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -23,7 +21,6 @@ import (
 type apiSite struct {
 	APIConfig
 	conductor *conductor.Conductor
-	transport *http.Transport
 	serial    atomic.Int64     // makes every PATCH a change
 	patching  [1024]sync.Mutex // by node: in a small fleet, clients that race for one node could get a 409
 }
@@ -37,12 +34,12 @@ func newAPISite(ctx context.Context, cfg APIConfig) (*apiSite, error) {
 	cc.Name, cc.DataDir, cc.APIListen, cc.NATSListen, cc.SyncInterval, cc.ServeOn = "bench", dir, "127.0.0.1:0", "", 0, 0
 	cc.Logger = quiet()
 	cc.Policy.History, cc.Policy.ResourceClass = true, benchClass
-	cc.APILimits.PerAddress = cfg.Watchers + 4*cfg.Clients + 256
+	cc.APILimits.PerAddress = cfg.Watchers + 8*cfg.Clients + 256
 	c, err := conductor.Start(ctx, cc)
 	if err != nil {
 		return nil, err
 	}
-	s := &apiSite{APIConfig: cfg, conductor: c, transport: &http.Transport{MaxIdleConnsPerHost: cfg.Clients + 64, DisableCompression: true}}
+	s := &apiSite{APIConfig: cfg, conductor: c}
 	err = c.Seed(ctx, cfg.Nodes, func(i int) (string, map[string]any) { return s.name(i), driverInfo(i, 623) })
 	if err == nil {
 		err = await(ctx, 10*time.Minute, func() bool { return c.Activated() >= cfg.Nodes })
@@ -55,7 +52,6 @@ func newAPISite(ctx context.Context, cfg APIConfig) (*apiSite, error) {
 }
 
 func (s *apiSite) close() {
-	s.transport.CloseIdleConnections()
 	_ = s.conductor.Shutdown(context.Background()) // the bench is over
 }
 
@@ -78,42 +74,15 @@ func get(path string) apiRequest {
 	return apiRequest{method: http.MethodGet, path: path, status: http.StatusOK}
 }
 
-// readBuffers are large, because io.Discard would read a long list in hundreds of system calls.
-var readBuffers = sync.Pool{New: func() any { return new([256 << 10]byte) }}
-
-// do sends a request and returns the ETag of its answer.
+// do sends a request on a new connection and returns the ETag of its answer.
 func (s *apiSite) do(ctx context.Context, x apiRequest) (string, error) {
-	if x.lock != nil {
-		x.lock.Lock()
-		defer x.lock.Unlock()
-	}
-	q, err := http.NewRequestWithContext(ctx, x.method, s.conductor.APIURL()+x.path, strings.NewReader(x.body))
+	c, err := s.dial(ctx)
 	if err != nil {
 		return "", err
 	}
-	q.Header.Set("X-OpenStack-Ironic-API-Version", "1.80")
-	q.Header.Set("Content-Type", "application/json")
-	if x.ifNoneMatch != "" {
-		q.Header.Set("If-None-Match", x.ifNoneMatch)
-	}
-	r, err := (&http.Client{Transport: s.transport}).Do(q)
-	if err != nil {
-		return "", err
-	}
-	defer r.Body.Close()
-	switch {
-	case r.StatusCode != x.status:
-		text, _ := io.ReadAll(io.LimitReader(r.Body, 300))
-		err = fmt.Errorf("%s %s: wanted %d, found %s: %s", x.method, x.path, x.status, r.Status, text)
-	case x.into != nil:
-		x.into.Reset()
-		_, err = x.into.ReadFrom(r.Body)
-	default:
-		buffer := readBuffers.Get().(*[256 << 10]byte)
-		defer readBuffers.Put(buffer)
-		_, err = io.CopyBuffer(struct{ io.Writer }{io.Discard}, r.Body, buffer[:])
-	}
-	return r.Header.Get("ETag"), err
+	defer c.close()
+	err = c.do(x)
+	return string(c.etag), err
 }
 
 // apiLoad is requests from several clients.
@@ -131,6 +100,13 @@ func (s *apiSite) load(ctx context.Context, l apiLoad, row *Row) (int, error) {
 	var wg sync.WaitGroup
 	var next atomic.Int64
 	times := make([][]float64, l.clients)
+	clients := make([]*apiClient, l.clients)
+	for i := range clients {
+		var err error
+		if clients[i], err = s.dial(ctx); err != nil { // fail closes them
+			return 0, err
+		}
+	}
 	start, cpu := time.Now(), cpuTime()
 	for c := range l.clients {
 		wg.Go(func() {
@@ -143,7 +119,7 @@ func (s *apiSite) load(ctx context.Context, l apiLoad, row *Row) (int, error) {
 					time.Sleep(time.Duration(i)*time.Second/time.Duration(l.rate) - time.Since(start))
 				}
 				sent := time.Now()
-				if _, err := s.do(ctx, l.request(i)); err != nil {
+				if err := clients[c].do(l.request(i)); err != nil {
 					fail(err)
 				}
 				times[c] = append(times[c], millis(time.Since(sent)))

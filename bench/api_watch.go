@@ -4,21 +4,24 @@
 package bench
 
 import (
-	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"runtime"
 	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 )
 
-const changesPerSecond = 1000
+// changesPerSecond is a tenth above the goal. The measured rate includes the wait for the last answer, so it stays below the offered one.
+const changesPerSecond = 1100
 
 func watchers(query string) apiRun {
 	return func(ctx context.Context, s *apiSite, row *Row) error { return s.fanOut(ctx, query, row) }
@@ -73,31 +76,61 @@ func (s *apiSite) fanOut(ctx context.Context, query string, row *Row) error {
 
 // watch reads a stream until ctx ends. It parses only the event ids, because the clients share the server's cores.
 func (s *apiSite) watch(ctx context.Context, query string, opened chan<- struct{}, reached *atomic.Uint64, received *atomic.Int64) error {
-	q, err := http.NewRequestWithContext(ctx, http.MethodGet, s.conductor.APIURL()+"/v1/x/watch?kinds=nodes,chassis"+query, nil)
+	c, err := s.dial(ctx)
 	if err != nil {
 		return err
 	}
-	r, err := s.transport.RoundTrip(q)
-	if err != nil {
-		return err
-	}
-	defer r.Body.Close()
-	if r.StatusCode != http.StatusOK {
-		return fmt.Errorf("a watch was refused with %s: ask for fewer --watchers, or raise ulimit -n", r.Status)
+	defer c.close()
+	if err := c.do(get("/v1/x/watch?kinds=nodes,chassis" + query)); err != nil {
+		return fmt.Errorf("%w: ask for fewer --watchers, or raise ulimit -n", err)
 	}
 	close(opened)
-	in := bufio.NewReaderSize(r.Body, 32<<10)
-	var id uint64
-	for {
-		line, err := in.ReadSlice('\n')
-		if err != nil && !errors.Is(err, bufio.ErrBufferFull) {
-			return fmt.Errorf("a watch ended: %w", err)
-		}
-		received.Add(int64(len(line)))
-		if digits, ok := bytes.CutPrefix(line, []byte("id: ")); ok {
-			id, _ = strconv.ParseUint(string(bytes.TrimSpace(digits)), 10, 64)
-		} else if len(line) == 1 { // the event is complete
-			reached.Store(id)
-		}
+	var events eventIDs
+	first, _ := c.in.Peek(c.in.Buffered())
+	events.scan(first)
+	socket, err := c.conn.SyscallConn()
+	if err != nil {
+		return err
 	}
+	// A watcher borrows its buffer only while there is data: thousands of buffers would push the server out of the CPU's caches.
+	var broken error
+	err = socket.Read(func(fd uintptr) (done bool) {
+		buffer := readBuffers.Get().(*[256 << 10]byte)
+		defer readBuffers.Put(buffer)
+		for {
+			switch n, err := syscall.Read(int(fd), buffer[:]); { //nolint:gosec // a descriptor
+			case n > 0:
+				received.Add(int64(n))
+				reached.Store(events.scan(buffer[:n]))
+			case errors.Is(err, syscall.EAGAIN):
+				return false
+			case !errors.Is(err, syscall.EINTR):
+				broken = cmp.Or(err, io.EOF)
+				return true
+			}
+		}
+	})
+	return fmt.Errorf("a watch ended: %w", cmp.Or(err, broken))
+}
+
+// eventIDs finds the IDs of server-sent events in a stream.
+type eventIDs struct {
+	line              []byte // the start of the current line
+	current, complete uint64
+}
+
+// scan takes the next bytes and returns the ID of the last complete event.
+func (e *eventIDs) scan(b []byte) uint64 {
+	for part := range bytes.Lines(b) {
+		if e.line = append(e.line, part[:min(len(part), 32-len(e.line))]...); part[len(part)-1] != '\n' {
+			break
+		}
+		if digits, ok := bytes.CutPrefix(e.line, []byte("id: ")); ok {
+			e.current, _ = strconv.ParseUint(string(bytes.TrimSpace(digits)), 10, 64)
+		} else if len(e.line) == 1 {
+			e.complete = e.current
+		}
+		e.line = e.line[:0]
+	}
+	return e.complete
 }
