@@ -184,7 +184,6 @@ func parseObject(name string, val any) (map[string]any, error) {
 
 var (
 	uuidForm = regexp.MustCompile(`^[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12}$`)
-	nameForm = regexp.MustCompile(`^[A-Za-z0-9._~-]+$`)
 	hostForm = regexp.MustCompile(`^[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?(\.[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?)*$`)
 )
 
@@ -195,7 +194,16 @@ func IsUUID(s string) bool { return len(s) == 36 && uuidForm.MatchString(s) }
 var reserved = []string{"detail", "validate", "states", "vendor_passthru", "management", "maintenance"}
 
 // IsName reports whether s may be a node's or port's name in a path.
-func IsName(s string) bool { return len(s) <= 255 && nameForm.MatchString(s) && !IsUUID(s) }
+func IsName(s string) bool {
+	for _, c := range []byte(s) {
+		switch {
+		case 'a' <= c && c <= 'z', 'A' <= c && c <= 'Z', '0' <= c && c <= '9', c == '.', c == '_', c == '~', c == '-':
+		default:
+			return false
+		}
+	}
+	return s != "" && len(s) <= 255 && !IsUUID(s)
+}
 
 // checkUUID is a check of a field that holds a UUID.
 func checkUUID(name string) func(any) error {
