@@ -7,6 +7,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"sync/atomic"
+	"weak"
 
 	"github.com/cespare/xxhash/v2"
 
@@ -16,9 +17,16 @@ import (
 
 // listTag is the ETag that a query for nodes had at one revision.
 type listTag struct {
-	query uint64
+	query string
 	rev   node.Rev
 	tag   string
+	page  weak.Pointer[nodePage] // weak, so that it keeps no old version of a node alive
+}
+
+// nodePage is the result of a query for nodes. Its slices are never modified.
+type nodePage struct {
+	nodes   []*node.Node
+	encoded atomic.Pointer[encodedPage] // the last one of this query, perhaps of other nodes; nil = none
 }
 
 // listTags remembers recent tags, so that a repeated query walks no node until something is committed.
@@ -30,25 +38,35 @@ func (r *request) taggedNodes(rev node.Rev, fields []*wire.Field[node.Node], col
 	if r.s.cfg.Placement == nil || r.s.cfg.Changes == nil || showsLiveData(fields) {
 		return collect(), false
 	}
-	query := r.queryHash()
-	slot := &r.s.tags[query%uint64(len(r.s.tags))]
-	if known := slot.Load(); known != nil && known.query == query && known.rev == rev {
-		if r.validator.tag = known.tag; r.clientHasAnswer() {
-			return nil, true
+	var room [256]byte
+	query := r.appendQueryKey(room[:0])
+	hash := xxhash.Sum64(query)
+	slot := &r.s.tags[hash%uint64(len(r.s.tags))]
+	var last *nodePage
+	if known := slot.Load(); known != nil && known.query == string(query) {
+		if last = known.page.Value(); known.rev == rev {
+			if r.validator.tag = known.tag; r.clientHasAnswer() {
+				return nil, true
+			}
+			if r.page = last; last != nil {
+				return last.nodes, false
+			}
 		}
 	}
-	nodes = collect()
-	r.validator.tag = hashTag(hashNodes(query, nodes))
-	slot.Store(&listTag{query, rev, r.validator.tag})
-	return nodes, r.clientHasAnswer()
+	r.page = &nodePage{nodes: collect()}
+	if last != nil {
+		r.page.encoded.Store(last.encoded.Load())
+	}
+	r.validator.tag = hashTag(hashNodes(hash, r.page.nodes))
+	slot.Store(&listTag{string(query), rev, r.validator.tag, weak.Make(r.page)})
+	return r.page.nodes, r.clientHasAnswer()
 }
 
-// queryHash covers all that a list depends on besides the records.
-func (r *request) queryHash() uint64 {
-	var room [256]byte
-	b := binary.LittleEndian.AppendUint64(room[:0], r.s.placement())
+// appendQueryKey covers all that a list depends on besides the records.
+func (r *request) appendQueryKey(b []byte) []byte {
+	b = binary.LittleEndian.AppendUint64(b, r.s.placement())
 	b = binary.AppendVarint(b, int64(r.minor()))
-	return xxhash.Sum64(append(append(append(b, r.viewKey()...), r.base...), r.ctx.RequestURI()...))
+	return append(append(append(append(b, r.viewKey()...), r.base...), 0), r.ctx.RequestURI()...)
 }
 
 func hashNodes(seed uint64, nodes []*node.Node) uint64 {

@@ -69,7 +69,7 @@ func (s *Server) finish(r *request, start time.Time) {
 	if r.ctx.Request.ResetBody(); cap(r.body) > freeBytes {
 		r.body = nil
 	}
-	r.ctx, r.route, r.conn = nil, nil, nil
+	r.ctx, r.route, r.conn, r.page = nil, nil, nil, nil
 	s.requests.Put(r)
 }
 

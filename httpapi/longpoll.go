@@ -87,7 +87,7 @@ func (s *Server) longPoll(r *request) error {
 func (r *request) dropAnswer() {
 	r.leave()
 	r.ctx.Response.SwapBody(nil)
-	r.parts = nil
+	r.parts, r.page = nil, nil
 	r.ctx.Response.Header.Del(HeaderStale)
 	r.ctx.Response.Header.Del("Content-Encoding")
 }

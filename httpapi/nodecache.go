@@ -91,18 +91,26 @@ func (c *nodeCache) get(v *variant, n *node.Node) []byte {
 	return nil
 }
 
-// getAll appends the entry of each node to parts, or nil if it has none.
-func (c *nodeCache) getAll(parts [][]byte, v *variant, nodes []*node.Node) [][]byte {
+// encodedPage has the cache entries of a list's nodes. The next answer to the same query looks up only the nodes that differ.
+type encodedPage struct {
+	variant *variant
+	nodes   []*node.Node
+	entries [][]byte
+}
+
+// getAll returns the entry of each node, or nil where it has none. last may be nil.
+func (c *nodeCache) getAll(v *variant, nodes []*node.Node, last *encodedPage) [][]byte {
+	entries := make([][]byte, len(nodes))
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	for _, n := range nodes {
-		e := v.nodes[n.UUID]
-		if e.rev != n.Rev {
-			e.json = nil
+	for i, n := range nodes {
+		if last != nil && last.variant == v && i < len(last.nodes) && last.nodes[i] == n {
+			entries[i] = last.entries[i]
+		} else if e := v.nodes[n.UUID]; e.rev == n.Rev {
+			entries[i] = e.json
 		}
-		parts = append(parts, e.json)
 	}
-	return parts
+	return entries
 }
 
 // put returns the new entry, or nil if it was not admitted.
@@ -176,20 +184,22 @@ func (e nodeEncoder) store(n *node.Node, json []byte) (entry []byte) {
 // cachedNodes returns head followed by the cache entries of the nodes, or nil if the cache cannot hold all of them.
 func (r *request) cachedNodes(head []byte, fields []*wire.Field[node.Node], nodes []*node.Node) [][]byte {
 	e := r.nodeEncoder(fields)
-	if e.variant == nil || len(e.more) > 0 {
+	if e.variant == nil || len(e.more) > 0 || r.page == nil {
 		return nil
 	}
-	parts := r.s.encoded.getAll(append(make([][]byte, 0, len(nodes)+2), head), e.variant, nodes)
+	entries := r.s.encoded.getAll(e.variant, nodes, r.page.encoded.Load())
 	var json []byte
 	for i, n := range nodes {
-		if parts[i+1] != nil {
+		if entries[i] != nil {
 			continue
 		}
 		json = wire.Nodes.Append(json[:0], &r.view, n, fields)
-		if parts[i+1] = e.store(n, json); parts[i+1] == nil {
+		if entries[i] = e.store(n, json); entries[i] == nil {
 			return nil
 		}
 	}
+	r.page.encoded.Store(&encodedPage{e.variant, nodes, entries})
+	parts := append(append(make([][]byte, 0, len(nodes)+2), head), entries...)
 	parts[1] = parts[1][1:] // no comma before the first node
 	return parts
 }

@@ -41,6 +41,7 @@ type request struct {
 
 	who          policy.Principal // roles and scope of the caller
 	validator    validator
+	page         *nodePage         // of a tagged list of nodes
 	parts        [][]byte          // the body of the answer, if jsonParts gave it
 	precondition node.Precondition // of If-Match
 }
