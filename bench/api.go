@@ -27,6 +27,9 @@ const figRequests = "requests_per_s"
 // healthName names the cheapest request, the baseline for the other cases.
 const healthName = "an answer of two bytes (/healthz)"
 
+// minimalHealthName is the same request from apiClient, which sends all others but one GET.
+const minimalHealthName = "/healthz, minimal client"
+
 // apiCase is one row of the report.
 type apiCase struct {
 	name    string
@@ -45,6 +48,7 @@ func API(ctx context.Context, cfg APIConfig) (*Report, error) {
 	r := newReport("api", cfg.Nodes, cfg.Rounds)
 	r.Notes = append(r.Notes,
 		fmt.Sprintf("%d clients, %s a turn. Client and server share the machine, and one process: CPU times include both.", cfg.Clients, cfg.For),
+		"The rows \""+healthName+"\" and \"GET one node\" use net/http's client; all others use a minimal one.",
 		"Goals are for 50,000 nodes, 64 clients and 5,000 watchers on two cores.")
 	var scaling []apiCase
 	for _, x := range cases {

@@ -30,16 +30,18 @@ type apiRun = func(ctx context.Context, s *apiSite, row *Row) error
 
 // apiCases leave the fleet as large as they found it.
 var apiCases = []apiCase{
-	{name: healthName, run: requests(func(*apiSite, int) apiRequest { return get("/healthz") })},
-	{name: "ferrite, GET one node", goal: "goal: 0.7 of /healthz", against: healthName, scales: true, run: getNodes},
-	{name: "ferrite, list of 1000 with detail", goal: "goal: 2 ms of CPU", against: healthName, scales: true, run: lists(detailPath, listClients)},
-	{name: "ferrite, list of 1000, short", against: healthName, scales: true, run: lists("/v1/nodes?limit=1000", listClients)},
+	{name: healthName, run: withNetHTTP(getHealth)},
+	{name: "ferrite, GET one node", goal: "goal: 0.7 of /healthz", against: healthName, scales: true, run: withNetHTTP(getNodes)},
+	{name: minimalHealthName, run: getHealth},
+	{name: "ferrite, GET one node, minimal client", against: minimalHealthName, run: getNodes},
+	{name: "ferrite, list of 1000 with detail", goal: "goal: 2 ms of CPU", against: minimalHealthName, scales: true, run: lists(detailPath, listClients)},
+	{name: "ferrite, list of 1000, short", against: minimalHealthName, scales: true, run: lists("/v1/nodes?limit=1000", listClients)},
 	{name: "ferrite, list of 1000, sorted by name", scales: true, run: lists("/v1/nodes?limit=1000&sort_key=name&sort_dir=desc", listClients)},
 	{name: "ferrite, list by a state that no node has", scales: true, run: lists("/v1/nodes?provision_state=error", listClients)},
 	{name: "ferrite, unchanged list of 1000 by ETag", goal: "goal: 0.1 ms of CPU", scales: true, run: unchangedList},
 	{name: "ferrite, all nodes by three fields, in pages", goal: "goal: 300 ms", run: allPages},
 	{name: "ferrite, all nodes as columns", goal: "goal: 3 MB", run: allColumns},
-	{name: patchName, goal: "goal: 4000/s", against: healthName, scales: true, run: requests((*apiSite).patch)},
+	{name: patchName, goal: "goal: 4000/s", against: minimalHealthName, scales: true, run: requests((*apiSite).patch)},
 	{name: "ferrite, PATCH beside 20 lists of 1000 a second", against: patchName, run: patchBesideLists},
 	{name: oneListName, run: lists(detailPath, 1)},
 	{name: "ferrite, one client's list beside 500 PATCH a second", against: oneListName, run: listBesidePatches},
@@ -72,6 +74,8 @@ func requests(request func(s *apiSite, i int) apiRequest) apiRun {
 		return err
 	}
 }
+
+var getHealth = requests(func(*apiSite, int) apiRequest { return get("/healthz") })
 
 // getNodes reads each node in turn, after one pass that is not measured: pollers read unchanged nodes.
 func getNodes(ctx context.Context, s *apiSite, row *Row) error {

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"net/http"
 	"strconv"
 	"strings"
 	"sync"
@@ -114,4 +115,32 @@ func (c *apiClient) readHeader() (status, length int, err error) {
 		}
 	}
 	return status, length, err
+}
+
+// withNetHTTP runs a case of GET requests with the client that Go programs use.
+func withNetHTTP(run apiRun) apiRun {
+	return func(ctx context.Context, s *apiSite, row *Row) error {
+		s.netHTTP = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: s.Clients + 64, DisableCompression: true}}
+		defer func() { s.netHTTP.CloseIdleConnections(); s.netHTTP = nil }()
+		return run(ctx, s, row)
+	}
+}
+
+func (s *apiSite) getWithNetHTTP(ctx context.Context, path string) error {
+	q, err := http.NewRequestWithContext(ctx, http.MethodGet, s.conductor.APIURL()+path, nil)
+	if err != nil {
+		return err
+	}
+	q.Header.Set("X-OpenStack-Ironic-API-Version", "1.80")
+	q.Header.Set("Content-Type", "application/json")
+	r, err := s.netHTTP.Do(q)
+	if err != nil {
+		return err
+	}
+	defer r.Body.Close()
+	if r.StatusCode != http.StatusOK {
+		return fmt.Errorf("GET %s: wanted 200, found %s", path, r.Status)
+	}
+	_, err = io.Copy(io.Discard, r.Body)
+	return err
 }

@@ -21,6 +21,7 @@ import (
 type apiSite struct {
 	APIConfig
 	conductor *conductor.Conductor
+	netHTTP   *http.Client     // sends the load while it is set
 	serial    atomic.Int64     // makes every PATCH a change
 	patching  [1024]sync.Mutex // by node: in a small fleet, clients that race for one node could get a 409
 }
@@ -100,12 +101,17 @@ func (s *apiSite) load(ctx context.Context, l apiLoad, row *Row) (int, error) {
 	var wg sync.WaitGroup
 	var next atomic.Int64
 	times := make([][]float64, l.clients)
-	clients := make([]*apiClient, l.clients)
+	clients := make([]func(apiRequest) error, l.clients)
 	for i := range clients {
-		var err error
-		if clients[i], err = s.dial(ctx); err != nil { // fail closes them
+		if s.netHTTP != nil {
+			clients[i] = func(x apiRequest) error { return s.getWithNetHTTP(ctx, x.path) }
+			continue
+		}
+		c, err := s.dial(ctx) // fail closes it
+		if err != nil {
 			return 0, err
 		}
+		clients[i] = c.do
 	}
 	start, cpu := time.Now(), cpuTime()
 	for c := range l.clients {
@@ -119,7 +125,7 @@ func (s *apiSite) load(ctx context.Context, l apiLoad, row *Row) (int, error) {
 					time.Sleep(time.Duration(i)*time.Second/time.Duration(l.rate) - time.Since(start))
 				}
 				sent := time.Now()
-				if err := clients[c].do(l.request(i)); err != nil {
+				if err := clients[c](l.request(i)); err != nil {
 					fail(err)
 				}
 				times[c] = append(times[c], millis(time.Since(sent)))
