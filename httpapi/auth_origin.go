@@ -32,15 +32,15 @@ func (r *request) checkSite() error {
 // fromBrowser recognizes browsers. They send Sec-Fetch headers only over HTTPS and to localhost, but all of them name Gecko as their
 // engine or its model. Firefox lets a script replace that name, so Accept-Language counts too, except from Node's fetch.
 func fromBrowser(h *fasthttp.RequestHeader) bool {
-	return len(h.Peek("Sec-Fetch-Site")) > 0 || bytes.Contains(h.UserAgent(), []byte("Gecko")) ||
-		len(h.Peek("Accept-Language")) > 0 && len(h.Peek("Sec-Fetch-Mode")) == 0
+	return len(h.PeekCanonical([]byte("Sec-Fetch-Site"))) > 0 || bytes.Contains(h.UserAgent(), []byte("Gecko")) ||
+		len(h.PeekCanonical([]byte("Accept-Language"))) > 0 && len(h.PeekCanonical([]byte("Sec-Fetch-Mode"))) == 0
 }
 
 // checkOrigin refuses a request whose headers say that it comes from a page of another origin.
 func (r *request) checkOrigin() error {
 	h := &r.ctx.Request.Header
-	origin := string(h.Peek("Origin"))
-	switch site := h.Peek("Sec-Fetch-Site"); {
+	origin := string(h.PeekCanonical([]byte("Origin")))
+	switch site := h.PeekCanonical([]byte("Sec-Fetch-Site")); {
 	case string(site) == "same-origin", string(site) == "none", len(site) == 0 && (origin == "" || r.isOwnOrigin(origin)):
 		return nil
 	case origin == "":
@@ -60,7 +60,7 @@ func (r *request) isOwnOrigin(origin string) bool {
 // else would stop it. Programs may use any name.
 func (s *Server) checkHost(ctx *fasthttp.RequestCtx) error {
 	h := &ctx.Request.Header
-	if s.authenticates() || !ctx.LocalIP().IsLoopback() || len(h.Peek("Origin")) == 0 && !fromBrowser(h) {
+	if s.authenticates() || len(h.PeekCanonical([]byte("Origin"))) == 0 && !fromBrowser(h) || !ctx.LocalIP().IsLoopback() {
 		return nil
 	}
 	for _, host := range []string{string(ctx.Host()), forwardedHost(ctx)} {

@@ -6,6 +6,7 @@ package httpapi
 import (
 	"encoding/binary"
 	"fmt"
+	"sync"
 	"sync/atomic"
 	"weak"
 
@@ -20,13 +21,25 @@ type listTag struct {
 	query string
 	rev   node.Rev
 	tag   string
-	page  weak.Pointer[nodePage] // weak, so that it keeps no old version of a node alive
+	page  *lastPage
 }
 
-// nodePage is the result of a query for nodes. Its slices are never modified.
-type nodePage struct {
-	nodes   []*node.Node
-	encoded atomic.Pointer[encodedPage] // the last one of this query, perhaps of other nodes; nil = none
+// lastPage is the last answer to a query. The pointer is weak, so that it keeps no old version of a node alive.
+type lastPage struct {
+	mu   sync.Mutex
+	page weak.Pointer[encodedPage]
+}
+
+func (l *lastPage) get() *encodedPage {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.page.Value()
+}
+
+func (l *lastPage) set(p *encodedPage) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.page = weak.Make(p)
 }
 
 // listTags remembers recent tags, so that a repeated query walks no node until something is committed.
@@ -42,30 +55,23 @@ func (r *request) taggedNodes(rev node.Rev, fields []*wire.Field[node.Node], col
 	query := r.appendQueryKey(room[:0])
 	hash := xxhash.Sum64(query)
 	slot := &r.s.tags[hash%uint64(len(r.s.tags))]
-	var last *nodePage
-	if known := slot.Load(); known != nil && known.query == string(query) {
-		if last = known.page.Value(); known.rev == rev {
-			if r.validator.tag = known.tag; r.clientHasAnswer() {
-				return nil, true
-			}
-			if r.page = last; last != nil {
-				return last.nodes, false
-			}
-		}
+	known := slot.Load()
+	if known == nil || known.query != string(query) {
+		known = &listTag{query: string(query), page: new(lastPage)}
+	} else if r.validator.tag = known.tag; known.rev == rev && r.clientHasAnswer() {
+		return nil, true
 	}
-	r.page = &nodePage{nodes: collect()}
-	if last != nil {
-		r.page.encoded.Store(last.encoded.Load())
-	}
-	r.validator.tag = hashTag(hashNodes(hash, r.page.nodes))
-	slot.Store(&listTag{string(query), rev, r.validator.tag, weak.Make(r.page)})
-	return r.page.nodes, r.clientHasAnswer()
+	nodes, r.page = collect(), known.page
+	r.validator.tag = hashTag(hashNodes(hash, nodes))
+	slot.Store(&listTag{known.query, rev, r.validator.tag, known.page})
+	return nodes, r.clientHasAnswer()
 }
 
 // appendQueryKey covers all that a list depends on besides the records.
 func (r *request) appendQueryKey(b []byte) []byte {
 	b = binary.LittleEndian.AppendUint64(b, r.s.placement())
 	b = binary.AppendVarint(b, int64(r.minor()))
+	b = binary.AppendVarint(b, int64(r.s.limits.Load().Page))
 	return append(append(append(append(b, r.viewKey()...), r.base...), 0), r.ctx.RequestURI()...)
 }
 

@@ -14,8 +14,11 @@ import (
 // checkIfMatch compares If-Match with the record that a write targets. This check only refuses early. The version then travels with the
 // request, and the writer checks it again in the step that it commits.
 func (r *request) checkIfMatch() error {
+	if r.ctx.IsGet() {
+		return nil
+	}
 	header := r.ctx.Request.Header.Peek("If-Match")
-	if r.ctx.IsGet() || len(r.ctx.Request.Header.PeekAll("If-Match")) == 0 || string(header) == "*" {
+	if len(r.ctx.Request.Header.PeekAll("If-Match")) == 0 || string(header) == "*" {
 		return nil
 	}
 	if len(header) == 0 { // often an unset shell variable

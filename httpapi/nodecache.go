@@ -187,7 +187,7 @@ func (r *request) cachedNodes(head []byte, fields []*wire.Field[node.Node], node
 	if e.variant == nil || len(e.more) > 0 || r.page == nil {
 		return nil
 	}
-	entries := r.s.encoded.getAll(e.variant, nodes, r.page.encoded.Load())
+	entries := r.s.encoded.getAll(e.variant, nodes, r.page.get())
 	var json []byte
 	for i, n := range nodes {
 		if entries[i] != nil {
@@ -198,7 +198,7 @@ func (r *request) cachedNodes(head []byte, fields []*wire.Field[node.Node], node
 			return nil
 		}
 	}
-	r.page.encoded.Store(&encodedPage{e.variant, nodes, entries})
+	r.page.set(&encodedPage{e.variant, nodes, entries})
 	parts := append(append(make([][]byte, 0, len(nodes)+2), head), entries...)
 	parts[1] = parts[1][1:] // no comma before the first node
 	return parts

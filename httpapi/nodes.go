@@ -5,6 +5,7 @@ package httpapi
 
 import (
 	"net/http"
+	"slices"
 
 	"github.com/google/uuid"
 
@@ -142,6 +143,9 @@ func (r *request) update(n *node.Node, ops []wire.Op, reset bool) (*node.Node, e
 		return nil, err
 	}
 	m.ResetInterfaces = reset
+	if !slices.Contains(m.Changed, "chassis_uuid") && !slices.Contains(m.Changed, "parent_node") {
+		return ask[*node.Node](r, n.UUID, m)
+	}
 	check := node.Node{UUID: n.UUID}
 	for _, f := range m.Changed {
 		switch f {

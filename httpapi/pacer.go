@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	minPace       = 50 * time.Millisecond // between two messages of a watch
-	pacePerWaiter = 50 * time.Microsecond // keeps all watchers together at 20,000 writes a second
+	minPace       = 50 * time.Millisecond  // between two messages of a watch
+	pacePerWaiter = 100 * time.Microsecond // keeps all watchers together at 10,000 writes a second
 	wakeGroups    = 128
 )
 

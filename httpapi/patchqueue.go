@@ -26,6 +26,11 @@ type patchQueue struct {
 // enter returns when it is the caller's turn, or after patchQueueWait. The caller calls leave when it has written.
 func (p *patchQueues) enter(path string) (leave func(), waited bool) {
 	q, behind := p.join(path)
+	select {
+	case q.turn <- struct{}{}: // without the cost of a timer
+		return func() { <-q.turn; p.quit(path, q) }, behind
+	default:
+	}
 	timeout := time.NewTimer(patchQueueWait)
 	defer timeout.Stop()
 	select {

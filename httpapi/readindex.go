@@ -30,7 +30,7 @@ const (
 // asks for that, and when the leader has been silent for StaleAfter (R4).
 func (s *Server) fresh(r *request) error {
 	get := r.method() == http.MethodGet
-	asked := get && len(r.ctx.Request.Header.Peek(HeaderStale)) > 0
+	asked := get && len(r.ctx.Request.Header.PeekCanonical([]byte(HeaderStale))) > 0
 	if get && s.out.lost(2*s.cfg.ReadWait) {
 		if silent := s.silence(); silent > s.cfg.StaleAfter || asked && silent > leaderLost {
 			r.stale(silent)

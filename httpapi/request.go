@@ -41,7 +41,7 @@ type request struct {
 
 	who          policy.Principal // roles and scope of the caller
 	validator    validator
-	page         *nodePage         // of a tagged list of nodes
+	page         *lastPage         // of a tagged list of nodes
 	parts        [][]byte          // the body of the answer, if jsonParts gave it
 	precondition node.Precondition // of If-Match
 }
@@ -209,7 +209,7 @@ func (r *request) location(path string) { r.header("Location", r.base+path) }
 // callersID returns the request's X-Openstack-Request-Id, which traces a call across services (oslo.middleware). It falls back to our own
 // ID unless the value has the form "req-UUID".
 func callersID(h *fasthttp.RequestHeader, own string) string {
-	b := h.Peek("X-Openstack-Request-Id")
+	b := h.PeekCanonical([]byte("X-Openstack-Request-Id"))
 	if len(b) != len("req-")+36 || string(b[:4]) != "req-" {
 		return own
 	}

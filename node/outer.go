@@ -10,6 +10,10 @@ import (
 
 // outerChanged reports whether a client could see a difference (P7: claims, intents and counters are not one).
 func outerChanged(a, b *Node) bool {
+	differ := func(x, y map[string]any) bool { return len(x)+len(y) > 0 && !reflect.DeepEqual(x, y) }
+	if a.TargetPowerState != b.TargetPowerState || a.ProvisionState != b.ProvisionState || differ(a.InstanceInfo, b.InstanceInfo) || differ(a.Extra, b.Extra) {
+		return true // the common changes need no copies of the nodes
+	}
 	return !reflect.DeepEqual(outer(a), outer(b))
 }
 

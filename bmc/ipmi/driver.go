@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"net/netip"
+	"reflect"
 
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi/engine"
@@ -30,6 +31,9 @@ func (e *Client) Driver() *bmc.Driver {
 
 // newLogin compares user, password, key and privilege level of two versions of a node.
 func newLogin(n, changed *node.Node) bool {
+	if reflect.DeepEqual(n.DriverInfo, changed.DriverInfo) {
+		return false
+	}
 	a, err := parseInfo(n)
 	b, berr := parseInfo(changed)
 	if err != nil || berr != nil || b.why != nil || a.String() != b.String() {
