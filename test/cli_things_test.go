@@ -6,6 +6,7 @@ package test
 import (
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -16,8 +17,27 @@ const python = "/usr/bin/python3"
 // TestEveryCommandOfTheCLI runs the session in testdata/every-command.txt.
 func TestEveryCommandOfTheCLI(t *testing.T) {
 	t.Parallel()
-	s := newSite(t)
-	commands, err := os.Open("testdata/every-command.txt")
+	runCLISession(t, newSite(t), "testdata/every-command.txt")
+}
+
+// TestNewerCommandsOfTheCLI needs a client that Debian 12 does not have.
+func TestNewerCommandsOfTheCLI(t *testing.T) {
+	path := os.Getenv("IRONICCLIENT")
+	if path == "" {
+		t.Skip("set IRONICCLIENT to a folder with the Python packages of python-ironicclient 6.3")
+	}
+	t.Setenv("PYTHONPATH", path)
+	traits, err := filepath.Abs("testdata/network-traits.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	runCLISession(t, newSite(t, "--trait-based-networking-config-file", traits), "testdata/newer-commands.txt")
+	runCLISession(t, newSite(t), "testdata/every-command.txt")
+}
+
+func runCLISession(t *testing.T, s *site, file string) {
+	t.Helper()
+	commands, err := os.Open(file)
 	if err != nil {
 		t.Fatal(err)
 	}
