@@ -150,7 +150,7 @@ release: deb rpm ## both packages, an archive that is also the container's build
 install: static ## binary, manual pages, bash completion and docs below PREFIX, without a service
 	install -D -t "$(DESTDIR)$(PREFIX)/bin" $(BIN)
 	install -D -m 0644 -t "$(DESTDIR)$(PREFIX)/share/man/man1" bin/man/*
-	install -D -m 0644 -t "$(DESTDIR)$(PREFIX)/share/doc/ferrite" docs/*.md CHANGELOG.md LICENSE NOTICE
+	install -D -m 0644 -t "$(DESTDIR)$(PREFIX)/share/doc/ferrite" docs/*.md docs/*.png bmc/ipmi/quirks.txt CHANGELOG.md LICENSE NOTICE
 	install -D -m 0644 bin/completion/ferrite.bash "$(DESTDIR)$(PREFIX)/share/bash-completion/completions/ferrite"
 
 alerts: ## check the alert rules (promtool: apt-get install prometheus)

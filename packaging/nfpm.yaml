@@ -77,7 +77,7 @@ contents:
   - {src: packaging/prometheus/prometheus.yml, dst: /usr/share/ferrite/prometheus/prometheus.yml, file_info: {mode: 0644}}
   - {src: packaging/grafana/dashboards.yaml, dst: /usr/share/ferrite/grafana/dashboards.yaml, file_info: {mode: 0644}}
   - {src: web/third_party/**/LICENSE*, dst: /usr/share/doc/ferrite/licenses, file_info: {mode: 0644}}
-  - {src: docs/dashboard.png, dst: /usr/share/doc/ferrite/dashboard.png, file_info: {mode: 0644}}
+  - {src: docs/*.png, dst: /usr/share/doc/ferrite/, file_info: {mode: 0644}}
   - {src: NOTICE, dst: /usr/share/doc/ferrite/NOTICE, file_info: {mode: 0644}}
 rpm:
   buildhost: reproducible

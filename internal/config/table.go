@@ -84,7 +84,7 @@ var Options = []Option{
 	{Key: "node_locked_retry_attempts", Kind: Int, Default: "3", Min: "0", Reload: NextOperation, Help: "with node_locked_retry_interval: how long a request waits for another operation"},
 	{Key: "node_locked_retry_interval", Kind: Duration, Default: "1s", Min: "0", Reload: NextOperation, Help: "see node_locked_retry_attempts"},
 	{Key: "node_history", Kind: Bool, Default: "true", Reload: NextOperation, Help: "keep a history of each node"},
-	{Key: "automated_clean", Kind: Bool, Default: "true", Reload: NextOperation, Help: "take the cleaning steps of a node's interfaces between uses; those that are built are fake: no disk is wiped"},
+	{Key: "automated_clean", Kind: Bool, Default: "true", Reload: NextOperation, Help: "clean a node between uses; with an agent ramdisk this wipes its disks"},
 	{Key: "clean_step_priority_override", Kind: List, Reload: NextOperation, Help: "priorities of steps in automated cleaning, each as interface.step:priority; the highest runs first, 0 disables the step"},
 	{Key: "allow_deleting_available_nodes", Kind: Bool, Default: "true", Reload: NextOperation, Help: "nodes in available may be deleted"},
 	{Key: "allow_provisioning_in_maintenance", Kind: Bool, Default: "true", Reload: NextOperation, Help: "provide is allowed in maintenance"},

@@ -27,7 +27,7 @@ func TestScenarios(t *testing.T) {
 			t.Parallel()
 			script, err := readManual(t).expand(readFile(t, file))
 			require.NoError(t, err)
-			ctx, cancel := context.WithTimeout(t.Context(), 15*time.Minute)
+			ctx, cancel := context.WithTimeout(t.Context(), 30*time.Minute)
 			defer cancel()
 			hosts := exec.CommandContext(ctx, "unshare", "--mount", "--net", "--pid", "--mount-proc", "--kill-child", "bash", "testdata/hosts.sh", root, t.TempDir())
 			hosts.Env = []string{"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root", "LANG=C.UTF-8"}

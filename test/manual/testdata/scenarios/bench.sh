@@ -8,7 +8,9 @@ bin/ferrite() {
   growth) ferrite "$@" --rounds 1 --sizes 100,200 ;;
   commit) ferrite "$@" --rounds 1 --for 200ms --calls 100 ;;
   api) ferrite "$@" --rounds 1 --bmcs 100 --for 200ms --watchers 5 ;;
-  console) ferrite "$@" --rounds 1 --bmcs 30 --consoles 10 --viewers 5 --for 1s ;;
+  console) ferrite "$@" --rounds 1 --bmcs 100 --consoles 10 --viewers 5 --for 1s ;;
+  takeover) ferrite "$@" --rounds 1 --bmcs 100 --interval 2s ;;
+  sync) ferrite "$@" --rounds 1 --bmcs 30 --interval 1s ;;
   *) ferrite "$@" --rounds 1 --bmcs 30 ;;
   esac
 }
@@ -16,3 +18,4 @@ bin/ferrite() {
 @run PERFORMANCE.md
 @skip make bench => full sizes need half an hour on a quiet machine
 @skip make soak => it takes an hour; make test runs two minutes of it
+make --dry-run -C /source $(sed -nE 's/^ +make ([a-z-]+).*/\1/p' /source/docs/PERFORMANCE.md) GO=true >/dev/null

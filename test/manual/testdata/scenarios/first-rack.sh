@@ -3,6 +3,7 @@ cp /source/dist/ferrite_*.deb .
 @run FIRST-RACK.md apt install
 says '^750 root ferrite$' stat -c '%a %U %G' /etc/ferrite
 says '^700 ferrite$' stat -c '%a %U' /var/lib/ferrite
+systemd-analyze verify --man=no /usr/lib/systemd/system/ferrite*
 @run FIRST-RACK.md htpasswd
 ferrite sim --bmcs 40 --listen 0.0.0.0:623
 printf 'name,bmc,mac\nr07n01,127.1.0.1,52:54:00:07:00:01\n' | tee rack.csv >rack7.csv

@@ -19,12 +19,10 @@ mkdir -p /etc/grafana/provisioning/dashboards
 prometheus() { terminal prometheus 'ready to receive' /source/bin/prometheus "$@"; }
 @run MONITORING.md
 query() { curl http://127.0.0.1:9090/api/v1/query --data-urlencode "query=$1"; }
-eventually says value query 'rate(conductor_time_seconds[5m])'
 says FerriteDown curl http://127.0.0.1:9090/api/v1/rules >/dev/null
 # Debian has no Grafana, so this sends the dashboard's queries itself.
 jq -r '.. | objects | .expr | strings' /usr/share/ferrite/grafana/ferrite.json | while read -r expr; do
-  series=$(query "${expr//\$job/ferrite}" | jq '.data.result | length')
-  echo "$series series: $expr"
+  eventually says '"value"' query "${expr//\$job/ferrite}"
 done
 
 rpm --erase ferrite
