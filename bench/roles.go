@@ -61,7 +61,7 @@ func (w simWorker) close() { w.f.Close() }
 type conductorWorker struct {
 	c    *conductor.Conductor
 	n    int
-	base int64 // anonymous memory before there was anything
+	base int64 // anonymous memory before setup
 }
 
 func newConductorWorker(ctx context.Context, s setup) (role, error) {
@@ -96,7 +96,7 @@ func newConductorWorker(ctx context.Context, s setup) (role, error) {
 	return w, nil
 }
 
-// pace takes the rates away that spare real BMCs, unless they are wanted.
+// pace removes the rate limits that protect real BMCs, unless the setup asks for them.
 func pace(cfg *ipmi.Config, s setup) {
 	if !s.Paced {
 		cfg.Handshakes, cfg.Rate, cfg.SubnetRate = 0, 0, 0
@@ -125,11 +125,11 @@ func (w *conductorWorker) do(ctx context.Context, q request) (reply, error) {
 		return w.settle(ctx, q)
 	case "round": // q.N of them
 		return w.round(ctx, q)
-	case "grown": // memory since before there was anything
+	case "grown": // memory growth since before setup
 		m := memory()
 		m.RSS -= w.base
 		return m, nil
-	case "ages": // of what was confirmed
+	case "ages": // of the confirmed power states
 		var a reply
 		w.c.Fleet().Sweep().Ages(time.Now(), func(d time.Duration) { a.Values = append(a.Values, d.Seconds()) })
 		return a, nil

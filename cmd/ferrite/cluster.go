@@ -18,12 +18,12 @@ import (
 	"ferrite/conductor/clusterkey"
 )
 
-const clusterLong = `See the conductors of a cluster, move nodes away from one, and repair what does not repair itself.
+const clusterLong = `Form a cluster, list its conductors, move nodes away from one, and recover from lost hosts.
 
-Any conductor answers for all; where a command is about one of them, it is found by its name and asked at its own address.
+You can connect to any conductor. A command that names a conductor finds its address by itself.
 
 Environment:
-  FERRITE_API           where the API of any conductor is, like --api
+  FERRITE_API           API URL of any conductor, like --api
   FERRITE_API_USER      user for http_basic, like --user
   FERRITE_API_PASSWORD  that user's password, like --password-file
   FERRITE_API_TOKEN     Keystone token, from "openstack token issue -f value -c id"
@@ -35,7 +35,7 @@ func newCluster() *cobra.Command {
 	for _, c := range online {
 		a.bind(c.Flags())
 	}
-	c := group("cluster", "The conductors of a cluster: form one, see them, drain, evict, recover; its key", clusterLong,
+	c := group("cluster", "Form a cluster; list, drain, evict and recover its conductors", clusterLong,
 		"  ferrite cluster init --hosts 10.0.0.1,10.0.0.2,10.0.0.3\n"+
 			"  ferrite cluster members --watch\n"+
 			"  ferrite cluster owners r07n09\n"+
@@ -49,9 +49,9 @@ func newClusterKey() *cobra.Command {
 		Use: "key", Short: "Print a new cluster key", Args: noArgs,
 		Long: `Print a new random cluster key: 32 bytes in base64.
 
-BMC passwords are sealed with it before they enter the log, and the conductors of one cluster know each other by it: give
-all of them the same file. For a new key see "ferrite secrets rotate --help". Without --cluster-key-file, "ferrite serve" makes one as cluster.key in its data folder. Whoever
-loses the key loses the passwords; whoever has it can read them.`,
+The key encrypts BMC passwords and authenticates conductors to each other, so give all conductors the same file. Without
+--cluster-key-file, "ferrite serve" creates cluster.key in its data folder. Anyone with the key can read the passwords, and
+without it they are lost. To replace a key, see "ferrite secrets rotate --help".`,
 		Example: "  (umask 077; ferrite cluster key > cluster.key)\n" +
 			"  ferrite serve --data-dir /var/lib/ferrite --cluster-key-file cluster.key",
 		RunE: func(c *cobra.Command, _ []string) error {

@@ -26,10 +26,10 @@ func newClusterDrain(a *apiFlags) *cobra.Command {
 		Use: "drain NAME", Short: "Hand over all nodes of a conductor", Args: oneMember,
 		Long: `Hand over all nodes of a conductor to the others, and wait until it has none.
 
-Idle nodes move at once; an operation under way ends where it is, or moves at a step's end, and no request fails. The
-conductor goes on answering requests, keeps its copy of the log and its vote. It stays drained until it is uncordoned or
-restarted. A conductor that ends (SIGTERM) drains by itself; draining first shows how long that takes, and that nothing is
-left. Of a conductor_group that nobody else serves, the last conductor is not drained.
+Idle nodes move at once. A running operation finishes first or moves between two steps; no request fails. The conductor
+still answers requests and keeps its replica and its vote. It stays drained until it is uncordoned or restarted.
+SIGTERM also drains a conductor, but this command shows the progress and confirms that no node is left.
+The last conductor of a conductor_group cannot be drained.
 
 Ctrl-C ends the waiting, not the drain.`,
 		Example: "  ferrite cluster drain c2\n" +
@@ -56,16 +56,16 @@ Ctrl-C ends the waiting, not the drain.`,
 		},
 	}
 	f := c.Flags()
-	f.BoolVar(&wait, "wait", false, "wait until it has no node (as it does anyhow)")
-	f.BoolVar(&noWait, "no-wait", false, "end when the conductor has begun")
-	f.DurationVar(&timeout, "timeout", 10*time.Minute, "longest time to wait, 0 = no limit; the drain goes on after it")
+	f.BoolVar(&wait, "wait", false, "wait until it has no node (the default)")
+	f.BoolVar(&noWait, "no-wait", false, "return once the drain has started")
+	f.DurationVar(&timeout, "timeout", 10*time.Minute, "longest time to wait, 0 = no limit; the drain continues after it")
 	return c
 }
 
 func newClusterCordon(a *apiFlags) *cobra.Command {
 	return &cobra.Command{
 		Use: "cordon NAME", Short: "Give a conductor no further nodes", Args: oneMember,
-		Long: `Give a conductor no further nodes: it keeps those that it has and goes on looking after them. It lasts until the
+		Long: `Give a conductor no further nodes: it keeps managing those that it has. This lasts until the
 conductor is uncordoned, drained or restarted.`,
 		Example: "  ferrite cluster cordon c2",
 		RunE: func(c *cobra.Command, args []string) error {
@@ -187,13 +187,13 @@ func drainProgress(w io.Writer, total int) (show func(done, total int), finish f
 func newClusterEvict(a *apiFlags) *cobra.Command {
 	var yes bool
 	c := &cobra.Command{
-		Use: "evict NAME", Short: "Take a conductor that is lost for good out of the cluster", Args: oneMember,
-		Long: `Take a conductor that is lost for good out of the log and off the list of conductors.
+		Use: "evict NAME", Short: "Remove a permanently lost conductor from the cluster", Args: oneMember,
+		Long: `Remove a permanently lost conductor from the log and the list of conductors.
 
-It need not be done in a hurry: the nodes of a conductor that is gone are taken over within about a second, its vote is given
-to another conductor, if there is one without, within ten seconds, and if it comes back it goes on where it was. Evict what
-will not come back, so that the log does not count on it; if it does come back, it joins as a new member. A conductor that
-lives is not evicted: stop it first. An eviction that failed half-way is finished by saying it again.`,
+This is not urgent. A lost conductor's nodes are taken over in about a second, and a non-voter, if there is one, gets its
+vote within ten seconds. Until it is evicted, it can return and resume. Afterwards the log no longer counts on it, and it
+can only join as a new member. A running conductor cannot be evicted: stop it first. If an eviction fails half-way, repeat
+the command.`,
 		Example: "  ferrite cluster evict c3\n" +
 			"  ferrite cluster evict c3 --yes",
 		RunE: func(c *cobra.Command, args []string) error {

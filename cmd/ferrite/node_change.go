@@ -84,7 +84,7 @@ var provisionEnds = map[string]node.State{
 func newNodeProvision(a *apiFlags) *cobra.Command {
 	m := &many{steps: &steps{}}
 	c := &cobra.Command{
-		Use: "provision VERB TARGETS...", Short: "Move nodes on in their provision states",
+		Use: "provision VERB TARGETS...", Short: "Change the provision state of nodes",
 		Long: `Send a provision verb to nodes, and print the results.
 
 Verbs: manage, provide, active (deploy), rebuild, deleted (undeploy), adopt, inspect. Ironic's other verbs, such as abort, work
@@ -141,7 +141,7 @@ func newNodeMaintenance(a *apiFlags) *cobra.Command {
 	var reason string
 	c := &cobra.Command{
 		Use: "maintenance on|off TARGETS...", Short: "Put nodes into maintenance, or take them out",
-		Long: `Put nodes into maintenance, or take them out. The change is made when the command ends.` + jobHelp,
+		Long: `Put nodes into maintenance, or take them out. The change is complete when the command returns.` + jobHelp,
 		Example: "  ferrite node maintenance on r07n09 --reason 'fan 3'\n" +
 			"  ferrite node maintenance off 'r07n[1-9]'",
 		RunE: func(c *cobra.Command, args []string) error {
@@ -249,7 +249,7 @@ Without --force the command only shows what it would end.`,
 			return nil
 		},
 	}
-	c.Flags().BoolVar(&force, "force", false, "do it")
+	c.Flags().BoolVar(&force, "force", false, "end the operation")
 	c.Flags().StringVarP(&output, "output", "o", "table", "table, json or yaml")
 	return c
 }

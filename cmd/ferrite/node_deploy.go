@@ -35,10 +35,10 @@ The image is raw or qcow2. The machines fetch it themselves, and check its sum. 
 SHA256SUMS or SHA512SUMS beside the image, or computed here, for which the image is read once. With image_download_source local, and
 for file:///PATH of a file on the conductors, the machines get the image from the conductors' cache.
 
-The config drive is a file with an ISO 9660 image, packed as Ironic has it or not; with a JSON object of meta_data, user_data,
+The config drive is a file with an ISO 9660 image, plain or as gzip and base64; with a JSON object of meta_data, user_data,
 network_data and vendor_data; or with user data alone, which begins with "#cloud-config" or "#!".
 
-Nodes whose deploy interface writes nothing are refused. Nodes that failed are deployed again by the same command.`,
+Nodes whose deploy interface writes nothing are refused. Repeat the command to retry failed nodes.`,
 		Example: "  ferrite node deploy 'r07n[01-20]' --image http://images.example/debian.raw --wait\n" +
 			"  ferrite node deploy r07n09 --image http://images.example/debian.qcow2 --checksum http://images.example/SHA256SUMS\n" +
 			"  ferrite node deploy r07n09 --image http://images.example/debian.raw --config-drive user-data.yaml --wait",

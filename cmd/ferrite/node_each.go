@@ -59,7 +59,7 @@ func (m *many) flags(c *cobra.Command) {
 func (m *many) plainFlags(c *cobra.Command) {
 	f := c.Flags()
 	f.StringVarP(&m.output, "output", "o", "table", "table, json or yaml; json and yaml list each node")
-	f.DurationVar(&m.timeout, "timeout", cmp.Or(m.timeout, 5*time.Minute), "longest time for each node, 0 = no limit; the conductor goes on after it")
+	f.DurationVar(&m.timeout, "timeout", cmp.Or(m.timeout, 5*time.Minute), "longest time for each node, 0 = no limit; the operation continues after it")
 	f.IntVar(&m.fanout, "fanout", cmp.Or(m.fanout, 64), "how many nodes at once")
 	f.BoolVar(&m.yes, "yes", false, fmt.Sprintf("do not ask before more than %d nodes are changed", manyNodes))
 }

@@ -37,9 +37,9 @@ type paceFlags struct {
 
 func (p *paceFlags) bind(c *cobra.Command) {
 	f := c.Flags()
-	f.IntVar(&p.waveSize, "wave-size", 0, "finish so many nodes before the next ones start")
+	f.IntVar(&p.waveSize, "wave-size", 0, "finish this many nodes before the next ones start")
 	f.DurationVar(&p.interval, "interval", 0, "pause between waves")
-	f.IntVar(&p.maxFailures, "max-failures", -1, "start no more nodes once more than so many have failed")
+	f.IntVar(&p.maxFailures, "max-failures", -1, "start no more nodes once more than this many have failed")
 	f.Lookup("max-failures").DefValue = "0" // keeps the marker for "not given" out of the help
 }
 

@@ -27,7 +27,7 @@ func TestScripts(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/script",
 		Setup: func(e *testscript.Env) error {
-			var ports quietPorts // none of the tests that run beside takes it before it is used
+			var ports quietPorts // no parallel test takes the port before it is used
 			at, err := ports.next("127.0.0.1")
 			e.Setenv("CONTROL", at)
 			return err

@@ -16,7 +16,7 @@ import (
 	"ferrite/routing"
 )
 
-// survival says in a sentence what may be lost (L5). A member that is mute runs, but does not answer for its log.
+// survival describes which losses the cluster survives (L5). A mute member runs, but does not answer for its log.
 func survival(quorum bool, voters, answering, others, mute []string) string {
 	needed := len(voters)/2 + 1
 	spare := len(answering) - needed
@@ -47,7 +47,7 @@ func survival(quorum bool, voters, answering, others, mute []string) string {
 	return fmt.Sprintf("survives the loss of no voter: %d of %d are needed; add another conductor", needed, len(voters))
 }
 
-// runs says that these do.
+// runs returns "a runs" or "a and b run".
 func runs(names []string) string {
 	if len(names) == 1 {
 		return names[0] + " runs"
@@ -55,7 +55,7 @@ func runs(names []string) string {
 	return prose.And(names) + " run"
 }
 
-// thin names groups that hang on one conductor, or on none (with how many nodes), where others would be there.
+// thin names groups that depend on one conductor, or on none (with how many nodes), although others exist.
 func thin(v *cluster.View, unserved map[string]int) (out []string) {
 	for _, group := range slices.Sorted(maps.Keys(unserved)) {
 		nodes := fmt.Sprintf("%d nodes", unserved[group])

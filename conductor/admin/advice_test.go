@@ -36,7 +36,7 @@ func TestSurvival(t *testing.T) { // L5
 	}
 }
 
-// The list of members says of each group whose nodes nobody has why that is so.
+// The member list explains why a group's nodes have no conductor.
 func TestWhyNobodyLooksAfterNodes(t *testing.T) {
 	v := cluster.NewView(1, []cluster.Member{{Name: "c1", Cordoned: true}, {Name: "c2", Cordoned: true}})
 	got := thin(v, map[string]int{"": 1, "rack7": 3})
@@ -49,7 +49,7 @@ func TestWhyNobodyLooksAfterNodes(t *testing.T) {
 	}
 }
 
-// Certificates that end on one day are one line of the list of members.
+// Certificates that expire on the same day share one line of the member list.
 func TestMembersWhoseCertificatesEndAreNamed(t *testing.T) {
 	now := time.Date(2028, 1, 1, 0, 0, 0, 0, time.UTC)
 	member := func(name string, left time.Duration) httpapi.ClusterMember {

@@ -16,10 +16,10 @@ import (
 // RenewSoon is how long before its expiry a certificate is worth a warning.
 const RenewSoon = 30 * 24 * time.Hour
 
-// RenewPage is the page of the manual that tells how to renew.
+// RenewPage is the page of the manual that explains how to renew.
 const RenewPage = "docs/FORMING.md, \"Certificates\""
 
-// TimeLeft is a time to come for people: days, and less where it is urgent.
+// TimeLeft formats a remaining time for display: in days, or in smaller units when it is short.
 func TimeLeft(d time.Duration) string {
 	switch {
 	case d >= 48*time.Hour:

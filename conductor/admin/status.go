@@ -18,13 +18,13 @@ import (
 	"ferrite/routing"
 )
 
-// States of a member that the gossip does not tell of.
+// States of a member that the gossip does not report.
 const (
 	stateGone   = "gone"
 	stateEnding = "ending"
 )
 
-// Gossip is what the gossip knows now; the one that places nodes may be frozen (S7).
+// Gossip returns gossip's current View; the one that places nodes may be frozen (S7).
 func (c Conductor) Gossip() *cluster.View {
 	if c.Membership == nil {
 		return c.Placement.View()
@@ -32,7 +32,7 @@ func (c Conductor) Gossip() *cluster.View {
 	return c.Membership.View()
 }
 
-// Status asks every member how it is.
+// Status asks every member for its status.
 func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 	v := c.Gossip()
 	var owners httpapi.Owners

@@ -1,5 +1,5 @@
 # Alert rules for Prometheus. What each means and what to do: docs/MONITORING.md. Checked by "make alerts".
-# The scrape job may have any name; each cluster needs one of its own, since what a cluster shares is put together by job.
+# The scrape job may have any name; each cluster needs one of its own, because cluster-wide alerts aggregate by job.
 groups:
   - name: ferrite
     rules:
@@ -29,7 +29,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: 'NATS confirms nothing to {{ $labels.instance }}'
+          summary: 'NATS does not confirm notifications from {{ $labels.instance }}'
           description: 'Operations go on, notifications wait in the outbox. Look at NATS and at nats_url.'
       - alert: FerriteNotificationsLost
         expr: 'max by (job) (increase(conductor_notify_dropped_total[15m])) > 0 or sum by (job) (increase(conductor_notify_refused_total[15m])) > 0'
@@ -43,14 +43,14 @@ groups:
         for: 0m
         labels: {severity: warning}
         annotations:
-          summary: 'Nova was not told of power changes by {{ $labels.instance }}'
+          summary: 'power updates for Nova were dropped by {{ $labels.instance }}'
           description: 'Look at nova.* settings, Keystone and Nova; Nova''s own periodic task will notice the power later.'
       - alert: FerriteSubnetDown
         expr: 'sum by (job) (conductor_bmc_subnet_failures) > 0 or max by (job) (conductor_bmc_subnets_down) > 0'
         for: 0m
         labels: {severity: critical}
         annotations:
-          summary: '{{ $value }} subnets with BMCs fail as a whole'
+          summary: '{{ $value }} BMC subnets are down'
           description: 'It is the network: a switch, a route, a firewall. Power states there are frozen, no node goes to maintenance; the log names the subnet.'
       - alert: FerriteBMCsGivenUp
         expr: 'conductor_bmc_breaker{state="open"} > 0'
@@ -64,7 +64,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $value }} nodes have the BMC of another node'
+          summary: '{{ $value }} nodes share a BMC with another node'
           description: 'A command for one drives the other too, and the power sync leaves such machines as they are. `last_error` of each names the other: correct driver_info, or delete the node that is one too many.'
       - alert: FerriteLoginsRefused
         expr: 'increase(conductor_bmc_logins_refused_total[30m]) > 5'
@@ -85,7 +85,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: 'power states on {{ $labels.instance }} are not confirmed for minutes'
+          summary: 'power states on {{ $labels.instance }} are minutes old'
           description: 'The sweep does not keep up, or many BMCs fail. Compare conductor_bmc_request_seconds and the CPU.'
       - alert: FerriteRatesTooLow
         expr: 'max by (job, setting) (conductor_bmc_rate_short) > 0'
@@ -99,21 +99,21 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.instance }} refuses requests: too many wait'
+          summary: '{{ $labels.instance }} refuses requests: its queue is full'
           description: 'Clients ask for more than the disk can commit. Look at what they do, then at max_waiting_requests and the disk''s latency.'
       - alert: FerriteAPIFull
         expr: 'sum by (instance) (rate(conductor_api_connections_refused_total{reason!="idle"}[5m])) + sum by (instance) (rate(conductor_api_requests_refused_total{reason=~"memory|busy"}[5m])) > 0'
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.instance }} turns API clients away'
+          summary: '{{ $labels.instance }} refuses API clients'
           description: 'They open more connections, or send and ask for more at once, than the limits allow. The label reason of conductor_api_connections_refused_total and conductor_api_requests_refused_total names the limit. Look for a client that leaks connections; raise the limit in api.max_* (SIGHUP) if there is none.'
       - alert: FerritePasswordGuessing
         expr: 'increase(conductor_api_requests_refused_total{reason="password"}[15m]) > 20'
         for: 0m
         labels: {severity: warning}
         annotations:
-          summary: 'somebody guesses passwords of {{ $labels.instance }}'
+          summary: 'many wrong passwords were sent to {{ $labels.instance }}'
           description: 'Sign-ins from an address with many wrong passwords are refused unread. Look for a client with an old password first.'
       - alert: FerriteQuarantined
         expr: 'increase(conductor_quarantined_total[1h]) > 0'
@@ -134,7 +134,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: 'no conductor leads the log'
+          summary: 'the cluster has no leader'
           description: 'Fewer than the majority of the voters are there, or reach each other: changes are refused, nothing is taken over. `ferrite cluster members` names who is missing: start them or mend the network, then all goes on by itself. Lost for good: docs/CLUSTER.md.'
       - alert: FerriteMemberMissing
         expr: 'max by (job) (conductor_raft_members) - min by (job) (conductor_members) > 0'
@@ -148,14 +148,14 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.instance }} does not hear the leader of the log'
+          summary: '{{ $labels.instance }} has no contact with the leader'
           description: 'It refuses changes, and the others take its nodes. Look at the network on its --raft-listen port, and at the load of the machine.'
       - alert: FerriteElections
         expr: 'increase(conductor_raft_term[15m]) > 4'
         for: 0m
         labels: {severity: warning}
         annotations:
-          summary: 'the log of {{ $labels.instance }} changes its leader again and again'
+          summary: 'the log of {{ $labels.instance }} keeps changing its leader'
           description: 'Each change stops writes for up to a second. Look for slow disks (fsync), an overloaded machine, packet loss between the conductors.'
       - alert: FerriteClockSkew
         expr: 'abs(conductor_time_seconds - timestamp(conductor_time_seconds)) > 30'
@@ -178,12 +178,12 @@ groups:
         for: 0m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.setting }} of {{ $labels.instance }} ends in {{ $value | printf "%.0f" }} days'
+          summary: '{{ $labels.setting }} of {{ $labels.instance }} expires in {{ $value | printf "%.0f" }} days'
           description: 'Renew it; the conductor reads it again by itself (docs/FORMING.md, "Certificates"). Those of a cluster were mostly made on one day, and end on one.'
       - alert: FerriteCertificateEndsAtOnce
         expr: 'conductor_certificate_days_left < 3'
         for: 0m
         labels: {severity: critical}
         annotations:
-          summary: '{{ $labels.setting }} of {{ $labels.instance }} ends in {{ $value | printf "%.1f" }} days'
+          summary: '{{ $labels.setting }} of {{ $labels.instance }} expires in {{ $value | printf "%.1f" }} days'
           description: 'From then on other conductors, or clients, refuse this one. Renew it now: docs/FORMING.md, "Certificates".'

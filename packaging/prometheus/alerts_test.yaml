@@ -61,7 +61,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical}
             exp_annotations:
-              summary: 'no conductor leads the log'
+              summary: 'the cluster has no leader'
               description: 'Fewer than the majority of the voters are there, or reach each other: changes are refused, nothing is taken over. `ferrite cluster members` names who is missing: start them or mend the network, then all goes on by itself. Lost for good: docs/CLUSTER.md.'
       - {eval_time: 4m, alertname: FerriteMemberMissing, exp_alerts: []}
       - eval_time: 8m
@@ -77,7 +77,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: c1}
             exp_annotations:
-              summary: 'c1 does not hear the leader of the log'
+              summary: 'c1 has no contact with the leader'
               description: 'It refuses changes, and the others take its nodes. Look at the network on its --raft-listen port, and at the load of the machine.'
       - {eval_time: 8m, alertname: FerriteElections, exp_alerts: []}
       - eval_time: 16m
@@ -85,7 +85,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: c1}
             exp_annotations:
-              summary: 'the log of c1 changes its leader again and again'
+              summary: 'the log of c1 keeps changing its leader'
               description: 'Each change stops writes for up to a second. Look for slow disks (fsync), an overloaded machine, packet loss between the conductors.'
       - {eval_time: 1m, alertname: FerriteDown, exp_alerts: []}
       - eval_time: 5m
@@ -108,7 +108,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical}
             exp_annotations:
-              summary: 1 subnets with BMCs fail as a whole
+              summary: 1 BMC subnets are down
               description: 'It is the network: a switch, a route, a firewall. Power states there are frozen, no node goes to maintenance; the log names the subnet.'
       - {eval_time: 12m, alertname: FerriteSubnetDown, exp_alerts: []}
       - {eval_time: 8m, alertname: FerriteAPIFull, exp_alerts: []}
@@ -117,7 +117,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: c1}
             exp_annotations:
-              summary: c1 turns API clients away
+              summary: c1 refuses API clients
               description: They open more connections, or send and ask for more at once, than the limits allow. The label reason of conductor_api_connections_refused_total and conductor_api_requests_refused_total names the limit. Look for a client that leaks connections; raise the limit in api.max_* (SIGHUP) if there is none.
       - {eval_time: 8m, alertname: FerritePasswordGuessing, exp_alerts: []}
       - eval_time: 12m
@@ -125,7 +125,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: c1, reason: password}
             exp_annotations:
-              summary: somebody guesses passwords of c1
+              summary: many wrong passwords were sent to c1
               description: Sign-ins from an address with many wrong passwords are refused unread. Look for a client with an old password first.
       - {eval_time: 12m, alertname: FerriteNotificationsStuck, exp_alerts: []}
       - {eval_time: 4m, alertname: FerriteNotificationsLost, exp_alerts: []}
@@ -163,7 +163,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: c1}
             exp_annotations:
-              summary: 'NATS confirms nothing to c1'
+              summary: 'NATS does not confirm notifications from c1'
               description: 'Operations go on, notifications wait in the outbox. Look at NATS and at nats_url.'
       - {eval_time: 20m, alertname: FerriteNovaDropped, exp_alerts: []}
       - eval_time: 22m
@@ -171,7 +171,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: c1}
             exp_annotations:
-              summary: 'Nova was not told of power changes by c1'
+              summary: 'power updates for Nova were dropped by c1'
               description: 'Look at nova.* settings, Keystone and Nova; Nova''s own periodic task will notice the power later.'
       - {eval_time: 30m, alertname: FerriteBMCsGivenUp, exp_alerts: []}
       - eval_time: 37m
@@ -203,7 +203,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: c1}
             exp_annotations:
-              summary: 'power states on c1 are not confirmed for minutes'
+              summary: 'power states on c1 are minutes old'
               description: 'The sweep does not keep up, or many BMCs fail. Compare conductor_bmc_request_seconds and the CPU.'
       - {eval_time: 20m, alertname: FerriteShedding, exp_alerts: []}
       - eval_time: 27m
@@ -211,7 +211,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: c1}
             exp_annotations:
-              summary: 'c1 refuses requests: too many wait'
+              summary: 'c1 refuses requests: its queue is full'
               description: 'Clients ask for more than the disk can commit. Look at what they do, then at max_waiting_requests and the disk''s latency.'
       - {eval_time: 20m, alertname: FerriteQuarantined, exp_alerts: []}
       - eval_time: 22m
@@ -245,7 +245,7 @@ tests:
             exp_annotations:
               summary: 'the disk of c1 will be full within a day'
               description: 'Look at what grows: the outbox while NATS is away (outbox_max_mb), or something else on the same disk.'
-  - interval: 1m # two clusters: what ails one is not made up for by the other
+  - interval: 1m # two clusters: a healthy one must not mask the other's failure
     input_series:
       - {series: 'conductor_raft_leader{job="rack-a",instance="a1"}', values: '1x20'}
       - {series: 'conductor_raft_leader{job="rack-b",instance="b1"}', values: '1x4 0x16'}
@@ -263,7 +263,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: rack-b}
             exp_annotations:
-              summary: 'no conductor leads the log'
+              summary: 'the cluster has no leader'
               description: 'Fewer than the majority of the voters are there, or reach each other: changes are refused, nothing is taken over. `ferrite cluster members` names who is missing: start them or mend the network, then all goes on by itself. Lost for good: docs/CLUSTER.md.'
       - {eval_time: 15m, alertname: FerriteMemberMissing, exp_alerts: []}
       - {eval_time: 8m, alertname: FerriteBMCShared, exp_alerts: []}
@@ -272,7 +272,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: rack-a}
             exp_annotations:
-              summary: '2 nodes have the BMC of another node'
+              summary: '2 nodes share a BMC with another node'
               description: 'A command for one drives the other too, and the power sync leaves such machines as they are. `last_error` of each names the other: correct driver_info, or delete the node that is one too many.'
   - interval: 1m
     input_series:
@@ -284,7 +284,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: c1, setting: tls_cert}
             exp_annotations:
-              summary: 'tls_cert of c1 ends in 29 days'
+              summary: 'tls_cert of c1 expires in 29 days'
               description: 'Renew it; the conductor reads it again by itself (docs/FORMING.md, "Certificates"). Those of a cluster were mostly made on one day, and end on one.'
       - {eval_time: 37m, alertname: FerriteCertificateEndsAtOnce, exp_alerts: []}
       - eval_time: 41m
@@ -292,5 +292,5 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, instance: c1, setting: tls_cert}
             exp_annotations:
-              summary: 'tls_cert of c1 ends in -1.0 days'
+              summary: 'tls_cert of c1 expires in -1.0 days'
               description: 'From then on other conductors, or clients, refuse this one. Renew it now: docs/FORMING.md, "Certificates".'

@@ -27,7 +27,7 @@ type Codec struct {
 	interned *interned
 }
 
-// NewCodec is one that seals with a ring of keys.
+// NewCodec returns a codec that seals with a ring of keys.
 func NewCodec(s *seal.Ring) *Codec { return &Codec{Ring: s, interned: newInterned()} }
 
 // Encode gives the bytes of a value as they enter the log, secrets sealed.
@@ -157,7 +157,7 @@ func decodeNode(c *Codec, id string, data []byte) (any, error) {
 	return n, nil
 }
 
-// operation is one of a node's, by the name of its field. Arguments of steps may hold secrets.
+// operation is a node's operation with its field name. Step arguments may hold secrets.
 type operation struct {
 	field string
 	i     *node.Intent
@@ -180,8 +180,7 @@ type namedMap struct {
 	m    *map[string]any
 }
 
-// nodeMaps are the object fields of a node. Secrets are looked for in all of them: a field that should not hold one is
-// where one is forgotten.
+// nodeMaps are the object fields of a node. All are searched for secrets, because secrets also end up in fields that should hold none.
 func nodeMaps(n *node.Node) []namedMap {
 	return []namedMap{
 		{"DriverInfo", &n.DriverInfo},
@@ -198,7 +197,7 @@ func nodeMaps(n *node.Node) []namedMap {
 	}
 }
 
-// open unseals a freshly decoded map in place and settles its numbers and words.
+// open unseals a freshly decoded map in place, normalizes its numbers and interns its strings.
 func (c *Codec) open(id, path string, m map[string]any) error {
 	for k, v := range m {
 		opened, err := c.openValue(id, path, k, v)

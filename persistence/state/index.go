@@ -14,14 +14,14 @@ import (
 	"ferrite/persistence"
 )
 
-// index is the materialised replica: what the log says, decoded. It holds every kind but those on disk only; of these
-// it keeps the count. It has no lock: see replica.
+// index is the materialised replica: the decoded records. It holds every kind but those on disk only; of these it keeps the count. It has
+// no lock: see replica.
 type index struct {
 	recs  map[persistence.Key]*Stored
 	uniq  map[string]persistence.Key
 	byID  map[persistence.Kind]*btree.BTreeG[*Stored]
 	nodes *btree.BTreeG[*node.Node]
-	byAge map[persistence.Kind]*btree.BTreeG[*Stored] // resources beside nodes, in order of creation
+	byAge map[persistence.Kind]*btree.BTreeG[*Stored] // resources other than nodes, in order of creation
 	owned map[owned][]persistence.Record              // in order of creation; replaced, never written to
 	count map[persistence.Kind]int
 	bytes int // encoded bytes of recs
@@ -119,7 +119,7 @@ func (x *index) drop(r *Stored) {
 	}
 }
 
-// ownedBy says among whose records r is; ok = it belongs to a node.
+// ownedBy returns r's key in the per-node index; ok = it belongs to a node.
 func (r *Stored) ownedBy() (k owned, ok bool) {
 	owner := r.Key.Kind.Info().Owner
 	if owner == nil {

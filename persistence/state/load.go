@@ -15,7 +15,7 @@ import (
 	"ferrite/persistence/storage"
 )
 
-// Loaded is what a storage holds, in memory.
+// Loaded is the content of a storage, decoded into memory.
 type Loaded struct {
 	x       *index
 	queue   []EventKey

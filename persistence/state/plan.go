@@ -79,9 +79,8 @@ func (p *plan) deletes(k persistence.Key) bool {
 	return false
 }
 
-// planPrefix collects the records of a prefix. When they are more than one storage transaction should hold, they are
-// deleted at once, in parts: the entry's conditions held and will hold again if we die half-way, so that a second try
-// after the restart ends the same.
+// planPrefix collects the records of a prefix. When they are more than one storage transaction should hold, they are deleted at once, in
+// parts: the entry's conditions held and will hold again if we die half-way, so that a replay after the restart has the same result.
 func (a *applying) planPrefix(p *plan, k persistence.Key) error {
 	if !k.Kind.Info().OnDisk {
 		if t := a.r.x.byID[k.Kind]; t != nil {
@@ -180,7 +179,7 @@ func (a *applying) show(p *plan) {
 	r.queue.add(p.queue)
 }
 
-// stale forgets the shared copy of a tree that is about to change.
+// stale invalidates the shared copy of a tree that is about to change.
 func (r *Replica) stale(k persistence.Kind) {
 	if k == persistence.KindNode {
 		r.nodeTree = nil

@@ -106,7 +106,7 @@ func (q EventKey) key() []byte {
 	return binary.BigEndian.AppendUint32(b, q.size)
 }
 
-// after is the first key that sorts behind the event, whatever its time and size.
+// after is the first key that sorts after the event, whatever its time and size.
 func (q EventKey) after() []byte {
 	b := make([]byte, 0, eventKeySize)
 	b = append(b, KeyEvent)
@@ -168,8 +168,7 @@ func decodeCursor(v any) (node.Rev, uint32) {
 	return node.Rev(binary.BigEndian.Uint64(b)), binary.BigEndian.Uint32(b[8:])
 }
 
-// Formats are the newest format versions (L1) of what is stored, by what has them: the log's entries, the records of the state and
-// what is in them, and backups.
+// Formats returns the newest format versions (L1) of log entries, records and their values, and backups.
 func Formats() map[string]int {
 	return map[string]int{"log": entryVersion, "record": recordVersion, "value": valueVersion, "backup": backupVersion}
 }
