@@ -58,7 +58,7 @@ type (
 	}
 	updateRequest struct {
 		Incremental bool
-		_           [4]uint16 // the area; updates cover the whole screen
+		Area        [4]uint16 // Serve ignores it
 	}
 	keyEvent struct {
 		Down   bool
@@ -81,18 +81,22 @@ var messageTypes = map[byte]func() any{
 	6: func() any { return new(cutText) },
 }
 
+// readMessage decodes the part of a message that has a fixed length.
+func readMessage(in io.Reader) (kind byte, message any, err error) {
+	if err := binary.Read(in, binary.BigEndian, &kind); err != nil {
+		return 0, nil, err
+	}
+	if messageTypes[kind] == nil {
+		return 0, nil, fmt.Errorf("unknown RFB message type %d", kind)
+	}
+	message = messageTypes[kind]()
+	return kind, message, binary.Read(in, binary.BigEndian, message)
+}
+
 // readMessages decodes until an error. It skips parts of variable length, so a viewer cannot make it allocate.
 func readMessages(in io.Reader, messages chan<- any) error {
 	for {
-		var kind byte
-		if err := binary.Read(in, binary.BigEndian, &kind); err != nil {
-			return err
-		}
-		if messageTypes[kind] == nil {
-			return fmt.Errorf("unknown RFB message type %d", kind)
-		}
-		message := messageTypes[kind]()
-		err := binary.Read(in, binary.BigEndian, message)
+		_, message, err := readMessage(in)
 		if err != nil {
 			return err
 		}

@@ -16,6 +16,7 @@ import (
 const (
 	version      = "RFB 003.008\n"
 	securityNone = 1
+	securityOK   = "\x00\x00\x00\x00"
 	refreshEvery = 100 * time.Millisecond
 )
 
@@ -63,7 +64,8 @@ func Serve(conn io.ReadWriteCloser, name string, d Display) error {
 	}
 }
 
-func handshake(conn io.ReadWriter, name string, size image.Point) error {
+// accept does a server's side of the handshake up to ServerInit.
+func accept(conn io.ReadWriter) error {
 	for _, step := range []struct{ send, want string }{{version, version}, {string([]byte{1, securityNone}), string([]byte{securityNone})}} {
 		found, err := exchange(conn, step.send, len(step.want))
 		if err != nil {
@@ -73,11 +75,16 @@ func handshake(conn io.ReadWriter, name string, size image.Point) error {
 			return fmt.Errorf("RFB handshake: wanted %q, found %q", step.want, found)
 		}
 	}
-	if _, err := exchange(conn, "\x00\x00\x00\x00", 1); err != nil { // SecurityResult OK; the screen is shared whatever ClientInit says
+	_, err := exchange(conn, securityOK, 1) // the screen is shared whatever ClientInit says
+	return err
+}
+
+func handshake(conn io.ReadWriter, name string, size image.Point) error {
+	if err := accept(conn); err != nil {
 		return err
 	}
 	b, _ := binary.Append(appendWords(nil, size.X, size.Y), binary.BigEndian, defaultFormat) // of fixed size: cannot fail
-	_, err := conn.Write(append(appendWords(b, len(name)>>16, len(name)), name...))
+	_, err := conn.Write(appendText(b, name))
 	return err
 }
 
@@ -85,9 +92,18 @@ func exchange(conn io.ReadWriter, send string, replySize int) (string, error) {
 	if _, err := io.WriteString(conn, send); err != nil {
 		return "", err
 	}
-	reply := make([]byte, replySize)
-	_, err := io.ReadFull(conn, reply)
-	return string(reply), err
+	return readString(conn, replySize)
+}
+
+func readString(in io.Reader, size int) (string, error) {
+	b := make([]byte, size)
+	_, err := io.ReadFull(in, b)
+	return string(b), err
+}
+
+// appendText appends a text behind its 32-bit length.
+func appendText(b []byte, text string) []byte {
+	return append(appendWords(b, len(text)>>16, len(text)), text...)
 }
 
 // session is the state of one viewer.
