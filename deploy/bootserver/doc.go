@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package bootserver answers machines and BMCs from the node records: boot scripts, kernels, ISO images and disk images.
+// Package bootserver answers machines and BMCs from the node records: boot scripts, kernels, ISO images, disk images and firmware.
 //
 // # Usage
 //

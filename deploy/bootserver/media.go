@@ -44,11 +44,8 @@ func (s *Server) isoSubject(n *node.Node) string {
 }
 
 // ISOURL is the signed URL from which a node's BMC reads its CD. It ends in .iso and has no query, as some BMCs demand.
-func (s *Server) ISOURL(n *node.Node, bmcHost string) (_ string, err error) {
-	base := strings.TrimRight(cmp.Or(text(n.DriverInfo, "external_http_url"), s.BMCURL), "/")
-	if base == "" {
-		base, err = s.baseURL(bmcHost)
-	}
+func (s *Server) ISOURL(n *node.Node, bmcHost string) (string, error) {
+	base, err := s.bmcBaseURL(n, bmcHost)
 	return base + "/media/" + s.sign(s.isoSubject(n), isoLifetime) + "/" + n.UUID + ".iso", err
 }
 

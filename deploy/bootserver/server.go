@@ -4,6 +4,7 @@
 package bootserver
 
 import (
+	"cmp"
 	"context"
 	"crypto/hmac"
 	"crypto/sha256"
@@ -69,12 +70,14 @@ const (
 	cacheWait   = 45 * time.Second // for a file that this conductor still lacks: an agent gives up after 60 s of silence
 )
 
-// Handler answers below /boot/, /images/ and /media/.
+// Handler answers below /boot/, /images/, /media/ and /firmware/.
 func (s *Server) Handler() http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("/boot/", boot.Handler{Machines: s, Keys: s.signingKeys, URL: s.URL, EFI: s.find(boot.IPXEForUEFI, ipxeFolder)})
 	mux.HandleFunc("GET /images/{sum}/{signature}/{file}", s.serveImage)
 	mux.HandleFunc("GET /media/{signature}/{file}", s.serveISO)
+	mux.HandleFunc("GET /media/{signature}/removable/{file}", s.serveRemovable)
+	mux.HandleFunc("GET /firmware/{signature}/{node}/{id}/{file}", s.serveFirmware)
 	return mux
 }
 
@@ -127,6 +130,14 @@ func (s *Server) signedNode(w http.ResponseWriter, r *http.Request, uuid string,
 func unavailable(w http.ResponseWriter, err error) {
 	w.Header().Set("Retry-After", "10")
 	http.Error(w, err.Error(), http.StatusServiceUnavailable)
+}
+
+// bmcBaseURL is where a node's BMC finds the boot server.
+func (s *Server) bmcBaseURL(n *node.Node, bmcHost string) (string, error) {
+	if base := cmp.Or(text(n.DriverInfo, "external_http_url"), s.BMCURL); base != "" {
+		return strings.TrimRight(base, "/"), nil
+	}
+	return s.baseURL(bmcHost)
 }
 
 // baseURL is where a host finds the boot server: boot_url, or else the address of this conductor that faces the host.

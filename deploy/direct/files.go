@@ -17,6 +17,7 @@ import (
 type FileServer interface {
 	ImageURL(n *node.Node, img image.Image) (string, error)
 	ISOURL(n *node.Node, bmcHost string) (string, error)
+	RemovableURL(n *node.Node, bmcHost string) (string, error)
 	CheckISO(n *node.Node, kernel, ramdisk string) error
 	PrepareISO(ctx context.Context, n *node.Node, wait time.Duration) error
 }

@@ -123,9 +123,9 @@ func (m mediaBoot) RunStep(ctx context.Context, c bmc.StepCall) (res bmc.StepRes
 		if err != nil {
 			return res, err
 		}
-		return res, m.drive.AttachMedia(ctx, n, node.MediaCD, url, c.Permit)
+		return res, m.insert(ctx, n, url, c.Permit)
 	case node.StepEject:
-		return res, m.drive.DetachMedia(ctx, n, []string{node.MediaCD}, c.Permit)
+		return res, m.eject(ctx, n, c.Permit)
 	}
 	return res, &node.Error{Op: "RunStep", Node: n.UUID, Kind: node.Unsupported, Text: fmt.Sprintf("node does not support this step: %s.%s", c.Step.Interface, c.Step.Step)}
 }
@@ -136,6 +136,9 @@ func (m mediaBoot) FollowStep(ctx context.Context, n *node.Node, _ node.StepSpec
 }
 
 func (m mediaBoot) prepare(ctx context.Context, n *node.Node, wait time.Duration) (bmc.StepResult, error) {
+	if _, err := m.removableURL(n); err != nil {
+		return bmc.StepResult{}, err
+	}
 	if _, err := m.url(n); err != nil || isRemote(m.cfg.ReadyISO(n)) {
 		return bmc.StepResult{}, err
 	}
@@ -150,6 +153,10 @@ func (m mediaBoot) url(n *node.Node) (string, error) {
 	if m.cfg.Server == nil {
 		return "", errNoISOServer
 	}
+	return m.cfg.Server.ISOURL(n, m.bmcHost(n))
+}
+
+func (m mediaBoot) bmcHost(n *node.Node) string {
 	endpoint := m.cfg.Drivers.Endpoint(n)
-	return m.cfg.Server.ISOURL(n, strings.Trim(endpoint[:max(0, strings.LastIndex(endpoint, ":"))], "[]"))
+	return strings.Trim(endpoint[:max(0, strings.LastIndex(endpoint, ":"))], "[]")
 }
