@@ -68,6 +68,9 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 		x.InspectInvalid, x.RescueInvalid = f.agentInvalid(n, "inspect"), f.agentInvalid(n, "rescue")
 		x.Templates = f.templates(n)
 	}
+	if _, ok := m.(node.SetConsole); ok {
+		x.ConsoleInvalid = f.infoInvalid(n, "console")
+	}
 	x.CleanSteps = f.cleanSteps(n)
 	if _, starts := m.(node.SetProvision); starts || n.Paused != nil || n.Intent != nil && len(n.Intent.Steps) > 0 {
 		x.ChildrenOn = f.childrenOn(n)
@@ -165,6 +168,8 @@ func (f *Fleet) validity(n *node.Node, kind string, x node.Facts) node.Validity 
 		return bad(x.PowerInvalid)
 	case kind == "management":
 		return bad(x.ManagementInvalid)
+	case f.infoInvalid(n, kind) != "":
+		return bad(f.infoInvalid(n, kind))
 	case kind == "boot" && f.skills.Of(n, "deploy").Pretends: // such a deployment boots nothing
 		return node.Validity{OK: true}
 	case kind == "deploy" && f.skills.Of(n, kind).Pretends:
@@ -184,6 +189,15 @@ func (f *Fleet) validity(n *node.Node, kind string, x node.Facts) node.Validity 
 	default:
 		return bad(f.missing(n, kind))
 	}
+}
+
+// infoInvalid says why driver_info does not suit the driver of an interface; "" = it does.
+func (f *Fleet) infoInvalid(n *node.Node, kind string) string {
+	d := f.driver(n, kind)
+	if d == nil || d.Validate == nil || !f.skills.Serves(n, kind) || f.skills.Of(n, kind).Pretends {
+		return ""
+	}
+	return text(d.Validate.ValidateManagement(n))
 }
 
 // errNoHandle is what a node without usable driver_info answers to a reading.

@@ -24,19 +24,17 @@ import (
 // listenBoot starts the boot server and its image cache.
 func (c *Conductor) listenBoot() error {
 	c.cfg.Direct.Drivers = skills
-	if c.cfg.Boot.Listen == "" {
-		return nil
-	}
 	s := &bootserver.Server{
 		Config: c.cfg.Boot, Store: c.servingStore, Keys: c.clusterKeys, Logger: c.log, Do: entry{c}.Do,
 		BootFiles: c.cfg.Direct.BootFiles, ReadyISO: c.cfg.Direct.ReadyISO, DiskImage: c.cfg.Direct.ImageInUse, Discovery: c.cfg.Discovery.Enabled && c.cfg.Policy.Ramdisk,
 	}
+	c.cfg.Redfish.Firmware = s
+	if err := c.openImageCache(s); err != nil || s.Listen == "" { // firmware checksums need only the cache
+		return err
+	}
 	s.API = cmp.Or(s.API, c.cfg.PublicEndpoint, c.apiURL)
 	if !loopback(s.Listen) && !reachable(s.API) {
 		c.log.Warn("agents are told to find the API where no other machine reaches it: set agent_api_url", "url", s.API)
-	}
-	if err := c.openImageCache(s); err != nil {
-		return err
 	}
 	ln, err := net.Listen("tcp", s.Listen)
 	if err != nil {

@@ -129,6 +129,8 @@ func (c Config) Validate() error {
 		return fmt.Errorf("auth_strategy is http_basic, but htpasswd_file is empty: wanted a file of user:bcrypt lines")
 	case c.Direct.DownloadSource == "local" && c.Boot.Listen == "":
 		return fmt.Errorf("image_download_source is local, but boot_listen is empty: wanted an address at which machines fetch images")
+	case c.Redfish.FirmwareSource == "local" && c.Boot.Listen == "":
+		return fmt.Errorf("redfish.firmware_source is local, but boot_listen is empty: wanted an address at which BMCs fetch images")
 	case c.PprofListen != "" && !loopback(c.PprofListen):
 		return fmt.Errorf("pprof_listen is %q: wanted a loopback address", c.PprofListen)
 	}

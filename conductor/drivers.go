@@ -20,6 +20,7 @@ var skills = merged(redfish.Skills, node.Drivers{
 	"ipmitool": &ipmi.Skills, "ipmitool-socat": &ipmi.ConsoleSkills, "fake": &fake.Skills, "noop": &fake.NoopSkills, "flat": &fake.FlatSkills, "fake-graphical": &fake.GraphicalSkills,
 	"direct": &direct.Skills, "agent": &direct.AgentSkills, "ramdisk": &direct.RamdiskSkills, "bootc": &direct.BootcSkills, "custom-agent": &direct.CustomSkills,
 	"redfish-virtual-media": &direct.MediaSkills, "idrac-redfish-virtual-media": &direct.MediaSkills, "redfish-https": &direct.HTTPBootSkills,
+	"redfish-graphical": &redfish.GraphicalSkills,
 })
 
 // Skills returns what the drivers can do, by the names of their interfaces. Callers must not change it.
@@ -30,9 +31,11 @@ func driversOn(e *ipmi.Client, r *redfish.Client, cfg fake.Config, agents direct
 	all := merged(r.Drivers(), map[string]*bmc.Driver{"ipmitool": e.Driver(), "fake": fake.New(cfg), "noop": fake.Noop(), "flat": fake.Flat()})
 	all["ipmitool-socat"] = e.ConsoleDriver()
 	all["fake-graphical"] = fake.Graphical(cfg)
+	all["redfish-graphical"] = r.Graphical()
 	media := direct.VirtualMedia(agents, all["redfish"].Media)
 	all["redfish-virtual-media"], all["idrac-redfish-virtual-media"] = media, media
 	all["redfish-https"] = direct.HTTPBoot(agents, r.HTTPBoot())
+	media.Validate, all["redfish-https"].Validate = r.MediaValidator(), all["redfish"].Validate
 	return merged(direct.Drivers(agents), all)
 }
 

@@ -22,6 +22,7 @@ import (
 func (c *Conductor) startRedfish() *redfish.Client {
 	cfg := c.cfg.Redfish
 	cfg.Logger, cfg.SessionsFile = c.log, filepath.Join(c.cfg.DataDir, "redfish-sessions")
+	cfg.KVM.Conductor = c.cfg.Name
 	client := redfish.New(cfg)
 	c.redfish.Store(client)
 	c.began("Redfish", client.Close)

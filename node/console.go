@@ -25,6 +25,9 @@ func (m SetConsole) apply(s *step) (Decision, error) {
 	if x := s.env.Facts; m.Enabled && x.SerialLine && x.PowerInvalid != "" && !x.Drivers.Of(n, "console").Pretends { // both use one BMC
 		return s.d, refuse(op, n, Invalid, "%s", x.PowerInvalid)
 	}
+	if why := s.env.Facts.ConsoleInvalid; m.Enabled && why != "" {
+		return s.d, refuse(op, n, Invalid, "%s", why)
+	}
 	if err := s.locked(op); err != nil {
 		return s.d, err
 	}

@@ -56,6 +56,7 @@ type Facts struct {
 	ManagementInvalid string         // likewise for management
 	PowerTargets      []PowerState   // targets that the power interface takes
 	PowerSync         bool           // the driver takes part in the power sync
+	ConsoleInvalid    string         // SetConsole: why driver_info does not suit the console interface
 	SerialLine        bool           // the console has a serial line, which RestoreLine restores
 	Shared            string         // S15: which other node has the same machine, "" = none as far as is known
 	Unsure            bool           // S15: it is not known yet which machines some nodes have

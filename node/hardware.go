@@ -54,7 +54,8 @@ func redfishType(name string, own ...string) HardwareType {
 		"power": own, "management": or("noop"),
 		"bios": or("no-bios"), "firmware": {"redfish", "no-firmware"}, "inspect": or("agent", "no-inspect"), "raid": or("no-raid", "agent"), "vendor": or("no-vendor"),
 		"boot":    append(boot, "redfish-https", "fake"),
-		"console": {"no-console", "fake", "fake-graphical"}, "deploy": {"fake", "direct", "autodetect", "ramdisk", "bootc", "custom-agent"}, "network": {"noop", "flat"},
+		"console": {"no-console", "fake", "fake-graphical", "redfish-graphical", "ipmitool-socat"},
+		"deploy":  {"fake", "direct", "autodetect", "ramdisk", "bootc", "custom-agent"}, "network": {"noop", "flat"},
 		"rescue": {"no-rescue", "agent"}, "storage": {"noop", "cinder", "external"},
 	}}
 }
@@ -63,7 +64,7 @@ func redfishType(name string, own ...string) HardwareType {
 func EnabledInterfaces() map[string][]string {
 	enabled := map[string][]string{
 		"bios": {"no-bios", "fake"}, "boot": {"ipxe", "pxe", "http-ipxe", "http", "fake"},
-		"console": {"no-console", "fake", "ipmitool-socat", "fake-graphical"}, "deploy": {"fake", "direct", "autodetect", "ramdisk"},
+		"console": {"no-console", "fake", "ipmitool-socat", "fake-graphical", "redfish-graphical"}, "deploy": {"fake", "direct", "autodetect", "ramdisk"},
 		"firmware": {"no-firmware", "fake"}, "inspect": {"no-inspect", "agent", "fake"},
 		"management": {"ipmitool", "noop", "fake"}, "network": {"noop", "flat"}, "power": {"ipmitool", "fake"},
 		"raid": {"no-raid", "agent", "fake"}, "rescue": {"no-rescue", "agent", "fake"}, "storage": {"noop", "cinder", "fake"},

@@ -33,6 +33,12 @@ func (m SetRaidConfig) apply(s *step) (Decision, error) {
 	if err := s.locked(op); err != nil {
 		return Decision{}, err
 	}
+	disks, _ := m.Config["logical_disks"].([]any)
+	for i, item := range disks {
+		if disk, _ := item.(map[string]any); str(disk["interface_type"]) == "scsi" && s.env.Facts.Drivers.Of(n, "raid").NoSCSI {
+			return Decision{}, refuse(op, n, Invalid, "logical_disks[%d] has interface_type scsi, which raid interface %s does not support: wanted sata or sas.", i, n.Interfaces["raid"])
+		}
+	}
 	n.TargetRaidConfig = m.Config
 	return s.commit()
 }

@@ -33,6 +33,7 @@ type Skills struct {
 	Protocol  string           // power: label of request metrics; "" = ipmi
 	SoftReset bool             // power: a soft reboot is one command
 	OutOfBand bool             // its steps run on the BMC, even if an agent offers steps of the same names
+	NoSCSI    bool             // raid: it cannot select disks by interface_type scsi
 	Passthru  []PassthruMethod // vendor: methods that the driver defines
 
 	Install []StepSpec // deploy with Agent: the steps between booting the agent and ending it; nil = write an image

@@ -4,12 +4,15 @@
 package test
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"os/exec"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 
 	"ferrite/sim"
 	"ferrite/sim/redfish"
@@ -91,4 +94,22 @@ func TestRedfishBenchHasAllContenders(t *testing.T) {
 			t.Fatalf("wanted %q: %v\n%s", want, err, out)
 		}
 	}
+}
+
+func TestRedfishInterfacesAllCheckDriverInfo(t *testing.T) {
+	t.Parallel()
+	b := &bootSite{site: newSite(t)}
+	b.request(201, "POST", "/v1/nodes", map[string]any{"name": "m", "driver": "redfish", "boot_interface": "redfish-virtual-media", "console_interface": "redfish-graphical"})
+	var all map[string]struct{ Reason string }
+	require.NoError(t, json.Unmarshal([]byte(b.request(200, "GET", "/v1/nodes/m/validate", nil)), &all))
+	for _, kind := range strings.Fields("bios boot console firmware inspect management power raid") {
+		require.Contains(t, all[kind].Reason, "['redfish_address']", kind)
+	}
+	scsi := json.RawMessage(`{"logical_disks":[{"raid_level":"1","size_gb":1,"interface_type":"scsi"}]}`)
+	require.Contains(t, b.request(400, "PUT", "/v1/nodes/m/states/raid", scsi), "wanted sata or sas")
+	enable := map[string]any{"enabled": true}
+	require.Contains(t, b.request(400, "PUT", "/v1/nodes/m/states/console", enable), "redfish_address")
+	b.set("/console_interface", "ipmitool-socat")
+	b.set("/driver_info", simtest.Redfish(t, simtest.Fleet(t, func(c *sim.Config) { c.BMCs = 1 }), "").DriverInfo(0))
+	require.Contains(t, b.request(400, "PUT", "/v1/nodes/m/states/console", enable), "ipmi_address")
 }

@@ -34,19 +34,20 @@ func (m *machine) wantedAttributes(bios, args object) (wanted, expected map[stri
 	}
 	wanted, expected = map[string]any{}, map[string]any{}
 	registry, current := m.registry(bios), bios.Object("Attributes")
-	var problems []string
+	var names, problems []string
 	for _, s := range settings {
 		name := s.Text("name")
 		value, err := convert(describe(name, nil, registry[name]), current[name], s["value"])
 		if err != nil {
-			problems = append(problems, err.Error())
+			names, problems = append(names, name), append(problems, err.Error())
 		}
 		if wanted[name] = value; registry[name].Text("Type") != "Password" && (current[name] != nil || !current.Has(name)) {
 			expected[name] = text(value)
 		}
 	}
 	if problems != nil {
-		return nil, nil, m.badArgument("Redfish BIOS apply configuration failed for node %s, invalid value for setting(s): %s", m.node.UUID, resource.Clip(strings.Join(problems, "; ")))
+		return nil, nil, m.badArgument("Redfish BIOS apply configuration failed for node %s, invalid value for setting(s): %s. %s",
+			m.node.UUID, resource.Clip(strings.Join(names, ", ")), resource.Clip(strings.Join(problems, "; ")))
 	}
 	return wanted, expected, nil
 }
@@ -85,7 +86,7 @@ func (m *machine) applyBIOS(args object) (*node.Learned, error) {
 	return then(node.RebootStep, spec("bios.await_settings", object{"attributes": expected})), nil
 }
 
-// withoutPassmessage drops the BMC's words from a refusal of settings that include a password: BMCs quote values, also escaped or in part.
+// withoutPasswords drops the BMC's words from a refusal of settings that include a password: BMCs quote values, also escaped or in part.
 func withoutPasswords(err error, wanted, readable object) error {
 	if e, ok := errors.AsType[*resource.Error](err); ok {
 		for _, name := range slices.Sorted(maps.Keys(wanted)) {

@@ -68,7 +68,7 @@ func (d driver) SetSecureBoot(ctx context.Context, n *node.Node, on bool, p bmc.
 		}
 		unchanged := o.Value("SecureBootEnable") == any(on)
 		if mode, err := m.bootMode(); err != nil || mode == "bios" && !unchanged {
-			return cmp.Or(err, fmt.Errorf("Configuring secure boot requires UEFI for node %s", n.UUID))
+			return cmp.Or(err, error(bareError{fmt.Errorf("Configuring secure boot requires UEFI for node %s", n.UUID)}))
 		}
 		if err = m.patch(o, object{"SecureBootEnable": on}); unchanged && resource.Status(err) != 0 {
 			return nil

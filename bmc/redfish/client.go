@@ -12,6 +12,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/engine"
+	"ferrite/bmc/redfish/kvm"
 	"ferrite/internal/config"
 	"ferrite/node"
 )
@@ -32,13 +33,17 @@ type Config struct {
 	FirmwareQuiet time.Duration `setting:"redfish.firmware_update_wait_unresponsive_bmc"`
 	VerifyClock   bool          `setting:"redfish.enable_verify_bmc_clock"`
 	EventListen   string        `setting:"redfish.event_listen"`
+
+	FirmwareSource string        `setting:"redfish.firmware_source"`
+	Firmware       FirmwareStore // nil = the conductor downloads no images
+	KVM            kvm.Config
 }
 
 const defaultPause = 3 * time.Second
 
 // Defaults returns the default settings.
 func Defaults() Config {
-	return config.Defaults(Config{Config: engine.Defaults(), Pause: defaultPause})
+	return config.Defaults(Config{Config: engine.Defaults(), Pause: defaultPause, KVM: kvm.Config{Linger: 10 * time.Second}})
 }
 
 // Validate reports an invalid setting.
@@ -62,6 +67,7 @@ type Stats = engine.Stats
 type Client struct {
 	cfg    Config
 	engine *engine.Engine
+	kvm    *kvm.Pool
 }
 
 // New starts a client.
@@ -69,11 +75,15 @@ func New(cfg Config) *Client {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	return &Client{cfg, engine.New(cfg.Config)}
+	cfg.KVM.Logger = cfg.Logger
+	return &Client{cfg, engine.New(cfg.Config), kvm.New(cfg.KVM)}
 }
 
-// Close logs out of all BMCs.
-func (c *Client) Close(ctx context.Context) error { return c.engine.Close(ctx) }
+// Close logs out of all BMCs and removes the console containers.
+func (c *Client) Close(ctx context.Context) error {
+	defer c.kvm.Close()
+	return c.engine.Close(ctx)
+}
 
 // Stats reads the counters.
 func (c *Client) Stats() Stats { return c.engine.Stats() }

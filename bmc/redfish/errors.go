@@ -6,6 +6,7 @@ package redfish
 import (
 	"errors"
 	"fmt"
+	"strings"
 
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/engine"
@@ -30,6 +31,24 @@ func (f *failure) Error() string { return f.text }
 // Unwrap returns the *bmc.Error.
 func (f *failure) Unwrap() error { return f.cause }
 
+// bareError is an error whose text in Ironic does not name the command.
+type bareError struct{ error }
+
+// Unwrap returns the cause.
+func (e bareError) Unwrap() error { return e.error }
+
+func rebootError(uuid, state string, err error) error {
+	return bareError{fmt.Errorf("Reboot failed for node %s when setting power state to %s. Error: %w", uuid, state, err)}
+}
+
+// pythonItems formats the items of a list as Ironic's texts do.
+func pythonItems(items []string) string {
+	if len(items) == 0 {
+		return ""
+	}
+	return "'" + strings.Join(items, "', '") + "'"
+}
+
 // busy reports whether the BMC has done nothing and will probably accept the same request soon.
 func busy(err error) bool {
 	return errors.Is(err, errIncomplete) || resource.Mentions(err, "SYS518", "UnableToModifyDuringSystemPOST", "ServiceTemporarilyUnavailable")
@@ -47,10 +66,12 @@ func fail(uuid string, at engine.Endpoint, command string, err error) error {
 	switch _, unreachable := errors.AsType[*engine.ConnectionError](err); {
 	case unreachable:
 		return &failure{fmt.Sprintf("Redfish connection failed for node %s: %v", uuid, err), &b}
-	case command == powerStatus:
+	case errors.Is(err, engine.ErrSystemCount):
+		return &failure{err.Error(), &b}
+	case command == powerStatus || errors.As(err, &bareError{}):
 		return &failure{fmt.Sprintf("Redfish exception occurred. Error: %v", err), &b}
 	case command == "reboot":
-		return &failure{fmt.Sprintf("Redfish exception occurred. Error: Reboot failed for node %s when setting power state to rebooting. Error: %v", uuid, err), &b}
+		return &failure{fmt.Sprintf("Redfish exception occurred. Error: %v", rebootError(uuid, "rebooting", err)), &b}
 	case node.PowerState(command).Final() != node.PowerUnknown && resource.Status(err) != 0:
 		return &failure{err.Error(), &b}
 	case node.PowerState(command).Final() != node.PowerUnknown:

@@ -63,29 +63,32 @@ func versionOf(all []node.FirmwareComponent, component string) string {
 	return ""
 }
 
-func (m *machine) checkUpdates(list []any) error {
+func (m *machine) checkUpdates(list []any) (images []firmwareImage, _ error) {
 	if len(list) == 0 {
-		return m.badArgument("firmware.update wants the argument settings, a list of objects with component and url")
+		return nil, m.badArgument("firmware.update wants the argument settings, a list of objects with component and url")
 	}
 	for i, item := range list {
 		s, _ := item.(map[string]any)
-		_, validWait := waitTime(s["wait"])
-		switch component := text(s["component"]); {
-		case component != "bios" && component != "bmc" && !strings.HasPrefix(component, "nic:"):
-			return m.badArgument("settings[%d] has the component %.100q: wanted bios, bmc or nic:ID", i, component)
-		case !isURL(text(s["url"])):
-			return m.badArgument("settings[%d] needs a url that the BMC can fetch, like http://host/image.bin", i)
-		case !validWait:
-			return m.badArgument("settings[%d] has wait %.100q: wanted 0 to 3600 seconds", i, text(s["wait"]))
-		case component != "bmc" && m.node.DisablePowerOff:
-			return mayReboot(m.node)
-		case strings.HasPrefix(component, "nic:"):
-			if err := m.checkAdapter(i, component); err != nil {
-				return err
-			}
+		image, err := m.parseImage(fmt.Sprintf("settings[%d]", i), s)
+		if err := cmp.Or(m.checkComponent(i, text(s["component"])), err); err != nil {
+			return nil, err
 		}
+		images = append(images, image)
 	}
-	return nil
+	return images, nil
+}
+
+func (m *machine) checkComponent(index int, component string) error {
+	switch {
+	case component == "bmc":
+		return nil
+	case component == "bios":
+		return mayReboot(m.node)
+	case strings.HasPrefix(component, "nic:"):
+		return cmp.Or(mayReboot(m.node), m.checkAdapter(index, component))
+	default:
+		return m.badArgument("settings[%d] has the component %.100q: wanted bios, bmc or nic:ID", index, component)
+	}
 }
 
 // checkAdapter refuses an unknown adapter. Any ID passes if the BMC lists none, as many do while the machine is off.
@@ -103,32 +106,49 @@ func (m *machine) checkAdapter(index int, component string) error {
 
 func adapterName(a object) string { return "nic:" + cmp.Or(a.Text("SerialNumber"), a.Text("Id")) }
 
-// updateFirmware starts the first update of the list. The machine is never rebooted while the task runs, because the BMC may be writing
-// the flash.
+// updateFirmware has the images fetched first. If none needs that, it starts the first update itself.
 func (m *machine) updateFirmware(args object) (*node.Learned, error) {
 	list, _ := args["settings"].([]any)
-	if err := m.checkUpdates(list); err != nil {
+	images, err := m.checkUpdates(list)
+	if err != nil {
 		return nil, err
 	}
-	first := args.Objects("settings")[0]
+	var flashes []node.StepSpec
+	for i, setting := range args.Objects("settings") {
+		flash := spec("firmware.flash_image", images[i].args())
+		flash.Args["component"] = setting["component"]
+		flashes = append(flashes, flash)
+	}
+	if fetches := fetchSteps("firmware", images); fetches != nil {
+		return then(append(fetches, flashes...)...), nil
+	}
+	l, err := m.flashComponent(flashes[0].Args)
+	if err == nil {
+		l.Then = append(l.Then, flashes[1:]...)
+	}
+	return l, err
+}
+
+// flashComponent starts one update. The machine is never rebooted while the task runs, because the BMC may be writing the flash.
+func (m *machine) flashComponent(args object) (*node.Learned, error) {
+	component := args.Text("component")
 	before, err := m.firmware()
 	if err != nil {
 		return nil, err
 	}
-	task, err := m.simpleUpdate(first.Text("url"))
+	steps, err := m.flash("firmware", args, component != "bmc")
 	if err != nil {
 		return nil, err
 	}
-	component, l := first.Text("component"), &node.Learned{Firmware: before}
-	l.Then = append(m.awaitFlash("firmware", task, first.Text("url"), component != "bmc"),
-		spec("firmware.await_version", object{"component": component, "before": versionOf(before, component), "wait": text(first["wait"])}))
-	if len(list) > 1 {
-		l.Then = append(l.Then, spec("firmware.update", object{"settings": list[1:]}))
-	}
-	return l, nil
+	settle := spec("firmware.await_version", object{"component": component, "before": versionOf(before, component), "wait": text(args["wait"])})
+	return &node.Learned{Firmware: before, Then: append(steps, settle)}, nil
 }
 
-func (m *machine) simpleUpdate(url string) (task string, _ error) {
+func (m *machine) simpleUpdate(image firmwareImage) (task string, _ error) {
+	url, err := m.imageURI(image)
+	if err != nil {
+		return "", err
+	}
 	service, err := m.service("UpdateService")
 	target := service.Action("UpdateService.SimpleUpdate")
 	if target == "" {

@@ -5,6 +5,7 @@ package redfish
 
 import (
 	"cmp"
+	"fmt"
 	"strconv"
 
 	"ferrite/node"
@@ -16,46 +17,53 @@ func (m *machine) updateImages(args object) (*node.Learned, error) {
 	if len(list) == 0 {
 		return nil, m.badArgument("management.update_firmware wants the argument firmware_images, a list of objects with url")
 	}
-	var steps []node.StepSpec
+	var images []firmwareImage
+	var flashes []node.StepSpec
 	for i, item := range list {
-		image, _ := item.(map[string]any)
-		_, validWait := waitTime(image["wait"])
-		switch source := cmp.Or(text(image["source"]), "http"); {
-		case !isURL(text(image["url"])):
-			return nil, m.badArgument("firmware_images[%d] needs a url that the BMC can fetch, like http://host/image.bin", i)
-		case source != "http":
-			return nil, m.badArgument("firmware_images[%d] has source %.100q: wanted http, with a url that the BMC fetches itself", i, source)
-		case !validWait:
-			return nil, m.badArgument("firmware_images[%d] has wait %.100q: wanted 0 to 3600 seconds", i, text(image["wait"]))
+		entry, _ := item.(map[string]any)
+		image, err := m.parseImage(fmt.Sprintf("firmware_images[%d]", i), entry)
+		if err != nil {
+			return nil, err
 		}
-		steps = append(steps, spec("management.flash_image", object{"url": image["url"], "wait": text(image["wait"])}))
+		images, flashes = append(images, image), append(flashes, spec("management.flash_image", image.args()))
 	}
-	return then(steps...), nil
+	return then(append(fetchSteps("management", images), flashes...)...), nil
 }
 
 func (m *machine) flashImage(args object) (*node.Learned, error) {
-	if i := m.node.Intent; i != nil && i.Verb == node.VerbSteps { // nothing would follow or guard the task
-		return nil, m.badArgument("a firmware update needs a wait state: clean or service the child itself")
-	}
-	task, err := m.simpleUpdate(args.Text("url"))
+	steps, err := m.flash("management", args, true)
 	if err != nil {
 		return nil, err
 	}
-	settle := spec("management.await_firmware", object{"quiet": args.Text("wait")})
-	return then(append(m.awaitFlash("management", task, args.Text("url"), true), settle)...), nil
+	return then(append(steps, spec("management.await_firmware", object{"quiet": args.Text("wait")}))...), nil
 }
 
-// awaitFlash returns the follow-ups that see a firmware task to its end.
-func (m *machine) awaitFlash(kind, task, url string, reboot bool) (steps []node.StepSpec) {
-	url = node.MaskURLs(url)
-	if reboot {
-		steps = append(steps, spec(kind+".await_task", object{"task": task, "firmware": url, "staged": true}), node.RebootStep)
+// flash sends an update and returns the follow-ups that see its task to the end.
+func (m *machine) flash(kind string, args object, reboot bool) (steps []node.StepSpec, _ error) {
+	image, err := m.parseImage("the step", args)
+	if err == nil && reboot {
+		err = mayReboot(m.node)
 	}
-	steps = append(steps, spec(kind+".await_task", object{"task": task, "firmware": url}))
+	if err != nil {
+		return nil, err
+	}
+	task, err := m.simpleUpdate(image)
+	if err != nil {
+		return nil, err
+	}
+	shown := node.MaskURLs(image.url)
+	if reboot {
+		steps = append(steps, spec(kind+".await_task", object{"task": task, "firmware": shown, "staged": true}), node.RebootStep)
+	}
+	last := object{"task": task, "firmware": shown}
+	if image.source == sourceLocal { // keeps the image served until the task has ended
+		last["url"], last["checksum"] = image.url, image.checksum
+	}
+	steps = append(steps, spec(kind+".await_task", last))
 	if m.quiet > 0 {
 		steps[0].Args["quiet"] = strconv.Itoa(m.quiet)
 	}
-	return steps
+	return steps, nil
 }
 
 func (m *machine) cacheFirmware(object) (*node.Learned, error) {

@@ -60,10 +60,10 @@ func (d driver) call(ctx context.Context, n *node.Node, command string, p bmc.Pe
 	if m.by.Request == nil && n.Intent.Asked() {
 		m.by.Request = n.Intent.ID
 	}
-	if err = m.refresh(); err == nil {
-		err = do(m)
+	if err := m.refresh(); err != nil {
+		return fail(n.UUID, t.Endpoint, command, bareError{err})
 	}
-	return fail(n.UUID, t.Endpoint, command, err)
+	return fail(n.UUID, t.Endpoint, command, do(m))
 }
 
 // whileBusy retries while the BMC is busy, within Config.Retry.

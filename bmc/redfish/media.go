@@ -4,6 +4,7 @@
 package redfish
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -27,6 +28,10 @@ func (m *machine) slots() ([]object, error) {
 	if err != nil || slots != nil {
 		return slots, err
 	}
+	return m.managerSlots()
+}
+
+func (m *machine) managerSlots() (slots []object, _ error) {
 	managers, err := m.all(m.managerPaths())
 	for _, manager := range managers {
 		more, err := m.members(manager.Link("VirtualMedia"))
@@ -75,19 +80,25 @@ func (d driver) AttachMedia(ctx context.Context, n *node.Node, device, url strin
 		if slots, err = m.bootableSlots(slots, device); err != nil {
 			return err
 		}
-		if slots = slotsFor(slots, device); slots == nil {
-			return m.invalid("No suitable virtual media device found for node %s to mount image %s", n.UUID, url)
-		}
+		slots = slotsFor(slots, device)
 		if err := m.eject(slots); err != nil {
 			return err
 		}
-		for _, s := range slots {
-			if err = m.insert(s.Link(), url); resource.Status(err) != http.StatusBadRequest && !absent(err) {
-				return err
-			}
-		}
-		return m.invalid("Virtual media mount failed for node %s with image %s. Error: %v", n.UUID, url, err)
+		return m.mount(slots, url)
 	})
+}
+
+// mount inserts the image into the first slot that accepts it.
+func (m *machine) mount(slots []object, url string) (err error) {
+	if len(slots) == 0 {
+		return m.invalid("No suitable virtual media device found for node %s to mount image %s", m.node.UUID, node.MaskURLs(url))
+	}
+	for _, s := range slots {
+		if err = m.insert(s.Link(), url); resource.Status(err) != http.StatusBadRequest && !absent(err) {
+			return err
+		}
+	}
+	return m.invalid("Virtual media mount failed for node %s with image %s. Error: %s", m.node.UUID, node.MaskURLs(url), node.MaskURLs(err.Error()))
 }
 
 // insert starts with the image alone, because BMCs refuse parameters that they do not know, and adds what the refusals name.
@@ -96,17 +107,24 @@ func (m *machine) insert(path, url string) error {
 	if err != nil {
 		return err
 	}
+	body := object{"Image": url}
+	if protocol, err := m.protocolFor(slot, url); err != nil {
+		return err
+	} else if protocol != "" {
+		body[keyProtocol] = protocol
+	}
 	target := slot.Action("VirtualMedia.InsertMedia")
 	if target == "" {
-		return m.patch(slot, object{"Image": url, "Inserted": true, "WriteProtected": true})
+		body["Inserted"], body["WriteProtected"] = true, true
+		return m.patch(slot, body)
 	}
 	scheme, _, _ := strings.Cut(url, ":")
 	onDemand := map[string]object{
-		"TransferProtocolType": {"TransferProtocolType": strings.ToUpper(scheme)},
-		"TransferMethod":       {"TransferMethod": "Stream"},
-		"UserName":             {"UserName": "none", "Password": "none"},
+		keyProtocol:      {keyProtocol: cmp.Or(body.Text(keyProtocol), strings.ToUpper(scheme))},
+		"TransferMethod": {"TransferMethod": "Stream"},
+		"UserName":       {"UserName": "none", "Password": "none"},
 	}
-	for body, tries := (object{"Image": url}), 1; ; {
+	for tries := 1; ; {
 		_, err := m.post(target, body)
 		sent := len(body)
 		for name, parameters := range onDemand {
@@ -128,9 +146,21 @@ func (d driver) DetachMedia(ctx context.Context, n *node.Node, devices []string,
 	return d.call(ctx, n, "eject virtual media", p, func(m *machine) error { return m.detach(devices) })
 }
 
+// detach reads the managers' slots after those of the system are empty, because many BMCs show the same drives in both places.
 func (m *machine) detach(devices []string) error {
-	slots, err := m.slots()
-	if err == nil && len(devices) == 0 {
+	own, err := m.members(m.system.Link("VirtualMedia"))
+	if err := cmp.Or(err, m.ejectDevices(own, devices)); err != nil {
+		return err
+	}
+	others, err := m.managerSlots()
+	if own != nil && resource.Status(err) != 0 { // that place is deprecated
+		return nil
+	}
+	return cmp.Or(err, m.ejectDevices(others, devices))
+}
+
+func (m *machine) ejectDevices(slots []object, devices []string) (err error) {
+	if len(devices) == 0 {
 		return m.eject(slots)
 	}
 	for _, device := range devices {

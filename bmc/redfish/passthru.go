@@ -132,7 +132,11 @@ func (m *machine) createSubscription(args object) (object, error) {
 		types = []string{"Alert"}
 	}
 	if types == nil || slices.ContainsFunc(types, func(t string) bool { return !permits(values, t) }) {
-		return nil, m.invalid("EventTypes %.200s is not a valid value, allowed values %.200s", text(args["EventTypes"]), text(values))
+		given := text(args["EventTypes"])
+		if types != nil {
+			given = "[" + pythonItems(types) + "]"
+		}
+		return nil, m.invalid("EventTypes %.200s is not a valid value, allowed values {%.200s}", given, pythonItems(values))
 	}
 	if values != nil || !events.Has("RegistryPrefixes") { // newer services have dropped the property
 		body["EventTypes"] = types

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"net/http"
 	"slices"
+	"strings"
 
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/engine"
@@ -67,13 +68,31 @@ func (d driver) SetPower(ctx context.Context, n *node.Node, a bmc.Action, p bmc.
 			}
 		}
 		_, err = m.post(target, object{"ResetType": resetType})
-		if status := resource.Status(err); r.reaches != "" && (status == http.StatusBadRequest || status == http.StatusConflict) && m.refresh() == nil {
-			if state, _ := m.powerState(); state == r.reaches {
-				return nil
-			}
+		switch {
+		case r.reaches == "":
+			return err
+		case m.alreadyIn(r.reaches, err):
+			return nil
+		case resource.Status(err) != 0 && n.Intent != nil && n.Intent.Target == node.Rebooting:
+			return rebootError(n.UUID, r.command, err)
+		default:
+			return err
 		}
-		return err
 	})
+}
+
+// alreadyIn reports whether the BMC has refused a command because the machine is in its state. Without a reading, the BMC's words decide.
+func (m *machine) alreadyIn(wanted node.PowerState, refusal error) bool {
+	if status := resource.Status(refusal); status != http.StatusBadRequest && status != http.StatusConflict {
+		return false
+	}
+	if m.refresh() == nil {
+		if state, err := m.powerState(); err == nil {
+			return state == wanted
+		}
+	}
+	word := strings.TrimPrefix(string(wanted), "power ")
+	return resource.Mentions(refusal, "host is powered "+word, "already powered "+word)
 }
 
 // resetType checks a reset type against the values that the action or its ActionInfo allows.

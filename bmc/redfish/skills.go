@@ -14,7 +14,7 @@ const idrac = "idrac-redfish"
 
 func skills(dell bool) *node.Skills {
 	k := &node.Skills{
-		Kinds: []string{"power", "management", "bios", "firmware", "inspect", "raid", "vendor"}, OutOfBand: true,
+		Kinds: []string{"power", "management", "bios", "firmware", "inspect", "raid", "vendor"}, OutOfBand: true, NoSCSI: true,
 		Protocol: "redfish", SoftReset: true, NMI: true, VirtualMedia: true, Indicators: true, BootMode: true, SecureBoot: true,
 		Reach: node.Reach{
 			Address: "redfish_address", URL: true, DefaultPort: "443", System: "redfish_system_id",
@@ -46,4 +46,16 @@ var properties = map[string]string{
 
 	keyQuiet:                       "Seconds to leave the BMC alone after it has accepted a firmware update. Optional.",
 	"force_persistent_boot_device": "Always, Never or Default: whether the boot devices that provisioning sets are persistent. Optional.",
+
+	"deploy_kernel":        "URL of the agent's kernel. Required to boot an agent, unless the conductors name one or deploy_iso is set.",
+	"deploy_ramdisk":       "URL of the agent's ramdisk. Required with deploy_kernel.",
+	"rescue_kernel":        "URL of the kernel for rescue. Optional.",
+	"rescue_ramdisk":       "URL of the ramdisk for rescue. Optional.",
+	"kernel_append_params": "Parameters for the agent's kernel; the default is the setting of that name. Optional.",
+	"deploy_iso":           "Virtual media: URL of a ready-made ISO image with the agent. Optional.",
+	"rescue_iso":           "Virtual media: URL of a ready-made ISO image for rescue. Optional.",
+	"bootloader":           "Virtual media: URL of GRUB as an EFI program or a FAT image. Optional.",
+	"external_http_url":    "URL at which the BMC reaches the conductors' boot server. Optional.",
+	"config_via_removable": "Virtual media: true passes the agent's parameters to a ready-made ISO image on a USB drive or floppy disk. Optional.",
+	keyTransport:           "Virtual media: HTTP, HTTPS, NFS or CIFS, sent as TransferProtocolType. Optional.",
 }

@@ -26,6 +26,8 @@ type step struct {
 	dell      bool // only for idrac-redfish
 }
 
+const imageArguments = "url checksum source wait"
+
 var steps = []step{
 	{name: "inspect.inspect_hardware", run: (*machine).inspect},
 
@@ -35,7 +37,9 @@ var steps = []step{
 	{name: "bios.await_settings", arguments: "attributes before", run: (*machine).awaitBIOS, waits: true},
 
 	{name: "firmware.update", arguments: "settings", run: (*machine).updateFirmware, once: true},
-	{name: "firmware.await_task", arguments: "task staged firmware quiet", run: (*machine).awaitTask, waits: true},
+	{name: "firmware.fetch_image", arguments: imageArguments, run: (*machine).fetchImage, waits: true},
+	{name: "firmware.flash_image", arguments: "component " + imageArguments, run: (*machine).flashComponent, once: true},
+	{name: "firmware.await_task", arguments: "task staged firmware quiet url checksum", run: (*machine).awaitTask, waits: true},
 	{name: "firmware.await_version", arguments: "component before wait", run: (*machine).awaitVersion, waits: true},
 
 	{name: "raid.create_configuration", arguments: raidOptions, run: (*machine).createRAID},
@@ -55,8 +59,9 @@ var steps = []step{
 	{name: "management.set_bmc_clock", arguments: "target_datetime datetime_local_offset", run: (*machine).setClock},
 	{name: "management.verify_bmc_clock", run: (*machine).verifyClock},
 	{name: "management.update_firmware", arguments: "firmware_images", run: (*machine).updateImages, reboots: true},
-	{name: "management.flash_image", arguments: "url wait", run: (*machine).flashImage, once: true},
-	{name: "management.await_task", arguments: "task staged firmware quiet", run: (*machine).awaitTask, waits: true},
+	{name: "management.fetch_image", arguments: imageArguments, run: (*machine).fetchImage, waits: true},
+	{name: "management.flash_image", arguments: imageArguments, run: (*machine).flashImage, once: true},
+	{name: "management.await_task", arguments: "task staged firmware quiet url checksum", run: (*machine).awaitTask, waits: true},
 	{name: "management.await_firmware", arguments: "quiet", run: (*machine).cacheFirmware, waits: true},
 	{name: "management.clear_job_queue", run: (*machine).clearJobQueue, dell: true},
 	{name: "management.reset_idrac", run: (*machine).resetManager, once: true, dell: true},
@@ -148,6 +153,8 @@ func (d driver) FollowStep(ctx context.Context, n *node.Node, st node.StepSpec, 
 		return r, ctx.Err()
 	case waited(n) > d.cfg.TaskTimeout:
 		return r, fmt.Errorf("no end within %s: %w", d.cfg.TaskTimeout, err)
+	case errors.Is(err, errDownloading): // the poll itself waits, and the cache reports a failure only briefly
+		return bmc.StepResult{Task: task, Poll: time.Millisecond}, nil
 	default:
 		return bmc.StepResult{Task: task, Poll: min(time.Second+waited(n)/4, max(d.cfg.PollInterval, time.Second))}, nil
 	}

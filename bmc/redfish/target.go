@@ -20,7 +20,10 @@ import (
 	"ferrite/node"
 )
 
-const keyQuiet = "firmware_update_unresponsive_bmc_wait"
+const (
+	keyQuiet    = "firmware_update_unresponsive_bmc_wait"
+	defaultRoot = "/redfish/v1"
+)
 
 const wantedCiphers = "an OpenSSL list that selects a supported suite, like ECDHE+AESGCM:AES256-SHA"
 
@@ -76,12 +79,15 @@ func (c *Client) target(n *node.Node) (t target, err error) {
 	if id = strings.TrimSpace(id); id != "" {
 		t.systemID = (&url.URL{Path: "/" + strings.TrimLeft(id, "/")}).EscapedPath()
 	}
-	if t.TLS, err = c.parseTLS(n); err != nil {
+	if t.TLS, err = c.parseVerifyCA(n); err != nil {
 		return t, err
 	}
 	t.Auth = cmp.Or(text(info["redfish_auth_type"]), c.cfg.AuthType)
 	if !slices.Contains([]string{engine.AuthAuto, engine.AuthBasic, engine.AuthSession}, t.Auth) {
 		return t, badValue(n, "redfish_auth_type", "basic, session or auto")
+	}
+	if t.TLS, err = c.parseTLS(n, t.TLS); err != nil {
+		return t, err
 	}
 	if t.quiet = int(c.cfg.FirmwareQuiet.Seconds()); info[keyQuiet] != nil {
 		if t.quiet, ok = waitTime(info[keyQuiet]); !ok {
@@ -109,7 +115,7 @@ func parseAddress(n *node.Node) (p engine.Place, err error) {
 	}
 	if u, err := url.Parse(address); err == nil && u.User == nil && (u.Scheme == "https" || u.Scheme == "http") {
 		p.Host, p.Plain = node.Host(u.Hostname()), u.Scheme == "http"
-		p.Root = cmp.Or(strings.TrimRight(u.EscapedPath(), "/"), "/redfish/v1") + "/"
+		p.Root = cmp.Or(strings.TrimRight(u.EscapedPath(), "/"), defaultRoot) + "/"
 		port, portErr := strconv.ParseUint(cmp.Or(u.Port(), map[bool]string{true: "80", false: "443"}[p.Plain]), 10, 16)
 		if _, ipErr := netip.ParseAddr(p.Host); portErr == nil && port > 0 && (ipErr == nil || hostName.MatchString(p.Host)) {
 			p.Port = uint16(port)
@@ -122,7 +128,7 @@ func parseAddress(n *node.Node) (p engine.Place, err error) {
 	return p, refusal(n, node.Invalid, "Invalid Redfish address %.200s set in driver_info/redfish_address on node %s. Wanted a host or a URL like https://bmc7.example:8443, without a login.", given, n.UUID)
 }
 
-func (c *Client) parseTLS(n *node.Node) (t engine.TLS, err error) {
+func (c *Client) parseVerifyCA(n *node.Node) (t engine.TLS, err error) {
 	verify, given := n.DriverInfo["redfish_verify_ca"]
 	switch on, ok := boolean(verify); {
 	case on || !given || verify == nil && c.cfg.VerifyCA != "":
@@ -135,6 +141,10 @@ func (c *Client) parseTLS(n *node.Node) (t engine.TLS, err error) {
 			return t, badValue(n, "redfish_verify_ca", "true, false, or the path of a file or directory that exists on every conductor")
 		}
 	}
+	return t, nil
+}
+
+func (c *Client) parseTLS(n *node.Node, t engine.TLS) (engine.TLS, error) {
 	var known bool
 	if t.MinVersion, known = tlsVersions[cmp.Or(text(n.DriverInfo["redfish_tls_minimum_version"]), c.cfg.TLSMinVersion)]; !known {
 		return t, badValue(n, "redfish_tls_minimum_version", "1.1, 1.2 or 1.3")

@@ -38,7 +38,7 @@ func (m *machine) awaitTask(args object) (*node.Learned, error) {
 	}
 	subject := ""
 	if url := args.Text("firmware"); url != "" {
-		subject = fmt.Sprintf("Firmware update failed for node %s, firmware %s. ", m.node.UUID, url)
+		subject = m.updateFailed(url)
 	}
 	r, err := m.client.Do(m.ctx, m.by, engine.Request{Method: http.MethodGet, Path: path})
 	switch status := resource.Status(err); {

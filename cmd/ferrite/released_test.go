@@ -72,7 +72,7 @@ func takes(c *cobra.Command, name string) string {
 // addedSince is what default lists have gained at their ends since the release.
 var addedSince = map[string]string{
 	"enabled_boot_interfaces":       ",redfish-virtual-media,idrac-redfish-virtual-media",
-	"enabled_console_interfaces":    ",ipmitool-socat,fake-graphical",
+	"enabled_console_interfaces":    ",ipmitool-socat,fake-graphical,redfish-graphical",
 	"enabled_hardware_types":        ",redfish",
 	"enabled_bios_interfaces":       ",redfish,idrac-redfish",
 	"enabled_inspect_interfaces":    ",redfish,idrac-redfish",

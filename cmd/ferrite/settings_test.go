@@ -100,6 +100,8 @@ var needs = map[string][]string{
 	"tftp_listen":           {"--boot-listen=127.0.0.1:0"},
 	"proxy_dhcp_interfaces": {"--boot-listen=127.0.0.1:0", "--tftp-listen=127.0.0.1:69"},
 
+	"redfish.firmware_source": {"--boot-listen=127.0.0.1:0"},
+
 	"raft_listen":            {"--gossip-listen=127.0.0.1:7946"},
 	"remote_listen":          {"--gossip-listen=127.0.0.1:7946"},
 	"nats_routes_listen":     {"--gossip-listen=127.0.0.1:7946"},

@@ -32,7 +32,7 @@ type Settings struct {
 }
 
 // addedNames are the hardware types and interfaces that version 0.1.0 does not know.
-var addedNames = []string{"redfish", "redfish-https", "idrac", "idrac-redfish", "redfish-virtual-media", "idrac-redfish-virtual-media", "ipmitool-socat", "fake-graphical"}
+var addedNames = []string{"redfish", "redfish-https", "idrac", "idrac-redfish", "redfish-virtual-media", "idrac-redfish-virtual-media", "ipmitool-socat", "fake-graphical", "redfish-graphical"}
 
 // Key names the record of the settings that version 0.1.0 knows.
 var Key = persistence.Key{Kind: persistence.KindSetting, ID: "agreed"}

@@ -49,6 +49,10 @@ function show(name: string, mayWrite: boolean) {
   Object.assign(screen.querySelector("canvas")!, { tabIndex: 0, role: "application", ariaLabel: `Screen of ${name}` });
   reset.onclick = () => confirm(`Send Ctrl+Alt+Del to ${name}? It may reboot.`) && viewer.sendCtrlAltDel();
   viewer.addEventListener("disconnect", retry);
+  viewer.addEventListener("securityfailure", (event: CustomEvent) => {
+    viewer.removeEventListener("disconnect", retry); // each attempt would start a container
+    status.textContent = `No screen: ${event.detail.reason}. Reload to try again.`;
+  });
   viewer.addEventListener("connect", () => {
     status.textContent = mayWrite ? "Connected; Ctrl+F6 leaves the screen" : "Connected, read only";
     reset.hidden = !mayWrite;

@@ -6,6 +6,7 @@ package engine
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"strings"
@@ -127,8 +128,11 @@ func (c *Client) systemPath(ctx context.Context, by Caller, given string) (strin
 		}
 	}
 	if len(hosts) != 1 {
-		return "", fmt.Errorf(`Failed at determining default for "ComputerSystem": System count is not exactly one. Set redfish_system_id to one of [%s]`, resource.Clip(strings.Join(all, ", ")))
+		return "", fmt.Errorf("%w. Set redfish_system_id to one of [%s]", ErrSystemCount, resource.Clip(strings.Join(all, ", ")))
 	}
 	c.system.Store(&hosts[0])
 	return hosts[0], nil
 }
+
+// ErrSystemCount says that a BMC has no machine or several, and the node names none.
+var ErrSystemCount = errors.New(`Failed at determining default for "ComputerSystem": System count is not exactly one`)

@@ -1,0 +1,120 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package redfish
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"regexp"
+	"strings"
+
+	"ferrite/node"
+)
+
+// FirmwareStore downloads, verifies and serves firmware images.
+type FirmwareStore interface {
+	// FetchFirmware waits a while for an image and reports whether it is cached. checksum may be empty.
+	FetchFirmware(ctx context.Context, url, checksum string) (cached bool, err error)
+	// FirmwareURL returns where a BMC reads an image. It works while a step of the node has the arguments url and checksum.
+	FirmwareURL(n *node.Node, bmcHost, url, checksum string) (string, error)
+}
+
+// Firmware sources (spec redfish-driver.md section 9).
+const (
+	sourceHTTP  = "http"  // the BMC gets the URL as given
+	sourceLocal = "local" // the conductor serves a copy
+)
+
+var (
+	errDownloading = fmt.Errorf("the download of the image is %w", errPending)
+	hexChecksum    = regexp.MustCompile(`^(|[0-9a-f]{32}|[0-9a-f]{40}|[0-9a-f]{64}|[0-9a-f]{128})$`)
+)
+
+// firmwareImage is one entry of an update step.
+type firmwareImage struct{ url, checksum, source, wait string }
+
+// fetched reports whether the conductor downloads the image.
+func (f firmwareImage) fetched() bool { return f.source == sourceLocal || f.checksum != "" }
+
+func (f firmwareImage) args() object {
+	return object{"url": f.url, "checksum": f.checksum, "source": f.source, "wait": f.wait}
+}
+
+// parseImage checks an entry. name is what errors call it.
+func (m *machine) parseImage(name string, entry object) (firmwareImage, error) {
+	f := firmwareImage{
+		url: text(entry["url"]), checksum: strings.ToLower(strings.TrimSpace(text(entry["checksum"]))),
+		source: cmp.Or(text(entry["source"]), m.cfg.FirmwareSource), wait: text(entry["wait"]),
+	}
+	u, err := url.Parse(f.url)
+	file := strings.HasPrefix(f.url, "file:///")
+	_, validWait := waitTime(f.wait)
+	switch {
+	case m.node.Intent != nil && m.node.Intent.Verb == node.VerbSteps: // nothing would follow or guard the task
+		return f, m.badArgument("a firmware update needs a wait state: clean or service the child itself")
+	case err != nil || !file && !isURL(f.url):
+		return f, m.badArgument("%s needs a url like http://host/image.bin or file:///folder/image.bin", name)
+	case f.source != sourceHTTP && f.source != sourceLocal:
+		return f, m.badArgument("%s has source %.100q: wanted http or local", name, f.source)
+	case !validWait:
+		return f, m.badArgument("%s has wait %.100q: wanted 0 to 3600 seconds", name, f.wait)
+	case !hexChecksum.MatchString(f.checksum):
+		return f, m.badArgument("%s has checksum %.140q: wanted the hexadecimal digits of an MD5, SHA-1, SHA-256 or SHA-512", name, f.checksum)
+	case file:
+		f.source = sourceLocal
+	case f.fetched() && u.Scheme != "http" && u.Scheme != "https":
+		return f, m.badArgument("%s has a %.20q URL, which the conductor cannot download: wanted http, https or file, or source http without a checksum", name, u.Scheme)
+	}
+	if _, err := m.imageURI(f); err != nil {
+		return f, m.badArgument("%s: %v", name, err)
+	}
+	return f, nil
+}
+
+// imageURI returns the URL that the BMC gets.
+func (m *machine) imageURI(f firmwareImage) (string, error) {
+	switch {
+	case f.fetched() && m.cfg.Firmware == nil:
+		return "", errors.New("the conductor has no image cache")
+	case f.source == sourceLocal:
+		return m.cfg.Firmware.FirmwareURL(m.node, m.Host, f.url, f.checksum)
+	default:
+		return f.url, nil
+	}
+}
+
+// fetchSteps verify all images of a list before the first one is flashed. Unlike other follow-ups they may be aborted.
+func fetchSteps(kind string, images []firmwareImage) (steps []node.StepSpec) {
+	for _, f := range images {
+		if f.fetched() {
+			steps = append(steps, node.StepSpec{Interface: kind, Step: "fetch_image", Args: f.args()})
+		}
+	}
+	return steps
+}
+
+func (m *machine) fetchImage(args object) (*node.Learned, error) {
+	f, err := m.parseImage("the step", args)
+	if err != nil || !f.fetched() {
+		return nil, err
+	}
+	switch cached, err := m.cfg.Firmware.FetchFirmware(m.ctx, f.url, f.checksum); {
+	case errors.Is(err, context.Canceled): // a shutdown; the next owner continues
+		return nil, err
+	case err != nil:
+		return nil, refusal(m.node, node.Internal, "%s%v", m.updateFailed(node.MaskURLs(f.url)), err)
+	case !cached:
+		return nil, errDownloading
+	default:
+		return nil, nil
+	}
+}
+
+// updateFailed is the start of Ironic's error text.
+func (m *machine) updateFailed(url string) string {
+	return fmt.Sprintf("Firmware update failed for node %s, firmware %s. Error: ", m.node.UUID, url)
+}
