@@ -46,6 +46,8 @@ func TestAnswersAreBounded(t *testing.T) {
 			}
 		}
 	}
+	r := newRig(t, "dell")
+	healthy := r.handle()
 	for _, row := range []struct {
 		want string
 		h    http.HandlerFunc
@@ -71,8 +73,9 @@ func TestAnswersAreBounded(t *testing.T) {
 		{`wanted On or Off, found "Paused"`, constant(strings.Replace(oneSystem, "Off", "Paused", 1))},
 	} {
 		s := httptest.NewServer(broken(row.h))
-		says(t, poll(must(newDriver(t).Prepare(nodeAt(s.URL)))).err, row.want)
-		s.Close()
+		says(t, poll(must(r.Prepare(nodeAt(s.URL)))).err, row.want)
+		equal(t, "another node", poll(healthy), off)
+		t.Cleanup(s.Close) // a reused port would look like the same BMC
 	}
 }
 

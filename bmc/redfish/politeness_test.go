@@ -49,6 +49,22 @@ func TestConnectionsBeyondTheBoundUseTickets(t *testing.T) {
 	equal(t, "connections, handshakes, logins", []int{r.bmc.Stats().Connections, s.Connections, s.FullHandshakes, s.Logins}, []int{1, s.Requests, 1, 1})
 }
 
+func TestNewConnectionsKeepTheirBudget(t *testing.T) {
+	t.Parallel()
+	const rate = 20 // also the burst
+	for _, limit := range []func(*Config){func(c *Config) { c.ConnectRate = rate }, func(c *Config) { c.SubnetConnectRate = rate }} {
+		r := newRig(t, "dell", limit)
+		r.bmc.SetFault(simredfish.Closes)
+		h, began := r.handle(), time.Now()
+		for range rate + 5 {
+			equal(t, "reading", poll(h), off)
+		}
+		if made, budget := r.bmc.Stats().Connections, rate+1+int(time.Since(began).Seconds()*rate); made > budget {
+			t.Errorf("%d connections, wanted %d at most", made, budget)
+		}
+	}
+}
+
 func TestTwoRequestsInFlightAtMost(t *testing.T) {
 	r := newRig(t, "dell", func(c *Config) { c.Linger = 50 * time.Millisecond })
 	r.host.SetLatency(5 * time.Millisecond)
