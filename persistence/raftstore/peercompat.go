@@ -55,7 +55,8 @@ func checkPeer(mine, theirs hello) incompatibility {
 	case slices.Contains(theirs.Former, mine.Cluster):
 		return incompatibility{newerFolder, outlived(mine, theirs)}
 	default:
-		return incompatibility{otherCluster, fmt.Sprintf("%s belongs to cluster %s, %s to cluster %s: a data folder of another cluster cannot join, start with an empty one", theirs.Name, theirs.Cluster, mine.Name, mine.Cluster)}
+		return incompatibility{otherCluster, fmt.Sprintf("%s belongs to cluster %s, %s to cluster %s: a data folder of another cluster cannot join, start with an empty one; "+
+			"after a restore, keep the restored folder and move the others away", theirs.Name, theirs.Cluster, mine.Name, mine.Cluster)}
 	}
 	switch {
 	case !opens(mine.Keys, theirs.Keys) || !opens(theirs.Keys, mine.Keys):
