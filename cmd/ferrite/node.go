@@ -209,6 +209,8 @@ func explain(err error, a *apiFlags) error {
 		return fmt.Errorf("%w: \"ferrite node list\" shows what there is", err)
 	case errors.As(err, new(x509.UnknownAuthorityError)):
 		return fmt.Errorf("%w: name the authority's PEM file by --ca-file or FERRITE_API_CA", err)
+	case status == 400 && strings.Contains(err.Error(), "speaks https"):
+		return fmt.Errorf("%w Set --api or FERRITE_API, or load the admin.env that \"ferrite cluster init\" wrote", err)
 	case errors.Is(err, io.EOF) && strings.HasPrefix(a.url, "http://"): // of an older conductor
 		return fmt.Errorf("%w: does the API speak https there? --api and FERRITE_API say where it is, now %s", err, withoutPassword(a.url))
 	case status == 0 && !errors.Is(err, os.ErrDeadlineExceeded) && strings.Contains(err.Error(), "connect"):
