@@ -24,6 +24,9 @@ func parseCSV(file string, text []byte) (records []Record, err error) {
 	}
 	seen := map[string]bool{}
 	for _, key := range header {
+		if key == "mac" && seen[key] {
+			return nil, errors.New(`the header has the column "mac" twice: number them, like mac1 and mac2`)
+		}
 		if key != "" && seen[key] {
 			return nil, fmt.Errorf("the header has the column %q twice", key)
 		}

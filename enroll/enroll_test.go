@@ -36,6 +36,7 @@ func planFile(t *testing.T, name, text string) ([]*Machine, error) {
 var sameMachine = map[string]string{
 	"plain.csv":  "name,bmc,password,mac,extra.rack\n# spare\n007,192.0.2.1,1e3,52:54:00:00:00:0a,a/7\n",
 	"excel.csv":  "\uFEFFRack 7;;\r\n;;\r\nHostname;BMC Address;Password;MAC;Extra.rack;\r\n 007 ;192.0.2.1;1e3;52-54-00-00-00-0A;a/7;\r\n;;;\r\n",
+	"vendor.csv": "Host Name;iDRAC IP;User Name;iLO Password;MAC 1;MAC 2;extra.rack\n007;192.0.2.1;admin;1e3;;52540000000A;a/7",
 	"tabs.txt":   "mac\tuser\tname\tbmc\tpassword\textra.rack\n52540000000A\t\t007\t192.0.2.1\t1e3\ta/7",
 	"short.yaml": "- name: 007\n  bmc: 192.0.2.1\n  password: 1e3\n  mac: [5254.0000.000a]\n  extra: {rack: a/7}\n---\n",
 	"ironic.json": "{\n\t" + `"nodes": [{"name": "007", "driver_info": {"ipmi_address": "192.0.2.1", "ipmi_password": "1e3"},
@@ -72,12 +73,27 @@ func TestProblemsAreNamed(t *testing.T) {
 		{"name,bmc,password\na,x,pass,word", "no heading"},
 		{"name,bmc\na b,x", "invalid name"},
 		{"name,bmc\na,", "address is missing"},
+		{"name,bmc,Rack,iDRAC MAC,Notes\na,x,1,2,\nb,y,,,3\nc,z", `f.csv:2 and 1 more: unknown columns "idrac_mac","notes","rack"`},
+		{"name,mac,MAC", "like mac1 and mac2"},
+		{"PK\x03\x04\x14\x00", "found a workbook"},
+		{"\xd0\xcf\x11\xe0\xa1\xb1", "found a workbook"},
 		{"name,hostname", "twice"},
 		{"name,bmc", "found 0"},
 		{"a,x", "wanted a CSV header"},
 	} {
 		_, err := planFile(t, "f.csv", row[0])
 		require.ErrorContains(t, err, row[1])
+	}
+}
+
+func TestEachMACColumnGivesAPort(t *testing.T) {
+	for name, text := range map[string]string{
+		"f.csv":  "name,bmc,MAC Address 1,NIC2 MAC\na,x,525400000001,525400000002",
+		"f.yaml": "- {name: a, bmc: x, mac1: 525400000001, mac2: 525400000002}",
+	} {
+		machines, err := planFile(t, name, text)
+		require.NoError(t, err, name)
+		assert.Equal(t, []map[string]any{{"address": "52:54:00:00:00:01"}, {"address": "52:54:00:00:00:02"}}, machines[0].Ports, name)
 	}
 }
 

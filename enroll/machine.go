@@ -104,7 +104,7 @@ func infoKey(reach node.Reach, short string) string {
 
 func (m *Machine) set(key string, value any, reach node.Reach) error {
 	switch name, member, dotted := strings.Cut(key, "."); {
-	case key == "mac" || key == "ports":
+	case holdsPorts(key):
 		return m.addPorts(value)
 	case key == "bmc_port" && reach.URL:
 		return errPortInURL
@@ -112,9 +112,6 @@ func (m *Machine) set(key string, value any, reach node.Reach) error {
 		key, value = "driver_info", map[string]any{infoKey(reach, key): value}
 	case dotted:
 		key, value = name, map[string]any{member: value}
-	}
-	if _, known := wire.Nodes.Field(key); !known {
-		return fmt.Errorf("unknown column %.40q: wanted name, bmc, bmc_port, bmc_user, bmc_password, mac, or a field of a node; call it extra.%.40s to keep it as a note, or drop it with --ignore-columns", key, key)
 	}
 	if object, ok := value.(map[string]any); ok {
 		merged, _ := m.Body[key].(map[string]any)

@@ -27,6 +27,9 @@ const maxProblems = 20
 // missing ports, so an interrupted run can be repeated. A node from Ironic is recognized by its UUID instead. Any other name,
 // UUID, BMC or MAC address that occurs twice is an error.
 func Plan(records []Record, defaults map[string]any, enrolled []Enrolled, drivers node.Drivers) ([]*Machine, error) {
+	if err := checkColumns(records, defaults); err != nil {
+		return nil, err
+	}
 	existing := map[string]*Enrolled{} // by unique key
 	bmcOf := func(e *Enrolled) string {
 		return drivers.MachineOf(&node.Node{Interfaces: map[string]string{"power": e.Power}, DriverInfo: e.DriverInfo})
@@ -59,8 +62,12 @@ func Plan(records []Record, defaults map[string]any, enrolled []Enrolled, driver
 		id := strings.ToLower(textOf(m.Body, "uuid"))
 		if e := existing["UUID "+id]; e != nil && m.Origin != nil {
 			m.UUID = e.UUID
-		} else if e := existing["name "+m.Name]; e != nil && m.Origin == nil && bmcOf(e) == m.BMC {
+		} else if e := existing["name "+m.Name]; e != nil && m.Origin == nil {
 			m.UUID = e.UUID
+			if bmcOf(e) != m.BMC {
+				found.add(m.Source, fmt.Sprintf("name %s belongs to an enrolled node with BMC %s, not %s", m.Name, cmp.Or(bmcOf(e), "none"), cmp.Or(m.BMC, "none")))
+				found.advice = `to correct an enrolled node, run "ferrite node set NAME bmc=ADDRESS" (or bmc_port=PORT), then enroll again`
+			}
 		}
 		if id != "" {
 			claim(m, "UUID "+id)
@@ -83,6 +90,7 @@ func Plan(records []Record, defaults map[string]any, enrolled []Enrolled, driver
 type problems struct {
 	texts   []string
 	sources map[string][]string
+	advice  string // follows the list
 }
 
 func (p *problems) add(source, text string) {
@@ -108,6 +116,9 @@ func (p *problems) err() error {
 	}
 	if more := len(p.texts) - maxProblems; more > 0 {
 		lines = append(lines, fmt.Sprintf("and %d more problems", more))
+	}
+	if p.advice != "" {
+		lines = append(lines, p.advice)
 	}
 	return fmt.Errorf("nothing was enrolled: %s", strings.Join(lines, "\n"))
 }

@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 
 	"ferrite/internal/hostrange"
@@ -19,6 +18,9 @@ import (
 const (
 	maxRecords   = 100_000
 	maxFileBytes = 64 << 20
+
+	zipMagic = "PK\x03\x04" // also .xlsx and .ods
+	xlsMagic = "\xd0\xcf\x11\xe0"
 )
 
 // Record describes one machine as the user wrote it.
@@ -26,24 +28,6 @@ type Record struct {
 	Source string         // like "rack.csv:7"
 	Values map[string]any // by the names that Key returns
 	Origin *Origin        // nil unless it comes from Ironic
-}
-
-var (
-	keySeparators = regexp.MustCompile(`[\s\x{a0}_-]+`)
-	aliases       = map[string]string{
-		"hostname": "name", "bmc_address": "bmc", "bmc_ip": "bmc", "user": "bmc_user", "username": "bmc_user", "bmc_username": "bmc_user",
-		"password": "bmc_password", "macs": "mac", "mac_address": "mac",
-	}
-)
-
-// Key returns the canonical name of a column: "BMC Address" is "bmc". The member of an object, as in extra.Rack, keeps its spelling.
-func Key(column string) string {
-	name, member, dotted := strings.Cut(strings.TrimSpace(column), ".")
-	name = keySeparators.ReplaceAllString(strings.ToLower(name), "_")
-	if dotted {
-		return name + "." + member
-	}
-	return cmp.Or(aliases[name], name)
 }
 
 // FromRanges pairs names with the BMC addresses of a host range, in order. bmcs is empty for a driver without a BMC.
@@ -73,14 +57,21 @@ func ReadFile(name string) ([]Record, error) {
 	if info, err := os.Stat(name); err == nil && info.Size() > maxFileBytes {
 		return nil, fmt.Errorf("%s: wanted at most %d MB, found %d", name, maxFileBytes>>20, info.Size()>>20)
 	}
-	text, err := textfile.ReadUTF8(name)
+	content, err := os.ReadFile(name) //nolint:gosec // the operator names it
 	if err != nil {
 		return nil, err
 	}
-	return parseFile(name, text)
+	return parseFile(name, content)
 }
 
-func parseFile(name string, text []byte) ([]Record, error) {
+func parseFile(name string, content []byte) ([]Record, error) {
+	if bytes.HasPrefix(content, []byte(zipMagic)) || bytes.HasPrefix(content, []byte(xlsMagic)) {
+		return nil, fmt.Errorf(`%s: wanted text, found a workbook or archive: save the sheet as "CSV UTF-8"`, name)
+	}
+	text, err := textfile.Decode(content)
+	if err = cmp.Or(err, textfile.CheckUTF8(name, text)); err != nil {
+		return nil, err
+	}
 	parse := parseCSV
 	if ext := strings.ToLower(filepath.Ext(name)); ext == ".json" || ext == ".yaml" || ext == ".yml" {
 		parse = parseYAML

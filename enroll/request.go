@@ -10,7 +10,6 @@ import (
 
 	"ferrite/httpapi/wire"
 	"ferrite/internal/hostrange"
-	"ferrite/internal/textfile"
 	"ferrite/node"
 )
 
@@ -72,9 +71,5 @@ func requestRecords(q wire.Enrollment) ([]Record, error) {
 	}
 	name := cmp.Or(q.Filename, "file")
 	name = name[max(0, len(name)-255):] // each record repeats it
-	text, err := textfile.Decode(q.File)
-	if err = cmp.Or(err, textfile.CheckUTF8(name, text)); err != nil {
-		return nil, err
-	}
-	return parseFile(name, text)
+	return parseFile(name, q.File)
 }

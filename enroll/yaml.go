@@ -61,7 +61,7 @@ func requote(literal []byte) []byte {
 // keepText stops YAML from turning the name 007, the password 0123 or a date into another value.
 func keepText(n *yaml.Node, key string) {
 	octal := len(n.Value) > 1 && n.Value[0] == '0' && n.Value[1] != '.'
-	text := key == "mac" || key == "address" || strings.HasSuffix(key, "name") || strings.HasPrefix(key, "bmc") || node.SecretKey(key)
+	text := holdsPorts(key) || key == "address" || strings.HasSuffix(key, "name") || strings.HasPrefix(key, "bmc") || node.SecretKey(key)
 	if n.Kind == yaml.ScalarNode && n.Tag != "!!null" && (text || octal || n.Tag == "!!timestamp") {
 		n.Tag = "!!str"
 	}

@@ -28,6 +28,9 @@ type usageError struct{ error }
 
 func (e usageError) Unwrap() error { return e.error }
 
+// listError is a usage error with one problem on each line.
+type listError struct{ error }
+
 func main() { os.Exit(run(os.Args[1:], os.Stdout, os.Stderr)) }
 
 // run is main with its arguments and streams passed in, so that tests can call it.
@@ -43,6 +46,9 @@ func run(args []string, out, errOut io.Writer) int {
 	switch {
 	case err == nil:
 		return 0
+	case errors.As(err, new(listError)):
+		fmt.Fprintln(errOut, "ferrite:", strings.ReplaceAll(err.Error(), "\n", "\n  "))
+		return exitUsage
 	case errors.As(err, &usage):
 		fmt.Fprintln(errOut, "ferrite:", oneLine(err))
 		return exitUsage

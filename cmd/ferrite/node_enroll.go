@@ -12,6 +12,8 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/jedib0t/go-pretty/v6/table"
@@ -94,7 +96,7 @@ func (e *enrollment) enroll(c *cobra.Command, a *apiFlags, args []string) error 
 	}
 	machines, err := enroll.Plan(records, defaults, enrolled, conductor.Skills())
 	if err != nil {
-		return usageError{err}
+		return listError{err}
 	}
 	if e.dryRun {
 		return printPlan(c.OutOrStdout(), machines, e.output)
@@ -126,6 +128,9 @@ func (e *enrollment) records(args []string) ([]enroll.Record, error) {
 			}
 		}
 		return records, err
+	}
+	if e.bmcs == "" && slices.Contains([]string{".csv", ".tsv", ".xlsx", ".json", ".yaml", ".yml"}, strings.ToLower(filepath.Ext(args[0]))) {
+		return nil, fmt.Errorf("wanted node names, found a file name: use --file %s", args[0])
 	}
 	names, err := targets(args)
 	if err != nil {

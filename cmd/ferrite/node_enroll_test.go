@@ -60,6 +60,26 @@ func TestEnrollAgainCorrectsARefusedLogin(t *testing.T) {
 	assert.Equal(t, "admin", n.DriverInfo["ipmi_username"], "a verified login stays")
 }
 
+func TestEnrollSaysHowToCorrectABMC(t *testing.T) {
+	conductorWithNodes(t, 0)
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.WriteFile("rack.csv", []byte("name,bmc,password,mac\nn1,127.1.0.1,p,525400000001\nn2,127.1.0.2,p,525400000002\n"), 0o600))
+	assert.Regexp(t, "^2\n.*use --file rack.csv", transcript("node enroll rack.csv"))
+	require.Equal(t, "0\nenrolled: n[1-2]\n", transcript("node enroll -f rack.csv"))
+	const corrected = "node enroll -f rack.csv --set bmc_port=6230"
+	assert.Regexp(t, "^2\n.*rack.csv:2: .*:623, not .*:6230\n  rack.csv:3: .*\n  .*ferrite node set.*\n$", transcript(corrected))
+	assert.Equal(t, "0\nchanged: n[1-2]\n", transcript("node set n[1-2] bmc_port=6230"))
+	assert.Equal(t, "0\nalready enrolled: n[1-2]\n", transcript(corrected))
+}
+
+func TestPlainHTTPToTLSNamesAdminEnv(t *testing.T) {
+	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		http.Error(w, "This port speaks https.", http.StatusBadRequest)
+	}))
+	defer api.Close()
+	assert.Regexp(t, "^1\n.*admin.env", transcript("node enroll n1 --api "+api.URL))
+}
+
 // The first POST is refused. The next two, of the node and of a port, take effect and get 503 too.
 func TestEnrollSurvivesUnknownOutcomes(t *testing.T) {
 	api, address := conductorWithNodes(t, 0)
