@@ -80,6 +80,6 @@ func (r *request) fleetQuery(more ...string) (fields []*wire.Field[node.Node], k
 	if who := r.who; !who.System { // A2
 		keep = append(keep, func(n *node.Node) bool { return getNode.Allows(who, targetOf(n)) })
 	}
-	fields, err = wire.Columns(r.args("fields"))
+	fields, err = wire.Columns(r.args("fields"), r.s.cfg.Place...)
 	return fields, keep, err
 }

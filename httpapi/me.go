@@ -26,7 +26,7 @@ func showCaller(r *request) error {
 		role = "operator" // its name in roles_file
 	}
 	cfg := &r.s.cfg
-	me := map[string]any{"user": r.user, "role": role, "auth": r.s.authStrategy(), "conductor": cfg.Members.Self(), "rules": rules}
+	me := map[string]any{"user": r.user, "role": role, "system": r.who.System, "auth": r.s.authStrategy(), "conductor": cfg.Members.Self(), "rules": rules}
 	if len(cfg.Place) > 0 {
 		me["place"] = map[string]string{"site": cfg.Place[0], "rack": cfg.Place[1], "unit": cfg.Place[2]}
 	}
@@ -39,7 +39,7 @@ func showCaller(r *request) error {
 
 // checkPlace refuses at startup any fields that would make the dashboard's first request fail.
 func checkPlace(fields []string) error {
-	if _, err := wire.Columns(fields); err != nil || len(fields) != 0 && len(fields) != 3 {
+	if _, err := wire.Columns(fields, fields...); err != nil || len(fields) != 0 && len(fields) != 3 {
 		return fmt.Errorf("ui_place: wanted three fields of a node, like extra.site,extra.rack,extra.unit, found %q", fields)
 	}
 	return nil

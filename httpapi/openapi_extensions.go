@@ -53,7 +53,7 @@ func (c catalog) extensions() {
 	call("PUT /x/cluster/members/{conductor}", "Change any conductor's state", http.StatusOK, objectOf("state!", enumOf(SelfStates...)), memberState)
 	c.sync("DELETE /x/cluster/members/{conductor}", "Evict a conductor", nil)
 	c.get("/x/policy/explain", "Explain an access decision", decisionSchema(), "user", "verb", "node")
-	c.get("/x/me", "Show the caller's name, role and rights", objectOf("user!", "string", "role!", "string", "auth!", "string", "conductor!", "string", "rules!", "array of string", "place", "object", "sync_power_state_interval", "any"))
+	c.get("/x/me", "Show the caller's name, role and rights", objectOf("user!", "string", "role!", "string", "system!", "boolean", "auth!", "string", "conductor!", "string", "rules!", "array of string", "place", "object", "sync_power_state_interval", "any"))
 	call("POST /x/login", "Trade Basic credentials for a session cookie", http.StatusOK, nil, c["GET /x/me"].reply)
 	c.sync("POST /x/logout", "Remove the session cookie", nil)
 	c.get("/websockify", "Open a graphical console over a WebSocket", objectOf("name!", "string", "may_write!", "bool"), "node", "token")

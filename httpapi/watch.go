@@ -5,6 +5,7 @@ package httpapi
 
 import (
 	"cmp"
+	"encoding/json"
 	"maps"
 	"net/http"
 	"net/url"
@@ -13,6 +14,7 @@ import (
 	"strings"
 
 	"ferrite/httpapi/wire"
+	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/policy"
@@ -35,6 +37,14 @@ func watchedWith[T any](name string, fields []*wire.Field[T]) watchedKind {
 }
 
 func (k *resource[T]) watched() watchedKind { return watchedWith(k.path, k.table.Values()) }
+
+var getJob = policy.Must("bulk:get")
+
+// watchedJobs shows bulk jobs as GET /v1/x/bulk does.
+var watchedJobs = watchedKind{"x/bulk", persistence.KindJob, func(b []byte, _ *wire.View, value any) []byte {
+	job, _ := json.Marshal(wire.ShowJob(value.(*inventory.Job))) // cannot fail: its numbers are finite, and its times were stored as JSON
+	return append(b, job...)
+}}
 
 // watchChanges is GET /v1/x/watch (P6).
 func watchChanges(r *request) error {
@@ -88,7 +98,7 @@ func (r *request) topic() (*topic, error) {
 	if showsLiveData(fields) {
 		return nil, invalid("A watch cannot show power_confirmed_at or sensor health, which change without a commit: ask GET /v1/x/fleet for them.")
 	}
-	known := map[string]watchedKind{"nodes": watchedWith("nodes", fields)}
+	known := map[string]watchedKind{"nodes": watchedWith("nodes", fields), watchedJobs.name: watchedJobs}
 	for _, k := range slices.Concat(r.s.kinds, []kind{volumeConnectors, volumeTargets}) {
 		w := k.watched()
 		known[w.name] = w
@@ -98,6 +108,8 @@ func (r *request) topic() (*topic, error) {
 		names = []string{"nodes"}
 	}
 	t := &topic{kinds: map[persistence.Kind]watchedKind{}, keep: keep, redact: r.view.Redact}
+	who := r.who
+	t.keepJob = func(j *inventory.Job) bool { return getJob.Allows(who, policy.Target{Owner: j.Project}) } // A2
 	for _, name := range names {
 		k, ok := known[name]
 		if !ok {
@@ -121,14 +133,16 @@ func (r *request) topic() (*topic, error) {
 	return t, nil
 }
 
-// authorizeWatch applies the rule of a kind's list. A project watches only nodes: a port enters and leaves its view with the node, without a
-// change of its own.
+// authorizeWatch applies the rule of a kind's list. A project watches only nodes and jobs: a port enters and leaves its view with the node,
+// without a change of its own.
 func (r *request) authorizeWatch(k watchedKind) error {
 	switch {
 	case k.kind == persistence.KindNode:
 		return nil // the route's rule
+	case k.kind == persistence.KindJob:
+		return r.require(getJob, policy.Target{Owner: r.who.Project})
 	case !r.who.System:
-		return refuse(node.Forbidden, "A project can watch only nodes, found %s: list them with the header Prefer: wait=60 instead.", k.name)
+		return refuse(node.Forbidden, "A project can watch only nodes and x/bulk, found %s: list them with the header Prefer: wait=60 instead.", k.name)
 	}
 	return r.require(ruleOf(&route{method: http.MethodGet, path: "/" + k.name}), policy.Target{})
 }

@@ -12,6 +12,7 @@ import (
 	"sync"
 
 	"ferrite/httpapi/wire"
+	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -36,16 +37,23 @@ func errNotHeld(from node.Rev) *plainError {
 
 // topic is what a watcher asks for. Watchers whose topics have the same key get the same bytes.
 type topic struct {
-	key    string
-	kinds  map[persistence.Kind]watchedKind
-	keep   []func(*node.Node) bool
-	redact func(x any, field string) string
+	key     string
+	kinds   map[persistence.Kind]watchedKind
+	keep    []func(*node.Node) bool
+	keepJob func(*inventory.Job) bool
+	redact  func(x any, field string) string
 }
 
 // shows reports whether a value, which may be nil, is part of the watcher's view.
 func (t *topic) shows(value any) bool {
-	n, isNode := value.(*node.Node)
-	return value != nil && (!isNode || keepsAll(t.keep, n))
+	switch x := value.(type) {
+	case *node.Node:
+		return keepsAll(t.keep, x)
+	case *inventory.Job:
+		return t.keepJob(x)
+	default:
+		return value != nil
+	}
 }
 
 // changes are the changes after from: all of them while the store has them, else the changed set. A filtered watch cannot use the changed

@@ -27,6 +27,8 @@ type Field[T any] struct {
 
 	setSince int // minimum minor to set it as a whole, if that is later than Since
 
+	members func(x *T) map[string]any // of an object; unlike Inner, it allocates nothing for an empty one
+
 	// Append appends the value as JSON.
 	Append func(b []byte, v *View, x *T) []byte
 	// Set stores a JSON value in x. nil, for null or a removed field, sets the default.
@@ -239,7 +241,7 @@ func maybe[T any](name string, p func(*T) **bool) Field[T] {
 // object is a JSON object; nil is {}. With mask its secrets are not shown.
 func object[T any](name string, mask bool, p func(*T) *map[string]any) Field[T] {
 	return Field[T]{
-		Name: name, Type: "object",
+		Name: name, Type: "object", members: func(x *T) map[string]any { return *p(x) },
 		Append: func(b []byte, _ *View, x *T) []byte { return appendObject(b, *p(x), mask) },
 		Inner: func(x *T) any {
 			if *p(x) == nil {
