@@ -99,6 +99,11 @@ browser: build ## the dashboard in Chromium against real conductors; SCREENSHOTS
 	@scripts/test-deps browser
 	FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 30m -count 1 -v ./web/test
 
+.PHONY: bench-browser
+bench-browser: build ## load time and frame rates of the dashboard with 50,000 nodes; needs a quiet machine
+	@scripts/test-deps browser
+	FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 30m -count 1 -v ./web/test -run 'FiftyThousand|SevenTabs|PowerOffChanges'
+
 .PHONY: upgrade
 upgrade: deb ## a rolling upgrade of three conductors under load, from the package of the release to this one
 	scripts/test-upgrade bin/ferrite_*.deb

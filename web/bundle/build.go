@@ -54,7 +54,7 @@ func compile(dist fstest.MapFS, root, entry string) (links string, err error) {
 	if problems := append(result.Errors, result.Warnings...); len(problems) > 0 {
 		return "", errors.New(strings.Join(api.FormatMessages(problems, api.FormatMessagesOptions{}), ""))
 	}
-	var style, script string
+	var style, preload, script string
 	for _, file := range result.OutputFiles {
 		name := filepath.Base(file.Path)
 		isEntry, isStyle := strings.HasPrefix(name, "page-"), strings.HasSuffix(name, ".css")
@@ -63,12 +63,14 @@ func compile(dist fstest.MapFS, root, entry string) (links string, err error) {
 			style = fmt.Sprintf("<link rel=\"stylesheet\" href=%q>\n", name)
 		case isEntry:
 			script = fmt.Sprintf("<script type=\"module\" src=%q></script>", name)
+		case strings.HasPrefix(name, "chunk-") && !isStyle: // shared code, which the browser would otherwise discover one round trip later
+			preload += fmt.Sprintf("<link rel=\"modulepreload\" href=%q>\n", name)
 		case isStyle:
 			continue // the page's style sheet includes those of its lazy chunks
 		}
 		dist[name] = &fstest.MapFile{Data: file.Contents}
 	}
-	return style + script, nil
+	return style + preload + script, nil
 }
 
 func options(root, entry string) api.BuildOptions {

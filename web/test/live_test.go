@@ -122,3 +122,35 @@ func TestEnrollThenStopABulkJob(t *testing.T) {
 	p.click("Stop")
 	p.sees("main", "2 succeeded · 1 skipped")
 }
+
+// The page's pollers are off in a hidden tab, so only the watch can bring these changes.
+func TestCommitsReachEveryPageWithoutPolling(t *testing.T) {
+	s := newSite(t, 1).enroll(3, 1)
+	p := browse(t, s.url()+"/ui/#jobs")
+	p.sees("#connection", "live")
+	p.until(`Object.defineProperty(document, "hidden", { value: true })`)
+	job := fmt.Sprint(s.call("POST", "x/bulk", map[string]any{"selector": "r1n[2-3]", "verb": "maintenance", "target": "on", "wave_size": 1, "interval": 3600})["uuid"])
+	p.sees("main", "wave 1 of 2 · 1 succeeded")
+	p.visit("job=" + job)
+	p.sees("tbody", "pending")
+	s.call("POST", "x/bulk/"+job+"/cancel", nil)
+	p.sees("tbody", "skipped")
+
+	p.visit("node=r1n1")
+	p.sees(".node-facts", "Machine")
+	s.call("POST", "ports", map[string]any{"node_uuid": s.call("GET", "nodes/r1n1", nil)["uuid"], "address": "52:54:00:12:34:56"})
+	p.sees(".node-facts", "52:54:00:12:34:56")
+	s.set("r1n1", "description", "under the stairs")
+	p.sees(".node-facts", "under the stairs")
+
+	p.visit("consoles")
+	p.sees("main", "No console is enabled")
+	s.enableConsole("r1n1", "fake")
+	p.sees(".tile", "r1n1")
+
+	p.visit("map?colour=owner&q=owner:research")
+	p.sees("#total", "^0 of 3")
+	s.set("r1n3", "owner", "research")
+	p.counts("research", "1")
+	p.sees("#total", "^1 of 3")
+}

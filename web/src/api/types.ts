@@ -3,18 +3,17 @@
 
 // The parts of the API's answers that the dashboard reads.
 
-import type { PlaceFields } from "../model/row";
-
 export interface Me {
   user: string;
   role: string;
+  system: boolean;
   auth: string;
   rules: string[];
   sync_power_state_interval: number;
-  place: PlaceFields;
 }
 
-export interface NodeChange {
+export interface Change {
+  kind: string;
   uuid: string;
   fields?: Record<string, unknown>;
   removed?: boolean;
@@ -23,7 +22,7 @@ export interface NodeChange {
 export interface WatchMessage {
   revision: number;
   placement: string;
-  changes: NodeChange[];
+  changes: Change[];
   error?: { code: number; message: string };
 }
 

@@ -6,6 +6,7 @@ import type { ConsoleList, ConsoleSummary } from "../api/types";
 import { compareNames } from "../model/collections";
 import { count, number } from "../model/format";
 import { nodeHref } from "../model/route";
+import { subset } from "../state/derived";
 import { findRow } from "../state/fleet";
 import { route, setParams } from "../state/route";
 import { may } from "../state/session";
@@ -15,17 +16,20 @@ import { broadcast } from "./broadcast";
 
 const TYPING_PAUSE_MS = 250;
 
+const enabled = subset(() => (row) => row.console);
+
 const matches = (summary: ConsoleSummary) => !!summary.matches?.length;
 
 function Tile({ summary, faded }: { summary: ConsoleSummary; faded: boolean }) {
+  const row = findRow(summary.uuid);
   const lines = summary.lines ?? [];
   const found = summary.matches?.map((match) => match.text) ?? [];
   const scrolledAway = found.filter((line) => !lines.includes(line)).slice(-3);
   return (
     <a class={faded ? "tile muted" : "tile"} href={nodeHref(summary.uuid, "console")}>
       <h2>
-        <Mark status={findRow(summary.uuid)?.status ?? "unknown"} />
-        <span class="clip">{summary.name || summary.uuid}</span>
+        <Mark status={row?.status ?? "unknown"} />
+        <span class="clip">{row?.name ?? (summary.name || summary.uuid)}</span>
         {summary.state !== "open" && <span class="push muted">{summary.state}</span>}
       </h2>
       {scrolledAway.map((line) => (
@@ -60,7 +64,7 @@ export function ConsolesPage() {
     return () => clearTimeout(timer);
   }, [typed]);
   const allowed = may("node:console:read");
-  const { data, error } = useAPI<ConsoleList>(allowed && `x/consoles?${search}`, grep && since ? 15_000 : 1500);
+  const { data, error } = useAPI<ConsoleList>(allowed && `x/consoles?${search}`, grep && since ? 15_000 : 1500, enabled.value.length);
   if (!allowed)
     return (
       <div class="sheet">

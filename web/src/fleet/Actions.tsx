@@ -7,7 +7,6 @@ import { count, number, some } from "../model/format";
 import { href } from "../model/route";
 import type { Row } from "../model/row";
 import { announce, report } from "../state/notice";
-import { jobsPoller } from "../state/polled";
 import { may } from "../state/session";
 import { closeDialog, openDialog } from "../ui/Dialog";
 import { CountCheck, Form } from "../ui/Form";
@@ -27,7 +26,6 @@ async function perform(action: Action, rows: Row[], values: Record<string, strin
     return announce(`${action.label}: accepted for ${rows[0].name}.`);
   }
   const job = await startJob(action, rows, inputs, Object.fromEntries(given(JOB_OPTIONS).map(([name, value]) => [name, Number(value)])));
-  jobsPoller.refresh();
   announce(`${action.label}: job started.`, href("job", {}, job.uuid));
 }
 

@@ -4,7 +4,8 @@
 import type { Colouring } from "../model/colouring";
 import { termsOf, toggleTerm } from "../model/filter";
 import { count, number } from "../model/format";
-import { matching, rows } from "../state/fleet";
+import { matching } from "../state/derived";
+import { rows } from "../state/fleet";
 import { go, hrefWith, query } from "../state/route";
 import { useKeys } from "../ui/keys";
 import { Mark } from "../ui/Mark";

@@ -1,7 +1,8 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { filter, matching, rows } from "../state/fleet";
+import { filter, matching } from "../state/derived";
+import { rows } from "../state/fleet";
 import { hrefWith } from "../state/route";
 import { may } from "../state/session";
 

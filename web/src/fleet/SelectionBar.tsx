@@ -3,7 +3,7 @@
 
 import { number } from "../model/format";
 import { nodeHref } from "../model/route";
-import { filter, matching } from "../state/fleet";
+import { filter, matching } from "../state/derived";
 import { selected, selectOnly } from "../state/selection";
 import { useKeys } from "../ui/keys";
 import { PowerState } from "../ui/Mark";

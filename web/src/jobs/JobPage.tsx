@@ -6,7 +6,7 @@ import type { Job, JobNode } from "../api/types";
 import { requestLabel } from "../model/actions";
 import { count, number } from "../model/format";
 import { href, nodeHref } from "../model/route";
-import { isRunning } from "../state/polled";
+import { isRunning, jobs } from "../state/jobs";
 import { go } from "../state/route";
 import { may } from "../state/session";
 import { Choice, chosen } from "../ui/Choice";
@@ -34,7 +34,10 @@ function retry(job: Job, nodes: number) {
 export function JobPage({ id }: { id: string }) {
   const path = `x/bulk/${encodeURIComponent(id)}`;
   const state = chosen("state", STATES);
-  const { data: job, error } = useAPI<Job>(path, 1000);
+  const watched = jobs.value.find(({ uuid }) => uuid === id.toLowerCase());
+  // The request covers a job that the watch has not brought yet, and explains one that does not exist.
+  const { data, error } = useAPI<Job>(!watched && path);
+  const job = watched ?? data;
   const results = useAPI<{ nodes: JobNode[]; next?: string }>(
     !!job && `${path}/nodes?limit=${LIMIT}${state === "all" ? "" : `&state=${state}`}`,
     0,
@@ -44,7 +47,7 @@ export function JobPage({ id }: { id: string }) {
   return (
     <div class="sheet">
       <h1>Job</h1>
-      {error && (
+      {error && !watched && (
         <p class="error" role="alert">
           {error}
         </p>

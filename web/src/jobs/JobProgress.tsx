@@ -8,7 +8,7 @@ import { count, dateTime, number } from "../model/format";
 import { href } from "../model/route";
 import type { Status } from "../model/status";
 import { report } from "../state/notice";
-import { isRunning } from "../state/polled";
+import { isRunning } from "../state/jobs";
 import { may } from "../state/session";
 import { Mark } from "../ui/Mark";
 

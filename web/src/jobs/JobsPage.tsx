@@ -1,8 +1,10 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { jobs } from "../state/polled";
+import { jobs } from "../state/jobs";
 import { JobProgress } from "./JobProgress";
+
+const LIMIT = 100;
 
 /** The newest bulk jobs. */
 export function JobsPage() {
@@ -11,7 +13,7 @@ export function JobsPage() {
       <h1>Jobs</h1>
       {jobs.value.length ? (
         <div class="card flush">
-          {jobs.value.map((job) => (
+          {jobs.value.slice(0, LIMIT).map((job) => (
             <JobProgress key={job.uuid} job={job} />
           ))}
         </div>

@@ -60,22 +60,44 @@ function SpokenCursor() {
   );
 }
 
+/** The camera counts as moving for this long after a change. */
+const SETTLE_MS = 150;
+
 /** Paints at most once a frame, and only after a change. Returns a function that stops it. */
 function keepPainted(canvas: HTMLCanvasElement) {
-  const painter = new Painter(canvas);
+  let painter = new Painter(canvas);
+  let painted = camera.peek();
   let frame = 0;
-  const schedule = () => {
-    frame ||= requestAnimationFrame(() => {
-      frame = 0;
-      painter.paint(scene.value, camera.value);
-    });
-  };
+  let settling = 0;
+  function paint() {
+    frame = 0;
+    // A dense display gets a quarter of its pixels while the camera moves.
+    if (devicePixelRatio > 1.5 && camera.value !== painted) {
+      clearTimeout(settling);
+      settling = setTimeout(sharpen, SETTLE_MS);
+    }
+    painted = camera.value;
+    painter.paint(scene.value, painted, settling ? 1 : Math.min(devicePixelRatio, 2));
+  }
+  function schedule() {
+    frame ||= requestAnimationFrame(paint);
+  }
+  function sharpen() {
+    settling = 0;
+    schedule();
+  }
+  // The painter keeps the letters that it has rendered, possibly in a fallback font.
+  function restart() {
+    painter = new Painter(canvas);
+    schedule();
+  }
   const subscriptions = [scene.subscribe(schedule), camera.subscribe(schedule)];
-  document.fonts.addEventListener("loadingdone", schedule);
+  document.fonts.addEventListener("loadingdone", restart);
   return () => {
     subscriptions.forEach((end) => end());
-    document.fonts.removeEventListener("loadingdone", schedule);
+    document.fonts.removeEventListener("loadingdone", restart);
     cancelAnimationFrame(frame);
+    clearTimeout(settling);
     hover.value = undefined;
   };
 }

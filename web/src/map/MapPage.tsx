@@ -7,7 +7,7 @@ import { SelectionBar } from "../fleet/SelectionBar";
 import { problemOf } from "../model/attention";
 import { COLOUR_MODES } from "../model/colouring";
 import { nodeHref } from "../model/route";
-import { matching } from "../state/fleet";
+import { matching } from "../state/derived";
 import { go } from "../state/route";
 import { select, toggle } from "../state/selection";
 import { Choice } from "../ui/Choice";
@@ -32,6 +32,9 @@ function nextTrouble(step: number) {
   document.querySelector("canvas")?.focus();
   pointAt(troubled.at(at < 0 ? 0 : (at + step) % troubled.length));
 }
+
+// A component of its own, so that a change of the fleet does not render the whole page.
+const MapLegend = () => <Legend colouring={colouring.value} />;
 
 /** Every node as a cell. */
 export function MapPage() {
@@ -60,7 +63,7 @@ export function MapPage() {
         <h1 class="unseen">Map</h1>
         <div class="toolbar">
           <Choice label="Colour by" param="colour" options={COLOUR_MODES} />
-          <Legend colouring={colouring.value} />
+          <MapLegend />
         </div>
         <div class="stage">
           <MapCanvas />

@@ -2,31 +2,36 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { JobProgress } from "../jobs/JobProgress";
-import { troubles } from "../model/attention";
+import { problemOf, troubles } from "../model/attention";
 import { sortedGroups } from "../model/collections";
 import { term } from "../model/filter";
 import { clock, count, number } from "../model/format";
 import { href, nodeHref } from "../model/route";
-import { recent, rows } from "../state/fleet";
-import { isRunning, jobs } from "../state/polled";
+import { subset } from "../state/derived";
+import { recent } from "../state/fleet";
+import { isRunning, jobs } from "../state/jobs";
 import { Mark } from "../ui/Mark";
 
 const MAX_TROUBLES = 6;
 
+const troubled = subset(() => (row) => problemOf(row) !== "");
+const provisioning = subset(() => (row) => row.phase === "moving");
+
 function Attention() {
-  const all = troubles(rows.value);
+  const all = troubles(troubled.value);
   return (
     <section aria-label="Needs attention">
       <h2>
         Needs attention <span>{number(all.length)}</span>
       </h2>
       {all.length === 0 && <p class="note">Nothing.</p>}
-      {all.slice(0, MAX_TROUBLES).map(({ cause, title, message, status, rows }) => (
+      {all.slice(0, MAX_TROUBLES).map(({ cause, title, message, subnet, status, rows }) => (
         <a key={rows[0].uuid} class="entry" href={rows.length === 1 ? nodeHref(rows[0].uuid) : href("nodes", { q: term("cause", cause) })}>
           <Mark status={status} />
           <strong class="clip">{title}</strong>
           <span class="muted">{rows.length === 1 ? rows[0].fault || rows[0].provision : count(rows.length, "node")}</span>
           <p class="brief">{message}</p>
+          {subnet && <p>All these BMCs are in {subnet}.</p>}
         </a>
       ))}
       {all.length > MAX_TROUBLES && (
@@ -42,10 +47,7 @@ function Attention() {
 
 function UnderWay() {
   const running = jobs.value.filter(isRunning);
-  const states = sortedGroups(
-    rows.value.filter((row) => row.phase === "moving"),
-    (row) => row.provision,
-  );
+  const states = sortedGroups(provisioning.value, (row) => row.provision);
   return (
     <section aria-label="Under way">
       <h2>
@@ -72,11 +74,12 @@ function Recent() {
       <h2>Now</h2>
       {recent.value.length === 0 && <p class="note">Changes appear here as they happen.</p>}
       <ol class="recent">
-        {recent.value.map(({ time, row, text }) => (
+        {recent.value.map(({ time, latest, rows, text }) => (
           <li>
             <time class="mono muted">{clock(time)}</time>
-            <a href={nodeHref(row.uuid)}>
-              <span class="mono">{row.name}</span> {text}
+            <a href={nodeHref(latest.uuid)}>
+              <span class="mono">{latest.name}</span>
+              {rows.size > 1 && ` and ${number(rows.size - 1)} more:`} {text}
             </a>
           </li>
         ))}

@@ -4,11 +4,15 @@
 import type { Category } from "../model/colouring";
 import type { Row } from "../model/row";
 
-/** How a cell is painted: its pixel as ImageData stores it, and a colour that is legible on it. */
-export interface Ink {
-  pixel: number;
-  text: string;
+/** The pixels that cells are painted with, as ImageData stores them. The index is category * EMPHASES + Emphasis. */
+export interface Inks {
+  fill: Int32Array;
+  /** A colour that is legible on the fill. */
+  text: Int32Array;
 }
+
+/** The number of values of Emphasis. */
+export const EMPHASES = 3;
 
 /** How much a cell stands out. */
 export enum Emphasis {
@@ -22,20 +26,20 @@ const channels = (colour: string) =>
     .match(/[\d.]+/g)!
     .slice(0, 3)
     .map(Number);
-const pack = (rgb: number[]) => new Uint32Array(new Uint8ClampedArray([...rgb, 255]).buffer)[0];
+const pack = (rgb: number[]) => new Int32Array(new Uint8ClampedArray([...rgb, 255]).buffer)[0];
 const mix = (a: number[], b: number[], share: number) => a.map((channel, n) => channel + (b[n] - channel) * share);
 
 /** Converts "rgb(...)" to a pixel. */
 export const pixelOf = (colour: string) => pack(channels(colour));
 
-function ink([red, green, blue]: number[], opacity: number): Ink {
-  const light = 0.3 * red + 0.59 * green + 0.11 * blue > 125;
-  return { pixel: pack([red, green, blue]), text: `rgb(${light ? "0 0 0" : "255 255 255"} / ${opacity})` };
+function ink(fill: number[], opacity: number) {
+  const contrast = 0.3 * fill[0] + 0.59 * fill[1] + 0.11 * fill[2] > 125 ? 0 : 255;
+  return { fill: pack(fill), text: pack(mix(fill, [contrast, contrast, contrast], opacity)) };
 }
 
-/** Returns the inks by category and Emphasis. Tint is the share of the accent colour in a selected cell. */
-export function inksOf(categories: Category[], palette: (token: string) => string, tint: number): Ink[][] {
-  return categories.map(({ token }) => {
+/** Returns the inks of the categories. Tint is the share of the accent colour in a selected cell. */
+export function inksOf(categories: Category[], palette: (token: string) => string, tint: number): Inks {
+  const inks = categories.flatMap(({ token }) => {
     const colour = channels(palette(token));
     return [
       ink(mix(colour, channels(palette("--bg")), 0.85), 0.2),
@@ -43,6 +47,7 @@ export function inksOf(categories: Category[], palette: (token: string) => strin
       ink(mix(colour, channels(palette("--accent")), tint), 1),
     ];
   });
+  return { fill: Int32Array.from(inks, ({ fill }) => fill), text: Int32Array.from(inks, ({ text }) => text) };
 }
 
 /** Returns the Emphasis of each row by its index. */

@@ -2,16 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { computed, signal } from "@preact/signals";
-import { colour, COLOUR_MODES } from "../model/colouring";
+import { COLOUR_MODES } from "../model/colouring";
 import { FIT, locate, neighbour, pan, rowsWithin, toLayout, toScreen, zoomAt } from "../model/geometry";
 import { layOut, type Point } from "../model/layout";
 import type { Row } from "../model/row";
-import { matching, roster, rows } from "../state/fleet";
+import { colouringBy, matching } from "../state/derived";
+import { roster, rows } from "../state/fleet";
 import { palette } from "../state/preferences";
 import { selected } from "../state/selection";
 import { chosen } from "../ui/Choice";
-import { emphasize } from "./inks";
-import type { Scene } from "./painter";
+import { emphasize, inksOf, pixelOf } from "./inks";
+import type { Scene } from "./scene";
 
 // The map's state lives outside its components, so that it is the same after a visit to a node.
 
@@ -27,17 +28,25 @@ export const hover = signal<{ row: Row; at: Point } | undefined>(undefined);
 /** The corners of the rectangle that is being dragged. */
 export const band = signal<[Point, Point] | undefined>(undefined);
 
-const mode = computed(() => chosen("colour", COLOUR_MODES));
-export const colouring = computed(() => colour(rows.value, mode.value));
+export const colouring = colouringBy(() => chosen("colour", COLOUR_MODES));
 
 const layout = computed(() => layOut(roster.value, size.value));
 const emphasis = computed(() => emphasize(rows.value.length, matching.value, selected.value));
+
+const categories = computed(() => colouring.value.categories);
+const inks = computed(() => ({
+  small: inksOf(categories.value, palette.value, 0.7),
+  large: inksOf(categories.value, palette.value, 0),
+  background: pixelOf(palette.value("--bg")),
+  frame: pixelOf(palette.value("--accent")),
+}));
 
 export const scene = computed((): Scene => ({
   layout: layout.value,
   size: size.value,
   colouring: colouring.value,
   emphasis: emphasis.value,
+  inks: inks.value,
   cursor: cursor.value,
   palette: palette.value,
 }));

@@ -1,6 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
+import { commonSubnet } from "./bmc";
 import { groupBy } from "./collections";
 import { some } from "./format";
 import { rackName } from "./place";
@@ -12,6 +13,8 @@ export interface Trouble {
   cause: string;
   title: string;
   message: string;
+  /** The network of all BMCs, if several have stopped answering. */
+  subnet: string;
   status: Status;
   rows: Row[];
 }
@@ -19,12 +22,16 @@ export interface Trouble {
 /** Fewer nodes than this are listed one by one. */
 const MIN_GROUP = 3;
 
+/** Names the sensors of a node whose health is critical, or returns "". */
+export const alarmOf = (row: Row) => (row.health === "critical" ? `Sensor health is critical: ${row.alarms}` : "");
+
 /** Says why a node needs attention, or returns "". */
 export function problemOf(row: Row): string {
   if (row.status === "fault")
     return row.error || row.maintenanceReason || row.fault || (row.phase === "fault" ? row.provision : "power error");
-  if (row.status === "held" || row.status === "moving") return "";
-  return row.overdue ? "The BMC has stopped confirming the power state." : row.error;
+  if (row.status === "held") return "";
+  if (row.status === "moving") return alarmOf(row);
+  return row.overdue ? "The BMC has stopped confirming the power state." : alarmOf(row) || row.error;
 }
 
 /** Drops the node's own UUID and the standard preambles from a message, so that the reason fits into a short line. */
@@ -51,11 +58,13 @@ export function causeOf(row: Row): string {
 
 function trouble(cause: string, rows: Row[]): Trouble {
   const names = rows.length === 1 ? [rows[0].name] : [...new Set(rows.map((row) => rackName(row) || row.name))];
+  const silent = rows.length > 1 && (rows[0].overdue || rows[0].fault === "power failure");
   return {
     cause,
     rows,
     title: some(names, 2),
     message: brief(rows[0], problemOf(rows[0])),
+    subnet: silent ? commonSubnet(rows.map((row) => row.bmc ?? "")) : "",
     status: rows[0].overdue ? rows[0].status : "fault",
   };
 }

@@ -2,13 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /** Groups items by key, in order of first appearance. */
-export function groupBy<T>(items: Iterable<T>, keyOf: (item: T) => string): Map<string, T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group) group.push(item);
-    else groups.set(key, [item]);
+export function groupBy<T, K>(items: T[], keyOf: (item: T) => K): Map<K, T[]> {
+  const groups = new Map<K, T[]>();
+  let lastKey: K | undefined;
+  let group: T[] | undefined;
+  for (let n = 0; n < items.length; n++) {
+    const key = keyOf(items[n]);
+    // Neighbours mostly share their key, which saves the lookup.
+    if (key !== lastKey) group = groups.get((lastKey = key));
+    if (!group) groups.set(key, (group = []));
+    group.push(items[n]);
   }
   return groups;
 }
@@ -33,7 +36,7 @@ export function compareNames(a: string, b: string): number {
 }
 
 /** Groups items by key, in natural order of the keys. */
-export function sortedGroups<T>(items: Iterable<T>, keyOf: (item: T) => string): [string, T[]][] {
+export function sortedGroups<T>(items: T[], keyOf: (item: T) => string): [string, T[]][] {
   return [...groupBy(items, keyOf)].sort(([a], [b]) => compareNames(a, b));
 }
 

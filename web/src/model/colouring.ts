@@ -6,6 +6,7 @@ import { term } from "./filter";
 import { AGE_LABELS, ageClass } from "./freshness";
 import type { Row } from "./row";
 import { PHASE_LABELS, type Status, STATUS_LABELS, STATUSES } from "./status";
+import { Tally } from "./tally";
 
 /** What the map can be coloured by. */
 export const COLOUR_MODES = ["power", "provision", "freshness", "conductor", "owner"];
@@ -27,7 +28,8 @@ export interface Colouring {
   codes: Uint8Array;
 }
 
-type Scheme = [categories: Category[], classify: (row: Row) => number];
+/** The categories, and a function that gives the index of a row's category. */
+export type Scheme = [categories: Category[], classify: (row: Row) => number];
 
 const SERIES_COLOURS = 5;
 
@@ -54,22 +56,21 @@ function byValue(rows: Row[], key: "conductor" | "owner"): Scheme {
   return [categories, (row) => codes.get(row[key]) ?? values.length];
 }
 
-function scheme(rows: Row[], mode: string): Scheme {
+function ageCategory(label: string, n: number): Category {
+  const shape = label === "failed" ? "fault" : label === "unknown" ? "off" : "on";
+  return { label, shape, token: shape === "on" ? `--q-${n}` : `--s-${shape}`, term: term("age", label) };
+}
+
+/** Returns the scheme of a mode. It calls rows only if the categories depend on the fleet. */
+export function schemeOf(mode: string, rows: () => Row[]): Scheme {
   switch (mode) {
     case "provision":
       return [statusCategories("phase", PHASE_LABELS), (row) => STATUSES.indexOf(row.phase)];
     case "freshness":
-      return [
-        AGE_LABELS.map((label, n) => ({
-          label,
-          term: term("age", label),
-          ...(n === ageClass(null) ? { token: "--s-off", shape: "off" } : { token: `--q-${n}`, shape: "on" }),
-        })),
-        (row) => ageClass(row.age),
-      ];
+      return [AGE_LABELS.map(ageCategory), ageClass];
     case "conductor":
     case "owner":
-      return byValue(rows, mode);
+      return byValue(rows(), mode);
     default:
       return [statusCategories("state", STATUS_LABELS), (row) => STATUSES.indexOf(row.status)];
   }
@@ -77,12 +78,11 @@ function scheme(rows: Row[], mode: string): Scheme {
 
 /** Puts each row into exactly one category. */
 export function colour(rows: Row[], mode: string): Colouring {
-  const [categories, classify] = scheme(rows, mode);
-  const counts = categories.map(() => 0);
-  const codes = new Uint8Array(rows.length);
-  for (let i = 0; i < rows.length; i++) {
-    codes[i] = classify(rows[i]);
-    counts[codes[i]]++;
-  }
-  return { categories, counts, codes };
+  const [categories, classify] = schemeOf(mode, () => rows);
+  return colouringOf(categories, new Tally(classify, rows));
+}
+
+/** Joins categories with the tally of their rows. */
+export function colouringOf(categories: Category[], { codes, counts }: Tally): Colouring {
+  return { categories, codes, counts: categories.map((_, n) => counts[n]) };
 }

@@ -13,6 +13,9 @@ export interface Fleet {
   columns: Record<string, Column>;
 }
 
+/** The fields of one node by name. */
+export type Fields = Record<string, unknown>;
+
 const DIGITS = new Uint8Array(128);
 [..."ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"].forEach((digit, value) => (DIGITS[digit.charCodeAt(0)] = value));
 
@@ -29,22 +32,24 @@ function decoder(column: Column): (row: number) => unknown {
   };
 }
 
-/** Formats all UUIDs in one string, which saves nine small strings a node. */
-function withHyphens({ uuids, count }: Fleet): string {
-  const bytes = new Uint8Array(count * 36).fill("-".charCodeAt(0));
-  for (let from = 0, to = 0; from < uuids.length; from++) {
-    const digit = from % 32;
-    if (digit === 8 || digit === 12 || digit === 16 || digit === 20) to++;
-    bytes[to++] = uuids.charCodeAt(from);
-  }
-  return new TextDecoder().decode(bytes);
-}
+/** Converts a UUID to the 32 digits by which the fleet names a node. */
+export const idOf = (uuid: string) => uuid.replaceAll("-", "");
 
-/** Calls visit with the UUID of each node and a function that reads its fields during the call. */
-export function eachNode(fleet: Fleet, visit: (uuid: string, field: (name: string) => unknown) => void) {
-  const decoders = new Map(Object.entries(fleet.columns).map(([name, column]) => [name, decoder(column)]));
-  const uuids = withHyphens(fleet);
-  let row = 0;
-  const field = (name: string) => decoders.get(name)?.(row);
-  for (; row < fleet.count; row++) visit(uuids.slice(row * 36, (row + 1) * 36), field);
+/** Reverses idOf. */
+export const uuidOf = (id: string) => id.replace(/^(\w{8})(\w{4})(\w{4})(\w{4})(\w{12})$/, "$1-$2-$3-$4-$5");
+
+/** Returns a function that decodes the nth node. It reuses one object, so a column with one value costs nothing for each node. */
+export function nodeReader(fleet: Fleet): (n: number) => Fields & { id: string } {
+  const columns = Object.entries(fleet.columns).map(([name, column]) => ({
+    name,
+    read: decoder(column),
+    varies: "lines" in column || column.width > 0,
+  }));
+  const fields = Object.fromEntries([["id", ""], ...columns.map(({ name, read }) => [name, read(0)])]);
+  const varying = columns.filter(({ varies }) => varies);
+  return (n) => {
+    fields.id = fleet.uuids.slice(n * 32, (n + 1) * 32);
+    for (let at = 0; at < varying.length; at++) fields[varying[at].name] = varying[at].read(n);
+    return fields;
+  };
 }

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { causeOf } from "./attention";
+import { hostOf, isIPv4 } from "./bmc";
+import { idOf } from "./columns";
 import { AGE_LABELS, ageClass } from "./freshness";
 import { namePattern } from "./names";
 import type { Row } from "./row";
@@ -22,7 +24,9 @@ const KEYS = new Map<string, (row: Row) => string>([
   ["class", (row) => row.resourceClass],
   ["driver", (row) => row.driver],
   ["conductor", (row) => row.conductor],
-  ["age", (row) => AGE_LABELS[ageClass(row.age)]],
+  ["age", (row) => AGE_LABELS[ageClass(row)]],
+  ["bmc", (row) => row.bmc ?? ""],
+  ["health", (row) => row.health],
   ["cause", causeOf],
 ]);
 
@@ -47,7 +51,7 @@ function contains(word: string): Predicate {
   const pattern = new RegExp(word.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&"), "i");
   const has = (value: string) => value !== "" && pattern.test(value);
   // Short words would match random UUIDs.
-  const uuid = word.length >= 8;
+  const id = idOf(word);
   return (row) =>
     has(row.name) ||
     has(row.rack) ||
@@ -56,9 +60,10 @@ function contains(word: string): Predicate {
     has(row.owner) ||
     has(row.resourceClass) ||
     has(row.instance) ||
+    has(row.bmc ?? "") ||
     has(row.error) ||
     has(row.maintenanceReason) ||
-    (uuid && row.uuid.startsWith(word));
+    (id.length >= 8 && row.id.startsWith(id));
 }
 
 function predicate(key: string | undefined, source: string): Predicate {
@@ -78,15 +83,24 @@ function predicate(key: string | undefined, source: string): Predicate {
   return (row) => fits(read(row).toLowerCase());
 }
 
+/** Compiles a pasted IP address or URL, which must match whole: 10.0.0.1 does not find 10.0.0.17. Other text gives undefined. */
+function byAddress(source: string): Predicate | undefined {
+  const host = hostOf(source);
+  const isAddress = /^https?:\/\/[^/]/.test(source) || isIPv4(host) || /^([\da-f]{0,4}:){2,7}[\da-f]{1,4}$/.test(host);
+  return isAddress ? (row) => row.bmc === host || row.name === host : undefined;
+}
+
 /** Compiles a query. Terms with the same key are alternatives, all other terms must hold, and "!" negates one. */
 export function compileFilter(query: string): { matches: Predicate; hint?: string } {
   if (isMAC(query)) return { matches: () => false, hint: "Press Enter to open the node with this MAC address." };
   const clauses = new Map<string, Predicate[]>();
   for (const source of termsOf(query.toLowerCase())) {
-    const [, negated, key, rest] = /^(!?)(?:([a-z_]+)[:=])?(.*)$/s.exec(source)!;
+    const [, negated, prefix, rest] = /^(!?)(?:([a-z_]+)[:=])?(.*)$/s.exec(source)!;
+    const address = KEYS.has(prefix) ? undefined : byAddress(source.slice(negated.length));
+    const key = address ? "bmc" : prefix;
     if (key && !KEYS.has(key)) return { matches: () => false, hint: `Unknown filter "${key}". Use one of ${[...KEYS.keys()].join(", ")}.` };
     if (!rest) continue;
-    const test = predicate(key, rest);
+    const test = address ?? predicate(key, rest);
     const clause = key && !negated ? `${key}:` : source;
     clauses.set(clause, [...(clauses.get(clause) ?? []), negated ? (row) => !test(row) : test]);
   }

@@ -1,10 +1,8 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-const numbers = new Intl.NumberFormat("en-US", { maximumFractionDigits: 2 });
-
-/** Formats a number with thousands separators. */
-export const number = (n: number) => numbers.format(n);
+/** Formats a number with thousands separators and up to two decimals. Intl.NumberFormat would delay the first page while it loads its data. */
+export const number = (n: number) => String(Number(n.toFixed(2))).replace(/\B(?=(\d{3})+(?!\d))/g, ",");
 
 /** Formats a count with its noun: "1 node", "1,200 nodes". */
 export const count = (n: number, noun: string) => `${number(n)} ${noun}${n === 1 ? "" : "s"}`;

@@ -16,7 +16,8 @@ export function parseRoute(hash: string): Route {
 
 /** Builds a URL's fragment. Empty arguments are left out. */
 export function href(page: string, params: Record<string, string> = {}, id = ""): string {
-  const query = String(new URLSearchParams(Object.entries(params).filter(([, value]) => value))).replaceAll("%3A", ":");
+  const given = Object.entries(params).filter(([, value]) => value);
+  const query = given.length ? String(new URLSearchParams(given)).replaceAll("%3A", ":") : "";
   return `#${page}${id && `=${encodeURIComponent(id)}`}${query && `?${query}`}`;
 }
 

@@ -1,11 +1,12 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
+import { type Fields, uuidOf } from "./columns";
 import { text } from "./format";
 import { type Place, placeOf } from "./place";
 import { phaseOf, type Status, statusOf } from "./status";
 
-/** The fields that the dashboard keeps for every node, apart from those of its place. */
+/** The fields that the dashboard keeps for every node. */
 export const ROW_FIELDS = [
   "name",
   "power_state",
@@ -22,10 +23,10 @@ export const ROW_FIELDS = [
   "instance_name",
   "chassis_uuid",
   "console_enabled",
+  "place.site",
+  "place.rack",
+  "place.unit",
 ];
-
-/** The names of the fields that hold a node's place. */
-export type PlaceFields = Record<keyof Place, string>;
 
 /** One node of the fleet. Rows are updated in place, so the map's layout survives changes of state. */
 export class Row implements Place {
@@ -51,6 +52,11 @@ export class Row implements Place {
   driver = "";
   instance = "";
   console = false;
+  /** The host of the BMC. It is undefined until it has been read, which happens after the first paint. */
+  bmc: string | undefined = undefined;
+  /** The worst state of the sensors, and the sensors that are not ok, as of the last poll. */
+  health = "";
+  alarms = "";
   /** Seconds since the BMC confirmed the power state, as of the last poll. */
   age: number | null = null;
   /** Whether the power sync has missed several rounds. */
@@ -58,33 +64,38 @@ export class Row implements Place {
   status: Status = "unknown";
   phase: Status = "unknown";
 
-  constructor(readonly uuid: string) {}
+  /** The id is the UUID without hyphens, because few of the UUIDs are ever shown. */
+  constructor(readonly id: string) {}
+
+  get uuid() {
+    return uuidOf(this.id);
+  }
 
   /** Replaces the row's fields and reports whether its name or place changed. */
-  update(field: (name: string) => unknown, places: PlaceFields): boolean {
-    const name = text(field("name")) || this.uuid;
-    const recorded = { site: text(field(places.site)), rack: text(field(places.rack)), unit: Number(text(field(places.unit))) };
-    const { site, rack, unit } = placeOf(recorded, name, text(field("chassis_uuid")));
+  update(fields: Fields): boolean {
+    const name = text(fields.name) || this.uuid;
+    const recorded = { site: text(fields["place.site"]), rack: text(fields["place.rack"]), unit: Number(text(fields["place.unit"])) };
+    const { site, rack, unit } = placeOf(recorded, name, text(fields.chassis_uuid));
     const moved = name !== this.name || site !== this.site || rack !== this.rack || unit !== this.unit;
     this.name = name;
     this.site = site;
     this.rack = rack;
     this.unit = unit;
-    const power = text(field("power_state"));
+    const power = text(fields.power_state);
     if (power !== this.power) this.overdue = false;
     this.power = power;
-    this.targetPower = text(field("target_power_state"));
-    this.provision = text(field("provision_state"));
-    this.maintenance = field("maintenance") === true;
-    this.maintenanceReason = text(field("maintenance_reason"));
-    this.fault = text(field("fault"));
-    this.error = text(field("last_error"));
-    this.conductor = text(field("conductor"));
-    this.owner = text(field("owner"));
-    this.resourceClass = text(field("resource_class"));
-    this.driver = text(field("driver"));
-    this.instance = text(field("instance_name"));
-    this.console = field("console_enabled") === true;
+    this.targetPower = text(fields.target_power_state);
+    this.provision = text(fields.provision_state);
+    this.maintenance = fields.maintenance === true;
+    this.maintenanceReason = text(fields.maintenance_reason);
+    this.fault = text(fields.fault);
+    this.error = text(fields.last_error);
+    this.conductor = text(fields.conductor);
+    this.owner = text(fields.owner);
+    this.resourceClass = text(fields.resource_class);
+    this.driver = text(fields.driver);
+    this.instance = text(fields.instance_name);
+    this.console = fields.console_enabled === true;
     this.phase = phaseOf(this.provision);
     this.status = statusOf(this);
     this.version++;

@@ -65,11 +65,3 @@ export function statusOf(row: Row): Status {
 
 /** Shortens "power on" to "on". */
 export const powerLabel = (state: string) => state.replace("power ", "") || "unknown";
-
-/** Describes a change of a node for the list of recent changes. Other fields than its states give "". */
-export function describeChange(before: Pick<Row, "provision" | "maintenance" | "power">, after: Row): string {
-  if (!before.provision) return "enrolled";
-  if (before.provision !== after.provision) return `${before.provision} → ${after.provision}`;
-  if (before.maintenance !== after.maintenance) return after.maintenance ? "maintenance set" : "maintenance cleared";
-  return before.power !== after.power ? `power ${powerLabel(after.power)}` : "";
-}

@@ -1,8 +1,8 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { brief } from "./attention";
-import { compare, sortedGroups } from "./collections";
+import { alarmOf, brief } from "./attention";
+import { compare, groupBy, sortedGroups } from "./collections";
 import { rackName } from "./place";
 import type { Row } from "./row";
 import { STATUS_LABELS } from "./status";
@@ -17,8 +17,8 @@ export interface Group {
 export type Line = Row | Group;
 
 /** The table's columns, with the value that each sorts by. */
-export const COLUMNS: { key: string; title: string; value: (row: Row) => string | number }[] = [
-  { key: "name", title: "Name", value: (row) => row.index },
+export const COLUMNS: { key: string; title: string; value?: (row: Row) => string | number }[] = [
+  { key: "name", title: "Name" },
   { key: "power", title: "Power", value: (row) => row.power },
   { key: "provision", title: "Provision", value: (row) => row.provision },
   { key: "class", title: "Class", value: (row) => row.resourceClass },
@@ -39,20 +39,26 @@ export const GROUPINGS = new Map<string, (row: Row) => string>([
   ["conductor", (row) => row.conductor],
 ]);
 
-/** Joins a node's maintenance reason and last error. */
+/** Joins a node's maintenance reason and last error. Without them it names critical sensors. */
 export function noteOf(row: Row): string {
-  if (!row.maintenance) return row.error && brief(row, row.error);
+  if (!row.maintenance) return row.error ? brief(row, row.error) : alarmOf(row);
   return brief(row, [...new Set([row.fault || "maintenance", row.maintenanceReason, row.error])].filter(Boolean).join(" · "));
 }
 
 /** Returns the rows that a line stands for. */
 export const rowsOf = (line: Line) => ("rows" in line ? line.rows : [line]);
 
-/** Sorts by a column's key ("-KEY" descends), then groups. Folded groups show only their heading. */
-export function tableLines(rows: Row[], sort: string, grouping: string, folded: ReadonlySet<string>): Line[] {
+/** Sorts rows that are in the order of their names. Other columns have few distinct values, so only those are compared. */
+function sortRows(rows: Row[], sort: string): Row[] {
   const sign = sort.startsWith("-") ? -1 : 1;
   const column = COLUMNS.find(({ key }) => key === sort.replace("-", ""));
-  const sorted = column ? [...rows].sort((a, b) => sign * compare(column.value(a), column.value(b))) : rows;
+  if (!column?.value) return sign > 0 ? rows : [...rows].reverse();
+  return [...groupBy(rows, column.value)].sort(([a], [b]) => sign * compare(a, b)).flatMap(([, group]) => group);
+}
+
+/** Sorts by a column's key ("-KEY" descends), then groups. Folded groups show only their heading. */
+export function tableLines(rows: Row[], sort: string, grouping: string, folded: ReadonlySet<string>): Line[] {
+  const sorted = sortRows(rows, sort);
   const keyOf = GROUPINGS.get(grouping);
   if (!keyOf) return sorted;
   return sortedGroups(sorted, keyOf).flatMap(([name, rows]) => [{ name, rows }, ...(folded.has(name) ? [] : rows)]);

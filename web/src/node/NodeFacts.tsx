@@ -5,12 +5,17 @@ import type { NodeDetail } from "../api/types";
 import { number } from "../model/format";
 import { rackName } from "../model/place";
 import type { Row } from "../model/row";
+import { me } from "../state/session";
+import { portsVersion } from "../state/watch";
 import { Facts } from "../ui/Facts";
 import { useAPI } from "../ui/hooks";
 
 /** What the record says about the machine, its BMC and its instance. */
-export function NodeFacts({ row, version, node }: { row: Row; version: number; node: NodeDetail }) {
-  const ports = useAPI<{ ports: { address: string }[] }>(`nodes/${row.uuid}/ports`, 10_000, version).data?.ports ?? [];
+export function NodeFacts({ row, node }: { row: Row; node: NodeDetail }) {
+  // A project cannot watch ports.
+  const ports =
+    useAPI<{ ports: { address: string }[] }>(`nodes/${row.uuid}/ports`, me.value?.system ? 10_000 : 700, portsVersion.value).data?.ports ??
+    [];
   const { vendor, cpus, cpu_arch, memory_mb, local_gb } = node.properties;
   // Each driver has its own prefix for the same keys.
   const bmc = (key: string) => Object.entries(node.driver_info).find(([name]) => name.slice(name.indexOf("_") + 1) === key)?.[1];

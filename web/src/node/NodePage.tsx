@@ -82,7 +82,7 @@ export function NodePage({ id }: { id: string }) {
       </div>
       <div class="node-page">
         <section class="node-facts" aria-label="Facts" tabIndex={0}>
-          {node && <NodeFacts row={row} version={row.version} node={node} />}
+          {node && <NodeFacts row={row} node={node} />}
         </section>
         <div class="column">
           <Progress row={row} events={events} />

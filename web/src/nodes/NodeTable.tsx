@@ -7,7 +7,7 @@ import { number } from "../model/format";
 import { nodeHref } from "../model/route";
 import type { Row } from "../model/row";
 import { COLUMNS, rowsOf, tableLines } from "../model/table";
-import { matching } from "../state/fleet";
+import { matching } from "../state/derived";
 import { go } from "../state/route";
 import { allSelected, select, toggle } from "../state/selection";
 import { useSize } from "../ui/hooks";
@@ -16,7 +16,7 @@ import { GroupCells, Heading, NodeCells } from "./cells";
 
 /** A table this short is rendered whole, so that the browser's own search finds every line. */
 const SHORT = 250;
-const OVERSCAN = 5;
+const OVERSCAN = 3;
 
 const START = { view: "", top: 0, cursor: -1, folded: new Set() as ReadonlySet<string> };
 
@@ -102,12 +102,7 @@ export function NodeTable({ view, sort, grouping }: { view: string; sort: string
     c: () => open("console"),
   });
 
-  const spacer = (count: number) =>
-    count > 0 && (
-      <tr aria-hidden="true">
-        <td colSpan={COLUMNS.length + 1} style={{ height: `${count * lineHeight}px` }} />
-      </tr>
-    );
+  const unrendered = lines.length - (end - first);
   return (
     <>
       <div
@@ -118,8 +113,8 @@ export function NodeTable({ view, sort, grouping }: { view: string; sort: string
       >
         <table aria-label="Nodes" aria-rowcount={lines.length + 1}>
           <Heading sort={sort} />
-          <tbody>
-            {spacer(first)}
+          {/* Moving the lines by a transform saves their layout. */}
+          <tbody style={{ translate: `0 ${first * lineHeight}px` }}>
             {lines.slice(first, end).map((line, n) => {
               const at = first + n;
               // A long table reuses its elements while it scrolls.
@@ -143,8 +138,14 @@ export function NodeTable({ view, sort, grouping }: { view: string; sort: string
                 </tr>
               );
             })}
-            {spacer(lines.length - end)}
           </tbody>
+          {unrendered > 0 && (
+            <tfoot aria-hidden="true">
+              <tr>
+                <td colSpan={COLUMNS.length + 1} style={{ height: `${unrendered * lineHeight}px` }} />
+              </tr>
+            </tfoot>
+          )}
         </table>
       </div>
       {waiting > 0 && (

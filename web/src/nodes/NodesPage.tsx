@@ -5,13 +5,14 @@ import { Legend } from "../fleet/Legend";
 import { NoNodes } from "../fleet/NoNodes";
 import { SelectionBar } from "../fleet/SelectionBar";
 import { JobProgress } from "../jobs/JobProgress";
-import { colour } from "../model/colouring";
 import { GROUPINGS } from "../model/table";
-import { rows } from "../state/fleet";
-import { isRunning, jobs } from "../state/polled";
+import { colouringBy } from "../state/derived";
+import { isRunning, jobs } from "../state/jobs";
 import { route, setParams } from "../state/route";
 import { may } from "../state/session";
 import { NodeTable } from "./NodeTable";
+
+const states = colouringBy(() => "power");
 
 /** Every node as a line of one table. */
 export function NodesPage() {
@@ -21,7 +22,7 @@ export function NodesPage() {
     <>
       <h1 class="unseen">Nodes</h1>
       <div class="toolbar">
-        <Legend colouring={colour(rows.value, "power")} />
+        <Legend colouring={states.value} />
         <label class="push inline">
           Group by
           <select value={group} onChange={(event) => setParams({ group: event.currentTarget.value })}>

@@ -6,7 +6,7 @@ import { count, duration, number } from "../model/format";
 import { nodeHref } from "../model/route";
 import type { Row } from "../model/row";
 import { COLUMNS, type Group, noteOf } from "../model/table";
-import { matching } from "../state/fleet";
+import { matching } from "../state/derived";
 import { hrefWith } from "../state/route";
 import { allSelected, toggle } from "../state/selection";
 import { Mark, PowerState } from "../ui/Mark";

@@ -5,7 +5,7 @@ import { useRef } from "preact/hooks";
 import { get } from "../api/http";
 import { isMAC } from "../model/filter";
 import { href, nodeHref } from "../model/route";
-import { matching } from "../state/fleet";
+import { matching } from "../state/derived";
 import { report } from "../state/notice";
 import { go, query, route, setParams } from "../state/route";
 import { useKeys } from "../ui/keys";
@@ -47,7 +47,7 @@ export function Find() {
         ref={input}
         type="search"
         aria-label="Find nodes"
-        placeholder="Find: name, rack, MAC, state:failed, owner:research …"
+        placeholder="Find: name, rack, MAC, BMC address, state:failed …"
         autocomplete="off"
         spellcheck={false}
         maxLength={1000}

@@ -13,7 +13,7 @@ const KEYS = [
   ["p v m", "Power, provision, maintenance"],
   ["b i", "Boot device, identify light"],
   ["[ ]", "Previous or next problem on the map"],
-  ["1–6", "Filter by an entry of the legend"],
+  ["1–7", "Filter by an entry of the legend"],
   ["+ - 0", "Zoom in, zoom out, fit"],
   ["Esc", "Close, clear or go back"],
   ["Ctrl+F6", "Leave a console"],
@@ -38,7 +38,7 @@ export function showHelp() {
       </dl>
       <p class="muted">
         Find takes words and terms such as <code>rack:r07 !power:on provision:"clean failed"</code>. Other keys are state, phase, name,
-        site, owner, class, driver, conductor and age.
+        site, owner, class, driver, conductor, bmc, health and age.
       </p>
       <label class="inline">
         <input

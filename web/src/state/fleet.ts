@@ -1,18 +1,18 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { batch, computed, signal } from "@preact/signals";
+import { batch, signal } from "@preact/signals";
 import { serverNow } from "../api/http";
-import type { NodeChange } from "../api/types";
+import type { Change } from "../api/types";
+import { bmcOf } from "../model/bmc";
 import { compareNames } from "../model/collections";
-import { eachNode, type Fleet } from "../model/columns";
-import { compileFilter } from "../model/filter";
-import { type PlaceFields, Row } from "../model/row";
-import { describeChange } from "../model/status";
-import { query } from "./route";
+import { type Fields, type Fleet, idOf, nodeReader } from "../model/columns";
+import { describeChange, type RecentLine, recordChange } from "../model/recent";
+import { Row } from "../model/row";
+import { throttled } from "./throttle";
 
-const PUBLISH_MS = 100;
-const RECENT_CHANGES = 12;
+/** A merge reads this many nodes between two frames. */
+const MERGE_STEP = 1000;
 
 /** All nodes by name. The array is replaced whenever any of them has changed. */
 export const rows = signal<Row[]>([]);
@@ -20,78 +20,111 @@ export const rows = signal<Row[]>([]);
 /** The same nodes, but replaced only when one is added, removed, renamed or moved. */
 export const roster = signal<Row[]>([]);
 
+/** The same nodes, but replaced only with the roster or when an owner or conductor changes. */
+export const assignments = signal<Row[]>([]);
+
+/** The number of the latest update and the rows that it changed. Without them, any row may have changed. */
+export const lastUpdate = signal<{ serial: number; changed?: Row[] }>({ serial: 0 });
+
 /** Whether the fleet has been read. */
 export const loaded = signal(false);
 
 /** The latest changes of state, newest first. */
-export const recent = signal<{ time: number; row: Row; text: string }[]>([]);
+export const recent = signal<RecentLine[]>([]);
 
-/** The compiled filter. */
-export const filter = computed(() => compileFilter(query.value));
+const nothingPending = () => ({ changed: [] as Row[], roster: false, assignments: false, recent: false });
+let pending = nothingPending();
+const recentLines: RecentLine[] = [];
 
-/** The nodes that pass the filter. */
-export const matching = computed(() => (query.value ? rows.value.filter(filter.value.matches) : rows.value));
+// The first paint needs no lookup by UUID, so the index is built on first use.
+let index: Map<string, Row> | undefined;
 
-let byUUID = new Map<string, Row>();
-let rosterChanged = false;
-let unpublished: typeof recent.value = [];
-let timer = 0;
+function byID(): Map<string, Row> {
+  if (!index) {
+    index = new Map();
+    for (const row of roster.peek()) index.set(row.id, row);
+  }
+  return index;
+}
 
 /** Finds a node by UUID or name. A component that calls it renders again when the fleet changes. */
 export function findRow(id: string): Row | undefined {
   const all = rows.value;
-  return byUUID.get(id) ?? all.find((row) => row.name === id);
+  return byID().get(idOf(id)) ?? all.find((row) => row.name === id);
 }
 
-function publish() {
-  clearTimeout(timer);
-  timer = 0;
+/** Shows the pending changes to the pages. */
+function publish(newRoster = pending.roster ? [...byID().values()] : undefined) {
+  const published = pending;
+  pending = nothingPending();
   batch(() => {
-    if (rosterChanged) {
-      const sorted = [...byUUID.values()].sort((a, b) => compareNames(a.name, b.name));
-      sorted.forEach((row, index) => (row.index = index));
-      roster.value = sorted;
+    if (newRoster) {
+      newRoster.sort((a, b) => compareNames(a.name, b.name)).forEach((row, n) => (row.index = n));
+      roster.value = newRoster;
     }
     rows.value = roster.value.slice();
-    if (unpublished.length) recent.value = [...unpublished.reverse(), ...recent.value].slice(0, RECENT_CHANGES);
+    lastUpdate.value = { serial: lastUpdate.value.serial + 1, changed: newRoster ? undefined : published.changed };
+    if (newRoster || published.assignments) assignments.value = rows.value;
+    if (published.recent) recent.value = recentLines.slice();
     loaded.value = true;
   });
-  rosterChanged = false;
-  unpublished = [];
+}
+
+const publishSoon = throttled(publish);
+
+/** Changes a row and remembers it for the next update. */
+function change(row: Row, apply: () => void) {
+  const { owner, conductor } = row;
+  apply();
+  pending.changed.push(row);
+  pending.assignments ||= row.owner !== owner || row.conductor !== conductor;
 }
 
 /** Replaces the fleet. Nodes that are still there keep their rows, and so stay selected. */
-export function replaceFleet(fleet: Fleet, places: PlaceFields) {
-  const previous = byUUID;
-  byUUID = new Map();
-  eachNode(fleet, (uuid, field) => {
-    const row = previous.get(uuid) ?? new Row(uuid);
-    row.update(field, places);
-    byUUID.set(uuid, row);
-  });
-  rosterChanged = true;
-  publish();
-}
-
-/** Merges columns that change without a commit into the known rows. */
-export function mergeColumns(fleet: Fleet, merge: (row: Row, field: (name: string) => unknown) => void) {
-  eachNode(fleet, (uuid, field) => {
-    const row = byUUID.get(uuid);
-    if (row) merge(row, field);
-  });
-  publish();
-}
-
-/** Applies a message of the watch. Pages see the changes in batches. */
-export function applyChanges(changes: NodeChange[], places: PlaceFields) {
-  for (const { uuid, fields = {}, removed } of changes) {
-    const row = byUUID.get(uuid) ?? new Row(uuid);
-    const before = { provision: row.provision, maintenance: row.maintenance, power: row.power };
-    if (removed) byUUID.delete(uuid);
-    else byUUID.set(uuid, row);
-    if (removed || row.update((name) => fields[name], places)) rosterChanged = true;
-    const text = removed ? "deleted" : describeChange(before, row);
-    if (text && row.name) unpublished.push({ time: serverNow(), row, text });
+export function replaceFleet(fleet: Fleet) {
+  const previous = loaded.value ? byID() : undefined;
+  const read = nodeReader(fleet);
+  const all: Row[] = [];
+  for (let n = 0; n < fleet.count; n++) {
+    const fields = read(n);
+    const row = previous?.get(fields.id) ?? new Row(fields.id);
+    row.update(fields);
+    row.bmc = undefined;
+    all.push(row);
   }
-  if (changes.length) timer ||= setTimeout(publish, PUBLISH_MS);
+  index = undefined;
+  publish(all);
+}
+
+/** Merges more columns into the known rows, in steps that leave time for frames. */
+export async function mergeColumns(fleet: Fleet, merge: (row: Row, fields: Fields) => void) {
+  const read = nodeReader(fleet);
+  for (let n = 0; n < fleet.count; n++) {
+    // A hidden tab has no frames, and its timers are slow.
+    if (n % MERGE_STEP === MERGE_STEP - 1 && !document.hidden) await new Promise((resolve) => setTimeout(resolve));
+    const fields = read(n);
+    const row = byID().get(fields.id);
+    if (row) change(row, () => merge(row, fields));
+  }
+  publish();
+}
+
+/** Applies changes of nodes from the watch. Pages see them in batches. */
+export function applyNodeChanges(changes: Change[]) {
+  for (const { uuid, fields = {}, removed } of changes) {
+    const id = idOf(uuid);
+    const row = byID().get(id) ?? new Row(id);
+    const before = { provision: row.provision, maintenance: row.maintenance, power: row.power };
+    if (removed) byID().delete(id);
+    else byID().set(id, row);
+    change(row, () => {
+      if (removed || row.update(fields)) pending.roster = true;
+      row.bmc = bmcOf(fields);
+    });
+    const text = removed ? "deleted" : describeChange(before, row);
+    if (!text || !row.name) continue;
+    recordChange(recentLines, row, text, serverNow());
+    pending.recent = true;
+  }
+  if (changes.length) publishSoon();
 }

@@ -3,16 +3,18 @@
 
 import { computed, signal } from "@preact/signals";
 import type { Row } from "../model/row";
-import { rows } from "./fleet";
+import { subset } from "./derived";
 
 /** The selection that the map and the table share. It may still hold deleted nodes. */
 export const selection = signal<ReadonlySet<Row>>(new Set());
 
-/** The selected nodes that exist, by name. */
-export const selected = computed(() => {
+const existing = subset(() => {
   const chosen = selection.value;
-  return chosen.size ? rows.value.filter((row) => chosen.has(row)) : [];
+  return (row) => chosen.has(row);
 });
+
+/** The selected nodes that exist, by name. */
+export const selected = computed(() => (selection.value.size ? existing.value : []));
 
 /** Adds nodes to the selection or removes them. */
 export function select(changed: Row[], on: boolean) {

@@ -4,10 +4,13 @@
 import { signal } from "@preact/signals";
 import { APIError, backoff, challenge, get, messageOf, openSocket } from "../api/http";
 import type { Cluster, Me, WatchMessage } from "../api/types";
+import { BMC_FIELDS } from "../model/bmc";
 import type { Fleet } from "../model/columns";
-import { type PlaceFields, ROW_FIELDS } from "../model/row";
-import { applyChanges, replaceFleet } from "./fleet";
-import { me } from "./session";
+import { ROW_FIELDS } from "../model/row";
+import { applyNodeChanges, replaceFleet } from "./fleet";
+import { applyJobChanges, readJobs } from "./jobs";
+import { may, me } from "./session";
+import { throttled } from "./throttle";
 
 /** Whether the page follows the fleet. */
 export const connection = signal<"connecting" | "live" | "offline">("connecting");
@@ -18,15 +21,18 @@ export const connectionError = signal("");
 /** Changes when nodes move between conductors without a commit. */
 export const placement = signal("");
 
-const PLACE_FIELDS: PlaceFields = { site: "extra.site", rack: "extra.rack", unit: "extra.unit" };
+/** Changes when any port does. */
+export const portsVersion = signal(0);
+const portsChanged = throttled(() => portsVersion.value++);
 
 /** The server sends a heartbeat every 15 s. */
 const SILENCE_MS = 35_000;
 
 /** Follows one socket until it ends. Returns the revision to resume from, or undefined if the fleet must be read again. */
-function follow(from: number, fields: string, places: PlaceFields): Promise<number | undefined> {
+function follow(from: number): Promise<number | undefined> {
   return new Promise((resolve) => {
-    const socket = openSocket(`x/watch?from=${from}&fields=${fields}`);
+    const kinds = ["nodes", may("bulk:get") && "x/bulk", me.value?.system && may("port:get") && "ports"].filter(Boolean);
+    const socket = openSocket(`x/watch?from=${from}&kinds=${kinds}&fields=${ROW_FIELDS},${BMC_FIELDS}`);
     // A browser hides the status of a refused upgrade, so a socket without any message counts as a 410.
     let revision: number | undefined;
     const end = () => {
@@ -48,7 +54,10 @@ function follow(from: number, fields: string, places: PlaceFields): Promise<numb
       clearTimeout(watchdog);
       watchdog = setTimeout(end, SILENCE_MS);
       revision = message.revision;
-      applyChanges(message.changes, places);
+      const changesOf = (kind: string) => message.changes.filter((change) => change.kind === kind);
+      applyNodeChanges(changesOf("nodes"));
+      applyJobChanges(changesOf("x/bulk"));
+      if (changesOf("ports").length) portsChanged();
       placement.value = message.placement;
       connection.value = "live";
     };
@@ -63,22 +72,30 @@ async function whyNoSocket(): Promise<string> {
     : "The WebSocket for live changes did not open.";
 }
 
+async function readSession() {
+  me.value = await get<Me>("x/me");
+}
+
+/** Reads the session, the fleet and the jobs, and returns the revision from which to watch. */
+async function readSnapshot(): Promise<number> {
+  const [fleet] = await Promise.all([get<Fleet>(`x/fleet?fields=${ROW_FIELDS}`), readSession()]);
+  placement.value = "";
+  replaceFleet(fleet);
+  await readJobs();
+  // This starts the pollers, which would have competed with the first paint.
+  placement.value = fleet.placement;
+  return fleet.revision;
+}
+
 /** Reads the fleet and keeps it current until the session ends. */
 export async function watchFleet() {
   let revision: number | undefined;
   let failures = 0;
   while (!challenge.value) {
     try {
-      me.value = await get<Me>("x/me");
-      const places = me.value.place ?? PLACE_FIELDS;
-      const fields = encodeURIComponent([...new Set([...ROW_FIELDS, ...Object.values(places)])].join(","));
-      if (revision === undefined) {
-        const fleet = await get<Fleet>(`x/fleet?fields=${fields}`);
-        replaceFleet(fleet, places);
-        placement.value = fleet.placement;
-        revision = fleet.revision;
-      }
-      revision = await follow(revision, fields, places);
+      if (revision === undefined) revision = await readSnapshot();
+      else await readSession();
+      revision = await follow(revision);
       if (connection.value !== "live") throw new Error(await whyNoSocket());
       // The server ends every stream after some minutes, which is no reason to alarm anybody.
       connection.value = "connecting";

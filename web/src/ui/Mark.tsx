@@ -7,7 +7,7 @@ import { powerLabel, powerStatus, SHAPES, type Status } from "../model/status";
 /** The shape of a state in its colour. Text beside it must say the same. */
 export function Mark({ status, token = `--s-${status}` }: { status: Status; token?: string }) {
   return (
-    <svg class="mark" viewBox="0 0 10 10" aria-hidden="true" style={{ fill: `var(${status === "off" ? "--text-3" : token})` }}>
+    <svg class="mark" viewBox="0 0 10 10" aria-hidden="true" fill={`var(${status === "off" ? "--text-3" : token})`}>
       <path d={SHAPES[status]} />
     </svg>
   );

@@ -5,7 +5,7 @@ import { selectorOf } from "../../src/model/actions";
 import { troubles } from "../../src/model/attention";
 import { compareNames } from "../../src/model/collections";
 import { colour } from "../../src/model/colouring";
-import { eachNode } from "../../src/model/columns";
+import { nodeReader, uuidOf } from "../../src/model/columns";
 import { equal, node, test } from "./harness";
 
 test("columns decode in every encoding", () => {
@@ -14,10 +14,8 @@ test("columns decode in every encoding", () => {
     same: { values: [true], width: 0, codes: "" },
     wide: { values: [...Array(200).keys()], width: 2, codes: "A/CB" },
   };
-  const seen: unknown[] = [];
-  eachNode({ revision: 1, placement: "", count: 2, uuids: "0123456789abcdef".repeat(4), columns }, (uuid, field) =>
-    seen.push([uuid, ...Object.keys(columns).map(field)]),
-  );
+  const read = nodeReader({ revision: 1, placement: "", count: 2, uuids: "0123456789abcdef".repeat(4), columns });
+  const seen = [0, 1].map((n) => [uuidOf(read(n).id), ...Object.keys(columns).map((name) => read(n)[name])]);
   const uuid = "01234567-89ab-cdef-0123-456789abcdef";
   equal(seen, [
     [uuid, "a", true, 63],

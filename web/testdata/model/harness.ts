@@ -26,7 +26,7 @@ export function equal(actual: unknown, expected: unknown, context = "") {
 export function node(name: string, fields: Record<string, unknown> = {}): Row {
   const all: Record<string, unknown> = { name, power_state: "power on", provision_state: "available", ...fields };
   const row = new Row(`uuid-of-${name}`);
-  row.update((field) => all[field], { site: "site", rack: "rack", unit: "unit" });
+  row.update(all);
   return row;
 }
 

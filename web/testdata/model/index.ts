@@ -5,6 +5,7 @@
 
 import "./filter";
 import "./fleet";
+import "./live";
 import "./map";
 import "./timeline";
 

@@ -12,7 +12,7 @@ const fleet = (length: number, name: (n: number) => string) => Array.from({ leng
 test("a place comes from fields, then the name, then the chassis", () => {
   const rows = [
     node("ams-1-r003-n17"),
-    node("r07n13", { rack: 9, unit: "top" }),
+    node("r07n13", { "place.rack": 9, "place.unit": "top" }),
     node("server12-3"),
     node("web", { chassis_uuid: "12345678-90" }),
   ];
