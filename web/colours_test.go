@@ -64,21 +64,26 @@ func contrast(a, b vector) float64 {
 func token(t *testing.T, theme, name string) vector {
 	css, err := os.ReadFile("src/tokens.css")
 	require.NoError(t, err)
-	pattern := regexp.MustCompile(`--` + name + `:\s*light-dark\(#(?P<light>\w{6}), #(?P<dark>\w{6})\)`)
+	pattern := regexp.MustCompile(`--` + name + `:\s*(?:light-dark\(#(?P<light>\w{6}), #(?P<dark>\w{6})\)|#(?P<both>\w{6}))`)
 	found := pattern.FindStringSubmatch(string(css))
 	require.NotNil(t, found, name)
-	return linear(found[pattern.SubexpIndex(theme)])
+	return linear(found[pattern.SubexpIndex(theme)] + found[pattern.SubexpIndex("both")])
 }
 
 func TestStateColoursDifferForColourBlindPeople(t *testing.T) {
 	const least = 0.1
 	require.Less(t, distance(sights["deuteranopia"], linear("d62728"), linear("2ca02c")), least, "the usual red and green must fail")
-	states := []string{"s-on", "s-off", "s-moving", "s-held", "s-fault", "s-unknown"}
-	for _, theme := range []string{"light", "dark"} {
-		for i, a := range states {
-			for _, b := range states[:i] {
-				for name, sight := range sights {
-					assert.Greater(t, distance(sight, token(t, theme, a), token(t, theme, b)), least, "%s and %s, %s, %s", a, b, theme, name)
+	for _, together := range [][]string{
+		{"s-on", "s-off", "s-moving", "s-held", "s-fault", "s-unknown"},
+		{"c-0", "c-1", "c-2", "c-3", "c-4"}, // owners and conductors
+		{"q-0", "s-fault"},                  // freshness
+	} {
+		for _, theme := range []string{"light", "dark"} {
+			for i, a := range together {
+				for _, b := range together[:i] {
+					for name, sight := range sights {
+						assert.Greater(t, distance(sight, token(t, theme, a), token(t, theme, b)), least, "%s and %s, %s, %s", a, b, theme, name)
+					}
 				}
 			}
 		}

@@ -60,3 +60,22 @@ func TestALostQuorumIsNamed(t *testing.T) {
 	s.conductors[2].kill()
 	p.sees("[role=alert]", "^No quorum")
 }
+
+func TestOwnershipFollowsATakeover(t *testing.T) {
+	s := newSite(t, 3).enroll(90, 0)
+	p := browse(t, s.url()+"/ui/#cluster")
+	p.sees("main", "Survives the loss of 1 conductor")
+	const shares = `$$(".ownership div").map(e => Math.sign(e.style.flexGrow)).join() === %q` // the last share has no conductor
+	p.until(shares, "1,1,1,0")
+	p.click("Cordon")
+	p.sees("dialog", "Cordon c1")
+	p.click("Cordon")
+	p.sees("[aria-label='Conductor c1']", "cordoned")
+
+	s.conductors[2].kill()
+	p.until(shares, "1,1,0,0")
+	p.sees("header", "2 of 3 conductors")
+	p.screenshot("cluster-after-takeover")
+	p.visit("nodes?q=conductor:c1,c2")
+	p.sees("#total", "^90 of 90")
+}

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { JobProgress } from "../jobs/JobProgress";
-import { problemOf, troubles } from "../model/attention";
+import { troubles } from "../model/attention";
 import { sortedGroups } from "../model/collections";
 import { term } from "../model/filter";
 import { clock, count, number } from "../model/format";
@@ -11,10 +11,10 @@ import { subset } from "../state/derived";
 import { recent } from "../state/fleet";
 import { isRunning, jobs } from "../state/jobs";
 import { Mark } from "../ui/Mark";
+import { troubled } from "./view";
 
 const MAX_TROUBLES = 6;
 
-const troubled = subset(() => (row) => problemOf(row) !== "");
 const provisioning = subset(() => (row) => row.phase === "moving");
 
 function Attention() {

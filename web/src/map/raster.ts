@@ -55,12 +55,13 @@ export class Raster {
     if (large) for (const rack of racks) this.labelRack(scene, rack, left(rack), top(rack), grid, cell.width);
   }
 
-  /** Writes the top line of each cell, and notes in bottoms how far down that line reaches. */
+  /** Writes the top line of each cell, and notes in bottoms how far down that line reaches. A flag is a stripe at the left edge. */
   private fillRack(scene: Scene, { indexes }: Rack, x: number, y: number, { xs, ys, gap }: Grid, fills: Int32Array, bottoms: Int32Array) {
     const { pixels, width, height } = this;
-    const { emphasis } = scene;
+    const { emphasis, flags } = scene;
     const { codes } = scene.colouring;
     const columns = xs.length - 1;
+    const stripe = Math.round(Math.min(xs[1] / 2, 6 * this.ratio));
     for (let first = 0, line = 0; first < indexes.length; first += columns, line++) {
       const top = Math.max(0, y + ys[line]);
       const bottom = Math.min(height, y + ys[line + 1] - gap);
@@ -73,6 +74,9 @@ export class Raster {
         const pixel = fills[codes[index] * EMPHASES + emphasis[index]];
         const end = start + Math.min(width, x + xs[column + 1] - gap);
         for (let at = start + Math.max(0, x + xs[column]); at < end; at++) pixels[at] = pixel;
+        if (!flags[index] || emphasis[index] === Emphasis.Dimmed) continue;
+        const stripeEnd = Math.min(end, start + x + xs[column] + stripe);
+        for (let at = start + Math.max(0, x + xs[column]); at < stripeEnd; at++) pixels[at] = scene.inks.flag;
       }
     }
   }
@@ -95,12 +99,15 @@ export class Raster {
       const apart = marked && named ? Math.round(7 * this.ratio) : 0;
       if (marked) this.stamps.draw(shape, (left + right) >> 1, ((top + bottom) >> 1) - apart, colour);
       if (named) this.stamps.write(tail(rack.rows[n].name, cellWidth - 6), (left + right) >> 1, ((top + bottom) >> 1) + apart, colour);
-      if (emphasis[index] === Emphasis.Selected) this.frame(left, top, right, bottom, inks.frame);
+      if (emphasis[index] !== Emphasis.Selected) continue;
+      // The inner line sets the frame off from a fill of similar lightness.
+      if (named) this.frame(left, top, right, bottom, 4, inks.background);
+      this.frame(left, top, right, bottom, 2, inks.frame);
     }
   }
 
-  private frame(left: number, top: number, right: number, bottom: number, pixel: number) {
-    const thickness = Math.round(2 * this.ratio);
+  private frame(left: number, top: number, right: number, bottom: number, cssPixels: number, pixel: number) {
+    const thickness = Math.round(cssPixels * this.ratio);
     this.fill(left, top, right, top + thickness, pixel);
     this.fill(left, bottom - thickness, right, bottom, pixel);
     this.fill(left, top, left + thickness, bottom, pixel);

@@ -14,8 +14,10 @@ export interface Scene {
   colouring: Colouring;
   /** An Emphasis for each row, by its index. */
   emphasis: Uint8Array;
+  /** 1 for each row that needs attention, whatever its colour says. */
+  flags: Uint8Array;
   /** Small cells show their selection as a tint. Large ones get a frame and keep the colour of their state. */
-  inks: { small: Inks; large: Inks; background: number; frame: number };
+  inks: { small: Inks; large: Inks; background: number; flag: number; frame: number };
   cursor?: Row;
   palette: (token: string) => string;
 }

@@ -2,11 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { computed, signal } from "@preact/signals";
+import { problemOf } from "../model/attention";
 import { COLOUR_MODES } from "../model/colouring";
 import { FIT, locate, neighbour, pan, rowsWithin, toLayout, toScreen, zoomAt } from "../model/geometry";
 import { layOut, type Point } from "../model/layout";
 import type { Row } from "../model/row";
-import { colouringBy, matching } from "../state/derived";
+import { colouringBy, matching, subset } from "../state/derived";
 import { roster, rows } from "../state/fleet";
 import { palette } from "../state/preferences";
 import { selected } from "../state/selection";
@@ -33,11 +34,22 @@ export const colouring = colouringBy(() => chosen("colour", COLOUR_MODES));
 const layout = computed(() => layOut(roster.value, size.value));
 const emphasis = computed(() => emphasize(rows.value.length, matching.value, selected.value));
 
+/** The nodes that need attention. */
+export const troubled = subset(() => (row) => problemOf(row) !== "");
+
+// An overdue node has a colour of its own.
+const flags = computed(() => {
+  const flagged = new Uint8Array(roster.value.length);
+  for (const row of troubled.value) flagged[row.index] = Number(!row.overdue);
+  return flagged;
+});
+
 const categories = computed(() => colouring.value.categories);
 const inks = computed(() => ({
   small: inksOf(categories.value, palette.value, 0.7),
   large: inksOf(categories.value, palette.value, 0),
   background: pixelOf(palette.value("--bg")),
+  flag: pixelOf(palette.value("--s-fault")),
   frame: pixelOf(palette.value("--accent")),
 }));
 
@@ -46,6 +58,7 @@ export const scene = computed((): Scene => ({
   size: size.value,
   colouring: colouring.value,
   emphasis: emphasis.value,
+  flags: flags.value,
   inks: inks.value,
   cursor: cursor.value,
   palette: palette.value,

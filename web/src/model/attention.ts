@@ -38,6 +38,15 @@ export function problemOf(row: Row): string {
 export const brief = (row: Row, message: string) =>
   message.replaceAll(` ${row.uuid}`, "").replace(/ in phase "[^"]*"|During sync_power_state, .{1,300}? Error: /g, "");
 
+/** Reduces a problem to the words that other nodes with the same cause share. */
+function gist(row: Row, problem: string): string {
+  // The rest of the message depends on what the BMC was being asked when it fell silent.
+  if (row.fault === "power failure" && problem.includes("no answer")) return "no answer";
+  if (problem === alarmOf(row)) return row.alarms.replace(/\d\w*/g, "");
+  const words = brief(row, problem).split(/[^\w-]+/);
+  return words.filter((word) => word !== row.name && !/\d/.test(word)).join(" ");
+}
+
 const causes = new WeakMap<Row, { problem: string; cause: string }>();
 
 /** Returns a short ID that is equal for problems that differ only in node name, UUIDs and numbers. */
@@ -46,11 +55,8 @@ export function causeOf(row: Row): string {
   if (!problem) return "";
   const known = causes.get(row);
   if (known?.problem === problem) return known.cause;
-  const words = brief(row, problem)
-    .split(/[^\w-]+/)
-    .filter((word) => word !== row.name && !/\d/.test(word));
   let hash = 0;
-  for (const letter of words.join(" ")) hash = (Math.imul(hash, 31) + letter.charCodeAt(0)) >>> 0;
+  for (const letter of gist(row, problem)) hash = (Math.imul(hash, 31) + letter.charCodeAt(0)) >>> 0;
   const cause = hash.toString(36);
   causes.set(row, { problem, cause });
   return cause;

@@ -24,7 +24,7 @@ export function describeChange(before: Pick<Row, "provision" | "maintenance" | "
   if (!before.provision) return "enrolled";
   const midway = after.phase === "moving" && phaseOf(before.provision) === "moving";
   if (before.provision !== after.provision && !midway) return `${before.provision} → ${after.provision}`;
-  if (before.maintenance !== after.maintenance) return after.maintenance ? "maintenance set" : "maintenance cleared";
+  if (before.maintenance !== after.maintenance) return after.maintenance ? after.fault || "maintenance set" : "maintenance cleared";
   return before.power !== after.power && !midway ? `power ${powerLabel(after.power)}` : "";
 }
 

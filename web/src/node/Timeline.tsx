@@ -34,6 +34,7 @@ export function Timeline({ events, now, current }: { events: TimelineEvent[]; no
   const notable = events.filter(
     (event) => (event.failed || event.kind === "maintenance") && Date.parse(event.time) >= span.start && Date.parse(event.time) <= span.end,
   );
+  const roomAfter = (n: number) => (notable[n + 1] ? Date.parse(notable[n + 1].time) : span.end) - Date.parse(notable[n].time);
 
   function onWheel(event: WheelEvent) {
     event.preventDefault();
@@ -75,14 +76,15 @@ export function Timeline({ events, now, current }: { events: TimelineEvent[]; no
         ))}
         <span>Events</span>
         <div class="lane">
-          {notable.map((event) => (
+          {notable.map((event, n) => (
             <div
-              class="moment"
-              style={{ left: percent(Date.parse(event.time) - span.start) }}
+              class="moment clip muted"
+              style={{ left: percent(Date.parse(event.time) - span.start), maxWidth: percent(roomAfter(n)) }}
               title={explain(event)}
               onClick={() => showRequest(event)}
             >
               <Mark status={event.failed ? "fault" : "held"} />
+              {roomAfter(n) / length > 0.08 && `${event.kind === "maintenance" ? "maintenance " : ""}${describeEvent(event)}`}
             </div>
           ))}
         </div>

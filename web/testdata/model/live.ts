@@ -82,3 +82,16 @@ test("numbers are formatted as Intl formats them", () => {
   for (const n of [0, 999, 1000, 1234567.891, -1200.5, 0.004, 999.999])
     equal(number(n), n.toLocaleString("en-US", { maximumFractionDigits: 2 }));
 });
+
+test("silent BMCs share a line whatever they were asked, and sensors only with their kind", () => {
+  const silent = ["no answer", "no answer to a ping", "login: no answer"].map((last_error) =>
+    node("n", { fault: "power failure", last_error }),
+  );
+  const sensed = ["Fan1A (0x30)", "Fan2B (0x3a)", "Fan3 (0x34)", "PS1 (0x86)"].map((alarms) =>
+    Object.assign(node("n"), { health: "critical", alarms }),
+  );
+  equal(
+    troubles([...silent, ...sensed]).map(({ rows }) => rows.length),
+    [3, 3, 1],
+  );
+});
