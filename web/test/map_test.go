@@ -69,3 +69,16 @@ func TestSilentBMCsAndCriticalSensorsNeedAttention(t *testing.T) {
 	p.press(kb.Enter)
 	p.sees("h1", "^r1n1$")
 }
+
+func TestFakeHardwareHasNoAge(t *testing.T) {
+	s := newSite(t, 1).enroll(1, 1)
+	s.call("POST", "nodes", map[string]any{"name": "fake", "driver": "fake-hardware"})
+	s.call("PUT", "nodes/fake/states/power", map[string]any{"target": "power on"})
+	s.until("it is on", func() bool {
+		n, err := s.api.GetNode(t.Context(), "fake")
+		return err == nil && n.PowerState == "power on"
+	})
+	p := browse(t, s.url()+"/ui/#nodes?q=!age:unknown")
+	p.sees("tbody", "r1n1")
+	p.sees("#total", "^1 of 2")
+}

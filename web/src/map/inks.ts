@@ -39,11 +39,11 @@ function ink(fill: number[], opacity: number) {
 
 /** Returns the inks of the categories. Tint is the share of the accent colour in a selected cell. */
 export function inksOf(categories: Category[], palette: (token: string) => string, tint: number): Inks {
-  const inks = categories.flatMap(({ token }) => {
+  const inks = categories.flatMap(({ token, shape }) => {
     const colour = channels(palette(token));
     return [
       ink(mix(colour, channels(palette("--bg")), 0.85), 0.2),
-      ink(colour, 0.8),
+      ink(colour, shape === "on" || shape === "off" ? 0.8 : 1),
       ink(mix(colour, channels(palette("--accent")), tint), 1),
     ];
   });

@@ -61,6 +61,8 @@ export class Row implements Place {
   age: number | null = null;
   /** Whether the power sync has missed several rounds. */
   overdue = false;
+  /** When this page last saw the node in a state that the power sync skips, by performance.now(). */
+  skippedAt: number | undefined = undefined;
   status: Status = "unknown";
   phase: Status = "unknown";
 
@@ -69,6 +71,10 @@ export class Row implements Place {
 
   get uuid() {
     return uuidOf(this.id);
+  }
+
+  private get synced() {
+    return !this.maintenance && this.provision !== "enroll" && this.phase !== "moving";
   }
 
   /** Replaces the row's fields and reports whether its name or place changed. */
@@ -81,6 +87,7 @@ export class Row implements Place {
     this.site = site;
     this.rack = rack;
     this.unit = unit;
+    if (this.version && !this.synced) this.skippedAt = performance.now();
     const power = text(fields.power_state);
     if (power !== this.power) this.overdue = false;
     this.power = power;
@@ -104,9 +111,10 @@ export class Row implements Place {
 
   /** Records the age of the power state, given the power sync's interval in seconds (0 if it is off). */
   confirm(age: number | null, interval: number) {
-    const synced = interval > 0 && !this.maintenance && this.provision !== "enroll" && this.phase !== "moving";
+    // The BMC was not asked while the sync skipped the node, so that time does not count.
+    const syncedFor = this.skippedAt === undefined ? Infinity : (performance.now() - this.skippedAt) / 1000;
     this.age = age;
-    this.overdue = synced && age !== null && age > Math.max(3 * interval, 30);
+    this.overdue = interval > 0 && this.synced && age !== null && Math.min(age, syncedFor) > Math.max(3 * interval, 30);
     this.status = statusOf(this);
   }
 }

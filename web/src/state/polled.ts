@@ -28,7 +28,7 @@ export const clusterPoller = new Poller(
   () => (onClusterPage.value ? 500 : 10_000),
 );
 
-const LIVE_FIELDS = ["conductor", "power_confirmed_at", "sensor_health", "sensor_health_sensors"];
+const LIVE_FIELDS = ["conductor", "power_interface", "power_confirmed_at", "sensor_health", "sensor_health_sensors"];
 
 /** Also reads the addresses of BMCs, once: they would slow the first paint, and the watch keeps them current. */
 async function readLiveColumns() {
@@ -37,7 +37,8 @@ async function readLiveColumns() {
   const fleet = await get<Fleet>(`x/fleet?fields=${[...LIVE_FIELDS, ...(withBMCs ? BMC_FIELDS : [])]}`);
   const interval = me.value?.sync_power_state_interval ?? 60;
   await mergeColumns(fleet, (row, fields) => {
-    const confirmed = text(fields.power_confirmed_at);
+    // The power sync never reads fake hardware, whose age would grow until it counted as silent.
+    const confirmed = fields.power_interface !== "fake" && text(fields.power_confirmed_at);
     if (withBMCs) row.bmc ??= bmcOf(fields);
     row.conductor = text(fields.conductor);
     row.health = text(fields.sensor_health);

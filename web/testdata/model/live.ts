@@ -95,3 +95,13 @@ test("silent BMCs share a line whatever they were asked, and sensors only with t
     [3, 3, 1],
   );
 });
+
+test("a node that leaves maintenance has three rounds to be confirmed", () => {
+  const row = node("n", { maintenance: true });
+  row.update({ power_state: "power on", provision_state: "active" });
+  row.confirm(9999, 60);
+  equal(row.status, "on");
+  row.skippedAt! -= 181_000;
+  row.confirm(9999, 60);
+  equal(row.status, "unknown");
+});
