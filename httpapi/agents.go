@@ -7,9 +7,11 @@ import (
 	"cmp"
 	"crypto/rand"
 	"encoding/base64"
+	"errors"
 	"net/http"
 	"net/url"
 	"strings"
+	"time"
 
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
@@ -57,8 +59,37 @@ func lookUp(r *request) error {
 func (r *request) agentToken(n *node.Node) (string, error) {
 	var secret [32]byte
 	_, _ = rand.Read(secret[:]) // never fails (crypto/rand)
-	reply, err := ask[node.AgentToken](r, n.UUID, node.Lookup{Token: base64.RawURLEncoding.EncodeToString(secret[:])})
+	m := node.Lookup{Token: base64.RawURLEncoding.EncodeToString(secret[:])}
+	var reply node.AgentToken
+	err := r.outlastTakeover(func() (err error) {
+		reply, err = ask[node.AgentToken](r, n.UUID, m)
+		m.Retry = true
+		return err
+	})
 	return reply.Token, err
+}
+
+const (
+	agentRetryFor   = 20 * time.Second // an agent gives up on a request after 30 s
+	agentRetryPause = 250 * time.Millisecond
+)
+
+// outlastTakeover repeats an agent's idempotent request while the node's owner or the log's leader is being replaced. A lost
+// owner may have stored the token, and only this HTTP request can still deliver it. A refusal for overload is not repeated.
+func (r *request) outlastTakeover(try func() error) error {
+	end, logged := time.Now().Add(min(agentRetryFor, r.s.cfg.CommandWait)), r.ctx.UserValue(auditKey{})
+	for {
+		err := try()
+		if e, ok := errors.AsType[*node.Error](err); !ok || e.Kind != node.Unavailable || e.Ahead > 0 || time.Now().After(end) {
+			return err
+		}
+		select {
+		case <-time.After(agentRetryPause):
+			r.ctx.SetUserValue(auditKey{}, logged) // the audit line names the action once
+		case <-r.s.life.Done():
+			return err
+		}
+	}
 }
 
 // showToAgent answers with the node and the agent's configuration.
@@ -153,7 +184,8 @@ func heartbeat(r *request) error {
 	if err != nil {
 		return err
 	}
-	if _, err := r.do(n.UUID, node.Heartbeat{Callback: text["callback_url"], Version: text["agent_version"], Token: text["agent_token"], Certificate: text["agent_verify_ca"]}); err != nil {
+	beat := node.Heartbeat{Callback: text["callback_url"], Version: text["agent_version"], Token: text["agent_token"], Certificate: text["agent_verify_ca"]}
+	if err := r.outlastTakeover(func() error { _, err := r.do(n.UUID, beat); return err }); err != nil {
 		return err
 	}
 	r.empty(http.StatusAccepted)

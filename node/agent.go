@@ -10,7 +10,10 @@ import (
 
 type (
 	// Lookup is an agent's request for its node. Reply: AgentToken.
-	Lookup struct{ Token string } // a fresh token, issued to the first caller
+	Lookup struct {
+		Token string // drawn by the conductor for one HTTP request; the first lookup after a boot stores it
+		Retry bool   // an earlier attempt of the same HTTP request may have stored Token
+	}
 	// Heartbeat is a sign of life of an agent (spec agent.md section 3). The reply is nil.
 	Heartbeat struct {
 		Callback    string // URL of the agent's command API
@@ -49,12 +52,16 @@ func (m Lookup) apply(s *step) (Decision, error) {
 	if !n.ProvisionState.MayLookUp() {
 		return Decision{}, refuse(m.MsgName(), n, NotFound, "Resource could not be found.")
 	}
-	if str(n.DriverInternalInfo[agentToken]) != "" {
+	token := str(n.DriverInternalInfo[agentToken])
+	if m.Retry && subtle.ConstantTimeCompare([]byte(token), []byte(m.Token)) == 1 {
+		return Decision{Reply: AgentToken{token}}, nil
+	}
+	if token != "" {
 		s.d.Reply = AgentToken{Masked}
 		return s.sought()
 	}
 	n.DriverInternalInfo = With(n.DriverInternalInfo, agentToken, m.Token)
-	s.d.Reply = AgentToken(m)
+	s.d.Reply = AgentToken{m.Token}
 	s.lookedUp()
 	return s.commit()
 }
