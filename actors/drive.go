@@ -6,6 +6,7 @@ package actors
 import (
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
@@ -28,8 +29,8 @@ func (f *Fleet) drivePower(self *actor.PID, n *node.Node, e node.Effect) (node.D
 	if d == nil || d.Power == nil {
 		return node.Done{ReadErr: fmt.Sprintf("power interface %q is not built yet", n.Interfaces["power"])}, true
 	}
-	if e.Grace > 0 { // its agent or operating system is already switching it
-		if s, ok := f.watch(d, n, e.Want, 0, e.Grace); !ok {
+	if e.Grace > 0 && !d.Caps.Recorded { // the agent flushes its disks before it powers off; a recorded state never changes by itself
+		if s, ok := f.awaitShutdown(d, n, e); !ok {
 			return node.Done{}, false
 		} else if s.state == e.Want {
 			return node.Done{State: s.state}, true
@@ -117,4 +118,16 @@ func (f *Fleet) command(self *actor.PID, d *bmc.Driver, n *node.Node, e node.Eff
 func passes(err error) bool {
 	var b *bmc.Error
 	return errors.As(err, &b) && b.Later
+}
+
+// awaitShutdown polls a machine that is switching itself off, for at most e.Grace. The pause does not grow, because the
+// deployment stands still meanwhile. false = our own shutdown came first.
+func (f *Fleet) awaitShutdown(d *bmc.Driver, n *node.Node, e node.Effect) (s sight, ok bool) {
+	for end := time.Now().Add(e.Grace); s.state != e.Want && time.Now().Before(end); {
+		if !f.sleep(f.cfg.FirstRead * 2 / 3) {
+			return s, false
+		}
+		s.read(f, d, n, e.Grace)
+	}
+	return s, true
 }
