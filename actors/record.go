@@ -75,6 +75,7 @@ func (a *nodeActor) orphaned(c actor.Context) {
 // like one found at a start (S3, S13). So is one of an earlier incarnation of this conductor, whose last write the store applied only
 // now. An operation of another conductor is not touched (S4).
 func (a *nodeActor) resume(c actor.Context) {
+	a.watchPause(c)
 	n := a.n
 	if a.commit != nil || n == nil || n.Intent == nil || n.Quarantined != "" || a.f.draining.Load() ||
 		n.Intent.Owner.Name != a.f.cfg.Self.Name || a.effect == under(n) {
@@ -83,12 +84,28 @@ func (a *nodeActor) resume(c actor.Context) {
 	a.outcome(c, &outcome{msg: node.Activated{}})
 }
 
+// watchPause starts the effects of a pause if no commit has started them here. Otherwise the flow would stand until the next
+// heartbeat, or for ever if it waits for a timer or a download.
+func (a *nodeActor) watchPause(c actor.Context) {
+	n := a.n
+	if a.commit != nil || a.gone || n == nil || n.Paused == nil || n.Owner.Incarnation != a.f.cfg.Self.Incarnation || a.effect == under(n) {
+		return
+	}
+	for _, e := range n.PauseEffects() {
+		a.effect = under(n)
+		a.f.run(c.Self(), n, e)
+	}
+}
+
 // under names the operation and phase that a node is in, "" = none.
 func under(n *node.Node) string {
-	if n.Intent == nil {
-		return ""
+	switch {
+	case n.Intent != nil:
+		return n.Intent.ID + " " + strconv.Itoa(n.Intent.Count)
+	case n.Paused != nil:
+		return n.Paused.ID + " paused " + strconv.Itoa(n.Paused.Count)
 	}
-	return n.Intent.ID + " " + strconv.Itoa(n.Intent.Count)
+	return ""
 }
 
 // lost cleans up after a deleted node. by is the request that deleted it; nil = it was found deleted.

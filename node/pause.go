@@ -137,3 +137,14 @@ func (s *step) askAbout(st StepSpec, why string) (Decision, error) {
 	s.fail(s.n.ProvisionState.flow().history, "Nobody can tell whether step %s.%s has ended: %s. Look at the machine; then unhold the node, which runs the step again, or abort.", st.Interface, st.Step, why)
 	return s.commit()
 }
+
+// PauseEffects returns the read-only effects that watch a paused operation. The commit of a pause normally starts them;
+// an owner that missed that commit's answer, or claimed the node by another write, starts them from here.
+func (n *Node) PauseEffects() []Effect {
+	if n.Paused == nil || n.Intent != nil || n.Maintenance || n.Quarantined != "" {
+		return nil
+	}
+	s := step{n: n}
+	s.look(n.Paused)
+	return s.d.Effects
+}
