@@ -57,7 +57,7 @@ func (c *Conductor) listenBoot() error {
 func (c *Conductor) openImageCache(s *bootserver.Server) (err error) {
 	cfg := c.cfg.Images
 	cfg.Dir = cmp.Or(cfg.Dir, filepath.Join(c.cfg.DataDir, datadir.Images))
-	cfg.Folders, cfg.InUse, cfg.Logger = append(slices.Clone(s.Folders), bootserver.GRUBFolder), s.ImagesInUse, c.log
+	cfg.Folders, cfg.InUse, cfg.Logger = slices.Concat(s.Folders, bootserver.LoaderFolders()), s.ImagesInUse, c.log
 	cfg.KeepFree = 2 * int64(datadir.Disk{Dir: c.cfg.DataDir, MinFree: c.cfg.MinFree}.Watermark()) // images must never stop the log
 	if s.Cache, err = imagecache.Open(cfg); err != nil {
 		return err

@@ -136,6 +136,7 @@ func TestVirtualMediaURLs(t *testing.T) {
 	iso := b.request(200, "GET", first, nil)
 	token := regexp.MustCompile(`'ipa-agent-token=\w{32,}'`).FindString(iso)
 	require.NotEmpty(t, token)
+	require.Zero(t, strings.Count(iso, "\nappend "), "a UEFI node needs no ISOLINUX")
 	b.move("unhold", "manageable", nil)
 	b.request(403, "GET", first, nil)
 
@@ -159,6 +160,14 @@ func TestVirtualMediaURLs(t *testing.T) {
 	require.Equal(t, live.URL+"/ready.iso", b.cd())
 	b.move("deleted", "available", nil)
 	require.Empty(t, b.cd())
+}
+
+func TestVirtualMediaForLegacyBIOS(t *testing.T) {
+	t.Parallel()
+	b, _, _ := newMediaSite(t)
+	b.set("/properties/capabilities", "boot_mode:bios")
+	b.move("clean", "clean hold", map[string]any{"clean_steps": manualSteps("hold")})
+	require.Equal(t, 1, strings.Count(b.request(200, "GET", b.cd(), nil), "\nappend ipa-api-url="))
 }
 
 func TestAbortEjectsAndHTTPBootDeploys(t *testing.T) {

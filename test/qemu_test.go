@@ -31,12 +31,13 @@ func guestFolder(t *testing.T) string {
 }
 
 // awaitingGuest is a conductor whose node waits for its agent. The BMC is simulated, and qemu plays the machine.
-func awaitingGuest(t *testing.T, bootInterface string, args ...string) *bootSite {
+func awaitingGuest(t *testing.T, bootInterface, mode string, args ...string) *bootSite {
 	commands := httptest.NewTLSServer(http.NotFoundHandler()) // the guest takes none
 	t.Cleanup(commands.Close)
 	b := newBootSite(t, guestFolder(t), bootInterface, append(args,
 		"--agent-api-url", guestAPI, "--kernel-append-params", "console=ttyS0 quiet panic=-1 no_timer_check test-callback="+commands.URL)...)
 	b.set("/driver_info/external_http_url", "http://"+b.boot)
+	b.set("/properties/capabilities", "boot_mode:"+mode)
 	link := map[string]any{"id": "link-on-the-cd", "type": "phy", "ethernet_mac_address": b.fleet.MAC(0)}
 	b.set("/network_data", map[string]any{"links": []any{link}, "networks": []any{}, "services": []any{}})
 	b.move("provide", "clean wait", nil)
@@ -68,16 +69,22 @@ func (b *bootSite) userNetwork(id string) string {
 func (b *bootSite) card() string { return "virtio-net-pci,netdev=n,mac=" + b.fleet.MAC(0) }
 
 func TestQemuBootsByIPXE(t *testing.T) {
-	b := awaitingGuest(t, "ipxe")
+	b := awaitingGuest(t, "ipxe", "bios")
 	b.bootGuest("bios", b.fleet.MAC(0),
 		"-netdev", b.userNetwork("unknown"), "-device", "virtio-net-pci,netdev=unknown,mac=52:54:00:ff:ff:ff",
 		"-netdev", b.userNetwork("n"), "-device", b.card()+",bootindex=1")
 }
 
 func TestQemuBootsFromOurISO(t *testing.T) {
-	b, iso := awaitingGuest(t, "redfish-virtual-media"), t.TempDir()+"/cd.iso"
+	t.Run("UEFI", func(t *testing.T) { bootFromISO(t, "uefi", "uefi") })
+	t.Run("BIOS", func(t *testing.T) { bootFromISO(t, "bios", "bios") })
+	t.Run("UEFI with the CD of a BIOS node", func(t *testing.T) { bootFromISO(t, "bios", "uefi") })
+}
+
+func bootFromISO(t *testing.T, nodeMode, firmware string) {
+	b, iso := awaitingGuest(t, "redfish-virtual-media", nodeMode), t.TempDir()+"/cd.iso"
 	require.NoError(t, os.WriteFile(iso, []byte(b.request(200, "GET", b.cd(), nil)), 0o600))
-	b.bootGuest("uefi", "link-on-the-cd", "-drive", "if=none,id=cd,media=cdrom,file="+iso, "-device", "ide-cd,drive=cd,bootindex=1",
+	b.bootGuest(firmware, "link-on-the-cd", "-drive", "if=none,id=cd,media=cdrom,file="+iso, "-device", "ide-cd,drive=cd,bootindex=1",
 		"-drive", "if=none,id=again,format=raw,readonly=on,file="+iso, "-device", "virtio-blk-pci,drive=again", // for Linux, which has no CD driver here
 		"-netdev", b.userNetwork("n"), "-device", b.card()+",romfile=")
 }
@@ -109,7 +116,7 @@ func TestQemuBootsByDHCP(t *testing.T) {
 			conf := t.TempDir() + "/dnsmasq.conf"
 			require.NoError(t, os.WriteFile(conf, []byte("port=0\nno-ping\nleasefile-ro\ndhcp-range=10.0.2.20,10.0.2.30\n"+c.dnsmasq), 0o600))
 			runAs(t, "ip", nil, "netns", "exec", "site", "dnsmasq", "--no-daemon", "--conf-file="+conf)
-			b := awaitingGuest(t, "ipxe", "--boot-listen", "0.0.0.0:6386", "--tftp-listen", "0.0.0.0:69", "--proxy-dhcp-interfaces="+c.proxy)
+			b := awaitingGuest(t, "ipxe", "uefi", "--boot-listen", "0.0.0.0:6386", "--tftp-listen", "0.0.0.0:69", "--proxy-dhcp-interfaces="+c.proxy)
 			runAs(t, "socat", nil, "TCP4-LISTEN:6385,fork,reuseaddr", "TCP4:"+strings.TrimPrefix(b.api, "http://"))
 			b.bootGuest("uefi", b.fleet.MAC(0), "-netdev", "tap,id=n,ifname=guest,script=no,downscript=no", "-device", b.card()+",romfile=,bootindex=1")
 			require.Contains(t, b.p.out.String(), "fetched iPXE by TFTP")

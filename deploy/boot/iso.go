@@ -20,7 +20,7 @@ const (
 )
 
 // layout is the trailer of a template: the CD's size, and the offsets of the files that differ between nodes (0 = absent).
-type layout struct{ Size, GRUB, Network int64 }
+type layout struct{ Size, GRUB, Network, ISOLINUX int64 }
 
 // OpenISO returns one node's CD: a built Template of the given size, with the node's kernel parameters and network data in place.
 // Nothing is copied.
@@ -40,6 +40,11 @@ func OpenISO(template io.ReaderAt, size int64, p Params, networkData []byte) (*i
 	patches := map[int64][]byte{l.GRUB: []byte(grub), publisherOffset: padded([]byte(p.Media), publisherSize)}
 	if l.Network != 0 {
 		patches[l.Network] = padded(networkData, networkSize)
+	}
+	if l.ISOLINUX != 0 {
+		if patches[l.ISOLINUX], err = isolinuxConfig(p); err != nil {
+			return nil, err
+		}
 	}
 	return io.NewSectionReader(overlay{template, patches}, 0, l.Size), nil
 }

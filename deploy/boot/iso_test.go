@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"testing/iotest"
+
+	"github.com/stretchr/testify/require"
 )
 
 const debianGRUB = "/usr/lib/grub/x86_64-efi/monolithic/gcdx64.efi"
@@ -100,4 +102,27 @@ func TestOverlayAtAnyOffset(t *testing.T) {
 	if err := iotest.TestReader(io.NewSectionReader(o, 0, 10), []byte("ab234cdef9")); err != nil {
 		t.Error(err)
 	}
+}
+
+func TestISOForLegacyBIOS(t *testing.T) {
+	t.Parallel()
+	out, module := tempFile(t, ""), tool(t, "cat", "/usr/lib/syslinux/modules/bios/ldlinux.c32")
+	build := func(program string) error {
+		return Template{
+			Kernel: tempFile(t, "a kernel"), Ramdisk: tempFile(t, "a ramdisk"), Bootloader: tempFile(t, tool(t, "cat", debianGRUB)),
+			ISOLINUX: tempFile(t, program), LDLinux: tempFile(t, module),
+		}.Build(out, t.TempDir())
+	}
+	require.ErrorContains(t, build("<html>"), "not ISOLINUX")
+	require.NoError(t, build(tool(t, "cat", "/usr/lib/ISOLINUX/isolinux.bin")))
+	template := strings.NewReader(tool(t, "cat", out))
+	cd, err := OpenISO(template, template.Size(), Params{Token: "t0k3n"}, nil)
+	require.NoError(t, err)
+	data, _ := io.ReadAll(cd)
+	iso := tempFile(t, string(data))
+	require.Contains(t, tool(t, "isoinfo", "-d", "-i", iso), "Arch 0 (x86)")
+	require.Contains(t, tool(t, "isoinfo", "-R", "-i", iso, "-x", "/"+isolinuxConfigPath), "\nappend ipa-agent-token=t0k3n\n")
+	require.Equal(t, module, tool(t, "isoinfo", "-R", "-i", iso, "-x", "/isolinux/ldlinux.c32"))
+	_, err = OpenISO(template, template.Size(), Params{Append: strings.Repeat("x", maxCommandLine+1)}, nil)
+	require.ErrorContains(t, err, "shorten kernel_append_params")
 }

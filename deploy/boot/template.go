@@ -19,11 +19,12 @@ import (
 	"github.com/diskfs/go-diskfs/filesystem/iso9660"
 )
 
-// Template names the local files of a CD that UEFI firmware boots.
+// Template names the local files of a CD that UEFI firmware boots, and with ISOLINUX a legacy BIOS too.
 type Template struct {
-	Kernel, Ramdisk string
-	Bootloader      string // GRUB for CDs as an EFI program, or an image of an EFI system partition that holds one
-	Network         bool   // the CD is also a config drive with room for network_data.json
+	Kernel, Ramdisk   string
+	Bootloader        string // GRUB for CDs as an EFI program, or an image of an EFI system partition that holds one
+	ISOLINUX, LDLinux string // isolinux.bin and ldlinux.c32 of one version; "" = UEFI only
+	Network           bool   // the CD is also a config drive with room for network_data.json
 }
 
 // TemplateOverhead is the disk space that Build needs beyond a copy of its files.
@@ -61,6 +62,10 @@ func (t Template) Build(out, work string) error {
 	if t.Network {
 		options.VolumeIdentifier = "config-2"
 	}
+	if t.ISOLINUX != "" { // a BIOS reads only the first entry
+		bios := &iso9660.ElToritoEntry{Platform: iso9660.BIOS, Emulation: iso9660.NoEmulation, BootFile: "/" + isolinuxPath, BootTable: true}
+		options.ElTorito.Entries = append([]*iso9660.ElToritoEntry{bios}, options.ElTorito.Entries...)
+	}
 	if err := volume.Finalize(options); err != nil {
 		return err
 	}
@@ -96,6 +101,11 @@ func (t Template) populate(tree string) error {
 	for name, data := range files {
 		path := filepath.Join(tree, name)
 		if err := cmp.Or(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, data, 0o644)); err != nil {
+			return err
+		}
+	}
+	if t.ISOLINUX != "" {
+		if err := t.addISOLINUX(tree); err != nil {
 			return err
 		}
 	}
@@ -175,6 +185,9 @@ func (t Template) appendLayout(f *os.File) error {
 	places := map[string]*int64{grubPath: &l.GRUB}
 	if t.Network {
 		places[networkPath] = &l.Network
+	}
+	if t.ISOLINUX != "" {
+		places[isolinuxConfigPath] = &l.ISOLINUX
 	}
 	for name, offset := range places {
 		opened, err := volume.OpenFile(name, os.O_RDONLY)

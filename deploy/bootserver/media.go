@@ -10,9 +10,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/url"
 	"os"
-	"path/filepath"
 	"strings"
 	"time"
 
@@ -20,9 +18,6 @@ import (
 	"ferrite/deploy/image"
 	"ferrite/node"
 )
-
-// GRUBFolder is where Debian's package grub-efi-amd64-bin keeps GRUB for CDs. The cache must be allowed to read it.
-const GRUBFolder = "/usr/lib/grub/x86_64-efi/monolithic"
 
 // isoLifetime is long because a ramdisk instance boots its CD again after years. The node's record ends a URL, see isoSubject.
 const isoLifetime = 20 * 365 * 24 * time.Hour
@@ -49,23 +44,10 @@ func (s *Server) ISOURL(n *node.Node, bmcHost string) (string, error) {
 	return base + "/media/" + s.sign(s.isoSubject(n), isoLifetime) + "/" + n.UUID + ".iso", err
 }
 
-// bootloader is the URL of a node's GRUB.
-func (s *Server) bootloader(n *node.Node) (string, error) {
-	if named := cmp.Or(text(n.DriverInfo, "bootloader"), s.Bootloader); named != "" {
-		return named, nil
-	}
-	found := s.find("gcdx64.efi", GRUBFolder)
-	if found == "" {
-		return "", fmt.Errorf("an ISO image needs GRUB, and gcdx64.efi is neither in boot_folders nor in %s: install the package grub-efi-amd64-bin on each conductor, or set bootloader", GRUBFolder)
-	}
-	path, err := filepath.Abs(found)
-	return (&url.URL{Scheme: "file", Path: path}).String(), err
-}
-
 // CheckISO reports a file of a node's CD that the conductor cannot read.
 func (s *Server) CheckISO(n *node.Node, kernel, ramdisk string) error {
-	loader, err := s.bootloader(n)
-	for _, source := range []string{kernel, ramdisk, loader} {
+	loaders, err := s.bootloaders(n)
+	for _, source := range append([]string{kernel, ramdisk}, loaders...) {
 		if err == nil {
 			err = s.Cache.Reachable(source)
 		}
@@ -85,18 +67,22 @@ func (s *Server) PrepareISO(ctx context.Context, n *node.Node, wait time.Duratio
 // template returns the ISO template that all nodes with the same files share.
 func (s *Server) template(ctx context.Context, n *node.Node, wait time.Duration) (image.Image, error) {
 	kernel, ramdisk := s.BootFiles(n)
-	loader, err := s.bootloader(n)
+	loaders, err := s.bootloaders(n)
 	if err != nil {
 		return image.Image{}, err
 	}
-	name, network := "ISO template 1", len(n.NetworkData) > 0 // raise the number when the layout changes
+	name, network := "ISO template 2", len(n.NetworkData) > 0 // raise the number when the layout changes
 	if network {
 		name += " with network data"
 	}
 	return s.Cache.Build(ctx, image.Recipe{
-		Name: name, Inputs: []string{kernel, ramdisk, loader}, Overhead: boot.TemplateOverhead,
+		Name: name, Inputs: append([]string{kernel, ramdisk}, loaders...), Overhead: boot.TemplateOverhead,
 		Make: func(out, work string, in []string) error {
-			return boot.Template{Kernel: in[0], Ramdisk: in[1], Bootloader: in[2], Network: network}.Build(out, work)
+			t := boot.Template{Kernel: in[0], Ramdisk: in[1], Bootloader: in[2], Network: network}
+			if bios := in[3:]; len(bios) > 0 {
+				t.ISOLINUX, t.LDLinux = bios[0], bios[1]
+			}
+			return t.Build(out, work)
 		},
 	}, wait)
 }

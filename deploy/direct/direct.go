@@ -169,16 +169,3 @@ func (r *runner) offer(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc
 	l.Internal[managers] = versions
 	return bmc.StepResult{Learned: l}, nil
 }
-
-// powerOff has the agent shut the ramdisk down cleanly. A silent agent may be shutting down already: the power state decides.
-func (r *runner) powerOff(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc.StepResult, error) {
-	name := "standby.power_off"
-	if c.Node.Intent.StaysOn { // the BMC resets the machine next
-		name = "standby.sync"
-	}
-	_, err := command(ctx, a, c, name, map[string]any{})
-	if agent.Is(err, agent.Gone) {
-		err = nil
-	}
-	return bmc.StepResult{}, err
-}

@@ -4,16 +4,12 @@
 package direct
 
 import (
-	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
 	"net/url"
 	"strings"
 
-	"ferrite/bmc"
-	"ferrite/deploy/agent"
 	"ferrite/deploy/configdrive"
 	"ferrite/node"
 )
@@ -91,7 +87,7 @@ func imageArgs(n *node.Node, given map[string]any) (map[string]any, error) {
 				info[k] = v
 			}
 		}
-		info["root_mb"], info["deploy_boot_mode"], info["boot_option"] = megabytes(i["root_gb"]), bootMode(n), "local"
+		info["root_mb"], info["deploy_boot_mode"], info["boot_option"] = megabytes(i["root_gb"]), n.DeployBootMode(), "local"
 	}
 	args := map[string]any{"image_info": info, "configdrive": nil}
 	drive, err := configdrive.Pack(i["configdrive"], configdrive.Node{UUID: n.UUID, Name: n.Name})
@@ -128,48 +124,3 @@ func megabytes(gb any) any {
 }
 
 func str(m map[string]any, key string) string { s, _ := m[key].(string); return s }
-
-// bootMode is how the machine starts: by its instance, by its capabilities, else UEFI.
-func bootMode(n *node.Node) string {
-	if m := str(n.InstanceInfo, "deploy_boot_mode"); m != "" {
-		return m
-	}
-	text, _ := n.Properties["capabilities"].(string)
-	for _, c := range strings.Split(text, ",") {
-		if k, v, _ := strings.Cut(strings.TrimSpace(c), ":"); k == "boot_mode" && v != "" {
-			return v
-		}
-	}
-	return "uefi"
-}
-
-// bootLoader makes the machine start from what was written: UEFI firmware needs an entry for it, and images of a partition a boot loader.
-// It may be done twice.
-func (r *runner) bootLoader(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc.StepResult, error) {
-	mode := bootMode(c.Node)
-	if mode != "uefi" && !partitions(c.Node) {
-		return bmc.StepResult{}, nil
-	}
-	said, err := tell(ctx, a, "standby.get_partition_uuids", map[string]any{})
-	if err != nil {
-		return bmc.StepResult{}, err
-	}
-	if err := said.Err(); err != nil {
-		return bmc.StepResult{}, err
-	}
-	var ids map[string]any
-	if err := json.Unmarshal(said.Result, &ids); err != nil {
-		return bmc.StepResult{}, fmt.Errorf("the agent says nothing of the partitions: %w", err)
-	}
-	said, err = command(ctx, a, c, "image.install_bootloader", map[string]any{
-		"root_uuid": ids["root uuid"], "efi_system_part_uuid": ids["efi system partition uuid"], "prep_boot_part_uuid": ids["PReP Boot partition uuid"],
-		"target_boot_mode": mode,
-	})
-	if err == nil && !said.Ended() {
-		said, err = a.Wait(ctx, said.ID)
-	}
-	if err != nil {
-		return bmc.StepResult{}, err
-	}
-	return bmc.StepResult{}, said.Err()
-}

@@ -71,7 +71,7 @@ func TestHowAMachineStarts(t *testing.T) {
 		"uefi": {}, "bios": {Properties: map[string]any{"capabilities": "a:b, boot_mode:bios"}},
 		"efi2": {InstanceInfo: map[string]any{"deploy_boot_mode": "efi2"}, Properties: map[string]any{"capabilities": "boot_mode:bios"}},
 	} {
-		if got := bootMode(n); got != want {
+		if got := n.DeployBootMode(); got != want {
 			t.Errorf("%+v starts by %q, wanted %q", n, got, want)
 		}
 	}

@@ -91,8 +91,6 @@ func (r *runner) checkMedia(ctx context.Context, n *node.Node, iso, kernel, ramd
 		return errNoISOServer
 	case iso != "":
 		return r.cfg.Cache.Reachable(iso)
-	case n.BootMode == "bios" || bootMode(n) == "bios":
-		return errors.New("the node boots in BIOS mode, and the conductors make ISO images for UEFI only: set its boot mode to uefi, or name a ready-made image in deploy_iso")
 	}
 	return r.cfg.Server.CheckISO(n, kernel, ramdisk)
 }

@@ -1,0 +1,50 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package bootserver
+
+import (
+	"cmp"
+	"fmt"
+	"net/url"
+	"path/filepath"
+
+	"ferrite/node"
+)
+
+// loader is a boot program for CDs, and where Debian keeps it.
+type loader struct{ file, folder, debianPackage, purpose string }
+
+var (
+	grub     = loader{"gcdx64.efi", "/usr/lib/grub/x86_64-efi/monolithic", "grub-efi-amd64-bin", "GRUB"}
+	isolinux = loader{"isolinux.bin", "/usr/lib/ISOLINUX", "isolinux", "ISOLINUX for a node in BIOS mode"}
+	ldlinux  = loader{"ldlinux.c32", "/usr/lib/syslinux/modules/bios", "syslinux-common", isolinux.purpose}
+)
+
+// LoaderFolders are the folders of Debian's boot programs for CDs. The cache must be allowed to read them.
+func LoaderFolders() []string { return []string{grub.folder, isolinux.folder, ldlinux.folder} }
+
+// bootloaders returns the URL of a node's GRUB, and for a node in BIOS mode also those of isolinux.bin and ldlinux.c32.
+func (s *Server) bootloaders(n *node.Node) (_ []string, err error) {
+	efi := cmp.Or(text(n.DriverInfo, "bootloader"), s.Bootloader)
+	if efi == "" {
+		if efi, err = s.loaderURL(grub); err != nil {
+			return nil, fmt.Errorf("%w, or set bootloader", err)
+		}
+	}
+	if n.BootMode != "bios" && n.DeployBootMode() != "bios" {
+		return []string{efi}, nil
+	}
+	program, err := s.loaderURL(isolinux)
+	module, errModule := s.loaderURL(ldlinux)
+	return []string{efi, program, module}, cmp.Or(err, errModule)
+}
+
+func (s *Server) loaderURL(l loader) (string, error) {
+	found := s.find(l.file, l.folder)
+	if found == "" {
+		return "", fmt.Errorf("an ISO image needs %s, and %s is neither in boot_folders nor in %s: install the package %s on each conductor", l.purpose, l.file, l.folder, l.debianPackage)
+	}
+	path, err := filepath.Abs(found)
+	return (&url.URL{Scheme: "file", Path: path}).String(), err
+}

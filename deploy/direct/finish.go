@@ -1,0 +1,92 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package direct
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"time"
+
+	"ferrite/bmc"
+	"ferrite/deploy/agent"
+)
+
+const (
+	bootLoaderTimeout = 10 * time.Minute // as in Ironic
+	poweredOffAfter   = 2 * time.Second  // of silence, from an agent that may have been told to power off
+)
+
+// lastCommand returns the agent's newest command, or a zero one.
+func lastCommand(ctx context.Context, a *agent.Agent) (agent.Command, error) {
+	said, err := a.Commands(ctx)
+	if err != nil || len(said.Commands) == 0 {
+		return agent.Command{}, err
+	}
+	return said.Commands[len(said.Commands)-1], nil
+}
+
+// bootLoader makes the machine start from what was written: UEFI firmware needs an entry for it, and images of a partition a boot loader.
+// After a takeover it adopts the command of the previous owner.
+func (r *runner) bootLoader(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc.StepResult, error) {
+	mode := c.Node.DeployBootMode()
+	if mode != "uefi" && !partitions(c.Node) {
+		return bmc.StepResult{}, nil
+	}
+	if c.Again {
+		if last, _ := lastCommand(ctx, a); last.Name == "install_bootloader" { // without an answer, repeating it is harmless
+			return bmc.StepResult{}, awaitBootLoader(ctx, a, last)
+		}
+	}
+	said, err := tell(ctx, a, "standby.get_partition_uuids", map[string]any{})
+	if err != nil {
+		return bmc.StepResult{}, err
+	}
+	if err := said.Err(); err != nil {
+		return bmc.StepResult{}, err
+	}
+	var ids map[string]any
+	if err := json.Unmarshal(said.Result, &ids); err != nil {
+		return bmc.StepResult{}, fmt.Errorf("the agent says nothing of the partitions: %w", err)
+	}
+	said, err = command(ctx, a, c, "image.install_bootloader", map[string]any{
+		"root_uuid": ids["root uuid"], "efi_system_part_uuid": ids["efi system partition uuid"], "prep_boot_part_uuid": ids["PReP Boot partition uuid"],
+		"target_boot_mode": mode,
+	})
+	if err != nil {
+		return bmc.StepResult{}, err
+	}
+	return bmc.StepResult{}, awaitBootLoader(ctx, a, said)
+}
+
+// awaitBootLoader waits for the outcome of install_bootloader. The node is locked meanwhile, so the wait must end.
+func awaitBootLoader(ctx context.Context, a *agent.Agent, c agent.Command) (err error) {
+	ctx, cancel := context.WithTimeout(ctx, bootLoaderTimeout)
+	defer cancel()
+	if !c.Ended() {
+		if c, err = a.Wait(ctx, c.ID); err != nil {
+			return fmt.Errorf("waiting up to %s for install_bootloader: %w", bootLoaderTimeout, err)
+		}
+	}
+	return c.Err()
+}
+
+// powerOff has the agent shut the ramdisk down cleanly. A silent agent may be shutting down already: the power state decides.
+func (r *runner) powerOff(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc.StepResult, error) {
+	name := "standby.power_off"
+	if c.Node.Intent.StaysOn { // the BMC resets the machine next
+		name = "standby.sync"
+	} else if c.Again {
+		soon, cancel := context.WithTimeout(ctx, poweredOffAfter)
+		defer cancel()
+		if last, err := lastCommand(soon, a); last.Name == "power_off" || agent.Is(err, agent.Gone) {
+			return bmc.StepResult{}, ctx.Err()
+		}
+	}
+	_, err := command(ctx, a, c, name, map[string]any{})
+	if agent.Is(err, agent.Gone) {
+		err = nil
+	}
+	return bmc.StepResult{}, err
+}

@@ -1,0 +1,48 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package direct
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"ferrite/bmc"
+	"ferrite/node"
+)
+
+// noPermit makes every attempt to command the agent fail.
+type noPermit struct{}
+
+func (noPermit) OK(context.Context) error { return bmc.ErrPermit }
+func (noPermit) Live() bool               { return false }
+
+func TestNewOwnerDoesNotRepeatTheLastCommands(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		step, last string
+		want       error
+	}{
+		{"prepare_instance_boot", "install_bootloader", nil},
+		{"prepare_instance_boot", "get_partition_uuids", bmc.ErrPermit},
+		{"tear_down_agent", "power_off", nil},
+		{"tear_down_agent", "", nil}, // the machine is off
+	} {
+		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			if c.last == "" {
+				panic(http.ErrAbortHandler)
+			}
+			command := fmt.Sprintf(`"id":"1","command_name":%q,"command_status":"SUCCEEDED","command_result":{}`, c.last)
+			fmt.Fprintf(w, `{"started_at":1,"commands":[{%s}],%[1]s}`, command)
+		}))
+		t.Cleanup(s.Close)
+		n := &node.Node{Intent: &node.Intent{}, DriverInternalInfo: map[string]any{"agent_url": s.URL}}
+		_, err := New(Config{}).Steps.RunStep(t.Context(), bmc.StepCall{Node: n, Step: node.StepSpec{Interface: "deploy", Step: c.step}, Permit: noPermit{}, Again: true})
+		require.ErrorIs(t, err, c.want, "%+v", c)
+	}
+}
