@@ -4,6 +4,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -44,13 +45,18 @@ func Deploy(ctx context.Context, cfg DeployConfig) (*Report, error) {
 	}
 	r := newReport("deploy", cfg.BMCs, cfg.Rounds)
 	r.Notes = append(r.Notes, "From the first request to the last active machine. BMCs and agents are simulated by one process and pause as real ones do, "+
-		"but boot and write at once; the image comes from the bench. The CPU is all that the conductor used meanwhile, its log and new TLS connections included.")
+		"but boot and write at once; the image comes from the bench. The CPU is all that the conductor used meanwhile, its log and new TLS connections included. "+
+		"Power is the time until a request for an idle fake-hardware node is accepted, measured in one more round.")
 	row := r.row("ferrite, direct deploy", "")
 	for i := range cfg.Rounds {
 		cfg.say("round %d of %d: installing %d machines", i+1, cfg.Rounds, cfg.BMCs)
 		if err := s.round(row); err != nil {
 			return nil, err
 		}
+	}
+	cfg.say("one more round, with power requests")
+	if err := s.powerRound(row); err != nil {
+		return nil, err
 	}
 	r.sum()
 	r.Charts = []Chart{{
@@ -202,10 +208,7 @@ func (s *installation) round(row *Row) error {
 	go func() { asked <- s.each(func(i int) error { return s.api.SetProvision(s.ctx, ident(i), "active") }) }()
 	times, failed, err := s.watch(start)
 	took := time.Since(start)
-	if e := <-asked; e != nil {
-		return e
-	}
-	if err != nil {
+	if err := cmp.Or(<-asked, err); err != nil {
 		return err
 	}
 	cpuNow, commitsNow, err := s.used()
@@ -213,11 +216,9 @@ func (s *installation) round(row *Row) error {
 		return err
 	}
 	slices.Sort(times)
-	curve, err := s.curve(start)
-	if err != nil {
+	if err := s.chartActive(start); err != nil {
 		return err
 	}
-	s.curves = append(s.curves, curve)
 	row.add("seconds_to_last_active", took.Seconds())
 	row.add("cpu_ms_per_deploy", (cpuNow-cpu)/1e3/float64(s.cfg.BMCs))
 	row.add("commits_per_deploy", (commitsNow-commits)/float64(s.cfg.BMCs))
@@ -227,25 +228,6 @@ func (s *installation) round(row *Row) error {
 		row.Note = failed[0]
 	}
 	return s.each(func(i int) error { return s.turn(i, "deleted", node.Available) })
-}
-
-// curve tells when the machines became active, by what the conductor says of each.
-func (s *installation) curve(start time.Time) (Curve, error) {
-	nodes, err := s.api.ListNodes(s.ctx, client.Query{Fields: []string{"provision_state", "provision_updated_at"}})
-	if err != nil {
-		return Curve{}, err
-	}
-	c := Curve{Name: fmt.Sprintf("round %d", len(s.curves)+1), Colour: len(s.curves) + 1}
-	for _, n := range nodes {
-		if n.ProvisionState == node.Active && n.ProvisionUpdatedAt != nil {
-			c.X = append(c.X, n.ProvisionUpdatedAt.Sub(start).Seconds())
-		}
-	}
-	slices.Sort(c.X)
-	for i := range c.X {
-		c.Y = append(c.Y, float64(i+1)/float64(s.cfg.BMCs))
-	}
-	return c, nil
 }
 
 // used is what the conductor has needed so far: us of CPU, and entries of the log.

@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"strings"
 
 	"ferrite/conductor"
 	"ferrite/sim"
@@ -47,17 +48,19 @@ func newYardWorker(ctx context.Context, s setup) (role, error) {
 	return yardWorker{simWorker{f}, farm, s.BMCs}, nil
 }
 
-// do tells the addresses of the machines' network cards, their heartbeats as Seen, and as Count the steps that ran again.
+// do tells the addresses of the machines' network cards, their heartbeats as Seen, as Count the mutating commands that ran again,
+// and as Lost the boots beyond the two of one deployment.
 func (w yardWorker) do(context.Context, request) (a reply, _ error) {
 	for i := range w.n {
 		a.Names = append(a.Names, w.f.MAC(i))
 		ledger, ran := w.farm.Look(i), map[string]bool{}
 		a.Seen += ledger.Heartbeats
+		a.Lost += uint64(max(ledger.Boots-2, 0))
 		for _, c := range ledger.Commands {
-			if c.Step != "" && ran[c.Step] {
+			if ran[c.Name+c.Step] && !strings.Contains(c.Name, ".get_") {
 				a.Count++
 			}
-			ran[c.Step] = true
+			ran[c.Name+c.Step] = true
 		}
 	}
 	return a, nil

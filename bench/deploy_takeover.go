@@ -18,23 +18,29 @@ import (
 )
 
 // takeoverStep keeps the first deployments running until the last one has been accepted.
-const takeoverStep = 3 * time.Second
+const takeoverStep = 2 * time.Second
 
 // DeployTakeover kills one of three conductors while all machines are being installed. Each round has a new cluster.
 func DeployTakeover(ctx context.Context, cfg DeployConfig) (*Report, error) {
 	r := newReport("deploy-takeover", cfg.BMCs, cfg.Rounds)
 	r.Notes = append(r.Notes, fmt.Sprintf("One of three conductors gets SIGKILL when the last request has been accepted; it owns about a third of the nodes. "+
 		"Machines and requests use a survivor. A deployment has moved on when its new owner has finished a part of a step, "+
-		"which includes the agent's %s for a step. Times count from the kill.", takeoverStep))
+		"or the agent has accepted a step from it. A step takes the agent %s. Times count from the kill.", takeoverStep))
 	row := r.row("ferrite, owner killed", "")
+	var curves []Curve
 	for range cfg.Rounds {
-		s := &installation{ctx: ctx, cfg: cfg, crew: crew{ctx: ctx, self: cfg.Self, dir: cfg.Dir}}
+		s := &installation{ctx: ctx, cfg: cfg, crew: crew{ctx: ctx, self: cfg.Self, dir: cfg.Dir}, curves: curves}
 		err := s.killOwner(row)
 		if s.close(); err != nil {
 			return nil, err
 		}
+		curves = s.curves
 	}
 	r.sum()
+	r.Charts = []Chart{{
+		Name: "takeover", Title: "Deployments of a killed conductor",
+		X: "seconds after the kill", Y: "share that has moved on", Share: true, Steps: true, Curves: curves,
+	}}
 	return r, nil
 }
 
@@ -85,6 +91,8 @@ func (s *installation) killOwner(row *Row) error {
 	if err != nil {
 		return err
 	}
+	s.addCurve(resumed.Values, len(resumed.Values))
+	row.Note = resumed.Text
 	_, failed, err := s.watch(killed)
 	if err != nil {
 		return err
@@ -95,6 +103,7 @@ func (s *installation) killOwner(row *Row) error {
 	row.add("moved_on_p50_s", percentile(resumed.Values, 50))
 	row.add("moved_on_max_s", slices.Max(resumed.Values))
 	row.add("steps_run_twice", float64(ledgers.Count))
+	row.add("extra_boots", float64(ledgers.Lost))
 	row.add("failed", float64(len(failed)))
 	if len(failed) > 0 {
 		row.Note = failed[0]
@@ -120,7 +129,8 @@ func (m *member) resumed(ctx context.Context, dead string) (a reply, _ error) {
 			switch i := cmp.Or(n.Intent, n.Paused); {
 			case i != nil && n.Owner.Name == dead: // its last entries may arrive after its death
 				stalled[id] = i
-			case i == nil || i.Part != was.Part || len(i.Steps) != len(was.Steps) || i.Waits == node.WaitPerson:
+			case i == nil || i.Part != was.Part || len(i.Steps) != len(was.Steps) || i.Task != was.Task || i.Waits == node.WaitPerson:
+				a.Text = fmt.Sprintf("the last to move on was in phase %q", was.Phase)
 				a.Values = append(a.Values, time.Since(began).Seconds())
 				delete(stalled, id)
 			}

@@ -34,6 +34,9 @@ func DeployWaiting(ctx context.Context, cfg DeployConfig) (*Report, error) {
 		}
 	}
 	r.sum()
+	r.Charts = []Chart{{
+		Name: "waiting", Title: fmt.Sprintf("%d waiting agents", cfg.BMCs), X: "seconds", Y: "CPU of the conductor, % of a core", Curves: s.curves,
+	}}
 	return r, nil
 }
 
@@ -62,7 +65,7 @@ func (s *installation) observe(row *Row) error {
 	before, errYard := s.yard.ask(request{})
 	cpu, commits, err := s.used()
 	began := time.Now()
-	if err := cmp.Or(err, errYard, pause(s.ctx, s.cfg.For)); err != nil {
+	if err := cmp.Or(err, errYard, s.chartCPU(cpu)); err != nil {
 		return err
 	}
 	cpuNow, commitsNow, err := s.used()
@@ -72,4 +75,24 @@ func (s *installation) observe(row *Row) error {
 	row.add("heartbeats", float64(after.Seen-before.Seen))
 	row.add("log_entries", commitsNow-commits)
 	return cmp.Or(err, errYard)
+}
+
+// chartCPU waits for the length of a round and samples the conductor's CPU time, which starts at cpu.
+func (s *installation) chartCPU(cpu float64) error {
+	const samples = 18
+	c, began, last := s.nextCurve(), time.Now(), 0.0
+	for range samples {
+		if err := pause(s.ctx, s.cfg.For/samples); err != nil {
+			return err
+		}
+		a, err := s.at.ask(request{Do: "cpu"})
+		if err != nil {
+			return err
+		}
+		now := time.Since(began).Seconds()
+		c.X, c.Y = append(c.X, now), append(c.Y, (a.Sample.CPU-cpu)/(now-last)/1e4)
+		cpu, last = a.Sample.CPU, now
+	}
+	s.curves = append(s.curves, c)
+	return nil
 }
