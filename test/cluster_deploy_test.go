@@ -89,19 +89,22 @@ func (c chart) learn(x *expedition) {
 // another point. The others finish the work as if undisturbed.
 func TestClusterDeploysOutliveTheirOwner(t *testing.T) {
 	t.Parallel()
-	x := newExpedition(t)
-	x.travels(func() {
-		x.victim.p.kill()
-		x.each(x.again)
-		x.each(func(v *traveller) { x.arrives(v, v.journey()) })
-	}, 0, 1)
+	x := newExpedition(t, false)
+	x.travels(x.killOwner, 0, 1)
+}
+
+// killOwner kills the victim and waits until the others have ended its flows.
+func (x *expedition) killOwner() {
+	x.victim.p.kill()
+	x.each(x.again)
+	x.each(func(v *traveller) { x.arrives(v, v.journey()) })
 }
 
 // TestClusterDeploysOutliveAPause pauses the owner instead, for longer than a permit lasts. Its pending work must not run afterwards,
 // including a rebuild that was requested again in the meantime.
 func TestClusterDeploysOutliveAPause(t *testing.T) {
 	t.Parallel()
-	x := newExpedition(t)
+	x := newExpedition(t, false)
 	x.travels(x.pauseOwner, 4)
 }
 

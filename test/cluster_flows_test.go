@@ -27,7 +27,7 @@ type failpoint struct {
 }
 
 // flowKillpoints are the boundaries at which these flows differ from the others; in the long form, all.
-func flowKillpoints() []failpoint {
+func flowKillpoints(media bool) []failpoint {
 	if !long() {
 		return []failpoint{
 			{0, "after-reply", 3},   // the machine is on, and the log does not know
@@ -46,6 +46,9 @@ func flowKillpoints() []failpoint {
 	var all []failpoint
 	for j := range rescueJourneys {
 		for place, passes := range map[string]int{"before-intent": 2, "after-intent": 2, "before-send": 4, "in-step": 1, "after-reply": 4, "after-result": 2} {
+			if media {
+				passes += mediaPasses[place]
+			}
 			for pass := range passes {
 				all = append(all, failpoint{j, place, pass + 1})
 			}
@@ -58,10 +61,7 @@ func flowKillpoints() []failpoint {
 // and booted into a ramdisk instance.
 func TestClusterInspectionAndRescueOutliveTheirOwner(t *testing.T) {
 	t.Parallel()
-	interruptFlows(t, func(x *expedition) {
-		x.victim.p.kill()
-		x.each(x.again)
-	})
+	interruptFlows(t, false, (*expedition).killOwner)
 }
 
 // TestClusterInspectionAndRescueOutliveAPause stops that conductor instead, at every boundary.
@@ -70,12 +70,12 @@ func TestClusterInspectionAndRescueOutliveAPause(t *testing.T) {
 		t.Skip("make chaos runs it")
 	}
 	t.Parallel()
-	interruptFlows(t, (*expedition).pauseOwner)
+	interruptFlows(t, false, (*expedition).pauseOwner)
 }
 
-func interruptFlows(t *testing.T, interrupt func(*expedition)) {
-	points := flowKillpoints()
-	x := enrollExpedition(t, len(points), "--agent-speed", "2") // an agent gives up on its inventory after five tries
+func interruptFlows(t *testing.T, media bool, interrupt func(*expedition)) {
+	points := flowKillpoints(media)
+	x := enrollExpedition(t, len(points), media, "--agent-speed", "2") // an agent gives up on its inventory after five tries
 	x.each(func(v *traveller) {
 		at := points[v.next]
 		v.own, v.place, v.pass = &rescueJourneys[at.journey], at.place, at.pass

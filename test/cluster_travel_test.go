@@ -39,16 +39,17 @@ type expedition struct {
 	*yard
 	victim *site
 	file   string // of its failpoints
+	media  bool
 	group  []*traveller
 }
 
-func newExpedition(t *testing.T) *expedition {
+func newExpedition(t *testing.T, media bool) *expedition {
 	t.Helper()
 	size := 10
 	if long() {
 		size = 20
 	}
-	x := enrollExpedition(t, size)
+	x := enrollExpedition(t, size, media)
 	x.each(func(v *traveller) { x.reach(v, journeys[:2]...) })
 	return x
 }
@@ -64,19 +65,27 @@ func (x *expedition) reach(v *traveller, way ...journey) {
 	}
 }
 
-// enrollExpedition makes size manageable nodes that one conductor owns.
-func enrollExpedition(t *testing.T, size int, simFlags ...string) *expedition {
+// enrollExpedition makes size manageable nodes that one conductor owns. With media they boot from a virtual CD.
+func enrollExpedition(t *testing.T, size int, media bool, simFlags ...string) *expedition {
 	t.Helper()
 	dir, bin := t.TempDir(), killable(t)
-	x := &expedition{yard: newYard(t, bin, func(s *site) []string { return []string{"FAILPOINTS_FILE=" + filepath.Join(dir, s.name())} }, 5*size, simFlags...)}
+	redfish := ""
+	if media {
+		redfish = fmt.Sprintf(":%d", freePort(t, "tcp"))
+		simFlags = append(simFlags, "--redfish", redfish, "--redfish-plain")
+	}
+	x := &expedition{media: media, yard: newYard(t, bin, func(s *site) []string { return []string{"FAILPOINTS_FILE=" + filepath.Join(dir, s.name())} }, 5*size, simFlags...)}
 	of := map[*site][]*traveller{}
 	for i := 0; x.victim == nil; i++ {
 		if i == 5*size {
 			t.Fatalf("of %d machines no conductor has %d: the hash places badly", i, size)
 		}
-		doc := x.must(http.StatusCreated, "POST", "/v1/nodes", map[string]any{
-			"driver": "ipmi", "name": fmt.Sprintf("m%d", i), "deploy_interface": "direct", "driver_info": x.farm.driverInfo(i),
-		})
+		fields := map[string]any{"driver": "ipmi", "name": fmt.Sprintf("m%d", i), "deploy_interface": "direct", "driver_info": x.farm.driverInfo(i)}
+		if media {
+			fields["driver"], fields["boot_interface"] = "redfish", "redfish-virtual-media"
+			fields["driver_info"] = map[string]any{"redfish_address": "http://" + x.farm.address(i) + redfish, "redfish_username": "admin", "redfish_password": "password"}
+		}
+		doc := x.must(http.StatusCreated, "POST", "/v1/nodes", fields)
 		id, _ := doc["uuid"].(string)
 		var at *site
 		until(t, "all to agree on a node's owner", func() bool { at = x.placed(id); return at != nil })
@@ -213,6 +222,9 @@ func (x *expedition) judge(v *traveller) {
 	x.t.Helper()
 	if v.lost {
 		return
+	}
+	if x.media {
+		x.checkDrive(v)
 	}
 	told := x.ledger(v.machine).Commands[v.told:]
 	names, twice := steps(told)

@@ -390,7 +390,7 @@ func newFarm(t *testing.T, bmcs int, args ...string) *farm {
 	return f
 }
 
-func (f *farm) address(i int) string { return fmt.Sprintf("127.1.0.%d", 1+i) }
+func (f *farm) address(i int) string { return fmt.Sprintf("127.1.%d.%d", (1+i)/256, (1+i)%256) }
 
 func (f *farm) driverInfo(i int) map[string]any {
 	return map[string]any{"ipmi_address": f.address(i), "ipmi_port": f.port, "ipmi_username": "admin", "ipmi_password": "password"}
