@@ -33,6 +33,8 @@ type (
 		bare   bool // its entry was too big: it goes without notices and history
 		tries  int  // number of failed commits
 		reply  any  // the reply that the last attempt would have sent to the waiters
+
+		leave func() // frees its slot of the flow gate; nil = it has none
 	}
 	// committed is the store's answer to the commit under way.
 	committed struct {
@@ -251,6 +253,10 @@ func (a *nodeActor) request(c actor.Context, q *call) {
 	}
 	if m, ok := q.msg.(node.UpdateNode); ok && a.newLogin(q, d.Node) {
 		a.prove(c, q, m, d.Node)
+		return
+	}
+	if err := a.f.reserveFlow(q.msg, d.Node); err != nil {
+		q.answer(nil, err)
 		return
 	}
 	a.submit(c, &pending{d: d, c: q})

@@ -135,6 +135,9 @@ func encoded(enc Encoder, log *slog.Logger, notices []node.Notice) []persistence
 func (a *nodeActor) committed(c actor.Context, m *committed) {
 	p := a.commit
 	a.commit, a.now = nil, p
+	if p.c != nil {
+		a.f.releaseFlow(p.c.msg, a.uuid)
+	}
 	if m.err == nil {
 		a.accepted(c, p, m.rev)
 	} else {

@@ -29,6 +29,9 @@ func (f *Fleet) begin() bool {
 
 // settled releases an outcome that is fully handled; o may be nil.
 func (f *Fleet) settled(o *outcome) {
+	if o != nil && o.leave != nil {
+		o.leave()
+	}
 	if o != nil && o.held {
 		o.held = false
 		f.running.Done()

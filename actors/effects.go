@@ -4,6 +4,7 @@
 package actors
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -60,6 +61,9 @@ func (f *Fleet) run(self *actor.PID, n *node.Node, e node.Effect) {
 			failpoint("taken", n.UUID)
 		}
 		failpoint("after-reply", n.UUID)
+		if i := cmp.Or(n.Intent, n.Paused); i != nil && i.Agent {
+			o.leave = f.flows.enter(f.ctx)
+		}
 		f.report(n.UUID, self, o, o)
 	}()
 }

@@ -48,6 +48,9 @@ type Fleet struct {
 	lineRetries sync.Map // operation id -> context.CancelFunc
 	parentIndex parentIndex
 	turns       turns
+	flows       flowGate
+	newFlows    flowGate
+	starting    startingFlows
 	sensorReads sensorReads
 	stats       counters
 	times       vendors
@@ -73,6 +76,7 @@ func New(cfg Config) *Fleet {
 		actor.WithDispatcher(&dispatcher{work: make(chan func()), closed: f.closed}))
 	f.sweep = newSweep(f)
 	f.parentIndex.orphans = make(chan struct{}, 1)
+	f.flows, f.newFlows = newFlowGate(), newFlowGate()
 	return f
 }
 
@@ -264,6 +268,10 @@ func (f *Fleet) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg)
 	defer f.stats.waiting.Add(-1)
 	if err := f.crowded(uuid, meta.Rank, m); err != nil {
 		return nil, err
+	}
+	if gate := f.gateOf(uuid, m); gate != nil {
+		leave := gate.enter(ctx)
+		defer leave()
 	}
 	c := &call{meta: meta, msg: m, reply: make(chan reply, 1), ctx: ctx}
 	f.deliver(uuid, c)

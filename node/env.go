@@ -26,6 +26,8 @@ type Policy struct {
 	OffInCleanFail       bool          `setting:"poweroff_in_cleanfail"`
 	OffInServiceFail     bool          `setting:"poweroff_in_servicefail"`
 	BootRetry            time.Duration `setting:"pxe.boot_retry_timeout"`
+	MaxDeploys           int           `setting:"max_concurrent_deploy"`
+	MaxCleans            int           `setting:"max_concurrent_clean"`
 	AutomatedClean       bool          `setting:"automated_clean"`
 	CleanPriorities      []string      `setting:"clean_step_priority_override"`
 	DeleteAvailable      bool          `setting:"allow_deleting_available_nodes"`

@@ -134,21 +134,21 @@ type Intent struct {
 	Sync    bool          // opened by power sync: the failure counter is written with the result (P4)
 	Manual  bool          // manual cleaning: ends in manageable
 	Steps   []StepSpec    // steps still to run, the running one first
-	Agent   bool          // flows: an agent that the machine boots does the work
-	Part    int           // number of finished parts of Steps[0]
-	Task    string        // ID of the remote task that runs Steps[0], such as an agent's command
-	Stop    bool          // it ends after the step that runs: an abort was asked for
-	Waits   Wait          // Paused: for what
-	Till    time.Time     // Paused: the deadline; zero = none
-	Sought  time.Time     // time of a lookup that got no token since the last boot, as a restarted agent sends; zero = none
-	Tries   int           // how often the first of Steps has failed
-	Revived int           // how often a lost agent was booted again
+	Agent   bool          `json:",omitzero"` // flows: an agent that the machine boots does the work
+	Part    int           `json:",omitzero"` // number of finished parts of Steps[0]
+	Task    string        `json:",omitzero"` // ID of the remote task that runs Steps[0], such as an agent's command
+	Stop    bool          `json:",omitzero"` // it ends after the step that runs: an abort was asked for
+	Waits   Wait          `json:",omitzero"` // Paused: for what
+	Till    time.Time     `json:",omitzero"` // Paused: the deadline; zero = none
+	Sought  time.Time     `json:",omitzero"` // time of a lookup that got no token since the last boot, as a restarted agent sends; zero = none
+	Tries   int           `json:",omitzero"` // how often the first of Steps has failed
+	Revived int           `json:",omitzero"` // how often a lost agent was booted again
 
-	Inventoried bool // inspection: the agent's inventory is stored
-	Netboot     bool // the instance boots from the network, not from the disk
-	Media       bool // ramdisks boot from a virtual CD, not from the network
-	Replanned   int  // how often the agent has refused a step because its hardware managers changed
-	StaysOn     bool // disable_power_off: the steps reset the machine instead of switching it off and on
+	Inventoried bool `json:",omitzero"` // inspection: the agent's inventory is stored
+	Netboot     bool `json:",omitzero"` // the instance boots from the network, not from the disk
+	Media       bool `json:",omitzero"` // ramdisks boot from a virtual CD, not from the network
+	Replanned   int  `json:",omitzero"` // how often the agent has refused a step because its hardware managers changed
+	StaysOn     bool `json:",omitzero"` // disable_power_off: the steps reset the machine instead of switching it off and on
 	Seen        Sign `json:",omitzero"` // of this boot
 
 	Inserted    bool     `json:",omitzero"` // the virtual drive may hold this flow's CD
@@ -164,9 +164,9 @@ type StepSpec struct {
 	Step      string
 	Priority  int
 	Args      map[string]any
-	Agent     bool // the agent on the machine does it
-	Reboot    bool // it is over once the machine has booted the agent again
-	Kept      bool // it must not be aborted
+	Agent     bool `json:",omitzero"` // the agent on the machine does it
+	Reboot    bool `json:",omitzero"` // it is over once the machine has booted the agent again
+	Kept      bool `json:",omitzero"` // it must not be aborted
 
 	OnChildren bool     `json:",omitzero"` // it runs on the node's children instead
 	Children   []string `json:",omitzero"` // OnChildren: UUIDs that limit it; none = all

@@ -22,6 +22,9 @@ func (c *Config) Effective() []Row {
 		if note == "" && (v.text == "0" || v.text == "0s") {
 			note = o.Zero
 		}
+		if c.unset(o) {
+			note = "not applied unless it is set"
+		}
 		out = append(out, Row{o.Key, v.text, v.source, note})
 	}
 	return out

@@ -77,6 +77,9 @@ func (c *Config) fill(f field) {
 	}
 }
 
+// unset reports whether an opt-in setting was left out.
+func (c *Config) unset(o Option) bool { return o.OptIn && !c.Given(o.Key) }
+
 // product multiplies numbers and durations.
 func (c *Config) product(keys []string) int64 {
 	n := int64(1)
@@ -84,6 +87,8 @@ func (c *Config) product(keys []string) int64 {
 		switch o, _ := Find(key); {
 		case key == megabyte:
 			n <<= 20
+		case c.unset(o):
+			return 0
 		case o.Kind == Duration:
 			n *= int64(c.Duration(key))
 		default:

@@ -9,7 +9,7 @@ import "strings"
 // that need a restart. Settings without effect are left out.
 func Changed(from, to *Config) (live, restart []string) {
 	for _, o := range Options {
-		if o.Note != "" || from.String(o.Key) == to.String(o.Key) {
+		if o.Note != "" || from.String(o.Key) == to.String(o.Key) && from.unset(o) == to.unset(o) {
 			continue
 		}
 		// Whether there is TLS at all is decided when a port is opened.
