@@ -129,7 +129,8 @@ func (m *machine) awaitBIOS(args object) (*node.Learned, error) {
 	current := bios.Object("Attributes")
 	switch missing := differing(args.Object("attributes"), current); {
 	case len(missing) > 0 && !m.within(biosTime):
-		return nil, refusal(m.node, node.Internal, "Redfish BIOS apply_configuration step failed. Attributes %v are not updated.", missing)
+		return nil, refusal(m.node, node.Internal, "Redfish BIOS apply_configuration step failed. Attributes {'%s'} are not updated.",
+			strings.Join(missing, "', '")) // without the values, which may be passwords
 	case len(missing) > 0, args.Text("before") == digest(current) && m.within(activationTime):
 		return nil, errPending
 	default:

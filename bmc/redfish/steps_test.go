@@ -79,7 +79,7 @@ func TestBIOS(t *testing.T) {
 	})
 	r := newRig(t, "dell", func(c *Config) { c.Pause = time.Microsecond })
 	r.bmc.SetFault(simredfish.TaskFails)
-	r.fails("bios.apply_configuration", change, "Attributes [LogicalProc PowerOnDelay QuietBoot] are not updated")
+	r.fails("bios.apply_configuration", change, "Attributes {'LogicalProc', 'PowerOnDelay', 'QuietBoot'} are not updated")
 	r.n.DisablePowerOff = true
 	r.fails("bios.apply_configuration", change, "disable_power_off")
 }
@@ -98,7 +98,7 @@ func TestFirmware(t *testing.T) {
 	t.Cleanup(empty.Close)
 	eachVendor(t, func(t *testing.T, vendor string, r *rig) {
 		r.fails("firmware.update", `{"settings":[{"component":"bmc","url":"nfs://h/bmc-9.bin"},{"component":"gpu"}]}`, `settings[1] has the component "gpu"`)
-		r.fails("firmware.update", `{"settings":[{"component":"bios","url":"`+empty.URL+`"}]}`, "(Exception). Error: The job could not be completed.")
+		r.fails("firmware.update", `{"settings":[{"component":"bios","url":"`+empty.URL+`"}]}`, empty.URL+". Error: The job could not be completed. (Exception, task ")
 		r.fails("firmware.update", `{"settings":[{"component":"nic:NIC.1","url":"nfs://h/n.bin"},{"component":"nic:typo","url":"nfs://h/n.bin"}]}`,
 			`"nic:typo", which the BMC does not list: wanted one of nic:NIC.1`)
 		if vendor == "hpe" {

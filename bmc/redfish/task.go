@@ -36,7 +36,7 @@ func (m *machine) awaitTask(args object) (*node.Learned, error) {
 	if path == "" {
 		return nil, nil
 	}
-	subject := ""
+	subject := "The BMC's task has failed. Error: "
 	if url := args.Text("firmware"); url != "" {
 		subject = m.updateFailed(url)
 	}
@@ -45,7 +45,7 @@ func (m *machine) awaitTask(args object) (*node.Learned, error) {
 	case status == http.StatusNotFound || status == http.StatusGone:
 		return nil, nil
 	case status == http.StatusBadRequest || status == http.StatusConflict: // a monitor answers as the operation would have
-		return nil, refusal(m.node, node.Internal, "%sThe BMC's task has failed. Error: %v", subject, err)
+		return nil, refusal(m.node, node.Internal, "%s%v", subject, err)
 	case err != nil:
 		return nil, err
 	}
@@ -67,7 +67,7 @@ func (m *machine) awaitTask(args object) (*node.Learned, error) {
 		for _, message := range r.Object.Objects("Messages") {
 			messages = append(messages, cmp.Or(message.Text("Message"), message.Text("MessageId")))
 		}
-		return nil, refusal(m.node, node.Internal, "%sThe BMC's task %s has failed (%s). Error: %s", subject, path, state, resource.Clip(strings.Join(messages, " ")))
+		return nil, refusal(m.node, node.Internal, "%s%s (%s, task %s)", subject, resource.Clip(strings.Join(messages, " ")), state, path)
 	}
 	return nil, fmt.Errorf("task %s is %w in state %.40q", path, errPending, state)
 }
