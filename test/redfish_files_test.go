@@ -39,6 +39,7 @@ func TestRedfishFirmwareChecksums(t *testing.T) {
 		"hpe":        good,
 		"lenovo":     fmt.Sprintf(`%s,{"url":%q,"checksum":"%064d"}`, good, url, 0),
 		"supermicro": fmt.Sprintf(`{"url":%q,"source":"local"}`, url),
+		"ami":        fmt.Sprintf(`{"url":%q,"sha1":"%040d"}`, url, 0),
 	} {
 		s.cleanWith(name, `[{"interface":"management","step":"update_firmware","args":{"firmware_images":[`+images+`]}}]`)
 	}
@@ -46,6 +47,7 @@ func TestRedfishFirmwareChecksums(t *testing.T) {
 	require.Contains(t, s.await("lenovo", failed)["last_error"], "firmware "+url+". Error: wrong checksum: wanted 0000")
 	require.Empty(t, bmcs.BMC(2).Stats().Log)
 	require.Contains(t, s.await("supermicro", failed)["last_error"], "set boot_listen")
+	require.Contains(t, s.await("ami", failed)["last_error"], `unknown key "sha1"`)
 	s.await("hpe", map[string]any{"provision_state": "manageable", "last_error": nil})
 	require.Contains(t, bmcs.BMC(1).Stats().Log[0], url)
 }

@@ -8,8 +8,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 
 	"ferrite/node"
@@ -49,6 +51,11 @@ func (m *machine) parseImage(name string, entry object) (firmwareImage, error) {
 	f := firmwareImage{
 		url: text(entry["url"]), checksum: strings.ToLower(strings.TrimSpace(text(entry["checksum"]))),
 		source: cmp.Or(text(entry["source"]), m.cfg.FirmwareSource), wait: text(entry["wait"]),
+	}
+	for _, key := range slices.Sorted(maps.Keys(entry)) { // a misspelt checksum would leave the image unverified
+		if key != "component" && !slices.Contains(strings.Fields(imageArguments), key) {
+			return f, m.badArgument("%s has the unknown key %.40q: wanted url, checksum, source or wait", name, key)
+		}
 	}
 	u, err := url.Parse(f.url)
 	file := strings.HasPrefix(f.url, "file:///")

@@ -60,7 +60,7 @@ func (s *Server) serveFirmware(w http.ResponseWriter, r *http.Request) {
 	}
 	for _, step := range cmp.Or(n.Paused, n.Intent, &node.Intent{}).Steps {
 		if source, checksum := text(step.Args, "url"), text(step.Args, "checksum"); firmwareID(source, checksum) == id {
-			img, err := s.Cache.File(r.Context(), source, checksum, cacheWait)
+			img, err := s.Cache.CachedFile(r.Context(), source, checksum, cacheWait)
 			s.serveToBMC(w, r, n, img, err)
 			return
 		}

@@ -10,6 +10,7 @@ import (
 	"crypto/sha256"
 	"crypto/sha512"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"hash"
 	"io"
@@ -24,7 +25,33 @@ var hashesByDigits = map[int]func() hash.Hash{32: md5.New, 40: sha1.New, 64: sha
 // File returns an unchanged copy of a file of any format, verified by a hexadecimal checksum unless that is empty. Unlike with Get,
 // each URL is verified by itself. After wait it returns ErrPending and the download continues.
 func (c *Cache) File(ctx context.Context, source, checksum string, wait time.Duration) (Image, error) {
-	return c.Build(ctx, Recipe{
+	return c.Build(ctx, fileRecipe(source, checksum), wait)
+}
+
+// CachedFile is like File, but does not ask the source while a copy with the checksum is cached. The URL may have expired since,
+// or its file may have been replaced.
+func (c *Cache) CachedFile(ctx context.Context, source, checksum string, wait time.Duration) (Image, error) {
+	r := fileRecipe(source, checksum)
+	if key := c.builtKey(r.Name); key != "" && checksum != "" {
+		return c.await(ctx, key, r.Name, wait, func(ctx context.Context, e *entry) (Image, error) { return c.build(ctx, e, r) })
+	}
+	return c.Build(ctx, r, wait)
+}
+
+// builtKey returns the key of a complete entry of a recipe; "" = there is none.
+func (c *Cache) builtKey(name string) string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for key, e := range c.entries {
+		if e.image != nil && e.image.Source == name {
+			return key
+		}
+	}
+	return ""
+}
+
+func fileRecipe(source, checksum string) Recipe {
+	return Recipe{
 		Name: strings.TrimSpace(redacted(source) + " " + checksum), Inputs: []string{source},
 		Make: func(out, _ string, in []string) error {
 			if err := verifyFile(in[0], checksum); err != nil {
@@ -32,10 +59,13 @@ func (c *Cache) File(ctx context.Context, source, checksum string, wait time.Dur
 			}
 			return os.Rename(in[0], out)
 		},
-	}, wait)
+	}
 }
 
 func verifyFile(path, want string) error {
+	if info, err := os.Stat(path); err == nil && info.Size() == 0 {
+		return errors.New("the file is empty: replace it, or correct the URL")
+	}
 	if want == "" {
 		return nil
 	}
