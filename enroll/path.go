@@ -36,6 +36,9 @@ func PatchPath(key, power string, drivers node.Drivers) (string, error) {
 	if _, known := wire.Nodes.Field(name); !known || dotted && member == "" {
 		return "", fmt.Errorf("unknown key %.40q: wanted bmc, bmc_port, bmc_user, bmc_password, a field of a node, or a member like extra.rack", key)
 	}
+	if strings.ContainsAny(member, ".,= ") {
+		return "", fmt.Errorf("%s: wanted one member without dots, commas, = or spaces; set a nested object with %[1]s.NAME:=JSON, and repeat --unset for each key", name)
+	}
 	if dotted {
 		name += "/" + pointerEscapes.Replace(member)
 	}

@@ -101,18 +101,26 @@ func (s *fieldChange) parse(args []string) (ops []client.Op, ranges []string, er
 	for _, key := range s.unset {
 		ops = append(ops, client.Op{Op: "remove", Path: enroll.Key(key)})
 	}
+	var lastKey string // of the latest assignment that follows a target
 	for _, arg := range args {
 		key, value, assigns := strings.Cut(arg, "=")
 		key, typed := strings.CutSuffix(key, ":")
 		switch {
 		case !assigns || strings.ContainsAny(key, "#\n"): // a list of hosts may have = in a comment
+			if lastKey != "" {
+				return nil, nil, fmt.Errorf("wanted KEY=VALUE after %.40q, found a word without =: quote a value with spaces, and name all nodes first", lastKey)
+			}
 			ranges = append(ranges, arg)
+			continue
 		case !typed:
 			add(key, value)
 		case json.Valid([]byte(value)):
 			add(key, json.RawMessage(value))
 		default:
 			return nil, nil, fmt.Errorf("%.40q: wanted JSON after :=; use = for text", key)
+		}
+		if len(ranges) > 0 {
+			lastKey = key
 		}
 	}
 	if s.user != "" {
