@@ -97,7 +97,12 @@ func (m *many) run(c *cobra.Command, what string, names []string, do func(ctx co
 	results := newOutcomes()
 	ran, err := m.asJob(c, names, results, above, step)
 	if !ran && err == nil {
+		stop := func() {}
+		if m.wait && !m.watch && m.steps == nil && m.output == "table" {
+			stop = results.sayPending(above, 5*quietWait, names)
+		}
 		m.directly(c.Context(), names, results, step, do)
+		stop()
 	}
 	finish()
 	if err != nil || m.job.detach {

@@ -6,10 +6,15 @@ package main
 import (
 	"errors"
 	"fmt"
+	"io"
+	"regexp"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/spf13/cobra"
+
+	"ferrite/internal/hostrange"
 )
 
 // neverAsked is the reason of the nodes that were left when the user interrupted.
@@ -59,8 +64,55 @@ func (o *outcomes) skip(reason string, names ...string) {
 	o.failed += len(names)
 }
 
+// sayPending names the nodes without an outcome, unless stop is called within the delay.
+func (o *outcomes) sayPending(w io.Writer, delay time.Duration, names []string) (stop func()) {
+	return unlessStopped(delay, func() {
+		if left := o.pending(names); len(left) > 0 && len(left) < len(names) {
+			fmt.Fprintf(w, "still waiting for %d of %d nodes: %s\n", len(left), len(names), plain(hostrange.Fold(left)))
+		}
+	})
+}
+
+func (o *outcomes) pending(names []string) []string {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	done := map[string]bool{}
+	for _, nodes := range o.ends {
+		for _, name := range nodes {
+			done[name] = true
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return done[name] })
+}
+
+// bmcHost matches the address in an IPMI error. The port stays in the text, because a wrong one may be the common cause.
+var bmcHost = regexp.MustCompile(`\bBMC \S+(:\d+: )`)
+
+// groupAcrossBMCs merges outcomes that differ only in the BMC's host, so that a silent rack takes one line.
+func groupAcrossBMCs(ends map[string][]string) {
+	alike := map[string][]string{}
+	for end := range ends {
+		common := bmcHost.ReplaceAllString(end, "BMC ...$1")
+		alike[common] = append(alike[common], end)
+	}
+	for common, variants := range alike {
+		if len(variants) == 1 {
+			continue
+		}
+		var nodes []string
+		for _, end := range variants {
+			nodes = append(nodes, ends[end]...)
+			delete(ends, end)
+		}
+		ends[common] = nodes
+	}
+}
+
 // report prints the outcomes and returns an error if a node failed.
 func (m *many) report(c *cobra.Command, what string, names []string, o *outcomes) error {
+	if m.output == "table" {
+		groupAcrossBMCs(o.ends)
+	}
 	nameLone(o.ends, o.whole)
 	if err := m.print(c, names, o.ends); err != nil {
 		return err

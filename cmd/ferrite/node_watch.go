@@ -175,10 +175,15 @@ var quietWait = 3 * time.Second
 
 // sayWaiting explains a silence: it writes what the command waits for unless stop is called within the delay.
 func sayWaiting(w io.Writer, delay time.Duration, what string) (stop func()) {
+	return unlessStopped(delay, func() { fmt.Fprintf(w, "waiting for %s; after Ctrl-C the conductor goes on\n", plain(what)) })
+}
+
+// unlessStopped calls say after the delay. stop cancels the call, or waits for its end.
+func unlessStopped(delay time.Duration, say func()) (stop func()) {
 	said := make(chan struct{})
 	timer := time.AfterFunc(delay, func() {
 		defer close(said)
-		fmt.Fprintf(w, "waiting for %s; after Ctrl-C the conductor goes on\n", plain(what))
+		say()
 	})
 	return func() {
 		if !timer.Stop() {

@@ -113,6 +113,8 @@ func restore(c *cobra.Command, file string, to restoreFlags) error {
 	if to.config == "" {
 		fmt.Fprintln(w, "users, TLS and addresses are not in a backup: start the service, or add your --config to this command")
 	}
+	fmt.Fprintln(w, "in a cluster, stop the other conductors first; they join again with empty data folders")
+	fmt.Fprintln(w, "machines that were switched since the backup will be switched back, unless force_power_state_during_sync is false")
 	fmt.Fprintln(w, "next: ferrite serve", serve)
 	return nil
 }
