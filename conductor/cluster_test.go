@@ -448,3 +448,25 @@ func TestWhoTakesNodes(t *testing.T) { // S4
 		}
 	}
 }
+
+// The foreign conductor is restarted whenever it exits, as systemd would do.
+func TestMembersSayWhyAConductorCannotJoin(t *testing.T) { // L4
+	net := clustertest.NewNetwork()
+	foreign := oneOf(t, net, "c2")
+	stop(t, start(t, foreign))
+	c1 := start(t, oneOf(t, net, "c1"))
+	foreign.Cluster.Join = []string{c1.membership.Addr()}
+	var restarts sync.WaitGroup
+	t.Cleanup(restarts.Wait)
+	restarts.Go(func() {
+		for t.Context().Err() == nil {
+			if c, err := Start(t.Context(), foreign); err == nil {
+				stop(t, c)
+			}
+		}
+	})
+	until(t, "the status has the reason", func() bool {
+		_, text := ask(t, c1, "GET", "/v1/x/cluster", "")
+		return strings.Contains(text, "a data folder of another cluster cannot join")
+	})
+}

@@ -107,6 +107,9 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 			}
 		}
 		for _, x := range by {
+			if x.Role == "joining" {
+				x.Problem = log.Members.Refusal(x.Name)
+			}
 			if x.State != stateGone && x.Problem == "" && newest > x.Applied {
 				x.Lag = newest - x.Applied
 			}

@@ -285,8 +285,13 @@ func (ms *Members) WaitsFor() string {
 		return "the log's leader to take this conductor in: it must reach its --raft-listen address, and hold the same cluster key"
 	}
 	live := map[string]bool{}
-	for _, name := range ms.s.cfg.Net.Live() {
-		live[name] = true
+	refusal := ""
+	for _, name := range slices.Sorted(slices.Values(ms.s.cfg.Net.Live())) {
+		if name != ms.s.cfg.Name && ms.Refusal(name) != "" { // /readyz needs no login, so the reason stays in the log
+			refusal += "; " + name + " runs, but is incompatible (see the log)"
+		} else {
+			live[name] = true
+		}
 	}
 	voters, there, missing := 0, 0, []string{}
 	for _, m := range servers {
@@ -305,7 +310,7 @@ func (ms *Members) WaitsFor() string {
 		slices.Sort(missing)
 		whom = strings.Join(missing, " and ")
 	}
-	return fmt.Sprintf("%s: %d of %d voters are here, %d are needed", whom, there, voters, voters/2+1)
+	return fmt.Sprintf("%s: %d of %d voters are here, %d are needed%s", whom, there, voters, voters/2+1, refusal)
 }
 
 func (ms *Members) isMember() bool {

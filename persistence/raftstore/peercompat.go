@@ -110,6 +110,13 @@ func (ms *Members) noteIncompatible(theirs hello, why incompatibility, address s
 	}
 }
 
+// Refusal returns why the last handshake with a conductor was refused, or "" if it was not.
+func (ms *Members) Refusal(name string) string {
+	ms.incompatible.mu.Lock()
+	defer ms.incompatible.mu.Unlock()
+	return ms.incompatible.by[name].text
+}
+
 // forget removes a member that has become compatible.
 func (p *incompatiblePeers) forget(theirs hello) {
 	p.mu.Lock()

@@ -131,3 +131,19 @@ func TestAFolderAmongStrangersEnds(t *testing.T) { // L4
 		t.Errorf("members %+v", m)
 	}
 }
+
+// A refused conductor runs, but cannot vote.
+func TestARefusedVoterIsNotCounted(t *testing.T) { // L1
+	t.Parallel()
+	c := newCrowd(t)
+	c1, _, _ := c.three()
+	c.leave("c2")
+	c.leave("c3")
+	c.mu.Lock()
+	c.live["c2"] = true
+	c.mu.Unlock()
+	c.eventually("c1 names the refusal", func() bool {
+		c.greeted("c1", strings.ReplaceAll(another, "c9", "c2"))
+		return strings.Contains(c1.Members.WaitsFor(), "c2 and c3: 1 of 3 voters are here, 2 are needed; c2 runs, but is incompatible")
+	})
+}
