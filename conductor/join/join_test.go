@@ -123,3 +123,18 @@ func TestInheritedSettings(t *testing.T) {
 		assert.True(t, known, key)
 	}
 }
+
+func TestARefusedJoinRemovesOnlyItsOwnFolder(t *testing.T) {
+	s := newSponsor(t, "127.0.0.1")
+	server := httptest.NewUnstartedServer(http.NotFoundHandler())
+	server.TLS = s.TLS
+	server.StartTLS()
+	defer server.Close()
+	existing, missing := t.TempDir(), filepath.Join(t.TempDir(), "data")
+	for _, dir := range []string{existing, missing} {
+		_, err := Newcomer{URL: server.URL, Token: newToken(t, s, time.Hour).text(), DataDir: dir}.Join(t.Context())
+		require.ErrorContains(t, err, "HTTP 404")
+	}
+	assert.DirExists(t, existing)
+	assert.NoDirExists(t, missing)
+}

@@ -15,6 +15,7 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"os"
 	"path/filepath"
 	"strings"
 	"time"
@@ -67,6 +68,7 @@ func (n Newcomer) Join(ctx context.Context) (omitted []string, err error) {
 	if err != nil {
 		return nil, err
 	}
+	_, statErr := os.Lstat(n.DataDir)
 	err = createFolder(home, func(tmp string) error {
 		g, err := n.redeem(ctx, u, t)
 		for end := time.Now().Add(requestTimeout); errors.Is(err, errUnavailable) && time.Now().Before(end); {
@@ -79,6 +81,9 @@ func (n Newcomer) Join(ctx context.Context) (omitted []string, err error) {
 		omitted = g.Omitted
 		return writeHost(tmp, home, "Received from "+u.Host+". The file of --config, the environment and flags override these settings.", g.Settings, g.Files)
 	})
+	if err != nil && errors.Is(statErr, os.ErrNotExist) {
+		_ = os.Remove(n.DataDir) // this attempt created it; Remove spares a folder that holds anything
+	}
 	return omitted, err
 }
 
