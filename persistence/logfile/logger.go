@@ -45,6 +45,10 @@ func (l lines) Write(p []byte) (int, error) {
 			level = slog.LevelDebug
 		}
 	}
+	// A member needs a compacted entry, so raft sends it a snapshot. Where a missing entry is damage, raft also panics.
+	if strings.HasPrefix(rest, "failed to get log:") && strings.HasSuffix(rest, `error="log not found"`) {
+		level = slog.LevelDebug
+	}
 	l.log.Log(context.Background(), level, "raft", "text", rest)
 	return len(p), nil
 }

@@ -30,3 +30,13 @@ func TestRaftLinesBySort(t *testing.T) {
 		t.Errorf("%s, wanted %s", s, want)
 	}
 }
+
+func TestACompactedEntryIsNoError(t *testing.T) {
+	for cause, want := range map[string]bool{"log not found": false, "input/output error": true} {
+		var out bytes.Buffer
+		NewLogger(slog.New(slog.NewTextHandler(&out, nil))).Error("failed to get log", "index", 1, "error", cause)
+		if got := strings.Contains(out.String(), "level=ERROR"); got != want {
+			t.Errorf("%s: logged as an error: %t, wanted %t", cause, got, want)
+		}
+	}
+}
