@@ -55,11 +55,17 @@ func (c *Candidate) Gather(ctx context.Context, fresh bool) (begin bool, err err
 				continue
 			}
 			told = time.Now()
-			c.Log.Warn("waiting for the other conductors", "here", v.Names(), "wanted", c.Expect, "join", c.Join,
-				"hint", "to begin a new cluster, give all of its conductors --bootstrap-expect with their number")
+			c.Log.Warn("waiting for the other conductors", "here", v.Names(), "wanted", c.Expect, "join", c.Join, "hint", waitingHint(c.Expect))
 		case <-time.After(20 * time.Millisecond):
 		}
 	}
+}
+
+func waitingHint(expect int) string {
+	if expect > 1 {
+		return "start the others; if they run, check their cluster key and that the gossip port is open for TCP and UDP"
+	}
+	return "to begin a new cluster, give all of its conductors --bootstrap-expect with their number"
 }
 
 // begins reports whether self begins the log, and whether the founder is decided yet.
