@@ -112,7 +112,7 @@ func backup(c *cobra.Command, file string, a *apiFlags, force bool) (err error) 
 	if err := conductor.SyncFolder(filepath.Dir(file)); err != nil {
 		return err
 	}
-	fmt.Fprintf(c.OutOrStdout(), "%s: %s, revision %d, %d bytes\n", file, contents(report), report.Info.Rev, size)
+	fmt.Fprintf(c.OutOrStdout(), "%s: %s, revision %d, %d bytes\n", file, briefContents(report), report.Info.Rev, size)
 	fmt.Fprintf(c.OutOrStdout(), "restoring it needs the cluster key with fingerprint %s, which is not in it\n", strings.Join(report.Info.Keys, " and "))
 	return nil
 }
@@ -220,6 +220,15 @@ func readKeys(files []string) ([][]byte, error) {
 		keys = append(keys, more...)
 	}
 	return keys, nil
+}
+
+// briefContents counts nodes and ports, and sums up the other kinds of record.
+func briefContents(r *archive.Report) string {
+	nodes, ports, all := r.Records["node"], r.Records["port"], 0
+	for _, n := range r.Records {
+		all += n
+	}
+	return fmt.Sprintf("%d nodes, %d ports, %d other records", nodes, ports, all-nodes-ports)
 }
 
 // contents counts what is in a backup or folder.

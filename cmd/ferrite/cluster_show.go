@@ -110,7 +110,7 @@ func nextExpiry(s *client.Cluster) string {
 	if first.CertificateEnds == nil {
 		return ""
 	}
-	return fmt.Sprintf("Of their certificates that of %s ends first, on %s.\n", plain(first.Name), first.CertificateEnds.UTC().Format(time.DateOnly))
+	return fmt.Sprintf("Next certificate to expire: %s, on %s.\n", plain(first.Name), first.CertificateEnds.UTC().Format(time.DateOnly))
 }
 
 func capital(s string) string {

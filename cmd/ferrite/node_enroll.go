@@ -31,6 +31,7 @@ type enrollment struct {
 	many
 	ironic                                 ironicFlags
 	file, bmcs, driver, user, passwordFile string
+	port                                   string
 	set, ignore                            []string
 	dryRun                                 bool
 }
@@ -59,6 +60,7 @@ adopted without a reboot. See docs/MIGRATING.md.`,
 	f := c.Flags()
 	f.StringVarP(&e.file, "file", "f", "", "CSV, YAML or JSON file of machines")
 	f.StringVar(&e.bmcs, "bmc", "", "BMC addresses as a host range, in the order of the names")
+	f.StringVar(&e.port, "bmc-port", "", "IPMI port of the BMCs, if it is not 623")
 	f.StringVar(&e.driver, "driver", "ipmi", "hardware type")
 	f.StringVar(&e.user, "bmc-user", "", "user of the BMCs")
 	f.StringVar(&e.passwordFile, "bmc-password-file", "", "file that holds that user's password")
@@ -147,6 +149,9 @@ func (e *enrollment) defaults() (values map[string]any, err error) {
 			return nil, fmt.Errorf("--set is %q: wanted COLUMN=VALUE", pair)
 		}
 		values[enroll.Key(key)] = value
+	}
+	if e.port != "" {
+		values["bmc_port"] = e.port
 	}
 	if e.user != "" {
 		values["bmc_user"] = e.user

@@ -104,3 +104,10 @@ func TestEnrollSurvivesUnknownOutcomes(t *testing.T) {
 	require.NoError(t, err)
 	assert.Len(t, ports, 2)
 }
+
+func TestEnrollTakesThePortFromAFlag(t *testing.T) {
+	conductorWithNodes(t, 1)
+	const command = "node enroll m --bmc 127.1.0.1 --bmc-user admin --set bmc_password=pw --dry-run --bmc-port "
+	assert.Contains(t, transcript(command+"6230"), "127.1.0.1:6230")
+	assert.Regexp(t, "^2\n.*port", transcript(command+"ipmi"))
+}

@@ -69,7 +69,7 @@ func (r *restoreFlags) complete() (serve string, err error) {
 	r.name = cmp.Or(r.name, conductor.Defaults().Name)
 	switch {
 	case r.dir == "":
-		return "", errors.New("--data-dir is missing: wanted the folder to restore into")
+		return "", errors.New("--data-dir is missing: wanted the folder to restore into, or --config with a file that sets data_dir")
 	case len(r.keyFiles) == 0:
 		return "", errors.New("--cluster-key-file is missing: wanted the cluster key that the backup is sealed with")
 	}
@@ -106,7 +106,7 @@ func restore(c *cobra.Command, file string, to restoreFlags) error {
 		return fmt.Errorf("%s was not restored: %w%s", file, err, keptBeside(to.keyFiles, err))
 	}
 	w := c.OutOrStdout()
-	fmt.Fprintf(w, "%s: restored %s of revision %d\n", to.dir, contents(&out.Report), out.Info.Rev)
+	fmt.Fprintf(w, "%s: restored %s of revision %d\n", to.dir, briefContents(&out.Report), out.Info.Rev)
 	if out.Events > 0 {
 		fmt.Fprintf(w, "%d notifications of before are not told again\n", out.Events)
 	}

@@ -1,0 +1,17 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"ferrite/persistence/archive"
+)
+
+func TestBriefContentsNameNoInternalKinds(t *testing.T) {
+	r := &archive.Report{Records: map[string]int{"node": 2, "port": 3, "setting": 4, "jobtargets": 1}}
+	assert.Equal(t, "2 nodes, 3 ports, 5 other records", briefContents(r))
+}
