@@ -1,0 +1,107 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package raftstore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"ferrite/persistence"
+	"ferrite/persistence/datadir"
+)
+
+// joinLog waits until this member is part of a log with a leader, and has caught up. It logs what it waits for.
+func (s *Store) joinLog(servers []raft.Server) error {
+	if len(servers) == 1 { // a sole member need not wait for an election timeout
+		req := &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}}
+		if err := s.network.TimeoutNow(s.id, raft.ServerAddress(s.id), req, &raft.TimeoutNowResponse{}); err != nil {
+			s.log.Debug("no early election", "err", err)
+		}
+	}
+	had := s.known > 0
+	tell := time.NewTicker(5 * time.Second)
+	defer tell.Stop()
+	for {
+		if err := s.Members.fatalIncompatibility(); err != nil {
+			return err
+		}
+		ctx, cancel := context.WithTimeout(s.life, 250*time.Millisecond)
+		_, err := s.ReadIndex(ctx)
+		cancel()
+		if err == nil && s.Members.isMember() {
+			if had {
+				s.Members.meet()
+			}
+			return s.Members.fatalIncompatibility()
+		}
+		if stop := s.Stopped(); stop != nil {
+			return stop
+		}
+		select {
+		case <-s.life.Done():
+			return persistence.ErrClosed
+		case why := <-s.Members.refused:
+			if !s.Members.isMember() {
+				return errors.New(why)
+			}
+		case <-s.cfg.Net.Stop:
+			return fmt.Errorf("the log: stopped while waiting for it: %s", s.Members.WaitsFor())
+		case <-tell.C:
+			if why := s.Members.WaitsFor(); s.logged.due(why) {
+				s.log.Warn("waiting for the log", "for", why)
+			}
+		case <-time.After(20 * time.Millisecond):
+		}
+	}
+}
+
+// WaitsFor describes what this member needs while it knows no leader. The text completes "waits for".
+func (ms *Members) WaitsFor() string {
+	servers := ms.s.raft.GetConfiguration().Configuration().Servers
+	if len(servers) == 0 {
+		return "the log's leader to take this conductor in: it must reach its --raft-listen address, and hold the same cluster key"
+	}
+	live := map[string]bool{}
+	refusal := ""
+	for _, name := range slices.Sorted(slices.Values(ms.s.cfg.Net.Live())) {
+		if name != ms.s.cfg.Name && ms.Refusal(name) != "" { // /readyz needs no login, so the reason stays in the log
+			refusal += "; " + name + " runs, but is incompatible (see the log)"
+		} else {
+			live[name] = true
+		}
+	}
+	voters, there, missing := 0, 0, []string{}
+	for _, m := range servers {
+		if m.Suffrage != raft.Voter {
+			continue
+		}
+		voters++
+		if live[datadir.MemberName(m.ID)] {
+			there++
+		} else {
+			missing = append(missing, datadir.MemberName(m.ID))
+		}
+	}
+	whom := "the voters to elect a leader"
+	if there <= voters/2 {
+		slices.Sort(missing)
+		whom = strings.Join(missing, " and ")
+	}
+	return fmt.Sprintf("%s: %d of %d voters are here, %d are needed%s", whom, there, voters, voters/2+1, refusal)
+}
+
+func (ms *Members) isMember() bool {
+	for _, m := range ms.s.raft.GetConfiguration().Configuration().Servers {
+		if m.ID == ms.s.id {
+			return true
+		}
+	}
+	return false
+}
