@@ -2,7 +2,7 @@
 # other flags are a second full build.
 GO ?= go
 BIN := bin/ferrite
-# Time and hash of the commit, by which builds between two releases are told apart; empty outside of a checkout.
+# Time and hash of the commit, which distinguish builds between two releases; empty outside of a checkout.
 COMMIT := $(shell TZ=UTC git log -1 --abbrev=7 --date=format-local:%Y%m%d%H%M --format=%cd.%h 2>/dev/null)
 LDFLAGS = -X main.commit=$(COMMIT)
 UNIT = $(shell $(GO) list ./... | grep -v -e /test$$)
@@ -14,7 +14,7 @@ export PATH := $(PATH):/usr/sbin:/sbin
 
 .PHONY: run build test deps check lint race stories golden fuzz bench bench-large soak chaos chaos-short tempest tidy release deb alerts
 
-run: ## the main job at work: a conductor, a simulated fleet, a URL to open
+run: ## the demo: a conductor, a simulated fleet, a URL to open
 	@echo "Building Ferrite; the first build takes about two minutes."
 	@$(GO) build -ldflags "$(LDFLAGS)" -o $(BIN) ./cmd/ferrite
 	@$(BIN) demo
@@ -29,7 +29,7 @@ deps: ## Debian packages that the tests need
 # "make chaos" draw new ones.
 test: export RAPID_SEED ?= 1
 test: export NEMESIS_SEED ?= 1
-test: deps ## unit and story tests with -race, then what goes further or only without it, process tests against a normal binary, then the nemesis, which wants the machine for itself
+test: deps ## unit and story tests with -race, then gossip and process tests without it, then the chaos test, which needs the machine to itself
 	$(GO) vet ./...
 	$(GO) build -ldflags "$(LDFLAGS)" -o $(BIN) ./cmd/ferrite
 	$(GO) test -race -vet=off -p $(PACKAGES_AT_ONCE) -timeout 25m $(UNIT)
@@ -63,7 +63,7 @@ explore: ## the property tests with a new seed and twenty times the cases; a fai
 
 FUZZTIME ?= 1m
 
-fuzz: ## every fuzz target in turn, FUZZTIME each (1m); what fails is kept in its testdata/fuzz
+fuzz: ## every fuzz target in turn, FUZZTIME each (1m); failing inputs are saved in its testdata/fuzz
 	@for p in $$($(GO) list ./...); do \
 		fs=$$($(GO) test $$p -list '^Fuzz') || exit 1; \
 		for f in $$(echo "$$fs" | grep ^Fuzz); do \
@@ -71,7 +71,7 @@ fuzz: ## every fuzz target in turn, FUZZTIME each (1m); what fails is kept in it
 		done; \
 	done
 
-bench: build ## all benches as the kept results were made: half an hour on a quiet machine; fails when it got worse (bench/results/README.md says what is judged)
+bench: build ## all benches with the sizes of the saved results: half an hour on a quiet machine; fails on a regression (bench/results/README.md says what is judged)
 	$(BIN) bench all --compare bench/results --out bench/results
 
 bench-large: build ## lists and PATCH over 500,000 nodes against 50,000: five minutes and 6 GB of memory
@@ -82,10 +82,10 @@ SOAK ?= 1h
 soak: build ## an hour of sweep with faults; memory, goroutines and descriptors must stay flat
 	FERRITE_BIN=$(CURDIR)/$(BIN) SOAK_FOR=$(SOAK) $(GO) test -timeout 0 -count 1 -v -run '^TestSoak$$' ./test
 
-chaos: build ## conductors killed, paused, upgraded, cut off and robbed of disk and power under load, half an hour; all of it needs root. NEMESIS_SEED=n runs one again, NEMESIS_SWITCH=1 as where there is none
+chaos: build ## conductors killed, paused, upgraded, partitioned and hit by disk and power failures under load, half an hour; some faults need root. NEMESIS_SEED=n repeats a run, NEMESIS_SWITCH=1 partitions without root
 	FERRITE_LONG=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 90m -count 1 -v -run '^TestCluster|^TestJob' ./test
 
-chaos-short: build ## each of these once, a minute and a half
+chaos-short: build ## each chaos fault once, a minute and a half
 	NEMESIS=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 20m -count 1 -v -run '^TestClusterNemesis$$' ./test
 
 .PHONY: manual

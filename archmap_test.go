@@ -3,15 +3,15 @@
 
 package ferrite_test
 
-// place is where a package stands in the house.
+// place is a package's position in the layering.
 type place struct {
 	layer int      // 0 is the ground; imports point down, or to a package of the same layer that this one lies in, or to a lower floor
 	may   []string // packages of ours that its files may import, besides internal/*; tests may import anything
 	why   string
 }
 
-// rules are the packages without IO; contracts are what layer 2 may see of layer 1. Drivers, servers, simulators and
-// suites are no contracts: a caller that uses a contract must not know who fulfils it.
+// rules are the packages without IO; contracts are what layer 2 may see of layer 1. Drivers, servers, simulators and suites are not
+// contracts: a caller that uses a contract must not know its implementation.
 var (
 	rules     = []string{"node", "inventory"}
 	contracts = append([]string{"bmc", "command", "console/stream", "deploy/agent", "httpapi/wire", "notify", "persistence", "policy", "selector"}, rules...)
@@ -128,14 +128,14 @@ var floors = [][]string{
 	{"conductor/admin", "conductor/agreement", "conductor/founding", "conductor/clusterkey", "conductor/certs", "conductor/join", "conductor"},
 }
 
-// fence says that a library stays behind our own door.
+// fence restricts a library to the packages that wrap it.
 type fence struct {
 	module string   // an import path; paths below it are fenced as well
 	only   []string // packages of ours that may see it
 	why    string
 }
 
-// fences are the libraries that are hard to leave again, or easy to misuse. Any package may use the others.
+// fences are the libraries that are hard to replace, or easy to misuse. Any package may use the others.
 var fences = []fence{
 	{"github.com/bougou/go-ipmi", []string{"bmc/ipmi", "sim"}, "its client can be crashed by one datagram and believes unauthenticated replies (docs/adr/0007)"},
 	{"github.com/asynkron/protoactor-go", []string{"actors", "cluster"}, "actors are how we run rules, not what the rules are; global defaults stay in one place"},

@@ -32,7 +32,7 @@ type DeployConfig struct {
 
 const (
 	askers    = 32                    // requests at a time
-	lookEvery = 20 * time.Millisecond // how often the node that is waited for is read; these reads are the latency that is told
+	lookEvery = 20 * time.Millisecond // poll interval of the awaited node; the reported latency is that of these reads
 	longest   = 15 * time.Minute      // of a round
 )
 
@@ -194,7 +194,7 @@ func (s *installation) turn(i int, verb string, want node.State) error {
 	return err
 }
 
-// round installs all machines at once, and takes them back.
+// round installs all machines at once, and then undeploys them.
 func (s *installation) round(row *Row) error {
 	if err := s.each(s.setImage); err != nil {
 		return err
@@ -230,7 +230,7 @@ func (s *installation) round(row *Row) error {
 	return s.each(func(i int) error { return s.turn(i, "deleted", node.Available) })
 }
 
-// used is what the conductor has needed so far: us of CPU, and entries of the log.
+// used returns the conductor's CPU time in us and its log entries so far.
 func (s *installation) used() (cpu, commits float64, err error) {
 	a, err := s.at.ask(request{Do: "cpu"})
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 	"ferrite/sim/agents"
 )
 
-// installs makes a conductor one that installs machines: they boot from it, an image stands for kernel and ramdisk, and BMCs are not spared.
+// installs configures a conductor for deployments: machines boot from it, one image is kernel and ramdisk, and BMCs are not throttled.
 func installs(cc *conductor.Config, s setup) {
 	if s.Boot == "" {
 		return
