@@ -49,6 +49,7 @@ type Fleet struct {
 	parentIndex parentIndex
 	turns       turns
 	flows       flowGate
+	agentCalls  flowGate
 	newFlows    flowGate
 	starting    startingFlows
 	sensorReads sensorReads
@@ -76,7 +77,7 @@ func New(cfg Config) *Fleet {
 		actor.WithDispatcher(&dispatcher{work: make(chan func()), closed: f.closed}))
 	f.sweep = newSweep(f)
 	f.parentIndex.orphans = make(chan struct{}, 1)
-	f.flows, f.newFlows = newFlowGate(), newFlowGate()
+	f.flows, f.agentCalls, f.newFlows = newFlowGate(), newFlowGate(), newFlowGate()
 	return f
 }
 

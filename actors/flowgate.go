@@ -37,11 +37,11 @@ func (g flowGate) enter(ctx context.Context) (leave func()) {
 	}
 }
 
-// gateOf returns the gate that a request must pass, or nil. New flows have their own, so they do not wait behind the running ones.
+// gateOf returns the gate that a request must pass, or nil. Requests hold a connection, so they do not queue behind the outcomes.
 func (f *Fleet) gateOf(uuid string, m node.Msg) flowGate {
 	switch m.(type) {
 	case node.Lookup, node.Heartbeat, node.BootProgress:
-		return f.flows
+		return f.agentCalls
 	case node.SetProvision:
 		if n, ok := f.cfg.Store.Node(uuid); ok && f.BootsAgents(n) {
 			return f.newFlows
