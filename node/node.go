@@ -116,7 +116,7 @@ const (
 type Intent struct {
 	ID      string    // operation id (UUID)
 	Verb    string    // a Verb constant: what was asked
-	Phase   string    // the current phase, for display; each phase commits its own intent
+	Phase   string    // text in flows, a fixed name in power and console operations (ADR 41); each phase is a commit
 	Count   int       // phases begun, this one included: the outcome of an earlier one is stale
 	Class   Class     // what to do when the outcome of this phase is lost
 	Owner   Owner     // who opened or claimed it
