@@ -3,10 +3,16 @@
 
 package actors
 
-import "sync/atomic"
+import (
+	"sync/atomic"
+	"time"
+)
 
 // maxIdleWorkers covers the actors that one group commit usually wakes.
 const maxIdleWorkers = 128
+
+// workerLinger is how long an idle worker waits, so that the goroutines of a burst end after it.
+const workerLinger = time.Second
 
 // dispatcher runs mailboxes on reused goroutines. protoactor's default starts one for each wake-up, and growing its stack takes
 // a tenth of the CPU time of a commit. A mailbox never waits for a worker.
@@ -38,6 +44,8 @@ func (d *dispatcher) next() func() {
 	select {
 	case run := <-d.work:
 		return run
+	case <-time.After(workerLinger):
+		return nil
 	case <-d.closed:
 		return nil
 	}
