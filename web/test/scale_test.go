@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/chromedp/cdproto/cdp"
+	"github.com/chromedp/cdproto/heapprofiler"
 	"github.com/chromedp/cdproto/network"
 	"github.com/chromedp/cdproto/performance"
 	"github.com/chromedp/chromedp"
@@ -54,6 +55,14 @@ func TestFiftyThousandNodes(t *testing.T) {
 	p.click("Fit")
 	p.animate("map, busy", 8, zoom)
 	stop()
+	p.do(chromedp.EmulateViewport(1440, 900, chromedp.EmulateScale(2)))
+	p.animate("map, 2880 x 1800 pixels", 12, zoom)
+	p.do(chromedp.EmulateViewport(1440, 900))
+	_, err = chromedp.Call(p.ctx, heapprofiler.CollectGarbage, cdp.Empty{})
+	require.NoError(t, err)
+	heap := p.metric("JSHeapUsedSize") / 1e6
+	t.Logf("live heap: %.0f MB", heap)
+	assert.Less(t, heap, 40.0, "MB of live heap")
 	p.screenshot("fleet")
 
 	p.click("Fit")
