@@ -29,11 +29,12 @@ deps: ## Debian packages that the tests need
 # "make chaos" draw new ones.
 test: export RAPID_SEED ?= 1
 test: export NEMESIS_SEED ?= 1
-test: deps ## unit and story tests with -race, then gossip and process tests without it, then the chaos test, which needs the machine to itself
+test: deps ## unit and story tests with -race, then gossip, socket and process tests without it, then the chaos test, which needs the machine to itself
 	$(GO) vet ./...
 	$(GO) build -ldflags "$(LDFLAGS)" -o $(BIN) ./cmd/ferrite
 	$(GO) test -race -vet=off -p $(PACKAGES_AT_ONCE) -timeout 25m $(UNIT)
 	$(GO) test -timeout 10m -run 'WhateverTheGossip|CrowdKeepsTheLawByGossip|Remote' ./cluster ./routing
+	$(GO) test ./internal/rawtcp
 	FERRITE_BIN=$(CURDIR)/$(BIN) SOAK_FOR=2m $(GO) test -timeout 25m ./test
 	NEMESIS=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 20m -count 1 -v -run '^TestClusterNemesis$$' ./test
 

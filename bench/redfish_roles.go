@@ -18,6 +18,7 @@ import (
 	"github.com/stmcginnis/gofish/schemas"
 
 	"ferrite/bmc/redfish"
+	"ferrite/internal/rawtcp"
 	"ferrite/sim"
 	simredfish "ferrite/sim/redfish"
 )
@@ -134,9 +135,10 @@ func (w *clientWorker) do(_ context.Context, q request) (reply, error) {
 
 func (*clientWorker) close() {} // the connections end with the process
 
-// connectPlain is the limit: one write and one read, without TLS, deadlines or parsing.
+// connectPlain is the limit: one write and one read on the engine's kind of socket, without TLS, deadlines or parsing.
 func connectPlain(authority string) (reader, error) {
 	c, err := net.Dial("tcp", authority)
+	c = rawtcp.Wrap(c)
 	ask := fmt.Appendf(nil, "GET %s?$select=PowerState,Status HTTP/1.1\r\nHost: %s\r\nAccept: application/json\r\nOData-Version: 4.0\r\nAuthorization: Basic %s\r\n\r\n",
 		benchSystem, authority, base64.StdEncoding.EncodeToString([]byte("admin:password")))
 	return func(buffer []byte) error {

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"golang.org/x/time/rate"
+
+	"ferrite/internal/rawtcp"
 )
 
 const (
@@ -123,9 +125,9 @@ func (c *Client) connect(ctx context.Context, a netip.Addr, oldSuites bool) (*co
 	if err != nil {
 		return nil, err
 	}
-	k := &conn{Conn: raw, tcp: raw.(*net.TCPConn), address: a}
+	k := &conn{Conn: rawtcp.Wrap(raw), tcp: raw.(*net.TCPConn), address: a}
 	if !c.place.Plain {
-		k.Conn, err = c.handshake(ctx, raw, oldSuites)
+		k.Conn, err = c.handshake(ctx, k.Conn, oldSuites)
 	}
 	if err != nil {
 		_ = raw.Close()

@@ -39,7 +39,7 @@ type Engine struct {
 	open     sync.Map // set of *conn
 	pools    sync.Map // *authorities by path
 
-	kept                                      atomic.Int64
+	kept, workers                             atomic.Int64
 	requests, dials, logins, certificateSwaps atomic.Uint64
 
 	mu      sync.Mutex // guards below, host.clients and the use counts of clients
@@ -155,6 +155,9 @@ func (e *Engine) tidy() {
 	for {
 		select {
 		case <-e.ctx.Done():
+			for ; e.workers.Load() > 0; time.Sleep(10 * time.Millisecond) {
+				e.endIdleWorkers()
+			}
 			return
 		case <-tick.C:
 		}
@@ -162,13 +165,7 @@ func (e *Engine) tidy() {
 			c.closeIdle(1, e.cfg.Linger)
 			e.expire(c)
 		}
-		for idle := true; idle; {
-			select {
-			case e.work <- nil:
-			default:
-				idle = false
-			}
-		}
+		e.endIdleWorkers()
 	}
 }
 

@@ -109,11 +109,20 @@ func (h *Handle) release() {
 
 // worker serves one handle after another, because a new goroutine would have to grow its stack for TLS at each reading.
 func (e *Engine) worker(h *Handle) {
-	for h != nil {
-		h.serve()
+	e.workers.Add(1)
+	defer e.workers.Add(-1)
+	for ; h != nil; h = <-e.work { // no select on the context: all workers would contend for its channel
+		if h.serve(); e.ctx.Err() != nil {
+			return
+		}
+	}
+}
+
+func (e *Engine) endIdleWorkers() {
+	for {
 		select {
-		case h = <-e.work:
-		case <-e.ctx.Done():
+		case e.work <- nil:
+		default:
 			return
 		}
 	}
