@@ -177,6 +177,10 @@ func (r *runner) FollowStep(ctx context.Context, n *node.Node, step node.StepSpe
 	}
 	for _, c := range said.Commands {
 		if c.ID == task {
+			if err := bootLoaderOverdue(n, c); err != nil {
+				r.waited.Delete(task)
+				return bmc.StepResult{}, err
+			}
 			if c.Ended() {
 				r.waited.Delete(task)
 			}

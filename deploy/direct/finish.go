@@ -11,6 +11,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/deploy/agent"
+	"ferrite/node"
 )
 
 const (
@@ -28,7 +29,7 @@ func lastCommand(ctx context.Context, a *agent.Agent) (agent.Command, error) {
 }
 
 // bootLoader makes the machine start from what was written: UEFI firmware needs an entry for it, and images of a partition a boot loader.
-// After a takeover it adopts the command of the previous owner.
+// The node waits for the command unlocked, as for any in-band step. After a takeover it adopts the command of the previous owner.
 func (r *runner) bootLoader(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc.StepResult, error) {
 	mode := c.Node.DeployBootMode()
 	if mode != "uefi" && !partitions(c.Node) {
@@ -36,7 +37,7 @@ func (r *runner) bootLoader(ctx context.Context, a *agent.Agent, c bmc.StepCall)
 	}
 	if c.Again {
 		if last, _ := lastCommand(ctx, a); last.Name == "install_bootloader" { // without an answer, repeating it is harmless
-			return bmc.StepResult{}, awaitBootLoader(ctx, a, last)
+			return explained(ctx, a, c.Node, last)
 		}
 	}
 	said, err := tell(ctx, a, "standby.get_partition_uuids", map[string]any{})
@@ -57,19 +58,15 @@ func (r *runner) bootLoader(ctx context.Context, a *agent.Agent, c bmc.StepCall)
 	if err != nil {
 		return bmc.StepResult{}, err
 	}
-	return bmc.StepResult{}, awaitBootLoader(ctx, a, said)
+	return explained(ctx, a, c.Node, said)
 }
 
-// awaitBootLoader waits for the outcome of install_bootloader. The node is locked meanwhile, so the wait must end.
-func awaitBootLoader(ctx context.Context, a *agent.Agent, c agent.Command) (err error) {
-	ctx, cancel := context.WithTimeout(ctx, bootLoaderTimeout)
-	defer cancel()
-	if !c.Ended() {
-		if c, err = a.Wait(ctx, c.ID); err != nil {
-			return fmt.Errorf("waiting up to %s for install_bootloader: %w", bootLoaderTimeout, err)
-		}
+// bootLoaderOverdue bounds install_bootloader, which can hang in the firmware while the agent's heartbeats go on.
+func bootLoaderOverdue(n *node.Node, c agent.Command) error {
+	if c.Name != "install_bootloader" || c.Ended() || n.Paused == nil || time.Since(n.Paused.Phased) < bootLoaderTimeout {
+		return nil
 	}
-	return c.Err()
+	return fmt.Errorf("install_bootloader has not ended after %s: look at the machine's console", bootLoaderTimeout)
 }
 
 // powerOff has the agent shut the ramdisk down cleanly. A silent agent may be shutting down already: the power state decides.

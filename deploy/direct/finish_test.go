@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -45,4 +46,27 @@ func TestNewOwnerDoesNotRepeatTheLastCommands(t *testing.T) {
 		_, err := New(Config{}).Steps.RunStep(t.Context(), bmc.StepCall{Node: n, Step: node.StepSpec{Interface: "deploy", Step: c.step}, Permit: noPermit{}, Again: true})
 		require.ErrorIs(t, err, c.want, "%+v", c)
 	}
+}
+
+func TestBootLoaderIsATaskWithATimeLimit(t *testing.T) {
+	t.Parallel()
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprint(w, `{"started_at":1,"commands":[{"id":"1","command_name":"install_bootloader","command_status":"RUNNING"}]}`)
+	}))
+	t.Cleanup(s.Close)
+	r, step := New(Config{}).Steps.(*runner), node.StepSpec{Interface: "deploy", Step: "prepare_instance_boot"}
+	n := &node.Node{Intent: &node.Intent{}, DriverInternalInfo: map[string]any{"agent_url": s.URL}}
+	res, err := r.RunStep(t.Context(), bmc.StepCall{Node: n, Step: step, Permit: noPermit{}, Again: true})
+	require.NoError(t, err)
+	require.Equal(t, "1", res.Task)
+
+	r.waited.Store("1", true) // the long poll is over
+	n.Intent, n.Paused = nil, &node.Intent{Phased: time.Now()}
+	res, err = r.FollowStep(t.Context(), n, step, "1")
+	require.NoError(t, err)
+	require.Equal(t, "1", res.Task)
+
+	n.Paused.Phased = time.Now().Add(-bootLoaderTimeout)
+	_, err = r.FollowStep(t.Context(), n, step, "1")
+	require.ErrorContains(t, err, "install_bootloader has not ended after 10m")
 }
