@@ -21,6 +21,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"ferrite/httpapi/wire"
+	"ferrite/internal/rawtcp"
 	"ferrite/node"
 )
 
@@ -86,6 +87,7 @@ func (e *entrance) Accept() (net.Conn, error) {
 // conn is a client's connection.
 type conn struct {
 	net.Conn
+	rw   io.ReadWriter // the same socket with cheaper calls
 	gate *gate
 	from netip.Addr // "" = not TCP: counts in the total only
 
@@ -100,7 +102,7 @@ type conn struct {
 
 // admit registers a new connection, or refuses it and returns nil.
 func (g *gate) admit(raw net.Conn) net.Conn {
-	c, l := &conn{Conn: raw, gate: g, from: address(raw)}, g.limits.Load()
+	c, l := &conn{Conn: raw, rw: rawtcp.Wrap(raw), gate: g, from: address(raw)}, g.limits.Load()
 	g.mu.Lock()
 	if c.from.IsValid() && g.from[c.from] >= l.PerAddress {
 		g.mu.Unlock()
@@ -223,7 +225,7 @@ const inClear = "This port speaks https, and was asked by http: write https:// i
 
 // Read detects plain HTTP on a TLS port by the first bytes: a request starts with a letter, a TLS record does not.
 func (c *conn) Read(p []byte) (int, error) {
-	n, err := c.Conn.Read(p)
+	n, err := c.rw.Read(p)
 	if c.said || n == 0 {
 		return n, err
 	}
@@ -246,7 +248,7 @@ func lastWords(status int, text, header string) []byte {
 
 // Write records whether the client has stopped reading.
 func (c *conn) Write(p []byte) (int, error) {
-	n, err := c.Conn.Write(p)
+	n, err := c.rw.Write(p)
 	if err != nil {
 		c.deaf.Store(true)
 	}

@@ -184,11 +184,11 @@ type timeout struct {
 	until  time.Time          // later requests need a new one
 }
 
-// after returns a context that ends in d, or up to 1 % later. d must be the same in all calls.
+// after returns a context that ends in d, or up to a tenth later: each expiry wakes an idle process. d must be the same in all calls.
 func (s *sharedTimeout) after(d time.Duration) context.Context {
 	t := s.current.Load()
 	if t == nil || time.Until(t.until) < 0 {
-		t = &timeout{until: time.Now().Add(d / 100)}
+		t = &timeout{until: time.Now().Add(d / 10)}
 		t.ctx, t.cancel = context.WithDeadline(context.Background(), t.until.Add(d))
 		s.current.Store(t)
 	}

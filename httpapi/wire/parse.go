@@ -11,6 +11,8 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+
+	"ferrite/internal/jsonvalue"
 )
 
 // MaxDepth is how deep a body may be nested.
@@ -47,9 +49,13 @@ func Shape(body []byte) (depth, values int) {
 
 // Decode reads one JSON value. Numbers are float64, or json.Number where that would lose digits.
 func Decode(body []byte) (any, error) {
-	d := json.NewDecoder(bytes.NewReader(body))
-	d.UseNumber()
 	var v any
+	if jsonvalue.Unmarshal(body, &v) == nil {
+		return settle(v)
+	}
+	v = nil
+	d := json.NewDecoder(bytes.NewReader(body)) // slower, but clients know its error texts
+	d.UseNumber()
 	if err := d.Decode(&v); err != nil {
 		return nil, invalid("Malformed JSON in request body: %s", err)
 	}
