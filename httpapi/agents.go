@@ -185,7 +185,10 @@ func heartbeat(r *request) error {
 		return err
 	}
 	beat := node.Heartbeat{Callback: text["callback_url"], Version: text["agent_version"], Token: text["agent_token"], Certificate: text["agent_verify_ca"]}
-	if err := r.outlastTakeover(func() error { _, err := r.do(n.UUID, beat); return err }); err != nil {
+	// With an open intent the owner may be about to wait for this heartbeat, so it gets it.
+	if news, err := beat.Check(n, time.Now()); err == nil && !news && n.Intent == nil {
+		r.unchanged = true
+	} else if err := r.outlastTakeover(func() error { _, err := r.do(n.UUID, beat); return err }); err != nil {
 		return err
 	}
 	r.empty(http.StatusAccepted)

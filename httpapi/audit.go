@@ -13,6 +13,9 @@ func (s *Server) audit(r *request) {
 	case http.MethodGet, http.MethodHead, http.MethodOptions:
 		return
 	}
+	if r.unchanged {
+		return
+	}
 	user := r.user
 	if user == "" {
 		user = "anonymous"

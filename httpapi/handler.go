@@ -31,7 +31,7 @@ func (s *Server) Handler(ctx *fasthttp.RequestCtx) {
 		s.gate.works(r.conn)
 	}
 	r.ctx, r.route, r.user, r.node, r.params = ctx, nil, "", "", r.params[:0]
-	r.version = wire.Version{Minor: wire.MinMinor}
+	r.version, r.unchanged = wire.Version{Minor: wire.MinMinor}, false
 	r.id = newRequestID()
 	r.global = callersID(&ctx.Request.Header, r.id)
 	r.base = s.base(ctx)

@@ -44,6 +44,7 @@ type request struct {
 	page         *lastPage         // of a tagged list of nodes
 	parts        [][]byte          // the body of the answer, if jsonParts gave it
 	precondition node.Precondition // of If-Match
+	unchanged    bool              // a heartbeat without news: it gets no audit line
 }
 
 type pair struct{ key, value string }

@@ -66,24 +66,45 @@ func (m Lookup) apply(s *step) (Decision, error) {
 	return s.commit()
 }
 
-// apply records the agent and resumes the operation that waited for it.
-func (m Heartbeat) apply(s *step) (Decision, error) {
-	op, n := m.MsgName(), s.n
-	info := n.DriverInternalInfo
-	token, _ := info[agentToken].(string)
+// heartbeatKept is how long the stored heartbeat time goes without an update when nothing else has changed. No deadline depends on it.
+const heartbeatKept = 30 * time.Minute
+
+// Check authenticates a heartbeat and reports whether it changes the node. One that does not needs no owner: any fresh replica can
+// answer it.
+func (m Heartbeat) Check(n *Node, now time.Time) (news bool, _ error) {
+	op, info := m.MsgName(), n.DriverInternalInfo
+	token := str(info[agentToken])
 	if token == "" || subtle.ConstantTimeCompare([]byte(token), []byte(m.Token)) != 1 {
-		return Decision{}, refuse(op, n, Invalid, "Invalid or missing agent token received.")
+		return false, refuse(op, n, Invalid, "Invalid or missing agent token received.")
 	}
 	for _, k := range []struct{ key, now, what string }{{agentURL, m.Callback, "callback_url"}, {agentCA, m.Certificate, "agent_verify_ca"}} {
-		if was, _ := info[k.key].(string); was != "" && was != k.now {
-			return Decision{}, refuse(op, n, Invalid, "Detected change in ramdisk provided %q: wanted the one of its first heartbeat since the machine was booted.", k.what)
+		if was := str(info[k.key]); was != "" && was != k.now {
+			return false, refuse(op, n, Invalid, "Detected change in ramdisk provided %q: wanted the one of its first heartbeat since the machine was booted.", k.what)
 		}
 	}
-	if !n.ProvisionState.MayLookUp() {
-		return Decision{}, nil
+	if !n.ProvisionState.MayLookUp() && n.Paused == nil { // a held node allows no lookup, but its agent lives
+		return false, nil
 	}
-	known := info[agentURL] == any(m.Callback)
 	last, _ := time.Parse(agentTime, str(info[agentHeartbeat]))
+	sought := n.Paused != nil && !n.Paused.Sought.IsZero()
+	return n.awaitsHeartbeat() || sought || str(info[agentURL]) != m.Callback || now.Sub(last) >= heartbeatKept, nil
+}
+
+// awaitsHeartbeat reports whether a heartbeat resumes or polls the node's operation.
+func (n *Node) awaitsHeartbeat() bool {
+	p := n.Paused
+	if n.Maintenance || n.Intent != nil || p == nil || n.ProvisionState.flow().inventory {
+		return false
+	}
+	return p.Waits != WaitPerson && p.Waits != WaitFile && (p.Waits != WaitTime || seconds(p.Steps[0].Args) <= 0)
+}
+
+// apply records the agent and resumes the operation that waited for it.
+func (m Heartbeat) apply(s *step) (Decision, error) {
+	n, info := s.n, s.n.DriverInternalInfo
+	if news, err := m.Check(n, s.env.Now); !news {
+		return Decision{}, err
+	}
 	info = With(info, agentURL, m.Callback)
 	info = With(info, agentVersion, m.Version)
 	info = With(info, agentHeartbeat, s.env.Now.UTC().Format(agentTime))
@@ -95,10 +116,7 @@ func (m Heartbeat) apply(s *step) (Decision, error) {
 	if p != nil {
 		p.Sought = time.Time{}
 	}
-	if n.Maintenance || n.Intent != nil || p == nil || n.ProvisionState.flow().inventory || p.Waits == WaitPerson || p.Waits == WaitFile || p.Waits == WaitTime && seconds(p.Steps[0].Args) > 0 {
-		if known && s.env.Now.Sub(last) < heartbeatKept {
-			return Decision{}, nil // the stored heartbeat time is recent enough
-		}
+	if !n.awaitsHeartbeat() {
 		return s.commit()
 	}
 	if p.Waits == WaitTask {
@@ -111,8 +129,5 @@ func (m Heartbeat) apply(s *step) (Decision, error) {
 	}
 	return s.stepDone(Done{})
 }
-
-// heartbeatKept is how long the stored heartbeat time goes without an update when nothing else has changed.
-const heartbeatKept = 5 * time.Minute
 
 func str(v any) string { s, _ := v.(string); return s }
