@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"ferrite/node"
@@ -19,17 +20,23 @@ func DeployWaiting(ctx context.Context, cfg DeployConfig) (*Report, error) {
 	if err := s.begin(s.startAlone, 0); err != nil {
 		return nil, err
 	}
+	cfg.say("measuring the conductor without agents for %s", cfg.For/4)
+	idle, err := s.idleCPU()
+	if err != nil {
+		return nil, err
+	}
 	cfg.say("booting %d agents", cfg.BMCs)
 	if err := s.holdAll(); err != nil {
 		return nil, err
 	}
 	r := newReport("deploy-waiting", cfg.BMCs, cfg.Rounds)
 	r.Notes = append(r.Notes, fmt.Sprintf("All nodes are in clean hold, and their agents send heartbeats at the real pace. A round lasts %s. "+
-		"The CPU is the whole conductor's, in percent of a core, with the power sync at one reading an hour.", cfg.For))
+		"The CPU is the whole conductor's, in percent of a core, with the power sync at one reading an hour. "+
+		"Idle is the same conductor with the same nodes before the agents boot: %.2f %%.", cfg.For, idle))
 	row := r.row("ferrite, waiting agents", "")
 	for i := range cfg.Rounds {
 		cfg.say("round %d of %d: waiting for %s", i+1, cfg.Rounds, cfg.For)
-		if err := s.observe(row); err != nil {
+		if err := s.observe(row, idle); err != nil {
 			return nil, err
 		}
 	}
@@ -61,28 +68,41 @@ func (s *installation) holdAll() error {
 	})
 }
 
-func (s *installation) observe(row *Row) error {
+// idleCPU returns the conductor's CPU in percent of a core. It is the median sample, so that the aftermath of enrolment does not count.
+func (s *installation) idleCPU() (float64, error) {
+	cpu, _, err := s.used()
+	if err := cmp.Or(err, s.chartCPU(cpu, s.cfg.For/4)); err != nil {
+		return 0, err
+	}
+	samples := slices.Sorted(slices.Values(s.curves[0].Y))
+	s.curves = nil
+	return percentile(samples, 50), nil
+}
+
+func (s *installation) observe(row *Row, idle float64) error {
 	before, errYard := s.yard.ask(request{})
 	cpu, commits, err := s.used()
 	began := time.Now()
-	if err := cmp.Or(err, errYard, s.chartCPU(cpu)); err != nil {
+	if err := cmp.Or(err, errYard, s.chartCPU(cpu, s.cfg.For)); err != nil {
 		return err
 	}
 	cpuNow, commitsNow, err := s.used()
 	seconds := time.Since(began).Seconds()
 	after, errYard := s.yard.ask(request{})
-	row.add("cpu_percent", (cpuNow-cpu)/seconds/1e4)
+	percent := (cpuNow - cpu) / seconds / 1e4
+	row.add("cpu_percent", percent)
+	row.add("cpu_percent_above_idle", percent-idle)
 	row.add("heartbeats", float64(after.Seen-before.Seen))
 	row.add("log_entries", commitsNow-commits)
 	return cmp.Or(err, errYard)
 }
 
-// chartCPU waits for the length of a round and samples the conductor's CPU time, which starts at cpu.
-func (s *installation) chartCPU(cpu float64) error {
+// chartCPU samples the conductor's CPU time, which starts at cpu.
+func (s *installation) chartCPU(cpu float64, length time.Duration) error {
 	const samples = 18
 	c, began, last := s.nextCurve(), time.Now(), 0.0
 	for range samples {
-		if err := pause(s.ctx, s.cfg.For/samples); err != nil {
+		if err := pause(s.ctx, length/samples); err != nil {
 			return err
 		}
 		a, err := s.at.ask(request{Do: "cpu"})
