@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -45,7 +46,7 @@ sends, not the account on the BMC.` + jobHelp,
 		},
 	}
 	f := c.Flags()
-	f.StringArrayVar(&s.unset, "unset", nil, "key to remove, or to reset to its default; may be repeated")
+	f.StringArrayVar(&s.unset, "unset", nil, "key to remove if present, or to reset to its default; may be repeated")
 	f.StringVar(&s.user, "bmc-user", "", "user of the BMCs")
 	f.StringVar(&s.passwordFile, "bmc-password-file", "", "file that holds that user's password")
 	s.plainFlags(c)
@@ -84,6 +85,7 @@ func (s *fieldChange) set(c *cobra.Command, a *apiFlags, args []string) error {
 			return usageError{err}
 		}
 	}
+	ops = tolerateMissing(ops)
 	s.offerJob(api, a, client.JobRequest{Verb: "patch", Patch: ops}, "changed")
 	return s.run(c, "set", names, func(ctx context.Context, name string) (string, error) {
 		return "changed", explain(s.outage.retry(ctx, idempotent, func() error {
@@ -91,6 +93,20 @@ func (s *fieldChange) set(c *cobra.Command, a *apiFlags, args []string) error {
 			return err
 		}), a)
 	})
+}
+
+// freeFormMember matches the path of a member of an object that takes any key and value.
+var freeFormMember = regexp.MustCompile(`^/(extra|properties|driver_info|instance_info)/`)
+
+// tolerateMissing adds each member just before its removal, because JSON Patch refuses to remove a missing one. The patch stays atomic.
+func tolerateMissing(ops []client.Op) (out []client.Op) {
+	for _, op := range ops {
+		if op.Op == "remove" && freeFormMember.MatchString(op.Path) {
+			out = append(out, client.Op{Op: "add", Path: op.Path, Value: ""})
+		}
+		out = append(out, op)
+	}
+	return out
 }
 
 // parse separates changes from host ranges. Each operation still has its key in place of a path. Errors quote no value, which may be a password.

@@ -20,6 +20,9 @@ func TestNodeSetAndDelete(t *testing.T) {
 	for _, row := range [][2]string{
 		{"set n[1-2] resource_class=gpu extra.a/b=007 extra.old=x properties.cpus:=64", `^0\nchanged: n\[1-2\]\n$`},
 		{"set --select resource_class=gpu --unset extra.old --wave-size 1", `^0\nchanged: n\[1-2\]\n`},
+		{"set n1 extra.only=x", "^0\n"},
+		{"set n[1-3] --unset extra.only --unset properties.capabilities --unset driver_info.ipmi_password", `^0\nchanged: n\[1-3\]\n$`},
+		{"set n[1-3] --unset extra.only --unset instance_info.traits --wave-size 3", `^0\nchanged: n\[1-3\]\n`},
 		{"set n1 extra.dry=x --dry-run", "^0\nwould be accepted: n1\n$"},
 		{"set n1 extra.note=two words", "^2\n.*quote a value with spaces"},
 		{"set description=xargs n1 n2", `^0\nchanged: n\[1-2\]\n$`},
