@@ -54,19 +54,21 @@ func isKnown(key string) bool {
 func checkColumns(records []Record, defaults map[string]any) error {
 	unknown := map[string]bool{}
 	var sources []string
-	for _, r := range records {
-		affected := false
-		for _, values := range []map[string]any{defaults, r.Values} {
-			for key := range values {
-				if !isKnown(key) {
-					unknown[key], affected = true, true
-				}
+	check := func(source string, values map[string]any) {
+		for key := range values {
+			if isKnown(key) {
+				continue
+			}
+			unknown[key] = true
+			if len(sources) == 0 || sources[len(sources)-1] != source {
+				sources = append(sources, source)
 			}
 		}
-		if affected {
-			sources = append(sources, r.Source)
-		}
 	}
+	for _, r := range records {
+		check(cmp.Or(r.header, r.Source), r.Values)
+	}
+	check("the values for all nodes", defaults)
 	if len(unknown) == 0 {
 		return nil
 	}

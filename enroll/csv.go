@@ -22,6 +22,8 @@ func parseCSV(file string, text []byte) (records []Record, err error) {
 	if header == nil {
 		return nil, errors.New(`wanted a CSV header with the column "name", like name,bmc,mac, or a file that ends in .yaml or .json`)
 	}
+	headerLine, _ := r.FieldPos(0)
+	headerSource := fmt.Sprintf("%s:%d", file, headerLine)
 	seen := map[string]bool{}
 	for _, key := range header {
 		if key == "mac" && seen[key] {
@@ -51,7 +53,7 @@ func parseCSV(file string, text []byte) (records []Record, err error) {
 			}
 		}
 		if len(values) > 0 && !slices.Equal(keys(row), header) { // joined files repeat the header
-			records = append(records, Record{Source: fmt.Sprintf("%s:%d", file, line), Values: values})
+			records = append(records, Record{Source: fmt.Sprintf("%s:%d", file, line), Values: values, header: headerSource})
 		}
 	}
 }

@@ -28,6 +28,8 @@ type Record struct {
 	Source string         // like "rack.csv:7"
 	Values map[string]any // by the names that Key returns
 	Origin *Origin        // nil unless it comes from Ironic
+
+	header string // where the columns are named, like "rack.csv:1"; empty unless it comes from CSV
 }
 
 // FromRanges pairs names with the BMC addresses of a host range, in order. bmcs is empty for a driver without a BMC.
