@@ -11,7 +11,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -220,28 +219,6 @@ func readKeys(files []string) ([][]byte, error) {
 		keys = append(keys, more...)
 	}
 	return keys, nil
-}
-
-// briefContents counts nodes and ports, and sums up the other kinds of record.
-func briefContents(r *archive.Report) string {
-	nodes, ports, all := r.Records["node"], r.Records["port"], 0
-	for _, n := range r.Records {
-		all += n
-	}
-	return fmt.Sprintf("%d nodes, %d ports, %d other records", nodes, ports, all-nodes-ports)
-}
-
-// contents counts what is in a backup or folder.
-func contents(r *archive.Report) string {
-	parts := []string{fmt.Sprintf("%d nodes", r.Records["node"]), fmt.Sprintf("%d ports", r.Records["port"])}
-	var rest []string
-	for kind, n := range r.Records {
-		if kind != "node" && kind != "port" {
-			rest = append(rest, fmt.Sprintf("%d %s", n, kind))
-		}
-	}
-	slices.Sort(rest)
-	return strings.Join(append(parts, rest...), ", ")
 }
 
 // progress shows a bar on a terminal and nothing elsewhere. about may be too low; 0 = not known.

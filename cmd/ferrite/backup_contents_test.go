@@ -15,3 +15,8 @@ func TestBriefContentsNameNoInternalKinds(t *testing.T) {
 	r := &archive.Report{Records: map[string]int{"node": 2, "port": 3, "setting": 4, "jobtargets": 1}}
 	assert.Equal(t, "2 nodes, 3 ports, 5 other records", briefContents(r))
 }
+
+func TestContentsNameTheUsersResources(t *testing.T) {
+	r := &archive.Report{Records: map[string]int{"node": 2, "deploytemplate": 3, "history": 7, "cursor": 1, "timeline": 4}}
+	assert.Equal(t, "2 nodes, 0 ports, 3 deploy templates, 7 history entries, 5 other records", contents(r))
+}
