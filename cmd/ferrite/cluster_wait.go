@@ -54,7 +54,7 @@ func (w *crew) wait(c *cobra.Command, names []string, timeout time.Duration) err
 		case client.Status(err)/100 == 4: // wrong address or credentials
 			return err
 		case err == nil:
-			why = lacking(s, names)
+			why = withQuorumAdvice(lacking(s, names), s, time.Since(began))
 		case ctx.Err() == nil:
 			why = "no conductor answers: " + oneLine(err)
 		default:
@@ -109,6 +109,17 @@ func lacking(s *client.Cluster, names []string) string {
 		out = append(out, s.Advice)
 	}
 	return strings.Join(out, "; ")
+}
+
+// normalStart is how long a healthy cluster may lack a quorum while it starts.
+const normalStart = 5 * time.Second
+
+// withQuorumAdvice adds what the quorum lacks to the reason for a long wait. Earlier it would only alarm the user.
+func withQuorumAdvice(why string, s *client.Cluster, waited time.Duration) string {
+	if why == "" || why == s.Advice || s.Quorum || waited < normalStart {
+		return why
+	}
+	return why + "; " + s.Advice
 }
 
 func wanted(s *client.Cluster, names []string) []string {

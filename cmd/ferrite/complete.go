@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"ferrite/client"
+	"ferrite/httpapi/wire"
 	"ferrite/internal/config"
 	"ferrite/node"
 )
@@ -55,6 +56,11 @@ func complete(c *cobra.Command) {
 		completeFlag(c, name, words)
 	}
 	completeFlag(c, "provision-state", provisionStates())
+	if c.HasParent() && c.Parent().Name() == "node" {
+		completeFlag(c, "driver", slices.Sorted(slices.Values(hardwareTypes())))
+		completeFlag(c, "unset", wire.Nodes.Patchable())
+		_ = c.RegisterFlagCompletionFunc("fields", completeFields) // fails where there is no such flag
+	}
 	if f := c.Flags().Lookup("output"); f != nil {
 		completeFlag(c, "output", []string{f.DefValue, "json", "yaml"})
 	}
@@ -75,6 +81,17 @@ func completeFlag(c *cobra.Command, name string, words []string) {
 		// This fails if the flag already has a completion, which is fine.
 		_ = c.RegisterFlagCompletionFunc(name, cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp))
 	}
+}
+
+// completeFields completes the last name in a comma-separated list of node fields.
+func completeFields(_ *cobra.Command, _ []string, typed string) (out []string, _ cobra.ShellCompDirective) {
+	last := strings.LastIndexByte(typed, ',') + 1
+	for _, f := range wire.Nodes.Detail(wire.MaxMinor) {
+		if !f.Links && strings.HasPrefix(f.Name, typed[last:]) {
+			out = append(out, typed[:last]+f.Name)
+		}
+	}
+	return out, cobra.ShellCompDirectiveNoFileComp
 }
 
 func provisionStates() []string {

@@ -12,8 +12,10 @@ import (
 	"io"
 	"net/url"
 	"os"
+	"slices"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -213,8 +215,30 @@ func explain(err error, a *apiFlags) error {
 		return fmt.Errorf("%w Set --api or FERRITE_API, or load the admin.env that \"ferrite cluster init\" wrote", err)
 	case errors.Is(err, io.EOF) && strings.HasPrefix(a.url, "http://"): // of an older conductor
 		return fmt.Errorf("%w: does the API speak https there? --api and FERRITE_API say where it is, now %s", err, withoutPassword(a.url))
+	case status == 503 && strings.Contains(err.Error(), "no leader") && strings.Contains(err.Error(), headerStale):
+		return reworded{err, `the answer cannot be confirmed now, because no leader is heard: try again in a few seconds; "ferrite cluster members" shows which conductors are missing`}
+	case status == 0 && strings.Count(err.Error(), "refused") > 1 && allRefused(err):
+		return reworded{err, "connection refused at " + withoutPassword(a.url) + ": is a conductor running there? --api and FERRITE_API say where it is"}
 	case status == 0 && !errors.Is(err, os.ErrDeadlineExceeded) && strings.Contains(err.Error(), "connect"):
 		return fmt.Errorf("%w: is a conductor running there? --api and FERRITE_API say where it is, now %s", err, withoutPassword(a.url))
 	}
 	return err
+}
+
+// reworded is an error with a shorter text for the command line.
+type reworded struct {
+	cause error
+	text  string
+}
+
+func (e reworded) Error() string { return e.text }
+func (e reworded) Unwrap() error { return e.cause }
+
+// allRefused reports whether each of the joined errors is a refused connection.
+func allRefused(err error) bool {
+	var joined interface{ Unwrap() []error }
+	if errors.As(err, &joined) {
+		return !slices.ContainsFunc(joined.Unwrap(), func(e error) bool { return !allRefused(e) })
+	}
+	return errors.Is(err, syscall.ECONNREFUSED)
 }

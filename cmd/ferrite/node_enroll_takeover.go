@@ -8,6 +8,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strings"
 
 	"ferrite/client"
 	"ferrite/enroll"
@@ -70,7 +71,12 @@ func advance(ctx context.Context, api *client.Client, name, verb string, running
 			return err
 		}
 	}
-	_, err := api.WaitProvision(ctx, name, goal)
+	n, err := api.WaitProvision(ctx, name, goal)
+	if err != nil && ctx.Err() == nil && n != nil && n.LastError != "" {
+		if _, cause, found := strings.Cut(n.LastError, ". Error: "); found && verb == "manage" {
+			return reworded{err, cause} // the states and Ironic's preamble would bury it
+		}
+	}
 	return err
 }
 
