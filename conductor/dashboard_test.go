@@ -147,7 +147,7 @@ func TestDashboardCountsOnceWhatAllConductorsKnow(t *testing.T) {
 	count := map[string]object{
 		"Nodes by provision state":    {"labels": `{provision_state="active"}`, "value": 40},
 		"Nodes by power state":        {"labels": `{power_state="power on"}`, "value": 40},
-		"BMCs by how they do":         {"labels": `{state="closed"}`, "value": 30},
+		"BMCs by breaker state":       {"labels": `{state="closed"}`, "value": 30},
 		"Notifications in the outbox": {"labels": `{}`, "value": 7},
 		"Commits per second":          {"labels": `{}`, "value": 1},
 		"Power readings per second":   {"labels": `{}`, "value": 3},
@@ -162,7 +162,7 @@ func TestDashboardCountsOnceWhatAllConductorsKnow(t *testing.T) {
 				t.Errorf("%s asks for the conductors of all clusters: %s", p.Title, expr)
 			}
 			if sample := count[p.Title]; sample != nil {
-				wanted = append(wanted, object{"expr": strings.ReplaceAll(expr, "[1m]", "[2m]"), "eval_time": "5m", "exp_samples": []object{sample}})
+				wanted = append(wanted, object{"expr": expr, "eval_time": "5m30s", "exp_samples": []object{sample}})
 			}
 		}
 	}
