@@ -83,7 +83,7 @@ rpm:
   buildhost: reproducible
 overrides:
   deb:
-    recommends: [apache2-utils, ca-certificates]
+    recommends: [apache2-utils, ca-certificates, procps] # procps has the kill of ExecReload
     scripts: {postinstall: packaging/deb/postinst, preremove: packaging/deb/prerm, postremove: packaging/deb/postrm}
   rpm:
     depends: [/usr/sbin/useradd]

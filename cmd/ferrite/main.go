@@ -42,6 +42,7 @@ func run(args []string, out, errOut io.Writer) int {
 	root.SetOut(out)
 	root.SetErr(errOut)
 	err := root.ExecuteContext(ctx)
+	errOut = withPriorities(errOut)
 	var usage usageError
 	switch {
 	case err == nil:

@@ -64,7 +64,7 @@ func serve(c *cobra.Command) error {
 		return err
 	}
 	level := &slog.LevelVar{}
-	log := logSettings(settings, os.Stderr, level)
+	log := logSettings(settings, withPriorities(os.Stderr), level)
 	slog.SetDefault(log) // for libraries that log without being asked
 	cfg.Logger = log
 	for _, note := range settings.Notes() {

@@ -7,9 +7,9 @@ import (
 	"cmp"
 	"crypto/tls"
 	"fmt"
+	"io"
 	"log/slog"
 	"maps"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -173,7 +173,7 @@ func fileSettings(s *config.Config, c *conductor.Config) error {
 }
 
 // logSettings makes the logger that the settings ask for.
-func logSettings(s *config.Config, w *os.File, level *slog.LevelVar) *slog.Logger {
+func logSettings(s *config.Config, w io.Writer, level *slog.LevelVar) *slog.Logger {
 	setLevel(level, s)
 	switch s.String("log_format") {
 	case "json":

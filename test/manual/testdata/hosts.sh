@@ -23,6 +23,7 @@ for n in 1 2 3 4; do
   rm -rf c$n/etc/{ferrite,hosts} c$n/var/lib/{ferrite*,man-db/auto-update}
   printf '%s\n' '127.0.0.1 localhost boot.example images.example nats.example ironic.example' '10.0.0.1 c1' >c$n/etc/hosts
   echo 'APT::Get::Assume-Yes "1"; APT::Get::ReInstall "1"; Dpkg::Use-Pty "0";' >c$n/etc/apt/apt.conf.d/99manual
+  cp c$n/usr/bin/systemctl c$n/usr/bin/systemctl.real
   install -t c$n/usr/bin "$source"/test/manual/testdata/host/*
   unshare --mount --net --uts sh -ec "hostname c$n; cd c$n; pivot_root . old; umount -l /old; echo \$\$ >/shared/c$n; exec sleep infinity" &
   until [ -s shared/c$n ]; do kill -0 $!; sleep 0.1; done

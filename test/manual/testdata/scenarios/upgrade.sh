@@ -10,7 +10,7 @@ install -D -m 600 /var/lib/ferrite/cluster.key /srv/keys/cluster.key
 @run OPERATIONS.md restarts a running service
 says "edited .* $(dpkg-deb --field ferrite_NEW.deb Version)" ferrite cluster members
 @run OPERATIONS.md diff /tmp/before
-@skip journalctl => the hosts do not run systemd
+@skip journalctl => this host does not run systemd; systemd.sh runs the same query
 ferrite node maintenance on n1
 @run OPERATIONS.md ferrite_OLD.deb
 says 'edited .* 0\.1\.0' ferrite cluster members
