@@ -188,7 +188,7 @@ func (a *Allocator) place(ctx context.Context, x *inventory.Allocation, fits ite
 			return false, true
 		case errors.As(err, &refused) && refused.Kind == node.NotFound && refused.Op == (node.Allocate{}).MsgName(): // the allocation was deleted, or already has a node
 			return false, true
-		case errors.As(err, &refused) && (refused.Kind == node.Unavailable || refused.Kind == node.NoHost || refused.Op == ""): // "" = an older version, which does not know the request
+		case errors.As(err, &refused) && (refused.Kind == node.Unavailable || refused.Kind == node.NoHost || refused.Op == ""): // "" = the owner could not decode the request
 			later = true
 		default:
 			why = err.Error()

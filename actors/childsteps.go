@@ -5,6 +5,7 @@ package actors
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"ferrite/bmc"
+	"ferrite/command"
 	"ferrite/node"
 )
 
@@ -32,9 +34,11 @@ func (f *Fleet) runOnChildren(self *actor.PID, n *node.Node, st node.StepSpec) (
 		}
 	}
 	for _, id := range children {
-		done, finished := f.mutate(self, n, opStep, func(p bmc.Permit) error { return f.runOnChild(p, n, id, st) })
+		var err error
+		done, finished := f.mutate(self, n, opStep, func(p bmc.Permit) error { err = f.runOnChild(p, n, id, st); return err })
 		if !finished || done.Err != "" {
-			done.Unknown = done.Cause == node.Unavailable // the child's owner was lost, perhaps after it had begun
+			// A lost owner may have begun the step. An older one has not.
+			done.Unknown = done.Cause == node.Unavailable && !errors.Is(err, command.ErrOlderOwner)
 			return done, finished
 		}
 	}

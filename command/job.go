@@ -11,5 +11,5 @@ const jobPrefix = "Job/"
 
 // PredatesJobs reports whether the text of an error is that refusal. Such a conductor has done nothing.
 func PredatesJobs(text string) bool {
-	return strings.HasPrefix(text, `a request "`+jobPrefix) && strings.Contains(text, "is not known here")
+	return strings.HasPrefix(text, `a request "`+jobPrefix) && UnknownRequest(text)
 }

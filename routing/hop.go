@@ -132,9 +132,24 @@ func (h *Hop) call(ctx context.Context, to cluster.Member, q command.Request) (v
 		return nil, nil, true
 	}
 	if r.Err != nil {
-		return nil, r.Err, false
+		return nil, ownerError(to.Name, q, r.Err), false
 	}
 	return r.Value, nil, false
+}
+
+// ownerError makes the refusal of an older owner temporary. A bulk job needs the original, to fall back on a plain request.
+func ownerError(owner string, q command.Request, refusal *node.Error) error {
+	if !command.UnknownRequest(refusal.Text) || command.PredatesJobs(refusal.Text) {
+		return refusal
+	}
+	request := "this request"
+	if q.Meta.If.UUID != "" {
+		request += " with If-Match"
+	}
+	return &node.Error{
+		Op: q.Msg.MsgName(), Node: q.Node, Kind: node.Unavailable, Err: command.ErrOlderOwner,
+		Text: fmt.Sprintf("Node %s belongs to conductor %s, whose older version does not support %s", q.Node, owner, request),
+	}
 }
 
 // Serve answers another conductor's call. A request that waited in a paused process is not run after its client was told

@@ -106,3 +106,29 @@ func upgradeLoad(t *testing.T, e *ensemble) (finish func()) {
 		t.Logf("power changes of each machine: %v", asked)
 	}
 }
+
+func TestRollingUpgradeDefersNewRequests(t *testing.T) {
+	release := os.Getenv("RELEASED_BIN")
+	if release == "" {
+		t.Skip("make upgrade builds the release and runs this")
+	}
+	e := prepared(t, 3)
+	old, api := e.all[0], &bootSite{site: e.all[1]}
+	old.bin, old.args = release, append(old.args, "--conductor-group", "old")
+	e.startAll()
+	n := e.must(http.StatusCreated, "POST", "/v1/nodes", map[string]any{"name": "m", "driver": "fake-hardware", "network_interface": "flat", "conductor_group": "old"})
+	e.must(http.StatusCreated, "POST", "/v1/ports", map[string]any{"node_uuid": n["uuid"], "address": "52:54:00:00:00:01"})
+	vif := map[string]any{"id": "vif1"}
+	for path, body := range map[string]map[string]any{
+		"/v1/nodes/m/vifs":      vif,
+		"/v1/nodes/m/vmedia":    {"device_type": "cdrom", "image_url": "nfs://h/a.iso"},
+		"/v1/portgroups":        {"node_uuid": n["uuid"]},
+		"/v1/volume/connectors": {"node_uuid": n["uuid"], "type": "iqn", "connector_id": "iqn.1"},
+	} {
+		assert.Contains(t, api.request(http.StatusServiceUnavailable, "POST", path, body), "conductor "+old.name()+", whose older version")
+	}
+	old.ends()
+	old.bin = ""
+	e.startAll()
+	e.must(http.StatusNoContent, "POST", "/v1/nodes/m/vifs", vif)
+}
