@@ -44,6 +44,13 @@ func TestRedfishFirmwareChecksums(t *testing.T) {
 		s.cleanWith(name, `[{"interface":"management","step":"update_firmware","args":{"firmware_images":[`+images+`]}}]`)
 	}
 	failed := map[string]any{"provision_state": "clean failed"}
+	for _, kind := range []string{"management", "firmware"} {
+		s.cleanWith("dell", fmt.Sprintf(`[{"interface":%q,"step":"flash_image","args":{"url":%q,"checksum":"%064d"}}]`, kind, url, 0))
+		require.Contains(t, s.await("dell", map[string]any{"provision_state": "clean failed", "reservation": nil})["last_error"], kind+".flash_image runs only as part of another step")
+		(&bootSite{site: s}).request(202, "PUT", "/v1/nodes/dell/states/provision", map[string]any{"target": "manage"})
+		s.await("dell", map[string]any{"provision_state": "manageable", "reservation": nil, "maintenance": false})
+	}
+	require.Empty(t, bmcs.BMC(0).Stats().Log)
 	require.Contains(t, s.await("lenovo", failed)["last_error"], "firmware "+url+". Error: wrong checksum: wanted 0000")
 	require.Empty(t, bmcs.BMC(2).Stats().Log)
 	require.Contains(t, s.await("supermicro", failed)["last_error"], "set boot_listen")

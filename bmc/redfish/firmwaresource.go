@@ -65,6 +65,8 @@ func (m *machine) parseImage(name string, entry object) (firmwareImage, error) {
 		return f, m.badArgument("a firmware update needs a wait state: clean or service the child itself")
 	case err != nil || !file && !isURL(f.url):
 		return f, m.badArgument("%s needs a url like http://host/image.bin or file:///folder/image.bin", name)
+	case f.source == "swift" || u.Scheme == "swift":
+		return f, m.badArgument(`%s has source "swift", and Ferrite does not call Swift: use source http or local with an http URL, such as a temporary URL`, name)
 	case f.source != sourceHTTP && f.source != sourceLocal:
 		return f, m.badArgument("%s has source %.100q: wanted http or local", name, f.source)
 	case !validWait:

@@ -24,6 +24,7 @@ type step struct {
 	once      bool // S12
 	reboots   bool // it may restart the machine
 	dell      bool // only for idrac-redfish
+	internal  bool // only as a follow-up: it relies on the checks of the step that names it
 }
 
 const imageArguments = "url checksum source wait"
@@ -34,25 +35,25 @@ var steps = []step{
 	{name: "bios.apply_configuration", arguments: "settings", run: (*machine).applyBIOS, reboots: true},
 	{name: "bios.factory_reset", run: (*machine).resetBIOS, reboots: true},
 	{name: "bios.cache_bios_settings", run: (*machine).cacheBIOS},
-	{name: "bios.await_settings", arguments: "attributes before", run: (*machine).awaitBIOS, waits: true},
+	{name: "bios.await_settings", arguments: "attributes before", run: (*machine).awaitBIOS, waits: true, internal: true},
 
 	{name: "firmware.update", arguments: "settings", run: (*machine).updateFirmware, once: true},
 	{name: "firmware.fetch_image", arguments: imageArguments, run: (*machine).fetchImage, waits: true},
-	{name: "firmware.flash_image", arguments: "component " + imageArguments, run: (*machine).flashComponent, once: true},
-	{name: "firmware.await_task", arguments: "task staged firmware quiet url checksum", run: (*machine).awaitTask, waits: true},
-	{name: "firmware.await_version", arguments: "component before wait", run: (*machine).awaitVersion, waits: true},
+	{name: "firmware.flash_image", arguments: "component " + imageArguments, run: (*machine).flashComponent, once: true, internal: true},
+	{name: "firmware.await_task", arguments: "task staged firmware quiet url checksum", run: (*machine).awaitTask, waits: true, internal: true},
+	{name: "firmware.await_version", arguments: "component before wait", run: (*machine).awaitVersion, waits: true, internal: true},
 
 	{name: "raid.create_configuration", arguments: raidOptions, run: (*machine).createRAID},
 	{name: "raid.apply_configuration", arguments: "raid_config " + raidOptions, run: (*machine).applyRAID},
 	{name: "raid.delete_configuration", run: (*machine).deleteRAID},
-	{name: "raid.create_volume", arguments: "controller physical_disks raid_level size_gb volume_name", run: (*machine).createVolume, once: true},
-	{name: "raid.delete_volume", arguments: "controller id", run: (*machine).deleteVolume, once: true},
-	{name: "raid.await_task", arguments: "task", run: (*machine).awaitTask, waits: true},
+	{name: "raid.create_volume", arguments: "controller physical_disks raid_level size_gb volume_name", run: (*machine).createVolume, once: true, internal: true},
+	{name: "raid.delete_volume", arguments: "controller id", run: (*machine).deleteVolume, once: true, internal: true},
+	{name: "raid.await_task", arguments: "task", run: (*machine).awaitTask, waits: true, internal: true},
 	{name: "raid.cache_configuration", run: (*machine).cacheRAID},
-	{name: "raid.await_controller", run: (*machine).awaitRealTime, dell: true},
-	{name: "raid.convert_drives", arguments: "drives", run: (*machine).convertDrives, once: true, dell: true},
-	{name: "raid.clear_foreign_config", arguments: "controller", run: (*machine).clearForeign, once: true, dell: true},
-	{name: "raid.convert_controller", arguments: "controller", run: (*machine).convertController, once: true, dell: true},
+	{name: "raid.await_controller", run: (*machine).awaitRealTime, dell: true, internal: true},
+	{name: "raid.convert_drives", arguments: "drives", run: (*machine).convertDrives, once: true, dell: true, internal: true},
+	{name: "raid.clear_foreign_config", arguments: "controller", run: (*machine).clearForeign, once: true, dell: true, internal: true},
+	{name: "raid.convert_controller", arguments: "controller", run: (*machine).convertController, once: true, dell: true, internal: true},
 
 	{name: "management.reset_secure_boot_keys_to_default", run: resetKeys("ResetAllKeysToDefault")},
 	{name: "management.clear_secure_boot_keys", run: resetKeys("DeleteAllKeys")},
@@ -60,13 +61,13 @@ var steps = []step{
 	{name: "management.verify_bmc_clock", run: (*machine).verifyClock},
 	{name: "management.update_firmware", arguments: "firmware_images", run: (*machine).updateImages, reboots: true},
 	{name: "management.fetch_image", arguments: imageArguments, run: (*machine).fetchImage, waits: true},
-	{name: "management.flash_image", arguments: imageArguments, run: (*machine).flashImage, once: true},
-	{name: "management.await_task", arguments: "task staged firmware quiet url checksum", run: (*machine).awaitTask, waits: true},
-	{name: "management.await_firmware", arguments: "quiet", run: (*machine).cacheFirmware, waits: true},
+	{name: "management.flash_image", arguments: imageArguments, run: (*machine).flashImage, once: true, internal: true},
+	{name: "management.await_task", arguments: "task staged firmware quiet url checksum", run: (*machine).awaitTask, waits: true, internal: true},
+	{name: "management.await_firmware", arguments: "quiet", run: (*machine).cacheFirmware, waits: true, internal: true},
 	{name: "management.clear_job_queue", run: (*machine).clearJobQueue, dell: true},
 	{name: "management.reset_idrac", run: (*machine).resetManager, once: true, dell: true},
 	{name: "management.known_good_state", run: (*machine).knownGoodState, dell: true},
-	{name: "management.await_bmc", run: (*machine).awaitManager, waits: true, dell: true},
+	{name: "management.await_bmc", run: (*machine).awaitManager, waits: true, dell: true, internal: true},
 }
 
 // errPending says that what a step waits for has not happened yet.
@@ -97,6 +98,17 @@ func (d driver) step(n *node.Node, s node.StepSpec) (step, error) {
 	return row, nil
 }
 
+// publicSteps lists the steps of an interface that a refusal suggests.
+func (d driver) publicSteps(kind string) string {
+	var names []string
+	for _, row := range steps {
+		if s := spec(row.name, nil); s.Interface == kind && !row.internal && !row.waits && d.skills.Runs(s) {
+			names = append(names, row.name)
+		}
+	}
+	return strings.Join(names, ", ")
+}
+
 func mayReboot(n *node.Node) error {
 	if n.DisablePowerOff {
 		return refusal(n, node.Unsupported, "the step switches the machine off and on, and node %s has disable_power_off set", n.UUID)
@@ -114,6 +126,9 @@ func (d driver) RunStep(ctx context.Context, c bmc.StepCall) (r bmc.StepResult, 
 	s, err := d.step(c.Node, c.Step)
 	if err != nil {
 		return r, err
+	}
+	if s.internal && !c.Step.Kept { // spec sets Kept, and users cannot
+		return r, refusal(c.Node, node.Unsupported, "step %s runs only as part of another step: wanted one of %s", s.name, d.publicSteps(c.Step.Interface))
 	}
 	if s.waits {
 		return bmc.StepResult{Task: s.name}, nil

@@ -30,7 +30,8 @@ func taskOf(r engine.Response) string {
 	}
 }
 
-// awaitTask waits for the end of a task, or with "staged" until it waits for a reboot. A task that has vanished counts as done.
+// awaitTask waits for the end of a task, or with "staged" until it waits for a reboot.
+// A task that has vanished counts as done, unless the BMC still has its job.
 func (m *machine) awaitTask(args object) (*node.Learned, error) {
 	path := resource.Path(args.Text("task"))
 	if path == "" {
@@ -43,7 +44,9 @@ func (m *machine) awaitTask(args object) (*node.Learned, error) {
 	r, err := m.client.Do(m.ctx, m.by, engine.Request{Method: http.MethodGet, Path: path})
 	switch status := resource.Status(err); {
 	case status == http.StatusNotFound || status == http.StatusGone:
-		return nil, nil
+		if r.Object, err = m.dellJob(path); r.Object == nil {
+			return nil, err
+		}
 	case status == http.StatusBadRequest || status == http.StatusConflict: // a monitor answers as the operation would have
 		return nil, refusal(m.node, node.Internal, "%s%v", subject, err)
 	case err != nil:
@@ -63,11 +66,24 @@ func (m *machine) awaitTask(args object) (*node.Learned, error) {
 		if state == "Completed" && r.Object.Text("TaskStatus") != "Critical" {
 			return nil, nil
 		}
-		var messages []string
+		messages := strings.Fields(r.Object.Text("Message")) // a job has only one
 		for _, message := range r.Object.Objects("Messages") {
 			messages = append(messages, cmp.Or(message.Text("Message"), message.Text("MessageId")))
 		}
 		return nil, refusal(m.node, node.Internal, "%s%s (%s, task %s)", subject, resource.Clip(strings.Join(messages, " ")), state, path)
 	}
 	return nil, fmt.Errorf("task %s is %w in state %.40q", path, errPending, state)
+}
+
+// dellJob returns the job behind a task, or nil. An iDRAC drops tasks at a reboot, while their jobs may still run or fail.
+func (m *machine) dellJob(task string) (object, error) {
+	_, id, found := strings.Cut(task, "/JID_")
+	if !found {
+		return nil, nil
+	}
+	manager, err := m.optional(m.managerPaths()...)
+	if manager == nil {
+		return nil, err
+	}
+	return m.optional(cmp.Or(manager.Link("Links", "Oem", "Dell", "Jobs"), manager.Link()+"/Jobs") + "/JID_" + id)
 }

@@ -98,8 +98,13 @@ func TestIronicTexts(t *testing.T) {
 		"Firmware update failed for node U, firmware nfs://h/b. Error: ": {
 			edit("T", `{"TaskState":"Killed"}`), stepping("firmware.await_task", `{"task":"/redfish/v1/T","firmware":"nfs://h/b"}`),
 		},
-		`firmware_images[0] has checksum "x"`: {update(`{"url":"nfs://h/b","checksum":"x"}`)},
-		`firmware_images[0] has a "nfs" URL`:  {update(`{"url":"nfs://h/b","source":"local"}`)},
+		"Firmware update failed for node U, firmware nfs://h/b. Error: Bad image. (Failed": {
+			edit("Managers/1/Jobs/JID_1", `{"JobState":"Failed","Message":"Bad image."}`),
+			stepping("firmware.await_task", `{"task":"/redfish/v1/Tasks/JID_1","firmware":"nfs://h/b"}`),
+		},
+		`firmware_images[0] has source "swift"`: {update(`{"url":"swift://h/b"}`)},
+		`firmware_images[0] has checksum "x"`:   {update(`{"url":"nfs://h/b","checksum":"x"}`)},
+		`firmware_images[0] has a "nfs" URL`:    {update(`{"url":"nfs://h/b","source":"local"}`)},
 
 		"Failed to inspect hardware. Reason: Failed to discover the following properties: ": {stepping("inspect.inspect_hardware", `{}`)},
 
