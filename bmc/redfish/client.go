@@ -37,6 +37,7 @@ type Config struct {
 	FirmwareSource string        `setting:"redfish.firmware_source"`
 	Firmware       FirmwareStore // nil = the conductor downloads no images
 	KVM            kvm.Config
+	Shares         Shares
 }
 
 const defaultPause = 3 * time.Second
@@ -57,7 +58,7 @@ func (c Config) Validate() error {
 	if _, err := os.Stat(c.VerifyCA); c.VerifyCA != "" && err != nil {
 		return fmt.Errorf("redfish.verify_ca: wanted a file or directory of PEM certificates: %w", err)
 	}
-	return nil
+	return c.Shares.validate()
 }
 
 // Stats are the counters of a Client.

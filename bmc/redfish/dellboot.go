@@ -71,7 +71,7 @@ func (m *machine) bootableSlots(slots []object, device string) ([]object, error)
 
 // CheckBoot refuses invalid keys, and the standard virtual media boot on iDRAC firmware that would silently boot something else.
 func (d driver) CheckBoot(ctx context.Context, n *node.Node) error {
-	if err := validateMedia(n); err != nil {
+	if err := d.validateMedia(n); err != nil {
 		return refusal(n, node.Unsupported, "%v", err)
 	}
 	if bootsDellMedia(n) || !slices.Contains(words(text(n.Properties["vendor"])), "dell") {

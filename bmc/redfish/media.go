@@ -94,7 +94,7 @@ func (m *machine) mount(slots []object, url string) (err error) {
 		return m.invalid("No suitable virtual media device found for node %s to mount image %s", m.node.UUID, node.MaskURLs(url))
 	}
 	for _, s := range slots {
-		if err = m.insert(s.Link(), url); resource.Status(err) != http.StatusBadRequest && !absent(err) {
+		if err = m.cfg.Shares.hidePassword(m.insert(s.Link(), url), url); resource.Status(err) != http.StatusBadRequest && !absent(err) {
 			return err
 		}
 	}
@@ -108,6 +108,7 @@ func (m *machine) insert(path, url string) error {
 		return err
 	}
 	body := object{"Image": url}
+	maps.Copy(body, m.cfg.Shares.login(url))
 	if protocol, err := m.protocolFor(slot, url); err != nil {
 		return err
 	} else if protocol != "" {
@@ -123,6 +124,9 @@ func (m *machine) insert(path, url string) error {
 		keyProtocol:      {keyProtocol: cmp.Or(body.Text(keyProtocol), strings.ToUpper(scheme))},
 		"TransferMethod": {"TransferMethod": "Stream"},
 		"UserName":       {"UserName": "none", "Password": "none"},
+	}
+	if body.Has("UserName") {
+		delete(onDemand, "UserName")
 	}
 	for tries := 1; ; {
 		_, err := m.post(target, body)

@@ -6,6 +6,7 @@ package redfish
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -30,7 +31,7 @@ func transport(n *node.Node) (string, error) {
 	return protocol, nil
 }
 
-// isShare reports whether a protocol is one that the conductors do not serve.
+// isShare reports whether a protocol is that of a file share.
 func isShare(protocol string) bool { return protocol == "NFS" || protocol == "CIFS" }
 
 func isHTTP(url string) bool { return strings.HasPrefix(strings.ToLower(url), "http") }
@@ -55,10 +56,10 @@ type mediaValidator struct{ driver }
 
 // ValidateManagement also checks the keys of virtual media.
 func (v mediaValidator) ValidateManagement(n *node.Node) error {
-	return cmp.Or(v.ValidatePower(n), validateMedia(n))
+	return cmp.Or(v.ValidatePower(n), v.validateMedia(n))
 }
 
-func validateMedia(n *node.Node) error {
+func (d driver) validateMedia(n *node.Node) error {
 	for _, key := range removableKeys {
 		if _, ok := boolean(n.DriverInfo[key]); !ok && n.DriverInfo[key] != nil {
 			return badValue(n, key, "true or false")
@@ -69,8 +70,8 @@ func validateMedia(n *node.Node) error {
 	}
 	protocol, err := transport(n)
 	iso := cmp.Or(text(n.DriverInfo["deploy_iso"]), text(n.InstanceInfo["boot_iso"]))
-	if isShare(protocol) && (iso == "" || isHTTP(iso) || strings.HasPrefix(iso, "file:")) {
-		return badValue(n, keyTransport, "HTTP or HTTPS, or a deploy_iso on such a share: the conductors publish no images there")
+	if folder, _ := d.Share(n); folder == "" && isShare(protocol) && (iso == "" || isHTTP(iso) || strings.HasPrefix(iso, "file:")) {
+		return badValue(n, keyTransport, fmt.Sprintf("HTTP or HTTPS, a deploy_iso on such a share, or the settings %[1]s.base_url and %[1]s.share_path", strings.ToLower(protocol)))
 	}
 	return err
 }

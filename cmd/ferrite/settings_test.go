@@ -101,6 +101,8 @@ var needs = map[string][]string{
 	"proxy_dhcp_interfaces": {"--boot-listen=127.0.0.1:0", "--tftp-listen=127.0.0.1:69"},
 
 	"redfish.firmware_source": {"--boot-listen=127.0.0.1:0"},
+	"nfs.base_url":            {"--nfs-share-path=/mnt"},
+	"cifs.base_url":           {"--cifs-share-path=/mnt"},
 
 	"raft_listen":            {"--gossip-listen=127.0.0.1:7946"},
 	"remote_listen":          {"--gossip-listen=127.0.0.1:7946"},

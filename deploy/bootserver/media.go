@@ -57,7 +57,7 @@ func (s *Server) CheckISO(n *node.Node, kernel, ramdisk string) error {
 
 // PrepareISO makes sure that a node's CD can be served. After wait it returns image.ErrPending.
 func (s *Server) PrepareISO(ctx context.Context, n *node.Node, wait time.Duration) error {
-	cd, err := s.openISO(ctx, n, wait)
+	cd, err := s.OpenISO(ctx, n, wait)
 	if err != nil {
 		return err
 	}
@@ -87,7 +87,8 @@ func (s *Server) template(ctx context.Context, n *node.Node, wait time.Duration)
 	}, wait)
 }
 
-func (s *Server) openISO(ctx context.Context, n *node.Node, wait time.Duration) (io.ReadSeekCloser, error) {
+// OpenISO returns a node's CD. After wait it returns image.ErrPending.
+func (s *Server) OpenISO(ctx context.Context, n *node.Node, wait time.Duration) (io.ReadSeekCloser, error) {
 	if ready := s.ReadyISO(n); ready != "" {
 		f, err := boot.Open(ready, s.Folders)
 		if f.URL != "" {
@@ -128,7 +129,7 @@ func (s *Server) serveISO(w http.ResponseWriter, r *http.Request) {
 	if n == nil {
 		return
 	}
-	cd, err := s.openISO(r.Context(), n, cacheWait)
+	cd, err := s.OpenISO(r.Context(), n, cacheWait)
 	if err != nil {
 		s.Logger.Warn("a BMC cannot get its ISO image", "node", n.UUID, "error", err)
 		unavailable(w, err)

@@ -4,6 +4,7 @@
 package bootserver
 
 import (
+	"context"
 	"crypto/sha256"
 	"fmt"
 	"net/http"
@@ -28,10 +29,15 @@ func (s *Server) serveRemovable(w http.ResponseWriter, r *http.Request) {
 	if n == nil {
 		return
 	}
+	img, err := s.RemovableImage(r.Context(), n)
+	s.serveToBMC(w, r, n, img, err)
+}
+
+// RemovableImage returns the drive with the parameters of a node's agent.
+func (s *Server) RemovableImage(ctx context.Context, n *node.Node) (image.Image, error) {
 	params := s.params(n, n.Inspects())
-	img, err := s.Cache.Build(r.Context(), image.Recipe{
+	return s.Cache.Build(ctx, image.Recipe{
 		Name: fmt.Sprintf("agent parameters %x", sha256.Sum256(fmt.Appendf(nil, "%#v", params))), Overhead: boot.RemovableSize,
 		Make: func(out, _ string, _ []string) error { return boot.BuildRemovable(out, params) },
 	}, cacheWait)
-	s.serveToBMC(w, r, n, img, err)
 }

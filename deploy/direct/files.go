@@ -6,6 +6,7 @@ package direct
 import (
 	"context"
 	"errors"
+	"io"
 	"time"
 
 	"ferrite/bmc"
@@ -20,6 +21,8 @@ type FileServer interface {
 	RemovableURL(n *node.Node, bmcHost string) (string, error)
 	CheckISO(n *node.Node, kernel, ramdisk string) error
 	PrepareISO(ctx context.Context, n *node.Node, wait time.Duration) error
+	OpenISO(ctx context.Context, n *node.Node, wait time.Duration) (io.ReadSeekCloser, error)
+	RemovableImage(ctx context.Context, n *node.Node) (image.Image, error)
 }
 
 // BootFiles returns the URLs of the kernel and the ramdisk that a node boots.

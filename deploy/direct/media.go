@@ -9,6 +9,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 	"time"
 
@@ -80,11 +81,16 @@ func (c Config) ReadyISO(n *node.Node) string {
 // isRemote reports whether the BMC reads a ready-made image from its source, without the conductor.
 func isRemote(iso string) bool { return iso != "" && !strings.HasPrefix(iso, "file:") }
 
+// openStackImage matches a URL of Glance or Swift, and the bare UUID of a Glance image.
+var openStackImage = regexp.MustCompile(`(?i)^(glance:|swift:|[0-9a-f-]{36}$)`)
+
 var errNoISOServer = errors.New("virtual media needs conductors that serve its ISO image: set boot_listen on each, or name a ready-made image's http URL in deploy_iso")
 
 // checkMedia refuses a request whose CD cannot be had.
 func (r *runner) checkMedia(ctx context.Context, n *node.Node, iso, kernel, ramdisk string) error {
 	switch {
+	case openStackImage.MatchString(iso):
+		return fmt.Errorf("the ISO image %.200q is in Glance or Swift, which Ferrite does not call: wanted an http, https or file URL", node.MaskURLs(iso))
 	case isRemote(iso):
 		return r.sources.check(ctx, "ISO image", iso)
 	case r.cfg.Server == nil:
@@ -123,7 +129,11 @@ func (m mediaBoot) RunStep(ctx context.Context, c bmc.StepCall) (res bmc.StepRes
 		}
 		return res, m.insert(ctx, n, url, c.Permit)
 	case node.StepEject:
-		return res, m.eject(ctx, n, c.Permit)
+		err := m.eject(ctx, n, c.Permit)
+		if s := m.share(n); err == nil && s != nil {
+			err = s.remove(ctx, c.Permit, false)
+		}
+		return res, err
 	}
 	return res, &node.Error{Op: "RunStep", Node: n.UUID, Kind: node.Unsupported, Text: fmt.Sprintf("node does not support this step: %s.%s", c.Step.Interface, c.Step.Step)}
 }
@@ -137,7 +147,11 @@ func (m mediaBoot) prepare(ctx context.Context, n *node.Node, wait time.Duration
 	if _, err := m.removableURL(n); err != nil {
 		return bmc.StepResult{}, err
 	}
-	if _, err := m.url(n); err != nil || isRemote(m.cfg.ReadyISO(n)) {
+	url, err := m.url(n)
+	if s := m.share(n); err == nil && s != nil && isHTTP(url) {
+		return fileResult(m.prepareShare(ctx, n, s, wait))
+	}
+	if err != nil || isRemote(m.cfg.ReadyISO(n)) {
 		return bmc.StepResult{}, err
 	}
 	return fileResult(m.cfg.Server.PrepareISO(ctx, n, wait))

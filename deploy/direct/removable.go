@@ -42,6 +42,9 @@ func (m mediaBoot) removableURL(n *node.Node) (string, error) {
 // insert attaches the CD, and the parameters if they are wanted.
 func (m mediaBoot) insert(ctx context.Context, n *node.Node, cd string, p bmc.Permit) error {
 	parameters, err := m.removableURL(n)
+	if err == nil {
+		cd, parameters, err = m.publish(ctx, n, cd, parameters, p)
+	}
 	if err == nil && m.removable(n) != nil {
 		err = m.eject(ctx, n, p)
 	}
