@@ -52,7 +52,7 @@ func (f *Fleet) runStep(self *actor.PID, n *node.Node, e node.Effect) (node.Done
 	return stepped(done, r, failed), finished
 }
 
-// followStep polls a step that runs remotely. A missing response is harmless: the next sign of life triggers another poll.
+// followStep polls a step that runs remotely.
 func (f *Fleet) followStep(n *node.Node, e node.Effect) (node.Done, bool) {
 	d := f.stepDriver(n, e.Step)
 	if d == nil {
@@ -63,7 +63,7 @@ func (f *Fleet) followStep(n *node.Node, e node.Effect) (node.Done, bool) {
 		return node.Done{Err: fmt.Sprintf("nobody can tell how step %s.%s gets on", e.Step.Interface, e.Step.Step), Unknown: true}, true
 	}
 	r, err := follower.FollowStep(f.ctx, n, e.Step, e.Task)
-	if errors.Is(err, context.Canceled) || errors.Is(err, bmc.ErrNoWord) {
+	if errors.Is(err, context.Canceled) {
 		return node.Done{}, false
 	}
 	done := node.Done{}

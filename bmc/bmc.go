@@ -235,9 +235,6 @@ var (
 	ErrStepsChanged = errors.New("the agent has other steps than before")
 )
 
-// ErrNoWord says that the agent could not be queried for a step's progress.
-var ErrNoWord = errors.New("nothing is known of the step now")
-
 // ErrPermit says that the right to command the BMC was lost before the packet left (S10).
 var ErrPermit = errors.New("the permit to command this BMC has ended or was lost to another owner")
 

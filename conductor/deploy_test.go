@@ -162,7 +162,8 @@ func TestAgentsThatFail(t *testing.T) {
 	cfg.IPMI.MinCommandInterval = 10 * time.Millisecond
 	cfg.Boot.Listen, cfg.Direct.Kernel, cfg.Direct.Ramdisk = "127.0.0.1:0", url, url
 	c := start(t, cfg)
-	faults := slices.DeleteFunc(agents.Faults(), func(f agents.Fault) bool { return f == agents.Token }) // a minute: node/testdata/stories/agent_lost covers it
+	// Two faults need a deadline to pass: node/testdata/stories/agent_lost and TestHungAgentIsBootedAgain cover them.
+	faults := slices.DeleteFunc(agents.Faults(), func(f agents.Fault) bool { return f == agents.Token || f == agents.Hangs })
 	f, farm := ramdisks(t, c, len(faults), nil)
 	for i, fault := range faults {
 		if err := farm.SetFault(i, fault); err != nil {

@@ -6,7 +6,11 @@ package node
 import (
 	"fmt"
 	"slices"
+	"time"
 )
+
+// abortTimeout is how long an abort waits for a step that has no deadline.
+const abortTimeout = 30 * time.Minute
 
 // startAbort ends a wait or a hold (spec flows.md section 1, Abort). Nothing runs in the conductor in these states.
 func (s *step) startAbort(op string, _ SetProvision) error {
@@ -14,6 +18,9 @@ func (s *step) startAbort(op string, _ SetProvision) error {
 	from := n.ProvisionState
 	if p := n.Paused; p != nil && p.Waits == WaitTask && p.Steps[0].Kept {
 		p.Stop = true
+		if p.Till.IsZero() {
+			p.Till = s.env.Now.Add(abortTimeout)
+		}
 		s.history(from.flow().history, fmt.Sprintf("%s ends after step %s.%s, which must not be broken off, by request of %s.", from.flow().title, p.Steps[0].Interface, p.Steps[0].Step, by(s.env.Meta.By)), false)
 		return nil
 	}

@@ -10,6 +10,7 @@ func (i *Intent) Late(now time.Time) bool { return !i.Till.IsZero() && now.After
 
 // wait restarts the deadline of a pause after a sign of life.
 func (s *step) wait(i *Intent) {
+	i.Probed = false
 	if i.Stop && i.Waits == WaitTask && !i.Till.IsZero() { // an abort must end, even if the agent says "running" for ever
 		return
 	}
@@ -42,17 +43,23 @@ func (s *step) patience(i *Intent) time.Duration {
 }
 
 // waited checks a paused operation: a late one is retried or fails, and a new owner polls its step.
+// A new owner also restarts the deadline: another clock has set it, and heartbeats were lost while no conductor ran.
 func (s *step) waited(p *Intent) (Decision, error) {
 	n, late := s.n, p.Late(s.env.Now)
 	switch {
 	case !late && s.mine(n.Owner):
 		return Decision{}, nil
-	case !late, n.Maintenance && !p.Stop: // in maintenance heartbeats start no work, so the agent is not to blame
+	case !late, (n.Maintenance || !s.mine(n.Owner)) && !p.Stop: // in maintenance heartbeats start no work, so the agent is not to blame
+		p.Unreachable = time.Time{}
 		s.wait(p)
 		s.look(p)
 		return s.commit()
 	case p.Stop:
 		return s.failFlow("", "%s was aborted: step %s.%s did not end in time, and may still be running.", n.ProvisionState.flow().title, p.Steps[0].Interface, p.Steps[0].Step)
+	case p.Probed:
+		return s.revive(s.lastSign(p))
+	case p.inBand():
+		return s.probe(p)
 	case !p.Sought.IsZero() && !p.onBMC():
 		return s.revive("it was looked for again, and has not been heard since")
 	case p.Waits == WaitAgent && s.env.Policy.BootRetry > 0 && p.Revived < mostRevived:

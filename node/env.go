@@ -30,6 +30,7 @@ type Policy struct {
 	MaxCleans            int           `setting:"max_concurrent_clean"`
 	AutomatedClean       bool          `setting:"automated_clean"`
 	CleanPriorities      []string      `setting:"clean_step_priority_override"`
+	RepeatableSteps      []string      `setting:"repeatable_agent_steps"`
 	DeleteAvailable      bool          `setting:"allow_deleting_available_nodes"`
 	ProvisionMaintenance bool          `setting:"allow_provisioning_in_maintenance"`
 	ResourceClass        string        `setting:"default_resource_class"`

@@ -27,7 +27,7 @@ func (s *step) stepDone(m Done) (Decision, error) {
 	switch {
 	case m.Gone && p.runs():
 		return s.revive(failed)
-	case failed != "" && m.Unknown && p.runs() && i.Revived < mostRevived && s.env.Facts.Drivers.repeats(n, i.Steps[0]):
+	case failed != "" && m.Unknown && p.runs() && i.Revived < mostRevived && s.repeats(i.Steps[0]):
 		i.Revived++
 		return s.proceed()
 	case m.StepsChanged && p.runs():

@@ -55,11 +55,16 @@ func (s *step) revive(why string) (Decision, error) {
 		rest = rest[1:]
 	}
 	i.Steps, i.Part = append([]StepSpec{{Step: stepBoot}}, refreshed(rest)...), 0
-	if waited != WaitAgent && st.Agent && !s.env.Facts.Drivers.repeats(s.n, st) && s.holds() {
+	if waited != WaitAgent && st.Agent && !s.repeats(st) && s.holds() {
 		return s.askAbout(st, why)
 	}
 	s.history(s.n.ProvisionState.flow().history, fmt.Sprintf("the agent is booted again: %s", why), true)
 	return s.proceed()
+}
+
+// repeats reports whether a step may run twice, according to its driver or, for the agent's steps, the operator.
+func (s *step) repeats(st StepSpec) bool {
+	return s.env.Facts.Drivers.repeats(s.n, st) || st.Agent && slices.Contains(s.env.Policy.RepeatableSteps, st.Interface+"."+st.Step)
 }
 
 // reloadSteps refetches the agent's steps after they changed. Cleaning restarts from the first step; other flows continue.

@@ -151,6 +151,9 @@ type Intent struct {
 	StaysOn     bool `json:",omitzero"` // disable_power_off: the steps reset the machine instead of switching it off and on
 	Seen        Sign `json:",omitzero"` // of this boot
 
+	Probed      bool      `json:",omitzero"` // Paused: the agent has missed its deadline, and a last poll decides
+	Unreachable time.Time `json:",omitzero"` // Paused: since when polls fail although heartbeats arrive; zero = they succeed
+
 	Inserted    bool     `json:",omitzero"` // the virtual drive may hold this flow's CD
 	Cleanup     bool     `json:",omitzero"` // VerbSteps: it follows a failed flow, and its own failures go to the history only
 	ChildrenOff []string `json:",omitzero"` // UUIDs of the children that were on when the flow switched the machine off

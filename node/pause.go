@@ -85,12 +85,12 @@ func (s *step) woken(m Done) (Decision, error) {
 	case m.Task != "" && p.Waits == WaitFile && s.mine(s.n.Owner): // no heartbeat will prompt the next poll
 		s.look(p)
 		return s.commit()
-	case m.Task != "" || !s.mine(s.n.Owner): // the task still runs, or another conductor owns the node
+	case !s.mine(s.n.Owner):
 		return Decision{}, nil
-	case m.Gone && p.Sought.IsZero(): // the agent may return, or its heartbeat will decide
-		return Decision{}, nil
+	case m.Task != "":
+		return s.stillRunning(p)
 	case m.Gone:
-		return s.revive(m.Err)
+		return s.pollFailed(p, m.Err)
 	}
 	if err := s.goOn(); err != nil {
 		return Decision{}, err
@@ -104,7 +104,7 @@ func (s *step) goOn() error {
 	if err := s.event("resume", false, target); err != nil {
 		return err
 	}
-	i.Till = time.Time{}
+	i.Till, i.Probed, i.Unreachable = time.Time{}, false, time.Time{}
 	n.Intent, n.Paused = &i, nil
 	return nil
 }

@@ -83,7 +83,7 @@ func (s *step) lastSign(p *Intent) string {
 		next = "inventory"
 	}
 	switch {
-	case p.Waits == WaitTask && !p.Steps[0].Agent:
+	case p.Waits == WaitTask && !p.inBand():
 		return "the task has not ended after " + since(p.Phased) + ": look at the BMC's jobs"
 	case s.n.Inspects() && info[agentURL] != nil:
 		return "the agent runs, but no inventory was accepted: check ipa-inspection-callback-url in its kernel parameters, and the conductors' logs"

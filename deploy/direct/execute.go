@@ -173,7 +173,7 @@ func (r *runner) FollowStep(ctx context.Context, n *node.Node, step node.StepSpe
 		if ctx.Err() != nil {
 			return bmc.StepResult{}, ctx.Err()
 		}
-		return bmc.StepResult{}, gone(err, fmt.Errorf("%w: %w", bmc.ErrNoWord, err))
+		return bmc.StepResult{}, fmt.Errorf("%w: %w", bmc.ErrGone, err) // a broken command list, too, lasts until the agent restarts
 	}
 	for _, c := range said.Commands {
 		if c.ID == task {

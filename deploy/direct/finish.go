@@ -31,6 +31,14 @@ func lastCommand(ctx context.Context, a *agent.Agent) (agent.Command, error) {
 // bootLoader makes the machine start from what was written: UEFI firmware needs an entry for it, and images of a partition a boot loader.
 // The node waits for the command unlocked, as for any in-band step. After a takeover it adopts the command of the previous owner.
 func (r *runner) bootLoader(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc.StepResult, error) {
+	result, err := installBootLoader(ctx, a, c)
+	if partitions(c.Node) { // a new agent would not know which partitions were written
+		return result, err
+	}
+	return result, gone(err, err)
+}
+
+func installBootLoader(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc.StepResult, error) {
 	mode := c.Node.DeployBootMode()
 	if mode != "uefi" && !partitions(c.Node) {
 		return bmc.StepResult{}, nil

@@ -70,3 +70,18 @@ func TestBootLoaderIsATaskWithATimeLimit(t *testing.T) {
 	_, err = r.FollowStep(t.Context(), n, step, "1")
 	require.ErrorContains(t, err, "install_bootloader has not ended after 10m")
 }
+
+func TestAgentLostAtTheBootLoader(t *testing.T) {
+	t.Parallel()
+	s := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }))
+	t.Cleanup(s.Close)
+	n := &node.Node{Intent: &node.Intent{}, DriverInternalInfo: map[string]any{"agent_url": s.URL}}
+	call := bmc.StepCall{Node: n, Step: node.StepSpec{Interface: "deploy", Step: "prepare_instance_boot"}}
+	_, err := New(Config{}).Steps.RunStep(t.Context(), call)
+	require.ErrorIs(t, err, bmc.ErrGone)
+
+	n.InstanceInfo = map[string]any{"image_type": "partition"}
+	_, err = New(Config{}).Steps.RunStep(t.Context(), call)
+	require.Error(t, err)
+	require.NotErrorIs(t, err, bmc.ErrGone)
+}

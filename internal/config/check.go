@@ -37,6 +37,14 @@ var forms = []rule{
 		}
 		return false, ""
 	},
+	func(c *Config) (bool, string) {
+		for _, entry := range c.Strings("repeatable_agent_steps") {
+			if !stepName.MatchString(entry) {
+				return true, fmt.Sprintf("repeatable_agent_steps has %q: wanted interface.step, like deploy.burnin_cpu", entry)
+			}
+		}
+		return false, ""
+	},
 	func(c *Config) (bool, string) { return badAddress(c, "api_listen") },
 	func(c *Config) (bool, string) {
 		bad, wanted := badAddress(c, "pprof_listen")
@@ -96,7 +104,12 @@ var rules = []rule{
 // group is what Ironic allows in the name of a conductor group.
 var group = regexp.MustCompile(`^[a-zA-Z0-9_.-]*$`)
 
-var stepPriority = regexp.MustCompile(`^(bios|deploy|firmware|management|power|raid|vendor)\.\w+:\d{1,9}$`)
+const stepPattern = `^(bios|deploy|firmware|management|power|raid|vendor)\.\w+`
+
+var (
+	stepName     = regexp.MustCompile(stepPattern + `$`)
+	stepPriority = regexp.MustCompile(stepPattern + `:\d{1,9}$`)
+)
 
 // badAddress is the rule of an address to listen on. A host is not looked up: that is for the listener.
 func badAddress(c *Config, key string) (bool, string) {

@@ -219,6 +219,7 @@ var Options = []Option{
 	{Key: "image_streams", Kind: Int, Default: "64", Min: "1", Help: "images that a conductor sends at full speed at a time; the others trickle until it is their turn"},
 	{Key: "agent_api_url", Kind: String, Help: "the API's URL for agents (default: public_endpoint, else api_listen)"},
 	{Key: "kernel_append_params", Kind: String, Default: "nofb nomodeset vga=normal", Help: "further parameters of the agent's kernel"},
+	{Key: "repeatable_agent_steps", Kind: List, Reload: NextRequest, Help: "further steps of the agent, each as interface.step, that run again after a lost agent instead of holding the node"},
 	{Key: "deploy_callback_timeout", Kind: Duration, Default: "1800s", Min: "0", Zero: "no limit", Help: "how long a deployment may wait for a sign of life of its agent", Reload: NextRequest},
 	{Key: "clean_callback_timeout", Kind: Duration, Default: "1800s", Min: "0", Zero: "no limit", Help: "the same for cleaning", Reload: NextRequest},
 	{Key: "service_callback_timeout", Kind: Duration, Default: "1800s", Min: "0", Zero: "no limit", Help: "the same for service", Reload: NextRequest},

@@ -18,6 +18,7 @@ type Fault string
 const (
 	Dies        Fault = "dies"
 	Reboots     Fault = "reboots"
+	Hangs       Fault = "hangs"
 	Late        Fault = "late"
 	Busy        Fault = "busy"
 	Versions    Fault = "versions"
@@ -35,6 +36,7 @@ var faults = []struct {
 }{
 	{Dies, "crashes once in its first three steps and restarts without its token, as after a network boot"},
 	{Reboots, "is in a machine that restarts by itself, once, in one of its first three steps"},
+	{Hangs, "freezes once in its first three steps: no heartbeat, answer or lookup until the machine restarts"},
 	{Late, "takes 1 to 5 s for each answer"},
 	{Busy, "refuses every other command as busy while it is idle"},
 	{Versions, "changes its hardware managers once, after its steps were read"},

@@ -37,6 +37,13 @@ func TestFaults(t *testing.T) {
 			}
 			r.tell(r.restart(0), "clean.execute_clean_step", sleepStep(0))
 		},
+		Hangs: func(t *testing.T, r *rig, a *agent.Agent) {
+			stepsUntil(t, r, a, func() bool { return r.Look(0).State == Lost })
+			if _, err := a.Commands(t.Context()); !agent.Is(err, agent.Gone) || !r.fleet.BMC(0).Power() {
+				t.Errorf("%v, wanted no agent on a machine that is on", err)
+			}
+			r.tell(r.restart(0), "clean.execute_clean_step", sleepStep(0))
+		},
 		Reboots: func(t *testing.T, r *rig, a *agent.Agent) {
 			stepsUntil(t, r, a, func() bool { return r.Look(0).Boots == 2 })
 			if !r.fleet.BMC(0).Power() {

@@ -22,7 +22,7 @@ const (
 	Firmware State = "firmware" // booting
 	Lookup   State = "lookup"   // the agent runs, and looks for its node
 	Agent    State = "agent"    // it takes commands
-	Lost     State = "lost"     // the agent has no token, and says nothing until the machine restarts
+	Lost     State = "lost"     // the agent hangs or has no token, and says nothing until the machine restarts
 	Rescue   State = "rescue"   // the rescue system: the agent has ended
 	Locked   State = "locked"   // the agent has ended, and the network is down
 	System   State = "system"   // booted from its disk

@@ -162,6 +162,11 @@ func (p *process) survives() bool {
 		m.mu.Unlock()
 		m.run(life, p.params, p.uuid)
 		return false
+	case m.steps == turn && m.harm(Hangs):
+		m.endAgent()
+		m.state, m.note = Lost, "it hangs"
+		m.mu.Unlock()
+		return false
 	case m.steps == turn && m.harm(Reboots):
 		m.mu.Unlock()
 		m.farm.fleet.BMC(m.index).Restart()
