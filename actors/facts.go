@@ -159,6 +159,9 @@ func (f *Fleet) Validate(n *node.Node) map[string]node.Validity {
 // BootsAgents reports whether an agent cleans and installs the node.
 func (f *Fleet) BootsAgents(n *node.Node) bool { return f.skills.Of(n, "deploy").Agent }
 
+// AutoCleans reports whether automated cleaning is on for a node under the current settings.
+func (f *Fleet) AutoCleans(n *node.Node) bool { return f.live.Load().Policy.AutoCleans(n) }
+
 func (f *Fleet) validity(n *node.Node, kind string, x node.Facts) node.Validity {
 	bad := func(reason string) node.Validity { return node.Validity{OK: reason == "", Reason: reason} }
 	switch {

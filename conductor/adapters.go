@@ -72,12 +72,14 @@ func (h *hardware) Missing(ctx context.Context, n *node.Node, verb string) error
 			return v.CheckAgent(ctx, n, verb)
 		}
 	}
-	install, boots := map[string]bool{"active": true, "deploy": true, "rebuild": true}[verb], map[string]bool{"provide": true, "clean": true, "service": true}[verb]
-	if cleans := h.policy.AutomatedClean; verb == "provide" {
-		if n.AutomatedClean != nil {
-			cleans = *n.AutomatedClean
-		}
-		boots = cleans
+	var install, boots bool
+	switch verb {
+	case "active", "deploy", "rebuild":
+		install = true
+	case "clean", "service":
+		boots = true
+	case "provide", "deleted", "undeploy":
+		boots = h.fleet.AutoCleans(n)
 	}
 	d := h.drivers[n.Interfaces["deploy"]]
 	if d == nil || !install && !boots {

@@ -59,6 +59,9 @@ func (im *Import) Records(names []string, drivers node.Drivers) (records []Recor
 		r := importNode(n, ports[id], groups[id])
 		maps.Copy(r.Values, im.Set)
 		im.Passwords.restore(r, drivers)
+		if info, ok := r.Values["driver_info"].(map[string]any); ok { // Ironic never skips cleaning for lack of a ramdisk
+			r.Values["driver_info"] = node.With(info, node.RequireCleaning, true)
+		}
 		for _, problem := range append(im.unsupported(r.Values), im.notReleased(n, r.Origin)...) {
 			found.add(r.Source, problem)
 		}

@@ -3,6 +3,11 @@
 
 package node
 
+import (
+	"fmt"
+	"strings"
+)
+
 func (s *step) startProvide(op string, _ SetProvision) error {
 	n := s.n
 	if n.Retired {
@@ -29,12 +34,14 @@ func (s *step) autoSteps() []StepSpec {
 	return s.withAgent(s.driverCleanSteps(), stepEnd)
 }
 
-// autoCleans reports whether automated cleaning is on: the node's setting overrides the policy.
-func (s *step) autoCleans() bool {
-	if s.n.AutomatedClean != nil {
-		return *s.n.AutomatedClean
+func (s *step) autoCleans() bool { return s.env.Policy.AutoCleans(s.n) }
+
+// AutoCleans reports whether automated cleaning is on: the node's setting overrides the policy.
+func (p *Policy) AutoCleans(n *Node) bool {
+	if n.AutomatedClean != nil {
+		return *n.AutomatedClean
 	}
-	return s.env.Policy.AutomatedClean
+	return p.AutomatedClean
 }
 
 // openCleaning starts the steps of a node that has just entered cleaning.
@@ -73,13 +80,22 @@ func (s *step) startService(op string, m SetProvision) error {
 	return s.flow("service", Intent{Verb: VerbService, Steps: steps})
 }
 
-// canClean refuses to make a machine available uncleaned where the operator expects an agent to wipe it: one has run on it before, or
-// default_deploy_interface asks for one. Other nodes without a ramdisk only go through the states, and their history says so.
+// RequireCleaning is the key of driver_info that forbids skipping automated cleaning for lack of a ramdisk.
+const RequireCleaning = "require_cleaning"
+
+// canClean refuses to make a machine available uncleaned where the operator expects an agent to wipe it.
 func (s *step) canClean(op string) error {
-	n, f := s.n, s.env.Facts
-	expected := n.DriverInternalInfo[agentHeartbeat] != nil || s.env.Policy.Defaults["deploy"] == n.Interfaces["deploy"]
-	if !expected || !s.autoCleans() || !f.Drivers.Of(n, "deploy").Agent || f.RamdiskInvalid == "" {
+	if !s.lacksRamdisk() {
 		return nil
 	}
-	return refuse(op, n, Invalid, "Node %s cannot be cleaned: %s. Set them, or switch automated_clean off.", n.UUID, f.RamdiskInvalid)
+	return refuse(op, s.n, Invalid, "Node %s cannot be cleaned: %s. Set them, or switch automated_clean off.", s.n.UUID, s.env.Facts.RamdiskInvalid)
+}
+
+// lacksRamdisk reports whether an agent should wipe the machine and cannot be booted. It should if one has run there before, or if
+// default_deploy_interface or RequireCleaning asks for one. Other nodes go through the states as in 0.1.0, and their history says so.
+func (s *step) lacksRamdisk() bool {
+	n, f := s.n, s.env.Facts
+	expected := n.DriverInternalInfo[agentHeartbeat] != nil || s.env.Policy.Defaults["deploy"] == n.Interfaces["deploy"] ||
+		strings.EqualFold(fmt.Sprint(n.DriverInfo[RequireCleaning]), "true")
+	return expected && s.autoCleans() && f.Drivers.Of(n, "deploy").Agent && f.RamdiskInvalid != ""
 }

@@ -91,6 +91,10 @@ func (s *step) tornDown(m Done) (Decision, error) {
 	if s.autoCleans() && n.Maintenance && !s.env.Policy.ProvisionMaintenance { // spec fsm.json maintenance.provide
 		return s.failFlow(Unsupported, "Failed to clean node %s: it is in maintenance mode, wanted none (allow_provisioning_in_maintenance is false).", n.UUID)
 	}
+	// The conductor that accepted the request may have had other settings.
+	if s.lacksRamdisk() || s.autoCleans() && n.Intent.Agent && !n.Intent.Netboot && !s.agentWorks() {
+		return s.failFlow(Unsupported, "Failed to clean node %s on conductor %s: %s.", n.UUID, s.env.Self.Name, s.env.Facts.RamdiskInvalid)
+	}
 	n.Intent.Steps, n.Intent.Part = s.autoSteps(), 0
 	n.Intent.Agent, n.Intent.Netboot = s.agentWorks(), false
 	s.showStep(n.Intent)

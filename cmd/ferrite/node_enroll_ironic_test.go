@@ -67,6 +67,7 @@ func TestEnrollFromIronic(t *testing.T) {
 	for range 2 {
 		assert.Regexp(t, "^0\nactive: n1\nenroll: 0.*4\nmanageable: n2\nmanageable, in maintenance: n3\n", enroll("--wait"))
 	}
+	assert.Contains(t, transcript("node provision provide n2"), "cannot be cleaned: no agent can be booted")
 	const id = "00000000-0000-4000-8000-00000000000"
 	for path, want := range map[string]map[string]any{
 		"nodes/n1": {"uuid": id + "1", "instance_uuid": id + "b", "protected": true, "maintenance": false, "traits": []any{"CUSTOM_GPU"}, "network_interface": "noop"},

@@ -1,0 +1,24 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package conductor
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"strconv"
+	"testing"
+)
+
+func TestUndeployIsRefusedWhileTheRamdiskIsMissing(t *testing.T) {
+	t.Parallel()
+	empty := httptest.NewServer(http.NotFoundHandler())
+	t.Cleanup(empty.Close)
+	r := newFlowRig(t, 1, func(c *Config) { c.Policy.AutomatedClean = true })
+	name := installable(t, r.c, r.bmcs, 0)
+	r.move(name, "adopt", "", "active")
+	r.set(name, "/driver_info/deploy_ramdisk", strconv.Quote(empty.URL))
+	r.want(400, "PUT", "nodes/"+name+"/states/provision", `{"target":"deleted"}`, "deploy_ramdisk: "+empty.URL+" says 404")
+	r.set(name, "/automated_clean", "false")
+	r.move(name, "deleted", "", "available")
+}
