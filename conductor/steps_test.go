@@ -78,7 +78,7 @@ func TestDeployInterfaces(t *testing.T) {
 		"a wrong checksum is explained": func(r flowRig) {
 			name, wrong := r.available(3, "direct"), strings.Repeat("ab", 32)
 			r.set(name, "/instance_info/image_checksum", strconv.Quote(wrong))
-			r.move(name, "active", "", "deploy failed", " s, image "+r.url+", checksum "+wrong, r.sum, "log ends with: ERROR")
+			r.move(name, "active", "", "deploy failed", " s, image "+r.url+", checksum "+wrong, r.sum, " bytes at the source", "log ends with: ERROR")
 		},
 		"fake-hardware with a real agent": func(r flowRig) {
 			id := field(r.want(201, "POST", "nodes", `{"name":"f","driver":"fake-hardware","deploy_interface":"direct","automated_clean":true,

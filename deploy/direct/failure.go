@@ -14,6 +14,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/http"
 	"regexp"
 	"strings"
 	"time"
@@ -42,6 +43,9 @@ func explained(ctx context.Context, a *agent.Agent, n *node.Node, c agent.Comman
 	facts := fmt.Sprintf("after %.0f s", max(time.Since(i.Phased), 0).Seconds())
 	if info := n.InstanceInfo; i.Steps[0].Step == "write_image" {
 		facts += fmt.Sprintf(", image %s, checksum %s", str(info, "image_source"), cmp.Or(str(info, "image_os_hash_value"), str(info, "image_checksum"), "not given"))
+		if status, size := head(ctx, str(info, "image_source")); status == http.StatusOK && size >= 0 {
+			facts += fmt.Sprintf(", %d bytes at the source", size)
+		}
 	}
 	text := err.Error() + " (" + facts + ")"
 	if lines := logTail(collectLogs(ctx, a)); len(lines) > 0 {

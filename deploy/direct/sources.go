@@ -23,9 +23,8 @@ const (
 
 // sources asks servers whether they have what machines are to fetch.
 type sources struct {
-	client http.Client
-	local  *image.Cache // reads file:// URLs; nil = the site serves them
-	there  sync.Map     // URL -> when it was found
+	local *image.Cache // reads file:// URLs; nil = the site serves them
+	there sync.Map     // URL -> when it was found
 }
 
 // CheckSources reports missing files that a node must fetch, before its machine is touched. Only an explicit response counts: a server that
@@ -73,20 +72,28 @@ func (s *sources) check(ctx context.Context, key, source string) error {
 	if at, ok := s.there.Load(source); ok && time.Since(at.(time.Time)) < sourceKnown {
 		return nil
 	}
+	status, _ := head(ctx, source)
+	if status == http.StatusNotFound || status == http.StatusGone {
+		return fmt.Errorf("%s: %s says %d %s: wanted a file there; nothing was done to the machine", key, node.MaskURLs(u.String()), status, http.StatusText(status))
+	}
+	if status != 0 {
+		s.there.Store(source, time.Now())
+	}
+	return nil
+}
+
+// head asks a server about a file. Status 0 means no answer, size -1 an unknown size.
+func head(ctx context.Context, source string) (status int, size int64) {
 	ctx, cancel := context.WithTimeout(ctx, sourceWait)
 	defer cancel()
 	q, err := http.NewRequestWithContext(ctx, http.MethodHead, source, nil)
 	if err != nil {
-		return nil
+		return 0, -1
 	}
-	a, err := s.client.Do(q)
+	a, err := http.DefaultClient.Do(q)
 	if err != nil {
-		return nil
+		return 0, -1
 	}
 	_ = a.Body.Close()
-	if a.StatusCode == http.StatusNotFound || a.StatusCode == http.StatusGone {
-		return fmt.Errorf("%s: %s says %s: wanted a file there; nothing was done to the machine", key, node.MaskURLs(u.String()), a.Status)
-	}
-	s.there.Store(source, time.Now())
-	return nil
+	return a.StatusCode, a.ContentLength
 }
