@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -49,7 +50,10 @@ func ramdisks(t *testing.T, c *Conductor, n int, change func(*agents.Config)) (*
 func image(t *testing.T) (url, sum string) {
 	t.Helper()
 	data := []byte(strings.Repeat("a disk ", 5000))
-	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(data) }))
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Length", strconv.Itoa(len(data)))
+		_, _ = w.Write(data)
+	}))
 	t.Cleanup(s.Close)
 	h := sha256.Sum256(data)
 	return s.URL + "/disk.raw", hex.EncodeToString(h[:])

@@ -6,6 +6,7 @@ package direct
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"time"
 
@@ -28,7 +29,7 @@ func lastCommand(ctx context.Context, a *agent.Agent) (agent.Command, error) {
 	return said.Commands[len(said.Commands)-1], nil
 }
 
-// bootLoader makes the machine start from what was written: UEFI firmware needs an entry for it, and images of a partition a boot loader.
+// bootLoader makes the machine start from what was written: UEFI firmware needs an entry, a partition image or software RAID a boot loader.
 // The node waits for the command unlocked, as for any in-band step. After a takeover it adopts the command of the previous owner.
 func (r *runner) bootLoader(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc.StepResult, error) {
 	result, err := installBootLoader(ctx, a, c)
@@ -40,7 +41,7 @@ func (r *runner) bootLoader(ctx context.Context, a *agent.Agent, c bmc.StepCall)
 
 func installBootLoader(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc.StepResult, error) {
 	mode := c.Node.DeployBootMode()
-	if mode != "uefi" && !partitions(c.Node) {
+	if mode != "uefi" && !partitions(c.Node) && !softwareRAID(c.Node) {
 		return bmc.StepResult{}, nil
 	}
 	if c.Again {
@@ -59,8 +60,15 @@ func installBootLoader(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc
 	if err := json.Unmarshal(said.Result, &ids); err != nil {
 		return bmc.StepResult{}, fmt.Errorf("the agent says nothing of the partitions: %w", err)
 	}
+	root := ids["root uuid"]
+	if given := str(c.Node.InstanceInfo, "image_rootfs_uuid"); given != "" && softwareRAID(c.Node) {
+		root = given
+	}
+	if root == nil && partitions(c.Node) { // the agent would install nothing and report success
+		return bmc.StepResult{}, errors.New("the agent has restarted since write_image and does not know the root partition: deploy again, without a reboot between priorities 80 and 60")
+	}
 	said, err = command(ctx, a, c, "image.install_bootloader", map[string]any{
-		"root_uuid": ids["root uuid"], "efi_system_part_uuid": ids["efi system partition uuid"], "prep_boot_part_uuid": ids["PReP Boot partition uuid"],
+		"root_uuid": root, "efi_system_part_uuid": ids["efi system partition uuid"], "prep_boot_part_uuid": ids["PReP Boot partition uuid"],
 		"target_boot_mode": mode,
 	})
 	if err != nil {

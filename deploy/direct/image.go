@@ -4,6 +4,7 @@
 package direct
 
 import (
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"maps"
@@ -40,6 +41,11 @@ func (r *runner) ValidateImage(n *node.Node) error {
 	if err := r.validateSource(n); err != nil {
 		return err
 	}
+	if partitions(n) {
+		if _, err := readLayout(n); err != nil {
+			return err
+		}
+	}
 	_, err := configdrive.Pack(n.InstanceInfo["configdrive"], configdrive.Node{UUID: n.UUID, Name: n.Name})
 	return err
 }
@@ -68,8 +74,7 @@ func imageArgs(n *node.Node, given map[string]any) (map[string]any, error) {
 		sum = str(i, "image_checksum")
 	}
 	info := map[string]any{
-		// An agent skips an image that it has written under the same id: the last part of the URL would not do.
-		"id": sum, "urls": []any{source}, "node_uuid": n.UUID,
+		"id": imageID(source, sum), "urls": []any{source}, "node_uuid": n.UUID,
 		"disk_format": formatByName(source), "container_format": "bare", "stream_raw_images": true,
 	}
 	for from, to := range map[string]string{
@@ -81,13 +86,11 @@ func imageArgs(n *node.Node, given map[string]any) (map[string]any, error) {
 		}
 	}
 	if partitions(n) {
-		info["image_type"] = "partition"
-		for _, k := range []string{"root_gb", "swap_mb", "ephemeral_gb", "ephemeral_format", "preserve_ephemeral", "kernel", "ramdisk"} {
-			if v, ok := i[k]; ok {
-				info[k] = v
-			}
+		l, err := readLayout(n)
+		if err != nil {
+			return nil, err
 		}
-		info["root_mb"], info["deploy_boot_mode"], info["boot_option"] = megabytes(i["root_gb"]), n.DeployBootMode(), "local"
+		maps.Copy(info, l.imageInfo(n))
 	}
 	args := map[string]any{"image_info": info, "configdrive": nil}
 	drive, err := configdrive.Pack(i["configdrive"], configdrive.Node{UUID: n.UUID, Name: n.Name})
@@ -109,18 +112,13 @@ func formatByName(source string) any {
 	return nil
 }
 
-// partitions reports whether the image is a partition image.
-func partitions(n *node.Node) bool {
-	return str(n.InstanceInfo, "image_type") == "partition" || str(n.InstanceInfo, "kernel") != "" && str(n.InstanceInfo, "ramdisk") != ""
-}
-
-func megabytes(gb any) any {
-	switch v := gb.(type) {
-	case float64:
-		return v * 1024
-	default:
-		return nil
+// imageID names an image by its checksum. An agent skips an id that it has written, and many images share a file name. It also uses
+// the id as a file name, so the URL of a checksum file is hashed.
+func imageID(source, sum string) string {
+	if !strings.Contains(sum, "/") {
+		return sum
 	}
+	return fmt.Sprintf("%x", sha256.Sum256([]byte(source+" "+sum)))
 }
 
 func str(m map[string]any, key string) string { s, _ := m[key].(string); return s }

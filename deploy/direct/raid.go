@@ -23,6 +23,19 @@ func checkRAID(c bmc.StepCall) error {
 		"set one with baremetal node set --target-raid-config"}
 }
 
+// softwareRAID reports whether the node has or is to get a software array, each of whose disks needs the boot loader.
+func softwareRAID(n *node.Node) bool {
+	for _, config := range []map[string]any{n.TargetRaidConfig, n.RaidConfig} {
+		disks, _ := config["logical_disks"].([]any)
+		for _, item := range disks {
+			if disk, _ := item.(map[string]any); str(disk, "controller") == "software" {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // maxRAIDResult bounds what an agent can put into the node's record, in bytes.
 const maxRAIDResult = 32 << 10
 

@@ -63,6 +63,9 @@ func writeImage(p *process, f fields) (any, *failure) {
 	skip := p.kept[info.ID]
 	p.m.mu.Unlock()
 	streamed := info.Format == "raw" && info.Stream
+	if err := unwritable(info, f["image_info"], streamed); err != nil {
+		return nil, err
+	}
 	if !skip { // an image that the agent has recorded as written is not written again, whatever its URL
 		d, err := p.download(info)
 		if err != nil {
@@ -70,6 +73,7 @@ func writeImage(p *process, f fields) (any, *failure) {
 		}
 		p.writes(func(to *Disk) { d.RAID = to.RAID; *to = d })
 		p.m.mu.Lock()
+		p.wrote = true
 		if !streamed {
 			if p.kept == nil {
 				p.kept = map[string]bool{}
@@ -94,6 +98,24 @@ func writeImage(p *process, f fields) (any, *failure) {
 		root = p.m.disk.RootUUID
 	}
 	return fmt.Sprintf("prepare_image: image (%s) written to device /dev/sda root_uuid=%s", info.ID, root), nil
+}
+
+// unwritable returns the errors that a real agent meets only while it writes.
+func unwritable(info imageInfo, raw json.RawMessage, streamed bool) *failure {
+	if !streamed && strings.Contains(info.ID, "://") {
+		return &failure{"ImageDownloadError", 500, "Error downloading image.", "No such file or directory: /tmp/" + info.ID}
+	}
+	if info.Type != "partition" {
+		return nil
+	}
+	var given fields
+	_ = json.Unmarshal(raw, &given) // the caller has parsed it
+	for _, key := range []string{"preserve_ephemeral", "root_mb", "swap_mb", "ephemeral_mb", "ephemeral_format"} {
+		if _, ok := given[key]; !ok {
+			return stepFailure("deploy", "KeyError: '"+key+"'")
+		}
+	}
+	return nil
 }
 
 // download tries each URL as a real agent does: from the first byte, ten times.

@@ -98,7 +98,7 @@ func partitions(p *process, _ fields) (any, *failure) {
 	defer p.m.mu.Unlock()
 	d := p.m.disk
 	switch {
-	case !d.bootable():
+	case !d.bootable() || !p.wrote:
 		return map[string]string{}, nil
 	case d.Type == "partition":
 		return map[string]string{"root uuid": d.RootUUID, "efi system partition uuid": strings.ToUpper(d.RootUUID[:4] + "-" + d.RootUUID[4:8])}, nil
@@ -113,7 +113,7 @@ func installBootloader(p *process, f fields) (any, *failure) {
 	p.m.mu.Lock()
 	defer p.m.mu.Unlock()
 	d := p.m.disk
-	if !d.bootable() || root != d.RootUUID {
+	if !d.bootable() || root != d.RootUUID && (root != "" || d.Type == "partition") { // a whole disk needs no root UUID
 		return nil, &failure{"DeviceNotFound", 404, "Error finding the disk or partition device to deploy the image onto", "No partition with UUID " + root + " found on device /dev/sda"}
 	}
 	d.Bootloader = true

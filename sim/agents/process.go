@@ -40,6 +40,7 @@ type process struct {
 	managers string // version of its hardware managers
 	forged   bool   // its heartbeats carry a different certificate than it serves
 	poisoned bool
+	wrote    bool            // it has written an image, and so knows the partitions
 	kept     map[string]bool // images that were not streamed, by id
 }
 

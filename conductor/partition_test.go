@@ -1,0 +1,50 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package conductor
+
+import (
+	"strconv"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestImageLayouts(t *testing.T) {
+	t.Parallel()
+	const reboot = `,"deploy_steps":[{"interface":"power","step":"reboot","args":{},"priority":70}]`
+	newFlowRig(t, 4, nil).together(map[string]func(flowRig){
+		"partition image": func(r flowRig) {
+			name := r.available(0, "direct")
+			r.set(name, "/instance_info/image_type", `"partition"`)
+			r.want(400, "PUT", "nodes/"+name+"/states/provision", `{"target":"active"}`, "no root_gb")
+			r.set(name, "/instance_info/root_gb", `"10"`)
+			r.move(name, "active", `,"configdrive":{"meta_data":{"hostname":"x"}}`, "active")
+			d := r.farm.Look(0).Disk
+			require.True(r.t, d.Type == "partition" && d.Bootloader && d.ConfigDrive != "", "%+v", d)
+			r.set(name, "/instance_info/root_gb", "20")
+			r.set(name, "/instance_info/preserve_ephemeral", "true")
+			r.want(400, "PUT", "nodes/"+name+"/states/provision", `{"target":"rebuild"}`, "wanted the deployed 10")
+		},
+		"partition image and a reboot": func(r flowRig) {
+			name := r.available(1, "direct")
+			r.set(name, "/instance_info/image_type", `"partition"`)
+			r.set(name, "/instance_info/root_gb", "10")
+			r.move(name, "active", reboot, "deploy failed", "does not know the root partition")
+		},
+		"qcow2 with a checksum file and a reboot": func(r flowRig) {
+			name := r.available(2, "direct")
+			r.set(name, "/instance_info/image_disk_format", `"qcow2"`)
+			r.set(name, "/instance_info/image_checksum", strconv.Quote(r.url+".sha256"))
+			r.move(name, "active", reboot, "active")
+		},
+		"software RAID under legacy BIOS": func(r flowRig) {
+			name := r.available(3, "direct")
+			r.set(name, "/instance_info/deploy_boot_mode", `"bios"`)
+			r.set(name, "/raid_interface", `"agent"`)
+			r.want(204, "PUT", "nodes/"+name+"/states/raid", `{"logical_disks":[{"size_gb":"MAX","raid_level":"1","controller":"software"}]}`)
+			r.move(name, "active", "", "active")
+			require.True(r.t, r.farm.Look(3).Disk.Bootloader)
+		},
+	})
+}

@@ -1,0 +1,97 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package direct
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math"
+	"strconv"
+
+	"ferrite/node"
+)
+
+const (
+	// deployedLayout is the key of driver_internal_info with the partition sizes of the instance, as in Ironic. A tear down removes it.
+	deployedLayout = "instance"
+	// largestSize bounds each partition size in its own unit.
+	largestSize = 1 << 24
+)
+
+// partitions reports whether the image is a partition image.
+func partitions(n *node.Node) bool {
+	if kind := str(n.InstanceInfo, "image_type"); kind != "" {
+		return kind == "partition"
+	}
+	return str(n.InstanceInfo, "kernel") != "" && str(n.InstanceInfo, "ramdisk") != ""
+}
+
+// layout is the partitioning that instance_info asks for.
+type layout struct {
+	rootGB, swapMB, ephemeralGB float64
+	preserve                    bool
+}
+
+// readLayout parses and checks the partition sizes. Nova sends numbers and booleans as strings.
+func readLayout(n *node.Node) (l layout, err error) {
+	info := n.InstanceInfo
+	if v := info["preserve_ephemeral"]; v != nil {
+		if l.preserve, err = strconv.ParseBool(fmt.Sprint(v)); err != nil {
+			return l, fmt.Errorf("preserve_ephemeral of instance_info is %.40q: wanted true or false", fmt.Sprint(v))
+		}
+	}
+	if err := cmp.Or(readSize(info, "root_gb", &l.rootGB), readSize(info, "swap_mb", &l.swapMB), readSize(info, "ephemeral_gb", &l.ephemeralGB)); err != nil {
+		return l, err
+	}
+	if l.rootGB == 0 {
+		return l, errors.New("instance_info has no root_gb: wanted the size of the root partition for a partition image, or image_type whole-disk")
+	}
+	if deployed, ok := n.DriverInternalInfo[deployedLayout].(map[string]any); ok && l.preserve {
+		for key, size := range l.sizes() {
+			if deployed[key] != size {
+				return l, fmt.Errorf("%s of instance_info is %v: wanted the deployed %v, because preserve_ephemeral keeps the partitions", key, size, deployed[key])
+			}
+		}
+	}
+	return l, nil
+}
+
+func readSize(info map[string]any, key string, size *float64) (err error) {
+	if info[key] == nil {
+		return nil
+	}
+	text := fmt.Sprint(info[key])
+	if *size, err = strconv.ParseFloat(text, 64); err != nil || *size != math.Trunc(*size) || *size < 0 || *size > largestSize {
+		return fmt.Errorf("%s of instance_info is %.40q: wanted a whole number from 0 to %d", key, text, largestSize)
+	}
+	return nil
+}
+
+func (l layout) sizes() map[string]any {
+	return map[string]any{"root_gb": l.rootGB, "swap_mb": l.swapMB, "ephemeral_gb": l.ephemeralGB}
+}
+
+// imageInfo returns the partition fields of image_info. The agent fails if one is absent, even where there is no such partition.
+func (l layout) imageInfo(n *node.Node) map[string]any {
+	info := map[string]any{
+		"image_type": "partition", "deploy_boot_mode": n.DeployBootMode(), "boot_option": "local",
+		"root_gb": l.rootGB, "root_mb": l.rootGB * 1024, "swap_mb": l.swapMB,
+		"ephemeral_mb": l.ephemeralGB * 1024, "ephemeral_format": nil, "preserve_ephemeral": l.preserve,
+		"kernel": n.InstanceInfo["kernel"], "ramdisk": n.InstanceInfo["ramdisk"],
+	}
+	if l.ephemeralGB > 0 {
+		info["ephemeral_format"] = cmp.Or(str(n.InstanceInfo, "ephemeral_format"), "ext4")
+	}
+	return info
+}
+
+// writtenLayout records the sizes of a partition image that is now on the disk; nil for a whole-disk image.
+func writtenLayout(n *node.Node) *node.Learned {
+	l, err := readLayout(n)
+	if err != nil || !partitions(n) {
+		return nil
+	}
+	return &node.Learned{Internal: map[string]any{deployedLayout: l.sizes()}}
+}
