@@ -59,10 +59,28 @@ func (x *expedition) reach(v *traveller, way ...journey) {
 	for _, j := range way {
 		if x.state(v.uuid) != v.journey().from {
 			x.prepare(v.uuid)
-			x.must(http.StatusAccepted, "PUT", "/v1/nodes/"+v.uuid+"/states/provision", j.ask)
+			x.begin(v, j.ask)
 			x.arrives(v, j)
 		}
 	}
+}
+
+// begin requests a flow. A 503 leaves open whether it was accepted, so the node's record decides if the retry is refused.
+func (x *expedition) begin(v *traveller, request map[string]any) {
+	path := "/v1/nodes/" + v.uuid
+	changedAt := func() any { return x.must(http.StatusOK, "GET", path, nil)["provision_updated_at"] }
+	before, unsure := changedAt(), false
+	until(x.t, fmt.Sprintf("%v to be accepted for %s", request, v), func() bool {
+		code, doc, err := x.ask("PUT", path+"/states/provision", request)
+		if err != nil || code == http.StatusServiceUnavailable {
+			unsure = true
+			return false
+		}
+		if code != http.StatusAccepted && (!unsure || changedAt() == before) {
+			x.t.Fatalf("%s: %v: %d %v, wanted 202", v, request, code, doc)
+		}
+		return true
+	})
 }
 
 // enrollExpedition makes size manageable nodes that one conductor owns. With media they boot from a virtual CD.
@@ -97,7 +115,7 @@ func enrollExpedition(t *testing.T, size int, media bool, simFlags ...string) *e
 	x.each(func(v *traveller) {
 		mac, _ := x.farm.get(v.machine)["mac"].(string)
 		x.must(http.StatusCreated, "POST", "/v1/ports", map[string]any{"node_uuid": v.uuid, "address": mac})
-		x.must(http.StatusAccepted, "PUT", "/v1/nodes/"+v.uuid+"/states/provision", map[string]any{"target": "manage"})
+		x.begin(v, map[string]any{"target": "manage"})
 		x.await(v.uuid, provision("manageable"))
 	})
 	return x
@@ -116,11 +134,16 @@ func (x *expedition) placed(id string) (at *site) {
 	return at
 }
 
-// each does something for all travellers at once.
+// each does something for all travellers, twenty at a time.
 func (x *expedition) each(do func(*traveller)) {
 	var all sync.WaitGroup
+	slots := make(chan struct{}, 20) // a hundred pollers would starve the conductors on a small machine
 	for _, v := range x.group {
-		all.Go(func() { do(v) })
+		all.Go(func() {
+			slots <- struct{}{}
+			defer func() { <-slots }()
+			do(v)
+		})
 	}
 	all.Wait()
 }
@@ -145,7 +168,7 @@ func (x *expedition) depart() {
 	x.each(func(v *traveller) {
 		until(x.t, "the victim to have its nodes again", func() bool { return x.placed(v.uuid) == x.victim })
 		if v.journey().from != x.state(v.uuid) {
-			x.must(http.StatusAccepted, "PUT", "/v1/nodes/"+v.uuid+"/states/provision", map[string]any{"target": "manage"})
+			x.begin(v, map[string]any{"target": "manage"})
 			x.await(v.uuid, provision("manageable"))
 		}
 		if v.journey().to == "active" && v.journey().from == "available" && v.own == nil {
