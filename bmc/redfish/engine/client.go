@@ -39,9 +39,10 @@ type Client struct {
 	ticket     ticket
 	auth       authState // guarded by host.login
 
-	mu          sync.Mutex // guards below
-	idle        []*conn    // the most recently used one is last
-	closesTill  time.Time  // the BMC drops connections after each answer: none is kept until then
+	mu          sync.Mutex         // guards below
+	idle        []*conn            // the most recently used one is last
+	idleRoom    [maxInFlight]*conn // backs idle, see Handle.sinks
+	closesTill  time.Time          // the BMC drops connections after each answer: none is kept until then
 	addresses   []netip.Addr
 	resolved    time.Time
 	fingerprint [32]byte
@@ -49,6 +50,7 @@ type Client struct {
 
 func newClient(e *Engine, h *host, p Place) *Client {
 	c := &Client{e: e, host: h, place: p, authority: strings.TrimSuffix(p.String(), ":443"), named: true}
+	c.idle = c.idleRoom[:0]
 	if p.Plain {
 		c.authority = strings.TrimSuffix(p.String(), ":80")
 	}

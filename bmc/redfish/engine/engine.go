@@ -59,6 +59,10 @@ type host struct {
 type semaphore chan struct{}
 
 func (s semaphore) acquire(ctx context.Context) error {
+	if ctx == sweep { // it never ends, and a send is cheaper than a select
+		s <- struct{}{}
+		return nil
+	}
 	select {
 	case s <- struct{}{}:
 		return nil

@@ -161,7 +161,7 @@ func (c *Client) transfer(ctx context.Context, k *conn, x *exchange) error {
 	}
 	x.in.Began = false
 	c.e.requests.Add(1)
-	_ = k.SetDeadline(time.Now().Add(c.e.cfg.ReadTimeout)) // a closed connection fails below
+	_ = k.tcp.SetDeadline(time.Now().Add(c.e.cfg.ReadTimeout)) // a closed connection fails below
 	if _, err := k.Write(x.out); err != nil {
 		return err
 	}

@@ -44,7 +44,8 @@ type Handle struct {
 	by     Caller
 	wrap   func(error) error
 
-	target   string     // path and query of a reading; owned by the worker, like the next three
+	target   string     // path and query of a reading; owned by the worker, like the next four
+	path     string     // of the system
 	selected bool       // target has $select
 	health   string     // of the last reading
 	serving  []bmc.Sink // get the answer that is in flight
@@ -53,6 +54,9 @@ type Handle struct {
 	waiting []bmc.Sink // share the next answer
 	running bool
 	closed  bool
+
+	// A large sweep finds nothing of a BMC in the CPU's caches, so short slices start in their owner's memory.
+	sinks [2][1]bmc.Sink
 }
 
 type namedHandle struct{ *Handle }
@@ -63,6 +67,7 @@ func (h namedHandle) Address() netip.Addr { return h.c.Address() }
 // Handle returns the sweep's handle for a system; wrap formats its errors.
 func (e *Engine) Handle(p Place, system string, refused *node.Refusal, wrap func(error) error) bmc.Handle {
 	h := &Handle{c: e.Open(p), system: system, by: Caller{Refused: refused}, wrap: wrap}
+	h.waiting, h.serving = h.sinks[0][:0], h.sinks[1][:0]
 	if h.c.named {
 		return namedHandle{h}
 	}
@@ -165,12 +170,11 @@ func (h *Handle) read() (state node.PowerState, err error) {
 			state, err = node.PowerUnknown, fmt.Errorf("internal error: %v", p)
 		}
 	}()
-	path, err := c.systemPath(sweep, h.by, h.system)
-	if err != nil {
-		return node.PowerUnknown, err
-	}
 	if h.target == "" {
-		if h.target, h.selected = path, c.service.Load().selects; h.selected {
+		if h.path, err = c.systemPath(sweep, h.by, h.system); err != nil {
+			return node.PowerUnknown, err
+		}
+		if h.target, h.selected = h.path, c.service.Load().selects; h.selected {
 			h.target += "?$select=PowerState"
 		}
 		if h.selected && c.e.cfg.Health {
@@ -181,7 +185,7 @@ func (h *Handle) read() (state node.PowerState, err error) {
 		return state, nil
 	}
 	if status := resource.Status(err); h.selected && (status >= 400 && status <= 501 && !refused(err) || errors.Is(err, ErrNoPowerState)) {
-		state, err = h.get(path)
+		state, err = h.get(h.path)
 		h.selected = err != nil
 	}
 	if resource.Status(err) == http.StatusNotFound {

@@ -29,7 +29,7 @@ func (c *Client) connection(ctx context.Context, command bool) (*conn, error) {
 		return nil, err
 	}
 	for k := c.takeIdle(); k != nil; k = c.takeIdle() {
-		if slices.Contains(addresses, k.address) && (!command || k.alive()) {
+		if (!c.named || slices.Contains(addresses, k.address)) && (!command || k.alive()) {
 			return k, nil
 		}
 		c.e.drop(k)
