@@ -123,6 +123,9 @@ func passes(err error) bool {
 // awaitShutdown polls a machine that is switching itself off, for at most e.Grace. The pause does not grow, because the
 // deployment stands still meanwhile. false = our own shutdown came first.
 func (f *Fleet) awaitShutdown(d *bmc.Driver, n *node.Node, e node.Effect) (s sight, ok bool) {
+	if e.Again { // the machine has had the whole takeover to shut down
+		s.read(f, d, n, e.Grace)
+	}
 	for end := time.Now().Add(e.Grace); s.state != e.Want && time.Now().Before(end); {
 		if !f.sleep(f.cfg.FirstRead * 2 / 3) {
 			return s, false
