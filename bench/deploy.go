@@ -43,20 +43,23 @@ func Deploy(ctx context.Context, cfg DeployConfig) (*Report, error) {
 	if err := s.begin(s.startAlone, 0); err != nil {
 		return nil, err
 	}
+	if err := s.enrollSpares(); err != nil {
+		return nil, err
+	}
 	r := newReport("deploy", cfg.BMCs, cfg.Rounds)
 	r.Notes = append(r.Notes, "From the first request to the last active machine. BMCs and agents are simulated by one process and pause as real ones do, "+
 		"but boot and write at once; the image comes from the bench. The CPU is all that the conductor used meanwhile, its log and new TLS connections included. "+
-		"Power is the time until a request for an idle fake-hardware node is accepted, measured in one more round.")
+		"Power is the time until a request for an idle fake-hardware node is accepted, measured while each round is repeated.")
 	row := r.row("ferrite, direct deploy", "")
 	for i := range cfg.Rounds {
 		cfg.say("round %d of %d: installing %d machines", i+1, cfg.Rounds, cfg.BMCs)
 		if err := s.round(row); err != nil {
 			return nil, err
 		}
-	}
-	cfg.say("one more round, with power requests")
-	if err := s.powerRound(row); err != nil {
-		return nil, err
+		cfg.say("the same with power requests")
+		if err := s.powerRound(row); err != nil {
+			return nil, err
+		}
 	}
 	r.sum()
 	r.Charts = []Chart{{
@@ -227,6 +230,10 @@ func (s *installation) round(row *Row) error {
 	if len(failed) > 0 {
 		row.Note = failed[0]
 	}
+	return s.undeploy()
+}
+
+func (s *installation) undeploy() error {
 	return s.each(func(i int) error { return s.turn(i, "deleted", node.Available) })
 }
 

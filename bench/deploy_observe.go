@@ -19,13 +19,17 @@ const spareNodes = 16
 
 func spareName(i int) string { return fmt.Sprintf("spare%d", i%spareNodes) }
 
-// powerRound installs all machines while power requests are timed. It is separate so that their cost is not counted as the deployments'.
-func (s *installation) powerRound(row *Row) error {
+func (s *installation) enrollSpares() error {
 	for i := range spareNodes {
 		if _, err := s.api.CreateNode(s.ctx, client.NewNode{Name: spareName(i), Driver: "fake-hardware"}); err != nil {
 			return err
 		}
 	}
+	return nil
+}
+
+// powerRound installs all machines while power requests are timed. It is separate so that their cost is not counted as the deployments'.
+func (s *installation) powerRound(row *Row) error {
 	if err := s.each(s.setImage); err != nil {
 		return err
 	}
@@ -40,7 +44,10 @@ func (s *installation) powerRound(row *Row) error {
 	if len(failed) > 0 {
 		return fmt.Errorf("%d deployments failed beside the power requests, first %s", len(failed), failed[0])
 	}
-	return cmp.Or(err, errPower)
+	if err := cmp.Or(err, errPower); err != nil {
+		return err
+	}
+	return s.undeploy()
 }
 
 // probePower sends power requests until stop is called, which returns their sorted latencies in ms.
