@@ -180,8 +180,5 @@ func (m *machine) awaitVersion(args object) (*node.Learned, error) {
 	if waited(m.node).Seconds() < float64(wait) || (now == "" || now == args.Text("before")) && m.within(activationTime) {
 		return nil, errPending
 	}
-	for i := range all {
-		all[i].Flashed = all[i].Component == args.Text("component")
-	}
-	return &node.Learned{Firmware: all}, nil
+	return countAnswer(all, args), nil
 }

@@ -42,6 +42,7 @@ var steps = []step{
 	{name: "firmware.flash_image", arguments: "component " + imageArguments, run: (*machine).flashComponent, once: true, internal: true},
 	{name: "firmware.await_task", arguments: "task staged firmware quiet url checksum", run: (*machine).awaitTask, waits: true, internal: true},
 	{name: "firmware.await_version", arguments: "component before wait", run: (*machine).awaitVersion, waits: true, internal: true},
+	{name: stableStep, arguments: "component answers outages", run: (*machine).awaitStable, waits: true, internal: true},
 
 	{name: "raid.create_configuration", arguments: raidOptions, run: (*machine).createRAID},
 	{name: "raid.apply_configuration", arguments: "raid_config " + raidOptions, run: (*machine).applyRAID},
@@ -160,6 +161,9 @@ func (d driver) FollowStep(ctx context.Context, n *node.Node, st node.StepSpec, 
 		err = errPending
 	} else {
 		r.Learned, err = query(ctx, d, n, s.name, func(m *machine) (*node.Learned, error) { return s.run(m, st.Args) })
+	}
+	if s.name == stableStep && err != nil && !errors.Is(err, errPending) && ctx.Err() == nil {
+		r.Learned, err = countOutage(n, st.Args, err)
 	}
 	switch _, verdict := errors.AsType[*node.Error](err); {
 	case err == nil || verdict:
