@@ -139,6 +139,7 @@ static: ## the binary of packages and images, its shell completion and its manua
 	$(BIN) completion zsh > bin/completion/_ferrite
 	$(BIN) completion fish > bin/completion/ferrite.fish
 	env -i TZ=UTC SOURCE_DATE_EPOCH=$(SOURCE_DATE_EPOCH) $(BIN) man bin/man && gzip -9nr bin/man
+	rm -rf bin/docs && scripts/package-docs bin/docs
 
 deb rpm: static ## one package in bin/
 	mkdir -p $(PACKAGES) && rm -f $(PACKAGES)/ferrite*.$@
@@ -156,7 +157,8 @@ release: deb rpm ## both packages, an archive that is also the container's build
 install: static ## binary, manual pages, bash completion and docs below PREFIX, without a service
 	install -D -t "$(DESTDIR)$(PREFIX)/bin" $(BIN)
 	install -D -m 0644 -t "$(DESTDIR)$(PREFIX)/share/man/man1" bin/man/*
-	install -D -m 0644 -t "$(DESTDIR)$(PREFIX)/share/doc/ferrite" docs/*.md docs/*.png bmc/ipmi/quirks.txt CHANGELOG.md LICENSE NOTICE
+	install -D -m 0644 -t "$(DESTDIR)$(PREFIX)/share/doc/ferrite" bin/docs/*.* LICENSE NOTICE
+	for d in adr ironic results; do install -D -m 0644 -t "$(DESTDIR)$(PREFIX)/share/doc/ferrite/$$d" bin/docs/$$d/* || exit; done
 	install -D -m 0644 bin/completion/ferrite.bash "$(DESTDIR)$(PREFIX)/share/bash-completion/completions/ferrite"
 
 alerts: ## check the alert rules (promtool: apt-get install prometheus)

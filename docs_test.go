@@ -144,7 +144,7 @@ func eachFile(tree fs.FS, ext string, fn func(name, text string)) error {
 		switch {
 		case err != nil:
 			return err
-		case d.IsDir() && name != "." && (d.Name() == "testdata" || strings.HasPrefix(d.Name(), ".")):
+		case d.IsDir() && name != "." && (name == "bin" || d.Name() == "testdata" || strings.HasPrefix(d.Name(), ".")):
 			return fs.SkipDir
 		case d.IsDir() || path.Ext(name) != ext:
 			return nil

@@ -29,55 +29,58 @@ contents:
   - {src: bin/completion/ferrite.bash, dst: /usr/share/bash-completion/completions/ferrite, file_info: {mode: 0644}}
   - {src: bin/completion/_ferrite, dst: /usr/share/zsh/vendor-completions/_ferrite, packager: deb, file_info: {mode: 0644}}
   - {src: bin/completion/ferrite.fish, dst: /usr/share/fish/vendor_completions.d/ferrite.fish, file_info: {mode: 0644}}
-  - {src: docs/README.md, dst: /usr/share/doc/ferrite/README.md, file_info: {mode: 0644}}
-  - {src: docs/DEMO.md, dst: /usr/share/doc/ferrite/DEMO.md, file_info: {mode: 0644}}
-  - {src: docs/FIRST-RACK.md, dst: /usr/share/doc/ferrite/FIRST-RACK.md, file_info: {mode: 0644}}
-  - {src: docs/INSTALL.md, dst: /usr/share/doc/ferrite/INSTALL.md, file_info: {mode: 0644}}
-  - {src: docs/MIGRATING.md, dst: /usr/share/doc/ferrite/MIGRATING.md, file_info: {mode: 0644}}
-  - {src: docs/ARCHITECTURE.md, dst: /usr/share/doc/ferrite/ARCHITECTURE.md, file_info: {mode: 0644}}
-  - {src: docs/KEYS.md, dst: /usr/share/doc/ferrite/KEYS.md, file_info: {mode: 0644}}
-  - {src: docs/MONITORING.md, dst: /usr/share/doc/ferrite/MONITORING.md, file_info: {mode: 0644}}
-  - {src: docs/GLOSSARY.md, dst: /usr/share/doc/ferrite/GLOSSARY.md, file_info: {mode: 0644}}
-  - {src: docs/OPERATIONS.md, dst: /usr/share/doc/ferrite/OPERATIONS.md, file_info: {mode: 0644}}
-  - {src: docs/CLUSTER.md, dst: /usr/share/doc/ferrite/CLUSTER.md, file_info: {mode: 0644}}
-  - {src: docs/FORMING.md, dst: /usr/share/doc/ferrite/FORMING.md, file_info: {mode: 0644}}
-  - {src: docs/BACKUP.md, dst: /usr/share/doc/ferrite/BACKUP.md, file_info: {mode: 0644}}
-  - {src: docs/AUTH.md, dst: /usr/share/doc/ferrite/AUTH.md, file_info: {mode: 0644}}
-  - {src: docs/policy.md, dst: /usr/share/doc/ferrite/policy.md, file_info: {mode: 0644}}
-  - {src: docs/BMCS.md, dst: /usr/share/doc/ferrite/BMCS.md, file_info: {mode: 0644}}
-  - {src: docs/SOL.md, dst: /usr/share/doc/ferrite/SOL.md, file_info: {mode: 0644}}
-  - {src: docs/REDFISH.md, dst: /usr/share/doc/ferrite/REDFISH.md, file_info: {mode: 0644}}
-  - {src: docs/DEPLOY.md, dst: /usr/share/doc/ferrite/DEPLOY.md, file_info: {mode: 0644}}
-  - {src: docs/INSPECTION.md, dst: /usr/share/doc/ferrite/INSPECTION.md, file_info: {mode: 0644}}
-  - {src: docs/STEPS.md, dst: /usr/share/doc/ferrite/STEPS.md, file_info: {mode: 0644}}
-  - {src: docs/IMAGES.md, dst: /usr/share/doc/ferrite/IMAGES.md, file_info: {mode: 0644}}
-  - {src: docs/BOOT.md, dst: /usr/share/doc/ferrite/BOOT.md, file_info: {mode: 0644}}
-  - {src: docs/AGENTS.md, dst: /usr/share/doc/ferrite/AGENTS.md, file_info: {mode: 0644}}
-  - {src: docs/WATCH.md, dst: /usr/share/doc/ferrite/WATCH.md, file_info: {mode: 0644}}
-  - {src: docs/BULK.md, dst: /usr/share/doc/ferrite/BULK.md, file_info: {mode: 0644}}
-  - {src: docs/DASHBOARD.md, dst: /usr/share/doc/ferrite/DASHBOARD.md, file_info: {mode: 0644}}
-  - {src: docs/ENROLL.md, dst: /usr/share/doc/ferrite/ENROLL.md, file_info: {mode: 0644}}
-  - {src: docs/TIMELINE.md, dst: /usr/share/doc/ferrite/TIMELINE.md, file_info: {mode: 0644}}
-  - {src: docs/API.md, dst: /usr/share/doc/ferrite/API.md, file_info: {mode: 0644}}
-  - {src: docs/FAKE-HARDWARE.md, dst: /usr/share/doc/ferrite/FAKE-HARDWARE.md, file_info: {mode: 0644}}
-  - {src: docs/SENSORS.md, dst: /usr/share/doc/ferrite/SENSORS.md, file_info: {mode: 0644}}
-  - {src: docs/CONSOLES.md, dst: /usr/share/doc/ferrite/CONSOLES.md, file_info: {mode: 0644}}
-  - {src: docs/NOTIFICATIONS.md, dst: /usr/share/doc/ferrite/NOTIFICATIONS.md, file_info: {mode: 0644}}
-  - {src: docs/SCALING.md, dst: /usr/share/doc/ferrite/SCALING.md, file_info: {mode: 0644}}
-  - {src: docs/PERFORMANCE.md, dst: /usr/share/doc/ferrite/PERFORMANCE.md, file_info: {mode: 0644}}
-  - {src: docs/config.md, dst: /usr/share/doc/ferrite/config.md, file_info: {mode: 0644}}
-  - {src: docs/fields.md, dst: /usr/share/doc/ferrite/fields.md, file_info: {mode: 0644}}
-  - {src: docs/endpoints.md, dst: /usr/share/doc/ferrite/endpoints.md, file_info: {mode: 0644}}
-  - {src: docs/fsm.md, dst: /usr/share/doc/ferrite/fsm.md, file_info: {mode: 0644}}
-  - {src: bmc/ipmi/quirks.txt, dst: /usr/share/doc/ferrite/quirks.txt, file_info: {mode: 0644}}
-  - {src: CHANGELOG.md, dst: /usr/share/doc/ferrite/CHANGELOG.md, file_info: {mode: 0644}}
+  - {src: bin/docs/README.md, dst: /usr/share/doc/ferrite/README.md, file_info: {mode: 0644}}
+  - {src: bin/docs/DEMO.md, dst: /usr/share/doc/ferrite/DEMO.md, file_info: {mode: 0644}}
+  - {src: bin/docs/FIRST-RACK.md, dst: /usr/share/doc/ferrite/FIRST-RACK.md, file_info: {mode: 0644}}
+  - {src: bin/docs/INSTALL.md, dst: /usr/share/doc/ferrite/INSTALL.md, file_info: {mode: 0644}}
+  - {src: bin/docs/MIGRATING.md, dst: /usr/share/doc/ferrite/MIGRATING.md, file_info: {mode: 0644}}
+  - {src: bin/docs/ARCHITECTURE.md, dst: /usr/share/doc/ferrite/ARCHITECTURE.md, file_info: {mode: 0644}}
+  - {src: bin/docs/KEYS.md, dst: /usr/share/doc/ferrite/KEYS.md, file_info: {mode: 0644}}
+  - {src: bin/docs/MONITORING.md, dst: /usr/share/doc/ferrite/MONITORING.md, file_info: {mode: 0644}}
+  - {src: bin/docs/GLOSSARY.md, dst: /usr/share/doc/ferrite/GLOSSARY.md, file_info: {mode: 0644}}
+  - {src: bin/docs/OPERATIONS.md, dst: /usr/share/doc/ferrite/OPERATIONS.md, file_info: {mode: 0644}}
+  - {src: bin/docs/CLUSTER.md, dst: /usr/share/doc/ferrite/CLUSTER.md, file_info: {mode: 0644}}
+  - {src: bin/docs/FORMING.md, dst: /usr/share/doc/ferrite/FORMING.md, file_info: {mode: 0644}}
+  - {src: bin/docs/BACKUP.md, dst: /usr/share/doc/ferrite/BACKUP.md, file_info: {mode: 0644}}
+  - {src: bin/docs/AUTH.md, dst: /usr/share/doc/ferrite/AUTH.md, file_info: {mode: 0644}}
+  - {src: bin/docs/policy.md, dst: /usr/share/doc/ferrite/policy.md, file_info: {mode: 0644}}
+  - {src: bin/docs/BMCS.md, dst: /usr/share/doc/ferrite/BMCS.md, file_info: {mode: 0644}}
+  - {src: bin/docs/SOL.md, dst: /usr/share/doc/ferrite/SOL.md, file_info: {mode: 0644}}
+  - {src: bin/docs/REDFISH.md, dst: /usr/share/doc/ferrite/REDFISH.md, file_info: {mode: 0644}}
+  - {src: bin/docs/DEPLOY.md, dst: /usr/share/doc/ferrite/DEPLOY.md, file_info: {mode: 0644}}
+  - {src: bin/docs/INSPECTION.md, dst: /usr/share/doc/ferrite/INSPECTION.md, file_info: {mode: 0644}}
+  - {src: bin/docs/STEPS.md, dst: /usr/share/doc/ferrite/STEPS.md, file_info: {mode: 0644}}
+  - {src: bin/docs/IMAGES.md, dst: /usr/share/doc/ferrite/IMAGES.md, file_info: {mode: 0644}}
+  - {src: bin/docs/BOOT.md, dst: /usr/share/doc/ferrite/BOOT.md, file_info: {mode: 0644}}
+  - {src: bin/docs/AGENTS.md, dst: /usr/share/doc/ferrite/AGENTS.md, file_info: {mode: 0644}}
+  - {src: bin/docs/WATCH.md, dst: /usr/share/doc/ferrite/WATCH.md, file_info: {mode: 0644}}
+  - {src: bin/docs/BULK.md, dst: /usr/share/doc/ferrite/BULK.md, file_info: {mode: 0644}}
+  - {src: bin/docs/DASHBOARD.md, dst: /usr/share/doc/ferrite/DASHBOARD.md, file_info: {mode: 0644}}
+  - {src: bin/docs/ENROLL.md, dst: /usr/share/doc/ferrite/ENROLL.md, file_info: {mode: 0644}}
+  - {src: bin/docs/TIMELINE.md, dst: /usr/share/doc/ferrite/TIMELINE.md, file_info: {mode: 0644}}
+  - {src: bin/docs/API.md, dst: /usr/share/doc/ferrite/API.md, file_info: {mode: 0644}}
+  - {src: bin/docs/FAKE-HARDWARE.md, dst: /usr/share/doc/ferrite/FAKE-HARDWARE.md, file_info: {mode: 0644}}
+  - {src: bin/docs/SENSORS.md, dst: /usr/share/doc/ferrite/SENSORS.md, file_info: {mode: 0644}}
+  - {src: bin/docs/CONSOLES.md, dst: /usr/share/doc/ferrite/CONSOLES.md, file_info: {mode: 0644}}
+  - {src: bin/docs/NOTIFICATIONS.md, dst: /usr/share/doc/ferrite/NOTIFICATIONS.md, file_info: {mode: 0644}}
+  - {src: bin/docs/SCALING.md, dst: /usr/share/doc/ferrite/SCALING.md, file_info: {mode: 0644}}
+  - {src: bin/docs/PERFORMANCE.md, dst: /usr/share/doc/ferrite/PERFORMANCE.md, file_info: {mode: 0644}}
+  - {src: bin/docs/config.md, dst: /usr/share/doc/ferrite/config.md, file_info: {mode: 0644}}
+  - {src: bin/docs/fields.md, dst: /usr/share/doc/ferrite/fields.md, file_info: {mode: 0644}}
+  - {src: bin/docs/endpoints.md, dst: /usr/share/doc/ferrite/endpoints.md, file_info: {mode: 0644}}
+  - {src: bin/docs/fsm.md, dst: /usr/share/doc/ferrite/fsm.md, file_info: {mode: 0644}}
+  - {src: bin/docs/quirks.txt, dst: /usr/share/doc/ferrite/quirks.txt, file_info: {mode: 0644}}
+  - {src: bin/docs/CHANGELOG.md, dst: /usr/share/doc/ferrite/CHANGELOG.md, file_info: {mode: 0644}}
   - {src: LICENSE, dst: /usr/share/doc/ferrite/copyright, file_info: {mode: 0644}}
   - {src: packaging/prometheus/alerts.yaml, dst: /usr/share/ferrite/prometheus/alerts.yaml, file_info: {mode: 0644}}
   - {src: packaging/grafana/ferrite.json, dst: /usr/share/ferrite/grafana/ferrite.json, file_info: {mode: 0644}}
   - {src: packaging/prometheus/prometheus.yml, dst: /usr/share/ferrite/prometheus/prometheus.yml, file_info: {mode: 0644}}
   - {src: packaging/grafana/dashboards.yaml, dst: /usr/share/ferrite/grafana/dashboards.yaml, file_info: {mode: 0644}}
   - {src: web/third_party/**/LICENSE*, dst: /usr/share/doc/ferrite/licenses, file_info: {mode: 0644}}
-  - {src: docs/*.png, dst: /usr/share/doc/ferrite/, file_info: {mode: 0644}}
+  - {src: bin/docs/*.png, dst: /usr/share/doc/ferrite/, file_info: {mode: 0644}}
+  - {src: bin/docs/adr/*, dst: /usr/share/doc/ferrite/adr/, file_info: {mode: 0644}}
+  - {src: bin/docs/ironic/*, dst: /usr/share/doc/ferrite/ironic/, file_info: {mode: 0644}}
+  - {src: bin/docs/results/*, dst: /usr/share/doc/ferrite/results/, file_info: {mode: 0644}}
   - {src: NOTICE, dst: /usr/share/doc/ferrite/NOTICE, file_info: {mode: 0644}}
 rpm:
   buildhost: reproducible
