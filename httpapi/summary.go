@@ -123,7 +123,7 @@ func (s *summary) count(n *node.Node) {
 func (c *class) count(n *node.Node, at string) {
 	c.Nodes++
 	c.Power[powerWord(n)]++
-	if strings.Contains(n.LastError, bmc.ErrLogin.Error()) {
+	if n.Refused != nil && n.SyncFails > 0 || strings.Contains(n.LastError, bmc.ErrLogin.Error()) { // the power sync sets last_error only when it gives up
 		c.Refused++
 	}
 	well := false

@@ -105,6 +105,7 @@ func examine(c *cobra.Command, a *apiFlags, probe bool) (*examination, error) {
 	e.pid = doctor.Holder(e.cfg.DataDir)
 	at := len(e.findings)
 	e.conductor() // first, because other checks need its data; reported after the machine
+	e.logins()
 	told := slices.Clone(e.findings[at:])
 	e.findings = e.findings[:at]
 	e.machine()

@@ -69,7 +69,11 @@ func (e *examination) class(c nodeClass, s *sampled) {
 		vendor = "unknown"
 	}
 	refused := e.metrics.Count("conductor_bmc_request_seconds_count", "vendor", vendor, "code", "auth")
-	found := fmt.Sprintf("%d nodes, %d failing, %d given up, %d refuse the login (%d since the start)%s; suites: %s", c.Nodes, c.Failing, c.GivenUp, c.Refused, refused, e.latency(vendor), suitesAsked(c.Suites))
+	unresolved := "" // a BMC's vendor is unknown before its first login, so this count is no total
+	if refused > 0 && !e.loggedIn("vendor", vendor) {
+		unresolved = fmt.Sprintf("; requests were refused (%d since the start) and none succeeded", refused)
+	}
+	found := fmt.Sprintf("%d nodes, %d failing, %d given up, %d refuse the login%s%s; suites: %s", c.Nodes, c.Failing, c.GivenUp, c.Refused, unresolved, e.latency(vendor), suitesAsked(c.Suites))
 	name := cmp.Or(c.Sample.Name, c.Sample.Node)
 	if s != nil && s.err == nil {
 		found += fmt.Sprintf("; %s (%s) answers in %s, %s", plain(name), plain(c.Sample.Why), s.answer.Took.Round(10*time.Microsecond), suitesOffered(s.answer.Suites))
@@ -85,13 +89,38 @@ func (e *examination) class(c nodeClass, s *sampled) {
 		e.add(areaBMC.Fail(check, found, "cipher suite 17 or 3: the others do not protect the session", "switch one of them on in the BMC"))
 	case ipmi && slices.Contains(s.answer.Suites, 0):
 		e.add(areaBMC.Warn(check, found, "no cipher suite 0: it lets anybody in without a password", "switch cipher suite 0 off in these BMCs"))
-	case c.Refused > 0 || refused > 0:
+	case c.Refused > 0 || unresolved != "":
 		e.add(areaBMC.Warn(check, found, "no refused logins", "correct user and password in driver_info: \"ferrite node list --fields name,last_error\""))
 	case (c.Failing+c.GivenUp)*10 > c.Nodes:
 		e.add(areaBMC.Warn(check, found, "less than a tenth in trouble", "look at what these BMCs share: firmware, switch, credentials"))
 	default:
 		e.add(areaBMC.OK(check, "%s", found))
 	}
+}
+
+// logins reports refused logins. They are no longer a warning once no node is refused and requests succeed.
+func (e *examination) logins() {
+	total := e.metrics.Count("conductor_bmc_logins_refused_total")
+	if total == 0 {
+		return
+	}
+	found, current := fmt.Sprintf("%d logins were refused by BMCs since this conductor started", total), 0
+	if e.fleet != nil {
+		for _, c := range e.fleet.Classes {
+			current += c.Refused
+		}
+		found = fmt.Sprintf("%d BMCs refuse the login now; %s", current, found)
+	}
+	if e.fleet != nil && current == 0 && e.loggedIn() {
+		e.add(areaConductor.OK("logins", "%s", found))
+		return
+	}
+	e.add(areaConductor.Warn("logins", found, "logins that succeed", "correct the login in driver_info or unlock the account; such a BMC is left alone for 5 minutes"))
+}
+
+// loggedIn reports whether a BMC request with these labels has succeeded.
+func (e *examination) loggedIn(labels ...string) bool {
+	return e.metrics.Count("conductor_bmc_request_seconds_count", append(labels, "code", "ok")...) > 0
 }
 
 // latency is how long the power readings of a vendor took, "" = there were none.

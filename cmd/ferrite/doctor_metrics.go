@@ -61,7 +61,6 @@ var figureRows = []struct {
 	{"network", "conductor_bmc_socket_errors_total", "%d errors of receiving from BMCs since the start", "look at the log and at \"ip -s link\"", false},
 	{"subnets", "conductor_bmc_subnets_down", "%d subnets of BMCs fail as a whole: their nodes are frozen", "look at switch, route and firewall; the log names them", true},
 	{"shared BMCs", "conductor_bmc_shared_nodes", "%d nodes have the BMC address of another", "correct driver_info: operations on one drive the other too", false},
-	{"logins", "conductor_bmc_logins_refused_total", "%d logins were refused by BMCs since the start", "if the BMC checks below still count refusals, correct the login in driver_info or unlock the account; such a BMC is left alone for 5 minutes", false},
 }
 
 // backlog checks the backlog of unpublished notifications.

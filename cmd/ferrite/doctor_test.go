@@ -68,6 +68,10 @@ func (w ward) ServeHTTP(rw http.ResponseWriter, q *http.Request) {
 // TestDoctorJudges: each problem that a conductor reports becomes a finding with the right severity and a remedy.
 func TestDoctorJudges(t *testing.T) {
 	const acme = `{"nodes":20,"maintenance":{},"classes":[{"driver":"ipmi","vendor":"acme","nodes":20,"failing":F,"given_up":G,"login_refused":R,"cipher_suites":{"":20},"sample":{"node_name":"a1","why":"127.0.0.1:623"}}]}`
+	const corrected = `conductor_bmc_logins_refused_total 71
+conductor_bmc_request_seconds_count{vendor="acme",code="auth"} 4
+conductor_bmc_request_seconds_count{vendor="acme",code="ok"} 20
+`
 	class := func(failing, givenUp, refused string) string {
 		return strings.NewReplacer("F", failing, "G", givenUp, "R", refused).Replace(acme)
 	}
@@ -98,6 +102,9 @@ func TestDoctorJudges(t *testing.T) {
 			"conductor: rates", doctor.Warn, "every 15s at best; too little is allowed by ipmi.subnet_rate (subnets: 4), ipmi.rate",
 		},
 		{"logins", ward{metrics: "conductor_bmc_logins_refused_total 3\n"}, "conductor: logins", doctor.Warn, "3 logins"},
+		{"corrected logins", ward{metrics: corrected, fleet: class("0", "0", "0")}, "conductor: logins", doctor.OK, "0 BMCs refuse the login now; 71 logins"},
+		{"partly corrected logins", ward{metrics: corrected, fleet: class("0", "0", "2")}, "conductor: logins", doctor.Warn, "2 BMCs refuse the login now"},
+		{"a corrected class", ward{metrics: corrected, fleet: class("0", "0", "0")}, "BMCs: ipmi / acme", doctor.OK, "0 refuse the login; "},
 		{"a full disk", ward{metrics: "conductor_disk_low 1\n"}, "conductor: disk", doctor.Fail, "refused"},
 		{"old power states", ward{metrics: "conductor_power_age_seconds_bucket{le=\"300\"} 5\nconductor_power_age_seconds_bucket{le=\"900\"} 10\nconductor_power_age_seconds_bucket{le=\"+Inf\"} 10\n"}, "conductor: power sync", doctor.Warn, "5 minutes"},
 		{"a replica", ward{metrics: "conductor_raft_voters 3\nconductor_raft_members 4\nconductor_raft_term 7\n"}, "conductor: replica", doctor.OK, "follows in term 7, 0 entries behind, leader heard 0 s ago; 3 of 4 members vote"},
