@@ -11,10 +11,11 @@ import (
 
 	"ferrite/httpapi"
 	"ferrite/internal/prose"
+	"ferrite/persistence/raftstore"
 )
 
 // RenewSoon is how long before its expiry a certificate is worth a warning.
-const RenewSoon = 30 * 24 * time.Hour
+const RenewSoon = raftstore.RenewSoon
 
 // RenewPage is the page of the manual that explains how to renew.
 const RenewPage = "docs/FORMING.md, \"Certificates\""
@@ -35,7 +36,7 @@ func expiring(members []httpapi.ClusterMember, now time.Time) (out []string) {
 	whose, first := map[string][]string{}, map[string]time.Time{}
 	for _, m := range members {
 		at := m.CertificateEnds
-		if at == nil || at.Sub(now) >= RenewSoon {
+		if at == nil || m.CertificateRenews || at.Sub(now) >= RenewSoon {
 			continue
 		}
 		day := at.UTC().Format(time.DateOnly)

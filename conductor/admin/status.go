@@ -87,7 +87,7 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 				x.Applied = uint64(m.Status.Applied)
 				newest = max(newest, uint64(m.Status.Last))
 				if at := m.Status.Certificate.At; !at.IsZero() {
-					x.CertificateEnds = &at
+					x.CertificateEnds, x.CertificateRenews = &at, m.Status.Certificate.OnSchedule(time.Now())
 				}
 			} else if x.State != stateGone {
 				x.Problem = m.Problem

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"ferrite/internal/textfile"
+	"ferrite/persistence/raftstore"
 )
 
 const (
@@ -99,6 +100,7 @@ func (a *Authority) issue(r Request, now time.Time) (tls.Certificate, error) {
 		Subject: pkix.Name{CommonName: r.Name}, NotBefore: now.Add(-backdate), NotAfter: now.Add(r.Lifetime),
 		BasicConstraintsValid: true, KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
 	}
+	template.Subject.OrganizationalUnit = []string{raftstore.RenewalUnit + (r.Lifetime / 3).String()}
 	if r.Peer {
 		template.ExtKeyUsage = append(template.ExtKeyUsage, x509.ExtKeyUsageClientAuth)
 	}

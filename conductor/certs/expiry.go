@@ -18,21 +18,22 @@ import (
 type Expiry struct {
 	Setting string
 	At      time.Time
+	Renews  bool // the conductor renews it, and is not overdue
 }
 
 // Expiries lists the certificates shown to peers and to API clients. Either configuration may be nil.
 func Expiries(peer, api *tls.Config) (out []Expiry) {
 	if peer != nil {
 		if e := raftstore.ExpiryOf(peer); e.Authority {
-			out = append(out, Expiry{"tls_ca", e.At})
+			out = append(out, Expiry{"tls_ca", e.At, false})
 		} else if !e.At.IsZero() {
-			out = append(out, Expiry{"tls_cert", e.At})
+			out = append(out, Expiry{"tls_cert", e.At, e.OnSchedule(time.Now())})
 		}
 	}
 	if pair := Shown(api); pair != nil {
 		shown := Mutual(*pair, x509.NewCertPool())
 		if e := raftstore.ExpiryOf(shown); !e.At.IsZero() {
-			out = append(out, Expiry{"api_tls_cert", e.At})
+			out = append(out, Expiry{"api_tls_cert", e.At, e.OnSchedule(time.Now())})
 		}
 	}
 	return out
@@ -69,7 +70,7 @@ type reminders map[Expiry]time.Time
 func (r reminders) due(e Expiry, now time.Time) bool {
 	last, told := r[e]
 	switch {
-	case e.At.Sub(now) > admin.RenewSoon:
+	case e.Renews, e.At.Sub(now) > admin.RenewSoon:
 		return false
 	case told && now.Sub(last) < 24*time.Hour && (now.Before(e.At) || last.After(e.At)):
 		return false

@@ -15,7 +15,7 @@ func TestTheEndOfACertificateIsToldInTime(t *testing.T) {
 	told := reminders{}
 	var days []int // before the end
 	for now := end.Add(-33 * day); now.Before(end.Add(2 * day)); now = now.Add(5 * time.Hour) {
-		if told.due(Expiry{"tls_cert", end}, now) {
+		if told.due(Expiry{Setting: "tls_cert", At: end}, now) {
 			days = append(days, int(end.Sub(now)/day))
 		}
 	}
@@ -27,7 +27,7 @@ func TestTheEndOfACertificateIsToldInTime(t *testing.T) {
 		left time.Duration
 		want bool
 	}{{time.Minute, true}, {time.Second, false}, {-time.Second, true}, {-time.Minute, false}} {
-		if got := told.due(Expiry{"tls_cert", end}, end.Add(-row.left)); got != row.want {
+		if got := told.due(Expiry{Setting: "tls_cert", At: end}, end.Add(-row.left)); got != row.want {
 			t.Errorf("%s before its end: told %t", row.left, got)
 		}
 	}

@@ -63,3 +63,20 @@ func TestTheKeySelectsTheAuthority(t *testing.T) {
 	require.NoError(t, err)
 	require.ErrorContains(t, raftstore.CheckTLS(api.TLS()), "both directions", "the API's certificate must not open a peer's port")
 }
+
+func TestAShortCertificateWarnsOnlyWhenOverdue(t *testing.T) {
+	cert, key, err := NewAuthority()
+	require.NoError(t, err)
+	a, err := ReadAuthority(save(t, cert), save(t, key))
+	require.NoError(t, err)
+	r, err := a.Renewing(Request{Name: "c1", Lifetime: 9 * time.Hour, Peer: true})
+	require.NoError(t, err)
+	now, both := time.Now(), Expiries(r.TLS(), r.TLS())
+	require.Len(t, both, 2)
+	for _, e := range both {
+		assert.False(t, reminders{}.due(e, now), e.Setting)
+	}
+	e := raftstore.ExpiryOf(r.TLS())
+	assert.True(t, e.OnSchedule(now.Add(4*time.Hour)))
+	assert.False(t, e.OnSchedule(now.Add(7*time.Hour)))
+}

@@ -7,13 +7,34 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"net"
+	"strings"
 	"time"
 )
 
 // Expiry is when a conductor's certificate chain expires.
 type Expiry struct {
-	At        time.Time // zero = there is no certificate
-	Authority bool      // the CA or an intermediate certificate expires first
+	At        time.Time     // zero = there is no certificate
+	Authority bool          // the CA or an intermediate certificate expires first
+	Renewal   time.Duration // how often the conductor replaces it; 0 = an operator must
+}
+
+// RenewSoon is how long before its expiry a certificate needs an operator.
+const RenewSoon = 30 * 24 * time.Hour
+
+// RenewalUnit, followed by a duration, is the organizational unit of a certificate that its conductor renews.
+const RenewalUnit = "renewed every "
+
+// OnSchedule reports whether the certificate renews itself and has a whole renewal period left.
+func (e Expiry) OnSchedule(now time.Time) bool { return e.Renewal > 0 && e.At.Sub(now) >= e.Renewal }
+
+func leafExpiry(leaf *x509.Certificate) Expiry {
+	e := Expiry{At: leaf.NotAfter}
+	for _, unit := range leaf.Subject.OrganizationalUnit {
+		if period, ok := strings.CutPrefix(unit, RenewalUnit); ok {
+			e.Renewal, _ = time.ParseDuration(period) // 0 if it is none
+		}
+	}
+	return e
 }
 
 // ExpiryOf returns the expiry of a conductor's own certificate.
@@ -27,7 +48,7 @@ func ExpiryOf(c *tls.Config) Expiry {
 	}
 	chains, err := leaf.Verify(x509.VerifyOptions{Roots: c.RootCAs, Intermediates: between, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny}})
 	if err != nil { // it has expired
-		return Expiry{At: leaf.NotAfter}
+		return leafExpiry(leaf)
 	}
 	return earliest(chains)
 }
@@ -44,10 +65,13 @@ func expiryOn(c net.Conn) Expiry {
 // earliest returns the expiry of the longest-lived chain. A chain expires with its first expiring certificate.
 func earliest(chains [][]*x509.Certificate) (last Expiry) {
 	for _, chain := range chains {
-		e := Expiry{At: chain[0].NotAfter}
+		e := leafExpiry(chain[0])
 		for _, c := range chain[1:] {
 			if c.NotAfter.Before(e.At) {
 				e = Expiry{At: c.NotAfter, Authority: true}
+			}
+			if time.Until(c.NotAfter) < RenewSoon {
+				e.Renewal = 0 // a renewal does not extend the authority
 			}
 		}
 		if e.At.After(last.At) {
