@@ -66,6 +66,8 @@ func TestProblemsAreNamed(t *testing.T) {
 		{"name,bmc\nold,x", "name old belongs to"},
 		{"name,bmc,mac\na,x,52:54:00:00:00:09", "belongs to the enrolled node old"},
 		{"name,bmc,mac\na,x,5.254E+11", "wanted a MAC address"},
+		{"name;bmc;mac\na;x;5,25401E+11", `"5,25401E+11", which a spreadsheet has rounded: format the column as text`},
+		{"name;bmc;mac\na;x;52 54 00", `found "52" in "52 54 00"`},
 		{"name,bmc\na,192.0.2.01", "leading zeros"},
 		{"name,bmc\na,192.0.2.1:6230", "bmc_port"},
 		{"name,bmc,rack\na,x,1\nb,y,1", `f.csv:1: unknown column "rack"`},

@@ -126,6 +126,9 @@ func (m *Machine) set(key string, value any, reach node.Reach) error {
 
 var macSeparators = strings.NewReplacer(",", " ", ";", " ")
 
+// roundedNumber matches what a spreadsheet makes of a MAC address without separators.
+var roundedNumber = regexp.MustCompile(`^\s*\d([.,]\d+)?[eE]\+\d+\s*$`)
+
 // addPorts takes addresses in a string, the body of a port, or a list of either.
 func (m *Machine) addPorts(value any) (err error) {
 	switch v := value.(type) {
@@ -134,8 +137,15 @@ func (m *Machine) addPorts(value any) (err error) {
 			err = cmp.Or(err, m.addPorts(item))
 		}
 	case string:
-		for _, address := range strings.Fields(macSeparators.Replace(v)) {
+		if roundedNumber.MatchString(v) {
+			return fmt.Errorf("wanted a MAC address like 52:54:00:12:34:56, found %.40q, which a spreadsheet has rounded: format the column as text and enter it again", v)
+		}
+		addresses := strings.Fields(macSeparators.Replace(v))
+		for _, address := range addresses {
 			err = cmp.Or(err, m.addPorts(map[string]any{"address": address}))
+		}
+		if err != nil && len(addresses) > 1 {
+			return fmt.Errorf("%w in %.120q", err, v)
 		}
 	case map[string]any:
 		text, _ := v["address"].(string)

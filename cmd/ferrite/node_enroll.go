@@ -107,6 +107,7 @@ func (e *enrollment) enroll(c *cobra.Command, a *apiFlags, args []string) error 
 	for i, m := range machines {
 		names[i], byName[m.Name] = m.Name, m
 	}
+	e.hint = func(failed []string) string { return enrollHint(failed, byName) }
 	return e.run(c, "enroll", names, func(ctx context.Context, name string) (string, error) {
 		return e.createWithRetries(ctx, api, byName[name])
 	})
@@ -206,6 +207,7 @@ func (e *enrollment) create(ctx context.Context, api *client.Client, m *enroll.M
 	if err != nil {
 		return "", err
 	}
+	m.UUID = n.UUID
 	for _, port := range m.Ports {
 		if err := api.Do(ctx, http.MethodPost, "/v1/ports", node.With(port, "node_uuid", n.UUID), nil); err != nil {
 			return "", err

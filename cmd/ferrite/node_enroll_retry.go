@@ -5,6 +5,7 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"slices"
 	"time"
@@ -55,4 +56,18 @@ func skipExisting(ctx context.Context, api *client.Client, m *enroll.Machine, id
 		return slices.ContainsFunc(ports, func(p *client.Port) bool { return p.Address == wanted["address"] })
 	})
 	return nil
+}
+
+// enrollHint says how many of the failed machines have a node nevertheless, and how to finish them.
+func enrollHint(failed []string, machines map[string]*enroll.Machine) string {
+	created := 0
+	for _, name := range failed {
+		if m := machines[name]; m.UUID != "" && m.Origin == nil {
+			created++
+		}
+	}
+	if created == 0 {
+		return ""
+	}
+	return fmt.Sprintf(`the node exists for %d of them: correct the cause and repeat this command, which with --wait also replaces a refused login ("ferrite node set" changes an address)`, created)
 }
