@@ -102,6 +102,8 @@ func (t *TimelineRecord) takeover(old, next *node.Node) {
 		e.Text = "during " + operationName(i)
 	} else if e.From == e.To {
 		return // a restart did nothing to an idle node
+	} else if old.Rev == old.Created {
+		return // a creation is placed by UUID, because the BMC address depends on default interfaces
 	}
 	t.add(e)
 }

@@ -31,6 +31,8 @@ func TestJobRebootsEachMachineOnce(t *testing.T) {
 	for i := range machines {
 		f.put(i, map[string]any{"power": "on"})
 		e.must(http.StatusCreated, "POST", "/v1/nodes", map[string]any{"name": fmt.Sprint("m", i), "driver": "ipmi", "driver_info": f.driverInfo(i)})
+		// The owner claims the node by this change, so that its loss is a takeover even if the node is idle.
+		e.must(http.StatusOK, "PATCH", fmt.Sprint("/v1/nodes/m", i), []map[string]any{{"op": "add", "path": "/extra/rack", "value": "r1"}})
 	}
 	const path = "/v1/x/bulk/00000000-0000-4000-8000-000000000001"
 	until(t, "the job to be created", func() bool {
