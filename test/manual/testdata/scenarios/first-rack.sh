@@ -22,18 +22,27 @@ says '39 nodes' ferrite verify "$(ls /var/lib/ferrite-backups/* | tail -n 1)"
 says doctor tar tf FILE.tar.gz
 
 echo "$FERRITE_API_PASSWORD" >admin.pw
+ferrite node power off r07n03 --wait
 @run BACKUP.md admin.pw
 @edit //conductor: => //c1:
 cp /srv/backups/ferrite.backup /etc/ferrite/cluster.key .
 cp ferrite.backup /srv/backups/ferrite-2026-11-20.backup
 ferrite node delete r07n02 --yes
+ferrite node power on r07n03 --wait
 @run BACKUP.md systemctl stop
 @run BACKUP.md ferrite verify
 @run BACKUP.md ferrite.kept
+says '^next: .* --force-power-state-during-sync=false$' ferrite restore ferrite.backup --data-dir trial --cluster-key-file cluster.key
 @run BACKUP.md ferrite restore
+@run BACKUP.md printf
 @run BACKUP.md && rm
 ferrite cluster wait
 ferrite node power on r07n02 --wait
+# The machine that was powered on after the backup stays on.
+eventually says 'power on' field r07n03 power_state
+@run BACKUP.md systemctl reload
+eventually grep 'changed.*force_power_state_during_sync' /shared/c1.log
+fails grep 'the power sync switches a machine' /shared/c1.log
 
 dpkg --purge ferrite
 fails curl --insecure https://10.0.0.1:6385/healthz
