@@ -5,6 +5,7 @@ package conductor
 
 import (
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -13,7 +14,7 @@ import (
 func TestImageLayouts(t *testing.T) {
 	t.Parallel()
 	const reboot = `,"deploy_steps":[{"interface":"power","step":"reboot","args":{},"priority":70}]`
-	newFlowRig(t, 4, nil).together(map[string]func(flowRig){
+	newFlowRig(t, 6, nil).together(map[string]func(flowRig){
 		"partition image": func(r flowRig) {
 			name := r.available(0, "direct")
 			r.set(name, "/instance_info/image_type", `"partition"`)
@@ -37,6 +38,20 @@ func TestImageLayouts(t *testing.T) {
 			r.set(name, "/instance_info/image_disk_format", `"qcow2"`)
 			r.set(name, "/instance_info/image_checksum", strconv.Quote(r.url+".sha256"))
 			r.move(name, "active", reboot, "active")
+		},
+		"checksum in capitals, beside a stray algorithm": func(r flowRig) {
+			name := r.available(4, "direct")
+			r.set(name, "/instance_info/image_checksum", strconv.Quote(strings.ToUpper(r.sum)))
+			r.set(name, "/instance_info/image_os_hash_algo", `"sha256"`)
+			r.move(name, "active", "", "active")
+			require.True(r.t, r.farm.Look(4).Disk.Checked)
+		},
+		"RAID root volume only": func(r flowRig) {
+			name := installable(r.t, r.c, r.bmcs, 5)
+			r.set(name, "/raid_interface", `"agent"`)
+			r.want(204, "PUT", "nodes/"+name+"/states/raid", `{"logical_disks":[{"size_gb":8,"raid_level":"1","is_root_volume":true},{"size_gb":9,"raid_level":"0"}]}`)
+			r.move(name, "clean", stepsOf("clean", `raid.create_configuration,"args":{"create_nonroot_volumes":false}`), "manageable", `"local_gb":8`)
+			require.Len(r.t, r.farm.Look(5).Disk.RAID.(map[string]any)["logical_disks"], 1)
 		},
 		"software RAID under legacy BIOS": func(r flowRig) {
 			name := r.available(3, "direct")

@@ -122,25 +122,6 @@ func permitted(ctx context.Context, p bmc.Permit) error {
 	return nil
 }
 
-// params returns the parameters that all step commands share: the node fields that an agent reads.
-func (r *runner) params(n *node.Node) map[string]any {
-	ports := []any{}
-	for _, mac := range r.cfg.MACs(n.UUID) {
-		ports = append(ports, map[string]any{"address": mac})
-	}
-	return map[string]any{"ports": ports, "node": map[string]any{
-		"uuid": n.UUID, "properties": object(n.Properties), "instance_info": object(node.Mask(n.InstanceInfo)),
-		"driver_internal_info": object(node.Mask(n.DriverInternalInfo)), "target_raid_config": object(n.TargetRaidConfig),
-	}}
-}
-
-func object(m map[string]any) map[string]any {
-	if m == nil {
-		return map[string]any{}
-	}
-	return m
-}
-
 // managers is the key of driver_internal_info under which the versions of the agent's hardware managers are kept, as in Ironic.
 const managers = "hardware_manager_version"
 

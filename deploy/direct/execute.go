@@ -36,8 +36,11 @@ func (r *runner) execute(ctx context.Context, a *agent.Agent, c bmc.StepCall) (b
 			return bmc.StepResult{}, err
 		}
 	}
-	if err := checkRAID(c); err != nil {
-		return bmc.StepResult{}, err
+	if c.Step.Interface == "raid" && c.Step.Step == "create_configuration" {
+		var err error
+		if c.Node, args, err = selectVolumes(c.Node, args); err != nil {
+			return bmc.StepResult{}, err
+		}
 	}
 	params := r.params(c.Node)
 	params["step"] = map[string]any{"interface": c.Step.Interface, "step": c.Step.Step, "args": object(args), "run": c.Run}

@@ -4,6 +4,7 @@
 package direct
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -41,6 +42,9 @@ func (r *runner) ValidateImage(n *node.Node) error {
 	if err := r.validateSource(n); err != nil {
 		return err
 	}
+	if _, err := proxyInfo(n); err != nil {
+		return err
+	}
 	if partitions(n) {
 		if _, err := readLayout(n); err != nil {
 			return err
@@ -60,7 +64,7 @@ func validateRemoteSource(i map[string]any) error {
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
 		return errors.New("image_source is no http or https URL: wanted one, or file:///PATH of a file on the conductors")
 	}
-	if str(i, "image_checksum") == "" && (str(i, "image_os_hash_algo") == "" || str(i, "image_os_hash_value") == "") {
+	if _, sum := checksum(i); sum == "" {
 		return errors.New("instance_info has no checksum of the image: wanted image_checksum, or image_os_hash_algo and image_os_hash_value")
 	}
 	return nil
@@ -69,22 +73,25 @@ func validateRemoteSource(i map[string]any) error {
 // imageArgs are the arguments of write_image (spec agent.md section 6).
 func imageArgs(n *node.Node, given map[string]any) (map[string]any, error) {
 	i := n.InstanceInfo
-	source, sum := str(i, "image_source"), str(i, "image_os_hash_value")
-	if sum == "" {
-		sum = str(i, "image_checksum")
-	}
+	source := str(i, "image_source")
+	algo, sum := checksum(i)
 	info := map[string]any{
 		"id": imageID(source, sum), "urls": []any{source}, "node_uuid": n.UUID,
-		"disk_format": formatByName(source), "container_format": "bare", "stream_raw_images": true,
+		"disk_format": formatByName(source), "container_format": cmp.Or(str(i, "image_container_format"), "bare"), "stream_raw_images": true,
 	}
-	for from, to := range map[string]string{
-		"image_disk_format": "disk_format", "image_container_format": "container_format", "image_checksum": "checksum", "image_os_hash_algo": "os_hash_algo",
-		"image_os_hash_value": "os_hash_value",
-	} {
-		if v := str(i, from); v != "" {
-			info[to] = v
-		}
+	if format := str(i, "image_disk_format"); format != "" {
+		info["disk_format"] = format
 	}
+	if algo != "" {
+		info["os_hash_algo"], info["os_hash_value"] = algo, sum
+	} else {
+		info["checksum"] = sum
+	}
+	proxies, err := proxyInfo(n)
+	if err != nil {
+		return nil, err
+	}
+	maps.Copy(info, proxies)
 	if partitions(n) {
 		l, err := readLayout(n)
 		if err != nil {
@@ -102,6 +109,19 @@ func imageArgs(n *node.Node, given map[string]any) (map[string]any, error) {
 	}
 	maps.Copy(args, given)
 	return args, nil
+}
+
+// checksum returns an image's checksum or its URL; algo is "" for image_checksum. An agent refuses half of the os_hash pair, and
+// compares sums as lower-case text.
+func checksum(info map[string]any) (algo, sum string) {
+	algo, sum = strings.ToLower(str(info, "image_os_hash_algo")), str(info, "image_os_hash_value")
+	if algo == "" || sum == "" {
+		algo, sum = "", str(info, "image_checksum")
+	}
+	if !strings.Contains(sum, "/") {
+		sum = strings.ToLower(sum)
+	}
+	return algo, strings.TrimSpace(sum)
 }
 
 // formatByName is the disk_format of an image whose node names none. An agent writes a "raw" image unseen, and examines one without a format.

@@ -6,21 +6,45 @@ package direct
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
-	"ferrite/bmc"
 	"ferrite/deploy/agent"
 	"ferrite/node"
 )
 
-// checkRAID refuses create_configuration without a target: the agent would do nothing and report success.
-func checkRAID(c bmc.StepCall) error {
-	disks, _ := c.Node.TargetRaidConfig["logical_disks"].([]any)
-	if c.Step.Interface != "raid" || c.Step.Step != "create_configuration" || len(disks) > 0 {
-		return nil
+// selectVolumes applies create_root_volume and create_nonroot_volumes to the target, and removes them: the agent's create_configuration
+// takes neither. It refuses an empty target, for which the agent would do nothing and report success.
+func selectVolumes(n *node.Node, args map[string]any) (*node.Node, map[string]any, error) {
+	refuse := func(text string) error {
+		return &node.Error{Op: "RunStep", Node: n.UUID, Kind: node.Unsupported, Text: text}
 	}
-	return &node.Error{Op: "RunStep", Node: c.Node.UUID, Kind: node.Unsupported, Text: "the node has no target RAID configuration: " +
-		"set one with baremetal node set --target-raid-config"}
+	disks, _ := n.TargetRaidConfig["logical_disks"].([]any)
+	if len(disks) == 0 {
+		return nil, nil, refuse("the node has no target RAID configuration: set one with baremetal node set --target-raid-config")
+	}
+	disks, args = slices.Clone(disks), maps.Clone(args)
+	for key, root := range map[string]bool{"create_root_volume": true, "create_nonroot_volumes": false} {
+		switch args[key] {
+		case nil, true:
+		case false:
+			disks = slices.DeleteFunc(disks, func(item any) bool {
+				disk, _ := item.(map[string]any)
+				isRoot, _ := disk["is_root_volume"].(bool)
+				return isRoot == root
+			})
+		default:
+			return nil, nil, refuse(fmt.Sprintf("%s is %.40q: wanted true or false, without quotes", key, fmt.Sprint(args[key])))
+		}
+		delete(args, key)
+	}
+	if len(disks) == 0 {
+		return nil, nil, refuse("create_root_volume and create_nonroot_volumes leave no volume of the target RAID configuration: wanted at least one")
+	}
+	n = n.Clone()
+	n.TargetRaidConfig = node.With(n.TargetRaidConfig, "logical_disks", disks)
+	return n, args, nil
 }
 
 // softwareRAID reports whether the node has or is to get a software array, each of whose disks needs the boot loader.

@@ -41,6 +41,9 @@ func applyRAID(key string) func(*process, fields) (any, *failure) {
 		switch key {
 		case "":
 		case "target_raid_config":
+			if len(f) > 1 { // besides the node
+				return nil, stepFailure("clean", "TypeError: create_configuration takes no arguments")
+			}
 			var node fields
 			if json.Unmarshal(f["node"], &node) == nil {
 				_ = json.Unmarshal(node[key], &config) // invalid input leaves it nil

@@ -191,9 +191,9 @@ func (p *process) check(where string, info imageInfo) (size int64, checked bool,
 
 // summer returns the hash function and the value of an image's checksum; "" = the value is a URL, or of another kind.
 func summer(info imageInfo) (hash.Hash, string) {
-	algo, value := strings.ToLower(info.Algo), strings.ToLower(info.Value)
+	algo, value := strings.ToLower(info.Algo), info.Value // a real agent compares sums as text
 	if value == "" {
-		value = strings.ToLower(info.Checksum)
+		value = info.Checksum
 		algo = map[int]string{32: "md5", 64: "sha256", 128: "sha512"}[len(value)]
 	}
 	switch algo {

@@ -57,6 +57,9 @@ func lacks(info map[string]json.RawMessage) string {
 			return "Image is missing '" + key + "' field."
 		}
 	}
+	if (info["os_hash_algo"] == nil) != (info["os_hash_value"] == nil) {
+		return "Image has only one of 'os_hash_algo' and 'os_hash_value'."
+	}
 	if info["checksum"] == nil && (info["os_hash_algo"] == nil || info["os_hash_value"] == nil) {
 		return "Image is missing 'checksum', or 'os_hash_algo' and 'os_hash_value' fields."
 	}
