@@ -75,7 +75,7 @@ func (s *share) put(extension string, open func() (io.ReadCloser, error)) (strin
 	if err != nil {
 		return "", err
 	}
-	defer os.Remove(to.Name())
+	defer func() { _ = os.Remove(to.Name()) }()
 	_ = to.Chmod(0o644) // BMCs read as another user; a CIFS mount may have fixed modes
 	_, err = io.Copy(to, from)
 	if err := cmp.Or(err, to.Sync(), to.Close()); err != nil {

@@ -67,7 +67,7 @@ func (s *sources) check(ctx context.Context, key, source string) error {
 		return s.local.Reachable(source)
 	}
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" {
-		return nil // ValidateImage and the boot server say what is wrong with it
+		return nil //nolint:nilerr // ValidateImage and the boot server say what is wrong with it
 	}
 	if at, ok := s.there.Load(source); ok && time.Since(at.(time.Time)) < sourceKnown {
 		return nil
