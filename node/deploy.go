@@ -5,7 +5,6 @@ package node
 
 import (
 	"cmp"
-	"strings"
 )
 
 func (s *step) startDeploy(op string, m SetProvision) error {
@@ -60,18 +59,4 @@ func (s *step) startTearDown(op string, _ SetProvision) error {
 func (s *step) startAdopt(_ string, _ SetProvision) error {
 	s.markNetboot()
 	return s.flow("adopt", Intent{Verb: VerbAdopt})
-}
-
-// DeployBootMode is the boot mode that an instance is installed for: the requested one, else the one that the BMC reported, else UEFI.
-func (n *Node) DeployBootMode() string {
-	if m := str(n.InstanceInfo["deploy_boot_mode"]); m != "" {
-		return m
-	}
-	text, _ := n.Properties["capabilities"].(string)
-	for _, c := range strings.Split(text, ",") {
-		if k, v, _ := strings.Cut(strings.TrimSpace(c), ":"); k == "boot_mode" && v != "" {
-			return v
-		}
-	}
-	return cmp.Or(n.BootMode, "uefi")
 }

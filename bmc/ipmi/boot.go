@@ -4,8 +4,8 @@
 package ipmi
 
 import (
+	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -158,47 +158,11 @@ func parseBoot(data []byte) bmc.BootDevice {
 	return bmc.BootDevice{Device: deviceNames[data[3]>>2&0x0f], Persistent: data[2]&0x40 != 0, Known: true}
 }
 
-// bootMode is the mode that a boot device is set for: the first of the places of spec ipmi-driver.md section 4 that
-// names one.
+// bootMode is the mode that a boot device is set for.
 func bootMode(n *node.Node, fallback string) (string, error) {
-	instance, hardware := capabilities(n.InstanceInfo["capabilities"]), capabilities(n.Properties["capabilities"])
-	mode := fallback
-	text := func(v any) string { s, _ := v.(string); return s }
-	for _, m := range []string{
-		map[bool]string{true: modeUEFI}[strings.EqualFold(instance["secure_boot"], "true")],
-		instance["boot_mode"], text(n.InstanceInfo["deploy_boot_mode"]), hardware["boot_mode"],
-		text(n.DriverInternalInfo["deploy_boot_mode"]),
-	} {
-		if m != "" {
-			mode = strings.ToLower(m)
-			break
-		}
-	}
-	if h := strings.ToLower(hardware["boot_mode"]); h != "" && h != mode {
+	mode := cmp.Or(n.RequestedBootMode(), fallback)
+	if h := node.Capability(n.Properties, "boot_mode"); h != "" && h != mode {
 		return "", invalid(n, "Boot mode %s violates node properties/capabilities, which say %s.", mode, h)
 	}
 	return mode, nil
-}
-
-// capabilities reads "a:1,b:2", the same as a JSON text, or an object.
-func capabilities(v any) map[string]string {
-	out := map[string]string{}
-	if s, ok := v.(string); ok {
-		var m map[string]any
-		if json.Unmarshal([]byte(s), &m) != nil {
-			for pair := range strings.SplitSeq(s, ",") {
-				if k, val, ok := strings.Cut(pair, ":"); ok {
-					out[strings.TrimSpace(k)] = strings.TrimSpace(val)
-				}
-			}
-			return out
-		}
-		v = m
-	}
-	m, _ := v.(map[string]any)
-	for k, x := range m {
-		s, _ := str(x)
-		out[k] = s
-	}
-	return out
 }
