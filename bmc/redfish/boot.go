@@ -154,7 +154,10 @@ func (d driver) RecordBootDevice(ctx context.Context, n *node.Node, device strin
 	if bootTargets[device] == "" {
 		return nil, refusal(n, node.Invalid, "Invalid boot device %s specified.", device)
 	}
-	var stored any
+	l := &node.Learned{Internal: map[string]any{storedDevice: nil}}
+	if err := d.syncBoot(ctx, n, persistent, p, l); err != nil {
+		return nil, err
+	}
 	err := d.call(ctx, n, "set boot device", p, func(m *machine) error {
 		o, err := m.override()
 		if err != nil {
@@ -166,12 +169,12 @@ func (d driver) RecordBootDevice(ctx context.Context, n *node.Node, device strin
 			}
 		}
 		if persistent {
-			stored = device
+			l.Internal[storedDevice] = device
 		}
 		return o.setDevice(device, once)
 	})
 	if err != nil {
 		return nil, err
 	}
-	return &node.Learned{Internal: map[string]any{storedDevice: stored}}, nil
+	return l, nil
 }
