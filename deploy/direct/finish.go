@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strconv"
 	"time"
 
 	"ferrite/bmc"
@@ -88,7 +89,8 @@ func bootLoaderOverdue(n *node.Node, c agent.Command) error {
 // powerOff has the agent shut the ramdisk down cleanly. A silent agent may be shutting down already: the power state decides.
 func (r *runner) powerOff(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc.StepResult, error) {
 	name := "standby.power_off"
-	if c.Node.Intent.StaysOn { // the BMC resets the machine next
+	outOfBand, _ := strconv.ParseBool(fmt.Sprint(c.Node.DriverInfo["deploy_forces_oob_reboot"]))
+	if c.Node.Intent.StaysOn || outOfBand { // the BMC resets the machine or switches it off next
 		name = "standby.sync"
 	} else if c.Again {
 		soon, cancel := context.WithTimeout(ctx, poweredOffAfter)

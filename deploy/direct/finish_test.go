@@ -6,6 +6,7 @@ package direct
 import (
 	"context"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"testing"
@@ -84,4 +85,19 @@ func TestAgentLostAtTheBootLoader(t *testing.T) {
 	_, err = New(Config{}).Steps.RunStep(t.Context(), call)
 	require.Error(t, err)
 	require.NotErrorIs(t, err, bmc.ErrGone)
+}
+
+func TestForcedOutOfBandRebootOnlySyncsTheAgent(t *testing.T) {
+	t.Parallel()
+	sent := make(chan string, 1)
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		sent <- string(body)
+		fmt.Fprint(w, `{"id":"1","command_name":"sync","command_status":"SUCCEEDED"}`)
+	}))
+	t.Cleanup(s.Close)
+	n := &node.Node{Intent: &node.Intent{}, DriverInfo: map[string]any{"deploy_forces_oob_reboot": "True"}, DriverInternalInfo: map[string]any{"agent_url": s.URL}}
+	_, err := New(Config{}).Steps.RunStep(t.Context(), bmc.StepCall{Node: n, Step: node.StepSpec{Interface: "deploy", Step: "tear_down_agent"}, Permit: &onePermit{}})
+	require.NoError(t, err)
+	require.Contains(t, <-sent, "standby.sync")
 }
