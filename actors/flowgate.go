@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	flowSlotsPerCore = 8
+	flowSlotsPerCore = 5
 	flowSlotLease    = 50 * time.Millisecond // a slow log or a stuck actor must not stop the other flows
 )
 
