@@ -30,6 +30,7 @@ func TestDebIsNamedByTheBinaryInIt(t *testing.T) {
 		write("new", "echo 'ferrite 0.2.0 (go, linux/amd64), built just now'; echo data formats: log 2\n")
 		write("go", `case "$1" in build) mkdir -p bin && cp new bin/ferrite;; env) echo amd64;; esac`+"\n")
 		write("nfpm", `echo "$VERSION $ARCH" > named; echo > "bin/ferrite_${VERSION}_$ARCH.deb"`+"\n")
+		write("scripts/package-docs", "")
 		if before != "" {
 			write("bin/ferrite", "echo 'ferrite "+before+" (go, linux/amd64), built long ago'; echo data formats: log 1\n")
 			write("bin/ferrite_"+before+"_amd64.deb", "")
