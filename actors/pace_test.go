@@ -472,3 +472,13 @@ func TestTheEndIsNoFailureOfASubnet(t *testing.T) {
 		t.Errorf("%d subnets are down in the end", n)
 	}
 }
+
+func TestNodesAreUnreadUntilTheirFirstReading(t *testing.T) {
+	b := sweepOnTable(t, 3, nil)
+	b.bmcs[0].dead = true
+	before := b.s.Ages(time.Now(), func(time.Duration) {})
+	b.pass(2 * testInterval)
+	if after := b.s.Ages(time.Now(), func(time.Duration) {}); before != 3 || after != 1 {
+		t.Errorf("%d unread, then %d: wanted all 3, then the dead one", before, after)
+	}
+}

@@ -310,13 +310,19 @@ func (s *Sweep) landing(ctx context.Context, most int64) {
 	}
 }
 
-// Ages reports how long ago the power of each node that takes part in the sync was confirmed; a node not confirmed yet is left out.
-func (s *Sweep) Ages(now time.Time, fn func(time.Duration)) {
+// Ages reports how long ago the power of each node that takes part in the sync was confirmed. It returns how many it left out
+// because they are not confirmed yet.
+func (s *Sweep) Ages(now time.Time, fn func(time.Duration)) (unread int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, e := range s.all {
-		if at := e.seen.Load(); at != 0 && e.mode.Load() == modeSync {
+		switch at := e.seen.Load(); {
+		case e.mode.Load() != modeSync:
+		case at == 0:
+			unread++
+		default:
 			fn(now.Sub(time.Unix(0, at)))
 		}
 	}
+	return unread
 }

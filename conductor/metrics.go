@@ -111,6 +111,7 @@ type collector struct {
 	notifyState *prometheus.Desc
 	publisher   *prometheus.Desc
 	age         *prometheus.Desc
+	unread      *prometheus.Desc
 	request     *prometheus.Desc
 	breaker     *prometheus.Desc
 	takeover    *prometheus.Desc
@@ -140,6 +141,7 @@ func newCollector(c *Conductor) *collector {
 		recovering:  prometheus.NewDesc("ironic_power_sync_recovery_nodes", "Nodes whose BMC is given up and tried again (Ironic's PowerSyncRecoveryNodeCount).", nil, nil),
 		dropped:     prometheus.NewDesc("conductor_bmc_packets_dropped_total", "Packets from BMCs that were not believed.", []string{"reason"}, nil),
 		short:       prometheus.NewDesc("conductor_bmc_rate_short", "Limits that do not let this conductor read its nodes every sync_power_state_interval: subnets for ipmi.subnet_rate, else 0 or 1.", []string{"setting"}, nil),
+		unread:      prometheus.NewDesc("conductor_power_unread_nodes", "Synchronised nodes whose power state this conductor has not confirmed yet.", nil, nil),
 		age:         prometheus.NewDesc("conductor_power_age_seconds", "How long ago each synchronised node's power state was last confirmed.", nil, nil),
 	}
 	for _, row := range metrics {
@@ -153,7 +155,7 @@ func (m *collector) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range m.descs {
 		ch <- d
 	}
-	for _, d := range []*prometheus.Desc{m.provision, m.power, m.info, m.notifyState, m.publisher, m.age, m.request, m.breaker, m.takeover, m.lag, m.synced, m.recovering, m.dropped, m.short} {
+	for _, d := range []*prometheus.Desc{m.provision, m.power, m.info, m.notifyState, m.publisher, m.age, m.unread, m.request, m.breaker, m.takeover, m.lag, m.synced, m.recovering, m.dropped, m.short} {
 		ch <- d
 	}
 }
@@ -228,7 +230,7 @@ func lagging(s notify.Stats) time.Duration {
 // ages makes the freshness histogram from the sweep's own marks.
 func (m *collector) ages(ch chan<- prometheus.Metric) {
 	count, sum, counts := uint64(0), 0.0, make([]uint64, len(ageBuckets))
-	m.c.fleet.Sweep().Ages(time.Now(), func(age time.Duration) {
+	unread := m.c.fleet.Sweep().Ages(time.Now(), func(age time.Duration) {
 		s := age.Seconds()
 		count++
 		sum += s
@@ -242,6 +244,7 @@ func (m *collector) ages(ch chan<- prometheus.Metric) {
 	for i, b := range ageBuckets {
 		buckets[b] = counts[i]
 	}
+	ch <- prometheus.MustNewConstMetric(m.unread, prometheus.GaugeValue, float64(unread))
 	if h, err := prometheus.NewConstHistogram(m.age, count, sum, buckets); err == nil {
 		ch <- h
 	}
