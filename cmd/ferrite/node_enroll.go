@@ -207,6 +207,10 @@ func (e *enrollment) create(ctx context.Context, api *client.Client, m *enroll.M
 	if err != nil {
 		return "", err
 	}
+	var note string
+	if m.UUID != "" && m.Origin == nil {
+		note = unapplied(m, n)
+	}
 	m.UUID = n.UUID
 	for _, port := range m.Ports {
 		if err := api.Do(ctx, http.MethodPost, "/v1/ports", node.With(port, "node_uuid", n.UUID), nil); err != nil {
@@ -217,9 +221,9 @@ func (e *enrollment) create(ctx context.Context, api *client.Client, m *enroll.M
 		return takeOver(ctx, api, m, n.ProvisionState)
 	}
 	if !e.wait || n.ProvisionState != node.Enroll && n.ProvisionState != node.Verifying {
-		return end, nil
+		return end + note, nil
 	}
-	return string(node.Manageable), advance(ctx, api, m.Name, "manage", n.ProvisionState == node.Verifying, node.Manageable)
+	return string(node.Manageable) + note, advance(ctx, api, m.Name, "manage", n.ProvisionState == node.Verifying, node.Manageable)
 }
 
 // replaceLogin gives a node that failed verification the login of the input, so that a repeated command corrects a typo.
