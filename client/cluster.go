@@ -55,7 +55,8 @@ type Member struct {
 	Nodes       int    `json:"nodes"` // nodes that it should own
 	Problem     string `json:"problem"`
 
-	CertificateEnds *time.Time `json:"certificate_ends,omitempty"` // expiry of the certificate that it presents to peers; nil = none or unknown
+	CertificateEnds   *time.Time `json:"certificate_ends,omitempty"`   // expiry of the certificate that it presents to peers; nil = none or unknown
+	CertificateRenews bool       `json:"certificate_renews,omitempty"` // it renews that certificate itself, and is not overdue
 }
 
 // Member finds a member by name.

@@ -65,8 +65,8 @@ type ClusterMember struct {
 	Nodes       int    `json:"nodes"`   // nodes placed on it
 	Problem     string `json:"problem,omitempty"`
 
-	CertificateEnds   *time.Time `json:"certificate_ends,omitempty"` // expiry of its peer certificate; nil = it has none, or was not asked
-	CertificateRenews bool       `json:"-"`                          // it renews that certificate itself, and is not overdue
+	CertificateEnds   *time.Time `json:"certificate_ends,omitempty"`   // expiry of its peer certificate; nil = it has none, or was not asked
+	CertificateRenews bool       `json:"certificate_renews,omitempty"` // it renews that certificate itself, and is not overdue
 }
 
 // HereStatus is the local status of the responding conductor.

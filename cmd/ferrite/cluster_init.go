@@ -77,5 +77,5 @@ func printNextSteps(w io.Writer, plan join.Plan, dir string) {
 			fmt.Fprintf(w, "  tar -cC %s/%s --owner=root --group=ferrite --mode=g+rX . | ssh root@%s 'tar -xC /etc/ferrite --backup=numbered && systemctl enable --now ferrite'\n", dir, h.Name, h.Address)
 		}
 	}
-	fmt.Fprintf(w, "\nThen sign in as %s (the password is in admin.env):\n  . %s/admin.env\n  ferrite cluster members\n", plan.User, dir)
+	fmt.Fprintf(w, "\nThen sign in as %s (the password is in admin.env):\n  . %s/admin.env\n  ferrite cluster wait\n  ferrite cluster members\n", plan.User, dir)
 }

@@ -110,7 +110,11 @@ func nextExpiry(s *client.Cluster) string {
 	if first.CertificateEnds == nil {
 		return ""
 	}
-	return fmt.Sprintf("Next certificate to expire: %s, on %s.\n", plain(first.Name), first.CertificateEnds.UTC().Format(time.DateOnly))
+	var note string
+	if first.CertificateRenews {
+		note = " It renews itself."
+	}
+	return fmt.Sprintf("Next certificate to expire: %s, on %s.%s\n", plain(first.Name), first.CertificateEnds.UTC().Format(time.DateOnly), note)
 }
 
 func capital(s string) string {
