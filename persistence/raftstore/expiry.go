@@ -21,7 +21,7 @@ type Expiry struct {
 // RenewSoon is how long before its expiry a certificate needs an operator.
 const RenewSoon = 30 * 24 * time.Hour
 
-// RenewalUnit, followed by a duration, is the organizational unit of a certificate that its conductor renews.
+// RenewalUnit and a duration form the organizational unit of a certificate that its conductor renews.
 const RenewalUnit = "renewed every "
 
 // OnSchedule reports whether the certificate renews itself and has a whole renewal period left.
