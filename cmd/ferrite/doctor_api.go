@@ -41,11 +41,20 @@ const (
 // headerStale allows a stale read in a request, and marks a stale response (docs/CLUSTER.md).
 const headerStale = "Ferrite-Stale"
 
+// chooseAPI picks the address to examine; "" = that of the settings. A list names a whole cluster, and the findings about another
+// conductor would pass for those of this host's.
+func chooseAPI(addresses []string, s *config.Config) string {
+	if len(addresses) > 1 && s.Given("api_listen") && (s.IssuesAPICertificate() || slices.Contains(addresses, ownAPI(s))) {
+		return ""
+	}
+	return firstListening(addresses)
+}
+
 // newAPITarget finds the API: --api, else where the settings say that this machine's conductor listens.
 func newAPITarget(a *apiFlags, s *config.Config) (*apiTarget, error) {
 	t := &apiTarget{user: a.user, password: os.Getenv("FERRITE_API_PASSWORD")}
 	trust := &tls.Config{MinVersion: tls.VersionTLS12}
-	where := firstListening(apiAddresses(a.url))
+	where := chooseAPI(apiAddresses(a.url), s)
 	if where == "" {
 		where, t.derived = ownAPI(s), true
 		if s.IssuesAPICertificate() {

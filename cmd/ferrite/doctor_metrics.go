@@ -81,12 +81,13 @@ func (e *examination) backlog() {
 	default:
 		e.add(areaConductor.OK("outbox", "%s", found))
 	}
+	name := e.metrics.Label("conductor_info", "name")
 	if p99, ok := e.metrics.Quantile(0.99, "conductor_power_age_seconds"); ok && p99 > 300 {
 		e.add(areaConductor.Warn("power sync", "more than 1 % of the power states are older than 5 minutes", "each confirmed every "+e.cfg.SyncInterval.String(), "look at the CPU and at the BMC classes below"))
 	} else if unread, counted := e.metrics.Value("conductor_power_unread_nodes"); unread > 0 {
-		e.add(areaConductor.OK("power sync", "this conductor has yet to read %.0f of its nodes", unread))
+		e.add(areaConductor.OK("power sync", "%s has yet to read %.0f of its nodes", name, unread))
 	} else if ok && counted {
-		e.add(areaConductor.OK("power sync", "99 %% of the power states are younger than %s; this conductor has read all its nodes", seconds(p99)))
+		e.add(areaConductor.OK("power sync", "99 %% of the power states are younger than %s; %s has read all its nodes", seconds(p99), name))
 	} else if ok {
 		e.add(areaConductor.OK("power sync", "99 %% of the power states are younger than %s", seconds(p99)))
 	}
