@@ -177,7 +177,7 @@ func (sh *shard) handshakeFailed(r *record, err error) {
 	case errors.Is(err, rmcp.ErrLogin): // stop at once: another try could lock the account
 		sh.stats.refused.Add(1)
 		if !r.has(flagLogged) {
-			sh.log.Warn("BMC refuses the login; it is left alone for a while", "bmc", r.Addr.String(), "user", r.Login.Value().User, "for", sh.cfg.AuthBackOff, "cause", err)
+			sh.log.Warn("BMC refuses the login; it is left alone for a while", "bmc", r.Addr.String(), "user", r.Login.Value().User, "for", sh.cfg.AuthBackOff.String(), "cause", err)
 		}
 		r.flags |= flagLogged
 		sh.refusedNow(r, err)
