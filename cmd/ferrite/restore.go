@@ -115,7 +115,7 @@ func restore(c *cobra.Command, file string, to restoreFlags) error {
 	}
 	fmt.Fprintln(w, "in a cluster, stop the other conductors first; they join again with empty data folders")
 	fmt.Fprintln(w, "machines that were switched since the backup will be switched back, unless force_power_state_during_sync is false")
-	fmt.Fprintln(w, "keep it false on every conductor until all machines have been read; for the service, see docs/BACKUP.md, \"Restore\"")
+	fmt.Fprintln(w, "keep it false on every conductor until all machines have been read, then restart without the flag below, which overrides the file; for the service, see docs/BACKUP.md, \"Restore\"")
 	fmt.Fprintln(w, "next: ferrite serve", serve, "--force-power-state-during-sync=false")
 	return nil
 }
