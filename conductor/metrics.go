@@ -112,6 +112,7 @@ type collector struct {
 	publisher   *prometheus.Desc
 	age         *prometheus.Desc
 	unread      *prometheus.Desc
+	forces      *prometheus.Desc
 	request     *prometheus.Desc
 	breaker     *prometheus.Desc
 	takeover    *prometheus.Desc
@@ -142,6 +143,7 @@ func newCollector(c *Conductor) *collector {
 		dropped:     prometheus.NewDesc("conductor_bmc_packets_dropped_total", "Packets from BMCs that were not believed.", []string{"reason"}, nil),
 		short:       prometheus.NewDesc("conductor_bmc_rate_short", "Limits that do not let this conductor read its nodes every sync_power_state_interval: subnets for ipmi.subnet_rate, else 0 or 1.", []string{"setting"}, nil),
 		unread:      prometheus.NewDesc("conductor_power_unread_nodes", "Synchronised nodes whose power state this conductor has not confirmed yet.", nil, nil),
+		forces:      prometheus.NewDesc("conductor_power_sync_forces", "1 while force_power_state_during_sync is in effect, else 0.", nil, nil),
 		age:         prometheus.NewDesc("conductor_power_age_seconds", "How long ago each synchronised node's power state was last confirmed.", nil, nil),
 	}
 	for _, row := range metrics {
@@ -155,7 +157,7 @@ func (m *collector) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range m.descs {
 		ch <- d
 	}
-	for _, d := range []*prometheus.Desc{m.provision, m.power, m.info, m.notifyState, m.publisher, m.age, m.unread, m.request, m.breaker, m.takeover, m.lag, m.synced, m.recovering, m.dropped, m.short} {
+	for _, d := range []*prometheus.Desc{m.provision, m.power, m.info, m.notifyState, m.publisher, m.age, m.unread, m.forces, m.request, m.breaker, m.takeover, m.lag, m.synced, m.recovering, m.dropped, m.short} {
 		ch <- d
 	}
 }
@@ -192,6 +194,7 @@ func (m *collector) Collect(ch chan<- prometheus.Metric) {
 		ch <- prometheus.MustNewConstMetric(m.short, prometheus.GaugeValue, float64(short[setting]), setting)
 	}
 	m.ages(ch)
+	ch <- prometheus.MustNewConstMetric(m.forces, prometheus.GaugeValue, map[bool]float64{true: 1}[m.c.fleet.Settings().Policy.ForcePower])
 	m.requests(ch)
 	took := f.cluster.follower.Takeovers
 	if h, err := prometheus.NewConstHistogram(m.takeover, took.Count, took.Sum, took.Buckets); err == nil {
