@@ -114,8 +114,8 @@ func restore(c *cobra.Command, file string, to restoreFlags) error {
 		fmt.Fprintln(w, "users, TLS and addresses are not in a backup: start the service, or add your --config to this command")
 	}
 	fmt.Fprintln(w, "in a cluster, stop the other conductors first; they join again with empty data folders")
+	fmt.Fprintln(w, "give every conductor the last flag below until all machines have been read, then restart without it; for the service, see docs/BACKUP.md, \"Restore\"")
 	fmt.Fprintln(w, "machines that were switched since the backup will be switched back, unless force_power_state_during_sync is false")
-	fmt.Fprintln(w, "keep it false on every conductor until all machines have been read, then restart without the flag below, which overrides the file; for the service, see docs/BACKUP.md, \"Restore\"")
 	fmt.Fprintln(w, "next: ferrite serve", serve, "--force-power-state-during-sync=false")
 	return nil
 }
