@@ -3,7 +3,10 @@
 
 package engine
 
-import "time"
+import (
+	"math"
+	"time"
+)
 
 const (
 	tick       = 20 * time.Millisecond
@@ -14,7 +17,8 @@ const (
 // turn (20 s) ahead stay in their slot until their turn comes. It belongs to its shard's goroutine.
 type wheel struct {
 	slots [wheelSlots]*record
-	now   int64 // tick that was handled last
+	first [wheelSlots]int64 // no timer of the slot is due before this tick
+	now   int64             // tick that was handled last
 	armed int
 }
 
@@ -23,6 +27,9 @@ func (w *wheel) set(r *record, now int64, d time.Duration) {
 	w.clear(r)
 	r.due = max((now+int64(d))/int64(tick)+1, w.now+1)
 	i := r.due % wheelSlots
+	if w.slots[i] == nil || r.due < w.first[i] {
+		w.first[i] = r.due
+	}
 	r.timerNext = w.slots[i]
 	if r.timerNext != nil {
 		r.timerNext.timerPrev = r
@@ -70,6 +77,10 @@ func (w *wheel) advance(now int64, fire func(*record)) {
 			}
 			r = next
 		}
+		w.first[i] = math.MaxInt64
+		for r := w.slots[i]; r != nil; r = r.timerNext {
+			w.first[i] = min(w.first[i], r.due)
+		}
 	}
 }
 
@@ -79,7 +90,7 @@ func (w *wheel) next() (int64, bool) {
 		return 0, false
 	}
 	for k := int64(1); k < wheelSlots; k++ {
-		if w.slots[(w.now+k)%wheelSlots] != nil {
+		if i := (w.now + k) % wheelSlots; w.slots[i] != nil && w.first[i] <= w.now+k {
 			return (w.now + k) * int64(tick), true
 		}
 	}

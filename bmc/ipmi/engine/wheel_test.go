@@ -63,3 +63,14 @@ func TestWheel(t *testing.T) {
 		}
 	})
 }
+
+func TestWheelSleepsPastTimersOfLaterTurns(t *testing.T) {
+	var w wheel
+	records := make([]record, wheelSlots)
+	for i := range records {
+		w.set(&records[i], 0, time.Hour+time.Duration(i)*tick)
+	}
+	if next, _ := w.next(); time.Duration(next) != wheelSlots*tick {
+		t.Fatalf("the next look is after %s: wanted a whole turn", time.Duration(next))
+	}
+}
