@@ -122,17 +122,17 @@ type Intent struct {
 	Owner   Owner     // who opened or claimed it
 	Since   time.Time // when the operation began, for humans only
 	Phased  time.Time // when this phase was committed, for humans only
-	Renewed uint64    // counts permit renewals (S9)
+	Renewed uint64    `json:",omitzero"` // counts permit renewals (S9)
 
-	Target  PowerState    // power verbs: as asked
-	Timeout time.Duration // power verbs: time limit of each wait; 0 = the default
-	Device  string        // boot device verbs
-	Persist bool          // boot device verbs
-	By      string        // who asked: user name, "" = the conductor itself
-	Request string        // id of the API request (Meta.RequestID), "" = none: the notification of the end names it too
-	OffErr  string        // reboots: why it is not known that the machine was off before it was switched on again; "" = it was
-	Sync    bool          // opened by power sync: the failure counter is written with the result (P4)
-	Manual  bool          // manual cleaning: ends in manageable
+	Target  PowerState    `json:",omitzero"` // power verbs: as asked
+	Timeout time.Duration `json:",omitzero"` // power verbs: time limit of each wait; 0 = the default
+	Device  string        `json:",omitzero"` // boot device verbs
+	Persist bool          `json:",omitzero"` // boot device verbs
+	By      string        `json:",omitzero"` // who asked: user name, "" = the conductor itself
+	Request string        `json:",omitzero"` // id of the API request (Meta.RequestID), "" = none: the notification of the end names it too
+	OffErr  string        `json:",omitzero"` // reboots: why it is not known that the machine was off before it was switched on again; "" = it was
+	Sync    bool          `json:",omitzero"` // opened by power sync: the failure counter is written with the result (P4)
+	Manual  bool          `json:",omitzero"` // manual cleaning: ends in manageable
 	Steps   []StepSpec    // steps still to run, the running one first
 	Agent   bool          `json:",omitzero"` // flows: an agent that the machine boots does the work
 	Part    int           `json:",omitzero"` // number of finished parts of Steps[0]
@@ -158,7 +158,7 @@ type Intent struct {
 	Cleanup     bool     `json:",omitzero"` // VerbSteps: it follows a failed flow, and its own failures go to the history only
 	ChildrenOff []string `json:",omitzero"` // UUIDs of the children that were on when the flow switched the machine off
 
-	Released *Released // VerbRelease: the operation that is ended
+	Released *Released `json:",omitzero"` // VerbRelease: the operation that is ended
 }
 
 // StepSpec is one deploy, clean, verify or service step (spec flows.md section 2).

@@ -38,7 +38,7 @@ func (c *Codec) Prepare(tx persistence.Tx) (*Entry, error) {
 		if size += len(data); size > MaxEntry {
 			return nil, tooBig(size, append(e.Puts, EntryPut{Key: p.Key, Data: data}))
 		}
-		value, err := c.Decode(p.Key, data)
+		value, err := c.readBack(p, data)
 		if err != nil {
 			return nil, unreadable(err)
 		}

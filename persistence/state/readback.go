@@ -1,0 +1,127 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package state
+
+import (
+	"math"
+	"reflect"
+	"time"
+	"unicode/utf8"
+
+	"ferrite/node"
+	"ferrite/persistence"
+)
+
+// readBack returns the value that every member will decode from data, the encoding of p (L4). An operation rewrites its node many times, so
+// such a node is copied if JSON would not alter it. A node at rest is always decoded, which interns its strings.
+func (c *Codec) readBack(p persistence.Put, data []byte) (any, error) {
+	if n, ok := p.Value.(*node.Node); ok && (n.Intent != nil || n.Paused != nil) {
+		if copied, ok := copyNode(n); ok {
+			return copied, nil
+		}
+	}
+	return c.Decode(p.Key, data)
+}
+
+// copyNode returns a deep copy of n; ok is false if decoding might give anything else.
+func copyNode(n *node.Node) (_ *node.Node, ok bool) {
+	copied := *n
+	copied.Rev, copied.Created = 0, 0
+	return &copied, detach(reflect.ValueOf(&copied).Elem())
+}
+
+// detach replaces what v refers to by copies, and reports whether all of it survives JSON unchanged.
+func detach(v reflect.Value) bool {
+	switch v.Kind() {
+	case reflect.Bool, reflect.Int, reflect.Int64, reflect.Uint64:
+		return true
+	case reflect.String:
+		return utf8.ValidString(v.String())
+	case reflect.Struct:
+		if v.Type() == reflect.TypeFor[time.Time]() {
+			return v.Addr().Interface().(*time.Time).Location() == time.UTC
+		}
+		return detachEach(v.NumField(), v.Field)
+	case reflect.Pointer:
+		if v.IsNil() {
+			return true
+		}
+		old := v.Elem()
+		v.Set(reflect.New(old.Type()))
+		v.Elem().Set(old)
+		return detach(v.Elem())
+	case reflect.Slice:
+		if !v.IsNil() {
+			v.Set(reflect.AppendSlice(reflect.MakeSlice(v.Type(), 0, v.Len()), v))
+		}
+		return detachEach(v.Len(), v.Index)
+	case reflect.Map:
+		return v.IsNil() || detachMap(v)
+	default:
+		return false
+	}
+}
+
+func detachEach(n int, at func(int) reflect.Value) bool {
+	for i := range n {
+		if !detach(at(i)) {
+			return false
+		}
+	}
+	return true
+}
+
+func detachMap(v reflect.Value) bool {
+	switch m := v.Interface().(type) {
+	case map[string]any:
+		copied, ok := copyJSON(m, 0)
+		v.Set(reflect.ValueOf(copied))
+		return ok
+	case map[string]string: // the interfaces, which nodes share anyway
+		for k, s := range m {
+			if !utf8.ValidString(k) || !utf8.ValidString(s) {
+				return false
+			}
+		}
+		return true
+	}
+	return false
+}
+
+// Beyond these bounds the decoder decides: it limits nesting, and keeps the digits of long numbers.
+const (
+	maxCopiedDepth  = 16
+	maxCopiedNumber = 1e14
+)
+
+// copyJSON copies an untyped value into the types that the decoder uses.
+func copyJSON(v any, depth int) (_ any, ok bool) {
+	switch x := v.(type) {
+	case nil, bool:
+		return v, true
+	case string:
+		return v, utf8.ValidString(x)
+	case int:
+		return copyJSON(float64(x), depth)
+	case float64:
+		return v, math.Abs(x) < maxCopiedNumber
+	case []any:
+		list := make([]any, len(x))
+		ok = x != nil && depth < maxCopiedDepth
+		for i := 0; ok && i < len(x); i++ {
+			list[i], ok = copyJSON(x[i], depth+1)
+		}
+		return list, ok
+	case map[string]any:
+		object := make(map[string]any, len(x))
+		ok = x != nil && depth < maxCopiedDepth
+		for key, value := range x {
+			if ok = ok && utf8.ValidString(key); ok {
+				object[key], ok = copyJSON(value, depth+1)
+			}
+		}
+		return object, ok
+	}
+	return nil, false
+}

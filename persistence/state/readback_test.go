@@ -1,0 +1,81 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package state
+
+import (
+	"encoding/json"
+	"reflect"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"pgregory.net/rapid"
+
+	"ferrite/node"
+	"ferrite/persistence"
+	"ferrite/persistence/storetest"
+)
+
+func fullNode() *node.Node {
+	n := &node.Node{}
+	setAll(reflect.ValueOf(n).Elem(), "node")
+	return n
+}
+
+func requireReadsAsDecoded(t require.TestingT, c *Codec, n *node.Node) {
+	put := persistence.Put{Key: persistence.Key{Kind: persistence.KindNode, ID: n.UUID}, Value: n}
+	data, err := c.Encode(put.Key, n)
+	require.NoError(t, err)
+	want, errDecode := c.Decode(put.Key, data)
+	got, err := c.readBack(put, data)
+	require.Equal(t, errDecode == nil, err == nil)
+	require.Equal(t, want, got)
+}
+
+func TestCopyOfANodeHasEveryFieldAndIsIndependent(t *testing.T) {
+	n := fullNode()
+	requireReadsAsDecoded(t, testCodec(t, storetest.GoldenKey), n)
+	copied, ok := copyNode(n)
+	require.True(t, ok, "detach does not know the type of a field")
+	n.Extra["in"], n.Traits[0], n.Intent.Steps[0].Args["in"], *n.AutomatedClean = 1, "", 1, false
+	copied.Rev, copied.Created = n.Rev, n.Created
+	require.Equal(t, fullNode(), copied)
+}
+
+func TestProposerAndFollowersReadTheSameNode(t *testing.T) { // L4
+	c := testCodec(t, storetest.GoldenKey)
+	var deep any
+	for range 10_001 {
+		deep = []any{deep}
+	}
+	values := []any{
+		nil, true, "", "\xff", "<\u2028>", "ferrite-sealed:2:x", "https://u:p@host/", 7, 1<<53 + 1, int64(7), 0.1, float64(1 << 62), json.Number("1.50"),
+		[]any(nil), []any{}, []string{"a"}, map[string]any(nil), map[string]any{}, map[string]string{"a": "b"}, node.PowerOn,
+	}
+	changes := []func(*node.Node){
+		func(n *node.Node) { n.Extra["deep"] = deep },
+		func(n *node.Node) { n.Intent.Steps[0].Children[0] = "\xff" },
+		func(n *node.Node) { n.Interfaces["boot"] = "\xff" },
+		func(n *node.Node) { n.Paused.Till = time.Now() },
+		func(n *node.Node) { n.Paused.Till = time.Now().UTC() },
+		func(n *node.Node) { n.Paused, n.Traits, n.Extra, n.Interfaces = &node.Intent{}, nil, nil, nil },
+		func(n *node.Node) { n.Intent.Steps, n.Traits, n.Extra = []node.StepSpec{}, []string{}, map[string]any{} },
+	}
+	for _, v := range values {
+		for _, key := range []string{"a", "password", "\xff"} {
+			changes = append(changes, func(n *node.Node) { n.Extra[key] = v }, func(n *node.Node) { n.Intent.Steps[0].Args[key] = []any{v, 1} })
+		}
+	}
+	for _, change := range changes {
+		n := fullNode()
+		change(n)
+		requireReadsAsDecoded(t, c, n)
+	}
+	rapid.Check(t, func(t *rapid.T) {
+		n := fullNode()
+		n.Owner.Epoch = rapid.Uint64().Draw(t, "epoch")
+		n.Extra[rapid.String().Draw(t, "key")] = rapid.OneOf(rapid.Float64().AsAny(), rapid.Int().AsAny(), rapid.String().AsAny()).Draw(t, "value")
+		requireReadsAsDecoded(t, c, n)
+	})
+}
