@@ -13,7 +13,7 @@ import (
 // synchronous writes regardless of its size.
 const (
 	behindBytes = 4 << 20
-	gather      = 30 * time.Millisecond
+	gather      = 100 * time.Millisecond
 )
 
 // Behind is a storage that is written by a goroutine of its own: commit returns when the changes are queued, and
