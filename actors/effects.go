@@ -4,7 +4,6 @@
 package actors
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -61,9 +60,7 @@ func (f *Fleet) run(self *actor.PID, n *node.Node, e node.Effect) {
 			failpoint("taken", n.UUID)
 		}
 		failpoint("after-reply", n.UUID)
-		if i := cmp.Or(n.Intent, n.Paused); i != nil && i.Agent && !e.Again { // resumed work has waited long enough (S11)
-			o.leave = f.flows.enter(f.ctx)
-		}
+		o.leave = f.queueOutcome(n, e)
 		f.report(n.UUID, self, o, o)
 	}()
 }

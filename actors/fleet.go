@@ -51,6 +51,7 @@ type Fleet struct {
 	flows       flowGate
 	agentCalls  flowGate
 	newFlows    flowGate
+	powerCalls  atomic.Int32 // unanswered power requests, to which flows yield
 	starting    startingFlows
 	sensorReads sensorReads
 	stats       counters
@@ -270,10 +271,8 @@ func (f *Fleet) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg)
 	if err := f.crowded(uuid, meta.Rank, m); err != nil {
 		return nil, err
 	}
-	if gate := f.gateOf(uuid, m); gate != nil {
-		leave := gate.enter(ctx)
-		defer leave()
-	}
+	leave := f.queueRequest(ctx, uuid, m)
+	defer leave()
 	c := &call{meta: meta, msg: m, reply: make(chan reply, 1), ctx: ctx}
 	f.deliver(uuid, c)
 	select {

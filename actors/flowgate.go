@@ -4,15 +4,18 @@
 package actors
 
 import (
+	"cmp"
 	"context"
 	"runtime"
 	"time"
 
+	"ferrite/internal/gcburst"
 	"ferrite/node"
 )
 
 const (
-	flowSlotsPerCore = 5
+	flowSlotsPerCore = 4
+	flowYield        = 5 * time.Millisecond
 	flowSlotLease    = 50 * time.Millisecond // a slow log or a stuck actor must not stop the other flows
 )
 
@@ -37,15 +40,39 @@ func (g flowGate) enter(ctx context.Context) (leave func()) {
 	}
 }
 
-// gateOf returns the gate that a request must pass, or nil. Requests hold a connection, so they do not queue behind the outcomes.
-func (f *Fleet) gateOf(uuid string, m node.Msg) flowGate {
+// queueOutcome waits for a slot for the outcome of an agent flow's effect; leave is nil if it needs none.
+func (f *Fleet) queueOutcome(n *node.Node, e node.Effect) (leave func()) {
+	resumed := e.Again || e.Hold > 0 && node.Commands(e) // it has waited long enough (S11)
+	if i := cmp.Or(n.Intent, n.Paused); i == nil || !i.Agent || resumed {
+		return nil
+	}
+	if len(f.flows) == cap(f.flows) {
+		gcburst.Begin()
+	}
+	return f.pass(f.ctx, f.flows)
+}
+
+// queueRequest waits for a slot if the request needs one. Requests hold a connection, so they do not queue behind the outcomes.
+func (f *Fleet) queueRequest(ctx context.Context, uuid string, m node.Msg) (leave func()) {
 	switch m.(type) {
+	case node.SetPower:
+		f.powerCalls.Add(1)
+		return func() { f.powerCalls.Add(-1) }
 	case node.Lookup, node.Heartbeat, node.BootProgress:
-		return f.agentCalls
+		return f.pass(ctx, f.agentCalls)
 	case node.SetProvision:
 		if n, ok := f.cfg.Store.Node(uuid); ok && f.BootsAgents(n) {
-			return f.newFlows
+			return f.pass(ctx, f.newFlows)
 		}
 	}
-	return nil
+	return func() {}
+}
+
+// pass enters a gate, and leaves the CPU to power requests for a moment. The pause is fixed, so they cannot starve the flows.
+func (f *Fleet) pass(ctx context.Context, g flowGate) (leave func()) {
+	leave = g.enter(ctx)
+	if f.powerCalls.Load() > 0 {
+		time.Sleep(flowYield)
+	}
+	return leave
 }

@@ -114,3 +114,25 @@ func TestFlowGateFreesSlotsOfStuckFlows(t *testing.T) {
 		require.Empty(t, g)
 	})
 }
+
+func TestResumedEffectsOfEveryKindSkipTheFlowGate(t *testing.T) {
+	f, n := &Fleet{flows: newFlowGate(), ctx: t.Context()}, &node.Node{Intent: &node.Intent{Agent: true}}
+	for _, kind := range []node.EffectKind{node.DrivePower, node.RunStep, node.SetBoot, node.InsertMedia} {
+		require.Nil(t, f.queueOutcome(n, node.Effect{Kind: kind, Hold: time.Second}), kind)
+		leave := f.queueOutcome(n, node.Effect{Kind: kind})
+		require.NotNil(t, leave, kind)
+		leave()
+	}
+}
+
+func TestFlowsYieldToPowerRequestsButGoOn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f, began := &Fleet{agentCalls: newFlowGate()}, time.Now()
+		answered := f.queueRequest(t.Context(), "a", node.SetPower{})
+		f.queueRequest(t.Context(), "b", node.Heartbeat{})()
+		require.Equal(t, flowYield, time.Since(began))
+		answered()
+		f.queueRequest(t.Context(), "b", node.Heartbeat{})()
+		require.Equal(t, flowYield, time.Since(began))
+	})
+}
