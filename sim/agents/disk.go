@@ -5,6 +5,7 @@ package agents
 
 import (
 	"encoding/json"
+	"fmt"
 	"time"
 )
 
@@ -25,12 +26,34 @@ func (p *process) writes(change func(*Disk)) {
 }
 
 func erase(how string) func(*process, fields) (any, *failure) {
-	return func(p *process, _ fields) (any, *failure) {
+	return func(p *process, f fields) (any, *failure) {
 		p.writes(func(d *Disk) { *d = Disk{Erased: how, RAID: d.RAID} })
 		if how != "erase_devices" {
 			return nil, nil
 		}
+		p.writes(func(d *Disk) { d.EraseMethod = eraseMethod(f) })
 		return map[string]string{"/dev/sda": "erased"}, nil
+	}
+}
+
+// eraseMethod is what erase_devices does to an ATA disk that supports secure erase.
+func eraseMethod(f fields) string {
+	options := struct {
+		Secure bool `json:"agent_enable_ata_secure_erase"`
+		Passes int  `json:"agent_erase_devices_iterations"`
+		Zeros  bool `json:"agent_erase_devices_zeroize"`
+	}{true, 1, true}
+	if f.nodeField("driver_internal_info", &options); options.Secure {
+		return "secure erase"
+	}
+	return fmt.Sprintf("shred passes=%d zeros=%t", options.Passes, options.Zeros)
+}
+
+// nodeField reads a field of a step's node. A missing or invalid one leaves the target as it is.
+func (f fields) nodeField(key string, to any) {
+	var node fields
+	if json.Unmarshal(f["node"], &node) == nil {
+		_ = json.Unmarshal(node[key], to)
 	}
 }
 
@@ -41,13 +64,7 @@ func applyRAID(key string) func(*process, fields) (any, *failure) {
 		switch key {
 		case "":
 		case "target_raid_config":
-			if len(f) > 1 { // besides the node
-				return nil, stepFailure("clean", "TypeError: create_configuration takes no arguments")
-			}
-			var node fields
-			if json.Unmarshal(f["node"], &node) == nil {
-				_ = json.Unmarshal(node[key], &config) // invalid input leaves it nil
-			}
+			f.nodeField(key, &config)
 		default:
 			_ = json.Unmarshal(f[key], &config)
 		}
@@ -69,15 +86,5 @@ func injectFiles(p *process, f fields) (any, *failure) {
 			d.Files = append(d.Files, x.Path)
 		}
 	})
-	return nil, nil
-}
-
-// installContainer records a bootable container without asking its registry. The real step has three parameters and no defaults.
-func installContainer(p *process, f fields) (any, *failure) {
-	var source string
-	if json.Unmarshal(f["image_source"], &source) != nil || f["configdrive"] == nil || f["oci_pull_secret"] == nil {
-		return nil, stepFailure("deploy", "wanted image_source, configdrive and oci_pull_secret")
-	}
-	p.writes(func(d *Disk) { *d = Disk{Image: source, Type: "bootc", Bootloader: true, RAID: d.RAID} })
 	return nil, nil
 }

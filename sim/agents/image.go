@@ -66,6 +66,9 @@ func writeImage(p *process, f fields) (any, *failure) {
 	if err := unwritable(info, f["image_info"], streamed); err != nil {
 		return nil, err
 	}
+	if p.refusesMD5 && info.Algo == "" && len(plainSum(info.Checksum)) == 2*md5.Size { // a named algorithm is always accepted
+		return nil, stepFailure("deploy", "the checksum is an MD5, which the lookup has disabled")
+	}
 	if !skip { // an image that the agent has recorded as written is not written again, whatever its URL
 		d, err := p.download(info)
 		if err != nil {
@@ -82,14 +85,8 @@ func writeImage(p *process, f fields) (any, *failure) {
 		}
 		p.m.mu.Unlock()
 	}
-	var drive string
-	_ = json.Unmarshal(f["configdrive"], &drive) // null = none
-	if drive != "" {
-		sum, label, err := p.readDrive(drive)
-		if err != nil {
-			return nil, &failure{"InstanceDeployFailure", 500, "Failed to create config drive on disk /dev/sda", err.Error()}
-		}
-		p.writes(func(d *Disk) { d.ConfigDrive, d.DriveLabel = sum, label })
+	if err := p.writeDrive(f); err != nil {
+		return nil, err
 	}
 	p.m.mu.Lock()
 	defer p.m.mu.Unlock()
@@ -98,6 +95,20 @@ func writeImage(p *process, f fields) (any, *failure) {
 		root = p.m.disk.RootUUID
 	}
 	return fmt.Sprintf("prepare_image: image (%s) written to device /dev/sda root_uuid=%s", info.ID, root), nil
+}
+
+// writeDrive writes the config drive of a step, if it has one.
+func (p *process) writeDrive(f fields) *failure {
+	var drive string
+	_ = json.Unmarshal(f["configdrive"], &drive) // null = none
+	if drive != "" {
+		sum, label, err := p.readDrive(drive)
+		if err != nil {
+			return &failure{"InstanceDeployFailure", 500, "Failed to create config drive on disk /dev/sda", err.Error()}
+		}
+		p.writes(func(d *Disk) { d.ConfigDrive, d.DriveLabel = sum, label })
+	}
+	return nil
 }
 
 // unwritable returns the errors that a real agent meets only while it writes.
@@ -253,7 +264,7 @@ func (p *process) readDrive(text string) (sum, label string, err error) {
 	}
 	const volume = 16 * 2048
 	if len(drive) > volume+2048 && string(drive[volume+1:volume+6]) == "CD001" {
-		label = strings.TrimSpace(string(drive[volume+40 : volume+72]))
+		label = strings.TrimRight(string(drive[volume+40:volume+72]), " \x00")
 	}
 	s := sha256.Sum256(drive)
 	return hex.EncodeToString(s[:]), label, nil

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"strings"
 	"time"
 )
 
@@ -20,7 +21,11 @@ func (p *process) inspect() {
 	for try := 0; err == nil && try < 5 && p.alive(); try++ {
 		var status int
 		var data []byte
-		status, data, err = p.m.farm.ask(http.MethodPost, where, http.Header{"Content-Type": {"application/json"}}, body)
+		for url := range strings.SplitSeq(where, ",") {
+			if status, data, err = p.m.farm.ask(http.MethodPost, url, nil, body); err == nil { // older agents send no Content-Type
+				break
+			}
+		}
 		if err == nil && status < 300 {
 			var doc struct{ UUID string } // the real agent reads only this form
 			if json.Unmarshal(data, &doc) == nil && doc.UUID != "" {

@@ -48,6 +48,8 @@ type Disk struct {
 	DriveLabel  string    `json:"config_drive_label,omitempty"` // "" = it is no ISO 9660 image
 	Files       []string  `json:"files,omitempty"`              // that were injected
 	Erased      string    `json:"erased,omitempty"`             // the step that did it last
+	EraseMethod string    `json:"erase_method,omitempty"`       // of erase_devices
+	Encrypted   bool      `json:"encrypted,omitempty"`          // by bootc
 	RAID        any       `json:"raid,omitempty"`
 	Time        time.Time `json:"time"` // of the last change
 }

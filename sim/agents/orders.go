@@ -145,6 +145,10 @@ func collectLogs(p *process, _ fields) (any, *failure) {
 func setPassword(p *process, f fields) (any, *failure) {
 	p.m.mu.Lock()
 	defer p.m.mu.Unlock()
+	if string(f["hashed"]) != "true" {
+		p.m.rescueHash = "hashed by the agent"
+		return nil, nil
+	}
 	_ = json.Unmarshal(f["rescue_password"], &p.m.rescueHash) // the real agent checks nothing either
 	return nil, nil
 }

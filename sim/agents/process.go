@@ -35,6 +35,8 @@ type process struct {
 	sending  bool // a heartbeat is under way
 	skipped  int  // heartbeats that fault Silent has lost
 
+	refusesMD5 bool // set by the lookup
+
 	commands []*command
 	running  *command
 	managers string // version of its hardware managers
@@ -163,6 +165,7 @@ type found struct {
 	Config struct {
 		Timeout float64 `json:"heartbeat_timeout"`
 		Token   string  `json:"agent_token"`
+		MD5     *bool   `json:"agent_md5_checksum_enable"`
 	}
 }
 
@@ -213,11 +216,12 @@ func (p *process) knows(doc found) {
 		return
 	}
 	p.uuid, m.node = doc.Node.UUID, doc.Node.UUID
+	p.refusesMD5 = doc.Config.MD5 != nil && !*doc.Config.MD5
 	p.interval = time.Duration(doc.Config.Timeout * float64(time.Second))
 	if p.interval <= 0 {
 		p.interval = 300 * time.Second
 	}
-	if t := doc.Config.Token; p.token == "" && t != masked && len(t) >= shortestKey {
+	if t := doc.Config.Token; len(t) >= shortestKey { // it replaces the token of the kernel parameters
 		p.token = t
 	}
 	if p.token == "" {

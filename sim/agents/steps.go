@@ -6,6 +6,7 @@ package agents
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -17,6 +18,7 @@ type step struct {
 	reboot      bool   // reboot_requested
 	abortable   bool
 	args        map[string]argument
+	unlisted    []string // arguments that it takes but does not report
 	do          func(*process, fields) (any, *failure)
 }
 
@@ -27,27 +29,28 @@ type argument struct {
 
 const manager = "GenericHardwareManager"
 
-// steps are those of a stock agent that have a visible effect here, and three examples for tests.
+// steps are those of a stock agent that have a visible effect here, and four examples of a site's own.
 var steps = []step{
-	{iface: "deploy", name: "erase_devices", kinds: "cs", priority: 10, abortable: true, do: erase("erase_devices")},
-	{iface: "deploy", name: "erase_devices_metadata", kinds: "cds", priority: 99, abortable: true, do: erase("erase_devices_metadata")},
-	{iface: "deploy", name: "erase_devices_express", kinds: "cs", abortable: true, do: erase("erase_devices_express")},
-	{iface: "deploy", name: "erase_pstore", kinds: "cs", abortable: true, do: nothing},
-	{iface: "deploy", name: "clean_uefi_nvram", kinds: "cds", abortable: true, do: nothing},
+	{iface: "deploy", name: "erase_devices", kinds: "c", priority: 10, abortable: true, do: erase("erase_devices")},
+	{iface: "deploy", name: "erase_devices_metadata", kinds: "cd", priority: 99, abortable: true, do: erase("erase_devices_metadata")},
+	{iface: "deploy", name: "erase_devices_express", kinds: "c", abortable: true, do: erase("erase_devices_express")},
+	{iface: "deploy", name: "erase_pstore", kinds: "c", abortable: true, do: nothing},
+	{iface: "deploy", name: "clean_uefi_nvram", kinds: "cd", abortable: true, do: nothing, args: map[string]argument{"match_patterns": {"Entries to delete.", false}}},
 	{iface: "deploy", name: "burnin_cpu", kinds: "cs", abortable: true, do: nothing},
-	{iface: "deploy", name: "burnin_disk", kinds: "cs", abortable: true, do: nothing},
+	{iface: "deploy", name: "burnin_disk", kinds: "c", abortable: true, do: nothing},
 	{iface: "deploy", name: "burnin_memory", kinds: "cs", abortable: true, do: nothing},
-	{iface: "deploy", name: "write_image", kinds: "d", do: writeImageStep},
-	{iface: "deploy", name: "execute_bootc_install", kinds: "d", do: installContainer},
+	{iface: "deploy", name: "write_image", kinds: "ds", do: writeImageStep, unlisted: []string{"image_info", "configdrive"}},
+	{iface: "deploy", name: "execute_bootc_install", kinds: "ds", do: installContainer, unlisted: []string{"image_source", "configdrive", "oci_pull_secret"}},
 	{iface: "deploy", name: "inject_files", kinds: "ds", do: injectFiles, args: map[string]argument{
 		"files": {"Files to inject.", true}, "verify_ca": {"Whether to verify TLS certificates.", false},
 	}},
 	{iface: "raid", name: "create_configuration", kinds: "cs", do: applyRAID("target_raid_config")},
 	{iface: "raid", name: "delete_configuration", kinds: "cs", do: applyRAID("")},
-	{iface: "raid", name: "apply_configuration", kinds: "d", do: applyRAID("raid_config"), args: map[string]argument{
+	{iface: "raid", name: "apply_configuration", kinds: "ds", do: applyRAID("raid_config"), args: map[string]argument{
 		"raid_config": {"The RAID configuration to apply.", true}, "delete_existing": {"Whether to delete the existing one first.", false},
 	}},
 	{iface: "deploy", name: "example_sleep", kinds: "cds", abortable: true, do: sleep, args: map[string]argument{"seconds": {"How long.", false}}},
+	{iface: "deploy", name: "example_install", kinds: "d", do: installCustom},
 	{iface: "deploy", name: "example_fail", kinds: "cds", do: func(*process, fields) (any, *failure) {
 		return nil, &failure{"CleaningError", 500, "Clean step failed", "asked to fail"}
 	}},
@@ -120,6 +123,11 @@ func execute(kind string) func(*process, fields) (any, *failure) {
 			for name, a := range s.args {
 				if a.Required && args.Args[name] == nil {
 					return nil, stepFailure(kind, "argument "+name+" is missing")
+				}
+			}
+			for name := range args.Args {
+				if _, listed := s.args[name]; !listed && !slices.Contains(s.unlisted, name) {
+					return nil, stepFailure(kind, "TypeError: "+s.name+" takes no argument "+name)
 				}
 			}
 			if args.Args == nil {
