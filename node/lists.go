@@ -42,12 +42,30 @@ func (s *step) deploySteps(wanted []StepSpec) []StepSpec {
 			}
 		}
 	}
+	plan := planWithout(steps)
 	steps = inOrder(slices.DeleteFunc(steps, func(st StepSpec) bool { return st.Priority <= 0 }))
 	if !inBand {
 		return s.withoutAgentSteps(steps)
 	}
 	boots := slices.IndexFunc(steps, func(st StepSpec) bool { return st.Interface == "deploy" && st.Step == "deploy" })
-	return s.imageFirst(slices.Insert(steps, boots+1, StepSpec{Step: StepPlan}))
+	return s.imageFirst(slices.Insert(steps, boots+1, plan))
+}
+
+// disabledSteps is the argument of StepPlan that lists, as interface.step, what must not run even if the agent gives it a priority.
+const disabledSteps = "disabled"
+
+// planWithout returns a StepPlan that remembers which of the steps have priority 0.
+func planWithout(steps []StepSpec) StepSpec {
+	var names []any
+	for _, st := range steps {
+		if st.Priority <= 0 && !st.OnChildren {
+			names = append(names, st.Interface+"."+st.Step)
+		}
+	}
+	if names == nil {
+		return StepSpec{Step: StepPlan}
+	}
+	return StepSpec{Step: StepPlan, Args: map[string]any{disabledSteps: names}}
 }
 
 // withoutAgentSteps drops the steps that only an agent could offer. Ironic skips them too (spec fake-driver.md), but silently.

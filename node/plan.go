@@ -36,7 +36,11 @@ func (s *step) plan(i *Intent, offered []StepSpec) error {
 		return nil
 	}
 	var more []StepSpec
+	disabled, _ := done[0].Args[disabledSteps].([]any)
 	for _, o := range offered {
+		if slices.Contains(disabled, any(o.Interface+"."+o.Step)) {
+			continue
+		}
 		if o.Priority = s.priority(o); o.Priority > 0 && !slices.ContainsFunc(rest, func(st StepSpec) bool { return st.Interface == o.Interface && st.Step == o.Step }) {
 			o.Agent = true
 			more = append(more, o)
