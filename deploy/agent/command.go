@@ -101,7 +101,7 @@ func (ag *Agent) command(w wire) (Command, error) {
 	}
 	c := Command{ID: w.ID, Name: w.Name, Status: w.Status, Result: w.Result}
 	if w.Error != nil {
-		c.Failure = &Failure{clip(w.Error.Type, 100), w.Error.Code, clip(ag.safe(w.Error.Message), longest), clip(ag.safe(w.Error.Details), longest)}
+		c.Failure = &Failure{clip(w.Error.Type, 100), w.Error.Code, clip(ag.safe(w.Error.Message), longest), clipMiddle(ag.safe(w.Error.Details))}
 	}
 	if kind, ok := strings.CutPrefix(w.Name, "execute_"); ok && strings.HasSuffix(kind, "_step") && len(w.Result) > 0 && w.Result[0] == '{' {
 		var parts map[string]json.RawMessage
@@ -123,6 +123,14 @@ func (ag *Agent) command(w wire) (Command, error) {
 
 // longest is how much is kept of a text that an agent gives as a reason.
 const longest = 4000
+
+// clipMiddle keeps both ends of a long reason: the agent quotes a program's whole output, whose last line has the cause.
+func clipMiddle(s string) string {
+	if len(s) <= longest {
+		return clip(s, longest)
+	}
+	return clip(s, longest/2) + " " + clip(strings.ToValidUTF8(s[len(s)-longest/4:], ""), longest/4)
+}
 
 // clip shortens a text, and makes it printable.
 func clip(s string, most int) string {
