@@ -81,6 +81,7 @@ func TestInspectionAndRescueByTheAgent(t *testing.T) {
 			r.awaitingInventory("right", "02:00:00:00:00:03")
 			r.want(404, "POST", "continue_inspection?node_uuid="+id, inventoryOf("02:00:00:00:00:03", ""))
 			r.want(404, "POST", "continue_inspection", inventoryOf("02:00:00:00:00:04", ""))
+			r.want(400, "POST", "continue_inspection", `{"error":"no collector lldb"}`, "no collector lldb")
 			r.want(400, "POST", "continue_inspection", inventoryOf("nonsense", ""), "No lookup information")
 			r.want(201, "POST", "inspection_rules", `{"conditions":[{"op":"eq","args":["{node.name}","left"]}],
 "actions":[{"op":"set-port-attribute","args":["02:00:00:00:00:02","physical_network","storage"]}]}`)

@@ -56,6 +56,7 @@ func continueInspection(r *request) error {
 	}
 	report, err := wire.ParseReport(r.ctx.PostBody())
 	if err != nil {
+		r.s.cfg.Logger.Info("an inventory was refused", "reason", err.Error(), "from", r.ctx.RemoteIP().String())
 		return err
 	}
 	if id == "" && len(report.MACs)+len(report.BMCs) == 0 {

@@ -35,6 +35,9 @@ func ParseReport(body []byte) (Report, error) {
 	r.Inventory, _ = all["inventory"].(map[string]any)
 	r.PluginData = node.Without(all, "inventory", "logs")
 	cards, _ := r.Inventory["interfaces"].([]any)
+	if reason, _ := all["error"].(string); reason != "" && len(cards) == 0 { // an unknown collector leaves nothing else
+		return Report{}, invalid("Schema error for inventory: wanted a non-empty list of interfaces, but the agent reports %.500q", reason)
+	}
 	if len(cards) == 0 {
 		return Report{}, invalid("Schema error for inventory: wanted an object with a non-empty list of interfaces")
 	}
