@@ -19,6 +19,7 @@ func TestUndeployIsRefusedWhileTheRamdiskIsMissing(t *testing.T) {
 	r.move(name, "adopt", "", "active")
 	r.set(name, "/driver_info/deploy_ramdisk", strconv.Quote(empty.URL))
 	r.want(400, "PUT", "nodes/"+name+"/states/provision", `{"target":"deleted"}`, "deploy_ramdisk: "+empty.URL+" says 404")
+	r.move(name, "service", `,"disable_ramdisk":true`+stepsOf("service", "power.power_off"), "active")
 	r.set(name, "/automated_clean", "false")
 	r.move(name, "deleted", "", "available")
 }

@@ -133,8 +133,10 @@ func setProvision(r *request) error {
 	if err := r.authorizeChildSteps(n, m); err != nil {
 		return err
 	}
-	if err := r.missing(n, target); err != nil {
-		return invalid("Failed to validate deploy or power info for node %s. Error: %s", n.UUID, err)
+	if !m.DisableRamdisk {
+		if err := r.missing(n, target); err != nil {
+			return invalid("Failed to validate deploy or power info for node %s. Error: %s", n.UUID, err)
+		}
 	}
 	if _, err := r.do(n.UUID, m); err != nil {
 		return err
