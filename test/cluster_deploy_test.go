@@ -9,6 +9,7 @@ import (
 	"slices"
 	"syscall"
 	"testing"
+	"time"
 )
 
 // journey is a flow that an agent takes part in.
@@ -85,6 +86,16 @@ func (c chart) learn(x *expedition) {
 	}
 }
 
+// exhausted counts the failpoints that have been tried at every pass.
+func (c chart) exhausted() (n int) {
+	for _, passes := range c {
+		if passes >= never {
+			n++
+		}
+	}
+	return n
+}
+
 // TestClusterDeploysOutliveTheirOwner kills the conductor of ten machines that are cleaned, installed, serviced and undeployed, each at
 // another point. The others finish the work as if undisturbed.
 func TestClusterDeploysOutliveTheirOwner(t *testing.T) {
@@ -130,7 +141,7 @@ func (x *expedition) pauseOwner() {
 // long form.
 func (x *expedition) travels(blow func(), turns ...int) {
 	x.t.Helper()
-	c := chart{}
+	c, began := chart{}, time.Now()
 	for round := 0; ; round++ {
 		switch {
 		case long() && !c.spread(x), !long() && round == len(turns), len(x.group) == 0:
@@ -143,6 +154,7 @@ func (x *expedition) travels(blow func(), turns ...int) {
 		}
 		x.depart()
 		c.learn(x)
+		x.t.Logf("round %d after %.0f s: %d of %d kinds of boundary are exhausted", round+1, time.Since(began).Seconds(), c.exhausted(), len(journeys)*len(boundaries))
 		for _, v := range x.group {
 			if !long() && !v.stood {
 				x.t.Errorf("%s: it never came there; is it still a place of that journey?", v)
