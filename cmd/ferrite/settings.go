@@ -71,6 +71,11 @@ func policySettings(s *config.Config, c *conductor.Config) error {
 			return fmt.Errorf("enabled_hardware_types holds %q: wanted some of %s", t, strings.Join(hardwareTypes(), ", "))
 		}
 	}
+	for _, step := range []string{"deploy.erase_devices", "deploy.erase_devices_metadata"} {
+		if key := step + "_priority"; s.Given(key) { // in front, so that clean_step_priority_override wins
+			p.CleanPriorities = slices.Insert(p.CleanPriorities, 0, fmt.Sprintf("%s:%d", step, s.Int(key)))
+		}
+	}
 	p.Defaults = map[string]string{}
 	for _, kind := range node.InterfaceKinds {
 		if err := interfaceSettings(s, p, kind); err != nil {

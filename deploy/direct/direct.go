@@ -25,6 +25,8 @@ type Config struct {
 	// MACs are the addresses of a node's ports, for the agent.
 	MACs func(node string) []string
 
+	Erasure Erasure
+
 	DownloadSource string       `setting:"image_download_source"` // of nodes that name none
 	Cache          *image.Cache // nil without boot_listen
 	Server         FileServer   // likewise
@@ -136,6 +138,9 @@ func (r *runner) offer(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc
 		return bmc.StepResult{}, gone(err, err)
 	}
 	o, err := said.Offer()
+	if err == nil {
+		err = r.checkArguments(c.Node, o.Steps)
+	}
 	if err != nil {
 		return bmc.StepResult{}, err
 	}

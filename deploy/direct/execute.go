@@ -27,7 +27,7 @@ func (r *runner) execute(ctx context.Context, a *agent.Agent, c bmc.StepCall) (b
 		return bmc.StepResult{}, fmt.Errorf("an agent runs no steps in state %q", c.Node.ProvisionState)
 	}
 	args := c.Step.Args
-	if c.Step.WritesImage() {
+	if c.Step.WritesImage() && r.cfg.Drivers.Of(c.Node, "deploy").Install == nil { // other installers may have a step of that name
 		n, err := r.withServedImage(ctx, c.Node)
 		if err != nil {
 			return bmc.StepResult{}, err
@@ -42,7 +42,7 @@ func (r *runner) execute(ctx context.Context, a *agent.Agent, c bmc.StepCall) (b
 			return bmc.StepResult{}, err
 		}
 	}
-	params := r.params(c.Node)
+	params := r.stepParams(c.Node, args)
 	params["step"] = map[string]any{"interface": c.Step.Interface, "step": c.Step.Step, "args": object(args), "run": c.Run}
 	params[flow+"_version"] = c.Node.DriverInternalInfo[managers]
 	said, err := command(ctx, a, c, flow+".execute_"+flow+"_step", params)

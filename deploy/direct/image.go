@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"ferrite/deploy/configdrive"
+	"ferrite/deploy/image"
 	"ferrite/node"
 )
 
@@ -82,6 +83,9 @@ func imageArgs(n *node.Node, given map[string]any) (map[string]any, error) {
 	if format := str(i, "image_disk_format"); format != "" {
 		info["disk_format"] = format
 	}
+	if algo == "" && image.Algorithm(sum) == "md5" { // agents accept an MD5 only by name
+		algo = "md5"
+	}
 	if algo != "" {
 		info["os_hash_algo"], info["os_hash_value"] = algo, sum
 	} else {
@@ -109,19 +113,6 @@ func imageArgs(n *node.Node, given map[string]any) (map[string]any, error) {
 	}
 	maps.Copy(args, given)
 	return args, nil
-}
-
-// checksum returns an image's checksum or its URL; algo is "" for image_checksum. An agent refuses half of the os_hash pair, and
-// compares sums as lower-case text.
-func checksum(info map[string]any) (algo, sum string) {
-	algo, sum = strings.ToLower(str(info, "image_os_hash_algo")), str(info, "image_os_hash_value")
-	if algo == "" || sum == "" {
-		algo, sum = "", str(info, "image_checksum")
-	}
-	if !strings.Contains(sum, "/") {
-		sum = strings.ToLower(sum)
-	}
-	return algo, strings.TrimSpace(sum)
 }
 
 // formatByName is the disk_format of an image whose node names none. An agent writes a "raw" image unseen, and examines one without a format.

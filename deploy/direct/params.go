@@ -4,13 +4,14 @@
 package direct
 
 import (
+	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
+	"ferrite/deploy/agent"
 	"ferrite/node"
 )
-
-// erasureConcurrency is how many disks an agent erases at once. It is Ironic's default; the agent's own is 1.
-const erasureConcurrency = 4
 
 // params returns the parameters that all step commands share: the node fields that an agent reads. URLs of inject_files may quote them.
 func (r *runner) params(n *node.Node) map[string]any {
@@ -18,11 +19,39 @@ func (r *runner) params(n *node.Node) map[string]any {
 	for _, mac := range r.cfg.MACs(n.UUID) {
 		ports = append(ports, map[string]any{"address": mac, "node_uuid": n.UUID})
 	}
+	internal := maps.Clone(object(node.Mask(n.DriverInternalInfo)))
+	maps.Copy(internal, r.cfg.Erasure.internalInfo())
 	return map[string]any{"ports": ports, "node": map[string]any{
 		"uuid": n.UUID, "name": n.Name, "properties": object(n.Properties), "extra": object(node.Mask(n.Extra)),
 		"instance_info": object(node.Mask(n.InstanceInfo)), "driver_info": agentSettings(n), "target_raid_config": object(n.TargetRaidConfig),
-		"driver_internal_info": node.With(node.Mask(n.DriverInternalInfo), "disk_erasure_concurrency", erasureConcurrency),
+		"driver_internal_info": internal,
 	}}
+}
+
+// stepParams adds the config drive for deploy steps that do not get it as an argument: a site's own installer reads it from the node.
+func (r *runner) stepParams(n *node.Node, args map[string]any) map[string]any {
+	params := r.params(n)
+	if drive := n.InstanceInfo["configdrive"]; drive != nil && args["configdrive"] == nil && flows[n.ProvisionState] == "deploy" {
+		params["node"].(map[string]any)["instance_info"] = node.With(node.Mask(n.InstanceInfo), "configdrive", drive)
+	}
+	return params
+}
+
+// checkArguments refuses a flow before its first in-band step if a user's step lacks an argument that the agent requires.
+func (r *runner) checkArguments(n *node.Node, offered []agent.OfferedStep) error {
+	for _, st := range n.Intent.Steps {
+		at := slices.IndexFunc(offered, func(o agent.OfferedStep) bool { return o.Interface == st.Interface && o.Step == st.Step })
+		if d := r.cfg.Drivers.Of(n, st.Interface); at < 0 || st.Agent || st.OnChildren || d.OutOfBand && d.Runs(st) {
+			continue
+		}
+		for _, name := range slices.Sorted(maps.Keys(offered[at].Args)) {
+			if _, given := st.Args[name]; !given && offered[at].Args[name].Required {
+				return &node.Error{Op: "RunStep", Node: n.UUID, Kind: node.Unsupported, Text: fmt.Sprintf(
+					"step %s.%s lacks the argument %.60q, which the agent requires: add it to args", st.Interface, st.Step, name)}
+			}
+		}
+	}
+	return nil
 }
 
 // agentSettings is the part of driver_info that configures in-band steps, such as the length of a burn-in. It omits the BMC's address and login.

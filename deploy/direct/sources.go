@@ -55,8 +55,11 @@ func (r *runner) CheckSources(ctx context.Context, n *node.Node, image bool) err
 		go func() { answers <- r.sources.check(ctx, key, source) }()
 	}
 	var missing error
+	if files["image_source"] != "" {
+		missing = r.sources.checkChecksum(ctx, n.InstanceInfo)
+	}
 	for range files {
-		missing = cmp.Or(missing, <-answers)
+		missing = cmp.Or(<-answers, missing)
 	}
 	return missing
 }
@@ -69,7 +72,7 @@ func (s *sources) check(ctx context.Context, key, source string) error {
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" {
 		return nil //nolint:nilerr // ValidateImage and the boot server say what is wrong with it
 	}
-	if at, ok := s.there.Load(source); ok && time.Since(at.(time.Time)) < sourceKnown {
+	if s.recent(source) {
 		return nil
 	}
 	status, _ := head(ctx, source)
@@ -80,6 +83,12 @@ func (s *sources) check(ctx context.Context, key, source string) error {
 		s.there.Store(source, time.Now())
 	}
 	return nil
+}
+
+// recent reports whether a check has succeeded lately.
+func (s *sources) recent(key string) bool {
+	at, ok := s.there.Load(key)
+	return ok && time.Since(at.(time.Time)) < sourceKnown
 }
 
 // head asks a server about a file. Status 0 means no answer, size -1 an unknown size.

@@ -6,18 +6,13 @@ package direct
 import (
 	"cmp"
 	"context"
-	"encoding/base64"
-	"errors"
 	"fmt"
 	"net/url"
 	"slices"
 
 	"ferrite/bmc"
-	"ferrite/deploy/configdrive"
 	"ferrite/node"
 )
-
-const bootcStep = "execute_bootc_install"
 
 // The other deploy interfaces clean and service as "direct" does, and install differently.
 var (
@@ -80,6 +75,9 @@ type customDeploy struct{ *runner }
 // ValidateImage accepts everything: only the site's steps know what they need.
 func (customDeploy) ValidateImage(*node.Node) error { return nil }
 
+// CachesImage is false: the steps fetch what they install.
+func (customDeploy) CachesImage(*node.Node) bool { return false }
+
 // CheckSources asks for the agent's files only.
 func (d customDeploy) CheckSources(ctx context.Context, n *node.Node, _ bool) error {
 	return d.runner.CheckSources(ctx, n, false)
@@ -91,40 +89,4 @@ func (d customDeploy) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResu
 		return bmc.StepResult{}, nil
 	}
 	return d.runner.RunStep(ctx, c)
-}
-
-type bootcDeploy struct{ customDeploy }
-
-// ValidateImage requires a container reference.
-func (bootcDeploy) ValidateImage(n *node.Node) error {
-	_, err := bootcArgs(n)
-	return err
-}
-
-// RunStep fills in the arguments of the installation.
-func (d bootcDeploy) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResult, error) {
-	if c.Step.Step == bootcStep {
-		args, err := bootcArgs(c.Node)
-		if err != nil {
-			return bmc.StepResult{}, err
-		}
-		c.Step.Args = args
-	}
-	return d.runner.RunStep(ctx, c)
-}
-
-func bootcArgs(n *node.Node) (map[string]any, error) {
-	source := str(n.InstanceInfo, "image_source")
-	if u, err := url.Parse(source); err != nil || u.Scheme != "oci" || u.Host == "" {
-		return nil, errors.New("instance_info has no container in image_source: wanted one like oci://registry.example/os/base:9")
-	}
-	args := map[string]any{"image_source": source, "configdrive": nil, "oci_pull_secret": nil}
-	if secret := str(n.InstanceInfo, "image_pull_secret"); secret != "" {
-		args["oci_pull_secret"] = base64.StdEncoding.EncodeToString([]byte(secret))
-	}
-	drive, err := configdrive.Pack(n.InstanceInfo["configdrive"], configdrive.Node{UUID: n.UUID, Name: n.Name})
-	if drive != "" {
-		args["configdrive"] = drive
-	}
-	return args, err
 }

@@ -1,0 +1,68 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package conductor
+
+import (
+	"crypto/md5"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strconv"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestStepsGetWhatTheAgentReads(t *testing.T) {
+	t.Parallel()
+	const drive, deploy = `,"configdrive":{"user_data":"#cloud-config"}`, `{"target":"active"}`
+	newFlowRig(t, 6, func(c *Config) {
+		c.Policy.Enabled["deploy"] = append(c.Policy.Enabled["deploy"], "bootc", "custom-agent")
+		c.Direct.Erasure.SecureATA, c.Direct.Erasure.RandomPasses = false, 3
+	}).together(map[string]func(flowRig){
+		"erase options": func(r flowRig) {
+			r.move(installable(r.t, r.c, r.bmcs, 0), "clean", stepsOf("clean", "deploy.erase_devices"), "manageable")
+			require.Equal(r.t, "shred passes=3 zeros=true", r.farm.Look(0).Disk.EraseMethod)
+		},
+		"a site's installer gets the config drive": func(r flowRig) {
+			r.move(r.available(1, "custom-agent"), "active", drive+stepsOf("deploy", `deploy.example_install,"args":{},"priority":80`), "active", `"configdrive":"******"`)
+			require.NotEmpty(r.t, r.farm.Look(1).Disk.ConfigDrive)
+		},
+		"custom-agent adds no arguments to write_image": func(r flowRig) {
+			r.move(r.available(5, "custom-agent"), "active", stepsOf("deploy", `deploy.write_image,"args":{},"priority":80`), "deploy failed", "wanted image_info")
+		},
+		"bootc": func(r flowRig) {
+			name := r.available(2, "bootc")
+			r.set(name, "/instance_info", `{"image_source":"oci://registry.example/os:9","image_pull_secret":"me:pw","bootc_tpm2_luks":"False"}`)
+			r.move(name, "active", drive, "active")
+			require.False(r.t, r.farm.Look(2).Disk.Encrypted)
+			require.Equal(r.t, "config-2", r.farm.Look(2).Disk.DriveLabel)
+			r.move(name, "service", stepsOf("service", `deploy.execute_bootc_install,"args":{"image_source":"oci://registry.example/os:10"}`), "active")
+			require.Equal(r.t, "oci://registry.example/os:10", r.farm.Look(2).Disk.Image)
+		},
+		"a missing argument stops the first step": func(r flowRig) {
+			name := installable(r.t, r.c, r.bmcs, 3)
+			r.set(name, "/raid_interface", `"agent"`)
+			r.move(name, "adopt", "", "active")
+			r.move(name, "service", stepsOf("service", "raid.delete_configuration", "raid.apply_configuration"), "service failed", "lacks the argument", `"maintenance":false`)
+			r.did(3, "")
+		},
+		"MD5": func(r flowRig) {
+			name, sum := r.available(4, "direct"), fmt.Sprintf("%x", md5.Sum([]byte("disk")))
+			files := http.NewServeMux()
+			files.HandleFunc("/a.raw", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "disk") })
+			files.HandleFunc("/MD5SUMS", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, sum, "a.raw") })
+			s := httptest.NewServer(files)
+			defer s.Close()
+			r.set(name, "/instance_info/image_source", strconv.Quote(s.URL+"/a.raw"))
+			for checksum, reason := range map[string]string{s.URL + "/MD5SUMS": "holds an MD5", s.URL + "/none": "says 404", "md5:" + sum: "hexadecimal"} {
+				r.set(name, "/instance_info/image_checksum", strconv.Quote(checksum))
+				r.want(400, "PUT", "nodes/"+name+"/states/provision", deploy, reason)
+			}
+			r.set(name, "/instance_info/image_checksum", strconv.Quote(sum))
+			r.move(name, "active", "", "active")
+			require.True(r.t, r.farm.Look(4).Disk.Checked)
+		},
+	})
+}
