@@ -51,7 +51,13 @@ func TestProposerAndFollowersReadTheSameNode(t *testing.T) { // L4
 	}
 	values := []any{
 		nil, true, "", "\xff", "<\u2028>", "ferrite-sealed:2:x", "https://u:p@host/", 7, 1<<53 + 1, int64(7), 0.1, float64(1 << 62), json.Number("1.50"),
-		[]any(nil), []any{}, []string{"a"}, map[string]any(nil), map[string]any{}, map[string]string{"a": "b"}, node.PowerOn,
+		[]any(nil),
+		[]any{},
+		[]string{"a"},
+		map[string]any(nil),
+		map[string]any{},
+		map[string]string{"a": "b"},
+		node.PowerOn,
 	}
 	changes := []func(*node.Node){
 		func(n *node.Node) { n.Extra["deep"] = deep },
@@ -60,7 +66,9 @@ func TestProposerAndFollowersReadTheSameNode(t *testing.T) { // L4
 		func(n *node.Node) { n.Paused.Till = time.Now() },
 		func(n *node.Node) { n.Paused.Till = time.Now().UTC() },
 		func(n *node.Node) { n.Paused, n.Traits, n.Extra, n.Interfaces = &node.Intent{}, nil, nil, nil },
-		func(n *node.Node) { n.Intent.Steps, n.Traits, n.Extra = []node.StepSpec{}, []string{}, map[string]any{} },
+		func(n *node.Node) {
+			n.Intent.Steps, n.Traits, n.Extra = []node.StepSpec{}, []string{}, map[string]any{}
+		},
 	}
 	for _, v := range values {
 		for _, key := range []string{"a", "password", "\xff"} {
