@@ -84,6 +84,7 @@ func (f *Fleet) Close() {
 			f.system.Root.Stop(pid)
 		}
 		close(f.closed)
+		f.workers.close()
 		f.system.Shutdown()
 	})
 }

@@ -28,7 +28,7 @@ func (f *Fleet) run(self *actor.PID, n *node.Node, e node.Effect) {
 		return
 	}
 	f.stats.operations.Add(1)
-	go func() {
+	f.workers.Schedule(func() {
 		defer f.stats.operations.Add(-1)
 		if e.Hold > 0 && !f.sleep(e.Hold) { // S11: all at the same time, however many were taken over
 			f.settled(o)
@@ -62,7 +62,7 @@ func (f *Fleet) run(self *actor.PID, n *node.Node, e node.Effect) {
 		failpoint("after-reply", n.UUID)
 		o.leave = f.queueOutcome(n, e)
 		f.report(n.UUID, self, o, o)
-	}()
+	})
 }
 
 // perform does the effect. finished false means that shutdown came first and nothing is to be reported.

@@ -48,6 +48,7 @@ type Fleet struct {
 	lineRetries sync.Map // operation id -> context.CancelFunc
 	parentIndex parentIndex
 	turns       turns
+	workers     dispatcher
 	flows       flowGate
 	agentCalls  flowGate
 	newFlows    flowGate
@@ -75,7 +76,7 @@ func New(cfg Config) *Fleet {
 		return slog.New(slog.DiscardHandler) // protoactor's own log lines add nothing to ours
 	}), actor.WithDeadLetterThrottleInterval(time.Millisecond)) // its goroutine must not outlive Close
 	f.props = actor.PropsFromProducer(func() actor.Actor { return &nodeActor{f: f} }, actor.WithMailbox(actor.UnboundedLockfree()),
-		actor.WithDispatcher(&dispatcher{work: make(chan func()), closed: f.closed}))
+		actor.WithDispatcher(&f.workers))
 	f.sweep = newSweep(f)
 	f.parentIndex.orphans = make(chan struct{}, 1)
 	f.flows, f.agentCalls, f.newFlows = newFlowGate(), newFlowGate(), newFlowGate()

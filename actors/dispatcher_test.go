@@ -1,0 +1,33 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package actors
+
+import (
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestWorkNeverWaitsForAWorkerAndIdleOnesEnd(t *testing.T) {
+	t.Parallel()
+	var d dispatcher
+	defer d.close()
+	for range 2 { // the second burst meets the workers of the first
+		const burst = 3 * maxIdleWorkers
+		var started, ended sync.WaitGroup
+		started.Add(burst)
+		ended.Add(burst)
+		for range burst {
+			d.Schedule(func() { started.Done(); started.Wait(); ended.Done() })
+		}
+		ended.Wait()
+	}
+	require.Eventually(t, func() bool {
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		return len(d.idle) == 0 && !d.dismissing
+	}, time.Minute, 50*time.Millisecond)
+}
