@@ -17,6 +17,14 @@ var secretWords = []string{
 	"configdrive", // user data: may hold passwords and keys
 }
 
+// secretWordsByInitial lets SecretKey, which sees every key of every stored node, read a key once instead of once for each word.
+var secretWordsByInitial = func() (index [256][]string) {
+	for _, w := range secretWords {
+		index[w[0]] = append(index[w[0]], w)
+	}
+	return index
+}()
+
 // SecretKey reports whether the value under this key of a node's object fields is secret: sealed at rest (L3) and masked in responses,
 // logs and notifications.
 func SecretKey(key string) bool {
@@ -24,9 +32,11 @@ func SecretKey(key string) bool {
 		return true
 	}
 	key = strings.ToLower(key)
-	for _, w := range secretWords {
-		if strings.Contains(key, w) {
-			return true
+	for i := range len(key) - 1 {
+		for _, w := range secretWordsByInitial[key[i]] {
+			if key[i+1] == w[1] && strings.HasPrefix(key[i:], w) {
+				return true
+			}
 		}
 	}
 	return false

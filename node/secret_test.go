@@ -5,8 +5,19 @@ package node
 
 import (
 	"reflect"
+	"strings"
 	"testing"
 )
+
+func TestSecretWordsAreFoundAnywhere(t *testing.T) {
+	for _, w := range secretWords {
+		for _, key := range []string{w, "x_" + w, w + "_x", w[:2] + w, "ä" + strings.ToUpper(w)} {
+			if !SecretKey(key) {
+				t.Errorf("%q is not taken for a secret", key)
+			}
+		}
+	}
+}
 
 func TestSecretKey(t *testing.T) {
 	for key, want := range map[string]bool{
