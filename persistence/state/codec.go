@@ -115,6 +115,9 @@ func sealNode(c *Codec, id string, v any) (any, error) {
 	for _, o := range operations(n) {
 		o.i.Steps = append([]node.StepSpec(nil), o.i.Steps...)
 		for i := range o.i.Steps {
+			if len(o.i.Steps[i].Args) == 0 {
+				continue
+			}
 			sealed, err := c.Ring.SealMap(id, o.step(i), o.i.Steps[i].Args)
 			if err != nil {
 				return nil, err

@@ -9,16 +9,24 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
 )
 
 // readBack returns the value that every member will decode from data, the encoding of p (L4). An operation rewrites its node many times, so
-// such a node is copied if JSON would not alter it. A node at rest is always decoded, which interns its strings.
+// such a node and its timeline records are copied if JSON would not alter them. A node at rest is always decoded, which interns its strings.
 func (c *Codec) readBack(p persistence.Put, data []byte) (any, error) {
-	if n, ok := p.Value.(*node.Node); ok && (n.Intent != nil || n.Paused != nil) {
-		if copied, ok := copyNode(n); ok {
-			return copied, nil
+	switch v := p.Value.(type) {
+	case *node.Node:
+		if v.Intent != nil || v.Paused != nil {
+			if copied, ok := copyNode(v); ok {
+				return copied, nil
+			}
+		}
+	case *inventory.TimelineRecord:
+		if copied := *v; detach(reflect.ValueOf(&copied).Elem()) {
+			return &copied, nil
 		}
 	}
 	return c.Decode(p.Key, data)

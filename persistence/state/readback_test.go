@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/storetest"
@@ -24,8 +25,11 @@ func fullNode() *node.Node {
 }
 
 func requireReadsAsDecoded(t require.TestingT, c *Codec, n *node.Node) {
-	put := persistence.Put{Key: persistence.Key{Kind: persistence.KindNode, ID: n.UUID}, Value: n}
-	data, err := c.Encode(put.Key, n)
+	requirePutReadsAsDecoded(t, c, persistence.Put{Key: persistence.Key{Kind: persistence.KindNode, ID: n.UUID}, Value: n})
+}
+
+func requirePutReadsAsDecoded(t require.TestingT, c *Codec, put persistence.Put) {
+	data, err := c.Encode(put.Key, put.Value)
 	require.NoError(t, err)
 	want, errDecode := c.Decode(put.Key, data)
 	got, err := c.readBack(put, data)
@@ -86,4 +90,19 @@ func TestProposerAndFollowersReadTheSameNode(t *testing.T) { // L4
 		n.Extra[rapid.String().Draw(t, "key")] = rapid.OneOf(rapid.Float64().AsAny(), rapid.Int().AsAny(), rapid.String().AsAny()).Draw(t, "value")
 		requireReadsAsDecoded(t, c, n)
 	})
+}
+
+func TestProposerAndFollowersReadTheSameTimeline(t *testing.T) { // L4
+	c := testCodec(t, storetest.GoldenKey)
+	full := &inventory.TimelineRecord{}
+	setAll(reflect.ValueOf(full).Elem(), "timeline")
+	for _, record := range []*inventory.TimelineRecord{
+		full,
+		{},
+		{At: time.Now()},
+		{At: time.Now().UTC(), Events: []inventory.TimelineEvent{}},
+		{Events: []inventory.TimelineEvent{{}, {Text: "\xff"}}},
+	} {
+		requirePutReadsAsDecoded(t, c, persistence.Put{Key: persistence.Key{Kind: persistence.KindTimeline, ID: "n/1"}, Value: record})
+	}
 }
