@@ -35,3 +35,13 @@ func TestWaitSaysWhyAConductorIsStarting(t *testing.T) {
 	assert.Equal(t, "c1 is starting; no quorum: c1 waits for 2 more", withQuorumAdvice(lacking(s, nil), s, normalStart))
 	assert.Equal(t, "c1 is starting", withQuorumAdvice(lacking(s, nil), s, 0))
 }
+
+func TestExplainTellsARefusedTokenFromAMissingOne(t *testing.T) {
+	refused := &client.Error{Status: 401, Text: "The request you have made requires authentication."}
+	t.Setenv("FERRITE_API_TOKEN", "")
+	require.ErrorContains(t, explain(refused, &apiFlags{}), "authentication: sign in with --user")
+	t.Setenv("FERRITE_API_TOKEN", "old")
+	err := explain(refused, &apiFlags{})
+	require.ErrorContains(t, err, "may have expired")
+	assert.Equal(t, 401, client.Status(err))
+}

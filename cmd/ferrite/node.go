@@ -206,7 +206,7 @@ func explain(err error, a *apiFlags) error {
 	case err == nil:
 		return nil
 	case status == 401:
-		return fmt.Errorf("%w: sign in with --user and --password-file, or FERRITE_API_USER and FERRITE_API_PASSWORD; with Keystone set FERRITE_API_TOKEN", err)
+		return reworded{err, strings.TrimSuffix(err.Error(), ".") + ": " + howToSignIn()}
 	case isMissing(err):
 		return fmt.Errorf("%w: \"ferrite node list\" shows what there is", err)
 	case errors.As(err, new(x509.UnknownAuthorityError)):
@@ -233,6 +233,14 @@ type reworded struct {
 
 func (e reworded) Error() string { return e.text }
 func (e reworded) Unwrap() error { return e.cause }
+
+// howToSignIn is the advice after a 401. Keystone's tokens expire after an hour by default, so their users see it often.
+func howToSignIn() string {
+	if apiToken() != "" {
+		return `FERRITE_API_TOKEN was not accepted; it may have expired. Set it to a new one from "openstack token issue -f value -c id", or unset it if the conductor does not use Keystone`
+	}
+	return "sign in with --user and --password-file, or FERRITE_API_USER and FERRITE_API_PASSWORD; with Keystone set FERRITE_API_TOKEN"
+}
 
 // allRefused reports whether each of the joined errors is a refused connection.
 func allRefused(err error) bool {
