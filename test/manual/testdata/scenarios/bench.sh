@@ -5,6 +5,7 @@ cp -r /source/bench/results bench/
 bin/ferrite() {
   case $2 in
   scale) ferrite "$@" ;;
+  all) ferrite "$@" --quick ;;
   growth) ferrite "$@" --rounds 1 --sizes 100,200 ;;
   commit) ferrite "$@" --rounds 1 --for 200ms --calls 100 ;;
   api) ferrite "$@" --rounds 1 --bmcs 100 --for 200ms --watchers 5 ;;
@@ -14,8 +15,13 @@ bin/ferrite() {
   *) ferrite "$@" --rounds 1 --bmcs 30 ;;
   esac
 }
+# The hosts have no Go, so a target runs only its line that starts the binary.
+make() {
+  local recipe
+  recipe=$(command make --dry-run -C /source "$1" GO=true | grep '^bin/ferrite')
+  eval "$recipe"
+}
 @run SCALING.md
 @run PERFORMANCE.md
-@skip make bench => full sizes need half an hour on a quiet machine
 @skip make soak => it takes an hour; make test runs two minutes of it
-make --dry-run -C /source $(sed -nE 's/^ +make ([a-z-]+).*/\1/p' /source/docs/PERFORMANCE.md) GO=true >/dev/null
+command make --dry-run -C /source $(sed -nE 's/^ +make ([a-z-]+).*/\1/p' /source/docs/PERFORMANCE.md) GO=true >/dev/null

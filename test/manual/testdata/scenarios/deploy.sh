@@ -24,8 +24,7 @@ says active field web1 provision_state
 ferrite node provision undeploy web1 --wait
 ferrite node provision manage web1 --wait
 @run INSPECTION.md
-@skip baremetal node inventory => Debian's client is too old; the page names the request below
-says disks curl -H 'X-OpenStack-Ironic-API-Version: latest' $OS_ENDPOINT/v1/nodes/web1/inventory >/dev/null
+@edit curl => says disks curl
 @run STEPS.md
 eventually says raid_level field web1 raid_config
 

@@ -3,15 +3,8 @@ install_on c1
 ferrite sim --bmcs 2 --control 127.0.0.1:6231
 export FERRITE_API=http://127.0.0.2:6385
 ferrite serve --api-listen 127.0.0.2:6385
-cp /source/test/manual/testdata/ironic.conf .
-python3 -c 'from ironic.cmd.dbsync import main; main()' --config-file ironic.conf create_schema
-start_ironic() {
-  setsid python3 -c 'from ironic.cmd.singleprocess import main; main()' --config-file ironic.conf >/shared/ironic.log 2>&1 &
-  ironic_pid=$!
-  eventually says ipmi ironic drivers
-}
-ironic() { curl -H 'X-OpenStack-Ironic-API-Version: latest' "$OS_ENDPOINT/v1/$1" "${@:2}"; }
-start_ironic
+. /source/test/manual/testdata/ironic.sh
+new_ironic sqlite:////root/ironic.db
 for n in 1 2; do
   uuid=$(ironic nodes --json '{"name": "r07n0'$n'", "driver": "ipmi",
     "driver_info": {"ipmi_address": "127.1.0.'$n'", "ipmi_port": 6230, "ipmi_username": "admin", "ipmi_password": "password",
@@ -23,9 +16,7 @@ done
 eventually ironic nodes/r07n02/states/provision -X PUT --json '{"target": "provide"}'
 eventually says '"provision_state": "available' ironic nodes/r07n02/states
 
-@run MIGRATING.md sqlite3
-@skip mysql => this Ironic uses SQLite; TestEveryExportGivesTheSamePassword reads that format
-@skip psql => the same
+sqlite3 -csv -header ironic.db 'SELECT uuid, driver_info FROM nodes' >passwords.txt # exports.sh runs the page's block
 @run MIGRATING.md --dry-run
 @run MIGRATING.md moved to Ferrite
 @edit 40 => 02
@@ -36,7 +27,7 @@ ferrite node power on 'r07n[01-02]' --wait
 
 @run MIGRATING.md back in Ironic
 @edit 40 => 02
-kill -9 -- -$ironic_pid
+stop_ironic
 sed -i '/^\[conductor\]/a force_power_state_during_sync = false' ironic.conf
 start_ironic
 @run MIGRATING.md node adopt

@@ -12,13 +12,11 @@ notified signed-in
 close serve
 
 terminal nats 'Server is ready' /source/bin/nats-server --jetstream
-stream='{"name":"ironic","subjects":["ironic_versioned_notifications.>"]}'
-printf 'CONNECT {}\r\nSUB reply 1\r\nPUB $JS.API.STREAM.CREATE.ironic reply %d\r\n%s\r\n' ${#stream} "$stream" |
-  says created socat -t 5 - TCP:127.0.0.1:4222,shut-none
+install /source/bin/nats /usr/bin/
 @run NOTIFICATIONS.md --nats-jetstream
-@skip nats stream => Debian has no nats command; the request above does the same
 @run NOTIFICATIONS.md 10.0.0.3
 notified streamed
+says streamed nats stream get ironic --last-for 'ironic_versioned_notifications.>'
 ferrite node enroll 'n[1-200]' --driver fake-hardware --yes --fanout 1
 {
 @run NOTIFICATIONS.md replay
@@ -33,5 +31,3 @@ unset FERRITE_NOVA_PASSWORD
 export FERRITE_API_USER=ann FERRITE_API_PASSWORD=PASSWORD
 @run AUTH.md policy explain
 @edit ferrite policy => says 'bob: system member' fails ferrite policy
-@run AUTH.md openstack token
-@skip export => the hosts have no Keystone; TestKeystoneWithTheCLI passes a token this way
