@@ -113,6 +113,11 @@ func TestDoctor(t *testing.T) {
 	all, _ = s.examined("--name", "c2") // of other settings than the conductor's
 	want(t, all, map[string]string{"conductor: settings": `warn the conductor is "c1", by these settings it would be "c2"`})
 
+	all, _ = s.examined("--no-probe", "--data-dir", t.TempDir(), "--api", s.api)
+	if f := all["ports: api_listen"]; !strings.Contains(f.Do, "give doctor its --config") {
+		t.Errorf("%+v: wanted no advice to stop a healthy conductor", f)
+	}
+
 	s.p.signal(syscall.SIGTERM)
 	if code := s.p.exit(); code != 0 {
 		t.Fatalf("exit code %d", code)

@@ -192,6 +192,9 @@ func (e *examination) ports() {
 			e.add(areaPorts.OK(l[0], "%s%s", found, map[bool]string{true: ": the conductor"}[ours]))
 		case e.pid == 0 && e.up && e.api.derived:
 			e.add(areaPorts.Warn(l[0], found+", and no conductor uses "+e.cfg.DataDir, "the conductor of these settings there", "give doctor the settings that the conductor has (--data-dir, --config)"))
+		case p.Command == "ferrite":
+			e.add(areaPorts.Fail(l[0], found, "a free port, or the conductor of these settings there",
+				"to examine that conductor, give doctor its --config and --data-dir; to start another, choose another address by "+l[0]))
 		default:
 			e.add(areaPorts.Fail(l[0], found, "a free port, or the conductor there", "stop that process, or choose another address by "+l[0]))
 		}
