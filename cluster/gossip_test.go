@@ -283,13 +283,16 @@ func TestDeathLeaveAndReturn(t *testing.T) {
 		synctest.Wait()
 		gone := s.at["c3"]
 		delete(s.at, "c3")
-		took = s.until("all miss c3", bears(p), func() bool {
-			return !slices.ContainsFunc(s.names(), func(name string) bool { return slices.Contains(memberNames(s.at[name].View()), "c3") })
-		})
+		unaware := func() int {
+			return len(slices.DeleteFunc(s.names(), func(name string) bool { return !slices.Contains(memberNames(s.at[name].View()), "c3") }))
+		}
+		// The announcement goes to a few peers at random, so it rarely misses one. That one has to detect the departure.
+		took = s.until("all but one miss c3", bears(p), func() bool { return unaware() <= 1 })
 		if err := <-wait; err != nil || took >= bears(p) {
 			s.t.Errorf("c3 left: %v, seen after %s", err, took)
 		}
 		_ = gone.Close()
+		s.until("all miss c3", notices(p, 5), func() bool { return unaware() == 0 })
 		m, err := s.join("c3", "10.0.0.33:7946") // the same name on another host
 		if err != nil {
 			s.t.Fatal(err)
