@@ -38,7 +38,8 @@ for file:///PATH of a file on the conductors, the machines get the image from th
 The config drive is a file with an ISO 9660 image, plain or as gzip and base64; with a JSON object of meta_data, user_data,
 network_data and vendor_data; or with user data alone, which begins with "#cloud-config" or "#!".
 
-Nodes whose deploy interface writes nothing are refused. Repeat the command to retry failed nodes.`,
+Only nodes that are "available" or "deploy failed" are changed, so repeating the command retries the failed ones. Nodes in maintenance,
+and those whose deploy interface writes nothing, are refused.`,
 		Example: "  ferrite node deploy 'r07n[01-20]' --image http://images.example/debian.raw --wait\n" +
 			"  ferrite node deploy r07n09 --image http://images.example/debian.qcow2 --checksum http://images.example/SHA256SUMS\n" +
 			"  ferrite node deploy r07n09 --image http://images.example/debian.raw --config-drive user-data.yaml --wait",
@@ -104,6 +105,9 @@ func deployOne(ctx context.Context, api *client.Client, name string, image diskI
 	if n.DeployInterface == "fake" {
 		return notAsked{fmt.Errorf("its deploy interface is \"fake\", which writes nothing: wanted \"direct\": baremetal node set %s --deploy-interface direct", name)}
 	}
+	if err := deployable(n); err != nil {
+		return notAsked{err}
+	}
 	packed, err := configdrive.Pack(drive, configdrive.Node{UUID: n.UUID, Name: n.Name})
 	if err != nil {
 		return err
@@ -125,6 +129,17 @@ func deployOne(ctx context.Context, api *client.Client, name string, image diskI
 		more["configdrive"] = packed
 	}
 	return api.SetProvisionWith(ctx, n.UUID, "active", more)
+}
+
+// deployable refuses a node before its image is changed: instance_info records what a machine runs, and what a rebuild installs.
+func deployable(n *client.Node) error {
+	switch {
+	case n.ProvisionState != node.Available && n.ProvisionState != node.DeployFailed:
+		return fmt.Errorf("it is %q and was left alone: wanted %q or %q", n.ProvisionState, node.Available, node.DeployFailed)
+	case n.Maintenance:
+		return errors.New("it is in maintenance and was left alone")
+	}
+	return nil
 }
 
 // readDrive reads a config drive in any of the forms that users have it in; "" = none.

@@ -93,6 +93,10 @@ func (i *installing) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if name == "n3" {
 		n["deploy_interface"] = "fake"
 	}
+	if name == "running" {
+		n["provision_state"] = "active"
+	}
+	n["maintenance"] = name == "repaired"
 	if strings.Contains(i.asked[name], "active") {
 		i.looks[name]++
 		n["provision_state"], n["deploy_step"] = "deploying", map[string]any{"interface": "deploy", "step": "write_image"}
@@ -141,6 +145,21 @@ func TestNodesAreInstalledByOneCommand(t *testing.T) {
 	}
 	if api.asked["n3"] != "" {
 		t.Errorf("a node that nothing is written to was changed: %s", api.asked["n3"])
+	}
+}
+
+func TestARefusedDeploymentKeepsTheNodesImage(t *testing.T) {
+	api := &installing{looks: map[string]int{}, asked: map[string]string{}}
+	s := httptest.NewServer(api)
+	t.Cleanup(s.Close)
+	t.Setenv("FERRITE_API", s.URL)
+	var out bytes.Buffer
+	root := newRoot()
+	root.SetOut(&out)
+	root.SetErr(io.Discard)
+	root.SetArgs([]string{"node", "deploy", "running", "repaired", "--image", images(t, map[string]string{"/disk.raw": "a disk"}) + "/disk.raw"})
+	if err := root.ExecuteContext(t.Context()); err == nil || strings.Count(out.String(), "was left alone") != 2 || len(api.asked) > 0 {
+		t.Errorf("%v: %s; sent %q", err, out.String(), api.asked)
 	}
 }
 
