@@ -98,8 +98,8 @@ func (r *request) outlastTakeover(try func() error) error {
 func (r *request) showToAgent(status int, n *node.Node, token string) {
 	r.json(status, wire.AppendValue(r.buffer(), map[string]any{
 		"node": map[string]any{
-			"uuid": n.UUID, "properties": plainObject(n.Properties), "instance_info": plainObject(node.Mask(n.InstanceInfo)),
-			"driver_internal_info": plainObject(node.Mask(n.DriverInternalInfo)),
+			"uuid": n.UUID, "properties": node.MaskForAnyone(n.Properties), "instance_info": node.MaskForAnyone(n.InstanceInfo),
+			"driver_internal_info": node.MaskForAnyone(n.DriverInternalInfo),
 			"links": []any{
 				map[string]any{"href": r.base + "/v1/nodes/" + n.UUID, "rel": "self"}, map[string]any{"href": r.base + "/nodes/" + n.UUID, "rel": "bookmark"},
 			},

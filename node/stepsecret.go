@@ -18,6 +18,11 @@ func MaskURLs(text string) string {
 	return urlQuery.ReplaceAllString(urlLogin.ReplaceAllString(text, "${1}"+Masked+"@"), "${1}"+Masked)
 }
 
+// MaskForAnyone is Mask for readers who have not signed in: it also masks the logins and queries of URLs.
+func MaskForAnyone(m map[string]any) map[string]any {
+	return Mask(shownArgument(m).(map[string]any))
+}
+
 // SecretSetting reports whether the name of a BIOS setting suggests a secret value.
 func SecretSetting(name string) bool {
 	return SecretKey(name) || strings.Contains(strings.ToLower(name), "pwd")
