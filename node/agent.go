@@ -93,7 +93,7 @@ func (m Heartbeat) Check(n *Node, now time.Time) (news bool, _ error) {
 // awaitsHeartbeat reports whether a heartbeat resumes or polls the node's operation.
 func (n *Node) awaitsHeartbeat() bool {
 	p := n.Paused
-	if n.Maintenance || n.Intent != nil || p == nil || n.ProvisionState.flow().inventory {
+	if n.Intent != nil || p == nil || n.Maintenance && !p.Stop || n.ProvisionState.flow().inventory {
 		return false
 	}
 	return p.Waits != WaitPerson && p.Waits != WaitFile && (p.Waits != WaitTime || seconds(p.Steps[0].Args) <= 0)

@@ -85,7 +85,7 @@ func (s *step) woken(m Done) (Decision, error) {
 	case m.Task != "" && p.Waits == WaitFile && s.mine(s.n.Owner): // no heartbeat will prompt the next poll
 		s.look(p)
 		return s.commit()
-	case !s.mine(s.n.Owner):
+	case !s.mine(s.n.Owner), s.n.pausedByMaintenance():
 		return Decision{}, nil
 	case m.Task != "":
 		return s.stillRunning(p)
@@ -96,6 +96,13 @@ func (s *step) woken(m Done) (Decision, error) {
 		return Decision{}, err
 	}
 	return operations[s.n.Intent.Verb].done(s, m)
+}
+
+// pausedByMaintenance reports whether news from the agent must not continue the flow (spec agent.md section 3): an operator may have set
+// maintenance to keep the next step from the disks. An abort still ends it.
+func (n *Node) pausedByMaintenance() bool {
+	p := n.Paused
+	return n.Maintenance && p != nil && !p.Stop && !n.ProvisionState.flow().inventory && (p.inBand() || p.Waits == WaitAgent)
 }
 
 // goOn resumes a paused operation.

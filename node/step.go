@@ -52,8 +52,10 @@ func (s *step) commit() (Decision, error) {
 	if f := fsm[s.n.ProvisionState]; !f.Wait && !f.Hold {
 		s.n.Paused = nil // the paused operation has resumed or was abandoned
 	}
-	if p := s.n.Paused; p != nil && s.n.Intent == nil && s.old.Intent != nil && s.old.Paused != nil {
-		s.look(p) // the awaited event may have arrived during another operation
+	if p := s.n.Paused; p != nil && s.n.Intent == nil && s.old.Paused != nil {
+		if s.old.Intent != nil || s.old.pausedByMaintenance() && !s.n.pausedByMaintenance() {
+			s.look(p) // the awaited event may have arrived during another operation, or in maintenance
+		}
 	}
 	if !s.n.Maintenance {
 		s.n.DriverInternalInfo = Without(s.n.DriverInternalInfo, unfinishedTask)
