@@ -292,10 +292,9 @@ var Options = []Option{
 var kinds = []string{"bios", "boot", "console", "deploy", "firmware", "inspect", "management", "network", "power", "raid", "rescue", "storage", "vendor"}
 
 func init() {
-	more := map[string]string{"deploy": "; only fake works yet, and writes nothing to the disk"}
 	for _, k := range kinds {
 		Options = append(Options,
-			Option{Key: "enabled_" + k + "_interfaces", Kind: List, Help: k + " interfaces that are served; others are not used, by nodes that have them already either (default: all that Ferrite knows)" + more[k]},
+			Option{Key: "enabled_" + k + "_interfaces", Kind: List, Help: k + " interfaces that are served; others are not used, by nodes that have them already either (default: all that Ferrite knows)"},
 			Option{Key: "default_" + k + "_interface", Kind: String, Help: k + " interface of a node that names none (default: the hardware type's)"})
 	}
 }
