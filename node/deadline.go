@@ -61,7 +61,7 @@ func (s *step) waited(p *Intent) (Decision, error) {
 	case p.inBand():
 		return s.probe(p)
 	case !p.Sought.IsZero() && !p.onBMC():
-		return s.revive("it was looked for again, and has not been heard since")
+		return s.revive("a second lookup got no token, and no heartbeat followed: the agent has restarted, or another machine has the same MAC address")
 	case p.Waits == WaitAgent && s.env.Policy.BootRetry > 0 && p.Revived < mostRevived:
 		return s.revive("it was not heard " + s.env.Policy.BootRetry.String() + " after the machine was switched on")
 	}

@@ -96,7 +96,7 @@ func (s *step) lastSign(p *Intent) string {
 	case info[agentToken] != nil && info["agent_secret_token_pregenerated"] != true:
 		return "the agent has looked its node up, but sent no heartbeat: look at its log on the machine's console"
 	case p.Seen.Stage >= BootRamdisk:
-		return fmt.Sprintf("no %s %s after the ramdisk was fetched by %s: check route and TLS to the API", next, since(p.Seen.At), p.Seen.From)
+		return fmt.Sprintf("no %s %s after the ramdisk was fetched by %s: check route and TLS to the API, and the ramdisk's URL", next, since(p.Seen.At), p.Seen.From)
 	case p.Seen.Stage == BootScript:
 		return fmt.Sprintf("no request for the ramdisk %s after the boot script was fetched by %s: check boot_url and the kernel's URL", since(p.Seen.At), p.Seen.From)
 	default:
