@@ -66,7 +66,7 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 	}
 	if _, ok := m.(node.SetProvision); ok {
 		x.InspectInvalid, x.RescueInvalid = f.agentInvalid(n, "inspect"), f.agentInvalid(n, "rescue")
-		x.Templates = f.templates(n)
+		x.Templates, x.TemplateInvalid = f.templates(n)
 	}
 	if _, ok := m.(node.SetConsole); ok {
 		x.ConsoleInvalid = f.infoInvalid(n, "console")
@@ -121,19 +121,23 @@ func with(n *node.Node, p node.SetProvision) *node.Node {
 	return n
 }
 
-// templates are the steps of the deploy templates that an instance's traits name.
-func (f *Fleet) templates(n *node.Node) (steps []node.StepSpec) {
+// templates are the steps of the deploy templates that an instance's traits name. The node's own traits say which of them it allows.
+func (f *Fleet) templates(n *node.Node) (steps []node.StepSpec, invalid string) {
 	traits, _ := n.InstanceInfo["traits"].([]any)
 	if len(traits) == 0 {
-		return nil
+		return nil, ""
 	}
 	persistence.Each(f.cfg.Store, 0, "", func(t *inventory.DeployTemplate) bool {
-		if slices.Contains(traits, any(t.Name)) {
+		switch {
+		case !slices.Contains(traits, any(t.Name)):
+		case slices.Contains(n.Traits, t.Name):
 			steps = append(steps, t.Steps...)
+		default:
+			invalid = "instance_info asks for deploy template " + t.Name + ", but the node lacks that trait. To allow it: baremetal node add trait " + n.UUID + " " + t.Name
 		}
-		return true
+		return invalid == ""
 	})
-	return steps
+	return steps, invalid
 }
 
 func text(err error) string {
@@ -173,6 +177,8 @@ func (f *Fleet) validity(n *node.Node, kind string, x node.Facts) node.Validity 
 		return bad(x.ManagementInvalid)
 	case f.infoInvalid(n, kind) != "":
 		return bad(f.infoInvalid(n, kind))
+	case kind == "deploy" && x.TemplateInvalid != "":
+		return bad(x.TemplateInvalid)
 	case kind == "boot" && f.skills.Of(n, "deploy").Pretends: // such a deployment boots nothing
 		return node.Validity{OK: true}
 	case kind == "deploy" && f.skills.Of(n, kind).Pretends:

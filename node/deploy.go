@@ -16,7 +16,7 @@ func (s *step) startDeploy(op string, m SetProvision) error {
 	if d := s.env.Facts.Drivers; !d.Serves(n, "deploy") {
 		return refuse(op, n, Invalid, "Failed to validate deploy or power info for node %s. Error: %s", n.UUID, d.unbuilt(n, "deploy"))
 	}
-	if r := s.env.Facts.PowerInvalid; r != "" {
+	if r := cmp.Or(s.env.Facts.PowerInvalid, s.env.Facts.TemplateInvalid); r != "" {
 		return refuse(op, n, Invalid, "Failed to validate deploy or power info for node %s. Error: %s", n.UUID, r)
 	}
 	if m.Configdrive != nil {

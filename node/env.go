@@ -72,6 +72,7 @@ type Facts struct {
 	RamdiskInvalid    string         // why no agent can be booted on the machine, "" = one can
 	ImageInvalid      string         // SetProvision: what is wrong with the image that the instance names, "" = nothing
 	Templates         []StepSpec     // SetProvision: steps of the deploy templates that the instance's traits name
+	TemplateInvalid   string         // SetProvision: why the node does not allow one of them; "" = it does
 	InspectInvalid    string         // SetProvision: why no inspection ramdisk can be booted, "" = one can
 	RescueInvalid     string         // likewise for rescue
 	Findings          *Findings      // result of hooks and rules for the inspection in the message; nil = it has none

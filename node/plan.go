@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // plan builds the step list from the agent's steps. Automated cleaning runs those with a priority; a user's list is completed with the
@@ -47,6 +48,10 @@ func (s *step) plan(i *Intent, offered []StepSpec) error {
 		}
 	}
 	i.Steps = append(slices.Clone(done), inOrder(append(more, rest...))...)
+	if s.n.ProvisionState == Cleaning && !slices.ContainsFunc(i.Steps, func(st StepSpec) bool { return strings.HasPrefix(st.Step, "erase_devices") }) {
+		s.history(cleaning.history, "The disks may keep their data: this cleaning has no erase_devices step. Check deploy.erase_devices_priority, "+
+			"deploy.erase_devices_metadata_priority and clean_step_priority_override.", false)
+	}
 	return afterTheAgent(i.Steps)
 }
 
