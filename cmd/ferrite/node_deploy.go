@@ -74,7 +74,9 @@ and those whose deploy interface writes nothing, are refused.`,
 				return fmt.Sprintf("mend what it says, then deploy '%s' again by the same command", hostrange.Fold(failed))
 			}
 			return m.run(c, "deploy", names, func(ctx context.Context, name string) (string, error) {
-				if err := deployOne(ctx, api, name, image, given); err != nil {
+				if err := deployOne(ctx, api, name, image, given); errors.Is(err, errHasImage) {
+					return err.Error(), nil
+				} else if err != nil {
 					return "", explain(err, a)
 				}
 				if !m.wait {
@@ -96,6 +98,9 @@ and those whose deploy interface writes nothing, are refused.`,
 // notAsked is a failure before the request was sent, so the node's record does not explain it.
 type notAsked struct{ error }
 
+// errHasImage is no failure: a repeated command succeeds once its last failed node is installed.
+var errHasImage = errors.New("active with this image already")
+
 // deployOne sets a node's image and starts the deployment.
 func deployOne(ctx context.Context, api *client.Client, name string, image diskImage, drive any) error {
 	n, err := api.GetNode(ctx, name)
@@ -104,6 +109,9 @@ func deployOne(ctx context.Context, api *client.Client, name string, image diskI
 	}
 	if n.DeployInterface == "fake" {
 		return notAsked{fmt.Errorf("its deploy interface is \"fake\", which writes nothing: wanted \"direct\": baremetal node set %s --deploy-interface direct", name)}
+	}
+	if n.ProvisionState == node.Active && n.InstanceInfo["image_source"] == image.url && n.InstanceInfo["image_os_hash_value"] == image.sum {
+		return errHasImage
 	}
 	if err := deployable(n); err != nil {
 		return notAsked{err}

@@ -76,7 +76,8 @@ func TestWhatIsLearntOfAnImage(t *testing.T) {
 
 // installing is as much of the API as a deployment needs: n1 gets there in steps, n2 fails, n3 has no agent.
 type installing struct {
-	mu    sync.Mutex // guards below
+	image map[string]any // instance_info of the node "done"
+	mu    sync.Mutex     // guards below
 	looks map[string]int
 	asked map[string]string
 }
@@ -95,6 +96,9 @@ func (i *installing) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	if name == "running" {
 		n["provision_state"] = "active"
+	}
+	if name == "done" {
+		n["provision_state"], n["instance_info"] = "active", i.image
 	}
 	n["maintenance"] = name == "repaired"
 	if strings.Contains(i.asked[name], "active") {
@@ -149,7 +153,8 @@ func TestNodesAreInstalledByOneCommand(t *testing.T) {
 }
 
 func TestARefusedDeploymentKeepsTheNodesImage(t *testing.T) {
-	api := &installing{looks: map[string]int{}, asked: map[string]string{}}
+	image := images(t, map[string]string{"/disk.raw": "a disk"}) + "/disk.raw"
+	api := &installing{asked: map[string]string{}, image: map[string]any{"image_source": image, "image_os_hash_value": fmt.Sprintf("%x", sha256.Sum256([]byte("a disk")))}}
 	s := httptest.NewServer(api)
 	t.Cleanup(s.Close)
 	t.Setenv("FERRITE_API", s.URL)
@@ -157,8 +162,9 @@ func TestARefusedDeploymentKeepsTheNodesImage(t *testing.T) {
 	root := newRoot()
 	root.SetOut(&out)
 	root.SetErr(io.Discard)
-	root.SetArgs([]string{"node", "deploy", "running", "repaired", "--image", images(t, map[string]string{"/disk.raw": "a disk"}) + "/disk.raw"})
-	if err := root.ExecuteContext(t.Context()); err == nil || strings.Count(out.String(), "was left alone") != 2 || len(api.asked) > 0 {
+	root.SetArgs([]string{"node", "deploy", "running", "repaired", "done", "--image", image})
+	if err := root.ExecuteContext(t.Context()); err == nil || !strings.Contains(out.String(), "active with this image already: done") ||
+		strings.Count(out.String(), "was left alone") != 2 || len(api.asked) > 0 {
 		t.Errorf("%v: %s; sent %q", err, out.String(), api.asked)
 	}
 }
