@@ -72,6 +72,9 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 		x.ConsoleInvalid = f.infoInvalid(n, "console")
 	}
 	x.CleanSteps = f.cleanSteps(n)
+	if _, ok := m.(node.SetProvision); ok || n.ProvisionState == node.Deleting {
+		x.Runbook = f.cleaningRunbook(n)
+	}
 	if _, starts := m.(node.SetProvision); starts || n.Paused != nil || n.Intent != nil && len(n.Intent.Steps) > 0 {
 		x.ChildrenOn = f.childrenOn(n)
 	}

@@ -22,16 +22,10 @@ func (s *step) startProvide(op string, _ SetProvision) error {
 	if err := s.event("provide", true, ""); err != nil {
 		return err
 	}
-	s.openCleaning(s.autoSteps(), false)
+	var i Intent
+	s.planCleaning(&i)
+	s.openCleaning(i)
 	return nil
-}
-
-// autoSteps are the steps of automated cleaning, none where it is off (spec fsm.json automated_clean).
-func (s *step) autoSteps() []StepSpec {
-	if !s.autoCleans() {
-		return nil
-	}
-	return s.withAgent(s.driverCleanSteps(), stepEnd)
 }
 
 func (s *step) autoCleans() bool { return s.env.Policy.AutoCleans(s.n) }
@@ -45,8 +39,8 @@ func (p *Policy) AutoCleans(n *Node) bool {
 }
 
 // openCleaning starts the steps of a node that has just entered cleaning.
-func (s *step) openCleaning(steps []StepSpec, manual bool) {
-	i := Intent{Verb: VerbClean, Steps: steps, Manual: manual}
+func (s *step) openCleaning(i Intent) {
+	i.Verb = VerbClean
 	s.begin(i)
 	s.showStep(&i)
 }
@@ -65,7 +59,7 @@ func (s *step) startClean(op string, m SetProvision) error {
 	if !m.DisableRamdisk {
 		steps = s.withAgent(steps, stepEnd)
 	}
-	s.openCleaning(steps, true)
+	s.openCleaning(Intent{Steps: steps, Manual: true})
 	return nil
 }
 
@@ -85,6 +79,9 @@ const RequireCleaning = "require_cleaning"
 
 // canClean refuses to make a machine available uncleaned where the operator expects an agent to wipe it.
 func (s *step) canClean(op string) error {
+	if why := s.lacksRunbook(); why != "" {
+		return refuse(op, s.n, Invalid, "Node %s cannot be cleaned: %s.", s.n.UUID, why)
+	}
 	if !s.lacksRamdisk() {
 		return nil
 	}

@@ -73,7 +73,7 @@ func (s *step) reloadSteps(i *Intent) (Decision, error) {
 		return s.failFlow("", "Failed to %s node %s: its agent reported other hardware managers %d times. Check the ramdisk.", i.Verb, s.n.UUID, i.Replanned)
 	}
 	i.Task, i.Part = "", 0
-	if s.n.ProvisionState == Cleaning && !i.Manual {
+	if s.n.ProvisionState == Cleaning && !i.Manual && !i.Runbook {
 		i.Steps = append([]StepSpec{{Step: StepPlan}}, i.Steps...)
 	} else {
 		i.Steps = refreshed(i.Steps)

@@ -133,6 +133,7 @@ type Intent struct {
 	OffErr  string        `json:",omitzero"` // reboots: why it is not known that the machine was off before it was switched on again; "" = it was
 	Sync    bool          `json:",omitzero"` // opened by power sync: the failure counter is written with the result (P4)
 	Manual  bool          `json:",omitzero"` // manual cleaning: ends in manageable
+	Runbook bool          `json:",omitzero"` // automated cleaning: a runbook gave the steps, so the agent adds none
 	Steps   []StepSpec    // steps still to run, the running one first
 	Agent   bool          `json:",omitzero"` // flows: an agent that the machine boots does the work
 	Part    int           `json:",omitzero"` // number of finished parts of Steps[0]

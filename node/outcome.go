@@ -95,7 +95,11 @@ func (s *step) tornDown(m Done) (Decision, error) {
 	if s.lacksRamdisk() || s.autoCleans() && n.Intent.Agent && !n.Intent.Netboot && !s.agentWorks() {
 		return s.failFlow(Unsupported, "Failed to clean node %s on conductor %s: %s.", n.UUID, s.env.Self.Name, s.env.Facts.RamdiskInvalid)
 	}
-	n.Intent.Steps, n.Intent.Part = s.autoSteps(), 0
+	if why := s.lacksRunbook(); why != "" {
+		return s.failFlow(Unsupported, "Failed to clean node %s on conductor %s: %s.", n.UUID, s.env.Self.Name, why)
+	}
+	s.planCleaning(n.Intent)
+	n.Intent.Part = 0
 	n.Intent.Agent, n.Intent.Netboot = s.agentWorks(), false
 	s.showStep(n.Intent)
 	s.next(s.nextStep(n.Intent))

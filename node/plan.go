@@ -32,7 +32,7 @@ func (s *step) plan(i *Intent, offered []StepSpec) error {
 		}
 	}
 	_, again := done[0].Args["again"]
-	if operations[i.Verb].flow == servicing || i.Manual || again {
+	if operations[i.Verb].flow == servicing || i.Manual || i.Runbook || again {
 		i.Steps = append(slices.Clone(done), rest...)
 		return nil
 	}

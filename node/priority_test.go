@@ -21,7 +21,9 @@ func TestCleanStepPriorityOverride(t *testing.T) {
 	} {
 		story.env.Policy.CleanPriorities = strings.Fields(overrides)
 		s := &step{env: story.env, n: story.n}
-		i := &Intent{Verb: VerbClean, Steps: append([]StepSpec{{Step: StepPlan}}, s.autoSteps()...)}
+		i := &Intent{Verb: VerbClean}
+		s.planCleaning(i)
+		i.Steps = append([]StepSpec{{Step: StepPlan}}, i.Steps...)
 		if err := s.plan(i, offered); err != nil {
 			t.Fatal(err)
 		}

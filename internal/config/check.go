@@ -9,6 +9,7 @@ import (
 	"net"
 	"regexp"
 	"strconv"
+	"strings"
 )
 
 // settle gives unset settings the values that other settings imply.
@@ -33,6 +34,14 @@ var forms = []rule{
 		for _, entry := range c.Strings("clean_step_priority_override") {
 			if !stepPriority.MatchString(entry) {
 				return true, fmt.Sprintf("clean_step_priority_override has %q: wanted interface.step:priority, like deploy.erase_devices:0", entry)
+			}
+		}
+		return false, ""
+	},
+	func(c *Config) (bool, string) {
+		for _, entry := range c.Strings("automated_cleaning_runbook_by_resource_class") {
+			if class, name, _ := strings.Cut(entry, ":"); strings.TrimSpace(class) == "" || strings.TrimSpace(name) == "" {
+				return true, fmt.Sprintf("automated_cleaning_runbook_by_resource_class has %q: wanted class:runbook, like gpu:CUSTOM_WIPE_GPU", entry)
 			}
 		}
 		return false, ""
