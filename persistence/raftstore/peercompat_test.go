@@ -52,7 +52,9 @@ func TestANewcomerOfAnotherVersionEnds(t *testing.T) { // L1
 			t.Errorf("the caller hears %s", got)
 		}
 	}
-	if n := strings.Count(c.logs.String(), `msg="a conductor is refused" me=c1`); n != 1 {
+	lines := func() int { return strings.Count(c.logs.String(), `msg="a conductor is refused" me=c1`) }
+	c.eventually("the line, which may follow the answer", func() bool { return lines() > 0 })
+	if n := lines(); n != 1 {
 		t.Errorf("%d lines, wanted one\n%s", n, c.logs)
 	}
 	ended := opened(newcomer(c))
