@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -120,7 +121,9 @@ func (c *committer) send() {
 		}
 		var to *line
 		if c.s.port != nil && !c.s.leading() {
-			to = c.s.toLeader(c.s.life, leaderWait)
+			if group = refuseForeign(group); len(group) > 0 {
+				to = c.s.toLeader(c.s.life, leaderWait)
+			}
 		}
 		went := group[:0]
 		for _, p := range group {
@@ -131,6 +134,17 @@ func (c *committer) send() {
 		}
 		c.inflight <- went
 	}
+}
+
+// refuseForeign answers other members' proposals at once, and returns the rest. During a handover the old and the new leader forward
+// to each other; if these refusals were settled in order, each would wait behind a write that waits for the other.
+func refuseForeign(group []*proposal) []*proposal {
+	return slices.DeleteFunc(group, func(p *proposal) bool {
+		if p.foreign {
+			p.done(0, errNotLeader)
+		}
+		return p.foreign
+	})
 }
 
 // take waits for proposals; nil = closed and nothing left.

@@ -5,10 +5,16 @@ package raftstore
 
 import (
 	"bytes"
+	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
+	"github.com/stretchr/testify/require"
+
+	"ferrite/persistence"
 	"ferrite/persistence/seal"
 )
 
@@ -39,4 +45,22 @@ func FingerprintOf(t *testing.T, key []byte) string {
 		t.Fatal(err)
 	}
 	return f
+}
+
+// IsRefusedAsNoLeader forwards a transaction to a member, and reports whether it answers that it does not lead.
+func IsRefusedAsNoLeader(ctx context.Context, t *testing.T, from, to *Store, tx persistence.Tx) bool {
+	t.Helper()
+	e, err := from.Codec.Prepare(tx)
+	require.NoError(t, err)
+	require.NoError(t, e.Stamp(time.Now()))
+	data, err := e.Pack()
+	require.NoError(t, err)
+	l, err := from.port.open(string(to.id), time.Minute)
+	require.NoError(t, err)
+	defer l.end()
+	answer, err := l.ask(ctx, callPropose, data)
+	if err == nil {
+		_, err = decodeOutcome(answer)
+	}
+	return errors.Is(err, errNotLeader)
 }

@@ -256,6 +256,22 @@ func TestTheLogGoesOnWithoutItsLeader(t *testing.T) {
 	}
 }
 
+// During a handover, the old and the new leader forward writes to each other. If a refusal waited behind a member's own writes, each
+// would wait for the other.
+func TestAFollowerRefusesAWriteWhileItsOwnWait(t *testing.T) {
+	c := newCrowd(t)
+	leader, follower := c.join("c1", true), c.join("c2", false)
+	waiting, release := make(chan struct{}), make(chan struct{})
+	defer close(release)
+	follower.Submit(putSetting("own", "x", 0), func(node.Rev, error) { close(waiting); <-release })
+	<-waiting
+	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	defer cancel()
+	if !raftstore.IsRefusedAsNoLeader(ctx, t, leader, follower, putSetting("other", "x", 0)) {
+		t.Error("no refusal while the follower's own write is not settled")
+	}
+}
+
 // Many writers of all members, while the leader changes: each acknowledged write is there once.
 func TestWritesSurviveElections(t *testing.T) {
 	c := newCrowd(t)

@@ -199,7 +199,7 @@ func (p *port) serve(c net.Conn) {
 					_ = c.Close()
 				}
 			})}
-			if p.s.committer == nil || p.s.committer.add(pr) != nil {
+			if p.s.committer == nil || !p.s.leading() || p.s.committer.add(pr) != nil { // see refuseForeign
 				p.s.Discard(e)
 				reply(corr, encodeOutcome(0, errNotLeader))
 			}
