@@ -5,7 +5,7 @@ cp -r /source/bench/results bench/
 bin/ferrite() {
   case $2 in
   scale) ferrite "$@" ;;
-  all) ferrite "$@" --quick --compare '' ;; # no quick result is kept
+  all) ferrite bench all --quick ;; # without --compare, for no quick result is kept
   growth) ferrite "$@" --rounds 1 --sizes 100,200 ;;
   commit) ferrite "$@" --rounds 1 --for 200ms --calls 100 ;;
   api) ferrite "$@" --rounds 1 --bmcs 100 --for 200ms --watchers 5 ;;
