@@ -30,6 +30,7 @@ type api struct {
 
 	mu      sync.Mutex // guards below
 	tokens  map[string]string
+	cycles  map[string]string // by MAC: the end of its token, which grows with each power cycle
 	beats   map[string][]beat
 	asked   map[string]int
 	answers map[string]int // status of the next answer by path, once
@@ -48,7 +49,7 @@ type beat struct {
 const someToken = "0123456789012345678901234567890123456789-"
 
 func newAPI(t testing.TB) *api {
-	a := &api{t: t, tokens: map[string]string{}, beats: map[string][]beat{}, asked: map[string]int{}, answers: map[string]int{}, beaten: make(chan beat, 10000)}
+	a := &api{t: t, tokens: map[string]string{}, cycles: map[string]string{}, beats: map[string][]beat{}, asked: map[string]int{}, answers: map[string]int{}, beaten: make(chan beat, 10000)}
 	a.Server = httptest.NewServer(http.HandlerFunc(a.serve))
 	t.Cleanup(a.Close)
 	a.script = "#!ipxe\n:go\nimgfree\nkernel " + a.URL + "/kernel ipa-api-url=" + a.URL + " BOOTIF=${mac} initrd=ramdisk || goto again\n" +
@@ -81,7 +82,7 @@ func (a *api) serve(w http.ResponseWriter, r *http.Request) {
 		mac := r.URL.Query().Get("addresses")
 		token := a.tokens[mac]
 		if token == "" {
-			token = someToken + mac
+			token = someToken + mac + a.cycles[mac]
 			a.tokens[mac] = token
 		} else {
 			token = masked
@@ -108,20 +109,23 @@ func (a *api) powerCycled(mac string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	delete(a.tokens, mac)
+	a.cycles[mac] += "-again"
 }
 
 func (a *api) set(change func()) { a.mu.Lock(); defer a.mu.Unlock(); change() }
 
 func (a *api) count(request string) int { a.mu.Lock(); defer a.mu.Unlock(); return a.asked[request] }
 
-// next is the next heartbeat of a machine.
+// next is the next heartbeat of a machine since its last power cycle; earlier ones may still be queued.
 func (a *api) next(mac string) beat {
 	a.t.Helper()
 	timeout := time.After(20 * time.Second)
+	var cycle string
+	a.set(func() { cycle = a.cycles[mac] })
 	for {
 		select {
 		case b := <-a.beaten:
-			if b.UUID == nodeOf(mac) {
+			if b.UUID == nodeOf(mac) && strings.HasSuffix(b.Token, cycle) {
 				return b
 			}
 		case <-timeout:

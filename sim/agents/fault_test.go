@@ -106,6 +106,7 @@ func TestFaults(t *testing.T) {
 			if _, err := a.Commands(t.Context()); !agent.Is(err, agent.Broken) {
 				t.Errorf("%v, wanted no proper answer", err)
 			}
+			r.until(0, "a heartbeat that stays queued", func(l Ledger) bool { return l.Heartbeats > 1 })
 			a = r.restart(0)
 			r.tell(a, "clean.execute_clean_step", sleepStep(0))
 			if said, err := a.Commands(t.Context()); err != nil || len(said.Commands) != 1 {
