@@ -54,6 +54,9 @@ func (s *Store) joinLog(servers []raft.Server) error {
 		case <-s.cfg.Net.Stop:
 			return fmt.Errorf("the log: stopped while waiting for it: %s", s.Members.WaitsFor())
 		case <-tell.C:
+			if s.Members.incompatible.has(otherCluster) {
+				s.Members.meet() // a member without a vote calls no voter, so it would count those of the other cluster as its own
+			}
 			if why := s.Members.WaitsFor(); s.logged.due(why) {
 				s.log.Warn("waiting for the log", "for", why)
 			}

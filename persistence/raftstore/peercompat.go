@@ -124,6 +124,18 @@ func (p *incompatiblePeers) forget(theirs hello) {
 	delete(p.by, theirs.Name)
 }
 
+// has reports whether any member is incompatible in this way.
+func (p *incompatiblePeers) has(kind int) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, peer := range p.by {
+		if peer.kind == kind {
+			return true
+		}
+	}
+	return false
+}
+
 // fatalIncompatibility returns why this conductor can never start, or nil. A member with a log does not give up on a peer of another
 // version, which may be upgraded next, nor at once on another cluster, since its own majority may still appear.
 func (ms *Members) fatalIncompatibility() error {

@@ -149,3 +149,25 @@ func TestARefusedVoterIsNotCounted(t *testing.T) { // L1
 		return strings.Contains(c1.Members.WaitsFor(), "c2 and c3: 1 of 3 voters are here, 2 are needed; c2 runs, but is incompatible")
 	})
 }
+
+// After a restore the voters' names belong to another cluster, of which only the leader calls a member that has no vote.
+func TestANonVoterOfAnotherClusterEnds(t *testing.T) { // L4
+	t.Parallel()
+	c := newCrowd(t)
+	old, _, _ := c.three()
+	c.commit(old, putSetting("cluster_id", "old", 0))
+	c4 := c.join("c4", false)
+	c.eventually("c4 has the id", func() bool { return settingOf(c4, "cluster_id") == "old" })
+	for _, name := range []string{"c4", "c3", "c2", "c1"} {
+		c.leave(name)
+	}
+	c.dirs["c1"], c.dirs["c2"], c.dirs["c3"] = "", "", ""
+	c.commit(c.join("c1", true), putSetting("cluster_id", "new", 0))
+	for _, name := range []string{"c2", "c3"} {
+		s := c.join(name, false)
+		c.eventually(name+" has the id", func() bool { return settingOf(s, "cluster_id") == "new" })
+	}
+	if why := c.refused("c4"); !strings.Contains(why, "a data folder of another cluster cannot join") {
+		t.Errorf("c4 ends with %q", why)
+	}
+}
