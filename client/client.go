@@ -53,6 +53,7 @@ type Client struct {
 	stale    func(time.Duration)         // may be nil
 	extended bool
 	fallback []string
+	ifMatch  string
 }
 
 // Option changes a Client in New.
@@ -135,6 +136,14 @@ func newHTTP(conns int) *http.Client {
 // Close closes idle connections.
 func (c *Client) Close() { c.http.CloseIdleConnections() }
 
+// IfMatch returns a client that shares c's connections and writes only to a record with this ETag, such as Node.ETag. Any other
+// version gives status 412. With "" it writes unconditionally.
+func (c *Client) IfMatch(etag string) *Client {
+	conditional := *c
+	conditional.ifMatch = etag
+	return &conditional
+}
+
 // call sends one request, with in as its JSON body (nil = none), and decodes the answer into out (nil = not wanted).
 // path is the escaped path from the root, with its query.
 func (c *Client) call(ctx context.Context, method, path string, in, out any) error {
@@ -192,6 +201,9 @@ func (c *Client) once(ctx context.Context, method, path string, body []byte, out
 	if body != nil {
 		q.Header.Set("Content-Type", "application/json")
 	}
+	if c.ifMatch != "" && method != http.MethodGet {
+		q.Header.Set("If-Match", c.ifMatch)
+	}
 	c.sign(q)
 	r, err := c.http.Do(q)
 	if err != nil {
@@ -212,6 +224,9 @@ func (c *Client) once(ctx context.Context, method, path string, body []byte, out
 	}
 	if err := json.Unmarshal(b, out); err != nil {
 		return fmt.Errorf("%s %s: wanted JSON, found %q: %w", method, path, clip(string(b)), err)
+	}
+	if n, ok := out.(*Node); ok {
+		n.ETag = r.Header.Get("ETag")
 	}
 	return nil
 }

@@ -79,6 +79,8 @@ type Node struct {
 	CreatedAt          *time.Time `json:"created_at"`
 	UpdatedAt          *time.Time `json:"updated_at"`
 	ProvisionUpdatedAt *time.Time `json:"provision_updated_at"`
+
+	ETag string `json:"-"` // the node's version, for Client.IfMatch; "" in lists
 }
 
 // NewNode is the body of CreateNode: empty fields get the server's defaults. Fields takes further ones by wire name.

@@ -11,6 +11,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
 	"strings"
 	"time"
@@ -38,7 +39,8 @@ for file:///PATH of a file on the conductors, the machines get the image from th
 The config drive is a file with an ISO 9660 image, plain or as gzip and base64; with a JSON object of meta_data, user_data,
 network_data and vendor_data; or with user data alone, which begins with "#cloud-config" or "#!".
 
-Only nodes that are "available" or "deploy failed" are changed, so repeating the command retries the failed ones. Nodes in maintenance,
+Only nodes that are "available" or "deploy failed" are changed, so repeating the command retries the failed ones. A node that is
+active with this image counts as done, whatever its config drive; "baremetal node rebuild" installs it again. Nodes in maintenance,
 and those whose deploy interface writes nothing, are refused.`,
 		Example: "  ferrite node deploy 'r07n[01-20]' --image http://images.example/debian.raw --wait\n" +
 			"  ferrite node deploy r07n09 --image http://images.example/debian.qcow2 --checksum http://images.example/SHA256SUMS\n" +
@@ -101,8 +103,21 @@ type notAsked struct{ error }
 // errHasImage is no failure: a repeated command succeeds once its last failed node is installed.
 var errHasImage = errors.New("active with this image already")
 
-// deployOne sets a node's image and starts the deployment.
+// deployTries is how often a node is read again because somebody else has changed it.
+const deployTries = 3
+
+// deployOne starts the deployment of a node. Of two commands with different images, one wins and the other leaves the node alone.
 func deployOne(ctx context.Context, api *client.Client, name string, image diskImage, drive any) error {
+	for range deployTries {
+		if err := deployUnchanged(ctx, api, name, image, drive); client.Status(err) != http.StatusPreconditionFailed {
+			return err
+		}
+	}
+	return notAsked{errors.New("somebody else keeps changing it, so it was not deployed")}
+}
+
+// deployUnchanged reads a node, sets its image and asks for "active". Each write fails if the node has changed since the request before.
+func deployUnchanged(ctx context.Context, api *client.Client, name string, image diskImage, drive any) error {
 	n, err := api.GetNode(ctx, name)
 	if err != nil {
 		return err
@@ -129,14 +144,14 @@ func deployOne(ctx context.Context, api *client.Client, name string, image diskI
 	if _, old := n.InstanceInfo["image_checksum"]; old { // left from another image
 		ops = append(ops, client.Op{Op: "remove", Path: "/instance_info/image_checksum"})
 	}
-	if _, err := api.Patch(ctx, n.UUID, ops...); err != nil {
+	if n, err = api.IfMatch(n.ETag).Patch(ctx, n.UUID, ops...); err != nil {
 		return err
 	}
 	more := map[string]any{}
 	if packed != "" {
 		more["configdrive"] = packed
 	}
-	return api.SetProvisionWith(ctx, n.UUID, "active", more)
+	return api.IfMatch(n.ETag).SetProvisionWith(ctx, n.UUID, "active", more)
 }
 
 // deployable refuses a node before its image is changed: instance_info records what a machine runs, and what a rebuild installs.

@@ -15,6 +15,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -166,6 +167,33 @@ func TestARefusedDeploymentKeepsTheNodesImage(t *testing.T) {
 	if err := root.ExecuteContext(t.Context()); err == nil || !strings.Contains(out.String(), "active with this image already: done") ||
 		strings.Count(out.String(), "was left alone") != 2 || len(api.asked) > 0 {
 		t.Errorf("%v: %s; sent %q", err, out.String(), api.asked)
+	}
+}
+
+// A rival's deployment begins after the command's first or second request. Whatever the command sends later must not take effect.
+func TestADeploymentLeavesTheNodeToAQuickerRival(t *testing.T) {
+	for _, rivalAfter := range []int64{1, 2} {
+		var requests atomic.Int64
+		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			state, version := "available", `"1"`
+			if requests.Add(1) > rivalAfter {
+				state, version = "deploying", `"2"`
+			}
+			if want := r.Header.Get("If-Match"); want != "" && want != version {
+				w.WriteHeader(http.StatusPreconditionFailed)
+				return
+			}
+			if r.Method != http.MethodGet && state == "deploying" {
+				t.Errorf("%s %s has changed the rival's node", r.Method, r.URL)
+			}
+			w.Header().Set("ETag", version)
+			_ = json.NewEncoder(w).Encode(map[string]any{"uuid": "n1", "provision_state": state})
+		}))
+		err := deployOne(t.Context(), client.New(s.URL), "n1", diskImage{}, nil)
+		s.Close()
+		if err == nil || !strings.Contains(err.Error(), `it is "deploying" and was left alone`) {
+			t.Errorf("rival after %d requests: %v", rivalAfter, err)
+		}
 	}
 }
 
