@@ -48,6 +48,10 @@ func lookUp(r *request) error {
 	if n == nil || !n.ProvisionState.MayLookUp() { // the same error for both, so that callers cannot enumerate nodes
 		return refuse(node.NotFound, "Resource could not be found.")
 	}
+	if r.minor() < agentTokenSince { // such a caller cannot present a token, and would take it from the agent that can
+		r.showToAgent(http.StatusOK, n, nil)
+		return nil
+	}
 	token, err := r.agentToken(n)
 	if err != nil {
 		return err
@@ -55,6 +59,9 @@ func lookUp(r *request) error {
 	r.showToAgent(http.StatusOK, n, token)
 	return nil
 }
+
+// agentTokenSince is the first microversion with agent tokens.
+const agentTokenSince = 62
 
 // agentToken issues the token for this boot, or node.Masked if it was issued already.
 func (r *request) agentToken(n *node.Node) (string, error) {
@@ -94,8 +101,8 @@ func (r *request) outlastTakeover(try func() error) error {
 	}
 }
 
-// showToAgent answers with the node and the agent's configuration.
-func (r *request) showToAgent(status int, n *node.Node, token string) {
+// showToAgent answers with the node and the agent's configuration. token is a string or nil.
+func (r *request) showToAgent(status int, n *node.Node, token any) {
 	r.json(status, wire.AppendValue(r.buffer(), map[string]any{
 		"node": map[string]any{
 			"uuid": n.UUID, "properties": node.MaskForAnyone(n.Properties), "instance_info": node.MaskForAnyone(n.InstanceInfo),
@@ -164,7 +171,7 @@ func heartbeat(r *request) error {
 		}
 		text[k] = s
 	}
-	for k, since := range map[string]int{"agent_version": 36, "agent_token": 62, "agent_verify_ca": 68, "agent_status": 72, "agent_status_message": 72} {
+	for k, since := range map[string]int{"agent_version": 36, "agent_token": agentTokenSince, "agent_verify_ca": 68, "agent_status": 72, "agent_status_message": 72} {
 		if text[k] != "" && since > r.minor() {
 			return invalid("Field %q not recognized in this API version: wanted 1.%d or later.", k, since)
 		}

@@ -20,6 +20,9 @@ func TestAnAgentIsKnownByItsToken(t *testing.T) {
 	w.owner.open = true
 	w.want(202, "PUT", "/v1/nodes/"+sampleNode+"/states/provision", `{"target":"active"}`)
 
+	if old := w.want(200, "GET", look+mac, "", "X-OpenStack-Ironic-API-Version: 1.61"); !strings.Contains(old.text, `"agent_token":null`) {
+		t.Errorf("a lookup from before tokens is told %s", old.text)
+	}
 	a := w.want(200, "GET", look+mac, "", as)
 	config, _ := a.get("config").(map[string]any)
 	token, _ := config["agent_token"].(string)
