@@ -5,6 +5,8 @@ package node
 
 import (
 	"fmt"
+	"math"
+	"strconv"
 	"time"
 )
 
@@ -70,10 +72,23 @@ func (s *step) look(i *Intent) {
 // longestWait is how long a step "wait" may be (spec flows.md section 2).
 const longestWait = 30 * time.Second
 
-// seconds returns the duration of a "wait" step; 0 = until the next heartbeat.
+// WaitDuration returns the duration in the arguments of a "wait" step; 0 = until the next heartbeat. A number may come as text, as
+// templates write it. ok is false for anything else.
+func WaitDuration(args map[string]any) (_ time.Duration, ok bool) {
+	if args["seconds"] == nil {
+		return 0, true
+	}
+	sec, err := strconv.ParseFloat(fmt.Sprint(args["seconds"]), 64)
+	if err != nil || sec < 0 || math.IsNaN(sec) {
+		return 0, false
+	}
+	return time.Duration(min(sec, longestWait.Seconds()) * float64(time.Second)), true
+}
+
+// seconds is WaitDuration for a step that was checked when it was asked for.
 func seconds(args map[string]any) time.Duration {
-	sec, _ := args["seconds"].(float64)
-	return min(time.Duration(sec*float64(time.Second)), longestWait)
+	d, _ := WaitDuration(args)
+	return d
 }
 
 // woken handles the outcome of what a paused operation waited for.

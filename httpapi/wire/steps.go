@@ -105,6 +105,9 @@ func parseStep(m map[string]any, by rank) (s node.StepSpec, err error) {
 			return s, fmt.Errorf("'%s' is a required property", k)
 		}
 	}
+	if _, ok := node.WaitDuration(s.Args); s.Step == "wait" && !ok {
+		return s, fmt.Errorf("args.seconds: wanted a number of 0 or more, found %s", Shown(s.Args["seconds"]))
+	}
 	return s, nil
 }
 
