@@ -58,7 +58,7 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 		if v, ok := d.Steps.(bmc.StepValidator); ok {
 			x.RamdiskInvalid = text(v.ValidateRamdisk(n))
 			if p, ok := m.(node.SetProvision); ok {
-				x.ImageInvalid = text(v.ValidateImage(with(n, p)))
+				x.ImageInvalid = text(v.ValidateImage(p.Asked(n)))
 				cacher, ok := d.Steps.(ImageCacher)
 				x.CachesImage = ok && cacher.CachesImage(n)
 			}
@@ -112,16 +112,6 @@ func (f *Fleet) cleanSteps(n *node.Node) (steps []node.StepSpec) {
 	}
 	slices.SortStableFunc(steps, func(a, b node.StepSpec) int { return b.Priority - a.Priority })
 	return steps
-}
-
-// with returns the node with the request's config drive.
-func with(n *node.Node, p node.SetProvision) *node.Node {
-	if p.Configdrive == nil {
-		return n
-	}
-	n = n.Clone()
-	n.InstanceInfo = node.With(n.InstanceInfo, "configdrive", p.Configdrive)
-	return n
 }
 
 // templates are the steps of the deploy templates that an instance's traits name. The node's own traits say which of them it allows.

@@ -23,3 +23,13 @@ func TestUndeployIsRefusedWhileTheRamdiskIsMissing(t *testing.T) {
 	r.set(name, "/automated_clean", "false")
 	r.move(name, "deleted", "", "available")
 }
+
+func TestDeployIsRefusedWhileTheConfigDriveIsMissing(t *testing.T) {
+	t.Parallel()
+	empty := httptest.NewServer(http.NotFoundHandler())
+	t.Cleanup(empty.Close)
+	r := newFlowRig(t, 1, nil)
+	name := r.available(0, "direct")
+	r.want(400, "PUT", "nodes/"+name+"/states/provision", `{"target":"active","configdrive":"`+empty.URL+`"}`, "configdrive: "+empty.URL+" says 404")
+	r.move(name, "active", "", "active")
+}

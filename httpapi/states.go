@@ -134,7 +134,7 @@ func setProvision(r *request) error {
 		return err
 	}
 	if !m.DisableRamdisk {
-		if err := r.missing(n, target); err != nil {
+		if err := r.missing(m.Asked(n), target); err != nil {
 			return invalid("Failed to validate deploy or power info for node %s. Error: %s", n.UUID, err)
 		}
 	}

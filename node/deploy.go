@@ -32,6 +32,16 @@ func (s *step) startDeploy(op string, m SetProvision) error {
 	return s.flow(m.fsmEvent(), Intent{Verb: verb, Steps: s.deploySteps(m.DeploySteps)})
 }
 
+// Asked returns the node with the request's config drive, for checks ahead of the request.
+func (m SetProvision) Asked(n *Node) *Node {
+	if m.Configdrive == nil {
+		return n
+	}
+	n = n.Clone()
+	n.InstanceInfo = With(n.InstanceInfo, "configdrive", m.Configdrive)
+	return n
+}
+
 func (s *step) startTearDown(op string, _ SetProvision) error {
 	if r := s.env.Facts.PowerInvalid; r != "" {
 		return refuse(op, s.n, Internal, "Failed to validate power driver interface for node %s. Error: %s", s.n.UUID, r)

@@ -10,7 +10,6 @@ import (
 	"net/http"
 	"path"
 	"strings"
-	"time"
 
 	"ferrite/deploy/image"
 	"ferrite/node"
@@ -54,7 +53,7 @@ func (s *sources) checkChecksum(ctx context.Context, info map[string]any) error 
 	if image.Algorithm(image.FindChecksum(readChecksumFile(ctx, sum), path.Base(source))) == "md5" {
 		return fmt.Errorf("image_checksum: %s holds an MD5, which agents accept only by name: put the URL into image_os_hash_value and set image_os_hash_algo to md5, or use a SHA-256", node.MaskURLs(sum))
 	}
-	s.there.Store(key, time.Now())
+	s.found(key)
 	return nil
 }
 

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"strings"
 	"sync"
 	"time"
 
@@ -24,7 +25,7 @@ const (
 // sources asks servers whether they have what machines are to fetch.
 type sources struct {
 	local *image.Cache // reads file:// URLs; nil = the site serves them
-	there sync.Map     // URL -> when it was found
+	there sync.Map     // the URLs that were found lately
 }
 
 // CheckSources reports missing files that a node must fetch, before its machine is touched. Only an explicit response counts: a server that
@@ -49,6 +50,9 @@ func (r *runner) CheckSources(ctx context.Context, n *node.Node, image bool) err
 		}
 	} else if image {
 		files["image_source"] = str(n.InstanceInfo, "image_source")
+	}
+	if drive := str(n.InstanceInfo, "configdrive"); image && strings.HasPrefix(drive, "http") { // fetched only after the disk is written
+		files["configdrive"] = drive
 	}
 	answers := make(chan error, len(files))
 	for key, source := range files {
@@ -80,15 +84,22 @@ func (s *sources) check(ctx context.Context, key, source string) error {
 		return fmt.Errorf("%s: %s says %d %s: wanted a file there; nothing was done to the machine", key, node.MaskURLs(u.String()), status, http.StatusText(status))
 	}
 	if status != 0 {
-		s.there.Store(source, time.Now())
+		s.found(source)
 	}
 	return nil
 }
 
+// found remembers a successful check for a while. Signed URLs differ for each deployment, so entries must not stay.
+func (s *sources) found(key string) {
+	if _, known := s.there.LoadOrStore(key, true); !known {
+		time.AfterFunc(sourceKnown, func() { s.there.Delete(key) })
+	}
+}
+
 // recent reports whether a check has succeeded lately.
 func (s *sources) recent(key string) bool {
-	at, ok := s.there.Load(key)
-	return ok && time.Since(at.(time.Time)) < sourceKnown
+	_, ok := s.there.Load(key)
+	return ok
 }
 
 // head asks a server about a file. Status 0 means no answer, size -1 an unknown size.
