@@ -115,7 +115,11 @@ func (e *examination) logins() {
 		e.add(areaConductor.OK("logins", "%s", found))
 		return
 	}
-	e.add(areaConductor.Warn("logins", found, "logins that succeed", "correct the login in driver_info or unlock the account; such a BMC is left alone for 5 minutes"))
+	advice := "correct the login in driver_info or unlock the account; such a BMC is left alone for 5 minutes"
+	if e.fleet != nil && current == 0 {
+		advice = "no login has succeeded since: ask again after the next power sync"
+	}
+	e.add(areaConductor.Warn("logins", found, "logins that succeed", advice))
 }
 
 // loggedIn reports whether a BMC request with these labels has succeeded.

@@ -117,7 +117,7 @@ func (e *examination) members() {
 	}
 	found := fmt.Sprintf("%d alive: %s", len(alive), hostrange.Fold(alive))
 	if len(dead) > 0 {
-		e.add(areaConductor.Warn("members", found+"; not alive: "+hostrange.Fold(dead), "all that are registered", "start them again, or take them out for good"))
+		e.add(areaConductor.Warn("members", found+"; not alive: "+hostrange.Fold(dead), "all that are registered", `start them again, or take them out for good: "ferrite cluster evict NAME"`))
 		return
 	}
 	e.add(areaConductor.OK("members", "%s", found))

@@ -243,10 +243,12 @@ func printPlan(out io.Writer, machines []*enroll.Machine, form string) error {
 	w := plainTable()
 	w.AppendHeader(table.Row{"Name", "Node", "Driver", "BMC", "New Ports"})
 	var rows []map[string]any
+	existing := 0
 	for _, m := range machines {
 		state, macs := "new", []string{}
 		if m.UUID != "" {
 			state = "exists"
+			existing++
 		}
 		if m.Origin != nil {
 			state += ", " + plain(string(m.Origin.State)) + " in Ironic"
@@ -260,7 +262,7 @@ func printPlan(out io.Writer, machines []*enroll.Machine, form string) error {
 	if form != "table" {
 		return printValue(out, rows, form)
 	}
-	_, err := fmt.Fprintln(out, w.Render())
+	_, err := fmt.Fprintf(out, "%s\n%d new, %d already enrolled; nothing was written\n", w.Render(), len(machines)-existing, existing)
 	return err
 }
 

@@ -33,7 +33,7 @@ func TestNodeEnroll(t *testing.T) {
 	assert.Regexp(t, "(?s)^2\n.*n4: BMC .* enrolled node n1", transcript(command+fmt.Sprintf("n[3-4] --bmc %s,%s", c, a)))
 
 	require.NoError(t, os.WriteFile("rack.csv", fmt.Appendf(nil, "name,bmc,mac\nn2,%s,%s\nn3,%s,%s\n", b, bmcs.MAC(1), c, bmcs.MAC(2)), 0o600))
-	assert.Regexp(t, "n2 +exists.*\nn3 +new +ipmi .* "+bmcs.MAC(2), transcript(command+"-f rack.csv --dry-run"))
+	assert.Regexp(t, "n2 +exists.*\nn3 +new +ipmi .* "+bmcs.MAC(2)+" *\n1 new, 1 already enrolled;", transcript(command+"-f rack.csv --dry-run"))
 	assert.Contains(t, transcript(command+"-f rack.csv --dry-run -o json"), `"ipmi_password": "******"`)
 	assert.Equal(t, "0\nalready enrolled: n2\nenrolled: n3\n", transcript(command+"-f rack.csv"))
 	assert.Equal(t, "0\nalready enrolled: n2\nmanageable: n3\n", transcript(command+"-f rack.csv --wait"))
