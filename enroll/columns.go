@@ -82,7 +82,17 @@ func checkColumns(records []Record, defaults map[string]any) error {
 		noun = "columns"
 	}
 	text := fmt.Sprintf("unknown %s %s: wanted name, bmc, bmc_port, bmc_user, bmc_password, mac, or a field of a node; "+
-		"a heading like extra.%.40s keeps a column as a note, and --ignore-columns drops it", noun, list, names[0])
+		"a heading like extra.%.40s keeps a column as a note, and --ignore-columns %s leaves out the %s", noun, list, names[0], pasted(names), noun)
 	found := problems{texts: []string{text}, sources: map[string][]string{text: sources}}
 	return found.err()
+}
+
+var plainList = regexp.MustCompile(`^[\pL\d_][\pL\d_.,-]{0,200}$`)
+
+// pasted returns names as the value of a flag, or a placeholder if a shell would not take them as they are.
+func pasted(names []string) string {
+	if list := strings.Join(names, ","); plainList.MatchString(list) {
+		return list
+	}
+	return "NAME,NAME"
 }

@@ -71,6 +71,8 @@ func TestProblemsAreNamed(t *testing.T) {
 		{"name,bmc\na,192.0.2.01", "leading zeros"},
 		{"name,bmc\na,192.0.2.1:6230", "bmc_port"},
 		{"name,bmc,rack\na,x,1\nb,y,1", `f.csv:1: unknown column "rack"`},
+		{"name,bmc,Rack,Notes\na,x,1,2", "--ignore-columns notes,rack leaves out the columns"},
+		{"name,bmc,$(id)\na,x,1", "--ignore-columns NAME,NAME leaves"},
 		{"Hall B\n\nname;bmc;rack\na;x;\nb;y;1", `f.csv:3: unknown column "rack"`},
 		{"name,bmc,password\na,x,******", "masked"},
 		{"name,bmc,password\na,x,pass,word", "no heading"},

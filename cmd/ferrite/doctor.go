@@ -71,7 +71,8 @@ login; --no-probe skips both.`,
 // doctorFlags say where the API is; without them the settings do.
 func doctorFlags(c *cobra.Command, a *apiFlags) {
 	f := c.Flags()
-	f.StringVar(&a.url, "api", os.Getenv("FERRITE_API"), "API URL (default: from the settings)")
+	f.StringVar(&a.url, "api", os.Getenv("FERRITE_API"), "API URL; of several, this conductor's is taken (default: FERRITE_API, else from the settings)")
+	f.Lookup("api").DefValue = "" // the text above names it
 	f.StringVar(&a.user, "user", os.Getenv("FERRITE_API_USER"), "user for http_basic")
 	f.StringVar(&a.passwordFile, "password-file", "", "file that holds its password")
 	f.StringVar(&a.ca, "ca-file", os.Getenv("FERRITE_API_CA"), "PEM file of the certificate authorities to trust instead of the system's")
