@@ -9,10 +9,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
-	"net"
-	"net/http"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -48,7 +45,7 @@ func Deploy(ctx context.Context, cfg DeployConfig) (*Report, error) {
 	}
 	r := newReport("deploy", cfg.BMCs, cfg.Rounds)
 	r.Notes = append(r.Notes, "From the first request to the last active machine. BMCs and agents are simulated by one process and pause as real ones do, "+
-		"but boot and write at once; the image comes from the bench. The CPU is all that the conductor used meanwhile, its log and new TLS connections included. "+
+		"but boot and write at once; another process serves the image. The CPU is all that the conductor used meanwhile, its log and new TLS connections included. "+
 		"Power is the time until a request for an idle fake-hardware node is accepted, measured while each round is repeated.")
 	row := r.row("ferrite, direct deploy", "")
 	for i := range cfg.Rounds {
@@ -74,7 +71,6 @@ type installation struct {
 	ctx    context.Context
 	cfg    DeployConfig
 	crew   crew
-	images *http.Server
 	at     *helper
 	yard   *helper
 	api    *client.Client
@@ -84,9 +80,6 @@ type installation struct {
 
 func (s *installation) close() {
 	s.crew.goHome()
-	if s.images != nil {
-		_ = s.images.Close()
-	}
 	if s.api != nil {
 		s.api.Close()
 	}
@@ -153,18 +146,16 @@ func (s *installation) setImage(i int) error {
 
 func ident(i int) string { return fmt.Sprintf("n%06d", i) }
 
-// serve offers a small image.
+// serve offers the image. A worker does, because a thousand downloads in this process would delay the requests that it times.
 func (s *installation) serve() (url string, err error) {
-	ln, err := net.Listen("tcp", "127.0.0.1:0")
+	server, err := s.crew.hire(setup{Kind: "images"})
 	if err != nil {
 		return "", err
 	}
-	disk := []byte(strings.Repeat("a system ", 7000))
-	s.images = &http.Server{ReadHeaderTimeout: 10 * time.Second, Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(disk) })}
-	go func() { _ = s.images.Serve(ln) }()
-	sum, url := sha256.Sum256(disk), "http://"+ln.Addr().String()+"/disk.raw"
-	s.source = map[string]any{"image_source": url, "image_os_hash_algo": "sha256", "image_os_hash_value": hex.EncodeToString(sum[:])}
-	return url, nil
+	a, err := server.ask(request{})
+	sum := sha256.Sum256(smallImage())
+	s.source = map[string]any{"image_source": a.Text, "image_os_hash_algo": "sha256", "image_os_hash_value": hex.EncodeToString(sum[:])}
+	return a.Text, err
 }
 
 // each does something with all nodes, some at a time.

@@ -7,7 +7,9 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"net/http"
 	"strings"
+	"time"
 
 	"ferrite/conductor"
 	"ferrite/sim"
@@ -70,6 +72,30 @@ func (w yardWorker) close() {
 	w.farm.Close()
 	w.f.Close()
 }
+
+// imageWorker is a web server that answers every request with smallImage.
+type imageWorker struct {
+	server *http.Server
+	url    string
+}
+
+func smallImage() []byte { return []byte(strings.Repeat("a system ", 7000)) }
+
+func newImageWorker(context.Context, setup) (role, error) {
+	ln, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return nil, err
+	}
+	disk := smallImage()
+	server := &http.Server{ReadHeaderTimeout: 10 * time.Second, Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(disk) })}
+	go func() { _ = server.Serve(ln) }()
+	return imageWorker{server, "http://" + ln.Addr().String() + "/disk.raw"}, nil
+}
+
+// do tells the image's URL.
+func (w imageWorker) do(context.Context, request) (reply, error) { return reply{Text: w.url}, nil }
+
+func (w imageWorker) close() { _ = w.server.Close() }
 
 func freeTCP() (address string, err error) {
 	ln, err := net.Listen("tcp", "127.0.0.1:0")

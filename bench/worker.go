@@ -102,7 +102,7 @@ type role interface {
 var workers = map[string]func(context.Context, setup) (role, error){
 	"sim": newSimWorker, "conductor": newConductorWorker, "engine": newEngineWorker, "echo": newEchoWorker, "echo-server": newEchoServer,
 	"tcp": clientsOf(connectPlain), "gofish": clientsOf(connectGofish),
-	"member": newMember, "hop": newHopWorker, "yard": newYardWorker,
+	"member": newMember, "hop": newHopWorker, "yard": newYardWorker, "images": newImageWorker,
 }
 
 // Work makes this process a worker until its input ends, even in mid-request. The bench makes the folder of its data and removes
