@@ -45,18 +45,19 @@ type Fleet struct {
 	live     atomic.Pointer[Settings] // settings that may change at run time
 	updating sync.Mutex               // one Update at a time
 
-	lineRetries sync.Map // operation id -> context.CancelFunc
-	parentIndex parentIndex
-	turns       turns
-	workers     dispatcher
-	flows       flowGate
-	agentCalls  flowGate
-	newFlows    flowGate
-	powerCalls  atomic.Int32 // unanswered power requests, to which flows yield
-	starting    startingFlows
-	sensorReads sensorReads
-	stats       counters
-	times       vendors
+	lineRetries  sync.Map // operation id -> context.CancelFunc
+	parentIndex  parentIndex
+	turns        turns
+	workers      dispatcher
+	flows        flowGate
+	agentCalls   flowGate
+	newFlows     flowGate
+	powerCalls   atomic.Int32  // unanswered power requests, to which flows yield
+	powerAnswers atomic.Uint64 // power requests answered so far
+	starting     startingFlows
+	sensorReads  sensorReads
+	stats        counters
+	times        vendors
 }
 
 // New makes a Fleet; nothing runs until Run.

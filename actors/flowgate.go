@@ -16,6 +16,7 @@ import (
 const (
 	flowSlotsPerCore = 4
 	flowYield        = 5 * time.Millisecond
+	maxFlowYields    = 6
 	flowSlotLease    = 50 * time.Millisecond // a slow log or a stuck actor must not stop the other flows
 )
 
@@ -57,7 +58,7 @@ func (f *Fleet) queueRequest(ctx context.Context, uuid string, m node.Msg) (leav
 	switch m.(type) {
 	case node.SetPower:
 		f.powerCalls.Add(1)
-		return func() { f.powerCalls.Add(-1) }
+		return func() { f.powerCalls.Add(-1); f.powerAnswers.Add(1) }
 	case node.Lookup, node.Heartbeat, node.BootProgress:
 		return f.pass(ctx, f.agentCalls)
 	case node.SetProvision:
@@ -68,10 +69,12 @@ func (f *Fleet) queueRequest(ctx context.Context, uuid string, m node.Msg) (leav
 	return func() {}
 }
 
-// pass enters a gate, and leaves the CPU to power requests for a moment. The pause is fixed, so they cannot starve the flows.
+// pass enters a gate, and leaves the CPU to power requests until one is answered. So a stream of them costs each message one short
+// pause, and cannot starve the flows.
 func (f *Fleet) pass(ctx context.Context, g flowGate) (leave func()) {
 	leave = g.enter(ctx)
-	if f.powerCalls.Load() > 0 {
+	answers := f.powerAnswers.Load()
+	for i := 0; i < maxFlowYields && f.powerCalls.Load() > 0 && f.powerAnswers.Load() == answers; i++ {
 		time.Sleep(flowYield)
 	}
 	return leave

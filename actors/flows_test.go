@@ -130,9 +130,15 @@ func TestFlowsYieldToPowerRequestsButGoOn(t *testing.T) {
 		f, began := &Fleet{agentCalls: newFlowGate()}, time.Now()
 		answered := f.queueRequest(t.Context(), "a", node.SetPower{})
 		f.queueRequest(t.Context(), "b", node.Heartbeat{})()
-		require.Equal(t, flowYield, time.Since(began))
+		require.Equal(t, maxFlowYields*flowYield, time.Since(began), "one request that hangs")
+
+		began = time.Now()
+		time.AfterFunc(flowYield/2, f.queueRequest(t.Context(), "c", node.SetPower{}))
+		f.queueRequest(t.Context(), "b", node.Heartbeat{})()
+		require.Equal(t, flowYield, time.Since(began), "requests that are answered")
+
 		answered()
 		f.queueRequest(t.Context(), "b", node.Heartbeat{})()
-		require.Equal(t, flowYield, time.Since(began))
+		require.Equal(t, flowYield, time.Since(began), "no request")
 	})
 }
