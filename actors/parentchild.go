@@ -152,7 +152,7 @@ func (f *Fleet) kinFirst(self *actor.PID, n *node.Node, e node.Effect, o *outcom
 	errs := make([]error, len(others))
 	var all sync.WaitGroup
 	for i, id := range others {
-		all.Go(func() { errs[i] = f.bring(id, want) })
+		all.Go(func() { errs[i] = f.bring(id, want, n.UUID) })
 	}
 	all.Wait()
 	if f.ctx.Err() != nil { // it resumes after the restart
@@ -186,8 +186,8 @@ func (f *Fleet) busyChild(n *node.Node) string {
 // kinLook is how often another node is polled while its power changes.
 const kinLook = 50 * time.Millisecond
 
-// bring sets another node's power state through its owner.
-func (f *Fleet) bring(uuid string, want node.PowerState) error {
+// bring sets another node's power state through its owner, for the sake of the node asker.
+func (f *Fleet) bring(uuid string, want node.PowerState, asker string) error {
 	do := f.cfg.Do
 	if do == nil {
 		do = f.Do
@@ -206,7 +206,7 @@ func (f *Fleet) bring(uuid string, want node.PowerState) error {
 			continue
 		}
 		ctx, cancel := context.WithTimeout(f.ctx, f.live.Load().LockRetry+time.Minute)
-		_, refusal := do(ctx, uuid, node.Meta{Rank: node.RankCommand}, node.SetPower{Target: want})
+		_, refusal := do(ctx, uuid, node.Meta{Rank: node.RankCommand}, node.SetPower{Target: want, For: asker})
 		_, err := f.cfg.Store.ReadIndex(ctx) // so that this replica shows the node's open operation
 		cancel()
 		if n, ok = f.cfg.Store.Node(uuid); refusal != nil && (!ok || !goes(n, want)) { // else a sibling was faster

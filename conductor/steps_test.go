@@ -74,6 +74,12 @@ func TestDeployInterfaces(t *testing.T) {
 			r.move(name, "active", stepsOf("deploy", `deploy.example_sleep,"args":{},"priority":30`), "deploy failed", "wanted more than 40")
 			r.move(name, "active", stepsOf("deploy", `deploy.example_sleep,"args":{},"priority":70`), "active")
 			r.did(2, "example_sleep@2")
+			const idle = "this deployment has no in-band step"
+			if history := r.want(200, "GET", "nodes/"+name+"/history", ""); strings.Contains(history, idle) {
+				r.t.Errorf("the history has a warning without a cause: %s", history)
+			}
+			r.move(name, "rebuild", "", "active")
+			r.want(200, "GET", "nodes/"+name+"/history", "", idle)
 		},
 		"a wrong checksum is explained": func(r flowRig) {
 			name, wrong := r.available(3, "direct"), strings.Repeat("ab", 32)
@@ -114,7 +120,8 @@ func TestStepsOfUsers(t *testing.T) {
 		"RAID by the agent": func(r flowRig) {
 			name := installable(r.t, r.c, r.bmcs, 1)
 			r.set(name, "/raid_interface", `"agent"`)
-			r.move(name, "clean", stepsOf("clean", "raid.create_configuration"), "clean failed", "no target RAID", `"maintenance":false`)
+			r.move(name, "clean", stepsOf("clean", "deploy.erase_devices", "raid.create_configuration"), "clean failed", "no target RAID", `"maintenance":false`)
+			r.did(1, "")
 			r.move(name, "manage", "", "manageable")
 			r.want(204, "PUT", "nodes/"+name+"/states/raid", `{"logical_disks":[{"size_gb":8,"raid_level":"1","controller":"software","is_root_volume":true}]}`)
 			r.move(name, "clean", stepsOf("clean", "raid.create_configuration"), "manageable", `"raid_config":{"last_updated"`, `"local_gb":8`)
@@ -158,6 +165,10 @@ func TestStepsOfUsers(t *testing.T) {
 				r.t.Errorf("the child booted %d times, wanted 2", boots)
 			}
 			r.move(name, "clean", noRamdisk+stepsOf("clean", bios), "clean failed", "child node", "does not support step")
+			r.want(202, "DELETE", "nodes/"+name+"/maintenance", "")
+			r.move(name, "manage", "", "manageable")
+			r.move(name, "clean", noRamdisk+stepsOf("clean", "power.power_off", "deploy.erase_devices"), "clean failed", "none boots with disable_ramdisk")
+			r.want(200, "GET", "nodes/dpu/history", "", "ahead of node")
 		},
 	})
 }

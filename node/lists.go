@@ -85,6 +85,12 @@ func (s *step) withoutAgentSteps(steps []StepSpec) []StepSpec {
 	return steps
 }
 
+// SkipsRamdisk reports whether the running cleaning or service boots no agent: withAgent has not added its last step.
+func (n *Node) SkipsRamdisk() bool {
+	i := n.Intent
+	return i != nil && n.ProvisionState != Deploying && !slices.ContainsFunc(i.Steps, func(st StepSpec) bool { return st.Interface == "" })
+}
+
 // withAgent wraps steps in an agent boot if they need one; end says what happens to the machine afterwards.
 func (s *step) withAgent(steps []StepSpec, end string) []StepSpec {
 	if !s.agentWorks() {

@@ -92,6 +92,7 @@ type (
 	SetPower struct {
 		Target  PowerState
 		Timeout time.Duration // 0 = not given
+		For     string        `json:",omitzero"` // UUID of the parent or child whose power change needs this one; "" = a user asks
 	}
 	// SetProvision is PUT states/provision. The reply (nil) comes once the new state is committed.
 	SetProvision struct {

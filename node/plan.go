@@ -52,6 +52,10 @@ func (s *step) plan(i *Intent, offered []StepSpec) error {
 		s.history(cleaning.history, "The disks may keep their data: this cleaning has no erase_devices step. Check deploy.erase_devices_priority, "+
 			"deploy.erase_devices_metadata_priority and clean_step_priority_override.", false)
 	}
+	if s.n.ProvisionState == Deploying && !slices.ContainsFunc(i.Steps, func(st StepSpec) bool { return st.Agent }) {
+		s.history(deploying.history, "Nothing is written to the disk: this deployment has no in-band step. Give one a priority in the ramdisk, "+
+			"a deploy template or deploy_steps.", false)
+	}
 	return afterTheAgent(i.Steps)
 }
 

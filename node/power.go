@@ -59,6 +59,9 @@ func (m SetPower) apply(s *step) (Decision, error) {
 	if m.Target == SoftRebooting && n.DisablePowerOff && !s.env.Facts.Drivers.Of(n, "power").SoftReset {
 		return s.d, refuse(op, n, Unsupported, "Node %s has disable_power_off set, and a soft reboot needs power off: the hardware does not support feature soft power off.", n.UUID)
 	}
+	if m.For != "" {
+		s.history("conductor", fmt.Sprintf("Switching to %q ahead of node %s, because a child has its power from its parent.", m.Target, m.For), false)
+	}
 	n.LastError = ""
 	s.openPower(m.Target, m.Timeout, false)
 	return s.commit()

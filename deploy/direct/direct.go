@@ -98,7 +98,11 @@ func (r *runner) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResult, e
 		if c.Step.Step == "take_over" { // a deployed machine does not depend on its conductor
 			return bmc.StepResult{}, nil
 		}
-		return bmc.StepResult{}, &node.Error{Op: "RunStep", Node: c.Node.UUID, Kind: node.Unsupported, Text: fmt.Sprintf("node does not support this step: %s.%s", c.Step.Interface, c.Step.Step)}
+		text := fmt.Sprintf("node does not support this step: %s.%s", c.Step.Interface, c.Step.Step)
+		if c.Node.SkipsRamdisk() {
+			text += ": it needs an agent, and none boots with disable_ramdisk or without deploy_kernel and deploy_ramdisk"
+		}
+		return bmc.StepResult{}, &node.Error{Op: "RunStep", Node: c.Node.UUID, Kind: node.Unsupported, Text: text}
 	}
 	a, err := r.at(c.Node)
 	if err != nil && c.Step.Step == "tear_down_agent" { // a power step has ended it already

@@ -44,6 +44,11 @@ func (r *runner) checkArguments(n *node.Node, offered []agent.OfferedStep) error
 		if d := r.cfg.Drivers.Of(n, st.Interface); at < 0 || st.Agent || st.OnChildren || d.OutOfBand && d.Runs(st) {
 			continue
 		}
+		if st.Interface == "raid" && st.Step == "create_configuration" {
+			if _, _, err := selectVolumes(n, st.Args); err != nil {
+				return err
+			}
+		}
 		for _, name := range slices.Sorted(maps.Keys(offered[at].Args)) {
 			if _, given := st.Args[name]; !given && offered[at].Args[name].Required {
 				return &node.Error{Op: "RunStep", Node: n.UUID, Kind: node.Unsupported, Text: fmt.Sprintf(
