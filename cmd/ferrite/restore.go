@@ -113,9 +113,9 @@ func restore(c *cobra.Command, file string, to restoreFlags) error {
 	if to.config == "" {
 		fmt.Fprintln(w, "users, TLS and addresses are not in a backup: start the service, or add your --config to this command")
 	}
-	fmt.Fprintln(w, "in a cluster, stop the other conductors first; they join again with empty data folders")
+	fmt.Fprintln(w, "in a cluster, stop the other conductors before this one starts; they join again with empty data folders")
 	fmt.Fprintln(w, "machines that were switched since the backup will be switched back, unless force_power_state_during_sync is false")
-	fmt.Fprintln(w, "so keep it false on every conductor until all machines have been read, then restart them; for the service, see docs/BACKUP.md, \"Restore\"")
+	fmt.Fprintln(w, "so keep it false on every conductor until \"ferrite doctor\" says that each \"has read all its nodes\", then set it back: docs/BACKUP.md, \"Restore\"")
 	fmt.Fprintln(w, "a conductor that joins by token meanwhile keeps that value: afterwards remove it from joined/ferrite.yaml in its data folder")
 	fmt.Fprintln(w, "next: ferrite serve", serve, "--force-power-state-during-sync=false")
 	return nil
