@@ -76,6 +76,8 @@ type installation struct {
 	api    *client.Client
 	source map[string]any
 	curves []Curve // one a round
+
+	cluster []*helper // the conductors, if there are several
 }
 
 func (s *installation) close() {

@@ -44,7 +44,7 @@ func DeployTakeover(ctx context.Context, cfg DeployConfig) (*Report, error) {
 	return r, nil
 }
 
-// startCluster makes the members the first workers of the crew. The first member serves the machines.
+// startCluster starts s.cluster. The first member serves the machines.
 func (s *installation) startCluster(c setup) (url string, err error) {
 	host := func(i int) string { return fmt.Sprintf("127.0.%d.%d", 100+os.Getpid()%100, i+1) }
 	c.Kind, c.Interval, c.Profile, c.Key = "member", time.Hour, "fast", []byte(rand.Text() + rand.Text())[:32]
@@ -62,14 +62,14 @@ func (s *installation) startCluster(c setup) (url string, err error) {
 		if err != nil {
 			return "", err
 		}
-		s.crew.all = append(s.crew.all, h)
+		s.crew.all, s.cluster = append(s.crew.all, h), append(s.cluster, h)
 	}
-	for _, h := range s.crew.all {
+	for _, h := range s.cluster {
 		if err := h.ready(); err != nil {
 			return "", err
 		}
 	}
-	s.at = s.crew.all[0]
+	s.at = s.cluster[0]
 	return "http://" + net.JoinHostPort(host(0), "6385"), nil
 }
 
@@ -85,7 +85,7 @@ func (s *installation) killOwner(row *Row) error {
 		return err
 	}
 	s.cfg.say("killing %s", name(victim))
-	s.crew.all[victim].kill()
+	s.cluster[victim].kill()
 	killed := time.Now()
 	resumed, err := s.at.ask(request{Do: "resumed", To: name(victim)})
 	if err != nil {
