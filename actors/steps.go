@@ -81,5 +81,6 @@ func stepped(done node.Done, r bmc.StepResult, err error) node.Done {
 	done.Task, done.Learned, done.Poll = r.Task, r.Learned, r.Poll
 	done.Unknown = done.Unknown || errors.Is(err, bmc.ErrLost)
 	done.Gone, done.StepsChanged = errors.Is(err, bmc.ErrGone), errors.Is(err, bmc.ErrStepsChanged)
+	done.Deaf = errors.Is(err, bmc.ErrDeaf)
 	return done
 }

@@ -52,7 +52,7 @@ func lookUp(r *request) error {
 		r.showToAgent(http.StatusOK, n, nil)
 		return nil
 	}
-	token, err := r.agentToken(n)
+	token, err := r.agentToken(n, uuid != "")
 	if err != nil {
 		return err
 	}
@@ -64,10 +64,10 @@ func lookUp(r *request) error {
 const agentTokenSince = 62
 
 // agentToken issues the token for this boot, or node.Masked if it was issued already.
-func (r *request) agentToken(n *node.Node) (string, error) {
+func (r *request) agentToken(n *node.Node, named bool) (string, error) {
 	var secret [32]byte
 	_, _ = rand.Read(secret[:]) // never fails (crypto/rand)
-	m := node.Lookup{Token: base64.RawURLEncoding.EncodeToString(secret[:])}
+	m := node.Lookup{Token: base64.RawURLEncoding.EncodeToString(secret[:]), Named: named}
 	var reply node.AgentToken
 	err := r.outlastTakeover(func() (err error) {
 		reply, err = ask[node.AgentToken](r, n.UUID, m)

@@ -68,7 +68,7 @@ func continueInspection(r *request) error {
 	}
 	token := node.Masked
 	if r.minor() >= 84 && n.Inspects() {
-		if token, err = r.agentToken(n); err != nil {
+		if token, err = r.agentToken(n, true); err != nil {
 			return err
 		}
 	}

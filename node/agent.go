@@ -13,6 +13,7 @@ type (
 	Lookup struct {
 		Token string // drawn by the conductor for one HTTP request; the first lookup after a boot stores it
 		Retry bool   // an earlier attempt of the same HTTP request may have stored Token
+		Named bool   // the caller knows the node's UUID
 	}
 	// Heartbeat is a sign of life of an agent (spec agent.md section 3). The reply is nil.
 	Heartbeat struct {
@@ -58,6 +59,9 @@ func (m Lookup) apply(s *step) (Decision, error) {
 	}
 	if token != "" {
 		s.d.Reply = AgentToken{Masked}
+		if m.Named && str(n.DriverInternalInfo[agentURL]) != "" { // the known agent asks for root device hints; a restarted one has no UUID
+			return Decision{Reply: s.d.Reply}, nil
+		}
 		return s.sought()
 	}
 	n.DriverInternalInfo = With(n.DriverInternalInfo, agentToken, m.Token)

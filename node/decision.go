@@ -84,6 +84,7 @@ type Done struct {
 	Cause        Kind       // with Err: kind of refusal for a waiting requester, "" = Internal
 	Task         string     // RunStep, FollowStep: ID of the remote task that still runs the step
 	Gone         bool       // FollowStep: the agent that got the step does not answer, or has forgotten it
+	Deaf         bool       // with Gone: it accepts connections, so its process lives
 	StepsChanged bool       // RunStep, FollowStep: the agent's steps changed since they were fetched; nothing ran
 	Learned      *Learned   // RunStep, FollowStep: what the step has found out, nil = nothing
 

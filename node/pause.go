@@ -105,7 +105,7 @@ func (s *step) woken(m Done) (Decision, error) {
 	case m.Task != "":
 		return s.stillRunning(p)
 	case m.Gone:
-		return s.pollFailed(p, m.Err)
+		return s.pollFailed(p, m)
 	}
 	if err := s.goOn(); err != nil {
 		return Decision{}, err

@@ -33,13 +33,13 @@ func (s *step) stillRunning(p *Intent) (Decision, error) {
 
 // pollFailed decides whether an agent that did not answer a poll is lost. One failure proves nothing, since the agent may be busy.
 // Heartbeats extend the deadline, so an agent that sends them but answers no poll needs a limit of its own.
-func (s *step) pollFailed(p *Intent, cause string) (Decision, error) {
+func (s *step) pollFailed(p *Intent, m Done) (Decision, error) {
 	limit, failing := s.patience(p), s.env.Now.Sub(p.Unreachable)
 	beat, _ := time.Parse(agentTime, str(s.n.DriverInternalInfo[agentHeartbeat]))
 	switch {
 	case s.n.Maintenance: // an operator may be working on the machine
-	case !p.Sought.IsZero():
-		return s.revive(cause)
+	case !p.Sought.IsZero() && !m.Deaf: // a restarted agent without a token opens no port
+		return s.revive(m.Err)
 	case p.Probed:
 		return s.revive(s.lastSign(p))
 	case limit == 0 || !beat.After(p.Phased):
@@ -47,7 +47,7 @@ func (s *step) pollFailed(p *Intent, cause string) (Decision, error) {
 		p.Unreachable = s.env.Now
 		return s.commit()
 	case failing > limit:
-		return s.revive(fmt.Sprintf("it sends heartbeats, but has not reported on its step for %.0f s (%s): check the route from the conductors to the agent", failing.Seconds(), cause))
+		return s.revive(fmt.Sprintf("it sends heartbeats, but has not reported on its step for %.0f s (%s): check the route from the conductors to the agent", failing.Seconds(), m.Err))
 	}
 	return Decision{}, nil
 }

@@ -235,6 +235,28 @@ func TestNobodyThere(t *testing.T) {
 }
 
 // TestWaitEndsWithItsContext, and other requests by the timeout.
+// TestABusyAgentIsDeaf: the kernel accepts the connection, and the TLS handshake waits for an agent that does not get to it.
+func TestABusyAgentIsDeaf(t *testing.T) {
+	ln, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	cfg := Defaults()
+	cfg.Timeout = time.Second
+	ag := at(t, New(cfg), Address{URL: "https://" + ln.Addr().String()})
+	if _, err := ag.Commands(t.Context()); !Deaf(err) {
+		t.Errorf("an open port: %v, wanted a deaf agent", err)
+	}
+	_ = ln.Close()
+	if _, err := ag.Commands(t.Context()); !Is(err, Gone) || Deaf(err) {
+		t.Errorf("a closed port: %v, wanted an agent that is gone", err)
+	}
+	cfg.Connect = time.Nanosecond
+	if _, err := at(t, New(cfg), Address{URL: "https://" + ln.Addr().String()}).Commands(t.Context()); !Is(err, Gone) || Deaf(err) {
+		t.Errorf("no connection in time: %v, wanted an agent that is gone", err)
+	}
+}
+
 func TestWaitEndsWithItsContext(t *testing.T) {
 	release := make(chan struct{})
 	s := serve(t, nil, func(_ http.ResponseWriter, r *http.Request) {

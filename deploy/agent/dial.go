@@ -31,7 +31,7 @@ func (a *Agents) dial(ctx context.Context, network, _ string) (net.Conn, error) 
 }
 
 func (a *Agents) dialTLS(ctx context.Context, network, addr string) (net.Conn, error) {
-	ctx, cancel := context.WithTimeout(ctx, a.cfg.Connect) // the request's cancellation does not reach a dial
+	ctx, cancel := context.WithTimeout(ctx, a.cfg.Timeout) // the request's cancellation does not reach a dial
 	defer cancel()
 	conn, err := a.dial(ctx, network, addr)
 	if err != nil {

@@ -4,7 +4,9 @@
 package agent
 
 import (
+	"context"
 	"errors"
+	"net"
 	"strings"
 )
 
@@ -56,6 +58,14 @@ func (e *Error) Unwrap() error { return e.Err }
 func Is(err error, kind Kind) bool {
 	var e *Error
 	return errors.As(err, &e) && e.Kind == kind
+}
+
+// Deaf reports whether a request timed out after its connection was accepted. The kernel does that for an agent that is too busy to answer.
+func Deaf(err error) bool {
+	if op, ok := errors.AsType[*net.OpError](err); ok && op.Op == "dial" {
+		return false
+	}
+	return Is(err, Gone) && errors.Is(err, context.DeadlineExceeded)
 }
 
 // ErrCertificate is a cause of Gone that waiting does not cure: another agent answers at the address.

@@ -176,6 +176,9 @@ func (r *runner) FollowStep(ctx context.Context, n *node.Node, step node.StepSpe
 		if ctx.Err() != nil {
 			return bmc.StepResult{}, ctx.Err()
 		}
+		if agent.Deaf(err) {
+			err = fmt.Errorf("%w: %w", bmc.ErrDeaf, err)
+		}
 		return bmc.StepResult{}, fmt.Errorf("%w: %w", bmc.ErrGone, err) // a broken command list, too, lasts until the agent restarts
 	}
 	for _, c := range said.Commands {

@@ -67,6 +67,9 @@ func TestDeploy(t *testing.T) {
 	if c.Step != (agent.Step{Interface: "deploy", Name: "write_image", Run: "flow/3/1"}) {
 		t.Errorf("the step came back as %+v", c.Step)
 	}
+	if n := r.api.count("GET /v1/lookup"); n != 2 {
+		t.Errorf("%d lookups, wanted a second one for root device hints", n)
+	}
 	if c := r.tell(a, "standby.get_partition_uuids", nil); string(c.Result) != `{"root uuid":"0x00000000"}` {
 		t.Errorf("partitions %s", c.Result)
 	}

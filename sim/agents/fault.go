@@ -28,6 +28,7 @@ const (
 	Image       Fault = "image"
 	Poisoned    Fault = "poisoned"
 	Clock       Fault = "clock"
+	Deaf        Fault = "deaf"
 )
 
 var faults = []struct {
@@ -46,6 +47,7 @@ var faults = []struct {
 	{Image, "gets only the first half of its first image"},
 	{Poisoned, "answers 500 to each request for command status after its first step, once"},
 	{Clock, "has its clock at 1970"},
+	{Deaf, "accepts connections but answers nothing while it writes an image"},
 }
 
 // Faults lists all faults.

@@ -5,7 +5,11 @@ package agents
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
@@ -57,6 +61,25 @@ func TestFaults(t *testing.T) {
 				t.Errorf("an answer at once: %v", err)
 			}
 			r.tell(a, "standby.sync", nil)
+		},
+		Deaf: func(t *testing.T, r *rig, a *agent.Agent) {
+			release := make(chan struct{})
+			images := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { <-release }))
+			defer images.Close()
+			info := map[string]any{"id": "disk", "urls": []string{images.URL}, "checksum": fmt.Sprintf("%x", sha256.Sum256(nil))}
+			c, err := a.Tell(t.Context(), "deploy.execute_deploy_step", deployStep("write_image", map[string]any{"image_info": info}))
+			if err != nil {
+				t.Error(err)
+			}
+			ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
+			defer cancel()
+			if _, err := a.Commands(ctx); !agent.Deaf(err) {
+				t.Errorf("%v, wanted no answer during the download", err)
+			}
+			close(release)
+			if c, err = a.Wait(t.Context(), c.ID); err != nil || c.Err() != nil {
+				t.Error(c.Err(), err)
+			}
 		},
 		Busy: func(t *testing.T, r *rig, a *agent.Agent) {
 			if _, err := a.Tell(t.Context(), "standby.sync", nil); !agent.Is(err, agent.Busy) {

@@ -59,6 +59,7 @@ func writeImage(p *process, f fields) (any, *failure) {
 	if err := json.Unmarshal(f["image_info"], &info); err != nil || len(info.URLs) == 0 {
 		return nil, &failure{"InvalidCommandParamsError", 400, "Invalid command parameters", "image_info: wanted an image with urls"}
 	}
+	p.refreshHints(f)
 	p.m.mu.Lock()
 	skip := p.kept[info.ID]
 	p.m.mu.Unlock()
@@ -95,6 +96,16 @@ func writeImage(p *process, f fields) (any, *failure) {
 		root = p.m.disk.RootUUID
 	}
 	return fmt.Sprintf("prepare_image: image (%s) written to device /dev/sda root_uuid=%s", info.ID, root), nil
+}
+
+// refreshHints looks the node up again, as a real agent does before it picks a disk without a root device hint.
+func (p *process) refreshHints(f fields) {
+	var instance, properties fields
+	f.nodeField("instance_info", &instance)
+	f.nodeField("properties", &properties)
+	if !truthy(instance["root_device"]) && !truthy(properties["root_device"]) {
+		_, _, _ = p.call(http.MethodGet, p.lookupPath(), 62, nil) // without an answer it keeps the node that it has
+	}
 }
 
 // writeDrive writes the config drive of a step, if it has one.

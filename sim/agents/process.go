@@ -169,16 +169,20 @@ type found struct {
 	}
 }
 
+func (p *process) lookupPath() string {
+	query := url.Values{"addresses": {p.m.mac()}}
+	if p.uuid != "" {
+		query.Set("node_uuid", p.uuid)
+	}
+	return "/v1/lookup?" + query.Encode()
+}
+
 // lookup asks which node this is, retrying until the API finds it.
 func (p *process) lookup(try int, since time.Time) {
 	if !p.alive() {
 		return
 	}
-	query := url.Values{"addresses": {p.m.mac()}}
-	if p.uuid != "" {
-		query.Set("node_uuid", p.uuid)
-	}
-	path := "/v1/lookup?" + query.Encode()
+	path := p.lookupPath()
 	if p.harm(Token) {
 		_, _, _ = p.call(http.MethodGet, path, 62, nil) // another client looks the node up and keeps the response
 	}

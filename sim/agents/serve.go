@@ -35,7 +35,7 @@ func (f *Farm) serve(w http.ResponseWriter, r *http.Request) {
 	m := &f.machines[i]
 	m.mu.Lock()
 	p, listens := m.agent, m.state == Agent
-	late := m.fault == Late
+	late, deafUntil := m.fault == Late, m.deafUntil()
 	m.mu.Unlock()
 	if p == nil || !listens {
 		panic(http.ErrAbortHandler) // like a closed port
@@ -64,6 +64,13 @@ func (f *Farm) serve(w http.ResponseWriter, r *http.Request) {
 		case <-r.Context().Done():
 		}
 	}
+	if deafUntil != nil {
+		select {
+		case <-deafUntil:
+		case <-p.over:
+		case <-r.Context().Done():
+		}
+	}
 	status, answer, c := p.answer(r, "/"+path, body)
 	if c != nil && r.URL.Query().Get("wait") == "true" {
 		select {
@@ -85,6 +92,14 @@ func (f *Farm) serve(w http.ResponseWriter, r *http.Request) {
 	if c != nil && c.then != nil && r.Method == http.MethodPost {
 		c.then(p)
 	}
+}
+
+// deafUntil is closed when a deaf agent has written its image; nil = it answers now. The caller holds mu.
+func (m *machine) deafUntil() <-chan struct{} {
+	if p := m.agent; m.fault == Deaf && p != nil && p.running != nil && m.told[p.running.entry].Step == "write_image" {
+		return p.running.done
+	}
+	return nil
 }
 
 // answer does what a request asks for; c is the command that the answer describes.
