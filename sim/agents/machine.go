@@ -126,7 +126,7 @@ func (m *machine) boot(life int, device string, try int) {
 	case r.params["root"] == "/dev/ram0" && r.params["ipa-api-url"] == "":
 		m.moves(life, System, "runs from a ramdisk")
 	default:
-		m.run(life, r.params, "")
+		m.run(life, r.params)
 	}
 }
 

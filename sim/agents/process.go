@@ -55,11 +55,11 @@ const (
 	beatLeast    = 5 * time.Second
 )
 
-// run starts an agent. uuid is of the node, if the machine's former agent knew it.
-func (m *machine) run(life int, params map[string]string, uuid string) {
+// run starts an agent. It knows nothing of the one before it.
+func (m *machine) run(life int, params map[string]string) {
 	p := &process{
 		m: m, life: life, params: params, started: time.Now(), over: make(chan struct{}), threads: make(chan struct{}, threads),
-		token: params["ipa-agent-token"], uuid: uuid, managers: "1.0",
+		token: params["ipa-agent-token"], managers: "1.0",
 	}
 	for _, api := range strings.Split(params["ipa-api-url"], ",") {
 		if api = strings.TrimRight(strings.TrimSpace(api), "/"); api != "" {

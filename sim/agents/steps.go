@@ -168,7 +168,7 @@ func (p *process) survives() bool {
 		m.endAgent()
 		life := m.life
 		m.mu.Unlock()
-		m.run(life, p.params, p.uuid)
+		m.run(life, p.params)
 		return false
 	case m.steps == turn && m.harm(Hangs):
 		m.endAgent()
