@@ -89,7 +89,6 @@ func (m *many) run(c *cobra.Command, what string, names []string, do func(ctx co
 		m.news.begin(above)
 	case m.wait && m.steps != nil && m.output == "table" && (len(names) == 1 || !drawn(c.ErrOrStderr())): // they are not drawn
 		m.steps.begin(above)
-		defer m.steps.end()
 	}
 	if m.wait && !m.watch && !drawn(c.ErrOrStderr()) && m.output == "table" {
 		finish = sayWaiting(above, quietWait, what+" of "+count(len(names), "node"))
@@ -103,6 +102,9 @@ func (m *many) run(c *cobra.Command, what string, names []string, do func(ctx co
 		}
 		m.directly(c.Context(), names, results, step, do)
 		stop()
+	}
+	if m.steps != nil {
+		m.steps.end() // the last steps come before the results
 	}
 	finish()
 	if err != nil || m.job.detach {
