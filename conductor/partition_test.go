@@ -14,7 +14,7 @@ import (
 func TestImageLayouts(t *testing.T) {
 	t.Parallel()
 	const reboot = `,"deploy_steps":[{"interface":"power","step":"reboot","args":{},"priority":70}]`
-	newFlowRig(t, 6, nil).together(map[string]func(flowRig){
+	newFlowRig(t, 6, func(c *Config) { c.Direct.BIOSBootLoader = true }).together(map[string]func(flowRig){
 		"partition image": func(r flowRig) {
 			name := r.available(0, "direct")
 			r.set(name, "/instance_info/image_type", `"partition"`)
@@ -60,6 +60,29 @@ func TestImageLayouts(t *testing.T) {
 			r.want(204, "PUT", "nodes/"+name+"/states/raid", `{"logical_disks":[{"size_gb":"MAX","raid_level":"1","controller":"software"}]}`)
 			r.move(name, "active", "", "active")
 			require.True(r.t, r.farm.Look(3).Disk.Bootloader)
+		},
+	})
+}
+
+func TestAnImagesGRUBRunsOnlyIfAllowed(t *testing.T) {
+	t.Parallel()
+	const advice = "set agent.enable_bios_bootloader_install"
+	newFlowRig(t, 2, nil).together(map[string]func(flowRig){
+		"partition image": func(r flowRig) {
+			name := r.available(0, "direct")
+			r.set(name, "/instance_info/image_type", `"partition"`)
+			r.set(name, "/instance_info/root_gb", "10")
+			r.want(400, "PUT", "nodes/"+name+"/states/provision", `{"target":"active"}`, advice)
+			r.set(name, "/instance_info/image_type", `"whole-disk"`)
+			r.move(name, "active", "", "active")
+		},
+		"an array made by a deploy step": func(r flowRig) {
+			name := r.available(1, "direct")
+			r.set(name, "/instance_info/deploy_boot_mode", `"bios"`)
+			r.set(name, "/raid_interface", `"agent"`)
+			r.move(name, "active", `,"deploy_steps":[{"interface":"raid","step":"apply_configuration","priority":90,
+				"args":{"raid_config":{"logical_disks":[{"size_gb":"MAX","raid_level":"1","controller":"software"}]}}}]`, "deploy failed", advice)
+			require.False(r.t, r.farm.Look(1).Disk.Bootloader)
 		},
 	})
 }

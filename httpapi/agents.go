@@ -117,7 +117,7 @@ func (r *request) showToAgent(status int, n *node.Node, token any) {
 			"metrics_statsd":                map[string]any{"statsd_host": "localhost", "statsd_port": float64(8125)},
 			"agent_md5_checksum_enable":     false,
 			"disable_deep_image_inspection": false, "permitted_image_formats": []any{"raw", "gpt", "qcow2", "iso"},
-			"enable_bios_bootloader_install": true,
+			"enable_bios_bootloader_install": r.s.cfg.BIOSBootLoader,
 		},
 	}))
 }

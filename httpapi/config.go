@@ -119,7 +119,8 @@ type Config struct {
 	HasSerialLine func(*node.Node) bool // needed with Consoles
 	ConsoleAccess []string              // ROLE:RIGHT
 
-	Discovery Discovery // of machines that are not enrolled
+	Discovery      Discovery // of machines that are not enrolled
+	BIOSBootLoader bool      // agents are told that they may run an image's grub-install
 
 	Dashboard Files    // below /ui; nil = 404
 	Hosts     []string // further names by which browsers may reach a loopback API without users

@@ -26,6 +26,8 @@ type Config struct {
 	MACs func(node string) []string
 
 	Erasure Erasure
+	// BIOSBootLoader lets agents run an image's own grub-install, and so any code of that image (CVE-2026-43003).
+	BIOSBootLoader bool `setting:"agent.enable_bios_bootloader_install"`
 
 	DownloadSource string       `setting:"image_download_source"` // of nodes that name none
 	Cache          *image.Cache // nil without boot_listen

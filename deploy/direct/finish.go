@@ -33,11 +33,24 @@ func lastCommand(ctx context.Context, a *agent.Agent) (agent.Command, error) {
 // bootLoader makes the machine start from what was written: UEFI firmware needs an entry, a partition image or software RAID a boot loader.
 // The node waits for the command unlocked, as for any in-band step. After a takeover it adopts the command of the previous owner.
 func (r *runner) bootLoader(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc.StepResult, error) {
+	if err := r.checkBootLoader(c.Node); err != nil { // a deploy step may have made the array
+		return bmc.StepResult{}, err
+	}
 	result, err := installBootLoader(ctx, a, c)
 	if partitions(c.Node) { // a new agent would not know which partitions were written
 		return result, err
 	}
 	return result, gone(err, err)
+}
+
+// checkBootLoader refuses an installation that needs the image's grub-install, unless the operator allows that. Agents that honour
+// the option would refuse it only after the image is written, with UEFI too; older ones ignore the option.
+func (r *runner) checkBootLoader(n *node.Node) error {
+	if r.cfg.BIOSBootLoader || !partitions(n) && (!softwareRAID(n) || n.DeployBootMode() == "uefi") {
+		return nil
+	}
+	return errors.New("partition images, and software RAID in legacy BIOS mode, may run the image's grub-install as root in the ramdisk: " +
+		"use a whole-disk image, on software RAID with UEFI, or set agent.enable_bios_bootloader_install if you trust all images")
 }
 
 func installBootLoader(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc.StepResult, error) {

@@ -46,6 +46,9 @@ func (r *runner) ValidateImage(n *node.Node) error {
 	if _, err := proxyInfo(n); err != nil {
 		return err
 	}
+	if err := r.checkBootLoader(n); err != nil {
+		return err
+	}
 	if partitions(n) {
 		if _, err := readLayout(n); err != nil {
 			return err

@@ -231,6 +231,7 @@ var Options = []Option{
 	{Key: "image_cache_dir", Kind: String, Help: "folder of this conductor's image cache (default: images in data_dir)"},
 	{Key: "image_cache_size_mb", Kind: Int, Default: "20480", Min: "1", Help: "size of the image cache in MB; the least recently used image goes first, never one of a running deployment"},
 	{Key: "image_streams", Kind: Int, Default: "64", Min: "1", Help: "images that a conductor sends at full speed at a time; the others trickle until it is their turn"},
+	{Key: "agent.enable_bios_bootloader_install", Kind: Bool, Default: "false", Help: "let agents run the grub-install of an image, which partition images need, and software RAID in legacy BIOS mode; the image's programs then run as root in the ramdisk"},
 	{Key: "agent_api_url", Kind: String, Help: "the API's URL for agents (default: public_endpoint, else api_listen)"},
 	{Key: "kernel_append_params", Kind: String, Default: "nofb nomodeset vga=normal", Help: "further parameters of the agent's kernel"},
 	{Key: "repeatable_agent_steps", Kind: List, Reload: NextRequest, Help: "further steps of the agent, each as interface.step, that run again after a lost agent instead of holding the node"},

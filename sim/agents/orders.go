@@ -119,6 +119,9 @@ func installBootloader(p *process, f fields) (any, *failure) {
 	if !d.bootable() || root != d.RootUUID && (root != "" || d.Type == "partition") { // a whole disk needs no root UUID
 		return nil, &failure{"DeviceNotFound", 404, "Error finding the disk or partition device to deploy the image onto", "No partition with UUID " + root + " found on device /dev/sda"}
 	}
+	if (d.Type == "partition" || string(f["target_boot_mode"]) == `"bios"`) && !p.installsGRUB {
+		return nil, &failure{"InvalidImage", 500, "The provided image is not valid for use", "the lookup did not set enable_bios_bootloader_install"}
+	}
 	d.Bootloader = true
 	return nil, nil
 }

@@ -35,7 +35,8 @@ type process struct {
 	sending  bool // a heartbeat is under way
 	skipped  int  // heartbeats that fault Silent has lost
 
-	refusesMD5 bool // set by the lookup
+	refusesMD5   bool // set by the lookup
+	installsGRUB bool // likewise
 
 	commands []*command
 	running  *command
@@ -166,6 +167,7 @@ type found struct {
 		Timeout float64 `json:"heartbeat_timeout"`
 		Token   string  `json:"agent_token"`
 		MD5     *bool   `json:"agent_md5_checksum_enable"`
+		GRUB    bool    `json:"enable_bios_bootloader_install"`
 	}
 }
 
@@ -220,6 +222,7 @@ func (p *process) knows(doc found) {
 		return
 	}
 	p.uuid, m.node = doc.Node.UUID, doc.Node.UUID
+	p.installsGRUB = doc.Config.GRUB
 	p.refusesMD5 = doc.Config.MD5 != nil && !*doc.Config.MD5
 	p.interval = time.Duration(doc.Config.Timeout * float64(time.Second))
 	if p.interval <= 0 {
