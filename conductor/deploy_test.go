@@ -192,6 +192,9 @@ func TestAgentsThatFail(t *testing.T) {
 			if d := farm.Look(i).Disk; d.Image != url || !d.Checked || d.ConfigDrive == "" {
 				t.Errorf("active, but on the disk is %+v", d)
 			}
+			if told := farm.Look(i).Commands; fault == agents.StaysOn && told[len(told)-1].Name != "standby.sync" {
+				t.Error("the power was cut without a flush of the disks")
+			}
 		})
 	}
 }

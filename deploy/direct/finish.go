@@ -112,9 +112,22 @@ func (r *runner) powerOff(ctx context.Context, a *agent.Agent, c bmc.StepCall) (
 			return bmc.StepResult{}, ctx.Err()
 		}
 	}
-	_, err := command(ctx, a, c, name, map[string]any{})
+	said, err := command(ctx, a, c, name, map[string]any{})
+	if err == nil && failsSoon(ctx, a, said) { // it has not flushed the disks, and the BMC will cut the power
+		_, err = command(ctx, a, c, "standby.sync", map[string]any{})
+	}
 	if agent.Is(err, agent.Gone) {
 		err = nil
 	}
 	return bmc.StepResult{}, err
+}
+
+// failsSoon reports whether a command fails within a moment. power_off does so in a ramdisk without hwclock.
+func failsSoon(ctx context.Context, a *agent.Agent, c agent.Command) bool {
+	if !c.Ended() {
+		soon, cancel := context.WithTimeout(ctx, poweredOffAfter)
+		defer cancel()
+		c, _ = a.Wait(soon, c.ID) // a machine that goes off gives no answer
+	}
+	return c.Status == agent.FailedStatus
 }

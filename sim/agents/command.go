@@ -127,7 +127,7 @@ func (p *process) does(o order, c *command, params fields) {
 		return
 	}
 	p.hurry()
-	if o.then != nil {
+	if o.then != nil && err == nil {
 		m.farm.later(m.farm.cfg.pause(time.Second), func() { o.then(p) })
 	}
 }

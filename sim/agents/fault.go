@@ -29,6 +29,7 @@ const (
 	Poisoned    Fault = "poisoned"
 	Clock       Fault = "clock"
 	Deaf        Fault = "deaf"
+	StaysOn     Fault = "stays-on"
 )
 
 var faults = []struct {
@@ -48,6 +49,7 @@ var faults = []struct {
 	{Poisoned, "answers 500 to each request for command status after its first step, once"},
 	{Clock, "has its clock at 1970"},
 	{Deaf, "accepts connections but answers nothing while it writes an image"},
+	{StaysOn, "fails the command to power off, before it has flushed the disks"},
 }
 
 // Faults lists all faults.

@@ -81,6 +81,16 @@ func TestFaults(t *testing.T) {
 				t.Error(c.Err(), err)
 			}
 		},
+		StaysOn: func(t *testing.T, r *rig, a *agent.Agent) {
+			c, err := a.Tell(t.Context(), "standby.power_off", nil)
+			if err == nil {
+				c, err = a.Wait(t.Context(), c.ID)
+			}
+			if err != nil || !agent.Is(c.Err(), agent.Failed) {
+				t.Errorf("%v, %v; wanted a failed command", c.Err(), err)
+			}
+			r.tell(a, "standby.sync", nil)
+		},
 		Busy: func(t *testing.T, r *rig, a *agent.Agent) {
 			if _, err := a.Tell(t.Context(), "standby.sync", nil); !agent.Is(err, agent.Busy) {
 				t.Errorf("%v, wanted busy", err)

@@ -26,7 +26,7 @@ var orders = map[string]order{
 	"standby.prepare_image":        {check: wantImage, do: writeImage},
 	"standby.get_partition_uuids":  {quick: true, do: partitions},
 	"standby.sync":                 {quick: true},
-	"standby.power_off":            {then: powerOff},
+	"standby.power_off":            {do: setClock, then: powerOff},
 	"standby.run_image":            {then: restart},
 	"image.install_bootloader":     {do: installBootloader},
 	"rescue.finalize_rescue":       {quick: true, takes: []string{"rescue_password", "hashed"}, do: setPassword, then: leaves(Rescue)},
@@ -69,6 +69,16 @@ func lacks(info map[string]json.RawMessage) string {
 func named(f fields) (m mark) {
 	_ = json.Unmarshal(f["step"], &m) // an invalid step has no name
 	return m
+}
+
+// setClock is what a real agent does first when it is to power off.
+func setClock(p *process, _ fields) (any, *failure) {
+	p.m.mu.Lock()
+	defer p.m.mu.Unlock()
+	if p.m.fault == StaysOn {
+		return nil, &failure{"CommandExecutionError", 500, "Command execution failed", "No such file or directory: 'hwclock'"}
+	}
+	return nil, nil
 }
 
 func powerOff(p *process) {
