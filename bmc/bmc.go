@@ -237,6 +237,12 @@ var (
 	ErrStepsChanged = errors.New("the agent has other steps than before")
 )
 
+// LastingError is the failure of a step that another try would only repeat.
+type LastingError struct{ Err error }
+
+func (e LastingError) Error() string { return e.Err.Error() }
+func (e LastingError) Unwrap() error { return e.Err }
+
 // ErrPermit says that the right to command the BMC was lost before the packet left (S10).
 var ErrPermit = errors.New("the permit to command this BMC has ended or was lost to another owner")
 

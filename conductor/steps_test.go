@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"ferrite/node"
 	"ferrite/sim/agents"
 )
@@ -85,6 +87,7 @@ func TestDeployInterfaces(t *testing.T) {
 			name, wrong := r.available(3, "direct"), strings.Repeat("ab", 32)
 			r.set(name, "/instance_info/image_checksum", strconv.Quote(wrong))
 			r.move(name, "active", "", "deploy failed", " s, image "+r.url+", checksum "+wrong, r.sum, " bytes at the source", "log ends with: ERROR")
+			require.NotContains(r.t, r.want(200, "GET", "nodes/"+name+"/history", ""), "is run again", "the agent has tried ten times already")
 		},
 		"fake-hardware with a real agent": func(r flowRig) {
 			id := field(r.want(201, "POST", "nodes", `{"name":"f","driver":"fake-hardware","deploy_interface":"direct","automated_clean":true,

@@ -85,6 +85,7 @@ type Done struct {
 	Task         string     // RunStep, FollowStep: ID of the remote task that still runs the step
 	Gone         bool       // FollowStep: the agent that got the step does not answer, or has forgotten it
 	Deaf         bool       // with Gone: it accepts connections, so its process lives
+	Lasting      bool       // RunStep, FollowStep, with Err: another try would fail the same way
 	StepsChanged bool       // RunStep, FollowStep: the agent's steps changed since they were fetched; nothing ran
 	Learned      *Learned   // RunStep, FollowStep: what the step has found out, nil = nothing
 

@@ -34,7 +34,7 @@ func (s *step) stepDone(m Done) (Decision, error) {
 		return s.reloadSteps(i)
 	case failed != "" && m.Unknown && p.runs() && s.holds():
 		return s.askAbout(i.Steps[0], failed)
-	case failed != "" && p.runs() && !i.Stop && i.Tries < s.env.Facts.Drivers.tries(n, i.Steps[0]):
+	case failed != "" && p.runs() && !i.Stop && !m.Lasting && i.Tries < s.env.Facts.Drivers.tries(n, i.Steps[0]):
 		i.Tries++
 		s.history(n.ProvisionState.flow().history, fmt.Sprintf("step %s.%s has failed and is run again: %s", i.Steps[0].Interface, i.Steps[0].Step, failed), true)
 		return s.proceed()

@@ -7,17 +7,37 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"ferrite/deploy/agent"
 )
 
 func TestLogLinesHoldNoSecrets(t *testing.T) {
-	log := strings.Repeat("ERROR old\n", 9) + "ERROR GET http://ann:s3@images.example/a.raw?sig=s3 failed\x1b\nERROR password=s3\nINFO collecting logs\n"
+	log := "ERROR 1\nERROR 2\nERROR 3\nERROR 4\nERROR 5\nERROR GET http://ann:s3@images.example/a.raw?sig=s3 failed\x1b\nERROR password=s3\nINFO collecting logs\n"
 	if got := lastLines(strings.NewReader(log)); len(got) != logLines || got[logLines-1] != "ERROR GET http://images.example/a.raw failed" {
 		t.Errorf("got %q", got)
 	}
 	if got := logTail("no archive"); got != nil {
 		t.Errorf("got %q", got)
 	}
+}
+
+func TestLogLinesAreTheLastCommandsErrorsWithoutTracebacks(t *testing.T) {
+	log := ""
+	for _, line := range []string{
+		"ERROR stevedore.extension [-] a plugin is missing",
+		"INFO root [-] Asynchronous command execute_deploy_step started execution",
+		"ERROR root [-] no disk matches: DeviceNotFound",
+		"ERROR root Traceback (most recent call last):",
+		"ERROR root     disk = disks[0]",
+		"ERROR root ",
+		"ERROR root [-] no disk matches: DeviceNotFound",
+		"INFO ironic_python_agent.utils [-] collecting logs",
+	} {
+		log += "Jan 01 12:00:00 localhost ironic-python-agent[200]: 2026-01-01 12:00:00.635 198 " + line + "\n"
+	}
+	require.Equal(t, []string{"ERROR no disk matches: DeviceNotFound"}, lastLines(strings.NewReader(log)))
+	require.Empty(t, lastLines(strings.NewReader("-- No entries --\n")))
 }
 
 func TestAWrongRAIDResultFailsTheStep(t *testing.T) {

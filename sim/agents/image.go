@@ -42,6 +42,8 @@ const (
 	mostDrive     = 64 << 20
 )
 
+var errChecksum = errors.New("not the expected content")
+
 func writeImageStep(p *process, f fields) (any, *failure) {
 	if wrong := wantImage(f); wrong != "" {
 		return nil, &failure{"InvalidCommandParamsError", 400, "Invalid command parameters", wrong}
@@ -72,6 +74,9 @@ func writeImage(p *process, f fields) (any, *failure) {
 	}
 	if !skip { // an image that the agent has recorded as written is not written again, whatever its URL
 		d, err := p.download(info)
+		if errors.Is(err, errChecksum) {
+			return nil, &failure{"ImageChecksumError", 500, "Error verifying image checksum", err.Error()}
+		}
 		if err != nil {
 			return nil, &failure{"ImageDownloadError", 500, "Error downloading image.", err.Error()}
 		}
@@ -206,7 +211,7 @@ func (p *process) check(where string, info imageInfo) (size int64, checked bool,
 		return size, false, nil
 	}
 	if got := hex.EncodeToString(sum.Sum(nil)); got != want {
-		return size, false, fmt.Errorf("%d bytes with checksum %s, wanted %s", size, got, want)
+		return size, false, fmt.Errorf("%w: %d bytes with checksum %s, wanted %s", errChecksum, size, got, want)
 	}
 	return size, true, nil
 }

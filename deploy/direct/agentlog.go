@@ -1,0 +1,109 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package direct
+
+import (
+	"archive/tar"
+	"bufio"
+	"compress/gzip"
+	"context"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"ferrite/deploy/agent"
+	"ferrite/node"
+)
+
+// Limits of reading a failed agent's logs.
+const (
+	logsWait     = 15 * time.Second
+	logsUnpacked = 64 << 20
+	logLines     = 5
+	logLineWidth = 240
+)
+
+// collectLogs fetches the agent's archive of logs in base64; "" = it gives none. The command changes nothing, so it needs no permit.
+func collectLogs(ctx context.Context, a *agent.Agent) string {
+	ctx, cancel := context.WithTimeout(ctx, logsWait)
+	defer cancel()
+	said, err := tell(ctx, a, "log.collect_system_logs", map[string]any{})
+	if err == nil && !said.Ended() {
+		said, err = a.Wait(ctx, said.ID)
+	}
+	var result struct {
+		Logs string `json:"system_logs"`
+	}
+	if err != nil || json.Unmarshal(said.Result, &result) != nil {
+		return ""
+	}
+	return result.Logs
+}
+
+// logTail finds the agent's log in the archive: "journal" in a ramdisk with systemd, else a file of its own.
+func logTail(archive string) []string {
+	z, err := gzip.NewReader(base64.NewDecoder(base64.StdEncoding, strings.NewReader(archive)))
+	if err != nil {
+		return nil
+	}
+	for files := tar.NewReader(io.LimitReader(z, logsUnpacked)); ; {
+		h, err := files.Next()
+		if err != nil {
+			return nil
+		}
+		if h.Name != "journal" && !strings.HasSuffix(h.Name, "ironic-python-agent.log") {
+			continue
+		}
+		if lines := lastLines(files); len(lines) > 0 {
+			return lines
+		}
+	}
+}
+
+// logRecord captures level, context and message of a line of oslo.log. The lines of a traceback repeat the level, but have no context.
+var logRecord = regexp.MustCompile(`\d\d:\d\d:\d\d\.\d+ \d+ ([A-Z]+) \S+( \[[^\]]*\] )?(.*)`)
+
+// lastLines returns the end of the latest command's log. It prefers error lines, since collecting the logs writes many lines itself,
+// and skips tracebacks and lines that may hold a secret.
+func lastLines(log io.Reader) []string {
+	var all, failures []string
+	keep := func(list []string, line string) []string {
+		if slices.Contains(list, line) {
+			return list
+		}
+		return append(list[max(0, len(list)+1-logLines):], line)
+	}
+	lines := bufio.NewScanner(log)
+	lines.Buffer(nil, 4<<20)
+	for lines.Scan() {
+		text := lines.Text()
+		if strings.HasSuffix(text, " started execution") { // earlier errors belong to the agent's start, or to other commands
+			all, failures = nil, nil
+		}
+		if strings.TrimSpace(text) == "" || strings.HasPrefix(text, "-- ") || node.SecretKey(text) { // journalctl's remarks begin with dashes
+			continue
+		}
+		if m := logRecord.FindStringSubmatch(text); m != nil {
+			if m[2] == "" {
+				continue
+			}
+			text = m[1] + " " + m[3]
+		}
+		words := strings.FieldsFunc(urlSecrets.ReplaceAllString(text, "$1$2"), func(c rune) bool { return !unicode.IsPrint(c) })
+		line := fmt.Sprintf("%.*s", logLineWidth, strings.Join(words, " "))
+		if all = keep(all, line); strings.Contains(line, "ERROR") {
+			failures = keep(failures, line)
+		}
+	}
+	if len(failures) > 0 {
+		return failures
+	}
+	return all
+}
