@@ -231,7 +231,7 @@ var ErrLost = errors.New("whether the step was done is not known")
 var (
 	// ErrGone says that the agent which was to do a step is not there any more.
 	ErrGone = errors.New("the agent does not answer any more")
-	// ErrDeaf comes with ErrGone if the agent still accepts connections. An agent answers nothing while an image arrives faster than it writes.
+	// ErrDeaf comes with ErrGone if the agent still accepts connections.
 	ErrDeaf = errors.New("the agent listens, but does not answer")
 	// ErrStepsChanged says that the agent no longer offers the requested steps; nothing ran.
 	ErrStepsChanged = errors.New("the agent has other steps than before")

@@ -257,27 +257,34 @@ func TestABusyAgentIsDeaf(t *testing.T) {
 	}
 }
 
-func TestWaitEndsWithItsContext(t *testing.T) {
-	release := make(chan struct{})
-	s := serve(t, nil, func(_ http.ResponseWriter, r *http.Request) {
-		select {
-		case <-release:
-		case <-r.Context().Done():
-		}
-	})
-	defer close(release)
+func TestARequestEndsWithItsTimeout(t *testing.T) {
+	s := serve(t, nil, func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() })
 	cfg := Defaults()
 	cfg.Timeout = 20 * time.Millisecond
 	agents := New(cfg)
 	defer agents.Close()
-	ag := at(t, agents, Address{URL: s.URL})
-	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
-	defer cancel()
-	if _, err := ag.Tell(ctx, "standby.sync", nil); !errors.Is(err, context.DeadlineExceeded) || ctx.Err() != nil {
-		t.Errorf("Tell: %v, wanted the client's timeout", err)
+	if _, err := at(t, agents, Address{URL: s.URL}).Wait(t.Context(), "1"); !errors.Is(err, context.DeadlineExceeded) {
+		t.Errorf("%v, wanted the client's timeout", err)
 	}
-	if _, err := ag.Wait(ctx, "1"); !errors.Is(err, context.DeadlineExceeded) || !Is(err, Gone) || ctx.Err() == nil {
-		t.Errorf("Wait: %v, wanted the end of its context", err)
+}
+
+func TestWaitPollsUntilItsContextEnds(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	var polls atomic.Int32
+	s := serve(t, nil, func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Query().Has("wait") {
+			t.Error("this request would block the agent")
+		}
+		if polls.Add(1) == 3 {
+			cancel()
+		}
+		_, _ = w.Write([]byte(`{"id":"1","command_name":"execute_clean_step","command_status":"RUNNING"}`))
+	})
+	agents := New(Defaults())
+	defer agents.Close()
+	if _, err := at(t, agents, Address{URL: s.URL}).Wait(ctx, "1"); !errors.Is(err, context.Canceled) || polls.Load() != 3 {
+		t.Errorf("%v after %d polls, wanted the end of its context after 3", err, polls.Load())
 	}
 }
 

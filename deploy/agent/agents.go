@@ -15,7 +15,7 @@ import (
 
 // Config holds the limits of all requests to agents.
 type Config struct {
-	Timeout time.Duration // of a request; Wait has none but its context's
+	Timeout time.Duration // of a request
 	Connect time.Duration // until a TCP connection is established; the TLS handshake needs the agent, and has Timeout
 	Idle    time.Duration // how long an idle connection is kept
 	Largest int64         // bytes of a response. A list repeats the arguments of finished steps, including a config drive

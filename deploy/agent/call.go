@@ -15,6 +15,7 @@ import (
 	"net/url"
 	"strings"
 	"sync/atomic"
+	"time"
 
 	"ferrite/internal/redact"
 )
@@ -94,13 +95,27 @@ func (ag *Agent) Tell(ctx context.Context, name string, params map[string]any) (
 	return ag.one(ctx, name, http.MethodPost, "/v1/commands/", url.Values{"wait": {"false"}}, body)
 }
 
-// Wait blocks until a command or ctx has ended. Call it at most once per command.
+// leastPollPause is the first pause of Wait. Later ones are a third of the time that it has waited.
+const leastPollPause = 10 * time.Millisecond
+
+// Wait polls a command until it or ctx has ended. It never sends wait=true: agent 10.2 then answers no other request until the
+// command ends, even after the client has hung up.
 func (ag *Agent) Wait(ctx context.Context, id string) (Command, error) {
 	const op = "wait for a command"
 	if !plain(id) {
 		return Command{}, &Error{Kind: Invalid, Op: op, Agent: ag.name, Err: fmt.Errorf("its id is %q", clip(id, 60))}
 	}
-	return ag.one(ctx, op, http.MethodGet, "/v1/commands/"+id, url.Values{"wait": {"true"}}, nil)
+	for start := time.Now(); ; {
+		c, err := ag.one(ctx, op, http.MethodGet, "/v1/commands/"+id, nil, nil)
+		if err != nil || c.Ended() {
+			return c, err
+		}
+		select {
+		case <-time.After(max(leastPollPause, time.Since(start)/3)):
+		case <-ctx.Done():
+			return c, &Error{Kind: Gone, Op: op, Agent: ag.name, Sent: true, Err: ctx.Err()}
+		}
+	}
 }
 
 func (ag *Agent) one(ctx context.Context, op, method, path string, query url.Values, body []byte) (Command, error) {
@@ -117,11 +132,8 @@ func (ag *Agent) one(ctx context.Context, op, method, path string, query url.Val
 
 // ask sends one request and reads its answer; kept reports whether a connection was reused.
 func (ag *Agent) ask(ctx context.Context, op, method, path string, query url.Values, body []byte, into any) (kept bool, err error) {
-	if query.Get("wait") != "true" {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, ag.agents.cfg.Timeout)
-		defer cancel()
-	}
+	ctx, cancel := context.WithTimeout(ctx, ag.agents.cfg.Timeout)
+	defer cancel()
 	var sent, old atomic.Bool
 	ctx = httptrace.WithClientTrace(context.WithValue(ctx, talkingTo{}, ag), &httptrace.ClientTrace{
 		GotConn:      func(i httptrace.GotConnInfo) { old.Store(i.Reused) },

@@ -15,8 +15,7 @@
 //
 // # Rules for callers
 //
-// List the commands before resending one whose outcome was lost. Wait once at most for a command: the agent has ten
-// threads, and a wait that was given up holds one until the command ends. A command whose token was refused is not to be
+// List the commands before resending one whose outcome was lost. A command whose token was refused is not to be
 // sent again before the node's record was reread.
 //
 // # Concurrency

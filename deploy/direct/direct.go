@@ -63,7 +63,7 @@ type runner struct {
 	cfg     Config
 	agents  *agent.Agents
 	sources sources
-	waited  sync.Map // ids of commands that were waited for: an agent has few threads, and a wait that was given up holds one
+	waited  sync.Map // ids of commands that were polled closely; later a heartbeat prompts each poll
 }
 
 var (

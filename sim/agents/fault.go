@@ -48,7 +48,7 @@ var faults = []struct {
 	{Image, "gets only the first half of its first image"},
 	{Poisoned, "answers 500 to each request for command status after its first step, once"},
 	{Clock, "has its clock at 1970"},
-	{Deaf, "accepts connections but answers nothing while it writes an image"},
+	{Deaf, "answers nothing once a request waits for a command, until that has ended, like agent 10.2"},
 	{StaysOn, "fails the command to power off, before it has flushed the disks"},
 }
 

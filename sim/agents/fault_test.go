@@ -5,11 +5,9 @@ package agents
 
 import (
 	"context"
-	"crypto/sha256"
 	"errors"
-	"fmt"
 	"net/http"
-	"net/http/httptest"
+	"net/url"
 	"strings"
 	"testing"
 	"time"
@@ -63,23 +61,17 @@ func TestFaults(t *testing.T) {
 			r.tell(a, "standby.sync", nil)
 		},
 		Deaf: func(t *testing.T, r *rig, a *agent.Agent) {
-			release := make(chan struct{})
-			images := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { <-release }))
-			defer images.Close()
-			info := map[string]any{"id": "disk", "urls": []string{images.URL}, "checksum": fmt.Sprintf("%x", sha256.Sum256(nil))}
-			c, err := a.Tell(t.Context(), "deploy.execute_deploy_step", deployStep("write_image", map[string]any{"image_info": info}))
+			c, err := a.Tell(t.Context(), "clean.execute_clean_step", sleepStep(1000))
 			if err != nil {
-				t.Error(err)
+				t.Fatal(err)
 			}
-			ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
-			defer cancel()
-			if _, err := a.Commands(ctx); !agent.Deaf(err) {
-				t.Errorf("%v, wanted no answer during the download", err)
-			}
-			close(release)
-			if c, err = a.Wait(t.Context(), c.ID); err != nil || c.Err() != nil {
-				t.Error(c.Err(), err)
-			}
+			r.abandonWait(c.ID, 1)
+			r.until(0, "a deaf agent", func(Ledger) bool {
+				ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
+				defer cancel()
+				_, err := a.Commands(ctx)
+				return agent.Deaf(err)
+			})
 		},
 		StaysOn: func(t *testing.T, r *rig, a *agent.Agent) {
 			c, err := a.Tell(t.Context(), "standby.power_off", nil)
@@ -176,6 +168,26 @@ func TestFaults(t *testing.T) {
 	}
 }
 
+// abandonWait asks machine 0 with wait=true, which our client never does, and hangs up when that many of the agent's threads are taken.
+func (r *rig) abandonWait(id string, taken int) {
+	p := r.machines[0].agent
+	ctx, cancel := context.WithCancel(r.t.Context())
+	q, _ := http.NewRequestWithContext(ctx, http.MethodGet, "https://"+r.Addr()+"/a/0/v1/commands/"+id+"?wait=true&agent_token="+url.QueryEscape(p.token), nil)
+	given := make(chan error)
+	go func() {
+		res, err := r.Farm.client.Do(q)
+		if err == nil {
+			_ = res.Body.Close()
+		}
+		given <- err
+	}()
+	r.until(0, "one more wait", func(Ledger) bool { return len(p.threads) >= taken })
+	cancel()
+	if err := <-given; !errors.Is(err, context.Canceled) {
+		r.t.Error(err)
+	}
+}
+
 // stepsUntil runs steps until a fault has come, within the three steps that are promised.
 func stepsUntil(t *testing.T, r *rig, a *agent.Agent, come func() bool) {
 	t.Helper()
@@ -201,16 +213,8 @@ func TestTraps(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := r.machines[0].agent
 	for i := range threads {
-		ctx, cancel := context.WithCancel(t.Context())
-		given := make(chan error)
-		go func() { _, err := a.Wait(ctx, c.ID); given <- err }()
-		r.until(0, "one more wait", func(Ledger) bool { return len(p.threads) > i })
-		cancel()
-		if err := <-given; !errors.Is(err, context.Canceled) {
-			t.Error(err)
-		}
+		r.abandonWait(c.ID, i+1)
 	}
 	if _, err := a.Commands(t.Context()); err != nil { // answered at the end
 		t.Error(err)

@@ -38,6 +38,8 @@ type process struct {
 	refusesMD5   bool // set by the lookup
 	installsGRUB bool // likewise
 
+	deafUntil <-chan struct{} // of the command whose wait blocks a deaf agent; guarded by m.mu
+
 	commands []*command
 	running  *command
 	managers string // version of its hardware managers

@@ -35,11 +35,12 @@ func (f *Farm) serve(w http.ResponseWriter, r *http.Request) {
 	m := &f.machines[i]
 	m.mu.Lock()
 	p, listens := m.agent, m.state == Agent
-	late, deafUntil := m.fault == Late, m.deafUntil()
-	m.mu.Unlock()
 	if p == nil || !listens {
+		m.mu.Unlock()
 		panic(http.ErrAbortHandler) // like a closed port
 	}
+	late, deafUntil := m.fault == Late, p.deafUntil
+	m.mu.Unlock()
 	body, err := io.ReadAll(io.LimitReader(r.Body, mostSent))
 	if err != nil {
 		panic(http.ErrAbortHandler)
@@ -73,6 +74,11 @@ func (f *Farm) serve(w http.ResponseWriter, r *http.Request) {
 	}
 	status, answer, c := p.answer(r, "/"+path, body)
 	if c != nil && r.URL.Query().Get("wait") == "true" {
+		m.mu.Lock()
+		if m.fault == Deaf {
+			p.deafUntil = c.done
+		}
+		m.mu.Unlock()
 		select {
 		case <-c.done:
 		case <-p.over:
@@ -92,14 +98,6 @@ func (f *Farm) serve(w http.ResponseWriter, r *http.Request) {
 	if c != nil && c.then != nil && r.Method == http.MethodPost {
 		c.then(p)
 	}
-}
-
-// deafUntil is closed when a deaf agent has written its image; nil = it answers now. The caller holds mu.
-func (m *machine) deafUntil() <-chan struct{} {
-	if p := m.agent; m.fault == Deaf && p != nil && p.running != nil && m.told[p.running.entry].Step == "write_image" {
-		return p.running.done
-	}
-	return nil
 }
 
 // answer does what a request asks for; c is the command that the answer describes.
