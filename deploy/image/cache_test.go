@@ -16,6 +16,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -99,6 +100,9 @@ func delivers(t *testing.T, c *Cache, s Source, want []byte) Image {
 	must(t, err)
 	if !bytes.Equal(got, want) || img.SHA256 != sumOf(want) || img.Size != int64(len(want)) || res.Uncompressed != img.Packed {
 		t.Fatalf("got %d bytes with sum %s as %+v, want %d with %s", len(got), sumOf(got), img, len(want), sumOf(want))
+	}
+	if img.Packed && !slices.Contains(res.TransferEncoding, "chunked") {
+		t.Error("a packed image does not come in chunks, so the agent would unpack too much of it at once")
 	}
 	return img
 }

@@ -40,13 +40,16 @@ func (c *Cache) Serve(w http.ResponseWriter, r *http.Request, img Image) {
 	h.Set("Vary", "Accept-Encoding")
 	body := &io.LimitedReader{R: f, N: img.Size}
 	if acceptsGzip.MatchString(r.Header.Get("Accept-Encoding")) {
+		// Without a length the answer goes in chunks of 32 KiB, which the agent unpacks one by one. Otherwise it unpacks 1 MiB at once:
+		// a gigabyte of zeros, whose remainder it copies for each megabyte that it writes.
 		h.Set("Content-Encoding", "gzip")
 		body.N = diskUsage(img.Path)
 	} else if body.R, err = gzip.NewReader(f); err != nil {
 		http.Error(w, "the cached image is damaged", http.StatusServiceUnavailable)
 		return
+	} else {
+		h.Set("Content-Length", strconv.FormatInt(body.N, 10))
 	}
-	h.Set("Content-Length", strconv.FormatInt(body.N, 10))
 	if r.Method != http.MethodHead {
 		_, _ = s.ReadFrom(body) // the client sees a short body and tries again
 	}
