@@ -31,6 +31,8 @@ func (s *step) patience(i *Intent) time.Duration {
 		return limit
 	case i.Waits != WaitAgent:
 		return 0
+	case !i.Sought.IsZero() && i.Media: // the token is on the CD, so this is the usual lookup, after which the agent may wait for its disks
+		return leastAgentStart
 	case !i.Sought.IsZero():
 		return soughtFor
 	case p.BootRetry > 0 && i.Revived < mostRevived:
