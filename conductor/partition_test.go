@@ -58,6 +58,8 @@ func TestImageLayouts(t *testing.T) {
 			r.set(name, "/instance_info/deploy_boot_mode", `"bios"`)
 			r.set(name, "/raid_interface", `"agent"`)
 			r.want(204, "PUT", "nodes/"+name+"/states/raid", `{"logical_disks":[{"size_gb":"MAX","raid_level":"1","controller":"software"}]}`)
+			r.move(name, "active", "", "deploy failed", "set image_rootfs_uuid")
+			r.set(name, "/instance_info/image_rootfs_uuid", `"0fe221fe-0000-4000-8000-000000000001"`)
 			r.move(name, "active", "", "active")
 			require.True(r.t, r.farm.Look(3).Disk.Bootloader)
 		},

@@ -19,6 +19,8 @@ import (
 const (
 	bootLoaderTimeout = 10 * time.Minute // as in Ironic
 	poweredOffAfter   = 2 * time.Second  // of silence, from an agent that may have been told to power off
+
+	noDiskID = "0x00000000" // the agent's "root uuid" for a whole disk with a GPT
 )
 
 // lastCommand returns the agent's newest command, or a zero one.
@@ -36,7 +38,7 @@ func (r *runner) bootLoader(ctx context.Context, a *agent.Agent, c bmc.StepCall)
 	if err := r.checkBootLoader(c.Node); err != nil { // a deploy step may have made the array
 		return bmc.StepResult{}, err
 	}
-	result, err := installBootLoader(ctx, a, c)
+	result, err := r.installBootLoader(ctx, a, c)
 	if partitions(c.Node) { // a new agent would not know which partitions were written
 		return result, err
 	}
@@ -53,7 +55,7 @@ func (r *runner) checkBootLoader(n *node.Node) error {
 		"use a whole-disk image, on software RAID with UEFI, or set agent.enable_bios_bootloader_install if you trust all images")
 }
 
-func installBootLoader(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc.StepResult, error) {
+func (r *runner) installBootLoader(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc.StepResult, error) {
 	mode := c.Node.DeployBootMode()
 	if mode != "uefi" && !partitions(c.Node) && !softwareRAID(c.Node) {
 		return bmc.StepResult{}, nil
@@ -80,6 +82,12 @@ func installBootLoader(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc
 	}
 	if root == nil && partitions(c.Node) { // the agent would install nothing and report success
 		return bmc.StepResult{}, errors.New("the agent has restarted since write_image and does not know the root partition: deploy again, without a reboot between priorities 80 and 60")
+	}
+	switch unknown := root == nil || root == noDiskID; {
+	case unknown && mode != "uefi": // likewise
+		return bmc.StepResult{}, errors.New("GRUB cannot be installed on the software RAID: set image_rootfs_uuid in instance_info to the UUID of the image's root file system")
+	case !unknown && !r.cfg.BIOSBootLoader: // given a root, an older agent falls back on the image's grub-install
+		root = nil
 	}
 	said, err = command(ctx, a, c, "image.install_bootloader", map[string]any{
 		"root_uuid": root, "efi_system_part_uuid": ids["efi system partition uuid"], "prep_boot_part_uuid": ids["PReP Boot partition uuid"],

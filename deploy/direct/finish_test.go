@@ -87,6 +87,25 @@ func TestAgentLostAtTheBootLoader(t *testing.T) {
 	require.NotErrorIs(t, err, bmc.ErrGone)
 }
 
+func TestAnAgentGetsNoRootForAnImagesGRUB(t *testing.T) {
+	t.Parallel()
+	for allowed, want := range map[bool]string{false: `"root_uuid":null`, true: `"root_uuid":"0x1234abcd"`} {
+		sent := make(chan string, 2)
+		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			body, _ := io.ReadAll(r.Body)
+			sent <- string(body)
+			fmt.Fprint(w, `{"id":"1","command_name":"any","command_status":"SUCCEEDED","command_result":{"root uuid":"0x1234abcd"}}`)
+		}))
+		t.Cleanup(s.Close)
+		n := &node.Node{Intent: &node.Intent{}, DriverInternalInfo: map[string]any{"agent_url": s.URL}}
+		call := bmc.StepCall{Node: n, Step: node.StepSpec{Interface: "deploy", Step: "prepare_instance_boot"}, Permit: &onePermit{}}
+		_, err := New(Config{BIOSBootLoader: allowed}).Steps.RunStep(t.Context(), call)
+		require.NoError(t, err)
+		require.Contains(t, <-sent, "get_partition_uuids")
+		require.Contains(t, <-sent, want)
+	}
+}
+
 func TestForcedOutOfBandRebootOnlySyncsTheAgent(t *testing.T) {
 	t.Parallel()
 	sent := make(chan string, 1)

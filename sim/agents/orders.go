@@ -126,10 +126,14 @@ func installBootloader(p *process, f fields) (any, *failure) {
 	p.m.mu.Lock()
 	defer p.m.mu.Unlock()
 	d := p.m.disk
-	if !d.bootable() || root != d.RootUUID && (root != "" || d.Type == "partition") { // a whole disk needs no root UUID
+	if !d.bootable() || d.Type == "partition" && root != d.RootUUID { // the file systems of a whole disk are not known here
 		return nil, &failure{"DeviceNotFound", 404, "Error finding the disk or partition device to deploy the image onto", "No partition with UUID " + root + " found on device /dev/sda"}
 	}
-	if (d.Type == "partition" || string(f["target_boot_mode"]) == `"bios"`) && !p.installsGRUB {
+	bios := string(f["target_boot_mode"]) == `"bios"`
+	if bios && (root == "" || root == "0x00000000") { // it installs nothing, and succeeds
+		return nil, nil
+	}
+	if (d.Type == "partition" || bios) && !p.installsGRUB {
 		return nil, &failure{"InvalidImage", 500, "The provided image is not valid for use", "the lookup did not set enable_bios_bootloader_install"}
 	}
 	d.Bootloader = true
