@@ -5,6 +5,8 @@ package conductor
 
 import (
 	"fmt"
+	"io"
+	"net/http"
 	"strconv"
 	"strings"
 	"testing"
@@ -14,7 +16,7 @@ import (
 
 func TestFlowsKeepTheirGuards(t *testing.T) {
 	t.Parallel()
-	newFlowRig(t, 3, func(c *Config) {
+	newFlowRig(t, 4, func(c *Config) {
 		c.Policy.CleanPriorities = []string{"deploy.erase_devices:0", "deploy.erase_devices_metadata:0"}
 	}).together(map[string]func(flowRig){
 		"a template needs the node's trait": func(r flowRig) {
@@ -35,6 +37,19 @@ func TestFlowsKeepTheirGuards(t *testing.T) {
 			r.set(name, "/automated_clean", "true")
 			r.move(name, "provide", "", "clean wait") // where maintenance keeps it
 			require.NotContains(r.t, r.want(200, "GET", fmt.Sprint("lookup?addresses=", r.bmcs.MAC(1)), "", "image_source"), "hidden")
+		},
+		"an agent that does not know the API's version must ask again": func(r flowRig) {
+			name := installable(r.t, r.c, r.bmcs, 3)
+			r.want(202, "PUT", "nodes/"+name+"/maintenance", "{}")
+			r.set(name, "/automated_clean", "true")
+			r.move(name, "provide", "", "clean wait")
+			q, _ := http.NewRequestWithContext(r.t.Context(), http.MethodGet, r.c.APIURL()+"/v1/lookup?addresses="+r.bmcs.MAC(3), nil)
+			q.Header.Set("X-OpenStack-Ironic-API-Version", "1.31")
+			res, err := http.DefaultClient.Do(q)
+			require.NoError(r.t, err)
+			defer res.Body.Close()
+			text, _ := io.ReadAll(res.Body)
+			require.Contains(r.t, string(text), "1.62 or later")
 		},
 		"a cleaning that erases nothing says so": func(r flowRig) {
 			name := installable(r.t, r.c, r.bmcs, 2)

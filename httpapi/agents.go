@@ -49,6 +49,9 @@ func lookUp(r *request) error {
 		return refuse(node.NotFound, "Resource could not be found.")
 	}
 	if r.minor() < agentTokenSince { // such a caller cannot present a token, and would take it from the agent that can
+		if n.BootsAgent() { // an agent whose GET / has failed asks as 1.31. After an error it asks again, properly; after a 200 never
+			return invalid("Wanted API version 1.%d or later, which gives the agent its token.", agentTokenSince)
+		}
 		r.showToAgent(http.StatusOK, n, nil)
 		return nil
 	}
@@ -143,6 +146,7 @@ func (r *request) machineOf(uuid string, macs []string) *node.Node {
 			continue
 		}
 		if found != nil && found.UUID != p.NodeUUID {
+			r.s.cfg.Logger.Warn("a machine's MAC addresses belong to two nodes, so it is taken for neither: delete the wrong port", "nodes", []string{found.UUID, p.NodeUUID}, "mac", mac)
 			return nil
 		}
 		found, _ = r.s.cfg.Reader.Node(p.NodeUUID)
