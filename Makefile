@@ -118,6 +118,11 @@ qemu: build ## real firmware and a real kernel under emulation boot from a condu
 	scripts/test-deps qemu && scripts/qemu-guest
 	QEMU_GUEST=$(CURDIR)/bin/qemu FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 60m -count 1 -v -run '^TestQemu' ./test
 
+.PHONY: agent
+agent: build ## the real ironic-python-agent inspects, cleans and installs an emulated machine while conductors are killed; a quarter of an hour, needs root
+	scripts/test-deps agent && scripts/agent-ramdisk
+	AGENT_RAMDISK=$(CURDIR)/bin/agent FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 90m -count 1 -v -run '^TestRealAgent' ./test
+
 tidy:
 	$(GO) mod tidy
 

@@ -1,0 +1,129 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package test
+
+import (
+	"encoding/base64"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/GehirnInc/crypt/sha256_crypt"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/sim/simtest"
+)
+
+// What the installed system prints: the text of a file in its image, and the user data of its config drive.
+const instanceRuns = "written by the agent; user data: #cloud-config"
+
+// TestRealAgentByIPXE takes a UEFI machine with an IPMI BMC through its whole life. Its conductor is killed in the middle of disk operations,
+// and at last its agent.
+func TestRealAgentByIPXE(t *testing.T) {
+	t.Parallel()
+	if inAgentNet(t) {
+		return
+	}
+	r := newRealSite(t, true, "--agent-enable-bios-bootloader-install", "--inspector-hooks", "$default_hooks,memory,root-device")
+	bmc, login := r.fleet.Addr(0), r.fleet.Config()
+	r.enroll(map[string]any{"driver": "ipmi", "driver_info": map[string]any{
+		"ipmi_address": bmc.Addr().String(), "ipmi_port": bmc.Port(), "ipmi_username": login.User, "ipmi_password": login.Password,
+	}})
+
+	r.client.cli("node", "inspect", "m")
+	require.Subset(t, r.reaches("manageable")["properties"], map[string]any{"cpu_arch": "x86_64", "memory_mb": 2048.0, "local_gb": 4.0})
+
+	r.machine.soil()
+	r.client.cli("node", "provide", "m")
+	r.killOwnerAt("execute_clean_step started")
+	r.reaches("available")
+	r.machine.requireErased()
+	require.Equal(t, 2, r.machine.booted())
+	r.startAll()
+
+	userData := filepath.Join(t.TempDir(), "user-data.yaml")
+	require.NoError(t, os.WriteFile(userData, []byte("#cloud-config\n"), 0o600))
+	deploy := run(t, "node", "deploy", "m", "--api", guestAPI, "--image", guestFiles+"/disk.qcow2", "--config-drive", userData)
+	require.Zero(t, deploy.exit(), deploy.out.String())
+	r.killOwnerAt("Attempting to download image")
+	r.reaches("active")
+	r.prints(instanceRuns)
+	require.Equal(t, 4, r.machine.booted())
+	r.startAll()
+
+	r.client.cli("node", "rescue", "m", "--rescue-password", "open sesame")
+	r.reaches("rescue")
+	r.prints("rescue password: $5$")
+	hash := regexp.MustCompile(`rescue password: (\S+)`).FindStringSubmatch(r.machine.console())[1]
+	require.NoError(t, sha256_crypt.New().Verify(hash, []byte("open sesame")))
+	r.client.cli("node", "unrescue", "m")
+	r.reaches("active")
+	r.prints(instanceRuns)
+
+	file := map[string]any{"path": "/etc/greeting", "content": base64.StdEncoding.EncodeToString([]byte("changed in service"))}
+	r.must(http.StatusAccepted, "PUT", "/v1/nodes/m/states/provision", map[string]any{"target": "service", "service_steps": []any{
+		map[string]any{"interface": "deploy", "step": "inject_files", "args": map[string]any{"files": []any{file}}},
+	}})
+	r.reaches("active")
+	r.prints("changed in service; user data")
+
+	r.image("root.qcow2", "image_type=partition", "root_gb=1", "image_download_source=local")
+	r.client.cli("node", "rebuild", "m")
+	r.killOwnerAt("install_bootloader started")
+	r.reaches("active")
+	r.prints(instanceRuns)
+	r.startAll()
+
+	r.machine.soil()
+	r.client.cli("node", "undeploy", "m")
+	r.crashAgentAt("execute_clean_step started")
+	r.reaches("available")
+	r.machine.requireErased()
+	require.Equal(t, 12, r.machine.booted(), "a boot for each ramdisk and each start of the instance, and one after the agent's crash")
+}
+
+// TestRealAgentByVirtualMedia installs a legacy BIOS machine with a Redfish BMC, on a software array, after a first attempt has failed.
+func TestRealAgentByVirtualMedia(t *testing.T) {
+	t.Parallel()
+	if inAgentNet(t) {
+		return
+	}
+	r := newRealSite(t, false, "--agent-enable-bios-bootloader-install")
+	r.enroll(map[string]any{
+		"driver": "redfish", "driver_info": simtest.Redfish(t, r.fleet, "").DriverInfo(0), "boot_interface": "redfish-virtual-media",
+		"raid_interface": "agent", "automated_clean": false, "properties": map[string]any{"capabilities": "boot_mode:bios"},
+	})
+
+	r.client.cli("node", "set", "m", "--target-raid-config", `{"logical_disks": [{"size_gb": "MAX", "raid_level": "1", "controller": "software"}]}`)
+	r.client.cli("node", "clean", "m", "--clean-steps",
+		`[{"interface": "raid", "step": "delete_configuration"}, {"interface": "raid", "step": "create_configuration"}]`)
+	r.killOwnerAt("Creating Software RAID")
+	require.Contains(t, r.reaches("manageable")["raid_config"], "logical_disks")
+	require.Equal(t, 1, strings.Count(r.machine.console(), "Creating Software RAID"))
+	r.startAll()
+	r.client.cli("node", "provide", "m", "--wait")
+
+	drive := []string{"--config-drive", `{"user_data": "#cloud-config"}`}
+	r.image("root.qcow2", "image_type=partition", "root_gb=1", "swap_mb=64", `root_device={"serial": "missing"}`)
+	r.client.cli(append([]string{"node", "deploy", "m"}, drive...)...)
+	why := fmt.Sprint(r.reaches("deploy failed")["last_error"])
+	require.Regexp(t, `No suitable device .* The agent's log ends with: ERROR \w`, why)
+	require.NotContains(t, why, "raise ")
+	require.Equal(t, 1, strings.Count(r.machine.console(), "execute_deploy_step started"))
+
+	r.client.cli("node", "unset", "m", "--instance-info", "root_device")
+	r.image("root.qcow2", "image_download_source=local")
+	r.client.cli(append([]string{"node", "deploy", "m"}, drive...)...)
+	r.killOwnerAt("Attempting to download image")
+	r.prints("execute_deploy_step completed")
+	require.Regexp(t, `(?s)Attempting to download image.*GET /v1/commands/\?.*prepare_image completed`, r.machine.console(), "the agent answers during a long step")
+	r.reaches("active")
+	r.prints(instanceRuns)
+	require.Contains(t, r.machine.console(), "root /dev/md")
+	require.Empty(t, r.fleet.BMC(0).CD())
+}
