@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	flowSlotsPerCore = 4
+	flowSlotsPerCore = 2
 	flowYield        = 5 * time.Millisecond
 	maxFlowYields    = 6
 	flowSlotLease    = 50 * time.Millisecond // a slow log or a stuck actor must not stop the other flows
