@@ -11,6 +11,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
 )
 
 // TestBench runs small benches with the real binary: their results have the promised shape, and can be compared with.
@@ -77,5 +80,35 @@ func TestBench(t *testing.T) {
 	}
 	if out, err := bench("api", "--bmcs", "11", "--rounds", "1", "--for", "50ms", "--compare", dir); err == nil || !strings.Contains(out, "no kept result") {
 		t.Errorf("compared with a fleet of another size: %v\n%s", err, out)
+	}
+}
+
+// TestDeployBench runs each scenario of the deploy bench with a few machines. None may hang, and no deployment may fail.
+func TestDeployBench(t *testing.T) {
+	t.Parallel()
+	for _, x := range []struct{ args, figure string }{
+		{"--bmcs 5", "cpu_ms_per_deploy"},
+		{"--scenario takeover --bmcs 60", "moved_on_max_s"},
+		{"--scenario waiting --bmcs 5 --for 1s", "cpu_percent_above_idle"},
+	} {
+		dir := t.TempDir()
+		p := run(t, append([]string{"bench", "deploy", "--rounds", "1", "--out", dir}, strings.Fields(x.args)...)...)
+		select {
+		case <-p.done:
+		case <-time.After(3 * patience):
+			t.Fatalf("bench deploy %s does not end", x.args)
+		}
+		require.Zero(t, p.exit(), x.args)
+		kept, _ := filepath.Glob(filepath.Join(dir, "*.json"))
+		require.Len(t, kept, 1)
+		b, err := os.ReadFile(kept[0])
+		require.NoError(t, err)
+		var doc struct {
+			Results []struct{ Figures map[string]struct{ Max float64 } }
+		}
+		require.NoError(t, json.Unmarshal(b, &doc))
+		figures := doc.Results[0].Figures
+		require.Contains(t, figures, x.figure)
+		require.Zero(t, figures["failed"].Max+figures["steps_run_twice"].Max, x.args)
 	}
 }
