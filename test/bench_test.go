@@ -104,7 +104,9 @@ func TestDeployBench(t *testing.T) {
 		b, err := os.ReadFile(kept[0])
 		require.NoError(t, err)
 		var doc struct {
-			Results []struct{ Figures map[string]struct{ Max float64 } }
+			Results []struct {
+				Figures map[string]struct{ Max float64 }
+			}
 		}
 		require.NoError(t, json.Unmarshal(b, &doc))
 		figures := doc.Results[0].Figures
