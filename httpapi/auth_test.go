@@ -8,6 +8,7 @@ import (
 	"crypto/tls"
 	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"io"
 	"net"
 	"net/http"
@@ -221,5 +222,21 @@ func TestShutdownBeforeServe(t *testing.T) {
 	}
 	if _, err := ln.Dial(); err == nil {
 		t.Error("the listener is still open")
+	}
+}
+
+// A conductor whose start fails shuts its API down and closes the port, perhaps before the goroutine that serves has run.
+func TestServeAfterShutdownAcceptsAClosedListener(t *testing.T) {
+	w := newWorld(t)
+	api, err := httpapi.New(httpapi.Config{Commands: w.owner, Reader: w.store, Hardware: hardware{}, Members: members{}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	ln := fasthttputil.NewInmemoryListener()
+	if err := errors.Join(api.Shutdown(t.Context()), ln.Close()); err != nil {
+		t.Fatal(err)
+	}
+	if err := api.Serve(ln); err != nil {
+		t.Errorf("serve: %v", err)
 	}
 }

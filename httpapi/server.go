@@ -151,7 +151,8 @@ func (s *Server) Serve(ln net.Listener) error {
 	stopped := s.stopped
 	s.mu.Unlock()
 	if stopped {
-		return ln.Close()
+		_ = ln.Close() // its owner may have closed it after Shutdown
+		return nil
 	}
 	served := ln
 	if s.cfg.TLS != nil {
