@@ -32,24 +32,38 @@ func (s *step) startAbort(op string, _ SetProvision) error {
 		s.backToInstance()
 		return err
 	}
-	target := State("")
-	if (from == CleanWait || from == CleanHold) && n.TargetProvisionState == Manageable {
-		target = Manageable
-	}
-	if from == ServiceWait || from == ServiceHold {
-		if err := s.event("fail", false, ""); err != nil {
+	return s.abort(n.Paused, fmt.Sprintf("by request of %s while in state %q", by(s.env.Meta.By), from))
+}
+
+// abort ends flow i, which may be nil. A service returns to its instance; any other flow fails.
+func (s *step) abort(i *Intent, how string) error {
+	n, from, target := s.n, s.n.ProvisionState, s.manualTarget()
+	if _, direct := Next(from, "abort"); !direct || flowOf[from] == servicing {
+		if err := s.event("fail", false, target); err != nil {
 			return err
 		}
 	}
-	if err := s.event("abort", false, target); err != nil {
-		return err
+	if !fsm[n.ProvisionState].Failure || n.ProvisionState == ServiceFailed {
+		if err := s.event("abort", false, target); err != nil {
+			return err
+		}
 	}
-	s.fail(from.flow().history, "%s was aborted by request of %s while in state %q.", from.flow().title, by(s.env.Meta.By), from)
+	s.fail(from.flow().history, "%s was aborted %s.", from.flow().title, how)
 	n.CleanStep, n.DeployStep, n.ServiceStep = nil, nil, nil
 	s.d.Notices[len(s.d.Notices)-1].Node = nil // the notice includes last_error too
-	s.leaveRamdisk(from, n.Paused)
+	s.leaveRamdisk(from, i, i.mayBeCut())
 	s.backToInstance()
 	return nil
+}
+
+// mayBeCut reports whether an abort may power the machine off. It may not during the reboot that a kept step has asked for, in which
+// firmware is often written, nor while nobody knows whether a step still runs.
+func (i *Intent) mayBeCut() bool {
+	if i == nil || len(i.Steps) == 0 {
+		return false
+	}
+	p, more := i.part()
+	return !more || !i.Steps[0].Kept && (i.Waits != WaitPerson || p.waits == WaitPerson)
 }
 
 // startUnhold lets a held node wait for its agent again.
@@ -70,13 +84,21 @@ func (s *step) startUnhold(_ string, _ SetProvision) error {
 
 // stopped ends a flow whose abort was asked for while a step ran that could not be aborted.
 func (s *step) stopped(i *Intent) (Decision, error) {
-	st := i.Steps[0]
-	return s.failFlow(Unsupported, "%s was aborted after step %s.%s, as was asked for.", s.n.ProvisionState.flow().title, st.Interface, st.Step)
+	s.n.Intent = nil
+	if i.Agent { // the next flow boots a new agent
+		s.n.DriverInternalInfo = wipeAgent(s.n.DriverInternalInfo)
+	}
+	if err := s.abort(i, fmt.Sprintf("after step %s.%s, as was asked for", i.Steps[0].Interface, i.Steps[0].Step)); err != nil {
+		return Decision{}, err
+	}
+	return s.commit()
 }
 
 // leaveRamdisk powers off the machine of a flow that failed or was aborted in state from, and ejects its CD. That is an operation of its own,
 // so the failure shows at once, and last_error survives it.
-func (s *step) leaveRamdisk(from State, i *Intent) {
+//
+// An agent has no command that cancels a step. So with cut, the power goes off whatever the settings say about failures.
+func (s *step) leaveRamdisk(from State, i *Intent, cut bool) {
 	n, off := s.n, from.flow().offAfterFailure
 	if i != nil && flowOf[from] == servicing && slices.ContainsFunc(i.Steps, func(st StepSpec) bool { return st.is("", stepBack) }) {
 		n.DriverInternalInfo = With(n.DriverInternalInfo, leftInRamdisk, true)
@@ -91,7 +113,8 @@ func (s *step) leaveRamdisk(from State, i *Intent) {
 	if released || i.switches() != "" || s.env.Facts.PowerInvalid != "" {
 		return // a BMC that has just failed would fail again and overwrite last_error
 	}
-	switch powerOff := off != nil && off(&s.env.Policy) && !i.Stop && n.PowerState == PowerOn && !n.DisablePowerOff; {
+	wanted := cut && !from.flow().inventory || off != nil && off(&s.env.Policy) && !i.Stop
+	switch powerOff := wanted && n.PowerState == PowerOn && !n.DisablePowerOff; {
 	case i.Inserted:
 		s.ejectAfterFailure(powerOff)
 	case powerOff:

@@ -171,7 +171,7 @@ func (s *step) failFlow(cause Kind, format string, args ...any) (Decision, error
 	}
 	s.abandonBMCTask(i, cause, from.flow().fault)
 	s.d.Notices[len(s.d.Notices)-1].Node = nil // the error notice includes last_error too
-	s.leaveRamdisk(from, i)
+	s.leaveRamdisk(from, i, false)
 	return s.commit()
 }
 
