@@ -184,6 +184,9 @@ func TestAgentsThatFail(t *testing.T) {
 				}
 			}()
 			provision(t, c, name, `{"target":"provide"}`, "available")
+			if fault == agents.Upgraded {
+				flowRig{t: t, farm: farm}.did(i, "erase_devices_metadata@1 erase_devices@1 erase_devices_metadata@2 erase_devices@2 erase_pstore@2")
+			}
 			patch := fmt.Sprintf(`[{"op":"add","path":"/instance_info","value":{"image_source":%q,"image_os_hash_algo":"sha256","image_os_hash_value":%q}}]`, url, sum)
 			if code, text := ask(t, c, "PATCH", "/v1/nodes/"+name, patch); code != 200 {
 				t.Fatalf("%d %s", code, text)

@@ -24,6 +24,7 @@ func (s *step) learn(l *Learned) error {
 		return nil
 	}
 	n := s.n
+	upgraded := otherManagers(n.DriverInternalInfo[HardwareManagers], l.Internal[HardwareManagers])
 	for k, v := range l.Internal {
 		if v == nil {
 			n.DriverInternalInfo = Without(n.DriverInternalInfo, k)
@@ -40,6 +41,11 @@ func (s *step) learn(l *Learned) error {
 		return s.acceptFindings(n.Intent)
 	}
 	if i := n.Intent; len(i.Steps) > 0 && i.Steps[0].Step == StepPlan {
+		if _, again := i.Steps[0].Args["again"]; again && upgraded && s.cleansAutomatically(i) {
+			if err := s.restartCleaning(i, i.Steps[1:]); err != nil {
+				return err
+			}
+		}
 		return s.plan(i, l.Steps)
 	}
 	return nil

@@ -67,28 +67,6 @@ func (s *step) repeats(st StepSpec) bool {
 	return s.env.Facts.Drivers.repeats(s.n, st) || st.Agent && slices.Contains(s.env.Policy.RepeatableSteps, st.Interface+"."+st.Step)
 }
 
-// reloadSteps refetches the agent's steps after they changed. Cleaning restarts from the first step; other flows continue.
-func (s *step) reloadSteps(i *Intent) (Decision, error) {
-	if i.Replanned++; i.Replanned > mostRevived {
-		return s.failFlow("", "Failed to %s node %s: its agent reported other hardware managers %d times. Check the ramdisk.", i.Verb, s.n.UUID, i.Replanned)
-	}
-	i.Task, i.Part = "", 0
-	if s.n.ProvisionState == Cleaning && !i.Manual && !i.Runbook {
-		i.Steps = append([]StepSpec{{Step: StepPlan}}, i.Steps...)
-	} else {
-		i.Steps = refreshed(i.Steps)
-	}
-	return s.proceed()
-}
-
-// refreshed prepends a fetch of a newly started agent's steps: they may differ, and the agent remembers that they were fetched.
-func refreshed(steps []StepSpec) []StepSpec {
-	if len(steps) == 0 || steps[0].Step == StepPlan || !slices.ContainsFunc(steps, func(st StepSpec) bool { return st.Agent }) {
-		return steps
-	}
-	return append([]StepSpec{{Step: StepPlan, Args: map[string]any{"again": true}}}, steps...)
-}
-
 func (st StepSpec) is(iface, name string) bool { return st.Interface == iface && st.Step == name }
 
 func (st StepSpec) needsAgent() bool { return st.Agent || st.is("deploy", "prepare_instance_boot") }

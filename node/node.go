@@ -148,7 +148,7 @@ type Intent struct {
 	Inventoried bool `json:",omitzero"` // inspection: the agent's inventory is stored
 	Netboot     bool `json:",omitzero"` // the instance boots from the network, not from the disk
 	Media       bool `json:",omitzero"` // ramdisks boot from a virtual CD, not from the network
-	Replanned   int  `json:",omitzero"` // how often the agent has refused a step because its hardware managers changed
+	Replanned   int  `json:",omitzero"` // how often the agent's hardware managers have changed
 	StaysOn     bool `json:",omitzero"` // disable_power_off: the steps reset the machine instead of switching it off and on
 	Seen        Sign `json:",omitzero"` // of this boot
 

@@ -130,9 +130,6 @@ func permitted(ctx context.Context, p bmc.Permit) error {
 	return nil
 }
 
-// managers is the key of driver_internal_info under which the versions of the agent's hardware managers are kept, as in Ironic.
-const managers = "hardware_manager_version"
-
 // offer asks which steps the agent has. It changes nothing, and may be asked again.
 func (r *runner) offer(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc.StepResult, error) {
 	flow := flows[c.Node.ProvisionState]
@@ -158,6 +155,6 @@ func (r *runner) offer(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc
 	for k, v := range o.Managers {
 		versions[k] = v
 	}
-	l.Internal[managers] = versions
+	l.Internal[node.HardwareManagers] = versions
 	return bmc.StepResult{Learned: l}, nil
 }

@@ -44,7 +44,7 @@ func (r *runner) execute(ctx context.Context, a *agent.Agent, c bmc.StepCall) (b
 	}
 	params := r.stepParams(c.Node, args)
 	params["step"] = map[string]any{"interface": c.Step.Interface, "step": c.Step.Step, "args": object(args), "run": c.Run}
-	params[flow+"_version"] = c.Node.DriverInternalInfo[managers]
+	params[flow+"_version"] = c.Node.DriverInternalInfo[node.HardwareManagers]
 	said, err := command(ctx, a, c, flow+".execute_"+flow+"_step", params)
 	var e *agent.Error
 	if errors.As(err, &e) && e.Sent && (e.Kind == agent.Gone || e.Kind == agent.Broken) { // it may be running: ask the agent

@@ -22,6 +22,7 @@ const (
 	Late        Fault = "late"
 	Busy        Fault = "busy"
 	Versions    Fault = "versions"
+	Upgraded    Fault = "upgraded"
 	Certificate Fault = "certificate"
 	Silent      Fault = "silent"
 	Token       Fault = "token"
@@ -42,6 +43,7 @@ var faults = []struct {
 	{Late, "takes 1 to 5 s for each answer"},
 	{Busy, "refuses every other command as busy while it is idle"},
 	{Versions, "changes its hardware managers once, after its steps were read"},
+	{Upgraded, "crashes once in its second step; after that its ramdisk has other hardware managers, which also run erase_pstore"},
 	{Certificate, "once presents a certificate that differs from the one in its heartbeats"},
 	{Silent, "loses two of three heartbeats"},
 	{Token, "once finds that an earlier lookup took its token"},

@@ -106,6 +106,12 @@ func TestFaults(t *testing.T) {
 				}
 			}
 		},
+		Upgraded: func(t *testing.T, r *rig, a *agent.Agent) {
+			stepsUntil(t, r, a, func() bool { return r.Look(0).State == Lost })
+			if o, err := r.tell(r.restart(0), "clean.get_clean_steps", get).Offer(); err != nil || o.Managers["generic_hardware_manager"] != upgradedManagers {
+				t.Errorf("%v with versions %v", err, o.Managers)
+			}
+		},
 		Certificate: func(t *testing.T, r *rig, a *agent.Agent) {
 			if _, err := a.Commands(t.Context()); !agent.Is(err, agent.Gone) || !strings.Contains(err.Error(), "another certificate") {
 				t.Errorf("%v, wanted another certificate", err)

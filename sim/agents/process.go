@@ -74,6 +74,9 @@ func (m *machine) run(life int, params map[string]string) {
 		m.mu.Unlock()
 		return
 	}
+	if m.fault == Upgraded && m.harmed {
+		p.managers = upgradedManagers
+	}
 	if m.fault == Clock {
 		p.started = time.Unix(0, 0).Add(time.Duration(m.boots) * time.Minute)
 	}

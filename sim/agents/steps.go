@@ -27,7 +27,10 @@ type argument struct {
 	Required    bool   `json:"required"`
 }
 
-const manager = "GenericHardwareManager"
+const (
+	manager          = "GenericHardwareManager"
+	upgradedManagers = "2.0" // their version after the fault Upgraded
+)
 
 // steps are those of a stock agent that have a visible effect here, and four examples of a site's own.
 var steps = []step{
@@ -68,6 +71,8 @@ func offer(kind string) func(*process, fields) (any, *failure) {
 		Args      map[string]argument `json:"argsinfo,omitempty"`
 	}
 	return func(p *process, _ fields) (any, *failure) {
+		p.m.mu.Lock()
+		defer p.m.mu.Unlock()
 		list := []offered{}
 		for _, s := range steps {
 			if !s.in(kind) {
@@ -77,10 +82,11 @@ func offer(kind string) func(*process, fields) (any, *failure) {
 			if kind == "clean" {
 				o.Priority = s.priority
 			}
+			if kind == "clean" && s.name == "erase_pstore" && p.managers == upgradedManagers {
+				o.Priority = 5
+			}
 			list = append(list, o)
 		}
-		p.m.mu.Lock()
-		defer p.m.mu.Unlock()
 		was := p.managers
 		if p.m.harm(Versions) {
 			p.managers = "1.1"
@@ -164,7 +170,7 @@ func (p *process) survives() bool {
 	m.steps++
 	turn := 1 + int(uint64(m.farm.cfg.Seed)+uint64(m.index))%3 //nolint:gosec // simulation
 	switch {
-	case m.steps == turn && m.harm(Dies):
+	case m.steps == turn && m.harm(Dies), m.steps == 2 && m.harm(Upgraded):
 		m.endAgent()
 		life := m.life
 		m.mu.Unlock()
