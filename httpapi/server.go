@@ -64,6 +64,7 @@ type Server struct {
 	leaving atomic.Bool // responses ask clients to close their connections
 
 	keystoneWarned atomic.Int64 // Unix minute of the last warning about Keystone
+	distrustWarned atomic.Int64 // likewise, about a client that refused the certificate
 }
 
 // New makes a server; it answers once Serve is called. An error names the invalid setting.
@@ -200,11 +201,4 @@ func (s *Server) Shutdown(ctx context.Context) error {
 	}
 	s.mu.Unlock()
 	return errors.Join(err, s.http.ShutdownWithContext(ctx))
-}
-
-// quiet sends fasthttp's own log lines (broken connections) to the debug level.
-type quiet struct{ s *Server }
-
-func (q quiet) Printf(format string, args ...any) {
-	q.s.cfg.Logger.Debug("http", "msg", fmt.Sprintf(format, args...))
 }
