@@ -117,7 +117,8 @@ func (a *nodeActor) portChanges(ports []*inventory.Port, result *inventory.Inspe
 		changes = append(changes, inventory.Create[inventory.Port]{New: p})
 	}
 	if len(taken) > 0 {
-		result.Log = append(result.Log, "No port was created for "+strings.Join(taken, ", ")+": another node has that address.")
+		result.Log = append(result.Log, "No port was created for "+strings.Join(taken, ", ")+": another node has that address. "+
+			"Delete that node's port, or this machine's agent will match both nodes and be refused.")
 	}
 	return changes
 }

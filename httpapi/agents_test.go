@@ -55,3 +55,25 @@ func TestAnAgentIsKnownByItsToken(t *testing.T) {
 	w.want(404, "GET", "/v1/lookup?node_uuid="+sampleNode, "", "X-OpenStack-Ironic-API-Version: 1.21")
 	w.want(404, "POST", beat, `{}`, "X-OpenStack-Ironic-API-Version: 1.21")
 }
+
+// An agent that was taken for the wrong node would erase the wrong disks.
+func TestAnAgentWithTheAddressesOfTwoNodesIsRefused(t *testing.T) {
+	log := make(logLines, 100)
+	w := newWorld(t, log.listen)
+	w.seed()
+	const other = "52:54:00:99:99:99"
+	twin := w.create(`{"driver":"fake-hardware"}`)
+	w.want(201, "POST", "/v1/ports", `{"address":"`+other+`","node_uuid":"`+twin+`"}`)
+	mac := w.want(200, "GET", "/v1/ports/"+samplePort, "").get("address").(string)
+	w.want(200, "PATCH", "/v1/nodes/"+sampleNode, `[{"op":"replace","path":"/deploy_interface","value":"fake"}]`)
+	w.owner.open = true
+	w.want(202, "PUT", "/v1/nodes/"+sampleNode+"/states/provision", `{"target":"active"}`)
+
+	for _, both := range []string{mac + "," + other, other + "," + mac} {
+		w.want(404, "GET", "/v1/lookup?addresses="+both, "")
+		if line := log.next(t, "belong to two nodes"); !strings.Contains(line, sampleNode) || !strings.Contains(line, twin) {
+			t.Errorf("the log does not name both nodes: %s", line)
+		}
+	}
+	w.want(200, "GET", "/v1/lookup?addresses="+mac, "")
+}
