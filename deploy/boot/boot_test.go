@@ -51,15 +51,17 @@ func TestGRUB(t *testing.T) {
 // TestBadParameters are refused by name, and a secret is not repeated.
 func TestBadParameters(t *testing.T) {
 	for want, p := range map[string]Params{
-		"ipa-api-url has a blank":         {API: "http://a b"},
-		"ipa-agent-token has a blank":     {Token: "secret x"},
-		`parameter "ipa-agent-token"`:     {Token: "secret${x}"},
-		"more than one line":              {Append: "a\nshell"},
-		`"||" would end the command`:      {Append: "a || shell"},
-		`"#b" would end the command`:      {Append: "a #b"},
-		`parameter "a" has a quote`:       {Append: `a="b c"`},
-		`parameter "x" has a quote`:       {Append: "x=${password}"},
-		`parameter "ipa-global-request-i`: {Request: "\x1b[2J"},
+		"ipa-api-url has a blank":            {API: "http://a b"},
+		"ipa-agent-token has a blank":        {Token: "secret x"},
+		`parameter "ipa-agent-token"`:        {Token: "secret${x}"},
+		"more than one line":                 {Append: "a\nshell"},
+		`"||" would end the command`:         {Append: "a || shell"},
+		`"#b" would end the command`:         {Append: "a #b"},
+		`"a" has a single quote`:             {Append: `a='b c'`},
+		`"a" has a double quote that is not`: {Append: `a="b c d=e`},
+		`";" would end the command`:          {Append: `a="b ; shell"`},
+		`"x" has a single quote`:             {Append: "x=${password}"},
+		`parameter "ipa-global-request-i`:    {Request: "\x1b[2J"},
 	} {
 		_, err := Script("http://b/k", "http://b/r", p)
 		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "secret") {
@@ -192,5 +194,15 @@ func TestOpen(t *testing.T) {
 				t.Errorf("%s is opened, wanted %q", source, want)
 			}
 		}
+	}
+}
+
+func TestAQuotedParameterStaysOne(t *testing.T) {
+	p := Params{Append: `a=1 sshkey="ssh-ed25519 AAAA ann@desk" b=2`}
+	if got, err := Script("http://b/k", "http://b/r", p); err != nil || !strings.Contains(got, " "+p.Append+" ") {
+		t.Errorf("iPXE: %v\n%s", err, got)
+	}
+	if got, err := GRUB(p); err != nil || !strings.Contains(got, ` 'a=1' 'sshkey=ssh-ed25519 AAAA ann@desk' 'b=2'`) {
+		t.Errorf("GRUB: %v\n%s", err, strings.TrimRight(got, "#"))
 	}
 }

@@ -18,7 +18,7 @@ func GRUB(p Params) (string, error) {
 		return "", err
 	}
 	for i, w := range words {
-		words[i] = "'" + w + "'"
+		words[i] = "'" + strings.ReplaceAll(w, `"`, "") + "'" // GRUB would escape double quotes, and adds its own where there is a blank
 	}
 	text := "linux /vmlinuz " + strings.Join(words, " ") + "\ninitrd /initrd\nboot\n"
 	if len(text) > GRUBSize {

@@ -22,7 +22,13 @@ type Params struct {
 	Append     string // kernel_append_params: words of the site's own
 }
 
-// words are the parameters one by one. None has a blank, or anything that iPXE or GRUB would interpret.
+// Validate reports a parameter that no boot loader could be given.
+func (p Params) Validate() error {
+	_, err := p.words()
+	return err
+}
+
+// words are the parameters one by one. None has a blank outside of double quotes, or anything else that iPXE or GRUB would interpret.
 func (p Params) words() ([]string, error) {
 	var out []string
 	add := func(key, value string) {
@@ -59,9 +65,27 @@ func (p Params) words() ([]string, error) {
 		switch {
 		case w == "||" || w == "&&" || w == ";" || strings.HasPrefix(w, "#"):
 			return nil, fmt.Errorf("boot: kernel parameter %q would end the command: leave it out", w)
-		case strings.ContainsFunc(w, func(r rune) bool { return !unicode.IsPrint(r) || strings.ContainsRune("'\"\\`", r) }) || strings.Contains(w, "${"):
-			return nil, fmt.Errorf("boot: kernel parameter %.40q has a quote, a backslash, \"${\" or what cannot be printed: wanted plain words", key)
+		case strings.ContainsFunc(w, func(r rune) bool { return !unicode.IsPrint(r) || strings.ContainsRune("'\\`", r) }) || strings.Contains(w, "${"):
+			return nil, fmt.Errorf("boot: kernel parameter %.40q has a single quote, a backslash, \"${\" or what cannot be printed: wanted plain words, or key=\"some words\"", key)
 		}
+	}
+	return joinQuoted(out)
+}
+
+// joinQuoted makes one parameter of words that double quotes enclose, as the kernel does: sshkey="ssh-ed25519 AAAA".
+func joinQuoted(words []string) (out []string, err error) {
+	open := false
+	for _, w := range words {
+		if open {
+			out[len(out)-1] += " " + w
+		} else {
+			out = append(out, w)
+		}
+		open = open != (strings.Count(w, `"`)%2 == 1)
+	}
+	if open {
+		key, _, _ := strings.Cut(out[len(out)-1], "=")
+		return nil, fmt.Errorf("boot: kernel parameter %.40q has a double quote that is not closed", key)
 	}
 	return out, nil
 }

@@ -38,16 +38,33 @@ func (s *Server) standIn() (found *node.Node) {
 // params is the kernel's command line, whether the machine boots from the network or from a CD.
 func (s *Server) params(n *node.Node, inspects bool) boot.Params {
 	if n.BootsInstance() {
-		words := cmp.Or(text(n.InstanceInfo, "kernel_append_params"), text(n.DriverInfo, "kernel_append_params"), s.Append)
-		return boot.Params{Instance: true, Append: "root=/dev/ram0 " + words + " " + text(n.InstanceInfo, "ramdisk_kernel_arguments")}
+		return s.instanceParams(n)
 	}
-	p := boot.Params{API: s.API, Append: cmp.Or(text(n.DriverInfo, "kernel_append_params"), s.Append)}
+	return s.agentParams(n, inspects)
+}
+
+// CheckParams reports kernel parameters with which the node's agent, or its ramdisk instance, could not be booted.
+func (s *Server) CheckParams(n *node.Node, instance bool) error {
+	if instance {
+		return s.instanceParams(n).Validate()
+	}
+	return s.agentParams(n, false).Validate()
+}
+
+func (s *Server) instanceParams(n *node.Node) boot.Params {
+	words := cmp.Or(text(n.InstanceInfo, "kernel_append_params"), text(n.DriverInfo, "kernel_append_params"), s.Append)
+	return boot.Params{Instance: true, Append: "root=/dev/ram0 " + words + " " + text(n.InstanceInfo, "ramdisk_kernel_arguments")}
+}
+
+func (s *Server) agentParams(n *node.Node, inspects bool) boot.Params {
+	var apis, callbacks []string
+	for api := range strings.SplitSeq(s.API, ",") {
+		api = strings.TrimSuffix(strings.TrimRight(api, "/"), "/v1") // the agent appends it
+		apis, callbacks = append(apis, api), append(callbacks, api+"/v1/continue_inspection")
+	}
+	p := boot.Params{API: strings.Join(apis, ","), Append: cmp.Or(text(n.DriverInfo, "kernel_append_params"), s.Append)}
 	if inspects {
-		var urls []string
-		for api := range strings.SplitSeq(p.API, ",") {
-			urls = append(urls, strings.TrimSuffix(strings.TrimRight(api, "/"), "/v1")+"/v1/continue_inspection")
-		}
-		p.Inspection, p.Append = strings.Join(urls, ","), p.Append+" "+s.InspectAppend
+		p.Inspection, p.Append = strings.Join(callbacks, ","), p.Append+" "+s.InspectAppend
 	}
 	return p
 }

@@ -19,6 +19,7 @@ type FileServer interface {
 	ImageURL(n *node.Node, img image.Image) (string, error)
 	ISOURL(n *node.Node, bmcHost string) (string, error)
 	RemovableURL(n *node.Node, bmcHost string) (string, error)
+	CheckParams(n *node.Node, instance bool) error
 	CheckISO(n *node.Node, kernel, ramdisk string) error
 	PrepareISO(ctx context.Context, n *node.Node, wait time.Duration) error
 	OpenISO(ctx context.Context, n *node.Node, wait time.Duration) (io.ReadSeekCloser, error)
@@ -50,4 +51,12 @@ func fileResult(err error) (bmc.StepResult, error) {
 		return bmc.StepResult{Task: "download"}, nil
 	}
 	return bmc.StepResult{}, err
+}
+
+// checkParams refuses kernel parameters at the request. Later only the machine's console would tell of them.
+func (c Config) checkParams(n *node.Node, instance bool) error {
+	if c.Server == nil || !instance && c.agentISO(n, false) != "" {
+		return nil
+	}
+	return c.Server.CheckParams(n, instance)
 }

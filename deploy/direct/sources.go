@@ -34,6 +34,9 @@ func (r *runner) CheckSources(ctx context.Context, n *node.Node, image bool) err
 	if len(r.cfg.MACs(n.UUID)) == 0 {
 		return fmt.Errorf("the node has no port: a machine that boots from the network is known by the address of its card. Wanted: baremetal port create MAC --node %s", n.UUID)
 	}
+	if err := r.cfg.checkParams(n, false); err != nil {
+		return err
+	}
 	files := map[string]string{
 		"deploy_kernel":  cmp.Or(str(n.DriverInfo, "deploy_kernel"), r.cfg.Kernel),
 		"deploy_ramdisk": cmp.Or(str(n.DriverInfo, "deploy_ramdisk"), r.cfg.Ramdisk),
