@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -17,8 +18,8 @@ import (
 func TestStepsGetWhatTheAgentReads(t *testing.T) {
 	t.Parallel()
 	const drive, deploy = `,"configdrive":{"user_data":"#cloud-config"}`, `{"target":"active"}`
-	newFlowRig(t, 6, func(c *Config) {
-		c.Policy.Enabled["deploy"] = append(c.Policy.Enabled["deploy"], "bootc", "custom-agent")
+	newFlowRig(t, 9, func(c *Config) {
+		c.Policy.Enabled["deploy"] = append(c.Policy.Enabled["deploy"], "bootc", "custom-agent", "ramdisk")
 		c.Direct.Erasure.SecureATA, c.Direct.Erasure.RandomPasses = false, 3
 	}).together(map[string]func(flowRig){
 		"erase options": func(r flowRig) {
@@ -48,21 +49,46 @@ func TestStepsGetWhatTheAgentReads(t *testing.T) {
 			r.move(name, "service", stepsOf("service", "raid.delete_configuration", "raid.apply_configuration"), "service failed", "lacks the argument", `"maintenance":false`)
 			r.did(3, "")
 		},
-		"MD5": func(r flowRig) {
-			name, sum := r.available(4, "direct"), fmt.Sprintf("%x", md5.Sum([]byte("disk")))
+		"a raw image of any name, with a file of MD5 sums": func(r flowRig) {
+			name, disk := r.available(4, "direct"), strings.Repeat("d", 510)+"\x55\xaa"
+			sum := fmt.Sprintf("%x", md5.Sum([]byte(disk)))
 			files := http.NewServeMux()
-			files.HandleFunc("/a.raw", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "disk") })
-			files.HandleFunc("/MD5SUMS", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, sum, "a.raw") })
+			files.HandleFunc("/a.img", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, disk) })
+			files.HandleFunc("/MD5SUMS", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, sum, "./a.img") })
+			files.HandleFunc("/OTHERS", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, sum, "b.img") })
 			s := httptest.NewServer(files)
 			defer s.Close()
-			r.set(name, "/instance_info/image_source", strconv.Quote(s.URL+"/a.raw"))
-			for checksum, reason := range map[string]string{s.URL + "/MD5SUMS": "holds an MD5", s.URL + "/none": "says 404", "md5:" + sum: "hexadecimal"} {
+			r.set(name, "/instance_info/image_source", strconv.Quote(s.URL+"/a.img"))
+			for checksum, reason := range map[string]string{s.URL + "/OTHERS": "has no sum", s.URL + "/none": "says 404", "md5:" + sum: "hexadecimal"} {
 				r.set(name, "/instance_info/image_checksum", strconv.Quote(checksum))
 				r.want(400, "PUT", "nodes/"+name+"/states/provision", deploy, reason)
 			}
-			r.set(name, "/instance_info/image_checksum", strconv.Quote(sum))
+			r.set(name, "/instance_info/image_checksum", strconv.Quote(s.URL+"/MD5SUMS"))
 			r.move(name, "active", "", "active")
 			require.True(r.t, r.farm.Look(4).Disk.Checked)
+			r.set(name, "/instance_info/image_disk_format", `"qcow2"`)
+			r.move(name, "rebuild", "", "deploy failed", "Unknown driver 'gpt'")
+		},
+		"the cache knows few algorithms": func(r flowRig) {
+			name := r.available(6, "direct")
+			r.set(name, "/instance_info", fmt.Sprintf(`{"image_source":%q,"image_os_hash_algo":"sha3_256","image_os_hash_value":%q,"image_download_source":"local"}`, r.url, r.sum))
+			r.want(400, "PUT", "nodes/"+name+"/states/provision", deploy, "wanted sha256, sha512 or md5")
+		},
+		"kernel parameters that cannot be booted": func(r flowRig) {
+			name := r.available(7, "ramdisk")
+			r.set(name, "/instance_info", fmt.Sprintf(`{"kernel":%q,"ramdisk":%[1]q,"ramdisk_kernel_arguments":"home=${HOME}"}`, r.url))
+			r.want(400, "PUT", "nodes/"+name+"/states/provision", deploy, "wanted plain words")
+			r.move(name, "manage", "", "manageable")
+			r.set(name, "/driver_info/kernel_append_params", strconv.Quote(`sshkey="ssh-ed25519 AAAA`))
+			r.want(400, "PUT", "nodes/"+name+"/states/provision", `{"target":"clean"`+stepsOf("clean", "deploy.erase_devices")+"}", "is not closed")
+		},
+		"an abort ends the step": func(r flowRig) {
+			name := installable(r.t, r.c, r.bmcs, 8)
+			r.want(202, "PUT", "nodes/"+name+"/states/provision", `{"target":"clean"`+stepsOf("clean", `deploy.example_sleep,"args":{"seconds":36000}`)+"}")
+			r.until("the step to begin", func() bool { return len(r.farm.Look(8).Commands) > 1 })
+			r.settles(name, "clean wait", "example_sleep")
+			r.move(name, "abort", "", "clean failed", "was aborted", `"power_state":"power off"`)
+			require.False(r.t, r.bmcs.BMC(8).Power())
 		},
 	})
 }

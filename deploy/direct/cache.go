@@ -26,7 +26,8 @@ func (c Config) downloadSource(n *node.Node) string {
 // cachedImage is a node's image, and whether the conductors serve it.
 func (c Config) cachedImage(n *node.Node) (image.Source, bool) {
 	i := n.InstanceInfo
-	s := image.Source{URL: str(i, "image_source"), Checksum: cmp.Or(str(i, "image_os_hash_value"), str(i, "image_checksum"))}
+	_, sum := checksum(i)
+	s := image.Source{URL: str(i, "image_source"), Checksum: cmp.Or(sum, str(i, "image_os_hash_value"))}
 	return s, s.URL != "" && (c.downloadSource(n) == "local" || strings.HasPrefix(s.URL, "file:"))
 }
 
@@ -57,6 +58,9 @@ func (r *runner) validateSource(n *node.Node) error {
 		return validateRemoteSource(n.InstanceInfo)
 	case r.cfg.Cache == nil:
 		return errNoCache
+	}
+	if algo, _ := checksum(n.InstanceInfo); !toldByLength(algo) {
+		return fmt.Errorf("image_os_hash_algo is %.40q: wanted sha256, sha512 or md5 for an image that the conductors serve", algo)
 	}
 	if err := source.Validate(); err != nil {
 		return fmt.Errorf("image_source: %w", err)

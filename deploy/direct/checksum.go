@@ -4,19 +4,19 @@
 package direct
 
 import (
-	"context"
+	"encoding/hex"
 	"fmt"
-	"io"
-	"net/http"
-	"path"
 	"strings"
 
 	"ferrite/deploy/image"
 	"ferrite/node"
 )
 
-// maxChecksumFile is how many bytes of a checksum file are searched.
-const maxChecksumFile = 1 << 20
+// digits is the length of a sum by the name that Python's hashlib, and so the agent, has for its algorithm.
+var digits = map[string]int{
+	"md5": 32, "sha1": 40, "sha224": 56, "sha256": 64, "sha384": 96, "sha512": 128, "sha512_224": 56, "sha512_256": 64,
+	"sha3_224": 56, "sha3_256": 64, "sha3_384": 96, "sha3_512": 128, "blake2s": 64, "blake2b": 128, "sm3": 64, "ripemd160": 40,
+}
 
 // checksum returns an image's checksum or its URL; algo is "" for image_checksum. An agent refuses half of the os_hash pair, and
 // compares sums as lower-case text.
@@ -31,46 +31,29 @@ func checksum(info map[string]any) (algo, sum string) {
 	return algo, strings.TrimSpace(sum)
 }
 
-// checkChecksum refuses a checksum that the agent could not use, before the machine boots.
-func (s *sources) checkChecksum(ctx context.Context, info map[string]any) error {
-	algo, sum := checksum(info)
-	if !strings.HasPrefix(sum, "http://") && !strings.HasPrefix(sum, "https://") {
-		if algo == "" && sum != "" && image.Algorithm(sum) == "" {
-			return fmt.Errorf("image_checksum is %.140q: wanted 32, 64 or 128 hexadecimal digits, or the http or https URL of a checksum file", node.MaskURLs(sum))
-		}
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(ctx, sourceWait)
-	defer cancel()
-	if err := s.check(ctx, "checksum file", sum); err != nil || algo != "" {
-		return err
-	}
-	source, _, _ := strings.Cut(str(info, "image_source"), "?")
-	key := sum + " " + source
-	if s.recent(key) {
-		return nil
-	}
-	if image.Algorithm(image.FindChecksum(readChecksumFile(ctx, sum), path.Base(source))) == "md5" {
-		return fmt.Errorf("image_checksum: %s holds an MD5, which agents accept only by name: put the URL into image_os_hash_value and set image_os_hash_algo to md5, or use a SHA-256", node.MaskURLs(sum))
-	}
-	s.found(key)
-	return nil
+func isWebURL(s string) bool {
+	return strings.HasPrefix(s, "http://") || strings.HasPrefix(s, "https://")
 }
 
-// readChecksumFile returns nil for a file that cannot be read from here: the machine may still reach it.
-func readChecksumFile(ctx context.Context, url string) []byte {
-	q, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
-	if err != nil {
+// toldByLength reports whether the length of a sum tells this algorithm. The cache and files of sums know no others.
+func toldByLength(algo string) bool {
+	return algo == "" || image.Algorithm(strings.Repeat("0", digits[algo])) == algo
+}
+
+// validateChecksum refuses a checksum that no image can have. The agent would find that out after it has overwritten the disk.
+func validateChecksum(info map[string]any) error {
+	algo, sum := checksum(info)
+	_, notHex := hex.DecodeString(sum)
+	switch {
+	case algo != "" && digits[algo] == 0:
+		return fmt.Errorf("image_os_hash_algo is %.40q: wanted sha256, sha512, or another name from Python's hashlib", algo)
+	case sum == "" || isWebURL(sum):
 		return nil
+	case algo == "" && image.Algorithm(sum) == "":
+		return fmt.Errorf("image_checksum is %.140q: wanted 32, 64 or 128 hexadecimal digits, or the http or https URL of a checksum file", node.MaskURLs(sum))
+	case algo != "" && (notHex != nil || len(sum) != digits[algo]):
+		return fmt.Errorf("image_os_hash_value is %.140q, %d characters: wanted the %d hexadecimal digits of %s, or the http or https URL of a checksum file",
+			node.MaskURLs(sum), len(sum), digits[algo], algo)
 	}
-	a, err := http.DefaultClient.Do(q)
-	if err != nil {
-		return nil
-	}
-	defer a.Body.Close()
-	text, err := io.ReadAll(io.LimitReader(a.Body, maxChecksumFile))
-	if err != nil || a.StatusCode != http.StatusOK {
-		return nil
-	}
-	return text
+	return nil
 }

@@ -71,7 +71,7 @@ func validateRemoteSource(i map[string]any) error {
 	if _, sum := checksum(i); sum == "" {
 		return errors.New("instance_info has no checksum of the image: wanted image_checksum, or image_os_hash_algo and image_os_hash_value")
 	}
-	return nil
+	return validateChecksum(i)
 }
 
 // imageArgs are the arguments of write_image (spec agent.md section 6).
@@ -118,7 +118,8 @@ func imageArgs(n *node.Node, given map[string]any) (map[string]any, error) {
 	return args, nil
 }
 
-// formatByName is the disk_format of an image whose node names none. An agent writes a "raw" image unseen, and examines one without a format.
+// formatByName is the disk_format of an image that the conductor cannot read, and whose node names none.
+// An agent writes a "raw" image unseen, and examines one without a format.
 func formatByName(source string) any {
 	if path, _, _ := strings.Cut(source, "?"); strings.HasSuffix(path, ".raw") {
 		return "raw"

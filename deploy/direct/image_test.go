@@ -20,7 +20,7 @@ func TestWhatIsMissingToInstallAMachineIsNamed(t *testing.T) {
 	if err := d.ValidateRamdisk(n); err != nil {
 		t.Error(err)
 	}
-	const url, sum = "http://192.0.2.2/disk.raw", "abab"
+	url, sum := "http://192.0.2.2/disk.raw", strings.Repeat("ab", 32)
 	for _, c := range []struct {
 		info map[string]any
 		want string // "" = good
@@ -30,6 +30,10 @@ func TestWhatIsMissingToInstallAMachineIsNamed(t *testing.T) {
 		{map[string]any{"image_source": url}, "no checksum"},
 		{map[string]any{"image_source": url, "image_os_hash_algo": "sha256"}, "no checksum"},
 		{map[string]any{"image_source": url, "image_checksum": sum}, ""},
+		{map[string]any{"image_source": url, "image_os_hash_algo": "SHA3_256", "image_os_hash_value": sum}, ""},
+		{map[string]any{"image_source": url, "image_os_hash_algo": "sha-256", "image_os_hash_value": sum}, `"sha-256": wanted sha256`},
+		{map[string]any{"image_source": url, "image_os_hash_algo": "sha256", "image_os_hash_value": sum[2:]}, "62 characters: wanted the 64"},
+		{map[string]any{"image_source": url, "image_os_hash_algo": "sha256", "image_os_hash_value": "xx" + sum[2:]}, "hexadecimal"},
 		{map[string]any{"image_source": url, "image_os_hash_algo": "sha256", "image_os_hash_value": sum, "configdrive": map[string]any{"meta_data": map[string]any{"hostname": "x"}}}, ""},
 		{map[string]any{"image_source": url, "image_checksum": sum, "configdrive": "no image"}, "config"},
 	} {

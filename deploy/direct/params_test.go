@@ -24,7 +24,7 @@ func TestAnAgentGetsItsSettingsButNoBMCLogin(t *testing.T) {
 func TestImageProxies(t *testing.T) {
 	t.Parallel()
 	n := &node.Node{
-		InstanceInfo: map[string]any{"image_source": "http://images.example/disk.raw", "image_checksum": "abab"},
+		InstanceInfo: map[string]any{"image_source": "http://images.example/disk.raw", "image_checksum": "http://images.example/SHA256SUMS"},
 		DriverInfo:   map[string]any{"image_http_proxy": "http://a.example", "image_https_proxy": "http://b.example", "image_no_proxy": ".lab"},
 	}
 	args, err := imageArgs(n, nil)

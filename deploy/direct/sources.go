@@ -26,6 +26,7 @@ const (
 type sources struct {
 	local *image.Cache // reads file:// URLs; nil = the site serves them
 	there sync.Map     // the URLs that were found lately
+	reads sync.Map     // see shared
 }
 
 // CheckSources reports missing files that a node must fetch, before its machine is touched. Only an explicit response counts: a server that
@@ -53,6 +54,7 @@ func (r *runner) CheckSources(ctx context.Context, n *node.Node, image bool) err
 		}
 	} else if image {
 		files["image_source"] = str(n.InstanceInfo, "image_source")
+		_, files["checksum file"] = checksum(n.InstanceInfo)
 	}
 	if drive := str(n.InstanceInfo, "configdrive"); image && strings.HasPrefix(drive, "http") { // fetched only after the disk is written
 		files["configdrive"] = drive
@@ -63,7 +65,9 @@ func (r *runner) CheckSources(ctx context.Context, n *node.Node, image bool) err
 	}
 	var missing error
 	if files["image_source"] != "" {
-		missing = r.sources.checkChecksum(ctx, n.InstanceInfo)
+		if _, err := r.sources.examined(ctx, n); err != nil {
+			missing = fmt.Errorf("%w; nothing was done to the machine", err)
+		}
 	}
 	for range files {
 		missing = cmp.Or(<-answers, missing)

@@ -25,7 +25,7 @@ func TestUsersAreToldOfEverything(t *testing.T) {
 	for _, doc := range []reflect.Type{reflect.TypeFor[Ledger](), reflect.TypeFor[Command](), reflect.TypeFor[Disk]()} {
 		for i := range doc.NumField() {
 			key, _, _ := strings.Cut(doc.Field(i).Tag.Get("json"), ",")
-			if key != "index" && !strings.Contains(text, "`"+key+"`") {
+			if doc.Field(i).IsExported() && key != "index" && !strings.Contains(text, "`"+key+"`") {
 				t.Errorf("docs/AGENTS.md does not name %s", key)
 			}
 		}

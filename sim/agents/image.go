@@ -4,6 +4,7 @@
 package agents
 
 import (
+	"bufio"
 	"bytes"
 	"compress/gzip"
 	"context"
@@ -79,6 +80,10 @@ func writeImage(p *process, f fields) (any, *failure) {
 		}
 		if err != nil {
 			return nil, &failure{"ImageDownloadError", 500, "Error downloading image.", err.Error()}
+		}
+		if d.partitioned && info.Format != "raw" { // it is found to be "gpt", a format that qemu-img lacks
+			p.writes(func(to *Disk) { *to = Disk{RAID: to.RAID} })
+			return nil, &failure{"ImageWriteError", 500, "Error writing image to device.", "qemu-img: Could not open '/tmp/" + info.ID + "': Unknown driver 'gpt'"}
 		}
 		p.writes(func(to *Disk) { d.RAID = to.RAID; *to = d })
 		p.m.mu.Lock()
@@ -172,15 +177,15 @@ func (p *process) download(info imageInfo) (Disk, error) {
 				return d, errors.New("the agent has ended")
 			}
 		}
-		if d.Bytes, d.Checked, err = p.check(d.Image, info); err == nil {
+		if err = p.check(&d, info); err == nil {
 			return d, nil
 		}
 	}
 	return d, fmt.Errorf("image %s: %w", d.Image, err)
 }
 
-// check reads an image to its end. checked is false when its sum is of a kind that is not computed here.
-func (p *process) check(where string, info imageInfo) (size int64, checked bool, err error) {
+// check reads an image to its end. d.Checked stays false when its sum is of a kind that is not computed here.
+func (p *process) check(d *Disk, info imageInfo) error {
 	ctx, cancel := context.WithCancel(p.m.farm.ctx)
 	defer cancel()
 	go func() { // ends with the download
@@ -190,30 +195,30 @@ func (p *process) check(where string, info imageInfo) (size int64, checked bool,
 		case <-ctx.Done():
 		}
 	}()
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, where, nil)
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, d.Image, nil)
 	if err != nil {
-		return 0, false, err
+		return err
 	}
 	res, err := p.m.farm.client.Do(req)
 	if err != nil {
-		return 0, false, err
+		return err
 	}
 	defer res.Body.Close()
 	if res.StatusCode != http.StatusOK {
-		return 0, false, fmt.Errorf("status %d", res.StatusCode)
+		return fmt.Errorf("status %d", res.StatusCode)
 	}
 	sum, want := summer(info)
-	size, err = io.Copy(sum, res.Body)
-	if err != nil {
-		return size, false, err
-	}
-	if want == "" {
-		return size, false, nil
+	body := bufio.NewReader(res.Body)
+	first, _ := body.Peek(512) // an error comes again
+	d.partitioned = len(first) == 512 && bytes.HasSuffix(first, []byte{0x55, 0xaa})
+	if d.Bytes, err = io.Copy(sum, body); err != nil || want == "" {
+		return err
 	}
 	if got := hex.EncodeToString(sum.Sum(nil)); got != want {
-		return size, false, fmt.Errorf("%w: %d bytes with checksum %s, wanted %s", errChecksum, size, got, want)
+		return fmt.Errorf("%w: %d bytes with checksum %s, wanted %s", errChecksum, d.Bytes, got, want)
 	}
-	return size, true, nil
+	d.Checked = true
+	return nil
 }
 
 // summer returns the hash function and the value of an image's checksum; "" = the value is a URL, or of another kind.

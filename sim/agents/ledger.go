@@ -52,6 +52,8 @@ type Disk struct {
 	Encrypted   bool      `json:"encrypted,omitempty"`          // by bootc
 	RAID        any       `json:"raid,omitempty"`
 	Time        time.Time `json:"time"` // of the last change
+
+	partitioned bool // the image begins with a partition table
 }
 
 func (d *Disk) bootable() bool { return d != nil && d.Image != "" }
