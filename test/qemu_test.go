@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"os/exec"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -45,19 +46,31 @@ func awaitingGuest(t *testing.T, bootInterface, mode string, args ...string) *bo
 	return b
 }
 
-// bootGuest runs the machine until it switches itself off. Its heartbeat names its firmware and what it booted from.
-func (b *bootSite) bootGuest(firmware, from string, args ...string) {
+func (b *bootSite) startGuest(firmware string, args ...string) *process {
 	args = append(args, "-accel", "tcg", "-machine", "q35", "-m", "768", "-nographic", "-no-reboot", "-nodefaults", "-serial", "stdio", "-device", "virtio-rng-pci")
 	if firmware == "uefi" {
 		args = append(args, "-drive", "if=pflash,format=raw,readonly=on,file=/usr/share/OVMF/OVMF_CODE_4M.fd",
 			"-drive", "if=pflash,format=raw,snapshot=on,file=/usr/share/OVMF/OVMF_VARS_4M.fd")
 	}
+	return runAs(b.t, "qemu-system-x86_64", nil, args...)
+}
+
+// bootGuest runs the machine until it switches itself off. Its heartbeat names its firmware and what it booted from.
+func (b *bootSite) bootGuest(firmware, from string, args ...string) {
 	select {
-	case <-runAs(b.t, "qemu-system-x86_64", nil, args...).done:
+	case <-b.startGuest(firmware, args...).done:
 	case <-time.After(5 * time.Minute):
 	}
 	info, _ := b.node("m")["driver_internal_info"].(map[string]any)
 	require.Equal(b.t, firmware+"-"+from, info["agent_version"])
+}
+
+// requireNextDevice boots a machine that needs no ramdisk from the network, and waits for its firmware's next move after our script.
+func (b *bootSite) requireNextDevice(firmware string, args ...string) {
+	next := regexp.MustCompile(`(?s)mac/[0-9a-f-]+\S* ok.*?(BdsDxe: \w+|No bootable device)`)
+	guest := b.startGuest(firmware, args...)
+	require.Eventually(b.t, func() bool { return next.MatchString(guest.out.String()) }, 5*time.Minute, time.Second)
+	require.NotEqual(b.t, "BdsDxe: loading", next.FindStringSubmatch(guest.out.String())[1], "UEFI took the boot for a success, and opens its menu")
 }
 
 // userNetwork lets the guest reach the conductor's two ports and nothing else.
@@ -73,6 +86,11 @@ func TestQemuBootsByIPXE(t *testing.T) {
 	b.bootGuest("bios", b.fleet.MAC(0),
 		"-netdev", b.userNetwork("unknown"), "-device", "virtio-net-pci,netdev=unknown,mac=52:54:00:ff:ff:ff",
 		"-netdev", b.userNetwork("n"), "-device", b.card()+",bootindex=1")
+}
+
+func TestQemuGoesOnWithoutARamdisk(t *testing.T) {
+	b := newBootSite(t, guestFolder(t), "ipxe")
+	b.requireNextDevice("bios", "-netdev", b.userNetwork("n"), "-device", b.card()+",bootindex=1")
 }
 
 func TestQemuBootsFromOurISO(t *testing.T) {
@@ -111,14 +129,25 @@ func TestQemuBootsByDHCP(t *testing.T) {
 	require.NoError(t, err, "%s", out)
 	lines, err := exec.Command(binary, "boot", "dnsmasq", "--boot-url", guestBoot, "--tftp", guestHost).Output()
 	require.NoError(t, err)
-	for name, c := range map[string]struct{ dnsmasq, proxy string }{"site": {dnsmasq: string(lines)}, "proxy": {proxy: "lan"}} {
+	for name, c := range map[string]struct{ dnsmasq, proxy string }{
+		"site": {dnsmasq: string(lines)}, "no ramdisk": {dnsmasq: string(lines)}, "proxy": {proxy: "lan"},
+	} {
 		t.Run(name, func(t *testing.T) {
 			conf := t.TempDir() + "/dnsmasq.conf"
 			require.NoError(t, os.WriteFile(conf, []byte("port=0\nno-ping\nleasefile-ro\ndhcp-range=10.0.2.20,10.0.2.30\n"+c.dnsmasq), 0o600))
 			runAs(t, "ip", nil, "netns", "exec", "site", "dnsmasq", "--no-daemon", "--conf-file="+conf)
-			b := awaitingGuest(t, "ipxe", "uefi", "--boot-listen", "0.0.0.0:6386", "--tftp-listen", "0.0.0.0:69", "--proxy-dhcp-interfaces="+c.proxy)
+			args := []string{"--boot-listen", "0.0.0.0:6386", "--tftp-listen", "0.0.0.0:69", "--proxy-dhcp-interfaces=" + c.proxy}
+			card := func(b *bootSite) []string {
+				return []string{"-netdev", "tap,id=n,ifname=guest,script=no,downscript=no", "-device", b.card() + ",romfile=,bootindex=1"}
+			}
+			if name == "no ramdisk" {
+				b := newBootSite(t, guestFolder(t), "ipxe", args...)
+				b.requireNextDevice("uefi", card(b)...)
+				return
+			}
+			b := awaitingGuest(t, "ipxe", "uefi", args...)
 			runAs(t, "socat", nil, "TCP4-LISTEN:6385,fork,reuseaddr", "TCP4:"+strings.TrimPrefix(b.api, "http://"))
-			b.bootGuest("uefi", b.fleet.MAC(0), "-netdev", "tap,id=n,ifname=guest,script=no,downscript=no", "-device", b.card()+",romfile=,bootindex=1")
+			b.bootGuest("uefi", b.fleet.MAC(0), card(b)...)
 			require.Contains(t, b.p.out.String(), "fetched iPXE by TFTP")
 		})
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 // First is the script that DHCP names. It asks for the script of each network card, three times, as a failover may be under way, and
-// continues with the next device if there is none.
+// continues with the next device if there is none. UEFI goes on to that device only after an error; after a success it opens its menu.
 const First = `#!ipxe
 set tries:int32 0
 :again
@@ -19,15 +19,18 @@ inc i
 isset ${net${i}/mac} || goto later
 iseq ${tries} 0 && goto known ||
 chain mac/${net${i}/mac:hexhyp} || goto next
-exit 0
+goto leave
 :known
 chain mac/${net${i}/mac:hexhyp}?round=0 || goto next
-exit 0
+goto leave
 :later
 inc tries
-iseq ${tries} 3 && exit 0 ||
+iseq ${tries} 3 && goto leave ||
 sleep 5
 goto again
+:leave
+iseq ${platform} efi && exit 1 ||
+exit 0
 `
 
 // FromDisk ends a machine's boot from the network: the next device is its disk.
