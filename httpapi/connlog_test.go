@@ -6,6 +6,7 @@ package httpapi_test
 import (
 	"crypto/tls"
 	"log/slog"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -43,20 +44,37 @@ func (l logLines) listen(c *httpapi.Config) {
 	c.Logger = slog.New(slog.NewTextHandler(l, &slog.HandlerOptions{Level: slog.LevelDebug}))
 }
 
+// likeOpenSSL sends its alert unencrypted.
+type likeOpenSSL struct{ net.Conn }
+
+func (c likeOpenSSL) Write(record []byte) (int, error) {
+	const handshake, alert, fatal, unknownCA = 22, 21, 2, 48
+	if record[0] == handshake {
+		return c.Conn.Write(record)
+	}
+	_, err := c.Conn.Write([]byte{alert, 3, 3, 0, 2, fatal, unknownCA})
+	return len(record), err
+}
+
 func TestAClientThatDistrustsTheCertificateIsLogged(t *testing.T) {
 	borrowed := httptest.NewTLSServer(http.NotFoundHandler()) // only for its certificate
 	defer borrowed.Close()
-	log := make(logLines, 100)
-	w := newWorld(t, log.listen, func(c *httpapi.Config) {
-		c.TLS = &tls.Config{Certificates: borrowed.TLS.Certificates, MinVersion: tls.VersionTLS12}
-	})
-	warnings := 0
-	for range 5 {
-		conn, err := w.ln.Dial()
-		require.NoError(t, err)
-		require.Error(t, tls.Client(conn, &tls.Config{ServerName: "example.com", MinVersion: tls.VersionTLS12}).HandshakeContext(t.Context()))
-		require.NoError(t, conn.Close())
-		warnings += strings.Count(log.next(t, "remote error"), "does not trust")
+	for sign, client := range map[string]func(net.Conn) net.Conn{
+		"remote error":   func(c net.Conn) net.Conn { return c },
+		"bad record MAC": func(c net.Conn) net.Conn { return likeOpenSSL{c} },
+	} {
+		log := make(logLines, 100)
+		w := newWorld(t, log.listen, func(c *httpapi.Config) {
+			c.TLS = &tls.Config{Certificates: borrowed.TLS.Certificates, MinVersion: tls.VersionTLS12}
+		})
+		warnings := 0
+		for range 5 {
+			conn, err := w.ln.Dial()
+			require.NoError(t, err)
+			require.Error(t, tls.Client(client(conn), &tls.Config{ServerName: "example.com", MinVersion: tls.VersionTLS12}).HandshakeContext(t.Context()))
+			require.NoError(t, conn.Close())
+			warnings += strings.Count(log.next(t, sign), "not to trust")
+		}
+		require.Contains(t, []int{1, 2}, warnings, "one a minute")
 	}
-	require.Contains(t, []int{1, 2}, warnings, "one a minute")
 }
