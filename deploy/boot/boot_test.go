@@ -59,7 +59,8 @@ func TestBadParameters(t *testing.T) {
 		`"#b" would end the command`:         {Append: "a #b"},
 		`"a" has a single quote`:             {Append: `a='b c'`},
 		`"a" has a double quote that is not`: {Append: `a="b c d=e`},
-		`";" would end the command`:          {Append: `a="b ; shell"`},
+		`"pw" has a single quote`:            {Append: `pw="my secret's"`},
+		`"a" would end the command`:          {Append: `a="b ; shell"`},
 		`"x" has a single quote`:             {Append: "x=${password}"},
 		`parameter "ipa-global-request-i`:    {Request: "\x1b[2J"},
 	} {

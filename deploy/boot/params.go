@@ -5,6 +5,7 @@ package boot
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"unicode"
 )
@@ -60,16 +61,25 @@ func (p Params) words() ([]string, error) {
 	if strings.ContainsAny(p.Append, "\r\n") {
 		return nil, fmt.Errorf("boot: kernel_append_params has more than one line")
 	}
+	out, err := joinQuoted(out)
+	if err != nil {
+		return nil, err
+	}
 	for _, w := range out {
-		key, _, _ := strings.Cut(w, "=")
+		key, _, _ := strings.Cut(w, "=") // the value may be a password
 		switch {
-		case w == "||" || w == "&&" || w == ";" || strings.HasPrefix(w, "#"):
-			return nil, fmt.Errorf("boot: kernel parameter %q would end the command: leave it out", w)
+		case slices.ContainsFunc(strings.Fields(w), endsCommand):
+			return nil, fmt.Errorf("boot: kernel parameter %.40q would end the command: leave out ||, &&, ; and words that begin with #", key)
 		case strings.ContainsFunc(w, func(r rune) bool { return !unicode.IsPrint(r) || strings.ContainsRune("'\\`", r) }) || strings.Contains(w, "${"):
 			return nil, fmt.Errorf("boot: kernel parameter %.40q has a single quote, a backslash, \"${\" or what cannot be printed: wanted plain words, or key=\"some words\"", key)
 		}
 	}
-	return joinQuoted(out)
+	return out, nil
+}
+
+// endsCommand reports whether iPXE stops at a word. It knows no quotes.
+func endsCommand(w string) bool {
+	return w == "||" || w == "&&" || w == ";" || strings.HasPrefix(w, "#")
 }
 
 // joinQuoted makes one parameter of words that double quotes enclose, as the kernel does: sshkey="ssh-ed25519 AAAA".

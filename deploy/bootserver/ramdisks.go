@@ -44,11 +44,11 @@ func (s *Server) params(n *node.Node, inspects bool) boot.Params {
 }
 
 // CheckParams reports kernel parameters with which the node's agent, or its ramdisk instance, could not be booted.
-func (s *Server) CheckParams(n *node.Node, instance bool) error {
+func (s *Server) CheckParams(n *node.Node, instance, inspects bool) error {
 	if instance {
 		return s.instanceParams(n).Validate()
 	}
-	return s.agentParams(n, false).Validate()
+	return s.agentParams(n, inspects).Validate()
 }
 
 func (s *Server) instanceParams(n *node.Node) boot.Params {

@@ -19,7 +19,7 @@ type FileServer interface {
 	ImageURL(n *node.Node, img image.Image) (string, error)
 	ISOURL(n *node.Node, bmcHost string) (string, error)
 	RemovableURL(n *node.Node, bmcHost string) (string, error)
-	CheckParams(n *node.Node, instance bool) error
+	CheckParams(n *node.Node, instance, inspects bool) error
 	CheckISO(n *node.Node, kernel, ramdisk string) error
 	PrepareISO(ctx context.Context, n *node.Node, wait time.Duration) error
 	OpenISO(ctx context.Context, n *node.Node, wait time.Duration) (io.ReadSeekCloser, error)
@@ -53,10 +53,11 @@ func fileResult(err error) (bmc.StepResult, error) {
 	return bmc.StepResult{}, err
 }
 
-// checkParams refuses kernel parameters at the request. Later only the machine's console would tell of them.
-func (c Config) checkParams(n *node.Node, instance bool) error {
-	if c.Server == nil || !instance && c.agentISO(n, false) != "" {
+// checkParams refuses kernel parameters at the request. Later only the machine's console would tell of them. kind is the interface that
+// boots an agent, or "instance".
+func (c Config) checkParams(n *node.Node, kind string) error {
+	if c.Server == nil || kind != "instance" && c.agentISO(n, kind == "rescue") != "" {
 		return nil
 	}
-	return c.Server.CheckParams(n, instance)
+	return c.Server.CheckParams(n, kind == "instance", kind == "inspect")
 }

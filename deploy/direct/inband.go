@@ -50,6 +50,9 @@ func (b inBand) CheckAgent(ctx context.Context, n *node.Node, kind string) error
 	if kind == "rescue" && len(b.r.cfg.MACs(n.UUID)) == 0 {
 		return fmt.Errorf("the node has no port, so its agent cannot look it up. Wanted: baremetal port create MAC --node %s", n.UUID)
 	}
+	if err := b.r.cfg.checkParams(n, kind); err != nil {
+		return err
+	}
 	if b.r.cfg.bootsMedia(n) {
 		return b.r.checkAgentMedia(ctx, n, kind == "rescue")
 	}

@@ -8,7 +8,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"maps"
 	"net/http"
 	"net/url"
 	"path"
@@ -26,24 +25,29 @@ const maxChecksumFile = 1 << 20
 // conductor can read them there. An agent needs both spelled out: without a format it fails on a partitioned raw image after it has
 // wiped the disk, and it misses sums in files that are written as people write them.
 func (s *sources) examined(ctx context.Context, n *node.Node) (*node.Node, error) {
-	source, named := str(n.InstanceInfo, "image_source"), str(n.InstanceInfo, "image_disk_format")
-	told := *n
-	told.InstanceInfo = maps.Clone(n.InstanceInfo)
-	if named == "" && isWebURL(source) {
-		format, err := s.shared(ctx, "format "+source, func(ctx context.Context) (string, error) { return readFormat(ctx, source) })
-		if err != nil {
-			return nil, fmt.Errorf("image_source: %s: %w", node.MaskURLs(source), err)
-		}
-		told.InstanceInfo["image_disk_format"] = format
+	source, format, sum := str(n.InstanceInfo, "image_source"), str(n.InstanceInfo, "image_disk_format"), ""
+	algo, file := checksum(n.InstanceInfo)
+	var errFormat, errSum error
+	var both sync.WaitGroup // a server that drops the conductor's packets costs one wait
+	if format == "" && isWebURL(source) {
+		both.Go(func() {
+			format, errFormat = s.shared(ctx, "format "+source, func(ctx context.Context) (string, error) { return readFormat(ctx, source) })
+		})
 	}
-	if algo, file := checksum(n.InstanceInfo); isWebURL(file) && toldByLength(algo) {
-		sum, err := s.shared(ctx, "sum "+file+" "+source, func(ctx context.Context) (string, error) { return readSum(ctx, file, source) })
-		if err != nil {
-			return nil, fmt.Errorf("checksum file: %s: %w", node.MaskURLs(file), err)
-		}
-		if sum != "" {
-			told.InstanceInfo["image_os_hash_algo"], told.InstanceInfo["image_os_hash_value"] = image.Algorithm(sum), sum
-		}
+	if isWebURL(file) && toldByLength(algo) {
+		sum, errSum = s.shared(ctx, "sum "+file+" "+source, func(ctx context.Context) (string, error) { return readSum(ctx, file, source) })
+	}
+	both.Wait()
+	switch {
+	case errFormat != nil:
+		return nil, fmt.Errorf("image_source: %s: %w", node.MaskURLs(source), errFormat)
+	case errSum != nil:
+		return nil, fmt.Errorf("checksum file: %s: %w", node.MaskURLs(file), errSum)
+	}
+	told := *n
+	told.InstanceInfo = node.With(n.InstanceInfo, "image_disk_format", format)
+	if sum != "" {
+		told.InstanceInfo["image_os_hash_algo"], told.InstanceInfo["image_os_hash_value"] = image.Algorithm(sum), sum
 	}
 	return &told, nil
 }

@@ -23,7 +23,7 @@ func TestWhatIsReadAtAnImagesSource(t *testing.T) {
 	sum := strings.Repeat("ab", 32)
 	files := map[string]string{
 		"/disk.img": "a disk", "/cloud.raw": "QFI\xfb", "/disk.gz": "\x1f\x8b", "/login": "<html>",
-		"/SUMS": "\ufeff" + strings.ToUpper(sum) + " *./disk.img\r\n", "/ODD": "SHA3-256 (disk.img) = " + sum,
+		"/SUMS": "\ufeff" + strings.Repeat("0", 64) + "  old/disk.img\r\n" + strings.ToUpper(sum) + " *./disk.img\r\n", "/ODD": "SHA3-256 (disk.img) = " + sum,
 	}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		text, there := files[r.URL.Path]

@@ -35,7 +35,7 @@ func (r *runner) CheckSources(ctx context.Context, n *node.Node, image bool) err
 	if len(r.cfg.MACs(n.UUID)) == 0 {
 		return fmt.Errorf("the node has no port: a machine that boots from the network is known by the address of its card. Wanted: baremetal port create MAC --node %s", n.UUID)
 	}
-	if err := r.cfg.checkParams(n, false); err != nil {
+	if err := r.cfg.checkParams(n, "deploy"); err != nil {
 		return err
 	}
 	files := map[string]string{

@@ -56,7 +56,7 @@ func (d ramdiskDeploy) ValidateImage(n *node.Node) error {
 			return fmt.Errorf("instance_info has no usable %s: wanted http, https or file URLs in kernel and ramdisk, or boot_iso with virtual media", key)
 		}
 	}
-	return d.cfg.checkParams(n, true)
+	return d.cfg.checkParams(n, "instance")
 }
 
 // CheckSources asks for the instance's files in a deployment, and for the agent's otherwise.

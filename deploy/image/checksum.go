@@ -4,6 +4,7 @@
 package image
 
 import (
+	"cmp"
 	"context"
 	"crypto/md5"
 	"crypto/sha256"
@@ -116,6 +117,7 @@ func (c *Cache) readChecksum(s Source) (string, error) {
 var checksumLine = regexp.MustCompile(`^(?:([0-9a-fA-F]+)[ \t]+\*?(.+)|(?:MD5|SHA256|SHA512) \((.+)\) = ([0-9a-fA-F]+))$`)
 
 // FindChecksum returns the strongest sum that a file of sums lists for a name, in lower case; "" = none. A lone sum fits any name.
+// The name in a folder counts only if the bare name is not listed.
 func FindChecksum(file []byte, name string) (sum string) {
 	text, err := textfile.Decode(file)
 	if err != nil {
@@ -124,11 +126,18 @@ func FindChecksum(file []byte, name string) (sum string) {
 	if lone := strings.TrimSpace(string(text)); Algorithm(lone) != "" {
 		return strings.ToLower(lone)
 	}
+	var inFolder string
 	for line := range strings.Lines(string(text)) {
 		m := checksumLine.FindStringSubmatch(strings.TrimSpace(line))
-		if m != nil && path.Base(m[2]+m[3]) == name && Algorithm(m[1]+m[4]) != "" && len(m[1]+m[4]) > len(sum) {
-			sum = strings.ToLower(m[1] + m[4])
+		if m == nil || Algorithm(m[1]+m[4]) == "" {
+			continue
+		}
+		switch listed, found := path.Clean(m[2]+m[3]), strings.ToLower(m[1]+m[4]); {
+		case listed == name && len(found) > len(sum):
+			sum = found
+		case path.Base(listed) == name && len(found) > len(inFolder):
+			inFolder = found
 		}
 	}
-	return sum
+	return cmp.Or(sum, inFolder)
 }
