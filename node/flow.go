@@ -117,6 +117,8 @@ func (s *step) switched(want PowerState, m Done, failed string) {
 	}
 	if want == PowerOff {
 		s.forgetAgent()
+	} else if !m.Already {
+		n.DriverInternalInfo = bootedOnce(n.DriverInternalInfo)
 	}
 	n.PowerState = want
 	s.notice(Notice{Action: "power_set", Status: End, ToPower: want, Node: s.snap()})

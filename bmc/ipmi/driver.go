@@ -184,6 +184,18 @@ func (d driver) SetBootDevice(ctx context.Context, n *node.Node, device string, 
 	return d.boot(ctx, n, "chassis bootdev "+device, plan.Commands, p)
 }
 
+// RecordBootDevice is SetBootDevice, and returns what PlanBoot would have had stored. A flow stores that before it powers the machine on.
+func (d driver) RecordBootDevice(ctx context.Context, n *node.Node, device string, persistent bool, p bmc.Permit) (*node.Learned, error) {
+	internal, err := d.PlanBoot(n, device, persistent)
+	if err == nil {
+		err = d.SetBootDevice(ctx, n, device, persistent, p)
+	}
+	if err != nil || internal == nil {
+		return nil, err
+	}
+	return &node.Learned{Internal: map[string]any{keyPersistent: internal[keyPersistent], keyNext: internal[keyNext]}}, nil
+}
+
 // PlanBoot returns the data to store in driver_internal_info before SetBootDevice; nil = nothing. It does no IO.
 func (d driver) PlanBoot(n *node.Node, device string, persistent bool) (map[string]any, error) {
 	plan, err := BootPlan(n, device, persistent, d.e.cfg)
