@@ -16,12 +16,12 @@ const abortTimeout = 30 * time.Minute
 func (s *step) startAbort(op string, _ SetProvision) error {
 	n := s.n
 	from := n.ProvisionState
-	if p := n.Paused; p != nil && p.Waits == WaitTask && p.Steps[0].Kept {
+	if p := n.Paused; p != nil && (p.Waits == WaitTask || p.Waits == WaitAgent) && p.underWay().Kept {
 		p.Stop = true
 		if p.Till.IsZero() {
 			p.Till = s.env.Now.Add(abortTimeout)
 		}
-		s.history(from.flow().history, fmt.Sprintf("%s ends after step %s.%s, which must not be broken off, by request of %s.", from.flow().title, p.Steps[0].Interface, p.Steps[0].Step, by(s.env.Meta.By)), false)
+		s.history(from.flow().history, fmt.Sprintf("%s ends after step %s.%s, which must not be broken off, by request of %s.", from.flow().title, p.underWay().Interface, p.underWay().Step, by(s.env.Meta.By)), false)
 		return nil
 	}
 	if from == ServiceFailed {
@@ -56,14 +56,17 @@ func (s *step) abort(i *Intent, how string) error {
 	return nil
 }
 
-// mayBeCut reports whether an abort may power the machine off. It may not during the reboot that a kept step has asked for, in which
-// firmware is often written, nor while nobody knows whether a step still runs.
+// mayBeCut reports whether an abort powers the machine off: it is in a step of the agent, or on its first way into the ramdisk. At any other
+// point it may still run its instance, or write firmware.
 func (i *Intent) mayBeCut() bool {
-	if i == nil || len(i.Steps) == 0 {
+	switch {
+	case i == nil || len(i.Steps) == 0 || i.Waits == WaitPerson:
 		return false
+	case i.Steps[0].Agent:
+		return true
+	default:
+		return i.Waits == WaitAgent && len(i.Steps) > 1 && i.Steps[1].Step == StepPlan && i.Steps[1].Args["again"] == nil
 	}
-	p, more := i.part()
-	return !more || !i.Steps[0].Kept && (i.Waits != WaitPerson || p.waits == WaitPerson)
 }
 
 // startUnhold lets a held node wait for its agent again.
@@ -84,11 +87,12 @@ func (s *step) startUnhold(_ string, _ SetProvision) error {
 
 // stopped ends a flow whose abort was asked for while a step ran that could not be aborted.
 func (s *step) stopped(i *Intent) (Decision, error) {
-	s.n.Intent = nil
-	if i.Agent { // the next flow boots a new agent
-		s.n.DriverInternalInfo = wipeAgent(s.n.DriverInternalInfo)
+	how := fmt.Sprintf("after step %s.%s, as was asked for", i.underWay().Interface, i.underWay().Step)
+	if !i.Steps[0].Agent { // the BMC's work may need further steps, so the machine is left alone
+		return s.failFlow(Unsupported, "%s was aborted %s.", s.n.ProvisionState.flow().title, how)
 	}
-	if err := s.abort(i, fmt.Sprintf("after step %s.%s, as was asked for", i.Steps[0].Interface, i.Steps[0].Step)); err != nil {
+	s.n.Intent, s.n.DriverInternalInfo = nil, wipeAgent(s.n.DriverInternalInfo)
+	if err := s.abort(i, how); err != nil {
 		return Decision{}, err
 	}
 	return s.commit()
@@ -100,26 +104,31 @@ func (s *step) stopped(i *Intent) (Decision, error) {
 // An agent has no command that cancels a step. So with cut, the power goes off whatever the settings say about failures.
 func (s *step) leaveRamdisk(from State, i *Intent, cut bool) {
 	n, off := s.n, from.flow().offAfterFailure
-	if i != nil && flowOf[from] == servicing && slices.ContainsFunc(i.Steps, func(st StepSpec) bool { return st.is("", stepBack) }) {
+	if flowOf[from] == servicing && i.endsInInstance() {
 		n.DriverInternalInfo = With(n.DriverInternalInfo, leftInRamdisk, true)
 	}
 	if i == nil || !i.Agent || !fsm[n.ProvisionState].Failure {
 		return
 	}
-	if i.onBMC() || i.flashes() || n.DriverInternalInfo[unfinishedTask] != nil { // a step that must not be broken off may still run
+	if i.onBMC() || i.flashes() || i.rebootsForBMC() || n.DriverInternalInfo[unfinishedTask] != nil { // a step that must not be broken off may still run
 		return
 	}
 	released := s.old.Intent != nil && s.old.Intent.Released != nil // a release by force must leave the node idle (S13)
 	if released || i.switches() != "" || s.env.Facts.PowerInvalid != "" {
 		return // a BMC that has just failed would fail again and overwrite last_error
 	}
-	wanted := cut && !from.flow().inventory || off != nil && off(&s.env.Policy) && !i.Stop
+	wanted := cut || off != nil && off(&s.env.Policy) && !i.Stop
 	switch powerOff := wanted && n.PowerState == PowerOn && !n.DisablePowerOff; {
 	case i.Inserted:
 		s.ejectAfterFailure(powerOff)
 	case powerOff:
 		s.openPower(PowerOff, 0, false)
 	}
+}
+
+// endsInInstance reports whether a flow has yet to boot the instance again.
+func (i *Intent) endsInInstance() bool {
+	return i != nil && slices.ContainsFunc(i.Steps, func(st StepSpec) bool { return st.is("", stepBack) })
 }
 
 // leftInRamdisk is the key of driver_internal_info that says that a service ended without starting the instance again.

@@ -21,10 +21,23 @@ func (i *Intent) flashes() bool {
 	return i != nil && len(i.Steps) > 0 && i.Steps[0].Interface == "firmware" && !i.Steps[0].Agent && i.Waits != WaitPerson
 }
 
+// rebootsForBMC reports whether the machine boots its agent in the middle of a BMC's work. Staged firmware and settings are written in that boot.
+func (i *Intent) rebootsForBMC() bool {
+	return i != nil && i.Waits == WaitAgent && i.Steps[0].is("", stepBoot) && i.underWay().Kept
+}
+
+// underWay returns the step whose work a paused operation waits for.
+func (i *Intent) underWay() StepSpec {
+	if i.Steps[0].is("", stepBoot) && len(i.Steps) > 1 && i.Steps[1].Kept && !i.Steps[1].Agent {
+		return i.Steps[1]
+	}
+	return i.Steps[0]
+}
+
 // BMCBusy says which BMC task forbids switching the machine, and what to do; "" = none. A power cut during a flash can destroy a board.
 func (n *Node) BMCBusy() string {
-	if i := cmp.Or(n.Paused, n.Intent); i.onBMC() || i.flashes() {
-		return fmt.Sprintf("The BMC of node %s runs step %s.%s, which must not be interrupted. Try again when it has ended; an abort skips the steps after it.", n.UUID, i.Steps[0].Interface, i.Steps[0].Step)
+	if i := cmp.Or(n.Paused, n.Intent); i.onBMC() || i.flashes() || i.rebootsForBMC() {
+		return fmt.Sprintf("The BMC of node %s runs step %s.%s, which must not be interrupted. Try again when it has ended; an abort skips the steps after it.", n.UUID, i.underWay().Interface, i.underWay().Step)
 	}
 	if name := str(n.DriverInternalInfo[unfinishedTask]); name != "" && n.Maintenance {
 		return fmt.Sprintf("The BMC of node %s may still run step %s, which must not be interrupted. Check on the BMC that its task has ended, then unset maintenance.", n.UUID, name)

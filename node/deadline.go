@@ -11,7 +11,7 @@ func (i *Intent) Late(now time.Time) bool { return !i.Till.IsZero() && now.After
 // wait restarts the deadline of a pause after a sign of life.
 func (s *step) wait(i *Intent) {
 	i.Probed = false
-	if i.Stop && i.Waits == WaitTask && !i.Till.IsZero() { // an abort must end, even if the agent says "running" for ever
+	if i.Stop && !i.Till.IsZero() { // an abort must end, even if the agent says "running" for ever
 		return
 	}
 	i.Till = time.Time{}
@@ -35,13 +35,18 @@ func (s *step) patience(i *Intent) time.Duration {
 		return leastAgentStart
 	case !i.Sought.IsZero():
 		return soughtFor
-	case p.BootRetry > 0 && i.Revived < mostRevived:
+	case s.retriesBoot(i):
 		return p.BootRetry
 	case i.Seen.Stage == BootRamdisk && n.AgentStart > 0 && !n.ProvisionState.flow().inventory: // collectors may run benchmarks first
 		return min(limit, max(leastAgentStart, agentStartFactor*n.AgentStart))
 	default:
 		return limit
 	}
+}
+
+// retriesBoot reports whether a machine that does not come up is switched off and on. A boot that writes firmware takes its time.
+func (s *step) retriesBoot(i *Intent) bool {
+	return s.env.Policy.BootRetry > 0 && i.Revived < mostRevived && !i.underWay().Kept
 }
 
 // waited checks a paused operation: a late one is retried or fails, and a new owner polls its step.
@@ -57,14 +62,14 @@ func (s *step) waited(p *Intent) (Decision, error) {
 		s.look(p)
 		return s.commit()
 	case p.Stop:
-		return s.failFlow("", "%s was aborted: step %s.%s did not end in time, and may still be running.", n.ProvisionState.flow().title, p.Steps[0].Interface, p.Steps[0].Step)
+		return s.failFlow("", "%s was aborted: step %s.%s did not end in time, and may still be running.", n.ProvisionState.flow().title, p.underWay().Interface, p.underWay().Step)
 	case p.Probed:
 		return s.revive(s.lastSign(p))
 	case p.inBand():
 		return s.probe(p)
 	case !p.Sought.IsZero() && !p.onBMC():
 		return s.revive("a second lookup got no token, and no heartbeat followed: the agent has restarted, or another machine has the same MAC address")
-	case p.Waits == WaitAgent && s.env.Policy.BootRetry > 0 && p.Revived < mostRevived:
+	case p.Waits == WaitAgent && s.retriesBoot(p):
 		return s.revive("it was not heard " + s.env.Policy.BootRetry.String() + " after the machine was switched on")
 	}
 	n.AgentStart = 0 // the next attempt gets the full time
