@@ -113,11 +113,11 @@ func (s *step) woken(m Done) (Decision, error) {
 	return operations[s.n.Intent.Verb].done(s, m)
 }
 
-// pausedByMaintenance reports whether news from the agent must not continue the flow (spec agent.md section 3): an operator may have set
+// pausedByMaintenance reports whether the end of a wait must not continue the flow (spec agent.md section 3): an operator may have set
 // maintenance to keep the next step from the disks. An abort still ends it.
 func (n *Node) pausedByMaintenance() bool {
 	p := n.Paused
-	return n.Maintenance && p != nil && !p.Stop && !n.ProvisionState.flow().inventory && (p.inBand() || p.Waits == WaitAgent)
+	return n.Maintenance && p != nil && !p.Stop && !n.ProvisionState.flow().inventory && (p.Agent && p.Waits != WaitPerson || p.onBMC())
 }
 
 // goOn resumes a paused operation.
