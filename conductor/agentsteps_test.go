@@ -13,12 +13,14 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"ferrite/sim/agents"
 )
 
 func TestStepsGetWhatTheAgentReads(t *testing.T) {
 	t.Parallel()
 	const drive, deploy = `,"configdrive":{"user_data":"#cloud-config"}`, `{"target":"active"}`
-	newFlowRig(t, 9, func(c *Config) {
+	newFlowRig(t, 10, func(c *Config) {
 		c.Policy.Enabled["deploy"] = append(c.Policy.Enabled["deploy"], "bootc", "custom-agent", "ramdisk")
 		c.Direct.Erasure.SecureATA, c.Direct.Erasure.RandomPasses = false, 3
 	}).together(map[string]func(flowRig){
@@ -81,6 +83,15 @@ func TestStepsGetWhatTheAgentReads(t *testing.T) {
 			r.move(name, "manage", "", "manageable")
 			r.set(name, "/driver_info/kernel_append_params", strconv.Quote(`sshkey="ssh-ed25519 AAAA`))
 			r.want(400, "PUT", "nodes/"+name+"/states/provision", `{"target":"clean"`+stepsOf("clean", "deploy.erase_devices")+"}", "is not closed")
+			r.set(name, "/inspect_interface", `"agent"`)
+			r.want(400, "PUT", "nodes/"+name+"/states/provision", `{"target":"inspect"}`, "is not closed")
+		},
+		"a forced boot device follows the flow": func(r flowRig) {
+			name := r.available(9, "direct")
+			r.set(name, "/driver_info/ipmi_force_boot_device", "true")
+			r.move(name, "active", "", "active", `"persistent_boot_device":"disk"`)
+			r.move(name, "rebuild", "", "active") // the stored disk must not replace the boot from the network
+			r.runs(9, agents.System)
 		},
 		"an abort ends the step": func(r flowRig) {
 			name := installable(r.t, r.c, r.bmcs, 8)
@@ -91,4 +102,17 @@ func TestStepsGetWhatTheAgentReads(t *testing.T) {
 			require.False(r.t, r.bmcs.BMC(8).Power())
 		},
 	})
+}
+
+func TestUndeployWithoutARamdisk(t *testing.T) {
+	t.Parallel()
+	r := newFlowRig(t, 2, func(c *Config) { c.Direct.Kernel, c.Direct.Ramdisk = "", "" })
+	for i, imported := range []bool{false, true} {
+		name := installable(t, r.c, r.bmcs, i)
+		r.set(name, "/driver_info/require_cleaning", strconv.FormatBool(imported))
+		r.move(name, "adopt", "", "active")
+		r.bmcs.BMC(i).SetPower(true)
+		r.move(name, "deleted", "", "available")
+		require.Equal(t, imported, !r.bmcs.BMC(i).Power(), "other nodes only go through the states, as in 0.1.0")
+	}
 }

@@ -5,6 +5,7 @@ package node
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -70,6 +71,8 @@ func (s *step) startService(op string, m SetProvision) error {
 	steps := m.ServiceSteps
 	if !m.DisableRamdisk {
 		steps = s.withAgent(steps, stepBack)
+	} else if s.n.DriverInternalInfo[leftInRamdisk] == true || s.n.Paused.endsInInstance() { // an earlier service has booted the ramdisk
+		steps = append(slices.Clone(steps), StepSpec{Step: stepBack})
 	}
 	return s.flow("service", Intent{Verb: VerbService, Steps: steps})
 }
@@ -82,17 +85,26 @@ func (s *step) canClean(op string) error {
 	if why := s.lacksRunbook(); why != "" {
 		return refuse(op, s.n, Invalid, "Node %s cannot be cleaned: %s.", s.n.UUID, why)
 	}
+	if d := s.env.Facts.Drivers; s.autoCleans() && !d.Serves(s.n, "deploy") && (s.expectsAgent() || s.env.Policy.Ramdisk) {
+		return refuse(op, s.n, Invalid, "Node %s cannot be cleaned: %s Set deploy_interface (on an active node, in maintenance), or switch automated_clean off.",
+			s.n.UUID, d.unbuilt(s.n, "deploy"))
+	}
 	if !s.lacksRamdisk() {
 		return nil
 	}
 	return refuse(op, s.n, Invalid, "Node %s cannot be cleaned: %s. Set them, or switch automated_clean off.", s.n.UUID, s.env.Facts.RamdiskInvalid)
 }
 
-// lacksRamdisk reports whether an agent should wipe the machine and cannot be booted. It should if one has run there before, or if
-// default_deploy_interface or RequireCleaning asks for one. Other nodes go through the states as in 0.1.0, and their history says so.
-func (s *step) lacksRamdisk() bool {
-	n, f := s.n, s.env.Facts
-	expected := n.DriverInternalInfo[agentHeartbeat] != nil || s.env.Policy.Defaults["deploy"] == n.Interfaces["deploy"] ||
+// expectsAgent reports whether an agent has run on the machine before, or default_deploy_interface or RequireCleaning asks for one.
+// Without a ramdisk other nodes go through the states as in 0.1.0, and their history says so.
+func (s *step) expectsAgent() bool {
+	n := s.n
+	return n.DriverInternalInfo[agentHeartbeat] != nil || s.env.Policy.Defaults["deploy"] == n.Interfaces["deploy"] ||
 		strings.EqualFold(fmt.Sprint(n.DriverInfo[RequireCleaning]), "true")
-	return expected && s.autoCleans() && f.Drivers.Of(n, "deploy").Agent && f.RamdiskInvalid != ""
+}
+
+// lacksRamdisk reports whether an agent should wipe the machine and cannot be booted.
+func (s *step) lacksRamdisk() bool {
+	f := s.env.Facts
+	return s.expectsAgent() && s.autoCleans() && f.Drivers.Of(s.n, "deploy").Agent && f.RamdiskInvalid != ""
 }

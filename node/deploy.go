@@ -52,11 +52,11 @@ func (s *step) startTearDown(op string, _ SetProvision) error {
 	if len(s.n.DeployStep)+len(s.n.ServiceStep) > 0 { // the waiting flow ends here
 		s.n.DeployStep, s.n.ServiceStep = nil, nil
 	}
-	var steps []StepSpec
-	if s.agentWorks() || s.n.netboots() {
-		steps = []StepSpec{{Step: stepEnd}}
+	i, d := Intent{Verb: VerbTearDown}, s.env.Facts.Drivers
+	if installed := s.expectsAgent() && (d.Of(s.n, "deploy").Agent || !d.Serves(s.n, "deploy")); installed || s.agentWorks() || s.n.netboots() {
+		i.Steps, i.Agent = []StepSpec{{Step: stepEnd}}, true // the instance ends, also if there is no ramdisk to clean after it
 	}
-	if err := s.flow("delete", Intent{Verb: VerbTearDown, Steps: steps}); err != nil {
+	if err := s.flow("delete", i); err != nil {
 		return err
 	}
 	if s.n.ConsoleEnabled { // stays enabled, so that the next deployment restores it (spec console.md section 3)

@@ -4,6 +4,7 @@
 package node
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 )
@@ -87,8 +88,8 @@ func (s *step) withoutAgentSteps(steps []StepSpec) []StepSpec {
 
 // SkipsRamdisk reports whether the running cleaning or service boots no agent: withAgent has not added its last step.
 func (n *Node) SkipsRamdisk() bool {
-	i := n.Intent
-	return i != nil && n.ProvisionState != Deploying && !slices.ContainsFunc(i.Steps, func(st StepSpec) bool { return st.Interface == "" })
+	i, f := cmp.Or(n.Paused, n.Intent), flowOf[n.ProvisionState]
+	return i != nil && (f == cleaning || f == servicing) && !slices.ContainsFunc(i.Steps, func(st StepSpec) bool { return st.Interface == "" || st.Agent })
 }
 
 // withAgent wraps steps in an agent boot if they need one; end says what happens to the machine afterwards.

@@ -78,6 +78,9 @@ func (s *step) tornDown(m Done) (Decision, error) {
 	if want := n.Intent.switches(); want != "" {
 		s.switched(want, m, failed)
 	}
+	if n.Intent.StaysOn {
+		s.forgetAgent()
+	}
 	if failed != "" {
 		return s.failFlow(m.Cause, "Failed to tear down node %s. Error: %s", n.UUID, failed)
 	}

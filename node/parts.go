@@ -157,7 +157,7 @@ func (n *Node) BootsAgent() bool {
 	if cmp.Or(n.Paused, n.Intent).bootsAgentFromCD() {
 		return true
 	}
-	if p := n.Paused; p != nil && p.Agent && (p.Waits == WaitAgent || p.Waits == WaitTask) { // it may have started by itself
+	if p := n.Paused; p != nil && p.Agent && (p.Waits == WaitAgent || p.Waits == WaitTask && !n.SkipsRamdisk()) { // it may have started by itself
 		return true
 	}
 	i := n.Intent

@@ -97,7 +97,7 @@ func (r *runner) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResult, e
 		"." + node.StepPlan: r.offer, "deploy.prepare_instance_boot": r.bootLoader, "deploy.tear_down_agent": r.powerOff,
 	}[c.Step.Interface+"."+c.Step.Step]
 	if own == nil && !c.Step.Agent {
-		if c.Step.Step == "take_over" { // a deployed machine does not depend on its conductor
+		if c.Step.Step == "take_over" || c.Step.Step == "tear_down" { // a deployed machine has nothing on its conductor
 			return bmc.StepResult{}, nil
 		}
 		text := fmt.Sprintf("node does not support this step: %s.%s", c.Step.Interface, c.Step.Step)
