@@ -119,7 +119,7 @@ qemu: build ## real firmware and a real kernel under emulation boot from a condu
 	QEMU_GUEST=$(CURDIR)/bin/qemu FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 60m -count 1 -v -run '^TestQemu' ./test
 
 .PHONY: agent
-agent: build ## the real ironic-python-agent inspects, cleans and installs an emulated machine while conductors are killed; a quarter of an hour, needs root
+agent: build ## the real ironic-python-agent inspects, cleans and installs an emulated machine while conductors are killed; 20 minutes, needs root
 	scripts/test-deps agent && scripts/agent-ramdisk
 	AGENT_RAMDISK=$(CURDIR)/bin/agent FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 90m -count 1 -v -run '^TestRealAgent' ./test
 

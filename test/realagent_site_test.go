@@ -45,7 +45,7 @@ type realSite struct {
 // inAgentNet runs the test again in a network of its own; false = this is that run.
 func inAgentNet(t *testing.T) bool {
 	if os.Getenv("AGENT_RAMDISK") == "" {
-		t.Skip("takes a quarter of an hour: make agent")
+		t.Skip("takes 20 minutes: make agent")
 	}
 	if inOwnNet(t) {
 		return true
@@ -112,6 +112,13 @@ func (r *realSite) enroll(node map[string]any) {
 	r.client.cli("node", "manage", "m", "--wait")
 }
 
+func (r *realSite) enrollByIPMI() {
+	bmc, login := r.fleet.Addr(0), r.fleet.Config()
+	r.enroll(map[string]any{"driver": "ipmi", "driver_info": map[string]any{
+		"ipmi_address": bmc.Addr().String(), "ipmi_port": bmc.Port(), "ipmi_username": login.User, "ipmi_password": login.Password,
+	}})
+}
+
 // watch polls the node until ok holds. Any failed state ends the test, unless ok has accepted it.
 func (r *realSite) watch(what string, ok func(node map[string]any) bool) map[string]any {
 	r.t.Helper()
@@ -140,12 +147,17 @@ func (r *realSite) prints(text string) {
 	r.watch(strconv.Quote(text), func(map[string]any) bool { return strings.Contains(r.machine.console(), text) })
 }
 
-// killOwnerAt kills the node's conductor as soon as the machine has printed a text.
-func (r *realSite) killOwnerAt(text string) {
+// ownerAt returns the node's conductor as soon as the machine has printed a text.
+func (r *realSite) ownerAt(text string) *site {
 	r.t.Helper()
 	r.prints(text)
 	owner := r.must(http.StatusOK, "GET", "/v1/nodes/m", nil)["conductor"]
-	r.all[slices.IndexFunc(r.all, func(s *site) bool { return s.name() == owner })].p.kill()
+	return r.all[slices.IndexFunc(r.all, func(s *site) bool { return s.name() == owner })]
+}
+
+func (r *realSite) killOwnerAt(text string) {
+	r.t.Helper()
+	r.ownerAt(text).p.kill()
 }
 
 // crashAgentAt has the ramdisk kill its agent as soon as the machine has printed a text. The ramdisk then starts a new one, as systemd would.

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/GehirnInc/crypt/sha256_crypt"
@@ -30,10 +31,7 @@ func TestRealAgentByIPXE(t *testing.T) {
 		return
 	}
 	r := newRealSite(t, true, "--agent-enable-bios-bootloader-install", "--inspector-hooks", "$default_hooks,memory,root-device")
-	bmc, login := r.fleet.Addr(0), r.fleet.Config()
-	r.enroll(map[string]any{"driver": "ipmi", "driver_info": map[string]any{
-		"ipmi_address": bmc.Addr().String(), "ipmi_port": bmc.Port(), "ipmi_username": login.User, "ipmi_password": login.Password,
-	}})
+	r.enrollByIPMI()
 
 	r.client.cli("node", "inspect", "m")
 	require.Subset(t, r.reaches("manageable")["properties"], map[string]any{"cpu_arch": "x86_64", "memory_mb": 2048.0, "local_gb": 4.0})
@@ -126,4 +124,49 @@ func TestRealAgentByVirtualMedia(t *testing.T) {
 	r.prints(instanceRuns)
 	require.Contains(t, r.machine.console(), "root /dev/md")
 	require.Empty(t, r.fleet.BMC(0).CD())
+}
+
+// TestRealAgentWithStepsOfTheSite aborts steps of a site's own hardware manager, pauses a conductor in one, and installs a raw image whose
+// name does not tell its format.
+func TestRealAgentWithStepsOfTheSite(t *testing.T) {
+	t.Parallel()
+	if inAgentNet(t) {
+		return
+	}
+	const key = `sshkey="ssh-ed25519 AAAA ann@desk"`
+	r := newRealSite(t, true, "--automated-clean=false")
+	r.enrollByIPMI()
+	r.client.cli("node", "set", "m", "--driver-info", "kernel_append_params=console=ttyS0 quiet no_timer_check "+key)
+	step := func(name string, seconds int) any {
+		return map[string]any{"interface": "deploy", "step": name, "args": map[string]any{"seconds": seconds}}
+	}
+	start := func(target string, steps ...any) {
+		r.must(http.StatusAccepted, "PUT", "/v1/nodes/m/states/provision", map[string]any{"target": target, target + "_steps": steps})
+	}
+
+	start("clean", step("flash", 20), step("soak", 3600))
+	paused := r.ownerAt("site: flash begins")
+	require.Contains(t, r.machine.console(), key)
+	paused.p.signal(syscall.SIGSTOP)
+	r.prints("site: flash ends")
+	paused.p.signal(syscall.SIGCONT)
+	r.prints("site: soak begins")
+	require.Equal(t, 2, r.machine.booted(), "the reboot that flash asks for")
+	require.NotContains(t, r.machine.console(), "site: flash")
+	r.client.cli("node", "abort", "m")
+	require.Equal(t, "power off", r.reaches("clean failed")["power_state"])
+	require.False(t, r.fleet.BMC(0).Power())
+
+	r.client.cli("node", "manage", "m", "--wait")
+	r.client.cli("node", "provide", "m", "--wait")
+	r.image("disk.img")
+	r.client.cli("node", "deploy", "m", "--config-drive", `{"user_data": "#cloud-config"}`)
+	r.reaches("active")
+	r.prints(instanceRuns)
+
+	start("service", step("flash", 20), step("soak", 3600))
+	r.prints("site: flash begins")
+	r.must(http.StatusAccepted, "PUT", "/v1/nodes/m/states/provision", map[string]any{"target": "abort"}) // too new for Debian's client
+	require.Contains(t, r.reaches("active")["last_error"], "aborted after step deploy.flash")
+	r.prints(instanceRuns)
 }
