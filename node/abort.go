@@ -65,8 +65,13 @@ func (i *Intent) mayBeCut() bool {
 	case i.Steps[0].Agent:
 		return true
 	default:
-		return i.Waits == WaitAgent && len(i.Steps) > 1 && i.Steps[1].Step == StepPlan && i.Steps[1].Args["again"] == nil
+		return i.Waits == WaitAgent && i.firstBoot()
 	}
+}
+
+// firstBoot reports whether the current step boots the flow's first agent.
+func (i *Intent) firstBoot() bool {
+	return len(i.Steps) > 1 && i.Steps[1].Step == StepPlan && i.Steps[1].Args["again"] == nil
 }
 
 // startUnhold lets a held node wait for its agent again.
@@ -104,7 +109,7 @@ func (s *step) stopped(i *Intent) (Decision, error) {
 // An agent has no command that cancels a step. So with cut, the power goes off whatever the settings say about failures.
 func (s *step) leaveRamdisk(from State, i *Intent, cut bool) {
 	n, off := s.n, from.flow().offAfterFailure
-	if flowOf[from] == servicing && i.endsInInstance() {
+	if flowOf[from] == servicing && i.endsInInstance() && (!i.Media || i.Part > 0 || !i.firstBoot()) { // the instance runs while the ISO is made
 		n.DriverInternalInfo = With(n.DriverInternalInfo, leftInRamdisk, true)
 	}
 	if i == nil || !i.Agent || !fsm[n.ProvisionState].Failure {

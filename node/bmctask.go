@@ -23,12 +23,12 @@ func (i *Intent) flashes() bool {
 
 // rebootsForBMC reports whether the machine boots its agent in the middle of a BMC's work. Staged firmware and settings are written in that boot.
 func (i *Intent) rebootsForBMC() bool {
-	return i != nil && i.Waits == WaitAgent && i.Steps[0].is("", stepBoot) && i.underWay().Kept
+	return i != nil && len(i.Steps) > 1 && i.Steps[0].is("", stepBoot) && i.Steps[0].Args[forBMC] == true && i.Steps[1].Kept
 }
 
-// underWay returns the step whose work a paused operation waits for.
+// underWay returns the step whose work an operation waits for.
 func (i *Intent) underWay() StepSpec {
-	if i.Steps[0].is("", stepBoot) && len(i.Steps) > 1 && i.Steps[1].Kept && !i.Steps[1].Agent {
+	if i.rebootsForBMC() {
 		return i.Steps[1]
 	}
 	return i.Steps[0]
@@ -71,7 +71,8 @@ func (s *step) guardBMCTask(m Msg) error {
 func (s *step) abandonBMCTask(i *Intent, cause Kind, fault string) {
 	released := s.old.Intent != nil && s.old.Intent.Released != nil
 	unrecorded := i.startsBMCTask() && (released || !s.mine(i.Owner))
-	if !unrecorded && (!i.onBMC() || cause == Internal || i.Task == "" && !released) {
+	silent := i.rebootsForBMC() && i.Waits == WaitAgent // the machine may still be writing
+	if !unrecorded && !silent && (!i.onBMC() || cause == Internal || i.Task == "" && !released) {
 		return
 	}
 	s.markBMCTask(i, fault)
@@ -85,7 +86,7 @@ func (i *Intent) startsBMCTask() bool {
 // markBMCTask forbids switching the machine until an operator unsets maintenance.
 func (s *step) markBMCTask(i *Intent, fault string) {
 	n := s.n
-	n.DriverInternalInfo = With(n.DriverInternalInfo, unfinishedTask, i.Steps[0].Interface+"."+i.Steps[0].Step)
+	n.DriverInternalInfo = With(n.DriverInternalInfo, unfinishedTask, i.underWay().Interface+"."+i.underWay().Step)
 	n.Maintenance, n.Fault = true, fault // never a power failure, whose recovery would end the maintenance
 	n.MaintenanceReason = cmp.Or(n.MaintenanceReason, n.LastError)
 }

@@ -68,13 +68,13 @@ func (s *step) startService(op string, m SetProvision) error {
 	if s.n.Maintenance {
 		return s.inMaintenance(op)
 	}
-	steps := m.ServiceSteps
+	i := Intent{Verb: VerbService, Steps: m.ServiceSteps}
 	if !m.DisableRamdisk {
-		steps = s.withAgent(steps, stepBack)
+		i.Steps = s.withAgent(i.Steps, stepBack)
 	} else if s.n.DriverInternalInfo[leftInRamdisk] == true || s.n.Paused.endsInInstance() { // an earlier service has booted the ramdisk
-		steps = append(slices.Clone(steps), StepSpec{Step: stepBack})
+		i.Steps, i.Agent = append(slices.Clone(i.Steps), StepSpec{Step: stepBack}), true
 	}
-	return s.flow("service", Intent{Verb: VerbService, Steps: steps})
+	return s.flow("service", i)
 }
 
 // RequireCleaning is the key of driver_info that forbids skipping automated cleaning for lack of a ramdisk.

@@ -17,6 +17,8 @@ func (s *step) wait(i *Intent) {
 	i.Till = time.Time{}
 	if limit := s.patience(i); limit > 0 {
 		i.Till = s.env.Now.Add(limit)
+	} else if i.Stop {
+		i.Till = s.env.Now.Add(abortTimeout)
 	}
 }
 

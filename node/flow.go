@@ -71,7 +71,7 @@ func (s *step) proceed() (Decision, error) {
 			s.next(s.nextStep(i))
 			return s.commit()
 		}
-		if i.Stop {
+		if i.Stop && !i.rebootsForBMC() {
 			return s.stopped(i)
 		}
 		rest := i.Steps[1:]

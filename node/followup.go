@@ -9,7 +9,7 @@ import "slices"
 var RebootStep = StepSpec{Interface: "power", Step: "reboot"}
 
 // followUp inserts steps after the current one. Long BMC work thus becomes a series of short steps that the log holds, and a new owner
-// continues with the next. A reboot brings back the agent if one is running.
+// continues with the next. A reboot brings up the agent if one is running or needed next.
 func (s *step) followUp(then []StepSpec) {
 	i := s.n.Intent
 	if len(then) == 0 || len(i.Steps) == 0 {
@@ -17,12 +17,21 @@ func (s *step) followUp(then []StepSpec) {
 	}
 	then, rest := slices.Clone(then), i.Steps[1:]
 	for k, st := range then {
-		if st.Step == RebootStep.Step && i.Agent && str(s.n.DriverInternalInfo[agentURL]) != "" {
-			then[k], rest = StepSpec{Step: stepBoot}, refreshed(rest)
+		if st.Step == RebootStep.Step && i.Agent && (str(s.n.DriverInternalInfo[agentURL]) != "" || agentIsNext(rest)) {
+			then[k], rest = StepSpec{Step: stepBoot, Args: map[string]any{forBMC: true}}, refreshed(rest)
 		}
 		then[k].Priority = i.Steps[0].Priority
 	}
 	i.Steps = slices.Concat(i.Steps[:1], then, rest)
+}
+
+// forBMC is the argument of a stepBoot that a driver has asked for.
+const forBMC = "for_bmc"
+
+// agentIsNext reports whether a step needs the agent before any step boots it.
+func agentIsNext(steps []StepSpec) bool {
+	k := slices.IndexFunc(steps, func(st StepSpec) bool { return st.needsAgent() || st.bootsAgent() })
+	return k >= 0 && !steps[k].bootsAgent()
 }
 
 // pollAgain schedules the next poll of a task that no heartbeat prompts. The new count invalidates other polls, so only one timer

@@ -100,7 +100,7 @@ func (s *step) woken(m Done) (Decision, error) {
 	case m.Task != "" && p.Waits == WaitFile && s.mine(s.n.Owner): // no heartbeat will prompt the next poll
 		s.look(p)
 		return s.commit()
-	case !s.mine(s.n.Owner), s.n.pausedByMaintenance():
+	case !s.mine(s.n.Owner), s.n.pausedByMaintenance() && (m.Err == "" || !p.onBMC()): // a BMC may forget that its task has failed
 		return Decision{}, nil
 	case m.Task != "":
 		return s.stillRunning(p)
@@ -117,7 +117,7 @@ func (s *step) woken(m Done) (Decision, error) {
 // maintenance to keep the next step from the disks. An abort still ends it.
 func (n *Node) pausedByMaintenance() bool {
 	p := n.Paused
-	return n.Maintenance && p != nil && !p.Stop && !n.ProvisionState.flow().inventory && (p.Agent && p.Waits != WaitPerson || p.onBMC())
+	return n.Maintenance && p != nil && !p.Stop && !n.ProvisionState.flow().inventory && (p.Agent && p.Waits != WaitPerson || p.Waits == WaitFile || p.onBMC())
 }
 
 // goOn resumes a paused operation.
