@@ -148,7 +148,7 @@ func TestRealAgentWithStepsOfTheSite(t *testing.T) {
 	paused := r.ownerAt("site: flash begins")
 	require.Contains(t, r.machine.console(), key)
 	paused.p.signal(syscall.SIGSTOP)
-	r.prints("site: flash ends")
+	r.watch("the reboot", func(map[string]any) bool { return r.machine.booted() > 1 })
 	paused.p.signal(syscall.SIGCONT)
 	r.prints("site: soak begins")
 	require.Equal(t, 2, r.machine.booted(), "the reboot that flash asks for")
