@@ -4,6 +4,8 @@
 package conductor
 
 import (
+	"net/http"
+	"net/http/httptest"
 	"strconv"
 	"strings"
 	"testing"
@@ -36,7 +38,9 @@ func TestImageLayouts(t *testing.T) {
 		"qcow2 with a checksum file and a reboot": func(r flowRig) {
 			name := r.available(2, "direct")
 			r.set(name, "/instance_info/image_disk_format", `"qcow2"`)
-			r.set(name, "/instance_info/image_checksum", strconv.Quote(r.url+".sha256"))
+			forMachines := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) }))
+			defer forMachines.Close()
+			r.set(name, "/instance_info/image_checksum", strconv.Quote(forMachines.URL+"/SHA256SUMS")) // so the agent gets the URL, not the sum
 			r.move(name, "active", reboot, "active")
 		},
 		"checksum in capitals, beside a stray algorithm": func(r flowRig) {
