@@ -13,10 +13,11 @@ import (
 // Three conductors read the BMCs of a subnet at ipmi.subnet_rate in total, not three times as fast. The bound is in readings for the
 // time that they took: a busy machine reads less.
 func TestConductorsShareTheRateOfASubnet(t *testing.T) {
-	const bmcs, rate, readings = 24, 30, 4 * 30
+	// Placement depends on the simulator's random port. A conductor exceeds its share only with three BMCs or more, which 48 give it.
+	const bmcs, rate, readings = 48, 30, 4 * 30
 	f := simulated(t, bmcs)
 	cs := several(t, 3, func(_ int, c *Config) {
-		c.IPMI.SubnetRate, c.SyncInterval = rate, 200*time.Millisecond // they ask for four times as many
+		c.IPMI.SubnetRate, c.SyncInterval = rate, 200*time.Millisecond // they ask for eight times as many
 	})
 	agree(t, cs...)
 	managed(t, cs[0], f, bmcs)
