@@ -239,11 +239,22 @@ func (w *world) wait(id, what string, ok func(*node.Node) bool) *node.Node {
 	for end := time.Now().Add(within); ; time.Sleep(time.Millisecond) {
 		n, found := w.store.Node(id)
 		if found && ok(n) {
+			w.applied(n)
 			return n
 		}
 		if time.Now().After(end) {
 			w.t.Fatalf("node never came to %s: %+v", what, n)
 		}
+	}
+}
+
+// applied waits for what the disk holds of a node's last commit. Memory shows the record a moment before its history and events.
+func (w *world) applied(n *node.Node) {
+	w.t.Helper()
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	if err := w.store.WaitApplied(ctx, n.Rev); err != nil {
+		w.t.Fatal(err)
 	}
 }
 
@@ -260,10 +271,8 @@ func (w *world) events(id string) []string {
 	w.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
-	if n, ok := w.store.Node(id); ok { // memory shows a record a moment before the outbox has its events
-		if err := w.store.WaitApplied(ctx, n.Rev); err != nil {
-			w.t.Fatal(err)
-		}
+	if n, ok := w.store.Node(id); ok {
+		w.applied(n)
 	}
 	out, err := w.store.Outbox(ctx, 0, 0, 10000)
 	if err != nil {

@@ -35,7 +35,7 @@ func TestARequestOutlivesItsConductor(t *testing.T) { // N1, S3
 			t.Fatal(err)
 		}
 		policy := config.Defaults(node.NewPolicy())
-		policy.Valid = 20 * time.Millisecond
+		policy.Valid = 500 * time.Millisecond // half of it must suffice for a commit to the disk
 		f := New(Config{
 			Settings: Settings{Policy: policy, SyncInterval: time.Hour},
 			Store:    s, Self: node.Owner{Name: "c1", Incarnation: life}, Encoder: &notify.Encoder{Host: "c1", Level: "info"},
@@ -72,6 +72,10 @@ func TestARequestOutlivesItsConductor(t *testing.T) { // N1, S3
 	s, _, end = open(dir, 2)
 	defer end()
 	until(t, "power on", func() bool { n, ok := s.Node(id); return ok && idle(n) && n.PowerState == node.PowerOn })
+	n, _ := s.Node(id)
+	if err := s.WaitApplied(ctx, n.Rev); err != nil { // memory shows the record before the outbox has its events
+		t.Fatal(err)
+	}
 	out, err := s.Outbox(ctx, 0, 0, 1000)
 	if err != nil {
 		t.Fatal(err)

@@ -22,8 +22,8 @@ import (
 func TestAllAreStartedWithOtherSettings(t *testing.T) { // L4
 	network := clustertest.NewNetwork()
 	var join []string
-	for range 3 {
-		ln, err := net.Listen("tcp", "127.0.0.1:0")
+	for i := range 3 {
+		ln, err := net.Listen("tcp", fmt.Sprintf("127.81.0.%d:0", i+1)) // on 127.0.0.1 another listener could take the port between two starts
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -38,10 +38,12 @@ func TestAllAreStartedWithOtherSettings(t *testing.T) { // L4
 	all := func() (cs [3]*Conductor) {
 		t.Helper()
 		errs := make(chan error, 3)
+		ctx, cancel := context.WithTimeout(context.Background(), 2*testTime) // if one fails, the others wait for it
+		defer cancel()
 		for i, cfg := range cfgs {
 			go func() {
 				var err error
-				cs[i], err = Start(context.Background(), cfg)
+				cs[i], err = Start(ctx, cfg)
 				errs <- err
 			}()
 		}

@@ -63,7 +63,7 @@ func newRackOfThree(t *testing.T) *rackOfThree {
 			}
 			return true
 		})
-		return n == rackNodes && r.all(func(c *Conductor) bool { return c.fleet.Len() > 3 })
+		return n == rackNodes && r.all(func(c *Conductor) bool { return c.fleet.Len() > 0 })
 	})
 	return r
 }

@@ -168,11 +168,7 @@ func TestFewDescriptors(t *testing.T) {
 	t.Parallel()
 	for _, n := range []int{16, 32, 64} {
 		s := quietSite(t)
-		s.bin = filepath.Join(t.TempDir(), "ferrite-with-few-files")
-		script := fmt.Sprintf("#!/bin/sh\nulimit -n %d && exec %s \"$@\"\n", n, binary)
-		if err := os.WriteFile(s.bin, []byte(script), 0o700); err != nil { //nolint:gosec // must be run
-			t.Fatal(err)
-		}
+		s.bin = wrapper(t, fmt.Sprintf(`ulimit -n %d && exec %s "$@"`, n, binary))
 		s.refused(fmt.Sprintf("the process may open %d files, wanted 128", n), "LimitNOFILE")
 	}
 }

@@ -33,12 +33,7 @@ func ownDisk(t *testing.T, mount string, args ...string) *site {
 		t: t, dir: t.TempDir(), args: args,
 		api: fmt.Sprintf("http://127.0.0.1:%d", freePort(t, "tcp")), nats: fmt.Sprintf("127.0.0.1:%d", freePort(t, "tcp")),
 	}
-	wrapper := filepath.Join(t.TempDir(), "ferrite-on-small-disk")
-	script := fmt.Sprintf("#!/bin/sh\nexec unshare -m sh -c '%s %s && exec \"$0\" \"$@\"' %s \"$@\"\n", mount, s.dir, binary)
-	if err := os.WriteFile(wrapper, []byte(script), 0o700); err != nil {
-		t.Fatal(err)
-	}
-	s.bin = wrapper
+	s.bin = wrapper(t, fmt.Sprintf(`exec unshare -m sh -c '%s %s && exec "$0" "$@"' %s "$@"`, mount, s.dir, binary))
 	return s
 }
 

@@ -435,3 +435,16 @@ func (f *farm) commands(i int) []string {
 	}
 	return out
 }
+
+// wrapper writes a shell script and returns its path. No process is started meanwhile: a child that inherited the open file would make
+// the script fail with "text file busy".
+func wrapper(t *testing.T, command string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "ferrite-wrapper")
+	syscall.ForkLock.RLock()
+	defer syscall.ForkLock.RUnlock()
+	if err := os.WriteFile(path, []byte("#!/bin/sh\n"+command+"\n"), 0o700); err != nil { //nolint:gosec // must be run
+		t.Fatal(err)
+	}
+	return path
+}

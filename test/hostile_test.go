@@ -10,7 +10,6 @@ import (
 	"net"
 	"net/http"
 	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"sync"
@@ -170,10 +169,7 @@ func TestHostileConnectionsLeaveOthersServedAndNothingBehind(t *testing.T) {
 
 func TestClientsLeaveDescriptorsToTheStore(t *testing.T) {
 	manyFiles(t, 2000)
-	script := filepath.Join(t.TempDir(), "few")
-	if err := os.WriteFile(script, []byte("#!/bin/sh\nulimit -n 400 && exec "+binary+" \"$@\"\n"), 0o700); err != nil { //nolint:gosec // must be run
-		t.Fatal(err)
-	}
+	script := wrapper(t, "ulimit -n 400 && exec "+binary+` "$@"`)
 	s := &site{t: t, dir: t.TempDir(), bin: script}
 	s.api = fmt.Sprintf("http://127.0.0.1:%d", freePort(t, "tcp"))
 	s.nats = fmt.Sprintf("127.0.0.1:%d", freePort(t, "tcp"))

@@ -158,6 +158,10 @@ func TestCertificatesAreRenewedWithoutARestart(t *testing.T) {
 	}
 	until(t, "a notification at the conductor that was started anew", func() bool {
 		_, err := sub.NextMsg(100 * time.Millisecond)
+		if err != nil { // the subscription may have reached the leader only after the last event
+			lost.call("PUT", "/v1/nodes/n0/maintenance", nil)
+			lost.call("DELETE", "/v1/nodes/n0/maintenance", nil)
+		}
 		return err == nil
 	})
 }
