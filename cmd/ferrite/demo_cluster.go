@@ -167,9 +167,18 @@ func (c *demoCluster) find(name string) *demoMember {
 	return nil
 }
 
+// electionWait is how long a kill of the leader waits for the conductors to elect one.
+const electionWait = 5 * time.Second
+
 // kill sends SIGKILL to a conductor, "" = the raft leader, and measures the takeover of its nodes.
 func (c *demoCluster) kill(ctx context.Context, name string) {
 	s := c.status(ctx)
+	for end := time.Now().Add(electionWait); name == "" && (s == nil || s.Leader == ""); s = c.status(ctx) {
+		if len(c.living()) <= len(c.members)/2 || ctx.Err() != nil || time.Now().After(end) {
+			break
+		}
+		time.Sleep(100 * time.Millisecond)
+	}
 	if name == "" && s != nil {
 		name = s.Leader
 	}
