@@ -21,9 +21,24 @@ func (i *Intent) flashes() bool {
 	return i != nil && len(i.Steps) > 0 && i.Steps[0].Interface == "firmware" && !i.Steps[0].Agent && i.Waits != WaitPerson
 }
 
-// rebootsForBMC reports whether the machine boots its agent in the middle of a BMC's work. Staged firmware and settings are written in that boot.
+// rebootsForBMC reports whether the machine is rebooted in the middle of a BMC's work. Staged firmware and settings are written in that boot.
 func (i *Intent) rebootsForBMC() bool {
-	return i != nil && len(i.Steps) > 1 && i.Steps[0].is("", stepBoot) && i.Steps[0].Args[forBMC] == true && i.Steps[1].Kept
+	if i == nil || len(i.Steps) < 2 || !i.Steps[1].Kept || i.Waits == WaitPerson {
+		return false
+	}
+	st := i.Steps[0]
+	return st.is("", stepBoot) && st.Args[forBMC] == true || st.is(RebootStep.Interface, RebootStep.Step) && !i.Steps[1].Agent
+}
+
+// awaitingBMC counts the steps at the head of a list that wait for work which the BMC has begun. A task may vanish before the firmware is
+// written, so the machine is safe only after the last of them.
+func (s *step) awaitingBMC(steps []StepSpec) int {
+	for k, st := range steps {
+		if row := s.env.Facts.Drivers.step(s.n, st); !st.Kept || row == nil || !row.Awaits {
+			return k
+		}
+	}
+	return len(steps)
 }
 
 // underWay returns the step whose work an operation waits for.
@@ -71,7 +86,7 @@ func (s *step) guardBMCTask(m Msg) error {
 func (s *step) abandonBMCTask(i *Intent, cause Kind, fault string) {
 	released := s.old.Intent != nil && s.old.Intent.Released != nil
 	unrecorded := i.startsBMCTask() && (released || !s.mine(i.Owner))
-	silent := i.rebootsForBMC() && i.Waits == WaitAgent // the machine may still be writing
+	silent := i.rebootsForBMC() && (i.Waits == WaitAgent || i.switches() == PowerOn) // the machine may still be writing
 	if !unrecorded && !silent && (!i.onBMC() || cause == Internal || i.Task == "" && !released) {
 		return
 	}
@@ -80,7 +95,7 @@ func (s *step) abandonBMCTask(i *Intent, cause Kind, fault string) {
 
 // startsBMCTask reports whether the current phase may have started a task whose address is not in the record yet.
 func (i *Intent) startsBMCTask() bool {
-	return (i.onBMC() || i.flashes()) && i.Class == Once && !i.Steps[0].OnChildren && i.switches() == ""
+	return i != nil && i.Class == Once && (i.rebootsForBMC() || (i.onBMC() || i.flashes()) && !i.Steps[0].OnChildren && i.switches() == "")
 }
 
 // markBMCTask forbids switching the machine until an operator unsets maintenance.

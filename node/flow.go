@@ -71,7 +71,7 @@ func (s *step) proceed() (Decision, error) {
 			s.next(s.nextStep(i))
 			return s.commit()
 		}
-		if i.Stop && !i.rebootsForBMC() {
+		if i.Stop && !i.rebootsForBMC() && s.awaitingBMC(i.Steps[1:]) == 0 {
 			return s.stopped(i)
 		}
 		rest := i.Steps[1:]

@@ -15,10 +15,11 @@ import (
 // flowWalk takes one node through random flows with an agent, failures, takeovers and aborts.
 type flowWalk struct {
 	*story
-	t      *testing.T
-	random *rand.Rand
-	wiped  bool // since the last deployment began
-	trail  []string
+	t       *testing.T
+	random  *rand.Rand
+	wiped   bool // since the last deployment began
+	unwiped bool // the walk does not keep track of that
+	trail   []string
 }
 
 var walkSteps = []StepSpec{
@@ -50,7 +51,7 @@ func (w *flowWalk) send(m Msg) {
 	w.n, w.effects = d.Node, append(w.effects, d.Effects...)
 	w.trail = append(w.trail, fmt.Sprintf("%s %.100s -> %s %s", m.MsgName(), fmt.Sprint(m), w.n.ProvisionState, w.n.LastError))
 	w.wiped = w.wiped && w.n.ProvisionState != Deploying
-	w.must(w.wiped || w.n.ProvisionState != Available, "available, but not wiped")
+	w.must(w.wiped || w.unwiped || w.n.ProvisionState != Available, "available, but not wiped")
 	w.must(!w.n.Forgotten(), "nothing moves the node on")
 	for _, e := range d.Effects {
 		w.must(!Commands(e) || w.n.Intent != nil, "a command without an intent")

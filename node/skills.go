@@ -52,6 +52,7 @@ type StepRow struct {
 }
 
 // checkArguments refuses a misspelt argument at the request, before an earlier step has changed the machine.
+	Awaits          bool   // a follow-up that only waits for work which the BMC has begun
 func (s *step) checkArguments(m SetProvision) error {
 	for _, st := range slices.Concat(m.DeploySteps, m.CleanSteps, m.ServiceSteps) {
 		driver := s.env.Facts.Drivers.Of(s.n, st.Interface)

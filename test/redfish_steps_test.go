@@ -76,6 +76,22 @@ func TestRedfishFlashKeepsItsPower(t *testing.T) {
 	s.expect(http.StatusAccepted, "PUT", states+"power", off)
 }
 
+// The end of the BMC's task is not the end of an update: an abort also waits for the new version, and skips only the next update.
+func TestRedfishAbortWaitsForTheNewFirmware(t *testing.T) {
+	t.Parallel()
+	s, _, bmcs := redfishSite(t, "--redfish-firmware-update-status-interval", "1s")
+	bmcs.BMC(1).SetFault(redfish.TaskStalls)
+	s.cleanWith("hpe", `[{"interface":"firmware","step":"update","args":{"settings":[
+		{"component":"bmc","url":"nfs://h/bmc-2.1.bin"},{"component":"bios","url":"nfs://h/bios-3.1.bin"}]}}]`)
+	s.await("hpe", map[string]any{"provision_state": "clean wait"})
+	s.expect(http.StatusAccepted, "PUT", "/v1/nodes/hpe/states/provision", map[string]any{"target": "abort"})
+	bmcs.BMC(1).SetFault("")
+	s.await("hpe", map[string]any{"provision_state": "clean failed"})
+	s.shows("/v1/nodes/hpe", "Cleaning was aborted after step")
+	s.shows("/v1/nodes/hpe/firmware", "last_version_flashed:2.1")
+	require.Len(t, bmcs.BMC(1).Stats().Log, 1, "one update, and no power command")
+}
+
 func TestRedfishEventBringsAReading(t *testing.T) {
 	t.Parallel()
 	events := fmt.Sprint("127.0.0.1:", freePort(t, "tcp"))

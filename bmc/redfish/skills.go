@@ -24,7 +24,10 @@ func skills(dell bool) *node.Skills {
 	}
 	for _, s := range steps {
 		if st := spec(s.name, nil); dell || !s.dell {
-			k.Steps = append(k.Steps, node.StepRow{Interface: st.Interface, Step: st.Step, Class: map[bool]node.Class{true: node.Once}[s.once], Arguments: s.arguments})
+			k.Steps = append(k.Steps, node.StepRow{
+				Interface: st.Interface, Step: st.Step, Class: map[bool]node.Class{true: node.Once}[s.once], Arguments: s.arguments,
+				Awaits: s.waits && s.internal,
+			})
 		}
 	}
 	for _, m := range vendorMethods {

@@ -1,0 +1,188 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+)
+
+// flashWalk takes a node through flows that update firmware, and keeps track of what its machine really does.
+type flashWalk struct {
+	flowWalk
+	staged  bool // the next boot writes firmware
+	writing bool
+	flashes int
+}
+
+var flashSkills = Skills{Kinds: []string{"firmware"}, OutOfBand: true, Steps: []StepRow{
+	{Interface: "firmware", Step: "update", Class: Once},
+	{Interface: "firmware", Step: "await_task", Awaits: true},
+	{Interface: "firmware", Step: "await_version", Awaits: true},
+}}
+
+func awaitTask(staged bool) StepSpec {
+	return StepSpec{Interface: "firmware", Step: "await_task", Kept: true, Args: map[string]any{"staged": staged}}
+}
+
+func (i *Intent) awaitsVersion() bool {
+	return slices.ContainsFunc(i.Steps, func(st StepSpec) bool { return st.Step == "await_version" })
+}
+
+// tell sends a message, and checks what the rules then want of the machine.
+func (w *flashWalk) tell(m Msg) {
+	known := len(w.effects)
+	w.send(m)
+	for _, e := range w.effects[known:] {
+		w.must(!w.writing || e.Kind != DrivePower || e.Act == PowerOn, fmt.Sprintf("%s while firmware is written, in phase %q", e.Act, e.Phase))
+	}
+	w.must(!fsm[w.n.ProvisionState].Hold || w.n.Maintenance || w.n.BMCBusy() == "", "nobody can end the hold")
+	if w.n.Intent == nil && w.n.Paused == nil {
+		w.staged = false // no rule can know what an ended flow has left for a later boot
+	}
+}
+
+// perform does to the machine what an effect asks for, and returns the outcome.
+func (w *flashWalk) perform(e Effect) Done {
+	m, luck := e.Done(), w.random.IntN(12)
+	m.State = e.Want
+	switch {
+	case e.Kind == DrivePower && luck == 0:
+		m.Err = "refused"
+	case e.Kind == DrivePower:
+		if e.Act != PowerOff && w.staged {
+			w.staged, w.writing = false, true
+			w.flashes++
+		}
+		if luck == 1 {
+			m.Err, m.Unknown, m.State = "no answer", true, PowerUnknown
+		}
+	case e.Step.Step == StepPlan:
+		m.Learned = &Learned{Steps: walkSteps[:3]}
+	case e.Step.Agent && luck < 6:
+		m.Task = "task"
+	case e.Step.Step == "update" && luck == 0:
+		m.Err = "refused"
+	case e.Step.Step == "update":
+		w.writing = true
+		m.Learned = &Learned{Then: []StepSpec{awaitTask(false)}}
+		if luck == 1 {
+			m.Err, m.Unknown, m.Learned = "no answer", true, nil
+		} else if luck > 4 {
+			m.Learned.Then = []StepSpec{awaitTask(true), RebootStep, awaitTask(false), {Interface: "firmware", Step: "await_version", Kept: true}}
+		}
+	case e.Step.Interface != "firmware":
+	case e.Kind == RunStep:
+		m.Task = "task"
+	case luck == 0:
+		m.Err = "no end in time"
+	case luck == 1:
+		m.Err, m.Cause, w.writing = "the task has failed", Internal, false
+	case luck < 6:
+		m.Task, m.Poll = "task", time.Second
+	case luck == 6 && e.Step.Args["staged"] == false && w.n.Paused.awaitsVersion(): // the task has vanished in the reboot
+	default:
+		w.writing, w.staged = false, e.Step.Args["staged"] == true
+	}
+	return m
+}
+
+// current takes the oldest effect that the record still asks for; the others have no permit.
+func (w *flashWalk) current() (Effect, bool) {
+	for len(w.effects) > 0 {
+		e := w.effects[0]
+		w.effects = w.effects[1:]
+		for _, i := range []*Intent{w.n.Intent, w.n.Paused} {
+			if i != nil && i.ID == e.Op && i.Count == e.Count {
+				return e, true
+			}
+		}
+	}
+	return Effect{}, false
+}
+
+// disturb is what conductors, machines and operators do at any moment.
+func (w *flashWalk) disturb() {
+	switch w.random.IntN(12) {
+	case 0: // the owner dies, before or after its command
+		if e, ok := w.current(); ok && Commands(e) && w.random.IntN(2) == 0 {
+			w.perform(e)
+		}
+		w.effects = nil
+		w.env.Self.Incarnation++
+		w.tell(Activated{})
+	case 1:
+		if w.n.Intent == nil {
+			w.env.Now = w.env.Now.Add(time.Duration(w.random.IntN(50)) * time.Minute)
+			w.tell(Activated{})
+		}
+	case 2:
+		w.tell(SetPower{Target: []PowerState{PowerOff, Rebooting, PowerOn}[w.random.IntN(3)]})
+	case 3:
+		w.tell(SyncSample{Rev: w.n.Rev, State: PowerOn})
+	case 4:
+		w.tell(SetMaintenance{On: true})
+	case 5, 6:
+		if w.n.Intent == nil && w.n.DriverInternalInfo[unfinishedTask] != nil { // the operator checks the BMC, as he is told to
+			w.staged, w.writing = false, false
+		}
+		w.tell(SetMaintenance{})
+	case 7:
+		w.tell(Lookup{Token: "t"})
+	case 8:
+		if e, ok := w.current(); ok && Commands(e) && e.Phase != "" && w.n.Intent != nil {
+			w.perform(e)
+			w.tell(Release{})
+		} else if ok {
+			w.effects = append(w.effects, e)
+		}
+	default:
+		w.tell(SetProvision{Verb: []string{"abort", "unhold", "deleted"}[w.random.IntN(3)]})
+	}
+}
+
+func (w *flashWalk) act() {
+	slow := w.n.Paused != nil && w.n.Paused.Waits == WaitAgent && w.writing // such a boot takes its time
+	if luck := w.random.IntN(10); luck < 2 || slow && luck < 9 {
+		w.disturb()
+	} else if e, ok := w.current(); ok {
+		w.tell(w.perform(e))
+	} else if w.n.Paused != nil {
+		w.tell(Lookup{Token: "t"})
+		w.tell(Heartbeat{Callback: "https://192.0.2.10:9999", Token: "t"})
+	} else {
+		steps := []StepSpec{{Interface: "firmware", Step: "update", Priority: 86}, walkSteps[w.random.IntN(len(walkSteps))]}
+		steps[1].Kept, steps[1].Reboot = false, false
+		w.tell(SetProvision{
+			Verb:       []string{"manage", "provide", "clean", "active", "service", "abort", "rebuild"}[w.random.IntN(7)],
+			CleanSteps: steps, DeploySteps: steps, ServiceSteps: steps, DisableRamdisk: w.random.IntN(2) == 0,
+		})
+	}
+}
+
+// No request, failure, timeout or takeover switches a machine off while its firmware is written.
+func TestNothingCutsThePowerDuringAFlash(t *testing.T) {
+	flashes := 0
+	for seed := range uint64(200) {
+		w := &flashWalk{flowWalk: flowWalk{story: newStory(), t: t, random: rand.New(rand.NewPCG(seed, 1)), unwiped: true}}
+		w.env.Facts.Drivers = maps.Clone(RealDrivers)
+		w.env.Facts.Drivers["redfish"] = &flashSkills
+		p := &w.env.Policy
+		p.ForcePower, p.OffInCleanFail, p.OffInServiceFail, p.BootRetry = true, true, true, 10*time.Minute
+		w.n = w.fresh("ipmi")
+		w.n.ProvisionState, w.n.DisablePowerOff = Manageable, seed%7 == 0
+		maps.Copy(w.n.Interfaces, map[string]string{"deploy": "direct", "firmware": "redfish", "boot": []string{"ipxe", "redfish-virtual-media"}[seed%2]})
+		for range 400 {
+			w.act()
+		}
+		flashes += w.flashes
+	}
+	if flashes < 50 {
+		t.Errorf("the walks reached only %d boots that write firmware", flashes)
+	}
+}
