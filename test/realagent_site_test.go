@@ -14,6 +14,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -42,11 +43,16 @@ type realSite struct {
 	client  *site // for the real CLI, at the common address
 }
 
+// emulators limits the machines to one a core. With less, an agent misses the deadlines that a conductor sets for real machines.
+var emulators = make(chan struct{}, runtime.GOMAXPROCS(0))
+
 // inAgentNet runs the test again in a network of its own; false = this is that run.
 func inAgentNet(t *testing.T) bool {
 	if os.Getenv("AGENT_RAMDISK") == "" {
 		t.Skip("takes 20 minutes: make agent")
 	}
+	emulators <- struct{}{}
+	defer func() { <-emulators }()
 	if inOwnNet(t) {
 		return true
 	}

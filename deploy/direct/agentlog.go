@@ -10,6 +10,7 @@ import (
 	"context"
 	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"regexp"
@@ -30,8 +31,8 @@ const (
 	logLineWidth = 240
 )
 
-// collectLogs fetches the agent's archive of logs in base64; "" = it gives none. The command changes nothing, so it needs no permit.
-func collectLogs(ctx context.Context, a *agent.Agent) string {
+// collectLogs fetches the agent's archive of logs in base64; "" = it gives none, or is late. The command changes nothing, so it needs no permit.
+func collectLogs(ctx context.Context, a *agent.Agent) (archive string, late bool) {
 	ctx, cancel := context.WithTimeout(ctx, logsWait)
 	defer cancel()
 	said, err := tell(ctx, a, "log.collect_system_logs", map[string]any{})
@@ -42,9 +43,9 @@ func collectLogs(ctx context.Context, a *agent.Agent) string {
 		Logs string `json:"system_logs"`
 	}
 	if err != nil || json.Unmarshal(said.Result, &result) != nil {
-		return ""
+		return "", errors.Is(ctx.Err(), context.DeadlineExceeded)
 	}
-	return result.Logs
+	return result.Logs, false
 }
 
 // logTail finds the agent's log in the archive: "journal" in a ramdisk with systemd, else a file of its own.

@@ -40,8 +40,11 @@ func explained(ctx context.Context, a *agent.Agent, n *node.Node, c agent.Comman
 		}
 	}
 	text := err.Error() + " (" + facts + ")"
-	if lines := logTail(collectLogs(ctx, a)); len(lines) > 0 {
+	logs, late := collectLogs(ctx, a)
+	if lines := logTail(logs); len(lines) > 0 {
 		text += ". The agent's log ends with: " + strings.Join(lines, " | ")
+	} else if late {
+		text += ". The agent took too long to send its log: read it on the machine's console"
 	}
 	if token := str(n.DriverInternalInfo, "agent_secret_token"); token != "" {
 		text = strings.ReplaceAll(text, token, node.Masked)

@@ -4,12 +4,18 @@
 package direct
 
 import (
+	"context"
+	"io"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"ferrite/deploy/agent"
+	"ferrite/node"
 )
 
 func TestLogLinesHoldNoSecrets(t *testing.T) {
@@ -47,4 +53,19 @@ func TestAWrongRAIDResultFailsTheStep(t *testing.T) {
 			t.Errorf("%.40s is accepted", result)
 		}
 	}
+}
+
+func TestAFailureSaysThatTheLogCameTooLate(t *testing.T) {
+	s := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		_, _ = io.Copy(io.Discard, r.Body) // the server notices a closed connection only after the body
+		<-r.Context().Done()
+	}))
+	t.Cleanup(s.Close)
+	n := &node.Node{Intent: &node.Intent{Steps: []node.StepSpec{{Step: "erase_devices"}}}, DriverInternalInfo: map[string]any{"agent_url": s.URL}}
+	a, err := New(Config{}).Steps.(*runner).at(n)
+	require.NoError(t, err)
+	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
+	defer cancel()
+	_, err = explained(ctx, a, n, agent.Command{Status: "FAILED"})
+	require.ErrorContains(t, err, "too long to send its log")
 }
