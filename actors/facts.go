@@ -57,14 +57,10 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 	if d := f.driver(n, "deploy"); d != nil {
 		if v, ok := d.Steps.(bmc.StepValidator); ok {
 			x.RamdiskInvalid = text(v.ValidateRamdisk(n))
-			if p, ok := m.(node.SetProvision); ok {
-				x.ImageInvalid = text(v.ValidateImage(p.Asked(n)))
-				cacher, ok := d.Steps.(ImageCacher)
-				x.CachesImage = ok && cacher.CachesImage(n)
-			}
 		}
 	}
-	if _, ok := m.(node.SetProvision); ok {
+	if p, ok := m.(node.SetProvision); ok {
+		x.ImageInvalid, x.CachesImage = f.image(p.Asked(f.Detected(n)))
 		x.InspectInvalid, x.RescueInvalid = f.agentInvalid(n, "inspect"), f.agentInvalid(n, "rescue")
 		x.Templates, x.TemplateInvalid = f.templates(n)
 	}
@@ -97,6 +93,22 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 		}
 	}
 	return x
+}
+
+// Detected returns the node with the deploy interface that would install its instance.
+func (f *Fleet) Detected(n *node.Node) *node.Node { return f.skills.Detected(n, &f.live.Load().Policy) }
+
+// image says what is wrong with the instance's image, and whether the conductors serve it.
+func (f *Fleet) image(n *node.Node) (invalid string, cached bool) {
+	d := f.driver(n, "deploy")
+	if d == nil {
+		return "", false
+	}
+	if v, ok := d.Steps.(bmc.StepValidator); ok {
+		invalid = text(v.ValidateImage(n))
+	}
+	cacher, ok := d.Steps.(ImageCacher)
+	return invalid, ok && cacher.CachesImage(n)
 }
 
 // cleanSteps collects the automated clean steps of the node's drivers, each for its own interface.
@@ -143,12 +155,16 @@ func text(err error) string {
 // Validate says of each interface whether it could work (GET validate). It never talks to a BMC.
 func (f *Fleet) Validate(n *node.Node) map[string]node.Validity {
 	x := f.facts(n, node.SetProvision{}) // also check the requirements of a deployment
+	n = f.Detected(n)
 	out := map[string]node.Validity{}
 	for _, kind := range node.InterfaceKinds {
 		if kind == "vendor" {
 			continue
 		}
 		out[kind] = f.validity(n, kind, x)
+	}
+	if why := f.live.Load().Policy.Undetectable(n); why != "" {
+		out["deploy"] = node.Validity{Reason: why}
 	}
 	return out
 }

@@ -75,7 +75,7 @@ func (h *hardware) Missing(ctx context.Context, n *node.Node, verb string) error
 	var install, boots bool
 	switch verb {
 	case "active", "deploy", "rebuild":
-		install = true
+		install, n = true, h.fleet.Detected(n)
 	case "clean", "service":
 		boots = true
 	case "provide", "deleted", "undeploy":

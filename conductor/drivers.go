@@ -20,7 +20,7 @@ var skills = merged(redfish.Skills, node.Drivers{
 	"ipmitool": &ipmi.Skills, "ipmitool-socat": &ipmi.ConsoleSkills, "fake": &fake.Skills, "noop": &fake.NoopSkills, "flat": &fake.FlatSkills, "fake-graphical": &fake.GraphicalSkills,
 	"direct": &direct.Skills, "agent": &direct.AgentSkills, "ramdisk": &direct.RamdiskSkills, "bootc": &direct.BootcSkills, "custom-agent": &direct.CustomSkills,
 	"redfish-virtual-media": &direct.MediaSkills, "idrac-redfish-virtual-media": &direct.MediaSkills, "redfish-https": &direct.HTTPBootSkills,
-	"redfish-graphical": &redfish.GraphicalSkills,
+	"redfish-graphical": &redfish.GraphicalSkills, "autodetect": &direct.AutodetectSkills,
 })
 
 // Skills returns what the drivers can do, by the names of their interfaces. Callers must not change it.

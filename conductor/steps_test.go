@@ -43,9 +43,26 @@ func (r flowRig) did(i int, want string) {
 
 func TestDeployInterfaces(t *testing.T) {
 	t.Parallel()
-	newFlowRig(t, 5, func(c *Config) {
+	newFlowRig(t, 6, func(c *Config) {
 		c.Policy.Enabled["deploy"] = append(c.Policy.Enabled["deploy"], "bootc", "custom-agent")
 	}).together(map[string]func(flowRig){
+		"autodetect": func(r flowRig) {
+			name := r.available(5, "autodetect")
+			r.move(name, "active", "", "active", `"deploy_interface":"direct"`)
+			r.set(name, "/instance_info", `{"image_source":"oci://registry.example/os:9"}`)
+			r.move(name, "rebuild", "", "active", `"deploy_interface":"bootc"`)
+			r.did(5, "write_image@1 execute_bootc_install@3")
+			r.set(name, "/instance_info", fmt.Sprintf(`{"ironic_ramdisk_deploy":"True","image_source":%q,"image_checksum":%q}`, r.url, r.sum))
+			r.want(200, "GET", "nodes/"+name+"/validate", "", "no usable kernel")
+			r.want(400, "PUT", "nodes/"+name+"/states/provision", `{"target":"rebuild"}`, "no usable kernel")
+			r.set(name, "/instance_info", fmt.Sprintf(`{"ironic_ramdisk_deploy":true,"kernel":%q,"ramdisk":%[1]q}`, r.url))
+			r.move(name, "rebuild", "", "active", `"deploy_interface":"ramdisk"`)
+			r.runs(5, agents.System)
+			r.move(name, "deleted", "", "available", `"deploy_interface":"autodetect"`)
+			r.move(name, "manage", "", "manageable")
+			r.move(name, "clean", stepsOf("clean", "deploy.erase_devices"), "manageable", `"deploy_interface":"autodetect"`)
+			r.did(5, "write_image@1 execute_bootc_install@3 erase_devices@6")
+		},
 		"ramdisk": func(r flowRig) {
 			name := r.available(0, "ramdisk")
 			r.want(400, "PUT", "nodes/"+name+"/states/provision", `{"target":"active"}`, "no usable kernel")

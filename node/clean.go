@@ -98,8 +98,8 @@ func (s *step) canClean(op string) error {
 // expectsAgent reports whether an agent has run on the machine before, or default_deploy_interface or RequireCleaning asks for one.
 // Without a ramdisk other nodes go through the states as in 0.1.0, and their history says so.
 func (s *step) expectsAgent() bool {
-	n := s.n
-	return n.DriverInternalInfo[agentHeartbeat] != nil || s.env.Policy.Defaults["deploy"] == n.Interfaces["deploy"] ||
+	n, usual := s.n, s.env.Policy.Defaults["deploy"]
+	return n.DriverInternalInfo[agentHeartbeat] != nil || usual == n.Interfaces["deploy"] || usual == n.configuredDeploy() ||
 		strings.EqualFold(fmt.Sprint(n.DriverInfo[RequireCleaning]), "true")
 }
 

@@ -13,6 +13,9 @@ func (s *step) startDeploy(op string, m SetProvision) error {
 	if n.Maintenance { // target "deploy" comes here with it
 		return s.inMaintenance(op)
 	}
+	if err := s.detectDeploy(op); err != nil {
+		return err
+	}
 	if d := s.env.Facts.Drivers; !d.Serves(n, "deploy") {
 		return refuse(op, n, Invalid, "Failed to validate deploy or power info for node %s. Error: %s", n.UUID, d.unbuilt(n, "deploy"))
 	}
@@ -66,7 +69,8 @@ func (s *step) startTearDown(op string, _ SetProvision) error {
 	return nil
 }
 
-func (s *step) startAdopt(_ string, _ SetProvision) error {
+func (s *step) startAdopt(op string, _ SetProvision) error {
+	_ = s.detectDeploy(op) // adoption installs nothing, so it need not fail for an interface that is disabled
 	s.markNetboot()
 	return s.flow("adopt", Intent{Verb: VerbAdopt})
 }

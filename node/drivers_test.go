@@ -18,7 +18,7 @@ import (
 // The stories use the real drivers' skills; tests inside the package cannot import them.
 func init() {
 	node.RealDrivers = node.Drivers{"ipmitool": &ipmi.Skills, "fake": &fake.Skills, "noop": &fake.NoopSkills, "direct": &direct.Skills}
-	node.MoreDrivers = node.Drivers{"agent": &direct.AgentSkills, "ramdisk": &direct.RamdiskSkills}
+	node.MoreDrivers = node.Drivers{"agent": &direct.AgentSkills, "ramdisk": &direct.RamdiskSkills, "bootc": &direct.BootcSkills, "autodetect": &direct.AutodetectSkills}
 	node.RealDrivers["redfish-virtual-media"] = &direct.MediaSkills
 }
 

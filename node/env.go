@@ -36,6 +36,7 @@ type Policy struct {
 	CleanRunbookFromNode bool          `setting:"automated_cleaning_runbook_from_node"`
 	CleanRunbookTraits   bool          `setting:"automated_cleaning_runbook_validate_traits"`
 	RepeatableSteps      []string      `setting:"repeatable_agent_steps"`
+	Autodetect           []string      `setting:"autodetect_deploy_interfaces"`
 	DeleteAvailable      bool          `setting:"allow_deleting_available_nodes"`
 	ProvisionMaintenance bool          `setting:"allow_provisioning_in_maintenance"`
 	ResourceClass        string        `setting:"default_resource_class"`

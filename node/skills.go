@@ -39,6 +39,9 @@ type Skills struct {
 	Install []StepSpec // deploy with Agent: the steps between booting the agent and ending it; nil = write an image
 	Netboot bool       // deploy with Agent: the instance is a ramdisk, and the agent only cleans
 
+	Detects bool                               // deploy: instance_info decides which other interface installs the instance
+	Suits   func(instance map[string]any) bool // deploy: whether such an instance_info calls for this one; nil = only as the last choice
+
 	BootMedia   bool   // boot: the machine boots ramdisks from a virtual CD
 	MediaDevice string // with BootMedia: the boot device that reads the image; "" = cdrom
 }
@@ -49,10 +52,10 @@ type StepRow struct {
 	Class           Class  // "" = Repeat
 	Tries           int    // retries after a failure
 	Arguments       string // of an OutOfBand driver: the names that the step takes, separated by spaces
+	Awaits          bool   // a follow-up that only waits for work which the BMC has begun
 }
 
 // checkArguments refuses a misspelt argument at the request, before an earlier step has changed the machine.
-	Awaits          bool   // a follow-up that only waits for work which the BMC has begun
 func (s *step) checkArguments(m SetProvision) error {
 	for _, st := range slices.Concat(m.DeploySteps, m.CleanSteps, m.ServiceSteps) {
 		driver := s.env.Facts.Drivers.Of(s.n, st.Interface)

@@ -242,6 +242,7 @@ func (s *step) event(ev string, work bool, target State) error {
 	}
 	s.n.ProvisionUpdatedAt = s.env.Now
 	s.inspectionTimes(from, to)
+	s.restoreDeploy()
 	s.notice(Notice{Action: "provision_set", Status: provisionStatus(from, to, ev), Event: ev, PrevState: from, PrevTarget: prevTarget, Node: s.snap()})
 	return nil
 }

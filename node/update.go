@@ -156,6 +156,9 @@ func (s *step) sideEffects(m UpdateNode) {
 		n.Refused = nil
 	}
 	s.moved()
+	if slices.Contains(m.Changed, "deploy_interface") || m.ResetInterfaces { // the operator's choice outlasts the instance
+		n.DriverInternalInfo = Without(n.DriverInternalInfo, originalDeploy, detectedDeploy)
+	}
 	if slices.Contains(m.Changed, "maintenance") && !n.Maintenance {
 		n.MaintenanceReason, n.Fault = "", ""
 	}

@@ -30,7 +30,8 @@ func TestRealAgentByIPXE(t *testing.T) {
 	if inAgentNet(t) {
 		return
 	}
-	r := newRealSite(t, true, "--agent-enable-bios-bootloader-install", "--inspector-hooks", "$default_hooks,memory,root-device")
+	r := newRealSite(t, true, "--agent-enable-bios-bootloader-install", "--inspector-hooks", "$default_hooks,memory,root-device",
+		"--default-deploy-interface", "autodetect")
 	r.enrollByIPMI()
 
 	r.client.cli("node", "inspect", "m")
@@ -49,7 +50,7 @@ func TestRealAgentByIPXE(t *testing.T) {
 	deploy := run(t, "node", "deploy", "m", "--api", guestAPI, "--image", guestFiles+"/disk.qcow2", "--config-drive", userData)
 	require.Zero(t, deploy.exit(), deploy.out.String())
 	r.killOwnerAt("Attempting to download image")
-	r.reaches("active")
+	require.Equal(t, "direct", r.reaches("active")["deploy_interface"])
 	r.prints(instanceRuns)
 	require.Equal(t, 4, r.machine.booted())
 	r.startAll()
@@ -80,7 +81,7 @@ func TestRealAgentByIPXE(t *testing.T) {
 	r.machine.soil()
 	r.client.cli("node", "undeploy", "m")
 	r.crashAgentAt("execute_clean_step started")
-	r.reaches("available")
+	require.Equal(t, "autodetect", r.reaches("available")["deploy_interface"])
 	r.machine.requireErased()
 	require.Equal(t, 12, r.machine.booted(), "a boot for each ramdisk and each start of the instance, and one after the agent's crash")
 }

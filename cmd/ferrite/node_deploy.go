@@ -141,8 +141,10 @@ func deployUnchanged(ctx context.Context, api *client.Client, name string, image
 	} {
 		ops = append(ops, client.Op{Op: "add", Path: "/instance_info/" + key, Value: value})
 	}
-	if _, old := n.InstanceInfo["image_checksum"]; old { // left from another image
-		ops = append(ops, client.Op{Op: "remove", Path: "/instance_info/image_checksum"})
+	for _, key := range []string{"image_checksum", "ironic_ramdisk_deploy"} {
+		if _, old := n.InstanceInfo[key]; old { // left from another instance, and would override this image
+			ops = append(ops, client.Op{Op: "remove", Path: "/instance_info/" + key})
+		}
 	}
 	if n, err = api.IfMatch(n.ETag).Patch(ctx, n.UUID, ops...); err != nil {
 		return err

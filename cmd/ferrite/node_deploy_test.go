@@ -91,7 +91,7 @@ func (i *installing) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.Method != http.MethodGet {
 		i.asked[name] += string(body)
 	}
-	n := map[string]any{"uuid": name, "name": name, "deploy_interface": "direct", "provision_state": "available", "instance_info": map[string]any{"image_checksum": "old"}}
+	n := map[string]any{"uuid": name, "name": name, "deploy_interface": "direct", "provision_state": "available", "instance_info": map[string]any{"image_checksum": "old", "ironic_ramdisk_deploy": true}}
 	if name == "n3" {
 		n["deploy_interface"] = "fake"
 	}
@@ -143,7 +143,7 @@ func TestNodesAreInstalledByOneCommand(t *testing.T) {
 	if !strings.Contains(told.String(), "deploying, deploy.write_image: n[1-2]\n") {
 		t.Errorf("no step is told: %s", told.String())
 	}
-	for _, want := range []string{`"/instance_info/image_os_hash_value"`, `"remove"`, `"configdrive":"H4sI`} {
+	for _, want := range []string{`"/instance_info/image_os_hash_value"`, `"remove"`, `"/instance_info/ironic_ramdisk_deploy"`, `"configdrive":"H4sI`} {
 		if !strings.Contains(api.asked["n1"], want) {
 			t.Errorf("wanted %s in what was asked: %.2000s", want, api.asked["n1"])
 		}

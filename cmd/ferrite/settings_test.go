@@ -47,8 +47,8 @@ func configOf(t *testing.T, args ...string) (conductor.Config, error) {
 func other(o config.Option) string {
 	special := map[string]string{
 		"inspector.physical_network_cidr_map": "10.0.0.0/8:a", "inspector.pci_device_alias": `{"vendor_id":"1","product_id":"2","name":"a"}`,
-		"inspector.hooks": "memory",
-		"auth_strategy":   "http_basic", "enabled_hardware_types": "ipmi", "ipmi.cipher_suite_versions": "3,17", "ipmi.quirks": "acme:padding",
+		"inspector.hooks": "memory", "autodetect_deploy_interfaces": "direct",
+		"auth_strategy": "http_basic", "enabled_hardware_types": "ipmi", "ipmi.cipher_suite_versions": "3,17", "ipmi.quirks": "acme:padding",
 		"pprof_listen": "127.0.0.1:6060", "api_listen": "127.0.0.1:1", "nats_url": "nats://127.0.0.1:1",
 		"gossip_listen": "127.0.0.1:7946", "raft_listen": "127.0.0.1:1", "remote_listen": "127.0.0.1:1", "nats_routes_listen": "127.0.0.1:1",
 		"console_log_max": "1GB", "console_access": "reader:read",

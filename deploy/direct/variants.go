@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"net/url"
 	"slices"
+	"strings"
 
 	"ferrite/bmc"
 	"ferrite/node"
@@ -17,10 +18,10 @@ import (
 // The other deploy interfaces clean and service as "direct" does, and install differently.
 var (
 	// RamdiskSkills: the instance is a kernel and a ramdisk, and no disk is written.
-	RamdiskSkills = node.Skills{Kinds: Skills.Kinds, Agent: true, Steps: Skills.Steps, Netboot: true}
+	RamdiskSkills = node.Skills{Kinds: Skills.Kinds, Agent: true, Steps: Skills.Steps, Netboot: true, Suits: wantsRamdisk}
 	// BootcSkills: the agent installs a bootable container.
 	BootcSkills = node.Skills{
-		Kinds: Skills.Kinds, Agent: true, Steps: append([]node.StepRow{{Interface: "deploy", Step: bootcStep}}, Skills.Steps...),
+		Kinds: Skills.Kinds, Agent: true, Steps: append([]node.StepRow{{Interface: "deploy", Step: bootcStep}}, Skills.Steps...), Suits: wantsBootc,
 		Install: []node.StepSpec{
 			{Interface: "deploy", Step: bootcStep, Priority: 80, Agent: true, Kept: true}, {Interface: "deploy", Step: "set_boot_to_disk", Priority: 60},
 		},
@@ -29,7 +30,21 @@ var (
 	CustomSkills = node.Skills{
 		Kinds: Skills.Kinds, Agent: true, Steps: Skills.Steps, Install: []node.StepSpec{{Interface: "deploy", Step: "prepare_instance_boot", Priority: 60}},
 	}
+	// AutodetectSkills: one of the others installs the machine, chosen by instance_info.
+	AutodetectSkills = node.Skills{Kinds: Skills.Kinds, Agent: true, Steps: Skills.Steps, Detects: true}
 )
+
+// wantsRamdisk reports whether an instance asks to run from memory. Kernel and ramdisk alone do not say so, since a partition image has
+// them too. Only a clear no counts as one, because the alternative overwrites the disk.
+func wantsRamdisk(instance map[string]any) bool {
+	v := instance["ironic_ramdisk_deploy"]
+	return v != nil && !slices.Contains([]string{"", "false", "f", "no", "n", "off", "0"}, strings.ToLower(strings.TrimSpace(fmt.Sprint(v))))
+}
+
+// wantsBootc reports whether an instance's image is in a container registry.
+func wantsBootc(instance map[string]any) bool {
+	return strings.HasPrefix(strings.ToLower(str(instance, "image_source")), "oci://")
+}
 
 // Drivers makes the drivers of all interfaces that work through the agent, by interface name. They share their connections.
 func Drivers(cfg Config) map[string]*bmc.Driver {
@@ -37,6 +52,7 @@ func Drivers(cfg Config) map[string]*bmc.Driver {
 	r := d.Steps.(*runner)
 	return map[string]*bmc.Driver{
 		"direct":       d,
+		"autodetect":   {Name: "autodetect", Skills: &AutodetectSkills, Steps: r, Properties: d.Properties},
 		"agent":        {Name: "agent", Skills: &AgentSkills, Steps: inBand{r}},
 		"ramdisk":      {Name: "ramdisk", Skills: &RamdiskSkills, Steps: ramdiskDeploy{r}},
 		"bootc":        {Name: "bootc", Skills: &BootcSkills, Steps: bootcDeploy{customDeploy{r}}},

@@ -54,6 +54,11 @@ var forms = []rule{
 		}
 		return false, ""
 	},
+	func(c *Config) (bool, string) {
+		given := strings.Join(c.Strings("autodetect_deploy_interfaces"), ",")
+		return !detectable.MatchString(given),
+			fmt.Sprintf("autodetect_deploy_interfaces is %q: wanted ramdisk, bootc or both, and last the one for all other instances, like direct or custom-agent", given)
+	},
 	func(c *Config) (bool, string) { return badAddress(c, "api_listen") },
 	func(c *Config) (bool, string) {
 		bad, wanted := badAddress(c, "pprof_listen")
@@ -64,6 +69,9 @@ var forms = []rule{
 			fmt.Sprintf("conductor_group is %q: wanted letters, digits, \"_\", \"-\" and \".\", or nothing", c.String("conductor_group"))
 	},
 }
+
+// detectable matches the interfaces that instance_info can call for, followed by a fallback.
+var detectable = regexp.MustCompile(`^((ramdisk|bootc),)*(ramdisk|bootc|direct|custom-agent)$`)
 
 // rules are the constraints between options.
 var rules = []rule{

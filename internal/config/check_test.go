@@ -37,6 +37,8 @@ func TestRules(t *testing.T) {
 		{"--nats-listen=10.0.0.1:4222 --insecure", ""},
 		{"--nats-listen=10.0.0.1:4222 --nats-htpasswd-file=f", ""},
 		{"--nats-listen= --nats-htpasswd-file=f", "there is no embedded NATS server"},
+		{"--autodetect-deploy-interfaces=direct,ramdisk", "and last the one for all other instances"},
+		{"--autodetect-deploy-interfaces=", `autodetect_deploy_interfaces is ""`},
 		{"--pprof-listen=6060", `pprof_listen is "6060": wanted host:port`},
 		{"--conductor-group=rack-7_b.2", ""},
 		{"--conductor-group=rack/7", `conductor_group is "rack/7": wanted letters`},

@@ -205,6 +205,7 @@ var Options = []Option{
 	{Key: "poweroff_in_servicefail", Kind: Bool, Default: "false", Help: "the same for service", Reload: NextRequest},
 	{Key: "deploy_kernel", Kind: String, Help: "URL or file of the kernel that agents are booted with, of nodes whose driver_info names none"},
 	{Key: "deploy_ramdisk", Kind: String, Help: "the same for the ramdisk with the agent; where both are set, new ipmi nodes have deploy interface direct"},
+	{Key: "autodetect_deploy_interfaces", Kind: List, Default: "ramdisk,bootc,direct", Reload: NextRequest, Help: "what deploy interface autodetect chooses from: ramdisk and bootc if instance_info calls for them, else the last"},
 	{Key: "boot_listen", Kind: String, Help: "address for machines that boot an agent, like 0.0.0.0:6386: plain HTTP, boot scripts, kernels, ramdisks and images alone (default: none, the site serves them)"},
 	{Key: "boot_url", Kind: String, Help: "the URL that machines use for it, like http://boot.example:6386: a name that outlives a conductor (default: the address of their request)"},
 	{Key: "boot_folders", Kind: List, Help: "folders whose files deploy_kernel, deploy_ramdisk and image_source may name as file:///..."},

@@ -1,0 +1,80 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"maps"
+	"slices"
+)
+
+// Keys of driver_internal_info: the deploy interface that has chosen another for the instance, and its choice.
+const (
+	originalDeploy = "original_deploy_interface"
+	detectedDeploy = "detected_deploy_interface"
+)
+
+// configuredDeploy is the deploy interface that the node was given, whatever that has chosen for the instance. A conductor of 0.1.0
+// changes the interface without removing the keys, so they count only while the choice is still in place.
+func (n *Node) configuredDeploy() string {
+	if str(n.DriverInternalInfo[detectedDeploy]) != n.Interfaces["deploy"] {
+		return n.Interfaces["deploy"]
+	}
+	return str(n.DriverInternalInfo[originalDeploy])
+}
+
+// withDeploy returns the node's interfaces with another deploy interface.
+func (n *Node) withDeploy(name string) map[string]string {
+	in := maps.Clone(n.Interfaces)
+	in["deploy"] = name
+	return in
+}
+
+// Detected returns the node with the deploy interface that would install its instance: n itself, unless its own interface leaves the
+// choice to instance_info. Then it is the first of autodetect_deploy_interfaces that suits the instance, or the last. A disabled one is
+// chosen too, and refused: the next one might write to the disk of a machine that was to run from memory.
+func (d Drivers) Detected(n *Node, p *Policy) *Node {
+	configured := n.configuredDeploy()
+	if k := d[configured]; k == nil || !k.Detects || len(p.Autodetect) == 0 || p.Off(n, "deploy") != "" {
+		return n
+	}
+	at := slices.IndexFunc(p.Autodetect, func(name string) bool {
+		k := d[name]
+		return k != nil && k.Suits != nil && k.Suits(n.InstanceInfo)
+	})
+	if at < 0 {
+		at = len(p.Autodetect) - 1
+	}
+	n = n.Clone()
+	n.Interfaces = n.withDeploy(p.Autodetect[at])
+	n.DriverInternalInfo = With(With(n.DriverInternalInfo, originalDeploy, configured), detectedDeploy, p.Autodetect[at])
+	return n
+}
+
+// Undetectable says why the interface that Detected has chosen cannot be used; "" = it can, or none was chosen.
+func (p *Policy) Undetectable(detected *Node) string {
+	name := detected.Interfaces["deploy"]
+	if name == detected.configuredDeploy() || p.Off(detected, "deploy") == "" {
+		return ""
+	}
+	return "instance_info calls for deploy interface \"" + name + "\", which is not enabled: add it to enabled_deploy_interfaces."
+}
+
+// detectDeploy switches to the interface that installs the instance. Each deployment chooses anew, since a rebuild may bring another
+// kind of image.
+func (s *step) detectDeploy(op string) error {
+	detected := s.env.Facts.Drivers.Detected(s.n, &s.env.Policy)
+	if why := s.env.Policy.Undetectable(detected); why != "" {
+		return refuse(op, s.n, Invalid, "Failed to validate deploy or power info for node %s. Error: %s", s.n.UUID, why)
+	}
+	s.n.Interfaces, s.n.DriverInternalInfo = detected.Interfaces, detected.DriverInternalInfo
+	return nil
+}
+
+// restoreDeploy gives a node that has lost its instance the deploy interface that it had before.
+func (s *step) restoreDeploy() {
+	n := s.n
+	if n.DriverInternalInfo[originalDeploy] != nil && slices.Contains([]State{Available, Manageable, CleanFailed}, n.ProvisionState) {
+		n.Interfaces, n.DriverInternalInfo = n.withDeploy(n.configuredDeploy()), Without(n.DriverInternalInfo, originalDeploy, detectedDeploy)
+	}
+}
