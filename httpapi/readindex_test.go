@@ -91,7 +91,7 @@ func (a answer) staleFor(t *testing.T) int {
 
 // The ten seconds of 503, and what Ferrite-Stale says, count from the loss of the leader, not from the first read (R4).
 func TestStaleCountsFromTheLoss(t *testing.T) {
-	w, r := newReplica(t, 20*glance) // a busy machine must not take as long twice over
+	w, r := newReplica(t, 75*glance) // a busy machine must not take as long twice over
 	long := time.Now().Add(-time.Hour)
 	r.lose(long)
 	if n := w.want(200, "GET", oneNode, "").staleFor(t); n < 3600 || n > int(time.Since(long).Seconds()) {

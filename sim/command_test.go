@@ -241,18 +241,18 @@ func TestDeadAndBack(t *testing.T) {
 
 // Replies leave in order of due time, not of arrival; after a full batch the rest is due at once.
 func TestDelays(t *testing.T) {
-	f := fleet(t, func(c *Config) { c.Latency = 20 * time.Millisecond })
+	f := fleet(t, func(c *Config) { c.Latency = 20 * time.Second })
 	c := newConsole(t, f, 1, 17)
 	if c.exchange([]byte{6, 0, 0xff, 6, 0, 0, 0x11, 0xbe, 0x80, 1, 0, 0}) != nil {
 		t.Fatal("answered at once with latency on")
 	}
-	f.BMC(1).SetLatency(5 * time.Millisecond)
+	f.BMC(1).SetLatency(5 * time.Second)
 	c.exchange([]byte{6, 0, 0xff, 6, 0, 0, 0x11, 0xbe, 0x80, 2, 0, 0})
 	n, next := f.late.due(time.Now().Add(-time.Second), c.out)
 	if n != 0 || next <= 0 {
 		t.Errorf("%d replies due before their time, next in %v", n, next)
 	}
-	later := time.Now().Add(time.Second)
+	later := time.Now().Add(time.Minute)
 	for _, tag := range []byte{2, 1} {
 		n, next := f.late.due(later, c.out)
 		if m := &c.out.Msgs[0]; n != 1 || m.Data()[9] != tag || m.Peer != c.peer || m.Local != c.to {

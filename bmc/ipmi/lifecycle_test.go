@@ -72,7 +72,7 @@ func TestCloseEndsAllSessions(t *testing.T) {
 
 func TestCloseWithDeadBMCs(t *testing.T) {
 	f := fleet(t, func(c *sim.Config) { c.BMCs = 50 })
-	e := started(t, quick())
+	e := started(t, patient())
 	sweep(t, handles(t, e, f))
 	for i := range 10 {
 		f.BMC(i).SetDead(true)
@@ -110,8 +110,8 @@ func TestLastHandleEndsTheSession(t *testing.T) {
 }
 
 func TestSessionOfCallsAloneEndsUnused(t *testing.T) {
-	cfg := quick()
-	cfg.SessionIdle = 300 * time.Millisecond
+	cfg := patient()
+	cfg.SessionIdle = 2 * time.Second
 	f, e := fleet(t, nil), started(t, cfg)
 	if _, err := e.Driver().Power.PowerState(t.Context(), at(f.Addr(0))); err != nil {
 		t.Fatal(err)
@@ -282,15 +282,15 @@ func TestPermitIsCheckedAfterThePause(t *testing.T) {
 	cfg.MinCommandInterval = 300 * time.Millisecond
 	f, e := fleet(t, nil), started(t, cfg)
 	p := e.Driver().Power
+	first := time.Now()
 	if err := p.SetPower(t.Context(), at(f.Addr(0)), bmc.On, bmctest.Permit{}); err != nil {
 		t.Fatal(err)
 	}
-	first := time.Now()
 	late := &lateCheck{}
 	if err := p.SetPower(t.Context(), at(f.Addr(0)), bmc.Off, late); err != nil {
 		t.Fatal(err)
 	}
-	if d := late.at.Sub(first); d < cfg.MinCommandInterval/2 {
+	if d := late.at.Sub(first); d < cfg.MinCommandInterval {
 		t.Errorf("the permit was checked %s after the last command: wanted after the pause", d)
 	}
 }

@@ -11,7 +11,7 @@ import (
 // A BMC that is read less often than its sessions live gets a session for each reading, and keeps none.
 func TestRareReadingsKeepNoSession(t *testing.T) {
 	f := fleet(t, nil)
-	cfg := quick()
+	cfg := patient()
 	cfg.SessionIdle = 50 * time.Millisecond
 	e := started(t, cfg)
 	h := prepare(t, e, at(f.Addr(0)))

@@ -5,6 +5,7 @@ package ipmi
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -280,7 +281,10 @@ func TestPersonalities(t *testing.T) {
 	for fault, check := range checks {
 		t.Run(string(fault), func(t *testing.T) {
 			t.Parallel()
-			cfg := quick()
+			cfg := patient()
+			if slices.Contains([]sim.Fault{sim.Away, sim.Garbage, sim.Late, sim.Lossy, sim.MuteLogin, sim.SilentSensor, sim.Truncated}, fault) {
+				cfg = quick() // these checks wait for timeouts
+			}
 			if fault == sim.Slow {
 				cfg.Timeouts = Defaults().Timeouts
 			}

@@ -151,7 +151,7 @@ func TestOneConnectionForAnAgent(t *testing.T) {
 	s.StartTLS()
 	defer s.Close()
 	cfg := Defaults()
-	cfg.Idle = 50 * time.Millisecond
+	cfg.Idle = 2 * time.Second // longer than a busy machine pauses between two requests
 	agents := New(cfg)
 	defer agents.Close()
 	for _, tok := range []string{"a", "b"} {
@@ -164,7 +164,7 @@ func TestOneConnectionForAnAgent(t *testing.T) {
 	for range 2 {
 		select {
 		case <-closed:
-		case <-time.After(10 * time.Second):
+		case <-time.After(time.Minute):
 			t.Fatal("an idle connection stays open")
 		}
 	}

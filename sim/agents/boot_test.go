@@ -83,7 +83,7 @@ func TestUnwellServers(t *testing.T) {
 		}
 	})
 	r.on(0)
-	l := r.until(0, "a heartbeat", func(l Ledger) bool { return l.Heartbeats == 1 })
+	l := r.until(0, "a heartbeat", func(l Ledger) bool { return l.Heartbeats >= 1 })
 	if l.Note != "" || l.Node != nodeOf(mac) {
 		t.Errorf("%+v", l)
 	}

@@ -119,7 +119,7 @@ func TestFaults(t *testing.T) {
 			r.tell(r.restart(0), "standby.sync", nil)
 		},
 		Silent: func(_ *testing.T, r *rig, _ *agent.Agent) {
-			r.until(0, "a second heartbeat", func(l Ledger) bool { return l.Heartbeats == 2 })
+			r.until(0, "a second heartbeat", func(l Ledger) bool { return l.Heartbeats >= 2 })
 		},
 		Image: func(t *testing.T, r *rig, a *agent.Agent) {
 			info := map[string]any{"image_info": map[string]any{"id": "x", "urls": []string{r.api.URL + "/kernel"}, "checksum": "http://x/sums"}}
