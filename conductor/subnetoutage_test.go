@@ -16,6 +16,7 @@ import (
 
 	"github.com/nats-io/nats.go"
 
+	"ferrite/cluster"
 	"ferrite/node"
 	"ferrite/sim"
 )
@@ -33,8 +34,24 @@ type rackOfThree struct {
 
 const rackNodes = 27
 
+// spreadRack starts racks until one gives each conductor more than three BMCs, so that none has enough to see an outage alone. Placement
+// depends on the simulator's random port.
+func spreadRack(t *testing.T) *sim.Fleet {
+	view := cluster.NewView(1, []cluster.Member{{Name: "c1"}, {Name: "c2"}, {Name: "c3"}})
+	for {
+		f, owned := simulated(t, rackNodes), map[string]int{}
+		for i := range rackNodes {
+			m, _ := view.Owner(f.Addr(i).String(), "")
+			owned[m.Name]++
+		}
+		if min(owned["c1"], owned["c2"], owned["c3"]) > 3 {
+			return f
+		}
+	}
+}
+
 func newRackOfThree(t *testing.T) *rackOfThree {
-	r := &rackOfThree{t: t, f: simulated(t, rackNodes), heard: make(chan *nats.Msg, 10_000), ids: map[string]bool{}}
+	r := &rackOfThree{t: t, f: spreadRack(t), heard: make(chan *nats.Msg, 10_000), ids: map[string]bool{}}
 	r.cs = several(t, 3, func(_ int, c *Config) {
 		c.SyncInterval, c.subnetSettle = time.Second, 2*time.Second
 		c.IPMI.Timeouts = []time.Duration{time.Second, 2 * time.Second}
@@ -63,7 +80,7 @@ func newRackOfThree(t *testing.T) *rackOfThree {
 			}
 			return true
 		})
-		return n == rackNodes && r.all(func(c *Conductor) bool { return c.fleet.Len() > 0 })
+		return n == rackNodes && r.all(func(c *Conductor) bool { return c.fleet.Len() > 3 })
 	})
 	return r
 }
