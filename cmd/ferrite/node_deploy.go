@@ -4,16 +4,10 @@
 package main
 
 import (
-	"bytes"
-	"compress/gzip"
 	"context"
-	"encoding/base64"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
-	"os"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -36,8 +30,9 @@ The image is raw or qcow2. The machines fetch it themselves, and check its sum. 
 SHA256SUMS or SHA512SUMS beside the image, or computed here, for which the image is read once. With image_download_source local, and
 for file:///PATH of a file on the conductors, the machines get the image from the conductors' cache.
 
-The config drive is a file with an ISO 9660 image, plain or as gzip and base64; with a JSON object of meta_data, user_data,
-network_data and vendor_data; or with user data alone, which begins with "#cloud-config" or "#!".
+The config drive is a file with user data ("#cloud-config", "#!", MIME multipart or Ignition); with a JSON object of meta_data,
+user_data, network_data and vendor_data; or with an ISO 9660 or FAT image. It may be gzipped or in base64. User data that
+cloud-init would ignore is refused.
 
 Only nodes that are "available" or "deploy failed" are changed, so repeating the command retries the failed ones. A node that is
 active with this image counts as done, whatever its config drive; "baremetal node rebuild" installs it again. Nodes in maintenance,
@@ -56,7 +51,7 @@ and those whose deploy interface writes nothing, are refused.`,
 			if err != nil {
 				return err
 			}
-			given, err := readDrive(drive)
+			given, err := readDrive(c.ErrOrStderr(), drive)
 			if err != nil {
 				return usageError{err}
 			}
@@ -165,47 +160,4 @@ func deployable(n *client.Node) error {
 		return errors.New("it is in maintenance and was left alone")
 	}
 	return nil
-}
-
-// readDrive reads a config drive in any of the forms that users have it in; "" = none.
-func readDrive(file string) (any, error) {
-	if file == "" {
-		return nil, nil
-	}
-	data, err := os.ReadFile(file)
-	if err != nil {
-		return nil, fmt.Errorf("--config-drive: %w", err)
-	}
-	var given any
-	text := strings.TrimSpace(string(data))
-	switch {
-	case text == "":
-		return nil, fmt.Errorf("--config-drive %s: the file is empty", file)
-	case strings.HasPrefix(text, "{"):
-		var parts map[string]any
-		if err := json.Unmarshal(data, &parts); err != nil {
-			return nil, fmt.Errorf("--config-drive %s: wanted a JSON object with meta_data, user_data, network_data or vendor_data: %w", file, err)
-		}
-		given = parts
-	case strings.HasPrefix(text, "#"):
-		given = map[string]any{"user_data": string(data)}
-	case bytes.HasPrefix(data, []byte("\x1f\x8b")):
-		given = base64.StdEncoding.EncodeToString(data)
-	case bytes.IndexByte(data, 0) >= 0: // an image
-		var b bytes.Buffer
-		z := gzip.NewWriter(&b)
-		if _, err := z.Write(data); err != nil {
-			return nil, err
-		}
-		if err := z.Close(); err != nil {
-			return nil, err
-		}
-		given = base64.StdEncoding.EncodeToString(b.Bytes())
-	default:
-		given = text
-	}
-	if _, err := configdrive.Pack(given, configdrive.Node{}); err != nil {
-		return nil, fmt.Errorf("--config-drive %s: %w", file, err)
-	}
-	return given, nil
 }

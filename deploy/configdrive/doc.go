@@ -9,7 +9,10 @@
 //
 // A client gives an object with meta_data, user_data, network_data and vendor_data, which becomes an ISO 9660 image with Rock Ridge and
 // Joliet and the label config-2, in the layout that cloud-init and Ignition look for. Or it gives the packed image itself, which is
-// checked and stays as it is, or an http(s) URL.
+// checked and stays as it is, or an http(s) URL. User data that was packed in place of an image becomes a drive.
+//
+// [FromFile] reads the file that a user names on the command line. It is stricter than Pack: it refuses what is no file system, and user
+// data that cloud-init would ignore.
 //
 // # Concurrency
 //

@@ -29,7 +29,7 @@ func Pack(given any, n Node) (string, error) {
 	case nil:
 		return "", nil
 	case string:
-		return packed(v)
+		return packed(v, n)
 	case map[string]any:
 		files, err := layout(v, n)
 		if err != nil {
@@ -52,13 +52,22 @@ func tooLarge() error {
 	return fmt.Errorf("config drive: it has more than %d MiB unpacked, which agents refuse", Largest>>20)
 }
 
-// packed checks a drive that comes as text. What is in the image is the user's own business: some boot from FAT, or another label.
-func packed(text string) (string, error) {
+func isURL(text string) bool {
+	u, err := url.Parse(text)
+	return err == nil && (u.Scheme == "http" || u.Scheme == "https")
+}
+
+// headSize is how much of a packed drive is examined. It covers the signatures of all file systems.
+const headSize = 68 << 10
+
+// packed checks a drive that comes as text. User data in place of an image becomes a drive, since no instance could read it from the
+// disk. Other content is the client's own business, as in Ironic.
+func packed(text string, n Node) (string, error) {
 	if text == "" {
 		return "", nil
 	}
-	if u, err := url.Parse(text); err == nil && (u.Scheme == "http" || u.Scheme == "https") {
-		if u.Host == "" {
+	if isURL(text) {
+		if u, _ := url.Parse(text); u.Host == "" {
 			return "", errors.New("config drive: its URL has no host")
 		}
 		return text, nil
@@ -67,13 +76,17 @@ func packed(text string) (string, error) {
 	if err != nil {
 		return "", errors.New("config drive: wanted gzipped and base64-encoded text, a URL or an object")
 	}
-	switch size, err := io.Copy(io.Discard, io.LimitReader(z, Largest+1)); {
-	case err != nil:
+	head, headErr := io.ReadAll(io.LimitReader(z, headSize))
+	switch rest, err := io.Copy(io.Discard, io.LimitReader(z, Largest+1)); {
+	case err != nil || headErr != nil:
 		return "", errors.New("config drive: the text is cut short or damaged: it cannot be unpacked to its end")
-	case size > Largest:
+	case int64(len(head))+rest > Largest:
 		return "", tooLarge()
-	case size == 0:
+	case len(head) == 0:
 		return "", errors.New("config drive: there is nothing in it")
+	}
+	if user := bareUserData(text, head); user != nil {
+		return Pack(map[string]any{"user_data": string(user)}, n)
 	}
 	return text, nil
 }
@@ -126,6 +139,9 @@ func layout(drive map[string]any, n Node) (map[string][]byte, error) {
 				return nil, fmt.Errorf("config drive: %s: wanted an object", key)
 			}
 			text = []byte(v)
+			if rest, marked := bytes.CutPrefix(text, []byte(byteOrderMark)); marked && isUserData(rest) { // cloud-init would ignore it
+				text = rest
+			}
 		case map[string]any, []any:
 			if _, list := v.([]any); list && key != "user_data" {
 				return nil, fmt.Errorf("config drive: %s: wanted an object", key)

@@ -1,0 +1,42 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"ferrite/deploy/configdrive"
+)
+
+// maxDriveFile allows for the largest config drive in base64.
+const maxDriveFile = 2 * configdrive.Largest
+
+// readDrive reads the file of --config-drive; "" = none.
+func readDrive(warn io.Writer, file string) (any, error) {
+	if file == "" {
+		return nil, nil
+	}
+	f, err := os.Open(file)
+	if err != nil {
+		return nil, fmt.Errorf("--config-drive: %w", err)
+	}
+	defer f.Close()
+	data, err := io.ReadAll(io.LimitReader(f, maxDriveFile+1))
+	if err != nil {
+		return nil, fmt.Errorf("--config-drive: %w", err)
+	} else if len(data) > maxDriveFile {
+		return nil, fmt.Errorf("--config-drive %s: a config drive may have %d MiB; is this the disk image?", file, configdrive.Largest>>20)
+	}
+	drive, warnings, err := configdrive.FromFile(data)
+	if err != nil {
+		return nil, fmt.Errorf("--config-drive %s: %s", file, strings.TrimPrefix(err.Error(), "config drive: "))
+	}
+	for _, warning := range warnings {
+		fmt.Fprintf(warn, "warning: --config-drive %s: %s\n", plain(file), warning)
+	}
+	return drive, nil
+}

@@ -1,0 +1,171 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package configdrive
+
+import (
+	"bytes"
+	"compress/gzip"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"ferrite/internal/textfile"
+)
+
+// maxLayers bounds how often a file is decoded or unpacked. Gzipped user data that was packed for the API has three layers.
+const maxLayers = 4
+
+const gzipMagic = "\x1f\x8b"
+
+// FromFile returns the value for [Pack] that a user's file stands for. The file holds a file system image, user data, a JSON object
+// with the parts of a drive, or a URL, in any common encoding, gzipped or in base64. Anything else is refused, because an agent would
+// write it to the disk as it is.
+func FromFile(data []byte) (drive any, warnings []string, err error) {
+	if data, err = unwrap(data); err != nil {
+		return nil, nil, err
+	}
+	if fs := fileSystemOf(data); fs != nil {
+		if warnings, err = fs.check(data); err == nil {
+			drive, err = pack(data)
+		}
+	} else {
+		drive, warnings, err = fromText(data)
+	}
+	if err == nil {
+		_, err = Pack(drive, Node{})
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	return drive, warnings, nil
+}
+
+// unwrap removes gzip and base64, and converts text to UTF-8 without a byte-order mark.
+func unwrap(data []byte) (_ []byte, err error) {
+	for range maxLayers + 1 {
+		if bytes.HasPrefix(data, []byte(gzipMagic)) {
+			if data, err = gunzip(bytes.NewReader(data)); err != nil {
+				return nil, err
+			}
+			continue
+		}
+		if fileSystemOf(data) != nil {
+			return data, nil
+		}
+		text, err := decode(data)
+		if err != nil {
+			return nil, err
+		}
+		if fileSystemOf(text) != nil {
+			return nil, errors.New(`the image was saved as text, as ">" does in PowerShell, which damages it: copy the original file`)
+		}
+		inner, ok := fromBase64(text)
+		if !ok {
+			return text, nil
+		}
+		data = inner
+	}
+	return nil, fmt.Errorf("it is packed more than %d times", maxLayers)
+}
+
+// decode converts the encodings of Windows, and leaves other text byte for byte as it is: a script may depend on that.
+func decode(data []byte) ([]byte, error) {
+	if bytes.IndexByte(data, 0) < 0 && bytes.IndexByte(data, '\n') >= 0 {
+		return bytes.TrimPrefix(data, []byte(byteOrderMark)), nil
+	}
+	return textfile.Decode(data)
+}
+
+const byteOrderMark = "\uFEFF"
+
+// fromBase64 decodes a text if that yields something known. A plain word is valid base64, too.
+func fromBase64(text []byte) ([]byte, bool) {
+	data, err := base64.StdEncoding.AppendDecode(nil, bytes.TrimSpace(text))
+	if err != nil && !bytes.HasPrefix(data, []byte(gzipMagic)) { // gzip reports one that is cut short
+		return nil, false
+	}
+	inner, _ := decode(data) // nil is no user data
+	return data, bytes.HasPrefix(data, []byte(gzipMagic)) || fileSystemOf(data) != nil || isUserData(inner) || json.Valid(inner)
+}
+
+func gunzip(r io.Reader) (data []byte, err error) {
+	z, err := gzip.NewReader(r)
+	if err == nil {
+		data, err = io.ReadAll(io.LimitReader(z, Largest+1))
+	}
+	switch {
+	case err != nil:
+		return nil, errors.New("it is cut short or damaged: gzip cannot unpack it to its end")
+	case len(data) > Largest:
+		return nil, tooLarge()
+	}
+	return data, nil
+}
+
+func fromText(text []byte) (drive any, warnings []string, err error) {
+	const wanted = "wanted user data, a JSON object, or an ISO 9660 or FAT image"
+	trimmed := string(bytes.TrimSpace(text))
+	if trimmed == "" {
+		return nil, nil, errors.New("the file is empty")
+	}
+	if err := textfile.CheckUTF8("the user data", text); err != nil {
+		for _, format := range otherFormats {
+			if format.matches(text) {
+				return nil, nil, fmt.Errorf("the file is %s: %s", format.name, wanted)
+			}
+		}
+		if bytes.IndexByte(text, 0) >= 0 {
+			return nil, nil, errors.New("the file is neither text in UTF-8 or UTF-16 nor a file system: " + wanted)
+		}
+		return nil, nil, err
+	}
+	switch {
+	case strings.HasPrefix(trimmed, "{"):
+		return fromJSON(text)
+	case isURL(trimmed):
+		return trimmed, nil, nil
+	}
+	warnings, err = checkUserData(text)
+	return map[string]any{"user_data": string(text)}, warnings, err
+}
+
+// fromJSON reads the parts of a drive, or a configuration of Ignition, which is user data.
+func fromJSON(text []byte) (drive any, warnings []string, err error) {
+	if err := textfile.CheckJSON(text); err != nil {
+		return nil, nil, err
+	}
+	var object map[string]any
+	decoder := json.NewDecoder(bytes.NewReader(text))
+	decoder.UseNumber() // long numbers keep their digits
+	if err := decoder.Decode(&object); err != nil {
+		return nil, nil, err
+	}
+	if object["ignition"] != nil {
+		return map[string]any{"user_data": string(text)}, nil, nil
+	}
+	// This form passes user data for any reader, so cloud-init's rules only give warnings.
+	user, _ := object["user_data"].(string)
+	if data := []byte(strings.TrimPrefix(user, byteOrderMark)); cloudConfig.Match(data) {
+		if err := checkCloudConfig(data); err != nil {
+			warnings = append(warnings, "user_data: "+err.Error())
+		}
+	} else if user != "" && !isUserData(data) && !json.Valid(data) {
+		warnings = append(warnings, "cloud-init ignores this user_data: for it, "+wantedFirstLine)
+	}
+	return object, warnings, nil
+}
+
+// bareUserData returns the user data that a client has packed in place of an image, or nil. head is the start of the unpacked text.
+func bareUserData(text string, head []byte) []byte {
+	if start, _ := decode(head); fileSystemOf(head) != nil || !isUserData(start) && !bytes.HasPrefix(head, []byte(gzipMagic)) {
+		return nil
+	}
+	if data, err := unwrap([]byte(text)); err == nil && fileSystemOf(data) == nil && isUserData(data) {
+		return data
+	}
+	return nil
+}
