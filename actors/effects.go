@@ -100,7 +100,7 @@ func (f *Fleet) perform(self *actor.PID, n *node.Node, e node.Effect) (d node.Do
 		if d == nil || d.Power == nil {
 			return notBuilt(n, "power"), true
 		}
-		return f.mutate(self, n, opOf(bmc.NMI), func(p bmc.Permit) error { return d.Power.SetPower(f.cmd, n, bmc.NMI, p) })
+		return f.change(self, n, opOf(bmc.NMI), newBudget(d, d.Caps.Finish), setPower(d, n, bmc.NMI))
 	case node.ResetBMC, node.SendRaw, node.Light, node.ClearLog:
 		return f.manage(self, n, e)
 	case node.InsertMedia, node.EjectMedia, node.SwitchIndicator, node.SwitchBootMode, node.SwitchSecureBoot:
@@ -127,61 +127,6 @@ func (f *Fleet) sleep(d time.Duration) bool {
 	}
 }
 
-// mostLost is for how many permits in a row an unanswered command is resent: a minute, the usual retry time for a BMC.
-const mostLost = 6
-
-// mutate runs one mutating command under a permit; an expired permit is renewed, never a failed operation (S9). A command of class
-// once that may have been sent is not sent again, whatever became of its permit (S12). A power command that may have been carried out
-// returns to the caller, which reads the state first. Retries of other unanswered commands are bounded too.
-func (f *Fleet) mutate(self *actor.PID, n *node.Node, op int, command func(bmc.Permit) error) (node.Done, bool) {
-	for lost := 0; ; {
-		p, err := f.permit(f.ctx, self, n)
-		if err == nil {
-			failpoint("before-send", n.UUID)
-			began := time.Now()
-			if err = command(p); op != opStep && !errors.Is(err, bmc.ErrPermit) {
-				f.timesOf(n).observe(op, err, time.Since(began))
-			}
-		}
-		var b *bmc.Error
-		unknown := errors.As(err, &b) && b.Unknown
-		switch {
-		case err == nil:
-			return node.Done{}, true
-		case f.cmd.Err() != nil, f.ctx.Err() != nil && !unknown:
-			return node.Done{}, false
-		case errors.Is(err, bmc.ErrPermit) && (!unknown || n.Intent.Class != node.Once):
-			if !f.stillOurs(n) {
-				return node.Done{}, false // the new owner resumes from the intent
-			}
-			if unknown {
-				lost++
-			}
-			if lost == mostLost || unknown && op != opBoot && op != opOther && op != opStep {
-				silent := *b
-				silent.Err = errors.New("no answer to the command; whether it was carried out is unknown")
-				return node.Done{Err: silent.Error(), Unknown: true}, true
-			}
-			if !f.sleep(retryFirst) {
-				return node.Done{}, false
-			}
-			continue
-		}
-		done := node.Done{Err: err.Error(), Unknown: unknown}
-		var r *node.Error
-		if b == nil && errors.As(err, &r) {
-			done.Cause = r.Kind
-		}
-		return done, true
-	}
-}
-
-// stillOurs reports whether the operation is still under way here, as far as the replica knows.
-func (f *Fleet) stillOurs(n *node.Node) bool {
-	cur, ok := f.cfg.Store.Node(n.UUID)
-	return ok && cur.Intent != nil && cur.Intent.ID == n.Intent.ID && cur.Owner == n.Owner
-}
-
 // verify checks credentials by reading the power state, and detects the vendor (spec power.md section 8).
 func (f *Fleet) verify(n *node.Node) (node.Done, bool) {
 	d := f.driver(n, "power")
@@ -193,16 +138,19 @@ func (f *Fleet) verify(n *node.Node) (node.Done, bool) {
 			return node.Done{ReadErr: err.Error()}, true
 		}
 	}
-	state, err := f.ask(d, n)
+	b := newBudget(d, d.Caps.Finish)
+	state, err := f.ask(d, n, b)
 	if f.ctx.Err() != nil {
 		return node.Done{}, false
 	}
 	if err != nil {
 		return node.Done{ReadErr: err.Error()}, true
 	}
-	done := node.Done{State: state, Learned: f.readConfiguration(n)}
+	ctx, cancel := b.context(f.ctx)
+	defer cancel()
+	done := node.Done{State: state, Learned: f.readConfiguration(ctx, n)}
 	if v, _ := n.Properties["vendor"].(string); v == "" && d.Identity != nil {
-		if vendor, err := d.Identity.Vendor(f.ctx, n); err == nil {
+		if vendor, err := d.Identity.Vendor(ctx, n); err == nil {
 			done.Vendor = vendor
 		}
 	}

@@ -4,6 +4,7 @@
 package actors
 
 import (
+	"context"
 	"encoding/hex"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -22,16 +23,16 @@ func (f *Fleet) manage(self *actor.PID, n *node.Node, e node.Effect) (node.Done,
 	if d == nil || d.Manager == nil {
 		return notBuilt(n, kind), true
 	}
-	return f.mutate(self, n, opOther, func(p bmc.Permit) error {
+	return f.change(self, n, opOther, newBudget(d, d.Caps.Finish), func(ctx context.Context, p bmc.Permit) error {
 		switch e.Kind {
 		case node.ResetBMC:
-			return d.Manager.ResetBMC(f.cmd, n, e.Cold, p)
+			return d.Manager.ResetBMC(ctx, n, e.Cold, p)
 		case node.Light:
-			return d.Manager.Identify(f.cmd, n, e.Timeout, p)
+			return d.Manager.Identify(ctx, n, e.Timeout, p)
 		case node.ClearLog:
-			return d.Manager.ClearEvents(f.cmd, n, p)
+			return d.Manager.ClearEvents(ctx, n, p)
 		default:
-			answer, err := d.Manager.SendRaw(f.cmd, n, e.Raw, p)
+			answer, err := d.Manager.SendRaw(ctx, n, e.Raw, p)
 			if err == nil { // Ironic also only logs it; the request may contain a password
 				f.cfg.Logger.Info("a raw request was answered", "node", n.UUID, "request", hex.EncodeToString(e.Raw[:2]), "answer", hex.EncodeToString(answer))
 			}
@@ -47,12 +48,12 @@ func (f *Fleet) setBootDevice(self *actor.PID, n *node.Node, e node.Effect) (nod
 		return notBuilt(n, "management"), true
 	}
 	var learned *node.Learned
-	done, finished := f.mutate(self, n, opBoot, func(p bmc.Permit) (err error) {
+	done, finished := f.change(self, n, opBoot, newBudget(d, d.Caps.Finish), func(ctx context.Context, p bmc.Permit) (err error) {
 		if r, ok := d.Boot.(bmc.BootRecorder); ok {
-			learned, err = r.RecordBootDevice(f.cmd, n, e.Device, e.Persist, p)
+			learned, err = r.RecordBootDevice(ctx, n, e.Device, e.Persist, p)
 			return err
 		}
-		return d.Boot.SetBootDevice(f.cmd, n, e.Device, e.Persist, p)
+		return d.Boot.SetBootDevice(ctx, n, e.Device, e.Persist, p)
 	})
 	done.Learned = learned
 	return done, finished
@@ -65,8 +66,8 @@ func (f *Fleet) passthru(self *actor.PID, n *node.Node, e node.Effect) (node.Don
 		return notBuilt(n, "vendor"), true
 	}
 	var result map[string]any
-	done, finished := f.mutate(self, n, opOther, func(p bmc.Permit) (err error) {
-		result, err = d.Passthru.Passthru(f.cmd, n, e.Step.Step, e.Step.Args, p)
+	done, finished := f.change(self, n, opOther, newBudget(d, d.Caps.Finish), func(ctx context.Context, p bmc.Permit) (err error) {
+		result, err = d.Passthru.Passthru(ctx, n, e.Step.Step, e.Step.Args, p)
 		return err
 	})
 	done.Result = result

@@ -20,18 +20,19 @@ func (f *Fleet) configure(self *actor.PID, n *node.Node, e node.Effect) (node.Do
 	if d == nil {
 		return notBuilt(n, "management"), true
 	}
-	done, finished := f.mutate(self, n, opOther, func(p bmc.Permit) error {
+	b := newBudget(d, d.Caps.Finish)
+	done, finished := f.change(self, n, opOther, b, func(ctx context.Context, p bmc.Permit) error {
 		switch {
 		case e.Kind == node.InsertMedia && d.Media != nil:
-			return d.Media.AttachMedia(f.cmd, n, e.Device, e.URL, p)
+			return d.Media.AttachMedia(ctx, n, e.Device, e.URL, p)
 		case e.Kind == node.EjectMedia && d.Media != nil:
-			return d.Media.DetachMedia(f.cmd, n, e.Devices, p)
+			return d.Media.DetachMedia(ctx, n, e.Devices, p)
 		case e.Kind == node.SwitchIndicator && d.Indicators != nil:
-			return d.Indicators.SetIndicator(f.cmd, n, e.Device, e.Mode, p)
+			return d.Indicators.SetIndicator(ctx, n, e.Device, e.Mode, p)
 		case e.Kind == node.SwitchBootMode && d.BootMode != nil:
-			return d.BootMode.SetBootMode(f.cmd, n, e.Mode, p)
+			return d.BootMode.SetBootMode(ctx, n, e.Mode, p)
 		case e.Kind == node.SwitchSecureBoot && d.SecureBoot != nil:
-			return d.SecureBoot.SetSecureBoot(f.cmd, n, e.On, p)
+			return d.SecureBoot.SetSecureBoot(ctx, n, e.On, p)
 		default:
 			return unsupportedFeature(n, string(e.Kind))
 		}
@@ -40,7 +41,9 @@ func (f *Fleet) configure(self *actor.PID, n *node.Node, e node.Effect) (node.Do
 		done.Err = strings.ReplaceAll(done.Err, e.URL, node.Masked)
 	}
 	if finished && done.Err == "" && !d.Caps.Recorded && (e.Kind == node.SwitchBootMode || e.Kind == node.SwitchSecureBoot) {
-		done.Learned = f.readBootSettings(n)
+		ctx, cancel := b.context(f.ctx)
+		defer cancel()
+		done.Learned = f.readBootSettings(ctx, n)
 	}
 	return done, finished
 }
@@ -50,32 +53,32 @@ func unsupportedFeature(n *node.Node, feature string) error {
 }
 
 // readBootSettings reads the boot mode and secure boot, as far as the driver has them.
-func (f *Fleet) readBootSettings(n *node.Node) *node.Learned {
+func (f *Fleet) readBootSettings(ctx context.Context, n *node.Node) *node.Learned {
 	l, d := &node.Learned{}, f.driver(n, "management")
 	if d != nil && d.BootMode != nil {
-		l.BootMode = readOptional(f, n, "boot mode", d.BootMode.BootMode)
+		l.BootMode = readOptional(ctx, f, n, "boot mode", d.BootMode.BootMode)
 	}
 	if d != nil && d.SecureBoot != nil {
-		l.SecureBoot = readOptional(f, n, "secure boot", d.SecureBoot.SecureBoot)
+		l.SecureBoot = readOptional(ctx, f, n, "secure boot", d.SecureBoot.SecureBoot)
 	}
 	return l
 }
 
 // readConfiguration reads what verification caches: boot settings, BIOS settings and firmware versions (spec power.md section 8).
-func (f *Fleet) readConfiguration(n *node.Node) *node.Learned {
-	l := f.readBootSettings(n)
+func (f *Fleet) readConfiguration(ctx context.Context, n *node.Node) *node.Learned {
+	l := f.readBootSettings(ctx, n)
 	if d := f.driver(n, "bios"); d != nil && d.BIOS != nil {
-		l.BIOS = readOptional(f, n, "BIOS settings", d.BIOS.BIOSSettings)
+		l.BIOS = readOptional(ctx, f, n, "BIOS settings", d.BIOS.BIOSSettings)
 	}
 	if d := f.driver(n, "firmware"); d != nil && d.Firmware != nil {
-		l.Firmware = readOptional(f, n, "firmware versions", d.Firmware.FirmwareComponents)
+		l.Firmware = readOptional(ctx, f, n, "firmware versions", d.Firmware.FirmwareComponents)
 	}
 	return l
 }
 
 // readOptional returns the zero value when the read fails: many BMCs lack one of these resources, and the node works without it.
-func readOptional[T any](f *Fleet, n *node.Node, what string, read func(context.Context, *node.Node) (T, error)) (zero T) {
-	value, err := read(f.ctx, n)
+func readOptional[T any](ctx context.Context, f *Fleet, n *node.Node, what string, read func(context.Context, *node.Node) (T, error)) (zero T) {
+	value, err := read(ctx, n)
 	if err != nil {
 		f.cfg.Logger.Info("the BMC did not report an optional value", "node", n.UUID, "what", what, "error", err)
 		return zero

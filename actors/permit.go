@@ -40,6 +40,7 @@ type permit struct {
 	self    *actor.PID // the node's actor, and the record with the operation, for renewals; nil = not renewable
 	n       *node.Node
 	renewed atomic.Pointer[stamp] // in place of from
+	stalled atomic.Int64          // nanoseconds that failed checks have waited for the log
 }
 
 var _ bmc.Permit = (*permit)(nil)
@@ -48,6 +49,15 @@ var _ bmc.Permit = (*permit)(nil)
 // the BMC's turn has come, and first renews a permit that has aged by then (S9). Otherwise an operation of several commands could lose
 // its permit between two of them, restart, and never end.
 func (p *permit) OK(ctx context.Context) error {
+	began := time.Now()
+	err := p.check(ctx)
+	if err != nil {
+		p.stalled.Add(int64(time.Since(began)))
+	}
+	return err
+}
+
+func (p *permit) check(ctx context.Context) error {
 	if p.self != nil && !p.over.Load() && !p.granted().within(p.f.cfg.Policy.Valid/2) {
 		fresh, err := p.f.permit(ctx, p.self, p.n)
 		if err != nil {
@@ -158,7 +168,7 @@ func (f *Fleet) renewed(ctx context.Context, self *actor.PID, n *node.Node) erro
 	case <-limit.C:
 		return fmt.Errorf("%w: it was not renewed within %s", bmc.ErrPermit, f.cfg.Policy.Valid)
 	case <-ctx.Done():
-		return ctx.Err()
+		return fmt.Errorf("%w: %w", bmc.ErrPermit, ctx.Err())
 	}
 }
 

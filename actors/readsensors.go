@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"runtime/debug"
 	"sync"
+	"time"
 
 	"ferrite/bmc"
 	"ferrite/node"
@@ -16,6 +17,11 @@ import (
 
 // maxSensorReads is how many machines are read on behalf of requests at once; more wait.
 const maxSensorReads = 64
+
+// longestRead bounds one such reading, the wait for its turn included. It has thousands of requests, each with retries of its own.
+const longestRead = 15 * time.Minute
+
+var errLongRead = fmt.Errorf("the reading has not ended within %s", longestRead)
 
 // sensorRead is one reading of a machine's sensors or event log. Identical requests share it while it runs.
 type sensorRead struct {
@@ -31,7 +37,7 @@ type sensorReads struct {
 	room chan struct{} // one token each
 }
 
-// enter waits for a slot and returns the func that frees it; nil = the fleet is draining.
+// enter waits for a slot and returns the func that frees it; nil = ctx has ended.
 func (s *sensorReads) enter(ctx context.Context) func() {
 	s.once.Do(func() { s.room = make(chan struct{}, maxSensorReads) })
 	select {
@@ -102,8 +108,12 @@ func (f *Fleet) readFromBMC(ctx context.Context, n *node.Node, m node.Msg) (valu
 			err = &node.Error{Op: op, Node: n.UUID, Kind: node.Internal, Text: err.Error()}
 		}
 	}()
-	leave := f.sensorReads.enter(f.ctx)
-	if leave == nil {
+	ctx, cancel := context.WithTimeoutCause(ctx, longestRead, errLongRead)
+	defer cancel()
+	leave := f.sensorReads.enter(ctx)
+	if leave == nil && f.ctx.Err() == nil {
+		return nil, errLongRead
+	} else if leave == nil {
 		return nil, f.drains(m, n.UUID)
 	}
 	defer leave()

@@ -26,7 +26,7 @@ var glances = []float64{0.125, 0.5}
 // soonest is the minimum delay before an accepted command is resent: until then the machine may still be switching.
 const soonest = 5 * time.Second
 
-// leastRead is the minimum timeout of a read, even near the end of the wait, as a multiple of the first pause.
+// leastRead is how long the last read of a wait may go on after its end, as a multiple of the first pause.
 const leastRead = 10
 
 var (
@@ -36,39 +36,48 @@ var (
 
 // sight is the result of reading a machine's power.
 type sight struct {
-	state  node.PowerState // state from the last reading, "" = none
-	err    error           // why the reading gave no state
-	waited time.Duration
+	state node.PowerState // state from the last reading, "" = none
+	err   error           // why the reading gave no state
 }
 
 // ask reads the power state before anything is done. A BMC may answer with an error code for some seconds after another change, which
 // is no reason to give up.
-func (f *Fleet) ask(d *bmc.Driver, n *node.Node) (node.PowerState, error) {
-	for began, pause := time.Now(), f.cfg.FirstRead; ; pause = longer(pause) {
-		state, err := d.Power.PowerState(f.ctx, n)
-		if !passes(err) || time.Since(began)+pause > d.Caps.Retry || !f.sleep(pause) {
-			return state, err
+func (f *Fleet) ask(d *bmc.Driver, n *node.Node, b *budget) (node.PowerState, error) {
+	ctx, cancel := b.context(f.ctx)
+	defer cancel()
+	reads := *b // they are not tries of the command
+	for pause := f.cfg.FirstRead; ; pause = longer(pause) {
+		state, err := d.Power.PowerState(ctx, n)
+		if err == nil {
+			return state, nil
 		}
+		if err = reads.count(err); passes(err) && d.Caps.Retry > 0 && pause <= b.retryLeft() && f.sleep(pause) {
+			continue
+		}
+		if reads.tries > 1 || b.retryLeft() == 0 {
+			err = fmt.Errorf("%w%s", err, reads.gaveUp())
+		}
+		return state, err
 	}
 }
 
 // await polls until the machine reaches the target of an accepted command. Only reading a different state at the end counts as
 // failure. A machine that has not changed half-way gets the command again: for some seconds after "off", some BMCs accept "on" and do
 // nothing. again nil = the command cannot be repeated.
-func (f *Fleet) await(d *bmc.Driver, n *node.Node, e node.Effect, again func() (finished bool)) (node.Done, bool) {
-	span := e.Timeout
+func (f *Fleet) await(d *bmc.Driver, n *node.Node, e node.Effect, again func(left time.Duration) (finished bool)) (node.Done, bool) {
+	began, span := time.Now(), e.Timeout
 	if again != nil {
-		span = max(span/2, soonest)
+		span = min(max(span/2, soonest), e.Timeout)
 	}
 	s, ok := f.watch(d, n, e.Want, span, e.Timeout)
-	if first, left := s.waited, e.Timeout-s.waited; again != nil && ok && left > 0 && s.state != e.Want && s.state != node.PowerUnknown {
-		if !again() {
+	if left := e.Timeout - time.Since(began); again != nil && ok && left > 0 && s.state != e.Want && s.state != node.PowerUnknown {
+		if !again(left) {
 			return node.Done{}, false
 		}
+		left = max(e.Timeout-time.Since(began), 0)
 		s, ok = f.watch(d, n, e.Want, left, left)
-		s.waited += first
 	}
-	waited := s.waited.Round(time.Second)
+	waited, limit := time.Since(began).Round(time.Second), e.Timeout.Round(time.Second)
 	switch {
 	case !ok:
 		return node.Done{}, false
@@ -76,16 +85,16 @@ func (f *Fleet) await(d *bmc.Driver, n *node.Node, e node.Effect, again func() (
 		return node.Done{State: s.state}, true
 	case s.state == node.PowerUnknown:
 		return node.Done{Taken: true, Err: fmt.Sprintf("the BMC has taken the command, and has not told after %s of waiting (limit %s) whether the machine has reached %s: %v",
-			waited, e.Timeout, e.Want, s.err)}, true
+			waited, limit, e.Want, s.err)}, true
 	default:
 		return node.Done{Taken: true, State: s.state, Err: fmt.Sprintf("Failed to set node power state to %s. After %s of waiting (limit %s) it is still %q.",
-			e.Want, waited, e.Timeout, s.state)}, true
+			e.Want, waited, limit, s.state)}, true
 	}
 }
 
 // watch polls a machine's power with backoff until it is as wanted. It gives up after span, or after most while the BMC reports no
-// state. Pauses and failed reads count towards these limits. Early reads (glances) come first and suffice for many machines. false =
-// shutdown came first.
+// state; span is not longer than most. Both are real time, however slowly the BMC answers. Early reads (glances) come first and suffice
+// for many machines. false = shutdown came first.
 func (f *Fleet) watch(d *bmc.Driver, n *node.Node, want node.PowerState, span, most time.Duration) (s sight, ok bool) {
 	pause, began := f.cfg.FirstRead, time.Now()
 	for _, part := range glances {
@@ -96,29 +105,30 @@ func (f *Fleet) watch(d *bmc.Driver, n *node.Node, want node.PowerState, span, m
 			return s, true
 		}
 	}
-	for spent := min(time.Since(began), pause); ; spent = 0 {
-		limit := span
-		if s.state == node.PowerUnknown {
-			limit = most
+	if s.err == nil && time.Since(began) >= span {
+		return s, true
+	}
+	most = min(most, endless)
+	limit := func() time.Duration {
+		if s.err != nil {
+			return most
 		}
-		if pause = min(pause, limit-s.waited); pause <= 0 {
-			return s, true
-		}
-		if !f.sleep(pause - spent) {
+		return span
+	}
+	for spent := min(time.Since(began), pause); ; spent, pause = 0, longer(pause) {
+		if !f.sleep(min(pause-spent, limit()-time.Since(began))) {
 			return s, false
 		}
-		s.waited += pause
-		at := time.Now()
-		if s.read(f, d, n, max(most-s.waited, leastRead*f.cfg.FirstRead)); s.state == want {
+		asked := time.Since(began)
+		if s.read(f, d, n, max(most-asked, 0)+leastRead*f.cfg.FirstRead); s.state == want {
 			return s, true
 		}
 		if f.ctx.Err() != nil {
 			return s, false
 		}
-		if s.err != nil {
-			s.waited += time.Since(at)
+		if asked >= limit() || time.Since(began) >= most {
+			return s, true
 		}
-		pause = longer(pause)
 	}
 }
 

@@ -127,8 +127,11 @@ type Capabilities struct {
 	BootDevices  []string
 	CleanSteps   []node.StepSpec // automated cleaning, highest priority first
 	VerifySteps  []node.StepSpec // of the management interface, at the end of manage from enroll; none may wait
-	// Retry is how long a power command is retried after a temporary refusal or a lost response; 0 = no retry.
+	// Retry is how long the requests of one operation are retried after a temporary refusal or a lost response; 0 = the driver has no
+	// BMC to wait for: no retry and no deadline.
 	Retry time.Duration
+	// Finish is how much longer than Retry an operation may take that does not wait for a power state.
+	Finish time.Duration
 }
 
 // StepCall is one step of a flow that is to run.
@@ -255,6 +258,7 @@ type Error struct {
 	Auth    bool   // the BMC refused user, password or privilege
 	Unasked bool   // nothing was sent: the BMC is in back-off after the earlier failure in Err
 	Later   bool   // a retry in a few seconds may succeed: the BMC refused temporarily or did not respond
+	Tries   int    // how often the request was sent; 0 = never, or the driver does not count
 	Err     error
 
 	Refused *node.Refusal // how the BMC has refused this login; nil = it has not, as far as is known

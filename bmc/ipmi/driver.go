@@ -22,7 +22,7 @@ func (e *Client) Driver() *bmc.Driver {
 		Name: "ipmi", Skills: &Skills,
 		Caps: bmc.Capabilities{
 			PowerTargets: []node.PowerState{node.PowerOn, node.PowerOff, node.Rebooting, node.SoftRebooting, node.SoftPowerOff},
-			PowerSync:    true, BootDevices: bootDevices, Retry: e.cfg.CommandRetryTimeout,
+			PowerSync:    true, BootDevices: bootDevices, Retry: e.cfg.CommandRetryTimeout, Finish: eraseTime,
 		},
 		Validate: d, Power: d, Boot: d, Identity: d, Poller: poller{e}, NewLogin: newLogin, Properties: properties,
 		Sensors: d, Events: d, Manager: d, Locate: d.locate,

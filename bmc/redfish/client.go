@@ -26,7 +26,7 @@ type Config struct {
 	TLSCiphers    string `setting:"redfish.tls_ciphers"`
 
 	Retry time.Duration `setting:"redfish.command_retry_timeout"`
-	Pause time.Duration // between two tries while a BMC is busy
+	Pause time.Duration // between two looks at a BMC; retries begin at a third of it and grow to twice as much
 
 	PollInterval  time.Duration `setting:"redfish.firmware_update_status_interval"`
 	TaskTimeout   time.Duration `setting:"redfish.task_timeout"`
@@ -98,7 +98,7 @@ func (c *Client) Drivers() map[string]*bmc.Driver {
 			Name: hardwareTypes[name], Skills: skills, Properties: properties,
 			Caps: bmc.Capabilities{
 				PowerTargets: []node.PowerState{node.PowerOn, node.PowerOff, node.Rebooting, node.SoftRebooting, node.SoftPowerOff},
-				PowerSync:    true, BootDevices: bootDevices, Retry: c.cfg.Retry,
+				PowerSync:    true, BootDevices: bootDevices, Retry: c.cfg.Retry, Finish: maxCallTime,
 			},
 			Validate: d, Power: d, Poller: d, Boot: d, Identity: d, Sensors: d, Locate: d.locate, NewLogin: d.newLogin,
 			Media: d, Indicators: d, BootMode: d, SecureBoot: d, BIOS: d, Firmware: d, Steps: d, Passthru: d,

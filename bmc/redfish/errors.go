@@ -49,11 +49,6 @@ func pythonItems(items []string) string {
 	return "'" + strings.Join(items, "', '") + "'"
 }
 
-// busy reports whether the BMC has done nothing and will probably accept the same request soon.
-func busy(err error) bool {
-	return errors.Is(err, errIncomplete) || resource.Mentions(err, "SYS518", "UnableToModifyDuringSystemPOST", "ServiceTemporarilyUnavailable")
-}
-
 // fail formats the error of a command (spec redfish-driver.md sections 2 to 5).
 func fail(uuid string, at engine.Endpoint, command string, err error) error {
 	if _, ours := errors.AsType[*node.Error](err); err == nil || ours {
@@ -61,6 +56,9 @@ func fail(uuid string, at engine.Endpoint, command string, err error) error {
 	}
 	b := engine.Describe(err)
 	b.Command, b.Address = command, at.String()
+	if e, ok := errors.AsType[*exhausted](err); ok {
+		b.Tries = e.tries
+	}
 	b.Later = b.Later || busy(err) || errors.Is(err, engine.ErrNoPowerState) ||
 		resource.Mentions(err, "ActionParameterValueConflict", "InvalidOperationForSystemState")
 	switch _, unreachable := errors.AsType[*engine.ConnectionError](err); {

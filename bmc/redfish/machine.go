@@ -23,6 +23,8 @@ const (
 	maxCallTime  = 15 * time.Minute
 )
 
+var errLongCall = fmt.Errorf("the BMC has not answered all requests within %s", maxCallTime)
+
 type object = resource.Object
 
 // machine is a node's BMC for the length of one call of the driver.
@@ -35,6 +37,8 @@ type machine struct {
 	by     engine.Caller
 	permit bmc.Permit // nil = nothing can be changed
 	system object     // as read last
+
+	retried time.Duration // spent on requests that had to be repeated; Config.Retry at most
 }
 
 // query runs a call that only reads.
@@ -52,7 +56,7 @@ func (d driver) call(ctx context.Context, n *node.Node, command string, p bmc.Pe
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, maxCallTime)
+	ctx, cancel := context.WithTimeoutCause(ctx, maxCallTime, errLongCall)
 	defer cancel()
 	m := &machine{target: t, ctx: ctx, cfg: &d.cfg, node: n, client: d.engine.Open(t.Place), permit: p}
 	defer m.client.Release()
@@ -66,15 +70,6 @@ func (d driver) call(ctx context.Context, n *node.Node, command string, p bmc.Pe
 	return fail(n.UUID, t.Endpoint, command, do(m))
 }
 
-// whileBusy retries while the BMC is busy, within Config.Retry.
-func (m *machine) whileBusy(try func() error) error {
-	for end := time.Now().Add(m.cfg.Retry); ; {
-		if err := try(); !busy(err) || time.Now().After(end) || !m.pause() {
-			return err
-		}
-	}
-}
-
 // pause waits between two tries and reports whether the call may continue.
 func (m *machine) pause() bool {
 	select {
@@ -85,11 +80,14 @@ func (m *machine) pause() bool {
 	}
 }
 
-func (m *machine) refresh() error {
-	return m.whileBusy(func() (err error) {
-		m.system, err = m.client.System(m.ctx, m.by, m.systemID)
-		return err
-	})
+func (m *machine) refresh() error { return m.whileBusy(m.readSystem) }
+
+func (m *machine) readSystem() error {
+	system, err := m.client.System(m.ctx, m.by, m.systemID)
+	if err == nil {
+		m.system = system
+	}
+	return err
 }
 
 // require waits until the system shows a property.
@@ -98,7 +96,7 @@ func (m *machine) require(property string) error {
 		return nil
 	}
 	return m.whileBusy(func() error {
-		if err := m.refresh(); err != nil || m.system.Object(property) != nil {
+		if err := m.readSystem(); err != nil || m.system.Object(property) != nil {
 			return err
 		}
 		return fmt.Errorf("the attribute %s %w", property, errIncomplete)
@@ -166,7 +164,7 @@ func (m *machine) chassis() (object, error) { return m.optional(m.system.Links("
 // send changes something under the call's permit.
 func (m *machine) send(r engine.Request) (answer engine.Response, err error) {
 	r.Permit = m.permit
-	err = m.whileBusy(func() error { answer, err = m.client.Do(m.ctx, m.by, r); return err })
+	err = m.repeat(func(err error) int { return triesOf(r, err) }, func() error { answer, err = m.client.Do(m.ctx, m.by, r); return err })
 	return answer, err
 }
 

@@ -23,11 +23,13 @@ import (
 // Commands returns the commands that the agent has received since its start, and its start time.
 func (ag *Agent) Commands(ctx context.Context) (Said, error) {
 	const op = "list of commands"
+	ctx, cancel := context.WithTimeout(ctx, ag.agents.cfg.Timeout) // for all its requests together
+	defer cancel()
 	said, _, err := ag.status(ctx, op)
 	if err != nil {
 		return Said{}, err
 	}
-	for {
+	for range mostStarts {
 		var list struct {
 			Commands *[]wire `json:"commands"`
 		}
@@ -59,7 +61,11 @@ func (ag *Agent) Commands(ctx context.Context) (Said, error) {
 		}
 		said = again
 	}
+	return Said{}, ag.broken(op, fmt.Errorf("it has reported another start time %d times in a row", mostStarts))
 }
+
+// mostStarts is how often Commands starts over because the agent has restarted.
+const mostStarts = 3
 
 // status asks when the agent started; kept reports whether a connection was reused.
 func (ag *Agent) status(ctx context.Context, op string) (said Said, kept bool, err error) {

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"time"
 
+	"ferrite/bmc"
 	"ferrite/bmc/ipmi/rmcp"
 )
 
@@ -18,7 +19,14 @@ import (
 const (
 	// MostBusy is the number of attempts for a background command.
 	MostBusy = 3
+	// longestBusy is the longest pause, as a multiple of Config.BusyDelay.
+	longestBusy = 8
 )
+
+// busyPause is the pause after so many "busy" answers to one command.
+func (c *Config) busyPause(answers int) time.Duration {
+	return bmc.Backoff(c.BusyDelay, longestBusy*c.BusyDelay, answers)
+}
 
 // Unheard is the error of a command that got no answer in an open session.
 type Unheard struct{ Err error }
@@ -41,6 +49,9 @@ func (e *Engine) later(ctx context.Context, err error, c *Call, try int) bool {
 	if Silent(err) { // the BMC may have forgotten the session
 		return try == 1
 	}
+	if errors.Is(err, bmc.ErrPermit) && c.pauses() { // it has ended in a pause: the next check renews it, and the back-off goes on
+		return c.putOffs.Load() > 0 && c.sent.Load() > c.sentBefore && c.state.Load() == callQueued
+	}
 	var code rmcp.Completion
 	if c.Mutating || !errors.As(err, &code) || !code.Busy() {
 		return false
@@ -50,8 +61,13 @@ func (e *Engine) later(ctx context.Context, err error, c *Call, try int) bool {
 			return false
 		}
 		*c.Spare--
+		return e.Rest(ctx, e.cfg.BusyDelay)
 	}
-	return e.Rest(ctx, e.cfg.BusyDelay) // if ctx ends, "busy" is the more useful error
+	pause := e.cfg.busyPause(try)
+	if end, ok := bmc.RetryEnd(ctx); ok && pause > time.Until(end) {
+		return false
+	}
+	return e.Rest(ctx, pause) // if ctx ends, "busy" is the more useful error
 }
 
 // Rest backs off from a busy BMC for d; false = ctx has ended.
@@ -68,5 +84,14 @@ func (e *Engine) Rest(ctx context.Context, d time.Duration) bool {
 
 // repeat copies the call for a retry.
 func (c *Call) repeat() *Call {
-	return &Call{Request: c.Request, Patient: c.Patient, Known: c.Known, Priv: c.Priv, Slow: c.Slow, By: c.By, Look: c.Look, Spare: c.Spare}
+	again := &Call{
+		Request: c.Request, Patient: c.Patient, Known: c.Known, Priv: c.Priv, Slow: c.Slow, By: c.By, Look: c.Look, Spare: c.Spare,
+		Mutating: c.Mutating, Permit: c.Permit, Once: c.Once, Careful: c.Careful, Follows: c.Follows, sentBefore: c.sent.Load(),
+	}
+	again.sent.Store(again.sentBefore)
+	again.putOffs.Store(c.putOffs.Load())
+	if c.Mutating {
+		again.held.Store(c.held.Load())
+	}
+	return again
 }

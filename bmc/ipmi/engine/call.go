@@ -36,13 +36,17 @@ type Call struct {
 	Spare    *int // retry budget for "busy", shared between calls; nil = retry until the caller gives up
 
 	next       *Call
-	opening    *opening // set if the call opens a serial line
-	lost       bool     // a packet got no response, or an ambiguous one
-	renewed    bool     // was outstanding when its session turned out to be gone
-	handshakes byte     // number of restarted handshakes
-	denied     error    // why the BMC denied it in an open session; other sessions are tried
-	ended      bool     // owned by the shard's goroutine
-	until      int64    // shard time at which its caller gives up, 0 = never
+	opening    *opening     // set if the call opens a serial line
+	lost       bool         // a packet got no response, or an ambiguous one
+	renewed    bool         // was outstanding when its session turned out to be gone
+	handshakes byte         // number of restarted handshakes
+	denied     error        // why the BMC denied it in an open session; other sessions are tried
+	ended      bool         // owned by the shard's goroutine
+	until      int64        // shard time at which its caller gives up, 0 = never
+	retryEnd   int64        // shard time after which a busy BMC is not asked again, 0 = never
+	putOffs    atomic.Int32 // "busy" answers so far, those of the calls that this one repeats included
+	sent       atomic.Int32 // packets of the command, likewise
+	sentBefore int32        // the part of sent that those calls have sent
 	state      atomic.Uint32
 	gone       atomic.Bool           // the caller has gone: no retransmission any more
 	held       atomic.Pointer[error] // why the call is blocked, nil = it is not

@@ -173,15 +173,20 @@ func (e *Engine) Do(ctx context.Context, name string, k BMC, c *Call) ([]byte, e
 	return data, err
 }
 
-// limited bounds a command with all its tries.
+// limited bounds a command with all its tries. The commands of one operation share that time; one that begins near its end, or later,
+// has time for its turn and one try.
 func (e *Engine) limited(ctx context.Context) (context.Context, context.CancelFunc) {
-	return context.WithTimeoutCause(ctx, e.cfg.CommandRetryTimeout, fmt.Errorf("no success within %s (command_retry_timeout)", e.cfg.CommandRetryTimeout))
+	limit := e.cfg.CommandRetryTimeout
+	if end, ok := bmc.RetryEnd(ctx); ok {
+		limit = min(limit, max(time.Until(end), min(e.cfg.MinCommandInterval, limit)+e.cfg.patience()))
+	}
+	return context.WithTimeoutCause(ctx, limit, fmt.Errorf("no success within %s (command_retry_timeout)", e.cfg.CommandRetryTimeout))
 }
 
 // once hands a call to its BMC's shard and waits for the outcome, until limit ends.
 func (e *Engine) once(limit context.Context, name string, k BMC, c *Call) ([]byte, error) {
 	wrap := func(o outcome) error {
-		return &bmc.Error{By: Protocol, Command: name, Address: k.Addr.String(), Unknown: o.unknown, Auth: o.auth, Unasked: o.unasked, Later: passes(o.err), Err: o.err}
+		return &bmc.Error{By: Protocol, Command: name, Address: k.Addr.String(), Unknown: o.unknown, Auth: o.auth, Unasked: o.unasked, Later: passes(o.err), Tries: int(c.sent.Load()), Err: o.err}
 	}
 	sh, err := e.shard(k.Addr)
 	if err != nil {
@@ -199,6 +204,9 @@ func (e *Engine) once(limit context.Context, name string, k BMC, c *Call) ([]byt
 	c.done = make(chan outcome, 1)
 	if by, ok := limit.Deadline(); ok {
 		c.until = int64(by.Sub(sh.start))
+	}
+	if end, ok := bmc.RetryEnd(limit); ok {
+		c.retryEnd = max(int64(end.Sub(sh.start)), 1)
 	}
 	sh.mu.Lock()
 	if sh.closed {

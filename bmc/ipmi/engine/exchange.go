@@ -73,7 +73,7 @@ func (sh *shard) transmit(r *record) {
 			sh.endJob(r, outcome{err: errWithdrawn}) // withdrawn in time
 			return
 		}
-		if c.opening != nil {
+		if c.sent.Add(1); c.opening != nil {
 			c.opening.sentAt = sh.now
 		}
 		if data = c.Request.Data; c.Once || c.Patient {
@@ -113,9 +113,11 @@ func (sh *shard) again(r *record) bool {
 }
 
 // patience is how long a command that is sent once waits for its answer.
-func (sh *shard) patience() time.Duration {
+func (sh *shard) patience() time.Duration { return sh.cfg.patience() }
+
+func (c *Config) patience() time.Duration {
 	var d time.Duration
-	for _, t := range sh.cfg.Timeouts {
+	for _, t := range c.Timeouts {
 		d += t
 	}
 	return d

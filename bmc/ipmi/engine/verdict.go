@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi/rmcp"
@@ -34,8 +35,15 @@ func (sh *shard) putOff(r *record, code byte) {
 			c.state.CompareAndSwap(callSent, callQueued)
 		}
 	}
+	pause := sh.jittered(sh.cfg.busyPause(int(c.putOffs.Add(1))))
+	if c.retryEnd != 0 && int64(pause) > c.retryEnd-sh.now {
+		if pause = time.Duration(c.retryEnd-sh.now) - sh.cfg.BusyDelay; pause <= 0 { // the last try needs time for its answer
+			sh.fail(r, why)
+			return
+		}
+	}
 	r.stage = pausing
-	sh.wheel.set(r, sh.now, sh.within(c, sh.jittered(sh.cfg.BusyDelay)))
+	sh.wheel.set(r, sh.now, sh.within(c, pause))
 }
 
 // notRaised decides what follows when the session did not get the privilege level that was asked for. Nothing of the call was sent

@@ -106,7 +106,9 @@ func (c *Client) dial(ctx context.Context, addresses []netip.Addr) (k *conn, err
 			break
 		}
 	}
-	if err != nil {
+	if err != nil && ctx.Err() != nil {
+		return nil, context.Cause(ctx)
+	} else if err != nil {
 		return nil, c.advise(err)
 	}
 	if c.e.open.Store(k, nil); c.e.ctx.Err() != nil {

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"strconv"
 	"sync"
 	"time"
 
@@ -91,11 +92,18 @@ func (c *Client) send(ctx context.Context, x *exchange) error {
 			continue
 		}
 		err := resource.NewError(x.Method, c.url(x.Target), status, x.in.Body, c.place.Password)
+		err.RetryAfter = retryAfter(x.in.Header("Retry-After"))
 		if x.permit != nil && status >= 500 && status != http.StatusNotImplemented && status != http.StatusServiceUnavailable {
 			return fmt.Errorf("%w; %w", err, errUnknown)
 		}
 		return err
 	}
+}
+
+// retryAfter reads the header's seconds. Its other form, a date, is of no use: the clocks of BMCs are often wrong.
+func retryAfter(value string) time.Duration {
+	seconds, _ := strconv.ParseUint(value, 10, 16) // a larger number gives the largest, anything else 0
+	return time.Duration(seconds) * time.Second
 }
 
 // roundTrip sends a request and reads the answer. If the BMC had closed the kept connection, a request without a permit goes out

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
 )
 
@@ -19,7 +20,8 @@ type Error struct {
 	Method, URL   string
 	Status        int
 	Code, Message string
-	Extended      string // ids, texts and arguments of the extended messages
+	Extended      string        // ids, texts and arguments of the extended messages
+	RetryAfter    time.Duration // how long the BMC has asked to be left alone; 0 = it has not
 
 	searchable string // all texts in lower case, for Mentions; never shown
 }
@@ -69,6 +71,14 @@ func (e *Error) Error() string {
 func Status(err error) int {
 	if e, ok := errors.AsType[*Error](err); ok {
 		return e.Status
+	}
+	return 0
+}
+
+// RetryAfter returns how long the BMC has asked to wait before the request is repeated.
+func RetryAfter(err error) time.Duration {
+	if e, ok := errors.AsType[*Error](err); ok {
+		return e.RetryAfter
 	}
 	return 0
 }

@@ -1,0 +1,81 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package actors
+
+import (
+	"context"
+	"errors"
+	"math"
+	"time"
+
+	"ferrite/bmc"
+)
+
+// endless stands for no limit. It leaves room for sums.
+const endless = time.Duration(math.MaxInt64 / 4)
+
+var errOutOfTime = errors.New("no success before the operation's deadline")
+
+// budget is the time of one operation on a BMC, or of one phase of a reboot. It is set when the operation begins, and every level
+// below draws on it, so that their limits do not multiply (S9). Only its operation's goroutine uses it.
+type budget struct {
+	began time.Time
+	retry time.Duration // no retry begins later
+	total time.Duration // a request that is still open then is cut off
+	tries int           // of the command
+	last  error         // of the last try that reached for the BMC
+}
+
+// newBudget starts the clock: the driver's time for retries, and then wait.
+func newBudget(d *bmc.Driver, wait time.Duration) *budget {
+	if d.Caps.Retry == 0 {
+		return unlimited()
+	}
+	retry := min(d.Caps.Retry, endless)
+	return &budget{began: time.Now(), retry: retry, total: retry + min(wait, endless)}
+}
+
+// unlimited is the budget of work that has a deadline of its own.
+func unlimited() *budget { return &budget{began: time.Now(), retry: endless, total: endless} }
+
+func (b *budget) left() time.Duration      { return max(b.total-time.Since(b.began), 0) }
+func (b *budget) retryLeft() time.Duration { return max(b.retry-time.Since(b.began), 0) }
+
+// context hands the budget to a driver.
+func (b *budget) context(parent context.Context) (context.Context, context.CancelFunc) {
+	if b.total == endless {
+		return parent, func() {}
+	}
+	return context.WithDeadlineCause(bmc.RetryUntil(parent, b.began.Add(b.retry)), b.began.Add(b.total), errOutOfTime)
+}
+
+// refund takes time off the clock that was spent waiting for the log. Nothing was sent in it, and no outcome could have been committed.
+func (b *budget) refund(d time.Duration) { b.began = b.began.Add(d) }
+
+// count notes a failed try, and returns the error to report: a try that the deadline ended before it sent anything says less than
+// the one before.
+func (b *budget) count(err error) error {
+	var sent int
+	if e, ok := errors.AsType[*bmc.Error](err); ok {
+		if sent = e.Tries; e.Unknown {
+			sent = max(sent, 1)
+		}
+	}
+	switch {
+	case sent == 0 && b.last != nil && b.left() == 0:
+		return b.last
+	case sent == 0 && errors.Is(err, bmc.ErrPermit):
+		return err
+	}
+	b.tries, b.last = b.tries+max(sent, 1), err
+	return err
+}
+
+// gaveUp is the end of an error's text: the real time and count.
+func (b *budget) gaveUp() string {
+	if b.total == endless {
+		return ""
+	}
+	return "; " + bmc.GaveUp(time.Since(b.began), b.tries)
+}
