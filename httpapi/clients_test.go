@@ -68,7 +68,7 @@ func TestASwitchIDHasNoCase(t *testing.T) {
 	}
 	id, _ := a.get("uuid").(string)
 	w.want(202, "PUT", "/v1/nodes/"+sampleNode+"/maintenance", "")
-	for asked, want := range map[string]string{"0x00000A1B2C3D4E5F": "0x00000a1b2c3d4e5f", "Leaf-3": "Leaf-3"} {
+	for asked, want := range map[string]string{"0x00000A1B2C3D4E5F": "0x00000a1b2c3d4e5f", "00000A1B2C3D4E5F": "00000a1b2c3d4e5f"} {
 		a := w.want(200, "PATCH", "/v1/ports/"+id, `[{"op":"replace","path":"/local_link_connection/switch_id","value":"`+asked+`"}]`)
 		if link, _ := a.get("local_link_connection").(map[string]any); link["switch_id"] != want {
 			t.Errorf("switch_id %s is stored as %v, wanted %s", asked, link["switch_id"], want)

@@ -5,6 +5,7 @@ package wire
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"time"
 
@@ -64,17 +65,29 @@ func checkPortName(val any) error {
 	return nil
 }
 
-// linkConnection is where a port is plugged in. The switch's id is lowercased if it is hexadecimal: a MAC address or an OpenFlow datapath.
-// Other services look ports up by it.
+// switchID matches a MAC address, or an OpenFlow datapath ID with or without the 0x that Open vSwitch prints.
+var switchID = regexp.MustCompile(`^([0-9a-f]{2}(:[0-9a-f]{2}){5}|(0x)?[0-9a-f]{16})$`)
+
+// linkConnection is where a port is plugged in. A new switch_id is checked and lowercased, because other services look ports up by it.
+// One that the port already has stays as it is: earlier versions stored any text.
 func linkConnection(name string, p func(*port) *map[string]any) Field[port] {
 	f := object(name, false, p).check(checkLinkConnection)
 	set := f.Set
 	f.Set = func(x *port, val any) error {
-		err := set(x, val)
-		if id, ok := (*p(x))["switch_id"].(string); err == nil && ok && strings.Trim(strings.ToLower(id), "0123456789abcdefx:") == "" {
-			*p(x) = node.With(*p(x), "switch_id", strings.ToLower(id))
+		stored := (*p(x))["switch_id"]
+		if err := set(x, val); err != nil {
+			return err
 		}
-		return err
+		id, given := (*p(x))["switch_id"].(string)
+		if !given || stored == id {
+			return nil
+		}
+		if !switchID.MatchString(strings.ToLower(id)) {
+			return fmt.Errorf("Expected a MAC address or OpenFlow datapath ID as switch_id but received %s: "+ // a text for clients, as Ironic words it
+				"wanted six pairs of hexadecimal digits with colons, or 16 such digits; the switch's name belongs in switch_info", Shown(id))
+		}
+		*p(x) = node.With(*p(x), "switch_id", strings.ToLower(id))
+		return nil
 	}
 	return f
 }
