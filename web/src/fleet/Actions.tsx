@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { sendAction, startJob } from "../api/actions";
-import { type Action, applies, MENUS } from "../model/actions";
+import { type Action, applies, diskCaveat, MENUS, recipients } from "../model/actions";
 import { count, number, some } from "../model/format";
 import { href } from "../model/route";
 import type { Row } from "../model/row";
@@ -29,8 +29,25 @@ async function perform(action: Action, rows: Row[], values: Record<string, strin
   announce(`${action.label}: job started.`, href("job", {}, job.uuid));
 }
 
-function Confirmation({ action, rows, skipped }: { action: Action; rows: Row[]; skipped: number }) {
+/** Says why nodes cannot be installed, as "ferrite node deploy" does. */
+function Refusal({ rows }: { rows: Row[] }) {
+  const names = rows.map((row) => row.name);
+  return (
+    <>
+      <p class="error" role="alert">
+        Cannot install {some(names, 3)}: the deploy interface is "fake", which writes nothing to the disk.
+      </p>
+      <p>
+        Installing needs the deploy interface "direct" and an agent ramdisk:{" "}
+        <code>ferrite node set {rows.length === 1 ? rows[0].uuid : "NODES"} deploy_interface=direct</code>
+      </p>
+    </>
+  );
+}
+
+function Confirmation({ action, rows, refused, skipped }: { action: Action; rows: Row[]; refused: Row[]; skipped: number }) {
   const many = rows.length > 1;
+  const caveat = diskCaveat(action, rows);
   const instances = rows
     .filter((row) => row.provision === "active")
     .map((row) => (row.instance || row.name) + (row.owner && ` (${row.owner})`));
@@ -50,7 +67,9 @@ function Confirmation({ action, rows, skipped }: { action: Action; rows: Row[]; 
         </p>
       )}
       {skipped > 0 && <p class="muted">Left out because of their provision state: {number(skipped)}.</p>}
+      {refused.length > 0 && <Refusal rows={refused} />}
       {action.warning && <p>{action.warning}</p>}
+      {caveat && <p class="error">{caveat}</p>}
       {action.warning && instances.length > 0 && (
         <p class="error">
           This affects {count(instances.length, "active instance")}: {some(instances, 3)}.
@@ -78,10 +97,21 @@ function Confirmation({ action, rows, skipped }: { action: Action; rows: Row[]; 
 }
 
 function begin(action: Action, chosen: Row[]) {
-  const rows = chosen.filter((row) => applies(action, row));
+  const { rows, refused } = recipients(action, chosen);
   if (chosen.length === 1 && !action.warning && !action.inputs) return report(perform(action, chosen, {}));
-  const subject = rows.length === 1 ? rows[0].name : count(rows.length, "node");
-  openDialog(`${action.label}: ${subject}`, <Confirmation action={action} rows={rows} skipped={chosen.length - rows.length} />);
+  const title = (these: Row[]) => `${action.label}: ${these.length === 1 ? these[0].name : count(these.length, "node")}`;
+  if (rows.length === 0 && refused.length > 0)
+    return openDialog(
+      title(refused),
+      <div class="form">
+        <Refusal rows={refused} />
+        <div class="buttons">
+          <button onClick={closeDialog}>Close</button>
+        </div>
+      </div>,
+    );
+  const skipped = chosen.length - rows.length - refused.length;
+  openDialog(title(rows), <Confirmation action={action} rows={rows} refused={refused} skipped={skipped} />);
 }
 
 /** The menus of what the user may do with some nodes. */

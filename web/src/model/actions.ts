@@ -1,6 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
+import { count } from "./format";
 import type { Row } from "./row";
 
 /** A value that an action asks for. */
@@ -24,6 +25,8 @@ export interface Action {
   rule: string;
   /** What the action interrupts or destroys. An action with a warning needs confirmation. */
   warning?: string;
+  /** What the action does to the disks, if the node's deploy interface touches them. */
+  disks?: "writes" | "erases";
   inputs?: Input[];
   /** The provision states in which the action is offered; all if omitted. The server has the last word. */
   from?: string[];
@@ -69,7 +72,7 @@ export const MENUS: { label: string; shortcut: string; actions: Action[] }[] = [
     actions: [
       provision("Manage", "manage", ["enroll", "available", "clean failed", "inspect failed", "adopt failed"]),
       provision("Inspect", "inspect", ["manageable", "inspect failed"], "Inspection may reboot the machine."),
-      provision("Provide", "provide", ["manageable"], "Automated cleaning, if set up, erases the disks."),
+      { ...provision("Provide", "provide", ["manageable"], "Automated cleaning, if set up, erases the disks."), disks: "erases" },
       {
         label: "Set image",
         verb: "patch",
@@ -81,8 +84,14 @@ export const MENUS: { label: string; shortcut: string; actions: Action[] }[] = [
           { name: "checksum", label: "SHA-256 or SHA-512", pattern: "([0-9a-fA-F]{64}){1,2}", required: true },
         ],
       },
-      provision("Deploy", "active", ["available", "deploy failed"], "The image chosen with Set image overwrites the root disk."),
-      provision("Rebuild", "rebuild", ["active", "deploy failed", "error"], "The node's image overwrites the root disk."),
+      {
+        ...provision("Deploy", "active", ["available", "deploy failed"], "The image chosen with Set image overwrites the root disk."),
+        disks: "writes",
+      },
+      {
+        ...provision("Rebuild", "rebuild", ["active", "deploy failed", "error"], "The node's image overwrites the root disk."),
+        disks: "writes",
+      },
       {
         ...provision("Rescue", "rescue", ["active", "service failed", ...RESCUED], "The machine reboots into the rescue system."),
         inputs: [{ name: "rescue_password", label: "Rescue password", type: "password", required: true }],
@@ -90,12 +99,15 @@ export const MENUS: { label: string; shortcut: string; actions: Action[] }[] = [
       provision("Unrescue", "unrescue", RESCUED, "The machine reboots into its instance."),
       provision("Unhold", "unhold", HOLDS),
       provision("Abort", "abort", ["clean wait", "inspect wait", "service failed", ...WAITS, ...HOLDS], "The remaining steps are not run."),
-      provision(
-        "Undeploy",
-        "deleted",
-        ["active", "error", "deploy failed", "service failed", ...WAITS, ...RESCUED],
-        "The instance is destroyed, and automated cleaning, if set up, erases the disks.",
-      ),
+      {
+        ...provision(
+          "Undeploy",
+          "deleted",
+          ["active", "error", "deploy failed", "service failed", ...WAITS, ...RESCUED],
+          "The instance is destroyed, and automated cleaning, if set up, erases the disks.",
+        ),
+        disks: "erases",
+      },
       {
         label: "Delete",
         verb: "delete",
@@ -135,6 +147,28 @@ export const MENUS: { label: string; shortcut: string; actions: Action[] }[] = [
 /** Reports whether a node's provision state allows an action. */
 export const applies = (action: Action, row: Row) => action.from?.includes(row.provision) ?? true;
 
+/** Reports whether a node's deploy interface only goes through the states, and neither writes nor erases a disk. */
+export const leavesDisks = (row: Row) => row.deployInterface === "fake";
+
+/** Splits the chosen nodes into those that get an action, and those on which it would report an installation that does not happen. */
+export function recipients(action: Action, chosen: Row[]): { rows: Row[]; refused: Row[] } {
+  const allowed = chosen.filter((row) => applies(action, row));
+  const pretends = (row: Row) => action.disks === "writes" && leavesDisks(row);
+  return { rows: allowed.filter((row) => !pretends(row)), refused: allowed.filter(pretends) };
+}
+
+/** Says for which nodes an action's warning about the disks does not hold, or returns "". */
+export function diskCaveat(action: Action, rows: Row[]): string {
+  const subject = (these: Row[]) => (these.length === 1 ? these[0].name : count(these.length, "node"));
+  const unerased = rows.filter(leavesDisks);
+  if (action.disks === "erases" && unerased.length > 0)
+    return `Nothing is erased on ${subject(unerased)}: the deploy interface is "fake", so the data stays on the disks.`;
+  const inMemory = rows.filter((row) => row.deployInterface === "ramdisk");
+  if (action.disks === "writes" && inMemory.length > 0)
+    return `Nothing is written on ${subject(inMemory)}: the deploy interface is "ramdisk", which boots a system into memory.`;
+  return "";
+}
+
 /** Names a job's request as the menus do. */
 export function requestLabel(verb: string, target?: string): string {
   if (verb === "patch") return "Update";
@@ -152,6 +186,7 @@ export function imagePatch({ image, checksum }: Record<string, string>) {
     add("image_os_hash_value", checksum.toLowerCase()),
     ...drop("image_checksum"),
     ...drop("image_disk_format"),
+    ...drop("ironic_ramdisk_deploy"), // would boot the previous instance's ramdisk instead of writing this image
   ];
 }
 

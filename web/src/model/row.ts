@@ -20,6 +20,7 @@ export const ROW_FIELDS = [
   "owner",
   "resource_class",
   "driver",
+  "deploy_interface",
   "instance_name",
   "chassis_uuid",
   "console_enabled",
@@ -50,6 +51,7 @@ export class Row implements Place {
   owner = "";
   resourceClass = "";
   driver = "";
+  deployInterface = "";
   instance = "";
   console = false;
   /** The host of the BMC. It is undefined until it has been read, which happens after the first paint. */
@@ -101,6 +103,7 @@ export class Row implements Place {
     this.owner = text(fields.owner);
     this.resourceClass = text(fields.resource_class);
     this.driver = text(fields.driver);
+    this.deployInterface = text(fields.deploy_interface);
     this.instance = text(fields.instance_name);
     this.console = fields.console_enabled === true;
     this.phase = phaseOf(this.provision);

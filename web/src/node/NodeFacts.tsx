@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import type { NodeDetail } from "../api/types";
+import { leavesDisks } from "../model/actions";
 import { number } from "../model/format";
 import { rackName } from "../model/place";
 import type { Row } from "../model/row";
@@ -36,6 +37,7 @@ export function NodeFacts({ row, node }: { row: Row; node: NodeDetail }) {
           ["Class", row.resourceClass],
           ["Traits", node.traits.join("\n")],
           ["Boot mode", node.boot_mode],
+          ["Deploy interface", leavesDisks(row) ? "fake: writes and erases no disk" : row.deployInterface],
           ["Ports", ports.map((port) => port.address).join("\n")],
           ["Retired", node.retired ? "yes" : ""],
         ]}
@@ -58,7 +60,7 @@ export function NodeFacts({ row, node }: { row: Row; node: NodeDetail }) {
           ["UUID", node.instance_uuid],
           ["Owner", row.owner],
           ["Lessee", node.lessee],
-          ["Image", node.instance_info.image_source],
+          [leavesDisks(row) ? "Image (not written)" : "Image", node.instance_info.image_source],
           ["Protected", node.protected ? "yes" : ""],
         ]}
       />

@@ -3,6 +3,7 @@
 
 // The unit tests of web/src/model. TestDashboardModel bundles this file and runs it in a browser.
 
+import "./actions";
 import "./filter";
 import "./fleet";
 import "./live";

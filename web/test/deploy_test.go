@@ -1,0 +1,37 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+)
+
+func TestANodeThatWritesNoDiskIsNotReportedAsInstalled(t *testing.T) {
+	s := newSite(t, 1).enroll(1, 1)
+	s.set("r1n1", "instance_info/image_source", "http://127.0.0.1:1/disk.raw")
+	p := browse(t, s.url()+"/ui/#node=r1n1")
+	p.sees(".facts div", `Deploy interface\s+fake: writes and erases no disk`)
+	p.sees(".facts dt", `^Image \(not written\)$`)
+
+	p.press("v")
+	p.click("Provide")
+	p.sees("dialog", "Nothing is erased on r1n1")
+	p.click("Provide")
+	p.sees("#provision", "^available$")
+
+	p.press("v")
+	p.click("Deploy")
+	p.sees("dialog", `Cannot install r1n1: the deploy interface is "fake"[^]*deploy_interface=direct`)
+	assert.Zero(t, eval[int](p, `$$("dialog [type=submit]").length`))
+	p.audit("deploy-refused")
+	p.click("Close")
+
+	s.set("r1n1", "deploy_interface", "direct")
+	p.sees(".facts div", `Deploy interface\s+direct`)
+	p.press("v")
+	p.click("Deploy")
+	p.sees("dialog", "overwrites the root disk")
+}
