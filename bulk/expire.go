@@ -11,7 +11,8 @@ import (
 	"ferrite/persistence"
 )
 
-// The oldest finished jobs expire early beyond these bounds, but never before their clients could read the results.
+// Beyond these bounds the oldest finished jobs of the projects that keep the most expire early, but never before their clients could read
+// the results.
 const (
 	maxKeptJobs  = 1000
 	maxKeptNodes = 1_000_000
@@ -23,10 +24,13 @@ const abandonedAfter = 10 * time.Minute
 
 // expired picks the jobs to delete from all jobs, which are sorted newest first.
 func expired(jobs []*inventory.Job, retention time.Duration, now time.Time) (out []*inventory.Job) {
-	nodes := 0
-	for i, j := range jobs {
+	mostJobs := fairShare(jobs, maxKeptJobs, func(*inventory.Job) int { return 1 })
+	mostNodes := fairShare(jobs, maxKeptNodes, func(j *inventory.Job) int { return j.Total })
+	kept, nodes := map[string]int{}, map[string]int{} // by project
+	for _, j := range jobs {
 		keep := retention
-		if nodes += j.Total; i >= maxKeptJobs || nodes > maxKeptNodes {
+		kept[j.Project]++
+		if nodes[j.Project] += j.Total; kept[j.Project] > mostJobs || nodes[j.Project] > mostNodes {
 			keep = min(keep, minRetention)
 		}
 		if j.State == inventory.JobDeleting ||

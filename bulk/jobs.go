@@ -17,13 +17,12 @@ import (
 	"ferrite/persistence"
 )
 
-const (
-	maxActive = 32       // jobs that run at once in a cluster
-	bodyKey   = "secret" // the store seals the value under this key (node.SecretKey)
-)
+const bodyKey = "secret" // the store seals the value under this key (node.SecretKey)
 
 // Jobs is the collection of bulk jobs in the log. Refusals are *node.Error.
 type Jobs struct {
+	PerProject int // jobs that one project may run at once; 0 = as many as the system scope
+
 	store    persistence.Store
 	self     node.Owner
 	wake     chan struct{} // tells the runner that a job was created
@@ -110,8 +109,8 @@ func (s *Jobs) Create(ctx context.Context, job *inventory.Job, body string, targ
 	if _, err := s.load(job.UUID); err == nil {
 		return refuse(node.Exists, "A job with UUID %s already exists.", job.UUID)
 	}
-	if active := slices.DeleteFunc(s.all(), func(j *inventory.Job) bool { return !j.State.Active() }); len(active) >= maxActive {
-		return refuse(node.Conflict, "%d jobs are running, which is the limit: wait for one to finish, or cancel one.", len(active))
+	if err := s.admit(job.Project); err != nil {
+		return err
 	}
 	last, err := s.markRetried(job)
 	if err != nil {
