@@ -47,6 +47,7 @@ type Config struct {
 	state.Bounds    // outbox and disk
 	History         actors.HistoryLimit
 	JobRetention    time.Duration `setting:"bulk_job_retention"`
+	JobsPerProject  int           `setting:"bulk_jobs_per_project"`
 
 	Cluster *Cluster // nil = a lone conductor
 	// Waiting is called every few seconds with what is missing while startup waits for other conductors; it may be nil.
@@ -60,10 +61,11 @@ type Config struct {
 	UIPlace        []string     `setting:"ui_place"`        // see httpapi.Config.Place
 	VNC            httpapi.VNC
 	APILimits      httpapi.Limits // limits on the resources that clients can tie up
-	AuthStrategy   string         `setting:"auth_strategy"` // "noauth", "http_basic" or "keystone"
-	HtpasswdFile   string         `setting:"htpasswd_file"`
-	RolesFile      string         `setting:"roles_file"`
-	NetworkTraits  string         `setting:"trait_based_networking_config_file"`
+	Guards         httpapi.Guards
+	AuthStrategy   string `setting:"auth_strategy"` // "noauth", "http_basic" or "keystone"
+	HtpasswdFile   string `setting:"htpasswd_file"`
+	RolesFile      string `setting:"roles_file"`
+	NetworkTraits  string `setting:"trait_based_networking_config_file"`
 	Keystone       Keystone
 	PprofListen    string `setting:"pprof_listen"` // loopback host:port, "" = off
 

@@ -34,6 +34,7 @@ func (c *Conductor) makeAPI() error {
 	self := member{Hostname: c.cfg.Name, Group: c.cfg.Group, Drivers: c.cfg.Policy.HardwareTypes}
 	c.hardware.policy = c.cfg.Policy
 	c.jobs = bulk.NewJobs(&c.shelf, node.Owner{Name: c.cfg.Name, Incarnation: c.incarnation})
+	c.jobs.PerProject = c.cfg.JobsPerProject
 	c.resources = actors.Resources{Store: &c.shelf, Logger: c.log}
 	c.telling.inner.Store(&notify.Encoder{Host: c.cfg.Name, Level: c.cfg.NotificationLevel, Format: c.cfg.NotificationFormat, Topics: c.cfg.Topics})
 	api, err := c.cfg.newAPI(httpapi.Config{
@@ -47,7 +48,8 @@ func (c *Conductor) makeAPI() error {
 		Consoles: c.consoles, HasSerialLine: c.hardware.hasSerialLine, ConsoleAccess: c.cfg.ConsoleAccess,
 		Confirmed: c.confirmedAt, SensorHealth: c.sensorHealth,
 		Notifications: kept{&c.shelf, &c.telling}, Backups: &c.shelf, Secrets: c.keys, Cluster: admin.API(c.parts),
-		Joins: c.sponsor(), NetworkTraits: c.cfg.NetworkTraits,
+		Joins: c.sponsor(), NetworkTraits: c.cfg.NetworkTraits, Guards: &c.cfg.Guards,
+		AutoCleans: func(n *node.Node) bool { return c.fleet.AutoCleans(n) },
 	})
 	if err != nil {
 		return err

@@ -193,11 +193,14 @@ func heartbeat(r *request) error {
 	} else if ident == "" {
 		return invalid("Missing mandatory parameter: node_ident")
 	}
-	n, err := r.findNode(ident)
+	beat := node.Heartbeat{Callback: text["callback_url"], Version: text["agent_version"], Token: text["agent_token"], Certificate: text["agent_verify_ca"]}
+	n, err := r.agentsNode(ident, beat)
 	if err != nil {
 		return err
 	}
-	beat := node.Heartbeat{Callback: text["callback_url"], Version: text["agent_version"], Token: text["agent_token"], Certificate: text["agent_verify_ca"]}
+	if u.Scheme != "https" && r.s.cfg.Guards.AgentTLS {
+		return invalid("TLS is required by configuration: callback_url is no https URL. Use a ramdisk whose agent has TLS on, or set agent.require_tls to false.")
+	}
 	// With an open intent the owner may be about to wait for this heartbeat, so it gets it.
 	if news, err := beat.Check(n, time.Now()); err == nil && !news && n.Intent == nil {
 		r.unchanged = true
@@ -206,4 +209,18 @@ func heartbeat(r *request) error {
 	}
 	r.empty(http.StatusAccepted)
 	return nil
+}
+
+// agentsNode finds the node of a heartbeat. Where callers must sign in to see nodes, one without the token gets the same answer for every
+// name, and from the replica: the owner's refusals would show that the node exists.
+func (r *request) agentsNode(ident string, beat node.Heartbeat) (*node.Node, error) {
+	n, err := r.findNode(ident)
+	if !r.s.authenticates() {
+		return n, err
+	}
+	if err != nil {
+		n = &node.Node{} // it has no token
+	}
+	_, err = beat.Check(n, time.Now())
+	return n, err
 }

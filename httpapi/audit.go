@@ -16,15 +16,20 @@ func (s *Server) audit(r *request) {
 	if r.unchanged {
 		return
 	}
-	user := r.user
-	if user == "" {
-		user = "anonymous"
-	}
 	more, _ := r.ctx.UserValue(auditKey{}).([]any)
-	s.cfg.Audit.Info("audit", append([]any{
-		"user", user, "remote", r.ctx.RemoteAddr().String(), "method", r.method(), "path", r.path(),
+	r.auditLine(append([]any{
+		"method", r.method(), "path", r.path(),
 		"node", r.node, "status", r.ctx.Response.StatusCode(), "request_id", r.id, "global_request_id", r.global,
 	}, more...)...)
+}
+
+// auditLine logs what the caller did.
+func (r *request) auditLine(what ...any) {
+	line := []any{"user", orAnonymous(r.user)}
+	if r.userID != "" {
+		line = append(line, "user_id", r.userID)
+	}
+	r.s.cfg.Audit.Info("audit", append(append(line, "remote", r.ctx.RemoteAddr().String()), what...)...)
 }
 
 // auditKey is the key under which a request stores extra fields for its audit line.

@@ -39,7 +39,7 @@ func (s *Server) checkToken(r *request) (stop bool) {
 		r.fail(&plainError{status: http.StatusServiceUnavailable, text: "Keystone could not validate the token; the conductor's log says why. Try again later."})
 		return true
 	}
-	r.user, r.who = t.User, s.principalOf(t)
+	r.user, r.userID, r.who = t.User, t.UserID, s.principalOf(t)
 	if t.ProjectID != "" {
 		r.tell("project", t.ProjectID)
 	}

@@ -31,9 +31,9 @@ func writeBackup(r *request) error {
 	if err := r.operator(); err != nil {
 		return err
 	}
-	s, conn, id, user := r.s, r.ctx.Conn(), r.id, r.user
+	s, conn, id := r.s, r.ctx.Conn(), r.id
 	remote := r.ctx.RemoteAddr().String()
-	s.cfg.Audit.Info("audit", "user", orAnonymous(user), "remote", remote, "method", r.method(), "path", r.path(), "request_id", id)
+	r.auditLine("method", r.method(), "path", r.path(), "request_id", id)
 	r.ctx.Response.SetStatusCode(http.StatusOK)
 	r.ctx.Response.Header.SetContentType("application/octet-stream")
 	r.ctx.SetConnectionClose() // so that every client sees a truncated stream end

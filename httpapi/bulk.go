@@ -77,7 +77,7 @@ func retryJob(r *request) error {
 		return err
 	case !old.State.Finished():
 		return refuse(node.Conflict, "Job %s is %s: wait until it has finished, or cancel it.", old.UUID, old.State)
-	case (old.Spec.Verb == inventory.JobPatch || old.Spec.Verb == inventory.JobProvision) && (old.User != r.user || old.Project != r.who.Project):
+	case (old.Spec.Verb == inventory.JobPatch || old.Spec.Verb == inventory.JobProvision) && !r.created(old):
 		// The body is never shown, so another user would lend their rights to a request that they cannot read.
 		return refuse(node.Forbidden, "Only its creator may retry a %s job: create a new job.", old.Spec.Verb)
 	}
@@ -105,6 +105,17 @@ func retryJob(r *request) error {
 	return r.startJob(job, body, targets)
 }
 
+// created reports whether the caller is the creator of a job. Jobs of earlier versions and of http_basic users have a name only.
+func (r *request) created(job *inventory.Job) bool {
+	if job.Project != r.who.Project {
+		return false
+	}
+	if caller, _ := callerOf(job); caller.UserID != "" {
+		return caller.UserID == r.userID
+	}
+	return job.User == r.user
+}
+
 // jobArguments reads the body of a request that starts a job. It may have the options of every job and the given keys.
 func (r *request) jobArguments(keys ...string) (map[string]any, error) {
 	if err := r.allow(); err != nil {
@@ -126,7 +137,7 @@ func (r *request) prepareJob(job *inventory.Job, body string, args map[string]an
 		}
 		job.UUID = strings.ToLower(id)
 	}
-	caller, err := json.Marshal(r.who)
+	caller, err := json.Marshal(jobCaller{r.who, r.userID})
 	if err != nil {
 		return err
 	}

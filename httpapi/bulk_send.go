@@ -57,7 +57,7 @@ func (s *Server) jobRoute(spec inventory.JobSpec, nodeUUID string) (*route, stri
 // authorizeJob refuses a job that the caller could not run on any node. SendJobRequest checks each node.
 func (r *request) authorizeJob(spec inventory.JobSpec, body string) error {
 	single, _ := r.s.jobRoute(spec, "{node}")
-	rules := []*policy.Rule{single.rule}
+	rules := []*policy.Rule{r.s.rules.Of(single.rule)}
 	if spec.Verb == inventory.JobPatch {
 		ops, err := wire.Nodes.ParsePatch([]byte(body), wire.MaxMinor)
 		if err != nil {
@@ -73,12 +73,23 @@ func (r *request) authorizeJob(spec inventory.JobSpec, body string) error {
 	return nil
 }
 
+// jobCaller is what Job.Caller holds. The user's ID is in there because an earlier version keeps that text when it rewrites the job.
+type jobCaller struct {
+	policy.Principal
+	UserID string `json:",omitempty"`
+}
+
+func callerOf(job *inventory.Job) (c jobCaller, ok bool) {
+	ok = json.Unmarshal([]byte(job.Caller), &c) == nil
+	return c, ok
+}
+
 // creatorOf returns the principal that a job acts as. An http_basic user is looked up again, so that a lost role stops
 // the user's jobs. A Keystone token is not stored, so its roles stay as they were.
-func (s *Server) creatorOf(job *inventory.Job) (who policy.Principal) {
-	switch {
-	case s.auth == nil && json.Unmarshal([]byte(job.Caller), &who) == nil:
-		return who
+func (s *Server) creatorOf(job *inventory.Job) policy.Principal {
+	switch caller, ok := callerOf(job); {
+	case s.auth == nil && ok:
+		return caller.Principal
 	case s.auth != nil && s.auth.knows(job.User):
 		return s.roles.of(job.User)
 	default:
@@ -89,9 +100,10 @@ func (s *Server) creatorOf(job *inventory.Job) (who policy.Principal) {
 // SendJobRequest sends a job's request to one node through the policy, the handler and the audit log of the single
 // request, at the newest microversion (J4). It returns the status and, for a refusal, its text.
 func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body, nodeUUID string, ticket node.Ticket) (status int, text string) {
+	caller, _ := callerOf(job)
 	r := &request{
 		s: s, ctx: &fasthttp.RequestCtx{}, params: []string{nodeUUID}, version: wire.Version{Minor: wire.MaxMinor},
-		id: job.RequestID, global: job.RequestID, user: job.User, who: s.creatorOf(job),
+		id: job.RequestID, global: job.RequestID, user: job.User, userID: caller.UserID, who: s.creatorOf(job),
 		job: &jobCall{ctx: ctx, ticket: ticket, dryRun: job.Spec.DryRun},
 	}
 	defer func() {

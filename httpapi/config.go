@@ -13,6 +13,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/httpapi/wire"
+	"ferrite/internal/config"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -152,6 +153,10 @@ type Config struct {
 	CommandWait    time.Duration // how long a change may take, BMC calls included; 0 = 90 s
 	StaleAfter     time.Duration // reads are served stale once the leader has been silent this long (R4); 0 = 10 s
 	Limits         Limits        // on the resources that clients can consume
+	Guards         *Guards       // nil = the defaults of their settings
+
+	// AutoCleans reports whether the settings have a node cleaned automatically; nil = they do.
+	AutoCleans func(*node.Node) bool
 }
 
 func (c Config) withDefaults() Config {
@@ -173,6 +178,9 @@ func (c Config) withDefaults() Config {
 	}
 	if c.StaleAfter <= 0 {
 		c.StaleAfter = 10 * time.Second
+	}
+	if c.Guards == nil {
+		c.Guards = new(config.Defaults(Guards{}))
 	}
 	c.Limits = c.Limits.withDefaults()
 	return c

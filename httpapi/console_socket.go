@@ -4,7 +4,6 @@
 package httpapi
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -47,18 +46,17 @@ func (r *request) startConsoleSocket(n *node.Node, a stream.Attachment) error {
 	if err != nil {
 		return err
 	}
-	s := r.s
-	if err := s.pacer.join(); err != nil { // viewers share the connections of watches
+	s, project := r.s, r.who.Project
+	if err := s.pacer.join(project); err != nil { // viewers share the connections of watches
 		return err
 	}
 	c := &consoleSocket{s: s, conn: r.ctx.Conn(), steal: a.Mode == stream.Steal, reauthorize: r.reauthorizer(n)}
 	if c.viewer, err = s.cfg.Consoles.Attach(a); err != nil {
-		s.pacer.leave()
+		s.pacer.leave(project)
 		return err
 	}
-	s.cfg.Audit.Info("audit", "user", cmp.Or(r.user, "anonymous"), "remote", r.ctx.RemoteAddr().String(), "node", n.UUID,
-		"request_id", r.id, "action", "console attach", "mode", a.Mode)
-	release := func() { c.viewer.Close(); s.pacer.leave() }
+	r.auditLine("node", n.UUID, "request_id", r.id, "action", "console attach", "mode", a.Mode)
+	release := func() { c.viewer.Close(); s.pacer.leave(project) }
 	dropped := time.AfterFunc(s.limits.Load().WriteTimeout+time.Minute, release) // see Server.hijack
 	r.ctx.HijackSetNoResponse(true)
 	r.ctx.Hijack(func(buffered net.Conn) {

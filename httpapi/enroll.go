@@ -110,7 +110,7 @@ func (r *request) subrequest(method, path string, body map[string]any) (nodeUUID
 	if err != nil {
 		return "", err
 	}
-	sub := &request{s: r.s, ctx: &fasthttp.RequestCtx{}, version: wire.Version{Minor: wire.MaxMinor}, id: r.id, global: r.global, user: r.user, who: r.who}
+	sub := &request{s: r.s, ctx: &fasthttp.RequestCtx{}, version: wire.Version{Minor: wire.MaxMinor}, id: r.id, global: r.global, user: r.user, userID: r.userID, who: r.who}
 	sub.ctx.Init(&fasthttp.Request{}, r.ctx.RemoteAddr(), nil)
 	sub.ctx.Request.Header.SetMethod(method)
 	sub.ctx.Request.SetRequestURI("/v1" + path)

@@ -30,7 +30,7 @@ func (s *Server) Handler(ctx *fasthttp.RequestCtx) {
 	if r.conn = ours(ctx.Conn()); r.conn != nil {
 		s.gate.works(r.conn)
 	}
-	r.ctx, r.route, r.user, r.node, r.params = ctx, nil, "", "", r.params[:0]
+	r.ctx, r.route, r.user, r.userID, r.node, r.params = ctx, nil, "", "", "", r.params[:0]
 	r.version, r.unchanged = wire.Version{Minor: wire.MinMinor}, false
 	r.id = newRequestID()
 	r.global = callersID(&ctx.Request.Header, r.id)
@@ -116,6 +116,9 @@ func (s *Server) answer(r *request) error {
 	}
 	if len(segs) == 0 {
 		return s.v1Document(r)
+	}
+	if err := s.refuseAgents(segs[0]); err != nil {
+		return err
 	}
 	t, err := s.match(r, segs)
 	if err != nil {

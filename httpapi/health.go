@@ -41,7 +41,9 @@ func (s *Server) internal(ctx *fasthttp.RequestCtx) bool {
 		if s.metrics == nil || s.checkHost(ctx) != nil {
 			return false
 		}
-		s.metrics(ctx)
+		if string(ctx.URI().PathOriginal()) == "/metrics" || s.admitScraper(ctx) {
+			s.metrics(ctx)
+		}
 	default:
 		return s.serveDashboard(ctx)
 	}

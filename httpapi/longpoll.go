@@ -51,10 +51,14 @@ func (s *Server) longPoll(r *request) error {
 	if len(r.ctx.Request.Header.Peek("If-None-Match")) > 0 && !r.clientHasAnswer() {
 		return nil
 	}
-	if err := s.pacer.join(); err != nil {
+	project := r.who.Project
+	if r.user == "" && s.authenticates() { // a public route: its callers must not take the places of the system scope
+		project = "anonymous callers"
+	}
+	if err := s.pacer.join(project); err != nil {
 		return err
 	}
-	defer s.pacer.leave()
+	defer s.pacer.leave(project)
 	ctx, cancel := context.WithTimeout(s.life, time.Duration(seconds)*time.Second)
 	defer cancel()
 	tag, sum := r.validator.tag, xxhash.Sum64(r.ctx.Response.Body())

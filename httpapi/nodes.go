@@ -135,12 +135,17 @@ func patchNode(r *request) error {
 
 // update applies ops to n and hands the result to its owner.
 func (r *request) update(n *node.Node, ops []wire.Op, reset bool) (*node.Node, error) {
-	if err := authorizePatch(r.who, n, ops); err != nil {
+	if err := r.authorizePatch(n, ops); err != nil {
 		return nil, err
 	}
 	m, err := wire.PatchNode(n, ops, r.minor())
 	if err != nil {
 		return nil, err
+	}
+	if slices.Contains(m.Changed, "driver_info") {
+		if err := r.guardBMCAddress(n.DriverInfo, m.Want.DriverInfo); err != nil {
+			return nil, err
+		}
 	}
 	m.ResetInterfaces = reset
 	if !slices.Contains(m.Changed, "chassis_uuid") && !slices.Contains(m.Changed, "parent_node") {

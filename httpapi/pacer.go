@@ -43,10 +43,12 @@ type pacer struct {
 	mu      sync.Mutex // guards the fields below
 	waiters int
 	running bool
+	shares  waiterShares
 }
 
-// join admits a waiter, which must call leave. A quarter of the connections stays free for other requests.
-func (p *pacer) join() error {
+// join admits a waiter of a project ("" = of the system scope), which must call leave. A quarter of the connections stays free for other
+// requests.
+func (p *pacer) join(project string) error {
 	limit := p.s.limits.Load().Connections * 3 / 4
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -55,6 +57,9 @@ func (p *pacer) join() error {
 			status: http.StatusServiceUnavailable, reason: refusedBusy,
 			text: "Too many watches and waiting requests: wanted at most " + strconv.Itoa(limit) + ", three quarters of api.max_connections. Ask another conductor, or try again later.",
 		}
+	}
+	if err := p.shares.take(project, limit); err != nil {
+		return err
 	}
 	p.waiters++
 	if !p.running {
@@ -65,10 +70,11 @@ func (p *pacer) join() error {
 	return nil
 }
 
-func (p *pacer) leave() {
+func (p *pacer) leave(project string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.waiters--
+	p.shares.release(project)
 }
 
 func (p *pacer) count() int {

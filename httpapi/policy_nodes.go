@@ -13,7 +13,7 @@ import (
 	"ferrite/policy"
 )
 
-// admitNode makes the caller's project the owner of a node that it enrolls.
+// admitNode makes the caller's project the owner of a node that it enrolls, and refuses the values that a patch would be refused.
 func (r *request) admitNode(n *node.Node) error {
 	if r.who.System {
 		return nil
@@ -22,11 +22,27 @@ func (r *request) admitNode(n *node.Node) error {
 	if n.PlacedOwner != r.who.Project {
 		return invalid("Cannot create a node with owner %s: wanted the token's project, %s, or no owner.", n.PlacedOwner, r.who.Project)
 	}
-	if n.ParentNode != "" { // a child switches its parent on
-		return r.require(policy.ForNodeField("parent_node"), targetOf(n))
+	for _, field := range []struct {
+		set  bool
+		rule *policy.Rule
+	}{
+		{n.ParentNode != "", policy.ForNodeField("parent_node")}, // a child switches its parent on
+		{n.ChassisUUID != "", policy.ForNodeField("chassis_uuid")},
+		{n.Shard != "", policy.ForNodeField("shard")},
+		{n.DisablePowerOff, policy.ForNodeField("disable_power_off")},
+		{n.AutomatedClean != nil && !*n.AutomatedClean, disableCleaning},
+	} {
+		if err := r.require(field.rule, targetOf(n)); field.set && err != nil {
+			return err
+		}
 	}
-	return nil
+	if n.ConductorGroup != "" && !r.mayAddress() { // otherwise it is allowed: a site may have no conductor outside a group
+		return addressRefused("conductor_group")
+	}
+	return r.guardBMCAddress(nil, n.DriverInfo)
 }
+
+var disableCleaning = policy.Must("node:disable_cleaning")
 
 // patchRules returns the rules that guard a patch of any node.
 func patchRules(ops []wire.Op) []*policy.Rule {
@@ -38,7 +54,7 @@ func patchRules(ops []wire.Op) []*policy.Rule {
 		rule := policy.ForNodeField(op.Parts[0])
 		if op.Parts[0] == "automated_clean" && op.Value != nil {
 			if on, _ := wire.ParseBool("automated_clean", op.Value); !on {
-				rule = policy.Must("node:disable_cleaning")
+				rule = disableCleaning
 			}
 		}
 		if !slices.Contains(rules, rule) {
@@ -50,12 +66,16 @@ func patchRules(ops []wire.Op) []*policy.Rule {
 
 // authorizePatch checks a patch field by field. It runs before the patch is applied, whose errors reveal the keys of redacted
 // fields.
-func authorizePatch(who policy.Principal, n *node.Node, ops []wire.Op) error {
+func (r *request) authorizePatch(n *node.Node, ops []wire.Op) error {
+	who := r.who
 	if who.Unrestricted() {
 		return nil
 	}
-	t := targetOf(n)
-	for _, rule := range patchRules(ops) {
+	t, rules := targetOf(n), patchRules(ops)
+	if r.liftsCleaning(n, ops) {
+		rules = append(rules, disableCleaning)
+	}
+	for _, rule := range rules {
 		if !rule.Allows(who, t) {
 			return denied(rule, who.Position(t))
 		}
@@ -64,6 +84,19 @@ func authorizePatch(who policy.Principal, n *node.Node, ops []wire.Op) error {
 		}
 	}
 	return nil
+}
+
+// liftsCleaning reports whether a patch removes "automated_clean: true" where that counts as disabling it: for a project, and for
+// everybody if the settings would then leave the node uncleaned.
+func (r *request) liftsCleaning(n *node.Node, ops []wire.Op) bool {
+	removes := slices.ContainsFunc(ops, func(op wire.Op) bool {
+		return op.Parts[0] == "automated_clean" && (op.Op == "remove" || op.Value == nil)
+	})
+	if !removes || n.AutomatedClean == nil || !*n.AutomatedClean {
+		return false
+	}
+	cleans := r.s.cfg.AutoCleans
+	return !r.who.System || cleans != nil && !cleans(&node.Node{})
 }
 
 // authorizeSteps keeps callers from running a vendor method as a step that they may not call directly.

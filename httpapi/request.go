@@ -30,6 +30,7 @@ type request struct {
 	id      string   // "req-UUID", of the answer
 	global  string   // the caller's own request ID, else id; the request's effects carry it
 	user    string   // the authenticated user, "" = none
+	userID  string   // the user's ID in Keystone, where names are unique only within a domain; "" = it has none
 	node    string   // UUID of the node that the request is about, for the audit line
 	base    string   // "http://host:6385"
 	query   []pair   // decoded, in order; read by parseQuery

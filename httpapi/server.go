@@ -94,7 +94,9 @@ func New(cfg Config) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.rules = rules
+	if s.rules = rules; !s.cfg.Guards.OwnNodes {
+		s.rules.ReserveEnrollment()
+	}
 	s.gate = newGate(s.cfg, &s.limits)
 	s.take(s.cfg.Limits)
 	s.requests.New = func() any { return &request{s: s} }

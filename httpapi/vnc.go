@@ -43,8 +43,7 @@ func (r *request) vncInfo(n *node.Node) map[string]any {
 }
 
 func (r *request) auditVNC(n *node.Node, action string, mayWrite bool) {
-	r.s.cfg.Audit.Info("audit", "user", cmp.Or(r.user, "anonymous"), "remote", r.ctx.RemoteAddr().String(), "node", n.UUID,
-		"request_id", r.id, "action", action, "may_write", mayWrite)
+	r.auditLine("node", n.UUID, "request_id", r.id, "action", action, "may_write", mayWrite)
 }
 
 // checkVNCToken returns the node that a token opens now, or nil.
@@ -85,5 +84,5 @@ func openVNC(r *request) error {
 	r.auditVNC(n, "vnc attach", mayWrite)
 	v := &vncSocket{s: r.s, conn: r.ctx.Conn(), token: token, readOnly: !mayWrite, greeting: greeting}
 	v.node.Store(n)
-	return r.s.hijack(r.ctx, v.serve)
+	return r.s.hijack(r.ctx, n.PlacedOwner, v.serve)
 }

@@ -70,7 +70,7 @@ func watchChanges(r *request) error {
 	if w.failure = r.s.checkHeld(t, from); w.failure != nil && !r.wantsWebSocket() {
 		return w.failure
 	}
-	return r.s.hijack(r.ctx, w.serve)
+	return r.s.hijack(r.ctx, r.who.Project, w.serve)
 }
 
 // watchStart is the revision after which a watch begins. An EventSource resumes by Last-Event-ID and keeps its first URL.

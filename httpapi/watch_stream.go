@@ -36,17 +36,17 @@ type watchStream struct {
 	conn    net.Conn
 }
 
-// hijack takes the connection over once the handler has returned, and counts it as a watch.
-func (s *Server) hijack(ctx *fasthttp.RequestCtx, serve func(buffered net.Conn)) error {
-	if err := s.pacer.join(); err != nil {
+// hijack takes the connection over once the handler has returned, and counts it as a watch of a project, "" = of the system scope.
+func (s *Server) hijack(ctx *fasthttp.RequestCtx, project string, serve func(buffered net.Conn)) error {
+	if err := s.pacer.join(project); err != nil {
 		return err
 	}
 	// fasthttp silently drops the hijack when the connection breaks first.
-	dropped := time.AfterFunc(s.limits.Load().WriteTimeout+time.Minute, s.pacer.leave)
+	dropped := time.AfterFunc(s.limits.Load().WriteTimeout+time.Minute, func() { s.pacer.leave(project) })
 	ctx.HijackSetNoResponse(true)
 	ctx.Hijack(func(buffered net.Conn) {
 		if dropped.Stop() {
-			defer s.pacer.leave()
+			defer s.pacer.leave(project)
 			serve(buffered)
 		}
 	})

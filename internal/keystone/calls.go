@@ -119,7 +119,7 @@ func parseToken(data []byte) (Token, error) {
 	if json.Unmarshal(data, &answer) != nil || a.User.Name == "" || a.ExpiresAt.IsZero() {
 		return Token{}, errors.New("the answer describes no token: wanted Identity API v3 at keystone_authtoken.auth_url")
 	}
-	t := Token{User: a.User.Name, System: a.System.All, ProjectID: a.Project.ID, Project: a.Project.Name, Expires: a.ExpiresAt}
+	t := Token{User: a.User.Name, UserID: a.User.ID, System: a.System.All, ProjectID: a.Project.ID, Project: a.Project.Name, Expires: a.ExpiresAt}
 	if a.Project.Domain != nil {
 		t.domain = a.Project.Domain.ID
 	}

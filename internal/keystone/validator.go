@@ -30,7 +30,7 @@ const (
 
 // Token is what Keystone says about a valid token.
 type Token struct {
-	User               string
+	User, UserID       string // the name is unique only within a domain
 	Roles              []string
 	System             bool   // scoped to the whole system
 	ProjectID, Project string // "" = not scoped to a project

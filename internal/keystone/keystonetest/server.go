@@ -31,6 +31,7 @@ type Server struct {
 
 type grant struct {
 	user    string
+	domain  string // of the user, "" = the default one
 	scoped  bool
 	expires time.Time
 }
@@ -65,6 +66,15 @@ func Start(t testing.TB) *Server {
 // Token issues a token that lasts an hour. A user without "@" gets an unscoped one.
 func (s *Server) Token(user string) string { return s.issue(user, strings.Contains(user, "@")) }
 
+// Namesake issues a token for another user with the same name and roles, in another domain. That user's ID is DOMAIN-id.
+func (s *Server) Namesake(user, domain string) string {
+	token := s.Token(user)
+	g, _ := s.find(token)
+	g.domain = domain
+	s.tokens.Store(token, g)
+	return token
+}
+
 // Revoke revokes all tokens of a user.
 func (s *Server) Revoke(user string) {
 	for token, g := range s.tokens.Range {
@@ -76,7 +86,7 @@ func (s *Server) Revoke(user string) {
 
 func (s *Server) issue(user string, scoped bool) string {
 	token := "gAAAAA" + rand.Text()
-	s.tokens.Store(token, grant{user, scoped, time.Now().Add(time.Hour)})
+	s.tokens.Store(token, grant{user: user, scoped: scoped, expires: time.Now().Add(time.Hour)})
 	return token
 }
 
@@ -140,6 +150,9 @@ func (s *Server) describe(w http.ResponseWriter, status int, token string) {
 		return object{"id": name + "-id", "name": name, "domain": object{"id": "default", "name": "Default"}}
 	}
 	body := object{"methods": []string{"password"}, "user": named(g.user), "expires_at": g.expires.UTC().Format("2006-01-02T15:04:05.000000Z")}
+	if g.domain != "" {
+		body["user"] = object{"id": g.domain + "-id", "name": g.user, "domain": object{"id": g.domain, "name": g.domain}}
+	}
 	if role, home, _ := strings.Cut(g.user, "@"); g.scoped {
 		body["roles"] = implied(role)
 		body["catalog"] = []object{service("identity", s.URL+"/v3"), service("baremetal", s.BareMetal.Load())}

@@ -1,0 +1,88 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import (
+	"net/http"
+	"reflect"
+	"strings"
+
+	"github.com/valyala/fasthttp"
+
+	"ferrite/inventory"
+	"ferrite/node"
+	"ferrite/policy"
+)
+
+// Guards are the restrictions that a site may add to the policy. Their defaults restrict nothing.
+type Guards struct {
+	AgentTLS         bool `setting:"agent.require_tls"`
+	RamdiskEndpoints bool `setting:"api.enable_ramdisk_endpoints"`
+	OwnNodes         bool `setting:"api.project_admin_can_manage_own_nodes"`
+	OwnAddresses     bool `setting:"api.project_can_set_addresses"`
+	PublicSensors    bool `setting:"api.public_sensor_metrics"`
+}
+
+// refuseAgents closes the agents' routes where api.enable_ramdisk_endpoints is off.
+func (s *Server) refuseAgents(resource string) error {
+	if resource = strings.TrimSuffix(resource, ".json"); s.cfg.Guards.RamdiskEndpoints || !ofAgents[resource] {
+		return nil
+	}
+	return refuse(node.Forbidden, "Access was denied to the following resource: /v1/%s. This conductor does not serve agents "+
+		"(api.enable_ramdisk_endpoints is false): set agent_api_url to one that does.", resource)
+}
+
+// mayAddress reports whether the caller may say which machine a record stands for.
+func (r *request) mayAddress() bool { return r.who.System || r.s.cfg.Guards.OwnAddresses }
+
+func addressRefused(field string) error {
+	return refuse(node.Forbidden, "A project may not set %s (api.project_can_set_addresses is false): ask an operator to set it.", field)
+}
+
+// guardBMCAddress keeps a project from pointing its node at a BMC of its choice. The answer does not depend on other nodes, so it
+// reveals no address.
+func (r *request) guardBMCAddress(old, next map[string]any) error {
+	if r.mayAddress() {
+		return nil
+	}
+	for _, key := range r.s.cfg.Hardware.Drivers().AddressKeys() {
+		if !reflect.DeepEqual(old[key], next[key]) {
+			return addressRefused("driver_info." + key)
+		}
+	}
+	return nil
+}
+
+// guardMAC keeps a project from claiming a network card, by which a booting machine would be taken for its node. x is the resource
+// that m creates or changes.
+func (r *request) guardMAC(x any, m node.Msg) error {
+	claims := false
+	switch m := m.(type) {
+	case inventory.Create[inventory.Port]:
+		claims = true
+	case inventory.Update[inventory.Port]:
+		old, _ := x.(*inventory.Port)
+		claims = m.Want.Address != old.Address
+	}
+	if claims && !r.mayAddress() {
+		return addressRefused("the address of a port")
+	}
+	return nil
+}
+
+// admitScraper reports whether a request may read /metrics/sensors, which names the nodes of all projects. If not, it is answered.
+func (s *Server) admitScraper(ctx *fasthttp.RequestCtx) bool {
+	if s.cfg.Guards.PublicSensors {
+		return true
+	}
+	r := &request{s: s, ctx: ctx, base: s.base(ctx)}
+	if stop := s.authenticate(r, false); stop {
+		return false
+	}
+	if err := r.require(policy.Must("node:sensors:get"), policy.Target{}); err != nil {
+		ctx.Error("/metrics/sensors shows the nodes of all projects: wanted a system reader, found "+r.who.String()+".\n", http.StatusForbidden)
+		return false
+	}
+	return true
+}
