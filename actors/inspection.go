@@ -113,7 +113,7 @@ func (a *nodeActor) portChanges(ports []*inventory.Port, result *inventory.Inspe
 			taken = append(taken, p.Address)
 			continue
 		}
-		p.UUID = uuid.NewString()
+		p.UUID, result.Created = uuid.NewString(), append(result.Created, p.Address)
 		changes = append(changes, inventory.Create[inventory.Port]{New: p})
 	}
 	if len(taken) > 0 {

@@ -17,6 +17,8 @@ type Inspection struct {
 	NICs         []NIC             // each gets a port unless it has one
 	Inventory    map[string]any    // JSON values in the agent's layout; nil = nothing to store
 	PluginData   map[string]any    // JSON values
+	Missing      []string          // parts that could not be read, each with the reason
+	PortsOnly    bool              // it only prepares an inspection by the agent: NICs get ports, and no rule runs
 }
 
 // NIC is a network card that an inspection found.
@@ -44,6 +46,7 @@ type Findings struct {
 	Changed  []string         // wire names of the changed fields
 	Log      []string         // for the node's history
 	Webhooks []map[string]any // arguments of the api-call actions, in order
+	Created  []any            // MAC addresses of the new ports
 	Records  any              // ports and inventory in the caller's form; the rules only pass them on
 }
 
@@ -55,6 +58,19 @@ const (
 	StepWebhook = "api-call"
 	WebhookArgs = "secret"
 )
+
+// StepListCards is the step in which a management driver reads the machine's network cards from the BMC.
+const StepListCards = "list_network_cards"
+
+var listCards = StepSpec{Interface: "management", Step: StepListCards, Kept: true}
+
+// forPorts is the argument of a power_off that runs listCards instead. An older conductor that takes the inspection over would fail
+// on a step that it does not know; this one it takes for the power-off with which the boot begins anyway.
+const forPorts = "for_ports"
+
+// PreCreatedPorts is the key in driver_internal_info that lists the addresses whose ports were created from the BMC's list and still
+// await the agent's inventory.
+const PreCreatedPorts = "pre_created_ports"
 
 // Inspects reports whether the machine's agent is to send an inventory.
 func (n *Node) Inspects() bool {
@@ -159,6 +175,23 @@ func (s *step) acceptFindings(i *Intent) error {
 	for _, args := range f.Webhooks {
 		i.Steps = append(slices.Clone(i.Steps), StepSpec{Step: StepWebhook, Args: map[string]any{WebhookArgs: args}})
 	}
+	s.n.DriverInternalInfo = Without(s.n.DriverInternalInfo, PreCreatedPorts)
 	i.Inventoried, s.d.Findings = true, f
 	return nil
+}
+
+// acceptPorts stores the ports for the cards that a BMC has listed. The agent can do without them, so a failure is only noted.
+func (s *step) acceptPorts() {
+	f := s.env.Facts.Findings
+	if f.Err != "" {
+		s.history(inspection.history, "No ports were created from the BMC's list of network cards: "+f.Err, true)
+		return
+	}
+	for _, line := range f.Log {
+		s.history(inspection.history, line, false)
+	}
+	if len(f.Created) > 0 {
+		s.n.DriverInternalInfo = With(s.n.DriverInternalInfo, PreCreatedPorts, f.Created)
+	}
+	s.d.Findings = f
 }

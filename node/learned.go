@@ -38,6 +38,10 @@ func (s *step) learn(l *Learned) error {
 		s.learnRAID(l.RaidConfig)
 	}
 	if l.Inspection != nil && s.env.Facts.Findings != nil {
+		if l.Inspection.PortsOnly {
+			s.acceptPorts()
+			return nil
+		}
 		return s.acceptFindings(n.Intent)
 	}
 	if i := n.Intent; len(i.Steps) > 0 && i.Steps[0].Step == StepPlan {

@@ -101,6 +101,9 @@ func (i *Intent) networkParts(st StepSpec) []part {
 	if i.Netboot && (st.Step == stepBack || st.is("deploy", "deploy")) {
 		return bootFromNetwork
 	}
+	if st.Args[forPorts] == true && i.Verb == VerbInspect {
+		return []part{{name: "list the network cards", step: &listCards}}
+	}
 	if p, ok := builtIn[st.Step]; ok && !st.Agent {
 		if st.Reboot { // see keepAgent
 			return bootAgent

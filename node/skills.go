@@ -170,13 +170,28 @@ func (d Drivers) unbuilt(n *Node, kind string) string {
 	return kind + " interface " + strconv.Quote(n.Interfaces[kind]) + " is not built yet; wanted " + strings.Join(served, " or ") + "."
 }
 
+// howToEnable names the field to set, and the interfaces of a kind that work through an agent or through the node's BMC.
+func (d Drivers) howToEnable(n *Node, kind string) string {
+	var names []string
+	for _, name := range slices.Sorted(maps.Keys(d)) {
+		if slices.Contains(d[name].Kinds, kind) && (d[name].Agent || name == n.Interfaces["management"]) {
+			names = append(names, strconv.Quote(name))
+		}
+	}
+	if len(names) == 0 {
+		return "Set the node's " + kind + "_interface to another one."
+	}
+	return "Set the node's " + kind + "_interface to " + strings.Join(names, " or ") + "."
+}
+
 // runs reports why a flow cannot run through the node's interface of a kind, nil = it can.
 func (s *step) runs(op, kind string) error {
 	switch d := s.env.Facts.Drivers; {
 	case d.Serves(s.n, kind):
 		return nil
 	case Absent(s.n.Interfaces[kind]):
-		return refuse(op, s.n, Unsupported, "Driver %s does not support %s (disabled or not implemented).", s.n.Driver, kind)
+		return refuse(op, s.n, Unsupported, "Driver %s does not support %s (disabled or not implemented): its %s interface is %q. %s",
+			s.n.Driver, kind, kind, s.n.Interfaces[kind], d.howToEnable(s.n, kind))
 	default:
 		return refuse(op, s.n, Invalid, "%s", d.unbuilt(s.n, kind))
 	}

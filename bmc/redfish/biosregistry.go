@@ -34,7 +34,8 @@ func (m *machine) bios() (object, error) {
 // registry returns the descriptions of the BIOS attributes by name, as far as the BMC has them.
 func (m *machine) registry(bios object) map[string]object {
 	wanted, _, _ := strings.Cut(bios.Text("AttributeRegistry"), ".") // versions are spelled in several ways
-	list, _ := m.service("Registries")
+	root, _ := m.get(m.Root)
+	list, _ := m.collection(root.Link("Registries"))
 	paths := slices.DeleteFunc(list.Links("Members"), func(p string) bool { return wanted == "" || !strings.Contains(p, wanted) })
 	file, _ := m.optional(paths...)
 	entries := map[string]object{}

@@ -6,7 +6,7 @@ package redfish
 import (
 	"cmp"
 	"math"
-	"net"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -21,14 +21,20 @@ var architectures = map[string]string{
 	"PowerISA": "ppc64le", "RV64": "riscv64", "family x86": "x86_64", "family ARM": "aarch64",
 }
 
-// pick copies properties under the inventory's names; pairs are like "name=Id size=CapacityBytes".
+// Processors that name neither are known by their models.
+var (
+	armModel = regexp.MustCompile(`(?i)\b(armv[89]|aarch64|arm64|grace|neoverse|altra|ampereone)`)
+	x86Model = regexp.MustCompile(`(?i)\b(xeon|epyc)\b`)
+)
+
+// pick copies properties under the inventory's names; pairs are like "name=Id size=CapacityBytes". Texts lose their padding.
 func pick(o object, pairs string) map[string]any {
 	out := map[string]any{}
 	for pair := range strings.FieldsSeq(pairs) {
 		name, property, _ := strings.Cut(pair, "=")
 		if n, ok := o.Number(property); ok {
 			out[name] = n
-		} else if s := o.Text(property); s != "" {
+		} else if s := strings.TrimSpace(o.Text(property)); s != "" {
 			out[name] = s
 		}
 	}
@@ -43,123 +49,134 @@ func pickEach(all []object, pairs string) []any {
 	return out
 }
 
-// inspect reads the inventory from the BMC (spec redfish-driver.md section 10).
+func isAbsent(o object) bool { return o.Text("Status", "State") == "Absent" }
+
+// inspect reads the inventory from the BMC (spec redfish-driver.md section 10). A part that cannot be read sets no property.
 func (m *machine) inspect(object) (*node.Learned, error) {
+	s := &survey{machine: m}
 	x := &node.Inspection{Properties: map[string]any{}, Inventory: map[string]any{}, PluginData: map[string]any{}}
-	for _, read := range []func(*node.Inspection) error{m.inspectSystem, m.inspectProcessors, m.inspectDisks, m.inspectInterfaces} {
-		if err := read(x); err != nil {
-			return nil, err
-		}
+	for _, read := range []func(*node.Inspection){s.inspectSystem, s.inspectProcessors, s.inspectDisks, s.inspectInterfaces} {
+		read(x)
 	}
-	m.inspectExtras(x)
-	m.inspectDellSwitches(x)
+	if s.lost != nil {
+		return nil, s.lost
+	}
+	if s.inspectDevices(x); s.lost == nil {
+		m.inspectDellSwitches(x)
+	}
 	missing := slices.DeleteFunc([]string{"memory_mb", "cpu_arch"}, func(key string) bool { return x.Properties[key] != nil || m.node.Properties[key] != nil })
 	if len(missing) > 0 {
-		return nil, m.invalid("Failed to inspect hardware. Reason: Failed to discover the following properties: %s on node %s", strings.Join(missing, ", "), m.node.UUID)
+		advice := "Some BMCs show them only while the machine is on: switch it on, or set them in the node's properties, and inspect again."
+		return nil, m.invalid("Failed to inspect hardware. Reason: Failed to discover the following properties: %s on node %s. %s Missing: %s.",
+			strings.Join(missing, ", "), m.node.UUID, advice, strings.Join(s.gaps, "; "))
 	}
+	x.Missing = s.gaps
 	return &node.Learned{Inspection: x}, nil
 }
 
-func (m *machine) inspectSystem(x *node.Inspection) error {
-	if gib, _ := m.system.Number("MemorySummary", "TotalSystemMemoryGiB"); gib > 0 && gib < gibibyte {
+func (s *survey) inspectSystem(x *node.Inspection) {
+	if gib, _ := s.system.Number("MemorySummary", "TotalSystemMemoryGiB"); gib > 0 && gib < gibibyte {
 		x.Properties["memory_mb"] = math.Round(gib * 1024)
 		x.Inventory["memory"] = map[string]any{"physical_mb": x.Properties["memory_mb"]}
+	} else {
+		s.note("memory: the BMC shows no size")
 	}
 	pairs := "product_name=Model serial_number=SerialNumber manufacturer=Manufacturer system_uuid=UUID"
-	if m.node.Interfaces["inspect"] == idrac {
+	if s.node.Interfaces["inspect"] == idrac {
 		pairs += " serial_number=SKU" // the service tag
 	}
-	x.Inventory["system_vendor"] = pick(m.system, pairs)
-	mode, err := m.bootMode()
+	x.Inventory["system_vendor"] = pick(s.system, pairs)
+	var mode string
+	s.try("boot mode", func() (err error) { mode, err = s.bootMode(); return err })
 	if mode != "" {
 		x.Inventory["boot"] = map[string]any{"current_boot_mode": mode}
-		if !strings.Contains(text(m.node.Properties["capabilities"]), "boot_mode:") {
+		if !strings.Contains(text(s.node.Properties["capabilities"]), "boot_mode:") {
 			x.Capabilities = map[string]string{"boot_mode": mode}
 		}
 	}
-	return err
 }
 
-func (m *machine) inspectProcessors(x *node.Inspection) error {
-	all, err := m.members(m.system.Link("Processors"))
-	all = slices.DeleteFunc(all, func(p object) bool {
-		return cmp.Or(p.Text("ProcessorType"), "CPU") != "CPU" || p.Text("Status", "State") == "Absent"
+func (s *survey) inspectProcessors(x *node.Inspection) {
+	gaps, summary := len(s.gaps), s.system.Object("ProcessorSummary")
+	all := slices.DeleteFunc(s.list("processors", s.system.Link("Processors")), func(p object) bool {
+		return cmp.Or(p.Text("ProcessorType"), "CPU") != "CPU" || isAbsent(p)
 	})
-	if len(all) == 0 {
-		return err
-	}
-	cpu, threads := pick(all[0], "model_name=Model frequency=MaxSpeedMHz"), 0.0
-	for _, p := range all {
+	cpu, threads := pick(summary, "model_name=Model"), 0.0
+	for _, p := range slices.Backward(all) { // the first one has the last word
+		for key, v := range pick(p, "model_name=Model frequency=MaxSpeedMHz") {
+			cpu[key] = v
+		}
 		n, _ := p.Number("TotalThreads")
 		threads += min(max(n, 0), 1<<20)
 	}
-	if arch := cmp.Or(architectures[all[0].Text("InstructionSet")], architectures["family "+all[0].Text("ProcessorArchitecture")]); arch != "" {
-		cpu["architecture"], x.Properties["cpu_arch"] = arch, arch
+	if threads == 0 || len(s.gaps) > gaps { // the sum of some processors is not the count
+		threads, _ = summary.Number("LogicalProcessorCount")
 	}
-	cpu["count"], x.Inventory["cpu"] = threads, cpu
-	return nil
+	if threads > 0 {
+		cpu["count"] = threads
+	}
+	if arch := architecture(all, summary); arch != "" {
+		cpu["architecture"], x.Properties["cpu_arch"] = arch, arch
+	} else {
+		s.note("processors: the BMC shows no architecture")
+	}
+	if len(cpu) > 0 {
+		x.Inventory["cpu"] = cpu
+	}
 }
 
-// inspectDisks takes the smallest of each controller's first usable volume, or else drive, for the root disk.
-func (m *machine) inspectDisks(x *node.Inspection) error {
-	all, err := m.storage()
-	disks, controllers, root := []any{}, []any{}, int64(0)
-	for _, s := range all {
-		volumes, err := m.members(s.Link("Volumes"))
-		if err != nil {
-			return err
+// architecture returns the cpu_arch of a machine's processors; "" = unknown.
+func architecture(all []object, summary object) string {
+	models := summary.Text("Model")
+	for _, p := range all {
+		if arch := cmp.Or(architectures[p.Text("InstructionSet")], architectures["family "+p.Text("ProcessorArchitecture")]); arch != "" {
+			return arch
 		}
-		usable := slices.DeleteFunc(append(volumes, s.drives...), func(o object) bool { return capacity(o) < minRootDisk })
+		models += " " + p.Text("Model")
+	}
+	switch arm, x86 := armModel.MatchString(models), x86Model.MatchString(models); {
+	case arm == x86:
+		return ""
+	case arm:
+		return "aarch64"
+	default:
+		return "x86_64"
+	}
+}
+
+// inspectDisks takes the smallest of each controller's first usable volume, or else drive, for the root disk. A local_gb of 0 means
+// diskless, so it needs a running machine that shows controllers and nothing usable behind them.
+func (s *survey) inspectDisks(x *node.Inspection) {
+	var all []storage
+	complete := s.try("disks", func() (err error) { all, err = s.storage(); return err })
+	disks, controllers, root := []any{}, []any{}, int64(0)
+	diskless := s.system.Text("PowerState") == "On" && slices.ContainsFunc(all, func(st storage) bool {
+		return len(st.drives)+len(st.Objects("StorageControllers")) > 0
+	})
+	for _, st := range all {
+		var volumes []object
+		if !s.try("volumes", func() (err error) { volumes, err = s.members(st.Link("Volumes")); return err }) {
+			complete = false // the size of a drive says nothing about a volume on it
+		}
+		candidates := slices.Concat(volumes, st.drives)
+		diskless = diskless && !slices.ContainsFunc(candidates, func(o object) bool { return capacity(o) == 0 })
+		usable := slices.DeleteFunc(candidates, func(o object) bool { return capacity(o) < minRootDisk })
 		if len(usable) > 0 && (root == 0 || capacity(usable[0]) < root) {
 			root = capacity(usable[0])
 		}
-		c := pick(s.object, "id=Id name=Name")
-		c["storage_controllers"] = pickEach(s.Objects("StorageControllers"), "member_id=MemberId name=Name")
-		c["drives"] = pickEach(s.drives, "id=Id name=Name size=CapacityBytes media_type=MediaType protocol=Protocol model=Model serial_number=SerialNumber")
-		disks, controllers = append(disks, pickEach(s.drives, "name=Name size=CapacityBytes")...), append(controllers, c)
+		c := pick(st.object, "id=Id name=Name")
+		c["storage_controllers"] = pickEach(st.Objects("StorageControllers"), "member_id=MemberId name=Name")
+		c["drives"] = pickEach(st.drives, "id=Id name=Name size=CapacityBytes media_type=MediaType protocol=Protocol model=Model serial_number=SerialNumber")
+		disks, controllers = append(disks, pickEach(st.drives, "name=Name size=CapacityBytes")...), append(controllers, c)
 	}
 	x.Inventory["disks"], x.Inventory["storage_controllers"] = disks, controllers
-	x.Properties["local_gb"] = float64(max(root/gibibyte-1, 0))
-	return err
-}
-
-func (m *machine) inspectInterfaces(x *node.Inspection) error {
-	all, err := m.members(m.system.Link("EthernetInterfaces"))
-	interfaces, pxe := []any{}, m.dellPXEInterfaces()
-	for _, o := range all {
-		mac, _ := net.ParseMAC(cmp.Or(o.Text("MACAddress"), o.Text("PermanentMACAddress")))
-		if len(mac) != 6 || [6]byte(mac) == [6]byte{} {
-			continue
-		}
-		interfaces = append(interfaces, node.With(pick(o, "name=Id speed_mbps=SpeedMbps"), "mac_address", mac.String()))
-		if state := o.Text("Status", "State"); state != "Disabled" && state != "Absent" {
-			x.NICs = append(x.NICs, node.NIC{Address: mac.String(), PXE: permits(pxe, o.Text("Id"))})
-		}
-	}
-	x.Inventory["interfaces"] = interfaces
-	return err
-}
-
-// inspectExtras adds PCI devices and LLDP neighbours. Failures are ignored, because many BMCs have them only while the machine is on.
-func (m *machine) inspectExtras(x *node.Inspection) {
-	var functions []object
-	devices, _ := m.all(m.system.Links("PCIeDevices"))
-	for _, d := range devices {
-		more, _ := m.members(d.Link("PCIeFunctions"))
-		functions = append(functions, more...)
-	}
-	x.Inventory["pci_devices"] = pickEach(functions,
-		"class=ClassCode product_id=DeviceId vendor_id=VendorId subsystem_id=SubsystemId subsystem_vendor_id=SubsystemVendorId revision=RevisionId")
-	neighbours := map[string]any{}
-	adapters, _ := m.adapters()
-	for _, a := range adapters {
-		ports, _ := m.members(a.Link("Ports"))
-		for _, p := range ports {
-			lldp := pick(p.Object("Ethernet", "LLDPReceive"),
-				"switch_chassis_id=ChassisId switch_port_id=PortId switch_system_name=SystemName switch_system_description=SystemDescription switch_vlan_id=ManagementVlanId")
-			if len(lldp) > 0 {
-				neighbours[p.Text("Id")], x.PluginData["parsed_lldp"] = lldp, neighbours
-			}
-		}
+	switch {
+	case !complete:
+	case root > 0 || diskless:
+		x.Properties["local_gb"] = float64(max(root/gibibyte-1, 0))
+	case s.system.Text("PowerState") != "On":
+		s.note("disks: the BMC shows none while the machine is off; switch it on and inspect again")
+	default:
+		s.note("disks: the BMC shows none with a size")
 	}
 }

@@ -69,7 +69,11 @@ func (m *machine) subscriptions(object) (object, error) {
 	if err != nil {
 		return nil, err
 	}
-	return m.get(events.Link("Subscriptions"))
+	all, err := m.collection(events.Link("Subscriptions"))
+	if all == nil {
+		return nil, cmp.Or(err, m.unsupported("event subscriptions"))
+	}
+	return all, nil
 }
 
 // subscriptionPath looks the id up among the members, so that an id cannot name another resource.

@@ -6,6 +6,7 @@ package redfish
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"path"
 	"strings"
 
@@ -42,14 +43,30 @@ var (
 	}
 )
 
+// maxSensors bounds the sensors of one machine.
+const maxSensors = 2048
+
 func (k sensorKind) sensor(id string, o object) node.Sensor {
 	s := node.Sensor{
-		ID: id, Name: cmp.Or(o.Text("Name"), o.Text("FanName"), id), Type: k.name, Entity: o.Text("PhysicalContext"),
+		ID: id, Name: cmp.Or(strings.TrimSpace(cmp.Or(o.Text("Name"), o.Text("FanName"))), id), Type: k.name, Entity: o.Text("PhysicalContext"),
 		Status: sensorStatus[o.Text("Status", "Health")], Limits: map[string]float64{},
 	}
-	if s.Value, s.Known = o.Number(k.reading); s.Known {
-		s.Unit = cmp.Or(o.Text("ReadingUnits"), k.unit)
-	} else if s.Known = s.Status != "" && (k.reading == "" || s.Status != "ok"); !s.Known { // a broken part counts without a reading too
+	state := o.Text("Status", "State")
+	idle := state == "Absent" || state == "Disabled" || state == "UnavailableOffline"
+	if idle { // its reading is a placeholder, often 0
+		o = node.Without(o, k.reading)
+	}
+	value, measured := o.Number(k.reading)
+	switch {
+	case state == "Absent": // some BMCs call an empty socket critical
+		s.Status, s.Reason = "", "the part is absent"
+	case measured:
+		s.Value, s.Known, s.Unit = value, true, cmp.Or(o.Text("ReadingUnits"), k.unit)
+	case s.Status != "" && (k.reading == "" || s.Status != "ok"): // a broken part counts without a reading too
+		s.Known = true
+	case idle:
+		s.Reason = "its state is " + state
+	default:
 		s.Reason = "the BMC reports no value"
 	}
 	for property, name := range thresholds {
@@ -67,31 +84,78 @@ func (k sensorKind) sensor(id string, o object) node.Sensor {
 	return s
 }
 
-// Sensors reads fans, temperatures, power supplies and drives.
+// sensorSurvey is one reading of a machine's sensors.
+type sensorSurvey struct {
+	survey
+	all []node.Sensor
+	ids map[string]int // how often each type and id has been seen
+}
+
+// add names each object by a key and the suffix.
+func (s *sensorSurvey) add(k sensorKind, all []object, key, suffix string) {
+	for _, o := range all {
+		if len(s.all) == maxSensors {
+			s.note("the BMC has more than %d sensors", maxSensors)
+			return
+		}
+		name := cmp.Or(o.Text(key), o.Text("Name"), o.Text("FanName"))
+		id := k.name + name + suffix
+		if s.ids[id]++; s.ids[id] > 1 { // drives often share a name, and one would hide the others in the sensor data
+			name += fmt.Sprint("#", s.ids[id])
+		}
+		s.all = append(s.all, k.sensor(name+suffix, o))
+	}
+}
+
+// readChassis prefers Thermal and Power, which hold everything in two answers, to the resources that replace them.
+func (s *sensorSurvey) readChassis(chassis object) {
+	at, kind := "@"+chassis.Text("Id"), chassis.Text("ChassisType")
+	if (kind == "Component" || kind == "Module") && chassis.Link("Sensors") != "" && !hasPath(s.system.Links("Links", "Chassis"), chassis.Link()) {
+		// GPU machines have dozens of such parts. Their subsystems are empty, and would triple the requests.
+		chassis = node.Without(chassis, "ThermalSubsystem", "PowerSubsystem")
+	}
+	thermal := s.one("fans and temperatures", chassis.Link("Thermal"))
+	fans, temperatures := thermal.Objects("Fans"), thermal.Objects("Temperatures")
+	s.add(fanSensor, fans, "MemberId", at)
+	s.add(temperatureSensor, temperatures, "MemberId", at)
+	if len(fans)+len(temperatures) == 0 {
+		s.readSensors(chassis, at)
+	}
+	power := s.one("power supplies", chassis.Link("Power"))
+	supplies := power.Objects("PowerSupplies")
+	for _, o := range supplies {
+		if o["LastPowerOutputWatts"] == nil {
+			o["LastPowerOutputWatts"] = o["PowerOutputWatts"]
+		}
+	}
+	s.add(powerSensor, supplies, "MemberId", ":"+power.Text("Id")+at)
+	if len(supplies) == 0 {
+		s.readSupplies(chassis, at)
+	}
+}
+
+// Sensors reads the sensors of all the machine's chassis, and its drives.
 func (d driver) Sensors(ctx context.Context, n *node.Node) (node.Sensors, error) {
-	return query(ctx, d, n, "get sensors", func(m *machine) (out node.Sensors, _ error) {
-		chassis, chassisErr := m.chassis()
-		thermal, thermalErr := m.optional(chassis.Link("Thermal"))
-		power, powerErr := m.optional(chassis.Link("Power"))
-		storage, storageErr := m.storage()
-		for _, err := range []error{chassisErr, thermalErr, powerErr, storageErr} {
-			if err != nil {
-				out.Missing = append(out.Missing, err.Error())
+	return query(ctx, d, n, "get sensors", func(m *machine) (node.Sensors, error) {
+		s := &sensorSurvey{survey: survey{machine: m}, ids: map[string]int{}}
+		for _, chassis := range s.allChassis() {
+			s.readChassis(chassis)
+		}
+		if len(s.all)+len(s.gaps) == 0 {
+			s.note("the BMC shows no fan, temperature or power supply for this machine")
+		}
+		var subsystems []storage
+		s.try("drives", func() (err error) { subsystems, err = m.storage(); return err })
+		for _, st := range subsystems {
+			s.add(driveSensor, st.drives, "Name", ":"+st.Text("Id")+"@"+path.Base(m.system.Link()))
+		}
+		if s.lost != nil {
+			if len(s.all) == 0 {
+				return node.Sensors{}, s.lost
 			}
+			s.gaps = append(s.gaps, "the BMC has stopped answering, so the remaining sensors were not read")
 		}
-		add := func(k sensorKind, all []object, key, suffix string) {
-			for _, o := range all {
-				out.All = append(out.All, k.sensor(cmp.Or(o.Text(key), o.Text("Name"), o.Text("FanName"))+suffix, o))
-			}
-		}
-		at := "@" + chassis.Text("Id")
-		add(fanSensor, thermal.Objects("Fans"), "MemberId", at)
-		add(temperatureSensor, thermal.Objects("Temperatures"), "MemberId", at)
-		add(powerSensor, power.Objects("PowerSupplies"), "MemberId", ":"+power.Text("Id")+at)
-		for _, s := range storage {
-			add(driveSensor, s.drives, "Name", ":"+s.Text("Id")+"@"+path.Base(m.system.Link()))
-		}
-		out.Extra = map[string]string{"Manufacturer": m.system.Text("Manufacturer"), "Model": m.system.Text("Model"), "UUID": m.system.Text("UUID")}
-		return out, nil
+		extra := map[string]string{"Manufacturer": m.system.Text("Manufacturer"), "Model": m.system.Text("Model"), "UUID": m.system.Text("UUID")}
+		return node.Sensors{All: s.all, Missing: s.gaps, Extra: extra}, nil
 	})
 }

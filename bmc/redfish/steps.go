@@ -31,6 +31,7 @@ const imageArguments = "url checksum source wait"
 
 var steps = []step{
 	{name: "inspect.inspect_hardware", run: (*machine).inspect},
+	{name: "management." + node.StepListCards, run: (*machine).listNetworkCards, internal: true},
 
 	{name: "bios.apply_configuration", arguments: "settings", run: (*machine).applyBIOS, reboots: true},
 	{name: "bios.factory_reset", run: (*machine).resetBIOS, reboots: true},

@@ -62,8 +62,8 @@ func (c Config) Process(at inventory.Around, report node.Inspection, inBand bool
 	if err == nil && inBand {
 		err = r.runHooks()
 	}
-	if err == nil {
-		err = r.runRules(slices.Concat(c.BuiltIn, rules))
+	if err == nil && !report.PortsOnly {
+		err = r.runRules(slices.Concat(rules, c.BuiltIn))
 	}
 	if err == nil && r.inventory != nil {
 		err = r.store()
@@ -76,6 +76,14 @@ func (c Config) Process(at inventory.Around, report node.Inspection, inBand bool
 
 // merge takes over what a driver has worked out itself.
 func (r *run) merge(report node.Inspection) error {
+	var missing []any
+	for _, part := range report.Missing {
+		r.log("The inspection could not read " + part + ".")
+		missing = append(missing, printable(part))
+	}
+	if missing != nil {
+		r.plugin = node.With(r.plugin, "missing", missing)
+	}
 	for _, key := range slices.Sorted(maps.Keys(report.Properties)) {
 		if err := r.setProperty(key, report.Properties[key]); err != nil {
 			return err

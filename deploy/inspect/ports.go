@@ -24,7 +24,7 @@ type nic struct {
 
 func usableMAC(address string) (string, bool) {
 	mac, err := inventory.NormalizeMAC(address)
-	return mac, err == nil && mac != "00:00:00:00:00:00"
+	return mac, err == nil && !inventory.SharedMAC(mac)
 }
 
 // bootMAC reads the boot interface, which PXELINUX writes as 01-aa-bb-cc-dd-ee-ff; "" = unknown, as with virtual media.

@@ -19,61 +19,69 @@ type Fault string
 
 // The faults. Fault.Does describes them.
 const (
-	Closes          Fault = "closes"
-	Drops           Fault = "drops"
-	Drip            Fault = "drip"
-	Half            Fault = "half"
-	NoLength        Fault = "no-length"
-	Chunked         Fault = "chunked"
-	Gzip            Fault = "gzip"
-	Redirects       Fault = "redirects"
-	NewCertificate  Fault = "new-certificate"
-	ForgetsSessions Fault = "forgets-sessions"
-	Full            Fault = "full"
-	RejectsTokens   Fault = "rejects-tokens"
-	Lockout         Fault = "lockout"
-	Busy            Fault = "busy"
-	NoSelect        Fault = "no-select"
-	WrongETag       Fault = "wrong-etag"
-	NullPower       Fault = "null-power"
-	NoBoot          Fault = "no-boot"
-	InPOST          Fault = "in-post"
-	LateOn          Fault = "late-on"
-	Unlicensed      Fault = "unlicensed"
-	FanFailed       Fault = "fan-failed"
-	TaskVanishes    Fault = "task-vanishes"
-	TaskFails       Fault = "task-fails"
-	TaskStalls      Fault = "task-stalls"
-	SecondHand      Fault = "second-hand"
+	Closes           Fault = "closes"
+	Drops            Fault = "drops"
+	Drip             Fault = "drip"
+	Half             Fault = "half"
+	NoLength         Fault = "no-length"
+	Chunked          Fault = "chunked"
+	Gzip             Fault = "gzip"
+	Redirects        Fault = "redirects"
+	NewCertificate   Fault = "new-certificate"
+	ForgetsSessions  Fault = "forgets-sessions"
+	Full             Fault = "full"
+	RejectsTokens    Fault = "rejects-tokens"
+	Lockout          Fault = "lockout"
+	Busy             Fault = "busy"
+	NoSelect         Fault = "no-select"
+	WrongETag        Fault = "wrong-etag"
+	NullPower        Fault = "null-power"
+	NoBoot           Fault = "no-boot"
+	InPOST           Fault = "in-post"
+	LateOn           Fault = "late-on"
+	Unlicensed       Fault = "unlicensed"
+	FanFailed        Fault = "fan-failed"
+	TaskVanishes     Fault = "task-vanishes"
+	TaskFails        Fault = "task-fails"
+	TaskStalls       Fault = "task-stalls"
+	Paged            Fault = "paged"
+	Subsystems       Fault = "subsystems"
+	EmptySockets     Fault = "empty-sockets"
+	NoStorageLicense Fault = "no-storage-license"
+	SecondHand       Fault = "second-hand"
 )
 
 var faults = map[Fault]string{
-	Closes:          "closes the connection after each answer, and says so",
-	Drops:           "closes the connection after each answer without notice",
-	Drip:            "sends its answers in small pieces",
-	Half:            "breaks off in the middle of each answer",
-	NoLength:        "sends no Content-Length",
-	Chunked:         "sends its answers in chunks",
-	Gzip:            "compresses its answers unasked",
-	Redirects:       "redirects each GET to the path with a final slash",
-	NewCertificate:  "shows another certificate on each connection, and closes it after one answer",
-	ForgetsSessions: "forgets a session after one request",
-	Full:            "has no free session slot",
-	RejectsTokens:   "opens sessions and answers their tokens with 401",
-	Lockout:         "refuses all logins for a minute after three wrong ones",
-	Busy:            "answers every third request with 503 SYS518",
-	NoSelect:        "announces $select and refuses it",
-	WrongETag:       "refuses its own ETags in If-Match",
-	NullPower:       "reports PowerState null",
-	NoBoot:          "leaves Boot and Actions out for 8 s after a power command",
-	InPOST:          "refuses boot changes for 8 s after a power command",
-	LateOn:          "refuses power on for 8 s after power off",
-	Unlicensed:      "answers 403 for secure boot",
-	FanFailed:       "has a fan that stands still",
-	TaskVanishes:    "deletes a task when it ends",
-	TaskFails:       "fails each task",
-	TaskStalls:      "keeps its tasks running until the fault is removed",
-	SecondHand:      "Dell only: controller in HBA mode, a foreign and two non-RAID drives, PXE on the second card, LLDP only in Dell's form",
+	Closes:           "closes the connection after each answer, and says so",
+	Drops:            "closes the connection after each answer without notice",
+	Drip:             "sends its answers in small pieces",
+	Half:             "breaks off in the middle of each answer",
+	NoLength:         "sends no Content-Length",
+	Chunked:          "sends its answers in chunks",
+	Gzip:             "compresses its answers unasked",
+	Redirects:        "redirects each GET to the path with a final slash",
+	NewCertificate:   "shows another certificate on each connection, and closes it after one answer",
+	ForgetsSessions:  "forgets a session after one request",
+	Full:             "has no free session slot",
+	RejectsTokens:    "opens sessions and answers their tokens with 401",
+	Lockout:          "refuses all logins for a minute after three wrong ones",
+	Busy:             "answers every third request with 503 SYS518",
+	NoSelect:         "announces $select and refuses it",
+	WrongETag:        "refuses its own ETags in If-Match",
+	NullPower:        "reports PowerState null",
+	NoBoot:           "leaves Boot and Actions out for 8 s after a power command",
+	InPOST:           "refuses boot changes for 8 s after a power command",
+	LateOn:           "refuses power on for 8 s after power off",
+	Unlicensed:       "answers 403 for secure boot",
+	FanFailed:        "has a fan that stands still",
+	TaskVanishes:     "deletes a task when it ends",
+	TaskFails:        "fails each task",
+	TaskStalls:       "keeps its tasks running until the fault is removed",
+	Paged:            "lists one member a page, with a relative link to the next",
+	Subsystems:       "is an ARM machine that names no instruction set and has only the newer sensor resources, in two chassis",
+	EmptySockets:     "reports 0 degrees for an absent processor, and a VLAN for a port without an LLDP neighbour",
+	NoStorageLicense: "answers 403 for Storage",
+	SecondHand:       "Dell only: controller in HBA mode, a foreign and two non-RAID drives, PXE on the second card, LLDP only in Dell's form",
 }
 
 // Faults lists them all.

@@ -13,11 +13,12 @@ func (v *vendor) hardwareRoutes(r routes) {
 	r.static(root+"/Chassis", collection(v.chassis))
 	r.get(v.chassis, func(c *call) answer {
 		o := object{"ChassisType": "RackMount", "UUID": c.uuid(2), "Status": status(c.health())}
-		for _, name := range []string{"Thermal", "Power", "NetworkAdapters"} {
+		for _, name := range []string{"Thermal", "Power", "NetworkAdapters", "PCIeDevices"} {
 			o[name] = link(v.chassis + "/" + name)
 		}
 		return found(c.withLED(o))
 	})
+	v.subsystemRoutes(r)
 	r.patch(v.chassis, (*call).patchLED)
 	r.get(v.chassis+"/Thermal", (*call).thermal)
 	r.get(v.chassis+"/Power", func(c *call) answer {
@@ -36,13 +37,23 @@ func (v *vendor) hardwareRoutes(r routes) {
 		return all
 	})
 	r.list(v.system+"/EthernetInterfaces", func(c *call) []object {
-		return []object{
+		all := []object{
 			{"Id": "NIC1", "MACAddress": strings.ToUpper(c.s.fleet.MAC(c.index)), "SpeedMbps": 25000, "Status": status("OK")},
 			{"Id": "NIC2", "MACAddress": "", "Status": object{"State": "Disabled"}},
 		}
+		if v.name == "supermicro" { // the USB link to the BMC has this address in every machine
+			related := object{"HostInterface": link(v.manager + "/HostInterfaces/1")}
+			all = append(all, object{"Id": "ToManager", "MACAddress": "BE:3A:F2:B6:05:9F", "Status": status("OK"), "Links": related})
+		}
+		return all
 	})
 	functions := v.chassis + "/PCIeDevices/1/PCIeFunctions"
-	r.static(v.chassis+"/PCIeDevices/1", object{"PCIeFunctions": link(functions)})
+	device := object{"PCIeFunctions": link(functions)}
+	if v.name == "dell" {
+		device = object{"Links": object{"PCIeFunctions": links(functions + "/0")}}
+	}
+	r.static(v.chassis+"/PCIeDevices", collection(v.chassis+"/PCIeDevices/1"))
+	r.static(v.chassis+"/PCIeDevices/1", device)
 	r.list(functions, func(*call) []object {
 		return []object{{"Id": "0", "ClassCode": "0x020000", "VendorId": "0x15b3", "DeviceId": "0x1015"}}
 	})
@@ -54,6 +65,9 @@ func (v *vendor) hardwareRoutes(r routes) {
 	})
 	r.list(v.chassis+"/NetworkAdapters/NIC.1/Ports", func(c *call) []object {
 		lldp := object{"ChassisId": "02:00:00:00:00:01", "PortId": fmt.Sprint("Ethernet", c.index%48+1), "SystemName": fmt.Sprint("leaf", c.index/48)}
+		if c.fault == EmptySockets {
+			lldp = object{"ChassisId": "", "PortId": "", "ManagementVlanId": 4095}
+		}
 		return []object{{"Id": "NIC1", "Ethernet": object{"LLDPReceive": lldp}}}
 	})
 }
@@ -70,11 +84,15 @@ func (c *call) thermal() answer {
 	if c.fault == FanFailed {
 		speed = 0
 	}
+	temperatures := []object{
+		{"MemberId": "0", "Name": "Inlet Temp", "ReadingCelsius": 21 + c.index%4, "SensorNumber": 1, "UpperThresholdCritical": 42, "PhysicalContext": "Intake", "Status": status("OK")},
+		{"MemberId": "1", "Name": "CPU1 Temp", "ReadingCelsius": c.whenOn(48, nil), "SensorNumber": 2, "UpperThresholdCritical": 95, "PhysicalContext": "CPU", "Status": status("OK")},
+	}
+	if c.fault == EmptySockets {
+		temperatures = append(temperatures, object{"MemberId": "2", "Name": "CPU3 Temp", "ReadingCelsius": 0, "Status": object{"State": "Absent"}})
+	}
 	return found(object{
-		"Fans": []object{{"MemberId": "0", "Name": "Fan 1", "Reading": speed, "ReadingUnits": "RPM", "PhysicalContext": "SystemBoard", "Status": status(c.health())}},
-		"Temperatures": []object{
-			{"MemberId": "0", "Name": "Inlet Temp", "ReadingCelsius": 21 + c.index%4, "SensorNumber": 1, "UpperThresholdCritical": 42, "PhysicalContext": "Intake", "Status": status("OK")},
-			{"MemberId": "1", "Name": "CPU1 Temp", "ReadingCelsius": c.whenOn(48, nil), "SensorNumber": 2, "UpperThresholdCritical": 95, "PhysicalContext": "CPU", "Status": status("OK")},
-		},
+		"Fans":         []object{{"MemberId": "0", "Name": "Fan 1", "Reading": speed, "ReadingUnits": "RPM", "PhysicalContext": "SystemBoard", "Status": status(c.health())}},
+		"Temperatures": temperatures,
 	})
 }

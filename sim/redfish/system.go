@@ -15,7 +15,7 @@ func (v *vendor) systemRoutes(r routes) {
 	all := []string{v.system}
 	if v.baseboard {
 		all = append(all, root+"/Systems/Baseboard_0")
-		r.static(all[1], object{"Manufacturer": v.manufacturer, "Status": status("OK")})
+		r.static(all[1], object{"Manufacturer": v.manufacturer, "Boot": object{"BootOrderPropertySelection": "BootOrder"}, "Status": status("OK")})
 	}
 	r.static(root+"/Systems", collection(all...))
 	r.get(v.system, (*call).getSystem)
@@ -52,8 +52,7 @@ func (c *call) getSystem() answer {
 		"Manufacturer": c.manufacturer, "Model": "Simulated Server", "SerialNumber": fmt.Sprintf("SN%06d", c.index), "SKU": fmt.Sprintf("TAG%04d", c.index),
 		"PowerState": "Off", "Status": status(c.health()), "BiosVersion": c.biosVersion, "Bios": link(c.bios),
 		"MemorySummary": object{"TotalSystemMemoryGiB": 64}, "ProcessorSummary": object{"Count": 2},
-		"PCIeDevices": links(c.chassis + "/PCIeDevices/1"),
-		"Links":       object{"ManagedBy": links(c.manager), "Chassis": links(c.chassis)},
+		"Links": object{"ManagedBy": links(c.manager), "Chassis": links(c.chassis)},
 	}
 	for _, name := range []string{"SecureBoot", "Processors", "EthernetInterfaces", "Storage"} {
 		o[name] = link(c.system + "/" + name)
@@ -71,6 +70,9 @@ func (c *call) getSystem() answer {
 	}
 	if !c.managerMedia {
 		o["VirtualMedia"] = link(c.media)
+	}
+	if c.name != "hpe" { // an iLO lists them only in the chassis
+		o["PCIeDevices"] = links(c.chassis + "/PCIeDevices/1")
 	}
 	c.addDetail(o)
 	return found(c.withLED(o))

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
 	"strings"
 
 	"ferrite/bmc/redfish/resource"
@@ -66,22 +67,65 @@ func (c *Client) Get(ctx context.Context, by Caller, path string) (resource.Obje
 }
 
 // Members returns the paths of a collection's members, from all its pages.
-func (c *Client) Members(ctx context.Context, by Caller, path string) (members []string, err error) {
+func (c *Client) Members(ctx context.Context, by Caller, path string) ([]string, error) {
+	all, err := c.Collection(ctx, by, path)
+	return all.Links("Members"), err
+}
+
+// Collection reads a collection as if it had one page.
+func (c *Client) Collection(ctx context.Context, by Caller, path string) (all resource.Object, _ error) {
+	members, listed, entries := []any{}, map[string]bool{}, 0
 	for next, pages := path, map[string]bool{}; next != ""; {
+		if count, _ := all.Number("Members@odata.count"); pages[next] && count > 0 && float64(len(members)) >= count {
+			break // the BMC ignores the query of its own link, but nothing is missing
+		}
 		if pages[next] || len(pages) == maxPages {
 			return nil, fmt.Errorf("the pages of collection %s do not end", c.url(path))
 		}
 		pages[next] = true
 		page, err := c.Get(ctx, by, next)
-		if err != nil {
+		if err != nil && all != nil { // not wrapped: callers take a 404 for a collection that does not exist
+			return nil, fmt.Errorf("page %d of collection %s cannot be read: %s", len(pages), c.url(path), err.Error())
+		} else if err != nil {
 			return nil, err
 		}
-		if members = append(members, page.Links("Members")...); len(members) > maxMembers {
+		for _, member := range page.Objects("Members") {
+			if at := member.Link(); at == "" || !listed[at] { // pages may overlap
+				members, listed[at] = append(members, map[string]any(member)), true
+			}
+			entries++
+		}
+		if entries > maxMembers {
 			return nil, fmt.Errorf("collection %s has more than %d members", c.url(path), maxMembers)
 		}
-		next = resource.Path(page.Text("Members@odata.nextLink"))
+		if all == nil {
+			all = page
+		}
+		link := cmp.Or(page.Text("Members@odata.nextLink"), page.Text("@odata.nextLink"))
+		if next = resolve(next, link); next == "" && link != "" {
+			return nil, fmt.Errorf("collection %s links to its next page as %q: wanted a URI", c.url(path), resource.Clip(link))
+		}
 	}
-	return members, nil
+	all["Members"] = members
+	delete(all, "Members@odata.nextLink")
+	delete(all, "@odata.nextLink")
+	return all, nil
+}
+
+// resolve returns the path of a link that may be relative to its page, like "?$skip=50"; "" = there is none.
+func resolve(page, link string) string {
+	base, err := url.Parse(page)
+	if err != nil || link == "" {
+		return ""
+	}
+	if strings.HasPrefix(link, "redfish/") { // meant from the root
+		link = "/" + link
+	}
+	u, err := base.Parse(link)
+	if err != nil {
+		return ""
+	}
+	return resource.Path(u.String())
 }
 
 // System reads the computer system at a path; "" stands for the BMC's only one.
@@ -116,15 +160,20 @@ func (c *Client) systemPath(ctx context.Context, by Caller, given string) (strin
 	}
 	hosts := all
 	if len(all) > 1 && len(all) <= maxSystems {
-		hosts = nil
+		var resettable, bootable []string
 		for _, path := range all {
 			o, err := c.Get(ctx, by, path)
 			if err != nil {
 				return "", err
 			}
-			if o.Action("ComputerSystem.Reset") != "" || o.Has("Boot") {
-				hosts = append(hosts, path)
+			if o.Action("ComputerSystem.Reset") != "" {
+				resettable = append(resettable, path)
+			} else if o.Has("Boot") {
+				bootable = append(bootable, path)
 			}
+		}
+		if hosts = resettable; len(hosts) == 0 { // some BMCs hide the actions while the machine starts
+			hosts = bootable
 		}
 	}
 	if len(hosts) != 1 {
