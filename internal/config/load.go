@@ -101,10 +101,14 @@ func (c *Config) Int(key string) int {
 	return n
 }
 
+// longestDuration is what a longer duration counts as. Operators write "for ever" as the largest value that they can think of, and the
+// multiples and sums of timeouts must not overflow.
+const longestDuration = 25 * 365 * 24 * time.Hour
+
 // Duration reads a duration.
 func (c *Config) Duration(key string) time.Duration {
 	d, _ := duration(c.get(key).text) // parse has checked it
-	return d
+	return min(d, longestDuration)
 }
 
 // Strings reads a list; nil = empty.

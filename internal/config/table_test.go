@@ -81,7 +81,7 @@ wins over the environment, that over the file, that over the default. The names 
 The file is YAML in UTF-8. A group is a dotted key or a map: ` + "`ipmi.debug: true` is `ipmi: {debug: true}`" + `. Ironic's sections ` + "`conductor` and\n`DEFAULT`" + ` may be written or left out. Keys bear Ironic's names where they mean the same.
 
 * string: as it is written, without quotes too: ` + "`0042` stays `0042`; `~`" + ` and nothing are none.
-* duration: ` + "`2s`, `500ms`, `1m30s`" + ` or plain seconds, ` + "`30` or `0.5`" + `.
+* duration: ` + "`2s`, `500ms`, `1m30s`" + ` or plain seconds, ` + "`30` or `0.5`" + `. More than 25 years count as 25 years.
 * list: with commas; in the file a YAML list as well.
 * boolean: true, on, yes, 1; false, off, no, 0.
 * word: in capitals too.

@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"math"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -194,5 +195,5 @@ func (r *Replica) BackupInfo() BackupInfo {
 	return info
 }
 
-// seconds is how the outbox keeps time.
-func seconds(t time.Time) uint32 { return uint32(t.Unix()) }
+// seconds is how the outbox keeps time. A long retention reaches back before 1970, which is earlier than any event.
+func seconds(t time.Time) uint32 { return uint32(min(max(t.Unix(), 0), math.MaxUint32)) }
