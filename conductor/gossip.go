@@ -86,7 +86,7 @@ func (c *Conductor) gossip(ctx context.Context, keys [][]byte) (*raftstore.Net, 
 	}
 	return &raftstore.Net{
 		Dial: dial, Listener: raft, Address: c.logAddress, Live: c.liveNames, Bootstrap: begin, TLS: c.security(), Stop: starting.Done(), Version: c.cfg.Version,
-		Patience: founding.Patience[x.Profile], Settings: settings, Differ: c.agreed().Differ,
+		Patience: founding.Patience[x.Profile], Settings: settings, Differ: c.agreed().Differ, Stranded: c.stranded,
 	}, nil
 }
 
@@ -123,6 +123,19 @@ func (c *Conductor) logAddress(name string) (string, bool) {
 }
 
 func (c *Conductor) liveNames() []string { return c.membership.View().Names() }
+
+// stranded implements raftstore.Net.Stranded from gossip.
+func (c *Conductor) stranded() (empty, leaderless []string) {
+	for _, m := range c.membership.View().Members {
+		switch {
+		case m.Fresh:
+			empty = append(empty, m.Name)
+		case m.Cut || m.Joining:
+			leaderless = append(leaderless, m.Name)
+		}
+	}
+	return empty, leaderless
+}
 
 func (c *Conductor) own(v *cluster.View) *cluster.View { return c.candidate.Own(c.identity, v) }
 

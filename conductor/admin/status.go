@@ -65,6 +65,7 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 	}
 	s.ID = c.ID
 	var voters, answering, others, mute, ready []string
+	lostData := false
 	if log, ok := c.Store.(*raftstore.Store); ok {
 		s.Leader, _, _ = log.Role()
 		newest := uint64(0)
@@ -101,7 +102,9 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 				}
 			default:
 				voters = append(voters, m.Name)
-				if m.Status != nil && x.State != stateGone {
+				if m.Lost {
+					lostData = true
+				} else if m.Status != nil && x.State != stateGone {
 					answering = append(answering, m.Name)
 				}
 			}
@@ -129,6 +132,8 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 	s.Advice = survival(s.Quorum, voters, answering, others, mute)
 	if s.Quorum {
 		s.Advice = cmp.Or(pendingVotes(voters, answering, ready), s.Advice)
+	} else if log, ok := c.Store.(*raftstore.Store); ok && c.Membership != nil && (lostData || len(voters) == 0) {
+		s.Advice = "no quorum: " + c.Name + " waits for " + log.Members.WaitsFor()
 	}
 	s.Warnings = append(s.Warnings, expiring(s.Members, time.Now())...)
 	for _, m := range v.Members {

@@ -7,14 +7,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/hashicorp/raft"
 
 	"ferrite/persistence"
-	"ferrite/persistence/datadir"
 )
 
 // joinLog waits until this member is part of a log with a leader, and has caught up. It logs what it waits for.
@@ -63,41 +60,6 @@ func (s *Store) joinLog(servers []raft.Server) error {
 		case <-time.After(20 * time.Millisecond):
 		}
 	}
-}
-
-// WaitsFor describes what this member needs while it knows no leader. The text completes "waits for".
-func (ms *Members) WaitsFor() string {
-	servers := ms.s.raft.GetConfiguration().Configuration().Servers
-	if len(servers) == 0 {
-		return "the log's leader to take this conductor in: it must reach its --raft-listen address, and hold the same cluster key"
-	}
-	live := map[string]bool{}
-	refusal := ""
-	for _, name := range slices.Sorted(slices.Values(ms.s.cfg.Net.Live())) {
-		if name != ms.s.cfg.Name && ms.Refusal(name) != "" { // /readyz needs no login, so the reason stays in the log
-			refusal += "; " + name + " runs, but is incompatible (see the log)"
-		} else {
-			live[name] = true
-		}
-	}
-	voters, there, missing := 0, 0, []string{}
-	for _, m := range servers {
-		if m.Suffrage != raft.Voter {
-			continue
-		}
-		voters++
-		if live[datadir.MemberName(m.ID)] {
-			there++
-		} else {
-			missing = append(missing, datadir.MemberName(m.ID))
-		}
-	}
-	whom := "the voters to elect a leader"
-	if there <= voters/2 {
-		slices.Sort(missing)
-		whom = strings.Join(missing, " and ")
-	}
-	return fmt.Sprintf("%s: %d of %d voters are here, %d are needed%s", whom, there, voters, voters/2+1, refusal)
 }
 
 func (ms *Members) isMember() bool {

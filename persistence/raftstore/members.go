@@ -54,6 +54,7 @@ type Member struct {
 	Name    string
 	Voter   bool
 	Leader  bool
+	Lost    bool          // another data folder answers under its name, so its vote cannot be cast
 	Status  *MemberStatus // nil = it does not answer
 	Problem string        // why not
 }
@@ -151,7 +152,7 @@ func (ms *Members) List(ctx context.Context) []Member {
 		x := Member{Name: datadir.MemberName(m.ID), Voter: m.Suffrage == raft.Voter}
 		x.Leader = x.Name == leader
 		if st, ok := at[x.Name]; ok {
-			x.Status = &st
+			x.Status, x.Lost = &st, st.ID != string(m.ID)
 		} else if err := problems[x.Name]; err != nil {
 			x.Problem = err.Error()
 		}

@@ -21,6 +21,9 @@ type Net struct {
 	// Live lists the members that are alive by gossip, this one included. The log's leader admits them, and replaces voters that are not
 	// among them.
 	Live func() []string
+	// Stranded lists the live members whose data folder has no log, and those that have a log but no leader. It serves advice only, and
+	// may be nil.
+	Stranded func() (empty, leaderless []string)
 	// Bootstrap begins a new log with this member as its only voter, if the folder has none. Without it a new folder waits to be admitted by
 	// the leader of an existing log.
 	Bootstrap bool
