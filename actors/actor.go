@@ -198,7 +198,7 @@ func (a *nodeActor) handle(c actor.Context, m any) {
 // activate loads the node and resumes what a former owner left open (S3).
 func (a *nodeActor) activate(c actor.Context) {
 	a.reload(c)
-	if !a.guest && a.n != nil && a.f.cfg.Wanted(a.n) && (a.n.Intent != nil || a.n.TargetPowerState != "" || a.n.ProvisionState.Unstable() || a.f.abandoned(a.n)) {
+	if !a.guest && a.n != nil && a.f.cfg.Wanted(a.n) && (a.n.Intent != nil || a.n.TargetPowerState != "" || a.n.ProvisionState.Unstable() || a.f.abandoned(a.n) || a.f.outdated(a.n)) {
 		a.queue = append(a.queue, &outcome{msg: node.Activated{}})
 		a.work(c)
 	}

@@ -67,8 +67,7 @@ func (a *nodeActor) tx(d node.Decision) persistence.Tx {
 		tx.If = []persistence.Cond{{Key: key, Rev: a.n.Rev}}
 	}
 	for _, h := range d.History {
-		id := fmt.Sprintf("%s/%020d-%s", a.uuid, h.CreatedAt.UnixNano(), h.UUID)
-		tx.Put = append(tx.Put, persistence.Put{Key: persistence.Key{Kind: persistence.KindHistory, ID: id}, Value: &h})
+		tx.Put = append(tx.Put, persistence.Put{Key: persistence.HistoryKey(&h), Value: &h})
 	}
 	if d.Delete {
 		tx.Put = nil

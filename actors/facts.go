@@ -47,7 +47,7 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 		x.Unsure = f.cfg.Machines.Unsure()
 	}
 	if d := f.driver(n, "power"); d != nil {
-		x.PowerTargets, x.PowerSync = d.Caps.PowerTargets, d.Caps.PowerSync
+		x.PowerTargets, x.PowerSync, x.NoMachine = d.Caps.PowerTargets, d.Caps.PowerSync, d.Caps.Recorded
 		if d.Validate != nil {
 			x.PowerInvalid = text(d.Validate.ValidatePower(n))
 		}
@@ -63,6 +63,9 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 		x.ImageInvalid, x.CachesImage = f.image(p.Asked(f.Detected(n)))
 		x.InspectInvalid, x.RescueInvalid = f.agentInvalid(n, "inspect"), f.agentInvalid(n, "rescue")
 		x.Templates, x.TemplateInvalid = f.templates(n)
+	}
+	if _, ok := m.(node.Activated); ok {
+		x.Outdated = f.outdated(n)
 	}
 	if _, ok := m.(node.SetConsole); ok {
 		x.ConsoleInvalid = f.infoInvalid(n, "console")

@@ -65,6 +65,8 @@ type Facts struct {
 	ManagementInvalid string          // likewise for management
 	PowerTargets      []PowerState    // targets that the power interface takes
 	PowerSync         bool            // the driver takes part in the power sync
+	NoMachine         bool            // the driver has no machine: its power state is the recorded one
+	Outdated          bool            // Activated: the record is from before a recovery of the log, which may have lost later changes (L6)
 	ConsoleInvalid    string          // SetConsole: why driver_info does not suit the console interface
 	SerialLine        bool            // the console has a serial line, which RestoreLine restores
 	Shared            string          // S15: which other node has the same machine, "" = none as far as is known

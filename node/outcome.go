@@ -17,6 +17,7 @@ func (m Done) apply(s *step) (Decision, error) {
 	}
 	s.resolved(m.Address)
 	s.letIn(m)
+	s.readByOperation(i, m)
 	return operations[i.Verb].done(s, m)
 }
 

@@ -32,7 +32,7 @@ func Recovering(n *Node) bool {
 // BMC answers says nothing about why provisioning stopped, and the operator has yet to read the reason. So does a node whose console is down.
 func (p *Policy) SyncClearsError(n *Node) bool {
 	state := fsm[n.ProvisionState]
-	return p.History && !state.Failure && !state.Hold && n.ConsoleError == ""
+	return p.History && !state.Failure && !state.Hold && n.ProvisionState != ErrorState && n.ConsoleError == ""
 }
 
 // apply judges one reading of the power sync (spec power.md section 5, rows in order; SAFETY P1-P4).
@@ -64,6 +64,8 @@ func (m SyncSample) apply(s *step) (Decision, error) {
 			return s.retriesExceeded(m.State, m.Err, fails)
 		}
 		return s.counter(fails)
+	case n.Unread: // L6
+		return s.firstSample(m.State)
 	case m.State == n.PowerState: // row 3
 		if s.env.Policy.SyncClearsError(n) {
 			n.LastError = ""
@@ -152,6 +154,7 @@ func (m RecoverySample) apply(s *step) (Decision, error) {
 		return Decision{}, nil
 	}
 	s.n.Maintenance, s.n.MaintenanceReason, s.n.Fault, s.n.Refused = false, "", "", nil
+	s.seenAgain(m.State)
 	if s.n.PowerState == m.State {
 		return s.commit()
 	}

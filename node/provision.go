@@ -50,6 +50,9 @@ func (m SetProvision) apply(s *step) (Decision, error) {
 	if err := s.checkArguments(m); err != nil {
 		return s.d, err
 	}
+	if v.Event == "deploy" && n.unreadAndAvailable(s.env.Facts) {
+		return s.d, s.unreadRefusal(op)
+	}
 	start := map[string]func(string, SetProvision) error{
 		"manage": s.startManage, "provide": s.startProvide, "deploy": s.startDeploy, "rebuild": s.startDeploy,
 		"delete": s.startTearDown, "clean": s.startClean, "inspect": s.startInspect, "adopt": s.startAdopt,

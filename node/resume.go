@@ -9,6 +9,9 @@ import "fmt"
 // With an open intent the decision is the claim; its effect waits until every permit of the old owner has ended.
 func (Activated) apply(s *step) (Decision, error) {
 	n := s.n
+	if s.env.Facts.Outdated {
+		return s.distrust("recovered from one conductor's log")
+	}
 	if n.Intent != nil {
 		if off := s.env.Policy.Refuses("Activated", n, operations[n.Intent.Verb].through...); off != nil && n.Intent.Released == nil {
 			return s.forsaken(off)
@@ -18,7 +21,7 @@ func (Activated) apply(s *step) (Decision, error) {
 	if n.Paused != nil {
 		return s.waited(n.Paused)
 	}
-	// A transition without an intent: its progress is unknown (older records, a restored backup).
+	// A transition without an intent: its progress is unknown (older records).
 	lost := n.TargetPowerState
 	n.TargetPowerState = ""
 	if n.Forgotten() {

@@ -153,10 +153,7 @@ func TestBackupAndRestore(t *testing.T) { // L3, L5
 	if _, err := os.Stat(dir); !os.IsNotExist(err) {
 		t.Errorf("a refused restore left its folder: %v", err)
 	}
-	advice := must(t, "switched back, unless force_power_state_during_sync is false", "restore", file, "--data-dir", dir, "--cluster-key-file", key, "--name", "c1")
-	if _, next, _ := strings.Cut(advice, "\nnext: ferrite serve"); !strings.Contains(next, "--force-power-state-during-sync=false") {
-		t.Errorf("the next command would switch machines back: %s", advice)
-	}
+	must(t, "corrects its record and switches nothing", "restore", file, "--data-dir", dir, "--cluster-key-file", key, "--name", "c1")
 
 	n := &site{t: t, dir: dir, api: fmt.Sprintf("http://127.0.0.1:%d", freePort(t, "tcp")), nats: fmt.Sprintf("127.0.0.1:%d", freePort(t, "tcp")), args: append(s.args, "--cluster-key-file", key)}
 	n.start()

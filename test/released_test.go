@@ -22,11 +22,11 @@ import (
 	"time"
 )
 
-// releasedData lays the data of the released version out: a folder, a backup of it, and the folders of three members.
-func releasedData(t *testing.T) string {
+// releasedData lays the data of a release out: a folder, a backup of it, and the folders of three members.
+func releasedData(t *testing.T, commit string) string {
 	t.Helper()
 	dir := t.TempDir()
-	f, err := os.Open("testdata/released/0434569-data.tar.gz")
+	f, err := os.Open("testdata/released/" + commit + "-data.tar.gz")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -263,7 +263,7 @@ func TestReleasedSensorsAreMeasured(t *testing.T) {
 // way in the folder end.
 func TestReleasedDataOpens(t *testing.T) {
 	t.Parallel()
-	dir := releasedData(t)
+	dir := releasedData(t, "0434569")
 	open := func(t *testing.T, folder string, more ...string) *site {
 		s := &site{t: t, dir: folder, bin: os.Getenv("RELEASED_BIN"), args: append(more, "--sync-power-state-interval", "1h")}
 		s.api, s.nats = fmt.Sprintf("http://127.0.0.1:%d", freePort(t, "tcp")), fmt.Sprintf("127.0.0.1:%d", freePort(t, "tcp"))
@@ -288,7 +288,7 @@ func TestReleasedDataOpens(t *testing.T) {
 // TestReleasedMembersOpen: the folders of three conductors that the released version wrote are one cluster again, with all.
 func TestReleasedMembersOpen(t *testing.T) {
 	t.Parallel()
-	dir := filepath.Join(releasedData(t), "members")
+	dir := filepath.Join(releasedData(t, "0434569"), "members")
 	e := prepared(t, 3, "--sync-power-state-interval", "1h")
 	for _, s := range e.all {
 		s.dir, s.bin = filepath.Join(dir, s.name()), os.Getenv("RELEASED_BIN")

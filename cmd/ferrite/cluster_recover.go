@@ -27,6 +27,9 @@ It is dangerous:
   - If a conductor of the old cluster still runs, two clusters command the same BMCs. Stop all others first, and keep them
     stopped. (If the two can reach each other, the one that starts second exits and says why.)
 
+The survivor may lack the end of an operation, so none continues: as after a restore, flows fail or stay held, and the first
+reading of each machine corrects its record.
+
 If the others are only down or cut off, do not do this: start them or repair the network, and the cluster resumes by itself.
 
 Afterwards start this conductor with the same name, key file and --bootstrap-expect as before. The cluster has a new id and

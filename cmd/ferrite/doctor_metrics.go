@@ -83,7 +83,7 @@ func (e *examination) backlog() {
 	}
 	name := e.metrics.Label("conductor_info", "name")
 	if forces, ok := e.metrics.Value("conductor_power_sync_forces"); ok && forces == 0 {
-		e.add(areaConductor.OK("forcing power", "%s only observes (force_power_state_during_sync is false); after a restore, undo that as in docs/BACKUP.md, \"Restore\", step 7", name))
+		e.add(areaConductor.OK("forcing power", "%s only observes (force_power_state_during_sync is false)", name))
 	}
 	if p99, ok := e.metrics.Quantile(0.99, "conductor_power_age_seconds"); ok && p99 > 300 {
 		e.add(areaConductor.Warn("power sync", "more than 1 % of the power states are older than 5 minutes", "each confirmed every "+e.cfg.SyncInterval.String(), "look at the CPU and at the BMC classes below"))

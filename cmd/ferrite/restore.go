@@ -7,14 +7,18 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
+	"maps"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"ferrite/conductor"
 	"ferrite/internal/config"
+	"ferrite/persistence/archive"
 	"ferrite/persistence/seal"
 )
 
@@ -32,7 +36,8 @@ func newRestore() *cobra.Command {
 leaves nothing behind.
 
 Stop all old conductors first, or both they and the new one will command the same machines. Changes made after the backup
-are lost, and its notifications are not sent again. See docs/BACKUP.md.
+are lost, and its notifications are not sent again. Work that the backup has open is failed or stays held, and the command
+lists those nodes. See docs/BACKUP.md.
 
 A backup taken during a key rotation may need both keys: repeat --cluster-key-file. The new folder uses the first one.`,
 		Example: "  ferrite restore ferrite.backup --config /etc/ferrite/ferrite.yaml\n" +
@@ -108,17 +113,41 @@ func restore(c *cobra.Command, file string, to restoreFlags) error {
 	w := c.OutOrStdout()
 	fmt.Fprintf(w, "%s: restored %s of revision %d\n", to.dir, briefContents(&out.Report), out.Info.Rev)
 	if out.Events > 0 {
-		fmt.Fprintf(w, "%d notifications of before are not told again\n", out.Events)
+		fmt.Fprintf(w, "%d notifications of before are not sent again\n", out.Events)
 	}
 	if to.config == "" {
 		fmt.Fprintln(w, "users, TLS and addresses are not in a backup: start the service, or add your --config to this command")
 	}
 	fmt.Fprintln(w, "in a cluster, stop the other conductors before this one starts; they join again with empty data folders")
-	fmt.Fprintln(w, "machines that were switched since the backup will be switched back, unless force_power_state_during_sync is false")
-	fmt.Fprintln(w, "so keep it false on every conductor until \"ferrite doctor\" says that each \"has read all its nodes\", then set it back: docs/BACKUP.md, \"Restore\"")
-	fmt.Fprintln(w, "a conductor that joins by token meanwhile keeps that value: afterwards remove it from joined/ferrite.yaml in its data folder")
-	fmt.Fprintln(w, "next: ferrite serve", serve, "--force-power-state-during-sync=false")
+	fmt.Fprintln(w, "the first reading of each machine corrects its record and switches nothing; an available node that is found running goes into maintenance")
+	printOpenNodes(w, out.Open)
+	fmt.Fprintln(w, "next: ferrite serve", serve)
 	return nil
+}
+
+// printOpenNodes lists the nodes whose work the restore has ended or left held, one line for each kind.
+func printOpenNodes(w io.Writer, open []archive.OpenNode) {
+	if len(open) == 0 {
+		return
+	}
+	names := map[string][]string{}
+	for _, n := range open {
+		var what []string
+		if n.Was != n.Is {
+			what = append(what, fmt.Sprintf("was %q, is now %q", n.Was, n.Is))
+		} else if n.Operation == "" {
+			what = append(what, fmt.Sprintf("stays in %q", n.Is))
+		}
+		if n.Operation != "" {
+			what = append(what, fmt.Sprintf("%q is not continued", n.Operation))
+		}
+		kind := strings.Join(what, "; ")
+		names[kind] = append(names[kind], n.Name)
+	}
+	fmt.Fprintf(w, "the backup has work open on %s, which may be in use by now; look at each machine before you start that work again:\n", count(len(open), "node"))
+	for _, kind := range slices.Sorted(maps.Keys(names)) {
+		fmt.Fprintf(w, "  %s: %s\n", kind, plain(strings.Join(slices.Sorted(slices.Values(names[kind])), " ")))
+	}
 }
 
 // keptBeside names the file that a rotation has left the wanted key in, if there is one.

@@ -23,6 +23,7 @@ import (
 	"ferrite/conductor/certs"
 	"ferrite/httpapi"
 	"ferrite/internal/config"
+	"ferrite/persistence"
 	"ferrite/persistence/memory"
 )
 
@@ -61,7 +62,7 @@ func newToken(t *testing.T, s *Sponsor, ttl time.Duration) token {
 func TestATokenWorksOnce(t *testing.T) { // A4
 	s := newSponsor(t, "10.0.0.1")
 	r := httpapi.JoinRequest{Secret: newToken(t, s, time.Hour).secret, Name: "c2", Address: "10.0.0.2"}
-	record, _ := s.Store.Get(tokensKey)
+	record, _ := s.Store.Get(persistence.JoinTokensKey)
 	assert.NotContains(t, string(record.Value.([]byte)), r.Secret)
 	var granted atomic.Int32
 	var all sync.WaitGroup

@@ -30,9 +30,6 @@ const (
 	keepExpired = 24 * time.Hour
 )
 
-// tokensKey is a setting record, which every released version replicates without reading it.
-var tokensKey = persistence.Key{Kind: persistence.KindSetting, ID: "join-tokens"}
-
 // entry is a token in the log. The record maps the digest of each secret to one.
 type entry struct {
 	Expires time.Time `json:"expires"`
@@ -61,7 +58,7 @@ func (s *Sponsor) update(ctx context.Context, change func(map[string]entry) erro
 			return err
 		}
 		tokens := map[string]entry{}
-		record, _ := s.Store.Get(tokensKey)
+		record, _ := s.Store.Get(persistence.JoinTokensKey)
 		if b, ok := record.Value.([]byte); ok {
 			if err := json.Unmarshal(b, &tokens); err != nil {
 				return fmt.Errorf("reading the join tokens: %w", err)
@@ -75,7 +72,7 @@ func (s *Sponsor) update(ctx context.Context, change func(map[string]entry) erro
 		if err != nil {
 			return err
 		}
-		_, err = s.Store.Commit(ctx, persistence.Tx{If: []persistence.Cond{{Key: tokensKey, Rev: record.Rev}}, Put: []persistence.Put{{Key: tokensKey, Value: b}}})
+		_, err = s.Store.Commit(ctx, persistence.Tx{If: []persistence.Cond{{Key: persistence.JoinTokensKey, Rev: record.Rev}}, Put: []persistence.Put{{Key: persistence.JoinTokensKey, Value: b}}})
 		if !errors.As(err, new(*persistence.Conflict)) {
 			return err
 		}

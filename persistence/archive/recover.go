@@ -14,6 +14,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/hashicorp/raft"
 
+	"ferrite/persistence"
 	"ferrite/persistence/datadir"
 	"ferrite/persistence/logfile"
 	"ferrite/persistence/seal"
@@ -213,8 +214,11 @@ func (r *recovery) write(w logfile.Store, id raft.ServerID) error {
 	if err != nil {
 		return err
 	}
-	e := &state.Entry{Puts: []state.EntryPut{{Key: state.ClusterKey, Data: body}}} // unconditional
-	_ = e.Stamp(time.Now())                                                        // crypto/rand never fails
+	e := &state.Entry{ // unconditional
+		Puts: []state.EntryPut{{Key: state.ClusterKey, Data: body}, {Key: persistence.RecoveryKey, Data: body}},
+		Dels: []persistence.Key{persistence.JoinTokensKey}, // a lost entry may have spent one (A4)
+	}
+	_ = e.Stamp(time.Now()) // crypto/rand never fails
 	servers := raft.Configuration{Servers: []raft.Server{{ID: id, Address: raft.ServerAddress(id)}}}
 	term := r.term + termJump
 	if err := datadir.WriteFile(r.d.Recovering(), []byte("ferrite cluster recover\n")); err != nil {

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"strconv"
+	"strings"
 	"testing"
 
 	"ferrite/inventory"
@@ -108,7 +109,7 @@ func TestGoldenBackupIsRestored(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer s.Close()
-			if n, ok := s.Node(storetest.GoldenTx().Put[0].ID); !ok || n.DriverInfo["ipmi_password"] != "s3cret" || n.Owner.Epoch != 1003 || n.Intent == nil {
+			if n, ok := s.Node(storetest.GoldenTx().Put[0].ID); !ok || n.DriverInfo["ipmi_password"] != "s3cret" || n.Owner.Epoch != 1003 || n.Intent != nil || !strings.Contains(n.LastError, "restored from a backup") {
 				t.Errorf("restored as %+v", n)
 			}
 		})

@@ -4,7 +4,6 @@
 package archive
 
 import (
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -12,12 +11,11 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/hashicorp/raft"
 
-	"ferrite/inventory"
 	"ferrite/node"
-	"ferrite/persistence"
 	"ferrite/persistence/datadir"
 	"ferrite/persistence/logfile"
 	"ferrite/persistence/seal"
@@ -49,10 +47,13 @@ type RestoreConfig struct {
 type Restored struct {
 	Report          // of the backup
 	Rev    node.Rev // the log starts after it
+	// Open are the nodes on which something was under way or held. None of it continues by itself (L6).
+	Open []OpenNode
 }
 
-// Restore creates a data folder from a backup (L5): all epochs are raised by 1000, revisions by a billion, and earlier notifications are
-// not republished. The backup is read through once before anything is written: a wrong key, damage and inconsistent records are refused,
+// Restore creates a data folder from a backup (L5): all epochs are raised by 1000, revisions by a billion, earlier notifications are
+// not republished, and nothing that was under way continues (L6).
+// The backup is read through once before anything is written: a wrong key, damage and inconsistent records are refused,
 // and the folder is left as it was. Only a killed process leaves a partial folder; Open refuses it, and a second Restore starts over.
 func Restore(from io.ReadSeeker, cfg RestoreConfig) (*Restored, error) {
 	if cfg.Name == "" || len(cfg.Keys) == 0 {
@@ -153,7 +154,7 @@ func (cfg RestoreConfig) fill(d datadir.Folder, from io.Reader, out *Restored) (
 	if err != nil {
 		return err
 	}
-	t := &transplant{cfg: cfg, codec: state.NewCodec(ring), rev: out.Rev}
+	t := &transplant{cfg: cfg, codec: state.NewCodec(ring), rev: out.Rev, now: time.Now().UTC()}
 	batch := store.Batch()
 	defer batch.Cancel()
 	done := 0
@@ -162,6 +163,7 @@ func (cfg RestoreConfig) fill(d datadir.Folder, from io.Reader, out *Restored) (
 		cfg.Progress(2, done, out.Info.Pairs)
 		return t.pair(key, value, batch.Set)
 	})
+	out.Open = t.open
 	if err == nil {
 		err = t.settings(batch.Set)
 	}
@@ -220,81 +222,4 @@ func (cfg RestoreConfig) log(d datadir.Folder, store *storage.Badger, t *transpl
 		return errors.Join(err, sink.Cancel())
 	}
 	return sink.Close()
-}
-
-// transplant turns the pairs of a backup into those of the new folder.
-type transplant struct {
-	cfg   RestoreConfig
-	codec *state.Codec
-	rev   node.Rev
-	pairs int
-}
-
-func (t *transplant) pair(key, value []byte, set func(key, value []byte) error) error {
-	switch key[0] {
-	case state.KeyApplied:
-		return t.put(set, key, binary.BigEndian.AppendUint64(nil, uint64(t.rev)))
-	case state.KeyEvent:
-		return nil // an old notification: it would get a different id now
-	}
-	k, err := state.ParseRecordKey(key)
-	if err != nil {
-		return err
-	}
-	c, body, err := state.DecodeRecord(k, value)
-	if err != nil {
-		return err
-	}
-	v, err := t.codec.Decode(k, body)
-	if err != nil {
-		return err
-	}
-	switch v := v.(type) {
-	case *node.Node:
-		v.Owner.Epoch += epochJump
-	case *persistence.Tombstone:
-		v.Epoch += epochJump
-	case *inventory.Job:
-		if v.State.Active() { // J3
-			v.State, v.Reason = inventory.JobCanceling, "restored from a backup: nodes shown as skipped may have been changed after the backup was taken"
-		}
-	}
-	switch k.Kind {
-	case persistence.KindCursor:
-		v = state.EncodeCursor(t.rev, 0)
-	case persistence.KindConductor:
-		if k.ID != t.cfg.Name {
-			return nil // a conductor registers itself when it starts
-		}
-	case persistence.KindSetting:
-		if _, replaced := t.cfg.Settings[k.ID]; replaced || k == state.RotationKey { // all is sealed with one key now
-			return nil
-		}
-	default:
-	}
-	if body, err = t.codec.Encode(k, v); err != nil { // under the new key
-		return err
-	}
-	return t.put(set, key, c.Encode(body))
-}
-
-// settings writes the settings that override the backup's.
-func (t *transplant) settings(set func(key, value []byte) error) error {
-	for id, v := range t.cfg.Settings {
-		k := persistence.Key{Kind: persistence.KindSetting, ID: id}
-		body, err := t.codec.Encode(k, v)
-		if err != nil {
-			return err
-		}
-		c := &state.Stored{Key: k, Rev: t.rev, Created: t.rev}
-		if err := t.put(set, state.RecordKey(k), c.Encode(body)); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (t *transplant) put(set func(key, value []byte) error, key, value []byte) error {
-	t.pairs++
-	return set(append([]byte(nil), key...), value)
 }

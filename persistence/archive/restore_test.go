@@ -89,8 +89,8 @@ func checkRestored(t *testing.T, old, s persistence.Store, from node.Rev) {
 		}
 		same := *got
 		same.Owner.Epoch -= 1000
-		if !reflect.DeepEqual(&same, want) {
-			t.Errorf("node %s:\n got %+v\nwant %+v and an epoch of 1000 more", want.Name, got, want)
+		if same.Unread = false; !got.Unread || !reflect.DeepEqual(&same, want) {
+			t.Errorf("node %s:\n got %+v\nwant %+v unread, with an epoch of 1000 more", want.Name, got, want)
 		}
 		if k, _ := s.Holder("name/" + want.Name); k.ID != want.UUID {
 			t.Errorf("the name of %s is held by %v", want.Name, k)

@@ -32,16 +32,13 @@ ferrite node power on r07n03 --wait
 @run BACKUP.md systemctl stop
 @run BACKUP.md ferrite verify
 @run BACKUP.md ferrite.kept
-says '^next: .* --force-power-state-during-sync=false$' ferrite restore ferrite.backup --data-dir trial --cluster-key-file cluster.key
+says '^next: ferrite serve .*--data-dir trial' ferrite restore ferrite.backup --data-dir trial --cluster-key-file cluster.key
 @run BACKUP.md ferrite restore
-@run BACKUP.md printf
 @run BACKUP.md && rm
 ferrite cluster wait
 ferrite node power on r07n02 --wait
 # The machine that was powered on after the backup stays on.
 eventually says 'power on' field r07n03 power_state
-@run BACKUP.md systemctl reload
-eventually grep 'changed.*force_power_state_during_sync' /shared/c1.log
 fails grep 'the power sync switches a machine' /shared/c1.log
 
 dpkg --purge ferrite

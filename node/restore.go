@@ -1,0 +1,138 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"cmp"
+	"fmt"
+)
+
+// FromBackup turns a node of a backup into that of the restored cluster (L6). The decision has no effects, and its history says what
+// was open. The owner stays as it is, because no conductor runs yet.
+func FromBackup(env Env, n *Node) (Decision, error) {
+	s := &step{env: env, old: n, n: n.Clone()}
+	d, err := s.distrust("restored from a backup")
+	if err != nil {
+		return Decision{}, err
+	}
+	d.Node.Owner, d.Node.Fenced = n.Owner, n.Fenced
+	return d, nil
+}
+
+// distrust handles a record that may be older than its machine (L6). After a crash, nothing has happened since the last commit, so an
+// operation can go on. Here it may have ended long ago, and the machine may serve a tenant by now: nothing continues by itself.
+func (s *step) distrust(how string) (Decision, error) {
+	n := s.n
+	n.Unread, n.Overdue, n.SyncFails = true, nil, 0
+	i := n.Intent
+	if i != nil && i.Released != nil {
+		i.Verb, i.Phase, i.Class, i.Released = i.Released.Verb, i.Released.Phase, i.Released.Class, nil
+	}
+	if what := n.SideOperation(); what != "" {
+		s.dropOperation(how, what)
+	}
+	const advice = "It may have ended since, and the machine may be in use now. Look at the machine before you"
+	switch state, f := n.ProvisionState, fsm[n.ProvisionState]; {
+	case f.Hold:
+		s.fail(state.flow().history, "The node was %s in state %q, and stays held. %s unhold or abort it.", how, state, advice)
+	case f.Stuck || f.Wait:
+		if _, err := s.failFlow("", "The node was %s in state %q, and that work is not continued. %s start it again.", how, state, advice); err != nil {
+			return Decision{}, err
+		}
+	}
+	// A failed flow usually switches its machine off, or ejects its CD.
+	n.Intent, n.TargetPowerState, s.d.Effects = nil, "", nil
+	s.d.Notices = withoutPowerStart(s.d.Notices)
+	return s.commit()
+}
+
+// SideOperation names the operation under way if it does not change the provision state; "" = there is none.
+func (n *Node) SideOperation() string {
+	switch i := n.Intent; {
+	case i == nil:
+		return string(n.TargetPowerState)
+	case i.movesState() && fsm[n.ProvisionState].Stuck:
+		return ""
+	default:
+		return cmp.Or(string(i.Target), i.Verb)
+	}
+}
+
+// dropOperation ends such an operation.
+func (s *step) dropOperation(how, what string) {
+	n := s.n
+	console, target := n.Intent != nil && n.Intent.Verb == VerbConsole, n.TargetPowerState
+	n.Intent, n.TargetPowerState = nil, ""
+	if console { // a console that is wanted comes back, as after a restart (N4)
+		return
+	}
+	earlier := n.LastError
+	s.fail("takeover", "The node was %s while %q was under way, and that is not continued. Ask again if it is still wanted.", how, what)
+	if earlier != "" && fsm[n.ProvisionState].Failure { // the operator still needs to know why the flow failed
+		n.LastError = earlier
+	}
+	if target != "" {
+		s.notice(Notice{Action: "power_set", Status: Failure, ToPower: target})
+	}
+}
+
+func withoutPowerStart(all []Notice) (kept []Notice) {
+	for _, x := range all {
+		if x.Action != "power_set" || x.Status != Start {
+			kept = append(kept, x)
+		}
+	}
+	return kept
+}
+
+// firstSample takes the first reading of an Unread node: the record follows the machine, whatever the settings say.
+func (s *step) firstSample(hw PowerState) (Decision, error) {
+	s.seenAgain(hw)
+	s.n.SyncFails = 0
+	if hw == s.n.PowerState {
+		return s.commit()
+	}
+	return s.believe(hw, "the record is from before a restore or recovery")
+}
+
+// readByOperation ends Unread when an operation has read the machine, so that a site without the power sync has a way on.
+func (s *step) readByOperation(i *Intent, m Done) {
+	if !s.n.Unread || m.Err != "" || m.ReadErr != "" {
+		return
+	}
+	switch power := i.IsPowerAction(); {
+	case i.Verb == VerbVerify, i.switches() != "":
+		s.n.Unread = false
+	case power && i.Phase == phaseOn && m.Already, power && (i.Phase == phaseOff || i.Phase == phaseSoftOff) && !m.Already:
+		s.seenAgain(PowerOn)
+	case power && i.Phase != phaseReset && i.Phase != phaseResetWait:
+		s.seenAgain(PowerOff)
+	}
+}
+
+// seenAgain ends Unread. An available machine that runs may have been deployed since the record was written.
+func (s *step) seenAgain(hw PowerState) {
+	n := s.n
+	suspect := hw == PowerOn && n.unreadAndAvailable(s.env.Facts)
+	if n.Unread = false; !suspect {
+		return
+	}
+	why := "The machine was found running after a restore or recovery, although the node is available: it may have been deployed since. " +
+		"If it is in use, manage and adopt the node; then, or if it is free, unset maintenance."
+	s.history("monitoring", why, true)
+	if !n.Maintenance {
+		n.Maintenance, n.MaintenanceReason = true, why
+	}
+}
+
+// unreadAndAvailable reports whether nobody knows yet if an available node's machine is really free.
+func (n *Node) unreadAndAvailable(f Facts) bool {
+	return n.Unread && n.ProvisionState == Available && !f.NoMachine
+}
+
+// unreadRefusal keeps a deployment from such a machine. Clients repeat a request after a 409.
+func (s *step) unreadRefusal(op string) error {
+	return &Error{Op: op, Node: s.n.UUID, Kind: Conflict, Text: fmt.Sprintf("Node %s has not been read since the restore or recovery, so its machine may be in use. "+
+		"Try again after the next power sync. If the power sync is off, request 'power on' first, which reads the machine.", s.n.UUID)}
+}

@@ -1,0 +1,135 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package archive
+
+import (
+	"cmp"
+	"encoding/binary"
+	"fmt"
+	"time"
+
+	"github.com/google/uuid"
+
+	"ferrite/inventory"
+	"ferrite/node"
+	"ferrite/persistence"
+	"ferrite/persistence/state"
+)
+
+// OpenNode is a node on which a backup has work under way or held.
+type OpenNode struct {
+	Name      string // or its UUID, if it has none
+	Operation string // what was under way besides a change of the provision state; "" = nothing
+	Was, Is   node.State
+}
+
+// transplant turns the pairs of a backup into those of the new folder.
+type transplant struct {
+	cfg   RestoreConfig
+	codec *state.Codec
+	rev   node.Rev
+	now   time.Time
+	pairs int
+	open  []OpenNode
+}
+
+func (t *transplant) pair(key, value []byte, set func(key, value []byte) error) error {
+	switch key[0] {
+	case state.KeyApplied:
+		return t.put(set, key, binary.BigEndian.AppendUint64(nil, uint64(t.rev)))
+	case state.KeyEvent:
+		return nil // an old notification: it would get a different id now
+	}
+	k, err := state.ParseRecordKey(key)
+	if err != nil {
+		return err
+	}
+	c, body, err := state.DecodeRecord(k, value)
+	if err != nil {
+		return err
+	}
+	v, err := t.codec.Decode(k, body)
+	if err != nil {
+		return err
+	}
+	switch x := v.(type) {
+	case *node.Node:
+		if v, err = t.node(x, set); err != nil {
+			return fmt.Errorf("node %s: %w", x.UUID, err)
+		}
+	case *persistence.Tombstone:
+		x.Epoch += epochJump
+	case *inventory.Allocation:
+		if x.State == inventory.Allocating { // it has probably got a node since, and must not get a second one
+			x.State, x.LastError = inventory.AllocFailed, "The allocation was restored from a backup before it had a node. Delete it, and create it again if it is still wanted."
+		}
+	case *inventory.Job:
+		if x.State.Active() { // J3
+			x.State, x.Reason = inventory.JobCanceling, "restored from a backup: nodes shown as skipped may have been changed after the backup was taken"
+		}
+	}
+	switch k.Kind {
+	case persistence.KindCursor:
+		v = state.EncodeCursor(t.rev, 0)
+	case persistence.KindConductor:
+		if k.ID != t.cfg.Name {
+			return nil // a conductor registers itself when it starts
+		}
+	case persistence.KindSetting:
+		if _, replaced := t.cfg.Settings[k.ID]; replaced || k == state.RotationKey { // all is sealed with one key now
+			return nil
+		}
+		if k == persistence.JoinTokensKey || k == persistence.RecoveryKey { // a token may have been spent since (A4)
+			return nil
+		}
+	default:
+	}
+	if body, err = t.codec.Encode(k, v); err != nil { // under the new key
+		return err
+	}
+	return t.put(set, key, c.Encode(body))
+}
+
+// settings writes the settings that override the backup's.
+func (t *transplant) settings(set func(key, value []byte) error) error {
+	for id, v := range t.cfg.Settings {
+		if err := t.add(set, persistence.Key{Kind: persistence.KindSetting, ID: id}, v); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// node ends what a node has open, and writes that to its history (L6).
+func (t *transplant) node(n *node.Node, set func(key, value []byte) error) (*node.Node, error) {
+	d, err := node.FromBackup(node.Env{Now: t.now, Self: node.Owner{Name: t.cfg.Name}, ID: uuid.NewString()}, n)
+	if err != nil {
+		return nil, err
+	}
+	for _, e := range d.History {
+		if err := t.add(set, persistence.HistoryKey(&e), &e); err != nil {
+			return nil, err
+		}
+	}
+	if len(d.History) > 0 {
+		t.open = append(t.open, OpenNode{Name: cmp.Or(n.Name, n.UUID), Operation: n.SideOperation(), Was: n.ProvisionState, Is: d.Node.ProvisionState})
+	}
+	d.Node.Owner.Epoch += epochJump
+	return d.Node, nil
+}
+
+// add writes a record that the backup does not have.
+func (t *transplant) add(set func(key, value []byte) error, k persistence.Key, v any) error {
+	body, err := t.codec.Encode(k, v)
+	if err != nil {
+		return err
+	}
+	c := &state.Stored{Key: k, Rev: t.rev, Created: t.rev}
+	return t.put(set, state.RecordKey(k), c.Encode(body))
+}
+
+func (t *transplant) put(set func(key, value []byte) error, key, value []byte) error {
+	t.pairs++
+	return set(append([]byte(nil), key...), value)
+}

@@ -1,0 +1,21 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package persistence
+
+import (
+	"fmt"
+
+	"ferrite/node"
+)
+
+// RecoveryKey is the record that a recovery writes. A record with a lower revision may lack changes that only lost conductors had (L6).
+var RecoveryKey = Key{Kind: KindSetting, ID: "recovered"}
+
+// JoinTokensKey is the record of the join tokens. It is a setting, which every released version replicates without reading it.
+var JoinTokensKey = Key{Kind: KindSetting, ID: "join-tokens"}
+
+// HistoryKey is the key of an entry of a node's history. A node's keys sort by time.
+func HistoryKey(e *node.Entry) Key {
+	return Key{Kind: KindHistory, ID: fmt.Sprintf("%s/%020d-%s", e.Node, e.CreatedAt.UnixNano(), e.UUID)}
+}
