@@ -3,67 +3,94 @@
 
 package node
 
-import "strings"
+import (
+	"maps"
+	"slices"
 
-// Masked is what a secret looks like to a reader (spec api-rules.md rule 9). A client that writes it back stores it.
-const Masked = "******"
+	"ferrite/internal/redact"
+)
 
-// secretWords mark a key as secret wherever they occur in it: oslo's list as far as a node's maps can hold it, and the
-// keys of BMC protocols.
-var secretWords = []string{
-	"password", "passwd", "pswd", "passphrase", "adminpass", "admin_pass", "new_pass",
-	"secret", "token", "credential", "cookie",
-	"auth_key", "priv_key", "private_key", "hex_kg_key", "encrypted_key", "sslkey", "fernetkey",
-	"configdrive", // user data: may hold passwords and keys
+// Masked is what a secret looks like to a reader (spec api-rules.md rule 9).
+const Masked = redact.Mask
+
+// imageURL is the key of what may be a signed temporary URL.
+const imageURL = "image_url"
+
+// SecretKey reports whether the value under this key of a node's object fields is secret: sealed at rest (L3), and masked in logs, in
+// notifications and for callers who may not write it.
+func SecretKey(key string) bool { return key == imageURL || redact.SecretName(key) }
+
+// WriteOnlyKey reports whether the value under this key is masked for every caller.
+func WriteOnlyKey(key string) bool { return key == imageURL || redact.WriteOnlyName(key) }
+
+// masking says what is hidden in a JSON value. A nil function hides nothing.
+type masking struct {
+	key   func(string) bool   // keys whose values are hidden whole
+	text  func(string) string // applied to all other strings
+	pairs bool                // also the value of an object whose name is a SecretSetting
 }
 
-// secretWordsByInitial lets SecretKey, which sees every key of every stored node, read a key once instead of once for each word.
-var secretWordsByInitial = func() (index [256][]string) {
-	for _, w := range secretWords {
-		index[w[0]] = append(index[w[0]], w)
-	}
-	return index
-}()
-
-// SecretKey reports whether the value under this key of a node's object fields is secret: sealed at rest (L3) and masked in responses,
-// logs and notifications.
-func SecretKey(key string) bool {
-	if key == "image_url" { // may be a signed temporary URL
-		return true
-	}
-	key = strings.ToLower(key)
-	for i := range len(key) - 1 {
-		for _, w := range secretWordsByInitial[key[i]] {
-			if key[i+1] == w[1] && strings.HasPrefix(key[i:], w) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-// Mask returns a copy of m in which the values of secret keys, at any depth, are Masked. Without secrets it returns m
+// Mask returns a copy of m in which the values of write-only keys, at any depth, are Masked. Without secrets it returns m
 // itself; nil stays nil.
 func Mask(m map[string]any) map[string]any {
-	masked, _ := maskMap(m)
+	masked, _ := masking{key: WriteOnlyKey}.object(m)
 	return masked
 }
 
-func maskMap(m map[string]any) (map[string]any, bool) {
+// Conceal returns a JSON value as a caller sees it who may not write it, and whether that differs: without the logins and signatures of
+// URLs, and with keys also without the values of secret keys.
+func Conceal(v any, keys bool) (_ any, changed bool) {
+	k := masking{text: redact.URLSecrets}
+	if keys {
+		k.key = SecretKey
+	}
+	return k.value(v)
+}
+
+// MaskForAnyone is Mask for readers who have not signed in: it hides all secret keys, and the logins and queries of URLs.
+func MaskForAnyone(m map[string]any) map[string]any {
+	if m == nil {
+		return map[string]any{}
+	}
+	masked, _ := masking{SecretKey, MaskURLs, true}.object(m)
+	return masked
+}
+
+// MaskURLs masks the login and the query, which may be a signature, of every URL in a text.
+func MaskURLs(text string) string { return redact.URLs(text) }
+
+func (k masking) value(v any) (any, bool) {
+	switch x := v.(type) {
+	case string:
+		if k.text != nil {
+			if masked := k.text(x); masked != x {
+				return masked, true
+			}
+		}
+	case map[string]any:
+		return k.object(x)
+	case map[string]string:
+		return k.strings(x)
+	case []any:
+		return k.list(x)
+	}
+	return v, false
+}
+
+func (k masking) object(m map[string]any) (map[string]any, bool) {
 	var out map[string]any
-	for k, v := range m {
-		var repl any = Masked
-		if !SecretKey(k) {
+	for key, v := range m {
+		var masked any = Masked
+		if hidden := k.key != nil && k.key(key) || k.pairs && key == "value" && SecretSetting(str(m["name"])); !hidden {
 			var changed bool
-			if repl, changed = maskValue(v); !changed {
+			if masked, changed = k.value(v); !changed {
 				continue
 			}
 		}
 		if out == nil {
-			out = With(m, k, repl)
-			continue
+			out = maps.Clone(m)
 		}
-		out[k] = repl
+		out[key] = masked
 	}
 	if out == nil {
 		return m, false
@@ -71,42 +98,29 @@ func maskMap(m map[string]any) (map[string]any, bool) {
 	return out, true
 }
 
-func maskValue(v any) (any, bool) {
-	switch v := v.(type) {
-	case map[string]any:
-		return maskMap(v)
-	case map[string]string:
-		return maskStrings(v)
-	case []any:
-		return maskList(v)
-	default:
-		return v, false
-	}
-}
-
-func maskStrings(m map[string]string) (any, bool) {
-	found := false
-	out := make(map[string]string, len(m))
-	for k, v := range m {
-		if SecretKey(k) {
-			v, found = Masked, true
+func (k masking) strings(m map[string]string) (any, bool) {
+	out := maps.Clone(m)
+	for key, v := range m {
+		if k.key != nil && k.key(key) {
+			out[key] = Masked
+		} else if k.text != nil {
+			out[key] = k.text(v)
 		}
-		out[k] = v
 	}
-	return out, found
+	return out, !maps.Equal(m, out)
 }
 
-func maskList(l []any) (any, bool) {
+func (k masking) list(l []any) (any, bool) {
 	var out []any
 	for i, v := range l {
-		repl, changed := maskValue(v)
+		masked, changed := k.value(v)
 		if !changed {
 			continue
 		}
 		if out == nil {
-			out = append([]any(nil), l...)
+			out = slices.Clone(l)
 		}
-		out[i] = repl
+		out[i] = masked
 	}
 	if out == nil {
 		return l, false

@@ -5,24 +5,13 @@ package node
 
 import (
 	"reflect"
-	"strings"
 	"testing"
 )
-
-func TestSecretWordsAreFoundAnywhere(t *testing.T) {
-	for _, w := range secretWords {
-		for _, key := range []string{w, "x_" + w, w + "_x", w[:2] + w, "ä" + strings.ToUpper(w)} {
-			if !SecretKey(key) {
-				t.Errorf("%q is not taken for a secret", key)
-			}
-		}
-	}
-}
 
 func TestSecretKey(t *testing.T) {
 	for key, want := range map[string]bool{
 		"ipmi_password": true, "redfish_Password": true, "snmp_auth_key": true, "snmp_priv_key": true,
-		"ipmi_hex_kg_key": true, "agent_secret_token": true, "image_url": true, "configdrive": true,
+		"ipmi_hex_kg_key": true, "agent_secret_token": true, "image_url": true, "configdrive": true, "snmp_community": true, "SetupPwd": true,
 		"ipmi_username": false, "ipmi_address": false, "image_source": false, "deploy_kernel": false,
 		"snmp_auth_protocol": false, "ipmi_cipher_suite": false, "": false,
 	} {

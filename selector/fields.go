@@ -82,7 +82,7 @@ func findField(text string) (string, field, error) {
 	switch {
 	case object == nil || len(path) == 1 || slices.Contains(path, ""):
 		return "", field{}, fmt.Errorf("unknown field: wanted extra.KEY, properties.KEY or one of %s", strings.Join(slices.Sorted(maps.Keys(fields)), ", "))
-	case slices.ContainsFunc(path, node.SecretKey): // wildcards would reveal the value character by character
+	case slices.ContainsFunc(path, node.WriteOnlyKey): // wildcards would reveal the value character by character
 		return "", field{}, fmt.Errorf("%.80s holds a secret and cannot be compared", name)
 	}
 	return path[0], field{list: func(n *node.Node) []string { return members(object(n), path[1:]) }}, nil

@@ -11,13 +11,13 @@ import (
 	"ferrite/node"
 )
 
-// secrets caches node.SecretKey by key, since the same few hundred keys are asked for in each node of a list.
+// secrets caches node.WriteOnlyKey by key, since the same few hundred keys are asked for in each node of a list.
 var secrets keyCache
 
 // maxKeys bounds the cache: clients choose keys.
 const maxKeys = 1024
 
-// keyCache is a bounded cache of node.SecretKey results.
+// keyCache is a bounded cache of node.WriteOnlyKey results.
 type keyCache struct {
 	known atomic.Pointer[map[string]bool] // replaced, never written to
 	mu    sync.Mutex                      // held by writers
@@ -29,7 +29,7 @@ func (c *keyCache) has(key string) bool {
 			return secret
 		}
 	}
-	secret := node.SecretKey(key)
+	secret := node.WriteOnlyKey(key)
 	if m := c.known.Load(); m != nil && len(*m) >= maxKeys {
 		return secret
 	}

@@ -75,9 +75,6 @@ func inner(enc *base64.Encoding, s string, before int) string {
 	return text[skip:whole]
 }
 
-// words are the keywords that precede secrets.
-const words = `password|passwd|passphrase|secret|token|credential|private_?key|auth_key|priv_key|cluster_?key|hmac_?key|ipmi_hex_kg_key|community|cookie`
-
 // rest matches the rest of a name after such a word: clients choose names, in letters of any script.
 const rest = `[\p{L}\p{M}\p{N}_.-]`
 
