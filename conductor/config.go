@@ -24,6 +24,7 @@ import (
 	"ferrite/deploy/inspect"
 	"ferrite/httpapi"
 	"ferrite/internal/config"
+	"ferrite/internal/urlhosts"
 	"ferrite/node"
 	"ferrite/notify/nova"
 	"ferrite/persistence/state"
@@ -153,6 +154,9 @@ func (c Config) Validate() error {
 		return fmt.Errorf("auto_discovery.driver is %q: wanted one of enabled_hardware_types %q", c.Discovery.Driver, types)
 	}
 	if err := c.Redfish.Validate(); err != nil {
+		return err
+	}
+	if err := urlhosts.List(c.Images.ProjectHosts).Validate(); err != nil {
 		return err
 	}
 	if err := c.Boot.Validate(); err != nil {

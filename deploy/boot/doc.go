@@ -13,7 +13,7 @@
 //	GET /boot/ipxe                    the first script: it tries each network card
 //	GET /boot/ipxe.efi                iPXE itself, for firmware that boots by HTTP
 //	GET /boot/mac/52-54-00-00-00-01   what the machine with this card boots now
-//	GET /boot/NODE/SIG/kernel         and ramdisk: from a file, or by a redirect
+//	GET /boot/NODE/SIG/kernel         and ramdisk: as Machines opens them, or by a redirect
 //
 // Template builds one ISO image for many nodes, and OpenISO puts a node's parameters into it. ServeTFTP and ProxyDHCP get firmware to iPXE.
 //

@@ -37,6 +37,7 @@ func (s *Server) Ramdisk(ctx context.Context, mac, from string) (boot.Ramdisk, e
 	if errors.Is(err, boot.ErrUnknown) {
 		s.Logger.Info("an unknown machine has asked what to boot", "mac", mac, "from", from)
 		if n := s.standIn(); n != nil {
+			s.prefetch(n)
 			return boot.Ramdisk{Node: unknownMachine, Params: s.params(n, true), Fallback: true}, nil
 		}
 	}
@@ -49,11 +50,12 @@ func (s *Server) Ramdisk(ctx context.Context, mac, from string) (boot.Ramdisk, e
 	if !agent && !n.BootsInstance() {
 		return boot.Ramdisk{}, nil
 	}
+	s.prefetch(n)
 	return boot.Ramdisk{Node: n.UUID, Params: s.params(n, n.Inspects())}, nil
 }
 
 // Open returns the kernel or ramdisk of a node that boots an agent or a ramdisk instance.
-func (s *Server) Open(_ context.Context, uuid string, part boot.Part, from string) (boot.File, error) {
+func (s *Server) Open(ctx context.Context, uuid string, part boot.Part, from string) (boot.File, error) {
 	store, err := s.Store()
 	if err != nil {
 		return boot.File{}, err
@@ -68,12 +70,13 @@ func (s *Server) Open(_ context.Context, uuid string, part boot.Part, from strin
 		return boot.File{}, boot.ErrUnknown
 	}
 	s.Logger.Info("a machine fetches what it boots", "node", n.UUID, "part", string(part), "from", from)
-	if part == boot.Initrd && uuid != unknownMachine {
-		s.noteProgress(n, node.BootRamdisk, from)
-	}
 	source, ramdisk := s.BootFiles(n)
 	if part == boot.Initrd {
 		source = ramdisk
 	}
-	return boot.Open(source, s.Folders)
+	f, err := s.openBootFile(ctx, source)
+	if err == nil && part == boot.Initrd && uuid != unknownMachine { // the agent's time to start does not include the download
+		s.noteProgress(n, node.BootRamdisk, from)
+	}
+	return f, err
 }

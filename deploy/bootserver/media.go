@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"fmt"
 	"io"
 	"net/http"
 	"os"
@@ -92,7 +91,7 @@ func (s *Server) OpenISO(ctx context.Context, n *node.Node, wait time.Duration) 
 	if ready := s.ReadyISO(n); ready != "" {
 		f, err := boot.Open(ready, s.Folders)
 		if f.URL != "" {
-			err = fmt.Errorf("the ISO image of node %s is on another server now", n.UUID)
+			f, err = s.openCached(ctx, ready, wait)
 		}
 		return f.Content, err
 	}

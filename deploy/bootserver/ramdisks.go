@@ -16,22 +16,30 @@ import (
 // unknownMachine takes the place of the node's UUID in the URLs for a machine that has no port.
 const unknownMachine = "unknown"
 
-// standIn is the node whose inspection ramdisk an unknown machine boots: one that is being inspected to find its ports, or a blank one
-// for auto-discovery. nil = unknown machines boot nothing.
-func (s *Server) standIn() (found *node.Node) {
-	store, err := s.Store()
-	if err != nil {
+// standIn is the node that an unknown machine boots as; nil = it boots nothing. It is blank, so that only the settings name kernel, ramdisk
+// and parameters: the machine may be anybody's.
+func (s *Server) standIn() *node.Node {
+	blank := &node.Node{}
+	if !s.Discovery && !s.seeksPorts() {
 		return nil
 	}
-	store.Nodes(nil, func(n *node.Node) bool {
-		if n.Inspects() && n.BootsAgent() && !cmp.Or(n.Paused, n.Intent).Media && len(persistence.Of[inventory.Port](store, n.UUID)) == 0 {
-			found = n
-		}
-		return found == nil
-	})
-	if found == nil && s.Discovery {
-		return &node.Node{}
+	if kernel, ramdisk := s.BootFiles(blank); kernel == "" || ramdisk == "" {
+		s.Logger.Warn("a node without ports is being inspected, but unknown machines boot only the ramdisk of the settings: set deploy_kernel and deploy_ramdisk there, or create a port")
+		return nil
 	}
+	return blank
+}
+
+// seeksPorts reports whether a node without ports waits for the inventory of a machine that boots from the network.
+func (s *Server) seeksPorts() (found bool) {
+	store, err := s.Store()
+	if err != nil {
+		return false
+	}
+	store.Nodes(nil, func(n *node.Node) bool {
+		found = n.Inspects() && n.BootsAgent() && !cmp.Or(n.Paused, n.Intent).Media && len(persistence.Of[inventory.Port](store, n.UUID)) == 0
+		return !found
+	})
 	return found
 }
 

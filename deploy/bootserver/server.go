@@ -34,6 +34,8 @@ type Config struct {
 	API     string   `setting:"agent_api_url"`        // where agents find the API
 	Append  string   `setting:"kernel_append_params"` // of the agent's kernel
 
+	DownloadSource string `setting:"boot_download_source"` // "http" = machines are redirected to kernels and ramdisks without secrets
+
 	InspectAppend string `setting:"inspector.extra_kernel_params"` // added for inspection
 
 	Bootloader string   `setting:"bootloader"`               // URL of GRUB for ISO images; "" = the distribution's
@@ -62,7 +64,8 @@ type Server struct {
 	// Do hands a message to a node's owner; nil = boot progress is not recorded.
 	Do func(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error)
 
-	progress sync.Map // progressKey of the reports that are pending
+	progress    sync.Map // progressKey of the reports that are pending
+	prefetching sync.Map // URLs of the ramdisks that prefetch waits for
 }
 
 const (

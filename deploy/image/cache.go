@@ -13,6 +13,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"ferrite/internal/urlhosts"
 )
 
 // Config holds the settings of a Cache.
@@ -20,6 +22,9 @@ type Config struct {
 	Dir      string `setting:"image_cache_dir"` // created by the first download
 	MaxBytes int64  `setting:"image_cache_size_mb*MB"`
 	Streams  int    `setting:"image_streams"` // sent at full speed at the same time
+
+	// ProjectHosts are the hosts that a download may be redirected to once it has begun at one of them.
+	ProjectHosts []string `setting:"project_url_hosts"`
 
 	KeepFree int64           // bytes of the disk that the cache never takes
 	Folders  []string        // file:// URLs must lie below one of these
@@ -38,6 +43,8 @@ type timing struct {
 	unused  time.Duration // a job ends this long after its last caller has left
 	trickle time.Duration // pause between the chunks of a queued stream
 	slow    time.Duration // a client that needs longer for one chunk loses its slot
+
+	version, patience, unversioned time.Duration // versionFresh, versionPatience and unversionedLife
 }
 
 // Cache stores images on disk by checksum.
@@ -52,6 +59,7 @@ type Cache struct {
 	streams    chan struct{} // one token for each stream at full speed
 	probes     memo[probe]
 	checksums  memo[string]
+	versions   versions
 
 	downloaded, sent, open atomic.Int64
 
@@ -77,6 +85,7 @@ type job struct {
 	done    chan struct{}
 	waiters int
 	unused  *time.Timer
+	began   time.Time
 	ended   time.Time
 	image   Image
 	err     error
@@ -93,6 +102,8 @@ func Open(cfg Config) (*Cache, error) {
 		client: &http.Client{Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, DisableCompression: true, IdleConnTimeout: time.Minute}},
 		timing: timing{stall: time.Minute, retry: time.Second, failed: 2 * time.Second, unused: 2 * time.Minute, trickle: 3 * time.Second, slow: 10 * time.Second},
 	}
+	c.client.CheckRedirect = urlhosts.List(cfg.ProjectHosts).CheckRedirect
+	c.timing.version, c.timing.patience, c.timing.unversioned = versionFresh, versionPatience, unversionedLife
 	if err := c.load(); err != nil {
 		return nil, fmt.Errorf("image_cache_dir: %w", err)
 	}
@@ -193,7 +204,7 @@ func (c *Cache) leave(j *job) {
 // start runs a job. The caller holds mu.
 func (c *Cache) start(e *entry, source string, fill filler) {
 	ctx, cancel := context.WithCancel(c.ctx)
-	j := &job{source: source, done: make(chan struct{}), unused: time.AfterFunc(c.timing.unused, cancel)}
+	j := &job{source: source, began: time.Now(), done: make(chan struct{}), unused: time.AfterFunc(c.timing.unused, cancel)}
 	e.job = j
 	stored := e.image
 	c.jobs.Go(func() {

@@ -38,16 +38,16 @@ func (c *Cache) CachedFile(ctx context.Context, source, checksum string, wait ti
 	return c.Build(ctx, r, wait)
 }
 
-// builtKey returns the key of a complete entry of a recipe; "" = there is none.
-func (c *Cache) builtKey(name string) string {
+// builtKey returns the key of the complete entry of a recipe that was used last; "" = there is none.
+func (c *Cache) builtKey(name string) (key string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for key, e := range c.entries {
-		if e.image != nil && e.image.Source == name {
-			return key
+	for _, e := range c.entries {
+		if e.image != nil && e.image.Source == name && (key == "" || e.used.After(c.entries[key].used)) {
+			key = e.key
 		}
 	}
-	return ""
+	return key
 }
 
 func fileRecipe(source, checksum string) Recipe {

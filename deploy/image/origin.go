@@ -16,6 +16,8 @@ import (
 	"time"
 
 	"ferrite/internal/confined"
+	"ferrite/internal/redact"
+	"ferrite/internal/urlhosts"
 )
 
 const probeTimeout = 10 * time.Second
@@ -43,7 +45,7 @@ func redacted(text string) string {
 		return "(malformed URL)"
 	}
 	u.User, u.RawQuery, u.Fragment = nil, "", ""
-	return u.String()
+	return redact.URLs(u.String()) // without a scheme, a login is not parsed as one
 }
 
 // response is an open file at its source.
@@ -73,6 +75,9 @@ func (c *Cache) request(ctx context.Context, source string, header http.Header) 
 	}
 	maps.Copy(req.Header, header)
 	res, err := c.client.Do(req)
+	if errors.Is(err, urlhosts.ErrNotListed) {
+		return nil, errors.Unwrap(err)
+	}
 	if err != nil {
 		return nil, transient{fmt.Errorf("the conductor cannot reach its server: %w", errors.Unwrap(err))} // the outer error repeats the query
 	}
@@ -115,25 +120,28 @@ type probe struct {
 	head    []byte
 	size    int64  // -1 = unknown
 	version string // changes with the file
+
+	versioned bool // the version has an ETag or a date besides the size
 }
 
 func (c *Cache) probe(source string) (probe, error) {
-	ask := func() (probe, error) {
-		ctx, cancel := context.WithTimeout(c.ctx, probeTimeout)
-		defer cancel()
-		r, err := c.request(ctx, source, http.Header{"Range": {fmt.Sprintf("bytes=0-%d", HeadSize-1)}})
-		if err != nil {
-			return probe{}, err
-		}
-		defer r.Close()
-		head, err := io.ReadAll(io.LimitReader(r, HeadSize))
-		if err != nil {
-			return probe{}, transient{err}
-		}
-		return probe{head, r.size, fmt.Sprint(r.size, " ", r.validator)}, nil
-	}
 	if strings.HasPrefix(source, "file:") {
-		return ask()
+		return c.askProbe(source)
 	}
-	return c.probes.get(source, ask)
+	return c.probes.get(source, func() (probe, error) { return c.askProbe(source) })
+}
+
+func (c *Cache) askProbe(source string) (probe, error) {
+	ctx, cancel := context.WithTimeout(c.ctx, probeTimeout)
+	defer cancel()
+	r, err := c.request(ctx, source, http.Header{"Range": {fmt.Sprintf("bytes=0-%d", HeadSize-1)}})
+	if err != nil {
+		return probe{}, err
+	}
+	defer r.Close()
+	head, err := io.ReadAll(io.LimitReader(r, HeadSize))
+	if err != nil {
+		return probe{}, transient{err}
+	}
+	return probe{head, r.size, fmt.Sprint(r.size, " ", r.validator), r.validator != ""}, nil
 }

@@ -215,6 +215,8 @@ var Options = []Option{
 	{Key: "boot_listen", Kind: String, Help: "address for machines that boot an agent, like 0.0.0.0:6386: plain HTTP, boot scripts, kernels, ramdisks and images alone (default: none, the site serves them)"},
 	{Key: "boot_url", Kind: String, Help: "the URL that machines use for it, like http://boot.example:6386: a name that outlives a conductor (default: the address of their request)"},
 	{Key: "boot_folders", Kind: List, Help: "folders whose files deploy_kernel, deploy_ramdisk and image_source may name as file:///..."},
+	{Key: "boot_download_source", Kind: Enum, Default: "local", Allowed: []string{"local", "http"}, Help: "where machines that boot from the network get kernel and ramdisk: local = from the conductor's cache, http = by a redirect to their URLs, unless these hold a login or a signature"},
+	{Key: "project_url_hosts", Kind: List, Help: "hosts that project-scoped callers may name in the URLs of images, kernels, firmware, media and config drives, like images.example, *.example:443 or 192.0.2.0/24 (default: any)"},
 	{Key: "bootloader", Kind: String, Help: "URL of GRUB for the ISO images of virtual media, as an EFI program or a FAT image, for nodes whose driver_info names none (default: gcdx64.efi in boot_folders, or Debian's)"},
 	{Key: "deploy.erase_devices_priority", Kind: Int, Default: "10", Min: "0", OptIn: true, Reload: NextOperation, Help: "priority of erase_devices in automated cleaning; 0 disables the step. The agent decides unless you set it"},
 	{Key: "deploy.erase_devices_metadata_priority", Kind: Int, Default: "99", Min: "0", OptIn: true, Reload: NextOperation, Help: "the same for erase_devices_metadata"},

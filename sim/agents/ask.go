@@ -20,6 +20,23 @@ const (
 
 // ask sends one request, as soon as there is a slot for it.
 func (f *Farm) ask(method, where string, header http.Header, body []byte) (status int, data []byte, err error) {
+	return f.askWith(f.client, method, where, header, body)
+}
+
+// askAsFirmware looks for a file that a machine boots. Like the usual builds of iPXE, it follows no redirect to HTTPS.
+func (f *Farm) askAsFirmware(where string) (status int, err error) {
+	ipxe := *f.client
+	ipxe.CheckRedirect = func(next *http.Request, via []*http.Request) error {
+		if next.URL.Scheme != via[0].URL.Scheme || len(via) >= 10 {
+			return errors.New("iPXE does not follow this redirect")
+		}
+		return nil
+	}
+	status, _, err = f.askWith(&ipxe, http.MethodHead, where, nil, nil)
+	return status, err
+}
+
+func (f *Farm) askWith(client *http.Client, method, where string, header http.Header, body []byte) (status int, data []byte, err error) {
 	if !local(where) {
 		return 0, nil, errAway
 	}
@@ -38,7 +55,7 @@ func (f *Farm) ask(method, where string, header http.Header, body []byte) (statu
 	if header != nil {
 		req.Header = header
 	}
-	res, err := f.client.Do(req)
+	res, err := client.Do(req)
 	if err != nil {
 		var u *url.Error
 		if errors.As(err, &u) {

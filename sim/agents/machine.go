@@ -184,7 +184,7 @@ func (m *machine) load(device string) (*ramdisk, error) {
 		if !local(file) {
 			continue
 		}
-		if status, _, err = f.ask(http.MethodHead, file, nil, nil); err == nil && status != http.StatusOK {
+		if status, err = f.askAsFirmware(file); err == nil && status != http.StatusOK {
 			err = fmt.Errorf("status %d", status)
 		}
 		if err != nil {
