@@ -16,8 +16,9 @@ func (s *step) followUp(then []StepSpec) {
 		return
 	}
 	then, rest := slices.Clone(then), i.Steps[1:]
+	running := str(s.n.DriverInternalInfo[agentURL]) != "" && !s.n.SkipsRamdisk()
 	for k, st := range then {
-		if st.Step == RebootStep.Step && i.Agent && (str(s.n.DriverInternalInfo[agentURL]) != "" || agentIsNext(rest)) {
+		if st.Step == RebootStep.Step && i.Agent && (running || agentIsNext(rest)) {
 			then[k], rest = StepSpec{Step: stepBoot, Args: map[string]any{forBMC: true}}, refreshed(rest)
 		}
 		then[k].Priority = i.Steps[0].Priority
