@@ -28,7 +28,9 @@ func (r *Reader) readBody(limit int) (err error) {
 		err = tooLarge(limit)
 	case r.length >= 0:
 		r.Body = slices.Grow(r.Body, int(r.length))[:r.length]
-		_, err = io.ReadFull(r.in, r.Body)
+		var n int
+		n, err = io.ReadFull(r.in, r.Body)
+		r.Body = r.Body[:n] // the rest is from an earlier response
 	default:
 		r.Close = true
 		err = r.readAll(r.in, limit)

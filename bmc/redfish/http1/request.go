@@ -14,13 +14,21 @@ type Request struct {
 	Credential           string // a whole header line without its line end; "" = none
 	IfMatch              string
 	Body                 []byte
+	Proxied              bool   // it goes to an HTTP proxy, which needs the whole URL
+	ProxyLogin           string // value of Proxy-Authorization; "" = none
 }
 
 // Append appends the request as it goes over the wire.
 func (r *Request) Append(b []byte) []byte {
-	b = appendAll(b, r.Method, " ", r.Target, " HTTP/1.1\r\nHost: ", r.Host, "\r\nAccept: application/json\r\nOData-Version: 4.0\r\nUser-Agent: ferrite\r\n")
+	if b = appendAll(b, r.Method, " "); r.Proxied {
+		b = appendAll(b, "http://", r.Host)
+	}
+	b = appendAll(b, r.Target, " HTTP/1.1\r\nHost: ", r.Host, "\r\nAccept: application/json\r\nOData-Version: 4.0\r\nUser-Agent: ferrite\r\n")
 	if r.Credential != "" {
 		b = appendAll(b, r.Credential, "\r\n")
+	}
+	if r.ProxyLogin != "" {
+		b = appendAll(b, "Proxy-Authorization: ", r.ProxyLogin, "\r\n")
 	}
 	if r.IfMatch != "" {
 		b = appendAll(b, "If-Match: ", r.IfMatch, "\r\n")

@@ -29,6 +29,7 @@ type Reader struct {
 	Status int
 	Body   []byte // decoded
 	Began  bool   // at least one byte arrived
+	Headed bool   // status and headers are complete; after an error, Body is the part that arrived
 	Close  bool   // the connection cannot carry another request
 
 	in      *bufio.Reader
@@ -37,6 +38,7 @@ type Reader struct {
 	length  int64  // Content-Length, -1 = none
 	chunked bool
 	gzipped bool
+	odd     bool // the head breaks RFC 9112 in a way that other clients tolerate
 }
 
 // Read reads one response whose body has at most limit bytes, before and after decoding.
@@ -56,17 +58,18 @@ func (r *Reader) Read(from io.Reader, limit int) error {
 			return err
 		}
 	}
+	r.Headed = true
 	if err := r.readBody(limit); err != nil {
 		return err
 	}
-	r.Close = r.Close || r.in.Buffered() > 0 // surplus bytes would pass for the next response
+	r.Close = r.Close || r.odd || r.in.Buffered() > 0 // surplus bytes would pass for the next response
 	return nil
 }
 
 // Header returns the first value of a header, "" if there is none.
 func (r *Reader) Header(name string) string {
 	for line := range bytes.Lines(r.head) {
-		if key, value, _ := bytes.Cut(line, []byte(":")); equalFold(key, name) {
+		if key, value, _ := bytes.Cut(line, []byte(":")); equalFold(bytes.TrimRight(key, " \t"), name) {
 			return string(bytes.TrimSpace(value))
 		}
 	}
@@ -89,6 +92,9 @@ func (r *Reader) line() ([]byte, error) {
 
 func (r *Reader) readHead() error {
 	line, err := r.line()
+	for err == nil && len(line) == 0 { // left over from the body of the last response
+		line, err = r.line()
+	}
 	if err != nil {
 		return err
 	}
@@ -99,22 +105,37 @@ func (r *Reader) readHead() error {
 		return malformed("wanted a status code, found %q", line[9:12])
 	}
 	r.head, r.length, r.chunked, r.gzipped, r.Close = r.head[:0], -1, false, false, line[7] == '0'
-	for {
-		if line, err = r.line(); err != nil || len(line) == 0 {
+	if err := r.readHeaders(); err != nil {
+		return err
+	}
+	for line := range bytes.Lines(r.head) {
+		if err := r.header(line[:len(line)-1]); err != nil {
 			return err
 		}
-		if err := r.header(line); err != nil {
+	}
+	return nil
+}
+
+// readHeaders collects the header lines, and joins a folded one to the line before it (RFC 9112, 5.2).
+func (r *Reader) readHeaders() error {
+	for {
+		line, err := r.line()
+		if err != nil || len(line) == 0 {
 			return err
+		}
+		if (line[0] == ' ' || line[0] == '\t') && len(r.head) > 0 {
+			r.head[len(r.head)-1], line = ' ', bytes.TrimLeft(line, " \t")
 		}
 		r.head = append(append(r.head, line...), '\n')
 	}
 }
 
-// header notes what a header says about the framing of the body.
+// header notes what a header says about the framing of the body. Where that is in doubt, the connection is not used again.
 func (r *Reader) header(line []byte) error {
-	name, value, ok := bytes.Cut(line, []byte(":"))
-	if !ok || len(name) == 0 || name[0] <= ' ' || name[len(name)-1] <= ' ' {
-		return malformed("a header line has no name") // not quoted: it may hold a token
+	padded, value, ok := bytes.Cut(line, []byte(":"))
+	name := bytes.Trim(padded, " \t")
+	if r.odd = r.odd || !ok || len(name) != len(padded); !ok {
+		return nil
 	}
 	switch value = bytes.Trim(value, " \t"); {
 	case equalFold(name, "Content-Length"):
@@ -124,10 +145,16 @@ func (r *Reader) header(line []byte) error {
 		}
 		r.length = int64(n)
 	case equalFold(name, "Transfer-Encoding"):
-		if r.chunked || !equalFold(value, "chunked") {
-			return malformed("wanted Transfer-Encoding chunked once, found %.40q", value)
+		for coding := range bytes.SplitSeq(value, []byte(",")) {
+			switch coding = bytes.TrimSpace(coding); {
+			case equalFold(coding, "identity"): // RFC 2616 had it, and it means none
+				r.odd = true
+			case equalFold(coding, "chunked"):
+				r.odd, r.chunked = r.odd || r.chunked, true
+			default:
+				return malformed("wanted Transfer-Encoding chunked or identity, found %.40q", value)
+			}
 		}
-		r.chunked = true
 	case equalFold(name, "Content-Encoding"):
 		r.gzipped = equalFold(value, "gzip")
 	case equalFold(name, "Connection"):

@@ -24,15 +24,22 @@ func TestFraming(t *testing.T) {
 		ok + "Connection: TE, Close\r\nContent-Length: 2\r\n\r\n{}": "200 {} close",
 		ok + "\r\n{}":                           "200 {} close",
 		"HTTP/1.0 200\nContent-Length: 2\n\n{}": "200 {} close",
-		"HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 204 No Content\r\n\r\n":        "204  keep",
-		ok + "Transfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n0\r\nA: b\r\n\r\n": "200 {} keep",
-		ok + "Content-Length: 2\r\nContent-Length: 3\r\n\r\n{} ":              "wanted one Content-Length",
-		ok + "Content-Length: -2\r\n\r\n":                                     "wanted one Content-Length",
-		ok + "Content-Length : 2\r\n\r\n{}":                                   "has no name",
-		ok + "Content-Length: 101\r\n\r\n":                                    "at most 100 bytes",
-		ok + "Transfer-Encoding: gzip\r\n\r\n":                                "wanted Transfer-Encoding chunked",
-		strings.Repeat("HTTP/1.1 100 Continue\r\n\r\n", 2000):                 "bytes of headers",
-		"SSH-2.0-dropbear\r\n":                                                "status line",
+		"HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 204 No Content\r\n\r\n":                              "204  keep",
+		ok + "Transfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n0\r\nA: b\r\n\r\n":                       "200 {} keep",
+		ok + "Content-Length: 2\r\nContent-Length: 3\r\n\r\n{} ":                                    "wanted one Content-Length",
+		ok + "Content-Length: -2\r\n\r\n":                                                           "wanted one Content-Length",
+		ok + "Content-Length : 2\r\n\r\n{}":                                                         "200 {} close",
+		ok + "Content-Length:\r\n 2\r\nServer: a\r\n\tb: c\r\n\r\n{}":                               "200 {} keep",
+		ok + "Server: a\r\n Content-Length: 1\r\n\r\n{}":                                            "200 {} close",
+		ok + "no colon\r\nContent-Length: 2\r\n\r\n{}":                                              "200 {} close",
+		"\r\n" + ok + "Content-Length: 2\r\n\r\n{}":                                                 "200 {} keep",
+		ok + "Transfer-Encoding: identity\r\nContent-Length: 2\r\n\r\n{}":                           "200 {} close",
+		ok + "Transfer-Encoding: identity\r\n\r\n{}":                                                "200 {} close",
+		ok + "Transfer-Encoding: chunked\r\nTransfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n0\r\n\r\n": "200 {} close",
+		ok + "Content-Length: 101\r\n\r\n":                                                          "at most 100 bytes",
+		ok + "Transfer-Encoding: gzip\r\n\r\n":                                                      "wanted Transfer-Encoding chunked",
+		strings.Repeat("HTTP/1.1 100 Continue\r\n\r\n", 2000):                                       "bytes of headers",
+		"SSH-2.0-dropbear\r\n":                                                                      "status line",
 	} {
 		var r Reader
 		err := r.Read(strings.NewReader(text), 100)
@@ -43,6 +50,28 @@ func TestFraming(t *testing.T) {
 		if !strings.Contains(got, want) {
 			t.Errorf("%.80q: %s, wanted %s", text, got, want)
 		}
+	}
+}
+
+func TestOddlyWrittenHeadersAreFound(t *testing.T) {
+	var r Reader
+	err := r.Read(strings.NewReader("HTTP/1.1 201 Created\r\nX-Auth-Token : t\r\nLocation:\r\n\t/s/1\r\n\r\n"), 100)
+	if got := r.Header("X-Auth-Token") + " " + r.Header("Location"); err != nil || got != "t /s/1" {
+		t.Errorf("%q, %v", got, err)
+	}
+}
+
+func TestABrokenBodyKeepsItsStatusAndNothingOfTheLastResponse(t *testing.T) {
+	var r Reader
+	if err := r.Read(strings.NewReader("HTTP/1.1 200 OK\r\nContent-Length: 6\r\n\r\nsecret"), 100); err != nil {
+		t.Fatal(err)
+	}
+	err := r.Read(strings.NewReader("HTTP/1.1 401 No\r\nContent-Length: 6\r\n\r\n{"), 100)
+	if err == nil || !r.Headed || r.Status != http.StatusUnauthorized || string(r.Body) != "{" {
+		t.Errorf("%v: %v %d %q", err, r.Headed, r.Status, r.Body)
+	}
+	if err := r.Read(strings.NewReader("HTTP/1.1 401 No\r\nContent-"), 100); err == nil || r.Headed {
+		t.Errorf("half a head passes for a whole one: %v", err)
 	}
 }
 
@@ -73,7 +102,7 @@ func TestRandomResponses(t *testing.T) {
 
 func agreesWithNetHTTP(t *testing.T, wire []byte) {
 	var r Reader
-	if r.Read(bytes.NewReader(wire), 1000) != nil || r.gzipped {
+	if r.Read(bytes.NewReader(wire), 1000) != nil || r.gzipped || r.odd {
 		return
 	}
 	theirs, err := http.ReadResponse(bufio.NewReader(bytes.NewReader(wire)), nil)
