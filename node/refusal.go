@@ -5,6 +5,7 @@ package node
 
 import (
 	"reflect"
+	"strings"
 	"time"
 )
 
@@ -48,7 +49,24 @@ func (s *step) keepRefusal(r *Refusal) bool {
 		return false
 	}
 	s.n.Refused = r
+	s.saySuspended(r)
 	return true
+}
+
+const suspended = "Power readings are suspended, so power_state may be out of date: the BMC refused the login"
+
+// saySuspended tells the operator that the readings pause after a refusal. Another last_error stays; the next good reading clears this one.
+func (s *step) saySuspended(r *Refusal) {
+	pause := "five minutes"
+	if r.Times > 1 {
+		pause = "four hours"
+	}
+	text := suspended + " at " + r.At.UTC().Format(time.RFC3339) + ". So that the account is not locked, the next reading comes up to " + pause +
+		" later. Correct the login in driver_info or on the BMC; a changed login and a power command are tried at once."
+	if s.n.LastError == "" || strings.HasPrefix(s.n.LastError, suspended) {
+		s.n.LastError = text
+	}
+	s.history("monitoring", text, true)
 }
 
 // sameLogin reports whether two versions of a node log in to the same BMC in the same way. A change to any driver's keys voids a
