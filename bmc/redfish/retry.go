@@ -19,7 +19,8 @@ import (
 const (
 	busyTries   = math.MaxInt
 	faultTries  = 10 // a server error may be permanent; Ironic's number
-	brokenTries = 4  // no answer
+	brokenTries = 4  // no answer, or a 401 for a login that was just accepted
+	loginTries  = 2  // a failed login may hold a session slot, or count towards a lock-out
 )
 
 // busy reports whether the BMC has done nothing and will probably accept the same request soon.
@@ -41,7 +42,9 @@ func triesOf(r engine.Request, err error) int {
 		return busyTries
 	case b.Unknown && !(broken && idempotent(r)) || !b.Later:
 		return 1
-	case broken:
+	case engine.AtLogin(err):
+		return loginTries
+	case broken || status == http.StatusUnauthorized:
 		return brokenTries
 	case status >= http.StatusInternalServerError:
 		return faultTries

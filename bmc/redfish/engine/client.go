@@ -25,7 +25,8 @@ type Client struct {
 	host      *host
 	place     Place
 	authority string // for the Host header
-	named     bool   // the BMC is given by a host name
+	named     bool   // the BMC is given by a host name that we resolve
+	proxy     *proxy // nil = direct
 
 	users    int       // guarded by Engine.mu
 	released time.Time // likewise
@@ -34,8 +35,10 @@ type Client struct {
 	system     atomic.Pointer[string] // path of the only system
 	credential atomic.Pointer[credential]
 	refusal    atomic.Pointer[refusal]
-	loggedIn   atomic.Bool // a login was sent at some time, so there may be a session
-	oldSuites  atomic.Bool // the BMC needs RSA key exchange
+	loggedIn   atomic.Bool  // a login was sent at some time, so there may be a session
+	oldSuites  atomic.Bool  // the BMC needs RSA key exchange
+	unread     atomic.Int32 // readings in a row that the BMC has answered badly
+	rescues    atomic.Int32 // sessions that were replaced because of them
 	ticket     ticket
 	auth       authState // guarded by host.login
 
@@ -56,6 +59,12 @@ func newClient(e *Engine, h *host, p Place) *Client {
 	}
 	if a, err := netip.ParseAddr(p.Host); err == nil {
 		c.addresses, c.named = []netip.Addr{a.Unmap()}, false
+	}
+	if e.cfg.UseProxy {
+		c.proxy = e.proxyFor(c.url("/"))
+	}
+	if c.proxy != nil && c.named { // the proxy resolves the name
+		c.addresses, c.named = []netip.Addr{{}}, false
 	}
 	return c
 }
@@ -118,38 +127,6 @@ func (c *Client) Do(ctx context.Context, by Caller, r Request) (Response, error)
 	return Response{Status: x.in.Status, Object: o, Location: resource.Path(x.in.Header("Location")), ETag: x.in.Header("ETag")}, nil
 }
 
-// authorized sends a request with the client's credential. A session that has ended costs one login and one repeat, which is safe
-// for commands too: the BMC did not act on what it answered with 401.
-func (c *Client) authorized(ctx context.Context, by Caller, x *exchange) (err error) {
-	for repeated := false; ; repeated = true {
-		cred := c.credential.Load()
-		if cred == nil || !cred.expires.IsZero() && time.Now().After(cred.expires) {
-			if cred, err = c.login(ctx, by, cred); err != nil {
-				return err
-			}
-		}
-		x.Credential = cred.header
-		if err = c.send(ctx, x); err == nil {
-			if c.refusal.Load() != nil && c.credential.Load() == cred {
-				c.refusal.Store(nil)
-			}
-			return nil
-		}
-		if !unauthorized(err) {
-			return err
-		}
-		if err := c.rejected(ctx, by, cred, err, repeated); err != nil {
-			return err
-		}
-	}
-}
-
-// unauthorized reports whether the BMC rejects the credential. Most 403 answers are about a licence or a privilege instead.
-func unauthorized(err error) bool {
-	status := resource.Status(err)
-	return status == http.StatusUnauthorized || status == http.StatusForbidden && resource.Mentions(err, "NoValidSession")
-}
-
 // Describe classifies an error of this package as a bmc.Error.
 func Describe(err error) bmc.Error {
 	b := bmc.Error{By: "Redfish", Err: err}
@@ -157,6 +134,8 @@ func Describe(err error) bmc.Error {
 		b.Auth, b.Unasked, b.Refused = e.refusal != nil, e.unasked, e.refusal
 	} else if e, ok := errors.AsType[*ConnectionError](err); ok {
 		b.Unknown, b.Later = e.sent, e.sent || e.connected
+	} else if errors.Is(err, errPassing) {
+		b.Later = true
 	} else if status := resource.Status(err); status >= 500 || status == http.StatusTooManyRequests {
 		b.Unknown, b.Later = errors.Is(err, errUnknown), status != http.StatusNotImplemented
 	}

@@ -20,6 +20,7 @@ type Config struct {
 	KeptConnections   int           `setting:"redfish.kept_connections"`
 	ConnectRate       int           `setting:"redfish.connect_rate"`
 	SubnetConnectRate int           `setting:"redfish.subnet_connect_rate"`
+	UseProxy          bool          `setting:"redfish.use_proxy"`
 	Health            bool          `setting:"enable_health_monitoring"`
 
 	Linger       time.Duration // how long a second connection, or a session that no sweep uses, stays idle

@@ -5,9 +5,7 @@ package engine
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
-	"fmt"
 	"net"
 	"net/netip"
 	"slices"
@@ -123,7 +121,13 @@ func (c *Client) connect(ctx context.Context, a netip.Addr, oldSuites bool) (*co
 	defer cancel()
 	c.e.dials.Add(1)
 	dialer := net.Dialer{KeepAlive: time.Minute}
-	raw, err := dialer.DialContext(ctx, "tcp", netip.AddrPortFrom(a, c.place.Port).String())
+	var raw net.Conn
+	var err error
+	if c.proxy != nil {
+		raw, err = c.proxy.dial(ctx, &dialer, c.place)
+	} else {
+		raw, err = dialer.DialContext(ctx, "tcp", netip.AddrPortFrom(a, c.place.Port).String())
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -137,18 +141,4 @@ func (c *Client) connect(ctx context.Context, a netip.Addr, oldSuites bool) (*co
 	}
 	limitRetransmission(k.tcp)
 	return k, nil
-}
-
-// advise adds the remedy to the common failures of a first contact.
-func (c *Client) advise(err error) error {
-	if _, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
-		return fmt.Errorf("%w; set redfish_verify_ca to the file of the authority that signed it, or to false", err)
-	}
-	if _, ok := errors.AsType[tls.RecordHeaderError](err); ok {
-		return fmt.Errorf("%w; if the BMC speaks plain HTTP, begin its address with http://", err)
-	}
-	if errors.Is(err, context.DeadlineExceeded) {
-		return fmt.Errorf("no connection within %s", c.e.cfg.ConnectTimeout)
-	}
-	return err
 }

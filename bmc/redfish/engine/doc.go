@@ -19,5 +19,6 @@
 // # Failure
 //
 // A request that changes something needs a permit (S10) and is never repeated once the BMC may have acted on it (S12): the error
-// is then a *bmc.Error with Unknown set. A refused login stops the traffic to its BMC before the account locks.
+// is then a *bmc.Error with Unknown set. Repeats after "busy" or a server error are left to the caller. A session that
+// the BMC has forgotten is replaced. A refused login stops the traffic to its BMC before the account locks.
 package engine

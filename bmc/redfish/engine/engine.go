@@ -9,12 +9,14 @@ import (
 	"log/slog"
 	"maps"
 	"net/netip"
+	"net/url"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"syscall"
 	"time"
 
+	"golang.org/x/net/http/httpproxy"
 	"golang.org/x/time/rate"
 )
 
@@ -32,6 +34,7 @@ type Engine struct {
 	ctx      context.Context // ends with Close
 	stop     context.CancelFunc
 	journal  *journal
+	proxies  func(*url.URL) (*url.URL, error) // as the environment says
 	connects *rate.Limiter
 	work     chan *Handle  // to idle workers; nil ends one
 	logouts  chan struct{} // semaphore
@@ -90,7 +93,7 @@ func New(cfg Config) *Engine {
 	}
 	e := &Engine{
 		cfg: cfg, journal: openJournal(cfg.SessionsFile, cfg.Logger), connects: limiter(cfg.ConnectRate),
-		work: make(chan *Handle), logouts: make(chan struct{}, maxLogouts),
+		proxies: httpproxy.FromEnvironment().ProxyFunc(), work: make(chan *Handle), logouts: make(chan struct{}, maxLogouts),
 		clients: map[Place]*Client{}, hosts: map[Endpoint]*host{}, subnets: map[netip.Prefix]*rate.Limiter{},
 	}
 	e.ctx, e.stop = context.WithCancel(context.Background())

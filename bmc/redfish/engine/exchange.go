@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
 	"os"
 	"strconv"
 	"sync"
@@ -34,6 +35,7 @@ type ConnectionError struct {
 	Err error
 
 	connected bool // the connection had been established
+	answered  bool // a part of an answer came
 	sent      bool // a command has left, and its outcome is unknown
 }
 
@@ -87,16 +89,37 @@ func (c *Client) send(ctx context.Context, x *exchange) error {
 			return nil
 		}
 		moved := status == http.StatusTemporaryRedirect || status == http.StatusPermanentRedirect || status < 304 && x.Method == http.MethodGet
-		if to := resource.Path(x.in.Header("Location")); moved && to != "" && redirects < maxRedirects {
+		location := x.in.Header("Location")
+		if to := resource.Path(location); moved && to != "" && to != x.Target && redirects < maxRedirects {
 			x.Target = to
 			continue
 		}
 		err := resource.NewError(x.Method, c.url(x.Target), status, x.in.Body, c.place.Password)
+		if status < http.StatusBadRequest && location != "" {
+			err.Message = c.redirection(location)
+		}
 		err.RetryAfter = retryAfter(x.in.Header("Retry-After"))
 		if x.permit != nil && status >= 500 && status != http.StatusNotImplemented && status != http.StatusServiceUnavailable {
 			return fmt.Errorf("%w; %w", err, errUnknown)
 		}
 		return err
+	}
+}
+
+// redirection explains a redirect that was not followed.
+func (c *Client) redirection(location string) string {
+	u, err := url.Parse(location)
+	if err != nil {
+		return "the BMC redirects to an address that is not a URL."
+	}
+	to := resource.Clip((&url.URL{Scheme: u.Scheme, Host: u.Host, Path: u.Path}).String())
+	switch {
+	case c.place.Plain && u.Scheme == "https":
+		return "the BMC redirects to " + to + ": begin redfish_address with https://."
+	case u.Host != "" && u.Host != c.authority:
+		return "the BMC redirects to " + to + ", and other hosts are not followed: put that address into redfish_address if it is the BMC's."
+	default:
+		return "the BMC redirects to " + to + ", which leads nowhere."
 	}
 }
 
@@ -117,6 +140,9 @@ func (c *Client) roundTrip(ctx context.Context, x *exchange) error {
 	}
 	defer c.host.slots.release()
 	x.Host = c.authority
+	if c.proxy != nil && c.place.Plain {
+		x.Proxied, x.ProxyLogin = true, c.proxy.login
+	}
 	x.out = x.Append(x.out[:0])
 	for {
 		k, err := c.connection(ctx, x.permit != nil)
@@ -134,7 +160,7 @@ func (c *Client) roundTrip(ctx context.Context, x *exchange) error {
 		}
 		c.e.drop(k)
 		switch {
-		case err == nil:
+		case err == nil, x.headSuffices():
 			return nil
 		case ctx.Err() != nil:
 			err = context.Cause(ctx)
@@ -144,8 +170,14 @@ func (c *Client) roundTrip(ctx context.Context, x *exchange) error {
 			c.lost(k)
 			continue
 		}
-		return &ConnectionError{URL: c.url(x.Target), Err: err, connected: !errors.Is(err, http1.ErrMalformed), sent: x.permit != nil}
+		return &ConnectionError{URL: c.url(x.Target), Err: err, connected: !errors.Is(err, http1.ErrMalformed), answered: x.in.Began, sent: x.permit != nil}
 	}
+}
+
+// headSuffices reports whether an answer counts although its body is damaged: a failure does, and so does the answer to a login or a
+// logout. The body of a success may name a task, or ask for a reset.
+func (x *exchange) headSuffices() bool {
+	return x.in.Headed && (x.in.Status >= http.StatusMultipleChoices || x.permit == nil && x.Method != http.MethodGet)
 }
 
 // permitted makes both checks of S10. They come after all waiting for a slot, a login and a connection.
@@ -167,7 +199,7 @@ func (c *Client) transfer(ctx context.Context, k *conn, x *exchange) error {
 		stop := context.AfterFunc(ctx, func() { _ = k.tcp.Close() })
 		defer func() { x.in.Close = !stop() || x.in.Close }()
 	}
-	x.in.Began = false
+	x.in.Began, x.in.Headed = false, false
 	c.e.requests.Add(1)
 	_ = k.tcp.SetDeadline(time.Now().Add(c.e.cfg.ReadTimeout)) // a closed connection fails below
 	if _, err := k.Write(x.out); err != nil {

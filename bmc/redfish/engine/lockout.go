@@ -16,6 +16,7 @@ import (
 const (
 	maxRefusals = 2
 	refusalSpan = time.Hour
+	briefPart   = 10 // of Config.AuthBackOff: the pause after a brief refusal
 )
 
 var (
@@ -28,6 +29,7 @@ type refusal struct {
 	node.Refusal
 	request any // Caller.Request of that try
 	cause   error
+	brief   bool // one request was rejected under a password that had worked, which some BMCs do now and then
 }
 
 // loginError is a login that was refused, or was not tried because of earlier refusals.
@@ -40,20 +42,30 @@ type loginError struct {
 // Unwrap returns the cause.
 func (e *loginError) Unwrap() error { return e.error }
 
-func (c *Client) refuse(by Caller, cause error) error {
-	r := &refusal{node.Refusal{At: time.Now().UTC(), Times: 1}, by.Request, fmt.Errorf("%w; %w", cause, bmc.ErrLogin)}
+func (c *Client) refuse(by Caller, cause error, brief bool) error {
+	r := c.countRefusal(by, cause, brief)
+	c.e.cfg.Logger.Warn("a BMC has refused the login: its readings are suspended", "bmc", c.place.String(), "refusals", r.Times, "until", c.nextTry(r))
+	return c.refusalError(r, false)
+}
+
+func (c *Client) countRefusal(by Caller, cause error, brief bool) *refusal {
+	r := &refusal{node.Refusal{At: time.Now().UTC(), Times: 1}, by.Request, fmt.Errorf("%w; %w", cause, bmc.ErrLogin), brief}
 	if last := c.refusal.Load(); last != nil {
 		r.Times += last.Times
 	}
 	c.refusal.Store(r)
-	return c.refusalError(r, false)
+	return r
 }
 
 func (c *Client) nextTry(r *refusal) time.Time {
-	if r.Times < maxRefusals {
+	switch {
+	case r.Times >= maxRefusals:
+		return r.At.Add(c.e.cfg.AuthRest)
+	case r.brief:
+		return r.At.Add(c.e.cfg.AuthBackOff / briefPart)
+	default:
 		return r.At.Add(c.e.cfg.AuthBackOff)
 	}
-	return r.At.Add(c.e.cfg.AuthRest)
 }
 
 func (c *Client) refusalError(r *refusal, unasked bool) error {

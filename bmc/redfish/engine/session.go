@@ -11,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"sync/atomic"
 	"time"
 
 	"ferrite/bmc"
@@ -32,6 +33,9 @@ type credential struct {
 	token   bool // of a session; else Basic
 	session sessionRecord
 	expires time.Time // zero = never
+
+	worked atomic.Bool  // a request has succeeded with it
+	called atomic.Int64 // Basic only: Unix nanoseconds of the last success of a request other than a reading
 }
 
 // authState is what earlier logins have shown.
@@ -39,6 +43,8 @@ type authState struct {
 	accepted   bool // the login has worked in this process
 	basicWorks bool // the last accepted login was Basic
 	short      int  // short sessions in a row
+	futile     int  // sessions that were replaced since one has worked
+	renewedFor any  // Caller.Request for which a session that never worked was last replaced
 }
 
 // login returns a credential other than stale.
@@ -66,15 +72,25 @@ func (c *Client) login(ctx context.Context, by Caller, stale *credential) (*cred
 	}
 	cred, err := c.authenticate(ctx, svc)
 	if refused(err) {
-		return nil, c.refuse(by, err)
+		return nil, c.refuse(by, err, false)
 	} else if err != nil {
-		return nil, err
+		return nil, failedLogin{err}
 	}
 	c.auth.accepted, c.auth.basicWorks = true, !cred.token
 	c.deleteLeftovers(ctx, cred)
 	c.credential.Store(cred)
 	return cred, nil
 }
+
+// failedLogin is a login that has failed without being refused.
+type failedLogin struct{ error }
+
+// Unwrap returns the cause.
+func (e failedLogin) Unwrap() error { return e.error }
+
+// AtLogin reports whether a request was not sent because the login before it failed. Such a login may have left a session behind, or
+// been counted towards a lock-out.
+func AtLogin(err error) bool { return errors.As(err, &failedLogin{}) }
 
 // refused reports whether the BMC has refused a login. iLO 4 does so with status 400.
 func refused(err error) bool {
@@ -164,39 +180,20 @@ func (c *Client) direct(ctx context.Context, cred *credential, method, path stri
 	return o, nil
 }
 
-// rejected handles a 401. It returns nil if the request may be repeated after a login.
-func (c *Client) rejected(ctx context.Context, by Caller, cred *credential, cause error, repeated bool) error {
-	if err := c.host.login.acquire(ctx); err != nil {
-		return err
+// logout ends the session, and reports whether the BMC still knew it. One that cannot be deleted now stays in the journal. The caller
+// holds host.login.
+func (c *Client) logout(ctx context.Context) (deleted bool) {
+	cred := c.credential.Swap(nil)
+	if cred == nil || !cred.token {
+		return false
 	}
-	defer c.host.login.release()
-	current := c.credential.Load() == cred // else another request has handled it
-	switch {
-	case current && (repeated || !cred.token):
-		c.logout(ctx)
-		c.auth.basicWorks = false
-		return c.refuse(by, cause)
-	case repeated:
-		return cause
-	case current:
-		c.credential.Store(nil)
+	_, err := c.direct(ctx, cred, http.MethodDelete, cred.session.Path)
+	if err == nil || resource.Status(err)/100 == 4 {
 		c.e.journal.closed(cred.session)
-		if c.auth.short++; time.Since(cred.session.Opened) > shortSession {
-			c.auth.short = 0
-		}
+	} else {
+		c.e.journal.abandon(cred.session)
 	}
-	return nil
-}
-
-// logout ends the session. One that cannot be deleted now stays in the journal. The caller holds host.login.
-func (c *Client) logout(ctx context.Context) {
-	if cred := c.credential.Swap(nil); cred != nil && cred.token {
-		if _, err := c.direct(ctx, cred, http.MethodDelete, cred.session.Path); err == nil || resource.Status(err)/100 == 4 {
-			c.e.journal.closed(cred.session)
-		} else {
-			c.e.journal.abandon(cred.session)
-		}
-	}
+	return err == nil
 }
 
 // deleteLeftovers deletes the sessions that an earlier process left on this BMC, and reports whether there were any. BMCs reuse

@@ -11,19 +11,21 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"ferrite/internal/textfile"
 )
 
 // curves leaves out the post-quantum key share, which triples the size of the hello.
-var curves = []tls.CurveID{tls.X25519, tls.CurveP256, tls.CurveP384}
+var curves = []tls.CurveID{tls.X25519, tls.CurveP256, tls.CurveP384, tls.CurveP521}
 
 // ticket is a session cache for one server. It holds the session encoded, because a parsed certificate takes several kilobytes.
 type ticket struct {
@@ -70,9 +72,13 @@ func (c *Client) handshake(ctx context.Context, raw net.Conn, oldSuites bool) (_
 		if cfg.RootCAs, err = c.e.authorities(p.CA); err != nil {
 			return nil, err
 		}
+		cfg.InsecureSkipVerify = true // verify takes the place of the built-in check
+		cfg.VerifyConnection = func(s tls.ConnectionState) error { return verify(s, cfg.RootCAs, p.Host) }
 	}
 	secured := tls.Client(raw, cfg)
-	if err := secured.HandshakeContext(ctx); err != nil {
+	if err := secured.HandshakeContext(ctx); errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, syscall.ECONNRESET) {
+		return nil, fmt.Errorf("%w (%w)", errHungUp, err)
+	} else if err != nil {
 		return nil, err
 	}
 	if p.Insecure {
@@ -81,9 +87,39 @@ func (c *Client) handshake(ctx context.Context, raw net.Conn, oldSuites bool) (_
 	return secured, nil
 }
 
+// verify checks a certificate against the operator's own authorities. Many BMCs have one without alternative names: then the common
+// name counts, unless an authority restricts names, since such restrictions do not cover it.
+func verify(s tls.ConnectionState, roots *x509.CertPool, host string) error {
+	if s.DidResume { // the ticket is from a verified connection of this client
+		return nil
+	}
+	leaf, between := s.PeerCertificates[0], x509.NewCertPool()
+	for _, cert := range s.PeerCertificates[1:] {
+		between.AddCert(cert)
+	}
+	chains, err := leaf.Verify(x509.VerifyOptions{Roots: roots, Intermediates: between})
+	if err == nil {
+		named := len(leaf.DNSNames)+len(leaf.IPAddresses) == 0 && strings.EqualFold(leaf.Subject.CommonName, host)
+		if !named || slices.ContainsFunc(slices.Concat(chains...), restrictsNames) {
+			err = leaf.VerifyHostname(host)
+		}
+	}
+	if err != nil {
+		return &tls.CertificateVerificationError{UnverifiedCertificates: s.PeerCertificates, Err: err}
+	}
+	return nil
+}
+
+func restrictsNames(c *x509.Certificate) bool {
+	return len(c.PermittedDNSDomains)+len(c.ExcludedDNSDomains)+len(c.PermittedIPRanges)+len(c.ExcludedIPRanges) > 0
+}
+
+var errHungUp = errors.New("the BMC has closed the connection in the TLS handshake")
+
+// handshakeRefused reports whether the BMC may have found no cipher suite that it likes. Some hang up instead of sending an alert.
 func handshakeRefused(err error) bool {
 	op, ok := errors.AsType[*net.OpError](err)
-	return ok && op.Op == "remote error" // a TLS alert
+	return ok && op.Op == "remote error" || errors.Is(err, errHungUp)
 }
 
 // noteCertificate reports an unverified certificate that differs from the previous one.
@@ -128,34 +164,4 @@ func (e *Engine) authorities(path string) (*x509.CertPool, error) {
 	}
 	e.pools.Store(path, &authorities{pool, time.Now()})
 	return pool, nil
-}
-
-var opensslSpelling = strings.NewReplacer("TLS_RSA_WITH_", "", "TLS_", "", "WITH_", "", "AES_", "AES", "CBC_", "", "POLY1305_SHA256", "POLY1305", "_", "-")
-
-// CipherSuites returns the suites up to TLS 1.2 that an OpenSSL cipher list selects. It understands names of suites, their parts
-// (ECDHE+AESGCM), ALL, DEFAULT, HIGH and exclusions. RC4 and 3DES are never selected.
-func CipherSuites(list string) (ids []uint16) {
-	if list == "" {
-		return nil
-	}
-	rules := strings.FieldsFunc(list, func(r rune) bool { return strings.ContainsRune(":, @", r) })
-	for _, suite := range slices.Concat(tls.CipherSuites(), tls.InsecureCipherSuites()) {
-		name := opensslSpelling.Replace(suite.Name)
-		words := append(strings.Split(name, "-"), name, suite.Name, "ALL", "DEFAULT", "HIGH")
-		for part, alias := range map[string]string{"GCM": "AESGCM", "AES": "AES", "ECDHE": "EECDH"} {
-			if strings.Contains(name, part) {
-				words = append(words, alias)
-			}
-		}
-		wanted, banned := false, slices.Contains(words, "RC4") || slices.Contains(words, "3DES")
-		for _, rule := range rules {
-			if !slices.ContainsFunc(strings.Split(strings.TrimLeft(rule, "!-"), "+"), func(w string) bool { return !slices.Contains(words, w) }) {
-				wanted, banned = rule[0] != '-', banned || rule[0] == '!'
-			}
-		}
-		if wanted && !banned && !slices.Contains(suite.SupportedVersions, tls.VersionTLS13) {
-			ids = append(ids, suite.ID)
-		}
-	}
-	return ids
 }

@@ -7,10 +7,13 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 	"unicode"
+	"unicode/utf8"
 )
 
 const maxText = 600 // characters of a BMC's text in an error
@@ -26,32 +29,75 @@ type Error struct {
 	searchable string // all texts in lower case, for Mentions; never shown
 }
 
+const (
+	masked       = "******"
+	extendedInfo = "@Message.ExtendedInfo"
+)
+
+// registryID is the form of a MessageId. A registry defines it, so it repeats nothing that the BMC was sent.
+var registryID = regexp.MustCompile(`^[A-Za-z]\w*(\.\d+)+\.[A-Z]\w*$`)
+
+// ordinary are the words of standard messages that people also choose as passwords.
+var ordinary = []string{"password", "account", "access", "user", "login", "session", "service", "admin", "root", "system"}
+
 // NewError reads a failure. A text that contains the secret is withheld whole, because a gap in a sentence would give the word away.
 func NewError(method, url string, status int, body []byte, secret string) *Error {
-	o, _ := Parse(body) // proxies answer with HTML
-	messages := o.Objects("error", "@Message.ExtendedInfo")
-	bySeverity := map[string]string{}
-	var extended []string
-	for _, m := range messages {
-		severity := cmp.Or(m.Text("Severity"), m.Text("MessageSeverity"))
-		bySeverity[severity] = cmp.Or(bySeverity[severity], m.Text("Message"))
-		words := slices.Concat([]string{m.Text("MessageId") + ":", m.Text("Message")}, m.Texts("MessageArgs"), m.Texts("RelatedProperties"))
-		extended = append(extended, strings.Join(words, " "))
-	}
-	var searchable string
+	o, err := Parse(body) // proxies answer with HTML
+	e := &Error{Method: method, URL: url, Status: status}
+	hides := func(s string) bool { return secret != "" && strings.Contains(s, secret) }
 	clean := func(s string) string {
-		if searchable += strings.ToLower(Clip(s)) + " "; secret != "" && strings.Contains(s, secret) {
-			return "******"
+		if e.searchable += strings.ToLower(Clip(s)) + " "; hides(s) && !registryID.MatchString(s) {
+			return masked
 		}
 		return Clip(s)
 	}
-	e := &Error{
-		Method: method, URL: url, Status: status, Code: clean(cmp.Or(o.Text("error", "code"), "Base.1.0.GeneralError")),
-		Message:  clean(cmp.Or(bySeverity["Critical"], bySeverity["Warning"], o.Text("error", "message"), "unknown error")),
-		Extended: clean(strings.Join(extended, "; ")),
+	var first string
+	var extended, all []string
+	bySeverity, shown := map[string]string{}, map[string]bool{}
+	for _, m := range messages(o) {
+		id, text, args := m.Text("MessageId"), m.Text("Message"), slices.Concat(m.Texts("MessageArgs"), m.Texts("RelatedProperties"))
+		line := strings.Join(slices.Concat([]string{id + ":", text}, args), " ")
+		all = append(all, line)
+		// A registry's sentence quotes a value only as an argument. Without that, an ordinary word in it is the registry's own.
+		own := registryID.MatchString(id) && slices.Contains(ordinary, strings.ToLower(secret)) && !slices.ContainsFunc(args, hides)
+		if shown[text] = own; hides(line) && !own {
+			if line = masked; registryID.MatchString(id) {
+				line = id + ": " + masked
+			}
+		}
+		severity := cmp.Or(m.Text("Severity"), m.Text("MessageSeverity"))
+		first, bySeverity[severity], extended = cmp.Or(first, text), cmp.Or(bySeverity[severity], text), append(extended, line)
 	}
-	e.searchable = searchable
+	if text := strings.TrimSpace(string(body)); err != nil && utf8.ValidString(text) && !strings.ContainsAny(text, `<{\`) {
+		first = text
+	}
+	message := cmp.Or(bySeverity["Critical"], bySeverity["Warning"], o.Text("error", "message"), first, o.Text("error"), o.Text("message"), o.Text("Message"), "unknown error")
+	e.Code, e.Message, e.Extended = clean(cmp.Or(o.Text("error", "code"), "Base.1.0.GeneralError")), clean(message), Clip(strings.Join(extended, "; "))
+	if shown[message] {
+		e.Message = Clip(message)
+	}
+	e.searchable += strings.ToLower(Clip(strings.Join(all, "; ")))
 	return e
+}
+
+// messages returns the extended messages of an answer: those of its error, and those at its top or at a property. The latter get the
+// property's name as a related one.
+func messages(o Object) (all []Object) {
+	for _, in := range []Object{o.Object("error"), o} {
+		for _, key := range slices.Sorted(maps.Keys(in)) {
+			property, ok := strings.CutSuffix(key, extendedInfo)
+			if !ok {
+				continue
+			}
+			for _, m := range in.Objects(key) {
+				if property != "" && m.Value("RelatedProperties") == nil {
+					m["RelatedProperties"] = []any{property}
+				}
+				all = append(all, m)
+			}
+		}
+	}
+	return all
 }
 
 // Clip makes a BMC's text fit for one line of an error.
