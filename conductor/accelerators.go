@@ -13,6 +13,11 @@ import (
 	"ferrite/node"
 )
 
+// CheckAccelerators reports why a file of inspector.known_accelerators cannot be used.
+func CheckAccelerators(file string) error {
+	return readAccelerators(&inspect.Config{AcceleratorsFile: file})
+}
+
 // readAccelerators loads the file of known accelerators, if there is one. Values stay text as written: YAML would read 0710 as octal.
 func readAccelerators(cfg *inspect.Config) error {
 	if cfg.AcceleratorsFile == "" {

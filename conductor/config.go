@@ -171,6 +171,9 @@ func (c Config) Validate() error {
 	if _, err := policy.ParseConsoleAccess(c.ConsoleAccess); err != nil {
 		return err
 	}
+	if err := httpapi.CheckPlace(c.UIPlace); err != nil {
+		return err
+	}
 	return c.checkMessaging()
 }
 

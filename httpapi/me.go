@@ -37,8 +37,8 @@ func showCaller(r *request) error {
 	return r.document(me)
 }
 
-// checkPlace refuses at startup any fields that would make the dashboard's first request fail.
-func checkPlace(fields []string) error {
+// CheckPlace refuses at startup any fields that would make the dashboard's first request fail.
+func CheckPlace(fields []string) error {
 	if _, err := wire.Columns(fields, fields...); err != nil || len(fields) != 0 && len(fields) != 3 {
 		return fmt.Errorf("ui_place: wanted three fields of a node, like extra.site,extra.rack,extra.unit, found %q", fields)
 	}

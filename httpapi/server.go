@@ -117,7 +117,7 @@ func New(cfg Config) (*Server, error) {
 			return nil, fmt.Errorf("trait_based_networking_config_file: %w", err)
 		}
 	}
-	if err := checkPlace(cfg.Place); err != nil {
+	if err := CheckPlace(cfg.Place); err != nil {
 		return nil, err
 	}
 	if cfg.Metrics != nil {

@@ -68,6 +68,7 @@ func (e *examination) configuration(c *cobra.Command) {
 	for _, note := range e.settings.Notes() {
 		e.add(areaSettings.Warn("in use", note, "settings that have an effect", "take it out"))
 	}
+	e.guards()
 	if host, _, err := net.SplitHostPort(e.cfg.APIListen); err == nil && e.cfg.AuthStrategy == "noauth" && !loopbackHost(host) {
 		e.add(areaSettings.Warn("who may use the API", "everybody who reaches "+e.cfg.APIListen, "users that sign in", "auth_strategy: http_basic, htpasswd_file and api_tls_cert"))
 	}
@@ -137,7 +138,7 @@ func (e *examination) secretFiles() {
 
 // filesLook reports skipped lines. Other checks report missing and unreadable files.
 func filesLook(f fileLook) (out []doctor.Finding) {
-	wanted, do := "certificates that can all be read", "take out what is damaged, or put it right"
+	wanted, do := "a file that can be read in full", "take out what is damaged, or put it right"
 	if strings.HasSuffix(f.setting, "htpasswd_file") {
 		wanted, do = "lines that let somebody in", "\"htpasswd -B "+f.file+" USER\" writes a good one"
 		if f.setting == "nats_htpasswd_file" {

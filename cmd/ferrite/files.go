@@ -4,9 +4,12 @@
 package main
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
 
 	"ferrite/conductor"
+	"ferrite/conductor/clusterkey"
 	"ferrite/internal/config"
 	"ferrite/internal/textfile"
 )
@@ -18,7 +21,7 @@ type fileLook struct {
 	err           error // the whole file is unusable
 }
 
-// lookAtFiles validates the files of users and certificates, whose bad entries may be skipped, and those of rules.
+// lookAtFiles reads the files that the start of a conductor reads, apart from those that conductorConfig has read.
 func lookAtFiles(s *config.Config) []fileLook {
 	users := func(file string) ([]textfile.Remark, error) {
 		_, remarks, err := textfile.ReadUsers(file)
@@ -31,13 +34,22 @@ func lookAtFiles(s *config.Config) []fileLook {
 	}{
 		{"htpasswd_file", users},
 		{"roles_file", func(file string) ([]textfile.Remark, error) { return nil, conductor.CheckRoles(file) }},
-		{"keystone_authtoken.cafile", textfile.Unread},
+		{"keystone_authtoken.cafile", func(file string) ([]textfile.Remark, error) {
+			if _, err := textfile.Roots(file); err != nil && s.String("auth_strategy") == "keystone" {
+				return nil, err
+			}
+			return textfile.Unread(file)
+		}},
 		{"nats_htpasswd_file", users},
 		{"api_tls_cert", textfile.Unread},
 		{"tls_ca", textfile.Unread},
 		{"tls_cert", textfile.Unread},
 		{"trait_based_networking_config_file", func(file string) ([]textfile.Remark, error) { return nil, conductor.CheckNetworkTraits(file) }},
 		{"nova.cafile", textfile.Unread},
+		{"tftp_listen", func(string) ([]textfile.Remark, error) {
+			return nil, conductor.CheckBootPrograms(s.Strings("boot_folders"))
+		}},
+		{"inspector.known_accelerators", func(file string) ([]textfile.Remark, error) { return nil, conductor.CheckAccelerators(file) }},
 		{"inspection_rules.built_in_rules", func(file string) ([]textfile.Remark, error) {
 			_, err := conductor.BuiltInRules(file)
 			return nil, err
@@ -62,6 +74,11 @@ func checkFiles(s *config.Config) ([]fileLook, error) {
 	for _, l := range looks {
 		if l.err != nil {
 			return nil, usageError{l.err}
+		}
+	}
+	if s.String("cluster_key_file") == "" {
+		if err := clusterkey.CheckFolder(s.String("data_dir")); err != nil && !errors.Is(err, fs.ErrPermission) { // the folder is the service's own
+			return nil, err
 		}
 	}
 	return looks, nil

@@ -70,6 +70,9 @@ func serve(c *cobra.Command) error {
 	for _, note := range settings.Notes() {
 		log.Warn("a setting is accepted, but " + note)
 	}
+	for _, what := range settings.Unenforced() {
+		log.Warn(what)
+	}
 	for _, f := range files {
 		textfile.Tell(log, f.setting, f.file, f.remarks)
 	}

@@ -93,20 +93,34 @@ func noKey(line string) bool {
 	return line == "" || strings.HasPrefix(line, "#")
 }
 
+// CheckFolder reports why OfFolder would fail to read the key of a data folder. It creates nothing.
+func CheckFolder(dir string) error {
+	_, err := inFolder(dir)
+	return err
+}
+
+// inFolder reads cluster.key in the data folder; no keys and no error = the folder is new.
+func inFolder(dir string) ([][]byte, error) {
+	file := filepath.Join(dir, "cluster.key")
+	keys, err := ReadAll(file)
+	if !errors.Is(err, fs.ErrNotExist) {
+		return keys, err
+	}
+	entries, _ := os.ReadDir(dir) // a missing folder is a new one
+	for _, e := range entries {
+		if e.IsDir() && e.Name() != "lost+found" { // the root of a file system of its own
+			return nil, fmt.Errorf("%s is missing, but the folder holds data sealed with it: give the key by --cluster-key-file", file)
+		}
+	}
+	return nil, nil
+}
+
 // OfFolder reads cluster.key in the data folder, or makes it (0600) at the first start. Without it the secrets in the
 // folder cannot be opened again, so a folder that has data but no key is refused.
 func OfFolder(dir string) ([][]byte, error) {
 	file := filepath.Join(dir, "cluster.key")
-	keys, err := ReadAll(file)
-	if err == nil || !errors.Is(err, fs.ErrNotExist) {
+	if keys, err := inFolder(dir); keys != nil || err != nil {
 		return keys, err
-	}
-	if entries, err := os.ReadDir(dir); err == nil {
-		for _, e := range entries {
-			if e.IsDir() && e.Name() != "lost+found" { // the root of a file system of its own
-				return nil, fmt.Errorf("%s is missing, but the folder holds data sealed with it: give the key by --cluster-key-file", file)
-			}
-		}
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("data folder: %w", err)

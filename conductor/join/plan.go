@@ -86,7 +86,7 @@ func (p Plan) settings(h Host) map[string]string {
 	}
 	return map[string]string{
 		"name": h.Name, "data_dir": config.SystemDataDir,
-		"api_listen": h.at(portAPI), "api_tls_auto": "true", "auth_strategy": "http_basic",
+		"api_listen": h.at(portAPI), "api_tls_auto": "true", "auth_strategy": "http_basic", "agent.require_tls": "true",
 		"gossip_listen": h.at(portGossip), "nats_routes_listen": h.at(portRoutes),
 		"join": strings.Join(peers, ","), "bootstrap_expect": strconv.Itoa(len(peers)), "allow_join": "true",
 	}

@@ -35,11 +35,20 @@ type PXE struct {
 	servers []func(context.Context) error
 }
 
-// ListenPXE opens the ports of tftp_listen and proxy_dhcp_interfaces. Run closes them.
-func (s *Server) ListenPXE() (*PXE, error) {
+// Programs finds the files of iPXE that TFTP serves, by their names. It needs at least one.
+func (s *Server) Programs() (map[string]string, error) {
 	files := map[string]string{boot.IPXEForBIOS: s.find(boot.IPXEForBIOS, ipxeFolder), boot.IPXEForUEFI: s.find(boot.IPXEForUEFI, ipxeFolder)}
 	if files[boot.IPXEForBIOS]+files[boot.IPXEForUEFI] == "" {
-		return nil, fmt.Errorf("tftp_listen: neither %s nor %s is in boot_folders or %s: install the package ipxe", boot.IPXEForBIOS, boot.IPXEForUEFI, ipxeFolder)
+		return nil, fmt.Errorf("neither %s nor %s is in boot_folders or %s: install the package ipxe", boot.IPXEForBIOS, boot.IPXEForUEFI, ipxeFolder)
+	}
+	return files, nil
+}
+
+// ListenPXE opens the ports of tftp_listen and proxy_dhcp_interfaces. Run closes them.
+func (s *Server) ListenPXE() (*PXE, error) {
+	files, err := s.Programs()
+	if err != nil {
+		return nil, fmt.Errorf("tftp_listen: %w", err)
 	}
 	addr, err := net.ResolveUDPAddr("udp4", s.TFTP)
 	if err != nil {

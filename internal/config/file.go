@@ -76,6 +76,7 @@ func (c *Config) file(f File) []error {
 		at := fmt.Sprintf("%s, line %d", source, e.line)
 		o, convert, ok := inFile(e.key)
 		if !ok && ini {
+			c.ignore(e, at)
 			foreign = append(foreign, fmt.Sprintf("%s (line %d%s)", e.key, e.line, near(e.key, Option.name, typo)))
 			continue
 		}

@@ -14,8 +14,9 @@ import (
 
 // Config is the settings of one run.
 type Config struct {
-	values map[string]value // one for each option
-	notes  []string         // about unused keys in the file
+	values  map[string]value // one for each option
+	ignored map[string]value // keys of an INI file that are no options
+	notes   []string         // about unused keys in the file
 }
 
 // byDefault is the source of an unset value.
