@@ -17,7 +17,6 @@ import (
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
 	"ferrite/node"
-	"ferrite/persistence"
 )
 
 // heartbeatSeconds is the longest heartbeat interval that the lookup response allows agents.
@@ -130,28 +129,6 @@ func plainObject(m map[string]any) map[string]any {
 		return map[string]any{}
 	}
 	return m
-}
-
-// machineOf finds a node by its UUID, else by the MAC addresses of its ports; nil = no match or several.
-func (r *request) machineOf(uuid string, macs []string) *node.Node {
-	if uuid != "" {
-		n, _ := r.s.cfg.Reader.Node(strings.ToLower(uuid))
-		return n
-	}
-	var found *node.Node
-	for _, mac := range macs {
-		k, _ := r.s.cfg.Reader.Holder("mac/" + mac)
-		p, ok := persistence.One[inventory.Port](r.s.cfg.Reader, k.ID)
-		if !ok {
-			continue
-		}
-		if found != nil && found.UUID != p.NodeUUID {
-			r.s.cfg.Logger.Warn("a machine's MAC addresses belong to two nodes, so it is taken for neither: delete the wrong port", "nodes", []string{found.UUID, p.NodeUUID}, "mac", mac)
-			return nil
-		}
-		found, _ = r.s.cfg.Reader.Node(p.NodeUUID)
-	}
-	return found
 }
 
 // heartbeat handles an agent's heartbeat (spec agent.md section 3). The path or the argument node_ident names the node.

@@ -109,9 +109,8 @@ func (r *request) candidates(id string, report wire.Report) (found []*node.Node)
 		}
 		found = append(found, n)
 	}
-	for _, mac := range report.MACs {
-		n := r.machineOf("", []string{mac})
-		if n != nil && !slices.ContainsFunc(found, func(o *node.Node) bool { return o.UUID == n.UUID }) {
+	for _, n := range r.nodesOf(report.MACs) {
+		if n.UUID != id {
 			found = append(found, n)
 		}
 	}

@@ -47,7 +47,7 @@ func ParseReport(body []byte) (Report, error) {
 		if !ok {
 			return Report{}, invalid("Schema error for inventory: interface %d: wanted an object with the string mac_address", i)
 		}
-		if mac, err := inventory.NormalizeMAC(address); err == nil && mac != "00:00:00:00:00:00" {
+		if mac, err := inventory.NormalizeMAC(address); err == nil && !inventory.SharedMAC(mac) {
 			r.MACs = append(r.MACs, mac)
 		}
 	}
