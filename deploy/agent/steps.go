@@ -10,12 +10,14 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"ferrite/internal/jsonvalue"
 )
 
 // Offer is what an agent can do, as get_..._steps reported.
 type Offer struct {
 	Steps    []OfferedStep
-	Managers map[string]string // version by hardware manager; execute_..._step takes it back as ..._version
+	Managers map[string]any // version by hardware manager, of any JSON type; execute_..._step takes it back as ..._version
 }
 
 // OfferedStep is one step of an agent, under the wire's names.
@@ -52,7 +54,7 @@ func (c Command) Offer() (Offer, error) {
 		return wrong(fmt.Errorf("%s: wanted steps by hardware manager", key))
 	}
 	var o Offer
-	if v := parts["hardware_manager_version"]; v != nil && json.Unmarshal(v, &o.Managers) != nil {
+	if v := parts["hardware_manager_version"]; v != nil && jsonvalue.Unmarshal(v, &o.Managers) != nil {
 		return wrong(errors.New("hardware_manager_version: wanted versions by name"))
 	}
 	for _, m := range slices.Sorted(maps.Keys(managers)) {

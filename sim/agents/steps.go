@@ -6,6 +6,7 @@ package agents
 import (
 	"encoding/json"
 	"fmt"
+	"reflect"
 	"slices"
 	"time"
 )
@@ -95,7 +96,14 @@ func offer(kind string) func(*process, fields) (any, *failure) {
 	}
 }
 
-func versions(v string) map[string]string { return map[string]string{"generic_hardware_manager": v} }
+// versions lists the hardware managers. The upgraded ramdisk has one of the site's own, whose version is a number.
+func versions(v string) map[string]any {
+	all := map[string]any{"generic_hardware_manager": v}
+	if v == upgradedManagers {
+		all["site_hardware_manager"] = 1.0
+	}
+	return all
+}
 
 func (s step) in(kind string) bool {
 	for _, k := range s.kinds {
@@ -111,10 +119,10 @@ const versionMismatch = "VersionMismatch"
 // execute answers execute_TYPE_step.
 func execute(kind string) func(*process, fields) (any, *failure) {
 	return func(p *process, f fields) (any, *failure) {
-		var told map[string]string
-		if v := f[kind+"_version"]; json.Unmarshal(v, &told) == nil && told != nil && told["generic_hardware_manager"] != p.managers {
+		var told map[string]any
+		if v := f[kind+"_version"]; json.Unmarshal(v, &told) == nil && told != nil && !reflect.DeepEqual(told, versions(p.managers)) {
 			return nil, &failure{versionMismatch, 409, "Hardware managers version mismatch, reload agent with correct version", fmt.Sprintf(
-				"Current versions: {'generic_hardware_manager': '%s'}, versions used by ironic: {'generic_hardware_manager': '%s'}", p.managers, told["generic_hardware_manager"])}
+				"Current versions: {'generic_hardware_manager': '%s'}, versions used by ironic: {'generic_hardware_manager': '%v'}", p.managers, told["generic_hardware_manager"])}
 		}
 		if !p.survives() {
 			return nil, nil
