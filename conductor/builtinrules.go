@@ -47,6 +47,10 @@ func builtInRule(item map[string]any) (*inventory.InspectionRule, error) {
 		return nil, err
 	}
 	x := new(inventory.InspectionRule)
+	if name, ok := body["uuid"].(string); ok && len(name) <= 255 { // it only names the rule in errors, and Ironic takes any text
+		x.UUID = name
+		delete(body, "uuid")
+	}
 	if err := wire.InspectionRules.Create(x, body, wire.MaxMinor); err != nil {
 		return nil, err
 	}

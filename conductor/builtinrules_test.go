@@ -29,12 +29,15 @@ func TestBuiltInRules(t *testing.T) {
   conditions: [{op: is-true, args: {value: "{inventory[cpu][count]}"}}]
   actions: [{op: set-attribute, args: [/properties/cpus, 4]}]
 - priority: -1
+  uuid: rule-of-the-site
+  sensitive: "true"
   actions: [{op: log, args: {msg: done}}]
 `)
 	if err != nil || len(got) != 2 || got[0] != 20000 || got[1] != -1 {
 		t.Errorf("%v, %v", got, err)
 	}
 	for text, want := range map[string]string{
+		"- actions: [{op: add-trait, args: [x]}]": "rule 1: Schema error for inspection_rule: actions: item 0: add-trait",
 		"a: b":                      "wanted a YAML list of inspection rules",
 		"- priority: 1":             "rule 1: Schema error for inspection_rule: 'actions' is a required property",
 		"- actions: [{op: x}]":      "rule 1: Validation failed for inspection rule: actions: item 0: op: wanted one of",

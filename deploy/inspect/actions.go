@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"ferrite/httpapi/wire"
+	"ferrite/internal/ruletext"
 )
 
 // act runs one action.
@@ -44,7 +45,7 @@ func (r *run) act(op string, a arguments) error {
 func (r *run) editAction(op string, a arguments) error {
 	verb, target, _ := strings.Cut(op, "-")
 	c, known := map[string]change{"set": set(a["value"]), "extend": extend(a["value"], isTrue(a["unique"])), "del": nil, "unset": nil}[verb]
-	path, err := splitPath(text(a["path"]))
+	path, err := ruletext.Path(text(a["path"]), wire.MaxDepth)
 	switch {
 	case err != nil:
 		return err

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"ferrite/httpapi/wire"
+	"ferrite/internal/ruletext"
 	"ferrite/node"
 )
 
@@ -31,19 +32,6 @@ func extend(v any, unique bool) change {
 		}
 		return append(slices.Clone(list), v), nil
 	}
-}
-
-// splitPath reads "/extra/rack" or "extra.rack".
-func splitPath(path string) ([]string, error) {
-	separator := "."
-	if strings.Contains(path, "/") {
-		separator = "/"
-	}
-	parts := strings.Split(strings.Trim(path, separator), separator)
-	if slices.Contains(parts, "") || len(parts) > wire.MaxDepth {
-		return nil, fmt.Errorf("path is %.80q: wanted one like /extra/rack", path)
-	}
-	return parts, nil
 }
 
 // edited returns a copy of v with the change made at path. It creates missing objects on the way.
@@ -70,9 +58,9 @@ func edited(v any, path []string, c change) (any, error) {
 
 // patch expresses a change as a PATCH of one whole field.
 func patch[T any](t *wire.Table[T], x *T, path []string, c change) ([]wire.Op, error) {
-	f, ok := t.Field(path[0])
-	if !ok || !f.Patch || f.Refers != nil {
-		return nil, fmt.Errorf("%.60q cannot be changed: wanted a field that PATCH takes and that names no other resource", path[0])
+	f, err := wire.RuleField(t, path)
+	if err != nil {
+		return nil, err
 	}
 	var old any
 	if f.Inner != nil {
@@ -136,8 +124,8 @@ func (r *run) capabilities() map[string]string {
 
 // setCapability sets one capability; an empty value removes it.
 func (r *run) setCapability(name, value string) error {
-	if name == "" || strings.ContainsAny(name, ",:") || strings.Contains(value, ",") {
-		return fmt.Errorf("capability %.60q with value %.60q: wanted no comma in either, and a name without a colon", name, value)
+	if err := ruletext.CheckCapability(name, value); err != nil {
+		return err
 	}
 	all := r.capabilities()
 	if all[name] = value; value == "" {

@@ -7,9 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 
+	"ferrite/internal/rootdevice"
 	"ferrite/node"
 )
 
@@ -91,7 +93,8 @@ func (r *run) architecture() error {
 func (r *run) memory() error {
 	mb, ok := number(at(r.inventory, "memory", "physical_mb"))
 	if !ok {
-		return errors.New("the inventory has no number in memory.physical_mb")
+		r.log("The inventory has no number in memory.physical_mb: memory_mb is not set.") // the agent's lshw has failed
+		return nil
 	}
 	return r.setProperty("memory_mb", mb)
 }
@@ -124,33 +127,26 @@ func (r *run) cpuCapabilities() error {
 
 const gibibyte = 1 << 30
 
-// rootDevice sets local_gb, less 1 GiB for partitioning. The agent chooses root_disk before it knows its node, so hints are applied here.
+// rootDevice sets local_gb, less 1 GiB for partitioning. The agent chooses root_disk before it knows its node, so hints and the
+// skip list are applied here.
 func (r *run) rootDevice() error {
-	if hints, _ := r.Want.Properties["root_device"].(map[string]any); len(hints) > 0 {
+	properties := r.Want.Properties
+	if !empty(properties["root_device"]) || !empty(properties["skip_block_devices"]) {
 		disks, _ := r.inventory["disks"].([]any)
-		i := slices.IndexFunc(disks, func(disk any) bool { return fits(disk, hints) })
-		if i < 0 {
-			return fmt.Errorf("none of %d disks matches properties.root_device %s: wanted exact values, without operators", len(disks), text(hints))
+		disk, err := rootdevice.Choose(disks, properties, nil)
+		if err != nil {
+			return err
 		}
-		r.plugin = node.With(r.plugin, "root_disk", disks[i])
-	}
-	return r.setProperty("local_gb", max(gibibytes(r.plugin["root_disk"])-1, 0))
-}
-
-func gibibytes(disk any) float64 {
-	n, _ := number(at(disk, "size"))
-	return float64(int64(n) / gibibyte)
-}
-
-func fits(disk any, hints map[string]any) bool {
-	for key, want := range hints {
-		got := at(disk, key)
-		if key == "size" {
-			got = gibibytes(disk)
-		}
-		if !strings.EqualFold(text(got), strings.TrimPrefix(strings.TrimPrefix(text(want), "s== "), "== ")) {
-			return false
+		if r.plugin = node.Without(r.plugin, "root_disk"); disk != nil {
+			r.plugin = node.With(r.plugin, "root_disk", disk)
 		}
 	}
-	return true
+	bytes, known := number(at(r.plugin, "root_disk", "size"))
+	if !known && r.plugin["root_disk"] != nil {
+		r.log("The inventory has no size for the root disk: local_gb is not set.")
+		return nil
+	}
+	gb := max(math.Floor(bytes/gibibyte)-1, 0)
+	r.plugin = node.With(r.plugin, "local_gb", gb)
+	return r.setProperty("local_gb", gb)
 }

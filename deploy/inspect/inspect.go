@@ -78,7 +78,7 @@ func (c Config) Process(at inventory.Around, report node.Inspection, inBand bool
 func (r *run) merge(report node.Inspection) error {
 	var missing []any
 	for _, part := range report.Missing {
-		r.log("The inspection could not read " + part + ".")
+		r.log("The inventory is incomplete: " + part)
 		missing = append(missing, printable(part))
 	}
 	if missing != nil {

@@ -4,30 +4,32 @@
 package inspect
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
-	"strings"
 
 	"ferrite/httpapi/wire"
+	"ferrite/internal/ruletext"
 	"ferrite/node"
 )
-
-// placeholder matches a doubled brace or a field such as {inventory[cpu][count]}. Other braces, as in a regular expression, are plain text.
-var placeholder = regexp.MustCompile(`\{\{|\}\}|\{(?:node|inventory|plugin_data|item)(?:\.\w+|\[[^\[\]{}]+\])*\}`)
-
-var pathPart = regexp.MustCompile(`\[[^\]]+\]|\w+`)
 
 // maxExpanded bounds what all placeholders of one inspection expand to: a rule can copy plugin data into itself in a loop.
 const maxExpanded = 8 << 20
 
+// absent is a template, as it is written, that names a field which does not exist. Rules for Ironic test for a field by comparing with that text.
+type absent string
+
+// null is a field that exists and is null. Ironic sees it as the text "None".
+type null struct{}
+
 // scope replaces placeholders in the arguments of one operation. It never scans a replacement again, so an agent cannot inject any.
 type scope struct {
 	*run
-	item   any
-	action bool  // a missing field is an error, not null, and numbers and booleans become text, as in Ironic
-	err    error // the first one
+	item    any
+	action  bool   // numbers and booleans become text, as in Ironic
+	missing string // the first field that does not exist
+	err     error  // the first one
 }
 
 func (s *scope) expand(v any) any {
@@ -43,7 +45,7 @@ func (s *scope) expand(v any) any {
 	case map[string]any:
 		out := make(map[string]any, len(v))
 		for _, key := range slices.Sorted(maps.Keys(v)) {
-			out[key] = s.expand(v[key])
+			out[text(s.expandString(key))] = s.expand(v[key])
 		}
 		return out
 	default:
@@ -52,39 +54,50 @@ func (s *scope) expand(v any) any {
 }
 
 func (s *scope) expandString(template string) any {
-	if template == "" || placeholder.FindString(template) != template {
-		return placeholder.ReplaceAllStringFunc(template, func(field string) string { return text(s.resolve(field)) })
+	var v any
+	complete := true
+	resolve := func(field string) {
+		var found bool
+		if v, found = s.resolve(field); !found {
+			complete, s.missing = false, cmp.Or(s.missing, field)
+		}
 	}
-	v := s.resolve(template)
+	if ruletext.IsField(template) {
+		resolve(template)
+	} else {
+		expanded := ruletext.Expand(template, func(field string) string { resolve(field); return text(v) })
+		v = expanded
+	}
+	if !complete {
+		return absent(template)
+	}
 	switch v.(type) {
 	case float64, bool:
 		if s.action {
 			return text(v)
 		}
+	case nil:
+		if !s.action {
+			return null{}
+		}
 	}
 	return v
 }
 
-func (s *scope) resolve(field string) any {
-	if field == "{{" || field == "}}" || s.err != nil {
-		return field[:1]
+func (s *scope) resolve(field string) (any, bool) {
+	if s.err != nil {
+		return "", true
 	}
-	path := pathPart.FindAllString(field, -1)
-	for i, part := range path {
-		path[i] = strings.Trim(part, "[]")
-	}
+	path := ruletext.FieldPath(field)
 	roots := map[string]any{"inventory": s.inventory, "plugin_data": s.plugin, "item": s.item}
 	if path[0] == "node" && len(path) > 1 {
 		roots["node"] = s.nodeField(path[1])
 	}
 	v, found := lookup(roots, path)
-	if !found && s.action {
-		s.err = fmt.Errorf("%s does not exist: guard the rule with a condition, or correct the name", field)
-	}
 	if s.expanded += size(v); s.expanded > maxExpanded {
 		s.err = fmt.Errorf("placeholders expand to more than %d bytes", maxExpanded)
 	}
-	return v
+	return v, found
 }
 
 // nodeField is an object with one field of the node as the API shows it, secrets masked; nil = no such field.

@@ -42,12 +42,12 @@ func (r *run) validateInterfaces() error {
 	if len(list) > maxInterfaces {
 		return fmt.Errorf("the inventory has %d interfaces: wanted at most %d", len(list), maxInterfaces)
 	}
-	booted, all, valid := r.bootMAC(), map[string]any{}, map[string]any{}
+	booted, all, valid, macs := r.bootMAC(), map[string]any{}, map[string]any{}, []any{}
 	for _, item := range list {
 		fields, _ := item.(map[string]any)
 		name, _ := fields["name"].(string)
 		mac, ok := usableMAC(text(fields["mac_address"]))
-		if !ok || name == "lo" {
+		if !ok || name == "lo" || mac != booted && leadsToBMC(mac, fields) {
 			continue
 		}
 		card := nic{name: cmp.Or(name, mac), mac: mac, pxe: booted == "" || booted == mac, wanted: true, fields: fields}
@@ -57,17 +57,27 @@ func (r *run) validateInterfaces() error {
 		case "pxe":
 			card.wanted = card.pxe
 		}
-		all[card.name] = node.With(node.With(fields, "mac_address", mac), "pxe_enabled", card.pxe)
+		shown := node.With(node.With(fields, "mac_address", mac), "pxe_enabled", card.pxe)
+		if address, _, scoped := strings.Cut(text(fields["ipv6_address"]), "%"); scoped {
+			shown["ipv6_address"] = address
+		}
+		all[card.name] = shown
 		if card.wanted {
-			valid[card.name] = all[card.name]
+			valid[card.name], macs = shown, append(macs, mac)
 		}
 		r.nics = append(r.nics, card)
 	}
 	if len(valid) == 0 {
 		return fmt.Errorf("none of %d interfaces has a MAC address and satisfies inspector.add_ports=%s", len(list), r.cfg.AddPorts)
 	}
-	r.plugin = node.With(node.With(r.plugin, "all_interfaces", all), "valid_interfaces", valid)
+	r.plugin = node.With(node.With(node.With(r.plugin, "all_interfaces", all), "valid_interfaces", valid), "macs", macs)
 	return nil
+}
+
+// leadsToBMC reports whether an interface looks like the USB link to the machine's BMC, whose address may be the same in every machine.
+func leadsToBMC(mac string, fields map[string]any) bool {
+	usb := slices.Contains([]string{"rndis_host", "cdc_ether", "cdc_eem", "cdc_ncm", "cdc_subset"}, text(fields["driver"]))
+	return usb && !inventory.FactoryMAC(mac) && !configured(fields["ipv4_address"])
 }
 
 // configured reports whether an interface got its address from the network.
@@ -88,11 +98,30 @@ func (r *run) syncPorts() error {
 				return err
 			}
 		}
+		if err := r.setClientID(card); err != nil {
+			return err
+		}
 	}
 	if r.cfg.KeepPorts == "present" || r.cfg.KeepPorts == "added" {
 		r.Ports = slices.DeleteFunc(r.Ports, func(p *inventory.Port) bool { return !keep[p.Address] })
 	}
+	if r.cfg.AddPorts == "active" || r.cfg.AddPorts == "pxe" { // the BMC's list could not tell which cards those are
+		provisional, _ := r.Want.DriverInternalInfo[node.PreCreatedPorts].([]any)
+		r.Ports = slices.DeleteFunc(r.Ports, func(p *inventory.Port) bool {
+			return slices.Contains(provisional, any(p.Address)) && !slices.ContainsFunc(r.nics, func(card nic) bool { return card.wanted && card.mac == p.Address })
+		})
+	}
 	return nil
+}
+
+// setClientID records the only name by which DHCP knows an InfiniBand card. A card that reports none leaves its port as it is.
+func (r *run) setClientID(card nic) error {
+	id, _ := card.fields["client_id"].(string)
+	i := r.port(card.mac)
+	if i < 0 || id == "" || len(id) > 255 {
+		return nil
+	}
+	return r.editPort(i, []string{"extra", "client-id"}, set(id))
 }
 
 // port finds a port by MAC address or UUID; -1 = none.

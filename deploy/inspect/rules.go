@@ -64,6 +64,9 @@ func (r *run) each(operation any, op string, action bool, do func(arguments) err
 		if s.err != nil {
 			return s.err
 		}
+		if action && s.missing != "" && op != "log" && op != "fail" { // Ironic would store the placeholder's text
+			return fmt.Errorf("%s does not exist: guard the rule with a condition, or correct the name", s.missing)
+		}
 		if err := do(inventory.NamedArguments(op, given)); err != nil {
 			return err
 		}

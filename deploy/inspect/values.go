@@ -4,6 +4,7 @@
 package inspect
 
 import (
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -34,18 +35,53 @@ func lookup(v any, path []string) (any, bool) {
 // at is lookup with nil for a missing value.
 func at(v any, path ...string) any { v, _ = lookup(v, path); return v }
 
-// text spells scalars as Python does, because rules written for Ironic compare with "True" and "None".
+// text spells a value as Python's str does, because rules written for Ironic compare with "True", "None" and "['vmx']".
 func text(v any) string {
 	switch v := v.(type) {
 	case string:
 		return v
-	case nil:
-		return "None"
-	case bool:
-		return map[bool]string{true: "True", false: "False"}[v]
+	case absent:
+		return string(v)
 	default:
-		return string(wire.AppendValue(nil, v))
+		return string(appendPython(nil, v))
 	}
+}
+
+// appendPython spells a value as Python's repr does. The keys of an object are sorted, since their order is not kept.
+func appendPython(b []byte, v any) []byte {
+	switch v := v.(type) {
+	case nil, null:
+		return append(b, "None"...)
+	case bool:
+		return append(b, map[bool]string{true: "True", false: "False"}[v]...)
+	case string, absent:
+		return appendQuoted(b, text(v))
+	case []any:
+		b = append(b, '[')
+		for i, x := range v {
+			b = appendPython(append(b, ", "[:min(i, 1)*2]...), x)
+		}
+		return append(b, ']')
+	case map[string]any:
+		b = append(b, '{')
+		for i, key := range slices.Sorted(maps.Keys(v)) {
+			b = appendQuoted(append(b, ", "[:min(i, 1)*2]...), key)
+			b = appendPython(append(b, ": "...), v[key])
+		}
+		return append(b, '}')
+	default:
+		return wire.AppendValue(b, v)
+	}
+}
+
+var escapes = strings.NewReplacer(`\`, `\\`, "\n", `\n`, "\r", `\r`, "\t", `\t`)
+
+func appendQuoted(b []byte, s string) []byte {
+	s = escapes.Replace(s)
+	if strings.Contains(s, "'") && !strings.Contains(s, `"`) {
+		return append(b, `"`+s+`"`...)
+	}
+	return append(b, "'"+strings.ReplaceAll(s, "'", `\'`)+"'"...)
 }
 
 // number reads a finite number, also from a string.
@@ -57,14 +93,24 @@ func number(v any) (float64, bool) {
 	return f, true
 }
 
-func empty(v any) bool { return v == nil || slices.Contains([]string{"", "[]", "{}"}, text(v)) }
+// none reports whether a value is null, or a field that does not exist.
+func none(v any) bool {
+	switch v.(type) {
+	case nil, null, absent:
+		return true
+	default:
+		return false
+	}
+}
+
+func empty(v any) bool { return slices.Contains([]string{"", "None", "[]", "{}"}, text(v)) }
 
 func isTrue(v any) bool {
-	n, _ := number(v)
+	n, _ := v.(float64)
 	return n != 0 || slices.Contains([]string{"true", "yes"}, strings.ToLower(text(v)))
 }
 
+// isFalse holds for a null that the rule itself gives, but not for a field that is null or absent: that is not known to be false.
 func isFalse(v any) bool {
-	n, ok := number(v)
-	return ok && n == 0 || slices.Contains([]string{"false", "no", "none"}, strings.ToLower(text(v)))
+	return v == nil || v == any(0.0) || slices.Contains([]string{"false", "no"}, strings.ToLower(text(v)))
 }

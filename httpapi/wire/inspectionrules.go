@@ -46,6 +46,10 @@ func operations(name string) Field[rule] {
 			if val != nil && !ok {
 				return fmt.Errorf("%s: found %s, wanted type 'array'", name, kindOf(val))
 			}
+			// Here and not in the rule's Settle, so that a stored rule which fails the check can still be changed in other fields.
+			if err := checkOperations(name, list, x.Sensitive); err != nil {
+				return err
+			}
 			x.SetOperations(name, list)
 			return nil
 		},
