@@ -12,6 +12,7 @@ const biosRegistry = "BiosAttributeRegistry.v1_0_0"
 
 var (
 	switchValues   = []object{{"ValueName": "Enabled"}, {"ValueName": "Disabled"}}
+	numberedValues = []object{{"ValueName": "1", "ValueDisplayName": "Enabled"}, {"ValueName": "0", "ValueDisplayName": "Disabled"}}
 	biosAttributes = []object{
 		{"AttributeName": "ProcVirtualization", "Type": "Enumeration", "DefaultValue": "Enabled", "Value": switchValues, "ReadOnly": false, "ResetRequired": true},
 		{"AttributeName": "LogicalProc", "Type": "Enumeration", "DefaultValue": "Enabled", "Value": switchValues, "ReadOnly": false, "ResetRequired": true},
@@ -28,7 +29,11 @@ func (v *vendor) biosRoutes(r routes) {
 		if v.staged {
 			settings["SupportedApplyTimes"] = []string{"OnReset", "AtMaintenanceWindowStart"}
 		}
-		return found(object{"AttributeRegistry": biosRegistry, "Attributes": c.currentBIOS(), "@Redfish.Settings": settings, "Actions": actions(v.bios, "Bios.ResetBios")})
+		o := object{"AttributeRegistry": biosRegistry, "Attributes": c.currentBIOS(), "Actions": actions(v.bios, "Bios.ResetBios")}
+		if c.fault != UnlinkedSD {
+			o["@Redfish.Settings"] = settings
+		}
+		return found(o)
 	})
 	r.get(v.biosSettings, func(c *call) answer {
 		if v.allPending {
@@ -48,6 +53,18 @@ func (v *vendor) biosRoutes(r routes) {
 	r.static(file+"/en", object{
 		"@odata.type": "#AttributeRegistry.v1_3_0.AttributeRegistry", "Id": biosRegistry, "Language": "en", "OwningEntity": v.manufacturer,
 		"RegistryVersion": "1.0.0", "RegistryEntries": object{"Attributes": biosAttributes},
+	})
+	r.amend(file+"/en", func(c *call, o object) {
+		if c.fault != DisplayNames {
+			return
+		}
+		all := slices.Clone(biosAttributes)
+		for i, a := range all {
+			if a["Value"] != nil {
+				all[i] = merged(a, object{"DefaultValue": "1", "Value": numberedValues})
+			}
+		}
+		o["RegistryEntries"] = object{"Attributes": all}
 	})
 }
 
@@ -85,8 +102,7 @@ func (c *call) patchBIOS() answer {
 			return badValue(name, value)
 		}
 	}
-	c.pending = merged(c.pending, sent)
-	return done
+	return c.accept(func() { c.pending = merged(c.pending, sent) })
 }
 
 func fits(attribute object, value any) bool {

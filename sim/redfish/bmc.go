@@ -34,6 +34,9 @@ type BMC struct {
 	lockedTill  time.Time
 	awayTill    time.Time // the BMC restarts
 	switched    time.Time // last power command
+	transition  string    // PoweringOn, PoweringOff or ""
+	booted      time.Time // when the BMC saw the machine start
+	delayed     []delayed
 	clockOffset time.Duration
 
 	boots        int // of the machine, when the BMC last looked
@@ -81,8 +84,9 @@ func (b *BMC) newID() string { b.lastID++; return strconv.Itoa(b.lastID) }
 
 // catchUp applies what a boot or the passing of time has changed since the last request.
 func (b *BMC) catchUp() {
+	b.applyDue()
 	if boots := b.machine.Condition().Boots; boots != b.boots {
-		b.boots = boots
+		b.boots, b.booted = boots, time.Now()
 		for _, apply := range b.staging {
 			apply()
 		}

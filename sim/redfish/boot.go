@@ -34,14 +34,13 @@ func (v *vendor) bootRoutes(r routes) {
 		if !ok || on && c.mode != "UEFI" {
 			return badValue("SecureBootEnable", c.body["SecureBootEnable"])
 		}
-		c.stage(func() { c.secureBoot = on })
-		return done
+		return c.acceptStaged(func() { c.stage(func() { c.secureBoot = on }) })
 	}))
 	r.post(secure+"/Actions/SecureBoot.ResetKeys", licensed(func(c *call) answer {
 		if kind := text(c.body, "ResetKeysType"); kind != "ResetAllKeysToDefault" && kind != "DeleteAllKeys" {
 			return badValue("ResetKeysType", kind)
 		}
-		return done
+		return c.accept(func() {})
 	}))
 }
 
@@ -131,6 +130,13 @@ func (c *call) patchBoot() answer {
 		next[keyEnabled], next[keyMode] = "Once", "UEFI"
 	}
 	maps.Copy(next, sent)
+	if sent[keyMode] != nil {
+		return c.acceptStaged(func() { c.setOverride(next, true) })
+	}
+	return c.accept(func() { c.setOverride(next, c.resetsBoot) })
+}
+
+func (c *call) setOverride(next object, withMode bool) {
 	c.target = text(next, keyTarget)
 	c.httpBootURI = next[keyHTTPBoot]
 	if c.target != "UefiHttp" {
@@ -142,8 +148,7 @@ func (c *call) patchBoot() answer {
 		device = ""
 	}
 	c.machine.SetBootDevice(device, next[keyEnabled] == "Continuous")
-	if sent[keyMode] != nil || c.resetsBoot {
+	if withMode {
 		c.stage(func() { c.mode = text(next, keyMode) })
 	}
-	return done
 }

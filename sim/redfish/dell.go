@@ -53,9 +53,10 @@ func (v *vendor) dellRoutes(r routes) {
 		if !known {
 			return badValue("Attributes", sent)
 		}
-		c.dell.virtualCD = device != ""
-		c.machine.SetBootDevice(device, sent["ServerBoot.1.BootOnce"] == "Disabled")
-		return done
+		return c.accept(func() {
+			c.dell.virtualCD = device != ""
+			c.machine.SetBootDevice(device, sent["ServerBoot.1.BootOnce"] == "Disabled")
+		})
 	})
 	r.amend(v.bios, func(c *call, o object) {
 		if c.fault == SecondHand {
@@ -120,16 +121,12 @@ func (v *vendor) dellRAIDRoutes(r routes) {
 	for i, p := range v.drivePaths() {
 		r.amend(p, func(c *call, o object) { o["Oem"] = oem("DellPhysicalDisk", object{"RaidStatus": c.raidStatus(i)}) })
 	}
-	r.amend(v.storage(), func(_ *call, o object) { o["Controllers"] = link(chips) })
-	r.list(chips, func(c *call) []object {
+	r.amend(chips+"/*", func(c *call, o object) {
 		mode := "RAID"
 		if c.fault == SecondHand && !c.dell.raidMode {
 			mode = "EnhancedHBA"
 		}
-		return []object{{
-			"Id": "RAID.1", "Oem": oem("DellStorageController", object{"ControllerMode": mode}),
-			"@Redfish.Settings": object{"SettingsObject": link(chips + "/RAID.1/Settings")},
-		}}
+		o["Oem"], o["@Redfish.Settings"] = oem("DellStorageController", object{"ControllerMode": mode}), object{"SettingsObject": link(chips + "/RAID.1/Settings")}
 	})
 	r.patch(chips+"/RAID.1/Settings", func(c *call) answer { return c.startTask(true, func() { c.dell.raidMode = true }) })
 }

@@ -27,8 +27,7 @@ func (v *vendor) eventRoutes(r routes) {
 		if !slices.ContainsFunc(c.subscriptions, c.named) {
 			return notFound
 		}
-		c.subscriptions = slices.DeleteFunc(c.subscriptions, c.named)
-		return done
+		return c.accept(func() { c.subscriptions = slices.DeleteFunc(c.subscriptions, c.named) })
 	})
 }
 
@@ -44,8 +43,13 @@ func (c *call) subscribe() answer {
 		return failure(http.StatusServiceUnavailable, "Base.1.8.EventSubscriptionLimitExceeded", "No subscription is free.")
 	}
 	id := c.newID()
-	c.subscriptions = append(c.subscriptions, merged(c.body, object{"Id": id, "HttpHeaders": []any{}}))
 	c.subscribed.Store(true)
+	a := c.accept(func() {
+		c.subscriptions = append(c.subscriptions, merged(c.body, object{"Id": id, "HttpHeaders": []any{}}))
+	})
+	if a.status != http.StatusNoContent {
+		return a
+	}
 	c.header.Set("Location", subscriptions+"/"+id)
 	return answer{status: http.StatusCreated}
 }

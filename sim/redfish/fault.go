@@ -49,6 +49,22 @@ const (
 	EmptySockets     Fault = "empty-sockets"
 	NoStorageLicense Fault = "no-storage-license"
 	SecondHand       Fault = "second-hand"
+
+	// BMCs whose changes are not done when they are accepted, and that show less than there is.
+	SlowPower    Fault = "slow-power"
+	HungShutdown Fault = "hung-shutdown"
+	LateChanges  Fault = "late-changes"
+	AsyncChanges Fault = "async-changes"
+	AsyncFails   Fault = "async-fails"
+	DropsChanges Fault = "drops-changes"
+	RejectsIn200 Fault = "rejects-in-200"
+	DarkStorage  Fault = "dark-storage"
+	MirrorsOnly  Fault = "mirrors-only"
+	OldVolumes   Fault = "old-volumes"
+	NoController Fault = "no-controller"
+	RAIDAtReset  Fault = "raid-at-reset"
+	DisplayNames Fault = "display-names"
+	UnlinkedSD   Fault = "unlinked-sd"
 )
 
 var faults = map[Fault]string{
@@ -82,6 +98,21 @@ var faults = map[Fault]string{
 	EmptySockets:     "reports 0 degrees for an absent processor, and a VLAN for a port without an LLDP neighbour",
 	NoStorageLicense: "answers 403 for Storage",
 	SecondHand:       "Dell only: controller in HBA mode, a foreign and two non-RAID drives, PXE on the second card, LLDP only in Dell's form",
+
+	SlowPower:    "shows PoweringOn or PoweringOff for 4 s, and drops a power on meanwhile",
+	HungShutdown: "stays PoweringOff after a graceful shutdown, until the power is forced off",
+	LateChanges:  "applies changes of media, boot, LEDs, clock and subscriptions 2 s after it has answered",
+	AsyncChanges: "applies those changes in tasks",
+	AsyncFails:   "answers those changes, restarts and NMIs with tasks that fail",
+	DropsChanges: "accepts those changes, and those of BIOS and volumes, and makes none",
+	RejectsIn200: "answers those changes with 200 and a message that a property was rejected",
+	DarkStorage:  "shows no storage while the machine is off, and for 10 s after it starts",
+	MirrorsOnly:  "builds only RAID 1, and says so only below Controllers",
+	OldVolumes:   "shows VolumeType in place of RAIDType",
+	NoController: "has its drives on a storage without a controller",
+	RAIDAtReset:  "answers changes of volumes with 200 SystemResetRequired, and makes them at the next boot",
+	DisplayNames: "has digits as value names in the BIOS registry, and display names in the BIOS",
+	UnlinkedSD:   "does not link to its pending BIOS settings",
 }
 
 // Faults lists them all.

@@ -3,7 +3,10 @@
 
 package redfish
 
-import "time"
+import (
+	"net/http"
+	"time"
+)
 
 const restartTime = 5 * time.Second
 
@@ -17,7 +20,8 @@ func (v *vendor) managerRoutes(r routes) {
 		}
 		return found(object{
 			"ManagerType": "BMC", "Model": v.model, "FirmwareVersion": c.bmcVersion, "VirtualMedia": link(v.media), "Links": related,
-			"DateTime": time.Now().Add(c.clockOffset).UTC().Format(time.RFC3339), "Actions": actions(v.manager, "Manager.Reset"),
+			"DateTimeLocalOffset": "+00:00",
+			"DateTime":            time.Now().Add(c.clockOffset).UTC().Format(time.RFC3339), "Actions": actions(v.manager, "Manager.Reset"),
 		})
 	})
 	r.patch(v.manager, func(c *call) answer {
@@ -25,8 +29,11 @@ func (v *vendor) managerRoutes(r routes) {
 		if err != nil {
 			return badValue("DateTime", c.body["DateTime"])
 		}
-		c.clockOffset = time.Until(at)
-		return done
+		if c.body["DateTimeLocalOffset"] == "+00:00" {
+			return failure(http.StatusBadRequest, "Base.1.8.NoOperation", "The offset has this value already.")
+		}
+		offset := time.Until(at)
+		return c.accept(func() { c.clockOffset = offset })
 	})
 	r.post(v.manager+"/Actions/Manager.Reset", func(c *call) answer {
 		if kind := text(c.body, "ResetType"); kind != "GracefulRestart" && kind != "ForceRestart" {

@@ -35,17 +35,23 @@ func (v *vendor) mediaRoutes(r routes) {
 }
 
 func (c *call) image(slot int) string {
-	if slices.Contains(c.slots[slot].types, "CD") {
+	if c.isCD(slot) {
 		return c.machine.CD()
 	}
 	return c.images[slot]
 }
 
 func (c *call) setImage(slot int, url string) answer {
-	if c.images[slot] = url; slices.Contains(c.slots[slot].types, "CD") {
-		c.machine.SetCD(url)
-	}
-	return done
+	return c.accept(func() {
+		if c.images[slot] = url; c.isCD(slot) {
+			c.machine.SetCD(url)
+		}
+	})
+}
+
+// isCD reports whether the machine boots its CD from this slot: the first that takes one.
+func (v *vendor) isCD(i int) bool {
+	return i == slices.IndexFunc(v.slots, func(s slot) bool { return slices.Contains(s.types, "CD") })
 }
 
 func (c *call) getSlot(slot int) answer {

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"time"
 )
 
 const (
@@ -23,6 +24,10 @@ var raidTypes = map[string]struct {
 }{
 	"RAID0": {1, func(n int) int { return n }}, "RAID1": {2, func(int) int { return 1 }}, "RAID5": {3, func(n int) int { return n - 1 }},
 	"RAID6": {4, func(n int) int { return n - 2 }}, "RAID10": {4, func(n int) int { return n / 2 }},
+}
+
+var volumeTypes = map[string]string{
+	"RAID0": "NonRedundant", "RAID1": "Mirrored", "RAID5": "StripedWithParity", "RAID6": "StripedWithParity", "RAID10": "SpannedMirrors",
 }
 
 func (v *vendor) storage() string { return v.system + "/Storage/RAID.1" }
@@ -43,16 +48,34 @@ func driveKind(i int) (bytes int64, media, protocol string) {
 
 func (v *vendor) storageRoutes(r routes) {
 	volumes := v.storage() + "/Volumes"
-	r.static(v.system+"/Storage", collection(v.storage()))
-	r.static(v.storage(), object{
-		"Drives": links(v.drivePaths()...), "Volumes": link(volumes),
-		"StorageControllers": []object{{"MemberId": "0", "Name": "RAID Controller", "SupportedRAIDTypes": slices.Sorted(maps.Keys(raidTypes))}},
+	r.get(v.system+"/Storage", func(c *call) answer {
+		if c.fault == DarkStorage && (!c.machine.Power() || time.Since(c.booted) < c.s.hurried(discoveryTime)) {
+			return found(collection())
+		}
+		return found(collection(v.storage()))
 	})
+	r.get(v.storage(), func(c *call) answer {
+		o := object{"Drives": links(v.drivePaths()...), "Volumes": link(volumes)}
+		if c.fault != NoController {
+			o["Controllers"] = link(v.storage() + "/Controllers")
+		}
+		if c.fault != NoController && c.fault != MirrorsOnly {
+			o["StorageControllers"] = []object{{"MemberId": "0", "Name": "RAID Controller", "SupportedRAIDTypes": c.levels()}}
+		}
+		return found(o)
+	})
+	r.list(v.storage()+"/Controllers", func(c *call) []object { return []object{{"Id": "RAID.1", "SupportedRAIDTypes": c.levels()}} })
 	for i, p := range v.drivePaths() {
 		size, media, protocol := driveKind(i)
 		r.static(p, object{"Model": "Simulated " + media, "CapacityBytes": size, "MediaType": media, "Protocol": protocol, "Status": status("OK")})
 	}
 	r.list(volumes, func(c *call) []object { return c.volumes })
+	r.amend(volumes+"/*", func(c *call, o object) {
+		if c.fault == OldVolumes {
+			o["VolumeType"] = volumeTypes[text(o, "RAIDType")]
+			delete(o, "RAIDType")
+		}
+	})
 	members, when := r[volumes][http.MethodGet], "Immediate"
 	if v.staged {
 		when = "OnReset"
@@ -65,8 +88,32 @@ func (v *vendor) storageRoutes(r routes) {
 		if !slices.ContainsFunc(c.volumes, c.named) {
 			return notFound
 		}
-		return c.startTask(v.staged, func() { c.volumes = slices.DeleteFunc(c.volumes, c.named) })
+		return c.changeVolumes(func() { c.volumes = slices.DeleteFunc(c.volumes, c.named) })
 	})
+}
+
+// levels are the RAID types that the controller builds.
+func (c *call) levels() []string {
+	switch c.fault {
+	case NoController:
+		return nil
+	case MirrorsOnly:
+		return []string{"RAID1"}
+	default:
+		return slices.Sorted(maps.Keys(raidTypes))
+	}
+}
+
+func (c *call) changeVolumes(apply func()) answer {
+	switch c.fault {
+	case RAIDAtReset:
+		c.atBoot(apply)
+		return notice("iLO.2.24.SystemResetRequired", "The change takes effect at the next boot.")
+	case DropsChanges:
+		return c.startTask(c.staged, func() {})
+	default:
+		return c.startTask(c.staged, apply)
+	}
 }
 
 // membersOf returns the drive numbers of a volume; -1 stands for an unknown drive.
@@ -92,9 +139,9 @@ func (c *call) freeBytes(drive int) int64 {
 }
 
 func (c *call) createVolume() answer {
-	level, known := raidTypes[text(c.body, "RAIDType")]
+	level := raidTypes[text(c.body, "RAIDType")]
 	members := c.membersOf(c.body)
-	if !known {
+	if !slices.Contains(c.levels(), text(c.body, "RAIDType")) {
 		return badValue("RAIDType", c.body["RAIDType"])
 	}
 	if len(members) < level.least || members[0] < 0 || slices.ContainsFunc(members, func(i int) bool { return c.raidStatus(i) != "Ready" }) {
@@ -111,5 +158,5 @@ func (c *call) createVolume() answer {
 		return badValue("CapacityBytes", size)
 	}
 	volume := object{"Id": "Volume." + c.newID(), "Name": text(c.body, "Name"), "RAIDType": c.body["RAIDType"], "CapacityBytes": size, "Links": c.body["Links"]}
-	return c.startTask(c.staged, func() { c.volumes = append(c.volumes, volume) })
+	return c.changeVolumes(func() { c.volumes = append(c.volumes, volume) })
 }

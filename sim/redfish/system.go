@@ -50,7 +50,7 @@ func (c *call) getSystem() answer {
 	o := object{
 		"@odata.type": "#ComputerSystem.v1_13_0.ComputerSystem", "Name": "System", "SystemType": "Physical", "UUID": c.uuid(1),
 		"Manufacturer": c.manufacturer, "Model": "Simulated Server", "SerialNumber": fmt.Sprintf("SN%06d", c.index), "SKU": fmt.Sprintf("TAG%04d", c.index),
-		"PowerState": "Off", "Status": status(c.health()), "BiosVersion": c.biosVersion, "Bios": link(c.bios),
+		"PowerState": c.powerState(), "Status": status(c.health()), "BiosVersion": c.biosVersion, "Bios": link(c.bios),
 		"MemorySummary": object{"TotalSystemMemoryGiB": 64}, "ProcessorSummary": object{"Count": 2},
 		"Links": object{"ManagedBy": links(c.manager), "Chassis": links(c.chassis)},
 	}
@@ -59,8 +59,6 @@ func (c *call) getSystem() answer {
 	}
 	if c.fault == NullPower {
 		o["PowerState"] = nil
-	} else if c.machine.Power() {
-		o["PowerState"] = "On"
 	}
 	if !c.settling(NoBoot) {
 		o["Boot"], o["Actions"] = c.systemBoot(), object{"#ComputerSystem.Reset": reset}
@@ -95,6 +93,9 @@ func (c *call) reset() answer {
 		return badValue("ResetType", kind)
 	case command == "power on" && !on && c.settling(LateOn):
 		return failure(http.StatusConflict, "Base.1.12.ActionParameterValueConflict", "The value On conflicts with the present state.", "ResetType", "On")
+	case c.fault == AsyncFails && (command == "reset" || command == "nmi"):
+		return c.accept(nil)
+	case c.switchSlowly(command, from):
 	case c.strictPower && on == (command == "power on"), !c.machine.Control(command, from):
 		if c.emptyBody {
 			return failure(http.StatusBadRequest, "iLO.2.24.InvalidOperationForSystemState", "That is not possible in this power state.")
@@ -129,7 +130,8 @@ func (c *call) patchLED() answer {
 	if !ok || len(c.body) != 1 {
 		return failure(http.StatusBadRequest, "Base.1.8.PropertyNotWritable", "A property is read-only or has a wrong value.")
 	}
-	c.blinking = led == "Blinking"
-	c.machine.SetLight(lit)
-	return done
+	return c.accept(func() {
+		c.blinking = led == "Blinking"
+		c.machine.SetLight(lit)
+	})
 }
