@@ -55,6 +55,7 @@ func (f *Fleet) run(self *actor.PID, n *node.Node, e node.Effect) {
 		if d.Op, d.Phase, d.Count = e.Op, e.Phase, e.Count; e.Kind == node.DrivePower || e.Kind == node.Verify {
 			d.Address = f.locate(n)
 		}
+		d.State = d.State.Settled()
 		o.msg = d
 		if e.Kind == node.RunStep && d.Task != "" {
 			failpoint("taken", n.UUID)

@@ -47,7 +47,8 @@ func (a Action) Class() node.Class {
 
 // Power reads and drives a machine's power.
 type Power interface {
-	// PowerState asks the BMC. node.PowerError is an answer that is neither on nor off, not a failure.
+	// PowerState asks the BMC. node.PowerError is an answer that is neither on nor off, not a failure. node.PoweringOn and
+	// PoweringOff are answers too; a Poller reports both as on.
 	PowerState(ctx context.Context, n *node.Node) (node.PowerState, error)
 	// SetPower sends one command and returns when the BMC has answered it; it does not wait for the state. An action of
 	// class Once is never sent twice. A lost reply, and one that does not tell whether the command was carried out, is *Error with

@@ -20,6 +20,20 @@ const (
 	PowerError    PowerState = "error"
 )
 
+// Readings of a machine that is between on and off. They are the goal of no command, and are never stored: see Settled.
+const (
+	PoweringOn  PowerState = "powering on"
+	PoweringOff PowerState = "powering off"
+)
+
+// Settled returns the power state to record for a reading. A machine that is on its way may be running, so it counts as on.
+func (p PowerState) Settled() PowerState {
+	if p == PoweringOn || p == PoweringOff {
+		return PowerOn
+	}
+	return p
+}
+
 // State is a provision state of the FSM.
 type State string
 

@@ -9,6 +9,8 @@ import (
 	"fmt"
 	"hash/crc32"
 	"maps"
+	"net/http"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -37,7 +39,13 @@ func (m *machine) wantedAttributes(bios, args object) (wanted, expected map[stri
 	var names, problems []string
 	for _, s := range settings {
 		name := s.Text("name")
-		value, err := convert(describe(name, nil, registry[name]), current[name], s["value"])
+		if registry[name].Bool("ReadOnly") && current[name] != nil && text(current[name]) == text(s["value"]) {
+			continue // so that all that was read can be written back
+		}
+		value, err := convert(describe(name, nil, registry[name]), current[name], spelled(registry[name], current[name], s["value"]))
+		if len(registry) > 0 && len(current) > 0 && registry[name] == nil && !current.Has(name) {
+			err = fmt.Errorf("%s is not a setting of this BIOS", name)
+		}
 		if err != nil {
 			names, problems = append(names, name), append(problems, err.Error())
 		}
@@ -67,12 +75,12 @@ func (m *machine) applyBIOS(args object) (*node.Learned, error) {
 	if err != nil {
 		return nil, err
 	}
-	pending, err := m.get(cmp.Or(bios.Link("@Redfish.Settings", "SettingsObject"), bios.Link()))
+	pending, err := m.pendingBIOS(bios)
 	if err != nil {
 		return nil, err
 	}
 	current, staged := bios.Object("Attributes"), pending.Object("Attributes")
-	if len(differing(wanted, current))+len(differing(staged, current)) == 0 {
+	if len(wanted) == 0 || len(differing(wanted, current))+len(differing(staged, current)) == 0 {
 		return m.cacheBIOS(nil)
 	}
 	body := object{"Attributes": wanted}
@@ -80,21 +88,63 @@ func (m *machine) applyBIOS(args object) (*node.Learned, error) {
 		body["@Redfish.SettingsApplyTime"] = object{"ApplyTime": "OnReset"}
 	}
 	// After a takeover the settings may be staged already, and Dell refuses them a second time.
-	if err := m.patch(pending, body); err != nil && (resource.Status(err) == 0 || len(differing(wanted, staged)) > 0) {
+	if err := m.stageBIOS(bios, pending, body, expected); err != nil && (resource.Status(err) == 0 || len(differing(wanted, staged)) > 0) {
 		return nil, withoutPasswords(err, wanted, expected)
 	}
-	return then(node.RebootStep, spec("bios.await_settings", object{"attributes": expected})), nil
+	wait := object{"attributes": expected}
+	if len(differing(expected, current)) == 0 { // no value will show that the boot has applied the rest
+		wait["before"] = stamp(bios)
+	}
+	return then(node.RebootStep, spec("bios.await_settings", wait)), nil
+}
+
+// pendingBIOS returns the resource that takes new settings. AMI's firmware may not link to it, and creates it at the first change.
+func (m *machine) pendingBIOS(bios object) (object, error) {
+	linked := bios.Link("@Redfish.Settings", "SettingsObject")
+	switch pending, err := m.optional(cmp.Or(linked, path.Join(bios.Link(), "SD"))); {
+	case pending != nil, err != nil && (linked != "" || resource.Status(err) != http.StatusBadRequest):
+		return pending, err
+	case linked != "":
+		return object{"@odata.id": linked}, nil
+	default:
+		return bios, nil
+	}
+}
+
+// stageBIOS sends the settings. So that no reboot is wasted, it fails if the BMC lists other values as pending afterwards.
+func (m *machine) stageBIOS(bios, pending, body, expected object) error {
+	r, err := m.modify(pending, body)
+	if pending.Link() == bios.Link() && resource.Status(err) == http.StatusMethodNotAllowed {
+		pending = object{"@odata.id": path.Join(bios.Link(), "SD")}
+		r, err = m.modify(pending, body)
+	}
+	if err := m.accepted(r, err); err != nil || pending.Link() == bios.Link() || taskOf(r) != "" {
+		return err
+	}
+	return m.confirm(r, nil, func() error {
+		now, err := m.optional(pending.Link())
+		staged := now.Object("Attributes")
+		if other := slices.DeleteFunc(differing(expected, staged), func(name string) bool { return staged[name] == nil }); len(other) > 0 {
+			return notYet("the pending settings have other values for " + resource.Clip(strings.Join(other, ", ")))
+		}
+		return err
+	})
 }
 
 // withoutPasswords drops the BMC's words from a refusal of settings that include a password: BMCs quote values, also escaped or in part.
 func withoutPasswords(err error, wanted, readable object) error {
-	if e, ok := errors.AsType[*resource.Error](err); ok {
-		for _, name := range slices.Sorted(maps.Keys(wanted)) {
-			if !readable.Has(name) || node.SecretSetting(name) {
-				hidden := *e
-				hidden.Message, hidden.Extended = "The BMC's message is withheld because it may quote "+resource.Clip(name)+".", ""
-				return &hidden
-			}
+	for _, name := range slices.Sorted(maps.Keys(wanted)) {
+		if readable.Has(name) && !node.SecretSetting(name) {
+			continue
+		}
+		withheld := "The BMC's message is withheld because it may quote " + resource.Clip(name) + "."
+		if e, ok := errors.AsType[*resource.Error](err); ok {
+			hidden := *e
+			hidden.Message, hidden.Extended = withheld, ""
+			return &hidden
+		}
+		if q, ok := errors.AsType[quoting](err); ok && q.words != "" {
+			return quoting{q.error, withheld}
 		}
 	}
 	return err
@@ -102,6 +152,20 @@ func withoutPasswords(err error, wanted, readable object) error {
 
 func digest(attributes object) string {
 	return fmt.Sprintf("%08x", crc32.ChecksumIEEE(fmt.Append(nil, attributes)))
+}
+
+// stamp changes when an attribute does, or when the BMC records that a boot has applied settings.
+func stamp(bios object) string {
+	return digest(bios.Object("Attributes")) + "-" + digest(object{"at": bios.Text("@Redfish.Settings", "Time"), "tag": bios.Text("@Redfish.Settings", "ETag")})
+}
+
+// rejectedSettings names what the last boot has refused to apply. It quotes no text, because that may hold a password.
+func rejectedSettings(bios object) string {
+	var all []string
+	for _, message := range withID(bios.Objects("@Redfish.Settings", "Messages"), rejectionIDs) {
+		all = append(all, strings.Join(append([]string{messageID(message)}, message.Texts("RelatedProperties")...), " "))
+	}
+	return resource.Clip(strings.Join(all, ", "))
 }
 
 func (m *machine) resetBIOS(object) (*node.Learned, error) {
@@ -112,7 +176,7 @@ func (m *machine) resetBIOS(object) (*node.Learned, error) {
 	defaults, wait := object{}, object{}
 	for name, entry := range m.registry(bios) {
 		if entry["DefaultValue"] != nil {
-			defaults[name] = entry["DefaultValue"]
+			defaults[name] = spelled(entry, nil, entry["DefaultValue"])
 		}
 	}
 	if current := bios.Object("Attributes"); len(defaults) == 0 || len(differing(defaults, current)) > 0 {
@@ -127,12 +191,21 @@ func (m *machine) awaitBIOS(args object) (*node.Learned, error) {
 		return nil, err
 	}
 	current := bios.Object("Attributes")
+	before, rejected := args.Text("before"), rejectedSettings(bios)
+	unchanged := before == digest(current) || before == stamp(bios)
 	switch missing := differing(args.Object("attributes"), current); {
 	case len(missing) > 0 && !m.within(biosTime):
-		return nil, refusal(m.node, node.Internal, "Redfish BIOS apply_configuration step failed. Attributes {'%s'} are not updated.",
-			strings.Join(missing, "', '")) // without the values, which may be passwords
-	case len(missing) > 0, args.Text("before") == digest(current) && m.within(activationTime):
+		if rejected != "" {
+			rejected = " The BIOS reports: " + rejected + "."
+		}
+		return nil, refusal(m.node, node.Internal, "Redfish BIOS apply_configuration step failed. Attributes {'%s'} are not updated.%s",
+			strings.Join(missing, "', '"), rejected) // without the values, which may be passwords
+	case bios.Bool("ResetBiosToDefaultsPending") && !m.within(biosTime):
+		return nil, refusal(m.node, node.Internal, "The reset of the BIOS settings is still pending %s after the reboot. Check that the machine boots.", biosTime)
+	case len(missing) > 0, bios.Bool("ResetBiosToDefaultsPending"), unchanged && m.within(activationTime):
 		return nil, errPending
+	case rejected != "" && args.Has("attributes") && before != "" && !unchanged:
+		return nil, refusal(m.node, node.Internal, "Redfish BIOS apply_configuration step failed. The BIOS reports: %s.", rejected)
 	default:
 		return m.cacheBIOS(nil)
 	}

@@ -48,6 +48,7 @@ func (m *machine) registry(bios object) map[string]object {
 			entries[a.Text("AttributeName")] = a
 		}
 	}
+	adoptDisplayNames(entries, bios.Object("Attributes"))
 	return entries
 }
 
@@ -109,6 +110,8 @@ func convert(s node.BIOSSetting, current, value any) (any, error) {
 	switch {
 	case s.ReadOnly != nil && *s.ReadOnly:
 		return nil, fmt.Errorf("%s is read-only", s.Name)
+	case current != nil && s.Type != "Password" && text(current) == text(value): // whatever the registry says
+		return current, nil
 	case s.Type == "Enumeration" && !permits(s.Allowed, text(value)):
 		return nil, fmt.Errorf("%s must be one of %s", s.Name, strings.Join(s.Allowed, ", "))
 	case s.Type == "Boolean" || wasBool:

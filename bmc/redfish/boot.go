@@ -4,11 +4,8 @@
 package redfish
 
 import (
-	"cmp"
 	"context"
-	"maps"
-	"net/http"
-	"slices"
+	"errors"
 
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/resource"
@@ -32,77 +29,6 @@ var (
 	bootTargets = map[string]string{"pxe": "Pxe", "disk": "Hdd", "cdrom": "Cd", "bios": "BiosSetup", "uefihttp": "UefiHttp"}
 )
 
-// override is a system's boot override. Some BMCs keep it in a settings object.
-type override struct {
-	*machine
-	settings object // nil = none
-}
-
-func (m *machine) override() (override, error) {
-	if err := m.require("Boot"); err != nil {
-		return override{}, err
-	}
-	settings, err := m.optional(m.system.Link("@Redfish.Settings", "SettingsObject"))
-	return override{m, settings}, err
-}
-
-// value returns a property from the resource that a change would be sent to.
-func (o override) value(key string) string {
-	return cmp.Or(o.settings.Text("Boot", key), o.system.Text("Boot", key))
-}
-
-// active returns the override of the next boot, nil if there is none.
-func (o override) active() object {
-	for _, boot := range []object{o.settings.Object("Boot"), o.system.Object("Boot")} {
-		if enabled := boot.Text(keyEnabled); enabled == once || enabled == continuous {
-			return boot
-		}
-	}
-	return nil
-}
-
-// change sends each property to the settings object if that has it, else to the system.
-func (o override) change(boot object) error {
-	if o.has(bootFull) {
-		for key, fallback := range map[string]string{keyTarget: "None", keyEnabled: "Disabled", keyMode: "UEFI"} {
-			boot[key] = cmp.Or(boot.Text(key), o.value(key), fallback)
-		}
-	}
-	pending := maps.Clone(boot)
-	maps.DeleteFunc(pending, func(key string, _ any) bool { return !o.settings.Object("Boot").Has(key) })
-	maps.DeleteFunc(boot, func(key string, _ any) bool { return pending.Has(key) })
-	if len(pending) > 0 {
-		if err := o.patch(o.settings, object{"Boot": pending}); err != nil || len(boot) == 0 {
-			return err
-		}
-	}
-	return o.patch(o.system, object{"Boot": boot})
-}
-
-func (o override) setDevice(device, enabled string) error {
-	if done, err := o.setDellDevice(device, enabled); done || err != nil {
-		return err
-	}
-	target, values := bootTargets[device], allowed(o.system.Object("Boot"), keyTarget)
-	if target == "Cd" && o.has(usbCD) && slices.Contains(values, "UsbCd") {
-		target = "UsbCd"
-	}
-	if !permits(values, target) {
-		return o.notAllowed(keyTarget, target, values)
-	}
-	boot, mode := object{keyTarget: target}, o.value(keyMode)
-	if enabled != o.value(keyEnabled) || o.has(bootEnabled) { // some BMCs refuse an unchanged value
-		boot[keyEnabled] = enabled
-	}
-	if err := o.change(boot); err != nil || mode == "" || !o.has(bootEnabled) {
-		return err
-	}
-	if err := o.refresh(); err != nil || o.value(keyMode) == mode {
-		return err
-	}
-	return o.change(object{keyMode: mode})
-}
-
 // reapplyBootDevice sets the stored persistent device for one more boot.
 func (m *machine) reapplyBootDevice() error {
 	device := text(m.node.DriverInternalInfo[storedDevice])
@@ -113,7 +39,8 @@ func (m *machine) reapplyBootDevice() error {
 	if err != nil || o.active() != nil {
 		return err
 	}
-	return o.setDevice(device, once)
+	_, err = o.setDevice(device, once)
+	return err
 }
 
 // BootDevices returns the devices that Ironic offers.
@@ -164,14 +91,19 @@ func (d driver) RecordBootDevice(ctx context.Context, n *node.Node, device strin
 			return err
 		}
 		if persistent && !m.has(onceOnly) && permits(allowed(m.system.Object("Boot"), keyEnabled), continuous) {
-			if err := o.setDevice(device, continuous); resource.Status(err) < http.StatusBadRequest || busy(err) {
+			lasts, err := o.setDevice(device, continuous)
+			if err == nil && !lasts {
+				l.Internal[storedDevice] = device
+			}
+			if !errors.Is(err, errNotInForce) && (resource.Status(err) == 0 || busy(err)) {
 				return err
 			}
 		}
 		if persistent {
 			l.Internal[storedDevice] = device
 		}
-		return o.setDevice(device, once)
+		_, err = o.setDevice(device, once)
+		return err
 	})
 	if err != nil {
 		return nil, err

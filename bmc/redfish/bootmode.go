@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"net/http"
 
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/resource"
@@ -34,15 +35,26 @@ func (d driver) SetBootMode(ctx context.Context, n *node.Node, mode string, p bm
 		if err != nil {
 			return err
 		}
-		switch err = o.change(object{keyMode: value}); {
+		r, err := o.change(object{keyMode: value})
+		switch err = m.confirmStaged(r, err, o.hasMode(value)); {
 		case resource.Status(err) != 0 && o.value(keyMode) == "":
 			return m.unsupported("set_boot_mode")
-		case resource.Status(err) == 400 && o.value(keyMode) == value: // read-only on machines that know only one mode
+		case resource.Status(err) != 0 && resource.Status(err) <= http.StatusBadRequest && o.value(keyMode) == value: // read-only on machines that know only one mode
 			return nil
 		default:
 			return err
 		}
 	})
+}
+
+// hasMode reads the mode back, in force or staged in the settings object.
+func (o *override) hasMode(value string) readBack {
+	return func() error {
+		if err := o.reread(); err != nil || o.value(keyMode) == value {
+			return err
+		}
+		return differs(keyMode, o.value(keyMode), value)
+	}
 }
 
 // SecureBoot returns nil if the BMC has no such resource, or no licence for it.
@@ -70,7 +82,9 @@ func (d driver) SetSecureBoot(ctx context.Context, n *node.Node, on bool, p bmc.
 		if mode, err := m.bootMode(); err != nil || mode == "bios" && !unchanged {
 			return cmp.Or(err, error(bareError{fmt.Errorf("Configuring secure boot requires UEFI for node %s", n.UUID)}))
 		}
-		if err = m.patch(o, object{"SecureBootEnable": on}); unchanged && resource.Status(err) != 0 {
+		wanted := object{"SecureBootEnable": on}
+		r, err := m.modify(o, wanted)
+		if err = m.confirmStaged(r, err, m.shows(o.Link(), wanted)); unchanged && resource.Status(err) != 0 {
 			return nil
 		}
 		return err

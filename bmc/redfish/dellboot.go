@@ -45,9 +45,9 @@ func (m *machine) setDellDevice(device, enabled string) (bool, error) {
 	switch {
 	case attributes != nil && device == node.MediaCD:
 		bootOnce := map[string]string{once: "Enabled", continuous: "Disabled"}[enabled]
-		return true, m.patch(attributes, object{"Attributes": object{dellFirstDevice: dellVirtualCD, dellBootOnce: bootOnce}})
+		return true, m.set(attributes, object{"Attributes": object{dellFirstDevice: dellVirtualCD, dellBootOnce: bootOnce}})
 	case bootsVirtualCD(attributes):
-		if err := m.patch(attributes, object{"Attributes": object{dellFirstDevice: "Normal"}}); err != nil {
+		if err := m.set(attributes, object{"Attributes": object{dellFirstDevice: "Normal"}}); err != nil {
 			return false, err
 		}
 		return false, m.refresh() // the standard override may have followed

@@ -20,7 +20,7 @@ const realTimeWait = 5 * time.Minute
 // dellControllers returns the controllers that need Dell's extra steps. BOSS cards support none of them.
 func (m *machine) dellControllers(all []controller) []controller {
 	return slices.DeleteFunc(slices.Clone(all), func(c controller) bool {
-		return m.node.Interfaces["raid"] != idrac || strings.Contains(strings.ToUpper(c.Text("Name")), "BOSS")
+		return m.node.Interfaces["raid"] != idrac || !c.builds() || strings.Contains(strings.ToUpper(c.Text("Name")), "BOSS")
 	})
 }
 
@@ -56,19 +56,26 @@ func (m *machine) dellBeforeCreate(all []controller, planned []any) (steps []nod
 	return steps
 }
 
-// raidChanges returns the changes as follow-ups. On Dell each one first waits for the controller, because the last may have rebooted.
-func (m *machine) raidChanges(changes ...[]node.StepSpec) *node.Learned {
-	var steps []node.StepSpec
-	for _, st := range slices.Concat(changes...) {
-		if m.node.Interfaces["raid"] == idrac {
-			steps = append(steps, spec("raid.await_controller", nil))
+// dellActions are the actions of Dell's RAID service that steps call.
+var dellActions = map[string]string{"convert_drives": "DellRaidService.ConvertToRAID", "clear_foreign_config": "DellRaidService.ClearForeignConfig"}
+
+// dellPreparations checks that Dell's actions exist, and has each change wait for the controller, because the last may have rebooted.
+func (m *machine) dellPreparations(changes []node.StepSpec) (steps []node.StepSpec, _ error) {
+	if m.node.Interfaces["raid"] != idrac || len(changes) == 0 {
+		return changes, nil
+	}
+	if state, _ := m.powerState(); state == node.PowerOff {
+		steps = append(steps, node.RebootStep) // the controller has no power otherwise
+	}
+	for _, st := range changes {
+		if action := dellActions[st.Step]; action != "" {
+			if _, err := m.dellRAIDTarget(action); err != nil {
+				return nil, err
+			}
 		}
-		steps = append(steps, st)
+		steps = append(steps, spec("raid.await_controller", nil), st)
 	}
-	if state, _ := m.powerState(); len(steps) > 0 && m.node.Interfaces["raid"] == idrac && state == node.PowerOff {
-		steps = slices.Insert(steps, 0, node.RebootStep) // the controller has no power otherwise
-	}
-	return then(append(steps, spec("raid.cache_configuration", nil))...)
+	return steps, nil
 }
 
 // awaitRealTime waits until the Lifecycle Controller accepts RAID changes. It keeps the lock, because the query is a POST and needs
@@ -99,37 +106,53 @@ func (m *machine) awaitRealTime(object) (*node.Learned, error) {
 	}
 }
 
-func (m *machine) dellRAIDAction(action string, body object) (*node.Learned, error) {
+func (m *machine) dellRAIDTarget(action string) (string, error) {
 	service, err := m.optional(m.system.Link("Links", "Oem", "Dell", "DellRaidService"))
 	if service.Action(action) == "" {
-		return nil, cmp.Or(err, m.unsupported(action))
+		return "", cmp.Or(err, m.unsupported(action))
 	}
-	return m.changeVolume(engine.Request{Method: http.MethodPost, Path: service.Action(action), Body: body}, "")
+	return service.Action(action), nil
+}
+
+func (m *machine) dellRAIDAction(step string, body object, result node.StepSpec) (*node.Learned, error) {
+	target, err := m.dellRAIDTarget(dellActions[step])
+	if err != nil {
+		return nil, err
+	}
+	return m.changeVolume(engine.Request{Method: http.MethodPost, Path: target, Body: body}, "", result)
 }
 
 func (m *machine) convertDrives(args object) (*node.Learned, error) {
-	return m.dellRAIDAction("DellRaidService.ConvertToRAID", object{"PDArray": args["drives"]})
+	v, err := m.viewRAID()
+	i := slices.IndexFunc(v.controllers, func(c controller) bool {
+		return slices.ContainsFunc(c.drives, func(d object) bool { return slices.Contains(args.Texts("drives"), d.Text("Id")) })
+	})
+	if i < 0 {
+		return nil, cmp.Or(err, m.invalid("No RAID controller has the drives %v.", args["drives"]))
+	}
+	result := expect(untilConverted, object{"controller": v.controllers[i].Text("Id"), "drives": args["drives"]})
+	return m.dellRAIDAction("convert_drives", object{"PDArray": args["drives"]}, result)
 }
 
 func (m *machine) clearForeign(args object) (*node.Learned, error) {
-	return m.dellRAIDAction("DellRaidService.ClearForeignConfig", object{"TargetFQDD": args.Text("controller")})
+	return m.dellRAIDAction("clear_foreign_config", object{"TargetFQDD": args.Text("controller")}, expect(untilNoForeign, args))
+}
+
+func (c controller) inHBAMode() bool {
+	return len(c.chips) > 0 && strings.Contains(c.chips[0].Text("Oem", "Dell", "DellStorageController", "ControllerMode"), "HBA")
 }
 
 // convertController leaves HBA mode. Controllers that report no mode have only one.
 func (m *machine) convertController(args object) (*node.Learned, error) {
-	c, _, err := m.controller(args.Text("controller"))
-	if err != nil {
-		return nil, err
-	}
-	chips, err := m.members(c.Link("Controllers"))
-	if len(chips) == 0 || !strings.Contains(chips[0].Text("Oem", "Dell", "DellStorageController", "ControllerMode"), "HBA") {
+	c, err := m.controller(args.Text("controller"))
+	if err != nil || !c.inHBAMode() {
 		return nil, err
 	}
 	if err := mayReboot(m.node); err != nil {
 		return nil, err
 	}
-	return m.changeVolume(engine.Request{Method: http.MethodPatch, Path: cmp.Or(chips[0].Link("@Redfish.Settings", "SettingsObject"), chips[0].Link()), Body: object{
+	return m.changeVolume(engine.Request{Method: http.MethodPatch, Path: cmp.Or(c.chips[0].Link("@Redfish.Settings", "SettingsObject"), c.chips[0].Link()), Body: object{
 		"Oem":                        object{"Dell": object{"DellStorageController": object{"ControllerMode": "RAID"}}},
 		"@Redfish.SettingsApplyTime": object{"ApplyTime": "OnReset"},
-	}}, "OnReset")
+	}}, "OnReset", expect(untilRAIDMode, args))
 }

@@ -35,7 +35,8 @@ func (h HTTPBoot) AttachMedia(ctx context.Context, n *node.Node, _, url string, 
 		if err != nil {
 			return err
 		}
-		return o.change(object{keyHTTPBoot: url, keyTarget: bootTargets["uefihttp"]})
+		r, err := o.change(object{keyHTTPBoot: url, keyTarget: bootTargets["uefihttp"]})
+		return o.confirm(r, err, o.hasBootURL(url))
 	})
 }
 
@@ -46,6 +47,30 @@ func (h HTTPBoot) DetachMedia(ctx context.Context, n *node.Node, _ []string, p b
 		if err != nil || o.value(keyHTTPBoot) == "" {
 			return err
 		}
-		return o.change(object{keyHTTPBoot: nil})
+		r, err := o.change(object{keyHTTPBoot: nil})
+		return o.confirm(r, err, o.hasBootURL(""))
 	})
+}
+
+// hasBootURL reads the URL back. Its errors quote none, because URLs carry signatures.
+func (o *override) hasBootURL(url string) readBack {
+	return func() error {
+		if err := o.reread(); err != nil {
+			return err
+		}
+		holder := o.settings.Object("Boot")
+		if !holder.Has(keyHTTPBoot) {
+			holder = o.system.Object("Boot")
+		}
+		switch found := holder.Text(keyHTTPBoot); {
+		case !holder.Has(keyHTTPBoot):
+			return errNotShown
+		case found == url, found == "" && o.system.Text("Boot", keyHTTPBoot) == url:
+			return nil
+		case found == "":
+			return notYet(keyHTTPBoot + " is empty")
+		default:
+			return notYet(keyHTTPBoot + " holds another URL")
+		}
+	}
 }

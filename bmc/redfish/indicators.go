@@ -79,9 +79,27 @@ func (d driver) SetIndicator(ctx context.Context, n *node.Node, name, state stri
 		case !slices.Contains(all[i].States, state):
 			return m.invalid("Invalid state %q for indicator %s: wanted one of %s.", state, name, strings.Join(all[i].States, ", "))
 		case all[i].on.Text("IndicatorLED") == "":
-			return m.patch(all[i].on, object{"LocationIndicatorActive": state == "on"})
+			return m.set(all[i].on, object{"LocationIndicatorActive": state == "on"})
 		default:
-			return m.patch(all[i].on, object{"IndicatorLED": ledValues[state]})
+			return m.setLED(all[i].on, ledValues[state])
+		}
+	})
+}
+
+// setLED accepts a light that blinks for one that is lit, and the reverse: many machines know only one way to shine.
+func (m *machine) setLED(o object, value string) error {
+	r, err := m.modify(o, object{"IndicatorLED": value})
+	return m.confirm(r, err, func() error {
+		now, err := m.get(o.Link())
+		switch found := now.Text("IndicatorLED"); {
+		case err != nil:
+			return err
+		case found == "" || found == "Unknown":
+			return errNotShown
+		case (found == "Off") != (value == "Off"):
+			return differs("IndicatorLED", found, value)
+		default:
+			return nil
 		}
 	})
 }

@@ -177,25 +177,6 @@ func (m *machine) post(target string, body any) (engine.Response, error) {
 	return r, err
 }
 
-// patch changes a resource. A refused ETag is replaced by a fresh one, then by its strong form, then by none.
-func (m *machine) patch(o, body object) error {
-	r := engine.Request{Method: http.MethodPatch, Path: o.Link(), Body: body, IfMatch: o.Text("@odata.etag")}
-	_, err := m.send(r)
-	if !preconditionFailed(err) {
-		return err
-	}
-	if o, err = m.get(r.Path); err != nil {
-		return err
-	}
-	etag := o.Text("@odata.etag")
-	for _, r.IfMatch = range slices.Compact([]string{etag, strings.TrimPrefix(etag, "W/"), "", "*"}) {
-		if _, err = m.send(r); !preconditionFailed(err) {
-			break
-		}
-	}
-	return err
-}
-
 func preconditionFailed(err error) bool {
 	status := resource.Status(err)
 	return status == http.StatusPreconditionFailed || status == http.StatusPreconditionRequired

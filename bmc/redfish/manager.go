@@ -5,13 +5,20 @@ package redfish
 
 import (
 	"cmp"
+	"path"
+	"slices"
 	"time"
 
+	"ferrite/bmc/redfish/engine"
 	"ferrite/node"
 )
 
-// restartLead is how long a BMC may keep answering after it has accepted its own reset.
-const restartLead = 30 * time.Second
+const (
+	restartLead = 30 * time.Second // how long a BMC may keep answering after it has accepted its own reset
+	restartTime = 10 * time.Minute // until it must show that it has restarted
+	clockSlack  = 2 * time.Second  // by which a clock may differ from what was set
+	keyOffset   = "DateTimeLocalOffset"
+)
 
 // act calls an action of the resource at the first of the paths.
 func (m *machine) act(action string, body any, paths ...string) error {
@@ -19,8 +26,7 @@ func (m *machine) act(action string, body any, paths ...string) error {
 	if o.Action(action) == "" {
 		return cmp.Or(err, m.unsupported(action))
 	}
-	_, err = m.post(o.Action(action), body)
-	return err
+	return m.accepted(m.post(o.Action(action), body))
 }
 
 func resetKeys(kind string) func(*machine, object) (*node.Learned, error) {
@@ -29,20 +35,46 @@ func resetKeys(kind string) func(*machine, object) (*node.Learned, error) {
 	}
 }
 
+// setClock takes the conductor's time if the step names none.
 func (m *machine) setClock(args object) (*node.Learned, error) {
-	at := args.Text("target_datetime")
-	if _, err := time.Parse(time.RFC3339, at); err != nil {
+	at := text(args["target_datetime"])
+	if _, err := time.Parse(time.RFC3339, at); err != nil && args["target_datetime"] != nil {
 		return nil, m.badArgument("target_datetime is %.100q: wanted a time like 2026-01-31T12:00:00+00:00", at)
 	}
 	manager, err := m.optional(m.managerPaths()...)
 	if manager == nil {
 		return nil, cmp.Or(err, m.unsupported("set_bmc_clock"))
 	}
+	return nil, m.writeClock(manager, at, args.Text("datetime_local_offset"))
+}
+
+// writeClock sets the time ("" = now) and the offset ("" = unchanged), and reads them back. A BMC that follows NTP may ignore both.
+func (m *machine) writeClock(manager object, at, offset string) error {
+	began := time.Now()
+	at = cmp.Or(at, began.UTC().Round(time.Second).Format("2006-01-02T15:04:05-07:00"))
+	wanted, _ := time.Parse(time.RFC3339, at) // checked by the caller
 	body := object{"DateTime": at}
-	if offset := args.Text("datetime_local_offset"); offset != "" {
-		body["DateTimeLocalOffset"] = offset
+	if offset != "" && offset != manager.Text(keyOffset) { // some BMCs refuse an unchanged one
+		body[keyOffset] = offset
 	}
-	return nil, m.patch(manager, body)
+	r, err := m.modify(manager, body)
+	return m.confirm(r, err, func() error {
+		now, err := m.get(manager.Link())
+		if err != nil {
+			return err
+		}
+		found, err := time.Parse(time.RFC3339, now.Text("DateTime"))
+		switch ahead := found.Sub(wanted); {
+		case err != nil:
+			return errNotShown
+		case ahead < -clockSlack || ahead > time.Since(began)+clockSlack:
+			return differs("DateTime", now.Text("DateTime"), at) + " (a BMC that uses NTP keeps its time)"
+		case body.Has(keyOffset):
+			return compare(now, object{keyOffset: offset})
+		default:
+			return nil
+		}
+	})
 }
 
 // verifyClock sets a clock that is off by more than a second. A wrong one makes the BMC refuse the certificates of image servers.
@@ -55,7 +87,7 @@ func (m *machine) verifyClock(object) (*node.Learned, error) {
 	if at, _ := time.Parse(time.RFC3339, manager.Text("DateTime")); !at.Before(earliest) && time.Until(at) <= time.Second {
 		return nil, nil
 	}
-	return nil, m.patch(manager, object{"DateTime": time.Now().UTC().Round(time.Second).Format("2006-01-02T15:04:05-07:00")})
+	return nil, m.writeClock(manager, "", "")
 }
 
 func (m *machine) clearJobQueue(object) (*node.Learned, error) {
@@ -63,7 +95,24 @@ func (m *machine) clearJobQueue(object) (*node.Learned, error) {
 	if err != nil {
 		return nil, err
 	}
-	return nil, m.act("DellJobService.DeleteJobQueue", object{"JobID": "JID_CLEARALL"}, manager.Link("Links", "Oem", "Dell", "DellJobService"))
+	queue := manager.Link("Links", "Oem", "Dell", "Jobs")
+	before, err := m.optional(queue)
+	if err != nil {
+		return nil, err
+	}
+	err = m.act("DellJobService.DeleteJobQueue", object{"JobID": "JID_CLEARALL"}, manager.Link("Links", "Oem", "Dell", "DellJobService"))
+	return nil, m.confirm(engine.Response{}, err, func() error {
+		now, err := m.optional(queue)
+		for _, job := range now.Links("Members") {
+			if slices.Contains(before.Links("Members"), job) {
+				return notYet("job " + path.Base(job) + " is still in the queue")
+			}
+		}
+		if now == nil {
+			return cmp.Or(err, errNotShown)
+		}
+		return nil
+	})
 }
 
 func (m *machine) resetManager(object) (*node.Learned, error) {
@@ -74,10 +123,24 @@ func (m *machine) knownGoodState(object) (*node.Learned, error) {
 	return then(spec("management.reset_idrac", nil), spec("management.clear_job_queue", nil)), nil
 }
 
-// awaitManager runs only when the system could be read, so all that is left is to outwait the old BMC.
+// awaitManager runs only when the system could be read. It outwaits the old BMC, and checks the new one's start where that is shown.
 func (m *machine) awaitManager(object) (*node.Learned, error) {
 	if m.within(restartLead) {
 		return nil, errPending
 	}
-	return nil, nil
+	manager, err := m.optional(m.managerPaths()...)
+	if err != nil {
+		return nil, err
+	}
+	now, noClock := time.Parse(time.RFC3339, manager.Text("DateTime"))
+	started, noStart := time.Parse(time.RFC3339, manager.Text("LastResetTime"))
+	old := noClock == nil && noStart == nil && now.Sub(started) > waited(m.node)+restartTime // the margin is for a corrected clock
+	switch {
+	case m.within(restartTime) && (old || manager.Text("Status", "State") == "Starting"):
+		return nil, errPending
+	case old:
+		return nil, refusal(m.node, node.Internal, "The BMC of node %s has accepted its reset, but has not restarted since %s. Check its log.", m.node.UUID, started.Format(time.RFC3339))
+	default:
+		return nil, nil
+	}
 }

@@ -9,62 +9,22 @@ import (
 	"errors"
 	"maps"
 	"net/http"
-	"slices"
 	"strings"
 
 	"ferrite/bmc"
+	"ferrite/bmc/redfish/engine"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
 
-const insertTries = 3 // while the BMC is still ejecting
-
-// mediaTypes are the slot types that serve a device, best first.
-var mediaTypes = map[string][]string{node.MediaCD: {"CD", "DVD"}, node.MediaDisk: {"USBStick"}, node.MediaFloppy: {"Floppy"}}
-
-// slots returns the system's virtual drives, or else those of its managers.
-func (m *machine) slots() ([]object, error) {
-	slots, err := m.members(m.system.Link("VirtualMedia"))
-	if err != nil || slots != nil {
-		return slots, err
-	}
-	return m.managerSlots()
-}
-
-func (m *machine) managerSlots() (slots []object, _ error) {
-	managers, err := m.all(m.managerPaths())
-	for _, manager := range managers {
-		more, err := m.members(manager.Link("VirtualMedia"))
-		if err != nil {
-			return nil, err
-		}
-		slots = append(slots, more...)
-	}
-	return slots, err
-}
-
-// slotsFor returns the slots of a device, best first. Other devices keep out of the CD slots if they have slots of their own.
-func slotsFor(slots []object, device string) (fit []object) {
-	for _, kind := range mediaTypes[device] {
-		for _, s := range slots {
-			if slices.Contains(s.Texts("MediaTypes"), kind) && !slices.ContainsFunc(fit, func(o object) bool { return o.Link() == s.Link() }) {
-				fit = append(fit, s)
-			}
-		}
-	}
-	own := slices.DeleteFunc(slices.Clone(fit), func(s object) bool { return slices.Contains(s.Texts("MediaTypes"), "CD") })
-	if device != node.MediaCD && len(own) > 0 {
-		return own
-	}
-	return fit
-}
+const insertTries = 3 // a slot may show as empty while the BMC is still ejecting
 
 // MediaSlots lists the virtual drives.
 func (d driver) MediaSlots(ctx context.Context, n *node.Node) ([]node.MediaSlot, error) {
 	return query(ctx, d, n, "get virtual media", func(m *machine) (out []node.MediaSlot, err error) {
 		slots, err := m.slots()
 		for _, s := range slots {
-			out = append(out, node.MediaSlot{Types: s.Texts("MediaTypes"), Inserted: s.Bool("Inserted"), Image: s.Text("Image")})
+			out = append(out, node.MediaSlot{Types: s.Texts("MediaTypes"), Inserted: occupied(s), Image: s.Text("Image")})
 		}
 		return out, err
 	})
@@ -80,11 +40,15 @@ func (d driver) AttachMedia(ctx context.Context, n *node.Node, device, url strin
 		if slots, err = m.bootableSlots(slots, device); err != nil {
 			return err
 		}
-		slots = slotsFor(slots, device)
-		if err := m.eject(slots); err != nil {
+		own := m.ownSlots(slots, device)
+		if len(own) == 0 { // no slot is free, so another device gives way
+			own = slotsFor(slots, device)
+			own = own[max(len(own)-1, 0):]
+		}
+		if err := m.eject(own); err != nil {
 			return err
 		}
-		return m.mount(slots, url)
+		return m.mount(own, url)
 	})
 }
 
@@ -94,9 +58,10 @@ func (m *machine) mount(slots []object, url string) (err error) {
 		return m.invalid("No suitable virtual media device found for node %s to mount image %s", m.node.UUID, node.MaskURLs(url))
 	}
 	for _, s := range slots {
-		if err = m.cfg.Shares.hidePassword(m.insert(s.Link(), url), url); resource.Status(err) != http.StatusBadRequest && !absent(err) {
-			return err
+		if err = m.insert(s.Link(), url); resource.Status(err) != http.StatusBadRequest && !absent(err) {
+			return m.cfg.Shares.hidePassword(err, url)
 		}
+		err = m.cfg.Shares.hidePassword(err, url)
 	}
 	return m.invalid("Virtual media mount failed for node %s with image %s. Error: %s", m.node.UUID, node.MaskURLs(url), node.MaskURLs(err.Error()))
 }
@@ -106,6 +71,9 @@ func (m *machine) insert(path, url string) error {
 	slot, err := m.get(path) // an eject changes ETag and actions
 	if err != nil {
 		return err
+	}
+	if !occupied(slot) && slot.Text("Image") != "" { // the remains of a failed insertion can block the next
+		_, _ = m.sendEject(slot) // the insertion reports whether it mattered
 	}
 	body := object{"Image": url}
 	maps.Copy(body, m.cfg.Shares.login(url))
@@ -117,7 +85,6 @@ func (m *machine) insert(path, url string) error {
 	target := slot.Action("VirtualMedia.InsertMedia")
 	if target == "" {
 		body["Inserted"], body["WriteProtected"] = true, true
-		return m.patch(slot, body)
 	}
 	scheme, _, _ := strings.Cut(url, ":")
 	onDemand := map[string]object{
@@ -129,18 +96,48 @@ func (m *machine) insert(path, url string) error {
 		delete(onDemand, "UserName")
 	}
 	for tries := 1; ; {
-		_, err := m.post(target, body)
+		var r engine.Response
+		if target == "" {
+			r, err = m.modify(slot, body)
+		} else {
+			r, err = m.post(target, body)
+		}
 		sent := len(body)
 		for name, parameters := range onDemand {
-			if resource.Mentions(err, name) {
+			if target != "" && resource.Mentions(err, name) {
 				maps.Copy(body, parameters)
 			}
 		}
 		if len(body) > sent {
 			continue
 		}
-		if tries++; resource.Status(err) < http.StatusInternalServerError || tries > insertTries || !m.pause() {
+		err = m.confirm(r, err, m.holds(path, true))
+		if tries++; !stillEjecting(err) || tries > insertTries || !m.pause() {
 			return err
+		}
+	}
+}
+
+func stillEjecting(err error) bool {
+	status := resource.Status(err)
+	return status >= http.StatusInternalServerError || status == http.StatusConflict || resource.Mentions(err, "InUse", "in use")
+}
+
+// holds reads back whether a slot is occupied. The image is not compared: BMCs shorten URLs, and the slot was seen empty before.
+func (m *machine) holds(path string, medium bool) readBack {
+	return func() error {
+		slot, err := m.get(path)
+		switch {
+		case err != nil:
+			return err
+		case slot["Inserted"] == nil && !slot.Has("Image"):
+			return errNotShown
+		case occupied(slot) == medium:
+			return nil
+		case medium:
+			return notYet("slot " + resource.Clip(slot.Text("Id")) + " is empty; the BMC may be unable to reach the image")
+		default:
+			return notYet("slot " + resource.Clip(slot.Text("Id")) + " still holds a medium")
 		}
 	}
 }
@@ -168,30 +165,30 @@ func (m *machine) ejectDevices(slots []object, devices []string) (err error) {
 		return m.eject(slots)
 	}
 	for _, device := range devices {
-		err = errors.Join(err, m.eject(slotsFor(slots, device)))
+		err = errors.Join(err, m.eject(m.ownSlots(slots, device)))
 	}
 	return err
 }
 
-func (m *machine) eject(slots []object) (err error) {
+// eject returns when the slots are empty.
+func (m *machine) eject(slots []object) error {
 	for _, s := range slots {
-		if !s.Bool("Inserted") {
+		if !occupied(s) {
 			continue
 		}
-		if target := s.Action("VirtualMedia.EjectMedia"); target != "" {
-			_, err = m.post(target, nil)
-		} else {
-			err = m.patch(s, object{"Image": nil, "Inserted": false})
-		}
-		if resource.Status(err) != 0 {
-			if now, _ := m.get(s.Link()); now != nil && !now.Bool("Inserted") {
-				err = nil
-			}
-		}
-		if err != nil {
+		empty := m.holds(s.Link(), false)
+		r, err := m.sendEject(s)
+		if err = m.confirm(r, err, empty); err != nil && (resource.Status(err) == 0 || empty() != nil) {
 			return err
 		}
 		s["Inserted"] = false
 	}
 	return nil
+}
+
+func (m *machine) sendEject(slot object) (engine.Response, error) {
+	if target := slot.Action("VirtualMedia.EjectMedia"); target != "" {
+		return m.post(target, nil)
+	}
+	return m.modify(slot, object{"Image": nil, "Inserted": false})
 }

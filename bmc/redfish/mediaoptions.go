@@ -93,7 +93,7 @@ func (d driver) AttachRemovable(ctx context.Context, n *node.Node, url string, p
 		if err != nil {
 			return err
 		}
-		slots = slices.DeleteFunc(slots, func(s object) bool { return s.Bool("Inserted") })
+		slots = slices.DeleteFunc(slots, occupied)
 		if slots = append(slotsFor(slots, node.MediaDisk), slotsFor(slots, node.MediaFloppy)...); len(slots) == 0 { // Ironic continues too
 			m.cfg.Logger.Warn("config_via_removable is set, but the BMC has no free USB or floppy slot", "node", n.UUID)
 			return nil

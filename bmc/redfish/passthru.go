@@ -106,10 +106,17 @@ func (m *machine) getSubscription(args object) (object, error) {
 
 func (m *machine) deleteSubscription(args object) (object, error) {
 	at, err := m.subscriptionPath(args)
-	if err == nil {
-		_, err = m.send(engine.Request{Method: http.MethodDelete, Path: at})
+	if err != nil {
+		return nil, err
 	}
-	return nil, err
+	r, err := m.send(engine.Request{Method: http.MethodDelete, Path: at})
+	return nil, m.confirm(r, err, func() error {
+		all, err := m.subscriptions(nil)
+		if slices.Contains(all.Links("Members"), at) {
+			return notYet("the subscription is still listed")
+		}
+		return err
+	})
 }
 
 func isURL(s string) bool {
@@ -145,11 +152,35 @@ func (m *machine) createSubscription(args object) (object, error) {
 	if values != nil || !events.Has("RegistryPrefixes") { // newer services have dropped the property
 		body["EventTypes"] = types
 	}
-	r, err := m.post(events.Link("Subscriptions"), body)
-	if err == nil && !r.Object.Has("Id") {
-		r.Object, err = m.get(r.Location)
+	return m.subscribe(events.Link("Subscriptions"), body)
+}
+
+// subscribe creates a subscription and returns it. An answer that names none, or only a task, leaves it to be found in the collection.
+func (m *machine) subscribe(collection string, body object) (object, error) {
+	before, err := m.collection(collection)
+	if err != nil {
+		return nil, err
 	}
-	return subscriptionFields(r.Object), err
+	r, err := m.post(collection, body)
+	if err == nil && taskOf(r) == "" && r.Object.Has("Id") {
+		return subscriptionFields(r.Object), nil
+	}
+	var created object
+	err = m.confirm(r, err, func() error {
+		all, err := m.collection(collection)
+		if err != nil {
+			return err
+		}
+		fresh, err := m.all(slices.DeleteFunc(all.Links("Members"), func(p string) bool { return slices.Contains(before.Links("Members"), p) }))
+		for _, o := range fresh {
+			if samePath(o.Link(), r.Location) || o.Text("Destination") == body.Text("Destination") {
+				created = o
+				return nil
+			}
+		}
+		return cmp.Or(err, error(notYet("the subscription is not listed")))
+	})
+	return subscriptionFields(created), err
 }
 
 func (m *machine) ejectMethod(args object) (object, error) {

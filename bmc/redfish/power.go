@@ -29,6 +29,17 @@ var resets = map[bmc.Action]struct {
 	bmc.NMI:       {"Nmi", "inject NMI", "", false},
 }
 
+// errStillShuttingDown puts a power on off until the shutdown is over. Like ErrNoPowerState, it makes the caller try again.
+var errStillShuttingDown error = transition{}
+
+type transition struct{}
+
+func (transition) Error() string {
+	return "the machine is still shutting down (PoweringOff); wait for it, or end the shutdown with power off"
+}
+
+func (transition) Unwrap() error { return engine.ErrNoPowerState }
+
 // PowerState asks the BMC.
 func (d driver) PowerState(ctx context.Context, n *node.Node) (node.PowerState, error) {
 	return query(ctx, d, n, powerStatus, (*machine).powerState)
@@ -59,6 +70,12 @@ func (d driver) SetPower(ctx context.Context, n *node.Node, a bmc.Action, p bmc.
 		if err != nil {
 			return err
 		}
+		switch state, _ := m.powerState(); {
+		case a == bmc.On && state == node.PoweringOn, a == bmc.SoftOff && state == node.PoweringOff:
+			return nil // the caller waits for the goal
+		case a == bmc.On && state == node.PoweringOff: // BMCs accept the command and go off all the same
+			return errStillShuttingDown
+		}
 		target := m.system.Action("ComputerSystem.Reset")
 		if r.boots {
 			if err := m.reapplyBootDevice(); errors.Is(err, bmc.ErrPermit) {
@@ -67,10 +84,10 @@ func (d driver) SetPower(ctx context.Context, n *node.Node, a bmc.Action, p bmc.
 				return errors.New("the persistent boot device could not be set again: " + err.Error())
 			}
 		}
-		_, err = m.post(target, object{"ResetType": resetType})
+		answer, err := m.post(target, object{"ResetType": resetType})
 		switch {
-		case r.reaches == "":
-			return err
+		case r.reaches == "": // no power state will show whether it was done
+			return m.accepted(answer, err)
 		case m.alreadyIn(r.reaches, err):
 			return nil
 		case resource.Status(err) != 0 && n.Intent != nil && n.Intent.Target == node.Rebooting:
@@ -88,7 +105,7 @@ func (m *machine) alreadyIn(wanted node.PowerState, refusal error) bool {
 	}
 	if m.refresh() == nil {
 		if state, err := m.powerState(); err == nil {
-			return state == wanted
+			return state == wanted || state == node.PoweringOn && wanted == node.PowerOn
 		}
 	}
 	word := strings.TrimPrefix(string(wanted), "power ")

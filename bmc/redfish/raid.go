@@ -5,57 +5,40 @@ package redfish
 
 import (
 	"cmp"
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
-	"time"
 
-	"ferrite/bmc/redfish/engine"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
 
 const raidOptions = "create_root_volume create_nonroot_volumes delete_existing"
 
-// controller is a storage subsystem that can build RAID volumes.
-type controller struct {
-	storage
-	raidTypes []string
-	volumes   []object
-}
-
-func (m *machine) controllers() (all []controller, _ error) {
-	found, err := m.storage()
-	for _, s := range found {
-		c, capable := controller{storage: s}, s.Link("Volumes") != ""
-		if chips := s.Objects("StorageControllers"); chips != nil && chips[0].Has("SupportedRAIDTypes") {
-			c.raidTypes = chips[0].Texts("SupportedRAIDTypes")
-			capable = capable && c.raidTypes != nil
-		}
-		if !capable {
-			continue
-		}
-		if c.volumes, err = m.members(s.Link("Volumes")); err != nil {
-			return nil, err
-		}
-		c.volumes = slices.DeleteFunc(c.volumes, func(v object) bool { return !strings.HasPrefix(v.Text("RAIDType"), "RAID") })
-		all = append(all, c)
+// powerFirst returns the follow-ups that let a step run again when the BMC can see the machine's storage, or nil if it can now. Most BMCs
+// learn of controllers and volumes from the running machine, so what they do not show at other times may well exist.
+func (m *machine) powerFirst(v raidView, again node.StepSpec) (*node.Learned, error) {
+	state, err := m.powerState()
+	waited := m.node.Intent != nil && len(m.node.Intent.Steps) > 0 && m.node.Intent.Steps[0].Kept // the step is its own follow-up
+	switch {
+	case err != nil:
+		return nil, err
+	case m.system.Link("Storage") == "":
+		return nil, m.unsupported("raid")
+	case state == node.PoweringOff, waited && state != node.PowerOn:
+		return nil, m.badArgument("The RAID controllers of node %s need a running machine, and its state is %q. Nothing was changed; run the step again.", m.node.UUID, state)
+	case waited && v.subsystems == 0:
+		return nil, m.badArgument("The BMC of node %s shows no storage although the machine is on. Nothing was changed; check the controller in the BMC's pages.", m.node.UUID)
+	case waited:
+		return nil, nil
+	case state == node.PowerOff:
+		return then(node.RebootStep, expect(untilControllers, nil), again), nil
+	case v.starting || v.subsystems == 0:
+		return then(expect(untilControllers, nil), again), nil
+	default:
+		return nil, nil
 	}
-	return all, err
-}
-
-func capacity(o object) int64 { n, _ := o.Number("CapacityBytes"); return int64(min(max(n, 0), 1<<60)) }
-
-// disks returns the drives for the planner; with keep, those of existing volumes are taken.
-func (c controller) disks(keep bool) (disks []physicalDisk) {
-	for _, d := range c.drives {
-		disks = append(disks, physicalDisk{
-			controller: c.Text("Id"), id: d.Text("Id"), raidTypes: c.raidTypes, size: capacity(d), free: capacity(d),
-			media: strings.ToLower(d.Text("MediaType")), protocol: strings.ToLower(d.Text("Protocol")),
-			exclusive: keep && slices.ContainsFunc(c.volumes, func(v object) bool { return slices.Contains(v.Links("Links", "Drives"), d.Link()) }),
-		})
-	}
-	return disks
 }
 
 func deletions(all []controller) (steps []node.StepSpec) {
@@ -67,9 +50,24 @@ func deletions(all []controller) (steps []node.StepSpec) {
 	return steps
 }
 
+// firstView is viewRAID for a machine that may be off, in which state some BMCs refuse to show storage.
+func (m *machine) firstView() (raidView, error) {
+	v, err := m.viewRAID()
+	if state, _ := m.powerState(); state == node.PowerOff && (absent(err) || resource.Status(err) == http.StatusBadRequest) {
+		return raidView{}, nil
+	}
+	return v, err
+}
+
 func (m *machine) deleteRAID(object) (*node.Learned, error) {
-	all, err := m.controllers()
-	return m.raidChanges(deletions(all), m.dellAfterDelete(all)), err
+	v, err := m.firstView()
+	if err != nil {
+		return nil, err
+	}
+	if l, err := m.powerFirst(v, spec("raid.delete_configuration", nil)); l != nil || err != nil {
+		return l, err
+	}
+	return m.raidChanges(v, deletions(v.controllers), m.dellAfterDelete(v.controllers))
 }
 
 // createRAID ignores delete_existing, as Ironic does.
@@ -90,23 +88,30 @@ func (m *machine) applyRAID(args object) (*node.Learned, error) {
 	entries := slices.DeleteFunc(args.Objects("raid_config", "logical_disks"), func(o object) bool {
 		return o.Bool("is_root_volume") && !options["create_root_volume"] || !o.Bool("is_root_volume") && !options["create_nonroot_volumes"]
 	})
-	all, err := m.controllers()
+	if _, err := parseLogicalDisks(entries); err != nil {
+		return nil, m.badRAID(err)
+	}
+	v, err := m.firstView()
 	if err != nil {
 		return nil, err
 	}
-	var disks []physicalDisk
-	for _, c := range all {
-		disks = append(disks, c.disks(!options["delete_existing"])...)
-	}
-	plan, err := planRAID(entries, disks)
-	if err != nil {
-		return nil, m.badArgument("Invalid RAID configuration for node %s: %s", m.node.UUID, resource.Clip(err.Error()))
-	}
 	var deletes, steps []node.StepSpec
-	var planned []any
 	if options["delete_existing"] {
-		deletes = append(deletions(all), m.dellAfterDelete(all)...)
+		deletes = append(deletions(v.controllers), m.dellAfterDelete(v.controllers)...)
 	}
+	plan, err := v.plan(entries, options["delete_existing"])
+	// A machine that is off is not switched on for a plan that fails on what it shows, or that destroys nothing.
+	if state, _ := m.powerState(); state != node.PowerOff || !v.hasRAID() || err == nil && options["delete_existing"] {
+		if l, err := m.powerFirst(v, spec("raid.apply_configuration", args)); l != nil || err != nil {
+			return l, err
+		}
+	} else if err != nil {
+		err = fmt.Errorf("%w; the machine is off, and its BMC may show more when it is on", err)
+	}
+	if err != nil {
+		return nil, m.badRAID(err)
+	}
+	var planned []any
 	for _, d := range plan {
 		var drives []any
 		for _, id := range d.drives {
@@ -117,95 +122,47 @@ func (m *machine) applyRAID(args object) (*node.Learned, error) {
 			"controller": d.controller, "physical_disks": drives, "raid_level": d.Value("raid_level"), "size_gb": d.Value("size_gb"), "volume_name": d.Text("volume_name"),
 		}))
 	}
-	return m.raidChanges(deletes, m.dellBeforeCreate(all, planned), steps), nil
+	return m.raidChanges(v, deletes, m.dellBeforeCreate(v.controllers, planned), steps)
 }
 
-// controller finds a controller, and when it applies changes: "Immediate", "OnReset", or "" if it does not say.
-func (m *machine) controller(id string) (c controller, applyTime string, _ error) {
-	all, err := m.controllers()
-	i := slices.IndexFunc(all, func(c controller) bool { return c.Text("Id") == id })
-	if i < 0 {
-		return c, "", cmp.Or(err, m.invalid("The BMC has no RAID controller %.100q.", id))
-	}
-	volumes, err := m.get(all[i].Link("Volumes"))
-	switch times := volumes.Texts("@Redfish.OperationApplyTimeSupport", "SupportedValues"); {
-	case slices.Contains(times, "Immediate"):
-		return all[i], "Immediate", nil
-	case slices.Contains(times, "OnReset"):
-		return all[i], "OnReset", mayReboot(m.node)
-	default:
-		return all[i], "", err
-	}
+func (m *machine) badRAID(err error) error {
+	return m.badArgument("Invalid RAID configuration for node %s: %s", m.node.UUID, resource.Clip(err.Error()))
 }
 
-// changeVolume sends a change. Its task needs a machine that is on, because the controller has no power otherwise.
-func (m *machine) changeVolume(r engine.Request, applyTime string) (*node.Learned, error) {
-	answer, err := m.send(r)
-	if err != nil || taskOf(answer) == "" {
-		return nil, err
-	}
-	wait := spec("raid.await_task", object{"task": taskOf(answer)})
-	if state, _ := m.powerState(); applyTime == "OnReset" || state == node.PowerOff {
-		return then(node.RebootStep, wait), nil
-	}
-	return then(wait), nil
-}
-
-func (m *machine) createVolume(args object) (*node.Learned, error) {
-	d, err := parseLogicalDisk(args)
-	if err != nil {
-		return nil, m.badArgument("%v", err)
-	}
-	c, applyTime, err := m.controller(d.controller)
-	if err != nil {
-		return nil, err
-	}
-	var drives []object
-	for _, drive := range c.drives {
-		if slices.Contains(d.drives, drive.Text("Id")) {
-			drives = append(drives, object{"@odata.id": drive.Link()})
-		}
-	}
-	if drives == nil || len(drives) != len(d.drives) {
-		return nil, m.invalid("Controller %s has only %d of the drives %v.", d.controller, len(drives), d.drives)
-	}
-	body := object{"RAIDType": d.level.raidType, "Links": object{"Drives": drives}}
-	if d.size > 0 {
-		body["CapacityBytes"] = d.size
-	}
-	if name := d.Text("volume_name"); name != "" {
-		body["Name"] = name
-	}
-	if applyTime != "" {
-		body["@Redfish.OperationApplyTime"] = applyTime
-	}
-	return m.changeVolume(engine.Request{Method: http.MethodPost, Path: c.Link("Volumes"), Body: body}, applyTime)
-}
-
-func (m *machine) deleteVolume(args object) (*node.Learned, error) {
-	c, applyTime, err := m.controller(args.Text("controller"))
-	i := slices.IndexFunc(c.volumes, func(v object) bool { return v.Text("Id") == args.Text("id") })
-	if err != nil || i < 0 {
-		return nil, err
-	}
-	return m.changeVolume(engine.Request{Method: http.MethodDelete, Path: c.volumes[i].Link()}, applyTime)
-}
-
-func (m *machine) cacheRAID(object) (*node.Learned, error) {
-	all, err := m.controllers()
-	disks := []any{}
-	for _, c := range all {
-		for _, v := range c.volumes {
-			level := v.Text("RAIDType")
-			for name, l := range raidLevels {
-				if l.raidType == level {
-					level = name
-				}
+// plan places the logical disks. If volumes are to be deleted for them, a controller that does not publish its levels is trusted only
+// with those that it has built.
+func (v raidView) plan(entries []object, replace bool) ([]*logicalDisk, error) {
+	var disks []physicalDisk
+	var levels []string
+	for _, c := range v.controllers {
+		if replace && c.builds() && !c.published && len(deletions(v.controllers)) > 0 {
+			for _, volume := range c.volumes {
+				c.raidTypes = append(c.raidTypes, raidType(volume))
 			}
-			disks = append(disks, map[string]any{
-				"id": v.Text("Id"), "name": v.Text("Name"), "controller": c.Text("Id"), "size_gb": float64(capacity(v) / gibibyte), "raid_level": level,
-			})
+			c.published = true
+			levels = append(levels, fmt.Sprintf("%s does not say which levels it can build (to try another than it has, run delete_configuration first)", c.Text("Id")))
+		} else if len(c.drives) > 0 && (c.published || !c.builds()) {
+			levels = append(levels, c.Text("Id")+" builds "+cmp.Or(strings.Join(slices.Compact(slices.Sorted(slices.Values(c.raidTypes))), " "), "no RAID"))
+		}
+		disks = append(disks, c.disks(!replace)...)
+	}
+	plan, err := planRAID(entries, disks)
+	if err != nil && levels != nil {
+		err = fmt.Errorf("%s; %w", strings.Join(levels, "; "), err)
+	}
+	return plan, err
+}
+
+// raidChanges returns the changes as follow-ups, if nothing is known that would stop them half-way.
+func (m *machine) raidChanges(v raidView, changes ...[]node.StepSpec) (*node.Learned, error) {
+	steps := slices.Concat(changes...)
+	for _, st := range steps {
+		if c, _ := v.find(text(st.Args["controller"])); c.applyTime() == "OnReset" || st.Step == "convert_controller" && c.inHBAMode() {
+			if err := mayReboot(m.node); err != nil {
+				return nil, err
+			}
 		}
 	}
-	return &node.Learned{RaidConfig: map[string]any{"logical_disks": disks, "last_updated": time.Now().UTC().Format("2006-01-02 15:04:05.000000")}}, err
+	steps, err := m.dellPreparations(steps)
+	return then(append(steps, spec("raid.cache_configuration", nil))...), err
 }

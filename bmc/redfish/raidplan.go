@@ -48,6 +48,7 @@ type physicalDisk struct {
 	media, protocol string   // in lower case
 	raidTypes       []string // of its controller; none = unknown
 	size, free      int64
+	spare           bool // a hot spare, which is used only if it is named
 	exclusive       bool // it belongs to a volume that does not share
 }
 
@@ -99,7 +100,8 @@ func (d *logicalDisk) rank() int {
 func (d *logicalDisk) accepts(p physicalDisk) bool {
 	matches := func(wanted, found string) bool { return wanted == "" || wanted == found }
 	return matches(d.controller, p.controller) && matches(d.Text("disk_type"), p.media) && matches(d.Text("interface_type"), p.protocol) &&
-		permits(d.drives, p.id) && permits(p.raidTypes, d.level.raidType) && !p.exclusive && (p.free == p.size || d.Bool("share_physical_disks"))
+		permits(d.drives, p.id) && permits(p.raidTypes, d.level.raidType) && (!p.spare || d.drives != nil) &&
+		!p.exclusive && (p.free == p.size || d.Bool("share_physical_disks"))
 }
 
 // candidates returns the sets of n like drives with room for share bytes each, as indexes, those with the least room first.
@@ -151,8 +153,7 @@ func place(wanted []*logicalDisk, disks []physicalDisk, tries *int) bool {
 	return false
 }
 
-// planRAID returns the logical disks with their drives, in the order of their creation.
-func planRAID(entries []object, disks []physicalDisk) (wanted []*logicalDisk, _ error) {
+func parseLogicalDisks(entries []object) (wanted []*logicalDisk, _ error) {
 	if len(entries) == 0 || len(entries) > maxLogicalDisks {
 		return nil, fmt.Errorf("wanted 1 to %d logical_disks to create, found %d", maxLogicalDisks, len(entries))
 	}
@@ -163,13 +164,22 @@ func planRAID(entries []object, disks []physicalDisk) (wanted []*logicalDisk, _ 
 		}
 		wanted = append(wanted, d)
 	}
+	return wanted, nil
+}
+
+// planRAID returns the logical disks with their drives, in the order of their creation.
+func planRAID(entries []object, disks []physicalDisk) ([]*logicalDisk, error) {
+	wanted, err := parseLogicalDisks(entries)
+	if err != nil {
+		return nil, err
+	}
 	slices.SortStableFunc(wanted, func(a, b *logicalDisk) int { return a.rank() - b.rank() })
 	if place(wanted, disks, new(int)) {
 		return wanted, nil
 	}
 	var free []string
 	for _, p := range disks {
-		if !p.exclusive {
+		if !p.exclusive && !p.spare {
 			free = append(free, fmt.Sprintf("%s on %s (%d GB %s %s)", p.id, p.controller, p.free/gibibyte, p.protocol, p.media))
 		}
 	}

@@ -70,15 +70,39 @@ func (s *sample) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 func (s *sample) change(w http.ResponseWriter, r *http.Request) {
-	line := fmt.Sprintln(r.Method, r.URL.Path, r.Header.Get("If-Match"), string(must(io.ReadAll(r.Body))))
+	body := string(must(io.ReadAll(r.Body)))
+	line := fmt.Sprintln(r.Method, r.URL.Path, r.Header.Get("If-Match"), body)
 	s.log = append(s.log, strings.NewReplacer("/redfish/v1/", "", "BootSourceOverride", "").Replace(strings.Join(strings.Fields(line), " ")))
 	if len(s.refusals) == 0 {
+		s.apply(r, body)
 		w.WriteHeader(http.StatusNoContent)
 		return
 	}
 	w.WriteHeader(s.refusals[0].Status)
 	json.NewEncoder(w).Encode(s.refusals[0].Body)
 	s.refusals = s.refusals[1:]
+}
+
+// apply makes a PATCH or a change of media show in the tree.
+func (s *sample) apply(r *http.Request, body string) {
+	at, action, _ := strings.Cut(r.URL.Path, "/Actions/")
+	switch o := s.tree.Object(at); {
+	case o == nil:
+	case r.Method == http.MethodPatch:
+		merge(o, parse(body))
+	case strings.HasPrefix(action, "VirtualMedia."):
+		o["Inserted"] = strings.HasSuffix(action, "InsertMedia")
+	}
+}
+
+func merge(into, from object) {
+	for key, value := range from {
+		if into.Object(key) != nil && from.Object(key) != nil {
+			merge(into.Object(key), from.Object(key))
+		} else {
+			into[key] = value
+		}
+	}
 }
 
 // action is something that a test does to a sample.

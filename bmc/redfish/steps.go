@@ -50,7 +50,7 @@ var steps = []step{
 	{name: "raid.delete_configuration", run: (*machine).deleteRAID},
 	{name: "raid.create_volume", arguments: "controller physical_disks raid_level size_gb volume_name", run: (*machine).createVolume, once: true, internal: true},
 	{name: "raid.delete_volume", arguments: "controller id", run: (*machine).deleteVolume, once: true, internal: true},
-	{name: "raid.await_task", arguments: "task", run: (*machine).awaitTask, waits: true, internal: true},
+	{name: "raid.await_task", arguments: "task", run: (*machine).awaitRAID, waits: true, internal: true},
 	{name: "raid.cache_configuration", run: (*machine).cacheRAID},
 	{name: "raid.await_controller", run: (*machine).awaitRealTime, dell: true, internal: true},
 	{name: "raid.convert_drives", arguments: "drives", run: (*machine).convertDrives, once: true, dell: true, internal: true},

@@ -28,10 +28,14 @@ var healthValues = map[string]string{"OK": "OK", "Warning": "Warning", "Critical
 // PowerState translates the PowerState of a system.
 func PowerState[T string | []byte](state T) (node.PowerState, error) {
 	switch string(state) {
-	case "On", "PoweringOn":
+	case "On":
 		return node.PowerOn, nil
-	case "Off", "PoweringOff":
+	case "Off":
 		return node.PowerOff, nil
+	case "PoweringOn":
+		return node.PoweringOn, nil
+	case "PoweringOff":
+		return node.PoweringOff, nil
 	default:
 		return node.PowerUnknown, fmt.Errorf("%w: wanted On or Off, found %.40q", ErrNoPowerState, string(state))
 	}
@@ -210,5 +214,5 @@ func (h *Handle) get(target string) (node.PowerState, error) {
 	if err == nil {
 		h.target = x.Target // a redirect is followed only once
 	}
-	return state, err
+	return state.Settled(), err
 }

@@ -1,0 +1,94 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package redfish
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"ferrite/node"
+)
+
+// mediaTypes are the slot types that serve a device, best first.
+var mediaTypes = map[string][]string{node.MediaCD: {"CD", "DVD"}, node.MediaDisk: {"USBStick"}, node.MediaFloppy: {"Floppy"}}
+
+// slots returns the system's virtual drives, or else those of its managers.
+func (m *machine) slots() ([]object, error) {
+	slots, err := m.members(m.system.Link("VirtualMedia"))
+	if err != nil || slots != nil {
+		return slots, err
+	}
+	return m.managerSlots()
+}
+
+func (m *machine) managerSlots() (slots []object, _ error) {
+	managers, err := m.all(m.managerPaths())
+	for _, manager := range managers {
+		more, err := m.members(manager.Link("VirtualMedia"))
+		if err != nil {
+			return nil, err
+		}
+		slots = append(slots, more...)
+	}
+	return slots, err
+}
+
+// slotsFor returns the slots of a device, best first. Other devices keep out of the CD slots if they have slots of their own.
+func slotsFor(slots []object, device string) (fit []object) {
+	for _, kind := range mediaTypes[device] {
+		for _, s := range slots {
+			if slices.Contains(s.Texts("MediaTypes"), kind) && !slices.ContainsFunc(fit, func(o object) bool { return o.Link() == s.Link() }) {
+				fit = append(fit, s)
+			}
+		}
+	}
+	own := slices.DeleteFunc(slices.Clone(fit), takesCD)
+	if device != node.MediaCD && len(own) > 0 {
+		return own
+	}
+	return fit
+}
+
+func takesCD(slot object) bool { return slices.Contains(slot.Texts("MediaTypes"), "CD") }
+
+// occupied reports whether a slot holds a medium. Some BMCs show only its image.
+func occupied(slot object) bool {
+	if inserted, shown := slot["Inserted"].(bool); shown {
+		return inserted
+	}
+	return slot.Text("Image") != ""
+}
+
+// imageType returns the extension of a slot's image, by which BMCs decide what drive the machine sees.
+func imageType(slot object) string {
+	name, _, _ := strings.Cut(slot.Text("Image"), "?")
+	return strings.ToLower(path.Ext(name))
+}
+
+func holdsDisk(slot object) bool {
+	return occupied(slot) && slices.Contains([]string{".img", ".ima", ".raw"}, imageType(slot))
+}
+
+// ownSlots is slotsFor without the slots that hold another device's medium. Where slots take all media, the first one is the CD's.
+func (m *machine) ownSlots(slots []object, device string) []object {
+	fit := slotsFor(slots, device)
+	switch {
+	case device == node.MediaCD && m.node.Intent != nil && len(m.node.Intent.Steps) > 0: // a flow must not boot what a user has left
+		return fit
+	case device == node.MediaCD:
+		return slices.DeleteFunc(fit, holdsDisk)
+	case len(fit) == 0 || !takesCD(fit[0]):
+		return fit
+	}
+	first, others := fit[0], fit[1:]
+	switch {
+	case !occupied(first): // it may have refused the CD
+		return append(slices.DeleteFunc(others, func(s object) bool { return occupied(s) && imageType(s) == ".iso" }), first)
+	case holdsDisk(first) || len(others) == 0 && imageType(first) != ".iso":
+		return append(others, first)
+	default:
+		return others
+	}
+}
