@@ -9,6 +9,8 @@ import (
 	"net/url"
 	"strconv"
 	"time"
+
+	"ferrite/node"
 )
 
 // Sensor is the current reading of one of a machine's sensors, as its BMC reports it.
@@ -24,6 +26,15 @@ type Sensor struct {
 	States     []string           `json:"states"` // of a discrete sensor
 	Thresholds map[string]float64 `json:"thresholds"`
 	Reason     *string            `json:"reason"` // why it is not readable
+}
+
+// Health returns "ok", "warning" or "critical" by the rule of a node's sensor_health; "" = the sensor has no reading.
+func (s Sensor) Health() string {
+	reading := node.Sensor{Known: s.Readable, States: s.States}
+	if s.Status != nil {
+		reading.Status = *s.Status
+	}
+	return reading.Judge()
 }
 
 // Told holds the items that a BMC returned, and those that could not be read, each with the reason.

@@ -105,7 +105,8 @@ func TestSensorsAreCollected(t *testing.T) {
 	if out := node("sel", "m1", "-o", "json"); out != "[]\n" {
 		t.Errorf("after that there is %s", out)
 	}
-	if out := node("sensors", "m1", "--alarms"); !strings.Contains(out, "Fan1B (0x31)  Fan   360 RPM  Lower Critical") {
+	if out := node("sensors", "m1", "--alarms"); !strings.Contains(strings.Join(strings.Fields(out), " "), "Fan1B (0x31) Fan 360 RPM Lower Critical") ||
+		!strings.Contains(out, "input lost (AC/DC)  critical") {
 		t.Errorf("ferrite node sensors --alarms: %s", out)
 	}
 }

@@ -19,6 +19,7 @@ import (
 
 	"ferrite/client"
 	"ferrite/internal/hostrange"
+	"ferrite/node"
 )
 
 func newNodeSensors(a *apiFlags) *cobra.Command {
@@ -32,7 +33,7 @@ func newNodeSensors(a *apiFlags) *cobra.Command {
 A sensor has a value with a unit, or states. json and yaml include the thresholds.`,
 		Example: "  ferrite node sensors r07n09\n" +
 			"  ferrite node sensors 'r07n[01-20]' --type temperature --alarms\n" +
-			"  ferrite node sensors r07n09 -o json | jq '.[] | select(.status != \"ok\")'",
+			"  ferrite node sensors r07n09 --alarms -o json",
 		RunE: func(c *cobra.Command, args []string) error {
 			names, api, err := m.whom(args, a)
 			if err != nil {
@@ -49,20 +50,27 @@ A sensor has a value with a unit, or states. json and yaml include the threshold
 					if !strings.Contains(s.ID, s.Name) { // Redfish ids are only numbers
 						label = s.Name + " (" + s.ID + ")"
 					}
-					out = append(out, seen{s, []string{label, s.Type, sensorValue(s), said(s.Status)}})
+					out = append(out, seen{s, []string{label, s.Type, sensorValue(s), sensorStatus(s)}})
 				}
 				return out, all.Missing, explain(err, a)
 			})
 		},
 	}
 	c.Flags().StringVar(&kind, "type", "", "only sensors of types with this prefix, like temperature, fan, voltage, \"power supply\"")
-	c.Flags().BoolVar(&alarms, "alarms", false, "only sensors beyond a threshold")
+	c.Flags().BoolVar(&alarms, "alarms", false, "only sensors that make sensor_health a warning or critical: beyond a threshold, or reporting a fault")
 	m.lookFlags(c)
 	return c
 }
 
-// alarming reports whether a sensor is beyond a threshold of its own.
-func alarming(s client.Sensor) bool { return s.Readable && s.Status != nil && *s.Status != "ok" }
+func alarming(s client.Sensor) bool { return s.Health() != "" && s.Health() != node.HealthOK }
+
+// sensorStatus is the BMC's word for a sensor, or its health if only its states show a fault.
+func sensorStatus(s client.Sensor) string {
+	if status := said(s.Status); !alarming(s) || status != "" && status != "ok" {
+		return status
+	}
+	return s.Health()
+}
 
 // sensorValue is a number with its unit, or the sensor's discrete states, or both.
 func sensorValue(s client.Sensor) string {
