@@ -12,7 +12,9 @@ import (
 func (c *Conductor) macs(uuid string) []string {
 	var out []string
 	for _, p := range persistence.Of[inventory.Port](c.store, uuid) {
-		out = append(out, p.Address)
+		if p.Identifying() {
+			out = append(out, p.Address)
+		}
 	}
 	return out
 }

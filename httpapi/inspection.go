@@ -116,6 +116,9 @@ func (r *request) candidates(id string, report wire.Report) (found []*node.Node)
 	}
 	drivers := r.s.cfg.Hardware.Drivers()
 	atBMC := func(n *node.Node) bool { return slices.Contains(report.BMCs, drivers.BMCAddress(n)) }
+	if id != "" && atBMC(found[0]) {
+		return found[:1]
+	}
 	if id != "" || len(report.BMCs) == 0 || len(found) == 1 && atBMC(found[0]) {
 		return found
 	}

@@ -17,6 +17,9 @@ var sharedMACs = []string{
 // SharedMAC reports whether a normalized address is known to be the same in many machines, so that it identifies none of them.
 func SharedMAC(mac string) bool { return slices.Contains(sharedMACs, mac) }
 
+// Identifying reports whether an agent can find its node by the port's address.
+func (p *Port) Identifying() bool { return !SharedMAC(p.Address) }
+
 // FactoryMAC reports whether a normalized address comes from a manufacturer's range. The others are made up by software, which
 // may make up the same one in every machine.
 func FactoryMAC(mac string) bool {

@@ -13,7 +13,7 @@ import (
 	"ferrite/persistence"
 )
 
-// nodeOf finds the node that has a port with this address.
+// nodeOf finds the node that has a port with this address, unless many machines have the address.
 func (s *Server) nodeOf(ctx context.Context, mac string) (*node.Node, error) {
 	store, err := s.Store()
 	if err != nil {
@@ -23,7 +23,7 @@ func (s *Server) nodeOf(ctx context.Context, mac string) (*node.Node, error) {
 		return nil, err
 	}
 	key, _ := store.Holder("mac/" + mac)
-	if port, ok := persistence.One[inventory.Port](store, key.ID); ok {
+	if port, ok := persistence.One[inventory.Port](store, key.ID); ok && !inventory.SharedMAC(mac) {
 		if n, ok := store.Node(port.NodeUUID); ok {
 			return n, nil
 		}

@@ -5,6 +5,7 @@ package bootserver
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"ferrite/deploy/boot"
@@ -37,7 +38,8 @@ func (s *Server) seeksPorts() (found bool) {
 		return false
 	}
 	store.Nodes(nil, func(n *node.Node) bool {
-		found = n.Inspects() && n.BootsAgent() && !cmp.Or(n.Paused, n.Intent).Media && len(persistence.Of[inventory.Port](store, n.UUID)) == 0
+		found = n.Inspects() && n.BootsAgent() && !cmp.Or(n.Paused, n.Intent).Media &&
+			!slices.ContainsFunc(persistence.Of[inventory.Port](store, n.UUID), (*inventory.Port).Identifying)
 		return !found
 	})
 	return found
@@ -66,9 +68,13 @@ func (s *Server) instanceParams(n *node.Node) boot.Params {
 
 func (s *Server) agentParams(n *node.Node, inspects bool) boot.Params {
 	var apis, callbacks []string
+	callback := "/v1/continue_inspection"
+	if i := cmp.Or(n.Paused, n.Intent); i != nil && i.Media { // only this node's machine gets the CD, so it needs no address to be recognized
+		callback += "?node_uuid=" + n.UUID
+	}
 	for api := range strings.SplitSeq(s.API, ",") {
 		api = strings.TrimSuffix(strings.TrimRight(api, "/"), "/v1") // the agent appends it
-		apis, callbacks = append(apis, api), append(callbacks, api+"/v1/continue_inspection")
+		apis, callbacks = append(apis, api), append(callbacks, api+callback)
 	}
 	p := boot.Params{API: strings.Join(apis, ","), Append: cmp.Or(text(n.DriverInfo, "kernel_append_params"), s.Append)}
 	if inspects {
