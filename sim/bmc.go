@@ -43,8 +43,9 @@ type BMC struct {
 	lightTill  time.Time // Chassis Identify
 	lightOn    bool      // until it is switched off
 	boots      int
-	cd         string // URL of the virtual CD
-	httpBoot   string // URL that a network boot fetches instead of asking DHCP
+	cut        time.Time // when the running machine last lost its power or was reset
+	cd         string    // URL of the virtual CD
+	httpBoot   string    // URL that a network boot fetches instead of asking DHCP
 	solFault   SOLFault
 	serial     *serial // nil until the console is used
 }
@@ -177,6 +178,9 @@ func (b *BMC) log(c Command) {
 func (b *BMC) switchPower(on bool) {
 	was := b.power
 	b.power = on
+	if was && !on {
+		b.cut = time.Now()
+	}
 	if !on && b.serial != nil {
 		b.serial.machine.Off()
 	}

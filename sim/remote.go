@@ -27,14 +27,15 @@ type Condition struct {
 	Dead, LoseReplies bool
 	Latency           time.Duration
 	Password          string
-	Boots             int // how often the machine has started
+	Boots             int       // how often the machine has started
+	Cut               time.Time // when it last lost its power or was reset while it ran
 }
 
 // Condition returns the BMC's present condition.
 func (b *BMC) Condition() Condition {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	c := Condition{Dead: b.dead, LoseReplies: b.mute, Latency: b.f.cfg.Latency, Password: string(b.password()), Boots: b.boots}
+	c := Condition{Dead: b.dead, LoseReplies: b.mute, Latency: b.f.cfg.Latency, Password: string(b.password()), Boots: b.boots, Cut: b.cut}
 	if b.latency != nil {
 		c.Latency = *b.latency
 	}
