@@ -95,7 +95,8 @@ func (sh *shard) remember(r *record, known *node.Refusal) {
 }
 
 // overspent returns why a reading may not try the login: this BMC's logins were refused too often recently, and this one has not
-// succeeded since the first of those refusals. Refusals of logins that are no longer used do not count.
+// succeeded since the first of those refusals. Refusals of logins that are no longer used do not count. Nor do those of logins
+// that have never worked, against one that has: they say nothing about it, and any project can cause them (A6).
 func (sh *shard) overspent(r *record) error {
 	if r.sibling.Load() == nil || r.sess != nil {
 		return nil
@@ -103,7 +104,7 @@ func (sh *shard) overspent(r *record) error {
 	newest := r.spent
 	sh.mu.Lock()
 	for k := range r.siblings() {
-		if k.users == 0 && k.has(flagReleased) {
+		if k.users == 0 && k.has(flagReleased) || k.letIn == 0 && r.letIn != 0 && r.last == nil {
 			continue
 		}
 		for _, till := range k.spent {
