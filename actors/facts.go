@@ -198,7 +198,7 @@ func (f *Fleet) validity(n *node.Node, kind string, x node.Facts) node.Validity 
 	case (kind == "boot" || kind == "deploy") && f.skills.Of(n, "deploy").Netboot:
 		return bad(x.ImageInvalid)
 	case kind == "boot" && f.skills.Of(n, "deploy").Agent: // conductors serve what it boots, or the site does
-		return bad(x.RamdiskInvalid)
+		return bad(cmp.Or(x.RamdiskInvalid, f.bootInvalid(n)))
 	case kind == "deploy" && f.skills.Of(n, kind).Agent:
 		return bad(cmp.Or(x.RamdiskInvalid, x.ImageInvalid))
 	case (kind == "inspect" || kind == "rescue") && f.skills.Of(n, kind).Agent:
@@ -210,6 +210,21 @@ func (f *Fleet) validity(n *node.Node, kind string, x node.Facts) node.Validity 
 	default:
 		return bad(f.missing(n, kind))
 	}
+}
+
+// bootValidator is a StepRunner that can tell without IO that a node's ramdisk would not boot.
+type bootValidator interface {
+	ValidateBoot(n *node.Node) error
+}
+
+// bootInvalid says why the ramdisk that a node has would not boot; "" = nothing speaks against it.
+func (f *Fleet) bootInvalid(n *node.Node) string {
+	if d := f.driver(n, "deploy"); d != nil {
+		if v, ok := d.Steps.(bootValidator); ok {
+			return text(v.ValidateBoot(n))
+		}
+	}
+	return ""
 }
 
 // infoInvalid says why driver_info does not suit the driver of an interface; "" = it does.

@@ -67,6 +67,13 @@ func (h *hardware) Validate(n *node.Node) map[string]node.Validity {
 
 // Missing checks for the files that the agent boots from and that the machine is installed from.
 func (h *hardware) Missing(ctx context.Context, n *node.Node, verb string) error {
+	if d := h.drivers[n.Interfaces["deploy"]]; d != nil && (verb == "service" || verb == "rescue" && skills.Of(n, verb).Agent) {
+		if v, ok := d.Steps.(returnChecker); ok {
+			if err := v.CheckReturn(ctx, n); err != nil {
+				return err
+			}
+		}
+	}
 	if d := h.drivers[n.Interfaces[verb]]; d != nil { // inspect and rescue are named like their interfaces
 		if v, ok := d.Steps.(bmc.AgentValidator); ok && v.ValidateAgent(n, verb) == nil {
 			return v.CheckAgent(ctx, n, verb)
@@ -89,6 +96,11 @@ func (h *hardware) Missing(ctx context.Context, n *node.Node, verb string) error
 		return v.CheckSources(ctx, n, install)
 	}
 	return nil
+}
+
+// returnChecker is a deploy driver whose instance needs files to boot again after a service or rescue.
+type returnChecker interface {
+	CheckReturn(ctx context.Context, n *node.Node) error
 }
 
 // BootDevices returns the devices that the node's management interface supports.

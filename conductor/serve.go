@@ -42,7 +42,7 @@ func (c *Conductor) makeAPI() error {
 		Dashboard: web.File, Hosts: c.cfg.APIHosts, Keys: c.clusterKeys, Place: c.cfg.UIPlace, Planner: enroll.PlanRequest,
 		SetMemberState: admin.API(c.parts).SetMemberState, SyncInterval: c.syncInterval, VNC: c.cfg.VNC, Screen: c.hardware.screen,
 		Members:  &members{self: self, store: &c.shelf, alive: c.living, place: c.placement, policy: &c.cfg.Policy},
-		Hardware: &c.hardware, Resources: &c.resources, Discovery: c.cfg.Discovery, BIOSBootLoader: c.cfg.Direct.BIOSBootLoader, Jobs: c.jobs,
+		Hardware: &c.hardware, Resources: &c.resources, Discovery: c.cfg.Discovery, BIOSBootLoader: c.cfg.Direct.BIOSBootLoader, ImageFormats: c.cfg.Direct.Formats, Jobs: c.jobs,
 		Logger: c.log, TLS: c.cfg.APITLS, PublicEndpoint: c.cfg.PublicEndpoint, Limits: c.cfg.APILimits,
 		Changes: &c.shelf, Placement: func() uint64 { return c.placement.View().Digest() },
 		Consoles: c.consoles, HasSerialLine: c.hardware.hasSerialLine, ConsoleAccess: c.cfg.ConsoleAccess,

@@ -118,10 +118,21 @@ func (r *request) showToAgent(status int, n *node.Node, token any) {
 			"metrics":                       map[string]any{"backend": "noop", "prepend_host": false, "prepend_uuid": false, "prepend_host_reverse": true, "global_prefix": nil},
 			"metrics_statsd":                map[string]any{"statsd_host": "localhost", "statsd_port": float64(8125)},
 			"agent_md5_checksum_enable":     false,
-			"disable_deep_image_inspection": false, "permitted_image_formats": []any{"raw", "gpt", "qcow2", "iso"},
+			"disable_deep_image_inspection": false, "permitted_image_formats": agentFormats(r.s.cfg.ImageFormats),
 			"enable_bios_bootloader_install": r.s.cfg.BIOSBootLoader,
 		},
 	}))
+}
+
+// agentFormats is the list of image formats that an agent accepts when it examines an image.
+func agentFormats(permitted []string) (formats []any) {
+	if len(permitted) == 0 {
+		permitted = []string{"raw", "gpt", "qcow2", "iso"}
+	}
+	for _, f := range permitted {
+		formats = append(formats, f)
+	}
+	return formats
 }
 
 func plainObject(m map[string]any) map[string]any {

@@ -122,6 +122,7 @@ type Config struct {
 
 	Discovery      Discovery // of machines that are not enrolled
 	BIOSBootLoader bool      // agents are told that they may run an image's grub-install
+	ImageFormats   []string  // agents are told that they may write these; none = the setting's default
 
 	Dashboard Files    // below /ui; nil = 404
 	Hosts     []string // further names by which browsers may reach a loopback API without users

@@ -133,7 +133,7 @@ func setProvision(r *request) error {
 	if err := r.authorizeChildSteps(n, m); err != nil {
 		return err
 	}
-	if !m.DisableRamdisk {
+	if r.s.cfg.Hardware.Drivers().BootsRamdisk(n, m) {
 		if err := r.missing(m.Asked(n), target); err != nil {
 			return invalid("Failed to validate deploy or power info for node %s. Error: %s", n.UUID, err)
 		}

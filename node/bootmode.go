@@ -6,6 +6,7 @@ package node
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -33,10 +34,56 @@ func (n *Node) RequestedBootMode() string {
 		return "uefi"
 	}
 	return strings.ToLower(cmp.Or(
-		Capability(n.InstanceInfo, "boot_mode"), str(n.InstanceInfo["deploy_boot_mode"]),
-		Capability(n.Properties, "boot_mode"), str(n.DriverInternalInfo["deploy_boot_mode"]),
+		Capability(n.InstanceInfo, "boot_mode"), str(n.InstanceInfo[installedMode]),
+		Capability(n.Properties, "boot_mode"), str(n.DriverInternalInfo[installedMode]),
 	))
 }
 
-// DeployBootMode is the boot mode that an instance is installed for: the requested one, else the one that the BMC reported, else UEFI.
-func (n *Node) DeployBootMode() string { return cmp.Or(n.RequestedBootMode(), n.BootMode, "uefi") }
+// DeployBootMode is the node's one boot mode, for boot flags, checks, CDs and the agent alike: the requested one, else the one that the
+// BMC reported, else fallback, which is the setting deploy.default_boot_mode.
+func (n *Node) DeployBootMode(fallback string) string {
+	return cmp.Or(n.RequestedBootMode(), n.BootMode, fallback, "uefi")
+}
+
+// installedMode is the key of a boot mode in instance_info and driver_internal_info. A tear down removes both.
+const installedMode = "deploy_boot_mode"
+
+// pinBootMode records legacy mode for an instance that has it from the setting alone. A conductor with another setting, or an older one
+// that installs such nodes for UEFI, may take the deployment over. A BMC that reports the mode needs no record, and would be changed by one.
+func (s *step) pinBootMode() {
+	n, d := s.n, s.env.Facts.Drivers
+	if d.Of(n, "deploy").Agent && !s.management().BootMode && n.DeployBootMode("") != n.DeployBootMode(s.env.Policy.DefaultBootMode) {
+		n.DriverInternalInfo = With(n.DriverInternalInfo, installedMode, s.env.Policy.DefaultBootMode)
+	}
+}
+
+// BootIsForInstance reports whether the boot device that is being set starts the instance, and not an agent. Persistence says so only
+// outside the steps of a flow, since force_persistent_boot_device overrides it.
+func (n *Node) BootIsForInstance(persistent bool) bool {
+	if i := n.Intent; i != nil && len(i.Steps) > 0 {
+		if p, _ := i.part(); p.boot != "" {
+			return p.persist
+		}
+	}
+	return persistent
+}
+
+// KeepBootDevice stands for the boot device in a flow that wants the instance's boot mode and secure boot, and no override.
+const KeepBootDevice = "unchanged"
+
+// bootDevice is the device that a part sets; "" = it sets none. Lenovo's UEFI firmware takes an override after the agent's new boot
+// entry for damage to its NVRAM, and waits at a restoration screen. It boots that entry by itself.
+func (s *step) bootDevice(st StepSpec, p part) string {
+	n := s.n
+	installs := st.is("deploy", "prepare_instance_boot") || st.is("deploy", "set_boot_to_disk")
+	switch {
+	case !slices.Contains(s.env.Facts.BootDevices, p.boot): // the operator must set it
+		return ""
+	case !installs || !strings.Contains(strings.ToLower(str(n.Properties["vendor"])), "lenovo") || n.DeployBootMode(s.env.Policy.DefaultBootMode) != "uefi":
+		return p.boot
+	case n.WantsSecureBoot() && s.management().SecureBoot && s.management().OutOfBand:
+		return KeepBootDevice
+	default:
+		return ""
+	}
+}

@@ -10,7 +10,7 @@ func TestInstanceCapabilitiesChooseTheBootMode(t *testing.T) {
 		"a:b, boot_mode:UEFI", `{"a": "b", "boot_mode": "uefi"}`, `{"secure_boot": true}`, map[string]any{"secure_boot": "True", "boot_mode": "bios"},
 	} {
 		n := Node{BootMode: "bios", InstanceInfo: map[string]any{"capabilities": capabilities, "deploy_boot_mode": "bios"}}
-		if got := n.DeployBootMode(); got != "uefi" {
+		if got := n.DeployBootMode("bios"); got != "uefi" {
 			t.Errorf("%v: got %q, wanted uefi", capabilities, got)
 		}
 	}

@@ -53,12 +53,17 @@ func (s *step) startClean(op string, m SetProvision) error {
 	if r := s.env.Facts.PowerInvalid; r != "" {
 		return refuse(op, s.n, Invalid, "%s", r)
 	}
+	steps := m.CleanSteps
+	if s.env.Facts.Drivers.BootsRamdisk(s.n, m) {
+		if err := s.checkRamdiskFlow(op, s.n); err != nil {
+			return err
+		}
+		steps = s.withAgent(steps, stepEnd)
+	} else if s.withoutAgent(); !m.DisableRamdisk {
+		steps = s.offAgain(steps)
+	}
 	if err := s.event("clean", true, Manageable); err != nil {
 		return err
-	}
-	steps := m.CleanSteps
-	if !m.DisableRamdisk {
-		steps = s.withAgent(steps, stepEnd)
 	}
 	s.openCleaning(Intent{Steps: steps, Manual: true})
 	return nil
@@ -69,10 +74,17 @@ func (s *step) startService(op string, m SetProvision) error {
 		return s.inMaintenance(op)
 	}
 	i := Intent{Verb: VerbService, Steps: m.ServiceSteps}
-	if !m.DisableRamdisk {
+	s.leaveInstance()
+	switch {
+	case s.env.Facts.Drivers.BootsRamdisk(s.n, m):
+		if err := s.checkRamdiskFlow(op, s.n); err != nil {
+			return err
+		}
 		i.Steps = s.withAgent(i.Steps, stepBack)
-	} else if s.n.DriverInternalInfo[leftInRamdisk] == true || s.n.Paused.endsInInstance() { // an earlier service has booted the ramdisk
+	case s.n.DriverInternalInfo[leftInRamdisk] == true || s.n.Paused.endsInInstance(): // an earlier service has booted the ramdisk
 		i.Steps, i.Agent = append(slices.Clone(i.Steps), StepSpec{Step: stepBack}), true
+	default:
+		s.withoutAgent()
 	}
 	return s.flow("service", i)
 }
@@ -89,10 +101,17 @@ func (s *step) canClean(op string) error {
 		return refuse(op, s.n, Invalid, "Node %s cannot be cleaned: %s Set deploy_interface (on an active node, in maintenance), or switch automated_clean off.",
 			s.n.UUID, d.unbuilt(s.n, "deploy"))
 	}
-	if !s.lacksRamdisk() {
+	if s.lacksRamdisk() {
+		return refuse(op, s.n, Invalid, "Node %s cannot be cleaned: %s. Set them, or switch automated_clean off.", s.n.UUID, s.env.Facts.RamdiskInvalid)
+	}
+	if !s.autoCleans() || s.env.Facts.Runbook.DisableRamdisk {
 		return nil
 	}
-	return refuse(op, s.n, Invalid, "Node %s cannot be cleaned: %s. Set them, or switch automated_clean off.", s.n.UUID, s.env.Facts.RamdiskInvalid)
+	cleaned := step{n: s.n.Clone()}
+	if s.n.ProvisionState != Manageable { // a tear down comes first
+		cleaned.clearInstance()
+	}
+	return s.checkRamdiskFlow(op, cleaned.n)
 }
 
 // expectsAgent reports whether an agent has run on the machine before, or default_deploy_interface or RequireCleaning asks for one.

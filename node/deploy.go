@@ -32,6 +32,8 @@ func (s *step) startDeploy(op string, m SetProvision) error {
 	if r := cmp.Or(ramdisk, s.env.Facts.ImageInvalid); r != "" && s.env.Facts.Drivers.Of(n, "deploy").Agent {
 		return refuse(op, n, Invalid, "Failed to validate deploy or power info for node %s. Error: %s", n.UUID, r)
 	}
+	s.pinBootMode()
+	s.forgetDisplaced()
 	return s.flow(m.fsmEvent(), Intent{Verb: verb, Steps: s.deploySteps(m.DeploySteps)})
 }
 
@@ -55,6 +57,7 @@ func (s *step) startTearDown(op string, _ SetProvision) error {
 	if len(s.n.DeployStep)+len(s.n.ServiceStep) > 0 { // the waiting flow ends here
 		s.n.DeployStep, s.n.ServiceStep = nil, nil
 	}
+	s.forgetDisplaced()
 	i, d := Intent{Verb: VerbTearDown}, s.env.Facts.Drivers
 	if installed := s.expectsAgent() && (d.Of(s.n, "deploy").Agent || !d.Serves(s.n, "deploy")); installed || s.agentWorks() || s.n.netboots() {
 		i.Steps, i.Agent = []StepSpec{{Step: stepEnd}}, true // the instance ends, also if there is no ramdisk to clean after it

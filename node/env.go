@@ -37,6 +37,7 @@ type Policy struct {
 	CleanRunbookTraits   bool          `setting:"automated_cleaning_runbook_validate_traits"`
 	RepeatableSteps      []string      `setting:"repeatable_agent_steps"`
 	Autodetect           []string      `setting:"autodetect_deploy_interfaces"`
+	DefaultBootMode      string        `setting:"deploy.default_boot_mode"`
 	DeleteAvailable      bool          `setting:"allow_deleting_available_nodes"`
 	ProvisionMaintenance bool          `setting:"allow_provisioning_in_maintenance"`
 	ResourceClass        string        `setting:"default_resource_class"`

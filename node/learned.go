@@ -15,7 +15,8 @@ type Learned struct {
 	BootMode   string              // "" = unknown
 	SecureBoot *bool               // nil = unknown
 
-	Then []StepSpec // follow-ups that run next
+	Then    []StepSpec // follow-ups that run next
+	Warning string     // for last_error: what the step had to leave undone; the flow continues
 }
 
 // learn stores a step's findings.
@@ -31,6 +32,9 @@ func (s *step) learn(l *Learned) error {
 		} else {
 			n.DriverInternalInfo = With(n.DriverInternalInfo, k, v)
 		}
+	}
+	if l.Warning != "" {
+		s.fail("conductor", "%s", l.Warning)
 	}
 	s.learnBootSettings(l)
 	s.followUp(l.Then)

@@ -208,10 +208,10 @@ func (s *step) nextStep(i *Intent) Effect {
 	case p.power != "":
 		e.Kind, e.Act, e.Want, e.Read, e.Grace = DrivePower, p.power, p.power, true, p.grace
 		e.Timeout = s.env.Policy.ChangeTimeout
-	case p.boot != "" && !slices.Contains(s.env.Facts.BootDevices, p.boot): // if the driver cannot set the device, the operator must
+	case p.boot != "" && s.bootDevice(st, p) == "":
 		e.Kind = None
 	case p.boot != "":
-		e.Kind, e.Device, e.Persist = SetBoot, p.boot, s.n.persistsBoot(p.persist)
+		e.Kind, e.Device, e.Persist = SetBoot, s.bootDevice(st, p), s.n.persistsBoot(p.persist)
 	default:
 		e.Kind, e.Step, e.Class = RunStep, st, s.env.Facts.Drivers.class(s.n, st)
 	}

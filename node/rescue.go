@@ -31,6 +31,7 @@ func (s *step) startRescue(op string, m SetProvision) error {
 		}
 		i.Steps = []StepSpec{{Step: stepBoot}, {Interface: "rescue", Step: "rescue", Args: map[string]any{RescuePassword: m.RescuePassword}}}
 	}
+	s.leaveInstance()
 	return s.flow("rescue", i)
 }
 
@@ -40,6 +41,9 @@ func (s *step) startUnrescue(op string, _ SetProvision) error {
 	}
 	i := Intent{Verb: VerbUnrescue}
 	if s.usesAgent(rescue) {
+		if err := s.env.Facts.Drivers.CheckBootMode(s.n); err != nil {
+			return refuse(op, s.n, Invalid, "Failed to validate rescue or power info for node %s. Error: %s", s.n.UUID, err)
+		}
 		i.Steps = []StepSpec{{Step: stepBack}}
 	}
 	return s.flow("unrescue", i)

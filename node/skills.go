@@ -49,10 +49,11 @@ type Skills struct {
 // StepRow is a step that a driver runs.
 type StepRow struct {
 	Interface, Step string
-	Class           Class  // "" = Repeat
-	Tries           int    // retries after a failure
-	Arguments       string // of an OutOfBand driver: the names that the step takes, separated by spaces
-	Awaits          bool   // a follow-up that only waits for work which the BMC has begun
+	Class           Class       // "" = Repeat
+	Tries           int         // retries after a failure
+	Arguments       string      // of an OutOfBand driver: the names that the step takes, separated by spaces
+	Awaits          bool        // a follow-up that only waits for work which the BMC has begun
+	Ramdisk         RamdiskNeed // of an OutOfBand driver
 }
 
 // checkArguments refuses a misspelt argument at the request, before an earlier step has changed the machine.

@@ -82,6 +82,7 @@ func (s *step) attachDone(e Effect, m Done) (Decision, error) {
 		return s.commit()
 	}
 	s.recordSetting(recordedMedia, e.Device, map[string]any{"image_url": e.URL}) // this key is sealed and masked
+	s.redisplace(e.Device, e.URL)
 	return s.commit()
 }
 
@@ -96,6 +97,7 @@ func (s *step) detachDone(e Effect, m Done) (Decision, error) {
 	}
 	for _, device := range e.Devices {
 		s.recordSetting(recordedMedia, device, nil)
+		s.redisplace(device, "")
 	}
 	return s.commit()
 }

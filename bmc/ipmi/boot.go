@@ -4,7 +4,6 @@
 package ipmi
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -160,7 +159,7 @@ func parseBoot(data []byte) bmc.BootDevice {
 
 // bootMode is the mode that a boot device is set for.
 func bootMode(n *node.Node, fallback string) (string, error) {
-	mode := cmp.Or(n.RequestedBootMode(), fallback)
+	mode := n.DeployBootMode(fallback)
 	if h := node.Capability(n.Properties, "boot_mode"); h != "" && h != mode {
 		return "", invalid(n, "Boot mode %s violates node properties/capabilities, which say %s.", mode, h)
 	}

@@ -78,12 +78,16 @@ func (d driver) SetBootDevice(ctx context.Context, n *node.Node, device string, 
 
 // RecordBootDevice sets the boot device. Where the BMC cannot make it persistent, it is set once and stored in the node.
 func (d driver) RecordBootDevice(ctx context.Context, n *node.Node, device string, persistent bool, p bmc.Permit) (*node.Learned, error) {
-	if bootTargets[device] == "" {
+	keep := device == node.KeepBootDevice
+	if bootTargets[device] == "" && !keep {
 		return nil, refusal(n, node.Invalid, "Invalid boot device %s specified.", device)
 	}
 	l := &node.Learned{Internal: map[string]any{storedDevice: nil}}
 	if err := d.syncBoot(ctx, n, persistent, p, l); err != nil {
 		return nil, err
+	}
+	if keep {
+		return l, nil
 	}
 	err := d.call(ctx, n, "set boot device", p, func(m *machine) error {
 		o, err := m.override()

@@ -26,7 +26,7 @@ func skills(dell bool) *node.Skills {
 		if st := spec(s.name, nil); dell || !s.dell {
 			k.Steps = append(k.Steps, node.StepRow{
 				Interface: st.Interface, Step: st.Step, Class: map[bool]node.Class{true: node.Once}[s.once], Arguments: s.arguments,
-				Awaits: s.waits && s.internal,
+				Awaits: s.waits && s.internal, Ramdisk: ramdiskNeed(st),
 			})
 		}
 	}
@@ -34,6 +34,19 @@ func skills(dell bool) *node.Skills {
 		k.Passthru = append(k.Passthru, m.PassthruMethod)
 	}
 	return k
+}
+
+// ramdiskNeed says when a step needs the machine in the agent's ramdisk. Volumes must not change under a running instance. Some devices
+// take firmware only while a system runs.
+func ramdiskNeed(st node.StepSpec) node.RamdiskNeed {
+	switch {
+	case st.Interface == "raid" && st.Step != "cache_configuration":
+		return node.RamdiskAlways
+	case st.Step == "update" || st.Step == "update_firmware":
+		return node.RamdiskInCleaning
+	default:
+		return node.RamdiskNever
+	}
 }
 
 var properties = map[string]string{

@@ -26,9 +26,10 @@ func newNodeDeploy(a *apiFlags) *cobra.Command {
 		Long: `Install nodes from an image, many at once: write its name into their instance_info, ask for "active", and with --wait show
 the steps and the results.
 
-The image is raw or qcow2. The machines fetch it themselves, and check its sum. Without --checksum the sum is taken from IMAGE.sha256,
-SHA256SUMS or SHA512SUMS beside the image, or computed here, for which the image is read once. With image_download_source local, and
-for file:///PATH of a file on the conductors, the machines get the image from the conductors' cache.
+The image is raw or qcow2. The machines fetch it themselves, and check its sum. Without --checksum the sum is taken from a file beside
+the image (IMAGE.sha256, SHA256SUMS, SHA512SUMS, IMAGE.SHA256SUM, CHECKSUM and others), or computed here, for which the image is read
+once. With image_download_source local, and for file:///PATH of a file on the conductors, the machines get the image from the
+conductors' cache.
 
 The config drive is a file with user data ("#cloud-config", "#!", MIME multipart or Ignition); with a JSON object of meta_data,
 user_data, network_data and vendor_data; or with an ISO 9660 or FAT image. It may be gzipped or in base64. User data that

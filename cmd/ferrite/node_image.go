@@ -27,6 +27,9 @@ type diskImage struct {
 // sumsMost is how much of a file of sums is read.
 const sumsMost = 4 << 20
 
+// sumFiles are the names under which distributions publish sums beside an image.
+var sumFiles = []string{"IMAGE.sha256", "SHA256SUMS", "SHA512SUMS", "IMAGE.SHA256SUM", "IMAGE.CHECKSUM", "CHECKSUM", "IMAGE.sha256sum", "IMAGE.sha512", "IMAGE.DIGESTS"}
+
 // imageAnswers is how long a server may take to begin an answer.
 const imageAnswers = 20 * time.Second
 
@@ -81,14 +84,15 @@ func findImage(ctx context.Context, log io.Writer, source, checksum string) (dis
 	if i.sum != "" {
 		return i, nil
 	}
-	for _, beside := range []string{path.Base(u.Path) + ".sha256", "SHA256SUMS", "SHA512SUMS"} {
+	for _, beside := range sumFiles {
+		beside = strings.Replace(beside, "IMAGE", path.Base(u.Path), 1)
 		at := u.ResolveReference(&url.URL{Path: "./" + beside}).String()
 		if i.readSum(ctx, web, at) == nil {
 			fmt.Fprintf(log, "ferrite: %s of the image by %s: %s\n", i.algo, withoutPassword(at), i.sum)
 			return i, nil
 		}
 	}
-	fmt.Fprintln(log, "ferrite: no checksum is given: the image is read once to compute it")
+	fmt.Fprintln(log, "ferrite: no checksum is given: the image is read once to compute it, which does not show that it is the published one")
 	return i, i.compute(ctx, web, log)
 }
 

@@ -32,7 +32,7 @@ func (s *Server) bootloaders(n *node.Node) (_ []string, err error) {
 			return nil, fmt.Errorf("%w, or set bootloader", err)
 		}
 	}
-	if n.BootMode != "bios" && n.DeployBootMode() != "bios" {
+	if n.BootMode != "bios" && n.DeployBootMode(s.DefaultBootMode) != "bios" {
 		return []string{efi}, nil
 	}
 	program, err := s.loaderURL(isolinux)

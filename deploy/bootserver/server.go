@@ -38,6 +38,8 @@ type Config struct {
 
 	InspectAppend string `setting:"inspector.extra_kernel_params"` // added for inspection
 
+	DefaultBootMode string `setting:"deploy.default_boot_mode"` // of nodes that name none, and whose BMC reports none
+
 	Bootloader string   `setting:"bootloader"`               // URL of GRUB for ISO images; "" = the distribution's
 	BMCURL     string   `setting:"deploy.external_http_url"` // the boot server as BMCs reach it; "" = as machines do
 	TFTP       string   `setting:"tftp_listen"`              // "" = off

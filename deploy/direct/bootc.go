@@ -27,9 +27,9 @@ const (
 type bootcDeploy struct{ customDeploy }
 
 // ValidateImage requires a container reference, and options that the agent can read.
-func (bootcDeploy) ValidateImage(n *node.Node) error {
+func (d bootcDeploy) ValidateImage(n *node.Node) error {
 	_, err := bootcCall(bmc.StepCall{Node: n})
-	return err
+	return cmp.Or(err, d.validateInstall(n))
 }
 
 // RunStep fills in the arguments of the installation.

@@ -18,7 +18,7 @@ func TestBadBootcOptions(t *testing.T) {
 		"image_source": "oci://me:hunter2@a.example/os", "image_pull_secret": map[string]any{"auth": "hunter2"},
 		"bootc_authorized_keys": []any{"ssh-ed25519 AAAA"}, "bootc_tpm2_luks": "maybe",
 	} {
-		err := bootcDeploy{}.ValidateImage(&node.Node{InstanceInfo: node.With(map[string]any{"image_source": "oci://a.example/os"}, key, bad)})
+		err := bootcDeploy{customDeploy{new(runner)}}.ValidateImage(&node.Node{InstanceInfo: node.With(map[string]any{"image_source": "oci://a.example/os"}, key, bad)})
 		require.ErrorContains(t, err, key)
 		require.NotContains(t, err.Error(), "hunter2")
 	}

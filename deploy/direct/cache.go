@@ -55,7 +55,7 @@ func (r *runner) validateSource(n *node.Node) error {
 	source, cached := r.cfg.cachedImage(n)
 	switch {
 	case !cached:
-		return validateRemoteSource(n.InstanceInfo)
+		return cmp.Or(validateRemoteSource(n.InstanceInfo), image.Formats(r.cfg.Formats).CheckDeclared(n.InstanceInfo["image_disk_format"]))
 	case r.cfg.Cache == nil:
 		return errNoCache
 	}

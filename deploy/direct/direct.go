@@ -29,6 +29,9 @@ type Config struct {
 	// BIOSBootLoader lets agents run an image's own grub-install, and so any code of that image (CVE-2026-43003).
 	BIOSBootLoader bool `setting:"agent.enable_bios_bootloader_install"`
 
+	DefaultBootMode string   `setting:"deploy.default_boot_mode"` // of nodes that name none, and whose BMC reports none
+	Formats         []string `setting:"permitted_image_formats"`  // see image.Formats
+
 	DownloadSource string       `setting:"image_download_source"` // of nodes that name none
 	Cache          *image.Cache // nil without boot_listen
 	Server         FileServer   // likewise

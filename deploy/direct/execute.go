@@ -29,13 +29,13 @@ func (r *runner) execute(ctx context.Context, a *agent.Agent, c bmc.StepCall) (b
 	args := c.Step.Args
 	if c.Step.WritesImage() && r.cfg.Drivers.Of(c.Node, "deploy").Install == nil { // other installers may have a step of that name
 		n, err := r.withServedImage(ctx, c.Node)
-		if err == nil {
-			n, err = r.sources.examined(ctx, n)
+		if err == nil && !r.CachesImage(c.Node) {
+			n, err = r.sources.examined(ctx, n, r.cfg.Formats)
 		}
 		if err != nil {
 			return bmc.StepResult{}, err
 		}
-		if args, err = imageArgs(n, args); err != nil {
+		if args, err = r.cfg.imageArgs(n, args); err != nil {
 			return bmc.StepResult{}, err
 		}
 	}

@@ -48,7 +48,7 @@ func (r *runner) bootLoader(ctx context.Context, a *agent.Agent, c bmc.StepCall)
 // checkBootLoader refuses an installation that needs the image's grub-install, unless the operator allows that. Agents that honour
 // the option would refuse it only after the image is written, with UEFI too; older ones ignore the option.
 func (r *runner) checkBootLoader(n *node.Node) error {
-	if r.cfg.BIOSBootLoader || !partitions(n) && (!softwareRAID(n) || n.DeployBootMode() == "uefi") {
+	if r.cfg.BIOSBootLoader || !partitions(n) && (!softwareRAID(n) || n.DeployBootMode(r.cfg.DefaultBootMode) == "uefi") {
 		return nil
 	}
 	return errors.New("partition images, and software RAID in legacy BIOS mode, may run the image's grub-install as root in the ramdisk: " +
@@ -56,7 +56,7 @@ func (r *runner) checkBootLoader(n *node.Node) error {
 }
 
 func (r *runner) installBootLoader(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc.StepResult, error) {
-	mode := c.Node.DeployBootMode()
+	mode := c.Node.DeployBootMode(r.cfg.DefaultBootMode)
 	if mode != "uefi" && !partitions(c.Node) && !softwareRAID(c.Node) {
 		return bmc.StepResult{}, nil
 	}

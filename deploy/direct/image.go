@@ -40,7 +40,7 @@ func (r *runner) ValidateRamdisk(n *node.Node) error {
 
 // ValidateImage says what is wrong with the image that a node is to be installed from.
 func (r *runner) ValidateImage(n *node.Node) error {
-	if err := r.validateSource(n); err != nil {
+	if err := cmp.Or(r.validateSource(n), checkImageType(n), r.validateInstall(n)); err != nil {
 		return err
 	}
 	if _, err := proxyInfo(n); err != nil {
@@ -75,7 +75,7 @@ func validateRemoteSource(i map[string]any) error {
 }
 
 // imageArgs are the arguments of write_image (spec agent.md section 6).
-func imageArgs(n *node.Node, given map[string]any) (map[string]any, error) {
+func (c Config) imageArgs(n *node.Node, given map[string]any) (map[string]any, error) {
 	i := n.InstanceInfo
 	source := str(i, "image_source")
 	algo, sum := checksum(i)
@@ -85,6 +85,8 @@ func imageArgs(n *node.Node, given map[string]any) (map[string]any, error) {
 	}
 	if format := str(i, "image_disk_format"); format != "" {
 		info["disk_format"] = format
+	} else if image.Formats(c.Formats).Check(image.Raw) != nil { // the agent must examine it
+		info["disk_format"] = nil
 	}
 	if algo == "" && image.Algorithm(sum) == "md5" { // agents accept an MD5 only by name
 		algo = "md5"
@@ -104,7 +106,7 @@ func imageArgs(n *node.Node, given map[string]any) (map[string]any, error) {
 		if err != nil {
 			return nil, err
 		}
-		maps.Copy(info, l.imageInfo(n))
+		maps.Copy(info, l.imageInfo(n, n.DeployBootMode(c.DefaultBootMode)))
 	}
 	args := map[string]any{"image_info": info, "configdrive": nil}
 	drive, err := configdrive.Pack(i["configdrive"], configdrive.Node{UUID: n.UUID, Name: n.Name})

@@ -48,7 +48,7 @@ func TestWhatIsMissingToInstallAMachineIsNamed(t *testing.T) {
 // An agent does not write an image whose id it has written, and many images are called disk.raw.
 func TestAnImageIsCalledByItsSum(t *testing.T) {
 	n := &node.Node{UUID: "n1", InstanceInfo: map[string]any{"image_source": "http://192.0.2.2/disk.raw", "image_os_hash_algo": "sha256", "image_os_hash_value": "abab"}}
-	args, err := imageArgs(n, map[string]any{"more": 1})
+	args, err := Config{}.imageArgs(n, map[string]any{"more": 1})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -63,7 +63,7 @@ func TestAnImageIsCalledByItsSum(t *testing.T) {
 
 func TestOnlyAnImageKnownToBeRawIsStreamed(t *testing.T) {
 	for name, want := range map[string]any{"disk.raw?v=1": "raw", "disk.qcow2": nil, "cloud.img": nil} {
-		args, err := imageArgs(&node.Node{InstanceInfo: map[string]any{"image_source": "http://192.0.2.2/" + name}}, nil)
+		args, err := Config{}.imageArgs(&node.Node{InstanceInfo: map[string]any{"image_source": "http://192.0.2.2/" + name}}, nil)
 		if err != nil || args["image_info"].(map[string]any)["disk_format"] != want {
 			t.Errorf("%s: got %v, %v, want the format %v", name, args, err, want)
 		}
@@ -75,7 +75,7 @@ func TestHowAMachineStarts(t *testing.T) {
 		"uefi": {}, "bios": {Properties: map[string]any{"capabilities": "a:b, boot_mode:bios"}},
 		"efi2": {InstanceInfo: map[string]any{"deploy_boot_mode": "efi2"}, Properties: map[string]any{"capabilities": "boot_mode:bios"}},
 	} {
-		if got := n.DeployBootMode(); got != want {
+		if got := n.DeployBootMode(""); got != want {
 			t.Errorf("%+v starts by %q, wanted %q", n, got, want)
 		}
 	}

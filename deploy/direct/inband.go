@@ -38,11 +38,13 @@ func (b inBand) ValidateAgent(n *node.Node, kind string) error {
 	switch {
 	case b.r.cfg.agentISO(n, kind == "rescue") != "":
 	case kind != "rescue" || kernel+ramdisk == "":
-		return b.r.ValidateRamdisk(n)
+		if err := b.r.ValidateRamdisk(n); err != nil {
+			return err
+		}
 	case kernel == "" || ramdisk == "":
 		return errors.New("no rescue system can be booted: wanted both rescue_kernel and rescue_ramdisk, in driver_info or in the conductors' settings")
 	}
-	return nil
+	return cmp.Or(b.r.cfg.checkAgentBoot(n, kind), b.r.cfg.Drivers.CheckBootMode(n))
 }
 
 // CheckAgent reports a kernel or ramdisk that its server does not have. Only inspection works without a port.

@@ -9,7 +9,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 	"time"
 
@@ -72,25 +71,26 @@ func (c Config) instanceISO(n *node.Node) string {
 
 // ReadyISO returns the URL of the ready-made ISO image that a node boots now; "" = the conductor makes one.
 func (c Config) ReadyISO(n *node.Node) string {
-	if n.BootsInstance() {
-		return c.instanceISO(n)
+	switch {
+	case !n.BootsInstance():
+		return c.agentISO(n, n.Rescues())
+	case !c.namesInstance(n) && insertable(n.Displaced()[node.MediaCD]):
+		return n.Displaced()[node.MediaCD]
 	}
-	return c.agentISO(n, n.Rescues())
+	return c.instanceISO(n)
 }
 
 // isRemote reports whether the BMC reads a ready-made image from its source, without the conductor.
 func isRemote(iso string) bool { return iso != "" && !strings.HasPrefix(iso, "file:") }
 
-// openStackImage matches a URL of Glance or Swift, and the bare UUID of a Glance image.
-var openStackImage = regexp.MustCompile(`(?i)^(glance:|swift:|[0-9a-f-]{36}$)`)
-
 var errNoISOServer = errors.New("virtual media needs conductors that serve its ISO image: set boot_listen on each, or name a ready-made image's http URL in deploy_iso")
 
 // checkMedia refuses a request whose CD cannot be had.
 func (r *runner) checkMedia(ctx context.Context, n *node.Node, iso, kernel, ramdisk string) error {
+	if err := checkISO("the ISO image", iso); err != nil {
+		return err
+	}
 	switch {
-	case openStackImage.MatchString(iso):
-		return fmt.Errorf("the ISO image %.200q is in Glance or Swift, which Ferrite does not call: wanted an http, https or file URL", node.MaskURLs(iso))
 	case isRemote(iso):
 		return r.sources.check(ctx, "ISO image", iso)
 	case r.cfg.Server == nil:
@@ -116,7 +116,7 @@ func (m mediaBoot) RunStep(ctx context.Context, c bmc.StepCall) (res bmc.StepRes
 				return res, err
 			}
 		}
-		return m.prepare(ctx, n, lockedWait)
+		return m.prepareAndNote(ctx, n, lockedWait)
 	case node.StepToken:
 		if m.cfg.ReadyISO(n) == "" && !n.BootsInstance() { // the agent on a ready-made CD gets its token at the lookup
 			res.Learned = &node.Learned{Internal: map[string]any{"agent_secret_token": rand.Text() + rand.Text(), "agent_url": nil, "agent_verify_ca": nil}}
@@ -127,11 +127,17 @@ func (m mediaBoot) RunStep(ctx context.Context, c bmc.StepCall) (res bmc.StepRes
 		if err != nil {
 			return res, err
 		}
-		return res, m.insert(ctx, n, url, c.Permit)
+		if err = m.insert(ctx, n, url, c.Permit); err == nil && n.ReturnsToInstance() {
+			res.Learned, err = m.putBack(ctx, n, c.Permit)
+		}
+		return res, err
 	case node.StepEject:
 		err := m.eject(ctx, n, c.Permit)
 		if s := m.share(n); err == nil && s != nil {
 			err = s.remove(ctx, c.Permit, false)
+		}
+		if err == nil && n.ReturnsToInstance() {
+			res.Learned, err = m.putBack(ctx, n, c.Permit)
 		}
 		return res, err
 	}
@@ -140,7 +146,15 @@ func (m mediaBoot) RunStep(ctx context.Context, c bmc.StepCall) (res bmc.StepRes
 
 // FollowStep waits for the ISO template.
 func (m mediaBoot) FollowStep(ctx context.Context, n *node.Node, _ node.StepSpec, _ string) (bmc.StepResult, error) {
-	return m.prepare(ctx, n, pausedWait)
+	return m.prepareAndNote(ctx, n, pausedWait)
+}
+
+func (m mediaBoot) prepareAndNote(ctx context.Context, n *node.Node, wait time.Duration) (bmc.StepResult, error) {
+	res, err := m.prepare(ctx, n, wait)
+	if err != nil {
+		return res, err
+	}
+	return m.noteDisplaced(ctx, n, res)
 }
 
 func (m mediaBoot) prepare(ctx context.Context, n *node.Node, wait time.Duration) (bmc.StepResult, error) {

@@ -27,7 +27,7 @@ func TestImageProxies(t *testing.T) {
 		InstanceInfo: map[string]any{"image_source": "http://images.example/disk.raw", "image_checksum": "http://images.example/SHA256SUMS"},
 		DriverInfo:   map[string]any{"image_http_proxy": "http://a.example", "image_https_proxy": "http://b.example", "image_no_proxy": ".lab"},
 	}
-	args, err := imageArgs(n, nil)
+	args, err := Config{}.imageArgs(n, nil)
 	require.NoError(t, err)
 	require.Subset(t, args["image_info"], map[string]any{"proxies": map[string]any{"http": "http://a.example", "https": "http://b.example"}, "no_proxy": ".lab"})
 

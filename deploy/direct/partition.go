@@ -32,6 +32,7 @@ func partitions(n *node.Node) bool {
 type layout struct {
 	rootGB, swapMB, ephemeralGB float64
 	preserve                    bool
+	label                       string // of the partition table; "" = by the boot mode
 }
 
 // readLayout parses and checks the partition sizes. Nova sends numbers and booleans as strings.
@@ -43,6 +44,9 @@ func readLayout(n *node.Node) (l layout, err error) {
 		}
 	}
 	if err := cmp.Or(readSize(info, "root_gb", &l.rootGB), readSize(info, "swap_mb", &l.swapMB), readSize(info, "ephemeral_gb", &l.ephemeralGB)); err != nil {
+		return l, err
+	}
+	if l.label, err = diskLabel(n); err != nil {
 		return l, err
 	}
 	if l.rootGB == 0 {
@@ -74,12 +78,15 @@ func (l layout) sizes() map[string]any {
 }
 
 // imageInfo returns the partition fields of image_info. The agent fails if one is absent, even where there is no such partition.
-func (l layout) imageInfo(n *node.Node) map[string]any {
+func (l layout) imageInfo(n *node.Node, mode string) map[string]any {
 	info := map[string]any{
-		"image_type": "partition", "deploy_boot_mode": n.DeployBootMode(), "boot_option": "local",
+		"image_type": "partition", "deploy_boot_mode": mode, "boot_option": "local",
 		"root_gb": l.rootGB, "root_mb": l.rootGB * 1024, "swap_mb": l.swapMB,
 		"ephemeral_mb": l.ephemeralGB * 1024, "ephemeral_format": nil, "preserve_ephemeral": l.preserve,
 		"kernel": n.InstanceInfo["kernel"], "ramdisk": n.InstanceInfo["ramdisk"],
+	}
+	if l.label != "" {
+		info["disk_label"] = l.label
 	}
 	if l.ephemeralGB > 0 {
 		info["ephemeral_format"] = cmp.Or(str(n.InstanceInfo, "ephemeral_format"), "ext4")

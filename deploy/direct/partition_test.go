@@ -14,7 +14,7 @@ import (
 func TestPartitionSizes(t *testing.T) {
 	t.Parallel()
 	info := map[string]any{"kernel": "k", "ramdisk": "r", "root_gb": "10", "ephemeral_gb": 2.0, "preserve_ephemeral": "False"}
-	args, err := imageArgs(&node.Node{InstanceInfo: info}, nil)
+	args, err := Config{}.imageArgs(&node.Node{InstanceInfo: info}, nil)
 	require.NoError(t, err)
 	require.Subset(t, args["image_info"], map[string]any{
 		"root_mb": 10240.0, "swap_mb": 0.0, "ephemeral_mb": 2048.0, "ephemeral_format": "ext4", "preserve_ephemeral": false,

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"strings"
 
 	"ferrite/node"
 )
@@ -20,10 +21,11 @@ func proxyInfo(n *node.Node) (map[string]any, error) {
 		if value == nil || value == "" {
 			continue
 		}
-		if u, err := url.Parse(str(n.DriverInfo, key)); err != nil || u.Scheme == "" || u.Host == "" {
+		proxy := withScheme(str(n.DriverInfo, key))
+		if u, err := url.Parse(proxy); err != nil || u.Scheme == "" || u.Host == "" {
 			return nil, fmt.Errorf("%s of driver_info is not a URL: wanted one like http://proxy.example:3128", key)
 		}
-		proxies[scheme] = value
+		proxies[scheme] = proxy
 	}
 	if len(proxies) > 0 {
 		info["proxies"] = proxies
@@ -36,4 +38,12 @@ func proxyInfo(n *node.Node) (map[string]any, error) {
 		return nil, errors.New("image_no_proxy of driver_info is not a string: wanted hosts and domains, separated by commas")
 	}
 	return info, nil
+}
+
+// withScheme completes a proxy that is given as host and port, as Ironic allows.
+func withScheme(proxy string) string {
+	if proxy == "" || strings.Contains(proxy, "://") {
+		return proxy
+	}
+	return "http://" + proxy
 }

@@ -4,8 +4,9 @@
 package direct
 
 import (
-	"bytes"
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -24,14 +25,18 @@ const maxChecksumFile = 1 << 20
 // examined returns the node with the format and the checksum of an image that the agent downloads from its source, as far as the
 // conductor can read them there. An agent needs both spelled out: without a format it fails on a partitioned raw image after it has
 // wiped the disk, and it misses sums in files that are written as people write them.
-func (s *sources) examined(ctx context.Context, n *node.Node) (*node.Node, error) {
+func (s *sources) examined(ctx context.Context, n *node.Node, permitted image.Formats) (*node.Node, error) {
 	source, format, sum := str(n.InstanceInfo, "image_source"), str(n.InstanceInfo, "image_disk_format"), ""
 	algo, file := checksum(n.InstanceInfo)
 	var errFormat, errSum error
 	var both sync.WaitGroup // a server that drops the conductor's packets costs one wait
-	if format == "" && isWebURL(source) {
+	if isWebURL(source) {
 		both.Go(func() {
-			format, errFormat = s.shared(ctx, "format "+source, func(ctx context.Context) (string, error) { return readFormat(ctx, source) })
+			var head string
+			head, errFormat = s.shared(ctx, "head "+source, func(ctx context.Context) (string, error) { return readHead(ctx, source) })
+			if head != "" {
+				format, errFormat = permitted.ForAgent([]byte(head), format)
+			}
 		})
 	}
 	if isWebURL(file) && toldByLength(algo) {
@@ -72,41 +77,57 @@ func (s *sources) shared(ctx context.Context, key string, read func(context.Cont
 	return first.(func() (string, error))()
 }
 
-// readFormat returns "" for an image that cannot be read from here.
-func readFormat(ctx context.Context, source string) (string, error) {
-	head, ok := readStart(ctx, source, image.HeadSize)
-	if !ok {
-		return "", nil
+// readHead returns the first bytes of an image, or "" if they cannot be read from here.
+func readHead(ctx context.Context, source string) (string, error) {
+	head, err := readStart(ctx, source, image.HeadSize)
+	if head != nil && len(head) == 0 {
+		return "", errors.New("it is empty")
 	}
-	return image.Format(head)
+	return string(head), err
 }
 
-// readSum returns "" for a file that cannot be read from here, or whose line for the image only the agent may understand.
+// readSum returns "" for a file that cannot be read from here. FindChecksum reads every line that the agent reads correctly.
 func readSum(ctx context.Context, file, source string) (string, error) {
-	text, ok := readStart(ctx, file, maxChecksumFile)
+	text, err := readStart(ctx, file, maxChecksumFile)
+	if text == nil || len(text) == maxChecksumFile {
+		return "", err
+	}
 	u, err := url.Parse(source)
-	if !ok || err != nil || len(text) == maxChecksumFile {
+	if err != nil {
 		return "", nil //nolint:nilerr // validation names a bad image_source
 	}
 	name := path.Base(u.Path)
-	sum := image.FindChecksum(text, name)
-	if sum == "" && !bytes.Contains(text, []byte(name)) && !bytes.Contains(text, []byte(path.Base(u.EscapedPath()))) {
-		return "", fmt.Errorf("it has no sum of %q: wanted a line as sha256sum writes it", name)
+	sum := cmp.Or(image.FindChecksum(text, name), image.FindChecksum(text, path.Base(u.EscapedPath())))
+	if sum == "" {
+		return "", fmt.Errorf("it has no sum of %q: wanted a SHA-256, SHA-512 or MD5 in a line as sha256sum writes it", name)
 	}
 	return sum, nil
 }
 
-// readStart returns the first bytes of a file, decoded as an agent gets them. A server that does not deliver them may still serve the machine.
-func readStart(ctx context.Context, source string, most int64) (data []byte, ok bool) {
+// readStart returns the first bytes of a file, decoded as an agent gets them, or nil. A server that does not deliver them may still serve
+// the machine, so the only error is its word that there is no such file.
+func readStart(ctx context.Context, source string, most int64) ([]byte, error) {
 	q, err := http.NewRequestWithContext(ctx, http.MethodGet, source, nil)
 	if err != nil {
-		return nil, false
+		return nil, nil //nolint:nilerr // see above
 	}
 	a, err := http.DefaultClient.Do(q)
 	if err != nil {
-		return nil, false
+		return nil, nil //nolint:nilerr // likewise
 	}
 	defer a.Body.Close()
-	data, err = io.ReadAll(io.LimitReader(a.Body, most))
-	return data, err == nil && a.StatusCode == http.StatusOK && a.Header.Get("Content-Encoding") == ""
+	if isMissing(a.StatusCode) {
+		return nil, missingFile(a.StatusCode)
+	}
+	if data, err := io.ReadAll(io.LimitReader(a.Body, most)); err == nil && a.StatusCode == http.StatusOK && a.Header.Get("Content-Encoding") == "" {
+		return data, nil
+	}
+	return nil, nil
+}
+
+// missingFile is the status with which a server says that it lacks a file.
+type missingFile int
+
+func (status missingFile) Error() string {
+	return fmt.Sprintf("its server says %d %s: wanted a file there", int(status), http.StatusText(int(status)))
 }

@@ -58,9 +58,5 @@ func (m mediaBoot) insert(ctx context.Context, n *node.Node, cd string, p bmc.Pe
 }
 
 func (m mediaBoot) eject(ctx context.Context, n *node.Node, p bmc.Permit) error {
-	devices := []string{node.MediaCD}
-	if m.removable(n) != nil {
-		devices = append(devices, node.MediaDisk, node.MediaFloppy)
-	}
-	return m.drive.DetachMedia(ctx, n, devices, p)
+	return m.drive.DetachMedia(ctx, n, m.devices(n), p)
 }

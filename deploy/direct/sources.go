@@ -35,7 +35,7 @@ func (r *runner) CheckSources(ctx context.Context, n *node.Node, image bool) err
 	if len(r.cfg.MACs(n.UUID)) == 0 {
 		return fmt.Errorf("the node has no port: a machine that boots from the network is known by the address of its card. Wanted: baremetal port create MAC --node %s", n.UUID)
 	}
-	if err := r.cfg.checkParams(n, "deploy"); err != nil {
+	if err := r.cfg.checkAgentBoot(n, "deploy"); err != nil {
 		return err
 	}
 	files := map[string]string{
@@ -65,7 +65,7 @@ func (r *runner) CheckSources(ctx context.Context, n *node.Node, image bool) err
 	}
 	var missing error
 	if files["image_source"] != "" {
-		if _, err := r.sources.examined(ctx, n); err != nil {
+		if _, err := r.sources.examined(ctx, n, r.cfg.Formats); err != nil {
 			missing = fmt.Errorf("%w; nothing was done to the machine", err)
 		}
 	}
@@ -86,8 +86,11 @@ func (s *sources) check(ctx context.Context, key, source string) error {
 	if s.recent(source) {
 		return nil
 	}
-	status, _ := head(ctx, source)
-	if status == http.StatusNotFound || status == http.StatusGone {
+	status, _ := ask(ctx, http.MethodHead, source)
+	if status >= http.StatusBadRequest { // machines send GET, and some servers and signed URLs know nothing else
+		status, _ = ask(ctx, http.MethodGet, source)
+	}
+	if isMissing(status) {
 		return fmt.Errorf("%s: %s says %d %s: wanted a file there; nothing was done to the machine", key, node.MaskURLs(u.String()), status, http.StatusText(status))
 	}
 	if status != 0 {
@@ -109,11 +112,13 @@ func (s *sources) recent(key string) bool {
 	return ok
 }
 
-// head asks a server about a file. Status 0 means no answer, size -1 an unknown size.
-func head(ctx context.Context, source string) (status int, size int64) {
+func isMissing(status int) bool { return status == http.StatusNotFound || status == http.StatusGone }
+
+// ask asks a server about a file, and reads none of it. Status 0 means no answer, size -1 an unknown size.
+func ask(ctx context.Context, method, source string) (status int, size int64) {
 	ctx, cancel := context.WithTimeout(ctx, sourceWait)
 	defer cancel()
-	q, err := http.NewRequestWithContext(ctx, http.MethodHead, source, nil)
+	q, err := http.NewRequestWithContext(ctx, method, source, nil)
 	if err != nil {
 		return 0, -1
 	}

@@ -64,15 +64,18 @@ type ramdiskDeploy struct{ *runner }
 
 // ValidateImage requires the kernel and ramdisk of the instance.
 func (d ramdiskDeploy) ValidateImage(n *node.Node) error {
-	if d.cfg.instanceISO(n) != "" {
-		return nil
+	if err := d.cfg.Drivers.CheckBootMode(n); err != nil {
+		return err
+	}
+	if iso := d.cfg.instanceISO(n); iso != "" {
+		return checkISO("boot_iso", iso)
 	}
 	for _, key := range []string{"kernel", "ramdisk"} {
 		if u, err := url.Parse(str(n.InstanceInfo, key)); err != nil || !slices.Contains([]string{"http", "https", "file"}, u.Scheme) {
 			return fmt.Errorf("instance_info has no usable %s: wanted http, https or file URLs in kernel and ramdisk, or boot_iso with virtual media", key)
 		}
 	}
-	return d.cfg.checkParams(n, "instance")
+	return cmp.Or(d.cfg.checkFiles(n, "", "", str(n.InstanceInfo, "kernel"), str(n.InstanceInfo, "ramdisk")), d.cfg.checkParams(n, "instance"))
 }
 
 // CheckSources asks for the instance's files in a deployment, and for the agent's otherwise.
@@ -88,8 +91,8 @@ func (d ramdiskDeploy) CheckSources(ctx context.Context, n *node.Node, deploys b
 
 type customDeploy struct{ *runner }
 
-// ValidateImage accepts everything: only the site's steps know what they need.
-func (customDeploy) ValidateImage(*node.Node) error { return nil }
+// ValidateImage checks no image: only the site's steps know what they need.
+func (d customDeploy) ValidateImage(n *node.Node) error { return d.validateInstall(n) }
 
 // CachesImage is false: the steps fetch what they install.
 func (customDeploy) CachesImage(*node.Node) bool { return false }

@@ -26,6 +26,8 @@ type Config struct {
 	// ProjectHosts are the hosts that a download may be redirected to once it has begun at one of them.
 	ProjectHosts []string `setting:"project_url_hosts"`
 
+	Formats []string `setting:"permitted_image_formats"` // of disk images; see Formats
+
 	KeepFree int64           // bytes of the disk that the cache never takes
 	Folders  []string        // file:// URLs must lie below one of these
 	InUse    func() []Source // images that must not be evicted; it must not call the Cache

@@ -4,7 +4,6 @@
 package image
 
 import (
-	"cmp"
 	"context"
 	"crypto/md5"
 	"crypto/sha256"
@@ -16,10 +15,7 @@ import (
 	"io"
 	"net/url"
 	"path"
-	"regexp"
 	"strings"
-
-	"ferrite/internal/textfile"
 )
 
 // Source names a disk image.
@@ -111,33 +107,4 @@ func (c *Cache) readChecksum(s Source) (string, error) {
 		return "", fmt.Errorf("it has no sum of %q: wanted a line as sha256sum writes it", path.Base(u.Path))
 	}
 	return sum, nil
-}
-
-// checksumLine is "SUM  NAME", "SUM *NAME" or "SHA256 (NAME) = SUM".
-var checksumLine = regexp.MustCompile(`^(?:([0-9a-fA-F]+)[ \t]+\*?(.+)|(?:MD5|SHA256|SHA512) \((.+)\) = ([0-9a-fA-F]+))$`)
-
-// FindChecksum returns the strongest sum that a file of sums lists for a name, in lower case; "" = none. A lone sum fits any name.
-// The name in a folder counts only if the bare name is not listed.
-func FindChecksum(file []byte, name string) (sum string) {
-	text, err := textfile.Decode(file)
-	if err != nil {
-		return ""
-	}
-	if lone := strings.TrimSpace(string(text)); Algorithm(lone) != "" {
-		return strings.ToLower(lone)
-	}
-	var inFolder string
-	for line := range strings.Lines(string(text)) {
-		m := checksumLine.FindStringSubmatch(strings.TrimSpace(line))
-		if m == nil || Algorithm(m[1]+m[4]) == "" {
-			continue
-		}
-		switch listed, found := path.Clean(m[2]+m[3]), strings.ToLower(m[1]+m[4]); {
-		case listed == name && len(found) > len(sum):
-			sum = found
-		case path.Base(listed) == name && len(found) > len(inFolder):
-			inFolder = found
-		}
-	}
-	return cmp.Or(sum, inFolder)
 }

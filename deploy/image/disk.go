@@ -29,7 +29,7 @@ func (c *Cache) Check(s Source) (err error) {
 	if err != nil {
 		return err
 	}
-	format, err := Format(p.head)
+	format, err := Formats(c.cfg.Formats).detect(p.head)
 	if err == nil && format == QCOW2 {
 		_, err = parseQCOW2(p.head, p.size)
 		p.size *= 2 // the download and its conversion exist side by side for a while
@@ -69,6 +69,9 @@ func (c *Cache) Get(ctx context.Context, s Source, wait time.Duration) (Image, e
 		}
 		return img, err
 	})
+	if err == nil {
+		err = Formats(c.cfg.Formats).checkCached(img)
+	}
 	return img, c.explain(s, err)
 }
 
@@ -108,7 +111,7 @@ func (c *Cache) fetch(ctx context.Context, e *entry, source string) (Image, erro
 	if err != nil {
 		return img, err
 	}
-	switch format, err := Format(head); {
+	switch format, err := Formats(c.cfg.Formats).detect(head); {
 	case err != nil:
 		return img, err
 	case format == QCOW2:

@@ -13,6 +13,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
 
 	"github.com/klauspost/compress/flate"
@@ -61,6 +62,22 @@ func (r withoutSnapshots) ReadAt(p []byte, offset int64) (int, error) {
 // parseQCOW2 checks a header before the library sees it, because the library opens backing files and allocates what the header says.
 // It returns the size of the disk. fileSize is -1 if it is unknown.
 func parseQCOW2(head []byte, fileSize int64) (int64, error) {
+	return parseQCOW2UpTo(head, fileSize, maxDiskSize)
+}
+
+// checkQCOW2ForAgent is parseQCOW2 for an image that the agent converts. It takes larger disks than the cache, and fewer features.
+func checkQCOW2ForAgent(head []byte) error {
+	const version, features, known = 4, 72, 0x0f // offsets in the header; dirty, corrupt, data file, compression type
+	if _, err := parseQCOW2UpTo(head, -1, math.MaxInt64); err != nil {
+		return err
+	}
+	if binary.BigEndian.Uint32(head[version:]) == 3 && binary.BigEndian.Uint64(head[features:])&^known != 0 {
+		return errors.New("it has extended_l2 or another qcow2 feature that the agent refuses: set image_download_source to local, or rewrite it with qemu-img convert")
+	}
+	return nil
+}
+
+func parseQCOW2UpTo(head []byte, fileSize, most int64) (int64, error) {
 	var h struct {
 		qcow2.HeaderFieldsV2
 		qcow2.HeaderFieldsV3
@@ -78,8 +95,8 @@ func parseQCOW2(head []byte, fileSize int64) (int64, error) {
 		return 0, errors.New("it has an external data file: wanted a self-contained qcow2 image: flatten it with qemu-img convert")
 	case h.CryptMethod != qcow2.CryptMethodNone:
 		return 0, errors.New("it is encrypted: wanted a plain qcow2 image")
-	case h.Size == 0 || h.Size > uint64(maxDiskSize):
-		return 0, fmt.Errorf("its disk has %d bytes: wanted 1 to %d", h.Size, maxDiskSize)
+	case h.Size == 0 || h.Size > uint64(most):
+		return 0, fmt.Errorf("its disk has %d bytes: wanted 1 to %d", h.Size, most)
 	case has(qcow2.IncompatibleFeaturesCorruptBit):
 		return 0, damaged(errors.New("qemu has marked it as corrupt"))
 	case h.ClusterBits < 9 || h.ClusterBits > maxClusterBits:

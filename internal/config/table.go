@@ -238,6 +238,7 @@ var Options = []Option{
 	{Key: "tftp_listen", Kind: String, Help: "UDP address at which iPXE is served by TFTP, like 0.0.0.0:69 (default: none)"},
 	{Key: "proxy_dhcp_interfaces", Kind: List, Help: "network interfaces on which proxy-DHCP names boot files, beside the site's DHCP server; needs tftp_listen (default: none)"},
 	{Key: "image_download_source", Kind: Enum, Default: "http", Allowed: []string{"http", "local"}, Help: "where agents get images, unless a node says otherwise: http = from image_source, local = from the conductors' cache, which needs boot_listen"},
+	{Key: "permitted_image_formats", Kind: List, Default: "raw,gpt,qcow2,iso", Help: "formats of disk images that may be deployed; gpt is a raw image with a partition table, which raw includes"},
 	{Key: "image_cache_dir", Kind: String, Help: "folder of this conductor's image cache (default: images in data_dir)"},
 	{Key: "image_cache_size_mb", Kind: Int, Default: "20480", Min: "1", Help: "size of the image cache in MB; the least recently used image goes first, never one of a running deployment"},
 	{Key: "image_streams", Kind: Int, Default: "64", Min: "1", Help: "images that a conductor sends at full speed at a time; the others trickle until it is their turn"},

@@ -43,7 +43,10 @@ const (
 	mostDrive     = 64 << 20
 )
 
-var errChecksum = errors.New("not the expected content")
+var (
+	errChecksum = errors.New("not the expected content")
+	errFatal    = errors.New("the server refuses the request") // with a status below 500, which an agent does not try again
+)
 
 func writeImageStep(p *process, f fields) (any, *failure) {
 	if wrong := wantImage(f); wrong != "" {
@@ -63,6 +66,9 @@ func writeImage(p *process, f fields) (any, *failure) {
 		return nil, &failure{"InvalidCommandParamsError", 400, "Invalid command parameters", "image_info: wanted an image with urls"}
 	}
 	p.refreshHints(f)
+	if err := checkHints(f); err != nil {
+		return nil, err
+	}
 	p.m.mu.Lock()
 	skip := p.kept[info.ID]
 	p.m.mu.Unlock()
@@ -78,8 +84,14 @@ func writeImage(p *process, f fields) (any, *failure) {
 		if errors.Is(err, errChecksum) {
 			return nil, &failure{"ImageChecksumError", 500, "Error verifying image checksum", err.Error()}
 		}
+		if errors.Is(err, errFatal) {
+			return nil, &failure{"ImageDownloadFatalError", 500, "Error downloading image.", err.Error()}
+		}
 		if err != nil {
 			return nil, &failure{"ImageDownloadError", 500, "Error downloading image.", err.Error()}
+		}
+		if d.unsafe && info.Format != "raw" {
+			return nil, &failure{"InvalidImage", 500, "The provided image is not valid for use", "Security: Image failed safety check"}
 		}
 		if d.partitioned && info.Format != "raw" { // it is found to be "gpt", a format that qemu-img lacks
 			p.writes(func(to *Disk) { *to = Disk{RAID: to.RAID} })
@@ -180,6 +192,9 @@ func (p *process) download(info imageInfo) (Disk, error) {
 		if err = p.check(&d, info); err == nil {
 			return d, nil
 		}
+		if errors.Is(err, errFatal) {
+			break
+		}
 	}
 	return d, fmt.Errorf("image %s: %w", d.Image, err)
 }
@@ -204,13 +219,17 @@ func (p *process) check(d *Disk, info imageInfo) error {
 		return err
 	}
 	defer res.Body.Close()
-	if res.StatusCode != http.StatusOK {
+	if res.StatusCode >= http.StatusInternalServerError {
 		return fmt.Errorf("status %d", res.StatusCode)
+	}
+	if res.StatusCode != http.StatusOK {
+		return fmt.Errorf("status %d: %w", res.StatusCode, errFatal)
 	}
 	sum, want := summer(info)
 	body := bufio.NewReader(res.Body)
 	first, _ := body.Peek(512) // an error comes again
 	d.partitioned = len(first) == 512 && bytes.HasSuffix(first, []byte{0x55, 0xaa})
+	d.unsafe = unsafeQCOW2(first)
 	if d.Bytes, err = io.Copy(sum, body); err != nil || want == "" {
 		return err
 	}

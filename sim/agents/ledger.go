@@ -54,6 +54,7 @@ type Disk struct {
 	Time        time.Time `json:"time"` // of the last change
 
 	partitioned bool // the image begins with a partition table
+	unsafe      bool // the image fails the safety check of an agent
 }
 
 func (d *Disk) bootable() bool { return d != nil && d.Image != "" }

@@ -1,0 +1,66 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"ferrite/internal/rootdevice"
+)
+
+// checkChoice refuses a value that is neither empty nor, in any case, one of the allowed ones.
+func checkChoice(field string, value any, allowed ...string) error {
+	if value == nil || value == "" || slices.Contains(allowed, strings.ToLower(str(value))) {
+		return nil
+	}
+	return fmt.Errorf("%s is %.60q: wanted %s", field, fmt.Sprint(value), strings.Join(allowed, " or "))
+}
+
+// CheckBootMode says why no boot mode can be worked out for a node. A flow would find that out with the machine switched off, or never.
+func (d Drivers) CheckBootMode(n *Node) error {
+	for _, in := range []struct {
+		name  string
+		field map[string]any
+	}{{"instance_info", n.InstanceInfo}, {"properties", n.Properties}} {
+		switch v := in.field["capabilities"].(type) {
+		case nil, string, map[string]any:
+		default:
+			return fmt.Errorf(`%s.capabilities is %.60q: wanted an object, or text like "boot_mode:uefi,a:b"`, in.name, fmt.Sprint(v))
+		}
+		if err := checkChoice("boot_mode in "+in.name+".capabilities", Capability(in.field, "boot_mode"), "uefi", "bios"); err != nil {
+			return err
+		}
+	}
+	for _, err := range []error{
+		checkChoice("secure_boot in instance_info.capabilities", Capability(n.InstanceInfo, "secure_boot"), "true", "false"),
+		checkChoice("instance_info.deploy_boot_mode", n.InstanceInfo[installedMode], "uefi", "bios"),
+	} {
+		if err != nil {
+			return err
+		}
+	}
+	has, wanted, driver := Capability(n.Properties, "boot_mode"), n.RequestedBootMode(), d.Of(n, "management")
+	if has != "" && has != wanted && d.Serves(n, "management") && !driver.BootMode && !driver.Pretends {
+		return fmt.Errorf("instance_info asks for boot mode %s, but properties.capabilities has boot_mode:%s, and management interface %s cannot change it: correct one of them",
+			wanted, has, n.Interfaces["management"])
+	}
+	return nil
+}
+
+// checkRamdiskFlow refuses a cleaning or service of node n whose agent would not boot, or would not know which disks to spare.
+func (s *step) checkRamdiskFlow(op string, n *Node) error {
+	if !s.agentWorks() {
+		return nil
+	}
+	err := s.env.Facts.Drivers.CheckBootMode(n)
+	if err == nil {
+		_, err = rootdevice.ParseSkipList(n.Properties[rootdevice.SkipKey])
+	}
+	if err != nil {
+		return refuse(op, s.n, Invalid, "Failed to validate deploy or power info for node %s. Error: %s", n.UUID, err)
+	}
+	return nil
+}

@@ -1,0 +1,60 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import "slices"
+
+// RamdiskNeed says in which flows a step of a BMC needs the machine in the agent's ramdisk.
+type RamdiskNeed int
+
+// When a step needs the ramdisk.
+const (
+	RamdiskAlways     RamdiskNeed = iota // the instance must not run during the step
+	RamdiskInCleaning                    // some system must run; in a service that is the instance
+	RamdiskNever
+)
+
+// BootsRamdisk reports whether a manual cleaning or a service needs the agent's ramdisk. For other requests only disable_ramdisk counts.
+func (d Drivers) BootsRamdisk(n *Node, m SetProvision) bool {
+	steps := slices.Concat(m.CleanSteps, m.ServiceSteps)
+	if m.DisableRamdisk || len(steps) == 0 {
+		return !m.DisableRamdisk
+	}
+	return onlyHolds(steps) || slices.ContainsFunc(steps, func(st StepSpec) bool { return d.needsRamdisk(n, st, len(m.CleanSteps) > 0) })
+}
+
+// onlyHolds reports whether a list does nothing but wait for an operator. Its one purpose is to let the operator into the ramdisk.
+func onlyHolds(steps []StepSpec) bool {
+	return slices.ContainsFunc(steps, func(st StepSpec) bool { return st.Step == "hold" }) &&
+		!slices.ContainsFunc(steps, func(st StepSpec) bool { return st.Step != "hold" && st.Step != "wait" })
+}
+
+func (d Drivers) needsRamdisk(n *Node, st StepSpec, cleans bool) bool {
+	if _, ours := builtIn[st.Step]; ours || st.OnChildren {
+		return st.Step == "wait" && !st.OnChildren && seconds(st.Args) <= 0 // it waits for a heartbeat
+	}
+	driver := d.Of(n, st.Interface)
+	row := driver.row(st)
+	return row == nil || !driver.OutOfBand || row.Ramdisk == RamdiskAlways || row.Ramdisk == RamdiskInCleaning && cleans
+}
+
+// withoutAgent prepares a flow that boots no agent. The record may still name the agent of an earlier flow, or of another conductor
+// before an import, and a reboot for the BMC would then go into the ramdisk.
+func (s *step) withoutAgent() {
+	s.n.DriverInternalInfo = wipeAgent(s.n.DriverInternalInfo)
+}
+
+// offAgain ends a cleaning that needs no ramdisk with the machine off, if it is off now and only the BMC's work will switch it on.
+// Otherwise the system on its disk would be left running.
+func (s *step) offAgain(steps []StepSpec) []StepSpec {
+	ours := func(st StepSpec) bool { _, ok := builtIn[st.Step]; return ok || st.OnChildren }
+	switches := func(st StepSpec) bool {
+		return !st.OnChildren && len(builtIn[st.Step]) > 0 && builtIn[st.Step][0].power != ""
+	}
+	if s.n.PowerState != PowerOff || s.n.DisablePowerOff || !s.agentWorks() || slices.ContainsFunc(steps, switches) ||
+		!slices.ContainsFunc(steps, func(st StepSpec) bool { return !ours(st) }) {
+		return steps
+	}
+	return append(slices.Clone(steps), StepSpec{Interface: "power", Step: "power_off"})
+}
