@@ -12,40 +12,46 @@ import (
 
 // startingFlows holds the flows that have passed their limit and are not in the replica yet.
 type startingFlows struct {
-	mu     sync.Mutex
-	states map[string]node.State // by node UUID
+	mu    sync.Mutex
+	nodes map[string]*node.Node // by UUID, as they will be
 }
 
-// reserveFlow applies max_concurrent_deploy and max_concurrent_clean to a request that the rules have accepted with the result next.
+// reserveFlow applies the max_concurrent settings to a request that the rules have accepted with the result next.
 // It sees the committed flows of the whole cluster, and the uncommitted ones of this conductor.
 func (f *Fleet) reserveFlow(m node.Msg, next *node.Node) error {
 	request, _ := m.(node.SetProvision)
 	limit := request.Limit(&f.live.Load().Policy)
-	if limit.Max == 0 {
+	if limit.Max == 0 && limit.Share == 0 {
 		return nil
 	}
 	s := &f.starting
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	running := 0
-	for _, state := range s.states {
-		if slices.Contains(limit.States, state) {
+	running, ofProject := 0, 0
+	count := func(n *node.Node) {
+		if slices.Contains(limit.States, n.ProvisionState) {
 			running++
+			if n.Project() == next.Project() {
+				ofProject++
+			}
 		}
 	}
+	for _, n := range s.nodes {
+		count(n)
+	}
 	f.cfg.Store.Nodes(nil, func(n *node.Node) bool {
-		if slices.Contains(limit.States, n.ProvisionState) && s.states[n.UUID] == "" {
-			running++
+		if s.nodes[n.UUID] == nil {
+			count(n)
 		}
 		return true
 	})
-	if err := limit.Check(next, running); err != nil {
+	if err := limit.Check(next, running, ofProject); err != nil {
 		return err
 	}
-	if s.states == nil {
-		s.states = map[string]node.State{}
+	if s.nodes == nil {
+		s.nodes = map[string]*node.Node{}
 	}
-	s.states[next.UUID] = next.ProvisionState
+	s.nodes[next.UUID] = next
 	return nil
 }
 
@@ -54,6 +60,6 @@ func (f *Fleet) releaseFlow(m node.Msg, uuid string) {
 	if _, ok := m.(node.SetProvision); ok {
 		f.starting.mu.Lock()
 		defer f.starting.mu.Unlock()
-		delete(f.starting.states, uuid)
+		delete(f.starting.nodes, uuid)
 	}
 }

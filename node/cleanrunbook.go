@@ -57,11 +57,11 @@ func (s *step) planCleaning(i *Intent) {
 	case !s.autoCleans():
 		i.Steps = nil
 	case book.Name == "":
-		i.Steps = s.withAgent(s.driverCleanSteps(), stepEnd)
+		i.Steps = s.withAgent(s.allowed(s.env.Policy.cleanBan(), s.driverCleanSteps()), stepEnd)
 	default:
 		s.history(cleaning.history, fmt.Sprintf("Automated cleaning runs runbook %s.", book.Name), false)
-		if i.Steps, i.Runbook = book.Steps, true; !book.DisableRamdisk {
-			i.Steps = s.withAgent(book.Steps, stepEnd)
+		if i.Steps, i.Runbook = s.allowed(s.env.Policy.cleanBan(), book.Steps), true; !book.DisableRamdisk {
+			i.Steps = s.withAgent(i.Steps, stepEnd)
 		}
 	}
 }

@@ -28,6 +28,10 @@ type Policy struct {
 	BootRetry            time.Duration `setting:"pxe.boot_retry_timeout"`
 	MaxDeploys           int           `setting:"max_concurrent_deploy"`
 	MaxCleans            int           `setting:"max_concurrent_clean"`
+	MaxPerProject        int           `setting:"max_concurrent_per_project"`
+	NoCleanSteps         []string      `setting:"api.disallow_clean_steps"`
+	NoDeploySteps        []string      `setting:"api.disallow_deploy_steps"`
+	NoServiceSteps       []string      `setting:"api.disallow_service_steps"`
 	AutomatedClean       bool          `setting:"automated_clean"`
 	CleanPriorities      []string      `setting:"clean_step_priority_override"`
 	CleanSource          string        `setting:"automated_cleaning_step_source"`

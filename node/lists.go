@@ -44,7 +44,7 @@ func (s *step) deploySteps(wanted []StepSpec) []StepSpec {
 		}
 	}
 	plan := planWithout(steps)
-	steps = inOrder(slices.DeleteFunc(steps, func(st StepSpec) bool { return st.Priority <= 0 }))
+	steps = s.allowed(s.env.Policy.deployBan(), inOrder(slices.DeleteFunc(steps, func(st StepSpec) bool { return st.Priority <= 0 })))
 	if !inBand {
 		return s.withoutAgentSteps(steps)
 	}

@@ -47,7 +47,7 @@ func (s *step) plan(i *Intent, offered []StepSpec) error {
 			more = append(more, o)
 		}
 	}
-	i.Steps = append(slices.Clone(done), inOrder(append(more, rest...))...)
+	i.Steps = append(slices.Clone(done), inOrder(append(s.allowedOffers(i, more), rest...))...)
 	if s.n.ProvisionState == Cleaning && !slices.ContainsFunc(i.Steps, func(st StepSpec) bool { return strings.HasPrefix(st.Step, "erase_devices") }) {
 		s.history(cleaning.history, "The disks may keep their data: this cleaning has no erase_devices step. Check deploy.erase_devices_priority, "+
 			"deploy.erase_devices_metadata_priority and clean_step_priority_override.", false)

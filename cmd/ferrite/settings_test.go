@@ -55,8 +55,9 @@ func other(o config.Option) string {
 		"redfish.verify_ca": ".", "redfish.tls_minimum_version": "1.3", "redfish.tls_ciphers": "ECDHE",
 		"advertise_address": "127.0.0.1", "join": "127.0.0.2:7946", "clean_step_priority_override": "deploy.erase_devices:0",
 		"automated_cleaning_runbook_by_resource_class": "gpu:CUSTOM_A",
-		"repeatable_agent_steps":                       "deploy.burnin_cpu",
-		"nova.auth_url":                                "http://127.0.0.1:1", "nova.endpoint_override": "http://127.0.0.1:1/v2.1",
+		"api.disallow_clean_steps":                     "firmware.update", "api.disallow_deploy_steps": "firmware.update", "api.disallow_service_steps": "firmware.update",
+		"repeatable_agent_steps": "deploy.burnin_cpu",
+		"nova.auth_url":          "http://127.0.0.1:1", "nova.endpoint_override": "http://127.0.0.1:1/v2.1",
 	}
 	switch {
 	case special[o.Key] != "":
