@@ -168,20 +168,23 @@ func (d driver) BootDevice(ctx context.Context, n *node.Node) (bmc.BootDevice, e
 	if b, ok := stored(n); ok {
 		return b, nil
 	}
-	data, err := d.send(ctx, n, "chassis bootparam get 5", &engine.Call{Priv: rmcp.PrivOperator, Look: true}, rmcp.Request{NetFn: rmcp.NetChassis, Cmd: rmcp.CmdGetBootOptions, Data: []byte{0x05, 0, 0}})
+	data, err := d.readBootFlags(ctx, n, &engine.Call{Look: true})
 	if err != nil {
 		return bmc.BootDevice{}, err
 	}
 	return parseBoot(data), nil
 }
 
-// SetBootDevice sends the commands of BootPlan; the caller must first store the result of PlanBoot.
+// SetBootDevice sends the commands of BootPlan and reads the device back; the caller must first store the result of PlanBoot.
 func (d driver) SetBootDevice(ctx context.Context, n *node.Node, device string, persistent bool, p bmc.Permit) error {
 	plan, err := BootPlan(n, device, persistent, d.e.cfg)
 	if err != nil {
 		return err
 	}
-	return d.boot(ctx, n, "chassis bootdev "+device, plan.Commands, p)
+	if err := d.boot(ctx, n, "chassis bootdev "+device, plan.Commands, p); err != nil {
+		return err
+	}
+	return d.confirmBoot(ctx, n, device)
 }
 
 // RecordBootDevice is SetBootDevice, and returns what PlanBoot would have had stored. A flow stores that before it powers the machine on.
