@@ -31,7 +31,7 @@ func TestImageProxies(t *testing.T) {
 	require.NoError(t, err)
 	require.Subset(t, args["image_info"], map[string]any{"proxies": map[string]any{"http": "http://a.example", "https": "http://b.example"}, "no_proxy": ".lab"})
 
-	for key, bad := range map[string]any{"image_http_proxy": "me:hunter2@proxy", "image_https_proxy": []any{}, "image_no_proxy": true} {
+	for key, bad := range map[string]any{"image_http_proxy": "me:hunter2@proxy:port", "image_https_proxy": []any{}, "image_no_proxy": true} {
 		n.DriverInfo = map[string]any{key: bad}
 		err := new(runner).ValidateImage(n)
 		require.ErrorContains(t, err, key)
