@@ -82,10 +82,8 @@ func (o *override) boots(target string) readBack {
 			return err
 		}
 		found := o.value(keyTarget)
-		switch active := o.active(); {
-		case active.Text(keyTarget) == target:
-			return nil
-		case target == "UefiHttp" && active.Text(keyTarget) == "Cd" && o.value(keyHTTPBoot) != "": // emulators boot the URL as a CD
+		switch {
+		case o.active().Text(keyTarget) == target:
 			return nil
 		case found == "":
 			return errNotShown
