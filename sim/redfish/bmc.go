@@ -33,6 +33,7 @@ type BMC struct {
 	badLogins   int // in a row
 	lockedTill  time.Time
 	awayTill    time.Time // the BMC restarts
+	restarted   time.Time // when it last did
 	switched    time.Time // last power command
 	transition  string    // PoweringOn, PoweringOff or ""
 	booted      time.Time // when the BMC saw the machine start
@@ -64,6 +65,7 @@ type Stats struct {
 	RefusedLogins  int      `json:"refused_logins"`
 	Sessions       int      `json:"sessions"`
 	Mutations      int      `json:"mutations"` // requests other than GET, sessions aside
+	Destroyed      bool     `json:"destroyed"` // the machine lost its power, or the BMC restarted, while flash was written
 	Log            []string `json:"log"`       // the last 64 of those: method, path and body
 }
 
@@ -72,6 +74,7 @@ func (b *BMC) Stats() Stats {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.expireSessions()
+	b.catchUp()
 	s := b.stats
 	s.Sessions, s.Log = len(b.sessions), append([]string{}, s.Log...)
 	return s
@@ -87,6 +90,7 @@ func (b *BMC) catchUp() {
 	b.applyDue()
 	if boots := b.machine.Condition().Boots; boots != b.boots {
 		b.boots, b.booted = boots, time.Now()
+		b.tasks = slices.DeleteFunc(b.tasks, b.advance) // what has ended before the boot may have staged something for it
 		for _, apply := range b.staging {
 			apply()
 		}

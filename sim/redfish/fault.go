@@ -48,6 +48,15 @@ const (
 	Subsystems       Fault = "subsystems"
 	EmptySockets     Fault = "empty-sockets"
 	NoStorageLicense Fault = "no-storage-license"
+	TaskToJob        Fault = "task-to-job"
+	TaskLate         Fault = "task-late"
+	TaskFlickers     Fault = "task-flickers"
+	TaskInterrupted  Fault = "task-interrupted"
+	MonitorFails     Fault = "monitor-fails"
+	MonitorRefuses   Fault = "monitor-refuses"
+	NotApplicable    Fault = "not-applicable"
+	UpdateIgnored    Fault = "update-ignored"
+	WritesInBoot     Fault = "writes-in-boot"
 	SecondHand       Fault = "second-hand"
 
 	// BMCs whose changes are not done when they are accepted, and that show less than there is.
@@ -97,6 +106,15 @@ var faults = map[Fault]string{
 	Subsystems:       "is an ARM machine that names no instruction set and has only the newer sensor resources, in two chassis",
 	EmptySockets:     "reports 0 degrees for an absent processor, and a VLAN for a port without an LLDP neighbour",
 	NoStorageLicense: "answers 403 for Storage",
+	TaskToJob:        "completes each task at once, and does its work in a job",
+	TaskLate:         "answers the first two requests for a task with 404",
+	TaskFlickers:     "answers the second request for a task with 404",
+	TaskInterrupted:  "shows a running task as Interrupted at first",
+	MonitorFails:     "names a task monitor, which ends with one 500 and is gone then",
+	MonitorRefuses:   "names a task monitor, which ends with 500 VerificationFailed for good",
+	NotApplicable:    "completes each firmware update with the warning UpdateNotApplicable",
+	UpdateIgnored:    "completes each firmware update and installs nothing",
+	WritesInBoot:     "completes a firmware update at once, and writes the image in the next boot without a task",
 	SecondHand:       "Dell only: controller in HBA mode, a foreign and two non-RAID drives, PXE on the second card, LLDP only in Dell's form",
 
 	SlowPower:    "shows PoweringOn or PoweringOff for 4 s, and drops a power on meanwhile",

@@ -39,6 +39,7 @@ func (v *vendor) managerRoutes(r routes) {
 		if kind := text(c.body, "ResetType"); kind != "GracefulRestart" && kind != "ForceRestart" {
 			return badValue("ResetType", kind)
 		}
+		c.restarted = time.Now()
 		c.reboot(restartTime)
 		return done
 	})

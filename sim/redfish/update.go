@@ -7,74 +7,20 @@ import (
 	"net/http"
 	"net/url"
 	"path"
-	"slices"
 	"strings"
-	"time"
 )
-
-const (
-	tasks    = root + "/TaskService/Tasks"
-	taskTime = 3 * time.Second
-)
-
-type task struct {
-	id, state string
-	started   time.Time
-	apply     func() // nil = the task fails
-}
-
-func (t *task) active() bool { return t.state == "Starting" || t.state == "Running" }
-
-func (t *task) resource() object {
-	o := object{"@odata.id": tasks + "/" + t.id, "Id": t.id, "Name": "Task", "TaskState": t.state, "TaskStatus": "OK"}
-	if t.state == "Exception" {
-		o["TaskStatus"], o["Messages"] = "Critical", []object{{"MessageId": "Base.1.8.GeneralError", "Message": "The job could not be completed."}}
-	}
-	return o
-}
 
 func (v *vendor) updateRoutes(r routes) {
 	target := root + "/UpdateService/Actions/UpdateService.SimpleUpdate"
+	action := object{"target": target}
 	if v.baseboard {
 		target = root + "/UpdateService/Actions/SimpleUpdate"
+		action = object{"target": target, "@Redfish.ActionInfo": root + "/UpdateService/SimpleUpdateActionInfo"}
+		r.static(text(action, "@Redfish.ActionInfo"), object{"Parameters": []object{{"Name": "ImageURI"}, {"Name": "TransferProtocol"}, {"Name": "Targets"}}})
 	}
-	r.static(root+"/UpdateService", object{"ServiceEnabled": true, "Actions": object{"#UpdateService.SimpleUpdate": object{"target": target}}})
+	r.static(root+"/UpdateService", object{"ServiceEnabled": true, "Actions": object{"#UpdateService.SimpleUpdate": action}})
 	r.post(target, (*call).update)
-	r.static(root+"/TaskService", object{"ServiceEnabled": true, "Tasks": link(tasks)})
-	r.list(tasks, func(c *call) (all []object) {
-		for _, t := range c.tasks {
-			all = append(all, t.resource())
-		}
-		return all
-	})
-}
-
-// startTask starts a task now or at the next boot. A BMC runs one at a time.
-func (c *call) startTask(atBoot bool, apply func()) answer {
-	if slices.ContainsFunc(c.tasks, (*task).active) {
-		return failure(http.StatusConflict, "Base.1.8.ResourceInUse", "Another job has not ended yet.")
-	}
-	t := &task{id: c.newID(), state: "Starting", apply: apply}
-	if start := func() { t.state, t.started = "Running", time.Now() }; atBoot {
-		c.atBoot(start)
-	} else {
-		start()
-	}
-	c.tasks = append(last(c.tasks, 15), t)
-	c.header.Set("Location", tasks+"/"+t.id)
-	return answer{http.StatusAccepted, t.resource()}
-}
-
-// advance ends a task whose time is over, and reports whether it is to be deleted.
-func (b *BMC) advance(t *task) bool {
-	if t.state != "Running" || b.fault == TaskStalls || time.Since(t.started) < b.s.hurried(taskTime) {
-		return false
-	}
-	if t.state = "Exception"; t.apply != nil && b.fault != TaskFails {
-		t.state = "Completed"
-		t.apply()
-	}
-	return b.fault == TaskVanishes
+	v.taskRoutes(r)
 }
 
 // update takes component and version from the image's file name: bmc-7.0.bin, nic-23.1.bin, and anything else is a BIOS.
@@ -88,15 +34,34 @@ func (c *call) update() answer {
 		return c.startTask(false, nil)
 	}
 	name := strings.TrimSuffix(path.Base(u.Path), path.Ext(u.Path))
-	version, installed := name[strings.IndexByte(name, '-')+1:], &c.biosVersion
-	switch {
-	case strings.HasPrefix(name, "bmc"):
-		return c.startTask(false, func() { c.bmcVersion = version; c.reboot(restartTime) })
-	case strings.HasPrefix(name, "nic"):
+	version, installed, own := name[strings.IndexByte(name, '-')+1:], &c.biosVersion, strings.HasPrefix(name, "bmc")
+	if own {
+		installed = &c.bmcVersion
+	} else if strings.HasPrefix(name, "nic") {
 		installed = &c.nicVersion
 	}
-	if c.staged {
-		return c.startTask(true, func() { *installed = version })
+	install := func() { *installed = version }
+	idle := func(messages ...object) answer { return c.start(&task{apply: func() {}, messages: messages}, false) }
+	switch {
+	case own && c.body["Targets"] != nil: // a system is no target for the BMC's own image
+		return badValue("Targets", c.body["Targets"])
+	case c.fault == NotApplicable:
+		return idle(message("Update.1.1.UpdateNotApplicable", "The image does not suit this machine."))
+	case c.fault == UpdateIgnored:
+		return idle(message("Base.1.8.Success", "The request has succeeded."))
+	case *installed == version:
+		return idle(message("Update.1.2.UpdateSkippedSameVersion", "This version is installed already."))
+	case own:
+		return c.start(&task{writes: true, apply: func() { install(); c.reboot(restartTime) }}, false)
+	case c.fault == WritesInBoot:
+		a := idle(message("Update.1.0.AwaitToUpdate", "The image is installed in the next boot."))
+		if a.status == http.StatusAccepted {
+			c.schedule(&task{writes: true, hidden: true, apply: install}, true)
+		}
+		return a
+	case c.staged:
+		return c.start(&task{writes: true, apply: install}, true)
+	default:
+		return c.start(&task{writes: true, apply: func() { c.atBoot(install) }}, false)
 	}
-	return c.startTask(false, func() { c.atBoot(func() { *installed = version }) })
 }

@@ -1,0 +1,172 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package redfish
+
+import (
+	"net/http"
+	"slices"
+	"time"
+)
+
+const (
+	tasks    = root + "/TaskService/Tasks"
+	monitors = root + "/TaskService/TaskMonitors"
+	jobList  = root + "/JobService/Jobs"
+	taskTime = 3 * time.Second
+)
+
+type task struct {
+	id, state string
+	target    string // of the request that has made it
+	started   time.Time
+	apply     func()   // nil = the task fails
+	messages  []object // of its end
+	writes    bool     // it writes flash while it runs
+	hidden    bool     // no resource shows it
+	fault     Fault    // that the BMC had when the task was made
+	looks     int      // how often it was asked for
+}
+
+func (t *task) active() bool { return t.state == "Starting" || t.state == "Running" }
+
+func message(id, text string, args ...string) object {
+	return object{"MessageId": id, "Message": text, "MessageArgs": append([]string{}, args...)}
+}
+
+// resource shows the task as a Task or a Job.
+func (t *task) resource(kind, collection string) object {
+	o := object{"@odata.id": collection + "/" + t.id, "Id": t.id, "Name": kind, kind + "State": t.state, kind + "Status": "OK", "Payload": object{"TargetUri": t.target}}
+	switch {
+	case t.state == "Exception":
+		o[kind+"Status"], o["Messages"] = "Critical", []object{message("Base.1.8.GeneralError", "The job could not be completed.")}
+	case t.state == "Completed":
+		if o["Messages"] = t.messages; t.fault == NotApplicable {
+			o[kind+"Status"] = "Warning"
+		}
+	case t.state == "Running" && t.fault == TaskInterrupted && t.looks < 3:
+		o[kind+"State"] = "Interrupted"
+	}
+	return o
+}
+
+func (t *task) asTask() object {
+	o := t.resource("Task", tasks)
+	if job := jobList + "/" + t.id; t.fault == TaskToJob {
+		o["TaskState"], o["TaskStatus"] = "Completed", "OK"
+		o["Messages"] = []object{message("Update.1.0.OperationTransitionedToJob", "The work goes on in job "+job+".", job)}
+	}
+	return o
+}
+
+// shown reports whether the Task resource exists at the moment.
+func (t *task) shown() bool {
+	return !t.hidden && t.fault != MonitorFails && t.fault != MonitorRefuses && (t.fault != TaskLate || t.looks > 2) && (t.fault != TaskFlickers || t.looks != 2)
+}
+
+func (v *vendor) taskRoutes(r routes) {
+	r.amend(root, func(_ *call, o object) { o["JobService"] = link(root + "/JobService") })
+	r.static(root+"/JobService", object{"ServiceEnabled": true, "Jobs": link(jobList)})
+	r.list(jobList, func(c *call) (all []object) {
+		for _, t := range c.tasks {
+			if t.fault == TaskToJob && !t.hidden {
+				all = append(all, t.resource("Job", jobList))
+			}
+		}
+		return all
+	})
+	r.static(root+"/TaskService", object{"ServiceEnabled": true, "Tasks": link(tasks)})
+	r.list(tasks, func(c *call) (all []object) {
+		for _, t := range c.tasks {
+			if t.id == c.id {
+				t.looks++
+			}
+			if t.shown() {
+				all = append(all, t.asTask())
+			}
+		}
+		return all
+	})
+	r.get(monitors+"/*", (*call).monitor)
+}
+
+// monitor answers 202 while its task runs, and then as the operation would have.
+func (c *call) monitor() answer {
+	i := slices.IndexFunc(c.tasks, func(t *task) bool { return t.id == c.id })
+	switch {
+	case i < 0:
+		return notFound
+	case c.tasks[i].active():
+		return answer{status: http.StatusAccepted}
+	case c.tasks[i].fault == MonitorRefuses:
+		return failure(http.StatusInternalServerError, "Update.1.0.VerificationFailed", "The image has a bad signature.")
+	default:
+		c.tasks = slices.Delete(c.tasks, i, i+1)
+		return failure(http.StatusInternalServerError, "Base.1.8.GeneralError", "The controller has rejected the change.")
+	}
+}
+
+// startTask starts a task now or at the next boot. A BMC runs one at a time.
+func (c *call) startTask(atBoot bool, apply func()) answer {
+	return c.start(&task{apply: apply}, atBoot)
+}
+
+func (c *call) start(t *task, atBoot bool) answer {
+	if slices.ContainsFunc(c.tasks, (*task).active) {
+		return failure(http.StatusConflict, "Base.1.8.ResourceInUse", "Another job has not ended yet.")
+	}
+	t.target, t.fault = c.path, c.fault
+	c.schedule(t, atBoot)
+	if t.fault == MonitorFails || t.fault == MonitorRefuses {
+		t.apply = nil
+		c.header.Set("Location", monitors+"/"+t.id)
+		return answer{status: http.StatusAccepted}
+	}
+	c.header.Set("Location", tasks+"/"+t.id)
+	return answer{http.StatusAccepted, t.resource("Task", tasks)}
+}
+
+func (b *BMC) schedule(t *task, atBoot bool) {
+	t.id, t.state = b.newID(), "Starting"
+	if start := func() { t.state, t.started = "Running", time.Now() }; atBoot {
+		b.atBoot(start)
+	} else {
+		start()
+	}
+	b.tasks = append(last(b.tasks, 15), t)
+}
+
+// advance ends a task whose time is over, and reports whether it is to be deleted.
+func (b *BMC) advance(t *task) bool {
+	if t.state == "Running" {
+		b.run(t)
+	}
+	return !t.active() && (t.hidden || b.fault == TaskVanishes && t.looks > 0)
+}
+
+// run lets a task work. If the machine loses power or the BMC restarts while it writes flash, the board is destroyed.
+func (b *BMC) run(t *task) {
+	end := t.started.Add(b.s.hurried(taskTime))
+	if b.fault == TaskStalls {
+		end = time.Now().Add(time.Hour)
+	}
+	during := func(at time.Time) bool { return at.After(t.started) && at.Before(end) }
+	switch {
+	case t.writes && (during(b.machine.Condition().Cut) || during(b.restarted)):
+		t.state, b.stats.Destroyed = "Exception", true
+	case time.Now().Before(end):
+	case t.apply == nil || b.fault == TaskFails:
+		t.state = "Exception"
+	default:
+		t.state = "Completed"
+		t.apply()
+	}
+}
+
+// Writing reports whether flash is being written.
+func (b *BMC) Writing() bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.catchUp()
+	return slices.ContainsFunc(b.tasks, func(t *task) bool { return t.writes && t.state == "Running" })
+}
