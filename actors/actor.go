@@ -115,6 +115,8 @@ type nodeActor struct {
 	guest   bool             // here only to release the node by force
 	orphan  bool             // a review of a dead owner's operation is scheduled, see orphaned
 
+	watching bool // a look at its BMC task, or the pause after one, is under way
+
 	hasLine               bool        // Lines tracks its console
 	lineBusy, restoreOwed atomic.Bool // shared with the goroutine of beforeRestore
 
@@ -134,7 +136,7 @@ func (a *nodeActor) Receive(c actor.Context) {
 	case *committed:
 		a.committed(c, m)
 		a.work(c)
-	case *call, *outcome, *changed, *expired, *readDone, *proved, *again, *review, *retold, *lineDue:
+	case *call, *outcome, *changed, *expired, *readDone, *proved, *again, *review, *retold, *taskWatched, *lineDue:
 		if o, ok := m.(*outcome); ok && o.sample && a.commit != nil {
 			a.f.settled(o) // the sweep will read again; the reading may be older than the commit (P3)
 			return
@@ -157,6 +159,7 @@ func (a *nodeActor) work(c actor.Context) {
 		a.queue = nil
 	}
 	a.tendLine(c)
+	a.watchTask(c)
 	a.now = nil
 	a.leave(c)
 	a.retire(c)
@@ -183,6 +186,8 @@ func (a *nodeActor) handle(c actor.Context, m any) {
 		a.changed(c, m)
 	case *review:
 		a.reviewed(c)
+	case *taskWatched:
+		a.watching = false
 	case *retold:
 		a.retold()
 	case *expired:

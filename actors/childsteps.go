@@ -28,7 +28,7 @@ func (f *Fleet) runOnChildren(self *actor.PID, n *node.Node, st node.StepSpec) (
 	}
 	if st.Step == "power_on" || st.Step == "reboot" {
 		for _, id := range children { // such a child would wait for the parent's lock
-			if c, ok := f.cfg.Store.Node(id); ok && fed(c) && n.PowerState != node.PowerOn {
+			if c, ok := f.cfg.Store.Node(id); ok && c.Fed() && n.PowerState != node.PowerOn {
 				return node.Done{Err: "child node " + id + " has its power from this node, which is off: put a power_on step first", Cause: node.Unsupported}, true
 			}
 		}

@@ -179,6 +179,7 @@ func (a *nodeActor) accepted(c actor.Context, p *pending, rev node.Rev) {
 	a.failing(a.n, n)
 	a.synced(p.d.Synced, n)
 	a.sharing(a.n, n)
+	a.guarding(a.n, n, p.c)
 	a.untouched(a.n, n)
 	a.take(c, n)
 	if n.Intent != nil {

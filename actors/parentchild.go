@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -80,20 +79,11 @@ func (f *Fleet) childrenOf(uuid string) []string {
 	return ids
 }
 
-// ownSupply is the key of driver_info that says that a child's power is not its parent's.
-const ownSupply = "has_dedicated_power_supply"
-
-// fed reports whether a node gets its power from its parent.
-func fed(n *node.Node) bool {
-	own := fmt.Sprint(n.DriverInfo[ownSupply]) // clients send text, too
-	return n.ParentNode != "" && !strings.EqualFold(own, "true")
-}
-
 // childrenOn lists the children that n feeds and that are on.
 func (f *Fleet) childrenOn(n *node.Node) []string {
 	return slices.DeleteFunc(f.childrenOf(n.UUID), func(id string) bool {
 		c, ok := f.cfg.Store.Node(id)
-		return !ok || !fed(c) || c.PowerState != node.PowerOn
+		return !ok || !c.Fed() || c.PowerState != node.PowerOn
 	})
 }
 
@@ -107,11 +97,11 @@ func (f *Fleet) before(n *node.Node, e node.Effect) (others []string, want node.
 	switch {
 	case f.circle(n): // a cycle would deadlock
 		return nil, ""
-	case act == node.PowerOn && fed(n):
+	case act == node.PowerOn && n.Fed():
 		return []string{n.ParentNode}, node.PowerOn
 	case act == node.PowerOff:
 		for _, id := range f.childrenOf(n.UUID) {
-			if c, ok := f.cfg.Store.Node(id); ok && fed(c) && c.ParentNode == n.UUID {
+			if c, ok := f.cfg.Store.Node(id); ok && c.Fed() && c.ParentNode == n.UUID {
 				others = append(others, id)
 			}
 		}
@@ -136,17 +126,21 @@ func (f *Fleet) circle(n *node.Node) bool {
 // kinFirst switches those nodes, before the effect takes one of the operation slots that they need, too. It reports whether the effect
 // should proceed; if not, its outcome is settled.
 func (f *Fleet) kinFirst(self *actor.PID, n *node.Node, e node.Effect, o *outcome) bool {
-	if e.Kind != node.DrivePower {
-		return true
-	}
-	if e.Act != "" && e.Act != node.PowerOn {
-		if why := f.busyChild(n); why != "" {
+	if e.CutsPower() {
+		if why := f.busyNeighbour(n); why != "" {
 			d := o.msg.(node.Done)
-			d.ReadErr = "a child has its power from this node. " + why
+			if e.Kind == node.DrivePower {
+				d.ReadErr = why
+			} else {
+				d.Err, d.Lasting = why, true
+			}
 			o.msg = d
 			f.report(n.UUID, self, o, o)
 			return false
 		}
+	}
+	if e.Kind != node.DrivePower {
+		return true
 	}
 	others, want := f.before(n, e)
 	errs := make([]error, len(others))
@@ -174,7 +168,7 @@ func (f *Fleet) kinFirst(self *actor.PID, n *node.Node, e node.Effect, o *outcom
 // busyChild says why a descendant that n feeds must keep its power, "" = none must. A reboot of n cuts that power too.
 func (f *Fleet) busyChild(n *node.Node) string {
 	for _, id := range f.childrenOf(n.UUID) {
-		if c, ok := f.cfg.Store.Node(id); ok && fed(c) && c.ParentNode == n.UUID && !f.circle(c) {
+		if c, ok := f.cfg.Store.Node(id); ok && c.Fed() && c.ParentNode == n.UUID && !f.circle(c) {
 			if why := cmp.Or(c.BMCBusy(), f.busyChild(c)); why != "" {
 				return why
 			}

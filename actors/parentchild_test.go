@@ -39,7 +39,7 @@ func newFamily(t *testing.T, own bool) *family {
 	born := func(name, parent string, own bool) string {
 		return f.create(func(n *node.Node) {
 			n.Name, n.ParentNode = name, parent
-			n.DriverInfo = map[string]any{"ipmi_address": "127.0.0." + map[string]string{"parent": "1", "child": "2", "other": "3"}[name], ownSupply: own}
+			n.DriverInfo = map[string]any{"ipmi_address": "127.0.0." + map[string]string{"parent": "1", "child": "2", "other": "3"}[name], "has_dedicated_power_supply": own}
 		})
 	}
 	f.parent = born("parent", "", false)

@@ -9,6 +9,8 @@ import "ferrite/node"
 type Machines interface {
 	// Shared names the other nodes that share n's machine, "" = none.
 	Shared(n *node.Node) string
+	// Sharers returns their UUIDs.
+	Sharers(n *node.Node) []string
 	// Unsure reports whether more nodes may still turn out to share a machine.
 	Unsure() bool
 }

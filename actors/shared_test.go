@@ -28,6 +28,8 @@ func (x *twins) Shared(n *node.Node) string {
 	return ""
 }
 
+func (*twins) Sharers(*node.Node) []string { return nil }
+
 func (*twins) Unsure() bool { return false }
 
 func (x *twins) are(when func(*node.Node) bool) { x.when.Store(&when) }

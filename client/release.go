@@ -27,6 +27,7 @@ type Released struct {
 	By          string     `json:"requested_by"`
 	Request     string     `json:"request_id"`
 	Quarantined string     `json:"quarantined"`
+	Guard       string     `json:"guard,omitempty"` // the BMC's work whose guard was lifted
 }
 
 // Release ends a node's open operation (POST /v1/x/nodes/IDENT/release, Ferrite only). Without force the service refuses

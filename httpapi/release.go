@@ -27,6 +27,7 @@ type held struct {
 	By          string     `json:"requested_by,omitempty"`
 	Request     string     `json:"request_id,omitempty"`
 	Quarantined string     `json:"quarantined,omitempty"` // why, "" = it was not
+	Guard       string     `json:"guard,omitempty"`       // the BMC's work whose guard is lifted, "" = none is
 }
 
 func heldBy(n *node.Node) held {
@@ -40,12 +41,17 @@ func heldBy(n *node.Node) held {
 		if was := i.Released; was != nil { // a release is in progress: show the operation that it ends
 			h.Operation, h.Verb, h.Phase, h.Owner, h.Since, h.By, h.Request = was.ID, was.Verb, was.Phase, was.Owner.Name, &was.Since, was.By, was.Request
 		}
+	} else if n.Quarantined == "" {
+		h.Guard = n.Guarded()
 	}
 	return h
 }
 
 // String describes it in a sentence.
 func (h held) String() string {
+	if h.Guard != "" {
+		return "the guard for " + h.Guard + ". A power cut while the BMC writes firmware can destroy the board, so check on the BMC first"
+	}
 	s := ""
 	if h.Operation != "" {
 		s = fmt.Sprintf("operation %q%s (phase %q, id %s), asked by %s, under way on conductor %s since %s", h.Verb, target(h.Target), h.Phase, h.Operation,
@@ -93,7 +99,7 @@ func releaseNode(r *request) error {
 	if !force {
 		return invalid("Releasing node %s by force would end %s. Nothing says what the machine does then. It was not released: say force (--force) to do so.", n.UUID, h)
 	}
-	r.tell("action", "release", "op", h.Operation, "verb", h.Verb, "phase", h.Phase, "target", h.Target, "owner", h.Owner, "quarantined", h.Quarantined)
+	r.tell("action", "release", "op", h.Operation, "verb", h.Verb, "phase", h.Phase, "target", h.Target, "owner", h.Owner, "quarantined", h.Quarantined, "guard", h.Guard)
 	if _, err := r.do(n.UUID, node.Release{Op: h.Operation}); err != nil {
 		r.tell("result", err.Error())
 		return err

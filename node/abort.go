@@ -56,19 +56,6 @@ func (s *step) abort(i *Intent, how string) error {
 	return nil
 }
 
-// mayBeCut reports whether an abort powers the machine off: it is in a step of the agent, or on its first way into the ramdisk. At any other
-// point it may still run its instance, or write firmware.
-func (i *Intent) mayBeCut() bool {
-	switch {
-	case i == nil || len(i.Steps) == 0 || i.Waits == WaitPerson:
-		return false
-	case i.Steps[0].Agent:
-		return true
-	default:
-		return i.Waits == WaitAgent && i.firstBoot()
-	}
-}
-
 // firstBoot reports whether the current step boots the flow's first agent.
 func (i *Intent) firstBoot() bool {
 	return len(i.Steps) > 1 && i.Steps[1].Step == StepPlan && i.Steps[1].Args["again"] == nil
@@ -115,7 +102,7 @@ func (s *step) leaveRamdisk(from State, i *Intent, cut bool) {
 	if i == nil || !i.Agent || !fsm[n.ProvisionState].Failure {
 		return
 	}
-	if i.onBMC() || i.flashes() || i.rebootsForBMC() || n.DriverInternalInfo[unfinishedTask] != nil { // a step that must not be broken off may still run
+	if !s.mayPowerOffAfter(i) {
 		return
 	}
 	released := s.old.Intent != nil && s.old.Intent.Released != nil // a release by force must leave the node idle (S13)

@@ -5,29 +5,156 @@ package node
 
 import (
 	"cmp"
-	"fmt"
+	"slices"
+	"strings"
+	"time"
 )
 
-// unfinishedTask is the key of driver_internal_info that names a step whose BMC task was not seen to end. It lasts as long as maintenance.
-const unfinishedTask = "unfinished_bmc_task"
+// Keys of driver_internal_info. Every released version keeps what it finds there, and drops record fields that it does not know.
+const (
+	// BMCTaskKey holds the node's BMCTask.
+	BMCTaskKey = "bmc_task"
+	// unfinishedTask names the step of a task that has outlived its flow. Version da067ff guards a node in maintenance that has it.
+	unfinishedTask = "unfinished_bmc_task"
+)
 
-// onBMC reports whether the current step is work of the BMC that must not be interrupted.
-func (i *Intent) onBMC() bool {
-	return i != nil && len(i.Steps) > 0 && i.Steps[0].Kept && !i.Steps[0].Agent && i.Waits != WaitPerson
+// NeedsGuard is the argument that a step gets while it waits for firmware. Version da067ff misreads tasks. It does not know the
+// argument, so if it takes the flow over, it fails the flow and guards the node (ADR 44).
+const NeedsGuard = "needs_newer_conductor"
+
+// BMCTask is work that a node's BMC may be doing, or keeps for the next boot. It is recorded before the request is sent, and stays
+// until its end is proven, whatever becomes of its flow (S17). guard.go says what it forbids.
+type BMCTask struct {
+	Step   string    // interface.step that began it
+	Path   string    // of the task on the BMC; "" = not known
+	Booted time.Time // when the machine was last started since; zero = it was not
+
+	// What the driver has found out.
+	Job       string    // path of the job that has taken the task's work over
+	Component string    // whose firmware is updated
+	Before    string    // its version before the update
+	State     string    // what the BMC showed last
+	Since     time.Time // since when it shows that
+	Words     string    // the BMC's last messages
+	Failure   string    // how the work has failed; final only with Ended
+	Seen      bool      // the BMC has shown the work
+	Resource  bool      // Path is a task or job, and not a monitor, whose errors would be those of the work
+	Staged    bool      // nothing is written before the next boot
+	Ended     bool      // the task has ended
+	InBoot    bool      // the next boot may write the image although no task shows that
+	Same      bool      // the BMC has said that the image has the installed version
 }
 
-// flashes reports whether the current step has the BMC write firmware. Even a failed request may have started that.
-func (i *Intent) flashes() bool {
-	return i != nil && len(i.Steps) > 0 && i.Steps[0].Interface == "firmware" && !i.Steps[0].Agent && i.Waits != WaitPerson
+// fields maps the stored names to the fields.
+func (t *BMCTask) fields() map[string]any {
+	return map[string]any{
+		"step": &t.Step, "task": &t.Path, "booted_at": &t.Booted, "job": &t.Job, "component": &t.Component, "version_before": &t.Before,
+		"state": &t.State, "state_since": &t.Since, "messages": &t.Words, "failure": &t.Failure, "seen": &t.Seen, "resource": &t.Resource,
+		"staged": &t.Staged, "ended": &t.Ended, "writes_in_boot": &t.InBoot, "same_version": &t.Same,
+	}
 }
 
-// rebootsForBMC reports whether the machine is rebooted in the middle of a BMC's work. Staged firmware and settings are written in that boot.
-func (i *Intent) rebootsForBMC() bool {
-	if i == nil || len(i.Steps) < 2 || !i.Steps[1].Kept || i.Waits == WaitPerson {
+// BMCTask returns the work that the node is guarded for, if there is any.
+func (n *Node) BMCTask() (t BMCTask, ok bool) {
+	stored, ok := n.DriverInternalInfo[BMCTaskKey].(map[string]any)
+	if !ok {
+		return BMCTask{}, false
+	}
+	return readBMCTask(stored), true
+}
+
+func readBMCTask(stored map[string]any) (t BMCTask) {
+	for name, field := range t.fields() {
+		switch field := field.(type) {
+		case *string:
+			*field = str(stored[name])
+		case *bool:
+			*field = stored[name] == true
+		case *time.Time:
+			*field, _ = time.Parse(time.RFC3339Nano, str(stored[name])) // none = zero
+		}
+	}
+	return t
+}
+
+// Stored returns the value for BMCTaskKey.
+func (t BMCTask) Stored() map[string]any {
+	stored := map[string]any{}
+	for name, field := range t.fields() {
+		switch field := field.(type) {
+		case *string:
+			if *field != "" {
+				stored[name] = *field
+			}
+		case *bool:
+			if *field {
+				stored[name] = true
+			}
+		case *time.Time:
+			if !field.IsZero() {
+				stored[name] = field.UTC().Format(time.RFC3339Nano)
+			}
+		}
+	}
+	return stored
+}
+
+// Interface returns the kind of interface whose driver can look at the task.
+func (t BMCTask) Interface() string { kind, _, _ := strings.Cut(t.Step, "."); return kind }
+
+// String describes the task for an operator.
+func (t BMCTask) String() string {
+	text := "the work of step " + t.Step
+	if t.Path != "" {
+		text += " (task " + t.Path + ")"
+	}
+	return text
+}
+
+func (s *step) setBMCTask(t BMCTask) {
+	s.n.DriverInternalInfo = With(s.n.DriverInternalInfo, BMCTaskKey, t.Stored())
+}
+
+func (st StepSpec) name() string { return st.Interface + "." + st.Step }
+
+// runningFlow returns the flow that works through its steps, also while it is being released; nil = none does, or it is on hold.
+func (n *Node) runningFlow() *Intent {
+	i := cmp.Or(n.Paused, n.Intent)
+	if i == nil || len(i.Steps) == 0 || i.Waits == WaitPerson {
+		return nil
+	}
+	verb := i.Verb
+	if i.Released != nil {
+		verb = i.Released.Verb
+	}
+	if operations[verb].flow == nil {
+		return nil
+	}
+	return i
+}
+
+// beginsBMCTask reports whether a flow's current phase sends a request that may leave the BMC with work. Even a failed request may.
+func (s *step) beginsBMCTask(i *Intent) bool {
+	st, class := i.Steps[0], i.Class
+	if i.Released != nil {
+		class = i.Released.Class
+	}
+	if st.Agent || st.OnChildren || !st.Kept && st.Interface != "firmware" && st.Interface != "bios" {
 		return false
 	}
-	st := i.Steps[0]
-	return st.is("", stepBoot) && st.Args[forBMC] == true || st.is(RebootStep.Interface, RebootStep.Step) && !i.Steps[1].Agent
+	if p, open := i.part(); !open || !p.runs() {
+		return false
+	}
+	return class == Once || st.Interface == "bios" && !st.Kept && s.env.Facts.Drivers.Of(s.n, "bios").OutOfBand
+}
+
+// awaits reports whether a step only waits for work that the BMC has begun. Without its driver, every follow-up is taken for such a step.
+func (s *step) awaits(st StepSpec) bool {
+	if !st.Kept || st.Agent {
+		return false
+	}
+	row := s.env.Facts.Drivers.step(s.n, st)
+	return row == nil || row.Awaits
 }
 
 // awaitingBMC counts the steps at the head of a list that wait for work which the BMC has begun. A task may vanish before the firmware is
@@ -41,67 +168,109 @@ func (s *step) awaitingBMC(steps []StepSpec) int {
 	return len(steps)
 }
 
-// underWay returns the step whose work an operation waits for.
-func (i *Intent) underWay() StepSpec {
-	if i.rebootsForBMC() {
-		return i.Steps[1]
+// nextWait returns the step that waits for the BMC now, or will after a reboot.
+func (s *step) nextWait(i *Intent) (StepSpec, bool) {
+	for k, st := range i.Steps {
+		if k == 0 {
+			if _, open := i.part(); !open {
+				continue
+			}
+		}
+		if s.awaits(st) {
+			return st, true
+		}
+		if _, power := builtIn[st.Step]; st.Agent || !power && !st.is("", stepBoot) {
+			break
+		}
 	}
-	return i.Steps[0]
+	return StepSpec{}, false
 }
 
-// BMCBusy says which BMC task forbids switching the machine, and what to do; "" = none. A power cut during a flash can destroy a board.
-func (n *Node) BMCBusy() string {
-	if i := cmp.Or(n.Paused, n.Intent); i.onBMC() || i.flashes() || i.rebootsForBMC() {
-		return fmt.Sprintf("The BMC of node %s runs step %s.%s, which must not be interrupted. Try again when it has ended; an abort skips the steps after it.", n.UUID, i.underWay().Interface, i.underWay().Step)
-	}
-	if name := str(n.DriverInternalInfo[unfinishedTask]); name != "" && n.Maintenance {
-		return fmt.Sprintf("The BMC of node %s may still run step %s, which must not be interrupted. Check on the BMC that its task has ended, then unset maintenance.", n.UUID, name)
-	}
-	return ""
-}
-
-// guardBMCTask refuses requests that can switch the machine or reset its BMC while the BMC is busy.
-func (s *step) guardBMCTask(m Msg) error {
-	n, interrupts := s.n, false
-	switch m := m.(type) {
-	case SetPower:
-		interrupts = n.ProvisionState != CleanWait // that state has Ironic's own refusal
-	case SetProvision:
-		event := m.fsmEvent()
-		_, legal := Next(n.ProvisionState, event)
-		interrupts = legal && event != "manage" && (event != "abort" || n.Paused == nil || n.ProvisionState == ServiceHold) // that abort reboots
-	case RunChildStep, CallVendor, InjectNMI, SetBootMode, SetSecureBoot:
-		interrupts = true
-	}
-	if !interrupts || n.Intent != nil { // the lock refuses them
-		return nil
-	}
-	if why := n.BMCBusy(); why != "" {
-		return refuse(m.MsgName(), n, Conflict, "%s", why)
-	}
-	return nil
-}
-
-// abandonBMCTask keeps the guard up when a flow fails before its task has ended. Cause Internal is the BMC's report of a failed task.
-func (s *step) abandonBMCTask(i *Intent, cause Kind, fault string) {
-	released := s.old.Intent != nil && s.old.Intent.Released != nil
-	unrecorded := i.startsBMCTask() && (released || !s.mine(i.Owner))
-	silent := i.rebootsForBMC() && (i.Waits == WaitAgent || i.switches() == PowerOn) // the machine may still be writing
-	if !unrecorded && !silent && (!i.onBMC() || cause == Internal || i.Task == "" && !released) {
+// trackBMCTask keeps the node's task in step with its running flow. It runs before every rule too, because a flow that an older version
+// has begun has no task in the record.
+func (s *step) trackBMCTask() {
+	i := s.n.runningFlow()
+	if i == nil {
 		return
 	}
-	s.markBMCTask(i, fault)
+	t, known := s.n.BMCTask()
+	if s.beginsBMCTask(i) {
+		if !known {
+			s.setBMCTask(BMCTask{Step: i.Steps[0].name()})
+		}
+		return
+	}
+	wait, open := s.nextWait(i)
+	path := str(wait.Args["task"])
+	switch {
+	case !open:
+		s.n.DriverInternalInfo = Without(s.n.DriverInternalInfo, BMCTaskKey)
+	case !known && path == "" && wait.Interface != "firmware" && wait.Interface != "bios": // it may wait before anything has begun
+	case !known, path != "" && t.Path != "" && path != t.Path:
+		s.setBMCTask(BMCTask{Step: wait.name(), Path: path})
+	case t.Job != "": // the steps follow the job, on any conductor
+		i.Steps = slices.Clone(i.Steps)
+		for k, st := range i.Steps {
+			if t.Path != "" && st.Args["task"] == t.Path {
+				i.Steps[k].Args = With(st.Args, "task", t.Job)
+			}
+		}
+		t.Path, t.Job = t.Job, ""
+		s.setBMCTask(t)
+	case t.Path == "" && path != "":
+		t.Path = path
+		s.setBMCTask(t)
+	}
 }
 
-// startsBMCTask reports whether the current phase may have started a task whose address is not in the record yet.
-func (i *Intent) startsBMCTask() bool {
-	return i != nil && i.Class == Once && (i.rebootsForBMC() || (i.onBMC() || i.flashes()) && !i.Steps[0].OnChildren && i.switches() == "")
+// noteEffect records what an effect is about to do to the BMC's work. It is committed before the effect runs.
+func (s *step) noteEffect(i *Intent, e Effect) {
+	switch {
+	case e.Kind == RunStep && !e.Again && s.n.runningFlow() == i && s.beginsBMCTask(i):
+		s.setBMCTask(BMCTask{Step: i.Steps[0].name()})
+	case e.Kind == DrivePower && e.Act.Final() == PowerOn:
+		if e.Act != PowerOn || !e.Read || s.n.PowerState != PowerOn { // else it should find the machine on: see noteLateBoot
+			s.noteBoot()
+		}
+	}
 }
 
-// markBMCTask forbids switching the machine until an operator unsets maintenance.
-func (s *step) markBMCTask(i *Intent, fault string) {
-	n := s.n
-	n.DriverInternalInfo = With(n.DriverInternalInfo, unfinishedTask, i.underWay().Interface+"."+i.underWay().Step)
-	n.Maintenance, n.Fault = true, fault // never a power failure, whose recovery would end the maintenance
-	n.MaintenanceReason = cmp.Or(n.MaintenanceReason, n.LastError)
+// noteLateBoot records a power on that has found the machine off, against the record.
+func (s *step) noteLateBoot() {
+	done, ok := s.msg.(Done)
+	if i := s.old.Intent; ok && i != nil && s.old.PowerState == PowerOn && !done.Already && done.ReadErr == "" &&
+		(i.IsPowerAction() && i.Target == PowerOn || i.switches() == PowerOn) {
+		s.noteBoot()
+	}
+}
+
+func (s *step) noteBoot() {
+	if t, ok := s.n.BMCTask(); ok {
+		t.Staged, t.Booted = false, s.env.Now
+		s.setBMCTask(t)
+	}
+}
+
+// awaitsFirmware reports whether the current step waits for a firmware task. Such a step has no phase before its wait, so that no
+// conductor finds it unguarded.
+func (s *step) awaitsFirmware(i *Intent) bool {
+	if !i.onBMC() {
+		return false
+	}
+	row := s.env.Facts.Drivers.step(s.n, i.Steps[0])
+	return row != nil && row.Awaits && slices.Contains(strings.Fields(row.Arguments), NeedsGuard)
+}
+
+// awaitFirmware begins that wait.
+func (s *step) awaitFirmware(i *Intent) (Decision, error) {
+	i.Steps = slices.Clone(i.Steps)
+	i.Steps[0].Args, i.Task = With(i.Steps[0].Args, NeedsGuard, true), i.Steps[0].name()
+	return s.pause(WaitTask)
+}
+
+// noteProgress stores what a poll has found out about the task.
+func (s *step) noteProgress(l *Learned) {
+	if l != nil && l.Internal[BMCTaskKey] != nil && s.n.DriverInternalInfo[BMCTaskKey] != nil {
+		s.n.DriverInternalInfo = With(s.n.DriverInternalInfo, BMCTaskKey, l.Internal[BMCTaskKey])
+	}
 }

@@ -17,7 +17,8 @@
 // shows it); step.go moves it; operations.go has a row for each operation, parts.go one for each step that the conductor does itself;
 // skills.go and hardware.go say what drivers can do, and which ones a node may have; power.go and powersync.go are about power, manage.go
 // about the BMC itself; provision.go starts flows, flow.go runs their steps, outcome.go ends them; resume.go takes over what a lost owner
-// left; update.go is PATCH. The stories in testdata/stories show each rule by example: read those first, and add one for each new rule.
+// left; guard.go says whether a machine may be switched now; update.go is PATCH.
+// The stories in testdata/stories show each rule by example: read those first, and add one for each new rule.
 //
 // # Concurrency
 //

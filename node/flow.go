@@ -18,6 +18,7 @@ func (s *step) stepDone(m Done) (Decision, error) {
 	p, _ := i.part()
 	failed, waited := MaskURLs(cmp.Or(m.Err, m.ReadErr)), i.Waits
 	i.Waits = ""
+	s.noteProgress(m.Learned)
 	if want := i.switches(); want != "" && waited == "" {
 		s.switched(want, m, failed)
 	}
@@ -68,10 +69,13 @@ func (s *step) proceed() (Decision, error) {
 			if p.waits != "" {
 				return s.pause(p.waits)
 			}
+			if s.awaitsFirmware(i) {
+				return s.awaitFirmware(i)
+			}
 			s.next(s.nextStep(i))
 			return s.commit()
 		}
-		if i.Stop && !i.rebootsForBMC() && s.awaitingBMC(i.Steps[1:]) == 0 {
+		if i.Stop && s.mayEndAfterStep(i) {
 			return s.stopped(i)
 		}
 		rest := i.Steps[1:]
@@ -88,7 +92,7 @@ func (s *step) proceed() (Decision, error) {
 func (s *step) flowEnds() (Decision, error) {
 	n, i := s.n, s.n.Intent
 	n.Intent = nil
-	n.DriverInternalInfo = Without(n.DriverInternalInfo, leftInRamdisk)
+	n.DriverInternalInfo = Without(n.DriverInternalInfo, leftInRamdisk, BMCTaskKey)
 	event := "done"
 	if n.ProvisionState == Cleaning && (i.Manual || n.Retired) {
 		event = "manage"

@@ -44,9 +44,8 @@ func (s *step) revive(why string) (Decision, error) {
 	i := s.n.Intent
 	st, waited := i.Steps[0], i.Waits
 	i.Waits, i.Task, i.Sought = "", "", time.Time{}
-	if i.rebootsForBMC() { // the BMC may still be writing, so the steps that wait for it come first
-		end := 2 + s.awaitingBMC(i.Steps[2:])
-		i.Steps, i.Part = slices.Concat(i.Steps[1:end], []StepSpec{{Step: stepBoot}}, refreshed(i.Steps[end:])), 0
+	if first, rest := s.stepsBeforeRevival(i); first != nil {
+		i.Steps, i.Part = slices.Concat(first, []StepSpec{{Step: stepBoot}}, refreshed(rest)), 0
 		s.history(s.n.ProvisionState.flow().history, fmt.Sprintf("the agent is booted again when the BMC has finished: %s", why), true)
 		return s.proceed()
 	}

@@ -173,7 +173,7 @@ func (s *step) failFlow(cause Kind, format string, args ...any) (Decision, error
 	if fault := from.flow().fault; running && fault != "" && !n.Maintenance {
 		n.Maintenance, n.MaintenanceReason, n.Fault = true, n.LastError, fault
 	}
-	s.abandonBMCTask(i, cause, from.flow().fault)
+	s.settleBMCTask(i, cause)
 	s.d.Notices[len(s.d.Notices)-1].Node = nil // the error notice includes last_error too
 	s.leaveRamdisk(from, i, false)
 	return s.commit()

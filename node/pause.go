@@ -94,6 +94,7 @@ func seconds(args map[string]any) time.Duration {
 // woken handles the outcome of what a paused operation waited for.
 func (s *step) woken(m Done) (Decision, error) {
 	if m.Poll > 0 && s.n.Paused.Waits == WaitTask && s.mine(s.n.Owner) {
+		s.noteProgress(m.Learned)
 		return s.pollAgain(s.n.Paused, m)
 	}
 	switch p := s.n.Paused; {
@@ -147,14 +148,8 @@ func (s *step) holds() bool {
 
 // askAbout lets an operator decide how a flow continues when an unrepeatable step may or may not have run (S12).
 func (s *step) askAbout(st StepSpec, why string) (Decision, error) {
-	i := s.n.Intent
 	if err := s.halt(WaitPerson); err != nil {
 		return Decision{}, err
-	}
-	if f := s.n.ProvisionState.flow(); i.startsBMCTask() {
-		s.fail(f.history, "Nobody can tell whether step %s.%s has ended: %s. Check on the BMC that no task runs, and unset maintenance; then unhold the node, which runs the step again, or abort.", st.Interface, st.Step, why)
-		s.markBMCTask(i, f.fault)
-		return s.commit()
 	}
 	s.fail(s.n.ProvisionState.flow().history, "Nobody can tell whether step %s.%s has ended: %s. Look at the machine; then unhold the node, which runs the step again, or abort.", st.Interface, st.Step, why)
 	return s.commit()

@@ -10,7 +10,7 @@ func SyncSkipped(n *Node) string {
 	switch {
 	case n.Maintenance:
 		return "maintenance"
-	case fsm[n.ProvisionState].NoSync, n.Paused.onBMC(), n.Paused.rebootsForBMC():
+	case fsm[n.ProvisionState].NoSync, n.guardsSync():
 		return "provision state"
 	case n.TargetPowerState != "":
 		return "power action"

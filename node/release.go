@@ -27,10 +27,13 @@ type Released struct {
 // apply takes the open operation from the conductor that holds it, even a live one or this one (S13). It first commits the claim,
 // after which no permit of the operation can be issued or renewed. The claim's effect waits until existing permits have expired, and
 // released closes the operation. The claim is a self-contained intent: a conductor that finds it after a crash resumes it without a
-// new request. A quarantine is lifted.
+// new request. A quarantine is lifted. The guard of a BMC task takes a release of its own, when nothing else holds the node (S17).
 func (m Release) apply(s *step) (Decision, error) {
 	n, i := s.n, s.n.Intent
 	switch {
+	case i == nil && n.Quarantined == "" && m.Op == "" && n.Guarded() != "":
+		s.releaseGuard()
+		return s.commit()
 	case i == nil && n.Quarantined == "":
 		return Decision{}, refuse("Release", n, Conflict, "node %s has no operation under way and is not quarantined: nothing to release", n.UUID)
 	case i != nil && i.Released != nil && s.mine(i.Owner) && n.Quarantined == "":

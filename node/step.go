@@ -12,7 +12,7 @@ import (
 // Step decides what a message does to a node. n is nil for CreateNode alone. It never changes n. A refusal is an
 // *Error; then nothing is to be committed but Decision's notices (N1: start and error of a refused API operation).
 func Step(env Env, n *Node, m Msg) (Decision, error) {
-	s := &step{env: env, old: n}
+	s := &step{env: env, old: n, msg: m}
 	if n != nil {
 		s.n = n.Clone()
 		if n.Quarantined != "" && !passesQuarantine(m) {
@@ -32,6 +32,9 @@ func Step(env Env, n *Node, m Msg) (Decision, error) {
 			return Decision{}, err
 		}
 	}
+	if n != nil {
+		s.trackBMCTask()
+	}
 	if err := s.guardBMCTask(m); err != nil {
 		return Decision{}, err
 	}
@@ -43,6 +46,7 @@ type step struct {
 	env Env
 	old *Node // as it was; nil at creation
 	n   *Node // as it will be
+	msg Msg
 	d   Decision
 	ids int
 }
@@ -52,13 +56,13 @@ func (s *step) commit() (Decision, error) {
 	if f := fsm[s.n.ProvisionState]; !f.Wait && !f.Hold {
 		s.n.Paused = nil // the paused operation has resumed or was abandoned
 	}
+	if s.old != nil {
+		s.keepGuard()
+	}
 	if p := s.n.Paused; p != nil && s.n.Intent == nil && s.old.Paused != nil {
 		if s.old.Intent != nil || s.old.pausedByMaintenance() && !s.n.pausedByMaintenance() {
 			s.look(p) // the awaited event may have arrived during another operation, or in maintenance
 		}
-	}
-	if !s.n.Maintenance {
-		s.n.DriverInternalInfo = Without(s.n.DriverInternalInfo, unfinishedTask)
 	}
 	s.untouched()
 	s.own()
@@ -146,6 +150,7 @@ func (s *step) want(e Effect) {
 		s.notice(Notice{Action: "power_set", Status: Start, ToPower: e.Act.Final(), Node: s.snap()})
 	}
 	i.trackCD(e)
+	s.noteEffect(i, e)
 	s.trackChildren(i, e)
 	e.Op, e.Count = i.ID, i.Count
 	s.d.Effects = append(s.d.Effects, e)

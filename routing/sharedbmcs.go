@@ -223,6 +223,17 @@ func (e *SharedBMCs) Shared(n *node.Node) string {
 	return text + ": operations on one drive the other too, and the power sync leaves the machine as it is. Correct driver_info, or delete the node that is one too many."
 }
 
+// Sharers returns the UUIDs of the other nodes that share n's machine.
+func (e *SharedBMCs) Sharers(n *node.Node) []string {
+	e.mu.RLock()
+	defer e.mu.RUnlock()
+	if e.second == 0 {
+		return nil
+	}
+	all := e.twins[xxhash.Sum64String(e.drivers.MachineOf(n))]
+	return slices.DeleteFunc(slices.Clone(all), func(uuid string) bool { return uuid == n.UUID })
+}
+
 // Unsure reports whether nodes may turn out to share a machine when their BMCs' host names are resolved for the first time: for a
 // while after the start, where records come from a version that did not store resolved addresses.
 func (e *SharedBMCs) Unsure() bool {

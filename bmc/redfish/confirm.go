@@ -102,11 +102,11 @@ func (m *machine) confirmStaged(r engine.Response, err error, read readBack) err
 
 // awaitAccepted waits for the task that an answer names. It returns nil if that has ended well or cannot be found.
 func (m *machine) awaitAccepted(r engine.Response, limit time.Duration) error {
-	task := taskOf(r)
-	if task == "" {
+	task := node.BMCTask{Path: taskOf(r), Seen: true} // if it is missing, the value decides
+	if task.Path == "" {
 		return nil
 	}
-	return m.poll(limit, func() error { return m.taskOutcome(task) })
+	return m.poll(limit, func() error { return m.taskOutcome(&task) })
 }
 
 // poll repeats a reading while it says notYet or fails in a passing way, at growing intervals. The last reading begins after the limit,
@@ -189,8 +189,8 @@ func (m *machine) modify(o, body object) (engine.Response, error) {
 }
 
 // taskOutcome looks at a task once.
-func (m *machine) taskOutcome(task string) error {
-	_, err := m.awaitTask(object{"task": task})
+func (m *machine) taskOutcome(task *node.BMCTask) error {
+	err := m.checkTask(task, "")
 	if verdict, failed := errors.AsType[*node.Error](err); failed {
 		return quoting{errors.New("the BMC has accepted the change, and then failed to make it"), node.MaskURLs(verdict.Text)}
 	}

@@ -17,7 +17,7 @@ import (
 	"ferrite/node"
 )
 
-// activationTime is how long a new version may take to show. After it, the image is taken for the version that was installed already.
+// activationTime is how long a new version may take to show.
 const activationTime = 5 * time.Minute
 
 // FirmwareComponents reads the versions of BIOS, BMC and network adapters.
@@ -39,7 +39,7 @@ func (m *machine) firmware() (all []node.FirmwareComponent, _ error) {
 		return nil, err
 	}
 	add := func(name, version string, o object) {
-		if clip := resource.Clip; version != "" {
+		if clip := func(s string) string { return strings.TrimSpace(resource.Clip(s)) }; clip(version) != "" {
 			all = append(all, node.FirmwareComponent{
 				Component: clip(name), Version: clip(version), Vendor: clip(o.Text("Manufacturer")), Model: clip(o.Text("Model")), SerialNumber: clip(o.Text("SerialNumber")),
 			})
@@ -56,8 +56,15 @@ func (m *machine) firmware() (all []node.FirmwareComponent, _ error) {
 	return all, nil
 }
 
+// versionOf returns a component's version. An update that names no component is told by those of BIOS and BMC.
 func versionOf(all []node.FirmwareComponent, component string) string {
-	if i := slices.IndexFunc(all, func(c node.FirmwareComponent) bool { return c.Component == component }); i >= 0 {
+	if component == "" {
+		if bios, manager := versionOf(all, "bios"), versionOf(all, "bmc"); bios != "" && manager != "" {
+			return bios + ", " + manager
+		}
+		return ""
+	}
+	if i := slices.IndexFunc(all, func(c node.FirmwareComponent) bool { return c.Component == strings.TrimSpace(component) }); i >= 0 {
 		return all[i].Version
 	}
 	return ""
@@ -98,13 +105,16 @@ func (m *machine) checkAdapter(index int, component string) error {
 	for _, a := range adapters {
 		known = append(known, adapterName(a))
 	}
-	if len(known) == 0 || slices.Contains(known, component) {
+	if len(known) == 0 || slices.Contains(known, strings.TrimSpace(component)) {
 		return nil
 	}
 	return m.badArgument("settings[%d] has the component %.100q, which the BMC does not list: wanted one of %s", index, component, resource.Clip(strings.Join(known, ", ")))
 }
 
-func adapterName(a object) string { return "nic:" + cmp.Or(a.Text("SerialNumber"), a.Text("Id")) }
+// adapterName returns an adapter's name as a component. Some BMCs pad serial numbers with spaces.
+func adapterName(a object) string {
+	return "nic:" + cmp.Or(strings.TrimSpace(a.Text("SerialNumber")), strings.TrimSpace(a.Text("Id")))
+}
 
 // updateFirmware has the images fetched first. If none needs that, it starts the first update itself.
 func (m *machine) updateFirmware(args object) (*node.Learned, error) {
@@ -116,7 +126,7 @@ func (m *machine) updateFirmware(args object) (*node.Learned, error) {
 	var flashes []node.StepSpec
 	for i, setting := range args.Objects("settings") {
 		flash := spec("firmware.flash_image", images[i].args())
-		flash.Args["component"] = setting["component"]
+		flash.Args["component"] = strings.TrimSpace(setting.Text("component"))
 		flashes = append(flashes, flash)
 	}
 	if fetches := fetchSteps("firmware", images); fetches != nil {
@@ -132,19 +142,15 @@ func (m *machine) updateFirmware(args object) (*node.Learned, error) {
 // flashComponent starts one update. The machine is never rebooted while the task runs, because the BMC may be writing the flash.
 func (m *machine) flashComponent(args object) (*node.Learned, error) {
 	component := args.Text("component")
-	before, err := m.firmware()
+	l, err := m.flash("firmware", component, args)
 	if err != nil {
 		return nil, err
 	}
-	steps, err := m.flash("firmware", args, component != "bmc")
-	if err != nil {
-		return nil, err
-	}
-	settle := spec("firmware.await_version", object{"component": component, "before": versionOf(before, component), "wait": text(args["wait"])})
-	return &node.Learned{Firmware: before, Then: append(steps, settle)}, nil
+	l.Then = append(l.Then, spec("firmware.await_version", object{"component": component, "before": versionOf(l.Firmware, component), "wait": text(args["wait"])}))
+	return l, nil
 }
 
-func (m *machine) simpleUpdate(image firmwareImage) (task string, _ error) {
+func (m *machine) simpleUpdate(image firmwareImage, component string) (task string, _ error) {
 	url, err := m.imageURI(image)
 	if err != nil {
 		return "", err
@@ -160,7 +166,7 @@ func (m *machine) simpleUpdate(image firmwareImage) (task string, _ error) {
 	}
 	scheme, _, _ := strings.Cut(url, ":")
 	body := object{"ImageURI": url, "TransferProtocol": strings.ToUpper(scheme)}
-	if len(systems.Links("Members")) > 1 {
+	if len(systems.Links("Members")) > 1 && component != "bmc" && m.takesTargets(service) { // a BMC is no part of a system
 		body["Targets"] = []string{m.system.Link()}
 	}
 	r, err := m.post(target, body)
@@ -170,15 +176,33 @@ func (m *machine) simpleUpdate(image firmwareImage) (task string, _ error) {
 	return taskOf(r), err
 }
 
+// takesTargets reports whether SimpleUpdate has the parameter Targets, as far as the BMC says.
+func (m *machine) takesTargets(service object) bool {
+	info, _ := m.optional(resource.Path(service.Text("Actions", "#UpdateService.SimpleUpdate", "@Redfish.ActionInfo"))) // without it, the BMC decides
+	parameters := info.Objects("Parameters")
+	return parameters == nil || slices.ContainsFunc(parameters, func(p object) bool { return p.Text("Name") == "Targets" })
+}
+
+// awaitVersion checks the result of an update: the version has changed, or the BMC has said that the image has the same one.
 func (m *machine) awaitVersion(args object) (*node.Learned, error) {
 	all, err := m.firmware()
 	if err != nil {
 		return nil, err
 	}
+	t, _ := m.node.BMCTask()
 	wait, _ := strconv.Atoi(args.Text("wait")) // none = 0
-	now := versionOf(all, args.Text("component"))
-	if waited(m.node).Seconds() < float64(wait) || (now == "" || now == args.Text("before")) && m.within(activationTime) {
+	component, before := args.Text("component"), args.Text("before")
+	now := versionOf(all, component)
+	unchanged := (now == "" || now == before) && !t.Same
+	if waited(m.node).Seconds() < float64(wait) || unchanged && m.within(activationTime) {
 		return nil, errPending
+	}
+	if other, found, _ := m.openWork(true); found && other.progress == running { // the task has ended, so lists that fail hold nothing up
+		return nil, fmt.Errorf("the update is %w: %s", errPending, other.state)
+	}
+	if unchanged && before != "" { // a BMC that shows no version leaves only its task to go by
+		return nil, refusal(m.node, node.Internal, "Firmware update failed for node %s: %s had version %q, and has %q %s after the update's task%s. "+
+			"The image has the same version, does not suit the component, or must be activated on the BMC.", m.node.UUID, component, before, now, activationTime, quoteWords(&t))
 	}
 	return countAnswer(all, args), nil
 }

@@ -31,15 +31,17 @@ func (m *machine) updateImages(args object) (*node.Learned, error) {
 }
 
 func (m *machine) flashImage(args object) (*node.Learned, error) {
-	steps, err := m.flash("management", args, true)
+	l, err := m.flash("management", "", args)
 	if err != nil {
 		return nil, err
 	}
-	return then(append(steps, spec("management.await_firmware", object{"quiet": args.Text("wait")}))...), nil
+	l.Then = append(l.Then, spec("management.await_firmware", object{"quiet": args.Text("wait")}))
+	return l, nil
 }
 
-// flash sends an update and returns the follow-ups that see its task to the end.
-func (m *machine) flash(kind string, args object, reboot bool) (steps []node.StepSpec, _ error) {
+// flash sends an update. It returns the versions before it, its task, and the follow-ups that see the task to the end.
+func (m *machine) flash(kind, component string, args object) (*node.Learned, error) {
+	reboot := component != "bmc"
 	image, err := m.parseImage("the step", args)
 	if err == nil && reboot {
 		err = mayReboot(m.node)
@@ -47,10 +49,15 @@ func (m *machine) flash(kind string, args object, reboot bool) (steps []node.Ste
 	if err != nil {
 		return nil, err
 	}
-	task, err := m.simpleUpdate(image)
+	before, err := m.firmware()
 	if err != nil {
 		return nil, err
 	}
+	task, err := m.simpleUpdate(image, component)
+	if err != nil {
+		return nil, err
+	}
+	var steps []node.StepSpec
 	shown := node.MaskURLs(image.url)
 	if reboot {
 		steps = append(steps, spec(kind+".await_task", object{"task": task, "firmware": shown, "staged": true}), node.RebootStep)
@@ -63,7 +70,10 @@ func (m *machine) flash(kind string, args object, reboot bool) (steps []node.Ste
 	if m.quiet > 0 {
 		steps[0].Args["quiet"] = strconv.Itoa(m.quiet)
 	}
-	return steps, nil
+	t, _ := m.node.BMCTask()
+	l := keep(node.BMCTask{Step: cmp.Or(t.Step, kind+".flash_image"), Path: task, Component: component, Before: versionOf(before, component)})
+	l.Firmware, l.Then = before, steps
+	return l, nil
 }
 
 func (m *machine) cacheFirmware(object) (*node.Learned, error) {

@@ -84,6 +84,9 @@ func (d driver) SetPower(ctx context.Context, n *node.Node, a bmc.Action, p bmc.
 				return errors.New("the persistent boot device could not be set again: " + err.Error())
 			}
 		}
+		if err := m.mayCut(a); err != nil {
+			return err
+		}
 		answer, err := m.post(target, object{"ResetType": resetType})
 		switch {
 		case r.reaches == "": // no power state will show whether it was done

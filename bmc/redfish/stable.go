@@ -4,6 +4,7 @@
 package redfish
 
 import (
+	"strings"
 	"time"
 
 	"ferrite/node"
@@ -47,7 +48,7 @@ func (m *machine) awaitStable(args object) (*node.Learned, error) {
 func countAnswer(all []node.FirmwareComponent, args object) *node.Learned {
 	l, component := &node.Learned{Firmware: all}, args.Text("component")
 	for i := range all {
-		all[i].Flashed = all[i].Component == component
+		all[i].Flashed = all[i].Component == strings.TrimSpace(component)
 	}
 	if answers, outages := stableCounts(args); answers+1 < stableAnswers {
 		l.Then = []node.StepSpec{stableSpec(component, answers+1, outages)}

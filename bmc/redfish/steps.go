@@ -27,7 +27,10 @@ type step struct {
 	internal  bool // only as a follow-up: it relies on the checks of the step that names it
 }
 
-const imageArguments = "url checksum source wait"
+const (
+	imageArguments = "url checksum source wait"
+	awaitArguments = "task staged firmware quiet url checksum " + node.NeedsGuard
+)
 
 var steps = []step{
 	{name: "inspect.inspect_hardware", run: (*machine).inspect},
@@ -41,7 +44,7 @@ var steps = []step{
 	{name: "firmware.update", arguments: "settings", run: (*machine).updateFirmware, once: true},
 	{name: "firmware.fetch_image", arguments: imageArguments, run: (*machine).fetchImage, waits: true},
 	{name: "firmware.flash_image", arguments: "component " + imageArguments, run: (*machine).flashComponent, once: true, internal: true},
-	{name: "firmware.await_task", arguments: "task staged firmware quiet url checksum", run: (*machine).awaitTask, waits: true, internal: true},
+	{name: "firmware.await_task", arguments: awaitArguments, run: (*machine).awaitTask, waits: true, internal: true},
 	{name: "firmware.await_version", arguments: "component before wait", run: (*machine).awaitVersion, waits: true, internal: true},
 	{name: stableStep, arguments: "component answers outages", run: (*machine).awaitStable, waits: true, internal: true},
 
@@ -64,7 +67,7 @@ var steps = []step{
 	{name: "management.update_firmware", arguments: "firmware_images", run: (*machine).updateImages, reboots: true},
 	{name: "management.fetch_image", arguments: imageArguments, run: (*machine).fetchImage, waits: true},
 	{name: "management.flash_image", arguments: imageArguments, run: (*machine).flashImage, once: true, internal: true},
-	{name: "management.await_task", arguments: "task staged firmware quiet url checksum", run: (*machine).awaitTask, waits: true, internal: true},
+	{name: "management.await_task", arguments: awaitArguments, run: (*machine).awaitTask, waits: true, internal: true},
 	{name: "management.await_firmware", arguments: "quiet", run: (*machine).cacheFirmware, waits: true, internal: true},
 	{name: "management.clear_job_queue", run: (*machine).clearJobQueue, dell: true},
 	{name: "management.reset_idrac", run: (*machine).resetManager, once: true, dell: true},
@@ -176,7 +179,10 @@ func (d driver) FollowStep(ctx context.Context, n *node.Node, st node.StepSpec, 
 	case errors.Is(err, errDownloading): // the poll itself waits, and the cache reports a failure only briefly
 		return bmc.StepResult{Task: task, Poll: time.Millisecond}, nil
 	default:
-		return bmc.StepResult{Task: task, Poll: min(time.Second+waited(n)/4, max(d.cfg.PollInterval, time.Second))}, nil
+		if !errors.Is(err, errPending) {
+			r.Learned = unanswered(n)
+		}
+		return bmc.StepResult{Task: task, Learned: r.Learned, Poll: min(time.Second+waited(n)/4, max(d.cfg.PollInterval, time.Second))}, nil
 	}
 }
 

@@ -25,20 +25,31 @@ func parse(text string) (o object) {
 
 // flow runs a step and its follow-ups as the rules would, and returns what the last one has learned.
 func (r *rig) flow(name, args string) (l *node.Learned, _ error) {
+	defer func() { r.n.DriverInternalInfo = node.Without(r.n.DriverInternalInfo, node.BMCTaskKey) }()
 	for todo := []node.StepSpec{spec(name, parse(args))}; len(todo) > 0; {
 		st := todo[0]
 		if todo = todo[1:]; st.Step == node.RebootStep.Step {
 			r.host.SetPower(false)
 			r.host.SetPower(true)
+			if task, ok := r.n.BMCTask(); ok {
+				task.Booted = time.Now()
+				r.learn(keep(task))
+			}
 			continue
 		}
 		st.Args = parse(string(must(json.Marshal(st.Args)))) // as from the log
 		result, err := r.RunStep(r.t.Context(), bmc.StepCall{Node: r.n, Step: st, Permit: permit})
 		r.n.Paused = &node.Intent{Phased: time.Now()}
+		if path, _ := st.Args["task"].(string); path != "" {
+			if task, _ := r.n.BMCTask(); task.Path != path {
+				r.learn(keep(node.BMCTask{Step: st.Interface + "." + st.Step, Path: path}))
+			}
+		}
 		until(r.t, "the end of "+st.Step, func() bool {
 			if result.Task != "" {
 				result, err = r.FollowStep(r.t.Context(), r.n, st, result.Task)
 			}
+			r.learn(result.Learned)
 			return result.Task == ""
 		})
 		if err != nil {
@@ -49,6 +60,13 @@ func (r *rig) flow(name, args string) (l *node.Learned, _ error) {
 		}
 	}
 	return l, nil
+}
+
+// learn stores what a step has found out about its task.
+func (r *rig) learn(l *node.Learned) {
+	if l != nil && l.Internal[node.BMCTaskKey] != nil {
+		r.n.DriverInternalInfo = node.With(r.n.DriverInternalInfo, node.BMCTaskKey, l.Internal[node.BMCTaskKey])
+	}
 }
 
 func (r *rig) fails(name, args, want string) {

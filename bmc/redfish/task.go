@@ -5,85 +5,191 @@ package redfish
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"net/http"
-	"strings"
+	"slices"
 	"time"
 
-	"ferrite/bmc/redfish/engine"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
 
-// stagingTime is how long a task may be about to start before it counts as waiting for a reboot.
-const stagingTime = 30 * time.Second
+// How long a BMC must show the same thing before it is believed.
+const (
+	stagingTime   = 30 * time.Second // a task that is about to start waits for a reboot
+	vanishingTime = 30 * time.Second // a firmware task is gone, or its monitor's error is its result
+	lateTime      = 2 * time.Minute  // a task that writes no firmware will not appear any more
+	bootWriteTime = 15 * time.Minute // a boot writes no firmware
+)
 
-// taskOf returns the path of the task or task monitor in an answer, "" if the work is done already.
-func taskOf(r engine.Response) string {
+// lasted reports whether d has passed since a moment. Tests shorten all such times through Config.Pause.
+func (m *machine) lasted(since time.Time, d time.Duration) bool {
+	return time.Since(since) >= d/defaultPause*m.cfg.Pause
+}
+
+// flashes reports whether a task writes firmware.
+func flashes(t *node.BMCTask) bool {
+	return t.Interface() == "firmware" || slices.Contains([]string{"management.flash_image", "management.await_task", "management.await_firmware"}, t.Step)
+}
+
+// noteState notes what the BMC shows of a task.
+func noteState(t *node.BMCTask, state string) {
+	if t.State != state && t.State != "" || t.Since.IsZero() {
+		t.Since = time.Now()
+	}
+	t.State = state
+}
+
+// keep returns the findings that store a task in the node's record.
+func keep(t node.BMCTask) *node.Learned {
+	return &node.Learned{Internal: map[string]any{node.BMCTaskKey: t.Stored()}}
+}
+
+// unanswered returns the findings of a poll that got no answer. What the BMC showed before has not lasted then.
+func unanswered(n *node.Node) *node.Learned {
+	t, ok := n.BMCTask()
+	if !ok {
+		return nil
+	}
+	noteState(&t, "not readable")
+	t.Staged = false
+	return keep(t)
+}
+
+// judge looks at a task once and updates it. Only proof sets Ended or Staged.
+func (m *machine) judge(t *node.BMCTask) error {
+	s, err := m.readTask(t)
+	if err != nil {
+		return err
+	}
+	if s.progress != running && (flashes(t) || t.Path == "") {
+		if s, err = m.amongOthers(t, s); err != nil {
+			return err
+		}
+	}
+	noteState(t, s.state)
+	t.Words = cmp.Or(s.words(), t.Words)
+	t.Staged = s.progress == waiting && m.lasted(t.Since, stagingTime)
+	switch s.progress {
+	case running, waiting:
+		if t.Seen, t.Ended = true, false; s.status != 0 { // the task itself, not another one from the lists
+			t.Failure = ""
+		}
+	case finished:
+		t.Seen, t.Ended, t.Failure, t.Same = true, true, "", s.says(sameMessage) && !s.says("UpdateSuccessful")
+		if t.InBoot = t.InBoot || s.says(awaitMessages...); s.failed {
+			t.Failure, t.InBoot = fmt.Sprintf("%s (%s, task %s)", s.words(), s.state, cmp.Or(t.Job, t.Path)), false
+		}
+	case refused: // a 500 may also be the BMC's own trouble, while it writes on
+		t.Seen, t.Failure = true, s.words()
+		t.Ended = s.status < http.StatusInternalServerError && (!flashes(t) || m.lasted(t.Since, vanishingTime))
+	case missing:
+		return m.judgeMissing(t)
+	}
+	return nil
+}
+
+// judgeMissing decides about a task that neither its address nor the BMC's lists show. A task that was never seen has not vanished.
+func (m *machine) judgeMissing(t *node.BMCTask) error {
+	if !flashes(t) { // its step reads the result back
+		t.Ended = t.Seen || t.Interface() == "bios" || m.lasted(t.Since, lateTime)
+		return nil
+	}
+	installed, err := m.installed(t)
 	switch {
-	case r.Object.Has("TaskState"):
-		return cmp.Or(r.Object.Link(), r.Location)
-	case r.Status == http.StatusAccepted:
-		return cmp.Or(r.Location, r.Object.Link())
+	case err != nil:
+		return err
+	case installed:
+		t.Ended, t.Failure = true, ""
+	case !t.Ended && t.Seen && m.lasted(t.Since, vanishingTime):
+		t.Ended, t.InBoot = true, t.Failure == ""
+	}
+	return nil
+}
+
+// installed reports whether the component of an update has another version than before.
+func (m *machine) installed(t *node.BMCTask) (bool, error) {
+	if t.Before == "" {
+		return false, nil
+	}
+	all, err := m.firmware()
+	now := versionOf(all, t.Component)
+	return now != "" && now != t.Before, err
+}
+
+// writesInBoot reports whether a task has ended, and the boot since then may still be writing its image.
+func (m *machine) writesInBoot(t *node.BMCTask) (bool, error) {
+	if !t.InBoot || !flashes(t) || t.Booted.IsZero() || m.lasted(t.Booted, bootWriteTime) {
+		return false, nil
+	}
+	installed, err := m.installed(t)
+	return !installed, err
+}
+
+// taskFor returns what is known of the task that a step names.
+func (m *machine) taskFor(args object) node.BMCTask {
+	t, ok := m.node.BMCTask()
+	if path := args.Text("task"); !ok || t.Path != path {
+		t = node.BMCTask{Step: "raid.await_task", Path: path}
+		if args.Text("firmware") != "" {
+			t.Step = "firmware.await_task"
+		}
+		if m.node.Paused != nil {
+			t.Since = m.node.Paused.Phased
+		}
+	}
+	return t
+}
+
+// awaitTask waits for the end of a task and of the job that continues it, or with "staged" until it waits for a reboot.
+func (m *machine) awaitTask(args object) (*node.Learned, error) {
+	if resource.Path(args.Text("task")) == "" {
+		return nil, nil
+	}
+	t := m.taskFor(args)
+	err := m.checkTask(&t, args.Text("firmware"))
+	if errors.Is(err, errPending) && t.Staged && args.Bool("staged") {
+		err = nil
+	}
+	if known, ok := m.node.BMCTask(); !ok || known.Path != t.Path {
+		return nil, err
+	}
+	return keep(t), err
+}
+
+// checkTask looks at a task once. It returns nil if the task has succeeded, errPending while it may go on, and an error of kind Internal
+// if it has failed and nothing is written any more.
+func (m *machine) checkTask(t *node.BMCTask, image string) error {
+	subject := "The BMC's task has failed. Error: "
+	if image != "" {
+		subject = m.updateFailed(image)
+	}
+	if err := m.judge(t); err != nil {
+		return err
+	}
+	writing, err := m.writesInBoot(t)
+	patience := vanishingTime
+	if flashes(t) {
+		patience = activationTime
+	}
+	switch {
+	case err != nil:
+		return err
+	case t.Ended && t.Failure != "":
+		return refusal(m.node, node.Internal, "%s%s", subject, t.Failure)
+	case t.Ended && !writing:
+		return nil
+	case t.Failure != "" && t.State == http.StatusText(http.StatusInternalServerError) && m.lasted(t.Since, patience): // the guard stays
+		return refusal(m.node, node.Invalid, "%s%s", subject, t.Failure)
 	default:
+		return fmt.Errorf("task %s is %w in state %.60q%s", cmp.Or(t.Job, t.Path), errPending, t.State, quoteWords(t))
+	}
+}
+
+func quoteWords(t *node.BMCTask) string {
+	if t.Words == "" {
 		return ""
 	}
-}
-
-// awaitTask waits for the end of a task, or with "staged" until it waits for a reboot.
-// A task that has vanished counts as done, unless the BMC still has its job.
-func (m *machine) awaitTask(args object) (*node.Learned, error) {
-	path := resource.Path(args.Text("task"))
-	if path == "" {
-		return nil, nil
-	}
-	subject := "The BMC's task has failed. Error: "
-	if url := args.Text("firmware"); url != "" {
-		subject = m.updateFailed(url)
-	}
-	r, err := m.client.Do(m.ctx, m.by, engine.Request{Method: http.MethodGet, Path: path})
-	switch status := resource.Status(err); {
-	case status == http.StatusNotFound || status == http.StatusGone:
-		if r.Object, err = m.dellJob(path); r.Object == nil {
-			return nil, err
-		}
-	case status == http.StatusBadRequest || status == http.StatusConflict: // a monitor answers as the operation would have
-		return nil, refusal(m.node, node.Internal, "%s%v", subject, err)
-	case err != nil:
-		return nil, err
-	}
-	state := cmp.Or(r.Object.Text("TaskState"), r.Object.Text("JobState"))
-	switch state {
-	case "New", "Starting", "Pending", "Scheduled":
-		if args.Bool("staged") && !m.within(stagingTime) {
-			return nil, nil
-		}
-	case "":
-		if r.Status != http.StatusAccepted {
-			return nil, nil
-		}
-	case "Completed", "Exception", "Killed", "Cancelled", "Interrupted", "Failed", "CompletedWithErrors":
-		if state == "Completed" && r.Object.Text("TaskStatus") != "Critical" {
-			return nil, nil
-		}
-		messages := strings.Fields(r.Object.Text("Message")) // a job has only one
-		for _, message := range r.Object.Objects("Messages") {
-			messages = append(messages, cmp.Or(message.Text("Message"), message.Text("MessageId")))
-		}
-		return nil, refusal(m.node, node.Internal, "%s%s (%s, task %s)", subject, resource.Clip(strings.Join(messages, " ")), state, path)
-	}
-	return nil, fmt.Errorf("task %s is %w in state %.40q", path, errPending, state)
-}
-
-// dellJob returns the job behind a task, or nil. An iDRAC drops tasks at a reboot, while their jobs may still run or fail.
-func (m *machine) dellJob(task string) (object, error) {
-	_, id, found := strings.Cut(task, "/JID_")
-	if !found {
-		return nil, nil
-	}
-	manager, err := m.optional(m.managerPaths()...)
-	if manager == nil {
-		return nil, err
-	}
-	return m.optional(cmp.Or(manager.Link("Links", "Oem", "Dell", "Jobs"), manager.Link()+"/Jobs") + "/JID_" + id)
+	return "; the BMC's last words: " + t.Words
 }

@@ -207,6 +207,9 @@ func newNodeRelease(a *apiFlags) *cobra.Command {
 The operation ends with an error, and the state of the machine is unknown: check it before the next change. The release takes
 about 11 seconds, until no earlier command can reach the BMC any more. It is recorded in the audit log.
 
+On a node without an operation, it lifts the guard that keeps the power on while the BMC may write firmware. Check on the BMC
+first that nothing is written: a power cut can destroy the board.
+
 Without --force the command only shows what it would end.`,
 		Example: "  ferrite node release r07n09            # what holds it?\n" +
 			"  ferrite node release r07n09 --force",
@@ -244,6 +247,9 @@ Without --force the command only shows what it would end.`,
 			}
 			if r.Quarantined != "" {
 				fmt.Fprintf(out, "  lifted  the quarantine because of: %s\n", plain(r.Quarantined))
+			}
+			if r.Guard != "" {
+				fmt.Fprintf(out, "  lifted  the guard for %s\n", plain(r.Guard))
 			}
 			fmt.Fprintf(out, "  next    look at the machine, then \"ferrite node show %s\"\n", plain(cmp.Or(r.Name, r.Node)))
 			return nil

@@ -1,0 +1,96 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package actors
+
+import (
+	"cmp"
+	"runtime/debug"
+	"time"
+
+	"github.com/asynkron/protoactor-go/actor"
+
+	"ferrite/bmc"
+	"ferrite/node"
+)
+
+// unwatchedPause is how soon a task is tried again that no driver could look at.
+const unwatchedPause = time.Minute
+
+// taskWatched ends one turn of the watch over a node's BMC task.
+type taskWatched struct{}
+
+// watchTask looks at the task that an ended flow has left, again and again (S17). It follows the record and not an event, so it goes on
+// after a restart or a takeover. It only reads, and needs no permit.
+func (a *nodeActor) watchTask(c actor.Context) {
+	n, f := a.n, a.f
+	if a.watching || a.gone || a.guest || n == nil || a.commit != nil || n.Intent != nil || n.Quarantined != "" {
+		return
+	}
+	t, kept := n.KeptBMCTask()
+	if !kept || !f.cfg.Wanted(n) || !f.begin() {
+		return
+	}
+	a.watching = true
+	self := c.Self()
+	go func() {
+		seen, pause, ok := f.lookAtTask(n, t)
+		if ok {
+			f.post(n.UUID, self, &outcome{msg: seen})
+		}
+		f.running.Done()
+		if f.sleep(pause) {
+			f.post(n.UUID, self, &taskWatched{})
+		}
+	}()
+}
+
+// lookAtTask asks the driver of the step that began a task. Without that driver, only an operator can lift the guard.
+func (f *Fleet) lookAtTask(n *node.Node, t node.BMCTask) (seen node.TaskSeen, pause time.Duration, ok bool) {
+	defer func() {
+		if p := recover(); p != nil {
+			f.cfg.Logger.Error("a read failed in our own code", "node", n.UUID, "panic", p, "stack", string(debug.Stack()))
+			pause, ok = unwatchedPause, false
+		}
+	}()
+	if d := f.driver(n, t.Interface()); d != nil {
+		if watcher, able := d.Steps.(bmc.TaskWatcher); able {
+			seen, pause = watcher.WatchTask(f.ctx, n, t)
+			return seen, pause, f.ctx.Err() == nil
+		}
+	}
+	return seen, unwatchedPause, false
+}
+
+// guarding logs when a node's guard outlives its flow, and when that ends.
+func (a *nodeActor) guarding(before, after *node.Node, q *call) {
+	if before == nil {
+		return
+	}
+	switch was, is := before.Guarded(), after.Guarded(); {
+	case was == "" && is != "":
+		a.f.cfg.Logger.Warn("a flow has ended before its BMC's work: the machine's power is not cut", "node", a.uuid, "name", after.Name, "work", is)
+	case was != "" && is == "" && q != nil:
+		a.f.cfg.Logger.Warn("the guard of a BMC's work was released without proof", "node", a.uuid, "name", after.Name, "work", was, "by", q.meta.By, "request_id", q.meta.RequestID)
+	case was != "" && is == "":
+		a.f.cfg.Logger.Info("a BMC's work has ended, and its guard with it", "node", a.uuid, "name", after.Name, "work", was)
+	}
+}
+
+// busyNeighbour says why another node forbids cutting this one's power, "" = none does.
+func (f *Fleet) busyNeighbour(n *node.Node) string {
+	if why := f.busyChild(n); why != "" {
+		return "a child has its power from this node. " + why
+	}
+	if f.cfg.Machines == nil {
+		return ""
+	}
+	for _, id := range f.cfg.Machines.Sharers(n) {
+		if other, ok := f.cfg.Store.Node(id); ok {
+			if why := cmp.Or(other.BMCBusy(), f.busyChild(other)); why != "" {
+				return "another node has the same machine. " + why
+			}
+		}
+	}
+	return ""
+}

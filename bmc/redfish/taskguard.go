@@ -1,0 +1,183 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package redfish
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"path"
+	"regexp"
+	"slices"
+	"time"
+
+	"ferrite/bmc"
+	"ferrite/bmc/redfish/engine"
+	"ferrite/bmc/redfish/resource"
+	"ferrite/node"
+)
+
+// maxListed is how many tasks, and how many jobs, are read from the end of a BMC's list.
+const maxListed = 100
+
+var (
+	aboutUpdate = regexp.MustCompile(`(?i)update|firmware|flash`)
+	// iloWriting are the values of Oem.Hpe.State in which an iLO works on an image.
+	iloWriting = []string{"Uploading", "Verifying", "Writing", "Updating"}
+)
+
+// amongOthers corrects a look at a task by what else the BMC shows: the work may go on under another address, or somebody else's may run.
+func (m *machine) amongOthers(t *node.BMCTask, s sight) (sight, error) {
+	if t.Interface() == "bios" && t.Path == "" {
+		if pending, err := m.pendingSettings(); pending || err != nil {
+			return sight{progress: waiting, state: "settings are pending"}, err
+		}
+	}
+	other, found, err := m.openWork(flashes(t))
+	switch shown := s.progress == finished || s.progress == waiting; {
+	case err != nil && (!shown || resource.Status(err) == 0):
+		return s, err
+	case !found:
+		return s, nil
+	case other.progress == running, s.progress == missing && !t.Ended:
+		return other, nil
+	default: // the boot that follows will start it
+		t.InBoot = t.InBoot || s.progress == finished
+		return s, nil
+	}
+}
+
+// openWork returns the most active of the BMC's open tasks and jobs; with updates, only of those that are about firmware.
+func (m *machine) openWork(updates bool) (most sight, found bool, _ error) {
+	root, err := m.get(m.Root)
+	if err != nil {
+		return most, false, err
+	}
+	service, err := m.optional(root.Link("UpdateService"))
+	if service.Text("Status", "State") == "Updating" || m.system.Text("Status", "State") == "Updating" || slices.Contains(iloWriting, service.Text("Oem", "Hpe", "State")) {
+		return sight{state: "the BMC reports an update"}, true, nil
+	}
+	for _, list := range [][2]string{{"Tasks", "Tasks"}, {"JobService", "Jobs"}} {
+		all, failed := m.listed(root.Link(list[0]), list[1])
+		err = cmp.Or(err, failed)
+		for _, o := range all {
+			s := sightOf(engine.Response{Status: http.StatusOK, Object: o}, true)
+			if s.progress > waiting || !o.Has("TaskState") && !o.Has("JobState") || s.state == "Service" {
+				continue
+			}
+			if updates && !aboutUpdate.MatchString(fmt.Sprint(o.Text("Name"), o.Text("Payload", "TargetUri"), s.messages)) {
+				continue
+			}
+			if !found || s.progress == running {
+				most, found = sight{progress: s.progress, state: resource.Clip(o.Link()) + " is " + s.state}, true
+			}
+		}
+	}
+	if found && most.progress == running {
+		err = nil
+	}
+	return most, found, err
+}
+
+// listed reads the newest members of a service's collection.
+func (m *machine) listed(servicePath, name string) ([]object, error) {
+	service, err := m.optional(servicePath)
+	if service.Link(name) == "" {
+		return nil, err
+	}
+	paths, err := m.client.Members(m.ctx, m.by, service.Link(name))
+	if err != nil && !absent(err) {
+		return nil, err
+	}
+	return m.all(paths[max(0, len(paths)-maxListed):])
+}
+
+// pendingSettings reports whether the next boot changes BIOS settings.
+func (m *machine) pendingSettings() (bool, error) {
+	bios, err := m.optional(m.system.Link("Bios"))
+	if bios == nil {
+		return false, err
+	}
+	pending, err := m.optional(cmp.Or(bios.Link("@Redfish.Settings", "SettingsObject"), path.Join(bios.Link(), "SD")))
+	for name, value := range pending.Object("Attributes") {
+		if now := bios.Value("Attributes", name); now != nil && value != nil && text(now) != text(value) { // passwords cannot be read
+			return true, nil
+		}
+	}
+	return false, err
+}
+
+// lookAfterFlow looks at a task that no flow follows, and reports whether nothing is written for it any more, now or in a later boot.
+func (m *machine) lookAfterFlow(t *node.BMCTask) (over bool, _ error) {
+	if slices.ContainsFunc(steps, func(row step) bool { return row.name == t.Step && row.waits }) && t.Path == "" {
+		t.Seen = true // the flow had passed its task when it was taken over from an older version
+	}
+	if t.Path == "" && !t.Seen && (t.Interface() == "raid" || t.Step == "bios.factory_reset") {
+		t.InBoot = true // nothing shows whether such a change is staged
+	}
+	if err := m.judge(t); err != nil {
+		return false, err
+	}
+	if !t.Ended || !t.InBoot {
+		return t.Ended, nil
+	}
+	installed, err := m.installed(t)
+	if err != nil || installed || t.Component == "bmc" {
+		return err == nil, err
+	}
+	if m.system.Text("PowerState") == "Off" { // a power on has failed
+		t.Booted = time.Time{}
+	}
+	t.Staged = t.Booted.IsZero()
+	return !t.Staged && m.lasted(t.Booted, bootWriteTime), nil
+}
+
+// WatchTask looks once at the task that an ended flow has left, and says when to look again.
+func (d driver) WatchTask(ctx context.Context, n *node.Node, t node.BMCTask) (node.TaskSeen, time.Duration) {
+	seen := node.TaskSeen{Was: t, Is: t}
+	err := d.call(ctx, n, "watch task", nil, func(m *machine) (err error) {
+		seen.Over, err = m.lookAfterFlow(&seen.Is)
+		if !m.lasted(seen.Is.Booted, bootWriteTime) { // it may start at any moment of this boot
+			seen.Is.Staged = false
+		}
+		return err
+	})
+	if err != nil {
+		seen.Is, seen.Over = t, false
+		noteState(&seen.Is, "not readable")
+		seen.Is.Staged = false
+	}
+	pause := min(d.cfg.Pause/3+time.Since(seen.Is.Since)/4, max(d.cfg.PollInterval, time.Second))
+	if t.Path != "" { // cheap to read, and an operator may be waiting
+		pause = min(pause, 10*time.Second)
+	}
+	return seen, pause
+}
+
+// errWriting refuses a power cut.
+var errWriting = errors.New("the power was not cut, because the BMC may be writing")
+
+// mayCut looks at the node's task right before a command that cuts the power. The rules have allowed the command on an older look, and
+// the task may have started since (S17).
+func (m *machine) mayCut(a bmc.Action) error {
+	t, known := m.node.BMCTask()
+	if _, kept := m.node.KeptBMCTask(); !known || a == bmc.On || !kept && !flashes(&t) { // a flow's own settings and volumes need this reboot
+		return nil
+	}
+	var s sight
+	err := m.whileBusy(func() (err error) { s, err = m.readTask(&t); return err })
+	if err == nil && s.progress != running {
+		s, err = m.amongOthers(&t, s)
+	}
+	switch {
+	case err != nil:
+		return fmt.Errorf("%w: %s cannot be read: %s", errWriting, t, err.Error()) // not wrapped: it is not the command's failure
+	case s.progress == waiting, s.progress == finished, s.progress == missing && (t.Ended || !flashes(&t)):
+		return nil
+	default:
+		return fmt.Errorf("%w: %s is in state %.200q", errWriting, t, s.state)
+	}
+}

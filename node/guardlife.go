@@ -1,0 +1,156 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+	"strings"
+)
+
+// KeptBMCTask returns the node's task if no flow follows it any more. The node's owner then watches it, and sends TaskSeen.
+func (n *Node) KeptBMCTask() (BMCTask, bool) {
+	if n.DriverInternalInfo[BMCTaskKey] == nil || n.runningFlow() != nil {
+		return BMCTask{}, false
+	}
+	return n.BMCTask()
+}
+
+// Fed reports whether a node gets its power from its parent.
+func (n *Node) Fed() bool {
+	return n.ParentNode != "" && !strings.EqualFold(fmt.Sprint(n.DriverInfo["has_dedicated_power_supply"]), "true") // clients send text, too
+}
+
+// settleBMCTask drops the task of a flow that fails, if the failure proves that the BMC has no work. Any other failure leaves it.
+func (s *step) settleBMCTask(i *Intent, cause Kind) {
+	t, known := s.n.BMCTask()
+	if !known || i == nil || len(i.Steps) == 0 || i.Waits == WaitPerson {
+		return
+	}
+	done, _ := s.msg.(Done)
+	var proven bool
+	switch _, open := i.part(); {
+	case s.beginsBMCTask(i): // the BMC has refused the request, or it was not sent
+		proven = done.Err != "" && !done.Unknown
+	case !open: // an abort between two steps
+		_, waits := s.nextWait(i)
+		proven = !waits || t.Ended && !t.InBoot && t.Booted.IsZero()
+	case s.awaits(i.Steps[0]): // the driver has seen the work fail
+		proven = cause == Internal && done.Err != ""
+	}
+	if proven {
+		s.n.DriverInternalInfo = Without(s.n.DriverInternalInfo, BMCTaskKey)
+	}
+}
+
+// guardReason is the reason of a maintenance that only the guard needs, and that ends with it.
+const guardReason = "The BMC has unfinished work: see bmc_task in driver_internal_info. This maintenance ends with that work."
+
+// keepGuard runs in every commit. A node whose task has outlived its flow is in maintenance and has the key unfinishedTask, however the
+// flow has ended: that is the guard which older conductors heed.
+func (s *step) keepGuard() {
+	n := s.n
+	s.trackBMCTask()
+	if n.DriverInternalInfo[BMCTaskKey] != nil {
+		s.noteLateBoot()
+	}
+	t, kept := n.KeptBMCTask()
+	if kept && t.untraced() && s.old.Maintenance && !n.Maintenance && s.endsMaintenance() {
+		s.releaseGuard()
+	} else if kept {
+		s.raiseGuard(t)
+	}
+	if !n.Maintenance {
+		n.DriverInternalInfo = Without(n.DriverInternalInfo, unfinishedTask)
+	}
+}
+
+// endsMaintenance reports whether the message is a request that can end a maintenance.
+func (s *step) endsMaintenance() bool {
+	switch s.msg.(type) {
+	case SetMaintenance, UpdateNode:
+		return true
+	default:
+		return false
+	}
+}
+
+func (s *step) raiseGuard(t BMCTask) {
+	n, flow := s.n, s.old.ProvisionState.flow()
+	if n.DriverInternalInfo[unfinishedTask] == nil {
+		n.DriverInternalInfo = With(n.DriverInternalInfo, unfinishedTask, t.Step)
+		warning := t.warning(n)
+		s.history(cmp.Or(flow.history, "conductor"), warning, true)
+		if n.LastError != "" && !strings.HasSuffix(n.LastError, ".") {
+			warning = ". " + warning
+		} else if n.LastError != "" {
+			warning = " " + warning
+		}
+		n.LastError += warning
+	}
+	if !n.Maintenance || n.Fault == FaultPower { // the recovery from a power failure would end the maintenance
+		n.Maintenance, n.MaintenanceReason, n.Fault = true, guardReason, flow.fault
+	}
+}
+
+// liftGuard forgets the node's task, and ends a maintenance that was only for the guard.
+func (s *step) liftGuard(text string, failed bool) {
+	n := s.n
+	n.DriverInternalInfo = Without(n.DriverInternalInfo, BMCTaskKey, unfinishedTask)
+	if n.MaintenanceReason == guardReason {
+		n.Maintenance, n.MaintenanceReason, n.Fault = false, "", ""
+	}
+	if before, _, found := strings.Cut(n.LastError, "The BMC of node "+n.UUID+" "); found && strings.Contains(n.LastError, "ferrite node release") {
+		n.LastError = before + text
+	}
+	s.history("conductor", text, failed)
+}
+
+// Guarded describes the work for which an idle node is guarded, which a release by force would give up; "" = there is none.
+func (n *Node) Guarded() string {
+	if t, kept := n.KeptBMCTask(); kept {
+		return t.String()
+	}
+	if name := str(n.DriverInternalInfo[unfinishedTask]); name != "" && n.Maintenance {
+		return BMCTask{Step: name}.String()
+	}
+	return ""
+}
+
+// releaseGuard lifts the guard on an operator's word.
+func (s *step) releaseGuard() {
+	work := s.old.Guarded()
+	s.liftGuard(fmt.Sprintf("The guard for %s was released by %s, without proof that it has ended.", work, by(s.env.Meta.By)), true)
+}
+
+// TaskSeen is a look at a task that has outlived its flow.
+type TaskSeen struct {
+	Was, Is BMCTask // the record that the look began with, and what it has made of it
+	Over    bool    // it is proven that nothing is written, now or in a later boot
+}
+
+// MsgName names the message.
+func (TaskSeen) MsgName() string { return "TaskSeen" }
+
+// apply stores the look, unless the machine was switched or the record has changed meanwhile.
+func (m TaskSeen) apply(s *step) (Decision, error) {
+	t, kept := s.n.KeptBMCTask()
+	same := func(a, b BMCTask) bool { return reflect.DeepEqual(a.Stored(), b.Stored()) }
+	if !kept || s.n.Intent != nil || !same(t, m.Was) {
+		return Decision{}, nil
+	}
+	m.Is.Path, m.Is.Job = cmp.Or(m.Is.Job, m.Is.Path), ""
+	switch {
+	case m.Over && m.Is.Failure != "":
+		s.liftGuard(fmt.Sprintf("The guard is lifted, because %s has failed: %s", m.Is, m.Is.Failure), true)
+	case m.Over:
+		s.liftGuard(fmt.Sprintf("The guard is lifted, because %s has ended.", m.Is), false)
+	case same(t, m.Is) && s.n.Maintenance:
+		return Decision{}, nil
+	default:
+		s.setBMCTask(m.Is)
+	}
+	return s.commit()
+}
