@@ -34,7 +34,7 @@ func (m *machine) powerFirst(v raidView, again node.StepSpec) (*node.Learned, er
 		return nil, nil
 	case state == node.PowerOff:
 		return then(node.RebootStep, expect(untilControllers, nil), again), nil
-	case v.starting || v.subsystems == 0:
+	case v.starting, v.subsystems == 0, !v.hasRAID() && m.justStarted():
 		return then(expect(untilControllers, nil), again), nil
 	default:
 		return nil, nil

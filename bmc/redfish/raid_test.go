@@ -58,6 +58,25 @@ func TestStorageThatNeverShowsFailsTheStep(t *testing.T) {
 	says(t, err, "shows no storage although the machine is on")
 }
 
+func TestAControllerThatMayStillAppearIsAwaited(t *testing.T) {
+	t.Parallel()
+	recently := time.Now().UTC().Format("2006-01-02T15:04:05.000000")
+	for _, row := range []struct {
+		system, internal, first string
+	}{
+		{`{}`, `{}`, "cache_configuration"},
+		{`{}`, `{"last_power_state_change":"` + recently + `"}`, "await_task"},
+		{`{}`, `{"last_power_state_change":"` + recently + `","agent_url":"http://agent"}`, "cache_configuration"},
+		{`{"BootProgress":{"LastState":"MemoryInitializationStarted"}}`, `{}`, "await_task"},
+		{`{"Oem":{"Hpe":{"DeviceDiscoveryComplete":{"DeviceDiscovery":"Busy"}}}}`, `{}`, "await_task"},
+	} {
+		s := storageSample(t, edit("S/C", `{"StorageControllers":[]}`), edit("Systems/1", row.system))
+		s.n.DriverInternalInfo = parse(row.internal)
+		result := must(s.RunStep(t.Context(), bmc.StepCall{Node: s.n, Step: spec("raid.delete_configuration", nil), Permit: permit}))
+		equal(t, row.system+row.internal, result.Learned.Then[0].Step, row.first)
+	}
+}
+
 func TestVolumesOfTheOlderSchemaAreDeleted(t *testing.T) {
 	t.Parallel()
 	r := mirrored(t, simredfish.OldVolumes)

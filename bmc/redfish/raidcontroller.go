@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 )
 
 // controller is a storage subsystem that has a collection of volumes.
@@ -41,9 +42,15 @@ func (m *machine) discovery() string {
 	return m.system.Text("Oem", "Hpe", "DeviceDiscoveryComplete", "DeviceDiscovery")
 }
 
-// booted reports whether the BMC says that the firmware has found all devices.
+// justStarted reports whether Ferrite has switched the machine so recently that its firmware may still be looking for devices.
+func (m *machine) justStarted() bool {
+	at, err := time.Parse("2006-01-02T15:04:05", text(m.node.DriverInternalInfo["last_power_state_change"]))
+	return err == nil && time.Since(at) < storageTime && !m.booted()
+}
+
+// booted reports whether the firmware has found all devices: the BMC says so, or an agent runs.
 func (m *machine) booted() bool {
-	return m.discovery() == "vMainDeviceDiscoveryComplete" ||
+	return m.discovery() == "vMainDeviceDiscoveryComplete" || text(m.node.DriverInternalInfo["agent_url"]) != "" ||
 		slices.Contains([]string{"SystemHardwareInitializationComplete", "SetupEntered", "OSBootStarted", "OSRunning"}, m.system.Text("BootProgress", "LastState"))
 }
 
@@ -53,8 +60,8 @@ func (m *machine) viewRAID() (v raidView, _ error) {
 		return v, err
 	}
 	v.subsystems = len(found)
-	v.starting = m.system.Text("PowerState") == "PoweringOn" || slices.Contains(earlyBoot, m.system.Text("BootProgress", "LastState")) ||
-		m.discovery() != "" && !m.booted()
+	v.starting = m.system.Text("PowerState") == "PoweringOn" ||
+		!m.booted() && (m.discovery() != "" || slices.Contains(earlyBoot, m.system.Text("BootProgress", "LastState")))
 	for _, s := range found {
 		if s.Link("Volumes") == "" {
 			continue

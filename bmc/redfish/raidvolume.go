@@ -30,7 +30,7 @@ func (m *machine) controller(id string) (controller, error) {
 // changeVolume sends a change, and has it followed until its result shows. A controller works only while its machine is on.
 func (m *machine) changeVolume(r engine.Request, applyTime string, result node.StepSpec) (*node.Learned, error) {
 	answer, err := m.send(r)
-	if err = cmp.Or(err, m.rejection(answer)); err != nil {
+	if err != nil {
 		return nil, err
 	}
 	var steps []node.StepSpec
