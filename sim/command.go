@@ -57,7 +57,7 @@ func (b *BMC) message(s *session, from netip.AddrPort, m, out []byte) int {
 		return copy(out, s.lastReply)
 	}
 	var body [maxReplyData]byte
-	cc, n := b.execute(s, netfn, cmd, data, body[:])
+	cc, n := b.react(s, netfn, cmd, data, body[:])
 	if b.silent {
 		b.silent = false
 		return 0

@@ -46,14 +46,15 @@ type bmcDoc struct {
 
 // change is the body of PUT /bmcs/{i}; nil = leave.
 type change struct {
-	Power       *string `json:"power"`
-	Dead        *bool   `json:"dead"`
-	Latency     *string `json:"latency"`
-	RefusePower *bool   `json:"refuse_power"`
-	LoseReplies *bool   `json:"lose_replies"`
-	Password    *string `json:"password"`
-	Event       *string `json:"event"` // a system event for the log, see parseLogged
-	Fault       *Fault  `json:"fault"`
+	Power       *string     `json:"power"`
+	Dead        *bool       `json:"dead"`
+	Latency     *string     `json:"latency"`
+	RefusePower *bool       `json:"refuse_power"`
+	Reactions   *[]Reaction `json:"reactions"`
+	LoseReplies *bool       `json:"lose_replies"`
+	Password    *string     `json:"password"`
+	Event       *string     `json:"event"` // a system event for the log, see parseLogged
+	Fault       *Fault      `json:"fault"`
 }
 
 func onOff(on bool) string {
@@ -138,13 +139,18 @@ func (b *BMC) change(w http.ResponseWriter, r *http.Request) error {
 	dec := json.NewDecoder(http.MaxBytesReader(w, r.Body, 64<<10))
 	dec.DisallowUnknownFields()
 	if err := dec.Decode(&c); err != nil {
-		return fmt.Errorf("wanted a JSON object with power, dead, latency, refuse_power, lose_replies, password, event or fault: %w", err)
+		return fmt.Errorf("wanted a JSON object with power, dead, latency, refuse_power, lose_replies, reactions, password, event or fault: %w", err)
 	}
 	if _, err := dec.Token(); err != io.EOF {
-		return errors.New("wanted one JSON object with power, dead, latency, refuse_power, lose_replies, password, event or fault, found more behind it")
+		return errors.New("wanted one JSON object with power, dead, latency, refuse_power, lose_replies, reactions, password, event or fault, found more behind it")
 	}
 	if c.Fault != nil {
 		if err := c.Fault.valid(); err != nil {
+			return err
+		}
+	}
+	if c.Reactions != nil {
+		if err := validReactions(*c.Reactions); err != nil {
 			return err
 		}
 	}
@@ -176,6 +182,9 @@ func (b *BMC) change(w http.ResponseWriter, r *http.Request) error {
 	}
 	if c.Fault != nil {
 		_ = b.SetFault(*c.Fault) // checked above
+	}
+	if c.Reactions != nil {
+		b.SetReactions(*c.Reactions...)
 	}
 	if c.Password != nil {
 		b.SetPassword(*c.Password)

@@ -17,6 +17,7 @@ type trouble struct {
 	changed time.Time // when a command changed the machine's power
 	away    time.Time // until then nothing is answered
 	unheard bool      // the command itself gets no response either
+	script  script
 }
 
 // hurried is how long a fault lasts.

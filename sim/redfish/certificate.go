@@ -47,6 +47,9 @@ func (s *Server) CA() []byte {
 
 func (s *Server) tlsConfig(hello *tls.ClientHelloInfo) (_ *tls.Config, err error) {
 	b, ca := s.at(hello.Conn.LocalAddr()), s.authority
+	if h := b.handshake(); h != "" {
+		return h.config(b, hello)
+	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.certificate == nil || b.fault == NewCertificate {

@@ -69,6 +69,10 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 		b.restart(0)
 		b.hang(r)
 	}
+	mishap, lost := b.wire().draw(r)
+	if mishap.replaces(w) {
+		return
+	}
 	flying := b.inFlight.Add(1)
 	time.Sleep(condition.Latency)
 	c := &call{BMC: b, r: r, header: w.Header(), path: strings.TrimSuffix(r.URL.Path, "/"), id: path.Base(r.URL.Path)}
@@ -76,6 +80,9 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	b.inFlight.Add(-1)
 	if status == 0 || condition.LoseReplies && c.mutates() {
 		panic(http.ErrAbortHandler)
+	}
+	if status == http.StatusUnauthorized && lost.replaces(w) || mishap.spoils(w, r, status, body) {
+		return
 	}
 	c.header.Set("Content-Type", "application/json")
 	c.header.Set("OData-Version", "4.0")
