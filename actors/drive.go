@@ -47,9 +47,12 @@ func (f *Fleet) drivePower(self *actor.PID, n *node.Node, e node.Effect) (node.D
 	b := newBudget(d, e.Pause+min(e.Timeout, endless))
 	if e.Read {
 		state, err := f.ask(d, n, b)
-		if err != nil && e.Again { // the command may have been accepted, so act as if it was; half the time is kept for sending it
+		if err != nil && e.Again && b.left() > 0 { // the command may have been accepted, so act as if it was; half the time is kept for sending it
 			s, _ := f.watch(d, n, e.Want, 0, min(e.Timeout, b.left())/2)
 			state, err = s.state, s.err
+		}
+		if err == nil && state != e.Want && b.left() == 0 {
+			err = errOutOfTime
 		}
 		switch {
 		case f.ctx.Err() != nil:
@@ -58,7 +61,8 @@ func (f *Fleet) drivePower(self *actor.PID, n *node.Node, e node.Effect) (node.D
 			return node.Done{Already: true, State: state}, true
 		case err != nil && !e.Again:
 			return node.Done{ReadErr: err.Error()}, true
-		case err != nil && e.Act == node.SoftPowerOff: // the machine may be off, and its button would switch it on
+		case err != nil && e.Act == node.SoftPowerOff, // the machine may be off, and its button would switch it on
+			err != nil && b.left() == 0:
 			return node.Done{Err: err.Error(), Unknown: true}, true
 		}
 	}

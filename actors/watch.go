@@ -120,7 +120,7 @@ func (f *Fleet) watch(d *bmc.Driver, n *node.Node, want node.PowerState, span, m
 			return s, false
 		}
 		asked := time.Since(began)
-		if s.read(f, d, n, max(most-asked, 0)+leastRead*f.cfg.FirstRead); s.state == want {
+		if s.read(f, d, n, max(most+leastRead*f.cfg.FirstRead-asked, f.cfg.FirstRead)); s.state == want {
 			return s, true
 		}
 		if f.ctx.Err() != nil {

@@ -14,6 +14,7 @@ import (
 type Refusal struct {
 	At    time.Time // of the last one, by the wall clock of the conductor that was refused
 	Times int       // in a row
+	Until time.Time `json:",omitzero"` // when the driver resumes its readings, for people; zero = it has not said
 }
 
 // Asked reports whether a user's request opened the operation, rather than the conductor.
@@ -49,20 +50,18 @@ func (s *step) keepRefusal(r *Refusal) bool {
 		return false
 	}
 	s.n.Refused = r
-	s.saySuspended(r)
+	if r.Until.After(s.env.Now) {
+		s.saySuspended(r)
+	}
 	return true
 }
 
-const suspended = "Power readings are suspended, so power_state may be out of date: the BMC refused the login"
+const suspended = "Power readings are suspended until "
 
 // saySuspended tells the operator that the readings pause after a refusal. Another last_error stays; the next good reading clears this one.
 func (s *step) saySuspended(r *Refusal) {
-	pause := "five minutes"
-	if r.Times > 1 {
-		pause = "four hours"
-	}
-	text := suspended + " at " + r.At.UTC().Format(time.RFC3339) + ". So that the account is not locked, the next reading comes up to " + pause +
-		" later. Correct the login in driver_info or on the BMC; a changed login and a power command are tried at once."
+	text := suspended + r.Until.UTC().Format(time.RFC3339) + ", so power_state may be out of date: the BMC refused the login, and more tries " +
+		"could lock the account. Correct the login in driver_info or on the BMC; a changed login and a power command are tried at once."
 	if s.n.LastError == "" || strings.HasPrefix(s.n.LastError, suspended) {
 		s.n.LastError = text
 	}

@@ -19,7 +19,7 @@ import (
 const (
 	busyTries   = math.MaxInt
 	faultTries  = 10 // a server error may be permanent; Ironic's number
-	brokenTries = 4  // no answer, or a 401 for a login that was just accepted
+	brokenTries = 4  // no answer, an unknown outcome, or a 401 for a login that was just accepted
 	loginTries  = 2  // a failed login may hold a session slot, or count towards a lock-out
 )
 
@@ -40,11 +40,11 @@ func triesOf(r engine.Request, err error) int {
 		return 1
 	case busy(err):
 		return busyTries
-	case b.Unknown && !(broken && idempotent(r)) || !b.Later:
+	case b.Unknown && !idempotent(r) || !b.Later:
 		return 1
 	case engine.AtLogin(err):
 		return loginTries
-	case broken || status == http.StatusUnauthorized:
+	case broken || b.Unknown || status == http.StatusUnauthorized:
 		return brokenTries
 	case status >= http.StatusInternalServerError:
 		return faultTries

@@ -71,11 +71,11 @@ func (sh *shard) refuse(r *record, err error, last *node.Refusal, age time.Durat
 
 // refusedNow notes that the BMC has just refused the login.
 func (sh *shard) refusedNow(r *record, err error) {
-	times := 1
+	at, times, pause := time.Now().UTC(), 1, sh.cfg.AuthBackOff
 	if r.last != nil {
-		times += r.last.Times
+		times, pause = r.last.Times+1, max(pause, sh.cfg.AuthRest)
 	}
-	sh.refuse(r, err, &node.Refusal{At: time.Now().UTC(), Times: times}, 0)
+	sh.refuse(r, err, &node.Refusal{At: at, Times: times, Until: at.Add(pause)}, 0)
 	if r.by = nil; r.cur != nil {
 		r.by = r.cur.By
 	}

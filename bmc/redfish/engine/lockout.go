@@ -44,7 +44,7 @@ func (e *loginError) Unwrap() error { return e.error }
 
 func (c *Client) refuse(by Caller, cause error, brief bool) error {
 	r := c.countRefusal(by, cause, brief)
-	c.e.cfg.Logger.Warn("a BMC has refused the login: its readings are suspended", "bmc", c.place.String(), "refusals", r.Times, "until", c.nextTry(r))
+	c.e.cfg.Logger.Warn("a BMC has refused the login: its readings are suspended", "bmc", c.place.String(), "refusals", r.Times, "until", r.Until)
 	return c.refusalError(r, false)
 }
 
@@ -53,6 +53,7 @@ func (c *Client) countRefusal(by Caller, cause error, brief bool) *refusal {
 	if last := c.refusal.Load(); last != nil {
 		r.Times += last.Times
 	}
+	r.Until = c.nextTry(r)
 	c.refusal.Store(r)
 	return r
 }

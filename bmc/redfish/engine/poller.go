@@ -151,7 +151,7 @@ func (h *Handle) serve() {
 			return
 		}
 		state, err := h.read()
-		if err != nil {
+		if h.c.judge(err); err != nil {
 			err = h.wrap(err)
 		}
 		for _, s := range h.serving {

@@ -1,0 +1,214 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package actors
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"ferrite/bmc"
+	"ferrite/bmc/ipmi"
+	"ferrite/node"
+	"ferrite/persistence"
+)
+
+// reaction is what a BMC does with one request.
+type reaction struct {
+	Does  string
+	Takes time.Duration
+}
+
+// stubborn is a BMC that goes through its reactions for ever, behind a driver that has no limit but its context.
+type stubborn struct {
+	bmc.Boot
+	reads, commands []reaction
+	read            int
+	sent            []time.Time
+	on              bool
+}
+
+func (s *stubborn) react(ctx context.Context, r reaction, changes bool) error {
+	select {
+	case <-time.After(r.Takes):
+	case <-ctx.Done():
+		return &bmc.Error{Later: true, Unknown: changes, Err: context.Cause(ctx)}
+	}
+	switch r.Does {
+	case "refuse":
+		return &bmc.Error{Later: true, Tries: 1, Err: errors.New("0xd5")}
+	case "lose":
+		return &bmc.Error{Later: true, Unknown: changes, Tries: 1, Err: errors.New("no answer")}
+	case "busy past the permit":
+		return &bmc.Error{Tries: 1, Err: bmc.ErrPermit}
+	case "silent past the permit":
+		return &bmc.Error{Unknown: true, Tries: 1, Err: bmc.ErrPermit}
+	default:
+		return nil
+	}
+}
+
+func (s *stubborn) PowerState(ctx context.Context, _ *node.Node) (node.PowerState, error) {
+	s.read++
+	if err := s.react(ctx, s.reads[(s.read-1)%len(s.reads)], false); err != nil {
+		return node.PowerUnknown, err
+	}
+	return word(s.on), nil
+}
+
+func (s *stubborn) SetPower(ctx context.Context, _ *node.Node, a bmc.Action, _ bmc.Permit) error {
+	if ctx.Err() != nil {
+		return &bmc.Error{Later: true, Err: context.Cause(ctx)}
+	}
+	r := s.commands[len(s.sent)%len(s.commands)]
+	s.sent = append(s.sent, time.Now())
+	if r.Does == "obey" {
+		s.on = a == bmc.On || a == bmc.Reset
+	}
+	if strings.HasSuffix(r.Does, "the permit") {
+		r.Takes = permitTime
+	}
+	return s.react(ctx, r, true)
+}
+
+func (s *stubborn) SetBootDevice(ctx context.Context, n *node.Node, _ string, _ bool, p bmc.Permit) error {
+	return s.SetPower(ctx, n, bmc.NMI, p)
+}
+
+const permitTime = 10 * time.Second
+
+// oneNode is a log that holds one node, and has no leader until a given time.
+type oneNode struct {
+	persistence.Store
+	n    *node.Node
+	back time.Time
+}
+
+func (o oneNode) Node(string) (*node.Node, bool) { return o.n, true }
+
+func (o oneNode) ReadIndex(ctx context.Context) (node.Rev, error) {
+	select {
+	case <-time.After(time.Until(o.back)):
+		return 1, nil
+	case <-ctx.Done():
+		return 0, persistence.ErrNoQuorum
+	}
+}
+
+// performOn does one effect in a bubble. An effect that has not ended after a day is stopped.
+func performOn(t *testing.T, d *bmc.Driver, e node.Effect, outage time.Duration) (done node.Done, took time.Duration) {
+	synctest.Test(t, func(t *testing.T) {
+		n := &node.Node{UUID: "n", Interfaces: map[string]string{"power": "ipmitool", "management": "ipmitool"}, Intent: &node.Intent{ID: "op", Class: e.Class}}
+		d.Skills = &ipmi.Skills
+		f := &Fleet{cfg: Config{Drivers: map[string]*bmc.Driver{"ipmitool": d}, Store: oneNode{n: n, back: time.Now().Add(outage)}}.Defaults()}
+		f.cfg.Policy.Valid = 1000 * time.Hour // the BMC says when a permit has ended
+		f.live.Store(&Settings{Policy: f.cfg.Policy})
+		ctx, stop := context.WithTimeout(t.Context(), 24*time.Hour)
+		defer stop()
+		f.ctx, f.cmd = ctx, ctx
+		f.granted(n, now())
+		began := time.Now()
+		done, _ = f.perform(nil, n, e)
+		took = time.Since(began)
+	})
+	return done, took
+}
+
+func TestEveryOperationEndsWithinItsLimits(t *testing.T) { // S9
+	const s = time.Second
+	reactions := func(does ...string) *rapid.Generator[[]reaction] {
+		return rapid.SliceOfN(rapid.Custom(func(r *rapid.T) reaction {
+			return reaction{rapid.SampledFrom(does).Draw(r, "does"), rapid.SampledFrom([]time.Duration{0, 0, s, 9 * s, 55 * s, time.Hour}).Draw(r, "takes")}
+		}), 1, 5)
+	}
+	for range 10 {
+		rapid.Check(t, func(r *rapid.T) {
+			caps := rapid.SampledFrom([]bmc.Capabilities{
+				{Retry: 60 * s, Finish: 30 * s}, {Retry: 10 * s, Finish: 30 * s}, {Retry: 90 * s, Finish: 900 * s}, {Retry: s, Finish: 900 * s},
+			}).Draw(r, "limits")
+			e := rapid.SampledFrom([]node.Effect{
+				{Kind: node.DrivePower, Class: node.Repeat, Act: node.PowerOff, Want: node.PowerOff, Read: true},
+				{Kind: node.DrivePower, Class: node.Repeat, Act: node.PowerOff, Want: node.PowerOff, Read: true, Again: true},
+				{Kind: node.DrivePower, Class: node.Repeat, Act: node.PowerOff, Want: node.PowerOff, Read: true, Grace: 30 * s},
+				{Kind: node.DrivePower, Class: node.Repeat, Act: node.SoftPowerOff, Want: node.PowerOff, Read: true},
+				{Kind: node.DrivePower, Class: node.Repeat, Act: node.PowerOn, Want: node.PowerOn, Insist: true},
+				{Kind: node.DrivePower, Class: node.Once, Act: node.Rebooting},
+				{Kind: node.SendNMI, Class: node.Once},
+				{Kind: node.SetBoot, Class: node.Repeat},
+				{Kind: node.Verify},
+			}).Draw(r, "effect")
+			e.Timeout = rapid.SampledFrom([]time.Duration{4 * s, 60 * s, 600 * s}).Draw(r, "wait")
+			m := &stubborn{
+				on:       true,
+				reads:    reactions("obey", "obey", "refuse", "lose").Draw(r, "reads"),
+				commands: reactions("obey", "ignore", "refuse", "lose", "busy past the permit", "silent past the permit").Draw(r, "commands"),
+			}
+			done, took := performOn(t, &bmc.Driver{Caps: caps, Power: m, Boot: m}, e, 0)
+
+			limit, lastRead := caps.Retry+caps.Finish, leastRead*s
+			if e.Kind == node.DrivePower {
+				limit = caps.Retry + e.Timeout + lastRead
+			}
+			if e.Grace > 0 {
+				limit += e.Grace + lastRead + s
+			}
+			most := mostTries + 1 // and one for each permit that ends while the BMC is busy
+			if strings.Contains(fmt.Sprint(m.commands), "the permit") {
+				most += int(limit / permitTime)
+			} else if e.Class == node.Once {
+				most = 1
+			}
+			if took > limit+retryFirst || len(m.sent) > most {
+				r.Fatalf("%d commands in %s: wanted %d in %s at most; %+v", len(m.sent), took, most, limit, done)
+			}
+		})
+	}
+}
+
+func TestARefusedPowerCommandBacksOffAndReportsTimeAndCount(t *testing.T) {
+	m := &stubborn{on: true, reads: []reaction{{Does: "obey"}}, commands: []reaction{{Does: "refuse"}}}
+	e := node.Effect{Kind: node.DrivePower, Act: node.PowerOff, Want: node.PowerOff, Read: true, Timeout: time.Minute}
+	done, _ := performOn(t, &bmc.Driver{Caps: bmc.Capabilities{Retry: time.Minute}, Power: m}, e, 0)
+	var pauses []time.Duration
+	for i := range m.sent[1:] {
+		pauses = append(pauses, m.sent[i+1].Sub(m.sent[i]))
+	}
+	if fmt.Sprint(pauses) != "[2s 4s 8s 15s 15s 15s]" || !strings.HasSuffix(done.Err, `0xd5; the machine is still "power on"; gave up after 1m0s and 7 tries`) {
+		t.Errorf("pauses %v, error %q", pauses, done.Err)
+	}
+}
+
+func TestAnOutageOfTheLogDoesNotUseUpTheDeadline(t *testing.T) { // S9
+	m := &machine{power: node.PowerOn}
+	e := node.Effect{Kind: node.DrivePower, Act: node.PowerOff, Want: node.PowerOff, Read: true, Timeout: time.Minute}
+	done, _ := performOn(t, &bmc.Driver{Caps: bmc.Capabilities{Retry: time.Minute}, Power: m}, e, time.Hour)
+	if done.Err != "" || m.sent() != "[off]" {
+		t.Errorf("sent %s: %+v", m.sent(), done)
+	}
+}
+
+// endlessSensors is a BMC whose sensors never come to an end.
+type endlessSensors struct{}
+
+func (endlessSensors) Sensors(ctx context.Context, _ *node.Node) (node.Sensors, error) {
+	<-ctx.Done()
+	return node.Sensors{}, context.Cause(ctx)
+}
+
+func TestAReadingOfSensorsEnds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := &Fleet{cfg: Config{Drivers: map[string]*bmc.Driver{"ipmitool": {Skills: &ipmi.Skills, Sensors: endlessSensors{}}}}.Defaults(), ctx: t.Context()}
+		f.live.Store(&Settings{Policy: f.cfg.Policy})
+		_, err := f.readFromBMC(t.Context(), &node.Node{Interfaces: map[string]string{"management": "ipmitool"}}, node.GetSensors{})
+		if err == nil || !strings.Contains(err.Error(), "has not ended within 15m0s") {
+			t.Error(err)
+		}
+	})
+}

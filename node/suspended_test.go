@@ -1,0 +1,38 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/config"
+	"ferrite/node"
+)
+
+func TestANodeSaysThatItsReadingsAreSuspended(t *testing.T) {
+	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+	env := node.Env{Now: now, Self: node.Owner{Name: "c1", Incarnation: 1}, Policy: config.Defaults(node.NewPolicy())}
+	refusal := &node.Refusal{At: now, Times: 1, Until: now.Add(5 * time.Minute)}
+	const said = "suspended until 2026-01-01T00:05:00Z"
+	for _, m := range []node.Msg{node.SyncSample{Failed: true, Refused: refusal}, node.LoginRefused{Refused: refusal}} {
+		n := &node.Node{UUID: "n1", Driver: "ipmi", ProvisionState: node.Active, PowerState: node.PowerOn, Owner: env.Self}
+		d, err := node.Step(env, n, m)
+		require.NoError(t, err)
+		require.Contains(t, d.Node.LastError, said)
+
+		d, err = node.Step(env, d.Node, node.SyncSample{State: node.PowerOn})
+		require.NoError(t, err)
+		require.Empty(t, d.Node.LastError, "after a good reading")
+
+		n.LastError = "the deployment has failed"
+		d, err = node.Step(env, n, m)
+		require.NoError(t, err)
+		require.Equal(t, n.LastError, d.Node.LastError)
+		require.Len(t, d.History, 1)
+		require.Contains(t, d.History[0].Event, said)
+	}
+}
