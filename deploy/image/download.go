@@ -4,6 +4,7 @@
 package image
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,6 +25,9 @@ type transfer struct {
 	file      *os.File
 	offset    int64 // bytes in the file
 	validator string
+
+	measured time.Time // see giveWay
+	fetched  int64     // bytes since then
 }
 
 // download appends the rest of source to the file at path.
@@ -33,7 +37,7 @@ func (c *Cache) download(ctx context.Context, e *entry, source, path string) err
 		return err
 	}
 	defer f.Close()
-	t := transfer{cache: c, entry: e, source: source, file: f, offset: diskUsage(path)}
+	t := transfer{cache: c, entry: e, source: source, file: f, offset: diskUsage(path), measured: time.Now()}
 	began, furthest := time.Now(), t.offset
 	for failures := 1; ; failures++ {
 		if err = t.attempt(ctx); err == nil {
@@ -76,6 +80,7 @@ func (t *transfer) attempt(ctx context.Context) error {
 		n, readErr := contextReader{ctx, r}.Read(buf)
 		n, err := quotaWriter{t.cache, t.entry, t.file}.Write(buf[:n])
 		t.offset += int64(n)
+		t.fetched += int64(n)
 		t.cache.downloaded.Add(int64(n))
 		switch {
 		case err != nil:
@@ -83,7 +88,10 @@ func (t *transfer) attempt(ctx context.Context) error {
 		case errors.Is(readErr, io.EOF) && t.offset >= r.size:
 			return nil
 		case readErr != nil:
-			return transient{readErr}
+			return cmp.Or[error](t.giveWay(), transient{readErr})
+		}
+		if err := t.giveWay(); err != nil {
+			return err
 		}
 	}
 }
