@@ -40,6 +40,7 @@ func (x *BIOS) Learnt(uuid string, settings []node.BIOSSetting, now time.Time) *
 	}
 	for i := range y.Settings {
 		s := &y.Settings[i]
+		*s = s.WithoutSecret()
 		s.CreatedAt, s.UpdatedAt = now, time.Time{}
 		at := slices.IndexFunc(x.Settings, func(o node.BIOSSetting) bool { return o.Name == s.Name })
 		if at < 0 {

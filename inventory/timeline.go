@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"ferrite/internal/redact"
 	"ferrite/node"
 )
 
@@ -81,7 +82,7 @@ func Timeline(old, next *node.Node, meta node.Meta, m node.Msg, now time.Time) *
 }
 
 func (t *TimelineRecord) add(e TimelineEvent) {
-	if len(e.Text) > maxEventText {
+	if e.Text = redact.URLSecrets(e.Text); len(e.Text) > maxEventText {
 		e.Text = fmt.Sprintf("%.*s...", maxEventText, e.Text)
 	}
 	t.Events = append(t.Events, e)

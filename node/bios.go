@@ -3,7 +3,11 @@
 
 package node
 
-import "time"
+import (
+	"time"
+
+	"ferrite/internal/redact"
+)
 
 // BIOSSetting is a setting of a machine's BIOS. Fields that the driver does not know are zero or nil.
 type BIOSSetting struct {
@@ -15,4 +19,13 @@ type BIOSSetting struct {
 	ReadOnly, Reset      *bool    // it cannot be changed; a change needs a reboot
 	Unique               *bool    // no other machine has this value
 	CreatedAt, UpdatedAt time.Time
+}
+
+// WithoutSecret returns the setting as it is stored and shown: a password is masked, and so are the secrets of a URL.
+func (s BIOSSetting) WithoutSecret() BIOSSetting {
+	if s.Value != "" && (s.Type == "Password" || SecretSetting(s.Name)) {
+		s.Value = Masked
+	}
+	s.Value = redact.URLSecrets(s.Value)
+	return s
 }

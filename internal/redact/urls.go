@@ -6,6 +6,7 @@ package redact
 import (
 	"bytes"
 	"encoding/json"
+	"iter"
 	"net/url"
 	"regexp"
 	"strings"
@@ -82,29 +83,39 @@ func maskParameters(q string, long bool) string {
 // URLSecretsInJSON applies URLSecrets to each string of a JSON text, also to those of a JSON object inside a string. Everything else
 // keeps its bytes. Without secrets it returns data itself.
 func URLSecretsInJSON(data []byte) []byte {
-	if !bytes.ContainsAny(data, "@?") {
+	if bytes.IndexByte(data, '@') < 0 && bytes.IndexByte(data, '?') < 0 {
 		return data
 	}
 	var out []byte
-	copied, start := 0, -1
-	for i := 0; i < len(data); i++ {
-		switch {
-		case data[i] == '\\':
-			i++
-		case data[i] != '"':
-		case start < 0:
-			start = i
-		default:
-			if masked := maskLiteral(data[start : i+1]); masked != nil {
-				out, copied = append(append(out, data[copied:start]...), masked...), i+1
-			}
-			start = -1
+	copied := 0
+	for start, end := range JSONStrings(data) {
+		if masked := maskLiteral(data[start:end]); masked != nil {
+			out, copied = append(append(out, data[copied:start]...), masked...), end
 		}
 	}
 	if out == nil {
 		return data
 	}
 	return append(out, data[copied:]...)
+}
+
+// JSONStrings yields where each string of a JSON text starts and ends, quotes included.
+func JSONStrings(data []byte) iter.Seq2[int, int] {
+	return func(yield func(start, end int) bool) {
+		for i, start := 0, -1; i < len(data); i++ {
+			switch {
+			case data[i] == '\\':
+				i++
+			case data[i] != '"':
+			case start < 0:
+				start = i
+			case !yield(start, i+1):
+				return
+			default:
+				start = -1
+			}
+		}
+	}
 }
 
 // maskLiteral returns a JSON string without its secrets, or nil if it has none.

@@ -255,9 +255,14 @@ func (s *Store) submit(tx persistence.Tx, done func(node.Rev, error)) (*proposal
 	if s.low.Load() && len(tx.Put)+len(tx.Events) > 0 {
 		return nil, persistence.ErrDiskLow
 	}
+	return s.submitSealed(func() (*state.Entry, error) { return s.Codec.Prepare(tx) }, done)
+}
+
+// submitSealed queues an entry that prepare seals, in such a way that a key rotation waits for it.
+func (s *Store) submitSealed(prepare func() (*state.Entry, error), done func(node.Rev, error)) (*proposal, error) {
 	s.Keys.sealing.RLock()
 	defer s.Keys.sealing.RUnlock()
-	e, err := s.Codec.Prepare(tx)
+	e, err := prepare()
 	if err != nil {
 		return nil, err
 	}

@@ -149,6 +149,7 @@ func (s *Store) Join() error {
 		s.log.Warn("the rotation of the cluster key goes on", "from", s.Keys.turn.status.From, "to", s.Codec.Ring.Fingerprints()[0])
 		s.background.Go(s.Keys.rotate)
 	}
+	s.background.Go(func() { s.Keys.sealExposed(s.life) })
 	s.open.Store(true)
 	s.log.Info("store open", "dir", s.cfg.Dir, "name", s.cfg.Name, "incarnation", s.cfg.Incarnation, "applied", s.Applied(),
 		"nodes", s.Len(persistence.KindNode), "outbox", s.Stats().OutboxDepth)

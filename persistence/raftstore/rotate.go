@@ -177,26 +177,13 @@ func (kr *Keyring) resealAll(ctx context.Context) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	for at := 0; at < len(found); {
+	for left := found; len(left) > 0; {
 		kr.turn.mu.Lock()
-		kr.turn.status.Left = len(found) - at
+		kr.turn.status.Left = len(left)
 		kr.turn.mu.Unlock()
-		e := &state.Entry{Reseal: true}
-		for size := 0; at < len(found) && len(e.Puts) < resealBatch; at++ {
-			k := found[at]
-			r, ok := kr.s.Get(k)
-			if !ok {
-				continue
-			}
-			data, err := kr.s.Codec.Encode(k, r.Value)
-			if err != nil {
-				return 0, err
-			}
-			if size += len(data); size > resealBytes && len(e.Puts) > 0 {
-				break
-			}
-			e.Conds = append(e.Conds, persistence.Cond{Key: k, Rev: r.Rev})
-			e.Puts = append(e.Puts, state.EntryPut{Key: k, Data: data})
+		var e *state.Entry
+		if e, left, err = kr.resealEntry(left); err != nil {
+			return 0, err
 		}
 		if _, err := kr.s.propose(ctx, e); err != nil {
 			return 0, err
@@ -206,6 +193,28 @@ func (kr *Keyring) resealAll(ctx context.Context) (int, error) {
 		kr.turn.mu.Unlock()
 	}
 	return len(found), nil
+}
+
+// resealEntry encodes the first of some records anew, as many as fit one entry, and returns the others.
+func (kr *Keyring) resealEntry(keys []persistence.Key) (*state.Entry, []persistence.Key, error) {
+	e := &state.Entry{Reseal: true}
+	for size := 0; len(keys) > 0 && len(e.Puts) < resealBatch; keys = keys[1:] {
+		k := keys[0]
+		r, ok := kr.s.Get(k)
+		if !ok {
+			continue
+		}
+		data, err := kr.s.Codec.Encode(k, r.Value)
+		if err != nil {
+			return nil, nil, err
+		}
+		if size += len(data); size > resealBytes && len(e.Puts) > 0 {
+			break
+		}
+		e.Conds = append(e.Conds, persistence.Cond{Key: k, Rev: r.Rev})
+		e.Puts = append(e.Puts, state.EntryPut{Key: k, Data: data})
+	}
+	return e, keys, nil
 }
 
 // cutLog takes the two snapshots that are kept, and drops the log up to them, so that no data sealed with the old key remains.

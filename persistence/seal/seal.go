@@ -17,6 +17,7 @@ import (
 	"golang.org/x/crypto/chacha20poly1305"
 
 	"ferrite/internal/jsonvalue"
+	"ferrite/internal/redact"
 	"ferrite/node"
 	"ferrite/persistence/datadir"
 )
@@ -75,7 +76,7 @@ func (s *Ring) sealValue(id, path, key string, v any) (any, bool, error) {
 	case nil, bool, float64, int, int64, json.Number:
 		return v, false, nil
 	case string:
-		if strings.Contains(v, "://") && strings.ContainsAny(v, "@?") { // a URL with a login or a signature
+		if strings.Contains(v, "://") && strings.ContainsAny(v, "@?") || redact.HasURLSecret(v) { // a URL with a login or a signature
 			return s.sealWhole(id, path, key, v)
 		}
 		if strings.HasPrefix(v, sealMark) {

@@ -79,7 +79,7 @@ func WriteBackup(w io.Writer, v storage.View, info BackupInfo) (node.Rev, error)
 		if err != nil {
 			return false, err
 		}
-		err = b.pair(key, data)
+		err = b.pair(key, withoutEventSecrets(key, data))
 		return err == nil, err
 	})
 	if err != nil {

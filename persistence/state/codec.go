@@ -43,6 +43,7 @@ func (c *Codec) Encode(k persistence.Key, v any) ([]byte, error) {
 	if raw, ok := v.([]byte); ok {
 		return append([]byte{valueVersion}, raw...), nil
 	}
+	v = withoutSecrets(v)
 	if seal := forms[k.Kind].seal; seal != nil {
 		sealed, err := seal(c, k.ID, v)
 		if err != nil {
@@ -76,7 +77,7 @@ func (c *Codec) Decode(k persistence.Key, data []byte) (any, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s %s: %w", info.Name, k.ID, err)
 	}
-	return v, nil
+	return withoutSecrets(v), nil
 }
 
 // The stored form of a type with many fields is the same struct with zero fields left out: a third of the bytes, and no
@@ -102,6 +103,7 @@ func sealNode(c *Codec, id string, v any) (any, error) {
 		return nil, fmt.Errorf("its value is node %q", n.UUID)
 	}
 	n = n.Clone()
+	nodeTexts.hide(reflect.ValueOf(n).Elem(), &n.DriverInternalInfo)
 	for _, f := range nodeMaps(n) {
 		if len(*f.m) == 0 {
 			continue
@@ -154,6 +156,7 @@ func decodeNode(c *Codec, id string, data []byte) (any, error) {
 			}
 		}
 	}
+	nodeTexts.restore(reflect.ValueOf(n).Elem(), &n.DriverInternalInfo)
 	n.Driver, n.ResourceClass = c.interned.intern(n.Driver), c.interned.intern(n.ResourceClass)
 	n.ConductorGroup, n.Owner.Name = c.interned.intern(n.ConductorGroup), c.interned.intern(n.Owner.Name)
 	n.PowerState, n.ProvisionState = node.PowerState(c.interned.intern(string(n.PowerState))), node.State(c.interned.intern(string(n.ProvisionState)))

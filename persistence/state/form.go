@@ -39,11 +39,17 @@ var forms = func() map[persistence.Kind]form {
 	return all
 }()
 
-// resourceForm is the form of a resource: its fields are stored under their Go names, secrets in its objects and in the arguments of its
+// resourceForm is the form of a resource: its fields are stored under their Go names, secrets in its texts, in its objects and in the arguments of its
 // steps sealed.
 func resourceForm(info *persistence.Info) form {
 	of := info.Value.Elem()
-	stored := stored(of)
+	stored, texts := stored(of), textsOf(of)
+	first := slices.IndexFunc(reflect.VisibleFields(of), func(f reflect.StructField) bool { return f.Type == reflect.TypeFor[map[string]any]() })
+	withTexts := func(x reflect.Value, do func(reflect.Value, *map[string]any)) {
+		if first >= 0 { // a resource without an object has no text that users write
+			do(x, x.Field(first).Addr().Interface().(*map[string]any))
+		}
+	}
 	return form{
 		seal: func(c *Codec, id string, v any) (any, error) {
 			x := reflect.New(of)
@@ -51,6 +57,7 @@ func resourceForm(info *persistence.Info) form {
 			if uuid := info.Head(x.Interface(), 0, 0); uuid != id {
 				return nil, fmt.Errorf("its value is %s %q", info.Name, uuid)
 			}
+			withTexts(x.Elem(), texts.hide)
 			for _, f := range objects(x.Elem()) {
 				sealed, err := c.Ring.SealMap(id, f.name, *f.m)
 				if err != nil {
@@ -70,6 +77,7 @@ func resourceForm(info *persistence.Info) form {
 					return nil, err
 				}
 			}
+			withTexts(x.Elem(), texts.restore)
 			return x.Interface(), nil
 		},
 	}

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 
+	"ferrite/internal/redact"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
@@ -141,7 +142,7 @@ func encodeEvent(v persistence.Event) []byte {
 	return append(b, v.Body...)
 }
 
-// DecodeEvent reads an event of the outbox.
+// DecodeEvent reads an event of the outbox. It masks the secrets of URLs, which older versions left in.
 func DecodeEvent(b []byte) (persistence.Event, error) {
 	if len(b) == 0 || b[0] > recordVersion {
 		return persistence.Event{}, fmt.Errorf("event of an unknown format: %w", datadir.ErrNewer)
@@ -151,7 +152,7 @@ func DecodeEvent(b []byte) (persistence.Event, error) {
 	if r.bad {
 		return persistence.Event{}, errors.New("the event is damaged")
 	}
-	v.Body = append([]byte{}, r.Rest...)
+	v.Body = append([]byte{}, redact.URLSecretsInJSON(r.Rest)...)
 	return v, nil
 }
 

@@ -36,6 +36,12 @@ func (a *applying) reseal(e *Entry) error {
 
 // SealedOtherwise finds the records with values sealed with a key other than present.
 func (r *Replica) SealedOtherwise(present string) ([]persistence.Key, error) {
+	sealed := func(k persistence.Key) bool { return forms[k.Kind].seal != nil }
+	return r.findRecords(sealed, func(_ persistence.Key, body []byte) (bool, error) { return seal.SealedByOther(body, present) })
+}
+
+// findRecords reads the records that among accepts, and returns those whose encoded values match.
+func (r *Replica) findRecords(among func(persistence.Key) bool, matches func(persistence.Key, []byte) (bool, error)) ([]persistence.Key, error) {
 	v, done, err := r.View()
 	if err != nil {
 		return nil, err
@@ -44,7 +50,7 @@ func (r *Replica) SealedOtherwise(present string) ([]persistence.Key, error) {
 	var out []persistence.Key
 	err = v.Scan([]byte{KeyRecord}, nil, func(key []byte, value func() ([]byte, error)) (bool, error) {
 		k, err := ParseRecordKey(key)
-		if err != nil || forms[k.Kind].seal == nil { // only these are sealed
+		if err != nil || !among(k) {
 			return err == nil, err
 		}
 		data, err := value()
@@ -55,8 +61,8 @@ func (r *Replica) SealedOtherwise(present string) ([]persistence.Key, error) {
 		if err != nil {
 			return false, err
 		}
-		other, err := seal.SealedByOther(body, present)
-		if other {
+		found, err := matches(k, body)
+		if found {
 			out = append(out, k)
 		}
 		return err == nil, err

@@ -1,0 +1,59 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package raftstore
+
+import (
+	"context"
+	"time"
+
+	"ferrite/node"
+	"ferrite/persistence/state"
+)
+
+// Seconds between the leader's searches for exposed secrets. One is not enough: during an upgrade, older members go on writing them.
+const (
+	exposedEvery = 6 * 3600
+	exposedRetry = 60
+)
+
+// sealExposed has the leader seal what older versions have stored in clear (L3), until the store closes. Every version opens the result.
+func (kr *Keyring) sealExposed(ctx context.Context) {
+	s := kr.s
+	tick := time.NewTicker(s.cfg.second / looksPerSecond)
+	defer tick.Stop()
+	var next time.Time
+	for {
+		if !s.leading() {
+			next = time.Time{}
+		} else if !s.low.Load() && time.Now().After(next) {
+			next = time.Now().Add(exposedEvery * s.cfg.second)
+			if err := kr.sealExposedOnce(ctx); err != nil && ctx.Err() == nil {
+				s.log.Warn("secrets that an older version stored in clear are sealed later", "error", err)
+				next = time.Now().Add(exposedRetry * s.cfg.second)
+			}
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+	}
+}
+
+func (kr *Keyring) sealExposedOnce(ctx context.Context) error {
+	s := kr.s
+	found, err := s.Exposed(ctx)
+	for left := found; err == nil && len(left) > 0; {
+		_, err = s.wait(ctx, func(done func(node.Rev, error)) (*proposal, error) {
+			return s.submitSealed(func() (e *state.Entry, err error) {
+				e, left, err = kr.resealEntry(left)
+				return e, err
+			}, done)
+		})
+	}
+	if err == nil && len(found) > 0 {
+		s.log.Info("secrets that an older version stored in clear are sealed now: older backups still hold them", "records", len(found))
+	}
+	return err
+}

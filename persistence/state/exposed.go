@@ -1,0 +1,53 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package state
+
+import (
+	"bytes"
+	"context"
+
+	"ferrite/internal/redact"
+	"ferrite/node"
+	"ferrite/persistence"
+	"ferrite/persistence/seal"
+)
+
+// Exposed finds the records in which an older version has stored something in clear that this one seals or masks (L3).
+func (r *Replica) Exposed(ctx context.Context) ([]persistence.Key, error) {
+	return r.findRecords(func(k persistence.Key) bool { return forms[k.Kind].open != nil }, func(k persistence.Key, body []byte) (bool, error) {
+		if ctx.Err() != nil || !suspect(body, forms[k.Kind].seal != nil) {
+			return false, ctx.Err()
+		}
+		v, err := r.Codec.Decode(k, body)
+		if err != nil {
+			return false, err
+		}
+		again, err := r.Codec.Encode(k, v)
+		return hiddenValues(again) > hiddenValues(body), err
+	})
+}
+
+// suspect is a quick look at an encoded value, which spares most records the decoding.
+func suspect(body []byte, names bool) bool {
+	for start, end := range redact.JSONStrings(body) {
+		text := body[start:end]
+		if bytes.ContainsAny(text, "@?") || names && redact.SecretName(string(text)) && !seal.Marked(string(bytes.TrimLeft(body[end:min(end+32, len(body))], `:"`))) {
+			return true
+		}
+	}
+	return false
+}
+
+func hiddenValues(body []byte) int { return seal.Count(body) + bytes.Count(body, []byte(node.Masked)) }
+
+// withoutEventSecrets masks a stored notification of an older version. Any other pair of the storage keeps its value.
+func withoutEventSecrets(key, value []byte) []byte {
+	if key[0] != KeyEvent || bytes.IndexByte(value, '@') < 0 && bytes.IndexByte(value, '?') < 0 {
+		return value
+	}
+	if event, err := DecodeEvent(value); err == nil {
+		return encodeEvent(event)
+	}
+	return value
+}

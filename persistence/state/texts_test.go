@@ -1,0 +1,56 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package state
+
+import (
+	"bytes"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/inventory"
+	"ferrite/node"
+	"ferrite/persistence"
+)
+
+const secretURL = "http://u:hush@files.example/a?v=2&sig=hush"
+
+func TestNoKindOfRecordStoresTheSecretOfAURL(t *testing.T) { // L3
+	c := goldenReplica(t).Codec
+	for _, row := range []struct {
+		kind  persistence.Kind
+		value any
+		whole bool // it comes back with its secrets
+	}{
+		{persistence.KindNode, &node.Node{UUID: "u", Description: secretURL, MaintenanceReason: "see " + secretURL, LastError: secretURL}, true},
+		{persistence.KindNode, &node.Node{UUID: "u", DriverInfo: map[string]any{"snmp_community": "hush", "redfish_address": "root:hush@bmc7"}}, true},
+		{persistence.KindPort, &inventory.Port{UUID: "u", Description: secretURL, Extra: map[string]any{"a": "b"}}, true},
+		{persistence.KindChassis, &inventory.Chassis{UUID: "u", Description: secretURL}, true},
+		{persistence.KindRunbook, &inventory.Runbook{UUID: "u", Description: secretURL}, true},
+		{persistence.KindRule, &inventory.InspectionRule{UUID: "u", Description: secretURL}, true},
+		{persistence.KindTarget, &inventory.VolumeTarget{UUID: "u", VolumeID: "iscsi://u:hush@san/1"}, true},
+		{persistence.KindHistory, &node.Entry{Event: secretURL}, false},
+		{persistence.KindJobItem, &inventory.JobItem{Error: secretURL}, false},
+		{persistence.KindTimeline, &inventory.TimelineRecord{Events: []inventory.TimelineEvent{{Text: secretURL}}}, false},
+		{persistence.KindBIOS, &inventory.BIOS{UUID: "u", Settings: []node.BIOSSetting{{Name: "AdminPassword", Value: "hush"}, {Name: "BootUri", Value: secretURL}}}, false},
+	} {
+		k := persistence.Key{Kind: row.kind, ID: "u"}
+		data, err := c.Encode(k, row.value)
+		require.NoError(t, err)
+		assert.NotContains(t, string(data), "hush")
+		back, err := c.Decode(k, data)
+		require.NoError(t, err)
+		assert.Equal(t, row.whole, assert.ObjectsAreEqual(row.value, back), "%+v", back)
+	}
+}
+
+func TestATextThatAnOlderVersionHasChangedStaysChanged(t *testing.T) {
+	c, k := goldenReplica(t).Codec, persistence.Key{Kind: persistence.KindNode, ID: "u"}
+	data, err := c.Encode(k, &node.Node{UUID: "u", Description: secretURL})
+	require.NoError(t, err)
+	back, err := c.Decode(k, bytes.Replace(data, []byte(`"Description":"`), []byte(`"Description":"was `), 1))
+	require.NoError(t, err)
+	assert.Equal(t, &node.Node{UUID: "u", Description: "was http://******@files.example/a?v=2&sig=******"}, back)
+}
