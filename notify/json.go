@@ -10,11 +10,12 @@ import (
 	"slices"
 	"strconv"
 
+	"ferrite/internal/redact"
 	"ferrite/node"
 )
 
 // object writes a map of JSON values with its keys in order; nil is {}. With hide, the values of keys that
-// node.SecretKey knows (image_url among them) become node.Masked at every depth.
+// node.SecretKey knows (image_url among them) become node.Masked at every depth. The secrets of URLs are masked in any case.
 func (w *writer) object(m map[string]any, hide bool) {
 	base := len(w.keys)
 	for k := range m {
@@ -47,7 +48,7 @@ func (w *writer) value(v any, hide bool) {
 	case nil:
 		w.raw("null")
 	case string:
-		w.string(v)
+		w.string(redact.URLSecrets(v))
 	case bool:
 		w.bool(v)
 	case float64:

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"ferrite/internal/jsontext"
+	"ferrite/internal/redact"
 	"ferrite/node"
 )
 
@@ -96,7 +97,7 @@ func (w *writer) text(s string) {
 		w.raw("null")
 		return
 	}
-	w.string(s)
+	w.string(redact.URLSecrets(s))
 }
 
 func (w *writer) int(v int) { w.b = strconv.AppendInt(w.b, int64(v), 10) }
@@ -135,7 +136,7 @@ func (w *writer) strings(list []string) {
 		if i > 0 {
 			w.b = append(w.b, ',')
 		}
-		w.string(s)
+		w.string(redact.URLSecrets(s))
 	}
 	w.b = append(w.b, ']')
 }
