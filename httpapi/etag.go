@@ -64,7 +64,7 @@ func (r *request) plainRead() bool {
 // answerTagged runs the request once, and hashes the answer if the handler gave it no tag.
 func (s *Server) answerTagged(r *request) error {
 	r.validator, r.precondition = validator{}, node.Precondition{}
-	r.who, r.view.Redact = policy.Principal{}, nil
+	r.who, r.view.Redact, r.view.MayWrite = policy.Principal{}, nil, nil
 	r.view.Conductor, r.view.Confirmed, r.view.Health = s.ownerOf, s.cfg.Confirmed, s.cfg.SensorHealth
 	err := s.answer(r)
 	if err == nil && r.validator.tag == "" && r.plainRead() {

@@ -111,7 +111,7 @@ func (s *Server) placement() uint64 {
 
 // viewKey is equal for callers who see the same nodes with the same values.
 func (r *request) viewKey() string {
-	if r.who.System {
+	if r.who.Unrestricted() {
 		return ""
 	}
 	return fmt.Sprintf("%#v", r.who)

@@ -22,6 +22,8 @@ type Guards struct {
 	OwnNodes         bool `setting:"api.project_admin_can_manage_own_nodes"`
 	OwnAddresses     bool `setting:"api.project_can_set_addresses"`
 	PublicSensors    bool `setting:"api.public_sensor_metrics"`
+
+	URLHosts []string `setting:"project_url_hosts"`
 }
 
 // refuseAgents closes the agents' routes where api.enable_ramdisk_endpoints is off.

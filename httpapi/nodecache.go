@@ -10,6 +10,7 @@ import (
 
 	"ferrite/httpapi/wire"
 	"ferrite/node"
+	"ferrite/policy"
 )
 
 const (
@@ -30,6 +31,7 @@ type nodeCache struct {
 type variantKey struct {
 	minor int
 	base  string
+	who   policy.Principal // of system scope: its role decides which secrets it sees
 }
 
 type variant struct {
@@ -149,7 +151,7 @@ type nodeEncoder struct {
 func (r *request) nodeEncoder(fields []*wire.Field[node.Node]) nodeEncoder {
 	detail := wire.Nodes.Detail(r.minor())
 	if r.s.cfg.Placement != nil && r.view.Redact == nil && r.ctx.IsGet() && len(fields) >= len(detail) && slices.Equal(fields[:len(detail)], detail) {
-		if v := r.s.encoded.variant(variantKey{r.minor(), r.base}, r.s.placement()); v != nil {
+		if v := r.s.encoded.variant(variantKey{r.minor(), r.base, r.who}, r.s.placement()); v != nil {
 			return nodeEncoder{r, v, detail, fields[len(detail):]}
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"ferrite/httpapi/wire"
+	"ferrite/internal/redact"
 	"ferrite/node"
 )
 
@@ -111,7 +112,7 @@ func conductorFilter(r *request, value string) (func(*node.Node) bool, error) {
 // containsFilter is SQL's case-insensitive LIKE %x%: % is any text and _ any character. A node without a description never matches.
 func containsFilter(_ *request, value string) (func(*node.Node) bool, error) {
 	fits := like(value)
-	return func(n *node.Node) bool { return n.Description != "" && fits(n.Description) }, nil
+	return func(n *node.Node) bool { return n.Description != "" && fits(redact.URLSecrets(n.Description)) }, nil // a match would reveal a secret
 }
 
 func projectFilter(_ *request, value string) (func(*node.Node) bool, error) {

@@ -147,6 +147,9 @@ func (r *request) update(n *node.Node, ops []wire.Op, reset bool) (*node.Node, e
 			return nil, err
 		}
 	}
+	if err := r.guardNodeURLs(n, m.Want); err != nil {
+		return nil, err
+	}
 	m.ResetInterfaces = reset
 	if !slices.Contains(m.Changed, "chassis_uuid") && !slices.Contains(m.Changed, "parent_node") {
 		return ask[*node.Node](r, n.UUID, m)

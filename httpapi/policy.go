@@ -24,6 +24,7 @@ func (s *Server) authenticate(r *request, public bool) (stop bool) {
 	default:
 		stop = s.signIn(r)
 	}
+	r.view.MayWrite = s.mayWrite(r.who)
 	if !r.who.System {
 		r.view.Redact = redactor(r.who, s.cfg.Reader)
 	}

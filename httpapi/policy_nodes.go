@@ -39,7 +39,7 @@ func (r *request) admitNode(n *node.Node) error {
 	if n.ConductorGroup != "" && !r.mayAddress() { // otherwise it is allowed: a site may have no conductor outside a group
 		return addressRefused("conductor_group")
 	}
-	return r.guardBMCAddress(nil, n.DriverInfo)
+	return cmp.Or(r.guardBMCAddress(nil, n.DriverInfo), r.guardNodeURLs(nil, n))
 }
 
 var disableCleaning = policy.Must("node:disable_cleaning")

@@ -127,6 +127,9 @@ func setProvision(r *request) error {
 	if err := authorizeSteps(r.who, n, slices.Concat(m.CleanSteps, m.DeploySteps, m.ServiceSteps)); err != nil {
 		return err
 	}
+	if err := r.guardProvisionURLs(n, m, args["runbook"] != nil); err != nil {
+		return err
+	}
 	if since, _ := node.VerbSince(target, n.ProvisionState); since > r.minor() {
 		return tooNew("target "+target+" in state "+string(n.ProvisionState), since)
 	}

@@ -65,6 +65,9 @@ func maskedMediaURL(image string) string {
 	if u.RawQuery != "" {
 		u.RawQuery = node.Masked
 	}
+	if _, hasPassword := u.User.Password(); u.User != nil && !hasPassword { // a lone user name may be a token
+		return node.MaskURLs(image)
+	}
 	return u.Redacted()
 }
 
@@ -103,7 +106,7 @@ func (r *request) mediaToAttach() (m node.AttachMedia, err error) {
 			return m, err
 		}
 	}
-	return m, nil
+	return m, r.guardURL("image_url", m.URL)
 }
 
 // detachMedia reads the devices from wherever clients put them: the path, the query (repeated or with commas) or the body.

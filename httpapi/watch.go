@@ -107,7 +107,7 @@ func (r *request) topic() (*topic, error) {
 	if len(names) == 0 {
 		names = []string{"nodes"}
 	}
-	t := &topic{kinds: map[persistence.Kind]watchedKind{}, keep: keep, redact: r.view.Redact}
+	t := &topic{kinds: map[persistence.Kind]watchedKind{}, keep: keep, redact: r.view.Redact, mayWrite: r.view.MayWrite}
 	who := r.who
 	t.keepJob = func(j *inventory.Job) bool { return getJob.Allows(who, policy.Target{Owner: j.Project}) } // A2
 	for _, name := range names {

@@ -37,11 +37,12 @@ func errNotHeld(from node.Rev) *plainError {
 
 // topic is what a watcher asks for. Watchers whose topics have the same key get the same bytes.
 type topic struct {
-	key     string
-	kinds   map[persistence.Kind]watchedKind
-	keep    []func(*node.Node) bool
-	keepJob func(*inventory.Job) bool
-	redact  func(x any, field string) string
+	key      string
+	kinds    map[persistence.Kind]watchedKind
+	keep     []func(*node.Node) bool
+	keepJob  func(*inventory.Job) bool
+	redact   func(x any, field string) string
+	mayWrite func(x any, field string) bool
 }
 
 // shows reports whether a value, which may be nil, is part of the watcher's view.
@@ -97,7 +98,7 @@ func (s *Server) encodeMessage(t *topic, f framing, from node.Rev, at position) 
 	if len(list) >= messageChanges {
 		m.to = list[len(list)-1].Rev
 	}
-	view := &wire.View{Minor: wire.MaxMinor, Conductor: s.ownerOf, Redact: t.redact}
+	view := &wire.View{Minor: wire.MaxMinor, Conductor: s.ownerOf, Redact: t.redact, MayWrite: t.mayWrite}
 	var b []byte
 	for i, d := range list {
 		if len(b) >= messageBytes && d.Rev != list[i-1].Rev {

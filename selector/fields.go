@@ -11,10 +11,11 @@ import (
 	"strconv"
 	"strings"
 
+	"ferrite/internal/redact"
 	"ferrite/node"
 )
 
-// field says how a term reads a node. It has either value or list.
+// field says how a term reads a node, without the secrets of URLs, which wildcards would reveal. It has either value or list.
 type field struct {
 	value     func(*node.Node) string
 	list      func(*node.Node) []string
@@ -25,15 +26,15 @@ type field struct {
 var fields = map[string]field{
 	"chassis_uuid":           {value: func(n *node.Node) string { return strings.ToLower(n.ChassisUUID) }, normalize: strings.ToLower},
 	"conductor_group":        {value: func(n *node.Node) string { return n.ConductorGroup }, normalize: strings.ToLower},
-	"description":            {value: func(n *node.Node) string { return n.Description }},
+	"description":            {value: func(n *node.Node) string { return redact.URLSecrets(n.Description) }},
 	"driver":                 {value: func(n *node.Node) string { return n.Driver }},
 	"fault":                  {value: func(n *node.Node) string { return n.Fault }, allowed: faults},
-	"instance_name":          {value: func(n *node.Node) string { return n.InstanceName }},
+	"instance_name":          {value: func(n *node.Node) string { return redact.URLSecrets(n.InstanceName) }},
 	"instance_uuid":          {value: func(n *node.Node) string { return strings.ToLower(n.InstanceUUID) }, normalize: strings.ToLower},
-	"last_error":             {value: func(n *node.Node) string { return n.LastError }},
+	"last_error":             {value: func(n *node.Node) string { return redact.URLSecrets(n.LastError) }},
 	"lessee":                 {value: func(n *node.Node) string { return n.Lessee }},
 	"maintenance":            boolField(func(n *node.Node) bool { return n.Maintenance }),
-	"maintenance_reason":     {value: func(n *node.Node) string { return n.MaintenanceReason }},
+	"maintenance_reason":     {value: func(n *node.Node) string { return redact.URLSecrets(n.MaintenanceReason) }},
 	"name":                   {value: func(n *node.Node) string { return n.Name }},
 	"owner":                  {value: func(n *node.Node) string { return n.PlacedOwner }},
 	"parent_node":            {value: func(n *node.Node) string { return n.ParentNode }, normalize: strings.ToLower},
@@ -99,7 +100,7 @@ func members(v any, path []string) []string {
 	}
 	switch v := v.(type) {
 	case string:
-		return []string{v}
+		return []string{redact.URLSecrets(v)}
 	case []string:
 		return v
 	case []any:

@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 
+	"ferrite/internal/redact"
 	"ferrite/node"
 )
 
@@ -49,6 +50,9 @@ func parseTerm(word string) (term, error) {
 	for _, value := range splitUnquoted(m[3], func(c rune) bool { return c == ',' }) {
 		if value == "" {
 			return t, errors.New(`a value is missing: write "" for a field that is not set`)
+		}
+		if redact.HasURLSecret(strings.NewReplacer(`"`, "", "*", redact.Mask).Replace(value)) {
+			return t, errors.New("the login and the signature of a URL cannot be compared: write * in their place")
 		}
 		if !strings.Contains(value, `"`) && strings.ContainsAny(value, "=<>'[") {
 			return t, errors.New("wanted blanks between terms, and double quotes around a value that contains one of = < > ' [")

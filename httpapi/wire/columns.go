@@ -72,7 +72,7 @@ func column(name string) *Field[node.Node] {
 	case f.Inner == nil || key == "":
 		return nil
 	}
-	members, secret := f.members, secrets.has(key)
+	members, secret, forWriters := f.members, secrets.has(key), f.secretKeys && node.SecretKey(key)
 	if members == nil {
 		members = func(n *node.Node) map[string]any { object, _ := f.Inner(n).(map[string]any); return object }
 	}
@@ -83,6 +83,14 @@ func column(name string) *Field[node.Node] {
 		value, ok := members(n)[key]
 		if ok && secret {
 			value = node.Masked
+		} else if ok && f.mayConceal(v) {
+			masked, changed := node.Conceal(value, f.secretKeys)
+			if forWriters {
+				masked, changed = node.Masked, true
+			}
+			if changed && f.conceals(v, n) {
+				value = masked
+			}
 		}
 		return appendValue(b, value, true)
 	}}

@@ -28,6 +28,11 @@ type Field[T any] struct {
 	setSince int // minimum minor to set it as a whole, if that is later than Since
 
 	members func(x *T) map[string]any // of an object; unlike Inner, it allocates nothing for an empty one
+	str     func(x *T) string         // of a text
+
+	forReaders func(b []byte, x *T) []byte // replaces Append for callers who may not write the field
+	secretKeys bool                        // the values of an object's secret keys are masked
+	ownRoute   bool                        // a route of its own writes it
 
 	// Append appends the value as JSON.
 	Append func(b []byte, v *View, x *T) []byte
@@ -82,6 +87,8 @@ type View struct {
 	// Redact returns the JSON to show instead of a field of x, "" = the value. If it is set, the encoded form is for one
 	// caller and must not be shared.
 	Redact func(x any, field string) string
+	// MayWrite reports whether the caller may write a field of x, and so sees the logins and signatures of its URLs; nil = every field.
+	MayWrite func(x any, field string) bool
 
 	base []byte // escaped for JSON
 }
@@ -141,7 +148,7 @@ func (f Field[T]) caseless(p func(*T) *string) Field[T] {
 // text is a nullable string of at most limit bytes (0 = no limit); "" is null.
 func text[T any, S ~string](name string, limit int, p func(*T) *S) Field[T] {
 	return Field[T]{
-		Name: name, Type: "string or null",
+		Name: name, Type: "string or null", str: func(x *T) string { return string(*p(x)) },
 		Append:  func(b []byte, _ *View, x *T) []byte { return appendNullable(b, *p(x)) },
 		Compare: func(a, c *T) int { return cmp.Compare(*p(a), *p(c)) },
 		Set: func(x *T, val any) error {
@@ -241,7 +248,7 @@ func maybe[T any](name string, p func(*T) **bool) Field[T] {
 // object is a JSON object; nil is {}. With mask its secrets are not shown.
 func object[T any](name string, mask bool, p func(*T) *map[string]any) Field[T] {
 	return Field[T]{
-		Name: name, Type: "object", members: func(x *T) map[string]any { return *p(x) },
+		Name: name, Type: "object", secretKeys: mask, members: func(x *T) map[string]any { return *p(x) },
 		Append: func(b []byte, _ *View, x *T) []byte { return appendObject(b, *p(x), mask) },
 		Inner: func(x *T) any {
 			if *p(x) == nil {

@@ -117,9 +117,10 @@ func parseOp(m map[string]any, form pathForm, i int) (Op, error) {
 func (o Op) clears() bool { return o.Op == "remove" || o.Value == nil }
 
 // Patch applies ops in order to x, which must be a copy; the maps behind it are replaced, not written to. On an error x
-// is to be thrown away: a patch is applied whole or not at all.
+// is to be thrown away: a patch is applied whole or not at all. A mask that is written back keeps its secret.
 func (t *Table[T]) Patch(x *T, ops []Op) (Patched, error) {
 	var out Patched
+	old := *x
 	drafts := map[string]any{} // lists that later operations edit further: only the result must be valid
 	for i, op := range ops {
 		f := t.byName[op.Parts[0]]
@@ -160,6 +161,11 @@ func (t *Table[T]) Patch(x *T, ops []Op) (Patched, error) {
 		out.Removed = slices.DeleteFunc(out.Removed, func(s string) bool { return s == f.Name })
 		if removed {
 			out.Removed = append(out.Removed, f.Name)
+		}
+	}
+	for _, name := range out.Changed {
+		if err := t.byName[name].unmask(x, &old); err != nil {
+			return out, invalid("Couldn't apply patch to /%s. Reason: %s", name, err)
 		}
 	}
 	return out, nil

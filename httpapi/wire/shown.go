@@ -6,14 +6,17 @@ package wire
 import (
 	"encoding/json"
 	"unicode/utf8"
+
+	"ferrite/node"
 )
 
 // mostShown is how much of a value an error text repeats.
 const mostShown = 255
 
 // Shown formats a request value for an error text: strings verbatim, everything else as JSON, numbers with all their digits. It omits the
-// values of secret keys and truncates long values.
+// values of secret keys and the secrets of URLs, and truncates long values.
 func Shown(v any) string {
+	v, _ = node.Conceal(v, false)
 	s, ok := v.(string)
 	if !ok {
 		s = string(appendValue(nil, v, true))

@@ -111,26 +111,29 @@ func parseStep(m map[string]any, by rank) (s node.StepSpec, err error) {
 	return s, nil
 }
 
+func appendSteps(b []byte, steps []node.StepSpec, by rank, args func(node.StepSpec) map[string]any) []byte {
+	b = append(b, '[')
+	for i, s := range steps {
+		if i > 0 {
+			b = append(b, ',')
+		}
+		b = AppendString(append(b, `{"interface":`...), s.Interface)
+		b = AppendString(append(b, `,"step":`...), s.Step)
+		b = appendObject(append(b, `,"args":`...), args(s), true)
+		if s.OnChildren {
+			b = AppendStrings(append(b, `,"execute_on_child_nodes":true,"limit_child_node_execution":`...), s.Children)
+		}
+		b = append(strconv.AppendInt(append(append(append(b, `,"`...), by...), `":`...), int64(s.Priority), 10), '}')
+	}
+	return append(b, ']')
+}
+
 // stepList is a field that holds steps.
 func stepList[T any](name string, by rank, p func(*T) *[]node.StepSpec) Field[T] {
 	return Field[T]{
 		Name: name, Type: "array of object",
-		Append: func(b []byte, _ *View, x *T) []byte {
-			b = append(b, '[')
-			for i, s := range *p(x) {
-				if i > 0 {
-					b = append(b, ',')
-				}
-				b = AppendString(append(b, `{"interface":`...), s.Interface)
-				b = AppendString(append(b, `,"step":`...), s.Step)
-				b = appendObject(append(b, `,"args":`...), s.ShownArgs(), true)
-				if s.OnChildren {
-					b = AppendStrings(append(b, `,"execute_on_child_nodes":true,"limit_child_node_execution":`...), s.Children)
-				}
-				b = append(strconv.AppendInt(append(append(append(b, `,"`...), by...), `":`...), int64(s.Priority), 10), '}')
-			}
-			return append(b, ']')
-		},
+		Append:     func(b []byte, _ *View, x *T) []byte { return appendSteps(b, *p(x), by, node.StepSpec.OwnArgs) },
+		forReaders: func(b []byte, x *T) []byte { return appendSteps(b, *p(x), by, node.StepSpec.ShownArgs) },
 		Inner: func(x *T) any {
 			list := make([]any, len(*p(x)))
 			for i, s := range *p(x) {

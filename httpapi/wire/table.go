@@ -100,11 +100,16 @@ func (t *Table[T]) Append(b []byte, v *View, x *T, fields []*Field[T]) []byte {
 	return append(b, '}')
 }
 
-// Show appends the field's value, or its replacement if the view redacts it.
+// Show appends the field's value, or its replacement if the view redacts it or conceals its secrets.
 func (f *Field[T]) Show(b []byte, v *View, x *T) []byte {
 	if v.Redact != nil {
 		if text := v.Redact(x, f.Name); text != "" {
 			return append(b, text...)
+		}
+	}
+	if f.mayConceal(v) {
+		if out := f.appendConcealed(b, v, x); out != nil {
+			return out
 		}
 	}
 	return f.Append(b, v, x)

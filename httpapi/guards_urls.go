@@ -1,0 +1,112 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"ferrite/internal/urlhosts"
+	"ferrite/inventory"
+	"ferrite/node"
+)
+
+// guardURL refuses a project's URL whose host is not in project_url_hosts. Any other text passes.
+func (r *request) guardURL(place string, value any) error {
+	text, _ := value.(string)
+	if r.who.System {
+		return nil
+	}
+	hosts := r.s.cfg.Guards.URLHosts
+	if err := urlhosts.List(hosts).Check(text); err != nil {
+		return refuse(node.Forbidden, "A project may not use the URL in %.200s: %s. Wanted a file on %.500s, or ask an operator to add the host.", place, err, strings.Join(hosts, ", "))
+	}
+	return nil
+}
+
+// guardNodeURLs checks the URLs that a request writes into a node. It looks at every key, so that it also covers those of later drivers.
+// A value that stays passes, because an operator may have set it. old is nil for a new node.
+func (r *request) guardNodeURLs(old, next *node.Node) error {
+	if old == nil {
+		old = &node.Node{}
+	}
+	return cmp.Or(r.guardMembers("driver_info", old.DriverInfo, next.DriverInfo), r.guardMembers("instance_info", old.InstanceInfo, next.InstanceInfo))
+}
+
+func (r *request) guardMembers(field string, old, next map[string]any) error {
+	if r.who.System || len(r.s.cfg.Guards.URLHosts) == 0 {
+		return nil
+	}
+	for _, key := range slices.Sorted(maps.Keys(next)) {
+		text, _ := next[key].(string)
+		if old[key] == text || field == "driver_info" && r.namesNoFile(key) {
+			continue
+		}
+		if err := r.guardURL(field+"."+key, text); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// namesNoFile reports whether a key of driver_info is the BMC's address, which has a guard of its own, or the agent's proxy.
+func (r *request) namesNoFile(key string) bool {
+	return key == "image_http_proxy" || key == "image_https_proxy" || slices.Contains(r.s.cfg.Hardware.Drivers().AddressKeys(), key)
+}
+
+// guardProvisionURLs checks a provision request before anything is fetched for it. A deployment also checks the instance's stored URLs,
+// which may be older than the setting. runbook says that the steps are a runbook's, which runbookFor has checked.
+func (r *request) guardProvisionURLs(n *node.Node, m node.SetProvision, runbook bool) error {
+	if m.Verb == "active" || m.Verb == "deploy" || m.Verb == "rebuild" {
+		instance := n.InstanceInfo
+		if m.Configdrive != nil {
+			instance = node.With(instance, "configdrive", m.Configdrive)
+		}
+		if err := r.guardMembers("instance_info", nil, instance); err != nil {
+			return err
+		}
+	}
+	if runbook {
+		return nil
+	}
+	return r.guardStepURLs(slices.Concat(m.CleanSteps, m.DeploySteps, m.ServiceSteps))
+}
+
+// guardRunbookURLs checks the steps that m writes. Only system users write deploy templates.
+func (r *request) guardRunbookURLs(x any, m node.Msg) error {
+	switch m := m.(type) {
+	case inventory.Create[inventory.Runbook]:
+		return r.guardStepURLs(x.(*inventory.Runbook).Steps)
+	case inventory.Update[inventory.Runbook]:
+		if slices.Contains(m.Changed, "steps") {
+			return r.guardStepURLs(m.Want.Steps)
+		}
+	}
+	return nil
+}
+
+func (r *request) guardStepURLs(steps []node.StepSpec) (err error) {
+	for _, st := range steps {
+		err = cmp.Or(err, r.guardArgument("step "+st.Interface+"."+st.Step, st.Args))
+	}
+	return err
+}
+
+func (r *request) guardArgument(place string, v any) (err error) {
+	switch v := v.(type) {
+	case map[string]any:
+		for _, item := range v {
+			err = cmp.Or(err, r.guardArgument(place, item))
+		}
+	case []any:
+		for _, item := range v {
+			err = cmp.Or(err, r.guardArgument(place, item))
+		}
+	default:
+		err = r.guardURL(place, v)
+	}
+	return err
+}
