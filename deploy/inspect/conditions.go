@@ -26,7 +26,7 @@ func evaluate(op string, a arguments) (bool, error) {
 	case "is-empty":
 		return none(v) || empty(v), nil
 	case "is-none":
-		return none(v), nil
+		return v == nil || v == any(null{}), nil
 	case "is-true":
 		return isTrue(v), nil
 	case "is-false":

@@ -41,6 +41,9 @@ func (r *run) runRule(rule *inventory.InspectionRule) (where string, err error) 
 			return fmt.Sprintf("condition %d", i+1), err
 		}
 	}
+	if r.needsMissingField(rule) {
+		return "", nil
+	}
 	for i, action := range rule.Operations("actions") {
 		op := text(at(action, "op"))
 		if err := r.each(action, op, true, func(a arguments) error { return r.act(op, a) }); err != nil {
@@ -49,6 +52,24 @@ func (r *run) runRule(rule *inventory.InspectionRule) (where string, err error) 
 	}
 	return "", nil
 }
+
+// needsMissingField reports whether a rule would store a missing field that it guards with !is-none. As in Ironic, such a field passes
+// the condition. The rule's author still means the actions not to run, and they could only fail.
+func (r *run) needsMissingField(rule *inventory.InspectionRule) bool {
+	return slices.ContainsFunc(rule.Operations("conditions"), func(condition any) bool {
+		if at(condition, "op") != "!is-none" {
+			return false
+		}
+		s := scope{run: r}
+		s.expand(at(condition, "args"))
+		return s.missing != "" && slices.ContainsFunc(rule.Operations("actions"), func(action any) bool {
+			return !onlyReports(text(at(action, "op"))) && strings.Contains(text(action), strings.TrimSuffix(s.missing, "}"))
+		})
+	})
+}
+
+// onlyReports says whether an action takes a missing field as its text.
+func onlyReports(op string) bool { return op == "log" || op == "fail" }
 
 // each calls do for every item of an operation's loop, or once if it has none.
 func (r *run) each(operation any, op string, action bool, do func(arguments) error) error {
@@ -64,7 +85,7 @@ func (r *run) each(operation any, op string, action bool, do func(arguments) err
 		if s.err != nil {
 			return s.err
 		}
-		if action && s.missing != "" && op != "log" && op != "fail" { // Ironic would store the placeholder's text
+		if action && s.missing != "" && !onlyReports(op) { // Ironic would store the placeholder's text
 			return fmt.Errorf("%s does not exist: guard the rule with a condition, or correct the name", s.missing)
 		}
 		if err := do(inventory.NamedArguments(op, given)); err != nil {
