@@ -31,6 +31,8 @@ const (
 	Clock       Fault = "clock"
 	Deaf        Fault = "deaf"
 	StaysOn     Fault = "stays-on"
+
+	NoBMCAddress Fault = "no-bmc-address"
 )
 
 var faults = []struct {
@@ -52,6 +54,7 @@ var faults = []struct {
 	{Clock, "has its clock at 1970"},
 	{Deaf, "answers nothing once a request waits for a command, until that has ended, like agent 10.2"},
 	{StaysOn, "fails the command to power off, before it has flushed the disks"},
+	{NoBMCAddress, "cannot ask its BMC in band, so its inventory has the BMC address 0.0.0.0"},
 }
 
 // Faults lists all faults.

@@ -32,6 +32,11 @@ func (r *rig) restart(i int) *agent.Agent {
 func TestFaults(t *testing.T) {
 	get := map[string]any{"node": map[string]any{}, "ports": []any{}}
 	tries := map[Fault]func(*testing.T, *rig, *agent.Agent){
+		NoBMCAddress: func(t *testing.T, r *rig, _ *agent.Agent) {
+			if got := (&process{m: r.machines[0]}).inventory()["inventory"].(map[string]any)["bmc_address"]; got != "0.0.0.0" {
+				t.Errorf("the BMC's address is %v", got)
+			}
+		},
 		Dies: func(t *testing.T, r *rig, a *agent.Agent) {
 			stepsUntil(t, r, a, func() bool { return r.Look(0).State == Lost })
 			if l := r.Look(0); l.Boots != 1 || l.Commands[len(l.Commands)-1].Status != Cut {

@@ -51,6 +51,12 @@ func (p *process) inspect() {
 // inventory describes the machine: one card, one disk, four cores.
 func (p *process) inventory() map[string]any {
 	m := p.m
+	bmcAddress := m.farm.fleet.Addr(m.index).Addr().String()
+	m.mu.Lock()
+	if m.fault == NoBMCAddress {
+		bmcAddress = "0.0.0.0"
+	}
+	m.mu.Unlock()
 	disk := map[string]any{
 		"name": "/dev/sda", "model": "Simulated disk", "size": 10 << 30, "rotational": false, "wwn": nil, "serial": fmt.Sprintf("SIM%06d", m.index), "vendor": "Ferrite",
 	}
@@ -63,7 +69,7 @@ func (p *process) inventory() map[string]any {
 			"cpu":           map[string]any{"model_name": "Simulated CPU", "frequency": 2000.0, "count": 4, "architecture": "x86_64", "flags": []string{"lm"}, "socket_count": 1},
 			"disks":         []any{disk},
 			"memory":        map[string]any{"total": 8 << 30, "physical_mb": 8192},
-			"bmc_address":   m.farm.fleet.Addr(m.index).Addr().String(),
+			"bmc_address":   bmcAddress,
 			"bmc_v6address": nil,
 			"system_vendor": map[string]any{"product_name": "Simulated machine", "serial_number": fmt.Sprintf("SIM-%d", m.index), "manufacturer": "Ferrite"},
 			"boot":          map[string]any{"current_boot_mode": "uefi", "pxe_interface": m.mac()},
