@@ -33,7 +33,7 @@ func TestFaults(t *testing.T) {
 	get := map[string]any{"node": map[string]any{}, "ports": []any{}}
 	tries := map[Fault]func(*testing.T, *rig, *agent.Agent){
 		NoBMCAddress: func(t *testing.T, r *rig, _ *agent.Agent) {
-			if got := (&process{m: r.machines[0]}).inventory()["inventory"].(map[string]any)["bmc_address"]; got != "0.0.0.0" {
+			if got := (&process{m: &r.machines[0]}).inventory()["inventory"].(map[string]any)["bmc_address"]; got != "0.0.0.0" {
 				t.Errorf("the BMC's address is %v", got)
 			}
 		},
