@@ -62,6 +62,7 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 	if p, ok := m.(node.SetProvision); ok {
 		x.ImageInvalid, x.CachesImage = f.image(p.Asked(f.Detected(n)))
 		x.InspectInvalid, x.RescueInvalid = f.agentInvalid(n, "inspect"), f.agentInvalid(n, "rescue")
+		x.Portless = f.portless(n)
 		x.Templates, x.TemplateInvalid = f.templates(n)
 	}
 	if _, ok := m.(node.Activated); ok {

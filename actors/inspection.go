@@ -146,6 +146,11 @@ func (f *Fleet) callWebhook(s node.StepSpec) (node.Done, bool) {
 	return node.Done{Err: text(err)}, f.ctx.Err() == nil
 }
 
+// portless reports whether a node has no port by which an agent could find it.
+func (f *Fleet) portless(n *node.Node) bool {
+	return !slices.ContainsFunc(persistence.Of[inventory.Port](f.cfg.Store, n.UUID), (*inventory.Port).Identifying)
+}
+
 // agentInvalid says why the agent behind the inspect or rescue interface cannot be booted, "" = it can, or none is needed.
 func (f *Fleet) agentInvalid(n *node.Node, kind string) string {
 	d := f.driver(n, kind)

@@ -23,6 +23,7 @@ type Policy struct {
 	RescueWait           time.Duration `setting:"rescue_callback_timeout"`
 	InspectWait          time.Duration `setting:"inspect_wait_timeout"`
 	InspectPowerOff      bool          `setting:"inspector.power_off"`
+	PreCreatePorts       bool          `setting:"inspector.pre_create_ports"`
 	OffInCleanFail       bool          `setting:"poweroff_in_cleanfail"`
 	OffInServiceFail     bool          `setting:"poweroff_in_servicefail"`
 	BootRetry            time.Duration `setting:"pxe.boot_retry_timeout"`
@@ -89,6 +90,7 @@ type Facts struct {
 	TemplateInvalid   string          // SetProvision: why the node does not allow one of them; "" = it does
 	InspectInvalid    string          // SetProvision: why no inspection ramdisk can be booted, "" = one can
 	RescueInvalid     string          // likewise for rescue
+	Portless          bool            // SetProvision: the node has no port by which an agent could find it
 	Findings          *Findings       // result of hooks and rules for the inspection in the message; nil = it has none
 	CachesImage       bool            // SetProvision: the conductors fetch the image and serve it to the agent
 	Drivers           Drivers         // the drivers' other capabilities

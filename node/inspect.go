@@ -98,6 +98,9 @@ func (s *step) startInspect(op string, _ SetProvision) error {
 			return refuse(op, s.n, Invalid, "Failed to validate inspection or power info for node %s. Error: %s", s.n.UUID, r)
 		}
 		i.Steps = []StepSpec{{Step: stepBoot}}
+		if s.env.Policy.PreCreatePorts && s.env.Facts.Portless && s.env.Facts.Drivers.Of(s.n, "management").Runs(listCards) {
+			i.Steps = slices.Insert(i.Steps, 0, StepSpec{Step: "power_off", Args: map[string]any{forPorts: true}})
+		}
 		if s.env.Policy.InspectPowerOff {
 			i.Steps = append(i.Steps, StepSpec{Step: stepEnd})
 		}

@@ -262,6 +262,7 @@ var Options = []Option{
 	{Key: "inspector.physical_network_cidr_map", Kind: List, Help: "for hook physical-network: pairs like 10.1.0.0/16:physnet1"},
 	{Key: "inspector.pci_device_alias", Kind: String, Help: "for hook pci-devices: JSON objects with vendor_id, product_id and name, separated by commas"},
 	{Key: "inspector.known_accelerators", Kind: String, Help: "for hook accelerators: YAML file whose list pci_devices has a vendor_id and a device_id in each entry"},
+	{Key: "inspector.pre_create_ports", Kind: Bool, Default: "true", Help: "before an agent inspects a Redfish node without ports, create them from the network cards that its BMC lists", Reload: NextRequest},
 	{Key: "inspector.power_off", Kind: Bool, Default: "true", Help: "power a machine off after its agent has inspected it", Reload: NextRequest},
 	{Key: "inspector.extra_kernel_params", Kind: String, Help: "further kernel parameters for inspection, like ipa-inspection-collectors=default,lldp"},
 	{Key: "auto_discovery.enabled", Kind: Bool, Default: "false", Help: "unknown machines boot the agent, and their inventory enrolls a node"},
