@@ -29,6 +29,7 @@ type BMC struct {
 	mute       bool           // chassis control and boot options are carried out, but never answered
 	latency    *time.Duration // instead of the fleet's
 	boot       boot
+	nvram      nvram
 	ack        acknowledge
 	sessions   []*session
 	polls      uint64
@@ -203,8 +204,7 @@ func (b *BMC) start() {
 		b.serial.boot(device)
 	}
 	if b.f.machines != nil {
-		device, _ := b.bootDevice()
-		b.f.machines.Boot(b.index, device)
+		b.f.machines.Boot(b.index, b.firmwareBoots())
 	}
 	if d := b.flags(); d[0]&0x80 != 0 && d[0]&0x40 == 0 && b.heeds() {
 		b.boot.data[0] &^= 0x80 // the rest stays, and means nothing

@@ -281,6 +281,9 @@ func (b *BMC) app(s *session, cmd byte, d, out []byte) (byte, int) {
 	switch cmd {
 	case 0x01: // Get Device ID
 		maker := manufacturerID
+		if b.nvram.lenovo {
+			maker = makerLenovo
+		}
 		if b.fault == MixedSensors {
 			maker = makerHP
 		}

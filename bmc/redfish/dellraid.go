@@ -148,9 +148,6 @@ func (m *machine) convertController(args object) (*node.Learned, error) {
 	if err != nil || !c.inHBAMode() {
 		return nil, err
 	}
-	if err := mayReboot(m.node); err != nil {
-		return nil, err
-	}
 	return m.changeVolume(engine.Request{Method: http.MethodPatch, Path: cmp.Or(c.chips[0].Link("@Redfish.Settings", "SettingsObject"), c.chips[0].Link()), Body: object{
 		"Oem":                        object{"Dell": object{"DellStorageController": object{"ControllerMode": "RAID"}}},
 		"@Redfish.SettingsApplyTime": object{"ApplyTime": "OnReset"},

@@ -87,12 +87,10 @@ func (m *machine) checkUpdates(list []any) (images []firmwareImage, _ error) {
 
 func (m *machine) checkComponent(index int, component string) error {
 	switch {
-	case component == "bmc":
+	case component == "bmc", component == "bios":
 		return nil
-	case component == "bios":
-		return mayReboot(m.node)
 	case strings.HasPrefix(component, "nic:"):
-		return cmp.Or(mayReboot(m.node), m.checkAdapter(index, component))
+		return m.checkAdapter(index, component)
 	default:
 		return m.badArgument("settings[%d] has the component %.100q: wanted bios, bmc or nic:ID", index, component)
 	}

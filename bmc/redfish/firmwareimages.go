@@ -43,9 +43,6 @@ func (m *machine) flashImage(args object) (*node.Learned, error) {
 func (m *machine) flash(kind, component string, args object) (*node.Learned, error) {
 	reboot := component != "bmc"
 	image, err := m.parseImage("the step", args)
-	if err == nil && reboot {
-		err = mayReboot(m.node)
-	}
 	if err != nil {
 		return nil, err
 	}

@@ -67,7 +67,7 @@ func (m *machine) deleteRAID(object) (*node.Learned, error) {
 	if l, err := m.powerFirst(v, spec("raid.delete_configuration", nil)); l != nil || err != nil {
 		return l, err
 	}
-	return m.raidChanges(v, deletions(v.controllers), m.dellAfterDelete(v.controllers))
+	return m.raidChanges(deletions(v.controllers), m.dellAfterDelete(v.controllers))
 }
 
 // createRAID ignores delete_existing, as Ironic does.
@@ -122,7 +122,7 @@ func (m *machine) applyRAID(args object) (*node.Learned, error) {
 			"controller": d.controller, "physical_disks": drives, "raid_level": d.Value("raid_level"), "size_gb": d.Value("size_gb"), "volume_name": d.Text("volume_name"),
 		}))
 	}
-	return m.raidChanges(v, deletes, m.dellBeforeCreate(v.controllers, planned), steps)
+	return m.raidChanges(deletes, m.dellBeforeCreate(v.controllers, planned), steps)
 }
 
 func (m *machine) badRAID(err error) error {
@@ -153,16 +153,8 @@ func (v raidView) plan(entries []object, replace bool) ([]*logicalDisk, error) {
 	return plan, err
 }
 
-// raidChanges returns the changes as follow-ups, if nothing is known that would stop them half-way.
-func (m *machine) raidChanges(v raidView, changes ...[]node.StepSpec) (*node.Learned, error) {
-	steps := slices.Concat(changes...)
-	for _, st := range steps {
-		if c, _ := v.find(text(st.Args["controller"])); c.applyTime() == "OnReset" || st.Step == "convert_controller" && c.inHBAMode() {
-			if err := mayReboot(m.node); err != nil {
-				return nil, err
-			}
-		}
-	}
-	steps, err := m.dellPreparations(steps)
+// raidChanges returns the changes as follow-ups.
+func (m *machine) raidChanges(changes ...[]node.StepSpec) (*node.Learned, error) {
+	steps, err := m.dellPreparations(slices.Concat(changes...))
 	return then(append(steps, spec("raid.cache_configuration", nil))...), err
 }

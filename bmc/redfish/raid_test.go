@@ -197,14 +197,3 @@ func TestDellsPreparationsAreChecked(t *testing.T) {
 		equal(t, until, []bool{before.lacks(wanted) != "", after.lacks(wanted) != "", raidView{}.lacks(wanted) != ""}, []bool{true, false, true})
 	}
 }
-
-func TestNothingIsDeletedIfALaterChangeMayNotReboot(t *testing.T) {
-	t.Parallel()
-	s := storageSample(t,
-		edit("V", `{"@Redfish.OperationApplyTimeSupport":{"SupportedValues":["OnReset"]}}`),
-		edit("S", `{"Members":[{"@odata.id":"/redfish/v1/S/B"},{"@odata.id":"/redfish/v1/S/C"}]}`),
-		edit("S/B", `{"Id":"B","Volumes":{"@odata.id":"/redfish/v1/W"}}`), edit("W/1", `{"Id":"1","RAIDType":"RAID1"}`))
-	s.n.DisablePowerOff = true
-	s.fails("raid.apply_configuration", raidOf("1", true), "disable_power_off")
-	equal(t, "requests", strings.Join(must(s.run()), ""), "")
-}

@@ -57,9 +57,6 @@ func (m *machine) awaitRAID(args object) (*node.Learned, error) {
 		task, _ = m.client.Do(m.ctx, m.by, engine.Request{Method: http.MethodGet, Path: resource.Path(path)})
 	}
 	if needsReboot(task.Object) && !wanted.Bool("rebooted") {
-		if mayReboot(m.node) != nil {
-			return nil, refusal(m.node, node.Internal, "%s", rebootForbidden(m.node))
-		}
 		return then(node.RebootStep, expect(wanted.Text("until"), node.With(wanted, "rebooted", true))), nil
 	}
 	if err != nil {
@@ -78,10 +75,6 @@ func (m *machine) awaitRAID(args object) (*node.Learned, error) {
 	default:
 		return nil, nil
 	}
-}
-
-func rebootForbidden(n *node.Node) string {
-	return fmt.Sprintf("The controller applies the change at the next boot, and node %s has disable_power_off set. Reboot the machine to apply it.", n.UUID)
 }
 
 // lacks says what is missing of a result, "" if nothing. A controller that is not shown proves nothing.

@@ -17,14 +17,10 @@ import (
 func (m *machine) controller(id string) (controller, error) {
 	v, err := m.viewRAID()
 	c, found := v.find(id)
-	switch {
-	case !found:
-		return c, cmp.Or(err, m.invalid("The BMC has no RAID controller %.100q.", id))
-	case err == nil && c.applyTime() == "OnReset":
-		return c, mayReboot(m.node)
-	default:
-		return c, err
+	if !found {
+		err = cmp.Or(err, m.invalid("The BMC has no RAID controller %.100q.", id))
 	}
+	return c, err
 }
 
 // changeVolume sends a change, and has it followed until its result shows. A controller works only while its machine is on.
@@ -36,9 +32,6 @@ func (m *machine) changeVolume(r engine.Request, applyTime string, result node.S
 	var steps []node.StepSpec
 	details, task := expectation(result.Args), taskOf(answer)
 	if state, _ := m.powerState(); applyTime == "OnReset" || state == node.PowerOff || needsReboot(answer.Object) {
-		if err := mayReboot(m.node); err != nil && state != node.PowerOff {
-			return nil, m.invalid("%s", rebootForbidden(m.node))
-		}
 		steps, details["rebooted"] = append(steps, node.RebootStep), true
 	}
 	if details["said"] = m.lastWords(answer.Object); task != "" {

@@ -22,7 +22,6 @@ type step struct {
 	run       func(m *machine, args object) (*node.Learned, error)
 	waits     bool // run is repeated while it returns errPending
 	once      bool // S12
-	reboots   bool // it may restart the machine
 	dell      bool // only for idrac-redfish
 	internal  bool // only as a follow-up: it relies on the checks of the step that names it
 }
@@ -36,8 +35,8 @@ var steps = []step{
 	{name: "inspect.inspect_hardware", run: (*machine).inspect},
 	{name: "management." + node.StepListCards, run: (*machine).listNetworkCards, internal: true},
 
-	{name: "bios.apply_configuration", arguments: "settings", run: (*machine).applyBIOS, reboots: true},
-	{name: "bios.factory_reset", run: (*machine).resetBIOS, reboots: true},
+	{name: "bios.apply_configuration", arguments: "settings", run: (*machine).applyBIOS},
+	{name: "bios.factory_reset", run: (*machine).resetBIOS},
 	{name: "bios.cache_bios_settings", run: (*machine).cacheBIOS},
 	{name: "bios.await_settings", arguments: "attributes before", run: (*machine).awaitBIOS, waits: true, internal: true},
 
@@ -64,7 +63,7 @@ var steps = []step{
 	{name: "management.clear_secure_boot_keys", run: resetKeys("DeleteAllKeys")},
 	{name: "management.set_bmc_clock", arguments: "target_datetime datetime_local_offset", run: (*machine).setClock},
 	{name: "management.verify_bmc_clock", run: (*machine).verifyClock},
-	{name: "management.update_firmware", arguments: "firmware_images", run: (*machine).updateImages, reboots: true},
+	{name: "management.update_firmware", arguments: "firmware_images", run: (*machine).updateImages},
 	{name: "management.fetch_image", arguments: imageArguments, run: (*machine).fetchImage, waits: true},
 	{name: "management.flash_image", arguments: imageArguments, run: (*machine).flashImage, once: true, internal: true},
 	{name: "management.await_task", arguments: awaitArguments, run: (*machine).awaitTask, waits: true, internal: true},
@@ -97,9 +96,6 @@ func (d driver) step(n *node.Node, s node.StepSpec) (step, error) {
 			return row, refusal(n, node.Unsupported, "step %s has no argument %.100q: it takes [%s]", name, arg, row.arguments)
 		}
 	}
-	if row.reboots {
-		return row, mayReboot(n)
-	}
 	return row, nil
 }
 
@@ -112,13 +108,6 @@ func (d driver) publicSteps(kind string) string {
 		}
 	}
 	return strings.Join(names, ", ")
-}
-
-func mayReboot(n *node.Node) error {
-	if n.DisablePowerOff {
-		return refusal(n, node.Unsupported, "the step switches the machine off and on, and node %s has disable_power_off set", n.UUID)
-	}
-	return nil
 }
 
 // badArgument refuses a step that has changed nothing. Its kind keeps the node out of maintenance.

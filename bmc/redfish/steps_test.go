@@ -98,8 +98,6 @@ func TestBIOS(t *testing.T) {
 	r := newRig(t, "dell", func(c *Config) { c.Pause = time.Microsecond })
 	r.bmc.SetFault(simredfish.TaskFails)
 	r.fails("bios.apply_configuration", change, "Attributes {'LogicalProc', 'PowerOnDelay', 'QuietBoot'} are not updated")
-	r.n.DisablePowerOff = true
-	r.fails("bios.apply_configuration", change, "disable_power_off")
 }
 
 func TestBIOSRefusalHidesPasswords(t *testing.T) {

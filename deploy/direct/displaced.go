@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 
@@ -41,13 +42,8 @@ func (m mediaBoot) held(ctx context.Context, n *node.Node, drive mediaLister) (m
 	slots, err := drive.MediaSlots(ctx, n)
 	images := map[string]string{}
 	for k, slot := range slots {
-		device := node.MediaFloppy
-		if slices.Contains(slot.Types, "CD") || slices.Contains(slot.Types, "DVD") {
-			device = node.MediaCD
-		} else if slices.Contains(slot.Types, "USBStick") {
-			device = node.MediaDisk
-		}
-		if !slot.Inserted || !slices.Contains(m.devices(n), device) || m.fromFlow(n, slot.Image) || len(images) == mostDisplaced {
+		device := deviceOf(slot)
+		if !slot.Inserted || !takesCD(slot) && !slices.Contains(m.devices(n), device) || m.fromFlow(n, slot.Image) || len(images) == mostDisplaced {
 			continue
 		}
 		if images[device] != "" {
@@ -58,6 +54,23 @@ func (m mediaBoot) held(ctx context.Context, n *node.Node, drive mediaLister) (m
 		}
 	}
 	return images, err
+}
+
+func takesCD(slot node.MediaSlot) bool {
+	return slices.Contains(slot.Types, "CD") || slices.Contains(slot.Types, "DVD")
+}
+
+// deviceOf names the device that a slot's image was attached as. In a slot for all media, BMCs tell that by the image's extension.
+func deviceOf(slot node.MediaSlot) string {
+	name, _, _ := strings.Cut(strings.ToLower(slot.Image), "?")
+	switch usb := slices.Contains(slot.Types, "USBStick"); {
+	case usb && (!takesCD(slot) || slices.Contains([]string{".img", ".ima", ".raw"}, path.Ext(name))):
+		return node.MediaDisk
+	case takesCD(slot):
+		return node.MediaCD
+	default:
+		return node.MediaFloppy
+	}
 }
 
 // fromFlow reports whether an image is one that conductors make for the node, or a ready-made one of its agent.

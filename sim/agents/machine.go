@@ -11,6 +11,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"ferrite/sim"
 )
 
 // State is what a machine is doing.
@@ -104,6 +106,9 @@ func (m *machine) boot(life int, device string, try int) {
 	m.mu.Unlock()
 	switch device {
 	case "pxe", "cdrom":
+	case sim.Restoration:
+		m.moves(life, Nothing, `the firmware waits at its "Boot Option Restoration" screen: a boot device was set after the UEFI boot entry`)
+		return
 	case "":
 		if written {
 			m.fromDisk(life, "")

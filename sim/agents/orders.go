@@ -120,7 +120,16 @@ func partitions(p *process, _ fields) (any, *failure) {
 	}
 }
 
+// installBootloader writes the loader, and for UEFI the firmware's boot entry.
 func installBootloader(p *process, f fields) (any, *failure) {
+	result, err := writeBootloader(p, f)
+	if err == nil && string(f["target_boot_mode"]) == `"uefi"` {
+		p.m.farm.fleet.BMC(p.m.index).WriteBootEntry()
+	}
+	return result, err
+}
+
+func writeBootloader(p *process, f fields) (any, *failure) {
 	var root string
 	_ = json.Unmarshal(f["root_uuid"], &root)
 	p.m.mu.Lock()

@@ -72,6 +72,9 @@ func (s *Server) populate() {
 			v = vendors[named]
 		}
 		s.bmcs[i] = BMC{s: s, index: i, vendor: v, machine: s.fleet.BMC(i), mode: "UEFI", biosVersion: "1.0.0", bmcVersion: v.firmware, nicVersion: "22.0.1"}
+		if v.name == "lenovo" {
+			s.fleet.BMC(i).SetLenovo()
+		}
 	}
 	order := rand.New(rand.NewSource(s.fleet.Config().Seed + 3)).Perm(len(s.bmcs))
 	for _, f := range slices.Sorted(maps.Keys(s.cfg.Faults)) {
