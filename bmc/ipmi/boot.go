@@ -108,7 +108,7 @@ func (d driver) boot(ctx context.Context, n *node.Node, name string, commands []
 		switch {
 		case errors.As(err, &b) && optional && (b.Unknown || told(err)):
 			continue
-		case b != nil && raw.Data[0] == keepFlags.Data[0] && answered(err):
+		case b != nil && raw.Data[0] == keepFlags.Data[0] && answered(err) && !notNow(err):
 			b.Err = fmt.Errorf("%w; it cannot keep boot flags for longer than 60 s: with ipmi_disable_boot_timeout false in driver_info it is not asked to", b.Err)
 		}
 		if err != nil {
@@ -116,6 +116,12 @@ func (d driver) boot(ctx context.Context, n *node.Node, name string, commands []
 		}
 	}
 	return nil
+}
+
+// notNow reports whether a BMC has refused a command for the moment, which says nothing about what it supports.
+func notNow(err error) bool {
+	code, ok := errors.AsType[rmcp.Completion](err)
+	return ok && (code.Busy() || code == 0xd5)
 }
 
 // reapply returns the commands to send before power on to BMCs that forget the boot device; nil = none.

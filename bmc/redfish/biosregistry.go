@@ -43,7 +43,11 @@ func (m *machine) registry(bios object) map[string]object {
 		if len(entries) > 0 || !strings.HasPrefix(strings.ToLower(cmp.Or(location.Text("Language"), "en")), "en") {
 			continue
 		}
-		r, _ := m.client.Do(m.ctx, m.by, engine.Request{Method: http.MethodGet, Path: resource.Path(location.Text("Uri")), Large: true})
+		var r engine.Response
+		_ = m.whileBusy(func() (err error) { // without the registry, the BMC checks the values
+			r, err = m.client.Do(m.ctx, m.by, engine.Request{Method: http.MethodGet, Path: resource.Path(location.Text("Uri")), Large: true})
+			return err
+		})
 		for _, a := range r.Object.Objects("RegistryEntries", "Attributes") {
 			entries[a.Text("AttributeName")] = a
 		}

@@ -178,7 +178,7 @@ func (m *machine) readOnce(t *node.BMCTask) (sight, error) {
 		r.Status = http.StatusOK
 	case resource.Mentions(err, failureMessages...), resource.Mentions(err, skipMessages[:2]...):
 		return sight{progress: finished, state: http.StatusText(status), failed: true, messages: []object{{"Message": err.Error()}}}, nil
-	case t.Resource || !isResult(status):
+	case t.Resource || !isResult(status) || busy(err):
 		return sight{}, err
 	default:
 		return sight{progress: refused, state: http.StatusText(status), status: status, messages: []object{{"Message": err.Error()}}}, nil

@@ -131,10 +131,16 @@ func (s *Server) show(w http.ResponseWriter, _ *http.Request, i int) {
 
 // change is PUT /bmcs/{i}/redfish.
 func (s *Server) change(w http.ResponseWriter, r *http.Request, i int) {
-	var body struct{ Fault Fault }
+	var body struct {
+		Fault Fault
+		wireChange
+	}
 	d := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxBody))
 	d.DisallowUnknownFields()
 	err := d.Decode(&body)
+	if err == nil {
+		err = body.validate()
+	}
 	if err == nil {
 		err = s.BMC(i).SetFault(body.Fault)
 	}
@@ -144,5 +150,6 @@ func (s *Server) change(w http.ResponseWriter, r *http.Request, i int) {
 		_ = json.NewEncoder(w).Encode(object{"error": `wanted an object like {"fault":"drip"}: ` + err.Error()})
 		return
 	}
+	body.apply(s.BMC(i))
 	s.show(w, r, i)
 }

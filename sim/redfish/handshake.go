@@ -33,6 +33,8 @@ const (
 	OnlyTLS11      Handshake = "tls1.1"
 )
 
+var handshakes = []Handshake{"", NegativeSerial, OnlyP521, OnlyRSA, NoCommonSuite, CommonName, OtherName, OnlyTLS11}
+
 var rsaKey = sync.OnceValues(func() (crypto.Signer, error) { return rsa.GenerateKey(rand.Reader, 2048) })
 
 // SetHandshake changes the TLS of the BMC's next connections.

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"sync"
 )
 
@@ -29,6 +30,57 @@ const (
 	FailsAfter   Mishap = "500-after"
 	OddHead      Mishap = "odd-head" // a folded line, spaces before colons, Transfer-Encoding identity
 )
+
+var mishaps = []Mishap{
+	"", Unavailable, ServerError, NotReady, Unauthorized, CutRejection, Forbidden, LoginPage, HangsUp, LosesAnswer, NeverAnswers, FailsAfter, OddHead,
+}
+
+// wireChange is the part of PUT /bmcs/{i}/redfish that sets them; nil = as before.
+type wireChange struct {
+	Mishaps   *[]Mishap  `json:"mishaps"` // one for each request, and then from the start
+	Forget    *Mishap    `json:"forget_sessions"`
+	Handshake *Handshake `json:"handshake"`
+}
+
+func (c wireChange) validate() error {
+	var named []Mishap
+	if c.Mishaps != nil {
+		named = *c.Mishaps
+	}
+	if c.Forget != nil {
+		named = append(slices.Clip(named), *c.Forget)
+	}
+	for _, m := range named {
+		if !slices.Contains(mishaps, m) {
+			return fmt.Errorf("a mishap is %q: wanted one of %q", m, mishaps)
+		}
+	}
+	if c.Handshake != nil && !slices.Contains(handshakes, *c.Handshake) {
+		return fmt.Errorf("handshake is %q: wanted one of %q", *c.Handshake, handshakes)
+	}
+	return nil
+}
+
+func (c wireChange) apply(b *BMC) {
+	if c.Mishaps != nil {
+		var rest []Mishap
+		b.SetMishaps(func(string, string) (next Mishap) {
+			if len(rest) == 0 {
+				rest = *c.Mishaps
+			}
+			if len(rest) > 0 {
+				next, rest = rest[0], rest[1:]
+			}
+			return next
+		})
+	}
+	if c.Forget != nil {
+		b.ForgetSessions(*c.Forget)
+	}
+	if c.Handshake != nil {
+		b.SetHandshake(*c.Handshake)
+	}
+}
 
 // wire is how a BMC behaves below Redfish: in TLS, HTTP and sessions.
 type wire struct {
