@@ -27,8 +27,14 @@ var (
 	rebootIDs = []string{"ResetRequired", "SystemResetRequired", "RebootRequired"}
 )
 
-// messagesIn returns the messages of an answer or a task, including those at its properties.
-func messagesIn(o object) []object { return append(o.Objects("Messages"), annotations(o)...) }
+// messagesOf returns the messages of a task, a job or an answer, the oldest first, including those at its properties.
+func messagesOf(o object) []object {
+	all := append(o.Objects("Messages"), annotations(o)...)
+	if o.Text("Message") != "" { // a job of Dell has only one
+		all = append(all, o)
+	}
+	return all
+}
 
 func annotations(o object) (all []object) {
 	for _, key := range slices.Sorted(maps.Keys(o)) {
@@ -47,12 +53,15 @@ func messageID(message object) string {
 	return id[strings.LastIndexByte(id, '.')+1:]
 }
 
+// is reports whether a message has one of the keys, in any registry and version.
+func is(message object, keys ...string) bool { return slices.Contains(keys, messageID(message)) }
+
 func withID(messages []object, ids []string) []object {
-	return slices.DeleteFunc(slices.Clone(messages), func(o object) bool { return !slices.Contains(ids, messageID(o)) })
+	return slices.DeleteFunc(slices.Clone(messages), func(o object) bool { return !is(o, ids...) })
 }
 
 // needsReboot reports whether an answer or a task says that the change applies at the next boot.
-func needsReboot(o object) bool { return len(withID(messagesIn(o), rebootIDs)) > 0 }
+func needsReboot(o object) bool { return len(withID(messagesOf(o), rebootIDs)) > 0 }
 
 // quoting is an error that ends with the BMC's words, which withoutPasswords may have to drop.
 type quoting struct {
@@ -77,12 +86,12 @@ func (m *machine) quote(status int, path string, messages []object) *resource.Er
 
 // lastWords returns the messages of an answer or a task as one line, "" if it has none.
 func (m *machine) lastWords(o object) string {
-	return node.MaskURLs(m.quote(0, "", messagesIn(o)).Extended)
+	return node.MaskURLs(m.quote(0, "", messagesOf(o)).Extended)
 }
 
 // rejection returns an error if an answer with a good status says that the request was not carried out.
 func (m *machine) rejection(r engine.Response) error {
-	if messages := withID(messagesIn(r.Object), rejectionIDs); len(messages) > 0 {
+	if messages := withID(messagesOf(r.Object), rejectionIDs); len(messages) > 0 {
 		return m.quote(r.Status, m.Endpoint.String(), messages)
 	}
 	return nil

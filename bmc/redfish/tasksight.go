@@ -77,21 +77,6 @@ func taskOf(r engine.Response) string {
 	}
 }
 
-// messagesOf returns the messages of a task, a job or an answer, the oldest first.
-func messagesOf(o object) []object {
-	all := slices.Concat(o.Objects("Messages"), o.Objects("@Message.ExtendedInfo"), o.Objects("error", "@Message.ExtendedInfo"))
-	if o.Text("Message") != "" { // a job of Dell has only one
-		all = append(all, o)
-	}
-	return all
-}
-
-// is reports whether a message has one of the keys, in any registry and version.
-func is(message object, keys ...string) bool {
-	id := message.Text("MessageId")
-	return slices.Contains(keys, id[strings.LastIndexByte(id, '.')+1:])
-}
-
 func (s sight) says(keys ...string) bool {
 	return slices.ContainsFunc(s.messages, func(message object) bool { return is(message, keys...) })
 }
