@@ -17,6 +17,7 @@ import (
 
 	"ferrite/deploy/bootserver"
 	imagecache "ferrite/deploy/image"
+	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
 )
@@ -26,8 +27,9 @@ func (c *Conductor) listenBoot() error {
 	c.cfg.Direct.Drivers = skills
 	s := &bootserver.Server{
 		Config: c.cfg.Boot, Store: c.servingStore, Keys: c.clusterKeys, Logger: c.log, Do: entry{c}.Do,
-		BootFiles: c.cfg.Direct.BootFiles, ReadyISO: c.cfg.Direct.ReadyISO, DiskImage: c.cfg.Direct.ImageInUse, Discovery: c.cfg.Discovery.Enabled && c.cfg.Policy.Ramdisk,
+		BootFiles: c.cfg.Direct.BootFiles, ReadyISO: c.cfg.Direct.ReadyISO, Discovery: c.cfg.Discovery.Enabled && c.cfg.Policy.Ramdisk,
 	}
+	s.DiskImage = func(n *node.Node) (imagecache.Source, bool) { return c.cfg.Direct.ImageInUse(n) } // with the cache that is set below
 	c.cfg.Redfish.Firmware = s
 	if err := c.openImageCache(s); err != nil || s.Listen == "" { // firmware checksums need only the cache
 		return err

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -93,7 +94,8 @@ func TestAMachineGetsItsKernelFromTheConductorAndNeverALogin(t *testing.T) {
 			{login + "/far/k", "ftp://ci:hush@%/r", "503 the conductor cannot get this file", "503 boot: the URL names no file"},
 		} {
 			name, mac := fmt.Sprint("n", i), fmt.Sprint("02:00:00:00:00:0", i)
-			r.inspecting(name, mac, row.kernel, row.ramdisk)
+			r.inspecting(name, mac, source+"/k", row.ramdisk)
+			r.set(name, "/driver_info/deploy_kernel", strconv.Quote(row.kernel)) // after the request, which refuses one of them
 			script, files := r.netboot(mac)
 			require.Len(t, files, 2, script)
 			assert.Contains(t, files[0], row.wantKernel)
@@ -101,4 +103,21 @@ func TestAMachineGetsItsKernelFromTheConductorAndNeverALogin(t *testing.T) {
 			assert.NotContains(t, fmt.Sprint(script, files), "hush")
 		}
 	}
+}
+
+func TestADeploymentFromURLsWithLoginsLeavesNoneInTheBackup(t *testing.T) { // L3
+	t.Parallel()
+	r := newFlowRig(t, 1, nil)
+	name := r.available(0, "direct")
+	private := strings.Replace(r.url, "://", "://ci:hush-hush@", 1) + "?temp_url_sig=hush-hush"
+	for _, path := range []string{"/instance_info/image_source", "/driver_info/deploy_kernel", "/description"} {
+		r.set(name, path, strconv.Quote(private))
+	}
+	r.move(name, "active", "", "active", `"description":"http://ci:hush-hush@`)
+	var backup strings.Builder
+	_, err := r.c.store.Backup(&backup)
+	require.NoError(t, err)
+	assert.Contains(t, backup.String(), "baremetal.node.provision_set")
+	assert.False(t, strings.Contains(backup.String(), "hush-hush"), "the backup holds the secret")
+	assert.Positive(t, r.c.cfg.Direct.Cache.Stats().Sent, "the agent got the image from the conductor")
 }

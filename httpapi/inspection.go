@@ -36,9 +36,8 @@ func showInventory(r *request) error {
 	if !ok {
 		return refuse(node.NotFound, "No inventory of node %s: it has not been inspected.", n.UUID)
 	}
-	r.json(http.StatusOK, wire.AppendValue(r.buffer(), map[string]any{
-		"inventory": plainObject(node.Mask(h.Inventory)), "plugin_data": plainObject(node.Mask(h.PluginData)),
-	}))
+	shown, _ := node.Conceal(map[string]any{"inventory": plainObject(h.Inventory), "plugin_data": plainObject(h.PluginData)}, true)
+	r.json(http.StatusOK, wire.AppendValue(r.buffer(), shown))
 	return nil
 }
 

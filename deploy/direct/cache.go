@@ -36,13 +36,14 @@ func (c Config) ImageInUse(n *node.Node) (image.Source, bool) {
 	if i := cmp.Or(n.Paused, n.Intent); i == nil || !slices.ContainsFunc(i.Steps, node.StepSpec.WritesImage) {
 		return image.Source{}, false
 	}
-	return c.cachedImage(n)
+	source, cached := c.cachedImage(n)
+	return source, cached || c.privateImage(n)
 }
 
 // CachesImage reports whether a deployment begins by fetching the node's image.
 func (r *runner) CachesImage(n *node.Node) bool {
 	_, cached := r.cfg.cachedImage(n)
-	return cached
+	return cached || r.cfg.privateImage(n)
 }
 
 var errNoCache = errors.New("a file:// image or image_download_source local needs conductors that serve images: set boot_listen on each, or use an http URL with image_download_source http")
@@ -91,10 +92,10 @@ func (r *runner) getImage(ctx context.Context, n *node.Node, wait time.Duration)
 // takeoverWait is how long write_image waits for the image on a conductor that did not run the step that fetches it.
 const takeoverWait = 30 * time.Minute
 
-// withServedImage returns the node as its agent must see it: a cached image is raw, and has another URL and checksum.
+// withServedImage returns the node as its agent must see it: a cached image is raw, and has another URL and checksum. Any other is examined.
 func (r *runner) withServedImage(ctx context.Context, n *node.Node) (*node.Node, error) {
-	if !r.CachesImage(n) {
-		return n, nil
+	if !r.cfg.servesImage(n) {
+		return r.sources.examined(ctx, n, r.cfg.Formats)
 	}
 	img, err := r.getImage(ctx, n, takeoverWait)
 	if err != nil {

@@ -25,6 +25,9 @@ type Config struct {
 	// MACs are the addresses of a node's ports, for the agent.
 	MACs func(node string) []string
 
+	// ProjectHosts are the hosts that a request may be redirected to once it has begun at one of them.
+	ProjectHosts []string `setting:"project_url_hosts"`
+
 	Erasure Erasure
 	// BIOSBootLoader lets agents run an image's own grub-install, and so any code of that image (CVE-2026-43003).
 	BIOSBootLoader bool `setting:"agent.enable_bios_bootloader_install"`
@@ -54,7 +57,7 @@ func New(cfg Config) *bmc.Driver {
 	if cfg.MACs == nil {
 		cfg.MACs = func(string) []string { return nil }
 	}
-	r := &runner{cfg: cfg, sources: sources{local: cfg.Cache}, agents: agent.New(agent.Defaults())}
+	r := &runner{cfg: cfg, sources: sources{local: cfg.Cache, hosts: cfg.ProjectHosts}, agents: agent.New(agent.Defaults())}
 	return &bmc.Driver{Name: "direct", Skills: &Skills, Steps: r, Properties: map[string]string{
 		"deploy_kernel":  "URL or file of the kernel that the agent is booted with. Required, unless the conductors have a common one.",
 		"deploy_ramdisk": "URL or file of the ramdisk with the agent. Required, unless the conductors have a common one.",
@@ -94,6 +97,9 @@ func (r *runner) at(n *node.Node) (*agent.Agent, error) {
 // RunStep does one step, or begins it.
 func (r *runner) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResult, error) {
 	if c.Step.PreparesFile() {
+		if r.cfg.privateImage(c.Node) && !r.cfg.servesImage(c.Node) {
+			return bmc.StepResult{}, nil
+		}
 		return r.fetchImage(ctx, c.Node, lockedWait)
 	}
 	own := map[string]func(context.Context, *agent.Agent, bmc.StepCall) (bmc.StepResult, error){

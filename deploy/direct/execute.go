@@ -29,9 +29,6 @@ func (r *runner) execute(ctx context.Context, a *agent.Agent, c bmc.StepCall) (b
 	args := c.Step.Args
 	if c.Step.WritesImage() && r.cfg.Drivers.Of(c.Node, "deploy").Install == nil { // other installers may have a step of that name
 		n, err := r.withServedImage(ctx, c.Node)
-		if err == nil && !r.CachesImage(c.Node) {
-			n, err = r.sources.examined(ctx, n, r.cfg.Formats)
-		}
 		if err != nil {
 			return bmc.StepResult{}, err
 		}
@@ -58,7 +55,7 @@ func (r *runner) execute(ctx context.Context, a *agent.Agent, c bmc.StepCall) (b
 	if err != nil {
 		return bmc.StepResult{}, gone(err, err)
 	}
-	return explained(ctx, a, c.Node, said)
+	return r.explained(ctx, a, c.Node, said)
 }
 
 // Retry pauses of tell: an agent runs one command at a time, even synchronous ones.
@@ -127,7 +124,7 @@ func (r *runner) begun(ctx context.Context, a *agent.Agent, c bmc.StepCall) (res
 		if last.Status == agent.Succeeded && last.Step.Run != c.Run { // the step before
 			return res, false, nil
 		}
-		res, err = explained(ctx, a, c.Node, last)
+		res, err = r.explained(ctx, a, c.Node, last)
 		return res, true, err
 	}
 	if len(said.Commands) == 0 { // it has forgotten even that it was asked for its steps
@@ -171,7 +168,7 @@ func (r *runner) FollowStep(ctx context.Context, n *node.Node, step node.StepSpe
 		defer cancel()
 		if c, err := a.Wait(soon, task); err == nil {
 			r.waited.Delete(task)
-			return explained(ctx, a, n, c)
+			return r.explained(ctx, a, n, c)
 		}
 	}
 	said, err := a.Commands(ctx)
@@ -193,7 +190,7 @@ func (r *runner) FollowStep(ctx context.Context, n *node.Node, step node.StepSpe
 			if c.Ended() {
 				r.waited.Delete(task)
 			}
-			return explained(ctx, a, n, c)
+			return r.explained(ctx, a, n, c)
 		}
 	}
 	r.waited.Delete(task)

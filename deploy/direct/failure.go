@@ -25,7 +25,7 @@ var lastingFailures = []string{
 }
 
 // explained is outcome, with what an operator needs in the error of a failed step: the time, the image and the end of the agent's log.
-func explained(ctx context.Context, a *agent.Agent, n *node.Node, c agent.Command) (bmc.StepResult, error) {
+func (r *runner) explained(ctx context.Context, a *agent.Agent, n *node.Node, c agent.Command) (bmc.StepResult, error) {
 	result, err := outcome(c)
 	if c.Status == agent.Succeeded && c.Step.Name == "write_image" {
 		result.Learned = writtenLayout(n)
@@ -37,7 +37,7 @@ func explained(ctx context.Context, a *agent.Agent, n *node.Node, c agent.Comman
 	facts := fmt.Sprintf("after %.0f s", max(time.Since(i.Phased), 0).Seconds())
 	if info := n.InstanceInfo; i.Steps[0].Step == "write_image" {
 		facts += fmt.Sprintf(", image %s, checksum %s", str(info, "image_source"), cmp.Or(str(info, "image_os_hash_value"), str(info, "image_checksum"), "not given"))
-		if status, size := ask(ctx, http.MethodHead, str(info, "image_source")); status == http.StatusOK && size >= 0 {
+		if status, size, _ := r.sources.ask(ctx, http.MethodHead, str(info, "image_source")); status == http.StatusOK && size >= 0 {
 			facts += fmt.Sprintf(", %d bytes at the source", size)
 		}
 	}

@@ -66,6 +66,6 @@ func TestAFailureSaysThatTheLogCameTooLate(t *testing.T) {
 	require.NoError(t, err)
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
-	_, err = explained(ctx, a, n, agent.Command{Status: "FAILED"})
+	_, err = new(runner).explained(ctx, a, n, agent.Command{Status: "FAILED"})
 	require.ErrorContains(t, err, "too long to send its log")
 }

@@ -62,7 +62,7 @@ func (r *runner) installBootLoader(ctx context.Context, a *agent.Agent, c bmc.St
 	}
 	if c.Again {
 		if last, _ := lastCommand(ctx, a); last.Name == "install_bootloader" { // without an answer, repeating it is harmless
-			return explained(ctx, a, c.Node, last)
+			return r.explained(ctx, a, c.Node, last)
 		}
 	}
 	said, err := tell(ctx, a, "standby.get_partition_uuids", map[string]any{})
@@ -96,7 +96,7 @@ func (r *runner) installBootLoader(ctx context.Context, a *agent.Agent, c bmc.St
 	if err != nil {
 		return bmc.StepResult{}, err
 	}
-	return explained(ctx, a, c.Node, said)
+	return r.explained(ctx, a, c.Node, said)
 }
 
 // bootLoaderOverdue bounds install_bootloader, which can hang in the firmware while the agent's heartbeats go on.

@@ -92,7 +92,8 @@ func (r *runner) checkMedia(ctx context.Context, n *node.Node, iso, kernel, ramd
 	}
 	switch {
 	case isRemote(iso):
-		return r.sources.check(ctx, "ISO image", iso)
+		_, err := r.cfg.servesISO(n, iso)
+		return cmp.Or(r.sources.check(ctx, "ISO image", iso), err)
 	case r.cfg.Server == nil:
 		return errNoISOServer
 	case iso != "":
@@ -165,7 +166,7 @@ func (m mediaBoot) prepare(ctx context.Context, n *node.Node, wait time.Duration
 	if s := m.share(n); err == nil && s != nil && isHTTP(url) {
 		return fileResult(m.prepareShare(ctx, n, s, wait))
 	}
-	if err != nil || isRemote(m.cfg.ReadyISO(n)) {
+	if err != nil || url == m.cfg.ReadyISO(n) {
 		return bmc.StepResult{}, err
 	}
 	return fileResult(m.cfg.Server.PrepareISO(ctx, n, wait))
@@ -173,8 +174,9 @@ func (m mediaBoot) prepare(ctx context.Context, n *node.Node, wait time.Duration
 
 // url is where the BMC reads the CD.
 func (m mediaBoot) url(n *node.Node) (string, error) {
-	if iso := m.cfg.ReadyISO(n); isRemote(iso) {
-		return iso, nil
+	iso := m.cfg.ReadyISO(n)
+	if served, err := m.cfg.servesISO(n, iso); !served {
+		return iso, err
 	}
 	if m.cfg.Server == nil {
 		return "", errNoISOServer

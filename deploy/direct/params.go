@@ -23,7 +23,7 @@ func (r *runner) params(n *node.Node) map[string]any {
 	maps.Copy(internal, r.cfg.Erasure.internalInfo())
 	return map[string]any{"ports": ports, "node": map[string]any{
 		"uuid": n.UUID, "name": n.Name, "properties": object(n.Properties), "extra": object(node.Mask(n.Extra)),
-		"instance_info": object(node.Mask(n.InstanceInfo)), "driver_info": agentSettings(n), "target_raid_config": object(n.TargetRaidConfig),
+		"instance_info": r.cfg.instanceInfo(n), "driver_info": agentSettings(n), "target_raid_config": object(n.TargetRaidConfig),
 		"driver_internal_info": internal,
 	}}
 }
@@ -32,7 +32,7 @@ func (r *runner) params(n *node.Node) map[string]any {
 func (r *runner) stepParams(n *node.Node, args map[string]any) map[string]any {
 	params := r.params(n)
 	if drive := n.InstanceInfo["configdrive"]; drive != nil && args["configdrive"] == nil && flows[n.ProvisionState] == "deploy" {
-		params["node"].(map[string]any)["instance_info"] = node.With(node.Mask(n.InstanceInfo), "configdrive", drive)
+		params["node"].(map[string]any)["instance_info"] = node.With(r.cfg.instanceInfo(n), "configdrive", drive)
 	}
 	return params
 }

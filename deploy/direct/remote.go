@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"ferrite/deploy/image"
+	"ferrite/internal/urlhosts"
 	"ferrite/node"
 )
 
@@ -33,14 +34,14 @@ func (s *sources) examined(ctx context.Context, n *node.Node, permitted image.Fo
 	if isWebURL(source) {
 		both.Go(func() {
 			var head string
-			head, errFormat = s.shared(ctx, "head "+source, func(ctx context.Context) (string, error) { return readHead(ctx, source) })
+			head, errFormat = s.shared(ctx, "head "+source, func(ctx context.Context) (string, error) { return s.readHead(ctx, source) })
 			if head != "" {
 				format, errFormat = permitted.ForAgent([]byte(head), format)
 			}
 		})
 	}
 	if isWebURL(file) && toldByLength(algo) {
-		sum, errSum = s.shared(ctx, "sum "+file+" "+source, func(ctx context.Context) (string, error) { return readSum(ctx, file, source) })
+		sum, errSum = s.shared(ctx, "sum "+file+" "+source, func(ctx context.Context) (string, error) { return s.readSum(ctx, file, source) })
 	}
 	both.Wait()
 	switch {
@@ -78,8 +79,8 @@ func (s *sources) shared(ctx context.Context, key string, read func(context.Cont
 }
 
 // readHead returns the first bytes of an image, or "" if they cannot be read from here.
-func readHead(ctx context.Context, source string) (string, error) {
-	head, err := readStart(ctx, source, image.HeadSize)
+func (s *sources) readHead(ctx context.Context, source string) (string, error) {
+	head, err := s.readStart(ctx, source, image.HeadSize)
 	if head != nil && len(head) == 0 {
 		return "", errors.New("it is empty")
 	}
@@ -87,8 +88,8 @@ func readHead(ctx context.Context, source string) (string, error) {
 }
 
 // readSum returns "" for a file that cannot be read from here. FindChecksum reads every line that the agent reads correctly.
-func readSum(ctx context.Context, file, source string) (string, error) {
-	text, err := readStart(ctx, file, maxChecksumFile)
+func (s *sources) readSum(ctx context.Context, file, source string) (string, error) {
+	text, err := s.readStart(ctx, file, maxChecksumFile)
 	if text == nil || len(text) == maxChecksumFile {
 		return "", err
 	}
@@ -105,15 +106,14 @@ func readSum(ctx context.Context, file, source string) (string, error) {
 }
 
 // readStart returns the first bytes of a file, decoded as an agent gets them, or nil. A server that does not deliver them may still serve
-// the machine, so the only error is its word that there is no such file.
-func readStart(ctx context.Context, source string, most int64) ([]byte, error) {
-	q, err := http.NewRequestWithContext(ctx, http.MethodGet, source, nil)
+// the machine, so the only errors are its word that there is no such file, and a redirect that is not allowed.
+func (s *sources) readStart(ctx context.Context, source string, most int64) ([]byte, error) {
+	a, err := s.request(ctx, http.MethodGet, source)
+	if errors.Is(err, urlhosts.ErrNotListed) {
+		return nil, errors.Unwrap(err) // the outer error repeats the query
+	}
 	if err != nil {
 		return nil, nil //nolint:nilerr // see above
-	}
-	a, err := http.DefaultClient.Do(q)
-	if err != nil {
-		return nil, nil //nolint:nilerr // likewise
 	}
 	defer a.Body.Close()
 	if isMissing(a.StatusCode) {

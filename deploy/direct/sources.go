@@ -6,6 +6,7 @@ package direct
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -14,6 +15,7 @@ import (
 	"time"
 
 	"ferrite/deploy/image"
+	"ferrite/internal/urlhosts"
 	"ferrite/node"
 )
 
@@ -25,8 +27,9 @@ const (
 // sources asks servers whether they have what machines are to fetch.
 type sources struct {
 	local *image.Cache // reads file:// URLs; nil = the site serves them
-	there sync.Map     // the URLs that were found lately
-	reads sync.Map     // see shared
+	hosts urlhosts.List
+	there sync.Map // the URLs that were found lately
+	reads sync.Map // see shared
 }
 
 // CheckSources reports missing files that a node must fetch, before its machine is touched. Only an explicit response counts: a server that
@@ -48,7 +51,7 @@ func (r *runner) CheckSources(ctx context.Context, n *node.Node, image bool) err
 		}
 		clear(files)
 	}
-	if image && r.CachesImage(n) {
+	if _, cached := r.cfg.cachedImage(n); image && cached {
 		if err := r.checkCache(n); err != nil {
 			return err
 		}
@@ -83,12 +86,15 @@ func (s *sources) check(ctx context.Context, key, source string) error {
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" {
 		return nil //nolint:nilerr // ValidateImage and the boot server say what is wrong with it
 	}
-	if s.recent(source) {
-		return nil
+	if err := s.checkPrivate(key, source); err != nil || s.recent(source) {
+		return err
 	}
-	status, _ := ask(ctx, http.MethodHead, source)
+	status, _, err := s.ask(ctx, http.MethodHead, source)
 	if status >= http.StatusBadRequest { // machines send GET, and some servers and signed URLs know nothing else
-		status, _ = ask(ctx, http.MethodGet, source)
+		status, _, err = s.ask(ctx, http.MethodGet, source)
+	}
+	if errors.Is(err, urlhosts.ErrNotListed) {
+		return fmt.Errorf("%s: %s: %w; nothing was done to the machine", key, node.MaskURLs(source), errors.Unwrap(err))
 	}
 	if isMissing(status) {
 		return fmt.Errorf("%s: %s says %d %s: wanted a file there; nothing was done to the machine", key, node.MaskURLs(u.String()), status, http.StatusText(status))
@@ -114,18 +120,23 @@ func (s *sources) recent(key string) bool {
 
 func isMissing(status int) bool { return status == http.StatusNotFound || status == http.StatusGone }
 
-// ask asks a server about a file, and reads none of it. Status 0 means no answer, size -1 an unknown size.
-func ask(ctx context.Context, method, source string) (status int, size int64) {
+// ask asks a server about a file, and reads none of it. With an error the status is 0; size -1 is an unknown size.
+func (s *sources) ask(ctx context.Context, method, source string) (status int, size int64, err error) {
 	ctx, cancel := context.WithTimeout(ctx, sourceWait)
 	defer cancel()
-	q, err := http.NewRequestWithContext(ctx, method, source, nil)
+	a, err := s.request(ctx, method, source)
 	if err != nil {
-		return 0, -1
-	}
-	a, err := http.DefaultClient.Do(q)
-	if err != nil {
-		return 0, -1
+		return 0, -1, err
 	}
 	_ = a.Body.Close()
-	return a.StatusCode, a.ContentLength
+	return a.StatusCode, a.ContentLength, nil
+}
+
+// request is the one way in which the driver reads from a source.
+func (s *sources) request(ctx context.Context, method, source string) (*http.Response, error) {
+	q, err := http.NewRequestWithContext(ctx, method, source, nil)
+	if err != nil {
+		return nil, err
+	}
+	return (&http.Client{CheckRedirect: s.hosts.CheckRedirect}).Do(q)
 }

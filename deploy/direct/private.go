@@ -1,0 +1,77 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package direct
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"strings"
+
+	"ferrite/internal/redact"
+	"ferrite/node"
+)
+
+// This file keeps the logins and signatures of URLs from machines and their BMCs: the conductors serve such files where they can.
+
+func isPrivate(source string) bool { return isHTTP(source) && redact.HasURLSecret(source) }
+
+// privateImage reports whether the conductors offer to serve an image that the agent would download itself. A node that names an
+// image_download_source or a proxy has chosen the agent's way.
+func (c Config) privateImage(n *node.Node) bool {
+	const key = "image_download_source"
+	source, cached := c.cachedImage(n)
+	algo, _ := checksum(n.InstanceInfo)
+	chosen := cmp.Or(str(n.InstanceInfo, key), str(n.DriverInfo, key), str(n.DriverInfo, "image_http_proxy"), str(n.DriverInfo, "image_https_proxy"))
+	return !cached && c.Cache != nil && chosen == "" && isPrivate(source.URL) && toldByLength(algo)
+}
+
+// servesImage reports whether the agent gets its image from the cache. It asks the source of a private image: one that only the machines
+// reach, or that the cache cannot take, is left to the agent.
+func (c Config) servesImage(n *node.Node) bool {
+	source, cached := c.cachedImage(n)
+	return cached || c.privateImage(n) && c.Cache.Check(source) == nil
+}
+
+// servesISO reports whether the conductors serve a ready-made ISO image in place of its source. A BMC may read a private one itself if they
+// cannot; a machine's firmware may not.
+func (c Config) servesISO(n *node.Node, iso string) (bool, error) {
+	if !isPrivate(iso) {
+		return !isRemote(iso), nil
+	}
+	err := errors.New("boot_listen is not set")
+	if c.Cache != nil {
+		err = c.Cache.Reachable(iso)
+	}
+	if err != nil && c.Drivers.Of(n, "boot").MediaDevice == HTTPBootSkills.MediaDevice {
+		return false, fmt.Errorf("the URL of the ISO image has a login or a signature, which no machine is given, and the conductor cannot serve it: %w", err)
+	}
+	return err == nil && iso != n.Displaced()[node.MediaCD], nil // a medium that is put back outlasts the flow, and so the conductor's URL
+}
+
+// checkPrivate refuses a kernel or a ramdisk that the machine would wait for in vain: it is not sent to such a URL.
+func (s *sources) checkPrivate(key, source string) error {
+	if s.local == nil || !isPrivate(source) || !strings.HasSuffix(key, "kernel") && !strings.HasSuffix(key, "ramdisk") {
+		return nil
+	}
+	if err := s.local.Reachable(source); err != nil {
+		return fmt.Errorf("%s: %w; the conductor must read a file whose URL has a login or a signature, and nothing was done to the machine", key, err)
+	}
+	return nil
+}
+
+// instanceInfo is what an agent is told of the instance. Only a site's own installer reads these URLs there: write_image gets its own.
+func (c Config) instanceInfo(n *node.Node) map[string]any {
+	info := maps.Clone(object(node.Mask(n.InstanceInfo)))
+	if c.Drivers.Of(n, "deploy").Install != nil {
+		return info
+	}
+	for _, key := range []string{"image_source", "image_checksum", "image_os_hash_value", "kernel", "ramdisk", "boot_iso"} {
+		if source, ok := info[key].(string); ok {
+			info[key] = redact.URLSecrets(source)
+		}
+	}
+	return info
+}
