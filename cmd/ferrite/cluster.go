@@ -190,7 +190,7 @@ func document(out io.Writer, raw json.RawMessage, form string) error {
 		b, err = asYAML(v)
 	} else {
 		b, err = json.MarshalIndent(v, "", "  ")
-		b = append(b, '\n')
+		b = append(safeJSON(b), '\n')
 	}
 	if err == nil {
 		_, err = out.Write(b)

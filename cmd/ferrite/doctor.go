@@ -17,7 +17,6 @@ import (
 	"github.com/jedib0t/go-pretty/v6/table"
 	"github.com/jedib0t/go-pretty/v6/text"
 	"github.com/spf13/cobra"
-	"go.yaml.in/yaml/v3"
 
 	"ferrite/conductor"
 	"ferrite/internal/config"
@@ -165,7 +164,7 @@ func (e *examination) print(c *cobra.Command, output string) error {
 	case "json":
 		return printJSON(c, r)
 	case "yaml":
-		b, err := yaml.Marshal(r)
+		b, err := safeYAML(r)
 		if err == nil {
 			_, err = c.OutOrStdout().Write(b)
 		}

@@ -10,7 +10,6 @@ import (
 	"io"
 	"os"
 	"os/signal"
-	"strings"
 	"sync/atomic"
 	"syscall"
 )
@@ -48,7 +47,7 @@ func run(args []string, out, errOut io.Writer) int {
 	case err == nil:
 		return 0
 	case errors.As(err, new(listError)):
-		fmt.Fprintln(errOut, "ferrite:", strings.ReplaceAll(err.Error(), "\n", "\n  "))
+		fmt.Fprintln(errOut, "ferrite:", visibleLines(err.Error(), "\n  "))
 		return exitUsage
 	case errors.As(err, &usage):
 		fmt.Fprintln(errOut, "ferrite:", oneLine(err))
@@ -64,7 +63,7 @@ func run(args []string, out, errOut io.Writer) int {
 
 // oneLine keeps an error that was joined from several on one line.
 func oneLine(err error) string {
-	return strings.Join(strings.FieldsFunc(err.Error(), func(r rune) bool { return r == '\n' || r == '\r' }), "; ")
+	return visibleLines(err.Error(), "; ")
 }
 
 // atOnce is the cleanup to run when a second signal ends the process: the demo removes its folder.

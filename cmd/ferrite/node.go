@@ -186,7 +186,7 @@ func confirmAbove(limit int, c *cobra.Command, what string, names []string, yes 
 	if w, ok := in.(io.Writer); !ok || !seen || !typed(w) {
 		return usageError{fmt.Errorf("%s would change %d nodes, more than %d: say --yes to do so (nobody can be asked here)", what, len(names), limit)}
 	}
-	fmt.Fprintf(out, "%s of %d nodes: %s\nGo on? [y/N] ", what, len(names), hostrange.Fold(names))
+	fmt.Fprintf(out, "%s of %d nodes: %s\nGo on? [y/N] ", what, len(names), plain(hostrange.Fold(names)))
 	line, err := bufio.NewReader(in).ReadString('\n')
 	if err != nil && !errors.Is(err, io.EOF) {
 		return err

@@ -16,7 +16,7 @@ import (
 const maxDriveFile = 2 * configdrive.Largest
 
 // readDrive reads the file of --config-drive; "" = none.
-func readDrive(warn io.Writer, file string) (any, error) {
+func readDrive(errOut io.Writer, file string) (any, error) {
 	if file == "" {
 		return nil, nil
 	}
@@ -36,7 +36,7 @@ func readDrive(warn io.Writer, file string) (any, error) {
 		return nil, fmt.Errorf("--config-drive %s: %s", file, strings.TrimPrefix(err.Error(), "config drive: "))
 	}
 	for _, warning := range warnings {
-		fmt.Fprintf(warn, "warning: --config-drive %s: %s\n", plain(file), warning)
+		warn(errOut, "--config-drive "+file+": "+warning)
 	}
 	return drive, nil
 }

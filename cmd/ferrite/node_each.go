@@ -20,7 +20,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/vbauerster/mpb/v8"
 	"github.com/vbauerster/mpb/v8/decor"
-	"go.yaml.in/yaml/v3"
 
 	"ferrite/client"
 	"ferrite/internal/hostrange"
@@ -225,9 +224,9 @@ func (m *many) print(c *cobra.Command, names []string, ends map[string][]string)
 	var b []byte
 	var err error
 	if m.output == "yaml" {
-		b, err = yaml.Marshal(all)
+		b, err = safeYAML(all)
 	} else if b, err = json.MarshalIndent(all, "", "  "); err == nil {
-		b = append(b, '\n')
+		b = append(safeJSON(b), '\n')
 	}
 	if err == nil {
 		_, err = c.OutOrStdout().Write(b)
@@ -249,10 +248,10 @@ func printEnds(c *cobra.Command, ends map[string][]string) {
 	slices.Sort(good)
 	slices.Sort(bad)
 	for _, end := range good {
-		fmt.Fprintf(out, "%s: %s\n", colour.paint(green, end), hostrange.Fold(ends[end]))
+		fmt.Fprintf(out, "%s: %s\n", colour.paint(green, plain(end)), plain(hostrange.Fold(ends[end])))
 	}
 	for _, end := range bad {
-		fmt.Fprintf(out, "%s (%s): %s\n", colour.paint(red, "failed"), strings.TrimPrefix(end, failure), hostrange.Fold(ends[end]))
+		fmt.Fprintf(out, "%s (%s): %s\n", colour.paint(red, "failed"), plain(strings.TrimPrefix(end, failure)), plain(hostrange.Fold(ends[end])))
 	}
 }
 

@@ -146,7 +146,7 @@ func (s *series) add(v map[string]any) (err error) {
 	}
 	b, err := json.MarshalIndent(v, "  ", "  ")
 	if err == nil {
-		_, err = fmt.Fprintf(s.w, "%s  %s", map[bool]string{true: "[\n", false: ",\n"}[s.n == 1], b)
+		_, err = fmt.Fprintf(s.w, "%s  %s", map[bool]string{true: "[\n", false: ",\n"}[s.n == 1], safeJSON(b))
 	}
 	return err
 }

@@ -75,7 +75,7 @@ func printNode(out io.Writer, raw json.RawMessage, output string, all bool) erro
 		if err := json.Indent(&b, raw, "", "  "); err != nil {
 			return err
 		}
-		_, err := fmt.Fprintln(out, b.String())
+		_, err := fmt.Fprintf(out, "%s\n", safeJSON(b.Bytes()))
 		return err
 	case "yaml":
 		b, err := asYAML(i.fields)
@@ -125,7 +125,7 @@ func (l *listing) changes(ctx context.Context, out io.Writer, known map[string]s
 			return err
 		}
 		if err := l.missing(); err != nil {
-			fmt.Fprintln(out, err)
+			fmt.Fprintln(out, oneLine(err))
 		}
 	}
 	seen, at := map[string]bool{}, time.Now().Format("15:04:05")

@@ -165,7 +165,7 @@ func (l *listing) redraw(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	if err := l.missing(); err != nil {
-		fmt.Fprintln(&b, err)
+		fmt.Fprintln(&b, oneLine(err))
 	}
 	return redraw(out, l.every, b.String(), "narrow it by filters, or --fold")
 }

@@ -88,7 +88,7 @@ func (r *replay) run(c *cobra.Command) error {
 	level, err := r.each(c.Context(), base, func(k keptNotification) error {
 		none = false
 		if r.output == "json" {
-			_, err := fmt.Fprintf(out, "%s\n", k.Body)
+			_, err := fmt.Fprintf(out, "%s\n", safeJSON(k.Body))
 			return err
 		}
 		h, err := notify.Read(k.Subject, k.Body)

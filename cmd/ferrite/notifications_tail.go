@@ -97,7 +97,7 @@ func (t *tail) run(c *cobra.Command) error {
 			t.heard(h.Place)
 			switch {
 			case t.output == "json":
-				fmt.Fprintf(out, "%s\n", h.Raw)
+				fmt.Fprintf(out, "%s\n", safeJSON(h.Raw))
 			case err != nil:
 				fmt.Fprintln(out, colour.paint(yellow, plain(err.Error())))
 			default:

@@ -19,7 +19,7 @@ func decode(raw []byte, out any) error {
 }
 
 // asYAML writes what decode has read.
-func asYAML(v any) ([]byte, error) { return yaml.Marshal(numbers(v)) }
+func asYAML(v any) ([]byte, error) { return safeYAML(numbers(v)) }
 
 // numbers converts JSON numbers, which the YAML library treats as strings, to YAML numbers.
 func numbers(v any) any {

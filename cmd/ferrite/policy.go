@@ -91,8 +91,8 @@ func printExplanation(w io.Writer, e client.Explanation, user, ident string) {
 	if e.Allowed {
 		verdict = "allowed"
 	}
-	fmt.Fprintf(w, "%s\n  rule   %s\n  needs  %s\n  user   %s: %s\n  from   %s\n", verdict, e.Rule, e.Needs, user, e.Has, e.Source)
+	fmt.Fprintf(w, "%s\n  rule   %s\n  needs  %s\n  user   %s: %s\n  from   %s\n", verdict, e.Rule, e.Needs, plain(user), plain(e.Has), plain(e.Source))
 	if ident != "" {
-		fmt.Fprintf(w, "  node   %s: owner %q, lessee %q\n", ident, e.Owner, e.Lessee)
+		fmt.Fprintf(w, "  node   %s: owner %q, lessee %q\n", plain(ident), e.Owner, e.Lessee)
 	}
 }

@@ -111,7 +111,9 @@ binary reads all older ones, and two with the same formats read each other's.`,
 }
 
 func printJSON(c *cobra.Command, v any) error {
-	e := json.NewEncoder(c.OutOrStdout())
-	e.SetIndent("", "  ")
-	return e.Encode(v)
+	b, err := json.MarshalIndent(v, "", "  ")
+	if err == nil {
+		_, err = c.OutOrStdout().Write(append(safeJSON(b), '\n'))
+	}
+	return err
 }
