@@ -12,43 +12,8 @@ import (
 	"strings"
 
 	"ferrite/httpapi/wire"
+	"ferrite/internal/redact"
 )
-
-var (
-	keySeparators = regexp.MustCompile(`[\s\x{a0}_-]+`)
-	bmcSynonym    = regexp.MustCompile(`^(ipmi|idrac|ilo|xcc)(_|$)`)
-	numberedMAC   = regexp.MustCompile(`^(mac(_address)?_?\d+|(nic|eth)_?\d+_mac(_address)?)$`)
-	aliases       = map[string]string{
-		"hostname": "name", "host_name": "name", "node_name": "name",
-		"bmc_address": "bmc", "bmc_ip": "bmc", "bmc_ip_address": "bmc",
-		"user": "bmc_user", "username": "bmc_user", "user_name": "bmc_user", "bmc_username": "bmc_user", "bmc_user_name": "bmc_user",
-		"password": "bmc_password", "macs": "mac", "mac_address": "mac",
-	}
-)
-
-// Key returns the canonical name of a column: "BMC Address" is "bmc". The member of an object, as in extra.Rack, keeps its spelling.
-func Key(column string) string {
-	name, member, dotted := strings.Cut(strings.TrimSpace(column), ".")
-	name = keySeparators.ReplaceAllString(strings.ToLower(name), "_")
-	if dotted {
-		return name + "." + member
-	}
-	generic := bmcSynonym.ReplaceAllString(name, "bmc$2")
-	if loginKeys[generic] != "" {
-		return generic
-	}
-	return cmp.Or(aliases[generic], name)
-}
-
-func holdsPorts(key string) bool {
-	return key == "mac" || key == "ports" || numberedMAC.MatchString(key)
-}
-
-func isKnown(key string) bool {
-	name, _, _ := strings.Cut(key, ".")
-	_, isField := wire.Nodes.Field(name)
-	return isField || loginKeys[key] != "" || holdsPorts(key)
-}
 
 // checkColumns names the unknown columns of the whole input in one problem, so that one correction is enough.
 func checkColumns(records []Record, defaults map[string]any) error {
@@ -73,21 +38,69 @@ func checkColumns(records []Record, defaults map[string]any) error {
 		return nil
 	}
 	names := slices.Sorted(maps.Keys(unknown))
-	var quoted []string
-	for _, name := range names[:min(len(names), maxProblems)] {
-		quoted = append(quoted, fmt.Sprintf("%.40q", name))
-	}
-	list, noun := strings.Join(quoted, ","), "column"
+	noun := "column"
 	if len(names) > 1 {
 		noun = "columns"
 	}
-	text := fmt.Sprintf("unknown %s %s: wanted name, bmc, bmc_port, bmc_user, bmc_password, mac, or a field of a node; "+
-		"a heading like extra.%.40s keeps a column as a note, and --ignore-columns %s leaves out the %s", noun, list, names[0], pasted(names), noun)
+	text := fmt.Sprintf("unknown %s %s: wanted name, bmc, bmc_port, bmc_user, bmc_password, mac, or a field of a node; %s--ignore-columns %s leaves out the %s",
+		noun, quoted(names, maxProblems), adviceFor(names), pasted(names), noun)
 	found := problems{texts: []string{text}, sources: map[string][]string{text: sources}}
 	return found.err()
 }
 
-var plainList = regexp.MustCompile(`^[\pL\d_][\pL\d_.,-]{0,200}$`)
+// adviceFor suggests a heading for the first unknown column of each sort. It never makes a note of a secret or of a setting.
+func adviceFor(names []string) string {
+	var secret, setting, note string
+	for _, name := range names {
+		switch field := fieldThatReads(name); {
+		case field != "":
+			setting = cmp.Or(setting, fmt.Sprintf("%.40q takes effect under the heading %s.%.40s; ", name, field, memberKey(field, name)))
+		case nearRootDevice.MatchString(name):
+			setting = cmp.Or(setting, "the disk to install on is chosen under a heading like properties.root_device.serial; ")
+		case looksSecret(name):
+			secret = cmp.Or(secret, fmt.Sprintf("%.40q seems to hold a secret: name it bmc_password if it is the BMC's password, and leave it out otherwise; ", name))
+		case plainList.MatchString(name):
+			note = cmp.Or(note, fmt.Sprintf("a heading like extra.%.40s keeps a column as a note; ", name))
+		default:
+			note = cmp.Or(note, "a heading like extra.NAME keeps a column as a note; ")
+		}
+	}
+	return secret + setting + note
+}
+
+// fieldThatReads returns the field in which a member has an effect, or "" if it is no more than a note.
+func fieldThatReads(path string) string {
+	member, _, _ := strings.Cut(path, ".")
+	for _, field := range []string{"driver_info", "properties", "instance_info"} {
+		if readMembers[field].MatchString(folded(member)) {
+			return field
+		}
+	}
+	return ""
+}
+
+var (
+	// secretHeading matches what people write above passwords, beyond the words by which the API masks values.
+	secretHeading  = regexp.MustCompile(`(^|[_.])(pass|pw|pin|login|(api|kg|bmc|license|licence)_?key)($|[_.\d])|passwor|kennwort|contraseña|mot_de_passe`)
+	nearRootDevice = regexp.MustCompile(`^(root|boot|install)_?(dev|disk|drive)`)
+	plainList      = regexp.MustCompile(`^[\pL\d_][\pL\d_.,-]{0,200}$`)
+)
+
+func looksSecret(name string) bool {
+	return redact.SecretName(folded(name)) || secretHeading.MatchString(folded(name))
+}
+
+// quoted lists the first of some names that a user wrote.
+func quoted(names []string, most int) string {
+	var list []string
+	for _, name := range names[:min(len(names), most)] {
+		list = append(list, fmt.Sprintf("%.40q", name))
+	}
+	if len(names) > most {
+		return fmt.Sprintf("%s and %d more", strings.Join(list, ","), len(names)-most)
+	}
+	return strings.Join(list, ",")
+}
 
 // pasted returns names as the value of a flag, or a placeholder if a shell would not take them as they are.
 func pasted(names []string) string {
@@ -95,4 +108,14 @@ func pasted(names []string) string {
 		return list
 	}
 	return "NAME,NAME"
+}
+
+// checkCreatable refuses a field that the API only shows, or that takes effect only after creation.
+func checkCreatable(body map[string]any) error {
+	for _, name := range slices.Sorted(maps.Keys(body)) {
+		if f, ok := wire.Nodes.Field(name); ok && !f.Create {
+			return fmt.Errorf("a new node cannot have the field %s: remove the column, or use --ignore-columns %[1]s", name)
+		}
+	}
+	return nil
 }

@@ -5,81 +5,168 @@ package enroll
 
 import (
 	"bytes"
-	"encoding/csv"
-	"errors"
 	"fmt"
-	"io"
+	"regexp"
 	"slices"
 	"strings"
 )
 
-// maxTitleRows is how many rows may precede the header.
-const maxTitleRows = 20
+// sheet collects the machines of a CSV file, which may hold several tables.
+type sheet struct {
+	file    string
+	rows    *rows
+	header  *header
+	records []Record
+	lone    []row    // the rows of the last records, as far as each has a single value: they are titles if a header follows
+	skipped []string // warnings for the next record
+}
 
-// parseCSV reads a table as spreadsheets save it: with any common separator, titles above the header, and empty rows and columns.
-func parseCSV(file string, text []byte) (records []Record, err error) {
-	r, header := findHeader(text)
-	if header == nil {
-		return nil, errors.New(`wanted a CSV header with the column "name", like name,bmc,mac, or a file that ends in .yaml or .json`)
+// parseCSV reads tables as spreadsheets save them: with any common separator, titles above the header, and empty rows and columns.
+func parseCSV(file string, text []byte) ([]Record, error) {
+	s := &sheet{file: file, rows: newRows(text)}
+	first, titles, err := findHeader(s.rows)
+	if err != nil {
+		return nil, err
 	}
-	headerLine, _ := r.FieldPos(0)
-	headerSource := fmt.Sprintf("%s:%d", file, headerLine)
-	seen := map[string]bool{}
-	for _, key := range header {
-		if key == "mac" && seen[key] {
-			return nil, errors.New(`the header has the column "mac" twice: number them, like mac1 and mac2`)
+	s.header = first
+	for _, title := range titles {
+		if !title.comment && len(title.filled()) > 1 && len(title.cells) == len(first.cells) && addressLike.Match(title.text) {
+			s.skipped = append(s.skipped, fmt.Sprintf("line %d is above the header and was left out, but it looks like a machine", title.line))
 		}
-		if key != "" && seen[key] {
-			return nil, fmt.Errorf("the header has the column %q twice", key)
-		}
-		seen[key] = true
 	}
-	for {
-		row, err := r.Read()
-		if errors.Is(err, io.EOF) {
-			return records, nil
-		} else if err != nil {
+	for len(s.records) <= maxRecords+maxTitleRows && s.rows.more() {
+		if err := s.next(); err != nil {
 			return nil, err
 		}
-		line, _ := r.FieldPos(0)
-		values := map[string]any{}
-		for i, cell := range row {
-			switch trimmed := strings.TrimSpace(cell); {
-			case trimmed == "":
-			case i >= len(header) || header[i] == "":
-				return nil, fmt.Errorf("line %d: column %d has a value and no heading: add one, or quote a value that contains %q", line, i+1, r.Comma)
-			default:
-				values[header[i]] = trimmed
-			}
-		}
-		if len(values) > 0 && !slices.Equal(keys(row), header) { // joined files repeat the header
-			records = append(records, Record{Source: fmt.Sprintf("%s:%d", file, line), Values: values, header: headerSource})
-		}
 	}
+	if last := len(s.records) - 1; last >= 0 {
+		s.records[last].warnings = append(s.records[last].warnings, s.skipped...)
+	}
+	return s.records, nil
 }
 
-// findHeader returns the first row that has a name or uuid column under some separator, and a reader of the rows after it.
-func findHeader(text []byte) (*csv.Reader, []string) {
-	for _, comma := range ",;\t|" {
-		r := csv.NewReader(bytes.NewReader(text))
-		r.Comma, r.FieldsPerRecord, r.TrimLeadingSpace = comma, -1, comma != '\t'
-		for range maxTitleRows {
-			if row, err := r.Read(); err == nil && (slices.Contains(keys(row), "name") || slices.Contains(keys(row), "uuid")) {
-				r.LazyQuotes = slices.Contains(keys(row), "driver_info") // mysql prints JSON text without quoting it
-				if Key(row[0]) == "name" {                               // no name begins with #, but a password may
-					r.Comment = '#'
-				}
-				return r, keys(row)
+// next reads one row: a comment, a header or a machine.
+func (s *sheet) next() error {
+	h := s.header
+	if s.rows.rest[0] == '#' && h.keys[0] == "name" { // no name begins with #, but a password may
+		return s.skipComment()
+	}
+	next, err := s.rows.peek(h.comma)
+	if err != nil {
+		next = s.rows.peekLine(h.comma) // a header with another separator may have quotes
+	}
+	if other := h.followedBy(s.rows, next); other != nil {
+		return s.begin(other)
+	} else if err != nil {
+		return err
+	}
+	s.rows.skip(next.text)
+	if len(next.filled()) == 0 {
+		return nil
+	}
+	return s.add(next)
+}
+
+// skipComment refuses a comment that may be the header of the rows below it, because their passwords could end up in another column.
+func (s *sheet) skipComment() error {
+	comment := headerAt(s.rows)
+	s.rows.skip(comment.text)
+	if keys := comment.keys; comment.known > 1 && comment.namesMachines() && !addressLike.Match(comment.text) &&
+		!slices.Equal(keys, s.header.keys[:min(len(keys), len(s.header.keys))]) {
+		return fmt.Errorf("line %d is a comment with other columns than the header on line %d: remove the # if the rows below have these columns, "+
+			"and the line if not", comment.line, s.header.line)
+	}
+	return nil
+}
+
+// begin starts another table.
+func (s *sheet) begin(h *header) error {
+	if !h.namesMachines() || h.comment {
+		return fmt.Errorf(`line %d looks like a second header, but has no column "name": correct it, or split the file there`, h.line)
+	}
+	s.rows.skip(h.text)
+	if len(s.lone) <= maxTitleRows {
+		for _, title := range s.lone {
+			last := len(s.records) - 1
+			s.skipped = append(s.skipped, s.records[last].warnings...)
+			s.records = s.records[:last]
+			if name := title.filled()[0]; s.header.known > 1 && isValue(name) {
+				s.skipped = append(s.skipped, fmt.Sprintf("line %d, %.40q, was taken for a title and left out", title.line, name))
 			}
 		}
 	}
-	return nil, nil
+	s.header, s.lone = h, nil
+	return h.check()
 }
 
-func keys(row []string) []string {
-	out := make([]string, len(row))
-	for i, cell := range row {
-		out[i] = Key(cell)
+func (s *sheet) add(r row) error {
+	h, values := s.header, map[string]any{}
+	for i, cell := range r.cells {
+		switch {
+		case cell == "":
+		case i >= len(h.keys) || h.keys[i] == "":
+			return fmt.Errorf("line %d: column %d has a value and no heading: add one, or quote a value that contains %q", r.line, i+1, r.comma)
+		default:
+			values[h.keys[i]] = cell
+		}
 	}
-	return out
+	if len(r.cells) == 1 && len(h.keys) > 1 && strings.ContainsAny(r.cells[0], separators) && addressLike.Match(r.text) {
+		return fmt.Errorf("line %d: wanted cells separated by %q, as in the header on line %d", r.line, h.comma, h.line) // as a name, it would be quoted whole
+	}
+	warnings, err := s.doubts(r)
+	if err != nil {
+		return err
+	}
+	s.records = append(s.records, Record{
+		Source: fmt.Sprintf("%s:%d", s.file, r.line), Values: values, header: fmt.Sprintf("%s:%d", s.file, h.line), warnings: append(s.skipped, warnings...),
+	})
+	s.skipped = nil
+	if len(values) == 1 && h.column("bmc") >= 0 {
+		s.lone = append(s.lone, r)
+	} else {
+		s.lone = nil
+	}
+	return nil
+}
+
+// doubts looks for a row whose cells are not where its author meant them.
+func (s *sheet) doubts(r row) (warnings []string, err error) {
+	h := s.header
+	user, password := h.column("bmc_user"), h.column("bmc_password")
+	if password >= len(r.cells) && user == len(r.cells)-1 && r.cell(user) != "" {
+		warnings = append(warnings, "the row ends before its password: if a cell is missing, the password became the BMC user, which the API shows")
+	}
+	if !slices.ContainsFunc(r.cells, func(cell string) bool { return strings.Contains(cell, "\n") }) {
+		return warnings, nil
+	}
+	if swallowed := s.swallowed(r); swallowed > 0 {
+		last := r.line + bytes.Count(bytes.TrimRight(r.text, "\r\n"), []byte("\n"))
+		text := fmt.Sprintf("a quoted cell goes on to line %d, and takes in %d lines that look like machines: close the quote where the cell ends", last, swallowed)
+		if swallowed == 1 {
+			text = strings.Replace(text, "1 lines that look like machines", "a line that looks like a machine", 1)
+		}
+		if password >= 0 { // their passwords would be stored in a field that the API shows
+			return nil, fmt.Errorf("line %d: %s", r.line, text)
+		}
+		warnings = append(warnings, text)
+	}
+	return warnings, nil
+}
+
+var nameLike = regexp.MustCompile(`^"?[\w.:/~\[\]-]+"?$`)
+
+// swallowed counts the further lines of a row that have a name and an address in the right places.
+func (s *sheet) swallowed(r row) (count int) {
+	name, address := slices.Index(s.header.keys, "name"), s.header.column("bmc")
+	for _, line := range strings.Split(string(r.text), "\n")[1:] {
+		other := row{cells: strings.Split(line, string(r.comma))}
+		fits := func(column int) bool {
+			return column < 0 || nameLike.MatchString(strings.TrimSpace(other.cell(column)))
+		}
+		numbered := strings.ContainsAny(other.cell(name)+other.cell(address), "0123456789.") // unlike the words of a sentence
+		if len(other.cells) > 1 && fits(name) && fits(address) && numbered {
+			count++
+		}
+	}
+	return count
 }

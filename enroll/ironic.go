@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"slices"
 	"strings"
 
 	"ferrite/httpapi/wire"
@@ -48,7 +47,7 @@ func (im *Import) Records(names []string, drivers node.Drivers) (records []Recor
 	for _, name := range names {
 		matched[name] = false
 	}
-	ports, groups := byNode(im.Ports), byNode(im.Portgroups)
+	ports, groups, offered := byNode(im.Ports), byNode(im.Portgroups), Offered(im.Drivers)
 	for _, n := range im.Nodes {
 		id, name := textOf(n, "uuid"), textOf(n, "name")
 		_, byID := matched[id]
@@ -62,7 +61,7 @@ func (im *Import) Records(names []string, drivers node.Drivers) (records []Recor
 		if info, ok := r.Values["driver_info"].(map[string]any); ok { // Ironic never skips cleaning for lack of a ramdisk
 			r.Values["driver_info"] = node.With(info, node.RequireCleaning, true)
 		}
-		for _, problem := range append(im.unsupported(r.Values), im.notReleased(n, r.Origin)...) {
+		for _, problem := range append(unsupported(r.Values, offered), im.notReleased(n, r.Origin)...) {
 			found.add(r.Source, problem)
 		}
 		records = append(records, r)
@@ -115,24 +114,6 @@ func importNode(n map[string]any, ports, groups []map[string]any) Record {
 		o.Portgroups = append(o.Portgroups, creatable(wire.Portgroups, group))
 	}
 	return Record{Source: cmp.Or(textOf(n, "name"), textOf(n, "uuid")), Values: values, Origin: o}
-}
-
-// unsupported names the driver and interfaces that Ferrite does not offer. Replacing them silently could, for example, turn off
-// network isolation.
-func (im *Import) unsupported(values map[string]any) (problems []string) {
-	driver := textOf(values, "driver")
-	i := slices.IndexFunc(im.Drivers, func(d map[string]any) bool { return textOf(d, "name") == driver })
-	if i < 0 {
-		return []string{fmt.Sprintf("driver %.40q is not enabled in Ferrite: add it to enabled_hardware_types, or choose another with --driver", driver)}
-	}
-	for _, kind := range node.InterfaceKinds {
-		key := kind + "_interface"
-		enabled, _ := im.Drivers[i]["enabled_"+key+"s"].([]any)
-		if name := textOf(values, key); name != "" && !slices.Contains(enabled, any(name)) {
-			problems = append(problems, fmt.Sprintf("%s %.40q is not enabled in Ferrite: choose one of %v with --set %s=NAME", key, name, enabled, key))
-		}
-	}
-	return problems
 }
 
 // notReleased says why Ironic may still command the BMC of a node that is to be taken over.

@@ -4,11 +4,15 @@
 package enroll
 
 import (
+	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"ferrite/httpapi/wire"
+	"ferrite/internal/rootdevice"
 	"ferrite/node"
 )
 
@@ -36,6 +40,9 @@ func PatchPath(key, power string, drivers node.Drivers) (string, error) {
 	if _, known := wire.Nodes.Field(name); !known || dotted && member == "" {
 		return "", fmt.Errorf("unknown key %.40q: wanted bmc, bmc_port, bmc_user, bmc_password, a field of a node, or a member like extra.rack", key)
 	}
+	if hint, ok := strings.CutPrefix(member, rootdevice.HintsKey+"."); ok {
+		return "", fmt.Errorf(`%s: the hints of a node are set together, like %[1]s.root_device='{%.40q: "VALUE"}'`, name, hint)
+	}
 	if strings.ContainsAny(member, ".,= ") {
 		return "", fmt.Errorf("%s: wanted one member without dots, commas, = or spaces; set a nested object with %[1]s.NAME:=JSON, and repeat --unset for each key", name)
 	}
@@ -43,4 +50,36 @@ func PatchPath(key, power string, drivers node.Drivers) (string, error) {
 		name += "/" + pointerEscapes.Replace(member)
 	}
 	return "/" + name, nil
+}
+
+// PatchValue checks the value that "node set" was given for a key by the rules of enrollment, and returns the value to send.
+func PatchValue(key string, value any, power string, drivers node.Drivers) (_ any, warnings []string, err error) {
+	probe := &node.Node{Interfaces: map[string]string{"power": power}}
+	reach, given := drivers.Of(probe, "power").Reach, value
+	if raw, ok := value.(json.RawMessage); ok {
+		object, err := wire.DecodeObject(slices.Concat([]byte(`{"value":`), raw, []byte("}")))
+		if err != nil {
+			return nil, nil, fmt.Errorf("%.40s: %w", key, err)
+		}
+		value = object["value"]
+	}
+	switch address, isText := value.(string); {
+	case key == "bmc" && isText:
+		address = withoutPrefixLength(address)
+		probe.DriverInfo = map[string]any{reach.Address: address}
+		return address, nil, cmp.Or(checkAddress(address, drivers.Endpoint(probe), reach), checkByDriver(probe.DriverInfo, reach))
+	case DependsOnDriver(key):
+		return given, nil, checkLoginValue(key, value)
+	}
+	fields := body{}
+	if err := cmp.Or(fields.set(key, value), fields.checkHints()); err != nil {
+		return nil, nil, err
+	}
+	field, member, dotted := strings.Cut(key, ".")
+	if object, ok := fields[field].(map[string]any); ok && dotted {
+		given = object[member]
+	} else if ok {
+		given = object
+	}
+	return given, fields.warnings(reach), nil
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"strings"
 
+	"ferrite/internal/prose"
 	"ferrite/node"
 )
 
@@ -102,23 +103,39 @@ func (p *problems) add(source, text string) {
 	}
 }
 
-func (p *problems) err() error {
-	if len(p.texts) == 0 {
-		return nil
-	}
-	var lines []string
+// lines returns the first texts with their sources. What the user wrote is shown with escapes, so that it cannot drive a terminal.
+func (p *problems) lines(noun string) (lines []string) {
 	for _, text := range p.texts[:min(len(p.texts), maxProblems)] {
 		where := p.sources[text][0]
 		if more := len(p.sources[text]) - 1; more > 0 {
 			where += fmt.Sprintf(" and %d more", more)
 		}
-		lines = append(lines, where+": "+text)
+		lines = append(lines, prose.Visible(where+": "+text))
 	}
 	if more := len(p.texts) - maxProblems; more > 0 {
-		lines = append(lines, fmt.Sprintf("and %d more problems", more))
+		lines = append(lines, fmt.Sprintf("and %d more %s", more, noun))
 	}
+	return lines
+}
+
+func (p *problems) err() error {
+	if len(p.texts) == 0 {
+		return nil
+	}
+	lines := p.lines("problems")
 	if p.advice != "" {
 		lines = append(lines, p.advice)
 	}
 	return fmt.Errorf("nothing was enrolled: %s", strings.Join(lines, "\n"))
+}
+
+// Warnings lists the warnings of machines, each once and with its place in the input.
+func Warnings(machines []*Machine) []string {
+	var found problems
+	for _, m := range machines {
+		for _, text := range m.Warnings {
+			found.add(m.Source, text)
+		}
+	}
+	return found.lines("warnings")
 }

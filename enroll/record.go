@@ -6,12 +6,15 @@ package enroll
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
 
 	"ferrite/internal/hostrange"
+	"ferrite/internal/prose"
 	"ferrite/internal/textfile"
 )
 
@@ -29,7 +32,8 @@ type Record struct {
 	Values map[string]any // by the names that Key returns
 	Origin *Origin        // nil unless it comes from Ironic
 
-	header string // where the columns are named, like "rack.csv:1"; empty unless it comes from CSV
+	header   string // where the columns are named, like "rack.csv:1"; empty unless it comes from CSV
+	warnings []string
 }
 
 // FromRanges pairs names with the BMC addresses of a host range, in order. bmcs is empty for a driver without a BMC.
@@ -54,14 +58,23 @@ func FromRanges(names []string, bmcs string) ([]Record, error) {
 	return records, nil
 }
 
-// ReadFile reads a YAML or JSON file, known by its extension, or else a CSV file.
+// ReadFile reads a CSV, YAML or JSON file.
 func ReadFile(name string) ([]Record, error) {
-	if info, err := os.Stat(name); err == nil && info.Size() > maxFileBytes {
-		return nil, fmt.Errorf("%s: wanted at most %d MB, found %d", name, maxFileBytes>>20, info.Size()>>20)
-	}
-	content, err := os.ReadFile(name) //nolint:gosec // the operator names it
+	f, err := os.Open(name) //nolint:gosec // the operator names it
 	if err != nil {
 		return nil, err
+	}
+	defer f.Close()
+	return Read(name, f)
+}
+
+// Read is ReadFile for an open file or a pipe. The format is known by the extension of the name, or else by the content.
+func Read(name string, r io.Reader) ([]Record, error) {
+	content, err := io.ReadAll(io.LimitReader(r, maxFileBytes+1))
+	if err != nil {
+		return nil, err
+	} else if len(content) > maxFileBytes {
+		return nil, fmt.Errorf("%s: wanted at most %d MB: split the file", name, maxFileBytes>>20)
 	}
 	return parseFile(name, content)
 }
@@ -74,16 +87,23 @@ func parseFile(name string, content []byte) ([]Record, error) {
 	if err = cmp.Or(err, textfile.CheckUTF8(name, text)); err != nil {
 		return nil, err
 	}
-	parse := parseCSV
-	if ext := strings.ToLower(filepath.Ext(name)); ext == ".json" || ext == ".yaml" || ext == ".yml" {
-		parse = parseYAML
+	text = bytes.TrimRight(text, "\x1a") // the end-of-file mark of DOS
+	var records []Record
+	switch ext, base := strings.ToLower(filepath.Ext(name)), filepath.Base(name); {
+	case ext == ".json" || ext == ".yaml" || ext == ".yml" || jsonStart.Match(text):
+		records, err = parseYAML(base, text)
+	default:
+		if records, err = parseCSV(base, text); errors.Is(err, errNoHeader) && yamlStart.Match(text) && ext != ".csv" {
+			records, err = parseYAML(base, text)
+		}
 	}
-	records, err := parse(filepath.Base(name), bytes.TrimRight(text, "\x1a")) // the end-of-file mark of DOS
 	switch {
 	case err != nil:
-		return nil, fmt.Errorf("%s: %w", name, err)
-	case len(records) == 0 || len(records) > maxRecords:
-		return nil, fmt.Errorf("%s: wanted 1 to %d machines, found %d", name, maxRecords, len(records))
+		return nil, errors.New(prose.Visible(name + ": " + err.Error()))
+	case len(records) == 0:
+		return nil, fmt.Errorf("%s: wanted 1 to %d machines, found 0", name, maxRecords)
+	case len(records) > maxRecords:
+		return nil, fmt.Errorf("%s: wanted 1 to %d machines, found more", name, maxRecords)
 	}
 	return records, nil
 }

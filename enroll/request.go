@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"strings"
 
 	"ferrite/httpapi/wire"
 	"ferrite/internal/hostrange"
@@ -21,19 +22,20 @@ const (
 	maxRangeBytes      = 2048
 )
 
-// PlanRequest is Plan for a request to the API. macs are the addresses of the existing ports by node UUID.
-func PlanRequest(q wire.Enrollment, nodes []*node.Node, macs map[string][]string, drivers node.Drivers) ([]wire.Machine, error) {
+// PlanRequest is Plan for a request to the API. macs are the addresses of the existing ports by node UUID. A machine whose
+// driver or interface is not offered has an error of its own, as it will have when it is created.
+func PlanRequest(q wire.Enrollment, nodes []*node.Node, macs map[string][]string, drivers node.Drivers, offered []wire.Driver) (wire.Plan, error) {
 	records, err := requestRecords(q)
 	if err != nil {
-		return nil, err
+		return wire.Plan{}, err
 	}
 	if len(records) > maxRequestMachines {
-		return nil, fmt.Errorf(`wanted at most %d machines, found %d: split the file or use "ferrite node enroll"`, maxRequestMachines, len(records))
+		return wire.Plan{}, fmt.Errorf(`wanted at most %d machines, found %d: split the file or use "ferrite node enroll"`, maxRequestMachines, len(records))
 	}
 	defaults := map[string]any{"driver": "ipmi"}
 	for column, value := range q.Defaults {
 		if len(q.Defaults) > maxRequestDefaults || len(column)+len(value) > maxDefaultBytes {
-			return nil, fmt.Errorf("wanted at most %d defaults of %d bytes each: put the others in a file", maxRequestDefaults, maxDefaultBytes)
+			return wire.Plan{}, fmt.Errorf("wanted at most %d defaults of %d bytes each: put the others in a file", maxRequestDefaults, maxDefaultBytes)
 		}
 		defaults[Key(column)] = value
 	}
@@ -43,16 +45,19 @@ func PlanRequest(q wire.Enrollment, nodes []*node.Node, macs map[string][]string
 	}
 	planned, err := Plan(records, defaults, enrolled, drivers)
 	if err != nil {
-		return nil, err
+		return wire.Plan{}, err
 	}
 	machines := make([]wire.Machine, len(planned))
 	for i, m := range planned {
 		machines[i] = wire.Machine{Name: m.Name, BMC: m.BMC, MACs: []string{}, UUID: m.UUID, Node: m.Body, Ports: m.Ports}
+		if m.UUID == "" {
+			machines[i].Error = strings.Join(unsupported(m.Body, offered), "; ")
+		}
 		for _, port := range m.Ports {
 			machines[i].MACs = append(machines[i].MACs, fmt.Sprint(port["address"]))
 		}
 	}
-	return machines, nil
+	return wire.Plan{Machines: machines, Warnings: Warnings(planned)}, nil
 }
 
 func requestRecords(q wire.Enrollment) ([]Record, error) {

@@ -21,29 +21,31 @@ import (
 const maxEnrolled = 100
 
 // Planner checks an enrollment against the existing nodes and the MAC addresses of each; enroll.PlanRequest implements it.
-type Planner func(q wire.Enrollment, nodes []*node.Node, macs map[string][]string, drivers node.Drivers) ([]wire.Machine, error)
+type Planner func(q wire.Enrollment, nodes []*node.Node, macs map[string][]string, drivers node.Drivers, offered []wire.Driver) (wire.Plan, error)
 
 // showEnrollment is POST /v1/x/enroll/plan. It writes nothing.
 func showEnrollment(r *request) error {
-	_, machines, err := r.planEnrollment()
+	_, plan, err := r.planEnrollment()
 	if err != nil {
 		return err
 	}
-	return r.document(map[string]any{"machines": machines})
+	return r.document(plan)
 }
 
 // enrollMachines is POST /v1/x/enroll. It creates only what is missing, so it can be repeated.
 func enrollMachines(r *request) error {
-	q, machines, err := r.planEnrollment()
+	q, plan, err := r.planEnrollment()
 	if err != nil {
 		return err
 	}
+	machines := plan.Machines
 	if len(machines) > maxEnrolled {
 		return invalid(`Wanted at most %d machines in one request, found %d: send it several times, with some of the names in "only".`, maxEnrolled, len(machines))
 	}
 	r.leave()
 	status, text := 0, ""
 	for i := range machines {
+		machines[i].Error = ""                       // the request itself decides
 		if status == http.StatusServiceUnavailable { // each further machine would wait for the same timeout
 			machines[i].Error = "Not tried after this error: " + text
 		} else if err := r.enrollMachine(&machines[i], q.Manage); err != nil {
@@ -51,38 +53,38 @@ func enrollMachines(r *request) error {
 			machines[i].Error = text
 		}
 	}
-	return r.document(map[string]any{"machines": machines})
+	return r.document(plan)
 }
 
-func (r *request) planEnrollment() (q wire.Enrollment, machines []wire.Machine, err error) {
+func (r *request) planEnrollment() (q wire.Enrollment, plan wire.Plan, err error) {
 	if r.s.cfg.Planner == nil {
-		return q, nil, &routing{status: http.StatusNotFound}
+		return q, plan, &routing{status: http.StatusNotFound}
 	}
 	if err := r.allow(); err != nil {
-		return q, nil, err
+		return q, plan, err
 	}
 	body := json.NewDecoder(bytes.NewReader(r.ctx.PostBody()))
 	body.DisallowUnknownFields()
 	if err := body.Decode(&q); err != nil {
-		return q, nil, invalid("Invalid enrollment: wanted an object with names and bmcs, or with file (base64) and filename: %.200s", err)
+		return q, plan, invalid("Invalid enrollment: wanted an object with names and bmcs, or with file (base64) and filename: %.200s", err)
 	}
 	if len(q.Only) > maxEnrolled {
-		return q, nil, invalid(`Wanted at most %d names in "only", found %d.`, maxEnrolled, len(q.Only))
+		return q, plan, invalid(`Wanted at most %d names in "only", found %d.`, maxEnrolled, len(q.Only))
 	}
 	var nodes []*node.Node
 	macs := map[string][]string{}
 	r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool { nodes = append(nodes, n); return true })
 	persistence.Each(r.s.cfg.Reader, 0, "", func(p *inventory.Port) bool { macs[p.NodeUUID] = append(macs[p.NodeUUID], p.Address); return true })
-	if machines, err = r.s.cfg.Planner(q, nodes, macs, r.s.cfg.Hardware.Drivers()); err != nil {
-		return q, nil, invalid("%s", err)
+	if plan, err = r.s.cfg.Planner(q, nodes, macs, r.s.cfg.Hardware.Drivers(), r.drivers()); err != nil {
+		return q, plan, invalid("%s", err)
 	}
 	if q.Only != nil {
-		machines = slices.DeleteFunc(machines, func(m wire.Machine) bool { return !slices.Contains(q.Only, m.Name) })
+		plan.Machines = slices.DeleteFunc(plan.Machines, func(m wire.Machine) bool { return !slices.Contains(q.Only, m.Name) })
 	}
-	if len(machines) < len(q.Only) {
-		return q, nil, invalid(`Wanted the names of different machines of the input in "only", found %d that are not.`, len(q.Only)-len(machines))
+	if len(plan.Machines) < len(q.Only) {
+		return q, plan, invalid(`Wanted the names of different machines of the input in "only", found %d that are not.`, len(q.Only)-len(plan.Machines))
 	}
-	return q, machines, nil
+	return q, plan, nil
 }
 
 func (r *request) enrollMachine(m *wire.Machine, manage bool) (err error) {

@@ -58,7 +58,7 @@ func (c catalog) extensions() {
 	c.sync("POST /x/logout", "Remove the session cookie", nil)
 	c.get("/websockify", "Open a graphical console over a WebSocket", objectOf("name!", "string", "may_write!", "bool"), "node", "token")
 	enrollment := objectOf("names", "string", "bmcs", "string", "file", "string", "filename", "string", "defaults", "object", "only", "array of string", "manage", "bool")
-	machines := objectOf("machines!", arrayOf(schemaFor[wire.Machine]("Machine")))
+	machines := objectOf("machines!", arrayOf(schemaFor[wire.Machine]("Machine")), "warnings", "array of string")
 	call("POST /x/enroll/plan", "Check host ranges or a file of machines", http.StatusOK, enrollment, machines)
 	call("POST /x/enroll", "Create nodes and ports from host ranges or a file", http.StatusOK, enrollment, machines)
 	stream("/x/backup", "Download a backup", "application/octet-stream")

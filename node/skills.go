@@ -137,6 +137,9 @@ type Reach struct {
 
 	System       string   // of driver_info: a path whose last segment names one of the BMC's machines
 	FirstSystems []string // such segments that stand for the machine which a node without the key gets
+
+	Keys  map[string]string // of driver_info: those that the driver documents
+	Check func(*Node) error // why no conductor can use such a driver_info; it does no IO. nil = any will do
 }
 
 // Drivers are the skills of all drivers, by the names of their interfaces.

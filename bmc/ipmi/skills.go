@@ -20,5 +20,15 @@ var Skills = node.Skills{
 			"ipmi_protocol_version", "ipmi_quirks",
 		},
 		Properties: []string{"vendor", "ipmi_quirks"},
+		Keys:       properties, Check: checkInfo,
 	},
+}
+
+// checkInfo returns why no BMC can be commanded with a node's driver_info.
+func checkInfo(n *node.Node) error {
+	t, err := parseInfo(n)
+	if err != nil {
+		return err
+	}
+	return t.why
 }

@@ -42,8 +42,9 @@ func newNodeEnroll(a *apiFlags) *cobra.Command {
 		Use: "enroll [NAMES...]", Short: "Create nodes and their ports from host ranges, a file or an Ironic",
 		Long: `Create nodes and their ports from host ranges, or from a CSV, YAML or JSON file.
 
-Columns: name, bmc, bmc_port, bmc_user, bmc_password, mac, any field of a node such as driver or resource_class, and members such as
-extra.rack. Flags give the values that the file leaves out.
+Columns: name, bmc, bmc_port, bmc_user, bmc_password, mac, any field of a node such as driver or resource_class, members such as
+extra.rack or properties.root_device.serial, and keys of a driver such as ipmi_cipher_suite.
+Flags give the values that the file leaves out.
 
 Nothing is written if a name, BMC or MAC address occurs twice, in the input or among the enrolled nodes. A node that exists with
 the same name and BMC only gets its missing ports, so the command can be repeated. With --wait, a node that failed verification
@@ -58,7 +59,7 @@ adopted without a reboot. See docs/MIGRATING.md.`,
 		RunE: func(c *cobra.Command, args []string) error { return e.enroll(c, a, args) },
 	}
 	f := c.Flags()
-	f.StringVarP(&e.file, "file", "f", "", "CSV, YAML or JSON file of machines")
+	f.StringVarP(&e.file, "file", "f", "", "CSV, YAML or JSON file of machines; - = standard input")
 	f.StringVar(&e.bmcs, "bmc", "", "BMC addresses as a host range, in the order of the names")
 	f.StringVar(&e.port, "bmc-port", "", "IPMI port of the BMCs, if it is not 623")
 	f.StringVar(&e.driver, "driver", "ipmi", "hardware type")
@@ -75,7 +76,7 @@ adopted without a reboot. See docs/MIGRATING.md.`,
 
 func (e *enrollment) enroll(c *cobra.Command, a *apiFlags, args []string) error {
 	e.borrowLogin(c, a)
-	records, err := e.records(args)
+	records, err := e.records(c.InOrStdin(), args)
 	defaults, flagErr := e.defaults()
 	if err := cmp.Or(e.check(), err, flagErr); err != nil {
 		return usageError{err}
@@ -100,6 +101,15 @@ func (e *enrollment) enroll(c *cobra.Command, a *apiFlags, args []string) error 
 	if err != nil {
 		return listError{err}
 	}
+	offered, err := listObjects(c.Context(), api, "drivers", "?detail=true&")
+	if err == nil {
+		if err := enroll.CheckOffered(machines, enroll.Offered(offered)); err != nil {
+			return listError{err}
+		}
+	} else if client.Status(err) != http.StatusForbidden { // a project may create nodes, but not list drivers
+		return explain(err, a)
+	}
+	warn(c.ErrOrStderr(), enroll.Warnings(machines)...)
 	if e.dryRun {
 		return printPlan(c.OutOrStdout(), machines, e.output)
 	}
@@ -113,7 +123,7 @@ func (e *enrollment) enroll(c *cobra.Command, a *apiFlags, args []string) error 
 	})
 }
 
-func (e *enrollment) records(args []string) ([]enroll.Record, error) {
+func (e *enrollment) records(stdin io.Reader, args []string) ([]enroll.Record, error) {
 	if e.ironic != (ironicFlags{}) {
 		if e.ironic.url == "" || e.file != "" || e.bmcs != "" {
 			return nil, errors.New("--bmc-passwords and the --ironic-* flags need --from-ironic, which takes neither --file nor --bmc")
@@ -124,7 +134,11 @@ func (e *enrollment) records(args []string) ([]enroll.Record, error) {
 		return nil, errors.New("wanted either names with --bmc, or --file, or --from-ironic")
 	}
 	if e.file != "" {
-		records, err := enroll.ReadFile(e.file)
+		read := enroll.ReadFile
+		if e.file == "-" {
+			read = func(string) ([]enroll.Record, error) { return enroll.Read("stdin", stdin) }
+		}
+		records, err := read(e.file)
 		for _, r := range records {
 			for _, column := range e.ignore {
 				delete(r.Values, enroll.Key(column))
@@ -147,7 +161,7 @@ func (e *enrollment) defaults() (values map[string]any, err error) {
 	for _, pair := range e.set {
 		key, value, ok := strings.Cut(pair, "=")
 		if !ok {
-			return nil, fmt.Errorf("--set is %q: wanted COLUMN=VALUE", pair)
+			return nil, fmt.Errorf("--set is %.40q: wanted COLUMN=VALUE", pair)
 		}
 		values[enroll.Key(key)] = value
 	}
@@ -256,7 +270,7 @@ func printPlan(out io.Writer, machines []*enroll.Machine, form string) error {
 		for _, port := range m.Ports {
 			macs = append(macs, fmt.Sprint(port["address"]))
 		}
-		w.AppendRow(table.Row{m.Name, state, m.Body["driver"], plain(m.BMC), strings.Join(macs, " ")})
+		w.AppendRow(table.Row{plain(m.Name), state, m.Body["driver"], plain(m.BMC), strings.Join(macs, " ")})
 		rows = append(rows, map[string]any{"exists": m.UUID != "", "node": node.Mask(m.Body), "new_ports": macs})
 	}
 	if form != "table" {

@@ -84,6 +84,13 @@ func (s *fieldChange) set(c *cobra.Command, a *apiFlags, args []string) error {
 		if ops[i].Path, err = enroll.PatchPath(key, power, conductor.Skills()); err != nil {
 			return usageError{err}
 		}
+		if ops[i].Op == "add" {
+			var warnings []string
+			if ops[i].Value, warnings, err = enroll.PatchValue(key, ops[i].Value, power, conductor.Skills()); err != nil {
+				return usageError{err}
+			}
+			warn(c.ErrOrStderr(), warnings...)
+		}
 	}
 	ops = tolerateMissing(ops)
 	s.offerJob(api, a, client.JobRequest{Verb: "patch", Patch: ops}, "changed")
@@ -115,7 +122,7 @@ func (s *fieldChange) parse(args []string) (ops []client.Op, ranges []string, er
 		ops = append(ops, client.Op{Op: "add", Path: enroll.Key(key), Value: value})
 	}
 	for _, key := range s.unset {
-		ops = append(ops, client.Op{Op: "remove", Path: enroll.Key(key)})
+		ops = append(ops, client.Op{Op: "remove", Path: enroll.StoredKey(key)})
 	}
 	var lastKey string // of the latest assignment that follows a target
 	for _, arg := range args {

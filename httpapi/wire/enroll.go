@@ -14,6 +14,12 @@ type Enrollment struct {
 	Manage   bool              `json:"manage"`   // verify the new nodes
 }
 
+// Plan is the answer to an Enrollment.
+type Plan struct {
+	Machines []Machine `json:"machines"`
+	Warnings []string  `json:"warnings,omitempty"` // about the whole input
+}
+
 // Machine is one machine of an Enrollment. The request bodies hold passwords and stay out of the answer.
 type Machine struct {
 	Name  string   `json:"name"`

@@ -16,6 +16,8 @@ export interface Machine {
 export interface Enrollment {
   input: object;
   machines: Machine[];
+  /** About input that is taken as it is, but may not be meant so. */
+  warnings?: string[];
 }
 
 /** Base64 adds a third, and the API takes bodies of 1 MB. */
@@ -30,7 +32,7 @@ async function upload(file: File) {
   return { filename: file.name, file: base64(new Uint8Array(await file.arrayBuffer())) };
 }
 
-const post = async (path: string, body: object) => (await request<{ machines: Machine[] }>("POST", path, body)).machines;
+const post = (path: string, body: object) => request<Omit<Enrollment, "input">>("POST", path, body);
 
 /** Has the server parse and check a file or ranges of names. Nothing is written. */
 export async function planEnrollment(
@@ -38,7 +40,7 @@ export async function planEnrollment(
   defaults: Record<string, string>,
 ): Promise<Enrollment> {
   const input = { ...(source instanceof File ? await upload(source) : source), defaults };
-  return { input, machines: await post("x/enroll/plan", input) };
+  return { input, ...(await post("x/enroll/plan", input)) };
 }
 
 /** Creates the nodes and ports in batches, and yields the results of each. */
@@ -46,6 +48,6 @@ export async function* enroll({ input, machines }: Enrollment, manage: boolean):
   for (let at = 0; at < machines.length; at += BATCH) {
     const batch = machines.slice(at, at + BATCH);
     const failed = (error: unknown) => batch.map((machine) => ({ ...machine, error: messageOf(error) }));
-    yield post("x/enroll", { ...input, manage, only: batch.map(({ name }) => name) }).catch(failed);
+    yield post("x/enroll", { ...input, manage, only: batch.map(({ name }) => name) }).then((answer) => answer.machines, failed);
   }
 }

@@ -77,6 +77,11 @@ export function Plan({ plan, onBack }: { plan: Enrollment; onBack: () => void })
               {number(total - existing)} new, {number(existing)} already enrolled. Nothing has been written yet.
               {existing > 0 && " Enrolled nodes keep their BMC login."}
             </p>
+            {plan.warnings?.map((warning) => (
+              <p key={warning} class="error" role="alert">
+                Warning: {warning}
+              </p>
+            ))}
             <label class="inline">
               <input type="checkbox" name="manage" defaultChecked />
               Verify the BMC logins and make the nodes manageable

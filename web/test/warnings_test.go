@@ -6,6 +6,7 @@ package test
 import (
 	"testing"
 
+	"github.com/chromedp/chromedp"
 	"github.com/stretchr/testify/assert"
 )
 
@@ -34,4 +35,16 @@ func TestANodeThatWritesNoDiskIsNotReportedAsInstalled(t *testing.T) {
 	p.press("v")
 	p.click("Deploy")
 	p.sees("dialog", "overwrites the root disk")
+}
+
+func TestTheCheckOfAFileShowsItsWarningsAndWhatWillFail(t *testing.T) {
+	s := newSite(t, 1)
+	p := browse(t, s.url()+"/ui/#enroll?from=file")
+	file := writeFile(t, "rack.csv", "name,driver,deploy_interface,extra.password\nn1,fake-hardware,iscsi,hunter2\n")
+	p.sees("label", "JSON file")
+	p.do(chromedp.SetUploadFiles(chromedp.CSS("[type=file]"), []string{file}))
+	p.click("Check")
+	p.sees("[role=alert]", "^Warning: rack.csv:2: extra.password seems to hold a secret")
+	p.sees("td", `deploy_interface "iscsi" is not enabled`)
+	p.audit("enroll-warnings")
 }

@@ -1,0 +1,43 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func TestEnrollFromAPipeWarnsAndChecksLikeTheAction(t *testing.T) {
+	api, _ := conductorWithNodes(t, 0)
+	enroll := func(input string, flags ...string) (stderr string, err error) {
+		var out, errOut bytes.Buffer
+		root := newRoot()
+		root.SetIn(strings.NewReader(input))
+		root.SetOut(&out)
+		root.SetErr(&errOut)
+		root.SetArgs(append([]string{"node", "enroll", "--file", "-", "--driver", "fake-hardware"}, flags...))
+		err = root.ExecuteContext(t.Context())
+		return errOut.String(), err
+	}
+	for _, flags := range [][]string{{"--dry-run"}, nil} {
+		_, err := enroll(`[{"name": "n1"}, {"name": "n2", "deploy_interface": "iscsi"}]`, flags...)
+		require.ErrorContains(t, err, `stdin:1: deploy_interface "iscsi" is not enabled`)
+		stderr, err := enroll("name,properties.root_device.serial,extra.password\nn1,S1,hunter2\n", flags...)
+		require.NoError(t, err)
+		assert.Regexp(t, `^warning: stdin:2: extra.password seems to hold a secret`, stderr)
+	}
+	n, err := api.GetNode(t.Context(), "n1")
+	require.NoError(t, err)
+	assert.Equal(t, map[string]any{"root_device": map[string]any{"serial": "S1"}}, n.Properties)
+
+	assert.Regexp(t, "^2\n.*root_device is the text", transcript("node set n1 properties.root_device=/dev/sdb"))
+	assert.Regexp(t, "(?s)^0\n.*warning: extra.token seems", transcript(`node set n1 extra.token=x Properties.Root_Device={"name":"/dev/sdb"}`))
+	n, err = api.GetNode(t.Context(), "n1")
+	require.NoError(t, err)
+	assert.Equal(t, map[string]any{"root_device": map[string]any{"name": "/dev/sdb"}}, n.Properties)
+}
