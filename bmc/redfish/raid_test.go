@@ -6,7 +6,6 @@ package redfish
 import (
 	"fmt"
 	"net/http"
-	"strings"
 	"testing"
 	"time"
 
