@@ -196,3 +196,8 @@ func TestDellsPreparationsAreChecked(t *testing.T) {
 		equal(t, until, []bool{before.lacks(wanted) != "", after.lacks(wanted) != "", raidView{}.lacks(wanted) != ""}, []bool{true, false, true})
 	}
 }
+
+func TestAMonitorThatFailsOnceFailsTheRAIDStep(t *testing.T) {
+	t.Parallel()
+	faulty(t, "hpe", simredfish.MonitorFails).fails("raid.apply_configuration", raidOf("1", false), "code 500")
+}
