@@ -306,7 +306,7 @@ func (a *nodeActor) outcome(c actor.Context, o *outcome) {
 // step runs the rules on the node as committed.
 func (a *nodeActor) step(meta node.Meta, m node.Msg) (node.Decision, error) {
 	env := node.Env{
-		Now: a.f.cfg.Clock().UTC(), Self: a.f.cfg.Self, ID: uuid.NewString(), Meta: meta, Policy: a.f.policy(),
+		Now: a.f.cfg.Clock().UTC(), Self: a.f.cfg.Self, ID: uuid.NewString(), Meta: meta, Policy: a.f.policy(), Facts: node.Facts{Drivers: a.f.skills},
 	}
 	if a.n != nil && a.n.Quarantined == "" && !releases(a.n) { // it may be the driver's own code that fails on this node
 		env.Facts = a.f.facts(a.n, m)

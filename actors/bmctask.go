@@ -88,7 +88,7 @@ func (f *Fleet) busyNeighbour(n *node.Node) string {
 	for _, id := range f.cfg.Machines.Sharers(n) {
 		if other, ok := f.cfg.Store.Node(id); ok {
 			if why := cmp.Or(other.BMCBusy(), f.busyChild(other)); why != "" {
-				return "another node has the same machine. " + why
+				return "another node has the same machine. " + f.ofRelative(n, id, why, "It is outside this project and must keep its power for now")
 			}
 		}
 	}

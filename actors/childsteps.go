@@ -29,7 +29,11 @@ func (f *Fleet) runOnChildren(self *actor.PID, n *node.Node, st node.StepSpec) (
 	if st.Step == "power_on" || st.Step == "reboot" {
 		for _, id := range children { // such a child would wait for the parent's lock
 			if c, ok := f.cfg.Store.Node(id); ok && c.Fed() && n.PowerState != node.PowerOn {
-				return node.Done{Err: "child node " + id + " has its power from this node, which is off: put a power_on step first", Cause: node.Unsupported}, true
+				child := "a child node"
+				if n.MayName(c) {
+					child = "child node " + id
+				}
+				return node.Done{Err: child + " has its power from this node, which is off: put a power_on step first", Cause: node.Unsupported}, true
 			}
 		}
 	}
@@ -60,7 +64,8 @@ func (f *Fleet) runOnChild(p bmc.Permit, parent *node.Node, child string, st nod
 	}
 	meta := node.Meta{By: parent.Intent.By, RequestID: parent.Intent.Request, Rank: node.RankCommand}
 	if _, err := do(ctx, child, meta, node.RunChildStep{Parent: parent.UUID, Step: st}); err != nil {
-		return fmt.Errorf("child node %s: %w", child, err)
+		err = fmt.Errorf("child node %s: %w", child, err)
+		return retoldError{err, f.ofRelative(parent, child, err.Error(), "the step failed on a child outside this project")}
 	}
 	return nil
 }

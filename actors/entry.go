@@ -95,7 +95,7 @@ func code(p node.PowerState) uint64 {
 // expect updates the entry from a committed record.
 func (e *entry) expect(n *node.Node) {
 	v := code(n.PowerState)
-	if n.SyncFails == 0 && n.Refused == nil && !n.Unread && (n.LastError == n.Shared || !e.s.f.live.Load().Policy.SyncClearsError(n)) && n.Shared == e.s.f.shared(n) && !e.hostName.Load().strays() {
+	if n.SyncFails == 0 && n.Refused == nil && !n.Unproven && !n.Unread && (n.LastError == n.Shared || !e.s.f.live.Load().Policy.SyncClearsError(n)) && n.Shared == n.SharedNote(e.s.f.shared(n)) && !e.hostName.Load().strays() {
 		v |= cleanBit
 	}
 	mode := modeSkip

@@ -146,7 +146,7 @@ func (f *Fleet) kinFirst(self *actor.PID, n *node.Node, e node.Effect, o *outcom
 	errs := make([]error, len(others))
 	var all sync.WaitGroup
 	for i, id := range others {
-		all.Go(func() { errs[i] = f.bring(id, want, n.UUID) })
+		all.Go(func() { errs[i] = f.bring(id, want, n) })
 	}
 	all.Wait()
 	if f.ctx.Err() != nil { // it resumes after the restart
@@ -156,7 +156,8 @@ func (f *Fleet) kinFirst(self *actor.PID, n *node.Node, e node.Effect, o *outcom
 	for i, err := range errs {
 		if err != nil {
 			d := o.msg.(node.Done)
-			d.ReadErr = fmt.Sprintf("node %s must be %q first: %s", others[i], want, err)
+			d.ReadErr = f.ofRelative(n, others[i], fmt.Sprintf("node %s must be %q first: %s", others[i], want, err),
+				fmt.Sprintf("a parent or child outside this project must be %q first, and could not be switched", want))
 			o.msg = d
 			f.report(n.UUID, self, o, o)
 			return false
@@ -170,7 +171,7 @@ func (f *Fleet) busyChild(n *node.Node) string {
 	for _, id := range f.childrenOf(n.UUID) {
 		if c, ok := f.cfg.Store.Node(id); ok && c.Fed() && c.ParentNode == n.UUID && !f.circle(c) {
 			if why := cmp.Or(c.BMCBusy(), f.busyChild(c)); why != "" {
-				return why
+				return f.ofRelative(n, id, why, "It is outside this project and must keep its power for now")
 			}
 		}
 	}
@@ -181,7 +182,7 @@ func (f *Fleet) busyChild(n *node.Node) string {
 const kinLook = 50 * time.Millisecond
 
 // bring sets another node's power state through its owner, for the sake of the node asker.
-func (f *Fleet) bring(uuid string, want node.PowerState, asker string) error {
+func (f *Fleet) bring(uuid string, want node.PowerState, asker *node.Node) error {
 	do := f.cfg.Do
 	if do == nil {
 		do = f.Do
@@ -199,8 +200,12 @@ func (f *Fleet) bring(uuid string, want node.PowerState, asker string) error {
 			}
 			continue
 		}
+		name := asker.UUID // for the history
+		if !n.MayName(asker) {
+			name = "(of another project)"
+		}
 		ctx, cancel := context.WithTimeout(f.ctx, f.live.Load().LockRetry+time.Minute)
-		_, refusal := do(ctx, uuid, node.Meta{Rank: node.RankCommand}, node.SetPower{Target: want, For: asker})
+		_, refusal := do(ctx, uuid, node.Meta{Rank: node.RankCommand}, node.SetPower{Target: want, For: name})
 		_, err := f.cfg.Store.ReadIndex(ctx) // so that this replica shows the node's open operation
 		cancel()
 		if n, ok = f.cfg.Store.Node(uuid); refusal != nil && (!ok || !goes(n, want)) { // else a sibling was faster

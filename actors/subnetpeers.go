@@ -107,6 +107,7 @@ func (s *Sweep) countOthers() map[string]part {
 		switch {
 		case givenUp:
 			x.silent++
+		case !n.LoggedIn(): // A6
 		case n.SyncFails > 0:
 			x.silent++
 			x.failing++

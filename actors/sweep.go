@@ -150,7 +150,7 @@ func (s *Sweep) update(e *entry, n *node.Node) {
 	s.locate(e, n)
 	e.expect(n)
 	s.changed(e, known, record, missed)
-	s.counted(e, e.mode.Load() == modeSync && !e.recorded.Load(), !known)
+	s.counted(e, e.mode.Load() == modeSync && !e.recorded.Load() && n.LoggedIn(), !known) // A6
 	switch now := e.mode.Load(); {
 	case before == modeRecover && now == modeSync:
 		s.reschedule(e) // its turn may be far away

@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"errors"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -28,7 +27,6 @@ type hardware struct {
 	fleet   *actors.Fleet
 	policy  node.Policy
 	drivers map[string]*bmc.Driver // by interface name
-	shared  *routing.SharedBMCs
 	macs    func(node string) []string
 }
 
@@ -51,14 +49,9 @@ func (h *hardware) Default(t node.HardwareType, kind string) string {
 	return h.policy.Default(t, kind, nil)
 }
 
-// Validate is GET validate. It warns of another node behind the same BMC (S15).
+// Validate is GET validate.
 func (h *hardware) Validate(n *node.Node) map[string]node.Validity {
 	out := h.fleet.Validate(n)
-	if w := h.shared.Shared(n); w != "" {
-		v := out["power"]
-		v.Reason = strings.TrimSpace(v.Reason + " Warning: " + w)
-		out["power"] = v
-	}
 	if v := out["boot"]; v.OK && h.fleet.BootsAgents(n) && len(h.macs(n.UUID)) == 0 {
 		out["boot"] = node.Validity{Reason: "The node has no port: a machine that boots from the network is known by the address of its card. Wanted: baremetal port create MAC --node " + n.UUID}
 	}

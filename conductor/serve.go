@@ -49,6 +49,7 @@ func (c *Conductor) makeAPI() error {
 		Confirmed: c.confirmedAt, SensorHealth: c.sensorHealth,
 		Notifications: kept{&c.shelf, &c.telling}, Backups: &c.shelf, Secrets: c.keys, Cluster: admin.API(c.parts),
 		Joins: c.sponsor(), NetworkTraits: c.cfg.NetworkTraits, Guards: &c.cfg.Guards,
+		SharedBMC:  func(n *node.Node, sees func(*node.Node) bool) string { return c.sharedBMCs.Warning(n, sees) },
 		AutoCleans: func(n *node.Node) bool { return c.fleet.AutoCleans(n) },
 	})
 	if err != nil {
@@ -103,7 +104,7 @@ func (c *Conductor) serve(ctx context.Context) error {
 	if err := c.register(ctx); err != nil {
 		return err
 	}
-	c.hardware.fleet, c.hardware.drivers, c.hardware.shared, c.hardware.macs = c.fleet, c.drivers, c.sharedBMCs, c.macs
+	c.hardware.fleet, c.hardware.drivers, c.hardware.macs = c.fleet, c.drivers, c.macs
 	c.resources.Encoder = c.encoder()
 	c.spawn("allocations", c.leading((&actors.Allocator{Store: c.store, Resources: &c.resources, Do: c.hop.Do, Logger: c.log}).Run))
 	c.stage.Store(serving)

@@ -156,6 +156,8 @@ type Config struct {
 	Limits         Limits        // on the resources that clients can consume
 	Guards         *Guards       // nil = the defaults of their settings
 
+	// SharedBMC describes the other nodes behind a node's BMC to a caller, "" = there are none; it may be nil.
+	SharedBMC func(n *node.Node, sees func(*node.Node) bool) string
 	// AutoCleans reports whether the settings have a node cleaned automatically; nil = they do.
 	AutoCleans func(*node.Node) bool
 }

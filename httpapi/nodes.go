@@ -234,6 +234,7 @@ func validateNode(r *request) error {
 		return err
 	}
 	found := r.s.cfg.Hardware.Validate(n)
+	r.warnOfSharedBMC(n, found)
 	b := append(r.buffer(), '{')
 	first := true
 	for _, kind := range node.InterfaceKinds {

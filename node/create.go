@@ -27,6 +27,7 @@ func (m CreateNode) apply(s *step) (Decision, error) {
 	if n.ProvisionState == "" {
 		n.ProvisionState = Enroll
 	}
+	n.Unproven = n.ProvisionState != Enroll && s.env.Facts.Drivers.MachineOf(n) != "" // it skips verifying
 	if n.ResourceClass == "" {
 		n.ResourceClass = s.env.Policy.ResourceClass
 	}

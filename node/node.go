@@ -80,6 +80,7 @@ type Node struct {
 	SyncFails   int      // P2: consecutive power-sync failures or mismatches
 	Refused     *Refusal // the BMC's refusal of the login that driver_info gives; nil = none since a login was accepted or changed
 	Resolved    string   // last resolved address of the BMC's host name; "" = no host name, or never resolved
+	Unproven    bool     `json:",omitzero"` // S15: no login has succeeded since the node got its BMC's address; see LoggedIn
 	Shared      string   // S15: why the power sync does not switch the machine, as last_error says when nothing else does; "" = it does
 	Overdue     *Overdue // target that the last power command had not reached when its operation ended; nil = none
 	TimelineSeq uint64   // counts the records written to its timeline

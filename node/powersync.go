@@ -48,6 +48,7 @@ func (m SyncSample) apply(s *step) (Decision, error) {
 		n.Refused = nil
 	}
 	moved := s.resolved(m.Address)
+	n.Unproven = n.Unproven && m.Failed
 	if n.PowerState == PowerUnknown && s.env.Facts.PowerInvalid != "" { // row 1
 		return s.counter(0)
 	}
@@ -106,7 +107,8 @@ func (m SyncSample) apply(s *step) (Decision, error) {
 func (s *step) counter(fails int) (Decision, error) {
 	s.n.SyncFails = fails
 	s.share(s.env.Facts.Shared)
-	if fails == s.old.SyncFails && s.n.LastError == s.old.LastError && s.n.Refused == s.old.Refused && s.n.Resolved == s.old.Resolved && s.n.Shared == s.old.Shared {
+	if fails == s.old.SyncFails && s.n.LastError == s.old.LastError && s.n.Refused == s.old.Refused && s.n.Resolved == s.old.Resolved && s.n.Shared == s.old.Shared &&
+		s.n.Unproven == s.old.Unproven {
 		return Decision{}, nil
 	}
 	return s.commit()
@@ -153,7 +155,7 @@ func (m RecoverySample) apply(s *step) (Decision, error) {
 	if s.env.Policy.Off(s.n, "power") != "" || m.Rev != s.old.Rev || !Recovering(s.n) || m.State == PowerError || s.env.Facts.PowerInvalid != "" {
 		return Decision{}, nil
 	}
-	s.n.Maintenance, s.n.MaintenanceReason, s.n.Fault, s.n.Refused = false, "", "", nil
+	s.n.Maintenance, s.n.MaintenanceReason, s.n.Fault, s.n.Refused, s.n.Unproven = false, "", "", nil, false
 	s.seenAgain(m.State)
 	if s.n.PowerState == m.State {
 		return s.commit()

@@ -13,6 +13,36 @@ import (
 // Two nodes that share a machine may want different states and would switch it back and forth forever. So power sync never switches a
 // shared machine: the records follow it. User requests are still carried out (S15).
 
+// LoggedIn reports whether a node's BMC has accepted its login at the address that it has now, and has not locked it out since. Anybody
+// who may enroll can write any address, so only such a node has a say about a machine or its network (A6).
+func (n *Node) LoggedIn() bool {
+	if n.Unproven || n.ProvisionState == Enroll || n.ProvisionState == Verifying {
+		return false
+	}
+	return n.Refused == nil || n.PowerState != PowerUnknown
+}
+
+// Contends reports whether a node keeps the power sync of other nodes from switching its machine. The sync does not read a node in
+// maintenance, so that one does only while its machine may be in use.
+func (n *Node) Contends() bool {
+	idle := n.ProvisionState == Manageable || n.ProvisionState == Available
+	return n.LoggedIn() && (!n.Maintenance || !idle || n.BMCBusy() != "")
+}
+
+// SharedNote is what a node's record says when the reason why holds: nothing, until it has logged in. Otherwise a project could find out
+// which addresses others use.
+func (n *Node) SharedNote(why string) string {
+	if !n.LoggedIn() {
+		return ""
+	}
+	return why
+}
+
+// MayName reports whether a text in the record of n may name another node: everybody who reads n's last_error sees that node (A2).
+func (n *Node) MayName(other *Node) bool {
+	return n.PlacedOwner == "" || n.PlacedOwner == other.PlacedOwner || n.PlacedOwner == other.Lessee
+}
+
 // MachineOf identifies the target of a node's power commands: its BMC's address (a host name counts once resolved) and, behind a
 // bridge, the controller there, since the blades of a chassis share an address. Nodes with equal results share a machine. "" = no BMC.
 func (d Drivers) MachineOf(n *Node) string {
@@ -58,7 +88,7 @@ func (s *step) resolved(address string) bool {
 	if address == "" || address == s.n.Resolved {
 		return false
 	}
-	s.n.Resolved = address
+	s.n.Resolved, s.n.Unproven = address, true // until the login succeeds there
 	return true
 }
 
@@ -66,7 +96,7 @@ func (s *step) resolved(address string) bool {
 // The history records the start and the end.
 func (s *step) share(why string) {
 	n := s.n
-	switch why {
+	switch why = n.SharedNote(why); why {
 	case n.Shared:
 	case "":
 		if n.LastError == n.Shared {
@@ -82,14 +112,15 @@ func (s *step) share(why string) {
 	}
 }
 
-// moved clears Resolved and Shared when a change of driver_info makes them obsolete.
+// moved forgets what was known of the BMC when a change of driver_info makes it obsolete.
 func (s *step) moved() {
 	d := s.env.Facts.Drivers
 	was, _ := d.whereIs(s.old)
 	if host, _ := d.whereIs(s.n); host != was {
 		s.n.Resolved = ""
 	}
-	if s.n.Shared != "" && d.MachineOf(s.n) != d.MachineOf(s.old) {
+	if at := d.MachineOf(s.n); at != d.MachineOf(s.old) {
+		s.n.Unproven = at != ""
 		s.share("")
 	}
 }

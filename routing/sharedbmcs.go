@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strconv"
 	"sync"
 	"time"
 
@@ -25,7 +24,7 @@ type SharedBMCs struct {
 	began   time.Time
 	from    node.Rev     // up to where it was loaded
 	drivers node.Drivers // that know the addresses of BMCs
-	// Told is called for each node whose machine has gained or lost other nodes; it may be nil.
+	// Told is called for each contending node whose machine has gained or lost other such nodes; it may be nil.
 	Told func(uuid string)
 	// Every is how long it takes until all nodes were read; nil = no time.
 	Every func() time.Duration
@@ -34,7 +33,7 @@ type SharedBMCs struct {
 	where  map[uint64]uint64   // hash of the machine by hash of the node's UUID
 	nodes  map[uint64]uint32   // nodes by hash of the machine
 	second int                 // nodes beyond the first of their machine
-	twins  map[uint64][]string // UUIDs by hash of the machine, where there are several, as listed last
+	twins  map[uint64][]twin   // nodes by hash of the machine, where there are several, as listed last
 	stale  bool                // twins must be rebuilt
 	lost   map[uint64]struct{} // nodes in power sync whose machine is not known yet
 }
@@ -105,7 +104,7 @@ func (e *SharedBMCs) put(uuid string, n *node.Node) {
 	id, at := xxhash.Sum64String(uuid), ""
 	delete(e.lost, id)
 	if n != nil {
-		if at = e.drivers.MachineOf(n); e.drivers.Lost(n) && node.SyncSkipped(n) == "" {
+		if at = e.drivers.MachineOf(n); e.drivers.Lost(n) && node.SyncSkipped(n) == "" && n.LoggedIn() {
 			e.lost[id] = struct{}{}
 		}
 	}
@@ -115,6 +114,7 @@ func (e *SharedBMCs) put(uuid string, n *node.Node) {
 	}
 	old, had := e.where[id]
 	if had && at != "" && old == now {
+		e.stale = e.stale || e.nodes[now] > 1 && !slices.Contains(e.twins[now], twinOf(n))
 		return
 	}
 	if had {
@@ -136,24 +136,24 @@ func (e *SharedBMCs) put(uuid string, n *node.Node) {
 }
 
 // list rebuilds the lists of nodes that share a machine, and returns the previous lists.
-func (e *SharedBMCs) list() (before map[uint64][]string) {
+func (e *SharedBMCs) list() (before map[uint64][]twin) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	before, e.twins, e.stale = e.twins, nil, false
 	if e.second == 0 {
 		return before
 	}
-	e.twins = map[uint64][]string{}
+	e.twins = map[uint64][]twin{}
 	e.store.Nodes(nil, func(n *node.Node) bool {
 		if at, ok := e.where[xxhash.Sum64String(n.UUID)]; ok && e.nodes[at] > 1 {
-			e.twins[at] = append(e.twins[at], n.UUID)
+			e.twins[at] = append(e.twins[at], twinOf(n))
 		}
 		return true
 	})
 	return before
 }
 
-// tell rebuilds the lists and calls Told for each node whose machine has gained or lost other nodes.
+// tell rebuilds the lists and calls Told where they have changed.
 func (e *SharedBMCs) tell() {
 	before := e.list()
 	if e.Told == nil {
@@ -162,76 +162,15 @@ func (e *SharedBMCs) tell() {
 	e.mu.RLock()
 	after := e.twins
 	e.mu.RUnlock()
-	for at, was := range before {
-		if now := after[at]; !slices.Equal(was, now) {
-			for _, uuid := range was {
-				e.Told(uuid)
+	for _, lists := range []map[uint64][]twin{before, after} {
+		for at := range lists {
+			if was, now := contenders(before[at]), contenders(after[at]); !slices.Equal(was, now) {
+				for _, t := range contenders(lists[at]) {
+					e.Told(t.uuid)
+				}
 			}
 		}
 	}
-	for at, now := range after {
-		if was := before[at]; !slices.Equal(was, now) {
-			for _, uuid := range now {
-				e.Told(uuid)
-			}
-		}
-	}
-}
-
-// Shared names the other nodes that share n's machine, "" = none.
-func (e *SharedBMCs) Shared(n *node.Node) string {
-	at := e.drivers.MachineOf(n)
-	if at == "" {
-		return ""
-	}
-	machine, id := xxhash.Sum64String(at), xxhash.Sum64String(n.UUID)
-	e.mu.RLock()
-	others, all := e.nodes[machine], e.twins[machine]
-	if e.where[id] == machine {
-		others--
-	}
-	e.mu.RUnlock()
-	if others == 0 {
-		return ""
-	}
-	first := ""
-	for _, uuid := range all {
-		if uuid != n.UUID {
-			first = uuid
-			break
-		}
-	}
-	if first == "" { // they are not listed yet
-		e.store.Nodes(nil, func(o *node.Node) bool {
-			if o.UUID != n.UUID && e.drivers.MachineOf(o) == at {
-				first = o.UUID
-			}
-			return first == ""
-		})
-	}
-	if first == "" {
-		return ""
-	}
-	text := "BMC " + e.drivers.Endpoint(n)
-	if n.Resolved != "" {
-		text += " (" + n.Resolved + ")"
-	}
-	text += " is also that of node " + first
-	if others > 1 {
-		text += " and of " + strconv.Itoa(int(others)-1) + " more"
-	}
-	return text + ": operations on one drive the other too, and the power sync leaves the machine as it is. Correct driver_info, or delete the node that is one too many."
-}
-
-// Sharers returns the UUIDs of the other nodes that share n's machine.
-func (e *SharedBMCs) Sharers(n *node.Node) []string {
-	e.mu.RLock()
-	defer e.mu.RUnlock()
-	if e.second == 0 {
-		return nil
-	}
-	all := e.twins[xxhash.Sum64String(e.drivers.MachineOf(n))]
-	return slices.DeleteFunc(slices.Clone(all), func(uuid string) bool { return uuid == n.UUID })
 }
 
 // Unsure reports whether nodes may turn out to share a machine when their BMCs' host names are resolved for the first time: for a

@@ -1,0 +1,101 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package routing
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/cespare/xxhash/v2"
+
+	"ferrite/node"
+)
+
+// twin is a node whose machine other nodes have too, with all that their texts depend on.
+type twin struct {
+	uuid, owner, lessee string
+	contends            bool
+}
+
+func twinOf(n *node.Node) twin { return twin{n.UUID, n.PlacedOwner, n.Lessee, n.Contends()} }
+
+func contenders(all []twin) []twin {
+	return slices.DeleteFunc(slices.Clone(all), func(t twin) bool { return !t.contends })
+}
+
+// Shared says why the power sync must not switch n's machine, "" = it may. The text is for n's record, so it names another node only if
+// n's owner sees it (A2).
+func (e *SharedBMCs) Shared(n *node.Node) string {
+	return e.describe(n, e.others(n, (*node.Node).Contends), n.MayName)
+}
+
+// Warning describes the other nodes with n's machine to a caller, "" = there are none. It covers those that the caller sees, in any
+// state, and of the rest only those that n's record mentions.
+func (e *SharedBMCs) Warning(n *node.Node, sees func(*node.Node) bool) string {
+	return e.describe(n, e.others(n, func(o *node.Node) bool { return sees(o) || n.LoggedIn() && o.Contends() }), sees)
+}
+
+// others returns the other nodes with n's machine that keep accepts, oldest first.
+func (e *SharedBMCs) others(n *node.Node, keep func(*node.Node) bool) (found []*node.Node) {
+	at := e.drivers.MachineOf(n)
+	if at == "" {
+		return nil
+	}
+	machine, id := xxhash.Sum64String(at), xxhash.Sum64String(n.UUID)
+	e.mu.RLock()
+	count, listed := e.nodes[machine], e.twins[machine]
+	alone := count == 0 || count == 1 && e.where[id] == machine
+	e.mu.RUnlock()
+	if alone {
+		return nil
+	}
+	add := func(o *node.Node) bool {
+		if o.UUID != n.UUID && keep(o) && e.drivers.MachineOf(o) == at {
+			found = append(found, o)
+		}
+		return true
+	}
+	if len(listed) != int(count) { // they are not listed yet
+		e.store.Nodes(nil, add)
+		return found
+	}
+	for _, t := range listed {
+		if o, ok := e.store.Node(t.uuid); ok {
+			add(o)
+		}
+	}
+	return found
+}
+
+func (e *SharedBMCs) describe(n *node.Node, others []*node.Node, mayName func(*node.Node) bool) string {
+	if len(others) == 0 {
+		return ""
+	}
+	text := "BMC " + e.drivers.Endpoint(n)
+	if n.Resolved != "" {
+		text += " (" + n.Resolved + ")"
+	}
+	effect := ": operations on one drive the other too"
+	if slices.ContainsFunc(others, (*node.Node).Contends) {
+		effect += ", and the power sync leaves the machine as it is"
+	}
+	named := slices.DeleteFunc(slices.Clone(others), func(o *node.Node) bool { return !mayName(o) })
+	if len(named) == 0 {
+		return text + " is also that of a node outside this project" + effect + ". Correct driver_info, or ask an operator, to whom validate names that node."
+	}
+	text += " is also that of node " + named[0].UUID
+	if len(named) > 1 {
+		text += " and of " + strconv.Itoa(len(named)-1) + " more"
+	}
+	return text + effect + ". Correct driver_info, or delete the node that is one too many."
+}
+
+// Sharers returns the UUIDs of the other nodes whose work on n's machine must be respected. Another project's node that has only been
+// given the address has no work there (A6).
+func (e *SharedBMCs) Sharers(n *node.Node) (uuids []string) {
+	for _, o := range e.others(n, func(o *node.Node) bool { return !o.Unproven || o.PlacedOwner == "" || o.PlacedOwner == n.PlacedOwner }) {
+		uuids = append(uuids, o.UUID)
+	}
+	return uuids
+}
