@@ -18,16 +18,17 @@ type flashWalk struct {
 	staged  bool // the next boot writes firmware
 	writing bool
 	flashes int
+	kept int // moments in which a task had outlived its flow
 }
 
 var flashSkills = Skills{Kinds: []string{"firmware"}, OutOfBand: true, Steps: []StepRow{
 	{Interface: "firmware", Step: "update", Class: Once},
-	{Interface: "firmware", Step: "await_task", Awaits: true},
+	{Interface: "firmware", Step: "await_task", Awaits: true, Arguments: "task staged " + NeedsGuard},
 	{Interface: "firmware", Step: "await_version", Awaits: true},
 }}
 
 func awaitTask(staged bool) StepSpec {
-	return StepSpec{Interface: "firmware", Step: "await_task", Kept: true, Args: map[string]any{"staged": staged}}
+	return StepSpec{Interface: "firmware", Step: "await_task", Kept: true, Args: map[string]any{"task": "/t", "staged": staged}}
 }
 
 func (i *Intent) awaitsVersion() bool {
@@ -42,8 +43,15 @@ func (w *flashWalk) tell(m Msg) {
 		w.must(!w.writing || e.Kind != DrivePower || e.Act == PowerOn, fmt.Sprintf("%s while firmware is written, in phase %q", e.Act, e.Phase))
 	}
 	w.must(!fsm[w.n.ProvisionState].Hold || w.n.Maintenance || w.n.BMCBusy() == "", "nobody can end the hold")
-	if w.n.Intent == nil && w.n.Paused == nil {
-		w.staged = false // no rule can know what an ended flow has left for a later boot
+	_, recorded := w.n.BMCTask()
+	w.must(recorded || !w.staged && !w.writing, "the node has forgotten the BMC's task")
+	_, kept := w.n.KeptBMCTask()
+	w.must(!kept || w.n.Maintenance && w.n.DriverInternalInfo[unfinishedTask] != nil, "an older conductor would not guard the node")
+	if p := w.n.Paused; p != nil && p.Waits == WaitTask && p.Steps[0].Step == "await_task" {
+		w.must(p.Steps[0].Args[NeedsGuard] == true && p.Task != "", "an older conductor would follow the task")
+	}
+	if kept {
+		w.kept++
 	}
 }
 
@@ -82,7 +90,7 @@ func (w *flashWalk) perform(e Effect) Done {
 	case luck == 0:
 		m.Err = "no end in time"
 	case luck == 1:
-		m.Err, m.Cause, w.writing = "the task has failed", Internal, false
+		m.Err, m.Cause, w.writing, w.staged = "the task has failed", Internal, false, false
 	case luck < 6:
 		m.Task, m.Poll = "task", time.Second
 	case luck == 6 && e.Step.Args["staged"] == false && w.n.Paused.awaitsVersion(): // the task has vanished in the reboot
@@ -128,7 +136,7 @@ func (w *flashWalk) disturb() {
 	case 4:
 		w.tell(SetMaintenance{On: true})
 	case 5, 6:
-		if w.n.Intent == nil && w.n.DriverInternalInfo[unfinishedTask] != nil { // the operator checks the BMC, as he is told to
+		if t, kept := w.n.KeptBMCTask(); kept && w.n.Intent == nil && t.untraced() { // the operator checks the BMC, as the error says
 			w.staged, w.writing = false, false
 		}
 		w.tell(SetMaintenance{})
@@ -141,8 +149,20 @@ func (w *flashWalk) disturb() {
 		} else if ok {
 			w.effects = append(w.effects, e)
 		}
+	case 9:
+		w.watch()
 	default:
 		w.tell(SetProvision{Verb: []string{"abort", "unhold", "deleted"}[w.random.IntN(3)]})
+	}
+}
+
+// watch is a look at the task of an ended flow, which may have ended by now.
+func (w *flashWalk) watch() {
+	if t, kept := w.n.KeptBMCTask(); kept && w.n.Intent == nil {
+		w.writing = w.writing && w.random.IntN(2) == 0
+		seen := TaskSeen{Was: t, Is: t, Over: !w.writing && !w.staged}
+		seen.Is.Staged = w.staged
+		w.tell(seen)
 	}
 }
 
@@ -152,6 +172,8 @@ func (w *flashWalk) act() {
 		w.disturb()
 	} else if e, ok := w.current(); ok {
 		w.tell(w.perform(e))
+	} else if _, kept := w.n.KeptBMCTask(); kept && luck < 5 {
+		w.watch()
 	} else if w.n.Paused != nil {
 		w.tell(Lookup{Token: "t"})
 		w.tell(Heartbeat{Callback: "https://192.0.2.10:9999", Token: "t"})
@@ -165,9 +187,9 @@ func (w *flashWalk) act() {
 	}
 }
 
-// No request, failure, timeout or takeover switches a machine off while its firmware is written.
+// No request, failure, timeout or takeover switches a machine off while its firmware is written, in its flow or after it (S17).
 func TestNothingCutsThePowerDuringAFlash(t *testing.T) {
-	flashes := 0
+	flashes, kept := 0, 0
 	for seed := range uint64(200) {
 		w := &flashWalk{flowWalk: flowWalk{story: newStory(), t: t, random: rand.New(rand.NewPCG(seed, 1)), unwiped: true}}
 		w.env.Facts.Drivers = maps.Clone(RealDrivers)
@@ -180,9 +202,9 @@ func TestNothingCutsThePowerDuringAFlash(t *testing.T) {
 		for range 400 {
 			w.act()
 		}
-		flashes += w.flashes
+		flashes, kept = flashes+w.flashes, kept+w.kept
 	}
-	if flashes < 50 {
-		t.Errorf("the walks reached only %d boots that write firmware", flashes)
+	if flashes < 50 || kept < 50 {
+		t.Errorf("the walks reached only %d boots that write firmware, and %d moments with a task after its flow", flashes, kept)
 	}
 }

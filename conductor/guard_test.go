@@ -1,0 +1,159 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package conductor
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"ferrite/node"
+	"ferrite/sim"
+	"ferrite/sim/agents"
+	simredfish "ferrite/sim/redfish"
+	"ferrite/sim/simtest"
+)
+
+// guardRig is a conductor that can be restarted, with Redfish machines whose boards a power cut can destroy.
+type guardRig struct {
+	flowRig
+	cfg     Config
+	redfish *simredfish.Server
+}
+
+func newGuardRig(t *testing.T, machines int, vendor string) *guardRig {
+	t.Helper()
+	r := &guardRig{flowRig: flowRig{t: t}, cfg: settings(t)}
+	r.url, r.sum = image(t)
+	cfg := &r.cfg
+	cfg.Boot.Listen, cfg.Direct.Kernel, cfg.Direct.Ramdisk = "127.0.0.1:0", r.url, r.url
+	cfg.Redfish.Pause, cfg.Redfish.PollInterval, cfg.Redfish.ConnectRate, cfg.Redfish.SubnetConnectRate = 20*time.Millisecond, 0, 0, 0
+	cfg.Policy.AutomatedClean, cfg.Policy.OffInCleanFail, cfg.Policy.OffInServiceFail, cfg.Policy.Valid = false, true, true, 2*time.Second
+	cfg.LockRetry = 0
+	r.c = start(t, *cfg)
+	cfg.APIListen, cfg.Boot.Listen = strings.TrimPrefix(r.c.apiURL, "http://"), strings.TrimPrefix(r.c.bootURL, "http://")
+	r.bmcs = simtest.Fleet(t, func(c *sim.Config) { c.BMCs, c.Hurry = machines, 4 })
+	a := agents.Defaults()
+	a.BootURL, a.Speed = r.c.bootURL, 100
+	farm, err := agents.New(a, r.bmcs)
+	if err != nil {
+		t.Fatal(err)
+	}
+	done := make(chan error, 1)
+	go func() { done <- farm.Run(context.Background()) }()
+	t.Cleanup(func() { farm.Close(); <-done })
+	r.redfish = simtest.Redfish(t, r.bmcs, vendor)
+	return r
+}
+
+// restart replaces the conductor. Its successor takes all nodes over.
+func (r *guardRig) restart() {
+	stop(r.t, r.c)
+	r.c = start(r.t, r.cfg)
+}
+
+// enroll makes machine i a manageable node.
+func (r *guardRig) enroll(name string, i int, deploy string) {
+	r.t.Helper()
+	info, _ := json.Marshal(r.redfish.DriverInfo(i))
+	r.want(201, "POST", "nodes", fmt.Sprintf(`{"name":%q,"driver":"redfish","deploy_interface":%q,"boot_interface":"ipxe","driver_info":%s}`, name, deploy, info))
+	r.move(name, "manage", "", "manageable")
+}
+
+func (r *guardRig) record(name string) *node.Node {
+	r.t.Helper()
+	n, _ := r.c.store.Node(field(r.want(200, "GET", "nodes/"+name, ""), "uuid"))
+	return n
+}
+
+func (r *guardRig) awaitTask(name, what string, holds func(t node.BMCTask, known bool) bool) {
+	r.t.Helper()
+	r.until(what, func() bool { n := r.record(name); return holds(n.BMCTask()) && n.Intent == nil })
+}
+
+func (r *guardRig) intact(i int) {
+	r.t.Helper()
+	if stats := r.redfish.BMC(i).Stats(); stats.Destroyed {
+		r.t.Errorf("machine %d is destroyed; its BMC got:\n%s", i, strings.Join(stats.Log, "\n"))
+	}
+}
+
+func updateStep(component, version string) string {
+	return fmt.Sprintf(`{"interface":"firmware","step":"update","args":{"settings":[{"component":%q,"url":"nfs://h/%s-%s.bin"}]}}`, component, component, version)
+}
+
+// abortUpdate starts an update of the BIOS and aborts it.
+func (r *guardRig) abortUpdate(name string) {
+	r.t.Helper()
+	r.want(202, "PUT", "nodes/"+name+"/states/provision", `{"target":"clean","disable_ramdisk":true,"clean_steps":[`+updateStep("bios", "2.1")+`]}`)
+	r.until("the wait for the task", func() bool { return r.record(name).Paused != nil })
+	r.want(202, "PUT", "nodes/"+name+"/states/provision", `{"target":"abort"}`)
+}
+
+func TestAnImageThatAnAbortedFlowHasStagedIsWrittenUnderGuard(t *testing.T) { // S17
+	t.Parallel()
+	r := newGuardRig(t, 1, "dell")
+	r.enroll("m", 0, "fake")
+	r.enroll("twin", 0, "fake")
+	r.want(202, "PUT", "nodes/m/states/power", `{"target":"power on"}`)
+	r.settles("m", "manageable", `"power on"`)
+	r.cfg.Redfish.Pause = time.Hour // the task does not count as staged before the abort has arrived
+	r.restart()
+	r.abortUpdate("m")
+	r.cfg.Redfish.Pause = 20 * time.Millisecond
+	r.restart()
+	r.settles("m", "clean failed", "for the next boot", "ferrite node release", `"unfinished_bmc_task"`, `"maintenance":true`)
+	r.move("m", "manage", "", "manageable")
+
+	r.redfish.BMC(0).SetFault(simredfish.TaskStalls)
+	r.want(202, "PUT", "nodes/m/states/power", `{"target":"rebooting"}`)
+	r.until("the flash", r.redfish.BMC(0).Writing)
+	r.settles("m", "manageable")
+	r.restart()
+	for _, q := range [][3]string{
+		{"PUT", "/states/power", `{"target":"power off"}`},
+		{"PUT", "/states/power", `{"target":"soft rebooting"}`},
+		{"PUT", "/states/provision", `{"target":"inspect"}`},
+		{"PUT", "/management/inject_nmi", `{}`},
+		{"DELETE", "/maintenance", ""},
+		{"PATCH", "", `[{"op":"replace","path":"/maintenance","value":false}]`},
+		{"PATCH", "", `[{"op":"replace","path":"/driver_info/redfish_address","value":"https://127.0.0.1:1"}]`},
+		{"DELETE", "", ""},
+	} {
+		r.want(409, q[0], "nodes/m"+q[1], q[2], "must not be interrupted", "ferrite node release")
+	}
+	r.set("m", "/driver_info/redfish_auth_type", `"basic"`)
+	r.want(202, "PUT", "nodes/twin/states/power", `{"target":"power off"}`)
+	r.settles("twin", "manageable", "another node has the same machine")
+
+	r.redfish.BMC(0).SetFault("")
+	r.awaitTask("m", "the end of the guard", func(_ node.BMCTask, known bool) bool { return !known })
+	r.settles("m", "manageable", `"maintenance":false`)
+	r.want(202, "PUT", "nodes/m/states/power", `{"target":"power off"}`)
+	r.settles("m", "manageable", `"power_state":"power off"`)
+	r.intact(0)
+}
+
+func TestAnUpdateWhoseAnswerIsLostIsFoundAndWatched(t *testing.T) { // S17
+	t.Parallel()
+	r := newGuardRig(t, 2, "hpe")
+	for i, name := range []string{"watched", "released"} {
+		r.enroll(name, i, "fake")
+		r.redfish.BMC(i).SetFault(simredfish.TaskStalls)
+		r.bmcs.BMC(i).SetLoseReplies(true)
+		r.move(name, "clean", `,"disable_ramdisk":true,"clean_steps":[`+updateStep("bios", "2.1")+`]`, "clean hold", "has named no task")
+		r.awaitTask(name, "the task in the BMC's list", func(t node.BMCTask, _ bool) bool { return t.Seen })
+		r.want(409, "DELETE", "nodes/"+name+"/maintenance", "")
+	}
+	r.redfish.BMC(0).SetFault("")
+	r.awaitTask("watched", "the end of the task", func(t node.BMCTask, _ bool) bool { return t.Ended })
+
+	r.want(400, "POST", "x/nodes/released/release", "", "can destroy the board")
+	r.want(200, "POST", "x/nodes/released/release", `{"force":true}`, `"guard":"the work of step firmware.update"`)
+	r.settles("released", "clean hold", `"maintenance":false`)
+	r.want(200, "GET", "nodes/released/history", "", "without proof")
+}
