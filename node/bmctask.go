@@ -265,6 +265,8 @@ func (s *step) awaitsFirmware(i *Intent) bool {
 func (s *step) awaitFirmware(i *Intent) (Decision, error) {
 	i.Steps = slices.Clone(i.Steps)
 	i.Steps[0].Args, i.Task = With(i.Steps[0].Args, NeedsGuard, true), i.Steps[0].name()
+	e := s.nextStep(i)
+	i.Phase, i.Class = e.Phase, e.Class
 	return s.pause(WaitTask)
 }
 

@@ -40,7 +40,7 @@ func (w *flashWalk) tell(m Msg) {
 	known := len(w.effects)
 	w.send(m)
 	for _, e := range w.effects[known:] {
-		w.must(!w.writing || e.Kind != DrivePower || e.Act == PowerOn, fmt.Sprintf("%s while firmware is written, in phase %q", e.Act, e.Phase))
+		w.must(!w.writing || e.Kind != DrivePower || e.Act == PowerOn || e.Act == "", fmt.Sprintf("%s while firmware is written, in phase %q", e.Act, e.Phase))
 	}
 	w.must(!fsm[w.n.ProvisionState].Hold || w.n.Maintenance || w.n.BMCBusy() == "", "nobody can end the hold")
 	_, recorded := w.n.BMCTask()

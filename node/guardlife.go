@@ -33,7 +33,7 @@ func (s *step) settleBMCTask(i *Intent, cause Kind) {
 	var proven bool
 	switch _, open := i.part(); {
 	case s.beginsBMCTask(i): // the BMC has refused the request, or it was not sent
-		proven = done.Err != "" && !done.Unknown
+		proven = done.Err != "" && !done.Unknown && i.Task == ""
 	case !open: // an abort between two steps
 		_, waits := s.nextWait(i)
 		proven = !waits || t.Ended && !t.InBoot && t.Booted.IsZero()
