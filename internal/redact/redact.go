@@ -106,7 +106,7 @@ func (r *Redactor) Text(text string) string {
 	for _, rule := range rules {
 		text = rule.pattern.ReplaceAllString(text, rule.to)
 	}
-	return text
+	return NamedURLSecrets(strings.ReplaceAll(text, `\u0026`, "&")) // as JSON may separate parameters
 }
 
 // Holds reports whether a known secret is in a text, in any form.

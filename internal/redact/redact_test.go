@@ -42,6 +42,7 @@ func TestPlaces(t *testing.T) {
 	const key = "q2x3Yk9mZ0hWb1R5c0x2N3d4UnQ1cDhBYzZFZkcxSGk="
 	for in, want := range map[string]string{
 		`nats://u:hush@host:4222`:                                                 `nats://******@host:4222`,
+		`deploy_kernel: https://h/k?v=2&X-Amz-Signature=hush`:                     `deploy_kernel: https://h/k?v=2&X-Amz-Signature=******`,
 		`nats://hush@host`:                                                        `nats://******@host`,
 		`nats://u:hu/sh@host`:                                                     `nats://******@host`,
 		`{"ipmi_password":"hush","ipmi_address":"10.0"}`:                          `{"ipmi_password":******,"ipmi_address":"10.0"}`,

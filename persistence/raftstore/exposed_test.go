@@ -20,7 +20,7 @@ func TestWhatAnOlderVersionStoredInClearIsSealedAfterAStart(t *testing.T) { // L
 	dir := t.TempDir()
 	s := filledKeeping(t, dir, 1, nil)
 	k := persistence.Key{Kind: persistence.KindNode, ID: "u"}
-	e, err := s.Codec.Prepare(persistence.Tx{If: []persistence.Cond{{Key: k}}, Events: []persistence.Event{{Subject: "s", Body: []byte(`{"a":"` + url + `"}`)}}})
+	e, err := s.Codec.Prepare(persistence.Tx{If: []persistence.Cond{{Key: k}}, Events: []persistence.Event{{Subject: "s", Body: []byte(`{"snmp_community":"hush","a":"` + url + `"}`)}}})
 	require.NoError(t, err)
 	e.Puts = []state.EntryPut{
 		{Key: k, Data: []byte("\x01" + `{"UUID":"u","Description":"` + url + `"}`)},

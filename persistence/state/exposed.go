@@ -6,6 +6,7 @@ package state
 import (
 	"bytes"
 	"context"
+	"regexp"
 
 	"ferrite/internal/redact"
 	"ferrite/node"
@@ -41,9 +42,22 @@ func suspect(body []byte, names bool) bool {
 
 func hiddenValues(body []byte) int { return seal.Count(body) + bytes.Count(body, []byte(node.Masked)) }
 
-// withoutEventSecrets masks a stored notification of an older version. Any other pair of the storage keeps its value.
+// community is the one secret key of Ironic's drivers that older versions did not mask, in a notification of either format.
+const community = "snmp_community"
+
+var communityValue = regexp.MustCompile(`(` + community + `\w*\\?":\\?")[^"\\]+`)
+
+// maskEvent masks the body of a notification of an older version. Without secrets it returns body itself.
+func maskEvent(body []byte) []byte {
+	if bytes.Contains(body, []byte(community)) {
+		body = communityValue.ReplaceAll(body, []byte("${1}"+node.Masked))
+	}
+	return redact.URLSecretsInJSON(body)
+}
+
+// withoutEventSecrets masks a stored notification. Any other pair of the storage keeps its value.
 func withoutEventSecrets(key, value []byte) []byte {
-	if key[0] != KeyEvent || bytes.IndexByte(value, '@') < 0 && bytes.IndexByte(value, '?') < 0 {
+	if key[0] != KeyEvent || bytes.IndexByte(value, '@') < 0 && bytes.IndexByte(value, '?') < 0 && !bytes.Contains(value, []byte(community)) {
 		return value
 	}
 	if event, err := DecodeEvent(value); err == nil {

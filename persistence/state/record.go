@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 
-	"ferrite/internal/redact"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
@@ -142,7 +141,7 @@ func encodeEvent(v persistence.Event) []byte {
 	return append(b, v.Body...)
 }
 
-// DecodeEvent reads an event of the outbox. It masks the secrets of URLs, which older versions left in.
+// DecodeEvent reads an event of the outbox. It masks the secrets that older versions left in.
 func DecodeEvent(b []byte) (persistence.Event, error) {
 	if len(b) == 0 || b[0] > recordVersion {
 		return persistence.Event{}, fmt.Errorf("event of an unknown format: %w", datadir.ErrNewer)
@@ -152,7 +151,7 @@ func DecodeEvent(b []byte) (persistence.Event, error) {
 	if r.bad {
 		return persistence.Event{}, errors.New("the event is damaged")
 	}
-	v.Body = append([]byte{}, redact.URLSecretsInJSON(r.Rest)...)
+	v.Body = append([]byte{}, maskEvent(r.Rest)...)
 	return v, nil
 }
 
