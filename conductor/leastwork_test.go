@@ -12,6 +12,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -63,7 +64,7 @@ func TestAFlowDoesNoMoreToAMachineThanItsStepsNeed(t *testing.T) {
 	}))
 	t.Cleanup(files.Close)
 	data := files.URL + "/data.iso"
-	rig := newFlowRig(t, 9, nil)
+	rig := newFlowRig(t, 8, func(c *Config) { c.Redfish.Pause = 100 * time.Millisecond })
 	bmcs := simtest.Redfish(t, rig.bmcs, "hpe")
 	boots := func(i int) int { return rig.farm.Look(i).Boots }
 	rig.together(map[string]func(flowRig){
@@ -161,8 +162,11 @@ func TestALenovoGetsNoBootDeviceAfterItsUEFIEntry(t *testing.T) {
 			r.move(name, "active", "", "active", `"secure_boot":true`)
 			r.runs(0, agents.System)
 		},
-		"by IPMI": func(r flowRig) {
-			r.move(r.available(1, "direct"), "active", "", "active", `"vendor":"lenovo"`)
+		"by IPMI, with a device that is set at each power on": func(r flowRig) {
+			name := r.available(1, "direct")
+			r.set(name, "/driver_info/ipmi_force_boot_device", "true")
+			r.want(204, "PUT", "nodes/"+name+"/management/boot_device", `{"boot_device":"disk","persistent":true}`)
+			r.move(name, "active", "", "active", `"vendor":"lenovo"`)
 			r.runs(1, agents.System)
 		},
 		"an override makes it hang": func(r flowRig) {

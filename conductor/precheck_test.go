@@ -37,11 +37,12 @@ func (r flowRig) invalid(name string) map[string]string {
 func TestValuesThatCannotWorkAreRefusedBeforeTheFirstSwitch(t *testing.T) {
 	t.Parallel()
 	const glance = `"8a81759a-f29b-454b-8ab3-161c6ca1882c"`
-	r := newFlowRig(t, 2, func(c *Config) { c.Policy.AutomatedClean = true })
+	r := newFlowRig(t, 2, func(c *Config) { c.Policy.AutomatedClean, c.Direct.InspectHooks = true, []string{"root-device"} })
 	idle, running := installable(t, r.c, r.bmcs, 0), installable(t, r.c, r.bmcs, 1)
 	for _, name := range []string{idle, running} {
 		r.set(name, "/rescue_interface", `"agent"`)
 		r.set(name, "/inspect_interface", `"agent"`)
+		r.set(name, "/raid_interface", `"agent"`)
 		r.set(name, "/instance_info", fmt.Sprintf(`{"image_source":%q,"image_checksum":%q}`, r.url, r.sum))
 	}
 	r.move(running, "adopt", "", "active")
@@ -51,9 +52,9 @@ func TestValuesThatCannotWorkAreRefusedBeforeTheFirstSwitch(t *testing.T) {
 	}
 	const all, instance = "rebuild deleted rescue service provide inspect clean", "rebuild rescue service inspect clean"
 	for _, c := range []struct{ path, value, says, verbs, kinds string }{
-		{"/properties/root_device", `{"serail":"X"}`, "serail", "rebuild", "deploy"},
+		{"/properties/root_device", `{"serail":"X"}`, "serail", "rebuild inspect", "deploy inspect"},
 		{"/instance_info/root_device", `{"size":"400GB"}`, "instance_info.root_device", "rebuild", "deploy"},
-		{"/properties/skip_block_devices", `[{"nmae":"/dev/sdb"}]`, "skip_block_devices", "rebuild deleted service provide clean", "deploy"},
+		{"/properties/skip_block_devices", `[{"nmae":"/dev/sdb"}]`, "skip_block_devices", "rebuild deleted service provide inspect clean", "deploy"},
 		{"/properties/capabilities", `"boot_mode:efi"`, "boot_mode in properties.capabilities", all, "boot deploy inspect rescue"},
 		{"/instance_info/capabilities", `{"boot_mode":"legacy"}`, "legacy", instance, "boot deploy"},
 		{"/instance_info/capabilities", `{"secure_boot":"yes"}`, "secure_boot", instance, "boot deploy"},
@@ -76,6 +77,12 @@ func TestValuesThatCannotWorkAreRefusedBeforeTheFirstSwitch(t *testing.T) {
 		for _, name := range []string{idle, running} {
 			r.want(200, "PATCH", "nodes/"+name, fmt.Sprintf(`[{"op":"remove","path":%q}]`, c.path))
 		}
+	}
+	for says, steps := range map[string]string{
+		"without an agent":    `,"disable_ramdisk":true` + stepsOf("service", "power.reboot", "deploy.burnin_cpu"),
+		"needs a target RAID": stepsOf("service", "raid.create_configuration"),
+	} {
+		r.want(400, "PUT", "nodes/"+running+"/states/provision", `{"target":"service"`+steps+"}", says)
 	}
 	r.set(running, "/properties", `{"capabilities":"boot_mode:bios","root_device":{"size":">= 400","model":"<in> PERC","name":"s== /dev/sda"}}`)
 	require.Empty(t, r.invalid(running)["deploy"])

@@ -68,7 +68,8 @@ func (n *Node) BootIsForInstance(persistent bool) bool {
 	return persistent
 }
 
-// KeepBootDevice stands for the boot device in a flow that wants the instance's boot mode and secure boot, and no override.
+// KeepBootDevice stands for the boot device in a flow that wants no override. The driver still sets the instance's boot mode and secure
+// boot, and forgets a device that it would set again at each power on.
 const KeepBootDevice = "unchanged"
 
 // bootDevice is the device that a part sets; "" = it sets none. Lenovo's UEFI firmware takes an override after the agent's new boot
@@ -81,9 +82,9 @@ func (s *step) bootDevice(st StepSpec, p part) string {
 		return ""
 	case !installs || !strings.Contains(strings.ToLower(str(n.Properties["vendor"])), "lenovo") || n.DeployBootMode(s.env.Policy.DefaultBootMode) != "uefi":
 		return p.boot
-	case n.WantsSecureBoot() && s.management().SecureBoot && s.management().OutOfBand:
-		return KeepBootDevice
-	default:
+	case s.management().Reach.Address == "": // there is no BMC to prepare
 		return ""
+	default:
+		return KeepBootDevice
 	}
 }

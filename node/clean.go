@@ -53,6 +53,9 @@ func (s *step) startClean(op string, m SetProvision) error {
 	if r := s.env.Facts.PowerInvalid; r != "" {
 		return refuse(op, s.n, Invalid, "%s", r)
 	}
+	if err := s.checkSteps(op, m); err != nil {
+		return err
+	}
 	steps := m.CleanSteps
 	if s.env.Facts.Drivers.BootsRamdisk(s.n, m) {
 		if err := s.checkRamdiskFlow(op, s.n); err != nil {
@@ -72,6 +75,9 @@ func (s *step) startClean(op string, m SetProvision) error {
 func (s *step) startService(op string, m SetProvision) error {
 	if s.n.Maintenance {
 		return s.inMaintenance(op)
+	}
+	if err := s.checkSteps(op, m); err != nil {
+		return err
 	}
 	i := Intent{Verb: VerbService, Steps: m.ServiceSteps}
 	s.leaveInstance()

@@ -189,6 +189,9 @@ func (d driver) SetBootDevice(ctx context.Context, n *node.Node, device string, 
 
 // RecordBootDevice is SetBootDevice, and returns what PlanBoot would have had stored. A flow stores that before it powers the machine on.
 func (d driver) RecordBootDevice(ctx context.Context, n *node.Node, device string, persistent bool, p bmc.Permit) (*node.Learned, error) {
+	if device == node.KeepBootDevice {
+		return &node.Learned{Internal: map[string]any{keyPersistent: nil, keyNext: nil}}, nil
+	}
 	internal, err := d.PlanBoot(n, device, persistent)
 	if err == nil {
 		err = d.SetBootDevice(ctx, n, device, persistent, p)

@@ -46,6 +46,7 @@ func TestWhatIsLearntOfAnImage(t *testing.T) {
 	long := strings.Repeat("ab", 64)
 	base := images(t, map[string]string{
 		"/a/disk.raw": raw, "/b/disk.raw": raw, "/b/disk.raw.sha256": sum, "/c/disk.qcow2": qcow, "/c/SHA512SUMS": "00  other\n" + long + " *disk.qcow2\n",
+		"/d/disk.raw": raw, "/d/CHECKSUM": "SHA512 (disk.raw) = " + long, "/e/disk.raw": raw, "/e/disk.raw.SHA256SUM": long[:64] + "  disk.raw",
 		"/bsd": "SHA256 (disk.raw) = " + strings.ToUpper(sum) + "\n", "/x.gz": "\x1f\x8b...", "/page": "<!DOCTYPE html>",
 	})
 	for _, row := range []struct{ image, checksum, want string }{
@@ -54,6 +55,8 @@ func TestWhatIsLearntOfAnImage(t *testing.T) {
 		{"/a/disk.raw", base + "/bsd", "raw sha256 " + sum},
 		{"/b/disk.raw", "", "raw sha256 " + sum},
 		{"/c/disk.qcow2", "", "qcow2 sha512 " + long},
+		{"/d/disk.raw", "", "raw sha512 " + long},
+		{"/e/disk.raw", "", "raw sha256 " + long[:64]},
 		{"/gone.qcow2", long, "qcow2 sha512 " + long}, // the machines may reach what we do not
 		{"/gone.raw", "", "404"},
 		{"/a/disk.raw", "abc", "wanted a SHA-256"},

@@ -34,6 +34,7 @@ type Config struct {
 
 	DefaultBootMode string   `setting:"deploy.default_boot_mode"` // of nodes that name none, and whose BMC reports none
 	Formats         []string `setting:"permitted_image_formats"`  // see image.Formats
+	InspectHooks    []string `setting:"inspector.hooks"`          // to tell whether an inspection reads the root device hints
 
 	DownloadSource string       `setting:"image_download_source"` // of nodes that name none
 	Cache          *image.Cache // nil without boot_listen

@@ -8,10 +8,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/GehirnInc/crypt/sha256_crypt"
 
 	"ferrite/bmc"
+	"ferrite/internal/rootdevice"
 	"ferrite/node"
 )
 
@@ -34,6 +36,11 @@ func (c Config) AgentFiles(n *node.Node, rescue bool) (kernel, ramdisk string) {
 
 // ValidateAgent says what is missing to boot the agent.
 func (b inBand) ValidateAgent(n *node.Node, kind string) error {
+	if kind == "inspect" && slices.Contains(b.r.cfg.InspectHooks, "root-device") {
+		if err := rootdevice.Check(n.Properties, nil); err != nil {
+			return err
+		}
+	}
 	kernel, ramdisk := b.r.cfg.AgentFiles(n, kind == "rescue")
 	switch {
 	case b.r.cfg.agentISO(n, kind == "rescue") != "":
