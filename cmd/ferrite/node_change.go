@@ -105,6 +105,7 @@ clean, use the "baremetal" CLI. "ferrite node deploy" installs from an image.` +
 			if err != nil {
 				return err
 			}
+			warnUntouched(c.Context(), c.ErrOrStderr(), api, verb, names)
 			m.offerJob(api, a, client.JobRequest{Verb: "provision", Target: verb}, m.awaited(string(want)))
 			m.hint = func(failed []string) string { return provisionHint(verb, hostrange.Fold(failed)) }
 			return m.run(c, "provision "+verb, names, func(ctx context.Context, name string) (string, error) {
