@@ -120,3 +120,18 @@ func FuzzResponse(f *testing.F) {
 	f.Add([]byte("HTTP/1.1 404 No\r\nTransfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n0\r\n\r\n"))
 	f.Fuzz(agreesWithNetHTTP)
 }
+
+// The power sync reads one for each machine.
+func TestAnOrdinaryResponseAllocatesNothing(t *testing.T) {
+	var r Reader
+	var from strings.Reader
+	n := testing.AllocsPerRun(10, func() {
+		from.Reset("HTTP/1.1 200 OK\r\nConnection: keep-alive\r\nETag: e\r\nContent-Length: 2\r\n\r\n{}")
+		if err := r.Read(&from, 100); err != nil {
+			t.Fatal(err)
+		}
+	})
+	if n != 0 {
+		t.Errorf("%v allocations", n)
+	}
+}
