@@ -5,8 +5,8 @@
 //
 // # Usage
 //
-// [FromRanges], [ReadFile] and [Import.Records] return records. [Plan] validates them by the API's own tables and compares them with one another and
-// with the enrolled nodes. The package sends no request.
+// [FromRanges], [ReadFile] and [Import.Records] return records. [Plan] validates them by the API's own tables and the drivers' own rules, and
+// compares them with one another and with the enrolled nodes. [PatchValue] applies the same rules to one value. The package sends no request.
 //
 // # Concurrency
 //
@@ -15,4 +15,5 @@
 // # Failure
 //
 // Plan reports the problems of all records at once, each with its line, so that the caller writes nothing until the input is right.
+// Input that is valid but may not be meant so is listed by [Warnings]. No message quotes a password or holds a control character.
 package enroll

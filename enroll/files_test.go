@@ -77,6 +77,15 @@ func TestEachTableOfAJoinedFileHasItsOwnHeader(t *testing.T) {
 	}
 }
 
+func TestAFirstHeadingMayBeginWithANumberSign(t *testing.T) {
+	for _, heading := range []string{"#", "#ID"} {
+		records, err := Read("f.csv", strings.NewReader(strings.Repeat(heading+",name,bmc\n1,a1,192.0.2.1\n", 2)))
+		require.NoError(t, err)
+		require.Len(t, records, 2)
+		assert.Equal(t, map[string]any{Key(heading): "1", "name": "a1", "bmc": "192.0.2.1"}, records[1].Values)
+	}
+}
+
 func TestAMachineWithTheWordsOfAHeaderIsAMachine(t *testing.T) {
 	machines, err := planFile(t, "f.csv", "name,bmc,user,password,driver,description\n"+
 		"alpha,alpha-bmc,user,password,ipmi,\nserver,192.0.2.1,user,password,ipmi,name\nc3,bmc.example,user,password,ipmi,hostname\n")
@@ -173,7 +182,9 @@ func TestAFileOfAnotherShapeIsDescribed(t *testing.T) {
 		"name,bmc,password\na1,x,hunter2\n":                   "found plain text",
 		"- a1\n- b2\n":                                        "line 1: wanted a machine with keys like name and bmc, found a single value",
 		"- name: a1\n  name: b2\n":                            `each machine begins with "- "`,
-		"- name: a1\n\tbmc: x\n":                              "line 2: invalid YAML: indent with plain blanks",
+		"- name: a1\n\tbmc: x\n":                              "line 2: invalid YAML: wanted plain blanks",
+		"- name: a1\n  bmc:\u00a0x\n  user: y\n":              "line 2: invalid YAML: wanted plain blanks",
+		"```yaml\n- name: a1\n```\n":                          "line 1: remove the ```",
 	})
 	for _, name := range []string{"f.json", "f.yaml", "pipe"} {
 		refused(t, name, map[string]string{"{\"nodes\":[\n{\"password\":\"hunter2\" \"bmc\":\"x\"}]}": "line 2, character 23: invalid JSON: a comma"})

@@ -84,6 +84,9 @@ func headerAt(r *rows) *header {
 			best = h
 		}
 	}
+	if best.comment && best.namesMachines() && !isKnown(best.keys[0]) { // no comment, but a first heading like # or #id
+		best.comment, best.keys[0] = false, Key("#"+best.cell(0))
+	}
 	return best
 }
 
@@ -96,9 +99,6 @@ func findHeader(r *rows) (h *header, titles []row, err error) {
 	for len(titles) < maxTitleRows && r.more() {
 		h = headerAt(r)
 		r.skip(h.text)
-		if h.comment && h.known > 1 && h.cell(0) == "" { // a first column of row numbers, under the heading #
-			h.comment, h.keys[0] = false, "#"
-		}
 		if h.namesMachines() && !h.comment {
 			return h, titles, h.check()
 		}

@@ -39,7 +39,11 @@ var readMembers = map[string]*regexp.Regexp{
 
 // folded returns a name in lower case with underscores.
 func folded(name string) string {
-	return keySeparators.ReplaceAllString(strings.ToLower(strings.TrimSpace(name)), "_")
+	name = strings.ToLower(strings.TrimSpace(name))
+	if !strings.ContainsAny(name, " \t\n\f\r\u00a0-") && !strings.Contains(name, "__") { // as for nearly every key of every row
+		return name
+	}
+	return keySeparators.ReplaceAllString(name, "_")
 }
 
 // Key returns the canonical name of a column: "BMC Address" is "bmc", and "IPMI Cipher Suite" is "driver_info.ipmi_cipher_suite". The

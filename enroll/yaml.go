@@ -23,6 +23,7 @@ import (
 var (
 	jsonStart  = regexp.MustCompile(`^\s*(\[\s*)?\{\s*"`)
 	yamlStart  = regexp.MustCompile(`^(\s*#.*\n)*\s*(\{|\[\s*[{\]]|---|-\s|[\w.-]+:(\s|$))`)
+	codeFence  = regexp.MustCompile("(?m)^```")
 	jsonString = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
 )
 
@@ -37,6 +38,9 @@ func parseYAML(file string, text []byte) (records []Record, err error) {
 		if err := documents.Decode(&root); errors.Is(err, io.EOF) {
 			return records, nil
 		} else if err != nil {
+			if fence := codeFence.FindIndex(text); fence != nil {
+				return nil, fmt.Errorf("line %d: remove the ``` of Markdown", lineAt(text, fence[0]))
+			}
 			if !isJSON && (strings.EqualFold(filepath.Ext(file), ".json") || jsonStart.Match(text)) {
 				return nil, textfile.CheckJSON(text)
 			}
@@ -68,17 +72,18 @@ func requote(literal []byte) []byte {
 
 var (
 	unknownAnchor = regexp.MustCompile(`unknown anchor '(.*)' referenced`)
-	badIndent     = regexp.MustCompile(`(?m)^ *(- +)?[\t\x{a0}]`)
+	badIndent     = regexp.MustCompile(`(?m)^ *(- +)?[\t\x{a0}]|[:-]\x{a0}`)
 )
+
+func lineAt(text []byte, offset int) int { return bytes.Count(text[:max(offset, 0)], []byte("\n")) + 1 }
 
 // syntaxError words an error of the YAML parser without the text that it quotes, which may be a password.
 func syntaxError(err error, text []byte) error {
-	lineAt := func(offset int) int { return bytes.Count(text[:max(offset, 0)], []byte("\n")) + 1 }
 	if anchor := unknownAnchor.FindStringSubmatch(err.Error()); anchor != nil {
-		return fmt.Errorf("line %d: YAML takes a value that begins with * for a reference: put it in quotes", lineAt(bytes.Index(text, []byte("*"+anchor[1]))))
+		return fmt.Errorf("line %d: YAML takes a value that begins with * for a reference: put it in quotes", lineAt(text, bytes.Index(text, []byte("*"+anchor[1]))))
 	}
 	if at := badIndent.FindIndex(text); at != nil {
-		return fmt.Errorf("line %d: invalid YAML: indent with plain blanks (no tabs or no-break spaces)", lineAt(at[0]))
+		return fmt.Errorf("line %d: invalid YAML: wanted plain blanks (no tabs or no-break spaces)", lineAt(text, at[0]))
 	}
 	return fmt.Errorf("invalid YAML: %s; check the indentation from there on, and put values with signs like : @ %% or { in quotes", strings.TrimPrefix(err.Error(), "yaml: "))
 }

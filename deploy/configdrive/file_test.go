@@ -75,6 +75,7 @@ func TestEveryKindOfUserDataIsPassedOnUnchanged(t *testing.T) {
 	for _, text := range []string{
 		someMIME, "From nobody Fri Jan  2 10:00:00 2026\n" + someMIME, "#!/bin/sh\ncat <<E\n" + byteOrderMark + "\nE\n", "\n#Cloud-Config\n---\na: 1\na: !!str 2\n",
 		"#cloud-config\n", "#include\nhttp://192.0.2.1/a\n", "## template: jinja\n#cloud-config\n{% if x %}\n", "#cloud-config-archive\n- a\n",
+		"#cloud-config\n" + `{"a": "b\/c\\/ \ud83d\ude00"}`,
 		"#ps1_sysnative\nhostname\n", `{"ignition": {"version": "3.4.0"}}`, "#!/bin/sh\n#" + strings.Repeat("-", 43) + "FAT\n",
 	} {
 		drive, warnings, err := FromFile([]byte(text))
@@ -110,6 +111,7 @@ func TestWhatNoInstanceWouldReadIsRefusedWithItsCause(t *testing.T) {
 		"#cloud-config\nusers:\n\t- hunter2\n":                  "invalid YAML at or after line 3",
 		"#cloud-config\npassword: *hunter2\n":                   "quote values that begin with *",
 		"#cloud-config\npassword: !hunter2\n":                   "line 2: YAML takes a value that begins with ! for a tag",
+		"#cloud-config\na: {{ hunter2 }}\n":                     "line 2: replace the variable",
 		"#cloud-config\na: 1\n---\nb: 2\n":                      "line 3 begins a second YAML document",
 		"#cloud-config\npassword:hunter2\n":                     "line 2: wanted keys with values",
 		"#cloud-config\n# M\xfcller\n":                          "line 2: is not UTF-8",

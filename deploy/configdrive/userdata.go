@@ -30,6 +30,7 @@ var (
 	ownHeader   = regexp.MustCompile(`^#[a-z][\w=.-]*$`) // like #kairos-config
 	lateHeader  = regexp.MustCompile(`(?im)^(#cloud-config\s*$|#!/)`)
 	cloudConfig = regexp.MustCompile(`(?i)^\s*#cloud-config(\s|$)`)
+	jsonEscape  = regexp.MustCompile(`\\(\\|/|u[dD])`) // cloud-init's parser takes \/ and surrogates, which ours refuses
 	yamlLine    = regexp.MustCompile(`^yaml: line \d+: `)
 )
 
@@ -71,7 +72,7 @@ func checkUserData(text []byte) (warnings []string, err error) {
 // checkCloudConfig finds the mistakes for which cloud-init drops the whole file.
 func checkCloudConfig(text []byte) error {
 	const ignored = "cloud-init would ignore this user data"
-	documents := yaml.NewDecoder(bytes.NewReader(text))
+	documents := yaml.NewDecoder(bytes.NewReader(jsonEscape.ReplaceAll(text, []byte("__"))))
 	for count := 0; ; count++ {
 		var root yaml.Node
 		switch err := documents.Decode(&root); {
@@ -87,21 +88,24 @@ func checkCloudConfig(text []byte) error {
 		if top := root.Content[0]; top.Kind != yaml.MappingNode && top.Tag != "!!null" {
 			return fmt.Errorf("%s: line %d: wanted keys with values, like \"hostname: web1\"", ignored, top.Line)
 		}
-		if line := ownTag(&root); line > 0 {
-			return fmt.Errorf("%s: line %d: YAML takes a value that begins with ! for a tag: put it in quotes", ignored, line)
+		if err := checkValues(&root); err != nil {
+			return fmt.Errorf("%s: %w", ignored, err)
 		}
 	}
 }
 
-// ownTag returns the line of the first tag that is not one of YAML's, or 0.
-func ownTag(n *yaml.Node) int {
+// checkValues finds values that are valid YAML, but that cloud-init cannot load.
+func checkValues(n *yaml.Node) error {
 	if n.Style&yaml.TaggedStyle != 0 && !strings.HasPrefix(n.Tag, "!!") {
-		return n.Line
+		return fmt.Errorf("line %d: YAML takes a value that begins with ! for a tag: put it in quotes", n.Line)
 	}
-	for _, child := range n.Content {
-		if line := ownTag(child); line > 0 {
-			return line
+	for i, child := range n.Content {
+		if n.Kind == yaml.MappingNode && i%2 == 0 && child.Kind == yaml.MappingNode {
+			return fmt.Errorf(`line %d: replace the variable in {{ }}, or begin the file with "## template: jinja"`, child.Line)
+		}
+		if err := checkValues(child); err != nil {
+			return err
 		}
 	}
-	return 0
+	return nil
 }
