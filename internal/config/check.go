@@ -123,7 +123,7 @@ var rules = []rule{
 // group is what Ironic allows in the name of a conductor group.
 var group = regexp.MustCompile(`^[a-zA-Z0-9_.-]*$`)
 
-const stepPattern = `^(bios|deploy|firmware|management|power|raid|vendor)\.\w+`
+const stepPattern = `^(bios|deploy|firmware|management|network|power|raid|vendor)\.\w+`
 
 var (
 	stepName     = regexp.MustCompile(stepPattern + `$`)

@@ -5,6 +5,8 @@ package config
 
 import (
 	"fmt"
+	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -40,6 +42,17 @@ func given(key string) func(*Config) bool { return func(c *Config) bool { return
 
 func keys(text string) []string { return strings.Fields(text) }
 
+// foldersAllowed reports whether all boot_folders lie within file_url_allowed_paths.
+func foldersAllowed(c *Config) bool {
+	allowed := strings.Split(c.ignored["file_url_allowed_paths"].text, ",")
+	return !slices.ContainsFunc(c.Strings("boot_folders"), func(folder string) bool {
+		return !slices.ContainsFunc(allowed, func(top string) bool {
+			rest, err := filepath.Rel(strings.TrimSpace(top), folder)
+			return err == nil && filepath.IsLocal(rest)
+		})
+	})
+}
+
 const useTLS = "set api_tls_cert and api_tls_key"
 
 // restrictions come from ironic/conf and from the oslo libraries that Ironic loads. Options of parts that Ferrite lacks are left out
@@ -65,10 +78,10 @@ var restrictions = []restriction{
 	{keys("webserver_verify_ca oci.verify_ca"), isPath, nil, "servers are verified by the system's authorities: set SSL_CERT_FILE to choose others"},
 	{keys("disable_support_for_checksum_files"), isTrue, nil, "a checksum may be the URL of a file"},
 	{keys("conductor_always_validates_images"), isTrue, func(c *Config) bool { return c.String("image_download_source") == "local" }, "set image_download_source to local"},
-	{keys("file_url_allowed_paths"), isSet, func(c *Config) bool { return len(c.Strings("boot_folders")) > 0 }, "name the folders in boot_folders"},
+	{keys("file_url_allowed_paths"), func(string) bool { return true }, foldersAllowed, "files below boot_folders are allowed, and it lists others"},
 	{keys("error_on_ramdisk_config_inconsistency"), isTrue, nil, "a node's kernel may be booted with the ramdisk of the settings"},
 	{keys("max_conductor_wait_step_seconds"), below(30), nil, "a wait step may take 30 seconds"},
-	{keys("verify_step_priority_override"), isSet, nil, "verify steps have fixed priorities"},
+	{keys("verify_step_priority_override"), regexp.MustCompile(`:\s*0+\b`).MatchString, nil, "verify steps cannot be disabled"},
 	{keys("inspector.require_managed_boot"), isTrue, given("boot_listen"), "without boot_listen, the site boots the machines that are inspected"},
 
 	{

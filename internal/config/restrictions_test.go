@@ -22,8 +22,12 @@ func TestARestrictionWithoutEffectIsReported(t *testing.T) {
 		"[agent]\nverify_ca = /etc/ca.pem":                                           "agent.verify_ca",
 		"[api]\nmax_json_body_size = 64":                                             "1 MB",
 		"[api]\nmax_json_body_size = 2048\nrestrict_lookup = True\napi_workers = 4":  "",
-		"vnc.enabled: false":                                                         "enabled_console_interfaces",
-		"vnc.enabled: false\nenabled_console_interfaces: no-console":                 "",
+		"[conductor]\nverify_step_priority_override = management.clear_job_queue:90": "",
+		"[conductor]\nverify_step_priority_override = management.clear_job_queue:0":  "verify steps",
+		"[conductor]\nfile_url_allowed_paths = /a, /b\nboot_folders = /b/c":          "",
+		"[conductor]\nfile_url_allowed_paths = /a, /b\nboot_folders = /bc":           "boot_folders",
+		"vnc.enabled: false": "enabled_console_interfaces",
+		"vnc.enabled: false\nenabled_console_interfaces: no-console": "",
 		"": "",
 	} {
 		got := mustLoad(t, nil, nil, text).Unenforced()
