@@ -17,3 +17,9 @@ func TestProvisionSaysWhenNoDiskIsTouched(t *testing.T) {
 	assert.Contains(t, transcript("node provision deploy n[1-3] --wait"), "warning: nothing is written to the disks of n[1-2]:")
 	assert.Contains(t, transcript("node provision undeploy n1 --wait"), "warning: nothing is erased from the disks of n1:")
 }
+
+func TestDeployRefusesANodeThatWouldBootARamdiskInstead(t *testing.T) {
+	api, _ := conductorWithNodes(t, 1)
+	assert.Regexp(t, "^0\n", transcript("node set n1 deploy_interface=ramdisk"))
+	assert.ErrorContains(t, deployOne(t.Context(), api, "n1", diskImage{}, nil), `"ramdisk", which writes nothing`)
+}
