@@ -69,7 +69,7 @@ func TestStepsGetWhatTheAgentReads(t *testing.T) {
 			r.move(name, "active", "", "active")
 			require.True(r.t, r.farm.Look(4).Disk.Checked)
 			r.set(name, "/instance_info/image_disk_format", `"qcow2"`)
-			r.move(name, "rebuild", "", "deploy failed", "Unknown driver 'gpt'")
+			r.want(400, "PUT", "nodes/"+name+"/states/provision", `{"target":"rebuild"}`, "it is a raw image, but image_disk_format")
 		},
 		"the cache knows few algorithms": func(r flowRig) {
 			name := r.available(6, "direct")

@@ -38,8 +38,14 @@ func TestImageLayouts(t *testing.T) {
 		"qcow2 with a checksum file and a reboot": func(r flowRig) {
 			name := r.available(2, "direct")
 			r.set(name, "/instance_info/image_disk_format", `"qcow2"`)
-			forMachines := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) }))
+			forMachines := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, q *http.Request) {
+				if q.URL.Path == "/SHA256SUMS" {
+					w.WriteHeader(http.StatusForbidden)
+				}
+				_, _ = w.Write([]byte{'Q', 'F', 'I', 0xfb, 7: 3, 23: 16, 29: 16, 39: 1, 45: 3, 511: 0}) // the header of a disk of 1 MiB
+			}))
 			defer forMachines.Close()
+			r.set(name, "/instance_info/image_source", strconv.Quote(forMachines.URL+"/disk.qcow2"))
 			r.set(name, "/instance_info/image_checksum", strconv.Quote(forMachines.URL+"/SHA256SUMS")) // so the agent gets the URL, not the sum
 			r.move(name, "active", reboot, "active")
 		},

@@ -78,12 +78,7 @@ func TestValuesThatCannotWorkAreRefusedBeforeTheFirstSwitch(t *testing.T) {
 			r.want(200, "PATCH", "nodes/"+name, fmt.Sprintf(`[{"op":"remove","path":%q}]`, c.path))
 		}
 	}
-	for says, steps := range map[string]string{
-		"without an agent":    `,"disable_ramdisk":true` + stepsOf("service", "power.reboot", "deploy.burnin_cpu"),
-		"needs a target RAID": stepsOf("service", "raid.create_configuration"),
-	} {
-		r.want(400, "PUT", "nodes/"+running+"/states/provision", `{"target":"service"`+steps+"}", says)
-	}
+	r.want(400, "PUT", "nodes/"+running+"/states/provision", `{"target":"service"`+stepsOf("service", "raid.create_configuration")+"}", "needs a target RAID")
 	r.set(running, "/properties", `{"capabilities":"boot_mode:bios","root_device":{"size":">= 400","model":"<in> PERC","name":"s== /dev/sda"}}`)
 	require.Empty(t, r.invalid(running)["deploy"])
 	r.set(running, "/instance_info/capabilities", `{"boot_mode":"uefi"}`)

@@ -4,6 +4,7 @@
 package node
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -53,9 +54,6 @@ func (s *step) startClean(op string, m SetProvision) error {
 	if r := s.env.Facts.PowerInvalid; r != "" {
 		return refuse(op, s.n, Invalid, "%s", r)
 	}
-	if err := s.checkSteps(op, m); err != nil {
-		return err
-	}
 	steps := m.CleanSteps
 	if s.env.Facts.Drivers.BootsRamdisk(s.n, m) {
 		if err := s.checkRamdiskFlow(op, s.n); err != nil {
@@ -76,14 +74,11 @@ func (s *step) startService(op string, m SetProvision) error {
 	if s.n.Maintenance {
 		return s.inMaintenance(op)
 	}
-	if err := s.checkSteps(op, m); err != nil {
-		return err
-	}
 	i := Intent{Verb: VerbService, Steps: m.ServiceSteps}
 	s.leaveInstance()
 	switch {
 	case s.env.Facts.Drivers.BootsRamdisk(s.n, m):
-		if err := s.checkRamdiskFlow(op, s.n); err != nil {
+		if err := cmp.Or(s.checkRamdiskFlow(op, s.n), s.checkServiceSteps(op, i.Steps)); err != nil {
 			return err
 		}
 		i.Steps = s.withAgent(i.Steps, stepBack)

@@ -65,25 +65,13 @@ func (s *step) checkRamdiskFlow(op string, n *Node) error {
 	return nil
 }
 
-// checkSteps refuses a list of clean or service steps that is bound to fail after it has changed the machine. One that fails at its
-// first step, with the machine untouched, is left to do so, as in Ironic.
-func (s *step) checkSteps(op string, m SetProvision) error {
+// checkServiceSteps refuses a step that is bound to fail once the instance has been taken down for it.
+func (s *step) checkServiceSteps(op string, steps []StepSpec) error {
 	n, d := s.n, s.env.Facts.Drivers
-	if !d.Of(n, "deploy").Agent {
-		return nil
-	}
-	for k, st := range slices.Concat(m.CleanSteps, m.ServiceSteps) {
-		driver := d.Of(n, st.Interface)
-		if _, ours := builtIn[st.Step]; ours || st.OnChildren || driver.Pretends {
-			continue
-		}
-		if k > 0 && m.DisableRamdisk && (driver.Agent || !driver.Runs(st)) {
-			return refuse(op, n, Invalid, "No driver of node %s runs step %.100s without an agent: remove the step, or disable_ramdisk.", n.UUID, st.Interface+"."+st.Step)
-		}
-		if len(m.ServiceSteps) > 0 && st.is("raid", "create_configuration") && len(n.TargetRaidConfig) == 0 && d.Serves(n, "raid") {
-			return refuse(op, n, Invalid, "Step raid.create_configuration needs a target RAID configuration, and node %s has none: "+
-				"set one with baremetal node set --target-raid-config.", n.UUID)
-		}
+	builds := slices.ContainsFunc(steps, func(st StepSpec) bool { return st.is("raid", "create_configuration") && !st.OnChildren })
+	if builds && len(n.TargetRaidConfig) == 0 && s.agentWorks() && d.Serves(n, "raid") && !d.Of(n, "raid").Pretends {
+		return refuse(op, n, Invalid, "Step raid.create_configuration needs a target RAID configuration, and node %s has none: "+
+			"set one with baremetal node set --target-raid-config.", n.UUID)
 	}
 	return nil
 }
