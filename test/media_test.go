@@ -161,6 +161,10 @@ func TestVirtualMediaURLs(t *testing.T) {
 	b.set("/instance_info", map[string]any{"boot_iso": live.URL + "/ready.iso"})
 	b.move("rebuild", "active", nil)
 	require.Equal(t, live.URL+"/ready.iso", b.cd())
+	b.set("/instance_info/boot_iso", live.URL+"/ready.iso?temp_url_sig=hush") // a conductor serves this one
+	b.move("rebuild", "active", nil)
+	require.NotContains(t, b.cd(), "hush")
+	require.Len(t, b.request(200, "GET", b.cd(), nil), len(iso))
 	b.move("deleted", "available", nil)
 	require.Empty(t, b.cd())
 }

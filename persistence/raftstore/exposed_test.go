@@ -36,7 +36,7 @@ func TestWhatAnOlderVersionStoredInClearIsSealedAfterAStart(t *testing.T) { // L
 	require.EventuallyWithT(t, func(c *assert.CollectT) {
 		var backup bytes.Buffer
 		_, err := s.Backup(&backup)
-		assert.NoError(c, err)
+		require.NoError(c, err)
 		assert.False(c, bytes.Contains(backup.Bytes(), []byte("hush")))
 	}, time.Minute, 10*time.Millisecond)
 	n, _ := s.Node("u")
