@@ -116,6 +116,7 @@ func TestAFlowDoesNoMoreToAMachineThanItsStepsNeed(t *testing.T) {
 			name := r.inProduction(bmcs, 5, "", `,"deploy_interface":"ramdisk"`)
 			r.move(name, "service", stepsOf("service", "deploy.burnin_cpu"), "service failed", "could not be booted again", `"maintenance":false`)
 			r.move(name, "abort", "", "active")
+			r.move(name, "rescue", `,"rescue_password":"x"`, "rescue failed", "could not be booted again")
 			r.set(name, "/instance_info/boot_iso", strconv.Quote(files.URL+"/missing"))
 			r.want(400, "PUT", "nodes/"+name+"/states/provision", `{"target":"rescue","rescue_password":"x"}`, "could not be booted again", "404")
 			require.Equal(r.t, []any{1, true}, []any{boots(5), r.bmcs.BMC(5).Power()})

@@ -102,7 +102,7 @@ func (s *step) leaveRamdisk(from State, i *Intent, cut bool) {
 	if i == nil || !i.Agent || !fsm[n.ProvisionState].Failure {
 		return
 	}
-	if !s.mayPowerOffAfter(i) {
+	if !s.mayPowerOffAfter(i) || (flowOf[from] == servicing || flowOf[from] == rescue) && i.preparesFirstCD() {
 		return
 	}
 	released := s.old.Intent != nil && s.old.Intent.Released != nil // a release by force must leave the node idle (S13)

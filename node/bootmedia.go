@@ -38,6 +38,9 @@ func (i *Intent) bootsAgentFromCD() bool {
 	return i != nil && i.Media && len(i.Steps) > 0 && slices.ContainsFunc(i.parts(i.Steps[0]), func(p part) bool { return p.waits == WaitAgent })
 }
 
+// preparesFirstCD reports whether a flow has done nothing to its machine yet, because the ISO image of its first boot is not ready.
+func (i *Intent) preparesFirstCD() bool { return i.bootsAgentFromCD() && i.Part == 0 && !i.Inserted }
+
 // trackCD notes in the intent, before the command is sent, that the drive may hold the flow's CD.
 func (i *Intent) trackCD(e Effect) {
 	if e.Step.is("boot", StepInsert) || e.Step.is("boot", StepEject) {
