@@ -141,6 +141,7 @@ func TestYAMLKeepsAValueAsItWasWritten(t *testing.T) {
 		machine+"  properties: {memory_mb: 4096, root_device: {serial: 1234E56, wwn: 0x5000c500a1b2c3d4, model: 860, size: 400, rotational: False}}", "properties"))
 	assert.JSONEq(t, `{"rack":"1.10","unit":7,"kw":1.5,"a":"1_000","b":"+49","c":"123456789012345678901234","d":".inf","e":"2026-01-05","7":"x"}`, field(t, "f.yaml",
 		machine+"  extra: {rack: 1.10, unit: 7, kw: 1.5, a: 1_000, b: +49, c: 123456789012345678901234, d: .inf, e: 2026-01-05, 7: !unsafe x}", "extra"))
+	assert.Contains(t, field(t, "f.yaml", machine+"  driver_info: {ipmi_port: 6230}", "driver_info"), `"ipmi_port":"6230"`)
 	assert.JSONEq(t, `"10"`, field(t, "f.yaml", machine+"  resource_class: 10", "resource_class"))
 	assert.JSONEq(t, `{"kw":1.5}`, field(t, "f.json", `[{"name":"a1","bmc":"192.0.2.1","extra":{"kw":1.50}}]`, "extra"))
 

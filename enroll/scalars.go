@@ -99,7 +99,7 @@ func isText(path []string) bool {
 		return key != "size" && key != "rotational"
 	}
 	return slices.Contains(path, "local_link_connection") || holdsPorts(key) || key == "address" || strings.HasSuffix(key, "name") ||
-		strings.HasPrefix(key, "bmc") || loginKey(key) != "" || looksSecret(key)
+		strings.HasPrefix(key, "bmc") || loginKey(bmcSynonym.ReplaceAllString(key, "bmc$2")) != "" || looksSecret(key)
 }
 
 // comesBack reports whether a scalar is stored as it was written.

@@ -16,7 +16,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/jedib0t/go-pretty/v6/table"
 	"github.com/spf13/cobra"
 
 	"ferrite/client"
@@ -250,33 +249,6 @@ func replaceLogin(ctx context.Context, api *client.Client, m *enroll.Machine) er
 		return nil
 	}
 	_, err := api.Patch(ctx, m.UUID, ops...)
-	return err
-}
-
-func printPlan(out io.Writer, machines []*enroll.Machine, form string) error {
-	w := plainTable()
-	w.AppendHeader(table.Row{"Name", "Node", "Driver", "BMC", "New Ports"})
-	var rows []map[string]any
-	existing := 0
-	for _, m := range machines {
-		state, macs := "new", []string{}
-		if m.UUID != "" {
-			state = "exists"
-			existing++
-		}
-		if m.Origin != nil {
-			state += ", " + plain(string(m.Origin.State)) + " in Ironic"
-		}
-		for _, port := range m.Ports {
-			macs = append(macs, fmt.Sprint(port["address"]))
-		}
-		w.AppendRow(table.Row{plain(m.Name), state, m.Body["driver"], plain(m.BMC), strings.Join(macs, " ")})
-		rows = append(rows, map[string]any{"exists": m.UUID != "", "node": node.Mask(m.Body), "new_ports": macs})
-	}
-	if form != "table" {
-		return printValue(out, rows, form)
-	}
-	_, err := fmt.Fprintf(out, "%s\n%d new, %d already enrolled; nothing was written\n", w.Render(), len(machines)-existing, existing)
 	return err
 }
 
