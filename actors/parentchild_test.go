@@ -139,3 +139,16 @@ func TestParentKeepsPowerWhileAChildFlashes(t *testing.T) {
 		}
 	}
 }
+
+func TestARawCommandToAParentWaitsForItsChildsFlash(t *testing.T) { // S17
+	f := newFamily(t, true)
+	f.power(f.parent, node.PowerOn)
+	f.create(func(n *node.Node) {
+		n.Name, n.ParentNode = "flashing", f.parent
+		n.DriverInternalInfo = map[string]any{node.BMCTaskKey: node.BMCTask{Step: "firmware.update", Path: "/t"}.Stored()}
+	})
+	f.must(f.parent, node.CallVendor{Method: node.VerbRaw, Raw: []byte{0, 2, 0}}) // chassis control: power down
+	if n := f.wait(f.parent, "the end of the command", idle); !strings.Contains(n.LastError, "a child has its power from this node") {
+		t.Errorf("last_error is %q", n.LastError)
+	}
+}

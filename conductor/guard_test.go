@@ -126,6 +126,9 @@ func TestAnImageThatAnAbortedFlowHasStagedIsWrittenUnderGuard(t *testing.T) { //
 	} {
 		r.want(409, q[0], "nodes/m"+q[1], q[2], "must not be interrupted", "ferrite node release")
 	}
+	if _, metrics := get(t, r.c.apiURL+"/metrics"); !strings.Contains(metrics, "conductor_bmc_guarded_nodes 1\n") {
+		t.Error("the metrics do not count the node")
+	}
 	r.set("m", "/driver_info/redfish_auth_type", `"basic"`)
 	r.want(202, "PUT", "nodes/twin/states/power", `{"target":"power off"}`)
 	r.settles("twin", "manageable", "another node has the same machine")

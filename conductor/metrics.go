@@ -56,6 +56,7 @@ var metrics = []metric{
 	{"conductor_notify_dropped_total", "Notifications dropped because the outbox was full; every conductor counts all of them: take max, not sum.", prometheus.CounterValue, func(f figures) float64 { return float64(f.store.OutboxDropped) }},
 	{"conductor_mailbox_depth", "Requests that wait for their node's actor.", prometheus.GaugeValue, func(f figures) float64 { return float64(f.fleet.Waiting) }},
 	{"conductor_bmc_shared_nodes", "Nodes whose BMC address another, earlier node has too.", prometheus.GaugeValue, func(f figures) float64 { return float64(f.twice) }},
+	{"conductor_bmc_guarded_nodes", "Nodes whose power is not cut because their BMC has work that has outlived its flow; every conductor counts all of them: take max, not sum.", prometheus.GaugeValue, func(f figures) float64 { return float64(f.base.Guarded) }},
 	{"conductor_bmc_handshakes_total", "IPMI logins begun.", prometheus.CounterValue, func(f figures) float64 { return float64(f.ipmi.Handshakes) }},
 	{"conductor_bmc_logins_refused_total", "IPMI logins that a BMC refused.", prometheus.CounterValue, func(f figures) float64 { return float64(f.ipmi.Refused) }},
 	{"conductor_bmc_retransmits_total", "IPMI packets sent again.", prometheus.CounterValue, func(f figures) float64 { return float64(f.ipmi.Retransmits) }},

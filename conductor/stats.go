@@ -22,6 +22,7 @@ type Stats struct {
 	Nodes        int
 	ByPower      map[string]int // "power on", "power off", "error", "unknown"
 	ByProvision  map[string]int
+	Guarded      int    // nodes whose BMC has work that has outlived its flow
 	Syncs        uint64 // answered readings of the power sweep since start
 	SyncFailures uint64
 	Published    uint64 // notifications confirmed by NATS
@@ -40,6 +41,9 @@ func (c *Conductor) Stats() Stats {
 		}
 		s.ByPower[p]++
 		s.ByProvision[string(n.ProvisionState)]++
+		if n.Maintenance && n.Guarded() != "" {
+			s.Guarded++
+		}
 		return true
 	})
 	s.Commits = c.store.Stats().Commits

@@ -145,7 +145,14 @@ func (s *step) beginsBMCTask(i *Intent) bool {
 	if p, open := i.part(); !open || !p.runs() {
 		return false
 	}
-	return class == Once || st.Interface == "bios" && !st.Kept && s.env.Facts.Drivers.Of(s.n, "bios").OutOfBand
+	if class == Once {
+		return true
+	}
+	if st.Interface != "bios" || st.Kept {
+		return false
+	}
+	t, _ := s.n.BMCTask() // a release and a restore know no drivers
+	return t.Step == st.name() || s.env.Facts.Drivers.Of(s.n, "bios").OutOfBand
 }
 
 // awaits reports whether a step only waits for work that the BMC has begun. Without its driver, every follow-up is taken for such a step.
@@ -189,10 +196,12 @@ func (s *step) nextWait(i *Intent) (StepSpec, bool) {
 // trackBMCTask keeps the node's task in step with its running flow. It runs before every rule too, because a flow that an older version
 // has begun has no task in the record.
 func (s *step) trackBMCTask() {
-	i := s.n.runningFlow()
-	if i == nil {
-		return
+	if i := s.n.runningFlow(); i != nil {
+		s.trackFlow(i)
 	}
+}
+
+func (s *step) trackFlow(i *Intent) {
 	t, known := s.n.BMCTask()
 	if s.beginsBMCTask(i) {
 		if !known {

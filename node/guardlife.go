@@ -25,10 +25,13 @@ func (n *Node) Fed() bool {
 
 // settleBMCTask drops the task of a flow that fails, if the failure proves that the BMC has no work. Any other failure leaves it.
 func (s *step) settleBMCTask(i *Intent, cause Kind) {
-	t, known := s.n.BMCTask()
-	if !known || i == nil || len(i.Steps) == 0 || i.Waits == WaitPerson {
+	if i == nil || len(i.Steps) == 0 || i.Waits == WaitPerson {
 		return
 	}
+	if s.n.DriverInternalInfo[BMCTaskKey] == nil { // a restore fails flows without a message
+		s.trackFlow(i)
+	}
+	t, _ := s.n.BMCTask()
 	done, _ := s.msg.(Done)
 	var proven bool
 	switch _, open := i.part(); {

@@ -195,7 +195,7 @@ func (m *machine) awaitVersion(args object) (*node.Learned, error) {
 	if waited(m.node).Seconds() < float64(wait) || unchanged && m.within(activationTime) {
 		return nil, errPending
 	}
-	if other, found, _ := m.openWork(true); found && other.progress == running { // the task has ended, so lists that fail hold nothing up
+	if other, found, _ := m.openWork(aboutUpdate); found && other.progress == running { // the task has ended, so lists that fail hold nothing up
 		return nil, fmt.Errorf("the update is %w: %s", errPending, other.state)
 	}
 	if unchanged && before != "" { // a BMC that shows no version leaves only its task to go by

@@ -169,7 +169,7 @@ func (d driver) FollowStep(ctx context.Context, n *node.Node, st node.StepSpec, 
 		return bmc.StepResult{Task: task, Poll: time.Millisecond}, nil
 	default:
 		if !errors.Is(err, errPending) {
-			r.Learned = unanswered(n)
+			r.Learned = unanswered(n, err)
 		}
 		return bmc.StepResult{Task: task, Learned: r.Learned, Poll: min(time.Second+waited(n)/4, max(d.cfg.PollInterval, time.Second))}, nil
 	}

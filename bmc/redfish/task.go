@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"ferrite/bmc/redfish/resource"
@@ -20,7 +21,7 @@ const (
 	stagingTime   = 30 * time.Second // a task that is about to start waits for a reboot
 	vanishingTime = 30 * time.Second // a firmware task is gone, or its monitor's error is its result
 	lateTime      = 2 * time.Minute  // a task that writes no firmware will not appear any more
-	bootWriteTime = 15 * time.Minute // a boot writes no firmware
+	bootWriteTime = 15 * time.Minute // a boot, or the work of an abandoned task, writes no firmware
 )
 
 // lasted reports whether d has passed since a moment. Tests shorten all such times through Config.Pause.
@@ -46,14 +47,21 @@ func keep(t node.BMCTask) *node.Learned {
 	return &node.Learned{Internal: map[string]any{node.BMCTaskKey: t.Stored()}}
 }
 
-// unanswered returns the findings of a poll that got no answer. What the BMC showed before has not lasted then.
-func unanswered(n *node.Node) *node.Learned {
+// noteUnreadable notes a look that has failed. What the BMC showed before has not lasted then.
+func noteUnreadable(t *node.BMCTask, err error) {
+	const state = "not readable: "
+	if t.Staged = false; !strings.HasPrefix(t.State, state) { // the first error stays, so that the record does not change with each look
+		noteState(t, state+resource.Clip(node.MaskURLs(err.Error())))
+	}
+}
+
+// unanswered returns the findings of a poll that has failed.
+func unanswered(n *node.Node, err error) *node.Learned {
 	t, ok := n.BMCTask()
 	if !ok {
 		return nil
 	}
-	noteState(&t, "not readable")
-	t.Staged = false
+	noteUnreadable(&t, err)
 	return keep(t)
 }
 
@@ -70,6 +78,9 @@ func (m *machine) judge(t *node.BMCTask) error {
 	}
 	noteState(t, s.state)
 	t.Words = cmp.Or(s.words(), t.Words)
+	if flashes(t) && s.abandoned() && !m.lasted(t.Since, bootWriteTime) {
+		s.progress = running
+	}
 	t.Staged = s.progress == waiting && m.lasted(t.Since, stagingTime)
 	switch s.progress {
 	case running, waiting:

@@ -108,6 +108,16 @@ func TestAMonitorsErrorCountsAfterTheMonitorHasGone(t *testing.T) {
 	r.fails("raid.apply_configuration", `{"raid_config":{"logical_disks":[{"raid_level":"1","size_gb":100}]}}`, "The BMC's task has failed. Error: HTTP GET")
 }
 
+func TestATaskThatItsBMCHasAbandonedMayStillWrite(t *testing.T) {
+	t.Parallel()
+	r := flashRig(t, "hpe", simredfish.TaskAbandoned, func(c *Config) { c.Pause = time.Second })
+	task := r.leave()
+	equal(t, "over", r.watch(&task), false)
+	equal(t, "state", task.State, "Cancelled")
+	task.Since = task.Since.Add(-time.Hour)
+	equal(t, "over an hour later", r.watch(&task), true)
+}
+
 func TestATaskThatWasNeverSeenHasNotVanished(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, "hpe")
@@ -158,7 +168,7 @@ func TestAnotherUpdateOnTheBMCHoldsTheRebootUp(t *testing.T) {
 
 func TestStagedSettingsKeepTheGuardUntilTheyAreApplied(t *testing.T) {
 	t.Parallel()
-	r := flashRig(t, "dell", "")
+	r := flashRig(t, "lenovo", "") // it lists a job that never ends
 	apply := spec("bios.apply_configuration", parse(`{"settings":[{"name":"AssetTag","value":"t7"}]}`))
 	must(r.RunStep(t.Context(), bmc.StepCall{Node: r.n, Step: apply, Permit: permit}))
 	task := node.BMCTask{Step: "bios.apply_configuration"}
@@ -179,6 +189,7 @@ func TestWhatATaskShows(t *testing.T) {
 		`{"TaskState":"Completed","Links":{"CreatedResources":[{"@odata.id":"/r/Jobs/7"}]}}`:                                            "job /r/Jobs/7",
 		`{"TaskState":"Completed","Messages":[{"MessageId":"Update.1.0.OperationTransitionedToJob","Message":"See 'https://h/r/J'."}]}`: "job /r/J",
 		message("Completed", jobMessage): "missing", message("Pending", "InstallingOnComponent"): "running",
+		message("Stopping", "TaskPaused"):   "waiting",
 		message("Completed", "ApplyFailed"): "failed", message("Completed", "NoTargetsDetermined"): "failed",
 		message("Completed", "UpdateSkippedVersionTooLow"): "failed", message("Completed", sameMessage): "done",
 		`{"TaskState":"Completed","Messages":[{"MessageId":"Update.1.1.UpdateNotApplicable"},{"MessageId":"Update.1.1.UpdateSuccessful"}]}`: "done",

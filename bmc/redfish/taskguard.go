@@ -24,7 +24,9 @@ import (
 const maxListed = 100
 
 var (
+	// What the name, the request or the messages of a task say if it matters. BMCs also list jobs that never end, such as power schedules.
 	aboutUpdate = regexp.MustCompile(`(?i)update|firmware|flash`)
+	aboutChange = regexp.MustCompile(`(?i)update|firmware|flash|bios|raid|storage|volume|config`)
 	// iloWriting are the values of Oem.Hpe.State in which an iLO works on an image.
 	iloWriting = []string{"Uploading", "Verifying", "Writing", "Updating"}
 )
@@ -36,7 +38,11 @@ func (m *machine) amongOthers(t *node.BMCTask, s sight) (sight, error) {
 			return sight{progress: waiting, state: "settings are pending"}, err
 		}
 	}
-	other, found, err := m.openWork(flashes(t))
+	about := aboutChange
+	if flashes(t) {
+		about = aboutUpdate
+	}
+	other, found, err := m.openWork(about)
 	switch shown := s.progress == finished || s.progress == waiting; {
 	case err != nil && (!shown || resource.Status(err) == 0):
 		return s, err
@@ -50,8 +56,8 @@ func (m *machine) amongOthers(t *node.BMCTask, s sight) (sight, error) {
 	}
 }
 
-// openWork returns the most active of the BMC's open tasks and jobs; with updates, only of those that are about firmware.
-func (m *machine) openWork(updates bool) (most sight, found bool, _ error) {
+// openWork returns the most active of the BMC's open tasks and jobs that are about a subject.
+func (m *machine) openWork(about *regexp.Regexp) (most sight, found bool, _ error) {
 	root, err := m.get(m.Root)
 	if err != nil {
 		return most, false, err
@@ -68,7 +74,7 @@ func (m *machine) openWork(updates bool) (most sight, found bool, _ error) {
 			if s.progress > waiting || !o.Has("TaskState") && !o.Has("JobState") || s.state == "Service" {
 				continue
 			}
-			if updates && !aboutUpdate.MatchString(fmt.Sprint(o.Text("Name"), o.Text("Payload", "TargetUri"), s.messages)) {
+			if !about.MatchString(fmt.Sprint(o.Text("Name"), o.Text("Payload", "TargetUri"), s.messages)) {
 				continue
 			}
 			if !found || s.progress == running {
@@ -147,8 +153,7 @@ func (d driver) WatchTask(ctx context.Context, n *node.Node, t node.BMCTask) (no
 	})
 	if err != nil {
 		seen.Is, seen.Over = t, false
-		noteState(&seen.Is, "not readable")
-		seen.Is.Staged = false
+		noteUnreadable(&seen.Is, err)
 	}
 	pause := min(d.cfg.Pause/3+time.Since(seen.Is.Since)/4, max(d.cfg.PollInterval, time.Second))
 	if t.Path != "" { // cheap to read, and an operator may be waiting
@@ -175,7 +180,7 @@ func (m *machine) mayCut(a bmc.Action) error {
 	switch {
 	case err != nil:
 		return fmt.Errorf("%w: %s cannot be read: %s", errWriting, t, err.Error()) // not wrapped: it is not the command's failure
-	case s.progress == waiting, s.progress == finished, s.progress == missing && (t.Ended || !flashes(&t)):
+	case s.progress == waiting, s.progress == finished && (t.Ended || !s.abandoned()), s.progress == missing && (t.Ended || !flashes(&t)):
 		return nil
 	default:
 		return fmt.Errorf("%w: %s is in state %.200q", errWriting, t, s.state)

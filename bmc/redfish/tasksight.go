@@ -81,6 +81,13 @@ func (s sight) says(keys ...string) bool {
 	return slices.ContainsFunc(s.messages, func(message object) bool { return is(message, keys...) })
 }
 
+func (s sight) saysLast(keys ...string) bool {
+	return len(s.messages) > 0 && is(s.messages[len(s.messages)-1], keys...)
+}
+
+// abandoned reports whether the BMC may only have stopped reporting on the work. OpenBMC ends a task so when it hears of no progress.
+func (s sight) abandoned() bool { return s.state == "Cancelled" && s.saysLast("TaskAborted") }
+
 // words returns the BMC's last messages.
 func (s sight) words() string {
 	var texts []string
@@ -116,9 +123,11 @@ func sightOf(r engine.Response, isResource bool) sight {
 	s := sight{state: resource.Clip(cmp.Or(o.Text("TaskState"), o.Text("JobState"))), status: r.Status, messages: messagesOf(o), job: jobOf(o)}
 	switch {
 	case slices.Contains(waitingStates, s.state):
-		if len(s.messages) == 0 || !is(s.messages[len(s.messages)-1], workMessages...) {
+		if !s.saysLast(workMessages...) {
 			s.progress = waiting
 		}
+	case s.state == "Stopping" && s.saysLast("TaskPaused"): // OpenBMC has staged the image
+		s.progress = waiting
 	case s.job == "" && s.says(jobMessage) && !o.Has("JobState"): // a job goes on, and only the BMC's lists can show it
 		s.progress, s.state = missing, "handed to a job that is not named"
 	case s.state == "Completed", slices.Contains(failedStates, s.state):

@@ -52,6 +52,7 @@ const (
 	TaskLate         Fault = "task-late"
 	TaskFlickers     Fault = "task-flickers"
 	TaskInterrupted  Fault = "task-interrupted"
+	TaskAbandoned    Fault = "task-abandoned"
 	MonitorFails     Fault = "monitor-fails"
 	MonitorRefuses   Fault = "monitor-refuses"
 	NotApplicable    Fault = "not-applicable"
@@ -110,6 +111,7 @@ var faults = map[Fault]string{
 	TaskLate:         "answers the first two requests for a task with 404",
 	TaskFlickers:     "answers the second request for a task with 404",
 	TaskInterrupted:  "shows a running task as Interrupted at first",
+	TaskAbandoned:    "shows each task as Cancelled and works on, as OpenBMC does when it hears of no progress",
 	MonitorFails:     "names a task monitor, which ends with one 500 and is gone then",
 	MonitorRefuses:   "names a task monitor, which ends with 500 VerificationFailed for good",
 	NotApplicable:    "completes each firmware update with the warning UpdateNotApplicable",

@@ -38,6 +38,8 @@ func message(id, text string, args ...string) object {
 func (t *task) resource(kind, collection string) object {
 	o := object{"@odata.id": collection + "/" + t.id, "Id": t.id, "Name": kind, kind + "State": t.state, kind + "Status": "OK", "Payload": object{"TargetUri": t.target}}
 	switch {
+	case t.fault == TaskAbandoned && t.looks > 0:
+		o[kind+"State"], o["Messages"] = "Cancelled", []object{message("TaskEvent.1.0.TaskAborted", "The task has been aborted.")}
 	case t.state == "Exception":
 		o[kind+"Status"], o["Messages"] = "Critical", []object{message("Base.1.8.GeneralError", "The job could not be completed.")}
 	case t.state == "Completed":
@@ -68,6 +70,9 @@ func (v *vendor) taskRoutes(r routes) {
 	r.amend(root, func(_ *call, o object) { o["JobService"] = link(root + "/JobService") })
 	r.static(root+"/JobService", object{"ServiceEnabled": true, "Jobs": link(jobList)})
 	r.list(jobList, func(c *call) (all []object) {
+		if c.name == "lenovo" { // a power schedule that is switched off
+			all = append(all, object{"Id": "PowerOff", "Name": "Power Off", "JobState": "Suspended", "Schedule": object{}})
+		}
 		for _, t := range c.tasks {
 			if t.fault == TaskToJob && !t.hidden {
 				all = append(all, t.resource("Job", jobList))

@@ -1,0 +1,78 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"maps"
+	"testing"
+)
+
+// An older version keeps the task only in the steps of its flow.
+func TestARestoreKeepsTheGuardOfAnOlderVersionsFlow(t *testing.T) { // S17
+	w := newStory()
+	n := w.fresh("ipmi")
+	n.ProvisionState = WaitCallBack
+	n.Paused = &Intent{ID: "op", Verb: VerbDeploy, Waits: WaitTask, Task: "t", Steps: []StepSpec{awaitTask(true), RebootStep, awaitTask(false)}}
+	d, err := FromBackup(Env{Now: w.env.Now}, n)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if task, kept := d.Node.KeptBMCTask(); !kept || task.Path != "/t" || !d.Node.Maintenance {
+		t.Errorf("restored with maintenance %v and %v", d.Node.Maintenance, d.Node.DriverInternalInfo)
+	}
+}
+
+func TestBIOSSettingsThatMayBeStagedOutliveTheirFlow(t *testing.T) { // S17
+	reboot := &Learned{Then: []StepSpec{RebootStep, {Interface: "bios", Step: "await_settings", Kept: true}}}
+	for name, c := range map[string]struct {
+		msgs []Msg
+		kept bool
+	}{
+		"the BMC refuses them":      {[]Msg{Done{Err: "refused"}}, false},
+		"the flow is released":      {[]Msg{Release{}, Done{}}, true},
+		"the power off is refused":  {[]Msg{Done{Learned: reboot}, Done{Err: "refused"}}, true},
+		"the boot has applied them": {[]Msg{Done{Learned: reboot}, Done{}, Done{}, Done{Task: "t"}, Done{}}, false},
+	} {
+		w := newStory()
+		w.env.Facts.Drivers = maps.Clone(RealDrivers)
+		w.env.Facts.Drivers["redfish"] = &Skills{Kinds: []string{"bios"}, OutOfBand: true, Steps: []StepRow{
+			{Interface: "bios", Step: "factory_reset"}, {Interface: "bios", Step: "await_settings", Awaits: true},
+		}}
+		n := w.n
+		n.ProvisionState, n.Interfaces["bios"] = Manageable, "redfish"
+		var last Effect
+		for _, m := range append([]Msg{SetProvision{Verb: "clean", CleanSteps: []StepSpec{{Interface: "bios", Step: "factory_reset"}}}}, c.msgs...) {
+			env := w.env
+			if done, ok := m.(Done); ok {
+				done.Op, done.Count = last.Op, last.Count
+				m = done
+			}
+			if n.Intent != nil && n.Intent.Released != nil { // as in the actor
+				env.Facts = Facts{}
+			}
+			d, err := Step(env, n, m)
+			if err != nil {
+				t.Fatalf("%s: %v", name, err)
+			}
+			if n = d.Node; len(d.Effects) > 0 {
+				last = d.Effects[len(d.Effects)-1]
+			}
+		}
+		if _, kept := n.KeptBMCTask(); kept != c.kept || n.runningFlow() != nil {
+			t.Errorf("%s: the node is %s with %v", name, n.ProvisionState, n.DriverInternalInfo)
+		}
+	}
+}
+
+func TestAGuardedChildKeepsItsParent(t *testing.T) { // S17
+	w := newStory()
+	n := w.n
+	n.ParentNode, n.Maintenance = "p", true
+	n.DriverInternalInfo = map[string]any{BMCTaskKey: BMCTask{Step: "firmware.update", Path: "/t"}.Stored()}
+	for field, want := range map[string]*Node{"parent_node": {}, "driver_info": {DriverInfo: map[string]any{"has_dedicated_power_supply": true}}} {
+		if _, err := Step(w.env, n, UpdateNode{Base: n.Outer, Want: want, Changed: []string{field}}); err == nil || kindOf(err) != Conflict {
+			t.Errorf("a change of %s: %v, wanted a conflict", field, err)
+		}
+	}
+}
