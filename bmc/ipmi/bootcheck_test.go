@@ -22,4 +22,34 @@ func TestABootDeviceThatTheBMCDropsIsAnError(t *testing.T) {
 	require.NoError(t, f.BMC(0).SetFault(sim.ForgetsBoot))
 	require.ErrorContains(t, boot.SetBootDevice(t.Context(), at(f.Addr(0)), "pxe", false, bmctest.Permit{}), "has accepted the boot device, but reports disk")
 	require.NoError(t, boot.SetBootDevice(t.Context(), at(f.Addr(0), "ipmi_force_boot_device", true), "pxe", false, bmctest.Permit{}))
+	require.NoError(t, boot.SetBootDevice(t.Context(), at(f.Addr(0), keyReadBack, false), "pxe", true, bmctest.Permit{}))
+}
+
+func TestABMCThatReportsNoBootDeviceIsBelieved(t *testing.T) {
+	t.Parallel()
+	f := fleet(t, nil)
+	require.NoError(t, f.BMC(0).SetFault(sim.ForgetsBoot))
+	require.NoError(t, started(t, patient()).Driver().Boot.SetBootDevice(t.Context(), at(f.Addr(0)), "pxe", false, bmctest.Permit{}))
+}
+
+func TestOnlyAnotherDeviceProvesThatBootFlagsWereDropped(t *testing.T) {
+	for _, row := range []struct {
+		flags, selector byte
+		wanted, other   string
+	}{
+		{0x00, 0x04, "pxe", ""}, // OpenIPMI's simulator reports no flags
+		{0x60, 0x04, "pxe", ""},
+		{0xc0, 0x04, "pxe", ""},
+		{0x00, 0x00, "pxe", ""},
+		{0x80, 0x3c, "cdrom", ""},
+		{0x80, 0x20, "cdrom", ""},
+		{0x80, 0x24, "cdrom", ""},
+		{0x80, 0x08, "safe", ""},
+		{0xe0, 0x24, "pxe", "disk"},
+		{0x00, 0x08, "pxe", "disk"},
+		{0x20, 0x04, "disk", "pxe"},
+	} {
+		require.Equal(t, row.other, otherDevice([]byte{1, 5, row.flags, row.selector, 0, 0, 0}, row.wanted), "%+v", row)
+	}
+	require.Empty(t, otherDevice([]byte{1, 5}, "pxe"))
 }
