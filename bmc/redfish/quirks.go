@@ -38,8 +38,12 @@ func words(s string) []string {
 	return strings.FieldsFunc(strings.ToLower(s), func(r rune) bool { return r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r) })
 }
 
+func (m *machine) vendorWords() []string {
+	return words(text(m.node.Properties["vendor"]) + " " + m.client.Vendor() + " " + m.system.Text("Manufacturer"))
+}
+
 func (m *machine) has(quirk string) bool {
-	names := words(text(m.node.Properties["vendor"]) + " " + m.client.Vendor() + " " + m.system.Text("Manufacturer"))
+	names := m.vendorWords()
 	for _, v := range vendorQuirks {
 		if v.quirk == quirk && slices.Contains(names, v.word) && (v.exceptModel == "" || !strings.EqualFold(m.system.Text("Model"), v.exceptModel)) {
 			return true

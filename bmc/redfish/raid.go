@@ -33,7 +33,10 @@ func (m *machine) powerFirst(v raidView, again node.StepSpec) (*node.Learned, er
 	case waited:
 		return nil, nil
 	case state == node.PowerOff:
-		return then(node.RebootStep, expect(untilControllers, nil), again), nil
+		if m.borrowsPower() {
+			m.bootIntoSetup()
+		}
+		return m.thenOffAgain(node.RebootStep, expect(untilControllers, nil), again), nil
 	case v.starting, v.subsystems == 0, !v.hasRAID() && m.justStarted():
 		return then(expect(untilControllers, nil), again), nil
 	default:
@@ -156,5 +159,8 @@ func (v raidView) plan(entries []object, replace bool) ([]*logicalDisk, error) {
 // raidChanges returns the changes as follow-ups.
 func (m *machine) raidChanges(changes ...[]node.StepSpec) (*node.Learned, error) {
 	steps, err := m.dellPreparations(slices.Concat(changes...))
-	return then(append(steps, spec("raid.cache_configuration", nil))...), err
+	if len(steps) == 0 {
+		return then(spec("raid.cache_configuration", nil)), err
+	}
+	return m.thenOffAgain(append(steps, spec("raid.cache_configuration", nil))...), err
 }

@@ -33,6 +33,9 @@ func (m *machine) changeVolume(r engine.Request, applyTime string, result node.S
 	details, task := expectation(result.Args), taskOf(answer)
 	if state, _ := m.powerState(); applyTime == "OnReset" || state == node.PowerOff || needsReboot(answer.Object) {
 		steps, details["rebooted"] = append(steps, node.RebootStep), true
+		if m.endsOff() {
+			m.bootIntoSetup()
+		}
 	}
 	if details["said"] = m.lastWords(answer.Object); task != "" {
 		steps, details["monitor"] = append(steps, spec("raid.await_task", object{"task": task})), task
