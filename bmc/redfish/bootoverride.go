@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 
 	"ferrite/bmc/redfish/engine"
 )
@@ -75,6 +76,11 @@ func (o *override) change(boot object) (engine.Response, error) {
 	return o.modify(o.system, object{"Boot": boot})
 }
 
+// standsFor reports whether the target that a BMC shows is the one that was set, or a more exact name for it such as UefiHdd or UsbCd.
+func standsFor(shown, target string) bool {
+	return shown == target || shown == "Uefi"+target || target == "Cd" && strings.HasSuffix(shown, target)
+}
+
 // boots reads the target back. Once and Continuous both pass, because the next boot is right either way.
 func (o *override) boots(target string) readBack {
 	return func() error {
@@ -83,11 +89,11 @@ func (o *override) boots(target string) readBack {
 		}
 		found := o.value(keyTarget)
 		switch {
-		case o.active().Text(keyTarget) == target:
+		case standsFor(o.active().Text(keyTarget), target):
 			return nil
 		case found == "":
 			return errNotShown
-		case found != target:
+		case !standsFor(found, target):
 			return differs(keyTarget, found, target)
 		case o.value(keyEnabled) == "Disabled":
 			return differs(keyEnabled, "Disabled", once+" or "+continuous)
@@ -114,9 +120,9 @@ func (o *override) setDevice(device, enabled string) (lasts bool, _ error) {
 		boot[keyEnabled] = enabled
 	}
 	r, err := o.change(boot)
-	if err = o.confirm(r, err, o.boots(target)); err == nil && mode != "" && o.has(bootEnabled) && o.value(keyMode) != mode {
+	if err = o.confirmForBoot(r, err, o.boots(target)); err == nil && mode != "" && o.has(bootEnabled) && o.value(keyMode) != mode {
 		r, err = o.change(object{keyMode: mode})
-		err = o.confirm(r, err, func() error { return cmp.Or(o.hasMode(mode)(), o.boots(target)()) })
+		err = o.confirmForBoot(r, err, func() error { return cmp.Or(o.hasMode(mode)(), o.boots(target)()) })
 	}
 	return enabled == continuous && o.value(keyEnabled) != once, err
 }

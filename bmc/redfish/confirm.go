@@ -19,6 +19,11 @@ import (
 
 // A good status only says that the BMC has accepted a change. It may apply it later, fail in a task, or drop it.
 
+const (
+	keyReadBack   = "redfish_read_back"
+	ifMisreported = "if the BMC is known to misreport this, set " + keyReadBack + "=false in driver_info"
+)
+
 // readBack looks at a changed value. It returns nil if the change is in force, or notYet, errNotShown or the error of the reading.
 type readBack func() error
 
@@ -52,17 +57,31 @@ func (m *machine) confirm(r engine.Response, err error, read readBack) error {
 		}
 		return err
 	}
+	if !m.readBack {
+		return m.confirmStaged(r, nil, read)
+	}
 	began := time.Now()
 	if err = m.awaitAccepted(r, taskPatience*m.cfg.Retry); err == nil {
 		err = m.poll(m.cfg.Retry/2, read)
 	}
 	if _, pending := errors.AsType[notYet](err); pending {
-		return quoting{fmt.Errorf("%w after %s (%w)", errNotInForce, time.Since(began).Round(time.Second), err), m.lastWords(r.Object)}
+		return quoting{fmt.Errorf("%w after %s (%w); %s", errNotInForce, time.Since(began).Round(time.Second), err, ifMisreported), m.lastWords(r.Object)}
 	}
 	if errors.Is(err, errNotShown) {
 		return nil
 	}
 	return err
+}
+
+// confirmForBoot is confirm for a change that only the next boot needs. Its task may wait for that boot, and so may its value if the
+// answer says so.
+func (m *machine) confirmForBoot(r engine.Response, err error, read readBack) error {
+	if err == nil && m.rejection(r) == nil && (taskOf(r) != "" || needsReboot(r.Object)) {
+		if err := m.accepted(r, nil); err != nil || read() == nil || needsReboot(r.Object) {
+			return err
+		}
+	}
+	return m.confirm(r, err, read)
 }
 
 // taskPatience is how long the task of a change may run, in multiples of Config.Retry. Some BMCs download a whole image to insert it.

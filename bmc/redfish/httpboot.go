@@ -36,7 +36,7 @@ func (h HTTPBoot) AttachMedia(ctx context.Context, n *node.Node, _, url string, 
 			return err
 		}
 		r, err := o.change(object{keyHTTPBoot: url, keyTarget: bootTargets["uefihttp"]})
-		return o.confirm(r, err, o.hasBootURL(url))
+		return o.confirmForBoot(r, err, o.hasBootURL(url))
 	})
 }
 
@@ -48,7 +48,7 @@ func (h HTTPBoot) DetachMedia(ctx context.Context, n *node.Node, _ []string, p b
 			return err
 		}
 		r, err := o.change(object{keyHTTPBoot: nil})
-		return o.confirm(r, err, o.hasBootURL(""))
+		return o.confirmForBoot(r, err, o.hasBootURL(""))
 	})
 }
 

@@ -61,6 +61,7 @@ var properties = map[string]string{
 	"redfish_tls_ciphers":         "Cipher suites up to TLS 1.2 as an OpenSSL list. Optional.",
 	"redfish_quirks":              "Workarounds beside those of the BMC's vendor: bootfull, bootenabled, usbcd, onceonly. Optional.",
 
+	keyReadBack:                    "false for a BMC that misreports boot settings, media, indicators or its clock: its answer to a change is believed. Optional.",
 	keyQuiet:                       "Seconds to leave the BMC alone after it has accepted a firmware update. Optional.",
 	"force_persistent_boot_device": "Always, Never or Default: whether the boot devices that provisioning sets are persistent. Optional.",
 

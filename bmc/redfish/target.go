@@ -37,6 +37,7 @@ type target struct {
 	engine.Place
 	systemID string   // path of the system, "" = the only one
 	quirks   []string // beside those of the vendor
+	readBack bool     // a change that does not read back is an error
 	quiet    int      // seconds without a request after a firmware update has begun
 }
 
@@ -93,6 +94,11 @@ func (c *Client) target(n *node.Node) (t target, err error) {
 		if t.quiet, ok = waitTime(info[keyQuiet]); !ok {
 			return t, badValue(n, keyQuiet, "0 to 3600 seconds")
 		}
+	}
+	if t.readBack, ok = boolean(info[keyReadBack]); info[keyReadBack] == nil {
+		t.readBack = true
+	} else if !ok {
+		return t, badValue(n, keyReadBack, "true or false")
 	}
 	t.quirks = words(text(info["redfish_quirks"]))
 	if slices.ContainsFunc(t.quirks, func(q string) bool { return !slices.Contains(allQuirks, q) }) {
