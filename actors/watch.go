@@ -86,6 +86,9 @@ func (f *Fleet) await(d *bmc.Driver, n *node.Node, e node.Effect, again func(lef
 	case s.state == node.PowerUnknown:
 		return node.Done{Taken: true, Err: fmt.Sprintf("the BMC has taken the command, and has not told after %s of waiting (limit %s) whether the machine has reached %s: %v",
 			waited, limit, e.Want, s.err)}, true
+	case s.state == node.PoweringOn && e.Want == node.PowerOn:
+		return node.Done{Taken: true, State: s.state, Err: fmt.Sprintf("Failed to set node power state to %s. After %s of waiting (limit %s) it is still %q. "+
+			"If its BMC says so throughout the start, raise power_state_change_timeout.", e.Want, waited, limit, s.state)}, true
 	default:
 		return node.Done{Taken: true, State: s.state, Err: fmt.Sprintf("Failed to set node power state to %s. After %s of waiting (limit %s) it is still %q.",
 			e.Want, waited, limit, s.state)}, true

@@ -78,6 +78,7 @@ func (s *step) proceed() (Decision, error) {
 		if i.Stop && s.mayEndAfterStep(i) {
 			return s.stopped(i)
 		}
+		i.ChecksBoot = i.ChecksBoot && !endsWithBootCheck(i.parts(i.Steps[0]))
 		rest := i.Steps[1:]
 		if i.Steps[0].Reboot {
 			rest = refreshed(rest)
@@ -113,6 +114,9 @@ func (s *step) switched(want PowerState, m Done, failed string) {
 		if m.ReadErr == "" {
 			n.PowerState = m.State
 		}
+		if m.Taken && want == PowerOff { // P8: a shutdown may outlast the wait
+			s.expect(want)
+		}
 		s.notice(Notice{Action: "power_set", Status: Failure, ToPower: want, Node: s.snap()})
 		return
 	}
@@ -124,7 +128,7 @@ func (s *step) switched(want PowerState, m Done, failed string) {
 	} else if !m.Already {
 		n.DriverInternalInfo = bootedOnce(n.DriverInternalInfo)
 	}
-	n.PowerState = want
+	n.PowerState, n.Overdue = want, nil
 	s.notice(Notice{Action: "power_set", Status: End, ToPower: want, Node: s.snap()})
 }
 

@@ -14,6 +14,7 @@ type Learned struct {
 	Firmware   []FirmwareComponent // merged into the known ones by Component
 	BootMode   string              // "" = unknown
 	SecureBoot *bool               // nil = unknown
+	BootStaged bool                // one of the two was set and does not show yet
 
 	Then    []StepSpec // follow-ups that run next
 	Warning string     // for last_error: what the step had to leave undone; the flow continues
@@ -37,6 +38,9 @@ func (s *step) learn(l *Learned) error {
 		s.fail("conductor", "%s", l.Warning)
 	}
 	s.learnBootSettings(l)
+	if l.BootStaged && n.Intent != nil {
+		n.Intent.ChecksBoot = true
+	}
 	s.followUp(l.Then)
 	if l.RaidConfig != nil {
 		s.learnRAID(l.RaidConfig)

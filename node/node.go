@@ -157,6 +157,7 @@ type Intent struct {
 	Probed      bool      `json:",omitzero"` // Paused: the agent has missed its deadline, and a last poll decides
 	Unreachable time.Time `json:",omitzero"` // Paused: since when polls fail although heartbeats arrive; zero = they succeed
 
+	ChecksBoot  bool     `json:",omitzero"` // boot mode or secure boot are to be read back after the next boot
 	Inserted    bool     `json:",omitzero"` // the virtual drive may hold this flow's CD
 	Cleanup     bool     `json:",omitzero"` // VerbSteps: it follows a failed flow, and its own failures go to the history only
 	ChildrenOff []string `json:",omitzero"` // UUIDs of the children that were on when the flow switched the machine off

@@ -87,10 +87,14 @@ var agentSteps = map[string][]part{
 
 // parts returns the parts of a step.
 func (i *Intent) parts(st StepSpec) []part {
+	parts := i.networkParts(st)
 	if i.Media {
-		return viaMedia(st, i.networkParts(st))
+		parts = viaMedia(st, parts)
 	}
-	return i.networkParts(st)
+	if i.ChecksBoot {
+		return withBootCheck(st, parts)
+	}
+	return parts
 }
 
 // networkParts are the parts of a step on a machine that boots from the network.

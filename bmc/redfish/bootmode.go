@@ -59,16 +59,18 @@ func (o *override) hasMode(value string) readBack {
 
 // SecureBoot returns nil if the BMC has no such resource, or no licence for it.
 func (d driver) SecureBoot(ctx context.Context, n *node.Node) (*bool, error) {
-	return query(ctx, d, n, "get secure boot", func(m *machine) (*bool, error) {
-		o, err := m.optional(m.system.Link("SecureBoot"))
-		if on, ok := o.Value("SecureBootEnable").(bool); ok {
-			return &on, nil
-		}
-		if resource.Mentions(err, "OemLicenseNotPassed") {
-			return nil, nil
-		}
-		return nil, err
-	})
+	return query(ctx, d, n, "get secure boot", (*machine).secureBoot)
+}
+
+func (m *machine) secureBoot() (*bool, error) {
+	o, err := m.optional(m.system.Link("SecureBoot"))
+	if on, ok := o.Value("SecureBootEnable").(bool); ok {
+		return &on, nil
+	}
+	if resource.Mentions(err, "OemLicenseNotPassed") {
+		return nil, nil
+	}
+	return nil, err
 }
 
 // SetSecureBoot switches secure boot. It sends an unchanged value too, because that withdraws a pending change.

@@ -4,7 +4,9 @@
 package redfish
 
 import (
+	"cmp"
 	"context"
+	"errors"
 
 	"ferrite/bmc"
 	"ferrite/node"
@@ -24,13 +26,31 @@ func (d driver) syncBoot(ctx context.Context, n *node.Node, persistent bool, p b
 		if err := d.SetSecureBoot(ctx, n, false, p); err != nil {
 			return err
 		}
-		l.Internal[instanceSecureBoot], l.SecureBoot = nil, &secure
+		if l.SecureBoot = readStaged(ctx, d, n, l, false, d.SecureBoot); !l.BootStaged {
+			l.Internal[instanceSecureBoot] = nil
+		}
 	}
 	if err := d.syncBootMode(ctx, n, p, l); err != nil || !secure {
 		return err
 	}
-	l.Internal[instanceSecureBoot], l.SecureBoot = true, &secure
-	return d.SetSecureBoot(ctx, n, true, p)
+	if err := d.SetSecureBoot(ctx, n, true, p); err != nil {
+		return err
+	}
+	l.Internal[instanceSecureBoot], l.SecureBoot = true, readStaged(ctx, d, n, l, true, d.SecureBoot)
+	return nil
+}
+
+// readStaged returns the value to record for a setting that the BMC has accepted. One that does not show yet is checked after the boot.
+func readStaged[T comparable](ctx context.Context, d driver, n *node.Node, l *node.Learned, wanted T, read func(context.Context, *node.Node) (*T, error)) *T {
+	if t, _ := d.target(n); !t.readBack { // the change has used it
+		return &wanted
+	}
+	found, err := read(ctx, n)
+	if err == nil && (found == nil || *found == wanted) {
+		return &wanted
+	}
+	l.BootStaged = true
+	return found
 }
 
 // syncBootMode leaves a machine alone if no mode is requested, or its BMC reports none. The instance is then installed for the mode in
@@ -44,6 +64,55 @@ func (d driver) syncBootMode(ctx context.Context, n *node.Node, p bmc.Permit, l 
 	if mode, err := d.BootMode(ctx, n); err != nil || mode == "" || mode == want {
 		return err
 	}
-	l.BootMode = want
-	return d.SetBootMode(ctx, n, want, p)
+	if err := d.SetBootMode(ctx, n, want, p); err != nil {
+		return err
+	}
+	found := readStaged(ctx, d, n, l, want, func(ctx context.Context, n *node.Node) (*string, error) {
+		mode, err := d.BootMode(ctx, n)
+		return &mode, err
+	})
+	l.BootMode = *found
+	return nil
+}
+
+// checkBootSettings waits until a boot has applied the staged settings. It fails if an instance is being installed for another mode
+// than the machine has, or starts without the secure boot that it asks for. Other values are only recorded.
+func (m *machine) checkBootSettings(args object) (*node.Learned, error) {
+	n, instance, l := m.node, args.Bool(node.ForInstance), &node.Learned{}
+	limit := m.cfg.Retry / 2 // a running agent shows that the firmware is done
+	if instance {
+		limit = biosTime / defaultPause * m.cfg.Pause
+	} else if n.ProvisionState != node.Deploying {
+		limit = 0
+	}
+	err := m.poll(limit, func() (err error) {
+		if err = m.refresh(); err != nil {
+			return err
+		}
+		if l.BootMode, err = m.bootMode(); err != nil {
+			return err
+		}
+		if l.SecureBoot, err = m.secureBoot(); err != nil {
+			return err
+		}
+		if want := n.RequestedBootMode(); want != "" && n.ProvisionState == node.Deploying && cmp.Or(l.BootMode, want) != want {
+			return differs("the boot mode", l.BootMode, want)
+		}
+		if instance && n.WantsSecureBoot() && l.SecureBoot != nil && !*l.SecureBoot {
+			return differs("secure boot", "off", "on")
+		}
+		return nil
+	})
+	if !instance && l.SecureBoot != nil && !*l.SecureBoot {
+		l.Internal = map[string]any{instanceSecureBoot: nil}
+	}
+	found, pending := errors.AsType[notYet](err)
+	switch {
+	case !instance && n.ProvisionState != node.Deploying, !m.readBack:
+		return l, nil
+	case pending && m.ctx.Err() == nil:
+		return nil, refusal(n, node.Internal, "The BMC has accepted the boot settings, but after the boot %s. Change it in the BIOS; %s.", string(found), ifMisreported)
+	default:
+		return l, err
+	}
 }

@@ -14,7 +14,9 @@ func TestFlowsSetBootModeAndSecureBoot(t *testing.T) {
 	r := newRig(t, "dell")
 	boot := func(capabilities, device string) []any {
 		r.n.InstanceInfo = map[string]any{"capabilities": capabilities}
-		r.n.DriverInternalInfo = must(r.RecordBootDevice(t.Context(), r.n, device, device == "disk", permit)).Internal
+		if on, changed := must(r.RecordBootDevice(t.Context(), r.n, device, device == "disk", permit)).Internal[instanceSecureBoot]; changed {
+			r.n.DriverInternalInfo = map[string]any{instanceSecureBoot: on}
+		}
 		r.host.SetPower(false)
 		r.host.SetPower(true)
 		return []any{must(r.BootMode(t.Context(), r.n)), *must(r.SecureBoot(t.Context(), r.n))}

@@ -38,6 +38,7 @@ type machine struct {
 	permit bmc.Permit // nil = nothing can be changed
 	system object     // as read last
 
+	waited  time.Duration // by the node's step, before this call has read anything
 	retried time.Duration // spent on requests that had to be repeated; Config.Retry at most
 }
 
@@ -58,7 +59,7 @@ func (d driver) call(ctx context.Context, n *node.Node, command string, p bmc.Pe
 	}
 	ctx, cancel := context.WithTimeoutCause(ctx, maxCallTime, errLongCall)
 	defer cancel()
-	m := &machine{target: t, ctx: ctx, cfg: &d.cfg, node: n, client: d.engine.Open(t.Place), permit: p}
+	m := &machine{target: t, ctx: ctx, cfg: &d.cfg, node: n, client: d.engine.Open(t.Place), permit: p, waited: waited(n)}
 	defer m.client.Release()
 	m.by = engine.Caller{Request: bmc.Insists(ctx), Query: p == nil && command != powerStatus, Refused: n.Refused, Budget: new(maxCallBytes)}
 	if m.by.Request == nil && n.Intent.Asked() {

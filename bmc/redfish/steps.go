@@ -34,6 +34,7 @@ const (
 var steps = []step{
 	{name: "inspect.inspect_hardware", run: (*machine).inspect},
 	{name: "management." + node.StepListCards, run: (*machine).listNetworkCards, internal: true},
+	{name: "management." + node.StepCheckBoot, arguments: node.ForInstance, run: (*machine).checkBootSettings, internal: true},
 
 	{name: "bios.apply_configuration", arguments: "settings", run: (*machine).applyBIOS},
 	{name: "bios.factory_reset", run: (*machine).resetBIOS},
@@ -183,5 +184,6 @@ func waited(n *node.Node) time.Duration {
 	return max(0, time.Since(n.Paused.Phased))
 }
 
-// within reports whether the step has waited less than d. Tests shorten all such times through Config.Pause.
-func (m *machine) within(d time.Duration) bool { return waited(m.node) < d/defaultPause*m.cfg.Pause }
+// within reports whether the step had waited less than d when the call began, so that a timeout rests on a reading made after it.
+// Tests shorten all such times through Config.Pause.
+func (m *machine) within(d time.Duration) bool { return m.waited < d/defaultPause*m.cfg.Pause }
