@@ -12,6 +12,9 @@ import (
 // was open. The owner stays as it is, because no conductor runs yet.
 func FromBackup(env Env, n *Node) (Decision, error) {
 	s := &step{env: env, old: n, n: n.Clone()}
+	if _, known := n.BMCTask(); !known { // an older version's flow has its task only in its steps (S17)
+		s.trackBMCTask()
+	}
 	d, err := s.distrust("restored from a backup")
 	if err != nil {
 		return Decision{}, err
@@ -121,8 +124,8 @@ func (s *step) seenAgain(hw PowerState) {
 	why := "The machine was found running after a restore or recovery, although the node is available: it may have been deployed since. " +
 		"If it is in use, manage and adopt the node; then, or if it is free, unset maintenance."
 	s.history("monitoring", why, true)
-	if !n.Maintenance {
-		n.Maintenance, n.MaintenanceReason = true, why
+	if !n.Maintenance || n.Fault == FaultPower { // the recovery from a power failure would end the maintenance
+		n.Maintenance, n.MaintenanceReason, n.Fault = true, why, ""
 	}
 }
 

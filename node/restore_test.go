@@ -132,3 +132,44 @@ func TestFailedTearDownKeepsItsError(t *testing.T) {
 	s.step(SyncSample{Rev: s.n.Rev, State: s.n.PowerState}, false)
 	assert.Equal(t, "why it failed", s.n.LastError)
 }
+
+// Wherever an update stands when its record is saved, the restored node is guarded for it (S17). Version da067ff recorded no task.
+func TestGuardSurvivesARestore(t *testing.T) {
+	guarded := 0
+	for seed := range uint64(20) {
+		w := &flashWalk{flowWalk: flowWalk{story: newStory(), t: t, random: rand.New(rand.NewPCG(seed, 1)), unwiped: true}}
+		w.env.Facts.Drivers = maps.Clone(RealDrivers)
+		w.env.Facts.Drivers["redfish"] = &flashSkills
+		w.n = w.fresh("ipmi")
+		w.n.ProvisionState = Manageable
+		maps.Copy(w.n.Interfaces, map[string]string{"deploy": "direct", "firmware": "redfish", "boot": "ipxe"})
+		for range 300 {
+			if w.act(); !w.writing && !w.staged {
+				continue
+			}
+			older := w.n.Clone()
+			if older.runningFlow() != nil {
+				older.DriverInternalInfo = Without(older.DriverInternalInfo, BMCTaskKey)
+			}
+			for _, n := range []*Node{w.n, older} {
+				d, err := FromBackup(Env{Now: w.env.Now}, n)
+				require.NoError(t, err)
+				w.must(d.Node.Guarded() != "" && d.Node.Maintenance && len(d.Effects) == 0, "the restore has dropped the guard")
+				guarded++
+			}
+		}
+	}
+	assert.Greater(t, guarded, 200)
+}
+
+func TestEndOfAPowerFailureDoesNotFreeAMachineFoundRunning(t *testing.T) { // L6
+	s := newStory()
+	s.n.Unread, s.n.Maintenance, s.n.Fault = true, true, FaultPower
+	s.step(SetPower{Target: PowerOn}, false)
+	m := s.effects[0].Done()
+	m.State, m.Already = PowerOn, true
+	s.step(m, false)
+	s.step(RecoverySample{Rev: s.n.Rev, State: PowerOn}, false)
+	assert.True(t, s.n.Maintenance)
+	assert.Contains(t, s.n.MaintenanceReason, "found running")
+}
