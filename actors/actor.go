@@ -115,7 +115,8 @@ type nodeActor struct {
 	guest   bool             // here only to release the node by force
 	orphan  bool             // a review of a dead owner's operation is scheduled, see orphaned
 
-	watching bool // a look at its BMC task, or the pause after one, is under way
+	watching   bool // a look at its BMC task, or the pause after one, is under way
+	recovering bool // the first write after a recovery has been tried, see outdated
 
 	hasLine               bool        // Lines tracks its console
 	lineBusy, restoreOwed atomic.Bool // shared with the goroutine of beforeRestore
@@ -218,6 +219,10 @@ func (a *nodeActor) request(c actor.Context, q *call) {
 	if a.n == nil {
 		a.reload(c)
 	}
+	if a.f.outdated(a.n) {
+		a.recoverBefore(c, q)
+		return
+	}
 	if err := a.checkPrecondition(c, q); err != nil {
 		q.answer(nil, err)
 		return
@@ -288,6 +293,9 @@ func (a *nodeActor) outcome(c actor.Context, o *outcome) {
 		a.f.settled(o)
 		return
 	}
+	if a.recoverInstead(c, o) {
+		return
+	}
 	d, err := a.step(node.Meta{}, o.msg)
 	if err != nil {
 		a.f.cfg.Logger.Error("an outcome does not fit its node", "node", a.uuid, "msg", o.msg.MsgName(), "error", err)
@@ -311,6 +319,9 @@ func (a *nodeActor) step(meta node.Meta, m node.Msg) (node.Decision, error) {
 	if a.n != nil && a.n.Quarantined == "" && !releases(a.n) { // it may be the driver's own code that fails on this node
 		env.Facts = a.f.facts(a.n, m)
 		env.Facts.Findings = a.findings(env, m)
+	}
+	if _, ok := m.(node.Activated); ok {
+		env.Facts.Outdated = a.f.outdated(a.n)
 	}
 	env.Quiet = a.n != nil && a.n.Fenced == a.fence && !time.Now().Before(a.quiet)
 	if a.f.cfg.Groups != nil {

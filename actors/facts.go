@@ -65,9 +65,6 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 		x.Portless = f.portless(n)
 		x.Templates, x.TemplateInvalid = f.templates(n)
 	}
-	if _, ok := m.(node.Activated); ok {
-		x.Outdated = f.outdated(n)
-	}
 	if _, ok := m.(node.SetConsole); ok {
 		x.ConsoleInvalid = f.infoInvalid(n, "console")
 	}

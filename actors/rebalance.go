@@ -7,7 +7,6 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"ferrite/node"
-	"ferrite/persistence"
 )
 
 // review makes an actor check whether its node still belongs here, and whether to resume another owner's open operation. It is sent
@@ -70,12 +69,6 @@ func (f *Fleet) abandoned(n *node.Node) bool {
 		return true
 	}
 	return f.skills.ConsoleLost(n, f.cfg.Self) && f.off(n, "console") == "" && f.serial(n) == nil // tendLine restores lines
-}
-
-// outdated reports whether nobody has written a node since the log was recovered from one conductor's copy (L6).
-func (f *Fleet) outdated(n *node.Node) bool {
-	recovery, _ := f.cfg.Store.Get(persistence.RecoveryKey)
-	return n.Rev < recovery.Rev && n.Quarantined == ""
 }
 
 // reviewed resumes a former owner's open operation. For an unwanted node, see leave.

@@ -54,6 +54,12 @@ func (r *Runner) resume(ctx context.Context, id string) error {
 	if err != nil || !j.State.Active() || !r.responsible(j.Job) {
 		return err
 	}
+	if recovery, _ := r.Jobs.store.Get(persistence.RecoveryKey); j.rev < recovery.Rev && j.State == inventory.JobRunning { // J3
+		if _, err := r.Jobs.Cancel(ctx, id, "recovered from one conductor's log: nodes shown as skipped may have been changed before the recovery"); err != nil {
+			return err
+		}
+		return r.resume(ctx, id)
+	}
 	body, ok := r.Jobs.Body(id)
 	if !ok {
 		return errors.New("its request cannot be read")

@@ -251,3 +251,17 @@ func TestTheOldestJobsExpireEarlyBeyondTheBounds(t *testing.T) {
 	}
 	assert.Equal(t, []*inventory.Job{old}, expired(jobs, 24*time.Hour, now))
 }
+
+func TestARecoveryCancelsRunningJobs(t *testing.T) { // J3
+	withRig(t, func(t *testing.T, r *rig) {
+		r.create(3, inventory.JobSpec{Concurrency: 1})
+		key := persistence.RecoveryKey
+		_, err := r.mem.Commit(t.Context(), persistence.Tx{If: []persistence.Cond{{Key: key}}, Put: []persistence.Put{{Key: key, Value: []byte("id")}}})
+		require.NoError(t, err)
+		r.runner("c1")
+		j, _ := r.finished()
+		assert.Equal(t, inventory.JobCanceled, j.State)
+		assert.Contains(t, j.Reason, "recovered")
+		assert.Empty(t, r.taken)
+	})
+}
