@@ -44,3 +44,13 @@ func TestAnAddressOfManyMachinesIdentifiesNone(t *testing.T) {
 	r.want(404, "GET", "lookup?addresses="+one+","+two, "")
 	r.want(202, "POST", "continue_inspection", `{"inventory":{"interfaces":[{"mac_address":"be:3a:f2:b6:05:9f"},{"mac_address":"`+two+`"}]}}`, second)
 }
+
+func TestANodeThatNeverLoggedInDoesNotClaimAnInventory(t *testing.T) { // A6
+	t.Parallel()
+	r := newFlowRig(t, 1, nil)
+	r.want(201, "POST", "nodes", simulatedNode(r.bmcs, 0, "mistyped", ""))
+	r.want(201, "POST", "nodes", simulatedNode(r.bmcs, 0, "bare", `,"inspect_interface":"agent"`))
+	r.move("bare", "manage", "", "manageable")
+	r.move("bare", "inspect", "", "manageable")
+	r.want(200, "GET", "nodes/bare/ports", "", r.bmcs.MAC(0))
+}

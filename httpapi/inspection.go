@@ -128,6 +128,9 @@ func (r *request) candidates(id string, report wire.Report) (found []*node.Node)
 		}
 		return true
 	})
+	if slices.ContainsFunc(behind, (*node.Node).LoggedIn) { // anybody can write an address into a node (A6)
+		behind = slices.DeleteFunc(behind, func(n *node.Node) bool { return !n.LoggedIn() && !n.TakesInventory() })
+	}
 	if len(found) == 0 || len(behind) == 1 && behind[0].TakesInventory() {
 		return behind
 	}
