@@ -68,7 +68,7 @@ type Stats struct {
 	Rounds uint64 // that have ended
 	Read   uint64 // machines
 	Failed uint64 // machines that could not be read, or have no sensor that is wanted
-	Late   uint64 // machines that a round did not reach
+	Late   uint64 // machines that a round did not reach or finish
 	Sent   uint64 // messages that NATS accepted
 	Unsent uint64 // messages that it did not accept
 }
@@ -132,7 +132,7 @@ func (s *Collector) Round(ctx context.Context) {
 				if n == nil {
 					return
 				}
-				waiting.done(at, s.one(limit, n))
+				waiting.done(at, s.one(limit, n, began))
 			}
 		})
 	}
@@ -191,7 +191,7 @@ func (s *Collector) wants(n *node.Node) bool {
 
 // one reads one machine, unless it has fallen silent since the round began. A failed machine is retried in the next round; it reports
 // whether the machine could be read.
-func (s *Collector) one(ctx context.Context, n *node.Node) (ok bool) {
+func (s *Collector) one(ctx context.Context, n *node.Node, round time.Time) (ok bool) {
 	if s.cfg.Sweep.Silent(n.UUID) {
 		s.keep(n.UUID, nil)
 		return false
@@ -204,7 +204,11 @@ func (s *Collector) one(ctx context.Context, n *node.Node) (ok bool) {
 	all, _ := reply.(node.Sensors)
 	sorted := s.encoder.Sorted(all.All)
 	switch {
-	case err != nil && ctx.Err() != nil: // the round is over
+	case err != nil && ctx.Err() != nil: // the round is over: in the next, this machine comes before those that were read
+		s.late.Add(1)
+		s.mu.Lock()
+		s.begun[n.UUID] = round.Add(-1)
+		s.mu.Unlock()
 		return false
 	case err != nil:
 		s.failed.Add(1)

@@ -21,7 +21,8 @@ import (
 // rack is machines whose BMCs take 5 ms for an answer, and a collector that reads them.
 type rack struct {
 	*Collector
-	nodes []*node.Node
+	nodes  []*node.Node
+	cutOff bool // a reading fails if its round ends first
 
 	mu    sync.Mutex // guards below
 	asked []string   // in this order
@@ -65,6 +66,9 @@ func (r *rack) Do(ctx context.Context, uuid string, _ node.Meta, _ node.Msg) (an
 	r.mu.Lock()
 	r.now--
 	r.mu.Unlock()
+	if r.cutOff && ctx.Err() != nil {
+		return nil, ctx.Err()
+	}
 	return r.Sensors(ctx, nil)
 }
 
@@ -125,6 +129,18 @@ func TestARoundThatTakesTooLong(t *testing.T) {
 		}
 		if r.most > 1 {
 			t.Errorf("%d machines were asked at once: wanted one, by one worker", r.most)
+		}
+	})
+}
+
+func TestAReadingThatItsRoundCutsOffComesEarlierInTheNext(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newRack(func(s *Settings) { s.Workers, s.Wait = 1, 12*time.Millisecond }, "m0", "m1", "m2")
+		r.cutOff = true
+		r.Round(t.Context())
+		r.Round(t.Context())
+		if s := r.Stats(); len(r.newest) != 3 || s.Late != 2 {
+			t.Errorf("%d machines have values after %v, and %d were late: wanted 3 and 2", len(r.newest), r.asked, s.Late)
 		}
 	})
 }

@@ -28,6 +28,8 @@ type Config struct {
 	Retry time.Duration `setting:"redfish.command_retry_timeout"`
 	Pause time.Duration // between two looks at a BMC; retries begin at a third of it and grow to twice as much
 
+	SensorTime time.Duration // after which a user's reading of sensors leaves the rest out
+
 	PollInterval  time.Duration `setting:"redfish.firmware_update_status_interval"`
 	TaskTimeout   time.Duration `setting:"redfish.task_timeout"`
 	FirmwareQuiet time.Duration `setting:"redfish.firmware_update_wait_unresponsive_bmc"`
@@ -44,7 +46,7 @@ const defaultPause = 3 * time.Second
 
 // Defaults returns the default settings.
 func Defaults() Config {
-	return config.Defaults(Config{Config: engine.Defaults(), Pause: defaultPause, KVM: kvm.Config{Linger: 10 * time.Second}})
+	return config.Defaults(Config{Config: engine.Defaults(), Pause: defaultPause, SensorTime: defaultSensorTime, KVM: kvm.Config{Linger: 10 * time.Second}})
 }
 
 // Validate reports an invalid setting.

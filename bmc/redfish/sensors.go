@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"path"
 	"strings"
+	"time"
 
 	"ferrite/node"
 )
@@ -45,6 +46,12 @@ var (
 
 // maxSensors bounds the sensors of one machine.
 const maxSensors = 2048
+
+// A reading of hundreds of sensors must end, with its drives, before its caller gives up: the API waits 90 s, a round 300 s by default.
+const (
+	defaultSensorTime = time.Minute
+	backgroundFactor  = 4
+)
 
 func (k sensorKind) sensor(id string, o object) node.Sensor {
 	s := node.Sensor{
@@ -134,13 +141,28 @@ func (s *sensorSurvey) readChassis(chassis object) {
 	}
 }
 
+// readAllChassis reads as many chassis as its time allows. Listing them may take half of it.
+func (s *sensorSurvey) readAllChassis() {
+	began, limit := time.Now(), s.cfg.SensorTime
+	if s.by.Request == nil { // no user waits
+		limit *= backgroundFactor
+	}
+	s.until = began.Add(limit / 2)
+	all := s.allChassis()
+	s.until = began.Add(limit)
+	for i, chassis := range all {
+		if i > 0 && s.late("chassis") {
+			return
+		}
+		s.readChassis(chassis)
+	}
+}
+
 // Sensors reads the sensors of all the machine's chassis, and its drives.
 func (d driver) Sensors(ctx context.Context, n *node.Node) (node.Sensors, error) {
 	return query(ctx, d, n, "get sensors", func(m *machine) (node.Sensors, error) {
 		s := &sensorSurvey{survey: survey{machine: m}, ids: map[string]int{}}
-		for _, chassis := range s.allChassis() {
-			s.readChassis(chassis)
-		}
+		s.readAllChassis()
 		if len(s.all)+len(s.gaps) == 0 {
 			s.note("the BMC shows no fan, temperature or power supply for this machine")
 		}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"ferrite/bmc/redfish/resource"
 )
@@ -23,8 +24,9 @@ const (
 type survey struct {
 	*machine
 	gaps    []string
-	lost    error // the BMC has stopped answering, so nothing more is asked
-	expands *bool // whether collections can be read with their members in one request; nil = not known yet
+	lost    error     // the BMC has stopped answering, so nothing more is asked
+	until   time.Time // no list is read further after it; zero = no limit
+	expands *bool     // whether collections can be read with their members in one request; nil = not known yet
 }
 
 // note records a gap.
@@ -56,6 +58,15 @@ func (s *survey) try(part string, read func() error) bool {
 	return false
 }
 
+// late reports whether the time is up, and then notes that the rest of a list is left out.
+func (s *survey) late(part string) bool {
+	if s.until.IsZero() || time.Now().Before(s.until) {
+		return false
+	}
+	s.note("%s: some were left out, because the BMC answers too slowly", part)
+	return true
+}
+
 // one reads the resource at a path; nil = there is none, or it cannot be read.
 func (s *survey) one(part, path string) (o object) {
 	s.try(part, func() (err error) { o, err = s.optional(path); return err })
@@ -66,6 +77,9 @@ func (s *survey) one(part, path string) (o object) {
 func (s *survey) each(part string, paths []string) (found []object) {
 	failures := 0
 	for i, path := range paths {
+		if i > 0 && s.late(part) {
+			break
+		}
 		if failures == maxFailures {
 			s.note("%s: %d more were left out after %d failures", part, len(paths)-i, failures)
 			break
