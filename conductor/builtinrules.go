@@ -6,6 +6,7 @@ package conductor
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
 
 	"go.yaml.in/yaml/v3"
@@ -16,43 +17,63 @@ import (
 
 // BuiltInRules reads the inspection rules of a file (inspection_rules.built_in_rules): a list of POST /v1/inspection_rules bodies.
 // They are not API resources, and may run before or after all API rules. An error names the rule, counting from 1.
-func BuiltInRules(file string) ([]*inventory.InspectionRule, error) {
+//
+// flaws describes the rules that the API would refuse because they can never work. Earlier versions started with those, so they
+// are kept, and fail the inspections that reach them.
+func BuiltInRules(file string) (rules []*inventory.InspectionRule, flaws []string, _ error) {
 	text, err := os.ReadFile(file)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	var list []map[string]any
 	if err := yaml.Unmarshal(text, &list); err != nil {
-		return nil, fmt.Errorf("%s: wanted a YAML list of inspection rules: %w", file, err)
+		return nil, nil, fmt.Errorf("%s: wanted a YAML list of inspection rules: %w", file, err)
 	}
-	out := make([]*inventory.InspectionRule, len(list))
 	for i, item := range list {
-		if out[i], err = builtInRule(item); err != nil {
-			return nil, fmt.Errorf("%s: rule %d: %w", file, i+1, err)
+		x, flaw, err := builtInRule(item)
+		if err != nil {
+			return nil, nil, fmt.Errorf("%s: rule %d: %w", file, i+1, err)
 		}
-		if out[i].UUID == "" {
-			out[i].UUID = fmt.Sprintf("00000000-0000-0000-0000-%012x", i)
+		if flaw != "" {
+			flaws = append(flaws, fmt.Sprintf("inspection_rules.built_in_rules: %s: rule %d can never work, and fails the inspections that run it: %s", file, i+1, flaw))
 		}
+		if x.UUID == "" {
+			x.UUID = fmt.Sprintf("00000000-0000-0000-0000-%012x", i)
+		}
+		rules = append(rules, x)
 	}
-	return out, nil
+	return rules, flaws, nil
 }
 
-func builtInRule(item map[string]any) (*inventory.InspectionRule, error) {
+func builtInRule(item map[string]any) (x *inventory.InspectionRule, flaw string, _ error) {
 	text, err := json.Marshal(item)
 	if err != nil {
-		return nil, err
+		return nil, "", err
 	}
 	body, err := wire.DecodeObject(text) // numbers as the API has them
 	if err != nil {
-		return nil, err
+		return nil, "", err
 	}
-	x := new(inventory.InspectionRule)
+	x = new(inventory.InspectionRule)
 	if name, ok := body["uuid"].(string); ok && len(name) <= 255 { // it only names the rule in errors, and Ironic takes any text
 		x.UUID = name
 		delete(body, "uuid")
 	}
-	if err := wire.InspectionRules.Create(x, body, wire.MaxMinor); err != nil {
-		return nil, err
+	rest := maps.Clone(body) // without the operations, whose arguments Create would check
+	lists := map[string][]any{}
+	for _, name := range []string{"conditions", "actions"} {
+		if list, ok := body[name].([]any); ok {
+			lists[name], rest[name] = list, []any{}
+		}
 	}
-	return x, x.Settle()
+	if err := wire.InspectionRules.Create(x, rest, wire.MaxMinor); err != nil {
+		return nil, "", err
+	}
+	for name, list := range lists {
+		x.SetOperations(name, list)
+	}
+	if err := wire.InspectionRules.Create(&inventory.InspectionRule{Sensitive: x.Sensitive}, body, wire.MaxMinor); err != nil {
+		flaw = err.Error()
+	}
+	return x, flaw, x.Settle()
 }

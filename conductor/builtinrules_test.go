@@ -18,7 +18,7 @@ func TestBuiltInRules(t *testing.T) {
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		rules, err := conductor.BuiltInRules(file)
+		rules, _, err := conductor.BuiltInRules(file)
 		for _, x := range rules {
 			priorities = append(priorities, x.Priority)
 		}
@@ -37,7 +37,6 @@ func TestBuiltInRules(t *testing.T) {
 		t.Errorf("%v, %v", got, err)
 	}
 	for text, want := range map[string]string{
-		"- actions: [{op: add-trait, args: [x]}]": "rule 1: Schema error for inspection_rule: actions: item 0: add-trait",
 		"a: b":                      "wanted a YAML list of inspection rules",
 		"- priority: 1":             "rule 1: Schema error for inspection_rule: 'actions' is a required property",
 		"- actions: [{op: x}]":      "rule 1: Validation failed for inspection rule: actions: item 0: op: wanted one of",
@@ -46,5 +45,25 @@ func TestBuiltInRules(t *testing.T) {
 		if _, err := read(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, wanted %q", text, err, want)
 		}
+	}
+}
+
+func TestBuiltInRuleThatCannotWorkIsKeptAndReported(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "rules.yaml")
+	if err := os.WriteFile(file, []byte(`
+- actions: [{op: log, args: [fine]}]
+- conditions: [{op: matches, args: ["{node.driver}", "^(?!Dell)"]}]
+  actions: [{op: fail, args: [no Dell]}]
+- sensitive: true
+  actions: [{op: add-trait, args: [hunter2]}]
+`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	rules, flaws, err := conductor.BuiltInRules(file)
+	if err != nil || len(rules) != 3 || len(flaws) != 2 || len(rules[1].Operations("conditions")) != 1 {
+		t.Fatalf("%d rules, flaws %q, error %v: wanted 3 whole rules and 2 flaws", len(rules), flaws, err)
+	}
+	if !strings.Contains(flaws[0], "rule 2 can never work") || !strings.Contains(flaws[0], "RE2") || strings.Contains(flaws[1], "hunter2") {
+		t.Errorf("wanted the reasons, except that of the sensitive rule: %q", flaws)
 	}
 }

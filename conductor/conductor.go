@@ -111,10 +111,14 @@ func Start(ctx context.Context, cfg Config) (*Conductor, error) {
 		return nil, fmt.Errorf("inspector.known_accelerators: %w", err)
 	}
 	if file := cfg.Inspect.RulesFile; file != "" {
-		var err error
-		if cfg.Inspect.BuiltIn, err = BuiltInRules(file); err != nil {
+		rules, flaws, err := BuiltInRules(file)
+		if err != nil {
 			return nil, fmt.Errorf("inspection_rules.built_in_rules: %w", err)
 		}
+		for _, flaw := range flaws {
+			cfg.Logger.Warn(flaw)
+		}
+		cfg.Inspect.BuiltIn = rules
 	}
 	c := &Conductor{cfg: cfg, log: cfg.Logger, failed: make(chan error, 4), incarnation: newIncarnation()}
 	c.placement = routing.Alone(cfg.Name, cfg.Group, c.incarnation, skills)

@@ -87,8 +87,8 @@ func newConfigCheck() *cobra.Command {
 		Use: "check", Short: "Check settings without starting anything", Args: noArgs,
 		Long: `Check flags, environment and file as "ferrite serve" would, without starting anything. It also reads the files that the
 settings name and reports ignored lines, such as a user without a bcrypt hash. Each error names the key, the value, its
-source and the allowed values. An option of Ironic's that restricts something and has no effect here is an error too, although
-"ferrite serve" only warns of it. The exit code is 2 if there is an error.`,
+source and the allowed values. An option of Ironic's that restricts something and has no effect here is an error too, and so is an
+inspection rule that can never work, although "ferrite serve" only warns of them. The exit code is 2 if there is an error.`,
 		Example: "  ferrite config check --config ferrite.yaml",
 		RunE: func(c *cobra.Command, _ []string) error {
 			var files []fileLook
@@ -101,8 +101,10 @@ source and the allowed values. An option of Ironic's that restricts something an
 					err = usageError{err}
 				}
 			}
-			if s != nil && len(s.Unenforced()) > 0 {
-				err = errors.Join(err, usageError{errors.New(strings.Join(s.Unenforced(), "\n"))})
+			if s != nil {
+				for _, what := range append(s.Unenforced(), ruleFlaws(s)...) {
+					err = errors.Join(err, usageError{errors.New(what)})
+				}
 			}
 			if err != nil {
 				lines := strings.Split(strings.TrimSpace(err.Error()), "\n")

@@ -121,6 +121,9 @@ func (e *examination) secretFiles() {
 	for _, f := range lookAtFiles(e.settings) {
 		e.add(filesLook(f)...)
 	}
+	for _, flaw := range ruleFlaws(e.settings) {
+		e.add(areaFiles.Fail("inspection rules", flaw, "rules that can work", "correct the rule, and restart the conductor"))
+	}
 	in := map[string]bool{}
 	for _, r := range e.settings.Effective() {
 		secret := r.Value != "" && maskRow(r).Value != r.Value

@@ -51,7 +51,7 @@ func lookAtFiles(s *config.Config) []fileLook {
 		}},
 		{"inspector.known_accelerators", func(file string) ([]textfile.Remark, error) { return nil, conductor.CheckAccelerators(file) }},
 		{"inspection_rules.built_in_rules", func(file string) ([]textfile.Remark, error) {
-			_, err := conductor.BuiltInRules(file)
+			_, _, err := conductor.BuiltInRules(file)
 			return nil, err
 		}},
 	} {
@@ -82,4 +82,10 @@ func checkFiles(s *config.Config) ([]fileLook, error) {
 		}
 	}
 	return looks, nil
+}
+
+// ruleFlaws describes the built-in inspection rules that can never work. A conductor starts with them, and warns.
+func ruleFlaws(s *config.Config) []string {
+	_, flaws, _ := conductor.BuiltInRules(s.String("inspection_rules.built_in_rules")) // lookAtFiles reports a file that cannot be used
+	return flaws
 }
