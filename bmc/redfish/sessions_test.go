@@ -134,3 +134,20 @@ func TestLostAnswersToLoginsDoNotFillTheSessionTable(t *testing.T) {
 	says(t, err, "and 2 tries")
 	equal(t, "logins", r.bmc.Stats().Logins, 2)
 }
+
+func TestAWaitingStepOutlastsTheRefusalsOfARestartingBMC(t *testing.T) {
+	r := newRig(t, "hpe", func(c *Config) { c.AuthBackOff = 10 * time.Millisecond })
+	refusals, sent := 0, false
+	r.bmc.SetMishaps(func(method, path string) simredfish.Mishap {
+		if sent && refusals < 6 { // the token, its logout and at least three logins
+			refusals++
+			return simredfish.Unauthorized
+		}
+		sent = sent || method == http.MethodPost && strings.Contains(path, "SimpleUpdate")
+		return ""
+	})
+	_, err := r.flow("firmware.update", `{"settings":[{"component":"bmc","url":"nfs://images.invalid/bmc-7.0.bin"}]}`)
+	ok(t, err)
+	r.bmc.SetMishaps(nil)
+	equal(t, "refusals", refusals, 6)
+}

@@ -73,6 +73,7 @@ func (e Endpoint) String() string { return net.JoinHostPort(e.Host, strconv.Itoa
 type Caller struct {
 	Request any           // identifies a user's request, which has one try; nil = the conductor's own work
 	Query   bool          // the request only reads, and a script may repeat it endlessly
+	Restart bool          // the BMC may be restarting, and refuses good logins meanwhile
 	Refused *node.Refusal // from the node's record
 	Budget  *int          // bytes of answers that the caller still accepts; nil = no bound
 }

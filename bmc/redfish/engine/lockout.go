@@ -30,6 +30,7 @@ type refusal struct {
 	request any // Caller.Request of that try
 	cause   error
 	brief   bool // one request was rejected under a password that had worked, which some BMCs do now and then
+	restart bool // Caller.Restart of that try
 }
 
 // loginError is a login that was refused, or was not tried because of earlier refusals.
@@ -49,7 +50,7 @@ func (c *Client) refuse(by Caller, cause error, brief bool) error {
 }
 
 func (c *Client) countRefusal(by Caller, cause error, brief bool) *refusal {
-	r := &refusal{node.Refusal{At: time.Now().UTC(), Times: 1}, by.Request, fmt.Errorf("%w; %w", cause, bmc.ErrLogin), brief}
+	r := &refusal{node.Refusal{At: time.Now().UTC(), Times: 1}, by.Request, fmt.Errorf("%w; %w", cause, bmc.ErrLogin), brief || by.Restart, by.Restart}
 	if last := c.refusal.Load(); last != nil {
 		r.Times += last.Times
 	}
@@ -60,6 +61,8 @@ func (c *Client) countRefusal(by Caller, cause error, brief bool) *refusal {
 
 func (c *Client) nextTry(r *refusal) time.Time {
 	switch {
+	case r.Times >= maxRefusals && r.restart: // hours would outlast the update that is waited for
+		return r.At.Add(bmc.Backoff(c.e.cfg.AuthBackOff, c.e.cfg.AuthRest, r.Times-1))
 	case r.Times >= maxRefusals:
 		return r.At.Add(c.e.cfg.AuthRest)
 	case r.brief:
