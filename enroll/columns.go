@@ -54,7 +54,7 @@ func adviceFor(names []string) string {
 	for _, name := range names {
 		switch field := fieldThatReads(name); {
 		case field != "":
-			setting = cmp.Or(setting, fmt.Sprintf("%.40q takes effect under the heading %s.%.40s; ", name, field, memberKey(field, name)))
+			setting = cmp.Or(setting, fmt.Sprintf("%.40q takes effect under the heading %s.%.40s; ", name, field, foldedPath(name)))
 		case nearRootDevice.MatchString(name):
 			setting = cmp.Or(setting, "the disk to install on is chosen under a heading like properties.root_device.serial; ")
 		case looksSecret(name):

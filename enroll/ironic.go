@@ -18,7 +18,7 @@ type Import struct {
 	Nodes, Ports, Portgroups []map[string]any // of Ironic
 	Drivers                  []map[string]any // of Ferrite
 	Passwords                Passwords
-	Set                      map[string]any // columns that replace Ironic's values
+	Set                      map[string]any // columns that replace Ironic's values, except for the BMC's address and login
 	TakeOver                 bool           // Ferrite will command the BMCs, so Ironic must have stopped doing so
 }
 
@@ -57,6 +57,9 @@ func (im *Import) Records(names []string, drivers node.Drivers) (records []Recor
 		matched[id], matched[cmp.Or(name, id)] = true, true
 		r := importNode(n, ports[id], groups[id])
 		maps.Copy(r.Values, im.Set)
+		for key := range loginKeys { // these only fill gaps: one user for all would not fit the passwords of Ironic's nodes
+			delete(r.Values, key)
+		}
 		im.Passwords.restore(r, drivers)
 		if info, ok := r.Values["driver_info"].(map[string]any); ok { // Ironic never skips cleaning for lack of a ramdisk
 			r.Values["driver_info"] = node.With(info, node.RequireCleaning, true)

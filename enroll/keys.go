@@ -47,7 +47,7 @@ func folded(name string) string {
 }
 
 // Key returns the canonical name of a column: "BMC Address" is "bmc", and "IPMI Cipher Suite" is "driver_info.ipmi_cipher_suite". The
-// member of an object keeps its spelling, unless Ferrite reads it, as with extra.rack.
+// member of an object keeps its spelling, unless it is a setting, like properties.root_device.
 func Key(column string) string {
 	name, member, dotted := strings.Cut(strings.TrimSpace(column), ".")
 	if name = folded(name); dotted {
@@ -66,8 +66,8 @@ func Key(column string) string {
 	return "driver_info." + name
 }
 
-// StoredKey is Key for a member that a node already has, in whatever spelling.
-func StoredKey(column string) string {
+// TypedKey is Key for a flag or an argument, where every member keeps its spelling.
+func TypedKey(column string) string {
 	if name, member, dotted := strings.Cut(strings.TrimSpace(column), "."); dotted {
 		return folded(name) + "." + member
 	}
@@ -82,12 +82,25 @@ func loginKey(name string) string {
 	return ""
 }
 
-// memberKey folds a path below a field as far as Ferrite reads it.
+// memberKey folds a path below a field if it names a setting. Notes like extra.Rack and properties.Vendor stay as they are, because
+// scripts and ui_place may rely on their spelling.
 func memberKey(field, path string) string {
-	member, rest, dotted := strings.Cut(path, ".")
-	if read := readMembers[field]; read == nil || !read.MatchString(folded(member)) {
-		return path
+	member, _, _ := strings.Cut(path, ".")
+	name := folded(member)
+	if holdsHints(field, name) || (field == "driver_info" || field == "instance_info") && readMembers[field].MatchString(name) {
+		return foldedPath(path)
 	}
+	return path
+}
+
+// holdsHints reports whether a member has disk hints.
+func holdsHints(field, member string) bool {
+	return (member == rootdevice.HintsKey || member == rootdevice.SkipKey) && (field == "properties" || field == "instance_info")
+}
+
+// foldedPath folds a member, and the name of a disk hint below it.
+func foldedPath(path string) string {
+	member, rest, dotted := strings.Cut(path, ".")
 	if member = folded(member); !dotted {
 		return member
 	} else if member == rootdevice.HintsKey {

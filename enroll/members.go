@@ -24,23 +24,31 @@ type body map[string]any
 
 // set stores a value under a key of [Key], other than those of logins and ports.
 func (b body) set(key string, value any) error {
-	path := strings.Split(key, ".")
-	if object, ok := value.(map[string]any); ok && len(path) == 1 && readMembers[key] != nil && len(object) > 0 {
+	field, member, dotted := strings.Cut(key, ".")
+	if object, ok := value.(map[string]any); ok && readMembers[key] != nil && len(object) > 0 {
 		for _, member := range slices.Sorted(maps.Keys(object)) {
-			path := []string{key, memberKey(key, member)}
-			if strings.HasPrefix(path[1], rootdevice.HintsKey+".") { // other members of a YAML or JSON object may have dots
-				path = strings.Split(key+"."+path[1], ".")
-			}
-			if err := b.setPath(path, object[member]); err != nil {
+			if err := b.setPath(pathOf(key, memberKey(key, member)), object[member]); err != nil {
 				return err
 			}
 		}
 		return nil
 	}
-	if slices.Contains(path, "") || len(path) > wire.MaxDepth {
-		return fmt.Errorf("%.60q: wanted a name on both sides of each dot, like extra.rack, and at most %d names", key, wire.MaxDepth)
+	if !dotted {
+		return b.setPath([]string{key}, value)
+	} else if member == "" {
+		return fmt.Errorf("%.60q: wanted a name on both sides of the dot, like extra.rack", key)
 	}
-	return b.setPath(path, value)
+	return b.setPath(pathOf(field, member), value)
+}
+
+// pathOf splits a member at its first dot if Ferrite reads an object there. In any other member a dot is a character, as in
+// extra.example.org/team.
+func pathOf(field, member string) []string {
+	name, rest, dotted := strings.Cut(member, ".")
+	if dotted && (holdsHints(field, name) || name == "capabilities" && (field == "properties" || field == "instance_info")) {
+		return []string{field, name, rest}
+	}
+	return []string{field, member}
 }
 
 func (b body) setPath(path []string, value any) (err error) {
@@ -96,7 +104,7 @@ func (b body) overlay(row body) {
 
 // structured decodes the JSON in a cell whose member is an object or a list of disk hints.
 func structured(field, member string, value any) (any, error) {
-	if member != rootdevice.HintsKey && member != rootdevice.SkipKey || field != "properties" && field != "instance_info" {
+	if !holdsHints(field, member) {
 		return value, nil
 	}
 	if text, ok := value.(string); ok && (strings.HasPrefix(text, "{") || strings.HasPrefix(text, "[")) {
@@ -183,12 +191,15 @@ func shownSecret(field, member string, value any) string {
 // misplaced says why a member that looks like a setting has no effect; "" = it has one, or is a note.
 func misplaced(field, member string, reach node.Reach) string {
 	name := folded(member)
+	head, _, _ := strings.Cut(name, ".")
 	prefix := strings.TrimSuffix(reach.Address, "address")
 	switch reads := readMembers[field].MatchString(member); {
-	case nearRootDevice.MatchString(name) && !reads && (field != "extra" || name == rootdevice.HintsKey):
+	case nearRootDevice.MatchString(name) && !reads && (field != "extra" || head == rootdevice.HintsKey):
 		return "does not choose a disk: use properties.root_device"
-	case name == rootdevice.SkipKey && !reads:
-		return "protects no disk: use properties." + name
+	case head == rootdevice.SkipKey && !reads:
+		return "protects no disk: use properties." + head
+	case !reads && name != member && readMembers[field].MatchString(name):
+		return "is stored as it is spelled, but Ferrite reads " + field + "." + name
 	case field == "extra" && !looksSecret(member) && readMembers["driver_info"].MatchString(name):
 		return "is only a note: the setting is driver_info." + name
 	case field == "driver_info" && prefix != "" && strings.HasPrefix(member, prefix) && reach.Keys[member] == "" && !looksSecret(member):

@@ -60,7 +60,7 @@ func TestADiskHintThatCannotWorkIsNamed(t *testing.T) {
 		withColumn("properties.skip_block_devices", "/dev/sdb"):                 "wanted a list",
 		withColumn("properties.skip_block_devices.name", "/dev/sdb"):            "wanted a list",
 		withColumn("properties.capabilities.boot_mode", "uefi"):                 "is one text",
-		withColumn("extra.", "x"):                                               "on both sides of each dot",
+		withColumn("extra.", "x"):                                               "on both sides of the dot",
 	})
 	warned(t, "f.csv", map[string]string{
 		withColumn("extra.root_device", "/dev/sdb"):           "does not choose a disk",
@@ -69,20 +69,32 @@ func TestADiskHintThatCannotWorkIsNamed(t *testing.T) {
 	})
 }
 
-func TestOnlyKeysThatFerriteReadsAreFolded(t *testing.T) {
-	text := withColumn("Extra.Rack,Extra.Ticket,extra.net.vlan,driver_info.IPMI_Cipher_Suite,Driver Info.Deploy Kernel", "r07,T1,7,3,http://k")
-	assert.JSONEq(t, `{"rack":"r07","Ticket":"T1","net":{"vlan":"7"}}`, field(t, "f", text, "extra"))
+func TestOnlySettingsAreFolded(t *testing.T) {
+	text := withColumn("Extra.rack,Extra.Ticket,extra.net.vlan,driver_info.IPMI_Cipher_Suite,Driver Info.Deploy Kernel", "r07,T1,7,3,http://k")
+	assert.JSONEq(t, `{"rack":"r07","Ticket":"T1","net.vlan":"7"}`, field(t, "f", text, "extra"))
 	assert.JSONEq(t, `{"ipmi_address":"192.0.2.1","ipmi_username":"admin","ipmi_password":"default","ipmi_cipher_suite":"3","deploy_kernel":"http://k"}`,
 		field(t, "f", text, "driver_info"))
 	assert.JSONEq(t, `{"example.org/a":1}`, field(t, "f", "- {name: a1, bmc: x, extra: {example.org/a: 1}}", "extra"))
-	assert.Equal(t, "extra.Rack", StoredKey("Extra.Rack"))
+	assert.Equal(t, "driver_info.IPMI_Port", TypedKey("Driver_Info.IPMI_Port"))
+	warned(t, "f", map[string]string{
+		withColumn("Extra.Rack", "r07"):     "extra.Rack is stored as it is spelled, but Ferrite reads extra.rack",
+		withColumn("properties.CPUs", "64"): "but Ferrite reads properties.cpus",
+	})
+}
+
+func TestADotNestsOnlyWhereFerriteReadsAnObject(t *testing.T) {
+	text := withColumn("extra.a,extra.a.b,extra.No.,properties.example.org/team,instance_info.capabilities.boot_mode", "1,2,3,4,uefi")
+	assert.JSONEq(t, `{"a":"1","a.b":"2","No.":"3"}`, field(t, "f", text, "extra"))
+	assert.JSONEq(t, `{"example.org/team":"4"}`, field(t, "f", text, "properties"))
+	assert.JSONEq(t, `{"capabilities":{"boot_mode":"uefi"}}`, field(t, "f", text, "instance_info"))
+	warned(t, "f", map[string]string{withColumn("extra.root_device.serial", "S1"): "does not choose a disk"})
 }
 
 func TestTwoValuesForOneKeyAreRefused(t *testing.T) {
 	refused(t, "f", map[string]string{
 		withColumn("driver_info.ipmi_address", "192.0.2.2"):           "driver_info.ipmi_address is given twice",
 		withColumn("password,driver_info.ipmi_password", "hunter2,x"): "driver_info.ipmi_password is given twice",
-		"- {name: a1, bmc: x, extra: {rack: a, Rack: b}}":             "extra.rack is given twice",
+		"- {name: a1, bmc: x, extra: {rack: a}, extra.rack: b}":       "extra.rack is given twice",
 	})
 }
 
@@ -171,13 +183,27 @@ func TestTheCheckKnowsWhatTheServiceOffers(t *testing.T) {
 func TestANodeFromIronicIsCopiedAsItIsWithWarnings(t *testing.T) {
 	extra, properties := map[string]any{"Rack": "a", "rack": "b"}, map[string]any{"root_device": "/dev/sdb"}
 	machines, err := Plan([]Record{{Source: "a1", Origin: &Origin{}, Values: map[string]any{
-		"name": "a1", "extra": extra, "properties": properties, "bmc_user": "new",
+		"name": "a1", "extra": extra, "properties": properties,
 		"driver_info": map[string]any{"ipmi_address": "192.0.2.1", "ipmi_username": "old", "ipmi_protocol_version": "1.5"},
 	}}}, defaults, nil, drivers)
 	require.NoError(t, err)
 	assert.Equal(t, []any{extra, properties}, []any{machines[0].Body["extra"], machines[0].Body["properties"]})
-	assert.Equal(t, []string{"a1 new default"}, logins(machines))
-	assert.Len(t, Warnings(machines), 2)
+	assert.Equal(t, []string{"a1 old default"}, logins(machines))
+	assert.Len(t, Warnings(machines), 3)
+}
+
+func TestLoginFlagsOnlyFillWhatIronicLacks(t *testing.T) {
+	flags := map[string]any{"bmc_user": "admin", "bmc_password": "default", "bmc_port": "6230"}
+	im := &Import{Set: flags, Drivers: []map[string]any{{"name": "ipmi"}}, Nodes: []map[string]any{
+		{"name": "a1", "driver": "ipmi", "driver_info": map[string]any{"ipmi_address": "192.0.2.1", "ipmi_username": "own", "ipmi_port": "623"}},
+		{"name": "b2", "driver": "ipmi", "driver_info": map[string]any{"ipmi_address": "192.0.2.2"}},
+	}}
+	records, err := im.Records(nil, drivers)
+	require.NoError(t, err)
+	machines, err := Plan(records, flags, nil, drivers)
+	require.NoError(t, err)
+	assert.Equal(t, []string{"a1 own default", "b2 admin default"}, logins(machines))
+	assert.Equal(t, []string{"192.0.2.1:623", "192.0.2.2:6230"}, []string{machines[0].BMC, machines[1].BMC})
 }
 
 func TestNodeSetAppliesTheRulesOfEnrollment(t *testing.T) {
@@ -190,6 +216,8 @@ func TestNodeSetAppliesTheRulesOfEnrollment(t *testing.T) {
 		{"properties.root_device", "/dev/sdb", "is the text"},
 		{"properties", json.RawMessage(`{"root_device": {"size": "big"}}`), "a whole number of GiB"},
 		{"extra.id", json.RawMessage("12345678901234567891"), "12345678901234567891"},
+		{"extra", json.RawMessage(`{"Site": "a"}`), `{"Site":"a"}extra.Site is stored as it is spelled`},
+		{"driver_info", json.RawMessage(`{"IPMI_Port": 7}`), `{"IPMI_Port":7}`},
 		{"extra.password", "x", `"x"extra.password seems to hold a secret`},
 		{"bmc", "192.0.2.1/24", `"192.0.2.1"`},
 		{"bmc", "TBD", "not a placeholder"},

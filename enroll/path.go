@@ -72,14 +72,17 @@ func PatchValue(key string, value any, power string, drivers node.Drivers) (_ an
 		return given, nil, checkLoginValue(key, value)
 	}
 	fields := body{}
-	if err := cmp.Or(fields.set(key, value), fields.checkHints()); err != nil {
+	field, member, dotted := strings.Cut(key, ".")
+	if !dotted { // a whole object is sent as it is typed
+		fields[field] = value
+	} else if err := fields.set(key, value); err != nil {
 		return nil, nil, err
 	}
-	field, member, dotted := strings.Cut(key, ".")
-	if object, ok := fields[field].(map[string]any); ok && dotted {
+	if err := fields.checkHints(); err != nil {
+		return nil, nil, err
+	}
+	if object, ok := fields[field].(map[string]any); ok && holdsHints(field, member) {
 		given = object[member]
-	} else if ok {
-		given = object
 	}
 	return given, fields.warnings(reach), nil
 }

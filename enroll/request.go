@@ -37,7 +37,7 @@ func PlanRequest(q wire.Enrollment, nodes []*node.Node, macs map[string][]string
 		if len(q.Defaults) > maxRequestDefaults || len(column)+len(value) > maxDefaultBytes {
 			return wire.Plan{}, fmt.Errorf("wanted at most %d defaults of %d bytes each: put the others in a file", maxRequestDefaults, maxDefaultBytes)
 		}
-		defaults[Key(column)] = value
+		defaults[TypedKey(column)] = value
 	}
 	enrolled := make([]Enrolled, len(nodes))
 	for i, n := range nodes {

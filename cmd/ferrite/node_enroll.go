@@ -162,7 +162,7 @@ func (e *enrollment) defaults() (values map[string]any, err error) {
 		if !ok {
 			return nil, fmt.Errorf("--set is %.40q: wanted COLUMN=VALUE", pair)
 		}
-		values[enroll.Key(key)] = value
+		values[enroll.TypedKey(key)] = value
 	}
 	if e.port != "" {
 		values["bmc_port"] = e.port

@@ -36,8 +36,14 @@ func TestEnrollFromAPipeWarnsAndChecksLikeTheAction(t *testing.T) {
 	assert.Equal(t, map[string]any{"root_device": map[string]any{"serial": "S1"}}, n.Properties)
 
 	assert.Regexp(t, "^2\n.*root_device is the text", transcript("node set n1 properties.root_device=/dev/sdb"))
-	assert.Regexp(t, "(?s)^0\n.*warning: extra.token seems", transcript(`node set n1 extra.token=x Properties.Root_Device={"name":"/dev/sdb"}`))
+	assert.Regexp(t, "(?s)^0\n.*warning: extra.token seems", transcript(`node set n1 extra.token=x Properties.root_device={"name":"/dev/sdb"}`))
 	n, err = api.GetNode(t.Context(), "n1")
 	require.NoError(t, err)
 	assert.Equal(t, map[string]any{"root_device": map[string]any{"name": "/dev/sdb"}}, n.Properties)
+
+	assert.Regexp(t, "(?s)^0\n.*Ferrite reads extra.rack", transcript("node set n1 extra.rack=a extra.Rack=b Driver_Info.IPMI_Port=7"))
+	n, err = api.GetNode(t.Context(), "n1")
+	require.NoError(t, err)
+	assert.Subset(t, n.Extra, map[string]any{"rack": "a", "Rack": "b"})
+	assert.Contains(t, n.DriverInfo, "IPMI_Port")
 }

@@ -73,7 +73,6 @@ func (i *ironicFlags) client() (*client.Client, error) {
 // fromIronic reads the named nodes, or all, from Ironic, and reports what will not be copied.
 func (e *enrollment) fromIronic(c *cobra.Command, api *client.Client, args []string, flags map[string]any) ([]enroll.Record, error) {
 	im := &enroll.Import{Set: maps.Clone(flags), TakeOver: e.wait}
-	delete(im.Set, "bmc_password") // a default for the nodes that --bmc-passwords lacks
 	if !c.Flags().Changed("driver") && flags["driver"] == e.driver {
 		delete(im.Set, "driver")
 	}

@@ -119,10 +119,10 @@ func tolerateMissing(ops []client.Op) (out []client.Op) {
 // parse separates changes from host ranges. Each operation still has its key in place of a path. Errors quote no value, which may be a password.
 func (s *fieldChange) parse(args []string) (ops []client.Op, ranges []string, err error) {
 	add := func(key string, value any) {
-		ops = append(ops, client.Op{Op: "add", Path: enroll.Key(key), Value: value})
+		ops = append(ops, client.Op{Op: "add", Path: enroll.TypedKey(key), Value: value})
 	}
 	for _, key := range s.unset {
-		ops = append(ops, client.Op{Op: "remove", Path: enroll.StoredKey(key)})
+		ops = append(ops, client.Op{Op: "remove", Path: enroll.TypedKey(key)})
 	}
 	var lastKey string // of the latest assignment that follows a target
 	for _, arg := range args {
