@@ -16,6 +16,7 @@ func (m Done) apply(s *step) (Decision, error) {
 		return Decision{}, nil
 	}
 	s.resolved(m.Address)
+	s.proved(i, m)
 	s.letIn(m)
 	s.readByOperation(i, m)
 	return operations[i.Verb].done(s, m)

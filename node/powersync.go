@@ -80,6 +80,9 @@ func (m SyncSample) apply(s *step) (Decision, error) {
 		return s.correct(m.State)
 	case s.arrives(m.State): // P8
 		return s.believe(m.State, "it was asked for, and comes late")
+	case s.old.Unproven && m.State == PowerOn && s.env.Facts.Shared == "": // S15: it may be in use by a node that has yet to log in there
+		n.SyncFails = 0
+		return s.believe(m.State, "it is the first reading at a new address")
 	case moved: // whether another node has this machine shows with the next reading
 		return s.commit()
 	case s.env.Facts.Shared != "": // S15

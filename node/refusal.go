@@ -40,7 +40,7 @@ func (m LoginRefused) apply(s *step) (Decision, error) {
 // letIn clears a refusal after a successful command that required a login.
 func (s *step) letIn(m Done) {
 	if m.Err == "" && m.ReadErr == "" && operations[s.n.Intent.Verb].login {
-		s.n.Refused, s.n.Unproven = nil, false
+		s.n.Refused = nil
 	}
 }
 

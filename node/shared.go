@@ -92,6 +92,14 @@ func (s *step) resolved(address string) bool {
 	return true
 }
 
+// proved ends Unproven when an operation, or a part of a flow, has read or switched the power. Nothing else shows a login: the other
+// interfaces of the node may be ones that contact no BMC.
+func (s *step) proved(i *Intent, m Done) {
+	if m.Err == "" && m.ReadErr == "" && (i.Verb == VerbVerify || i.IsPowerAction() || i.switches() != "" && i.Waits == "") {
+		s.n.Unproven = false
+	}
+}
+
 // share notes in last_error that another node shares the machine (why; "" = none does), while that holds and there is no other error.
 // The history records the start and the end.
 func (s *step) share(why string) {
