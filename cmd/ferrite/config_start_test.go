@@ -62,15 +62,17 @@ func TestConfigCheckFailsForARestrictionWithoutEffect(t *testing.T) {
 }
 
 func TestDoctorReportsGuardsThatAreOff(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "ironic.conf")
+	require.NoError(t, os.WriteFile(file, []byte("[agent]\nrequire_tls = true\nallow_md5_checksum = false\n"), 0o600))
 	for args, want := range map[string][]doctor.Status{
 		"":                                     {doctor.OK},
 		"--boot-listen 127.0.0.1:0":            {doctor.Warn},
 		"--agent-require-tls":                  nil,
 		"--api-enable-ramdisk-endpoints=false": nil,
-		"--agent-require-tls --vnc-enabled=false": {doctor.Fail},
+		"--config " + file:                     {doctor.Fail},
 	} {
 		c := newConfigCheck()
-		require.NoError(t, c.ParseFlags(append(strings.Fields(args), "--config=")))
+		require.NoError(t, c.ParseFlags(strings.Fields("--config= "+args)))
 		e := &examination{}
 		e.configuration(c)
 		var got []doctor.Status

@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -61,6 +62,7 @@ func (c *Config) file(f File) []error {
 	if f.Name == "" {
 		return nil
 	}
+	c.folder = filepath.Dir(f.Name)
 	source, ini := "file "+f.Name, isINI(f.Text)
 	read := yamlEntries
 	if ini {

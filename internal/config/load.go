@@ -16,6 +16,7 @@ import (
 type Config struct {
 	values  map[string]value // one for each option
 	ignored map[string]value // keys of an INI file that are no options
+	folder  string           // of the settings file
 	notes   []string         // about unused keys in the file
 }
 

@@ -4,7 +4,10 @@
 package config
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -34,6 +37,10 @@ func is(word string) func(string) bool {
 	return func(value string) bool { return strings.EqualFold(value, word) }
 }
 
+func isNot(byDefault string) func(string) bool {
+	return func(value string) bool { return value != "" && value != byDefault }
+}
+
 func below(limit int) func(string) bool {
 	return func(value string) bool { n, err := strconv.Atoi(value); return err == nil && n < limit }
 }
@@ -53,23 +60,34 @@ func foldersAllowed(c *Config) bool {
 	})
 }
 
-const useTLS = "set api_tls_cert and api_tls_key"
+// noPolicy reports whether a key has Ironic's default, and nothing of that name lies beside the settings file, where Ironic would look.
+func noPolicy(key, byDefault string) func(*Config) bool {
+	return func(c *Config) bool {
+		_, err := os.Stat(filepath.Join(c.folder, byDefault))
+		return c.ignored[key].text == byDefault && errors.Is(err, fs.ErrNotExist)
+	}
+}
+
+const (
+	useTLS      = "set api_tls_cert and api_tls_key"
+	fixedPolicy = "the policy is fixed: compare yours with docs/policy.md"
+)
 
 // restrictions come from ironic/conf and from the oslo libraries that Ironic loads. Options of parts that Ferrite lacks are left out
-// if nothing is open without them, like those of json_rpc.
+// if nothing is open without them, like those of json_rpc. Ironic's default of an option is no decision of the site, so it never counts.
 var restrictions = []restriction{
 	{keys("api.enable_ssl_api vnc.enable_ssl"), isTrue, (*Config).HTTPS, useTLS},
 	{keys("api.unix_socket"), isSet, given("api_listen"), "the API listens on TCP: set api_listen"},
 	{keys("ssl.ca_file"), isSet, nil, "the API asks for no client certificates: use auth_strategy, or a proxy"},
-	{keys("api.tls_minimum_version vnc.tls_minimum_version agent.tls_minimum_version webserver_tls_minimum_version"), is("1.3"), nil, "TLS 1.2 is accepted too"},
+	{keys("vnc.tls_minimum_version"), is("1.3"), nil, "TLS 1.2 is accepted too"},
 	{keys("api.tls_ciphers vnc.tls_ciphers agent.tls_ciphers webserver_tls_ciphers ssl.ciphers"), isSet, nil, "the cipher suites are Go's defaults"},
 	{keys("api.middleware"), isSet, nil, "no middleware is loaded: put a proxy in front of the API"},
-	{keys("api.network_data_schema"), isSet, nil, "network_data is not checked against a site's schema"},
+	{keys("api.network_data_schema"), isNot("$pybasedir/api/controllers/v1/network-data-schema.json"), nil, "network_data is not checked against a site's schema"},
 	{keys("api.max_json_body_depth"), below(25), nil, "a body may have 25 levels"},
 	{keys("api.max_json_body_size api.max_json_body_size_provision api.max_json_body_size_inspection"), below(1 << 10), nil, "a body may have 1 MB"},
-	{keys("oslo_middleware.max_request_body_size"), below(1 << 20), nil, "a body may have 1 MB"},
 	{keys("api.disallowed_enrollment_boot_modes disallowed_deployment_boot_modes"), isSet, nil, "both boot modes are allowed"},
-	{keys("oslo_policy.policy_file oslo_policy.policy_dirs"), isSet, nil, "the policy is fixed: compare yours with docs/policy.md"},
+	{keys("oslo_policy.policy_file"), isSet, noPolicy("oslo_policy.policy_file", "policy.yaml"), fixedPolicy},
+	{keys("oslo_policy.policy_dirs"), isSet, noPolicy("oslo_policy.policy_dirs", "policy.d"), fixedPolicy},
 	{keys("keystone_authtoken.enforce_token_bind"), func(v string) bool { return v != "" && v != "permissive" && v != "disabled" }, nil, "token binding is not checked"},
 
 	{keys("agent.verify_ca"), isPath, nil, "an agent is trusted by the certificate in its first heartbeat, or else by the system's authorities"},
@@ -82,20 +100,11 @@ var restrictions = []restriction{
 	{keys("error_on_ramdisk_config_inconsistency"), isTrue, nil, "a node's kernel may be booted with the ramdisk of the settings"},
 	{keys("max_conductor_wait_step_seconds"), below(30), nil, "a wait step may take 30 seconds"},
 	{keys("verify_step_priority_override"), regexp.MustCompile(`:\s*0+\b`).MatchString, nil, "verify steps cannot be disabled"},
-	{keys("inspector.require_managed_boot"), isTrue, given("boot_listen"), "without boot_listen, the site boots the machines that are inspected"},
 
 	{
 		keys("neutron.provisioning_network_security_groups neutron.cleaning_network_security_groups neutron.rescuing_network_security_groups " +
 			"neutron.inspection_network_security_groups neutron.servicing_network_security_groups ironic_networking.allowed_vlans"),
 		isSet, nil, "Ferrite does not configure networks",
-	},
-	{
-		keys("vnc.enabled"), isFalse,
-		func(c *Config) bool {
-			enabled := c.Strings("enabled_console_interfaces")
-			return len(enabled) > 0 && !slices.ContainsFunc(enabled, func(name string) bool { return strings.HasSuffix(name, "-graphical") })
-		},
-		"leave the graphical ones out of enabled_console_interfaces",
 	},
 }
 
@@ -103,11 +112,7 @@ var restrictions = []restriction{
 func (c *Config) Unenforced() (out []string) {
 	for _, r := range restrictions {
 		for _, key := range r.keys {
-			v, ok := c.ignored[key]
-			if o, ours := Find(key); ours {
-				v, ok = c.values[key], o.Note != "" && c.Given(key)
-			}
-			if ok && r.restrict(v.text) && (r.unless == nil || !r.unless(c)) {
+			if v, ok := c.ignored[key]; ok && r.restrict(v.text) && (r.unless == nil || !r.unless(c)) {
 				out = append(out, fmt.Sprintf("%s: %s is a restriction that Ferrite does not apply: %s. Remove it once you accept that", v.source, key, r.instead))
 			}
 		}

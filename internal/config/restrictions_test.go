@@ -4,9 +4,12 @@
 package config
 
 import (
+	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 func TestARestrictionWithoutEffectIsReported(t *testing.T) {
@@ -26,8 +29,8 @@ func TestARestrictionWithoutEffectIsReported(t *testing.T) {
 		"[conductor]\nverify_step_priority_override = management.clear_job_queue:0":  "verify steps",
 		"[conductor]\nfile_url_allowed_paths = /a, /b\nboot_folders = /b/c":          "",
 		"[conductor]\nfile_url_allowed_paths = /a, /b\nboot_folders = /bc":           "boot_folders",
-		"vnc.enabled: false": "enabled_console_interfaces",
-		"vnc.enabled: false\nenabled_console_interfaces: no-console": "",
+		"[vnc]\ntls_minimum_version = 1.3":                                           "TLS 1.2",
+		"[api]\nnetwork_data_schema = /etc/schema.json":                              "network_data",
 		"": "",
 	} {
 		got := mustLoad(t, nil, nil, text).Unenforced()
@@ -39,11 +42,36 @@ func TestARestrictionWithoutEffectIsReported(t *testing.T) {
 	}
 }
 
+func TestIronicsDefaultsAreNoRestrictions(t *testing.T) {
+	for _, text := range []string{
+		"[api]\ntls_minimum_version = 1.3\nnetwork_data_schema = $pybasedir/api/controllers/v1/network-data-schema.json",
+		"[api]\nmax_json_body_depth = 25\nmax_json_body_size = 1024",
+		"[agent]\ntls_minimum_version = 1.3",
+		"[DEFAULT]\nwebserver_tls_minimum_version = 1.3",
+		"[conductor]\nfile_url_allowed_paths = /var/lib/ironic",
+		"[inspector]\nrequire_managed_boot = True",
+		"[vnc]\nenabled = False\ntls_minimum_version = 1.2",
+		"[oslo_middleware]\nmax_request_body_size = 114688",
+		"[oslo_policy]\npolicy_file = policy.yaml\npolicy_dirs = policy.d",
+	} {
+		assert.Empty(t, mustLoad(t, nil, nil, text).Unenforced(), text)
+	}
+}
+
+func TestAPolicyFileWithTheDefaultNameIsARestriction(t *testing.T) {
+	c := mustLoad(t, nil, nil, "[oslo_policy]\npolicy_file = policy.yaml\npolicy_dirs = policy.d")
+	c.folder = t.TempDir()
+	require.NoError(t, os.WriteFile(filepath.Join(c.folder, "policy.yaml"), []byte("{}"), 0o600))
+	got := c.Unenforced()
+	require.Len(t, got, 1)
+	assert.Contains(t, got[0], "policy_file")
+}
+
 func TestNoRestrictionIsListedThatFerriteApplies(t *testing.T) {
 	for _, r := range restrictions {
 		for _, key := range r.keys {
-			o, _, ours := inFile(key)
-			assert.False(t, ours && o.Note == "", "%s is a setting: remove its row", key)
+			_, _, ours := inFile(key)
+			assert.False(t, ours, "%s is a setting: remove its row", key)
 		}
 	}
 }
