@@ -63,7 +63,7 @@ func (s *step) arrives(hw PowerState) bool {
 		return false
 	}
 	n.Overdue, n.SyncFails = nil, 0
-	if s.env.Policy.History {
+	if s.env.Policy.SyncClearsError(n) {
 		n.LastError = ""
 	}
 	return true
