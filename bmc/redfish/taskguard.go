@@ -43,7 +43,7 @@ func (m *machine) amongOthers(t *node.BMCTask, s sight) (sight, error) {
 		about = aboutUpdate
 	}
 	other, found, err := m.openWork(about)
-	switch shown := s.progress == finished || s.progress == waiting; {
+	switch shown := s.progress == finished || s.progress == waiting || t.Ended; {
 	case err != nil && (!shown || resource.Status(err) == 0):
 		return s, err
 	case !found:
@@ -156,7 +156,7 @@ func (d driver) WatchTask(ctx context.Context, n *node.Node, t node.BMCTask) (no
 		noteUnreadable(&seen.Is, err)
 	}
 	pause := min(d.cfg.Pause/3+time.Since(seen.Is.Since)/4, max(d.cfg.PollInterval, time.Second))
-	if t.Path != "" { // cheap to read, and an operator may be waiting
+	if t.Path != "" && !seen.Is.Staged { // cheap to read, and an operator may be waiting
 		pause = min(pause, 10*time.Second)
 	}
 	return seen, pause
