@@ -153,10 +153,11 @@ func TestAnUpdateWhoseAnswerIsLostIsFoundAndWatched(t *testing.T) { // S17
 		r.want(409, "DELETE", "nodes/"+name+"/maintenance", "")
 	}
 	r.redfish.BMC(0).SetFault("")
-	r.awaitTask("watched", "the end of the task", func(t node.BMCTask, _ bool) bool { return t.Ended })
+	r.awaitTask("watched", "the end of the guard", func(_ node.BMCTask, known bool) bool { return !known })
+	r.settles("watched", "clean hold", `"maintenance":false`, "The guard is lifted")
 
 	r.want(400, "POST", "x/nodes/released/release", "", "can destroy the board")
-	r.want(200, "POST", "x/nodes/released/release", `{"force":true}`, `"guard":"the work of step firmware.update"`)
+	r.want(200, "POST", "x/nodes/released/release", `{"force":true}`, `"guard":"the work of step firmware.update (task /redfish/`)
 	r.settles("released", "clean hold", `"maintenance":false`)
 	r.want(200, "GET", "nodes/released/history", "", "without proof")
 }

@@ -6,7 +6,13 @@ package node
 import (
 	"fmt"
 	"slices"
+	"strings"
 )
+
+// Fed reports whether a node gets its power from its parent.
+func (n *Node) Fed() bool {
+	return n.ParentNode != "" && !strings.EqualFold(fmt.Sprint(n.DriverInfo["has_dedicated_power_supply"]), "true") // clients send text, too
+}
 
 // RunChildStep runs a step of the parent's flow on a child, under an intent of the child's own. The reply (nil) comes when it has ended.
 type RunChildStep struct {

@@ -18,11 +18,6 @@ func (n *Node) KeptBMCTask() (BMCTask, bool) {
 	return n.BMCTask()
 }
 
-// Fed reports whether a node gets its power from its parent.
-func (n *Node) Fed() bool {
-	return n.ParentNode != "" && !strings.EqualFold(fmt.Sprint(n.DriverInfo["has_dedicated_power_supply"]), "true") // clients send text, too
-}
-
 // settleBMCTask drops the task of a flow that fails, if the failure proves that the BMC has no work. Any other failure leaves it.
 func (s *step) settleBMCTask(i *Intent, cause Kind) {
 	if i == nil || len(i.Steps) == 0 || i.Waits == WaitPerson {

@@ -62,7 +62,7 @@ func (d driver) call(ctx context.Context, n *node.Node, command string, p bmc.Pe
 	m := &machine{target: t, ctx: ctx, cfg: &d.cfg, node: n, client: d.engine.Open(t.Place), permit: p, waited: waited(n)}
 	defer m.client.Release()
 	m.by = engine.Caller{Request: bmc.Insists(ctx), Query: p == nil && command != powerStatus, Refused: n.Refused, Budget: new(maxCallBytes)}
-	m.by.Restart = n.Paused != nil && m.by.Request == nil // a step waits
+	m.by.Restart = (n.Paused != nil || n.DriverInternalInfo[node.BMCTaskKey] != nil) && m.by.Request == nil // a step waits, or a task is watched
 	if m.by.Request == nil && n.Intent.Asked() {
 		m.by.Request = n.Intent.ID
 	}

@@ -24,9 +24,12 @@ const (
 	bootWriteTime = 15 * time.Minute // a boot, or the work of an abandoned task, writes no firmware
 )
 
-// lasted reports whether d has passed since a moment. Tests shorten all such times through Config.Pause.
+// scaled returns one of those times. Tests shorten all of them through Config.Pause.
+func (m *machine) scaled(d time.Duration) time.Duration { return d / defaultPause * m.cfg.Pause }
+
+// lasted reports whether d has passed since a moment.
 func (m *machine) lasted(since time.Time, d time.Duration) bool {
-	return time.Since(since) >= d/defaultPause*m.cfg.Pause
+	return time.Since(since) >= m.scaled(d)
 }
 
 // flashes reports whether a task writes firmware.
@@ -67,6 +70,8 @@ func unanswered(n *node.Node, err error) *node.Learned {
 
 // judge looks at a task once and updates it. Only proof sets Ended or Staged.
 func (m *machine) judge(t *node.BMCTask) error {
+	began := time.Now()
+	steady := func(d time.Duration) bool { return began.Sub(t.Since) >= m.scaled(d) } // one look, however slow, shows no duration
 	s, err := m.readTask(t)
 	if err != nil {
 		return err
@@ -76,12 +81,15 @@ func (m *machine) judge(t *node.BMCTask) error {
 			return err
 		}
 	}
+	if flashes(t) && t.Path == "" && s.listed != "" { // the answer that named it was lost
+		t.Path, t.Resource = s.listed, true
+	}
 	noteState(t, s.state)
 	t.Words = cmp.Or(s.words(), t.Words)
-	if flashes(t) && s.abandoned() && !m.lasted(t.Since, bootWriteTime) {
+	if flashes(t) && s.abandoned() && !steady(bootWriteTime) {
 		s.progress = running
 	}
-	t.Staged = s.progress == waiting && m.lasted(t.Since, stagingTime)
+	t.Staged = s.progress == waiting && steady(stagingTime)
 	switch s.progress {
 	case running, waiting:
 		if t.Seen, t.Ended = true, false; s.status != 0 { // the task itself, not another one from the lists
@@ -94,17 +102,21 @@ func (m *machine) judge(t *node.BMCTask) error {
 		}
 	case refused: // a 500 may also be the BMC's own trouble, while it writes on
 		t.Seen, t.Failure = true, s.words()
-		t.Ended = s.status < http.StatusInternalServerError && (!flashes(t) || m.lasted(t.Since, vanishingTime))
+		if final := s.status < http.StatusInternalServerError; flashes(t) {
+			t.Ended = final && steady(vanishingTime)
+		} else {
+			t.Ended = final || steady(lateTime)
+		}
 	case missing:
-		return m.judgeMissing(t)
+		return m.judgeMissing(t, steady)
 	}
 	return nil
 }
 
 // judgeMissing decides about a task that neither its address nor the BMC's lists show. A task that was never seen has not vanished.
-func (m *machine) judgeMissing(t *node.BMCTask) error {
+func (m *machine) judgeMissing(t *node.BMCTask, steady func(time.Duration) bool) error {
 	if !flashes(t) { // its step reads the result back
-		t.Ended = t.Seen || t.Interface() == "bios" || m.lasted(t.Since, lateTime)
+		t.Ended = t.Seen || t.Interface() == "bios" || steady(lateTime)
 		return nil
 	}
 	installed, err := m.installed(t)
@@ -113,7 +125,7 @@ func (m *machine) judgeMissing(t *node.BMCTask) error {
 		return err
 	case installed:
 		t.Ended, t.Failure = true, ""
-	case !t.Ended && t.Seen && m.lasted(t.Since, vanishingTime):
+	case !t.Ended && t.Seen && steady(vanishingTime):
 		t.Ended, t.InBoot = true, t.Failure == ""
 	}
 	return nil

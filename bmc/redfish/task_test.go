@@ -118,6 +118,18 @@ func TestATaskThatItsBMCHasAbandonedMayStillWrite(t *testing.T) {
 	equal(t, "over an hour later", r.watch(&task), true)
 }
 
+func TestASpentMonitorDoesNotFailAnUpdateThatHasEnded(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, "hpe")
+	const monitor = "/redfish/v1/TaskService/TaskMonitors/1"
+	r.bmc.SetMishaps(func(_, path string) simredfish.Mishap {
+		return map[string]simredfish.Mishap{monitor: simredfish.ServerError}[path]
+	})
+	task := node.BMCTask{Step: "firmware.update", Path: monitor, Seen: true, Ended: true}
+	equal(t, "over", r.watch(&task), true)
+	equal(t, "failure", task.Failure, "")
+}
+
 func TestATaskThatWasNeverSeenHasNotVanished(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, "hpe")

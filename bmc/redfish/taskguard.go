@@ -78,7 +78,7 @@ func (m *machine) openWork(about *regexp.Regexp) (most sight, found bool, _ erro
 				continue
 			}
 			if !found || s.progress == running {
-				most, found = sight{progress: s.progress, state: resource.Clip(o.Link()) + " is " + s.state}, true
+				most, found = sight{progress: s.progress, state: resource.Clip(o.Link()) + " is " + s.state, listed: o.Link()}, true
 			}
 		}
 	}

@@ -34,6 +34,7 @@ type sight struct {
 	messages []object
 	failed   bool   // with finished
 	job      string // path of the job that continues the work
+	listed   string // path of the task, if it was found in the BMC's lists
 }
 
 // States of the Task and Job schemas, and of Dell's jobs. Interrupted and Suspended tasks are expected to restart, and those that are
@@ -172,6 +173,8 @@ func (m *machine) readOnce(t *node.BMCTask) (sight, error) {
 		r.Status = http.StatusOK
 	case resource.Mentions(err, failureMessages...), resource.Mentions(err, skipMessages[:2]...):
 		return sight{progress: finished, state: http.StatusText(status), failed: true, messages: []object{{"Message": err.Error()}}}, nil
+	case t.Ended && t.Failure == "" && isResult(status) && !busy(err): // a monitor has given its result, and may answer anything since
+		return sight{progress: missing, state: "not found"}, nil
 	case t.Resource || !isResult(status) || busy(err):
 		return sight{}, err
 	default:
