@@ -10,6 +10,7 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -131,6 +132,9 @@ func agentFormats(permitted []string) (formats []any) {
 	}
 	for _, f := range permitted {
 		formats = append(formats, f)
+	}
+	if slices.Contains(permitted, "raw") && !slices.Contains(permitted, "gpt") { // the agent's name for a raw image with a partition table
+		formats = append(formats, "gpt")
 	}
 	return formats
 }
