@@ -45,15 +45,23 @@ func (s *step) withoutAgent() {
 	s.n.DriverInternalInfo = wipeAgent(s.n.DriverInternalInfo)
 }
 
-// offAgain ends a cleaning that needs no ramdisk with the machine off, if it is off now and only the BMC's work will switch it on.
-// Otherwise the system on its disk would be left running.
+// offAgain ends a cleaning that needs no ramdisk with the machine off, if the BMC's work may boot it: it is off now, or its BIOS is
+// changed. Otherwise the system on its disk, which may be the last tenant's, would be left running.
 func (s *step) offAgain(steps []StepSpec) []StepSpec {
-	ours := func(st StepSpec) bool { _, ok := builtIn[st.Step]; return ok || st.OnChildren }
 	switches := func(st StepSpec) bool {
 		return !st.OnChildren && len(builtIn[st.Step]) > 0 && builtIn[st.Step][0].power != ""
 	}
-	if s.n.PowerState != PowerOff || s.n.DisablePowerOff || !s.agentWorks() || slices.ContainsFunc(steps, switches) ||
-		!slices.ContainsFunc(steps, func(st StepSpec) bool { return !ours(st) }) {
+	mayBoot := func(st StepSpec) bool {
+		if _, ours := builtIn[st.Step]; ours || st.OnChildren {
+			return false
+		}
+		return s.n.PowerState == PowerOff || st.is("bios", "apply_configuration") || st.is("bios", "factory_reset")
+	}
+	last := len(steps) - 1 // of those that boot or switch the machine
+	for last >= 0 && !switches(steps[last]) && !mayBoot(steps[last]) {
+		last--
+	}
+	if s.n.DisablePowerOff || !s.agentWorks() || last < 0 || switches(steps[last]) {
 		return steps
 	}
 	return append(slices.Clone(steps), StepSpec{Interface: "power", Step: "power_off"})

@@ -64,3 +64,26 @@ func TestAForgottenAgentDoesNotTurnARebootIntoARamdiskBoot(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, []node.StepSpec{node.RebootStep}, d.Node.Intent.Steps)
 }
+
+func TestACleaningWithoutRamdiskLeavesNoOldSystemRunning(t *testing.T) {
+	env := node.Env{Self: node.Owner{Name: "c1", Incarnation: 1}, ID: "op", Policy: config.Defaults(node.NewPolicy()), Facts: node.Facts{Drivers: redfishDrivers}}
+	bios, clock := node.StepSpec{Interface: "bios", Step: "factory_reset"}, node.StepSpec{Interface: "management", Step: "set_bmc_clock"}
+	on, off := node.StepSpec{Interface: "power", Step: "power_on"}, node.StepSpec{Interface: "power", Step: "power_off"}
+	for name, c := range map[string]struct {
+		power        node.PowerState
+		steps, added []node.StepSpec
+	}{
+		"off":                          {node.PowerOff, []node.StepSpec{bios}, []node.StepSpec{off}},
+		"on, as after a failed wipe":   {node.PowerOn, []node.StepSpec{bios, clock}, []node.StepSpec{off}},
+		"not read yet":                 {node.PowerUnknown, []node.StepSpec{bios}, []node.StepSpec{off}},
+		"booted after its power step":  {node.PowerOn, []node.StepSpec{off, bios}, []node.StepSpec{off}},
+		"a power step at the end":      {node.PowerOff, []node.StepSpec{bios, on}, nil},
+		"a running machine's BMC only": {node.PowerOn, []node.StepSpec{clock}, nil},
+	} {
+		n := activeRedfishNode()
+		n.ProvisionState, n.PowerState = node.Manageable, c.power
+		d, err := node.Step(env, n, node.SetProvision{Verb: "clean", CleanSteps: c.steps})
+		require.NoError(t, err, name)
+		require.Equal(t, append(c.steps, c.added...), d.Node.Intent.Steps, name)
+	}
+}
