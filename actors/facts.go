@@ -70,7 +70,7 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 	}
 	x.CleanSteps = f.cleanSteps(n)
 	if _, ok := m.(node.SetProvision); ok || n.ProvisionState == node.Deleting {
-		x.Runbook = f.cleaningRunbook(n)
+		x.Runbook, x.FilesInvalid = f.cleaningRunbook(n), f.FilesInvalid(n)
 	}
 	if _, starts := m.(node.SetProvision); starts || n.Paused != nil || n.Intent != nil && len(n.Intent.Steps) > 0 {
 		x.ChildrenOn = f.childrenOn(n)
@@ -213,6 +213,17 @@ func (f *Fleet) validity(n *node.Node, kind string, x node.Facts) node.Validity 
 // bootValidator is a StepRunner that can tell without IO that a node's ramdisk would not boot.
 type bootValidator interface {
 	ValidateBoot(n *node.Node) error
+	ValidateFiles(n *node.Node) error // a part of ValidateBoot
+}
+
+// FilesInvalid says why the values that name the files of a node's ramdisk cannot be fetched; "" = their form is right.
+func (f *Fleet) FilesInvalid(n *node.Node) string {
+	if d := f.driver(n, "deploy"); d != nil {
+		if v, ok := d.Steps.(bootValidator); ok {
+			return text(v.ValidateFiles(n))
+		}
+	}
+	return ""
 }
 
 // bootInvalid says why the ramdisk that a node has would not boot; "" = nothing speaks against it.

@@ -79,7 +79,7 @@ func (h *hardware) Missing(ctx context.Context, n *node.Node, verb string) error
 	case "clean", "service":
 		boots = true
 	case "provide", "deleted", "undeploy":
-		boots = h.fleet.AutoCleans(n)
+		boots = h.fleet.AutoCleans(n) && h.fleet.FilesInvalid(n) == "" // else the node's rules decide
 	}
 	d := h.drivers[n.Interfaces["deploy"]]
 	if d == nil || !install && !boots {

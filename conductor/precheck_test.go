@@ -47,14 +47,14 @@ func TestValuesThatCannotWorkAreRefusedBeforeTheFirstSwitch(t *testing.T) {
 	}
 	r.move(running, "adopt", "", "active")
 	requests := map[string][2]string{
-		"rebuild": {running, ""}, "deleted": {running, ""}, "rescue": {running, `,"rescue_password":"x"`}, "service": {running, stepsOf("service", "deploy.burnin_cpu")},
+		"rebuild": {running, ""}, "rescue": {running, `,"rescue_password":"x"`}, "service": {running, stepsOf("service", "deploy.burnin_cpu")},
 		"provide": {idle, ""}, "inspect": {idle, ""}, "clean": {idle, stepsOf("clean", "deploy.erase_devices")},
 	}
-	const all, instance = "rebuild deleted rescue service provide inspect clean", "rebuild rescue service inspect clean"
+	const all, instance = "rebuild rescue service provide inspect clean", "rebuild rescue service inspect clean"
 	for _, c := range []struct{ path, value, says, verbs, kinds string }{
 		{"/properties/root_device", `{"serail":"X"}`, "serail", "rebuild inspect", "deploy inspect"},
 		{"/instance_info/root_device", `{"size":"400GB"}`, "instance_info.root_device", "rebuild", "deploy"},
-		{"/properties/skip_block_devices", `[{"nmae":"/dev/sdb"}]`, "skip_block_devices", "rebuild deleted service provide inspect clean", "deploy"},
+		{"/properties/skip_block_devices", `[{"nmae":"/dev/sdb"}]`, "skip_block_devices", "rebuild service provide inspect clean", "deploy"},
 		{"/properties/capabilities", `"boot_mode:efi"`, "boot_mode in properties.capabilities", all, "boot deploy inspect rescue"},
 		{"/instance_info/capabilities", `{"boot_mode":"legacy"}`, "legacy", instance, "boot deploy"},
 		{"/instance_info/capabilities", `{"secure_boot":"yes"}`, "secure_boot", instance, "boot deploy"},
@@ -85,6 +85,35 @@ func TestValuesThatCannotWorkAreRefusedBeforeTheFirstSwitch(t *testing.T) {
 	r.want(400, "PUT", "nodes/"+running+"/states/provision", `{"target":"rebuild"}`, "cannot change it")
 	require.Zero(t, r.farm.Look(0).Boots+r.farm.Look(1).Boots)
 	r.move(running, "deleted", "", "available") // the instance's values go with it
+}
+
+func TestNoStoredValueKeepsAnInstanceFromBeingRemoved(t *testing.T) {
+	t.Parallel()
+	values := map[string][2]string{
+		"boot_mode":          {"/properties/capabilities", `"boot_mode:efi"`},
+		"skip_block_devices": {"/properties/skip_block_devices", `[{"nmae":"/dev/sdb"}]`},
+		"deploy_kernel":      {"/driver_info/deploy_kernel", `"8a81759a-f29b-454b-8ab3-161c6ca1882c"`},
+	}
+	rig := newFlowRig(t, len(values), func(c *Config) { c.Policy.AutomatedClean = true })
+	cases := map[string]func(flowRig){}
+	for says, v := range values {
+		i := len(cases)
+		cases[says] = func(r flowRig) {
+			r.bmcs.BMC(i).SetPower(true)
+			name := installable(r.t, r.c, r.bmcs, i)
+			r.move(name, "adopt", "", "active")
+			r.set(name, "/properties/root_device", `{"serail":"X"}`) // no cleaning reads it
+			r.set(name, v[0], v[1])
+			boots := r.farm.Look(i).Boots
+			r.move(name, "deleted", "", "clean failed", says, `"power_state":"power off"`, `"instance_info":{}`, `"maintenance":false`)
+			require.Equal(r.t, boots, r.farm.Look(i).Boots)
+			r.want(200, "PATCH", "nodes/"+name, fmt.Sprintf(`[{"op":"remove","path":%q}]`, v[0]))
+			r.move(name, "manage", "", "manageable")
+			r.move(name, "provide", "", "available")
+			require.Greater(r.t, r.farm.Look(i).Boots, boots)
+		}
+	}
+	rig.together(cases)
 }
 
 func TestTheDefaultBootModeCountsForChecksAndTheAgent(t *testing.T) {

@@ -21,6 +21,9 @@ func (s *step) startProvide(op string, _ SetProvision) error {
 	if err := s.canClean(op); err != nil {
 		return err
 	}
+	if why := s.cleaningInvalid(); why != "" {
+		return refuse(op, n, Invalid, "Node %s cannot be cleaned: %s.", n.UUID, why)
+	}
 	if err := s.event("provide", true, ""); err != nil {
 		return err
 	}
@@ -56,7 +59,7 @@ func (s *step) startClean(op string, m SetProvision) error {
 	}
 	steps := m.CleanSteps
 	if s.env.Facts.Drivers.BootsRamdisk(s.n, m) {
-		if err := s.checkRamdiskFlow(op, s.n); err != nil {
+		if err := s.checkRamdiskFlow(op); err != nil {
 			return err
 		}
 		steps = s.withAgent(steps, stepEnd)
@@ -78,7 +81,7 @@ func (s *step) startService(op string, m SetProvision) error {
 	s.leaveInstance()
 	switch {
 	case s.env.Facts.Drivers.BootsRamdisk(s.n, m):
-		if err := cmp.Or(s.checkRamdiskFlow(op, s.n), s.checkServiceSteps(op, i.Steps)); err != nil {
+		if err := cmp.Or(s.checkRamdiskFlow(op), s.checkServiceSteps(op, i.Steps)); err != nil {
 			return err
 		}
 		i.Steps = s.withAgent(i.Steps, stepBack)
@@ -105,14 +108,16 @@ func (s *step) canClean(op string) error {
 	if s.lacksRamdisk() {
 		return refuse(op, s.n, Invalid, "Node %s cannot be cleaned: %s. Set them, or switch automated_clean off.", s.n.UUID, s.env.Facts.RamdiskInvalid)
 	}
+	return nil
+}
+
+// cleaningInvalid says which value of the node keeps automated cleaning from working; "" = none does. It never keeps an instance from
+// being removed: the cleaning that follows fails instead, as in Ironic.
+func (s *step) cleaningInvalid() string {
 	if !s.autoCleans() || s.env.Facts.Runbook.DisableRamdisk {
-		return nil
+		return ""
 	}
-	cleaned := step{n: s.n.Clone()}
-	if s.n.ProvisionState != Manageable { // a tear down comes first
-		cleaned.clearInstance()
-	}
-	return s.checkRamdiskFlow(op, cleaned.n)
+	return s.ramdiskFlowInvalid()
 }
 
 // expectsAgent reports whether an agent has run on the machine before, or default_deploy_interface or RequireCleaning asks for one.

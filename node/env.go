@@ -85,6 +85,7 @@ type Facts struct {
 	VerifySteps       []StepSpec      // run at the end of manage from enroll
 	ChildrenOn        []string        // UUIDs of the children that are on and have their power from this node
 	RamdiskInvalid    string          // why no agent can be booted on the machine, "" = one can
+	FilesInvalid      string          // SetProvision and tear down: why the files that are named for that agent cannot be fetched
 	ImageInvalid      string          // SetProvision: what is wrong with the image that the instance names, "" = nothing
 	Templates         []StepSpec      // SetProvision: steps of the deploy templates that the instance's traits name
 	TemplateInvalid   string          // SetProvision: why the node does not allow one of them; "" = it does

@@ -4,6 +4,7 @@
 package node
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -50,17 +51,22 @@ func (d Drivers) CheckBootMode(n *Node) error {
 	return nil
 }
 
-// checkRamdiskFlow refuses a cleaning or service of node n whose agent would not boot, or would not know which disks to spare.
-func (s *step) checkRamdiskFlow(op string, n *Node) error {
+// ramdiskFlowInvalid says why the agent of a cleaning or service would not boot, or would not know which disks to spare; "" = it would.
+func (s *step) ramdiskFlowInvalid() string {
 	if !s.agentWorks() {
-		return nil
+		return ""
 	}
-	err := s.env.Facts.Drivers.CheckBootMode(n)
-	if err == nil {
-		_, err = rootdevice.ParseSkipList(n.Properties[rootdevice.SkipKey])
+	_, skips := rootdevice.ParseSkipList(s.n.Properties[rootdevice.SkipKey])
+	if err := cmp.Or(s.env.Facts.Drivers.CheckBootMode(s.n), skips); err != nil {
+		return err.Error()
 	}
-	if err != nil {
-		return refuse(op, s.n, Invalid, "Failed to validate deploy or power info for node %s. Error: %s", n.UUID, err)
+	return s.env.Facts.FilesInvalid
+}
+
+// checkRamdiskFlow refuses such a flow.
+func (s *step) checkRamdiskFlow(op string) error {
+	if why := s.ramdiskFlowInvalid(); why != "" {
+		return refuse(op, s.n, Invalid, "Failed to validate deploy or power info for node %s. Error: %s", s.n.UUID, why)
 	}
 	return nil
 }

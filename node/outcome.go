@@ -100,7 +100,7 @@ func (s *step) tornDown(m Done) (Decision, error) {
 	if s.lacksRamdisk() || s.autoCleans() && n.Intent.Agent && !n.Intent.Netboot && !s.agentWorks() {
 		return s.failFlow(Unsupported, "Failed to clean node %s on conductor %s: %s.", n.UUID, s.env.Self.Name, s.env.Facts.RamdiskInvalid)
 	}
-	if why := s.lacksRunbook(); why != "" {
+	if why := cmp.Or(s.lacksRunbook(), s.cleaningInvalid()); why != "" {
 		return s.failFlow(Unsupported, "Failed to clean node %s on conductor %s: %s.", n.UUID, s.env.Self.Name, why)
 	}
 	s.planCleaning(n.Intent)

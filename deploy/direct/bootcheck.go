@@ -76,6 +76,12 @@ func (r *runner) ValidateBoot(n *node.Node) error {
 	return cmp.Or(r.cfg.checkAgentBoot(n, "deploy"), r.cfg.Drivers.CheckBootMode(n))
 }
 
+// ValidateFiles is the part of ValidateBoot that judges the form of the agent's kernel, ramdisk or ISO image.
+func (r *runner) ValidateFiles(n *node.Node) error {
+	kernel, ramdisk := r.cfg.AgentFiles(n, false)
+	return r.cfg.checkFiles(n, "deploy_", r.cfg.agentISO(n, false), kernel, ramdisk)
+}
+
 // validateInstall checks what every installation by the agent reads, whatever it writes to the disk.
 func (r *runner) validateInstall(n *node.Node) error {
 	return cmp.Or(r.ValidateBoot(n), rootdevice.Check(n.Properties, n.InstanceInfo))
