@@ -21,9 +21,12 @@ type texts []int
 
 var nodeTexts = textsOf(reflect.TypeFor[node.Node]())
 
+// identifiers are the text fields that go into unique keys. They stay as they are: a backup is checked against those without the cluster key.
+var identifiers = []string{"Name", "Type", "ConnectorID"}
+
 func textsOf(t reflect.Type) (all texts) {
 	for i := range t.NumField() {
-		if t.Field(i).Type == reflect.TypeFor[string]() {
+		if f := t.Field(i); f.Type == reflect.TypeFor[string]() && !slices.Contains(identifiers, f.Name) {
 			all = append(all, i)
 		}
 	}

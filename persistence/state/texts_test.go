@@ -5,6 +5,8 @@ package state
 
 import (
 	"bytes"
+	"encoding/json"
+	"reflect"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -43,6 +45,26 @@ func TestNoKindOfRecordStoresTheSecretOfAURL(t *testing.T) { // L3
 		back, err := c.Decode(k, data)
 		require.NoError(t, err)
 		assert.Equal(t, row.whole, assert.ObjectsAreEqual(row.value, back), "%+v", back)
+	}
+}
+
+func TestARecordShowsItsUniqueKeysWithoutTheClusterKey(t *testing.T) {
+	c := goldenReplica(t).Codec
+	for _, kind := range []persistence.Kind{
+		persistence.KindPort, persistence.KindPortgroup, persistence.KindConnector, persistence.KindAllocation, persistence.KindRunbook,
+	} {
+		info := kind.Info()
+		x := reflect.New(info.Value.Elem())
+		for name, text := range map[string]string{"UUID": "u", "Name": secretURL, "Type": secretURL, "ConnectorID": "iqn.2020-01.example:01@host"} {
+			if f := x.Elem().FieldByName(name); f.IsValid() {
+				f.SetString(text)
+			}
+		}
+		data, err := c.Encode(persistence.Key{Kind: kind, ID: "u"}, x.Interface())
+		require.NoError(t, err)
+		sealed := reflect.New(info.Value.Elem()).Interface()
+		require.NoError(t, json.Unmarshal(data[1:], sealed))
+		assert.Equal(t, info.Unique(x.Interface()), info.Unique(sealed), "a backup with such a %s would be refused", info.Name)
 	}
 }
 
