@@ -7,7 +7,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"iter"
-	"net/url"
 	"regexp"
 	"strings"
 )
@@ -18,10 +17,6 @@ var (
 	slashLogin = regexp.MustCompile(`(://)[^/\s:@\[]+:[0-9]*[^0-9/\s@][^\s@]*@`)
 	// bareLogin is an address without a scheme, as BMCs and proxies are named: user:password@host:port.
 	bareLogin = regexp.MustCompile(`^[^\s/:@]+:[^\s/]\S*(@(?:\[[0-9a-fA-F:.]+\]|[\w.-]+)(?::\d+)?(?:/\S*)?)$`)
-	query     = regexp.MustCompile(`://[^?\s"]*\?[^\s"]+`)
-	parameter = regexp.MustCompile(`#?[^&#]+`)
-	// signing matches the names of parameters that grant access, besides those with a secret word.
-	signing = regexp.MustCompile(`(?i)signature|hmac|jwt|access_?key|(?:sig|key|auth|authorization|pass)$|^(?:sign|code|sas|pw|session)$`)
 )
 
 // longValue is the length from which a parameter may be a signature, whatever its name.
@@ -57,27 +52,7 @@ func maskURLs(text string, maskQuery func(string) string) string {
 	if strings.IndexByte(text, '?') < 0 {
 		return text
 	}
-	return query.ReplaceAllStringFunc(text, func(u string) string {
-		path, q, _ := strings.Cut(u, "?")
-		return path + "?" + maskQuery(q)
-	})
-}
-
-func maskParameters(q string, long bool) string {
-	return parameter.ReplaceAllStringFunc(q, func(p string) string {
-		name, value, named := strings.Cut(p, "=")
-		plain, err := url.QueryUnescape(strings.TrimPrefix(name, "#"))
-		if err != nil {
-			plain = name
-		}
-		switch {
-		case !named && long && len(p) >= longValue && p[0] != '#':
-			return Mask
-		case value != "" && (long && len(value) >= longValue || SecretName(plain) || signing.MatchString(plain)):
-			return name + "=" + Mask
-		}
-		return p
-	})
+	return maskQueries(text, maskQuery)
 }
 
 // URLSecretsInJSON applies URLSecrets to each string of a JSON text, also to those of a JSON object inside a string. Everything else
