@@ -27,7 +27,7 @@ func (c Config) downloadSource(n *node.Node) string {
 func (c Config) cachedImage(n *node.Node) (image.Source, bool) {
 	i := n.InstanceInfo
 	_, sum := checksum(i)
-	s := image.Source{URL: str(i, "image_source"), Checksum: cmp.Or(sum, str(i, "image_os_hash_value"))}
+	s := image.Source{URL: str(i, "image_source"), Checksum: cmp.Or(sum, str(i, "image_os_hash_value")), Project: n.PlacedOwner + "\n" + n.Lessee}
 	return s, s.URL != "" && (c.downloadSource(n) == "local" || strings.HasPrefix(s.URL, "file:"))
 }
 

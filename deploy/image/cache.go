@@ -40,7 +40,6 @@ var ErrPending = errors.New("not in the image cache yet")
 // timing holds the pauses and deadlines, which tests shorten.
 type timing struct {
 	stall   time.Duration // a server may send nothing for this long
-	crawl   time.Duration // see crawlBytes
 	retry   time.Duration // first pause after a broken download; it doubles
 	failed  time.Duration // a failure is reported for this long before the next attempt
 	unused  time.Duration // a job ends this long after its last caller has left
@@ -73,6 +72,7 @@ type Cache struct {
 // entry is one folder of the cache.
 type entry struct {
 	key, dir          string
+	project           string    // whose source the latest download of a disk image came from
 	image             *Image    // nil = incomplete
 	verified          time.Time // modification time of the file when this process verified it
 	used              time.Time
@@ -87,7 +87,6 @@ type job struct {
 	source  string // URL
 	done    chan struct{}
 	waiters int
-	rivaled atomic.Bool // a caller with another server has waited for it
 	unused  *time.Timer
 	began   time.Time
 	ended   time.Time
@@ -104,7 +103,7 @@ func Open(cfg Config) (*Cache, error) {
 	c := &Cache{
 		cfg: cfg, entries: map[string]*entry{}, converting: make(chan struct{}, 1), streams: make(chan struct{}, max(cfg.Streams, 1)),
 		client: &http.Client{Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, DisableCompression: true, IdleConnTimeout: time.Minute}},
-		timing: timing{stall: time.Minute, crawl: time.Minute, retry: time.Second, failed: 2 * time.Second, unused: 2 * time.Minute, trickle: 3 * time.Second, slow: 10 * time.Second},
+		timing: timing{stall: time.Minute, retry: time.Second, failed: 2 * time.Second, unused: 2 * time.Minute, trickle: 3 * time.Second, slow: 10 * time.Second},
 	}
 	c.client.CheckRedirect = urlhosts.List(cfg.ProjectHosts).CheckRedirect
 	c.timing.version, c.timing.patience, c.timing.unversioned = versionFresh, versionPatience, unversionedLife
@@ -185,7 +184,6 @@ func (c *Cache) join(key, source string, fill filler) (*job, Image, error) {
 	e.used = time.Now()
 	switch {
 	case e.busy():
-		e.job.meet(source)
 	case e.intact():
 		return nil, *e.image, nil
 	case e.job != nil && e.job.failedFor(source) && time.Since(e.job.ended) < c.timing.failed:

@@ -85,7 +85,7 @@ func content(data []byte) http.HandlerFunc {
 }
 
 func publish(t *testing.T, data []byte) Source {
-	return Source{serve(t, content(data)) + "/disk.img", sumOf(data)}
+	return Source{URL: serve(t, content(data)) + "/disk.img", Checksum: sumOf(data)}
 }
 
 // delivers checks that a machine receives want for a source.
@@ -157,17 +157,17 @@ func TestFormsOfChecksums(t *testing.T) {
 		file("\uFEFF" + sumOf(data) + " *./disk.img\r\n" + sumOf(nil) + "  other.img\r\n"),
 		file("# signed\nSHA256 (disk.img) = " + sumOf(data)),
 	} {
-		delivers(t, newCache(t, Config{}), Source{publish(t, data).URL, sum}, data)
+		delivers(t, newCache(t, Config{}), Source{URL: publish(t, data).URL, Checksum: sum}, data)
 	}
 	for sum, want := range map[string]string{"": "no checksum", "abab": "hexadecimal", file(sumOf(nil) + "  other.img"): `no sum of "disk.img"`, serve(t, http.NotFound): "404"} {
-		wantError(t, newCache(t, Config{}).Check(Source{publish(t, data).URL, sum}), want)
+		wantError(t, newCache(t, Config{}).Check(Source{URL: publish(t, data).URL, Checksum: sum}), want)
 	}
 }
 
 func TestWrongChecksumIsNamedWithoutSecretsAndLeavesNothing(t *testing.T) {
 	good, bad, c := noise(1, 1000), noise(2, 1000), newCache(t, Config{})
 	plain := publish(t, bad).URL
-	_, err := c.Get(t.Context(), Source{strings.Replace(plain, "//", "//me:hunter2@", 1) + "?sig=hunter2", sumOf(good)}, time.Minute)
+	_, err := c.Get(t.Context(), Source{URL: strings.Replace(plain, "//", "//me:hunter2@", 1) + "?sig=hunter2", Checksum: sumOf(good)}, time.Minute)
 	wantError(t, err, plain+": ", "1000 bytes", "wanted sha256 "+sumOf(good), "found "+sumOf(bad))
 	if left, _ := os.ReadDir(c.cfg.Dir); len(left) > 0 || c.Stats().Bytes > 0 || strings.Contains(err.Error(), "hunter2") {
 		t.Errorf("left %v and %+v after %v", left, c.Stats(), err)
@@ -189,7 +189,7 @@ func TestEvictionSparesRecentImagesAndThoseInUse(t *testing.T) {
 	inUse = all
 	wantError(t, c.Check(all[2]), "cache is full", "are missing", "image_cache_size_mb")
 	endless := serve(t, func(w http.ResponseWriter, _ *http.Request) { io.Copy(w, rand.NewChaCha8([32]byte{})) })
-	for _, s := range []Source{all[2], {endless, sumOf(nil)}} {
+	for _, s := range []Source{all[2], {URL: endless, Checksum: sumOf(nil)}} {
 		if _, err := c.Get(t.Context(), s, time.Minute); !errors.Is(err, ErrFull) {
 			t.Errorf("got %v, want a full cache", err)
 		}

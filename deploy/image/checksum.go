@@ -23,6 +23,8 @@ type Source struct {
 	URL string // http, https or file
 	// Checksum is a hexadecimal MD5, SHA-256 or SHA-512, or the URL of a file of such sums. A file:// image may have none.
 	Checksum string
+	// Project stands for those who want the image. See place for what different ones share.
+	Project string
 }
 
 // Validate says what is wrong with a source, without any IO.
@@ -45,7 +47,8 @@ func (s Source) Validate() error {
 // names reports whether an entry holds this source, as far as can be told without IO.
 func (s Source) names(e *entry) bool {
 	if Algorithm(s.Checksum) != "" {
-		return e.key == checksumKey(s.Checksum)
+		key := checksumKey(s.Checksum)
+		return e.key == key || e.key == s.ownKey(key)
 	}
 	return e.image != nil && e.image.Source == redacted(s.URL)
 }
@@ -69,7 +72,7 @@ func versionKey(kind string, parts ...string) string {
 	return fmt.Sprintf("%s-%x", kind, sha256.Sum256(fmt.Appendf(nil, "%q", parts)))
 }
 
-// key is the name of a source's entry.
+// key names the content of a source, and the entry in which projects share it.
 func (c *Cache) key(s Source) (string, error) {
 	switch err := s.Validate(); {
 	case err != nil:

@@ -75,7 +75,8 @@ func (c *Cache) checkVersion(source string) *versionCheck {
 // After wait it returns ErrPending and the download continues.
 func (c *Cache) Current(ctx context.Context, source string, wait time.Duration) (Image, error) {
 	r := fileRecipe(source, "")
-	r.Name += fmt.Sprintf(" #%.8x", sha256.Sum256([]byte(source))) // another login or query may be another file, or none
+	// Another login or query may be another file, or none. Copies are found by this name, so it must be no URL that a user could give.
+	r.Name = fmt.Sprintf("copy %.16x of %s", sha256.Sum256([]byte(source)), r.Name)
 	fill := func(ctx context.Context, e *entry) (Image, error) { return c.build(ctx, e, r) }
 	if key := c.arriving(r.Name); key != "" {
 		return c.await(ctx, key, r.Name, wait, fill)

@@ -100,7 +100,7 @@ func TestADownloadFromAListedHostIsNotRedirectedElsewhere(t *testing.T) {
 	c := newCache(t, Config{ProjectHosts: []string{strings.TrimPrefix(listed, "http://")}})
 	_, err := c.Current(t.Context(), listed+"/kernel", time.Minute)
 	require.ErrorIs(t, err, urlhosts.ErrNotListed)
-	require.ErrorIs(t, c.Check(Source{listed + "/disk", sumOf(nil)}), urlhosts.ErrNotListed)
-	require.ErrorIs(t, c.Check(Source{listed + "/disk", listed + "/SHA256SUMS"}), urlhosts.ErrNotListed)
+	require.ErrorIs(t, c.Check(Source{URL: listed + "/disk", Checksum: sumOf(nil)}), urlhosts.ErrNotListed)
+	require.ErrorIs(t, c.Check(Source{URL: listed + "/disk", Checksum: listed + "/SHA256SUMS"}), urlhosts.ErrNotListed)
 	assert.False(t, reached.Load())
 }

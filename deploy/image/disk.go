@@ -22,8 +22,11 @@ var errChecksum = errors.New("wrong checksum")
 func (c *Cache) Check(s Source) (err error) {
 	defer func() { err = c.explain(s, err) }()
 	key, err := c.key(s)
-	if err != nil || c.holds(key) {
+	if err != nil {
 		return err
+	}
+	if key = c.place(s, key); c.holds(key) {
+		return nil
 	}
 	p, err := c.probe(s.URL)
 	if err != nil {
@@ -61,11 +64,14 @@ func (c *Cache) Get(ctx context.Context, s Source, wait time.Duration) (Image, e
 	if err != nil {
 		return Image{}, c.explain(s, err)
 	}
-	img, err := c.await(ctx, key, s.URL, wait, func(ctx context.Context, e *entry) (Image, error) {
+	img, err := c.await(ctx, c.place(s, key), s.URL, wait, func(ctx context.Context, e *entry) (Image, error) {
+		c.mu.Lock()
+		e.project = s.Project
+		c.mu.Unlock()
 		resumed := diskUsage(e.path(partialFile)) > 0
-		img, err := c.fetch(ctx, e, s.URL)
+		img, err := c.fetch(ctx, e, s.URL, key)
 		if resumed && errors.Is(err, errChecksum) { // the first part may be damaged, or from another server
-			return c.fetch(ctx, e, s.URL)
+			return c.fetch(ctx, e, s.URL, key)
 		}
 		return img, err
 	})
@@ -88,7 +94,7 @@ func (c *Cache) explain(s Source, err error) error {
 }
 
 // fetch downloads, verifies and converts an image.
-func (c *Cache) fetch(ctx context.Context, e *entry, source string) (Image, error) {
+func (c *Cache) fetch(ctx context.Context, e *entry, source, key string) (Image, error) {
 	began, path := time.Now(), e.path(partialFile)
 	if err := c.download(ctx, e, source, path); err != nil {
 		return Image{}, err
@@ -104,7 +110,7 @@ func (c *Cache) fetch(ctx context.Context, e *entry, source string) (Image, erro
 			c.wrote(e, -size)
 		}
 	}(img.Size)
-	if img.SHA256, err = verify(contextReader{ctx, f}, e.key); err != nil {
+	if img.SHA256, err = verify(contextReader{ctx, f}, key); err != nil {
 		return img, fmt.Errorf("%d bytes read in %.1f s: %w", img.Size, time.Since(began).Seconds(), err)
 	}
 	head, err := io.ReadAll(io.NewSectionReader(f, 0, HeadSize))

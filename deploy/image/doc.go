@@ -15,7 +15,8 @@
 //
 // # Concurrency
 //
-// A Cache is safe for concurrent use. Callers that want the same checksum share one download.
+// A Cache is safe for concurrent use. Callers that want the same checksum share one download. Projects share
+// no image whose URL has a login or a signature.
 //
 // # Failure
 //

@@ -4,7 +4,6 @@
 package image
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,9 +24,6 @@ type transfer struct {
 	file      *os.File
 	offset    int64 // bytes in the file
 	validator string
-
-	measured time.Time // see giveWay
-	fetched  int64     // bytes since then
 }
 
 // download appends the rest of source to the file at path.
@@ -37,7 +33,7 @@ func (c *Cache) download(ctx context.Context, e *entry, source, path string) err
 		return err
 	}
 	defer f.Close()
-	t := transfer{cache: c, entry: e, source: source, file: f, offset: diskUsage(path), measured: time.Now()}
+	t := transfer{cache: c, entry: e, source: source, file: f, offset: diskUsage(path)}
 	began, furthest := time.Now(), t.offset
 	for failures := 1; ; failures++ {
 		if err = t.attempt(ctx); err == nil {
@@ -80,7 +76,6 @@ func (t *transfer) attempt(ctx context.Context) error {
 		n, readErr := contextReader{ctx, r}.Read(buf)
 		n, err := quotaWriter{t.cache, t.entry, t.file}.Write(buf[:n])
 		t.offset += int64(n)
-		t.fetched += int64(n)
 		t.cache.downloaded.Add(int64(n))
 		switch {
 		case err != nil:
@@ -88,10 +83,7 @@ func (t *transfer) attempt(ctx context.Context) error {
 		case errors.Is(readErr, io.EOF) && t.offset >= r.size:
 			return nil
 		case readErr != nil:
-			return cmp.Or[error](t.giveWay(), transient{readErr})
-		}
-		if err := t.giveWay(); err != nil {
-			return err
+			return transient{readErr}
 		}
 	}
 }

@@ -32,7 +32,7 @@ func stalling(start []byte) http.HandlerFunc {
 func TestBrokenDownloadsResume(t *testing.T) {
 	data, c := noise(1, 20_000), newCache(t, Config{})
 	url := serve(t, func(w http.ResponseWriter, r *http.Request) { content(data)(cutOff{w}, r) })
-	delivers(t, c, Source{url, sumOf(data)}, data)
+	delivers(t, c, Source{URL: url, Checksum: sumOf(data)}, data)
 	wantDownloaded(t, c, 20_000)
 }
 
@@ -45,14 +45,14 @@ func TestServerWithoutRangesIsReadFromTheStart(t *testing.T) {
 		}
 		w.Write(data)
 	})
-	delivers(t, newCache(t, Config{}), Source{url, sumOf(data)}, data)
+	delivers(t, newCache(t, Config{}), Source{URL: url, Checksum: sumOf(data)}, data)
 }
 
 func TestDownloadsResumeAfterARestart(t *testing.T) {
 	data := noise(1, 20_000)
 	for want, start := range map[int64][]byte{15_000: data[:5000], 35_000: noise(2, 5000), 20_000: noise(2, 30_000)} {
 		c := newCache(t, Config{})
-		if _, err := c.Get(t.Context(), Source{serve(t, stalling(start)), sumOf(data)}, 0); !errors.Is(err, ErrPending) {
+		if _, err := c.Get(t.Context(), Source{URL: serve(t, stalling(start)), Checksum: sumOf(data)}, 0); !errors.Is(err, ErrPending) {
 			t.Fatal(err)
 		}
 		until(t, "the first part", func() bool { return c.Stats().Downloaded == int64(len(start)) })
@@ -66,14 +66,14 @@ func TestDownloadsResumeAfterARestart(t *testing.T) {
 func TestSilentServerEndsTheDownload(t *testing.T) {
 	c := newCache(t, Config{})
 	c.timing.stall = 20 * time.Millisecond
-	_, err := c.Get(t.Context(), Source{serve(t, stalling(nil)), sumOf(nil)}, time.Minute)
+	_, err := c.Get(t.Context(), Source{URL: serve(t, stalling(nil)), Checksum: sumOf(nil)}, time.Minute)
 	wantError(t, err, "after 0 bytes", "sent nothing")
 }
 
 func TestAbandonedDownloadEnds(t *testing.T) {
 	c := newCache(t, Config{})
 	c.timing.unused, c.timing.stall = time.Millisecond, time.Hour
-	c.Get(t.Context(), Source{serve(t, stalling(nil)), sumOf(nil)}, 0)
+	c.Get(t.Context(), Source{URL: serve(t, stalling(nil)), Checksum: sumOf(nil)}, 0)
 	until(t, "the end of the job", func() bool {
 		c.mu.Lock()
 		defer c.mu.Unlock()
