@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"io"
 	"net/http"
 	"os"
@@ -90,6 +91,9 @@ func (s *Server) template(ctx context.Context, n *node.Node, wait time.Duration)
 func (s *Server) OpenISO(ctx context.Context, n *node.Node, wait time.Duration) (io.ReadSeekCloser, error) {
 	if ready := s.ReadyISO(n); ready != "" {
 		f, err := boot.Open(ready, s.Folders)
+		if f.URL != "" && ready == n.Displaced()[node.MediaCD] { // a BMC has named it, and project_url_hosts has not seen it
+			return nil, errors.New("the BMC reads this image from its source")
+		}
 		if f.URL != "" {
 			f, err = s.openCached(ctx, ready, wait)
 		}

@@ -35,6 +35,7 @@ func (d bootcDeploy) ValidateImage(n *node.Node) error {
 // RunStep fills in the arguments of the installation.
 func (d bootcDeploy) RunStep(ctx context.Context, c bmc.StepCall) (_ bmc.StepResult, err error) {
 	if c.Step.Step == bootcStep {
+		c.Node = d.sources.withFetchedDrive(ctx, c.Node)
 		if c, err = bootcCall(c); err != nil {
 			return bmc.StepResult{}, err
 		}

@@ -27,6 +27,9 @@ func (r *runner) execute(ctx context.Context, a *agent.Agent, c bmc.StepCall) (b
 		return bmc.StepResult{}, fmt.Errorf("an agent runs no steps in state %q", c.Node.ProvisionState)
 	}
 	args := c.Step.Args
+	if flow == "deploy" {
+		c.Node = r.sources.withFetchedDrive(ctx, c.Node)
+	}
 	if c.Step.WritesImage() && r.cfg.Drivers.Of(c.Node, "deploy").Install == nil { // other installers may have a step of that name
 		n, err := r.withServedImage(ctx, c.Node)
 		if err != nil {

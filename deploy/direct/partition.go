@@ -83,7 +83,9 @@ func (l layout) imageInfo(n *node.Node, mode string) map[string]any {
 		"image_type": "partition", "deploy_boot_mode": mode, "boot_option": "local",
 		"root_gb": l.rootGB, "root_mb": l.rootGB * 1024, "swap_mb": l.swapMB,
 		"ephemeral_mb": l.ephemeralGB * 1024, "ephemeral_format": nil, "preserve_ephemeral": l.preserve,
-		"kernel": n.InstanceInfo["kernel"], "ramdisk": n.InstanceInfo["ramdisk"],
+	}
+	for _, key := range []string{"kernel", "ramdisk"} { // the agent downloads neither
+		info[key], _ = node.Conceal(n.InstanceInfo[key], false)
 	}
 	if l.label != "" {
 		info["disk_label"] = l.label

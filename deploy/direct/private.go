@@ -5,11 +5,13 @@ package direct
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"maps"
 	"strings"
 
+	"ferrite/deploy/configdrive"
 	"ferrite/internal/redact"
 	"ferrite/node"
 )
@@ -38,7 +40,7 @@ func (c Config) servesImage(n *node.Node) bool {
 // servesISO reports whether the conductors serve a ready-made ISO image in place of its source. A BMC may read a private one itself if they
 // cannot; a machine's firmware may not.
 func (c Config) servesISO(n *node.Node, iso string) (bool, error) {
-	if !isPrivate(iso) {
+	if !isPrivate(iso) || iso == n.Displaced()[node.MediaCD] { // a medium that is put back outlasts the flow, and so the conductor's URL
 		return !isRemote(iso), nil
 	}
 	err := errors.New("boot_listen is not set")
@@ -48,7 +50,31 @@ func (c Config) servesISO(n *node.Node, iso string) (bool, error) {
 	if err != nil && c.Drivers.Of(n, "boot").MediaDevice == HTTPBootSkills.MediaDevice {
 		return false, fmt.Errorf("the URL of the ISO image has a login or a signature, which no machine is given, and the conductor cannot serve it: %w", err)
 	}
-	return err == nil && iso != n.Displaced()[node.MediaCD], nil // a medium that is put back outlasts the flow, and so the conductor's URL
+	return err == nil, nil
+}
+
+// maxFetchedDrive bounds the download of a config drive, which each deployment holds in memory.
+const maxFetchedDrive = 4 << 20
+
+// withFetchedDrive returns the node with the content of a private config drive in place of its URL. A drive that the conductor cannot
+// read, or that is large or of an unknown form, is left to the agent.
+func (s *sources) withFetchedDrive(ctx context.Context, n *node.Node) *node.Node {
+	source := str(n.InstanceInfo, "configdrive")
+	if !isPrivate(source) {
+		return n
+	}
+	drive, _ := s.shared(ctx, "drive "+source, func(ctx context.Context) (string, error) {
+		if file, _ := s.readStart(ctx, source, maxFetchedDrive); len(file) < maxFetchedDrive {
+			return configdrive.Downloaded(file), nil
+		}
+		return "", nil
+	})
+	if drive == "" {
+		return n
+	}
+	told := *n
+	told.InstanceInfo = node.With(n.InstanceInfo, "configdrive", drive)
+	return &told
 }
 
 // checkPrivate refuses a kernel or a ramdisk that the machine would wait for in vain: it is not sent to such a URL.

@@ -4,7 +4,9 @@
 package direct
 
 import (
+	"compress/gzip"
 	"crypto/sha256"
+	"encoding/base64"
 	"fmt"
 	"io"
 	"net/http"
@@ -12,11 +14,13 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc"
+	"ferrite/deploy/configdrive"
 	"ferrite/deploy/image"
 	"ferrite/internal/urlhosts"
 	"ferrite/node"
@@ -87,6 +91,97 @@ func TestAMachineIsNotSentToAnISOImageOrAKernelWithALogin(t *testing.T) {
 	err = (&sources{local: cfg.Cache}).check(t.Context(), "deploy_kernel", source+"/far")
 	require.ErrorContains(t, err, "403 Forbidden")
 	assert.NotContains(t, err.Error(), "hush")
+}
+
+func TestNodesOfDifferentProjectsShareNoPrivateImage(t *testing.T) { // A6
+	t.Parallel()
+	cfg, source := privateSource(t)
+	get := func(owner, lessee, path string) error {
+		_, err := New(cfg).Steps.(*runner).getImage(t.Context(), &node.Node{PlacedOwner: owner, Lessee: lessee, InstanceInfo: map[string]any{
+			"image_source": source + path, "image_checksum": fmt.Sprintf("%x", sha256.Sum256([]byte("/disk"))),
+		}}, time.Minute)
+		return err
+	}
+	require.NoError(t, get("blue", "green", "/disk"))
+	require.NoError(t, get("blue", "green", "/far"))
+	require.ErrorContains(t, get("blue", "red", "/far"), "403")
+	require.ErrorContains(t, get("red", "green", "/far"), "403")
+}
+
+func TestAnAgentGetsAPrivateConfigDriveAsContent(t *testing.T) {
+	t.Parallel()
+	text, err := configdrive.Pack(map[string]any{"user_data": "#cloud-config\n"}, configdrive.Node{})
+	require.NoError(t, err)
+	z, err := gzip.NewReader(base64.NewDecoder(base64.StdEncoding, strings.NewReader(text)))
+	require.NoError(t, err)
+	iso, err := io.ReadAll(z)
+	require.NoError(t, err)
+	files := map[string]string{
+		"/text": text + "\n", "/iso": string(iso), "/large": string(iso) + strings.Repeat("\x00", maxFetchedDrive), "/page": "<html>", "/link": "http://other.example/a",
+	}
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if files[r.URL.Path] == "" {
+			w.WriteHeader(http.StatusForbidden)
+		}
+		_, _ = io.WriteString(w, files[r.URL.Path])
+	}))
+	defer s.Close()
+	for path, fetched := range map[string]bool{
+		"/text?sig=hush": true, "/iso?sig=hush": true, "/text": false, "/far?sig=hush": false, "/large?sig=hush": false, "/page?sig=hush": false, "/link?sig=hush": false,
+	} {
+		n, want := &node.Node{InstanceInfo: map[string]any{"configdrive": s.URL + path}}, s.URL+path
+		if fetched {
+			want = text
+		}
+		assert.Equal(t, want, new(sources).withFetchedDrive(t.Context(), n).InstanceInfo["configdrive"], path)
+		assert.Equal(t, s.URL+path, n.InstanceInfo["configdrive"], "the record is left alone")
+	}
+
+	var commands atomic.Value
+	agent := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if body, _ := io.ReadAll(r.Body); r.Method == http.MethodPost {
+			commands.Store(string(body))
+		}
+		w.WriteHeader(http.StatusBadRequest)
+	}))
+	defer agent.Close()
+	for _, row := range []struct{ driver, step, image string }{
+		{"direct", "write_image", s.URL + "/far"}, {"direct", "site_step", s.URL + "/far"}, {"bootc", bootcStep, "oci://registry.example/os"},
+	} {
+		_, err := Drivers(Config{})[row.driver].Steps.RunStep(t.Context(), bmc.StepCall{
+			Step: node.StepSpec{Interface: "deploy", Step: row.step, Agent: true},
+			Node: &node.Node{
+				ProvisionState: node.Deploying, Intent: &node.Intent{}, DriverInternalInfo: map[string]any{"agent_url": agent.URL, "agent_secret_token": "t"},
+				InstanceInfo: map[string]any{"image_source": row.image, "configdrive": s.URL + "/text?sig=hush"},
+			},
+		})
+		require.Error(t, err, "this agent refuses everything")
+		command := commands.Swap("")
+		assert.Contains(t, command, text, row)
+		assert.NotContains(t, command, "hush", row)
+	}
+}
+
+func TestAnAgentGetsNoLoginOfAPartitionImagesKernel(t *testing.T) {
+	t.Parallel()
+	args, err := Config{}.imageArgs(&node.Node{InstanceInfo: map[string]any{
+		"root_gb": "1", "kernel": "http://u:hush@files.example/k", "ramdisk": "http://files.example/r?sig=hush",
+	}}, nil)
+	require.NoError(t, err)
+	assert.Contains(t, fmt.Sprint(args), "files.example/k")
+	assert.NotContains(t, fmt.Sprint(args), "hush")
+}
+
+func TestTheConductorDoesNotFollowAURLThatABMCHasNamed(t *testing.T) {
+	t.Parallel()
+	cfg, _ := privateSource(t)
+	s := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { t.Error("the conductor has asked for the medium") }))
+	defer s.Close()
+	n, iso := &node.Node{}, s.URL+"/a.iso?sig=hush"
+	n.DriverInternalInfo = map[string]any{node.DisplacedMedia: n.DisplacedRecord(map[string]string{node.MediaCD: iso})}
+	served, err := cfg.servesISO(n, iso)
+	require.NoError(t, err)
+	assert.False(t, served)
 }
 
 func TestChecksOfASourceFollowNoRedirectOutOfTheListedHosts(t *testing.T) {
