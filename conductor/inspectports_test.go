@@ -54,3 +54,20 @@ func TestANodeThatNeverLoggedInDoesNotClaimAnInventory(t *testing.T) { // A6
 	r.move("bare", "inspect", "", "manageable")
 	r.want(200, "GET", "nodes/bare/ports", "", r.bmcs.MAC(0))
 }
+
+func TestAnAddressThatIsChangedDuringAnInspectionClaimsNoOtherMachine(t *testing.T) { // A6
+	t.Parallel()
+	r := newFlowRig(t, 2, nil)
+	const mac = "3c:ec:ef:00:00:01"
+	rightful, bmc := r.awaitingInventory("rightful", mac), r.bmcs.Addr(1).Addr()
+	r.want(201, "POST", "nodes", simulatedNode(r.bmcs, 0, "other", `,"inspect_interface":"agent"`))
+	r.want(201, "POST", "ports", fmt.Sprintf(`{"node_uuid":%q,"address":"3c:ec:ef:00:00:02"}`, field(r.want(200, "GET", "nodes/other", ""), "uuid")))
+	r.move("other", "manage", "", "manageable")
+	r.move("other", "inspect", "", "inspect wait") // its port is not its machine's, which therefore boots nothing
+	r.set("other", "/driver_info", fmt.Sprintf(`{"ipmi_address":"%s","ipmi_port":%d,"ipmi_username":"admin","ipmi_password":"guess"}`, bmc, r.bmcs.Addr(1).Port()))
+	inventory := func(mac string) string {
+		return fmt.Sprintf(`{"inventory":{"bmc_address":"%s","interfaces":[{"mac_address":%q}]}}`, bmc, mac)
+	}
+	r.want(404, "POST", "continue_inspection", inventory("3c:ec:ef:00:00:03"))
+	r.want(202, "POST", "continue_inspection", inventory(mac), rightful)
+}

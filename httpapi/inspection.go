@@ -123,7 +123,7 @@ func (r *request) candidates(id string, report wire.Report) (found []*node.Node)
 	}
 	var behind []*node.Node
 	r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool {
-		if atBMC(n) {
+		if atBMC(n) && (!n.Inspects() || !n.Unproven) { // an inspection begins with a login, so this address was written since
 			behind = append(behind, n)
 		}
 		return true
