@@ -40,6 +40,7 @@ type machine struct {
 
 	waited  time.Duration // by the node's step, before this call has read anything
 	retried time.Duration // spent on requests that had to be repeated; Config.Retry at most
+	hurries bool          // see hasty
 }
 
 // query runs a call that only reads.
@@ -62,7 +63,7 @@ func (d driver) call(ctx context.Context, n *node.Node, command string, p bmc.Pe
 	m := &machine{target: t, ctx: ctx, cfg: &d.cfg, node: n, client: d.engine.Open(t.Place), permit: p, waited: waited(n)}
 	defer m.client.Release()
 	m.by = engine.Caller{Request: bmc.Insists(ctx), Query: p == nil && command != powerStatus, Refused: n.Refused, Budget: new(maxCallBytes)}
-	m.by.Restart = (n.Paused != nil || n.DriverInternalInfo[node.BMCTaskKey] != nil) && m.by.Request == nil // a step waits, or a task is watched
+	m.by.Restart = m.by.Request == nil && mayRestart(n, command)
 	if m.by.Request == nil && n.Intent.Asked() {
 		m.by.Request = n.Intent.ID
 	}
@@ -70,6 +71,13 @@ func (d driver) call(ctx context.Context, n *node.Node, command string, p bmc.Pe
 		return fail(n.UUID, t.Endpoint, command, bareError{err})
 	}
 	return fail(n.UUID, t.Endpoint, command, do(m))
+}
+
+// mayRestart reports whether the call waits for work that may restart the BMC: a task, an update or a reset. Only then is it worth the
+// risk of a lock-out to try a refused login more often.
+func mayRestart(n *node.Node, command string) bool {
+	kind, _, _ := strings.Cut(command, ".")
+	return n.DriverInternalInfo[node.BMCTaskKey] != nil || n.Paused != nil && (kind == "firmware" || kind == "management")
 }
 
 // pause waits between two tries and reports whether the call may continue.
@@ -164,10 +172,8 @@ func (m *machine) managerPaths() []string {
 func (m *machine) chassis() (object, error) { return m.optional(m.system.Links("Links", "Chassis")...) }
 
 // send changes something under the call's permit.
-func (m *machine) send(r engine.Request) (answer engine.Response, err error) {
-	r.Permit = m.permit
-	err = m.repeat(func(err error) int { return triesOf(r, err) }, func() error { answer, err = m.client.Do(m.ctx, m.by, r); return err })
-	return answer, err
+func (m *machine) send(r engine.Request) (engine.Response, error) {
+	return m.sendIf(r, func() error { return nil })
 }
 
 // post calls an action. Without parameters some BMCs refuse a body and others need an empty one.

@@ -84,10 +84,7 @@ func (d driver) SetPower(ctx context.Context, n *node.Node, a bmc.Action, p bmc.
 				return errors.New("the persistent boot device could not be set again: " + err.Error())
 			}
 		}
-		if err := m.mayCut(a); err != nil {
-			return err
-		}
-		answer, err := m.post(target, object{"ResetType": resetType})
+		answer, err := m.sendIf(engine.Request{Method: http.MethodPost, Path: target, Body: object{"ResetType": resetType}}, func() error { return m.mayCut(a) })
 		switch {
 		case r.reaches == "": // no power state will show whether it was done
 			return m.accepted(answer, err)
@@ -123,7 +120,7 @@ func (m *machine) resetType(wanted string) (string, error) {
 	action := m.system.Object("Actions", "#ComputerSystem.Reset")
 	values := allowed(action, "ResetType")
 	if values == nil {
-		info, _ := m.optional(resource.Path(action.Text("@Redfish.ActionInfo"))) // without it, the BMC decides
+		info, _ := m.hasty().optional(resource.Path(action.Text("@Redfish.ActionInfo"))) // without it, the BMC decides
 		for _, p := range info.Objects("Parameters") {
 			if p.Text("Name") == "ResetType" {
 				values = p.Texts("AllowableValues")

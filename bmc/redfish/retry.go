@@ -23,6 +23,20 @@ const (
 	loginTries  = 2  // a failed login may hold a session slot, or count towards a lock-out
 )
 
+// The retries of a request whose answer is not worth waiting for.
+const (
+	hastyTries = 2
+	hastyTime  = 2 * defaultPause
+)
+
+// hasty returns the machine for requests that the call can do without. A resource that fails for ever would otherwise delay every
+// power command and every round of sensors.
+func (m *machine) hasty() *machine {
+	h := *m
+	h.hurries = true
+	return &h
+}
+
 // busy reports whether the BMC has done nothing and will probably accept the same request soon.
 func busy(err error) bool {
 	status := resource.Status(err)
@@ -69,6 +83,19 @@ func (m *machine) whileBusy(try func() error) error {
 	return m.repeat(func(err error) int { return triesOf(engine.Request{Method: http.MethodGet}, err) }, try)
 }
 
+// sendIf is send for a request that may be safe now and harmful a moment later: check is asked before each try.
+func (m *machine) sendIf(r engine.Request, check func() error) (answer engine.Response, err error) {
+	r.Permit = m.permit
+	err = m.repeat(func(err error) int { return triesOf(r, err) }, func() error {
+		if err := check(); err != nil {
+			return err
+		}
+		answer, err = m.client.Do(m.ctx, m.by, r)
+		return err
+	})
+	return answer, err
+}
+
 // repeat tries again with growing pauses, as often as most allows for the failure. All requests of a call share Config.Retry: only the
 // time of those that fail counts, since a slow BMC may need minutes for the others.
 func (m *machine) repeat(most func(error) int, try func() error) error {
@@ -77,6 +104,9 @@ func (m *machine) repeat(most func(error) int, try func() error) error {
 	shared, callerReports := bmc.RetryEnd(m.ctx)
 	if callerReports && shared.Before(end) {
 		end = shared
+	}
+	if m.hurries && end.Sub(began) > hastyTime {
+		end = began.Add(hastyTime)
 	}
 	var last error
 	for tries := 1; ; tries++ {
@@ -89,7 +119,7 @@ func (m *machine) repeat(most func(error) int, try func() error) error {
 		}
 		pause := max(bmc.Backoff(m.cfg.Pause/3, 2*m.cfg.Pause, tries), resource.RetryAfter(err))
 		left := time.Until(end)
-		again := tries < most(err) && left > 0 && m.rest(min(pause, left))
+		again := tries < most(err) && (!m.hurries || tries < hastyTries) && left > 0 && m.rest(min(pause, left))
 		if m.retried = before + time.Since(began); !again {
 			return &exhausted{last, tries, time.Since(began), callerReports}
 		}

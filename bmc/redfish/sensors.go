@@ -161,13 +161,13 @@ func (s *sensorSurvey) readAllChassis() {
 // Sensors reads the sensors of all the machine's chassis, and its drives.
 func (d driver) Sensors(ctx context.Context, n *node.Node) (node.Sensors, error) {
 	return query(ctx, d, n, "get sensors", func(m *machine) (node.Sensors, error) {
-		s := &sensorSurvey{survey: survey{machine: m}, ids: map[string]int{}}
+		s := &sensorSurvey{survey: survey{machine: m.hasty()}, ids: map[string]int{}}
 		s.readAllChassis()
 		if len(s.all)+len(s.gaps) == 0 {
 			s.note("the BMC shows no fan, temperature or power supply for this machine")
 		}
 		var subsystems []storage
-		s.try("drives", func() (err error) { subsystems, err = m.storage(); return err })
+		s.try("drives", func() (err error) { subsystems, err = s.storage(); return err })
 		for _, st := range subsystems {
 			s.add(driveSensor, st.drives, "Name", ":"+st.Text("Id")+"@"+path.Base(m.system.Link()))
 		}

@@ -151,3 +151,30 @@ func TestAWaitingStepOutlastsTheRefusalsOfARestartingBMC(t *testing.T) {
 	r.bmc.SetMishaps(nil)
 	equal(t, "refusals", refusals, 6)
 }
+
+func TestAnAcceptedPasswordBetweenTwo401sResetsTheCount(t *testing.T) {
+	r := newRig(t, "hpe", func(c *Config) { c.AuthType, c.AuthBackOff = "basic", 0 })
+	h := r.handle()
+	refusals := func(readings int) (counts []int) {
+		equal(t, "before", poll(h), off)
+		r.bmc.SetMishaps(times(readings, simredfish.Unauthorized, reads(r.bmc.SystemPath())))
+		for range readings {
+			b, _ := errors.AsType[*bmc.Error](poll(h).err)
+			counts = append(counts, b.Refused.Times)
+		}
+		return counts
+	}
+	equal(t, "two", refusals(2), []int{1, 1})
+	equal(t, "a login that proves nothing is not believed for ever", refusals(4), []int{1, 1, 1, 2})
+}
+
+func TestANodeThatWaitsForItsAgentRisksNoLockOut(t *testing.T) {
+	r := newRig(t, "hpe", func(c *Config) { c.AuthBackOff = 0 })
+	r.n.Paused = &node.Intent{}
+	r.host.SetPassword("changed")
+	for range 5 {
+		_, err := r.Sensors(t.Context(), r.n)
+		equal(t, "refused", errors.Is(err, bmc.ErrLogin), true)
+	}
+	equal(t, "refusals", r.bmc.Stats().RefusedLogins, 2)
+}

@@ -18,6 +18,7 @@ import (
 // still hold a slot of the BMC's small table, so replacements that do not help come at growing intervals.
 const (
 	maxUnread = 2                // failed readings in a row after which a session is replaced
+	maxPardon = 2                // 401s in a row under Basic that an accepted login before them takes off the count of refusals
 	justNow   = 10 * time.Second // a password that worked so lately has hardly been changed
 
 	// Parts of Config.AuthBackOff for which a new session that has never worked is kept:
@@ -54,6 +55,7 @@ func (c *Client) authorized(ctx context.Context, by Caller, x *exchange) (err er
 func (c *Client) accepted(ctx context.Context, cred *credential) {
 	if !cred.worked.Load() {
 		cred.worked.Store(true)
+		c.pardons.Store(maxPardon)
 	}
 	if !cred.token && ctx != sweep {
 		cred.called.Store(time.Now().UnixNano())
@@ -139,10 +141,15 @@ func (c *Client) passwordRejected(ctx context.Context, by Caller, cred *credenti
 	}
 	c.credential.Store(nil)
 	c.auth.basicWorks = false
+	brief := cred.worked.Load()
 	if again {
 		c.countRefusal(by, cause, false)
+	} else if !brief && c.pardons.Load() > 0 { // the login before it has reset the BMC's count, unless that needs no password there
+		c.pardons.Add(-1)
+		c.refusal.Store(nil)
+		brief = true
 	}
-	return c.refuse(by, cause, cred.worked.Load())
+	return c.refuse(by, cause, brief)
 }
 
 // judge notes the outcome of a reading. BMCs have many ways to answer a session that they have forgotten, such as a login page or a

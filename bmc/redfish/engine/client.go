@@ -39,6 +39,7 @@ type Client struct {
 	oldSuites  atomic.Bool  // the BMC needs RSA key exchange
 	unread     atomic.Int32 // readings in a row that the BMC has answered badly
 	rescues    atomic.Int32 // sessions that were replaced because of them
+	pardons    atomic.Int32 // what is left of maxPardon; 0 until the password has worked
 	ticket     ticket
 	auth       authState // guarded by host.login
 
@@ -100,6 +101,9 @@ func (c *Client) Do(ctx context.Context, by Caller, r Request) (Response, error)
 	}
 	if by.Budget != nil && *by.Budget < 0 {
 		return Response{}, errors.New("the BMC has more resources than one operation may read")
+	}
+	if !by.Until.IsZero() && time.Now().After(by.Until) {
+		return Response{}, errSlowSearch
 	}
 	x := newExchange(r.Method, r.Path)
 	defer x.free()

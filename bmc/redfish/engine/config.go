@@ -76,4 +76,5 @@ type Caller struct {
 	Restart bool          // the BMC may be restarting, and refuses good logins meanwhile
 	Refused *node.Refusal // from the node's record
 	Budget  *int          // bytes of answers that the caller still accepts; nil = no bound
+	Until   time.Time     // ends the search for the system; zero = the context does
 }

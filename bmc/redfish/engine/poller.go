@@ -11,6 +11,7 @@ import (
 	"net/netip"
 	"runtime/debug"
 	"sync"
+	"time"
 
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/resource"
@@ -19,6 +20,14 @@ import (
 
 // sweep is the context of readings. It cannot be cancelled, which saves them an allocation; Engine.Close closes their connections.
 var sweep = context.WithoutCancel(context.Background())
+
+// Bounds of a reading's search for the only system, which may take many pages. The rest of a reading is a few requests.
+const (
+	searchReads = 5 // times Config.ReadTimeout
+	searchBytes = 8 << 20
+)
+
+var errSlowSearch = errors.New("the BMC takes too long to list its systems: set redfish_system_id")
 
 // ErrNoPowerState marks a system that is neither on nor off. That is a failed reading, never a reason to switch a machine.
 var ErrNoPowerState = errors.New("the BMC reports no power state")
@@ -175,7 +184,9 @@ func (h *Handle) read() (state node.PowerState, err error) {
 		}
 	}()
 	if h.target == "" {
-		if h.path, err = c.systemPath(sweep, h.by, h.system); err != nil {
+		by := h.by
+		by.Budget, by.Until = new(searchBytes), time.Now().Add(searchReads*min(c.e.cfg.ReadTimeout, time.Hour))
+		if h.path, err = c.systemPath(sweep, by, h.system); err != nil {
 			return node.PowerUnknown, err
 		}
 		if h.target, h.selected = h.path, c.service.Load().selects; h.selected {
