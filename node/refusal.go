@@ -56,16 +56,36 @@ func (s *step) keepRefusal(r *Refusal) bool {
 	return true
 }
 
-const suspended = "Power readings are suspended until "
+// The start and the end of the text that says that readings are suspended.
+const (
+	suspended    = "Power readings are suspended until "
+	suspendedEnd = "a changed login and a power command are tried at once."
+)
 
-// saySuspended tells the operator that the readings pause after a refusal. Another last_error stays; the next good reading clears this one.
+// saySuspended tells the operator that the readings pause after a refusal. Another last_error stays.
 func (s *step) saySuspended(r *Refusal) {
 	text := suspended + r.Until.UTC().Format(time.RFC3339) + ", so power_state may be out of date: the BMC refused the login, and more tries " +
-		"could lock the account. Correct the login in driver_info or on the BMC; a changed login and a power command are tried at once."
-	if s.n.LastError == "" || strings.HasPrefix(s.n.LastError, suspended) {
-		s.n.LastError = text
+		"could lock the account. Correct the login in driver_info or on the BMC; " + suspendedEnd
+	if rest, said := withoutSuspension(s.n.LastError); said || rest == "" {
+		s.n.LastError = strings.TrimSpace(text + " " + rest)
 	}
 	s.history("monitoring", text, true)
+}
+
+// withoutSuspension returns what other errors have added to that text, and whether it was there.
+func withoutSuspension(lastError string) (rest string, said bool) {
+	if !strings.HasPrefix(lastError, suspended) {
+		return lastError, false
+	}
+	_, rest, _ = strings.Cut(lastError, suspendedEnd)
+	return strings.TrimSpace(rest), true
+}
+
+// resumeReadings removes the text once the refusal is gone, also from a node whose errors the power sync leaves alone.
+func (s *step) resumeReadings() {
+	if s.n.Refused == nil {
+		s.n.LastError, _ = withoutSuspension(s.n.LastError)
+	}
 }
 
 // sameLogin reports whether two versions of a node log in to the same BMC in the same way. A change to any driver's keys voids a

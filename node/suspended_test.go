@@ -36,3 +36,23 @@ func TestANodeSaysThatItsReadingsAreSuspended(t *testing.T) {
 		require.Contains(t, d.History[0].Event, said)
 	}
 }
+
+func TestTheSuspensionLeavesLastErrorWhereTheSyncClearsNothing(t *testing.T) {
+	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+	env := node.Env{Now: now, Self: node.Owner{Name: "c1", Incarnation: 1}, Policy: config.Defaults(node.NewPolicy())}
+	env.Policy.History = false
+	for _, added := range []string{"", "The console is down."} {
+		n := &node.Node{UUID: "n1", Driver: "ipmi", ProvisionState: node.Active, PowerState: node.PowerOn, Owner: env.Self}
+		for i := range 2 {
+			d, err := node.Step(env, n, node.LoginRefused{Refused: &node.Refusal{At: now.Add(time.Duration(i)), Times: 1 + i, Until: now.Add(time.Hour)}})
+			require.NoError(t, err)
+			if n = d.Node; i == 0 {
+				n.LastError += " " + added
+			}
+		}
+		require.Contains(t, n.LastError, "suspended")
+		d, err := node.Step(env, n, node.SyncSample{State: node.PowerOn})
+		require.NoError(t, err)
+		require.Equal(t, added, d.Node.LastError)
+	}
+}
