@@ -63,6 +63,8 @@ func (b *budget) count(err error) error {
 		}
 	}
 	switch {
+	case sent == 0 && errors.Is(b.last, bmc.ErrPermit) && b.left() == 0:
+		return errOutOfTime
 	case sent == 0 && b.last != nil && b.left() == 0:
 		return b.last
 	case sent == 0 && errors.Is(err, bmc.ErrPermit):

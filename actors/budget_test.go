@@ -212,3 +212,14 @@ func TestAReadingOfSensorsEnds(t *testing.T) {
 		}
 	})
 }
+
+func TestADeadlineThatEndsBetweenTwoPermitsReportsTimeAndCount(t *testing.T) {
+	m := &stubborn{on: true, reads: []reaction{{Does: "obey"}}, commands: []reaction{{Does: "busy past the permit"}}}
+	for _, wait := range []time.Duration{550 * time.Millisecond, 5 * time.Second} { // it ends in a pause, and in a try
+		e := node.Effect{Kind: node.DrivePower, Act: node.PowerOff, Want: node.PowerOff, Read: true, Timeout: wait}
+		done, _ := performOn(t, &bmc.Driver{Caps: bmc.Capabilities{Retry: time.Minute}, Power: m}, e, 0)
+		if !strings.Contains(done.Err, "gave up after") || strings.Contains(done.Err, "permit") {
+			t.Errorf("%s: %s", wait, done.Err)
+		}
+	}
+}

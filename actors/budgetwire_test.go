@@ -23,7 +23,7 @@ import (
 )
 
 // These tests run the real drivers against the simulator, with a second for each minute. They count commands: timers never fire
-// early, so a busy machine only lowers the count, and a limit that multiplies raises it or never ends.
+// early, so the pauses bound the count on a busy machine too, and a limit that multiplies raises it or never ends.
 const (
 	wireRetry = time.Second
 	wireBMCs  = 24
@@ -84,11 +84,11 @@ func sequences[T any](faults []T) (all [wireBMCs][]T) {
 	return all
 }
 
-func TestIPMIOperationsSendABoundedNumberOfCommands(t *testing.T) { // S9
+// runIPMI runs the operations against BMCs that follow the scripts, and returns the errors and the packets of commands.
+func runIPMI(t *testing.T, scripts [wireBMCs][]sim.Reaction, timeouts ...time.Duration) (said []string, sent []int) {
 	fleet := simtest.Fleet(t, func(c *sim.Config) { c.BMCs = wireBMCs })
 	cfg := ipmi.Defaults()
-	cfg.CommandRetryTimeout, cfg.BusyDelay, cfg.MinCommandInterval = wireRetry, wireRetry/60, wireRetry/12
-	cfg.Timeouts = []time.Duration{wireRetry / 20, wireRetry / 10, wireRetry / 5}
+	cfg.CommandRetryTimeout, cfg.BusyDelay, cfg.MinCommandInterval, cfg.Timeouts = wireRetry, wireRetry/60, wireRetry/12, timeouts
 	client, err := ipmi.New(cfg)
 	if err != nil {
 		t.Fatal(err)
@@ -97,21 +97,36 @@ func TestIPMIOperationsSendABoundedNumberOfCommands(t *testing.T) { // S9
 	w, ids := wireWorld(t, fleet, map[string]*bmc.Driver{"ipmitool": client.Driver()}, func(i int, n *node.Node) {
 		n.DriverInfo = map[string]any{"ipmi_address": fleet.Addr(i).Addr().String(), "ipmi_port": fmt.Sprint(fleet.Addr(i).Port()), "ipmi_username": "admin", "ipmi_password": "password"}
 	})
-	scripts := sequences(sim.Reactions())
 	for i, script := range scripts {
 		fleet.BMC(i).SetReactions(script...)
 	}
-	for i, said := range runAll(w, ids) {
-		most, busy := 40, len(scripts[i]) == 1 && scripts[i][0] == sim.IsBusy
-		if busy {
-			most = 16
+	said = runAll(w, ids)
+	for i := range ids {
+		sent = append(sent, fleet.BMC(i).Reacted())
+	}
+	return said, sent
+}
+
+func TestIPMIOperationsSendABoundedNumberOfCommands(t *testing.T) { // S9
+	scripts := sequences(sim.Reactions())
+	said, sent := runIPMI(t, scripts, wireRetry/20, wireRetry/10, wireRetry/5)
+	for i, script := range scripts {
+		if most := 40; sent[i] > most {
+			t.Errorf("%v: %d commands, wanted %d at most: %s", script, sent[i], most, said[i])
 		}
-		sent := fleet.BMC(i).Reacted()
-		if sent > most {
-			t.Errorf("%v: %d commands, wanted %d at most", scripts[i], sent, most)
-		}
-		if busy && (sent > 1 && !strings.Contains(said, "gave up after") || strings.Contains(said, "cannot keep boot flags")) {
-			t.Errorf("busy: %s", said)
+	}
+}
+
+// No answer times out here. A late one would cause a retransmission and start the pauses anew, which raises the count.
+func TestABusyIPMIBMCIsAskedLessAndLessOften(t *testing.T) { // S9
+	var scripts [wireBMCs][]sim.Reaction
+	for i := range scripts {
+		scripts[i] = []sim.Reaction{sim.IsBusy}
+	}
+	said, sent := runIPMI(t, scripts, 5*wireRetry, 5*wireRetry, 5*wireRetry)
+	for i := range scripts {
+		if sent[i] > 16 || sent[i] > 1 && !strings.Contains(said[i], "gave up after") || strings.Contains(said[i], "cannot keep boot flags") {
+			t.Errorf("%d commands, wanted 16 at most and an error with time and count: %s", sent[i], said[i])
 		}
 	}
 }

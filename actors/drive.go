@@ -109,7 +109,7 @@ func (f *Fleet) command(self *actor.PID, d *bmc.Driver, n *node.Node, e node.Eff
 	for try := 1; ; try++ {
 		done, finished := f.send(self, n, opOf(act), b, setPower(d, n, act))
 		unknown = unknown || done.Unknown
-		if !finished || done.Err == "" || !passes(b.last) && !unknown {
+		if !finished || done.Err == "" || !passes(b.last) && !unknown && b.left() > 0 {
 			return done, finished
 		}
 		pause := bmc.Backoff(retry/firstPart, retry/largestPart, try)
