@@ -118,6 +118,6 @@ func TestADeploymentFromURLsWithLoginsLeavesNoneInTheBackup(t *testing.T) { // L
 	_, err := r.c.store.Backup(&backup)
 	require.NoError(t, err)
 	assert.Contains(t, backup.String(), "baremetal.node.provision_set")
-	assert.False(t, strings.Contains(backup.String(), "hush-hush"), "the backup holds the secret")
+	assert.Zero(t, strings.Count(backup.String(), "hush-hush"), "the backup holds the secret")
 	assert.Positive(t, r.c.cfg.Direct.Cache.Stats().Sent, "the agent got the image from the conductor")
 }

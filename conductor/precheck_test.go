@@ -54,7 +54,7 @@ func TestValuesThatCannotWorkAreRefusedBeforeTheFirstSwitch(t *testing.T) {
 	for _, c := range []struct{ path, value, says, verbs, kinds string }{
 		{"/properties/root_device", `{"serail":"X"}`, "serail", "rebuild inspect", "deploy inspect"},
 		{"/instance_info/root_device", `{"size":"400GB"}`, "instance_info.root_device", "rebuild", "deploy"},
-		{"/properties/skip_block_devices", `[{"nmae":"/dev/sdb"}]`, "skip_block_devices", "rebuild service provide inspect clean", "deploy"},
+		{"/properties/skip_block_devices", `[{"label":"/dev/sdb"}]`, "skip_block_devices", "rebuild service provide inspect clean", "deploy"},
 		{"/properties/capabilities", `"boot_mode:efi"`, "boot_mode in properties.capabilities", all, "boot deploy inspect rescue"},
 		{"/instance_info/capabilities", `{"boot_mode":"legacy"}`, "legacy", instance, "boot deploy"},
 		{"/instance_info/capabilities", `{"secure_boot":"yes"}`, "secure_boot", instance, "boot deploy"},
@@ -91,7 +91,7 @@ func TestNoStoredValueKeepsAnInstanceFromBeingRemoved(t *testing.T) {
 	t.Parallel()
 	values := map[string][2]string{
 		"boot_mode":          {"/properties/capabilities", `"boot_mode:efi"`},
-		"skip_block_devices": {"/properties/skip_block_devices", `[{"nmae":"/dev/sdb"}]`},
+		"skip_block_devices": {"/properties/skip_block_devices", `[{"label":"/dev/sdb"}]`},
 		"deploy_kernel":      {"/driver_info/deploy_kernel", `"8a81759a-f29b-454b-8ab3-161c6ca1882c"`},
 	}
 	rig := newFlowRig(t, len(values), func(c *Config) { c.Policy.AutomatedClean = true })

@@ -113,7 +113,7 @@ func (s *sources) readStart(ctx context.Context, source string, most int64) ([]b
 		return nil, errors.Unwrap(err) // the outer error repeats the query
 	}
 	if err != nil {
-		return nil, nil //nolint:nilerr // see above
+		return nil, nil
 	}
 	defer a.Body.Close()
 	if isMissing(a.StatusCode) {

@@ -58,7 +58,7 @@ func TestSecretsInURLsAreMaskedForEachAudience(t *testing.T) {
 func TestMaskingJSONKeepsEverythingElse(t *testing.T) {
 	const plain = `{"b":"http://h","a":"ann@example.org \\","n":1.50,"u":["http://u:hu\"sh@h/a?v=2&sig=hush"]}`
 	const masked = `{"b":"http://h","a":"ann@example.org \\","n":1.50,"u":["http://******@h/a?v=2&sig=******"]}`
-	assert.Equal(t, []byte(masked), URLSecretsInJSON([]byte(plain)))
+	assert.Equal(t, []byte(masked), URLSecretsInJSON([]byte(plain))) //nolint:testifylint // order and spelling must stay, too
 	wrapped, err := json.Marshal([]string{plain})
 	require.NoError(t, err)
 	var inner []string

@@ -23,7 +23,7 @@ func TestOnlyListedHostsPass(t *testing.T) {
 		"http://198.51.100.7/": false, "http://[2001:db8::1]/": false, "http://images.example\\@other.example/": false, "http:///a": false,
 	} {
 		assert.Equal(t, allowed, hosts.Check(text) == nil, text)
-		assert.NoError(t, List{}.Check(text))
+		require.NoError(t, List{}.Check(text))
 	}
 	for _, entry := range []string{"", "*", "http://images.example", "images.example/a", "images.example:web", "a.*.example", "192.0.2.0/33"} {
 		assert.Error(t, List{entry}.Validate(), entry)
