@@ -15,6 +15,8 @@ import (
 
 	sdk "ferrite/client"
 	"ferrite/httpapi"
+	"ferrite/inventory"
+	"ferrite/node"
 	"ferrite/persistence"
 )
 
@@ -150,4 +152,19 @@ func TestAProjectNamesOnlyListedHosts(t *testing.T) {
 		{"member@blue", provision, `{"target":"active"}`, 403, "instance_info.image_source"},
 		{"manager@blue", provision, `{"target":"clean","runbook":"shared"}`, 403, setting},
 	}...)
+}
+
+func TestAProjectsJobNamesOnlyListedHosts(t *testing.T) { // J4
+	t.Parallel()
+	c := newCloud(t, withJobs, guarded(func(g *httpapi.Guards) { g.URLHosts = []string{"files.example"} }))
+	for _, row := range []struct{ action, body string }{
+		{`"verb":"patch","patch":` + setField("extra/a", "1"), setField("driver_info/deploy_kernel", `"http://other.example/k"`)},
+		{`"verb":"provision","target":"active"`, `{"target":"active","configdrive":"http://other.example/d"}`},
+	} {
+		id := c.want(202, "POST", "/v1/x/bulk", `{"selector":"shared",`+row.action+`}`, c.as("member@blue")).get("uuid")
+		job, _ := c.store.Get(persistence.Key{Kind: persistence.KindJob, ID: fmt.Sprint(id)})
+		status, text := c.api.SendJobRequest(t.Context(), job.Value.(*inventory.Job), row.body, sharedID, node.Ticket{})
+		assert.Equal(t, 403, status)
+		assert.Contains(t, text, "project_url_hosts")
+	}
 }
