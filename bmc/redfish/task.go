@@ -19,9 +19,9 @@ import (
 // How long a BMC must show the same thing before it is believed.
 const (
 	stagingTime   = 30 * time.Second // a task that is about to start waits for a reboot
-	vanishingTime = 30 * time.Second // a firmware task is gone, or its monitor's error is its result
+	vanishingTime = 30 * time.Second // a firmware task that has failed is gone, or its monitor's error is its result
 	lateTime      = 2 * time.Minute  // a task that writes no firmware will not appear any more
-	bootWriteTime = 15 * time.Minute // a boot, or the work of an abandoned task, writes no firmware
+	bootWriteTime = 15 * time.Minute // a boot, or the work of an abandoned or vanished task, writes no firmware
 )
 
 // scaled returns one of those times. Tests shorten all of them through Config.Pause.
@@ -125,8 +125,11 @@ func (m *machine) judgeMissing(t *node.BMCTask, steady func(time.Duration) bool)
 		return err
 	case installed:
 		t.Ended, t.Failure = true, ""
-	case !t.Ended && t.Seen && steady(vanishingTime):
-		t.Ended, t.InBoot = true, t.Failure == ""
+	case t.Ended || !t.Seen:
+	case t.Failure != "" && steady(vanishingTime):
+		t.Ended, t.InBoot = true, false
+	case steady(bootWriteTime): // a web service that restarts forgets its tasks, and the write goes on
+		t.Ended, t.InBoot = true, true
 	}
 	return nil
 }

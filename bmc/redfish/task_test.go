@@ -139,6 +139,29 @@ func TestATaskThatWasNeverSeenHasNotVanished(t *testing.T) {
 	equal(t, "over with a new version", r.watch(&task), true)
 }
 
+func TestATaskThatHasVanishedMayStillWrite(t *testing.T) {
+	t.Parallel()
+	r := flashRig(t, "hpe", "", func(c *Config) { c.Pause = defaultPause })
+	task := node.BMCTask{Step: "firmware.update", Path: "/redfish/v1/TaskService/Tasks/9", Seen: true, State: "not found", Component: "bios", Before: "1.0.0"}
+	for gone, ended := range map[time.Duration]bool{2 * time.Minute: false, time.Hour: true} {
+		task := task
+		task.Since = time.Now().Add(-gone)
+		r.watch(&task)
+		equal(t, "ended, staged after "+gone.String(), []bool{task.Ended, task.Staged}, []bool{ended, ended})
+	}
+}
+
+func TestSettingsThatStayPendingAfterABootDoNotGuardForEver(t *testing.T) {
+	t.Parallel()
+	r := flashRig(t, "lenovo", "", func(c *Config) { c.Pause = defaultPause })
+	apply := spec("bios.apply_configuration", parse(`{"settings":[{"name":"AssetTag","value":"t7"}]}`))
+	must(r.RunStep(t.Context(), bmc.StepCall{Node: r.n, Step: apply, Permit: permit}))
+	task := node.BMCTask{Step: "bios.apply_configuration", Booted: time.Now()}
+	equal(t, "over during the boot", r.watch(&task), false)
+	task.Booted = task.Booted.Add(-time.Hour)
+	equal(t, "over an hour later", r.watch(&task), true)
+}
+
 func TestAStagedImageKeepsTheGuardUntilItIsWritten(t *testing.T) {
 	t.Parallel()
 	for vendor, fault := range map[string]simredfish.Fault{"dell": "", "hpe": simredfish.WritesInBoot} {

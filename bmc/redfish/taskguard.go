@@ -33,7 +33,7 @@ var (
 
 // amongOthers corrects a look at a task by what else the BMC shows: the work may go on under another address, or somebody else's may run.
 func (m *machine) amongOthers(t *node.BMCTask, s sight) (sight, error) {
-	if t.Interface() == "bios" && t.Path == "" {
+	if t.Interface() == "bios" && t.Path == "" && !m.hadItsBoot(t) {
 		if pending, err := m.pendingSettings(); pending || err != nil {
 			return sight{progress: waiting, state: "settings are pending"}, err
 		}
@@ -54,6 +54,11 @@ func (m *machine) amongOthers(t *node.BMCTask, s sight) (sight, error) {
 		t.InBoot = t.InBoot || s.progress == finished
 		return s, nil
 	}
+}
+
+// hadItsBoot reports whether the machine has run long enough to apply what was staged. Settings that a BIOS rejects can stay pending for ever.
+func (m *machine) hadItsBoot(t *node.BMCTask) bool {
+	return !t.Booted.IsZero() && m.lasted(t.Booted, bootWriteTime) && m.system.Text("PowerState") == "On"
 }
 
 // openWork returns the most active of the BMC's open tasks and jobs that are about a subject.
