@@ -55,7 +55,7 @@ func (f *Fleet) send(self *actor.PID, n *node.Node, op int, b *budget, command m
 			b.refund(stalled)
 		}
 		reported := b.count(err)
-		if !errors.Is(err, bmc.ErrPermit) || unknown && n.Intent.Class == node.Once {
+		if !errors.Is(err, bmc.ErrPermit) || unknown && n.Intent.AtMostOnce() {
 			done := node.Done{Err: reported.Error(), Unknown: unknown || lost > 0 && passes(err)}
 			if r, ok := errors.AsType[*node.Error](err); ok && cause == nil {
 				done.Cause = r.Kind

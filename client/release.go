@@ -33,9 +33,18 @@ type Released struct {
 // Release ends a node's open operation (POST /v1/x/nodes/IDENT/release, Ferrite only). Without force the service refuses
 // and the error says what would be ended. It takes about as long as a permit lasts, 11 s.
 func (c *Client) Release(ctx context.Context, ident string, force bool) (*Released, error) {
+	return c.release(ctx, ident, map[string]any{"force": force})
+}
+
+// ReleaseGuard lifts the guard that keeps an idle node's power on while its BMC may write firmware. Without force the service refuses.
+func (c *Client) ReleaseGuard(ctx context.Context, ident string, force bool) (*Released, error) {
+	return c.release(ctx, ident, map[string]any{"force": force, "guard": true})
+}
+
+func (c *Client) release(ctx context.Context, ident string, body map[string]any) (*Released, error) {
 	out := new(Released)
 	path := "/v1/x/nodes/" + url.PathEscape(ident) + "/release"
-	if err := c.call(ctx, http.MethodPost, path, map[string]any{"force": force}, out); err != nil {
+	if err := c.call(ctx, http.MethodPost, path, body, out); err != nil {
 		return nil, err
 	}
 	return out, nil

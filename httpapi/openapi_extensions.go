@@ -23,7 +23,7 @@ func (c catalog) extensions() {
 	c.get("/x/nodes/{node}/events", "Read a machine's event log", objectOf("events!", arrayOf(logEventSchema()), "missing!", "array of string"), "limit")
 	c.sync("DELETE /x/nodes/{node}/events", "Clear a machine's event log", nil)
 	c.sync("PUT /x/nodes/{node}/identify", "Switch a machine's identify light", objectOf("seconds", "int", "state", enumOf("on", "off")))
-	call("POST /x/nodes/{node}/release", "End the operation that holds a node by force", http.StatusOK, objectOf("force!", "bool"), schemaFor[held]("Operation"))
+	call("POST /x/nodes/{node}/release", "End the operation that holds a node by force", http.StatusOK, objectOf("force!", "bool", "guard", "bool"), schemaFor[held]("Operation"))
 	timeline := objectOf("node_uuid!", "string", "events!", arrayOf(schemaFor[timelineEvent]("TimelineEvent")))
 	c.get("/x/nodes/{node}/timeline", "List what happened to a node", timeline, "since", "request_id", "kind", "limit")
 

@@ -41,10 +41,29 @@ func heldBy(n *node.Node) held {
 		if was := i.Released; was != nil { // a release is in progress: show the operation that it ends
 			h.Operation, h.Verb, h.Phase, h.Owner, h.Since, h.By, h.Request = was.ID, was.Verb, was.Phase, was.Owner.Name, &was.Since, was.By, was.Request
 		}
-	} else if n.Quarantined == "" {
-		h.Guard = n.Guarded()
 	}
 	return h
+}
+
+// toRelease returns what a release would end. The guard is lifted only by a request that names it, never by one that was meant for an
+// operation and comes late or twice (S17).
+func toRelease(n *node.Node, guard bool) (held, error) {
+	h := heldBy(n)
+	switch busy, work := h.String() != "", n.Guarded(); {
+	case busy && guard:
+		return h, refuse(node.Conflict, "Node %s is held by %s. Wait for its end, or release that first.", n.UUID, h)
+	case busy:
+		return h, nil
+	case guard && work != "":
+		h.Guard = work
+		return h, nil
+	case guard:
+		return h, refuse(node.Conflict, "Node %s has no guard that has outlived its flow: there is nothing to release.", n.UUID)
+	case work != "":
+		return h, refuse(node.Conflict, "Node %s has no operation under way and is not quarantined, so nothing was released. %s", n.UUID, n.BMCBusy())
+	default:
+		return h, refuse(node.Conflict, "Node %s has no operation under way and is not quarantined: there is nothing to release.", n.UUID)
+	}
 }
 
 // String describes it in a sentence.
@@ -78,7 +97,7 @@ func target(t string) string {
 // the response then lists what was released. A request that gets no response needs no retry: the node's owner completes a release that has
 // started.
 func releaseNode(r *request) error {
-	args, err := r.arguments("force")
+	args, err := r.arguments("force", "guard")
 	if err != nil {
 		return err
 	}
@@ -86,21 +105,23 @@ func releaseNode(r *request) error {
 	if err != nil {
 		return err
 	}
-	h := heldBy(n)
-	if h.String() == "" {
-		return refuse(node.Conflict, "Node %s has no operation under way and is not quarantined: there is nothing to release.", n.UUID)
-	}
-	force := false
-	if v, ok := args["force"]; ok {
-		if force, err = wire.ParseBool("force", v); err != nil {
-			return err
+	said := map[string]bool{}
+	for _, name := range []string{"force", "guard"} {
+		if v, ok := args[name]; ok {
+			if said[name], err = wire.ParseBool(name, v); err != nil {
+				return err
+			}
 		}
 	}
-	if !force {
+	h, err := toRelease(n, said["guard"])
+	if err != nil {
+		return err
+	}
+	if !said["force"] {
 		return invalid("Releasing node %s by force would end %s. Nothing says what the machine does then. It was not released: say force (--force) to do so.", n.UUID, h)
 	}
 	r.tell("action", "release", "op", h.Operation, "verb", h.Verb, "phase", h.Phase, "target", h.Target, "owner", h.Owner, "quarantined", h.Quarantined, "guard", h.Guard)
-	if _, err := r.do(n.UUID, node.Release{Op: h.Operation}); err != nil {
+	if _, err := r.do(n.UUID, node.Release{Op: h.Operation, Guard: said["guard"]}); err != nil {
 		r.tell("result", err.Error())
 		return err
 	}

@@ -234,6 +234,9 @@ func (s *step) trackFlow(i *Intent) {
 
 // noteEffect records what an effect is about to do to the BMC's work. It is committed before the effect runs.
 func (s *step) noteEffect(i *Intent, e Effect) {
+	if s.rebootsForFirmware(i) && (e.Kind == DrivePower || Commands(e) && !i.StaysOn) {
+		i.Class = Once
+	}
 	switch {
 	case e.Kind == RunStep && !e.Again && s.n.runningFlow() == i && s.beginsBMCTask(i):
 		s.setBMCTask(BMCTask{Step: i.Steps[0].name()})
@@ -244,11 +247,24 @@ func (s *step) noteEffect(i *Intent, e Effect) {
 	}
 }
 
-// noteLateBoot records a power on that has found the machine off, against the record.
+// rebootsForFirmware reports whether a flow switches its machine off and on for a firmware task. Those phases can be repeated, but are
+// stored as Once: version da067ff then holds the flow and guards the node if it takes them over (ADR 44).
+func (s *step) rebootsForFirmware(i *Intent) bool {
+	return i.rebootsForBMC() && s.watchesFirmware(i.Steps[1])
+}
+
+// AtMostOnce reports whether the command of the current phase must not be sent again (S12).
+func (i *Intent) AtMostOnce() bool { return i.Class == Once && (i.StaysOn || !i.rebootsForBMC()) }
+
+// noteLateBoot records the end of a power on, which may come long after its commit, or find the machine off against the record.
 func (s *step) noteLateBoot() {
 	done, ok := s.msg.(Done)
-	if i := s.old.Intent; ok && i != nil && s.old.PowerState == PowerOn && !done.Already && done.ReadErr == "" &&
-		(i.IsPowerAction() && i.Target == PowerOn || i.switches() == PowerOn) {
+	i := s.old.Intent
+	if !ok || i == nil || done.Already || done.ReadErr != "" {
+		return
+	}
+	rebooted := i.IsPowerAction() && i.Target.Final() == PowerOn && done.Err == "" && done.State == PowerOn
+	if rebooted || i.IsPowerAction() && i.Target == PowerOn || i.switches() == PowerOn {
 		s.noteBoot()
 	}
 }
@@ -263,10 +279,11 @@ func (s *step) noteBoot() {
 // awaitsFirmware reports whether the current step waits for a firmware task. Such a step has no phase before its wait, so that no
 // conductor finds it unguarded.
 func (s *step) awaitsFirmware(i *Intent) bool {
-	if !i.onBMC() {
-		return false
-	}
-	row := s.env.Facts.Drivers.step(s.n, i.Steps[0])
+	return i.onBMC() && s.watchesFirmware(i.Steps[0])
+}
+
+func (s *step) watchesFirmware(st StepSpec) bool {
+	row := s.env.Facts.Drivers.step(s.n, st)
 	return row != nil && row.Awaits && slices.Contains(strings.Fields(row.Arguments), NeedsGuard)
 }
 

@@ -18,7 +18,7 @@ type flashWalk struct {
 	staged  bool // the next boot writes firmware
 	writing bool
 	flashes int
-	kept int // moments in which a task had outlived its flow
+	kept    int // moments in which a task had outlived its flow
 }
 
 var flashSkills = Skills{Kinds: []string{"firmware"}, OutOfBand: true, Steps: []StepRow{
@@ -49,6 +49,9 @@ func (w *flashWalk) tell(m Msg) {
 	w.must(!kept || w.n.Maintenance && w.n.DriverInternalInfo[unfinishedTask] != nil, "an older conductor would not guard the node")
 	if p := w.n.Paused; p != nil && p.Waits == WaitTask && p.Steps[0].Step == "await_task" {
 		w.must(p.Steps[0].Args[NeedsGuard] == true && p.Task != "", "an older conductor would follow the task")
+	}
+	if i := w.n.Intent; i.rebootsForBMC() && i.Released == nil && i.switches() != "" {
+		w.must(i.Class == Once, "an older conductor would continue the reboot")
 	}
 	if kept {
 		w.kept++

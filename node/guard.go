@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 )
 
 // This file has all rules for "may this machine be switched now?" (S17). A power cut while flash is written can destroy a board.
@@ -60,12 +61,13 @@ func (n *Node) BMCBusy() string {
 
 // warning says why a node is guarded after its flow, and how that ends.
 func (t BMCTask) warning(n *Node) string {
-	release := fmt.Sprintf(`If you have checked on the BMC that nothing is written, run "ferrite node release %s --force"`, n.UUID)
+	release := fmt.Sprintf(`If you have checked on the BMC that nothing is written, run "ferrite node release %s --guard --force"`, n.UUID)
 	switch {
 	case t.Staged:
 		return fmt.Sprintf("The BMC of node %s keeps %s for the next boot. Reboot the machine to have it done, or cancel it on the BMC: the guard ends with it. %s.", n.UUID, t, release)
 	case t.untraced():
-		return fmt.Sprintf("The BMC of node %s may still do %s, which must not be interrupted, and has named no task for it. %s, or unset maintenance.", n.UUID, t, release)
+		return fmt.Sprintf("The BMC of node %s may still do %s, which must not be interrupted, and has named no task for it. %s. Unsetting maintenance does the same on hold, or %.0f minutes after the flow has ended.",
+			n.UUID, t, release, untracedTime.Minutes())
 	default:
 		return fmt.Sprintf("The BMC of node %s may still do %s, which must not be interrupted. The guard ends when the BMC shows the end of that work. %s.", n.UUID, t, release)
 	}
@@ -73,6 +75,15 @@ func (t BMCTask) warning(n *Node) string {
 
 // untraced reports whether the BMC has neither named nor shown the task. The request may never have arrived, so no proof may ever come.
 func (t BMCTask) untraced() bool { return t.Path == "" && !t.Seen }
+
+// untracedTime is how long after its flow an untraced task outlasts a request to unset maintenance. Metal3 sends one after every failure,
+// and nobody has looked at the BMC then.
+const untracedTime = 15 * time.Minute
+
+// endsWithMaintenance reports whether unsetting maintenance releases the guard of a task that no flow follows. A hold has asked a person to look.
+func (s *step) endsWithMaintenance(t BMCTask) bool {
+	return t.untraced() && (fsm[s.old.ProvisionState].Hold || s.env.Now.Sub(s.old.ProvisionUpdatedAt) >= untracedTime)
+}
 
 // guardBMCTask refuses a request that could cut the power of a guarded machine, reset its BMC, or make the conductors forget the guard.
 func (s *step) guardBMCTask(m Msg) error {
@@ -124,7 +135,7 @@ func (s *step) losesGuard(m Msg) bool {
 		return false
 	}
 	t, known := s.n.BMCTask()
-	needsMaintenance := known && s.n.runningFlow() == nil && !t.untraced() // an older conductor guards the node only in maintenance
+	needsMaintenance := known && s.n.runningFlow() == nil && !s.endsWithMaintenance(t) // an older conductor guards the node only in maintenance
 	switch m := m.(type) {
 	case DeleteNode:
 		return true
@@ -153,7 +164,8 @@ func (s *step) sameMachine(b *Node, kind string) bool {
 // feeds, or another node with the same machine, has a busy BMC.
 func (e Effect) CutsPower() bool {
 	byAgent := e.Kind == RunStep && e.Step.is("deploy", "tear_down_agent") // the agent powers the machine off
-	return e.Kind == DrivePower && e.Act != "" && e.Act != PowerOn || e.Kind == SendRaw || e.Kind == ResetBMC || byAgent
+	byStep := e.Kind == RunStep && (e.Step.is("management", "reset_idrac") || e.Step.is("management", "clear_job_queue"))
+	return e.Kind == DrivePower && e.Act != "" && e.Act != PowerOn || e.Kind == SendRaw || e.Kind == ResetBMC || byAgent || byStep
 }
 
 // guardsSync reports whether the power sync must leave the machine alone.

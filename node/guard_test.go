@@ -6,6 +6,7 @@ package node
 import (
 	"maps"
 	"testing"
+	"time"
 )
 
 // An older version keeps the task only in the steps of its flow.
@@ -61,6 +62,60 @@ func TestBIOSSettingsThatMayBeStagedOutliveTheirFlow(t *testing.T) { // S17
 		}
 		if _, kept := n.KeptBMCTask(); kept != c.kept || n.runningFlow() != nil {
 			t.Errorf("%s: the node is %s with %v", name, n.ProvisionState, n.DriverInternalInfo)
+		}
+	}
+}
+
+// rebootingForFirmware returns a story whose flow is about to power its machine off for a staged image.
+func rebootingForFirmware(t *testing.T) (*story, *Node) {
+	w := newStory()
+	w.env.Facts.Drivers = maps.Clone(RealDrivers)
+	w.env.Facts.Drivers["redfish"] = &flashSkills
+	n := w.n
+	n.ProvisionState, n.PowerState, n.Interfaces["firmware"] = Manageable, PowerOn, "redfish"
+	d, err := Step(w.env, n, SetProvision{Verb: "clean", CleanSteps: []StepSpec{{Interface: "firmware", Step: "update"}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	done := d.Effects[0].Done()
+	done.Learned = &Learned{Then: []StepSpec{RebootStep, awaitTask(false)}}
+	if d, err = Step(w.env, d.Node, done); err != nil {
+		t.Fatal(err)
+	}
+	return w, d.Node
+}
+
+func TestOnlyACurrentConductorResumesARebootForFirmware(t *testing.T) { // S17
+	w, n := rebootingForFirmware(t)
+	if n.Intent.Class != Once {
+		t.Errorf("phase %q has class %q, which an older conductor repeats", n.Intent.Phase, n.Intent.Class)
+	}
+	w.env.Self.Incarnation++
+	d, err := Step(w.env, n, Activated{})
+	if err != nil || len(d.Effects) != 1 || d.Effects[0].Act != PowerOff || d.Effects[0].Class != Repeat {
+		t.Errorf("after a takeover: %+v, %v", d.Effects, err)
+	}
+}
+
+func TestTheBootThatWritesFirmwareCountsFromTheEndOfItsPowerOn(t *testing.T) { // S17
+	w, n := rebootingForFirmware(t)
+	for _, state := range []PowerState{PowerOff, PowerOn} {
+		w.env.Now = w.env.Now.Add(time.Hour)
+		d, err := Step(w.env, n, Done{Op: n.Intent.ID, Count: n.Intent.Count, State: state})
+		if err != nil {
+			t.Fatal(err)
+		}
+		n = d.Node
+	}
+	if task, _ := n.BMCTask(); !task.Booted.Equal(w.env.Now) {
+		t.Errorf("booted at %s, wanted %s", task.Booted, w.env.Now)
+	}
+}
+
+func TestStepsThatResetABMCHeedItsOtherNodes(t *testing.T) { // S17
+	for step, want := range map[string]bool{"reset_idrac": true, "clear_job_queue": true, "set_bmc_clock": false} {
+		if got := (Effect{Kind: RunStep, Step: StepSpec{Interface: "management", Step: step}}).CutsPower(); got != want {
+			t.Errorf("%s: %v, wanted %v", step, got, want)
 		}
 	}
 }

@@ -55,7 +55,7 @@ func (s *step) keepGuard() {
 		s.noteLateBoot()
 	}
 	t, kept := n.KeptBMCTask()
-	if kept && t.untraced() && s.old.Maintenance && !n.Maintenance && s.endsMaintenance() {
+	if kept && s.old.Maintenance && !n.Maintenance && s.endsMaintenance() && s.endsWithMaintenance(t) {
 		s.releaseGuard()
 	} else if kept {
 		s.raiseGuard(t)

@@ -125,7 +125,10 @@ type (
 	// Release is "ferrite node release --force" (S13): it takes the open operation from the conductor that holds it and ends it with an
 	// error when no command of it can be in flight any more. The receiving conductor handles it, owner or not: it is never forwarded. The
 	// reply (nil) comes when the operation has ended.
-	Release struct{ Op string } // only this operation; "" = any
+	Release struct {
+		Op    string // only this operation; "" = any
+		Guard bool   // it lifts the guard of an idle node instead, and ends nothing (S17)
+	}
 )
 
 // BootDevice is the reply to GetBootDevice. Known false: both are null on the wire.

@@ -31,7 +31,11 @@ type Released struct {
 func (m Release) apply(s *step) (Decision, error) {
 	n, i := s.n, s.n.Intent
 	switch {
-	case i == nil && n.Quarantined == "" && m.Op == "" && n.Guarded() != "":
+	case m.Guard && (i != nil || n.Quarantined != ""):
+		return Decision{}, refuse("Release", n, Conflict, "node %s has an operation under way or is quarantined: wait, or release that first", n.UUID)
+	case m.Guard && n.Guarded() == "":
+		return Decision{}, refuse("Release", n, Conflict, "node %s has no guard that has outlived its flow: nothing to release", n.UUID)
+	case m.Guard:
 		s.releaseGuard()
 		return s.commit()
 	case i == nil && n.Quarantined == "":

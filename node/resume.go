@@ -48,7 +48,7 @@ func (n *Node) Forgotten() bool {
 func (s *step) resume() (Decision, error) {
 	n, i := s.n, s.n.Intent
 	from := i.Owner
-	if i.Class == Once {
+	if i.AtMostOnce() {
 		return s.unknownOutcome(from)
 	}
 	if i.IsPowerAction() && i.Sync && s.env.Facts.Shared != "" { // S15

@@ -199,7 +199,7 @@ func verbOf(args, allowed []string) (string, error) {
 }
 
 func newNodeRelease(a *apiFlags) *cobra.Command {
-	var force bool
+	var force, guard bool
 	var output string
 	c := &cobra.Command{
 		Use: "release NODE --force", Short: "End the operation that holds a node, by force", Args: oneNode,
@@ -208,7 +208,7 @@ func newNodeRelease(a *apiFlags) *cobra.Command {
 The operation ends with an error, and the state of the machine is unknown: check it before the next change. The release takes
 about 11 seconds, until no earlier command can reach the BMC any more. It is recorded in the audit log.
 
-On a node without an operation, it lifts the guard that keeps the power on while the BMC may write firmware. Check on the BMC
+With --guard it lifts the guard that keeps the power on while the BMC may write firmware, and nothing else. Check on the BMC
 first that nothing is written: a power cut can destroy the board.
 
 Without --force the command only shows what it would end.`,
@@ -222,10 +222,13 @@ Without --force the command only shows what it would end.`,
 			if err != nil {
 				return err
 			}
-			if force {
+			release := api.Release
+			if guard {
+				release = api.ReleaseGuard
+			} else if force {
 				fmt.Fprintf(c.ErrOrStderr(), "releasing %s: waiting until commands on their way can no longer be sent\n", plain(args[0]))
 			}
-			r, err := api.Release(c.Context(), args[0], force)
+			r, err := release(c.Context(), args[0], force)
 			if err != nil {
 				var e *client.Error
 				if errors.As(err, &e) && (e.Status == 400 || e.Status == 409) {
@@ -257,6 +260,7 @@ Without --force the command only shows what it would end.`,
 		},
 	}
 	c.Flags().BoolVar(&force, "force", false, "end the operation")
+	c.Flags().BoolVar(&guard, "guard", false, "lift the firmware guard instead")
 	c.Flags().StringVarP(&output, "output", "o", "table", "table, json or yaml")
 	return c
 }
