@@ -7,15 +7,34 @@ import (
 	"bytes"
 	"log/slog"
 	"strings"
+	"sync"
 	"testing"
 
 	"ferrite/persistence"
 	"ferrite/persistence/seal"
 )
 
+// lockedBuffer is a log that a test may read while the store's goroutines write it.
+type lockedBuffer struct {
+	mu sync.Mutex
+	b  bytes.Buffer
+}
+
+func (l *lockedBuffer) Write(p []byte) (int, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.b.Write(p)
+}
+
+func (l *lockedBuffer) String() string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.b.String()
+}
+
 // The process exits before a leader with conflicting entries can truncate applied ones.
 func TestWhatIsAppliedIsNeverCutOff(t *testing.T) {
-	var said bytes.Buffer
+	var said lockedBuffer
 	ended := 0
 	dir := t.TempDir()
 	s, err := Open(Config{Dir: dir, Name: "c1", Key: make([]byte, seal.KeySize), Logger: slog.New(slog.NewTextHandler(&said, nil)), Exit: func(int) { ended++ }})

@@ -28,7 +28,7 @@ func (kr *Keyring) sealExposed(ctx context.Context) {
 			next = time.Time{}
 		} else if !s.low.Load() && time.Now().After(next) {
 			next = time.Now().Add(exposedEvery * s.cfg.second)
-			if err := kr.sealExposedOnce(ctx); err != nil && ctx.Err() == nil {
+			if err := kr.sealExposedOnce(ctx); err != nil && ctx.Err() == nil && s.Stopped() == nil {
 				s.log.Warn("secrets that an older version stored in clear are sealed later", "error", err)
 				next = time.Now().Add(exposedRetry * s.cfg.second)
 			}
