@@ -11,7 +11,6 @@ import (
 	"log/slog"
 	"net"
 	"os"
-	"os/signal"
 	"sync"
 	"syscall"
 	"time"
@@ -83,12 +82,12 @@ the machine back, as Ironic and "ferrite serve" do by default.`, demoSpare),
 			if o.killAfter != 0 && (o.conductors < 2 || o.killAfter < 0) {
 				return usageError{fmt.Errorf("--kill-after is %s with %d conductors: wanted more than 0, and at least 2", o.killAfter, o.conductors)}
 			}
-			d := demo{o: o, screen: newScreen(c.OutOrStdout()), colour: paletteFor(c.OutOrStdout())}
 			if o.ends < 0 {
 				return usageError{fmt.Errorf("--for is %s: wanted 0 (until Ctrl-C) or more", o.ends)}
 			}
-			ctx, stop := signal.NotifyContext(c.Context(), syscall.SIGPIPE) // "ferrite demo | head" leaves nothing behind either
+			ctx, stop := untilOutputCloses(c.Context(), os.Stdout) // "ferrite demo | head" leaves nothing behind either
 			defer stop()
+			d := demo{o: o, screen: newScreen(c.OutOrStdout()), colour: paletteFor(c.OutOrStdout())}
 			return d.run(ctx)
 		},
 	}
