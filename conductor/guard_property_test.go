@@ -53,7 +53,7 @@ func (w *guardWalk) startFlow(n *node.Node) {
 	steps := fmt.Sprintf(`[%s,{"interface":"power","step":%q}],"disable_ramdisk":%s`, update, w.pick("reboot", "power_off"), w.pick("true", "false"))
 	deploySteps := `[` + strings.TrimSuffix(updateStep("bios", strconv.Itoa(w.updates)), "}") + `,"priority":` + w.pick("70", "110") + `}]`
 	target := `"manage"`
-	switch n.ProvisionState { //nolint:exhaustive // the others go back to manageable, or are left by an abort
+	switch n.ProvisionState { // the others go back to manageable, or are left by an abort
 	case node.Manageable:
 		if target = `"provide"`; w.i%3 == 0 {
 			target = `"clean","clean_steps":` + steps
