@@ -34,8 +34,14 @@ func untilOutputCloses(ctx context.Context, out *os.File) (context.Context, cont
 }
 
 // readerGone reports whether the other end of a pipe or socket is closed.
-func readerGone(f *os.File) bool {
-	state := []unix.PollFd{{Fd: int32(f.Fd()), Events: unix.POLLOUT}} //nolint:gosec // descriptors are small
-	_, err := unix.Poll(state, 0)
-	return err == nil && state[0].Revents&(unix.POLLERR|unix.POLLHUP) != 0
+func readerGone(f *os.File) (gone bool) {
+	raw, err := f.SyscallConn()
+	if err == nil {
+		err = raw.Control(func(fd uintptr) {
+			state := []unix.PollFd{{Fd: int32(fd), Events: unix.POLLOUT}} //nolint:gosec // descriptors are small
+			_, pollErr := unix.Poll(state, 0)
+			gone = pollErr == nil && state[0].Revents&(unix.POLLERR|unix.POLLHUP) != 0
+		})
+	}
+	return gone || err != nil
 }
