@@ -56,7 +56,7 @@ func (m *machine) firmware() (all []node.FirmwareComponent, _ error) {
 	return all, nil
 }
 
-// versionOf returns a component's version. An update that names no component is told by those of BIOS and BMC.
+// versionOf returns a component's version. For an update that names no component, it returns those of BIOS and BMC.
 func versionOf(all []node.FirmwareComponent, component string) string {
 	if component == "" {
 		if bios, manager := versionOf(all, "bios"), versionOf(all, "bmc"); bios != "" && manager != "" {

@@ -88,7 +88,7 @@ func (s *sources) checkPrivate(key, source string) error {
 	return nil
 }
 
-// instanceInfo is what an agent is told of the instance. Only a site's own installer reads these URLs there: write_image gets its own.
+// instanceInfo is the instance_info that an agent gets. Only a site's own installer reads these URLs there: write_image gets its own.
 func (c Config) instanceInfo(n *node.Node) map[string]any {
 	info := maps.Clone(object(node.Mask(n.InstanceInfo)))
 	if c.Drivers.Of(n, "deploy").Install != nil {

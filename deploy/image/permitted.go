@@ -31,7 +31,7 @@ func (f Formats) OrDefault() Formats {
 	return f
 }
 
-// Check refuses a format that is not permitted. Whoever permits raw permits it with a partition table, too.
+// Check refuses a format that is not permitted. Permitting raw also permits a raw image with a partition table.
 func (f Formats) Check(format string) error {
 	if f = f.OrDefault(); slices.Contains(f, format) || format == gpt && slices.Contains(f, Raw) {
 		return nil
