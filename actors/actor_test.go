@@ -21,6 +21,7 @@ import (
 	"ferrite/bmc/fake"
 	"ferrite/bmc/ipmi"
 	"ferrite/internal/config"
+	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/notify"
 	"ferrite/persistence"
@@ -236,16 +237,12 @@ const within = reconcileEvery * 5 / 6
 
 func (w *world) wait(id, what string, ok func(*node.Node) bool) *node.Node {
 	w.t.Helper()
-	for end := time.Now().Add(within); ; time.Sleep(time.Millisecond) {
-		n, found := w.store.Node(id)
-		if found && ok(n) {
-			w.applied(n)
-			return n
-		}
-		if time.Now().After(end) {
-			w.t.Fatalf("node never came to %s: %+v", what, n)
-		}
+	var n *node.Node
+	if !testwait.Poll(within, func() (found bool) { n, found = w.store.Node(id); return found && ok(n) }) {
+		w.t.Fatalf("node never came to %s: %+v", what, n)
 	}
+	w.applied(n)
+	return n
 }
 
 // applied waits for what the disk holds of a node's last commit. Memory shows the record a moment before its history and events.
@@ -335,9 +332,7 @@ func TestLockedRequestWaitsThenSays409(t *testing.T) { // S8
 	longer.LockRetry = 20 * time.Second
 	w.f.Update(longer)
 	go func() { _, err := w.do(id, node.SetMaintenance{On: true}); waiting <- err }()
-	for w.f.Stats().Parked < 2 {
-		time.Sleep(time.Millisecond)
-	}
+	testwait.Until(t, "two parked commands", func() bool { return w.f.Stats().Parked >= 2 })
 	close(w.m.gate)
 	if err := <-waiting; err != nil {
 		t.Fatalf("a request that waited for the lock was refused: %v", err)
@@ -387,9 +382,7 @@ func TestPermitIsRefusedWhenTheRecordMovedOn(t *testing.T) { // S10
 		t.Fatal(err)
 	}
 	close(w.m.gate)
-	for w.f.Stats().Operations > 0 {
-		time.Sleep(time.Millisecond)
-	}
+	testwait.Until(t, "the end of all operations", func() bool { return w.f.Stats().Operations <= 0 })
 	if got := w.m.sent(); got != "[]" {
 		t.Errorf("a BMC was commanded without a valid permit: %s", got)
 	}
@@ -537,10 +530,8 @@ func TestDeadBMCGoesToMaintenanceAndComesBack(t *testing.T) {
 		text := log.String()
 		return strings.Count(text, "node goes to maintenance") == 1 && strings.Count(text, "no answer") >= 1 && strings.Count(text, "node has no fault any more") == 1
 	}
-	for end := time.Now().Add(time.Minute); !told(); time.Sleep(time.Millisecond) { // the record is seen before the line is written
-		if time.Now().After(end) {
-			t.Fatalf("the log does not tell of both:\n%s", log.String())
-		}
+	if !testwait.Poll(testwait.Timeout, told) { // the record is seen before the line is written
+		t.Fatalf("the log does not tell of both:\n%s", log.String())
 	}
 }
 
@@ -573,14 +564,9 @@ func TestNameIsUnique(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 	const want = "node.create.start node.create.error" // N1: in an entry of its own, best effort
-	for end := time.Now().Add(20 * time.Second); ; time.Sleep(time.Millisecond) {
-		got := strings.Join(w.events(n.UUID), " ")
-		if got == want {
-			break
-		}
-		if time.Now().After(end) {
-			t.Fatalf("events %q, wanted %q", got, want)
-		}
+	var got string
+	if !testwait.Poll(20*time.Second, func() bool { got = strings.Join(w.events(n.UUID), " "); return got == want }) {
+		t.Fatalf("events %q, wanted %q", got, want)
 	}
 }
 

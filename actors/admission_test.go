@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"
@@ -107,7 +108,7 @@ func TestFindingsTakeTurns(t *testing.T) {
 	for _, id := range ids {
 		w.wait(id, "manageable", func(n *node.Node) bool { return n.ProvisionState == node.Manageable && idle(n) })
 	}
-	untilLong(t, time.Minute, "the sweep to know all", func() bool { return w.round(ids[0]) == nodes })
+	testwait.Until(t, "the sweep to know all", func() bool { return w.round(ids[0]) == nodes })
 	w.m.set(func() { w.m.power = node.PowerOn }) // every machine now differs from its record
 	g := &gated{open: make(chan struct{})}
 	w.store.SetHook(g.hook)
@@ -119,7 +120,7 @@ func TestFindingsTakeTurns(t *testing.T) {
 		t.Errorf("%d stand in line, wanted each node once", late)
 	}
 	close(g.open)
-	untilLong(t, 3*time.Minute, "all turns given back", func() bool { return w.turnsOut() == 0 && w.f.Stats().Late == 0 })
+	testwait.Within(t, 3*time.Minute, "all turns given back", func() bool { return w.turnsOut() == 0 && w.f.Stats().Late == 0 })
 	for _, id := range ids {
 		w.wait(id, "corrected or put back", func(n *node.Node) bool { return idle(n) && n.PowerState != "" })
 	}

@@ -6,9 +6,8 @@ package actors
 import (
 	"sync"
 	"testing"
-	"time"
 
-	"github.com/stretchr/testify/require"
+	"ferrite/internal/testwait"
 )
 
 func TestWorkNeverWaitsForAWorkerAndIdleOnesEnd(t *testing.T) {
@@ -25,9 +24,9 @@ func TestWorkNeverWaitsForAWorkerAndIdleOnesEnd(t *testing.T) {
 		}
 		ended.Wait()
 	}
-	require.Eventually(t, func() bool {
+	testwait.Until(t, "the dismissal of idle workers", func() bool {
 		d.mu.Lock()
 		defer d.mu.Unlock()
 		return len(d.idle) == 0 && !d.dismissing
-	}, time.Minute, 50*time.Millisecond)
+	})
 }

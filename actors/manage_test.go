@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/persistence/memory"
 )
@@ -182,11 +183,7 @@ func TestLooks(t *testing.T) {
 			}
 		})
 	}
-	for end := time.Now().Add(20 * time.Second); m.seen() == 0; time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatal("nobody looked")
-		}
-	}
+	testwait.Within(t, 20*time.Second, "a look at the machine", func() bool { return m.seen() != 0 })
 	if v, err := w.do(id, node.GetEvents{Limit: 7}); err != nil || v.(node.Events).All[0].ID != 7 {
 		t.Errorf("events: %+v, %v", v, err)
 	}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -75,15 +76,11 @@ func TestConsolesAreRestored(t *testing.T) {
 		t.Errorf("told last: %v", got[len(got)-1])
 	}
 	c.fails.Store(false)
-	for end := time.Now().Add(20 * time.Second); ; time.Sleep(time.Millisecond) { // as every half minute
-		w.f.Reconcile()
-		if n, _ := w.store.Node(id); n.ConsoleEnabled && idle(n) {
-			break
-		}
-		if time.Now().After(end) {
-			t.Fatal("the console is not tried again")
-		}
-	}
+	testwait.Within(t, 20*time.Second, "another try of the console", func() bool {
+		w.f.Reconcile() // as every half minute
+		n, _ := w.store.Node(id)
+		return n.ConsoleEnabled && idle(n)
+	})
 	started := c.starts.Load()
 	for range 300 { // a healthy console is left alone
 		w.f.Reconcile()

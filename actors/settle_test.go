@@ -14,26 +14,17 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/internal/testwait"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"
 )
 
-// until polls for a condition.
+// until waits for a condition that must come about before the next reconciliation could hide a missed event.
 func until(t *testing.T, what string, ok func() bool) {
 	t.Helper()
-	untilLong(t, within, what, ok)
-}
-
-// untilLong is until for conditions that are slow on a busy machine.
-func untilLong(t *testing.T, most time.Duration, what string, ok func() bool) {
-	t.Helper()
-	for end := time.Now().Add(most); !ok(); time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("never came to: %s", what)
-		}
-	}
+	testwait.Within(t, within, what, ok)
 }
 
 // once makes a hook that injects a fault into the first matching write of records.
@@ -324,16 +315,13 @@ func TestNoNodeIsDeletedBeforeTheOldPermitHasEnded(t *testing.T) { // S11, S13
 				w.wait(id, "quarantine", func(n *node.Node) bool { return n.Quarantined != "" })
 			}
 			var e *node.Error
-			var err error
-			for {
-				if _, err = w.do(id, node.DeleteNode{}); err == nil {
-					break
-				}
-				if !errors.As(err, &e) || e.Kind != node.Conflict || !strings.Contains(e.Text, "former conductor") {
+			testwait.Until(t, "the deletion", func() bool {
+				_, err := w.do(id, node.DeleteNode{})
+				if err != nil && (!errors.As(err, &e) || e.Kind != node.Conflict || !strings.Contains(e.Text, "former conductor")) {
 					t.Fatalf("wanted 409 for a while, got %v", err)
 				}
-				time.Sleep(10 * time.Millisecond)
-			}
+				return err == nil
+			})
 			if e == nil {
 				t.Error("it was deleted at once")
 			}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"ferrite/httpapi"
+	"ferrite/internal/testwait"
 	"ferrite/node"
 )
 
@@ -25,10 +26,8 @@ func (w *world) tag(path string) string {
 
 func (w *world) awaitWatchers(count int) {
 	w.t.Helper()
-	for end := time.Now().Add(time.Minute); w.api.Stats().Watchers != count; time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			w.t.Fatalf("%d watchers, wanted %d", w.api.Stats().Watchers, count)
-		}
+	if !testwait.Poll(testwait.Timeout, func() bool { return w.api.Stats().Watchers == count }) {
+		w.t.Fatalf("%d watchers, wanted %d", w.api.Stats().Watchers, count)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"ferrite/httpapi"
+	"ferrite/internal/testwait"
 )
 
 // counted is what a server has counted by reason, without the zeros.
@@ -24,31 +25,24 @@ func counted(m map[string]uint64) map[string]uint64 {
 func (w *world) wantCounts(what string, read func(httpapi.Stats) map[string]uint64, want map[string]uint64) {
 	w.t.Helper()
 	var got map[string]uint64
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(time.Millisecond) {
-		if got = counted(read(w.api.Stats())); maps.Equal(got, want) {
-			return
-		}
+	if !testwait.Poll(patience, func() bool { got = counted(read(w.api.Stats())); return maps.Equal(got, want) }) {
+		w.t.Errorf("%s: counted %v, wanted %v", what, got, want)
 	}
-	w.t.Errorf("%s: counted %v, wanted %v", what, got, want)
 }
 
 // idle waits until want connections wait for their next request: a client has its answer a moment before.
 func (w *world) idle(want int) {
 	w.t.Helper()
-	for end := time.Now().Add(patience); w.api.Stats().Idle != want; time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			w.t.Fatalf("%d idle connections, wanted %d", w.api.Stats().Idle, want)
-		}
+	if !testwait.Poll(patience, func() bool { return w.api.Stats().Idle == want }) {
+		w.t.Fatalf("%d idle connections, wanted %d", w.api.Stats().Idle, want)
 	}
 }
 
 // working waits until want requests are running: a client has its answer a moment before its request has ended.
 func (w *world) working(want int) {
 	w.t.Helper()
-	for end := time.Now().Add(patience); w.api.Stats().Working != want; time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			w.t.Fatalf("%d requests are at work, wanted %d", w.api.Stats().Working, want)
-		}
+	if !testwait.Poll(patience, func() bool { return w.api.Stats().Working == want }) {
+		w.t.Fatalf("%d requests are at work, wanted %d", w.api.Stats().Working, want)
 	}
 }
 

@@ -9,12 +9,12 @@ import (
 	"net"
 	"net/http"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"ferrite/httpapi"
+	"ferrite/internal/testwait"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -113,7 +113,5 @@ func TestProjectsLeaveWatchesForOthersAndForTheSystem(t *testing.T) { // A5
 	}
 	assert.Equal(t, []int{7, 4, 2, 1, 0, 2}, []int{fill("reader@blue"), fill("reader@red"), fill("reader@green"), fill("reader@a"), fill("reader@b"), fill(sysAdmin)})
 	require.NoError(t, open[0].Close())
-	for end := time.Now().Add(time.Minute); fill("reader@b") == 0; time.Sleep(10 * time.Millisecond) {
-		require.True(t, time.Now().Before(end), "a closed watch keeps its place")
-	}
+	testwait.Until(t, "the place of a closed watch", func() bool { return fill("reader@b") != 0 })
 }

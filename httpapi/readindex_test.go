@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"ferrite/httpapi"
+	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"
@@ -142,9 +143,9 @@ func TestOneLooksForTheQuorum(t *testing.T) {
 	r.change(func() { r.heard, r.refuses = time.Now().Add(-time.Minute), true })
 	before := r.looks()
 	w.want(200, "GET", oneNode, "")
-	reach(t, "three looks", func() bool { return r.looks() >= before+3 }) // the request's and two probes
+	testwait.Until(t, "three looks", func() bool { return r.looks() >= before+3 }) // the request's and two probes
 	r.change(func() { r.refuses = false })
-	reach(t, "a long look", func() bool { r.mu.Lock(); defer r.mu.Unlock(); return r.waiting == 1 })
+	testwait.Until(t, "a long look", func() bool { r.mu.Lock(); defer r.mu.Unlock(); return r.waiting == 1 })
 	known := r.looks()
 	for range 10 {
 		if n := w.want(200, "GET", oneNode, "").staleFor(t); n < 60 {
@@ -161,16 +162,6 @@ func TestOneLooksForTheQuorum(t *testing.T) {
 }
 
 func (r *replica) looks() int { r.mu.Lock(); defer r.mu.Unlock(); return r.begun }
-
-// reach waits until ok returns true.
-func reach(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	for end := time.Now().Add(patience); !ok(); time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("never: %s", what)
-		}
-	}
-}
 
 // The error for an unconfirmed read gives the reason and advice in plain words (R4).
 func TestUnconfirmedSaysWhy(t *testing.T) {

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"ferrite/bmc"
+	"ferrite/internal/testwait"
 )
 
 // Screen is a bmc.LineSink that records output and events.
@@ -65,13 +65,9 @@ func (s *Screen) AwaitEvent(t testing.TB, kind bmc.LineEventKind) (e bmc.LineEve
 
 func (s *Screen) poll(t testing.TB, want any, found func() bool) {
 	t.Helper()
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for until := time.Now().Add(time.Minute); !found(); s.mu.Lock() {
-		if time.Now().After(until) {
-			t.Fatalf("the line never showed %#v: screen %q, events %v", want, s.text.String(), s.events)
-		}
-		s.mu.Unlock()
-		time.Sleep(5 * time.Millisecond)
+	if !testwait.Poll(testwait.Timeout, func() bool { s.mu.Lock(); defer s.mu.Unlock(); return found() }) {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		t.Fatalf("the line never showed %#v: screen %q, events %v", want, s.text.String(), s.events)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/internal/testwait"
 	"ferrite/node"
 )
 
@@ -132,11 +133,7 @@ func powerActions(t *testing.T, h Harness) {
 		if h.On == nil {
 			continue
 		}
-		until := time.Now().Add(patience)
-		for h.On() != step.on && time.Now().Before(until) {
-			time.Sleep(time.Millisecond)
-		}
-		if h.On() != step.on {
+		if !testwait.Poll(patience, func() bool { return h.On() == step.on }) {
 			t.Fatalf("after %s the machine's power is %v: wanted %v", step.act, h.On(), step.on)
 		}
 	}

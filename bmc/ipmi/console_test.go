@@ -14,6 +14,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/bmctest"
+	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/sim"
 )
@@ -80,7 +81,7 @@ func TestConsoleIsExact(t *testing.T) {
 			c.Await(t, "Booting from disk")
 			require.Equal(t, 2, b.Sessions())
 			c.Close()
-			eventually(t, "the console is released", func() bool { return b.Sessions() == 1 && b.Serial().Session == 0 && e.Stats().Sessions == 1 })
+			testwait.Until(t, "the console is released", func() bool { return b.Sessions() == 1 && b.Serial().Session == 0 && e.Stats().Sessions == 1 })
 		})
 	}
 }

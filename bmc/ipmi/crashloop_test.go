@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/internal/testwait"
 	"ferrite/sim"
 )
 
@@ -47,7 +48,7 @@ func TestQuietStart(t *testing.T) {
 	if n := f.Sessions(); n != 1 {
 		t.Errorf("%d sessions: wanted that of the command alone", n)
 	}
-	eventually(t, "the reading of that BMC is answered", func() bool { return c.off.Load() == 1 })
+	testwait.Until(t, "the reading of that BMC is answered", func() bool { return c.off.Load() == 1 })
 	if s := e.Stats(); s.Handshakes != 1 {
 		t.Errorf("%d handshakes: wanted one", s.Handshakes)
 	}

@@ -17,6 +17,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/bmctest"
+	"ferrite/internal/testwait"
 	"ferrite/node"
 )
 
@@ -113,16 +114,11 @@ func TestOpenIPMI(t *testing.T) {
 		cfg.Timeouts = []time.Duration{time.Second, time.Second, 2 * time.Second} // it forks a script for each command
 		o, e := startOpenIPMI(t, more), started(t, cfg)
 		n := at(o.addr, append([]any{"ipmi_password", "secret", "ipmi_username", "admin"}, info...)...)
-		until := time.Now().Add(20 * time.Second)
-		for { // until it listens
-			_, err := e.Driver().Power.PowerState(t.Context(), n)
-			if err == nil {
-				return o, e, n
-			}
-			if time.Now().After(until) {
-				t.Fatalf("ipmi_sim does not answer: %v", err)
-			}
+		var err error
+		if !testwait.Poll(testwait.Timeout, func() bool { _, err = e.Driver().Power.PowerState(t.Context(), n); return err == nil }) {
+			t.Fatalf("ipmi_sim does not answer: %v", err)
 		}
+		return o, e, n
 	}
 	start := func(t *testing.T) (openipmi, *Client, *node.Node) { return startWith(t, "") }
 	t.Run("suite", func(t *testing.T) {

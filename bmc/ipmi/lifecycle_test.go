@@ -16,6 +16,7 @@ import (
 	"ferrite/bmc/bmctest"
 	"ferrite/bmc/ipmi/engine"
 	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/sim"
 )
@@ -101,7 +102,7 @@ func TestLastHandleEndsTheSession(t *testing.T) {
 		t.Errorf("after the other handle was closed: %v, %d handshakes", err, e.Stats().Handshakes)
 	}
 	two.Close()
-	eventually(t, "the session ends with the last handle", func() bool { return f.Sessions() == 0 && e.Stats().BMCs == 0 && e.Stats().Sessions == 0 })
+	testwait.Until(t, "the session ends with the last handle", func() bool { return f.Sessions() == 0 && e.Stats().BMCs == 0 && e.Stats().Sessions == 0 })
 	three := prepare(t, e, at(f.Addr(0)))
 	if err := pollOnce(t, three); err != nil {
 		t.Errorf("a new handle for the same BMC: %v", err)
@@ -119,7 +120,7 @@ func TestSessionOfCallsAloneEndsUnused(t *testing.T) {
 	if f.Sessions() != 1 {
 		t.Errorf("%d sessions after a call: wanted one, kept for the next call", f.Sessions())
 	}
-	eventually(t, "an unused session without a handle ends", func() bool { return f.Sessions() == 0 && e.Stats().BMCs == 0 })
+	testwait.Until(t, "an unused session without a handle ends", func() bool { return f.Sessions() == 0 && e.Stats().BMCs == 0 })
 }
 
 func TestCredentialsChange(t *testing.T) {
@@ -144,7 +145,7 @@ func TestCredentialsChange(t *testing.T) {
 	if err := pollOnce(t, next); err != nil {
 		t.Errorf("with another level: %v", err)
 	}
-	eventually(t, "only the newest login's session is left", func() bool { return f.Sessions() == 1 && e.Stats().Sessions == 1 })
+	testwait.Until(t, "only the newest login's session is left", func() bool { return f.Sessions() == 1 && e.Stats().Sessions == 1 })
 }
 
 func TestLongPassword(t *testing.T) {
@@ -322,7 +323,7 @@ func TestContextEndsWhileTheBMCThinks(t *testing.T) {
 	f, e := fleet(t, nil), started(t, quick())
 	ctx, cancel := context.WithCancel(t.Context())
 	done := hanging(ctx, t, f, e, bmc.Off)
-	eventually(t, "the BMC executes power off", func() bool { return !f.BMC(0).Power() })
+	testwait.Until(t, "the BMC executes power off", func() bool { return !f.BMC(0).Power() })
 	cancel()
 	var failed *bmc.Error
 	if err := <-done; !errors.As(err, &failed) || !failed.Unknown || !errors.Is(err, context.Canceled) {
@@ -333,7 +334,7 @@ func TestContextEndsWhileTheBMCThinks(t *testing.T) {
 func TestCloseWhileTheBMCThinks(t *testing.T) {
 	f, e := fleet(t, nil), started(t, quick())
 	done := hanging(t.Context(), t, f, e, bmc.Off)
-	eventually(t, "the BMC executes power off", func() bool { return !f.BMC(0).Power() })
+	testwait.Until(t, "the BMC executes power off", func() bool { return !f.BMC(0).Power() })
 	if err := e.Close(t.Context()); err != nil {
 		t.Error(err)
 	}

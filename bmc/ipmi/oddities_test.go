@@ -13,6 +13,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/bmctest"
 	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/sim"
 )
@@ -151,7 +152,7 @@ func TestPowerGoesBeforeABusySensor(t *testing.T) {
 		}
 		return at
 	}
-	eventually(t, "the sensor says that it is busy", func() bool { return len(busy()) > 0 })
+	testwait.Until(t, "the sensor says that it is busy", func() bool { return len(busy()) > 0 })
 	if err := e.Driver().Power.SetPower(t.Context(), n, bmc.On, bmctest.Permit{}); err != nil {
 		t.Fatal(err)
 	}

@@ -6,6 +6,8 @@ package ipmi
 import (
 	"testing"
 	"time"
+
+	"ferrite/internal/testwait"
 )
 
 // A BMC that is read less often than its sessions live gets a session for each reading, and keeps none.
@@ -20,7 +22,7 @@ func TestRareReadingsKeepNoSession(t *testing.T) {
 			t.Fatal(err)
 		}
 		if i > 0 {
-			eventually(t, "the BMC has no session after a reading", func() bool { return f.BMC(0).Sessions() == 0 && e.Stats().Sessions == 0 })
+			testwait.Until(t, "the BMC has no session after a reading", func() bool { return f.BMC(0).Sessions() == 0 && e.Stats().Sessions == 0 })
 		}
 		time.Sleep(2 * cfg.SessionIdle) // so that the next reading is a rare one
 	}

@@ -13,6 +13,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/bmctest"
 	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/sim"
 )
@@ -77,7 +78,7 @@ func TestPersonalities(t *testing.T) {
 			if n := truthful(t, f.BMC(0), prepare(t, e, at(f.Addr(0))), 30); n != 30 {
 				t.Errorf("%d of 30 readings succeeded", n)
 			}
-			eventually(t, "duplicates are dropped", func() bool { d := e.Stats().Drops; return d["replay"]+d["late"] > 0 })
+			testwait.Until(t, "duplicates are dropped", func() bool { d := e.Stats().Drops; return d["replay"]+d["late"] > 0 })
 		},
 		sim.Late: func(t *testing.T, e *Client, f *sim.Fleet) {
 			h := prepare(t, e, at(f.Addr(0)))
@@ -88,7 +89,7 @@ func TestPersonalities(t *testing.T) {
 			if good == 0 {
 				t.Error("no reading succeeded")
 			}
-			eventually(t, "late replies are dropped", func() bool { d := e.Stats().Drops; return d["replay"]+d["late"]+d["handshake"] > 0 })
+			testwait.Until(t, "late replies are dropped", func() bool { d := e.Stats().Drops; return d["replay"]+d["late"]+d["handshake"] > 0 })
 		},
 		sim.Reordered: func(t *testing.T, e *Client, f *sim.Fleet) {
 			if n := truthful(t, f.BMC(0), prepare(t, e, at(f.Addr(0))), 30); n < 25 {
@@ -139,7 +140,7 @@ func TestPersonalities(t *testing.T) {
 			if s, err := d.Power.PowerState(t.Context(), n); err != nil || s != node.PowerOn {
 				t.Errorf("right after soft off: %s, %v: wanted on, as the BMC says", s, err)
 			}
-			eventually(t, "the machine is off", func() bool {
+			testwait.Until(t, "the machine is off", func() bool {
 				s, err := d.Power.PowerState(t.Context(), n)
 				return err == nil && s == node.PowerOff
 			})
@@ -178,7 +179,7 @@ func TestPersonalities(t *testing.T) {
 					t.Errorf("reading %d, in a session of its own: %v", i, r.err)
 				}
 				h.Close()
-				eventually(t, "the session is given up here, and not there", func() bool { return e.Stats().Sessions == 0 && f.Sessions() == i+1 })
+				testwait.Until(t, "the session is given up here, and not there", func() bool { return e.Stats().Sessions == 0 && f.Sessions() == i+1 })
 			}
 		},
 		sim.DeafOn: func(t *testing.T, e *Client, f *sim.Fleet) {
@@ -192,7 +193,7 @@ func TestPersonalities(t *testing.T) {
 			if s, err := d.Power.PowerState(t.Context(), n); err != nil || s != node.PowerOff {
 				t.Errorf("%q, %v: wanted a machine that is off, for its caller to see", s, err)
 			}
-			eventually(t, "a later command works", func() bool {
+			testwait.Until(t, "a later command works", func() bool {
 				return d.Power.SetPower(t.Context(), n, bmc.On, bmctest.Permit{}) == nil && f.BMC(0).Power()
 			})
 		},
@@ -348,14 +349,14 @@ func oddPower(t *testing.T, e *Client, f *sim.Fleet) {
 	d, n := e.Driver(), at(f.Addr(0))
 	for _, a := range []bmc.Action{bmc.On, bmc.Off, bmc.On, bmc.Off, bmc.Off} {
 		want := map[bmc.Action]node.PowerState{bmc.On: node.PowerOn, bmc.Off: node.PowerOff}[a]
-		eventually(t, string(a)+" is taken, or done all the same", func() bool {
+		testwait.Until(t, string(a)+" is taken, or done all the same", func() bool {
 			err := d.Power.SetPower(t.Context(), n, a, bmctest.Permit{})
 			if x := new(bmc.Error); err != nil && (!asBMC(err, &x) || !x.Later || x.Auth) {
 				t.Fatalf("%s: %v: wanted an error that may pass", a, err)
 			}
 			return err == nil || f.BMC(0).Power() == (a == bmc.On)
 		})
-		eventually(t, "the machine is told to be "+string(want), func() bool {
+		testwait.Until(t, "the machine is told to be "+string(want), func() bool {
 			s, err := d.Power.PowerState(t.Context(), n)
 			return err == nil && s == want
 		})

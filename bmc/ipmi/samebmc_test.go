@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/internal/testwait"
 	"ferrite/node"
 )
 
@@ -53,7 +54,7 @@ func TestNoLockout(t *testing.T) {
 		t.Fatal(err)
 	}
 	h := prepare(t, e, at(f.Addr(0), "ipmi_username", "nobody"))
-	eventually(t, "a second try", func() bool {
+	testwait.Until(t, "a second try", func() bool {
 		if r := read(t, h); r.err == nil {
 			t.Fatal("the login succeeded under a wrong name")
 		}

@@ -8,6 +8,8 @@ import (
 	"net"
 	"net/netip"
 	"testing"
+
+	"ferrite/internal/testwait"
 )
 
 // element makes a BER element.
@@ -126,7 +128,7 @@ func TestListenTraps(t *testing.T) {
 	}
 	for _, s := range steps {
 		send(s.b, s.from)
-		eventually(t, "the trap is counted", func() bool { x := tr.Stats(); return x.Received == s.want.Received && x == s.want })
+		testwait.Until(t, "the trap is counted", func() bool { x := tr.Stats(); return x.Received == s.want.Received && x == s.want })
 	}
 	if a := <-hints; a.String() != "127.0.0.1" {
 		t.Errorf("the first hint is of %s: wanted the sender", a)

@@ -12,6 +12,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/bmctest"
+	"ferrite/internal/testwait"
 	"ferrite/node"
 	simredfish "ferrite/sim/redfish"
 )
@@ -187,7 +188,7 @@ func TestCommandsSurviveFaults(t *testing.T) {
 			r.host.SetPower(true)
 			ok(t, r.SetPower(t.Context(), r.n, bmc.Off, permit))
 			ok(t, r.SetBootDevice(t.Context(), r.n, "pxe", true, permit))
-			until(t, "power on", func() bool {
+			testwait.Until(t, "power on", func() bool {
 				b, failed := errors.AsType[*bmc.Error](r.SetPower(t.Context(), r.n, bmc.On, permit))
 				if failed && (!b.Later || fault != "late-on") {
 					t.Fatal(b)

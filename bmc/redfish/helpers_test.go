@@ -98,12 +98,3 @@ func says(t *testing.T, got any, want string) {
 		t.Errorf("found %v, wanted %q in it", got, want)
 	}
 }
-
-func until(t *testing.T, what string, holds func() bool) {
-	t.Helper()
-	for end := time.Now().Add(time.Minute); !holds(); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatal("never happened: " + what)
-		}
-	}
-}

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/internal/testwait"
 	simredfish "ferrite/sim/redfish"
 )
 
@@ -22,7 +23,7 @@ func TestAPowerCutIsNotRepeatedOnceTheFlashHasBegun(t *testing.T) { // S17
 	t.Parallel()
 	r := flashRig(t, "dell", simredfish.TaskStalls)
 	task := r.leave()
-	until(t, "staging", func() bool { r.watch(&task); return task.Staged })
+	testwait.Until(t, "staging", func() bool { r.watch(&task); return task.Staged })
 	r.bmc.SetMishaps(times(1, simredfish.Unavailable, func(method, path string) bool {
 		cut := method == http.MethodPost && strings.Contains(path, "Reset")
 		if cut { // the machine reboots by itself

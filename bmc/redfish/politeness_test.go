@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/internal/testwait"
 	"ferrite/node"
 	simredfish "ferrite/sim/redfish"
 )
@@ -35,7 +36,7 @@ func TestAReadingIsOneRequest(t *testing.T) {
 		equal(t, string(fault)+": requests, logins, handshakes", []int{s.Requests - before.Requests, s.Logins - before.Logins, s.FullHandshakes}, []int{20, 0, 1})
 		equal(t, string(fault)+": one connection", s.Connections == 1, fault != simredfish.Drops)
 		h.Close()
-		until(t, "logout", func() bool { return r.bmc.Stats().Sessions == 0 && r.Stats().Kept == 0 })
+		testwait.Until(t, "logout", func() bool { return r.bmc.Stats().Sessions == 0 && r.Stats().Kept == 0 })
 	}
 }
 
@@ -69,7 +70,7 @@ func TestTwoRequestsInFlightAtMost(t *testing.T) {
 	r := newRig(t, "dell", func(c *Config) { c.Linger = 50 * time.Millisecond })
 	r.host.SetLatency(5 * time.Millisecond)
 	h := r.handle()
-	until(t, "two in flight", func() bool {
+	testwait.Until(t, "two in flight", func() bool {
 		var wg sync.WaitGroup
 		for range 10 {
 			wg.Go(func() { must(r.PowerState(t.Context(), r.n)); poll(h) })
@@ -78,15 +79,15 @@ func TestTwoRequestsInFlightAtMost(t *testing.T) {
 		return r.bmc.Stats().MostInFlight > 1
 	})
 	equal(t, "in flight, logins", []int{r.bmc.Stats().MostInFlight, r.bmc.Stats().Logins}, []int{2, 1})
-	until(t, "the second connection ends", func() bool { return r.Stats().Kept == 1 })
+	testwait.Until(t, "the second connection ends", func() bool { return r.Stats().Kept == 1 })
 	r.Close(t.Context())
-	until(t, "logout", func() bool { return r.bmc.Stats().Sessions == 0 })
+	testwait.Until(t, "logout", func() bool { return r.bmc.Stats().Sessions == 0 })
 }
 
 func TestUnusedSessionEnds(t *testing.T) {
 	r := newRig(t, "dell", func(c *Config) { c.Linger = 20 * time.Millisecond })
 	must(r.PowerState(t.Context(), r.n))
-	until(t, "logout", func() bool { return r.bmc.Stats().Sessions == 0 && r.Stats().Kept == 0 })
+	testwait.Until(t, "logout", func() bool { return r.bmc.Stats().Sessions == 0 && r.Stats().Kept == 0 })
 }
 
 func TestRefusedLoginsStopBeforeALockout(t *testing.T) {

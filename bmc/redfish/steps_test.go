@@ -14,6 +14,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/resource"
+	"ferrite/internal/testwait"
 	"ferrite/node"
 	simredfish "ferrite/sim/redfish"
 )
@@ -45,7 +46,7 @@ func (r *rig) flow(name, args string) (l *node.Learned, _ error) {
 				r.learn(keep(node.BMCTask{Step: st.Interface + "." + st.Step, Path: path}))
 			}
 		}
-		until(r.t, "the end of "+st.Step, func() bool {
+		testwait.Until(r.t, "the end of "+st.Step, func() bool {
 			if result.Task != "" {
 				result, err = r.FollowStep(r.t.Context(), r.n, st, result.Task)
 			}

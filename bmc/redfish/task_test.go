@@ -13,6 +13,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/engine"
+	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/sim"
 	simredfish "ferrite/sim/redfish"
@@ -167,13 +168,13 @@ func TestAStagedImageKeepsTheGuardUntilItIsWritten(t *testing.T) {
 	for vendor, fault := range map[string]simredfish.Fault{"dell": "", "hpe": simredfish.WritesInBoot} {
 		r := flashRig(t, vendor, fault)
 		task := r.leave()
-		until(t, "staging", func() bool { equal(t, "over", r.watch(&task), false); return task.Staged })
+		testwait.Until(t, "staging", func() bool { equal(t, "over", r.watch(&task), false); return task.Staged })
 		ok(t, r.bmc.SetFault(simredfish.TaskStalls))
 		ok(t, r.SetPower(t.Context(), r.n, bmc.Reset, permit))
 		task.Booted = time.Now().Add(time.Hour) // the boot's time does not run out
 		equal(t, "writing, over, staged", []bool{r.bmc.Writing(), r.watch(&task), task.Staged}, []bool{true, false, false})
 		ok(t, r.bmc.SetFault(""))
-		until(t, "the end", func() bool { return r.watch(&task) })
+		testwait.Until(t, "the end", func() bool { return r.watch(&task) })
 		equal(t, "writing, destroyed", []bool{r.bmc.Writing(), r.bmc.Stats().Destroyed}, []bool{false, false})
 	}
 }
@@ -182,7 +183,7 @@ func TestNoPowerIsCutOnAnOldLookAtAStagedTask(t *testing.T) {
 	t.Parallel()
 	r := flashRig(t, "dell", simredfish.TaskStalls)
 	task := r.leave()
-	until(t, "staging", func() bool { r.watch(&task); return task.Staged })
+	testwait.Until(t, "staging", func() bool { r.watch(&task); return task.Staged })
 	r.host.SetPower(false) // the machine reboots by itself
 	r.host.SetPower(true)
 	for _, a := range []bmc.Action{bmc.Off, bmc.SoftOff, bmc.Reset, bmc.SoftReset} {
@@ -195,7 +196,7 @@ func TestAnotherUpdateOnTheBMCHoldsTheRebootUp(t *testing.T) {
 	t.Parallel()
 	r := flashRig(t, "hpe", "")
 	task := r.leave()
-	until(t, "the end", func() bool { return !r.bmc.Writing() })
+	testwait.Until(t, "the end", func() bool { return !r.bmc.Writing() })
 	ok(t, r.bmc.SetFault(simredfish.TaskStalls))
 	r.leave()
 	equal(t, "over", r.watch(&task), false)
@@ -207,9 +208,9 @@ func TestStagedSettingsKeepTheGuardUntilTheyAreApplied(t *testing.T) {
 	apply := spec("bios.apply_configuration", parse(`{"settings":[{"name":"AssetTag","value":"t7"}]}`))
 	must(r.RunStep(t.Context(), bmc.StepCall{Node: r.n, Step: apply, Permit: permit}))
 	task := node.BMCTask{Step: "bios.apply_configuration"}
-	until(t, "staging", func() bool { equal(t, "over", r.watch(&task), false); return task.Staged })
+	testwait.Until(t, "staging", func() bool { equal(t, "over", r.watch(&task), false); return task.Staged })
 	ok(t, r.SetPower(t.Context(), r.n, bmc.Reset, permit))
-	until(t, "the end", func() bool { return r.watch(&task) })
+	testwait.Until(t, "the end", func() bool { return r.watch(&task) })
 }
 
 func TestWhatATaskShows(t *testing.T) {

@@ -10,6 +10,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/testwait"
 )
 
 func TestOnlyItsOwnClosedOutputEndsTheDemo(t *testing.T) {
@@ -27,9 +29,9 @@ func TestOnlyItsOwnClosedOutputEndsTheDemo(t *testing.T) {
 	defer stop()
 
 	require.NoError(t, reader.Close())
-	require.Eventually(t, func() bool {
+	testwait.Until(t, "the signal", func() bool {
 		_, _ = closed.WriteString("x") // both get the signal
 		return ended.Err() != nil
-	}, time.Minute, 10*time.Millisecond)
-	assert.Never(t, func() bool { return running.Err() != nil }, 50*time.Millisecond, 10*time.Millisecond)
+	})
+	assert.False(t, testwait.Poll(50*time.Millisecond, func() bool { return running.Err() != nil }))
 }

@@ -18,6 +18,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"ferrite/internal/testwait"
 )
 
 // fakeAPI is as much of the API as "ferrite node" needs: nodes n0001... whose power changes at once, except every tenth's.
@@ -220,9 +222,7 @@ func TestNodeWatchPrintsChanges(t *testing.T) {
 	f := newFakeAPI(t, 3)
 	w := watch(t, "node", "list", "--fold", "--watch", "--interval", "100ms")
 	w.read("n[0001-0003]\n")
-	for f.seen() < 3 { // the list, what changes are compared with, and the first comparison
-		time.Sleep(time.Millisecond)
-	}
+	testwait.Until(t, "the list, its baseline and the first comparison", func() bool { return f.seen() >= 3 })
 	f.mu.Lock()
 	f.power[1] = "power on"
 	f.mu.Unlock()

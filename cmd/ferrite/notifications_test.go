@@ -13,8 +13,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
+	"ferrite/internal/testwait"
 	"ferrite/notify"
 	"ferrite/notify/embedded"
 )
@@ -55,18 +55,17 @@ func (s *speech) Write(p []byte) (int, error) {
 // wait waits for a text in the output since the last call.
 func (s *speech) wait(t *testing.T, what string) {
 	t.Helper()
-	for end := time.Now().Add(30 * time.Second); ; time.Sleep(5 * time.Millisecond) {
+	var text string
+	if !testwait.Poll(testwait.Timeout, func() bool {
 		s.mu.Lock()
-		text := s.all.String()
-		if strings.Contains(text, what) {
-			s.all.Reset()
-			s.mu.Unlock()
-			return
+		defer s.mu.Unlock()
+		if text = s.all.String(); !strings.Contains(text, what) {
+			return false
 		}
-		s.mu.Unlock()
-		if time.Now().After(end) {
-			t.Fatalf("never said: %q; said: %s", what, text)
-		}
+		s.all.Reset()
+		return true
+	}) {
+		t.Fatalf("never said: %q; said: %s", what, text)
 	}
 }
 

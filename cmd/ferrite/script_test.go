@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"ferrite/internal/testwait"
 )
 
 func TestMain(m *testing.M) {
@@ -72,17 +74,16 @@ func helpHasExample(ts *testscript.TestScript, _ bool, args []string) {
 
 // awaitHTTP URL waits until an address answers with 200.
 func awaitHTTP(ts *testscript.TestScript, _ bool, args []string) {
-	for end := time.Now().Add(time.Minute); ; time.Sleep(10 * time.Millisecond) {
-		r, err := http.Get(args[0])
-		if err == nil {
-			_ = r.Body.Close()
-			if r.StatusCode == http.StatusOK {
-				return
-			}
+	var err error
+	if !testwait.Poll(testwait.Timeout, func() bool {
+		var r *http.Response
+		if r, err = http.Get(args[0]); err != nil {
+			return false
 		}
-		if time.Now().After(end) {
-			ts.Fatalf("%s does not answer: %v", args[0], err)
-		}
+		_ = r.Body.Close()
+		return r.StatusCode == http.StatusOK
+	}) {
+		ts.Fatalf("%s does not answer: %v", args[0], err)
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/internal/testwait"
 	"ferrite/sim"
 )
 
@@ -97,7 +98,7 @@ func TestHostNames(t *testing.T) {
 		t.Error(err)
 	}
 	found(b)
-	eventually(t, "the session moves with the name", func() bool { return f.BMC(0).Sessions() == 0 && f.BMC(1).Sessions() == 1 })
+	testwait.Until(t, "the session moves with the name", func() bool { return f.BMC(0).Sessions() == 0 && f.BMC(1).Sessions() == 1 })
 	where.Store(nil)
 	e.names.mu.Lock()
 	e.names.names["bmc-1.example.com"].until = time.Time{}

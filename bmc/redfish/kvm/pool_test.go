@@ -20,6 +20,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/internal/rfb"
+	"ferrite/internal/testwait"
 )
 
 // keyboard is a display that reports its keys.
@@ -127,7 +128,7 @@ func TestContainerEndsWithItsSessionOrItsLastViewer(t *testing.T) {
 	_, err := first.Read(make([]byte, 1))
 	require.ErrorIs(t, err, io.EOF)
 	second.Close()
-	require.Eventually(t, func() bool { return r.calls("rm --force ferrite") == 2 }, time.Minute, 10*time.Millisecond)
+	testwait.Until(t, "the removal of both containers", func() bool { return r.calls("rm --force ferrite") == 2 })
 }
 
 func TestFailuresReachViewerAndLog(t *testing.T) {
