@@ -38,6 +38,8 @@ type Member struct {
 	Cluster     string `json:"z,omitempty"` // beginning of the id of its log, "" = has none yet
 
 	AddedSettings string `json:"t,omitempty"` // like Settings, of those that version 0.1.0 does not know
+	NewerNames    string `json:"w,omitempty"` // the drivers' names that it knows beyond both hashes, and whether each is enabled
+	Incomplete    bool   `json:"-"`           // its letter has not arrived, so the fields that may wait there are unknown
 }
 
 // View is what one member saw at one moment. It never changes.

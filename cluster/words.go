@@ -29,7 +29,7 @@ type words struct {
 
 // mayWait returns the fields that may move to a letter, starting with those that a member without letter support needs least.
 func mayWait(x *Member) []*string {
-	return []*string{&x.Version, &x.API, &x.Settings, &x.Keys, &x.Kept}
+	return []*string{&x.NewerNames, &x.Version, &x.API, &x.Settings, &x.Keys, &x.Kept}
 }
 
 // encode returns a member's metadata, with as little as possible in the letter; a nil letter = none is needed.
@@ -93,7 +93,7 @@ func (w words) with(letter []byte) Member {
 	}
 	var rest Member
 	if letter == nil || json.Unmarshal(letter, &rest) != nil {
-		x.Cordoned = x.Cordoned && x.Kept != ""
+		x.Cordoned, x.Incomplete = x.Cordoned && x.Kept != "", true
 		return x
 	}
 	to, from := mayWait(&x), mayWait(&rest)

@@ -59,6 +59,7 @@ func TestWhateverTheSizesAllIsHeard(t *testing.T) {
 		x := Member{
 			Name: text("name", 1, 30), Incarnation: rapid.Uint64Min(1).Draw(t, "incarnation"), Group: text("group", 0, 255), Expect: 3, Joining: true, Fresh: true,
 			API: "https://" + host + ":6385", Raft: host + ":6386", Remote: host + ":6387", Version: text("version", 0, 60), Keys: text("keys", 0, 40), Settings: "01234567",
+			NewerNames: text("newer names", 0, 1000),
 		}
 		others := rapid.IntRange(0, 100).Draw(t, "others")
 		if err := fits(x); err != nil {
@@ -80,6 +81,9 @@ func TestWhateverTheSizesAllIsHeard(t *testing.T) {
 		w, err := decode(meta, x.Name)
 		if got := w.with(letter); err != nil || got != x {
 			t.Fatalf("%v\n got %+v\nwant %+v", err, got, x)
+		}
+		if got := w.with(nil).Incomplete; got != (letter != nil) {
+			t.Fatalf("before a letter of %d bytes has arrived, Incomplete is %v", len(letter), got)
 		}
 		var f first
 		if err := json.Unmarshal(meta, &f); err != nil {

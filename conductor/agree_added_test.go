@@ -25,7 +25,7 @@ func TestDefaultsAgreeWithThoseOfTheRelease(t *testing.T) { // L4
 		t.Errorf("a released conductor is refused: %s", what)
 	}
 	if ours, _ := json.Marshal(c.agreed().Released()); string(ours) != releasedSettings {
-		t.Errorf("a released conductor would refuse %s: put the new names into addedNames", ours)
+		t.Errorf("a released conductor would refuse %s", ours)
 	}
 }
 

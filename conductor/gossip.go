@@ -51,7 +51,7 @@ func (c *Conductor) gossip(ctx context.Context, keys [][]byte) (*raftstore.Net, 
 		Name: c.cfg.Name, Incarnation: c.incarnation, Group: c.cfg.Group, API: c.advertisedAPI(),
 		Raft: c.reach(raft.Addr().String()), Remote: c.transport.Addr(), Joining: true, Fresh: fresh, Expect: x.Expect, Version: c.cfg.Version,
 	}
-	m.Settings, m.AddedSettings = c.agreed().Hashes()
+	c.agreed().Announce(&m)
 	c.membership, err = cluster.Join(cluster.Config{
 		Member: m, Listen: x.Gossip, Advertise: x.Advertise, Peers: x.Join, Profile: x.Profile, Keys: secrets, Label: "ferrite", Cable: x.Cable, Logger: c.log,
 	})
@@ -142,7 +142,7 @@ func (c *Conductor) own(v *cluster.View) *cluster.View { return c.candidate.Own(
 func (c *Conductor) agreed() agreement.Settings { return agreement.Of(&c.cfg.Policy) }
 
 func (c *Conductor) agree(ctx context.Context) error {
-	party := agreement.Party{Name: c.cfg.Name, Version: c.cfg.Version, Settings: c.agreed(), Store: c.store, Membership: c.membership}
+	party := agreement.Party{Name: c.cfg.Name, Version: c.cfg.Version, Settings: c.agreed(), Store: c.store, View: c.living}
 	return party.Agree(ctx)
 }
 

@@ -12,42 +12,43 @@ import (
 
 // Policy is the configuration that rules depend on (spec power.md section 10).
 type Policy struct {
-	MaxRetries           int           `setting:"power_state_sync_max_retries"`
-	ForcePower           bool          `setting:"force_power_state_during_sync"`
-	History              bool          `setting:"node_history"`
-	ChangeTimeout        time.Duration `setting:"power_state_change_timeout"`
-	SoftTimeout          time.Duration `setting:"soft_power_off_timeout"`
-	DeployWait           time.Duration `setting:"deploy_callback_timeout"`
-	CleanWait            time.Duration `setting:"clean_callback_timeout"`
-	ServiceWait          time.Duration `setting:"service_callback_timeout"`
-	RescueWait           time.Duration `setting:"rescue_callback_timeout"`
-	InspectWait          time.Duration `setting:"inspect_wait_timeout"`
-	InspectPowerOff      bool          `setting:"inspector.power_off"`
-	PreCreatePorts       bool          `setting:"inspector.pre_create_ports"`
-	OffInCleanFail       bool          `setting:"poweroff_in_cleanfail"`
-	OffInServiceFail     bool          `setting:"poweroff_in_servicefail"`
-	BootRetry            time.Duration `setting:"pxe.boot_retry_timeout"`
-	MaxDeploys           int           `setting:"max_concurrent_deploy"`
-	MaxCleans            int           `setting:"max_concurrent_clean"`
-	MaxPerProject        int           `setting:"max_concurrent_per_project"`
-	NoCleanSteps         []string      `setting:"api.disallow_clean_steps"`
-	NoDeploySteps        []string      `setting:"api.disallow_deploy_steps"`
-	NoServiceSteps       []string      `setting:"api.disallow_service_steps"`
-	AutomatedClean       bool          `setting:"automated_clean"`
-	CleanPriorities      []string      `setting:"clean_step_priority_override"`
-	CleanSource          string        `setting:"automated_cleaning_step_source"`
-	CleanRunbook         string        `setting:"automated_cleaning_runbook"`
-	CleanRunbookByClass  []string      `setting:"automated_cleaning_runbook_by_resource_class"`
-	CleanRunbookFromNode bool          `setting:"automated_cleaning_runbook_from_node"`
-	CleanRunbookTraits   bool          `setting:"automated_cleaning_runbook_validate_traits"`
-	RepeatableSteps      []string      `setting:"repeatable_agent_steps"`
-	Autodetect           []string      `setting:"autodetect_deploy_interfaces"`
-	DefaultBootMode      string        `setting:"deploy.default_boot_mode"`
-	DeleteAvailable      bool          `setting:"allow_deleting_available_nodes"`
-	ProvisionMaintenance bool          `setting:"allow_provisioning_in_maintenance"`
-	ResourceClass        string        `setting:"default_resource_class"`
-	HardwareTypes        []string      `setting:"enabled_hardware_types"` // none = all, as with Enabled
-	Groups               []string      // conductor_group of the live conductors; none = any group is served
+	MaxRetries           int              `setting:"power_state_sync_max_retries"`
+	ForcePower           bool             `setting:"force_power_state_during_sync"`
+	History              bool             `setting:"node_history"`
+	ChangeTimeout        time.Duration    `setting:"power_state_change_timeout"`
+	SoftTimeout          time.Duration    `setting:"soft_power_off_timeout"`
+	DeployWait           time.Duration    `setting:"deploy_callback_timeout"`
+	CleanWait            time.Duration    `setting:"clean_callback_timeout"`
+	ServiceWait          time.Duration    `setting:"service_callback_timeout"`
+	RescueWait           time.Duration    `setting:"rescue_callback_timeout"`
+	InspectWait          time.Duration    `setting:"inspect_wait_timeout"`
+	InspectPowerOff      bool             `setting:"inspector.power_off"`
+	PreCreatePorts       bool             `setting:"inspector.pre_create_ports"`
+	OffInCleanFail       bool             `setting:"poweroff_in_cleanfail"`
+	OffInServiceFail     bool             `setting:"poweroff_in_servicefail"`
+	BootRetry            time.Duration    `setting:"pxe.boot_retry_timeout"`
+	MaxDeploys           int              `setting:"max_concurrent_deploy"`
+	MaxCleans            int              `setting:"max_concurrent_clean"`
+	MaxPerProject        int              `setting:"max_concurrent_per_project"`
+	NoCleanSteps         []string         `setting:"api.disallow_clean_steps"`
+	NoDeploySteps        []string         `setting:"api.disallow_deploy_steps"`
+	NoServiceSteps       []string         `setting:"api.disallow_service_steps"`
+	AutomatedClean       bool             `setting:"automated_clean"`
+	CleanPriorities      []string         `setting:"clean_step_priority_override"`
+	CleanSource          string           `setting:"automated_cleaning_step_source"`
+	CleanRunbook         string           `setting:"automated_cleaning_runbook"`
+	CleanRunbookByClass  []string         `setting:"automated_cleaning_runbook_by_resource_class"`
+	CleanRunbookFromNode bool             `setting:"automated_cleaning_runbook_from_node"`
+	CleanRunbookTraits   bool             `setting:"automated_cleaning_runbook_validate_traits"`
+	RepeatableSteps      []string         `setting:"repeatable_agent_steps"`
+	Autodetect           []string         `setting:"autodetect_deploy_interfaces"`
+	DefaultBootMode      string           `setting:"deploy.default_boot_mode"`
+	DeleteAvailable      bool             `setting:"allow_deleting_available_nodes"`
+	ProvisionMaintenance bool             `setting:"allow_provisioning_in_maintenance"`
+	ResourceClass        string           `setting:"default_resource_class"`
+	HardwareTypes        []string         `setting:"enabled_hardware_types"` // none = all, as with Enabled
+	Groups               []string         // conductor_group of the live conductors; none = any group is served
+	Types                HardwareTypeList // all that this version knows, enabled or not
 	Enabled              map[string][]string
 	Defaults             map[string]string
 	Ramdisk              bool          // the conductors have a common deploy_kernel and deploy_ramdisk: any machine can boot an agent
@@ -55,7 +56,9 @@ type Policy struct {
 }
 
 // NewPolicy returns a Policy without its settings; config.Defaults(NewPolicy()) fills in the defaults.
-func NewPolicy() Policy { return Policy{Enabled: EnabledInterfaces(), Valid: 10 * time.Second} }
+func NewPolicy() Policy {
+	return Policy{Types: HardwareTypes, Enabled: EnabledInterfaces(), Valid: 10 * time.Second}
+}
 
 // callback is how long an agent may be silent in a state; 0 = for ever.
 func (p *Policy) callback(s State) time.Duration {

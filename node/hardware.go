@@ -22,9 +22,29 @@ type HardwareType struct {
 	Agent      map[string]string   // preferred defaults if the machine can boot an agent
 }
 
+// HardwareTypeList is the hardware types that a version knows.
+type HardwareTypeList []HardwareType
+
+// Names returns the names of the types, in their order.
+func (l HardwareTypeList) Names() (names []string) {
+	for _, h := range l {
+		names = append(names, h.Name)
+	}
+	return names
+}
+
+// Interfaces returns the sorted names of the interfaces of a kind that any of the types supports.
+func (l HardwareTypeList) Interfaces(kind string) (names []string) {
+	for _, h := range l {
+		names = append(names, h.Interfaces[kind]...)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
 // HardwareTypes are the hardware types that can be enabled. An ipmi node may use deploy interface "fake"
 // (beyond Ironic's list), and has it as default where no ramdisk with an agent is named: nothing else could work there.
-var HardwareTypes = []HardwareType{
+var HardwareTypes = HardwareTypeList{
 	{Name: "ipmi", Agent: map[string]string{"deploy": "direct"}, Interfaces: map[string][]string{
 		"bios": {"no-bios"}, "boot": {"ipxe", "pxe", "http-ipxe", "http", "fake"}, "console": {"no-console", "fake", "ipmitool-socat", "fake-graphical"},
 		"deploy":   {"fake", "direct", "autodetect", "ramdisk", "ansible", "anaconda", "bootc", "custom-agent"},

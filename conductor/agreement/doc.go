@@ -5,7 +5,10 @@
 //
 // # Usage
 //
-//	err := agreement.Party{Name: name, Settings: agreement.Of(policy), Store: store, Membership: gossip}.Agree(ctx)
+//	err := agreement.Party{Name: name, Settings: agreement.Of(policy), Store: store, View: gossip.View}.Agree(ctx)
+//
+// A conductor announces the names of hardware types and interfaces that it knows, and only names that both sides know are compared.
+// A version with a new driver therefore joins one without it, and a new driver needs no change here.
 //
 // # Concurrency
 //
