@@ -19,6 +19,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/testwait"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -85,16 +86,14 @@ func (r *rig) create(nodes int, spec inventory.JobSpec) {
 }
 
 func (r *rig) finished() (*inventory.Job, []inventory.JobResult) {
-	for end := time.Now().Add(time.Hour); ; time.Sleep(time.Second) {
-		j, _ := r.Get("job")
-		require.True(r.t, time.Now().Before(end), "the job hangs: %+v", j)
-		if j.State.Finished() {
-			results, err := r.Results(j, 0, j.Total)
-			require.NoError(r.t, err)
-			require.Len(r.t, results, j.Total)
-			return j, results
-		}
+	var j *inventory.Job
+	if !testwait.Poll(time.Hour, func() bool { j, _ = r.Get("job"); return j.State.Finished() }) {
+		r.t.Fatalf("the job hangs: %+v", j)
 	}
+	results, err := r.Results(j, 0, j.Total)
+	require.NoError(r.t, err)
+	require.Len(r.t, results, j.Total)
+	return j, results
 }
 
 func (r *rig) putNode(n *node.Node) {

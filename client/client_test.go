@@ -19,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/internal/testwait"
 	"ferrite/node"
 )
 
@@ -409,9 +410,7 @@ func TestWait(t *testing.T) {
 		ctx, cancel := context.WithCancelCause(context.Background())
 		s := newService(t, func(int, *http.Request) (int, string) { return 200, `{"provision_state":"cleaning"}` })
 		go func() {
-			for len(s.requests()) < 2 {
-				time.Sleep(time.Millisecond)
-			}
+			testwait.Poll(testwait.Timeout, func() bool { return len(s.requests()) >= 2 })
 			cancel(errors.New("out of patience"))
 		}()
 		_, err := New(s.URL, WithPoll(time.Millisecond)).WaitProvision(ctx, "n1", node.Available)

@@ -5,11 +5,13 @@ package cluster
 
 import (
 	"bytes"
+	"fmt"
 	"log/slog"
 	"slices"
 	"strings"
 	"testing"
-	"time"
+
+	"ferrite/internal/testwait"
 )
 
 var keyA, keyB, keyC = bytes.Repeat([]byte("a"), 32), bytes.Repeat([]byte("b"), 32), bytes.Repeat([]byte("c"), 32)
@@ -33,14 +35,8 @@ type told struct{ syncBuffer }
 
 func (w *told) wait(t *testing.T, text string) {
 	t.Helper()
-	for end := time.Now().Add(30 * time.Second); ; time.Sleep(10 * time.Millisecond) {
-		all := w.String()
-		if strings.Contains(all, text) {
-			return
-		}
-		if time.Now().After(end) {
-			t.Fatalf("not told: %s\n%s", text, all)
-		}
+	if !testwait.Poll(testwait.Timeout, func() bool { return strings.Contains(w.String(), text) }) {
+		t.Fatalf("not told: %s\n%s", text, w.String())
 	}
 }
 
@@ -62,14 +58,10 @@ func TestKeysAreReplaced(t *testing.T) {
 			sees(t, a, "a", "b")
 			sees(t, b, "a", "b")
 		}
-		for end := time.Now().Add(30 * time.Second); ; time.Sleep(10 * time.Millisecond) { // its new metadata arrives, so the keys match
-			if x, _ := a.View().Find("b"); x.Keys == ids(keysOf(keys...)) {
-				break
-			}
-			if time.Now().After(end) {
-				t.Fatalf("a does not hear that b knows %d keys", len(keys))
-			}
-		}
+		testwait.Until(t, fmt.Sprintf("a to hear that b knows %d keys", len(keys)), func() bool {
+			x, _ := a.View().Find("b") // Its new metadata arrives, so the keys match.
+			return x.Keys == ids(keysOf(keys...))
+		})
 	}
 	if got := incarnations(); !slices.Equal(got, was) {
 		t.Errorf("somebody was lost meanwhile: %v, then %v", was, got)

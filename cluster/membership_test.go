@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
+
+	"ferrite/internal/testwait"
 )
 
 // TestMain looks for goroutines that outlive the tests. memberlist's probes and exchanges that were under way as it was shut down end
@@ -116,14 +118,7 @@ func TestDrainingIsSeen(t *testing.T) {
 		if err := c2.SetDraining(drain); err != nil {
 			t.Fatal(err)
 		}
-		for end := time.Now().Add(30 * time.Second); ; time.Sleep(10 * time.Millisecond) {
-			if x, _ := c1.View().Find("c2"); x.Draining == drain {
-				break
-			}
-			if time.Now().After(end) {
-				t.Fatalf("c1 never saw c2 draining %v", drain)
-			}
-		}
+		testwait.Until(t, fmt.Sprint("c1 to see that c2 drains: ", drain), func() bool { x, _ := c1.View().Find("c2"); return x.Draining == drain })
 	}
 }
 

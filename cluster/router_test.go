@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"ferrite/cluster/clustertest"
+	"ferrite/internal/testwait"
 )
 
 func routers(t *testing.T, n *clustertest.Network, serve func(ctx context.Context, body []byte) []byte, names ...string) (out []*Router) {
@@ -66,17 +67,11 @@ func TestGoneMembersKeepNobodyWaiting(t *testing.T) {
 		_, err := rs[0].Call(ctx, "b", []byte("x"))
 		ended <- err
 	}()
-	for end := time.Now().Add(30 * time.Second); ; time.Sleep(time.Millisecond) {
+	testwait.Until(t, "a call that waits", func() bool {
 		rs[0].mu.Lock()
-		waits := len(rs[0].calls)
-		rs[0].mu.Unlock()
-		if waits == 1 {
-			break
-		}
-		if time.Now().After(end) {
-			t.Fatal("the call never waited")
-		}
-	}
+		defer rs[0].mu.Unlock()
+		return len(rs[0].calls) == 1
+	})
 	rs[0].Gone("b")
 	if err := <-ended; !errors.Is(err, ErrLost) {
 		t.Errorf("the call ended with %v", err)
@@ -217,17 +212,11 @@ func TestAPausedMemberDoesNotRunWhatNobodyWaitsFor(t *testing.T) {
 	t.Cleanup(func() { _ = a.Close() })
 	ended := make(chan error, 1)
 	go func() { _, err := a.Call(context.Background(), "b", []byte("x")); ended <- err }()
-	for end := time.Now().Add(30 * time.Second); ; time.Sleep(time.Millisecond) {
+	testwait.Until(t, "the call to be sent", func() bool {
 		h.mu.Lock()
-		n := len(h.sent)
-		h.mu.Unlock()
-		if n == 1 {
-			break
-		}
-		if time.Now().After(end) {
-			t.Fatal("the call was never sent")
-		}
-	}
+		defer h.mu.Unlock()
+		return len(h.sent) == 1
+	})
 	a.Gone("b")
 	if err := <-ended; !errors.Is(err, ErrLost) {
 		t.Errorf("the call ended with %v", err)

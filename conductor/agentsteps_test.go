@@ -14,6 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/testwait"
 	"ferrite/sim/agents"
 )
 
@@ -96,7 +97,7 @@ func TestStepsGetWhatTheAgentReads(t *testing.T) {
 		"an abort ends the step": func(r flowRig) {
 			name := installable(r.t, r.c, r.bmcs, 8)
 			r.want(202, "PUT", "nodes/"+name+"/states/provision", `{"target":"clean"`+stepsOf("clean", `deploy.example_sleep,"args":{"seconds":36000}`)+"}")
-			r.until("the step to begin", func() bool { return len(r.farm.Look(8).Commands) > 1 })
+			testwait.Until(r.t, "the step to begin", func() bool { return len(r.farm.Look(8).Commands) > 1 })
 			r.settles(name, "clean wait", "example_sleep")
 			r.move(name, "abort", "", "clean failed", "was aborted", `"power_state":"power off"`)
 			require.False(r.t, r.bmcs.BMC(8).Power())

@@ -14,6 +14,7 @@ import (
 	"ferrite/cluster"
 	"ferrite/cluster/clustertest"
 	"ferrite/conductor/agreement"
+	"ferrite/internal/testwait"
 	"ferrite/persistence"
 )
 
@@ -69,7 +70,7 @@ func TestAllAreStartedWithOtherSettings(t *testing.T) { // L4
 		}
 	}
 	cs := all()
-	until(t, "all vote", func() bool { _, voter, _ := cs[2].store.Role(); return voter })
+	testwait.Until(t, "all vote", func() bool { _, voter, _ := cs[2].store.Role(); return voter })
 	old := cfgs[2]
 	for i := range cfgs {
 		cfgs[i].Policy.HardwareTypes = slices.DeleteFunc(slices.Clone(cfgs[i].Policy.HardwareTypes), func(h string) bool { return h == "ipmi" })

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"testing"
 
+	"ferrite/internal/testwait"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -24,7 +25,7 @@ func available(t *testing.T, c *Conductor, class string, names ...string) {
 		}
 	}
 	state := func(name, want string) {
-		until(t, name+" is "+want, func() bool {
+		testwait.Until(t, name+" is "+want, func() bool {
 			_, text := ask(t, c, "GET", "/v1/nodes/"+name, "")
 			return strings.Contains(text, `"provision_state":"`+want+`"`) && strings.Contains(text, `"reservation":null`)
 		})
@@ -36,7 +37,7 @@ func available(t *testing.T, c *Conductor, class string, names ...string) {
 		put(name, "provision", `{"target":"manage"}`)
 		state(name, "manageable")
 		put(name, "power", `{"target":"power off"}`)
-		until(t, name+" is off", func() bool {
+		testwait.Until(t, name+" is off", func() bool {
 			_, text := ask(t, c, "GET", "/v1/nodes/"+name, "")
 			return strings.Contains(text, `"power_state":"power off"`) && strings.Contains(text, `"reservation":null`)
 		})
@@ -78,7 +79,7 @@ func TestEachNodeIsAllocatedOnce(t *testing.T) {
 	given, failed := map[string]bool{}, 0
 	for i := range asked {
 		name := fmt.Sprintf("a%d", i)
-		until(t, name+" has ended", func() bool { return allocated(t, c, name).State != inventory.Allocating })
+		testwait.Until(t, name+" has ended", func() bool { return allocated(t, c, name).State != inventory.Allocating })
 		x := allocated(t, c, name)
 		if x.State == inventory.AllocFailed {
 			failed++
@@ -104,7 +105,7 @@ func TestAnAllocationEndsWithItsNode(t *testing.T) {
 	available(t, c, "gold", "n1")
 	gone := func(ident string) {
 		t.Helper()
-		until(t, ident+" is gone", func() bool { code, _ := ask(t, c, "GET", "/v1/allocations/"+ident, ""); return code == 404 })
+		testwait.Until(t, ident+" is gone", func() bool { code, _ := ask(t, c, "GET", "/v1/allocations/"+ident, ""); return code == 404 })
 		if n := c.store.Len(persistence.KindAllocation); n != 0 {
 			t.Errorf("%d are left", n)
 		}
@@ -114,11 +115,11 @@ func TestAnAllocationEndsWithItsNode(t *testing.T) {
 		if code, text := ask(t, c, "POST", "/v1/allocations", `{"name":"`+name+`","resource_class":"gold","candidate_nodes":["n1"]}`); code != 201 {
 			t.Fatalf("%d %s", code, text)
 		}
-		until(t, name+" has the node", func() bool { return allocated(t, c, name).State == inventory.Allocated })
+		testwait.Until(t, name+" has the node", func() bool { return allocated(t, c, name).State == inventory.Allocated })
 	}
 	state := func(want node.State) {
 		t.Helper()
-		until(t, "n1 is "+string(want), func() bool {
+		testwait.Until(t, "n1 is "+string(want), func() bool {
 			_, text := ask(t, c, "GET", "/v1/nodes/n1", "")
 			return strings.Contains(text, `"provision_state":"`+string(want)+`"`) && strings.Contains(text, `"reservation":null`)
 		})
@@ -149,7 +150,7 @@ func TestAllocationsAreBackfilled(t *testing.T) {
 	c := start(t, settings(t))
 	available(t, c, "gold", "n1", "n2")
 	ask(t, c, "PUT", "/v1/nodes/n1/states/provision", `{"target":"active"}`)
-	until(t, "n1 is active", func() bool {
+	testwait.Until(t, "n1 is active", func() bool {
 		_, text := ask(t, c, "GET", "/v1/nodes/n1", "")
 		return strings.Contains(text, `"provision_state":"active"`)
 	})
@@ -177,7 +178,7 @@ func TestAnAllocationThatItsNodeForgotCanBeDeleted(t *testing.T) {
 	c := start(t, settings(t))
 	available(t, c, "gold", "n1")
 	ask(t, c, "POST", "/v1/allocations", `{"name":"a1","resource_class":"gold"}`)
-	until(t, "a1 has the node", func() bool { return allocated(t, c, "a1").State == inventory.Allocated })
+	testwait.Until(t, "a1 has the node", func() bool { return allocated(t, c, "a1").State == inventory.Allocated })
 	n, _ := c.store.Node(allocated(t, c, "a1").NodeUUID)
 	free := n.Clone()
 	free.AllocationUUID, free.InstanceUUID = "", ""
@@ -198,7 +199,7 @@ func TestAnAllocationPrefersTheNodeWithItsName(t *testing.T) {
 		if code, text := ask(t, c, "POST", "/v1/allocations", `{"name":"`+name+`","resource_class":"gold"}`); code != 201 {
 			t.Fatalf("%d %s", code, text)
 		}
-		until(t, name+" has a node", func() bool { return allocated(t, c, name).State == inventory.Allocated })
+		testwait.Until(t, name+" has a node", func() bool { return allocated(t, c, name).State == inventory.Allocated })
 		if n, _ := c.store.Node(allocated(t, c, name).NodeUUID); n.Name != name {
 			t.Errorf("allocation %s got node %s", name, n.Name)
 		}

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/sim"
 )
@@ -43,7 +44,7 @@ func TestPowerIsAsAskedBehindOddBMCs(t *testing.T) {
 				return out
 			}
 			every := func(what string, ok func(i int, n *node.Node) bool) {
-				until(t, what, func() bool {
+				testwait.Until(t, what, func() bool {
 					for name, n := range all() {
 						var i int
 						if _, err := fmt.Sscanf(name, "m%d", &i); err != nil || !ok(i, n) {

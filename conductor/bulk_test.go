@@ -18,6 +18,7 @@ import (
 
 	"ferrite/client"
 	"ferrite/internal/keystone/keystonetest"
+	"ferrite/internal/testwait"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -48,7 +49,7 @@ func (u jobUser) enroll(fields map[string]any, names ...string) {
 func (u jobUser) results(job *client.Job, err error) string {
 	u.t.Helper()
 	require.NoError(u.t, err)
-	until(u.t, "the end of the job", func() bool { j, err := u.GetJob(u.t.Context(), job.UUID); return err == nil && j.Finished() })
+	testwait.Until(u.t, "the end of the job", func() bool { j, err := u.GetJob(u.t.Context(), job.UUID); return err == nil && j.Finished() })
 	var out []string
 	for n, err := range u.JobNodes(u.t.Context(), job.UUID) {
 		require.NoError(u.t, err)
@@ -76,7 +77,7 @@ func (u jobUser) selected(selector string) string {
 func (u jobUser) paused() *client.Job {
 	job, err := u.CreateJob(u.t.Context(), client.JobRequest{Selector: "*", Verb: "maintenance", Target: "on", JobOptions: client.JobOptions{WaveSize: 1, Interval: 3600}})
 	require.NoError(u.t, err)
-	until(u.t, "the first wave", func() bool { j, err := u.GetJob(u.t.Context(), job.UUID); return err == nil && j.Counts.Succeeded == 1 })
+	testwait.Until(u.t, "the first wave", func() bool { j, err := u.GetJob(u.t.Context(), job.UUID); return err == nil && j.Counts.Succeeded == 1 })
 	return job
 }
 
@@ -151,7 +152,7 @@ func TestJobLeavesOutANodeThatNoLongerMatches(t *testing.T) { // J5
 		Verb:     "power", Target: "power on", JobOptions: client.JobOptions{WaveSize: 1, Interval: 3600},
 	})
 	require.NoError(t, err)
-	until(t, "the first wave", func() bool { j, err := u.GetJob(ctx, job.UUID); return err == nil && j.Counts.Succeeded == 1 })
+	testwait.Until(t, "the first wave", func() bool { j, err := u.GetJob(ctx, job.UUID); return err == nil && j.Counts.Succeeded == 1 })
 	require.Equal(t, "n2:succeeded", u.run("n2", "provision", "manage"))
 	u.results(u.CancelJob(ctx, job.UUID))
 	job, err = u.RetryJob(ctx, job.UUID, client.JobOptions{WaveSize: 2})

@@ -13,6 +13,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	cables "ferrite/internal/netfault"
+	"ferrite/internal/testwait"
 	"ferrite/persistence/raftstore"
 	"ferrite/routing"
 )
@@ -36,7 +37,7 @@ func TestACutCableIsFeltAndHeals(t *testing.T) {
 	}
 	whole := func() {
 		t.Helper()
-		until(t, "all are together", func() bool {
+		testwait.Until(t, "all are together", func() bool {
 			for _, c := range cs {
 				if len(c.membership.View().Members) != 3 || len(c.store.(*raftstore.Store).Members.Voters()) != 3 || time.Since(c.store.LeaderContact()) > time.Second {
 					return false
@@ -102,7 +103,7 @@ func TestACutCableIsFeltAndHeals(t *testing.T) {
 		"from the others":    {{From: at(0), To: at(2)}, {From: at(1), To: at(2)}},
 	} {
 		cut(ways...)
-		until(t, "the one that is cut off "+name+" has no contact to the leader of the log", func() bool {
+		testwait.Until(t, "the one that is cut off "+name+" has no contact to the leader of the log", func() bool {
 			leader, _, _ := cs[2].store.Role()
 			return leader != "c3" && time.Since(cs[2].store.LeaderContact()) > routing.FreezeAfter && cs[2].placement.Frozen()
 		})
@@ -116,13 +117,13 @@ func TestACutCableIsFeltAndHeals(t *testing.T) {
 			t.Errorf("%s: the majority answers %d %s", name, code, text)
 		}
 		if len(ways) == 4 {
-			until(t, "the gossip takes who is cut off for dead", func() bool {
+			testwait.Until(t, "the gossip takes who is cut off for dead", func() bool {
 				return len(cs[0].membership.View().Members) == 2 && len(cs[2].membership.View().Members) == 1
 			})
 		}
 		cut()
 		whole()
 		one()
-		until(t, "it goes on", func() bool { return !cs[2].placement.Frozen() })
+		testwait.Until(t, "it goes on", func() bool { return !cs[2].placement.Frozen() })
 	}
 }

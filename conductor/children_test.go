@@ -6,6 +6,8 @@ package conductor
 import (
 	"strings"
 	"testing"
+
+	"ferrite/internal/testwait"
 )
 
 func TestChildrenFollowTheirParent(t *testing.T) {
@@ -23,5 +25,5 @@ func TestChildrenFollowTheirParent(t *testing.T) {
 	}
 	r.want(202, "PUT", "nodes/m0/maintenance", `{}`)
 	r.want(204, "DELETE", "nodes/m0", "")
-	r.until("both orphans to be listed", func() bool { return strings.Count(r.want(200, "GET", "nodes/detail", ""), `"parent_node":null`) == 2 })
+	testwait.Until(r.t, "both orphans to be listed", func() bool { return strings.Count(r.want(200, "GET", "nodes/detail", ""), `"parent_node":null`) == 2 })
 }

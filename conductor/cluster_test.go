@@ -23,6 +23,7 @@ import (
 	"ferrite/cluster"
 	"ferrite/cluster/clustertest"
 	"ferrite/conductor/clusterkey"
+	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/persistence/raftstore"
 	"ferrite/routing"
@@ -67,7 +68,7 @@ func three(t *testing.T) []*Conductor {
 // agree waits until each of these counts on all of them: a member that has just joined announces that it takes nodes a moment after it is ready.
 func agree(t *testing.T, cs ...*Conductor) {
 	t.Helper()
-	until(t, "all count on all", func() bool {
+	testwait.Until(t, "all count on all", func() bool {
 		for _, c := range cs {
 			v := c.placement.View()
 			if len(v.Members) != len(cs) || slices.ContainsFunc(v.Members, func(m cluster.Member) bool { return !m.Takes("") }) {
@@ -86,30 +87,20 @@ func views(cs []*Conductor) (out []*cluster.View) {
 	return out
 }
 
-func until(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	for end := time.Now().Add(testTime); !ok(); time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("never: %s", what)
-		}
-	}
-}
-
 // ask makes a request and retries while it is refused with 503: on a busy machine a conductor may be declared dead for a moment, and
 // clients are told to try again.
 func ask(t *testing.T, c *Conductor, method, path, body string) (code int, text string) {
 	t.Helper()
-	for end, again := time.Now().Add(testTime), false; ; again = true {
+	tries := 0
+	testwait.Poll(testTime, func() bool {
+		tries++
 		code, text = askOnce(t, c, method, path, body)
-		switch {
-		case code == http.StatusServiceUnavailable && time.Now().Before(end):
-			time.Sleep(100 * time.Millisecond)
-			continue
-		case again && method == http.MethodPost && code == http.StatusConflict: // the first try was made after all
-			return http.StatusCreated, text
-		}
-		return code, text
+		return code != http.StatusServiceUnavailable
+	})
+	if tries > 1 && method == http.MethodPost && code == http.StatusConflict { // the first try was made after all
+		return http.StatusCreated, text
 	}
+	return code, text
 }
 
 func askOnce(t *testing.T, c *Conductor, method, path, body string) (int, string) {
@@ -147,7 +138,7 @@ func TestAnyConductorAnswersAnyRequest(t *testing.T) { // R1, S6
 			t.Fatalf("%d %s", code, text)
 		}
 	}
-	until(t, "each conductor has its share", func() bool {
+	testwait.Until(t, "each conductor has its share", func() bool {
 		for _, c := range cs {
 			if c.fleet.Len() == 0 {
 				return false
@@ -190,15 +181,15 @@ func TestAConductorThatEndsHandsOver(t *testing.T) {
 			t.Fatalf("%d %s", code, text)
 		}
 	}
-	until(t, "all nodes are active", func() bool { return owned(cs...) == nodes })
+	testwait.Until(t, "all nodes are active", func() bool { return owned(cs...) == nodes })
 	stop(t, cs[0]) // it leads the log, too
-	until(t, "the others have all nodes", func() bool { return owned(cs[1:]...) == nodes })
+	testwait.Until(t, "the others have all nodes", func() bool { return owned(cs[1:]...) == nodes })
 	for i := range nodes {
 		if code, text := ask(t, cs[1+i%2], "PATCH", fmt.Sprintf("/v1/nodes/n%d", i), `[{"op":"add","path":"/extra/a","value":1}]`); code != 200 {
 			t.Errorf("%d %s", code, text)
 		}
 	}
-	until(t, "it alone is said to be dead", func() bool {
+	testwait.Until(t, "it alone is said to be dead", func() bool {
 		code, text := ask(t, cs[1], "GET", "/v1/conductors", "")
 		return code == 200 && strings.Count(text, `"alive":true`) == 2 && strings.Count(text, `"alive":false`) == 1
 	})
@@ -276,7 +267,7 @@ func TestOneBus(t *testing.T) { // N2
 			t.Errorf("message %q came %d times", id, n)
 		}
 	}
-	until(t, "one publishes, and none says that NATS is away", func() bool {
+	testwait.Until(t, "one publishes, and none says that NATS is away", func() bool {
 		publishers, up := 0, 0
 		for _, c := range cs {
 			_, text := get(t, c.APIURL()+"/metrics")
@@ -318,7 +309,7 @@ func TestAPatchOfThePlaceIsMadeByTheNewOwner(t *testing.T) {
 			t.Errorf("at %s it was written by %s, its owner is %s", at, n.Owner.Name, owner)
 		}
 		wrote[n.Owner.Name] = true
-		until(t, "its owner has it", func() bool { return by[cs[0].placement.Owner(n)].fleet.Len() == 1 && owned(cs...) == 1 })
+		testwait.Until(t, "its owner has it", func() bool { return by[cs[0].placement.Owner(n)].fleet.Len() == 1 && owned(cs...) == 1 })
 	}
 	if len(wrote) < 2 {
 		t.Errorf("all six places are %v's: the test shows nothing", wrote)
@@ -397,7 +388,7 @@ func TestAForeignFolderIsRefused(t *testing.T) { // L4
 	if err == nil || !strings.Contains(err.Error(), "start with an empty folder to join that one") {
 		t.Errorf("a foreign folder: %v", err)
 	}
-	until(t, "the member tells of it", func() bool { return told.count("a conductor of another cluster gossips here") == 1 })
+	testwait.Until(t, "the member tells of it", func() bool { return told.count("a conductor of another cluster gossips here") == 1 })
 	if code, text := ask(t, c1, "POST", "/v1/nodes", `{"driver":"fake-hardware"}`); code != 201 {
 		t.Errorf("%d %s", code, text)
 	}
@@ -466,7 +457,7 @@ func TestMembersSayWhyAConductorCannotJoin(t *testing.T) { // L4
 			}
 		}
 	})
-	until(t, "the status has the reason", func() bool {
+	testwait.Until(t, "the status has the reason", func() bool {
 		_, text := ask(t, c1, "GET", "/v1/x/cluster", "")
 		return strings.Contains(text, "a data folder of another cluster cannot join")
 	})

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"ferrite/httpapi"
+	"ferrite/internal/testwait"
 	"ferrite/persistence"
 )
 
@@ -33,7 +34,7 @@ func sees(t *testing.T, c *Conductor, what string, ok func(httpapi.ClusterStatus
 			t.Logf("the last overview: %+v", s)
 		}
 	}()
-	until(t, what, func() bool { s = overviewOf(t, c); return ok(s) })
+	testwait.Until(t, what, func() bool { s = overviewOf(t, c); return ok(s) })
 }
 
 func roles(s httpapi.ClusterStatus) string {
@@ -53,7 +54,7 @@ func TestDrainAndCordon(t *testing.T) { // S4
 			t.Fatalf("%d %s", code, text)
 		}
 	}
-	until(t, "all three vote", func() bool { return roles(overviewOf(t, cs[0])) == "c1 alive voter, c2 alive voter, c3 alive voter" })
+	testwait.Until(t, "all three vote", func() bool { return roles(overviewOf(t, cs[0])) == "c1 alive voter, c2 alive voter, c3 alive voter" })
 	if _, err := cs[1].store.ReadIndex(t.Context()); err != nil { // the overview uses no read index, because it must work during outages
 		t.Fatal(err)
 	}
@@ -85,22 +86,22 @@ func TestDrainAndCordon(t *testing.T) { // S4
 			}
 		}
 	}
-	until(t, "c2 has no node", func() bool { s := overviewOf(t, cs[1]); return s.Here.Active == 0 && s.Here.State == "draining" })
-	until(t, "all see it", func() bool {
+	testwait.Until(t, "c2 has no node", func() bool { s := overviewOf(t, cs[1]); return s.Here.Active == 0 && s.Here.State == "draining" })
+	testwait.Until(t, "all see it", func() bool {
 		s := overviewOf(t, cs[0])
 		return s.Members[1].State == "draining" && s.Members[1].Nodes == 0 && owned(cs...) == nodes
 	})
 	if code, text := ask(t, cs[1], "PUT", "/v1/x/cluster/self", `{"state":"active"}`); code != 200 {
 		t.Fatal(code, text)
 	}
-	until(t, "c2 has its share again", func() bool { return overviewOf(t, cs[1]).Here.Active == had && owned(cs...) == nodes })
+	testwait.Until(t, "c2 has its share again", func() bool { return overviewOf(t, cs[1]).Here.Active == had && owned(cs...) == nodes })
 	for _, at := range []int{0, 2} {
-		until(t, "it drains: the other one is not taken for dead", func() bool {
+		testwait.Until(t, "it drains: the other one is not taken for dead", func() bool {
 			code, _ := ask(t, cs[at], "PUT", "/v1/x/cluster/self", `{"state":"draining"}`)
 			return code == 200
 		})
 	}
-	until(t, "c2 knows that it is the last", func() bool {
+	testwait.Until(t, "c2 knows that it is the last", func() bool {
 		s := overviewOf(t, cs[1])
 		return s.Members[0].State == "draining" && s.Members[2].State == "draining"
 	})
@@ -136,15 +137,15 @@ func TestOwnersAndEvict(t *testing.T) {
 			t.Fatalf("%d %s", code, text)
 		}
 	}
-	until(t, "all nodes are active", func() bool { return owned(cs...) == nodes })
-	until(t, "all three vote", func() bool { return roles(overviewOf(t, cs[0])) == "c1 alive voter, c2 alive voter, c3 alive voter" })
+	testwait.Until(t, "all nodes are active", func() bool { return owned(cs...) == nodes })
+	testwait.Until(t, "all three vote", func() bool { return roles(overviewOf(t, cs[0])) == "c1 alive voter, c2 alive voter, c3 alive voter" })
 	text := ""
 	defer func() {
 		if t.Failed() {
 			t.Logf("the last answer: %s", text)
 		}
 	}()
-	until(t, "all nodes have an owner that lives", func() bool {
+	testwait.Until(t, "all nodes have an owner that lives", func() bool {
 		var o httpapi.Owners
 		var code int
 		code, text = ask(t, cs[0], "GET", "/v1/x/cluster/owners", "")
@@ -158,7 +159,7 @@ func TestOwnersAndEvict(t *testing.T) {
 		}
 		return o.Nodes == nodes && placed == nodes && recorded == nodes && len(o.Conductors) == 3 && o.Recorded.Gone == 0 && o.Unserved == 0
 	})
-	until(t, "the owner of one is told", func() bool {
+	testwait.Until(t, "the owner of one is told", func() bool {
 		var n httpapi.NodeOwner
 		var code int
 		code, text = ask(t, cs[2], "GET", "/v1/x/cluster/owners/n3", "")
@@ -175,9 +176,9 @@ func TestOwnersAndEvict(t *testing.T) {
 	}
 	had := []int{cs[0].fleet.Len(), cs[1].fleet.Len()}
 	crash(t, cs[2])
-	until(t, "c3 is gone", func() bool { return overviewOf(t, cs[0]).Members[2].State == "gone" })
-	until(t, "the others have its nodes", func() bool { return cs[0].fleet.Len()+cs[1].fleet.Len() == nodes })
-	until(t, "the takeover is counted", func() bool {
+	testwait.Until(t, "c3 is gone", func() bool { return overviewOf(t, cs[0]).Members[2].State == "gone" })
+	testwait.Until(t, "the others have its nodes", func() bool { return cs[0].fleet.Len()+cs[1].fleet.Len() == nodes })
+	testwait.Until(t, "the takeover is counted", func() bool {
 		for i, c := range cs[:2] {
 			_, m := get(t, c.APIURL()+"/metrics")
 			for _, want := range []string{"conductor_takeover_seconds_count ", "conductor_members 2\n", "conductor_raft_voters 3\n", fmt.Sprintf("conductor_nodes_owned %d\n", c.fleet.Len())} {
@@ -196,7 +197,7 @@ func TestOwnersAndEvict(t *testing.T) {
 	if code, text := ask(t, cs[1], "DELETE", "/v1/x/cluster/members/c3", ""); code != 204 {
 		t.Fatalf("%d %s", code, text)
 	}
-	until(t, "two are left", func() bool {
+	testwait.Until(t, "two are left", func() bool {
 		return roles(overviewOf(t, cs[0])) == "c1 alive voter, c2 alive non-voter" || roles(overviewOf(t, cs[0])) == "c1 alive non-voter, c2 alive voter"
 	})
 	if _, ok := cs[0].store.Get(persistence.Key{Kind: persistence.KindConductor, ID: "c3"}); ok {
@@ -220,7 +221,7 @@ func TestOwnersAndEvict(t *testing.T) {
 			_, text := ask(t, cs[i], "GET", "/v1/conductors", "")
 			return strings.Contains(text, name)
 		}
-		until(t, name+" is on the list", listed)
+		testwait.Until(t, name+" is on the list", listed)
 		if code, text := ask(t, cs[i], "DELETE", "/v1/x/cluster/members/"+name, ""); code != 204 || listed() {
 			t.Errorf("%s: %d %s, on the list: %t", name, code, text, listed())
 		}

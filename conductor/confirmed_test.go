@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"ferrite/httpapi/wire"
+	"ferrite/internal/testwait"
 )
 
 // TestAnyConductorKnowsWhenPowerWasConfirmed: the owner alone reads the BMC, and each conductor reports the owner's result, for one
@@ -44,7 +45,7 @@ func TestAnyConductorKnowsWhenPowerWasConfirmed(t *testing.T) {
 	// Each conductor reports readings made after this moment, although only one owns the node.
 	began := time.Now()
 	late := func(x told) bool { return x.At != nil && x.At.After(began) }
-	until(t, "every conductor tells of readings from now on", func() bool {
+	testwait.Until(t, "every conductor tells of readings from now on", func() bool {
 		for _, c := range cs {
 			list := confirmed(c, "/v1/nodes").Nodes
 			if !late(confirmed(c, "/v1/nodes/m1")) || len(list) != nodes || slices.ContainsFunc(list, func(x told) bool { return !late(x) }) {
@@ -56,12 +57,12 @@ func TestAnyConductorKnowsWhenPowerWasConfirmed(t *testing.T) {
 	// The owner remembers every reading of the sensors, and each conductor reports it.
 	for i, c := range cs {
 		name := "m" + strconv.Itoa(i)
-		until(t, "the sensors of "+name+" are read", func() bool {
+		testwait.Until(t, "the sensors of "+name+" are read", func() bool {
 			code, _ := get(t, c.APIURL()+"/v1/x/nodes/"+name+"/sensors")
 			return code == http.StatusOK
 		})
 	}
-	until(t, "every conductor tells what the sensors of two machines said", func() bool {
+	testwait.Until(t, "every conductor tells what the sensors of two machines said", func() bool {
 		for _, c := range cs {
 			list := confirmed(c, "/v1/nodes").Nodes
 			if n := len(slices.DeleteFunc(list, func(x told) bool { return x.Health != "critical" })); n != 2 {
@@ -70,7 +71,7 @@ func TestAnyConductorKnowsWhenPowerWasConfirmed(t *testing.T) {
 		}
 		return true
 	})
-	until(t, "each age is in one conductor's histogram", func() bool {
+	testwait.Until(t, "each age is in one conductor's histogram", func() bool {
 		sum := 0
 		for _, c := range cs {
 			_, text := get(t, c.APIURL()+"/metrics")
@@ -80,5 +81,5 @@ func TestAnyConductorKnowsWhenPowerWasConfirmed(t *testing.T) {
 		}
 		return sum == nodes
 	})
-	until(t, "each node has one conductor", func() bool { return owned(cs...) == nodes })
+	testwait.Until(t, "each node has one conductor", func() bool { return owned(cs...) == nodes })
 }

@@ -21,6 +21,7 @@ import (
 
 	"ferrite/client"
 	"ferrite/console/stream"
+	"ferrite/internal/testwait"
 	"ferrite/sim"
 	"ferrite/sim/simtest"
 )
@@ -52,10 +53,12 @@ func (u consoleUser) enable(name string) {
 
 func (u consoleUser) await(name string, ok func(*client.Node) bool) (n *client.Node) {
 	u.t.Helper()
-	for err := error(nil); n == nil || !ok(n); time.Sleep(10 * time.Millisecond) {
+	testwait.Until(u.t, "a change of node "+name, func() bool {
+		var err error
 		n, err = u.GetNode(u.ctx, name)
 		require.NoError(u.t, err)
-	}
+		return ok(n)
+	})
 	return n
 }
 
@@ -135,7 +138,7 @@ func TestConsoleThatCannotBeRestoredStaysEnabled(t *testing.T) {
 	require.NoError(t, u.TypeOnConsole(u.ctx, "n1", "echo before\r"))
 	u.expect(u.attach("n1", client.ConsoleOptions{}), "\nbefore")
 	patch := func(op string) {
-		until(t, op, func() bool {
+		testwait.Until(t, op, func() bool {
 			code, _ := ask(t, c, "PATCH", "/v1/nodes/n1", `[{"path":"/driver_info/fake_console_error",`+op+`}]`)
 			return code == 200
 		})

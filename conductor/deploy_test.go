@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/internal/testwait"
 	"ferrite/sim"
 	"ferrite/sim/agents"
 )
@@ -87,16 +88,14 @@ func provision(t *testing.T, c *Conductor, name, body, want string) {
 func arrives(t *testing.T, c *Conductor, name, want string) {
 	t.Helper()
 	state, text := "", ""
-	for end := time.Now().Add(2 * time.Minute); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
+	testwait.Poll(2*time.Minute, func() bool {
 		_, text = ask(t, c, "GET", "/v1/nodes/"+name, "")
-		if state = field(text, "provision_state"); state == want {
-			return
-		}
-		if strings.HasSuffix(state, "failed") || state == "error" {
-			break
-		}
+		state = field(text, "provision_state")
+		return state == want || strings.HasSuffix(state, "failed") || state == "error"
+	})
+	if state != want {
+		t.Fatalf("%s is %q, wanted %q: %s", name, state, want, text)
 	}
-	t.Fatalf("%s is %q, wanted %q: %s", name, state, want, text)
 }
 
 // TestAMachineIsCleanedAndInstalled: a bare machine becomes one that runs an image, and is given back, through a BMC that speaks IPMI and the

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/internal/testwait"
 	"ferrite/sim"
 	"ferrite/sim/agents"
 )
@@ -77,20 +78,11 @@ func (r flowRig) want(status int, method, path, body string, parts ...string) st
 	return string(data)
 }
 
-func (r flowRig) until(what string, done func() bool) {
-	r.t.Helper()
-	for end := time.Now().Add(time.Minute); !done(); time.Sleep(20 * time.Millisecond) {
-		if time.Now().After(end) {
-			r.t.Fatalf("waited in vain for %s", what)
-		}
-	}
-}
-
 // settles waits until a node is in a state and unlocked.
 func (r flowRig) settles(name, state string, parts ...string) {
 	r.t.Helper()
 	arrives(r.t, r.c, name, state)
-	r.until(name+" to be unlocked", func() bool { return field(r.want(200, "GET", "nodes/"+name, ""), "reservation") == "" })
+	testwait.Until(r.t, name+" to be unlocked", func() bool { return field(r.want(200, "GET", "nodes/"+name, ""), "reservation") == "" })
 	r.want(200, "GET", "nodes/"+name, "", parts...)
 }
 
@@ -119,5 +111,5 @@ func (r flowRig) available(i int, deploy string) string {
 
 func (r flowRig) runs(i int, state agents.State) {
 	r.t.Helper()
-	r.until(fmt.Sprintf("machine %d to be in state %q", i, state), func() bool { return r.farm.Look(i).State == state })
+	testwait.Until(r.t, fmt.Sprintf("machine %d to be in state %q", i, state), func() bool { return r.farm.Look(i).State == state })
 }

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"ferrite/internal/testwait"
 )
 
 // unservedAsks are requests for a node "g" of a group that no live conductor serves, with Ironic's responses.
@@ -70,7 +72,7 @@ func TestNobodyTouchesTheNodesOfADeadGroup(t *testing.T) { // S6, S13
 		m, ok := c.placement.View().Find(name)
 		return ok && m.Takes(group)
 	}
-	until(t, "all count on all", func() bool {
+	testwait.Until(t, "all count on all", func() bool {
 		for _, c := range cs {
 			if !takes(c, "c1", "") || !takes(c, "c2", "") || !takes(c, "c3", "rack7") {
 				return false
@@ -90,7 +92,7 @@ func TestNobodyTouchesTheNodesOfADeadGroup(t *testing.T) { // S6, S13
 		t.Fatalf("the conductors of the other group have %d of its nodes", n)
 	}
 	crash(t, c3)
-	until(t, "c3 is gone", func() bool {
+	testwait.Until(t, "c3 is gone", func() bool {
 		return !takes(cs[0], "c3", "rack7") && !takes(cs[1], "c3", "rack7")
 	})
 	g, _ := cs[0].store.Holder("name/g")
@@ -110,7 +112,7 @@ func TestNobodyTouchesTheNodesOfADeadGroup(t *testing.T) { // S6, S13
 			t.Errorf("%s gets a group that is served: %d %s", name, code, text)
 		}
 	}
-	until(t, "the others have both", func() bool { return owned(others...) == 2 })
+	testwait.Until(t, "the others have both", func() bool { return owned(others...) == 2 })
 }
 
 // A lone conductor that was started with another group leaves the nodes of its former one alone.
@@ -132,7 +134,7 @@ func TestALoneConductorLetsOtherGroupsAlone(t *testing.T) {
 	if code, text := ask(t, c, "PATCH", "/v1/nodes/g", `[{"op":"remove","path":"/conductor_group"}]`); code != 200 {
 		t.Error(code, text)
 	}
-	until(t, "it has the node", func() bool { return owned(c) == 1 })
+	testwait.Until(t, "it has the node", func() bool { return owned(c) == 1 })
 }
 
 // Group names in settings, requests and filters are case-insensitive, and are stored in lower case.

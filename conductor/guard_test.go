@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/sim"
 	"ferrite/sim/agents"
@@ -72,7 +73,7 @@ func (r *guardRig) record(name string) *node.Node {
 
 func (r *guardRig) awaitTask(name, what string, holds func(t node.BMCTask, known bool) bool) {
 	r.t.Helper()
-	r.until(what, func() bool { n := r.record(name); return holds(n.BMCTask()) && n.Intent == nil })
+	testwait.Until(r.t, what, func() bool { n := r.record(name); return holds(n.BMCTask()) && n.Intent == nil })
 }
 
 func (r *guardRig) intact(i int) {
@@ -90,7 +91,7 @@ func updateStep(component, version string) string {
 func (r *guardRig) abortUpdate(name string) {
 	r.t.Helper()
 	r.want(202, "PUT", "nodes/"+name+"/states/provision", `{"target":"clean","disable_ramdisk":true,"clean_steps":[`+updateStep("bios", "2.1")+`]}`)
-	r.until("the wait for the task", func() bool { return r.record(name).Paused != nil })
+	testwait.Until(r.t, "the wait for the task", func() bool { return r.record(name).Paused != nil })
 	r.want(202, "PUT", "nodes/"+name+"/states/provision", `{"target":"abort"}`)
 }
 
@@ -111,7 +112,7 @@ func TestAnImageThatAnAbortedFlowHasStagedIsWrittenUnderGuard(t *testing.T) { //
 
 	r.redfish.BMC(0).SetFault(simredfish.TaskStalls)
 	r.want(202, "PUT", "nodes/m/states/power", `{"target":"rebooting"}`)
-	r.until("the flash", r.redfish.BMC(0).Writing)
+	testwait.Until(r.t, "the flash", r.redfish.BMC(0).Writing)
 	r.settles("m", "manageable")
 	r.restart()
 	for _, q := range [][3]string{

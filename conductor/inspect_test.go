@@ -14,6 +14,7 @@ import (
 
 	"github.com/GehirnInc/crypt/sha256_crypt"
 
+	"ferrite/internal/testwait"
 	"ferrite/inventory"
 	"ferrite/persistence"
 	"ferrite/sim/agents"
@@ -129,7 +130,7 @@ func TestAutoDiscovery(t *testing.T) {
 	}
 	r.bmcs.BMC(0).SetPower(false)
 	r.bmcs.BMC(0).SetPower(true)
-	r.until("the machine to be enrolled", func() bool { return strings.Contains(r.want(200, "GET", "nodes", ""), "SIM-0") })
+	testwait.Until(r.t, "the machine to be enrolled", func() bool { return strings.Contains(r.want(200, "GET", "nodes", ""), "SIM-0") })
 	r.want(200, "GET", "nodes/SIM-0/inventory", "", `"auto_discovered":true`)
 	r.want(404, "POST", "continue_inspection", inventoryOf(r.bmcs.MAC(0), ""))       // only the first inventory counts
 	r.want(404, "POST", "continue_inspection", inventoryOf("02:00:00:00:00:09", "")) // the limit is reached

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"ferrite/internal/testwait"
 )
 
 // leftAloneAsks are requests for a node m0 whose hardware type, or power interface, is disabled, with their responses.
@@ -48,7 +50,7 @@ func TestWhatIsSwitchedOffIsLeftAlone(t *testing.T) {
 	cfg := settings(t)
 	c := start(t, cfg)
 	managed(t, c, bmcs, 1)
-	until(t, "the node is managed", func() bool {
+	testwait.Until(t, "the node is managed", func() bool {
 		_, text := ask(t, c, "GET", "/v1/nodes/m0", "")
 		return strings.Contains(text, `"provision_state":"manageable"`)
 	})
@@ -69,7 +71,7 @@ func TestWhatIsSwitchedOffIsLeftAlone(t *testing.T) {
 	cfg.Policy.HardwareTypes, cfg.Logger = []string{"fake-hardware"}, slog.New(slog.NewTextHandler(told, nil))
 	cfg.SyncInterval, cfg.RecoveryEvery = 10*time.Millisecond, 10*time.Millisecond
 	c = start(t, cfg)
-	until(t, "the node has its actor", func() bool { return c.Fleet().Sweep().Len() == 1 })
+	testwait.Until(t, "the node has its actor", func() bool { return c.Fleet().Sweep().Len() == 1 })
 	for _, q := range leftAloneAsks {
 		if code, text := ask(t, c, q.method, q.path, q.body); code != q.code || code == 404 && !strings.Contains(text, "No valid host was found. Reason: No conductor service registered which supports driver ipmi") {
 			t.Errorf("%s %s %s: %d %s, wanted %d", q.method, q.path, q.body, code, text, q.code)
@@ -94,7 +96,7 @@ func TestWhatIsSwitchedOffIsLeftAlone(t *testing.T) {
 	}
 	cfg.Policy.Enabled["power"] = slices.DeleteFunc(slices.Clone(all.Enabled["power"]), func(s string) bool { return s == "ipmitool" })
 	c = start(t, cfg)
-	until(t, "the node has its actor", func() bool { return c.Fleet().Sweep().Len() == 1 })
+	testwait.Until(t, "the node has its actor", func() bool { return c.Fleet().Sweep().Len() == 1 })
 	for _, q := range leftAloneAsks {
 		code, text := ask(t, c, q.method, q.path, q.body)
 		if code != q.power || code == 400 && !strings.Contains(text, "ironic.hardware.interfaces.power") {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	cables "ferrite/internal/netfault"
+	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/persistence/raftstore"
 	"ferrite/routing"
@@ -47,7 +48,7 @@ func loglinks(t *testing.T) (cs []*Conductor, cut func(bool)) {
 func TestAnOwnerWithoutTheLogKeepsNobodyWaiting(t *testing.T) { // S6, S7
 	cs, cut := loglinks(t)
 	c1, c3 := cs[0], cs[2]
-	until(t, "all are together", func() bool {
+	testwait.Until(t, "all are together", func() bool {
 		leader, _, _ := c1.store.Role()
 		return leader != "" && leader != "c3" && len(c1.store.(*raftstore.Store).Members.Voters()) == 3
 	})
@@ -71,7 +72,7 @@ func TestAnOwnerWithoutTheLogKeepsNobodyWaiting(t *testing.T) { // S6, S7
 	var refused []string
 	rounds := 0
 	for seen := false; !seen; { // again, if a busy machine has given the node to another one before the request came
-		until(t, "c3 has the node", func() bool { return c1.placement.Owner(mine) == "c3" })
+		testwait.Until(t, "c3 has the node", func() bool { return c1.placement.Owner(mine) == "c3" })
 		cut(true)
 		for code := http.StatusServiceUnavailable; code == http.StatusServiceUnavailable && !seen; {
 			key, came := fmt.Sprint("first", len(refused)), make(chan answer, 1)
@@ -94,9 +95,9 @@ func TestAnOwnerWithoutTheLogKeepsNobodyWaiting(t *testing.T) { // S6, S7
 		}
 		cut(seen)
 	}
-	until(t, "another one does it", func() bool { code, _ := patch("second"); return code == http.StatusOK })
+	testwait.Until(t, "another one does it", func() bool { code, _ := patch("second"); return code == http.StatusOK })
 	cut(false)
-	until(t, "c3 hears the log again", func() bool {
+	testwait.Until(t, "c3 hears the log again", func() bool {
 		n, ok := c3.store.Node(mine.UUID)
 		return ok && n.Extra["second"] != nil && !c3.membership.Self().Cut && time.Since(c3.store.LeaderContact()) < routing.FreezeAfter
 	})

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+
+	"ferrite/internal/testwait"
 )
 
 func TestDrainThroughAnotherConductor(t *testing.T) {
@@ -26,7 +28,7 @@ func TestDrainThroughAnotherConductor(t *testing.T) {
 	} {
 		var status int
 		var text string
-		until(t, "the gossip has taken the change", func() bool {
+		testwait.Until(t, "the gossip has taken the change", func() bool {
 			status, text = ask(t, cs[0], "PUT", "/v1/x/cluster/members/"+step.member, `{"state":"`+step.state+`"}`)
 			return status != 503
 		})

@@ -14,6 +14,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/testwait"
 )
 
 func TestDynamicPortgroupLastsAsLongAsItsVIF(t *testing.T) {
@@ -40,7 +42,7 @@ func TestDynamicPortgroupLastsAsLongAsItsVIF(t *testing.T) {
 	}
 	move := func(verb, state string) {
 		want(202, "PUT", "nodes/n/states/provision", `{"target":"`+verb+`"}`)
-		until(t, state, func() bool {
+		testwait.Until(t, state, func() bool {
 			n := want(200, "GET", "nodes/n", "")
 			return strings.Contains(n, `"provision_state":"`+state+`"`) && strings.Contains(n, `"reservation":null`)
 		})

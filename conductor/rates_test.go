@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"ferrite/internal/testwait"
 )
 
 // Three conductors read the BMCs of a subnet at ipmi.subnet_rate in total, not three times as fast. The bound is in readings for the
@@ -27,7 +29,7 @@ func TestConductorsShareTheRateOfASubnet(t *testing.T) {
 		}
 		return n
 	}
-	until(t, "each BMC is one's, in one subnet", func() bool {
+	testwait.Until(t, "each BMC is one's, in one subnet", func() bool {
 		nodes, here := 0, 0
 		for _, c := range cs {
 			d := c.fleet.Sweep().Demand()
@@ -41,14 +43,14 @@ func TestConductorsShareTheRateOfASubnet(t *testing.T) {
 		}
 		return nodes == bmcs && here == bmcs
 	})
-	until(t, "each reads its share", func() bool {
+	testwait.Until(t, "each reads its share", func() bool {
 		return !slices.ContainsFunc(cs, func(c *Conductor) bool {
 			return c.engine.Shared() != 3 || c.engine.Stats().Paced == 0 || c.rounds().Short()["ipmi.subnet_rate"] != 1
 		})
 	})
 	for i := 0; ; i++ {
 		before, first, began := views(cs), polls(), time.Now()
-		until(t, "the BMCs are read", func() bool { return polls() >= first+readings })
+		testwait.Until(t, "the BMCs are read", func() bool { return polls() >= first+readings })
 		n, took := polls()-first, time.Since(began)
 		if !slices.Equal(before, views(cs)) && i < 10 { // on a busy machine one may be taken for dead for a moment
 			continue
@@ -66,5 +68,5 @@ func TestConductorsShareTheRateOfASubnet(t *testing.T) {
 		}
 	}
 	stop(t, cs[2])
-	until(t, "the rate is shared by two", func() bool { return cs[0].engine.Shared() == 2 && cs[1].engine.Shared() == 2 })
+	testwait.Until(t, "the rate is shared by two", func() bool { return cs[0].engine.Shared() == 2 && cs[1].engine.Shared() == 2 })
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/testwait"
 	"ferrite/sim"
 	"ferrite/sim/redfish"
 	"ferrite/sim/simtest"
@@ -41,10 +42,10 @@ func newILONode(t *testing.T, cfg Config, more string) iloNode {
 func (m iloNode) power(body string) (text string) {
 	code, text := ask(m.t, m.c, "PUT", "/v1/nodes/m/states/power", body)
 	require.Equal(m.t, 202, code, text)
-	require.Eventually(m.t, func() bool {
+	testwait.Until(m.t, "the end of the power command", func() bool {
 		_, text = ask(m.t, m.c, "GET", "/v1/nodes/m", "")
 		return field(text, "target_power_state") == ""
-	}, testTime, 20*time.Millisecond)
+	})
 	return text
 }
 

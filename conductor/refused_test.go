@@ -6,8 +6,8 @@ package conductor
 import (
 	"strings"
 	"testing"
-	"time"
 
+	"ferrite/internal/testwait"
 	"ferrite/node"
 )
 
@@ -18,14 +18,12 @@ func TestACommandTriesARefusedLogin(t *testing.T) {
 	until := func(what string, ok func(*node.Node) bool) {
 		t.Helper()
 		var last *node.Node
-		for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(10 * time.Millisecond) {
-			found := false
+		if !testwait.Poll(testwait.Timeout, func() (found bool) {
 			c.store.Nodes(nil, func(n *node.Node) bool { last, found = n, n.Intent == nil && ok(n); return false })
-			if found {
-				return
-			}
+			return found
+		}) {
+			t.Fatalf("never: %s; last_error is %q", what, last.LastError)
 		}
-		t.Fatalf("never: %s; last_error is %q", what, last.LastError)
 	}
 	power := func() {
 		t.Helper()

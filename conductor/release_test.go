@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/internal/testwait"
 	"ferrite/node"
 )
 
@@ -43,6 +44,6 @@ func TestAnyConductorReleases(t *testing.T) { // S6, S13
 		if n.Intent != nil || n.Owner.Name != through.cfg.Name || n.Owner.Epoch != before.Owner.Epoch+1 || !strings.Contains(n.LastError, "released by force") || n.PowerState == node.PowerOn {
 			t.Errorf("after the release through %s: %+v, before %+v", through.cfg.Name, n, before.Owner)
 		}
-		until(t, "the node has one actor again", func() bool { return owned(c1, c2) == 1 })
+		testwait.Until(t, "the node has one actor again", func() bool { return owned(c1, c2) == 1 })
 	}
 }

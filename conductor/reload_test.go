@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"ferrite/internal/testwait"
 )
 
 // TestReload: reloadable settings change, invalid ones leave everything as it was, and the API counts its refusals.
@@ -39,19 +41,11 @@ func TestReload(t *testing.T) {
 		t.Cleanup(func() { _ = n.Close() })
 		open = append(open, n)
 	}
-	until := func(what string, ok func() bool) {
-		t.Helper()
-		for end := time.Now().Add(30 * time.Second); !ok(); time.Sleep(time.Millisecond) {
-			if time.Now().After(end) {
-				t.Fatalf("never came to %s", what)
-			}
-		}
-	}
 	refused := func() uint64 { return c.front.stats().RefusedConnections["address"] }
 	for range 3 {
 		dial()
 	}
-	until("the refusal of the third connection", func() bool { return refused() == 1 })
+	testwait.Until(t, "the refusal of the third connection", func() bool { return refused() == 1 })
 	next := cfg
 	next.APILimits.PerAddress, next.SyncInterval, next.LockRetry, next.MaxWaiting = 50, time.Second, time.Minute, 7
 	next.Policy.ForcePower, next.Policy.HardwareTypes = false, nil
@@ -65,7 +59,7 @@ func TestReload(t *testing.T) {
 	for range 5 {
 		dial()
 	}
-	until("seven open connections", func() bool { return c.front.stats().Connections == 7 })
+	testwait.Until(t, "seven open connections", func() bool { return c.front.stats().Connections == 7 })
 	code, metrics := get(t, c.APIURL()+"/metrics")
 	for _, line := range []string{
 		`conductor_api_connections_refused_total{reason="address"} 1`, `conductor_api_connections_refused_total{reason="idle"} 0`,

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/testwait"
 	"ferrite/persistence/archive"
 )
 
@@ -59,9 +60,9 @@ func TestOldDataHarmsNoMachineInUse(t *testing.T) { // L6
 			require.True(t, cfg.Policy.ForcePower)
 			r.c = start(t, cfg)
 			for i, name := range []string{"m0", "m1", "m2"} {
-				r.until(name+" to be found running", func() bool { return field(r.want(200, "GET", "nodes/"+name, ""), "power_state") == "power on" })
+				testwait.Until(r.t, name+" to be found running", func() bool { return field(r.want(200, "GET", "nodes/"+name, ""), "power_state") == "power on" })
 				read := r.bmcs.BMC(i).Polls()
-				r.until("two more readings", func() bool { return name == "m1" || r.bmcs.BMC(i).Polls() >= read+2 })
+				testwait.Until(r.t, "two more readings", func() bool { return name == "m1" || r.bmcs.BMC(i).Polls() >= read+2 })
 			}
 
 			r.settles("m0", "deploy failed", how, "not continued")

@@ -21,6 +21,7 @@ import (
 	"ferrite/cluster/clustertest"
 	"ferrite/conductor/clusterkey"
 	"ferrite/httpapi"
+	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/persistence/seal"
 )
@@ -75,7 +76,7 @@ func TestRotateThreeConductors(t *testing.T) {
 		c := start(t, cfg)
 		cs, cfgs, join = append(cs, c), append(cfgs, cfg), []string{c.membership.Addr()}
 		if name == "c1" {
-			until(t, "it leads", func() bool { _, _, leads := c.store.Role(); return leads })
+			testwait.Until(t, "it leads", func() bool { _, _, leads := c.store.Role(); return leads })
 		}
 	}
 	const nodes = 12
@@ -103,7 +104,7 @@ func TestRotateThreeConductors(t *testing.T) {
 	}
 	more := func() {
 		was := writes.Load()
-		until(t, "changes go on", func() bool { return writes.Load() > was+4 })
+		testwait.Until(t, "changes go on", func() bool { return writes.Load() > was+4 })
 	}
 	more()
 	refused := func(path, want string) {
@@ -133,7 +134,7 @@ func TestRotateThreeConductors(t *testing.T) {
 	if code, text := ask(t, cs[2], "POST", "/v1/x/secrets/rotate", ""); code != 202 {
 		t.Fatalf("%d %s", code, text)
 	}
-	until(t, "all is sealed anew", func() bool { return keyStatus(t, cs[0]).Old != "" })
+	testwait.Until(t, "all is sealed anew", func() bool { return keyStatus(t, cs[0]).Old != "" })
 	if s := keyStatus(t, cs[0]); s.Key != fingerOf(t, fresh) || s.Rotating != "" || s.Old != fingerOf(t, old) || s.Left != 0 || s.Resealed == 0 || !strings.Contains(s.Advice, "ferrite secrets drop") {
 		t.Errorf("when all is sealed anew: %+v", s)
 	}
@@ -146,7 +147,7 @@ func TestRotateThreeConductors(t *testing.T) {
 	if code, text := ask(t, cs[1], "POST", "/v1/x/secrets/drop", ""); code != 202 {
 		t.Fatalf("%d %s", code, text)
 	}
-	until(t, "the old key is dropped", func() bool { s := keyStatus(t, cs[2]); return s.Phase == "" && s.Rotating == "" })
+	testwait.Until(t, "the old key is dropped", func() bool { s := keyStatus(t, cs[2]); return s.Phase == "" && s.Rotating == "" })
 	more()
 	end()
 	writers.Wait()
@@ -157,7 +158,7 @@ func TestRotateThreeConductors(t *testing.T) {
 		if text, err := os.ReadFile(cfgs[i].KeyFile + ".old-" + fingerOf(t, old)); err != nil || string(text) != old+"\n" {
 			t.Errorf("beside the file of %s: %v", c.cfg.Name, err)
 		}
-		until(t, "it knows the others", func() bool {
+		testwait.Until(t, "it knows the others", func() bool {
 			m, _ := c.membership.View().Find("c1")
 			return len(c.membership.View().Members) == 3 && m.Keys == fingerOf(t, fresh)[:8]
 		})
@@ -187,7 +188,7 @@ func TestRotateThreeConductors(t *testing.T) {
 		ended <- err
 	}()
 	for _, here := range []string{fingerOf(t, fresh)[:8], fingerOf(t, old)[:8]} {
-		until(t, "the side with "+here+" says so", func() bool {
+		testwait.Until(t, "the side with "+here+" says so", func() bool {
 			return log.has("somebody with another cluster key", "keys_here="+here)
 		})
 	}
@@ -220,7 +221,7 @@ func theBusIsOne(t *testing.T, cs []*Conductor) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		until(t, c.cfg.Name+" hears what the others tell", func() bool {
+		testwait.Until(t, c.cfg.Name+" hears what the others tell", func() bool {
 			ask(t, cs[(i+1)%3], "PUT", "/v1/nodes/n3/maintenance", `{"reason":"x"}`)
 			ask(t, cs[(i+1)%3], "DELETE", "/v1/nodes/n3/maintenance", "")
 			_, err := sub.NextMsg(100 * time.Millisecond)
@@ -250,7 +251,7 @@ func TestRotateToTheOtherKeyOfTheFile(t *testing.T) {
 	if err := c.keys.RotateKey(t.Context(), "", ""); err != nil {
 		t.Fatal(err)
 	}
-	until(t, "it has rotated", func() bool { return c.keys.KeyStatus(t.Context()).Rotating == "" })
+	testwait.Until(t, "it has rotated", func() bool { return c.keys.KeyStatus(t.Context()).Rotating == "" })
 	if text, err := os.ReadFile(cfg.KeyFile); err != nil || string(text) != fresh+"\n" {
 		t.Errorf("the file holds %d bytes, %v", len(text), err)
 	}

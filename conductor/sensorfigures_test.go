@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"ferrite/internal/testwait"
 )
 
 // TestConductorFigures: what a conductor has done, as Ironic's collector and ironic-prometheus-exporter name it.
@@ -34,14 +36,12 @@ func TestConductorFigures(t *testing.T) {
 		t.Errorf("the machine's came as %s", m.Subject)
 	}
 	const sync = "ironic.conductor.manager.do_sync_power_state"
-	for end := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) { // until the sweep has read it
+	if !testwait.Poll(testwait.Timeout, func() bool {
 		r.c.sensors.Load().TellFigures()
-		if _, doc = r.message(); within(doc, "payload", "payload", sync) != nil {
-			break
-		}
-		if time.Now().After(end) {
-			t.Fatalf("no reading is told: %v", doc)
-		}
+		_, doc = r.message()
+		return within(doc, "payload", "payload", sync) != nil // The sweep has read it.
+	}) {
+		t.Fatalf("no reading is told: %v", doc)
 	}
 	for path, want := range map[string]any{
 		"event_type": "ironic.metrics", "publisher_id": "None.c1", "priority": "INFO", "payload/event_type": "ironic.metrics.update", "payload/hostname": "c1",

@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/internal/keystone/keystonetest"
+	"ferrite/internal/testwait"
 	"ferrite/node"
 )
 
@@ -43,7 +44,7 @@ func TestAProjectWithoutTheLoginLeavesAnothersPowerSyncAlone(t *testing.T) { // 
 	record := func(id string) *node.Node { n, _ := c.store.Node(id); return n }
 	manage := func(user, id string) {
 		send(user, "PUT", "/"+id+"/states/provision", `{"target":"manage"}`)
-		until(t, "it is managed", func() bool { return record(id).ProvisionState == node.Manageable && record(id).Intent == nil })
+		testwait.Until(t, "it is managed", func() bool { return record(id).ProvisionState == node.Manageable && record(id).Intent == nil })
 	}
 	send("admin@blue", "POST", "", simulatedNode(f, 0, "blue", `,"uuid":"`+blueID+`"`))
 	manage("admin@blue", blueID)
@@ -54,10 +55,10 @@ func TestAProjectWithoutTheLoginLeavesAnothersPowerSyncAlone(t *testing.T) { // 
 	manage("admin@red", movedID)
 	send("admin@red", "PATCH", "/moved", fmt.Sprintf(`[{"op":"add","path":"/driver_info","value":`+
 		`{"ipmi_address":%q,"ipmi_port":%d,"ipmi_username":"admin","ipmi_password":"other"}}]`, f.Addr(0).Addr(), f.Addr(0).Port()))
-	until(t, "all three are indexed", func() bool { return c.sharedBMCs.Count() == 2 })
+	testwait.Until(t, "all three are indexed", func() bool { return c.sharedBMCs.Count() == 2 })
 	require.Empty(t, c.sharedBMCs.Shared(record(blueID)))
 	f.BMC(0).SetPower(true)
-	until(t, "blue's machine is put back", func() bool { return !f.BMC(0).Power() && record(blueID).Intent == nil })
+	testwait.Until(t, "blue's machine is put back", func() bool { return !f.BMC(0).Power() && record(blueID).Intent == nil })
 	assert.Empty(t, record(blueID).Shared)
 	assert.Empty(t, record(movedID).Shared)
 	assert.NotContains(t, send("admin@blue", "GET", "/blue/validate", ""), "also that of")
@@ -68,7 +69,7 @@ func TestAProjectWithoutTheLoginLeavesAnothersPowerSyncAlone(t *testing.T) { // 
 	// With the password both stop switching, and neither learns the other's node.
 	send("admin@red", "PATCH", "/red", `[{"op":"add","path":"/driver_info/ipmi_password","value":"password"}]`)
 	manage("admin@red", redID)
-	until(t, "both records say so", func() bool {
+	testwait.Until(t, "both records say so", func() bool {
 		return strings.Contains(record(blueID).LastError, "outside this project") && strings.Contains(record(redID).LastError, "outside this project")
 	})
 	assert.NotContains(t, send("admin@blue", "GET", "/blue", "")+send("admin@blue", "GET", "/blue/validate", "")+send("admin@blue", "GET", "/blue/history", ""), redID)

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -38,7 +39,7 @@ func TestAMachineOfSeveralNodesIsSwitchedByPeopleOnly(t *testing.T) { // S15
 			return n == len(names)
 		}
 	}
-	until(t, "all are managed and know of one another", all(cs[0], func(n *node.Node) bool {
+	testwait.Until(t, "all are managed and know of one another", all(cs[0], func(n *node.Node) bool {
 		return n.ProvisionState == node.Manageable && n.Intent == nil && strings.Contains(n.LastError, "is also that of node") && strings.Contains(n.LastError, "and of 1 more")
 	}))
 	commands := func() (out []string) {
@@ -56,9 +57,9 @@ func TestAMachineOfSeveralNodesIsSwitchedByPeopleOnly(t *testing.T) { // S15
 			t.Fatalf("%d %s", code, text)
 		}
 		wanted = append(wanted, string(state))
-		until(t, "all records follow "+name, all(c, func(n *node.Node) bool { return n.PowerState == state && n.Intent == nil }))
+		testwait.Until(t, "all records follow "+name, all(c, func(n *node.Node) bool { return n.PowerState == state && n.Intent == nil }))
 		polls := f.BMC(0).Polls()
-		until(t, "the BMC to be read some more", func() bool { return f.BMC(0).Polls() > polls+12 })
+		testwait.Until(t, "the BMC to be read some more", func() bool { return f.BMC(0).Polls() > polls+12 })
 		if got := commands(); !slices.Equal(got, wanted) {
 			t.Fatalf("the BMC was told %q, people said %q", got, wanted)
 		}
@@ -67,7 +68,7 @@ func TestAMachineOfSeveralNodesIsSwitchedByPeopleOnly(t *testing.T) { // S15
 	step(cs[0], "name", node.PowerOff)
 	step(cs[0], "mapped", node.PowerOn)
 	die(t, cs[2])
-	until(t, "its nodes have another conductor", func() bool { return owned(cs[:2]...) == len(names) })
+	testwait.Until(t, "its nodes have another conductor", func() bool { return owned(cs[:2]...) == len(names) })
 	step(cs[0], "name", node.PowerOff)
 	step(cs[1], "address", node.PowerOn)
 }
@@ -84,7 +85,7 @@ func TestAConductorStartsWithKnowledgeOfSharedMachines(t *testing.T) { // S15
 		ask(t, c, "PUT", "/v1/nodes/"+name+"/states/provision", `{"target":"manage"}`)
 	}
 	old := func(n *node.Node) bool { return n.ProvisionState == node.Manageable && n.Intent == nil }
-	until(t, "both are managed", func() bool {
+	testwait.Until(t, "both are managed", func() bool {
 		n := 0
 		c.store.Nodes(nil, func(x *node.Node) bool { n += map[bool]int{true: 1}[old(x)]; return true })
 		return n == 2
@@ -96,7 +97,7 @@ func TestAConductorStartsWithKnowledgeOfSharedMachines(t *testing.T) { // S15
 	f.BMC(0).SetPower(true)
 	cfg.SyncInterval = 500 * time.Millisecond
 	c = start(t, cfg)
-	until(t, "both records follow the machine", func() bool {
+	testwait.Until(t, "both records follow the machine", func() bool {
 		n := 0
 		c.store.Nodes(nil, func(x *node.Node) bool {
 			n += map[bool]int{true: 1}[x.PowerState == node.PowerOn && x.Shared != ""]

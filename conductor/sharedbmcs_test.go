@@ -8,18 +8,9 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-	"time"
-)
 
-func eventually(t *testing.T, what string, is func() bool) {
-	t.Helper()
-	for end := time.Now().Add(testTime); !is(); {
-		if time.Now().After(end) {
-			t.Fatal("never came true: " + what)
-		}
-		time.Sleep(time.Millisecond)
-	}
-}
+	"ferrite/internal/testwait"
+)
 
 // TestValidateWarnsOfASharedBMC through the API; the interface stays valid. // S15
 func TestValidateWarnsOfASharedBMC(t *testing.T) {
@@ -34,7 +25,7 @@ func TestValidateWarnsOfASharedBMC(t *testing.T) {
 			t.Fatalf("creating %s: %d", name, r.StatusCode)
 		}
 	}
-	eventually(t, "the metric", func() bool {
+	testwait.Until(t, "the metric", func() bool {
 		_, metrics := get(t, c.APIURL()+"/metrics")
 		return strings.Contains(metrics, "conductor_bmc_shared_nodes 1\n")
 	})

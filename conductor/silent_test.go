@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/testwait"
 	"ferrite/sim/agents"
 )
 
@@ -20,7 +21,7 @@ func TestHungAgentIsBootedAgain(t *testing.T) {
 	name := installable(t, r.c, r.bmcs, 0)
 	const erase = `{"interface":"deploy","step":"erase_devices"}`
 	r.want(202, "PUT", "nodes/"+name+"/states/provision", `{"target":"clean","clean_steps":[`+erase+","+erase+","+erase+`]}`)
-	r.until("the second boot", func() bool {
+	testwait.Until(r.t, "the second boot", func() bool {
 		r.c.fleet.Reconcile() // checks the deadlines, as the conductor does every 30 s
 		return r.farm.Look(0).Boots > 1
 	})

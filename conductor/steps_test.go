@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/sim/agents"
 )
@@ -201,7 +202,7 @@ func TestBootProgressIsRecorded(t *testing.T) {
 	name := r.available(0, "direct")
 	r.move(name, "active", "", "wait call-back")
 	id := field(r.want(200, "GET", "nodes/"+name, ""), "uuid")
-	r.until("the ramdisk to be the last sign of life", func() bool {
+	testwait.Until(r.t, "the ramdisk to be the last sign of life", func() bool {
 		n, _ := r.c.store.Node(id)
 		return n.Paused.Seen.Stage == node.BootRamdisk && n.Paused.Seen.From == "127.0.0.1"
 	})

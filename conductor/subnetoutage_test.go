@@ -17,6 +17,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"ferrite/cluster"
+	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/sim"
 )
@@ -72,7 +73,7 @@ func newRackOfThree(t *testing.T) *rackOfThree {
 		}
 	}
 	managed(t, r.cs[0], r.f, rackNodes)
-	until(t, "all nodes are managed, and all conductors have some", func() bool {
+	testwait.Until(t, "all nodes are managed, and all conductors have some", func() bool {
 		n := 0
 		r.cs[0].store.Nodes(nil, func(x *node.Node) bool {
 			if x.ProvisionState == node.Manageable && x.PowerState != "" && x.Intent == nil {
@@ -157,28 +158,28 @@ func die(t *testing.T, c *Conductor) {
 func TestADarkRackIsToldOnce(t *testing.T) {
 	r := newRackOfThree(t)
 	r.dark(true)
-	until(t, "all see it, and it is told", func() bool { return r.frozen(true) && len(r.hears()) > 0 })
-	until(t, "one conductor counts it", func() bool { return r.counted() == 1 })
+	testwait.Until(t, "all see it, and it is told", func() bool { return r.frozen(true) && len(r.hears()) > 0 })
+	testwait.Until(t, "one conductor counts it", func() bool { return r.counted() == 1 })
 	r.dark(false)
-	until(t, "all see its end, and it is told", func() bool { return r.frozen(false) && len(r.hears()) > 1 })
-	until(t, "no conductor counts it", func() bool { return r.counted() == 0 })
+	testwait.Until(t, "all see its end, and it is told", func() bool { return r.frozen(false) && len(r.hears()) > 1 })
+	testwait.Until(t, "no conductor counts it", func() bool { return r.counted() == 0 })
 	if got := fmt.Sprint(r.hears()); got != "[down up]" {
 		t.Fatalf("heard %s, wanted one start and one end", got)
 	}
 
 	r.dark(true)
-	until(t, "all see the next one, and it is told", func() bool { return r.frozen(true) && len(r.hears()) > 2 })
+	testwait.Until(t, "all see the next one, and it is told", func() bool { return r.frozen(true) && len(r.hears()) > 2 })
 	teller := slices.IndexFunc(r.cs, func(c *Conductor) bool { return c.cfg.Name == r.by })
 	if teller < 0 {
 		t.Fatalf("it was told by %q", r.by)
 	}
 	die(t, r.cs[teller])
 	r.cs = slices.Delete(r.cs, teller, teller+1)
-	until(t, "the others have its nodes, and see that they fail", func() bool { return owned(r.cs...) == rackNodes && r.frozen(true) })
-	until(t, "one of the others counts it", func() bool { return r.counted() == 1 })
+	testwait.Until(t, "the others have its nodes, and see that they fail", func() bool { return owned(r.cs...) == rackNodes && r.frozen(true) })
+	testwait.Until(t, "one of the others counts it", func() bool { return r.counted() == 1 })
 	r.dark(false)
-	until(t, "the others see its end, and it is told", func() bool { return r.frozen(false) && len(r.hears()) > 3 })
-	until(t, "none of the others counts it", func() bool { return r.counted() == 0 })
+	testwait.Until(t, "the others see its end, and it is told", func() bool { return r.frozen(false) && len(r.hears()) > 3 })
+	testwait.Until(t, "none of the others counts it", func() bool { return r.counted() == 0 })
 	if got := fmt.Sprint(r.hears()); got != "[down up down up]" {
 		t.Errorf("heard %s, wanted two starts and two ends", got)
 	}

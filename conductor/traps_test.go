@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"ferrite/internal/testwait"
 )
 
 // element is a BER element of less than 128 bytes.
@@ -43,7 +45,7 @@ func TestTrapsReachTheOwner(t *testing.T) {
 		ask(t, cs[0], "PUT", fmt.Sprintf("/v1/nodes/m%d/states/provision", i), `{"target":"manage"}`)
 	}
 	for i := range 2 {
-		until(t, "the node to be managed everywhere", func() bool {
+		testwait.Until(t, "the node to be managed everywhere", func() bool {
 			for _, c := range cs {
 				k, _ := c.store.Holder(fmt.Sprintf("name/m%d", i))
 				if n, ok := c.store.Node(k.ID); !ok || n.ProvisionState != "manageable" || n.Intent != nil {
@@ -54,7 +56,7 @@ func TestTrapsReachTheOwner(t *testing.T) {
 		})
 	}
 	for _, c := range cs {
-		until(t, "the sweep to know its nodes", func() bool { return c.fleet.Sweep().Len() == c.fleet.Len() })
+		testwait.Until(t, "the sweep to know its nodes", func() bool { return c.fleet.Sweep().Len() == c.fleet.Len() })
 		c.fleet.Sweep().Round(t.Context(), 2)
 	}
 	for i := range 2 {
@@ -79,6 +81,6 @@ func TestTrapsReachTheOwner(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		until(t, "the owner to read the machine", func() bool { return f.BMC(i).Polls() > before })
+		testwait.Until(t, "the owner to read the machine", func() bool { return f.BMC(i).Polls() > before })
 	}
 }

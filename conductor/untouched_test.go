@@ -7,6 +7,8 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
+
+	"ferrite/internal/testwait"
 )
 
 // Here deployment and cleaning only move through the states. Scripts rely on the states, so history, validate and the log warn an
@@ -19,7 +21,7 @@ func TestWhoDeploysOrCleansIsToldThatTheDiskIsUntouched(t *testing.T) {
 	managed(t, c, simulated(t, 1), 1)
 	reaches := func(state string) {
 		t.Helper()
-		until(t, "the node is "+state, func() bool {
+		testwait.Until(t, "the node is "+state, func() bool {
 			_, text := ask(t, c, "GET", "/v1/nodes/m0", "")
 			return strings.Contains(text, `"provision_state":"`+state+`"`)
 		})
@@ -35,7 +37,7 @@ func TestWhoDeploysOrCleansIsToldThatTheDiskIsUntouched(t *testing.T) {
 		if n := strings.Count(past, "Nothing was "); n != i+1 || !strings.Contains(past, step.text) {
 			t.Errorf("after %s the history is %s", step.verb, past)
 		}
-		until(t, "the log tells of "+step.verb, func() bool { return told.count("Nothing was ") == i+1 && told.has("INFO", step.text, "m0") })
+		testwait.Until(t, "the log tells of "+step.verb, func() bool { return told.count("Nothing was ") == i+1 && told.has("INFO", step.text, "m0") })
 	}
 	if _, text := ask(t, c, "GET", "/v1/nodes/m0/validate", ""); !strings.Contains(text, `"deploy":{"result":true,"reason":"Warning: nothing is written to the disk`) {
 		t.Errorf("validate says %s", text)

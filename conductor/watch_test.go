@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"ferrite/client"
+	"ferrite/internal/testwait"
 )
 
 // askIfMatch sends a request with If-Match, and returns the status and ETag of the answer.
@@ -41,7 +42,7 @@ func TestIfMatchHasOneWinnerAcrossConductors(t *testing.T) {
 	ask(t, cs[0], "POST", "/v1/nodes", `{"driver":"fake-hardware","uuid":"`+nodeID+`"}`)
 	race := func(round int, path, method, below, body string) {
 		var tag string
-		until(t, "an ETag of "+path, func() bool { _, tag = askIfMatch(t, cs[0], "GET", path, "", "*"); return tag != "" })
+		testwait.Until(t, "an ETag of "+path, func() bool { _, tag = askIfMatch(t, cs[0], "GET", path, "", "*"); return tag != "" })
 		var wg sync.WaitGroup
 		statuses := make([]int, 9)
 		for i := range statuses {

@@ -21,6 +21,7 @@ import (
 	"unicode/utf8"
 
 	"ferrite/httpapi"
+	"ferrite/internal/testwait"
 )
 
 // patience is how long a test waits for what must happen; it asserts no time.
@@ -329,14 +330,10 @@ func TestConnectionsAreCounted(t *testing.T) {
 	for _, k := range open {
 		_ = k.Close()
 	}
-	for end := time.Now().Add(patience); ; { // until the closed connections are unregistered
-		if status, _, _ := dial(t, addr).send(get).next(); status == http.StatusOK {
-			break
-		}
-		if time.Now().After(end) {
-			t.Fatal("closed connections still count")
-		}
-	}
+	testwait.Until(t, "closed connections to be unregistered", func() bool {
+		status, _, _ := dial(t, addr).send(get).next()
+		return status == http.StatusOK
+	})
 }
 
 func TestBodiesAreHeldWithinABudget(t *testing.T) {
@@ -354,13 +351,14 @@ func TestBodiesAreHeldWithinABudget(t *testing.T) {
 	}
 	held := []net.Conn{part("127.0.0.2"), part("127.0.0.3")}
 	large := post(`{"driver":"fake-hardware","description":"` + strings.Repeat("x", 900_000) + `"}`)
-	refused := false
-	for end := time.Now().Add(patience); !refused; { // as soon as the parts have arrived
-		status, text, head := dial(t, addr).send(large).next()
-		refused = status == http.StatusServiceUnavailable && head.Get("Retry-After") != "" && strings.Contains(text, "as many request and answer bytes")
-		if !refused && time.Now().After(end) {
-			t.Fatalf("beyond the budget: %d %s", status, text)
-		}
+	var status int
+	var text string
+	if !testwait.Poll(patience, func() bool { // as soon as the parts have arrived
+		var head http.Header
+		status, text, head = dial(t, addr).send(large).next()
+		return status == http.StatusServiceUnavailable && head.Get("Retry-After") != "" && strings.Contains(text, "as many request and answer bytes")
+	}) {
+		t.Fatalf("beyond the budget: %d %s", status, text)
 	}
 	if status, text, _ := dial(t, addr).send(post(`{"driver":"fake-hardware"}`)).next(); status != http.StatusCreated {
 		t.Errorf("a small body is answered with %d %s while large ones are refused", status, text)
@@ -368,14 +366,11 @@ func TestBodiesAreHeldWithinABudget(t *testing.T) {
 	for _, c := range held {
 		_ = c.Close()
 	}
-	for end := time.Now().Add(patience); ; {
-		if status, text, _ := dial(t, addr).send(post(`{"driver":"fake-hardware","extra":{"a":"` + strings.Repeat("x", 100_000) + `"}}`)).next(); status == http.StatusServiceUnavailable {
-			if time.Now().After(end) {
-				t.Fatalf("what was held is not given back: %d %s", status, text)
-			}
-			continue
-		}
-		break
+	if !testwait.Poll(patience, func() bool {
+		status, text, _ = dial(t, addr).send(post(`{"driver":"fake-hardware","extra":{"a":"` + strings.Repeat("x", 100_000) + `"}}`)).next()
+		return status != http.StatusServiceUnavailable
+	}) {
+		t.Fatalf("what was held is not given back: %d %s", status, text)
 	}
 }
 
@@ -432,12 +427,5 @@ func TestTLSConnectionsAreCountedAndGivenBack(t *testing.T) {
 	for _, k := range all {
 		_ = k.Close()
 	}
-	for end := time.Now().Add(patience); ; {
-		if _, status := opened(); status == http.StatusOK {
-			break
-		}
-		if time.Now().After(end) {
-			t.Fatal("closed connections still count")
-		}
-	}
+	testwait.Until(t, "closed connections to be unregistered", func() bool { _, status := opened(); return status == http.StatusOK })
 }

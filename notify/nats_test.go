@@ -18,6 +18,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
+	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/notify/embedded"
 )
@@ -119,15 +120,6 @@ func connect(t *testing.T, l Link) Bus {
 	return b
 }
 
-func eventually(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	for limit := time.Now().Add(patience); !ok(); time.Sleep(time.Millisecond) {
-		if time.Now().After(limit) {
-			t.Fatalf("waited in vain: %s", what)
-		}
-	}
-}
-
 // TestOverNATS: encoded notices arrive in order, each once, with subject, headers and id, over TCP and in process.
 func TestOverNATS(t *testing.T) {
 	for _, inProcess := range []bool{true, false} {
@@ -156,7 +148,7 @@ func TestOverNATS(t *testing.T) {
 		if got := c.places(t, want); !slices.Equal(got, want) {
 			t.Errorf("got %d messages %v", len(got), got)
 		}
-		eventually(t, "all confirmed", func() bool { return p.Stats().Published == 600 })
+		testwait.Until(t, "all confirmed", func() bool { return p.Stats().Published == 600 })
 		stop()
 		if s := p.Stats(); s.Retries != 0 || s.Failures != 0 || !s.Up {
 			t.Errorf("%+v", s)
@@ -224,7 +216,7 @@ func TestServerKilled(t *testing.T) {
 		feed.add(20)
 		c.places(t, feed.places())
 		n := uint64(len(feed.places()))
-		eventually(t, "confirmed", func() bool { return p.Stats().Published == n })
+		testwait.Until(t, "confirmed", func() bool { return p.Stats().Published == n })
 	}
 	for range 10 {
 		feed.add(30)
@@ -247,7 +239,7 @@ func TestServerKilled(t *testing.T) {
 	awake()
 	want := feed.places()
 	c.places(t, want)
-	eventually(t, "all confirmed", func() bool { return p.Stats().Published == uint64(len(want)) })
+	testwait.Until(t, "all confirmed", func() bool { return p.Stats().Published == uint64(len(want)) })
 	stop()
 	if got, _ := c.once(); !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
@@ -315,11 +307,8 @@ func (p *paused) Publish(ctx context.Context, packet Packet) (bool, error) {
 	if p.n++; p.n == 100 && p.conn != nil && p.conn == p.first {
 		conn := p.conn
 		conn.FlushTimeout(patience) // pushes them out; the answer never comes
-		for limit := time.Now().Add(patience); !conn.IsClosed() && conn.Stats().Reconnects == 0; time.Sleep(time.Millisecond) {
-			if time.Now().After(limit) {
-				p.t.Error("the line was never gone")
-				break
-			}
+		if !testwait.Poll(patience, func() bool { return conn.IsClosed() || conn.Stats().Reconnects > 0 }) {
+			p.t.Error("the line was never gone")
 		}
 	}
 	return p.natsBus.Publish(ctx, packet)
@@ -337,7 +326,7 @@ func TestLineCut(t *testing.T) {
 	p := New(Config{Feed: feed, Bus: bus})
 	stop := start(t, p)
 	want := feed.places()
-	eventually(t, "all confirmed", func() bool { return p.Stats().Published == uint64(len(want)) })
+	testwait.Until(t, "all confirmed", func() bool { return p.Stats().Published == uint64(len(want)) })
 	got := c.places(t, want)
 	stop()
 	once, duplicates := c.once()
@@ -387,7 +376,7 @@ func TestDeadOrMute(t *testing.T) {
 		conn.Close()
 	}
 	stop = start(t, p)
-	eventually(t, "three retries", func() bool { return p.Stats().Retries >= 3 })
+	testwait.Until(t, "three retries", func() bool { return p.Stats().Retries >= 3 })
 	feed.add(1) // does not block
 	stop()
 	if s := p.Stats(); s.Published != 0 || s.Up || s.Runs || s.Stuck || !s.Waits.IsZero() || s.LastError == "" { // a member that ended is no alarm
@@ -409,7 +398,7 @@ func TestTooBig(t *testing.T) {
 	p := New(Config{Feed: feed, Bus: connect(t, Link{InProcess: s})})
 	stop := start(t, p)
 	got := c.places(t, feed.places())
-	eventually(t, "confirmed", func() bool { return p.Stats().Published == 2 })
+	testwait.Until(t, "confirmed", func() bool { return p.Stats().Published == 2 })
 	stop()
 	if s := p.Stats(); !slices.Equal(got, []string{"10.0", "10.3"}) || s.Refused != 2 || s.Retries != 0 {
 		t.Errorf("got %v, %+v", got, s)
@@ -442,7 +431,7 @@ func TestForbidden(t *testing.T) {
 	feed.add(1)
 	p := New(Config{Feed: feed, Bus: connect(t, Link{URL: strings.Replace(s.ClientURL(), "nats://", "nats://u:p@", 1)})})
 	stop := start(t, p)
-	eventually(t, "two retries", func() bool { return p.Stats().Retries >= 2 })
+	testwait.Until(t, "two retries", func() bool { return p.Stats().Retries >= 2 })
 	stop()
 	if s := p.Stats(); s.Published != 0 || s.Up || !strings.Contains(strings.ToLower(s.LastError), "permissions violation") {
 		t.Errorf("%+v", s)
@@ -458,7 +447,7 @@ func TestJetStream(t *testing.T) {
 	bus := connect(t, Link{URL: s.ClientURL(), JetStream: true})
 	p := New(Config{Feed: feed, Bus: bus})
 	stop := start(t, p)
-	eventually(t, "a failure without a stream", func() bool { return strings.Contains(p.Stats().LastError, "wanted a stream") })
+	testwait.Until(t, "a failure without a stream", func() bool { return strings.Contains(p.Stats().LastError, "wanted a stream") })
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	conn, err := nats.Connect(s.ClientURL())
@@ -474,14 +463,14 @@ func TestJetStream(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "three acknowledged", func() bool { return p.Stats().Published == 3 })
+	testwait.Until(t, "three acknowledged", func() bool { return p.Stats().Published == 3 })
 	stop()
 	feed.cursor = place{} // as after a crash before the cursor was written
 	feed.put(Message{Subject: DefaultTopic + ".info.x", Body: make([]byte, 200_000)})
 	feed.add(2)
 	p = New(Config{Feed: feed, Bus: bus})
 	stop = start(t, p)
-	eventually(t, "all acknowledged", func() bool { return p.Stats().Published == 5 })
+	testwait.Until(t, "all acknowledged", func() bool { return p.Stats().Published == 5 })
 	stop()
 	if st := p.Stats(); st.Refused != 1 || st.Retries != 0 {
 		t.Errorf("%+v", st)
@@ -527,7 +516,7 @@ func TestJetStreamForgets(t *testing.T) {
 		t.Helper()
 		p := New(Config{Feed: feed, Bus: connect(t, Link{URL: s.ClientURL(), JetStream: true, Cluster: cluster}), Cluster: cluster})
 		stop := start(t, p)
-		eventually(t, "all acknowledged", func() bool { return p.Stats().Published == uint64(events) })
+		testwait.Until(t, "all acknowledged", func() bool { return p.Stats().Published == uint64(events) })
 		stop()
 	}
 	feed.add(3)
@@ -535,7 +524,7 @@ func TestJetStreamForgets(t *testing.T) {
 	probe := nats.NewMsg(DefaultTopic + ".info.probe")
 	probe.Header.Set("Nats-Msg-Id", "probe")
 	probes := 0
-	eventually(t, "JetStream to forget the ids", func() bool {
+	testwait.Until(t, "JetStream to forget the ids", func() bool {
 		a, err := js.PublishMsg(ctx, probe)
 		if err == nil && !a.Duplicate {
 			probes++

@@ -3,7 +3,11 @@
 
 package notify
 
-import "testing"
+import (
+	"testing"
+
+	"ferrite/internal/testwait"
+)
 
 func TestMatches(t *testing.T) {
 	const subject = "ironic_versioned_notifications.info.baremetal.node.power_set.end"
@@ -44,7 +48,7 @@ func TestInternalEvents(t *testing.T) {
 	p := New(Config{Feed: feed, Bus: bus})
 	stop := start(t, p)
 	all := feed.places()
-	eventually(t, "the end", func() bool { st := p.Stats(); return Place(st.Rev, st.Index) == all[len(all)-1] })
+	testwait.Until(t, "the end", func() bool { st := p.Stats(); return Place(st.Rev, st.Index) == all[len(all)-1] })
 	stop()
 	if st := p.Stats(); st.Published != 2 || Place(feed.Cursor()) != all[len(all)-1] {
 		t.Errorf("%+v, cursor %s", st, Place(feed.Cursor()))
@@ -52,6 +56,6 @@ func TestInternalEvents(t *testing.T) {
 	other := New(Config{Feed: feed, Bus: &wire{}, Takes: Internal})
 	feed.cursor = place{}
 	stop = start(t, other)
-	eventually(t, "the others", func() bool { return other.Stats().Published == 301 })
+	testwait.Until(t, "the others", func() bool { return other.Stats().Published == 301 })
 	stop()
 }

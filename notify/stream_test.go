@@ -15,6 +15,8 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
+
+	"ferrite/internal/testwait"
 )
 
 // shared is a NATS server with a stream that takes all notifications, as others use it.
@@ -97,7 +99,7 @@ func TestAStrangerInTheStreamHoldsNothingUp(t *testing.T) {
 	}}
 	p := New(Config{Feed: feed, Bus: bus})
 	stop := start(t, p)
-	eventually(t, "all acknowledged", func() bool { return p.Stats().Published == 300 })
+	testwait.Until(t, "all acknowledged", func() bool { return p.Stats().Published == 300 })
 	stop()
 	if st := p.Stats(); st.Retries != 0 || st.Failures != 0 {
 		t.Errorf("%+v", st)

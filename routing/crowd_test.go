@@ -20,6 +20,7 @@ import (
 	"ferrite/cluster"
 	"ferrite/cluster/clustertest"
 	"ferrite/internal/config"
+	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/notify"
 	"ferrite/persistence"
@@ -440,8 +441,10 @@ func crowdLife(t *testing.T, seed uint64, steps int, gossip *clustertest.Gossip)
 	}
 	c.calm()
 	c.asks.Wait()
-	for end := time.Now().Add(time.Hour); ; time.Sleep(time.Second) {
-		open, held := []string(nil), 0
+	var open []string
+	var held int
+	if !testwait.Poll(time.Hour, func() bool {
+		open, held = nil, 0
 		c.log.Nodes(nil, func(n *node.Node) bool {
 			if n.Intent != nil || n.TargetPowerState != "" {
 				open = append(open, fmt.Sprintf("%s: %+v", n.UUID, n.Intent))
@@ -451,13 +454,9 @@ func crowdLife(t *testing.T, seed uint64, steps int, gossip *clustertest.Gossip)
 		for _, m := range c.ms {
 			held += m.fleet.Len()
 		}
-		if len(open) == 0 && held == len(c.ids) {
-			break
-		}
-		if time.Now().After(end) {
-			t.Errorf("after an hour of calm %d of %d nodes are somebody's, and these operations are open: %s", held, len(c.ids), strings.Join(open, "; "))
-			break
-		}
+		return len(open) == 0 && held == len(c.ids)
+	}) {
+		t.Errorf("after an hour of calm %d of %d nodes are somebody's, and these operations are open: %s", held, len(c.ids), strings.Join(open, "; "))
 	}
 	for _, name := range c.names {
 		c.kill(name)

@@ -7,8 +7,8 @@ import (
 	"context"
 	"strings"
 	"testing"
-	"time"
 
+	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"
@@ -32,16 +32,6 @@ func behind(t *testing.T, s persistence.Store, uuid, address string) {
 	}
 }
 
-func eventually(t *testing.T, what string, is func() bool) {
-	t.Helper()
-	for end := time.Now().Add(time.Minute); !is(); {
-		if time.Now().After(end) {
-			t.Fatal("never came true: " + what)
-		}
-		time.Sleep(time.Millisecond)
-	}
-}
-
 // TestSharedBMCsFollowTheStore: nodes that were there, that come, that move and that go are all counted. // S15
 func TestSharedBMCsFollowTheStore(t *testing.T) {
 	s := memory.New(memory.Options{})
@@ -52,7 +42,7 @@ func TestSharedBMCsFollowTheStore(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
 	go func() { done <- e.Run(ctx) }()
-	counts := func(want int) { t.Helper(); eventually(t, "the count", func() bool { return e.Count() == want }) }
+	counts := func(want int) { t.Helper(); testwait.Until(t, "the count", func() bool { return e.Count() == want }) }
 	warns := func(uuid, want string) {
 		t.Helper()
 		n, _ := s.Node(uuid)

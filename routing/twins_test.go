@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"
@@ -72,7 +73,7 @@ func TestANodeIsToldWhenItsTwinLogsIn(t *testing.T) { // S15
 	running.Go(func() { _ = e.Run(t.Context()) })
 	t.Cleanup(running.Wait)
 	owned(t, s, "second", "blue", asItIs)
-	eventually(t, "the first is told", func() bool { _, ok := told.Load("first"); return ok })
+	testwait.Until(t, "the first is told", func() bool { _, ok := told.Load("first"); return ok })
 	assert.Contains(t, e.Shared(first), "node second")
 }
 

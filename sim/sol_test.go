@@ -18,6 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc/bmctest"
+	"ferrite/internal/testwait"
 )
 
 // startOnLowPort avoids port 0, because ipmiconsole rejects ports above 32767.
@@ -71,7 +72,7 @@ func TestSOLWithRealClients(t *testing.T) {
 				require.Equal(t, "seq 300\r", b.Serial().Typed)
 				_, err = tty.WriteString(client.leave)
 				require.NoError(t, err)
-				require.Eventually(t, func() bool { return b.Serial().Session == 0 }, 40*time.Second, 10*time.Millisecond)
+				testwait.Within(t, 40*time.Second, "the end of the session", func() bool { return b.Serial().Session == 0 })
 			})
 		}
 	}

@@ -15,6 +15,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+
+	"ferrite/internal/testwait"
 )
 
 // command runs ferrite to its end and returns its output and its exit code.
@@ -101,7 +103,7 @@ func TestBackupAndRestore(t *testing.T) { // L3, L5
 		})
 	}
 	count := func() int { mu.Lock(); defer mu.Unlock(); return len(acked) }
-	until(t, "100 nodes", func() bool { return count() >= 100 })
+	testwait.Until(t, "100 nodes", func() bool { return count() >= 100 })
 	mu.Lock()
 	before := slices.Clone(acked)
 	mu.Unlock()
@@ -169,7 +171,7 @@ func TestBackupAndRestore(t *testing.T) { // L3, L5
 	if got := f.commands(0); !slices.Equal(got, []string{"power on", "power off"}) {
 		t.Errorf("the BMC was told %q: the password works, and nothing is repeated", got)
 	}
-	until(t, "the notifications of the restored conductor", func() bool {
+	testwait.Until(t, "the notifications of the restored conductor", func() bool {
 		return slices.Contains(h.events(n.node("bmc0")["uuid"].(string)), "node.power_set.end")
 	})
 	n.p.kill()
@@ -299,7 +301,7 @@ func TestRotationSurvivesKill(t *testing.T) { // L3
 		}
 		s.p.kill()
 		s.start()
-		until(t, "the end of the rotation", func() bool {
+		testwait.Until(t, "the end of the rotation", func() bool {
 			_, doc = s.call("GET", "/v1/x/secrets", nil)
 			return doc["rotating"] == nil
 		})

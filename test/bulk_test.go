@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	apiclient "ferrite/client"
+	"ferrite/internal/testwait"
 )
 
 // TestJobRebootsEachMachineOnce kills the conductor that runs a job while machines reboot (J1). The BMCs count the commands.
@@ -35,7 +36,7 @@ func TestJobRebootsEachMachineOnce(t *testing.T) {
 		e.must(http.StatusOK, "PATCH", fmt.Sprint("/v1/nodes/m", i), []map[string]any{{"op": "add", "path": "/extra/rack", "value": "r1"}})
 	}
 	const path = "/v1/x/bulk/00000000-0000-4000-8000-000000000001"
-	until(t, "the job to be created", func() bool {
+	testwait.Until(t, "the job to be created", func() bool {
 		code, _, _ := e.ask("POST", "/v1/x/bulk", map[string]any{"uuid": path[len(path)-36:], "selector": "m*", "verb": "power", "target": "rebooting", "wave_size": wave})
 		return code == http.StatusAccepted || code == http.StatusConflict
 	})
@@ -43,18 +44,18 @@ func TestJobRebootsEachMachineOnce(t *testing.T) {
 	runner := e.all[slices.IndexFunc(e.all, func(s *site) bool { return s.name() == job["conductor"] })]
 	for round := range kills {
 		victims := [][]*site{{runner}, {e.leader()}, e.all}[round]
-		until(t, "a wave to reach the BMCs", func() bool { return len(f.commands(round*wave+wave/2)) > 0 })
+		testwait.Until(t, "a wave to reach the BMCs", func() bool { return len(f.commands(round*wave+wave/2)) > 0 })
 		for _, s := range victims {
 			s.p.kill()
 		}
 		if round == 0 {
-			until(t, "another conductor to adopt the job", func() bool { return e.must(http.StatusOK, "GET", path, nil)["conductor"] != runner.name() })
+			testwait.Until(t, "another conductor to adopt the job", func() bool { return e.must(http.StatusOK, "GET", path, nil)["conductor"] != runner.name() })
 		}
 		if kills > 1 {
 			e.startAll()
 		}
 	}
-	until(t, "the end of the job", func() bool { job = e.must(http.StatusOK, "GET", path, nil); return job["finished_at"] != nil })
+	testwait.Until(t, "the end of the job", func() bool { job = e.must(http.StatusOK, "GET", path, nil); return job["finished_at"] != nil })
 	require.Equal(t, "succeeded", job["state"], e.must(http.StatusOK, "GET", path+"/nodes?state=failed,unconfirmed", nil))
 
 	api := apiclient.New(e.others(runner)[0].api, apiclient.WithRetry(30, time.Second))

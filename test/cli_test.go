@@ -11,6 +11,8 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+
+	"ferrite/internal/testwait"
 )
 
 const cli = "/usr/bin/baremetal"
@@ -118,7 +120,7 @@ func lifecycle(t *testing.T, s *site, driver string, info map[string]any, device
 	if out, err := s.baremetal("node", "show", id); err == nil {
 		t.Errorf("the deleted node is still shown: %s", out)
 	}
-	until(t, "the delete notification", func() bool {
+	testwait.Until(t, "the delete notification", func() bool {
 		e := h.events(id)
 		return len(e) > 0 && e[len(e)-1] == "node.delete.end"
 	})

@@ -15,6 +15,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"ferrite/internal/testwait"
 )
 
 // crew is a group of writers: each repeatedly changes its own node and tracks what was sent and acknowledged.
@@ -87,7 +89,7 @@ func (w *crew) acked() (n int64) {
 func (w *crew) more(n int64) {
 	w.e.t.Helper()
 	enough := w.acked() + n
-	untilLong(w.e.t, fmt.Sprintf("%d more changes", n), func() bool { return w.acked() >= enough })
+	testwait.Within(w.e.t, longPatience, fmt.Sprintf("%d more changes", n), func() bool { return w.acked() >= enough })
 }
 
 // kept checks that every conductor has all acknowledged changes and no value that was never sent (R1).
@@ -112,15 +114,19 @@ func (w *crew) kept() {
 // confirmed reads a node from one conductor, retrying while it has no leader to confirm the read.
 func (e *ensemble) confirmed(s *site, ident string) map[string]any {
 	e.t.Helper()
-	for end := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
-		code, n, header, err := e.do(s, "GET", "/v1/nodes/"+ident, nil, nil)
-		if err == nil && code == http.StatusOK && header.Get("Ferrite-Stale") == "" {
-			return n
-		}
-		if time.Now().After(end) {
-			e.t.Fatalf("%s never told of %s: the last answer was %d %v", s.name(), ident, code, err)
-		}
+	var (
+		code   int
+		n      map[string]any
+		header http.Header
+		err    error
+	)
+	if !testwait.Poll(patience, func() bool {
+		code, n, header, err = e.do(s, "GET", "/v1/nodes/"+ident, nil, nil)
+		return err == nil && code == http.StatusOK && header.Get("Ferrite-Stale") == ""
+	}) {
+		e.t.Fatalf("%s never told of %s: the last answer was %d %v", s.name(), ident, code, err)
 	}
+	return n
 }
 
 // calm: the long tests have the machine for themselves. In the short ones it may stand still for seconds, and then 503 is the
@@ -169,7 +175,7 @@ func TestClusterLeaderIsKilled(t *testing.T) {
 	for _, x := range w.all {
 		n := e.must(http.StatusOK, "GET", "/v1/nodes/"+x.name, nil)
 		id, _ := n["uuid"].(string)
-		until(t, "the updates of "+x.name+" to be told", func() bool {
+		testwait.Until(t, "the updates of "+x.name+" to be told", func() bool {
 			got := heard.events(id)
 			count := int64(0)
 			for _, event := range got {
@@ -241,7 +247,7 @@ func TestClusterEndsAmongTheReturning(t *testing.T) {
 	for _, s := range e.others(last) {
 		s.p.kill()
 	}
-	until(t, "changes to be refused", func() bool { w.mu.Lock(); defer w.mu.Unlock(); return len(w.refusals) > 0 })
+	testwait.Until(t, "changes to be refused", func() bool { w.mu.Lock(); defer w.mu.Unlock(); return len(w.refusals) > 0 })
 	for _, s := range e.others(last) {
 		s.launch()
 	}
@@ -289,7 +295,7 @@ func TestClusterWithoutQuorum(t *testing.T) {
 	if code, _, _, err := e.do(last, "GET", "/readyz", nil, nil); err != nil || code != http.StatusServiceUnavailable {
 		t.Errorf("readyz without quorum: %d %v", code, err)
 	}
-	until(t, "stale reads that say so", func() bool {
+	testwait.Until(t, "stale reads that say so", func() bool {
 		code, doc, header, err := e.do(last, "GET", "/v1/nodes/n", nil, nil)
 		if err != nil {
 			t.Fatal(err)
@@ -318,10 +324,10 @@ func (e *ensemble) refused(s *site, here, there string) {
 	t.Helper()
 	s.launch()
 	if here != "" {
-		until(t, fmt.Sprintf("the stranger to say %q", here), func() bool { return strings.Contains(s.p.out.String(), here) })
+		testwait.Until(t, fmt.Sprintf("the stranger to say %q", here), func() bool { return strings.Contains(s.p.out.String(), here) })
 	}
 	if there != "" {
-		until(t, fmt.Sprintf("a member to say %q", there), func() bool {
+		testwait.Until(t, fmt.Sprintf("a member to say %q", there), func() bool {
 			return slices.ContainsFunc(e.all, func(s *site) bool { return strings.Contains(s.p.out.String(), there) })
 		})
 	}

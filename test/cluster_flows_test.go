@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"net/http"
 	"testing"
+
+	"ferrite/internal/testwait"
 )
 
 const ramdiskJourney = "ramdisk deployment"
@@ -101,7 +103,7 @@ func interruptFlows(t *testing.T, media bool, interrupt func(*expedition)) {
 		x.arrives(v, v.journey())
 		x.judge(v)
 		runs := map[string]string{"manageable": "off", "rescue": "rescue", "active": "system"}[v.own.to]
-		until(t, fmt.Sprintf("%s to leave the machine in state %q", v, runs), func() bool { return x.ledger(v.machine).State == runs })
+		testwait.Until(t, fmt.Sprintf("%s to leave the machine in state %q", v, runs), func() bool { return x.ledger(v.machine).State == runs })
 		if v.own.to == "manageable" {
 			x.must(http.StatusOK, "GET", "/v1/nodes/"+v.uuid+"/inventory", nil)
 		}

@@ -23,6 +23,8 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
+
+	"ferrite/internal/testwait"
 )
 
 // ensemble is several conductors that are one cluster, each a process of its own.
@@ -229,7 +231,7 @@ func (e *ensemble) must(want int, method, path string, body any) map[string]any 
 	var doc map[string]any
 	var err error
 	again := false
-	until(e.t, fmt.Sprintf("%s %s to answer %d", method, path, want), func() bool {
+	testwait.Until(e.t, fmt.Sprintf("%s %s to answer %d", method, path, want), func() bool {
 		code, doc, err = e.ask(method, path, body)
 		if named, ok := body.(map[string]any); ok && again && method == http.MethodPost && code == http.StatusConflict { // the first try was made after all
 			if code, doc, err = e.ask(http.MethodGet, fmt.Sprintf("%s/%v", path, named["name"]), nil); err == nil && code == http.StatusOK {
@@ -249,22 +251,21 @@ func (e *ensemble) must(want int, method, path string, body any) map[string]any 
 func (e *ensemble) await(ident string, want map[string]any) map[string]any {
 	e.t.Helper()
 	var last map[string]any
-	for end := time.Now().Add(patience); ; time.Sleep(50 * time.Millisecond) {
+	if !testwait.Poll(patience, func() bool {
 		code, doc, err := e.ask("GET", "/v1/nodes/"+ident, nil)
-		if err == nil && code == http.StatusOK {
-			last = doc
-			if has(doc, want) {
-				return doc
-			}
+		if err != nil || code != http.StatusOK {
+			return false
 		}
-		if time.Now().After(end) {
-			seen := map[string]any{"last_error": last["last_error"], "conductor": last["conductor"]}
-			for k := range want {
-				seen[k] = last[k]
-			}
-			e.t.Fatalf("node %s never had %v; in the end %v", ident, want, seen)
+		last = doc
+		return has(doc, want)
+	}) {
+		seen := map[string]any{"last_error": last["last_error"], "conductor": last["conductor"]}
+		for k := range want {
+			seen[k] = last[k]
 		}
+		e.t.Fatalf("node %s never had %v; in the end %v", ident, want, seen)
 	}
+	return last
 }
 
 func has(doc, want map[string]any) bool {
@@ -300,7 +301,7 @@ func (s *site) ends() {
 func (e *ensemble) leader() *site {
 	e.t.Helper()
 	var found *site
-	until(e.t, "a leader of the log", func() bool {
+	testwait.Until(e.t, "a leader of the log", func() bool {
 		_, doc, err := e.ask("GET", "/v1/x/cluster", nil)
 		for _, s := range e.all {
 			if err == nil && s.runs() && s.name() == doc["leader"] {

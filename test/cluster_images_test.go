@@ -21,6 +21,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+
+	"ferrite/internal/testwait"
 )
 
 // imageSite is a yard whose conductors each have their own boot_url, behind a proxy that holds transfers until one conductor is killed.
@@ -90,7 +92,7 @@ func (x *imageSite) sameOwner() (owner *site, nodes []traveller) {
 	for i := 0; len(of[owner]) < 3; i++ {
 		doc := x.must(http.StatusCreated, "POST", "/v1/nodes", map[string]any{"driver": "ipmi", "driver_info": x.farm.driverInfo(i)})
 		uuid := doc["uuid"].(string)
-		until(x.t, "an owner", func() bool { owner = (&expedition{yard: x.yard}).placed(uuid); return owner != nil })
+		testwait.Until(x.t, "an owner", func() bool { owner = (&expedition{yard: x.yard}).placed(uuid); return owner != nil })
 		of[owner] = append(of[owner], traveller{machine: i, uuid: uuid})
 	}
 	for _, n := range of[owner] {
@@ -170,7 +172,7 @@ func TestClusterDeploysOutliveTheirImageServer(t *testing.T) {
 		x.deploy(http.StatusAccepted, n, "file://"+x.dir+"/disk.qcow2", "")
 	}
 	for _, n := range nodes[:2] {
-		until(t, "a transfer under way", func() (ok bool) { url, ok = x.held.Load(n.uuid); return ok })
+		testwait.Until(t, "a transfer under way", func() (ok bool) { url, ok = x.held.Load(n.uuid); return ok })
 	}
 	x.deploy(http.StatusAccepted, nodes[2], slow.URL, fmt.Sprintf("%x", sha256.Sum256(small)))
 	x.await(nodes[2].uuid, map[string]any{"provision_state": "wait call-back"})

@@ -13,6 +13,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"ferrite/internal/testwait"
 )
 
 // size is how large and long a nemesis run is.
@@ -159,7 +161,7 @@ func soak(t *testing.T, s size, l *lan, w *switched, seed uint64) {
 	for _, r := range regs {
 		r.check(t)
 	}
-	until(t, "every node to be active at one conductor", func() bool {
+	testwait.Until(t, "every node to be active at one conductor", func() bool {
 		active := 0
 		for _, x := range e.all {
 			_, doc, _, err := e.do(x, "GET", "/v1/x/cluster", nil, nil)

@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"ferrite/internal/testwait"
 )
 
 // netVariable tells a test process that it has a network and mounts of its own, where it may do what it likes.
@@ -111,7 +113,7 @@ ip route add local 127.0.0.0/16 dev lo && ip route add local ` + lanBMCs + ` dev
 		if err != nil {
 			t.Fatal(err)
 		}
-		until(t, "a network namespace", func() bool {
+		testwait.Until(t, "a network namespace", func() bool {
 			there, err := os.Readlink(fmt.Sprintf("/proc/%d/ns/net", c.Process.Pid))
 			return err == nil && there != here
 		})

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"ferrite/internal/testwait"
 )
 
 // deed is an operation that is in progress when its owner fails.
@@ -104,7 +106,7 @@ func newPlay(t *testing.T, bin string, deeds []deed) *play {
 		default:
 			powers++
 		}
-		until(t, "the events of the preparation", func() bool {
+		testwait.Until(t, "the events of the preparation", func() bool {
 			heard := p.heard.events(p.uuid[i])
 			return completed(heard, "node.provision_set", provisions) && completed(heard, "node.power_set", powers)
 		})
@@ -117,7 +119,7 @@ func newPlay(t *testing.T, bin string, deeds []deed) *play {
 func (p *play) settled(id string) (at *site) {
 	p.t.Helper()
 	last := ""
-	until(p.t, "all to agree on a node's owner", func() bool {
+	testwait.Until(p.t, "all to agree on a node's owner", func() bool {
 		at = nil
 		for _, s := range p.all {
 			if !p.sees(s, &last) {
@@ -175,7 +177,7 @@ func (p *play) standAt(place string) {
 			}
 		}
 	}()
-	until(p.t, "all operations at "+place, func() bool { _, err := os.Stat(p.file + ".reached"); return err == nil })
+	testwait.Until(p.t, "all operations at "+place, func() bool { _, err := os.Stat(p.file + ".reached"); return err == nil })
 }
 
 // ended checks the outcome of a deed: it is as if undisturbed, but for a once effect, which is never sent twice.
@@ -204,7 +206,7 @@ func (p *play) ended(i int, place string) {
 	if d.family == "" {
 		return
 	}
-	until(t, "the end of "+d.name+" to be told", func() bool { return completed(p.heard.events(p.uuid[i])[p.mark[i]:], d.family, 1) })
+	testwait.Until(t, "the end of "+d.name+" to be told", func() bool { return completed(p.heard.events(p.uuid[i])[p.mark[i]:], d.family, 1) })
 	got := p.heard.events(p.uuid[i])[p.mark[i]:]
 	count := func(what string) (n int) {
 		for _, e := range got {

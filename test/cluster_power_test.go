@@ -12,8 +12,9 @@ import (
 	"sync"
 	"sync/atomic"
 	"syscall"
-	"testing"
 	"time"
+
+	"ferrite/internal/testwait"
 )
 
 // machine is a simulated machine, its node, and all that its one user asked of it.
@@ -87,7 +88,7 @@ func (o *operators) enroll(n int) {
 	if len(o.wrong) > 0 {
 		o.e.t.Fatalf("enrolling: %v", o.wrong)
 	}
-	until(o.e.t, "all machines to be manageable", func() bool {
+	testwait.Until(o.e.t, "all machines to be manageable", func() bool {
 		return len(o.nodes("&provision_state=manageable")) == n
 	})
 }
@@ -283,7 +284,7 @@ func (o *operators) check(told func(string)) {
 	var open []string
 	listed := 0
 	t.Cleanup(func() { o.explain(open, listed) })
-	untilLong(t, "all operations to close", func() bool {
+	testwait.Within(t, longPatience, "all operations to close", func() bool {
 		open = open[:0]
 		nodes := o.nodes("")
 		for _, n := range nodes {
@@ -323,7 +324,7 @@ func (o *operators) check(told func(string)) {
 			t.Logf("not looked at: %v %v", doc, err)
 		}
 	})
-	untilLong(t, "power sync to look at every machine", func() bool {
+	testwait.Within(t, longPatience, "power sync to look at every machine", func() bool {
 		for _, m := range o.all {
 			if now, _ := o.farm.get(m.i)["polls"].(float64); now <= polls[m.i] {
 				unseen = m.uuid
@@ -350,16 +351,9 @@ func (o *operators) check(told func(string)) {
 	}
 }
 
-// untilLong waits long enough for a BMC whose sessions all belong to dead processes. These expire after a minute; an operation may first
+// longPatience is enough for a BMC whose sessions all belong to dead processes. These expire after a minute; an operation may first
 // wait for an old permit, and then for as long as a command is retried.
-func untilLong(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	for end := time.Now().Add(3 * patience); !ok(); time.Sleep(100 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("waited %s in vain for: %s", 3*patience, what)
-		}
-	}
-}
+const longPatience = 3 * patience
 
 // explain logs what is known of nodes that are stuck, and where each conductor hangs.
 func (o *operators) explain(open []string, listed int) {

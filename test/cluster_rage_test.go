@@ -17,6 +17,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"ferrite/internal/testwait"
 )
 
 // nemesis injects faults into conductors, one or several at a time, in an order that its seed gives.
@@ -151,7 +153,7 @@ func (n *nemesis) part(v, i int, both, yes bool) {
 	}
 	if w, ok := n.net.(*switched); ok && yes {
 		for _, s := range n.all {
-			until(n.t, s.name()+" to be cut off", func() bool { return !s.runs() || w.heard(s) })
+			testwait.Until(n.t, s.name()+" to be cut off", func() bool { return !s.runs() || w.heard(s) })
 		}
 	}
 }

@@ -13,6 +13,8 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
+
+	"ferrite/internal/testwait"
 )
 
 // stream is a durable subscriber: a NATS server that keeps everything.
@@ -67,7 +69,7 @@ func (b *stream) compare(e *ensemble) {
 		}
 		committed = append(committed, m.ID)
 	}
-	until(t, fmt.Sprintf("%d notifications in the stream", len(committed)), func() bool {
+	testwait.Until(t, fmt.Sprintf("%d notifications in the stream", len(committed)), func() bool {
 		info, err := b.in.Info(t.Context())
 		return err == nil && info.State.Msgs >= uint64(len(committed))
 	})

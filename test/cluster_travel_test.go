@@ -13,6 +13,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"ferrite/internal/testwait"
 )
 
 // traveller is a machine of the conductor that is to be lost.
@@ -70,7 +72,7 @@ func (x *expedition) begin(v *traveller, request map[string]any) {
 	path := "/v1/nodes/" + v.uuid
 	changedAt := func() any { return x.must(http.StatusOK, "GET", path, nil)["provision_updated_at"] }
 	before, unsure := changedAt(), false
-	until(x.t, fmt.Sprintf("%v to be accepted for %s", request, v), func() bool {
+	testwait.Until(x.t, fmt.Sprintf("%v to be accepted for %s", request, v), func() bool {
 		code, doc, err := x.ask("PUT", path+"/states/provision", request)
 		if err != nil || code == http.StatusServiceUnavailable {
 			unsure = true
@@ -106,7 +108,7 @@ func enrollExpedition(t *testing.T, size int, media bool, simFlags ...string) *e
 		doc := x.must(http.StatusCreated, "POST", "/v1/nodes", fields)
 		id, _ := doc["uuid"].(string)
 		var at *site
-		until(t, "all to agree on a node's owner", func() bool { at = x.placed(id); return at != nil })
+		testwait.Until(t, "all to agree on a node's owner", func() bool { at = x.placed(id); return at != nil })
 		if of[at] = append(of[at], &traveller{machine: i, uuid: id, next: len(of[at])}); len(of[at]) == size {
 			x.victim, x.group = at, of[at]
 		}
@@ -166,7 +168,7 @@ func (x *expedition) depart() {
 	x.t.Helper()
 	var lines []string
 	x.each(func(v *traveller) {
-		until(x.t, "the victim to have its nodes again", func() bool { return x.placed(v.uuid) == x.victim })
+		testwait.Until(x.t, "the victim to have its nodes again", func() bool { return x.placed(v.uuid) == x.victim })
 		if v.journey().from != x.state(v.uuid) {
 			x.begin(v, map[string]any{"target": "manage"})
 			x.await(v.uuid, provision("manageable"))
@@ -190,7 +192,7 @@ func (x *expedition) depart() {
 			answer <- code
 		}()
 		code := 0
-		until(x.t, fmt.Sprintf("%s to stand or end", v), func() bool {
+		testwait.Until(x.t, fmt.Sprintf("%s to stand or end", v), func() bool {
 			select {
 			case code = <-answer:
 			default:
@@ -229,7 +231,7 @@ func (x *expedition) arrives(v *traveller, j journey) {
 			x.t.Errorf("%s: %v, %v; the agent is %s (%s), and was told %+v", v, doc["provision_state"], doc["last_error"], l.State, l.Note, l.Commands[v.told:])
 		}
 	}()
-	until(x.t, fmt.Sprintf("the end of %s", v), func() bool {
+	testwait.Until(x.t, fmt.Sprintf("the end of %s", v), func() bool {
 		code, d, err := x.ask("GET", "/v1/nodes/"+v.uuid, nil)
 		if err != nil || code != http.StatusOK {
 			return false
@@ -261,7 +263,7 @@ func (x *expedition) again(v *traveller) {
 	if !v.stood || v.place != "before-intent" || v.pass != 1 {
 		return
 	}
-	until(x.t, fmt.Sprintf("%s to be accepted after all", v), func() bool {
+	testwait.Until(x.t, fmt.Sprintf("%s to be accepted after all", v), func() bool {
 		code, doc, _, err := x.do(x.others(x.victim)[0], "PUT", "/v1/nodes/"+v.uuid+"/states/provision", v.journey().ask, nil)
 		if err == nil && code != http.StatusAccepted && code != http.StatusServiceUnavailable {
 			x.t.Fatalf("%s: asked again: %d %v", v, code, doc)

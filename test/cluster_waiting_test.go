@@ -14,6 +14,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"ferrite/internal/testwait"
 )
 
 // text is what a conductor answers to a plain request.
@@ -34,7 +36,7 @@ func (e *ensemble) text(s *site, path string) (int, string) {
 // opens waits until a conductor that was launched answers at all.
 func (e *ensemble) opens(s *site) {
 	e.t.Helper()
-	until(e.t, s.name()+" to answer", func() bool {
+	testwait.Until(e.t, s.name()+" to answer", func() bool {
 		code, _, _, err := e.do(s, "GET", "/healthz", nil, nil)
 		return err == nil && code == http.StatusOK
 	})
@@ -53,7 +55,7 @@ func (e *ensemble) waits(s *site, whom string) {
 	if err == nil || !strings.Contains(string(out), "No quorum") || !strings.Contains(string(out), "starting") {
 		e.t.Errorf("cluster members: %v\n%s", err, out)
 	}
-	until(e.t, "a change to be refused by whom it waits for", func() bool { // the first seconds of a start are waited for
+	testwait.Until(e.t, "a change to be refused by whom it waits for", func() bool { // the first seconds of a start are waited for
 		code, doc, _, err := e.do(s, "POST", "/v1/nodes", map[string]any{"driver": "fake-hardware"}, nil)
 		if err != nil || code != http.StatusServiceUnavailable {
 			e.t.Fatalf("a change: %d %v %v, wanted 503", code, doc, err)
@@ -89,28 +91,28 @@ func TestAConductorWithoutTheOthersAnswers(t *testing.T) { // R4
 	e.startAll()
 	next("READY=1\nSTATUS=API at")
 	e.must(http.StatusCreated, "POST", "/v1/nodes", map[string]any{"driver": "fake-hardware", "name": "n1"})
-	until(t, "c1 to have it", func() bool {
+	testwait.Until(t, "c1 to have it", func() bool {
 		code, _, _, err := e.do(c1, "GET", "/v1/nodes/n1", nil, nil)
 		return err == nil && code == 200
 	})
 
 	e.all[1].p.kill()
 	e.all[2].p.kill()
-	until(t, "c1 to say whom it misses", func() bool {
+	testwait.Until(t, "c1 to say whom it misses", func() bool {
 		code, text := e.text(c1, "/readyz")
 		return code == http.StatusServiceUnavailable && strings.Contains(text, "no contact to the leader") && strings.Contains(text, "waits for c2 and c3")
 	})
 	c1.p.kill()
 	c1.launch()
 	e.opens(c1)
-	until(t, "its copy to be read", func() bool {
+	testwait.Until(t, "its copy to be read", func() bool {
 		code, doc, header, err := e.do(c1, "GET", "/v1/nodes/n1", nil, map[string]string{"Ferrite-Stale": "1"})
 		return err == nil && code == http.StatusOK && doc["name"] == "n1" && header.Get("Ferrite-Stale") != ""
 	})
 	e.waits(c1, "c2 and c3")
 	e.all[1].launch() // two of three will do
 	e.must(http.StatusCreated, "POST", "/v1/nodes", map[string]any{"driver": "fake-hardware", "name": "n2"})
-	until(t, "c1 to be ready", func() bool { code, _ := e.text(c1, "/readyz"); return code == http.StatusOK })
+	testwait.Until(t, "c1 to be ready", func() bool { code, _ := e.text(c1, "/readyz"); return code == http.StatusOK })
 }
 
 // TestWhatCannotWorkEndsBeforeTheClusterBegins: the others keep waiting, and begin with the member once it is fixed.

@@ -17,6 +17,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/testwait"
 )
 
 // N4: a user types in a real terminal, through a conductor that does not own the node, while the owner is killed.
@@ -25,7 +27,7 @@ func TestConsoleSurvivesItsOwner(t *testing.T) {
 	f, e := newFarm(t, 1), newEnsemble(t, 3)
 	f.put(0, map[string]any{"power": "on"})
 	var owner *site
-	until(t, "an open line", func() bool { // both requests may be repeated
+	testwait.Until(t, "an open line", func() bool { // both requests may be repeated
 		_, _, _ = e.ask("POST", "/v1/nodes", map[string]any{"name": "n1", "driver": "ipmi", "console_interface": "ipmitool-socat", "driver_info": f.driverInfo(0)})
 		_, _, _ = e.ask("PUT", "/v1/nodes/n1/states/console", map[string]any{"enabled": true})
 		_, doc, _ := e.ask("GET", "/v1/x/nodes/n1/console", nil)
@@ -42,11 +44,11 @@ func TestConsoleSurvivesItsOwner(t *testing.T) {
 	go func() { _, _ = io.Copy(screen, keyboard) }()
 	defer func() { t.Log(screen) }()
 	cli := runOn(t, line, binary, []string{"NO_COLOR=1"}, "console", "n1", "--api", api)
-	until(t, "a raw terminal", func() bool { return strings.Contains(screen.String(), "&. leaves") })
+	testwait.Until(t, "a raw terminal", func() bool { return strings.Contains(screen.String(), "&. leaves") })
 	typed := 0
 	typeUntil := func(pattern string) {
 		re := regexp.MustCompile(pattern)
-		until(t, pattern, func() bool {
+		testwait.Until(t, pattern, func() bool {
 			typed++
 			fmt.Fprintf(keyboard, "echo k%d.\r", typed)
 			time.Sleep(50 * time.Millisecond)
@@ -55,10 +57,10 @@ func TestConsoleSurvivesItsOwner(t *testing.T) {
 	}
 	typeUntil(`(?s)(\nk\d+\..*){5}`)
 	watcher := run(t, "console", "n1", "--read-only", "--api", owner.api+","+api) // it loses its own conductor
-	until(t, "a second viewer", func() bool { return strings.Contains(watcher.out.String(), "echo k") })
+	testwait.Until(t, "a second viewer", func() bool { return strings.Contains(watcher.out.String(), "echo k") })
 	owner.p.kill()
 	typeUntil(`(?s)took over from ` + owner.name() + `.*(\nk\d+\..*){5}`)
-	until(t, "its reconnection", func() bool { return strings.Contains(watcher.out.String(), "took over from "+owner.name()) })
+	testwait.Until(t, "its reconnection", func() bool { return strings.Contains(watcher.out.String(), "took over from "+owner.name()) })
 	fmt.Fprint(keyboard, "&.")
 	assert.Zero(t, cli.exit())
 
@@ -77,7 +79,7 @@ func TestConsoleSurvivesItsOwner(t *testing.T) {
 	assert.GreaterOrEqual(t, len(numbers), 10)
 	assert.IsIncreasing(t, numbers, "nothing is typed twice or out of order")
 	for flag, want := range map[string]string{"--log": "anything that " + owner.name() + " recorded is missing", "--grep=^k": "Z k"} {
-		until(t, want, func() bool {
+		testwait.Until(t, want, func() bool {
 			out, _ := command(t, "console", "n1", flag, "--api", api)
 			return strings.Contains(out, want)
 		})

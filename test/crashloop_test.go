@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"syscall"
 	"testing"
+
+	"ferrite/internal/testwait"
 )
 
 var confirmed = regexp.MustCompile(`(?m)^conductor_power_sync_match_total (\d+)`)
@@ -40,7 +42,7 @@ func TestCrashLoopLeavesASlotFree(t *testing.T) {
 	s.enroll("n2", f.driverInfo(1))
 	for life := range 7 {
 		if life < 2 { // the first starts read all BMCs; later ones back off
-			until(t, "readings", func() bool { return s.matches() >= 4 })
+			testwait.Until(t, "readings", func() bool { return s.matches() >= 4 })
 		}
 		if life == 4 { // commands do not wait
 			s.power("n1", "power on")

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"ferrite/internal/testwait"
 )
 
 // A demo with several conductors: one that is killed from elsewhere is reported, a demo that is killed itself leaves no
@@ -23,7 +25,7 @@ func TestDemoOfSeveralConductors(t *testing.T) {
 			p := runAs(t, binary, []string{"TMPDIR=" + dir, "FERRITE_API_LISTEN=0.0.0.0:1"}, "demo", "--conductors", "3", "--bmcs", "4", "--for", "10m",
 				"--api-listen", "127.0.0.1:0", "--nats-listen", "127.0.0.1:0", "--sim-listen", "0.0.0.0:0", "--sim-control", "127.0.0.1:0")
 			var pids []int
-			untilLong(t, "the demo is ready", func() bool { // it waits 2 minutes itself
+			testwait.Within(t, longPatience, "the demo is ready", func() bool { // it waits 2 minutes itself
 				pids = nil
 				for _, m := range regexp.MustCompile(`(?m)^  c[123] .*  process (\d+)$`).FindAllStringSubmatch(p.out.String(), -1) {
 					pid, err := strconv.Atoi(m[1])
@@ -37,14 +39,14 @@ func TestDemoOfSeveralConductors(t *testing.T) {
 			if err := syscall.Kill(pids[1], syscall.SIGKILL); err != nil {
 				t.Fatal(err)
 			}
-			until(t, "c2's end is told", func() bool {
+			testwait.Until(t, "c2's end is told", func() bool {
 				return strings.Contains(p.out.String(), fmt.Sprintf("Killed c2 (process %d), by a signal from elsewhere", pids[1]))
 			})
-			until(t, "the others have its nodes", func() bool { return strings.Contains(p.out.String(), "Taken over: noticed that c2 is gone") })
+			testwait.Until(t, "the others have its nodes", func() bool { return strings.Contains(p.out.String(), "Taken over: noticed that c2 is gone") })
 			p.signal(end)
 			<-p.done
 			for i, pid := range pids {
-				until(t, fmt.Sprintf("c%d has ended", i+1), func() bool {
+				testwait.Until(t, fmt.Sprintf("c%d has ended", i+1), func() bool {
 					b, err := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid))
 					return err != nil || !strings.Contains(string(b), dir)
 				})

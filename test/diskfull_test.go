@@ -13,6 +13,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"ferrite/internal/testwait"
 )
 
 // smallDisk makes a site whose data folder is on a small disk of its own, in memory.
@@ -78,7 +80,7 @@ func TestFullDisk(t *testing.T) { // R4
 	}
 	filler := fill(t, s.p.inside(s.dir), 32<<20)
 	body := map[string]any{"driver": "fake-hardware"}
-	until(t, "changes to be refused", func() bool {
+	testwait.Until(t, "changes to be refused", func() bool {
 		code, doc := s.call("POST", "/v1/nodes", body)
 		return code == http.StatusServiceUnavailable && strings.Contains(fmt.Sprint(doc), "the disk is nearly full")
 	})
@@ -89,14 +91,14 @@ func TestFullDisk(t *testing.T) { // R4
 		t.Errorf("power state %v", got)
 	}
 	before := f.get(0)["polls"].(float64)
-	until(t, "power readings to go on", func() bool { return f.get(0)["polls"].(float64) > before+3 })
+	testwait.Until(t, "power readings to go on", func() bool { return f.get(0)["polls"].(float64) > before+3 })
 	if s.metric("conductor_disk_low") != 1 {
 		t.Error("conductor_disk_low is 0")
 	}
 	if err := os.Remove(filler); err != nil {
 		t.Fatal(err)
 	}
-	until(t, "changes to be taken again", func() bool { code, _ := s.call("POST", "/v1/nodes", body); return code == http.StatusCreated })
+	testwait.Until(t, "changes to be taken again", func() bool { code, _ := s.call("POST", "/v1/nodes", body); return code == http.StatusCreated })
 	s.power("n1", "power off")
 	s.await("n1", power("power off"))
 	if got := fmt.Sprint(f.commands(0)); got != "[power on power off]" {
@@ -117,7 +119,7 @@ func TestAStartWithoutRoom(t *testing.T) { // R4
 	args := s.args
 	s.args = append(slices.Clone(args), "--disk-min-free-mb", "999999999")
 	s.launch()
-	until(t, "a reader to be answered", func() bool {
+	testwait.Until(t, "a reader to be answered", func() bool {
 		code, doc, err := s.try("GET", "/v1/nodes/n1", nil)
 		return err == nil && code == http.StatusOK && doc["power_state"] == "power on"
 	})
@@ -125,7 +127,7 @@ func TestAStartWithoutRoom(t *testing.T) { // R4
 		t.Errorf("power off without room for its intent: %d %v", code, doc)
 	}
 	before := f.get(0)["polls"].(float64)
-	until(t, "power readings to go on", func() bool { return f.get(0)["polls"].(float64) > before+3 })
+	testwait.Until(t, "power readings to go on", func() bool { return f.get(0)["polls"].(float64) > before+3 })
 	if out := s.p.out.String(); !strings.Contains(out, "answers readers and changes nothing until there is room") {
 		t.Errorf("it said\n%s", out)
 	}
@@ -150,11 +152,11 @@ func TestAResultWaitsForRoom(t *testing.T) {
 	s.enroll("n1", f.driverInfo(0))
 	f.put(0, map[string]any{"lose_replies": true})
 	s.power("n1", "power on")
-	until(t, "the command", func() bool { return len(f.commands(0)) > 0 })
+	testwait.Until(t, "the command", func() bool { return len(f.commands(0)) > 0 })
 	filler := fill(t, s.p.inside(s.dir), 32<<20)
-	until(t, "the disk to be low", func() bool { return s.metric("conductor_disk_low") == 1 })
+	testwait.Until(t, "the disk to be low", func() bool { return s.metric("conductor_disk_low") == 1 })
 	f.put(0, map[string]any{"lose_replies": false})
-	until(t, "the result to be refused", func() bool { return strings.Contains(s.p.out.String(), "an outcome could not be stored") })
+	testwait.Until(t, "the result to be refused", func() bool { return strings.Contains(s.p.out.String(), "an outcome could not be stored") })
 	if got := s.node("n1")["target_power_state"]; got != "power on" {
 		t.Errorf("target %v, wanted the operation to be open", got)
 	}

@@ -13,6 +13,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"ferrite/internal/testwait"
 )
 
 // finding is one of "ferrite doctor -o json".
@@ -78,11 +80,11 @@ func TestDoctor(t *testing.T) {
 		t.Fatal(code, doc)
 	}
 	s.call("PUT", "/v1/nodes/b1/states/provision", map[string]any{"target": "manage"})
-	until(t, "the refused login", func() bool {
+	testwait.Until(t, "the refused login", func() bool {
 		e, _ := s.node("b1")["last_error"].(string)
 		return strings.Contains(e, "refused the login")
 	})
-	until(t, "a session with each of the others", func() bool { return f.get(0)["sessions"] == 1.0 && f.get(1)["sessions"] == 1.0 })
+	testwait.Until(t, "a session with each of the others", func() bool { return f.get(0)["sessions"] == 1.0 && f.get(1)["sessions"] == 1.0 })
 	wanted := map[string]string{
 		"settings: valid": "ok ", "data folder: room": "ok free", "files: cluster key": "ok mode 0600", "limits: descriptors": "ok allowed to the conductor",
 		"ports: api_listen": "ok the conductor", "ports: nats_listen": "ok the conductor", "NATS: server": "ok answers",

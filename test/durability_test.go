@@ -16,9 +16,9 @@ import (
 	"sync/atomic"
 	"syscall"
 	"testing"
-	"time"
 	"unsafe"
 
+	"ferrite/internal/testwait"
 	"ferrite/notify/embedded"
 )
 
@@ -97,7 +97,7 @@ func (d *durability) round(die func()) {
 	for _, w := range d.all {
 		all.Go(func() { d.write(w, stop) })
 	}
-	until(d.t, "changes", func() bool { return total() >= enough })
+	testwait.Until(d.t, "changes", func() bool { return total() >= enough })
 	die()
 	<-d.p.done
 	close(stop)
@@ -187,13 +187,8 @@ func (d *durability) told() {
 		return ""
 	}
 	what := ""
-	for end := time.Now().Add(patience); ; time.Sleep(100 * time.Millisecond) {
-		if what = pending(); what == "" {
-			return
-		}
-		if time.Now().After(end) {
-			t.Fatalf("events are missing: %s", what)
-		}
+	if !testwait.Poll(patience, func() bool { what = pending(); return what == "" }) {
+		t.Fatalf("events are missing: %s", what)
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"sync"
 	"testing"
 
+	"ferrite/internal/testwait"
 	"ferrite/notify/embedded"
 )
 
@@ -148,7 +149,7 @@ func newScene(t *testing.T, bin string) *scene {
 				powers++
 			}
 		}
-		until(t, "the events of the preparation of "+a.name, func() bool {
+		testwait.Until(t, "the events of the preparation of "+a.name, func() bool {
 			heard := s.events(i)
 			return completed(heard, "node.provision_set", provisions) && completed(heard, "node.power_set", powers)
 		})
@@ -204,11 +205,11 @@ func (s *scene) stopAt(place string) {
 	for i, a := range acts {
 		go s.ask(i, a)
 	}
-	until(s.t, "all operations at "+place, func() bool { _, err := os.Stat(s.file + ".reached"); return err == nil })
+	testwait.Until(s.t, "all operations at "+place, func() bool { _, err := os.Stat(s.file + ".reached"); return err == nil })
 	if place == "after-packet" {
 		for i, a := range acts {
 			if a.sent != "" || a.once != "" {
-				until(s.t, "the packet of "+a.name, func() bool { return len(s.farm.commands(i)) > len(s.sent[i]) })
+				testwait.Until(s.t, "the packet of "+a.name, func() bool { return len(s.farm.commands(i)) > len(s.sent[i]) })
 			}
 		}
 	}
@@ -225,7 +226,7 @@ func (s *scene) stopAt(place string) {
 func (s *scene) check(t *testing.T, place string, i int, a act) {
 	t.Helper()
 	if a.sent != "" { // before power sync has seen the plug, the record says what is wanted in the end
-		until(t, "the command of "+a.name, func() bool { return len(s.farm.commands(i)) > len(s.sent[i]) })
+		testwait.Until(t, "the command of "+a.name, func() bool { return len(s.farm.commands(i)) > len(s.sent[i]) })
 	}
 	n := s.await(a.name, a.want)
 	unknown := a.once != "" && place != "before-intent" && place != "after-result" // S12: it ends with an error instead
@@ -246,7 +247,7 @@ func (s *scene) check(t *testing.T, place string, i int, a act) {
 	if got := strings.Join(slices.Compact(slices.Clone(sent)), ", "); got != a.sent {
 		t.Errorf("%s: commands %q, wanted %q", a.name, got, a.sent)
 	}
-	until(t, "the events of "+a.name, func() bool { return completed(s.events(i)[s.mark[i]:], a.family, 1) })
+	testwait.Until(t, "the events of "+a.name, func() bool { return completed(s.events(i)[s.mark[i]:], a.family, 1) })
 	got := strings.Join(s.events(i)[s.mark[i]:], " ")
 	if strings.Count(got, a.family+".start") != 1 || strings.Count(got, a.family+".end") != 1 || strings.Contains(got, a.family+".error") {
 		t.Errorf("%s: events %s, wanted one %s.start and one .end", a.name, got, a.family)

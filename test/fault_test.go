@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"testing"
 
+	"ferrite/internal/testwait"
 	"ferrite/sim"
 )
 
@@ -40,7 +41,7 @@ func TestFaultyFleet(t *testing.T) {
 	}
 	polls := func(i int) float64 { return f.get(i)["polls"].(float64) }
 	before := polls(n - 1)
-	until(t, "ten rounds of the healthy", func() bool { return polls(n-1) > before+10 })
+	testwait.Until(t, "ten rounds of the healthy", func() bool { return polls(n-1) > before+10 })
 	for i := range n {
 		if got := len(f.commands(i)); i >= first && got != 1 {
 			t.Errorf("%s, healthy, got %d commands", name(i), got)
@@ -48,7 +49,7 @@ func TestFaultyFleet(t *testing.T) {
 	}
 	for i := range first {
 		fault := faults[i/each]
-		until(t, fmt.Sprintf("%s (%s) to have ended its operation", name(i), fault), func() bool { return s.node(name(i))["reservation"] == nil })
+		testwait.Until(t, fmt.Sprintf("%s (%s) to have ended its operation", name(i), fault), func() bool { return s.node(name(i))["reservation"] == nil })
 		node, machine := s.node(name(i)), f.get(i)
 		if node["power_state"] == "power on" && machine["power"] != "on" {
 			t.Errorf("%s (%s) is said to be on and is %v", name(i), fault, machine["power"])

@@ -19,6 +19,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/testwait"
 	"ferrite/internal/textfile"
 )
 
@@ -59,15 +60,17 @@ func (f *formed) serve(name string, args ...string) *process {
 // await repeats a shell command as the admin until it succeeds and prints want.
 func (f *formed) await(want, command string) string {
 	f.t.Helper()
-	for end := time.Now().Add(2 * patience); ; time.Sleep(200 * time.Millisecond) {
+	var out []byte
+	var err error
+	if !testwait.Poll(2*patience, func() bool {
 		sh := exec.Command("sh", "-c", `ferrite() { "$0" "$@"; }; . ./admin.env; `+command, binary)
 		sh.Dir = f.dir
-		out, err := sh.CombinedOutput()
-		if err == nil && strings.Contains(string(out), want) {
-			return string(out)
-		}
-		require.True(f.t, time.Now().Before(end), "%s: wanted %q, found %v\n%s", command, want, err, out)
+		out, err = sh.CombinedOutput()
+		return err == nil && strings.Contains(string(out), want)
+	}) {
+		f.t.Fatalf("%s: wanted %q, found %v\n%s", command, want, err, out)
 	}
+	return string(out)
 }
 
 // certificate is what a port presents; nil = no handshake.
@@ -106,10 +109,10 @@ func TestClusterInit(t *testing.T) {
 	f.await("older", "unset FERRITE_API FERRITE_API_CA; FERRITE_CONFIG=c3/ferrite.yaml ferrite node list")
 
 	var old *x509.Certificate
-	until(t, "a certificate", func() bool { old = f.certificate(2, f.raft); return old != nil })
-	until(t, "its expiry", func() bool { return time.Now().After(old.NotAfter) })
+	testwait.Until(t, "a certificate", func() bool { old = f.certificate(2, f.raft); return old != nil })
+	testwait.Until(t, "its expiry", func() bool { return time.Now().After(old.NotAfter) })
 	for _, port := range []int{f.raft, f.api} {
-		until(t, "a renewed certificate", func() bool { return f.certificate(2, port) != nil })
+		testwait.Until(t, "a renewed certificate", func() bool { return f.certificate(2, port) != nil })
 	}
 	first.kill()
 	f.await("older", "ferrite node power on older --wait")

@@ -24,6 +24,8 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
+
+	"ferrite/internal/testwait"
 )
 
 // binary is the ferrite under test: FERRITE_BIN, or one built here.
@@ -62,19 +64,6 @@ func TestMain(m *testing.M) {
 
 // patience is how long a test waits for something that must happen; it is not a timing assertion.
 const patience = 60 * time.Second
-
-// until polls a condition.
-func until(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	for end := time.Now().Add(patience); ; time.Sleep(20 * time.Millisecond) {
-		if ok() {
-			return
-		}
-		if time.Now().After(end) {
-			t.Fatalf("waited %s in vain for: %s", patience, what)
-		}
-	}
-}
 
 // ports counts up below the range from which the system takes the ports of outgoing connections, so that neither those
 // nor another test can take a port between its choice and its use.
@@ -167,7 +156,7 @@ func (p *process) kill() { p.signal(syscall.SIGKILL); <-p.done }
 func (p *process) halt() {
 	p.t.Helper()
 	p.signal(syscall.SIGSTOP)
-	until(p.t, "the process stands still", func() bool {
+	testwait.Until(p.t, "the process stands still", func() bool {
 		tasks, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/stat", p.cmd.Process.Pid))
 		for _, task := range tasks {
 			b, _ := os.ReadFile(task)
@@ -221,7 +210,7 @@ func newSite(t *testing.T, args ...string) *site {
 func (s *site) start() {
 	s.t.Helper()
 	s.launch()
-	until(s.t, "the API to be ready", func() bool {
+	testwait.Until(s.t, "the API to be ready", func() bool {
 		select {
 		case <-s.p.done:
 			s.t.Fatalf("serve ended:\n%s", s.p.out)
@@ -307,7 +296,7 @@ func (s *site) node(ident string) map[string]any {
 func (s *site) await(ident string, want map[string]any) map[string]any {
 	s.t.Helper()
 	var last map[string]any
-	until(s.t, fmt.Sprintf("node %s with %v", ident, want), func() bool {
+	testwait.Until(s.t, fmt.Sprintf("node %s with %v", ident, want), func() bool {
 		last = s.node(ident)
 		for k, v := range want {
 			if last[k] != v {
@@ -379,7 +368,7 @@ func newFarm(t *testing.T, bmcs int, args ...string) *farm {
 	t.Helper()
 	f := &farm{t: t, port: freePort(t, "udp"), control: fmt.Sprintf("127.0.0.1:%d", freePort(t, "tcp"))}
 	f.p = run(t, append([]string{"sim", "--bmcs", fmt.Sprint(bmcs), "--listen", fmt.Sprintf("0.0.0.0:%d", f.port), "--address-base", "127.1.0.1", "--control", f.control}, args...)...)
-	until(t, "the simulator", func() bool {
+	testwait.Until(t, "the simulator", func() bool {
 		r, err := http.Get("http://" + f.control + "/bmcs/0")
 		if err != nil {
 			return false

@@ -17,6 +17,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"ferrite/internal/testwait"
 )
 
 // from opens a raw connection to the API from a loopback address.
@@ -108,7 +110,7 @@ func TestHostileConnectionsLeaveOthersServedAndNothingBehind(t *testing.T) {
 		_, _ = io.WriteString(c, head)
 		dribbling = append(dribbling, c)
 	}
-	until(t, "all connections to be in", func() bool { return s.p.descriptors() >= before+2200-10 }) // some of the start may have been closed
+	testwait.Until(t, "all connections to be in", func() bool { return s.p.descriptors() >= before+2200-10 }) // some of the start may have been closed
 
 	stop := make(chan struct{})
 	var wg sync.WaitGroup
@@ -150,14 +152,14 @@ func TestHostileConnectionsLeaveOthersServedAndNothingBehind(t *testing.T) {
 	}
 	close(stop)
 	wg.Wait()
-	until(t, "the dribbled headers to be closed", func() bool { return s.p.descriptors() <= before+2100+20 })
+	testwait.Until(t, "the dribbled headers to be closed", func() bool { return s.p.descriptors() <= before+2100+20 })
 	if status := ask(idle[0], rawGet); status != http.StatusOK {
 		t.Errorf("an idle connection is answered with %d when it asks again", status)
 	}
 	for _, c := range append(idle, dribbling...) {
 		_ = c.Close()
 	}
-	until(t, "the descriptors of the start", func() bool { return s.p.descriptors() <= before+10 })
+	testwait.Until(t, "the descriptors of the start", func() bool { return s.p.descriptors() <= before+10 })
 	if code, _ := s.call("GET", "/v1/nodes/n1", nil); code != http.StatusOK {
 		t.Errorf("afterwards: %d", code)
 	}

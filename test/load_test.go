@@ -15,6 +15,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+
+	"ferrite/internal/testwait"
 )
 
 // rss is the anonymous resident memory of the process in bytes.
@@ -72,7 +74,7 @@ func TestLoad(t *testing.T) {
 		_, _ = io.Copy(io.Discard, r.Body)
 		return r.StatusCode, r.Header
 	}
-	until(t, "a session with each BMC", func() bool { return s.metric("conductor_bmc_sessions") == nodes })
+	testwait.Until(t, "a session with each BMC", func() bool { return s.metric("conductor_bmc_sessions") == nodes })
 	before, files, routines := int64(0), s.p.descriptors(), s.metric("go_goroutines")
 	var done, shed, busy, reads, answers atomic.Int64
 	refused := func(h http.Header, after string) {
@@ -160,17 +162,17 @@ func TestLoad(t *testing.T) {
 		t.Errorf("memory grew from %d to %d MB", before>>20, after>>20)
 	}
 	line.CloseIdleConnections()
-	until(t, "all connections to be closed", func() bool { return s.p.descriptors() <= files+2 })
-	until(t, "goroutines to end", func() bool { return s.metric("go_goroutines") <= routines+16 })
+	testwait.Until(t, "all connections to be closed", func() bool { return s.p.descriptors() <= files+2 })
+	testwait.Until(t, "goroutines to end", func() bool { return s.metric("go_goroutines") <= routines+16 })
 	if n := s.metric("conductor_bmc_sessions"); n > nodes {
 		t.Errorf("%v sessions with %d BMCs", n, nodes)
 	}
-	until(t, "nothing to wait", func() bool {
+	testwait.Until(t, "nothing to wait", func() bool {
 		return s.metric("conductor_mailbox_depth") == 0 && s.metric("conductor_findings_late") == 0
 	})
 	for i := range nodes { // calm again: everything can be done
 		ident := fmt.Sprintf("n%d", i)
-		until(t, ident+" to be free", func() bool { return s.node(ident)["reservation"] == nil })
+		testwait.Until(t, ident+" to be free", func() bool { return s.node(ident)["reservation"] == nil })
 	}
 	s.p.kill()
 	s.start()

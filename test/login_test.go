@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"ferrite/internal/testwait"
 )
 
 // TestPasswordRotation changes a BMC's password: too early it is refused and nothing changes, afterwards it is taken.
@@ -31,15 +33,15 @@ func TestPasswordRotation(t *testing.T) { // L3
 	}
 	s.power("n1", "power off")
 	s.await("n1", power("power off"))
-	until(t, "one session", func() bool { return f.get(0)["sessions"] == 1.0 })
-	until(t, "the end of it to be told", func() bool { return completed(h.events(id), "node.power_set", 2) })
+	testwait.Until(t, "one session", func() bool { return f.get(0)["sessions"] == 1.0 })
+	testwait.Until(t, "the end of it to be told", func() bool { return completed(h.events(id), "node.power_set", 2) })
 	pairs(t, h.events(id))
 	s.p.kill()
 	s.start()
 	again := s.listen() // the first subscriber may reconnect in the middle of the next notifications
 	s.power("n1", "power on")
 	s.await("n1", power("power on"))
-	until(t, "the end of that to be told", func() bool { return completed(again.events(id), "node.power_set", 1) })
+	testwait.Until(t, "the end of that to be told", func() bool { return completed(again.events(id), "node.power_set", 1) })
 	if got := s.node(id)["last_error"]; got != nil {
 		t.Errorf("last_error %v", got)
 	}

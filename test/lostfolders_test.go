@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/testwait"
 )
 
 func TestConductorsSayWhenTooManyFoldersAreLost(t *testing.T) {
@@ -20,7 +22,7 @@ func TestConductorsSayWhenTooManyFoldersAreLost(t *testing.T) {
 		_, doc, _ := s.try("GET", "/v1/x/cluster", nil)
 		return fmt.Sprint(doc["advice"])
 	}
-	until(t, "three voters", func() bool { return strings.Contains(advice(e.all[2]), "any 1 of the voters") })
+	testwait.Until(t, "three voters", func() bool { return strings.Contains(advice(e.all[2]), "any 1 of the voters") })
 	for _, s := range e.all[:2] {
 		s.p.kill()
 		require.NoError(t, os.RemoveAll(s.dir))
@@ -28,9 +30,9 @@ func TestConductorsSayWhenTooManyFoldersAreLost(t *testing.T) {
 	for _, s := range e.all[:2] {
 		s.launch()
 	}
-	until(t, "the survivor to advise a recovery", func() bool {
+	testwait.Until(t, "the survivor to advise a recovery", func() bool {
 		text := advice(e.all[2])
 		return strings.Contains(text, "c1 and c2 came back without data") && strings.Contains(text, "cluster recover")
 	})
-	until(t, "an empty conductor to name the survivor", func() bool { return strings.Contains(advice(e.all[0]), "the log is on c3") })
+	testwait.Until(t, "an empty conductor to name the survivor", func() bool { return strings.Contains(advice(e.all[0]), "the log is on c3") })
 }

@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/testwait"
 )
 
 func TestVirtualMediaOnAShare(t *testing.T) {
@@ -28,13 +30,13 @@ func TestVirtualMediaOnAShare(t *testing.T) {
 	// boot returns the CD as the BMC would read it.
 	boot := func(images int) string {
 		b.move("provide", "clean wait", nil)
-		until(t, "the CD", func() bool { return b.cd() != "" })
+		testwait.Until(t, "the CD", func() bool { return b.cd() != "" })
 		b.await("m", map[string]any{"provision_state": "clean wait", "power_state": "power on", "reservation": nil})
 		cd, err := os.ReadFile(share + strings.TrimPrefix(b.cd(), base))
 		require.NoError(t, err)
 		require.Len(t, files(), 1+images)
 		b.move("abort", "clean failed", nil)
-		until(t, "the removal of the images", func() bool { return len(files()) == 1 })
+		testwait.Until(t, "the removal of the images", func() bool { return len(files()) == 1 })
 		b.await("m", map[string]any{"reservation": nil})
 		reset()
 		return string(cd)

@@ -18,6 +18,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/testwait"
 	"ferrite/sim"
 	"ferrite/sim/agents"
 	"ferrite/sim/simtest"
@@ -115,7 +116,7 @@ func TestVirtualMediaBootsEveryFlow(t *testing.T) {
 	require.Contains(t, b.request(200, "GET", "/v1/nodes/m?fields=secure_boot", nil), "false")
 	b.move("unrescue", "active", nil)
 	require.Empty(t, b.cd())
-	until(t, "the instance", func() bool { return farm.Look(0).State == agents.System })
+	testwait.Until(t, "the instance", func() bool { return farm.Look(0).State == agents.System })
 	require.Equal(t, 1, strings.Count(b.p.out.String(), "ISO template"), "builds")
 }
 
@@ -154,7 +155,7 @@ func TestVirtualMediaURLs(t *testing.T) {
 	b.set("/automated_clean", false)
 	b.set("/instance_info", map[string]any{"kernel": "file://" + folder + "/kernel", "ramdisk": "file://" + folder + "/instance"})
 	b.move("active", "active", nil)
-	until(t, "the instance", func() bool { return farm.Look(0).State == agents.System })
+	testwait.Until(t, "the instance", func() bool { return farm.Look(0).State == agents.System })
 	require.Equal(t, 1, strings.Count(b.request(200, "GET", b.cd(), nil), "bytes of the instance"))
 	live := httptest.NewServer(http.FileServer(http.Dir(folder)))
 	defer live.Close()
@@ -193,5 +194,5 @@ func TestAbortEjectsAndHTTPBootDeploys(t *testing.T) {
 	b.set("/instance_info/image_source", "file://"+folder+"/disk")
 	b.move("active", "active", nil)
 	require.True(t, farm.Look(0).Disk.Checked)
-	until(t, "the instance", func() bool { return farm.Look(0).State == agents.System })
+	testwait.Until(t, "the instance", func() bool { return farm.Look(0).State == agents.System })
 }

@@ -15,6 +15,8 @@ import (
 	nics "github.com/gophercloud/gophercloud/v2/openstack/baremetal/v1/ports"
 	"github.com/gophercloud/gophercloud/v2/openstack/utils"
 	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/testwait"
 )
 
 // metal3Host makes the calls of Metal3's baremetal-operator for one host (spec clients.md section 4). It uses gophercloud as the
@@ -57,7 +59,7 @@ func (h *metal3Host) notFound(err error) {
 
 // settled waits until no operation holds the node.
 func (h *metal3Host) settled() (n *nodes.Node) {
-	until(h.t, "the node to be idle", func() bool {
+	testwait.Until(h.t, "the node to be idle", func() bool {
 		var err error
 		n, err = nodes.Get(h.t.Context(), h.api, h.id).Extract()
 		h.NoError(err)

@@ -20,6 +20,8 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
+
+	"ferrite/internal/testwait"
 )
 
 // authority is a CA for the ports between conductors.
@@ -127,7 +129,7 @@ func TestConductorsSpeakTLS(t *testing.T) {
 		}
 		names[fmt.Sprint(m2.node(name)["conductor"])] = true
 	}
-	until(t, "the notification of a node that the first has made, at the second", func() bool {
+	testwait.Until(t, "the notification of a node that the first has made, at the second", func() bool {
 		m, err := sub.NextMsg(100 * time.Millisecond)
 		if err != nil { // the subscription may not have propagated yet: retry
 			m1.call("PUT", "/v1/nodes/n0/maintenance", nil)
@@ -138,7 +140,7 @@ func TestConductorsSpeakTLS(t *testing.T) {
 
 	stranger := begin(3, 1, other)
 	stranger.p = run(t, append([]string{"serve", "--data-dir", stranger.dir, "--api-listen", strings.TrimPrefix(stranger.api, "http://"), "--nats-listen", stranger.nats}, stranger.args...)...)
-	until(t, "the first to refuse the stranger", func() bool {
+	testwait.Until(t, "the first to refuse the stranger", func() bool {
 		return strings.Contains(m1.p.out.String(), "m3") && strings.Contains(m1.p.out.String(), "cannot be taken into the log")
 	})
 	if _, doc := m2.call("GET", "/v1/conductors", nil); strings.Contains(fmt.Sprint(doc), "m3") {

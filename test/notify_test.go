@@ -24,6 +24,8 @@ import (
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
+
+	"ferrite/internal/testwait"
 )
 
 // natsVariable makes this test binary a NATS server: its port, and with a comma the folder of its streams. So it can be
@@ -84,7 +86,7 @@ func (d *natsd) start() {
 	if err := d.cmd.Start(); err != nil {
 		d.t.Fatal(err)
 	}
-	until(d.t, "the NATS server", func() bool {
+	testwait.Until(d.t, "the NATS server", func() bool {
 		c, err := nats.Connect(d.url(), nats.NoReconnect())
 		if err != nil {
 			return false
@@ -265,7 +267,7 @@ func (c *consumer) hear(m *nats.Msg) {
 // flush returns when all that the server had for us has arrived.
 func (c *consumer) flush() {
 	c.t.Helper()
-	until(c.t, "the consumer's connection", func() bool { return c.conn.FlushTimeout(time.Second) == nil })
+	testwait.Until(c.t, "the consumer's connection", func() bool { return c.conn.FlushTimeout(time.Second) == nil })
 }
 
 func (c *consumer) len() int { c.mu.Lock(); defer c.mu.Unlock(); return len(c.order) }
@@ -388,7 +390,7 @@ func (w *writers) total() int {
 func (w *writers) more(n int) {
 	w.s.t.Helper()
 	goal := w.total() + n
-	until(w.s.t, "more changes", func() bool { return w.total() >= goal })
+	testwait.Until(w.s.t, "more changes", func() bool { return w.total() >= goal })
 }
 
 func (w *writers) end() { w.stop.Store(true); w.wg.Wait() }
@@ -471,10 +473,10 @@ func TestNATSAwaySlowAndBack(t *testing.T) {
 		before := c.len()
 		trouble.do()
 		w.more(20)
-		until(t, fmt.Sprintf("news after trouble %d, %s", i, trouble.what), func() bool { return c.len() > before })
+		testwait.Until(t, fmt.Sprintf("news after trouble %d, %s", i, trouble.what), func() bool { return c.len() > before })
 	}
 	w.end()
-	until(t, "an empty outbox", func() bool { return s.figure("conductor_notify_outbox") == 0 })
+	testwait.Until(t, "an empty outbox", func() bool { return s.figure("conductor_notify_outbox") == 0 })
 	c.flush()
 	got := c.all()
 	w.check(got)
@@ -517,7 +519,7 @@ func TestJetStreamHoldsEachOnce(t *testing.T) {
 	w := s.write(4)
 	for round := range 8 {
 		before := holds()
-		until(t, "news in the stream", func() bool { return holds() > before+20 })
+		testwait.Until(t, "news in the stream", func() bool { return holds() > before+20 })
 		if round%3 != 1 {
 			s.p.kill() // the cursor is written once a second: it lacks the latest publications
 		}
@@ -530,7 +532,7 @@ func TestJetStreamHoldsEachOnce(t *testing.T) {
 		}
 	}
 	w.end()
-	until(t, "an empty outbox", func() bool { return s.figure("conductor_notify_outbox") == 0 })
+	testwait.Until(t, "an empty outbox", func() bool { return s.figure("conductor_notify_outbox") == 0 })
 	var got []told
 	info, err := stream.Info(t.Context())
 	if err != nil {
@@ -568,7 +570,7 @@ func TestOutboxBound(t *testing.T) {
 			t.Fatal("a bound of 1 MB dropped nothing of 80 MB")
 		}
 	}
-	until(t, "the outbox to be within its bound", func() bool { _, size := s.outbox(); return size <= 1<<20 })
+	testwait.Until(t, "the outbox to be within its bound", func() bool { _, size := s.outbox(); return size <= 1<<20 })
 	if out := s.p.out.String(); !strings.Contains(out, "unpublished events dropped from the outbox") {
 		t.Errorf("the loss is not logged:\n%s", out)
 	}
@@ -581,7 +583,7 @@ func TestOutboxBound(t *testing.T) {
 	}
 	c := newConsumer(t, d.url())
 	l.set(false)
-	until(t, "an empty outbox", func() bool { return s.figure("conductor_notify_outbox") == 0 })
+	testwait.Until(t, "an empty outbox", func() bool { return s.figure("conductor_notify_outbox") == 0 })
 	c.flush()
 	got := c.all()
 	if len(got) < len(want) || !slices.Equal(got[len(got)-len(want):], want) {
@@ -601,7 +603,7 @@ func TestReplay(t *testing.T) {
 			t.Fatalf("%d %v", code, doc)
 		}
 	}
-	until(t, "all told", func() bool { return c.len() == 10 && s.figure("conductor_notify_outbox") == 0 })
+	testwait.Until(t, "all told", func() bool { return c.len() == 10 && s.figure("conductor_notify_outbox") == 0 })
 	s.p.kill()
 	s.start()
 	c.flush()
@@ -628,7 +630,7 @@ func TestReplay(t *testing.T) {
 		t.Errorf("code %d: %s", code, out)
 	}
 	c.flush()
-	until(t, "the four again", func() bool { doubles, _ := c.verdict(); return doubles >= before+4 })
+	testwait.Until(t, "the four again", func() bool { doubles, _ := c.verdict(); return doubles >= before+4 })
 	_, wrong := c.verdict()
 	if got := c.all(); !slices.Equal(got, want) || len(wrong) > 0 {
 		t.Errorf("%v %v", got, wrong)

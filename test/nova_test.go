@@ -14,6 +14,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"ferrite/internal/testwait"
 )
 
 // instance is the UUID of the server on machine i.
@@ -178,7 +180,7 @@ func TestNovaIsTold(t *testing.T) { // N3
 	}
 	told := func(want ...string) {
 		t.Helper()
-		until(t, fmt.Sprintf("Nova to have heard %v", want), func() bool { return slices.Equal(o.tags(1), want) })
+		testwait.Until(t, fmt.Sprintf("Nova to have heard %v", want), func() bool { return slices.Equal(o.tags(1), want) })
 	}
 	s.switched("n1", "power on")
 	told("POWER_ON")
@@ -196,7 +198,7 @@ func TestNovaIsTold(t *testing.T) { // N3
 			t.Errorf("request %d: %v", i, h)
 		}
 	}
-	until(t, "three are counted", func() bool { return s.figure("conductor_nova_sent_total") == 3 })
+	testwait.Until(t, "three are counted", func() bool { return s.figure("conductor_nova_sent_total") == 3 })
 	if strings.Contains(s.p.out.String(), "geheim") {
 		t.Error("the password is in the log")
 	}
@@ -219,10 +221,10 @@ func TestNovaHearsAfterKill9(t *testing.T) {
 			t.Fatalf("Nova heard %v before the restart", got)
 		}
 		s.start()
-		until(t, "Nova to be told", func() bool { return len(o.tags(a)) > 0 && len(o.tags(b)) > 0 })
+		testwait.Until(t, "Nova to be told", func() bool { return len(o.tags(a)) > 0 && len(o.tags(b)) > 0 })
 	}
 	s.switched("s0", "power off")
-	until(t, "the next change", func() bool { got := o.tags(0); return len(got) > 0 && got[len(got)-1] == "POWER_OFF" })
+	testwait.Until(t, "the next change", func() bool { got := o.tags(0); return len(got) > 0 && got[len(got)-1] == "POWER_OFF" })
 	for i := 1; i < 6; i++ { // at least once; more often says the same
 		if got := slices.Compact(o.tags(i)); !slices.Equal(got, []string{"POWER_ON"}) {
 			t.Errorf("server %d: %v", i, got)
@@ -246,14 +248,14 @@ func TestNovaHearsOfWhatARestartEnded(t *testing.T) { // N3, S8
 		f.put(0, map[string]any{"latency": "400ms"})
 		s.power("n1", target)
 		if round == 1 { // not before the machine has obeyed
-			until(t, "the machine to obey", func() bool { return f.get(0)["power"] == strings.TrimPrefix(target, "power ") })
+			testwait.Until(t, "the machine to obey", func() bool { return f.get(0)["power"] == strings.TrimPrefix(target, "power ") })
 		}
 		s.p.kill()
 		f.put(0, map[string]any{"latency": "0s"})
 		s.start()
 		s.await("n1", map[string]any{"power_state": target, "target_power_state": nil, "reservation": nil})
 		want := map[string]string{"power on": "POWER_ON", "power off": "POWER_OFF"}[target]
-		until(t, "Nova to be told "+want, func() bool { got := o.tags(1); return len(got) > 0 && got[len(got)-1] == want })
+		testwait.Until(t, "Nova to be told "+want, func() bool { got := o.tags(1); return len(got) > 0 && got[len(got)-1] == want })
 	}
 	if got := slices.Compact(o.tags(1)); len(got) != 2 {
 		t.Errorf("%v", got)
@@ -278,7 +280,7 @@ func TestNovaIsToldTheNewest(t *testing.T) {
 	}
 	s.switched("s1", "power on")
 	o.hang(false)
-	until(t, "all told", func() bool {
+	testwait.Until(t, "all told", func() bool {
 		return len(o.tags(0)) > 0 && len(o.tags(1)) > 0 && len(o.tags(2)) > 0 && len(o.tags(3)) > 0
 	})
 	want := []string{"POWER_OFF", "POWER_ON", "POWER_OFF", "POWER_ON"}
@@ -290,7 +292,7 @@ func TestNovaIsToldTheNewest(t *testing.T) {
 	if _, sizes, _ := o.look(); !slices.Equal(sizes, []int{1, 3}) {
 		t.Errorf("requests of %v events", sizes)
 	}
-	until(t, "10 of 13 to be counted as superseded", func() bool { return s.figure("conductor_nova_superseded_total") == 10 }) // after Nova's answer
+	testwait.Until(t, "10 of 13 to be counted as superseded", func() bool { return s.figure("conductor_nova_superseded_total") == 10 }) // after Nova's answer
 }
 
 // A Nova that is dead, mute or refuses neither fails nor slows an operation, nor NATS; what it missed after three tries
@@ -301,10 +303,10 @@ func TestDeadNovaHarmsNothing(t *testing.T) {
 	c := newConsumer(t, "nats://"+s.nats)
 	s.server(0)
 	told := 2
-	until(t, "the machine to be told of", func() bool { return c.len() == told })
+	testwait.Until(t, "the machine to be told of", func() bool { return c.len() == told })
 	dropped := func(n float64) {
 		t.Helper()
-		until(t, fmt.Sprintf("%v dropped", n), func() bool { return s.figure("conductor_nova_dropped_total") == n })
+		testwait.Until(t, fmt.Sprintf("%v dropped", n), func() bool { return s.figure("conductor_nova_dropped_total") == n })
 	}
 	for i, trouble := range []struct {
 		begin, end func()
@@ -319,7 +321,7 @@ func TestDeadNovaHarmsNothing(t *testing.T) {
 		trouble.begin()
 		s.switched("s0", "power on")
 		told += 2
-		until(t, "NATS to be told all the same", func() bool { return c.len() >= told })
+		testwait.Until(t, "NATS to be told all the same", func() bool { return c.len() >= told })
 		dropped(float64(i + 1))
 		if got := s.figure("conductor_nova_failed_total") - failed; got != float64(trouble.tries) {
 			t.Errorf("trouble %d: %v failed requests, wanted %d", i, got, trouble.tries)
@@ -328,7 +330,7 @@ func TestDeadNovaHarmsNothing(t *testing.T) {
 		before := len(o.tags(0))
 		s.switched("s0", "power off")
 		told += 2
-		until(t, "Nova to hear again", func() bool { return len(o.tags(0)) == before+1 })
+		testwait.Until(t, "Nova to hear again", func() bool { return len(o.tags(0)) == before+1 })
 	}
 	if got := o.tags(0); slices.Contains(got, "POWER_ON") {
 		t.Errorf("Nova heard %v", got)
@@ -339,7 +341,7 @@ func TestDeadNovaHarmsNothing(t *testing.T) {
 	if n := strings.Count(s.p.out.String(), "Nova refused a power update"); n != 1 {
 		t.Errorf("%d lines of what Nova refused, wanted 1", n)
 	}
-	until(t, "an empty outbox", func() bool { return s.figure("conductor_notify_outbox") == 0 })
+	testwait.Until(t, "an empty outbox", func() bool { return s.figure("conductor_notify_outbox") == 0 })
 }
 
 // With the callback disabled, nothing is sent or queued for Nova. Once re-enabled, it sends only new events.
@@ -348,7 +350,7 @@ func TestNovaSwitchedOffAndOn(t *testing.T) {
 	s := newSite(t, o.flags()...)
 	s.server(0)
 	s.switched("s0", "power on")
-	until(t, "Nova to be told", func() bool { return len(o.tags(0)) == 1 })
+	testwait.Until(t, "Nova to be told", func() bool { return len(o.tags(0)) == 1 })
 	args := s.args
 	for i, flags := range [][]string{append(slices.Clone(args), "--nova-send-power-notifications=false"), nil} {
 		s.p.kill()
@@ -356,7 +358,7 @@ func TestNovaSwitchedOffAndOn(t *testing.T) {
 		s.start()
 		s.switched("s0", "power off")
 		s.switched("s0", "power on")
-		until(t, "an empty outbox", func() bool { return s.figure("conductor_notify_outbox") == 0 })
+		testwait.Until(t, "an empty outbox", func() bool { return s.figure("conductor_notify_outbox") == 0 })
 		if got := o.tags(0); len(got) != 1 || s.figure("conductor_nova_sent_total") != 0 {
 			t.Errorf("without Nova, way %d: %v", i, got)
 		}
@@ -365,5 +367,5 @@ func TestNovaSwitchedOffAndOn(t *testing.T) {
 	s.args = args
 	s.start()
 	s.switched("s0", "power off")
-	until(t, "Nova to be told again", func() bool { return slices.Equal(o.tags(0), []string{"POWER_ON", "POWER_OFF"}) })
+	testwait.Until(t, "Nova to be told again", func() bool { return slices.Equal(o.tags(0), []string{"POWER_ON", "POWER_OFF"}) })
 }

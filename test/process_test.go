@@ -12,7 +12,8 @@ import (
 	"sync"
 	"syscall"
 	"testing"
-	"time"
+
+	"ferrite/internal/testwait"
 )
 
 // enroll makes a manageable ipmi node on a BMC of the farm.
@@ -45,7 +46,7 @@ func TestPulledPlugIsCorrectedAndTold(t *testing.T) {
 	s.await("n1", map[string]any{"power_state": "power on", "reservation": nil})
 	f.put(0, map[string]any{"power": "off"})
 	s.await("n1", map[string]any{"power_state": "power off"})
-	until(t, "the correction on NATS", func() bool {
+	testwait.Until(t, "the correction on NATS", func() bool {
 		e := h.events(id)
 		return len(e) > 0 && e[len(e)-1] == "node.power_state_corrected.success"
 	})
@@ -75,8 +76,8 @@ func TestForcePutsThePowerBack(t *testing.T) {
 	s.power("n1", "power on")
 	s.await("n1", map[string]any{"power_state": "power on", "reservation": nil})
 	f.put(0, map[string]any{"power": "off"})
-	until(t, "the machine to be on again", func() bool { return f.get(0)["power"] == "on" })
-	until(t, "power_set.end of the sync", func() bool {
+	testwait.Until(t, "the machine to be on again", func() bool { return f.get(0)["power"] == "on" })
+	testwait.Until(t, "power_set.end of the sync", func() bool {
 		return strings.Count(strings.Join(h.events(id), " "), "node.power_set.end") == 2
 	})
 	if got := strings.Join(h.events(id), " "); strings.Count(got, "power_state_corrected") != 1 { // the one of manage
@@ -122,7 +123,7 @@ func TestEveryAcknowledgedWriteSurvivesKill9(t *testing.T) { // L1, R3
 				}
 			})
 		}
-		until(t, "some writes", func() bool { mu.Lock(); defer mu.Unlock(); return len(acked) > 100*(round+1) })
+		testwait.Until(t, "some writes", func() bool { mu.Lock(); defer mu.Unlock(); return len(acked) > 100*(round+1) })
 		s.p.kill()
 		wg.Wait()
 		s.start()
@@ -141,13 +142,13 @@ func TestSIGTERMIsGraceful(t *testing.T) {
 	for i := range 3 {
 		s.enroll(fmt.Sprintf("n%d", i), f.driverInfo(i))
 	}
-	until(t, "sessions", func() bool { return f.get(0)["sessions"].(float64) == 1 && f.get(2)["sessions"].(float64) == 1 })
+	testwait.Until(t, "sessions", func() bool { return f.get(0)["sessions"].(float64) == 1 && f.get(2)["sessions"].(float64) == 1 })
 	for try := 1; !s.graceful(); try++ { // a busy machine may not let us run in the second that requests are still served
 		if try == 3 {
 			t.Fatal("three times the API was gone before readyz turned red and a request was served")
 		}
 		s.start()
-		until(t, "sessions again", func() bool { return f.get(0)["sessions"].(float64) >= 1 && f.get(2)["sessions"].(float64) >= 1 })
+		testwait.Until(t, "sessions again", func() bool { return f.get(0)["sessions"].(float64) >= 1 && f.get(2)["sessions"].(float64) >= 1 })
 	}
 	for i := range 3 {
 		if n := f.get(i)["sessions"].(float64); n != 0 {
@@ -160,21 +161,21 @@ func TestSIGTERMIsGraceful(t *testing.T) {
 func (s *site) graceful() (served bool) {
 	s.t.Helper()
 	s.p.signal(syscall.SIGTERM)
-	for {
+	testwait.Until(s.t, "readyz to turn red, or the listener to close", func() bool {
 		r, err := http.Get(s.api + "/readyz")
 		if err != nil {
-			break
+			return true
 		}
 		_ = r.Body.Close()
-		if r.StatusCode == http.StatusServiceUnavailable {
-			code, _, err := s.try("GET", "/v1/nodes", nil)
-			if served = err == nil; served && code != http.StatusOK {
-				s.t.Errorf("a request within the grace got %d", code)
-			}
-			break
+		if r.StatusCode != http.StatusServiceUnavailable {
+			return false
 		}
-		time.Sleep(10 * time.Millisecond)
-	}
+		code, _, err := s.try("GET", "/v1/nodes", nil)
+		if served = err == nil; served && code != http.StatusOK {
+			s.t.Errorf("a request within the grace got %d", code)
+		}
+		return true
+	})
 	if code := s.p.exit(); code != 0 {
 		s.t.Errorf("exit code %d, wanted 0", code)
 	}
@@ -259,12 +260,12 @@ func TestAFailingSubnetIsOneEvent(t *testing.T) {
 			return n == 1
 		}
 	}
-	until(t, "the subnet to be told down", told("down"))
-	until(t, "readings to be frozen", func() bool { return s.metric("conductor_bmc_frozen_readings_total") > nodes })
+	testwait.Until(t, "the subnet to be told down", told("down"))
+	testwait.Until(t, "readings to be frozen", func() bool { return s.metric("conductor_bmc_frozen_readings_total") > nodes })
 	for i := range nodes {
 		f.put(i, map[string]any{"dead": false})
 	}
-	until(t, "the subnet to be told up", told("up"))
+	testwait.Until(t, "the subnet to be told up", told("up"))
 	waiting := 0
 	for i := range nodes {
 		if s.node(fmt.Sprintf("n%d", i))["maintenance"] == true {

@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/testwait"
 )
 
 // The conductor as the guest sees it.
@@ -69,7 +71,7 @@ func (b *bootSite) bootGuest(firmware, from string, args ...string) {
 func (b *bootSite) requireNextDevice(firmware string, args ...string) {
 	next := regexp.MustCompile(`(?s)mac/[0-9a-f-]+\S* ok.*?(BdsDxe: \w+|No bootable device)`)
 	guest := b.startGuest(firmware, args...)
-	require.Eventually(b.t, func() bool { return next.MatchString(guest.out.String()) }, 5*time.Minute, time.Second)
+	testwait.Within(b.t, 5*time.Minute, "the next step of the firmware", func() bool { return next.MatchString(guest.out.String()) })
 	require.NotEqual(b.t, "BdsDxe: loading", next.FindStringSubmatch(guest.out.String())[1], "UEFI took the boot for a success, and opens its menu")
 }
 

@@ -23,6 +23,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/testwait"
 	"ferrite/sim"
 	"ferrite/sim/simtest"
 )
@@ -128,16 +129,18 @@ func (r *realSite) enrollByIPMI() {
 // watch polls the node until ok holds. Any failed state ends the test, unless ok has accepted it.
 func (r *realSite) watch(what string, ok func(node map[string]any) bool) map[string]any {
 	r.t.Helper()
-	for start := time.Now(); ; time.Sleep(200 * time.Millisecond) {
-		node := r.must(http.StatusOK, "GET", "/v1/nodes/m", nil)
-		if ok(node) {
-			r.t.Logf("%s after %.0f s", what, time.Since(start).Seconds())
-			return node
-		}
-		if state := fmt.Sprint(node["provision_state"]); strings.HasSuffix(state, "failed") && node["reservation"] == nil || time.Since(start) > realPatience {
-			r.t.Fatalf("waiting for %s: the node is in %q: %v", what, state, node["last_error"])
-		}
+	var node map[string]any
+	start, arrived := time.Now(), false
+	testwait.Poll(realPatience, func() bool {
+		node = r.must(http.StatusOK, "GET", "/v1/nodes/m", nil)
+		arrived = ok(node)
+		return arrived || strings.HasSuffix(fmt.Sprint(node["provision_state"]), "failed") && node["reservation"] == nil
+	})
+	if !arrived {
+		r.t.Fatalf("waiting for %s: the node is in %q: %v", what, node["provision_state"], node["last_error"])
 	}
+	r.t.Logf("%s after %.0f s", what, time.Since(start).Seconds())
+	return node
 }
 
 func (r *realSite) reaches(state string) map[string]any {

@@ -17,6 +17,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/testwait"
 	"ferrite/sim/redfish"
 )
 
@@ -66,7 +67,7 @@ func TestRedfishLocalFirmwareOutlivesAKilledConductor(t *testing.T) {
 	b := &bootSite{site: s}
 	bmcs.BMC(1).SetFault(redfish.TaskStalls)
 	s.cleanWith("hpe", fmt.Sprintf(`[{"interface":"firmware","step":"update","args":{"settings":[{"component":"bios","url":"%s/bios-2.1.bin?sig=xyzzy"}]}}]`, firmwareOrigin(t)))
-	until(t, "the task in the record", func() bool { return strings.Contains(fmt.Sprint(s.node("hpe")["clean_step"]), "await_task") })
+	testwait.Until(t, "the task in the record", func() bool { return strings.Contains(fmt.Sprint(s.node("hpe")["clean_step"]), "await_task") })
 	url := regexp.MustCompile(`http://` + boot + `/firmware/[^"]+/bios-2.1.bin`).FindString(bmcs.BMC(1).Stats().Log[0])
 	require.NotContains(t, fmt.Sprint(s.node("hpe"))+s.p.out.String(), "xyzzy")
 
@@ -106,5 +107,5 @@ func TestRedfishParametersOnARemovableDrive(t *testing.T) {
 
 	b.request(202, "PUT", "/v1/nodes/lenovo/states/provision", map[string]any{"target": "abort"})
 	s.await("lenovo", map[string]any{"provision_state": "clean failed", "reservation": nil})
-	until(t, "empty drives", func() bool { return !strings.Contains(b.request(200, "GET", "/v1/nodes/lenovo/vmedia", nil), "true") })
+	testwait.Until(t, "empty drives", func() bool { return !strings.Contains(b.request(200, "GET", "/v1/nodes/lenovo/vmedia", nil), "true") })
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/testwait"
 	"ferrite/sim/redfish"
 )
 
@@ -119,7 +120,7 @@ func TestRedfishFlashWithoutARecordedTaskKeepsItsPower(t *testing.T) {
 	s.start()
 	require.NoError(t, os.WriteFile(file, []byte("after-reply 1"), 0o600))
 	s.cleanWith("hpe", `[{"interface":"firmware","step":"update","args":{"settings":[{"component":"bios","url":"nfs://h/bios-2.1.bin"}]}}]`)
-	until(t, "the BMC's answer", func() bool { _, err := os.Stat(file + ".reached"); return err == nil })
+	testwait.Until(t, "the BMC's answer", func() bool { _, err := os.Stat(file + ".reached"); return err == nil })
 	s.p.kill()
 	require.NoError(t, os.Remove(file))
 	s.start()

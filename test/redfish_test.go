@@ -14,6 +14,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/testwait"
 	"ferrite/sim"
 	"ferrite/sim/redfish"
 	"ferrite/sim/simtest"
@@ -61,7 +62,7 @@ func TestRedfishNodesOutliveAKilledConductor(t *testing.T) {
 		t.Errorf("requests: %q", log)
 	}
 	bmcs.BMC(1).SetFault(redfish.FanFailed)
-	until(t, "the health in the history", func() bool {
+	testwait.Until(t, "the health in the history", func() bool {
 		return strings.Contains(fmt.Sprint(s.expect(http.StatusOK, "GET", "/v1/nodes/hpe/history", nil)), "to Critical")
 	})
 	sessions := func() (all []int) {
@@ -83,7 +84,7 @@ func TestRedfishNodesOutliveAKilledConductor(t *testing.T) {
 		t.Errorf("sessions after SIGKILL and a restart: %v", got)
 	}
 	s.ends()
-	until(t, "no session after SIGTERM", func() bool { return slices.Max(sessions()) == 0 })
+	testwait.Until(t, "no session after SIGTERM", func() bool { return slices.Max(sessions()) == 0 })
 }
 
 func TestRedfishBenchHasAllContenders(t *testing.T) {

@@ -10,6 +10,8 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+
+	"ferrite/internal/testwait"
 )
 
 // TestRelease gets a node back whose BMC carries out commands and then says nothing: its operation is ended by force, the
@@ -53,7 +55,7 @@ func TestRelease(t *testing.T) { // S13
 	if n["reservation"] != nil || n["target_power_state"] != nil || !strings.Contains(n["last_error"].(string), "released by force") {
 		t.Errorf("after the release: reservation %v, target %v, last_error %v", n["reservation"], n["target_power_state"], n["last_error"])
 	}
-	until(t, "the end of the operation", func() bool { return strings.Contains(strings.Join(h.events(id), " "), "power_set.error") })
+	testwait.Until(t, "the end of the operation", func() bool { return strings.Contains(strings.Join(h.events(id), " "), "power_set.error") })
 	pairs(t, h.events(id))
 	f.put(0, map[string]any{"dead": false})
 	if out, err := ferrite("power", "on", "n[1-2]", "--wait"); err != nil || !strings.Contains(out, "power on: n[1-2]") {
@@ -86,7 +88,7 @@ func TestReleaseOutlivesKill9(t *testing.T) { // S13
 		_, _, err := s.try("POST", "/v1/x/nodes/n1/release", map[string]any{"force": true})
 		answer <- err
 	}()
-	until(t, "the claim", func() bool { return strings.Contains(s.p.out.String(), "operation is being released by force") })
+	testwait.Until(t, "the claim", func() bool { return strings.Contains(s.p.out.String(), "operation is being released by force") })
 	s.p.kill()
 	<-answer
 	sent := len(f.commands(0))

@@ -20,6 +20,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"ferrite/internal/testwait"
 )
 
 // releasedData lays the data of a release out: a folder, a backup of it, and the folders of three members.
@@ -180,14 +182,8 @@ func same(t *testing.T, file string, look func() map[string]any) {
 		t.Fatalf("%s holds next to nothing", file)
 	}
 	var all []string
-	for end := time.Now().Add(patience / 2); ; time.Sleep(200 * time.Millisecond) {
-		if all = lost("", was, look()); len(all) == 0 {
-			return
-		}
-		if time.Now().After(end) {
-			t.Errorf("%d things are lost or changed:\n%s", len(all), strings.Join(all[:min(len(all), 20)], "\n"))
-			return
-		}
+	if !testwait.Poll(patience/2, func() bool { all = lost("", was, look()); return len(all) == 0 }) {
+		t.Errorf("%d things are lost or changed:\n%s", len(all), strings.Join(all[:min(len(all), 20)], "\n"))
 	}
 }
 
@@ -211,7 +207,7 @@ func (s *site) measures(path string) {
 	if len(wanted) == 0 {
 		s.t.Fatalf("nothing is listed for %s", path)
 	}
-	for end := time.Now().Add(patience); ; time.Sleep(100 * time.Millisecond) {
+	if !testwait.Poll(patience, func() bool {
 		r, err := http.Get(s.api + path)
 		if err != nil {
 			s.t.Fatal(err)
@@ -222,13 +218,9 @@ func (s *site) measures(path string) {
 			s.t.Fatal(err)
 		}
 		wanted = slices.DeleteFunc(wanted, func(line string) bool { return bytes.Contains(page, []byte(line)) })
-		if len(wanted) == 0 {
-			return
-		}
-		if time.Now().After(end) {
-			s.t.Errorf("%s does not have\n%s", path, strings.Join(wanted, ""))
-			return
-		}
+		return len(wanted) == 0
+	}) {
+		s.t.Errorf("%s does not have\n%s", path, strings.Join(wanted, ""))
 	}
 }
 

@@ -12,6 +12,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"ferrite/internal/testwait"
 )
 
 func TestSIGHUPTakesWhatCanChange(t *testing.T) {
@@ -26,7 +28,7 @@ func TestSIGHUPTakesWhatCanChange(t *testing.T) {
 	s := newSite(t, "--config", file)
 	says := func(text string) {
 		t.Helper()
-		until(t, "the log to say "+text, func() bool { return strings.Contains(s.p.out.String(), text) })
+		testwait.Until(t, "the log to say "+text, func() bool { return strings.Contains(s.p.out.String(), text) })
 	}
 
 	write("log_level: debug\noutbox_max_mb: 77\n")
@@ -46,7 +48,7 @@ func TestSIGHUPTakesWhatCanChange(t *testing.T) {
 	}
 	write("log_level: info\n")
 	s.p.signal(syscall.SIGHUP)
-	until(t, "a second reload", func() bool { return strings.Count(s.p.out.String(), `"msg":"reloaded"`) == 2 })
+	testwait.Until(t, "a second reload", func() bool { return strings.Count(s.p.out.String(), `"msg":"reloaded"`) == 2 })
 }
 
 // TestSIGHUPTakesThePowerSync: without a restart, the sweep applies its new interval, paging and trust in the machines' state; settings
@@ -75,7 +77,7 @@ func TestSIGHUPTakesThePowerSync(t *testing.T) {
 	s.p.signal(syscall.SIGHUP)
 	s.await("n1", map[string]any{"power_state": "power off", "reservation": nil})
 	for _, text := range []string{`"changed":"api.max_limit, sync_power_state_interval, force_power_state_during_sync"`, `"settings":"api.idle_timeout, ipmi.min_command_interval"`} {
-		until(t, "the log to say "+text, func() bool { return strings.Contains(s.p.out.String(), text) })
+		testwait.Until(t, "the log to say "+text, func() bool { return strings.Contains(s.p.out.String(), text) })
 	}
 	if _, doc := s.call("GET", "/v1/nodes", nil); len(doc["nodes"].([]any)) != 1 {
 		t.Errorf("a page after the reload: %v", doc)
@@ -83,9 +85,9 @@ func TestSIGHUPTakesThePowerSync(t *testing.T) {
 
 	write("sync_power_state_interval: 0\nipmi.min_command_interval: 0\napi.max_connections: 999999999\n")
 	s.p.signal(syscall.SIGHUP)
-	until(t, "the refusal", func() bool { return strings.Contains(s.p.out.String(), "api.max_connections is 999999999") })
+	testwait.Until(t, "the refusal", func() bool { return strings.Contains(s.p.out.String(), "api.max_connections is 999999999") })
 	before := s.metric("conductor_power_sync_total")
-	until(t, "the sweep to go on", func() bool { return s.metric("conductor_power_sync_total") > before })
+	testwait.Until(t, "the sweep to go on", func() bool { return s.metric("conductor_power_sync_total") > before })
 }
 
 // systemd fakes systemd's notify socket. next waits for a message with the given prefix and returns it.

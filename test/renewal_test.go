@@ -17,6 +17,8 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
+
+	"ferrite/internal/testwait"
 )
 
 // secured are conductors with certificates, each with a folder of its own for them.
@@ -88,7 +90,7 @@ func (x *secured) shows(i int, by *authority) {
 		x.t.Fatal(err)
 	}
 	for _, flag := range []string{"--raft-listen", "--remote-listen"} {
-		until(x.t, s.name()+"'s "+flag+" to show its new certificate", func() bool {
+		testwait.Until(x.t, s.name()+"'s "+flag+" to show its new certificate", func() bool {
 			c, err := tls.Dial("tcp", s.flag(flag), &tls.Config{InsecureSkipVerify: true, Certificates: []tls.Certificate{pair}, NextProtos: []string{"h2"}}) //nolint:gosec // it is looked at
 			if err != nil {
 				return false
@@ -156,7 +158,7 @@ func TestCertificatesAreRenewedWithoutARestart(t *testing.T) {
 		}
 		served[fmt.Sprint(lost.node(name)["conductor"])] = true
 	}
-	until(t, "a notification at the conductor that was started anew", func() bool {
+	testwait.Until(t, "a notification at the conductor that was started anew", func() bool {
 		_, err := sub.NextMsg(100 * time.Millisecond)
 		if err != nil { // the subscription may have reached the leader only after the last event
 			lost.call("PUT", "/v1/nodes/n0/maintenance", nil)
@@ -190,7 +192,7 @@ func TestACertificateThatIsNoGoodIsNotTaken(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		until(t, "the log to say what is wrong with it", func() bool { return strings.Contains(s.p.out.String(), why) })
+		testwait.Until(t, "the log to say what is wrong with it", func() bool { return strings.Contains(s.p.out.String(), why) })
 		c, err := tls.Dial("tcp", s.flag("--raft-listen"), &tls.Config{InsecureSkipVerify: true}) //nolint:gosec // it is looked at
 		if err != nil {
 			t.Fatal(err)

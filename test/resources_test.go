@@ -13,6 +13,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/testwait"
 )
 
 // latest makes a request at the newest microversion and requires a status.
@@ -77,7 +79,7 @@ func TestEveryResource(t *testing.T) {
 			s.latest(t, 204, "DELETE", one, "")
 			s.latest(t, 404, "GET", one, "")
 			for _, event := range []string{"create.start", "create.end", "update.start", "update.end", "delete.start", "delete.end"} {
-				until(t, "the notification "+event, func() bool {
+				testwait.Until(t, "the notification "+event, func() bool {
 					return slices.Contains(append(told.events(id), told.events("")...), k.object+"."+event)
 				})
 			}

@@ -13,6 +13,8 @@ import (
 	"testing"
 
 	"github.com/nats-io/nats.go"
+
+	"ferrite/internal/testwait"
 )
 
 // named counts the commands of a name that a BMC has executed.
@@ -68,7 +70,7 @@ func TestSensorsAreCollected(t *testing.T) {
 		}
 	}
 	line := fmt.Sprintf(`baremetal_fan_rpm{node_name="m1",node_uuid="%s",instance_uuid="%[1]s",entity_id="7.1 (System Board)",sensor_id="Fan1A (0x30)",status="ok"} 6840`, doc["uuid"])
-	until(t, "the fan at /metrics/sensors", func() bool {
+	testwait.Until(t, "the fan at /metrics/sensors", func() bool {
 		r, err := http.Get(s.api + "/metrics/sensors")
 		if err != nil {
 			t.Fatal(err)
@@ -135,11 +137,11 @@ func TestVendorMethods(t *testing.T) {
 	if code, doc := s.call("POST", "/v1/nodes/m1/vendor_passthru/bmc_reset", map[string]any{"warm": false}); code != 202 {
 		t.Fatalf("bmc_reset: %d %v", code, doc)
 	}
-	until(t, "the reset", func() bool { return f.named(0, "cold reset") > 0 })
+	testwait.Until(t, "the reset", func() bool { return f.named(0, "cold reset") > 0 })
 	s.p.kill()
 	f.put(0, map[string]any{"lose_replies": false})
 	s.start()
-	until(t, "an end that says what is not known", func() bool {
+	testwait.Until(t, "an end that says what is not known", func() bool {
 		text, _ := s.node("m1")["last_error"].(string)
 		return strings.Contains(text, "outcome unknown") && strings.Contains(text, "bmc_reset")
 	})

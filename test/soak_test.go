@@ -16,6 +16,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"ferrite/internal/testwait"
 )
 
 // soakFor is the default duration of the test; SOAK_FOR overrides it ("make soak": an hour).
@@ -51,7 +53,7 @@ func TestSoak(t *testing.T) {
 		}
 		s.call("PUT", fmt.Sprintf("/v1/nodes/n%d/states/provision", i), map[string]any{"target": "manage"})
 	}
-	until(t, "most nodes to be managed", func() bool {
+	testwait.Until(t, "most nodes to be managed", func() bool {
 		_, doc := s.call("GET", "/v1/nodes?provision_state=manageable", nil)
 		list, _ := doc["nodes"].([]any)
 		return len(list) > nodes/2

@@ -23,6 +23,8 @@ import (
 	"testing"
 
 	"golang.org/x/crypto/bcrypt"
+
+	"ferrite/internal/testwait"
 )
 
 // layers are a text and all that is packed into it: what is base64 or gzip is opened, and what is in it too.
@@ -132,7 +134,7 @@ func TestSupportBundle(t *testing.T) { // L3
 		t.Fatal(err)
 	}
 
-	until(t, "the audit line and the failure of NATS in the log", func() bool {
+	testwait.Until(t, "the audit line and the failure of NATS in the log", func() bool {
 		return strings.Contains(s.p.out.String(), `"msg":"audit"`) && strings.Contains(s.p.out.String(), "notifications wait")
 	})
 	lines := []string{s.p.out.String() + "\n" + `{"level":"INFO","msg":"a line to be kept"}`}

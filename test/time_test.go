@@ -13,6 +13,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"ferrite/internal/testwait"
 )
 
 // metric reads one number from /metrics.
@@ -59,7 +61,7 @@ func TestSuspendedProcess(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.power("n1", "power on")
-	until(t, "the command about to be sent", func() bool { _, err := os.Stat(file + ".reached"); return err == nil })
+	testwait.Until(t, "the command about to be sent", func() bool { _, err := os.Stat(file + ".reached"); return err == nil })
 	s.p.signal(syscall.SIGSTOP)
 	time.Sleep(suspended) // the time itself is what is tested
 	if err := os.Remove(file); err != nil {
@@ -87,12 +89,12 @@ func TestSuspendedInAWait(t *testing.T) {
 	id := s.enroll("n1", f.driverInfo(0))
 	f.put(0, map[string]any{"lose_replies": true}) // carried out, not answered: it is under way
 	s.power("n1", "power on")
-	until(t, "the command", func() bool { return len(f.commands(0)) > 0 })
+	testwait.Until(t, "the command", func() bool { return len(f.commands(0)) > 0 })
 	s.p.signal(syscall.SIGSTOP)
 	f.put(0, map[string]any{"lose_replies": false})
 	time.Sleep(suspended)
 	s.p.signal(syscall.SIGCONT)
 	s.await("n1", power("power on"))
-	until(t, "the end", func() bool { return strings.Contains(strings.Join(h.events(id), " "), "power_set.end") })
+	testwait.Until(t, "the end", func() bool { return strings.Contains(strings.Join(h.events(id), " "), "power_set.end") })
 	pairs(t, h.events(id))
 }

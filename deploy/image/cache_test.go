@@ -40,15 +40,6 @@ func wantError(t *testing.T, err error, parts ...string) {
 	}
 }
 
-func until(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	for end := time.Now().Add(time.Minute); !ok(); time.Sleep(2 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("timed out waiting for %s", what)
-		}
-	}
-}
-
 func newCache(t *testing.T, cfg Config) *Cache {
 	t.Helper()
 	if cfg.Dir == "" {

@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/testwait"
 	"ferrite/internal/urlhosts"
 )
 
@@ -45,7 +46,7 @@ func TestAThousandMachinesShareOneDownloadEvenIfEachAnswerHasANewDate(t *testing
 	for range 1000 {
 		machines.Go(func() { assert.Equal(t, "kernel", current(t, c, source)) })
 	}
-	until(t, "all machines to wait", func() bool {
+	testwait.Until(t, "all machines to wait", func() bool {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		waiters := 0
@@ -66,7 +67,7 @@ func TestTheCopyFollowsItsSourceAndOutlastsAnOutage(t *testing.T) {
 	becomes := func(want string, h http.HandlerFunc) {
 		t.Helper()
 		answer.Store(h)
-		until(t, want, func() bool { return strings.HasSuffix(current(t, c, source), want) })
+		testwait.Until(t, want, func() bool { return strings.HasSuffix(current(t, c, source), want) })
 	}
 	undated := func(end string) http.HandlerFunc {
 		return func(w http.ResponseWriter, r *http.Request) {

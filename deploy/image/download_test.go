@@ -9,6 +9,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"ferrite/internal/testwait"
 )
 
 // cutOff breaks the connection after 1000 bytes.
@@ -55,7 +57,7 @@ func TestDownloadsResumeAfterARestart(t *testing.T) {
 		if _, err := c.Get(t.Context(), Source{URL: serve(t, stalling(start)), Checksum: sumOf(data)}, 0); !errors.Is(err, ErrPending) {
 			t.Fatal(err)
 		}
-		until(t, "the first part", func() bool { return c.Stats().Downloaded == int64(len(start)) })
+		testwait.Until(t, "the first part", func() bool { return c.Stats().Downloaded == int64(len(start)) })
 		c.Close()
 		c = newCache(t, c.cfg)
 		delivers(t, c, publish(t, data), data)
@@ -74,7 +76,7 @@ func TestAbandonedDownloadEnds(t *testing.T) {
 	c := newCache(t, Config{})
 	c.timing.unused, c.timing.stall = time.Millisecond, time.Hour
 	c.Get(t.Context(), Source{URL: serve(t, stalling(nil)), Checksum: sumOf(nil)}, 0)
-	until(t, "the end of the job", func() bool {
+	testwait.Until(t, "the end of the job", func() bool {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		return !c.entries[checksumKey(sumOf(nil))].busy()

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/testwait"
 )
 
 func TestAChecksumDoesNotOpenAnotherProjectsPrivateImage(t *testing.T) { // A6
@@ -36,7 +38,7 @@ func TestAProjectDoesNotWaitForAnotherProjectsServer(t *testing.T) { // A6
 	data, c := noise(1, 1000), newCache(t, Config{})
 	_, err := c.Get(t.Context(), Source{URL: serve(t, stalling(data[:10])), Checksum: sumOf(data), Project: "green"}, 0)
 	require.ErrorIs(t, err, ErrPending)
-	until(t, "the download has begun", func() bool { return c.downloaded.Load() > 0 })
+	testwait.Until(t, "the download has begun", func() bool { return c.downloaded.Load() > 0 })
 	blue := publish(t, data)
 	blue.Project = "blue"
 	_, err = c.Get(t.Context(), blue, c.timing.stall/2)

@@ -9,6 +9,8 @@ import (
 	"net/http/httptest"
 	"testing"
 	"time"
+
+	"ferrite/internal/testwait"
 )
 
 // watched is a client that reports each chunk.
@@ -44,7 +46,7 @@ func TestStuckClientLosesItsSlot(t *testing.T) {
 	must(t, err)
 	c.timing.slow = time.Millisecond
 	c.Serve(watched{httptest.NewRecorder(), func() {
-		until(t, "a free slot", func() bool { return len(c.streams) == 0 })
+		testwait.Until(t, "a free slot", func() bool { return len(c.streams) == 0 })
 	}}, httptest.NewRequest("GET", "/", nil), img)
 }
 

@@ -20,6 +20,8 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
+
+	"ferrite/internal/testwait"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -328,10 +330,8 @@ func TestFollow(t *testing.T) {
 	defer s.Close()
 	becomes := func(want bool) {
 		t.Helper()
-		for end := time.Now().Add(long); s.Lost(there+":1") != want; time.Sleep(time.Millisecond) {
-			if time.Now().After(end) {
-				t.Fatalf("%s is cut: %v, wanted %v", there, !want, want)
-			}
+		if !testwait.Poll(long, func() bool { return s.Lost(there+":1") == want }) {
+			t.Fatalf("%s is cut: %v, wanted %v", there, !want, want)
 		}
 	}
 	becomes(false)

@@ -16,6 +16,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/logfile"
@@ -117,9 +118,7 @@ func TestCommitGivenUp(t *testing.T) {
 	gate.Lock()
 	ctx, cancel := context.WithCancel(t.Context())
 	taken := commit(ctx, "taken")
-	for !waits.Load() {
-		time.Sleep(time.Millisecond)
-	}
+	testwait.Until(t, "a write that waits", waits.Load)
 	cancel()
 	gate.Unlock()
 	a := <-taken
@@ -134,19 +133,13 @@ func TestCommitGivenUp(t *testing.T) {
 	var queue []chan answer
 	ctx, cancel = context.WithCancel(t.Context())
 	queue = append(queue, commit(t.Context(), "first"))
-	for !waits.Load() {
-		time.Sleep(time.Millisecond)
-	}
+	testwait.Until(t, "a write that waits", waits.Load)
 	for i := range groups { // fills the groups that may be under way
 		s.Submit(put("filler"+string(rune('a'+i))), func(node.Rev, error) {})
-		for len(s.committer.slots) < min(i+2, groups) {
-			time.Sleep(time.Millisecond)
-		}
+		testwait.Until(t, "a slot for the write", func() bool { return len(s.committer.slots) >= min(i+2, groups) })
 	}
 	late := commit(ctx, "late")
-	for s.committer.depth() == 0 {
-		time.Sleep(time.Millisecond)
-	}
+	testwait.Until(t, "a queued write", func() bool { return s.committer.depth() != 0 })
 	cancel()
 	a = <-late
 	if !errors.Is(a.err, persistence.ErrNoQuorum) || !errors.Is(a.err, context.Canceled) {

@@ -11,8 +11,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
+	"ferrite/internal/testwait"
 	"ferrite/persistence"
 	"ferrite/persistence/harm"
 	"ferrite/persistence/memory"
@@ -103,11 +103,7 @@ func TestEmptyMemoryTableOfRestoredState(t *testing.T) {
 	if at, err := state.AppliedIn(store); at != newest || err != nil {
 		t.Fatalf("it is at %d, wanted %d: %v", at, newest, err)
 	}
-	for end := time.Now().Add(time.Minute); len(harm.Files(t, live, ".mem")) > 1; time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatal("the memory tables are not made tables")
-		}
-	}
+	testwait.Until(t, "the memory tables to be flushed", func() bool { return len(harm.Files(t, live, ".mem")) <= 1 })
 	dir := harm.Copy(t, live)
 	if err := store.Close(); err != nil {
 		t.Fatal(err)

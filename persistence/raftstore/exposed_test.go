@@ -6,11 +6,11 @@ package raftstore
 import (
 	"bytes"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/testwait"
 	"ferrite/persistence"
 	"ferrite/persistence/state"
 )
@@ -33,12 +33,11 @@ func TestWhatAnOlderVersionStoredInClearIsSealedAfterAStart(t *testing.T) { // L
 	require.NoError(t, s.Close())
 
 	s = openRaft(t, raftConfigIn(dir))
-	require.EventuallyWithT(t, func(c *assert.CollectT) {
+	testwait.Until(t, "a backup without the secret", func() bool {
 		var backup bytes.Buffer
 		_, err := s.Backup(&backup)
-		require.NoError(c, err)
-		assert.False(c, bytes.Contains(backup.Bytes(), []byte("hush")))
-	}, time.Minute, 10*time.Millisecond)
+		return err == nil && !bytes.Contains(backup.Bytes(), []byte("hush"))
+	})
 	n, _ := s.Node("u")
 	assert.Equal(t, url, n.Description)
 	assert.Equal(t, rev, n.Rev)

@@ -22,6 +22,7 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/archive"
@@ -149,10 +150,8 @@ func (c *crowd) voters(names ...string) {
 
 func (c *crowd) eventually(what string, ok func() bool) {
 	c.t.Helper()
-	for end := time.Now().Add(60 * time.Second); !ok(); time.Sleep(20 * time.Millisecond) {
-		if time.Now().After(end) {
-			c.t.Fatalf("never: %s\n%s", what, c.logs)
-		}
+	if !testwait.Poll(testwait.Timeout, ok) {
+		c.t.Fatalf("never: %s\n%s", what, c.logs)
 	}
 }
 

@@ -21,6 +21,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
@@ -302,12 +303,15 @@ func TestInstallSnapshot(t *testing.T) {
 	_ = v
 	restored := make(chan error, 1)
 	go func() { restored <- fsm{s}.Restore(io.NopCloser(&kept)) }()
-	for s.Applied() != at {
+	testwait.Until(t, "the entry to be applied", func() bool {
+		if s.Applied() == at {
+			return true
+		}
 		if r, ok := s.Get(persistence.Key{Kind: persistence.KindSetting, ID: "a"}); !ok || len(r.Value.([]byte)) != 1 {
 			t.Fatal("a reader saw an empty state")
 		}
-		time.Sleep(time.Millisecond)
-	}
+		return false
+	})
 	select {
 	case err := <-restored:
 		t.Fatalf("the old state was closed under a reader: %v", err)
@@ -365,9 +369,7 @@ func TestFailedWriteExits(t *testing.T) {
 	case <-ctx.Done():
 		t.Fatal("the process did not end")
 	}
-	for s.Stopped() == nil {
-		time.Sleep(time.Millisecond)
-	}
+	testwait.Until(t, "the store to stop", func() bool { return s.Stopped() != nil })
 	if _, err := s.Commit(ctx, persistence.Tx{If: []persistence.Cond{{Key: k}}, Put: []persistence.Put{{Key: k, Value: []byte("2")}}}); err == nil {
 		t.Fatal("a write after the failed one was acknowledged")
 	}

@@ -14,8 +14,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 
+	"ferrite/internal/testwait"
 	"ferrite/persistence"
 	"ferrite/persistence/archive"
 	"ferrite/persistence/seal"
@@ -25,10 +25,8 @@ import (
 // rotated waits for the end of a rotation.
 func rotated(t *testing.T, s *Store) {
 	t.Helper()
-	for end := time.Now().Add(time.Minute); s.Keys.Rotation().From != ""; time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("the rotation does not end: %+v", s.Keys.Rotation())
-		}
+	if !testwait.Poll(testwait.Timeout, func() bool { return s.Keys.Rotation().From == "" }) {
+		t.Fatalf("the rotation does not end: %+v", s.Keys.Rotation())
 	}
 }
 
@@ -140,10 +138,7 @@ func TestRotateGoesOn(t *testing.T) {
 			if err := s.Keys.Rotate(third); !errors.Is(err, ErrRotating) {
 				t.Errorf("a second rotation: %v", err)
 			}
-			end := time.Now().Add(time.Minute)
-			for s.Keys.Rotation().Problem == "" && time.Now().Before(end) {
-				time.Sleep(time.Millisecond)
-			}
+			testwait.Until(t, "the rotation to report a problem", func() bool { return s.Keys.Rotation().Problem != "" })
 			if r := s.Keys.Rotation(); r.From != FingerprintOf(t, storetest.GoldenKey) || r.Current != FingerprintOf(t, storetest.OtherKey) || !strings.Contains(r.Problem, "read-only") {
 				t.Errorf("the rotation tells %+v", r)
 			}

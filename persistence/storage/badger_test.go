@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"ferrite/internal/testwait"
 )
 
 // TestCloseEndsOnALostDisk: a store on a failed disk closes with an error, so that its conductor exits. What was committed is there when
@@ -43,10 +45,9 @@ func TestCloseEndsOnALostDisk(t *testing.T) {
 		t.Fatal(err)
 	}
 	var again *Badger
-	for end := time.Now().Add(30 * time.Second); again == nil; time.Sleep(50 * time.Millisecond) { // badger itself still holds the folder
-		if again, err = Open(dir, slog.New(slog.DiscardHandler)); err != nil && time.Now().After(end) {
-			t.Fatal(err)
-		}
+	// Badger itself still holds the folder for a moment.
+	if !testwait.Poll(testwait.Timeout, func() bool { again, err = Open(dir, slog.New(slog.DiscardHandler)); return err == nil }) {
+		t.Fatal(err)
 	}
 	v := again.View()
 	value, err := v.Get([]byte("k"))

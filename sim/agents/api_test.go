@@ -18,6 +18,7 @@ import (
 	"go.uber.org/goleak"
 
 	"ferrite/deploy/agent"
+	"ferrite/internal/testwait"
 	"ferrite/sim"
 )
 
@@ -198,15 +199,11 @@ func (r *rig) client(b beat) *agent.Agent {
 // until waits for a machine's state.
 func (r *rig) until(i int, what string, is func(Ledger) bool) Ledger {
 	r.t.Helper()
-	for end := time.Now().Add(20 * time.Second); ; time.Sleep(2 * time.Millisecond) {
-		l := r.Look(i)
-		if is(l) {
-			return l
-		}
-		if time.Now().After(end) {
-			r.t.Fatalf("machine %d: wanted %s, found %+v", i, what, l)
-		}
+	var l Ledger
+	if !testwait.Poll(testwait.Timeout, func() bool { l = r.Look(i); return is(l) }) {
+		r.t.Fatalf("machine %d: wanted %s, found %+v", i, what, l)
 	}
+	return l
 }
 
 func (r *rig) state(i int, s State) Ledger {

@@ -7,6 +7,8 @@ import (
 	"runtime"
 	"testing"
 	"time"
+
+	"ferrite/internal/testwait"
 )
 
 // TestCrowd: agents that only wait have no goroutine, and cost little memory.
@@ -23,10 +25,8 @@ func TestCrowd(t *testing.T) {
 	for i := range n {
 		r.fleet.BMC(i).SetPower(true)
 	}
-	for end := time.Now().Add(5 * time.Minute); r.Stats().Heartbeats < n; time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("%+v of %d agents", r.Stats(), n)
-		}
+	if !testwait.Poll(5*time.Minute, func() bool { return r.Stats().Heartbeats >= n }) {
+		t.Fatalf("%+v of %d agents", r.Stats(), n)
 	}
 	r.Farm.client.CloseIdleConnections()
 	r.api.CloseClientConnections()
@@ -34,10 +34,8 @@ func TestCrowd(t *testing.T) {
 		<-r.api.beaten
 	}
 	r.api.set(func() { r.api.beats, r.api.tokens, r.api.asked = nil, nil, nil })
-	for end := time.Now().Add(time.Minute); runtime.NumGoroutine() > idle+50; time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("%d goroutines for %d agents that wait", runtime.NumGoroutine()-idle, n)
-		}
+	if !testwait.Poll(testwait.Timeout, func() bool { return runtime.NumGoroutine() <= idle+50 }) {
+		t.Fatalf("%d goroutines for %d agents that wait", runtime.NumGoroutine()-idle, n)
 	}
 	if each := (int64(memory()) - int64(before)) / n; each > 3072 {
 		t.Errorf("an agent that waits takes %d bytes", each)

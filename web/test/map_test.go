@@ -11,6 +11,8 @@ import (
 	"github.com/chromedp/chromedp/kb"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/testwait"
 )
 
 func TestShiftAndDragSelects(t *testing.T) {
@@ -74,7 +76,7 @@ func TestFakeHardwareHasNoAge(t *testing.T) {
 	s := newSite(t, 1).enroll(1, 1)
 	s.call("POST", "nodes", map[string]any{"name": "fake", "driver": "fake-hardware"})
 	s.call("PUT", "nodes/fake/states/power", map[string]any{"target": "power on"})
-	s.until("it is on", func() bool {
+	testwait.Within(s.t, patience, "it is on", func() bool {
 		n, err := s.api.GetNode(t.Context(), "fake")
 		return err == nil && n.PowerState == "power on"
 	})

@@ -9,6 +9,8 @@ import (
 
 	"github.com/chromedp/chromedp/kb"
 	"github.com/stretchr/testify/assert"
+
+	"ferrite/internal/testwait"
 )
 
 func TestBootDeviceAndIdentifyReachTheBMC(t *testing.T) {
@@ -25,7 +27,7 @@ func TestBootDeviceAndIdentifyReachTheBMC(t *testing.T) {
 
 	p.press("i")
 	p.click("Light on")
-	s.until("the light is on", s.machines.BMC(0).Light)
+	testwait.Within(s.t, patience, "the light is on", s.machines.BMC(0).Light)
 }
 
 func TestAFailedStepShowsItsReasonAndAdvice(t *testing.T) {

@@ -11,6 +11,8 @@ import (
 	"github.com/chromedp/chromedp/kb"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/testwait"
 )
 
 const markup = `"><img src=x onerror=alert(1)>`
@@ -27,7 +29,7 @@ func everyPage(t *testing.T, check func(p *tab, name string)) {
 	s.set("r1n2", "driver_info/fake_console_error", markup) // becomes last_error
 	s.call("PUT", "nodes/r1n2/states/console", map[string]any{"enabled": true})
 	s.enableConsole("r1n3", "fake")
-	s.until("the console takes input", func() bool {
+	testwait.Within(s.t, patience, "the console takes input", func() bool {
 		return s.api.Do(t.Context(), "POST", "/v1/x/nodes/r1n3/console", map[string]any{"text": "echo " + markup + "\r"}, nil) == nil
 	})
 	job := s.call("POST", "x/bulk", map[string]any{"selector": "r1n4", "verb": "maintenance", "target": "on", "args": map[string]any{"reason": markup}})

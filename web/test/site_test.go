@@ -23,6 +23,7 @@ import (
 
 	"ferrite/client"
 	"ferrite/conductor/clusterkey"
+	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/sim"
 	"ferrite/sim/simtest"
@@ -67,7 +68,7 @@ func newSite(t *testing.T, size int, flags ...string) *site {
 	}
 	s.api = client.New(s.url(), client.WithVersion("latest"), client.WithBasicAuth("admin", password), client.WithConnections(64), client.WithRetry(20, 50*time.Millisecond))
 	t.Cleanup(s.api.Close)
-	s.until("the conductors serve", func() bool {
+	testwait.Within(s.t, patience, "the conductors serve", func() bool {
 		state, err := s.api.Cluster(t.Context())
 		return err == nil && state.Quorum && state.Survives == size/2 && strings.Count(string(state.Raw), `"alive"`) == size
 	})
@@ -130,11 +131,6 @@ func freeAddress(t *testing.T) string {
 
 func (s *site) url() string { return s.conductors[0].url }
 
-func (s *site) until(what string, holds func() bool) {
-	s.t.Helper()
-	require.Eventually(s.t, holds, patience, 20*time.Millisecond, what)
-}
-
 // call sends a request that must succeed.
 func (s *site) call(method, path string, body any) (answer map[string]any) {
 	s.t.Helper()
@@ -192,7 +188,7 @@ func (s *site) enableConsole(name, consoleInterface string) string {
 		Enabled bool                 `json:"console_enabled"`
 		Info    struct{ URL string } `json:"console_info"`
 	}
-	s.until("the console is enabled", func() bool {
+	testwait.Within(s.t, patience, "the console is enabled", func() bool {
 		return s.api.Do(s.t.Context(), "GET", "/v1/nodes/"+name+"/states/console", nil, &console) == nil && console.Enabled
 	})
 	return console.Info.URL

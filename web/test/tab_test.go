@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"testing"
-	"time"
 
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/cdproto/input"
@@ -18,6 +17,8 @@ import (
 	"github.com/chromedp/chromedp/kb"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/testwait"
 )
 
 // tab is one page in the browser. An exception or a violation of the content security policy in it fails the test.
@@ -93,14 +94,9 @@ func eval[T any](p *tab, format string, args ...any) T {
 func (p *tab) until(format string, args ...any) {
 	p.t.Helper()
 	expression := fmt.Sprintf(format, args...)
-	for end := time.Now().Add(patience); ; time.Sleep(20 * time.Millisecond) {
-		holds, err := try(p, script[bool]("!!("+expression+")"))
-		if holds {
-			return
-		}
-		if time.Now().After(end) {
-			p.t.Fatalf("never true: %s (%v). The page shows: %.1500q", expression, err, eval[string](p, "document.body.innerText"))
-		}
+	var err error
+	if !testwait.Poll(patience, func() (holds bool) { holds, err = try(p, script[bool]("!!("+expression+")")); return holds }) {
+		p.t.Fatalf("never true: %s (%v). The page shows: %.1500q", expression, err, eval[string](p, "document.body.innerText"))
 	}
 }
 
