@@ -10,6 +10,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/bougou/go-ipmi/pkg/command/chassis"
+	"github.com/bougou/go-ipmi/pkg/types"
+
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi/engine"
 	"ferrite/bmc/ipmi/rmcp"
@@ -30,11 +33,11 @@ const (
 // bootDevices are the devices that can be asked for, in Ironic's order.
 var bootDevices = []string{"pxe", "disk", "cdrom", "bios", "safe"}
 
-// deviceBits is byte 2 of boot option 5 (IPMI v2.0, table 28-14).
-var deviceBits = map[string]byte{"pxe": 0x04, "disk": 0x08, "safe": 0x0c, "cdrom": 0x14, "bios": 0x18}
-
-// deviceNames maps the selector in bits 5:2 back; others are shown as null.
-var deviceNames = map[byte]string{1: "pxe", 2: "disk", 3: "safe", 5: "cdrom", 6: "bios"}
+// selectors are the boot devices in boot option 5 (IPMI v2.0, table 28-14).
+var selectors = map[string]types.BootDeviceSelector{
+	"pxe": types.BootDeviceSelectorForcePXE, "disk": types.BootDeviceSelectorForceHardDrive, "safe": types.BootDeviceSelectorForceHardDriveSafe,
+	"cdrom": types.BootDeviceSelectorForceCDROM, "bios": types.BootDeviceSelectorForceBIOSSetup,
+}
 
 // Plan is the work needed to set a boot device (spec ipmi-driver.md section 4).
 type Plan struct {
@@ -74,25 +77,24 @@ func bootCommands(n *node.Node, device string, persistent bool, mode string, cfg
 	if keep { // else the BMC drops the flags after 60 s
 		out = append(out, keepFlags)
 	}
-	flags, dev := byte(0x80), deviceBits[device]
-	if persistent {
-		flags |= 0x40
+	flags := types.BootOptionParam_BootFlags{BootFlagsValid: true, Persist: persistent, BIOSBootType: mode == modeUEFI, BootDeviceSelector: selectors[device]}
+	if v, _ := n.Properties["vendor"].(string); mode == modeUEFI && strings.EqualFold(v, "supermicro") && device == "disk" {
+		flags.BootDeviceSelector = remoteDisk
 	}
-	if mode == modeUEFI {
-		flags |= 0x20
-		if v, _ := n.Properties["vendor"].(string); strings.EqualFold(v, "supermicro") && device == "disk" {
-			dev = 0x24 // their firmware wants the selector of "remote disk" to boot UEFI from disk
-		}
-	}
-	return append(out, acknowledge, rmcp.Request{NetFn: rmcp.NetChassis, Cmd: rmcp.CmdSetBootOptions, Data: []byte{0x05, flags, dev, 0, 0, 0}})
+	return append(out, acknowledge, setBootOption(types.BootOptionParamSelector_BootFlags, flags.Pack()))
+}
+
+func setBootOption(option types.BootOptionParamSelector, data []byte) rmcp.Request {
+	return encode(&chassis.SetSystemBootOptionsParamRequest{ParamSelector: option, ParamData: data})
 }
 
 // keepFlags makes the BMC keep the flags until the machine boots (parameter 3).
-var keepFlags = rmcp.Request{NetFn: rmcp.NetChassis, Cmd: rmcp.CmdSetBootOptions, Data: []byte{0x03, 0x08}}
+var keepFlags = setBootOption(types.BootOptionParamSelector_BMCBootFlagValidBitClear,
+	(&types.BootOptionParam_BMCBootFlagValidBitClear{DontClearOnCommandReceivedTimeout: true}).Pack())
 
 // acknowledge says that the BIOS has not used the boot flags yet (IPMI v2.0, table 28-14, parameter 4). Some BIOSes ignore the
-// flags if this parameter has another value.
-var acknowledge = rmcp.Request{NetFn: rmcp.NetChassis, Cmd: rmcp.CmdSetBootOptions, Data: []byte{0x04, 0x01, 0x01}}
+// flags if this parameter has another value. The bytes are ipmitool's: go-ipmi would set three reserved bits too.
+var acknowledge = setBootOption(types.BootOptionParamSelector_BootInfoAcknowledge, []byte{0x01, 0x01})
 
 // boot sends the commands that set a boot device, each as a call of its own. They are one change: MinCommandInterval applies before
 // the first and after the last. The flags work without the acknowledgement, so a BMC need not support it.
@@ -148,19 +150,6 @@ func stored(n *node.Node) (bmc.BootDevice, bool) {
 		return bmc.BootDevice{}, false
 	}
 	return bmc.BootDevice{Device: device, Persistent: true, Known: true}, true
-}
-
-// parseBoot reads the answer to Get Boot Options 5: parameter version, parameter, then its data. A truncated response, or one for
-// another parameter, means unknown. Used or expired flags are invalid, though the device often remains set. Some BMCs store only
-// the device and no flags: that is accepted.
-func parseBoot(data []byte) bmc.BootDevice {
-	switch {
-	case len(data) < 4 || data[1]&0x7f != 5:
-		return bmc.BootDevice{}
-	case data[2] != 0 && data[2]&0x80 == 0:
-		return bmc.BootDevice{Known: true}
-	}
-	return bmc.BootDevice{Device: deviceNames[data[3]>>2&0x0f], Persistent: data[2]&0x40 != 0, Known: true}
 }
 
 // bootMode is the mode that a boot device is set for.

@@ -4,9 +4,13 @@
 package ipmi
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
+
+	"github.com/bougou/go-ipmi/pkg/command/chassis"
+	"github.com/bougou/go-ipmi/pkg/types"
 
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi/engine"
@@ -21,22 +25,54 @@ const bootReadings = 3
 const keyReadBack = "ipmi_read_back"
 
 // remoteDisk is the selector with which Supermicro's firmware boots UEFI from the disk.
-const remoteDisk = 9
+const remoteDisk = types.BootDeviceSelectorForceRemoteMedia
 
 func (d driver) readBootFlags(ctx context.Context, n *node.Node, c *engine.Call) ([]byte, error) {
 	c.Priv = rmcp.PrivOperator
-	return d.send(ctx, n, "chassis bootparam get 5", c, rmcp.Request{NetFn: rmcp.NetChassis, Cmd: rmcp.CmdGetBootOptions, Data: []byte{0x05, 0, 0}})
+	return d.send(ctx, n, "chassis bootparam get 5", c, encode(&chassis.GetSystemBootOptionsParamRequest{ParamSelector: types.BootOptionParamSelector_BootFlags}))
+}
+
+// bootFlags is the answer to Get System Boot Options for parameter 5.
+type bootFlags struct {
+	types.BootOptionParam_BootFlags
+	device  string // "" = a selector that has no name in the API
+	expired bool   // the flags were used or have timed out, though the device often remains set
+}
+
+// Unpack refuses an answer for another parameter. Some BMCs store only the device and no flags, which does not count as expired.
+func (f *bootFlags) Unpack(data []byte) error {
+	var res chassis.GetSystemBootOptionsParamResponse
+	if err := res.Unpack(data); err != nil || res.ParamSelector != types.BootOptionParamSelector_BootFlags {
+		return cmp.Or(err, fmt.Errorf("it is about parameter %d", res.ParamSelector))
+	}
+	err := f.BootOptionParam_BootFlags.Unpack(res.ParamData[:5])
+	f.expired = res.ParamData[0] != 0 && !f.BootFlagsValid
+	for name, selector := range selectors {
+		if selector == f.BootDeviceSelector {
+			f.device = name
+		}
+	}
+	return err
+}
+
+// parseBoot returns the boot device of an answer to readBootFlags. A malformed answer means unknown.
+func parseBoot(data []byte) bmc.BootDevice {
+	var flags bootFlags
+	if err := unpack(types.CommandGetSystemBootOptions, data, &flags); err != nil || flags.expired {
+		return bmc.BootDevice{Known: err == nil}
+	}
+	return bmc.BootDevice{Device: flags.device, Persistent: flags.Persist, Known: true}
 }
 
 // otherDevice returns the device that boot flags select in place of the wanted one. "" means that they prove no such thing: many BMCs
 // report the valid, EFI and persistence bits wrongly, answer with zeros whatever is set, or use selectors of their own.
 func otherDevice(data []byte, wanted string) string {
-	if !parseBoot(data).Known {
+	var flags bootFlags
+	if unpack(types.CommandGetSystemBootOptions, data, &flags) != nil {
 		return ""
 	}
-	selector := data[3] >> 2 & 0x0f
-	found := deviceNames[selector]
-	if selector == remoteDisk && wanted != "cdrom" { // the standard calls it remote media
+	found := flags.device
+	if flags.BootDeviceSelector == remoteDisk && wanted != "cdrom" { // the standard calls it remote media
 		found = "disk"
 	}
 	isDisk := func(device string) bool { return device == "disk" || device == "safe" }

@@ -9,6 +9,10 @@ import (
 	"net/netip"
 	"reflect"
 
+	"github.com/bougou/go-ipmi/pkg/command/app"
+	"github.com/bougou/go-ipmi/pkg/command/chassis"
+	"github.com/bougou/go-ipmi/pkg/types"
+
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi/engine"
 	"ferrite/bmc/ipmi/rmcp"
@@ -56,10 +60,12 @@ var (
 
 // controls maps an action to the chassis control value (IPMI v2.0, table 28-4) and to Ironic's word for the command.
 var controls = map[bmc.Action]struct {
-	value byte
+	value chassis.ChassisControl
 	name  string
 }{
-	bmc.Off: {0, "power off"}, bmc.On: {1, "power on"}, bmc.Reset: {3, "power reset"}, bmc.NMI: {4, "power diag"}, bmc.SoftOff: {5, "power soft"},
+	bmc.Off: {chassis.ChassisControlPowerDown, "power off"}, bmc.On: {chassis.ChassisControlPowerUp, "power on"},
+	bmc.Reset: {chassis.ChassisControlHardReset, "power reset"}, bmc.NMI: {chassis.ChassisControlDiagnosticInterrupt, "power diag"},
+	bmc.SoftOff: {chassis.ChassisControlSoftShutdown, "power soft"},
 }
 
 // ValidatePower checks driver_info.
@@ -121,16 +127,23 @@ func requester(ctx context.Context, n *node.Node) any {
 
 // PowerState asks the BMC.
 func (d driver) PowerState(ctx context.Context, n *node.Node) (node.PowerState, error) {
-	data, err := d.send(ctx, n, engine.PowerStatus, &engine.Call{}, rmcp.Request{NetFn: rmcp.NetChassis, Cmd: rmcp.CmdChassisStatus, Data: nil})
-	switch {
-	case err != nil:
+	data, err := d.send(ctx, n, engine.PowerStatus, &engine.Call{}, encode(&chassis.GetChassisStatusRequest{}))
+	if err != nil {
 		return node.PowerUnknown, err
-	case len(data) == 0:
-		return node.PowerError, nil
-	case data[0]&1 == 1:
-		return node.PowerOn, nil
+	}
+	return parsePower(data), nil
+}
+
+// parsePower reads the answer to Get Chassis Status.
+func parsePower(data []byte) node.PowerState {
+	var status chassis.GetChassisStatusResponse
+	switch {
+	case unpack(types.CommandGetChassisStatus, data, &status) != nil:
+		return node.PowerError
+	case status.PowerIsOn:
+		return node.PowerOn
 	default:
-		return node.PowerOff, nil
+		return node.PowerOff
 	}
 }
 
@@ -156,7 +169,7 @@ func (d driver) SetPower(ctx context.Context, n *node.Node, a bmc.Action, p bmc.
 		return err
 	}
 	_, err := d.send(ctx, n, ctl.name, &engine.Call{Priv: rmcp.PrivOperator, Mutating: true, Careful: true, Once: a.Class() == node.Once, Permit: p},
-		rmcp.Request{NetFn: rmcp.NetChassis, Cmd: rmcp.CmdChassisControl, Data: []byte{ctl.value}})
+		encode(&chassis.ChassisControlRequest{ChassisControl: ctl.value}))
 	return err
 }
 
@@ -213,7 +226,7 @@ func (driver) BootDevices(*node.Node) []string { return bootDevices }
 
 // Vendor is the manufacturer that the BMC names.
 func (d driver) Vendor(ctx context.Context, n *node.Node) (string, error) {
-	data, err := d.send(ctx, n, "mc info", &engine.Call{}, rmcp.Request{NetFn: rmcp.NetApp, Cmd: rmcp.CmdDeviceID, Data: nil})
+	data, err := d.send(ctx, n, "mc info", &engine.Call{}, encode(&app.GetDeviceIDRequest{}))
 	if err != nil {
 		return "", err
 	}

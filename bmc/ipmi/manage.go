@@ -9,19 +9,17 @@ import (
 	"strings"
 	"time"
 
+	"github.com/bougou/go-ipmi/pkg/command/app"
+	"github.com/bougou/go-ipmi/pkg/command/chassis"
+	"github.com/bougou/go-ipmi/pkg/types"
+
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi/engine"
 	"ferrite/bmc/ipmi/rmcp"
 	"ferrite/node"
 )
 
-const (
-	cmdChassisIdentify = 0x04
-	cmdColdReset       = 0x02
-	cmdWarmReset       = 0x03
-
-	longestLight = 255 * time.Second
-)
+const longestLight = 255 * time.Second
 
 var (
 	_ bmc.Sensors  = driver{}
@@ -31,11 +29,11 @@ var (
 
 // ResetBMC is Cold or Warm Reset (IPMI v2.0, sections 20.2 and 20.3), sent once.
 func (d driver) ResetBMC(ctx context.Context, n *node.Node, cold bool, p bmc.Permit) error {
-	name, cmd := "bmc reset warm", byte(cmdWarmReset)
+	name, req := "bmc reset warm", types.Request(&app.WarmResetRequest{})
 	if cold {
-		name, cmd = "bmc reset cold", cmdColdReset
+		name, req = "bmc reset cold", &app.ColdResetRequest{}
 	}
-	_, err := d.send(ctx, n, name, &engine.Call{Priv: rmcp.PrivAdmin, Mutating: true, Once: true, Permit: p}, rmcp.Request{NetFn: rmcp.NetApp, Cmd: cmd, Data: nil})
+	_, err := d.send(ctx, n, name, &engine.Call{Priv: rmcp.PrivAdmin, Mutating: true, Once: true, Permit: p}, encode(req))
 	return err
 }
 
@@ -44,11 +42,12 @@ func (d driver) Identify(ctx context.Context, n *node.Node, span time.Duration, 
 	if span > longestLight {
 		return invalid(n, "The identify light can be on for %d seconds at most, or for good: found %s.", int(longestLight.Seconds()), span)
 	}
-	data := []byte{byte((span + time.Second - 1) / time.Second)} // rounded up: a part of a second is not "off"
-	if span < 0 {
-		data = []byte{0xff, 1} // a BMC that does not know the second byte lights it for the maximum time
+	seconds := byte((span + time.Second - 1) / time.Second) // rounded up: a part of a second is not "off"
+	req := encode(shortened{&chassis.ChassisIdentifyRequest{IdentifyInterval: seconds}})
+	if span < 0 { // A BMC that does not know the second byte lights it for the maximum time.
+		req = encode(&chassis.ChassisIdentifyRequest{IdentifyInterval: 0xff, ForceIdentifyOn: true})
 	}
-	_, err := d.send(ctx, n, "chassis identify", &engine.Call{Priv: rmcp.PrivOperator, Mutating: true, Permit: p}, rmcp.Request{NetFn: rmcp.NetChassis, Cmd: cmdChassisIdentify, Data: data})
+	_, err := d.send(ctx, n, "chassis identify", &engine.Call{Priv: rmcp.PrivOperator, Mutating: true, Permit: p}, req)
 	return err
 }
 

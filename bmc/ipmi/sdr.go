@@ -7,6 +7,9 @@ import (
 	"fmt"
 	"math"
 
+	sensorcmd "github.com/bougou/go-ipmi/pkg/command/sensor"
+	"github.com/bougou/go-ipmi/pkg/types"
+
 	"ferrite/bmc/ipmi/rmcp"
 )
 
@@ -78,28 +81,15 @@ func (s *sensor) known(q rmcp.Quirk) {
 
 // factors turn a raw reading into a value: y = L((M x + B 10^bExp) 10^rExp) (IPMI v2.0, section 36.3).
 type factors struct {
-	linear     byte // L
-	m, b       int
-	bExp, rExp int
-	tolerance  byte // in half raw counts
+	linear types.LinearizationFunc // L
+	types.ReadingFactors
 }
 
-// parseFactors reads the six bytes that a full record and Get Sensor Reading Factors have in common.
-func parseFactors(linear byte, d []byte) factors {
-	return factors{
-		linear: linear & 0x7f,
-		m:      twos(int(d[0])|int(d[1]&0xc0)<<2, 10), tolerance: d[1] & 0x3f,
-		b:    twos(int(d[2])|int(d[3]&0xc0)<<2, 10),
-		rExp: twos(int(d[5]>>4), 4), bExp: twos(int(d[5]&0xf), 4),
-	}
-}
-
-// twos reads a number of so many bits in 2's complement.
-func twos(v, bits int) int {
-	if v >= 1<<(bits-1) {
-		v -= 1 << bits
-	}
-	return v
+// parseFactors reads L and the six bytes after it in a full record. These are laid out as in Get Sensor Reading Factors.
+func parseFactors(b []byte) (factors, error) {
+	var res sensorcmd.GetSensorReadingFactorsResponse
+	err := unpack(types.CommandGetSensorReadingFactors, b, &res)
+	return factors{types.LinearizationFunc(b[0] & 0x7f), res.ReadingFactors}, err
 }
 
 // parseSensors reads one record. A compact record can stand for up to 15 sensors; records of other types yield none. The record is
@@ -133,12 +123,13 @@ func parseSensors(b []byte) ([]sensor, error) {
 		s.name = sensorName(b[compactName:])
 		return s.shared(b[23], b[24]), nil
 	}
-	s.factors = parseFactors(b[23], b[24:30])
+	var err error
+	s.factors, err = parseFactors(b[23:30])
 	s.shown, s.nominal, s.normMax, s.normMin, s.most, s.least = b[30]&7, b[31], b[32], b[33], b[34], b[35]
 	copy(s.limit[:], b[36:42])
 	s.hystUp, s.hystDown, s.oem = b[42], b[43], b[46]
 	s.name = sensorName(b[fullName:])
-	return []sensor{s}, nil
+	return []sensor{s}, err
 }
 
 // shared are the sensors that a compact record stands for (IPMI v2.0, table 43-2, record sharing).
@@ -180,58 +171,32 @@ func (s *sensor) analog() bool {
 
 // raw decodes a reading in the record's format: unsigned, 1's or 2's complement.
 func (s *sensor) raw(x byte) float64 {
-	switch s.units[0] >> 6 {
-	case 0:
-		return float64(x)
-	case 1:
-		if x&0x80 != 0 {
-			x++
-		}
-	}
-	return float64(int8(x)) //nolint:gosec // that is 2's complement
+	return float64(types.AnalogValue(x, types.SensorAnalogUnitFormat(s.units[0]>>6)))
 }
 
 // value of a raw reading in the sensor's unit. It may be infinite or NaN.
 func (s *sensor) value(x byte) float64 {
-	y := (float64(s.m)*s.raw(x) + float64(s.b)*math.Pow10(s.bExp)) * math.Pow10(s.rExp)
+	y := (float64(s.M)*s.raw(x) + float64(s.B)*math.Pow10(int(s.B_Exp))) * math.Pow10(int(s.R_Exp))
 	return s.linearised(y)
 }
 
 // span of a hysteresis or, in half counts, a tolerance: B has no part in it.
 func (s *sensor) span(x, divisor byte) float64 {
-	return s.linearised(float64(s.m) * s.raw(x) / float64(divisor) * math.Pow10(s.rExp))
+	return s.linearised(float64(s.M) * s.raw(x) / float64(divisor) * math.Pow10(int(s.R_Exp)))
 }
 
 // linearised is L of the conversion formula. 70h and above are tables in the BMC, which gives the factors for each
 // reading; L is then linear.
 func (f *factors) linearised(y float64) float64 {
-	switch f.linear {
-	case 1:
-		return math.Log(y)
-	case 2:
-		return math.Log10(y)
-	case 3:
-		return math.Log2(y)
-	case 4:
+	switch f.linear { //nolint:exhaustive // go-ipmi has the others
+	case types.LinearizationFunc_E: // go-ipmi is less exact
 		return math.Exp(y)
-	case 5:
+	case types.LinearizationFunc_EXP10: // go-ipmi drops the exponent's fraction
 		return math.Pow(10, y)
-	case 6:
-		return math.Exp2(y)
-	case 7:
-		return 1 / y
-	case 8:
-		return y * y
-	case 9:
-		return y * y * y
-	case 10:
-		return math.Sqrt(y)
-	case 11:
-		return math.Cbrt(y)
 	default:
-		return y
+		return f.linear.Apply(y)
 	}
 }
 
 // nonLinear reports whether the BMC must be asked for the factors of each reading (Get Sensor Reading Factors).
-func (f *factors) nonLinear() bool { return f.linear >= 0x70 }
+func (f *factors) nonLinear() bool { return f.linear >= types.LinearizationFunc_NonLinear }

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/bougou/go-ipmi/pkg/types"
+
 	"ferrite/bmc/ipmi/rmcp"
 )
 
@@ -43,14 +45,14 @@ func compactRecord(id uint16, name string, how, modifier byte) []byte {
 func TestFactors(t *testing.T) {
 	for _, x := range []struct {
 		bytes [6]byte
-		want  factors
+		want  types.ReadingFactors
 	}{
-		{[6]byte{1, 0, 0, 0, 0, 0}, factors{m: 1}},
-		{[6]byte{0xff, 0x7f, 0xff, 0x7f, 0, 0x77}, factors{m: 511, b: 511, tolerance: 63, rExp: 7, bExp: 7}},
-		{[6]byte{0x00, 0x80, 0x00, 0x80, 0, 0x88}, factors{m: -512, b: -512, rExp: -8, bExp: -8}},
-		{[6]byte{0xff, 0xc0, 0xff, 0xc0, 0, 0xf1}, factors{m: -1, b: -1, rExp: -1, bExp: 1}},
+		{[6]byte{1, 0, 0, 0, 0, 0}, types.ReadingFactors{M: 1}},
+		{[6]byte{0xff, 0x7f, 0xff, 0x7f, 0, 0x77}, types.ReadingFactors{M: 511, B: 511, Tolerance: 63, Accuracy: 63, R_Exp: 7, B_Exp: 7}},
+		{[6]byte{0x00, 0x80, 0x00, 0x80, 0, 0x88}, types.ReadingFactors{M: -512, B: -512, R_Exp: -8, B_Exp: -8}},
+		{[6]byte{0xff, 0xc0, 0xff, 0xc0, 0, 0xf1}, types.ReadingFactors{M: -1, B: -1, R_Exp: -1, B_Exp: 1}},
 	} {
-		if got := parseFactors(0, x.bytes[:]); got != x.want {
+		if got, err := parseFactors(append([]byte{0x87}, x.bytes[:]...)); err != nil || got != (factors{7, x.want}) {
 			t.Errorf("%x is read as %+v: wanted %+v", x.bytes, got, x.want)
 		}
 	}
@@ -59,16 +61,19 @@ func TestFactors(t *testing.T) {
 // TestLinearisation: y = L((M x + B 10^K1) 10^K2) for each L (IPMI v2.0, table 43-1 byte 24).
 func TestLinearisation(t *testing.T) {
 	for l, want := range []float64{2, math.Ln2, math.Log10(2), 1, math.E * math.E, 100, 4, 0.5, 4, 8, math.Sqrt2, math.Cbrt(2)} {
-		f := factors{linear: byte(l)} //nolint:gosec // a dozen
+		f := factors{linear: types.LinearizationFunc(l)} //nolint:gosec // a dozen
 		if got := f.linearised(2); math.Abs(got-want) > 1e-12 {
 			t.Errorf("L %d of 2 is %v: wanted %v", l, got, want)
 		}
+	}
+	if got := (&factors{linear: types.LinearizationFunc_EXP10}).linearised(0.5); math.Abs(got-math.Sqrt(10)) > 1e-12 {
+		t.Errorf("10 to the power of 0.5 is %v", got)
 	}
 	for _, x := range []struct {
 		format, raw byte
 		want        float64
 	}{{0, 0xff, 255}, {0x40, 0xff, 0}, {0x40, 0xfe, -1}, {0x40, 0x80, -127}, {0x80, 0xff, -1}, {0x80, 0x80, -128}, {0x80, 0x7f, 127}} {
-		s := sensor{units: [3]byte{x.format}, factors: factors{m: 1}}
+		s := sensor{units: [3]byte{x.format}, factors: factors{ReadingFactors: types.ReadingFactors{M: 1}}}
 		if got := s.value(x.raw); got != x.want {
 			t.Errorf("%02x in format %02x is %v: wanted %v", x.raw, x.format, got, x.want)
 		}
@@ -174,7 +179,7 @@ func (s *scripted) ask(q rmcp.Request) ([]byte, error) {
 		}
 		at = min(at, len(r))
 		return append(binary.LittleEndian.AppendUint16(nil, s.next[id]), r[at:min(at+n, len(r))]...), nil
-	case q.NetFn == rmcp.NetSensor && q.Cmd == cmdSensorReading:
+	case q.NetFn == rmcp.NetSensor && q.Cmd == 0x2d:
 		return []byte{7, 0xc0, 0xc0}, nil
 	}
 	return nil, rmcp.CodeError(0xc1)

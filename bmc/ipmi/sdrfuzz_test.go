@@ -119,7 +119,7 @@ func FuzzSDR(f *testing.F) {
 			if p.asked > maxAsked+2 || len(r.image) > maxImage {
 				t.Fatalf("%d commands were sent and %d bytes kept", p.asked, len(r.image))
 			}
-			if c := rmcp.Completion(0); err != nil && !errors.Is(err, errNonsense) && !errors.As(err, &c) && !errors.Is(err, rmcp.ErrPrivilege) {
+			if c := rmcp.Completion(0); err != nil && !errors.Is(err, errMalformed) && !errors.As(err, &c) && !errors.Is(err, rmcp.ErrPrivilege) {
 				t.Fatalf("the walk ended with %v", err)
 			}
 			if err != nil && r.image != "" {

@@ -4,10 +4,12 @@
 package ipmi
 
 import (
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"strings"
+
+	"github.com/bougou/go-ipmi/pkg/command/storage"
+	"github.com/bougou/go-ipmi/pkg/types"
 
 	"ferrite/bmc/ipmi/rmcp"
 )
@@ -28,79 +30,60 @@ const (
 // reserves reports whether a command is a reservation. A second one ends the first, whose answer may be under way from a slow BMC: it
 // is repeated late.
 func reserves(q rmcp.Request) bool {
-	switch [2]byte{q.NetFn, q.Cmd} {
-	case [2]byte{rmcp.NetStorage, sdrRepository.reserve}, [2]byte{rmcp.NetSensor, sdrDevice.reserve}, [2]byte{rmcp.NetStorage, cmdSELReserve}:
-		return true
-	default:
-		return false
-	}
+	key := types.Command{NetFn: types.NetFn(q.NetFn), ID: q.Cmd}.Key()
+	return key == types.CommandReserveSDRRepo.Key() || key == types.CommandReserveDeviceSDRRepo.Key() || key == types.CommandReserveSEL.Key()
 }
-
-// asker sends one command and returns the answer's data without the completion code.
-type asker func(rmcp.Request) ([]byte, error)
 
 // repository holds a BMC's full and compact sensor records, concatenated. Machines with identical records share the string.
 type repository struct {
-	stamp   string // record count and times of the last changes
+	stamp   sdrStamp
 	image   string
 	missing []string // what could not be read, and why
 }
 
-// sdrCommands are the same commands in two places: the SDR repository (IPMI v2.0, section 33) and, for BMCs without one,
-// the sensors' own device (35.2 to 35.4).
-type sdrCommands struct{ netfn, info, reserve, get byte }
-
-var (
-	sdrRepository = sdrCommands{rmcp.NetStorage, 0x20, 0x22, 0x23}
-	sdrDevice     = sdrCommands{rmcp.NetSensor, 0x20, 0x22, 0x21}
-)
-
-// sdrPlace finds out where the BMC keeps its records, and their stamp. The sensor device has no timestamps.
-func sdrPlace(ask asker) (sdrCommands, string, error) {
-	d, err := ask(rmcp.Request{NetFn: sdrRepository.netfn, Cmd: sdrRepository.info, Data: nil})
-	switch {
-	case err == nil && len(d) < 14:
-		return sdrCommands{}, "", fmt.Errorf("%w: Get SDR Repository Info has %d bytes: wanted 14", errNonsense, len(d))
-	case err == nil:
-		return sdrRepository, string(d[1:3]) + string(d[5:13]), nil
-	case !rmcp.RefusedWith(err, 0xc1, 0xc9, 0xcb, 0xcc, 0xd6):
-		return sdrCommands{}, "", err
-	}
-	d, other := ask(rmcp.Request{NetFn: sdrDevice.netfn, Cmd: sdrDevice.info, Data: nil})
-	switch {
-	case rmcp.RefusedWith(err, 0xc1) && rmcp.RefusedWith(other, 0xc1): // some BMCs have records but no info command
-		return sdrRepository, "", nil
-	case other != nil:
-		return sdrCommands{}, "", err // the repository's error says more
-	case len(d) < 2:
-		return sdrCommands{}, "", fmt.Errorf("%w: Get Device SDR Info has %d bytes: wanted 2", errNonsense, len(d))
-	default:
-		return sdrDevice, string(d), nil
-	}
+// sdrStamp changes when a BMC's records do.
+type sdrStamp struct {
+	records int    // 0 = unknown; the sensor device counts sensors, not records
+	changes string // the times of the last changes, or what the sensor device reports in their place
 }
 
-// errNonsense marks answers that no BMC should give.
-var errNonsense = errors.New("the BMC told nonsense of its sensors")
+// sdrSource is where a BMC keeps its records. The commands of both places have the same data.
+type sdrSource int
 
-// claims is how many records a repository has by its stamp; 0 = unknown. The sensor device counts sensors.
-func (where sdrCommands) claims(stamp string) int {
-	if where != sdrRepository || len(stamp) < 2 {
-		return 0
+const (
+	sdrRepository sdrSource = iota // IPMI v2.0, section 33
+	sdrDevice                      // the sensors' own device, for BMCs without a repository (sections 35.2 to 35.4)
+)
+
+// sdrPlace finds out where the BMC keeps its records, and their stamp.
+func sdrPlace(ask asker) (sdrSource, sdrStamp, error) {
+	var repo storage.GetSDRRepoInfoResponse
+	err := ask.call(&storage.GetSDRRepoInfoRequest{}, &repo)
+	if !rmcp.RefusedWith(err, 0xc1, 0xc9, 0xcb, 0xcc, 0xd6) {
+		return sdrRepository, sdrStamp{int(repo.RecordCount), fmt.Sprint(repo.MostRecentAdditionTime.Unix(), repo.MostRecentEraseTime.Unix())}, err
 	}
-	return int(stamp[0]) | int(stamp[1])<<8
+	var device storage.GetDeviceSDRInfoResponse
+	switch other := ask.call(shortened{&storage.GetDeviceSDRInfoRequest{}}, &device); {
+	case rmcp.RefusedWith(err, 0xc1) && rmcp.RefusedWith(other, 0xc1): // some BMCs have records but no info command
+		return sdrRepository, sdrStamp{}, nil
+	case other == nil || errors.Is(other, errMalformed):
+		return sdrDevice, sdrStamp{changes: fmt.Sprint(device)}, other
+	default:
+		return sdrRepository, sdrStamp{}, err // the repository's error says more
+	}
 }
 
 // readRepository reads all records that can be read. Whatever the BMC answers, it ends after maxAsked commands at most.
-func readRepository(where sdrCommands, stamp string, ask asker) (repository, error) {
-	r := sdrReader{sdrCommands: where, chunk: firstChunk}
+func readRepository(where sdrSource, stamp sdrStamp, ask asker) (repository, error) {
+	r := sdrReader{source: where, chunk: firstChunk}
 	r.ask = func(q rmcp.Request) ([]byte, error) {
 		if r.asked++; r.asked > maxAsked {
-			return nil, fmt.Errorf("%w: it has made us ask %d times and is not through", errNonsense, maxAsked)
+			return nil, fmt.Errorf("%w: it has made us ask %d times and is not through", errMalformed, maxAsked)
 		}
 		return ask(q)
 	}
 	var image strings.Builder
-	way, known := newTrail("sensor record", where.claims(stamp), maxRecords), map[string]bool{}
+	way, known := newTrail("sensor record", stamp.records, maxRecords), map[string]bool{}
 	for id, more := uint16(0), true; more; {
 		next, record, err := r.record(id)
 		switch {
@@ -112,7 +95,7 @@ func readRepository(where sdrCommands, stamp string, ask asker) (repository, err
 			way.lose(id, err)
 		case wanted(record) && known[string(record[2:])]: // a duplicate under another id
 		case image.Len()+len(record) > maxImage:
-			way.lose(id, fmt.Errorf("%w: its records have more than %d bytes", errNonsense, maxImage))
+			way.lose(id, fmt.Errorf("%w: its records have more than %d bytes", errMalformed, maxImage))
 			next = lastRecord
 		default:
 			way.found()
@@ -147,9 +130,9 @@ func (r repository) sensors() (out []sensor, bad []string) {
 
 // sdrReader is one walk through the records.
 type sdrReader struct {
-	sdrCommands
+	source      sdrSource
 	ask         asker
-	reservation uint16
+	reservation storage.ReserveSDRRepoResponse
 	reserved    bool
 	chunk       int
 	asked       int
@@ -185,13 +168,12 @@ func (r *sdrReader) record(id uint16) (next uint16, record []byte, err error) {
 // name, which is the last thing in there.
 func (r *sdrReader) whole(id uint16, careful bool) (next uint16, record []byte, err error) {
 	if !r.reserved {
-		d, err := r.ask(rmcp.Request{NetFn: r.netfn, Cmd: r.reserve, Data: nil})
-		switch {
-		case err == nil && len(d) < 2:
-			return 0, nil, fmt.Errorf("%w: a reservation has %d bytes: wanted 2", errNonsense, len(d))
-		case err == nil:
-			r.reservation = binary.LittleEndian.Uint16(d)
-		case !told(err): // a BMC that gives no reservations needs none
+		req := types.Request(&storage.ReserveSDRRepoRequest{})
+		if r.source == sdrDevice {
+			req = &storage.ReserveDeviceSDRRepoRequest{}
+		}
+		// A BMC that gives no reservations needs none.
+		if err := r.ask.call(req, &r.reservation); errors.Is(err, errMalformed) || err != nil && !told(err) {
 			return 0, nil, err
 		}
 		r.reserved = true
@@ -201,7 +183,7 @@ func (r *sdrReader) whole(id uint16, careful bool) (next uint16, record []byte, 
 		return 0, nil, err
 	}
 	if len(head) != sdrHeader {
-		return next, nil, fmt.Errorf("%w: a record's header has %d bytes: wanted %d", errNonsense, len(head), sdrHeader)
+		return next, nil, fmt.Errorf("%w: a record's header has %d bytes: wanted %d", errMalformed, len(head), sdrHeader)
 	}
 	if !wanted(head) {
 		return next, head, nil
@@ -216,7 +198,7 @@ func (r *sdrReader) whole(id uint16, careful bool) (next uint16, record []byte, 
 			break
 		}
 		if len(record) > 0xff {
-			return next, nil, fmt.Errorf("%w: it gives a record of %d bytes in parts that reach no byte behind 255", errNonsense, size)
+			return next, nil, fmt.Errorf("%w: it gives a record of %d bytes in parts that reach no byte behind 255", errMalformed, size)
 		}
 		want := min(r.chunk, size-len(record))
 		_, b, err := r.part(id, len(record), want)
@@ -224,7 +206,7 @@ func (r *sdrReader) whole(id uint16, careful bool) (next uint16, record []byte, 
 		case err != nil:
 			return next, nil, err
 		case len(b) < min(want, leastChunk) || len(b) > want:
-			return next, nil, fmt.Errorf("%w: of %d bytes it gave %d", errNonsense, want, len(b))
+			return next, nil, fmt.Errorf("%w: of %d bytes it gave %d", errMalformed, want, len(b))
 		}
 		record = append(record, b...)
 	}
@@ -243,14 +225,12 @@ func lastByte(record []byte) int {
 
 // part is Get SDR.
 func (r *sdrReader) part(id uint16, at, n int) (next uint16, data []byte, err error) {
-	q := binary.LittleEndian.AppendUint16(nil, r.reservation)
-	q = append(binary.LittleEndian.AppendUint16(q, id), byte(at), byte(n)) //nolint:gosec // both below 256
-	d, err := r.ask(rmcp.Request{NetFn: r.netfn, Cmd: r.get, Data: q})
-	switch {
-	case err != nil:
-		return 0, nil, err
-	case len(d) < 2:
-		return 0, nil, fmt.Errorf("%w: Get SDR has %d bytes: wanted at least 2", errNonsense, len(d))
+	get := &storage.GetSDRRequest{ReservationID: r.reservation.ReservationID, RecordID: id, ReadOffset: byte(at), ReadBytes: byte(n)} //nolint:gosec // both below 256
+	req := types.Request(get)
+	if r.source == sdrDevice {
+		req = (*storage.GetDeviceSDRRequest)(get)
 	}
-	return binary.LittleEndian.Uint16(d), d[2:], nil
+	var res storage.GetSDRResponse
+	err = r.ask.call(req, &res)
+	return res.NextRecordID, res.RecordData, err
 }

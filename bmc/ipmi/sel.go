@@ -11,6 +11,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/bougou/go-ipmi/pkg/command/storage"
+
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi/engine"
 	"ferrite/bmc/ipmi/rmcp"
@@ -18,11 +20,6 @@ import (
 )
 
 const (
-	cmdSELInfo    = 0x40
-	cmdSELReserve = 0x42
-	cmdSELEntry   = 0x43
-	cmdSELClear   = 0x47
-
 	selEntry   = 16       // bytes of an entry
 	maxEvents  = 16 << 10 // entries read of one log; the largest hold some 4000
 	oemTimed   = 0xc0     // up to dfh: the maker's own, with a time
@@ -59,18 +56,14 @@ func (d driver) Events(ctx context.Context, n *node.Node, limit int) (node.Event
 // readEvents reads the newest entries, limit of them when that is above 0, and says what is missing. It terminates for any BMC
 // response.
 func readEvents(ask asker, limit int) (out [][selEntry]byte, missing []string, err error) {
-	info, err := ask(rmcp.Request{NetFn: rmcp.NetStorage, Cmd: cmdSELInfo, Data: nil})
-	claims := 0
-	switch {
-	case err != nil && !told(err):
+	var info storage.GetSELInfoResponse
+	switch err := ask.call(&storage.GetSELInfoRequest{}, &info); {
+	case err != nil && !told(err): // After another error the BMC may have a log all the same.
 		return nil, nil, err
-	case err != nil || len(info) < 3: // it may have a log all the same
-	case info[1] == 0 && info[2] == 0:
+	case err == nil && info.Entries == 0:
 		return nil, nil, nil
-	default:
-		claims = int(info[1]) | int(info[2])<<8
 	}
-	way, known := newTrail("event", claims, maxEvents), map[[selEntry]byte]bool{}
+	way, known := newTrail("event", int(info.Entries), maxEvents), map[[selEntry]byte]bool{}
 	keep := func(entry [selEntry]byte) {
 		if known[entry] { // some have each event under two numbers
 			return
@@ -112,17 +105,14 @@ func readEvents(ask asker, limit int) (out [][selEntry]byte, missing []string, e
 func readEvent(ask asker, id uint16) (next uint16, entry [selEntry]byte, err error) {
 	for range 2 {
 		// A whole entry needs no reservation (IPMI v2.0, section 31.5).
-		d, err := ask(rmcp.Request{NetFn: rmcp.NetStorage, Cmd: cmdSELEntry, Data: []byte{0, 0, byte(id), byte(id >> 8), 0, 0xff}}) //nolint:gosec // two halves
-		if err != nil {
+		var res storage.GetSELEntryResponse
+		if err := ask.call(&storage.GetSELEntryRequest{RecordID: id, ReadBytes: 0xff}, &res); err != nil {
 			return next, entry, err
 		}
-		if len(d) >= 2 {
-			next = binary.LittleEndian.Uint16(d)
+		if next = res.NextRecordID; len(res.Data) < selEntry {
+			return next, entry, fmt.Errorf("%w: it has %d bytes: wanted %d", errMalformed, len(res.Data), selEntry)
 		}
-		if len(d) < 2+selEntry {
-			return next, entry, fmt.Errorf("%w: it has %d bytes: wanted %d", errNonsense, max(len(d)-2, 0), selEntry)
-		}
-		if entry = [selEntry]byte(d[2:]); next != 0 {
+		if entry = [selEntry]byte(res.Data); next != 0 {
 			break
 		}
 	}
@@ -139,37 +129,45 @@ const (
 // ClearEvents reserves the log, so that an event which comes meanwhile is not lost unseen, has it erased and waits until
 // that is done (IPMI v2.0, sections 31.4 and 31.9).
 func (d driver) ClearEvents(ctx context.Context, n *node.Node, p bmc.Permit) error {
-	const name = "sel clear"
-	send := func(c *engine.Call, cmd byte, data ...byte) ([]byte, error) {
+	return clearEvents(ctx, p, func(c *engine.Call) asker {
 		c.Priv = rmcp.PrivOperator
-		return d.send(ctx, n, name, c, rmcp.Request{NetFn: rmcp.NetStorage, Cmd: cmd, Data: data})
-	}
+		return func(q rmcp.Request) ([]byte, error) { return d.send(ctx, n, selClear, c, q) }
+	})
+}
+
+const selClear = "sel clear"
+
+func clearEvents(ctx context.Context, p bmc.Permit, ask func(*engine.Call) asker) error {
 	for try := 1; ; try++ {
-		id, err := send(&engine.Call{}, cmdSELReserve)
-		switch {
-		case rmcp.RefusedWith(err, 0xc1): // the BMC needs no reservation
-			id = []byte{0, 0}
-		case err != nil:
+		var reserved storage.ReserveSELResponse
+		switch err := ask(&engine.Call{}).call(&storage.ReserveSELRequest{}, &reserved); {
+		case errors.Is(err, errMalformed):
+			return &bmc.Error{By: engine.Protocol, Command: selClear, Err: err}
+		case err != nil && !rmcp.RefusedWith(err, 0xc1): // A BMC without the command needs no reservation.
 			return err
-		case len(id) < 2:
-			return &bmc.Error{By: engine.Protocol, Command: name, Err: fmt.Errorf("%w: Reserve SEL has %d bytes: wanted 2", errNonsense, len(id))}
 		}
-		state, err := send(&engine.Call{Mutating: true, Once: true, Permit: p}, cmdSELClear, id[0], id[1], 'C', 'L', 'R', 0xaa)
+		req := storage.ClearSELRequest{ReservationID: reserved.ReservationID}
+		var state storage.ClearSELResponse
+		err := ask(&engine.Call{Mutating: true, Once: true, Permit: p}).call(&req, &state)
 		if rmcp.RefusedWith(err, rmcp.CodeReservation) && try < eraseTries { // an event came: nothing was erased
 			continue
 		}
-		for end := time.Now().Add(eraseTime); err == nil && len(state) > 0 && state[0]&0xf == 0; {
+		req.GetErasureStatusFlag = true
+		for end := time.Now().Add(eraseTime); err == nil && state.ErasureProgressStatus&0xf == 0; {
 			select {
 			case <-ctx.Done():
-				return &bmc.Error{By: engine.Protocol, Command: name, Unknown: true, Err: ctx.Err()}
+				return &bmc.Error{By: engine.Protocol, Command: selClear, Unknown: true, Err: ctx.Err()}
 			case <-time.After(eraseLook):
 			}
 			if time.Now().After(end) {
-				return &bmc.Error{By: engine.Protocol, Command: name, Unknown: true, Err: fmt.Errorf("it still erases its log after %s", eraseTime)}
+				return &bmc.Error{By: engine.Protocol, Command: selClear, Unknown: true, Err: fmt.Errorf("it still erases its log after %s", eraseTime)}
 			}
-			if state, err = send(&engine.Call{}, cmdSELClear, id[0], id[1], 'C', 'L', 'R', 0); rmcp.RefusedWith(err, rmcp.CodeReservation) {
+			if err = ask(&engine.Call{}).call(&req, &state); rmcp.RefusedWith(err, rmcp.CodeReservation) {
 				return nil // it is in use again
 			}
+		}
+		if errors.Is(err, errMalformed) { // The BMC has accepted the command and reports no progress.
+			return nil
 		}
 		return err
 	}

@@ -29,9 +29,9 @@ func (l *logbook) ask(q rmcp.Request) ([]byte, error) {
 	l.asked++
 	n := len(l.entries)
 	switch q.Cmd {
-	case cmdSELInfo:
+	case 0x40: // Get SEL Info
 		return []byte{0x51, byte(n), byte(n >> 8), 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 2}, nil //nolint:gosec // a test's
-	case cmdSELEntry:
+	case 0x43: // Get SEL Entry
 		if len(q.Data) != 6 || binary.LittleEndian.Uint16(q.Data) != 0 || q.Data[4] != 0 || q.Data[5] != 0xff {
 			return nil, rmcp.CodeError(0xcc)
 		}

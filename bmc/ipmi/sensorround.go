@@ -5,8 +5,10 @@ package ipmi
 
 import (
 	"errors"
-	"fmt"
 	"time"
+
+	sensorcmd "github.com/bougou/go-ipmi/pkg/command/sensor"
+	"github.com/bougou/go-ipmi/pkg/types"
 
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi/engine"
@@ -93,19 +95,21 @@ func readSensor(s *sensor, ask asker) (bmc.Sensor, error) {
 	if s.owner != rmcp.BMCAddress || s.channel != 0 {
 		return s.unread(errBridged), nil
 	}
-	d, err := ask(rmcp.Request{NetFn: rmcp.OnLUN(rmcp.NetSensor, s.lun), Cmd: cmdSensorReading, Data: []byte{s.number}})
+	onLUN := asker(func(q rmcp.Request) ([]byte, error) {
+		q.NetFn = rmcp.OnLUN(q.NetFn, s.lun)
+		return ask(q)
+	})
+	d, err := onLUN(encode(&sensorcmd.GetSensorReadingRequest{SensorNumber: s.number}))
 	if err != nil {
 		return s.unread(err), err
 	}
-	if s.analog() && s.nonLinear() && len(d) >= 2 {
-		f, err := ask(rmcp.Request{NetFn: rmcp.OnLUN(rmcp.NetSensor, s.lun), Cmd: cmdSensorFactors, Data: []byte{s.number, d[0]}})
-		if err == nil && len(f) < 7 {
-			err = fmt.Errorf("%w: Get Sensor Reading Factors has %d bytes: wanted 7", errNonsense, len(f))
-		}
-		if err != nil {
+	var res sensorcmd.GetSensorReadingResponse
+	if s.analog() && s.nonLinear() && unpack(types.CommandGetSensorReading, d, &res) == nil {
+		var f sensorcmd.GetSensorReadingFactorsResponse
+		if err := onLUN.call(&sensorcmd.GetSensorReadingFactorsRequest{SensorNumber: s.number, Reading: res.Reading}, &f); err != nil {
 			return s.unread(err), err
 		}
-		s.factors = parseFactors(s.linear, f[1:7])
+		s.ReadingFactors = f.ReadingFactors
 	}
 	return s.read(d), nil
 }

@@ -15,15 +15,13 @@ import (
 	"time"
 	"unique"
 
+	sensorcmd "github.com/bougou/go-ipmi/pkg/command/sensor"
+	"github.com/bougou/go-ipmi/pkg/types"
+
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi/engine"
 	"ferrite/bmc/ipmi/rmcp"
 	"ferrite/node"
-)
-
-const (
-	cmdSensorFactors = 0x23
-	cmdSensorReading = 0x2d
 )
 
 // repositories caches the BMCs' sensor records, so that a round fetches only readings. Machines with identical records share them.
@@ -34,7 +32,7 @@ type repositories struct {
 }
 
 type remembered struct {
-	place sdrCommands
+	place sdrSource
 	repository
 	shared  unique.Handle[string] // of the image: equal ones are kept once
 	settled bool                  // the same records were missing last time
@@ -165,12 +163,6 @@ func answered(err error) bool {
 	return errors.As(err, &c)
 }
 
-// Bits of the second byte of a reading (IPMI v2.0, section 35.14).
-const (
-	readingScanned = 0x40
-	readingMissing = 0x20
-)
-
 // read makes a sensor of its record and the answer to Get Sensor Reading; nil = there was none.
 func (s *sensor) read(d []byte) bmc.Sensor {
 	out := bmc.Sensor{
@@ -178,30 +170,30 @@ func (s *sensor) read(d []byte) bmc.Sensor {
 		Entity: fmt.Sprintf("%d.%d (%s)", s.entity, s.inst, entityName(s.entity)),
 	}
 	text := "No Reading"
+	var res sensorcmd.GetSensorReadingResponse
 	var status [2]byte
 	switch {
-	case len(d) < 2:
+	case unpack(types.CommandGetSensorReading, d, &res) != nil:
 		out.Reason = fmt.Sprintf("its reading has %d bytes: wanted at least 2", len(d))
-	case d[1]&readingScanned == 0 && !s.awake:
+	case res.SensorScanningDisabled && !s.awake:
 		text, out.Reason = "Disabled", "it is switched off"
-	case d[1]&readingMissing != 0:
-		copy(status[:], d[2:])
-		out.Reason = "the BMC has none at present"
 	default:
-		copy(status[:], d[2:])
-		out.Known = true
+		status, out.Known = [2]byte{res.OptionalData1, res.OptionalData2}, !res.ReadingUnavailable
+		if !out.Known {
+			out.Reason = "the BMC has none at present"
+		}
 	}
 	if s.analog() {
 		out.Unit = unitText(s.units)
 		if out.Known {
-			out.Value = s.value(d[0])
+			out.Value = s.value(res.Reading)
 		}
 		if math.IsNaN(out.Value) || math.IsInf(out.Value, 0) { // a curve that has no value there
 			out.Value, out.Known, out.Reason = 0, false, "its curve has no value for the reading"
 		}
 	}
 	if out.Known {
-		text = s.readingText(d[0], &out)
+		text = s.readingText(res.Reading, &out)
 	}
 	if s.reading == eventThreshold {
 		s.measured(&out, text, status[0])
@@ -217,11 +209,11 @@ func (s *sensor) readingText(raw byte, out *bmc.Sensor) string {
 	case s.mixed:
 		return strings.TrimSuffix(fmt.Sprintf("%.2f", out.Value), ".00") + " " + out.Unit
 	case s.analog():
-		return number(out.Value, true) + " (+/- " + number(finite(s.span(s.tolerance, 2)), true) + ") " + out.Unit
+		return number(out.Value, true) + " (+/- " + number(finite(s.span(s.Tolerance, 2)), true) + ") " + out.Unit
 	case s.reading != eventThreshold:
 		return fmt.Sprintf("%xh", raw)
 	case s.full:
-		return fmt.Sprintf("0x%02X (+/- 0x%02X)", raw, s.tolerance)
+		return fmt.Sprintf("0x%02X (+/- 0x%02X)", raw, s.Tolerance)
 	default:
 		return fmt.Sprintf("0x%02X", raw)
 	}

@@ -36,7 +36,7 @@ func newTrail(what string, claims, most int) *trail {
 }
 
 // told reports whether an error concerns the requested record and not the BMC as a whole.
-func told(err error) bool { return answered(err) || errors.Is(err, errNonsense) || engine.Silent(err) }
+func told(err error) bool { return answered(err) || errors.Is(err, errMalformed) || engine.Silent(err) }
 
 // plainly formats a BMC error for a message that already names the BMC.
 func plainly(err error) string {

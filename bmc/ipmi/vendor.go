@@ -61,7 +61,7 @@ var vendors = map[uint32]string{
 // read, and makers that ipmitool's short list lacks are named, by go-ipmi (docs/adr/0007).
 func vendor(data []byte) string {
 	var id app.GetDeviceIDResponse
-	if err := id.Unpack(data); err != nil {
+	if unpack(types.CommandGetDeviceID, data, &id) != nil {
 		return ""
 	}
 	maker := id.ManufacturerID & 0xfffff // the rest is reserved (IPMI 20.1)
