@@ -10,7 +10,6 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
-	"ferrite/bmc"
 	"ferrite/node"
 )
 
@@ -53,11 +52,9 @@ func (f *Fleet) lookAtTask(n *node.Node, t node.BMCTask) (seen node.TaskSeen, pa
 			pause, ok = unwatchedPause, false
 		}
 	}()
-	if d := f.driver(n, t.Interface()); d != nil {
-		if watcher, able := d.Steps.(bmc.TaskWatcher); able {
-			seen, pause = watcher.WatchTask(f.ctx, n, t)
-			return seen, pause, f.ctx.Err() == nil
-		}
+	if d := f.driver(n, t.Interface()); d != nil && d.Watcher != nil {
+		seen, pause = d.Watcher.WatchTask(f.ctx, n, t)
+		return seen, pause, f.ctx.Err() == nil
 	}
 	return seen, unwatchedPause, false
 }

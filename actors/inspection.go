@@ -13,7 +13,6 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/google/uuid"
 
-	"ferrite/bmc"
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
 	"ferrite/node"
@@ -149,16 +148,4 @@ func (f *Fleet) callWebhook(s node.StepSpec) (node.Done, bool) {
 // portless reports whether a node has no port by which an agent could find it.
 func (f *Fleet) portless(n *node.Node) bool {
 	return !slices.ContainsFunc(persistence.Of[inventory.Port](f.cfg.Store, n.UUID), (*inventory.Port).Identifying)
-}
-
-// agentInvalid says why the agent behind the inspect or rescue interface cannot be booted, "" = it can, or none is needed.
-func (f *Fleet) agentInvalid(n *node.Node, kind string) string {
-	d := f.driver(n, kind)
-	if d == nil || f.skills.Of(n, "boot").Pretends { // with fake boot the operator starts the agent
-		return ""
-	}
-	if v, ok := d.Steps.(bmc.AgentValidator); ok {
-		return text(v.ValidateAgent(n, kind))
-	}
-	return ""
 }

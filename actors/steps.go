@@ -58,11 +58,10 @@ func (f *Fleet) followStep(n *node.Node, e node.Effect) (node.Done, bool) {
 	if d == nil {
 		return node.Done{}, false
 	}
-	follower, ok := d.Steps.(bmc.StepFollower)
-	if !ok {
+	if d.Follower == nil {
 		return node.Done{Err: fmt.Sprintf("nobody can tell how step %s.%s gets on", e.Step.Interface, e.Step.Step), Unknown: true}, true
 	}
-	r, err := follower.FollowStep(f.ctx, n, e.Step, e.Task)
+	r, err := d.Follower.FollowStep(f.ctx, n, e.Step, e.Task)
 	if errors.Is(err, context.Canceled) {
 		return node.Done{}, false
 	}

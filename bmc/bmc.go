@@ -157,21 +157,28 @@ type StepRunner interface {
 	RunStep(ctx context.Context, c StepCall) (StepResult, error)
 }
 
-// StepFollower is a StepRunner whose steps may run asynchronously. It changes nothing, and may wait a little for the end.
+// StepFollower polls the steps that run asynchronously. It changes nothing, and may wait a little for the end.
 type StepFollower interface {
 	FollowStep(ctx context.Context, n *node.Node, step node.StepSpec, task string) (StepResult, error)
 }
 
-// StepValidator is a StepRunner that has requirements on the node.
-type StepValidator interface {
-	ValidateRamdisk(n *node.Node) error // why no agent can be booted
-	ValidateImage(n *node.Node) error   // why the instance's image source is invalid
+// RamdiskValidator checks, without IO, what a deploy interface needs to boot its agent.
+type RamdiskValidator interface {
+	ValidateRamdisk(n *node.Node) error // why the node has no agent to boot
+	ValidateBoot(n *node.Node) error    // why the agent that it has would not boot
+	ValidateFiles(n *node.Node) error   // the part of ValidateBoot that judges the form of the files' names
+}
+
+// ImageValidator checks what a deploy interface needs to install an instance.
+type ImageValidator interface {
+	ValidateImage(n *node.Node) error // why the instance's image source is invalid; it does no IO
+	CachesImage(n *node.Node) bool    // whether the conductors serve the image from their cache
 	// CheckSources checks that the ramdisk, and the image if image is set, exist on their servers. The error names the missing file;
 	// nil = none is known to be missing.
 	CheckSources(ctx context.Context, n *node.Node, image bool) error
 }
 
-// AgentValidator is a StepRunner that boots an agent for interface kind "inspect" or "rescue".
+// AgentValidator checks what interface kind "inspect" or "rescue" needs to boot its agent.
 type AgentValidator interface {
 	// ValidateAgent says why that agent cannot be booted. It does no IO.
 	ValidateAgent(n *node.Node, kind string) error
@@ -192,11 +199,20 @@ type Driver struct {
 	Screen   Screen // set if Skills.Graphical
 	Identity Identity
 	Poller   Poller
-	Steps    StepRunner
 	Sensors  Sensors
 	Events   EventLog
 	Manager  Manager
 	Passthru Passthru
+
+	Steps    StepRunner
+	Follower StepFollower
+	Watcher  TaskWatcher
+
+	Ramdisk RamdiskValidator
+	Image   ImageValidator // set together with Ramdisk
+	Agent   AgentValidator
+	// CheckReturn reports that an instance lacks the files to boot again after a service or rescue; nil = it needs none.
+	CheckReturn func(ctx context.Context, n *node.Node) error
 
 	Media      VirtualMedia
 	Indicators Indicators

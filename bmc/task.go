@@ -10,7 +10,7 @@ import (
 	"ferrite/node"
 )
 
-// TaskWatcher is a StepRunner that can look at the BMC's work for a flow that has ended (S17). It changes nothing, and returns the pause
+// TaskWatcher looks at the BMC's work for a flow that has ended (S17). It changes nothing, and returns the pause
 // before the next look.
 type TaskWatcher interface {
 	WatchTask(ctx context.Context, n *node.Node, t node.BMCTask) (node.TaskSeen, time.Duration)

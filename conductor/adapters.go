@@ -22,12 +22,11 @@ import (
 	"ferrite/routing"
 )
 
-// hardware answers the API's questions about drivers, from data alone.
+// hardware answers the API's questions about drivers.
 type hardware struct {
-	fleet   *actors.Fleet
-	policy  node.Policy
-	drivers map[string]*bmc.Driver // by interface name
-	macs    func(node string) []string
+	*actors.Fleet // validates nodes; nil until the conductor serves
+	policy        node.Policy
+	drivers       map[string]*bmc.Driver // by interface name
 }
 
 // Types are the enabled hardware types.
@@ -47,53 +46,6 @@ func (h *hardware) Enabled() map[string][]string { return h.policy.Enabled }
 // Default is the interface that a new node gets when it names none.
 func (h *hardware) Default(t node.HardwareType, kind string) string {
 	return h.policy.Default(t, kind, nil)
-}
-
-// Validate is GET validate.
-func (h *hardware) Validate(n *node.Node) map[string]node.Validity {
-	out := h.fleet.Validate(n)
-	if v := out["boot"]; v.OK && h.fleet.BootsAgents(n) && len(h.macs(n.UUID)) == 0 {
-		out["boot"] = node.Validity{Reason: "The node has no port: a machine that boots from the network is known by the address of its card. Wanted: baremetal port create MAC --node " + n.UUID}
-	}
-	return out
-}
-
-// Missing checks for the files that the agent boots from and that the machine is installed from.
-func (h *hardware) Missing(ctx context.Context, n *node.Node, verb string) error {
-	if d := h.drivers[n.Interfaces["deploy"]]; d != nil && (verb == "service" || verb == "rescue" && skills.Of(n, verb).Agent) {
-		if v, ok := d.Steps.(returnChecker); ok {
-			if err := v.CheckReturn(ctx, n); err != nil {
-				return err
-			}
-		}
-	}
-	if d := h.drivers[n.Interfaces[verb]]; d != nil { // inspect and rescue are named like their interfaces
-		if v, ok := d.Steps.(bmc.AgentValidator); ok && v.ValidateAgent(n, verb) == nil {
-			return v.CheckAgent(ctx, n, verb)
-		}
-	}
-	var install, boots bool
-	switch verb {
-	case "active", "deploy", "rebuild":
-		install, n = true, h.fleet.Detected(n)
-	case "clean", "service":
-		boots = true
-	case "provide", "deleted", "undeploy":
-		boots = h.fleet.AutoCleans(n) && h.fleet.FilesInvalid(n) == "" // else the node's rules decide
-	}
-	d := h.drivers[n.Interfaces["deploy"]]
-	if d == nil || !install && !boots {
-		return nil
-	}
-	if v, ok := d.Steps.(bmc.StepValidator); ok && (install && d.Skills.Netboot || v.ValidateRamdisk(n) == nil) {
-		return v.CheckSources(ctx, n, install)
-	}
-	return nil
-}
-
-// returnChecker is a deploy driver whose instance needs files to boot again after a service or rescue.
-type returnChecker interface {
-	CheckReturn(ctx context.Context, n *node.Node) error
 }
 
 // BootDevices returns the devices that the node's management interface supports.

@@ -104,7 +104,7 @@ func (c *Conductor) serve(ctx context.Context) error {
 	if err := c.register(ctx); err != nil {
 		return err
 	}
-	c.hardware.fleet, c.hardware.drivers, c.hardware.macs = c.fleet, c.drivers, c.macs
+	c.hardware.Fleet, c.hardware.drivers = c.fleet, c.drivers
 	c.resources.Encoder = c.encoder()
 	c.spawn("allocations", c.leading((&actors.Allocator{Store: c.store, Resources: &c.resources, Do: c.hop.Do, Logger: c.log}).Run))
 	c.stage.Store(serving)

@@ -66,7 +66,7 @@ func New(cfg Config) *bmc.Driver {
 			PowerSync:    true, Recorded: true, BootDevices: devices,
 			CleanSteps: []node.StepSpec{{Interface: "vendor", Step: "log_passthrough", Priority: 1}},
 		},
-		Validate: f, Power: f, Boot: f, Console: f, Serial: f, Poller: f, Steps: f, Sensors: f,
+		Validate: f, Power: f, Boot: f, Console: f, Serial: f, Poller: f, Steps: f, Follower: f, Sensors: f,
 		Media: f, Indicators: f, BootMode: f, SecureBoot: f,
 		Properties: map[string]string{"B1": "B1 description. Required.", "B2": "B2 description. Required."},
 	}
@@ -80,16 +80,6 @@ type driver struct {
 	mu    sync.Mutex
 	lines map[string]*line // open serial lines by node UUID
 }
-
-var (
-	_ bmc.Power      = (*driver)(nil)
-	_ bmc.Validator  = (*driver)(nil)
-	_ bmc.Boot       = (*driver)(nil)
-	_ bmc.Console    = (*driver)(nil)
-	_ bmc.Poller     = (*driver)(nil)
-	_ bmc.StepRunner = (*driver)(nil)
-	_ bmc.Sensors    = (*driver)(nil)
-)
 
 var devices = []string{"pxe"}
 

@@ -59,10 +59,19 @@ func New(cfg Config) *bmc.Driver {
 		cfg.MACs = func(string) []string { return nil }
 	}
 	r := &runner{cfg: cfg, sources: sources{local: cfg.Cache, hosts: cfg.ProjectHosts}, agents: agent.New(agent.Defaults())}
-	return &bmc.Driver{Name: "direct", Skills: &Skills, Steps: r, Properties: map[string]string{
-		"deploy_kernel":  "URL or file of the kernel that the agent is booted with. Required, unless the conductors have a common one.",
-		"deploy_ramdisk": "URL or file of the ramdisk with the agent. Required, unless the conductors have a common one.",
-	}}
+	return deployDriver(&Skills, r)
+}
+
+// deployer is a deploy interface that works through the agent.
+type deployer interface {
+	bmc.StepRunner
+	bmc.StepFollower
+	bmc.RamdiskValidator
+	bmc.ImageValidator
+}
+
+func deployDriver(skills *node.Skills, d deployer) *bmc.Driver {
+	return &bmc.Driver{Skills: skills, Steps: d, Follower: d, Ramdisk: d, Image: d}
 }
 
 // runner talks to the agents.
@@ -72,12 +81,6 @@ type runner struct {
 	sources sources
 	waited  sync.Map // ids of commands that were polled closely; later a heartbeat prompts each poll
 }
-
-var (
-	_ bmc.StepRunner    = (*runner)(nil)
-	_ bmc.StepFollower  = (*runner)(nil)
-	_ bmc.StepValidator = (*runner)(nil)
-)
 
 // flows maps a node's state to the agent's name for the flow, which is part of its command names.
 var flows = map[node.State]string{

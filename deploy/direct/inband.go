@@ -23,8 +23,6 @@ var AgentSkills = node.Skills{Kinds: []string{"inspect", "raid", "rescue"}, Agen
 // inBand inspects and rescues. Inspection needs no command: the agent sends its inventory unasked.
 type inBand struct{ r *runner }
 
-var _ bmc.AgentValidator = inBand{}
-
 // AgentFiles names the kernel and ramdisk of a node's agent. Rescue falls back on the deploy pair, and never mixes the two pairs.
 func (c Config) AgentFiles(n *node.Node, rescue bool) (kernel, ramdisk string) {
 	kernel, ramdisk = cmp.Or(str(n.DriverInfo, "rescue_kernel"), c.RescueKernel), cmp.Or(str(n.DriverInfo, "rescue_ramdisk"), c.RescueRamdisk)

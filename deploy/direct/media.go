@@ -21,7 +21,7 @@ var MediaSkills = node.Skills{Kinds: []string{"boot"}, BootMedia: true}
 
 // VirtualMedia makes the driver of such a boot interface, over the virtual drives of a BMC's driver.
 func VirtualMedia(cfg Config, drive bmc.VirtualMedia) *bmc.Driver {
-	return &bmc.Driver{Name: "virtual-media", Skills: &MediaSkills, Steps: mediaBoot{cfg, drive}}
+	return &bmc.Driver{Name: "virtual-media", Skills: &MediaSkills, Steps: mediaBoot{cfg, drive}, Follower: mediaBoot{cfg, drive}}
 }
 
 // HTTPBootSkills is what a boot interface can do whose firmware fetches the ISO image itself.
@@ -29,7 +29,7 @@ var HTTPBootSkills = node.Skills{Kinds: []string{"boot"}, BootMedia: true, Media
 
 // HTTPBoot makes the driver of such a boot interface. The drive stands for the machine's HTTP boot URL.
 func HTTPBoot(cfg Config, drive Drive) *bmc.Driver {
-	return &bmc.Driver{Name: "http-boot", Skills: &HTTPBootSkills, Steps: mediaBoot{cfg, drive}}
+	return &bmc.Driver{Name: "http-boot", Skills: &HTTPBootSkills, Steps: mediaBoot{cfg, drive}, Follower: mediaBoot{cfg, drive}}
 }
 
 // Drive is the part of bmc.VirtualMedia that a boot needs.

@@ -50,13 +50,15 @@ func wantsBootc(instance map[string]any) bool {
 func Drivers(cfg Config) map[string]*bmc.Driver {
 	d := New(cfg)
 	r := d.Steps.(*runner)
+	ramdisk := deployDriver(&RamdiskSkills, ramdiskDeploy{r})
+	ramdisk.CheckReturn = ramdiskDeploy{r}.CheckReturn
 	return map[string]*bmc.Driver{
 		"direct":       d,
-		"autodetect":   {Name: "autodetect", Skills: &AutodetectSkills, Steps: r, Properties: d.Properties},
-		"agent":        {Name: "agent", Skills: &AgentSkills, Steps: inBand{r}},
-		"ramdisk":      {Name: "ramdisk", Skills: &RamdiskSkills, Steps: ramdiskDeploy{r}},
-		"bootc":        {Name: "bootc", Skills: &BootcSkills, Steps: bootcDeploy{customDeploy{r}}},
-		"custom-agent": {Name: "custom-agent", Skills: &CustomSkills, Steps: customDeploy{r}},
+		"autodetect":   deployDriver(&AutodetectSkills, r),
+		"agent":        {Skills: &AgentSkills, Steps: inBand{r}, Agent: inBand{r}},
+		"ramdisk":      ramdisk,
+		"bootc":        deployDriver(&BootcSkills, bootcDeploy{customDeploy{r}}),
+		"custom-agent": deployDriver(&CustomSkills, customDeploy{r}),
 	}
 }
 
