@@ -10,7 +10,6 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -170,23 +169,6 @@ func TestWaitForConductors(t *testing.T) {
 	wantLine(t, "cluster wait", 0, "c1, c2, c3 are there, after")
 	wantLine(t, "cluster wait c9 --timeout 1ms", 1, "still: ")
 	wantLine(t, "cluster wait --timeout -1s", 2, "--timeout is -1s")
-	s := &client.Cluster{Quorum: true, Members: slices.Clone(f.members), Advice: "no quorum: start c3"}
-	for _, row := range []struct {
-		change func(m *client.Member)
-		want   string
-	}{
-		{func(m *client.Member) { m.State = "gone" }, "c2 is gone: start it"},
-		{func(m *client.Member) { m.State = "starting" }, "c2 is starting"},
-		{func(m *client.Member) { m.State = "draining" }, "c2 is draining: a restart ends that"},
-		{func(m *client.Member) { m.State, m.Role = "alive", "joining" }, "c2 is not in the log yet"},
-		{func(m *client.Member) { m.Role, m.Lag = "voter", 5000 }, "c2 catches up with the log"},
-		{func(m *client.Member) { m.Lag, m.Problem = 0, "its certificate has ended" }, "c2 does not answer for its log: its certificate has ended"},
-	} {
-		row.change(&s.Members[1])
-		if got := lacking(s, []string{"c2"}); !strings.HasPrefix(got, row.want) || lacking(s, nil) != got || lacking(s, []string{"c1", "c3"}) != "" {
-			t.Errorf("wanted %q of c2 alone, found %q", row.want, got)
-		}
-	}
 	set := func(problem string) {
 		f.mu.Lock()
 		defer f.mu.Unlock()
@@ -201,37 +183,5 @@ func TestWaitForConductors(t *testing.T) {
 	set("")
 	if code := <-ended; code != 0 {
 		t.Errorf("it came, and the exit code is %d", code)
-	}
-	s.Members[1].Problem = ""
-	if s.Quorum = false; lacking(s, nil) != s.Advice || lacking(s, []string{"c2"}) != "" {
-		t.Errorf("without quorum: %q", lacking(s, nil))
-	}
-}
-
-// Each change, including an eviction, is printed as one line.
-func TestMemberChanges(t *testing.T) {
-	known := map[string]string{}
-	s := &client.Cluster{Members: []client.Member{{Name: "c1", State: "alive", Role: "leader", Nodes: 2}, {Name: "c2", State: "alive", Role: "voter", Nodes: 1}}}
-	memberChanges(io.Discard, s, known)
-	var out bytes.Buffer
-	s.Members = []client.Member{{Name: "c1", State: "alive", Role: "leader", Nodes: 3}}
-	memberChanges(&out, s, known)
-	memberChanges(&out, s, known)
-	lines := strings.Split(strings.TrimSpace(out.String()), "\n")
-	if len(lines) != 2 || !strings.HasSuffix(lines[0], "c1  alive, leader, 2 nodes -> alive, leader, 3 nodes") || !strings.HasSuffix(lines[1], "c2  alive, voter, 1 node -> no member") {
-		t.Errorf("%q", lines)
-	}
-}
-
-// If the named conductor goes away, the members that it listed are asked.
-func TestAnyConductorWillDo(t *testing.T) {
-	_, all := newFakeCluster(t, 2)
-	w := newCrew(&apiFlags{url: all[0].url})
-	if s, err := w.status(t.Context()); err != nil || s.Conductor != "c1" {
-		t.Fatal(s, err)
-	}
-	w.urls[0] = "http://127.0.0.1:1" // nothing listens there
-	if s, err := w.status(t.Context()); err != nil || s.Conductor != "c2" {
-		t.Fatal(s, err)
 	}
 }

@@ -4,6 +4,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -15,6 +16,8 @@ import (
 
 	"ferrite/client"
 	"ferrite/httpapi/wire"
+	"ferrite/internal/cli/cmdutil"
+	"ferrite/internal/cli/settings"
 	"ferrite/internal/config"
 	"ferrite/node"
 )
@@ -25,11 +28,8 @@ const (
 	completeNames = 500
 )
 
-// asking maps the placeholders of usage lines to functions that fetch names from a conductor.
-var asking = map[string]func(*cobra.Command, string) []string{"TARGETS": nodeNames, "NODE": nodeNames, "NAME": memberNames}
-
-// listed maps the placeholders of usage lines to fixed completions.
-var listed = map[string][]string{"VERB": node.Verbs(), "DEVICE": {"pxe", "disk", "cdrom", "bios", "safe"}}
+// nameLookups maps the placeholders of usage lines to functions that fetch names from a conductor.
+var nameLookups = map[string]func(*cobra.Command, string) []string{"TARGETS": nodeNames, "NODE": nodeNames, "NAME": memberNames}
 
 // flagValues are the values of flags that take one of a few words, by the flag's name. Settings have theirs in their table.
 var flagValues = map[string][]string{
@@ -47,7 +47,8 @@ func complete(c *cobra.Command) {
 		complete(sub)
 	}
 	if c.ValidArgsFunction == nil && !c.HasSubCommands() && !strings.Contains(c.Use, "FILE") {
-		places := strings.Fields(c.Use)[1:]
+		_, usage, _ := strings.Cut(c.Use, " ")
+		places := strings.Fields(cmp.Or(c.Annotations[cmdutil.CompleteAs], usage))
 		c.ValidArgsFunction = func(c *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
 			return arguments(c, places, len(args), typed), cobra.ShellCompDirectiveNoFileComp
 		}
@@ -57,7 +58,7 @@ func complete(c *cobra.Command) {
 	}
 	completeFlag(c, "provision-state", provisionStates())
 	if c.HasParent() && c.Parent().Name() == "node" {
-		completeFlag(c, "driver", slices.Sorted(slices.Values(hardwareTypes())))
+		completeFlag(c, "driver", slices.Sorted(slices.Values(settings.HardwareTypes())))
 		completeFlag(c, "unset", wire.Nodes.Patchable())
 		_ = c.RegisterFlagCompletionFunc("fields", completeFields) // fails where there is no such flag
 	}
@@ -110,8 +111,8 @@ func arguments(c *cobra.Command, places []string, at int, typed string) []string
 		}
 		at = len(places) - 1
 	}
-	out := fixed(places[at])
-	for word, names := range asking {
+	out := cmdutil.Choices(places[at])
+	for word, names := range nameLookups {
 		if strings.Trim(places[at], "[].") == word {
 			out = append(out, names(c, typed)...)
 		}
@@ -119,27 +120,14 @@ func arguments(c *cobra.Command, places []string, at int, typed string) []string
 	return slices.DeleteFunc(out, func(s string) bool { return !strings.HasPrefix(s, typed) })
 }
 
-// fixed returns the completions of a placeholder like on|off or VERB.
-func fixed(place string) (out []string) {
-	for word := range strings.SplitSeq(place, "|") {
-		switch values := listed[word]; {
-		case values != nil:
-			out = append(out, values...)
-		case word == strings.ToLower(word) && !strings.HasPrefix(word, "-"):
-			out = append(out, word)
-		}
-	}
-	return out
-}
-
-// asked returns a client for the flags typed so far; nil = they are invalid.
-func asked(c *cobra.Command) *client.Client {
-	useLocalAPI(c)
-	a := &apiFlags{}
-	for name, to := range map[string]*string{"api": &a.url, "user": &a.user, "password-file": &a.passwordFile, "ca-file": &a.ca} {
+// completionClient returns a client for the flags typed so far; nil = they are invalid.
+func completionClient(c *cobra.Command) *client.Client {
+	settings.UseLocalAPI(c)
+	a := env.API()
+	for name, to := range map[string]*string{"api": &a.URL, "user": &a.User, "password-file": &a.PasswordFile, "ca-file": &a.CAFile} {
 		*to, _ = c.Flags().GetString(name)
 	}
-	api, err := a.client()
+	api, err := a.Client()
 	if err != nil {
 		return nil
 	}
@@ -148,7 +136,7 @@ func asked(c *cobra.Command) *client.Client {
 
 // nodeNames are the names of nodes that begin as typed; UUIDs where a node has none.
 func nodeNames(c *cobra.Command, typed string) (out []string) {
-	api := asked(c)
+	api := completionClient(c)
 	if api == nil {
 		return nil
 	}
@@ -172,7 +160,7 @@ func nodeNames(c *cobra.Command, typed string) (out []string) {
 
 // memberNames are the names of all conductors.
 func memberNames(c *cobra.Command, _ string) []string {
-	api := asked(c)
+	api := completionClient(c)
 	if api == nil {
 		return nil
 	}

@@ -13,18 +13,18 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/internal/doctor"
+	"ferrite/internal/cli/cmdutil"
 )
 
 // checkSettings runs "ferrite config check" and returns all that it reports.
 func checkSettings(t *testing.T, args ...string) (string, error) {
 	t.Helper()
 	var out bytes.Buffer
-	c := newConfigCheck()
+	c := newRoot()
 	c.SetOut(&out)
 	c.SetErr(&out)
-	c.SetArgs(append([]string{"--config=", "--data-dir", t.TempDir()}, args...))
-	c.SilenceUsage = true
+	c.SetArgs(append([]string{"config", "check", "--config=", "--data-dir", t.TempDir()}, args...))
+	c.SilenceErrors = false
 	err := c.Execute()
 	return out.String(), err
 }
@@ -45,7 +45,7 @@ func TestConfigCheckRefusesWhatTheStartRefuses(t *testing.T) {
 		"--ui-place extra.site": "ui_place",
 	} {
 		out, err := checkSettings(t, strings.Fields(args)...)
-		require.ErrorAs(t, err, new(usageError), args)
+		require.ErrorAs(t, err, new(cmdutil.UsageError), args)
 		assert.Contains(t, out, want)
 	}
 	_, err := checkSettings(t, strings.Fields(keystone)...)
@@ -56,31 +56,7 @@ func TestConfigCheckFailsForARestrictionWithoutEffect(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "ironic.conf")
 	require.NoError(t, os.WriteFile(file, []byte("[api]\napi_workers = 4\ndisallowed_enrollment_boot_modes = bios\n"), 0o600))
 	out, err := checkSettings(t, "--config", file)
-	require.ErrorAs(t, err, new(usageError))
+	require.ErrorAs(t, err, new(cmdutil.UsageError))
 	assert.Contains(t, out, "line 3: api.disallowed_enrollment_boot_modes is a restriction")
 	assert.NotContains(t, out, "ok:")
-}
-
-func TestDoctorReportsGuardsThatAreOff(t *testing.T) {
-	file := filepath.Join(t.TempDir(), "ironic.conf")
-	require.NoError(t, os.WriteFile(file, []byte("[agent]\nrequire_tls = true\nallow_md5_checksum = false\n"), 0o600))
-	for args, want := range map[string][]doctor.Status{
-		"":                                     {doctor.OK},
-		"--boot-listen 127.0.0.1:0":            {doctor.Warn},
-		"--agent-require-tls":                  nil,
-		"--api-enable-ramdisk-endpoints=false": nil,
-		"--config " + file:                     {doctor.Fail},
-	} {
-		c := newConfigCheck()
-		require.NoError(t, c.ParseFlags(strings.Fields("--config= "+args)))
-		e := &examination{}
-		e.configuration(c)
-		var got []doctor.Status
-		for _, f := range e.findings {
-			if f.Check == "agents" || f.Check == "restrictions" {
-				got = append(got, f.Status)
-			}
-		}
-		assert.Equal(t, want, got, args)
-	}
 }

@@ -12,8 +12,8 @@
 //	ferrite notifications tail                    # the conductor's notifications
 //	ferrite config check --config ferrite.yaml
 //
-// This package holds flags, subcommands and signals only; the work is done by packages conductor, sim, client and
-// notify.
+// This package holds the list of commands, signals, exit codes, completion and manual pages. Each command group is a package
+// under internal/cli.
 //
 // # Concurrency
 //

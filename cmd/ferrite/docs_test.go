@@ -17,6 +17,8 @@ import (
 	"github.com/spf13/pflag"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/cli/cmdutil"
 )
 
 var (
@@ -46,7 +48,7 @@ func checkCommandLine(root *cobra.Command, line string) error {
 		return fmt.Errorf("%q has no command %q", c.CommandPath(), first)
 	}
 	if places, verb := strings.Fields(c.Use), c.Flags().Arg(0); len(rest) > 0 && len(places) > 2 && verb != "" && !placeholder.MatchString(verb) {
-		if verbs := fixed(places[1]); len(verbs) > 0 && !slices.Contains(verbs, verb) {
+		if verbs := cmdutil.Choices(places[1]); len(verbs) > 0 && !slices.Contains(verbs, verb) {
 			return fmt.Errorf("%q has no verb %q", c.CommandPath(), verb)
 		}
 	}

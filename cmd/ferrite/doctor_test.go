@@ -15,6 +15,12 @@ import (
 	"ferrite/internal/doctor"
 )
 
+// doctorReport is the output of "doctor -o json".
+type doctorReport struct {
+	Summary  doctor.Count
+	Findings []doctor.Finding
+}
+
 // ward is a fake conductor that reports what a test sets, and is otherwise healthy.
 type ward struct {
 	ready    string // "" = ready
@@ -159,35 +165,6 @@ func TestDoctorOfAnotherMachine(t *testing.T) {
 		at := slices.IndexFunc(r.Findings, func(f doctor.Finding) bool { return f.Area == "NATS" && f.Check == "server" })
 		if at < 0 || !strings.Contains(r.Findings[at].Found, want) {
 			t.Errorf("settings of %s: wanted %q in %+v", listen, want, r.Findings)
-		}
-	}
-}
-
-// TestDoctorJudgesSamples: what one BMC answers decides on its class.
-func TestDoctorJudgesSamples(t *testing.T) {
-	of := func(failing int) nodeClass {
-		return nodeClass{Driver: "ipmi", Nodes: 4, Failing: failing, Sample: &troubledNode{Name: "n1", Why: "10.0.0.1:623"}}
-	}
-	silent := &sampled{err: http.ErrHandlerTimeout}
-	for name, c := range map[string]struct {
-		class  nodeClass
-		sample *sampled
-		want   doctor.Status
-	}{
-		"well":             {of(0), &sampled{answer: doctor.Answer{IPMI2: true, Suites: []int{3, 17}}}, doctor.OK},
-		"does not tell":    {of(0), &sampled{answer: doctor.Answer{IPMI2: true}}, doctor.OK},
-		"not asked":        {of(0), nil, doctor.OK},
-		"no BMC":           {nodeClass{Driver: "fake-hardware", Nodes: 3}, nil, doctor.OK},
-		"IPMI 1.5":         {of(0), &sampled{}, doctor.Fail},
-		"weak suites only": {of(0), &sampled{answer: doctor.Answer{IPMI2: true, Suites: []int{1, 2}}}, doctor.Fail},
-		"suite 0":          {of(0), &sampled{answer: doctor.Answer{IPMI2: true, Suites: []int{0, 3, 17}}}, doctor.Warn},
-		"silent alone":     {of(1), silent, doctor.Warn},
-		"all silent":       {of(4), silent, doctor.Fail},
-	} {
-		e := &examination{}
-		e.class(c.class, c.sample)
-		if len(e.findings) != 1 || e.findings[0].Status != c.want {
-			t.Errorf("%s: %+v, wanted %s", name, e.findings, c.want)
 		}
 	}
 }

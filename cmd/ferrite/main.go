@@ -10,8 +10,11 @@ import (
 	"io"
 	"os"
 	"os/signal"
-	"sync/atomic"
 	"syscall"
+
+	"ferrite/internal/cli/cmdutil"
+	"ferrite/internal/cli/console"
+	"ferrite/internal/cli/ui"
 )
 
 // Exit codes, as "ferrite --help" lists them.
@@ -21,14 +24,6 @@ const (
 	exitConsoleGone = 3
 	exitInterrupted = 130
 )
-
-// usageError is a wrong command line or configuration: exit code 2.
-type usageError struct{ error }
-
-func (e usageError) Unwrap() error { return e.error }
-
-// listError is a usage error with one problem on each line.
-type listError struct{ error }
 
 func main() { os.Exit(run(os.Args[1:], os.Stdout, os.Stderr)) }
 
@@ -41,36 +36,24 @@ func run(args []string, out, errOut io.Writer) int {
 	root.SetOut(out)
 	root.SetErr(errOut)
 	err := root.ExecuteContext(ctx)
-	errOut = withPriorities(errOut)
-	var usage usageError
-	switch {
-	case err == nil:
+	if err == nil {
 		return 0
-	case errors.As(err, new(listError)):
-		fmt.Fprintln(errOut, "ferrite:", visibleLines(err.Error(), "\n  "))
-		return exitUsage
-	case errors.As(err, &usage):
-		fmt.Fprintln(errOut, "ferrite:", oneLine(err))
-		return exitUsage
-	case errors.Is(err, errConsoleGone):
-		fmt.Fprintln(errOut, "ferrite:", oneLine(err))
-		return exitConsoleGone
-	default:
-		fmt.Fprintln(errOut, "ferrite:", oneLine(err))
-		return exitFailed
 	}
+	code, text := exitFailed, ui.OneLine(err)
+	switch {
+	case errors.As(err, new(cmdutil.ListError)):
+		code, text = exitUsage, ui.VisibleLines(err.Error(), "\n  ")
+	case errors.As(err, new(cmdutil.UsageError)):
+		code = exitUsage
+	case errors.Is(err, console.ErrGone):
+		code = exitConsoleGone
+	}
+	fmt.Fprintln(ui.WithPriorities(errOut), "ferrite:", text)
+	return code
 }
 
-// oneLine keeps an error that was joined from several on one line.
-func oneLine(err error) string {
-	return visibleLines(err.Error(), "; ")
-}
-
-// atOnce is the cleanup to run when a second signal ends the process: the demo removes its folder.
-var atOnce atomic.Pointer[func()]
-
-// onHangup is the SIGHUP handler of a service, which reloads the settings. nil = SIGHUP means that the terminal is gone.
-var onHangup atomic.Pointer[func()]
+// env is passed to all commands.
+var env cmdutil.Env
 
 // untilSignal ends ctx at the first SIGINT, SIGTERM or SIGHUP (the terminal is gone) and the process at the second.
 func untilSignal(parent context.Context) (ctx context.Context, release func()) {
@@ -84,14 +67,14 @@ func untilSignal(parent context.Context) (ctx context.Context, release func()) {
 			case <-done:
 				return
 			case sig := <-ch:
-				if f := onHangup.Load(); sig == syscall.SIGHUP && f != nil {
+				if f := env.OnHangup.Load(); sig == syscall.SIGHUP && f != nil {
 					(*f)()
 					n--
 					continue
 				}
 			}
 			if n > 0 {
-				if f := atOnce.Load(); f != nil {
+				if f := env.OnAbort.Load(); f != nil {
 					(*f)()
 				}
 				os.Exit(exitInterrupted)

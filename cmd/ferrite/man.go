@@ -11,11 +11,13 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/cobra/doc"
 	"github.com/spf13/pflag"
+
+	"ferrite/internal/cli/cmdutil"
 )
 
 func newMan() *cobra.Command {
 	return &cobra.Command{
-		Use: "man DIR", Short: "Write a manual page for each command", Args: wantArgs("DIR"),
+		Use: "man DIR", Short: "Write a manual page for each command", Args: cmdutil.ExactArgs("DIR"),
 		Long:    "Write a manual page for each command into DIR. SOURCE_DATE_EPOCH sets the date of the pages.",
 		Example: "  ferrite man /usr/local/share/man/man1",
 		RunE: func(_ *cobra.Command, args []string) error {

@@ -15,12 +15,8 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
-
-	"ferrite/client"
-	"ferrite/node"
 )
 
 // images is a web server with files by path, and what was asked for.
@@ -36,46 +32,6 @@ func images(t *testing.T, files map[string]string) string {
 	}))
 	t.Cleanup(s.Close)
 	return s.URL
-}
-
-// TestWhatIsLearntOfAnImage: sums are taken as given, read or computed; an image that agents would write as it is, though it is packed, is
-// refused.
-func TestWhatIsLearntOfAnImage(t *testing.T) {
-	const raw, qcow = "a disk", "QFI\xfb and more"
-	sum := fmt.Sprintf("%x", sha256.Sum256([]byte(raw)))
-	long := strings.Repeat("ab", 64)
-	base := images(t, map[string]string{
-		"/a/disk.raw": raw, "/b/disk.raw": raw, "/b/disk.raw.sha256": sum, "/c/disk.qcow2": qcow, "/c/SHA512SUMS": "00  other\n" + long + " *disk.qcow2\n",
-		"/d/disk.raw": raw, "/d/CHECKSUM": "SHA512 (disk.raw) = " + long, "/e/disk.raw": raw, "/e/disk.raw.SHA256SUM": long[:64] + "  disk.raw",
-		"/bsd": "SHA256 (disk.raw) = " + strings.ToUpper(sum) + "\n", "/x.gz": "\x1f\x8b...", "/page": "<!DOCTYPE html>",
-	})
-	for _, row := range []struct{ image, checksum, want string }{
-		{"/a/disk.raw", "", "raw sha256 " + sum},
-		{"/a/disk.raw", long, "raw sha512 " + long},
-		{"/a/disk.raw", base + "/bsd", "raw sha256 " + sum},
-		{"/b/disk.raw", "", "raw sha256 " + sum},
-		{"/c/disk.qcow2", "", "qcow2 sha512 " + long},
-		{"/d/disk.raw", "", "raw sha512 " + long},
-		{"/e/disk.raw", "", "raw sha256 " + long[:64]},
-		{"/gone.qcow2", long, "qcow2 sha512 " + long}, // the machines may reach what we do not
-		{"/gone.raw", "", "404"},
-		{"/a/disk.raw", "abc", "wanted a SHA-256"},
-		{"/a/disk.raw", base + "/c/SHA512SUMS", "has no SHA-256 or SHA-512 of disk.raw"},
-		{"/x.gz", "", "packed by gzip"},
-		{"/page", long, "web page"},
-	} {
-		i, err := findImage(t.Context(), io.Discard, base+row.image, row.checksum)
-		got := fmt.Sprintf("%s %s %s", i.format, i.algo, i.sum)
-		if err != nil {
-			got = err.Error()
-		}
-		if !strings.Contains(got, row.want) {
-			t.Errorf("%s with %q: %s, wanted %s", row.image, row.checksum, got, row.want)
-		}
-	}
-	if _, err := findImage(t.Context(), io.Discard, "file:///disk.raw", ""); err == nil || !strings.Contains(err.Error(), "http") {
-		t.Errorf("a file is an image: %v", err)
-	}
 }
 
 // installing is as much of the API as a deployment needs: n1 gets there in steps, n2 fails, n3 has no agent.
@@ -170,54 +126,5 @@ func TestARefusedDeploymentKeepsTheNodesImage(t *testing.T) {
 	if err := root.ExecuteContext(t.Context()); err == nil || !strings.Contains(out.String(), "active with this image already: done") ||
 		strings.Count(out.String(), "was left alone") != 2 || len(api.asked) > 0 {
 		t.Errorf("%v: %s; sent %q", err, out.String(), api.asked)
-	}
-}
-
-// A rival's deployment begins after the command's first or second request. Whatever the command sends later must not take effect.
-func TestADeploymentLeavesTheNodeToAQuickerRival(t *testing.T) {
-	for _, rivalAfter := range []int64{1, 2} {
-		var requests atomic.Int64
-		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			state, version := "available", `"1"`
-			if requests.Add(1) > rivalAfter {
-				state, version = "deploying", `"2"`
-			}
-			if want := r.Header.Get("If-Match"); want != "" && want != version {
-				w.WriteHeader(http.StatusPreconditionFailed)
-				return
-			}
-			if r.Method != http.MethodGet && state == "deploying" {
-				t.Errorf("%s %s has changed the rival's node", r.Method, r.URL)
-			}
-			w.Header().Set("ETag", version)
-			_ = json.NewEncoder(w).Encode(map[string]any{"uuid": "n1", "provision_state": state})
-		}))
-		err := deployOne(t.Context(), client.New(s.URL), "n1", diskImage{}, nil)
-		s.Close()
-		if err == nil || !strings.Contains(err.Error(), `it is "deploying" and was left alone`) {
-			t.Errorf("rival after %d requests: %v", rivalAfter, err)
-		}
-	}
-}
-
-// TestStepsAreNamedAsIronicNamesThem, and what an agent's boot is.
-func TestStepsAreNamedAsIronicNamesThem(t *testing.T) {
-	write := map[string]any{"interface": "deploy", "step": "write_image"}
-	for _, row := range []struct {
-		state node.State
-		step  map[string]any
-		want  string
-	}{
-		{node.Available, nil, "/"},
-		{node.Deploying, nil, "deploying/"},
-		{node.Deploying, write, "deploying/deploy.write_image"},
-		{node.WaitCallBack, map[string]any{"interface": "deploy", "step": "deploy"}, "deploying/the agent boots"},
-		{node.CleanWait, nil, "cleaning/the agent boots"},
-		{node.DeployHold, write, `deploying/deploy.write_image held until "unhold"`},
-	} {
-		flow, step := stepOf(&client.Node{ProvisionState: row.state, CleanStep: row.step, DeployStep: row.step})
-		if got := flow + "/" + step; got != row.want {
-			t.Errorf("%s %v: %q, wanted %q", row.state, row.step, got, row.want)
-		}
 	}
 }

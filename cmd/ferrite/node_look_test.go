@@ -13,8 +13,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-
-	"ferrite/client"
 )
 
 // machines is as much of the API as commands about BMCs need. n9 is not there, n8's BMC is silent.
@@ -78,20 +76,6 @@ func (m *machines) sent() []string {
 	m.asked = nil
 	slices.Sort(out)
 	return out
-}
-
-func TestAlarmsAreWhatSensorHealthCounts(t *testing.T) {
-	for want, s := range map[string]client.Sensor{
-		"true critical":       {Readable: true, States: []string{"Presence detected", "Power Supply Failure detected"}},
-		"true warning":        {Readable: true, Status: new("ok"), States: []string{"Predictive Failure"}},
-		"true Lower Critical": {Readable: true, Status: new("Lower Critical")},
-		"false ":              {Readable: true, States: []string{"Presence detected"}},
-		"false Not Available": {Status: new("Not Available")},
-	} {
-		if got := fmt.Sprint(alarming(s), " ", sensorStatus(s)); got != want {
-			t.Errorf("%+v: found %q, wanted %q", s, got, want)
-		}
-	}
 }
 
 func TestNodeSensors(t *testing.T) {

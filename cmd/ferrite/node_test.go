@@ -123,6 +123,13 @@ func (f *fakeAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_ = json.NewEncoder(w).Encode(n)
 }
 
+// nodeResult is one node in the output of "node power -o json".
+type nodeResult struct {
+	Node       string
+	OK         bool
+	End, Error string
+}
+
 func ferrite(args ...string) (code int, out, errOut string) {
 	var o, e bytes.Buffer
 	code = run(args, &o, &e)
@@ -192,11 +199,11 @@ func TestNodePowerTellsWhoFailed(t *testing.T) {
 func TestNodePowerTellsPrograms(t *testing.T) {
 	newFakeAPI(t, 40)
 	code, out, _ := ferrite("node", "power", "on", "n[0009-0010]", "--wait", "-o", "json")
-	var got []ending
+	var got []nodeResult
 	if err := json.Unmarshal([]byte(out), &got); err != nil || code != exitFailed || len(got) != 2 {
 		t.Fatalf("%d %v: %s", code, err, out)
 	}
-	if got[0] != (ending{Node: "n0009", OK: true, End: "power on"}) || got[1].OK || got[1].Node != "n0010" || got[1].Error == "" {
+	if got[0] != (nodeResult{Node: "n0009", OK: true, End: "power on"}) || got[1].OK || got[1].Node != "n0010" || got[1].Error == "" {
 		t.Errorf("%+v", got)
 	}
 	if code, out, _ := ferrite("node", "power", "on", "n0009", "--wait", "-o", "yaml"); code != 0 || out != "- node: n0009\n  ok: true\n  end: power on\n" {
@@ -234,13 +241,3 @@ func TestNodeWatchPrintsChanges(t *testing.T) {
 }
 
 func (f *fakeAPI) seen() int { f.mu.Lock(); defer f.mu.Unlock(); return f.pages }
-
-func TestStaleIsToldOnce(t *testing.T) {
-	var b strings.Builder
-	tell := tellStale(&b)
-	tell(31 * time.Second)
-	tell(32 * time.Second)
-	if got := b.String(); strings.Count(got, "\n") != 1 || !strings.Contains(got, "what was known 31s ago") {
-		t.Errorf("told %q, wanted one line", got)
-	}
-}

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+
+	"ferrite/internal/cli/install"
 )
 
 func TestProvisionSaysWhenNoDiskIsTouched(t *testing.T) {
@@ -21,5 +23,5 @@ func TestProvisionSaysWhenNoDiskIsTouched(t *testing.T) {
 func TestDeployRefusesANodeThatWouldBootARamdiskInstead(t *testing.T) {
 	api, _ := conductorWithNodes(t, 1)
 	assert.Regexp(t, "^0\n", transcript("node set n1 deploy_interface=ramdisk"))
-	assert.ErrorContains(t, deployOne(t.Context(), api, "n1", diskImage{}, nil), `"ramdisk", which writes nothing`)
+	assert.ErrorContains(t, install.Start(t.Context(), api, "n1", install.Image{}, nil), `"ramdisk", which writes nothing`)
 }

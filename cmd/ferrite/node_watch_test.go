@@ -83,7 +83,7 @@ func TestNodePowerWatchTellsChanges(t *testing.T) {
 	f := newFakeAPI(t, 12)
 	f.slow = 2
 	code, out, errOut := ferrite("node", "power", "on", "n[0009-0010]", "--watch", "-o", "json")
-	var got []ending
+	var got []nodeResult
 	if err := json.Unmarshal([]byte(out), &got); err != nil || code != exitFailed || len(got) != 2 || !got[0].OK || got[1].OK {
 		t.Fatalf("%d %v: %s", code, err, out)
 	}

@@ -12,13 +12,10 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/client"
 	"ferrite/persistence"
 )
 
@@ -58,20 +55,6 @@ func TestCommandsOutlastATakeover(t *testing.T) {
 	jobs, err := api.ListJobs(t.Context())
 	require.NoError(t, err)
 	assert.Len(t, jobs, 1)
-}
-
-func TestALastingOutageEndsTheCommand(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		var o outage
-		answer, began := persistence.ErrUnknown, time.Now()
-		request := func() error {
-			defer func() { answer = persistence.ErrNoQuorum }()
-			return &client.Error{Status: http.StatusServiceUnavailable, Text: answer.Error()}
-		}
-		require.ErrorContains(t, o.retry(t.Context(), true, request), "is not known")
-		require.ErrorContains(t, o.retry(t.Context(), true, request), "no quorum")
-		assert.Equal(t, outageLimit+outagePause, time.Since(began))
-	})
 }
 
 func TestEveryUnreachableAddressIsNamed(t *testing.T) {

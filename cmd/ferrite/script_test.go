@@ -5,22 +5,27 @@ package main
 
 import (
 	"errors"
+	"fmt"
+	"math/rand/v2"
+	"net"
 	"net/http"
-	"os"
 	"os/exec"
 	"strconv"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"ferrite/internal/cli/settings"
+	"ferrite/internal/cli/ui"
 	"ferrite/internal/testwait"
 )
 
 func TestMain(m *testing.M) {
-	systemFile = ""       // tests must not find a conductor that is installed on this machine
-	quietWait = time.Hour // output must not depend on the load of this machine
+	settings.SystemFile = "" // tests must not find a conductor that is installed on this machine
+	ui.QuietWait = time.Hour // output must not depend on the load of this machine
 	testscript.Main(m, map[string]func(){"ferrite": main})
 }
 
@@ -29,10 +34,16 @@ func TestScripts(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/script",
 		Setup: func(e *testscript.Env) error {
-			var ports quietPorts // no parallel test takes the port before it is used
-			at, err := ports.next("127.0.0.1")
-			e.Setenv("CONTROL", at)
-			return err
+			// The port is below the ephemeral range, so that no parallel test gets it by chance before it is used.
+			for {
+				l, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", 12000+rand.IntN(8000)))
+				if err == nil {
+					e.Setenv("CONTROL", l.Addr().String())
+					return l.Close()
+				} else if !errors.Is(err, syscall.EADDRINUSE) {
+					return err
+				}
+			}
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exitcode": exitCode,
@@ -100,14 +111,5 @@ func TestEveryCommandHasAnExample(t *testing.T) {
 	}
 	if seen < 12 {
 		t.Errorf("only %d commands seen", seen)
-	}
-}
-
-func TestSelfIsWhatWasTyped(t *testing.T) {
-	defer func(old string) { os.Args[0] = old }(os.Args[0])
-	for typed, want := range map[string]string{"bin/ferrite": "bin/ferrite", "ferrite": "ferrite"} {
-		if os.Args[0] = typed; self() != want {
-			t.Errorf("%q became %q", typed, self())
-		}
 	}
 }

@@ -12,6 +12,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/cli/cmdutil"
+	"ferrite/internal/cli/settings"
 )
 
 func TestCommandsFindTheInstalledSettings(t *testing.T) {
@@ -19,9 +22,9 @@ func TestCommandsFindTheInstalledSettings(t *testing.T) {
 		t.Setenv(name, "")
 		require.NoError(t, os.Unsetenv(name))
 	}
-	defer func(file, dir string) { systemFile, systemDataDir = file, dir }(systemFile, systemDataDir)
-	systemFile, systemDataDir = filepath.Join(t.TempDir(), "ferrite.yaml"), t.TempDir()
-	require.NoError(t, os.WriteFile(systemFile, []byte("api_listen: 0.0.0.0:7000\napi_tls_auto: true\ntls_ca: /own.pem\n"), 0o600))
+	defer func(file, dir string) { settings.SystemFile, settings.SystemDataDir = file, dir }(settings.SystemFile, settings.SystemDataDir)
+	settings.SystemFile, settings.SystemDataDir = filepath.Join(t.TempDir(), "ferrite.yaml"), t.TempDir()
+	require.NoError(t, os.WriteFile(settings.SystemFile, []byte("api_listen: 0.0.0.0:7000\napi_tls_auto: true\ntls_ca: /own.pem\n"), 0o600))
 	parse := func(line string) *cobra.Command {
 		c, args, err := newRoot().Find(strings.Fields(line))
 		require.NoError(t, err)
@@ -30,23 +33,18 @@ func TestCommandsFindTheInstalledSettings(t *testing.T) {
 	}
 	for line, want := range map[string]bool{"doctor": true, "config check": true, "serve": false, "doctor --data-dir other": false, "doctor --config=": false} {
 		c := parse(line)
-		s, err := peekSettings(c, c.Flags())
+		s, err := settings.Peek(c, c.Flags())
 		require.NoError(t, err)
 		assert.Equal(t, want, s.HTTPS(), line)
-		assert.Equal(t, want, s.String("data_dir") == systemDataDir, line)
+		assert.Equal(t, want, s.String("data_dir") == settings.SystemDataDir, line)
 	}
 	for line, want := range map[string]string{
-		"node list":                     "https://127.0.0.1:7000 /own.pem",
-		"cluster members --ca-file x":   "https://127.0.0.1:7000 x",
-		"node list --api " + defaultAPI: defaultAPI + " ",
+		"node list":                             "https://127.0.0.1:7000 /own.pem",
+		"cluster members --ca-file x":           "https://127.0.0.1:7000 x",
+		"node list --api " + cmdutil.DefaultAPI: cmdutil.DefaultAPI + " ",
 	} {
 		c := parse(line)
-		useLocalAPI(c)
+		settings.UseLocalAPI(c)
 		assert.Equal(t, want, c.Flag("api").Value.String()+" "+c.Flag("ca-file").Value.String())
 	}
-}
-
-func TestAPIAddresses(t *testing.T) {
-	assert.Equal(t, []string{"https://u:a,b@c1", "https://c2", "https://c3"}, apiAddresses("https://u:a,b@c1, https://c2 https://c3,\n"))
-	assert.NotContains(t, withoutPassword("https://u:secret@c1 https://u:secret@c2"), "secret")
 }

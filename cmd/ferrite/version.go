@@ -17,6 +17,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"ferrite/httpapi/wire"
+	"ferrite/internal/cli/cmdutil"
+	"ferrite/internal/cli/ui"
 	"ferrite/persistence/raftstore"
 )
 
@@ -36,6 +38,7 @@ func init() {
 		info, _ := debug.ReadBuildInfo()
 		version = between(cmp.Or(commit, stamp(info)))
 	}
+	env.Version = version
 }
 
 // between names a build that precedes the next release. The tilde sorts before the release itself.
@@ -77,25 +80,25 @@ type about struct {
 func newVersion() *cobra.Command {
 	var output string
 	c := &cobra.Command{
-		Use: "version", Short: "Print the version of this binary and of its API", Args: noArgs,
+		Use: "version", Short: "Print the version of this binary and of its API", Args: cmdutil.NoArgs,
 		Long: `Print the version of this binary, the range of API microversions that it speaks, and the formats of its data: a newer
 binary reads all older ones, and two with the same formats read each other's.`,
 		Example: "  ferrite version\n" +
 			"  ferrite version -o json",
 		RunE: func(c *cobra.Command, _ []string) error {
-			if err := oneOf("output", output, "text", "json", "yaml"); err != nil {
+			if err := cmdutil.OneOf("output", output, "text", "json", "yaml"); err != nil {
 				return err
 			}
 			a := about{version, runtime.Version(), runtime.GOOS, runtime.GOARCH, wire.VersionString(wire.MinMinor), wire.VersionString(wire.MaxMinor), raftstore.Formats()}
 			switch output {
 			case "json":
-				return printJSON(c, a)
+				return ui.PrintJSON(c, a)
 			case "yaml":
 				raw, err := json.Marshal(a)
 				if err != nil {
 					return err
 				}
-				return document(c.OutOrStdout(), raw, output)
+				return ui.PrintRaw(c.OutOrStdout(), raw, output)
 			}
 			fmt.Fprintf(c.OutOrStdout(), "ferrite %s (%s %s/%s), Bare Metal API %s to %s\n", a.Version, a.Go, a.OS, a.Arch, a.MinAPI, a.MaxAPI)
 			var formats []string
@@ -108,12 +111,4 @@ binary reads all older ones, and two with the same formats read each other's.`,
 	}
 	c.Flags().StringVarP(&output, "output", "o", "text", "text, json or yaml")
 	return c
-}
-
-func printJSON(c *cobra.Command, v any) error {
-	b, err := json.MarshalIndent(v, "", "  ")
-	if err == nil {
-		_, err = c.OutOrStdout().Write(append(safeJSON(b), '\n'))
-	}
-	return err
 }

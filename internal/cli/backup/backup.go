@@ -1,0 +1,232 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"ferrite/client"
+	"ferrite/conductor"
+	"ferrite/conductor/clusterkey"
+	"ferrite/internal/cli/cmdutil"
+	"ferrite/internal/cli/ui"
+	"ferrite/persistence/archive"
+)
+
+// New returns the command "ferrite backup".
+func New(env *cmdutil.Env) *cobra.Command {
+	a, force, keep := env.API(), false, 0
+	c := &cobra.Command{
+		Use: "backup FILE", Short: "Write a backup of a running conductor", Args: cmdutil.ExactArgs("FILE"),
+		Long: `Write a consistent backup of a running conductor to FILE: nodes, ports, history and unsent notifications. One
+backup covers a whole cluster and blocks nothing. FILE appears only when it is complete, checked and on disk.
+
+The passwords in it are encrypted with the cluster key, which it does not contain. Keep a copy of the key in another place.`,
+		Example: "  ferrite backup ferrite-$(date +%F).backup\n" +
+			"  ferrite backup --api https://conductor:6385 --user admin --password-file admin.pw /srv/backups/ferrite.backup",
+		RunE: func(c *cobra.Command, args []string) error {
+			if c.Flags().Changed("keep") {
+				return backupAndPrune(c, args[0], a, keep)
+			}
+			return backup(c, args[0], a, force)
+		},
+	}
+	cmdutil.BindAPI(c, a)
+	c.Flags().IntVar(&keep, "keep", 0, "treat FILE as a folder: write a dated backup there, and keep only this many of them")
+	c.Flags().BoolVar(&force, "force", false, "overwrite an existing FILE")
+	return c
+}
+
+func backup(c *cobra.Command, file string, a *cmdutil.API, force bool) (err error) {
+	from, err := a.Client(client.WithUserAgent("ferrite-backup"))
+	if err != nil {
+		return err
+	}
+	defer from.Close()
+	if _, err := os.Lstat(file); err == nil && !force {
+		return fmt.Errorf("%s is there already: name another file, or say --force to replace it", file)
+	} else if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	tmp, err := os.CreateTemp(filepath.Dir(file), "."+filepath.Base(file)+".part-") // 0600
+	if err != nil {
+		return err
+	}
+	defer func() {
+		if err != nil {
+			_ = tmp.Close()
+			_ = os.Remove(tmp.Name())
+		}
+	}()
+	report, err := fetch(c.Context(), from, tmp, c.ErrOrStderr())
+	if err != nil {
+		return fmt.Errorf("no backup was written: %w", err)
+	}
+	if err := report.Err(); err != nil {
+		return fmt.Errorf("no backup was written, because what the conductor sent has %w", err)
+	}
+	size, err := tmp.Seek(0, io.SeekCurrent)
+	if err == nil {
+		err = errors.Join(tmp.Sync(), tmp.Close())
+	}
+	if err == nil {
+		err = os.Rename(tmp.Name(), file)
+	}
+	if err != nil {
+		return err
+	}
+	if err := conductor.SyncFolder(filepath.Dir(file)); err != nil {
+		return err
+	}
+	fmt.Fprintf(c.OutOrStdout(), "%s: %s, revision %d, %d bytes\n", file, report.BriefContents(), report.Info.Rev, size)
+	fmt.Fprintf(c.OutOrStdout(), "restoring it needs the cluster key with fingerprint %s, which is not in it\n", strings.Join(report.Info.Keys, " and "))
+	return nil
+}
+
+// fetch writes the conductor's backup to w and verifies it while streaming.
+func fetch(ctx context.Context, from *client.Client, w, bar io.Writer) (*archive.Report, error) {
+	pr, pw := io.Pipe()
+	type result struct {
+		report *archive.Report
+		err    error
+	}
+	checked := make(chan result, 1)
+	step, finish := ui.Progress(bar, "backup")
+	go func() {
+		report, err := archive.CheckBackup(pr, nil, step)
+		_ = pr.CloseWithError(err)
+		checked <- result{report, err}
+	}()
+	_, err := from.Backup(ctx, io.MultiWriter(w, pw))
+	_ = pw.CloseWithError(err) // nil means EOF
+	check := <-checked
+	finish()
+	if err != nil && (check.err == nil || !errors.Is(err, check.err)) {
+		return nil, err
+	}
+	return check.report, check.err
+}
+
+// NewVerify returns the command "ferrite verify".
+func NewVerify() *cobra.Command {
+	var keyFiles []string
+	c := &cobra.Command{
+		Use: "verify FILE|DATA_DIR", Short: "Check a backup or a data folder", Args: cmdutil.ExactArgs("FILE or DATA_DIR"),
+		Long: `Check a backup, or the data folder of a stopped conductor: every checksum and record, and that records, names, addresses,
+log and snapshots agree. Each problem is printed with its location; the exit code is 1 if there is one.
+
+It changes nothing and opens no socket. A data folder is copied to TMPDIR first. With the cluster key it also decrypts the
+passwords, without showing them.`,
+		Example: "  ferrite verify ferrite-2026-11-21.backup\n" +
+			"  ferrite verify /var/lib/ferrite --cluster-key-file /var/lib/ferrite/cluster.key",
+		RunE: func(c *cobra.Command, args []string) error { return verify(c, args[0], keyFiles) },
+	}
+	c.Flags().StringSliceVar(&keyFiles, "cluster-key-file", nil, "decrypt the secrets with this key (may be repeated)")
+	return c
+}
+
+func verify(c *cobra.Command, path string, keyFiles []string) error {
+	keys, err := readKeys(keyFiles)
+	if err != nil {
+		return err
+	}
+	info, err := os.Stat(path)
+	if err != nil {
+		return err
+	}
+	step, finish := ui.Progress(c.ErrOrStderr(), "verify")
+	var report *archive.Report
+	if info.IsDir() {
+		report, err = archive.CheckDir(path, keys, step)
+	} else {
+		report, err = verifyFile(path, keys, step)
+	}
+	finish()
+	if err != nil {
+		return fmt.Errorf("%s: %w", path, err)
+	}
+	out := c.OutOrStdout()
+	for _, p := range report.Problems {
+		fmt.Fprintln(out, ui.Plain(p))
+	}
+	if n := len(report.Problems) + report.More; n > 0 {
+		return fmt.Errorf("%s is not in order: %d problems%s", path, n, map[bool]string{true: ", of which the first are told"}[report.More > 0])
+	}
+	if info.IsDir() {
+		fmt.Fprintf(out, "%s is in order: %s, revision %d, %d log entries\n", path, report.Contents(), report.Applied, report.Entries)
+	} else {
+		fmt.Fprintf(out, "%s is in order: %s, revision %d, format %d\n", path, report.Contents(), report.Applied, report.Info.Format)
+	}
+	switch {
+	case report.Opened:
+		fmt.Fprintf(out, "%d secrets, all opened with the key given\n", report.Secrets)
+	case len(report.Info.Keys) > 0:
+		fmt.Fprintf(out, "%d secrets, not opened: they need the cluster key with fingerprint %s\n", report.Secrets, strings.Join(report.Info.Keys, " and "))
+	default:
+		fmt.Fprintf(out, "%d secrets, not opened: no --cluster-key-file was given\n", report.Secrets)
+	}
+	return nil
+}
+
+func verifyFile(path string, keys [][]byte, step func(done, about int)) (*archive.Report, error) {
+	f, err := os.Open(path) //nolint:gosec // the operator names it
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	return archive.CheckBackup(f, keys, step)
+}
+
+func readKeys(files []string) ([][]byte, error) {
+	var keys [][]byte
+	for _, file := range files {
+		more, err := clusterkey.ReadAll(file)
+		if err != nil {
+			return nil, err
+		}
+		keys = append(keys, more...)
+	}
+	return keys, nil
+}
+
+// datedBackup is the time layout of the file names that --keep writes. They sort by age.
+const datedBackup = "ferrite-20060102T150405Z.backup"
+
+// backupAndPrune writes a dated backup into dir. Only after that has succeeded does it delete the oldest ones beyond keep.
+func backupAndPrune(c *cobra.Command, dir string, a *cmdutil.API, keep int) error {
+	if keep < 1 {
+		return cmdutil.Usagef("--keep is %d: wanted 1 or more", keep)
+	}
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return cmdutil.Usagef("with --keep, wanted an existing folder: %w", err)
+	}
+	name := time.Now().UTC().Format(datedBackup)
+	if err := backup(c, filepath.Join(dir, name), a, true); err != nil {
+		return err
+	}
+	var older []string
+	for _, e := range entries {
+		if _, err := time.Parse(datedBackup, e.Name()); err == nil && e.Type().IsRegular() && e.Name() != name {
+			older = append(older, filepath.Join(dir, e.Name()))
+		}
+	}
+	for _, file := range older[:max(0, len(older)+1-keep)] {
+		if err := os.Remove(file); err != nil {
+			return err
+		}
+		fmt.Fprintln(c.OutOrStdout(), "deleted", file)
+	}
+	return nil
+}

@@ -1,0 +1,90 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package batch
+
+import (
+	"context"
+	"net/http"
+	"regexp"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"ferrite/client"
+)
+
+const (
+	outageLimit = 20 * time.Second // covers an election, a takeover and the old owner's last permit
+	outagePause = 250 * time.Millisecond
+)
+
+// notCarriedOut matches the 503 answers of an election or takeover that promise an unchanged node. Only the text says so.
+var notCarriedOut = regexp.MustCompile(`nothing was done|[Nn]othing can be (changed|written) now|cannot be confirmed now|is shutting down`)
+
+// outage repeats the requests of one command while the cluster replaces a lost conductor.
+type outage struct {
+	lasting atomic.Bool // one request has reached the limit, so the others fail at once
+}
+
+// Retry repeats a request that was not carried out. After an unknown outcome it repeats only an idempotent request.
+func (o *outage) Retry(ctx context.Context, idempotent bool, request func() error) error {
+	var first time.Time
+	var unknown error
+	for {
+		began := time.Now()
+		err := request()
+		switch status := client.Status(err); {
+		case err == nil:
+			return nil
+		case status == http.StatusServiceUnavailable && notCarriedOut.MatchString(err.Error()):
+		case status == http.StatusServiceUnavailable && idempotent && strings.Contains(err.Error(), "is not known"):
+			unknown = err
+		case unknown != nil && status == http.StatusConflict: // the earlier try may hold the node's lock
+		case unknown != nil && status == 0:
+			return unknown
+		default:
+			return err
+		}
+		if unknown != nil { // a later "nothing was done" does not cover the earlier try
+			err = unknown
+		}
+		if first.IsZero() || time.Since(began) > 2*outageLimit { // a long wait can meet a second outage
+			first = time.Now()
+		}
+		if time.Since(first) > outageLimit || o.lasting.Load() {
+			o.lasting.Store(true)
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return err
+		case <-time.After(outagePause):
+		}
+	}
+}
+
+// Await returns the outcome of a node whose request was accepted. If the command waits, wait reads the node until it is in the state.
+func (m *Runner) Await(ctx context.Context, state string, wait func() (*client.Node, error)) (string, error) {
+	return m.Awaited(state), m.Retry(ctx, false, func() (err error) {
+		if m.Wait {
+			_, err = wait()
+		}
+		return err
+	})
+}
+
+// createJob starts a job once, however often the request is sent: a second one with the same UUID gets 409.
+func (o *outage) createJob(ctx context.Context, api *client.Client, q client.JobRequest) (job *client.Job, err error) {
+	uninterrupted, tries := context.WithoutCancel(ctx), 0 // an interrupt must not leave a job that nobody cancels
+	err = o.Retry(ctx, true, func() (err error) {
+		job, err = api.CreateJob(uninterrupted, q)
+		if tries++; tries > 1 && client.Status(err) == http.StatusConflict {
+			if started, readErr := api.GetJob(uninterrupted, q.UUID); readErr == nil {
+				job, err = started, nil
+			}
+		}
+		return err
+	})
+	return job, err
+}

@@ -1,0 +1,45 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package batch
+
+import (
+	"bufio"
+	"errors"
+	"io"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func TestSilentBMCsShareALine(t *testing.T) {
+	t.Parallel()
+	report := func(form string) string {
+		o := newOutcomes()
+		o.add("n1", "", errors.New("BMC 10.1.7.1:623: no answer"))
+		o.add("n2", "", errors.New("BMC [fd00::2]:623: no answer"))
+		o.add("n3", "", errors.New("BMC 10.1.7.3:623: wrong password"))
+		var out strings.Builder
+		c := &cobra.Command{}
+		c.SetOut(&out)
+		require.ErrorContains(t, (&Runner{Output: form}).report(c, "enroll", []string{"n1", "n2", "n3"}, o), "3 of 3")
+		return out.String()
+	}
+	assert.Equal(t, "failed (BMC ...:623: no answer): n[1-2]\nfailed (BMC 10.1.7.3:623: wrong password): n3\n", report("table"))
+	assert.Contains(t, report("json"), "BMC 10.1.7.1:623: no answer")
+}
+
+func TestSlowNodesAreNamed(t *testing.T) {
+	t.Parallel()
+	o := newOutcomes()
+	o.add("n1", "manageable", nil)
+	o.add("n4", "", errors.New("wrong password"))
+	r, w := io.Pipe()
+	defer o.sayPending(w, 0, []string{"n1", "n2", "n3", "n4"})()
+	line, err := bufio.NewReader(r).ReadString('\n')
+	require.NoError(t, err)
+	assert.Equal(t, "still waiting for 2 of 4 nodes: n[2-3]\n", line)
+}

@@ -1,0 +1,33 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package batch
+
+import (
+	"testing"
+
+	"ferrite/client"
+	"ferrite/node"
+)
+
+// TestStepsAreNamedAsIronicNamesThem, and what an agent's boot is.
+func TestStepsAreNamedAsIronicNamesThem(t *testing.T) {
+	write := map[string]any{"interface": "deploy", "step": "write_image"}
+	for _, row := range []struct {
+		state node.State
+		step  map[string]any
+		want  string
+	}{
+		{node.Available, nil, "/"},
+		{node.Deploying, nil, "deploying/"},
+		{node.Deploying, write, "deploying/deploy.write_image"},
+		{node.WaitCallBack, map[string]any{"interface": "deploy", "step": "deploy"}, "deploying/the agent boots"},
+		{node.CleanWait, nil, "cleaning/the agent boots"},
+		{node.DeployHold, write, `deploying/deploy.write_image held until "unhold"`},
+	} {
+		flow, step := stepOf(&client.Node{ProvisionState: row.state, CleanStep: row.step, DeployStep: row.step})
+		if got := flow + "/" + step; got != row.want {
+			t.Errorf("%s %v: %q, wanted %q", row.state, row.step, got, row.want)
+		}
+	}
+}

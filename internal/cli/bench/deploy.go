@@ -1,0 +1,55 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package bench
+
+import (
+	"context"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"ferrite/bench"
+	"ferrite/internal/cli/cmdutil"
+)
+
+func newDeploy(env *cmdutil.Env) *cobra.Command {
+	cfg := bench.DeployConfig{}
+	f := benchFlags{env: env}
+	var scenario string
+	name, measure := "deploy", bench.Deploy
+	c := &cobra.Command{
+		Use: "deploy", Short: "Installation of a simulated fleet by its agents", Args: cmdutil.NoArgs,
+		Long: `Installs a simulated fleet at once: each machine boots an agent, gets a small image, and boots from disk. Reports the time
+from the first request to the last active node, the conductor's CPU for each node, the latency of reads meanwhile, and the
+failures. The conductor and the machines are separate processes.
+
+--scenario waiting measures the CPU for agents that only send heartbeats. --scenario takeover kills one of three conductors, which
+owns a third of the running deployments.`,
+		Example: "  ferrite bench deploy --bmcs 100\n  ferrite bench deploy --bmcs 1000 --rounds 1 --out bench/results",
+		PreRunE: func(c *cobra.Command, _ []string) error {
+			if err := cmdutil.OneOf("scenario", scenario, "install", "waiting", "takeover"); err != nil {
+				return err
+			}
+			switch scenario {
+			case "waiting":
+				name, measure = "deploy-waiting", bench.DeployWaiting
+			case "takeover":
+				name, measure = "deploy-takeover", bench.DeployTakeover
+			}
+			return f.check(c, name, cfg.BMCs)
+		},
+		RunE: func(c *cobra.Command, _ []string) error {
+			return f.run(c, name, cfg.BMCs, func(ctx context.Context, at place, p bench.Progress) (*bench.Report, error) {
+				cfg.Self, cfg.Dir, cfg.Progress = at.self, at.dir, p
+				return measure(ctx, cfg)
+			})
+		},
+	}
+	f.add(c)
+	c.Flags().StringVar(&scenario, "scenario", "install", "install, waiting or takeover")
+	c.Flags().DurationVar(&cfg.For, "for", 3*time.Minute, "length of a round of scenario waiting; an agent's heartbeats are up to 3 minutes apart")
+	c.Flags().IntVar(&cfg.BMCs, "bmcs", 100, "how many machines")
+	c.Flags().IntVar(&cfg.Rounds, "rounds", 3, "how many rounds")
+	return c
+}

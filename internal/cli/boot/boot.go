@@ -1,0 +1,57 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package boot
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"ferrite/deploy/boot"
+	"ferrite/internal/cli/cmdutil"
+	"ferrite/internal/cli/settings"
+)
+
+// New returns the command "ferrite boot".
+func New() *cobra.Command {
+	return cmdutil.Group("boot", "Set up network boot", "", "  ferrite boot dnsmasq --config ferrite.yaml --tftp 192.0.2.1", newDnsmasq())
+}
+
+func newDnsmasq() *cobra.Command {
+	var tftp string
+	c := &cobra.Command{
+		Use: "dnsmasq", Short: "Print the configuration for the site's dnsmasq", Args: cmdutil.NoArgs,
+		Long: `Print the dnsmasq configuration that directs machines to iPXE, and iPXE to its scripts.
+
+Firmware loads undionly.kpxe (BIOS) or snponly.efi (UEFI) by TFTP; both are in /usr/lib/ipxe with Debian's package ipxe. UEFI that boots
+by HTTP gets snponly.efi from a conductor, which reads it from that folder or from boot_folders. iPXE then uses HTTP: the first
+script is BOOT-URL/boot/ipxe.
+
+BOOT-URL is the setting boot_url, from a flag, the environment or the file, as for "ferrite serve".`,
+		Example: "  ferrite boot dnsmasq --config ferrite.yaml --tftp 192.0.2.1 > /etc/dnsmasq.d/ferrite.conf\n" +
+			"  ferrite boot dnsmasq --boot-url http://boot.example:6386 --tftp 192.0.2.1\n" +
+			"  dnsmasq --test",
+		RunE: func(c *cobra.Command, _ []string) error {
+			s, err := settings.Load(c)
+			if err != nil {
+				return err
+			}
+			url := s.String("boot_url")
+			text, err := boot.Dnsmasq(url, tftp)
+			if err != nil && url == "" {
+				err = fmt.Errorf("%w; name it by --boot-url, or by boot_url in the file of --config", err)
+			}
+			if err != nil {
+				return cmdutil.Usage(err)
+			}
+			_, err = fmt.Fprint(c.OutOrStdout(), text)
+			return err
+		},
+	}
+	settings.Bind(c)
+	settings.Hide(c)
+	c.Flags().Lookup("boot-url").Hidden = false
+	c.Flags().StringVar(&tftp, "tftp", "", "IPv4 address of the TFTP server that has the two files")
+	return c
+}

@@ -1,0 +1,167 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package cmdutil
+
+import (
+	"cmp"
+	"crypto/tls"
+	"crypto/x509"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+	"regexp"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"ferrite/client"
+	"ferrite/internal/failover"
+	"ferrite/internal/textfile"
+)
+
+const DefaultAPI = "http://127.0.0.1:6385"
+
+// nextAddress finds the start of a further URL. A comma alone is no separator, because a password may contain one.
+var nextAddress = regexp.MustCompile(`[,\s]+(https?://)`)
+
+// Addresses splits the value of --api. It returns at least one element.
+func Addresses(list string) []string {
+	return strings.Split(nextAddress.ReplaceAllString(strings.Trim(list, ", \t\r\n"), "\x00$1"), "\x00")
+}
+
+// BindAPI adds the flags that say where the API is. --api has an older name, --api-url.
+func BindAPI(c *cobra.Command, a *API) {
+	c.Flags().SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+		if name == "api-url" {
+			name = "api"
+		}
+		return pflag.NormalizedName(name)
+	})
+	a.Bind(c.Flags())
+	c.Long += EnvironmentHelp
+}
+
+// WithoutPassword hides the password of a URL.
+func WithoutPassword(v string) string {
+	if !strings.Contains(v, "@") {
+		return v
+	}
+	parts := strings.Split(nextAddress.ReplaceAllString(v, ",$1"), ",")
+	for i, p := range parts {
+		if u, err := url.Parse(p); err == nil && u.User != nil {
+			parts[i] = u.Redacted()
+		}
+	}
+	return strings.Join(parts, ",")
+}
+
+// HeaderStale allows a stale read in a request, and marks a stale response (docs/CLUSTER.md).
+const HeaderStale = "Ferrite-Stale"
+
+// EnvironmentHelp ends the help of commands that ask the API.
+const EnvironmentHelp = `
+
+Environment:
+  FERRITE_API           where the API is, like --api; without both, /etc/ferrite/ferrite.yaml says it
+  FERRITE_API_USER      user for http_basic, like --user
+  FERRITE_API_PASSWORD  that user's password, like --password-file
+  FERRITE_API_TOKEN     Keystone token, from "openstack token issue -f value -c id"
+  FERRITE_API_CA        certificate authority for https, like --ca-file`
+
+// API holds the API's address and the credentials.
+type API struct {
+	URL, User, PasswordFile, CAFile string
+	version                         string // for the user agent
+}
+
+// Bind adds the flags.
+func (a *API) Bind(f *pflag.FlagSet) {
+	f.StringVar(&a.URL, "api", cmp.Or(os.Getenv("FERRITE_API"), DefaultAPI), "where the API is; several URLs with commas")
+	f.StringVar(&a.User, "user", os.Getenv("FERRITE_API_USER"), "user for http_basic")
+	f.StringVar(&a.PasswordFile, "password-file", "", "file that holds its password")
+	f.StringVar(&a.CAFile, "ca-file", os.Getenv("FERRITE_API_CA"), "PEM file of the certificate authorities to trust instead of the system's")
+}
+
+// Access is the resolved API address with its credentials.
+type Access struct {
+	Base           *url.URL // without user and password
+	addresses      []string // base and its fallbacks
+	hosts          []string // host:port of each
+	User, Password string
+	Roots          *x509.CertPool // nil = the system's
+}
+
+// Resolve reads the flags, the environment and the files that they name.
+func (a *API) Resolve() (*Access, error) {
+	addresses := Addresses(a.URL)
+	u, err := url.Parse(addresses[0])
+	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
+		return nil, Usagef("--api is %q: wanted http://host:port or https://host:port", WithoutPassword(a.URL))
+	}
+	w := &Access{Base: u, User: a.User, Password: os.Getenv("FERRITE_API_PASSWORD")}
+	w.addresses = addresses
+	if w.hosts, err = failover.Hosts(addresses); err != nil {
+		return nil, Usagef("--api: %w", err)
+	}
+	if u.User != nil {
+		w.User = u.User.Username()
+		w.Password, _ = u.User.Password()
+		u.User = nil
+	}
+	if a.PasswordFile != "" {
+		if w.Password, err = textfile.ReadPassword(a.PasswordFile); err != nil {
+			return nil, Usagef("--password-file: %w", err)
+		}
+		if strings.TrimSpace(w.Password) != w.Password {
+			fmt.Fprintf(os.Stderr, "ferrite: the password in %s begins or ends with a blank, which is taken for a part of it\n", a.PasswordFile)
+		}
+	}
+	if a.CAFile != "" {
+		if w.Roots, err = textfile.Roots(a.CAFile); err != nil {
+			return nil, Usagef("--ca-file: %w", err)
+		}
+	}
+	return w, nil
+}
+
+// Client returns an API client configured by flags and environment.
+func (a *API) Client(more ...client.Option) (*client.Client, error) {
+	w, err := a.Resolve()
+	if err != nil {
+		return nil, err
+	}
+	opts := []client.Option{client.WithUserAgent("ferrite-node/" + a.version), client.WithPoll(500 * time.Millisecond), client.WithStale(warnStale(os.Stderr))}
+	opts = append(opts, client.WithToken(Token()), client.WithFallback(w.addresses[1:]...))
+	if w.User != "" {
+		opts = append(opts, client.WithBasicAuth(w.User, w.Password))
+	}
+	if w.Roots != nil {
+		opts = append(opts, client.WithRoots(w.Roots))
+	}
+	return client.New(w.Base.String(), append(opts, more...)...), nil
+}
+
+// Token is the Keystone token to send, "" = none.
+func Token() string { return strings.TrimSpace(os.Getenv("FERRITE_API_TOKEN")) }
+
+// warnStale returns a callback that warns on w, once, that a response is stale (R4).
+func warnStale(w io.Writer) func(time.Duration) {
+	var once sync.Once
+	return func(since time.Duration) {
+		once.Do(func() {
+			fmt.Fprintf(w, "ferrite: this is what was known %s ago: the log has no leader, so it cannot be confirmed and nothing can be changed; see \"ferrite cluster members\"\n", since)
+		})
+	}
+}
+
+// HTTPClient returns an HTTP client for routes that package client lacks; done closes its connections.
+func (a *Access) HTTPClient() (c *http.Client, done func()) {
+	line := &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: a.Roots}}
+	return &http.Client{Timeout: time.Minute, Transport: failover.New(line, a.hosts)}, line.CloseIdleConnections
+}

@@ -1,0 +1,101 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package cmdutil
+
+import (
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"slices"
+	"strings"
+	"syscall"
+
+	"ferrite/client"
+)
+
+// IsUnknownRoute reports a 404 for the path itself, which has no fault code, as opposed to one for a node or a job.
+func IsUnknownRoute(err error) bool {
+	var e *client.Error
+	return errors.As(err, &e) && e.Status == http.StatusNotFound && e.Code == ""
+}
+
+// UsageError is a wrong command line or configuration: exit code 2.
+type UsageError struct{ error }
+
+func (e UsageError) Unwrap() error { return e.error }
+
+// Usage marks an error as a UsageError.
+func Usage(err error) error { return UsageError{err} }
+
+// Usagef formats a UsageError.
+func Usagef(format string, args ...any) error { return Usage(fmt.Errorf(format, args...)) }
+
+// ListError is a usage error with one problem on each line.
+type ListError struct{ error }
+
+// UsageList marks an error as a ListError.
+func UsageList(err error) error { return ListError{err} }
+
+// Explain adds what to do next to an error of the API.
+func Explain(err error, a *API) error {
+	switch status := client.Status(err); {
+	case err == nil:
+		return nil
+	case status == 401:
+		return Reword(err, strings.TrimSuffix(err.Error(), ".")+": "+howToSignIn())
+	case IsMissing(err):
+		return fmt.Errorf("%w: \"ferrite node list\" shows what there is", err)
+	case errors.As(err, new(x509.UnknownAuthorityError)):
+		return fmt.Errorf("%w: name the authority's PEM file by --ca-file or FERRITE_API_CA", err)
+	case status == 400 && strings.Contains(err.Error(), "speaks https"):
+		return fmt.Errorf("%w Set --api or FERRITE_API, or load the admin.env that \"ferrite cluster init\" wrote", err)
+	case errors.Is(err, io.EOF) && strings.HasPrefix(a.URL, "http://"): // of an older conductor
+		return fmt.Errorf("%w: does the API speak https there? --api and FERRITE_API say where it is, now %s", err, WithoutPassword(a.URL))
+	case status == 503 && strings.Contains(err.Error(), "no leader") && strings.Contains(err.Error(), HeaderStale):
+		return Reword(err, `the answer cannot be confirmed now, because no leader is heard: try again in a few seconds; "ferrite cluster members" shows which conductors are missing`)
+	case status == 0 && strings.Count(err.Error(), "refused") > 1 && allRefused(err):
+		return Reword(err, "connection refused at "+WithoutPassword(a.URL)+": is a conductor running there? --api and FERRITE_API say where it is")
+	case status == 0 && !errors.Is(err, os.ErrDeadlineExceeded) && strings.Contains(err.Error(), "connect"):
+		return fmt.Errorf("%w: is a conductor running there? --api and FERRITE_API say where it is, now %s", err, WithoutPassword(a.URL))
+	}
+	return err
+}
+
+// reworded is an error with a shorter text for the command line.
+type reworded struct {
+	cause error
+	text  string
+}
+
+// Reword replaces the text of an error and keeps its cause.
+func Reword(cause error, text string) error { return reworded{cause, text} }
+
+func (e reworded) Error() string { return e.text }
+
+func (e reworded) Unwrap() error { return e.cause }
+
+// howToSignIn is the advice after a 401. Keystone's tokens expire after an hour by default, so their users see it often.
+func howToSignIn() string {
+	if Token() != "" {
+		return `FERRITE_API_TOKEN was not accepted; it may have expired. Set it to a new one from "openstack token issue -f value -c id", or unset it if the conductor does not use Keystone`
+	}
+	return "sign in with --user and --password-file, or FERRITE_API_USER and FERRITE_API_PASSWORD; with Keystone set FERRITE_API_TOKEN"
+}
+
+// allRefused reports whether each of the joined errors is a refused connection.
+func allRefused(err error) bool {
+	var joined interface{ Unwrap() []error }
+	if errors.As(err, &joined) {
+		return !slices.ContainsFunc(joined.Unwrap(), func(e error) bool { return !allRefused(e) })
+	}
+	return errors.Is(err, syscall.ECONNREFUSED)
+}
+
+// IsMissing reports whether an error says that there is no such node. That no conductor serves a node is a 404, too.
+func IsMissing(err error) bool {
+	return client.Status(err) == http.StatusNotFound && strings.Contains(err.Error(), "could not be found")
+}

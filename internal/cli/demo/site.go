@@ -1,0 +1,129 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package demo
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"net"
+	"net/http"
+	"net/http/httputil"
+	"strings"
+	"time"
+)
+
+// demoImage is the name of the image that the demo installs machines from.
+const demoImage = "tiny.raw"
+
+// demoSiteAt is the address of the site's web server; if it is taken, one of the next ports is used.
+const demoSiteAt = "127.0.0.1:6386"
+
+// demoSite is what a site has beside its conductors: a web server with images, and one address for boot and API that outlives a conductor.
+type demoSite struct {
+	url    string
+	server *http.Server
+}
+
+// startSite serves images, and proxies requests of machines and agents to a live conductor.
+func (d *demo) startSite() error {
+	var ln net.Listener
+	_, _, err := useFreePort(demoSiteAt, func(address string) (err error) { // the address is printed where it is used
+		ln, err = net.Listen("tcp", address)
+		return err
+	})
+	if err != nil {
+		return fmt.Errorf("the web server with images: %w", err)
+	}
+	mux := http.NewServeMux()
+	chance := rand.NewChaCha8([32]byte{1}) // the same image each time
+	for name, size := range map[string]int{demoImage: 1 << 20, "agent.kernel": 4 << 10, "agent.ramdisk": 4 << 10} {
+		data := make([]byte, size)
+		_, _ = chance.Read(data) // never fails
+		sum := fmt.Sprintf("%x  %s\n", sha256.Sum256(data), name)
+		mux.HandleFunc("GET /images/"+name, func(w http.ResponseWriter, r *http.Request) {
+			http.ServeContent(w, r, name, time.Time{}, bytes.NewReader(data))
+		})
+		mux.HandleFunc("GET /images/"+name+".sha256", func(w http.ResponseWriter, r *http.Request) {
+			http.ServeContent(w, r, "sum.txt", time.Time{}, strings.NewReader(sum))
+		})
+	}
+	mux.Handle("/", &httputil.ReverseProxy{
+		Rewrite:   func(r *httputil.ProxyRequest) { r.SetXForwarded() },
+		Transport: anyConductor{d},
+		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, err error) {
+			http.Error(w, "no conductor of the demo answers: "+err.Error(), http.StatusServiceUnavailable)
+		},
+	})
+	d.site = &demoSite{url: "http://" + ln.Addr().String(), server: &http.Server{Handler: mux, ReadHeaderTimeout: 10 * time.Second}}
+	go func() { _ = d.site.server.Serve(ln) }() // ends with the demo
+	return nil
+}
+
+// anyConductor sends a request to a live conductor, and retries on another if that one dies.
+type anyConductor struct{ d *demo }
+
+// handover is how long the takeover from a dead conductor may take.
+const handover = 15 * time.Second
+
+func (a anyConductor) RoundTrip(r *http.Request) (*http.Response, error) {
+	var body []byte
+	if r.Body != nil {
+		var err error
+		if body, err = io.ReadAll(r.Body); err != nil {
+			return nil, err
+		}
+	}
+	ctx := r.Context()
+	for end := time.Now().Add(handover); ; {
+		out := r.Clone(ctx)
+		out.URL.Scheme, out.URL.Host, out.Body = "http", a.d.conductorFor(r.URL.Path), io.NopCloser(bytes.NewReader(body))
+		res, err := http.DefaultTransport.RoundTrip(out)
+		if err == nil && res.StatusCode != http.StatusServiceUnavailable || time.Now().After(end) {
+			return res, err
+		}
+		if err == nil {
+			_ = res.Body.Close()
+		}
+		select {
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		case <-time.After(100 * time.Millisecond):
+		}
+	}
+}
+
+// conductorFor returns the address at which a live conductor serves a path: its API or its boot server.
+func (d *demo) conductorFor(path string) string {
+	api, boot := "", d.boot
+	if d.cluster == nil {
+		api = strings.TrimPrefix(d.conductor.APIURL(), "http://")
+	} else {
+		m := d.cluster.members[0]
+		if l := d.cluster.living(); len(l) > 0 {
+			m = l[rand.IntN(len(l))] // one that has just started is not ready
+		}
+		api, boot = m.api, m.boot
+	}
+	if strings.HasPrefix(path, "/boot/") {
+		return boot
+	}
+	return api
+}
+
+func (s *demoSite) image(name string) string { return s.url + "/images/" + name }
+
+func (s *demoSite) end() {
+	if s == nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), 100*time.Millisecond)
+	defer cancel()
+	if s.server.Shutdown(ctx) != nil {
+		_ = s.server.Close()
+	}
+}

@@ -1,0 +1,315 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package doctor
+
+import (
+	"bufio"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net"
+	"net/url"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"ferrite/conductor"
+	"ferrite/internal/cli/cmdutil"
+	"ferrite/internal/cli/settings"
+	"ferrite/internal/cli/ui"
+	"ferrite/internal/config"
+	"ferrite/internal/doctor"
+)
+
+const (
+	areaSettings doctor.Area = "settings"
+	areaFiles    doctor.Area = "files"
+	areaPorts    doctor.Area = "ports"
+	areaNATS     doctor.Area = "NATS"
+	areaNova     doctor.Area = "Nova"
+)
+
+func (e *examination) add(f ...doctor.Finding) { e.findings = append(e.findings, f...) }
+
+// configuration reads the settings as "serve" would. If they are invalid, the machine checks use the defaults.
+func (e *examination) configuration(c *cobra.Command) {
+	const do = "correct it; \"ferrite config check\" tells the same, docs/config.md what is allowed"
+	var err error
+	e.settings, err = settings.Load(c)
+	if err == nil {
+		e.cfg, err = settings.Conductor(e.settings, e.version)
+	}
+	if err == nil {
+		e.valid = true
+	} else {
+		for line := range strings.Lines(err.Error()) {
+			e.add(areaSettings.Fail("valid", strings.TrimSpace(line), "settings that a conductor starts with", do))
+		}
+	}
+	if e.settings == nil {
+		if e.settings, err = config.Load(nil, nil, config.File{}); err != nil {
+			panic(err) // the defaults are valid, or no test of package config passes
+		}
+		e.cfg = conductor.Defaults()
+	}
+	if !e.valid {
+		return
+	}
+	given := 0
+	for _, r := range e.settings.Effective() {
+		if e.settings.Given(r.Key) {
+			given++
+		}
+	}
+	e.add(areaSettings.OK("valid", "%d are set, the others have their defaults", given))
+	for _, note := range e.settings.Notes() {
+		e.add(areaSettings.Warn("in use", note, "settings that have an effect", "take it out"))
+	}
+	e.guards()
+	if host, _, err := net.SplitHostPort(e.cfg.APIListen); err == nil && e.cfg.AuthStrategy == "noauth" && !loopbackHost(host) {
+		e.add(areaSettings.Warn("who may use the API", "everybody who reaches "+e.cfg.APIListen, "users that sign in", "auth_strategy: http_basic, htpasswd_file and api_tls_cert"))
+	}
+	if host, _, err := net.SplitHostPort(e.cfg.NATSListen); err == nil && e.cfg.NATSHtpasswdFile == "" && !loopbackHost(host) {
+		e.add(areaSettings.Warn("who may listen", "everybody who reaches "+e.cfg.NATSListen, "users that sign in", "nats_htpasswd_file"))
+	}
+}
+
+func loopbackHost(host string) bool {
+	ip := net.ParseIP(host)
+	return host == "localhost" || ip != nil && ip.IsLoopback()
+}
+
+// machine checks everything but the conductor.
+func (e *examination) machine() {
+	e.add(doctor.Folder(e.cfg.DataDir, e.cfg.MinFree, e.probe)...)
+	e.secretFiles()
+	e.certificates()
+	e.add(doctor.Clock()...)
+	e.add(doctor.Limits(e.limits())...)
+	e.ports()
+}
+
+func (e *examination) limits() doctor.Fleet {
+	f := doctor.Fleet{PID: e.pid, Sockets: e.cfg.IPMI.Shards, Window: e.cfg.IPMI.Window, Buffer: e.cfg.IPMI.ReceiveBuffer}
+	if f.Sockets == 0 {
+		f.Sockets = min(runtime.NumCPU(), 2)
+	}
+	if e.fleet != nil {
+		f.Nodes = e.fleet.Nodes
+	}
+	f.Files, f.MaxFiles = e.metrics.Count("process_open_fds"), e.metrics.Count("process_max_fds")
+	f.GoMaxProcs = e.metrics.Count("go_sched_gomaxprocs_threads")
+	return f
+}
+
+// secretFiles checks the permissions of secret files.
+func (e *examination) secretFiles() {
+	key := cmp.Or(e.settings.String("cluster_key_file"), filepath.Join(e.cfg.DataDir, "cluster.key"))
+	if _, err := os.Stat(key); errors.Is(err, os.ErrNotExist) && e.settings.String("cluster_key_file") == "" && !hasState(e.cfg.DataDir) {
+		e.add(areaFiles.OK("cluster key", "%s is not there yet: the first start makes it", key))
+	} else {
+		e.add(doctor.Private(areaFiles, "cluster key", key))
+	}
+	for _, f := range []struct{ what, setting string }{{"TLS key", "api_tls_key"}, {"conductors' TLS key", "tls_key"}, {"authority's key", "tls_ca_key"}, {"users", "htpasswd_file"}, {"who may listen", "nats_htpasswd_file"}} {
+		if file := e.settings.String(f.setting); file != "" {
+			e.add(doctor.Private(areaFiles, f.what, file))
+		}
+	}
+	for _, f := range settings.InspectFiles(e.settings) {
+		e.add(filesLook(f)...)
+	}
+	for _, flaw := range settings.RuleFlaws(e.settings) {
+		e.add(areaFiles.Fail("inspection rules", flaw, "rules that can work", "correct the rule, and restart the conductor"))
+	}
+	in := map[string]bool{}
+	for _, r := range e.settings.Effective() {
+		secret := r.Value != "" && settings.MaskRow(r).Value != r.Value
+		switch {
+		case secret && strings.HasPrefix(r.Source, "flag "):
+			e.add(areaFiles.Warn(r.Key, "given in a flag, which everybody on this machine can read (ps)", "it in the file or the environment", "put it into the file of --config, mode 0640"))
+		case secret && strings.HasPrefix(r.Source, "file "):
+			in[strings.TrimPrefix(r.Source, "file ")] = true
+		}
+	}
+	for file := range in {
+		e.add(doctor.Private(areaFiles, "settings file", file))
+	}
+}
+
+// filesLook reports skipped lines. Other checks report missing and unreadable files.
+func filesLook(f settings.FileCheck) (out []doctor.Finding) {
+	wanted, do := "a file that can be read in full", "take out what is damaged, or put it right"
+	if strings.HasSuffix(f.Setting, "htpasswd_file") {
+		wanted, do = "lines that let somebody in", "\"htpasswd -B "+f.File+" USER\" writes a good one"
+		if f.Setting == "nats_htpasswd_file" {
+			do += "; restart the conductor then"
+		}
+	}
+	if f.Err != nil && !errors.Is(f.Err, os.ErrPermission) && !errors.Is(f.Err, os.ErrNotExist) {
+		return []doctor.Finding{areaFiles.Fail(f.Setting, f.Err.Error(), wanted, do)}
+	}
+	for _, r := range f.Remarks {
+		out = append(out, areaFiles.Warn(f.Setting, f.File+", "+r.String(), wanted, do))
+	}
+	return out
+}
+
+// hasState reports whether a data folder holds anything that a conductor has written.
+func hasState(dir string) bool {
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return false
+	}
+	for _, e := range entries {
+		if e.IsDir() && e.Name() != "lost+found" {
+			return true
+		}
+	}
+	return false
+}
+
+// ports checks which processes hold the conductor's ports.
+func (e *examination) ports() {
+	list := [][2]string{{"api_listen", e.cfg.APIListen}, {"pprof_listen", e.cfg.PprofListen}}
+	if e.cfg.NATSURL == "" {
+		list = append(list, [2]string{"nats_listen", e.cfg.NATSListen})
+	}
+	if c := e.cfg.Cluster; c != nil {
+		list = append(list, [2]string{"gossip_listen", c.Gossip}, [2]string{"raft_listen", c.Raft}, [2]string{"remote_listen", c.Remote})
+	}
+	for _, l := range list {
+		if l[1] == "" {
+			continue
+		}
+		p := doctor.Look(l[1])
+		found := l[1] + " is " + p.String()
+		ours := p.PID != 0 && p.PID == e.pid || p.PID == 0 && e.up && e.api.derived
+		switch {
+		case p.Err != nil:
+			e.add(areaPorts.Fail(l[0], l[1]+": "+p.Err.Error(), "an address of this machine, and a port that may be taken", "correct "+l[0]))
+		case p.Free && e.up && e.api.derived && l[0] == "api_listen":
+			e.add(areaPorts.Warn(l[0], found+", and yet a conductor answers", "the running conductor there", "it runs elsewhere (a container?) or with other settings"))
+		case p.Free, ours:
+			e.add(areaPorts.OK(l[0], "%s%s", found, map[bool]string{true: ": the conductor"}[ours]))
+		case e.pid == 0 && e.up && e.api.derived:
+			e.add(areaPorts.Warn(l[0], found+", and no conductor uses "+e.cfg.DataDir, "the conductor of these settings there", "give doctor the settings that the conductor has (--data-dir, --config)"))
+		case p.Command == "ferrite":
+			e.add(areaPorts.Fail(l[0], found, "a free port, or the conductor of these settings there",
+				"to examine that conductor, give doctor its --config and --data-dir; to start another, choose another address by "+l[0]))
+		default:
+			e.add(areaPorts.Fail(l[0], found, "a free port, or the conductor there", "stop that process, or choose another address by "+l[0]))
+		}
+	}
+}
+
+// nats checks the server that notifications go to.
+func (e *examination) nats() {
+	if e.cfg.NATSURL == "" {
+		if e.cfg.NATSListen == "" {
+			e.add(areaNATS.OK("server", "none is set: nobody is told anything"))
+		} else if e.elsewhere() {
+			e.add(areaNATS.OK("server", "inside of the conductor at %s, whose settings these are not: not looked at", e.api.base.Host))
+		} else if !e.up {
+			e.add(areaNATS.OK("server", "inside of the conductor, on %s when it runs", e.cfg.NATSListen))
+		} else {
+			e.natsAt("nats://" + e.cfg.NATSListen)
+		}
+	} else {
+		for u := range strings.SplitSeq(e.cfg.NATSURL, ",") {
+			e.natsAt(strings.TrimSpace(u))
+		}
+	}
+	if e.cfg.NotificationLevel == "" {
+		e.add(areaNATS.OK("notifications", "notification_level is empty: none are sent"))
+	}
+}
+
+// natsInfo is the INFO greeting of a NATS server.
+type natsInfo struct {
+	Version   string `json:"version"`
+	Auth      bool   `json:"auth_required"`
+	TLS       bool   `json:"tls_required"`
+	JetStream bool   `json:"jetstream"`
+}
+
+const natsTimeout = 5 * time.Second
+
+func (e *examination) natsAt(where string) {
+	shown := cmdutil.WithoutPassword(where)
+	u, err := url.Parse(where)
+	if err != nil || u.Host == "" {
+		u, err = url.Parse("nats://" + where)
+	}
+	if err != nil {
+		e.add(areaNATS.Fail("server", "an address that is no URL", "nats://host:port", "correct nats_url"))
+		return
+	}
+	if u.Scheme == "ws" || u.Scheme == "wss" {
+		e.add(areaNATS.OK("server", "%s is over websockets: not looked at", shown))
+		return
+	}
+	info, took, err := askNATS(net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), "4222")))
+	switch {
+	case err != nil:
+		e.add(areaNATS.Fail("server", shown+": "+err.Error(), "a NATS server that answers", "start it, or correct nats_url; operations go on, notifications wait in the outbox"))
+	case e.cfg.NATSJetStream && !info.JetStream:
+		e.add(areaNATS.Fail("server", shown+" has no JetStream", "JetStream, which nats_jetstream asks for", "switch it on there, or nats_jetstream off"))
+	case info.Auth && u.User == nil && e.cfg.NATSURL != "":
+		e.add(areaNATS.Warn("server", shown+" wants a login, and nats_url has none", "credentials", "put user:password@ into nats_url"))
+	default:
+		e.add(areaNATS.OK("server", "%s answers in %s (version %s)", shown, took.Round(10*time.Microsecond), ui.Plain(info.Version)))
+	}
+}
+
+// askNATS reads the first line of a server: INFO and JSON. With TLS first there is none.
+func askNATS(address string) (info natsInfo, took time.Duration, err error) {
+	began := time.Now()
+	conn, err := net.DialTimeout("tcp", address, natsTimeout)
+	if err != nil {
+		return info, 0, err
+	}
+	defer conn.Close()
+	if err := conn.SetDeadline(time.Now().Add(natsTimeout)); err != nil {
+		return info, 0, err
+	}
+	line, err := bufio.NewReaderSize(conn, 64<<10).ReadSlice('\n')
+	if err != nil {
+		return info, 0, fmt.Errorf("wanted the greeting of a NATS server: %w", err)
+	}
+	text, ok := strings.CutPrefix(string(line), "INFO ")
+	if !ok {
+		return info, 0, errors.New("wanted the greeting of a NATS server, found something else")
+	}
+	return info, time.Since(began), json.Unmarshal([]byte(text), &info)
+}
+
+// nova checks whether Nova or Keystone can be reached.
+func (e *examination) nova() {
+	where := cmp.Or(e.cfg.Nova.Endpoint, e.cfg.Nova.AuthURL)
+	if !e.cfg.NovaPower || where == "" {
+		return
+	}
+	u, err := url.Parse(where)
+	if err != nil {
+		e.add(areaNova.Fail("reachable", "an address that is no URL", "http://host:port", "correct nova.auth_url or nova.endpoint_override"))
+		return
+	}
+	port := cmp.Or(u.Port(), map[string]string{"https": "443"}[u.Scheme], "80")
+	began := time.Now()
+	conn, err := net.DialTimeout("tcp", net.JoinHostPort(u.Hostname(), port), natsTimeout)
+	if err != nil {
+		e.add(areaNova.Warn("reachable", u.Redacted()+": "+err.Error(), "Nova or Keystone there", "look at the network and at nova.*; power updates are tried three times, then dropped"))
+		return
+	}
+	_ = conn.Close()
+	if n := e.metrics.Count("conductor_nova_dropped_total"); n > 0 {
+		e.add(areaNova.Warn("told", fmt.Sprintf("%d power updates were dropped since the start", n), "none", "look at the log for why Nova refused them"))
+	}
+	e.add(areaNova.OK("reachable", "%s connects in %s", u.Redacted(), time.Since(began).Round(10*time.Microsecond)))
+}

@@ -1,0 +1,183 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package doctor
+
+import (
+	"bytes"
+	"fmt"
+	"math"
+	"net/http"
+	"strings"
+	"time"
+
+	"ferrite/internal/doctor"
+)
+
+// figures checks the values in /metrics.
+func (e *examination) figures() {
+	status, body, err := e.api.get(e.ctx, "/metrics")
+	if err == nil && status == http.StatusOK {
+		e.metrics, err = doctor.ReadMetrics(bytes.NewReader(body))
+	}
+	if err != nil || e.metrics == nil {
+		e.add(areaConductor.Warn("figures", fmt.Sprintf("/metrics: %d %v", status, err), "figures to judge by", "look at the log"))
+		return
+	}
+	m := e.metrics
+	running, name := m.Label("conductor_info", "version"), m.Label("conductor_info", "name")
+	if running == e.version {
+		e.add(areaConductor.OK("version", "%s is %s, as this binary", name, running))
+	} else {
+		e.add(areaConductor.Warn("version", fmt.Sprintf("%s is %s, this binary is %s", name, running, e.version), "the same", "restart the conductor to take the new binary into use"))
+	}
+	if e.valid && e.api.derived && name != e.cfg.Name {
+		e.add(areaConductor.Warn("settings", fmt.Sprintf("the conductor is %q, by these settings it would be %q", name, e.cfg.Name), "the settings of the conductor that runs", "give doctor the same --config, flags and environment"))
+	}
+	e.backlog()
+	e.replica()
+	e.rates()
+	for _, r := range figureRows {
+		if n := m.Count(r.series); n > 0 {
+			f := areaConductor.Warn(r.check, fmt.Sprintf(r.found, n), "none", r.do)
+			if r.grave {
+				f.Status = doctor.Fail
+			}
+			e.add(f)
+		}
+	}
+}
+
+// figureRows are counts that should be 0.
+var figureRows = []struct {
+	check, series, found, do string
+	grave                    bool
+}{
+	{"disk", "conductor_disk_low", "changes are refused for want of room (%d)", "make room in the data folder's file system; it heals by itself", true},
+	{"lost notifications", "conductor_notify_dropped_total", "%d were dropped from the full outbox since the start", "consumers must read the nodes anew; raise outbox_max_mb", false},
+	{"refused notifications", "conductor_notify_refused_total", "%d were too big for NATS since the start", "raise max_payload there", false},
+	{"overload", "conductor_requests_shed_total", "%d requests were refused since the start because too many waited", "look at what clients do, then at max_waiting_requests and the disk", false},
+	{"own failures", "conductor_bmc_engine_failures_total", "%d failures of the IPMI engine's code since the start", "a bug: keep the log and report it (ferrite support-bundle)", false},
+	{"network", "conductor_bmc_socket_errors_total", "%d errors of receiving from BMCs since the start", "look at the log and at \"ip -s link\"", false},
+	{"subnets", "conductor_bmc_subnets_down", "%d subnets of BMCs fail as a whole: their nodes are frozen", "look at switch, route and firewall; the log names them", true},
+	{"shared BMCs", "conductor_bmc_shared_nodes", "%d nodes have the BMC address of another", "correct driver_info: operations on one drive the other too", false},
+}
+
+// backlog checks the backlog of unpublished notifications.
+func (e *examination) backlog() {
+	const long = 60
+	waiting, lag := e.metrics.Count("conductor_notify_outbox"), e.metrics.Count("conductor_notify_lag_seconds")
+	up, _ := e.metrics.Value("conductor_notify_up")
+	publishes, publisher := e.metrics.Value("conductor_notify_publisher")
+	found := fmt.Sprintf("%d events wait for NATS or Nova", waiting)
+	if publisher && publishes == 0 {
+		found += "; another conductor, the leader of the log, tells them"
+	}
+	switch {
+	case publishes == 1 && up == 0 && waiting > 0:
+		e.add(areaConductor.Fail("outbox", found+", and NATS confirms nothing", "NATS to confirm what it is given", "look at NATS and nats_url; operations go on meanwhile"))
+	case lag > long:
+		e.add(areaConductor.Warn("outbox", fmt.Sprintf("%s, for %d s", found, lag), "an outbox that empties", "look at NATS and Nova"))
+	default:
+		e.add(areaConductor.OK("outbox", "%s", found))
+	}
+	name := e.metrics.Label("conductor_info", "name")
+	if forces, ok := e.metrics.Value("conductor_power_sync_forces"); ok && forces == 0 {
+		e.add(areaConductor.OK("forcing power", "%s only observes (force_power_state_during_sync is false)", name))
+	}
+	if p99, ok := e.metrics.Quantile(0.99, "conductor_power_age_seconds"); ok && p99 > 300 {
+		e.add(areaConductor.Warn("power sync", "more than 1 % of the power states are older than 5 minutes", "each confirmed every "+e.cfg.SyncInterval.String(), "look at the CPU and at the BMC classes below"))
+	} else if unread, counted := e.metrics.Value("conductor_power_unread_nodes"); unread > 0 {
+		e.add(areaConductor.OK("power sync", "%s has yet to read %.0f of its nodes", name, unread))
+	} else if ok && counted {
+		e.add(areaConductor.OK("power sync", "99 %% of the power states are younger than %s; %s has read all its nodes", seconds(p99), name))
+	} else if ok {
+		e.add(areaConductor.OK("power sync", "99 %% of the power states are younger than %s", seconds(p99)))
+	}
+}
+
+// seconds formats a histogram bound for display.
+func seconds(s float64) string {
+	if math.IsInf(s, 1) {
+		return "longer than is counted"
+	}
+	return time.Duration(s * float64(time.Second)).String()
+}
+
+// replica checks the raft log: its leader, this replica's lag, and how many members may fail.
+func (e *examination) replica() {
+	m := e.metrics
+	voters, known := m.Value("conductor_raft_voters")
+	if !known {
+		return // an older conductor
+	}
+	lag, silence := m.Count("conductor_raft_lag_entries"), m.Count("conductor_raft_contact_age_seconds")
+	role := "follows"
+	if m.Count("conductor_raft_leader") == 1 {
+		role = "leads"
+	}
+	found := fmt.Sprintf("%s in term %d, %d entries behind, leader heard %d s ago; %d of %d members vote", role, m.Count("conductor_raft_term"), lag, silence, int(voters), m.Count("conductor_raft_members"))
+	switch {
+	case silence > 30:
+		e.add(areaConductor.Fail("replica", found, "a leader that is heard", "start the other conductors, or look at the network to them (raft_listen)"))
+	case lag > 10_000 || silence > 5:
+		e.add(areaConductor.Warn("replica", found, "a copy that keeps up with its leader", "look at the disk and at the network between conductors"))
+	case int(voters) == 2:
+		e.add(areaConductor.Warn("replica", found, "an odd number of voters: of two, none may be lost", "add a third conductor"))
+	default:
+		e.add(areaConductor.OK("replica", "%s", found))
+	}
+}
+
+// rates checks that the rate limits for BMCs and their networks allow the power sync interval.
+func (e *examination) rates() {
+	const short = "conductor_bmc_rate_short"
+	m := e.metrics
+	share, known := m.Value("conductor_bmc_rate_share")
+	if !known || share <= 0 {
+		return // an older conductor
+	}
+	longest, _ := m.Value("conductor_bmc_round_seconds")
+	found := fmt.Sprintf("1/%.0f of the BMC rates is this conductor's, which lets it read each node every %s", 1/share, time.Duration(longest*float64(time.Second)).Round(100*time.Millisecond))
+	if longest == 0 {
+		found = fmt.Sprintf("1/%.0f of the BMC rates is this conductor's, and limits nothing now", 1/share)
+	}
+	var which []string
+	if n := m.Count(short, "setting", "ipmi.subnet_rate"); n > 0 {
+		which = append(which, fmt.Sprintf("ipmi.subnet_rate (subnets: %d)", n))
+	}
+	for _, setting := range []string{"ipmi.rate", "ipmi.handshake_rate"} {
+		if m.Count(short, "setting", setting) > 0 {
+			which = append(which, setting)
+		}
+	}
+	if len(which) == 0 {
+		e.add(areaConductor.OK("rates", "%s", found))
+		return
+	}
+	e.add(areaConductor.Warn("rates", found+" at best; too little is allowed by "+strings.Join(which, ", "), "each node's power read every sync_power_state_interval",
+		"make that longer, or the rate higher if BMCs and switches bear it; the log names subnets and figures"))
+}
+
+const quorumNeeded = "without a quorum of the conductors nothing is confirmed: start the others, or mend the network to them"
+
+// readings times a read that the log's leader has confirmed: the minimum latency for a client (R1).
+func (e *examination) readings() {
+	began := time.Now()
+	status, body, err := e.api.get(e.ctx, "/v1/nodes?limit=1&fields=uuid")
+	took := time.Since(began)
+	switch {
+	case err != nil:
+		e.add(areaConductor.Fail("log", err.Error(), "a read that the log confirms", "look at the conductor's log"))
+	case status == http.StatusUnauthorized:
+		e.add(areaConductor.Warn("log", "the API wants a login", "a user of the API", "--user and --password-file, or FERRITE_API_USER and FERRITE_API_PASSWORD"))
+	case status != http.StatusOK:
+		e.add(areaConductor.Fail("log", fmt.Sprintf("a read is answered with %d: %s", status, reason(body)), "a read that the log confirms", quorumNeeded))
+	case e.api.stale != "":
+		e.add(areaConductor.Fail("log", "a read is answered by what was known "+e.api.stale+" s ago, and so is what follows", "a read that the log confirms", quorumNeeded))
+	case took > time.Second:
+		e.add(areaConductor.Warn("log", fmt.Sprintf("a confirmed read took %s: this replica is behind, or busy", took.Round(time.Millisecond)), "less than a second", "look at the disk and the network between conductors"))
+	default:
+		e.add(areaConductor.OK("log", "a confirmed read took %s", took.Round(10*time.Microsecond)))
+	}
+}

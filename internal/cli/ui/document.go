@@ -1,0 +1,146 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package ui
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/jedib0t/go-pretty/v6/table"
+	"github.com/jedib0t/go-pretty/v6/text"
+	"github.com/spf13/cobra"
+	"go.yaml.in/yaml/v3"
+)
+
+// DecodeJSON reads JSON whose numbers shall be shown as they are: a serial number of 17 digits is more than a float64 holds.
+func DecodeJSON(raw []byte, out any) error {
+	d := json.NewDecoder(bytes.NewReader(raw))
+	d.UseNumber()
+	return d.Decode(out)
+}
+
+// AsYAML writes what decode has read.
+func AsYAML(v any) ([]byte, error) { return SafeYAML(numbers(v)) }
+
+// numbers converts JSON numbers, which the YAML library treats as strings, to YAML numbers.
+func numbers(v any) any {
+	switch v := v.(type) {
+	case json.Number:
+		tag := "!!int"
+		if strings.ContainsAny(v.String(), ".eE") {
+			tag = "!!float"
+		}
+		return &yaml.Node{Kind: yaml.ScalarNode, Tag: tag, Value: v.String()}
+	case map[string]any:
+		out := make(map[string]any, len(v))
+		for key, x := range v {
+			out[key] = numbers(x)
+		}
+		return out
+	case []any:
+		out := make([]any, len(v))
+		for i, x := range v {
+			out[i] = numbers(x)
+		}
+		return out
+	}
+	return v
+}
+
+// PrintRaw prints the server's response as json or yaml.
+func PrintRaw(out io.Writer, raw json.RawMessage, form string) error {
+	var v any
+	if err := DecodeJSON(raw, &v); err != nil {
+		return err
+	}
+	var b []byte
+	var err error
+	if form == "yaml" {
+		b, err = AsYAML(v)
+	} else {
+		b, err = json.MarshalIndent(v, "", "  ")
+		b = append(SafeJSON(b), '\n')
+	}
+	if err == nil {
+		_, err = out.Write(b)
+	}
+	return err
+}
+
+// Print prints a value as JSON or YAML.
+func Print(out io.Writer, v any, form string) error {
+	raw, err := json.Marshal(v)
+	if err != nil {
+		return err
+	}
+	return PrintRaw(out, raw, form)
+}
+
+// NewTable is a table without lines.
+func NewTable() table.Writer {
+	w := table.NewWriter()
+	s := table.StyleDefault
+	s.Options = table.OptionsNoBordersAndSeparators
+	s.Format.Header = text.FormatDefault
+	s.Box.PaddingLeft, s.Box.PaddingRight = "", "  "
+	w.SetStyle(s)
+	w.SuppressTrailingSpaces()
+	return w
+}
+
+// Series writes a list of objects one by one.
+type Series struct {
+	w    io.Writer
+	form string
+	n    int
+}
+
+// NewSeries begins a list in the format json or yaml.
+func NewSeries(w io.Writer, form string) *Series { return &Series{w: w, form: form} }
+
+// Add writes one object.
+func (s *Series) Add(v map[string]any) (err error) {
+	s.n++
+	if s.form == "yaml" {
+		b, err := AsYAML([]any{v})
+		if err == nil {
+			_, err = s.w.Write(b)
+		}
+		return err
+	}
+	b, err := json.MarshalIndent(v, "  ", "  ")
+	if err == nil {
+		_, err = fmt.Fprintf(s.w, "%s  %s", map[bool]string{true: "[\n", false: ",\n"}[s.n == 1], SafeJSON(b))
+	}
+	return err
+}
+
+// End closes the list.
+func (s *Series) End() (err error) {
+	switch {
+	case s.n == 0:
+		_, err = fmt.Fprintln(s.w, "[]")
+	case s.form == "json":
+		_, err = fmt.Fprint(s.w, "\n]\n")
+	}
+	return err
+}
+
+// StringField is a payload's string, "" for null and anything else.
+func StringField(d map[string]any, key string) string {
+	s, _ := d[key].(string)
+	return s
+}
+
+// PrintJSON prints a value as indented JSON.
+func PrintJSON(c *cobra.Command, v any) error {
+	b, err := json.MarshalIndent(v, "", "  ")
+	if err == nil {
+		_, err = c.OutOrStdout().Write(append(SafeJSON(b), '\n'))
+	}
+	return err
+}
