@@ -22,6 +22,7 @@ import (
 	"github.com/valyala/fasthttp"
 	"golang.org/x/crypto/bcrypt"
 
+	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/wire"
 	"ferrite/internal/textfile"
 )
@@ -33,6 +34,7 @@ type htpasswd struct {
 	slots  chan struct{} // bounds bcrypt runs: each takes tens of milliseconds of a core
 	secret [32]byte      // keys the hashes in the cache
 	guess  *backoff
+	turns  limits.Turns[netip.Addr]
 
 	mu    sync.Mutex // guards the fields below
 	stamp time.Time
@@ -123,7 +125,8 @@ func (h *htpasswd) from(a netip.Addr, user, password string) (ok bool, wait time
 	if wait := h.guess.wait(a); wait > 0 {
 		return false, wait
 	}
-	defer h.guess.turn(a)()
+	leave, _ := h.turns.Enter(limits.AddressKey(a), 0)
+	defer leave()
 	if _, _, good := h.remembered(user, password); good {
 		return true, 0
 	}
@@ -228,9 +231,11 @@ func (s *Server) signIn(r *request) (stop bool) {
 	}
 	ok, wait := s.auth.from(remote(r.ctx), user, password)
 	if wait > 0 {
-		s.refused.add(refusedPassword)
-		r.askBack(int(wait.Seconds()) + 1)
-		return s.unauthorized(r, http.StatusTooManyRequests, "Too many wrong passwords from this address; wait as long as Retry-After says")
+		r.fail(&wire.Refusal{
+			Status: http.StatusTooManyRequests, Form: wire.AppendAuth, Reason: limits.ReasonPassword, RetryAfter: int(wait.Seconds()) + 1,
+			Text: "Too many wrong passwords from this address; wait as long as Retry-After says",
+		})
+		return true
 	}
 	if !ok {
 		return s.unauthorized(r, http.StatusUnauthorized, "Incorrect username or password")

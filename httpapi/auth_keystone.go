@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"time"
 
+	"ferrite/httpapi/wire"
 	"ferrite/internal/keystone"
 	"ferrite/policy"
 )
@@ -36,7 +37,7 @@ func (s *Server) checkToken(r *request) (stop bool) {
 		if minute := time.Now().Unix() / 60; s.keystoneWarned.Swap(minute) != minute {
 			s.cfg.Logger.Warn("cannot validate Keystone tokens", "error", err)
 		}
-		r.fail(&plainError{status: http.StatusServiceUnavailable, text: "Keystone could not validate the token; the conductor's log says why. Try again later."})
+		r.fail(&wire.Refusal{Status: http.StatusServiceUnavailable, Text: "Keystone could not validate the token; the conductor's log says why. Try again later."})
 		return true
 	}
 	r.user, r.userID, r.who = t.User, t.UserID, s.principalOf(t)

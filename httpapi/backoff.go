@@ -7,6 +7,8 @@ import (
 	"net/netip"
 	"sync"
 	"time"
+
+	"ferrite/httpapi/internal/limits"
 )
 
 // Password guessing is throttled per address. After freeFailures wrong passwords, each failure doubles the lockout, during which uncached
@@ -22,15 +24,8 @@ const (
 type backoff struct {
 	now func() time.Time
 
-	mu    sync.Mutex // guards the fields below
-	from  map[netip.Addr]*failures
-	turns map[netip.Addr]*turns
-}
-
-// turns serializes the sign-ins from one address.
-type turns struct {
-	one  sync.Mutex // held during a password check
-	many int        // guarded by backoff.mu
+	mu   sync.Mutex // guards the fields below
+	from map[netip.Addr]*failures
 }
 
 type failures struct {
@@ -40,47 +35,14 @@ type failures struct {
 }
 
 func newBackoff() *backoff {
-	return &backoff{now: time.Now, from: map[netip.Addr]*failures{}, turns: map[netip.Addr]*turns{}}
-}
-
-// origin returns the key that failures are counted by: the IPv4 address, or the IPv6 /64, since one host has many addresses.
-func origin(a netip.Addr) netip.Addr {
-	a = a.Unmap().WithZone("")
-	if a.Is6() {
-		if p, err := a.Prefix(64); err == nil {
-			return p.Addr()
-		}
-	}
-	return a
-}
-
-// turn waits until no other sign-in from the address is being checked; end admits the next one.
-func (b *backoff) turn(a netip.Addr) (end func()) {
-	a = origin(a)
-	b.mu.Lock()
-	t := b.turns[a]
-	if t == nil {
-		t = &turns{}
-		b.turns[a] = t
-	}
-	t.many++
-	b.mu.Unlock()
-	t.one.Lock()
-	return func() {
-		t.one.Unlock()
-		b.mu.Lock()
-		defer b.mu.Unlock()
-		if t.many--; t.many == 0 {
-			delete(b.turns, a)
-		}
-	}
+	return &backoff{now: time.Now, from: map[netip.Addr]*failures{}}
 }
 
 // wait returns the remaining lockout of an address, 0 = none.
 func (b *backoff) wait(a netip.Addr) time.Duration {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	f := b.from[origin(a)]
+	f := b.from[limits.AddressKey(a)]
 	if f == nil {
 		return 0
 	}
@@ -91,7 +53,7 @@ func (b *backoff) wait(a netip.Addr) time.Duration {
 func (b *backoff) failed(a netip.Addr) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	a, now := origin(a), b.now()
+	a, now := limits.AddressKey(a), b.now()
 	f := b.from[a]
 	if f == nil || now.Sub(f.last) > forgetAfter {
 		if f == nil && len(b.from) >= maxAddresses {
@@ -111,7 +73,7 @@ func (b *backoff) failed(a netip.Addr) {
 func (b *backoff) succeeded(a netip.Addr) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	delete(b.from, origin(a))
+	delete(b.from, limits.AddressKey(a))
 }
 
 func (b *backoff) forgetOldestLocked() {

@@ -10,6 +10,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"reflect"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -137,7 +138,7 @@ func TestParallelGuesses(t *testing.T) {
 	if let, wrong, refused := together(netip.MustParseAddr("192.0.2.2"), func(int) string { return "right" }); let != clients {
 		t.Errorf("%d right sign-ins: %d let in, %d wrong, %d refused", clients, let, wrong, refused)
 	}
-	if n := len(h.guess.turns); n != 0 {
+	if n := reflect.ValueOf(&h.turns).Elem().FieldByName("queues").Len(); n != 0 {
 		t.Errorf("%d addresses are kept that nobody signs in from", n)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"time"
 
+	"ferrite/httpapi/wire"
 	"ferrite/node"
 )
 
@@ -59,13 +60,10 @@ type patient struct {
 }
 
 func (p *patient) Write(b []byte) (int, error) {
-	p.s.mu.Lock()
-	stopped := p.s.stopped
-	p.s.mu.Unlock()
-	if stopped {
+	if p.s.life.Err() != nil {
 		return 0, errors.New("the conductor is shutting down")
 	}
-	if err := p.conn.SetWriteDeadline(time.Now().Add(p.s.limits.Load().WriteTimeout)); err != nil {
+	if err := p.conn.SetWriteDeadline(time.Now().Add(p.s.gate.Limits().WriteTimeout)); err != nil {
 		return 0, err
 	}
 	return p.w.Write(b)
@@ -84,7 +82,7 @@ func (r *request) operator() error {
 	case *net.UnixAddr:
 		return nil
 	}
-	return &plainError{status: http.StatusForbidden, text: "With auth_strategy noauth this is answered to requests from the conductor's own machine alone: ask there (127.0.0.1), or set auth_strategy http_basic."}
+	return &wire.Refusal{Status: http.StatusForbidden, Text: "With auth_strategy noauth this is answered to requests from the conductor's own machine alone: ask there (127.0.0.1), or set auth_strategy http_basic."}
 }
 
 func orAnonymous(user string) string {

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"net/http"
 
+	"ferrite/httpapi/wire"
 	"ferrite/persistence"
 )
 
@@ -118,7 +119,7 @@ func unturned(err error) error {
 	if errors.Is(err, persistence.ErrNoQuorum) || errors.Is(err, persistence.ErrUnknown) {
 		return err
 	}
-	return &plainError{status: http.StatusConflict, text: err.Error()}
+	return &wire.Refusal{Status: http.StatusConflict, Text: err.Error()}
 }
 
 func (r *request) keys() error {

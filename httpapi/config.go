@@ -185,6 +185,5 @@ func (c Config) withDefaults() Config {
 	if c.Guards == nil {
 		c.Guards = new(config.Defaults(Guards{}))
 	}
-	c.Limits = c.Limits.withDefaults()
 	return c
 }

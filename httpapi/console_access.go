@@ -9,6 +9,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"ferrite/console/stream"
+	"ferrite/httpapi/wire"
 	"ferrite/node"
 	"ferrite/policy"
 )
@@ -27,14 +28,14 @@ func (r *request) attachment(n *node.Node) stream.Attachment {
 
 // reauthorizer returns a check for a connection that outlives its request: the credentials must still be valid, and give at
 // least the same right to the same node.
-func (r *request) reauthorizer(n *node.Node) func() *plainError {
+func (r *request) reauthorizer(n *node.Node) func() *wire.Refusal {
 	var original fasthttp.Request
 	r.ctx.Request.Header.CopyTo(&original.Header)
 	s, addr, base, had := r.s, r.ctx.RemoteAddr(), r.base, r.attachment(n)
-	return func() *plainError {
+	return func() *wire.Refusal {
 		now, ok := s.cfg.Reader.Node(n.UUID)
 		if !ok || now.Created != n.Created {
-			return &plainError{status: http.StatusNotFound, text: "Node " + n.UUID + " was deleted."}
+			return &wire.Refusal{Status: http.StatusNotFound, Text: "Node " + n.UUID + " was deleted."}
 		}
 		again := &request{s: s, base: base, ctx: &fasthttp.RequestCtx{}}
 		again.ctx.Init(&original, addr, nil)
@@ -42,10 +43,10 @@ func (r *request) reauthorizer(n *node.Node) func() *plainError {
 			if again.ctx.Response.StatusCode() == http.StatusServiceUnavailable { // consoles are needed most during an outage
 				return nil
 			}
-			return &plainError{status: http.StatusUnauthorized, text: "The credentials of this connection are no longer valid: sign in again."}
+			return &wire.Refusal{Status: http.StatusUnauthorized, Text: "The credentials of this connection are no longer valid: sign in again."}
 		}
 		if has := again.attachment(now); has.Mode == "" || had.MayWrite && !has.MayWrite {
-			return &plainError{status: http.StatusForbidden, text: "The right to " + string(had.Mode) + " this console was withdrawn."}
+			return &wire.Refusal{Status: http.StatusForbidden, Text: "The right to " + string(had.Mode) + " this console was withdrawn."}
 		}
 		return nil
 	}

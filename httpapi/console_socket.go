@@ -19,6 +19,8 @@ import (
 	"github.com/gobwas/ws/wsutil"
 
 	"ferrite/console/stream"
+	"ferrite/httpapi/internal/limits"
+	"ferrite/httpapi/wire"
 	"ferrite/node"
 )
 
@@ -33,8 +35,8 @@ type consoleSocket struct {
 	s           *Server
 	viewer      stream.Viewer
 	steal       bool
-	reauthorize func() *plainError
-	end         context.CancelCauseFunc // a *plainError as the cause is sent to the client
+	reauthorize func() *wire.Refusal
+	end         context.CancelCauseFunc // a *wire.Refusal as the cause is sent to the client
 
 	pinging atomic.Bool
 	writing sync.Mutex
@@ -57,7 +59,7 @@ func (r *request) startConsoleSocket(n *node.Node, a stream.Attachment) error {
 	}
 	r.auditLine("node", n.UUID, "request_id", r.id, "action", "console attach", "mode", a.Mode)
 	release := func() { c.viewer.Close(); s.pacer.leave(project) }
-	dropped := time.AfterFunc(s.limits.Load().WriteTimeout+time.Minute, release) // see Server.hijack
+	dropped := time.AfterFunc(s.gate.Limits().WriteTimeout+time.Minute, release) // see Server.hijack
 	r.ctx.HijackSetNoResponse(true)
 	r.ctx.Hijack(func(buffered net.Conn) {
 		if dropped.Stop() {
@@ -80,9 +82,9 @@ func (c *consoleSocket) serve(greeting []byte, in io.Reader) {
 
 	time.AfterFunc(farewellTime, func() { _ = c.conn.Close() }) // ends a blocked write
 	code := ws.StatusGoingAway
-	if failure, ok := errors.AsType[*plainError](context.Cause(ctx)); ok {
-		c.write(textFrame(map[string]any{"type": "error", "error": map[string]any{"code": failure.status, "message": failure.text}}))
-		code = ws.StatusCode(privateCloseCodes + failure.status) //nolint:gosec // an HTTP status
+	if failure, ok := errors.AsType[*wire.Refusal](context.Cause(ctx)); ok {
+		c.write(textFrame(map[string]any{"type": "error", "error": map[string]any{"code": failure.Status, "message": failure.Text}}))
+		code = ws.StatusCode(privateCloseCodes + failure.Status) //nolint:gosec // an HTTP status
 	}
 	c.write(ws.MustCompileFrame(ws.NewCloseFrame(ws.NewCloseFrameBody(code, ""))))
 	loops.Wait() // fasthttp reuses the buffer
@@ -90,7 +92,7 @@ func (c *consoleSocket) serve(greeting []byte, in io.Reader) {
 
 // limitSendBuffer applies stream.SendBuffer to a connection of the API.
 func limitSendBuffer(nc net.Conn) {
-	if c := ours(nc); c != nil {
+	if c := limits.ConnOf(nc); c != nil {
 		nc = c.Conn
 	}
 	if tcp, ok := nc.(*net.TCPConn); ok {
@@ -166,11 +168,11 @@ func (c *consoleSocket) receive(ctx context.Context, in io.Reader) error {
 		case err != nil || ctx.Err() != nil:
 			return err
 		case len(data) > maxConsoleMessage:
-			return &plainError{status: http.StatusRequestEntityTooLarge, text: "A message to a console may have 64 KB: send it in pieces."}
+			return &wire.Refusal{Status: http.StatusRequestEntityTooLarge, Text: "A message to a console may have 64 KB: send it in pieces."}
 		case op == ws.OpBinary:
 			command = stream.Command{Type: stream.InputCommand, Data: data}
 		case json.Unmarshal(data, &command) != nil:
-			return &plainError{status: http.StatusBadRequest, text: `A text frame must be a command like {"type":"break"}: send input in binary frames.`}
+			return &wire.Refusal{Status: http.StatusBadRequest, Text: `A text frame must be a command like {"type":"break"}: send input in binary frames.`}
 		}
 		send(command)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/console/stream"
+	"ferrite/httpapi/wire"
 )
 
 // endlessViewer always has output, and counts the bytes that were taken from it.
@@ -40,7 +41,7 @@ func TestASlowViewersBacklogStaysInTheHub(t *testing.T) {
 	require.NoError(t, err)
 
 	viewer := new(endlessViewer)
-	socket := &consoleSocket{s: &Server{life: t.Context()}, viewer: viewer, conn: accepted, reauthorize: func() *plainError { return nil }}
+	socket := &consoleSocket{s: &Server{life: t.Context()}, viewer: viewer, conn: accepted, reauthorize: func() *wire.Refusal { return nil }}
 	go socket.serve(nil, accepted)
 	for read := int64(0); read < 256<<10; time.Sleep(10 * time.Millisecond) {
 		n, err := io.CopyN(io.Discard, slow, 16<<10)

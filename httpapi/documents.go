@@ -39,7 +39,7 @@ func (s *Server) appendVersion(b []byte, r *request) []byte {
 // v1Document is GET /v1.
 func (s *Server) v1Document(r *request) error {
 	if m := r.method(); m != http.MethodGet && m != http.MethodHead {
-		return &plainError{status: http.StatusMethodNotAllowed, text: "The method " + m + " is not allowed for /v1: wanted GET or HEAD.", allow: "GET, HEAD"}
+		return &wire.Refusal{Status: http.StatusMethodNotAllowed, Text: "The method " + m + " is not allowed for /v1: wanted GET or HEAD.", Allow: "GET, HEAD"}
 	}
 	b := append(r.buffer(), `{"id":"v1","links":[{"href":`...)
 	b = append(wire.AppendString(b, r.base+"/v1/"), `,"rel":"self"},{"href":"https://docs.openstack.org/ironic/latest/contributor/webapi.html","rel":"describedby","type":"text/html"}],`...)

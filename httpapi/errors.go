@@ -4,11 +4,14 @@
 package httpapi
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"net/http"
+	"strconv"
 
+	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/wire"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -41,26 +44,6 @@ type routing struct {
 }
 
 func (e *routing) Error() string { return fmt.Sprintf("%d %s", e.status, e.text) }
-
-// plainError is an error of form A with a status that no Kind has.
-type plainError struct {
-	status int
-	text   string
-	allow  string
-	reason string // label of the refusal counter, "" = not counted
-	ahead  int    // requests queued ahead of this one, 0 = not refused because of a queue
-}
-
-func (e *plainError) Error() string { return e.text }
-
-// flatError is an error of form D.
-type flatError struct {
-	status int
-	text   string
-	reason string // label of the refusal counter, "" = not counted
-}
-
-func (e *flatError) Error() string { return e.text }
 
 func refuse(k node.Kind, format string, args ...any) error {
 	return &node.Error{Op: "request", Kind: k, Text: fmt.Sprintf(format, args...)}
@@ -103,42 +86,34 @@ func (r *request) statusOf(err error) (int, string) {
 
 // fail writes an error in the form that belongs to it.
 func (r *request) fail(err error) {
-	var (
-		form  func([]byte, int, string) []byte
-		code  int
-		text  string
-		allow string
-		route *routing
-		plain *plainError
-		flat  *flatError
-		below *node.Error
-		ahead int
-	)
-	switch {
-	case errors.As(err, &route):
-		form, code, text, allow = wire.AppendRouting, route.status, route.text, route.allow
-	case errors.As(err, &plain):
-		form, code, text, allow = wire.AppendFault, plain.status, plain.text, plain.allow
-		ahead = plain.ahead
-		r.s.refused.add(plain.reason)
-	case errors.As(err, &flat):
-		form, code, text = wire.AppendFlat, flat.status, flat.text
-		r.s.refused.add(flat.reason)
-	default:
-		form = wire.AppendFault
-		code, text = r.statusOf(err)
-		if errors.As(err, &below) {
-			ahead = below.Ahead
+	var e wire.Refusal
+	if route, ok := errors.AsType[*routing](err); ok {
+		e = wire.Refusal{Status: route.status, Text: route.text, Form: wire.AppendRouting, Allow: route.allow}
+	} else if refusal, ok := errors.AsType[*wire.Refusal](err); ok {
+		e = *refusal
+	} else {
+		e.Status, e.Text = r.statusOf(err)
+		if below, ok := errors.AsType[*node.Error](err); ok {
+			e.Ahead = below.Ahead
 		}
 	}
-	if allow != "" {
-		r.header("Allow", allow)
+	r.s.gate.CountRefusal(e.Reason)
+	if e.Allow != "" {
+		r.header("Allow", e.Allow)
 	}
-	if code == http.StatusServiceUnavailable {
-		r.askBack(retryAfter(r.rank(), ahead))
-	}
-	if code == http.StatusInternalServerError {
+	switch e.Status {
+	case http.StatusServiceUnavailable:
+		e.RetryAfter = limits.RetryAfter(r.rank(), e.Ahead)
+	case http.StatusInternalServerError:
 		r.s.cfg.Logger.Error("request failed", "request_id", r.id, "method", r.method(), "path", r.path(), "err", err)
 	}
-	r.json(code, form(r.buffer(), code, text))
+	// python-ironicclient (5.0, the "baremetal" CLI) fails with a TypeError on an error that has Retry-After, where it would retry a 503
+	// by itself. Ironic never sends one.
+	if e.RetryAfter > 0 && !bytes.HasPrefix(r.ctx.Request.Header.UserAgent(), []byte("python-ironicclient")) {
+		r.header("Retry-After", strconv.Itoa(e.RetryAfter))
+	}
+	if e.Form == nil {
+		e.Form = wire.AppendFault
+	}
+	r.json(e.Status, e.Form(r.buffer(), e.Status, e.Text))
 }

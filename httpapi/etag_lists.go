@@ -71,7 +71,7 @@ func (r *request) taggedNodes(rev node.Rev, fields []*wire.Field[node.Node], col
 func (r *request) appendQueryKey(b []byte) []byte {
 	b = binary.LittleEndian.AppendUint64(b, r.s.placement())
 	b = binary.AppendVarint(b, int64(r.minor()))
-	b = binary.AppendVarint(b, int64(r.s.limits.Load().Page))
+	b = binary.AppendVarint(b, int64(r.s.gate.Limits().Page))
 	return append(append(append(append(b, r.viewKey()...), r.base...), 0), r.ctx.RequestURI()...)
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/wire"
 )
 
@@ -27,9 +28,8 @@ func (s *Server) Handler(ctx *fasthttp.RequestCtx) {
 	}
 	start := time.Now()
 	r := s.requests.Get().(*request)
-	if r.conn = ours(ctx.Conn()); r.conn != nil {
-		s.gate.works(r.conn)
-	}
+	r.conn = limits.ConnOf(ctx.Conn())
+	r.conn.Begin()
 	r.ctx, r.route, r.user, r.userID, r.node, r.params = ctx, nil, "", "", "", r.params[:0]
 	r.version, r.unchanged = wire.Version{Minor: wire.MinMinor}, false
 	r.id = newRequestID()
@@ -37,8 +37,8 @@ func (s *Server) Handler(ctx *fasthttp.RequestCtx) {
 	r.base = s.base(ctx)
 	r.parseQuery()
 	defer s.finish(r, start)
-	err := r.readBody()
-	if err == nil {
+	var err error
+	if r.body, err = r.conn.ReadBody(ctx, r.body); err == nil {
 		err = s.answerConditional(r)
 	}
 	if err != nil {
@@ -51,11 +51,10 @@ func (s *Server) finish(r *request, start time.Time) {
 	if p := recover(); p != nil {
 		s.cfg.Logger.Error("panic in a request handler", "request_id", r.id, "method", r.method(), "path", r.path(), "panic", p, "stack", string(debug.Stack()))
 		r.ctx.Response.ResetBody()
-		r.fail(&plainError{status: http.StatusInternalServerError, text: "Internal error, request " + r.id + ": the conductor's log has the details."})
+		r.fail(&wire.Refusal{Status: http.StatusInternalServerError, Text: "Internal error, request " + r.id + ": the conductor's log has the details."})
 	}
 	r.leave()
-	r.holdAnswer()
-	r.sendParts()
+	r.chargeAnswer()
 	r.header("Openstack-Request-Id", r.id)
 	r.header("x-openstack-request-id", r.id)
 	s.audit(r)
@@ -66,7 +65,7 @@ func (s *Server) finish(r *request, start time.Time) {
 		}
 		s.cfg.Observe(name, r.ctx.Response.StatusCode(), time.Since(start))
 	}
-	if r.ctx.Request.ResetBody(); cap(r.body) > freeBytes {
+	if r.ctx.Request.ResetBody(); !limits.Reusable(r.body) {
 		r.body = nil
 	}
 	r.ctx, r.route, r.conn, r.page = nil, nil, nil, nil
@@ -139,7 +138,7 @@ func (s *Server) answer(r *request) error {
 	if err := r.authorize(); err != nil {
 		return err
 	}
-	if err := r.enter(); err != nil {
+	if r.slot, err = s.gate.Enter(r.rank(), s.cfg.ReadWait); err != nil {
 		return err
 	}
 	if err := r.checkIfMatch(); err != nil {
@@ -156,7 +155,7 @@ func (s *Server) negotiate(r *request, document bool) error {
 	r.header(wire.HeaderMaxVersion, wire.VersionString(wire.MaxMinor))
 	if err != nil {
 		if document {
-			return &plainError{status: http.StatusNotAcceptable, text: err.Error()}
+			return &wire.Refusal{Status: http.StatusNotAcceptable, Text: err.Error()}
 		}
 		return &routing{status: http.StatusNotAcceptable, text: err.Error()}
 	}

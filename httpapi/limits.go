@@ -4,83 +4,52 @@
 package httpapi
 
 import (
-	"fmt"
-	"syscall"
-	"time"
+	"net/http"
 
-	"ferrite/internal/config"
+	"ferrite/httpapi/internal/limits"
+	"ferrite/node"
 )
 
-// Limits bound the resources that clients can consume. A zero field is the default of its setting; the package documentation lists them
-// all, with the response that a client gets beyond each.
-type Limits struct {
-	Page          int           `setting:"api.max_limit"`                   // maximum page size of a list
-	Connections   int           `setting:"api.max_connections"`             // open at once; 0 = 8192, at most half of the process's file descriptors
-	PerAddress    int           `setting:"api.max_connections_per_address"` // open at once from one address (IPv6: one /64)
-	HeldBytes     int64         `setting:"api.max_held_mb*MB"`              // bodies, their parsed form and answers held at once
-	CachedBytes   int64         `setting:"api.max_cached_mb*MB"`            // JSON of nodes that is kept between requests
-	Working       int           `setting:"api.max_requests_at_work"`        // requests at once that read the store or parse a body
-	HeaderTimeout time.Duration `setting:"api.header_timeout"`              // from a request's first byte to its last header line, and for a TLS handshake
-	BodyTimeout   time.Duration `setting:"api.body_timeout"`                // from the header to the last byte of the body
-	WriteTimeout  time.Duration `setting:"api.write_timeout"`               // for the client to read the response
-	IdleTimeout   time.Duration `setting:"api.idle_timeout"`                // between two requests of a connection
+// Limits bound the resources that clients can consume. A zero field is the default of its setting.
+type Limits = limits.Limits
+
+// Stats are a server's figures for metrics.
+type Stats = limits.Stats
+
+// NoStats returns the stats of a server that has not started: every reason at 0.
+func NoStats() Stats { return limits.NoStats() }
+
+// Stats reads the counters.
+func (s *Server) Stats() Stats {
+	stats := s.gate.Stats()
+	stats.Watchers = s.pacer.count()
+	return stats
 }
 
-// check returns an error that names an invalid limit.
-func (l Limits) check() error {
-	if most := descriptors() / 2; l.Connections > most {
-		return fmt.Errorf("api.max_connections is %d: wanted at most %d, half of the files that the process may open (the store and the BMCs need theirs), or a higher limit of those (LimitNOFILE=)", l.Connections, most)
+// Update applies new limits. If one is invalid, the error names it and nothing changes.
+func (s *Server) Update(l Limits) error { return s.gate.Update(l) }
+
+// rank returns the request's priority. A request refused before routing has the record rank.
+func (r *request) rank() node.Rank {
+	if r.route == nil {
+		return node.RankRecord
 	}
-	return nil
+	return r.route.rank
 }
 
-// Update applies new limits; zero fields mean the defaults. HeaderTimeout and IdleTimeout keep their startup values, as their settings
-// document. Open connections stay open. If a limit is invalid, the error names it and nothing changes.
-func (s *Server) Update(l Limits) error {
-	l = l.withDefaults()
-	if err := l.check(); err != nil {
-		return err
+// leave releases the request's work slot before it waits for something else.
+func (r *request) leave() { r.slot.Leave() }
+
+// checkBody refuses a body that no parser should see.
+func (r *request) checkBody() error { return r.conn.CheckBody(&r.ctx.Request) }
+
+// chargeAnswer charges the answer to the memory budget, and hands its parts to the connection unless the status has changed since.
+func (r *request) chargeAnswer() {
+	err := r.conn.HoldResponse(r.ctx)
+	if err == nil && r.parts != nil && r.ctx.Response.StatusCode() == http.StatusOK {
+		err = r.conn.SendParts(r.ctx, r.parts)
 	}
-	s.take(config.Reloaded(s.cfg.Limits, l))
-	return nil
-}
-
-func (s *Server) take(l Limits) {
-	s.gate.budget.bound(l.HeldBytes)
-	if now := s.working.Load(); now == nil || cap(now.all) != l.Working {
-		s.working.Store(newPlaces(l.Working)) // running requests release their slots to the old pool
+	if r.parts = nil; err != nil {
+		r.fail(err)
 	}
-	s.limits.Store(&l)
-}
-
-// Limits of one request. They are fixed, because clients could not discover them.
-const (
-	maxHeader = 16 << 10 // bytes, request line included: 431
-	maxBody   = 1 << 20  // bytes: 413; the log takes half of it in one change
-	maxValues = 65536    // JSON values in a body: 400
-)
-
-const (
-	freeBytes   = 16 << 10         // per request and response, exempt from the budget: the connection limit bounds them
-	valueBytes  = 256              // of memory for each value of a parsed body, a generous guess
-	maxDiscard  = 96 << 20         // bytes of a refused request to drain, so that the client sees the error: a configdrive of 64 MB in base64
-	discardTime = 10 * time.Second // timeout for that draining
-	maxRefusing = 64               // refused connections at once that get an answer; others are only closed
-	refuseTime  = 2 * time.Second  // timeout for such a response
-)
-
-func (l Limits) withDefaults() Limits {
-	if l.Connections <= 0 {
-		l.Connections = min(8192, descriptors()/2)
-	}
-	return config.Complete(l)
-}
-
-// descriptors returns the open file limit. Clients must not use up the descriptors that the store and the BMCs need.
-func descriptors() int {
-	var l syscall.Rlimit
-	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &l); err != nil || l.Cur > 1<<20 {
-		return 1 << 20
-	}
-	return int(l.Cur) //nolint:gosec // at most 1<<20
 }

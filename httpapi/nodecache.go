@@ -180,7 +180,7 @@ func (e nodeEncoder) store(n *node.Node, json []byte) (entry []byte) {
 	if s.placement() != e.variant.placement {
 		return nil
 	}
-	return s.encoded.put(e.variant, n, json, s.limits.Load().CachedBytes)
+	return s.encoded.put(e.variant, n, json, s.gate.Limits().CachedBytes)
 }
 
 // cachedNodes returns head followed by the cache entries of the nodes, or nil if the cache cannot hold all of them.

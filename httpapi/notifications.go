@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"strconv"
 
+	"ferrite/httpapi/wire"
 	"ferrite/node"
 	"ferrite/notify"
 )
@@ -139,14 +140,14 @@ func keptFrom(source Notifications, rev node.Rev, index int, newest node.Rev) er
 		if source.Level() == "" {
 			text += " Nothing is told while notification_level is none."
 		}
-		return &plainError{status: http.StatusGone, text: text}
+		return &wire.Refusal{Status: http.StatusGone, Text: text}
 	}
 	oldest, at, err := notify.ParsePlace(first[0].Place)
 	if err != nil {
 		return err
 	}
 	if rev < oldest || rev == oldest && index < at {
-		return &plainError{status: http.StatusGone, text: "Notifications from revision " + from + " on are not all kept: the oldest that is kept is " + first[0].Place + ": ask from there, or from oldest."}
+		return &wire.Refusal{Status: http.StatusGone, Text: "Notifications from revision " + from + " on are not all kept: the oldest that is kept is " + first[0].Place + ": ask from there, or from oldest."}
 	}
 	return nil
 }

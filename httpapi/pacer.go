@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"ferrite/httpapi/internal/limits"
+	"ferrite/httpapi/wire"
 	"ferrite/node"
 )
 
@@ -49,13 +51,13 @@ type pacer struct {
 // join admits a waiter of a project ("" = of the system scope), which must call leave. A quarter of the connections stays free for other
 // requests.
 func (p *pacer) join(project string) error {
-	limit := p.s.limits.Load().Connections * 3 / 4
+	limit := p.s.gate.Limits().Connections * 3 / 4
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.waiters >= limit {
-		return &plainError{
-			status: http.StatusServiceUnavailable, reason: refusedBusy,
-			text: "Too many watches and waiting requests: wanted at most " + strconv.Itoa(limit) + ", three quarters of api.max_connections. Ask another conductor, or try again later.",
+		return &wire.Refusal{
+			Status: http.StatusServiceUnavailable, Reason: limits.ReasonBusy,
+			Text: "Too many watches and waiting requests: wanted at most " + strconv.Itoa(limit) + ", three quarters of api.max_connections. Ask another conductor, or try again later.",
 		}
 	}
 	if err := p.shares.take(project, limit); err != nil {

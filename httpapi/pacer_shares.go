@@ -6,6 +6,9 @@ package httpapi
 import (
 	"fmt"
 	"net/http"
+
+	"ferrite/httpapi/internal/limits"
+	"ferrite/httpapi/wire"
 )
 
 // waiterShares divides the places for watches, long polls and console viewers among projects. An eighth is kept for the system scope,
@@ -21,9 +24,9 @@ func (s *waiterShares) take(project string, places int) error {
 		return nil
 	}
 	if own := s.held[project]; own >= places-(places+7)/8-s.total {
-		return &plainError{
-			status: http.StatusServiceUnavailable, reason: refusedBusy,
-			text: fmt.Sprintf("This project has %d watches, console viewers and waiting requests here, which is its share: close some, or ask another conductor.", own),
+		return &wire.Refusal{
+			Status: http.StatusServiceUnavailable, Reason: limits.ReasonBusy,
+			Text: fmt.Sprintf("This project has %d watches, console viewers and waiting requests here, which is its share: close some, or ask another conductor.", own),
 		}
 	}
 	if s.held == nil {

@@ -73,7 +73,7 @@ type paging[T any] struct {
 
 // paging reads the page and field arguments of the query.
 func (l *listing[T]) paging(r *request) (paging[T], error) {
-	p := paging[T]{limit: r.s.limits.Load().Page, sortKey: "id"}
+	p := paging[T]{limit: r.s.gate.Limits().Page, sortKey: "id"}
 	for _, name := range pageArgs {
 		if n := len(r.args(name)); n > 1 {
 			return p, invalid("Invalid %s: it was given %d times, wanted it once", name, n)
@@ -190,9 +190,10 @@ func (l *listing[T]) answer(r *request) error {
 	if unchanged {
 		return nil
 	}
-	if l.cached != nil && r.mayWritev(len(items)) {
+	if l.cached != nil && r.conn.MayWritev(len(items)) && r.validator.tag != "" { // an answer without a tag must be hashed in one piece
 		if parts := l.cached([]byte(`{"`+l.envelope+`":[`), p.fields, items); parts != nil {
-			r.jsonParts(append(parts, l.appendEnd(nil, r, &p, items, more)))
+			r.json(http.StatusOK, r.buffer())
+			r.parts = append(parts, l.appendEnd(nil, r, &p, items, more))
 			return nil
 		}
 	}

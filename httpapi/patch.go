@@ -28,9 +28,14 @@ const patchTries = 5
 // firstPatchPause bounds the random pause before the second try. It triples with each try, so the pauses add up to 2 s at most.
 const firstPatchPause = 50 * time.Millisecond
 
-// patched runs attempt, a read-modify-write, and retries it after a concurrent write.
+// patchQueueWait bounds the wait for a turn, so that the timeouts of requests to an unreachable owner do not add up.
+const patchQueueWait = 2 * time.Second
+
+// patched runs attempt, a read-modify-write, and retries it after a concurrent write. The requests for one path take turns: side by side
+// they would all read the same version, and all but one would have to try again. The queue only saves that work: the owner's version
+// check is what keeps writes apart.
 func patched[T any](r *request, attempt func() (T, error)) (T, error) {
-	leave, waited := r.s.patches.enter(string(r.ctx.Path()))
+	leave, waited := r.s.patches.Enter(string(r.ctx.Path()), patchQueueWait)
 	defer leave()
 	if waited {
 		if err := r.s.fresh(r); err != nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/valyala/fasthttp"
 
+	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/wire"
 	"ferrite/node"
 	"ferrite/policy"
@@ -27,23 +28,22 @@ type request struct {
 	params  []string // of the route's pattern, in order
 	version wire.Version
 	view    wire.View
-	id      string   // "req-UUID", of the answer
-	global  string   // the caller's own request ID, else id; the request's effects carry it
-	user    string   // the authenticated user, "" = none
-	userID  string   // the user's ID in Keystone, where names are unique only within a domain; "" = it has none
-	node    string   // UUID of the node that the request is about, for the audit line
-	base    string   // "http://host:6385"
-	query   []pair   // decoded, in order; read by parseQuery
-	conn    *conn    // nil in tests without one
-	body    []byte   // buffer for the body
-	working *places  // the pool in which it holds a work slot, nil = none
+	id      string       // "req-UUID", of the answer
+	global  string       // the caller's own request ID, else id; the request's effects carry it
+	user    string       // the authenticated user, "" = none
+	userID  string       // the user's ID in Keystone, where names are unique only within a domain; "" = it has none
+	node    string       // UUID of the node that the request is about, for the audit line
+	base    string       // "http://host:6385"
+	query   []pair       // decoded, in order; read by parseQuery
+	conn    *limits.Conn // nil in tests without one
+	body    []byte       // buffer for the body
+	slot    limits.Slot
 	job     *jobCall // nil = a client sent it
-	bulk    bool     // it also holds a bulk slot
 
 	who          policy.Principal // roles and scope of the caller
 	validator    validator
 	page         *lastPage         // of a tagged list of nodes
-	parts        [][]byte          // the body of the answer, if jsonParts gave it
+	parts        [][]byte          // the body of the answer, if it is sent as immutable parts
 	precondition node.Precondition // of If-Match
 	unchanged    bool              // a heartbeat without news: it gets no audit line
 }

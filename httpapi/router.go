@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"ferrite/httpapi/wire"
 	"ferrite/node"
 	"ferrite/policy"
 )
@@ -226,7 +227,7 @@ func (s *Server) match(r *request, segs []string) (*route, error) {
 		}
 		fallthrough
 	case gonePlain:
-		return nil, &plainError{status: http.StatusNotFound, text: "Resource could not be found."}
+		return nil, &wire.Refusal{Status: http.StatusNotFound, Text: "Resource could not be found."}
 	case notAllowed:
 		return nil, &routing{status: http.StatusMethodNotAllowed, allow: b.allow}
 	case notMine:

@@ -5,7 +5,6 @@ package httpapi
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
@@ -17,6 +16,7 @@ import (
 	"github.com/valyala/fasthttp"
 	"github.com/valyala/fasthttp/fasthttpadaptor"
 
+	"ferrite/httpapi/internal/limits"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/policy"
@@ -31,16 +31,11 @@ type Server struct {
 	auth     *htpasswd // nil = not http_basic
 	roles    rolesFile
 	rules    policy.Overrides
-	http     *fasthttp.Server
 	metrics  fasthttp.RequestHandler // nil = none
 	requests sync.Pool               // *request
 	markers  markers
-	patches  patchQueues
-	gate     *gate
-	limits   atomic.Pointer[Limits]
-	working  atomic.Pointer[places]
-	queue    atomic.Int64 // requests waiting for a work slot
-	refused  counters     // requests, by reason
+	patches  limits.Turns[string] // by path
+	gate     *limits.Gate
 	began    time.Time
 	out      lookout
 	readWait sharedTimeout
@@ -55,16 +50,11 @@ type Server struct {
 	messages messageCache
 	encoders chan struct{} // one for each watch message that is being encoded
 
-	mu        sync.Mutex // guards the fields below
-	listeners []net.Listener
-	stopped   bool
-
 	networkTraits inventory.NetworkTraits
 
 	leaving atomic.Bool // responses ask clients to close their connections
 
 	keystoneWarned atomic.Int64 // Unix minute of the last warning about Keystone
-	distrustWarned atomic.Int64 // likewise, about a client that refused the certificate
 }
 
 // New makes a server; it answers once Serve is called. An error names the invalid setting.
@@ -86,10 +76,6 @@ func New(cfg Config) (*Server, error) {
 	}
 	s.router = newRouter(table)
 	s.openAPI = sync.OnceValues(s.openAPIDocument)
-	s.refused = newCounters(requestReasons)
-	if err := s.cfg.Limits.check(); err != nil {
-		return nil, err
-	}
 	rules, err := policy.ParseConsoleAccess(cfg.ConsoleAccess)
 	if err != nil {
 		return nil, err
@@ -97,8 +83,9 @@ func New(cfg Config) (*Server, error) {
 	if s.rules = rules; !s.cfg.Guards.OwnNodes {
 		s.rules.ReserveEnrollment()
 	}
-	s.gate = newGate(s.cfg, &s.limits)
-	s.take(s.cfg.Limits)
+	if s.gate, err = limits.NewGate(cfg.Limits, cfg.TLS, s.cfg.Logger, s.Handler); err != nil {
+		return nil, err
+	}
 	s.requests.New = func() any { return &request{s: s} }
 	if cfg.HtpasswdFile != "" {
 		s.auth = newHtpasswd(cfg.HtpasswdFile, cfg.Logger)
@@ -123,52 +110,11 @@ func New(cfg Config) (*Server, error) {
 	if cfg.Metrics != nil {
 		s.metrics = fasthttpadaptor.NewFastHTTPHandler(cfg.Metrics)
 	}
-	s.http = &fasthttp.Server{
-		Handler:               s.Handler,
-		ErrorHandler:          s.unreadable,
-		HeaderReceived:        s.received,
-		ConnState:             s.gate.state,
-		Concurrency:           1 << 20, // the gate enforces the limit
-		ReadBufferSize:        maxHeader,
-		StreamRequestBody:     true, // request.readBody reads it
-		MaxRequestBodySize:    1,    // byte of a body that is read before the handler runs
-		ReadTimeout:           s.cfg.Limits.HeaderTimeout,
-		WriteTimeout:          s.cfg.Limits.WriteTimeout,
-		IdleTimeout:           s.cfg.Limits.IdleTimeout,
-		NoDefaultServerHeader: true,
-		NoDefaultContentType:  true,
-		CloseOnShutdown:       true,
-		SecureErrorLogMessage: true,
-		Logger:                quiet{s},
-
-		DisablePreParseMultipartForm: true, // bodies are JSON, whatever their Content-Type
-	}
 	return s, nil
 }
 
 // Serve answers on ln until Shutdown; then it returns nil. After Shutdown it serves nothing.
-func (s *Server) Serve(ln net.Listener) error {
-	ln = &entrance{Listener: ln, gate: s.gate}
-	s.mu.Lock()
-	s.listeners = append(s.listeners, ln)
-	stopped := s.stopped
-	s.mu.Unlock()
-	if stopped {
-		_ = ln.Close() // its owner may have closed it after Shutdown
-		return nil
-	}
-	served := ln
-	if s.cfg.TLS != nil {
-		served = tls.NewListener(ln, s.cfg.TLS)
-	}
-	err := s.http.Serve(served)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.stopped {
-		return nil
-	}
-	return err
-}
+func (s *Server) Serve(ln net.Listener) error { return s.gate.Serve(ln) }
 
 // Leave makes every response close its connection, so that no client sends a request on a keep-alive connection just as Shutdown closes it.
 // Requests are still served.
@@ -182,25 +128,5 @@ func (s *Server) Shutdown(ctx context.Context) error {
 	}
 	defer s.encoded.clear()
 	defer s.indexes.clear()
-	s.mu.Lock()
-	s.stopped = true
-	waiting := false
-	for _, ln := range s.listeners {
-		e, ok := ln.(*entrance)
-		waiting = ok && stopAccepting(e.Listener) || waiting
-	}
-	s.mu.Unlock()
-	if waiting {
-		select {
-		case <-time.After(backlogTime):
-		case <-ctx.Done():
-		}
-	}
-	s.mu.Lock()
-	var err error
-	for _, ln := range s.listeners { // those that fasthttp does not know yet included
-		err = errors.Join(err, ln.Close())
-	}
-	s.mu.Unlock()
-	return errors.Join(err, s.http.ShutdownWithContext(ctx))
+	return s.gate.Shutdown(ctx)
 }

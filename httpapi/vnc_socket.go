@@ -129,7 +129,7 @@ func (v *vncSocket) Close() error { return v.conn.Close() }
 func (v *vncSocket) send(frame []byte) error {
 	v.writing.Lock()
 	defer v.writing.Unlock()
-	_ = v.conn.SetWriteDeadline(time.Now().Add(v.s.limits.Load().WriteTimeout)) // Write reports a closed connection
+	_ = v.conn.SetWriteDeadline(time.Now().Add(v.s.gate.Limits().WriteTimeout)) // Write reports a closed connection
 	_, err := v.conn.Write(frame)
 	return err
 }

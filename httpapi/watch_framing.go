@@ -19,7 +19,7 @@ import (
 type framing interface {
 	message(rev node.Rev, json []byte) []byte
 	// farewell is the end of the stream; failure may be nil.
-	farewell(failure *plainError) []byte
+	farewell(failure *wire.Refusal) []byte
 	// drain reads from the client until it has gone.
 	drain(in io.Reader, out io.Writer)
 }
@@ -51,8 +51,8 @@ func (r *request) chooseFraming() (framing, []byte, error) {
 	return webSocket{}, answer.Bytes(), nil
 }
 
-func failureJSON(e *plainError) []byte {
-	return append(wire.AppendString(fmt.Appendf(nil, `{"error":{"code":%d,"message":`, e.status), e.text), "}}"...)
+func failureJSON(e *wire.Refusal) []byte {
+	return append(wire.AppendString(fmt.Appendf(nil, `{"error":{"code":%d,"message":`, e.Status), e.Text), "}}"...)
 }
 
 type eventStream struct{}
@@ -62,7 +62,7 @@ func (eventStream) message(rev node.Rev, json []byte) []byte {
 	return append(append(append(b, "\ndata: "...), json...), "\n\n"...)
 }
 
-func (eventStream) farewell(failure *plainError) []byte {
+func (eventStream) farewell(failure *wire.Refusal) []byte {
 	if failure == nil {
 		return nil
 	}
@@ -80,11 +80,11 @@ func (webSocket) message(_ node.Rev, json []byte) []byte {
 	return ws.MustCompileFrame(ws.NewTextFrame(json))
 }
 
-func (f webSocket) farewell(failure *plainError) []byte {
+func (f webSocket) farewell(failure *wire.Refusal) []byte {
 	var b []byte
 	code := ws.StatusNormalClosure
 	if failure != nil {
-		b, code = f.message(0, failureJSON(failure)), ws.StatusCode(privateCloseCodes+failure.status) //nolint:gosec // an HTTP status
+		b, code = f.message(0, failureJSON(failure)), ws.StatusCode(privateCloseCodes+failure.Status) //nolint:gosec // an HTTP status
 	}
 	return append(b, ws.MustCompileFrame(ws.NewCloseFrame(ws.NewCloseFrameBody(code, "")))...)
 }

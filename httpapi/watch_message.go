@@ -25,13 +25,13 @@ const (
 	maxEncoders    = 4 // messages that are encoded at once
 )
 
-var errCutOff = &plainError{
-	status: http.StatusServiceUnavailable,
-	text:   "This conductor has no contact to the leader of the log, so it would miss changes. Watch another one from the same revision.",
+var errCutOff = &wire.Refusal{
+	Status: http.StatusServiceUnavailable,
+	Text:   "This conductor has no contact to the leader of the log, so it would miss changes. Watch another one from the same revision.",
 }
 
-func errNotHeld(from node.Rev) *plainError {
-	return &plainError{status: http.StatusGone, text: fmt.Sprintf(
+func errNotHeld(from node.Rev) *wire.Refusal {
+	return &wire.Refusal{Status: http.StatusGone, Text: fmt.Sprintf(
 		"This conductor does not hold the changes after revision %d. Read GET /v1/x/fleet or the list again, and watch from its revision.", from)}
 }
 
@@ -72,7 +72,7 @@ func (s *Server) changes(t *topic, from, upto node.Rev) (list []persistence.Delt
 }
 
 // checkHeld refuses a revision that a watch cannot begin at. After a read index, one from the future is of another cluster.
-func (s *Server) checkHeld(t *topic, from node.Rev) *plainError {
+func (s *Server) checkHeld(t *topic, from node.Rev) *wire.Refusal {
 	if _, _, ok := s.changes(t, from, from); !ok || from > s.cfg.Changes.Applied() {
 		return errNotHeld(from)
 	}

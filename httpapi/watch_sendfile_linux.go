@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"ferrite/httpapi/internal/limits"
 )
 
 const (
@@ -32,7 +34,7 @@ type frameFile struct {
 // send passes as much of frame to c as its socket takes without blocking, and returns that length. The caller writes the rest,
 // which also reports a broken connection.
 func (f *frameFile) send(c net.Conn, frame []byte) (sent int) {
-	plain, ok := c.(*conn)
+	plain, ok := c.(*limits.Conn)
 	if !ok || len(frame) < minFileBytes || f.watchers.Add(1) <= minFileWatchers {
 		return 0
 	}

@@ -13,6 +13,8 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"ferrite/httpapi/internal/limits"
+	"ferrite/httpapi/wire"
 	"ferrite/node"
 )
 
@@ -28,9 +30,9 @@ type watchStream struct {
 	topic     *topic
 	framing   framing
 	requestID string
-	greeting  []byte      // the HTTP response header
-	at        node.Rev    // the client has every change up to here
-	failure   *plainError // why the watch ends, nil = the client may just resume
+	greeting  []byte        // the HTTP response header
+	at        node.Rev      // the client has every change up to here
+	failure   *wire.Refusal // why the watch ends, nil = the client may just resume
 
 	writing sync.Mutex // the reader answers pings
 	conn    net.Conn
@@ -42,7 +44,7 @@ func (s *Server) hijack(ctx *fasthttp.RequestCtx, project string, serve func(buf
 		return err
 	}
 	// fasthttp silently drops the hijack when the connection breaks first.
-	dropped := time.AfterFunc(s.limits.Load().WriteTimeout+time.Minute, func() { s.pacer.leave(project) })
+	dropped := time.AfterFunc(s.gate.Limits().WriteTimeout+time.Minute, func() { s.pacer.leave(project) })
 	ctx.HijackSetNoResponse(true)
 	ctx.Hijack(func(buffered net.Conn) {
 		if dropped.Stop() {
@@ -122,13 +124,12 @@ func (w *watchStream) advance(now position) error {
 		w.failure = errNotHeld(w.at)
 		return nil
 	}
-	if c := ours(w.conn); c != nil {
-		if !c.hold(min(int64(len(m.frame))-freeBytes, w.s.limits.Load().HeldBytes/2)) {
-			time.Sleep(10 * minPace)
-			return nil
-		}
-		defer c.release()
+	c := limits.ConnOf(w.conn)
+	if !c.HoldMessage(len(m.frame)) {
+		time.Sleep(10 * minPace)
+		return nil
 	}
+	defer c.Release()
 	w.at = m.to
 	w.writing.Lock()
 	defer w.writing.Unlock()
@@ -147,7 +148,7 @@ func (w *watchStream) writeLocked(frames []byte) (int, error) {
 	if len(frames) == 0 {
 		return 0, nil
 	}
-	if err := w.conn.SetWriteDeadline(time.Now().Add(w.s.limits.Load().WriteTimeout)); err != nil {
+	if err := w.conn.SetWriteDeadline(time.Now().Add(w.s.gate.Limits().WriteTimeout)); err != nil {
 		return 0, err
 	}
 	return w.conn.Write(frames)

@@ -11,6 +11,19 @@ import (
 	"ferrite/node"
 )
 
+// Refusal is an error that determines its own answer. It serves the statuses and forms that no node.Kind has.
+type Refusal struct {
+	Status     int
+	Text       string
+	Form       func(b []byte, status int, text string) []byte // encodes the body; nil = AppendFault
+	Allow      string                                         // Allow header of a 405
+	Reason     string                                         // label of the refusal counter, "" = not counted
+	Ahead      int                                            // requests queued ahead of this one, 0 = not refused because of a queue
+	RetryAfter int                                            // seconds; a 503 has those of its rank instead
+}
+
+func (e *Refusal) Error() string { return e.Text }
+
 // AppendFault appends error form A: {"error_message": "{...}"}, a string that contains JSON. Handled errors have it.
 func AppendFault(b []byte, status int, text string) []byte {
 	inner := append(make([]byte, 0, 96+len(text)), "{\"faultcode\": \""...)

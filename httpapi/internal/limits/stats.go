@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package httpapi
+package limits
 
 import "sync/atomic"
 
@@ -24,8 +24,8 @@ const (
 	refusedMalformed = "malformed" // 400: no HTTP
 	refusedJSON      = "json"      // 400: no UTF-8, too deep, too many values
 	refusedMemory    = "memory"    // 503: Limits.HeldBytes
-	refusedBusy      = "busy"      // 503: Limits.Working
-	refusedPassword  = "password"  // 429: too many wrong passwords from its address
+	ReasonBusy       = "busy"      // 503: Limits.Working
+	ReasonPassword   = "password"  // 429: too many wrong passwords from its address
 )
 
 // Reasons by which refusals are counted, in a fixed order.
@@ -33,7 +33,7 @@ var (
 	connectionReasons = []string{refusedAddress, refusedTotal, closedIdle, closedForFiles}
 	requestReasons    = []string{
 		refusedHeader, refusedSize, refusedFraming, refusedCoding, refusedVersion, refusedSlow, refusedMalformed, refusedJSON,
-		refusedMemory, refusedBusy, refusedPassword,
+		refusedMemory, ReasonBusy, ReasonPassword,
 	}
 )
 
@@ -45,23 +45,22 @@ type Stats struct {
 	Working            int               // requests that parse or read the store, now
 	Watchers           int               // watches and requests with Prefer: wait, now
 	RefusedConnections map[string]uint64 // by reason, since the start; every reason is there
-	RefusedRequests    map[string]uint64 // likewise
+	RefusedRequests    map[string]uint64 // by reason, as for connections
 }
 
-// Stats reads the counters.
-func (s *Server) Stats() Stats {
-	g := s.gate
+// Stats reads the counters. It leaves Watchers to the caller.
+func (g *Gate) Stats() Stats {
 	g.mu.Lock()
 	open, idle := g.open, g.waiting.Len()
 	g.mu.Unlock()
-	g.budget.mu.Lock()
-	held := g.budget.held
-	g.budget.mu.Unlock()
 	return Stats{
-		Connections: open, Idle: idle, HeldBytes: held, Working: len(s.working.Load().all), Watchers: s.pacer.count(),
-		RefusedConnections: g.refused.read(), RefusedRequests: s.refused.read(),
+		Connections: open, Idle: idle, HeldBytes: g.budget.total(), Working: len(g.slots.Load().all),
+		RefusedConnections: g.refusedConns.read(), RefusedRequests: g.refusedRequests.read(),
 	}
 }
+
+// CountRefusal counts a refused request under the Reason of its wire.Refusal.
+func (g *Gate) CountRefusal(reason string) { g.refusedRequests.add(reason) }
 
 // NoStats returns the stats of a server that has not started: every reason at 0.
 func NoStats() Stats {
