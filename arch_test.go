@@ -69,8 +69,10 @@ func TestPlantedViolations(t *testing.T) {
 		{"on another system", "bmc/a_windows.go", "package bmc\n\nimport _ \"ferrite/actors\"", "bmc may not import actors: "},
 		{"of the root", "a.go", "package ferrite\n\nimport _ \"ferrite/node\"", " may not import node: "},
 		{"internal may be used", "sim/a.go", "package sim\n\nimport _ \"ferrite/internal/config\"", ""},
-		{"internal uses nothing", "internal/config/a.go", "package config\n\nimport _ \"ferrite/node\"", "internal packages import nothing of ours"},
-		{"internal uses no internal", "internal/config/a.go", "package config\n\nimport _ \"ferrite/internal/udpbatch\"", "internal packages import nothing of ours"},
+		{"internal uses nothing", "internal/config/a.go", "package config\n\nimport _ \"ferrite/node\"", "without a row imports nothing of ours"},
+		{"internal uses no internal", "internal/config/a.go", "package config\n\nimport _ \"ferrite/internal/udpbatch\"", "without a row imports nothing of ours"},
+		{"a private package may be used", "httpapi/a.go", "package httpapi\n\nimport _ \"ferrite/httpapi/internal/new\"", ""},
+		{"a private package needs a row to use ours", "sim/internal/new/doc.go", "// Package new is new.\npackage new\n\nimport _ \"ferrite/actors\"", "without a row imports nothing of ours"},
 		{"tests are exempt", "node/a_test.go", "package node\n\nimport _ \"ferrite/conductor\"\nimport _ \"os\"", ""},
 		{"testdata is no code", "node/testdata/a.go", "package rubbish", ""},
 

@@ -92,7 +92,7 @@ func parse(tree fs.FS) (packages map[string][]source, wrong []string, err error)
 // checkPackage requires a row in the map and a package comment.
 func checkPackage(pkg string, files []source) []string {
 	var wrong []string
-	if _, ok := house[pkg]; !ok && !internal(pkg) {
+	if _, ok := house[rowOf(pkg)]; !ok && !leaf(pkg) {
 		wrong = append(wrong, fmt.Sprintf("%s: has no row in the house (archmap_test.go): decide where it stands", pkg))
 	}
 	for _, f := range files {
@@ -116,17 +116,18 @@ func checkImports(pkg string, f source) []string {
 	for _, s := range f.ast.Imports {
 		imported, _ := strconv.Unquote(s.Path.Value)
 		for _, fence := range fences {
-			if within(imported, fence.module) && !slices.Contains(fence.only, pkg) {
+			if within(imported, fence.module) && !slices.Contains(fence.only, pkg) && !slices.Contains(fence.only, rowOf(pkg)) {
 				say(s, "%s is for %s alone: %s", fence.module, strings.Join(fence.only, ", "), fence.why)
 			}
 		}
 		ours, ok := strings.CutPrefix(imported, module+"/")
 		switch {
-		case !ok || internal(ours) && !internal(pkg):
-		case internal(pkg):
-			say(s, "%s imports %s: internal packages import nothing of ours", pkg, ours)
-		case !slices.Contains(house[pkg].may, ours):
-			say(s, "%s may not import %s: %s", pkg, ours, house[pkg].why)
+		case !ok:
+		case leaf(pkg):
+			say(s, "%s imports %s: an internal package without a row imports nothing of ours", pkg, ours)
+		case leaf(ours) || private(pkg, ours) || rowOf(ours) == rowOf(pkg):
+		case !slices.Contains(house[rowOf(pkg)].may, rowOf(ours)):
+			say(s, "%s may not import %s: %s", pkg, ours, house[rowOf(pkg)].why)
 		}
 	}
 	return wrong
@@ -230,8 +231,27 @@ func within(imported, module string) bool {
 	return imported == module || strings.HasPrefix(imported, module+"/")
 }
 
-// internal packages may be imported by anybody and import nothing of ours.
-func internal(pkg string) bool { return within(pkg, "internal") }
+// rowOf returns the name of a package's row: its own, or that of all packages in its folder. Packages that share a row may
+// import each other; the compiler refuses circles.
+func rowOf(pkg string) string {
+	_, own := house[pkg]
+	if _, shared := house[path.Dir(pkg)+"/*"]; shared && !own {
+		return path.Dir(pkg) + "/*"
+	}
+	return pkg
+}
+
+// leaf reports whether a package lies below an internal folder and has no row. It imports nothing of ours, so all may use it.
+func leaf(pkg string) bool {
+	_, has := house[rowOf(pkg)]
+	return !has && slices.Contains(strings.Split(pkg, "/"), "internal")
+}
+
+// private reports whether a package lies in the internal folder of the importing package, or of a folder above that one.
+func private(pkg, imported string) bool {
+	owner, _, ok := strings.Cut(imported, "/internal/")
+	return ok && within(pkg, owner)
+}
 
 // below reports whether a package stands on a lower floor of the same folder.
 func below(floors [][]string, to, pkg string) bool {

@@ -6,7 +6,7 @@ package ferrite_test
 // place is a package's position in the layering.
 type place struct {
 	layer int      // 0 is the ground; imports point down, or to a package of the same layer that this one lies in, or to a lower floor
-	may   []string // packages of ours that its files may import, besides internal/*; tests may import anything
+	may   []string // packages of ours that its files may import, besides its private ones and internal ones without a row; tests may import anything
 	why   string
 }
 
@@ -34,7 +34,7 @@ var (
 	}, contracts...)
 )
 
-// house is the map: each package of ours, what it may import, and why so. Packages that are planned have their row too.
+// house is the map: each package of ours, what it may import, and why. A row "folder/*" stands for all packages in that folder.
 var house = map[string]place{
 	"": {0, nil, "the root holds tests of the house only"},
 
