@@ -90,29 +90,37 @@ func (s *step) stopped(i *Intent) (Decision, error) {
 	return s.commit()
 }
 
-// leaveRamdisk powers off the machine of a flow that failed or was aborted in state from, and ejects its CD. That is an operation of its own,
-// so the failure shows at once, and last_error survives it.
+// leaveRamdisk powers off the machine of a flow that failed or was aborted in state from, ejects its CD, and runs the drivers' parts for
+// a failure. That is an operation of its own, so the failure shows at once, and last_error survives it.
 //
 // An agent has no command that cancels a step. So with cut, the power goes off whatever the settings say about failures.
 func (s *step) leaveRamdisk(from State, i *Intent, cut bool) {
 	n, off := s.n, from.flow().offAfterFailure
-	if flowOf[from] == servicing && i.endsInInstance() && (!i.Media || i.Part > 0 || !i.firstBoot()) { // the instance runs while the ISO is made
+	if flowOf[from] == servicing && i.endsInInstance() && (!i.preparesBoot() || !i.firstBoot()) { // the instance runs while the ISO is made
 		n.DriverInternalInfo = With(n.DriverInternalInfo, leftInRamdisk, true)
 	}
-	if i == nil || !i.Agent || !fsm[n.ProvisionState].Failure {
-		return
-	}
-	if !s.mayPowerOffAfter(i) || (flowOf[from] == servicing || flowOf[from] == rescue) && i.preparesFirstCD() {
-		return
-	}
 	released := s.old.Intent != nil && s.old.Intent.Released != nil // a release by force must leave the node idle (S13)
-	if released || i.switches() != "" || s.env.Facts.PowerInvalid != "" {
-		return // a BMC that has just failed would fail again and overwrite last_error
+	if i == nil || !i.Agent || !fsm[n.ProvisionState].Failure || released {
+		return
 	}
+	untouched := (flowOf[from] == servicing || flowOf[from] == rescue) && i.preparesBoot() && !i.Inserted
+	// A BMC that has just failed would fail again and overwrite last_error.
+	useBMC := s.mayPowerOffAfter(i) && !untouched && i.switches() == "" && s.env.Facts.PowerInvalid == ""
 	wanted := cut || off != nil && off(&s.env.Policy) && !i.Stop
-	switch powerOff := wanted && n.PowerState == PowerOn && !n.DisablePowerOff; {
-	case i.Inserted:
-		s.ejectAfterFailure(powerOff)
+	powerOff := useBMC && wanted && n.PowerState == PowerOn && !n.DisablePowerOff
+	var steps []StepSpec
+	if useBMC && i.Inserted {
+		steps = append(steps, *coreParts[partEject].step)
+	}
+	if s.hooked(AfterFailure) {
+		steps = append(steps, StepSpec{Step: stepCleanUp})
+	}
+	switch {
+	case steps != nil:
+		if powerOff {
+			steps = slices.Insert(steps, 0, StepSpec{Interface: "power", Step: "power_off"})
+		}
+		s.begin(Intent{Verb: VerbSteps, Cleanup: true, Steps: steps})
 	case powerOff:
 		s.openPower(PowerOff, 0, false)
 	}

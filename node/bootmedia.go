@@ -3,8 +3,6 @@
 
 package node
 
-import "slices"
-
 // Steps that a boot interface with BootMedia runs. All may be repeated.
 const (
 	StepMakeISO = "prepare the ISO image"
@@ -13,46 +11,21 @@ const (
 	StepEject   = "eject the CD"
 )
 
-func mediaPart(step string) part {
-	return part{name: step, step: &StepSpec{Interface: "boot", Step: step}}
-}
+// mediaParts are the parts that a boot from a virtual CD has at the hook points, ahead of any that a driver declares. They are fixed
+// here, because a record of version da067ff has only Intent.Media to name them, and counts them in Intent.Part.
+var mediaParts = map[string][]string{PrepareBoot: {partISO}, LoadRamdisk: {partToken, partInsert}, AfterRamdisk: {partEject}}
 
-// viaMedia turns the parts of a network boot into those of a boot from a virtual CD, and ejects the CD when its ramdisk has ended.
-func viaMedia(st StepSpec, parts []part) []part {
-	off := slices.IndexFunc(parts, func(p part) bool { return p.power == PowerOff })
-	boot := slices.IndexFunc(parts, func(p part) bool { return p.boot == networkDevice })
-	switch {
-	case off < 0:
-		return parts
-	case boot > off:
-		cd := []part{mediaPart(StepToken), mediaPart(StepInsert), {name: "boot from the CD", boot: "cdrom", persist: parts[boot].persist}}
-		return slices.Concat(parts[:off], []part{mediaPart(StepMakeISO)}, parts[off:boot], cd, parts[boot+1:])
-	case st.Step == stepEnd, st.Step == stepBack, st.is("deploy", "tear_down_agent"):
-		return slices.Concat(parts[:off+1], []part{mediaPart(StepEject)}, parts[off+1:])
-	}
-	return parts
-}
+// viaMedia maps the parts that select a network boot to those that select the CD.
+var viaMedia = map[string]string{partNet: partCD, partNetAlways: partCDAlways}
 
 // bootsAgentFromCD reports whether the running step boots the agent from a CD. Its first part already needs to know which ramdisk.
 func (i *Intent) bootsAgentFromCD() bool {
-	return i != nil && i.Media && len(i.Steps) > 0 && slices.ContainsFunc(i.parts(i.Steps[0]), func(p part) bool { return p.waits == WaitAgent })
+	return i != nil && i.Media && (i.pending(partAgent) || i.pending(partCheckAgent))
 }
-
-// preparesFirstCD reports whether a flow has done nothing to its machine yet, because the ISO image of its first boot is not ready.
-func (i *Intent) preparesFirstCD() bool { return i.bootsAgentFromCD() && i.Part == 0 && !i.Inserted }
 
 // trackCD notes in the intent, before the command is sent, that the drive may hold the flow's CD.
 func (i *Intent) trackCD(e Effect) {
 	if e.Step.is("boot", StepInsert) || e.Step.is("boot", StepEject) {
 		i.Inserted = e.Step.Step == StepInsert
 	}
-}
-
-// ejectAfterFailure removes the CD of a flow that has ended early.
-func (s *step) ejectAfterFailure(powerOff bool) {
-	var steps []StepSpec
-	if powerOff {
-		steps = append(steps, StepSpec{Interface: "power", Step: "power_off"})
-	}
-	s.begin(Intent{Verb: VerbSteps, Cleanup: true, Steps: append(steps, *mediaPart(StepEject).step)})
 }

@@ -31,8 +31,7 @@ func (m RunChildStep) apply(s *step) (Decision, error) {
 	if err := s.locked(op); err != nil {
 		return Decision{}, err
 	}
-	parts, driver := builtIn[st.Step], s.env.Facts.Drivers.Of(n, st.Interface)
-	switches := len(parts) > 0 && parts[0].power != ""
+	switches, driver := st.switchesPower(), s.env.Facts.Drivers.Of(n, st.Interface)
 	switch {
 	case n.ParentNode != m.Parent:
 		return Decision{}, refuse(op, n, Conflict, "it is no longer a child of node %s", m.Parent)
@@ -77,7 +76,8 @@ func (s *step) restoreChildren(i *Intent) bool {
 	if len(i.ChildrenOff) == 0 || s.n.PowerState != PowerOn {
 		return false
 	}
-	i.Steps, i.ChildrenOff = []StepSpec{{Interface: "power", Step: "power_on", OnChildren: true, Children: i.ChildrenOff}}, nil
+	s.startSteps(i, []StepSpec{{Interface: "power", Step: "power_on", OnChildren: true, Children: i.ChildrenOff}})
+	i.ChildrenOff = nil
 	return true
 }
 

@@ -37,6 +37,20 @@ func (s *step) startDeploy(op string, m SetProvision) error {
 	return s.flow(m.fsmEvent(), Intent{Verb: verb, Steps: s.deploySteps(m.DeploySteps)})
 }
 
+// ramdiskInstance is the key of driver_internal_info that marks an instance which lives in memory and boots from the network.
+const ramdiskInstance = "ramdisk_instance"
+
+func (n *Node) netboots() bool { return n.DriverInternalInfo[ramdiskInstance] == true }
+
+// markNetboot records how the new instance boots.
+func (s *step) markNetboot() {
+	n := s.n
+	n.DriverInternalInfo = Without(n.DriverInternalInfo, ramdiskInstance)
+	if s.env.Facts.Drivers.Of(n, "deploy").Netboot {
+		n.DriverInternalInfo = With(n.DriverInternalInfo, ramdiskInstance, true)
+	}
+}
+
 // Asked returns the node with the request's config drive, for checks ahead of the request.
 func (m SetProvision) Asked(n *Node) *Node {
 	if m.Configdrive == nil {
@@ -61,6 +75,9 @@ func (s *step) startTearDown(op string, _ SetProvision) error {
 	i, d := Intent{Verb: VerbTearDown}, s.env.Facts.Drivers
 	if installed := s.expectsAgent() && (d.Of(s.n, "deploy").Agent || !d.Serves(s.n, "deploy")); installed || s.agentWorks() || s.n.netboots() {
 		i.Steps, i.Agent = []StepSpec{{Step: stepEnd}}, true // the instance ends, also if there is no ramdisk to clean after it
+	}
+	if s.hooked(TearDown) {
+		i.Steps = append(i.Steps, StepSpec{Step: stepTearDown})
 	}
 	if err := s.flow("delete", i); err != nil {
 		return err

@@ -15,6 +15,7 @@
 //
 // Where to find what: words.go, node.go, message.go, decision.go are the vocabulary; fsm.go is the provision state machine (docs/fsm.md
 // shows it); step.go moves it; operations.go has a row for each operation, parts.go one for each step that the conductor does itself;
+// hooks.go lets drivers add parts to those steps, and stepplan.go stores the parts that remain;
 // skills.go and hardware.go say what drivers can do, and which ones a node may have; power.go and powersync.go are about power, manage.go
 // about the BMC itself; provision.go starts flows, flow.go runs their steps, outcome.go ends them; resume.go takes over what a lost owner
 // left; guard.go says whether a machine may be switched now; update.go is PATCH.

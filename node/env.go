@@ -97,6 +97,7 @@ type Facts struct {
 	Portless          bool            // SetProvision: the node has no port by which an agent could find it
 	Findings          *Findings       // result of hooks and rules for the inspection in the message; nil = it has none
 	CachesImage       bool            // SetProvision: the conductors fetch the image and serve it to the agent
+	PartsDiffer       error           // SetProvision: the refusal that names a conductor whose drivers declare other parts; nil = none does
 	Drivers           Drivers         // the drivers' other capabilities
 }
 

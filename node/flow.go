@@ -55,7 +55,7 @@ func (s *step) stepDone(m Done) (Decision, error) {
 		return s.failFlow("", "Failed to %s node %s: %s", i.Verb, n.UUID, err)
 	}
 	i.Task = ""
-	i.Part++
+	i.finishPart()
 	return s.proceed()
 }
 
@@ -63,6 +63,7 @@ func (s *step) stepDone(m Done) (Decision, error) {
 func (s *step) proceed() (Decision, error) {
 	i := s.n.Intent
 	for len(i.Steps) > 0 || s.restoreChildren(i) {
+		s.planStep(i)
 		s.keepAgent(i)
 		if p, more := i.part(); more {
 			s.showStep(i)
@@ -78,12 +79,12 @@ func (s *step) proceed() (Decision, error) {
 		if i.Stop && s.mayEndAfterStep(i) {
 			return s.stopped(i)
 		}
-		i.ChecksBoot = i.ChecksBoot && !endsWithBootCheck(i.parts(i.Steps[0]))
 		rest := i.Steps[1:]
 		if i.Steps[0].Reboot {
 			rest = refreshed(rest)
 		}
-		i.Steps, i.Part, i.Tries = rest, 0, 0
+		i.Tries = 0
+		s.startSteps(i, rest)
 	}
 	s.showStep(i)
 	return s.flowEnds()

@@ -45,7 +45,7 @@ func (s *step) revive(why string) (Decision, error) {
 	st, waited := i.Steps[0], i.Waits
 	i.Waits, i.Task, i.Sought = "", "", time.Time{}
 	if first, rest := s.stepsBeforeRevival(i); first != nil {
-		i.Steps, i.Part = slices.Concat(first, []StepSpec{{Step: stepBoot}}, refreshed(rest)), 0
+		s.startSteps(i, slices.Concat(first, []StepSpec{{Step: stepBoot}}, refreshed(rest)))
 		s.history(s.n.ProvisionState.flow().history, fmt.Sprintf("the agent is booted again when the BMC has finished: %s", why), true)
 		return s.proceed()
 	}
@@ -59,12 +59,17 @@ func (s *step) revive(why string) (Decision, error) {
 	if waited == WaitAgent { // the step is a boot, or ends with one: repeat the boot
 		rest = rest[1:]
 	}
-	i.Steps, i.Part = append([]StepSpec{{Step: stepBoot}}, refreshed(rest)...), 0
+	s.bootAgentBefore(i, rest)
 	if waited != WaitAgent && st.Agent && !s.repeats(st) && s.holds() {
 		return s.askAbout(st, why)
 	}
 	s.history(s.n.ProvisionState.flow().history, fmt.Sprintf("the agent is booted again: %s", why), true)
 	return s.proceed()
+}
+
+// bootAgentBefore continues an operation with a boot of the agent, and then with steps.
+func (s *step) bootAgentBefore(i *Intent, steps []StepSpec) {
+	s.startSteps(i, append([]StepSpec{{Step: stepBoot}}, refreshed(steps)...))
 }
 
 // repeats reports whether a step may run twice, according to its driver or, for the agent's steps, the operator.
@@ -89,9 +94,9 @@ func (s *step) keepAgent(i *Intent) {
 	switch {
 	case next < 0 || i.Steps[next].bootsAgent() || st.OnChildren:
 	case next == 0 && !heard:
-		i.Steps = append([]StepSpec{{Step: stepBoot}}, refreshed(i.Steps)...)
-	case next > 0 && (st.Step == "reboot" || st.Step == "power_on" && !heard):
-		i.Steps = slices.Clone(i.Steps)
-		i.Steps[0].Reboot = true
+		s.bootAgentBefore(i, i.Steps)
+	case next > 0 && !st.Reboot && (st.Step == "reboot" || st.Step == "power_on" && !heard):
+		st.Reboot = true
+		s.startSteps(i, append([]StepSpec{st}, i.Steps[1:]...))
 	}
 }

@@ -138,7 +138,8 @@ type Intent struct {
 	Runbook bool          `json:",omitzero"` // automated cleaning: a runbook gave the steps, so the agent adds none
 	Steps   []StepSpec    // steps still to run, the running one first
 	Agent   bool          `json:",omitzero"` // flows: an agent that the machine boots does the work
-	Part    int           `json:",omitzero"` // number of finished parts of Steps[0]
+	Part    int           `json:",omitzero"` // number of finished parts of Steps[0], without those that drivers declare
+	Plan    Plan          `json:",omitzero"` // the parts of Steps[0] that remain
 	Task    string        `json:",omitzero"` // ID of the remote task that runs Steps[0], such as an agent's command
 	Stop    bool          `json:",omitzero"` // it ends after the step that runs: an abort was asked for
 	Waits   Wait          `json:",omitzero"` // Paused: for what

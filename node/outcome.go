@@ -3,7 +3,10 @@
 
 package node
 
-import "cmp"
+import (
+	"cmp"
+	"slices"
+)
 
 // apply delivers the outcome of an effect to the operation that asked for it. An outcome of another operation or phase is stale and
 // changes nothing; neither does one that reaches a conductor that no longer holds the operation (S4).
@@ -14,6 +17,9 @@ func (m Done) apply(s *step) (Decision, error) {
 	}
 	if i == nil || i.ID != m.Op || i.Count != m.Count || !s.mine(i.Owner) {
 		return Decision{}, nil
+	}
+	if p, _ := i.part(); p.declared && m.Task != "" { // not every state can wait, and the next part relies on this one
+		m.Task, m.Err = "", "the driver has left it running: wanted it finished"
 	}
 	s.resolved(m.Address)
 	s.proved(i, m)
@@ -42,7 +48,8 @@ func (s *step) verifyDone(m Done) (Decision, error) {
 		n.Properties = With(n.Properties, "vendor", m.Vendor)
 	}
 	if i, steps := n.Intent, s.env.Facts.VerifySteps; len(steps) > 0 {
-		i.Verb, i.Steps, i.Agent = VerbVerifySteps, steps, false // they send commands, so a takeover must wait for their permits (S11)
+		i.Verb, i.Agent = VerbVerifySteps, false // they send commands, so a takeover must wait for their permits (S11)
+		s.startSteps(i, steps)
 		s.next(s.nextStep(i))
 	} else {
 		n.Intent = nil
@@ -59,7 +66,7 @@ func (s *step) verifyDone(m Done) (Decision, error) {
 
 // tearDown is the step of the driver, and then cleaning.
 func (s *step) tearDown(i *Intent) Effect {
-	if s.n.ProvisionState == Deleting && !i.Agent {
+	if s.n.ProvisionState == Deleting && len(i.Steps) == 0 {
 		return only("deploy", "tear_down")(s, i)
 	}
 	return s.nextStep(i)
@@ -74,22 +81,29 @@ func (s *step) tearDownDone(m Done) (Decision, error) {
 
 // tornDown moves from deleting to cleaning. Instance data is cleared also when tear down failed.
 func (s *step) tornDown(m Done) (Decision, error) {
-	n := s.n
-	s.clearInstance()
+	n, i := s.n, s.n.Intent
+	if !slices.ContainsFunc(i.Steps, func(st StepSpec) bool { return st.is("", stepTearDown) }) { // its parts need to know the instance
+		s.clearInstance()
+	}
 	failed := cmp.Or(m.Err, m.ReadErr)
-	if want := n.Intent.switches(); want != "" {
+	if want := i.switches(); want != "" {
 		s.switched(want, m, failed)
 	}
-	if n.Intent.StaysOn {
+	if i.StaysOn {
 		s.forgetAgent()
+	}
+	if p, _ := i.part(); failed == "" && p.declared {
+		if err := s.learn(m.Learned); err != nil {
+			failed = err.Error()
+		}
 	}
 	if failed != "" {
 		return s.failFlow(m.Cause, "Failed to tear down node %s. Error: %s", n.UUID, failed)
 	}
-	if i := n.Intent; len(i.Steps) > 0 && i.Part+1 < len(i.parts(i.Steps[0])) { // a virtual CD is ejected after the power off
-		i.Part++
+	if s.nextPart(i) {
 		return s.proceed()
 	}
+	s.clearInstance()
 	if err := s.event("clean", true, ""); err != nil {
 		return Decision{}, err
 	}
@@ -97,17 +111,17 @@ func (s *step) tornDown(m Done) (Decision, error) {
 		return s.failFlow(Unsupported, "Failed to clean node %s: it is in maintenance mode, wanted none (allow_provisioning_in_maintenance is false).", n.UUID)
 	}
 	// The conductor that accepted the request may have had other settings.
-	if s.lacksRamdisk() || s.autoCleans() && n.Intent.Agent && !n.Intent.Netboot && !s.agentWorks() {
+	if s.lacksRamdisk() || s.autoCleans() && i.Agent && !i.Netboot && !s.agentWorks() {
 		return s.failFlow(Unsupported, "Failed to clean node %s on conductor %s: %s.", n.UUID, s.env.Self.Name, s.env.Facts.RamdiskInvalid)
 	}
 	if why := cmp.Or(s.lacksRunbook(), s.cleaningInvalid()); why != "" {
 		return s.failFlow(Unsupported, "Failed to clean node %s on conductor %s: %s.", n.UUID, s.env.Self.Name, why)
 	}
-	s.planCleaning(n.Intent)
-	n.Intent.Part = 0
-	n.Intent.Agent, n.Intent.Netboot = s.agentWorks(), false
-	s.showStep(n.Intent)
-	s.next(s.nextStep(n.Intent))
+	s.planCleaning(i)
+	i.Agent, i.Netboot = s.agentWorks(), false
+	s.startSteps(i, i.Steps)
+	s.showStep(i)
+	s.next(s.nextStep(i))
 	return s.commit()
 }
 
@@ -131,7 +145,8 @@ func (s *step) flowDone(m Done) (Decision, error) {
 		return s.failFlow(m.Cause, "Failed to %s node %s: %s", verb, n.UUID, m.Err)
 	}
 	if i := n.Intent; m.Task != "" { // the step continues remotely and is polled
-		i.Steps, i.Task = []StepSpec{operations[verb].effect(s, i).Step}, m.Task
+		i.Task = m.Task
+		s.startSteps(i, []StepSpec{operations[verb].effect(s, i).Step})
 		return s.pause(WaitTask)
 	}
 	if err := s.learn(m.Learned); err != nil {

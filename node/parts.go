@@ -21,6 +21,9 @@ type part struct {
 	persist bool          // boot: set it persistently
 	waits   Wait          // nothing is done: the operation waits for this
 	step    *StepSpec     // a driver runs this step of ours, which needs no agent
+
+	checks   bool // it reads boot settings back, and is skipped unless the flow has changed them
+	declared bool // it is not in coreParts, so Intent.Part does not count it
 }
 
 // runs reports whether it is left to the step's driver or the agent.
@@ -37,92 +40,152 @@ const (
 	WaitPerson Wait = "somebody to unhold it"
 )
 
-// networkDevice is the boot device for a network boot, whatever the boot interface is called.
-const networkDevice = "pxe"
-
 // agentGrace is how long a machine may take to go off once its agent has been told to; then it is switched off.
 const agentGrace = 30 * time.Second
 
-var (
-	run       = []part{{}}
-	bootAgent = []part{
-		{name: "power off", power: PowerOff},
-		{name: "boot from the network", boot: networkDevice},
-		{name: "power on", power: PowerOn},
-		{name: "wait for the agent", waits: WaitAgent},
+// StepCheckBoot is the step in which a management driver reads boot mode and secure boot back after the boot that has applied them.
+// Its argument ForInstance says that this boot starts the instance, and not an agent.
+const (
+	StepCheckBoot = "check_boot_settings"
+	ForInstance   = "instance"
+)
+
+// Identifiers of the conductor's own parts. Plans store them, so they never change.
+const (
+	partRun, partLoader, partTell     = "run", "loader", "tell"
+	partOff, partShutdown, partOn     = "off", "shutdown", "on"
+	partDisk, partNet, partNetAlways  = "disk", "net", "net always"
+	partAgent, partHold, partWait     = "agent", "hold", "wait"
+	partImage, partCards              = "image", "cards"
+	partCheckAgent, partCheckInstance = "check agent", "check instance"
+	partISO, partToken, partInsert    = "iso", "token", "insert"
+	partCD, partCDAlways, partEject   = "cd", "cd always", "eject"
+)
+
+var coreParts = map[string]part{
+	partRun:           {},
+	partLoader:        {name: "boot loader"},
+	partTell:          {name: "tell the agent"},
+	partOff:           {name: "power off", power: PowerOff},
+	partShutdown:      {name: "power off", power: PowerOff, grace: agentGrace},
+	partOn:            {name: "power on", power: PowerOn},
+	partDisk:          {name: "boot from the disk", boot: "disk", persist: true},
+	partNet:           {name: "boot from the network", boot: "pxe"},
+	partNetAlways:     {name: "boot from the network", boot: "pxe", persist: true}, // an instance in memory needs it at every restart
+	partCD:            {name: "boot from the CD", boot: MediaCD},
+	partCDAlways:      {name: "boot from the CD", boot: MediaCD, persist: true},
+	partAgent:         {name: "wait for the agent", waits: WaitAgent},
+	partHold:          {name: "hold", waits: WaitPerson},
+	partWait:          {name: "wait", waits: WaitTime},
+	partImage:         {step: &StepSpec{Step: StepImage}},
+	partCards:         {name: "list the network cards", step: &listCards},
+	partCheckAgent:    bootCheck(false),
+	partCheckInstance: bootCheck(true),
+	partISO:           driverPart("boot", StepMakeISO),
+	partToken:         driverPart("boot", StepToken),
+	partInsert:        driverPart("boot", StepInsert),
+	partEject:         driverPart("boot", StepEject),
+}
+
+func driverPart(kind, step string) part {
+	return part{name: step, step: &StepSpec{Interface: kind, Step: step}}
+}
+
+// bootCheck ends a step that boots an agent or the instance. It is a last part and no step, because version da067ff fails at an unknown
+// step, but passes over a part that it lacks.
+func bootCheck(instance bool) part {
+	check := &StepSpec{Interface: "management", Step: StepCheckBoot, Args: map[string]any{ForInstance: instance}, Kept: true}
+	return part{name: "check boot mode and secure boot", step: check, checks: true}
+}
+
+// partNamed returns the part that an identifier stands for. Any other than our own is interface.step, and goes to that driver, which
+// fails the flow if it lacks the step.
+func partNamed(id string) part {
+	p, ours := coreParts[id]
+	if !ours {
+		kind, step, _ := strings.Cut(id, ".")
+		p = driverPart(kind, step)
+		p.declared = true
 	}
+	return p
+}
+
+// A template lists the parts and hook points of a step. Version da067ff finds its place in a step by counting our own parts, so their
+// order must stay while it can be in the cluster.
+var (
+	run             = []string{partRun}
+	bootAgent       = []string{PrepareBoot, partOff, BeforeRamdisk, LoadRamdisk, partNet, partOn, partAgent, partCheckAgent}
+	runAndBootAgent = slices.Concat(run, bootAgent)
+	bootFromNetwork = []string{PrepareBoot, partOff, BeforeInstance, LoadRamdisk, partNetAlways, partOn, partCheckInstance}
 )
 
 // builtIn are steps that the conductor does itself, whatever drivers a node has (spec flows.md section 2).
-var builtIn = map[string][]part{
-	"power_on":  {{name: "power on", power: PowerOn}},
-	"power_off": {{name: "power off", power: PowerOff}},
-	"reboot":    {{name: "power off", power: PowerOff}, {name: "power on", power: PowerOn}},
-	"hold":      {{name: "hold", waits: WaitPerson}},
-	"wait":      {{name: "wait", waits: WaitTime}},
+var builtIn = map[string][]string{
+	"power_on":  {partOn},
+	"power_off": {partOff},
+	"reboot":    {partOff, partOn},
+	"hold":      {partHold},
+	"wait":      {partWait},
 }
 
-// Steps of our own around those that an agent does.
+// switchesPower reports whether the step is a built-in one that switches a machine.
+func (st StepSpec) switchesPower() bool {
+	return slices.ContainsFunc(builtIn[st.Step], func(id string) bool { return coreParts[id].power != "" })
+}
+
+// Steps of our own around those that an agent does. Only flows of nodes whose drivers declare parts for them have the last two.
 const (
-	stepBoot = "boot the agent"
-	StepPlan = "ask the agent for its steps" // its driver runs it
-	stepEnd  = "end the agent"
-	stepBack = "boot the instance"
+	stepBoot     = "boot the agent"
+	StepPlan     = "ask the agent for its steps" // its driver runs it
+	stepEnd      = "end the agent"
+	stepBack     = "boot the instance"
+	stepTearDown = "release the instance's resources"
+	stepCleanUp  = "clean up after the failure"
 )
 
-// agentSteps are the conductor's parts of the steps in a flow with an agent.
-var agentSteps = map[string][]part{
-	"." + stepBoot: bootAgent, "." + StepPlan: run, "." + stepEnd: {{name: "power off", power: PowerOff}},
-	"." + StepImage: {{step: &StepSpec{Step: StepImage}}},
-	"." + stepBack: {
-		{name: "power off", power: PowerOff}, {name: "boot from the disk", boot: "disk", persist: true}, {name: "power on", power: PowerOn},
-	},
+// agentSteps are the templates of our own steps, and of the deploy steps in a flow with an agent.
+var agentSteps = map[string][]string{
+	"." + stepBoot:                    bootAgent,
+	"." + StepPlan:                    run,
+	"." + StepImage:                   {partImage},
+	"." + stepEnd:                     {partOff, AfterRamdisk},
+	"." + stepBack:                    {partOff, AfterRamdisk, BeforeInstance, partDisk, partOn, partCheckInstance},
+	"." + stepTearDown:                {"deploy.tear_down", TearDown},
+	"." + stepCleanUp:                 {AfterFailure},
 	"deploy.deploy":                   bootAgent,
-	"deploy.prepare_instance_boot":    {{name: "boot loader"}, {name: "boot from the disk", boot: "disk", persist: true}},
-	"deploy.tear_down_agent":          {{name: "tell the agent"}, {name: "power off", power: PowerOff, grace: agentGrace}},
-	"deploy.switch_to_tenant_network": {},
-	"deploy.set_boot_to_disk":         {{name: "boot from the disk", boot: "disk", persist: true}},
-	"deploy.boot_instance":            {{name: "power on", power: PowerOn}},
+	"deploy.prepare_instance_boot":    {partLoader, partDisk},
+	"deploy.tear_down_agent":          {partTell, partShutdown, AfterRamdisk},
+	"deploy.switch_to_tenant_network": {BeforeInstance},
+	"deploy.set_boot_to_disk":         {partDisk},
+	"deploy.boot_instance":            {partOn, partCheckInstance},
 }
 
-// parts returns the parts of a step.
-func (i *Intent) parts(st StepSpec) []part {
-	parts := i.networkParts(st)
-	if i.Media {
-		parts = viaMedia(st, parts)
-	}
-	if i.ChecksBoot {
-		return withBootCheck(st, parts)
-	}
-	return parts
-}
-
-// networkParts are the parts of a step on a machine that boots from the network.
-func (i *Intent) networkParts(st StepSpec) []part {
-	if st.OnChildren {
+// template returns the template of a step.
+func (i *Intent) template(st StepSpec) []string {
+	switch own := agentSteps[st.name()]; {
+	case st.OnChildren:
+		return run
+	case i.Netboot && (st.Step == stepBack || st.is("deploy", "deploy")):
+		return bootFromNetwork
+	case st.Args[forPorts] == true && i.Verb == VerbInspect:
+		return []string{partCards}
+	case builtIn[st.Step] != nil && !st.Agent && st.Reboot: // see keepAgent
+		return bootAgent
+	case builtIn[st.Step] != nil && !st.Agent:
+		return builtIn[st.Step]
+	case own != nil && !st.Agent && (i.Agent || st.Interface == ""):
+		return own
+	case st.Reboot:
+		return runAndBootAgent
+	default:
 		return run
 	}
-	if i.Netboot && (st.Step == stepBack || st.is("deploy", "deploy")) {
-		return bootFromNetwork
-	}
-	if st.Args[forPorts] == true && i.Verb == VerbInspect {
-		return []part{{name: "list the network cards", step: &listCards}}
-	}
-	if p, ok := builtIn[st.Step]; ok && !st.Agent {
-		if st.Reboot { // see keepAgent
-			return bootAgent
-		}
-		return p
-	}
-	if i.Agent && !st.Agent {
-		if p, ok := agentSteps[st.Interface+"."+st.Step]; ok {
-			return p
-		}
-	}
-	if st.Reboot {
-		return append(slices.Clone(run), bootAgent...)
-	}
-	return run
+}
+
+// Optional reports whether the step has nothing to do if the deploy driver does not list it. A machine that an agent has installed keeps
+// nothing on its conductor.
+func (st StepSpec) Optional() bool {
+	return !st.Agent && (st.is("deploy", "take_over") || st.is("deploy", "tear_down"))
 }
 
 // agentWorks reports whether an agent is to install and clean the node: its driver has one, and there is a ramdisk to boot it from.
@@ -138,46 +201,6 @@ func (s *step) usesAgent(f *flow) bool {
 	return s.env.Facts.Drivers.Of(s.n, f.driver).Agent
 }
 
-// part returns the operation's current part; false = its step is over.
-func (i *Intent) part() (part, bool) {
-	parts := i.parts(i.Steps[0])
-	if i.Part >= len(parts) {
-		return part{}, false
-	}
-	return parts[i.Part], true
-}
-
-// switches returns the power state that the flow's current part sets; "" = none.
-func (i *Intent) switches() PowerState {
-	if len(i.Steps) == 0 {
-		return ""
-	}
-	p, _ := i.part()
-	if i.StaysOn && p.power == PowerOff {
-		return ""
-	}
-	return p.power
-}
-
-// BootsAgent reports whether the machine is to boot its agent now: it is being switched on for that, or is waited for.
-func (n *Node) BootsAgent() bool {
-	if cmp.Or(n.Paused, n.Intent).bootsAgentFromCD() {
-		return true
-	}
-	if p := n.Paused; p != nil && p.Agent && (p.Waits == WaitAgent || p.Waits == WaitTask && !n.SkipsRamdisk()) { // it may have started by itself
-		return true
-	}
-	i := n.Intent
-	if i == nil || !i.Agent || len(i.Steps) == 0 {
-		return false
-	}
-	if p, _ := i.part(); i.Steps[0].Agent && p.runs() { // likewise
-		return true
-	}
-	heard := slices.IndexFunc(i.parts(i.Steps[0]), func(p part) bool { return p.waits == WaitAgent })
-	return heard >= 0 && i.Part <= heard && i.Part >= heard-2
-}
-
 // nextStep returns the effect of the current part. For a wait or the flow's end it returns an empty effect, whose outcome decides.
 func (s *step) nextStep(i *Intent) Effect {
 	word := "step"
@@ -188,10 +211,7 @@ func (s *step) nextStep(i *Intent) Effect {
 		return Effect{Kind: None, Phase: word + " end", Class: Repeat}
 	}
 	st := i.Steps[0]
-	name := cmp.Or(st.Interface+"."+st.Step, "")
-	if st.Interface == "" {
-		name = st.Step
-	}
+	name := strings.TrimPrefix(st.name(), ".")
 	p, ok := i.part()
 	if p.boot == MediaCD {
 		p.boot = cmp.Or(s.env.Facts.Drivers.Of(s.n, "boot").MediaDevice, p.boot)

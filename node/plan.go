@@ -72,9 +72,7 @@ func afterTheAgent(steps []StepSpec) error {
 
 // ours reports whether the conductor does a step itself.
 func (s *step) ours(st StepSpec) bool {
-	_, ok := builtIn[st.Step]
-	_, agent := agentSteps[st.Interface+"."+st.Step]
-	return ok || agent || st.Interface == ""
+	return builtIn[st.Step] != nil || agentSteps[st.name()] != nil || st.Interface == ""
 }
 
 // stepWeight orders steps of the same priority (spec flows.md section 2).

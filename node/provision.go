@@ -50,6 +50,9 @@ func (m SetProvision) apply(s *step) (Decision, error) {
 	if err := s.checkArguments(m); err != nil {
 		return s.d, err
 	}
+	if err := s.checkHooks(op, v.Event); err != nil {
+		return s.d, err
+	}
 	if err := s.refuseBanned(m); err != nil {
 		return s.d, err
 	}

@@ -48,9 +48,7 @@ func (s *step) withoutAgent() {
 // offAgain ends a cleaning that needs no ramdisk with the machine off, if the BMC's work may boot it: it is off now, or its BIOS is
 // changed. Otherwise the system on its disk, which may be the last tenant's, would be left running.
 func (s *step) offAgain(steps []StepSpec) []StepSpec {
-	switches := func(st StepSpec) bool {
-		return !st.OnChildren && len(builtIn[st.Step]) > 0 && builtIn[st.Step][0].power != ""
-	}
+	switches := func(st StepSpec) bool { return !st.OnChildren && st.switchesPower() }
 	mayBoot := func(st StepSpec) bool {
 		if _, ours := builtIn[st.Step]; ours || st.OnChildren {
 			return false

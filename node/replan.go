@@ -22,7 +22,7 @@ func (s *step) cleansAutomatically(i *Intent) bool {
 
 // reloadSteps refetches the agent's steps after it has refused one because they changed. Automated cleaning restarts; other flows continue.
 func (s *step) reloadSteps(i *Intent) (Decision, error) {
-	i.Task, i.Part = "", 0
+	i.Task = ""
 	var err error
 	if s.cleansAutomatically(i) {
 		err = s.restartCleaning(i, i.Steps)
@@ -32,6 +32,7 @@ func (s *step) reloadSteps(i *Intent) (Decision, error) {
 	if err != nil {
 		return s.failFlow("", "Failed to %s node %s: %s", i.Verb, s.n.UUID, err)
 	}
+	s.startSteps(i, i.Steps)
 	return s.proceed()
 }
 

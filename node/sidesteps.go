@@ -34,13 +34,7 @@ func (s *step) stepsDone(m Done) (Decision, error) {
 		s.d.Reply = &Error{Op: i.Verb, Node: n.UUID, Kind: cmp.Or(m.Cause, Internal), Text: failed}
 		return s.commit()
 	}
-	for i.Part++; len(i.Steps) > 0; i.Steps, i.Part = i.Steps[1:], 0 {
-		if _, more := i.part(); more {
-			s.next(s.nextStep(i))
-			return s.commit()
-		}
-	}
-	if s.restoreChildren(i) {
+	if s.nextPart(i) || s.restoreChildren(i) {
 		s.next(s.nextStep(i))
 		return s.commit()
 	}

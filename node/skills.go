@@ -44,6 +44,8 @@ type Skills struct {
 
 	BootMedia   bool   // boot: the machine boots ramdisks from a virtual CD
 	MediaDevice string // with BootMedia: the boot device that reads the image; "" = cdrom
+
+	Parts []HookPart // network, storage, boot: what the driver adds to flows, in order
 }
 
 // StepRow is a step that a driver runs.

@@ -33,6 +33,8 @@ func Step(env Env, n *Node, m Msg) (Decision, error) {
 		}
 	}
 	if n != nil {
+		s.planStep(s.n.Intent) // an older conductor stores no plan
+		s.planStep(s.n.Paused)
 		s.trackBMCTask()
 	}
 	if err := s.guardBMCTask(m); err != nil {
@@ -118,6 +120,7 @@ func (s *step) begin(i Intent) *Effect {
 	}
 	i.StaysOn = s.n.DisablePowerOff
 	i.Media = i.Agent && s.env.Facts.Drivers.Of(s.n, "boot").BootMedia
+	s.planStep(&i)
 	s.open(i, op.effect(s, &i))
 	return &s.d.Effects[len(s.d.Effects)-1]
 }

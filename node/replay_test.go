@@ -1,0 +1,112 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"strings"
+	"testing"
+)
+
+// replay drives one node through a flow, with the same answer to the same effect every time.
+type replay struct {
+	*story
+	t       *testing.T
+	fails   string   // the step that fails; "" = none
+	actions []string // the effects so far
+}
+
+func newReplay(t *testing.T, n *Node, fails string) *replay {
+	r := &replay{story: newStory(), t: t, fails: fails}
+	f := &r.env.Facts
+	f.Drivers, f.Findings, f.CachesImage = maps.Clone(RealDrivers), &Findings{}, true
+	f.BootDevices = []string{"pxe", "disk", "cdrom", "uefihttp"}
+	f.VerifySteps = []StepSpec{{Interface: "bios", Step: "cache_bios_settings"}}
+	maps.Copy(f.Drivers, MoreDrivers)
+	http := *f.Drivers["redfish-virtual-media"]
+	http.MediaDevice = "uefihttp"
+	f.Drivers["redfish-https"] = &http
+	r.n, r.env.Policy.Enabled = n, nil
+	return r
+}
+
+func (r *replay) send(m Msg) {
+	r.t.Helper()
+	env := r.env
+	env.ID = "op"
+	d, err := Step(env, r.n, m)
+	if err != nil {
+		r.t.Fatalf("%s in %q after %q: %v", m.MsgName(), r.n.ProvisionState, r.actions, err)
+	}
+	if d.Node != nil {
+		r.n = d.Node
+	}
+	r.effects = append(r.effects, d.Effects...)
+}
+
+func (r *replay) operation() *Intent { return cmp.Or(r.n.Paused, r.n.Intent) }
+
+// takeOver gives the node to another conductor. The effects under way are lost.
+func (r *replay) takeOver() {
+	r.effects = nil
+	r.env.Self = Owner{Name: "c2", Incarnation: r.env.Self.Incarnation + 1}
+	r.send(Activated{})
+}
+
+// move delivers what the flow waits for, and reports whether it waited for anything.
+func (r *replay) move() bool {
+	switch {
+	case len(r.effects) > 0:
+		r.answer()
+	case r.n.Paused == nil:
+		return false
+	case fsm[r.n.ProvisionState].Hold:
+		r.send(SetProvision{Verb: "unhold"})
+	case r.n.Inspects():
+		r.send(ContinueInspection{})
+	default:
+		if r.n.DriverInternalInfo[agentToken] == nil {
+			r.send(Lookup{Token: "t"})
+		}
+		r.send(Heartbeat{Callback: "https://192.0.2.10:9999", Token: "t"})
+	}
+	return true
+}
+
+func (r *replay) answer() {
+	e := r.effects[0]
+	r.effects = r.effects[1:]
+	action := fmt.Sprintln(e.Phase+":", e.Kind, e.Class, e.Act, e.Grace, e.Device, e.Persist, e.Step.Interface+"."+e.Step.Step, e.Task)
+	r.actions = append(r.actions, strings.Join(strings.Fields(action), " "))
+	m := e.Done()
+	m.State = e.Want
+	switch {
+	case e.Kind == Verify:
+		m.State = r.n.PowerState
+	case r.fails != "" && e.Step.Step == r.fails:
+		m.Err, m.Lasting = "it has failed", true
+	case e.Step.Step == StepPlan:
+		m.Learned = &Learned{Steps: []StepSpec{
+			{Interface: "raid", Step: "create_configuration", Priority: 90, Reboot: true},
+			{Interface: "deploy", Step: "write_image"},
+			{Interface: "deploy", Step: "execute_bootc_install"},
+			{Interface: "deploy", Step: "erase_devices", Priority: 50},
+		}}
+	case e.Kind == RunStep && (e.Step.Agent || e.Step.PreparesFile() && r.n.ProvisionState != Unrescuing):
+		m.Task = "task"
+	}
+	r.send(m)
+}
+
+// finish runs the flow to its end, and returns all actions and the state in which it ends. It calls before ahead of each move.
+func (r *replay) finish(before func()) []string {
+	for turn := 0; r.n.Intent != nil || r.n.Paused != nil; turn++ {
+		if before(); !r.move() && r.n.Intent != nil || turn > 300 {
+			r.t.Fatalf("the flow does not end after %q", r.actions)
+		}
+	}
+	return append(r.actions, fmt.Sprintf("ends %s, %s", r.n.ProvisionState, r.n.PowerState))
+}
