@@ -30,6 +30,8 @@ type Config struct {
 
 	SOLFaults  map[SOLFault]float64 // share of BMCs with each fault of the console; independent of Faults
 	SOLRetries int                  // how often unacknowledged console output is repeated; 0 = as the kind of BMC does
+
+	Socket Socket // replaces the socket of Listen, so that tests can run on a fake clock; nil = none
 }
 
 func (c Config) sdrChunk() int {

@@ -18,10 +18,19 @@ import (
 	"ferrite/internal/udpbatch"
 )
 
+// Socket carries a fleet's datagrams.
+type Socket interface {
+	Recv(b *udpbatch.Batch) (int, error)
+	Send(b *udpbatch.Batch, n int) error
+	SendOne(m *udpbatch.Msg)
+	LocalAddr() netip.AddrPort
+	Close() error
+}
+
 // Fleet is the simulated BMCs behind one socket.
 type Fleet struct {
 	cfg      Config
-	conn     *udpbatch.Conn
+	conn     Socket
 	bmcs     []BMC
 	machines Machines // nil = nothing runs on them
 	onPower  atomic.Pointer[func(i int, on bool)]
@@ -58,9 +67,13 @@ func New(cfg Config) (*Fleet, error) {
 	if err := cfg.validate(); err != nil {
 		return nil, fmt.Errorf("sim: %w", err)
 	}
-	conn, err := udpbatch.Listen(cfg.Listen, udpbatch.Options{PktInfo: true, Buffer: 16 << 20})
-	if err != nil {
-		return nil, fmt.Errorf("sim: listening for IPMI on UDP %s: %w; stop what holds the port or choose another with --listen", cfg.Listen, err)
+	conn := cfg.Socket
+	if conn == nil {
+		var err error
+		conn, err = udpbatch.Listen(cfg.Listen, udpbatch.Options{PktInfo: true, Buffer: 16 << 20})
+		if err != nil {
+			return nil, fmt.Errorf("sim: listening for IPMI on UDP %s: %w; stop what holds the port or choose another with --listen", cfg.Listen, err)
+		}
 	}
 	f := &Fleet{cfg: cfg, conn: conn, bmcs: make([]BMC, cfg.BMCs), rnd: rand.New(&lockedSource{Source: rand.NewSource(cfg.Seed)})} //nolint:gosec // simulation
 	f.late.wake = make(chan struct{}, 1)

@@ -72,6 +72,11 @@ func (s sink) next(t *testing.T) answer {
 
 // Run tests a driver against the contract of package bmc.
 func Run(t *testing.T, start func(t *testing.T) Harness) {
+	RunIn(t, func(t *testing.T, test func(*testing.T)) { test(t) }, start)
+}
+
+// RunIn is Run with each case inside a wrapper, such as synctest.Test.
+func RunIn(t *testing.T, wrap func(*testing.T, func(*testing.T)), start func(t *testing.T) Harness) {
 	for _, test := range []struct {
 		name string
 		run  func(*testing.T, Harness)
@@ -91,7 +96,7 @@ func Run(t *testing.T, start func(t *testing.T) Harness) {
 		{"BMC commands", manages},
 		{"skills", skills},
 	} {
-		t.Run(test.name, func(t *testing.T) { test.run(t, start(t)) })
+		t.Run(test.name, func(t *testing.T) { wrap(t, func(t *testing.T) { test.run(t, start(t)) }) })
 	}
 }
 

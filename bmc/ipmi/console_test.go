@@ -63,58 +63,64 @@ func TestConsoleIsExact(t *testing.T) {
 	for _, kind := range []sim.SOLFault{"", sim.SOLSilent, sim.SOLSmall, sim.SOLZeroCount} {
 		t.Run(string(kind), func(t *testing.T) {
 			t.Parallel()
-			b, n := consoleBMC(t, kind)
-			e := consoleClient(t)
-			c := openConsole(t, e, n, false)
-			var typed, screen strings.Builder
-			for _, path := range []sim.Fault{"", sim.Reordered, sim.Duplicate} {
-				require.NoError(t, b.SetFault(path))
-				word := strings.Repeat("ü"+string(path), 10)
-				fmt.Fprintf(&typed, "echo %s\r", word)
-				fmt.Fprintf(&screen, "echo %s\r\n%[1]s\r\nsim0:~# ", word)
-				require.Equal(t, screen.String(), c.echo(t, word))
-			}
-			require.Equal(t, typed.String(), b.Serial().Typed)
-			c.Break()
-			c.Await(t, "break received")
-			require.NoError(t, e.Driver().Power.SetPower(t.Context(), n, bmc.Reset, bmctest.Permit{}))
-			c.Await(t, "Booting from disk")
-			require.Equal(t, 2, b.Sessions())
-			c.Close()
-			testwait.Until(t, "the console is released", func() bool { return b.Sessions() == 1 && b.Serial().Session == 0 && e.Stats().Sessions == 1 })
+			onFakeClock(t, func(t *testing.T) {
+				b, n := consoleBMC(t, kind)
+				e := consoleClient(t)
+				c := openConsole(t, e, n, false)
+				var typed, screen strings.Builder
+				for _, path := range []sim.Fault{"", sim.Reordered, sim.Duplicate} {
+					require.NoError(t, b.SetFault(path))
+					word := strings.Repeat("ü"+string(path), 10)
+					fmt.Fprintf(&typed, "echo %s\r", word)
+					fmt.Fprintf(&screen, "echo %s\r\n%[1]s\r\nsim0:~# ", word)
+					require.Equal(t, screen.String(), c.echo(t, word))
+				}
+				require.Equal(t, typed.String(), b.Serial().Typed)
+				c.Break()
+				c.Await(t, "break received")
+				require.NoError(t, e.Driver().Power.SetPower(t.Context(), n, bmc.Reset, bmctest.Permit{}))
+				c.Await(t, "Booting from disk")
+				require.Equal(t, 2, b.Sessions())
+				c.Close()
+				testwait.Until(t, "the console is released", func() bool { return b.Sessions() == 1 && b.Serial().Session == 0 && e.Stats().Sessions == 1 })
+			})
 		})
 	}
 }
 
 func TestConsoleTheft(t *testing.T) {
 	t.Parallel()
-	b, n := consoleBMC(t, "")
-	e := consoleClient(t)
-	c := openConsole(t, e, n, false)
-	b.SetStolen(true)
-	require.Equal(t, "BMC user 2 at 127.0.0.99 took the console", c.AwaitEvent(t, bmc.LineTaken).Reason)
-	require.Zero(t, c.Line.Write([]byte("x")))
-	b.SetStolen(false)
-	c.AwaitEvent(t, bmc.LineLost)
+	onFakeClock(t, func(t *testing.T) {
+		b, n := consoleBMC(t, "")
+		e := consoleClient(t)
+		c := openConsole(t, e, n, false)
+		b.SetStolen(true)
+		require.Equal(t, "BMC user 2 at 127.0.0.99 took the console", c.AwaitEvent(t, bmc.LineTaken).Reason)
+		require.Zero(t, c.Line.Write([]byte("x")))
+		b.SetStolen(false)
+		c.AwaitEvent(t, bmc.LineLost)
 
-	c = openConsole(t, e, n, false)
-	b.SetStolen(true)
-	c.Close()
-	_, err := tryConsole(t, e, n, false)
-	require.ErrorIs(t, err, bmc.ErrLineTaken)
-	require.True(t, b.Serial().Stolen, "neither closing nor opening without force disturbs the other session")
-	openConsole(t, e, n, true).echo(t, "back")
+		c = openConsole(t, e, n, false)
+		b.SetStolen(true)
+		c.Close()
+		_, err := tryConsole(t, e, n, false)
+		require.ErrorIs(t, err, bmc.ErrLineTaken)
+		require.True(t, b.Serial().Stolen, "neither closing nor opening without force disturbs the other session")
+		openConsole(t, e, n, true).echo(t, "back")
+	})
 }
 
 func TestConsoleAnnouncedTheft(t *testing.T) {
 	t.Parallel()
-	b, n := consoleBMC(t, sim.SOLSilent)
-	cfg := patient()
-	cfg.LineKeepalive = time.Hour
-	c := openConsole(t, started(t, cfg), n, false)
-	c.echo(t, "a")
-	b.SetStolen(true)
-	c.AwaitEvent(t, bmc.LineTaken)
+	onFakeClock(t, func(t *testing.T) {
+		b, n := consoleBMC(t, sim.SOLSilent)
+		cfg := patient()
+		cfg.LineKeepalive = time.Hour
+		c := openConsole(t, started(t, cfg), n, false)
+		c.echo(t, "a")
+		b.SetStolen(true)
+		c.AwaitEvent(t, bmc.LineTaken)
+	})
 }
 
 func TestConsoleTakeover(t *testing.T) {
@@ -129,33 +135,37 @@ func TestConsoleTakeover(t *testing.T) {
 		"an operator deactivates": {"", "OPERATOR", 2},
 	} {
 		t.Run(name, func(t *testing.T) {
-			b, n := consoleBMC(t, test.fault)
-			n.DriverInfo["ipmi_priv_level"] = test.level
-			old := openConsole(t, started(t, patient()), n, true)
-			old.echo(t, "a")
-			c := openConsole(t, consoleClient(t), n, true)
-			require.Equal(t, test.sessions, b.Sessions())
-			old.Line.Write([]byte("fenced"))
-			c.echo(t, "b")
-			require.Equal(t, "echo a\recho b\r", b.Serial().Typed)
+			onFakeClock(t, func(t *testing.T) {
+				b, n := consoleBMC(t, test.fault)
+				n.DriverInfo["ipmi_priv_level"] = test.level
+				old := openConsole(t, started(t, patient()), n, true)
+				old.echo(t, "a")
+				c := openConsole(t, consoleClient(t), n, true)
+				require.Equal(t, test.sessions, b.Sessions())
+				old.Line.Write([]byte("fenced"))
+				c.echo(t, "b")
+				require.Equal(t, "echo a\recho b\r", b.Serial().Typed)
+			})
 		})
 	}
 }
 
 func TestConsoleAfterBMCReset(t *testing.T) {
 	t.Parallel()
-	b, n := consoleBMC(t, "")
-	e := consoleClient(t)
-	c := openConsole(t, e, n, false)
-	b.Reset()
-	c.Line.Write([]byte("abc"))
-	require.Equal(t, bmc.LineEvent{Kind: bmc.LineLost, Reason: "the BMC stopped answering", Unconfirmed: 3}, c.AwaitEvent(t, bmc.LineLost))
-	c = openConsole(t, e, n, false)
-	c.echo(t, "again")
-	require.Equal(t, "echo again\r", b.Serial().Typed)
+	onFakeClock(t, func(t *testing.T) {
+		b, n := consoleBMC(t, "")
+		e := consoleClient(t)
+		c := openConsole(t, e, n, false)
+		b.Reset()
+		c.Line.Write([]byte("abc"))
+		require.Equal(t, bmc.LineEvent{Kind: bmc.LineLost, Reason: "the BMC stopped answering", Unconfirmed: 3}, c.AwaitEvent(t, bmc.LineLost))
+		c = openConsole(t, e, n, false)
+		c.echo(t, "again")
+		require.Equal(t, "echo again\r", b.Serial().Typed)
 
-	require.NoError(t, e.Close(t.Context()))
-	require.Contains(t, c.AwaitEvent(t, bmc.LineLost).Reason, "shutting down")
+		require.NoError(t, e.Close(t.Context()))
+		require.Contains(t, c.AwaitEvent(t, bmc.LineLost).Reason, "shutting down")
+	})
 }
 
 func TestConsoleRefusals(t *testing.T) {
@@ -187,26 +197,30 @@ func TestConsoleRefusals(t *testing.T) {
 
 func TestConsoleOpeningStartsOverWithoutAnAnswer(t *testing.T) {
 	t.Parallel()
-	b, n := consoleBMC(t, "")
-	b.SetDead(true)
-	e := started(t, quick())
-	_, err := tryConsole(t, e, n, true)
-	require.ErrorContains(t, err, "no answer")
-	require.EqualValues(t, 3*2, e.Stats().Probes, "three tries with two probes each")
+	onFakeClock(t, func(t *testing.T) {
+		b, n := consoleBMC(t, "")
+		b.SetDead(true)
+		e := started(t, quick())
+		_, err := tryConsole(t, e, n, true)
+		require.ErrorContains(t, err, "no answer")
+		require.EqualValues(t, 3*2, e.Stats().Probes, "three tries with two probes each")
+	})
 }
 
 func TestConsoleYieldsTheLastSlot(t *testing.T) {
 	t.Parallel()
-	f := fleet(t, func(c *sim.Config) { c.Sessions = 1 })
-	cfg := patient()
-	cfg.Timeouts = []time.Duration{20 * time.Second} // a repeated Open Session would take the one slot
-	e, n := started(t, cfg), at(f.Addr(0))
-	c := openConsole(t, e, n, false)
-	_, err := e.Driver().Power.PowerState(t.Context(), n)
-	require.NoError(t, err)
-	require.Contains(t, c.AwaitEvent(t, bmc.LineLost).Reason, "power management needs the last one")
-	_, err = tryConsole(t, e, n, false)
-	require.ErrorIs(t, err, bmc.ErrNoSlot)
+	onFakeClock(t, func(t *testing.T) {
+		f := fleet(t, func(c *sim.Config) { c.Sessions = 1 })
+		cfg := patient()
+		cfg.Timeouts = []time.Duration{20 * time.Second} // a repeated Open Session would take the one slot
+		e, n := started(t, cfg), at(f.Addr(0))
+		c := openConsole(t, e, n, false)
+		_, err := e.Driver().Power.PowerState(t.Context(), n)
+		require.NoError(t, err)
+		require.Contains(t, c.AwaitEvent(t, bmc.LineLost).Reason, "power management needs the last one")
+		_, err = tryConsole(t, e, n, false)
+		require.ErrorIs(t, err, bmc.ErrNoSlot)
+	})
 }
 
 type panickingSink struct{ bmctest.Screen }

@@ -72,18 +72,20 @@ func TestCloseEndsAllSessions(t *testing.T) {
 }
 
 func TestCloseWithDeadBMCs(t *testing.T) {
-	f := fleet(t, func(c *sim.Config) { c.BMCs = 50 })
-	e := started(t, patient())
-	sweep(t, handles(t, e, f))
-	for i := range 10 {
-		f.BMC(i).SetDead(true)
-	}
-	if err := e.Close(t.Context()); err != nil { // it does not wait for those that never answer
-		t.Fatal(err)
-	}
-	if f.Sessions() != 0 {
-		t.Errorf("%d sessions are left at living BMCs", f.Sessions())
-	}
+	onFakeClock(t, func(t *testing.T) {
+		f := fleet(t, func(c *sim.Config) { c.BMCs = 50 })
+		e := started(t, patient())
+		sweep(t, handles(t, e, f))
+		for i := range 10 {
+			f.BMC(i).SetDead(true)
+		}
+		if err := e.Close(t.Context()); err != nil { // it does not wait for those that never answer
+			t.Fatal(err)
+		}
+		if f.Sessions() != 0 {
+			t.Errorf("%d sessions are left at living BMCs", f.Sessions())
+		}
+	})
 }
 
 func TestLastHandleEndsTheSession(t *testing.T) {
@@ -111,16 +113,19 @@ func TestLastHandleEndsTheSession(t *testing.T) {
 }
 
 func TestSessionOfCallsAloneEndsUnused(t *testing.T) {
-	cfg := patient()
-	cfg.SessionIdle = 2 * time.Second
-	f, e := fleet(t, nil), started(t, cfg)
-	if _, err := e.Driver().Power.PowerState(t.Context(), at(f.Addr(0))); err != nil {
-		t.Fatal(err)
-	}
-	if f.Sessions() != 1 {
-		t.Errorf("%d sessions after a call: wanted one, kept for the next call", f.Sessions())
-	}
-	testwait.Until(t, "an unused session without a handle ends", func() bool { return f.Sessions() == 0 && e.Stats().BMCs == 0 })
+	onFakeClock(t, func(t *testing.T) {
+		cfg := patient()
+		cfg.SessionIdle = 2 * time.Second
+		f, e := fleet(t, nil), started(t, cfg)
+		if _, err := e.Driver().Power.PowerState(t.Context(), at(f.Addr(0))); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(cfg.SessionIdle - time.Nanosecond)
+		if f.Sessions() != 1 {
+			t.Errorf("%d sessions after a call: wanted one, kept for the next call", f.Sessions())
+		}
+		testwait.Until(t, "an unused session without a handle ends", func() bool { return f.Sessions() == 0 && e.Stats().BMCs == 0 })
+	})
 }
 
 func TestCredentialsChange(t *testing.T) {
@@ -162,138 +167,149 @@ func TestLongPassword(t *testing.T) {
 }
 
 func TestLossyNetwork(t *testing.T) {
-	f := fleet(t, func(c *sim.Config) { c.BMCs, c.Loss, c.Latency, c.Jitter = 50, 0.1, 2*time.Millisecond, 1 })
-	cfg := quick()
-	cfg.AuthBackOff = 100 * time.Millisecond // of three lost logins in a row
-	cfg.Timeouts = []time.Duration{50 * time.Millisecond, 50 * time.Millisecond, 50 * time.Millisecond, 100 * time.Millisecond, 200 * time.Millisecond, 400 * time.Millisecond, 800 * time.Millisecond, 2 * time.Second}
-	e := started(t, cfg)
-	hs := handles(t, e, f)
-	for failed := int64(1); failed > 0; { // a login gets lost more easily: most of its messages are sent once
-		failed = sweep(t, hs).failed.Load()
-	}
-	for i := range 5 {
-		for k := range f.Len() {
-			f.BMC(k).SetPower(i%2 == 0)
+	onFakeClock(t, func(t *testing.T) {
+		f := fleet(t, func(c *sim.Config) { c.BMCs, c.Loss, c.Latency, c.Jitter = 50, 0.1, 2*time.Millisecond, 1 })
+		cfg := quick()
+		cfg.AuthBackOff = 100 * time.Millisecond // of three lost logins in a row
+		cfg.Timeouts = []time.Duration{50 * time.Millisecond, 50 * time.Millisecond, 50 * time.Millisecond, 100 * time.Millisecond, 200 * time.Millisecond, 400 * time.Millisecond, 800 * time.Millisecond, 2 * time.Second}
+		e := started(t, cfg)
+		hs := handles(t, e, f)
+		for failed := int64(1); failed > 0; { // a login gets lost more easily: most of its messages are sent once
+			failed = sweep(t, hs).failed.Load()
 		}
-		c := sweep(t, hs)
-		if on := c.on.Load(); on != map[bool]int64{true: 50, false: 0}[i%2 == 0] || c.failed.Load() != 0 {
-			t.Errorf("sweep %d: %d on, %d off, %d failed", i, on, c.off.Load(), c.failed.Load())
+		for i := range 5 {
+			for k := range f.Len() {
+				f.BMC(k).SetPower(i%2 == 0)
+			}
+			c := sweep(t, hs)
+			if on := c.on.Load(); on != map[bool]int64{true: 50, false: 0}[i%2 == 0] || c.failed.Load() != 0 {
+				t.Errorf("sweep %d: %d on, %d off, %d failed", i, on, c.off.Load(), c.failed.Load())
+			}
 		}
-	}
-	if e.Stats().Retransmits == 0 {
-		t.Error("nothing was sent again: the network lost nothing, so this test showed nothing")
-	}
+		if e.Stats().Retransmits == 0 {
+			t.Error("nothing was sent again: the network lost nothing, so this test showed nothing")
+		}
+	})
 }
 
 func TestForgottenSession(t *testing.T) {
-	f, e := fleet(t, nil), started(t, quick())
-	h := prepare(t, e, at(f.Addr(0)))
-	if err := pollOnce(t, h); err != nil {
-		t.Fatal(err)
-	}
-	f.BMC(0).SetDead(true) // a BMC that was restarted
-	f.BMC(0).SetDead(false)
-	if err := pollOnce(t, h); err != nil {
-		t.Errorf("after the BMC forgot the session: %v", err)
-	}
-	if s := e.Stats(); s.Handshakes != 2 || s.Failures != 0 {
-		t.Errorf("%d handshakes, %d failures: wanted one more handshake and no failure", s.Handshakes, s.Failures)
-	}
+	onFakeClock(t, func(t *testing.T) {
+		f, e := fleet(t, nil), started(t, quick())
+		h := prepare(t, e, at(f.Addr(0)))
+		if err := pollOnce(t, h); err != nil {
+			t.Fatal(err)
+		}
+		f.BMC(0).SetDead(true) // a BMC that was restarted
+		f.BMC(0).SetDead(false)
+		if err := pollOnce(t, h); err != nil {
+			t.Errorf("after the BMC forgot the session: %v", err)
+		}
+		if s := e.Stats(); s.Handshakes != 2 || s.Failures != 0 {
+			t.Errorf("%d handshakes, %d failures: wanted one more handshake and no failure", s.Handshakes, s.Failures)
+		}
+	})
 }
 
 func TestDeadBMCComesBack(t *testing.T) {
-	f, e := fleet(t, nil), started(t, quick())
-	f.BMC(0).SetDead(true)
-	h := prepare(t, e, at(f.Addr(0)))
-	var failed *bmc.Error
-	if err := pollOnce(t, h); !errors.As(err, &failed) || failed.Auth || failed.Unknown || !strings.Contains(err.Error(), "IPMI call failed: power status.") {
-		t.Errorf("a dead BMC gave %v", err)
-	}
-	f.BMC(0).SetDead(false)
-	if err := pollOnce(t, h); err != nil {
-		t.Errorf("the BMC is back, but: %v", err)
-	}
+	onFakeClock(t, func(t *testing.T) {
+		f, e := fleet(t, nil), started(t, quick())
+		f.BMC(0).SetDead(true)
+		h := prepare(t, e, at(f.Addr(0)))
+		var failed *bmc.Error
+		if err := pollOnce(t, h); !errors.As(err, &failed) || failed.Auth || failed.Unknown || !strings.Contains(err.Error(), "IPMI call failed: power status.") {
+			t.Errorf("a dead BMC gave %v", err)
+		}
+		f.BMC(0).SetDead(false)
+		if err := pollOnce(t, h); err != nil {
+			t.Errorf("the BMC is back, but: %v", err)
+		}
+	})
 }
 
 func TestMinCommandInterval(t *testing.T) {
-	cfg := quick()
-	cfg.MinCommandInterval = 300 * time.Millisecond
-	f, e := fleet(t, nil), started(t, cfg)
-	p := e.Driver().Power
-	for _, a := range []bmc.Action{bmc.On, bmc.Off, bmc.On} {
-		if err := p.SetPower(t.Context(), at(f.Addr(0)), a, bmctest.Permit{}); err != nil {
-			t.Fatal(err)
+	onFakeClock(t, func(t *testing.T) {
+		cfg := quick()
+		cfg.MinCommandInterval = 300 * time.Millisecond
+		f, e := fleet(t, nil), started(t, cfg)
+		p := e.Driver().Power
+		for _, a := range []bmc.Action{bmc.On, bmc.Off, bmc.On} {
+			if err := p.SetPower(t.Context(), at(f.Addr(0)), a, bmctest.Permit{}); err != nil {
+				t.Fatal(err)
+			}
 		}
-	}
-	var times []time.Time
-	for _, c := range f.BMC(0).Commands() {
-		if c.Cmd == rmcp.CmdChassisControl && c.NetFn == rmcp.NetChassis {
-			times = append(times, c.Time)
+		var times []time.Time
+		for _, c := range f.BMC(0).Commands() {
+			if c.Cmd == rmcp.CmdChassisControl && c.NetFn == rmcp.NetChassis {
+				times = append(times, c.Time)
+			}
 		}
-	}
-	if len(times) != 3 {
-		t.Fatalf("%d commands were executed: wanted 3", len(times))
-	}
-	for i := range 2 {
-		if gap := times[i+1].Sub(times[i]); gap < cfg.MinCommandInterval {
-			t.Errorf("%s between two mutating commands: wanted at least %s", gap, cfg.MinCommandInterval)
+		if len(times) != 3 {
+			t.Fatalf("%d commands were executed: wanted 3", len(times))
 		}
-	}
+		for i := range 2 {
+			if gap := times[i+1].Sub(times[i]); gap != cfg.MinCommandInterval {
+				t.Errorf("%s between two mutating commands: wanted %s", gap, cfg.MinCommandInterval)
+			}
+		}
+	})
 }
 
 // The commands that set a boot device are one change: the interval applies before and after them, and not between.
 func TestMinCommandIntervalAndBootDevices(t *testing.T) {
-	cfg := patient()
-	cfg.MinCommandInterval = 200 * time.Millisecond
-	f, e := fleet(t, nil), started(t, cfg)
-	n := at(f.Addr(0), "ipmi_force_boot_device", true)
-	n.DriverInternalInfo = map[string]any{"persistent_boot_device": "disk"}
-	if err := e.Driver().Boot.SetBootDevice(t.Context(), n, "disk", true, bmctest.Permit{}); err != nil {
-		t.Fatal(err)
-	}
-	for _, a := range []bmc.Action{bmc.On, bmc.Reset} {
-		if err := e.Driver().Power.SetPower(t.Context(), n, a, bmctest.Permit{}); err != nil {
+	onFakeClock(t, func(t *testing.T) {
+		cfg := patient()
+		cfg.MinCommandInterval = 200 * time.Millisecond
+		f, e := fleet(t, nil), started(t, cfg)
+		n := at(f.Addr(0), "ipmi_force_boot_device", true)
+		n.DriverInternalInfo = map[string]any{"persistent_boot_device": "disk"}
+		if err := e.Driver().Boot.SetBootDevice(t.Context(), n, "disk", true, bmctest.Permit{}); err != nil {
 			t.Fatal(err)
 		}
-	}
-	option := "00080308 0008040101 000805a008000000"
-	if got, want := executed(f.BMC(0)), option+" "+option+" 000201 "+option+" 000203"; got != want {
-		t.Fatalf("executed %s: wanted %s", got, want)
-	}
-	var last time.Time
-	for i, c := range f.BMC(0).Commands() {
-		if c.NetFn != rmcp.NetChassis {
-			continue
+		for _, a := range []bmc.Action{bmc.On, bmc.Reset} {
+			if err := e.Driver().Power.SetPower(t.Context(), n, a, bmctest.Permit{}); err != nil {
+				t.Fatal(err)
+			}
 		}
-		first := c.Cmd != rmcp.CmdSetBootOptions || c.Data[0] == 0x03
-		if gap := c.Time.Sub(last); first && !last.IsZero() && gap < cfg.MinCommandInterval {
-			t.Errorf("command %d came %s after the one before: wanted %s at least", i, gap, cfg.MinCommandInterval)
+		option := "00080308 0008040101 000805a008000000"
+		if got, want := executed(f.BMC(0)), option+" "+option+" 000201 "+option+" 000203"; got != want {
+			t.Fatalf("executed %s: wanted %s", got, want)
 		}
-		last = c.Time
-	}
-	cfg.MinCommandInterval = time.Hour // longer than anybody waits
-	if err := started(t, cfg).Driver().Boot.SetBootDevice(t.Context(), at(f.Addr(1)), "disk", true, bmctest.Permit{}); err != nil {
-		t.Errorf("the commands of one boot device waited for one another: %v", err)
-	}
+		var last time.Time
+		for i, c := range f.BMC(0).Commands() {
+			if c.NetFn != rmcp.NetChassis {
+				continue
+			}
+			first := c.Cmd != rmcp.CmdSetBootOptions || c.Data[0] == 0x03
+			if gap := c.Time.Sub(last); first && !last.IsZero() && gap != cfg.MinCommandInterval {
+				t.Errorf("command %d came %s after the one before: wanted %s", i, gap, cfg.MinCommandInterval)
+			}
+			last = c.Time
+		}
+		cfg.MinCommandInterval = time.Hour // longer than anybody waits
+		if err := started(t, cfg).Driver().Boot.SetBootDevice(t.Context(), at(f.Addr(1)), "disk", true, bmctest.Permit{}); err != nil {
+			t.Errorf("the commands of one boot device waited for one another: %v", err)
+		}
+	})
 }
 
 // The expensive check of the permit is made when the BMC's turn has come, not before the pause (S9, S10).
 func TestPermitIsCheckedAfterThePause(t *testing.T) {
-	cfg := quick()
-	cfg.MinCommandInterval = 300 * time.Millisecond
-	f, e := fleet(t, nil), started(t, cfg)
-	p := e.Driver().Power
-	first := time.Now()
-	if err := p.SetPower(t.Context(), at(f.Addr(0)), bmc.On, bmctest.Permit{}); err != nil {
-		t.Fatal(err)
-	}
-	late := &lateCheck{}
-	if err := p.SetPower(t.Context(), at(f.Addr(0)), bmc.Off, late); err != nil {
-		t.Fatal(err)
-	}
-	if d := late.at.Sub(first); d < cfg.MinCommandInterval {
-		t.Errorf("the permit was checked %s after the last command: wanted after the pause", d)
-	}
+	onFakeClock(t, func(t *testing.T) {
+		cfg := quick()
+		cfg.MinCommandInterval = 300 * time.Millisecond
+		f, e := fleet(t, nil), started(t, cfg)
+		p := e.Driver().Power
+		if err := p.SetPower(t.Context(), at(f.Addr(0)), bmc.On, bmctest.Permit{}); err != nil {
+			t.Fatal(err)
+		}
+		first, late := time.Now(), &lateCheck{}
+		if err := p.SetPower(t.Context(), at(f.Addr(0)), bmc.Off, late); err != nil {
+			t.Fatal(err)
+		}
+		if d := late.at.Sub(first); d != cfg.MinCommandInterval {
+			t.Errorf("the permit was checked %s after the last command: wanted after the pause", d)
+		}
+	})
 }
 
 type lateCheck struct {
@@ -320,52 +336,58 @@ func hanging(ctx context.Context, t *testing.T, f *sim.Fleet, e *Client, a bmc.A
 }
 
 func TestContextEndsWhileTheBMCThinks(t *testing.T) {
-	f, e := fleet(t, nil), started(t, quick())
-	ctx, cancel := context.WithCancel(t.Context())
-	done := hanging(ctx, t, f, e, bmc.Off)
-	testwait.Until(t, "the BMC executes power off", func() bool { return !f.BMC(0).Power() })
-	cancel()
-	var failed *bmc.Error
-	if err := <-done; !errors.As(err, &failed) || !failed.Unknown || !errors.Is(err, context.Canceled) {
-		t.Errorf("gave %v: wanted cancelled, outcome unknown", err)
-	}
+	onFakeClock(t, func(t *testing.T) {
+		f, e := fleet(t, nil), started(t, quick())
+		ctx, cancel := context.WithCancel(t.Context())
+		done := hanging(ctx, t, f, e, bmc.Off)
+		testwait.Until(t, "the BMC executes power off", func() bool { return !f.BMC(0).Power() })
+		cancel()
+		var failed *bmc.Error
+		if err := <-done; !errors.As(err, &failed) || !failed.Unknown || !errors.Is(err, context.Canceled) {
+			t.Errorf("gave %v: wanted cancelled, outcome unknown", err)
+		}
+	})
 }
 
 func TestCloseWhileTheBMCThinks(t *testing.T) {
-	f, e := fleet(t, nil), started(t, quick())
-	done := hanging(t.Context(), t, f, e, bmc.Off)
-	testwait.Until(t, "the BMC executes power off", func() bool { return !f.BMC(0).Power() })
-	if err := e.Close(t.Context()); err != nil {
-		t.Error(err)
-	}
-	var failed *bmc.Error
-	if err := <-done; !errors.As(err, &failed) || !failed.Unknown || !errors.Is(err, engine.ErrClosed) {
-		t.Errorf("gave %v: wanted closed, outcome unknown", err)
-	}
+	onFakeClock(t, func(t *testing.T) {
+		f, e := fleet(t, nil), started(t, quick())
+		done := hanging(t.Context(), t, f, e, bmc.Off)
+		testwait.Until(t, "the BMC executes power off", func() bool { return !f.BMC(0).Power() })
+		if err := e.Close(t.Context()); err != nil {
+			t.Error(err)
+		}
+		var failed *bmc.Error
+		if err := <-done; !errors.As(err, &failed) || !failed.Unknown || !errors.Is(err, engine.ErrClosed) {
+			t.Errorf("gave %v: wanted closed, outcome unknown", err)
+		}
+	})
 }
 
 // A reset whose answer is lost is executed once, and its outcome is unknown (S12).
 func TestLostResetIsNotRepeated(t *testing.T) {
-	f, e := fleet(t, nil), started(t, quick())
-	n := at(f.Addr(0))
-	if err := e.Driver().Power.SetPower(t.Context(), n, bmc.On, bmctest.Permit{}); err != nil {
-		t.Fatal(err)
-	}
-	silent := &silencer{b: f.BMC(0)}
-	err := e.Driver().Power.SetPower(t.Context(), n, bmc.Reset, silent)
-	var failed *bmc.Error
-	if !errors.As(err, &failed) || !failed.Unknown {
-		t.Errorf("gave %v: wanted outcome unknown", err)
-	}
-	resets := 0
-	for _, c := range f.BMC(0).Commands() {
-		if c.NetFn == rmcp.NetChassis && c.Cmd == rmcp.CmdChassisControl && c.Data[0] == 3 {
-			resets++
+	onFakeClock(t, func(t *testing.T) {
+		f, e := fleet(t, nil), started(t, quick())
+		n := at(f.Addr(0))
+		if err := e.Driver().Power.SetPower(t.Context(), n, bmc.On, bmctest.Permit{}); err != nil {
+			t.Fatal(err)
 		}
-	}
-	if resets != 1 {
-		t.Errorf("the machine was reset %d times: wanted once", resets)
-	}
+		silent := &silencer{b: f.BMC(0)}
+		err := e.Driver().Power.SetPower(t.Context(), n, bmc.Reset, silent)
+		var failed *bmc.Error
+		if !errors.As(err, &failed) || !failed.Unknown {
+			t.Errorf("gave %v: wanted outcome unknown", err)
+		}
+		resets := 0
+		for _, c := range f.BMC(0).Commands() {
+			if c.NetFn == rmcp.NetChassis && c.Cmd == rmcp.CmdChassisControl && c.Data[0] == 3 {
+				resets++
+			}
+		}
+		if resets != 1 {
+			t.Errorf("the machine was reset %d times: wanted once", resets)
+		}
+	})
 }
 
 // silencer is a permit that delays the BMC's answers once the shard is about to seal the command: the probe before it is
@@ -381,59 +403,69 @@ func (s *silencer) Live() bool {
 }
 
 func TestCommandRetryTimeout(t *testing.T) {
-	cfg := quick()
-	cfg.CommandRetryTimeout = 250 * time.Millisecond
-	f, e := fleet(t, nil), started(t, cfg)
-	f.BMC(0).SetDead(true)
-	err := e.Driver().Power.SetPower(t.Context(), at(f.Addr(0)), bmc.On, bmctest.Permit{})
-	var failed *bmc.Error
-	if !errors.As(err, &failed) || failed.Unknown || !strings.Contains(err.Error(), "command_retry_timeout") {
-		t.Errorf("gave %v: wanted the time limit, and a known outcome since nothing was sent", err)
-	}
+	onFakeClock(t, func(t *testing.T) {
+		cfg := quick()
+		cfg.CommandRetryTimeout = 250 * time.Millisecond
+		f, e := fleet(t, nil), started(t, cfg)
+		f.BMC(0).SetDead(true)
+		began := time.Now()
+		err := e.Driver().Power.SetPower(t.Context(), at(f.Addr(0)), bmc.On, bmctest.Permit{})
+		if took := time.Since(began); took != cfg.CommandRetryTimeout {
+			t.Errorf("it gave up after %s: wanted %s", took, cfg.CommandRetryTimeout)
+		}
+		var failed *bmc.Error
+		if !errors.As(err, &failed) || failed.Unknown || !strings.Contains(err.Error(), "command_retry_timeout") {
+			t.Errorf("gave %v: wanted the time limit, and a known outcome since nothing was sent", err)
+		}
+	})
 }
 
 func TestFullBMC(t *testing.T) {
-	f := fleet(t, func(c *sim.Config) { c.Sessions = 1 })
-	cfg := quick()
-	cfg.SlotBackOff = 200 * time.Millisecond
-	holder, e := started(t, cfg), started(t, cfg)
-	h := prepare(t, holder, at(f.Addr(0)))
-	if err := pollOnce(t, h); err != nil {
-		t.Fatal(err)
-	}
-	if err := pollOnce(t, prepare(t, e, at(f.Addr(0)))); err == nil || !strings.Contains(err.Error(), "no free session slot") {
-		t.Errorf("a poll of a full BMC gave %v", err)
-	}
-	done := make(chan error, 1)
-	go func() {
-		_, err := e.Driver().Power.PowerState(t.Context(), at(f.Addr(0)))
-		done <- err
-	}()
-	h.Close()
-	if err := <-done; err != nil { // calls wait for their turn
-		t.Errorf("a call to a BMC that got a free slot gave %v", err)
-	}
+	onFakeClock(t, func(t *testing.T) {
+		f := fleet(t, func(c *sim.Config) { c.Sessions = 1 })
+		cfg := quick()
+		cfg.SlotBackOff = 200 * time.Millisecond
+		holder, e := started(t, cfg), started(t, cfg)
+		h := prepare(t, holder, at(f.Addr(0)))
+		if err := pollOnce(t, h); err != nil {
+			t.Fatal(err)
+		}
+		if err := pollOnce(t, prepare(t, e, at(f.Addr(0)))); err == nil || !strings.Contains(err.Error(), "no free session slot") {
+			t.Errorf("a poll of a full BMC gave %v", err)
+		}
+		done := make(chan error, 1)
+		go func() {
+			_, err := e.Driver().Power.PowerState(t.Context(), at(f.Addr(0)))
+			done <- err
+		}()
+		h.Close()
+		if err := <-done; err != nil { // calls wait for their turn
+			t.Errorf("a call to a BMC that got a free slot gave %v", err)
+		}
+	})
 }
 
 // A call to a BMC that stays full ends with what the BMC said, not with its time limit alone.
 func TestFullBMCIsTold(t *testing.T) {
 	t.Parallel()
-	f := fleet(t, func(c *sim.Config) { c.Sessions = 1 })
-	cfg := patient()
-	cfg.CommandRetryTimeout = 2 * time.Second
-	holder, e := started(t, cfg), started(t, cfg)
-	if err := pollOnce(t, prepare(t, holder, at(f.Addr(0)))); err != nil {
-		t.Fatal(err)
-	}
-	if err := pollOnce(t, prepare(t, e, at(f.Addr(0)))); err == nil {
-		t.Fatal("a full BMC gave a session") // it is left alone for 20 s from now on
-	}
-	_, err := e.Driver().Power.PowerState(t.Context(), at(f.Addr(0)))
-	for _, want := range []string{"command_retry_timeout", "no free session slot", "0x01", "ipmitool session info all"} {
-		if err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("the call gave %v: wanted %q in it", err, want)
+	onFakeClock(t, func(t *testing.T) {
+		f := fleet(t, func(c *sim.Config) { c.Sessions = 1 })
+		cfg := patient()
+		cfg.CommandRetryTimeout = 2 * time.Second
+		holder, e := started(t, cfg), started(t, cfg)
+		if err := pollOnce(t, prepare(t, holder, at(f.Addr(0)))); err != nil {
+			t.Fatal(err)
 		}
-	}
+		if err := pollOnce(t, prepare(t, e, at(f.Addr(0)))); err == nil {
+			t.Fatal("a full BMC gave a session") // it is left alone for 20 s from now on
+		}
+		_, err := e.Driver().Power.PowerState(t.Context(), at(f.Addr(0)))
+		for _, want := range []string{"command_retry_timeout", "no free session slot", "0x01", "ipmitool session info all"} {
+			if err == nil || !strings.Contains(err.Error(), want) {
+				t.Errorf("the call gave %v: wanted %q in it", err, want)
+			}
+		}
+	})
 }
 
 func TestIPv6(t *testing.T) {

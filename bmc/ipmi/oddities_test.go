@@ -132,43 +132,45 @@ func bootAcknowledge(t *testing.T, e *Client, f *sim.Fleet) {
 
 // TestPowerGoesBeforeABusySensor: while a sensor is asked again and again, the BMC is free for others.
 func TestPowerGoesBeforeABusySensor(t *testing.T) {
-	cfg := patient()
-	cfg.BusyDelay = 2 * time.Second
-	f, e := fleet(t, nil), started(t, cfg)
-	b, n := f.BMC(0), at(f.Addr(0))
-	if err := b.SetFault(sim.BusySensor); err != nil {
-		t.Fatal(err)
-	}
-	read := make(chan error, 1)
-	go func() {
-		_, err := e.Driver().Sensors.Sensors(t.Context(), n)
-		read <- err
-	}()
-	busy := func() (at []int) {
-		for i, c := range b.Commands() {
-			if c.NetFn == rmcp.NetSensor && c.Completion == 0xc0 {
-				at = append(at, i)
+	onFakeClock(t, func(t *testing.T) {
+		cfg := patient()
+		cfg.BusyDelay = 2 * time.Second
+		f, e := fleet(t, nil), started(t, cfg)
+		b, n := f.BMC(0), at(f.Addr(0))
+		if err := b.SetFault(sim.BusySensor); err != nil {
+			t.Fatal(err)
+		}
+		read := make(chan error, 1)
+		go func() {
+			_, err := e.Driver().Sensors.Sensors(t.Context(), n)
+			read <- err
+		}()
+		busy := func() (at []int) {
+			for i, c := range b.Commands() {
+				if c.NetFn == rmcp.NetSensor && c.Completion == 0xc0 {
+					at = append(at, i)
+				}
+			}
+			return at
+		}
+		testwait.Until(t, "the sensor says that it is busy", func() bool { return len(busy()) > 0 })
+		if err := e.Driver().Power.SetPower(t.Context(), n, bmc.On, bmctest.Permit{}); err != nil {
+			t.Fatal(err)
+		}
+		if err := <-read; err != nil {
+			t.Error(err)
+		}
+		var order []string
+		for _, c := range b.Commands() {
+			if c.NetFn == rmcp.NetChassis || c.Completion == 0xc0 {
+				order = append(order, c.Name)
 			}
 		}
-		return at
-	}
-	testwait.Until(t, "the sensor says that it is busy", func() bool { return len(busy()) > 0 })
-	if err := e.Driver().Power.SetPower(t.Context(), n, bmc.On, bmctest.Permit{}); err != nil {
-		t.Fatal(err)
-	}
-	if err := <-read; err != nil {
-		t.Error(err)
-	}
-	var order []string
-	for _, c := range b.Commands() {
-		if c.NetFn == rmcp.NetChassis || c.Completion == 0xc0 {
-			order = append(order, c.Name)
+		const again = "get sensor reading"
+		if got, want := strings.Join(order, ", "), again+", chassis control: power on, "+again+", "+again; got != want {
+			t.Errorf("the BMC was sent %s: wanted %s", got, want)
 		}
-	}
-	const again = "get sensor reading"
-	if got, want := strings.Join(order, ", "), again+", chassis control: power on, "+again+", "+again; got != want {
-		t.Errorf("the BMC was sent %s: wanted %s", got, want)
-	}
+	})
 }
 
 // bootFlagsOnly: BMCs need not support boot info acknowledge; the user decides whether flags may expire.

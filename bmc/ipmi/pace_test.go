@@ -12,21 +12,23 @@ import (
 
 // A BMC that is read less often than its sessions live gets a session for each reading, and keeps none.
 func TestRareReadingsKeepNoSession(t *testing.T) {
-	f := fleet(t, nil)
-	cfg := patient()
-	cfg.SessionIdle = 50 * time.Millisecond
-	e := started(t, cfg)
-	h := prepare(t, e, at(f.Addr(0)))
-	for i := range 3 {
-		if err := pollOnce(t, h); err != nil {
-			t.Fatal(err)
+	onFakeClock(t, func(t *testing.T) {
+		f := fleet(t, nil)
+		cfg := patient()
+		cfg.SessionIdle = 50 * time.Millisecond
+		e := started(t, cfg)
+		h := prepare(t, e, at(f.Addr(0)))
+		for i := range 3 {
+			if err := pollOnce(t, h); err != nil {
+				t.Fatal(err)
+			}
+			if i > 0 {
+				testwait.Until(t, "the BMC has no session after a reading", func() bool { return f.BMC(0).Sessions() == 0 && e.Stats().Sessions == 0 })
+			}
+			time.Sleep(2 * cfg.SessionIdle) // so that the next reading is a rare one
 		}
-		if i > 0 {
-			testwait.Until(t, "the BMC has no session after a reading", func() bool { return f.BMC(0).Sessions() == 0 && e.Stats().Sessions == 0 })
+		if n := e.Stats().Handshakes; n != 3 {
+			t.Errorf("%d handshakes for 3 rare readings", n)
 		}
-		time.Sleep(2 * cfg.SessionIdle) // so that the next reading is a rare one
-	}
-	if n := e.Stats().Handshakes; n != 3 {
-		t.Errorf("%d handshakes for 3 rare readings", n)
-	}
+	})
 }

@@ -282,28 +282,30 @@ func TestPersonalities(t *testing.T) {
 	for fault, check := range checks {
 		t.Run(string(fault), func(t *testing.T) {
 			t.Parallel()
-			cfg := patient()
-			if slices.Contains([]sim.Fault{sim.Away, sim.Garbage, sim.Late, sim.Lossy, sim.MuteLogin, sim.SilentSensor, sim.Truncated}, fault) {
-				cfg = quick() // these checks wait for timeouts
-			}
-			if fault == sim.Slow {
-				cfg.Timeouts = Defaults().Timeouts
-			}
-			if fault == sim.Lossy {
-				cfg.AuthBackOff = 100 * time.Millisecond // of three lost logins in a row
-			}
-			if fault == sim.SlowLogin { // it takes half a minute to show, and this is what it takes on a real machine
-				cfg.Timeouts = Defaults().Timeouts
-			}
-			// Waits are a tenth of the real ones, so that handshakes that never ended would fill the usual four slots.
-			f, e := fleet(t, func(c *sim.Config) { c.BMCs, c.Seed, c.Hurry, c.Sessions = 2, 7, 20, 40 }), started(t, cfg)
-			if err := f.BMC(0).SetFault(fault); err != nil {
-				t.Fatal(err)
-			}
-			check(t, e, f)
-			if n := truthful(t, f.BMC(1), prepare(t, e, at(f.Addr(1))), 5); n != 5 {
-				t.Errorf("%d of 5 readings of the healthy BMC beside it succeeded", n)
-			}
+			onFakeClock(t, func(t *testing.T) {
+				cfg := patient()
+				if slices.Contains([]sim.Fault{sim.Away, sim.Garbage, sim.Late, sim.Lossy, sim.MuteLogin, sim.SilentSensor, sim.Truncated}, fault) {
+					cfg = quick() // these checks wait for timeouts
+				}
+				if fault == sim.Slow {
+					cfg.Timeouts = Defaults().Timeouts
+				}
+				if fault == sim.Lossy {
+					cfg.AuthBackOff = 100 * time.Millisecond // of three lost logins in a row
+				}
+				if fault == sim.SlowLogin { // it takes half a minute to show, and this is what it takes on a real machine
+					cfg.Timeouts = Defaults().Timeouts
+				}
+				// Waits are a tenth of the real ones, so that handshakes that never ended would fill the usual four slots.
+				f, e := fleet(t, func(c *sim.Config) { c.BMCs, c.Seed, c.Hurry, c.Sessions = 2, 7, 20, 40 }), started(t, cfg)
+				if err := f.BMC(0).SetFault(fault); err != nil {
+					t.Fatal(err)
+				}
+				check(t, e, f)
+				if n := truthful(t, f.BMC(1), prepare(t, e, at(f.Addr(1))), 5); n != 5 {
+					t.Errorf("%d of 5 readings of the healthy BMC beside it succeeded", n)
+				}
+			})
 		})
 	}
 	for _, fault := range sim.Faults() {
@@ -383,29 +385,25 @@ func quirky(name string) func(t *testing.T, e *Client, f *sim.Fleet) {
 
 // A fleet of all personalities at once, from a seed, does not keep the healthy from being read.
 func TestAllPersonalitiesAtOnce(t *testing.T) {
-	shares := map[sim.Fault]float64{}
-	for _, x := range sim.Faults() {
-		shares[x] = 0.45 / float64(len(sim.Faults()))
-	}
-	f, e := fleet(t, func(c *sim.Config) { c.BMCs, c.Seed, c.Faults, c.Dead = 100, 7, shares, 0.05 }), started(t, quick())
-	c := sweep(t, handles(t, e, f))
-	if n := c.off.Load(); n < 60 || c.on.Load() != 0 {
-		t.Errorf("%d BMCs answered that they are off, %d that they are on: wanted most, and none", n, c.on.Load())
-	}
+	onFakeClock(t, func(t *testing.T) {
+		shares := map[sim.Fault]float64{}
+		for _, x := range sim.Faults() {
+			shares[x] = 0.45 / float64(len(sim.Faults()))
+		}
+		f, e := fleet(t, func(c *sim.Config) { c.BMCs, c.Seed, c.Faults, c.Dead = 100, 7, shares, 0.05 }), started(t, quick())
+		c := sweep(t, handles(t, e, f))
+		if n := c.off.Load(); n < 60 || c.on.Load() != 0 {
+			t.Errorf("%d BMCs answered that they are off, %d that they are on: wanted most, and none", n, c.on.Load())
+		}
+	})
 }
 
 // The portable socket, that systems without batches have, does the same.
 func TestPortableSocket(t *testing.T) {
+	t.Parallel()
 	cfg := quick()
 	cfg.Portable = true
-	bmctest.Run(t, func(t *testing.T) bmctest.Harness {
-		f, e := fleet(t, nil), started(t, cfg)
-		b := f.BMC(0)
-		return bmctest.Harness{
-			Driver: e.Driver(), Node: at(f.Addr(0)), Bad: at(f.Addr(0), "ipmi_priv_level", "administrator"), On: b.Power, SetOn: b.SetPower,
-			Mutations: func() int { return mutations(b) }, Silence: func() { b.SetDead(true) },
-		}
-	})
+	bmctest.Run(t, harness(cfg, 0))
 	cfg.Timeouts = patient().Timeouts
 	f, e := fleet(t, func(c *sim.Config) { c.BMCs = 300 }), started(t, cfg)
 	hs := handles(t, e, f)

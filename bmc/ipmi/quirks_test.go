@@ -148,26 +148,28 @@ func TestQuirksOfAVendorHelp(t *testing.T) {
 // (sim.TestIpmipowerWorkarounds): with the quirk a session opens in both suites, at the highest level and below it. A code that
 // is a byte too long, or made with the level of the Open Session Request, needs no quirk.
 func TestQuirksOfSessionSetUp(t *testing.T) {
-	f := fleet(t, func(c *sim.Config) { c.Sessions = 32 })
-	for i, x := range []struct {
-		fault   sim.Fault
-		without string // error without the quirk; "" = none
-	}{{sim.Supermicro20, ""}, {sim.Sun20, ""}, {sim.Intel20, "ipmi_username is unknown"}} {
-		if err := f.BMC(i).SetFault(x.fault); err != nil {
-			t.Fatal(err)
-		}
-		for _, suite := range []int{3, 17} {
-			err := pollOnce(t, prepare(t, started(t, quick()), at(f.Addr(i), "ipmi_cipher_suite", suite)))
-			if (err == nil) != (x.without == "") || err != nil && !strings.Contains(err.Error(), x.without) {
-				t.Errorf("%s, suite %d, without the quirk: %v, wanted %q", x.fault, suite, err, x.without)
+	onFakeClock(t, func(t *testing.T) {
+		f := fleet(t, func(c *sim.Config) { c.Sessions = 32 })
+		for i, x := range []struct {
+			fault   sim.Fault
+			without string // error without the quirk; "" = none
+		}{{sim.Supermicro20, ""}, {sim.Sun20, ""}, {sim.Intel20, "ipmi_username is unknown"}} {
+			if err := f.BMC(i).SetFault(x.fault); err != nil {
+				t.Fatal(err)
 			}
-			// A level below the highest, as the power sweep of a careful operator has: then the levels that are mixed up differ.
-			for _, level := range []string{"ADMINISTRATOR", "OPERATOR"} {
-				n := at(f.Addr(i), "ipmi_cipher_suite", suite, "ipmi_quirks", string(x.fault), "ipmi_priv_level", level)
-				if err := pollOnce(t, prepare(t, started(t, quick()), n)); err != nil {
-					t.Errorf("%s, suite %d, %s, with the quirk: %v", x.fault, suite, level, err)
+			for _, suite := range []int{3, 17} {
+				err := pollOnce(t, prepare(t, started(t, quick()), at(f.Addr(i), "ipmi_cipher_suite", suite)))
+				if (err == nil) != (x.without == "") || err != nil && !strings.Contains(err.Error(), x.without) {
+					t.Errorf("%s, suite %d, without the quirk: %v, wanted %q", x.fault, suite, err, x.without)
+				}
+				// A level below the highest, as the power sweep of a careful operator has: then the levels that are mixed up differ.
+				for _, level := range []string{"ADMINISTRATOR", "OPERATOR"} {
+					n := at(f.Addr(i), "ipmi_cipher_suite", suite, "ipmi_quirks", string(x.fault), "ipmi_priv_level", level)
+					if err := pollOnce(t, prepare(t, started(t, quick()), n)); err != nil {
+						t.Errorf("%s, suite %d, %s, with the quirk: %v", x.fault, suite, level, err)
+					}
 				}
 			}
 		}
-	}
+	})
 }

@@ -241,37 +241,41 @@ func TestSensorsAsFreeIPMI(t *testing.T) {
 
 // TestSensorsReadByManyAtOnce: each reader of a BMC's records ends the reservations of the others.
 func TestSensorsReadByManyAtOnce(t *testing.T) {
-	cfg := patient()
-	cfg.BusyDelay = time.Second
-	f := fleet(t, func(c *sim.Config) { c.BMCs, c.Latency = 1, 10*time.Millisecond })
-	var readers sync.WaitGroup
-	for range 4 {
-		e := started(t, cfg)
-		readers.Go(func() {
-			got, err := e.Driver().Sensors.Sensors(t.Context(), at(f.Addr(0)))
-			if err != nil || len(got.All) != len(sim.StandardSensors()) || got.Missing != nil {
-				t.Errorf("read %d sensors, missing %q, %v: wanted all", len(got.All), got.Missing, err)
-			}
-		})
-	}
-	readers.Wait()
+	onFakeClock(t, func(t *testing.T) {
+		cfg := patient()
+		cfg.BusyDelay = time.Second
+		f := fleet(t, func(c *sim.Config) { c.BMCs, c.Latency = 1, 10*time.Millisecond })
+		var readers sync.WaitGroup
+		for range 4 {
+			e := started(t, cfg)
+			readers.Go(func() {
+				got, err := e.Driver().Sensors.Sensors(t.Context(), at(f.Addr(0)))
+				if err != nil || len(got.All) != len(sim.StandardSensors()) || got.Missing != nil {
+					t.Errorf("read %d sensors, missing %q, %v: wanted all", len(got.All), got.Missing, err)
+				}
+			})
+		}
+		readers.Wait()
+	})
 }
 
 // TestSensorsOfASlowBMC: a BMC that answers later than commands are repeated keeps its reservation until its records are read.
 func TestSensorsOfASlowBMC(t *testing.T) {
-	cfg := patient()
-	cfg.Timeouts = []time.Duration{50 * time.Millisecond, 2 * time.Second, 4 * time.Second}
-	f, e := fleet(t, func(c *sim.Config) { c.BMCs = 1 }), started(t, cfg)
-	d, n := e.Driver(), at(f.Addr(0))
-	if _, err := d.Power.PowerState(t.Context(), n); err != nil { // logins have their own ways
-		t.Fatal(err)
-	}
-	f.BMC(0).SetSensors(sim.StandardSensors()[:2])
-	f.BMC(0).SetLatency(150 * time.Millisecond)
-	got, err := d.Sensors.Sensors(t.Context(), n)
-	if err != nil || len(got.All) != 2 || got.Missing != nil {
-		t.Errorf("read %d sensors, missing %q, %v: wanted two", len(got.All), got.Missing, err)
-	}
+	onFakeClock(t, func(t *testing.T) {
+		cfg := patient()
+		cfg.Timeouts = []time.Duration{50 * time.Millisecond, 2 * time.Second, 4 * time.Second}
+		f, e := fleet(t, func(c *sim.Config) { c.BMCs = 1 }), started(t, cfg)
+		d, n := e.Driver(), at(f.Addr(0))
+		if _, err := d.Power.PowerState(t.Context(), n); err != nil { // logins have their own ways
+			t.Fatal(err)
+		}
+		f.BMC(0).SetSensors(sim.StandardSensors()[:2])
+		f.BMC(0).SetLatency(150 * time.Millisecond)
+		got, err := d.Sensors.Sensors(t.Context(), n)
+		if err != nil || len(got.All) != 2 || got.Missing != nil {
+			t.Errorf("read %d sensors, missing %q, %v: wanted two", len(got.All), got.Missing, err)
+		}
+	})
 }
 
 // TestNonsenseRecords: malformed records do no harm, and the valid ones are kept.

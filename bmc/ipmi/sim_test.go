@@ -14,6 +14,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/bmctest"
+	"ferrite/bmc/ipmi/engine"
 	"ferrite/bmc/ipmi/rmcp"
 	"ferrite/node"
 	"ferrite/sim"
@@ -39,6 +40,9 @@ func patient() Config {
 
 func started(t testing.TB, cfg Config) *Client {
 	t.Helper()
+	if n := networkOf(t); n != nil {
+		cfg.Listen = func() engine.Socket { return n.open() }
+	}
 	e, err := New(cfg)
 	if err != nil {
 		t.Fatal(err)
@@ -54,8 +58,18 @@ func started(t testing.TB, cfg Config) *Client {
 	return e
 }
 
-// fleet is simtest's.
-var fleet = simtest.Fleet
+// fleet starts simulated BMCs: in memory under onFakeClock, else on loopback. change, if not nil, edits the configuration.
+func fleet(t testing.TB, change func(*sim.Config)) *sim.Fleet {
+	t.Helper()
+	return simtest.Fleet(t, func(c *sim.Config) {
+		if n := networkOf(t); n != nil {
+			c.Socket = n.open()
+		}
+		if change != nil {
+			change(c)
+		}
+	})
+}
 
 // at is a node behind a BMC.
 func at(a netip.AddrPort, more ...any) *node.Node {
@@ -77,22 +91,33 @@ func mutations(b *sim.BMC) int {
 	return n
 }
 
+// harness starts an engine and a simulated BMC for the suite of all drivers. Cipher suite 0 leaves the choice to the engine.
+func harness(cfg Config, suite int) func(*testing.T) bmctest.Harness {
+	return func(t *testing.T) bmctest.Harness {
+		f, e := fleet(t, nil), started(t, cfg)
+		b := f.BMC(0)
+		n := at(f.Addr(0))
+		if suite != 0 {
+			n.DriverInfo["ipmi_cipher_suite"] = suite
+		}
+		bad := at(f.Addr(0), "ipmi_priv_level", "administrator")
+		return bmctest.Harness{
+			Driver: e.Driver(), Node: n, Bad: bad, On: b.Power, SetOn: b.SetPower,
+			Mutations: func() int { return mutations(b) }, Silence: func() { b.SetDead(true) },
+		}
+	}
+}
+
 func TestConformance(t *testing.T) {
 	for _, suite := range []int{0, 3, 17} {
-		bmctest.Run(t, func(t *testing.T) bmctest.Harness {
-			f, e := fleet(t, nil), started(t, quick())
-			b := f.BMC(0)
-			n := at(f.Addr(0))
-			if suite != 0 {
-				n.DriverInfo["ipmi_cipher_suite"] = suite
-			}
-			bad := at(f.Addr(0), "ipmi_priv_level", "administrator")
-			return bmctest.Harness{
-				Driver: e.Driver(), Node: n, Bad: bad, On: b.Power, SetOn: b.SetPower,
-				Mutations: func() int { return mutations(b) }, Silence: func() { b.SetDead(true) },
-			}
-		})
+		bmctest.RunIn(t, onFakeClock, harness(quick(), suite))
 	}
+}
+
+// The system's own socket, with batches where it has them, passes the suite with real packets.
+func TestConformanceOverUDP(t *testing.T) {
+	t.Parallel()
+	bmctest.Run(t, harness(quick(), 0))
 }
 
 // counter is a sink that counts.

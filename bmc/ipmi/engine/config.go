@@ -34,6 +34,8 @@ type Config struct {
 	SubnetRate float64 `setting:"ipmi.subnet_rate"`
 	// Portable disables datagram batching, as on systems without it.
 	Portable bool
+	// Listen, if set, opens the sockets instead of the system, so that tests can run on a fake clock.
+	Listen func() Socket
 	// StartsFile is where New and Close record starts and clean stops, so that a process that keeps dying does not fill the session
 	// tables of its BMCs; "" = disabled.
 	StartsFile string

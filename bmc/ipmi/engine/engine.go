@@ -70,6 +70,9 @@ func (e *Engine) begin(six bool, rate float64) (*shard, error) {
 	if e.cfg.Portable {
 		open = listenPortable
 	}
+	if e.cfg.Listen != nil {
+		open = func(bool, int) (transport, error) { return &portable{udp: e.cfg.Listen()}, nil }
+	}
 	sock, err := open(six, e.cfg.ReceiveBuffer)
 	if err != nil {
 		return nil, err

@@ -14,10 +14,18 @@ import (
 	"ferrite/bmc/ipmi/rmcp"
 )
 
+// Socket is the part of a net.UDPConn that the engine uses.
+type Socket interface {
+	ReadFromUDPAddrPort(b []byte) (int, netip.AddrPort, error)
+	WriteToUDPAddrPort(b []byte, to netip.AddrPort) (int, error)
+	SetReadDeadline(t time.Time) error
+	Close() error
+}
+
 // portable works on every system: one system call per datagram, through the scheduler and the netpoller. On Linux, where
 // Config.Portable selects it, it costs 1.8 times the CPU.
 type portable struct {
-	udp  *net.UDPConn
+	udp  Socket
 	in   [rmcp.MaxPacket]byte
 	n    int
 	from netip.AddrPort
