@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"ferrite/internal/testwait"
 )
@@ -42,53 +43,59 @@ func (w *told) wait(t *testing.T, text string) {
 
 // L3: the key of a running gossip is replaced member by member, and no member drops out; then the old key opens nothing.
 func TestKeysAreReplaced(t *testing.T) {
-	a := start(t, "a", 1, withKeys(keyA))
-	b := start(t, "b", 2, func(c *Config) { withKeys(keyA)(c); peers(a)(c) })
-	sees(t, a, "a", "b")
-	incarnations := func() (out []uint64) {
-		for _, m := range a.View().Members {
-			out = append(out, m.Incarnation)
+	synctest.Test(t, func(t *testing.T) {
+		start := inMemory(t)
+		a := start(t, "a", 1, withKeys(keyA))
+		b := start(t, "b", 2, func(c *Config) { withKeys(keyA)(c); peers(a)(c) })
+		sees(t, a, "a", "b")
+		incarnations := func() (out []uint64) {
+			for _, m := range a.View().Members {
+				out = append(out, m.Incarnation)
+			}
+			return out
 		}
-		return out
-	}
-	was := incarnations()
-	for _, keys := range [][][]byte{{keyA, keyB}, {keyB, keyA}, {keyB}} {
-		for _, m := range []*Membership{a, b} {
-			setKeys(t, m, keys...)
-			sees(t, a, "a", "b")
-			sees(t, b, "a", "b")
+		was := incarnations()
+		for _, keys := range [][][]byte{{keyA, keyB}, {keyB, keyA}, {keyB}} {
+			for _, m := range []*Membership{a, b} {
+				setKeys(t, m, keys...)
+				sees(t, a, "a", "b")
+				sees(t, b, "a", "b")
+			}
+			testwait.Until(t, fmt.Sprintf("a to hear that b knows %d keys", len(keys)), func() bool {
+				x, _ := a.View().Find("b") // Its new metadata arrives, so the keys match.
+				return x.Keys == ids(keysOf(keys...))
+			})
 		}
-		testwait.Until(t, fmt.Sprintf("a to hear that b knows %d keys", len(keys)), func() bool {
-			x, _ := a.View().Find("b") // Its new metadata arrives, so the keys match.
-			return x.Keys == ids(keysOf(keys...))
-		})
-	}
-	if got := incarnations(); !slices.Equal(got, was) {
-		t.Errorf("somebody was lost meanwhile: %v, then %v", was, got)
-	}
-	c := start(t, "c", 3, func(c *Config) { withKeys(keyA)(c); peers(a)(c) })
-	d := start(t, "d", 4, func(c *Config) { withKeys(keyB)(c); peers(a)(c) })
-	sees(t, d, "a", "b", "d")
-	sees(t, c, "c")
+		if got := incarnations(); !slices.Equal(got, was) {
+			t.Errorf("somebody was lost meanwhile: %v, then %v", was, got)
+		}
+		c := start(t, "c", 3, func(c *Config) { withKeys(keyA)(c); peers(a)(c) })
+		d := start(t, "d", 4, func(c *Config) { withKeys(keyB)(c); peers(a)(c) })
+		sees(t, d, "a", "b", "d")
+		sees(t, c, "c")
+	})
 }
 
 // A member that knows both keys but begins with the one that the others have dropped joins after a while; a member that knows the old one
 // alone is rejected by all, although members that still know it too could decrypt its gossip, and both sides say which key is missing.
 func TestWhoKnowsTheKeyIsHeard(t *testing.T) {
-	var log told
-	logged := func(c *Config) { c.Logger = slog.New(slog.NewTextHandler(&log, nil)) }
-	a := start(t, "a", 1, func(c *Config) { withKeys(keyB, keyA)(c); logged(c) })
-	b := start(t, "b", 2, func(c *Config) { withKeys(keyA)(c); peers(a)(c); logged(c) })
-	log.wait(t, `a conductor does not know the cluster key in use`)
-	log.wait(t, "name=b")
-	log.wait(t, "its_keys=61616161 wanted=62626262")
-	log.wait(t, "keys_here=61616161")
-	sees(t, b, "b")
-	sees(t, a, "a")
-	setKeys(t, a, keyB)
-	c := start(t, "c", 3, func(c *Config) { withKeys(keyA, keyB)(c); peers(a)(c) })
-	sees(t, c, "a", "c")
-	sees(t, a, "a", "c")
+	synctest.Test(t, func(t *testing.T) {
+		start := inMemory(t)
+		var log told
+		logged := func(c *Config) { c.Logger = slog.New(slog.NewTextHandler(&log, nil)) }
+		a := start(t, "a", 1, func(c *Config) { withKeys(keyB, keyA)(c); logged(c) })
+		b := start(t, "b", 2, func(c *Config) { withKeys(keyA)(c); peers(a)(c); logged(c) })
+		log.wait(t, `a conductor does not know the cluster key in use`)
+		log.wait(t, "name=b")
+		log.wait(t, "its_keys=61616161 wanted=62626262")
+		log.wait(t, "keys_here=61616161")
+		sees(t, b, "b")
+		sees(t, a, "a")
+		setKeys(t, a, keyB)
+		c := start(t, "c", 3, func(c *Config) { withKeys(keyA, keyB)(c); peers(a)(c) })
+		sees(t, c, "a", "c")
+		sees(t, a, "a", "c")
+	})
 }
 
 // Whatever set is asked for, the ring holds it and nothing else, the first one first.

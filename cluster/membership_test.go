@@ -10,10 +10,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"go.uber.org/goleak"
 
+	"ferrite/cluster/clustertest"
 	"ferrite/internal/testwait"
 )
 
@@ -23,10 +25,8 @@ func TestMain(m *testing.M) {
 	code := m.Run()
 	left := goleak.Find()
 	for end := time.Now().Add(20 * time.Second); left != nil && time.Now().Before(end); {
-		left = goleak.Find()
-	}
-	if code == 0 && left != nil {
-		fmt.Fprintln(os.Stderr, left)
+		var left error
+		testwait.Poll(20*time.Second, func() bool { left = goleak.Find(); return left == nil })
 		code = 1
 	}
 	os.Exit(code)
@@ -45,6 +45,21 @@ func start(t *testing.T, name string, inc uint64, change func(*Config)) *Members
 	}
 	t.Cleanup(func() { _ = m.Close() })
 	return m
+}
+
+// inMemory returns a function like start whose members gossip in memory, for a test in a bubble.
+func inMemory(t *testing.T) func(t *testing.T, name string, inc uint64, change func(*Config)) *Membership {
+	ending(t)
+	gossip := clustertest.NewGossip()
+	return func(t *testing.T, name string, inc uint64, change func(*Config)) *Membership {
+		t.Helper()
+		return start(t, name, inc, func(c *Config) {
+			c.Listen, c.Through = fmt.Sprintf("10.0.0.%d:7946", inc), gossip.Listen
+			if change != nil {
+				change(c)
+			}
+		})
+	}
 }
 
 // keysOf are keys as Config wants them, the first one in use; a nil key is none.
@@ -68,23 +83,11 @@ func peers(ms ...*Membership) func(*Config) {
 // sees waits until a member sees these and nobody else.
 func sees(t *testing.T, m *Membership, names ...string) *View {
 	t.Helper()
-	for end := time.Now().Add(30 * time.Second); ; {
-		v := m.View()
-		var got []string
-		for _, x := range v.Members {
-			got = append(got, x.Name)
-		}
-		if slices.Equal(got, names) {
-			return v
-		}
-		if time.Now().After(end) {
-			t.Fatalf("%s sees %v, wanted %v", m.cfg.Member.Name, got, names)
-		}
-		select {
-		case <-m.Changes():
-		case <-time.After(100 * time.Millisecond):
-		}
+	var v *View
+	if !testwait.Poll(30*time.Second, func() bool { v = m.View(); return slices.Equal(memberNames(v), names) }) {
+		t.Fatalf("%s sees %v, wanted %v", m.cfg.Member.Name, memberNames(v), names)
 	}
+	return v
 }
 
 func TestThreeFindEachOtherAndMissTheDead(t *testing.T) {
@@ -124,14 +127,17 @@ func TestDrainingIsSeen(t *testing.T) {
 
 // A peer that is not there yet is found once it is.
 func TestLatePeer(t *testing.T) {
-	c1 := start(t, "c1", 1, nil)
-	at := c1.Addr()
-	_ = c1.Close()
-	c2 := start(t, "c2", 2, func(c *Config) { c.Peers = []string{at} })
-	sees(t, c2, "c2")
-	c1 = start(t, "c1", 3, func(c *Config) { c.Listen = at })
-	sees(t, c2, "c1", "c2")
-	sees(t, c1, "c1", "c2")
+	synctest.Test(t, func(t *testing.T) {
+		start := inMemory(t)
+		c1 := start(t, "c1", 1, nil)
+		at := c1.Addr()
+		_ = c1.Close()
+		c2 := start(t, "c2", 2, func(c *Config) { c.Peers = []string{at} })
+		sees(t, c2, "c2")
+		c1 = start(t, "c1", 3, func(c *Config) { c.Listen = at })
+		sees(t, c2, "c1", "c2")
+		sees(t, c1, "c1", "c2")
+	})
 }
 
 func TestAnotherKeyIsNotHeard(t *testing.T) { // L4

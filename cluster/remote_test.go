@@ -11,11 +11,13 @@ package cluster
 import (
 	"context"
 	"errors"
+	"fmt"
 	"sync"
 	"testing"
 	"time"
 
 	"ferrite/internal/netfault"
+	"ferrite/internal/testwait"
 )
 
 // The same over protoactor's remote; one of the two is started before the other is known.
@@ -83,11 +85,7 @@ func TestRemoteThroughACable(t *testing.T) {
 			t.Errorf("from %s nothing comes, but a call ends with %v", way, err)
 		}
 		set()
-		for end := time.Now().Add(60 * time.Second); ask(5*time.Second) != nil; {
-			if time.Now().After(end) {
-				t.Fatalf("from %s nothing comes any more", way)
-			}
-		}
+		testwait.Until(t, fmt.Sprint("an answer again from ", way), func() bool { return ask(5*time.Second) == nil })
 	}
 }
 
