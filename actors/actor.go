@@ -29,12 +29,11 @@ type (
 		msg    node.Msg
 		sample bool // may be dropped when the node is busy
 		held   bool // Drain waits until it is settled
-		turn   bool // it has one of the sweep's turns, until it is settled
 		bare   bool // its entry was too big: it goes without notices and history
 		tries  int  // number of failed commits
 		reply  any  // the reply that the last attempt would have sent to the waiters
 
-		leave func() // frees its slot of the flow gate; nil = it has none
+		leave func() // frees its slot of the flow gate or the sweep; nil = it has none
 	}
 	// committed is the store's answer to the commit under way.
 	committed struct {
@@ -108,7 +107,6 @@ type nodeActor struct {
 	effect  string           // operation and phase of the effect that was started last, see under
 	fence   uint64           // the last known claim over another owner's operation (S11)
 	quiet   time.Time        // permits from before that claim may be valid until then
-	entry   *entry           // place in the sweep
 	gone    bool             // removed from the map and about to stop; forwards late messages
 	looks   uint8            // reviews since the console was tried last
 	tries   uint8            // attempts to restore the console
@@ -178,7 +176,7 @@ func (a *nodeActor) handle(c actor.Context, m any) {
 	case *outcome:
 		a.outcome(c, m)
 	case *again:
-		a.reload(c)
+		a.reload()
 		if m.o != nil {
 			a.now = m.o
 			a.outcome(c, m.o)
@@ -203,7 +201,7 @@ func (a *nodeActor) handle(c actor.Context, m any) {
 
 // activate loads the node and resumes what a former owner left open (S3).
 func (a *nodeActor) activate(c actor.Context) {
-	a.reload(c)
+	a.reload()
 	if !a.guest && a.n != nil && a.f.cfg.Wanted(a.n) && (a.n.Intent != nil || a.n.TargetPowerState != "" || a.n.ProvisionState.Unstable() || a.f.abandoned(a.n) || a.f.outdated(a.n)) {
 		a.queue = append(a.queue, &outcome{msg: node.Activated{}})
 		a.work(c)
@@ -217,13 +215,13 @@ func (a *nodeActor) request(c actor.Context, q *call) {
 		return
 	}
 	if a.n == nil {
-		a.reload(c)
+		a.reload()
 	}
 	if a.f.outdated(a.n) {
 		a.recoverBefore(c, q)
 		return
 	}
-	if err := a.checkPrecondition(c, q); err != nil {
+	if err := a.checkPrecondition(q); err != nil {
 		q.answer(nil, err)
 		return
 	}

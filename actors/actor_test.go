@@ -624,11 +624,9 @@ func TestAMatchingReadingAllocatesNothing(t *testing.T) { // P1
 	w.must(id, node.SetProvision{Verb: "manage"})
 	w.wait(id, "manageable", func(n *node.Node) bool { return n.ProvisionState == node.Manageable && idle(n) })
 	w.round(id)
-	w.f.sweep.mu.Lock()
-	e := w.f.sweep.all[id]
-	w.f.sweep.mu.Unlock()
+	ctx := t.Context()
 	before := w.f.Stats().Matches
-	if allocs := testing.AllocsPerRun(1000, func() { e.poll(false) }); allocs != 0 {
+	if allocs := testing.AllocsPerRun(1000, func() { w.f.Sweep().Round(ctx, 1) }); allocs != 0 {
 		t.Errorf("%v allocations for a reading that matches, wanted 0", allocs)
 	}
 	if got := w.f.Stats().Matches - before; got < 1000 {
@@ -647,11 +645,8 @@ func TestZeroIntervalsDisable(t *testing.T) {
 	n, _ := w.store.Node(id)
 	broken := n.Clone()
 	broken.Maintenance, broken.Fault = true, node.FaultPower
-	w.f.sweep.mu.Lock()
-	e := w.f.sweep.all[id]
-	w.f.sweep.mu.Unlock()
-	e.expect(broken)
-	if e.poll(false) {
+	w.f.sweep.Track(broken)
+	if w.f.Sweep().Round(t.Context(), 1) != 0 {
 		t.Error("a reading with power_failure_recovery_interval 0")
 	}
 }

@@ -5,83 +5,16 @@ package actors
 
 import (
 	"fmt"
-	"sync"
-
-	"github.com/asynkron/protoactor-go/actor"
 
 	"ferrite/node"
 )
 
-// Queue limits. Users have priority over power sync: sweep findings queue for a turn, while user requests are admitted or refused at
+// Queue limits. Users have priority over power sync: its samples queue (sweep.MaxSamples), while user requests are admitted or refused at
 // once. Among user requests, commands rank above records and records above bulk: see share.
 const (
-	maxParked  = 64  // requests that wait for one node's lock
-	maxQueued  = 256 // requests behind one node's commit
-	maxSamples = 256 // sweep findings handed to actors at a time; the rest queue
+	maxParked = 64  // requests that wait for one node's lock
+	maxQueued = 256 // requests behind one node's commit
 )
-
-// turns limits how many sweep findings are processed at a time. A node is queued once, with its newest finding.
-type turns struct {
-	mu   sync.Mutex // guards all, and entry.late
-	out  int
-	line []*entry
-}
-
-// admit gives a finding to the node's actor when its turn has come.
-func (f *Fleet) admit(e *entry, o *outcome) {
-	t := &f.turns
-	t.mu.Lock()
-	if t.out >= maxSamples {
-		if e.late == nil {
-			t.line = append(t.line, e)
-			f.stats.late.Add(1)
-		}
-		e.late = o
-		t.mu.Unlock()
-		return
-	}
-	t.out++
-	t.mu.Unlock()
-	o.turn = true
-	if !f.post(e.uuid, e.pid, o) {
-		f.settled(o)
-	}
-}
-
-// turnOver lets the next finding through in the place of one that is settled.
-func (f *Fleet) turnOver() {
-	t := &f.turns
-	for {
-		t.mu.Lock()
-		if len(t.line) == 0 {
-			t.out--
-			t.line = nil
-			t.mu.Unlock()
-			return
-		}
-		e := t.line[0]
-		t.line = t.line[1:]
-		o := e.late
-		e.late = nil
-		f.stats.late.Add(-1)
-		t.mu.Unlock()
-		o.turn = true
-		if f.post(e.uuid, e.pid, o) {
-			return
-		}
-	}
-}
-
-// post sends to a node's actor while it is on the map; after that nobody would read it.
-func (f *Fleet) post(uuid string, pid *actor.PID, m any) bool {
-	f.mu.RLock()
-	defer f.mu.RUnlock()
-	if p := f.pids[uuid]; p == nil || !p.Equal(pid) {
-		return false
-	}
-	f.system.Root.Send(pid, m)
-	return true
-}
 
 // share returns the queue limit for a rank. The last quarter of a queue is closed to bulk and the last eighth to records, so that a
 // command is still admitted when others fill the queue.

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/actors/internal/sweep"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -97,7 +98,7 @@ func TestCommandsFindAPlaceWhereOthersDoNot(t *testing.T) {
 
 // A whole fleet that fails at once must not stand between users and the store (user before sync).
 func TestFindingsTakeTurns(t *testing.T) {
-	const nodes = maxSamples + 100
+	const nodes = sweep.MaxSamples + 100
 	w := newWorld(t, nil)
 	var ids []string
 	for range nodes {
@@ -113,21 +114,15 @@ func TestFindingsTakeTurns(t *testing.T) {
 	g := &gated{open: make(chan struct{})}
 	w.store.SetHook(g.hook)
 	w.f.Sweep().Round(context.Background(), nodes)
-	until(t, "a line", func() bool { return w.f.Stats().Late == nodes-maxSamples })
+	until(t, "a line", func() bool { return w.f.Stats().Late == nodes-sweep.MaxSamples })
 	w.f.Sweep().Round(context.Background(), nodes) // a node is queued once
 	w.f.Sweep().Round(context.Background(), nodes)
 	if late := w.f.Stats().Late; late > nodes {
 		t.Errorf("%d stand in line, wanted each node once", late)
 	}
 	close(g.open)
-	testwait.Within(t, 3*time.Minute, "all turns given back", func() bool { return w.turnsOut() == 0 && w.f.Stats().Late == 0 })
+	testwait.Within(t, 3*time.Minute, "all turns given back", func() bool { return w.f.Stats().Deciding == 0 && w.f.Stats().Late == 0 })
 	for _, id := range ids {
 		w.wait(id, "corrected or put back", func(n *node.Node) bool { return idle(n) && n.PowerState != "" })
 	}
-}
-
-func (w *world) turnsOut() int {
-	w.f.turns.mu.Lock()
-	defer w.f.turns.mu.Unlock()
-	return w.f.turns.out
 }

@@ -309,14 +309,11 @@ func (c *chaos) rest() {
 		}
 		until(t, "the sweep compares with the newest record", func() bool {
 			n, _ := c.store.Node(id)
-			c.f.sweep.mu.Lock()
-			defer c.f.sweep.mu.Unlock()
-			e := c.f.sweep.all[id]
-			return e != nil && node.Rev(e.rev.Load()) == n.Rev
+			return c.f.sweep.Revision(id) == n.Rev
 		})
 	}
 	until(t, "as many actors as nodes", func() bool { return c.f.Stats().Actors == int64(nodes) && c.f.Sweep().Len() == nodes })
-	until(t, "all turns of the sweep given back", func() bool { return c.turnsOut() == 0 && c.f.Stats().Late == 0 })
+	until(t, "all turns of the sweep given back", func() bool { return c.f.Stats().Deciding == 0 && c.f.Stats().Late == 0 })
 	if err := c.f.Drain(context.Background()); err != nil {
 		t.Error(err)
 	}

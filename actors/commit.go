@@ -181,7 +181,7 @@ func (a *nodeActor) accepted(c actor.Context, p *pending, rev node.Rev) {
 	a.sharing(a.n, n)
 	a.guarding(a.n, n, p.c)
 	a.untouched(a.n, n)
-	a.take(c, n)
+	a.take(n)
 	if n.Intent != nil {
 		a.f.granted(n, p.stamp)
 	}
@@ -231,7 +231,7 @@ func (a *nodeActor) rejected(c actor.Context, p *pending, err error) {
 		p.c.answer(nil, a.ticketUsed(p.c.msg))
 	case errors.As(err, &conflict):
 		a.f.stats.conflicts.Add(1)
-		a.reload(c)
+		a.reload()
 		a.stepAgain(c, p)
 	case p.d.Findings != nil && errors.As(err, &taken): // another inspection was quicker; the next step sees its keys
 		a.stepAgain(c, p)

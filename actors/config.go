@@ -67,7 +67,7 @@ func (c Config) Defaults() Config {
 		c.Members = func() []node.Owner { return self }
 	}
 	if c.SubnetSettle == 0 {
-		c.SubnetSettle = netEventSettle
+		c.SubnetSettle = 20 * time.Second // covers the timeout of a reading that began before the network came back
 	}
 	if c.FirstRead == 0 {
 		c.FirstRead = time.Second

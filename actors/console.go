@@ -44,11 +44,7 @@ func (f *Fleet) serial(n *node.Node) bmc.Serial {
 type lineDue struct{}
 
 // WakeLine makes a node's actor check whether its line is due.
-func (f *Fleet) WakeLine(uuid string) {
-	if pid := f.pid(uuid); pid != nil {
-		f.post(uuid, pid, &lineDue{})
-	}
-}
+func (f *Fleet) WakeLine(uuid string) { f.post(uuid, nil, &lineDue{}) }
 
 // trackLine keeps Lines in step with the actor's record.
 func (a *nodeActor) trackLine() {

@@ -16,10 +16,7 @@
 // a commit is under way the messages behind it queue in order. Requests that meet an open operation wait up to the lock retry time and
 // are then refused (S8). Every queue is bounded. A filling queue refuses bulk first, then records, then commands (share), and the
 // refusal gives its length. Reads of a machine (sensors, events) bypass its actor: they need no lock, and identical concurrent reads
-// are merged. There is one power sweep per conductor, not a timer per node.
-//
-// Each conductor freezes a failing subnet on its own. A record in the log (netEvent) ensures that only one of them announces it; one
-// goroutine per fleet reconciles that record with the sweep.
+// are merged. There is one power sweep per conductor (internal/sweep), not a timer per node.
 //
 // # Failure
 //

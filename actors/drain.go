@@ -31,14 +31,11 @@ func (f *Fleet) begin() bool {
 func (f *Fleet) settled(o *outcome) {
 	if o != nil && o.leave != nil {
 		o.leave()
+		o.leave = nil
 	}
 	if o != nil && o.held {
 		o.held = false
 		f.running.Done()
-	}
-	if o != nil && o.turn {
-		o.turn = false
-		f.turnOver()
 	}
 }
 
@@ -75,7 +72,7 @@ func (f *Fleet) Close() {
 		f.life.Unlock()
 		f.cancel()
 		f.cut()
-		f.sweep.close()
+		f.sweep.Close()
 		f.mu.Lock()
 		pids := f.pids
 		f.pids = map[string]*actor.PID{}

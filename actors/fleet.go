@@ -13,6 +13,8 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"ferrite/actors/internal/latency"
+	"ferrite/actors/internal/sweep"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -21,10 +23,9 @@ import (
 type Fleet struct {
 	cfg    Config
 	skills node.Drivers // of cfg.Drivers
-	alone  bool         // all nodes are this conductor's
 	system *actor.ActorSystem
 	props  *actor.Props
-	sweep  *Sweep
+	sweep  *sweep.Sweep
 	slots  chan struct{} // one token a running effect
 	grants sync.Map      // node UUID -> grant: clock before the newest commit of its open operation (S9)
 
@@ -47,7 +48,6 @@ type Fleet struct {
 
 	lineRetries  sync.Map // operation id -> context.CancelFunc
 	parentIndex  parentIndex
-	turns        turns
 	workers      dispatcher
 	flows        flowGate
 	agentCalls   flowGate
@@ -57,14 +57,14 @@ type Fleet struct {
 	starting     startingFlows
 	sensorReads  sensorReads
 	stats        counters
-	times        vendors
+	times        latency.Table
 }
 
 // New makes a Fleet; nothing runs until Run.
 func New(cfg Config) *Fleet {
-	alone := cfg.Wanted == nil
+	wanted := cfg.Wanted // nil tells the sweep that there are no other conductors
 	cfg = cfg.Defaults()
-	f := &Fleet{cfg: cfg, skills: node.Drivers{}, alone: alone, pids: map[string]*actor.PID{}, slots: make(chan struct{}, cfg.MaxOperations), closed: make(chan struct{})}
+	f := &Fleet{cfg: cfg, skills: node.Drivers{}, pids: map[string]*actor.PID{}, slots: make(chan struct{}, cfg.MaxOperations), closed: make(chan struct{})}
 	for name, d := range cfg.Drivers {
 		if d.Skills != nil {
 			f.skills[name] = d.Skills
@@ -78,14 +78,30 @@ func New(cfg Config) *Fleet {
 	}), actor.WithDeadLetterThrottleInterval(time.Millisecond)) // its goroutine must not outlive Close
 	f.props = actor.PropsFromProducer(func() actor.Actor { return &nodeActor{f: f} }, actor.WithMailbox(actor.UnboundedLockfree()),
 		actor.WithDispatcher(&f.workers))
-	f.sweep = newSweep(f)
+	f.times.Skills = f.skills
+	f.sweep = sweep.New(sweep.Config{
+		Reporter: sampleReporter{f}, Store: cfg.Store, Drivers: cfg.Drivers, Skills: f.skills, Latency: &f.times, Logger: cfg.Logger, Clock: cfg.Clock,
+		Self: node.Owner{Name: cfg.Self.Name, Incarnation: cfg.Self.Incarnation}, Members: cfg.Members, Wanted: wanted, Shared: f.shared,
+		Settle: cfg.SubnetSettle, Hints: cfg.Hints,
+	}, cfg.forSweep())
 	f.parentIndex.orphans = make(chan struct{}, 1)
 	f.flows, f.agentCalls, f.newFlows = newFlowGate(), newFlowGate(), newFlowGate()
 	return f
 }
 
-// Sweep is the power sweep of this fleet.
+// Sweep reads the power of a fleet's nodes.
+type Sweep = sweep.Sweep
+
+// Sweep returns the power sweep of this fleet.
 func (f *Fleet) Sweep() *Sweep { return f.sweep }
+
+// sampleReporter hands the sweep's samples to the actors.
+type sampleReporter struct{ f *Fleet }
+
+// Report implements sweep.Reporter.
+func (r sampleReporter) Report(uuid string, sample node.Msg, done func()) bool {
+	return r.f.post(uuid, nil, &outcome{msg: sample, sample: true, leave: done})
+}
 
 // Run activates all wanted nodes, keeps them in sync with the store, and sweeps their power until ctx ends (S3).
 func (f *Fleet) Run(ctx context.Context) error {
@@ -93,9 +109,8 @@ func (f *Fleet) Run(ctx context.Context) error {
 		return err
 	}
 	var wg sync.WaitGroup
-	wg.Go(func() { f.sweep.run(ctx) })
+	wg.Go(func() { f.sweep.Run(ctx) })
 	wg.Go(func() { f.trimHistories(ctx) })
-	wg.Go(func() { f.reportSubnets(ctx) })
 	defer wg.Wait()
 	rev := f.cfg.Store.Applied()
 	f.catchUp() // there may be actors already, made by requests
@@ -173,13 +188,7 @@ func (f *Fleet) catchUp() {
 
 // follows forwards a change to a node's actor, or spawns the actor if the node is wanted.
 func (f *Fleet) follows(uuid string, m *changed) {
-	f.mu.RLock()
-	pid := f.pids[uuid]
-	if pid != nil {
-		f.system.Root.Send(pid, m)
-	}
-	f.mu.RUnlock()
-	if pid == nil && m.n != nil && f.cfg.Wanted(m.n) {
+	if !f.post(uuid, nil, m) && m.n != nil && f.cfg.Wanted(m.n) {
 		f.ensure(uuid)
 	}
 }
@@ -197,16 +206,22 @@ func (f *Fleet) ensure(uuid string) {
 	f.ensureLocked(uuid, true, false)
 }
 
-// deliver gives a request to the node's actor. It sends under the map's lock: an actor that goes off the map has got
-// everything that was sent to it before.
-func (f *Fleet) deliver(uuid string, c *call) {
+// post sends a message to a node's actor, and reports whether there is one. If only is not nil, no other incarnation of the actor gets
+// it. It sends under the map's lock, so an actor that goes off the map has got everything that was sent to it before.
+func (f *Fleet) post(uuid string, only *actor.PID, m any) bool {
 	f.mu.RLock()
+	defer f.mu.RUnlock()
 	pid := f.pids[uuid]
-	if pid != nil {
-		f.system.Root.Send(pid, c)
+	if pid == nil || only != nil && !pid.Equal(only) {
+		return false
 	}
-	f.mu.RUnlock()
-	if pid != nil {
+	f.system.Root.Send(pid, m)
+	return true
+}
+
+// deliver gives a request to the node's actor, and makes that if there is none.
+func (f *Fleet) deliver(uuid string, c *call) {
+	if f.post(uuid, nil, c) {
 		return
 	}
 	f.mu.Lock()
@@ -263,7 +278,7 @@ func (f *Fleet) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg)
 		}
 	}
 	if q, ok := m.(node.GetConfirmed); ok {
-		return f.Sweep().confirmed(uuid, q), nil
+		return f.sweep.Confirmed(uuid, q), nil
 	}
 	if n, ok := f.cfg.Store.Node(uuid); ok && readsSensors(m) {
 		return f.readSensors(ctx, n, meta, m)

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"ferrite/bmc"
@@ -86,8 +87,8 @@ func namedRack(t *testing.T, nodes int, change func(*Config)) (w *world, ids []s
 
 func (w *world) nets() (out string) {
 	s := w.f.Sweep()
-	for _, name := range []string{"192.0.2.0/24", "198.51.100.0/24", "203.0.113.0/24", namesNet} {
-		nodes, failing := s.figures(name)
+	for _, name := range []string{"192.0.2.0/24", "198.51.100.0/24", "203.0.113.0/24", "names"} {
+		nodes, failing := s.Subnet(name)
 		out += fmt.Sprintf(" %d/%d", failing, nodes)
 	}
 	return out[1:]
@@ -171,37 +172,28 @@ func TestNamesThatAreLost(t *testing.T) {
 // A few names are wrong: these are their nodes' own failures. Where many have names that shows a moment later.
 func TestAFewNamesThatAreLost(t *testing.T) {
 	for _, nodes := range []int{12, 25} {
-		w, ids, _, d := namedRack(t, nodes, nil)
-		bad := map[int]int{12: 12, 25: 3}[nodes]
-		d.set(func() {
-			for i := range bad {
-				delete(d.is, fmt.Sprintf("bmc%d.example", i))
+		synctest.Test(t, func(t *testing.T) {
+			w, ids, _, d := namedRack(t, nodes, nil)
+			bad := map[int]int{12: 12, 25: 3}[nodes]
+			d.set(func() {
+				for i := range bad {
+					delete(d.is, fmt.Sprintf("bmc%d.example", i))
+				}
+			})
+			w.rounds(6, ids)
+			if n, _ := w.store.Node(ids[0]); n.Maintenance != (nodes < 20) {
+				t.Errorf("of %d names: maintenance %v at once", nodes, n.Maintenance)
+			}
+			time.Sleep(2*time.Minute + time.Second) // a name is held for two minutes
+			w.rounds(2, ids)
+			for i, id := range ids {
+				if n, _ := w.store.Node(id); n.Maintenance != (i < bad) {
+					t.Errorf("of %d names, node %d: maintenance %v after %d failures", nodes, i, n.Maintenance, n.SyncFails)
+				}
+			}
+			if n := w.f.Stats().SubnetsDown; n != 0 || len(w.subnetEvents()) != 0 {
+				t.Errorf("of %d names: %d networks down, events %v", nodes, n, w.subnetEvents())
 			}
 		})
-		w.rounds(6, ids)
-		if n, _ := w.store.Node(ids[0]); n.Maintenance != (nodes < subnetLeast) {
-			t.Errorf("of %d names: maintenance %v at once", nodes, n.Maintenance)
-		}
-		s := w.f.Sweep()
-		s.mu.Lock()
-		for _, e := range s.all {
-			if x := e.hostName.Load(); x != nil {
-				x.mu.Lock()
-				if !x.lost.IsZero() {
-					x.lost = x.lost.Add(-namesHold - time.Second)
-				}
-				x.mu.Unlock()
-			}
-		}
-		s.mu.Unlock()
-		w.rounds(2, ids)
-		for i, id := range ids {
-			if n, _ := w.store.Node(id); n.Maintenance != (i < bad) {
-				t.Errorf("of %d names, node %d: maintenance %v after %d failures", nodes, i, n.Maintenance, n.SyncFails)
-			}
-		}
-		if n := w.f.Stats().SubnetsDown; n != 0 || len(w.subnetEvents()) != 0 {
-			t.Errorf("of %d names: %d networks down, events %v", nodes, n, w.subnetEvents())
-		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"ferrite/actors/internal/latency"
 	"ferrite/bmc"
 	"ferrite/node"
 )
@@ -24,12 +25,12 @@ const logStall = time.Second
 type mutation func(ctx context.Context, p bmc.Permit) error
 
 // mutate runs work under a permit that keeps a deadline of its own: a step, or the opening of a console.
-func (f *Fleet) mutate(self *actor.PID, n *node.Node, op int, work func(bmc.Permit) error) (node.Done, bool) {
+func (f *Fleet) mutate(self *actor.PID, n *node.Node, op latency.Op, work func(bmc.Permit) error) (node.Done, bool) {
 	return f.send(self, n, op, unlimited(), func(_ context.Context, p bmc.Permit) error { return work(p) })
 }
 
 // change runs an operation that consists of one call of a driver.
-func (f *Fleet) change(self *actor.PID, n *node.Node, op int, b *budget, command mutation) (node.Done, bool) {
+func (f *Fleet) change(self *actor.PID, n *node.Node, op latency.Op, b *budget, command mutation) (node.Done, bool) {
 	done, finished := f.send(self, n, op, b, command)
 	if done.Err != "" && (b.tries > 1 || b.retryLeft() == 0) {
 		done.Err += b.gaveUp()
@@ -40,7 +41,7 @@ func (f *Fleet) change(self *actor.PID, n *node.Node, op int, b *budget, command
 // send runs one mutating command under a permit and within a budget; an expired permit is renewed, which buys no time (S9). A command
 // of class once that may have been sent is not sent again, whatever became of its permit (S12). A power command that may have been
 // carried out returns to the caller, which reads the state first.
-func (f *Fleet) send(self *actor.PID, n *node.Node, op int, b *budget, command mutation) (node.Done, bool) {
+func (f *Fleet) send(self *actor.PID, n *node.Node, op latency.Op, b *budget, command mutation) (node.Done, bool) {
 	for lost := 0; ; {
 		stalled, err := f.try(self, n, op, b, command)
 		if err == nil {
@@ -89,7 +90,7 @@ func (f *Fleet) send(self *actor.PID, n *node.Node, op int, b *budget, command m
 }
 
 // try takes a permit and calls the driver. stalled is how long it has waited for the log in vain.
-func (f *Fleet) try(self *actor.PID, n *node.Node, op int, b *budget, command mutation) (stalled time.Duration, err error) {
+func (f *Fleet) try(self *actor.PID, n *node.Node, op latency.Op, b *budget, command mutation) (stalled time.Duration, err error) {
 	began := time.Now()
 	p, err := f.permit(f.ctx, self, n)
 	if err != nil {
@@ -101,7 +102,7 @@ func (f *Fleet) try(self *actor.PID, n *node.Node, op int, b *budget, command mu
 	defer cancel()
 	began = time.Now()
 	if err = command(ctx, p); op != opStep && !errors.Is(err, bmc.ErrPermit) {
-		f.timesOf(n).observe(op, err, time.Since(began))
+		f.times.For(n).Observe(op, err, time.Since(began))
 	}
 	return time.Duration(p.stalled.Load()), err
 }
@@ -110,4 +111,22 @@ func (f *Fleet) try(self *actor.PID, n *node.Node, op int, b *budget, command mu
 func (f *Fleet) stillOurs(n *node.Node) bool {
 	cur, ok := f.cfg.Store.Node(n.UUID)
 	return ok && cur.Intent != nil && cur.Intent.ID == n.Intent.ID && cur.Owner == n.Owner
+}
+
+const (
+	opBoot  = latency.Boot
+	opOther = latency.Other
+	opStep  = latency.Op(-1) // a step of a flow is not a request to a BMC
+)
+
+var ops = map[bmc.Action]latency.Op{
+	bmc.On: latency.On, bmc.Off: latency.Off, bmc.SoftOff: latency.SoftOff, bmc.Reset: latency.Reset, bmc.SoftReset: latency.Reset, bmc.NMI: latency.NMI,
+}
+
+func opOf(a bmc.Action) latency.Op { return ops[a] }
+
+// denied reports whether a BMC has refused the login.
+func denied(err error) bool {
+	b, ok := errors.AsType[*bmc.Error](err)
+	return ok && b.Auth
 }

@@ -6,14 +6,12 @@ package actors
 import (
 	"math/rand/v2"
 
-	"github.com/asynkron/protoactor-go/actor"
-
 	"ferrite/node"
 	"ferrite/persistence"
 )
 
 // checkPrecondition runs before every step of a request, so also after it has waited for a lock or lost a commit.
-func (a *nodeActor) checkPrecondition(c actor.Context, q *call) error {
+func (a *nodeActor) checkPrecondition(q *call) error {
 	want := q.meta.If
 	if want.UUID == "" {
 		return nil
@@ -22,7 +20,7 @@ func (a *nodeActor) checkPrecondition(c actor.Context, q *call) error {
 		r, _ := a.f.cfg.Store.Get(key)
 		return want.Check(q.msg.MsgName(), uint64(r.Rev))
 	}
-	a.reload(c) // the client may have read a write of the previous owner that has not reached this actor yet
+	a.reload() // the client may have read a write of the previous owner that has not reached this actor yet
 	if a.n == nil {
 		return a.notFound(q.msg)
 	}

@@ -146,7 +146,7 @@ func (f *Fleet) readFromBMC(ctx context.Context, n *node.Node, m node.Msg) (valu
 		}
 		all, err := d.Sensors.Sensors(ctx, n)
 		if err == nil {
-			f.Sweep().noteSensors(n.UUID, all.All)
+			f.sweep.NoteSensors(n.UUID, all.All)
 		}
 		return all, err
 	}

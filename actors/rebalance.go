@@ -40,11 +40,7 @@ func (f *Fleet) Rebalance() (gained, left int) {
 		f.ensure(uuid)
 	}
 	for _, uuid := range asked {
-		f.mu.RLock()
-		if pid := f.pids[uuid]; pid != nil {
-			f.system.Root.Send(pid, &review{})
-		}
-		f.mu.RUnlock()
+		f.post(uuid, nil, &review{})
 	}
 	return len(missing), left
 }
@@ -74,7 +70,7 @@ func (f *Fleet) abandoned(n *node.Node) bool {
 // reviewed resumes a former owner's open operation. For an unwanted node, see leave.
 func (a *nodeActor) reviewed(c actor.Context) {
 	a.orphan = false
-	a.reload(c)
+	a.reload()
 	if a.n == nil || a.guest || !a.f.cfg.Wanted(a.n) || !a.f.abandoned(a.n) || a.f.draining.Load() {
 		return
 	}

@@ -13,7 +13,7 @@ import (
 )
 
 // take installs a record as the actor's state; the sweep compares with it from now on.
-func (a *nodeActor) take(c actor.Context, n *node.Node) {
+func (a *nodeActor) take(n *node.Node) {
 	a.n = n
 	a.trackLine()
 	a.f.withdraw(a.uuid, n)
@@ -25,20 +25,16 @@ func (a *nodeActor) take(c actor.Context, n *node.Node) {
 	if n.Intent != nil && n.Intent.Owner.Incarnation != a.f.cfg.Self.Incarnation {
 		a.effect = "" // the local effect ended with its permit; if the operation returns, the effect restarts
 	}
-	if a.entry == nil {
-		a.entry = a.f.sweep.add(n, c.Self())
-		return
-	}
-	a.f.sweep.update(a.entry, n)
+	a.f.sweep.Track(n)
 }
 
 // reload takes the record from the local replica, unless the actor knows a newer one already (R3).
-func (a *nodeActor) reload(c actor.Context) {
+func (a *nodeActor) reload() {
 	applied := a.f.cfg.Store.Applied()
 	n, ok := a.f.cfg.Store.Node(a.uuid)
 	switch {
 	case ok && (a.n == nil || n.Rev > a.n.Rev):
-		a.take(c, n)
+		a.take(n)
 		a.stolen()
 	case !ok && a.n != nil && applied >= a.n.Rev:
 		a.lost(nil)
@@ -50,7 +46,7 @@ func (a *nodeActor) reload(c actor.Context) {
 func (a *nodeActor) changed(c actor.Context, m *changed) {
 	switch {
 	case a.n == nil || m.rev > a.n.Rev:
-		a.reload(c)
+		a.reload()
 		a.orphaned(c)
 	case m.n != nil && m.n.Rev == a.n.Rev:
 		a.n = m.n // the same record: keep only one copy in memory
@@ -112,8 +108,7 @@ func under(n *node.Node) string {
 func (a *nodeActor) lost(by *call) {
 	a.n = nil
 	a.trackLine()
-	a.f.sweep.remove(a.entry)
-	a.entry = nil
+	a.f.sweep.Forget(a.uuid)
 	a.f.withdraw(a.uuid, nil)
 	if by != nil {
 		by.answer(nil, nil)
@@ -151,7 +146,7 @@ func (a *nodeActor) retire(c actor.Context) {
 		return
 	}
 	if _, ok := a.f.cfg.Store.Node(a.uuid); ok { // a creation whose answer was lost
-		a.reload(c)
+		a.reload()
 		a.resume(c)
 		return
 	}

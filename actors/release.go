@@ -72,7 +72,7 @@ func (a *nodeActor) leave(c actor.Context) {
 	if a.n == nil || !a.guest && a.f.cfg.Wanted(a.n) {
 		return
 	}
-	if a.gone || a.n == nil || a.commit != nil || a.reading != nil || len(a.queue) > 0 || len(a.parked) > 0 {
+	if a.gone || a.commit != nil || a.reading != nil || len(a.queue) > 0 || len(a.parked) > 0 {
 		return
 	}
 	switch i := a.n.Intent; {
@@ -82,12 +82,13 @@ func (a *nodeActor) leave(c actor.Context) {
 		a.guest = false
 		return
 	}
-	if a.hasLine { // first, because the node's next actor may start as soon as this one is off the map
+	// The sweep and the line come first, because the node's next actor may start as soon as this one is off the map.
+	a.f.sweep.Forget(a.uuid)
+	if a.hasLine {
 		a.hasLine = false
 		a.f.cfg.Lines.Release(a.uuid)
 	}
 	if a.gone = a.f.forget(a.uuid, c.Self()); a.gone {
-		a.f.sweep.remove(a.entry)
-		a.n, a.entry = nil, nil
+		a.n = nil
 	}
 }

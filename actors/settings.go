@@ -6,6 +6,7 @@ package actors
 import (
 	"time"
 
+	"ferrite/actors/internal/sweep"
 	"ferrite/internal/config"
 	"ferrite/node"
 )
@@ -19,6 +20,10 @@ type Settings struct {
 	// SubnetTopic is the subject prefix of subnet outage notifications; "" = none are published.
 	SubnetTopic string
 	Policy      node.Policy // Update takes what its settings allow
+}
+
+func (s *Settings) forSweep() sweep.Settings {
+	return sweep.Settings{Interval: s.SyncInterval, Recovery: s.RecoveryEvery, Topic: s.SubnetTopic, Policy: &s.Policy}
 }
 
 // Settings returns the current settings.
@@ -36,7 +41,7 @@ func (f *Fleet) Update(s Settings) {
 	s = config.Complete(s)
 	s.Policy = config.Reloaded(f.policy(), s.Policy)
 	f.live.Store(&s)
-	f.sweep.setInterval(s.SyncInterval, s.RecoveryEvery)
+	f.sweep.Configure(s.forSweep())
 	f.mu.RLock()
 	defer f.mu.RUnlock()
 	for _, pid := range f.pids { // the set of nodes in the sweep may have changed
@@ -48,7 +53,7 @@ func (f *Fleet) Update(s Settings) {
 type retold struct{}
 
 func (a *nodeActor) retold() {
-	if a.n != nil && a.entry != nil {
-		a.f.sweep.update(a.entry, a.n)
+	if a.n != nil {
+		a.f.sweep.Track(a.n)
 	}
 }

@@ -114,11 +114,7 @@ func TestSweepFollowsALostUpdate(t *testing.T) { // P3: a stale revision would d
 		t.Error("the requester was told that all is well")
 	}
 	n, _ = w.store.Node(id)
-	until(t, "the sweep knows the record", func() bool {
-		w.f.sweep.mu.Lock()
-		defer w.f.sweep.mu.Unlock()
-		return node.Rev(w.f.sweep.all[id].rev.Load()) == n.Rev
-	})
+	until(t, "the sweep knows the record", func() bool { return w.f.sweep.Revision(id) == n.Rev })
 }
 
 func TestWaitersAreAlwaysAnswered(t *testing.T) {

@@ -496,7 +496,7 @@ func TestAFailureOfASubnetIsToldOnce(t *testing.T) {
 			c.start("c1", "c2", "c3")
 			time.Sleep(calm)
 			c.fail(all)
-			time.Sleep(subnetFreeze - calm/2)
+			time.Sleep(time.Hour - calm/2) // states are frozen for an hour
 			c.expect("it is dark", "down")
 			for synctest.Wait(); len(c.told()) == 1; synctest.Wait() {
 				time.Sleep(time.Second)
@@ -549,7 +549,7 @@ func TestAFailureOfASubnetIsToldOnce(t *testing.T) {
 
 // events are the records in the log.
 func (c *crew) events() (out []string) {
-	c.log.Scan(persistence.KindSetting, netEventPrefix, func(r persistence.Record) bool {
+	c.log.Scan(persistence.KindSetting, "subnet/", func(r persistence.Record) bool {
 		out = append(out, fmt.Sprintf("%s %s", r.ID, r.Value))
 		return true
 	})
@@ -635,7 +635,7 @@ func TestAFailureOfASubnetIsToldOnceInAnyLife(t *testing.T) {
 func TestAStrangeRecordOfASubnetIsLeftAlone(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCrew(t, 48)
-		key := netEventKey("192.0.2.0/24")
+		key := persistence.Key{Kind: persistence.KindSetting, ID: "subnet/192.0.2.0/24"}
 		rev, err := c.log.Commit(t.Context(), persistence.Tx{If: []persistence.Cond{{Key: key}}, Put: []persistence.Put{{Key: key, Value: []byte(`["tomorrow"]`)}}})
 		if err != nil {
 			t.Fatal(err)

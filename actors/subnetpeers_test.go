@@ -107,7 +107,7 @@ func TestAFewNodesOfSeveralConductors(t *testing.T) {
 // that can, while they report it. A follower does not report it itself, or two would follow each other forever.
 func TestAShareWithFewNodesOfARackFollowsTheOthers(t *testing.T) {
 	w, ids, ms := spread(t, 30, 40)
-	key := netEventKey("192.0.2.0/24")
+	key := persistence.Key{Kind: persistence.KindSetting, ID: "subnet/192.0.2.0/24"}
 	told := func(tx persistence.Tx) {
 		t.Helper()
 		r, _ := w.store.Get(key)
@@ -141,23 +141,5 @@ func TestAShareWithFewNodesOfARackFollowsTheOthers(t *testing.T) {
 	})
 	if n := len(w.subnetEvents()); n != 0 {
 		t.Errorf("this conductor told of it itself: %v", w.subnetEvents())
-	}
-}
-
-// Other conductors' nodes in power failure count as silent, and no longer as part of the power sync.
-func TestSharesOfOthersCountWhomTheyGaveUpOn(t *testing.T) {
-	w, _, _ := spread(t, 1, 10)
-	w.theirs(0, 1)
-	for i := 1; i < 4; i++ {
-		old, _ := w.store.Node(fmt.Sprintf("%08d-2222-4222-8222-222222222222", i))
-		n := *old
-		n.Maintenance, n.Fault = true, node.FaultPower
-		key := persistence.Key{Kind: persistence.KindNode, ID: n.UUID}
-		if _, err := w.store.Commit(t.Context(), persistence.Tx{If: []persistence.Cond{{Key: key, Rev: old.Rev}}, Put: []persistence.Put{{Key: key, Value: &n}}}); err != nil {
-			t.Fatal(err)
-		}
-	}
-	if got, want := w.f.sweep.countOthers()["192.0.2.0/24"], (part{nodes: 7, failing: 1, silent: 4}); got != want {
-		t.Errorf("found %+v, wanted %+v", got, want)
 	}
 }

@@ -1,19 +1,22 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package actors
+package sweep
 
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 	"math/rand"
 	"net/netip"
 	"slices"
 	"testing"
 	"time"
 
+	"ferrite/actors/internal/latency"
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi"
+	"ferrite/internal/config"
 	"ferrite/node"
 )
 
@@ -21,8 +24,25 @@ import (
 type benchSweep struct {
 	t     *testing.T
 	s     *Sweep
-	fleet *Fleet
 	bmcs  []*tableBMC
+	nodes []*node.Node
+
+	reported map[string]node.Msg // the newest sample of each node
+	done     []func()            // of the samples that were taken
+	takes    bool                // samples are taken, and finished only by the test
+}
+
+func (b *benchSweep) Report(uuid string, sample node.Msg, done func()) bool {
+	if b.reported[uuid] = sample; b.takes {
+		b.done = append(b.done, done)
+	}
+	return b.takes
+}
+
+// track adds a node with this BMC.
+func (b *benchSweep) track(n *node.Node, m *tableBMC) {
+	b.s.Track(n)
+	m.e = b.s.find(n.UUID)
 }
 
 // tableBMC is a BMC of a benchSweep. A dead one fails after patience; times are ticks.
@@ -63,11 +83,14 @@ func (p tablePoller) Prepare(n *node.Node) (bmc.Handle, error) {
 const testInterval = 45 * time.Second
 
 func sweepOnTable(t *testing.T, nodes int, change func(i int, n *node.Node)) *benchSweep {
-	b := &benchSweep{t: t}
+	b := &benchSweep{t: t, reported: map[string]node.Msg{}}
 	d := &bmc.Driver{Skills: &ipmi.Skills, Poller: tablePoller{b}, Caps: bmc.Capabilities{PowerSync: true}}
-	b.fleet = New(Config{Settings: Settings{SyncInterval: testInterval, RecoveryEvery: 300 * time.Second}, Hints: true, Drivers: map[string]*bmc.Driver{"ipmitool": d}})
-	t.Cleanup(b.fleet.Close)
-	b.s = b.fleet.Sweep()
+	skills, policy := node.Drivers{"ipmitool": d.Skills}, config.Defaults(node.NewPolicy())
+	b.s = New(Config{
+		Reporter: b, Drivers: map[string]*bmc.Driver{"ipmitool": d}, Skills: skills, Latency: &latency.Table{Skills: skills}, Logger: slog.New(slog.DiscardHandler),
+		Clock: time.Now, Shared: func(*node.Node) string { return "" }, Settle: 20 * time.Second, Hints: true,
+	}, Settings{Interval: testInterval, Recovery: 300 * time.Second, Policy: &policy})
+	t.Cleanup(b.s.Close)
 	rnd := rand.New(rand.NewSource(1))
 	for i := range nodes {
 		b.bmcs = append(b.bmcs, &tableBMC{b: b})
@@ -79,7 +102,8 @@ func sweepOnTable(t *testing.T, nodes int, change func(i int, n *node.Node)) *be
 		if change != nil {
 			change(i, n)
 		}
-		b.bmcs[i].e = b.s.add(n, nil)
+		b.nodes = append(b.nodes, n)
+		b.track(n, b.bmcs[i])
 	}
 	return b
 }
@@ -118,23 +142,23 @@ func TestSettledNodesAreReadOnceAnInterval(t *testing.T) {
 			if gap := m.asked[k] - m.asked[k-1]; gap > most || gap < most*85/100 {
 				t.Errorf("node %d: %d ticks between two readings, wanted 85 to 100 %% of %d", i, gap, most)
 			} else {
-				sooner, later = sooner || gap < roundTicks-strayTick/2, later || gap > roundTicks+strayTick/2
+				sooner, later = sooner || gap < roundTicks-driftTicks/2, later || gap > roundTicks+driftTicks/2
 			}
-			at := int((m.asked[k]+roundTicks/2-m.e.phase)%roundTicks) - roundTicks/2
+			at := int((m.asked[k]+roundTicks/2-m.e.sched.phase)%roundTicks) - roundTicks/2
 			least, greatest = min(least, at), max(greatest, at)
 		}
-		if m.e.seen.Load() == 0 {
+		if m.e.seen.confirmed.Load() == 0 {
 			t.Errorf("node %d: its power was never confirmed", i)
 		}
 	}
-	if s := b.fleet.Stats(); s.Samples != 0 || s.Failures != 0 {
+	if s := b.s.Stats(); s.Samples != 0 || s.Failures != 0 {
 		t.Errorf("%d findings, %d failures: wanted none", s.Samples, s.Failures)
 	}
 	if !sooner || !later {
 		t.Errorf("of 4000 readings some came sooner than their turn: %v, some later: %v; wanted jitter", sooner, later)
 	}
-	if least < -jitterTick || least > -jitterTick*3/4 || greatest > jitterTick || greatest < jitterTick*3/4 {
-		t.Errorf("readings were %d to %d ticks from their phase, wanted about %d either way", least, greatest, jitterTick)
+	if least < -jitterTicks || least > -jitterTicks*3/4 || greatest > jitterTicks || greatest < jitterTicks*3/4 {
+		t.Errorf("readings were %d to %d ticks from their phase, wanted about %d either way", least, greatest, jitterTicks)
 	}
 }
 
@@ -166,7 +190,7 @@ func TestChangedNodesAreReadSooner(t *testing.T) {
 		Interfaces: map[string]string{"power": "ipmitool"}, Properties: map[string]any{"index": 0},
 	}
 	began, before := b.s.now, time.Now()
-	b.s.update(m.e, n)
+	b.s.Track(n)
 	if b.s.ConfirmedAt(m.e.uuid).Before(before) {
 		t.Error("what was just read is not confirmed")
 	}
@@ -222,7 +246,7 @@ func TestFailingBMCsAreAskedSoonerThenLess(t *testing.T) {
 			t.Errorf("failure %d was followed by a pause of %d ticks: wanted about %d", i+1, gaps[i], want)
 		}
 	}
-	most := uint64(backOffMax / b.s.tick)
+	most := uint64(maxBackoff / b.s.tick)
 	for i := 6; i < len(gaps); i++ {
 		if want := min(uint64(roundTicks)<<(i-4), most); gaps[i] < want*8/10 || gaps[i] > want*12/10+2 {
 			t.Errorf("failure %d was followed by a pause of %d ticks: wanted about %d", i+1, gaps[i], want)
@@ -232,7 +256,7 @@ func TestFailingBMCsAreAskedSoonerThenLess(t *testing.T) {
 		t.Errorf("a dead BMC was asked %d times in an hour", n)
 	}
 	m.dead = false
-	b.pass(backOffMax + 2*testInterval)
+	b.pass(maxBackoff + 2*testInterval)
 	m.asked = nil
 	b.pass(4 * testInterval)
 	if n := len(m.asked); n < 4 {
@@ -244,18 +268,17 @@ func TestFailingBMCsAreAskedSoonerThenLess(t *testing.T) {
 func TestFailuresBetweenTurnsUseNoRetry(t *testing.T) {
 	b := sweepOnTable(t, 1, nil)
 	b.pass(2 * testInterval)
-	m, line := b.bmcs[0], &b.fleet.turns
+	m := b.bmcs[0]
 	m.dead = true
-	line.out = maxSamples // findings queue up, so the test can see them
 	var told []bool
 	for range 100_000 {
-		missed := m.e.missed.Load()
+		missed := m.e.pace.missed.Load()
 		b.pass(b.s.tick)
-		if m.e.missed.Load() == missed {
+		if m.e.pace.missed.Load() == missed {
 			continue
 		}
-		told = append(told, m.e.late != nil)
-		m.e.late, line.line = nil, nil
+		told = append(told, b.reported[m.e.uuid] != nil)
+		clear(b.reported)
 		if len(told) == 6 {
 			break
 		}
@@ -321,9 +344,9 @@ func TestHintBringsOneReading(t *testing.T) {
 	if n := len(b.bmcs[19].asked); n != 1 || read > 4 {
 		t.Errorf("the hinted node was read %d times, %d others were: wanted one reading", n, read)
 	}
-	b.s.remove(b.bmcs[19].e)
-	if n, _ := b.s.Hint(hint); n != 0 || len(b.s.behind.by) != 39 {
-		t.Errorf("a node that is gone is still behind its address (%d of them known)", len(b.s.behind.by))
+	b.s.Forget(b.bmcs[19].e.uuid)
+	if n, _ := b.s.Hint(hint); n != 0 || len(b.s.addresses.by) != 39 {
+		t.Errorf("a node that is gone is still behind its address (%d of them known)", len(b.s.addresses.by))
 	}
 }
 
@@ -333,7 +356,7 @@ func TestHintsSoonAfterAnother(t *testing.T) {
 	b := sweepOnTable(t, 1, nil)
 	b.pass(2 * testInterval)
 	m, at := b.bmcs[0], netip.MustParseAddr("10.0.0.0")
-	for m.e.due < b.s.now+roundTicks/2 { // its turn is far away
+	for m.e.sched.due < b.s.now+roundTicks/2 { // its turn is far away
 		b.pass(b.s.tick)
 	}
 	m.asked = nil
@@ -368,7 +391,7 @@ func TestAHintDuringAReading(t *testing.T) {
 	b := sweepOnTable(t, 1, nil)
 	b.pass(2 * testInterval)
 	m, at := b.bmcs[0], netip.MustParseAddr("10.0.0.0")
-	for m.e.due < b.s.now+roundTicks/2 {
+	for m.e.sched.due < b.s.now+roundTicks/2 {
 		b.pass(b.s.tick)
 	}
 	m.dead, m.asked = true, nil // it answers late
@@ -405,7 +428,7 @@ func TestHintsDoNotPutTurnsOff(t *testing.T) {
 	most := uint64(testInterval / b.s.tick)
 	for i, m := range b.bmcs {
 		for k := 1; k < len(m.asked); k++ {
-			if gap := m.asked[k] - m.asked[k-1]; gap > most+strayTick {
+			if gap := m.asked[k] - m.asked[k-1]; gap > most+driftTicks {
 				t.Errorf("node %d: %d ticks between readings %d and %d after a hint, wanted %d at most", i, gap, k, k+1, most)
 			}
 		}
@@ -430,7 +453,7 @@ func TestFailuresConfirmNothing(t *testing.T) {
 	if n := ages(); n != 3 {
 		t.Errorf("%d nodes have an age: wanted 3, dead ones too", n)
 	}
-	b.s.update(b.bmcs[1].e, &node.Node{
+	b.s.Track(&node.Node{
 		UUID: b.bmcs[1].e.uuid, Driver: "ipmi", ProvisionState: node.Manageable, PowerState: node.PowerOff, Maintenance: true, Rev: 2,
 		Interfaces: map[string]string{"power": "ipmitool"}, Properties: map[string]any{"index": 1},
 	})
@@ -442,11 +465,11 @@ func TestFailuresConfirmNothing(t *testing.T) {
 // A node that leaves the sweep closes its BMC handle, and all do when the sweep ends.
 func TestNodesThatLeaveGiveTheirBMCBack(t *testing.T) {
 	b := sweepOnTable(t, 3, nil)
-	b.s.remove(b.bmcs[1].e)
+	b.s.Forget(b.bmcs[1].e.uuid)
 	if n := b.bmcs[1].closed; n != 1 || b.bmcs[0].closed != 0 {
 		t.Errorf("the BMC was given back %d times, another one %d times: wanted once, and not", n, b.bmcs[0].closed)
 	}
-	b.s.close()
+	b.s.Close()
 	for i, m := range b.bmcs {
 		if m.closed != 1 {
 			t.Errorf("BMC %d was given back %d times in the end: wanted once", i, m.closed)
@@ -462,13 +485,13 @@ func TestTheEndIsNoFailureOfASubnet(t *testing.T) {
 		m.dead = true
 		m.e.poll(false)
 	}
-	b.s.close()
+	b.s.Close()
 	for _, m := range b.bmcs {
 		for _, sink := range m.sinks {
 			sink.PowerPolled(node.PowerUnknown, errors.New("shutting down"))
 		}
 	}
-	if n := b.fleet.Stats().SubnetsDown; n != 0 {
+	if n := b.s.Stats().SubnetsDown; n != 0 {
 		t.Errorf("%d subnets are down in the end", n)
 	}
 }

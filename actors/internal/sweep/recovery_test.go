@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package actors
+package sweep
 
 import (
 	"testing"
@@ -12,11 +12,11 @@ import (
 
 // fail puts a node of the benchSweep in maintenance, as the power sync does when its retries are used up.
 func (b *benchSweep) fail(m *tableBMC, rev node.Rev) {
-	b.s.update(m.e, &node.Node{
+	b.s.Track(&node.Node{
 		UUID: m.e.uuid, Driver: "ipmi", ProvisionState: node.Manageable, PowerState: node.PowerError, Maintenance: true, Fault: node.FaultPower, Rev: rev,
 		Interfaces: map[string]string{"power": "ipmitool"}, Properties: map[string]any{"index": 0},
 	})
-	if m.e.mode.Load() != modeRecover {
+	if m.e.mode() != modeRecover {
 		b.t.Fatal("the node does not wait for its BMC")
 	}
 }
@@ -26,15 +26,13 @@ func (b *benchSweep) fail(m *tableBMC, rev node.Rev) {
 func TestRecoveryIsTriedEveryInterval(t *testing.T) {
 	for _, every := range []time.Duration{300 * time.Second, 20 * time.Second} {
 		b := sweepOnTable(t, 1, nil)
-		live := *b.fleet.live.Load()
-		live.RecoveryEvery = every
-		b.fleet.live.Store(&live)
+		b.s.setInterval(testInterval, every)
 		b.pass(2 * testInterval)
 		m, most := b.bmcs[0], uint64(every/b.s.tick)
 		m.dead = true
 		b.pass(20 * time.Minute) // it fails so often that the pauses of the power sync are as long as they get
-		if m.e.missed.Load() <= steadyMisses {
-			t.Fatalf("the BMC failed %d times: this test shows nothing", m.e.missed.Load())
+		if m.e.pace.missed.Load() <= steadyMisses {
+			t.Fatalf("the BMC failed %d times: this test shows nothing", m.e.pace.missed.Load())
 		}
 		m.asked = []uint64{b.s.now}
 		b.fail(m, 2)
@@ -48,10 +46,10 @@ func TestRecoveryIsTriedEveryInterval(t *testing.T) {
 			}
 		}
 		m.dead = false
-		b.fleet.turns.out = maxSamples // findings queue up, so the test can see them
+		clear(b.reported)
 		b.pass(every + 14*time.Second)
-		if m.e.late == nil || m.e.missed.Load() != 0 {
-			t.Errorf("every %s: the BMC is back, found %v, failures in a row %d: wanted a finding and none", every, m.e.late != nil, m.e.missed.Load())
+		if b.reported[m.e.uuid] == nil || m.e.pace.missed.Load() != 0 {
+			t.Errorf("every %s: the BMC is back, found %v, failures in a row %d: wanted a finding and none", every, b.reported[m.e.uuid] != nil, m.e.pace.missed.Load())
 		}
 	}
 }
@@ -60,9 +58,8 @@ func TestRecoveryIsTriedEveryInterval(t *testing.T) {
 // is rarer.
 func TestRecoveryBeginsWithinTheIntervalAfterATakeover(t *testing.T) {
 	b := sweepOnTable(t, 100, func(_ int, n *node.Node) { n.Maintenance, n.Fault = true, node.FaultPower })
-	live := *b.fleet.live.Load()
-	live.RecoveryEvery = testInterval / 3
-	b.fleet.live.Store(&live)
+	const every = testInterval / 3
+	b.s.setInterval(testInterval, every)
 	for _, m := range b.bmcs {
 		m.dead = true
 	}
@@ -73,11 +70,11 @@ func TestRecoveryBeginsWithinTheIntervalAfterATakeover(t *testing.T) {
 			UUID: m.e.uuid, Driver: "ipmi", ProvisionState: node.Manageable, Maintenance: true, Fault: node.FaultPower, Rev: 1,
 			Interfaces: map[string]string{"power": "ipmitool"}, Properties: map[string]any{"index": i},
 		}
-		b.s.remove(m.e)
+		b.s.Forget(m.e.uuid)
 		b.bmcs = append(b.bmcs, &tableBMC{b: b, dead: true})
-		b.bmcs[i].e = b.s.add(n, nil)
+		b.track(n, b.bmcs[i])
 	}
-	b.pass(live.RecoveryEvery / 2)
+	b.pass(every / 2)
 	half := 0
 	for _, m := range b.bmcs {
 		half += min(1, len(m.asked))
@@ -85,7 +82,7 @@ func TestRecoveryBeginsWithinTheIntervalAfterATakeover(t *testing.T) {
 	if half < 30 || half > 75 {
 		t.Errorf("%d of 100 were tried in half of the interval: wanted them spread over it", half)
 	}
-	b.pass(live.RecoveryEvery / 2)
+	b.pass(every / 2)
 	for i, m := range b.bmcs {
 		if len(m.asked) == 0 {
 			t.Errorf("node %d was not tried within the interval", i)

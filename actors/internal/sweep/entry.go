@@ -1,0 +1,174 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package sweep
+
+import (
+	"reflect"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"ferrite/actors/internal/latency"
+	"ferrite/bmc"
+	"ferrite/node"
+)
+
+// entry is a node in the sweep. Each part names its owner.
+type entry struct {
+	s    *Sweep
+	uuid string
+
+	want    expected
+	seen    observed
+	reading reading
+	pace    pace
+	sched   schedule
+	net     location
+	handle  handle
+}
+
+// A node's mode says what the sweep does with it.
+const (
+	modeSkip    uint32 = iota // it is excluded, in maintenance or reserved (spec power.md section 4 row 4)
+	modeSync                  // its readings are compared with the record
+	modeRecover               // it has fault "power failure", and waits for its BMC to answer again
+)
+
+// expected is the node's record as its actor committed it last. It is packed in atomics, so that the driver's goroutine judges an
+// answer without a lock, a message or an allocation (P1).
+type expected struct {
+	power   atomic.Uint64 // index into powerStates, with cleanBit
+	rev     atomic.Uint64
+	refused atomic.Int64 // Unix nanoseconds of the last refused login; 0 = none
+	times   atomic.Pointer[latency.Times]
+	mode    atomic.Uint32
+	fails   atomic.Uint32 // failures that the record counts
+	health  atomic.Uint32 // index into healthValues
+	virtual atomic.Bool   // the driver has no machine: its power is the recorded one
+}
+
+// observed is what the BMC has reported.
+type observed struct {
+	confirmed atomic.Int64                // Unix nanoseconds of the last answer that matched; 0 = none
+	sensors   atomic.Pointer[node.Health] // from the latest sensor reading; nil = none
+	health    atomic.Uint32               // index into healthValues
+}
+
+// cleanBit says that the record counts no failure and has no last_error, so that a match needs no commit (P1).
+const cleanBit = 1 << 8
+
+var (
+	powerStates  = []node.PowerState{node.PowerUnknown, node.PowerOn, node.PowerOff, node.PowerError}
+	healthValues = []string{"", "OK", "Warning", "Critical"}
+)
+
+func powerCode(p node.PowerState) uint64 { return uint64(max(0, slices.Index(powerStates, p))) }
+
+func healthCode(h string) uint32 { return uint32(max(0, slices.Index(healthValues, h))) } //nolint:gosec // one of four
+
+func (e *entry) mode() uint32 { return e.want.mode.Load() }
+
+// synced reports whether the node's power is read from a BMC and compared.
+func (e *entry) synced() bool { return e.mode() == modeSync && !e.want.virtual.Load() }
+
+// update applies a committed record to all parts of the entry. Only the node's actor calls it.
+func (e *entry) update(n *node.Node) {
+	s, settings := e.s, e.s.settings.Load()
+	disabled := settings.Policy.Off(n, "power") != ""
+	mode := modeSkip
+	switch {
+	case disabled:
+	case node.Recovering(n) && settings.Recovery > 0:
+		mode = modeRecover
+	case node.SyncSkipped(n) == "" && settings.Interval > 0:
+		mode = modeSync
+	}
+	oldMode, oldPower, first := e.mode(), e.want.power.Load()&^cleanBit, e.want.rev.Load() == 0
+	e.locate(n)
+	forgiven := mode == modeSync && n.SyncFails == 0 && e.pace.missed.Swap(0) != 0
+	e.expect(n, mode, settings.Policy)
+	if !first && oldPower != powerCode(n.PowerState) {
+		if n.PowerState == node.PowerOn || n.PowerState == node.PowerOff { // the state was read before it was written
+			e.seen.confirmed.Store(time.Now().UnixNano())
+		}
+		e.readSooner()
+	} else if forgiven {
+		e.reschedule() // its turn may be far away
+	}
+	e.countInSubnet(e.synced() && n.LoggedIn(), first) // A6
+	switch {                                           // the next reading in the old mode may be far away
+	case oldMode == modeRecover && mode == modeSync:
+		s.returnToPhase(e)
+	case !first && oldMode != modeRecover && mode == modeRecover:
+		e.reschedule()
+	}
+	if d := s.cfg.Drivers[n.Interfaces["power"]]; d != nil && !disabled {
+		e.want.virtual.Store(d.Caps.Recorded)
+		if d.Poller != nil && !d.Caps.Recorded && mode != modeSkip {
+			e.prepare(d.Poller, n)
+		}
+	}
+}
+
+// expect stores what readings are compared with. The mode comes last, because a reading looks at it first.
+func (e *entry) expect(n *node.Node, mode uint32, policy *node.Policy) {
+	power, refused := powerCode(n.PowerState), int64(0)
+	if n.Refused != nil {
+		refused = n.Refused.At.UnixNano()
+	}
+	if n.SyncFails == 0 && n.Refused == nil && !n.Unproven && !n.Unread && (n.LastError == n.Shared || !policy.SyncClearsError(n)) &&
+		n.Shared == n.SharedNote(e.s.cfg.Shared(n)) && !e.net.host.Load().addressChanged() {
+		power |= cleanBit
+	}
+	e.want.times.Store(e.s.cfg.Latency.For(n))
+	e.want.refused.Store(refused)
+	e.want.health.Store(healthCode(n.Health))
+	e.want.power.Store(power)
+	e.want.fails.Store(uint32(n.SyncFails)) //nolint:gosec // a few
+	e.want.rev.Store(uint64(n.Rev))
+	e.want.mode.Store(mode)
+}
+
+// handle is the node's registration with its driver, and what that was made from.
+type handle struct {
+	mu     sync.Mutex // guards the fields below
+	open   bmc.Handle // nil = driver_info cannot be used
+	info   map[string]any
+	vendor string // says which quirks the BMC has
+	power  string // the name of the interface
+	closed bool
+}
+
+// prepare makes the handle, and makes it again when the node's BMC has changed.
+func (e *entry) prepare(p bmc.Poller, n *node.Node) {
+	h := &e.handle
+	vendor, _ := n.Properties["vendor"].(string)
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.closed || h.open != nil && h.vendor == vendor && h.power == n.Interfaces["power"] && reflect.DeepEqual(h.info, n.DriverInfo) {
+		return
+	}
+	fresh, err := p.Prepare(n)
+	if h.open != nil { // it may be another machine now
+		e.seen.health.Store(0)
+		e.seen.sensors.Store(nil)
+		h.open.Close()
+	}
+	h.open, h.info, h.vendor, h.power = nil, n.DriverInfo, vendor, n.Interfaces["power"]
+	if err == nil {
+		h.open = fresh
+	}
+}
+
+// release stops the readings and closes the handle for good.
+func (e *entry) release() {
+	e.want.mode.Store(modeSkip)
+	e.handle.mu.Lock()
+	defer e.handle.mu.Unlock()
+	if e.handle.open != nil {
+		e.handle.open.Close()
+	}
+	e.handle.open, e.handle.closed = nil, true
+}

@@ -1,0 +1,87 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package sweep
+
+import (
+	"testing"
+	"unsafe"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/node"
+)
+
+func TestAMatchingReadingCostsNoSampleAndNoAllocation(t *testing.T) { // P1
+	b := sweepOnTable(t, 1, nil)
+	m := b.bmcs[0]
+	m.asked, m.answered = make([]uint64, 0, 2000), make([]uint64, 0, 2000)
+	assert.Zero(t, testing.AllocsPerRun(1000, func() { m.e.poll(false) }))
+	assert.Equal(t, Stats{Polls: 1001, Matches: 1001}, b.s.Stats())
+	assert.Empty(t, b.reported)
+}
+
+func TestANodeTakesAtMost400Bytes(t *testing.T) {
+	assert.LessOrEqual(t, int(unsafe.Sizeof(entry{})), 400)
+}
+
+// saturated returns a sweep in which all nodes differ from their records, and the last two have found no free slot.
+func saturated(t *testing.T) (b *benchSweep, first, second *node.Node) {
+	b = sweepOnTable(t, MaxSamples+2, nil)
+	b.takes = true
+	for _, m := range b.bmcs {
+		m.on = true
+	}
+	b.s.Round(t.Context(), 1)
+	require.Len(t, b.reported, MaxSamples)
+	clear(b.reported)
+	return b, b.nodes[MaxSamples], b.nodes[MaxSamples+1]
+}
+
+func TestQueuedSamplesAreReportedInOrderAndInTheirNewestVersion(t *testing.T) {
+	b, first, second := saturated(t)
+	newer := *first
+	newer.Rev++
+	b.s.Track(&newer)
+	b.s.find(first.UUID).poll(false)
+	assert.EqualValues(t, 2, b.s.Stats().Late)
+	b.done[0]()
+	assert.Equal(t, map[string]node.Msg{first.UUID: node.SyncSample{Rev: newer.Rev, State: node.PowerOn}}, b.reported)
+	for i := 1; i < len(b.done); i++ {
+		b.done[i]()
+	}
+	assert.Contains(t, b.reported, second.UUID)
+	assert.Zero(t, b.s.Stats().Deciding)
+	assert.Zero(t, b.s.Stats().Late)
+}
+
+// A node may leave and return, or be deleted and created again. Its new actor must not act on a reading from before.
+func TestASampleOfAForgottenNodeIsNotReported(t *testing.T) { // P3
+	b, first, second := saturated(t)
+	b.s.Forget(first.UUID)
+	b.s.Track(first)
+	b.done[0]()
+	assert.NotContains(t, b.reported, first.UUID)
+	assert.Contains(t, b.reported, second.UUID, "the slot goes to the next sample")
+}
+
+// Actors call Track after every commit, and must not wait for a turn of the wheel or a scan for metrics.
+func TestTrackingAKnownNodeDoesNotWaitForTheWheel(t *testing.T) {
+	b := sweepOnTable(t, 1, nil)
+	n := *b.nodes[0]
+	n.Rev, n.PowerState = 2, node.PowerOn
+	for range b.s.entries {
+		b.s.Track(&n)
+		assert.Equal(t, n.Rev, b.s.Revision(n.UUID))
+	}
+}
+
+func TestAClosedSweepTracksNothing(t *testing.T) {
+	b := sweepOnTable(t, 1, nil)
+	b.s.Close()
+	b.s.Track(b.nodes[0])
+	b.s.Forget(b.nodes[0].UUID)
+	assert.Zero(t, b.s.Len())
+	assert.Equal(t, 1, b.bmcs[0].closed)
+}

@@ -1,0 +1,206 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package sweep
+
+import (
+	"cmp"
+	"context"
+	"hash/fnv"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"time"
+)
+
+const (
+	roundTicks  = 512             // ticks of one turn
+	wheelSlots  = 2 * roundTicks  // the wheel holds two turns, so that jitter never laps an entry
+	jitterTicks = roundTicks / 10 // a reading lies within 10 % of a turn around its node's phase
+	driftTicks  = roundTicks / 20 // it moves by at most 5 % from one turn to the next, so gaps are 95 to 105 % of a turn
+	minTick     = 50 * time.Microsecond
+	minWake     = 5 * time.Millisecond // the wheel advances at most this often
+)
+
+// schedule is an entry's place on the wheel. Times are in ticks. Sweep.mu guards it.
+type schedule struct {
+	phase      uint64 // its offset within every turn; constant
+	base, due  uint64 // its phase in the coming turn, and its next reading
+	hintFrom   uint64 // the first tick at which a hint may trigger a reading
+	probeAt    uint64 // its next reading on behalf of its subnet, see untilProbe
+	number     uint64 // order of arrival
+	next, prev *entry
+	extra      bool // the reading at due comes between two turns
+}
+
+// shortened returns 15/16 of an interval, which is one turn. With the jitter, two readings of a settled node then lie 89 to 98 % of the
+// interval apart, and never more than promised.
+func shortened(interval time.Duration) time.Duration { return max(1, interval*15/16) }
+
+// tickOf returns the time between two slots of the wheel.
+func tickOf(s Settings) time.Duration {
+	if s.Interval <= 0 {
+		s.Interval = s.Recovery // recovery runs without power sync
+	}
+	return max(shortened(s.Interval)/roundTicks, minTick)
+}
+
+func phaseOf(uuid string) uint64 {
+	h := fnv.New32a()
+	_, _ = h.Write([]byte(uuid))
+	return uint64(h.Sum32() % roundTicks)
+}
+
+// move schedules an entry's next reading. mu is held.
+func (s *Sweep) move(e *entry, due uint64) {
+	s.unlink(e)
+	slot := &s.slots[due%wheelSlots]
+	if e.sched.due, e.sched.next = due, *slot; *slot != nil {
+		(*slot).sched.prev = e
+	}
+	*slot = e
+}
+
+// unlink takes an entry off the wheel, if it is on it. mu is held.
+func (s *Sweep) unlink(e *entry) {
+	at := &e.sched
+	if at.prev != nil {
+		at.prev.sched.next = at.next
+	} else if slot := &s.slots[at.due%wheelSlots]; *slot == e {
+		*slot = at.next
+	}
+	if at.next != nil {
+		at.next.sched.prev = at.prev
+	}
+	at.next, at.prev = nil, nil
+}
+
+// nextPhase sets an entry's base to its next phase, and returns that. mu is held.
+func (s *Sweep) nextPhase(e *entry) uint64 {
+	if e.sched.base = s.now - s.now%roundTicks + e.sched.phase; e.sched.base <= s.now {
+		e.sched.base += roundTicks
+	}
+	return e.sched.base
+}
+
+// returnToPhase moves an entry to its phase of the coming turn.
+func (s *Sweep) returnToPhase(e *entry) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.all[e.uuid] == e {
+		s.move(e, s.nextPhase(e))
+	}
+}
+
+// turnWheel advances the wheel with the clock until ctx ends.
+func (s *Sweep) turnWheel(ctx context.Context) {
+	s.mu.Lock()
+	s.started, s.now = time.Now(), 0
+	t := time.NewTicker(max(s.tick, minWake))
+	s.mu.Unlock()
+	defer t.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-s.retimed:
+			s.mu.Lock()
+			t.Reset(max(s.tick, minWake))
+			s.mu.Unlock()
+		case <-t.C:
+			s.mu.Lock()
+			s.advance(uint64(max(0, time.Since(s.started)/s.tick))) //nolint:gosec // never negative
+			s.mu.Unlock()
+		}
+	}
+}
+
+// advance polls the entries that are due up to a tick, and schedules their next readings. mu is held.
+func (s *Sweep) advance(to uint64) {
+	if to > s.now+wheelSlots { // a process that was suspended does not catch up turn by turn
+		s.now = to - wheelSlots
+	}
+	s.reschedulePending()
+	s.repollSubnets()
+	for s.now < to {
+		s.now++
+		for e := s.slots[s.now%wheelSlots]; e != nil; {
+			next := e.sched.next
+			if e.sched.due <= s.now {
+				extra := e.sched.extra
+				s.move(e, s.nextDue(e))
+				if hinted := e.pace.hinted.Load(); e.poll(extra) && hinted {
+					e.sched.hintFrom = s.now + s.hintTicks()
+				}
+			}
+			e = next
+		}
+	}
+}
+
+// Configure applies new settings. Every node keeps its place on the wheel, so that its next reading comes within one new interval, and
+// readings are spread as before. Only a node in power failure keeps its time instead, or gets a random one within the new recovery
+// interval if that is shorter. A node's mode follows the settings at its next Track.
+func (s *Sweep) Configure(settings Settings) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.settings.Store(&settings)
+	oldTick := s.tick
+	s.tick = tickOf(settings)
+	s.started = time.Now().Add(-time.Duration(s.now) * s.tick) //nolint:gosec // ticks of a process's life
+	for _, e := range s.all {
+		e.sched.hintFrom = min(e.sched.hintFrom, s.now+s.hintTicks())
+		if e.mode() != modeRecover || settings.Recovery <= 0 || e.sched.due <= s.now {
+			continue
+		}
+		left := time.Duration(e.sched.due-s.now) * oldTick //nolint:gosec // ticks of a process's life
+		if most := shortened(settings.Recovery); left > most {
+			left = rand.N(most) //nolint:gosec // spreads load, no secret
+		}
+		s.move(e, s.now+max(1, uint64(left/s.tick))) //nolint:gosec // positive
+	}
+	s.retimed.signal()
+}
+
+// noRound is the value of Sweep.enough while no Round waits.
+const noRound = -1
+
+// Round reads all nodes once, with at most window readings at a time, and waits for all answers. It is the sweep without pacing, for
+// benches. It returns how many nodes it asked.
+func (s *Sweep) Round(ctx context.Context, window int64) (asked int) {
+	s.mu.Lock()
+	if s.inOrder == nil { // neighbours in memory are asked one after another, which avoids cache misses
+		s.inOrder = slices.SortedFunc(maps.Values(s.all), func(a, b *entry) int { return cmp.Compare(a.sched.number, b.sched.number) })
+	}
+	entries := s.inOrder
+	s.mu.Unlock()
+	defer s.enough.Store(noRound)
+	for _, e := range entries {
+		if s.inFlight.Load() >= window {
+			s.awaitAnswers(ctx, window/2) // bursts put many datagrams into a system call, and need few wake-ups
+		}
+		if e.poll(false) {
+			asked++
+		}
+	}
+	s.awaitAnswers(ctx, 0)
+	return asked
+}
+
+// awaitAnswers waits until at most so many readings are in flight.
+func (s *Sweep) awaitAnswers(ctx context.Context, most int64) {
+	s.enough.Store(most)
+	for s.inFlight.Load() > most && ctx.Err() == nil {
+		select {
+		case <-s.drained:
+		case <-ctx.Done():
+		}
+	}
+}
+
+// countAnswer ends a reading, and wakes a Round that has waited for it.
+func (s *Sweep) countAnswer() {
+	if s.inFlight.Add(-1) == s.enough.Load() {
+		s.drained.signal()
+	}
+}

@@ -1,0 +1,76 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package sweep
+
+import (
+	"maps"
+	"testing"
+	"time"
+)
+
+// standing makes a sweep that nobody turns, with so many nodes on it.
+func standing(t *testing.T, nodes int, interval, recovery time.Duration) *Sweep {
+	s := sweepOnTable(t, nodes, nil).s
+	s.setInterval(interval, recovery)
+	return s
+}
+
+func (s *Sweep) setInterval(interval, recovery time.Duration) {
+	s.Configure(Settings{Interval: interval, Recovery: recovery, Policy: s.settings.Load().Policy})
+}
+
+// places are the ticks at which nodes are due.
+func (s *Sweep) places() map[string]uint64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	out := map[string]uint64{}
+	for id, e := range s.all {
+		out[id] = e.sched.due
+	}
+	return out
+}
+
+// TestAnotherIntervalMovesNobody: readings are as far apart on the wheel as before, so there is no burst; and the wheel continues from
+// its position, at another speed.
+func TestAnotherIntervalMovesNobody(t *testing.T) {
+	for _, c := range []struct{ from, to time.Duration }{{time.Hour, time.Second}, {time.Second, time.Hour}, {45 * time.Second, 0}, {0, 45 * time.Second}} {
+		s := standing(t, 200, c.from, time.Minute)
+		s.mu.Lock()
+		s.advance(700) // in the middle of a round
+		s.mu.Unlock()
+		before, now := s.places(), s.now
+		earliest := time.Now()
+		s.setInterval(c.to, time.Minute)
+		latest := time.Now()
+		if s.tick != tickOf(Settings{Interval: c.to, Recovery: time.Minute}) || s.now != now || !maps.Equal(before, s.places()) {
+			t.Errorf("%s to %s: tick %s, at %d after %d, nodes moved: %v", c.from, c.to, s.tick, s.now, now, !maps.Equal(before, s.places()))
+		}
+		if at := s.started.Add(time.Duration(s.now) * s.tick); at.Before(earliest) || at.After(latest) { //nolint:gosec // small
+			t.Errorf("%s to %s: the wheel stands at %s, wanted now: it would turn at once, or not for a while", c.from, c.to, at.Sub(latest))
+		}
+		for id, due := range s.places() {
+			if due <= s.now || due > s.now+roundTicks+2*jitterTicks {
+				t.Fatalf("%s is due in %d ticks, wanted within one turn", id, due-s.now)
+			}
+		}
+	}
+}
+
+// TestAnotherIntervalIsNotForWhoIsGivenUpOn: nodes in power failure pause for a duration, not a number of turns.
+func TestAnotherIntervalIsNotForWhoIsGivenUpOn(t *testing.T) {
+	s := standing(t, 1, 512*time.Second, 300*time.Second)
+	for _, e := range s.all {
+		e.want.mode.Store(modeRecover)
+		s.move(e, s.now+200)
+		pause := 200 * s.tick
+		s.setInterval(5120*time.Second, 300*time.Second)
+		if got := time.Duration(e.sched.due-s.now) * s.tick; got > pause || got < pause-s.tick { //nolint:gosec // small
+			t.Errorf("%s left after another interval, wanted %s", got, pause)
+		}
+		s.setInterval(5120*time.Second, 20*time.Second)
+		if got := time.Duration(e.sched.due-s.now) * s.tick; got > max(20*time.Second, s.tick) { //nolint:gosec // small
+			t.Errorf("%s left after another pause of 20 s", got)
+		}
+	}
+}
