@@ -9,8 +9,10 @@ import (
 	"log/slog"
 	"time"
 
+	"ferrite/actors/internal/allocator"
 	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/notify"
 	"ferrite/persistence"
 )
 
@@ -77,3 +79,21 @@ func (r *Resources) nodes(which func(*node.Node) bool) (n int) {
 	})
 	return n
 }
+
+// Allocator finds nodes for pending allocations. Only one conductor of a cluster may run it.
+type Allocator struct {
+	Store     persistence.Store
+	Resources *Resources
+	Do        func(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error) // asks a node's owner
+	Logger    *slog.Logger
+}
+
+// Run looks for nodes until ctx ends. Its own changes are not notified, because Ironic notifies only of API requests.
+func (a *Allocator) Run(ctx context.Context) error {
+	silent := &Resources{Store: a.Resources.Store, Encoder: mute{}, Logger: a.Resources.Logger}
+	return (&allocator.Allocator{Store: a.Store, Resources: silent, Do: a.Do, Logger: a.Logger}).Run(ctx)
+}
+
+type mute struct{}
+
+func (mute) Encode(node.Notice) ([]notify.Message, error) { return nil, nil }

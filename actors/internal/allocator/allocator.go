@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package actors
+package allocator
 
 import (
 	"context"
@@ -16,15 +16,18 @@ import (
 
 	"ferrite/inventory"
 	"ferrite/node"
-	"ferrite/notify"
 	"ferrite/persistence"
 )
 
-// Allocator finds nodes for pending allocations. Only one conductor of a cluster runs it, so that no two compete for a node. If it
-// dies, its unfinished work is in the log and the next one resumes it.
+// Changer commits a change of an allocation.
+type Changer interface {
+	Change(ctx context.Context, meta node.Meta, m inventory.Change) (any, error)
+}
+
+// Allocator serves the pending allocations of a store.
 type Allocator struct {
 	Store     persistence.Store
-	Resources *Resources
+	Resources Changer                                                                         // ends the allocations that get no node
 	Do        func(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error) // asks a node's owner
 	Logger    *slog.Logger
 
@@ -33,7 +36,7 @@ type Allocator struct {
 
 // Bounds of the allocator.
 const (
-	atOnce        = 32              // owners that are asked at the same time
+	maxParallel   = 32              // owners that are asked at the same time
 	allocateRetry = 5 * time.Second // after a round in which an owner could not be asked
 	allocatorIdle = time.Minute     // without an allocation: the free nodes are forgotten
 )
@@ -98,7 +101,7 @@ func (a *Allocator) round(ctx context.Context) (left, gave bool) {
 	a.free.update(a.Store)
 	var (
 		all   sync.WaitGroup
-		slots = make(chan struct{}, atOnce)
+		slots = make(chan struct{}, maxParallel)
 		mu    sync.Mutex // guards taken, left and gave
 		taken = map[string]bool{}
 	)
@@ -114,7 +117,7 @@ func (a *Allocator) round(ctx context.Context) (left, gave bool) {
 		return nil
 	}
 	for _, x := range waiting {
-		fits, why := a.fitting(x)
+		fits, why := a.candidates(x)
 		slots <- struct{}{}
 		all.Go(func() {
 			defer func() { <-slots }()
@@ -128,8 +131,8 @@ func (a *Allocator) round(ctx context.Context) (left, gave bool) {
 	return left, gave
 }
 
-// fitting are the nodes that an allocation may get; why says what is wrong if there are none.
-func (a *Allocator) fitting(x *inventory.Allocation) (fits iter.Seq[*node.Node], why string) {
+// candidates returns the nodes that an allocation may get; why says what is wrong if there are none.
+func (a *Allocator) candidates(x *inventory.Allocation) (fits iter.Seq[*node.Node], why string) {
 	if x.Backfill != "" {
 		n, ok := a.Store.Node(x.Backfill)
 		if !ok {
@@ -203,18 +206,9 @@ func (a *Allocator) place(ctx context.Context, x *inventory.Allocation, fits ite
 	want := *x
 	want.State, want.LastError = inventory.AllocFailed, fmt.Sprintf("Failed to process allocation %s: %s.", x.UUID, strings.TrimSuffix(why, "."))
 	m := inventory.Update[inventory.Allocation]{Want: &want, Changed: []string{"state", "last_error"}}
-	if _, err := a.Resources.silent().Change(ctx, node.Meta{}, inventory.AllocationRules.Change(m)); err != nil && ctx.Err() == nil {
+	if _, err := a.Resources.Change(ctx, node.Meta{}, inventory.AllocationRules.Change(m)); err != nil && ctx.Err() == nil {
 		a.Logger.Warn("an allocation could not be ended", "allocation", x.UUID, "error", err)
 		return false, false
 	}
 	return false, true
 }
-
-// silent returns Resources that emit no notifications: Ironic notifies of API requests only.
-func (r *Resources) silent() *Resources {
-	return &Resources{Store: r.Store, Encoder: mute{}, Logger: r.Logger}
-}
-
-type mute struct{}
-
-func (mute) Encode(node.Notice) ([]notify.Message, error) { return nil, nil }

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package actors
+package allocator
 
 import (
 	"iter"
@@ -59,11 +59,10 @@ func (f *freeNodes) load(store persistence.Store) {
 	})
 	f.slots = make(map[string]freeSlot, count)
 	for class, list := range f.byClass {
-		shuffled := make([]*node.Node, len(list))
-		for i, to := range rand.Perm(len(list)) {
-			shuffled[to], f.slots[list[i].UUID] = list[i], freeSlot{class, to}
+		rand.Shuffle(len(list), func(i, j int) { list[i], list[j] = list[j], list[i] })
+		for i, n := range list {
+			f.slots[n.UUID] = freeSlot{class, i}
 		}
-		f.byClass[class] = shuffled
 	}
 }
 
