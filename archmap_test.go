@@ -85,19 +85,20 @@ var house = map[string]place{
 	"sim/simtest":           {1, []string{"sim", "sim/redfish"}, "simulated BMCs for the length of a test"},
 	"sim/agents":            {1, []string{"sim"}, "a machine's disk and ramdisk, behind its BMC; shares nothing with deploy/agent, so that each is a referee of the other"},
 
-	"actors":        {2, contracts, "steps the rules, commits, acts; peers meet through interfaces that the user declares"},
-	"bulk":          {2, contracts, "runs bulk jobs from their records; the API sends each request for it"},
-	"client":        {2, contracts, "the API from outside: its words, none of the server"},
-	"console":       {2, contracts, "shares and records serial lines; the actors decide when one opens"},
-	"deploy/direct": {2, append([]string{"deploy/configdrive", "deploy/image"}, contracts...), "a driver like those of BMCs, whose other side is the agent"},
-	"enroll":        {2, contracts, "reads lists of machines and checks them by the tables of the API; it sends nothing"},
-	"httpapi":       {2, contracts, "reads the replica, hands commands over; it does not know that actors exist"},
-	"routing":       {2, append([]string{"cluster"}, contracts...), "who looks after a node follows from who is alive; it sees the actors as whoever does what is asked"},
-	"sensors":       {2, contracts, "rounds of readings; whose machines these are, and who reads them, is told to it"},
-	"web":           {2, contracts, "pages that talk to the API alone"},
-	"web/bundle":    {2, nil, "a build tool; nothing imports it"},
-	"test/manual":   {5, nil, "runs the commands of the manual against the packages"},
-	"web/test":      {5, nil, "drives the real binary with a browser"},
+	"actors":            {2, contracts, "steps the rules, commits, acts; peers meet through interfaces that the user declares"},
+	"actors/internal/*": {2, contracts, "the parts of the actors that need no actor: the power sweep, permits, commands to a BMC, the allocator"},
+	"bulk":              {2, contracts, "runs bulk jobs from their records; the API sends each request for it"},
+	"client":            {2, contracts, "the API from outside: its words, none of the server"},
+	"console":           {2, contracts, "shares and records serial lines; the actors decide when one opens"},
+	"deploy/direct":     {2, append([]string{"deploy/configdrive", "deploy/image"}, contracts...), "a driver like those of BMCs, whose other side is the agent"},
+	"enroll":            {2, contracts, "reads lists of machines and checks them by the tables of the API; it sends nothing"},
+	"httpapi":           {2, contracts, "reads the replica, hands commands over; it does not know that actors exist"},
+	"routing":           {2, append([]string{"cluster"}, contracts...), "who looks after a node follows from who is alive; it sees the actors as whoever does what is asked"},
+	"sensors":           {2, contracts, "rounds of readings; whose machines these are, and who reads them, is told to it"},
+	"web":               {2, contracts, "pages that talk to the API alone"},
+	"web/bundle":        {2, nil, "a build tool; nothing imports it"},
+	"test/manual":       {5, nil, "runs the commands of the manual against the packages"},
+	"web/test":          {5, nil, "drives the real binary with a browser"},
 
 	"conductor/admin":      {3, append([]string{"actors", "cluster", "httpapi", "persistence/raftstore", "routing"}, contracts...), "an operator's view joins gossip, log and placement; it starts none of them"},
 	"conductor/agreement":  {3, []string{"cluster", "node", "persistence"}, "compares settings across gossip and log"},
@@ -172,7 +173,7 @@ var nameless = struct {
 	list     string
 	why      string
 }{
-	[]string{"node", "inventory", "command", "actors", "httpapi", "httpapi/wire"},
+	[]string{"node", "inventory", "command", "actors", "actors/internal/*", "httpapi", "httpapi/wire"},
 	"node/hardware.go",
 	"ask for what the driver can do (node.Skills): a new driver must change neither rules nor routes",
 }
