@@ -207,7 +207,7 @@ func heartbeat(r *request) error {
 // name, and from the replica: the owner's refusals would show that the node exists.
 func (r *request) agentsNode(ident string, beat node.Heartbeat) (*node.Node, error) {
 	n, err := r.findNode(ident)
-	if !r.s.authenticates() {
+	if !r.s.auth.Required {
 		return n, err
 	}
 	if err != nil {

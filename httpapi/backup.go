@@ -71,7 +71,7 @@ func (p *patient) Write(b []byte) (int, error) {
 
 // operator restricts a request to operators: authenticated callers or, without authentication, callers on the same host.
 func (r *request) operator() error {
-	if r.s.authenticates() {
+	if r.s.auth.Required {
 		return nil
 	}
 	switch a := r.ctx.RemoteAddr().(type) {

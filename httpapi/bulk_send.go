@@ -84,17 +84,15 @@ func callerOf(job *inventory.Job) (c jobCaller, ok bool) {
 	return c, ok
 }
 
-// creatorOf returns the principal that a job acts as. An http_basic user is looked up again, so that a lost role stops
-// the user's jobs. A Keystone token is not stored, so its roles stay as they were.
-func (s *Server) creatorOf(job *inventory.Job) policy.Principal {
-	switch caller, ok := callerOf(job); {
-	case s.auth == nil && ok:
-		return caller.Principal
-	case s.auth != nil && s.auth.knows(job.User):
-		return s.roles.of(job.User)
-	default:
-		return policy.Principal{}
+// creatorOf returns the principal that a job acts as. Where the conductor has a list of users, the user is looked up again, so that a
+// lost role stops the user's jobs. A token is not stored, so its roles stay as they were.
+func (s *Server) creatorOf(job *inventory.Job) (who policy.Principal) {
+	if s.auth.Lookup != nil {
+		who, _ = s.auth.Lookup(job.User)
+	} else if caller, ok := callerOf(job); ok {
+		who = caller.Principal
 	}
+	return who
 }
 
 // SendJobRequest sends a job's request to one node through the policy, the handler and the audit log of the single

@@ -14,6 +14,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/httpapi/wire"
 	"ferrite/internal/config"
+	"ferrite/internal/keystone"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -143,12 +144,14 @@ type Config struct {
 	// Observe receives each request's route ("GET /nodes/{node}"), status and duration; may be nil.
 	Observe func(route string, status int, took time.Duration)
 
+	// Tokens authenticates callers by Keystone instead of http_basic; nil = it does not. Shutdown closes it.
+	Tokens *keystone.Validator
+
 	TLS            *tls.Config   // nil = plain HTTP
 	PublicEndpoint string        // base of all links, "http://host:6385"; "" = as the request has it
 	HtpasswdFile   string        // http_basic with this file; "" = noauth
 	RolesFile      string        // roles of its users; "" = all are admins
 	NetworkTraits  string        // file of trait-based networking; "" = off
-	Tokens         Tokens        // Keystone tokens instead of http_basic; nil = none
 	ServiceProject string        // the role service in this project counts as system member; "" = in none
 	ReadWait       time.Duration // how long a read index may take (R4); 0 = 2 s
 	CommandWait    time.Duration // how long a change may take, BMC calls included; 0 = 90 s

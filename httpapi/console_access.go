@@ -39,7 +39,8 @@ func (r *request) reauthorizer(n *node.Node) func() *wire.Refusal {
 		}
 		again := &request{s: s, base: base, ctx: &fasthttp.RequestCtx{}}
 		again.ctx.Init(&original, addr, nil)
-		if stop := s.authenticate(again, false); stop {
+		if err := s.authenticate(again, false); err != nil {
+			again.fail(err)                                                       // counts the refusal
 			if again.ctx.Response.StatusCode() == http.StatusServiceUnavailable { // consoles are needed most during an outage
 				return nil
 			}

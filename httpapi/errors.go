@@ -102,6 +102,8 @@ func (r *request) fail(err error) {
 		r.header("Allow", e.Allow)
 	}
 	switch e.Status {
+	case http.StatusUnauthorized:
+		r.header(r.s.auth.Challenge(&r.ctx.Request.Header, r.wantsWebSocket()))
 	case http.StatusServiceUnavailable:
 		e.RetryAfter = limits.RetryAfter(r.rank(), e.Ahead)
 	case http.StatusInternalServerError:

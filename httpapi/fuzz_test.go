@@ -14,7 +14,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"ferrite/httpapi"
+	"ferrite/httpapi/internal/auth"
 )
 
 // FuzzRequest: whatever comes in, the answer is below 500 and its body is JSON.
@@ -115,7 +115,7 @@ func FuzzHeaders(f *testing.F) {
 		if code := ctx.Response.StatusCode(); code < 200 || code >= 500 || len(b) > 0 && !(json.Valid(b) && utf8.Valid(b)) {
 			t.Errorf("%q %q %q: %d %q", authorization, version, host, code, b)
 		}
-		if _, _, err := httpapi.Credentials(authorization); err == nil && len(authorization) < len("Basic Og==") {
+		if _, _, err := auth.ParseBasic(authorization); err == nil && len(authorization) < len("Basic Og==") {
 			t.Errorf("%q is taken for credentials", authorization)
 		}
 	})

@@ -79,7 +79,8 @@ func (s *Server) admitScraper(ctx *fasthttp.RequestCtx) bool {
 		return true
 	}
 	r := &request{s: s, ctx: ctx, base: s.base(ctx)}
-	if stop := s.authenticate(r, false); stop {
+	if err := s.authenticate(r, false); err != nil {
+		r.fail(err)
 		return false
 	}
 	if err := r.require(policy.Must("node:sensors:get"), policy.Target{}); err != nil {

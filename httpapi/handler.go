@@ -100,12 +100,12 @@ func (s *Server) answer(r *request) error {
 		segs = segs[1:]
 	}
 	if len(segs) > 0 { // any site may link to the version documents
-		if err := r.checkSite(); err != nil {
+		if err := s.auth.CheckSite(r.ctx, r.base); err != nil {
 			return err
 		}
 	}
-	if stop := s.authenticate(r, len(segs) == 0 || (v1 || segs[0] == vncPath) && isPublic(segs)); stop {
-		return nil
+	if err := s.authenticate(r, len(segs) == 0 || (v1 || segs[0] == vncPath) && isPublic(segs)); err != nil {
+		return err
 	}
 	if err := s.negotiate(r, root || v1 && len(segs) == 0); err != nil {
 		return err

@@ -38,7 +38,7 @@ func (s *Server) internal(ctx *fasthttp.RequestCtx) bool {
 		ctx.SetContentType("application/json")
 		ctx.Response.SetBodyRaw(doc)
 	case "/metrics", "/metrics/sensors":
-		if s.metrics == nil || s.checkHost(ctx) != nil {
+		if s.metrics == nil || s.auth.CheckHost(ctx) != nil {
 			return false
 		}
 		if string(ctx.URI().PathOriginal()) == "/metrics" || s.admitScraper(ctx) {

@@ -52,7 +52,7 @@ func (s *Server) longPoll(r *request) error {
 		return nil
 	}
 	project := r.who.Project
-	if r.user == "" && s.authenticates() { // a public route: its callers must not take the places of the system scope
+	if r.user == "" && s.auth.Required { // a public route: its callers must not take the places of the system scope
 		project = "anonymous callers"
 	}
 	if err := s.pacer.join(project); err != nil {

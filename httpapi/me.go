@@ -26,7 +26,7 @@ func showCaller(r *request) error {
 		role = "operator" // its name in roles_file
 	}
 	cfg := &r.s.cfg
-	me := map[string]any{"user": r.user, "role": role, "system": r.who.System, "auth": r.s.authStrategy(), "conductor": cfg.Members.Self(), "rules": rules}
+	me := map[string]any{"user": r.user, "role": role, "system": r.who.System, "auth": r.s.auth.Name, "conductor": cfg.Members.Self(), "rules": rules}
 	if len(cfg.Place) > 0 {
 		me["place"] = map[string]string{"site": cfg.Place[0], "rack": cfg.Place[1], "unit": cfg.Place[2]}
 	}

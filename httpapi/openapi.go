@@ -85,14 +85,10 @@ func (s *Server) openAPIDocument() ([]byte, error) {
 }
 
 func (s *Server) openAPISecurity() []schema {
-	switch {
-	case s.auth != nil:
-		return []schema{{"http_basic": []string{}}}
-	case s.cfg.Tokens != nil:
-		return []schema{{"keystone": []string{}}}
-	default:
+	if !s.auth.Required {
 		return []schema{}
 	}
+	return []schema{{s.auth.Name: []string{}}}
 }
 
 // components collects the schemas that have a title.

@@ -10,27 +10,6 @@ import (
 	"ferrite/policy"
 )
 
-// authenticates reports whether callers must identify themselves.
-func (s *Server) authenticates() bool { return s.auth != nil || s.cfg.Tokens != nil }
-
-// authenticate sets the request's principal, or answers the request. The policy does not restrict public routes, which check
-// agent tokens themselves.
-func (s *Server) authenticate(r *request, public bool) (stop bool) {
-	switch {
-	case public || !s.authenticates():
-		r.who = policy.SystemAdmin()
-	case s.cfg.Tokens != nil:
-		stop = s.checkToken(r)
-	default:
-		stop = s.signIn(r)
-	}
-	r.view.MayWrite = s.mayWrite(r.who)
-	if !r.who.System {
-		r.view.Redact = redactor(r.who, s.cfg.Reader)
-	}
-	return stop
-}
-
 // authorize applies the route's rule before the handler runs (A1). With a node in the path it checks that node. Otherwise it
 // checks that the caller could act on a resource of its own project, and the lookup of the resource checks the rest.
 func (r *request) authorize() error {

@@ -4,13 +4,13 @@
 package httpapi
 
 import (
+	"cmp"
 	"encoding/json"
 	"maps"
 	"net/http"
 	"slices"
 	"strings"
 
-	"ferrite/node"
 	"ferrite/policy"
 )
 
@@ -50,35 +50,20 @@ func explainPolicy(r *request) error {
 	return nil
 }
 
-// principalNamed resolves the caller ("" or its name), another http_basic user or a persona, and says where the role comes from.
+// principalNamed resolves the caller ("" or its name), another user or a persona, and says where the role comes from.
 func (r *request) principalNamed(user string) (who policy.Principal, source string, err error) {
-	s := r.s
-	switch {
-	case s.cfg.Tokens != nil:
-		source = "the Keystone token"
-	case s.auth == nil:
-		source = "auth_strategy noauth, which makes everybody an admin"
-	case s.roles.name == "":
-		source = "the default without a roles_file"
-	default:
-		source = "roles_file"
+	a := r.s.auth
+	if user == "" || user == r.user {
+		return r.who, a.RoleSource, nil
 	}
-	persona, isPersona := policy.ParsePersona(user)
-	refusal := r.require(policy.Must("policy:explain_user"), policy.Target{})
-	switch {
-	case user == "" || user == r.user:
-		return r.who, source, nil
-	case s.auth != nil && refusal == nil && s.auth.knows(user):
-		return s.roles.of(user), source, nil
-	case isPersona:
+	if a.Lookup != nil { // not everybody may learn which users there are
+		err = r.require(policy.Must("policy:explain_user"), policy.Target{})
+		if who, ok := a.Lookup(user); ok && err == nil {
+			return who, a.RoleSource, nil
+		}
+	}
+	if persona, ok := policy.ParsePersona(user); ok {
 		return persona, "the persona asked about", nil
-	case s.cfg.Tokens != nil:
-		return who, "", invalid("The roles of %q are in Keystone: wanted your own name, ROLE@system or ROLE@PROJECT_ID. \"openstack role assignment list --user\" shows them.", user)
-	case s.auth == nil:
-		return r.who, source, nil
-	case refusal != nil:
-		return who, "", refusal
-	default:
-		return who, "", refuse(node.NotFound, "User %q is not in htpasswd_file.", user)
 	}
+	return r.who, a.RoleSource, cmp.Or(err, a.Unknown(user))
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/valyala/fasthttp"
 	"github.com/valyala/fasthttp/fasthttpadaptor"
 
+	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/limits"
 	"ferrite/inventory"
 	"ferrite/node"
@@ -28,8 +29,7 @@ type Server struct {
 	kinds    []kind // resources that are served
 	router   *branch
 	openAPI  func() ([]byte, error)
-	auth     *htpasswd // nil = not http_basic
-	roles    rolesFile
+	auth     *auth.Strategy
 	rules    policy.Overrides
 	metrics  fasthttp.RequestHandler // nil = none
 	requests sync.Pool               // *request
@@ -53,8 +53,6 @@ type Server struct {
 	networkTraits inventory.NetworkTraits
 
 	leaving atomic.Bool // responses ask clients to close their connections
-
-	keystoneWarned atomic.Int64 // Unix minute of the last warning about Keystone
 }
 
 // New makes a server; it answers once Serve is called. An error names the invalid setting.
@@ -87,17 +85,8 @@ func New(cfg Config) (*Server, error) {
 		return nil, err
 	}
 	s.requests.New = func() any { return &request{s: s} }
-	if cfg.HtpasswdFile != "" {
-		s.auth = newHtpasswd(cfg.HtpasswdFile, cfg.Logger)
-		if err := s.auth.usable(); err != nil {
-			return nil, err
-		}
-	}
-	if cfg.RolesFile != "" {
-		s.roles.name, s.roles.log = cfg.RolesFile, s.cfg.Logger
-		if err := s.roles.refresh(); err != nil {
-			return nil, fmt.Errorf("roles_file: %w", err)
-		}
+	if s.auth, err = s.cfg.strategy(); err != nil {
+		return nil, err
 	}
 	if cfg.NetworkTraits != "" {
 		if s.networkTraits, err = ReadNetworkTraits(cfg.NetworkTraits); err != nil {
@@ -123,8 +112,8 @@ func (s *Server) Leave() { s.leaving.Store(true) }
 // Shutdown takes no new connections and waits for requests under way, at most until ctx ends.
 func (s *Server) Shutdown(ctx context.Context) error {
 	s.end()
-	if s.cfg.Tokens != nil {
-		defer s.cfg.Tokens.Close()
+	if s.auth.Close != nil {
+		defer s.auth.Close()
 	}
 	defer s.encoded.clear()
 	defer s.indexes.clear()

@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"time"
 
+	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/wire"
 	"ferrite/node"
 )
@@ -35,7 +36,7 @@ func (r *request) vncInfo(n *node.Node) map[string]any {
 	if right.Mode == "" {
 		return map[string]any{}
 	}
-	token := r.s.signer().sign(time.Now().Add(cfg.TokenTimeout), vncFacts(n, right.MayWrite)...)
+	token := auth.Signer(r.s.cfg.Keys).Sign(time.Now().Add(cfg.TokenTimeout), vncFacts(n, right.MayWrite)...)
 	r.validator.volatile = true
 	r.auditVNC(n, "vnc token", right.MayWrite)
 	socket := vncPath + "?node=" + n.UUID + "&token=" + token
@@ -53,7 +54,7 @@ func (s *Server) checkVNCToken(uuid, token string) (n *node.Node, mayWrite bool)
 		return nil, false
 	}
 	for _, mayWrite := range []bool{true, false} {
-		if s.signer().verify(token, time.Now(), vncFacts(n, mayWrite)...) {
+		if auth.Signer(s.cfg.Keys).Verify(token, time.Now(), vncFacts(n, mayWrite)...) {
 			return n, mayWrite && !s.cfg.VNC.ReadOnly
 		}
 	}

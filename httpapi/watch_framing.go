@@ -11,6 +11,7 @@ import (
 
 	"github.com/gobwas/ws"
 
+	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/wire"
 	"ferrite/node"
 )
@@ -35,7 +36,7 @@ func (r *request) chooseFraming() (framing, []byte, error) {
 		return eventStream{}, []byte("HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\nCache-Control: no-store\r\n" +
 			"X-Accel-Buffering: no\r\nConnection: close\r\n" + id + "\r\n"), nil
 	}
-	if err := r.checkOrigin(); err != nil {
+	if err := auth.CheckOrigin(r.ctx, r.base); err != nil {
 		return nil, nil, err
 	}
 	var answer bytes.Buffer

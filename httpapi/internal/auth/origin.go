@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package httpapi
+package auth
 
 import (
 	"bytes"
@@ -16,17 +16,16 @@ import (
 	"ferrite/node"
 )
 
-// checkSite refuses requests that a page of another site makes through a user's browser (A3). The browser lends such a page its
-// cookie, its cached Basic password and its access to loopback.
-func (r *request) checkSite() error {
-	h := &r.ctx.Request.Header
-	if r.s.cfg.Tokens != nil && len(h.Peek("X-Auth-Token")) > 0 || r.s.auth != nil && len(h.Peek("Authorization")) > 0 && !fromBrowser(h) {
+// CheckSite refuses requests that a page of another site makes through a user's browser (A3). The browser lends such a page its
+// cookie, its cached Basic password and its access to loopback. base is the API's own URL.
+func (s *Strategy) CheckSite(ctx *fasthttp.RequestCtx, base string) error {
+	if s.explicit(&ctx.Request.Header) {
 		return nil // the sender knows the credentials
 	}
-	if err := r.checkOrigin(); err != nil {
+	if err := CheckOrigin(ctx, base); err != nil {
 		return err
 	}
-	return r.s.checkHost(r.ctx)
+	return s.CheckHost(ctx)
 }
 
 // fromBrowser recognizes browsers. They send Sec-Fetch headers only over HTTPS and to localhost, but all of them name Gecko as their
@@ -36,31 +35,31 @@ func fromBrowser(h *fasthttp.RequestHeader) bool {
 		len(h.PeekCanonical([]byte("Accept-Language"))) > 0 && len(h.PeekCanonical([]byte("Sec-Fetch-Mode"))) == 0
 }
 
-// checkOrigin refuses a request whose headers say that it comes from a page of another origin.
-func (r *request) checkOrigin() error {
-	h := &r.ctx.Request.Header
+// CheckOrigin refuses a request whose headers say that it comes from a page of another origin.
+func CheckOrigin(ctx *fasthttp.RequestCtx, base string) error {
+	h := &ctx.Request.Header
 	origin := string(h.PeekCanonical([]byte("Origin")))
 	switch site := h.PeekCanonical([]byte("Sec-Fetch-Site")); {
-	case string(site) == "same-origin", string(site) == "none", len(site) == 0 && (origin == "" || r.isOwnOrigin(origin)):
+	case string(site) == "same-origin", string(site) == "none", len(site) == 0 && (origin == "" || isOwnOrigin(ctx, base, origin)):
 		return nil
 	case origin == "":
 		origin = string(site)
 	}
 	return refuse(node.Forbidden, "Pages of other sites may not use this API: wanted the origin %s, found %q. "+
-		"Behind a proxy, pass the Host header on or set public_endpoint.", r.base, wire.Shown(origin))
+		"Behind a proxy, pass the Host header on or set public_endpoint.", base, wire.Shown(origin))
 }
 
 // isOwnOrigin may trust X-Forwarded-Host: a foreign page cannot set it without a CORS preflight, which the API never grants.
-func (r *request) isOwnOrigin(origin string) bool {
+func isOwnOrigin(ctx *fasthttp.RequestCtx, base, origin string) bool {
 	host := hostOf(origin)
-	return host != "" && containsFold([]string{string(r.ctx.Host()), forwardedHost(r.ctx), hostOf(r.base)}, host)
+	return host != "" && (strings.EqualFold(host, string(ctx.Host())) || strings.EqualFold(host, forwardedHost(ctx)) || strings.EqualFold(host, hostOf(base)))
 }
 
-// checkHost prevents DNS rebinding: a site that points its own name at 127.0.0.1 passes the origin check, and without users nothing
+// CheckHost prevents DNS rebinding: a site that points its own name at 127.0.0.1 passes the origin check, and without users nothing
 // else would stop it. Programs may use any name.
-func (s *Server) checkHost(ctx *fasthttp.RequestCtx) error {
+func (s *Strategy) CheckHost(ctx *fasthttp.RequestCtx) error {
 	h := &ctx.Request.Header
-	if s.authenticates() || len(h.PeekCanonical([]byte("Origin"))) == 0 && !fromBrowser(h) || !ctx.LocalIP().IsLoopback() {
+	if s.Required || len(h.PeekCanonical([]byte("Origin"))) == 0 && !fromBrowser(h) || !ctx.LocalIP().IsLoopback() {
 		return nil
 	}
 	for _, host := range []string{string(ctx.Host()), forwardedHost(ctx)} {
@@ -72,12 +71,11 @@ func (s *Server) checkHost(ctx *fasthttp.RequestCtx) error {
 	return nil
 }
 
-func (s *Server) isOwnName(name string) bool {
+func (s *Strategy) isOwnName(name string) bool {
 	if _, err := netip.ParseAddr(name); err == nil {
 		return true
 	}
-	known := append([]string{"localhost", hostOf(s.cfg.PublicEndpoint)}, s.cfg.Hosts...)
-	return slices.ContainsFunc(known, func(host string) bool { return strings.EqualFold(withoutPort(host), name) })
+	return slices.ContainsFunc(s.hosts, func(host string) bool { return strings.EqualFold(withoutPort(host), name) })
 }
 
 // forwardedHost is the host that the browser asked the outermost proxy for, or "".
@@ -99,7 +97,3 @@ func hostOf(address string) string {
 }
 
 func withoutPort(host string) string { return (&url.URL{Host: host}).Hostname() }
-
-func containsFold(list []string, s string) bool {
-	return slices.ContainsFunc(list, func(item string) bool { return strings.EqualFold(item, s) })
-}

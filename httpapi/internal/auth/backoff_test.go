@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package httpapi
+package auth
 
 import (
 	"errors"
@@ -88,21 +88,21 @@ func TestAGuesserIsRefusedUnread(t *testing.T) {
 	}
 	h := newHtpasswd(file, slog.New(slog.DiscardHandler))
 	a := netip.MustParseAddr("192.0.2.1")
-	if ok, _ := h.from(a, "u", "right"); !ok {
+	if ok, _ := h.checkFrom(a, "u", "right"); !ok {
 		t.Fatal("the right password was refused")
 	}
 	for range freeFailures + 1 {
-		if ok, _ := h.from(a, "u", "wrong"); ok {
+		if ok, _ := h.checkFrom(a, "u", "wrong"); ok {
 			t.Fatal("a wrong password was taken")
 		}
 	}
-	if ok, wait := h.from(a, "v", "right"); ok || wait <= 0 {
+	if ok, wait := h.checkFrom(a, "v", "right"); ok || wait <= 0 {
 		t.Errorf("in the pause: %t, wait %s", ok, wait)
 	}
-	if ok, _ := h.from(a, "u", "right"); !ok {
+	if ok, _ := h.checkFrom(a, "u", "right"); !ok {
 		t.Error("who had signed in before is locked out by a guesser behind the same address")
 	}
-	if ok, _ := h.from(netip.MustParseAddr("192.0.2.9"), "v", "right"); !ok {
+	if ok, _ := h.checkFrom(netip.MustParseAddr("192.0.2.9"), "v", "right"); !ok {
 		t.Error("another address is locked out")
 	}
 }
@@ -111,14 +111,14 @@ func TestAGuesserIsRefusedUnread(t *testing.T) {
 func TestParallelGuesses(t *testing.T) {
 	h := newHtpasswd(usersFile(t, bcrypt.MinCost), slog.New(slog.DiscardHandler))
 	still := time.Now()
-	h.guess.now = func() time.Time { return still }
+	h.backoff.now = func() time.Time { return still }
 	const clients = 100
 	together := func(a netip.Addr, password func(i int) string) (let, wrong, refused int64) {
 		var counts [3]atomic.Int64
 		var all sync.WaitGroup
 		for i := range clients {
 			all.Go(func() {
-				switch ok, wait := h.from(a, "u", password(i)); {
+				switch ok, wait := h.checkFrom(a, "u", password(i)); {
 				case ok:
 					counts[0].Add(1)
 				case wait == 0:
@@ -147,8 +147,8 @@ func TestParallelGuesses(t *testing.T) {
 func TestUnknownUsersTakeAsLong(t *testing.T) {
 	for _, cost := range []int{bcrypt.MinCost, 5, 7} {
 		h := newHtpasswd(usersFile(t, cost), slog.New(slog.DiscardHandler))
-		known, _, _ := h.remembered("u", "wrong")
-		unknown, is, _ := h.remembered("nobody", "wrong")
+		known, _, _ := h.lookup("u", "wrong")
+		unknown, is, _ := h.lookup("nobody", "wrong")
 		want, err := bcrypt.Cost(known)
 		if got, uerr := bcrypt.Cost(unknown); is || got != want || err != nil || uerr != nil {
 			t.Errorf("known %t, cost %d, wanted %d: %v %v", is, got, want, err, uerr)

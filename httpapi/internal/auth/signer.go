@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package httpapi
+package auth
 
 import (
 	"crypto/hkdf"
@@ -15,19 +15,19 @@ import (
 	"time"
 )
 
-// signer makes tokens that any conductor can check without stored state. It holds the cluster keys, the current one first.
-type signer [][]byte
+// Signer makes tokens that any conductor can check without stored state. It returns the cluster keys, the current one first.
+type Signer func() [][]byte
 
-// sign returns "EXPIRY.MAC". The facts are not in the token: it is valid while the verifier finds the same ones.
-func (s signer) sign(expires time.Time, facts ...string) string {
-	return signedToken(s[0], expires.Unix(), facts)
+// Sign returns "EXPIRY.MAC". The facts are not in the token: it is valid while the verifier finds the same ones.
+func (s Signer) Sign(expires time.Time, facts ...string) string {
+	return signedToken(s()[0], expires.Unix(), facts)
 }
 
-// verify reports whether a token was signed for these facts and has not expired.
-func (s signer) verify(token string, now time.Time, facts ...string) bool {
+// Verify reports whether a token was signed for these facts and has not expired.
+func (s Signer) Verify(token string, now time.Time, facts ...string) bool {
 	text, _, _ := strings.Cut(token, ".")
 	expires, err := strconv.ParseInt(text, 10, 64)
-	return err == nil && now.Unix() <= expires && slices.ContainsFunc(s, func(key []byte) bool {
+	return err == nil && now.Unix() <= expires && slices.ContainsFunc(s(), func(key []byte) bool {
 		return len(key) > 0 && hmac.Equal([]byte(token), []byte(signedToken(key, expires, facts)))
 	})
 }
@@ -38,5 +38,3 @@ func signedToken(clusterKey []byte, expires int64, facts []string) string {
 	mac.Write(fmt.Appendf(nil, "%d %q", expires, facts))
 	return strconv.FormatInt(expires, 10) + "." + base64.RawURLEncoding.EncodeToString(mac.Sum(nil))
 }
-
-func (s *Server) signer() signer { return s.cfg.Keys() }

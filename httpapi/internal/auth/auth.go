@@ -1,0 +1,83 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package auth
+
+import (
+	"fmt"
+	"net/netip"
+
+	"github.com/valyala/fasthttp"
+
+	"ferrite/node"
+	"ferrite/policy"
+)
+
+// Credentials are what a request presents.
+type Credentials struct {
+	Header *fasthttp.RequestHeader // valid only during the call
+	From   netip.Addr
+}
+
+// Caller is an authenticated sender.
+type Caller struct {
+	Principal policy.Principal
+	User      string // "" = the method has no users
+	UserID    string // "" = the name is unique by itself
+	Project   string // that the credentials are scoped to, for the audit log; an elevated Principal has none
+	Private   bool   // shared caches do not know these credentials, and must be told not to store the answer
+}
+
+// Method authenticates requests. Its errors are *wire.Refusal.
+type Method interface {
+	Authenticate(Credentials) (Caller, error)
+}
+
+// Strategy is one value of the setting auth_strategy.
+type Strategy struct {
+	Method
+	Name       string
+	Required   bool      // callers must identify themselves
+	RoleSource string    // names where a caller's roles come from, in "ferrite policy explain"
+	Sessions   *Sessions // nil = there is no sign-in
+
+	// Lookup returns a user's present roles without credentials, or false and no roles. It is nil if the conductor has no list of users.
+	Lookup func(user string) (policy.Principal, bool)
+	// Unknown explains why another user's roles were not found. It returns nil if all users have the same roles.
+	Unknown func(user string) error
+	// Close releases the method's connections; it may be nil.
+	Close func()
+
+	challenge string                             // the value of WWW-Authenticate
+	explicit  func(*fasthttp.RequestHeader) bool // reports whether a request has credentials that no browser adds by itself
+	hosts     []string                           // the names by which browsers may reach an API without users
+}
+
+// Challenge returns the header of a 401 that says how to authenticate. The dashboard gets the strategy's name and no WWW-Authenticate,
+// which would open the browser's own password dialog. It marks its requests with Ferrite-UI, but cannot do so for a WebSocket.
+func (s *Strategy) Challenge(h *fasthttp.RequestHeader, webSocket bool) (name, value string) {
+	if len(h.Peek("Ferrite-UI")) > 0 || webSocket && fromBrowser(h) {
+		return "Ferrite-Auth", s.Name
+	}
+	return "WWW-Authenticate", s.challenge
+}
+
+// None makes everybody an admin. Besides IP addresses and localhost, browsers may reach it on loopback by the public endpoint and by hosts.
+func None(publicEndpoint string, hosts []string) *Strategy {
+	return &Strategy{
+		Method: none{}, Name: "noauth", RoleSource: "auth_strategy noauth, which makes everybody an admin",
+		Unknown:  func(string) error { return nil },
+		explicit: func(*fasthttp.RequestHeader) bool { return false },
+		hosts:    append([]string{"localhost", hostOf(publicEndpoint)}, hosts...),
+	}
+}
+
+type none struct{}
+
+func (none) Authenticate(Credentials) (Caller, error) {
+	return Caller{Principal: policy.SystemAdmin()}, nil
+}
+
+func refuse(k node.Kind, format string, args ...any) error {
+	return &node.Error{Op: "request", Kind: k, Text: fmt.Sprintf(format, args...)}
+}

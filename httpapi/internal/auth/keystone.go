@@ -1,0 +1,68 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package auth
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"strconv"
+	"sync/atomic"
+	"time"
+
+	"github.com/valyala/fasthttp"
+
+	"ferrite/httpapi/wire"
+	"ferrite/internal/keystone"
+	"ferrite/node"
+	"ferrite/policy"
+)
+
+// errInvalidToken answers a missing or invalid token in Keystone's form.
+var errInvalidToken = &wire.Refusal{
+	Status: http.StatusUnauthorized, Text: "The request you have made requires authentication.",
+	Form: func(b []byte, status int, text string) []byte {
+		return fmt.Appendf(b, `{"error":{"code":%d,"title":"Unauthorized","message":%q}}`, status, text)
+	},
+}
+
+// Keystone authenticates a request by its X-Auth-Token. The role service in serviceProject counts as a system member; "" is no project.
+func Keystone(v *keystone.Validator, serviceProject string, log *slog.Logger) *Strategy {
+	return &Strategy{
+		Method: &tokens{validator: v, serviceProject: serviceProject, log: log},
+		Name:   "keystone", Required: true, RoleSource: "the Keystone token", Close: v.Close,
+		Unknown: func(user string) error {
+			return refuse(node.Invalid, "The roles of %q are in Keystone: wanted your own name, ROLE@system or ROLE@PROJECT_ID. \"openstack role assignment list --user\" shows them.", user)
+		},
+		challenge: "Keystone uri=" + strconv.Quote(v.URL()),
+		explicit:  func(h *fasthttp.RequestHeader) bool { return len(h.Peek("X-Auth-Token")) > 0 },
+	}
+}
+
+type tokens struct {
+	validator      *keystone.Validator
+	serviceProject string
+	log            *slog.Logger
+	warned         atomic.Int64 // Unix minute of the last warning
+}
+
+func (k *tokens) Authenticate(c Credentials) (Caller, error) {
+	t, err := k.validator.Validate(string(c.Header.Peek("X-Auth-Token")))
+	switch {
+	case errors.Is(err, keystone.ErrInvalid):
+		return Caller{}, errInvalidToken
+	case err != nil:
+		if minute := time.Now().Unix() / 60; k.warned.Swap(minute) != minute {
+			k.log.Warn("cannot validate Keystone tokens", "error", err)
+		}
+		return Caller{}, &wire.Refusal{Status: http.StatusServiceUnavailable, Text: "Keystone could not validate the token; the conductor's log says why. Try again later."}
+	}
+	who := policy.Principal{System: t.System, Project: t.ProjectID}.WithRoles(t.Roles...)
+	// Project names are unique only within a domain, so the name alone must not elevate.
+	if who.Service && t.ServiceDomain && k.serviceProject != "" && t.Project == k.serviceProject {
+		who = policy.Principal{System: true, Role: policy.Member}
+	}
+	return Caller{Principal: who, User: t.User, UserID: t.UserID, Project: t.ProjectID}, nil
+}

@@ -1,0 +1,84 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package auth
+
+import (
+	"bytes"
+	"encoding/base64"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/valyala/fasthttp"
+)
+
+const (
+	sessionLifetime = 12 * time.Hour
+
+	// Browsers accept the prefix __Host- only over HTTPS, and then keep other hosts of the domain from setting the cookie.
+	plainCookie  = "ferrite"
+	secureCookie = "__Host-ferrite"
+)
+
+// Sessions authenticates browsers by a signed cookie, which they get for their password. A request with a password is judged by that.
+type Sessions struct {
+	basic  *basic
+	signer Signer
+}
+
+// Authenticate implements Method.
+func (s *Sessions) Authenticate(c Credentials) (Caller, error) {
+	if !hasPassword(c.Header) {
+		if user, ok := s.user(c.Header); ok {
+			return Caller{Principal: s.basic.roles.of(user), User: user, Private: true}, nil
+		}
+	}
+	return s.basic.Authenticate(c)
+}
+
+// Open returns the Set-Cookie header that begins a session for the user of an authenticated request.
+func (s *Sessions) Open(h *fasthttp.RequestHeader, user string, overTLS bool) (setCookie string, err error) {
+	if !hasPassword(h) { // a cookie must not extend its own life
+		return "", errNoPassword
+	}
+	facts, _ := s.facts(user)
+	token := s.signer.Sign(time.Now().Add(sessionLifetime), facts...)
+	return cookie(h, overTLS, base64.RawURLEncoding.EncodeToString([]byte(user))+"."+token, int(sessionLifetime.Seconds())), nil
+}
+
+// End returns the Set-Cookie header that ends a request's session, and its user if the session was valid.
+func (s *Sessions) End(h *fasthttp.RequestHeader, overTLS bool) (setCookie, user string) {
+	user, _ = s.user(h)
+	return cookie(h, overTLS, "", -1), user
+}
+
+// facts returns what a session is bound to. They include the password hash, so a new password ends the user's sessions.
+func (s *Sessions) facts(user string) (facts []string, known bool) {
+	hash, known, _ := s.basic.users.lookup(user, "")
+	return []string{"session", user, string(hash)}, known
+}
+
+// user returns the user of the request's session cookie, if it has a valid one.
+func (s *Sessions) user(h *fasthttp.RequestHeader) (string, bool) {
+	for _, name := range []string{secureCookie, plainCookie} {
+		encoded, token, found := strings.Cut(string(h.Cookie(name)), ".")
+		user, err := base64.RawURLEncoding.Strict().DecodeString(encoded)
+		if !found || err != nil {
+			continue
+		}
+		if facts, known := s.facts(string(user)); s.signer.Verify(token, time.Now(), facts...) && known {
+			return string(user), true
+		}
+	}
+	return "", false
+}
+
+func cookie(h *fasthttp.RequestHeader, overTLS bool, value string, maxAge int) string {
+	c := http.Cookie{Name: plainCookie, Value: value, Path: "/", MaxAge: maxAge, HttpOnly: true, SameSite: http.SameSiteStrictMode} //nolint:gosec // Secure needs HTTPS
+	// Origin shows that a proxy has terminated TLS, whatever headers the proxy adds.
+	if overTLS || bytes.HasPrefix(h.Peek("Origin"), []byte("https://")) {
+		c.Name, c.Secure = secureCookie, true
+	}
+	return c.String()
+}
