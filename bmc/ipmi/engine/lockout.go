@@ -6,18 +6,11 @@ package engine
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
+	"ferrite/bmc/internal/lockout"
 	"ferrite/bmc/ipmi/rmcp"
 	"ferrite/node"
-)
-
-// Limit on the refused logins that readings may cause at one BMC within a period, across all credentials: the BMC may count
-// failures for all users together, or by source address.
-const (
-	lockoutMost = 2
-	lockoutSpan = time.Hour
 )
 
 // errRefusedBefore says that the login was refused before this process restarted, or to another conductor.
@@ -26,19 +19,17 @@ var errRefusedBefore = fmt.Errorf("%w some time ago, as the node's record says; 
 // errSpent says that other logins were refused too often to try this one.
 var errSpent = errors.New("this BMC has refused other logins a while ago, and one more refusal could lock its accounts")
 
-// lockout is what a record remembers of the refusals of its login.
-type lockout struct {
-	last  *node.Refusal      // nil = none since a login was accepted
-	spent [lockoutMost]int64 // when the latest refusals leave lockoutSpan (shard time), oldest first
-	letIn int64              // when the login was last accepted (shard time), 0 = not yet
-	by    any                // the user request that was refused last, nil = not a user request
+// refusals is what a record remembers of the refusals of its login.
+type refusals struct {
+	last  *node.Refusal  // nil = none since a login was accepted
+	spent lockout.Budget // in shard time
+	letIn int64          // when the login was last accepted (shard time), 0 = not yet
+	by    any            // the user request that was refused last, nil = not a user request
 }
 
-// insist lets a user request retry a refused login, which may have been fixed on the BMC. Each request gets one attempt, so an
-// operation of many commands causes at most one refusal. A read-only request gets none after lockoutMost recent refusals, because
-// it may come from a polling script. Readings stay in back-off.
+// insist lets a user request retry a refused login, if the policy allows it. Readings stay in back-off.
 func (sh *shard) insist(r *record, c *Call) {
-	if c.By == nil || c.By == r.by || r.stage == quarantined || !errors.Is(r.cause, rmcp.ErrLogin) || c.Look && r.spent[0] > sh.now {
+	if !r.spent.MayRetry(sh.now, c.By, r.by, c.Look) || r.stage == quarantined || !errors.Is(r.cause, rmcp.ErrLogin) {
 		return
 	}
 	if r.heldTill > r.restTill {
@@ -66,16 +57,13 @@ func (sh *shard) refuse(r *record, err error, last *node.Refusal, age time.Durat
 	if till := at + int64(sh.cfg.AuthRest); last.Times > 1 && till > sh.now {
 		r.restTill, r.restCause = till, err
 	}
-	r.spent = [lockoutMost]int64{r.spent[1], at + int64(lockoutSpan)}
+	r.spent.Spend(at, 1)
 }
 
 // refusedNow notes that the BMC has just refused the login.
 func (sh *shard) refusedNow(r *record, err error) {
-	at, times, pause := time.Now().UTC(), 1, sh.cfg.AuthBackOff
-	if r.last != nil {
-		times, pause = r.last.Times+1, max(pause, sh.cfg.AuthRest)
-	}
-	sh.refuse(r, err, &node.Refusal{At: at, Times: times, Until: at.Add(pause)}, 0)
+	policy := lockout.Policy{BackOff: sh.cfg.AuthBackOff, Rest: max(sh.cfg.AuthBackOff, sh.cfg.AuthRest)}
+	sh.refuse(r, err, policy.Refuse(r.last, time.Now(), lockout.Ordinary), 0)
 	if r.by = nil; r.cur != nil {
 		r.by = r.cur.By
 	}
@@ -89,8 +77,8 @@ func (sh *shard) remember(r *record, known *node.Refusal) {
 	}
 	age := max(0, time.Since(known.At))
 	sh.refuse(r, errRefusedBefore, known, age)
-	if known.Times == lockoutMost { // the other one was AuthBackOff earlier; later ones are hours apart
-		r.spent[0] = r.spent[1]
+	if known.Times == lockout.MaxRefusals { // the other one was AuthBackOff earlier; later ones are hours apart
+		r.spent.Spend(sh.now-int64(age), 1)
 	}
 }
 
@@ -107,15 +95,10 @@ func (sh *shard) overspent(r *record) error {
 		if k.users == 0 && k.has(flagReleased) || k.letIn == 0 && r.letIn != 0 && r.last == nil {
 			continue
 		}
-		for _, till := range k.spent {
-			if till > newest[0] {
-				newest[0] = till
-				slices.Sort(newest[:])
-			}
-		}
+		newest.Merge(k.spent)
 	}
 	sh.mu.Unlock()
-	if newest[0] <= sh.now || r.letIn != 0 && r.letIn+int64(lockoutSpan) > newest[0] {
+	if !newest.Spent(sh.now) || r.letIn != 0 && r.letIn+int64(lockout.Window) > newest[0] {
 		return nil
 	}
 	return errSpent

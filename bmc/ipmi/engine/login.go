@@ -144,7 +144,7 @@ func (sh *shard) opened(r *record, s *rmcp.Session) {
 	if r.cur != nil {
 		r.cur.held.Store(nil)
 	}
-	r.lockout, r.restTill, r.restCause = lockout{letIn: sh.now}, 0, nil
+	r.refusals, r.restTill, r.restCause = refusals{letIn: sh.now}, 0, nil
 	if sh.shuttingDown {
 		r.flags |= flagClosing
 		sh.inflight--

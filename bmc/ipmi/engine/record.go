@@ -73,7 +73,7 @@ type record struct {
 	cause     error
 	restTill  int64 // no reading logs in before: refusal says why
 	restCause error
-	lockout
+	refusals
 
 	lineSession uint32 // the BMC's id of the session that a console took last
 	crowdedTill int64  // no console is opened before: the last one had to give up its session slot

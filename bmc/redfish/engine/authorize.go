@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/bmc/internal/lockout"
 	"ferrite/bmc/redfish/resource"
 )
 
@@ -141,15 +142,18 @@ func (c *Client) passwordRejected(ctx context.Context, by Caller, cred *credenti
 	}
 	c.credential.Store(nil)
 	c.auth.basicWorks = false
-	brief := cred.worked.Load()
+	kind := lockout.Ordinary
+	if cred.worked.Load() {
+		kind = lockout.Brief
+	}
 	if again {
-		c.countRefusal(by, cause, false)
-	} else if !brief && c.pardons.Load() > 0 { // the login before it has reset the BMC's count, unless that needs no password there
+		c.countRefusal(by, cause, lockout.Ordinary)
+	} else if kind == lockout.Ordinary && c.pardons.Load() > 0 { // the login before it has reset the BMC's count, unless that needs no password there
 		c.pardons.Add(-1)
 		c.refusal.Store(nil)
-		brief = true
+		kind = lockout.Brief
 	}
-	return c.refuse(by, cause, brief)
+	return c.refuse(by, cause, kind)
 }
 
 // judge notes the outcome of a reading. BMCs have many ways to answer a session that they have forgotten, such as a login page or a

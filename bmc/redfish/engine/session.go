@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/bmc/internal/lockout"
 	"ferrite/bmc/redfish/http1"
 	"ferrite/bmc/redfish/resource"
 )
@@ -72,7 +73,7 @@ func (c *Client) login(ctx context.Context, by Caller, stale *credential) (*cred
 	}
 	cred, err := c.authenticate(ctx, svc)
 	if refused(err) {
-		return nil, c.refuse(by, err, false)
+		return nil, c.refuse(by, err, lockout.Ordinary)
 	} else if err != nil {
 		return nil, failedLogin{err}
 	}
