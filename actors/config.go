@@ -30,6 +30,8 @@ type Config struct {
 	Wanted  func(*node.Node) bool // S3: Owner(node, View) is me; nil = all
 	Groups  func() []string       // conductor groups that are served now; nil = those of Policy
 	Logger  *slog.Logger
+	// PartsDiffer refuses a flow with parts that drivers declare, while another conductor declares others; nil = none does.
+	PartsDiffer func(*node.Node) error
 	// Lines holds the serial lines; nil = consoles carry no bytes.
 	Lines Lines
 	// Machines reports which nodes share a machine; nil = none do.

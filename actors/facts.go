@@ -57,6 +57,9 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 		}
 		x.InspectInvalid, x.RescueInvalid = f.agentInvalid(n, "inspect"), f.agentInvalid(n, "rescue")
 		x.Portless = f.portless(n)
+		if f.cfg.PartsDiffer != nil {
+			x.PartsDiffer = f.cfg.PartsDiffer(n)
+		}
 		x.Templates, x.TemplateInvalid = f.templates(n)
 	}
 	if _, ok := m.(node.SetConsole); ok {

@@ -23,8 +23,7 @@ func (f *Fleet) stepDriver(n *node.Node, s node.StepSpec) *bmc.Driver {
 	return f.driver(n, s.Interface)
 }
 
-// runStep runs one step on the driver that serves its interface; steps of interfaces without code of their own (take
-// over and tear down of agent deploy) have nothing to do.
+// runStep runs one step on the driver that serves its interface.
 func (f *Fleet) runStep(self *actor.PID, n *node.Node, e node.Effect) (node.Done, bool) {
 	if e.Step.OnChildren {
 		return f.runOnChildren(self, n, e.Step)
@@ -33,10 +32,11 @@ func (f *Fleet) runStep(self *actor.PID, n *node.Node, e node.Effect) (node.Done
 		return f.callWebhook(e.Step)
 	}
 	d := f.stepDriver(n, e.Step)
-	if d == nil || d.Steps == nil {
-		if e.Step.Step == "take_over" || e.Step.Step == "tear_down" {
-			return node.Done{}, true
-		}
+	served := d != nil && d.Steps != nil
+	if e.Step.Optional() && (!served || !f.skills.Of(n, "deploy").Runs(e.Step)) {
+		return node.Done{}, true
+	}
+	if !served {
 		return node.Done{Err: fmt.Sprintf("node does not support this step: %s.%s", e.Step.Interface, e.Step.Step), Cause: node.Unsupported}, true
 	}
 	failpoint("in-step", n.UUID)

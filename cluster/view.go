@@ -39,6 +39,7 @@ type Member struct {
 
 	AddedSettings string `json:"t,omitempty"` // like Settings, of those that version 0.1.0 does not know
 	NewerNames    string `json:"w,omitempty"` // the drivers' names that it knows beyond both hashes, and whether each is enabled
+	FlowParts     string `json:"p,omitempty"` // digest of the parts that its drivers add to flows; "" = none, or an old version
 	Incomplete    bool   `json:"-"`           // its letter has not arrived, so the fields that may wait there are unknown
 }
 

@@ -4,10 +4,12 @@
 package routing
 
 import (
+	"fmt"
 	"slices"
 	"sync/atomic"
 
 	"ferrite/cluster"
+	"ferrite/command"
 	"ferrite/node"
 )
 
@@ -108,6 +110,22 @@ func (p *Placement) Unserved(op string, n *node.Node) error {
 		return nil
 	}
 	return node.NoConductor(op, n)
+}
+
+// PartsDiffer is the refusal of a flow with parts that drivers declare, while a conductor that may take the node over declares others,
+// as in a rolling upgrade. nil = no conductor does.
+func (p *Placement) PartsDiffer(n *node.Node) error {
+	v := p.Newest()
+	self, _ := v.Find(p.self)
+	for _, m := range v.Members {
+		if m.FlowParts != self.FlowParts && m.Group == n.ConductorGroup && !m.Draining {
+			return &node.Error{
+				Op: node.SetProvision{}.MsgName(), Node: n.UUID, Kind: node.Unavailable, Err: command.ErrOlderOwner,
+				Text: fmt.Sprintf("The drivers of node %s add actions to its flows, and conductor %s has another version or other settings for them", n.UUID, m.Name),
+			}
+		}
+	}
+	return nil
 }
 
 // Groups returns the conductor groups that are served.

@@ -4,11 +4,14 @@
 package routing
 
 import (
+	"errors"
 	"maps"
+	"strings"
 	"testing"
 
 	"ferrite/bmc/ipmi"
 	"ferrite/cluster"
+	"ferrite/command"
 	"ferrite/node"
 )
 
@@ -181,5 +184,26 @@ func TestTheNewestViewMayBeAheadOfTheOneThatPlacesNodes(t *testing.T) {
 	}
 	if p.answers(both.Members[0]) {
 		t.Error("who is dead still counts as one that answers")
+	}
+}
+
+func TestFlowsWithDeclaredPartsWaitForConductorsThatMayTakeThemOver(t *testing.T) {
+	for other, waits := range map[cluster.Member]bool{
+		{FlowParts: "same"}:  false,
+		{}:                   true, // a released version
+		{FlowParts: "newer"}: true,
+		{Joining: true}:      true,
+		{Cordoned: true}:     true,
+		{Draining: true}:     false,
+		{Group: "elsewhere"}: false,
+	} {
+		other.Name = "c2"
+		p := &Placement{self: "c1"}
+		p.Set(cluster.NewView(1, []cluster.Member{{Name: "c1", FlowParts: "same"}, other}))
+		err := p.PartsDiffer(&node.Node{UUID: "n1"})
+		e, refused := errors.AsType[*node.Error](err)
+		if refused != waits || refused && (e.Kind != node.Unavailable || !errors.Is(e, command.ErrOlderOwner) || !strings.Contains(e.Text, "conductor c2")) {
+			t.Errorf("beside %+v: %v, wanted a temporary refusal: %v", other, err, waits)
+		}
 	}
 }
