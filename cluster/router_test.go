@@ -181,23 +181,16 @@ func TestCallsToThoseWhoLeftEnd(t *testing.T) {
 	lost, kept := make(chan error, 1), make(chan error, 1)
 	go func() { _, err := rs[0].Call(t.Context(), "b", nil); lost <- err }()
 	go func() { _, err := rs[0].Call(t.Context(), "c", nil); kept <- err }()
-	for end := time.Now().Add(30 * time.Second); ; {
+	testwait.Until(t, "the end of the call to the member that left", func() bool {
 		rs[0].Keep([]string{"a", "c"})
-		select {
-		case err := <-lost:
-			if !errors.Is(err, ErrLost) {
-				t.Errorf("%v, wanted ErrLost", err)
-			}
-			close(hold)
-			if err := <-kept; err != nil {
-				t.Errorf("a call to a living member: %v", err)
-			}
-			return
-		case <-time.After(10 * time.Millisecond):
-		}
-		if time.Now().After(end) {
-			t.Fatal("still waiting for one that left")
-		}
+		return len(lost) > 0
+	})
+	if err := <-lost; !errors.Is(err, ErrLost) {
+		t.Errorf("%v, wanted ErrLost", err)
+	}
+	close(hold)
+	if err := <-kept; err != nil {
+		t.Errorf("a call to a living member: %v", err)
 	}
 }
 

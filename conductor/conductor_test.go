@@ -34,10 +34,8 @@ var lasting = []goleak.Option{
 // within their own timeouts, so it waits for them.
 func TestMain(m *testing.M) {
 	code := m.Run()
-	left := goleak.Find(lasting...)
-	for end := time.Now().Add(20 * time.Second); left != nil && time.Now().Before(end); {
-		left = goleak.Find(lasting...)
-	}
+	var left error
+	testwait.Poll(20*time.Second, func() bool { left = goleak.Find(lasting...); return left == nil })
 	if code == 0 && left != nil {
 		fmt.Fprintln(os.Stderr, left)
 		code = 1

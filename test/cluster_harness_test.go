@@ -118,16 +118,18 @@ func (e *ensemble) whole() {
 	e.t.Helper()
 	for _, s := range e.all {
 		last := ""
-		end := time.Now().Add(patience)
-		for !e.sees(s, &last) {
+		if !testwait.Poll(patience, func() bool {
+			if e.sees(s, &last) {
+				return true
+			}
 			select {
 			case <-s.p.done:
 				e.t.Fatalf("%s ended:\n%s", s.name(), s.p.out)
-			case <-time.After(50 * time.Millisecond):
+			default:
 			}
-			if time.Now().After(end) {
-				e.t.Fatalf("%s never saw all members alive; the last it said: %s", s.name(), last)
-			}
+			return false
+		}) {
+			e.t.Fatalf("%s never saw all members alive; the last it said: %s", s.name(), last)
 		}
 	}
 }

@@ -12,7 +12,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"ferrite/internal/testwait"
 )
@@ -93,15 +92,12 @@ func TestDoctor(t *testing.T) {
 		"conductor: logins": "warn refused by BMCs", "BMCs: ipmi / acme": "ok 2 nodes, 0 failing", "BMCs: ipmi / blunder": "warn 1 refuse the login",
 	}
 	var all map[string]finding
-	for end := time.Now().Add(patience); ; { // once the vendors are known, and their BMCs were read; on a busy machine a reading may fail
+	if !testwait.Poll(patience, func() bool { // once the vendors are known, and their BMCs were read; on a busy machine a reading may fail
 		all, _ = s.examined()
-		if len(unlike(all, wanted)) == 0 && strings.Contains(all["BMCs: ipmi / acme"].Found, "readings within") {
-			break
-		}
-		if time.Now().After(end) {
-			want(t, all, wanted)
-			t.Fatalf("the acme BMCs: %+v", all["BMCs: ipmi / acme"])
-		}
+		return len(unlike(all, wanted)) == 0 && strings.Contains(all["BMCs: ipmi / acme"].Found, "readings within")
+	}) {
+		want(t, all, wanted)
+		t.Fatalf("the acme BMCs: %+v", all["BMCs: ipmi / acme"])
 	}
 	if got := all["BMCs: ipmi / acme"].Found; !strings.Contains(got, "offers suites 3,17") {
 		t.Errorf("the sample did not tell its suites: %s", got)

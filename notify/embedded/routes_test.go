@@ -9,6 +9,8 @@ import (
 
 	"github.com/nats-io/nats.go"
 	"golang.org/x/crypto/bcrypt"
+
+	"ferrite/internal/testwait"
 )
 
 // peer starts a server that other ones may reach by a route, if they know its secret.
@@ -60,17 +62,13 @@ func hearing(t *testing.T, from, to *Server) (heard func(when string)) {
 	t.Cleanup(c.Close)
 	return func(when string) {
 		t.Helper()
-		for end := time.Now().Add(30 * time.Second); ; {
+		testwait.Until(t, when+": a message at the other server", func() bool {
 			if err := c.Publish("news.x", []byte(when)); err != nil {
 				t.Fatal(err)
 			}
-			if m, err := sub.NextMsg(50 * time.Millisecond); err == nil && string(m.Data) == when {
-				return
-			}
-			if time.Now().After(end) {
-				t.Fatalf("%s: the other server's subscriber hears nothing", when)
-			}
-		}
+			m, err := sub.NextMsg(50 * time.Millisecond)
+			return err == nil && string(m.Data) == when
+		})
 	}
 }
 
