@@ -4,78 +4,39 @@
 package doctor
 
 import (
-	"bufio"
-	"cmp"
 	"io"
+	"maps"
 	"math"
 	"slices"
 	"strconv"
-	"strings"
+
+	"github.com/prometheus/common/expfmt"
+	"github.com/prometheus/common/model"
 )
 
-// Series is one line of a page of Prometheus metrics.
-type Series struct {
-	Name   string
-	Labels map[string]string
-	Value  float64
-}
+// Metrics is a page of Prometheus metrics. A histogram appears as its series _bucket, _sum and _count.
+type Metrics model.Vector
 
-// Metrics is such a page.
-type Metrics []Series
-
-// ReadMetrics reads the text format. It skips lines that are not samples.
+// ReadMetrics reads the text format.
 func ReadMetrics(r io.Reader) (Metrics, error) {
-	var out Metrics
-	s := bufio.NewScanner(r)
-	s.Buffer(nil, 1<<20)
-	for s.Scan() {
-		if line := strings.TrimSpace(s.Text()); line != "" && line[0] != '#' {
-			if one, ok := readSeries(line); ok {
-				out = append(out, one)
-			}
-		}
+	parser := expfmt.NewTextParser(model.UTF8Validation)
+	families, err := parser.TextToMetricFamilies(r)
+	if err != nil {
+		return nil, err
 	}
-	return out, s.Err()
+	samples, err := expfmt.ExtractSamples(&expfmt.DecodeOptions{}, slices.Collect(maps.Values(families))...)
+	return Metrics(samples), err
 }
 
-func readSeries(line string) (s Series, ok bool) {
-	s.Labels = map[string]string{}
-	end := strings.IndexAny(line, "{ ")
-	if end <= 0 {
-		return s, false
-	}
-	s.Name, line = line[:end], line[end:]
-	if line[0] == '{' {
-		line = line[1:]
-		for line != "" && line[0] != '}' {
-			name, rest, found := strings.Cut(line, "=")
-			value, err := strconv.QuotedPrefix(rest)
-			if !found || err != nil {
-				return s, false
-			}
-			if s.Labels[strings.TrimLeft(name, ", ")], err = strconv.Unquote(value); err != nil {
-				return s, false
-			}
-			line = strings.TrimPrefix(rest[len(value):], ",")
-		}
-		line = strings.TrimPrefix(line, "}")
-	}
-	fields := strings.Fields(line)
-	if len(fields) == 0 {
-		return s, false
-	}
-	v, err := strconv.ParseFloat(fields[0], 64)
-	s.Value = v
-	return s, err == nil
-}
+func label(s *model.Sample, name string) string { return string(s.Metric[model.LabelName(name)]) }
 
 // matches reports whether a series has these labels, given as name, value, name, value.
-func (s Series) matches(name string, labels []string) bool {
-	if s.Name != name {
+func matches(s *model.Sample, name string, labels []string) bool {
+	if label(s, model.MetricNameLabel) != name {
 		return false
 	}
 	for i := 0; i+1 < len(labels); i += 2 {
-		if s.Labels[labels[i]] != labels[i+1] {
+		if label(s, labels[i]) != labels[i+1] {
 			return false
 		}
 	}
@@ -85,8 +46,8 @@ func (s Series) matches(name string, labels []string) bool {
 // Value is the sum of the series of that name with these labels (name, value, ...); ok = there is any.
 func (m Metrics) Value(name string, labels ...string) (sum float64, ok bool) {
 	for _, s := range m {
-		if s.matches(name, labels) {
-			sum, ok = sum+s.Value, true
+		if matches(s, name, labels) {
+			sum, ok = sum+float64(s.Value), true
 		}
 	}
 	return sum, ok
@@ -99,10 +60,10 @@ func (m Metrics) Count(name string, labels ...string) int {
 }
 
 // Label is a label of the first series of that name.
-func (m Metrics) Label(name, label string) string {
+func (m Metrics) Label(name, key string) string {
 	for _, s := range m {
-		if s.Name == name {
-			return s.Labels[label]
+		if matches(s, name, nil) {
+			return label(s, key)
 		}
 	}
 	return ""
@@ -113,9 +74,9 @@ func (m Metrics) Label(name, label string) string {
 func (m Metrics) Quantile(q float64, name string, labels ...string) (bound float64, ok bool) {
 	sums := map[float64]float64{}
 	for _, s := range m {
-		if s.matches(name+"_bucket", labels) {
-			if le, err := strconv.ParseFloat(s.Labels["le"], 64); err == nil {
-				sums[le] += s.Value
+		if matches(s, name+"_bucket", labels) {
+			if le, err := strconv.ParseFloat(label(s, model.BucketLabel), 64); err == nil {
+				sums[le] += float64(s.Value)
 			}
 		}
 	}
@@ -123,15 +84,9 @@ func (m Metrics) Quantile(q float64, name string, labels ...string) (bound float
 	if all == 0 {
 		return 0, false
 	}
-	type bucket struct{ le, n float64 }
-	var sorted []bucket
-	for le, n := range sums {
-		sorted = append(sorted, bucket{le, n})
-	}
-	slices.SortFunc(sorted, func(a, b bucket) int { return cmp.Compare(a.le, b.le) })
-	for _, b := range sorted {
-		if b.n >= q*all {
-			return b.le, true
+	for _, le := range slices.Sorted(maps.Keys(sums)) {
+		if sums[le] >= q*all {
+			return le, true
 		}
 	}
 	return math.Inf(1), true

@@ -91,7 +91,6 @@ const page = `# HELP a_total text
 a_total 3
 b{x="1",y="a \"b\", {c}"} 2.5
 b{x="2",y=""} 1
-nonsense
 h_bucket{op="r",code="ok",le="0.1"} 5
 h_bucket{op="r",code="ok",le="1"} 9
 h_bucket{op="r",code="ok",le="+Inf"} 10
@@ -121,6 +120,28 @@ func TestMetrics(t *testing.T) {
 	}
 	if _, ok := m.Quantile(0.5, "h", "op", "w"); ok {
 		t.Error("a histogram without values has a quantile")
+	}
+}
+
+// A conductor declares the type of its histograms, which makes the parser gather their series.
+func TestMetricsOfADeclaredHistogram(t *testing.T) {
+	m, err := ReadMetrics(strings.NewReader(`# TYPE h histogram
+h_bucket{op="r",le="0.1"} 5
+h_bucket{op="r",le="1"} 9
+h_bucket{op="r",le="+Inf"} 10
+h_sum{op="r"} 7
+h_count{op="r"} 10
+`))
+	if bound, ok := m.Quantile(0.9, "h", "op", "r"); err != nil || !ok || bound != 1 || m.Count("h_count", "op", "r") != 10 {
+		t.Errorf("the quantile is %v (%t) in %v: %v", bound, ok, m, err)
+	}
+}
+
+func TestAMalformedPageIsAnError(t *testing.T) {
+	for _, line := range []string{"nonsense\n", "<html>\n", `cut{a="`} {
+		if m, err := ReadMetrics(strings.NewReader(page + line)); err == nil || m != nil {
+			t.Errorf("%q: %v, %v", line, m, err)
+		}
 	}
 }
 
