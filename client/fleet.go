@@ -9,9 +9,10 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
-
-	"ferrite/httpapi/wire"
 )
+
+// codeDigits are the digits of a column's codes, for the values 0 to 63.
+const codeDigits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
 
 // FleetQuery chooses the nodes and fields of Fleet and Watch.
 type FleetQuery struct {
@@ -95,7 +96,7 @@ func (c column) decode(count int) []any {
 	for codes := c.Codes; len(out) < count && len(codes) >= int(c.Width); codes = codes[c.Width:] {
 		code := 0
 		for i := range c.Width {
-			code = code<<6 | strings.IndexByte(wire.CodeDigits, codes[i])
+			code = code<<6 | strings.IndexByte(codeDigits, codes[i])
 		}
 		if code < 0 || code >= len(c.Values) {
 			break
