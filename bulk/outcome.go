@@ -11,14 +11,6 @@ import (
 	"ferrite/node"
 )
 
-// provisionEnds are the states in which provision verbs succeed. The end of abort and unhold depends on the flow.
-var provisionEnds = map[string]node.State{
-	"manage": node.Manageable, "inspect": node.Manageable, "clean": node.Manageable,
-	"provide": node.Available, "deleted": node.Available, "undeploy": node.Available,
-	"active": node.Active, "deploy": node.Active, "rebuild": node.Active, "adopt": node.Active, "unrescue": node.Active, "service": node.Active,
-	"rescue": node.Rescue,
-}
-
 // inProgress reports whether a node is still working on the job's accepted request.
 func inProgress(job *inventory.Job, n *node.Node) bool {
 	if n.Intent != nil && n.Intent.Request == job.RequestID {
@@ -56,7 +48,7 @@ func goal(spec inventory.JobSpec, n *node.Node) (wanted string, reached bool) {
 		want := node.PowerState(spec.Target).Final()
 		return fmt.Sprintf("power state %q", want), n.PowerState == want && (n.LastError == "" || n.LastError == n.Shared)
 	}
-	if want, ok := provisionEnds[spec.Target]; ok {
+	if want := node.VerbEnd(spec.Target); want != "" {
 		return fmt.Sprintf("provision state %q", want), n.ProvisionState == want
 	}
 	return "the end of " + spec.Target, spec.Target == "abort" || !strings.HasSuffix(string(n.ProvisionState), "failed")

@@ -62,6 +62,7 @@ var fsm = map[State]stateFacts{
 // verb is one target of PUT states/provision (spec fsm.json verbs).
 type verb struct {
 	Event         string
+	End           State         // the state in which it succeeds; "" = that depends on the flow
 	Since         int           // minimum microversion, 4 = 1.4
 	States        map[State]int // abort: minimum microversion by state
 	NoMaintenance bool          // maintenance refuses it before the state is looked at
@@ -70,21 +71,21 @@ type verb struct {
 
 // verbs are the targets that PUT states/provision takes.
 var verbs = map[string]verb{
-	"active":   {Event: "deploy", Since: 1, NoMaintenance: true},
-	"deploy":   {Event: "deploy", Since: 73},
-	"rebuild":  {Event: "rebuild", Since: 1, NoMaintenance: true, Destroys: true},
-	"deleted":  {Event: "delete", Since: 1, Destroys: true},
-	"undeploy": {Event: "delete", Since: 73, Destroys: true},
-	"manage":   {Event: "manage", Since: 4},
-	"provide":  {Event: "provide", Since: 4},
-	"inspect":  {Event: "inspect", Since: 6},
+	"active":   {Event: "deploy", End: Active, Since: 1, NoMaintenance: true},
+	"deploy":   {Event: "deploy", End: Active, Since: 73},
+	"rebuild":  {Event: "rebuild", End: Active, Since: 1, NoMaintenance: true, Destroys: true},
+	"deleted":  {Event: "delete", End: Available, Since: 1, Destroys: true},
+	"undeploy": {Event: "delete", End: Available, Since: 73, Destroys: true},
+	"manage":   {Event: "manage", End: Manageable, Since: 4},
+	"provide":  {Event: "provide", End: Available, Since: 4},
+	"inspect":  {Event: "inspect", End: Manageable, Since: 6},
 	"abort":    {Event: "abort", Since: 13, States: map[State]int{CleanWait: 13, RescueWait: 38, InspectWait: 41, CleanHold: 85, DeployHold: 85, ServiceWait: 87, ServiceHold: 87, ServiceFailed: 87, WaitCallBack: 110}},
-	"clean":    {Event: "clean", Since: 15},
-	"adopt":    {Event: "adopt", Since: 17},
-	"rescue":   {Event: "rescue", Since: 38},
-	"unrescue": {Event: "unrescue", Since: 38},
+	"clean":    {Event: "clean", End: Manageable, Since: 15},
+	"adopt":    {Event: "adopt", End: Active, Since: 17},
+	"rescue":   {Event: "rescue", End: Rescue, Since: 38},
+	"unrescue": {Event: "unrescue", End: Active, Since: 38},
 	"unhold":   {Event: "unhold", Since: 85},
-	"service":  {Event: "service", Since: 87},
+	"service":  {Event: "service", End: Active, Since: 87},
 }
 
 // States are the names of all provision states, sorted.
@@ -92,6 +93,9 @@ func States() []State { return slices.Sorted(maps.Keys(fsm)) }
 
 // Verbs are the targets that PUT states/provision takes, sorted.
 func Verbs() []string { return slices.Sorted(maps.Keys(verbs)) }
+
+// VerbEnd returns the state in which a provision verb succeeds. Abort and unhold have none, because their end depends on the flow.
+func VerbEnd(target string) State { return verbs[target].End }
 
 // StateKnown reports whether s is one of the FSM's states.
 func StateKnown(s State) bool { _, ok := fsm[s]; return ok }

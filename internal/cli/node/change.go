@@ -70,11 +70,8 @@ The exit code is 1 if any node failed.` + batch.JobHelp,
 	return c
 }
 
-// provisionEnds are the states that provision verbs end in when all goes well.
-var provisionEnds = map[string]node.State{
-	"manage": node.Manageable, "provide": node.Available, "active": node.Active, "deploy": node.Active, "rebuild": node.Active,
-	"deleted": node.Available, "undeploy": node.Available, "adopt": node.Active, "inspect": node.Manageable,
-}
+// awaitable are the provision verbs that --wait accepts.
+var awaitable = []string{"active", "adopt", "deleted", "deploy", "inspect", "manage", "provide", "rebuild", "undeploy"}
 
 func newProvision(a *cmdutil.API) *cobra.Command {
 	m := &batch.Runner{API: a, Steps: &batch.Steps{}}
@@ -92,9 +89,9 @@ clean, use the "baremetal" CLI. "ferrite node deploy" installs from an image.` +
 			if err != nil {
 				return err
 			}
-			want := provisionEnds[verb]
-			if m.Wait && want == "" {
-				return cmdutil.Usagef("--wait cannot wait for %q: wanted one of %s", verb, strings.Join(slices.Sorted(maps.Keys(provisionEnds)), ", "))
+			want := node.VerbEnd(verb)
+			if m.Wait && !slices.Contains(awaitable, verb) {
+				return cmdutil.Usagef("--wait cannot wait for %q: wanted one of %s", verb, strings.Join(awaitable, ", "))
 			}
 			api, err := a.Client(client.WithLook(m.Observe))
 			if err != nil {
