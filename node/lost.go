@@ -86,16 +86,17 @@ func (st StepSpec) bootsAgent() bool { return st.is("", stepBoot) || st.is("depl
 // keepAgent brings the agent back after a power step, or an operator during a hold, has ended it. A reboot or power_on between in-band
 // steps boots the ramdisk directly: the system on the disk must not run in the middle of a cleaning.
 func (s *step) keepAgent(i *Intent) {
-	if !i.Agent || i.Part > 0 {
+	p, open := i.part()
+	if !i.Agent || !open {
 		return
 	}
 	st, heard := i.Steps[0], str(s.n.DriverInternalInfo[agentURL]) != ""
 	next := slices.IndexFunc(i.Steps, func(st StepSpec) bool { return st.needsAgent() || st.bootsAgent() })
 	switch {
 	case next < 0 || i.Steps[next].bootsAgent() || st.OnChildren:
-	case next == 0 && !heard:
+	case next == 0 && !heard && p.runs():
 		s.bootAgentBefore(i, i.Steps)
-	case next > 0 && !st.Reboot && (st.Step == "reboot" || st.Step == "power_on" && !heard):
+	case next > 0 && !st.Reboot && (st.Step == "reboot" && p.power == PowerOff || st.Step == "power_on" && !heard):
 		st.Reboot = true
 		s.startSteps(i, append([]StepSpec{st}, i.Steps[1:]...))
 	}
