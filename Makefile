@@ -12,7 +12,7 @@ PACKAGES_AT_ONCE ?= $(shell expr $$(getconf _NPROCESSORS_ONLN) + 2)
 # ipmipower and ipmiping are in /usr/sbin, which a plain user's PATH does not have.
 export PATH := $(PATH):/usr/sbin:/sbin
 
-.PHONY: run build test deps check lint race stories golden fuzz bench bench-large soak chaos chaos-short tempest tidy release deb alerts
+.PHONY: run build test test-all deps check lint race stories golden fuzz bench bench-large soak chaos chaos-short tempest tidy release deb alerts
 
 run: ## the demo: a conductor, a simulated fleet, a URL to open
 	@echo "Building Ferrite; the first build takes about two minutes."
@@ -22,25 +22,27 @@ run: ## the demo: a conductor, a simulated fleet, a URL to open
 build:
 	$(GO) build -ldflags "$(LDFLAGS)" -o $(BIN) ./cmd/ferrite
 
-deps: ## Debian packages that the tests need
+deps: ## Debian packages that "make test-all" needs
 	@scripts/test-deps
 
 # One commit gets one verdict: property tests and the nemesis draw the same cases in every run. "make explore" and
 # "make chaos" draw new ones.
-test: export RAPID_SEED ?= 1
-test: export NEMESIS_SEED ?= 1
-test: deps ## unit and story tests with -race, then gossip, socket and process tests without it, then the chaos test, which needs the machine to itself
+test test-all: export RAPID_SEED ?= 1
+test-all: export NEMESIS_SEED ?= 1
+test: build ## the tests that need only Go and little time, and three real conductors of which one is killed
+	FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -short -vet=off -p $(PACKAGES_AT_ONCE) ./...
+
+test-all: deps build ## unit and story tests with -race, then gossip, socket and process tests without it, then the chaos test, which needs the machine to itself
 	$(GO) vet ./...
-	$(GO) build -ldflags "$(LDFLAGS)" -o $(BIN) ./cmd/ferrite
 	$(GO) test -race -vet=off -p $(PACKAGES_AT_ONCE) -timeout 25m $(UNIT)
 	$(GO) test -timeout 10m -run 'WhateverTheGossip|CrowdKeepsTheLawByGossip|Remote' ./cluster ./routing
 	$(GO) test ./internal/rawtcp
 	FERRITE_BIN=$(CURDIR)/$(BIN) SOAK_FOR=2m $(GO) test -timeout 25m ./test
 	NEMESIS=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 20m -count 1 -v -run '^TestClusterNemesis$$' ./test
 
-check: ## before every commit
+check: test ## before every commit
 	@test -z "$$(gofmt -l . | tee /dev/stderr)"
-	$(GO) vet ./... && $(GO) test ./...
+	$(GO) vet ./...
 
 # Built from its Go module, so that everybody has the same one.
 GOLANGCI_LINT ?= $(GO) run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0

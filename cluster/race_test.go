@@ -7,5 +7,5 @@ package cluster
 
 // Number and length of the gossip's random walks under the race detector: fewer and shorter, with the same checks. Go 1.26.8's race
 // detector sometimes crashes with SIGSEGV (StackDepotBase::Put) when a synctest bubble runs very many timers, so the full walks go
-// without it: in a plain go test, and in a separate step of make test.
+// without it: in a plain go test, and in a separate step of make test-all.
 const gossipWalks, gossipSteps = 1, 8

@@ -15,6 +15,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"go.yaml.in/yaml/v3"
 
+	"ferrite/internal/slow"
 	"ferrite/sensors"
 )
 
@@ -104,12 +105,13 @@ func TestEveryAlarmIsTried(t *testing.T) {
 // promtool runs promtool and requires success.
 func promtool(t *testing.T, args ...string) {
 	t.Helper()
+	slow.Test(t, "it needs promtool")
 	tool, err := exec.LookPath("promtool")
 	if err != nil {
 		tool, err = exec.LookPath("../bin/promtool")
 	}
 	if err != nil {
-		t.Fatalf("%v: it runs the rules; scripts/test-deps fetches it (make test does so)", err)
+		t.Fatalf("%v: it runs the rules; scripts/test-deps fetches it (make test-all does so)", err)
 	}
 	if out, err := exec.Command(tool, args...).CombinedOutput(); err != nil {
 		t.Errorf("%s: %v\n%s", args, err, out)

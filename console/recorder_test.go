@@ -17,6 +17,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/console/stream"
+	"ferrite/internal/slow"
 )
 
 func (r *rig) firstPart() string {
@@ -25,6 +26,7 @@ func (r *rig) firstPart() string {
 }
 
 func TestScriptreplayReadsARecording(t *testing.T) {
+	slow.Test(t, "it needs scriptreplay")
 	r := newRig(t)
 	r.print("one\xff")
 	r.Event(bmc.LineEvent{Kind: bmc.LineGap, Reason: "noise"})

@@ -17,6 +17,8 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
+
+	"ferrite/internal/slow"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -48,6 +50,7 @@ func start(t *testing.T, change func(*Config)) *Fleet {
 // tool runs a real client; a missing one fails the test with the line that installs it.
 func tool(t *testing.T, pkg, name string, args ...string) (string, error) {
 	t.Helper()
+	slow.Test(t, "it needs "+name)
 	path, err := exec.LookPath(name)
 	if err != nil {
 		t.Fatalf("%v; install it: apt-get install %s", err, pkg)
@@ -217,6 +220,7 @@ func TestIpmipowerWorkarounds(t *testing.T) {
 }
 
 func TestPings(t *testing.T) { // ipmiping and rmcpping know port 623 alone: a network namespace of our own
+	slow.Test(t, "it needs ipmiping and a network namespace")
 	if out, err := exec.Command("unshare", "-rn", "true").CombinedOutput(); err != nil {
 		t.Fatalf("ipmiping and rmcpping know port 623 alone, and this machine allows no network namespace for it: %v %s; run the tests as root or: sysctl -w kernel.unprivileged_userns_clone=1", err, out)
 	}

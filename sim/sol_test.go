@@ -18,6 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc/bmctest"
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 )
 
@@ -41,6 +42,7 @@ func startOnLowPort(t *testing.T) *Fleet {
 }
 
 func TestSOLWithRealClients(t *testing.T) {
+	slow.Test(t, "it needs ipmitool and ipmiconsole")
 	t.Parallel()
 	for name, client := range map[string]struct{ args, leave string }{
 		"ipmitool":    {"-I lanplus -H %s -p %d -U admin -P password -C 17 -N 10 sol activate", "~."},

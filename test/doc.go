@@ -6,6 +6,7 @@
 //
 // # Usage
 //
+//	go test -short ./test   # TestSmoke alone, which needs only Go
 //	go test ./test
 //	make chaos
 //

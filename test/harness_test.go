@@ -38,6 +38,11 @@ func TestMain(m *testing.M) {
 	if err := flag.Set("test.parallel", "5"); err != nil { // they mostly wait
 		panic(err)
 	}
+	if flag.Parse(); testing.Short() && flag.Lookup("test.run").Value.String() == "" { // the others need outside programs, or minutes
+		if err := flag.Set("test.run", "^TestSmoke$"); err != nil {
+			panic(err)
+		}
+	}
 	if err := os.Setenv("FERRITE_CONFIG", ""); err != nil { // ignore a conductor that is installed on this machine
 		panic(err)
 	}

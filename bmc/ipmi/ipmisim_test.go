@@ -17,6 +17,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/bmctest"
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 )
@@ -31,6 +32,7 @@ type openipmi struct {
 // more is put into the LAN section of its configuration.
 func startOpenIPMI(t *testing.T, more string) openipmi {
 	t.Helper()
+	slow.Test(t, "it needs ipmi_sim")
 	tool, err := exec.LookPath("ipmi_sim")
 	if err != nil {
 		t.Fatalf("ipmi_sim is missing, the BMC that this test needs: apt-get install -y openipmi (%v)", err)

@@ -17,12 +17,14 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/internal/slow"
 	"ferrite/sim"
 )
 
 // tool runs a third-party client.
 func tool(t *testing.T, pkg, name string, args ...string) string {
 	t.Helper()
+	slow.Test(t, "it needs "+name)
 	path, err := exec.LookPath(name)
 	if err != nil {
 		t.Fatalf("%v; install it: apt-get install %s", err, pkg)

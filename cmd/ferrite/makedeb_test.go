@@ -8,11 +8,14 @@ import (
 	"os/exec"
 	"path/filepath"
 	"testing"
+
+	"ferrite/internal/slow"
 )
 
 // TestDebIsNamedByTheBinaryInIt: "make deb" in a fresh clone, and where an older build lies about, gives the package the version
 // of the binary that it has just built. With another one apt says that it is the newest already, or refuses it.
 func TestDebIsNamedByTheBinaryInIt(t *testing.T) {
+	slow.Test(t, "it needs make and a shell")
 	makefile, err := filepath.Abs("../../Makefile")
 	if err != nil {
 		t.Fatal(err)

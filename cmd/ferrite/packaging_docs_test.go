@@ -12,9 +12,12 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/slow"
 )
 
 func TestPackageHasNoDeadLinks(t *testing.T) {
+	slow.Test(t, "it needs bash")
 	dir := filepath.Join(t.TempDir(), "docs")
 	script := exec.CommandContext(t.Context(), "bash", "scripts/package-docs", dir)
 	script.Dir = "../.."

@@ -21,6 +21,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"ferrite/internal/slow"
 )
 
 // starts are the command lines of "ferrite serve" that the packages have.
@@ -108,6 +110,7 @@ func TestPackagedSettings(t *testing.T) {
 
 // TestPackageScripts: the scripts of the Debian package parse, and nothing in them deletes state.
 func TestPackageScripts(t *testing.T) {
+	slow.Test(t, "it needs a shell")
 	files, err := filepath.Glob("../../packaging/deb/*")
 	if err != nil || len(files) != 3 {
 		t.Fatalf("%v, %v: wanted three scripts", files, err)

@@ -12,6 +12,8 @@ import (
 	"runtime/debug"
 	"strings"
 	"testing"
+
+	"ferrite/internal/slow"
 )
 
 // The table of formats in docs/OPERATIONS.md matches this binary.
@@ -49,6 +51,7 @@ func TestFormatsAreDocumented(t *testing.T) {
 
 // TestBuildsAreToldApart: a package of a newer commit is newer for dpkg, and the release is newer than all on the way to it.
 func TestBuildsAreToldApart(t *testing.T) {
+	slow.Test(t, "it needs dpkg")
 	settings := func(at, hash string) *debug.BuildInfo {
 		return &debug.BuildInfo{Settings: []debug.BuildSetting{{Key: "vcs.time", Value: at}, {Key: "vcs.revision", Value: hash}}}
 	}

@@ -13,6 +13,8 @@ import (
 	"unicode"
 
 	"pgregory.net/rapid"
+
+	"ferrite/internal/slow"
 )
 
 var full = Params{
@@ -103,6 +105,7 @@ func TestNoParameterBecomesACommand(t *testing.T) {
 
 // TestDnsmasqTakesItsLines: the program itself reads them.
 func TestDnsmasqTakesItsLines(t *testing.T) {
+	slow.Test(t, "it needs dnsmasq")
 	text, err := Dnsmasq("http://boot.example:6386/", "192.0.2.1")
 	if err != nil || !strings.Contains(text, "dhcp-boot=tag:ipxe,http://boot.example:6386/boot/ipxe\n") || !strings.Contains(text, "undionly.kpxe,,192.0.2.1\n") {
 		t.Fatalf("%v\n%s", err, text)

@@ -13,6 +13,8 @@ import (
 	"testing/iotest"
 
 	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/slow"
 )
 
 const debianGRUB = "/usr/lib/grub/x86_64-efi/monolithic/gcdx64.efi"
@@ -20,6 +22,7 @@ const debianGRUB = "/usr/lib/grub/x86_64-efi/monolithic/gcdx64.efi"
 // tool runs another project's program as a referee.
 func tool(t *testing.T, args ...string) string {
 	t.Helper()
+	slow.Test(t, "it needs "+args[0])
 	out, err := exec.Command(args[0], args[1:]...).Output()
 	if err != nil {
 		t.Fatalf("%v: %v (make deps installs what tests need)", args, err)

@@ -15,6 +15,8 @@ import (
 
 	"github.com/insomniacslk/dhcp/dhcpv4"
 	"github.com/insomniacslk/dhcp/iana"
+
+	"ferrite/internal/slow"
 )
 
 // serveUDP runs a server on loopback until the test ends, and returns a client's socket.
@@ -35,6 +37,7 @@ func serveUDP(t *testing.T, serve func(net.PacketConn) error) net.Conn {
 }
 
 func TestTFTPSendsOnlyItsFiles(t *testing.T) {
+	slow.Test(t, "it needs curl")
 	program := strings.Repeat("iPXE", 5000)
 	path := tempFile(t, program)
 	client := serveUDP(t, func(c net.PacketConn) error {

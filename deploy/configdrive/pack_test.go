@@ -16,6 +16,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"ferrite/internal/slow"
 )
 
 var someNode = Node{UUID: "11111111-2222-4333-8444-555555555555", Name: "r01n01"}
@@ -36,6 +38,7 @@ func unpacked(t interface{ Fatal(...any) }, text string) []byte {
 // isoinfo is a reader that is not ours.
 func isoinfo(t *testing.T, file string, args ...string) string {
 	t.Helper()
+	slow.Test(t, "it needs isoinfo")
 	path, err := exec.LookPath("isoinfo")
 	if err != nil {
 		t.Fatalf("%v; install it: apt-get install genisoimage", err)

@@ -17,6 +17,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"ferrite/internal/slow"
 )
 
 // unpackAsAgent decodes a drive as the agent does.
@@ -34,6 +36,7 @@ func unpackAsAgent(text string) ([]byte, error) {
 
 // isoinfo reads back any user data and metadata, by Rock Ridge and by Joliet, also when a file ends at a sector's edge.
 func TestAnyDriveReadsBack(t *testing.T) {
+	slow.Test(t, "it needs isoinfo")
 	path := t.TempDir() + "/drive.iso"
 	for seed := range 24 {
 		size := sector*(1+seed/3) + seed%3 - 1

@@ -14,6 +14,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"ferrite/internal/slow"
 )
 
 // sampleDisk has random, empty and compressible stretches, and ends in the middle of a cluster.
@@ -22,6 +24,7 @@ var sampleDisk = slices.Concat(noise(1, 100<<10), make([]byte, 2<<20), bytes.Rep
 // qemu runs commands in a folder where "raw" is the sample disk. It returns the file "out", and "raw" as it is afterwards.
 func qemu(t *testing.T, commands string) (out, raw []byte) {
 	t.Helper()
+	slow.Test(t, "it needs qemu-img")
 	cmd := exec.Command("sh", "-ec", commands)
 	cmd.Dir = t.TempDir()
 	must(t, os.WriteFile(cmd.Dir+"/raw", sampleDisk, 0o600))

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"ferrite/internal/slow"
 	"ferrite/sim"
 	"ferrite/sim/redfish"
 	"ferrite/sim/simtest"
@@ -21,6 +22,7 @@ import (
 // run runs a client without the environment's proxies and CA bundles.
 func run(t *testing.T, name string, args ...string) string {
 	t.Helper()
+	slow.Test(t, "it needs "+name)
 	cmd := exec.CommandContext(t.Context(), name, args...)
 	cmd.Env = []string{"PATH=/usr/bin:/bin"}
 	out, err := cmd.CombinedOutput()

@@ -49,7 +49,7 @@ type conductor struct {
 
 // newSite starts conductors with the given flags and waits until all of them serve.
 func newSite(t *testing.T, size int, flags ...string) *site {
-	if os.Getenv("FERRITE_BIN") == "" {
+	if testing.Short() || os.Getenv("FERRITE_BIN") == "" {
 		t.Skip(`run by "make browser"`)
 	}
 	s := &site{t: t}

@@ -23,5 +23,5 @@ make() {
 }
 @run SCALING.md
 @run PERFORMANCE.md
-@skip make soak => it takes an hour; make test runs two minutes of it
+@skip make soak => it takes an hour; make test-all runs two minutes of it
 command make --dry-run -C /source $(sed -nE 's/^ +make ([a-z-]+).*/\1/p' /source/docs/PERFORMANCE.md) GO=true >/dev/null
