@@ -12,6 +12,7 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 	"github.com/google/uuid"
 
+	"ferrite/actors/internal/permit"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -89,7 +90,7 @@ type pending struct {
 	d     node.Decision
 	c     *call            // the request, nil for outcomes
 	o     *outcome         // the outcome, nil for requests
-	stamp stamp            // read before proposing (S9)
+	stamp permit.Stamp     // read before proposing (S9)
 	thing inventory.Change // it writes only something that belongs to the node; nil = the node
 }
 

@@ -38,7 +38,7 @@ func (a *nodeActor) watchTask(c actor.Context) {
 			f.post(n.UUID, self, &outcome{msg: seen})
 		}
 		f.running.Done()
-		if f.sleep(pause) {
+		if f.runner.Sleep(pause) {
 			f.post(n.UUID, self, &taskWatched{})
 		}
 	}()

@@ -317,7 +317,11 @@ func (c *chaos) rest() {
 	if err := c.f.Drain(context.Background()); err != nil {
 		t.Error(err)
 	}
-	c.f.grants.Range(func(k, _ any) bool { t.Errorf("a permit of %v is left", k); return true })
+	for _, id := range c.ids {
+		if c.f.permits.Granted(id) {
+			t.Errorf("a permit of %s is left", id)
+		}
+	}
 	for op, n := range c.once {
 		if n != 1 {
 			t.Errorf("operation %s sent its command %d times", op, n)

@@ -39,7 +39,7 @@ func (f *Fleet) runOnChildren(self *actor.PID, n *node.Node, st node.StepSpec) (
 	}
 	for _, id := range children {
 		var err error
-		done, finished := f.mutate(self, n, opStep, func(p bmc.Permit) error { err = f.runOnChild(p, n, id, st); return err })
+		done, finished := f.operate(self, n).Step(func(_ context.Context, p bmc.Permit) error { err = f.runOnChild(p, n, id, st); return err })
 		if !finished || done.Err != "" {
 			// A lost owner may have begun the step. An older one has not.
 			done.Unknown = done.Cause == node.Unavailable && !errors.Is(err, command.ErrOlderOwner)

@@ -12,6 +12,8 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"ferrite/actors/internal/failpoint"
+	"ferrite/actors/internal/permit"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -36,9 +38,9 @@ func (a *nodeActor) submit(c actor.Context, p *pending) {
 }
 
 func (a *nodeActor) propose(c actor.Context, p *pending, tx persistence.Tx) {
-	p.stamp = now() // S9: read before proposing
+	p.stamp = permit.Now() // S9: read before proposing
 	if opens(a.n, p.d.Node) {
-		failpoint("before-intent", a.uuid)
+		failpoint.Reach("before-intent", a.uuid)
 	}
 	if p.c != nil {
 		addPrecondition(&tx, p.c.meta.If)
@@ -167,10 +169,10 @@ func (a *nodeActor) accepted(c actor.Context, p *pending, rev node.Rev) {
 		n.Created = rev
 	}
 	if opens(a.n, n) {
-		failpoint("after-intent", a.uuid)
+		failpoint.Reach("after-intent", a.uuid)
 	}
 	if opens(n, a.n) {
-		failpoint("after-result", a.uuid)
+		failpoint.Reach("after-result", a.uuid)
 	}
 	if a.n != nil && n.Owner.Epoch != a.n.Owner.Epoch {
 		a.f.stats.claims.Add(1)
@@ -183,7 +185,7 @@ func (a *nodeActor) accepted(c actor.Context, p *pending, rev node.Rev) {
 	a.untouched(a.n, n)
 	a.take(n)
 	if n.Intent != nil {
-		a.f.granted(n, p.stamp)
+		a.f.permits.Grant(n, p.stamp)
 	}
 	for _, e := range p.d.Effects {
 		a.effect = under(n)
@@ -258,7 +260,7 @@ const longHeldUp = 5 * time.Second
 // stepAgain reloads and steps again after a conflict, three times (S5).
 func (a *nodeActor) stepAgain(c actor.Context, p *pending) {
 	switch {
-	case p.c != nil && !p.stamp.within(longHeldUp):
+	case p.c != nil && !p.stamp.Within(longHeldUp):
 		p.c.answer(nil, &node.Error{Op: p.c.msg.MsgName(), Node: a.uuid, Kind: node.Unavailable, Text: "the request was held up, and the node has changed meanwhile: look at the node, then try again"})
 	case p.c != nil:
 		p.c.steps++

@@ -12,6 +12,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"ferrite/actors/internal/operation"
 	"ferrite/bmc"
 	"ferrite/node"
 )
@@ -118,9 +119,9 @@ func (f *Fleet) probeForLine(n *node.Node) bool {
 	if d == nil || d.Power == nil {
 		return true
 	}
-	ctx, cancel := context.WithTimeoutCause(f.ctx, lineRetryTimeout, errSilent)
+	ctx, cancel := context.WithTimeoutCause(f.ctx, lineRetryTimeout, operation.ErrSilent)
 	defer cancel()
-	if _, err := d.Power.PowerState(ctx, n); err != nil && !passes(err) {
+	if _, err := d.Power.PowerState(ctx, n); err != nil && !operation.Transient(err) {
 		_ = f.cfg.Lines.Open(f.ctx, n, refusedLine(err.Error()), nil) // the back-off grows
 		return false
 	}
@@ -131,12 +132,12 @@ func (f *Fleet) probeForLine(n *node.Node) bool {
 func (f *Fleet) switchConsole(self *actor.PID, n *node.Node, on bool) (node.Done, bool) {
 	d := f.driver(n, "console")
 	if d == nil || d.Console == nil {
-		return notBuilt(n, "console"), true
+		return operation.NotBuilt(n, "console"), true
 	}
 	if !on {
-		return f.mutate(self, n, opOther, func(p bmc.Permit) error { return d.Console.StopConsole(f.cmd, n, p) })
+		return f.operate(self, n).Request(func(ctx context.Context, p bmc.Permit) error { return d.Console.StopConsole(ctx, n, p) })
 	}
-	done, finished := f.mutate(self, n, opOther, func(p bmc.Permit) error { return d.Console.StartConsole(f.cmd, n, p) })
+	done, finished := f.operate(self, n).Request(func(ctx context.Context, p bmc.Permit) error { return d.Console.StartConsole(ctx, n, p) })
 	if !finished || f.serial(n) == nil {
 		return done, finished
 	}
@@ -167,7 +168,7 @@ func (f *Fleet) openLine(self *actor.PID, n *node.Node, serial bmc.Serial) (node
 		defer f.lineRetries.Delete(n.Intent.ID)
 		f.WakeLine(n.UUID) // a request may be waiting already
 	}
-	done, finished := f.mutate(self, n, opOther, func(p bmc.Permit) error { return f.cfg.Lines.Open(ctx, n, serial, p) })
+	done, finished := f.operate(self, n).Request(func(_ context.Context, p bmc.Permit) error { return f.cfg.Lines.Open(ctx, n, serial, p) })
 	if done.Err != "" && errors.Is(ctx.Err(), context.Canceled) {
 		done.Cause = node.Locked
 	}

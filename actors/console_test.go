@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"ferrite/actors/internal/operation"
 	"ferrite/bmc"
 	"ferrite/node"
 )
@@ -31,7 +32,7 @@ func (l *dyingLines) Due(string) bool          { return l.due.Swap(false) }
 func (l *dyingLines) Open(ctx context.Context, _ *node.Node, _ bmc.Serial, p bmc.Permit) error {
 	if p == nil {
 		l.refusals.Add(1)
-		return errSilent
+		return operation.ErrSilent
 	}
 	if err := p.OK(context.WithoutCancel(ctx)); err != nil {
 		return err
@@ -96,7 +97,7 @@ func TestLineReopensDuringAnOperation(t *testing.T) {
 type deadPower struct{ bmc.Power }
 
 func (deadPower) PowerState(context.Context, *node.Node) (node.PowerState, error) {
-	return node.PowerUnknown, errSilent
+	return node.PowerUnknown, operation.ErrSilent
 }
 
 // P3.

@@ -8,10 +8,11 @@ import (
 	"errors"
 	"fmt"
 	"runtime/debug"
-	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"ferrite/actors/internal/failpoint"
+	"ferrite/actors/internal/operation"
 	"ferrite/bmc"
 	"ferrite/node"
 )
@@ -30,7 +31,7 @@ func (f *Fleet) run(self *actor.PID, n *node.Node, e node.Effect) {
 	f.stats.operations.Add(1)
 	f.workers.Schedule(func() {
 		defer f.stats.operations.Add(-1)
-		if e.Hold > 0 && !f.sleep(e.Hold) { // S11: all at the same time, however many were taken over
+		if e.Hold > 0 && !f.runner.Sleep(e.Hold) { // S11: all at the same time, however many were taken over
 			f.settled(o)
 			return
 		}
@@ -58,9 +59,9 @@ func (f *Fleet) run(self *actor.PID, n *node.Node, e node.Effect) {
 		d.State = d.State.Settled()
 		o.msg = d
 		if e.Kind == node.RunStep && d.Task != "" {
-			failpoint("taken", n.UUID)
+			failpoint.Reach("taken", n.UUID)
 		}
-		failpoint("after-reply", n.UUID)
+		failpoint.Reach("after-reply", n.UUID)
 		o.leave = f.queueOutcome(n, e)
 		f.report(n.UUID, self, o, o)
 	})
@@ -82,80 +83,15 @@ func (f *Fleet) perform(self *actor.PID, n *node.Node, e node.Effect) (d node.Do
 	switch e.Kind {
 	case node.HoldOff: // S13: the wait was the whole effect
 		return node.Done{}, true
-	case node.DrivePower:
-		return f.drivePower(self, n, e)
-	case node.Verify:
-		return f.verify(n)
 	case node.RunStep:
 		return f.runStep(self, n, e)
 	case node.FollowStep:
 		return f.followStep(n, e)
-	case node.SetBoot:
-		return f.setBootDevice(self, n, e)
-	case node.CallPassthru:
-		return f.passthru(self, n, e)
 	case node.SwitchConsole:
 		return f.switchConsole(self, n, e.On)
-	case node.SendNMI:
-		d := f.driver(n, "power")
-		if d == nil || d.Power == nil {
-			return notBuilt(n, "power"), true
-		}
-		return f.change(self, n, opOf(bmc.NMI), newBudget(d, d.Caps.Finish), setPower(d, n, bmc.NMI))
-	case node.ResetBMC, node.SendRaw, node.Light, node.ClearLog:
-		return f.manage(self, n, e)
-	case node.InsertMedia, node.EjectMedia, node.SwitchIndicator, node.SwitchBootMode, node.SwitchSecureBoot:
-		return f.configure(self, n, e)
 	default:
-		return node.Done{Err: fmt.Sprintf("no way to do effect %q", e.Kind)}, true
+		return f.operate(self, n).Perform(e)
 	}
-}
-
-// notBuilt is the outcome of a command for an interface that no driver serves (any more).
-func notBuilt(n *node.Node, kind string) node.Done {
-	return node.Done{Err: fmt.Sprintf("%s interface %q is not built yet", kind, n.Interfaces[kind]), Cause: node.Unsupported}
-}
-
-// sleep waits; false = shutdown came first.
-func (f *Fleet) sleep(d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-f.ctx.Done():
-		return false
-	}
-}
-
-// verify checks credentials by reading the power state, and detects the vendor (spec power.md section 8).
-func (f *Fleet) verify(n *node.Node) (node.Done, bool) {
-	d := f.driver(n, "power")
-	if d == nil || d.Power == nil {
-		return node.Done{ReadErr: fmt.Sprintf("power interface %q is not built yet", n.Interfaces["power"])}, true
-	}
-	if d.Validate != nil {
-		if err := d.Validate.ValidatePower(n); err != nil {
-			return node.Done{ReadErr: err.Error()}, true
-		}
-	}
-	b := newBudget(d, d.Caps.Finish)
-	state, err := f.ask(d, n, b)
-	if f.ctx.Err() != nil {
-		return node.Done{}, false
-	}
-	if err != nil {
-		return node.Done{ReadErr: err.Error()}, true
-	}
-	ctx, cancel := b.context(f.ctx)
-	defer cancel()
-	done := node.Done{State: state, Learned: f.readConfiguration(ctx, n)}
-	if v, _ := n.Properties["vendor"].(string); v == "" && d.Identity != nil {
-		if vendor, err := d.Identity.Vendor(ctx, n); err == nil {
-			done.Vendor = vendor
-		}
-	}
-	return done, true
 }
 
 // read is GET management/boot_device: it asks the BMC under the lock, but commits nothing (S8).
@@ -174,7 +110,7 @@ func (a *nodeActor) read(c actor.Context, q *call) {
 	}
 	d := a.f.driver(a.n, "management")
 	if d == nil || d.Boot == nil {
-		q.answer(nil, &node.Error{Op: q.msg.MsgName(), Node: a.uuid, Kind: node.Unsupported, Text: fmt.Sprintf("Driver %s does not support get_boot_device (disabled or not implemented).", a.n.Driver)})
+		q.answer(nil, operation.Unsupported(q.msg.MsgName(), a.n, "get_boot_device"))
 		return
 	}
 	if d.Validate != nil {

@@ -5,7 +5,6 @@ package actors
 
 import (
 	"cmp"
-	"errors"
 	"slices"
 
 	"ferrite/bmc"
@@ -136,6 +135,3 @@ func text(err error) string {
 	}
 	return err.Error()
 }
-
-// errNoHandle is what a node without usable driver_info answers to a reading.
-var errNoHandle = errors.New("driver_info cannot be used: see validate")

@@ -14,6 +14,8 @@ import (
 	"github.com/asynkron/protoactor-go/actor"
 
 	"ferrite/actors/internal/latency"
+	"ferrite/actors/internal/operation"
+	"ferrite/actors/internal/permit"
 	"ferrite/actors/internal/sweep"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -21,17 +23,17 @@ import (
 
 // Fleet holds the actors of the nodes that this conductor owns.
 type Fleet struct {
-	cfg    Config
-	skills node.Drivers // of cfg.Drivers
-	system *actor.ActorSystem
-	props  *actor.Props
-	sweep  *sweep.Sweep
-	slots  chan struct{} // one token a running effect
-	grants sync.Map      // node UUID -> grant: clock before the newest commit of its open operation (S9)
+	cfg     Config
+	skills  node.Drivers // of cfg.Drivers
+	system  *actor.ActorSystem
+	props   *actor.Props
+	sweep   *sweep.Sweep
+	slots   chan struct{} // one token a running effect
+	permits permit.Issuer
+	runner  operation.Runner
 
 	ctx     context.Context
 	cancel  context.CancelFunc // ends all waiting: Drain has begun
-	cmd     context.Context
 	cut     context.CancelFunc // cancels in-flight BMC commands when Drain times out
 	closed  chan struct{}      // no request is answered any more
 	closing sync.Once
@@ -72,13 +74,15 @@ func New(cfg Config) *Fleet {
 	}
 	f.live.Store(&cfg.Settings)
 	f.ctx, f.cancel = context.WithCancel(context.Background())
-	f.cmd, f.cut = context.WithCancel(context.Background())
+	commands, cut := context.WithCancel(context.Background())
+	f.cut = cut
 	f.system = actor.NewActorSystem(actor.WithLoggerFactory(func(*actor.ActorSystem) *slog.Logger {
 		return slog.New(slog.DiscardHandler) // protoactor's own log lines add nothing to ours
 	}), actor.WithDeadLetterThrottleInterval(time.Millisecond)) // its goroutine must not outlive Close
 	f.props = actor.PropsFromProducer(func() actor.Actor { return &nodeActor{f: f} }, actor.WithMailbox(actor.UnboundedLockfree()),
 		actor.WithDispatcher(&f.workers))
-	f.times.Skills = f.skills
+	f.times.Skills, f.permits.Log, f.permits.Valid = f.skills, cfg.Store, cfg.Policy.Valid
+	f.runner = operation.Runner{Waits: f.ctx, Commands: commands, Permits: &f.permits, Driver: f.driver, Latency: &f.times, Logger: cfg.Logger, FirstRead: cfg.FirstRead}
 	f.sweep = sweep.New(sweep.Config{
 		Reporter: sampleReporter{f}, Store: cfg.Store, Drivers: cfg.Drivers, Skills: f.skills, Latency: &f.times, Logger: cfg.Logger, Clock: cfg.Clock,
 		Self: node.Owner{Name: cfg.Self.Name, Incarnation: cfg.Self.Incarnation}, Members: cfg.Members, Wanted: wanted, Shared: f.shared,

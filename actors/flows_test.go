@@ -4,7 +4,6 @@
 package actors
 
 import (
-	"context"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -12,7 +11,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"ferrite/bmc"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -82,21 +80,6 @@ func TestConcurrentFlowLimits(t *testing.T) {
 		w.provision(accepted[0], node.SetProvision{Verb: c.stop}, c.stopped)
 		w.must(refused[0], c.request)
 	}
-}
-
-func TestAgentGetsTimeToPowerOff(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		m := &slow{began: time.Now(), at: func(_ context.Context, since time.Duration) (node.PowerState, error) {
-			if since < 20*time.Second {
-				return node.PowerOn, nil
-			}
-			return node.PowerOff, nil
-		}}
-		f := &Fleet{cfg: Config{Drivers: map[string]*bmc.Driver{"": {Power: m}}}.Defaults(), ctx: t.Context()}
-		f.live.Store(&Settings{})
-		done, _ := f.drivePower(nil, &node.Node{}, node.Effect{Want: node.PowerOff, Grace: 30 * time.Second})
-		require.Equal(t, node.Done{State: node.PowerOff}, done)
-	})
 }
 
 func TestFlowGateFreesSlotsOfStuckFlows(t *testing.T) {

@@ -8,14 +8,15 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/actors/internal/permit"
 	"ferrite/node"
 )
 
 // A stalled conductor does not retry a request that another conductor may have answered meanwhile: a machine would be installed twice.
 func TestRequestThatWasHeldUpIsNotMadeAnew(t *testing.T) { // S5
-	for name, at := range map[string]stamp{
-		"paused":    {time.Now().Add(-2 * longHeldUp), boot() - 2*longHeldUp},
-		"suspended": {time.Now(), boot() - 2*longHeldUp}, // the monotonic clock stands still then
+	for name, at := range map[string]permit.Stamp{
+		"paused":    {Mono: time.Now().Add(-2 * longHeldUp), Boot: permit.Now().Boot - 2*longHeldUp},
+		"suspended": {Mono: time.Now(), Boot: permit.Now().Boot - 2*longHeldUp}, // the monotonic clock stands still then
 	} {
 		q := &call{msg: node.SetProvision{Verb: "rebuild"}, reply: make(chan reply, 1)}
 		(&nodeActor{uuid: "n"}).stepAgain(nil, &pending{c: q, stamp: at})

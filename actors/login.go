@@ -94,3 +94,9 @@ func (f *Fleet) refusedLogin(d *bmc.Driver, old, changed *node.Node) (refusal er
 		return nil
 	}
 }
+
+// denied reports whether a BMC has refused the login.
+func denied(err error) bool {
+	b, ok := errors.AsType[*bmc.Error](err)
+	return ok && b.Auth
+}

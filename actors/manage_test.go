@@ -10,9 +10,11 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/bmc/ipmi"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/persistence/memory"
@@ -220,4 +222,23 @@ func TestLooks(t *testing.T) {
 	if _, err := w.do("00000000-0000-4000-8000-000000000000", node.GetSensors{}); !errors.As(err, &e) || e.Kind != node.NotFound {
 		t.Errorf("sensors of no node gave %v", err)
 	}
+}
+
+// endlessSensors is a BMC whose sensors never come to an end.
+type endlessSensors struct{}
+
+func (endlessSensors) Sensors(ctx context.Context, _ *node.Node) (node.Sensors, error) {
+	<-ctx.Done()
+	return node.Sensors{}, context.Cause(ctx)
+}
+
+func TestAReadingOfSensorsEnds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := &Fleet{cfg: Config{Drivers: map[string]*bmc.Driver{"ipmitool": {Skills: &ipmi.Skills, Sensors: endlessSensors{}}}}.Defaults(), ctx: t.Context()}
+		f.live.Store(&Settings{Policy: f.cfg.Policy})
+		_, err := f.readFromBMC(t.Context(), &node.Node{Interfaces: map[string]string{"management": "ipmitool"}}, node.GetSensors{})
+		if err == nil || !strings.Contains(err.Error(), "has not ended within 15m0s") {
+			t.Error(err)
+		}
+	})
 }

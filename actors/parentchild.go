@@ -195,7 +195,7 @@ func (f *Fleet) bring(uuid string, want node.PowerState, asker *node.Node) error
 		case asked && n.Intent == nil:
 			return fmt.Errorf("it is %q: %s", n.PowerState, n.LastError)
 		case asked || goes(n, want):
-			if !f.sleep(kinLook) {
+			if !f.runner.Sleep(kinLook) {
 				return f.ctx.Err()
 			}
 			continue

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"ferrite/actors/internal/operation"
 	"ferrite/bmc"
 	"ferrite/node"
 )
@@ -121,7 +122,7 @@ func (f *Fleet) readFromBMC(ctx context.Context, n *node.Node, m node.Msg) (valu
 		return nil, err
 	}
 	d := f.driver(n, "management")
-	unsupported := &node.Error{Op: op, Node: n.UUID, Kind: node.Unsupported, Text: fmt.Sprintf("Driver %s does not support %s (disabled or not implemented).", n.Driver, map[bool]string{true: "get_sensors_data", false: "an event log"}[op == "GetSensors"])}
+	unsupported := operation.Unsupported(op, n, map[bool]string{true: "get_sensors_data", false: "an event log"}[op == "GetSensors"])
 	if d == nil {
 		return nil, unsupported
 	}
@@ -132,9 +133,17 @@ func (f *Fleet) readFromBMC(ctx context.Context, n *node.Node, m node.Msg) (valu
 	}
 	switch m := m.(type) {
 	case node.GetMedia:
-		return readMedia(ctx, d, n)
+		if d.Media == nil {
+			return nil, operation.Unsupported("", n, "virtual media")
+		}
+		all, err := d.Media.MediaSlots(ctx, n)
+		return node.MediaSlots{All: all}, err
 	case node.GetIndicators:
-		return readIndicators(ctx, d, n)
+		if d.Indicators == nil {
+			return nil, operation.Unsupported("", n, "indicators")
+		}
+		all, err := d.Indicators.Indicators(ctx, n)
+		return node.Indicators{All: all}, err
 	case node.GetEvents:
 		if d.Events == nil {
 			return nil, unsupported

@@ -16,7 +16,7 @@ import (
 func (a *nodeActor) take(n *node.Node) {
 	a.n = n
 	a.trackLine()
-	a.f.withdraw(a.uuid, n)
+	a.f.permits.Revoke(a.uuid, n)
 	if a.fence != n.Fenced {
 		if a.fence = n.Fenced; a.fence != 0 { // no earlier permit is younger than this moment
 			a.quiet = time.Now().Add(a.f.cfg.Policy.Valid + a.f.cfg.Policy.Valid/10)
@@ -109,7 +109,7 @@ func (a *nodeActor) lost(by *call) {
 	a.n = nil
 	a.trackLine()
 	a.f.sweep.Forget(a.uuid)
-	a.f.withdraw(a.uuid, nil)
+	a.f.permits.Revoke(a.uuid, nil)
 	if by != nil {
 		by.answer(nil, nil)
 	}

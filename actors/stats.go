@@ -13,10 +13,10 @@ import (
 // counters are what a fleet counts since its start.
 type counters struct {
 	actors, operations, waiting       atomic.Int64
-	commits, conflicts, fenced        atomic.Uint64
+	commits, conflicts                atomic.Uint64
 	parked, lockRefusals, quarantined atomic.Uint64
 	released, claims                  atomic.Uint64
-	shed, expired, renewed            atomic.Uint64
+	shed                              atomic.Uint64
 }
 
 // Stats are a fleet's figures for metrics, benches and the demo.
@@ -38,8 +38,8 @@ func (f *Fleet) Stats() Stats {
 	s := &f.stats
 	return Stats{
 		Actors: s.actors.Load(), Operations: s.operations.Load(), Waiting: s.waiting.Load(), Commits: s.commits.Load(), Conflicts: s.conflicts.Load(),
-		Fenced: s.fenced.Load(), Parked: s.parked.Load(), LockRefusals: s.lockRefusals.Load(), Quarantined: s.quarantined.Load(), Released: s.released.Load(), Claims: s.claims.Load(),
-		Shed: s.shed.Load(), Expired: s.expired.Load(), Renewed: s.renewed.Load(), Stats: f.sweep.Stats(),
+		Fenced: f.permits.Fenced.Load(), Parked: s.parked.Load(), LockRefusals: s.lockRefusals.Load(), Quarantined: s.quarantined.Load(), Released: s.released.Load(), Claims: s.claims.Load(),
+		Shed: s.shed.Load(), Expired: f.permits.Expired.Load(), Renewed: f.permits.Renewed.Load(), Stats: f.sweep.Stats(),
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"ferrite/actors/internal/failpoint"
 	"ferrite/bmc"
 	"ferrite/node"
 )
@@ -39,10 +40,10 @@ func (f *Fleet) runStep(self *actor.PID, n *node.Node, e node.Effect) (node.Done
 	if !served {
 		return node.Done{Err: fmt.Sprintf("node does not support this step: %s.%s", e.Step.Interface, e.Step.Step), Cause: node.Unsupported}, true
 	}
-	failpoint("in-step", n.UUID)
+	failpoint.Reach("in-step", n.UUID)
 	var r bmc.StepResult
 	var failed error
-	done, finished := f.mutate(self, n, opStep, func(p bmc.Permit) (err error) {
+	done, finished := f.operate(self, n).Step(func(_ context.Context, p bmc.Permit) (err error) {
 		r, err = d.Steps.RunStep(f.ctx, bmc.StepCall{
 			Node: n, Step: e.Step, Permit: p, Run: fmt.Sprintf("%s/%d", e.Op, len(n.Intent.Steps)), Again: e.Again,
 		})

@@ -3,7 +3,7 @@
 
 //go:build !linux
 
-package actors
+package permit
 
 import "time"
 

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package actors
+package operation
 
 import (
 	"context"
@@ -20,38 +20,38 @@ const (
 	jitter = 0.1
 )
 
-// glances are early reads before the first regular one, as fractions of its pause: after an eighth and after half a second.
-var glances = []float64{0.125, 0.5}
+// earlyReads come before the first regular one, as fractions of its pause: after an eighth and after half a second.
+var earlyReads = []float64{0.125, 0.5}
 
-// soonest is the minimum delay before an accepted command is resent: until then the machine may still be switching.
-const soonest = 5 * time.Second
+// minResend is the minimum delay before an accepted command is resent: until then the machine may still be switching.
+const minResend = 5 * time.Second
 
 // leastRead is how long the last read of a wait may go on after its end, as a multiple of the first pause.
 const leastRead = 10
 
-var (
-	errNeither = errors.New("the BMC answered with a power state that is neither on nor off")
-	errSilent  = errors.New("no answer")
-)
+var errNeither = errors.New("the BMC answered with a power state that is neither on nor off")
 
-// sight is the result of reading a machine's power.
-type sight struct {
+// ErrSilent is the cause of a read that has timed out.
+var ErrSilent = errors.New("no answer")
+
+// reading is the result of reading a machine's power.
+type reading struct {
 	state node.PowerState // state from the last reading, "" = none
 	err   error           // why the reading gave no state
 }
 
 // ask reads the power state before anything is done. A BMC may answer with an error code for some seconds after another change, which
 // is no reason to give up.
-func (f *Fleet) ask(d *bmc.Driver, n *node.Node, b *budget) (node.PowerState, error) {
-	ctx, cancel := b.context(f.ctx)
+func (o *Op) ask(d *bmc.Driver, b *budget) (node.PowerState, error) {
+	ctx, cancel := b.context(o.r.Waits)
 	defer cancel()
 	reads := *b // they are not tries of the command
-	for pause := f.cfg.FirstRead; ; pause = longer(pause) {
-		state, err := d.Power.PowerState(ctx, n)
+	for pause := o.r.FirstRead; ; pause = longer(pause) {
+		state, err := d.Power.PowerState(ctx, o.n)
 		if err == nil {
 			return state, nil
 		}
-		if err = reads.count(err); passes(err) && d.Caps.Retry > 0 && pause <= b.retryLeft() && f.sleep(pause) {
+		if err = reads.count(err); Transient(err) && d.Caps.Retry > 0 && pause <= b.retryLeft() && o.r.Sleep(pause) {
 			continue
 		}
 		if reads.tries > 1 || b.retryLeft() == 0 {
@@ -64,18 +64,18 @@ func (f *Fleet) ask(d *bmc.Driver, n *node.Node, b *budget) (node.PowerState, er
 // await polls until the machine reaches the target of an accepted command. Only reading a different state at the end counts as
 // failure. A machine that has not changed half-way gets the command again: for some seconds after "off", some BMCs accept "on" and do
 // nothing. again nil = the command cannot be repeated.
-func (f *Fleet) await(d *bmc.Driver, n *node.Node, e node.Effect, again func(left time.Duration) (finished bool)) (node.Done, bool) {
+func (o *Op) await(d *bmc.Driver, e node.Effect, again func(left time.Duration) (finished bool)) (node.Done, bool) {
 	began, span := time.Now(), e.Timeout
 	if again != nil {
-		span = min(max(span/2, soonest), e.Timeout)
+		span = min(max(span/2, minResend), e.Timeout)
 	}
-	s, ok := f.watch(d, n, e.Want, span, e.Timeout)
+	s, ok := o.watch(d, e.Want, span, e.Timeout)
 	if left := e.Timeout - time.Since(began); again != nil && ok && left > 0 && s.state != e.Want && s.state != node.PowerUnknown {
 		if !again(left) {
 			return node.Done{}, false
 		}
 		left = max(e.Timeout-time.Since(began), 0)
-		s, ok = f.watch(d, n, e.Want, left, left)
+		s, ok = o.watch(d, e.Want, left, left)
 	}
 	waited, limit := time.Since(began).Round(time.Second), e.Timeout.Round(time.Second)
 	switch {
@@ -96,15 +96,15 @@ func (f *Fleet) await(d *bmc.Driver, n *node.Node, e node.Effect, again func(lef
 }
 
 // watch polls a machine's power with backoff until it is as wanted. It gives up after span, or after most while the BMC reports no
-// state; span is not longer than most. Both are real time, however slowly the BMC answers. Early reads (glances) come first and suffice
+// state; span is not longer than most. Both are real time, however slowly the BMC answers. Early reads come first and suffice
 // for many machines. false = shutdown came first.
-func (f *Fleet) watch(d *bmc.Driver, n *node.Node, want node.PowerState, span, most time.Duration) (s sight, ok bool) {
-	pause, began := f.cfg.FirstRead, time.Now()
-	for _, part := range glances {
-		if !f.sleep(time.Duration(float64(pause)*part) - time.Since(began)) {
+func (o *Op) watch(d *bmc.Driver, want node.PowerState, span, most time.Duration) (s reading, ok bool) {
+	pause, began := o.r.FirstRead, time.Now()
+	for _, part := range earlyReads {
+		if !o.r.Sleep(time.Duration(float64(pause)*part) - time.Since(began)) {
 			return s, false
 		}
-		if s.read(f, d, n, pause-time.Since(began)); s.state == want {
+		if s.read(o, d, pause-time.Since(began)); s.state == want {
 			return s, true
 		}
 	}
@@ -119,14 +119,14 @@ func (f *Fleet) watch(d *bmc.Driver, n *node.Node, want node.PowerState, span, m
 		return span
 	}
 	for spent := min(time.Since(began), pause); ; spent, pause = 0, longer(pause) {
-		if !f.sleep(min(pause-spent, limit()-time.Since(began))) {
+		if !o.r.Sleep(min(pause-spent, limit()-time.Since(began))) {
 			return s, false
 		}
 		asked := time.Since(began)
-		if s.read(f, d, n, max(most+leastRead*f.cfg.FirstRead-asked, f.cfg.FirstRead)); s.state == want {
+		if s.read(o, d, max(most+leastRead*o.r.FirstRead-asked, o.r.FirstRead)); s.state == want {
 			return s, true
 		}
-		if f.ctx.Err() != nil {
+		if o.r.Waits.Err() != nil {
 			return s, false
 		}
 		if asked >= limit() || time.Since(began) >= most {
@@ -136,10 +136,10 @@ func (f *Fleet) watch(d *bmc.Driver, n *node.Node, want node.PowerState, span, m
 }
 
 // read asks for the power state, and waits for limit at most. A BMC that answers with an error, or not at all, yields no state.
-func (s *sight) read(f *Fleet, d *bmc.Driver, n *node.Node, limit time.Duration) {
-	ctx, cancel := context.WithTimeoutCause(f.ctx, limit, errSilent)
+func (s *reading) read(o *Op, d *bmc.Driver, limit time.Duration) {
+	ctx, cancel := context.WithTimeoutCause(o.r.Waits, limit, ErrSilent)
 	defer cancel()
-	if s.state, s.err = d.Power.PowerState(ctx, n); s.err == nil && s.state == node.PowerError {
+	if s.state, s.err = d.Power.PowerState(ctx, o.n); s.err == nil && s.state == node.PowerError {
 		s.err = errNeither
 	}
 	if s.err != nil {

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package actors
+package operation
 
 import (
 	"context"
@@ -14,8 +14,8 @@ import (
 
 	"pgregory.net/rapid"
 
+	"ferrite/actors/internal/permit"
 	"ferrite/bmc"
-	"ferrite/bmc/ipmi"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -86,7 +86,6 @@ const permitTime = 10 * time.Second
 
 // oneNode is a log that holds one node, and has no leader until a given time.
 type oneNode struct {
-	persistence.Store
 	n    *node.Node
 	back time.Time
 }
@@ -106,16 +105,12 @@ func (o oneNode) ReadIndex(ctx context.Context) (node.Rev, error) {
 func performOn(t *testing.T, d *bmc.Driver, e node.Effect, outage time.Duration) (done node.Done, took time.Duration) {
 	synctest.Test(t, func(t *testing.T) {
 		n := &node.Node{UUID: "n", Interfaces: map[string]string{"power": "ipmitool", "management": "ipmitool"}, Intent: &node.Intent{ID: "op", Class: e.Class}}
-		d.Skills = &ipmi.Skills
-		f := &Fleet{cfg: Config{Drivers: map[string]*bmc.Driver{"ipmitool": d}, Store: oneNode{n: n, back: time.Now().Add(outage)}}.Defaults()}
-		f.cfg.Policy.Valid = 1000 * time.Hour // the BMC says when a permit has ended
-		f.live.Store(&Settings{Policy: f.cfg.Policy})
 		ctx, stop := context.WithTimeout(t.Context(), 24*time.Hour)
 		defer stop()
-		f.ctx, f.cmd = ctx, ctx
-		f.granted(n, now())
+		r := runner(ctx, d, oneNode{n: n, back: time.Now().Add(outage)}) // the BMC says when a permit has ended
+		r.Permits.Grant(n, permit.Now())
 		began := time.Now()
-		done, _ = f.perform(nil, n, e)
+		done, _ = r.On(n, nil).Perform(e)
 		took = time.Since(began)
 	})
 	return done, took
@@ -165,7 +160,7 @@ func TestEveryOperationEndsWithinItsLimits(t *testing.T) { // S9
 			} else if e.Class == node.Once {
 				most = 1
 			}
-			if took > limit+retryFirst || len(m.sent) > most {
+			if took > limit+permitPause || len(m.sent) > most {
 				r.Fatalf("%d commands in %s: wanted %d in %s at most; %+v", len(m.sent), took, most, limit, done)
 			}
 		})
@@ -185,32 +180,23 @@ func TestARefusedPowerCommandBacksOffAndReportsTimeAndCount(t *testing.T) {
 	}
 }
 
+// careful checks its permit before each command.
+type careful struct{ *stubborn }
+
+func (c careful) SetPower(ctx context.Context, n *node.Node, a bmc.Action, p bmc.Permit) error {
+	if err := p.OK(ctx); err != nil {
+		return err
+	}
+	return c.stubborn.SetPower(ctx, n, a, p)
+}
+
 func TestAnOutageOfTheLogDoesNotUseUpTheDeadline(t *testing.T) { // S9
-	m := &machine{power: node.PowerOn}
+	m := careful{&stubborn{on: true, reads: []reaction{{Does: "obey"}}, commands: []reaction{{Does: "obey"}}}}
 	e := node.Effect{Kind: node.DrivePower, Act: node.PowerOff, Want: node.PowerOff, Read: true, Timeout: time.Minute}
 	done, _ := performOn(t, &bmc.Driver{Caps: bmc.Capabilities{Retry: time.Minute}, Power: m}, e, time.Hour)
-	if done.Err != "" || m.sent() != "[off]" {
-		t.Errorf("sent %s: %+v", m.sent(), done)
+	if done.Err != "" || len(m.sent) != 1 || m.on {
+		t.Errorf("%d commands, on %v: %+v", len(m.sent), m.on, done)
 	}
-}
-
-// endlessSensors is a BMC whose sensors never come to an end.
-type endlessSensors struct{}
-
-func (endlessSensors) Sensors(ctx context.Context, _ *node.Node) (node.Sensors, error) {
-	<-ctx.Done()
-	return node.Sensors{}, context.Cause(ctx)
-}
-
-func TestAReadingOfSensorsEnds(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		f := &Fleet{cfg: Config{Drivers: map[string]*bmc.Driver{"ipmitool": {Skills: &ipmi.Skills, Sensors: endlessSensors{}}}}.Defaults(), ctx: t.Context()}
-		f.live.Store(&Settings{Policy: f.cfg.Policy})
-		_, err := f.readFromBMC(t.Context(), &node.Node{Interfaces: map[string]string{"management": "ipmitool"}}, node.GetSensors{})
-		if err == nil || !strings.Contains(err.Error(), "has not ended within 15m0s") {
-			t.Error(err)
-		}
-	})
 }
 
 func TestADeadlineThatEndsBetweenTwoPermitsReportsTimeAndCount(t *testing.T) {

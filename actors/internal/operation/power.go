@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package actors
+package operation
 
 import (
 	"context"
@@ -9,8 +9,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/asynkron/protoactor-go/actor"
-
+	"ferrite/actors/internal/latency"
 	"ferrite/bmc"
 	"ferrite/node"
 )
@@ -32,13 +31,13 @@ var actions = map[node.PowerState]bmc.Action{
 // drivePower is read, act, wait (spec power.md section 2 rows 4 and 9). Only the machine's power state decides success: a BMC's error
 // for a read, or for a command that it may have executed, does not. All of it shares one budget, Capabilities.Retry plus e.Timeout; only
 // the last reading may end later, by leastRead.
-func (f *Fleet) drivePower(self *actor.PID, n *node.Node, e node.Effect) (node.Done, bool) {
-	d := f.driver(n, "power")
+func (o *Op) drivePower(e node.Effect) (node.Done, bool) {
+	d := o.r.Driver(o.n, "power")
 	if d == nil || d.Power == nil {
-		return node.Done{ReadErr: fmt.Sprintf("power interface %q is not built yet", n.Interfaces["power"])}, true
+		return node.Done{ReadErr: NotBuilt(o.n, "power").Err}, true
 	}
 	if e.Grace > 0 && !d.Caps.Recorded { // the agent flushes its disks before it powers off; a recorded state never changes by itself
-		if s, ok := f.awaitShutdown(d, n, e); !ok {
+		if s, ok := o.awaitShutdown(d, e); !ok {
 			return node.Done{}, false
 		} else if s.state == e.Want {
 			return node.Done{State: s.state}, true
@@ -46,16 +45,16 @@ func (f *Fleet) drivePower(self *actor.PID, n *node.Node, e node.Effect) (node.D
 	}
 	b := newBudget(d, e.Pause+min(e.Timeout, endless))
 	if e.Read {
-		state, err := f.ask(d, n, b)
+		state, err := o.ask(d, b)
 		if err != nil && e.Again && b.left() > 0 { // the command may have been accepted, so act as if it was; half the time is kept for sending it
-			s, _ := f.watch(d, n, e.Want, 0, min(e.Timeout, b.left())/2)
+			s, _ := o.watch(d, e.Want, 0, min(e.Timeout, b.left())/2)
 			state, err = s.state, s.err
 		}
 		if err == nil && state != e.Want && b.left() == 0 {
 			err = errOutOfTime
 		}
 		switch {
-		case f.ctx.Err() != nil:
+		case o.r.Waits.Err() != nil:
 			return node.Done{}, false
 		case err == nil && state == e.Want:
 			return node.Done{Already: true, State: state}, true
@@ -67,7 +66,7 @@ func (f *Fleet) drivePower(self *actor.PID, n *node.Node, e node.Effect) (node.D
 		}
 	}
 	if act := actions[e.Act]; act != "" {
-		done, finished := f.command(self, d, n, e, act, b)
+		done, finished := o.command(d, e, act, b)
 		if !finished || done.Err != "" || done.State != node.PowerUnknown {
 			return done, finished
 		}
@@ -75,7 +74,7 @@ func (f *Fleet) drivePower(self *actor.PID, n *node.Node, e node.Effect) (node.D
 	if e.Want == node.PowerUnknown || d.Caps.Recorded {
 		return node.Done{State: e.Want}, true
 	}
-	if e.Pause > 0 && !f.sleep(e.Pause) {
+	if e.Pause > 0 && !o.r.Sleep(e.Pause) {
 		return node.Done{}, false
 	}
 	e.Timeout = min(e.Timeout, b.left())
@@ -86,30 +85,30 @@ func (f *Fleet) drivePower(self *actor.PID, n *node.Node, e node.Effect) (node.D
 			if d.Caps.Retry > 0 {
 				once.retry, once.total = 0, left
 			}
-			_, finished := f.send(self, n, opOf(actions[e.Act]), once, setPower(d, n, actions[e.Act]))
+			_, finished := o.send(requestKinds[actions[e.Act]], once, o.setPower(d, actions[e.Act]))
 			return finished
 		}
 	}
-	return f.await(d, n, e, again)
+	return o.await(d, e, again)
 }
 
-func setPower(d *bmc.Driver, n *node.Node, act bmc.Action) mutation {
-	return func(ctx context.Context, p bmc.Permit) error { return d.Power.SetPower(ctx, n, act, p) }
+func (o *Op) setPower(d *bmc.Driver, act bmc.Action) mutation {
+	return func(ctx context.Context, p bmc.Permit) error { return d.Power.SetPower(ctx, o.n, act, p) }
 }
 
 // command sends a power command until the BMC accepts it or the machine reaches the state anyway: a response may be lost or
 // inconclusive, and a BMC may refuse a command that it accepts seconds later. Ironic retries like this for command_retry_timeout. Here
 // the state is read before each retry, so that no machine is switched more often than requested. An at-most-once command is sent once
 // (S12).
-func (f *Fleet) command(self *actor.PID, d *bmc.Driver, n *node.Node, e node.Effect, act bmc.Action, b *budget) (node.Done, bool) {
+func (o *Op) command(d *bmc.Driver, e node.Effect, act bmc.Action, b *budget) (node.Done, bool) {
 	if e.Class == node.Once {
-		return f.change(self, n, opOf(act), b, setPower(d, n, act))
+		return o.change(requestKinds[act], b, o.setPower(d, act))
 	}
 	unknown, retry := e.Again, d.Caps.Retry
 	for try := 1; ; try++ {
-		done, finished := f.send(self, n, opOf(act), b, setPower(d, n, act))
+		done, finished := o.send(requestKinds[act], b, o.setPower(d, act))
 		unknown = unknown || done.Unknown
-		if !finished || done.Err == "" || !passes(b.last) && !unknown && b.left() > 0 {
+		if !finished || done.Err == "" || !Transient(b.last) && !unknown && b.left() > 0 {
 			return done, finished
 		}
 		pause := bmc.Backoff(retry/firstPart, retry/largestPart, try)
@@ -127,7 +126,7 @@ func (f *Fleet) command(self *actor.PID, d *bmc.Driver, n *node.Node, e node.Eff
 		default:
 			pause = min(pause, b.retryLeft())
 		}
-		s, ok := f.watch(d, n, e.Want, min(pause, b.left()), min(max(pause, e.Timeout), b.left())) // a BMC that is unreachable meanwhile has refused nothing
+		s, ok := o.watch(d, e.Want, min(pause, b.left()), min(max(pause, e.Timeout), b.left())) // a BMC that is unreachable meanwhile has refused nothing
 		switch last = last || b.left() == 0; {
 		case !ok:
 			return node.Done{}, false
@@ -143,24 +142,29 @@ func (f *Fleet) command(self *actor.PID, d *bmc.Driver, n *node.Node, e node.Eff
 	}
 }
 
-// passes reports whether an error is transient, so that a retry a few seconds later may succeed.
-func passes(err error) bool {
-	var b *bmc.Error
-	return errors.As(err, &b) && b.Later
+// Transient reports whether an error is transient, so that a retry a few seconds later may succeed.
+func Transient(err error) bool {
+	b, ok := errors.AsType[*bmc.Error](err)
+	return ok && b.Later
 }
 
 // awaitShutdown polls a machine that is switching itself off, for at most e.Grace. The pause does not grow, because the
 // deployment stands still meanwhile. false = our own shutdown came first.
-func (f *Fleet) awaitShutdown(d *bmc.Driver, n *node.Node, e node.Effect) (s sight, ok bool) {
+func (o *Op) awaitShutdown(d *bmc.Driver, e node.Effect) (s reading, ok bool) {
 	end := time.Now().Add(e.Grace)
 	if e.Again { // the machine has had the whole takeover to shut down
-		s.read(f, d, n, e.Grace)
+		s.read(o, d, e.Grace)
 	}
 	for s.state != e.Want && time.Now().Before(end) {
-		if !f.sleep(f.cfg.FirstRead * 2 / 3) {
+		if !o.r.Sleep(o.r.FirstRead * 2 / 3) {
 			return s, false
 		}
-		s.read(f, d, n, max(time.Until(end), min(e.Grace, leastRead*f.cfg.FirstRead)))
+		s.read(o, d, max(time.Until(end), min(e.Grace, leastRead*o.r.FirstRead)))
 	}
 	return s, true
+}
+
+// requestKinds are the histograms of those commands.
+var requestKinds = map[bmc.Action]latency.Op{
+	bmc.On: latency.On, bmc.Off: latency.Off, bmc.SoftOff: latency.SoftOff, bmc.Reset: latency.Reset, bmc.SoftReset: latency.Reset, bmc.NMI: latency.NMI,
 }

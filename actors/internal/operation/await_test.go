@@ -1,17 +1,22 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package actors
+package operation
 
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
+	"ferrite/actors/internal/latency"
+	"ferrite/actors/internal/permit"
 	"ferrite/bmc"
 	"ferrite/node"
 )
@@ -80,9 +85,9 @@ func TestAwait(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				f := &Fleet{cfg: Config{}.Defaults(), ctx: t.Context()}
+				o := runner(t.Context(), nil, nil).On(&node.Node{}, nil)
 				m := &slow{began: time.Now(), at: c.at}
-				done, ok := f.await(&bmc.Driver{Power: m}, &node.Node{}, node.Effect{Want: node.PowerOn, Timeout: time.Minute}, nil)
+				done, ok := o.await(&bmc.Driver{Power: m}, node.Effect{Want: node.PowerOn, Timeout: time.Minute}, nil)
 				if !ok || !strings.Contains(done.Err, c.err) || (done.Err == "") != (c.err == "") || done.State != c.state || done.Taken != (c.err != "") {
 					t.Errorf("%+v %v", done, ok)
 				}
@@ -92,5 +97,26 @@ func TestAwait(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+func TestAgentGetsTimeToPowerOff(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m := &slow{began: time.Now(), at: func(_ context.Context, since time.Duration) (node.PowerState, error) {
+			if since < 20*time.Second {
+				return node.PowerOn, nil
+			}
+			return node.PowerOff, nil
+		}}
+		done, _ := runner(t.Context(), &bmc.Driver{Power: m}, nil).On(&node.Node{}, nil).drivePower(node.Effect{Want: node.PowerOff, Grace: 30 * time.Second})
+		require.Equal(t, node.Done{State: node.PowerOff}, done)
+	})
+}
+
+// runner has one driver for all interfaces, and permits that do not expire.
+func runner(ctx context.Context, d *bmc.Driver, log permit.Log) *Runner {
+	return &Runner{
+		Waits: ctx, Commands: ctx, Permits: &permit.Issuer{Log: log, Valid: 1000 * time.Hour}, Driver: func(*node.Node, string) *bmc.Driver { return d },
+		Latency: &latency.Table{}, Logger: slog.New(slog.DiscardHandler), FirstRead: time.Second,
 	}
 }

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package actors
+package operation
 
 import (
 	"context"
@@ -15,8 +15,8 @@ import (
 
 	"pgregory.net/rapid"
 
+	"ferrite/actors/internal/permit"
 	"ferrite/bmc"
-	"ferrite/bmc/ipmi"
 	"ferrite/internal/config"
 	"ferrite/node"
 )
@@ -250,15 +250,12 @@ func (l *life) live(t *testing.T) string {
 	policy.ForcePower = l.force
 	facts := node.Facts{PowerTargets: []node.PowerState{l.target}, PowerSync: true}
 	self := n.Owner
-	var f *Fleet
+	var r *Runner
 	var stop func()
 	begin := func() {
-		cfg := Config{Drivers: map[string]*bmc.Driver{"ipmitool": {Name: "ipmi", Skills: &ipmi.Skills, Power: l, Caps: bmc.Capabilities{Retry: time.Minute}}}, Self: self, Settings: Settings{Policy: policy}}.Defaults()
-		cfg.Policy.Valid = 1000 * time.Hour // permits are not what this is about
-		f = &Fleet{cfg: cfg}
-		f.live.Store(&Settings{Policy: cfg.Policy})
-		f.ctx, stop = context.WithCancel(t.Context())
-		f.cmd = f.ctx
+		var ctx context.Context
+		ctx, stop = context.WithCancel(t.Context())
+		r = runner(ctx, &bmc.Driver{Power: l, Caps: bmc.Capabilities{Retry: time.Minute}}, nil)
 	}
 	begin()
 	defer func() { stop() }()
@@ -284,7 +281,7 @@ func (l *life) live(t *testing.T) string {
 		if len(d.Effects) == 0 {
 			return nil
 		}
-		f.granted(n, now())
+		r.Permits.Grant(n, permit.Now())
 		return &d.Effects[0]
 	}
 	run := func(e *node.Effect) {
@@ -295,8 +292,8 @@ func (l *life) live(t *testing.T) string {
 				time.AfterFunc(dies, stop)
 			}
 			time.Sleep(e.Hold)
-			done, finished := f.perform(nil, n, *e)
-			if finished && f.ctx.Err() == nil {
+			done, finished := r.On(n, nil).Perform(*e)
+			if finished && r.Waits.Err() == nil {
 				done.Op, done.Phase, done.Count = e.Op, e.Phase, e.Count
 				e = step(done)
 				continue

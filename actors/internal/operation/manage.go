@@ -1,0 +1,74 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package operation
+
+import (
+	"context"
+	"encoding/hex"
+
+	"ferrite/actors/internal/latency"
+	"ferrite/bmc"
+	"ferrite/node"
+)
+
+// manage commands the BMC itself: a reset, a raw request, the machine's light, its event log.
+func (o *Op) manage(e node.Effect) (node.Done, bool) {
+	kind := "vendor"
+	if e.Kind == node.Light || e.Kind == node.ClearLog {
+		kind = "management"
+	}
+	d := o.r.Driver(o.n, kind)
+	if d == nil || d.Manager == nil {
+		return NotBuilt(o.n, kind), true
+	}
+	return o.change(latency.Other, newBudget(d, d.Caps.Finish), func(ctx context.Context, p bmc.Permit) error {
+		switch e.Kind {
+		case node.ResetBMC:
+			return d.Manager.ResetBMC(ctx, o.n, e.Cold, p)
+		case node.Light:
+			return d.Manager.Identify(ctx, o.n, e.Timeout, p)
+		case node.ClearLog:
+			return d.Manager.ClearEvents(ctx, o.n, p)
+		default:
+			answer, err := d.Manager.SendRaw(ctx, o.n, e.Raw, p)
+			if err == nil { // Ironic also only logs it; the request may contain a password
+				o.r.Logger.Info("a raw request was answered", "node", o.n.UUID, "request", hex.EncodeToString(e.Raw[:2]), "answer", hex.EncodeToString(answer))
+			}
+			return err
+		}
+	})
+}
+
+// setBootDevice sets the boot device, and hands back what the driver wants stored about it.
+func (o *Op) setBootDevice(e node.Effect) (node.Done, bool) {
+	d := o.r.Driver(o.n, "management")
+	if d == nil || d.Boot == nil {
+		return NotBuilt(o.n, "management"), true
+	}
+	var learned *node.Learned
+	done, finished := o.change(latency.Boot, newBudget(d, d.Caps.Finish), func(ctx context.Context, p bmc.Permit) (err error) {
+		if r, ok := d.Boot.(bmc.BootRecorder); ok {
+			learned, err = r.RecordBootDevice(ctx, o.n, e.Device, e.Persist, p)
+			return err
+		}
+		return d.Boot.SetBootDevice(ctx, o.n, e.Device, e.Persist, p)
+	})
+	done.Learned = learned
+	return done, finished
+}
+
+// passthru runs a vendor method that the node's driver defines.
+func (o *Op) passthru(e node.Effect) (node.Done, bool) {
+	d := o.r.Driver(o.n, "vendor")
+	if d == nil || d.Passthru == nil {
+		return NotBuilt(o.n, "vendor"), true
+	}
+	var result map[string]any
+	done, finished := o.change(latency.Other, newBudget(d, d.Caps.Finish), func(ctx context.Context, p bmc.Permit) (err error) {
+		result, err = d.Passthru.Passthru(ctx, o.n, e.Step.Step, e.Step.Args, p)
+		return err
+	})
+	done.Result = result
+	return done, finished
+}

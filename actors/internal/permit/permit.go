@@ -1,0 +1,174 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package permit
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"ferrite/bmc"
+	"ferrite/node"
+)
+
+// Stamp is one moment on both clocks of a permit (S9).
+type Stamp struct {
+	Mono time.Time
+	Boot time.Duration
+}
+
+// Now reads both clocks.
+func Now() Stamp { return Stamp{time.Now(), boot()} }
+
+// Within reports whether less than d has passed since the stamp, on both clocks.
+func (s Stamp) Within(d time.Duration) bool {
+	return !s.Mono.IsZero() && time.Since(s.Mono) < d && boot()-s.Boot < d
+}
+
+// Log is the local replica of the log.
+type Log interface {
+	ReadIndex(ctx context.Context) (node.Rev, error)
+	Node(uuid string) (*node.Node, bool)
+}
+
+// Renew commits an operation once more, and returns when that commit has been granted.
+type Renew func(ctx context.Context) error
+
+// Issuer holds the grants of one conductor.
+type Issuer struct {
+	Log   Log
+	Valid time.Duration // how long a permit lasts
+
+	Fenced, Expired, Renewed atomic.Uint64 // count the checks that found another owner, came too late, or renewed the permit
+
+	grants sync.Map // *grant by node UUID
+}
+
+// holder is one operation under one owner.
+type holder struct {
+	open  bool
+	op    string
+	owner node.Owner
+}
+
+// holderOf returns the zero value if there is no node or no operation.
+func holderOf(n *node.Node) holder {
+	if n == nil || n.Intent == nil {
+		return holder{}
+	}
+	return holder{true, n.Intent.ID, n.Owner}
+}
+
+// grant is the source of a holder's permits.
+type grant struct {
+	holder
+	at      Stamp        // before the newest commit under the operation was proposed
+	revoked *atomic.Bool // shared by all permits of the holder
+}
+
+func (i *Issuer) grantOf(uuid string) *grant {
+	v, _ := i.grants.Load(uuid)
+	g, _ := v.(*grant)
+	return g
+}
+
+// Grant notes that a commit under a node's open operation, proposed after at, has succeeded.
+func (i *Issuer) Grant(n *node.Node, at Stamp) {
+	fresh := &grant{holder: holderOf(n), at: at, revoked: &atomic.Bool{}}
+	if g := i.grantOf(n.UUID); g != nil && g.holder == fresh.holder {
+		fresh.revoked = g.revoked
+	}
+	i.grants.Store(n.UUID, fresh)
+}
+
+// Revoke ends a node's permits, unless its record n (nil = it is gone) still has their operation and owner.
+func (i *Issuer) Revoke(uuid string, n *node.Node) {
+	if g := i.grantOf(uuid); g != nil && g.holder != holderOf(n) {
+		g.revoked.Store(true)
+		i.grants.Delete(uuid)
+	}
+}
+
+// Granted reports whether a node has a grant.
+func (i *Issuer) Granted(uuid string) bool { return i.grantOf(uuid) != nil }
+
+// Current reports whether the operation of n is still open under the same owner, as far as the replica knows.
+func (i *Issuer) Current(n *node.Node) bool {
+	cur, ok := i.Log.Node(n.UUID)
+	return ok && cur.Intent != nil && holderOf(cur) == holderOf(n)
+}
+
+// Take returns a permit for the open operation of n. It is free while the operation's newest commit is younger than half of Valid;
+// otherwise one commit renews it (S9). Errors wrap bmc.ErrPermit.
+func (i *Issuer) Take(ctx context.Context, n *node.Node, renew Renew) (*Permit, error) {
+	for range 4 {
+		if g := i.grantOf(n.UUID); g != nil && g.holder == holderOf(n) && g.at.Within(i.Valid/2) {
+			p := &Permit{issuer: i, n: n, renew: renew, revoked: g.revoked}
+			p.from.Store(&g.at)
+			return p, nil
+		}
+		if err := renew(ctx); err != nil {
+			return nil, fmt.Errorf("%w: %w", bmc.ErrPermit, err)
+		}
+	}
+	return nil, fmt.Errorf("%w: it could not be renewed in time", bmc.ErrPermit)
+}
+
+// Permit is the right to command one node's BMC under one operation. It implements bmc.Permit.
+type Permit struct {
+	issuer  *Issuer
+	n       *node.Node // the record with the operation
+	renew   Renew
+	revoked *atomic.Bool
+	from    atomic.Pointer[Stamp] // the clocks before the newest commit that granted it
+	stalled atomic.Int64
+}
+
+// OK is check (1) of S10: a read index that began after the call, and the record still has this owner and operation. It is called when
+// the BMC's turn has come, and first renews a permit that has aged by then (S9). Otherwise an operation of several commands could lose
+// its permit between two of them, restart, and never end.
+func (p *Permit) OK(ctx context.Context) error {
+	began := time.Now()
+	err := p.check(ctx)
+	if err != nil {
+		p.stalled.Add(int64(time.Since(began)))
+	}
+	return err
+}
+
+func (p *Permit) check(ctx context.Context) error {
+	i := p.issuer
+	if !p.revoked.Load() && !p.from.Load().Within(i.Valid/2) {
+		fresh, err := i.Take(ctx, p.n, p.renew)
+		if err != nil {
+			if !i.Current(p.n) {
+				i.Fenced.Add(1)
+			}
+			return err
+		}
+		p.from.Store(fresh.from.Load())
+		i.Renewed.Add(1)
+	}
+	if _, err := i.Log.ReadIndex(ctx); err != nil {
+		return fmt.Errorf("%w: %w", bmc.ErrPermit, err)
+	}
+	if !i.Current(p.n) {
+		i.Fenced.Add(1)
+		return fmt.Errorf("%w: node %s is no longer this conductor's under operation %s", bmc.ErrPermit, p.n.UUID, p.n.Intent.ID)
+	}
+	if !p.Live() {
+		i.Expired.Add(1)
+		return fmt.Errorf("%w: its time is over", bmc.ErrPermit)
+	}
+	return nil
+}
+
+// Live is check (2) of S10: the deadline holds on both clocks. The permit ends early once this process sees that the operation is over
+// or has another owner, so a late command cannot follow one of the next operation.
+func (p *Permit) Live() bool { return !p.revoked.Load() && p.from.Load().Within(p.issuer.Valid) }
+
+// Stalled returns how long failed checks have waited for the log.
+func (p *Permit) Stalled() time.Duration { return time.Duration(p.stalled.Load()) }

@@ -1,0 +1,107 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package permit
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/bmc"
+	"ferrite/node"
+)
+
+// TestAPermitEndsOnEitherClock: suspending a process or a machine stops at most one of the two, and a permit that its operation has
+// outlived ends at once.
+func TestAPermitEndsOnEitherClock(t *testing.T) { // S9, S10
+	permitFrom := func(at Stamp) *Permit {
+		p := &Permit{issuer: &Issuer{Valid: time.Hour}, revoked: &atomic.Bool{}}
+		p.from.Store(&at)
+		return p
+	}
+	for _, c := range []struct {
+		name       string
+		mono, boot time.Duration // so long ago
+		over       bool
+		live       bool
+	}{
+		{"new", 0, 0, false, true},
+		{"shortly before its end", 50 * time.Minute, 50 * time.Minute, false, true},
+		{"the machine was suspended", time.Minute, 2 * time.Hour, false, false},
+		{"the other clock alone", 2 * time.Hour, time.Minute, false, false},
+		{"both", 2 * time.Hour, 2 * time.Hour, false, false},
+		{"the operation is over", 0, 0, true, false},
+	} {
+		p := permitFrom(Stamp{time.Now().Add(-c.mono), boot() - c.boot})
+		p.revoked.Store(c.over)
+		if p.Live() != c.live {
+			t.Errorf("%s: live %t, wanted %t", c.name, !c.live, c.live)
+		}
+	}
+	if permitFrom(Stamp{}).Live() {
+		t.Error("a permit that was never granted is live")
+	}
+}
+
+// replica is a log with one node. What is committed shows only after a read index.
+type replica struct{ applied, committed *node.Node }
+
+func (r *replica) Node(string) (*node.Node, bool) { return r.applied, r.applied != nil }
+
+func (r *replica) ReadIndex(context.Context) (node.Rev, error) {
+	r.applied = r.committed
+	return 1, nil
+}
+
+func under(op string, epoch uint64) *node.Node {
+	return &node.Node{UUID: "n", Owner: node.Owner{Name: "c1", Epoch: epoch}, Intent: &node.Intent{ID: op}}
+}
+
+func TestAPermitHoldsOnlyForItsOperationAndOwner(t *testing.T) { // S10
+	mine := under("a", 1)
+	for name, next := range map[string]*node.Node{"deleted": nil, "idle": {UUID: "n", Owner: mine.Owner}, "another operation": under("b", 1), "claimed": under("a", 2)} {
+		log := &replica{mine, mine}
+		i := &Issuer{Log: log, Valid: time.Hour}
+		i.Grant(mine, Now())
+		p, err := i.Take(t.Context(), mine, nil)
+		require.NoError(t, err)
+		i.Grant(mine, Now())
+		i.Revoke("n", mine)
+		require.NoError(t, p.OK(t.Context()), "a further commit of the operation leaves its permits alone")
+
+		log.committed = next
+		require.ErrorIs(t, p.OK(t.Context()), bmc.ErrPermit, name)
+		assert.EqualValues(t, 1, i.Fenced.Load(), name)
+		i.Revoke("n", next)
+		assert.False(t, p.Live() || i.Granted("n"), name)
+	}
+}
+
+func TestAnAgedPermitIsRenewedOrRefused(t *testing.T) { // S9
+	synctest.Test(t, func(t *testing.T) {
+		n := under("a", 1)
+		i := &Issuer{Log: &replica{n, n}, Valid: time.Hour}
+		var refusal error
+		p, err := i.Take(t.Context(), n, func(context.Context) error {
+			if refusal == nil {
+				i.Grant(n, Now())
+			}
+			return refusal
+		})
+		require.NoError(t, err)
+		time.Sleep(time.Hour)
+		assert.False(t, p.Live())
+		require.NoError(t, p.OK(t.Context()))
+		assert.True(t, p.Live())
+		time.Sleep(time.Hour / 2)
+		refusal = errors.New("another owner")
+		require.ErrorIs(t, p.OK(t.Context()), bmc.ErrPermit)
+	})
+}
