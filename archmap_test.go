@@ -17,15 +17,15 @@ var (
 	contracts = append([]string{"bmc", "command", "console/stream", "deploy/agent", "httpapi/wire", "notify", "persistence", "policy", "selector"}, rules...)
 	parts     = append([]string{
 		"actors",
-		"bmc/fake", "bmc/ipmi", "bmc/redfish",
 		"bulk",
 		"cluster",
 		"conductor/admin", "conductor/agreement", "conductor/certs", "conductor/clusterkey", "conductor/founding", "conductor/join",
 		"console",
 		"deploy/inspect", "deploy/webhook",
-		"deploy/boot", "deploy/bootserver", "deploy/configdrive", "deploy/direct", "deploy/image",
+		"deploy/boot", "deploy/bootserver", "deploy/configdrive", "deploy/image",
 		"enroll",
 		"httpapi",
+		"internal/drivers",
 		"notify/embedded", "notify/nova",
 		"persistence/archive", "persistence/datadir", "persistence/raftstore", "persistence/seal", "persistence/state",
 		"routing",
@@ -110,6 +110,8 @@ var house = map[string]place{
 
 	"deploy/bootserver": {2, append([]string{"deploy/boot", "deploy/image"}, contracts...), "answers machines and BMCs from the replica, as httpapi answers users"},
 
+	"internal/drivers": {3, []string{"bmc", "bmc/fake", "bmc/ipmi", "bmc/redfish", "deploy/direct", "node"}, "the list of drivers; the conductor sees their descriptors only"},
+
 	"conductor": {3, parts, "wires all parts; the only one that knows them all, and no simulator"},
 
 	"bench": {4, append([]string{"bmc/ipmi", "bmc/redfish", "sim/redfish", "client", "cluster", "conductor", "persistence/raftstore", "persistence/seal", "sim", "sim/agents"}, contracts...), "measures from outside: the whole, and the parts whose cost the docs name"},
@@ -127,7 +129,7 @@ var floors = [][]string{
 		"persistence/datadir", "persistence/harm", "persistence/logfile", "persistence/seal", "persistence/storage",
 		"persistence", "persistence/storetest", "persistence/state", "persistence/memory", "persistence/archive", "persistence/raftstore",
 	},
-	{"conductor/admin", "conductor/agreement", "conductor/founding", "conductor/clusterkey", "conductor/certs", "conductor/join", "conductor"},
+	{"internal/drivers", "conductor/admin", "conductor/agreement", "conductor/founding", "conductor/clusterkey", "conductor/certs", "conductor/join", "conductor"},
 }
 
 // fence restricts a library to the packages that wrap it.

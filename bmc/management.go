@@ -13,8 +13,13 @@ import (
 
 // VirtualMedia connects remote images to a machine as drives. A device is one of node.MediaDevices.
 type VirtualMedia interface {
+	Drive
 	// MediaSlots lists the machine's virtual drives.
 	MediaSlots(ctx context.Context, n *node.Node) ([]node.MediaSlot, error)
+}
+
+// Drive holds the image that a machine boots from.
+type Drive interface {
 	// AttachMedia inserts an image, replacing the one that the device holds.
 	AttachMedia(ctx context.Context, n *node.Node, device, url string, p Permit) error
 	// DetachMedia ejects the given devices, or all if none is given. An empty drive is not an error.

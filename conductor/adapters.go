@@ -26,18 +26,13 @@ import (
 type hardware struct {
 	*actors.Fleet // validates nodes; nil until the conductor serves
 	policy        node.Policy
+	catalog       node.Catalog
 	drivers       map[string]*bmc.Driver // by interface name
 }
 
 // Types are the enabled hardware types.
 func (h *hardware) Types() []node.HardwareType {
-	var out []node.HardwareType
-	for _, t := range node.HardwareTypes {
-		if slices.Contains(h.policy.HardwareTypes, t.Name) {
-			out = append(out, t)
-		}
-	}
-	return out
+	return slices.DeleteFunc(slices.Clone(h.catalog.Types), func(t node.HardwareType) bool { return !slices.Contains(h.policy.HardwareTypes, t.Name) })
 }
 
 // Enabled are the enabled interfaces by kind.
@@ -62,18 +57,20 @@ func (h *hardware) BootDevices(n *node.Node) ([]string, error) {
 
 // Properties explain driver_info (GET /v1/drivers/NAME/properties).
 func (h *hardware) Properties(driver string) (map[string]string, bool) {
-	for _, d := range h.drivers {
-		if d.Name == driver {
-			return d.Properties, slices.Contains(h.policy.HardwareTypes, driver)
-		}
+	t, known := h.catalog.Types.Find(driver)
+	if !known || !slices.Contains(h.policy.HardwareTypes, driver) {
+		return nil, false
 	}
-	return nil, false
+	if d := h.drivers[t.Interfaces["power"][0]]; d != nil {
+		return d.Properties, true
+	}
+	return nil, false // the drivers have not started
 }
 
 func (h *hardware) screen(n *node.Node) bmc.Screen { return h.drivers[n.Interfaces["console"]].Screen }
 
 // Drivers are the skills of all drivers.
-func (*hardware) Drivers() node.Drivers { return skills }
+func (h *hardware) Drivers() node.Drivers { return h.catalog.Drivers }
 
 // Console returns the connection details of a started console.
 func (h *hardware) Console(n *node.Node) map[string]any {

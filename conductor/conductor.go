@@ -17,13 +17,13 @@ import (
 
 	"ferrite/actors"
 	"ferrite/bmc"
-	"ferrite/bmc/ipmi"
-	"ferrite/bmc/redfish"
 	"ferrite/bulk"
 	"ferrite/cluster"
 	"ferrite/conductor/clusterkey"
 	"ferrite/conductor/founding"
 	"ferrite/console"
+	"ferrite/internal/drivers"
+	"ferrite/node"
 	"ferrite/notify"
 	"ferrite/notify/embedded"
 	"ferrite/notify/nova"
@@ -41,11 +41,11 @@ type Conductor struct {
 	claim       *datadir.Claim
 	store       persistence.Store
 	identity    string // id of this cluster's log, mixed into message ids (N2)
-	engine      *ipmi.Client
-	redfish     atomic.Pointer[redfish.Client] // nil until the drivers have started
-	traps       *ipmi.Traps                    // nil = none are listened for
-	relay       *routing.Relay                 // of traps for the nodes of others; nil = there are no other conductors
-	drivers     map[string]*bmc.Driver         // by interface name
+	descriptors drivers.List
+	catalog     node.Catalog
+	hintPorts   map[string]string      // bound addresses by setting
+	relay       *routing.Relay         // of traps for the nodes of others; nil = there are no other conductors
+	drivers     map[string]*bmc.Driver // by interface name
 	fleet       *actors.Fleet
 	consoles    *console.Service
 	peers       routing.Peers
@@ -121,7 +121,9 @@ func Start(ctx context.Context, cfg Config) (*Conductor, error) {
 		cfg.Inspect.BuiltIn = rules
 	}
 	c := &Conductor{cfg: cfg, log: cfg.Logger, failed: make(chan error, 4), incarnation: newIncarnation()}
-	c.placement = routing.Alone(cfg.Name, cfg.Group, c.incarnation, skills)
+	c.descriptors = c.cfg.Descriptors()
+	c.catalog = c.descriptors.Catalog()
+	c.placement = routing.Alone(cfg.Name, cfg.Group, c.incarnation, c.catalog.Drivers)
 	if cfg.Cluster != nil && cfg.Cluster.TLS != nil {
 		c.secured.Store(&cfg.Cluster.TLS)
 	}

@@ -14,18 +14,14 @@ import (
 	"time"
 
 	"ferrite/actors"
-	"ferrite/bmc/fake"
-	"ferrite/bmc/ipmi"
-	"ferrite/bmc/redfish"
 	"ferrite/console"
 	"ferrite/deploy/bootserver"
-	"ferrite/deploy/direct"
 	imagecache "ferrite/deploy/image"
 	"ferrite/deploy/inspect"
 	"ferrite/httpapi"
 	"ferrite/internal/config"
+	"ferrite/internal/drivers"
 	"ferrite/internal/urlhosts"
-	"ferrite/node"
 	"ferrite/notify/nova"
 	"ferrite/persistence/state"
 	"ferrite/policy"
@@ -83,13 +79,9 @@ type Config struct {
 	DrainTimeout time.Duration `setting:"graceful_shutdown_timeout"`
 	ServeOn      time.Duration // how long requests are still served after /readyz has turned red
 
-	IPMI      ipmi.Config
-	PETListen string `setting:"ipmi.pet_listen"` // UDP address for platform event traps; "" = none
-	Redfish   redfish.Config
-	Fake      fake.Config
-	Direct    direct.Config     // agents that install and clean machines
-	Boot      bootserver.Config // what they are booted from
-	Images    imagecache.Config // the cache of what they install
+	drivers.Config
+	Boot   bootserver.Config // what agents are booted from
+	Images imagecache.Config // the cache of what they install
 
 	Sensors sensors.Settings
 
@@ -109,8 +101,7 @@ func Defaults() Config {
 		name = "ferrite"
 	}
 	return config.Defaults(Config{
-		Name: name, Logger: slog.Default(), ServeOn: time.Second, IPMI: ipmi.Defaults(), Settings: actors.Settings{Policy: node.NewPolicy()},
-		Redfish: redfish.Defaults(),
+		Name: name, Logger: slog.Default(), ServeOn: time.Second, Config: drivers.Defaults(), Settings: actors.Settings{Policy: drivers.Builtin().Policy()},
 	})
 }
 
@@ -153,7 +144,7 @@ func (c Config) Validate() error {
 	if types := c.Policy.HardwareTypes; c.Discovery.Enabled && len(types) > 0 && !slices.Contains(types, c.Discovery.Driver) {
 		return fmt.Errorf("auto_discovery.driver is %q: wanted one of enabled_hardware_types %q", c.Discovery.Driver, types)
 	}
-	if err := c.Redfish.Validate(); err != nil {
+	if err := c.Descriptors().Validate(); err != nil {
 		return err
 	}
 	if err := urlhosts.List(c.Images.ProjectHosts).Validate(); err != nil {

@@ -4,42 +4,87 @@
 package conductor
 
 import (
-	"maps"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/prometheus/client_golang/prometheus"
 
 	"ferrite/bmc"
-	"ferrite/bmc/fake"
-	"ferrite/bmc/ipmi"
-	"ferrite/bmc/redfish"
-	"ferrite/deploy/direct"
+	"ferrite/cluster"
+	"ferrite/internal/drivers"
 	"ferrite/node"
+	"ferrite/routing"
 )
 
-// skills are the drivers' skills by interface name. Nodes are placed by the addresses of their BMCs, and shown, before any driver has
-// started.
-var skills = merged(redfish.Skills, node.Drivers{
-	"ipmitool": &ipmi.Skills, "ipmitool-socat": &ipmi.ConsoleSkills, "fake": &fake.Skills, "noop": &fake.NoopSkills, "flat": &fake.FlatSkills, "fake-graphical": &fake.GraphicalSkills,
-	"direct": &direct.Skills, "agent": &direct.AgentSkills, "ramdisk": &direct.RamdiskSkills, "bootc": &direct.BootcSkills, "custom-agent": &direct.CustomSkills,
-	"redfish-virtual-media": &direct.MediaSkills, "idrac-redfish-virtual-media": &direct.MediaSkills, "redfish-https": &direct.HTTPBootSkills,
-	"redfish-graphical": &redfish.GraphicalSkills, "autodetect": &direct.AutodetectSkills,
-})
+// Skills returns the hardware types and what the drivers can do.
+func Skills() node.Catalog { return drivers.Builtin().Catalog() }
 
-// Skills returns what the drivers can do, by the names of their interfaces. Callers must not change it.
-func Skills() node.Drivers { return skills }
-
-// driversOn returns the drivers under the same names.
-func driversOn(e *ipmi.Client, r *redfish.Client, cfg fake.Config, agents direct.Config) map[string]*bmc.Driver {
-	all := merged(r.Drivers(), map[string]*bmc.Driver{"ipmitool": e.Driver(), "fake": fake.New(cfg), "noop": fake.Noop(), "flat": fake.Flat()})
-	all["ipmitool-socat"] = e.ConsoleDriver()
-	all["fake-graphical"] = fake.Graphical(cfg)
-	all["redfish-graphical"] = r.Graphical()
-	media := direct.VirtualMedia(agents, all["redfish"].Media)
-	all["redfish-virtual-media"], all["idrac-redfish-virtual-media"] = media, media
-	all["redfish-https"] = direct.HTTPBoot(agents, r.HTTPBoot())
-	media.Validate, all["redfish-https"].Validate = r.MediaValidator(), all["redfish"].Validate
-	return merged(direct.Drivers(agents), all)
+// host is what this conductor offers its drivers.
+func (c *Conductor) host() bmc.Host {
+	return bmc.Host{
+		Name: c.cfg.Name, DataDir: c.cfg.DataDir, Logger: c.log, TLS: c.cfg.APITLS, Go: c.spawn, Serve: c.serveHTTP, OnStop: c.began,
+		Hint: func(from netip.Addr) (nodes int, joined bool) {
+			if c.stage.Load() < serving {
+				return 0, false
+			}
+			if nodes, joined = c.fleet.Sweep().Hint(from); nodes == 0 {
+				c.relay.Add(from)
+			}
+			return nodes, joined
+		},
+		Demand: func() bmc.Demand {
+			if c.stage.Load() < serving {
+				return bmc.Demand{}
+			}
+			return bmc.Demand(c.fleet.Sweep().Demand())
+		},
+	}
 }
 
-func merged[M ~map[string]V, V any](from, into M) M {
-	maps.Copy(into, from)
-	return into
+func (c *Conductor) takesHints() bool {
+	return slices.ContainsFunc(c.descriptors, func(d bmc.Descriptor) bool { return d.Hints.Address != "" })
+}
+
+// listenHints opens the ports at which BMCs report events.
+func (c *Conductor) listenHints() (err error) {
+	if c.takesHints() && c.cfg.Cluster != nil {
+		c.relay = routing.NewRelay()
+	}
+	c.hintPorts = map[string]string{}
+	for _, d := range c.descriptors {
+		if err == nil && d.Hints.Address != "" {
+			c.hintPorts[d.Hints.Setting], err = d.Hints.Open(c.host())
+		}
+	}
+	return err
+}
+
+// TrapsAt is where platform event traps are received, "" = nowhere.
+func (c *Conductor) TrapsAt() string { return c.hintPorts["ipmi.pet_listen"] }
+
+// ration divides the rates by a View that places nodes. A frozen or unconfirmed View never gets here, so an isolated conductor does
+// not take the others' shares (S3, S7).
+func (c *Conductor) ration(v *cluster.View) {
+	for _, d := range c.descriptors {
+		if d.Share != nil {
+			d.Share(routing.Sharers(v, c.cfg.Name))
+		}
+	}
+}
+
+// driverMetrics collects the figures of the drivers.
+func (c *Conductor) driverMetrics(out chan<- prometheus.Metric) {
+	for _, d := range c.descriptors {
+		if d.Metrics == nil {
+			continue
+		}
+		for _, m := range d.Metrics() {
+			kind := prometheus.GaugeValue
+			if strings.HasSuffix(m.Name, "_total") {
+				kind = prometheus.CounterValue
+			}
+			out <- prometheus.MustNewConstMetric(prometheus.NewDesc(m.Name, m.Help, nil, m.Labels), kind, m.Value)
+		}
+	}
 }

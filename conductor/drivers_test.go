@@ -5,40 +5,142 @@ package conductor
 
 import (
 	"context"
-	"maps"
+	"sync/atomic"
 	"testing"
+	"time"
 
-	"ferrite/bmc/fake"
-	"ferrite/bmc/ipmi"
-	"ferrite/bmc/redfish"
-	"ferrite/deploy/direct"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/bmc"
+	"ferrite/cluster/clustertest"
+	"ferrite/internal/config"
+	"ferrite/internal/testwait"
+	"ferrite/node"
 )
 
-// Nodes are placed by the skills that are known before the drivers begin: they must be those of the drivers.
-func TestDriversHaveTheSkillsThatNodesArePlacedBy(t *testing.T) {
-	e, err := ipmi.New(ipmi.Defaults())
-	if err != nil {
-		t.Fatal(err)
+// outlet is a power-only driver for one socket of a power strip.
+type outlet struct {
+	on, running atomic.Bool
+	switched    atomic.Int32
+}
+
+func (o *outlet) describe() bmc.Descriptor {
+	keys := map[string]string{"pdu_address": "Host of the power strip. Required."}
+	return bmc.Descriptor{
+		Types: []node.HardwareType{bmc.HardwareType("pdu", map[string][]string{"power": {"pdu-outlet"}})},
+		Interfaces: []bmc.Interface{{
+			Name:   "pdu-outlet",
+			Skills: &node.Skills{Kinds: []string{"power"}, Reach: node.Reach{Address: "pdu_address", DefaultPort: "161", Login: []string{"pdu_address"}, Keys: keys}},
+			New: func() *bmc.Driver {
+				return &bmc.Driver{
+					Caps:  bmc.Capabilities{PowerTargets: []node.PowerState{node.PowerOn, node.PowerOff}, PowerSync: true},
+					Power: o, Poller: o, Validate: o, Properties: keys,
+				}
+			},
+		}},
+		Start: func(h bmc.Host) error {
+			o.running.Store(true)
+			h.OnStop("pdu", func(context.Context) error { o.running.Store(false); return nil })
+			return nil
+		},
+		Metrics: func() []bmc.Metric {
+			return []bmc.Metric{{Name: "conductor_pdu_commands_total", Help: "Commands.", Value: float64(o.switched.Load())}}
+		},
 	}
-	defer func() {
-		if err := e.Close(context.Background()); err != nil {
-			t.Error(err)
-		}
-	}()
-	r := redfish.New(redfish.Defaults())
-	defer r.Close(t.Context())
-	all := driversOn(e, r, fake.Config{}, direct.Config{})
-	if len(all) != len(skills) {
-		t.Errorf("%d drivers, and skills of %d", len(all), len(skills))
+}
+
+func (*outlet) ValidatePower(n *node.Node) error {
+	if n.DriverInfo["pdu_address"] == nil {
+		return &node.Error{Kind: node.Invalid, Text: "pdu_address is missing"}
 	}
-	for name, d := range all {
-		if d.Skills == nil || d.Skills != skills[name] {
-			t.Errorf("driver %s has other skills than are known before it begins", name)
-		}
-		for otherName, other := range all {
-			if d.Name == other.Name && !maps.Equal(d.Properties, other.Properties) {
-				t.Errorf("drivers %s and %s are both called %q, so its properties would be those of either", name, otherName, d.Name)
-			}
-		}
+	return nil
+}
+
+func (o *outlet) ValidateManagement(n *node.Node) error { return o.ValidatePower(n) }
+
+func (o *outlet) PowerState(context.Context, *node.Node) (node.PowerState, error) {
+	if o.on.Load() {
+		return node.PowerOn, nil
 	}
+	return node.PowerOff, nil
+}
+
+func (o *outlet) SetPower(ctx context.Context, _ *node.Node, a bmc.Action, p bmc.Permit) error {
+	if p.OK(ctx) != nil || !p.Live() {
+		return bmc.ErrPermit
+	}
+	o.on.Store(a == bmc.On)
+	o.switched.Add(1)
+	return nil
+}
+
+func (o *outlet) Prepare(*node.Node) (bmc.Handle, error) { return o, nil }
+func (o *outlet) Poll(s bmc.Sink)                        { s.PowerPolled(o.PowerState(context.Background(), nil)) }
+func (*outlet) Close()                                   {}
+
+// with adds the driver to a configuration, as its line in the list and its name in enabled_hardware_types would.
+func (o *outlet) with(cfg Config) Config {
+	cfg.Extra = []bmc.Descriptor{o.describe()}
+	cfg.Policy = config.Defaults(cfg.Descriptors().Policy())
+	cfg.Policy.HardwareTypes = append(cfg.Policy.HardwareTypes, "pdu")
+	return cfg
+}
+
+func TestAPowerOnlyDriverNeedsOnlyItsDescriptor(t *testing.T) {
+	var o outlet
+	cfg := o.with(settings(t))
+	cfg.SyncInterval, cfg.Policy.ForcePower = 50*time.Millisecond, true
+	c := start(t, cfg)
+	call := func(want int, method, path, body string) string {
+		t.Helper()
+		code, text := ask(t, c, method, path, body)
+		require.Equal(t, want, code, "%s %s: %s", method, path, text)
+		return text
+	}
+	idle := func(name, value string) {
+		t.Helper()
+		testwait.Until(t, name+" is "+value, func() bool {
+			n := call(200, "GET", "/v1/nodes/m1", "")
+			return field(n, name) == value && field(n, "reservation") != c.cfg.Name
+		})
+	}
+
+	assert.Equal(t, "pdu-outlet", field(call(200, "GET", "/v1/drivers/pdu", ""), "default_power_interface"))
+	assert.Contains(t, call(200, "GET", "/v1/drivers/pdu/properties", ""), "Host of the power strip")
+	call(400, "POST", "/v1/nodes", `{"driver":"ipmi","power_interface":"pdu-outlet"}`)
+	assert.Equal(t, "noop", field(call(201, "POST", "/v1/nodes", `{"name":"m1","driver":"pdu"}`), "management_interface"))
+	assert.Contains(t, call(200, "GET", "/v1/nodes/m1/validate", ""), "pdu_address is missing")
+	call(200, "PATCH", "/v1/nodes/m1", `[{"op":"add","path":"/driver_info/pdu_address","value":"127.0.0.1"}]`)
+	assert.Contains(t, call(200, "GET", "/v1/nodes/m1/validate", ""), `"power":{"result":true`)
+
+	call(202, "PUT", "/v1/nodes/m1/states/provision", `{"target":"manage"}`)
+	idle("provision_state", "manageable")
+	call(400, "PUT", "/v1/nodes/m1/states/power", `{"target":"soft power off"}`)
+	call(202, "PUT", "/v1/nodes/m1/states/power", `{"target":"power on"}`)
+	idle("power_state", "power on")
+	require.True(t, o.on.Load())
+
+	o.on.Store(false)
+	testwait.Until(t, "the power sync switches the machine on again", func() bool { return o.switched.Load() == 2 && o.on.Load() })
+	_, metrics := get(t, c.APIURL()+"/metrics")
+	assert.Contains(t, metrics, "# TYPE conductor_pdu_commands_total counter\nconductor_pdu_commands_total 2\n")
+
+	require.True(t, o.running.Load())
+	stop(t, c)
+	assert.False(t, o.running.Load())
+}
+
+func TestAConductorWithANewDriverJoinsOneWithout(t *testing.T) { // L4
+	network := clustertest.NewNetwork()
+	first := start(t, oneOf(t, network, "c1"))
+	start(t, new(outlet).with(oneOf(t, network, "c2", first.membership.Addr())))
+
+	third := new(outlet).with(oneOf(t, network, "c3", first.membership.Addr()))
+	third.Policy.HardwareTypes = Defaults().Policy.HardwareTypes
+	c, err := Start(t.Context(), third)
+	if err == nil {
+		stop(t, c)
+	}
+	assert.ErrorContains(t, err, "enabled_hardware_types includes pdu there only")
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"ferrite/actors"
-	"ferrite/bmc/ipmi"
 	"ferrite/notify"
 )
 
@@ -57,21 +56,7 @@ var metrics = []metric{
 	{"conductor_mailbox_depth", "Requests that wait for their node's actor.", prometheus.GaugeValue, func(f figures) float64 { return float64(f.fleet.Waiting) }},
 	{"conductor_bmc_shared_nodes", "Nodes whose BMC address another, earlier node has too.", prometheus.GaugeValue, func(f figures) float64 { return float64(f.twice) }},
 	{"conductor_bmc_guarded_nodes", "Nodes whose power is not cut because their BMC has work that has outlived its flow; every conductor counts all of them: take max, not sum.", prometheus.GaugeValue, func(f figures) float64 { return float64(f.base.Guarded) }},
-	{"conductor_bmc_handshakes_total", "IPMI logins begun.", prometheus.CounterValue, func(f figures) float64 { return float64(f.ipmi.Handshakes) }},
-	{"conductor_bmc_logins_refused_total", "IPMI logins that a BMC refused.", prometheus.CounterValue, func(f figures) float64 { return float64(f.ipmi.Refused) }},
-	{"conductor_bmc_retransmits_total", "IPMI packets sent again.", prometheus.CounterValue, func(f figures) float64 { return float64(f.ipmi.Retransmits) }},
-	{"conductor_bmc_probes_total", "Questions outside of a session to BMCs that had not answered.", prometheus.CounterValue, func(f figures) float64 { return float64(f.ipmi.Probes) }},
-	{"conductor_bmc_paced_total", "Power readings that waited for their turn because of ipmi.rate or ipmi.subnet_rate.", prometheus.CounterValue, func(f figures) float64 { return float64(f.ipmi.Paced) }},
 	{"conductor_time_seconds", "This conductor's clock, as Unix time.", prometheus.GaugeValue, func(figures) float64 { return float64(time.Now().Unix()) }},
-	{"conductor_bmc_rate_share", "This conductor's part of ipmi.rate, ipmi.subnet_rate and ipmi.handshake_rate: one by the number of conductors of its group that have nodes.", prometheus.GaugeValue, func(f figures) float64 { return 1 / float64(f.rounds.Share) }},
-	{"conductor_bmc_round_seconds", "How long these rates let a reading of each node take, in the subnet where it takes longest; 0 = nothing is limited. More than sync_power_state_interval: that is not kept.", prometheus.GaugeValue, func(f figures) float64 { return f.rounds.Longest().Seconds() }},
-	{"conductor_bmc_traps_total", "Datagrams received at ipmi.pet_listen.", prometheus.CounterValue, func(f figures) float64 { return float64(f.traps.Received) }},
-	{"conductor_bmc_traps_followed_total", "Platform event traps that brought a power reading.", prometheus.CounterValue, func(f figures) float64 { return float64(f.traps.Followed) }},
-	{"conductor_bmc_traps_limited_total", "Platform event traps that another one of their BMC has brought a reading for, which was still to come.", prometheus.CounterValue, func(f figures) float64 { return float64(f.traps.Limited) }},
-	{"conductor_bmc_traps_unknown_total", "Platform event traps of BMCs whose nodes are not this conductor's; other conductors are told of theirs.", prometheus.CounterValue, func(f figures) float64 { return float64(f.traps.Unknown) }},
-	{"conductor_bmc_traps_malformed_total", "Datagrams that are no platform event traps.", prometheus.CounterValue, func(f figures) float64 { return float64(f.traps.Malformed) }},
-	{"conductor_bmc_engine_failures_total", "Failures of the IPMI engine's own code, each with one BMC left alone.", prometheus.CounterValue, func(f figures) float64 { return float64(f.ipmi.Panics) }},
-	{"conductor_bmc_socket_errors_total", "Errors of receiving from the network.", prometheus.CounterValue, func(f figures) float64 { return float64(f.ipmi.SocketErrors) }},
 	{"conductor_disk_free_bytes", "Free space on the disk of the data folder.", prometheus.GaugeValue, func(f figures) float64 { return float64(f.store.DiskFree) }},
 	{"conductor_disk_low", "1 while changes are refused for want of room on the disk.", prometheus.GaugeValue, func(f figures) float64 { return oneIf(f.store.DiskLow) }},
 	{"conductor_image_cache_bytes", "Bytes that the image cache holds or has reserved.", prometheus.GaugeValue, func(f figures) float64 { return float64(f.images.Bytes) }},
@@ -92,7 +77,6 @@ var metrics = []metric{
 	{"conductor_raft_members", "Conductors that keep the log, voters included.", prometheus.GaugeValue, func(f figures) float64 { return float64(f.cluster.log.Members) }},
 	{"conductor_raft_lag_entries", "Entries of the log that are here and not applied yet.", prometheus.GaugeValue, func(f figures) float64 { return float64(f.cluster.log.Unheld) }},
 	{"conductor_raft_contact_age_seconds", "For how long the log's leader has not been heard; 0 on the leader.", prometheus.GaugeValue, func(f figures) float64 { return f.cluster.silence.Seconds() }},
-	{"conductor_bmc_sessions", "IPMI sessions open.", prometheus.GaugeValue, func(f figures) float64 { return float64(f.base.Sessions) }},
 }
 
 func oneIf(yes bool) float64 {
@@ -118,8 +102,6 @@ type collector struct {
 	breaker     *prometheus.Desc
 	takeover    *prometheus.Desc
 	lag         *prometheus.Desc
-	dropped     *prometheus.Desc
-	short       *prometheus.Desc
 	synced      *prometheus.Desc
 	recovering  *prometheus.Desc
 }
@@ -141,8 +123,6 @@ func newCollector(c *Conductor) *collector {
 		lag:         prometheus.NewDesc("conductor_notify_lag_seconds", "For how long NATS has not confirmed the notifications that it was given.", nil, nil),
 		synced:      prometheus.NewDesc("ironic_power_sync_nodes", "Nodes that take part in the power sync (Ironic's PowerSyncNodesCount).", nil, nil),
 		recovering:  prometheus.NewDesc("ironic_power_sync_recovery_nodes", "Nodes whose BMC is given up and tried again (Ironic's PowerSyncRecoveryNodeCount).", nil, nil),
-		dropped:     prometheus.NewDesc("conductor_bmc_packets_dropped_total", "Packets from BMCs that were not believed.", []string{"reason"}, nil),
-		short:       prometheus.NewDesc("conductor_bmc_rate_short", "Limits that do not let this conductor read its nodes every sync_power_state_interval: subnets for ipmi.subnet_rate, else 0 or 1.", []string{"setting"}, nil),
 		unread:      prometheus.NewDesc("conductor_power_unread_nodes", "Synchronised nodes whose power state this conductor has not confirmed yet.", nil, nil),
 		forces:      prometheus.NewDesc("conductor_power_sync_forces", "1 while force_power_state_during_sync is in effect, else 0.", nil, nil),
 		age:         prometheus.NewDesc("conductor_power_age_seconds", "How long ago each synchronised node's power state was last confirmed.", nil, nil),
@@ -158,7 +138,7 @@ func (m *collector) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range m.descs {
 		ch <- d
 	}
-	for _, d := range []*prometheus.Desc{m.provision, m.power, m.info, m.notifyState, m.publisher, m.age, m.unread, m.forces, m.request, m.breaker, m.takeover, m.lag, m.synced, m.recovering, m.dropped, m.short} {
+	for _, d := range []*prometheus.Desc{m.provision, m.power, m.info, m.notifyState, m.publisher, m.age, m.unread, m.forces, m.request, m.breaker, m.takeover, m.lag, m.synced, m.recovering} {
 		ch <- d
 	}
 }
@@ -186,13 +166,6 @@ func (m *collector) Collect(ch chan<- prometheus.Metric) {
 	if m.c.publisher != nil {
 		ch <- prometheus.MustNewConstMetric(m.notifyState, prometheus.GaugeValue, oneIf(!f.bus.Stuck))
 		ch <- prometheus.MustNewConstMetric(m.publisher, prometheus.GaugeValue, oneIf(f.bus.Runs))
-	}
-	for _, reason := range ipmi.Reasons() {
-		ch <- prometheus.MustNewConstMetric(m.dropped, prometheus.CounterValue, float64(f.ipmi.Drops[reason]), reason)
-	}
-	short := f.rounds.Short()
-	for _, setting := range ipmi.RateSettings {
-		ch <- prometheus.MustNewConstMetric(m.short, prometheus.GaugeValue, float64(short[setting]), setting)
 	}
 	m.ages(ch)
 	ch <- prometheus.MustNewConstMetric(m.forces, prometheus.GaugeValue, map[bool]float64{true: 1}[m.c.fleet.Settings().Policy.ForcePower])
@@ -258,7 +231,7 @@ func (m *collector) ages(ch chan<- prometheus.Metric) {
 func (c *Conductor) metricsHandler() http.Handler {
 	r := prometheus.NewRegistry()
 	r.MustRegister(newCollector(c), newAPICollector(&c.front), newCertificateCollector(c), collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
-	r.MustRegister(c.redfishMetrics()...)
+	r.MustRegister(prometheus.CollectorFunc(c.driverMetrics))
 	mux := http.NewServeMux()
 	mux.Handle("/metrics", promhttp.HandlerFor(r, promhttp.HandlerOpts{}))
 	r.MustRegister(prometheus.CollectorFunc(c.consoleMetrics))

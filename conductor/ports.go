@@ -20,8 +20,11 @@ import (
 type doorway struct{ setting, network, address string }
 
 func (c Config) doorways() []doorway {
-	out := []doorway{{"pprof_listen", "tcp", c.PprofListen}, {"ipmi.pet_listen", "udp", c.PETListen}, {"boot_listen", "tcp", c.Boot.Listen}}
-	out = append(out, doorway{"redfish.event_listen", "tcp", c.Redfish.EventListen}, doorway{"tftp_listen", "udp", c.Boot.TFTP})
+	out := []doorway{{"pprof_listen", "tcp", c.PprofListen}}
+	for _, d := range c.Descriptors() {
+		out = append(out, doorway{d.Hints.Setting, d.Hints.Network, d.Hints.Address})
+	}
+	out = append(out, doorway{"boot_listen", "tcp", c.Boot.Listen}, doorway{"tftp_listen", "udp", c.Boot.TFTP})
 	if c.APIListener == nil {
 		out = append(out, doorway{"api_listen", "tcp", c.APIListen})
 	}

@@ -25,7 +25,7 @@ func TestConductorsShareTheRateOfASubnet(t *testing.T) {
 	managed(t, cs[0], f, bmcs)
 	polls := func() (n uint64) {
 		for _, c := range cs {
-			n += c.engine.Stats().Polls
+			n += c.Stats().Syncs
 		}
 		return n
 	}
@@ -45,7 +45,8 @@ func TestConductorsShareTheRateOfASubnet(t *testing.T) {
 	})
 	testwait.Until(t, "each reads its share", func() bool {
 		return !slices.ContainsFunc(cs, func(c *Conductor) bool {
-			return c.engine.Shared() != 3 || c.engine.Stats().Paced == 0 || c.rounds().Short()["ipmi.subnet_rate"] != 1
+			return driverMetric(c, "conductor_bmc_rate_share", "") != 1.0/3 || driverMetric(c, "conductor_bmc_paced_total", "") == 0 ||
+				driverMetric(c, "conductor_bmc_rate_short", "ipmi.subnet_rate") != 1
 		})
 	})
 	for i := 0; ; i++ {
@@ -68,5 +69,17 @@ func TestConductorsShareTheRateOfASubnet(t *testing.T) {
 		}
 	}
 	stop(t, cs[2])
-	testwait.Until(t, "the rate is shared by two", func() bool { return cs[0].engine.Shared() == 2 && cs[1].engine.Shared() == 2 })
+	testwait.Until(t, "the rate is shared by two", func() bool {
+		return driverMetric(cs[0], "conductor_bmc_rate_share", "") == 0.5 && driverMetric(cs[1], "conductor_bmc_rate_share", "") == 0.5
+	})
+}
+
+// driverMetric returns a sample of the first driver, IPMI, or -1.
+func driverMetric(c *Conductor, name, setting string) float64 {
+	for _, m := range c.descriptors[0].Metrics() {
+		if m.Name == name && m.Labels["setting"] == setting {
+			return m.Value
+		}
+	}
+	return -1
 }

@@ -26,7 +26,7 @@ func (c *Conductor) Seed(ctx context.Context, count int, info func(i int) (name 
 // SeedAs is Seed for a hardware type.
 func (c *Conductor) SeedAs(ctx context.Context, driver string, count int, info func(i int) (name string, driverInfo map[string]any)) error {
 	now := time.Now().UTC()
-	h, ok := node.FindHardware(driver)
+	h, ok := c.catalog.Types.Find(driver)
 	if !ok {
 		return fmt.Errorf("there is no hardware type %q", driver)
 	}

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"ferrite/actors"
-	"ferrite/bmc/ipmi"
 	"ferrite/cluster"
 	"ferrite/conductor/admin"
 	"ferrite/conductor/certs"
@@ -62,7 +61,7 @@ func (c *Conductor) prepare(context.Context) error {
 	if err := c.startNATS(); err != nil {
 		return err
 	}
-	if err := c.listenTraps(); err != nil {
+	if err := c.listenHints(); err != nil {
 		return err
 	}
 	if err := c.listenBoot(); err != nil {
@@ -221,33 +220,20 @@ func (c *Conductor) messaging(ctx context.Context) error {
 }
 
 // act starts drivers and actors.
-func (c *Conductor) act(context.Context) error {
-	cfg := c.cfg.IPMI
-	if cfg.Logger == nil {
-		cfg.Logger = c.log
+func (c *Conductor) act(context.Context) (err error) {
+	if c.drivers, err = c.descriptors.Start(c.host()); err != nil {
+		return err
 	}
-	if cfg.StartsFile == "" && c.cfg.DataDir != "" {
-		cfg.StartsFile = filepath.Join(c.cfg.DataDir, "bmc-starts")
-	}
-	engine, err := ipmi.New(cfg)
-	if err != nil {
-		return fmt.Errorf("IPMI engine: %w", err)
-	}
-	c.engine = engine
 	c.ration(c.placement.View())
-	c.began("bmc", engine.Close)
-	agents := c.cfg.Direct
-	agents.MACs = c.macs
-	c.drivers = driversOn(engine, c.startRedfish(), c.cfg.Fake, agents)
-	c.sharedBMCs = routing.NewSharedBMCs(c.store, skills) // before any machine is switched
-	routed := make(chan struct{})                         // closed once requests can be routed to other owners
+	c.sharedBMCs = routing.NewSharedBMCs(c.store, c.catalog.Drivers) // before any machine is switched
+	routed := make(chan struct{})                                    // closed once requests can be routed to other owners
 	defer close(routed)
 	f := actors.New(actors.Config{
 		Settings: c.cfg.Settings, History: c.cfg.History,
 		Machines: c.sharedBMCs, Store: c.store, Drivers: c.drivers, Self: node.Owner{Name: c.cfg.Name, Incarnation: c.incarnation},
 		Logger: c.log, Encoder: c.encoder(), Lines: c.consoles,
 		Inspector: c.cfg.Inspect, Webhook: webhook.Call,
-		Wanted: c.placement.Mine, Groups: c.placement.Groups, Members: c.placement.Members, SubnetSettle: c.cfg.subnetSettle, Hints: c.cfg.takesHints(),
+		Wanted: c.placement.Mine, Groups: c.placement.Groups, Members: c.placement.Members, SubnetSettle: c.cfg.subnetSettle, Hints: c.takesHints(),
 		Do: func(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error) {
 			<-routed
 			return c.hop.Do(ctx, uuid, meta, m)
@@ -258,7 +244,6 @@ func (c *Conductor) act(context.Context) error {
 	c.spawn("consoles", c.consoles.Run)
 	c.began("actors", func(context.Context) error { f.Close(); return nil })
 	c.spawn("fleet", f.Run)
-	c.spawn("rates", c.watchRates)
 	c.spawn("shared BMCs", c.sharedBMCs.Run)
 	c.began("operations", f.Drain)
 	c.hop = &routing.Hop{Fleet: f, Place: c.placement, Store: c.store}

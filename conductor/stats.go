@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"ferrite/actors"
-	"ferrite/bmc/ipmi"
 	imagecache "ferrite/deploy/image"
 	"ferrite/node"
 	"ferrite/notify"
@@ -26,7 +25,6 @@ type Stats struct {
 	Syncs        uint64 // answered readings of the power sweep since start
 	SyncFailures uint64
 	Published    uint64 // notifications confirmed by NATS
-	Sessions     int    // BMC sessions open now
 	Commits      uint64 // log entries applied
 }
 
@@ -55,7 +53,6 @@ func (c *Conductor) Stats() Stats {
 	if c.publisher != nil {
 		s.Published = c.publisher.Stats().Published
 	}
-	s.Sessions = c.engine.Stats().Sessions
 	return s
 }
 
@@ -66,26 +63,23 @@ type figures struct {
 	base  Stats
 	nova  nova.Stats
 	bus   notify.Stats
-	ipmi  ipmi.Stats
-	traps ipmi.TrapStats
 	twice int // nodes behind a BMC that another node has too
 
 	failures int // subnet outages that this conductor reports for the cluster
 
 	cluster clusterFigures
-	rounds  ipmi.Rounds
 	images  imagecache.Stats
 }
 
 // figures takes the snapshot. Parts that have not started count as zero.
 func (c *Conductor) figures() figures {
-	f := figures{store: c.store.Stats(), base: c.Stats(), cluster: c.clusterFigures(), traps: c.traps.Stats(), rounds: ipmi.Rounds{Share: 1}}
+	f := figures{store: c.store.Stats(), base: c.Stats(), cluster: c.clusterFigures()}
 	if cache := c.cfg.Direct.Cache; cache != nil {
 		f.images = cache.Stats()
 	}
 	if c.stage.Load() == serving {
 		f.fleet, f.failures, f.nova, f.bus = c.fleet.Stats(), c.fleet.SubnetFailures(), c.novaStats(), c.busStats()
-		f.ipmi, f.twice, f.rounds = c.engine.Stats(), c.sharedBMCs.Count(), c.rounds()
+		f.twice = c.sharedBMCs.Count()
 	}
 	return f
 }

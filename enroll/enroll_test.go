@@ -11,13 +11,11 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"ferrite/bmc/ipmi"
-	"ferrite/bmc/redfish"
-	"ferrite/node"
+	builtin "ferrite/internal/drivers"
 )
 
 var (
-	drivers  = node.Drivers{"ipmitool": &ipmi.Skills, "redfish": redfish.Skills["redfish"]}
+	drivers  = builtin.Builtin().Catalog()
 	defaults = map[string]any{"driver": "ipmi", "bmc_user": "admin", "bmc_password": "default"}
 	enrolled = []Enrolled{{UUID: "u", Name: "old", Power: "ipmitool", DriverInfo: map[string]any{"ipmi_address": "192.0.2.9"}, MACs: []string{"52:54:00:00:00:09"}}}
 )

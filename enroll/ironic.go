@@ -41,7 +41,7 @@ var goals = map[node.State]node.State{
 }
 
 // Records returns the nodes with the given names or UUIDs, or all nodes if there are no names.
-func (im *Import) Records(names []string, drivers node.Drivers) (records []Record, err error) {
+func (im *Import) Records(names []string, drivers node.Catalog) (records []Record, err error) {
 	var found problems
 	matched := map[string]bool{}
 	for _, name := range names {

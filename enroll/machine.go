@@ -34,9 +34,9 @@ type Machine struct {
 }
 
 // newMachine builds the requests of a record. Its own values take precedence over the defaults.
-func newMachine(r Record, defaults map[string]any, drivers node.Drivers) (*Machine, error) {
+func newMachine(r Record, defaults map[string]any, drivers node.Catalog) (*Machine, error) {
 	m := &Machine{Source: r.Source, Origin: r.Origin, Warnings: slices.Clone(r.warnings)}
-	probe, err := probeNode(cmp.Or(textOf(r.Values, "driver"), textOf(defaults, "driver")),
+	probe, err := probeNode(drivers.Types, cmp.Or(textOf(r.Values, "driver"), textOf(defaults, "driver")),
 		cmp.Or(textOf(r.Values, "power_interface"), textOf(defaults, "power_interface")))
 	if err != nil {
 		return nil, err
@@ -72,7 +72,7 @@ func newMachine(r Record, defaults map[string]any, drivers node.Drivers) (*Machi
 		if key := infoKey(reach, short); n.DriverInfo[key] != nil {
 			m.Login = node.With(m.Login, key, n.DriverInfo[key])
 		}
-		if other := keyOfOtherDriver(own, short, drivers, reach); other != "" {
+		if other := keyOfOtherDriver(own, short, drivers.Drivers, reach); other != "" {
 			m.Warnings = append(m.Warnings, fmt.Sprintf("driver %s does not log in with %s: name the column %s, or choose another driver", probe.Driver, other, short))
 		}
 	}
@@ -83,7 +83,7 @@ func newMachine(r Record, defaults map[string]any, drivers node.Drivers) (*Machi
 	case n.DriverInfo[infoKey(reach, "bmc_password")] == nil:
 		return nil, errors.New("the BMC password is not in Ironic's answer: wanted the node in --bmc-passwords, or --bmc-password-file for all nodes")
 	}
-	if err := checkLogin(probe, drivers); err != nil {
+	if err := checkLogin(probe, drivers.Drivers); err != nil {
 		return nil, err
 	}
 	return m, m.tolerated(checkByDriver(n.DriverInfo, reach))
@@ -99,14 +99,10 @@ func (m *Machine) tolerated(err error) error {
 }
 
 // probeNode returns a node with just enough of a driver to ask how its BMC is reached.
-func probeNode(driver, power string) (*node.Node, error) {
-	h, ok := node.FindHardware(driver)
+func probeNode(types node.HardwareTypeList, driver, power string) (*node.Node, error) {
+	h, ok := types.Find(driver)
 	if !ok {
-		var known []string
-		for _, h := range node.HardwareTypes {
-			known = append(known, h.Name)
-		}
-		return nil, fmt.Errorf("driver %.40q: wanted one of %s", driver, strings.Join(known, ", "))
+		return nil, fmt.Errorf("driver %.40q: wanted one of %s", driver, strings.Join(types.Names(), ", "))
 	}
 	return &node.Node{Driver: driver, Interfaces: map[string]string{"power": cmp.Or(power, cmp.Or(h.Interfaces["power"]...))}}, nil
 }

@@ -46,13 +46,13 @@ func ReadPasswords(file string) (Passwords, error) {
 }
 
 // restore replaces the masked members of a record's driver_info. An unknown BMC password is left out, so that the default applies.
-func (p Passwords) restore(r Record, drivers node.Drivers) {
+func (p Passwords) restore(r Record, drivers node.Catalog) {
 	secrets := p[textOf(r.Values, "uuid")]
 	if secrets == nil {
 		secrets = p[textOf(r.Values, "name")]
 	}
 	var passwordKey string
-	if probe, err := probeNode(textOf(r.Values, "driver"), textOf(r.Values, "power_interface")); err == nil {
+	if probe, err := probeNode(drivers.Types, textOf(r.Values, "driver"), textOf(r.Values, "power_interface")); err == nil {
 		passwordKey = infoKey(drivers.Of(probe, "power").Reach, "bmc_password")
 	}
 	shown, _ := r.Values["driver_info"].(map[string]any)

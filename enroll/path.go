@@ -25,7 +25,7 @@ var (
 func DependsOnDriver(key string) bool { return loginKeys[key] != "" }
 
 // PatchPath returns the JSON pointer of a key in a node with the given power interface.
-func PatchPath(key, power string, drivers node.Drivers) (string, error) {
+func PatchPath(key, power string, drivers node.Catalog) (string, error) {
 	if DependsOnDriver(key) {
 		reach := drivers.Of(&node.Node{Interfaces: map[string]string{"power": power}}, "power").Reach
 		switch {
@@ -53,7 +53,7 @@ func PatchPath(key, power string, drivers node.Drivers) (string, error) {
 }
 
 // PatchValue checks the value that "node set" was given for a key by the rules of enrollment, and returns the value to send.
-func PatchValue(key string, value any, power string, drivers node.Drivers) (_ any, warnings []string, err error) {
+func PatchValue(key string, value any, power string, drivers node.Catalog) (_ any, warnings []string, err error) {
 	probe := &node.Node{Interfaces: map[string]string{"power": power}}
 	reach, given := drivers.Of(probe, "power").Reach, value
 	if raw, ok := value.(json.RawMessage); ok {

@@ -27,7 +27,7 @@ const maxProblems = 20
 // Plan returns the machines of the records. A machine whose name and BMC are already enrolled has its UUID set and keeps only its
 // missing ports, so an interrupted run can be repeated. A node from Ironic is recognized by its UUID instead. Any other name,
 // UUID, BMC or MAC address that occurs twice is an error.
-func Plan(records []Record, defaults map[string]any, enrolled []Enrolled, drivers node.Drivers) ([]*Machine, error) {
+func Plan(records []Record, defaults map[string]any, enrolled []Enrolled, drivers node.Catalog) ([]*Machine, error) {
 	if err := checkColumns(records, defaults); err != nil {
 		return nil, err
 	}

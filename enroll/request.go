@@ -22,9 +22,16 @@ const (
 	maxRangeBytes      = 2048
 )
 
+// Planner returns PlanRequest for a conductor's drivers.
+func Planner(drivers node.Catalog) func(wire.Enrollment, []*node.Node, map[string][]string, []wire.Driver) (wire.Plan, error) {
+	return func(q wire.Enrollment, nodes []*node.Node, macs map[string][]string, offered []wire.Driver) (wire.Plan, error) {
+		return PlanRequest(q, nodes, macs, drivers, offered)
+	}
+}
+
 // PlanRequest is Plan for a request to the API. macs are the addresses of the existing ports by node UUID. A machine whose
 // driver or interface is not offered has an error of its own, as it will have when it is created.
-func PlanRequest(q wire.Enrollment, nodes []*node.Node, macs map[string][]string, drivers node.Drivers, offered []wire.Driver) (wire.Plan, error) {
+func PlanRequest(q wire.Enrollment, nodes []*node.Node, macs map[string][]string, drivers node.Catalog, offered []wire.Driver) (wire.Plan, error) {
 	records, err := requestRecords(q)
 	if err != nil {
 		return wire.Plan{}, err

@@ -20,8 +20,8 @@ import (
 // maxEnrolled is how many machines one request may create, so that it ends within seconds.
 const maxEnrolled = 100
 
-// Planner checks an enrollment against the existing nodes and the MAC addresses of each; enroll.PlanRequest implements it.
-type Planner func(q wire.Enrollment, nodes []*node.Node, macs map[string][]string, drivers node.Drivers, offered []wire.Driver) (wire.Plan, error)
+// Planner checks an enrollment against the existing nodes and the MAC addresses of each; enroll.Planner makes one.
+type Planner func(q wire.Enrollment, nodes []*node.Node, macs map[string][]string, offered []wire.Driver) (wire.Plan, error)
 
 // showEnrollment is POST /v1/x/enroll/plan. It writes nothing.
 func showEnrollment(r *request) error {
@@ -75,7 +75,7 @@ func (r *request) planEnrollment() (q wire.Enrollment, plan wire.Plan, err error
 	macs := map[string][]string{}
 	r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool { nodes = append(nodes, n); return true })
 	persistence.Each(r.s.cfg.Reader, 0, "", func(p *inventory.Port) bool { macs[p.NodeUUID] = append(macs[p.NodeUUID], p.Address); return true })
-	if plan, err = r.s.cfg.Planner(q, nodes, macs, r.s.cfg.Hardware.Drivers(), r.drivers()); err != nil {
+	if plan, err = r.s.cfg.Planner(q, nodes, macs, r.drivers()); err != nil {
 		return q, plan, invalid("%s", err)
 	}
 	if q.Only != nil {

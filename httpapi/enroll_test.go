@@ -14,7 +14,7 @@ import (
 	"ferrite/httpapi"
 )
 
-func withPlanner(c *httpapi.Config) { c.Planner = enroll.PlanRequest }
+func withPlanner(c *httpapi.Config) { c.Planner = enroll.Planner(catalog) }
 
 func upload(csv, more string) string {
 	return fmt.Sprintf(`{"filename":"rack.csv","file":%q%s}`, base64.StdEncoding.EncodeToString([]byte(csv)), more)

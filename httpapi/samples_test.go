@@ -138,7 +138,7 @@ func TestSamples(t *testing.T) {
 // ipmiOnly is a catalogue with one hardware type.
 type ipmiOnly struct{ hardware }
 
-func (ipmiOnly) Types() []node.HardwareType { return node.HardwareTypes[:1] }
+func (ipmiOnly) Types() []node.HardwareType { return catalog.Types[:1] }
 
 // strip leaves keys out at any depth and opens error_message, whose text is JSON.
 func strip(v any, keys []string) any {

@@ -25,6 +25,7 @@ import (
 	"ferrite/bmc/ipmi"
 	"ferrite/httpapi"
 	"ferrite/internal/config"
+	builtin "ferrite/internal/drivers"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -165,17 +166,17 @@ func taken(m node.Msg, err error) error {
 }
 
 // drivers are the capabilities of the real drivers.
-var drivers = node.Drivers{"ipmitool": &ipmi.Skills, "fake": &fake.Skills, "noop": &fake.NoopSkills, "flat": &fake.FlatSkills, "fake-graphical": &fake.GraphicalSkills}
+var drivers = node.Drivers{"ipmitool": &ipmi.Skills, "fake": &fake.Skills, "noop": &fake.NoopSkills, "flat": catalog.Drivers["flat"], "fake-graphical": &fake.GraphicalSkills}
 
 // hardware is a driver catalogue without drivers.
 type hardware struct{}
 
-func (hardware) Types() []node.HardwareType        { return node.HardwareTypes[:2] }
-func (hardware) Enabled() map[string][]string      { return node.EnabledInterfaces() }
+func (hardware) Types() []node.HardwareType        { return catalog.Types[:2] }
+func (hardware) Enabled() map[string][]string      { return builtin.Builtin().Policy().Enabled }
 func (hardware) Drivers() node.Drivers             { return drivers }
 func (hardware) Console(*node.Node) map[string]any { return map[string]any{} }
 func (hardware) Default(t node.HardwareType, kind string) string {
-	p := node.NewPolicy()
+	p := builtin.Builtin().Policy()
 	return p.Default(t, kind, nil)
 }
 
@@ -240,7 +241,7 @@ type world struct {
 func newWorld(t testing.TB, change ...func(*httpapi.Config)) *world {
 	t.Helper()
 	w := &world{t: t, store: memory.New(memory.Options{}), audit: &bytes.Buffer{}, minor: "1.115"}
-	w.owner = &owner{store: w.store, policy: config.Defaults(node.NewPolicy())}
+	w.owner = &owner{store: w.store, policy: config.Defaults(builtin.Builtin().Policy())}
 	cfg := httpapi.Config{
 		Commands: w.owner, Reader: w.store, Hardware: hardware{}, Members: members{},
 		Changes: w.store, Placement: func() uint64 { return 1 },
@@ -371,3 +372,5 @@ func (w *world) create(body string) string {
 	id, _ := w.want(201, "POST", "/v1/nodes", body).get("uuid").(string)
 	return id
 }
+
+var catalog = builtin.Builtin().Catalog()

@@ -57,7 +57,7 @@ func (s *step) hardware(op string, n *Node, changed []string) error {
 	if err := p.Refuses(op, n); err != nil {
 		return err
 	}
-	h, ok := FindHardware(n.Driver)
+	h, ok := p.Types.Find(n.Driver)
 	if !ok || len(p.Groups) > 0 && !slices.Contains(p.Groups, n.ConductorGroup) {
 		return NoConductor(op, n)
 	}
@@ -72,14 +72,10 @@ func (s *step) hardware(op string, n *Node, changed []string) error {
 		if changed != nil && !slices.Contains(changed, kind) && !slices.Contains(changed, "driver") {
 			continue
 		}
-		known, supported := false, h.Supported(kind, p.Enabled)
-		for _, e := range p.Enabled[kind] {
-			known = known || e == name
-		}
-		if !known {
+		if !slices.Contains(p.Enabled[kind], name) {
 			return refuse(op, n, Invalid, "%s", p.notFound(kind, name))
 		}
-		if !slices.Contains(supported, name) {
+		if supported := h.Supported(kind, p.Enabled); !slices.Contains(supported, name) {
 			return refuse(op, n, Invalid, "The %s interface %q is not compatible with driver %q; supported are %q.", kind, name, n.Driver, supported)
 		}
 	}

@@ -25,6 +25,14 @@ type HardwareType struct {
 // HardwareTypeList is the hardware types that a version knows.
 type HardwareTypeList []HardwareType
 
+// Find returns the hardware type of that name.
+func (l HardwareTypeList) Find(name string) (HardwareType, bool) {
+	if i := slices.IndexFunc(l, func(h HardwareType) bool { return h.Name == name }); i >= 0 {
+		return l[i], true
+	}
+	return HardwareType{}, false
+}
+
 // Names returns the names of the types, in their order.
 func (l HardwareTypeList) Names() (names []string) {
 	for _, h := range l {
@@ -96,6 +104,12 @@ func EnabledInterfaces() map[string][]string {
 	}
 	enabled["boot"] = append(enabled["boot"], "redfish-virtual-media", "idrac-redfish-virtual-media")
 	return enabled
+}
+
+// Catalog is what a version's drivers declare.
+type Catalog struct {
+	Types HardwareTypeList
+	Drivers
 }
 
 // Absent reports whether an interface name means "none", like Ironic's "no-raid".

@@ -9,6 +9,8 @@ import (
 	"log/slog"
 	"slices"
 	"time"
+
+	"ferrite/bmc"
 )
 
 // The settings that can make the sync miss its interval.
@@ -59,11 +61,7 @@ type Rounds struct {
 }
 
 // Demand is how many nodes are to be read how often.
-type Demand struct {
-	Interval time.Duration
-	Nodes    int
-	Subnets  map[string]int // of them, by the /24 or /64 of their BMC
-}
+type Demand = bmc.Demand
 
 // Rounds computes the rounds for a demand under the current limits.
 func (c *Client) Rounds(d Demand) Rounds {

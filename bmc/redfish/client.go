@@ -97,7 +97,7 @@ func (c *Client) Drivers() map[string]*bmc.Driver {
 	for name, skills := range Skills {
 		d := driver{c, skills}
 		all[name] = &bmc.Driver{
-			Name: hardwareTypes[name], Skills: skills, Properties: properties,
+			Skills: skills, Properties: properties,
 			Caps: bmc.Capabilities{
 				PowerTargets: []node.PowerState{node.PowerOn, node.PowerOff, node.Rebooting, node.SoftRebooting, node.SoftPowerOff},
 				PowerSync:    true, BootDevices: bootDevices, Retry: c.cfg.Retry, Finish: maxCallTime,

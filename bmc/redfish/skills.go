@@ -8,8 +8,6 @@ import "ferrite/node"
 // Skills are the driver's abilities by interface name. They are known before a Client starts.
 var Skills = node.Drivers{"redfish": skills(false), idrac: skills(true)}
 
-var hardwareTypes = map[string]string{"redfish": "redfish", idrac: "idrac"}
-
 const idrac = "idrac-redfish"
 
 func skills(dell bool) *node.Skills {

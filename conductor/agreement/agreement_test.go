@@ -14,6 +14,7 @@ import (
 
 	"ferrite/cluster"
 	"ferrite/internal/config"
+	"ferrite/internal/drivers"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"
@@ -27,7 +28,7 @@ const (
 
 // version returns the default settings of a version with further power interfaces, by whether they are enabled.
 func version(power map[string]bool, changes ...func(*node.Policy)) Settings {
-	p := config.Defaults(node.NewPolicy())
+	p := config.Defaults(drivers.Builtin().Policy())
 	for name, enabled := range power {
 		p.Types = append(slices.Clip(p.Types), node.HardwareType{Name: "ipmi", Interfaces: map[string][]string{"power": {name}}})
 		if enabled {
@@ -103,7 +104,7 @@ func TestTheReleasesSeeTheirOwnHashes(t *testing.T) { // L4
 
 // A released name that left the hashes would no longer be compared with a released conductor.
 func TestEveryReleasedNameIsInOneHash(t *testing.T) { // L4
-	p := config.Defaults(node.NewPolicy())
+	p := config.Defaults(drivers.Builtin().Policy())
 	p.HardwareTypes = p.Types.Names()
 	for kind := range p.Enabled {
 		p.Enabled[kind] = p.Types.Interfaces(kind)

@@ -54,12 +54,13 @@ var Skills = node.Skills{Kinds: []string{"deploy"}, Agent: true, Steps: []node.S
 }}
 
 // New makes the driver.
-func New(cfg Config) *bmc.Driver {
+func New(cfg Config) *bmc.Driver { return deployDriver(newRunner(cfg)) }
+
+func newRunner(cfg Config) *runner {
 	if cfg.MACs == nil {
 		cfg.MACs = func(string) []string { return nil }
 	}
-	r := &runner{cfg: cfg, sources: sources{local: cfg.Cache, hosts: cfg.ProjectHosts}, agents: agent.New(agent.Defaults())}
-	return deployDriver(&Skills, r)
+	return &runner{cfg: cfg, sources: sources{local: cfg.Cache, hosts: cfg.ProjectHosts}, agents: agent.New(agent.Defaults())}
 }
 
 // deployer is a deploy interface that works through the agent.
@@ -70,8 +71,8 @@ type deployer interface {
 	bmc.ImageValidator
 }
 
-func deployDriver(skills *node.Skills, d deployer) *bmc.Driver {
-	return &bmc.Driver{Skills: skills, Steps: d, Follower: d, Ramdisk: d, Image: d}
+func deployDriver(d deployer) *bmc.Driver {
+	return &bmc.Driver{Skills: &Skills, Steps: d, Follower: d, Ramdisk: d, Image: d}
 }
 
 // runner talks to the agents.

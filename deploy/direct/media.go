@@ -19,24 +19,17 @@ import (
 // MediaSkills is what a boot interface for virtual media can do.
 var MediaSkills = node.Skills{Kinds: []string{"boot"}, BootMedia: true}
 
-// VirtualMedia makes the driver of such a boot interface, over the virtual drives of a BMC's driver.
-func VirtualMedia(cfg Config, drive bmc.VirtualMedia) *bmc.Driver {
-	return &bmc.Driver{Name: "virtual-media", Skills: &MediaSkills, Steps: mediaBoot{cfg, drive}, Follower: mediaBoot{cfg, drive}}
-}
-
 // HTTPBootSkills is what a boot interface can do whose firmware fetches the ISO image itself.
 var HTTPBootSkills = node.Skills{Kinds: []string{"boot"}, BootMedia: true, MediaDevice: "uefihttp"}
 
-// HTTPBoot makes the driver of such a boot interface. The drive stands for the machine's HTTP boot URL.
-func HTTPBoot(cfg Config, drive Drive) *bmc.Driver {
-	return &bmc.Driver{Name: "http-boot", Skills: &HTTPBootSkills, Steps: mediaBoot{cfg, drive}, Follower: mediaBoot{cfg, drive}}
+// MediaBoot makes the driver of a boot interface with either skills, over a BMC's virtual drives or its HTTP boot URL.
+func (c *Config) MediaBoot(drive Drive) *bmc.Driver {
+	m := mediaBoot{*c, drive}
+	return &bmc.Driver{Steps: m, Follower: m}
 }
 
 // Drive is the part of bmc.VirtualMedia that a boot needs.
-type Drive interface {
-	AttachMedia(ctx context.Context, n *node.Node, device, url string, p bmc.Permit) error
-	DetachMedia(ctx context.Context, n *node.Node, devices []string, p bmc.Permit) error
-}
+type Drive = bmc.Drive
 
 // bootChecker is a Drive that can tell, before the machine is switched off, that it will not boot this way.
 type bootChecker interface {

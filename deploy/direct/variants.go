@@ -46,19 +46,24 @@ func wantsBootc(instance map[string]any) bool {
 	return strings.HasPrefix(strings.ToLower(str(instance, "image_source")), "oci://")
 }
 
-// Drivers makes the drivers of all interfaces that work through the agent, by interface name. They share their connections.
-func Drivers(cfg Config) map[string]*bmc.Driver {
-	d := New(cfg)
-	r := d.Steps.(*runner)
-	ramdisk := deployDriver(&RamdiskSkills, ramdiskDeploy{r})
-	ramdisk.CheckReturn = ramdiskDeploy{r}.CheckReturn
-	return map[string]*bmc.Driver{
-		"direct":       d,
-		"autodetect":   deployDriver(&AutodetectSkills, r),
-		"agent":        {Skills: &AgentSkills, Steps: inBand{r}, Agent: inBand{r}},
-		"ramdisk":      ramdisk,
-		"bootc":        deployDriver(&BootcSkills, bootcDeploy{customDeploy{r}}),
-		"custom-agent": deployDriver(&CustomSkills, customDeploy{r}),
+// Describe declares the interfaces that work through the agent. They share their connections.
+func Describe(cfg *Config) bmc.Descriptor {
+	var r *runner
+	direct := func() *bmc.Driver { return deployDriver(r) }
+	return bmc.Descriptor{
+		Start: func(bmc.Host) error { r = newRunner(*cfg); return nil },
+		Interfaces: []bmc.Interface{
+			{Name: "agent", Skills: &AgentSkills, New: func() *bmc.Driver { return &bmc.Driver{Steps: inBand{r}, Agent: inBand{r}} }},
+			{Name: "direct", Skills: &Skills, Late: true, New: direct},
+			{Name: "autodetect", Skills: &AutodetectSkills, Late: true, New: direct},
+			{Name: "ramdisk", Skills: &RamdiskSkills, Late: true, New: func() *bmc.Driver {
+				d := deployDriver(ramdiskDeploy{r})
+				d.CheckReturn = ramdiskDeploy{r}.CheckReturn
+				return d
+			}},
+			{Name: "bootc", Skills: &BootcSkills, OptIn: true, New: func() *bmc.Driver { return deployDriver(bootcDeploy{customDeploy{r}}) }},
+			{Name: "custom-agent", Skills: &CustomSkills, OptIn: true, New: func() *bmc.Driver { return deployDriver(customDeploy{r}) }},
+		},
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"crypto/tls"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -74,7 +73,7 @@ func interfaceSettings(s *config.Config, p *node.Policy, kind string) error {
 	enabled, chosen := "enabled_"+kind+"_interfaces", "default_"+kind+"_interface"
 	if list := s.Strings(enabled); len(list) > 0 {
 		for _, name := range list {
-			if known := knownInterfaces(kind); !slices.Contains(known, name) {
+			if known := p.Types.Interfaces(kind); !slices.Contains(known, name) {
 				return fmt.Errorf("%s holds %q: wanted some of %s", enabled, name, strings.Join(known, ", "))
 			}
 		}
@@ -89,29 +88,9 @@ func interfaceSettings(s *config.Config, p *node.Policy, kind string) error {
 	return nil
 }
 
-func HardwareTypes() []string {
-	names := make([]string, len(node.HardwareTypes))
-	for i, t := range node.HardwareTypes {
-		names[i] = t.Name
-	}
-	return names
-}
+func HardwareTypes() []string { return conductor.Skills().Types.Names() }
 
-// knownInterfaces are all names of a kind, of any hardware type.
-func knownInterfaces(kind string) []string {
-	all := map[string]bool{}
-	for _, t := range node.HardwareTypes {
-		for _, name := range t.Interfaces[kind] {
-			all[name] = true
-		}
-	}
-	for _, name := range node.EnabledInterfaces()[kind] {
-		all[name] = true
-	}
-	return slices.Sorted(maps.Keys(all))
-}
-
-// driverSettings reads the cipher suites, and validates the drivers' options.
+// driverSettings reads the cipher suites.
 func driverSettings(s *config.Config, c *conductor.Config) error {
 	for _, text := range s.Strings("ipmi.cipher_suite_versions") {
 		n, err := strconv.Atoi(text)
@@ -120,10 +99,7 @@ func driverSettings(s *config.Config, c *conductor.Config) error {
 		}
 		c.IPMI.CipherSuiteVersions = append(c.IPMI.CipherSuiteVersions, n)
 	}
-	if err := c.IPMI.Validate(); err != nil {
-		return err
-	}
-	return c.Fake.Validate()
+	return nil
 }
 
 // novaSettings chooses the domains.

@@ -24,7 +24,6 @@ import (
 	"ferrite/conductor"
 	"ferrite/conductor/clusterkey"
 	"ferrite/internal/config"
-	"ferrite/node"
 )
 
 func TestErasePrioritiesApplyOnlyWhenGiven(t *testing.T) {
@@ -72,9 +71,9 @@ func other(o config.Option) string {
 	case special[o.Key] != "":
 		return special[o.Key]
 	case strings.HasPrefix(o.Key, "enabled_"):
-		return knownInterfaces(strings.TrimSuffix(strings.TrimPrefix(o.Key, "enabled_"), "_interfaces"))[0]
+		return conductor.Skills().Types.Interfaces(strings.TrimSuffix(strings.TrimPrefix(o.Key, "enabled_"), "_interfaces"))[0]
 	case strings.HasPrefix(o.Key, "default_") && strings.HasSuffix(o.Key, "_interface"):
-		return node.EnabledInterfaces()[strings.TrimSuffix(strings.TrimPrefix(o.Key, "default_"), "_interface")][0]
+		return conductor.Defaults().Policy.Enabled[strings.TrimSuffix(strings.TrimPrefix(o.Key, "default_"), "_interface")][0]
 	}
 	switch o.Kind {
 	case config.Duration:

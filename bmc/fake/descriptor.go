@@ -3,7 +3,10 @@
 
 package fake
 
-import "ferrite/node"
+import (
+	"ferrite/bmc"
+	"ferrite/node"
+)
 
 // Skills is what the driver of New can do: every kind of interface but the network has a fake.
 var Skills = node.Skills{
@@ -36,3 +39,21 @@ var Skills = node.Skills{
 
 // NoopSkills is what Noop can do. Its network takes every VIF and forgets it, and its storage has no volumes.
 var NoopSkills = node.Skills{Kinds: []string{"management", "network", "storage"}}
+
+// Describe declares the driver. Its hardware type accepts every enabled interface.
+func Describe(cfg *Config) bmc.Descriptor {
+	return bmc.Descriptor{
+		Types: []node.HardwareType{{Name: "fake-hardware", AnyEnabled: true, Interfaces: map[string][]string{
+			"bios": {"fake", "no-bios"}, "boot": {"fake", "ipxe", "pxe"}, "console": {"fake", "no-console"},
+			"deploy": {"fake", "direct", "autodetect", "ramdisk"}, "firmware": {"fake", "no-firmware"},
+			"inspect": {"fake", "no-inspect", "agent"}, "management": {"fake", "noop"}, "network": {"noop", "flat", "neutron"},
+			"power": {"fake"}, "raid": {"fake", "no-raid", "agent"}, "rescue": {"fake", "no-rescue", "agent"},
+			"storage": {"noop", "fake"}, "vendor": {"fake", "no-vendor"},
+		}}},
+		Interfaces: []bmc.Interface{
+			{Name: "fake", Skills: &Skills, New: func() *bmc.Driver { return New(*cfg) }},
+			{Name: "fake-graphical", Skills: &GraphicalSkills, New: func() *bmc.Driver { return Graphical(*cfg) }, Late: true},
+		},
+		Validate: func() error { return cfg.Validate() },
+	}
+}

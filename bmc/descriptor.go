@@ -1,0 +1,93 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package bmc
+
+import (
+	"context"
+	"crypto/tls"
+	"log/slog"
+	"maps"
+	"net"
+	"net/http"
+	"net/netip"
+	"time"
+
+	"ferrite/node"
+)
+
+// Descriptor declares a driver: it is all that a conductor knows of one. Any field may be zero. Its functions share the state of one
+// conductor's instance of the driver, so each conductor makes its own.
+type Descriptor struct {
+	Types      []node.HardwareType
+	Interfaces []Interface
+	Validate   func() error // reports an invalid setting
+	Hints      Listener     // opens before the conductor joins others
+	// Start runs once the conductor may act, before any Interface.New.
+	Start func(Host) error
+	// Share receives the number of conductors that divide the group's rate limits, after Start and whenever it may have changed.
+	Share func(conductors int)
+	// Metrics may be called from any goroutine, also before Start.
+	Metrics func() []Metric
+}
+
+// Interface is one name that a node's X_interface may have. It is offered for the kinds under which a hardware type lists it.
+type Interface struct {
+	Name   string
+	Skills *node.Skills   // nil = no driver serves the name, as with "no-raid"
+	New    func() *Driver // nil = the skills say everything
+	OptIn  bool           // it is not enabled by default
+	// Late puts it behind the others in the default of enabled_X_interfaces. That order is visible, and upgrades compare it (L4).
+	Late bool
+}
+
+// Listener is a port at which BMCs report events. Each event is a hint to read its sender soon.
+type Listener struct {
+	Setting, Network string
+	Address          string // "" = the port stays closed
+	Open             func(Host) (bound string, err error)
+}
+
+// Host is what a conductor offers its drivers.
+type Host struct {
+	Name, DataDir string
+	Logger        *slog.Logger
+	TLS           *tls.Config // the API's certificate; nil = it has none
+
+	// Hint schedules a reading of the nodes behind a BMC. It returns their number, and whether a reading was already scheduled.
+	Hint   func(from netip.Addr) (nodes int, joined bool)
+	Demand func() Demand
+
+	// Go runs a loop, and Serve a server, until the conductor stops. Those and the functions of OnStop end in reverse order.
+	Go     func(name string, run func(context.Context) error)
+	Serve  func(name string, s *http.Server, ln net.Listener)
+	OnStop func(name string, stop func(context.Context) error)
+}
+
+// Demand is what the power sweep asks for: one reading of each of its nodes in each interval.
+type Demand struct {
+	Interval time.Duration
+	Nodes    int
+	Subnets  map[string]int // those nodes by the /24 or /64 of their BMC
+}
+
+// Metric is one sample for Prometheus. It is a counter if its name ends in "_total", and a gauge otherwise.
+type Metric struct {
+	Name, Help string
+	Value      float64
+	Labels     map[string]string
+}
+
+// HardwareType returns a type for real machines. own holds the supported interfaces by kind, best first, and must name "power". The
+// other kinds get the interfaces that need nothing of a BMC. Unlike in Ironic, deploy interface "fake" is among them: it is the default
+// where no ramdisk with an agent is named, because nothing else could work there.
+func HardwareType(name string, own map[string][]string) node.HardwareType {
+	all := map[string][]string{
+		"bios": {"no-bios"}, "boot": {"ipxe", "pxe", "http-ipxe", "http", "fake"}, "console": {"no-console", "fake", "fake-graphical"},
+		"deploy":   {"fake", "direct", "autodetect", "ramdisk", "bootc", "custom-agent"},
+		"firmware": {"no-firmware"}, "inspect": {"no-inspect", "agent"}, "management": {"noop"}, "network": {"noop", "flat"},
+		"raid": {"no-raid", "agent"}, "rescue": {"no-rescue", "agent"}, "storage": {"noop", "cinder", "external"}, "vendor": {"no-vendor"},
+	}
+	maps.Copy(all, own)
+	return node.HardwareType{Name: name, Interfaces: all, Agent: map[string]string{"deploy": "direct"}}
+}

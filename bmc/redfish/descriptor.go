@@ -1,0 +1,84 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package redfish
+
+import (
+	"path/filepath"
+	"slices"
+	"sync/atomic"
+
+	"ferrite/bmc"
+	"ferrite/node"
+)
+
+// ImageBoot is the deploy side of the boot interfaces that start an ISO image: this driver only supplies their drives.
+type ImageBoot struct {
+	CD, HTTP *node.Skills
+	New      func(bmc.Drive) *bmc.Driver
+}
+
+// Describe declares the driver.
+func Describe(cfg *Config, boot ImageBoot) bmc.Descriptor {
+	var client atomic.Pointer[Client] // nil until Start
+	standard := func() driver { return driver{client.Load(), Skills["redfish"]} }
+	through := func(drive bmc.Drive, v bmc.Validator) *bmc.Driver {
+		d := boot.New(drive)
+		d.Validate = v
+		return d
+	}
+	cd := func() *bmc.Driver { return through(standard(), standard().MediaValidator()) }
+	return bmc.Descriptor{
+		Types: []node.HardwareType{hardwareType("redfish", "redfish"), hardwareType("idrac", idrac, "redfish")},
+		Interfaces: []bmc.Interface{
+			{Name: "redfish", Skills: Skills["redfish"], New: func() *bmc.Driver { return client.Load().Drivers()["redfish"] }},
+			{Name: idrac, Skills: Skills[idrac], New: func() *bmc.Driver { return client.Load().Drivers()[idrac] }},
+			{Name: "redfish-virtual-media", Skills: boot.CD, New: cd},
+			{Name: idrac + "-virtual-media", Skills: boot.CD, New: cd},
+			{Name: "redfish-https", Skills: boot.HTTP, New: func() *bmc.Driver { return through(standard().HTTPBoot(), standard()) }, OptIn: true},
+			{Name: graphicalName, Skills: &GraphicalSkills, New: func() *bmc.Driver { return client.Load().Graphical() }, Late: true},
+		},
+		Validate: func() error { return cfg.Validate() },
+		Hints: bmc.Listener{
+			Setting: "redfish.event_listen", Network: "tcp", Address: cfg.EventListen,
+			Open: func(h bmc.Host) (string, error) { return listenEvents(cfg.EventListen, h) },
+		},
+		Start: func(h bmc.Host) error {
+			own := *cfg
+			own.Logger, own.SessionsFile, own.KVM.Conductor = h.Logger, filepath.Join(h.DataDir, "redfish-sessions"), h.Name
+			client.Store(New(own))
+			h.OnStop("Redfish", client.Load().Close)
+			return nil
+		},
+		Metrics: func() []bmc.Metric { return metrics(client.Load()) },
+	}
+}
+
+// hardwareType is a hardware type whose BMC is reached through the named interfaces.
+func hardwareType(name string, own ...string) node.HardwareType {
+	or := func(others ...string) []string { return slices.Concat(own, others) }
+	boot := []string{"ipxe", "pxe", "http-ipxe", "http"}
+	for _, name := range own {
+		boot = append(boot, name+"-virtual-media")
+	}
+	return bmc.HardwareType(name, map[string][]string{
+		"power": own, "management": or("noop"), "boot": append(boot, "redfish-https", "fake"),
+		"bios": or("no-bios"), "firmware": {"redfish", "no-firmware"}, "inspect": or("agent", "no-inspect"), "raid": or("no-raid", "agent"), "vendor": or("no-vendor"),
+		"console": {"no-console", "fake", "fake-graphical", graphicalName, "ipmitool-socat"},
+	})
+}
+
+// metrics reads a client's counters; a nil client has counted nothing.
+func metrics(c *Client) []bmc.Metric {
+	var s Stats
+	if c != nil {
+		s = c.Stats()
+	}
+	return []bmc.Metric{
+		{Name: "conductor_redfish_requests_total", Help: "Requests sent to Redfish BMCs.", Value: float64(s.Requests)},
+		{Name: "conductor_redfish_connects_total", Help: "Connections to Redfish BMCs attempted.", Value: float64(s.Connections)},
+		{Name: "conductor_redfish_logins_total", Help: "Redfish sessions asked for.", Value: float64(s.Logins)},
+		{Name: "conductor_redfish_certificate_changes_total", Help: "Unverified BMC certificates that differed from the previous one.", Value: float64(s.CertificateChanges)},
+		{Name: "conductor_redfish_kept_connections", Help: "Connections to Redfish BMCs that are kept open.", Value: float64(s.Kept)},
+	}
+}
