@@ -5,6 +5,8 @@ package redfish
 
 import (
 	"cmp"
+	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"hash/crc32"
@@ -15,12 +17,61 @@ import (
 	"strings"
 	"time"
 
+	"ferrite/bmc/redfish/engine"
+	"ferrite/bmc/redfish/internal/biosregistry"
+	"ferrite/bmc/redfish/internal/tasks"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
 
 // biosTime is how long a machine may take from power on until its new settings show.
 const biosTime = 15 * time.Minute
+
+// maxBIOSBytes bounds the cached settings, which must fit into one entry of the log.
+const maxBIOSBytes = 360 << 10
+
+func (m *machine) bios() (object, error) {
+	o, err := m.Optional(m.system.Link("Bios"))
+	if o == nil {
+		return nil, cmp.Or(err, m.unsupported("bios"))
+	}
+	return o, nil
+}
+
+func (m *machine) registry(bios object) biosregistry.Registry {
+	return biosregistry.Read(m.Reader, m.Root, bios, func(path string) object {
+		var r engine.Response
+		_ = m.whileBusy(func() (err error) { // Without the registry, the BMC checks the values.
+			r, err = m.client.Do(m.ctx, m.by, engine.Request{Method: http.MethodGet, Path: path, Large: true})
+			return err
+		})
+		return r.Object
+	})
+}
+
+// BIOSSettings reads the attributes in force, with what the registry says of them.
+func (d driver) BIOSSettings(ctx context.Context, n *node.Node) ([]node.BIOSSetting, error) {
+	return query(ctx, d, n, "get BIOS settings", (*machine).biosSettings)
+}
+
+func (m *machine) biosSettings() ([]node.BIOSSetting, error) {
+	bios, err := m.bios()
+	if err != nil {
+		return nil, err
+	}
+	registry, attributes, size := m.registry(bios), bios.Object("Attributes"), 0
+	all := []node.BIOSSetting{}
+	for _, name := range slices.Sorted(maps.Keys(attributes)) {
+		s := registry.Describe(name)
+		encoded, _ := json.Marshal(s) // plain fields
+		if size += len(encoded); size > maxBIOSBytes {
+			m.cfg.Logger.Warn("a BIOS has more settings than can be cached", "node", m.node.UUID, "found", len(attributes), "cached", len(all))
+			break
+		}
+		all = append(all, s)
+	}
+	return all, nil
+}
 
 func (m *machine) cacheBIOS(object) (*node.Learned, error) {
 	all, err := m.biosSettings()
@@ -34,25 +85,7 @@ func (m *machine) wantedAttributes(bios, args object) (wanted, expected map[stri
 	if len(list) == 0 || len(list) != len(settings) || slices.ContainsFunc(settings, func(s object) bool { return s.Text("name") == "" || s["value"] == nil }) {
 		return nil, nil, m.badArgument("bios.apply_configuration wants the argument settings, a list of objects with name and value")
 	}
-	wanted, expected = map[string]any{}, map[string]any{}
-	registry, current := m.registry(bios), bios.Object("Attributes")
-	var names, problems []string
-	for _, s := range settings {
-		name := s.Text("name")
-		if registry[name].Bool("ReadOnly") && current[name] != nil && text(current[name]) == text(s["value"]) {
-			continue // so that all that was read can be written back
-		}
-		value, err := convert(describe(name, nil, registry[name]), current[name], spelled(registry[name], current[name], s["value"]))
-		if len(registry) > 0 && len(current) > 0 && registry[name] == nil && !current.Has(name) {
-			err = fmt.Errorf("%s is not a setting of this BIOS", name)
-		}
-		if err != nil {
-			names, problems = append(names, name), append(problems, err.Error())
-		}
-		if wanted[name] = value; registry[name].Text("Type") != "Password" && (current[name] != nil || !current.Has(name)) {
-			expected[name] = text(value)
-		}
-	}
+	wanted, expected, names, problems := m.registry(bios).Convert(settings)
 	if problems != nil {
 		return nil, nil, m.badArgument("Redfish BIOS apply configuration failed for node %s, invalid value for setting(s): %s. %s",
 			m.node.UUID, resource.Clip(strings.Join(names, ", ")), resource.Clip(strings.Join(problems, "; ")))
@@ -62,7 +95,7 @@ func (m *machine) wantedAttributes(bios, args object) (wanted, expected map[stri
 
 // differing returns the names of the wanted attributes that have another value.
 func differing(wanted, current object) []string {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(wanted)), func(name string) bool { return text(wanted[name]) == text(current[name]) })
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(wanted)), func(name string) bool { return resource.Text(wanted[name]) == resource.Text(current[name]) })
 }
 
 // applyBIOS stages settings and has the machine rebooted (spec redfish-driver.md section 7).
@@ -101,7 +134,7 @@ func (m *machine) applyBIOS(args object) (*node.Learned, error) {
 // pendingBIOS returns the resource that takes new settings. AMI's firmware may not link to it, and creates it at the first change.
 func (m *machine) pendingBIOS(bios object) (object, error) {
 	linked := bios.Link("@Redfish.Settings", "SettingsObject")
-	switch pending, err := m.optional(cmp.Or(linked, path.Join(bios.Link(), "SD"))); {
+	switch pending, err := m.Optional(cmp.Or(linked, path.Join(bios.Link(), "SD"))); {
 	case pending != nil, err != nil && (linked != "" || resource.Status(err) != http.StatusBadRequest):
 		return pending, err
 	case linked != "":
@@ -118,11 +151,11 @@ func (m *machine) stageBIOS(bios, pending, body, expected object) error {
 		pending = object{"@odata.id": path.Join(bios.Link(), "SD")}
 		r, err = m.modify(pending, body)
 	}
-	if err := m.accepted(r, err); err != nil || pending.Link() == bios.Link() || taskOf(r) != "" {
+	if err := m.accepted(r, err); err != nil || pending.Link() == bios.Link() || tasks.Path(r) != "" {
 		return err
 	}
 	return m.confirm(r, nil, func() error {
-		now, err := m.optional(pending.Link())
+		now, err := m.Optional(pending.Link())
 		staged := now.Object("Attributes")
 		if other := slices.DeleteFunc(differing(expected, staged), func(name string) bool { return staged[name] == nil }); len(other) > 0 {
 			return notYet("the pending settings have other values for " + resource.Clip(strings.Join(other, ", ")))
@@ -162,8 +195,8 @@ func stamp(bios object) string {
 // rejectedSettings names what the last boot has refused to apply. It quotes no text, because that may hold a password.
 func rejectedSettings(bios object) string {
 	var all []string
-	for _, message := range withID(bios.Objects("@Redfish.Settings", "Messages"), rejectionIDs) {
-		all = append(all, strings.Join(append([]string{messageID(message)}, message.Texts("RelatedProperties")...), " "))
+	for _, message := range tasks.Rejections(bios.Objects("@Redfish.Settings", "Messages")) {
+		all = append(all, strings.Join(append([]string{tasks.MessageID(message)}, message.Texts("RelatedProperties")...), " "))
 	}
 	return resource.Clip(strings.Join(all, ", "))
 }
@@ -173,12 +206,7 @@ func (m *machine) resetBIOS(object) (*node.Learned, error) {
 	if err != nil {
 		return nil, err
 	}
-	defaults, wait := object{}, object{}
-	for name, entry := range m.registry(bios) {
-		if entry["DefaultValue"] != nil {
-			defaults[name] = spelled(entry, nil, entry["DefaultValue"])
-		}
-	}
+	defaults, wait := m.registry(bios).Defaults(), object{}
 	if current := bios.Object("Attributes"); len(defaults) == 0 || len(differing(defaults, current)) > 0 {
 		wait["before"] = digest(current) // a change will show that the reset has happened
 	}
@@ -186,7 +214,7 @@ func (m *machine) resetBIOS(object) (*node.Learned, error) {
 }
 
 func (m *machine) awaitBIOS(args object) (*node.Learned, error) {
-	bios, err := m.get(m.system.Link("Bios"))
+	bios, err := m.Get(m.system.Link("Bios"))
 	if err != nil {
 		return nil, err
 	}

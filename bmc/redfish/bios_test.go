@@ -26,15 +26,6 @@ func TestBIOSTakesDisplayNames(t *testing.T) {
 	r.fails("bios.apply_configuration", setting("LogicalProc", "2"), "must be one of Enabled, Disabled")
 }
 
-func TestAnAmbiguousValueFollowsTheOtherAttributes(t *testing.T) {
-	const ports = `{"Value":[{"ValueName":"0","ValueDisplayName":"1"},{"ValueName":"1","ValueDisplayName":"2"}]}`
-	for other, want := range map[string][]string{"On": {"1", "2"}, "1": {"0", "1"}} {
-		entries := map[string]object{"Ports": parse(ports), "Other": parse(`{"Value":[{"ValueName":"1","ValueDisplayName":"On"}]}`)}
-		adoptDisplayNames(entries, object{"Ports": "1", "Other": other})
-		equal(t, other, describe("Ports", nil, entries["Ports"]).Allowed, want)
-	}
-}
-
 func TestBIOSSettingsAreCheckedBeforeTheReboot(t *testing.T) {
 	t.Parallel()
 	r := faulty(t, "hpe", simredfish.DropsChanges, impatient)

@@ -31,7 +31,7 @@ var (
 
 // reapplyBootDevice sets the stored persistent device for one more boot.
 func (m *machine) reapplyBootDevice() error {
-	device := text(m.node.DriverInternalInfo[storedDevice])
+	device := resource.Text(m.node.DriverInternalInfo[storedDevice])
 	if bootTargets[device] == "" {
 		return nil
 	}
@@ -56,7 +56,7 @@ func (d driver) BootDevice(ctx context.Context, n *node.Node) (bmc.BootDevice, e
 		if dell, err := m.dellBoot(); err != nil || bootsVirtualCD(dell) {
 			return bmc.BootDevice{Device: node.MediaCD, Known: true, Persistent: dell.Text("Attributes", dellBootOnce) == "Disabled"}, err
 		}
-		boot, stored := o.active(), text(n.DriverInternalInfo[storedDevice])
+		boot, stored := o.active(), resource.Text(n.DriverInternalInfo[storedDevice])
 		b := bmc.BootDevice{Known: boot != nil, Persistent: boot.Text(keyEnabled) == continuous}
 		for device, target := range bootTargets {
 			if t := boot.Text(keyTarget); t == target || t == "Usb"+target && device == "cdrom" {
@@ -94,7 +94,7 @@ func (d driver) RecordBootDevice(ctx context.Context, n *node.Node, device strin
 		if err != nil {
 			return err
 		}
-		if persistent && !m.has(onceOnly) && permits(allowed(m.system.Object("Boot"), keyEnabled), continuous) {
+		if persistent && !m.has(onceOnly) && resource.Permits(m.system.Object("Boot").Allowed(keyEnabled), continuous) {
 			lasts, err := o.setDevice(device, continuous)
 			if err == nil && !lasts {
 				l.Internal[storedDevice] = device

@@ -63,7 +63,7 @@ func (d driver) SecureBoot(ctx context.Context, n *node.Node) (*bool, error) {
 }
 
 func (m *machine) secureBoot() (*bool, error) {
-	o, err := m.optional(m.system.Link("SecureBoot"))
+	o, err := m.Optional(m.system.Link("SecureBoot"))
 	if on, ok := o.Value("SecureBootEnable").(bool); ok {
 		return &on, nil
 	}
@@ -76,7 +76,7 @@ func (m *machine) secureBoot() (*bool, error) {
 // SetSecureBoot switches secure boot. It sends an unchanged value too, because that withdraws a pending change.
 func (d driver) SetSecureBoot(ctx context.Context, n *node.Node, on bool, p bmc.Permit) error {
 	return d.call(ctx, n, "set secure boot", p, func(m *machine) error {
-		o, err := m.optional(m.system.Link("SecureBoot"))
+		o, err := m.Optional(m.system.Link("SecureBoot"))
 		if o == nil {
 			return cmp.Or(err, m.unsupported("set_secure_boot_state"))
 		}

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"ferrite/bmc/redfish/engine"
+	"ferrite/bmc/redfish/resource"
 )
 
 // override is a system's boot override. Some BMCs keep it in a settings object.
@@ -22,7 +23,7 @@ func (m *machine) override() (*override, error) {
 	o := &override{machine: m}
 	err := m.require("Boot")
 	if err == nil {
-		o.settings, err = m.optional(m.system.Link("@Redfish.Settings", "SettingsObject"))
+		o.settings, err = m.Optional(m.system.Link("@Redfish.Settings", "SettingsObject"))
 	}
 	return o, err
 }
@@ -108,11 +109,11 @@ func (o *override) setDevice(device, enabled string) (lasts bool, _ error) {
 	if done, err := o.setDellDevice(device, enabled); done || err != nil {
 		return enabled == continuous, err
 	}
-	target, values := bootTargets[device], allowed(o.system.Object("Boot"), keyTarget)
+	target, values := bootTargets[device], o.system.Object("Boot").Allowed(keyTarget)
 	if target == "Cd" && o.has(usbCD) && slices.Contains(values, "UsbCd") {
 		target = "UsbCd"
 	}
-	if !permits(values, target) {
+	if !resource.Permits(values, target) {
 		return false, o.notAllowed(keyTarget, target, values)
 	}
 	boot, mode := object{keyTarget: target}, o.value(keyMode)

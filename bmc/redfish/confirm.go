@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"ferrite/bmc/redfish/engine"
+	"ferrite/bmc/redfish/internal/tasks"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
@@ -76,8 +77,8 @@ func (m *machine) confirm(r engine.Response, err error, read readBack) error {
 // confirmForBoot is confirm for a change that only the next boot needs. Its task may wait for that boot, and so may its value if the
 // answer says so.
 func (m *machine) confirmForBoot(r engine.Response, err error, read readBack) error {
-	if err == nil && m.rejection(r) == nil && (taskOf(r) != "" || needsReboot(r.Object)) {
-		if err := m.accepted(r, nil); err != nil || read() == nil || needsReboot(r.Object) {
+	if err == nil && m.rejection(r) == nil && (tasks.Path(r) != "" || tasks.NeedsReboot(r.Object)) {
+		if err := m.accepted(r, nil); err != nil || read() == nil || tasks.NeedsReboot(r.Object) {
 			return err
 		}
 	}
@@ -110,7 +111,7 @@ func (m *machine) confirmStaged(r engine.Response, err error, read readBack) err
 		}
 		return err
 	}
-	if needsReboot(r.Object) {
+	if tasks.NeedsReboot(r.Object) {
 		return nil
 	}
 	if shows, pending := errors.AsType[notYet](m.poll(2*m.cfg.Pause, read)); pending {
@@ -121,7 +122,7 @@ func (m *machine) confirmStaged(r engine.Response, err error, read readBack) err
 
 // awaitAccepted waits for the task that an answer names. It returns nil if that has ended well or cannot be found.
 func (m *machine) awaitAccepted(r engine.Response, limit time.Duration) error {
-	task := node.BMCTask{Path: taskOf(r), Seen: true} // if it is missing, the value decides
+	task := node.BMCTask{Path: tasks.Path(r), Seen: true} // if it is missing, the value decides
 	if task.Path == "" {
 		return nil
 	}
@@ -156,7 +157,7 @@ func (m *machine) poll(limit time.Duration, read readBack) error {
 // shows returns a readBack for properties of a resource, which may be nested in objects.
 func (m *machine) shows(path string, wanted object) readBack {
 	return func() error {
-		o, err := m.get(path)
+		o, err := m.Get(path)
 		if err != nil {
 			return err
 		}
@@ -172,8 +173,8 @@ func compare(found, wanted object) (err error) {
 			e = compare(found.Object(key), inner)
 		case found[key] == nil:
 			e = errNotShown
-		case !strings.EqualFold(text(found[key]), text(wanted[key])):
-			e = differs(key, text(found[key]), text(wanted[key]))
+		case !strings.EqualFold(resource.Text(found[key]), resource.Text(wanted[key])):
+			e = differs(key, resource.Text(found[key]), resource.Text(wanted[key]))
 		}
 		if e != nil && (err == nil || errors.Is(err, errNotShown)) {
 			err = e
@@ -195,7 +196,7 @@ func (m *machine) modify(o, body object) (engine.Response, error) {
 	if !preconditionFailed(err) {
 		return answer, err
 	}
-	if o, err = m.optional(r.Path); err != nil { // some settings objects exist only after their first change
+	if o, err = m.Optional(r.Path); err != nil { // some settings objects exist only after their first change
 		return answer, err
 	}
 	etag := o.Text("@odata.etag")

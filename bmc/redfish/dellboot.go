@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
 
@@ -27,12 +28,12 @@ func (m *machine) dellBoot() (object, error) {
 	if !bootsDellMedia(m.node) {
 		return nil, nil
 	}
-	manager, err := m.optional(m.managerPaths()...)
+	manager, err := m.Optional(m.managerPaths()...)
 	if manager == nil {
 		return nil, err
 	}
 	own := slices.DeleteFunc(manager.Links("Links", "Oem", "Dell", "DellAttributes"), func(p string) bool { return path.Base(p) != manager.Text("Id") })
-	return m.optional(append(own, path.Join(manager.Link(), "Attributes"))...)
+	return m.Optional(append(own, path.Join(manager.Link(), "Attributes"))...)
 }
 
 func bootsVirtualCD(attributes object) bool {
@@ -61,7 +62,7 @@ func (m *machine) bootableSlots(slots []object, device string) ([]object, error)
 	if device != node.MediaCD || !bootsDellMedia(m.node) {
 		return slots, nil
 	}
-	manager, err := m.optional(m.managerPaths()...)
+	manager, err := m.Optional(m.managerPaths()...)
 	number, _, _ := strings.Cut(manager.Text("Model"), "G")
 	if generation, _ := strconv.Atoi(number); generation > 16 {
 		slots = slices.DeleteFunc(slots, func(s object) bool { return s.Text("Id") != "1" })
@@ -74,11 +75,11 @@ func (d driver) CheckBoot(ctx context.Context, n *node.Node) error {
 	if err := d.validateMedia(n); err != nil {
 		return refusal(n, node.Unsupported, "%v", err)
 	}
-	if bootsDellMedia(n) || !slices.Contains(words(text(n.Properties["vendor"])), "dell") {
+	if bootsDellMedia(n) || !slices.Contains(words(resource.Text(n.Properties["vendor"])), "dell") {
 		return nil
 	}
 	return d.call(ctx, n, "get firmware", nil, func(m *machine) error {
-		manager, err := m.optional(m.managerPaths()...)
+		manager, err := m.Optional(m.managerPaths()...)
 		version := manager.Text("FirmwareVersion")
 		if err != nil || strings.HasPrefix(version, "6.") || strings.HasPrefix(version, "7.") {
 			return err

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"ferrite/bmc/redfish/engine"
+	"ferrite/bmc/redfish/internal/raid"
 	"ferrite/node"
 )
 
@@ -18,27 +19,17 @@ import (
 const realTimeWait = 5 * time.Minute
 
 // dellControllers returns the controllers that need Dell's extra steps. BOSS cards support none of them.
-func (m *machine) dellControllers(all []controller) []controller {
-	return slices.DeleteFunc(slices.Clone(all), func(c controller) bool {
-		return m.node.Interfaces["raid"] != idrac || !c.builds() || strings.Contains(strings.ToUpper(c.Text("Name")), "BOSS")
+func (m *machine) dellControllers(all []raid.Controller) []raid.Controller {
+	return slices.DeleteFunc(slices.Clone(all), func(c raid.Controller) bool {
+		return m.node.Interfaces["raid"] != idrac || !c.Builds() || strings.Contains(strings.ToUpper(c.Text("Name")), "BOSS")
 	})
 }
 
-// drivesIn returns the IDs of the drives that have one of Dell's RAID states.
-func (c controller) drivesIn(status string) (ids []any) {
-	for _, d := range c.drives {
-		if d.Text("Oem", "Dell", "DellPhysicalDisk", "RaidStatus") == status {
-			ids = append(ids, d.Text("Id"))
-		}
-	}
-	return ids
-}
-
 // dellAfterDelete clears arrays from other machines and puts the controllers into RAID mode.
-func (m *machine) dellAfterDelete(all []controller) (steps []node.StepSpec) {
+func (m *machine) dellAfterDelete(all []raid.Controller) (steps []node.StepSpec) {
 	for _, c := range m.dellControllers(all) {
 		args := object{"controller": c.Text("Id")}
-		if c.drivesIn("Foreign") != nil {
+		if c.DrivesIn("Foreign") != nil {
 			steps = append(steps, spec("raid.clear_foreign_config", args))
 		}
 		steps = append(steps, spec("raid.convert_controller", args))
@@ -47,9 +38,9 @@ func (m *machine) dellAfterDelete(all []controller) (steps []node.StepSpec) {
 }
 
 // dellBeforeCreate converts the planned drives that are passed through to the host. Other drives keep their mode and their data.
-func (m *machine) dellBeforeCreate(all []controller, planned []any) (steps []node.StepSpec) {
+func (m *machine) dellBeforeCreate(all []raid.Controller, planned []any) (steps []node.StepSpec) {
 	for _, c := range m.dellControllers(all) {
-		if ids := slices.DeleteFunc(c.drivesIn("NonRAID"), func(id any) bool { return !slices.Contains(planned, id) }); len(ids) > 0 {
+		if ids := slices.DeleteFunc(c.DrivesIn("NonRAID"), func(id any) bool { return !slices.Contains(planned, id) }); len(ids) > 0 {
 			steps = append(steps, spec("raid.convert_drives", object{"drives": ids}))
 		}
 	}
@@ -85,11 +76,11 @@ func (m *machine) awaitRealTime(object) (*node.Learned, error) {
 	if m.node.Intent != nil { // the step runs again under each new permit
 		began = m.node.Intent.Phased
 	}
-	manager, err := m.optional(m.managerPaths()...)
+	manager, err := m.Optional(m.managerPaths()...)
 	if err != nil {
 		return nil, err
 	}
-	service, err := m.optional(manager.Link("Links", "Oem", "Dell", "DellLCService"))
+	service, err := m.Optional(manager.Link("Links", "Oem", "Dell", "DellLCService"))
 	target := service.Action("DellLCService.GetRemoteServicesAPIStatus")
 	if target == "" {
 		return nil, err
@@ -100,14 +91,14 @@ func (m *machine) awaitRealTime(object) (*node.Learned, error) {
 		if err != nil || status == "Ready" {
 			return nil, err
 		}
-		if time.Since(began) > realTimeWait || !m.pause() {
+		if time.Since(began) > realTimeWait || !m.rest(m.cfg.Pause) {
 			return nil, m.invalid("The RAID controller of node %s is %.40q after %s: wanted Ready. Check the iDRAC's job queue.", m.node.UUID, status, realTimeWait)
 		}
 	}
 }
 
 func (m *machine) dellRAIDTarget(action string) (string, error) {
-	service, err := m.optional(m.system.Link("Links", "Oem", "Dell", "DellRaidService"))
+	service, err := m.Optional(m.system.Link("Links", "Oem", "Dell", "DellRaidService"))
 	if service.Action(action) == "" {
 		return "", cmp.Or(err, m.unsupported(action))
 	}
@@ -124,32 +115,28 @@ func (m *machine) dellRAIDAction(step string, body object, result node.StepSpec)
 
 func (m *machine) convertDrives(args object) (*node.Learned, error) {
 	v, err := m.viewRAID()
-	i := slices.IndexFunc(v.controllers, func(c controller) bool {
-		return slices.ContainsFunc(c.drives, func(d object) bool { return slices.Contains(args.Texts("drives"), d.Text("Id")) })
+	i := slices.IndexFunc(v.Controllers, func(c raid.Controller) bool {
+		return slices.ContainsFunc(c.Drives, func(d object) bool { return slices.Contains(args.Texts("drives"), d.Text("Id")) })
 	})
 	if i < 0 {
 		return nil, cmp.Or(err, m.invalid("No RAID controller has the drives %v.", args["drives"]))
 	}
-	result := expect(untilConverted, object{"controller": v.controllers[i].Text("Id"), "drives": args["drives"]})
+	result := expect(raid.UntilConverted, object{"controller": v.Controllers[i].Text("Id"), "drives": args["drives"]})
 	return m.dellRAIDAction("convert_drives", object{"PDArray": args["drives"]}, result)
 }
 
 func (m *machine) clearForeign(args object) (*node.Learned, error) {
-	return m.dellRAIDAction("clear_foreign_config", object{"TargetFQDD": args.Text("controller")}, expect(untilNoForeign, args))
-}
-
-func (c controller) inHBAMode() bool {
-	return len(c.chips) > 0 && strings.Contains(c.chips[0].Text("Oem", "Dell", "DellStorageController", "ControllerMode"), "HBA")
+	return m.dellRAIDAction("clear_foreign_config", object{"TargetFQDD": args.Text("controller")}, expect(raid.UntilNoForeign, args))
 }
 
 // convertController leaves HBA mode. Controllers that report no mode have only one.
 func (m *machine) convertController(args object) (*node.Learned, error) {
 	c, err := m.controller(args.Text("controller"))
-	if err != nil || !c.inHBAMode() {
+	if err != nil || !c.InHBAMode() {
 		return nil, err
 	}
-	return m.changeVolume(engine.Request{Method: http.MethodPatch, Path: cmp.Or(c.chips[0].Link("@Redfish.Settings", "SettingsObject"), c.chips[0].Link()), Body: object{
+	return m.changeVolume(engine.Request{Method: http.MethodPatch, Path: c.SettingsPath(), Body: object{
 		"Oem":                        object{"Dell": object{"DellStorageController": object{"ControllerMode": "RAID"}}},
 		"@Redfish.SettingsApplyTime": object{"ApplyTime": "OnReset"},
-	}}, "OnReset", expect(untilRAIDMode, args))
+	}}, "OnReset", expect(raid.UntilRAIDMode, args))
 }

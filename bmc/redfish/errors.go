@@ -4,12 +4,14 @@
 package redfish
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
 
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/engine"
+	"ferrite/bmc/redfish/internal/tasks"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
@@ -85,4 +87,38 @@ func (m *machine) invalid(format string, args ...any) error {
 
 func (m *machine) unsupported(feature string) error {
 	return refusal(m.node, node.Unsupported, "Driver %s does not support %s (disabled or not implemented): the BMC of node %s does not offer it.", m.node.Driver, feature, m.node.UUID)
+}
+
+// quoting is an error that ends with the BMC's words, which withoutPasswords may have to drop.
+type quoting struct {
+	error
+	words string
+}
+
+func (q quoting) Error() string {
+	if q.words == "" {
+		return q.error.Error()
+	}
+	return q.error.Error() + ": " + q.words
+}
+
+func (q quoting) Unwrap() error { return q.error }
+
+// quote makes an error of a BMC's messages, with the same care for passwords as a failure status gets.
+func (m *machine) quote(status int, path string, messages []object) *resource.Error {
+	body, _ := json.Marshal(object{"error": object{"message": "The change was not made.", resource.ExtendedInfo: messages}}) // it came from JSON
+	return resource.NewError("request to", path, status, body, m.Password)
+}
+
+// lastWords returns the messages of an answer or a task as one line, "" if it has none.
+func (m *machine) lastWords(o object) string {
+	return node.MaskURLs(m.quote(0, "", tasks.Messages(o)).Extended)
+}
+
+// rejection returns an error if an answer with a good status says that the request was not carried out.
+func (m *machine) rejection(r engine.Response) error {
+	if messages := tasks.Rejections(tasks.Messages(r.Object)); len(messages) > 0 {
+		return m.quote(r.Status, m.Endpoint.String(), messages)
+	}
+	return nil
 }

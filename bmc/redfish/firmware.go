@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/bmc/redfish/internal/tasks"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
@@ -30,11 +31,11 @@ func (m *machine) adapters() ([]object, error) {
 	if err != nil {
 		return nil, err
 	}
-	return m.members(chassis.Link("NetworkAdapters"))
+	return m.Members(chassis.Link("NetworkAdapters"))
 }
 
 func (m *machine) firmware() (all []node.FirmwareComponent, _ error) {
-	manager, err := m.optional(m.managerPaths()...)
+	manager, err := m.Optional(m.managerPaths()...)
 	if err != nil {
 		return nil, err
 	}
@@ -77,7 +78,7 @@ func (m *machine) checkUpdates(list []any) (images []firmwareImage, _ error) {
 	for i, item := range list {
 		s, _ := item.(map[string]any)
 		image, err := m.parseImage(fmt.Sprintf("settings[%d]", i), s)
-		if err := cmp.Or(m.checkComponent(i, text(s["component"])), err); err != nil {
+		if err := cmp.Or(m.checkComponent(i, resource.Text(s["component"])), err); err != nil {
 			return nil, err
 		}
 		images = append(images, image)
@@ -144,7 +145,7 @@ func (m *machine) flashComponent(args object) (*node.Learned, error) {
 	if err != nil {
 		return nil, err
 	}
-	l.Then = append(l.Then, spec("firmware.await_version", object{"component": component, "before": versionOf(l.Firmware, component), "wait": text(args["wait"])}))
+	l.Then = append(l.Then, spec("firmware.await_version", object{"component": component, "before": versionOf(l.Firmware, component), "wait": resource.Text(args["wait"])}))
 	return l, nil
 }
 
@@ -168,15 +169,15 @@ func (m *machine) simpleUpdate(image firmwareImage, component string) (task stri
 		body["Targets"] = []string{m.system.Link()}
 	}
 	r, err := m.post(target, body)
-	if err == nil && taskOf(r) == "" { // without a task nobody can tell when a reboot is safe
+	if err == nil && tasks.Path(r) == "" { // without a task nobody can tell when a reboot is safe
 		err = fmt.Errorf("the BMC has accepted the firmware but names no task to follow: %w", bmc.ErrLost)
 	}
-	return taskOf(r), err
+	return tasks.Path(r), err
 }
 
 // takesTargets reports whether SimpleUpdate has the parameter Targets, as far as the BMC says.
 func (m *machine) takesTargets(service object) bool {
-	info, _ := m.optional(resource.Path(service.Text("Actions", "#UpdateService.SimpleUpdate", "@Redfish.ActionInfo"))) // without it, the BMC decides
+	info, _ := m.Optional(resource.Path(service.Text("Actions", "#UpdateService.SimpleUpdate", "@Redfish.ActionInfo"))) // without it, the BMC decides
 	parameters := info.Objects("Parameters")
 	return parameters == nil || slices.ContainsFunc(parameters, func(p object) bool { return p.Text("Name") == "Targets" })
 }
@@ -195,8 +196,8 @@ func (m *machine) awaitVersion(args object) (*node.Learned, error) {
 	if waited(m.node).Seconds() < float64(wait) || unchanged && m.within(activationTime) {
 		return nil, errPending
 	}
-	if other, found, _ := m.openWork(aboutUpdate); found && other.progress == running { // the task has ended, so lists that fail hold nothing up
-		return nil, fmt.Errorf("the update is %w: %s", errPending, other.state)
+	if other, found, _ := m.openWork(aboutUpdate); found && other.Progress == tasks.Running { // the task has ended, so lists that fail hold nothing up
+		return nil, fmt.Errorf("the update is %w: %s", errPending, other.State)
 	}
 	if unchanged && before != "" { // a BMC that shows no version leaves only its task to go by
 		return nil, refusal(m.node, node.Internal, "Firmware update failed for node %s: %s had version %q, and has %q %s after the update's task%s. "+

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"strconv"
 
+	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
 
@@ -80,6 +81,6 @@ func (m *machine) cacheFirmware(object) (*node.Learned, error) {
 
 // waitTime reads a number of seconds up to an hour; none is 0.
 func waitTime(v any) (seconds int, ok bool) {
-	seconds, err := strconv.Atoi(cmp.Or(text(v), "0"))
+	seconds, err := strconv.Atoi(cmp.Or(resource.Text(v), "0"))
 	return seconds, err == nil && seconds >= 0 && seconds <= 3600
 }

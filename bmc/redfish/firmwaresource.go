@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 
+	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
 
@@ -49,8 +50,8 @@ func (f firmwareImage) args() object {
 // parseImage checks an entry. name is what errors call it.
 func (m *machine) parseImage(name string, entry object) (firmwareImage, error) {
 	f := firmwareImage{
-		url: text(entry["url"]), checksum: strings.ToLower(strings.TrimSpace(text(entry["checksum"]))),
-		source: cmp.Or(text(entry["source"]), m.cfg.FirmwareSource), wait: text(entry["wait"]),
+		url: resource.Text(entry["url"]), checksum: strings.ToLower(strings.TrimSpace(resource.Text(entry["checksum"]))),
+		source: cmp.Or(resource.Text(entry["source"]), m.cfg.FirmwareSource), wait: resource.Text(entry["wait"]),
 	}
 	for _, key := range slices.Sorted(maps.Keys(entry)) { // a misspelt checksum would leave the image unverified
 		if key != "component" && !slices.Contains(strings.Fields(imageArguments), key) {

@@ -7,6 +7,7 @@ import (
 	"context"
 
 	"ferrite/bmc"
+	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
 
@@ -21,7 +22,7 @@ func (c *Client) HTTPBoot() HTTPBoot { return HTTPBoot{driver{c, Skills["redfish
 // CheckBoot refuses a system that lists its boot targets without UefiHttp.
 func (h HTTPBoot) CheckBoot(ctx context.Context, n *node.Node) error {
 	return h.d.call(ctx, n, "get boot device", nil, func(m *machine) error {
-		if values := allowed(m.system.Object("Boot"), keyTarget); !permits(values, bootTargets["uefihttp"]) {
+		if values := m.system.Object("Boot").Allowed(keyTarget); !resource.Permits(values, bootTargets["uefihttp"]) {
 			return m.badArgument("%v Use boot interface redfish-virtual-media.", m.notAllowed(keyTarget, bootTargets["uefihttp"], values))
 		}
 		return nil

@@ -41,16 +41,16 @@ func appendLED(all []led, o object, id, component string) []led {
 
 func (m *machine) leds(withDrives bool) ([]led, error) {
 	all := appendLED(nil, m.system, cmp.Or(m.system.Text("UUID"), m.system.Text("Id")), "system")
-	chassis, err := m.all(m.system.Links("Links", "Chassis"))
+	chassis, err := m.All(m.system.Links("Links", "Chassis"))
 	for _, c := range chassis {
 		all = appendLED(all, c, cmp.Or(c.Text("UUID"), c.Text("Id")), "chassis")
 	}
 	if err != nil || !withDrives {
 		return all, err
 	}
-	storage, err := m.storage()
+	storage, err := m.Storage(m.system)
 	for _, s := range storage {
-		for _, drive := range s.drives {
+		for _, drive := range s.Drives {
 			all = appendLED(all, drive, s.Text("Id")+":"+drive.Text("Id"), "disk")
 		}
 	}
@@ -90,7 +90,7 @@ func (d driver) SetIndicator(ctx context.Context, n *node.Node, name, state stri
 func (m *machine) setLED(o object, value string) error {
 	r, err := m.modify(o, object{"IndicatorLED": value})
 	return m.confirm(r, err, func() error {
-		now, err := m.get(o.Link())
+		now, err := m.Get(o.Link())
 		switch found := now.Text("IndicatorLED"); {
 		case err != nil:
 			return err

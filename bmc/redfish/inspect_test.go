@@ -221,10 +221,10 @@ func TestCollectionsAreReadToTheirLastPage(t *testing.T) {
 		"/redfish/v1/": `{"Systems":</Systems>,"Registries":</R>,"EventService":</E>}`, "/E": `{"Subscriptions":</S>}`,
 		"/S": `{"Members":[</S/1>],"Members@odata.nextLink":"?p=2"}`, "/S?p=2": `{"Members":[</S/2>]}`, "/S/2": `{"Id":"2"}`,
 		"/R": `{"Members":[</R/Base>],"Members@odata.nextLink":"?p=2"}`, "/R?p=2": `{"Members":[</R/Bios>]}`,
-		"/R/Bios": `{"Location":[{"Uri":"/file"}]}`, "/file": `{"RegistryEntries":{"Attributes":[{"AttributeName":"A"}]}}`,
+		"/R/Bios": `{"Location":[{"Uri":"/file"}]}`, "/file": `{"RegistryEntries":{"Attributes":[{"AttributeName":"A","DefaultValue":1}]}}`,
 	}))
 	ok(t, r.call(t.Context(), r.n, "test", nil, func(m *machine) error {
-		equal(t, "registry entries", len(m.registry(object{"AttributeRegistry": "Bios.1"})), 1)
+		equal(t, "registry entries", len(m.registry(object{"AttributeRegistry": "Bios.1"}).Defaults()), 1)
 		_, err := m.getSubscription(object{"id": "2"})
 		return err
 	}))

@@ -7,7 +7,6 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"slices"
 	"strings"
 	"time"
 
@@ -30,6 +29,7 @@ type object = resource.Object
 // machine is a node's BMC for the length of one call of the driver.
 type machine struct {
 	target
+	resource.Reader
 	ctx    context.Context
 	cfg    *Config
 	node   *node.Node
@@ -62,6 +62,7 @@ func (d driver) call(ctx context.Context, n *node.Node, command string, p bmc.Pe
 	defer cancel()
 	m := &machine{target: t, ctx: ctx, cfg: &d.cfg, node: n, client: d.engine.Open(t.Place), permit: p, waited: waited(n)}
 	defer m.client.Release()
+	m.Reader = m.reader()
 	m.by = engine.Caller{Request: bmc.Insists(ctx), Query: p == nil && command != powerStatus, Refused: n.Refused, Budget: new(maxCallBytes)}
 	m.by.Restart = m.by.Request == nil && mayRestart(n, command)
 	if m.by.Request == nil && n.Intent.Asked() {
@@ -78,16 +79,6 @@ func (d driver) call(ctx context.Context, n *node.Node, command string, p bmc.Pe
 func mayRestart(n *node.Node, command string) bool {
 	kind, _, _ := strings.Cut(command, ".")
 	return n.DriverInternalInfo[node.BMCTaskKey] != nil || n.Paused != nil && (kind == "firmware" || kind == "management")
-}
-
-// pause waits between two tries and reports whether the call may continue.
-func (m *machine) pause() bool {
-	select {
-	case <-time.After(m.cfg.Pause):
-		return true
-	case <-m.ctx.Done():
-		return false
-	}
 }
 
 func (m *machine) refresh() error { return m.whileBusy(m.readSystem) }
@@ -113,53 +104,15 @@ func (m *machine) require(property string) error {
 	})
 }
 
-func (m *machine) get(path string) (o object, err error) {
-	err = m.whileBusy(func() error { o, err = m.client.Get(m.ctx, m.by, path); return err })
-	return o, err
-}
-
-// absent reports whether an error only says that the BMC lacks a resource.
-func absent(err error) bool {
-	return slices.Contains([]int{http.StatusNotFound, http.StatusMethodNotAllowed, http.StatusNotImplemented}, resource.Status(err))
-}
-
-// optional reads the first of the paths. It returns nil if there is none or the BMC lacks the resource.
-func (m *machine) optional(paths ...string) (object, error) {
-	if len(paths) == 0 || paths[0] == "" {
-		return nil, nil
-	}
-	o, err := m.get(paths[0])
-	if absent(err) {
-		return nil, nil
-	}
-	return o, err
-}
-
-// all reads those of the resources that exist.
-func (m *machine) all(paths []string) (found []object, err error) {
-	for _, path := range paths {
-		o, err := m.optional(path)
-		if err != nil {
-			return nil, err
-		}
-		if o != nil {
-			found = append(found, o)
+// reader returns a Reader whose requests are repeated while the BMC is busy.
+func (m *machine) reader() resource.Reader {
+	retrying := func(read func(context.Context, engine.Caller, string) (object, error)) func(string) (object, error) {
+		return func(path string) (o object, err error) {
+			err = m.whileBusy(func() error { o, err = read(m.ctx, m.by, path); return err })
+			return o, err
 		}
 	}
-	return found, nil
-}
-
-// members reads the members of a collection; a missing collection has none.
-func (m *machine) members(path string) ([]object, error) {
-	if path == "" {
-		return nil, nil
-	}
-	var paths []string
-	err := m.whileBusy(func() (err error) { paths, err = m.client.Members(m.ctx, m.by, path); return err })
-	if err != nil && !absent(err) {
-		return nil, err
-	}
-	return m.all(paths)
+	return resource.Reader{Get: retrying(m.client.Get), AllPages: retrying(m.client.Collection)}
 }
 
 func (m *machine) managerPaths() []string {
@@ -169,7 +122,7 @@ func (m *machine) managerPaths() []string {
 	return m.system.Links("Links", "Managers")
 }
 
-func (m *machine) chassis() (object, error) { return m.optional(m.system.Links("Links", "Chassis")...) }
+func (m *machine) chassis() (object, error) { return m.Optional(m.system.Links("Links", "Chassis")...) }
 
 // send changes something under the call's permit.
 func (m *machine) send(r engine.Request) (engine.Response, error) {
@@ -188,15 +141,6 @@ func (m *machine) post(target string, body any) (engine.Response, error) {
 func preconditionFailed(err error) bool {
 	status := resource.Status(err)
 	return status == http.StatusPreconditionFailed || status == http.StatusPreconditionRequired
-}
-
-// allowed returns the values that an object publishes for a property; none means that all are allowed.
-func allowed(o object, property string) []string {
-	return o.Texts(property + "@Redfish.AllowableValues")
-}
-
-func permits(values []string, value string) bool {
-	return len(values) == 0 || slices.Contains(values, value)
 }
 
 func (m *machine) notAllowed(property, value string, values []string) error {

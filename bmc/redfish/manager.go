@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"ferrite/bmc/redfish/engine"
+	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
 
@@ -22,7 +23,7 @@ const (
 
 // act calls an action of the resource at the first of the paths.
 func (m *machine) act(action string, body any, paths ...string) error {
-	o, err := m.optional(paths...)
+	o, err := m.Optional(paths...)
 	if o.Action(action) == "" {
 		return cmp.Or(err, m.unsupported(action))
 	}
@@ -37,11 +38,11 @@ func resetKeys(kind string) func(*machine, object) (*node.Learned, error) {
 
 // setClock takes the conductor's time if the step names none.
 func (m *machine) setClock(args object) (*node.Learned, error) {
-	at := text(args["target_datetime"])
+	at := resource.Text(args["target_datetime"])
 	if _, err := time.Parse(time.RFC3339, at); err != nil && args["target_datetime"] != nil {
 		return nil, m.badArgument("target_datetime is %.100q: wanted a time like 2026-01-31T12:00:00+00:00", at)
 	}
-	manager, err := m.optional(m.managerPaths()...)
+	manager, err := m.Optional(m.managerPaths()...)
 	if manager == nil {
 		return nil, cmp.Or(err, m.unsupported("set_bmc_clock"))
 	}
@@ -59,7 +60,7 @@ func (m *machine) writeClock(manager object, at, offset string) error {
 	}
 	r, err := m.modify(manager, body)
 	return m.confirm(r, err, func() error {
-		now, err := m.get(manager.Link())
+		now, err := m.Get(manager.Link())
 		if err != nil {
 			return err
 		}
@@ -80,7 +81,7 @@ func (m *machine) writeClock(manager object, at, offset string) error {
 // verifyClock sets a clock that is off by more than a second. A wrong one makes the BMC refuse the certificates of image servers.
 func (m *machine) verifyClock(object) (*node.Learned, error) {
 	earliest := time.Now().Truncate(time.Second).Add(-time.Second) // the BMC reads its clock at some point of the request
-	manager, err := m.optional(m.managerPaths()...)
+	manager, err := m.Optional(m.managerPaths()...)
 	if !manager.Has("DateTime") {
 		return nil, err
 	}
@@ -91,18 +92,18 @@ func (m *machine) verifyClock(object) (*node.Learned, error) {
 }
 
 func (m *machine) clearJobQueue(object) (*node.Learned, error) {
-	manager, err := m.optional(m.managerPaths()...)
+	manager, err := m.Optional(m.managerPaths()...)
 	if err != nil {
 		return nil, err
 	}
 	queue := manager.Link("Links", "Oem", "Dell", "Jobs")
-	before, err := m.optional(queue)
+	before, err := m.Optional(queue)
 	if err != nil {
 		return nil, err
 	}
 	err = m.act("DellJobService.DeleteJobQueue", object{"JobID": "JID_CLEARALL"}, manager.Link("Links", "Oem", "Dell", "DellJobService"))
 	return nil, m.confirm(engine.Response{}, err, func() error {
-		now, err := m.optional(queue)
+		now, err := m.Optional(queue)
 		for _, job := range now.Links("Members") {
 			if slices.Contains(before.Links("Members"), job) {
 				return notYet("job " + path.Base(job) + " is still in the queue")
@@ -128,7 +129,7 @@ func (m *machine) awaitManager(object) (*node.Learned, error) {
 	if m.within(restartLead) {
 		return nil, errPending
 	}
-	manager, err := m.optional(m.managerPaths()...)
+	manager, err := m.Optional(m.managerPaths()...)
 	if err != nil {
 		return nil, err
 	}

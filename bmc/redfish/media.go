@@ -58,7 +58,7 @@ func (m *machine) mount(slots []object, url string) (err error) {
 		return m.invalid("No suitable virtual media device found for node %s to mount image %s", m.node.UUID, node.MaskURLs(url))
 	}
 	for _, s := range slots {
-		if err = m.insert(s.Link(), url); resource.Status(err) != http.StatusBadRequest && !absent(err) {
+		if err = m.insert(s.Link(), url); resource.Status(err) != http.StatusBadRequest && !resource.Absent(err) {
 			return m.cfg.Shares.hidePassword(err, url)
 		}
 		err = m.cfg.Shares.hidePassword(err, url)
@@ -68,7 +68,7 @@ func (m *machine) mount(slots []object, url string) (err error) {
 
 // insert starts with the image alone, because BMCs refuse parameters that they do not know, and adds what the refusals name.
 func (m *machine) insert(path, url string) error {
-	slot, err := m.get(path) // an eject changes ETag and actions
+	slot, err := m.Get(path) // an eject changes ETag and actions
 	if err != nil {
 		return err
 	}
@@ -112,7 +112,7 @@ func (m *machine) insert(path, url string) error {
 			continue
 		}
 		err = m.confirm(r, err, m.holds(path, true))
-		if tries++; !stillEjecting(err) || tries > insertTries || !m.pause() {
+		if tries++; !stillEjecting(err) || tries > insertTries || !m.rest(m.cfg.Pause) {
 			return err
 		}
 	}
@@ -126,7 +126,7 @@ func stillEjecting(err error) bool {
 // holds reads back whether a slot is occupied. The image is not compared: BMCs shorten URLs, and the slot was seen empty before.
 func (m *machine) holds(path string, medium bool) readBack {
 	return func() error {
-		slot, err := m.get(path)
+		slot, err := m.Get(path)
 		switch {
 		case err != nil:
 			return err
@@ -149,7 +149,7 @@ func (d driver) DetachMedia(ctx context.Context, n *node.Node, devices []string,
 
 // detach reads the managers' slots after those of the system are empty, because many BMCs show the same drives in both places.
 func (m *machine) detach(devices []string) error {
-	own, err := m.members(m.system.Link("VirtualMedia"))
+	own, err := m.Members(m.system.Link("VirtualMedia"))
 	if err := cmp.Or(err, m.ejectDevices(own, devices)); err != nil {
 		return err
 	}

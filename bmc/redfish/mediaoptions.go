@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"ferrite/bmc"
+	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
 
@@ -24,7 +25,7 @@ var removableKeys = []string{"config_via_removable", "config_via_floppy"}
 
 // transport returns the node's protocol for virtual media; "" = the BMC decides.
 func transport(n *node.Node) (string, error) {
-	protocol := strings.ToUpper(strings.TrimSpace(text(n.DriverInfo[keyTransport])))
+	protocol := strings.ToUpper(strings.TrimSpace(resource.Text(n.DriverInfo[keyTransport])))
 	if !slices.Contains([]string{"", "HTTP", "HTTPS", "NFS", "CIFS"}, protocol) {
 		return "", badValue(n, keyTransport, "HTTP, HTTPS, NFS or CIFS")
 	}
@@ -42,8 +43,8 @@ func (m *machine) protocolFor(slot object, url string) (string, error) {
 	if protocol == "" || isShare(protocol) == isHTTP(url) {
 		return "", err
 	}
-	values := append(allowed(slot.Object("Actions", "#VirtualMedia.InsertMedia"), keyProtocol), allowed(slot, keyProtocol)...)
-	if protocol != "HTTP" && !permits(values, protocol) {
+	values := append(slot.Object("Actions", "#VirtualMedia.InsertMedia").Allowed(keyProtocol), slot.Allowed(keyProtocol)...)
+	if protocol != "HTTP" && !resource.Permits(values, protocol) {
 		return "", m.notAllowed(keyProtocol, protocol, values)
 	}
 	return protocol, nil
@@ -61,15 +62,15 @@ func (v mediaValidator) ValidateManagement(n *node.Node) error {
 
 func (d driver) validateMedia(n *node.Node) error {
 	for _, key := range removableKeys {
-		if _, ok := boolean(n.DriverInfo[key]); !ok && n.DriverInfo[key] != nil {
+		if _, ok := resource.Boolean(n.DriverInfo[key]); !ok && n.DriverInfo[key] != nil {
 			return badValue(n, key, "true or false")
 		}
 	}
-	if url := text(n.DriverInfo["external_http_url"]); url != "" && (!isURL(url) || !isHTTP(url)) {
+	if url := resource.Text(n.DriverInfo["external_http_url"]); url != "" && (!isURL(url) || !isHTTP(url)) {
 		return badValue(n, "external_http_url", "a URL like http://conductor.example:8080")
 	}
 	protocol, err := transport(n)
-	iso := cmp.Or(text(n.DriverInfo["deploy_iso"]), text(n.InstanceInfo["boot_iso"]))
+	iso := cmp.Or(resource.Text(n.DriverInfo["deploy_iso"]), resource.Text(n.InstanceInfo["boot_iso"]))
 	if folder, _ := d.Share(n); folder == "" && isShare(protocol) && (iso == "" || isHTTP(iso) || strings.HasPrefix(iso, "file:")) {
 		return badValue(n, keyTransport, fmt.Sprintf("HTTP or HTTPS, a deploy_iso on such a share, or the settings %[1]s.base_url and %[1]s.share_path", strings.ToLower(protocol)))
 	}
@@ -79,7 +80,7 @@ func (d driver) validateMedia(n *node.Node) error {
 // WantsRemovable reports whether the agent's parameters go onto a removable drive.
 func (driver) WantsRemovable(n *node.Node) bool {
 	for _, key := range removableKeys {
-		if on, ok := boolean(n.DriverInfo[key]); ok {
+		if on, ok := resource.Boolean(n.DriverInfo[key]); ok {
 			return on
 		}
 	}

@@ -16,7 +16,7 @@ var mediaTypes = map[string][]string{node.MediaCD: {"CD", "DVD"}, node.MediaDisk
 
 // slots returns the system's virtual drives, or else those of its managers.
 func (m *machine) slots() ([]object, error) {
-	slots, err := m.members(m.system.Link("VirtualMedia"))
+	slots, err := m.Members(m.system.Link("VirtualMedia"))
 	if err != nil || slots != nil {
 		return slots, err
 	}
@@ -24,9 +24,9 @@ func (m *machine) slots() ([]object, error) {
 }
 
 func (m *machine) managerSlots() (slots []object, _ error) {
-	managers, err := m.all(m.managerPaths())
+	managers, err := m.All(m.managerPaths())
 	for _, manager := range managers {
-		more, err := m.members(manager.Link("VirtualMedia"))
+		more, err := m.Members(manager.Link("VirtualMedia"))
 		if err != nil {
 			return nil, err
 		}

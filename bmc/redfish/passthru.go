@@ -13,6 +13,8 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/engine"
+	"ferrite/bmc/redfish/internal/tasks"
+	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
 
@@ -53,11 +55,11 @@ func (d driver) Passthru(ctx context.Context, n *node.Node, name string, args ma
 
 // service reads a service that the root links to.
 func (m *machine) service(name string) (object, error) {
-	root, err := m.get(m.Root)
+	root, err := m.Get(m.Root)
 	if err != nil {
 		return nil, err
 	}
-	o, err := m.optional(root.Link(name))
+	o, err := m.Optional(root.Link(name))
 	if o == nil {
 		return nil, cmp.Or(err, m.unsupported(name))
 	}
@@ -69,7 +71,7 @@ func (m *machine) subscriptions(object) (object, error) {
 	if err != nil {
 		return nil, err
 	}
-	all, err := m.collection(events.Link("Subscriptions"))
+	all, err := m.Collection(events.Link("Subscriptions"))
 	if all == nil {
 		return nil, cmp.Or(err, m.unsupported("event subscriptions"))
 	}
@@ -78,7 +80,7 @@ func (m *machine) subscriptions(object) (object, error) {
 
 // subscriptionPath looks the id up among the members, so that an id cannot name another resource.
 func (m *machine) subscriptionPath(args object) (string, error) {
-	id := text(args["id"])
+	id := resource.Text(args["id"])
 	if id == "" {
 		return "", m.invalid("id can't be None")
 	}
@@ -100,7 +102,7 @@ func (m *machine) getSubscription(args object) (object, error) {
 	if err != nil {
 		return nil, err
 	}
-	o, err := m.get(at)
+	o, err := m.Get(at)
 	return subscriptionFields(o), err
 }
 
@@ -126,9 +128,9 @@ func isURL(s string) bool {
 
 func (m *machine) createSubscription(args object) (object, error) {
 	if !isURL(args.Text("Destination")) {
-		return nil, m.invalid("Destination %.200s is not a valid URI", cmp.Or(text(args["Destination"]), "None"))
+		return nil, m.invalid("Destination %.200s is not a valid URI", cmp.Or(resource.Text(args["Destination"]), "None"))
 	}
-	body := object{"Destination": args["Destination"], "Protocol": cmp.Or(args.Text("Protocol"), "Redfish"), "Context": text(args["Context"])}
+	body := object{"Destination": args["Destination"], "Protocol": cmp.Or(args.Text("Protocol"), "Redfish"), "Context": resource.Text(args["Context"])}
 	if headers, ok := args["HttpHeaders"].([]any); !ok && args["HttpHeaders"] != nil {
 		return nil, m.invalid("HttpHeaders is not a list of headers")
 	} else if len(headers) > 0 {
@@ -142,8 +144,8 @@ func (m *machine) createSubscription(args object) (object, error) {
 	if args["EventTypes"] == nil {
 		types = []string{"Alert"}
 	}
-	if types == nil || slices.ContainsFunc(types, func(t string) bool { return !permits(values, t) }) {
-		given := text(args["EventTypes"])
+	if types == nil || slices.ContainsFunc(types, func(t string) bool { return !resource.Permits(values, t) }) {
+		given := resource.Text(args["EventTypes"])
 		if types != nil {
 			given = "[" + pythonItems(types) + "]"
 		}
@@ -157,23 +159,23 @@ func (m *machine) createSubscription(args object) (object, error) {
 
 // subscribe creates a subscription and returns it. An answer that names none, or only a task, leaves it to be found in the collection.
 func (m *machine) subscribe(collection string, body object) (object, error) {
-	before, err := m.collection(collection)
+	before, err := m.Collection(collection)
 	if err != nil {
 		return nil, err
 	}
 	r, err := m.post(collection, body)
-	if err == nil && taskOf(r) == "" && r.Object.Has("Id") {
+	if err == nil && tasks.Path(r) == "" && r.Object.Has("Id") {
 		return subscriptionFields(r.Object), nil
 	}
 	var created object
 	err = m.confirm(r, err, func() error {
-		all, err := m.collection(collection)
+		all, err := m.Collection(collection)
 		if err != nil {
 			return err
 		}
-		fresh, err := m.all(slices.DeleteFunc(all.Links("Members"), func(p string) bool { return slices.Contains(before.Links("Members"), p) }))
+		fresh, err := m.All(slices.DeleteFunc(all.Links("Members"), func(p string) bool { return slices.Contains(before.Links("Members"), p) }))
 		for _, o := range fresh {
-			if samePath(o.Link(), r.Location) || o.Text("Destination") == body.Text("Destination") {
+			if resource.SamePath(o.Link(), r.Location) || o.Text("Destination") == body.Text("Destination") {
 				created = o
 				return nil
 			}
@@ -189,7 +191,7 @@ func (m *machine) ejectMethod(args object) (object, error) {
 	}
 	device := map[string]string{"cd": node.MediaCD, "dvd": node.MediaCD, "usb": node.MediaDisk, "floppy": node.MediaFloppy}[args.Text("boot_device")]
 	if device == "" {
-		return nil, m.invalid("Boot device %.100s is not a valid value: wanted cd, dvd, usb or floppy.", text(args["boot_device"]))
+		return nil, m.invalid("Boot device %.100s is not a valid value: wanted cd, dvd, usb or floppy.", resource.Text(args["boot_device"]))
 	}
 	return nil, m.detach([]string{device})
 }

@@ -118,9 +118,9 @@ func (m *machine) resetType(wanted string) (string, error) {
 		return "", err
 	}
 	action := m.system.Object("Actions", "#ComputerSystem.Reset")
-	values := allowed(action, "ResetType")
+	values := action.Allowed("ResetType")
 	if values == nil {
-		info, _ := m.hasty().optional(resource.Path(action.Text("@Redfish.ActionInfo"))) // without it, the BMC decides
+		info, _ := m.hasty().Optional(resource.Path(action.Text("@Redfish.ActionInfo"))) // without it, the BMC decides
 		for _, p := range info.Objects("Parameters") {
 			if p.Text("Name") == "ResetType" {
 				values = p.Texts("AllowableValues")
@@ -130,7 +130,7 @@ func (m *machine) resetType(wanted string) (string, error) {
 	switch {
 	case action == nil:
 		return "", m.unsupported("ComputerSystem.Reset")
-	case permits(values, wanted):
+	case resource.Permits(values, wanted):
 		return wanted, nil
 	case wanted == "On" && slices.Contains(values, "ForceOn"):
 		return "ForceOn", nil

@@ -39,7 +39,7 @@ func words(s string) []string {
 }
 
 func (m *machine) vendorWords() []string {
-	return words(text(m.node.Properties["vendor"]) + " " + m.client.Vendor() + " " + m.system.Text("Manufacturer"))
+	return words(resource.Text(m.node.Properties["vendor"]) + " " + m.client.Vendor() + " " + m.system.Text("Manufacturer"))
 }
 
 func (m *machine) has(quirk string) bool {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/bmc/redfish/internal/raid"
 	"ferrite/node"
 	simredfish "ferrite/sim/redfish"
 )
@@ -158,16 +159,6 @@ func TestRAIDPlansAssumeNothing(t *testing.T) {
 	}
 }
 
-func TestOnlyLogicalDisksAreRAIDVolumes(t *testing.T) {
-	c := controller{raidTypes: []string{"RAID1"}, storage: storage{drives: []object{{"@odata.id": "/0"}}}}
-	for volume, want := range map[string]bool{
-		`{"RAIDType":"None"}`: false, `{"VolumeType":"RawDevice"}`: false, `{"NVMeNamespaceProperties":{}}`: false,
-		`{"Links":{"Drives":[{"@odata.id":"/0"}]}}`: false, `{"VolumeType":"NonRedundant"}`: true, `{}`: true,
-	} {
-		equal(t, volume, c.isRAID(parse(volume)), want)
-	}
-}
-
 func TestAMissingVolumeFailsWithTheBMCsLastWords(t *testing.T) {
 	t.Parallel()
 	words := parse(`{"@Message.ExtendedInfo":[{"MessageId":"Oem.1.0.Note","Message":"The battery is missing."}]}`)
@@ -177,24 +168,10 @@ func TestAMissingVolumeFailsWithTheBMCsLastWords(t *testing.T) {
 func TestATaskThatAsksForAResetGetsOne(t *testing.T) {
 	t.Parallel()
 	s := storageSample(t, edit("T", `{"TaskState":"Completed","Messages":[{"MessageId":"Base.1.12.ResetRequired"}]}`))
-	wait := expect(untilCreated, object{"controller": "C", "monitor": "/redfish/v1/T"})
+	wait := expect(raid.UntilCreated, object{"controller": "C", "monitor": "/redfish/v1/T"})
 	steps := must(s.FollowStep(t.Context(), s.n, wait, "task")).Learned.Then
 	equal(t, "first follow-up", steps[0], node.RebootStep)
 	equal(t, "follow-ups after the reboot", must(s.FollowStep(t.Context(), s.n, steps[1], "task")).Learned, nil)
-}
-
-func TestDellsPreparationsAreChecked(t *testing.T) {
-	drive := func(status string) storage {
-		return storage{object{"Id": "C"}, []object{parse(`{"Id":"0","Oem":{"Dell":{"DellPhysicalDisk":{"RaidStatus":"` + status + `"}}}}`)}}
-	}
-	hba := parse(`{"Oem":{"Dell":{"DellStorageController":{"ControllerMode":"EnhancedHBA"}}}}`)
-	for until, c := range map[string]controller{
-		untilConverted: {storage: drive("NonRAID")}, untilNoForeign: {storage: drive("Foreign")}, untilRAIDMode: {storage: drive("Ready"), chips: []object{hba}},
-	} {
-		wanted := object{"until": until, "controller": "C", "drives": []any{"0"}}
-		before, after := raidView{controllers: []controller{c}}, raidView{controllers: []controller{{storage: drive("Ready")}}}
-		equal(t, until, []bool{before.lacks(wanted) != "", after.lacks(wanted) != "", raidView{}.lacks(wanted) != ""}, []bool{true, false, true})
-	}
 }
 
 func TestAMonitorThatFailsOnceFailsTheRAIDStep(t *testing.T) {

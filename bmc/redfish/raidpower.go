@@ -5,7 +5,10 @@ package redfish
 
 import (
 	"slices"
+	"time"
 
+	"ferrite/bmc/redfish/internal/raid"
+	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
 
@@ -55,4 +58,15 @@ func (m *machine) bootIntoSetup() {
 	if err != nil {
 		m.cfg.Logger.Warn("a machine cannot be sent into its BIOS setup for a RAID step, and may boot its disk", "node", m.node.UUID, "error", err)
 	}
+}
+
+// justStarted reports whether Ferrite has switched the machine so recently that its firmware may still be looking for devices.
+func (m *machine) justStarted() bool {
+	at, err := time.Parse("2006-01-02T15:04:05", resource.Text(m.node.DriverInternalInfo["last_power_state_change"]))
+	return err == nil && time.Since(at) < storageTime && !m.booted()
+}
+
+// booted reports whether the firmware has found all devices: the BMC says so, or an agent runs.
+func (m *machine) booted() bool {
+	return raid.Booted(m.system) || resource.Text(m.node.DriverInternalInfo["agent_url"]) != ""
 }

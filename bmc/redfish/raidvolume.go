@@ -10,13 +10,15 @@ import (
 	"time"
 
 	"ferrite/bmc/redfish/engine"
+	"ferrite/bmc/redfish/internal/raid"
+	"ferrite/bmc/redfish/internal/tasks"
 	"ferrite/node"
 )
 
 // controller finds the controller that a follow-up is to change.
-func (m *machine) controller(id string) (controller, error) {
+func (m *machine) controller(id string) (raid.Controller, error) {
 	v, err := m.viewRAID()
-	c, found := v.find(id)
+	c, found := v.Find(id)
 	if !found {
 		err = cmp.Or(err, m.invalid("The BMC has no RAID controller %.100q.", id))
 	}
@@ -30,8 +32,8 @@ func (m *machine) changeVolume(r engine.Request, applyTime string, result node.S
 		return nil, err
 	}
 	var steps []node.StepSpec
-	details, task := expectation(result.Args), taskOf(answer)
-	if state, _ := m.powerState(); applyTime == "OnReset" || state == node.PowerOff || needsReboot(answer.Object) {
+	details, task := expectation(result.Args), tasks.Path(answer)
+	if state, _ := m.powerState(); applyTime == "OnReset" || state == node.PowerOff || tasks.NeedsReboot(answer.Object) {
 		steps, details["rebooted"] = append(steps, node.RebootStep), true
 		if m.endsOff() {
 			m.bootIntoSetup()
@@ -44,39 +46,24 @@ func (m *machine) changeVolume(r engine.Request, applyTime string, result node.S
 }
 
 func (m *machine) createVolume(args object) (*node.Learned, error) {
-	d, err := parseLogicalDisk(args)
+	d, err := raid.Parse(args)
 	if err != nil {
 		return nil, m.badArgument("%v", err)
 	}
-	c, err := m.controller(d.controller)
+	c, err := m.controller(d.Controller)
 	if err != nil {
 		return nil, err
 	}
-	var drives []object
-	for _, drive := range c.drives {
-		if slices.Contains(d.drives, drive.Text("Id")) {
-			drives = append(drives, object{"@odata.id": drive.Link()})
-		}
-	}
-	if drives == nil || len(drives) != len(d.drives) {
-		return nil, m.invalid("Controller %s has only %d of the drives %v.", d.controller, len(drives), d.drives)
-	}
-	body := object{"RAIDType": d.level.raidType, "Links": object{"Drives": drives}}
-	if d.size > 0 {
-		body["CapacityBytes"] = d.size
-	}
-	if name := d.Text("volume_name"); name != "" {
-		body["Name"] = name
-	}
-	if c.applyTime() != "" {
-		body["@Redfish.OperationApplyTime"] = c.applyTime()
+	body, found := c.NewVolume(d)
+	if body == nil {
+		return nil, m.invalid("Controller %s has only %d of the drives %v.", d.Controller, found, d.Drives)
 	}
 	before := []any{}
-	for _, v := range c.volumes {
+	for _, v := range c.Volumes {
 		before = append(before, v.Text("Id"))
 	}
-	result := expect(untilCreated, object{"controller": d.controller, "level": d.level.raidType, "before": before})
-	return m.changeVolume(engine.Request{Method: http.MethodPost, Path: c.Link("Volumes"), Body: body}, c.applyTime(), result)
+	result := expect(raid.UntilCreated, object{"controller": d.Controller, "level": body["RAIDType"], "before": before})
+	return m.changeVolume(engine.Request{Method: http.MethodPost, Path: c.Link("Volumes"), Body: body}, c.ApplyTime(), result)
 }
 
 func (m *machine) deleteVolume(args object) (*node.Learned, error) {
@@ -84,35 +71,21 @@ func (m *machine) deleteVolume(args object) (*node.Learned, error) {
 	if err != nil {
 		return nil, err
 	}
-	result := expect(untilDeleted, object{"controller": args.Text("controller"), "id": args.Text("id")})
-	i := slices.IndexFunc(c.volumes, func(v object) bool { return v.Text("Id") == args.Text("id") })
+	result := expect(raid.UntilDeleted, object{"controller": args.Text("controller"), "id": args.Text("id")})
+	i := slices.IndexFunc(c.Volumes, func(v object) bool { return v.Text("Id") == args.Text("id") })
 	if i < 0 { // it may have gone with its array, or the controller is starting
 		return then(result), nil
 	}
-	return m.changeVolume(engine.Request{Method: http.MethodDelete, Path: c.volumes[i].Link()}, c.applyTime(), result)
+	return m.changeVolume(engine.Request{Method: http.MethodDelete, Path: c.Volumes[i].Link()}, c.ApplyTime(), result)
 }
 
 func (m *machine) cacheRAID(object) (*node.Learned, error) {
 	view, err := m.viewRAID()
-	if state, _ := m.powerState(); err == nil && (view.subsystems == 0 || state != node.PowerOn && !view.hasRAID()) {
+	if state, _ := m.powerState(); err == nil && (view.Subsystems == 0 || state != node.PowerOn && !view.HasRAID()) {
 		err = m.badArgument("The BMC of node %s shows no RAID controller, so raid_config is left as it is. Many show none unless the machine is on.", m.node.UUID)
 	}
 	if err != nil {
 		return nil, err
 	}
-	disks := []any{}
-	for _, c := range view.controllers {
-		for _, v := range c.volumes {
-			level := raidType(v)
-			for name, l := range raidLevels {
-				if l.raidType == level {
-					level = name
-				}
-			}
-			disks = append(disks, map[string]any{
-				"id": v.Text("Id"), "name": v.Text("Name"), "controller": c.Text("Id"), "size_gb": float64(capacity(v) / gibibyte), "raid_level": level,
-			})
-		}
-	}
-	return &node.Learned{RaidConfig: map[string]any{"logical_disks": disks, "last_updated": time.Now().UTC().Format("2006-01-02 15:04:05.000000")}}, nil
+	return &node.Learned{RaidConfig: map[string]any{"logical_disks": view.LogicalDisks(), "last_updated": time.Now().UTC().Format("2006-01-02 15:04:05.000000")}}, nil
 }

@@ -33,7 +33,7 @@ const (
 // power command and every round of sensors.
 func (m *machine) hasty() *machine {
 	h := *m
-	h.hurries = true
+	h.hurries, h.Reader = true, h.reader()
 	return &h
 }
 

@@ -186,4 +186,4 @@ func waited(n *node.Node) time.Duration {
 
 // within reports whether the step had waited less than d when the call began, so that a timeout rests on a reading made after it.
 // Tests shorten all such times through Config.Pause.
-func (m *machine) within(d time.Duration) bool { return m.waited < d/defaultPause*m.cfg.Pause }
+func (m *machine) within(d time.Duration) bool { return m.waited < m.scaled(d) }

@@ -150,34 +150,6 @@ func TestRAID(t *testing.T) {
 	}
 }
 
-func TestRAIDPlan(t *testing.T) {
-	var disks []physicalDisk
-	for i, gb := range []int64{500, 500, 500, 500, 100, 100} {
-		disks = append(disks, physicalDisk{id: fmt.Sprint(i), media: map[int64]string{100: "ssd", 500: "hdd"}[gb], size: gb << 30, free: gb << 30})
-	}
-	const shared = `{"raid_level":"1","size_gb":50,"share_physical_disks":true}`
-	for entries, want := range map[string]string{
-		`{"raid_level":"1","size_gb":50}`:                                                            "[4 5]",
-		`{"raid_level":"5","size_gb":1001}`:                                                          "[0 1 2 3]",
-		`{"raid_level":"1","size_gb":50},{"raid_level":"0","size_gb":1,"disk_type":"ssd"}`:           "[0 1][4]",
-		`{"raid_level":"0","size_gb":"MAX","physical_disks":["0"]},{"raid_level":"1","size_gb":500}`: "[1 2][0]",
-		shared + "," + shared + "," + shared:                                                         "[4 5][4 5][0 1]",
-		strings.Repeat(shared+",", 63) + shared:                                                      "do not fit",
-		`{"raid_level":"1","size_gb":1,"physical_disks":["0","0"]}`:                                  "do not fit",
-		`{"raid_level":"1","size_gb":1,"number_of_physical_disks":4}`:                                "RAID1 cannot be built of 4 drives",
-		`{"raid_level":"1","size_gb":"MAX"}`:                                                         "needs physical_disks",
-		`{"raid_level":"2","size_gb":1}`:                                                             "wanted 0, 1, 5",
-		`{"raid_level":"1","size_gb":-1}`:                                                            "whole number above 0",
-	} {
-		plan, err := planRAID(parse(`{"a":[`+entries+`]}`).Objects("a"), disks)
-		got := fmt.Sprint(err)
-		for _, d := range plan {
-			got += fmt.Sprint(d.drives)
-		}
-		says(t, got, want)
-	}
-}
-
 func TestInspection(t *testing.T) {
 	eachVendor(t, func(t *testing.T, _ string, r *rig) {
 		x := must(r.flow("inspect.inspect_hardware", `{}`)).Inspection

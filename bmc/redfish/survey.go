@@ -4,193 +4,60 @@
 package redfish
 
 import (
-	"fmt"
+	"context"
 	"slices"
 	"strings"
 	"time"
 
+	"ferrite/bmc/redfish/internal/survey"
 	"ferrite/bmc/redfish/resource"
+	"ferrite/node"
 )
 
-// Bounds of a survey.
+// A reading of hundreds of sensors must end, with its drives, before its caller gives up: the API waits 90 s, a round 300 s by default.
 const (
-	maxGaps     = 12  // lines about what could not be read
-	maxFailures = 3   // members of one collection that may fail before the rest is left out
-	maxChassis  = 256 // of one machine
-	maxSiblings = 16  // other systems that are read to see whether the BMC has only one machine
+	defaultSensorTime = time.Minute
+	backgroundFactor  = 4
 )
 
-// survey reads many resources of which any may fail. It keeps what it gets and notes the gaps.
-type survey struct {
-	*machine
-	gaps    []string
-	lost    error     // the BMC has stopped answering, so nothing more is asked
-	until   time.Time // no list is read further after it; zero = no limit
-	expands *bool     // whether collections can be read with their members in one request; nil = not known yet
-}
-
-// note records a gap.
-func (s *survey) note(format string, args ...any) {
-	switch line := fmt.Sprintf(format, args...); {
-	case len(s.gaps) < maxGaps && !slices.Contains(s.gaps, line):
-		s.gaps = append(s.gaps, line)
-	case len(s.gaps) == maxGaps:
-		s.gaps = append(s.gaps, "further parts could not be read")
+func (m *machine) forSurvey() survey.Machine {
+	return survey.Machine{
+		Reader: m.Reader, Root: m.Root, System: func() object { return m.system }, Dell: m.node.Interfaces["inspect"] == idrac,
+		Expand: func(path string) (object, error) { return m.client.Collection(m.ctx, m.by, path) },
 	}
 }
 
-// try reads one part and reports whether that has worked. After a failure without a status it checks that the BMC still answers,
-// because otherwise each further part would wait for its own timeout.
-func (s *survey) try(part string, read func() error) bool {
-	if s.lost != nil {
-		return false
-	}
-	err := read()
-	if err == nil {
-		return true
-	}
-	s.note("%s: %v", part, err)
-	if resource.Status(err) == 0 {
-		if _, again := s.get(s.system.Link()); again != nil {
-			s.lost = err
+// Sensors reads the sensors of all the machine's chassis, and its drives.
+func (d driver) Sensors(ctx context.Context, n *node.Node) (node.Sensors, error) {
+	return query(ctx, d, n, "get sensors", func(m *machine) (node.Sensors, error) {
+		limit := m.cfg.SensorTime
+		if m.by.Request == nil { // No user waits.
+			limit *= backgroundFactor
 		}
-	}
-	return false
-}
-
-// late reports whether the time is up, and then notes that the rest of a list is left out.
-func (s *survey) late(part string) bool {
-	if s.until.IsZero() || time.Now().Before(s.until) {
-		return false
-	}
-	s.note("%s: some were left out, because the BMC answers too slowly", part)
-	return true
-}
-
-// one reads the resource at a path; nil = there is none, or it cannot be read.
-func (s *survey) one(part, path string) (o object) {
-	s.try(part, func() (err error) { o, err = s.optional(path); return err })
-	return o
-}
-
-// each reads those of the resources that can be read.
-func (s *survey) each(part string, paths []string) (found []object) {
-	failures := 0
-	for i, path := range paths {
-		if i > 0 && s.late(part) {
-			break
-		}
-		if failures == maxFailures {
-			s.note("%s: %d more were left out after %d failures", part, len(paths)-i, failures)
-			break
-		}
-		var o object
-		if !s.try(part, func() (err error) { o, err = s.optional(path); return err }) {
-			failures++
-		} else if o != nil {
-			found = append(found, o)
-		}
-	}
-	return found
-}
-
-// paths lists the members of a collection; a missing collection has none.
-func (s *survey) paths(part, collection string) (paths []string) {
-	s.try(part, func() error {
-		all, err := s.collection(collection)
-		paths = all.Links("Members")
-		return err
+		return survey.Sensors(m.hasty().forSurvey(), limit)
 	})
-	return paths
 }
 
-// list reads those members of a collection that can be read.
-func (s *survey) list(part, collection string) []object {
-	return s.each(part, s.paths(part, collection))
-}
-
-// listAtOnce is list for long collections. It asks for the members in the same answer if the BMC offers that.
-func (s *survey) listAtOnce(part, collection string) []object {
-	if collection == "" || s.lost != nil {
-		return nil
-	}
-	if s.expands == nil {
-		root, _ := s.get(s.Root) // without it, the members are read one by one
-		s.expands = new(root.Bool("ProtocolFeaturesSupported", "ExpandQuery", "NoLinks"))
-	}
-	if !*s.expands || strings.Contains(collection, "?") {
-		return s.list(part, collection)
-	}
-	all, err := s.client.Collection(s.ctx, s.by, collection+"?$expand=.")
+// inspect reads the inventory from the BMC. It fails without the properties that scheduling needs.
+func (m *machine) inspect(object) (*node.Learned, error) {
+	x, err := survey.Inspect(m.forSurvey(), m.bootMode)
 	if err != nil {
-		s.expands = new(false)
-		return s.list(part, collection)
+		return nil, err
 	}
-	members := all.Objects("Members")
-	if slices.ContainsFunc(members, func(o object) bool { return !o.Has("Id") }) { // the query was ignored
-		return s.each(part, all.Links("Members"))
+	if strings.Contains(resource.Text(m.node.Properties["capabilities"]), "boot_mode:") {
+		x.Capabilities = nil
 	}
-	return members
+	missing := slices.DeleteFunc([]string{"memory_mb", "cpu_arch"}, func(key string) bool { return x.Properties[key] != nil || m.node.Properties[key] != nil })
+	if len(missing) > 0 {
+		advice := "Some BMCs show them only while the machine is on: switch it on, or set them in the node's properties, and inspect again."
+		return nil, m.invalid("Failed to inspect hardware. Reason: Failed to discover the following properties: %s on node %s. %s Missing: %s.",
+			strings.Join(missing, ", "), m.node.UUID, advice, strings.Join(x.Missing, "; "))
+	}
+	return &node.Learned{Inspection: x}, nil
 }
 
-// collection reads a collection with the members of all its pages; nil = the BMC lacks it.
-func (m *machine) collection(path string) (all object, err error) {
-	if path == "" {
-		return nil, nil
-	}
-	err = m.whileBusy(func() (err error) { all, err = m.client.Collection(m.ctx, m.by, path); return err })
-	if absent(err) {
-		return nil, nil
-	}
-	return all, err
-}
-
-func samePath(a, b string) bool {
-	return strings.EqualFold(strings.TrimSuffix(a, "/"), strings.TrimSuffix(b, "/"))
-}
-
-func hasPath(paths []string, path string) bool {
-	return slices.ContainsFunc(paths, func(p string) bool { return samePath(p, path) })
-}
-
-// allChassis reads the chassis of the machine, first those that its system links to. GPU machines spread their parts over dozens
-// that it does not link to, so all chassis count unless the BMC has other machines.
-func (s *survey) allChassis() (all []object) {
-	const part = "chassis"
-	var seen []string
-	read := func(paths []string) []object {
-		var fresh []string
-		for _, path := range paths {
-			if !hasPath(seen, path) && len(seen) < maxChassis {
-				seen, fresh = append(seen, path), append(fresh, path)
-			}
-		}
-		return s.each(part, fresh)
-	}
-	all = read(s.system.Links("Links", "Chassis"))
-	root := s.one(part, s.Root)
-	if s.onlyMachine(root) {
-		return append(all, read(s.paths(part, root.Link("Chassis")))...)
-	}
-	for i := 0; i < len(all); i++ {
-		for _, inner := range read(all[i].Links("Links", "Contains")) {
-			if systems := inner.Links("Links", "ComputerSystems"); len(systems) == 0 || hasPath(systems, s.system.Link()) {
-				all = append(all, inner)
-			}
-		}
-	}
-	return all
-}
-
-// onlyMachine reports whether the BMC shows that it has no other system that can be reset.
-func (s *survey) onlyMachine(root object) bool {
-	all := s.paths("systems", root.Link("Systems"))
-	others := slices.DeleteFunc(slices.Clone(all), func(p string) bool { return samePath(p, s.system.Link()) })
-	if len(others) == len(all) || len(others) > maxSiblings {
-		return false
-	}
-	return !slices.ContainsFunc(others, func(path string) bool {
-		o := s.one("systems", path)
-		return o == nil || o.Action("ComputerSystem.Reset") != ""
-	})
+// listNetworkCards reads the addresses for the ports of a node whose agent is about to inspect it. The agent finds those that are missing.
+func (m *machine) listNetworkCards(object) (*node.Learned, error) {
+	x, err := survey.NetworkCards(m.forSurvey())
+	return &node.Learned{Inspection: x}, err
 }

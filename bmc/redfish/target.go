@@ -17,6 +17,7 @@ import (
 	"strings"
 
 	"ferrite/bmc/redfish/engine"
+	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
 
@@ -46,25 +47,7 @@ func refusal(n *node.Node, kind node.Kind, format string, args ...any) error {
 }
 
 func badValue(n *node.Node, key, wanted string) error {
-	return refusal(n, node.Invalid, "Invalid value %.200q set in driver_info/%s on node %s. Wanted %s.", text(n.DriverInfo[key]), key, n.UUID, wanted)
-}
-
-// text returns a JSON scalar as text, because clients turn a password like 1234 into a number.
-func text(v any) string {
-	switch v := v.(type) {
-	case nil:
-		return ""
-	case float64:
-		return strconv.FormatFloat(v, 'f', -1, 64)
-	default:
-		return fmt.Sprint(v)
-	}
-}
-
-func boolean(v any) (value, ok bool) {
-	word := strings.ToLower(strings.TrimSpace(text(v)))
-	value = slices.Contains([]string{"true", "yes", "on", "1", "t", "y"}, word)
-	return value, value || slices.Contains([]string{"false", "no", "off", "0", "f", "n"}, word)
+	return refusal(n, node.Invalid, "Invalid value %.200q set in driver_info/%s on node %s. Wanted %s.", resource.Text(n.DriverInfo[key]), key, n.UUID, wanted)
 }
 
 func (c *Client) target(n *node.Node) (t target, err error) {
@@ -72,7 +55,7 @@ func (c *Client) target(n *node.Node) (t target, err error) {
 	if t.Place, err = parseAddress(n); err != nil {
 		return t, err
 	}
-	t.User, t.Password = text(info["redfish_username"]), text(info["redfish_password"])
+	t.User, t.Password = resource.Text(info["redfish_username"]), resource.Text(info["redfish_password"])
 	id, ok := info["redfish_system_id"].(string)
 	if !ok && info["redfish_system_id"] != nil {
 		return t, badValue(n, "redfish_system_id", "a path like /redfish/v1/Systems/1")
@@ -83,7 +66,7 @@ func (c *Client) target(n *node.Node) (t target, err error) {
 	if t.TLS, err = c.parseVerifyCA(n); err != nil {
 		return t, err
 	}
-	t.Auth = cmp.Or(text(info["redfish_auth_type"]), c.cfg.AuthType)
+	t.Auth = cmp.Or(resource.Text(info["redfish_auth_type"]), c.cfg.AuthType)
 	if !slices.Contains([]string{engine.AuthAuto, engine.AuthBasic, engine.AuthSession}, t.Auth) {
 		return t, badValue(n, "redfish_auth_type", "basic, session or auto")
 	}
@@ -95,12 +78,12 @@ func (c *Client) target(n *node.Node) (t target, err error) {
 			return t, badValue(n, keyQuiet, "0 to 3600 seconds")
 		}
 	}
-	if t.readBack, ok = boolean(info[keyReadBack]); info[keyReadBack] == nil {
+	if t.readBack, ok = resource.Boolean(info[keyReadBack]); info[keyReadBack] == nil {
 		t.readBack = true
 	} else if !ok {
 		return t, badValue(n, keyReadBack, "true or false")
 	}
-	t.quirks = words(text(info["redfish_quirks"]))
+	t.quirks = words(resource.Text(info["redfish_quirks"]))
 	if slices.ContainsFunc(t.quirks, func(q string) bool { return !slices.Contains(allQuirks, q) }) {
 		return t, badValue(n, "redfish_quirks", "some of "+strings.Join(allQuirks, ", "))
 	}
@@ -108,7 +91,7 @@ func (c *Client) target(n *node.Node) (t target, err error) {
 }
 
 func parseAddress(n *node.Node) (p engine.Place, err error) {
-	given := strings.TrimSpace(text(n.DriverInfo["redfish_address"]))
+	given := strings.TrimSpace(resource.Text(n.DriverInfo["redfish_address"]))
 	if given == "" {
 		return p, refusal(n, node.Invalid, "Missing the following Redfish properties in node %s driver_info: ['redfish_address']", n.UUID)
 	}
@@ -136,13 +119,13 @@ func parseAddress(n *node.Node) (p engine.Place, err error) {
 
 func (c *Client) parseVerifyCA(n *node.Node) (t engine.TLS, err error) {
 	verify, given := n.DriverInfo["redfish_verify_ca"]
-	switch on, ok := boolean(verify); {
+	switch on, ok := resource.Boolean(verify); {
 	case on || !given || verify == nil && c.cfg.VerifyCA != "":
 		t.CA = c.cfg.VerifyCA
 	case ok:
 		t.Insecure = true
 	default:
-		t.CA = text(verify)
+		t.CA = resource.Text(verify)
 		if _, err := os.Stat(t.CA); err != nil {
 			return t, badValue(n, "redfish_verify_ca", "true, false, or the path of a file or directory that exists on every conductor")
 		}
@@ -152,10 +135,10 @@ func (c *Client) parseVerifyCA(n *node.Node) (t engine.TLS, err error) {
 
 func (c *Client) parseTLS(n *node.Node, t engine.TLS) (engine.TLS, error) {
 	var known bool
-	if t.MinVersion, known = tlsVersions[cmp.Or(text(n.DriverInfo["redfish_tls_minimum_version"]), c.cfg.TLSMinVersion)]; !known {
+	if t.MinVersion, known = tlsVersions[cmp.Or(resource.Text(n.DriverInfo["redfish_tls_minimum_version"]), c.cfg.TLSMinVersion)]; !known {
 		return t, badValue(n, "redfish_tls_minimum_version", "1.1, 1.2 or 1.3")
 	}
-	ciphers := text(n.DriverInfo["redfish_tls_ciphers"])
+	ciphers := resource.Text(n.DriverInfo["redfish_tls_ciphers"])
 	if ciphers != "" && engine.CipherSuites(ciphers) == nil {
 		return t, badValue(n, "redfish_tls_ciphers", wantedCiphers)
 	}

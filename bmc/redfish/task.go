@@ -12,6 +12,8 @@ import (
 	"strings"
 	"time"
 
+	"ferrite/bmc/redfish/engine"
+	"ferrite/bmc/redfish/internal/tasks"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
@@ -76,38 +78,38 @@ func (m *machine) judge(t *node.BMCTask) error {
 	if err != nil {
 		return err
 	}
-	if s.progress != running && (flashes(t) || t.Path == "") {
+	if s.Progress != tasks.Running && (flashes(t) || t.Path == "") {
 		if s, err = m.amongOthers(t, s); err != nil {
 			return err
 		}
 	}
-	if flashes(t) && t.Path == "" && s.listed != "" { // the answer that named it was lost
-		t.Path, t.Resource = s.listed, true
+	if flashes(t) && t.Path == "" && s.Listed != "" { // the answer that named it was lost
+		t.Path, t.Resource = s.Listed, true
 	}
-	noteState(t, s.state)
-	t.Words = cmp.Or(s.words(), t.Words)
-	if flashes(t) && s.abandoned() && !steady(bootWriteTime) {
-		s.progress = running
+	noteState(t, s.State)
+	t.Words = cmp.Or(s.Words(), t.Words)
+	if flashes(t) && s.Abandoned() && !steady(bootWriteTime) {
+		s.Progress = tasks.Running
 	}
-	t.Staged = s.progress == waiting && steady(stagingTime)
-	switch s.progress {
-	case running, waiting:
-		if t.Seen, t.Ended = true, false; s.status != 0 { // the task itself, not another one from the lists
+	t.Staged = s.Progress == tasks.Waiting && steady(stagingTime)
+	switch s.Progress {
+	case tasks.Running, tasks.Waiting:
+		if t.Seen, t.Ended = true, false; s.Status != 0 { // the task itself, not another one from the lists
 			t.Failure = ""
 		}
-	case finished:
-		t.Seen, t.Ended, t.Failure, t.Same = true, true, "", s.says(sameMessage) && !s.says("UpdateSuccessful")
-		if t.InBoot = t.InBoot || s.says(awaitMessages...); s.failed {
-			t.Failure, t.InBoot = fmt.Sprintf("%s (%s, task %s)", s.words(), s.state, cmp.Or(t.Job, t.Path)), false
+	case tasks.Finished:
+		t.Seen, t.Ended, t.Failure, t.Same = true, true, "", s.SameVersion()
+		if t.InBoot = t.InBoot || s.AwaitsBoot(); s.Failed {
+			t.Failure, t.InBoot = fmt.Sprintf("%s (%s, task %s)", s.Words(), s.State, cmp.Or(t.Job, t.Path)), false
 		}
-	case refused: // a 500 may also be the BMC's own trouble, while it writes on
-		t.Seen, t.Failure = true, s.words()
-		if final := s.status < http.StatusInternalServerError; flashes(t) {
+	case tasks.Refused: // a 500 may also be the BMC's own trouble, while it writes on
+		t.Seen, t.Failure = true, s.Words()
+		if final := s.Status < http.StatusInternalServerError; flashes(t) {
 			t.Ended = final && steady(vanishingTime)
 		} else {
 			t.Ended = final || steady(lateTime)
 		}
-	case missing:
+	case tasks.Missing:
 		return m.judgeMissing(t, steady)
 	}
 	return nil
@@ -218,4 +220,65 @@ func quoteWords(t *node.BMCTask) string {
 		return ""
 	}
 	return "; the BMC's last words: " + t.Words
+}
+
+// maxJobHops bounds a chain of jobs within one look.
+const maxJobHops = 4
+
+// readTask looks at a task, and at the jobs that continue it. An error says nothing about the work.
+func (m *machine) readTask(t *node.BMCTask) (s tasks.Observation, err error) {
+	for range maxJobHops {
+		if s, err = m.readOnce(t); err != nil || s.Job == "" {
+			return s, err
+		}
+		t.Job, t.Seen, t.Resource, t.Ended = s.Job, false, true, false // a job can be late, as a task can
+	}
+	return tasks.Observation{State: "handed from job to job"}, nil
+}
+
+func (m *machine) readOnce(t *node.BMCTask) (tasks.Observation, error) {
+	path := resource.Path(cmp.Or(t.Job, t.Path))
+	if path == "" {
+		return tasks.Observation{Progress: tasks.Missing, State: "not named"}, nil
+	}
+	r, err := m.client.Do(m.ctx, m.by, engine.Request{Method: http.MethodGet, Path: path}) // not repeated: a monitor may answer only once
+	switch status := resource.Status(err); {
+	case err == nil:
+	case status == http.StatusNotFound || status == http.StatusGone:
+		if r.Object, err = m.dellJob(path); r.Object == nil {
+			return tasks.Observation{Progress: tasks.Missing, State: "not found"}, err
+		}
+		r.Status = http.StatusOK
+	case tasks.ObserveError(err).Failed:
+		return tasks.ObserveError(err), nil
+	case t.Ended && t.Failure == "" && isResult(status) && !busy(err): // a monitor has given its result, and may answer anything since
+		return tasks.Observation{Progress: tasks.Missing, State: "not found"}, nil
+	case t.Resource || !isResult(status) || busy(err):
+		return tasks.Observation{}, err
+	default:
+		return tasks.ObserveError(err), nil
+	}
+	t.Resource = t.Resource || r.Status == http.StatusOK && (r.Object.Has("TaskState") || r.Object.Has("JobState")) && tasks.IsResource(path)
+	return tasks.Observe(r, t.Resource || tasks.IsResource(path)), nil
+}
+
+// isResult reports whether a status can be the result of an operation. The others are about the request that has asked for it.
+func isResult(status int) bool {
+	return status >= http.StatusBadRequest && !slices.Contains([]int{
+		http.StatusUnauthorized, http.StatusForbidden, http.StatusRequestTimeout, http.StatusTooManyRequests,
+		http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout,
+	}, status)
+}
+
+// dellJob returns the job behind a task, or nil. An iDRAC drops tasks at a reboot, while their jobs may still run or fail.
+func (m *machine) dellJob(task string) (object, error) {
+	_, id, found := strings.Cut(task, "/JID_")
+	if !found {
+		return nil, nil
+	}
+	manager, err := m.Optional(m.managerPaths()...)
+	if manager == nil {
+		return nil, err
+	}
+	return m.Optional(cmp.Or(manager.Link("Links", "Oem", "Dell", "Jobs"), manager.Link()+"/Jobs") + "/JID_" + id)
 }

@@ -5,14 +5,10 @@ package redfish
 
 import (
 	"errors"
-	"fmt"
-	"net/http"
-	"strings"
 	"testing"
 	"time"
 
 	"ferrite/bmc"
-	"ferrite/bmc/redfish/engine"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/sim"
@@ -211,43 +207,6 @@ func TestStagedSettingsKeepTheGuardUntilTheyAreApplied(t *testing.T) {
 	testwait.Until(t, "staging", func() bool { equal(t, "over", r.watch(&task), false); return task.Staged })
 	ok(t, r.SetPower(t.Context(), r.n, bmc.Reset, permit))
 	testwait.Until(t, "the end", func() bool { return r.watch(&task) })
-}
-
-func TestWhatATaskShows(t *testing.T) {
-	t.Parallel()
-	message := func(state, key string) string {
-		return fmt.Sprintf(`{"TaskState":%q,"Messages":[{"MessageId":"Update.1.2.%s"}]}`, state, key)
-	}
-	bodies := map[string]string{
-		`{}`: "running", `{"TaskState":null}`: "running",
-		`{"TaskState":"Completed","TaskStatus":"Warning"}`: "done", `{"TaskState":"Completed","TaskStatus":"Critical"}`: "failed",
-		`{"JobState":"Completed","JobStatus":"Critical"}`:                                                                               "failed",
-		`{"TaskState":"Completed","Links":{"CreatedResources":[{"@odata.id":"/r/Jobs/7"}]}}`:                                            "job /r/Jobs/7",
-		`{"TaskState":"Completed","Messages":[{"MessageId":"Update.1.0.OperationTransitionedToJob","Message":"See 'https://h/r/J'."}]}`: "job /r/J",
-		message("Completed", jobMessage): "missing", message("Pending", "InstallingOnComponent"): "running",
-		message("Stopping", "TaskPaused"):   "waiting",
-		message("Completed", "ApplyFailed"): "failed", message("Completed", "NoTargetsDetermined"): "failed",
-		message("Completed", "UpdateSkippedVersionTooLow"): "failed", message("Completed", sameMessage): "done",
-		`{"TaskState":"Completed","Messages":[{"MessageId":"Update.1.1.UpdateNotApplicable"},{"MessageId":"Update.1.1.UpdateSuccessful"}]}`: "done",
-	}
-	for want, states := range map[string]string{
-		"running": "Running Suspended Interrupted Stopping Cancelling Service UserIntervention Continue Validating SomethingNew",
-		"waiting": "New Starting Pending Scheduled", "done": "Completed", "failed": "Exception Killed Cancelled Invalid Failed CompletedWithErrors",
-	} {
-		for state := range strings.FieldsSeq(states) {
-			bodies[`{"TaskState":"`+state+`"}`], bodies[`{"JobState":"`+state+`"}`] = want, want
-		}
-	}
-	for body, want := range bodies {
-		s := sightOf(engine.Response{Status: http.StatusOK, Object: parse(body)}, true)
-		got := map[progress]string{running: "running", waiting: "waiting", finished: "done", missing: "missing"}[s.progress]
-		if s.job != "" {
-			got = "job " + s.job
-		} else if s.progress == finished && s.failed {
-			got = "failed"
-		}
-		equal(t, body, got, want)
-	}
 }
 
 func TestComponentNamesAreTrimmed(t *testing.T) {

@@ -8,14 +8,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"path"
 	"regexp"
 	"slices"
 	"time"
 
 	"ferrite/bmc"
-	"ferrite/bmc/redfish/engine"
+	"ferrite/bmc/redfish/internal/tasks"
 	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
@@ -32,10 +31,10 @@ var (
 )
 
 // amongOthers corrects a look at a task by what else the BMC shows: the work may go on under another address, or somebody else's may run.
-func (m *machine) amongOthers(t *node.BMCTask, s sight) (sight, error) {
+func (m *machine) amongOthers(t *node.BMCTask, s tasks.Observation) (tasks.Observation, error) {
 	if t.Interface() == "bios" && t.Path == "" && !m.hadItsBoot(t) {
 		if pending, err := m.pendingSettings(); pending || err != nil {
-			return sight{progress: waiting, state: "settings are pending"}, err
+			return tasks.Observation{Progress: tasks.Waiting, State: "settings are pending"}, err
 		}
 	}
 	about := aboutChange
@@ -43,15 +42,15 @@ func (m *machine) amongOthers(t *node.BMCTask, s sight) (sight, error) {
 		about = aboutUpdate
 	}
 	other, found, err := m.openWork(about)
-	switch shown := s.progress == finished || s.progress == waiting || t.Ended; {
+	switch shown := s.Progress == tasks.Finished || s.Progress == tasks.Waiting || t.Ended; {
 	case err != nil && (!shown || resource.Status(err) == 0):
 		return s, err
 	case !found:
 		return s, nil
-	case other.progress == running, s.progress == missing && !t.Ended:
+	case other.Progress == tasks.Running, s.Progress == tasks.Missing && !t.Ended:
 		return other, nil
 	default: // the boot that follows will start it
-		t.InBoot = t.InBoot || s.progress == finished
+		t.InBoot = t.InBoot || s.Progress == tasks.Finished
 		return s, nil
 	}
 }
@@ -62,32 +61,25 @@ func (m *machine) hadItsBoot(t *node.BMCTask) bool {
 }
 
 // openWork returns the most active of the BMC's open tasks and jobs that are about a subject.
-func (m *machine) openWork(about *regexp.Regexp) (most sight, found bool, _ error) {
-	root, err := m.get(m.Root)
+func (m *machine) openWork(about *regexp.Regexp) (most tasks.Observation, found bool, _ error) {
+	root, err := m.Get(m.Root)
 	if err != nil {
 		return most, false, err
 	}
-	service, err := m.optional(root.Link("UpdateService"))
+	service, err := m.Optional(root.Link("UpdateService"))
 	if service.Text("Status", "State") == "Updating" || m.system.Text("Status", "State") == "Updating" || slices.Contains(iloWriting, service.Text("Oem", "Hpe", "State")) {
-		return sight{state: "the BMC reports an update"}, true, nil
+		return tasks.Observation{State: "the BMC reports an update"}, true, nil
 	}
 	for _, list := range [][2]string{{"Tasks", "Tasks"}, {"JobService", "Jobs"}} {
 		all, failed := m.listed(root.Link(list[0]), list[1])
 		err = cmp.Or(err, failed)
 		for _, o := range all {
-			s := sightOf(engine.Response{Status: http.StatusOK, Object: o}, true)
-			if s.progress > waiting || !o.Has("TaskState") && !o.Has("JobState") || s.state == "Service" {
-				continue
-			}
-			if !about.MatchString(fmt.Sprint(o.Text("Name"), o.Text("Payload", "TargetUri"), s.messages)) {
-				continue
-			}
-			if !found || s.progress == running {
-				most, found = sight{progress: s.progress, state: resource.Clip(o.Link()) + " is " + s.state, listed: o.Link()}, true
+			if s, open := tasks.ObserveOpen(o, about); open && (!found || s.Progress == tasks.Running) {
+				most, found = s, true
 			}
 		}
 	}
-	if found && most.progress == running {
+	if found && most.Progress == tasks.Running {
 		err = nil
 	}
 	return most, found, err
@@ -95,26 +87,26 @@ func (m *machine) openWork(about *regexp.Regexp) (most sight, found bool, _ erro
 
 // listed reads the newest members of a service's collection.
 func (m *machine) listed(servicePath, name string) ([]object, error) {
-	service, err := m.optional(servicePath)
+	service, err := m.Optional(servicePath)
 	if service.Link(name) == "" {
 		return nil, err
 	}
 	paths, err := m.client.Members(m.ctx, m.by, service.Link(name))
-	if err != nil && !absent(err) {
+	if err != nil && !resource.Absent(err) {
 		return nil, err
 	}
-	return m.all(paths[max(0, len(paths)-maxListed):])
+	return m.All(paths[max(0, len(paths)-maxListed):])
 }
 
 // pendingSettings reports whether the next boot changes BIOS settings.
 func (m *machine) pendingSettings() (bool, error) {
-	bios, err := m.optional(m.system.Link("Bios"))
+	bios, err := m.Optional(m.system.Link("Bios"))
 	if bios == nil {
 		return false, err
 	}
-	pending, err := m.optional(cmp.Or(bios.Link("@Redfish.Settings", "SettingsObject"), path.Join(bios.Link(), "SD")))
+	pending, err := m.Optional(cmp.Or(bios.Link("@Redfish.Settings", "SettingsObject"), path.Join(bios.Link(), "SD")))
 	for name, value := range pending.Object("Attributes") {
-		if now := bios.Value("Attributes", name); now != nil && value != nil && text(now) != text(value) { // passwords cannot be read
+		if now := bios.Value("Attributes", name); now != nil && value != nil && resource.Text(now) != resource.Text(value) { // passwords cannot be read
 			return true, nil
 		}
 	}
@@ -177,17 +169,17 @@ func (m *machine) mayCut(a bmc.Action) error {
 	if _, kept := m.node.KeptBMCTask(); !known || a == bmc.On || !kept && !flashes(&t) { // a flow's own settings and volumes need this reboot
 		return nil
 	}
-	var s sight
+	var s tasks.Observation
 	err := m.whileBusy(func() (err error) { s, err = m.readTask(&t); return err })
-	if err == nil && s.progress != running {
+	if err == nil && s.Progress != tasks.Running {
 		s, err = m.amongOthers(&t, s)
 	}
 	switch {
 	case err != nil:
 		return fmt.Errorf("%w: %s cannot be read: %s", errWriting, t, err.Error()) // not wrapped: it is not the command's failure
-	case s.progress == waiting, s.progress == finished && (t.Ended || !s.abandoned()), s.progress == missing && (t.Ended || !flashes(&t)):
+	case s.Progress == tasks.Waiting, s.Progress == tasks.Finished && (t.Ended || !s.Abandoned()), s.Progress == tasks.Missing && (t.Ended || !flashes(&t)):
 		return nil
 	default:
-		return fmt.Errorf("%w: %s is in state %.200q", errWriting, t, s.state)
+		return fmt.Errorf("%w: %s is in state %.200q", errWriting, t, s.State)
 	}
 }

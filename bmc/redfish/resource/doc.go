@@ -1,7 +1,8 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package resource reads the JSON of Redfish: resources, links and error messages.
+// Package resource reads the JSON of Redfish: resources, links and error messages. A Reader follows links, by the
+// requests that its user supplies.
 //
 // # Usage
 //

@@ -29,10 +29,10 @@ type Error struct {
 	searchable string // all texts in lower case, for Mentions; never shown
 }
 
-const (
-	masked       = "******"
-	extendedInfo = "@Message.ExtendedInfo"
-)
+const masked = "******"
+
+// ExtendedInfo ends the keys that hold messages.
+const ExtendedInfo = "@Message.ExtendedInfo"
 
 // registryID is the form of a MessageId. A registry defines it, so it repeats nothing that the BMC was sent.
 var registryID = regexp.MustCompile(`^[A-Za-z]\w*(\.\d+)+\.[A-Z]\w*$`)
@@ -85,7 +85,7 @@ func NewError(method, url string, status int, body []byte, secret string) *Error
 func messages(o Object) (all []Object) {
 	for _, in := range []Object{o.Object("error"), o} {
 		for _, key := range slices.Sorted(maps.Keys(in)) {
-			property, ok := strings.CutSuffix(key, extendedInfo)
+			property, ok := strings.CutSuffix(key, ExtendedInfo)
 			if !ok {
 				continue
 			}

@@ -6,7 +6,10 @@ package resource
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"net/url"
+	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -106,6 +109,49 @@ func (o Object) Links(keys ...string) (out []string) {
 
 // Action returns the target of an action such as "ComputerSystem.Reset".
 func (o Object) Action(name string) string { return Path(o.Text("Actions", "#"+name, "target")) }
+
+// Allowed returns the values that an object publishes for a property; none means that all are allowed.
+func (o Object) Allowed(property string) []string {
+	return o.Texts(property + "@Redfish.AllowableValues")
+}
+
+// Permits reports whether a value is among the allowed ones.
+func Permits(allowed []string, value string) bool {
+	return len(allowed) == 0 || slices.Contains(allowed, value)
+}
+
+// IsAbsent reports whether the resource stands for an empty socket or bay.
+func (o Object) IsAbsent() bool { return o.Text("Status", "State") == "Absent" }
+
+// Capacity returns the bytes of a drive or a volume, 0 if they are unknown.
+func (o Object) Capacity() int64 {
+	n, _ := o.Number("CapacityBytes")
+	return int64(min(max(n, 0), 1<<60))
+}
+
+// Text returns a JSON scalar as text, because clients turn a password like 1234 into a number.
+func Text(v any) string {
+	switch v := v.(type) {
+	case nil:
+		return ""
+	case float64:
+		return strconv.FormatFloat(v, 'f', -1, 64)
+	default:
+		return fmt.Sprint(v)
+	}
+}
+
+// Boolean reads a JSON scalar as Ironic's words for true and false, and reports whether it is one.
+func Boolean(v any) (value, ok bool) {
+	word := strings.ToLower(strings.TrimSpace(Text(v)))
+	value = slices.Contains([]string{"true", "yes", "on", "1", "t", "y"}, word)
+	return value, value || slices.Contains([]string{"false", "no", "off", "0", "f", "n"}, word)
+}
+
+// SamePath reports whether two paths name one resource. BMCs vary their case and the last slash.
+func SamePath(a, b string) bool {
+	return strings.EqualFold(strings.TrimSuffix(a, "/"), strings.TrimSuffix(b, "/"))
+}
 
 const maxPath = 2048
 

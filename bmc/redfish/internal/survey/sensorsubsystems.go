@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package redfish
+package survey
 
 import (
 	"cmp"
@@ -56,7 +56,7 @@ func (s *sensorSurvey) readSensors(chassis object, at string) {
 // measures reports whether a sensor is the speed of a fan.
 func measures(sensor, fan object) bool {
 	if source := resource.Path(fan.Text("SpeedPercent", "DataSourceUri")); source != "" {
-		return samePath(source, sensor.Link())
+		return resource.SamePath(source, sensor.Link())
 	}
 	return sensor.Text("Id") == fan.Text("Id")
 }
@@ -108,7 +108,7 @@ func (s *sensorSurvey) readSupplies(chassis object, at string) {
 	subsystem := s.one(part, chassis.Link("PowerSubsystem"))
 	supplies := s.listAtOnce(part, subsystem.Link("PowerSupplies"))
 	for _, o := range supplies {
-		if !isAbsent(o) {
+		if !o.IsAbsent() {
 			metrics := s.one(part, o.Link("Metrics"))
 			o["LastPowerOutputWatts"], o["LineInputVoltage"] = metrics.Value("OutputPowerWatts", "Reading"), metrics.Value("InputVoltage", "Reading")
 		}

@@ -1,27 +1,28 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package redfish
+package survey
 
 import (
 	"cmp"
 	"net"
 	"slices"
 
+	"ferrite/bmc/redfish/resource"
 	"ferrite/inventory"
 	"ferrite/node"
 )
 
-// listNetworkCards reads the addresses for the ports of a node whose agent is about to inspect it. The agent finds those that are missing.
-func (m *machine) listNetworkCards(object) (*node.Learned, error) {
-	s, x := &survey{machine: m}, &node.Inspection{Inventory: map[string]any{}}
+// NetworkCards reads only the addresses for a node's ports.
+func NetworkCards(m Machine) (*node.Inspection, error) {
+	s, x := &survey{Machine: m}, &node.Inspection{Inventory: map[string]any{}}
 	s.inspectInterfaces(x)
-	return &node.Learned{Inspection: &node.Inspection{PortsOnly: true, NICs: x.NICs, Missing: s.gaps}}, s.lost
+	return &node.Inspection{PortsOnly: true, NICs: x.NICs, Missing: s.gaps}, s.lost
 }
 
 func (s *survey) inspectInterfaces(x *node.Inspection) {
 	gaps, interfaces := len(s.gaps), []any{}
-	all := s.list("network cards", s.system.Link("EthernetInterfaces"))
+	all := s.list("network cards", s.System().Link("EthernetInterfaces"))
 	var pxe []string
 	if s.lost == nil {
 		pxe = s.dellPXEInterfaces()
@@ -32,8 +33,8 @@ func (s *survey) inspectInterfaces(x *node.Inspection) {
 			continue
 		}
 		interfaces = append(interfaces, node.With(pick(o, "name=Id speed_mbps=SpeedMbps"), "mac_address", mac))
-		if o.Text("Status", "State") != "Disabled" && !isAbsent(o) && !leadsToBMC(o) && !inventory.SharedMAC(mac) {
-			x.NICs = append(x.NICs, node.NIC{Address: mac, PXE: permits(pxe, o.Text("Id"))})
+		if o.Text("Status", "State") != "Disabled" && !o.IsAbsent() && !leadsToBMC(o) && !inventory.SharedMAC(mac) {
+			x.NICs = append(x.NICs, node.NIC{Address: mac, PXE: resource.Permits(pxe, o.Text("Id"))})
 		}
 	}
 	if x.Inventory["interfaces"] = interfaces; len(x.NICs) == 0 && len(s.gaps) == gaps {
@@ -97,7 +98,7 @@ func neighbour(received object) map[string]any {
 // pciFunctions reads the functions of the system's PCI devices, or else of those in its chassis.
 func (s *survey) pciFunctions(allChassis []object) (functions []object) {
 	const part = "PCI devices"
-	devices := s.system.Links("PCIeDevices")
+	devices := s.System().Links("PCIeDevices")
 	if len(devices) == 0 {
 		for _, chassis := range allChassis {
 			devices = slices.Concat(devices, s.paths(part, chassis.Link("PCIeDevices")), chassis.Links("Links", "PCIeDevices"))
@@ -112,9 +113,9 @@ func (s *survey) pciFunctions(allChassis []object) (functions []object) {
 		paths = append(paths, listed...)
 	}
 	if len(paths) == 0 {
-		paths = s.system.Links("PCIeFunctions")
+		paths = s.System().Links("PCIeFunctions")
 	}
-	return slices.DeleteFunc(s.each(part, distinct(paths)), func(f object) bool { return isAbsent(f) || f.Text("VendorId")+f.Text("DeviceId") == "" })
+	return slices.DeleteFunc(s.each(part, distinct(paths)), func(f object) bool { return f.IsAbsent() || f.Text("VendorId")+f.Text("DeviceId") == "" })
 }
 
 // distinct removes repeated paths and keeps the order.

@@ -1,19 +1,24 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package redfish
+package survey
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"regexp"
 	"slices"
 	"strings"
 
+	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
 
-const minRootDisk = 4 * gibibyte
+const (
+	gibibyte    = 1 << 30
+	minRootDisk = 4 * gibibyte
+)
 
 // architectures go by InstructionSet, or else by ProcessorArchitecture.
 var architectures = map[string]string{
@@ -49,63 +54,51 @@ func pickEach(all []object, pairs string) []any {
 	return out
 }
 
-func isAbsent(o object) bool { return o.Text("Status", "State") == "Absent" }
-
-// inspect reads the inventory from the BMC (spec redfish-driver.md section 10). A part that cannot be read sets no property.
-func (m *machine) inspect(object) (*node.Learned, error) {
-	s := &survey{machine: m}
+// Inspect reads the inventory (spec redfish-driver.md section 10). A part that cannot be read sets no property.
+func Inspect(m Machine, bootMode func() (string, error)) (*node.Inspection, error) {
+	s := &survey{Machine: m}
 	x := &node.Inspection{Properties: map[string]any{}, Inventory: map[string]any{}, PluginData: map[string]any{}}
-	for _, read := range []func(*node.Inspection){s.inspectSystem, s.inspectProcessors, s.inspectDisks, s.inspectInterfaces} {
-		read(x)
-	}
-	if s.lost != nil {
+	s.inspectSystem(x, bootMode)
+	s.inspectProcessors(x)
+	s.inspectDisks(x)
+	if s.inspectInterfaces(x); s.lost != nil {
 		return nil, s.lost
 	}
 	if s.inspectDevices(x); s.lost == nil {
-		m.inspectDellSwitches(x)
-	}
-	missing := slices.DeleteFunc([]string{"memory_mb", "cpu_arch"}, func(key string) bool { return x.Properties[key] != nil || m.node.Properties[key] != nil })
-	if len(missing) > 0 {
-		advice := "Some BMCs show them only while the machine is on: switch it on, or set them in the node's properties, and inspect again."
-		return nil, m.invalid("Failed to inspect hardware. Reason: Failed to discover the following properties: %s on node %s. %s Missing: %s.",
-			strings.Join(missing, ", "), m.node.UUID, advice, strings.Join(s.gaps, "; "))
+		s.inspectDellSwitches(x)
 	}
 	x.Missing = s.gaps
-	return &node.Learned{Inspection: x}, nil
+	return x, nil
 }
 
-func (s *survey) inspectSystem(x *node.Inspection) {
-	if gib, _ := s.system.Number("MemorySummary", "TotalSystemMemoryGiB"); gib > 0 && gib < gibibyte {
+func (s *survey) inspectSystem(x *node.Inspection, bootMode func() (string, error)) {
+	if gib, _ := s.System().Number("MemorySummary", "TotalSystemMemoryGiB"); gib > 0 && gib < gibibyte {
 		x.Properties["memory_mb"] = math.Round(gib * 1024)
 		x.Inventory["memory"] = map[string]any{"physical_mb": x.Properties["memory_mb"]}
 	} else {
 		s.note("memory: the BMC shows no size")
 	}
 	pairs := "product_name=Model serial_number=SerialNumber manufacturer=Manufacturer system_uuid=UUID"
-	if s.node.Interfaces["inspect"] == idrac {
+	if s.Dell {
 		pairs += " serial_number=SKU" // the service tag
 	}
-	x.Inventory["system_vendor"] = pick(s.system, pairs)
+	x.Inventory["system_vendor"] = pick(s.System(), pairs)
 	var mode string
-	s.try("boot mode", func() (err error) { mode, err = s.bootMode(); return err })
+	s.try("boot mode", func() (err error) { mode, err = bootMode(); return err })
 	if mode != "" {
 		x.Inventory["boot"] = map[string]any{"current_boot_mode": mode}
-		if !strings.Contains(text(s.node.Properties["capabilities"]), "boot_mode:") {
-			x.Capabilities = map[string]string{"boot_mode": mode}
-		}
+		x.Capabilities = map[string]string{"boot_mode": mode}
 	}
 }
 
 func (s *survey) inspectProcessors(x *node.Inspection) {
-	gaps, summary := len(s.gaps), s.system.Object("ProcessorSummary")
-	all := slices.DeleteFunc(s.list("processors", s.system.Link("Processors")), func(p object) bool {
-		return cmp.Or(p.Text("ProcessorType"), "CPU") != "CPU" || isAbsent(p)
+	gaps, summary := len(s.gaps), s.System().Object("ProcessorSummary")
+	all := slices.DeleteFunc(s.list("processors", s.System().Link("Processors")), func(p object) bool {
+		return cmp.Or(p.Text("ProcessorType"), "CPU") != "CPU" || p.IsAbsent()
 	})
 	cpu, threads := pick(summary, "model_name=Model"), 0.0
 	for _, p := range slices.Backward(all) { // the first one has the last word
-		for key, v := range pick(p, "model_name=Model frequency=MaxSpeedMHz") {
-			cpu[key] = v
-		}
+		maps.Copy(cpu, pick(p, "model_name=Model frequency=MaxSpeedMHz"))
 		n, _ := p.Number("TotalThreads")
 		threads += min(max(n, 0), 1<<20)
 	}
@@ -147,34 +140,34 @@ func architecture(all []object, summary object) string {
 // inspectDisks takes the smallest of each controller's first usable volume, or else drive, for the root disk. A local_gb of 0 means
 // diskless, so it needs a running machine that shows controllers and nothing usable behind them.
 func (s *survey) inspectDisks(x *node.Inspection) {
-	var all []storage
-	complete := s.try("disks", func() (err error) { all, err = s.storage(); return err })
+	var all []resource.Storage
+	complete := s.try("disks", func() (err error) { all, err = s.Storage(s.System()); return err })
 	disks, controllers, root := []any{}, []any{}, int64(0)
-	diskless := s.system.Text("PowerState") == "On" && slices.ContainsFunc(all, func(st storage) bool {
-		return len(st.drives)+len(st.Objects("StorageControllers")) > 0
+	diskless := s.System().Text("PowerState") == "On" && slices.ContainsFunc(all, func(st resource.Storage) bool {
+		return len(st.Drives)+len(st.Objects("StorageControllers")) > 0
 	})
 	for _, st := range all {
 		var volumes []object
-		if !s.try("volumes", func() (err error) { volumes, err = s.members(st.Link("Volumes")); return err }) {
+		if !s.try("volumes", func() (err error) { volumes, err = s.Members(st.Link("Volumes")); return err }) {
 			complete = false // the size of a drive says nothing about a volume on it
 		}
-		candidates := slices.Concat(volumes, st.drives)
-		diskless = diskless && !slices.ContainsFunc(candidates, func(o object) bool { return capacity(o) == 0 })
-		usable := slices.DeleteFunc(candidates, func(o object) bool { return capacity(o) < minRootDisk })
-		if len(usable) > 0 && (root == 0 || capacity(usable[0]) < root) {
-			root = capacity(usable[0])
+		candidates := slices.Concat(volumes, st.Drives)
+		diskless = diskless && !slices.ContainsFunc(candidates, func(o object) bool { return o.Capacity() == 0 })
+		usable := slices.DeleteFunc(candidates, func(o object) bool { return o.Capacity() < minRootDisk })
+		if len(usable) > 0 && (root == 0 || usable[0].Capacity() < root) {
+			root = usable[0].Capacity()
 		}
-		c := pick(st.object, "id=Id name=Name")
+		c := pick(st.Properties, "id=Id name=Name")
 		c["storage_controllers"] = pickEach(st.Objects("StorageControllers"), "member_id=MemberId name=Name")
-		c["drives"] = pickEach(st.drives, "id=Id name=Name size=CapacityBytes media_type=MediaType protocol=Protocol model=Model serial_number=SerialNumber")
-		disks, controllers = append(disks, pickEach(st.drives, "name=Name size=CapacityBytes")...), append(controllers, c)
+		c["drives"] = pickEach(st.Drives, "id=Id name=Name size=CapacityBytes media_type=MediaType protocol=Protocol model=Model serial_number=SerialNumber")
+		disks, controllers = append(disks, pickEach(st.Drives, "name=Name size=CapacityBytes")...), append(controllers, c)
 	}
 	x.Inventory["disks"], x.Inventory["storage_controllers"] = disks, controllers
 	switch {
 	case !complete:
 	case root > 0 || diskless:
 		x.Properties["local_gb"] = float64(max(root/gibibyte-1, 0))
-	case s.system.Text("PowerState") != "On":
+	case s.System().Text("PowerState") != "On":
 		s.note("disks: the BMC shows none while the machine is off; switch it on and inspect again")
 	default:
 		s.note("disks: the BMC shows none with a size")

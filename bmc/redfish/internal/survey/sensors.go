@@ -1,16 +1,16 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package redfish
+package survey
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"path"
 	"strings"
 	"time"
 
+	"ferrite/bmc/redfish/resource"
 	"ferrite/node"
 )
 
@@ -46,12 +46,6 @@ var (
 
 // maxSensors bounds the sensors of one machine.
 const maxSensors = 2048
-
-// A reading of hundreds of sensors must end, with its drives, before its caller gives up: the API waits 90 s, a round 300 s by default.
-const (
-	defaultSensorTime = time.Minute
-	backgroundFactor  = 4
-)
 
 func (k sensorKind) sensor(id string, o object) node.Sensor {
 	s := node.Sensor{
@@ -117,7 +111,7 @@ func (s *sensorSurvey) add(k sensorKind, all []object, key, suffix string) {
 // readChassis prefers Thermal and Power, which hold everything in two answers, to the resources that replace them.
 func (s *sensorSurvey) readChassis(chassis object) {
 	at, kind := "@"+chassis.Text("Id"), chassis.Text("ChassisType")
-	if (kind == "Component" || kind == "Module") && chassis.Link("Sensors") != "" && !hasPath(s.system.Links("Links", "Chassis"), chassis.Link()) {
+	if (kind == "Component" || kind == "Module") && chassis.Link("Sensors") != "" && !hasPath(s.System().Links("Links", "Chassis"), chassis.Link()) {
 		// GPU machines have dozens of such parts. Their subsystems are empty, and would triple the requests.
 		chassis = node.Without(chassis, "ThermalSubsystem", "PowerSubsystem")
 	}
@@ -142,11 +136,8 @@ func (s *sensorSurvey) readChassis(chassis object) {
 }
 
 // readAllChassis reads as many chassis as its time allows. Listing them may take half of it.
-func (s *sensorSurvey) readAllChassis() {
-	began, limit := time.Now(), s.cfg.SensorTime
-	if s.by.Request == nil { // no user waits
-		limit *= backgroundFactor
-	}
+func (s *sensorSurvey) readAllChassis(limit time.Duration) {
+	began := time.Now()
 	s.until = began.Add(limit / 2)
 	all := s.allChassis()
 	s.until = began.Add(limit)
@@ -158,26 +149,24 @@ func (s *sensorSurvey) readAllChassis() {
 	}
 }
 
-// Sensors reads the sensors of all the machine's chassis, and its drives.
-func (d driver) Sensors(ctx context.Context, n *node.Node) (node.Sensors, error) {
-	return query(ctx, d, n, "get sensors", func(m *machine) (node.Sensors, error) {
-		s := &sensorSurvey{survey: survey{machine: m.hasty()}, ids: map[string]int{}}
-		s.readAllChassis()
-		if len(s.all)+len(s.gaps) == 0 {
-			s.note("the BMC shows no fan, temperature or power supply for this machine")
+// Sensors reads the sensors of the machine's chassis, of as many as it can within the limit, and its drives.
+func Sensors(m Machine, limit time.Duration) (node.Sensors, error) {
+	s := &sensorSurvey{survey: survey{Machine: m}, ids: map[string]int{}}
+	s.readAllChassis(limit)
+	if len(s.all)+len(s.gaps) == 0 {
+		s.note("the BMC shows no fan, temperature or power supply for this machine")
+	}
+	var subsystems []resource.Storage
+	s.try("drives", func() (err error) { subsystems, err = s.Storage(s.System()); return err })
+	for _, st := range subsystems {
+		s.add(driveSensor, st.Drives, "Name", ":"+st.Text("Id")+"@"+path.Base(s.System().Link()))
+	}
+	if s.lost != nil {
+		if len(s.all) == 0 {
+			return node.Sensors{}, s.lost
 		}
-		var subsystems []storage
-		s.try("drives", func() (err error) { subsystems, err = s.storage(); return err })
-		for _, st := range subsystems {
-			s.add(driveSensor, st.drives, "Name", ":"+st.Text("Id")+"@"+path.Base(m.system.Link()))
-		}
-		if s.lost != nil {
-			if len(s.all) == 0 {
-				return node.Sensors{}, s.lost
-			}
-			s.gaps = append(s.gaps, "the BMC has stopped answering, so the remaining sensors were not read")
-		}
-		extra := map[string]string{"Manufacturer": m.system.Text("Manufacturer"), "Model": m.system.Text("Model"), "UUID": m.system.Text("UUID")}
-		return node.Sensors{All: s.all, Missing: s.gaps, Extra: extra}, nil
-	})
+		s.gaps = append(s.gaps, "the BMC has stopped answering, so the remaining sensors were not read")
+	}
+	extra := map[string]string{"Manufacturer": s.System().Text("Manufacturer"), "Model": s.System().Text("Model"), "UUID": s.System().Text("UUID")}
+	return node.Sensors{All: s.all, Missing: s.gaps, Extra: extra}, nil
 }

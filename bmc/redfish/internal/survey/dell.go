@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package redfish
+package survey
 
 import (
 	"fmt"
@@ -12,11 +12,11 @@ import (
 )
 
 // dellPXEInterfaces returns the IDs of the interfaces that UEFI boots from; none means that it is not known.
-func (m *machine) dellPXEInterfaces() (ids []string) {
-	if m.node.Interfaces["inspect"] != idrac {
+func (s *survey) dellPXEInterfaces() (ids []string) {
+	if !s.Dell {
 		return nil
 	}
-	bios, _ := m.optional(m.system.Link("Bios")) // without it, every port may boot
+	bios, _ := s.Optional(s.System().Link("Bios")) // without it, every port may boot
 	for i := 1; i <= 4; i++ {
 		if device := fmt.Sprint("PxeDev", i); bios.Text("Attributes", device+"EnDis") == "Enabled" {
 			ids = append(ids, bios.Text("Attributes", device+"Interface"))
@@ -26,13 +26,13 @@ func (m *machine) dellPXEInterfaces() (ids []string) {
 }
 
 // inspectDellSwitches reads the LLDP neighbours from Dell's own collection if the standard ports have none.
-func (m *machine) inspectDellSwitches(x *node.Inspection) {
-	if m.node.Interfaces["inspect"] != idrac || x.PluginData["parsed_lldp"] != nil {
+func (s *survey) inspectDellSwitches(x *node.Inspection) {
+	if !s.Dell || x.PluginData["parsed_lldp"] != nil {
 		return
 	}
 	neighbours := map[string]any{}
 	for _, below := range []string{"NetworkPorts", ""} { // newer firmware has moved the collection
-		all, _ := m.members(path.Join(m.system.Link(), below, "Oem/Dell/DellSwitchConnections"))
+		all, _ := s.Members(path.Join(s.System().Link(), below, "Oem/Dell/DellSwitchConnections"))
 		for _, c := range all {
 			if !slices.Contains([]string{"", "No Link", "Not Supported", "Not Available"}, c.Text("SwitchConnectionID")) {
 				neighbours[c.Text("FQDD")] = pick(c, "switch_chassis_id=SwitchConnectionID switch_port_id=SwitchPortConnectionID")

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package redfish
+package raid
 
 import (
 	"cmp"
@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"ferrite/bmc/redfish/resource"
 )
 
 const (
@@ -52,30 +54,31 @@ type physicalDisk struct {
 	exclusive       bool // it belongs to a volume that does not share
 }
 
-// logicalDisk is an entry of a RAID configuration. The planner fills in controller and drives.
-type logicalDisk struct {
+// LogicalDisk is an entry of a RAID configuration. The planner fills in Controller and Drives.
+type LogicalDisk struct {
 	object
 	level      raidLevel
 	size       int64 // 0 = MAX
 	count      int   // of drives, 0 = any
-	controller string
-	drives     []string
+	Controller string
+	Drives     []string
 }
 
-func parseLogicalDisk(o object) (*logicalDisk, error) {
-	d := &logicalDisk{object: o, level: raidLevels[text(o["raid_level"])], controller: o.Text("controller"), drives: o.Texts("physical_disks")}
-	gb, err := strconv.ParseUint(text(o["size_gb"]), 10, 30)
+// Parse checks an entry of a RAID configuration.
+func Parse(o object) (*LogicalDisk, error) {
+	d := &LogicalDisk{object: o, level: raidLevels[resource.Text(o["raid_level"])], Controller: o.Text("controller"), Drives: o.Texts("physical_disks")}
+	gb, err := strconv.ParseUint(resource.Text(o["size_gb"]), 10, 30)
 	d.size = int64(gb) * gibibyte
-	d.count, _ = strconv.Atoi(text(o["number_of_physical_disks"])) // none = any
-	d.count = cmp.Or(len(d.drives), d.count)
+	d.count, _ = strconv.Atoi(resource.Text(o["number_of_physical_disks"])) // none = any
+	d.count = cmp.Or(len(d.Drives), d.count)
 	switch {
 	case d.level.raidType == "":
-		return nil, fmt.Errorf("raid_level is %.20q: wanted 0, 1, 5, 6, 1+0, 5+0 or 6+0", text(o["raid_level"]))
+		return nil, fmt.Errorf("raid_level is %.20q: wanted 0, 1, 5, 6, 1+0, 5+0 or 6+0", resource.Text(o["raid_level"]))
 	case (err != nil || gb == 0) && o.Text("size_gb") != "MAX":
-		return nil, fmt.Errorf("size_gb is %.20q: wanted a whole number above 0, or MAX", text(o["size_gb"]))
+		return nil, fmt.Errorf("size_gb is %.20q: wanted a whole number above 0, or MAX", resource.Text(o["size_gb"]))
 	case o.Objects("physical_disks") != nil:
 		return nil, errors.New("physical_disks holds hints: wanted the ids of drives")
-	case d.size == 0 && d.drives == nil:
+	case d.size == 0 && d.Drives == nil:
 		return nil, errors.New("size_gb MAX needs physical_disks")
 	case o.Text("interface_type") == "scsi":
 		return nil, errors.New("interface_type is scsi: wanted sata or sas")
@@ -86,26 +89,26 @@ func parseLogicalDisk(o object) (*logicalDisk, error) {
 }
 
 // rank orders the placement: given drives with a size, drives to be found, given drives with all that is left.
-func (d *logicalDisk) rank() int {
+func (d *LogicalDisk) rank() int {
 	switch {
 	case d.size == 0:
 		return 2
-	case d.drives == nil:
+	case d.Drives == nil:
 		return 1
 	default:
 		return 0
 	}
 }
 
-func (d *logicalDisk) accepts(p physicalDisk) bool {
+func (d *LogicalDisk) accepts(p physicalDisk) bool {
 	matches := func(wanted, found string) bool { return wanted == "" || wanted == found }
-	return matches(d.controller, p.controller) && matches(d.Text("disk_type"), p.media) && matches(d.Text("interface_type"), p.protocol) &&
-		permits(d.drives, p.id) && permits(p.raidTypes, d.level.raidType) && (!p.spare || d.drives != nil) &&
+	return matches(d.Controller, p.controller) && matches(d.Text("disk_type"), p.media) && matches(d.Text("interface_type"), p.protocol) &&
+		resource.Permits(d.Drives, p.id) && resource.Permits(p.raidTypes, d.level.raidType) && (!p.spare || d.Drives != nil) &&
 		!p.exclusive && (p.free == p.size || d.Bool("share_physical_disks"))
 }
 
 // candidates returns the sets of n like drives with room for share bytes each, as indexes, those with the least room first.
-func (d *logicalDisk) candidates(disks []physicalDisk, n int, share int64) (sets [][]int) {
+func (d *LogicalDisk) candidates(disks []physicalDisk, n int, share int64) (sets [][]int) {
 	var fit []int
 	for i, p := range disks {
 		if d.accepts(p) && p.free >= max(share, 1) {
@@ -116,7 +119,7 @@ func (d *logicalDisk) candidates(disks []physicalDisk, n int, share int64) (sets
 	groups := map[string][]int{}
 	for _, i := range fit {
 		p, kind := disks[i], disks[i].controller
-		if d.drives == nil {
+		if d.Drives == nil {
 			kind = fmt.Sprint(p.controller, "/", p.media, "/", p.protocol, "/", p.size)
 		}
 		if groups[kind] = append(groups[kind], i); len(groups[kind]) >= n {
@@ -127,7 +130,7 @@ func (d *logicalDisk) candidates(disks []physicalDisk, n int, share int64) (sets
 }
 
 // place finds drives for all logical disks by backtracking, with as few drives as possible for each.
-func place(wanted []*logicalDisk, disks []physicalDisk, tries *int) bool {
+func place(wanted []*LogicalDisk, disks []physicalDisk, tries *int) bool {
 	if len(wanted) == 0 {
 		return true
 	}
@@ -145,7 +148,7 @@ func place(wanted []*logicalDisk, disks []physicalDisk, tries *int) bool {
 				left[i].exclusive, ids = !d.Bool("share_physical_disks"), append(ids, disks[i].id)
 			}
 			if place(wanted[1:], left, tries) {
-				d.controller, d.drives = disks[set[0]].controller, ids
+				d.Controller, d.Drives = disks[set[0]].controller, ids
 				return true
 			}
 		}
@@ -153,12 +156,13 @@ func place(wanted []*logicalDisk, disks []physicalDisk, tries *int) bool {
 	return false
 }
 
-func parseLogicalDisks(entries []object) (wanted []*logicalDisk, _ error) {
+// ParseAll checks the entries of a RAID configuration.
+func ParseAll(entries []object) (wanted []*LogicalDisk, _ error) {
 	if len(entries) == 0 || len(entries) > maxLogicalDisks {
 		return nil, fmt.Errorf("wanted 1 to %d logical_disks to create, found %d", maxLogicalDisks, len(entries))
 	}
 	for i, o := range entries {
-		d, err := parseLogicalDisk(o)
+		d, err := Parse(o)
 		if err != nil {
 			return nil, fmt.Errorf("logical_disks[%d]: %w", i, err)
 		}
@@ -168,12 +172,12 @@ func parseLogicalDisks(entries []object) (wanted []*logicalDisk, _ error) {
 }
 
 // planRAID returns the logical disks with their drives, in the order of their creation.
-func planRAID(entries []object, disks []physicalDisk) ([]*logicalDisk, error) {
-	wanted, err := parseLogicalDisks(entries)
+func planRAID(entries []object, disks []physicalDisk) ([]*LogicalDisk, error) {
+	wanted, err := ParseAll(entries)
 	if err != nil {
 		return nil, err
 	}
-	slices.SortStableFunc(wanted, func(a, b *logicalDisk) int { return a.rank() - b.rank() })
+	slices.SortStableFunc(wanted, func(a, b *LogicalDisk) int { return a.rank() - b.rank() })
 	if place(wanted, disks, new(int)) {
 		return wanted, nil
 	}
@@ -184,4 +188,28 @@ func planRAID(entries []object, disks []physicalDisk) ([]*logicalDisk, error) {
 		}
 	}
 	return nil, fmt.Errorf("the logical disks do not fit the controllers and their unused drives: [%s]", strings.Join(free, ", "))
+}
+
+// Plan places the logical disks. If volumes are to be deleted for them, a controller that does not publish its levels is trusted only
+// with those that it has built.
+func (v View) Plan(entries []object, replace bool) ([]*LogicalDisk, error) {
+	var disks []physicalDisk
+	var levels []string
+	for _, c := range v.Controllers {
+		if replace && c.Builds() && !c.published && slices.ContainsFunc(v.Controllers, func(c Controller) bool { return len(c.Volumes) > 0 }) {
+			for _, volume := range c.Volumes {
+				c.raidTypes = append(c.raidTypes, raidType(volume))
+			}
+			c.published = true
+			levels = append(levels, fmt.Sprintf("%s does not say which levels it can build (to try another than it has, run delete_configuration first)", c.Text("Id")))
+		} else if len(c.Drives) > 0 && (c.published || !c.Builds()) {
+			levels = append(levels, c.Text("Id")+" builds "+cmp.Or(strings.Join(slices.Compact(slices.Sorted(slices.Values(c.raidTypes))), " "), "no RAID"))
+		}
+		disks = append(disks, c.disks(!replace)...)
+	}
+	plan, err := planRAID(entries, disks)
+	if err != nil && levels != nil {
+		err = fmt.Errorf("%s; %w", strings.Join(levels, "; "), err)
+	}
+	return plan, err
 }

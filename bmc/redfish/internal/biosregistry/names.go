@@ -1,9 +1,13 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package redfish
+package biosregistry
 
-import "slices"
+import (
+	"slices"
+
+	"ferrite/bmc/redfish/resource"
+)
 
 // A registry gives each value of an enumeration a name and a display name. The standard puts the name into the Bios resource; some
 // BIOSes, such as Supermicro's, put the display name there and take only that. The resource is believed.
@@ -39,16 +43,16 @@ func adoptDisplayNames(entries map[string]object, current object) {
 const keySwapped = "swapped"
 
 func hasValue(entry object, key string, value any) bool {
-	return slices.ContainsFunc(entry.Objects("Value"), func(v object) bool { return v.Text(key) == text(value) })
+	return slices.ContainsFunc(entry.Objects("Value"), func(v object) bool { return v.Text(key) == resource.Text(value) })
 }
 
 // spelled returns a value as the resource spells it, so that the registry's own name for it can be given too.
 func spelled(entry object, current, value any) any {
-	if hasValue(entry, "ValueName", value) || current != nil && text(current) == text(value) {
+	if hasValue(entry, "ValueName", value) || current != nil && resource.Text(current) == resource.Text(value) {
 		return value
 	}
 	for _, v := range entry.Objects("Value") {
-		if v.Bool(keySwapped) && v.Text("ValueDisplayName") == text(value) {
+		if v.Bool(keySwapped) && v.Text("ValueDisplayName") == resource.Text(value) {
 			return v.Text("ValueName")
 		}
 	}

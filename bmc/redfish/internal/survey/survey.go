@@ -1,0 +1,191 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package survey
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"ferrite/bmc/redfish/resource"
+)
+
+// Bounds of a survey.
+const (
+	maxGaps     = 12  // lines about what could not be read
+	maxFailures = 3   // members of one collection that may fail before the rest is left out
+	maxChassis  = 256 // of one machine
+	maxSiblings = 16  // other systems that are read to see whether the BMC has only one machine
+)
+
+type object = resource.Object
+
+// Machine is the machine to be read, and the way to its BMC.
+type Machine struct {
+	resource.Reader
+	Root   string                            // path of the service root
+	System func() object                     // returns the system as it was read last
+	Expand func(path string) (object, error) // reads a collection without retries, since the BMC may not know the query
+	Dell   bool                              // Dell's own resources are inspected too
+}
+
+// survey reads many resources of which any may fail. It keeps what it gets and notes the gaps.
+type survey struct {
+	Machine
+	gaps    []string
+	lost    error     // the BMC has stopped answering, so nothing more is asked
+	until   time.Time // no list is read further after it; zero = no limit
+	expands *bool     // whether collections can be read with their members in one request; nil = not known yet
+}
+
+// note records a gap.
+func (s *survey) note(format string, args ...any) {
+	switch line := fmt.Sprintf(format, args...); {
+	case len(s.gaps) < maxGaps && !slices.Contains(s.gaps, line):
+		s.gaps = append(s.gaps, line)
+	case len(s.gaps) == maxGaps:
+		s.gaps = append(s.gaps, "further parts could not be read")
+	}
+}
+
+// try reads one part and reports whether that has worked. After a failure without a status it checks that the BMC still answers,
+// because otherwise each further part would wait for its own timeout.
+func (s *survey) try(part string, read func() error) bool {
+	if s.lost != nil {
+		return false
+	}
+	err := read()
+	if err == nil {
+		return true
+	}
+	s.note("%s: %v", part, err)
+	if resource.Status(err) == 0 {
+		if _, again := s.Get(s.System().Link()); again != nil {
+			s.lost = err
+		}
+	}
+	return false
+}
+
+// late reports whether the time is up, and then notes that the rest of a list is left out.
+func (s *survey) late(part string) bool {
+	if s.until.IsZero() || time.Now().Before(s.until) {
+		return false
+	}
+	s.note("%s: some were left out, because the BMC answers too slowly", part)
+	return true
+}
+
+// one reads the resource at a path; nil = there is none, or it cannot be read.
+func (s *survey) one(part, path string) (o object) {
+	s.try(part, func() (err error) { o, err = s.Optional(path); return err })
+	return o
+}
+
+// each reads those of the resources that can be read.
+func (s *survey) each(part string, paths []string) (found []object) {
+	failures := 0
+	for i, path := range paths {
+		if i > 0 && s.late(part) {
+			break
+		}
+		if failures == maxFailures {
+			s.note("%s: %d more were left out after %d failures", part, len(paths)-i, failures)
+			break
+		}
+		var o object
+		if !s.try(part, func() (err error) { o, err = s.Optional(path); return err }) {
+			failures++
+		} else if o != nil {
+			found = append(found, o)
+		}
+	}
+	return found
+}
+
+// paths lists the members of a collection; a missing collection has none.
+func (s *survey) paths(part, collection string) (paths []string) {
+	s.try(part, func() error {
+		all, err := s.Collection(collection)
+		paths = all.Links("Members")
+		return err
+	})
+	return paths
+}
+
+// list reads those members of a collection that can be read.
+func (s *survey) list(part, collection string) []object {
+	return s.each(part, s.paths(part, collection))
+}
+
+// listAtOnce is list for long collections. It asks for the members in the same answer if the BMC offers that.
+func (s *survey) listAtOnce(part, collection string) []object {
+	if collection == "" || s.lost != nil {
+		return nil
+	}
+	if s.expands == nil {
+		root, _ := s.Get(s.Root) // without it, the members are read one by one
+		s.expands = new(root.Bool("ProtocolFeaturesSupported", "ExpandQuery", "NoLinks"))
+	}
+	if !*s.expands || strings.Contains(collection, "?") {
+		return s.list(part, collection)
+	}
+	all, err := s.Expand(collection + "?$expand=.")
+	if err != nil {
+		s.expands = new(false)
+		return s.list(part, collection)
+	}
+	members := all.Objects("Members")
+	if slices.ContainsFunc(members, func(o object) bool { return !o.Has("Id") }) { // the query was ignored
+		return s.each(part, all.Links("Members"))
+	}
+	return members
+}
+
+func hasPath(paths []string, path string) bool {
+	return slices.ContainsFunc(paths, func(p string) bool { return resource.SamePath(p, path) })
+}
+
+// allChassis reads the chassis of the machine, first those that its system links to. GPU machines spread their parts over dozens
+// that it does not link to, so all chassis count unless the BMC has other machines.
+func (s *survey) allChassis() (all []object) {
+	const part = "chassis"
+	var seen []string
+	read := func(paths []string) []object {
+		var fresh []string
+		for _, path := range paths {
+			if !hasPath(seen, path) && len(seen) < maxChassis {
+				seen, fresh = append(seen, path), append(fresh, path)
+			}
+		}
+		return s.each(part, fresh)
+	}
+	all = read(s.System().Links("Links", "Chassis"))
+	root := s.one(part, s.Root)
+	if s.onlyMachine(root) {
+		return append(all, read(s.paths(part, root.Link("Chassis")))...)
+	}
+	for i := 0; i < len(all); i++ {
+		for _, inner := range read(all[i].Links("Links", "Contains")) {
+			if systems := inner.Links("Links", "ComputerSystems"); len(systems) == 0 || hasPath(systems, s.System().Link()) {
+				all = append(all, inner)
+			}
+		}
+	}
+	return all
+}
+
+// onlyMachine reports whether the BMC shows that it has no other system that can be reset.
+func (s *survey) onlyMachine(root object) bool {
+	all := s.paths("systems", root.Link("Systems"))
+	others := slices.DeleteFunc(slices.Clone(all), func(p string) bool { return resource.SamePath(p, s.System().Link()) })
+	if len(others) == len(all) || len(others) > maxSiblings {
+		return false
+	}
+	return !slices.ContainsFunc(others, func(path string) bool {
+		o := s.one("systems", path)
+		return o == nil || o.Action("ComputerSystem.Reset") != ""
+	})
+}
