@@ -111,9 +111,6 @@ func (r *runner) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResult, e
 		"." + node.StepPlan: r.offer, "deploy.prepare_instance_boot": r.bootLoader, "deploy.tear_down_agent": r.powerOff,
 	}[c.Step.Interface+"."+c.Step.Step]
 	if own == nil && !c.Step.Agent {
-		if c.Step.Step == "take_over" || c.Step.Step == "tear_down" { // a deployed machine has nothing on its conductor
-			return bmc.StepResult{}, nil
-		}
 		text := fmt.Sprintf("node does not support this step: %s.%s", c.Step.Interface, c.Step.Step)
 		if c.Node.SkipsRamdisk() {
 			text += ": it needs an agent, and none boots with disable_ramdisk or without deploy_kernel and deploy_ramdisk"
