@@ -264,7 +264,7 @@ func (a *nodeActor) request(c actor.Context, q *call) {
 		a.prove(c, q, m, d.Node)
 		return
 	}
-	if err := a.f.reserveFlow(q.msg, d.Node); err != nil {
+	if err := a.f.flows.Reserve(&a.f.live.Load().Policy, q.msg, d.Node); err != nil {
 		q.answer(nil, err)
 		return
 	}

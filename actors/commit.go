@@ -137,7 +137,7 @@ func (a *nodeActor) committed(c actor.Context, m *committed) {
 	p := a.commit
 	a.commit, a.now = nil, p
 	if p.c != nil {
-		a.f.releaseFlow(p.c.msg, a.uuid)
+		a.f.flows.Release(p.c.msg, a.uuid)
 	}
 	if m.err == nil {
 		a.accepted(c, p, m.rev)

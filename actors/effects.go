@@ -62,7 +62,7 @@ func (f *Fleet) run(self *actor.PID, n *node.Node, e node.Effect) {
 			failpoint.Reach("taken", n.UUID)
 		}
 		failpoint.Reach("after-reply", n.UUID)
-		o.leave = f.queueOutcome(n, e)
+		o.leave = f.flows.QueueOutcome(f.ctx, n, e)
 		f.report(n.UUID, self, o, o)
 	})
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"ferrite/actors/internal/flow"
 	"ferrite/actors/internal/latency"
 	"ferrite/actors/internal/operation"
 	"ferrite/actors/internal/permit"
@@ -48,18 +49,13 @@ type Fleet struct {
 	live     atomic.Pointer[Settings] // settings that may change at run time
 	updating sync.Mutex               // one Update at a time
 
-	lineRetries  sync.Map // operation id -> context.CancelFunc
-	parentIndex  parentIndex
-	workers      dispatcher
-	flows        flowGate
-	agentCalls   flowGate
-	newFlows     flowGate
-	powerCalls   atomic.Int32  // unanswered power requests, to which flows yield
-	powerAnswers atomic.Uint64 // power requests answered so far
-	starting     startingFlows
-	sensorReads  sensorReads
-	stats        counters
-	times        latency.Table
+	lineRetries sync.Map // operation id -> context.CancelFunc
+	parentIndex parentIndex
+	workers     dispatcher
+	flows       *flow.Control
+	sensorReads sensorReads
+	stats       counters
+	times       latency.Table
 }
 
 // New makes a Fleet; nothing runs until Run.
@@ -89,7 +85,7 @@ func New(cfg Config) *Fleet {
 		Settle: cfg.SubnetSettle, Hints: cfg.Hints,
 	}, cfg.forSweep())
 	f.parentIndex.orphans = make(chan struct{}, 1)
-	f.flows, f.agentCalls, f.newFlows = newFlowGate(), newFlowGate(), newFlowGate()
+	f.flows = flow.New(cfg.Store, f.skills)
 	return f
 }
 
@@ -292,7 +288,7 @@ func (f *Fleet) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg)
 	if err := f.crowded(uuid, meta.Rank, m); err != nil {
 		return nil, err
 	}
-	leave := f.queueRequest(ctx, uuid, m)
+	leave := f.flows.QueueRequest(ctx, uuid, m)
 	defer leave()
 	c := &call{meta: meta, msg: m, reply: make(chan reply, 1), ctx: ctx}
 	f.deliver(uuid, c)

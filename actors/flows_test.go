@@ -6,8 +6,6 @@ package actors
 import (
 	"sync"
 	"testing"
-	"testing/synctest"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -80,48 +78,4 @@ func TestConcurrentFlowLimits(t *testing.T) {
 		w.provision(accepted[0], node.SetProvision{Verb: c.stop}, c.stopped)
 		w.must(refused[0], c.request)
 	}
-}
-
-func TestFlowGateFreesSlotsOfStuckFlows(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		g, began := make(flowGate, 1), time.Now()
-		g.enter(t.Context())()
-		stuck := g.enter(t.Context())
-		require.Zero(t, time.Since(began))
-		leave := g.enter(t.Context())
-		require.Equal(t, flowSlotLease, time.Since(began))
-		stuck()
-		require.Len(t, g, 1)
-		leave()
-		leave()
-		require.Empty(t, g)
-	})
-}
-
-func TestResumedEffectsOfEveryKindSkipTheFlowGate(t *testing.T) {
-	f, n := &Fleet{flows: newFlowGate(), ctx: t.Context()}, &node.Node{Intent: &node.Intent{Agent: true}}
-	for _, kind := range []node.EffectKind{node.DrivePower, node.RunStep, node.SetBoot, node.InsertMedia} {
-		require.Nil(t, f.queueOutcome(n, node.Effect{Kind: kind, Hold: time.Second}), kind)
-		leave := f.queueOutcome(n, node.Effect{Kind: kind})
-		require.NotNil(t, leave, kind)
-		leave()
-	}
-}
-
-func TestFlowsYieldToPowerRequestsButGoOn(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		f, began := &Fleet{agentCalls: newFlowGate()}, time.Now()
-		answered := f.queueRequest(t.Context(), "a", node.SetPower{})
-		f.queueRequest(t.Context(), "b", node.Heartbeat{})()
-		require.Equal(t, maxFlowYields*flowYield, time.Since(began), "one request that hangs")
-
-		began = time.Now()
-		time.AfterFunc(flowYield/2, f.queueRequest(t.Context(), "c", node.SetPower{}))
-		f.queueRequest(t.Context(), "b", node.Heartbeat{})()
-		require.Equal(t, flowYield, time.Since(began), "requests that are answered")
-
-		answered()
-		f.queueRequest(t.Context(), "b", node.Heartbeat{})()
-		require.Equal(t, flowYield, time.Since(began), "no request")
-	})
 }

@@ -1,0 +1,58 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package flow
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"ferrite/node"
+)
+
+func TestFlowGateFreesSlotsOfStuckFlows(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g, began := make(gate, 1), time.Now()
+		g.enter(t.Context())()
+		stuck := g.enter(t.Context())
+		require.Zero(t, time.Since(began))
+		leave := g.enter(t.Context())
+		require.Equal(t, slotLease, time.Since(began))
+		stuck()
+		require.Len(t, g, 1)
+		leave()
+		leave()
+		require.Empty(t, g)
+	})
+}
+
+func TestResumedEffectsOfEveryKindSkipTheFlowGate(t *testing.T) {
+	f, n := New(nil, nil), &node.Node{Intent: &node.Intent{Agent: true}}
+	for _, kind := range []node.EffectKind{node.DrivePower, node.RunStep, node.SetBoot, node.InsertMedia} {
+		require.Nil(t, f.QueueOutcome(t.Context(), n, node.Effect{Kind: kind, Hold: time.Second}), kind)
+		leave := f.QueueOutcome(t.Context(), n, node.Effect{Kind: kind})
+		require.NotNil(t, leave, kind)
+		leave()
+	}
+}
+
+func TestFlowsYieldToPowerRequestsButGoOn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f, began := New(nil, nil), time.Now()
+		answered := f.QueueRequest(t.Context(), "a", node.SetPower{})
+		f.QueueRequest(t.Context(), "b", node.Heartbeat{})()
+		require.Equal(t, maxYields*yieldPause, time.Since(began), "one request that hangs")
+
+		began = time.Now()
+		time.AfterFunc(yieldPause/2, f.QueueRequest(t.Context(), "c", node.SetPower{}))
+		f.QueueRequest(t.Context(), "b", node.Heartbeat{})()
+		require.Equal(t, yieldPause, time.Since(began), "requests that are answered")
+
+		answered()
+		f.QueueRequest(t.Context(), "b", node.Heartbeat{})()
+		require.Equal(t, yieldPause, time.Since(began), "no request")
+	})
+}
