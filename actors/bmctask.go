@@ -4,7 +4,6 @@
 package actors
 
 import (
-	"cmp"
 	"runtime/debug"
 	"time"
 
@@ -72,22 +71,4 @@ func (a *nodeActor) guarding(before, after *node.Node, q *call) {
 	case was != "" && is == "":
 		a.f.cfg.Logger.Info("a BMC's work has ended, and its guard with it", "node", a.uuid, "name", after.Name, "work", was)
 	}
-}
-
-// busyNeighbour says why another node forbids cutting this one's power, "" = none does.
-func (f *Fleet) busyNeighbour(n *node.Node) string {
-	if why := f.busyChild(n); why != "" {
-		return "a child has its power from this node. " + why
-	}
-	if f.cfg.Machines == nil {
-		return ""
-	}
-	for _, id := range f.cfg.Machines.Sharers(n) {
-		if other, ok := f.cfg.Store.Node(id); ok {
-			if why := cmp.Or(other.BMCBusy(), f.busyChild(other)); why != "" {
-				return "another node has the same machine. " + f.ofRelative(n, id, why, "It is outside this project and must keep its power for now")
-			}
-		}
-	}
-	return ""
 }

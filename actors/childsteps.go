@@ -22,7 +22,7 @@ const childStepLimit = 10 * time.Minute
 
 // runOnChildren runs a step on each child in turn, through the child's owner, and stops at the first failure.
 func (f *Fleet) runOnChildren(self *actor.PID, n *node.Node, st node.StepSpec) (node.Done, bool) {
-	children := f.childrenOf(n.UUID)
+	children := f.family.Children(n.UUID)
 	if len(st.Children) > 0 { // a runbook may list the children of many parents
 		children = slices.DeleteFunc(children, func(id string) bool { return !slices.Contains(st.Children, id) })
 	}
@@ -58,14 +58,10 @@ func (f *Fleet) runOnChild(p bmc.Permit, parent *node.Node, child string, st nod
 	if !p.Live() {
 		return bmc.ErrPermit
 	}
-	do := f.cfg.Do
-	if do == nil {
-		do = f.Do
-	}
 	meta := node.Meta{By: parent.Intent.By, RequestID: parent.Intent.Request, Rank: node.RankCommand}
-	if _, err := do(ctx, child, meta, node.RunChildStep{Parent: parent.UUID, Step: st}); err != nil {
+	if _, err := f.cfg.Do(ctx, child, meta, node.RunChildStep{Parent: parent.UUID, Step: st}); err != nil {
 		err = fmt.Errorf("child node %s: %w", child, err)
-		return retoldError{err, f.ofRelative(parent, child, err.Error(), "the step failed on a child outside this project")}
+		return redactedError{err, f.family.Redact(parent, child, err.Error(), "the step failed on a child outside this project")}
 	}
 	return nil
 }
@@ -74,3 +70,12 @@ func (f *Fleet) runOnChild(p bmc.Permit, parent *node.Node, child string, st nod
 func waitsForChildren(n *node.Node) bool {
 	return n.Intent != nil && len(n.Intent.Steps) > 0 && n.Intent.Steps[0].OnChildren
 }
+
+// redactedError is an error with another text.
+type redactedError struct {
+	error
+	text string
+}
+
+func (e redactedError) Error() string { return e.text }
+func (e redactedError) Unwrap() error { return e.error }

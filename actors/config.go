@@ -64,6 +64,9 @@ func (c Config) Defaults() Config {
 	if c.Wanted == nil {
 		c.Wanted = func(*node.Node) bool { return true }
 	}
+	if c.Machines == nil {
+		c.Machines = noSharing{}
+	}
 	if c.Members == nil {
 		self := []node.Owner{{Name: c.Self.Name, Incarnation: c.Self.Incarnation}}
 		c.Members = func() []node.Owner { return self }

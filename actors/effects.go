@@ -35,7 +35,14 @@ func (f *Fleet) run(self *actor.PID, n *node.Node, e node.Effect) {
 			f.settled(o)
 			return
 		}
-		if !f.kinFirst(self, n, e, o) {
+		refusal, finished := f.switchRelatedNodes(n, e)
+		if !finished {
+			f.settled(o)
+			return
+		}
+		if refusal != "" {
+			o.msg = refusedEffect(e, refusal)
+			f.report(n.UUID, self, o, o)
 			return
 		}
 		// A forced release must not queue behind the operations it ends, and a long download must not take their slots.
@@ -67,6 +74,17 @@ func (f *Fleet) run(self *actor.PID, n *node.Node, e node.Effect) {
 	})
 }
 
+// refusedEffect is the outcome of an effect that was not begun.
+func refusedEffect(e node.Effect, why string) node.Done {
+	d := e.Done()
+	if e.Kind == node.DrivePower {
+		d.ReadErr = why
+	} else {
+		d.Err, d.Lasting = why, true
+	}
+	return d
+}
+
 // perform does the effect. finished false means that shutdown came first and nothing is to be reported.
 func (f *Fleet) perform(self *actor.PID, n *node.Node, e node.Effect) (d node.Done, finished bool) {
 	defer func() {
@@ -76,7 +94,7 @@ func (f *Fleet) perform(self *actor.PID, n *node.Node, e node.Effect) (d node.Do
 		}
 	}()
 	if e.Kind == node.DrivePower && n.Intent.Sync { // S15: the second node may have appeared since
-		if why := f.shared(n); why != "" {
+		if why := f.cfg.Machines.Shared(n); why != "" {
 			return node.Done{ReadErr: why}, true
 		}
 	}

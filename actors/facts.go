@@ -36,8 +36,8 @@ type BootPlanner interface {
 
 // facts asks the node's drivers, without IO, what the rules need to know for this message.
 func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
-	x := node.Facts{Drivers: f.skills, Shared: f.shared(n), SerialLine: f.serial(n) != nil}
-	if x.Shared == "" && f.cfg.Machines != nil {
+	x := node.Facts{Drivers: f.skills, Shared: f.cfg.Machines.Shared(n), SerialLine: f.serial(n) != nil}
+	if x.Shared == "" {
 		x.Unsure = f.cfg.Machines.Unsure()
 	}
 	if d := f.driver(n, "power"); d != nil {
@@ -69,7 +69,7 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 		x.Runbook, x.FilesInvalid = f.cleaningRunbook(n), f.ramdiskInvalid(n, bmc.RamdiskValidator.ValidateFiles)
 	}
 	if _, starts := m.(node.SetProvision); starts || n.Paused != nil || n.Intent != nil && len(n.Intent.Steps) > 0 {
-		x.ChildrenOn = f.childrenOn(n)
+		x.ChildrenOn = f.family.ChildrenOn(n)
 	}
 	d := f.driver(n, "management")
 	if d == nil {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/asynkron/protoactor-go/actor"
 
+	"ferrite/actors/internal/family"
 	"ferrite/actors/internal/flow"
 	"ferrite/actors/internal/latency"
 	"ferrite/actors/internal/operation"
@@ -50,7 +51,7 @@ type Fleet struct {
 	updating sync.Mutex               // one Update at a time
 
 	lineRetries sync.Map // operation id -> context.CancelFunc
-	parentIndex parentIndex
+	family      *family.Index
 	workers     dispatcher
 	flows       *flow.Control
 	sensorReads sensorReads
@@ -81,10 +82,13 @@ func New(cfg Config) *Fleet {
 	f.runner = operation.Runner{Waits: f.ctx, Commands: commands, Permits: &f.permits, Driver: f.driver, Latency: &f.times, Logger: cfg.Logger, FirstRead: cfg.FirstRead}
 	f.sweep = sweep.New(sweep.Config{
 		Reporter: sampleReporter{f}, Store: cfg.Store, Drivers: cfg.Drivers, Skills: f.skills, Latency: &f.times, Logger: cfg.Logger, Clock: cfg.Clock,
-		Self: node.Owner{Name: cfg.Self.Name, Incarnation: cfg.Self.Incarnation}, Members: cfg.Members, Wanted: wanted, Shared: f.shared,
+		Self: node.Owner{Name: cfg.Self.Name, Incarnation: cfg.Self.Incarnation}, Members: cfg.Members, Wanted: wanted, Shared: cfg.Machines.Shared,
 		Settle: cfg.SubnetSettle, Hints: cfg.Hints,
 	}, cfg.forSweep())
-	f.parentIndex.orphans = make(chan struct{}, 1)
+	f.family = family.New(cfg.Store, cfg.Logger)
+	if cfg.Do == nil {
+		f.cfg.Do = f.Do
+	}
 	f.flows = flow.New(cfg.Store, f.skills)
 	return f
 }
@@ -157,8 +161,7 @@ func (f *Fleet) follow(ctx context.Context, from node.Rev) (node.Rev, error) {
 			from = c.Rev
 			if c.Key.Kind == persistence.KindNode {
 				n, _ := c.Value.(*node.Node)
-				f.parentIndex.see(c.Key.ID, parentOf(n))
-				f.noticeOrphans(c.Key.ID, n)
+				f.family.Observe(c.Key.ID, n)
 				f.follows(c.Key.ID, &changed{n, c.Rev})
 			}
 		}
@@ -171,7 +174,7 @@ const reconcileEvery = 30 * time.Second
 // catchUp sends every actor its stored record.
 func (f *Fleet) catchUp() {
 	applied, known := f.cfg.Store.Applied(), map[string]bool{}
-	f.meet()
+	f.family.Load()
 	f.cfg.Store.Nodes(nil, func(n *node.Node) bool {
 		known[n.UUID] = true
 		f.follows(n.UUID, &changed{n, n.Rev})

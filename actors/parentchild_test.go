@@ -15,8 +15,8 @@ import (
 	"ferrite/node"
 )
 
-// family is a parent with a child that it feeds and another one, which may have power of its own. Each has a machine.
-type family struct {
+// household is a parent with a child that it feeds and another one, which may have power of its own. Each has a machine.
+type household struct {
 	*world
 	parent, child, other string
 	machines             map[string]*machine
@@ -24,8 +24,8 @@ type family struct {
 	order                []string // commands as they left: "child off"
 }
 
-func newFamily(t *testing.T, own bool) *family {
-	f := &family{machines: map[string]*machine{}}
+func newFamily(t *testing.T, own bool) *household {
+	f := &household{machines: map[string]*machine{}}
 	f.world = newWorld(t, func(c *Config) {
 		for _, name := range []string{"parent", "child", "other"} {
 			f.machines[name] = &machine{power: node.PowerOff, check: func(_ *node.Node, a bmc.Action) {
@@ -47,15 +47,15 @@ func newFamily(t *testing.T, own bool) *family {
 	return f
 }
 
-func (f *family) PowerState(ctx context.Context, n *node.Node) (node.PowerState, error) {
+func (f *household) PowerState(ctx context.Context, n *node.Node) (node.PowerState, error) {
 	return f.machines[n.Name].PowerState(ctx, n)
 }
 
-func (f *family) SetPower(ctx context.Context, n *node.Node, a bmc.Action, p bmc.Permit) error {
+func (f *household) SetPower(ctx context.Context, n *node.Node, a bmc.Action, p bmc.Permit) error {
 	return f.machines[n.Name].SetPower(ctx, n, a, p)
 }
 
-func (f *family) power(id string, target node.PowerState) *node.Node {
+func (f *household) power(id string, target node.PowerState) *node.Node {
 	f.t.Helper()
 	f.must(id, node.SetPower{Target: target})
 	return f.wait(id, "the end of "+string(target), idle)
@@ -99,7 +99,7 @@ func TestSistersWaitForTheirParent(t *testing.T) {
 	gate := make(chan struct{})
 	f.machines["parent"].set(func() { f.machines["parent"].gate = gate })
 	f.must(f.child, node.SetPower{Target: node.PowerOn})
-	f.wait(f.parent, "power on", func(n *node.Node) bool { return goes(n, node.PowerOn) })
+	f.wait(f.parent, "power on", func(n *node.Node) bool { return switchingTo(n, node.PowerOn) })
 	f.must(f.other, node.SetPower{Target: node.PowerOn})
 	if _, err := f.do(f.parent, node.SetMaintenance{On: true}); err == nil { // as long as a request waits
 		t.Error("the parent was not locked")

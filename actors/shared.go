@@ -15,20 +15,15 @@ type Machines interface {
 	Unsure() bool
 }
 
-// shared names the other nodes that share a node's machine, "" = none.
-func (f *Fleet) shared(n *node.Node) string {
-	if f.cfg.Machines == nil {
-		return ""
-	}
-	return f.cfg.Machines.Shared(n)
-}
+// noSharing is the Machines of a fleet in which every node has a machine of its own.
+type noSharing struct{}
+
+func (noSharing) Shared(*node.Node) string    { return "" }
+func (noSharing) Sharers(*node.Node) []string { return nil }
+func (noSharing) Unsure() bool                { return false }
 
 // Retell rechecks a node against Machines.
-func (f *Fleet) Retell(uuid string) {
-	if pid := f.pid(uuid); pid != nil {
-		f.post(uuid, pid, &retold{})
-	}
-}
+func (f *Fleet) Retell(uuid string) { f.post(uuid, nil, &retold{}) }
 
 // sharing logs when a node starts or stops sharing its machine with another.
 func (a *nodeActor) sharing(before, after *node.Node) {
