@@ -4,7 +4,6 @@
 package actors
 
 import (
-	"runtime/debug"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -26,7 +25,7 @@ func (a *nodeActor) watchTask(c actor.Context) {
 		return
 	}
 	t, kept := n.KeptBMCTask()
-	if !kept || !f.cfg.Wanted(n) || !f.begin() {
+	if !kept || !f.cfg.Wanted(n) || !f.running.begin() {
 		return
 	}
 	a.watching = true
@@ -36,7 +35,7 @@ func (a *nodeActor) watchTask(c actor.Context) {
 		if ok {
 			f.post(n.UUID, self, &outcome{msg: seen})
 		}
-		f.running.Done()
+		f.running.end()
 		if f.runner.Sleep(pause) {
 			f.post(n.UUID, self, &taskWatched{})
 		}
@@ -45,30 +44,11 @@ func (a *nodeActor) watchTask(c actor.Context) {
 
 // lookAtTask asks the driver of the step that began a task. Without that driver, only an operator can lift the guard.
 func (f *Fleet) lookAtTask(n *node.Node, t node.BMCTask) (seen node.TaskSeen, pause time.Duration, ok bool) {
-	defer func() {
-		if p := recover(); p != nil {
-			f.cfg.Logger.Error("a read failed in our own code", "node", n.UUID, "panic", p, "stack", string(debug.Stack()))
-			pause, ok = unwatchedPause, false
-		}
-	}()
+	pause = unwatchedPause
+	defer f.catch(new(error), "a read failed in our own code", "node", n.UUID)
 	if d := f.driver(n, t.Interface()); d != nil && d.Watcher != nil {
 		seen, pause = d.Watcher.WatchTask(f.ctx, n, t)
-		return seen, pause, f.ctx.Err() == nil
+		ok = f.ctx.Err() == nil
 	}
-	return seen, unwatchedPause, false
-}
-
-// guarding logs when a node's guard outlives its flow, and when that ends.
-func (a *nodeActor) guarding(before, after *node.Node, q *call) {
-	if before == nil {
-		return
-	}
-	switch was, is := before.Guarded(), after.Guarded(); {
-	case was == "" && is != "":
-		a.f.cfg.Logger.Warn("a flow has ended before its BMC's work: the machine's power is not cut", "node", a.uuid, "name", after.Name, "work", is)
-	case was != "" && is == "" && q != nil:
-		a.f.cfg.Logger.Warn("the guard of a BMC's work was released without proof", "node", a.uuid, "name", after.Name, "work", was, "by", q.meta.By, "request_id", q.meta.RequestID)
-	case was != "" && is == "":
-		a.f.cfg.Logger.Info("a BMC's work has ended, and its guard with it", "node", a.uuid, "name", after.Name, "work", was)
-	}
+	return seen, pause, ok
 }

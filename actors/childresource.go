@@ -16,7 +16,7 @@ import (
 // a lost owner cannot write it either.
 func (a *nodeActor) thing(c actor.Context, q *call, m inventory.Belongs) {
 	if a.n == nil {
-		q.answer(nil, a.notFound(m))
+		q.answer(nil, errNotFound(m, a.uuid))
 		return
 	}
 	if a.reading != nil && !node.MannerOf(m).Free {

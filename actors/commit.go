@@ -27,8 +27,7 @@ const (
 // submit hands a decision to the store; the answer comes back as *committed.
 func (a *nodeActor) submit(c actor.Context, p *pending) {
 	tx := a.tx(p.d)
-	a.learnt(&tx, p.o)
-	a.firmware(&tx, p.o)
+	a.recordLearned(&tx, p.o)
 	if p.o != nil && p.o.bare {
 		tx.Put, tx.Events = tx.Put[len(p.d.History):], nil
 	}
@@ -177,12 +176,12 @@ func (a *nodeActor) accepted(c actor.Context, p *pending, rev node.Rev) {
 	if a.n != nil && n.Owner.Epoch != a.n.Owner.Epoch {
 		a.f.stats.claims.Add(1)
 	}
-	a.telling(a.n, n)
-	a.failing(a.n, n)
-	a.synced(p.d.Synced, n)
-	a.sharing(a.n, n)
-	a.guarding(a.n, n, p.c)
-	a.untouched(a.n, n)
+	a.logRelease(a.n, n)
+	a.logFault(a.n, n)
+	a.logPowerSync(p.d.Synced, n)
+	a.logSharing(a.n, n)
+	a.logGuard(a.n, n, p.c)
+	a.logSkippedWork(a.n, n)
 	a.take(n)
 	if n.Intent != nil {
 		a.f.permits.Grant(n, p.stamp)

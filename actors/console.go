@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"runtime/debug"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -67,7 +66,7 @@ func (a *nodeActor) tendLine(c actor.Context) {
 		if cancel, ok := a.f.lineRetries.Load(n.Intent.ID); ok {
 			cancel.(context.CancelFunc)()
 		}
-	case n.Quarantined != "" || a.reading != nil || a.guest || a.lineBusy.Load() || a.f.draining.Load():
+	case n.Quarantined != "" || a.reading != nil || a.guest || a.lineBusy.Load() || a.f.running.draining.Load():
 	case n.Intent != nil:
 		running := n.Intent.Verb != node.VerbConsole && n.Intent.Released == nil && a.effect == under(n)
 		if running && !time.Now().Before(a.quiet) && a.f.cfg.Lines.Due(a.uuid) { // S11
@@ -86,19 +85,17 @@ func (a *nodeActor) tendLine(c actor.Context) {
 // beforeRestore runs work outside the actor. If it returns true, the line is restored as soon as the node is idle.
 func (a *nodeActor) beforeRestore(work func() bool) {
 	f, uuid := a.f, a.uuid
-	if !f.begin() {
+	if !f.running.begin() {
 		return
 	}
 	a.lineBusy.Store(true)
 	go func() {
-		defer f.running.Done()
+		defer f.running.end()
 		defer func() {
-			if p := recover(); p != nil {
-				f.cfg.Logger.Error("panic while restoring a console", "node", uuid, "panic", p, "stack", string(debug.Stack()))
-			}
 			a.lineBusy.Store(false)
 			f.WakeLine(uuid)
 		}()
+		defer f.catch(new(error), "panic while restoring a console", "node", uuid)
 		a.restoreOwed.Store(work())
 	}()
 }

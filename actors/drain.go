@@ -5,6 +5,8 @@ package actors
 
 import (
 	"context"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -12,19 +14,49 @@ import (
 	"ferrite/node"
 )
 
-func (f *Fleet) drains(m node.Msg, uuid string) error {
+func errDraining(m node.Msg, uuid string) error {
 	return &node.Error{Op: m.MsgName(), Node: uuid, Kind: node.Unavailable, Text: "this conductor is shutting down: send the request again in a moment"}
 }
 
-// begin registers an effect; false = the fleet is draining and no effect may start.
-func (f *Fleet) begin() bool {
-	f.life.Lock()
-	defer f.life.Unlock()
-	if f.draining.Load() {
+// inflight counts the work that Drain waits for. Unlike with a sync.WaitGroup, the waiter may give up.
+type inflight struct {
+	draining atomic.Bool // written under mu
+
+	mu   sync.Mutex // guards the fields below
+	n    int
+	idle chan struct{} // made by stop, and closed when no work is left
+}
+
+// begin counts work that begins. It returns false if the fleet is draining, so that none may.
+func (i *inflight) begin() bool {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	if i.draining.Load() {
 		return false
 	}
-	f.running.Add()
+	i.n++
 	return true
+}
+
+// end counts work that has ended.
+func (i *inflight) end() {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	if i.n--; i.n == 0 && i.idle != nil {
+		close(i.idle)
+	}
+}
+
+// stop refuses new work, and returns a channel that is closed once none is in flight.
+func (i *inflight) stop() <-chan struct{} {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	if !i.draining.Swap(true) {
+		if i.idle = make(chan struct{}); i.n == 0 {
+			close(i.idle)
+		}
+	}
+	return i.idle
 }
 
 // settled releases an outcome that is fully handled; o may be nil.
@@ -35,18 +67,15 @@ func (f *Fleet) settled(o *outcome) {
 	}
 	if o != nil && o.held {
 		o.held = false
-		f.running.Done()
+		f.running.end()
 	}
 }
 
 // Drain refuses new requests, lets in-flight BMC commands finish and their outcomes be committed, and stops waiting for power states:
 // those intents stay open and resume after the restart. It returns when no effect runs or ctx ends; then commands are cancelled.
 func (f *Fleet) Drain(ctx context.Context) error {
-	f.life.Lock()
-	f.draining.Store(true)
-	f.life.Unlock()
+	done := f.running.stop()
 	f.cancel()
-	done := f.running.Zero()
 	select {
 	case <-done:
 		return nil
@@ -67,9 +96,7 @@ const cutTime = time.Second
 // Drain and after Run has returned.
 func (f *Fleet) Close() {
 	f.closing.Do(func() {
-		f.life.Lock()
-		f.draining.Store(true)
-		f.life.Unlock()
+		f.running.stop()
 		f.cancel()
 		f.cut()
 		f.sweep.Close()

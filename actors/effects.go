@@ -4,7 +4,6 @@
 package actors
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"runtime/debug"
@@ -13,14 +12,13 @@ import (
 
 	"ferrite/actors/internal/failpoint"
 	"ferrite/actors/internal/operation"
-	"ferrite/bmc"
 	"ferrite/node"
 )
 
 // run starts an effect outside the actor; its outcome comes back as a message. On shutdown an effect that only waits is abandoned: its
 // intent stays open and resumes after the restart.
 func (f *Fleet) run(self *actor.PID, n *node.Node, e node.Effect) {
-	if !f.begin() {
+	if !f.running.begin() {
 		return
 	}
 	o := &outcome{msg: e.Done(), held: true}
@@ -115,7 +113,7 @@ func (f *Fleet) perform(self *actor.PID, n *node.Node, e node.Effect) (d node.Do
 // read is GET management/boot_device: it asks the BMC under the lock, but commits nothing (S8).
 func (a *nodeActor) read(c actor.Context, q *call) {
 	if a.n == nil {
-		q.answer(nil, a.notFound(q.msg))
+		q.answer(nil, errNotFound(q.msg, a.uuid))
 		return
 	}
 	if a.reading != nil || a.n.Intent != nil {
@@ -138,38 +136,28 @@ func (a *nodeActor) read(c actor.Context, q *call) {
 		}
 	}
 	self, root, n, f := c.Self(), a.f.system.Root, a.n, a.f
-	if !f.begin() {
-		q.answer(nil, f.drains(q.msg, a.uuid))
+	if !f.running.begin() {
+		q.answer(nil, errDraining(q.msg, a.uuid))
 		return
 	}
 	a.reading = q
 	go func() {
-		defer f.running.Done()
-		b, err := f.bootDevice(asked(f.ctx, q.meta), d, n)
-		root.Send(self, &readDone{c: q, value: node.BootDevice{Device: b.Device, Persistent: b.Persistent, Known: b.Known}, err: err})
+		defer f.running.end()
+		result := &readDone{c: q}
+		defer root.Send(self, result)
+		defer f.catch(&result.err, "a read failed in our own code", "node", n.UUID)
+		b, err := d.Boot.BootDevice(asked(f.ctx, q.meta), n)
+		result.value, result.err = node.BootDevice{Device: b.Device, Persistent: b.Persistent, Known: b.Known}, err
 	}()
-}
-
-// bootDevice asks the BMC; a panic in our own code becomes an ordinary error.
-func (f *Fleet) bootDevice(ctx context.Context, d *bmc.Driver, n *node.Node) (b bmc.BootDevice, err error) {
-	defer func() {
-		if p := recover(); p != nil {
-			f.cfg.Logger.Error("a read failed in our own code", "node", n.UUID, "panic", p, "stack", string(debug.Stack()))
-			err = fmt.Errorf("internal error: %v", p)
-		}
-	}()
-	return d.Boot.BootDevice(ctx, n)
 }
 
 func (a *nodeActor) readDone(m *readDone) {
 	a.reading = nil
-	var r *node.Error
-	switch {
-	case m.err == nil:
+	if m.err == nil {
 		m.c.answer(m.value, nil)
-	case errors.As(m.err, &r):
-		m.c.answer(nil, r)
-	default:
-		m.c.answer(nil, &node.Error{Op: m.c.msg.MsgName(), Node: a.uuid, Kind: node.Internal, Text: m.err.Error()})
+	} else if refusal, ok := errors.AsType[*node.Error](m.err); ok {
+		m.c.answer(nil, refusal)
+	} else {
+		m.c.answer(nil, asNodeError(m.err, m.c.msg, a.uuid))
 	}
 }

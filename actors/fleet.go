@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
+	"golang.org/x/sync/singleflight"
 
 	"ferrite/actors/internal/family"
 	"ferrite/actors/internal/flow"
@@ -40,9 +41,7 @@ type Fleet struct {
 	closed  chan struct{}      // no request is answered any more
 	closing sync.Once
 
-	life     sync.Mutex  // guards running against Drain: nothing begins once that waits
-	running  inflight    // effects under way, until their outcomes are settled
-	draining atomic.Bool // written under life
+	running inflight // effects under way, until their outcomes are settled
 
 	mu   sync.RWMutex          // guards pids
 	pids map[string]*actor.PID // by node UUID
@@ -54,7 +53,8 @@ type Fleet struct {
 	family      *family.Index
 	workers     dispatcher
 	flows       *flow.Control
-	sensorReads sensorReads
+	reads       singleflight.Group // readings of machines, by node, revision and message
+	readSlots   chan struct{}      // one token for each of them
 	stats       counters
 	times       latency.Table
 }
@@ -89,6 +89,7 @@ func New(cfg Config) *Fleet {
 	if cfg.Do == nil {
 		f.cfg.Do = f.Do
 	}
+	f.readSlots = make(chan struct{}, maxSensorReads)
 	f.flows = flow.New(cfg.Store, f.skills)
 	return f
 }
@@ -271,13 +272,13 @@ func (f *Fleet) report(uuid string, pid *actor.PID, m any, o *outcome) {
 // Do sends a request to a node's actor and waits for its reply. Errors are *node.Error. When ctx ends first the outcome
 // is not known: Kind Unavailable.
 func (f *Fleet) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error) {
-	if f.draining.Load() {
-		return nil, f.drains(m, uuid)
+	if f.running.draining.Load() {
+		return nil, errDraining(m, uuid)
 	}
 	_, create := m.(node.CreateNode)
 	if !create && f.pid(uuid) == nil {
 		if _, ok := f.cfg.Store.Node(uuid); !ok {
-			return nil, &node.Error{Op: m.MsgName(), Node: uuid, Kind: node.NotFound, Text: "Node " + uuid + " could not be found."}
+			return nil, errNotFound(m, uuid)
 		}
 	}
 	if q, ok := m.(node.GetConfirmed); ok {

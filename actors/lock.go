@@ -65,6 +65,6 @@ func (a *nodeActor) busyReading() error {
 	return &node.Error{Op: "lock", Node: a.uuid, Kind: node.Locked, Text: fmt.Sprintf("Node %s is locked by host %s, please retry after the current operation is completed.", a.uuid, a.f.cfg.Self.Name)}
 }
 
-func (a *nodeActor) notFound(m node.Msg) error {
-	return &node.Error{Op: m.MsgName(), Node: a.uuid, Kind: node.NotFound, Text: "Node " + a.uuid + " could not be found."}
+func errNotFound(m node.Msg, uuid string) error {
+	return &node.Error{Op: m.MsgName(), Node: uuid, Kind: node.NotFound, Text: "Node " + uuid + " could not be found."}
 }

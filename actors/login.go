@@ -36,14 +36,14 @@ func (a *nodeActor) newLogin(q *call, changed *node.Node) bool {
 // login and still takes the old one, or when it could not be asked; one that does not answer says nothing about either.
 func (a *nodeActor) prove(c actor.Context, q *call, m node.UpdateNode, changed *node.Node) {
 	f, self, old, d := a.f, c.Self(), a.n, a.f.driver(a.n, "power")
-	if !f.begin() {
-		q.answer(nil, f.drains(q.msg, a.uuid))
+	if !f.running.begin() {
+		q.answer(nil, errDraining(q.msg, a.uuid))
 		return
 	}
 	q.proven = true
 	a.reading = q
 	go func() {
-		defer f.running.Done()
+		defer f.running.end()
 		switch err := f.refusedLogin(d, old, changed); {
 		case err == nil:
 		case untried(err):
@@ -67,14 +67,9 @@ func untried(err error) bool {
 }
 
 // refusedLogin is the BMC's refusal of the changed login, if the old one still works, or why it could not be tried.
-func (f *Fleet) refusedLogin(d *bmc.Driver, old, changed *node.Node) (refusal error) {
-	defer func() {
-		if p := recover(); p != nil {
-			f.cfg.Logger.Error("the trial of a login failed in our own code", "node", old.UUID, "panic", p)
-			refusal = nil
-		}
-	}()
-	ctx, cancel := context.WithTimeoutCause(bmc.Insist(f.ctx), proofTime, errProofTime) // somebody may have changed the BMC just now
+func (f *Fleet) refusedLogin(d *bmc.Driver, old, changed *node.Node) error {
+	defer f.catch(new(error), "the trial of a login failed in our own code", "node", old.UUID) // a panic refuses nothing
+	ctx, cancel := context.WithTimeoutCause(bmc.Insist(f.ctx), proofTime, errProofTime)        // somebody may have changed the BMC just now
 	defer cancel()
 	_, err := d.Power.PowerState(ctx, changed)
 	switch {

@@ -5,7 +5,9 @@ package actors
 
 import (
 	"math/rand/v2"
+	"slices"
 
+	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -22,7 +24,7 @@ func (a *nodeActor) checkPrecondition(q *call) error {
 	}
 	a.reload() // the client may have read a write of the previous owner that has not reached this actor yet
 	if a.n == nil {
-		return a.notFound(q.msg)
+		return errNotFound(q.msg, a.uuid)
 	}
 	return want.Check(q.msg.MsgName(), a.n.Outer)
 }
@@ -41,3 +43,18 @@ func preconditionKey(p node.Precondition) persistence.Key {
 
 // firstVersion is the version of a new node. It is random, so that the ETag of an earlier node with the same name or UUID does not match.
 func firstVersion() uint64 { return 1 + rand.Uint64N(1<<48) } //nolint:gosec // no secret
+
+// redeem makes the commit of a request depend on its ticket, and uses the ticket up in the same log entry (J1).
+func redeem(tx *persistence.Tx, q *call) {
+	if q == nil || q.meta.Ticket.ID == "" {
+		return
+	}
+	key := persistence.Key{Kind: persistence.KindJobItem, ID: q.meta.Ticket.ID}
+	tx.If = append(tx.If, persistence.Cond{Key: key, Rev: q.meta.Ticket.Rev})
+	// The job watches the log and must see the ticket before the node.
+	tx.Put = slices.Insert(tx.Put, 0, persistence.Put{Key: key, Value: &inventory.JobItem{State: inventory.ItemAccepted}})
+}
+
+func (a *nodeActor) ticketUsed(m node.Msg) error {
+	return &node.Error{Op: m.MsgName(), Node: a.uuid, Kind: node.Conflict, Text: "the bulk job has already sent or withdrawn this request"}
+}

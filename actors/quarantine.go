@@ -64,3 +64,11 @@ func (a *nodeActor) quarantine(c actor.Context, o *outcome, m panicked) {
 	}
 	a.submit(c, &pending{d: d, o: o})
 }
+
+// catch is deferred around calls of a driver. It logs a panic in our own code, and stores it in err as an ordinary error.
+func (f *Fleet) catch(err *error, msg string, attrs ...any) {
+	if p := recover(); p != nil {
+		f.cfg.Logger.Error(msg, append(attrs, "panic", p, "stack", string(debug.Stack()))...)
+		*err = fmt.Errorf("internal error: %v", p)
+	}
+}

@@ -7,8 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"runtime/debug"
-	"sync"
 	"time"
 
 	"ferrite/actors/internal/operation"
@@ -24,31 +22,6 @@ const longestRead = 15 * time.Minute
 
 var errLongRead = fmt.Errorf("the reading has not ended within %s", longestRead)
 
-// sensorRead is one reading of a machine's sensors or event log. Identical requests share it while it runs.
-type sensorRead struct {
-	done  chan struct{}
-	value any
-	err   error
-}
-
-// sensorReads are the readings under way.
-type sensorReads struct {
-	all  sync.Map // by node and message
-	once sync.Once
-	room chan struct{} // one token each
-}
-
-// enter waits for a slot and returns the func that frees it; nil = ctx has ended.
-func (s *sensorReads) enter(ctx context.Context) func() {
-	s.once.Do(func() { s.room = make(chan struct{}, maxSensorReads) })
-	select {
-	case s.room <- struct{}{}:
-		return func() { <-s.room }
-	case <-ctx.Done():
-		return nil
-	}
-}
-
 // readsSensors reports whether a message reads sensors, the event log, virtual media or indicators. That needs no lock and no actor: it changes nothing.
 func readsSensors(m node.Msg) bool {
 	switch m.(type) {
@@ -59,33 +32,32 @@ func readsSensors(m node.Msg) bool {
 	}
 }
 
-// readSensors answers these messages. The key has the revision, so that a read after a change never joins a read from before it.
+// readSensors answers these messages. Identical requests share a reading while it runs. The key has the revision, so that a read after
+// a change never joins a read from before it.
 func (f *Fleet) readSensors(ctx context.Context, n *node.Node, meta node.Meta, m node.Msg) (any, error) {
-	key := fmt.Sprintf("%s %d %T%v", n.UUID, n.Rev, m, m)
-	mine := &sensorRead{done: make(chan struct{})}
-	other, busy := f.sensorReads.all.LoadOrStore(key, mine)
-	l, _ := other.(*sensorRead)
-	if !busy {
-		if !f.begin() {
-			f.sensorReads.all.Delete(key)
-			mine.err = f.drains(m, n.UUID)
-			close(mine.done)
-			return nil, mine.err
+	result := f.reads.DoChan(fmt.Sprintf("%s %d %T%v", n.UUID, n.Rev, m, m), func() (value any, err error) {
+		if !f.running.begin() {
+			return nil, errDraining(m, n.UUID)
 		}
-		go func() {
-			defer f.running.Done()
-			mine.value, mine.err = f.readFromBMC(asked(f.ctx, meta), n, m)
-			f.sensorReads.all.Delete(key)
-			close(mine.done)
-		}()
-		l = mine
-	}
+		defer f.running.end()
+		defer func() { err = asNodeError(err, m, n.UUID) }()
+		defer f.catch(&err, "a look at a machine failed in our own code", "node", n.UUID, "op", m.MsgName())
+		return f.readFromBMC(asked(f.ctx, meta), n, m)
+	})
 	select {
-	case <-l.done:
-		return l.value, l.err
+	case r := <-result:
+		return r.Val, r.Err
 	case <-ctx.Done():
 		return nil, &node.Error{Op: m.MsgName(), Node: n.UUID, Kind: node.Unavailable, Text: "the BMC did not tell all in time: try again, or ask with a longer timeout"}
 	}
+}
+
+// asNodeError turns a driver's error into an internal one, unless it is a *node.Error.
+func asNodeError(err error, m node.Msg, uuid string) error {
+	if _, ok := errors.AsType[*node.Error](err); ok || err == nil {
+		return err
+	}
+	return &node.Error{Op: m.MsgName(), Node: uuid, Kind: node.Internal, Text: err.Error()}
 }
 
 // asked marks ctx so that a user's request tries the BMC even after a recent login refusal. Background readings wait.
@@ -96,28 +68,20 @@ func asked(ctx context.Context, meta node.Meta) context.Context {
 	return bmc.Insist(ctx)
 }
 
-// readFromBMC reads from the BMC; a panic of our own code becomes an error.
-func (f *Fleet) readFromBMC(ctx context.Context, n *node.Node, m node.Msg) (value any, err error) {
+// readFromBMC reads from the BMC.
+func (f *Fleet) readFromBMC(ctx context.Context, n *node.Node, m node.Msg) (any, error) {
 	op := m.MsgName()
-	defer func() {
-		if p := recover(); p != nil {
-			f.cfg.Logger.Error("a look at a machine failed in our own code", "node", n.UUID, "op", op, "panic", p, "stack", string(debug.Stack()))
-			err = fmt.Errorf("internal error: %v", p)
-		}
-		var r *node.Error
-		if err != nil && !errors.As(err, &r) {
-			err = &node.Error{Op: op, Node: n.UUID, Kind: node.Internal, Text: err.Error()}
-		}
-	}()
 	ctx, cancel := context.WithTimeoutCause(ctx, longestRead, errLongRead)
 	defer cancel()
-	leave := f.sensorReads.enter(ctx)
-	if leave == nil && f.ctx.Err() == nil {
+	select {
+	case f.readSlots <- struct{}{}:
+		defer func() { <-f.readSlots }()
+	case <-ctx.Done():
+		if f.ctx.Err() != nil {
+			return nil, errDraining(m, n.UUID)
+		}
 		return nil, errLongRead
-	} else if leave == nil {
-		return nil, f.drains(m, n.UUID)
 	}
-	defer leave()
 	if err := f.live.Load().Policy.Refuses(op, n, "management"); err != nil {
 		return nil, err
 	}

@@ -71,7 +71,7 @@ func (f *Fleet) abandoned(n *node.Node) bool {
 func (a *nodeActor) reviewed(c actor.Context) {
 	a.orphan = false
 	a.reload()
-	if a.n == nil || a.guest || !a.f.cfg.Wanted(a.n) || !a.f.abandoned(a.n) || a.f.draining.Load() {
+	if a.n == nil || a.guest || !a.f.cfg.Wanted(a.n) || !a.f.abandoned(a.n) || a.f.running.draining.Load() {
 		return
 	}
 	if a.n.Intent == nil && a.n.Paused == nil && a.waits() {

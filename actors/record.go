@@ -73,7 +73,7 @@ func (a *nodeActor) orphaned(c actor.Context) {
 func (a *nodeActor) resume(c actor.Context) {
 	a.watchPause(c)
 	n := a.n
-	if a.commit != nil || n == nil || n.Intent == nil || n.Quarantined != "" || a.f.draining.Load() ||
+	if a.commit != nil || n == nil || n.Intent == nil || n.Quarantined != "" || a.f.running.draining.Load() ||
 		n.Intent.Owner.Name != a.f.cfg.Self.Name || a.effect == under(n) {
 		return
 	}
@@ -118,10 +118,10 @@ func (a *nodeActor) lost(by *call) {
 			a.queue = append(a.queue, q)
 			continue
 		}
-		q.answer(nil, a.notFound(q.msg))
+		q.answer(nil, errNotFound(q.msg, a.uuid))
 	}
 	a.parked = nil
-	a.tell(a.notFound(node.DeleteNode{}))
+	a.tell(errNotFound(node.DeleteNode{}, a.uuid))
 }
 
 // tell answers the callers that wait for an operation that has ended, with an error if result is one.
@@ -159,7 +159,7 @@ func (a *nodeActor) forward(m any) {
 	case *call:
 		_, create := m.msg.(node.CreateNode)
 		if _, ok := a.f.cfg.Store.Node(a.uuid); !ok && !create {
-			m.answer(nil, a.notFound(m.msg))
+			m.answer(nil, errNotFound(m.msg, a.uuid))
 			return
 		}
 		a.f.deliver(a.uuid, m)
@@ -171,7 +171,7 @@ func (a *nodeActor) forward(m any) {
 		}
 	case *outcome:
 		if r, ok := m.msg.(renewal); ok {
-			r.c.answer(nil, a.notFound(m.msg))
+			r.c.answer(nil, errNotFound(m.msg, a.uuid))
 		}
 		a.f.settled(m)
 	}

@@ -36,21 +36,6 @@ func maySteps(m node.Msg) int {
 	return 3
 }
 
-// telling logs the start and the end of a release, with the requesting user.
-func (a *nodeActor) telling(before, after *node.Node) {
-	switch {
-	case releases(after) && !(releases(before) && before.Intent.ID == after.Intent.ID):
-		r := after.Intent.Released
-		a.f.cfg.Logger.Warn("operation is being released by force", "node", a.uuid, "op", r.ID, "verb", r.Verb, "phase", r.Phase,
-			"owner", r.Owner.Name, "epoch", after.Owner.Epoch, "by", after.Intent.By, "request_id", after.Intent.Request)
-	case releases(before) && after.Intent == nil:
-		r := before.Intent.Released
-		a.f.stats.released.Add(1)
-		a.f.cfg.Logger.Warn("operation released by force", "node", a.uuid, "op", r.ID, "verb", r.Verb, "phase", r.Phase, "owner", r.Owner.Name,
-			"by", before.Intent.By, "request_id", before.Intent.Request)
-	}
-}
-
 // cutShort is the error for callers that wait for an operation that something else has ended.
 func (a *nodeActor) cutShort() error {
 	return &node.Error{Op: "wait", Node: a.uuid, Kind: node.Internal, Text: "the operation was ended before its outcome was known"}

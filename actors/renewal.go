@@ -46,7 +46,7 @@ func (f *Fleet) askRenewal(ctx context.Context, self *actor.PID, n *node.Node) e
 // renew commits the operation once more; the answer goes to the effect that waits.
 func (a *nodeActor) renew(c actor.Context, r renewal) {
 	if a.n == nil {
-		r.c.answer(nil, a.notFound(r))
+		r.c.answer(nil, errNotFound(r, a.uuid))
 		return
 	}
 	if a.n.Owner != r.owner { // S13: the operation was taken away and given back

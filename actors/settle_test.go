@@ -378,7 +378,7 @@ func TestDrainLetsACommandFinish(t *testing.T) { // S12: a reset that went out i
 	until(t, "the command is on its way", func() (yes bool) { w.m.set(func() { yes = w.m.entered == 1 }); return yes })
 	drained := make(chan error, 1)
 	go func() { drained <- w.f.Drain(context.Background()) }()
-	until(t, "draining", func() bool { return w.f.draining.Load() })
+	until(t, "draining", func() bool { return w.f.running.draining.Load() })
 	close(gate)
 	if err := <-drained; err != nil {
 		t.Fatal(err)

@@ -25,28 +25,6 @@ func (noSharing) Unsure() bool                { return false }
 // Retell rechecks a node against Machines.
 func (f *Fleet) Retell(uuid string) { f.post(uuid, nil, &retold{}) }
 
-// sharing logs when a node starts or stops sharing its machine with another.
-func (a *nodeActor) sharing(before, after *node.Node) {
-	switch log := a.f.cfg.Logger; {
-	case before == nil || before.Shared == after.Shared:
-	case after.Shared != "":
-		log.Warn("two nodes have one BMC: the power sync does not switch it", "node", a.uuid, "name", after.Name, "reason", after.Shared)
-	default:
-		log.Info("no other node has this one's BMC any more", "node", a.uuid, "name", after.Name)
-	}
-}
-
-// synced logs what the power sync has decided about a machine's power: an operator who finds it changed looks into the log first.
-func (a *nodeActor) synced(x *node.Synced, n *node.Node) {
-	switch log := a.f.cfg.Logger; {
-	case x == nil:
-	case x.Forced:
-		log.Warn("the power sync switches a machine", "node", a.uuid, "name", n.Name, "from", x.From, "to", x.To, "why", x.Why)
-	default:
-		log.Info("a node's power state follows its machine", "node", a.uuid, "name", n.Name, "from", x.From, "to", x.To, "why", x.Why)
-	}
-}
-
 // locate returns the address that the BMC's host name resolved to for the effect that just ended, "" = no host name.
 func (f *Fleet) locate(n *node.Node) string {
 	d := f.driver(n, "power")
