@@ -15,7 +15,7 @@ import (
 	"strconv"
 	"strings"
 
-	"ferrite/node"
+	"ferrite/internal/drivers"
 )
 
 const (
@@ -176,7 +176,7 @@ func checkPurity(pkg string, f source) []string {
 // driverNames are the names of all hardware types and interfaces. "http" is one, but also an ordinary word.
 var driverNames = func() map[string]bool {
 	names := map[string]bool{}
-	for _, h := range node.HardwareTypes {
+	for _, h := range drivers.Builtin().Catalog().Types {
 		names[h.Name] = true
 		for _, in := range h.Interfaces {
 			for _, name := range in {

@@ -21,6 +21,7 @@ import (
 	"ferrite/bmc/fake"
 	"ferrite/bmc/ipmi"
 	"ferrite/internal/config"
+	"ferrite/internal/drivers"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/notify"
@@ -159,7 +160,7 @@ func (m *machine) sent() string {
 }
 
 func (m *machine) driver() *bmc.Driver {
-	return &bmc.Driver{Name: "ipmi", Skills: &ipmi.Skills, Validate: m, Power: m, Boot: m, Poller: m, Steps: m, Caps: bmc.Capabilities{
+	return &bmc.Driver{Skills: &ipmi.Skills, Validate: m, Power: m, Boot: m, Poller: m, Steps: m, Caps: bmc.Capabilities{
 		PowerTargets: []node.PowerState{node.PowerOn, node.PowerOff, node.Rebooting, node.SoftPowerOff, node.SoftRebooting}, PowerSync: true,
 	}}
 }
@@ -185,10 +186,10 @@ func newWorld(t *testing.T, change func(*Config)) *world {
 // start runs a fleet on the world's store; a former one must have ended.
 func (w *world) start(me node.Owner, change func(*Config)) {
 	cfg := Config{
-		Settings: Settings{Policy: config.Defaults(node.NewPolicy()), LockRetry: 50 * time.Millisecond, SyncInterval: time.Hour, RecoveryEvery: time.Hour},
+		Settings: Settings{Policy: config.Defaults(drivers.Builtin().Policy()), LockRetry: 50 * time.Millisecond, SyncInterval: time.Hour, RecoveryEvery: time.Hour},
 		Store:    w.store, Self: me, Encoder: &notify.Encoder{Host: me.Name, Level: "info"}, FirstRead: time.Millisecond,
 	}
-	cfg.Drivers = map[string]*bmc.Driver{"ipmitool": w.m.driver(), "fake": {Name: "fake-hardware", Skills: &fake.Skills, Steps: w.m}}
+	cfg.Drivers = map[string]*bmc.Driver{"ipmitool": w.m.driver(), "fake": {Skills: &fake.Skills, Steps: w.m}}
 	if change != nil {
 		change(&cfg)
 	}

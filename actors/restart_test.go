@@ -16,6 +16,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/internal/config"
+	"ferrite/internal/drivers"
 	"ferrite/node"
 	"ferrite/notify"
 	"ferrite/persistence"
@@ -34,7 +35,7 @@ func TestARequestOutlivesItsConductor(t *testing.T) { // N1, S3
 		if err != nil {
 			t.Fatal(err)
 		}
-		policy := config.Defaults(node.NewPolicy())
+		policy := config.Defaults(drivers.Builtin().Policy())
 		policy.Valid = 500 * time.Millisecond // half of it must suffice for a commit to the disk
 		f := New(Config{
 			Settings: Settings{Policy: policy, SyncInterval: time.Hour},

@@ -19,6 +19,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi"
 	"ferrite/internal/config"
+	"ferrite/internal/drivers"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"
@@ -199,9 +200,9 @@ func (c *crew) start(names ...string) {
 		slices.Sort(c.alive)
 		c.mu.Unlock()
 		cfg := Config{
-			Settings: Settings{Policy: config.Defaults(node.NewPolicy()), SyncInterval: 45 * time.Second, RecoveryEvery: 5 * time.Minute, SubnetTopic: m.topic},
+			Settings: Settings{Policy: config.Defaults(drivers.Builtin().Policy()), SyncInterval: 45 * time.Second, RecoveryEvery: 5 * time.Minute, SubnetTopic: m.topic},
 			Store:    m.log, Self: m.self,
-			Drivers: map[string]*bmc.Driver{"ipmitool": {Name: "ipmi", Skills: &ipmi.Skills, Poller: crewPoller{c, name}, Caps: bmc.Capabilities{PowerSync: true}}},
+			Drivers: map[string]*bmc.Driver{"ipmitool": {Skills: &ipmi.Skills, Poller: crewPoller{c, name}, Caps: bmc.Capabilities{PowerSync: true}}},
 			Wanted:  func(n *node.Node) bool { return c.owner(n) == name }, Members: c.members, SubnetSettle: c.settle,
 		}
 		m.f = New(cfg)

@@ -186,9 +186,8 @@ type AgentValidator interface {
 	CheckAgent(ctx context.Context, n *node.Node, kind string) error
 }
 
-// Driver is one hardware type. A nil field is not supported.
+// Driver serves one interface name. A nil field is not supported.
 type Driver struct {
-	Name     string // hardware type: "ipmi"
 	Caps     Capabilities
 	Skills   *node.Skills // what the rules and the API may ask of it; nil = nothing
 	Validate Validator

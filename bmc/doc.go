@@ -5,8 +5,8 @@
 //
 // # Usage
 //
-// A Driver bundles what one hardware type offers; nil fields mean "not supported" and Capabilities says the rest.
-// Drivers live below (ipmi, fake); each passes bmctest.Run.
+// A Descriptor declares a driver to the conductor. A Driver bundles what one of its interfaces offers; nil fields mean
+// "not supported" and Capabilities says the rest. Drivers live below (ipmi, fake); each passes bmctest.Run.
 //
 //	state, err := d.Power.PowerState(ctx, n)
 //	err = d.Power.SetPower(ctx, n, bmc.On, permit)   // sends the command, does not wait for the state

@@ -14,7 +14,7 @@ import (
 // TestCreateTakesNoSystemFields: a client that creates a node cannot set fields that the conductor maintains.
 func TestCreateTakesNoSystemFields(t *testing.T) {
 	now := time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC)
-	env := Env{Now: now, Self: Owner{Name: "c1", Incarnation: 1}, Policy: config.Defaults(NewPolicy())}
+	env := Env{Now: now, Self: Owner{Name: "c1", Incarnation: 1}, Policy: config.Defaults(RealPolicy())}
 	asked := &Node{
 		UUID: "n1", Driver: "fake-hardware", PowerState: PowerOn, TargetPowerState: PowerOn, TargetProvisionState: Active,
 		LastError: "x", Intent: &Intent{ID: "op"}, Owner: Owner{Name: "c9", Incarnation: 9, Epoch: 9}, SyncFails: 3, Outer: 8,
@@ -44,7 +44,7 @@ func TestCreateTakesNoSystemFields(t *testing.T) {
 }
 
 func TestCreateNeedsAnEnabledHardwareType(t *testing.T) {
-	p := config.Defaults(NewPolicy())
+	p := config.Defaults(RealPolicy())
 	p.HardwareTypes = []string{"ipmi", "ilo"}
 	for driver, want := range map[string]Kind{"ipmi": "", "fake-hardware": NoHost, "ilo": NoHost, "": NoHost} {
 		d, err := Step(Env{Policy: p}, nil, CreateNode{Node: &Node{UUID: "n1", Driver: driver}})
@@ -63,7 +63,7 @@ func TestCreateNeedsAnEnabledHardwareType(t *testing.T) {
 
 // TestDefaultInterfaces: the configured default comes first where the driver supports it, else the type's best enabled.
 func TestDefaultInterfaces(t *testing.T) {
-	h, _ := FindHardware("ipmi")
+	h, _ := RealPolicy().Types.Find("ipmi")
 	for _, c := range []struct {
 		kind       string
 		enabled    []string
@@ -105,7 +105,7 @@ func TestWhoCanBootAnAgentIsInstalledByIt(t *testing.T) {
 		{driver: "ipmi", common: true, enabled: []string{"fake"}, want: "fake"},
 		{driver: "fake-hardware", common: true, want: "fake"},
 	} {
-		p := NewPolicy()
+		p := RealPolicy()
 		p.HardwareTypes, p.Ramdisk, p.Defaults = []string{c.driver}, c.common, map[string]string{"deploy": c.chosen}
 		if c.enabled != nil {
 			p.Enabled["deploy"] = c.enabled
@@ -131,8 +131,8 @@ func TestStepWithoutNode(t *testing.T) {
 // section 2), whether the rules or the store refused it. // N1
 func TestNothingUnstoredHasATime(t *testing.T) {
 	at := time.Date(2026, 5, 1, 9, 0, 0, 0, time.UTC)
-	env := Env{Now: at, Self: Owner{Name: "c1"}, Policy: config.Defaults(NewPolicy())}
-	env.Policy.HardwareTypes, env.Policy.Enabled = []string{"fake-hardware"}, EnabledInterfaces()
+	env := Env{Now: at, Self: Owner{Name: "c1"}, Policy: config.Defaults(RealPolicy())}
+	env.Policy.HardwareTypes, env.Policy.Enabled = []string{"fake-hardware"}, RealPolicy().Enabled
 	given := func(in map[string]string) CreateNode {
 		return CreateNode{Node: &Node{UUID: "n1", Name: "rack1", Driver: "fake-hardware", Interfaces: in, CreatedAt: at.Add(-time.Hour), UpdatedAt: at}}
 	}

@@ -12,11 +12,13 @@ import (
 	"ferrite/bmc/ipmi"
 	"ferrite/deploy/direct"
 	"ferrite/internal/config"
+	"ferrite/internal/drivers"
 	"ferrite/node"
 )
 
 // The stories use the real drivers' skills; tests inside the package cannot import them.
 func init() {
+	node.RealPolicy = drivers.Builtin().Policy
 	node.RealDrivers = node.Drivers{"ipmitool": &ipmi.Skills, "fake": &fake.Skills, "noop": &fake.NoopSkills, "direct": &direct.Skills}
 	node.MoreDrivers = node.Drivers{"agent": &direct.AgentSkills, "ramdisk": &direct.RamdiskSkills, "bootc": &direct.BootcSkills, "autodetect": &direct.AutodetectSkills}
 	node.RealDrivers["redfish-virtual-media"] = &direct.MediaSkills
@@ -64,7 +66,7 @@ func TestANewDriverNeedsNoRule(t *testing.T) {
 
 // A login refusal holds until the BMC's address or credentials change.
 func TestAnotherLoginEndsARefusal(t *testing.T) {
-	env := node.Env{Self: node.Owner{Name: "c1", Incarnation: 1}, ID: "op", Policy: config.Defaults(node.NewPolicy()), Facts: node.Facts{Drivers: node.RealDrivers}}
+	env := node.Env{Self: node.Owner{Name: "c1", Incarnation: 1}, ID: "op", Policy: config.Defaults(node.RealPolicy()), Facts: node.Facts{Drivers: node.RealDrivers}}
 	d, err := node.Step(env, nil, node.CreateNode{Node: &node.Node{UUID: "n1", Driver: "ipmi", DriverInfo: map[string]any{"ipmi_address": "192.0.2.7"}}})
 	if err != nil {
 		t.Fatal(err)

@@ -55,10 +55,8 @@ type Policy struct {
 	Valid                time.Duration // S9: how long a permit lasts
 }
 
-// NewPolicy returns a Policy without its settings; config.Defaults(NewPolicy()) fills in the defaults.
-func NewPolicy() Policy {
-	return Policy{Types: HardwareTypes, Enabled: EnabledInterfaces(), Valid: 10 * time.Second}
-}
+// NewPolicy returns a Policy without settings and drivers: config.Defaults and package internal/drivers fill those in.
+func NewPolicy() Policy { return Policy{Valid: 10 * time.Second} }
 
 // callback is how long an agent may be silent in a state; 0 = for ever.
 func (p *Policy) callback(s State) time.Duration {

@@ -193,7 +193,7 @@ func TestDeleteIsAllowedWhereTheReferenceSays(t *testing.T) {
 	for s := range fsm {
 		want := slices.Contains([]State{Enroll, Manageable, AdoptFailed, Available}, s)
 		for _, maintenance := range []bool{false, true} {
-			_, err := Step(Env{Policy: config.Defaults(NewPolicy())}, &Node{UUID: "u", ProvisionState: s, Maintenance: maintenance}, DeleteNode{})
+			_, err := Step(Env{Policy: config.Defaults(RealPolicy())}, &Node{UUID: "u", ProvisionState: s, Maintenance: maintenance}, DeleteNode{})
 			if (err == nil) != (want || maintenance) {
 				t.Errorf("delete in %s (maintenance %v): %v", s, maintenance, err)
 			}

@@ -50,62 +50,6 @@ func (l HardwareTypeList) Interfaces(kind string) (names []string) {
 	return slices.Compact(names)
 }
 
-// HardwareTypes are the hardware types that can be enabled. An ipmi node may use deploy interface "fake"
-// (beyond Ironic's list), and has it as default where no ramdisk with an agent is named: nothing else could work there.
-var HardwareTypes = HardwareTypeList{
-	{Name: "ipmi", Agent: map[string]string{"deploy": "direct"}, Interfaces: map[string][]string{
-		"bios": {"no-bios"}, "boot": {"ipxe", "pxe", "http-ipxe", "http", "fake"}, "console": {"no-console", "fake", "ipmitool-socat", "fake-graphical"},
-		"deploy":   {"fake", "direct", "autodetect", "ramdisk", "ansible", "anaconda", "bootc", "custom-agent"},
-		"firmware": {"no-firmware"}, "inspect": {"no-inspect", "agent"}, "management": {"ipmitool", "noop"},
-		"network": {"noop", "flat", "neutron"}, "power": {"ipmitool"}, "raid": {"no-raid", "agent"},
-		"rescue": {"no-rescue", "agent"}, "storage": {"noop", "cinder", "external"}, "vendor": {"ipmitool", "no-vendor"},
-	}},
-	{Name: "fake-hardware", AnyEnabled: true, Interfaces: map[string][]string{
-		"bios": {"fake", "no-bios"}, "boot": {"fake", "ipxe", "pxe"}, "console": {"fake", "no-console"},
-		"deploy": {"fake", "direct", "autodetect", "ramdisk"}, "firmware": {"fake", "no-firmware"},
-		"inspect": {"fake", "no-inspect", "agent"}, "management": {"fake", "noop"}, "network": {"noop", "flat", "neutron"},
-		"power": {"fake"}, "raid": {"fake", "no-raid", "agent"}, "rescue": {"fake", "no-rescue", "agent"},
-		"storage": {"noop", "fake"}, "vendor": {"fake", "no-vendor"},
-	}},
-	redfishType("redfish", "redfish"),
-	redfishType("idrac", "idrac-redfish", "redfish"),
-}
-
-// redfishType is a hardware type whose BMC is reached through the named interfaces. It boots and deploys as ipmi does.
-func redfishType(name string, own ...string) HardwareType {
-	or := func(others ...string) []string { return slices.Concat(own, others) }
-	boot := []string{"ipxe", "pxe", "http-ipxe", "http"}
-	for _, name := range own {
-		boot = append(boot, name+"-virtual-media")
-	}
-	return HardwareType{Name: name, Agent: map[string]string{"deploy": "direct"}, Interfaces: map[string][]string{
-		"power": own, "management": or("noop"),
-		"bios": or("no-bios"), "firmware": {"redfish", "no-firmware"}, "inspect": or("agent", "no-inspect"), "raid": or("no-raid", "agent"), "vendor": or("no-vendor"),
-		"boot":    append(boot, "redfish-https", "fake"),
-		"console": {"no-console", "fake", "fake-graphical", "redfish-graphical", "ipmitool-socat"},
-		"deploy":  {"fake", "direct", "autodetect", "ramdisk", "bootc", "custom-agent"}, "network": {"noop", "flat"},
-		"rescue": {"no-rescue", "agent"}, "storage": {"noop", "cinder", "external"},
-	}}
-}
-
-// EnabledInterfaces are enabled by default, by kind (Ironic's [DEFAULT]enabled_*_interfaces).
-func EnabledInterfaces() map[string][]string {
-	enabled := map[string][]string{
-		"bios": {"no-bios", "fake"}, "boot": {"ipxe", "pxe", "http-ipxe", "http", "fake"},
-		"console": {"no-console", "fake", "ipmitool-socat", "fake-graphical", "redfish-graphical"}, "deploy": {"fake", "direct", "autodetect", "ramdisk"},
-		"firmware": {"no-firmware", "fake"}, "inspect": {"no-inspect", "agent", "fake"},
-		"management": {"ipmitool", "noop", "fake"}, "network": {"noop", "flat"}, "power": {"ipmitool", "fake"},
-		"raid": {"no-raid", "agent", "fake"}, "rescue": {"no-rescue", "agent", "fake"}, "storage": {"noop", "cinder", "fake"},
-		"vendor": {"ipmitool", "no-vendor", "fake"},
-	}
-	enabled["firmware"] = append(enabled["firmware"], "redfish")
-	for _, kind := range []string{"bios", "inspect", "management", "power", "raid", "vendor"} {
-		enabled[kind] = append(enabled[kind], "redfish", "idrac-redfish")
-	}
-	enabled["boot"] = append(enabled["boot"], "redfish-virtual-media", "idrac-redfish-virtual-media")
-	return enabled
-}
-
 // Catalog is what a version's drivers declare.
 type Catalog struct {
 	Types HardwareTypeList
@@ -114,16 +58,6 @@ type Catalog struct {
 
 // Absent reports whether an interface name means "none", like Ironic's "no-raid".
 func Absent(name string) bool { return name == "" || strings.HasPrefix(name, "no-") }
-
-// FindHardware returns the hardware type of that name.
-func FindHardware(name string) (HardwareType, bool) {
-	for _, h := range HardwareTypes {
-		if h.Name == name {
-			return h, true
-		}
-	}
-	return HardwareType{}, false
-}
 
 // Supported lists the interfaces of a kind that a node of this hardware type may use, best first.
 func (h HardwareType) Supported(kind string, enabled map[string][]string) []string {

@@ -12,7 +12,7 @@ import (
 )
 
 func TestRaidIsAWishThatIsStored(t *testing.T) {
-	env := Env{Now: time.Date(2026, 5, 1, 9, 0, 0, 0, time.UTC), Self: Owner{Name: "c1"}, Policy: config.Defaults(NewPolicy())}
+	env := Env{Now: time.Date(2026, 5, 1, 9, 0, 0, 0, time.UTC), Self: Owner{Name: "c1"}, Policy: config.Defaults(RealPolicy())}
 	wish := map[string]any{"logical_disks": []any{map[string]any{"raid_level": "1", "size_gb": 100.0}}}
 	n := &Node{UUID: "n1", Driver: "fake-hardware", ProvisionState: Active, Interfaces: map[string]string{"raid": "fake"}}
 	d, err := Step(env, n, SetRaidConfig{Config: wish})
@@ -30,7 +30,7 @@ func TestRaidIsAWishThatIsStored(t *testing.T) {
 
 // TestWhatNoDriverCanSetFailsAfterwards: the request is accepted, and the node then reports why it failed.
 func TestWhatNoDriverCanSetFailsAfterwards(t *testing.T) {
-	env := Env{Now: time.Date(2026, 5, 1, 9, 0, 0, 0, time.UTC), Self: Owner{Name: "c1"}, Policy: config.Defaults(NewPolicy())}
+	env := Env{Now: time.Date(2026, 5, 1, 9, 0, 0, 0, time.UTC), Self: Owner{Name: "c1"}, Policy: config.Defaults(RealPolicy())}
 	for _, c := range []struct {
 		m    Msg
 		want string
@@ -50,7 +50,7 @@ func TestWhatNoDriverCanSetFailsAfterwards(t *testing.T) {
 func TestMachineSettingsKeepTheLock(t *testing.T) {
 	n := &Node{UUID: "n1", Driver: "ipmi", ProvisionState: Active, Interfaces: map[string]string{"raid": "fake"}, Intent: &Intent{Verb: "set power", Owner: Owner{Name: "c1"}}}
 	for _, m := range []Msg{SetRaidConfig{}, SetBootMode{"bios"}, SetSecureBoot{}} {
-		if d, err := Step(Env{Policy: config.Defaults(NewPolicy())}, n, m); kindOf(err) != Locked || d.Node != nil || !strings.Contains(err.Error(), "c1") {
+		if d, err := Step(Env{Policy: config.Defaults(RealPolicy())}, n, m); kindOf(err) != Locked || d.Node != nil || !strings.Contains(err.Error(), "c1") {
 			t.Errorf("%s on a locked node: %v, %+v", m.MsgName(), err, d.Node)
 		}
 	}

@@ -49,7 +49,7 @@ func TestWhichStepsNeedTheRamdisk(t *testing.T) {
 
 // An imported record may name an agent that has long ended. An older conductor that takes the flow over must not find it either.
 func TestAForgottenAgentDoesNotTurnARebootIntoARamdiskBoot(t *testing.T) {
-	env := node.Env{Self: node.Owner{Name: "c1", Incarnation: 1}, ID: "op", Policy: config.Defaults(node.NewPolicy()), Facts: node.Facts{Drivers: redfishDrivers}}
+	env := node.Env{Self: node.Owner{Name: "c1", Incarnation: 1}, ID: "op", Policy: config.Defaults(node.RealPolicy()), Facts: node.Facts{Drivers: redfishDrivers}}
 	n := activeRedfishNode()
 	stale := map[string]any{"agent_url": "https://192.0.2.10:9999"}
 	n.DriverInternalInfo = stale
@@ -66,7 +66,7 @@ func TestAForgottenAgentDoesNotTurnARebootIntoARamdiskBoot(t *testing.T) {
 }
 
 func TestACleaningWithoutRamdiskLeavesNoOldSystemRunning(t *testing.T) {
-	env := node.Env{Self: node.Owner{Name: "c1", Incarnation: 1}, ID: "op", Policy: config.Defaults(node.NewPolicy()), Facts: node.Facts{Drivers: redfishDrivers}}
+	env := node.Env{Self: node.Owner{Name: "c1", Incarnation: 1}, ID: "op", Policy: config.Defaults(node.RealPolicy()), Facts: node.Facts{Drivers: redfishDrivers}}
 	bios, clock := node.StepSpec{Interface: "bios", Step: "factory_reset"}, node.StepSpec{Interface: "management", Step: "set_bmc_clock"}
 	on, off := node.StepSpec{Interface: "power", Step: "power_on"}, node.StepSpec{Interface: "power", Step: "power_off"}
 	for name, c := range map[string]struct {

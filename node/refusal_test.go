@@ -14,7 +14,7 @@ import (
 // A successful command that needed a login clears the refusal. A failed command, or one that needs no BMC, does not.
 func TestASuccessEndsARefusal(t *testing.T) {
 	self := node.Owner{Name: "c1", Incarnation: 1}
-	env := node.Env{Self: self, ID: "other", Policy: config.Defaults(node.NewPolicy())}
+	env := node.Env{Self: self, ID: "other", Policy: config.Defaults(node.RealPolicy())}
 	for _, c := range []struct {
 		verb string
 		done node.Done

@@ -49,6 +49,9 @@ func TestStories(t *testing.T) {
 // RealDrivers are the skills of the drivers that there are: see drivers_test.go.
 var RealDrivers Drivers
 
+// RealPolicy returns a policy with their hardware types and interfaces.
+var RealPolicy func() Policy
+
 // MoreDrivers are left out unless a story asks for them, so that others can show an interface without a driver.
 var MoreDrivers Drivers
 
@@ -64,7 +67,7 @@ func newStory() *story {
 	s := &story{env: Env{
 		Now:    time.Date(2026, 1, 1, 12, 0, 0, 0, time.UTC),
 		Self:   Owner{Name: "c1", Incarnation: 1},
-		Policy: config.Defaults(NewPolicy()),
+		Policy: config.Defaults(RealPolicy()),
 		Facts: Facts{
 			PowerTargets: []PowerState{PowerOn, PowerOff, Rebooting, SoftRebooting, SoftPowerOff},
 			PowerSync:    true, BootDevices: []string{"pxe", "disk"}, Drivers: RealDrivers,
@@ -77,7 +80,7 @@ func newStory() *story {
 
 // fresh is a healthy idle node of a hardware type.
 func (s *story) fresh(driver string) *Node {
-	h, _ := FindHardware(driver)
+	h, _ := s.env.Policy.Types.Find(driver)
 	in := map[string]string{}
 	for _, k := range InterfaceKinds {
 		in[k] = s.env.Policy.Default(h, k, nil)

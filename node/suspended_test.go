@@ -15,7 +15,7 @@ import (
 
 func TestANodeSaysThatItsReadingsAreSuspended(t *testing.T) {
 	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
-	env := node.Env{Now: now, Self: node.Owner{Name: "c1", Incarnation: 1}, Policy: config.Defaults(node.NewPolicy())}
+	env := node.Env{Now: now, Self: node.Owner{Name: "c1", Incarnation: 1}, Policy: config.Defaults(node.RealPolicy())}
 	refusal := &node.Refusal{At: now, Times: 1, Until: now.Add(5 * time.Minute)}
 	const said = "suspended until 2026-01-01T00:05:00Z"
 	for _, m := range []node.Msg{node.SyncSample{Failed: true, Refused: refusal}, node.LoginRefused{Refused: refusal}} {
@@ -39,7 +39,7 @@ func TestANodeSaysThatItsReadingsAreSuspended(t *testing.T) {
 
 func TestTheSuspensionLeavesLastErrorWhereTheSyncClearsNothing(t *testing.T) {
 	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
-	env := node.Env{Now: now, Self: node.Owner{Name: "c1", Incarnation: 1}, Policy: config.Defaults(node.NewPolicy())}
+	env := node.Env{Now: now, Self: node.Owner{Name: "c1", Incarnation: 1}, Policy: config.Defaults(node.RealPolicy())}
 	env.Policy.History = false
 	for _, added := range []string{"", "The console is down."} {
 		n := &node.Node{UUID: "n1", Driver: "ipmi", ProvisionState: node.Active, PowerState: node.PowerOn, Owner: env.Self}

@@ -15,7 +15,7 @@ import (
 
 func TestTraitsAddedByTwoClientsAreBothKept(t *testing.T) {
 	n := &node.Node{UUID: "n1", Driver: "fake-hardware", ProvisionState: node.Available, Traits: []string{"CUSTOM_B"}}
-	env := node.Env{Self: node.Owner{Name: "c1", Incarnation: 1}, ID: "op", Policy: config.Defaults(node.NewPolicy())}
+	env := node.Env{Self: node.Owner{Name: "c1", Incarnation: 1}, ID: "op", Policy: config.Defaults(node.RealPolicy())}
 	for _, m := range []node.SetTraits{{Add: "CUSTOM_C"}, {Add: "CUSTOM_A"}, {Add: "CUSTOM_A"}, {Remove: "CUSTOM_B"}} {
 		d, err := node.Step(env, n, m)
 		if err != nil {
@@ -42,7 +42,7 @@ func TestTraitChangesAreToldAndKeepTheLock(t *testing.T) { // N1, S8
 	n := &node.Node{UUID: "n1", Driver: "fake-hardware", ProvisionState: node.Available, Traits: []string{"CUSTOM_B"}}
 	locked := n.Clone()
 	locked.Intent = &node.Intent{Verb: "set power", Owner: node.Owner{Name: "c1"}}
-	env := node.Env{Self: node.Owner{Name: "c1", Incarnation: 1}, ID: "op", Policy: config.Defaults(node.NewPolicy())}
+	env := node.Env{Self: node.Owner{Name: "c1", Incarnation: 1}, ID: "op", Policy: config.Defaults(node.RealPolicy())}
 	for _, c := range []struct {
 		n    *node.Node
 		m    node.SetTraits
@@ -72,7 +72,7 @@ func TestPowerOnUsesUpAOneTimeBootDevice(t *testing.T) {
 	n := &node.Node{UUID: "n1", Driver: "ipmi", ProvisionState: node.Active, PowerState: node.PowerOff, DriverInternalInfo: map[string]any{
 		"persistent_boot_device": "disk", "is_next_boot_persistent": false,
 	}}
-	env := node.Env{Self: node.Owner{Name: "c1", Incarnation: 1}, ID: "op", Policy: config.Defaults(node.NewPolicy()), Facts: node.Facts{PowerTargets: []node.PowerState{node.PowerOn}}}
+	env := node.Env{Self: node.Owner{Name: "c1", Incarnation: 1}, ID: "op", Policy: config.Defaults(node.RealPolicy()), Facts: node.Facts{PowerTargets: []node.PowerState{node.PowerOn}}}
 	d, err := node.Step(env, n, node.SetPower{Target: node.PowerOn})
 	if err != nil {
 		t.Fatal(err)
@@ -93,7 +93,7 @@ func TestPowerOnUsesUpAOneTimeBootDevice(t *testing.T) {
 
 // A node that no conductor serves is refused: nobody could ever end its operations.
 func TestAGroupThatNobodyServesIsRefused(t *testing.T) {
-	env := node.Env{Self: node.Owner{Name: "c1", Incarnation: 1}, ID: "op", Policy: config.Defaults(node.NewPolicy())}
+	env := node.Env{Self: node.Owner{Name: "c1", Incarnation: 1}, ID: "op", Policy: config.Defaults(node.RealPolicy())}
 	env.Policy.Groups = []string{""}
 	var e *node.Error
 	_, err := node.Step(env, nil, node.CreateNode{Node: &node.Node{UUID: "n1", Driver: "ipmi", ConductorGroup: "Nowhere"}})

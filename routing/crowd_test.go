@@ -20,6 +20,7 @@ import (
 	"ferrite/cluster"
 	"ferrite/cluster/clustertest"
 	"ferrite/internal/config"
+	"ferrite/internal/drivers"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/notify"
@@ -217,7 +218,7 @@ func (c *crowd) pause(most time.Duration) { time.Sleep(time.Duration(c.below(int
 
 // driver is the BMCs of the crowd, slow and in no hurry: a command is late at every place where it may be.
 func (c *crowd) driver() *bmc.Driver {
-	return &bmc.Driver{Name: "ipmi", Skills: &ipmi.Skills, Validate: (*crowdBMC)(c), Power: (*crowdBMC)(c), Caps: bmc.Capabilities{
+	return &bmc.Driver{Skills: &ipmi.Skills, Validate: (*crowdBMC)(c), Power: (*crowdBMC)(c), Caps: bmc.Capabilities{
 		PowerTargets: []node.PowerState{node.PowerOn, node.PowerOff, node.Rebooting, node.SoftPowerOff, node.SoftRebooting},
 	}}
 }
@@ -283,7 +284,7 @@ func (c *crowd) start(name string) {
 	}
 	log := slog.New(slog.DiscardHandler)
 	m.fleet = actors.New(actors.Config{
-		Settings: actors.Settings{Policy: config.Defaults(node.NewPolicy()), LockRetry: time.Second},
+		Settings: actors.Settings{Policy: config.Defaults(drivers.Builtin().Policy()), LockRetry: time.Second},
 		Store:    m.sight, Self: node.Owner{Name: name, Incarnation: m.Incarnation}, Logger: log,
 		Encoder: &notify.Encoder{Host: name, Level: "info"}, Drivers: map[string]*bmc.Driver{"ipmitool": c.driver()},
 		Wanted: m.place.Mine,

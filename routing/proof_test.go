@@ -19,6 +19,7 @@ import (
 	"ferrite/cluster"
 	"ferrite/cluster/clustertest"
 	"ferrite/internal/config"
+	"ferrite/internal/drivers"
 	"ferrite/node"
 	"ferrite/notify"
 	"ferrite/persistence"
@@ -69,7 +70,7 @@ func TestAViewNeedsTheLogsAnswer(t *testing.T) {
 		}
 		place := Alone("c2", "", 2, skills)
 		f := actors.New(actors.Config{
-			Settings: actors.Settings{Policy: config.Defaults(node.NewPolicy())},
+			Settings: actors.Settings{Policy: config.Defaults(drivers.Builtin().Policy())},
 			Store:    s, Self: node.Owner{Name: "c2", Incarnation: 2}, Encoder: &notify.Encoder{Host: "c2", Level: "info"},
 			Drivers: map[string]*bmc.Driver{"fake": fake.New(fake.Config{})}, Wanted: place.Mine, Logger: log,
 		})

@@ -60,7 +60,7 @@ func New(cfg Config) *bmc.Driver {
 		f.delays[kind], _ = parse(text)
 	}
 	return &bmc.Driver{
-		Name: "fake-hardware", Skills: &Skills,
+		Skills: &Skills,
 		Caps: bmc.Capabilities{
 			PowerTargets: []node.PowerState{node.PowerOn, node.PowerOff, node.Rebooting, node.SoftRebooting, node.SoftPowerOff},
 			PowerSync:    true, Recorded: true, BootDevices: devices,

@@ -24,7 +24,7 @@ var GraphicalSkills = node.Skills{Kinds: []string{"console"}, Pretends: true, Gr
 
 // Graphical makes the driver of console interface fake-graphical. It starts, stops and fails as the fake console does.
 func Graphical(cfg Config) *bmc.Driver {
-	return &bmc.Driver{Name: "fake-graphical", Skills: &GraphicalSkills, Console: New(cfg).Console, Screen: screen{}}
+	return &bmc.Driver{Skills: &GraphicalSkills, Console: New(cfg).Console, Screen: screen{}}
 }
 
 type screen struct{}

@@ -20,7 +20,7 @@ var ConsoleSkills = node.Skills{Kinds: []string{"console"}}
 // ConsoleDriver is the console interface that Ironic calls "ipmitool-socat": Serial over LAN, here without either program.
 func (e *Client) ConsoleDriver() *bmc.Driver {
 	d := driver{e}
-	return &bmc.Driver{Name: "ipmitool-socat", Skills: &ConsoleSkills, Validate: d, Console: d, Serial: d}
+	return &bmc.Driver{Skills: &ConsoleSkills, Validate: d, Console: d, Serial: d}
 }
 
 // StartConsole only checks driver_info: OpenLine talks to the BMC.

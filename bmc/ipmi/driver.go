@@ -23,7 +23,7 @@ import (
 func (e *Client) Driver() *bmc.Driver {
 	d := driver{e}
 	return &bmc.Driver{
-		Name: "ipmi", Skills: &Skills,
+		Skills: &Skills,
 		Caps: bmc.Capabilities{
 			PowerTargets: []node.PowerState{node.PowerOn, node.PowerOff, node.Rebooting, node.SoftRebooting, node.SoftPowerOff},
 			PowerSync:    true, BootDevices: bootDevices, Retry: e.cfg.CommandRetryTimeout, Finish: eraseTime,
