@@ -145,10 +145,15 @@ func TestAnAgentGetsAPrivateConfigDriveAsContent(t *testing.T) {
 		w.WriteHeader(http.StatusBadRequest)
 	}))
 	defer agent.Close()
+	descriptor, drivers := Describe(&Config{}), map[string]*bmc.Driver{}
+	require.NoError(t, descriptor.Start(bmc.Host{}))
+	for _, in := range descriptor.Interfaces {
+		drivers[in.Name] = in.New()
+	}
 	for _, row := range []struct{ driver, step, image string }{
 		{"direct", "write_image", s.URL + "/far"}, {"direct", "site_step", s.URL + "/far"}, {"bootc", bootcStep, "oci://registry.example/os"},
 	} {
-		_, err := Drivers(Config{})[row.driver].Steps.RunStep(t.Context(), bmc.StepCall{
+		_, err := drivers[row.driver].Steps.RunStep(t.Context(), bmc.StepCall{
 			Step: node.StepSpec{Interface: "deploy", Step: row.step, Agent: true},
 			Node: &node.Node{
 				ProvisionState: node.Deploying, Intent: &node.Intent{}, DriverInternalInfo: map[string]any{"agent_url": agent.URL, "agent_secret_token": "t"},
