@@ -14,6 +14,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"ferrite/node"
@@ -221,49 +222,51 @@ func TestRotateTogether(t *testing.T) {
 
 // Each refusal to start comes with advice.
 func TestRotateTogetherRefuses(t *testing.T) {
-	c := newCrowd(t)
-	all := c.threeWith(testKey)
-	is := raftstore.FingerprintOf(t, newKey)
-	refused := func(err error, words ...string) {
-		t.Helper()
-		for _, w := range words {
-			if err == nil || !strings.Contains(err.Error(), w) {
-				t.Errorf("%v, wanted %q in it", err, w)
+	synctest.Test(t, func(t *testing.T) {
+		c := newMemoryCrowd(t)
+		all := c.threeWith(testKey)
+		is := raftstore.FingerprintOf(t, newKey)
+		refused := func(err error, words ...string) {
+			t.Helper()
+			for _, w := range words {
+				if err == nil || !strings.Contains(err.Error(), w) {
+					t.Errorf("%v, wanted %q in it", err, w)
+				}
+			}
+			if _, ok := all[0].Get(persistence.Key{Kind: persistence.KindSetting, ID: "cluster_key_rotation"}); ok {
+				t.Fatal("a refused rotation has begun")
 			}
 		}
-		if _, ok := all[0].Get(persistence.Key{Kind: persistence.KindSetting, ID: "cluster_key_rotation"}); ok {
-			t.Fatal("a refused rotation has begun")
+		rotate := func(s *raftstore.Store, to string) error { return s.Keys.RotateTogether(t.Context(), to) }
+		refused(rotate(all[0], ""), "no other key", "ferrite cluster key", "reload")
+		refused(rotate(all[0], raftstore.FingerprintOf(t, testKey)), "is the present one")
+		refused(rotate(all[0], is), "not known here", "reload")
+		if err := all[0].Keys.Rotate(newKey); err == nil {
+			t.Error("one of several rotated alone")
 		}
-	}
-	rotate := func(s *raftstore.Store, to string) error { return s.Keys.RotateTogether(t.Context(), to) }
-	refused(rotate(all[0], ""), "no other key", "ferrite cluster key", "reload")
-	refused(rotate(all[0], raftstore.FingerprintOf(t, testKey)), "is the present one")
-	refused(rotate(all[0], is), "not known here", "reload")
-	if err := all[0].Keys.Rotate(newKey); err == nil {
-		t.Error("one of several rotated alone")
-	}
-	set := func(s *raftstore.Store, keys ...[]byte) {
-		t.Helper()
-		if err := s.Keys.SetKeys(keys); err != nil {
-			t.Fatal(err)
+		set := func(s *raftstore.Store, keys ...[]byte) {
+			t.Helper()
+			if err := s.Keys.SetKeys(keys); err != nil {
+				t.Fatal(err)
+			}
 		}
-	}
-	set(all[0], testKey, newKey)
-	refused(rotate(all[0], ""), "not known to c2, c3", is, "reload")
-	set(all[1], testKey, newKey)
-	set(all[2], testKey, newKey, thirdKey)
-	refused(rotate(all[2], ""), "several other keys", is, raftstore.FingerprintOf(t, thirdKey))
-	refused(all[0].Keys.DropOldKey(t.Context()), "no key is to be dropped")
-	refused(all[0].Keys.SetKeys([][]byte{newKey}), raftstore.FingerprintOf(t, testKey), "put it back", "ferrite secrets rotate")
-	// A new member with a different current key is refused, because the others may not have that key.
-	if s, err := raftstore.Open(c.withKeys("c4", false, newKey, testKey)); err == nil || !strings.Contains(err.Error(), "put "+raftstore.FingerprintOf(t, testKey)+" first") {
-		t.Errorf("a newcomer with the other key first: %v, %v", s, err)
-	}
-	c.mu.Lock()
-	delete(c.live, "c4")
-	c.mu.Unlock()
-	c.leave("c3")
-	refused(rotate(all[0], ""), "c3 does not answer", "start it", "ferrite cluster evict c3")
+		set(all[0], testKey, newKey)
+		refused(rotate(all[0], ""), "not known to c2, c3", is, "reload")
+		set(all[1], testKey, newKey)
+		set(all[2], testKey, newKey, thirdKey)
+		refused(rotate(all[2], ""), "several other keys", is, raftstore.FingerprintOf(t, thirdKey))
+		refused(all[0].Keys.DropOldKey(t.Context()), "no key is to be dropped")
+		refused(all[0].Keys.SetKeys([][]byte{newKey}), raftstore.FingerprintOf(t, testKey), "put it back", "ferrite secrets rotate")
+		// A new member with a different current key is refused, because the others may not have that key.
+		if s, err := raftstore.Open(c.withKeys("c4", false, newKey, testKey)); err == nil || !strings.Contains(err.Error(), "put "+raftstore.FingerprintOf(t, testKey)+" first") {
+			t.Errorf("a newcomer with the other key first: %v, %v", s, err)
+		}
+		c.mu.Lock()
+		delete(c.live, "c4")
+		c.mu.Unlock()
+		c.leave("c3")
+		refused(rotate(all[0], ""), "c3 does not answer", "start it", "ferrite cluster evict c3")
+	})
 }
 
 // A member that cannot take part holds the rotation up, and says what it needs; nothing is sealed with a key that not all have.

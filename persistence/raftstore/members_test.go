@@ -20,6 +20,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"ferrite/internal/testwait"
@@ -31,10 +32,11 @@ import (
 	"ferrite/persistence/storetest"
 )
 
-// crowd is members of one log on loopback, with a gossip that the test decides.
+// crowd is members of one log on loopback or in memory, with a gossip that the test decides.
 type crowd struct {
-	t    *testing.T
-	logs *logs
+	t        *testing.T
+	logs     *logs
+	inMemory bool
 
 	mu   sync.Mutex // guards below
 	at   map[string]string
@@ -84,14 +86,11 @@ func (c *crowd) config(name string, bootstrap bool) raftstore.Config {
 	if c.dirs[name] == "" {
 		c.dirs[name] = c.t.TempDir()
 	}
-	ln, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		c.t.Fatal(err)
-	}
+	ln := c.listen()
 	c.at[name], c.live[name] = ln.Addr().String(), true
 	return raftstore.Config{
 		Dir: c.dirs[name], Name: name, Key: testKey, Logger: slog.New(slog.NewTextHandler(c.logs, nil)).With("me", name),
-		Net: &raftstore.Net{Listener: ln, Address: c.address, Live: c.names, Bootstrap: bootstrap, Grace: time.Second, Patience: time.Second},
+		Net: &raftstore.Net{Listener: ln, Dial: c.dialer(), Address: c.address, Live: c.names, Bootstrap: bootstrap, Grace: time.Second, Patience: time.Second},
 	}
 }
 
@@ -243,16 +242,18 @@ func asConflict(err error, to **persistence.Conflict) bool {
 }
 
 func TestTheLogGoesOnWithoutItsLeader(t *testing.T) {
-	c := newCrowd(t)
-	_, c2, c3 := c.three()
-	rev := c.commit(c3, putSetting("a", "1", 0))
-	c.leave("c1")
-	rev = c.commit(c2, putSetting("a", "2", rev))
-	c.commit(c3, putSetting("a", "3", rev))
-	back := c.join("c1", false)
-	if got := settingOf(back, "a"); got != "3" {
-		t.Errorf("who comes back reads %q", got)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		c := newMemoryCrowd(t)
+		_, c2, c3 := c.three()
+		rev := c.commit(c3, putSetting("a", "1", 0))
+		c.leave("c1")
+		rev = c.commit(c2, putSetting("a", "2", rev))
+		c.commit(c3, putSetting("a", "3", rev))
+		back := c.join("c1", false)
+		if got := settingOf(back, "a"); got != "3" {
+			t.Errorf("who comes back reads %q", got)
+		}
+	})
 }
 
 // During a handover, the old and the new leader forward writes to each other. If a refusal waited behind a member's own writes, each
@@ -335,114 +336,119 @@ func TestTwoMembersHaveOneVoter(t *testing.T) { // L5
 
 // Unresponsive members are queried concurrently. Otherwise the last of them, and a joining member, would wait for all timeouts.
 func TestTheSilentAreAskedAtOnce(t *testing.T) {
-	c := newCrowd(t)
-	c.join("c1", true)
-	var open, most atomic.Int32
-	for i := range 3 {
-		ln, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() { _ = ln.Close() })
-		go func() {
-			for {
-				conn, err := ln.Accept()
-				if err != nil {
-					return
-				}
-				go func() {
-					defer open.Add(-1)
-					if n := open.Add(1); n > most.Load() {
-						most.Store(n)
+	synctest.Test(t, func(t *testing.T) {
+		c := newMemoryCrowd(t)
+		c.join("c1", true)
+		var open, most atomic.Int32
+		for i := range 3 {
+			ln := c.listen()
+			t.Cleanup(func() { _ = ln.Close() })
+			go func() {
+				for {
+					conn, err := ln.Accept()
+					if err != nil {
+						return
 					}
-					_, _ = io.Copy(io.Discard, conn)
-					_ = conn.Close()
-				}()
-			}
-		}()
-		name := fmt.Sprint("mute", i)
+					go func() {
+						defer open.Add(-1)
+						if n := open.Add(1); n > most.Load() {
+							most.Store(n)
+						}
+						_, _ = io.Copy(io.Discard, conn)
+						_ = conn.Close()
+					}()
+				}
+			}()
+			name := fmt.Sprint("mute", i)
+			c.mu.Lock()
+			c.at[name], c.live[name] = ln.Addr().String(), true
+			c.mu.Unlock()
+		}
+		c.eventually("all three are being asked", func() bool { return most.Load() >= 3 })
 		c.mu.Lock()
-		c.at[name], c.live[name] = ln.Addr().String(), true
+		maps.DeleteFunc(c.live, func(name string, _ bool) bool { return name != "c1" })
 		c.mu.Unlock()
-	}
-	c.eventually("all three are being asked", func() bool { return most.Load() >= 3 })
-	c.mu.Lock()
-	maps.DeleteFunc(c.live, func(name string, _ bool) bool { return name != "c1" })
-	c.mu.Unlock()
+	})
 }
 
 // A sole voter hands over its vote at shutdown, so the other member continues. It returns as a non-voter and may regain the vote.
 func TestTheOnlyVoterGivesItsVoteAway(t *testing.T) { // L5
-	c := newCrowd(t)
-	c1, c2 := c.join("c1", true), c.join("c2", false)
-	c.voters("c1")
-	rev := c.commit(c1, putSetting("a", "0", 0))
-	for i, pair := range [][2]string{{"c1", "c2"}, {"c2", "c1"}} {
-		from, to := c1, c2
-		if i == 1 {
-			from, to = c2, c1
+	synctest.Test(t, func(t *testing.T) {
+		c := newMemoryCrowd(t)
+		c1, c2 := c.join("c1", true), c.join("c2", false)
+		c.voters("c1")
+		rev := c.commit(c1, putSetting("a", "0", 0))
+		for i, pair := range [][2]string{{"c1", "c2"}, {"c2", "c1"}} {
+			from, to := c1, c2
+			if i == 1 {
+				from, to = c2, c1
+			}
+			if err := from.Members.HandOver(t.Context()); err != nil {
+				t.Fatalf("%v\n%s", err, c.logs)
+			}
+			c.leave(pair[0])
+			rev = c.commit(to, putSetting("a", pair[1], rev))
+			c.voters(pair[1])
+			back := c.join(pair[0], false)
+			if i == 0 {
+				c1 = back
+			}
+			c.voters(pair[1])
+			c.eventually("the one that is back has what was written without it", func() bool { return settingOf(back, "a") == pair[1] })
 		}
-		if err := from.Members.HandOver(t.Context()); err != nil {
-			t.Fatalf("%v\n%s", err, c.logs)
-		}
-		c.leave(pair[0])
-		rev = c.commit(to, putSetting("a", pair[1], rev))
-		c.voters(pair[1])
-		back := c.join(pair[0], false)
-		if i == 0 {
-			c1 = back
-		}
-		c.voters(pair[1])
-		c.eventually("the one that is back has what was written without it", func() bool { return settingOf(back, "a") == pair[1] })
-	}
+	})
 }
 
 // With four members a dead voter's place is taken; one whose folder was lost comes back as a newcomer.
 func TestADeadVoterIsReplaced(t *testing.T) {
-	c := newCrowd(t)
-	c.three()
-	c4 := c.join("c4", false)
-	c.commit(c4, putSetting("a", "1", 0))
-	c.leave("c2")
-	c.voters("c1", "c3", "c4")
-	c.dirs["c2"] = "" // a new disk
-	c2 := c.join("c2", false)
-	if got := settingOf(c2, "a"); got != "1" {
-		t.Errorf("the newcomer reads %q", got)
-	}
-	c.eventually("c2 is in the log once", func() bool {
-		n := 0
-		for _, m := range c4.Members.List(t.Context()) {
-			if m.Name == "c2" {
-				n++
-			}
+	synctest.Test(t, func(t *testing.T) {
+		c := newMemoryCrowd(t)
+		c.three()
+		c4 := c.join("c4", false)
+		c.commit(c4, putSetting("a", "1", 0))
+		c.leave("c2")
+		c.voters("c1", "c3", "c4")
+		c.dirs["c2"] = "" // a new disk
+		c2 := c.join("c2", false)
+		if got := settingOf(c2, "a"); got != "1" {
+			t.Errorf("the newcomer reads %q", got)
 		}
-		return n == 1
+		c.eventually("c2 is in the log once", func() bool {
+			n := 0
+			for _, m := range c4.Members.List(t.Context()) {
+				if m.Name == "c2" {
+					n++
+				}
+			}
+			return n == 1
+		})
 	})
 }
 
 // Without a quorum nothing is written. Writes resume when it returns.
 func TestWithoutQuorum(t *testing.T) { // R4
-	c := newCrowd(t)
-	c1, _, _ := c.three()
-	rev := c.commit(c1, putSetting("a", "1", 0))
-	c.leave("c2")
-	c.leave("c3")
-	ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
-	defer cancel()
-	if _, err := c1.ReadIndex(ctx); err == nil {
-		c.eventually("c1 notices that it is alone", func() bool {
-			ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
-			defer cancel()
-			_, err := c1.ReadIndex(ctx)
-			return err != nil
-		})
-	}
-	if got := settingOf(c1, "a"); got != "1" {
-		t.Errorf("the local replica has %q", got)
-	}
-	c.join("c3", false)
-	c.commit(c1, putSetting("a", "2", rev))
+	synctest.Test(t, func(t *testing.T) {
+		c := newMemoryCrowd(t)
+		c1, _, _ := c.three()
+		rev := c.commit(c1, putSetting("a", "1", 0))
+		c.leave("c2")
+		c.leave("c3")
+		ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
+		defer cancel()
+		if _, err := c1.ReadIndex(ctx); err == nil {
+			c.eventually("c1 notices that it is alone", func() bool {
+				ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
+				defer cancel()
+				_, err := c1.ReadIndex(ctx)
+				return err != nil
+			})
+		}
+		if got := settingOf(c1, "a"); got != "1" {
+			t.Errorf("the local replica has %q", got)
+		}
+		c.join("c3", false)
+		c.commit(c1, putSetting("a", "2", rev))
+	})
 }
 
 // say writes a raw hello of another version.
@@ -539,36 +545,40 @@ func TestForeignersAreRefused(t *testing.T) { // L3, L4
 
 // After the permanent loss of a majority, a survivor recovers the log as its sole voter.
 func TestRecover(t *testing.T) {
-	c := newCrowd(t)
-	c1, _, _ := c.three()
-	c.commit(c1, putSetting("a", "1", 0))
-	for _, name := range []string{"c1", "c2", "c3"} {
-		c.leave(name)
-	}
-	if err := archive.Recover(c.dirs["c3"], "c3", slog.New(slog.NewTextHandler(io.Discard, nil))); err != nil {
-		t.Fatal(err)
-	}
-	c3 := c.join("c3", false)
-	c.voters("c3")
-	if got := settingOf(c3, "a"); got != "1" {
-		t.Errorf("the recovered log has %q", got)
-	}
-	c.commit(c3, putSetting("b", "1", 0))
+	synctest.Test(t, func(t *testing.T) {
+		c := newMemoryCrowd(t)
+		c1, _, _ := c.three()
+		c.commit(c1, putSetting("a", "1", 0))
+		for _, name := range []string{"c1", "c2", "c3"} {
+			c.leave(name)
+		}
+		if err := archive.Recover(c.dirs["c3"], "c3", slog.New(slog.NewTextHandler(io.Discard, nil))); err != nil {
+			t.Fatal(err)
+		}
+		c3 := c.join("c3", false)
+		c.voters("c3")
+		if got := settingOf(c3, "a"); got != "1" {
+			t.Errorf("the recovered log has %q", got)
+		}
+		c.commit(c3, putSetting("b", "1", 0))
+	})
 }
 
 // A folder whose member.id is gone is told apart from one that never joined.
 func TestAMemberWithoutItsIdIsRefused(t *testing.T) {
-	c := newCrowd(t)
-	c.three()
-	c.leave("c2")
-	if err := os.Remove(filepath.Join(c.dirs["c2"], "member.id")); err != nil {
-		t.Fatal(err)
-	}
-	s, err := raftstore.Open(c.config("c2", false))
-	if err == nil {
-		_ = s.Close()
-	}
-	if err == nil || !strings.Contains(err.Error(), "member.id") || !strings.Contains(err.Error(), `"c2#`) {
-		t.Errorf("without member.id: %v", err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		c := newMemoryCrowd(t)
+		c.three()
+		c.leave("c2")
+		if err := os.Remove(filepath.Join(c.dirs["c2"], "member.id")); err != nil {
+			t.Fatal(err)
+		}
+		s, err := raftstore.Open(c.config("c2", false))
+		if err == nil {
+			_ = s.Close()
+		}
+		if err == nil || !strings.Contains(err.Error(), "member.id") || !strings.Contains(err.Error(), `"c2#`) {
+			t.Errorf("without member.id: %v", err)
+		}
+	})
 }

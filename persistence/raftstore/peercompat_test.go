@@ -4,9 +4,10 @@
 package raftstore_test
 
 import (
-	"net"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"ferrite/persistence/raftstore"
 )
@@ -17,7 +18,7 @@ func (c *crowd) greeted(name, hello string) string {
 	c.mu.Lock()
 	at := c.at[name]
 	c.mu.Unlock()
-	conn, err := net.Dial("tcp", at)
+	conn, err := c.dial(c.t.Context(), at)
 	if err != nil {
 		return err.Error()
 	}
@@ -85,53 +86,57 @@ func newcomer(c *crowd) raftstore.Config {
 // A member of the log waits: the one that refuses it may be the next one to be upgraded.
 func TestAMemberWaitsForTheOthersToBeUpgraded(t *testing.T) { // L1
 	t.Parallel()
-	c := newCrowd(t)
-	c.three()
-	for _, name := range []string{"c1", "c2", "c3"} {
-		c.leave(name)
-	}
-	cfg := c.config("c2", false)
-	stop := make(chan struct{})
-	cfg.Net.Stop = stop
-	ended := opened(cfg)
-	c.eventually("c2 refuses the other version", func() bool { return strings.Contains(c.greeted("c2", another), "speaks version 99") })
-	asked := 0
-	c.eventually("c2 is asked by others again and again", func() bool {
-		select {
-		case err := <-ended:
-			t.Fatalf("it ended: %v", err)
-		default:
+	synctest.Test(t, func(t *testing.T) {
+		c := newMemoryCrowd(t)
+		c.three()
+		for _, name := range []string{"c1", "c2", "c3"} {
+			c.leave(name)
 		}
-		c.greeted("c2", another)
-		asked++
-		return asked == 50
+		cfg := c.config("c2", false)
+		stop := make(chan struct{})
+		cfg.Net.Stop = stop
+		ended := opened(cfg)
+		c.eventually("c2 refuses the other version", func() bool { return strings.Contains(c.greeted("c2", another), "speaks version 99") })
+		asked, began := 0, time.Now()
+		c.eventually("c2 is asked by others again and again", func() bool {
+			select {
+			case err := <-ended:
+				t.Fatalf("it ended: %v", err)
+			default:
+			}
+			c.greeted("c2", another)
+			asked++
+			return asked >= 50 && time.Since(began) > 3*cfg.Net.Grace
+		})
+		close(stop)
+		if err := <-ended; err == nil || !strings.Contains(err.Error(), "1 of 3 voters are here") {
+			t.Errorf("it waited for something else: %v", err)
+		}
 	})
-	close(stop)
-	if err := <-ended; err == nil || !strings.Contains(err.Error(), "1 of 3 voters are here") {
-		t.Errorf("it waited for something else: %v", err)
-	}
 }
 
 // A member that finds only another cluster's members exits and names its own cluster.
 func TestAFolderAmongStrangersEnds(t *testing.T) { // L4
 	t.Parallel()
-	b := newCrowd(t)
-	b1, _, _ := b.three()
-	b.commit(b1, putSetting("cluster_id", "theirs", 0))
-	b.eventually("all have it", func() bool { return settingOf(b.of["c2"], "cluster_id") == "theirs" })
-	for _, name := range []string{"c1", "c2", "c3"} {
-		b.leave(name)
-	}
-	c := newCrowd(t)
-	d1 := c.join("d1", true)
-	c.commit(d1, putSetting("cluster_id", "ours", 0))
-	c.dirs["c2"] = b.dirs["c2"]
-	if why := c.refused("c2"); !strings.Contains(why, "d1 refuses this conductor") || !strings.Contains(why, "to cluster theirs") && !strings.Contains(why, "belongs to cluster theirs") {
-		t.Errorf("it ends with %q", why)
-	}
-	if m := d1.Members.List(t.Context()); len(m) != 1 {
-		t.Errorf("members %+v", m)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		b := newMemoryCrowd(t)
+		b1, _, _ := b.three()
+		b.commit(b1, putSetting("cluster_id", "theirs", 0))
+		b.eventually("all have it", func() bool { return settingOf(b.of["c2"], "cluster_id") == "theirs" })
+		for _, name := range []string{"c1", "c2", "c3"} {
+			b.leave(name)
+		}
+		c := newMemoryCrowd(t)
+		d1 := c.join("d1", true)
+		c.commit(d1, putSetting("cluster_id", "ours", 0))
+		c.dirs["c2"] = b.dirs["c2"]
+		if why := c.refused("c2"); !strings.Contains(why, "d1 refuses this conductor") || !strings.Contains(why, "to cluster theirs") && !strings.Contains(why, "belongs to cluster theirs") {
+			t.Errorf("it ends with %q", why)
+		}
+		if m := d1.Members.List(t.Context()); len(m) != 1 {
+			t.Errorf("members %+v", m)
+		}
+	})
 }
 
 // A refused conductor runs, but cannot vote.
@@ -153,21 +158,23 @@ func TestARefusedVoterIsNotCounted(t *testing.T) { // L1
 // After a restore the voters' names belong to another cluster, of which only the leader calls a member that has no vote.
 func TestANonVoterOfAnotherClusterEnds(t *testing.T) { // L4
 	t.Parallel()
-	c := newCrowd(t)
-	old, _, _ := c.three()
-	c.commit(old, putSetting("cluster_id", "old", 0))
-	c4 := c.join("c4", false)
-	c.eventually("c4 has the id", func() bool { return settingOf(c4, "cluster_id") == "old" })
-	for _, name := range []string{"c4", "c3", "c2", "c1"} {
-		c.leave(name)
-	}
-	c.dirs["c1"], c.dirs["c2"], c.dirs["c3"] = "", "", ""
-	c.commit(c.join("c1", true), putSetting("cluster_id", "new", 0))
-	for _, name := range []string{"c2", "c3"} {
-		s := c.join(name, false)
-		c.eventually(name+" has the id", func() bool { return settingOf(s, "cluster_id") == "new" })
-	}
-	if why := c.refused("c4"); !strings.Contains(why, "a data folder of another cluster cannot join") {
-		t.Errorf("c4 ends with %q", why)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		c := newMemoryCrowd(t)
+		old, _, _ := c.three()
+		c.commit(old, putSetting("cluster_id", "old", 0))
+		c4 := c.join("c4", false)
+		c.eventually("c4 has the id", func() bool { return settingOf(c4, "cluster_id") == "old" })
+		for _, name := range []string{"c4", "c3", "c2", "c1"} {
+			c.leave(name)
+		}
+		c.dirs["c1"], c.dirs["c2"], c.dirs["c3"] = "", "", ""
+		c.commit(c.join("c1", true), putSetting("cluster_id", "new", 0))
+		for _, name := range []string{"c2", "c3"} {
+			s := c.join(name, false)
+			c.eventually(name+" has the id", func() bool { return settingOf(s, "cluster_id") == "new" })
+		}
+		if why := c.refused("c4"); !strings.Contains(why, "a data folder of another cluster cannot join") {
+			t.Errorf("c4 ends with %q", why)
+		}
+	})
 }

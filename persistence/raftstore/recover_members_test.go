@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"ferrite/persistence/archive"
 	"ferrite/persistence/raftstore"
@@ -44,163 +45,173 @@ func recovered(t *testing.T, dir, name string) {
 // folder, as a host does that boots by itself hours later.
 func TestAFolderOfBeforeTheRecoveryIsRefused(t *testing.T) { // L4
 	t.Parallel()
-	c := newCrowd(t)
-	c1, _ := c.join("c1", true), c.join("c2", false)
-	c.commit(c1, putSetting("cluster_id", "old", 0))
-	c.eventually("c2 has it", func() bool { return settingOf(c.of["c2"], "cluster_id") == "old" })
-	c.leave("c2")
-	for i := range 5 {
-		c.commit(c1, putSetting("ghost"+string(rune('a'+i)), "x", 0))
-	}
-	c.leave("c1")
-	recovered(t, c.dirs["c2"], "c2")
-	c2 := c.join("c2", false)
-	id := settingOf(c2, "cluster_id")
-	if id == "old" || id == "" {
-		t.Errorf("the recovered log is cluster %q", id)
-	}
-	rev := c.commit(c2, putSetting("a", "1", 0))
-
-	for range 2 { // as often as its init system starts it
-		if why := c.refused("c1"); !strings.Contains(why, "from before its recovery") || !strings.Contains(why, c.dirs["c1"]) || !strings.Contains(why, "move its data folder away") {
-			t.Errorf("the old folder is refused with %q", why)
-		}
-	}
-	c.eventually("the recovered one tells of it", func() bool {
-		return strings.Contains(c.logs.String(), `msg="a conductor is refused" me=c2 name=c1`) && strings.Contains(c.logs.String(), "from before its recovery (cluster old;")
-	})
-	if m := c2.Members.List(t.Context()); len(m) != 1 || !m[0].Leader || settingOf(c2, "ghosta") != "" {
-		t.Errorf("the recovered log has %+v and ghosta=%q", m, settingOf(c2, "ghosta"))
-	}
-	rev = c.commit(c2, putSetting("a", "2", rev))
-
-	c.dirs["c1"] = "" // moved away
-	for _, start := range []string{"first", "second"} {
-		c1 = c.join("c1", false)
-		c.eventually("it gets all", func() bool { return settingOf(c1, "a") == "2" })
-		if got := settingOf(c1, "cluster_id"); got != id || settingOf(c1, "ghosta") != "" {
-			t.Errorf("the %s start: cluster %q, wanted %q; ghosta=%q", start, got, id, settingOf(c1, "ghosta"))
-		}
-		if text, err := os.ReadFile(filepath.Join(c.dirs["c1"], "cluster.id")); err != nil || !strings.Contains(string(text), id) || !strings.Contains(string(text), `"old"`) {
-			t.Errorf("its folder belongs to %s %v", text, err)
+	synctest.Test(t, func(t *testing.T) {
+		c := newMemoryCrowd(t)
+		c1, _ := c.join("c1", true), c.join("c2", false)
+		c.commit(c1, putSetting("cluster_id", "old", 0))
+		c.eventually("c2 has it", func() bool { return settingOf(c.of["c2"], "cluster_id") == "old" })
+		c.leave("c2")
+		for i := range 5 {
+			c.commit(c1, putSetting("ghost"+string(rune('a'+i)), "x", 0))
 		}
 		c.leave("c1")
-	}
-	c.commit(c2, putSetting("a", "3", rev))
+		recovered(t, c.dirs["c2"], "c2")
+		c2 := c.join("c2", false)
+		id := settingOf(c2, "cluster_id")
+		if id == "old" || id == "" {
+			t.Errorf("the recovered log is cluster %q", id)
+		}
+		rev := c.commit(c2, putSetting("a", "1", 0))
+
+		for range 2 { // as often as its init system starts it
+			if why := c.refused("c1"); !strings.Contains(why, "from before its recovery") || !strings.Contains(why, c.dirs["c1"]) || !strings.Contains(why, "move its data folder away") {
+				t.Errorf("the old folder is refused with %q", why)
+			}
+		}
+		c.eventually("the recovered one tells of it", func() bool {
+			return strings.Contains(c.logs.String(), `msg="a conductor is refused" me=c2 name=c1`) && strings.Contains(c.logs.String(), "from before its recovery (cluster old;")
+		})
+		if m := c2.Members.List(t.Context()); len(m) != 1 || !m[0].Leader || settingOf(c2, "ghosta") != "" {
+			t.Errorf("the recovered log has %+v and ghosta=%q", m, settingOf(c2, "ghosta"))
+		}
+		rev = c.commit(c2, putSetting("a", "2", rev))
+
+		c.dirs["c1"] = "" // moved away
+		for _, start := range []string{"first", "second"} {
+			c1 = c.join("c1", false)
+			c.eventually("it gets all", func() bool { return settingOf(c1, "a") == "2" })
+			if got := settingOf(c1, "cluster_id"); got != id || settingOf(c1, "ghosta") != "" {
+				t.Errorf("the %s start: cluster %q, wanted %q; ghosta=%q", start, got, id, settingOf(c1, "ghosta"))
+			}
+			if text, err := os.ReadFile(filepath.Join(c.dirs["c1"], "cluster.id")); err != nil || !strings.Contains(string(text), id) || !strings.Contains(string(text), `"old"`) {
+				t.Errorf("its folder belongs to %s %v", text, err)
+			}
+			c.leave("c1")
+		}
+		c.commit(c2, putSetting("a", "3", rev))
+	})
 }
 
 // A member that still runs the old log is undisturbed. The recovered one refuses to start, or both would command the same machines.
 func TestARecoveredOneDoesNotStartBesideTheOldLog(t *testing.T) {
 	t.Parallel()
-	c := newCrowd(t)
-	c1, _ := c.join("c1", true), c.join("c2", false)
-	c.commit(c1, putSetting("cluster_id", "old", 0))
-	c.eventually("c2 has it", func() bool { return settingOf(c.of["c2"], "cluster_id") == "old" })
-	c.leave("c2")
-	recovered(t, c.dirs["c2"], "c2")
-	if why := c.refused("c2"); !strings.Contains(why, "c1 runs on with the log from before the recovery") {
-		t.Errorf("the recovered one is refused with %q", why)
-	}
-	c.commit(c1, putSetting("a", "1", 0))
-	c.leave("c1")
-	if c2 := c.join("c2", false); settingOf(c2, "a") != "" {
-		t.Error("the recovered log holds what the old one got")
-	}
+	synctest.Test(t, func(t *testing.T) {
+		c := newMemoryCrowd(t)
+		c1, _ := c.join("c1", true), c.join("c2", false)
+		c.commit(c1, putSetting("cluster_id", "old", 0))
+		c.eventually("c2 has it", func() bool { return settingOf(c.of["c2"], "cluster_id") == "old" })
+		c.leave("c2")
+		recovered(t, c.dirs["c2"], "c2")
+		if why := c.refused("c2"); !strings.Contains(why, "c1 runs on with the log from before the recovery") {
+			t.Errorf("the recovered one is refused with %q", why)
+		}
+		c.commit(c1, putSetting("a", "1", 0))
+		c.leave("c1")
+		if c2 := c.join("c2", false); settingOf(c2, "a") != "" {
+			t.Error("the recovered log holds what the old one got")
+		}
+	})
 }
 
 // Two of three come back with a log that they could continue.
 func TestAMajorityOfBeforeTheRecoveryIsRefused(t *testing.T) {
 	t.Parallel()
-	c := newCrowd(t)
-	c1, c2, c3 := c.three()
-	c.commit(c1, putSetting("cluster_id", "old", 0))
-	c.eventually("all have it", func() bool { // one that had not applied it would be a prefix of the recovered log, and welcome
-		return settingOf(c2, "cluster_id") == "old" && settingOf(c3, "cluster_id") == "old"
-	})
-	for _, name := range []string{"c1", "c2", "c3"} {
-		c.leave(name)
-	}
-	recovered(t, c.dirs["c3"], "c3")
-	recovered(t, c.dirs["c3"], "c3") // once more does no harm
-	c3 = c.join("c3", false)
-	why := make(chan string, 2)
-	for _, name := range []string{"c1", "c2"} {
-		cfg := c.config(name, false)
-		go func() {
-			s, err := raftstore.Open(cfg)
-			if err == nil {
-				_ = s.Close()
-				why <- "it came up"
-				return
-			}
-			why <- err.Error()
-		}()
-	}
-	for range 2 {
-		if got := <-why; !strings.Contains(got, "from before its recovery (cluster old;") {
-			t.Errorf("one of two: %s", got)
+	synctest.Test(t, func(t *testing.T) {
+		c := newMemoryCrowd(t)
+		c1, c2, c3 := c.three()
+		c.commit(c1, putSetting("cluster_id", "old", 0))
+		c.eventually("all have it", func() bool { // one that had not applied it would be a prefix of the recovered log, and welcome
+			return settingOf(c2, "cluster_id") == "old" && settingOf(c3, "cluster_id") == "old"
+		})
+		for _, name := range []string{"c1", "c2", "c3"} {
+			c.leave(name)
 		}
-	}
-	c.commit(c3, putSetting("a", "1", 0))
+		recovered(t, c.dirs["c3"], "c3")
+		recovered(t, c.dirs["c3"], "c3") // once more does no harm
+		c3 = c.join("c3", false)
+		why := make(chan string, 2)
+		for _, name := range []string{"c1", "c2"} {
+			cfg := c.config(name, false)
+			go func() {
+				s, err := raftstore.Open(cfg)
+				if err == nil {
+					_ = s.Close()
+					why <- "it came up"
+					return
+				}
+				why <- err.Error()
+			}()
+		}
+		for range 2 {
+			if got := <-why; !strings.Contains(got, "from before its recovery (cluster old;") {
+				t.Errorf("one of two: %s", got)
+			}
+		}
+		c.commit(c3, putSetting("a", "1", 0))
+	})
 }
 
 // The bootstrapping member's folder has no member id, so its log identifies it.
 func TestAFolderIsRecoveredUnderItsOwnNameOnly(t *testing.T) {
 	t.Parallel()
-	c := newCrowd(t)
-	c.three()
-	for _, name := range []string{"c1", "c2", "c3"} {
-		c.leave(name)
-	}
-	quiet := slog.New(slog.DiscardHandler)
-	for _, row := range []struct{ of, as, want string }{
-		{"c1", "cx", `belongs to conductor "c1", not to "cx"`},
-		{"c1", "c2", `it is that of another conductor`},
-		{"c2", "c1", `belongs to conductor "c2", not to "c1"`},
-	} {
-		if err := archive.Recover(c.dirs[row.of], row.as, quiet); err == nil || !strings.Contains(err.Error(), row.want) {
-			t.Errorf("the folder of %s as %s: %v", row.of, row.as, err)
+	synctest.Test(t, func(t *testing.T) {
+		c := newMemoryCrowd(t)
+		c.three()
+		for _, name := range []string{"c1", "c2", "c3"} {
+			c.leave(name)
 		}
-	}
-	recovered(t, c.dirs["c1"], "c1")
-	if c1 := c.join("c1", false); len(c1.Members.List(t.Context())) != 1 {
-		t.Error("the recovered log has more than one member")
-	}
+		quiet := slog.New(slog.DiscardHandler)
+		for _, row := range []struct{ of, as, want string }{
+			{"c1", "cx", `belongs to conductor "c1", not to "cx"`},
+			{"c1", "c2", `it is that of another conductor`},
+			{"c2", "c1", `belongs to conductor "c2", not to "c1"`},
+		} {
+			if err := archive.Recover(c.dirs[row.of], row.as, quiet); err == nil || !strings.Contains(err.Error(), row.want) {
+				t.Errorf("the folder of %s as %s: %v", row.of, row.as, err)
+			}
+		}
+		recovered(t, c.dirs["c1"], "c1")
+		if c1 := c.join("c1", false); len(c1.Members.List(t.Context())) != 1 {
+			t.Error("the recovered log has more than one member")
+		}
+	})
 }
 
 // A second recovery completes one that was killed at any point.
 func TestARecoveryThatWasKilled(t *testing.T) {
 	t.Parallel()
-	c := newCrowd(t)
-	c1 := c.join("c1", true)
-	c.commit(c1, putSetting("cluster_id", "old", 0))
-	c.leave("c1")
-	dir := c.dirs["c1"]
-	if err := os.WriteFile(filepath.Join(dir, "RECOVERING"), nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if why := c.refused("c1"); !strings.Contains(why, `run "ferrite cluster recover" again`) {
-		t.Errorf("half a recovery is refused with %q", why)
-	}
-	recovered(t, dir, "c1")
-	c1 = c.join("c1", false)
-	if id := settingOf(c1, "cluster_id"); id == "old" {
-		t.Error("the log has its old id")
-	}
-	c.commit(c1, putSetting("a", "1", 0))
-	c.leave("c1")
-	file := filepath.Join(dir, "cluster.id")
-	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	text[15] ^= 1
-	if err := os.WriteFile(file, text, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if why := c.refused("c1"); !strings.Contains(why, file+" is damaged") {
-		t.Errorf("a damaged cluster.id is refused with %q", why)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		c := newMemoryCrowd(t)
+		c1 := c.join("c1", true)
+		c.commit(c1, putSetting("cluster_id", "old", 0))
+		c.leave("c1")
+		dir := c.dirs["c1"]
+		if err := os.WriteFile(filepath.Join(dir, "RECOVERING"), nil, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if why := c.refused("c1"); !strings.Contains(why, `run "ferrite cluster recover" again`) {
+			t.Errorf("half a recovery is refused with %q", why)
+		}
+		recovered(t, dir, "c1")
+		c1 = c.join("c1", false)
+		if id := settingOf(c1, "cluster_id"); id == "old" {
+			t.Error("the log has its old id")
+		}
+		c.commit(c1, putSetting("a", "1", 0))
+		c.leave("c1")
+		file := filepath.Join(dir, "cluster.id")
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		text[15] ^= 1
+		if err := os.WriteFile(file, text, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if why := c.refused("c1"); !strings.Contains(why, file+" is damaged") {
+			t.Errorf("a damaged cluster.id is refused with %q", why)
+		}
+	})
 }
 
 // A member of our cluster with a conflicting entry is refused and receives the reason.
