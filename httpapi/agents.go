@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"ferrite/command"
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
 	"ferrite/node"
@@ -25,6 +26,24 @@ const heartbeatSeconds = 300
 
 // heartbeatLimits are the bytes allowed in the long fields of a heartbeat, which end up in the node's record.
 var heartbeatLimits = map[string]int{"callback_url": 2 << 10, "agent_verify_ca": 16 << 10, "agent_status_message": 64 << 10}
+
+// agentRoutes are public (isPublic), so they name no rule.
+func agentRoutes() []route {
+	beat := []any{
+		"callback_url!", "string", "agent_token!", "string",
+		"agent_version", "string", "agent_verify_ca", "string", "agent_status", "string", "agent_status_message", "string",
+	}
+	return []route{{
+		method: get, path: "/lookup", since: 22, old: gonePlain, handle: lookUp, rank: node.RankCommand,
+		doc: openapi.OK("Find the node that an agent runs on", openapi.Object("node!", "object", "config!", "object"), "addresses", "node_uuid"),
+	}, {
+		method: post, path: "/heartbeat/{node}", since: 22, old: gonePlain, handle: heartbeat, rank: node.RankCommand,
+		doc: openapi.Accepted("Report that an agent is alive", openapi.Object(beat...)),
+	}, {
+		method: post, path: "/heartbeat", since: 22, old: gonePlain, handle: heartbeat, rank: node.RankCommand,
+		doc: openapi.Accepted("Report that an agent is alive", openapi.Object(append(beat, "node_ident!", "string")...)),
+	}}
+}
 
 // lookUp tells an agent which machine it runs on (spec agent.md section 2). The agent that asks first after a boot gets the token.
 func lookUp(r *request) error {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
 	"ferrite/node"
@@ -18,51 +19,56 @@ import (
 
 // allocations get their node in the background: a POST does not wait for it.
 var allocations = &resource[inventory.Allocation]{
-	path: "allocations", param: "{allocation}", ident: "allocation_ident", since: 52, old: notAllowed, patchSince: 57,
+	path: "allocations", param: "{allocation}", rulePrefix: "allocation", ident: "allocation_ident", since: 52, old: notAllowed, patchSince: 57,
 	table: wire.Allocations, rules: inventory.AllocationRules,
 	blank: func() *inventory.Allocation { return &inventory.Allocation{State: inventory.Allocating} },
 	check: checkAllocation,
-	find: func(r *request, name string) (*inventory.Allocation, error) {
-		k, _ := r.s.cfg.Reader.Holder("allocation/" + name)
-		x, _ := persistence.One[inventory.Allocation](r.s.cfg.Reader, k.ID)
-		return x, nil
-	},
-	send: sendAllocation,
-	args: []string{"node", "resource_class", "state", "owner"}, keep: filterAllocations,
+	find:  byName[inventory.Allocation]("allocation/"),
+	send:  sendAllocation,
+	args:  []string{"node", "resource_class", "state", "owner"}, keep: filterAllocations,
 }
 
-// allocationRoutes serve a node's allocation.
-var allocationRoutes = []route{
-	{method: http.MethodGet, path: "/nodes/{node}/allocation", since: 52, handle: func(r *request) error {
-		names, err := r.fields(0)
-		if err != nil {
-			return err
-		}
-		x, err := r.allocationOfNode("fields")
-		if err != nil {
-			return err
-		}
-		fields, err := chosen(wire.Allocations, names, r.minor())
-		if err != nil {
-			return err
-		}
-		allocations.answer(r, http.StatusOK, x, fields)
-		return nil
-	}},
-	{method: http.MethodDelete, path: "/nodes/{node}/allocation", since: 52, target: nodeAllocationVersion, handle: func(r *request) error {
-		x, err := r.allocationOfNode()
-		if err != nil {
-			return err
-		}
-		if err := r.require(policy.Must("allocation:delete"), policy.Target{Owner: x.PlacedOwner}); err != nil {
-			return err
-		}
-		if _, err := sendAllocation(r, x, inventory.Delete[inventory.Allocation]{UUID: x.UUID}); err != nil {
-			return err
-		}
-		r.empty(http.StatusNoContent)
-		return nil
-	}},
+// allocationRoutes serve a node's allocation. Their rule is that of the node, and the handlers check the allocation.
+func allocationRoutes() []route {
+	return []route{{
+		method: get, path: "/nodes/{node}/allocation", since: 52, rule: policy.Must("node:get"), handle: showNodeAllocation,
+		doc: openapi.OK("Show a node's allocation", wire.Allocations.Schema(), "fields"),
+	}, {
+		method: del, path: "/nodes/{node}/allocation", since: 52, rule: policy.Must("node:get"), handle: deleteNodeAllocation, target: nodeAllocationVersion,
+		doc: openapi.NoContent("Delete a node's allocation", nil),
+	}}
+}
+
+func showNodeAllocation(r *request) error {
+	names, err := r.fields(0)
+	if err != nil {
+		return err
+	}
+	x, err := r.allocationOfNode("fields")
+	if err != nil {
+		return err
+	}
+	fields, err := chosen(wire.Allocations, names, r.minor())
+	if err != nil {
+		return err
+	}
+	allocations.answer(r, http.StatusOK, x, fields)
+	return nil
+}
+
+func deleteNodeAllocation(r *request) error {
+	x, err := r.allocationOfNode()
+	if err != nil {
+		return err
+	}
+	if err := r.require(policy.Must("allocation:delete"), policy.Target{Owner: x.PlacedOwner}); err != nil {
+		return err
+	}
+	if _, err := sendAllocation(r, x, inventory.Delete[inventory.Allocation]{UUID: x.UUID}); err != nil {
+		return err
+	}
+	r.empty(http.StatusNoContent)
+	return nil
 }
 
 func (r *request) allocationOfNode(args ...string) (*inventory.Allocation, error) {

@@ -11,13 +11,22 @@ import (
 	"net/http"
 	"time"
 
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/node"
+	"ferrite/policy"
 )
 
 // Backups writes a consistent copy of the store and returns its revision.
 type Backups interface {
 	Backup(w io.Writer) (node.Rev, error)
+}
+
+func backupRoutes() []route {
+	return []route{{
+		method: get, path: "/x/backup", rule: policy.Must("backup:get"), handle: writeBackup, rank: node.RankBulk,
+		doc: openapi.Stream("Download a backup", "application/octet-stream"),
+	}}
 }
 
 // writeBackup is GET /v1/x/backup (P6). It streams the backup, which ends with a checksum so that a client can detect truncation.

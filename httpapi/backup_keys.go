@@ -9,8 +9,10 @@ import (
 	"errors"
 	"net/http"
 
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/persistence"
+	"ferrite/policy"
 )
 
 // Secrets rotates the key that secrets are sealed with (L3).
@@ -47,6 +49,19 @@ type KeyMember struct {
 	Key     string   `json:"key,omitempty"`    // its current key
 	Others  []string `json:"others,omitempty"` // further keys that it can decrypt with
 	Problem string   `json:"problem,omitempty"`
+}
+
+func keyRoutes() []route {
+	return []route{{
+		method: get, path: "/x/secrets", rule: policy.Must("secrets:manage"), handle: showKey, local: true,
+		doc: openapi.OK("Show the state of the cluster key", openapi.For[KeyStatus]("KeyStatus")),
+	}, {
+		method: post, path: "/x/secrets/rotate", rule: policy.Must("secrets:manage"), handle: rotateKey, local: true,
+		doc: openapi.Accepted("Rotate the cluster key", openapi.Object("key_file", "string", "fingerprint", "string")),
+	}, {
+		method: post, path: "/x/secrets/drop", rule: policy.Must("secrets:manage"), handle: dropKey, local: true,
+		doc: openapi.Accepted("Drop the former cluster key", nil),
+	}}
 }
 
 // showKey is GET /v1/x/secrets.

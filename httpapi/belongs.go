@@ -4,7 +4,6 @@
 package httpapi
 
 import (
-	"net/http"
 	"slices"
 	"strings"
 
@@ -24,30 +23,19 @@ func belonging[T any](nodeOf func(*T) string) func(r *request, x *T, m node.Msg)
 
 // ofNode returns the routes that list a node's resources.
 func ofNode[T any](k *resource[T], since int) []route {
-	list := func(whole bool) func(*request) error {
-		known := slices.Clone(pageArgs)
-		if !whole {
-			known = append(known, "fields", "detail")
+	list := func(r *request) error {
+		if err := r.allowDescribed(); err != nil {
+			return err
 		}
-		return func(r *request) error {
-			if err := r.allow(known...); err != nil {
-				return err
-			}
-			n, err := r.theNode()
-			if err != nil {
-				return err
-			}
-			l := k.listing(r)
-			l.whole = whole
-			within(r, &l, n)
-			return l.answer(r)
+		n, err := r.theNode()
+		if err != nil {
+			return err
 		}
+		l := k.listing(r)
+		within(r, &l, n)
+		return l.answer(r)
 	}
-	all := []route{{method: http.MethodGet, path: "/nodes/{node}/" + k.path, since: since, handle: list(false)}}
-	if k.detail {
-		all = append(all, route{method: http.MethodGet, path: "/nodes/{node}/" + k.path + "/detail", since: since, handle: list(true)})
-	}
-	return all
+	return k.listRoutes(route{path: "/nodes/{node}/" + k.path, since: since, handle: list}, "List a node's ")
 }
 
 // within narrows a listing to one node's resources without a full scan.

@@ -6,11 +6,23 @@ package httpapi
 import (
 	"net/http"
 
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
+	"ferrite/policy"
 )
+
+func biosRoutes() []route {
+	return []route{{
+		method: get, path: "/nodes/{node}/bios", since: 40, rule: policy.Must("node:bios:get"), handle: listBIOS,
+		doc: openapi.OK("List BIOS settings", openapi.Object("bios!", openapi.Array(wire.BIOSSettings.Schema())), "detail", "fields"),
+	}, {
+		method: get, path: "/nodes/{node}/bios/{setting}", since: 40, rule: policy.Must("node:bios:get"), handle: showBIOSSetting,
+		doc: openapi.OK("Show a BIOS setting", openapi.Map(wire.BIOSSettings.Schema())),
+	}}
+}
 
 // bios returns a node's BIOS settings, which are empty until a step has read them.
 func (r *request) bios(n *node.Node) []wire.BIOSSetting {

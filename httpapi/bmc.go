@@ -6,141 +6,35 @@ package httpapi
 import (
 	"encoding/hex"
 	"net/http"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/node"
+	"ferrite/policy"
 )
 
-// vendorMethod describes a vendor_passthru method (spec ipmi-driver.md section 6).
-type vendorMethod struct {
-	name, description string
-	arguments         []string
-	message           func(args map[string]any) (node.Msg, error)
-}
-
-// vendorMethods lists the methods that a driver may have; all are POST, asynchronous and under the lock.
-var vendorMethods = []vendorMethod{
-	{node.VerbResetBMC, "Restart the BMC, warm (true, the default) or cold (false).", []string{"warm"}, bmcReset},
-	{node.VerbRaw, "Send a raw IPMI request: raw_bytes is the network function, the command and its data, like \"0x06 0x01\".", []string{"raw_bytes"}, sendRaw},
-}
-
-// vendorMethods returns the methods of the node's driver.
-func (r *request) vendorMethods(n *node.Node) (out []vendorMethod) {
-	has := r.s.cfg.Hardware.Drivers().Of(n, "vendor").VendorMethods
-	for _, m := range vendorMethods {
-		if slices.Contains(has, m.name) {
-			out = append(out, m)
-		}
-	}
-	return out
-}
-
-func bmcReset(args map[string]any) (node.Msg, error) {
-	warm := true
-	if v, ok := args["warm"]; ok {
-		warm = lenientBool(v)
-	}
-	return node.CallVendor{Method: node.VerbResetBMC, Cold: !warm}, nil
-}
-
-// lenientBool reads a boolean as Ironic's strutils.bool_from_string does: unknown values are false.
-func lenientBool(v any) bool {
-	b, err := wire.ParseBool("warm", v)
-	return err == nil && b
-}
-
-// longestRaw bounds a raw request: IPMI messages are shorter.
-const longestRaw = 200
-
-func sendRaw(args map[string]any) (node.Msg, error) {
-	text, _ := args["raw_bytes"].(string)
-	words := strings.Fields(text)
-	if len(words) == 0 {
-		return nil, invalid("Parameter raw_bytes (string of bytes) was not specified.")
-	}
-	m := node.CallVendor{Method: node.VerbRaw}
-	for _, w := range words {
-		b, err := strconv.ParseUint(w, 0, 8)
-		if err != nil {
-			return nil, invalid("Invalid raw_bytes %q: wanted bytes like \"0x06 0x01\", found %q.", text, w)
-		}
-		m.Raw = append(m.Raw, byte(b))
-	}
-	if len(m.Raw) < 2 || len(m.Raw) > longestRaw || m.Raw[0] > 0x3f || m.Raw[0]&1 != 0 {
-		return nil, invalid("Invalid raw_bytes %q: wanted an even network function below 0x40, a command and up to %d bytes of data.", text, longestRaw-2)
-	}
-	return m, nil
-}
-
-// listMethods is GET vendor_passthru/methods.
-func listMethods(r *request) error {
-	n, err := r.theNode()
-	if err != nil {
-		return err
-	}
-	all := map[string]any{}
-	add := func(name, verb, description string, async, exclusive bool) {
-		all[name] = map[string]any{"http_methods": []string{verb}, "async": async, "attach": false, "require_exclusive_lock": exclusive, "description": description}
-	}
-	for _, m := range r.vendorMethods(n) {
-		add(m.name, http.MethodPost, m.description, true, true)
-	}
-	for _, m := range r.s.cfg.Hardware.Drivers().Of(n, "vendor").Passthru {
-		add(m.Name, m.HTTP, m.Description, m.Async, true)
-	}
-	for _, name := range r.s.cfg.Hardware.Drivers().Of(n, "vendor").VendorTests {
-		t := vendorTests[name]
-		add(name, http.MethodPost, t.description, !t.sync, !t.shared)
-	}
-	r.json(http.StatusOK, wire.AppendValue(r.buffer(), all))
-	return nil
-}
-
-// callMethod is vendor_passthru in both its forms.
-func callMethod(r *request) error {
-	n, err := r.theNode()
-	if err != nil {
-		return err
-	}
-	method, _ := r.arg("method")
-	if len(r.params) > 1 {
-		method = r.param(1)
-	}
-	if strings.TrimSpace(method) == "" {
-		return invalid("Method not specified when calling vendor extension.")
-	}
-	if m, ok := r.s.cfg.Hardware.Drivers().Of(n, "vendor").PassthruMethod(method); ok {
-		return callPassthru(r, n, m)
-	}
-	tests := r.s.cfg.Hardware.Drivers().Of(n, "vendor").VendorTests
-	methods := r.vendorMethods(n)
-	i := slices.IndexFunc(methods, func(m vendorMethod) bool { return m.name == method })
-	test := slices.Contains(tests, method)
-	switch {
-	case i < 0 && !test:
-		return invalid("No handler for method %s", method)
-	case r.method() != http.MethodPost:
-		return invalid("The method %s does not support HTTP %s", method, r.method())
-	case test:
-		return vendorTests[method].call(r, n, method)
-	}
-	args, err := r.arguments(append(methods[i].arguments, "method")...)
-	if err != nil {
-		return err
-	}
-	m, err := methods[i].message(args)
-	if err != nil {
-		return err
-	}
-	if _, err := r.do(n.UUID, m); err != nil {
-		return err
-	}
-	r.empty(http.StatusAccepted)
-	return nil
+func bmcRoutes() []route {
+	sensor := openapi.Titled("Sensor", openapi.Object("sensor_id!", "string", "name!", "string", "type!", "string", "entity_id!", "string",
+		"value!", "number or null", "unit!", "string or null", "readable!", "bool", "status!", "string or null",
+		"states!", "array of string", "thresholds!", openapi.Map(wire.SchemaOf("number")), "reason!", "string or null"))
+	event := openapi.Titled("LogEvent", openapi.Object("id!", "int", "time!", "datetime or null", "record_type!", "int", "sensor_id!", "string or null",
+		"sensor_type!", "string or null", "event!", "string or null", "asserted!", "bool", "data!", "string"))
+	return []route{{
+		method: get, path: "/x/nodes/{node}/sensors", rule: policy.Must("node:sensors:get"), handle: showSensors,
+		doc: openapi.OK("Read a machine's sensors", openapi.Object("sensors!", openapi.Array(sensor), "missing!", "array of string")),
+	}, {
+		method: get, path: "/x/nodes/{node}/events", rule: policy.Must("node:event_log:get"), handle: showEvents,
+		doc: openapi.OK("Read a machine's event log", openapi.Object("events!", openapi.Array(event), "missing!", "array of string"), "limit"),
+	}, {
+		method: del, path: "/x/nodes/{node}/events", rule: policy.Must("node:event_log:clear"), handle: clearEvents, rank: node.RankCommand,
+		doc: openapi.NoContent("Clear a machine's event log", nil),
+	}, {
+		method: put, path: "/x/nodes/{node}/identify", rule: policy.Must("node:set_indicator_state"), handle: identifyNode, rank: node.RankCommand,
+		doc: openapi.NoContent("Switch a machine's identify light", openapi.Object("seconds", "int", "state", openapi.Enum("on", "off"))),
+	}}
 }
 
 // showSensors is GET /v1/x/nodes/{node}/sensors: live readings from the BMC.

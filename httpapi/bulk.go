@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
 	"ferrite/node"
@@ -27,6 +28,31 @@ type Jobs interface {
 	List() []*inventory.Job
 	Body(id string) (string, bool)
 	Results(job *inventory.Job, from, limit int, states ...inventory.ItemState) ([]inventory.JobResult, error)
+}
+
+func jobRoutes() []route {
+	options := []any{"uuid", "string", "concurrency", "int", "wave_size", "int", "interval", "any", "max_failures", "any", "timeout", "any", "wait", "bool", "dry_run", "bool"}
+	job := []any{"selector!", "string", "verb!", "string", "target", "any", "args", "object", "patch", "array of object"}
+	progress, results := openapi.For[wire.Job]("Job"), openapi.Object("nodes!", openapi.Array(openapi.For[wire.JobNode]("JobNode")), "next", "string")
+	return []route{{
+		method: post, path: "/x/bulk", rule: policy.Must("bulk:create"), handle: withJobs(createJob), rank: node.RankBulk, // each request of a job passes its own rule
+		doc: openapi.Call("Start a bulk job", http.StatusAccepted, openapi.Object(slices.Concat(job, options)...), progress),
+	}, {
+		method: get, path: "/x/bulk", rule: policy.Must("bulk:get"), handle: withJobs(listJobs),
+		doc: openapi.OK("List bulk jobs", openapi.Object("jobs!", openapi.Array(progress)), "state", "limit"),
+	}, {
+		method: get, path: "/x/bulk/{job}", rule: policy.Must("bulk:get"), handle: withJobs(showJob),
+		doc: openapi.OK("Show a job's progress", progress),
+	}, {
+		method: get, path: "/x/bulk/{job}/nodes", rule: policy.Must("bulk:get"), handle: withJobs(listJobNodes), rank: node.RankBulk,
+		doc: openapi.OK("List a job's results by node", results, "state", "limit", "marker"),
+	}, {
+		method: post, path: "/x/bulk/{job}/cancel", rule: policy.Must("bulk:cancel"), handle: withJobs(cancelJob), rank: node.RankCommand,
+		doc: openapi.Call("Cancel a job", http.StatusAccepted, nil, progress),
+	}, {
+		method: post, path: "/x/bulk/{job}/retry", rule: policy.Must("bulk:create"), handle: withJobs(retryJob), rank: node.RankBulk,
+		doc: openapi.Call("Retry the failed nodes of a job", http.StatusAccepted, openapi.Object(options...), progress),
+	}}
 }
 
 // withJobs hides a route of a server that has no jobs.

@@ -50,8 +50,7 @@ func (s *Server) jobRoute(spec inventory.JobSpec, nodeUUID string) (*route, stri
 	default:
 		path += "/states/" + spec.Verb
 	}
-	b, _ := s.router.find(segments(path), nil)
-	return b.methods[method], "/v1" + path
+	return s.routeAt(method, path), "/v1" + path
 }
 
 // authorizeJob refuses a job that the caller could not run on any node. SendJobRequest checks each node.

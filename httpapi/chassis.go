@@ -4,36 +4,32 @@
 package httpapi
 
 import (
-	"net/http"
+	"maps"
 	"slices"
 
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/policy"
 )
 
 // chassis have no names and contain nodes.
 var chassis = &resource[inventory.Chassis]{
-	path: "chassis", param: "{chassis}", ident: "chassis_uuid", table: wire.Chassis, rules: inventory.ChassisRules, fieldsSince: 8, detail: true,
+	path: "chassis", param: "{chassis}", rulePrefix: "chassis", ident: "chassis_uuid", table: wire.Chassis, rules: inventory.ChassisRules, fieldsSince: 8, detail: true,
 }
 
-// chassisNodeRoutes are the lists of a chassis' nodes.
-var chassisNodeRoutes = []route{
-	{method: http.MethodGet, path: "/chassis/{chassis}/nodes", handle: listChassisNodes, rank: node.RankBulk},
-	{method: http.MethodGet, path: "/chassis/{chassis}/nodes/detail", handle: listChassisNodesDetail, rank: node.RankBulk},
+func chassisNodeRoutes() []route {
+	return withDetail(route{
+		method: get, path: "/chassis/{chassis}/nodes", rule: policy.Must("node:list"), handle: listChassisNodes, rank: node.RankBulk,
+		doc: listDoc("List the nodes of a chassis", "nodes", wire.Nodes.Schema(), slices.Sorted(maps.Keys(filters))...),
+	})
 }
 
+// listChassisNodes is the list of nodes with the chassis as one more filter.
 func listChassisNodes(r *request) error {
-	return r.chassisNodes(false, append(slices.Clone(pageArgs), "fields", "detail"))
-}
-
-func listChassisNodesDetail(r *request) error { return r.chassisNodes(true, pageArgs) }
-
-// chassisNodes is the list of nodes with the chassis as one more filter.
-func (r *request) chassisNodes(whole bool, known []string) error {
 	c, err := chassis.one(r, r.param(0))
 	if err != nil {
 		return err
 	}
-	return r.listNodes(whole, known, func(n *node.Node) bool { return n.ChassisUUID == c.UUID })
+	return r.listNodes(func(n *node.Node) bool { return n.ChassisUUID == c.UUID })
 }

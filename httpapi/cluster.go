@@ -9,7 +9,9 @@ import (
 	"net/http"
 	"time"
 
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/node"
+	"ferrite/policy"
 )
 
 // Cluster is the operator's view of the conductors. Its mutating methods return *node.Error or store errors.
@@ -116,6 +118,30 @@ type NodeOwner struct {
 	Epoch       uint64 `json:"epoch"`
 	Alive       bool   `json:"recorded_alive"` // the recorded process is still alive
 	Operation   *held  `json:"operation"`
+}
+
+func clusterRoutes() []route {
+	state := openapi.Enum(SelfStates...)
+	member := openapi.Object("conductor!", "string", "state!", state)
+	return []route{{
+		method: get, path: "/x/cluster", rule: policy.Must("cluster:get"), handle: showCluster, local: true, always: true,
+		doc: openapi.OK("Show the cluster's members and health", openapi.For[ClusterStatus]("ClusterStatus")),
+	}, {
+		method: get, path: "/x/cluster/owners", rule: policy.Must("cluster:get"), handle: showOwners, rank: node.RankBulk,
+		doc: openapi.OK("Count nodes by conductor", openapi.For[Owners]("Owners")),
+	}, {
+		method: get, path: "/x/cluster/owners/{node}", rule: policy.Must("cluster:get"), handle: showOwner,
+		doc: openapi.OK("Show which conductor owns a node", openapi.For[NodeOwner]("NodeOwner")),
+	}, {
+		method: put, path: "/x/cluster/self", rule: policy.Must("cluster:update"), handle: setSelf, local: true, rank: node.RankCommand,
+		doc: openapi.Call("Change this conductor's state", http.StatusOK, openapi.Object("state!", state, "conductor", "string"), member),
+	}, {
+		method: put, path: "/x/cluster/members/{conductor}", rule: policy.Must("cluster:update"), handle: setMember, local: true, rank: node.RankCommand,
+		doc: openapi.Call("Change any conductor's state", http.StatusOK, openapi.Object("state!", state), member),
+	}, {
+		method: del, path: "/x/cluster/members/{conductor}", rule: policy.Must("cluster:update"), handle: evictMember, local: true, rank: node.RankCommand,
+		doc: openapi.NoContent("Evict a conductor", nil),
+	}}
 }
 
 func (r *request) cluster() (Cluster, error) {

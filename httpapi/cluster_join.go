@@ -10,7 +10,9 @@ import (
 	"net/http"
 	"time"
 
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/node"
+	"ferrite/policy"
 )
 
 // Joins admits new conductors by token. Its errors are *node.Error or the store's.
@@ -47,6 +49,21 @@ const (
 	maxTokenTTL     = 24 * time.Hour
 	maxJoinRequest  = 4 << 10 // bytes
 )
+
+func joinRoutes() []route {
+	return []route{{
+		method: post, path: "/x/cluster/tokens", rule: policy.Must("secrets:manage"), handle: createJoinToken, local: true,
+		doc: openapi.Call("Create a join token", http.StatusOK, openapi.Object("ttl", "string"), openapi.For[JoinToken]("JoinToken")),
+	}, {
+		method: del, path: "/x/cluster/tokens", rule: policy.Must("secrets:manage"), handle: revokeJoinTokens, local: true,
+		doc: openapi.NoContent("Revoke all unused join tokens", nil),
+	}, {
+		method: post, path: "/x/cluster/join", handle: joinCluster, local: true, // public (isPublic), so it names no rule
+		doc: openapi.Call("Exchange a join token for keys and settings", http.StatusOK,
+			openapi.Object("secret!", "string", "name!", "string", "address!", "string", "gossip_port", "string"),
+			openapi.Object("settings!", "object", "files!", "object", "omitted", "array of string")),
+	}}
+}
 
 // isJoin reports whether a path is the route that a join token authenticates, instead of a user.
 func isJoin(segs []string) bool {

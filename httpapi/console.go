@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"ferrite/console/stream"
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/node"
 	"ferrite/policy"
 )
@@ -27,6 +28,24 @@ type Consoles interface {
 }
 
 const maxTypedText = 4096
+
+func consoleRoutes() []route {
+	status := openapi.Object("type!", "string", "position", "string", "state!", "string", "reason", "string", "conductor!", "string", "mode!", "string",
+		"may_write!", "bool", "viewers!", openapi.Array(openapi.For[stream.Participant]("ConsoleViewer")), "viewer_count!", "int")
+	return []route{{
+		method: get, path: "/x/nodes/{node}/console", rule: policy.Must("node:console:read"), handle: withConsoles(attachConsole),
+		doc: openapi.OK("Show a serial console's status, or connect to it over a WebSocket", status, "mode", "from"),
+	}, {
+		method: post, path: "/x/nodes/{node}/console", rule: policy.Must("node:console:write"), handle: withConsoles(typeOnConsole), rank: node.RankCommand,
+		doc: openapi.NoContent("Type on a serial console", openapi.Object("text!", "string")),
+	}, {
+		method: get, path: "/x/nodes/{node}/console/log", rule: policy.Must("node:console:read"), handle: withConsoles(showConsoleLog), rank: node.RankBulk,
+		doc: openapi.Stream("Read a serial console's recording", "text/plain", "since", "format", "raw"),
+	}, {
+		method: get, path: "/x/consoles", rule: policy.Must("node:console:read"), handle: withConsoles(listConsoles), rank: node.RankBulk,
+		doc: openapi.OK("List or search serial consoles", openapi.For[stream.Listing]("Consoles"), "grep", "since", "lines", "limit", "selector"),
+	}}
+}
 
 // withConsoles gives a console route its deadline. These routes mostly wait for other conductors, so they free their work slot.
 func withConsoles(handle func(context.Context, *request) error) func(*request) error {

@@ -6,16 +6,11 @@ package httpapi
 import (
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
-	"ferrite/persistence"
 )
 
 // deployTemplates are found by their names, too.
 var deployTemplates = &resource[inventory.DeployTemplate]{
-	path: "deploy_templates", param: "{template}", ident: "template_ident", since: 55, old: notAllowed,
+	path: "deploy_templates", param: "{template}", rulePrefix: "deploy_template", ident: "template_ident", since: 55, old: notAllowed,
 	table: wire.DeployTemplates, rules: inventory.DeployTemplateRules,
-	find: func(r *request, name string) (*inventory.DeployTemplate, error) {
-		k, _ := r.s.cfg.Reader.Holder("deploytemplate/" + name)
-		x, _ := persistence.One[inventory.DeployTemplate](r.s.cfg.Reader, k.ID)
-		return x, nil
-	},
+	find: byName[inventory.DeployTemplate]("deploytemplate/"),
 }

@@ -11,8 +11,8 @@
 //	...
 //	err := s.Shutdown(ctx)
 //
-// One table (routes.go) lists the routes: method, path, minimum microversion, the error for older requests, and the handler. Tables in
-// package wire define the fields of nodes and ports.
+// Each endpoint is one row (type route) in the file of its handler: method, path, minimum microversion, policy rule, handler, summary and
+// schemas. Tables in package wire define the fields of nodes and ports.
 //
 // # Concurrency
 //

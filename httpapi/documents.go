@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"slices"
 
+	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/router"
 	"ferrite/httpapi/wire"
 )
 
@@ -59,4 +61,13 @@ func (s *Server) v1Document(r *request) error {
 	}
 	r.json(http.StatusOK, append(b, '}'))
 	return nil
+}
+
+// openAPIDocument is /openapi.json.
+func (s *Server) openAPIDocument() ([]byte, error) {
+	var all []openapi.Endpoint
+	for _, t := range s.routes() {
+		all = append(all, openapi.Endpoint{Method: t.method, Path: t.path, Since: t.since, Public: isPublic(router.Segments(t.path)), Operation: t.doc})
+	}
+	return openapi.Document(all, s.auth.Name)
 }

@@ -8,9 +8,40 @@ import (
 	"slices"
 	"strings"
 
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/node"
+	"ferrite/policy"
 )
+
+func driverRoutes() []route {
+	texts := openapi.Map(wire.SchemaOf("string"))
+	return []route{{
+		method: get, path: "/drivers", rule: policy.Must("driver:get"), handle: listDrivers, local: true,
+		doc: openapi.OK("List hardware types", openapi.Object("drivers!", openapi.Array(wire.Drivers.Schema())), "type", "detail", "fields"),
+	}, {
+		method: get, path: "/drivers/{driver}", rule: policy.Must("driver:get"), handle: showDriver, local: true,
+		doc: openapi.OK("Show a hardware type", wire.Drivers.Schema(), "fields"),
+	}, {
+		method: get, path: "/drivers/{driver}/properties", rule: policy.Must("driver:get"), handle: showDriverProperties, local: true,
+		doc: openapi.OK("Explain the keys of driver_info", texts),
+	}, {
+		method: get, path: "/drivers/properties", rule: policy.Must("driver:get"), handle: showDriverProperties, local: true,
+		doc: openapi.OK("Explain the keys of driver_info", texts, "driver_name"),
+	}, {
+		method: get, path: "/drivers/{driver}/raid/logical_disk_properties", since: 12, old: notMine, rule: policy.Must("driver:get"), handle: showDiskProperties, local: true,
+		doc: openapi.OK("Explain the properties of logical disks", texts),
+	}, {
+		method: get, path: "/conductors", since: 49, old: gonePlain, rule: policy.Must("conductor:get"), handle: listConductors,
+		doc: listDoc("List conductors", "conductors", wire.Conductors.Schema()),
+	}, {
+		method: get, path: "/conductors/{conductor}", since: 49, old: gonePlain, rule: policy.Must("conductor:get"), handle: showConductor,
+		doc: openapi.OK("Show conductor", wire.Conductors.Schema(), "fields"),
+	}, {
+		method: get, path: "/shards", since: 82, oldText: "The API version does not allow shards", rule: policy.Must("shards:get"), handle: listShards, rank: node.RankBulk,
+		doc: openapi.OK("Count nodes by shard", openapi.Object("shards!", openapi.Array(openapi.Object("name!", "string", "count!", "int")))),
+	}}
+}
 
 // drivers are the enabled hardware types in order of their names, with the live conductors that serve them.
 func (r *request) drivers() []wire.Driver {
@@ -143,26 +174,6 @@ func showDiskProperties(r *request) error {
 	return nil
 }
 
-// callDriverMethod is drivers/{d}/vendor_passthru: no driver here has methods of its own.
-func callDriverMethod(r *request) error {
-	if _, err := r.driver(r.param(0)); err != nil {
-		return err
-	}
-	method, _ := r.arg("method")
-	if len(r.params) > 1 {
-		method = r.param(1)
-	}
-	return invalid("No handler for method %s: driver %s has none; those of nodes are at nodes/NODE/vendor_passthru.", method, r.param(0))
-}
-
-func listDriverMethods(r *request) error {
-	if _, err := r.driver(r.param(0)); err != nil {
-		return err
-	}
-	r.json(http.StatusOK, append(r.buffer(), `{}`...))
-	return nil
-}
-
 // conductors is the listing of the cluster's members, by name.
 func (r *request) conductors() listing[wire.Conductor] {
 	all := slices.Clone(r.s.cfg.Members.Conductors())
@@ -193,7 +204,7 @@ func (r *request) conductors() listing[wire.Conductor] {
 }
 
 func listConductors(r *request) error {
-	if err := r.allow(append(slices.Clone(pageArgs), "fields", "detail")...); err != nil {
+	if err := r.allowDescribed(); err != nil {
 		return err
 	}
 	l := r.conductors()
@@ -213,11 +224,9 @@ func showConductor(r *request) error {
 	if err != nil {
 		return err
 	}
-	fields := wire.Conductors.Detail(r.minor())
-	if names != nil {
-		if fields, err = wire.Conductors.Select(names, r.minor()); err != nil {
-			return err
-		}
+	fields, err := chosen(wire.Conductors, names, r.minor())
+	if err != nil {
+		return err
 	}
 	r.json(http.StatusOK, wire.Conductors.Append(r.buffer(), &r.view, c, fields))
 	return nil

@@ -11,10 +11,13 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/router"
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
+	"ferrite/policy"
 )
 
 // maxEnrolled is how many machines one request may create, so that it ends within seconds.
@@ -22,6 +25,18 @@ const maxEnrolled = 100
 
 // Planner checks an enrollment against the existing nodes and the MAC addresses of each; enroll.Planner makes one.
 type Planner func(q wire.Enrollment, nodes []*node.Node, macs map[string][]string, offered []wire.Driver) (wire.Plan, error)
+
+func enrollRoutes() []route {
+	enrollment := openapi.Object("names", "string", "bmcs", "string", "file", "string", "filename", "string", "defaults", "object", "only", "array of string", "manage", "bool")
+	machines := openapi.Object("machines!", openapi.Array(openapi.For[wire.Machine]("Machine")), "warnings", "array of string")
+	return []route{{
+		method: post, path: "/x/enroll", rule: policy.Must("node:enroll"), handle: enrollMachines, noHost: http.StatusBadRequest, rank: node.RankBulk,
+		doc: openapi.Call("Create nodes and ports from host ranges or a file", http.StatusOK, enrollment, machines),
+	}, {
+		method: post, path: "/x/enroll/plan", rule: policy.Must("node:enroll"), handle: showEnrollment, rank: node.RankBulk,
+		doc: openapi.Call("Check host ranges or a file of machines", http.StatusOK, enrollment, machines),
+	}}
+}
 
 // showEnrollment is POST /v1/x/enroll/plan. It writes nothing.
 func showEnrollment(r *request) error {
@@ -119,7 +134,7 @@ func (r *request) subrequest(method, path string, body map[string]any) (nodeUUID
 	sub.ctx.Request.SetBodyRaw(encoded)
 	sub.view.Conductor = r.s.ownerOf
 	sub.view.Reset(wire.MaxMinor, r.base)
-	if sub.route, err = r.s.match(sub, segments(path)); err != nil {
+	if sub.route, err = r.s.match(sub, router.Segments(path)); err != nil {
 		return "", err
 	}
 	defer r.s.audit(sub)

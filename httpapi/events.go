@@ -9,8 +9,10 @@ import (
 	"slices"
 	"strings"
 
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
+	"ferrite/policy"
 )
 
 // eventNames are the events that Neutron sends; eventKeys are their keys, and whether each is required.
@@ -21,6 +23,13 @@ var (
 		"device_id": false, "binding:host_id": false, "binding:vnic_type": false,
 	}
 )
+
+func eventRoutes() []route {
+	return []route{{
+		method: post, path: "/events", since: 54, rule: policy.Must("events:post"), handle: takeEvents, local: true,
+		doc: openapi.NoContent("Report network events", openapi.Object("events!", openapi.Array(openapi.Object("event!", "string")))),
+	}}
+}
 
 // takeEvents validates and logs events from another service. As in Ironic, nothing waits for them.
 func takeEvents(r *request) error {

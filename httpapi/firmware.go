@@ -6,10 +6,19 @@ package httpapi
 import (
 	"net/http"
 
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
 	"ferrite/persistence"
+	"ferrite/policy"
 )
+
+func firmwareRoutes() []route {
+	return []route{{
+		method: get, path: "/nodes/{node}/firmware", since: 86, rule: policy.Must("node:firmware:get"), handle: listFirmware,
+		doc: openapi.OK("List firmware versions", openapi.Object("firmware!", openapi.Array(wire.FirmwareComponents.Schema())), "detail", "fields"),
+	}}
+}
 
 // listFirmware shows the versions that verification and firmware steps have reported. It does not ask the BMC.
 func listFirmware(r *request) error {

@@ -11,9 +11,32 @@ import (
 	"net/http"
 	"slices"
 
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/node"
+	"ferrite/policy"
 )
+
+func fleetRoutes() []route {
+	query := slices.DeleteFunc(append(slices.Sorted(maps.Keys(filters)), "fields"), func(name string) bool { return name == "include_children" })
+	watchQuery := slices.DeleteFunc(slices.Concat(query, []string{"from", "kinds"}), func(name string) bool { return name == "conductor" })
+	text := func(description string) openapi.Schema {
+		return openapi.Schema{"type": "string", "description": description}
+	}
+	column := openapi.Object(
+		"lines", text("One line for each node. Only the column name has this key, and it has no other."),
+		"values", openapi.Array(openapi.Schema{"type": []string{"string", "number", "boolean", "object", "array", "null"}, "items": openapi.Schema{}}),
+		"width", "int", "codes", text("For each node, its index into values as width base64 digits."))
+	fleet := openapi.Titled("Fleet", openapi.Object("revision!", "int", "placement!", "string", "count!", "int",
+		"uuids!", text("32 hexadecimal digits for each node."), "columns!", openapi.Map(openapi.Titled("FleetColumn", column))))
+	return []route{{
+		method: get, path: "/x/fleet", rule: policy.Must("node:list"), handle: showFleet, rank: node.RankBulk,
+		doc: openapi.OK("List all nodes as columns", fleet, query...),
+	}, {
+		method: get, path: "/x/watch", rule: policy.Must("node:list"), handle: watchChanges, rank: node.RankBulk, // authorizeWatch checks other kinds
+		doc: openapi.Stream("Follow changes as server-sent events or over a WebSocket", "text/event-stream", watchQuery...),
+	}}
+}
 
 // showFleet is GET /v1/x/fleet (P6): all nodes as columns, with the revision at which a watch continues.
 func showFleet(r *request) error {

@@ -12,6 +12,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"ferrite/httpapi/internal/limits"
+	"ferrite/httpapi/internal/router"
 	"ferrite/httpapi/wire"
 )
 
@@ -83,7 +84,7 @@ func isPublic(segs []string) bool {
 // answer runs the request pipeline: origin, auth, version, route, read index, policy, handler.
 func (s *Server) answer(r *request) error {
 	path := r.path()
-	segs, ok := split(path)
+	segs, ok := router.Split(path)
 	if !ok {
 		return &routing{status: http.StatusBadRequest, text: "The path has a broken escape."}
 	}

@@ -7,9 +7,11 @@ import (
 	"net/http"
 	"strings"
 
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/node"
 	"ferrite/persistence"
+	"ferrite/policy"
 )
 
 // theNode resolves the node in the request's path.
@@ -81,7 +83,11 @@ func (r *request) referenced(ident string) (*node.Node, error) {
 	return nil, invalid("Node %s could not be found.", ident)
 }
 
-// missingIdent answers PATCH and DELETE of a whole collection.
-func missingIdent(name string) func(*request) error {
-	return func(*request) error { return invalid("Missing mandatory parameter: %s", name) }
+// missingIdentRoutes answer PATCH and DELETE of a whole collection: they report that the argument ident is missing.
+func missingIdentRoutes(path, rulePrefix, ident string) []route {
+	handle, doc := func(*request) error { return invalid("Missing mandatory parameter: %s", ident) }, openapi.Operation{Unlisted: true}
+	return []route{
+		{method: patch, path: path, rule: policy.Must(rulePrefix + ":update"), handle: handle, local: true, doc: doc},
+		{method: del, path: path, rule: policy.Must(rulePrefix + ":delete"), handle: handle, local: true, doc: doc},
+	}
 }

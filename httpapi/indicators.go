@@ -9,11 +9,27 @@ import (
 	"net/url"
 	"slices"
 
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/node"
+	"ferrite/policy"
 )
 
 var indicatorStates = []string{"on", "off", "blinking"}
+
+func indicatorRoutes() []route {
+	indicator := openapi.Object("name!", "string", "component!", "string", "readonly!", "bool", "states!", "array of string", "links!", "array[2]")
+	return []route{{
+		method: get, path: "/nodes/{node}/management/indicators", rule: policy.Must("node:get_indicator_state"), handle: listIndicators, asks: true,
+		doc: openapi.OK("List indicators", openapi.Object("indicators!", openapi.Array(indicator)), "component"),
+	}, {
+		method: get, path: "/nodes/{node}/management/indicators/{name}", rule: policy.Must("node:get_indicator_state"), handle: showIndicator, asks: true,
+		doc: openapi.OK("Read an indicator", openapi.Object("state!", "string")),
+	}, {
+		method: put, path: "/nodes/{node}/management/indicators/{name}", rule: policy.Must("node:set_indicator_state"), handle: setIndicator, asks: true, rank: node.RankCommand,
+		doc: openapi.NoContent("Set an indicator", openapi.Object("state!", openapi.Enum(indicatorStates...))),
+	}}
+}
 
 func hasIndicators(s node.Skills) bool { return s.Indicators }
 

@@ -11,10 +11,12 @@ import (
 
 	"github.com/google/uuid"
 
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
+	"ferrite/policy"
 )
 
 // Discovery says whether an inventory from an unknown machine enrolls a node.
@@ -22,6 +24,16 @@ type Discovery struct {
 	Enabled  bool   `setting:"auto_discovery.enabled"`
 	Driver   string `setting:"auto_discovery.driver"`
 	MaxNodes int    `setting:"auto_discovery.max_nodes"` // limit on nodes in enroll; the endpoint has no authentication
+}
+
+func inspectionRoutes() []route {
+	return []route{{
+		method: get, path: "/nodes/{node}/inventory", since: 81, rule: policy.Must("node:inventory:get"), handle: showInventory,
+		doc: openapi.OK("Show the result of inspection", openapi.Object("inventory!", "object", "plugin_data!", "object")),
+	}, {
+		method: post, path: "/continue_inspection", handle: continueInspection, // public (isPublic), so it names no rule
+		doc: openapi.Call("Deliver an agent's inventory", http.StatusAccepted, openapi.Object("inventory!", "object"), openapi.Object(), "node_uuid"),
+	}}
 }
 
 func showInventory(r *request) error {

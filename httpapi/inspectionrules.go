@@ -10,7 +10,7 @@ import (
 
 // inspectionRules have no names.
 var inspectionRules = &resource[inventory.InspectionRule]{
-	path: "inspection_rules", param: "{rule}", ident: "inspection_rule_uuid", since: 96, old: notAllowed,
+	path: "inspection_rules", param: "{rule}", rulePrefix: "inspection_rule", ident: "inspection_rule_uuid", since: 96, old: notAllowed,
 	table: wire.InspectionRules, rules: inventory.InspectionRuleRules,
 	args: []string{"phase"},
 	keep: func(r *request, l *listing[inventory.InspectionRule]) error {

@@ -5,10 +5,27 @@ package httpapi
 
 import (
 	"fmt"
+	"net/http"
 
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/policy"
 )
+
+func sessionRoutes() []route {
+	caller := openapi.Object("user!", "string", "role!", "string", "system!", "boolean", "auth!", "string", "conductor!", "string",
+		"rules!", "array of string", "place", "object", "sync_power_state_interval", "any")
+	return []route{{
+		method: get, path: "/x/me", rule: policy.Must("session"), handle: showCaller, local: true,
+		doc: openapi.OK("Show the caller's name, role and rights", caller),
+	}, {
+		method: post, path: "/x/login", rule: policy.Must("session"), handle: logIn, local: true,
+		doc: openapi.Call("Trade Basic credentials for a session cookie", http.StatusOK, nil, caller),
+	}, {
+		method: post, path: "/x/logout", rule: policy.Must("session"), handle: logOut, local: true,
+		doc: openapi.NoContent("Remove the session cookie", nil),
+	}}
+}
 
 // showCaller is GET /v1/x/me. For a project, the rules are those that apply to what it owns.
 func showCaller(r *request) error {

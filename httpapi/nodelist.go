@@ -4,12 +4,14 @@
 package httpapi
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
 	"ferrite/httpapi/wire"
 	"ferrite/internal/redact"
 	"ferrite/node"
+	"ferrite/policy"
 )
 
 // filter is one query argument of the node list: its minimum minor and its predicate.
@@ -186,20 +188,17 @@ func (r *request) nodeListing() listing[node.Node] {
 	}
 }
 
-func listNodes(r *request) error {
-	return r.listNodes(false, append(slices.Clone(pageArgs), "fields", "detail"))
+func nodeListRoutes() []route {
+	return withDetail(route{
+		method: get, path: "/nodes", rule: policy.Must("node:list"), handle: listNodes, rank: node.RankBulk,
+		doc: listDoc("List nodes", "nodes", wire.Nodes.Schema(), slices.Sorted(maps.Keys(filters))...),
+	})
 }
 
-func listNodesDetail(r *request) error { return r.listNodes(true, pageArgs) }
+func listNodes(r *request) error { return r.listNodes() }
 
-func (r *request) listNodes(whole bool, known []string, more ...func(*node.Node) bool) error {
-	known = slices.Clip(known)
-	for _, a := range r.query {
-		if _, ok := filters[a.key]; ok {
-			known = append(known, a.key)
-		}
-	}
-	if err := r.allow(known...); err != nil {
+func (r *request) listNodes(more ...func(*node.Node) bool) error {
+	if err := r.allowDescribed(); err != nil {
 		return err
 	}
 	keep, err := r.nodeFilters()
@@ -207,7 +206,7 @@ func (r *request) listNodes(whole bool, known []string, more ...func(*node.Node)
 		return err
 	}
 	l := r.nodeListing()
-	l.whole, l.keep = whole, append(keep, more...)
+	l.keep = append(keep, more...)
 	_, l.noNext = r.arg("instance_uuid")
 	return l.answer(r)
 }

@@ -9,9 +9,37 @@ import (
 
 	"github.com/google/uuid"
 
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/node"
+	"ferrite/policy"
 )
+
+func nodeRoutes() []route {
+	item, validity := wire.Nodes.Schema(), openapi.Map(openapi.Object("result!", "bool or null", "reason", "string"))
+	return append([]route{{
+		method: post, path: "/nodes", rule: policy.Must("node:create"), handle: createNode, noHost: http.StatusBadRequest, rank: node.RankBulk,
+		doc: openapi.Call("Create node", http.StatusCreated, wire.Nodes.CreateSchema(), item),
+	}, {
+		method: get, path: "/nodes/{node}", rule: policy.Must("node:get"), handle: showNode,
+		doc: openapi.OK("Show node", item, "fields"),
+	}, {
+		method: get, path: "/nodes/{node}/{field}", rule: policy.Must("node:get"), handle: showNodeField,
+		doc: openapi.OK("Show one field of a node", item),
+	}, {
+		method: patch, path: "/nodes/{node}", rule: policy.Must("node:get"), handle: patchNode, noHost: http.StatusBadRequest, // authorizePatch checks each field
+		doc: openapi.Call("Update node", http.StatusOK, wire.Nodes.PatchSchema(), item, "reset_interfaces"),
+	}, {
+		method: del, path: "/nodes/{node}", rule: policy.Must("node:delete"), handle: deleteNode, noHost: http.StatusBadRequest,
+		doc: openapi.NoContent("Delete node", nil),
+	}, {
+		method: get, path: "/nodes/{node}/validate", rule: policy.Must("node:validate"), handle: validateNode, asks: true,
+		doc: openapi.OK("Validate a node's interfaces", validity),
+	}, {
+		method: get, path: "/nodes/validate", rule: policy.Must("node:validate"), handle: validateNode, asks: true,
+		doc: openapi.OK("Validate the node that the query names", validity, "node", "node_uuid"),
+	}}, missingIdentRoutes("/nodes", "node", "node_ident")...)
+}
 
 func createNode(r *request) error {
 	if err := r.allow(); err != nil {

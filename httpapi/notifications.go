@@ -10,9 +10,11 @@ import (
 	"net/http"
 	"strconv"
 
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/node"
 	"ferrite/notify"
+	"ferrite/policy"
 )
 
 // Notifications reads the notifications that the outbox retains, sent or not.
@@ -37,6 +39,13 @@ const (
 	headerNext = "Ferrite-Next" // from= of the request for the rest; none = that was all
 	headerTold = "Ferrite-Notification-Level"
 )
+
+func notificationRoutes() []route {
+	return []route{{
+		method: get, path: "/x/notifications", rule: policy.Must("notifications:get"), handle: listNotifications, rank: node.RankBulk,
+		doc: openapi.Stream("Replay notifications", "application/x-ndjson", "from", "to", "subject"),
+	}}
+}
 
 // listNotifications is GET /v1/x/notifications?from=REV[.INDEX]|oldest&to=REV&subject=PATTERN (P6): one JSON object per line, in the order
 // of the log. A start position that has been trimmed is refused, because the response would hide a gap.

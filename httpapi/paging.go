@@ -12,6 +12,8 @@ import (
 	"strconv"
 	"strings"
 
+	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/router"
 	"ferrite/httpapi/wire"
 	"ferrite/node"
 )
@@ -27,7 +29,6 @@ type listing[T any] struct {
 	table       *wire.Table[T]
 	envelope    string // "nodes"
 	of          string // UUID of the node that the list belongs to, "" = none
-	whole       bool   // a /detail path: all fields, always
 	since       int    // minimum minor of ?fields=, 0 = there is no such argument
 	detailSince int    // minimum minor of ?detail=, 0 = 43
 	noNext      bool   // never has a next link
@@ -69,6 +70,19 @@ type paging[T any] struct {
 	sortKey string
 	compare func(a, b *T) int // nil = order of creation
 	desc    bool
+}
+
+// listDoc describes a paged list.
+func listDoc(summary, envelope string, item openapi.Schema, filters ...string) openapi.Operation {
+	return openapi.OK(summary, openapi.Object(envelope+"!", openapi.Array(item), "next", "string"), slices.Concat(pageArgs, filters, []string{"fields", "detail"})...)
+}
+
+// withDetail returns the row of a list and the row of its /detail, which has the same rule and handler and shows all fields.
+func withDetail(list route) []route {
+	detail := list
+	detail.path, detail.detail, detail.doc.Summary = list.path+"/detail", true, list.doc.Summary+" with all fields"
+	detail.doc.Query = slices.DeleteFunc(slices.Clone(list.doc.Query), func(name string) bool { return name == "fields" || name == "detail" })
+	return []route{list, detail}
 }
 
 // paging reads the page and field arguments of the query.
@@ -124,7 +138,7 @@ func (l *listing[T]) fields(r *request, p *paging[T]) error {
 		return err
 	}
 	detail, given := r.arg("detail")
-	whole := l.whole
+	whole := r.route.detail
 	if given {
 		if since := cmp.Or(l.detailSince, 43); r.minor() < since {
 			return invalid("Invalid value for detail: ?detail= is allowed from %s on", wire.VersionString(since))
@@ -243,7 +257,7 @@ func (r *request) followsLinks() bool {
 
 // next is the URL of the following page. It keeps every filter, which Ironic's own does not.
 func (l *listing[T]) next(r *request, p *paging[T], marker string) string {
-	segs, _ := split(r.path())
+	segs, _ := router.Split(r.path())
 	if len(segs) > 0 && segs[0] == "v1" {
 		segs = segs[1:]
 	}

@@ -11,8 +11,18 @@ import (
 	"slices"
 	"strings"
 
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/policy"
 )
+
+func explainRoutes() []route {
+	decision := openapi.Titled("PolicyDecision", openapi.Object("allowed!", "bool", "rule!", "string", "needs!", "string", "has!", "string",
+		"source!", "string", "owner!", "string", "lessee!", "string"))
+	return []route{{
+		method: get, path: "/x/policy/explain", rule: policy.Must("policy:explain"), handle: explainPolicy,
+		doc: openapi.OK("Explain an access decision", decision, "user", "verb", "node"),
+	}}
+}
 
 // explainPolicy is GET /v1/x/policy/explain?user=&verb=&node=. Without a node it answers for a resource that the user's
 // project owns.

@@ -3,26 +3,21 @@
 
 package httpapi
 
+import "ferrite/httpapi/internal/router"
+
 // RouteRules returns the name of each served route's rule by "METHOD /v1/path". It leaves out the routes that agent and join tokens authenticate.
 func (s *Server) RouteRules() map[string]string {
 	all := map[string]string{}
-	var walk func(*branch)
-	walk = func(b *branch) {
-		for _, t := range b.methods {
-			if !ofAgents[segments(t.path)[0]] && !isJoin(segments(t.path)) {
-				all[t.name()] = t.rule.Name
-			}
-		}
-		for _, c := range b.literal {
-			walk(c)
-		}
-		if b.param != nil {
-			walk(b.param)
+	for _, t := range s.routes() {
+		if segs := router.Segments(t.path); !ofAgents[segs[0]] && !isJoin(segs) {
+			all[t.name()] = s.routeAt(t.method, t.path).rule.Name
 		}
 	}
-	walk(s.router)
 	return all
 }
 
-// RuleOf returns the name of the rule that a route would get.
-func RuleOf(method, path string) string { return ruleOf(&route{method: method, path: path}).Name }
+// RuleOf returns the name of the rule that a further route would get if its row named none.
+func (s *Server) RuleOf(method, path string) string {
+	with := Server{router: newRouter(append(s.routes(), route{method: method, path: path}))}
+	return with.routeAt(method, path).rule.Name
+}

@@ -9,8 +9,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-
-	"ferrite/httpapi"
 )
 
 var pathVariable = regexp.MustCompile(`\{\w+\}`)
@@ -34,15 +32,18 @@ func (c *cloud) sweep(user, match, id string, check func(route string, a answer)
 }
 
 // A1.
-func TestPolicyRouteWithoutARowIsForAdmins(t *testing.T) {
-	assert.Equal(t, "default", httpapi.RuleOf("GET", "/nodes/{node}/new"))
-	assert.Equal(t, "default", httpapi.RuleOf("PUT", "/nodes/{node}/bios"))
-	assert.Equal(t, "default", httpapi.RuleOf("GET", "/x/new/{id}"))
+func TestPolicyRouteWithoutARuleIsForAdmins(t *testing.T) {
+	api := newCloud(t).api
+	assert.Equal(t, "default", api.RuleOf("GET", "/nodes/{node}/firmware/{component}"), "an item does not inherit the rule of its collection")
+	assert.Equal(t, "default", api.RuleOf("GET", "/x/bulk/detail"))
+	assert.Equal(t, "default", api.RuleOf("GET", "/nodes/{node}/new"))
+	assert.Equal(t, "default", api.RuleOf("PUT", "/nodes/{node}/bios"))
+	assert.Equal(t, "default", api.RuleOf("GET", "/x/new/{id}"))
 }
 
-func TestPolicyEveryRouteHasARow(t *testing.T) {
+func TestPolicyEveryRouteHasARule(t *testing.T) {
 	for route, rule := range newCloud(t).api.RouteRules() {
-		assert.NotEqual(t, "default", rule, "%s needs a row in policy_routes.go", route)
+		assert.NotEqual(t, "default", rule, "%s needs a rule in its row", route)
 	}
 }
 

@@ -5,25 +5,20 @@ package httpapi
 
 import (
 	"maps"
-	"net/http"
 	"slices"
 
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
 	"ferrite/node"
-	"ferrite/persistence"
+	"ferrite/policy"
 )
 
 // groups are port groups, found by their names, too.
 var groups = &resource[inventory.Portgroup]{
-	path: "portgroups", param: "{portgroup}", since: 23, old: gonePlain, oldReads: gonePlain, detail: true,
+	path: "portgroups", param: "{portgroup}", rulePrefix: "portgroup", since: 23, old: gonePlain, oldReads: gonePlain, detail: true,
 	table: wire.Portgroups, rules: inventory.PortgroupRules,
 	blank: inventory.BlankPortgroup, send: belonging(nodeOfGroup), patch: wire.CheckPortgroupPatch,
-	find: func(r *request, name string) (*inventory.Portgroup, error) {
-		k, _ := r.s.cfg.Reader.Holder("groupname/" + name)
-		x, _ := persistence.One[inventory.Portgroup](r.s.cfg.Reader, k.ID)
-		return x, nil
-	},
+	find: byName[inventory.Portgroup]("groupname/"),
 	args: slices.Sorted(maps.Keys(groupFilters)), keep: filterGroups,
 }
 
@@ -47,31 +42,25 @@ func filterGroups(r *request, l *listing[inventory.Portgroup]) error {
 	return err
 }
 
-// groupPorts are the lists of a group's ports.
-var groupPorts = []route{
-	{method: http.MethodGet, path: "/portgroups/{portgroup}/ports", since: 24, old: gonePlain, handle: listGroupPorts(false), rank: node.RankBulk},
-	{method: http.MethodGet, path: "/portgroups/{portgroup}/ports/detail", since: 24, old: gonePlain, handle: listGroupPorts(true), rank: node.RankBulk},
+func groupPortRoutes() []route {
+	return withDetail(route{
+		method: get, path: "/portgroups/{portgroup}/ports", since: 24, old: gonePlain, rule: policy.Must("port:get"), handle: listGroupPorts, rank: node.RankBulk,
+		doc: listDoc("List the ports of a portgroup", "ports", wire.Ports.Schema()),
+	})
 }
 
-func listGroupPorts(whole bool) func(*request) error {
-	return func(r *request) error {
-		known := slices.Clone(pageArgs)
-		if !whole {
-			known = append(known, "fields", "detail")
-		}
-		if err := r.allow(known...); err != nil {
-			return err
-		}
-		g, err := groups.one(r, r.param(0))
-		if err != nil {
-			return err
-		}
-		l := ports.listing(r)
-		l.whole = whole
-		if n, ok := r.s.cfg.Reader.Node(g.NodeUUID); ok {
-			within(r, &l, n)
-		}
-		l.keep = append(l.keep, func(p *inventory.Port) bool { return p.PortgroupUUID == g.UUID })
-		return l.answer(r)
+func listGroupPorts(r *request) error {
+	if err := r.allowDescribed(); err != nil {
+		return err
 	}
+	g, err := groups.one(r, r.param(0))
+	if err != nil {
+		return err
+	}
+	l := ports.listing(r)
+	if n, ok := r.s.cfg.Reader.Node(g.NodeUUID); ok {
+		within(r, &l, n)
+	}
+	l.keep = append(l.keep, func(p *inventory.Port) bool { return p.PortgroupUUID == g.UUID })
+	return l.answer(r)
 }

@@ -16,7 +16,7 @@ import (
 
 // ports belong to nodes, whose owners change them.
 var ports = &resource[inventory.Port]{
-	path: "ports", param: "{port}", table: wire.Ports, rules: inventory.PortRules, fieldsSince: 8, detail: true,
+	path: "ports", param: "{port}", rulePrefix: "port", table: wire.Ports, rules: inventory.PortRules, fieldsSince: 8, detail: true,
 	blank: inventory.Defaults, check: checkPort, patch: wire.CheckPortPatch, find: portByName, send: belonging(nodeOfPort),
 	args: slices.Sorted(maps.Keys(portFilters)), keep: filterPorts,
 }

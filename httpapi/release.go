@@ -10,8 +10,10 @@ import (
 	"net/http"
 	"time"
 
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/node"
+	"ferrite/policy"
 )
 
 // held describes what blocks a node, for the response to a release.
@@ -28,6 +30,13 @@ type held struct {
 	Request     string     `json:"request_id,omitempty"`
 	Quarantined string     `json:"quarantined,omitempty"` // why, "" = it was not
 	Guard       string     `json:"guard,omitempty"`       // the BMC's work whose guard is lifted, "" = none is
+}
+
+func releaseRoutes() []route {
+	return []route{{
+		method: post, path: "/x/nodes/{node}/release", rule: policy.Must("node:release"), handle: releaseNode, rank: node.RankCommand,
+		doc: openapi.Call("End the operation that holds a node by force", http.StatusOK, openapi.Object("force!", "bool", "guard", "bool"), openapi.For[held]("Operation")),
+	}}
 }
 
 func heldBy(n *node.Node) held {

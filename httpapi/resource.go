@@ -7,15 +7,16 @@ import (
 	"cmp"
 	"context"
 	"net/http"
-	"slices"
 	"strings"
 
 	"github.com/google/uuid"
 
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
+	"ferrite/policy"
 )
 
 // resource describes how the API serves a resource kind other than nodes. Zero fields select the common behavior.
@@ -24,6 +25,7 @@ type resource[T any] struct {
 	envelope   string // around lists, "" = path
 	param      string // of paths: "{template}"
 	ident      string // argument reported missing on PATCH and DELETE of the collection; "" = no such routes
+	rulePrefix string // of its policy rules, which end in :get, :create, :update and :delete
 	since      int    // minimum minor
 	old        hidden // error for writes with an older microversion
 	oldReads   hidden // error for reads with an older microversion
@@ -52,7 +54,6 @@ type kind interface {
 	routes() []route
 	named() named
 	watched() watchedKind
-	describe(c catalog)
 }
 
 // nodesKinds belong to nodes; freeKinds belong to none and need Config.Resources. Both are served, and named by GET /v1.
@@ -65,28 +66,56 @@ func (k *resource[T]) named() named { return named{k.path, k.since} }
 
 // routes returns the resource's routes.
 func (k *resource[T]) routes() []route {
-	one := "/" + k.path + "/" + k.param
-	all := []route{
-		{method: http.MethodPost, path: "/" + k.path, old: k.old, handle: k.create, rank: node.RankBulk},
-		{method: http.MethodGet, path: "/" + k.path, old: k.oldReads, handle: k.list(false), rank: node.RankBulk},
-		{method: http.MethodGet, path: one, old: k.oldReads, handle: k.show},
-		{method: http.MethodPatch, path: one, old: k.old, handle: k.change, target: k.target},
-		{method: http.MethodDelete, path: one, old: k.old, handle: k.delete, target: k.target},
-	}
-	if k.detail {
-		all = append(all, route{method: http.MethodGet, path: "/" + k.path + "/detail", old: k.oldReads, handle: k.list(true), rank: node.RankBulk})
-	}
+	collection, one, name, item := "/"+k.path, "/"+k.path+"/"+k.param, strings.ToLower(k.rules.Title), k.table.Schema()
+	all := append(k.listRoutes(route{path: collection, handle: k.list, rank: node.RankBulk}, "List ", k.args...), route{
+		method: post, path: collection, rule: k.rule("create"), handle: k.create, rank: node.RankBulk,
+		doc: openapi.Call("Create "+name, http.StatusCreated, k.table.CreateSchema(), item),
+	}, route{
+		method: get, path: one, rule: k.rule("get"), handle: k.show,
+		doc: openapi.OK("Show "+name, item, "fields"),
+	}, route{
+		method: patch, path: one, rule: k.rule("update"), handle: k.change, target: k.target,
+		doc: openapi.Call("Update "+name, http.StatusOK, k.table.PatchSchema(), item),
+	}, route{
+		method: del, path: one, rule: k.rule("delete"), handle: k.delete, target: k.target,
+		doc: openapi.NoContent("Delete "+name, nil),
+	})
 	if k.ident != "" {
-		all = append(all, route{method: http.MethodPatch, path: "/" + k.path, old: k.old, handle: missingIdent(k.ident), local: true},
-			route{method: http.MethodDelete, path: "/" + k.path, old: k.old, handle: missingIdent(k.ident), local: true})
+		all = append(all, missingIdentRoutes(collection, k.rulePrefix, k.ident)...)
 	}
 	for i := range all {
-		all[i].since = k.since
-		if all[i].method == http.MethodPatch {
+		all[i].since, all[i].old = k.since, k.old
+		switch all[i].method {
+		case get:
+			all[i].old = k.oldReads
+		case patch:
 			all[i].since = max(k.since, k.patchSince)
 		}
 	}
 	return all
+}
+
+func (k *resource[T]) rule(action string) *policy.Rule {
+	return policy.Must(k.rulePrefix + ":" + action)
+}
+
+// listRoutes completes the row of a list of these resources, and adds its /detail if they have one. The summary is prefix and their name.
+func (k *resource[T]) listRoutes(list route, prefix string, filters ...string) []route {
+	plural := strings.TrimSuffix(strings.ToLower(k.rules.Title), "s") + "s"
+	list.method, list.rule, list.doc = get, k.rule("get"), listDoc(prefix+plural, cmp.Or(k.envelope, k.path), k.table.Schema(), filters...)
+	if !k.detail {
+		return []route{list}
+	}
+	return withDetail(list)
+}
+
+// byName returns the find function of a resource whose names are unique keys with a prefix.
+func byName[T any](prefix string) func(r *request, name string) (*T, error) {
+	return func(r *request, name string) (*T, error) {
+		k, _ := r.s.cfg.Reader.Holder(prefix + name)
+		x, _ := persistence.One[T](r.s.cfg.Reader, k.ID)
+		return x, nil
+	}
 }
 
 // one looks a resource up by UUID, or through find.
@@ -212,25 +241,17 @@ func (k *resource[T]) delete(r *request) error {
 	return nil
 }
 
-// list is the list, or its /detail.
-func (k *resource[T]) list(whole bool) func(*request) error {
-	known := slices.Concat(pageArgs, k.args)
-	if !whole {
-		known = append(known, "fields", "detail")
+func (k *resource[T]) list(r *request) error {
+	if err := r.allowDescribed(); err != nil {
+		return err
 	}
-	return func(r *request) error {
-		if err := r.allow(known...); err != nil {
+	l := k.listing(r)
+	if k.keep != nil {
+		if err := k.keep(r, &l); err != nil {
 			return err
 		}
-		l := k.listing(r)
-		l.whole = whole
-		if k.keep != nil {
-			if err := k.keep(r, &l); err != nil {
-				return err
-			}
-		}
-		return l.answer(r)
 	}
+	return l.answer(r)
 }
 
 // listing returns the unfiltered list.

@@ -4,143 +4,166 @@
 package httpapi
 
 import (
+	"cmp"
 	"net/http"
+	"slices"
+	"strings"
 
+	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/router"
+	"ferrite/httpapi/wire"
 	"ferrite/node"
+	"ferrite/policy"
 )
 
-// routes lists all endpoints (spec api-endpoints.md). A new endpoint is a line here.
-func routes() []route {
-	const get, post, put, patch, del = http.MethodGet, http.MethodPost, http.MethodPut, http.MethodPatch, http.MethodDelete
-	const bad = http.StatusBadRequest
-	const command, bulk = node.RankCommand, node.RankBulk
-	return []route{
-		{method: post, path: "/nodes", handle: createNode, noHost: bad, rank: bulk},
-		{method: get, path: "/nodes", handle: listNodes, rank: bulk},
-		{method: patch, path: "/nodes", handle: missingIdent("node_ident"), local: true},
-		{method: del, path: "/nodes", handle: missingIdent("node_ident"), local: true},
-		{method: get, path: "/nodes/detail", handle: listNodesDetail, rank: bulk},
-		{method: get, path: "/nodes/validate", asks: true, handle: validateNode},
-		{method: get, path: "/nodes/{node}", handle: showNode},
-		{method: patch, path: "/nodes/{node}", handle: patchNode, noHost: bad},
-		{method: del, path: "/nodes/{node}", handle: deleteNode, noHost: bad},
-		{method: get, path: "/nodes/{node}/{field}", handle: showNodeField},
-		{method: get, path: "/nodes/{node}/validate", asks: true, handle: validateNode},
+// hidden selects the error for a request whose microversion is older than the route's.
+type hidden int
 
-		{method: get, path: "/nodes/{node}/states", handle: showStates},
-		{method: put, path: "/nodes/{node}/states/power", asks: true, handle: setPower, rank: command},
-		{method: put, path: "/nodes/{node}/states/provision", asks: true, handle: setProvision, rank: command},
-		{method: put, path: "/nodes/{node}/states/raid", asks: true, since: 12, old: notMine, handle: setRaid},
-		{method: get, path: "/nodes/{node}/states/console", asks: true, handle: showConsole},
-		{method: put, path: "/nodes/{node}/states/console", asks: true, handle: setConsole, rank: command},
-		{method: put, path: "/nodes/{node}/states/boot_mode", asks: true, since: 76, old: goneAfterPolicy, handle: setBootMode, rank: command},
-		{method: put, path: "/nodes/{node}/states/secure_boot", asks: true, since: 76, old: goneAfterPolicy, handle: setSecureBoot, rank: command},
+const (
+	gone            hidden = iota // 404 form B
+	gonePlain                     // 404 form A, "Resource could not be found."
+	notAllowed                    // 405 form B
+	goneAfterPolicy               // gonePlain, but a caller whom the policy refuses gets 403
+	notMine                       // 406 form A
+)
 
-		{method: put, path: "/nodes/{node}/maintenance", handle: setMaintenance, noHost: bad, rank: command},
-		{method: del, path: "/nodes/{node}/maintenance", handle: clearMaintenance, noHost: bad, rank: command},
-		{method: get, path: "/nodes/{node}/management/boot_device", asks: true, handle: showBootDevice},
-		{method: put, path: "/nodes/{node}/management/boot_device", asks: true, handle: setBootDevice, rank: command},
-		{method: get, path: "/nodes/{node}/management/boot_device/supported", asks: true, handle: showBootDevices},
-		{method: put, path: "/nodes/{node}/management/inject_nmi", asks: true, since: 29, old: gonePlain, handle: injectNMI, rank: command},
-		{method: get, path: "/nodes/{node}/management/indicators", asks: true, handle: listIndicators},
-		{method: get, path: "/nodes/{node}/management/indicators/{name}", asks: true, handle: showIndicator},
-		{method: put, path: "/nodes/{node}/management/indicators/{name}", asks: true, handle: setIndicator, rank: command},
+// The methods of routes.
+const get, post, put, patch, del = http.MethodGet, http.MethodPost, http.MethodPut, http.MethodPatch, http.MethodDelete
 
-		{method: get, path: "/nodes/{node}/traits", since: 37, old: notMine, handle: listTraits},
-		{method: put, path: "/nodes/{node}/traits", since: 37, old: notAllowed, handle: setTraits},
-		{method: del, path: "/nodes/{node}/traits", since: 37, handle: clearTraits},
-		{method: put, path: "/nodes/{node}/traits/{trait}", since: 37, old: notAllowed, handle: addTrait},
-		{method: del, path: "/nodes/{node}/traits/{trait}", since: 37, handle: removeTrait},
+// route is the row of one API endpoint.
+type route struct {
+	method  string
+	path    string       // "/nodes/{node}/states/power", below /v1
+	since   int          // minimum minor
+	old     hidden       // error for older microversions
+	oldText string       // with gone: the description
+	rule    *policy.Rule // checked before the handler runs; nil = for system admins only (A1)
+	handle  func(r *request) error
+	doc     openapi.Operation // summary, query arguments and schemas
 
-		{method: get, path: "/nodes/{node}/vifs", asks: true, since: 28, handle: listVIFs},
-		{method: post, path: "/nodes/{node}/vifs", asks: true, since: 28, handle: attachVIF},
-		{method: del, path: "/nodes/{node}/vifs/{vif}", asks: true, since: 28, handle: detachVIF},
-		{method: get, path: "/nodes/{node}/bios", since: 40, handle: listBIOS},
-		{method: get, path: "/nodes/{node}/bios/{setting}", since: 40, handle: showBIOSSetting},
-		{method: get, path: "/nodes/{node}/firmware", since: 86, handle: listFirmware},
-		{method: get, path: "/nodes/{node}/history", since: 78, handle: listHistory},
-		{method: get, path: "/nodes/{node}/history/detail", since: 78, handle: listHistoryDetail},
-		{method: get, path: "/nodes/{node}/history/{event}", since: 78, handle: showHistory},
-		{method: get, path: "/nodes/{node}/inventory", since: 81, handle: showInventory},
-		{method: get, path: "/nodes/{node}/children", since: 83, handle: listChildren},
-		{method: get, path: "/nodes/{node}/vmedia", asks: true, since: 93, handle: listMedia},
-		{method: post, path: "/nodes/{node}/vmedia", asks: true, since: 89, handle: attachMedia, rank: command},
-		{method: del, path: "/nodes/{node}/vmedia", asks: true, since: 89, handle: detachMedia, rank: command},
-		{method: del, path: "/nodes/{node}/vmedia/{device}", asks: true, since: 89, handle: detachMedia, rank: command},
-		{method: get, path: "/nodes/{node}/vendor_passthru/methods", asks: true, handle: listMethods},
-		{method: get, path: "/nodes/{node}/vendor_passthru", asks: true, handle: callMethod, rank: command},
-		{method: post, path: "/nodes/{node}/vendor_passthru", asks: true, handle: callMethod, rank: command},
-		{method: put, path: "/nodes/{node}/vendor_passthru", asks: true, handle: callMethod, rank: command},
-		{method: del, path: "/nodes/{node}/vendor_passthru", asks: true, handle: callMethod, rank: command},
-		{method: get, path: "/nodes/{node}/vendor_passthru/{method}", asks: true, handle: callMethod, rank: command},
-		{method: post, path: "/nodes/{node}/vendor_passthru/{method}", asks: true, handle: callMethod, rank: command},
-		{method: put, path: "/nodes/{node}/vendor_passthru/{method}", asks: true, handle: callMethod, rank: command},
-		{method: del, path: "/nodes/{node}/vendor_passthru/{method}", asks: true, handle: callMethod, rank: command},
+	noHost int         // status of node.NoHost, 0 = 404
+	asks   bool        // Ironic asks the node's conductor before anything else: without one the request is refused
+	local  bool        // needs no read index: it returns nothing from the store
+	always bool        // served even while the conductor waits for its peers
+	detail bool        // the /detail of a list, which shows all fields
+	rank   node.Rank   // priority under overload
+	target versionFunc // the record that If-Match is about; nil = the node in the path, if there is one
+}
 
-		{method: get, path: "/drivers", handle: listDrivers, local: true},
-		{method: get, path: "/drivers/properties", handle: showDriverProperties, local: true},
-		{method: get, path: "/drivers/{driver}", handle: showDriver, local: true},
-		{method: get, path: "/drivers/{driver}/properties", handle: showDriverProperties, local: true},
-		{method: get, path: "/drivers/{driver}/raid/logical_disk_properties", since: 12, old: notMine, handle: showDiskProperties, local: true},
-		{method: get, path: "/drivers/{driver}/vendor_passthru/methods", handle: listDriverMethods, local: true},
-		{method: get, path: "/drivers/{driver}/vendor_passthru", handle: callDriverMethod, local: true},
-		{method: post, path: "/drivers/{driver}/vendor_passthru", handle: callDriverMethod, local: true},
-		{method: put, path: "/drivers/{driver}/vendor_passthru", handle: callDriverMethod, local: true},
-		{method: del, path: "/drivers/{driver}/vendor_passthru", handle: callDriverMethod, local: true},
-		{method: get, path: "/drivers/{driver}/vendor_passthru/{method}", handle: callDriverMethod, local: true},
-		{method: post, path: "/drivers/{driver}/vendor_passthru/{method}", handle: callDriverMethod, local: true},
-		{method: put, path: "/drivers/{driver}/vendor_passthru/{method}", handle: callDriverMethod, local: true},
-		{method: del, path: "/drivers/{driver}/vendor_passthru/{method}", handle: callDriverMethod, local: true},
+// name is what metrics call the route.
+func (t *route) name() string { return t.method + " /v1" + t.path }
 
-		{method: get, path: "/conductors", since: 49, old: gonePlain, handle: listConductors},
-		{method: get, path: "/conductors/{conductor}", since: 49, old: gonePlain, handle: showConductor},
-		{method: get, path: "/x/notifications", handle: listNotifications, rank: bulk},
-		{method: post, path: "/x/nodes/{node}/release", handle: releaseNode, rank: command},
-		{method: post, path: "/x/bulk", handle: withJobs(createJob), rank: bulk},
-		{method: get, path: "/x/bulk", handle: withJobs(listJobs)},
-		{method: get, path: "/x/bulk/{job}", handle: withJobs(showJob)},
-		{method: get, path: "/x/bulk/{job}/nodes", handle: withJobs(listJobNodes), rank: bulk},
-		{method: post, path: "/x/bulk/{job}/cancel", handle: withJobs(cancelJob), rank: command},
-		{method: post, path: "/x/bulk/{job}/retry", handle: withJobs(retryJob), rank: bulk},
-		{method: get, path: "/x/nodes/{node}/timeline", handle: showTimeline},
-		{method: get, path: "/x/nodes/{node}/console", handle: withConsoles(attachConsole)},
-		{method: post, path: "/x/nodes/{node}/console", handle: withConsoles(typeOnConsole), rank: command},
-		{method: get, path: "/x/nodes/{node}/console/log", handle: withConsoles(showConsoleLog), rank: bulk},
-		{method: get, path: "/x/consoles", handle: withConsoles(listConsoles), rank: bulk},
-		{method: get, path: "/x/nodes/{node}/sensors", handle: showSensors},
-		{method: get, path: "/x/nodes/{node}/events", handle: showEvents},
-		{method: del, path: "/x/nodes/{node}/events", handle: clearEvents, rank: command},
-		{method: put, path: "/x/nodes/{node}/identify", handle: identifyNode, rank: command},
-		{method: get, path: "/x/backup", handle: writeBackup, rank: bulk},
-		{method: get, path: "/x/fleet", handle: showFleet, rank: bulk},
-		{method: get, path: "/x/watch", handle: watchChanges, rank: bulk},
-		{method: get, path: "/x/summary", handle: summarize, rank: bulk},
-		{method: get, path: "/x/cluster", handle: showCluster, local: true, always: true},
-		{method: get, path: "/x/cluster/owners", handle: showOwners, rank: bulk},
-		{method: get, path: "/x/cluster/owners/{node}", handle: showOwner},
-		{method: put, path: "/x/cluster/self", handle: setSelf, local: true, rank: command},
-		{method: put, path: "/x/cluster/members/{conductor}", handle: setMember, local: true, rank: command},
-		{method: del, path: "/x/cluster/members/{conductor}", handle: evictMember, local: true, rank: command},
-		{method: get, path: "/x/policy/explain", handle: explainPolicy},
-		{method: get, path: "/x/me", handle: showCaller, local: true},
-		{method: post, path: "/x/login", handle: logIn, local: true},
-		{method: post, path: "/x/logout", handle: logOut, local: true},
-		{method: get, path: "/websockify", handle: openVNC},
-		{method: post, path: "/x/enroll", handle: enrollMachines, noHost: bad, rank: bulk},
-		{method: post, path: "/x/enroll/plan", handle: showEnrollment, rank: bulk},
-		{method: get, path: "/x/secrets", handle: showKey, local: true},
-		{method: post, path: "/x/secrets/rotate", handle: rotateKey, local: true},
-		{method: post, path: "/x/secrets/drop", handle: dropKey, local: true},
-		{method: post, path: "/x/cluster/tokens", handle: createJoinToken, local: true},
-		{method: del, path: "/x/cluster/tokens", handle: revokeJoinTokens, local: true},
-		{method: post, path: "/x/cluster/join", handle: joinCluster, local: true},
+// routes returns the rows of all endpoints that the server has (spec api-endpoints.md). Each row stands in the file of its handler.
+func (s *Server) routes() []route {
+	table := slices.Concat(
+		nodeRoutes(), nodeListRoutes(), stateRoutes(), managementRoutes(), indicatorRoutes(), traitRoutes(), vifRoutes(), biosRoutes(),
+		firmwareRoutes(), subresourceRoutes(), mediaRoutes(), passthruRoutes(), ofNode(ports, 0), ofNode(groups, 24), groupPortRoutes(),
+		volumeRoutes(), allocationRoutes(), driverRoutes(), eventRoutes(), agentRoutes(), inspectionRoutes(), vncRoutes(),
+		// The rest is below /v1/x (P6).
+		bmcRoutes(), releaseRoutes(), timelineRoutes(), consoleRoutes(), jobRoutes(), enrollRoutes(), fleetRoutes(), summaryRoutes(),
+		notificationRoutes(), clusterRoutes(), joinRoutes(), backupRoutes(), keyRoutes(), sessionRoutes(), explainRoutes(),
+	)
+	if s.cfg.Resources != nil {
+		table = slices.Concat(table, chassisNodeRoutes(), runbookTraitRoutes())
+	}
+	for _, k := range s.kinds {
+		table = append(table, k.routes()...)
+	}
+	return table
+}
 
-		{method: post, path: "/events", since: 54, handle: takeEvents, local: true},
-		{method: get, path: "/lookup", since: 22, old: gonePlain, handle: lookUp, rank: command},
-		{method: post, path: "/heartbeat/{node}", since: 22, old: gonePlain, handle: heartbeat, rank: command},
-		{method: post, path: "/heartbeat", since: 22, old: gonePlain, handle: heartbeat, rank: command},
-		{method: post, path: "/continue_inspection", handle: continueInspection},
+// newRouter builds the tree of a table.
+func newRouter(table []route) *router.Tree[route] {
+	root := &router.Tree[route]{}
+	for _, t := range table {
+		t.rule = cmp.Or(t.rule, policy.Must("default"))
+		for _, pattern := range t.ways() {
+			root.Add(t.method, pattern, &t)
+		}
+	}
+	return root
+}
 
-		{method: get, path: "/shards", since: 82, oldText: "The API version does not allow shards", handle: listShards, rank: bulk},
+// routeAt returns the route of a method and a path that are known to have one.
+func (s *Server) routeAt(method, path string) *route {
+	b, _ := s.router.Find(router.Segments(path), nil)
+	return b.Route(method)
+}
+
+// allowDescribed refuses the query arguments that the route's description does not list.
+func (r *request) allowDescribed() error { return r.allow(r.route.doc.Query...) }
+
+// leading are node sub-resources that may also precede the node in a path. No node has one of these names.
+var leading = []string{"states", "management", "maintenance", "vendor_passthru", "validate"}
+
+// ways returns the paths that lead to a route. /nodes/{node}/states/console is /nodes/states/console/{node}, too: Ironic's own tests use
+// that form.
+func (t *route) ways() [][]string {
+	segs := router.Segments(t.path)
+	ways := [][]string{segs}
+	if len(segs) < 3 || segs[0] != "nodes" || !slices.Contains(leading, segs[2]) {
+		return ways
+	}
+	end := 3
+	for end < len(segs) && !strings.HasPrefix(segs[end], "{") {
+		end++
+	}
+	return append(ways, slices.Concat(segs[:1], segs[2:end], segs[1:2], segs[end:]))
+}
+
+// hiddenRoute returns a route of a path that does not exist at a microversion, so that every method gets its 404. It returns nil
+// for any other path.
+func hiddenRoute(b *router.Tree[route], minor int) *route {
+	methods := b.Methods()
+	for _, method := range methods {
+		if t := b.Route(method); t.since <= minor || t.old != gone && t.old != gonePlain && t.old != goneAfterPolicy {
+			return nil
+		}
+	}
+	return b.Route(methods[0])
+}
+
+// match finds the route of a request; form B says why there is none.
+func (s *Server) match(r *request, segs []string) (*route, error) {
+	b, params := s.router.Find(segs, r.params[:0])
+	if stem, ok := r.jsonStem(segs[len(segs)-1]); ok { // "detail.json" is a fixed segment; an ident keeps its suffix, which may be part of a name
+		if fixed, p := s.router.Find(append(slices.Clone(segs[:len(segs)-1]), stem), nil); fixed != nil && (b == nil || len(p) < len(params)) {
+			b, params = fixed, p
+		}
+	}
+	if b == nil && r.ctx.IsPut() && len(segs) == 4 && segs[0] == "nodes" && segs[2] == "states" { // Ironic takes it for a PUT of states
+		return nil, &routing{status: http.StatusMethodNotAllowed, allow: http.MethodGet}
+	}
+	if b == nil {
+		return nil, &routing{status: http.StatusNotFound}
+	}
+	r.params = params
+	t := b.Route(r.method())
+	if t == nil {
+		t = hiddenRoute(b, r.minor())
+	}
+	if t == nil {
+		return nil, &routing{status: http.StatusMethodNotAllowed, allow: strings.Join(b.Methods(), ", ")}
+	}
+	if t.since <= r.minor() {
+		return t, nil
+	}
+	switch t.old {
+	case goneAfterPolicy:
+		if r.who.System && t.method == r.method() {
+			r.route = t
+			if err := r.authorize(); err != nil {
+				return nil, err
+			}
+		}
+		fallthrough
+	case gonePlain:
+		return nil, &wire.Refusal{Status: http.StatusNotFound, Text: "Resource could not be found."}
+	case notAllowed:
+		return nil, &routing{status: http.StatusMethodNotAllowed, allow: strings.Join(b.Methods(), ", ")}
+	case notMine:
+		return nil, tooNew(t.path, t.since)
+	default:
+		return nil, &routing{status: http.StatusNotFound, text: t.oldText}
 	}
 }

@@ -9,16 +9,16 @@ import (
 	"slices"
 	"strings"
 
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
 	"ferrite/node"
-	"ferrite/persistence"
 	"ferrite/policy"
 )
 
 // runbooks are found by their names, too.
 var runbooks = &resource[inventory.Runbook]{
-	path: "runbooks", param: "{runbook}", ident: "runbook_ident", since: 92, old: notAllowed,
+	path: "runbooks", param: "{runbook}", rulePrefix: "runbook", ident: "runbook_ident", since: 92, old: notAllowed,
 	table: wire.Runbooks, rules: inventory.RunbookRules,
 	check: func(r *request, _ map[string]any, x *inventory.Runbook) error {
 		if r.minor() < 112 { // nodes are chosen by the name
@@ -37,11 +37,7 @@ var runbooks = &resource[inventory.Runbook]{
 		}
 		return nil
 	},
-	find: func(r *request, name string) (*inventory.Runbook, error) {
-		k, _ := r.s.cfg.Reader.Holder("runbook/" + name)
-		x, _ := persistence.One[inventory.Runbook](r.s.cfg.Reader, k.ID)
-		return x, nil
-	},
+	find: byName[inventory.Runbook]("runbook/"),
 }
 
 // settleRunbookOwner guards a change of the owner, and clears the owner of a runbook that becomes public.
@@ -61,46 +57,66 @@ func settleRunbookOwner(r *request, old, want *inventory.Runbook) ([]string, err
 	}
 }
 
-// runbookTraits are the routes of a runbook's traits.
-var runbookTraits = []route{
-	{method: http.MethodGet, path: "/runbooks/{runbook}/traits", since: 112, handle: func(r *request) error {
-		x, err := runbooks.one(r, r.param(0))
-		if err != nil {
-			return err
-		}
-		r.validator.tag = versionTag(uint64(x.Rev))
-		r.json(http.StatusOK, append(wire.AppendStrings(append(r.buffer(), `{"traits":`...), x.Traits), '}'))
-		return nil
-	}},
-	{method: http.MethodPut, path: "/runbooks/{runbook}/traits", since: 112, target: runbooks.target, handle: func(r *request) error {
-		traits, err := r.traits()
-		if err != nil {
-			return err
-		}
-		return r.runbookTraits(func([]string) []string { return traits })
-	}},
-	{method: http.MethodDelete, path: "/runbooks/{runbook}/traits", since: 112, target: runbooks.target, handle: func(r *request) error {
-		return r.runbookTraits(func([]string) []string { return nil })
-	}},
-	{method: http.MethodPut, path: "/runbooks/{runbook}/traits/{trait}", since: 112, target: runbooks.target, handle: func(r *request) error {
-		if err := r.checkNewTrait(); err != nil {
-			return err
-		}
-		err := r.runbookTraits(func(now []string) []string {
-			now = append(slices.Clone(now), r.param(1))
-			slices.Sort(now)
-			return slices.Compact(now)
-		})
-		if err == nil {
-			r.location("/v1/runbooks/" + r.param(0) + "/traits/" + r.param(1))
-		}
+func runbookTraitRoutes() []route {
+	return []route{{
+		method: get, path: "/runbooks/{runbook}/traits", since: 112, rule: policy.Must("runbook:get"), handle: listRunbookTraits,
+		doc: openapi.OK("List traits", openapi.Object("traits!", "array of string")),
+	}, {
+		method: put, path: "/runbooks/{runbook}/traits", since: 112, rule: policy.Must("runbook:update"), handle: setRunbookTraits, target: runbooks.target,
+		doc: openapi.NoContent("Replace all traits", openapi.Object("traits!", "array of string")),
+	}, {
+		method: del, path: "/runbooks/{runbook}/traits", since: 112, rule: policy.Must("runbook:update"), handle: clearRunbookTraits, target: runbooks.target,
+		doc: openapi.NoContent("Remove all traits", nil),
+	}, {
+		method: put, path: "/runbooks/{runbook}/traits/{trait}", since: 112, rule: policy.Must("runbook:update"), handle: addRunbookTrait, target: runbooks.target,
+		doc: openapi.NoContent("Add a trait", nil),
+	}, {
+		method: del, path: "/runbooks/{runbook}/traits/{trait}", since: 112, rule: policy.Must("runbook:update"), handle: removeRunbookTrait, target: runbooks.target,
+		doc: openapi.NoContent("Remove a trait", nil),
+	}}
+}
+
+func listRunbookTraits(r *request) error {
+	x, err := runbooks.one(r, r.param(0))
+	if err != nil {
 		return err
-	}},
-	{method: http.MethodDelete, path: "/runbooks/{runbook}/traits/{trait}", since: 112, target: runbooks.target, handle: func(r *request) error {
-		return r.runbookTraits(func(now []string) []string {
-			return slices.DeleteFunc(slices.Clone(now), func(t string) bool { return t == r.param(1) })
-		})
-	}},
+	}
+	r.validator.tag = versionTag(uint64(x.Rev))
+	r.json(http.StatusOK, append(wire.AppendStrings(append(r.buffer(), `{"traits":`...), x.Traits), '}'))
+	return nil
+}
+
+func setRunbookTraits(r *request) error {
+	traits, err := r.traits()
+	if err != nil {
+		return err
+	}
+	return r.runbookTraits(func([]string) []string { return traits })
+}
+
+func clearRunbookTraits(r *request) error {
+	return r.runbookTraits(func([]string) []string { return nil })
+}
+
+func addRunbookTrait(r *request) error {
+	if err := r.checkNewTrait(); err != nil {
+		return err
+	}
+	err := r.runbookTraits(func(now []string) []string {
+		now = append(slices.Clone(now), r.param(1))
+		slices.Sort(now)
+		return slices.Compact(now)
+	})
+	if err == nil {
+		r.location("/v1/runbooks/" + r.param(0) + "/traits/" + r.param(1))
+	}
+	return err
+}
+
+func removeRunbookTrait(r *request) error {
+	return r.runbookTraits(func(now []string) []string {
+		return slices.DeleteFunc(slices.Clone(now), func(t string) bool { return t == r.param(1) })
+	})
 }
 
 // runbookTraits changes the traits of the runbook in the path.

@@ -18,6 +18,7 @@ import (
 
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/limits"
+	"ferrite/httpapi/internal/router"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/policy"
@@ -27,7 +28,7 @@ import (
 type Server struct {
 	cfg      Config
 	kinds    []kind // resources that are served
-	router   *branch
+	router   *router.Tree[route]
 	openAPI  func() ([]byte, error)
 	auth     *auth.Strategy
 	rules    policy.Overrides
@@ -64,15 +65,10 @@ func New(cfg Config) (*Server, error) {
 	s.life, s.end = context.WithCancel(context.Background())
 	s.ownerOf, s.indexes, s.pacer.s, s.encoders = cfg.Members.OwnerOf, newNodeIndexes(), s, make(chan struct{}, maxEncoders)
 	s.kinds = nodesKinds
-	table := slices.Concat(routes(), ofNode(ports, 0), groupPorts, ofNode(groups, 24), volumeRoutes, allocationRoutes)
 	if cfg.Resources != nil {
 		s.kinds = slices.Concat(nodesKinds, freeKinds)
-		table = slices.Concat(table, chassisNodeRoutes, runbookTraits)
 	}
-	for _, k := range s.kinds {
-		table = append(table, k.routes()...)
-	}
-	s.router = newRouter(table)
+	s.router = newRouter(s.routes())
 	s.openAPI = sync.OnceValues(s.openAPIDocument)
 	rules, err := policy.ParseConsoleAccess(cfg.ConsoleAccess)
 	if err != nil {

@@ -10,9 +10,42 @@ import (
 	"strconv"
 	"time"
 
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/node"
+	"ferrite/policy"
 )
+
+func stateRoutes() []route {
+	steps := openapi.Array(openapi.Object("interface!", "string", "step!", "string", "args", "object", "priority", "int"))
+	provision := openapi.Object("target!", openapi.Enum(node.Verbs()...), "configdrive", openapi.Schema{"type": []string{"string", "object"}},
+		"clean_steps", steps, "deploy_steps", steps, "service_steps", steps, "rescue_password", "string", "disable_ramdisk", "bool", "runbook", "string")
+	return []route{{
+		method: get, path: "/nodes/{node}/states", rule: policy.Must("node:get_states"), handle: showStates,
+		doc: openapi.OK("Show a node's states", wire.States.Schema()),
+	}, {
+		method: put, path: "/nodes/{node}/states/power", rule: policy.Must("node:set_power_state"), handle: setPower, asks: true, rank: node.RankCommand,
+		doc: openapi.Accepted("Change the power state", openapi.Object("target!", openapi.Enum(powerTargets...), "timeout", "int")),
+	}, {
+		method: put, path: "/nodes/{node}/states/provision", rule: policy.Must("node:set_provision_state"), handle: setProvision, asks: true, rank: node.RankCommand,
+		doc: openapi.Accepted("Change the provision state", provision),
+	}, {
+		method: put, path: "/nodes/{node}/states/raid", since: 12, old: notMine, rule: policy.Must("node:set_raid_state"), handle: setRaid, asks: true,
+		doc: openapi.NoContent("Set the target RAID configuration", wire.RAIDSchema()),
+	}, {
+		method: get, path: "/nodes/{node}/states/console", rule: policy.Must("node:get_console"), handle: showConsole, asks: true,
+		doc: openapi.OK("Show the console", openapi.Object("console_enabled!", "bool", "console_info!", "object or null")),
+	}, {
+		method: put, path: "/nodes/{node}/states/console", rule: policy.Must("node:set_console_state"), handle: setConsole, asks: true, rank: node.RankCommand,
+		doc: openapi.Accepted("Start or stop the console", openapi.Object("enabled!", "bool")),
+	}, {
+		method: put, path: "/nodes/{node}/states/boot_mode", since: 76, old: goneAfterPolicy, rule: policy.Must("node:set_boot_mode"), handle: setBootMode, asks: true, rank: node.RankCommand,
+		doc: openapi.Accepted("Change the boot mode", openapi.Object("target!", openapi.Enum("uefi", "bios"))),
+	}, {
+		method: put, path: "/nodes/{node}/states/secure_boot", since: 76, old: goneAfterPolicy, rule: policy.Must("node:set_secure_boot"), handle: setSecureBoot, asks: true, rank: node.RankCommand,
+		doc: openapi.Accepted("Turn secure boot on or off", openapi.Object("target!", "bool")),
+	}}
+}
 
 func showStates(r *request) error {
 	if err := r.allow(); err != nil {

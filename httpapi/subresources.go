@@ -5,12 +5,30 @@ package httpapi
 
 import (
 	"net/http"
+	"slices"
 	"strings"
 
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/node"
 	"ferrite/persistence"
+	"ferrite/policy"
 )
+
+func subresourceRoutes() []route {
+	entry, rule := wire.History.Schema(), policy.Must("node:history:get")
+	history := withDetail(route{ // "baremetal node history list --long" asks for /detail
+		method: get, path: "/nodes/{node}/history", since: 78, rule: rule, handle: listHistory,
+		doc: openapi.OK("List history events", openapi.Object("history!", openapi.Array(entry), "next", "string"), slices.Concat(pageArgs, []string{"detail"})...),
+	})
+	return append(history, route{
+		method: get, path: "/nodes/{node}/history/{event}", since: 78, rule: rule, handle: showHistory,
+		doc: openapi.OK("Show a history event", entry),
+	}, route{
+		method: get, path: "/nodes/{node}/children", since: 83, rule: policy.Must("node:get"), handle: listChildren,
+		doc: openapi.OK("List child nodes", openapi.Object("children!", "array of string", "links", "object")),
+	})
+}
 
 // listChildren are the nodes whose parent is this one.
 func listChildren(r *request) error {
@@ -84,13 +102,8 @@ func (r *request) history(n *node.Node) listing[node.Entry] {
 	}
 }
 
-func listHistory(r *request) error { return r.listHistory(false, "detail") }
-
-// listHistoryDetail is what "baremetal node history list --long" asks for.
-func listHistoryDetail(r *request) error { return r.listHistory(true) }
-
-func (r *request) listHistory(whole bool, more ...string) error {
-	if err := r.allow(append([]string{"limit", "marker", "sort_key", "sort_dir"}, more...)...); err != nil {
+func listHistory(r *request) error {
+	if err := r.allowDescribed(); err != nil {
 		return err
 	}
 	n, err := r.theNode()
@@ -98,7 +111,6 @@ func (r *request) listHistory(whole bool, more ...string) error {
 		return err
 	}
 	l := r.history(n)
-	l.whole = whole
 	return l.answer(r)
 }
 

@@ -12,7 +12,9 @@ import (
 	"strings"
 
 	"ferrite/bmc"
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/node"
+	"ferrite/policy"
 )
 
 const (
@@ -55,6 +57,13 @@ type class struct {
 	Suites  map[string]int `json:"cipher_suites"` // as set in driver_info; "" = autodetected
 	Sample  *troubled      `json:"sample"`        // a healthy node, if there is one; its why holds the BMC address
 	well    bool
+}
+
+func summaryRoutes() []route {
+	return []route{{
+		method: get, path: "/x/summary", rule: policy.Must("cluster:get"), handle: summarize, rank: node.RankBulk,
+		doc: openapi.OK("Count nodes by state", openapi.For[summary]("Summary")),
+	}}
 }
 
 // summarize is GET /v1/x/summary (P6): counts over all nodes, in one walk over the memory.

@@ -10,9 +10,11 @@ import (
 	"strings"
 	"time"
 
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
+	"ferrite/policy"
 )
 
 // maxTimeline is the default and the largest number of events in an answer.
@@ -31,6 +33,14 @@ type timelineEvent struct {
 	User      string    `json:"user,omitempty"`
 	RequestID string    `json:"request_id,omitempty"`
 	Job       string    `json:"job,omitempty"`
+}
+
+func timelineRoutes() []route {
+	timeline := openapi.Object("node_uuid!", "string", "events!", openapi.Array(openapi.For[timelineEvent]("TimelineEvent")))
+	return []route{{
+		method: get, path: "/x/nodes/{node}/timeline", rule: policy.Must("node:history:get"), handle: showTimeline,
+		doc: openapi.OK("List what happened to a node", timeline, "since", "request_id", "kind", "limit"),
+	}}
 }
 
 // showTimeline is GET /v1/x/nodes/{node}/timeline?since=&request_id=&kind=&limit=: the newest events, oldest first.

@@ -6,9 +6,30 @@ package httpapi
 import (
 	"net/http"
 
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/node"
+	"ferrite/policy"
 )
+
+func traitRoutes() []route {
+	return []route{{
+		method: get, path: "/nodes/{node}/traits", since: 37, old: notMine, rule: policy.Must("node:traits:list"), handle: listTraits,
+		doc: openapi.OK("List traits", openapi.Object("traits!", "array of string")),
+	}, {
+		method: put, path: "/nodes/{node}/traits", since: 37, old: notAllowed, rule: policy.Must("node:traits:set"), handle: setTraits,
+		doc: openapi.NoContent("Replace all traits", openapi.Object("traits!", "array of string")),
+	}, {
+		method: del, path: "/nodes/{node}/traits", since: 37, rule: policy.Must("node:traits:delete"), handle: clearTraits,
+		doc: openapi.NoContent("Remove all traits", nil),
+	}, {
+		method: put, path: "/nodes/{node}/traits/{trait}", since: 37, old: notAllowed, rule: policy.Must("node:traits:set"), handle: addTrait,
+		doc: openapi.NoContent("Add a trait", nil),
+	}, {
+		method: del, path: "/nodes/{node}/traits/{trait}", since: 37, rule: policy.Must("node:traits:delete"), handle: removeTrait,
+		doc: openapi.NoContent("Remove a trait", nil),
+	}}
+}
 
 func listTraits(r *request) error {
 	if err := r.allow(); err != nil {

@@ -7,11 +7,26 @@ import (
 	"net/http"
 	"strings"
 
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
+	"ferrite/policy"
 )
+
+func vifRoutes() []route {
+	return []route{{
+		method: get, path: "/nodes/{node}/vifs", since: 28, rule: policy.Must("node:vif:list"), handle: listVIFs, asks: true,
+		doc: openapi.OK("List virtual interfaces", openapi.Object("vifs!", openapi.Array(openapi.Object("id!", "string")))),
+	}, {
+		method: post, path: "/nodes/{node}/vifs", since: 28, rule: policy.Must("node:vif:attach"), handle: attachVIF, asks: true,
+		doc: openapi.NoContent("Attach a virtual interface", openapi.Object("id!", "string", "port_uuid", "string", "portgroup_uuid", "string")),
+	}, {
+		method: del, path: "/nodes/{node}/vifs/{vif}", since: 28, rule: policy.Must("node:vif:detach"), handle: detachVIF, asks: true,
+		doc: openapi.NoContent("Detach a virtual interface", nil),
+	}}
+}
 
 // network returns the request's node and whether its network interface stores VIFs. Other interfaces accept and discard them.
 func (r *request) network(feature string) (n *node.Node, keeps bool, err error) {

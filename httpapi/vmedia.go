@@ -11,8 +11,10 @@ import (
 	"slices"
 	"strings"
 
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/node"
+	"ferrite/policy"
 )
 
 const maxMediaURL = 4096
@@ -21,6 +23,23 @@ var (
 	mediaSchemes    = []string{"http", "https", "nfs", "cifs", "smb"}
 	downloadSources = []string{"http", "local", "swift"}
 )
+
+func mediaRoutes() []route {
+	medium := openapi.Object("device_type!", openapi.Enum(node.MediaDevices...), "image_url!", "string", "image_download_source", openapi.Enum(downloadSources...))
+	return []route{{
+		method: get, path: "/nodes/{node}/vmedia", since: 93, rule: policy.Must("node:vmedia:get"), handle: listMedia, asks: true,
+		doc: openapi.OK("List virtual drives", openapi.Array(openapi.Object("media_types!", "array of string", "inserted!", "bool", "image!", "string"))),
+	}, {
+		method: post, path: "/nodes/{node}/vmedia", since: 89, rule: policy.Must("node:vmedia:attach"), handle: attachMedia, asks: true, rank: node.RankCommand,
+		doc: openapi.NoContent("Attach virtual media", medium),
+	}, {
+		method: del, path: "/nodes/{node}/vmedia", since: 89, rule: policy.Must("node:vmedia:detach"), handle: detachMedia, asks: true, rank: node.RankCommand,
+		doc: openapi.NoContent("Detach virtual media", nil, "device_types"),
+	}, {
+		method: del, path: "/nodes/{node}/vmedia/{device}", since: 89, rule: policy.Must("node:vmedia:detach"), handle: detachMedia, asks: true, rank: node.RankCommand,
+		doc: openapi.NoContent("Detach one type of virtual media", nil),
+	}}
+}
 
 func hasMedia(s node.Skills) bool { return s.VirtualMedia }
 

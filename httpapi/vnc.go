@@ -11,8 +11,10 @@ import (
 	"time"
 
 	"ferrite/httpapi/internal/auth"
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/node"
+	"ferrite/policy"
 )
 
 // vncPath is where noVNC clients expect the WebSocket.
@@ -23,6 +25,13 @@ type VNC struct {
 	PublicURL    string        `setting:"vnc.public_url"`    // of the viewer page; "" = /ui/vnc of this API
 	TokenTimeout time.Duration `setting:"vnc.token_timeout"` // how long a URL and its connections last
 	ReadOnly     bool          `setting:"vnc.read_only"`
+}
+
+func vncRoutes() []route {
+	return []route{{
+		method: get, path: "/websockify", rule: policy.Must("node:get_console"), handle: openVNC, // the rule is checked when the token is issued
+		doc: openapi.OK("Open a graphical console over a WebSocket", openapi.Object("name!", "string", "may_write!", "bool"), "node", "token"),
+	}}
 }
 
 // vncFacts are what a token is bound to. It ends when the console is enabled again or the machine passes to another tenant.

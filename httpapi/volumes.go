@@ -7,8 +7,10 @@ import (
 	"net/http"
 	"slices"
 
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
+	"ferrite/policy"
 )
 
 // volumeConnectors and volumeTargets belong to nodes, whose owners change them.
@@ -19,7 +21,7 @@ var (
 
 func volume[T any](name string, table *wire.Table[T], rules *inventory.Resource[T], owner func(*T) string) *resource[T] {
 	return &resource[T]{
-		path: "volume/" + name, envelope: name, param: "{uuid}", since: 32, old: gonePlain, oldReads: gonePlain, detailSince: 32,
+		path: "volume/" + name, envelope: name, param: "{uuid}", rulePrefix: "volume", since: 32, old: gonePlain, oldReads: gonePlain, detailSince: 32,
 		table: table, rules: rules, send: belonging(owner),
 		args: []string{"node"},
 		keep: func(r *request, l *listing[T]) error {
@@ -33,17 +35,26 @@ func volume[T any](name string, table *wire.Table[T], rules *inventory.Resource[
 	}
 }
 
-// volumeRoutes are the routes of volume resources.
-var volumeRoutes = slices.Concat([]route{
-	{method: http.MethodGet, path: "/volume", since: 32, old: gonePlain, handle: func(r *request) error { return r.volumes("volume") }, local: true},
-	{method: http.MethodGet, path: "/nodes/{node}/volume", since: 32, handle: func(r *request) error {
-		n, err := r.theNode()
-		if err != nil {
-			return err
-		}
-		return r.volumes("nodes/" + n.UUID + "/volume")
-	}},
-}, volumeConnectors.routes(), volumeTargets.routes(), ofNode(volumeConnectors, 32), ofNode(volumeTargets, 32))
+func volumeRoutes() []route {
+	links := openapi.OK("Link to volume connectors and targets", openapi.Object("links!", "array[2]", "connectors!", "array[2]", "targets!", "array[2]"))
+	return slices.Concat([]route{{
+		method: get, path: "/volume", since: 32, old: gonePlain, rule: policy.Must("volume:get"), handle: showVolumes, local: true,
+		doc: links,
+	}, {
+		method: get, path: "/nodes/{node}/volume", since: 32, rule: policy.Must("volume:get"), handle: showNodeVolumes,
+		doc: links,
+	}}, volumeConnectors.routes(), volumeTargets.routes(), ofNode(volumeConnectors, 32), ofNode(volumeTargets, 32))
+}
+
+func showVolumes(r *request) error { return r.volumes("volume") }
+
+func showNodeVolumes(r *request) error {
+	n, err := r.theNode()
+	if err != nil {
+		return err
+	}
+	return r.volumes("nodes/" + n.UUID + "/volume")
+}
 
 // volumes returns links to the connectors and targets below a path.
 func (r *request) volumes(path string) error {

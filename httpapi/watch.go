@@ -144,7 +144,7 @@ func (r *request) authorizeWatch(k watchedKind) error {
 	case !r.who.System:
 		return refuse(node.Forbidden, "A project can watch only nodes and x/bulk, found %s: list them with the header Prefer: wait=60 instead.", k.name)
 	}
-	return r.require(ruleOf(&route{method: http.MethodGet, path: "/" + k.name}), policy.Target{})
+	return r.require(r.s.routeAt(get, "/"+k.name).rule, policy.Target{})
 }
 
 // tellRevision sets HeaderRevision; it must come before the records are read.
