@@ -24,16 +24,13 @@ type Backups interface {
 
 func backupRoutes() []route {
 	return []route{{
-		method: get, path: "/x/backup", rule: policy.Must("backup:get"), handle: writeBackup, rank: node.RankBulk,
+		method: get, path: "/x/backup", rule: policy.Must("backup:get"), handle: strict(writeBackup), rank: node.RankBulk,
 		doc: openapi.Stream("Download a backup", "application/octet-stream"),
 	}}
 }
 
 // writeBackup is GET /v1/x/backup (P6). It streams the backup, which ends with a checksum so that a client can detect truncation.
 func writeBackup(r *request) error {
-	if err := r.allow(); err != nil {
-		return err
-	}
 	source := r.s.cfg.Backups
 	if source == nil {
 		return &routing{status: http.StatusNotFound}

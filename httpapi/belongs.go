@@ -24,9 +24,6 @@ func belonging[T any](nodeOf func(*T) string) func(r *request, x *T, m node.Msg)
 // ofNode returns the routes that list a node's resources.
 func ofNode[T any](k *resource[T], since int) []route {
 	list := func(r *request) error {
-		if err := r.allowDescribed(); err != nil {
-			return err
-		}
 		n, err := r.theNode()
 		if err != nil {
 			return err
@@ -35,7 +32,7 @@ func ofNode[T any](k *resource[T], since int) []route {
 		within(r, &l, n)
 		return l.answer(r)
 	}
-	return k.listRoutes(route{path: "/nodes/{node}/" + k.path, since: since, handle: list}, "List a node's ")
+	return k.listRoutes(route{path: "/nodes/{node}/" + k.path, since: since, handle: strict(list)}, "List a node's ")
 }
 
 // within narrows a listing to one node's resources without a full scan.

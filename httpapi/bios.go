@@ -16,10 +16,10 @@ import (
 
 func biosRoutes() []route {
 	return []route{{
-		method: get, path: "/nodes/{node}/bios", since: 40, rule: policy.Must("node:bios:get"), handle: listBIOS,
+		method: get, path: "/nodes/{node}/bios", since: 40, rule: policy.Must("node:bios:get"), handle: strict(listBIOS),
 		doc: openapi.OK("List BIOS settings", openapi.Object("bios!", openapi.Array(wire.BIOSSettings.Schema())), "detail", "fields"),
 	}, {
-		method: get, path: "/nodes/{node}/bios/{setting}", since: 40, rule: policy.Must("node:bios:get"), handle: showBIOSSetting,
+		method: get, path: "/nodes/{node}/bios/{setting}", since: 40, rule: policy.Must("node:bios:get"), handle: strict(showBIOSSetting),
 		doc: openapi.OK("Show a BIOS setting", openapi.Map(wire.BIOSSettings.Schema())),
 	}}
 }
@@ -38,9 +38,6 @@ func (r *request) bios(n *node.Node) []wire.BIOSSetting {
 }
 
 func listBIOS(r *request) error {
-	if err := r.allow("detail", "fields"); err != nil {
-		return err
-	}
 	n, err := r.theNode()
 	if err != nil {
 		return err
@@ -61,9 +58,6 @@ func listBIOS(r *request) error {
 }
 
 func showBIOSSetting(r *request) error {
-	if err := r.allow(); err != nil {
-		return err
-	}
 	n, err := r.theNode()
 	if err != nil {
 		return err

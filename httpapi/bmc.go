@@ -23,13 +23,13 @@ func bmcRoutes() []route {
 	event := openapi.Titled("LogEvent", openapi.Object("id!", "int", "time!", "datetime or null", "record_type!", "int", "sensor_id!", "string or null",
 		"sensor_type!", "string or null", "event!", "string or null", "asserted!", "bool", "data!", "string"))
 	return []route{{
-		method: get, path: "/x/nodes/{node}/sensors", rule: policy.Must("node:sensors:get"), handle: showSensors,
+		method: get, path: "/x/nodes/{node}/sensors", rule: policy.Must("node:sensors:get"), handle: strict(showSensors),
 		doc: openapi.OK("Read a machine's sensors", openapi.Object("sensors!", openapi.Array(sensor), "missing!", "array of string")),
 	}, {
-		method: get, path: "/x/nodes/{node}/events", rule: policy.Must("node:event_log:get"), handle: showEvents,
+		method: get, path: "/x/nodes/{node}/events", rule: policy.Must("node:event_log:get"), handle: strict(showEvents),
 		doc: openapi.OK("Read a machine's event log", openapi.Object("events!", openapi.Array(event), "missing!", "array of string"), "limit"),
 	}, {
-		method: del, path: "/x/nodes/{node}/events", rule: policy.Must("node:event_log:clear"), handle: clearEvents, rank: node.RankCommand,
+		method: del, path: "/x/nodes/{node}/events", rule: policy.Must("node:event_log:clear"), handle: strict(clearEvents), rank: node.RankCommand,
 		doc: openapi.NoContent("Clear a machine's event log", nil),
 	}, {
 		method: put, path: "/x/nodes/{node}/identify", rule: policy.Must("node:set_indicator_state"), handle: identifyNode, rank: node.RankCommand,
@@ -39,9 +39,6 @@ func bmcRoutes() []route {
 
 // showSensors is GET /v1/x/nodes/{node}/sensors: live readings from the BMC.
 func showSensors(r *request) error {
-	if err := r.allow(); err != nil {
-		return err
-	}
 	n, err := r.theNode()
 	if err != nil {
 		return err
@@ -97,9 +94,6 @@ const mostEvents = 1000
 
 // showEvents is GET /v1/x/nodes/{node}/events: the newest events of the machine's own log, oldest first.
 func showEvents(r *request) error {
-	if err := r.allow("limit"); err != nil {
-		return err
-	}
 	n, err := r.theNode()
 	if err != nil {
 		return err
@@ -127,9 +121,6 @@ func showEvents(r *request) error {
 
 // clearEvents is DELETE /v1/x/nodes/{node}/events: the log is empty when the request returns.
 func clearEvents(r *request) error {
-	if err := r.allow(); err != nil {
-		return err
-	}
 	return r.changed(node.ClearEvents{})
 }
 

@@ -38,13 +38,13 @@ func jobRoutes() []route {
 		method: post, path: "/x/bulk", rule: policy.Must("bulk:create"), handle: withJobs(createJob), rank: node.RankBulk, // each request of a job passes its own rule
 		doc: openapi.Call("Start a bulk job", http.StatusAccepted, openapi.Object(slices.Concat(job, options)...), progress),
 	}, {
-		method: get, path: "/x/bulk", rule: policy.Must("bulk:get"), handle: withJobs(listJobs),
+		method: get, path: "/x/bulk", rule: policy.Must("bulk:get"), handle: withJobs(strict(listJobs)),
 		doc: openapi.OK("List bulk jobs", openapi.Object("jobs!", openapi.Array(progress)), "state", "limit"),
 	}, {
-		method: get, path: "/x/bulk/{job}", rule: policy.Must("bulk:get"), handle: withJobs(showJob),
+		method: get, path: "/x/bulk/{job}", rule: policy.Must("bulk:get"), handle: withJobs(strict(showJob)),
 		doc: openapi.OK("Show a job's progress", progress),
 	}, {
-		method: get, path: "/x/bulk/{job}/nodes", rule: policy.Must("bulk:get"), handle: withJobs(listJobNodes), rank: node.RankBulk,
+		method: get, path: "/x/bulk/{job}/nodes", rule: policy.Must("bulk:get"), handle: withJobs(strict(listJobNodes)), rank: node.RankBulk,
 		doc: openapi.OK("List a job's results by node", results, "state", "limit", "marker"),
 	}, {
 		method: post, path: "/x/bulk/{job}/cancel", rule: policy.Must("bulk:cancel"), handle: withJobs(cancelJob), rank: node.RankCommand,

@@ -19,9 +19,6 @@ const jobPage = 1000
 
 // listJobs is GET /v1/x/bulk?state=&limit=, newest first. The number of kept jobs is bounded, so there is one page.
 func listJobs(r *request) error {
-	if err := r.allow("state", "limit"); err != nil {
-		return err
-	}
 	states, err := wordsArg(r, "state", inventory.JobRunning, inventory.JobCanceling, inventory.JobSucceeded, inventory.JobFailed, inventory.JobCanceled)
 	if err != nil {
 		return err
@@ -41,9 +38,6 @@ func listJobs(r *request) error {
 
 // showJob is GET /v1/x/bulk/{job}.
 func showJob(r *request) error {
-	if err := r.allow(); err != nil {
-		return err
-	}
 	job, err := r.theJob()
 	if err != nil {
 		return err
@@ -53,9 +47,6 @@ func showJob(r *request) error {
 
 // listJobNodes is GET /v1/x/bulk/{job}/nodes?state=&limit=&marker=; the marker is the index of the last node seen.
 func listJobNodes(r *request) error {
-	if err := r.allow("state", "limit", "marker"); err != nil {
-		return err
-	}
 	job, err := r.theJob()
 	if err != nil {
 		return err

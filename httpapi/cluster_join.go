@@ -55,7 +55,7 @@ func joinRoutes() []route {
 		method: post, path: "/x/cluster/tokens", rule: policy.Must("secrets:manage"), handle: createJoinToken, local: true,
 		doc: openapi.Call("Create a join token", http.StatusOK, openapi.Object("ttl", "string"), openapi.For[JoinToken]("JoinToken")),
 	}, {
-		method: del, path: "/x/cluster/tokens", rule: policy.Must("secrets:manage"), handle: revokeJoinTokens, local: true,
+		method: del, path: "/x/cluster/tokens", rule: policy.Must("secrets:manage"), handle: strict(revokeJoinTokens), local: true,
 		doc: openapi.NoContent("Revoke all unused join tokens", nil),
 	}, {
 		method: post, path: "/x/cluster/join", handle: joinCluster, local: true, // public (isPublic), so it names no rule
@@ -107,9 +107,6 @@ func createJoinToken(r *request) error {
 
 // revokeJoinTokens is DELETE /v1/x/cluster/tokens.
 func revokeJoinTokens(r *request) error {
-	if err := r.allow(); err != nil {
-		return err
-	}
 	r.tell("action", "revoke join tokens")
 	return r.withJoins(func(ctx context.Context, j Joins) error {
 		if err := j.RevokeTokens(ctx); err != nil {

@@ -17,10 +17,10 @@ import (
 func driverRoutes() []route {
 	texts := openapi.Map(wire.SchemaOf("string"))
 	return []route{{
-		method: get, path: "/drivers", rule: policy.Must("driver:get"), handle: listDrivers, local: true,
+		method: get, path: "/drivers", rule: policy.Must("driver:get"), handle: strict(listDrivers), local: true,
 		doc: openapi.OK("List hardware types", openapi.Object("drivers!", openapi.Array(wire.Drivers.Schema())), "type", "detail", "fields"),
 	}, {
-		method: get, path: "/drivers/{driver}", rule: policy.Must("driver:get"), handle: showDriver, local: true,
+		method: get, path: "/drivers/{driver}", rule: policy.Must("driver:get"), handle: strict(showDriver), local: true,
 		doc: openapi.OK("Show a hardware type", wire.Drivers.Schema(), "fields"),
 	}, {
 		method: get, path: "/drivers/{driver}/properties", rule: policy.Must("driver:get"), handle: showDriverProperties, local: true,
@@ -32,13 +32,13 @@ func driverRoutes() []route {
 		method: get, path: "/drivers/{driver}/raid/logical_disk_properties", since: 12, old: notMine, rule: policy.Must("driver:get"), handle: showDiskProperties, local: true,
 		doc: openapi.OK("Explain the properties of logical disks", texts),
 	}, {
-		method: get, path: "/conductors", since: 49, old: gonePlain, rule: policy.Must("conductor:get"), handle: listConductors,
+		method: get, path: "/conductors", since: 49, old: gonePlain, rule: policy.Must("conductor:get"), handle: strict(listConductors),
 		doc: listDoc("List conductors", "conductors", wire.Conductors.Schema()),
 	}, {
-		method: get, path: "/conductors/{conductor}", since: 49, old: gonePlain, rule: policy.Must("conductor:get"), handle: showConductor,
+		method: get, path: "/conductors/{conductor}", since: 49, old: gonePlain, rule: policy.Must("conductor:get"), handle: strict(showConductor),
 		doc: openapi.OK("Show conductor", wire.Conductors.Schema(), "fields"),
 	}, {
-		method: get, path: "/shards", since: 82, oldText: "The API version does not allow shards", rule: policy.Must("shards:get"), handle: listShards, rank: node.RankBulk,
+		method: get, path: "/shards", since: 82, oldText: "The API version does not allow shards", rule: policy.Must("shards:get"), handle: strict(listShards), rank: node.RankBulk,
 		doc: openapi.OK("Count nodes by shard", openapi.Object("shards!", openapi.Array(openapi.Object("name!", "string", "count!", "int")))),
 	}}
 }
@@ -75,9 +75,6 @@ func (r *request) driver(name string) (*wire.Driver, error) {
 }
 
 func listDrivers(r *request) error {
-	if err := r.allow("type", "detail", "fields"); err != nil {
-		return err
-	}
 	kind, typed := r.arg("type")
 	text, detailed := r.arg("detail")
 	names, err := r.fields(77)
@@ -120,9 +117,6 @@ func listDrivers(r *request) error {
 }
 
 func showDriver(r *request) error {
-	if err := r.allow("fields"); err != nil {
-		return err
-	}
 	names, err := r.fields(77)
 	if err != nil {
 		return err
@@ -204,17 +198,11 @@ func (r *request) conductors() listing[wire.Conductor] {
 }
 
 func listConductors(r *request) error {
-	if err := r.allowDescribed(); err != nil {
-		return err
-	}
 	l := r.conductors()
 	return l.answer(r)
 }
 
 func showConductor(r *request) error {
-	if err := r.allow("fields"); err != nil {
-		return err
-	}
 	names, err := r.fields(0)
 	if err != nil {
 		return err
@@ -234,9 +222,6 @@ func showConductor(r *request) error {
 
 // listShards counts nodes by shard, the largest first; nodes without one are in "None".
 func listShards(r *request) error {
-	if err := r.allow(); err != nil {
-		return err
-	}
 	counts := map[string]int{}
 	r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool {
 		counts[n.Shard]++

@@ -26,16 +26,13 @@ var (
 
 func eventRoutes() []route {
 	return []route{{
-		method: post, path: "/events", since: 54, rule: policy.Must("events:post"), handle: takeEvents, local: true,
+		method: post, path: "/events", since: 54, rule: policy.Must("events:post"), handle: strict(takeEvents), local: true,
 		doc: openapi.NoContent("Report network events", openapi.Object("events!", openapi.Array(openapi.Object("event!", "string")))),
 	}}
 }
 
 // takeEvents validates and logs events from another service. As in Ironic, nothing waits for them.
 func takeEvents(r *request) error {
-	if err := r.allow(); err != nil {
-		return err
-	}
 	body, err := wire.DecodeObject(r.ctx.PostBody())
 	if err != nil {
 		return err

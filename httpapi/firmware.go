@@ -15,16 +15,13 @@ import (
 
 func firmwareRoutes() []route {
 	return []route{{
-		method: get, path: "/nodes/{node}/firmware", since: 86, rule: policy.Must("node:firmware:get"), handle: listFirmware,
+		method: get, path: "/nodes/{node}/firmware", since: 86, rule: policy.Must("node:firmware:get"), handle: strict(listFirmware),
 		doc: openapi.OK("List firmware versions", openapi.Object("firmware!", openapi.Array(wire.FirmwareComponents.Schema())), "detail", "fields"),
 	}}
 }
 
 // listFirmware shows the versions that verification and firmware steps have reported. It does not ask the BMC.
 func listFirmware(r *request) error {
-	if err := r.allow("detail", "fields"); err != nil {
-		return err
-	}
 	n, err := r.theNode()
 	if err != nil {
 		return err

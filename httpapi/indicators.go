@@ -20,7 +20,7 @@ var indicatorStates = []string{"on", "off", "blinking"}
 func indicatorRoutes() []route {
 	indicator := openapi.Object("name!", "string", "component!", "string", "readonly!", "bool", "states!", "array of string", "links!", "array[2]")
 	return []route{{
-		method: get, path: "/nodes/{node}/management/indicators", rule: policy.Must("node:get_indicator_state"), handle: listIndicators, asks: true,
+		method: get, path: "/nodes/{node}/management/indicators", rule: policy.Must("node:get_indicator_state"), handle: strict(listIndicators), asks: true,
 		doc: openapi.OK("List indicators", openapi.Object("indicators!", openapi.Array(indicator)), "component"),
 	}, {
 		method: get, path: "/nodes/{node}/management/indicators/{name}", rule: policy.Must("node:get_indicator_state"), handle: showIndicator, asks: true,
@@ -44,9 +44,6 @@ func (r *request) indicators() (*node.Node, []node.Indicator, error) {
 }
 
 func listIndicators(r *request) error {
-	if err := r.allow("component"); err != nil {
-		return err
-	}
 	n, all, err := r.indicators()
 	if err != nil {
 		return err

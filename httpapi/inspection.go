@@ -28,7 +28,7 @@ type Discovery struct {
 
 func inspectionRoutes() []route {
 	return []route{{
-		method: get, path: "/nodes/{node}/inventory", since: 81, rule: policy.Must("node:inventory:get"), handle: showInventory,
+		method: get, path: "/nodes/{node}/inventory", since: 81, rule: policy.Must("node:inventory:get"), handle: strict(showInventory),
 		doc: openapi.OK("Show the result of inspection", openapi.Object("inventory!", "object", "plugin_data!", "object")),
 	}, {
 		method: post, path: "/continue_inspection", handle: continueInspection, // public (isPublic), so it names no rule
@@ -37,9 +37,6 @@ func inspectionRoutes() []route {
 }
 
 func showInventory(r *request) error {
-	if err := r.allow(); err != nil {
-		return err
-	}
 	n, err := r.theNode()
 	if err != nil {
 		return err

@@ -20,16 +20,16 @@ func managementRoutes() []route {
 		method: put, path: "/nodes/{node}/maintenance", rule: policy.Must("node:set_maintenance"), handle: setMaintenance, noHost: http.StatusBadRequest, rank: node.RankCommand,
 		doc: openapi.Accepted("Set maintenance mode", openapi.Object("reason", "string or null")),
 	}, {
-		method: del, path: "/nodes/{node}/maintenance", rule: policy.Must("node:clear_maintenance"), handle: clearMaintenance, noHost: http.StatusBadRequest, rank: node.RankCommand,
+		method: del, path: "/nodes/{node}/maintenance", rule: policy.Must("node:clear_maintenance"), handle: strict(clearMaintenance), noHost: http.StatusBadRequest, rank: node.RankCommand,
 		doc: openapi.Accepted("Clear maintenance mode", nil),
 	}, {
-		method: get, path: "/nodes/{node}/management/boot_device", rule: policy.Must("node:get_boot_device"), handle: showBootDevice, asks: true,
+		method: get, path: "/nodes/{node}/management/boot_device", rule: policy.Must("node:get_boot_device"), handle: strict(showBootDevice), asks: true,
 		doc: openapi.OK("Read the boot device", openapi.Object("boot_device!", "string or null", "persistent!", "bool or null")),
 	}, {
 		method: put, path: "/nodes/{node}/management/boot_device", rule: policy.Must("node:set_boot_device"), handle: setBootDevice, asks: true, rank: node.RankCommand,
 		doc: openapi.NoContent("Set the boot device", openapi.Object("boot_device!", "string", "persistent", "bool")),
 	}, {
-		method: get, path: "/nodes/{node}/management/boot_device/supported", rule: policy.Must("node:get_boot_device"), handle: showBootDevices, asks: true,
+		method: get, path: "/nodes/{node}/management/boot_device/supported", rule: policy.Must("node:get_boot_device"), handle: strict(showBootDevices), asks: true,
 		doc: openapi.OK("List supported boot devices", openapi.Object("supported_boot_devices!", "array of string")),
 	}, {
 		method: put, path: "/nodes/{node}/management/inject_nmi", since: 29, old: gonePlain, rule: policy.Must("node:inject_nmi"), handle: injectNMI, asks: true, rank: node.RankCommand,
@@ -50,9 +50,6 @@ func setMaintenance(r *request) error {
 }
 
 func clearMaintenance(r *request) error {
-	if err := r.allow(); err != nil {
-		return err
-	}
 	return r.maintenance(node.SetMaintenance{})
 }
 
@@ -69,9 +66,6 @@ func (r *request) maintenance(m node.SetMaintenance) error {
 }
 
 func showBootDevice(r *request) error {
-	if err := r.allow(); err != nil {
-		return err
-	}
 	n, err := r.theNode()
 	if err != nil {
 		return err
@@ -125,9 +119,6 @@ func (r *request) changed(m node.Msg) error {
 }
 
 func showBootDevices(r *request) error {
-	if err := r.allow(); err != nil {
-		return err
-	}
 	n, err := r.theNode()
 	if err != nil {
 		return err

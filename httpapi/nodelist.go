@@ -198,7 +198,7 @@ func nodeListRoutes() []route {
 func listNodes(r *request) error { return r.listNodes() }
 
 func (r *request) listNodes(more ...func(*node.Node) bool) error {
-	if err := r.allowDescribed(); err != nil {
+	if err := r.allow(r.route.doc.Query...); err != nil {
 		return err
 	}
 	keep, err := r.nodeFilters()

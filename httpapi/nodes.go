@@ -18,19 +18,19 @@ import (
 func nodeRoutes() []route {
 	item, validity := wire.Nodes.Schema(), openapi.Map(openapi.Object("result!", "bool or null", "reason", "string"))
 	return append([]route{{
-		method: post, path: "/nodes", rule: policy.Must("node:create"), handle: createNode, noHost: http.StatusBadRequest, rank: node.RankBulk,
+		method: post, path: "/nodes", rule: policy.Must("node:create"), handle: strict(createNode), noHost: http.StatusBadRequest, rank: node.RankBulk,
 		doc: openapi.Call("Create node", http.StatusCreated, wire.Nodes.CreateSchema(), item),
 	}, {
-		method: get, path: "/nodes/{node}", rule: policy.Must("node:get"), handle: showNode,
+		method: get, path: "/nodes/{node}", rule: policy.Must("node:get"), handle: strict(showNode),
 		doc: openapi.OK("Show node", item, "fields"),
 	}, {
-		method: get, path: "/nodes/{node}/{field}", rule: policy.Must("node:get"), handle: showNodeField,
+		method: get, path: "/nodes/{node}/{field}", rule: policy.Must("node:get"), handle: strict(showNodeField),
 		doc: openapi.OK("Show one field of a node", item),
 	}, {
-		method: patch, path: "/nodes/{node}", rule: policy.Must("node:get"), handle: patchNode, noHost: http.StatusBadRequest, // authorizePatch checks each field
+		method: patch, path: "/nodes/{node}", rule: policy.Must("node:get"), handle: strict(patchNode), noHost: http.StatusBadRequest, // authorizePatch checks each field
 		doc: openapi.Call("Update node", http.StatusOK, wire.Nodes.PatchSchema(), item, "reset_interfaces"),
 	}, {
-		method: del, path: "/nodes/{node}", rule: policy.Must("node:delete"), handle: deleteNode, noHost: http.StatusBadRequest,
+		method: del, path: "/nodes/{node}", rule: policy.Must("node:delete"), handle: strict(deleteNode), noHost: http.StatusBadRequest,
 		doc: openapi.NoContent("Delete node", nil),
 	}, {
 		method: get, path: "/nodes/{node}/validate", rule: policy.Must("node:validate"), handle: validateNode, asks: true,
@@ -42,9 +42,6 @@ func nodeRoutes() []route {
 }
 
 func createNode(r *request) error {
-	if err := r.allow(); err != nil {
-		return err
-	}
 	body, err := wire.DecodeObject(r.ctx.PostBody())
 	if err != nil {
 		return err
@@ -100,9 +97,6 @@ func (r *request) showNode(status int, n *node.Node, fields []*wire.Field[node.N
 }
 
 func showNode(r *request) error {
-	if err := r.allow("fields"); err != nil {
-		return err
-	}
 	names, err := r.fields(8)
 	if err != nil {
 		return err
@@ -112,9 +106,6 @@ func showNode(r *request) error {
 
 // showNodeField treats an unknown path segment after a node as a field, as Ironic does: /v1/nodes/x/uuid.
 func showNodeField(r *request) error {
-	if err := r.allow(); err != nil {
-		return err
-	}
 	return r.showFields(wire.ParseFields([]string{r.param(1)}))
 }
 
@@ -133,9 +124,6 @@ func (r *request) showFields(names []string) error {
 }
 
 func patchNode(r *request) error {
-	if err := r.allow("reset_interfaces"); err != nil {
-		return err
-	}
 	ops, err := wire.Nodes.ParsePatch(r.ctx.PostBody(), r.minor())
 	if err != nil {
 		return err
@@ -225,9 +213,6 @@ func (r *request) resetInterfaces(ops []wire.Op) (bool, error) {
 }
 
 func deleteNode(r *request) error {
-	if err := r.allow(); err != nil {
-		return err
-	}
 	n, err := r.theNode()
 	if err != nil {
 		return err

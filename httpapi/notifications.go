@@ -42,7 +42,7 @@ const (
 
 func notificationRoutes() []route {
 	return []route{{
-		method: get, path: "/x/notifications", rule: policy.Must("notifications:get"), handle: listNotifications, rank: node.RankBulk,
+		method: get, path: "/x/notifications", rule: policy.Must("notifications:get"), handle: strict(listNotifications), rank: node.RankBulk,
 		doc: openapi.Stream("Replay notifications", "application/x-ndjson", "from", "to", "subject"),
 	}}
 }
@@ -50,9 +50,6 @@ func notificationRoutes() []route {
 // listNotifications is GET /v1/x/notifications?from=REV[.INDEX]|oldest&to=REV&subject=PATTERN (P6): one JSON object per line, in the order
 // of the log. A start position that has been trimmed is refused, because the response would hide a gap.
 func listNotifications(r *request) error {
-	if err := r.allow("from", "to", "subject"); err != nil {
-		return err
-	}
 	source := r.s.cfg.Notifications
 	if source == nil {
 		return &routing{status: http.StatusNotFound}

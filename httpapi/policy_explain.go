@@ -19,7 +19,7 @@ func explainRoutes() []route {
 	decision := openapi.Titled("PolicyDecision", openapi.Object("allowed!", "bool", "rule!", "string", "needs!", "string", "has!", "string",
 		"source!", "string", "owner!", "string", "lessee!", "string"))
 	return []route{{
-		method: get, path: "/x/policy/explain", rule: policy.Must("policy:explain"), handle: explainPolicy,
+		method: get, path: "/x/policy/explain", rule: policy.Must("policy:explain"), handle: strict(explainPolicy),
 		doc: openapi.OK("Explain an access decision", decision, "user", "verb", "node"),
 	}}
 }
@@ -27,9 +27,6 @@ func explainRoutes() []route {
 // explainPolicy is GET /v1/x/policy/explain?user=&verb=&node=. Without a node it answers for a resource that the user's
 // project owns.
 func explainPolicy(r *request) error {
-	if err := r.allow("user", "verb", "node"); err != nil {
-		return err
-	}
 	verb, _ := r.arg("verb")
 	rule, ok := policy.Find(verb)
 	if !ok {

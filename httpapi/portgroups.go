@@ -44,15 +44,12 @@ func filterGroups(r *request, l *listing[inventory.Portgroup]) error {
 
 func groupPortRoutes() []route {
 	return withDetail(route{
-		method: get, path: "/portgroups/{portgroup}/ports", since: 24, old: gonePlain, rule: policy.Must("port:get"), handle: listGroupPorts, rank: node.RankBulk,
+		method: get, path: "/portgroups/{portgroup}/ports", since: 24, old: gonePlain, rule: policy.Must("port:get"), handle: strict(listGroupPorts), rank: node.RankBulk,
 		doc: listDoc("List the ports of a portgroup", "ports", wire.Ports.Schema()),
 	})
 }
 
 func listGroupPorts(r *request) error {
-	if err := r.allowDescribed(); err != nil {
-		return err
-	}
 	g, err := groups.one(r, r.param(0))
 	if err != nil {
 		return err

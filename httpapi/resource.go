@@ -67,17 +67,17 @@ func (k *resource[T]) named() named { return named{k.path, k.since} }
 // routes returns the resource's routes.
 func (k *resource[T]) routes() []route {
 	collection, one, name, item := "/"+k.path, "/"+k.path+"/"+k.param, strings.ToLower(k.rules.Title), k.table.Schema()
-	all := append(k.listRoutes(route{path: collection, handle: k.list, rank: node.RankBulk}, "List ", k.args...), route{
-		method: post, path: collection, rule: k.rule("create"), handle: k.create, rank: node.RankBulk,
+	all := append(k.listRoutes(route{path: collection, handle: strict(k.list), rank: node.RankBulk}, "List ", k.args...), route{
+		method: post, path: collection, rule: k.rule("create"), handle: strict(k.create), rank: node.RankBulk,
 		doc: openapi.Call("Create "+name, http.StatusCreated, k.table.CreateSchema(), item),
 	}, route{
-		method: get, path: one, rule: k.rule("get"), handle: k.show,
+		method: get, path: one, rule: k.rule("get"), handle: strict(k.show),
 		doc: openapi.OK("Show "+name, item, "fields"),
 	}, route{
-		method: patch, path: one, rule: k.rule("update"), handle: k.change, target: k.target,
+		method: patch, path: one, rule: k.rule("update"), handle: strict(k.change), target: k.target,
 		doc: openapi.Call("Update "+name, http.StatusOK, k.table.PatchSchema(), item),
 	}, route{
-		method: del, path: one, rule: k.rule("delete"), handle: k.delete, target: k.target,
+		method: del, path: one, rule: k.rule("delete"), handle: strict(k.delete), target: k.target,
 		doc: openapi.NoContent("Delete "+name, nil),
 	})
 	if k.ident != "" {
@@ -171,9 +171,6 @@ func free[T any](r *request, rules *inventory.Resource[T], m node.Msg) (*T, erro
 }
 
 func (k *resource[T]) create(r *request) error {
-	if err := r.allow(); err != nil {
-		return err
-	}
 	body, err := wire.DecodeObject(r.ctx.PostBody())
 	if err != nil {
 		return err
@@ -207,9 +204,6 @@ func (k *resource[T]) create(r *request) error {
 }
 
 func (k *resource[T]) show(r *request) error {
-	if err := r.allow("fields"); err != nil {
-		return err
-	}
 	names, err := r.fields(k.fieldsSince)
 	if err != nil {
 		return err
@@ -227,9 +221,6 @@ func (k *resource[T]) show(r *request) error {
 }
 
 func (k *resource[T]) delete(r *request) error {
-	if err := r.allow(); err != nil {
-		return err
-	}
 	x, err := k.one(r, r.param(0))
 	if err != nil {
 		return err
@@ -242,9 +233,6 @@ func (k *resource[T]) delete(r *request) error {
 }
 
 func (k *resource[T]) list(r *request) error {
-	if err := r.allowDescribed(); err != nil {
-		return err
-	}
 	l := k.listing(r)
 	if k.keep != nil {
 		if err := k.keep(r, &l); err != nil {

@@ -12,9 +12,6 @@ import (
 
 // change is PATCH of a resource.
 func (k *resource[T]) change(r *request) error {
-	if err := r.allow(); err != nil {
-		return err
-	}
 	ops, err := k.table.ParsePatch(r.ctx.PostBody(), r.minor())
 	if err != nil {
 		return err

@@ -90,8 +90,15 @@ func (s *Server) routeAt(method, path string) *route {
 	return b.Route(method)
 }
 
-// allowDescribed refuses the query arguments that the route's description does not list.
-func (r *request) allowDescribed() error { return r.allow(r.route.doc.Query...) }
+// strict refuses the query arguments that a route's description does not list, and then calls handle.
+func strict(handle func(*request) error) func(*request) error {
+	return func(r *request) error {
+		if err := r.allow(r.route.doc.Query...); err != nil {
+			return err
+		}
+		return handle(r)
+	}
+}
 
 // leading are node sub-resources that may also precede the node in a path. No node has one of these names.
 var leading = []string{"states", "management", "maintenance", "vendor_passthru", "validate"}

@@ -21,7 +21,7 @@ func stateRoutes() []route {
 	provision := openapi.Object("target!", openapi.Enum(node.Verbs()...), "configdrive", openapi.Schema{"type": []string{"string", "object"}},
 		"clean_steps", steps, "deploy_steps", steps, "service_steps", steps, "rescue_password", "string", "disable_ramdisk", "bool", "runbook", "string")
 	return []route{{
-		method: get, path: "/nodes/{node}/states", rule: policy.Must("node:get_states"), handle: showStates,
+		method: get, path: "/nodes/{node}/states", rule: policy.Must("node:get_states"), handle: strict(showStates),
 		doc: openapi.OK("Show a node's states", wire.States.Schema()),
 	}, {
 		method: put, path: "/nodes/{node}/states/power", rule: policy.Must("node:set_power_state"), handle: setPower, asks: true, rank: node.RankCommand,
@@ -33,7 +33,7 @@ func stateRoutes() []route {
 		method: put, path: "/nodes/{node}/states/raid", since: 12, old: notMine, rule: policy.Must("node:set_raid_state"), handle: setRaid, asks: true,
 		doc: openapi.NoContent("Set the target RAID configuration", wire.RAIDSchema()),
 	}, {
-		method: get, path: "/nodes/{node}/states/console", rule: policy.Must("node:get_console"), handle: showConsole, asks: true,
+		method: get, path: "/nodes/{node}/states/console", rule: policy.Must("node:get_console"), handle: strict(showConsole), asks: true,
 		doc: openapi.OK("Show the console", openapi.Object("console_enabled!", "bool", "console_info!", "object or null")),
 	}, {
 		method: put, path: "/nodes/{node}/states/console", rule: policy.Must("node:set_console_state"), handle: setConsole, asks: true, rank: node.RankCommand,
@@ -48,9 +48,6 @@ func stateRoutes() []route {
 }
 
 func showStates(r *request) error {
-	if err := r.allow(); err != nil {
-		return err
-	}
 	n, err := r.theNode()
 	if err != nil {
 		return err
@@ -212,9 +209,6 @@ func setRaid(r *request) error {
 
 // showConsole is GET states/console. A disabled console is not an error.
 func showConsole(r *request) error {
-	if err := r.allow(); err != nil {
-		return err
-	}
 	n, err := r.theNode()
 	if err != nil {
 		return err

@@ -18,23 +18,20 @@ import (
 func subresourceRoutes() []route {
 	entry, rule := wire.History.Schema(), policy.Must("node:history:get")
 	history := withDetail(route{ // "baremetal node history list --long" asks for /detail
-		method: get, path: "/nodes/{node}/history", since: 78, rule: rule, handle: listHistory,
+		method: get, path: "/nodes/{node}/history", since: 78, rule: rule, handle: strict(listHistory),
 		doc: openapi.OK("List history events", openapi.Object("history!", openapi.Array(entry), "next", "string"), slices.Concat(pageArgs, []string{"detail"})...),
 	})
 	return append(history, route{
-		method: get, path: "/nodes/{node}/history/{event}", since: 78, rule: rule, handle: showHistory,
+		method: get, path: "/nodes/{node}/history/{event}", since: 78, rule: rule, handle: strict(showHistory),
 		doc: openapi.OK("Show a history event", entry),
 	}, route{
-		method: get, path: "/nodes/{node}/children", since: 83, rule: policy.Must("node:get"), handle: listChildren,
+		method: get, path: "/nodes/{node}/children", since: 83, rule: policy.Must("node:get"), handle: strict(listChildren),
 		doc: openapi.OK("List child nodes", openapi.Object("children!", "array of string", "links", "object")),
 	})
 }
 
 // listChildren are the nodes whose parent is this one.
 func listChildren(r *request) error {
-	if err := r.allow(); err != nil {
-		return err
-	}
 	n, err := r.theNode()
 	if err != nil {
 		return err
@@ -103,9 +100,6 @@ func (r *request) history(n *node.Node) listing[node.Entry] {
 }
 
 func listHistory(r *request) error {
-	if err := r.allowDescribed(); err != nil {
-		return err
-	}
 	n, err := r.theNode()
 	if err != nil {
 		return err
@@ -115,9 +109,6 @@ func listHistory(r *request) error {
 }
 
 func showHistory(r *request) error {
-	if err := r.allow(); err != nil {
-		return err
-	}
 	n, err := r.theNode()
 	if err != nil {
 		return err

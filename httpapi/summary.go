@@ -61,16 +61,13 @@ type class struct {
 
 func summaryRoutes() []route {
 	return []route{{
-		method: get, path: "/x/summary", rule: policy.Must("cluster:get"), handle: summarize, rank: node.RankBulk,
+		method: get, path: "/x/summary", rule: policy.Must("cluster:get"), handle: strict(summarize), rank: node.RankBulk,
 		doc: openapi.OK("Count nodes by state", openapi.For[summary]("Summary")),
 	}}
 }
 
 // summarize is GET /v1/x/summary (P6): counts over all nodes, in one walk over the memory.
 func summarize(r *request) error {
-	if err := r.allow(); err != nil {
-		return err
-	}
 	if err := r.operator(); err != nil {
 		return err
 	}

@@ -38,16 +38,13 @@ type timelineEvent struct {
 func timelineRoutes() []route {
 	timeline := openapi.Object("node_uuid!", "string", "events!", openapi.Array(openapi.For[timelineEvent]("TimelineEvent")))
 	return []route{{
-		method: get, path: "/x/nodes/{node}/timeline", rule: policy.Must("node:history:get"), handle: showTimeline,
+		method: get, path: "/x/nodes/{node}/timeline", rule: policy.Must("node:history:get"), handle: strict(showTimeline),
 		doc: openapi.OK("List what happened to a node", timeline, "since", "request_id", "kind", "limit"),
 	}}
 }
 
 // showTimeline is GET /v1/x/nodes/{node}/timeline?since=&request_id=&kind=&limit=: the newest events, oldest first.
 func showTimeline(r *request) error {
-	if err := r.allow("since", "request_id", "kind", "limit"); err != nil {
-		return err
-	}
 	n, err := r.theNode()
 	if err != nil {
 		return err

@@ -14,13 +14,13 @@ import (
 
 func traitRoutes() []route {
 	return []route{{
-		method: get, path: "/nodes/{node}/traits", since: 37, old: notMine, rule: policy.Must("node:traits:list"), handle: listTraits,
+		method: get, path: "/nodes/{node}/traits", since: 37, old: notMine, rule: policy.Must("node:traits:list"), handle: strict(listTraits),
 		doc: openapi.OK("List traits", openapi.Object("traits!", "array of string")),
 	}, {
 		method: put, path: "/nodes/{node}/traits", since: 37, old: notAllowed, rule: policy.Must("node:traits:set"), handle: setTraits,
 		doc: openapi.NoContent("Replace all traits", openapi.Object("traits!", "array of string")),
 	}, {
-		method: del, path: "/nodes/{node}/traits", since: 37, rule: policy.Must("node:traits:delete"), handle: clearTraits,
+		method: del, path: "/nodes/{node}/traits", since: 37, rule: policy.Must("node:traits:delete"), handle: strict(clearTraits),
 		doc: openapi.NoContent("Remove all traits", nil),
 	}, {
 		method: put, path: "/nodes/{node}/traits/{trait}", since: 37, old: notAllowed, rule: policy.Must("node:traits:set"), handle: addTrait,
@@ -32,9 +32,6 @@ func traitRoutes() []route {
 }
 
 func listTraits(r *request) error {
-	if err := r.allow(); err != nil {
-		return err
-	}
 	n, err := r.theNode()
 	if err != nil {
 		return err
@@ -67,9 +64,6 @@ func setTraits(r *request) error {
 }
 
 func clearTraits(r *request) error {
-	if err := r.allow(); err != nil {
-		return err
-	}
 	return r.changed(node.SetTraits{Traits: []string{}})
 }
 

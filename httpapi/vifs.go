@@ -17,7 +17,7 @@ import (
 
 func vifRoutes() []route {
 	return []route{{
-		method: get, path: "/nodes/{node}/vifs", since: 28, rule: policy.Must("node:vif:list"), handle: listVIFs, asks: true,
+		method: get, path: "/nodes/{node}/vifs", since: 28, rule: policy.Must("node:vif:list"), handle: strict(listVIFs), asks: true,
 		doc: openapi.OK("List virtual interfaces", openapi.Object("vifs!", openapi.Array(openapi.Object("id!", "string")))),
 	}, {
 		method: post, path: "/nodes/{node}/vifs", since: 28, rule: policy.Must("node:vif:attach"), handle: attachVIF, asks: true,
@@ -41,9 +41,6 @@ func (r *request) network(feature string) (n *node.Node, keeps bool, err error) 
 }
 
 func listVIFs(r *request) error {
-	if err := r.allow(); err != nil {
-		return err
-	}
 	n, err := r.theNode()
 	if err != nil {
 		return err

@@ -29,7 +29,7 @@ type VNC struct {
 
 func vncRoutes() []route {
 	return []route{{
-		method: get, path: "/websockify", rule: policy.Must("node:get_console"), handle: openVNC, // the rule is checked when the token is issued
+		method: get, path: "/websockify", rule: policy.Must("node:get_console"), handle: strict(openVNC), // the rule is checked when the token is issued
 		doc: openapi.OK("Open a graphical console over a WebSocket", openapi.Object("name!", "string", "may_write!", "bool"), "node", "token"),
 	}}
 }
@@ -73,9 +73,6 @@ func (s *Server) checkVNCToken(uuid, token string) (n *node.Node, mayWrite bool)
 // openVNC is GET /websockify?node=&token=, the route of Ironic's noVNC proxy. The token is the only credential. Without an upgrade
 // it describes the console, because a browser cannot read why a WebSocket was refused.
 func openVNC(r *request) error {
-	if err := r.allow("node", "token"); err != nil {
-		return err
-	}
 	uuid, _ := r.arg("node")
 	token, _ := r.arg("token")
 	n, mayWrite := r.s.checkVNCToken(uuid, token)
