@@ -7,6 +7,7 @@ import (
 	"context"
 	"encoding/json"
 	"net/http"
+	"slices"
 	"time"
 
 	"ferrite/httpapi/internal/openapi"
@@ -235,11 +236,7 @@ func setSelf(r *request) error {
 			return refuse(node.Conflict, "This is conductor %s, not %s: nothing was changed. Ask %s at its own address.", self, name, name)
 		}
 	}
-	known := false
-	for _, s := range SelfStates {
-		known = known || s == state
-	}
-	if !known {
+	if !slices.Contains(SelfStates, state) {
 		return invalid("Invalid state: wanted one of %v, found %q", SelfStates, state)
 	}
 	r.leave()
@@ -270,4 +267,31 @@ func evictMember(r *request) error {
 	}
 	r.empty(http.StatusNoContent)
 	return nil
+}
+
+// setMember is PUT /v1/x/cluster/members/{conductor}: setSelf for clients that reach only one address, as browsers do.
+func setMember(r *request) error {
+	if r.s.cfg.SetMemberState == nil {
+		return &routing{status: http.StatusNotFound}
+	}
+	args, err := r.arguments("state")
+	if err != nil {
+		return err
+	}
+	state, err := neededString(args, "state")
+	if err != nil {
+		return err
+	}
+	if !slices.Contains(SelfStates, state) {
+		return invalid("Invalid state: wanted one of %v, found %.100q", SelfStates, state)
+	}
+	name := r.param(0)
+	r.tell("action", "cluster", "state", state, "conductor", name)
+	r.leave()
+	ctx, cancel := context.WithTimeout(context.Background(), r.s.cfg.CommandWait)
+	defer cancel()
+	if err := r.s.cfg.SetMemberState(ctx, name, state); err != nil {
+		return err
+	}
+	return r.document(map[string]string{"conductor": name, "state": state})
 }

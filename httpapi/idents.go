@@ -9,6 +9,7 @@ import (
 
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
+	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/policy"
@@ -90,4 +91,43 @@ func missingIdentRoutes(path, rulePrefix, ident string) []route {
 		{method: patch, path: path, rule: policy.Must(rulePrefix + ":update"), handle: handle, local: true, doc: doc},
 		{method: del, path: path, rule: policy.Must(rulePrefix + ":delete"), handle: handle, local: true, doc: doc},
 	}
+}
+
+// resolve replaces the references in x with UUIDs. A missing target is 400, not 404.
+func resolve[T any](r *request, t *wire.Table[T], x *T) error {
+	for i := range t.Fields {
+		ref := t.Fields[i].Refers
+		if ref == nil || *ref.At(x) == "" {
+			continue
+		}
+		uuid, err := r.named(ref.To, *ref.At(x))
+		if err != nil {
+			return err
+		}
+		*ref.At(x) = uuid
+	}
+	return nil
+}
+
+// named returns the UUID of a referenced resource.
+func (r *request) named(to wire.Target, ident string) (string, error) {
+	found := ""
+	switch to {
+	case wire.ToNode:
+		if n := r.lookupNode(ident); n != nil {
+			found = n.UUID
+		}
+	case wire.ToChassis:
+		if c, ok := persistence.One[inventory.Chassis](r.s.cfg.Reader, strings.ToLower(ident)); ok {
+			found = c.UUID
+		}
+	case wire.ToPortgroup:
+		if g, ok := persistence.One[inventory.Portgroup](r.s.cfg.Reader, strings.ToLower(ident)); ok && r.visible(g) {
+			found = g.UUID
+		}
+	}
+	if found == "" {
+		return "", invalid("%s %s could not be found.", to, ident)
+	}
+	return found, nil
 }

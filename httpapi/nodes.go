@@ -6,6 +6,7 @@ package httpapi
 import (
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/google/uuid"
 
@@ -271,4 +272,16 @@ func validateNode(r *request) error {
 	}
 	r.json(http.StatusOK, append(b, '}'))
 	return nil
+}
+
+// warnOfSharedBMC adds the warning of S15 to the power interface. It holds the BMC's address, which a lessee may not read.
+func (r *request) warnOfSharedBMC(n *node.Node, found map[string]node.Validity) {
+	if r.s.cfg.SharedBMC == nil || !policy.Must("node:get:driver_info").Allows(r.who, targetOf(n)) {
+		return
+	}
+	if warning := r.s.cfg.SharedBMC(n, r.sees); warning != "" {
+		v := found["power"]
+		v.Reason = strings.TrimSpace(v.Reason + " Warning: " + warning)
+		found["power"] = v
+	}
 }
