@@ -10,14 +10,10 @@ import (
 	"github.com/google/uuid"
 
 	"ferrite/persistence/archive"
-	"ferrite/persistence/datadir"
 )
 
 // clusterID is the setting that message ids are made from (N2): see identity.
 const clusterID = "cluster_id"
-
-// SyncFolder flushes a folder's entries to disk.
-func SyncFolder(dir string) error { return datadir.SyncDir(dir) }
 
 // Restore makes the data folder of a conductor of that name from a backup (L5). The cluster gets a new id, so that its message ids
 // cannot collide with those of the original cluster, which may have kept running. The first key seals what is restored; all open the

@@ -5,7 +5,6 @@ package main
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"runtime"
@@ -86,19 +85,12 @@ binary reads all older ones, and two with the same formats read each other's.`,
 		Example: "  ferrite version\n" +
 			"  ferrite version -o json",
 		RunE: func(c *cobra.Command, _ []string) error {
-			if err := cmdutil.OneOf("output", output, "text", "json", "yaml"); err != nil {
-				return err
-			}
 			a := about{version, runtime.Version(), runtime.GOOS, runtime.GOARCH, wire.VersionString(wire.MinMinor), wire.VersionString(wire.MaxMinor), raftstore.Formats()}
 			switch output {
 			case "json":
-				return ui.PrintJSON(c, a)
+				return ui.Encode(c.OutOrStdout(), a, "json")
 			case "yaml":
-				raw, err := json.Marshal(a)
-				if err != nil {
-					return err
-				}
-				return ui.PrintRaw(c.OutOrStdout(), raw, output)
+				return ui.Print(c.OutOrStdout(), a, output)
 			}
 			fmt.Fprintf(c.OutOrStdout(), "ferrite %s (%s %s/%s), Bare Metal API %s to %s\n", a.Version, a.Go, a.OS, a.Arch, a.MinAPI, a.MaxAPI)
 			var formats []string
@@ -109,6 +101,6 @@ binary reads all older ones, and two with the same formats read each other's.`,
 			return nil
 		},
 	}
-	c.Flags().StringVarP(&output, "output", "o", "text", "text, json or yaml")
+	cmdutil.OutputFlag(c, &output, "text", "json", "yaml")
 	return c
 }

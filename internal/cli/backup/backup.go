@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -17,7 +16,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"ferrite/client"
-	"ferrite/conductor"
 	"ferrite/conductor/clusterkey"
 	"ferrite/internal/cli/cmdutil"
 	"ferrite/internal/cli/ui"
@@ -35,12 +33,12 @@ backup covers a whole cluster and blocks nothing. FILE appears only when it is c
 The passwords in it are encrypted with the cluster key, which it does not contain. Keep a copy of the key in another place.`,
 		Example: "  ferrite backup ferrite-$(date +%F).backup\n" +
 			"  ferrite backup --api https://conductor:6385 --user admin --password-file admin.pw /srv/backups/ferrite.backup",
-		RunE: func(c *cobra.Command, args []string) error {
+		RunE: a.Run(func(c *cobra.Command, from *client.Client, args []string) error {
 			if c.Flags().Changed("keep") {
-				return backupAndPrune(c, args[0], a, keep)
+				return backupAndPrune(c, args[0], from, keep)
 			}
-			return backup(c, args[0], a, force)
-		},
+			return backup(c, args[0], from, force)
+		}, client.WithUserAgent("ferrite-backup")),
 	}
 	cmdutil.BindAPI(c, a)
 	c.Flags().IntVar(&keep, "keep", 0, "treat FILE as a folder: write a dated backup there, and keep only this many of them")
@@ -48,45 +46,23 @@ The passwords in it are encrypted with the cluster key, which it does not contai
 	return c
 }
 
-func backup(c *cobra.Command, file string, a *cmdutil.API, force bool) (err error) {
-	from, err := a.Client(client.WithUserAgent("ferrite-backup"))
-	if err != nil {
+func backup(c *cobra.Command, file string, from *client.Client, force bool) error {
+	if err := cmdutil.RefuseExisting(file, force); err != nil {
 		return err
 	}
-	defer from.Close()
-	if _, err := os.Lstat(file); err == nil && !force {
-		return fmt.Errorf("%s is there already: name another file, or say --force to replace it", file)
-	} else if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	tmp, err := os.CreateTemp(filepath.Dir(file), "."+filepath.Base(file)+".part-") // 0600
-	if err != nil {
-		return err
-	}
-	defer func() {
-		if err != nil {
-			_ = tmp.Close()
-			_ = os.Remove(tmp.Name())
+	var report *archive.Report
+	var size int64
+	err := cmdutil.WriteFile(file, func(f *os.File) (err error) {
+		if report, err = fetch(c.Context(), from, f, c.ErrOrStderr()); err != nil {
+			return fmt.Errorf("no backup was written: %w", err)
 		}
-	}()
-	report, err := fetch(c.Context(), from, tmp, c.ErrOrStderr())
-	if err != nil {
-		return fmt.Errorf("no backup was written: %w", err)
-	}
-	if err := report.Err(); err != nil {
-		return fmt.Errorf("no backup was written, because what the conductor sent has %w", err)
-	}
-	size, err := tmp.Seek(0, io.SeekCurrent)
-	if err == nil {
-		err = errors.Join(tmp.Sync(), tmp.Close())
-	}
-	if err == nil {
-		err = os.Rename(tmp.Name(), file)
-	}
-	if err != nil {
+		if err := report.Err(); err != nil {
+			return fmt.Errorf("no backup was written, because what the conductor sent has %w", err)
+		}
+		size, err = f.Seek(0, io.SeekCurrent)
 		return err
-	}
-	if err := conductor.SyncFolder(filepath.Dir(file)); err != nil {
+	})
+	if err != nil {
 		return err
 	}
 	fmt.Fprintf(c.OutOrStdout(), "%s: %s, revision %d, %d bytes\n", file, report.BriefContents(), report.Info.Rev, size)
@@ -204,7 +180,7 @@ func readKeys(files []string) ([][]byte, error) {
 const datedBackup = "ferrite-20060102T150405Z.backup"
 
 // backupAndPrune writes a dated backup into dir. Only after that has succeeded does it delete the oldest ones beyond keep.
-func backupAndPrune(c *cobra.Command, dir string, a *cmdutil.API, keep int) error {
+func backupAndPrune(c *cobra.Command, dir string, from *client.Client, keep int) error {
 	if keep < 1 {
 		return cmdutil.Usagef("--keep is %d: wanted 1 or more", keep)
 	}
@@ -213,7 +189,7 @@ func backupAndPrune(c *cobra.Command, dir string, a *cmdutil.API, keep int) erro
 		return cmdutil.Usagef("with --keep, wanted an existing folder: %w", err)
 	}
 	name := time.Now().UTC().Format(datedBackup)
-	if err := backup(c, filepath.Join(dir, name), a, true); err != nil {
+	if err := backup(c, filepath.Join(dir, name), from, true); err != nil {
 		return err
 	}
 	var older []string

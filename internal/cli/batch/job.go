@@ -26,6 +26,7 @@ import (
 	"ferrite/internal/hostrange"
 )
 
+// JobHelp ends the help of commands that can run as a job.
 const JobHelp = `
 
 A change of more than 50 nodes runs as a job in the cluster (see "ferrite job"): Ctrl-C cancels it, a lost connection does not.
@@ -271,7 +272,7 @@ func jobNodeError(n *client.JobNode) error {
 	}
 }
 
-// ExplainJob is explain for the routes of jobs.
+// ExplainJob is cmdutil.Explain for the routes of jobs.
 func ExplainJob(err error, a *cmdutil.API) error {
 	switch {
 	case cmdutil.IsUnknownRoute(err):

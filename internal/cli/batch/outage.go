@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"ferrite/client"
+	"ferrite/internal/cli/cmdutil"
 )
 
 const (
@@ -56,10 +57,8 @@ func (o *outage) Retry(ctx context.Context, idempotent bool, request func() erro
 			o.lasting.Store(true)
 			return err
 		}
-		select {
-		case <-ctx.Done():
+		if !cmdutil.Sleep(ctx, outagePause) {
 			return err
-		case <-time.After(outagePause):
 		}
 	}
 }

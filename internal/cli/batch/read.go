@@ -9,13 +9,11 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
-	"github.com/jedib0t/go-pretty/v6/table"
 	"github.com/spf13/cobra"
+	"golang.org/x/sync/errgroup"
 
-	"ferrite/client"
 	"ferrite/internal/cli/ui"
 	"ferrite/internal/hostrange"
 )
@@ -34,17 +32,12 @@ func (m *Runner) BindRead(c *cobra.Command) {
 	f.IntVar(&m.Fanout, "fanout", 16, "how many nodes at once")
 }
 
-// Open expands the targets and opens the API.
-func (m *Runner) Open(args []string) ([]string, *client.Client, error) {
+// Nodes validates the flags and expands the targets.
+func (m *Runner) Nodes(args []string) ([]string, error) {
 	if err := m.Check(); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	names, err := Targets(args)
-	if err != nil {
-		return nil, nil, err
-	}
-	api, err := m.API.Client()
-	return names, api, err
+	return Targets(args)
 }
 
 // Read reads from every node and prints the results in the order in which the nodes were named. It reports unreadable items and failed
@@ -52,25 +45,23 @@ func (m *Runner) Open(args []string) ([]string, *client.Client, error) {
 func (m *Runner) Read(c *cobra.Command, what string, names, columns []string, read func(ctx context.Context, name string) ([]Row, []string, error)) error {
 	step, finish := Progress(c, what, len(names))
 	all, missing := make([][]Row, len(names)), make([][]string, len(names))
-	errs := make([]error, len(names))
-	jobs := make(chan int)
-	var wg sync.WaitGroup
-	for range min(m.Fanout, len(names)) {
-		wg.Go(func() {
-			for i := range jobs {
-				_, errs[i] = m.one(c.Context(), names[i], func(ctx context.Context, name string) (_ string, err error) {
-					all[i], missing[i], err = read(ctx, name)
-					return "", err
-				})
-				step()
+	results, errs := newOutcomes(), make([]error, len(names))
+	var readers errgroup.Group
+	readers.SetLimit(m.Fanout)
+	for i, name := range names {
+		readers.Go(func() error {
+			_, errs[i] = m.one(c.Context(), name, func(ctx context.Context, name string) (_ string, err error) {
+				all[i], missing[i], err = read(ctx, name)
+				return "", err
+			})
+			if errs[i] != nil {
+				results.add(name, "", errs[i])
 			}
+			step()
+			return nil
 		})
 	}
-	for i := range names {
-		jobs <- i
-	}
-	close(jobs)
-	wg.Wait()
+	_ = readers.Wait() // each node keeps its own error
 	finish()
 	if len(names) > 1 || errs[0] == nil {
 		if err := m.show(c, names, columns, all); err != nil {
@@ -82,27 +73,19 @@ func (m *Runner) Read(c *cobra.Command, what string, names, columns []string, re
 			_, _ = fmt.Fprintf(c.ErrOrStderr(), "%s: missing: %s\n", ui.Plain(name), ui.Plain(what))
 		}
 	}
-	failed, reasons, whole := 0, map[string][]string{}, map[string]string{}
-	for i, err := range errs {
-		if err != nil {
-			failed++
-			reason := nodeReason(err, names[i])
-			reasons[reason], whole[reason] = append(reasons[reason], names[i]), wholeReason(err, names[i])
-		}
-	}
-	restoreSingleReasons(reasons, whole)
-	if failed == 0 {
+	restoreSingleReasons(results.ends, results.whole)
+	if results.failed == 0 {
 		return nil
 	}
 	if len(names) == 1 {
 		return fmt.Errorf("%s of %s: %w", what, ui.Plain(names[0]), errs[0])
 	}
-	told := make([]string, 0, len(reasons))
-	for reason, who := range reasons {
-		told = append(told, fmt.Sprintf("%s: %s", hostrange.Fold(who), reason))
+	told := make([]string, 0, len(results.ends))
+	for reason, who := range results.ends {
+		told = append(told, fmt.Sprintf("%s: %s", hostrange.Fold(who), strings.TrimPrefix(reason, failure)))
 	}
 	slices.Sort(told)
-	return fmt.Errorf("%s failed for %d of %d nodes: %s", what, failed, len(names), strings.Join(told, "; "))
+	return fmt.Errorf("%s failed for %d of %d nodes: %s", what, results.failed, len(names), strings.Join(told, "; "))
 }
 
 // show prints rows; a table of one node does not repeat its name.
@@ -127,27 +110,20 @@ func (m *Runner) show(c *cobra.Command, names, columns []string, all [][]Row) er
 		}
 		return w.End()
 	}
-	w := ui.NewTable()
-	h := table.Row{}
-	if len(names) > 1 {
-		h = append(h, "Node")
+	row := func(node string, cells []string) (out []any) {
+		if len(names) > 1 {
+			out = append(out, ui.Plain(node))
+		}
+		for _, s := range cells {
+			out = append(out, ui.Plain(s))
+		}
+		return out
 	}
-	for _, s := range columns {
-		h = append(h, s)
-	}
-	w.AppendHeader(h)
+	w := ui.NewTable(row("Node", columns)...)
 	for i, rows := range all {
 		for _, r := range rows {
-			row := table.Row{}
-			if len(names) > 1 {
-				row = append(row, ui.Plain(names[i]))
-			}
-			for _, s := range r.Cells {
-				row = append(row, ui.Plain(s))
-			}
-			w.AppendRow(row)
+			w.Add(row(names[i], r.Cells)...)
 		}
 	}
-	_, err := fmt.Fprintln(c.OutOrStdout(), w.Render())
-	return err
+	return w.Print(c.OutOrStdout())
 }

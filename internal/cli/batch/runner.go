@@ -6,7 +6,6 @@ package batch
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -19,7 +18,6 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/vbauerster/mpb/v8"
-	"github.com/vbauerster/mpb/v8/decor"
 
 	"ferrite/client"
 	"ferrite/internal/cli/cmdutil"
@@ -222,17 +220,7 @@ func (m *Runner) print(c *cobra.Command, names []string, ends map[string][]strin
 	for i, name := range names {
 		all[i] = of[name]
 	}
-	var b []byte
-	var err error
-	if m.Output == "yaml" {
-		b, err = ui.SafeYAML(all)
-	} else if b, err = json.MarshalIndent(all, "", "  "); err == nil {
-		b = append(ui.SafeJSON(b), '\n')
-	}
-	if err == nil {
-		_, err = c.OutOrStdout().Write(b)
-	}
-	return err
+	return ui.Encode(c.OutOrStdout(), all, m.Output)
 }
 
 // printEnds prints one line per outcome with the nodes folded, failures last.
@@ -262,7 +250,7 @@ func Progress(c *cobra.Command, what string, total int) (step, finish func()) {
 	return step, finish
 }
 
-// nodeBar is nodeProgress with a writer whose lines go above the bar, and with steps below it, nil = there are none.
+// nodeBar is Progress with a writer whose lines go above the bar, and with steps below it, nil = there are none.
 func nodeBar(c *cobra.Command, what string, total int, below *Steps) (above io.Writer, step, finish func()) {
 	if ui.IsTerminal(c.ErrOrStderr()) && total == 1 && below == nil { // neither a bar nor steps
 		return c.ErrOrStderr(), func() {}, sync.OnceFunc(ui.SayWaiting(c.ErrOrStderr(), ui.QuietWait, what))
@@ -271,13 +259,11 @@ func nodeBar(c *cobra.Command, what string, total int, below *Steps) (above io.W
 		return c.ErrOrStderr(), func() {}, func() {}
 	}
 	p := ui.NewBars(c.ErrOrStderr(), 40, 100*time.Millisecond)
-	options := []mpb.BarOption{}
+	options := []mpb.BarOption{mpb.BarRemoveOnComplete()}
 	if below != nil {
 		options = append(options, mpb.BarExtender(below, false))
 	}
-	bar := p.AddBar(int64(total), append(options, mpb.BarRemoveOnComplete(),
-		mpb.PrependDecorators(decor.Name("  "+what+"  "), decor.CountersNoUnit("%d of %d  ")),
-		mpb.AppendDecorators(decor.Elapsed(decor.ET_STYLE_GO, decor.WCSyncSpace)))...)
+	bar := ui.AddCounter(p, "  "+what, total, options...)
 	return p, bar.Increment, func() {
 		if !bar.Completed() {
 			bar.Abort(true)

@@ -84,19 +84,15 @@ states. The simulator, the echo server and each contender are separate processes
 		},
 	}
 	f.add(c)
-	syncFlags(c, &cfg, 1000, 7)
+	c.Flags().IntVar(&cfg.BMCs, "bmcs", 1000, "how many BMCs")
+	c.Flags().IntVar(&cfg.Rounds, "rounds", 7, "how many rounds")
+	c.Flags().Int64Var(&cfg.Window, "window", 512, "concurrent readings")
 	c.Flags().StringVar(&against, "against", "echo,ipmipower", "what to compare with: "+strings.Join(bench.Contenders(), ", "))
 	c.Flags().StringVar(&protocol, "protocol", "ipmi", "ipmi; mixed, which sweeps --bmcs of each protocol at --interval, alone and together; or redfish, which is compared with "+strings.Join(bench.RedfishContenders(), ", "))
 	c.Flags().StringVar(&pacing, "pacing", "off", "off = full speed; on = with the rate limits for real BMCs, which takes seconds for each 250 BMCs")
 	c.Flags().Float64SliceVar(&cfg.Dead, "dead", nil, "measure the age of power states with these shares of dead BMCs, like 0.05,0.2; 0 = none dead")
 	c.Flags().DurationVar(&cfg.Interval, "interval", 5*time.Second, "time between readings, with --dead or --protocol mixed")
 	return c
-}
-
-func syncFlags(c *cobra.Command, cfg *bench.SyncConfig, bmcs, rounds int) {
-	c.Flags().IntVar(&cfg.BMCs, "bmcs", bmcs, "how many BMCs")
-	c.Flags().IntVar(&cfg.Rounds, "rounds", rounds, "how many rounds")
-	c.Flags().Int64Var(&cfg.Window, "window", 512, "concurrent readings")
 }
 
 func newGrowth(env *cmdutil.Env) *cobra.Command {
@@ -195,7 +191,12 @@ leader. Measures the time until the others notice, until each lost node accepts 
 sync and read from their BMCs. Also reports the longest time that a reader gets no answer.`,
 		Example: "  ferrite bench takeover --bmcs 10000 --rounds 3 --out bench/results",
 		PreRunE: func(c *cobra.Command, _ []string) error { return f.checkTakeover(c, "takeover", cfg) },
-		RunE:    func(c *cobra.Command, _ []string) error { return f.takeover(c, cfg) },
+		RunE: func(c *cobra.Command, _ []string) error {
+			return f.run(c, "takeover", cfg.Nodes, func(ctx context.Context, at place, p bench.Progress) (*bench.Report, error) {
+				cfg.Self, cfg.Dir, cfg.Progress = at.self, at.dir, p
+				return bench.Takeover(ctx, cfg)
+			})
+		},
 	}
 	f.add(c)
 	takeoverFlags(c, &cfg)
@@ -249,13 +250,6 @@ func (f *benchFlags) checkTakeover(c *cobra.Command, what string, cfg bench.Take
 		return err
 	}
 	return f.check(c, what, cfg.Nodes)
-}
-
-func (f *benchFlags) takeover(c *cobra.Command, cfg bench.TakeoverConfig) error {
-	return f.run(c, "takeover", cfg.Nodes, func(ctx context.Context, at place, p bench.Progress) (*bench.Report, error) {
-		cfg.Self, cfg.Dir, cfg.Progress = at.self, at.dir, p
-		return bench.Takeover(ctx, cfg)
-	})
 }
 
 func takeoverFlags(c *cobra.Command, cfg *bench.TakeoverConfig) {

@@ -98,7 +98,7 @@ func (f *benchFlags) scratch() (dir string, end func(), err error) {
 // checkCounts rejects counts and durations that a benchmark cannot run with.
 func checkCounts(flags *pflag.FlagSet) (err error) {
 	flags.VisitAll(func(p *pflag.Flag) {
-		if (p.Value.Type() == "int" || p.Value.Type() == "int64") && !atLeastOne(p.Value.String()) {
+		if n, _ := strconv.ParseInt(p.Value.String(), 10, 64); (p.Value.Type() == "int" || p.Value.Type() == "int64") && n < 1 {
 			err = cmdutil.Usagef("--%s is %s: wanted 1 or more", p.Name, p.Value)
 		}
 		if v, bad := flags.GetIntSlice(p.Name); bad == nil && (len(v) == 0 || slices.Min(v) < 1) {
@@ -109,11 +109,6 @@ func checkCounts(flags *pflag.FlagSet) (err error) {
 		}
 	})
 	return err
-}
-
-func atLeastOne(s string) bool {
-	n, err := strconv.ParseInt(s, 10, 64)
-	return err == nil && n > 0
 }
 
 // place holds a benchmark's worker binary and data folder.
@@ -190,7 +185,7 @@ func (f *benchFlags) verdict(w io.Writer, r *bench.Report) (beside string, err e
 
 // benchProgress shows a bar on a terminal, and a line for each piece of work elsewhere.
 func benchProgress(w io.Writer, what string) (p bench.Progress, end func()) {
-	if _, _, ok := ui.Terminal(w); !ok {
+	if !ui.IsTerminal(w) {
 		return bench.Progress{Say: func(format string, args ...any) { fmt.Fprintf(w, what+": "+format+"\n", args...) }}, func() {}
 	}
 	all := ui.NewBars(w, 30, 100*time.Millisecond)

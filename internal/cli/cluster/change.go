@@ -12,7 +12,6 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/vbauerster/mpb/v8"
-	"github.com/vbauerster/mpb/v8/decor"
 
 	"ferrite/client"
 	"ferrite/internal/cli/cmdutil"
@@ -155,10 +154,8 @@ func (w *clusterClient) drained(c *cobra.Command, m client.Member, api *client.C
 				return fmt.Errorf("conductor %s does not answer any more; \"ferrite cluster members\" tells whether it is gone: %w", m.Name, err)
 			}
 		}
-		select {
-		case <-time.After(100 * time.Millisecond):
+		if cmdutil.Sleep(ctx, 100*time.Millisecond) {
 			continue
-		case <-ctx.Done():
 		}
 		if c.Context().Err() != nil {
 			return fmt.Errorf("interrupted with %s left on %s: the drain goes on, \"ferrite cluster uncordon %s\" ends it", ui.Count(left, "node"), m.Name, m.Name)
@@ -169,12 +166,11 @@ func (w *clusterClient) drained(c *cobra.Command, m client.Member, api *client.C
 
 // drainProgress is a bar on a terminal.
 func drainProgress(w io.Writer, total int) (show func(done, total int), finish func()) {
-	if _, _, ok := ui.Terminal(w); !ok || total == 0 {
+	if !ui.IsTerminal(w) || total == 0 {
 		return func(int, int) {}, func() {}
 	}
 	p := ui.NewBars(w, 40, 100*time.Millisecond)
-	bar := p.AddBar(int64(total), mpb.BarRemoveOnComplete(), mpb.PrependDecorators(decor.Name("  handed over  "), decor.CountersNoUnit("%d of %d  ")),
-		mpb.AppendDecorators(decor.Elapsed(decor.ET_STYLE_GO, decor.WCSyncSpace)))
+	bar := ui.AddCounter(p, "  handed over", total, mpb.BarRemoveOnComplete())
 	return func(done, total int) {
 			bar.SetTotal(int64(total), false)
 			bar.SetCurrent(int64(done))

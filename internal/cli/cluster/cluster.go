@@ -66,7 +66,6 @@ without it they are lost. To replace a key, see "ferrite secrets rotate --help".
 type clusterClient struct {
 	flags *cmdutil.API
 	urls  []string
-	last  *client.Cluster
 }
 
 func newClusterClient(a *cmdutil.API) *clusterClient {
@@ -100,7 +99,6 @@ func (w *clusterClient) status(ctx context.Context) (*client.Cluster, error) {
 
 // learn stores the addresses of all live members, starting with the one that answered.
 func (w *clusterClient) learn(url string, s *client.Cluster) {
-	w.last = s
 	w.urls = append([]string{url}, slices.DeleteFunc(w.urls, func(u string) bool { return u == url })...)
 	for _, m := range s.Members {
 		if m.API != "" && m.Name != s.Conductor && !slices.Contains(w.urls, m.API) {

@@ -12,7 +12,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jedib0t/go-pretty/v6/table"
 	"github.com/spf13/cobra"
 
 	"ferrite/client"
@@ -40,14 +39,8 @@ without a terminal it prints the list and then one line for each change.`,
 			"  ferrite cluster members --watch\n" +
 			"  ferrite cluster members -o json | jq -r '.members[] | select(.state != \"alive\") | .name'",
 		RunE: func(c *cobra.Command, _ []string) error {
-			if err := cmdutil.OneOf("output", output, "table", "json", "yaml"); err != nil {
+			if err := cmdutil.CheckWatch(watch, output, every); err != nil {
 				return err
-			}
-			switch {
-			case watch && output != "table":
-				return cmdutil.Usagef("--watch goes with -o table only")
-			case every < 100*time.Millisecond:
-				return cmdutil.Usagef("--interval is %s: wanted 100ms or more", every)
 			}
 			w := newClusterClient(a)
 			if watch {
@@ -69,7 +62,7 @@ without a terminal it prints the list and then one line for each change.`,
 		},
 	}
 	f := c.Flags()
-	f.StringVarP(&output, "output", "o", "table", "table, json or yaml")
+	cmdutil.OutputFlag(c, &output, "table", "json", "yaml")
 	f.BoolVar(&watch, "watch", false, "keep updating until Ctrl-C")
 	f.DurationVar(&every, "interval", time.Second, "with --watch: time between updates")
 	return c
@@ -79,14 +72,13 @@ without a terminal it prints the list and then one line for each change.`,
 var stateColours = map[string]string{"alive": ui.Green, "starting": ui.Yellow, "draining": ui.Yellow, "cordoned": ui.Yellow, "cut": ui.Red, "gone": ui.Red}
 
 func printMembers(out io.Writer, s *client.Cluster, colour ui.Palette) error {
-	w := ui.NewTable()
-	w.AppendHeader(table.Row{"Name", "State", "Role", "Nodes", "Lag", "Version", "Group", "API"})
+	w := ui.NewTable("Name", "State", "Role", "Nodes", "Lag", "Version", "Group", "API")
 	for _, m := range s.Members {
 		lag := fmt.Sprint(m.Lag)
 		if m.State == client.StateGone || m.Problem != "" {
 			lag = "?"
 		}
-		w.AppendRow(table.Row{ui.Plain(m.Name), colour.Paint(stateColours[m.State], ui.Plain(m.State)), ui.Plain(m.Role), m.Nodes, lag, ui.Plain(m.Version), ui.Plain(m.Group), ui.Plain(m.API)})
+		w.Add(ui.Plain(m.Name), colour.Paint(stateColours[m.State], ui.Plain(m.State)), ui.Plain(m.Role), m.Nodes, lag, ui.Plain(m.Version), ui.Plain(m.Group), ui.Plain(m.API))
 	}
 	b := w.Render() + "\n\n" + capital(ui.Plain(s.Advice)) + ".\n" + nextExpiry(s)
 	for _, x := range s.Warnings {
@@ -128,35 +120,23 @@ func capital(s string) string {
 
 // watch redraws the member list periodically.
 func (w *clusterClient) watch(c *cobra.Command, every time.Duration) error {
-	out := c.OutOrStdout()
-	_, _, live := ui.Terminal(out)
-	known := map[string]string{}
-	for first := true; ; {
-		s, err := w.status(c.Context())
-		switch {
-		case c.Context().Err() != nil:
-			return nil //nolint:nilerr // Ctrl-C is its end
-		case err != nil && first:
+	out, known := c.OutOrStdout(), map[string]string{}
+	return cmdutil.Watch(c, every, func(live, first bool) error {
+		switch s, err := w.status(c.Context()); {
+		case err != nil && (first || c.Context().Err() != nil):
 			return err
 		case err != nil:
 			fmt.Fprintln(c.ErrOrStderr(), "no conductor answers, trying again:", ui.Plain(err.Error()))
 		case live:
-			err = redrawMembers(out, s, every)
+			return redrawMembers(out, s, every)
 		case first:
-			err = printMembers(out, s, false)
 			memberChanges(io.Discard, s, known)
+			return printMembers(out, s, false)
 		default:
 			memberChanges(out, s, known)
 		}
-		if err == nil {
-			first = false
-		}
-		select {
-		case <-c.Context().Done():
-			return nil
-		case <-time.After(every):
-		}
-	}
+		return nil
+	})
 }
 
 func redrawMembers(out io.Writer, s *client.Cluster, every time.Duration) error {
@@ -208,15 +188,7 @@ and "in the record" differ after a membership change.`,
 			}
 			return nil
 		},
-		RunE: func(c *cobra.Command, args []string) error {
-			if err := cmdutil.OneOf("output", output, "table", "json", "yaml"); err != nil {
-				return err
-			}
-			api, err := a.Client()
-			if err != nil {
-				return err
-			}
-			defer api.Close()
+		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
 			out := c.OutOrStdout()
 			if len(args) == 1 {
 				o, err := api.Owner(c.Context(), args[0])
@@ -236,18 +208,17 @@ and "in the record" differ after a membership change.`,
 				return ui.PrintRaw(out, o.Raw, output)
 			}
 			return printOwners(out, o)
-		},
+		}),
 	}
-	c.Flags().StringVarP(&output, "output", "o", "table", "table, json or yaml")
+	cmdutil.OutputFlag(c, &output, "table", "json", "yaml")
 	c.Flags().BoolVar(&summary, "summary", false, "show the counts (the default without NODE)")
 	return c
 }
 
 func printOwners(out io.Writer, o *client.Owners) error {
-	w := ui.NewTable()
-	w.AppendHeader(table.Row{"Conductor", "Alive", "Nodes", "In the record", "Operations"})
+	w := ui.NewTable("Conductor", "Alive", "Nodes", "In the record", "Operations")
 	for _, r := range o.Conductors {
-		w.AppendRow(table.Row{ui.Plain(r.Conductor), map[bool]string{true: "True", false: "False"}[r.Alive], r.Placed, r.Recorded, r.Operations})
+		w.Add(ui.Plain(r.Conductor), map[bool]string{true: "True", false: "False"}[r.Alive], r.Placed, r.Recorded, r.Operations)
 	}
 	b := w.Render() + fmt.Sprintf("\n\n%s: %d written last by the conductor that has them, %d by another one, %d by one that is gone, %d by nobody; %s under way.\n",
 		capital(ui.Count(o.Nodes, "node")), o.Recorded.Here, o.Recorded.Other, o.Recorded.Gone, o.Recorded.Nobody, ui.Count(o.Recorded.Pending, "operation"))
@@ -259,8 +230,7 @@ func printOwners(out io.Writer, o *client.Owners) error {
 }
 
 func printOwner(out io.Writer, o *client.NodeOwner) error {
-	w := ui.NewTable()
-	w.AppendHeader(table.Row{"Field", "Value"})
+	w := ui.NewTable("Field", "Value")
 	alive := "that process lives"
 	if !o.Alive {
 		alive = "that process has ended"
@@ -284,8 +254,7 @@ func printOwner(out io.Writer, o *client.NodeOwner) error {
 		}
 	}
 	for _, r := range rows {
-		w.AppendRow(table.Row{r[0], ui.Plain(r[1])})
+		w.Add(r[0], ui.Plain(r[1]))
 	}
-	_, err := fmt.Fprintln(out, w.Render())
-	return err
+	return w.Print(out)
 }

@@ -24,17 +24,10 @@ func newToken(a *cmdutil.API) *cobra.Command {
 		Long: `Create a join token and print the command to run on the new host. The token works once. It gives that host the cluster key,
 the certificate authority, the users and the settings, so treat it like a password. See docs/FORMING.md.`,
 		Example: "  ferrite cluster token\n  ferrite cluster token --ttl 2h -o yaml >> ferrite.yaml\n  ferrite cluster token --revoke",
-		RunE: func(c *cobra.Command, _ []string) error {
-			if err := cmdutil.OneOf("output", output, "command", "json", "yaml"); err != nil {
-				return err
-			}
-			api, err := a.Client()
-			if err != nil {
-				return err
-			}
-			defer api.Close()
+		RunE: a.Run(func(c *cobra.Command, api *client.Client, _ []string) error {
 			if revoke {
-				if err = api.RevokeJoinTokens(c.Context()); err == nil {
+				err := api.RevokeJoinTokens(c.Context())
+				if err == nil {
 					fmt.Fprintln(c.OutOrStdout(), "All unused join tokens are revoked.")
 				}
 				return explainTokens(err, a)
@@ -45,7 +38,7 @@ the certificate authority, the users and the settings, so treat it like a passwo
 			}
 			switch output {
 			case "json":
-				return ui.PrintJSON(c, t)
+				return ui.Encode(c.OutOrStdout(), t, "json")
 			case "yaml":
 				_, err = fmt.Fprintf(c.OutOrStdout(), "join: %q\njoin_token: %q\n", t.URL, t.Token)
 			default:
@@ -53,11 +46,11 @@ the certificate authority, the users and the settings, so treat it like a passwo
 				_, err = fmt.Fprintf(c.OutOrStdout(), "ferrite serve --join %s --token %s\n", ui.Plain(t.URL), ui.Plain(t.Token))
 			}
 			return err
-		},
+		}),
 	}
 	c.Flags().DurationVar(&ttl, "ttl", 15*time.Minute, "how long the token is valid, at most 24h")
 	c.Flags().BoolVar(&revoke, "revoke", false, "revoke all unused tokens instead")
-	c.Flags().StringVarP(&output, "output", "o", "command", "command, json, or yaml (lines for the new host's settings file)")
+	cmdutil.OutputFlag(c, &output, "command", "json", "yaml").Usage = "command, json, or yaml (lines for the new host's settings file)"
 	return c
 }
 

@@ -70,10 +70,8 @@ func (w *clusterClient) wait(c *cobra.Command, names []string, timeout time.Dura
 			fmt.Fprintln(c.ErrOrStderr(), "waiting: "+ui.Plain(why))
 			last = why
 		}
-		select {
-		case <-time.After(200 * time.Millisecond):
+		if cmdutil.Sleep(ctx, 200*time.Millisecond) {
 			continue
-		case <-ctx.Done():
 		}
 		if c.Context().Err() != nil {
 			return fmt.Errorf("interrupted: %s", ui.Plain(why))

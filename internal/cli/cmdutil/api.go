@@ -5,8 +5,8 @@ package cmdutil
 
 import (
 	"cmp"
+	"context"
 	"crypto/tls"
-	"crypto/x509"
 	"fmt"
 	"io"
 	"net/http"
@@ -25,6 +25,7 @@ import (
 	"ferrite/internal/textfile"
 )
 
+// DefaultAPI is the address of a conductor with default settings on this machine.
 const DefaultAPI = "http://127.0.0.1:6385"
 
 // nextAddress finds the start of a further URL. A comma alone is no separator, because a password may contain one.
@@ -90,11 +91,13 @@ func (a *API) Bind(f *pflag.FlagSet) {
 
 // Access is the resolved API address with its credentials.
 type Access struct {
-	Base           *url.URL // without user and password
-	addresses      []string // base and its fallbacks
-	hosts          []string // host:port of each
-	User, Password string
-	Roots          *x509.CertPool // nil = the system's
+	Base      *url.URL // without user and password
+	Password  string
+	HTTP      *http.Client    // the client of Get
+	Transport *http.Transport // the transport of that client, which may be adjusted before the first request
+
+	fallbacks   []string
+	user, agent string
 }
 
 // Resolve reads the flags, the environment and the files that they name.
@@ -104,13 +107,15 @@ func (a *API) Resolve() (*Access, error) {
 	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
 		return nil, Usagef("--api is %q: wanted http://host:port or https://host:port", WithoutPassword(a.URL))
 	}
-	w := &Access{Base: u, User: a.User, Password: os.Getenv("FERRITE_API_PASSWORD")}
-	w.addresses = addresses
-	if w.hosts, err = failover.Hosts(addresses); err != nil {
+	hosts, err := failover.Hosts(addresses)
+	if err != nil {
 		return nil, Usagef("--api: %w", err)
 	}
+	w := &Access{Base: u, Password: os.Getenv("FERRITE_API_PASSWORD"), fallbacks: addresses[1:], user: a.User, agent: "ferrite-node/" + a.version}
+	w.Transport = &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: &tls.Config{MinVersion: tls.VersionTLS12}}
+	w.HTTP = &http.Client{Timeout: time.Minute, Transport: failover.New(w.Transport, hosts)}
 	if u.User != nil {
-		w.User = u.User.Username()
+		w.user = u.User.Username()
 		w.Password, _ = u.User.Password()
 		u.User = nil
 	}
@@ -123,7 +128,7 @@ func (a *API) Resolve() (*Access, error) {
 		}
 	}
 	if a.CAFile != "" {
-		if w.Roots, err = textfile.Roots(a.CAFile); err != nil {
+		if w.Transport.TLSClientConfig.RootCAs, err = textfile.Roots(a.CAFile); err != nil {
 			return nil, Usagef("--ca-file: %w", err)
 		}
 	}
@@ -136,15 +141,38 @@ func (a *API) Client(more ...client.Option) (*client.Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	opts := []client.Option{client.WithUserAgent("ferrite-node/" + a.version), client.WithPoll(500 * time.Millisecond), client.WithStale(warnStale(os.Stderr))}
-	opts = append(opts, client.WithToken(Token()), client.WithFallback(w.addresses[1:]...))
-	if w.User != "" {
-		opts = append(opts, client.WithBasicAuth(w.User, w.Password))
+	return w.Client(more...), nil
+}
+
+// Client returns an API client with these credentials.
+func (a *Access) Client(more ...client.Option) *client.Client {
+	opts := []client.Option{
+		client.WithUserAgent(a.agent), client.WithPoll(500 * time.Millisecond), client.WithStale(warnStale(os.Stderr)),
+		client.WithToken(Token()), client.WithBasicAuth(a.user, a.Password), client.WithFallback(a.fallbacks...),
 	}
-	if w.Roots != nil {
-		opts = append(opts, client.WithRoots(w.Roots))
+	if roots := a.Transport.TLSClientConfig.RootCAs; roots != nil {
+		opts = append(opts, client.WithRoots(roots))
 	}
-	return client.New(w.Base.String(), append(opts, more...)...), nil
+	return client.New(a.Base.String(), append(opts, more...)...)
+}
+
+// Get requests a path with these credentials, for callers that need the status, the headers or a body that is no JSON document.
+func (a *Access) Get(ctx context.Context, path string, header map[string]string) (*http.Response, error) {
+	q, err := http.NewRequestWithContext(ctx, http.MethodGet, strings.TrimSuffix(strings.TrimRight(a.Base.String(), "/"), "/v1")+path, nil)
+	if err != nil {
+		return nil, err
+	}
+	q.Header.Set("User-Agent", a.agent)
+	for name, value := range header {
+		q.Header.Set(name, value)
+	}
+	if token := Token(); token != "" {
+		q.Header.Set("X-Auth-Token", token)
+	}
+	if a.user != "" {
+		q.SetBasicAuth(a.user, a.Password)
+	}
+	return a.HTTP.Do(q)
 }
 
 // Token is the Keystone token to send, "" = none.
@@ -160,8 +188,14 @@ func warnStale(w io.Writer) func(time.Duration) {
 	}
 }
 
-// HTTPClient returns an HTTP client for routes that package client lacks; done closes its connections.
-func (a *Access) HTTPClient() (c *http.Client, done func()) {
-	line := &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: a.Roots}}
-	return &http.Client{Timeout: time.Minute, Transport: failover.New(line, a.hosts)}, line.CloseIdleConnections
+// Run returns the RunE of a command that needs a client for as long as it runs.
+func (a *API) Run(run func(c *cobra.Command, api *client.Client, args []string) error, more ...client.Option) func(*cobra.Command, []string) error {
+	return func(c *cobra.Command, args []string) error {
+		api, err := a.Client(more...)
+		if err != nil {
+			return err
+		}
+		defer api.Close()
+		return run(c, api, args)
+	}
 }

@@ -4,15 +4,19 @@
 package cmdutil
 
 import (
+	"bufio"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/prometheus/common/model"
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
+	"ferrite/internal/cli/ui"
 	"ferrite/node"
 )
 
@@ -116,13 +120,44 @@ func suggest(c *cobra.Command, word string) string {
 
 // OneOf refuses a flag's value that is not allowed.
 func OneOf(flag, value string, allowed ...string) error {
-	for _, a := range allowed {
-		if value == a {
-			return nil
-		}
+	if slices.Contains(allowed, value) {
+		return nil
 	}
 	return Usagef("--%s is %q: wanted %s", flag, value, strings.Join(allowed, ", "))
 }
 
 // CompleteAs is the key of a command's annotation that replaces the placeholders of its usage line in shell completion.
 const CompleteAs = "complete-as"
+
+// OutputFlag adds --output with these formats, of which the first is the default. The command refuses any other before it runs.
+func OutputFlag(c *cobra.Command, output *string, forms ...string) *pflag.Flag {
+	last := len(forms) - 1
+	c.Flags().StringVarP(output, "output", "o", forms[0], strings.Join(forms[:last], ", ")+" or "+forms[last])
+	c.PreRunE = func(*cobra.Command, []string) error { return OneOf("output", *output, forms...) }
+	return c.Flags().Lookup("output")
+}
+
+// Confirm asks for confirmation of an irreversible action. A non-interactive user must pass --yes.
+func Confirm(c *cobra.Command, yes bool, question string) error {
+	if yes {
+		return nil
+	}
+	return Ask(c, question, "this cannot be undone")
+}
+
+// Ask returns an error unless the user answers yes. Without a terminal the error gives the reason for the question.
+func Ask(c *cobra.Command, question, reason string) error {
+	in, out := c.InOrStdin(), c.ErrOrStderr()
+	if w, ok := in.(io.Writer); !ok || !ui.IsTerminal(out) || !ui.IsTerminal(w) {
+		return Usagef("%s: say --yes to do so (nobody can be asked here)", reason)
+	}
+	fmt.Fprintf(out, "%s [y/N] ", question)
+	line, err := bufio.NewReader(in).ReadString('\n')
+	if err != nil && !errors.Is(err, io.EOF) {
+		return err
+	}
+	if answer := strings.ToLower(strings.TrimSpace(line)); answer != "y" && answer != "yes" {
+		return errors.New("nothing was changed: the answer was not yes")
+	}
+	return nil
+}

@@ -3,18 +3,7 @@
 
 package cmdutil
 
-import (
-	"bufio"
-	"errors"
-	"fmt"
-	"io"
-	"strings"
-	"sync/atomic"
-
-	"github.com/spf13/cobra"
-
-	"ferrite/internal/cli/ui"
-)
+import "sync/atomic"
 
 // Env is what a command knows of its process. Package main passes it to every command group.
 type Env struct {
@@ -28,28 +17,3 @@ type Env struct {
 
 // API returns an empty address of the API, which Bind ties to a command's flags.
 func (e *Env) API() *API { return &API{version: e.Version} }
-
-// Confirm asks for confirmation of an irreversible action. A non-interactive user must pass --yes.
-func Confirm(c *cobra.Command, yes bool, question string) error {
-	if yes {
-		return nil
-	}
-	return Ask(c, question, "this cannot be undone")
-}
-
-// Ask returns an error unless the user answers yes. Without a terminal the error gives the reason for the question.
-func Ask(c *cobra.Command, question, reason string) error {
-	in, out := c.InOrStdin(), c.ErrOrStderr()
-	if w, ok := in.(io.Writer); !ok || !ui.IsTerminal(out) || !ui.IsTerminal(w) {
-		return Usagef("%s: say --yes to do so (nobody can be asked here)", reason)
-	}
-	fmt.Fprintf(out, "%s [y/N] ", question)
-	line, err := bufio.NewReader(in).ReadString('\n')
-	if err != nil && !errors.Is(err, io.EOF) {
-		return err
-	}
-	if answer := strings.ToLower(strings.TrimSpace(line)); answer != "y" && answer != "yes" {
-		return errors.New("nothing was changed: the answer was not yes")
-	}
-	return nil
-}

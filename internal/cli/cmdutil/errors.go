@@ -5,6 +5,7 @@ package cmdutil
 
 import (
 	"crypto/x509"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -98,4 +99,15 @@ func allRefused(err error) bool {
 // IsMissing reports whether an error says that there is no such node. That no conductor serves a node is a 404, too.
 func IsMissing(err error) bool {
 	return client.Status(err) == http.StatusNotFound && strings.Contains(err.Error(), "could not be found")
+}
+
+// Fault returns the faultstring in the body of an error response, and the error_message that holds it. Either may be empty.
+func Fault(body []byte) (text, message string) {
+	var doc struct {
+		Message string `json:"error_message"`
+		Text    string `json:"faultstring"`
+	}
+	_ = json.Unmarshal(body, &doc)
+	_ = json.Unmarshal([]byte(doc.Message), &doc)
+	return doc.Text, doc.Message
 }

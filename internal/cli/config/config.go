@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"ferrite/conductor"
 	"ferrite/internal/cli/cmdutil"
 	"ferrite/internal/cli/settings"
 	"ferrite/internal/cli/ui"
@@ -36,10 +37,6 @@ The YAML output is a file for --config, without the passwords, which are not sho
 			"  ferrite config show --config ferrite.yaml --sync-power-state-interval 30s\n" +
 			"  ferrite config show --effective -o yaml > ferrite.yaml",
 		RunE: func(c *cobra.Command, _ []string) error {
-			show := map[string]func(*cobra.Command, []config.Row) error{"table": rowsAsTable, "yaml": rowsAsYAML, "json": rowsAsJSON}[output]
-			if show == nil {
-				return cmdutil.OneOf("output", output, "table", "yaml", "json")
-			}
 			s, err := settings.Load(c)
 			if err != nil {
 				return err
@@ -48,19 +45,20 @@ The YAML output is a file for --config, without the passwords, which are not sho
 			if err != nil {
 				return err
 			}
-			rows := []config.Row{}
-			for _, r := range s.Effective() {
-				if effective || s.Given(r.Key) {
-					rows = append(rows, settings.MaskRow(settings.InEffect(r, &cc)))
-				}
+			switch rows := settings.Rows(s, &cc, effective); output {
+			case "table":
+				return rowsAsTable(c, rows)
+			case "yaml":
+				return rowsAsYAML(c, rows)
+			default:
+				return ui.Encode(c.OutOrStdout(), rows, output)
 			}
-			return show(c, rows)
 		},
 	}
 	settings.Bind(c)
 	settings.Hide(c)
 	c.Flags().BoolVar(&effective, "effective", false, "all settings, not only those that were set")
-	c.Flags().StringVarP(&output, "output", "o", "table", "table, yaml or json")
+	cmdutil.OutputFlag(c, &output, "table", "yaml", "json")
 	return c
 }
 
@@ -73,10 +71,11 @@ source and the allowed values. An option of Ironic's that restricts something an
 inspection rule that can never work, although "ferrite serve" only warns of them. The exit code is 2 if there is an error.`,
 		Example: "  ferrite config check --config ferrite.yaml",
 		RunE: func(c *cobra.Command, _ []string) error {
+			var cc conductor.Config
 			var files []settings.FileCheck
 			s, err := settings.Load(c)
 			if err == nil {
-				_, err = settings.Conductor(s, env.Version)
+				cc, err = settings.Conductor(s, env.Version)
 			}
 			if err == nil {
 				if files, err = settings.CheckFiles(s); err != nil {
@@ -98,12 +97,6 @@ inspection rule that can never work, although "ferrite serve" only warns of them
 				}
 				return cmdutil.Usagef("%d errors in the settings", len(lines))
 			}
-			given := 0
-			for _, r := range s.Effective() {
-				if s.Given(r.Key) {
-					given++
-				}
-			}
 			for _, note := range s.Notes() {
 				fmt.Fprintln(c.OutOrStdout(), "note:", note)
 			}
@@ -112,7 +105,7 @@ inspection rule that can never work, although "ferrite serve" only warns of them
 					fmt.Fprintf(c.OutOrStdout(), "note: %s %s, %s\n", f.Setting, f.File, ui.Plain(r.String()))
 				}
 			}
-			fmt.Fprintf(c.OutOrStdout(), "ok: %d settings differ from their defaults or repeat them\n", given)
+			fmt.Fprintf(c.OutOrStdout(), "ok: %d settings differ from their defaults or repeat them\n", len(settings.Rows(s, &cc, false)))
 			return nil
 		},
 	}
@@ -129,8 +122,6 @@ func rowsAsTable(c *cobra.Command, rows []config.Row) error {
 	}
 	return w.Flush()
 }
-
-func rowsAsJSON(c *cobra.Command, rows []config.Row) error { return ui.PrintJSON(c, rows) }
 
 // rowsAsYAML writes a file for --config. Settings with a password are commented out, or the mask would be read as the password.
 func rowsAsYAML(c *cobra.Command, rows []config.Row) error {

@@ -13,11 +13,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jedib0t/go-pretty/v6/table"
 	"github.com/spf13/cobra"
 
 	"ferrite/console/stream"
 	"ferrite/internal/cli/batch"
+	"ferrite/internal/cli/cmdutil"
 	"ferrite/internal/cli/ui"
 )
 
@@ -65,10 +65,8 @@ func (o *consoleCommand) replay(c *cobra.Command, args []string) error {
 	}
 	for i := 0; i < len(records) && err == nil; i++ {
 		r := records[i]
-		select {
-		case <-c.Context().Done():
+		if !cmdutil.Sleep(c.Context(), time.Duration(float64(min(r.Time.Sub(records[max(i-1, 0)].Time), maxReplayPause))/o.speed)) {
 			return nil
-		case <-time.After(time.Duration(float64(min(r.Time.Sub(records[max(i-1, 0)].Time), maxReplayPause)) / o.speed)):
 		}
 		if r.Marker != "" && !o.raw {
 			r.Data = stream.MarkerLine(r.Marker)
@@ -125,17 +123,15 @@ func (o *consoleCommand) list(c *cobra.Command, args []string) error {
 		_, err = fmt.Fprintln(c.OutOrStdout(), `No console is enabled. "ferrite console NODE" enables and opens one.`)
 		return err
 	}
-	w := ui.NewTable()
-	w.AppendHeader(table.Row{"Node", "Line", "Conductor", "Viewers", "Last output (UTC)"})
+	w := ui.NewTable("Node", "Line", "Conductor", "Viewers", "Last output (UTC)")
 	for _, s := range list.Consoles {
 		last := "-"
 		if !s.LastOutput.IsZero() {
 			last = s.LastOutput.UTC().Format(time.DateTime)
 		}
-		w.AppendRow(table.Row{ui.Plain(cmp.Or(s.Name, s.UUID)), s.State, ui.Plain(s.Conductor), s.Viewers, last})
+		w.Add(ui.Plain(cmp.Or(s.Name, s.UUID)), s.State, ui.Plain(s.Conductor), s.Viewers, last)
 	}
-	_, err = fmt.Fprintln(c.OutOrStdout(), w.Render())
-	return err
+	return w.Print(c.OutOrStdout())
 }
 
 func (o *consoleCommand) search(c *cobra.Command, args []string) error {

@@ -17,6 +17,7 @@ import (
 
 	"ferrite/client"
 	"ferrite/conductor/clusterkey"
+	"ferrite/internal/cli/cmdutil"
 	"ferrite/internal/cli/ui"
 )
 
@@ -245,10 +246,7 @@ func (c *demoCluster) measure(ctx context.Context, dead *demoMember, nodes int, 
 			c.mu.Unlock()
 			return
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(10 * time.Millisecond):
-		}
+		cmdutil.Sleep(ctx, 10*time.Millisecond)
 	}
 }
 

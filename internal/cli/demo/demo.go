@@ -4,7 +4,6 @@
 package demo
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,7 +11,6 @@ import (
 	"net"
 	"os"
 	"sync"
-	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -196,41 +194,6 @@ func (d *demo) natsURL() string {
 	return d.conductor.NATSURL()
 }
 
-func (d *demo) startSim() error {
-	cfg := sim.Defaults()
-	cfg.BMCs = d.o.bmcs + demoSpare
-	// Nested, because another demo may take the control port between the probe and its use.
-	var bmcsErr error
-	_, err := d.free("the BMCs' control API", "sim-control", d.o.control, func(control string) error {
-		if err := listenTCP(control); err != nil {
-			return err
-		}
-		_, bmcsErr = d.free("the BMCs", "sim-listen", d.o.sim, func(address string) (err error) {
-			cfg.Control, cfg.Listen = control, address
-			d.fleet, err = sim.New(cfg)
-			return err
-		})
-		if errors.Is(bmcsErr, syscall.EADDRINUSE) {
-			return bmcsErr
-		}
-		return nil
-	})
-	err = cmp.Or(err, bmcsErr)
-	if err != nil {
-		return err
-	}
-	ramdisks := agents.Defaults()
-	ramdisks.BootURL, ramdisks.Step, ramdisks.Speed = d.site.url, agentStep, agentSpeed
-	if d.farm, err = agents.New(ramdisks, d.fleet); err != nil {
-		return err
-	}
-	ctx, cancel := context.WithCancel(context.Background())
-	d.stopSim, d.failed = cancel, make(chan error, 3)
-	d.simEnded.Go(func() { d.failed <- d.fleet.Run(ctx) })
-	d.simEnded.Go(func() { d.failed <- d.farm.Run(ctx) })
-	return d.startRedfish(ctx)
-}
-
 func (d *demo) startConductor(ctx context.Context) error {
 	cfg := conductor.Defaults()
 	cfg.Name, cfg.Version, cfg.DataDir = "demo", d.env.Version, d.dir
@@ -294,8 +257,8 @@ func (d *demo) free(who, flag, address string, use func(string) error) (string, 
 
 // onLoopback reports whether an address is on loopback or invalid. The code that uses an invalid address reports it.
 func onLoopback(address string) bool {
-	host, _, err := net.SplitHostPort(address)
-	return err != nil || host == "localhost" || net.ParseIP(host).IsLoopback()
+	_, _, err := net.SplitHostPort(address)
+	return err != nil || config.Loopback(address)
 }
 
 // listenTCP checks whether an address is free.

@@ -12,10 +12,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/vbauerster/mpb/v8"
-	"github.com/vbauerster/mpb/v8/decor"
+	"golang.org/x/sync/errgroup"
 
 	"ferrite/client"
+	"ferrite/internal/cli/cmdutil"
 	"ferrite/internal/cli/ui"
 	"ferrite/node"
 )
@@ -54,23 +54,17 @@ func (d *demo) enroll(ctx context.Context) error {
 		}
 		step()
 	}
-	var next atomic.Int64
-	var wg sync.WaitGroup
-	d.installAll(ctx, &wg, did) // they take longest
-	for range min(enrollers, d.o.bmcs) {
-		wg.Go(func() {
-			for ctx.Err() == nil {
-				i := int(next.Add(1) - 1)
-				if i >= d.o.bmcs {
-					return
-				}
-				if !d.o.byAgent(i) {
-					did(d.enrollOne(ctx, api, i))
-				}
-			}
-		})
+	var installs sync.WaitGroup
+	d.installAll(ctx, &installs, did) // they take longest
+	var others errgroup.Group
+	others.SetLimit(enrollers)
+	for i := 0; i < d.o.bmcs && ctx.Err() == nil; i++ {
+		if !d.o.byAgent(i) {
+			others.Go(func() error { did(d.enrollOne(ctx, api, i)); return nil })
+		}
 	}
-	wg.Wait()
+	_ = others.Wait() // did keeps the first error as the cause of ctx
+	installs.Wait()
 	finish()
 	err := context.Cause(ctx)
 	if err == nil {
@@ -170,10 +164,8 @@ func (d *demo) settle(ctx context.Context, api *client.Client) error {
 		if busy == 0 {
 			return nil
 		}
-		select {
-		case <-ctx.Done():
+		if !cmdutil.Sleep(ctx, 50*time.Millisecond) {
 			return fmt.Errorf("%d machines are still being switched on: %w", busy, ctx.Err())
-		case <-time.After(50 * time.Millisecond):
 		}
 	}
 }
@@ -189,9 +181,7 @@ func (d *demo) progress(total int64) (step, finish func()) {
 		}, func() {}
 	}
 	p := ui.NewBars(d.screen.w, 40, 80*time.Millisecond)
-	bar := p.AddBar(total,
-		mpb.PrependDecorators(decor.Name("  enrolling  "), decor.CountersNoUnit("%d of %d  ")),
-		mpb.AppendDecorators(decor.Elapsed(decor.ET_STYLE_GO, decor.WCSyncSpace)))
+	bar := ui.AddCounter(p, "  enrolling", int(total))
 	d.screen.Through(p)
 	return bar.Increment, func() {
 		if !bar.Completed() {

@@ -156,7 +156,7 @@ func (c *demoCluster) introduce() {
 	d.say("  %s cluster members --watch%s", self(), api)
 	d.say("  %s cluster owners %s%s", self(), demoName(0), api)
 	d.say("")
-	if _, _, typed := ui.Terminal(os.Stdin); typed {
+	if ui.IsTerminal(os.Stdin) {
 		d.say("Keys: %s kills the log's leader, %s starts what was killed, %s to %s kills that one or starts it, %s ends.",
 			d.colour.Paint(ui.Bold, "k"), d.colour.Paint(ui.Bold, "r"), d.colour.Paint(ui.Bold, "1"), d.colour.Paint(ui.Bold, fmt.Sprint(len(c.members))), d.colour.Paint(ui.Bold, "q"))
 	}

@@ -13,6 +13,7 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -51,7 +52,8 @@ func launcher(work <-chan func()) {
 func (m *demoMember) start() error {
 	cmd := exec.Command("/proc/self/exe", m.args...) //nolint:gosec // this very binary
 	cmd.Args[0] = os.Args[0]
-	cmd.Env = withoutSettings(os.Environ())
+	// The settings of the user's own conductor stay out.
+	cmd.Env = slices.DeleteFunc(os.Environ(), func(kv string) bool { return strings.HasPrefix(kv, "FERRITE_") })
 	// A group of its own: Ctrl-C is for the demo. It dies with the demo, however that ends.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 	log, err := cmd.StderrPipe()
@@ -68,16 +70,6 @@ func (m *demoMember) start() error {
 	m.mu.Unlock()
 	go m.attend(cmd, log)
 	return nil
-}
-
-// withoutSettings removes the settings of the user's own conductor from the environment.
-func withoutSettings(env []string) (out []string) {
-	for _, kv := range env {
-		if !strings.HasPrefix(kv, "FERRITE_") {
-			out = append(out, kv)
-		}
-	}
-	return out
 }
 
 // attend reads the process's log until it ends.
@@ -133,12 +125,8 @@ func (m *demoMember) heard(line string) {
 
 // quiet reports whether a log line repeats the demo's own output or is normal at startup.
 func (c *demoCluster) quiet(text string) bool {
-	for _, s := range []string{"a peer does not answer", "waiting for the other conductors", "a conductor is gone", "a member of the gossip cannot be taken into the log"} {
-		if strings.HasPrefix(text, s) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc([]string{"a peer does not answer", "waiting for the other conductors", "a conductor is gone", "a member of the gossip cannot be taken into the log"},
+		func(s string) bool { return strings.HasPrefix(text, s) })
 }
 
 func (m *demoMember) last() string {

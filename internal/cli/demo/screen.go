@@ -22,8 +22,7 @@ type screen struct {
 }
 
 func newScreen(w io.Writer) *screen {
-	_, _, live := ui.Terminal(w)
-	return &screen{w: w, live: live}
+	return &screen{w: w, live: ui.IsTerminal(w)}
 }
 
 // Live reports whether there is a line that can be rewritten.
@@ -84,6 +83,6 @@ func (s *screen) draw() {
 	if !s.live || s.line == "" {
 		return
 	}
-	width, _, _ := ui.Terminal(s.w)
+	width, _ := ui.TerminalSize(s.w)
 	fmt.Fprint(s.w, ui.Cut(s.line, width-1))
 }

@@ -15,6 +15,8 @@ import (
 	"net/http/httputil"
 	"strings"
 	"time"
+
+	"ferrite/internal/cli/cmdutil"
 )
 
 // demoImage is the name of the image that the demo installs machines from.
@@ -89,10 +91,8 @@ func (a anyConductor) RoundTrip(r *http.Request) (*http.Response, error) {
 		if err == nil {
 			_ = res.Body.Close()
 		}
-		select {
-		case <-ctx.Done():
+		if !cmdutil.Sleep(ctx, 100*time.Millisecond) {
 			return nil, ctx.Err()
-		case <-time.After(100 * time.Millisecond):
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"ferrite/internal/cli/cmdutil"
 	"ferrite/internal/cli/ui"
 )
 
@@ -73,24 +74,24 @@ func (d *demo) installs() []try {
 	if from == to {
 		return nil
 	}
-	api := d.apiURL()
-	if d.cluster != nil { // an address that outlives a conductor: kill one meanwhile
-		api = d.site.url
-	}
 	return []try{{
-		fmt.Sprintf("%s node deploy '%s' --image %s --wait%s", self(), nodesOf(from, to), d.site.image(demoImage), flagUnless("--api", api, "http://127.0.0.1:6385")),
+		fmt.Sprintf("%s node deploy '%s' --image %s --wait%s", self(), nodesOf(from, to), d.site.image(demoImage), d.apiFlag()),
 		"install some machines from an image, and see the steps",
 	}}
 }
 
+// apiFlag points a command at the demo. A cluster is reached at an address that outlives a conductor, so that one can be killed meanwhile.
+func (d *demo) apiFlag() string {
+	if d.cluster != nil {
+		return flagUnless("--api", d.site.url, cmdutil.DefaultAPI)
+	}
+	return flagUnless("--api", d.apiURL(), cmdutil.DefaultAPI)
+}
+
 // consoles is the command that opens a serial console.
 func (d *demo) consoles() []try {
-	api := d.apiURL()
-	if d.cluster != nil {
-		api = d.site.url
-	}
 	return []try{{
-		self() + " console " + demoName(0) + flagUnless("--api", api, "http://127.0.0.1:6385"),
+		self() + " console " + demoName(0) + d.apiFlag(),
 		"open a serial console: type help, and &. to leave",
 	}}
 }

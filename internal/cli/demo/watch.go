@@ -4,9 +4,11 @@
 package demo
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"sort"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -27,12 +29,7 @@ func (d *demo) watch(ctx context.Context) error {
 	}
 	ticker := time.NewTicker(every)
 	defer ticker.Stop()
-	over := make(<-chan time.Time)
-	if d.o.ends > 0 {
-		t := time.NewTimer(d.o.ends)
-		defer t.Stop()
-		over = t.C
-	}
+	over := after(d.o.ends)
 	var r rate
 	r.add(time.Now(), d.conductor.Stats().Syncs)
 	for {
@@ -63,16 +60,7 @@ func (d *demo) statusLine(s conductor.Stats, perSecond float64) string {
 
 // counts is "available 199, active 1": most first.
 func counts(m map[string]int) string {
-	keys := make([]string, 0, len(m))
-	for k := range m {
-		keys = append(keys, k)
-	}
-	sort.Slice(keys, func(i, j int) bool {
-		if m[keys[i]] != m[keys[j]] {
-			return m[keys[i]] > m[keys[j]]
-		}
-		return keys[i] < keys[j]
-	})
+	keys := slices.SortedFunc(maps.Keys(m), func(a, b string) int { return cmp.Or(cmp.Compare(m[b], m[a]), cmp.Compare(a, b)) })
 	for i, k := range keys {
 		keys[i] = fmt.Sprintf("%s %d", k, m[k])
 	}

@@ -15,7 +15,6 @@ import (
 	"net"
 	"net/http"
 	"net/url"
-	"os"
 	"slices"
 	"strconv"
 	"time"
@@ -28,14 +27,12 @@ import (
 	"ferrite/internal/textfile"
 )
 
-// apiTarget is the raw API client of doctor and support-bundle: it takes any path and accepts any status.
+// apiTarget is the API that doctor and support-bundle examine.
 type apiTarget struct {
-	base           *url.URL
-	derived        bool // taken from the settings: the API of the local conductor
-	http           *http.Client
-	user, password string
-	version        string
-	stale          string // of the last response: seconds without confirmation by a quorum; "" = fresh
+	*cmdutil.Access
+	derived bool   // taken from the settings: the API of the local conductor
+	version string // of this binary
+	stale   string // of the last response: seconds without confirmation by a quorum; "" = fresh
 }
 
 const (
@@ -53,41 +50,22 @@ func chooseAPI(addresses []string, s *config.Config) string {
 }
 
 // newAPITarget finds the API: --api, else where the settings say that this machine's conductor listens.
-func newAPITarget(a *cmdutil.API, s *config.Config, version string) (*apiTarget, error) {
-	t := &apiTarget{version: version, user: a.User, password: os.Getenv("FERRITE_API_PASSWORD")}
-	trust := &tls.Config{MinVersion: tls.VersionTLS12}
-	where := chooseAPI(cmdutil.Addresses(a.URL), s)
-	if where == "" {
-		where, t.derived = settings.OwnAPI(s), true
+func newAPITarget(a *cmdutil.API, s *config.Config, version string) (t *apiTarget, err error) {
+	one, where := *a, chooseAPI(cmdutil.Addresses(a.URL), s)
+	one.URL, t = cmp.Or(where, settings.OwnAPI(s)), &apiTarget{derived: where == "", version: version}
+	if t.Access, err = one.Resolve(); err != nil {
+		return nil, err
+	}
+	t.HTTP.Timeout, t.Transport.Proxy, t.Transport.DisableKeepAlives = doctorTimeout, nil, true
+	if trust := t.Transport.TLSClientConfig; t.derived && a.CAFile == "" {
 		if s.IssuesAPICertificate() {
 			trust.RootCAs, _ = textfile.Roots(s.String("tls_ca")) // a bad file is a finding of its own
 		}
-		if file := s.String("api_tls_cert"); file != "" && a.CAFile == "" {
+		if file := s.String("api_tls_cert"); file != "" {
 			trust.InsecureSkipVerify = true //nolint:gosec // exactly the certificate of the file is trusted, whatever its names
 			trust.VerifyConnection = func(c tls.ConnectionState) error { return sameCertificate(file, c.PeerCertificates) }
 		}
 	}
-	u, err := url.Parse(where)
-	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
-		return nil, cmdutil.Usagef("--api is %q: wanted http://host:port or https://host:port", cmdutil.WithoutPassword(where))
-	}
-	if u.User != nil {
-		t.user = u.User.Username()
-		t.password, _ = u.User.Password()
-		u.User = nil
-	}
-	t.base = u
-	if a.PasswordFile != "" {
-		if t.password, err = textfile.ReadPassword(a.PasswordFile); err != nil {
-			return nil, cmdutil.Usagef("--password-file: %w", err)
-		}
-	}
-	if a.CAFile != "" {
-		if trust.RootCAs, err = textfile.Roots(a.CAFile); err != nil {
-			return nil, cmdutil.Usagef("--ca-file: %w", err)
-		}
-	}
-	t.http = &http.Client{Timeout: doctorTimeout, Transport: &http.Transport{TLSClientConfig: trust, DisableKeepAlives: true}}
 	return t, nil
 }
 
@@ -96,7 +74,7 @@ func (e *examination) elsewhere() bool {
 	if e.api.derived {
 		return false
 	}
-	at, err := net.ResolveTCPAddr("tcp", e.api.hostPort())
+	at, err := net.ResolveTCPAddr("tcp", hostPort(e.api.Base))
 	own, port, perr := net.SplitHostPort(e.settings.String("api_listen"))
 	if err != nil || perr != nil {
 		return true
@@ -113,15 +91,6 @@ func (e *examination) elsewhere() bool {
 	return !ours || port != strconv.Itoa(at.Port)
 }
 
-// hostPort returns the API's host:port.
-func (t *apiTarget) hostPort() string {
-	port := t.base.Port()
-	if port == "" {
-		port = map[string]string{"http": "80", "https": "443"}[t.base.Scheme]
-	}
-	return net.JoinHostPort(t.base.Hostname(), port)
-}
-
 // sameCertificate checks that the server presented the certificate in file.
 func sameCertificate(file string, shown []*x509.Certificate) error {
 	own, err := textfile.Certificates(file)
@@ -136,20 +105,9 @@ func sameCertificate(file string, shown []*x509.Certificate) error {
 
 // get requests a path and accepts stale data. It returns an error only if there is no response.
 func (t *apiTarget) get(ctx context.Context, path string) (status int, body []byte, err error) {
-	q, err := http.NewRequestWithContext(ctx, http.MethodGet, t.base.String()+path, nil)
-	if err != nil {
-		return 0, nil, err
-	}
-	q.Header.Set("User-Agent", "ferrite-doctor/"+t.version)
-	q.Header.Set("X-OpenStack-Ironic-API-Version", wire.VersionString(wire.MaxMinor))
-	q.Header.Set(cmdutil.HeaderStale, "1")
-	if token := cmdutil.Token(); token != "" {
-		q.Header.Set("X-Auth-Token", token)
-	}
-	if t.user != "" {
-		q.SetBasicAuth(t.user, t.password)
-	}
-	r, err := t.http.Do(q)
+	r, err := t.Get(ctx, path, map[string]string{
+		"User-Agent": "ferrite-doctor/" + t.version, "X-OpenStack-Ironic-API-Version": wire.VersionString(wire.MaxMinor), cmdutil.HeaderStale: "1",
+	})
 	if err != nil {
 		var u *url.Error
 		if errors.As(err, &u) {
@@ -226,10 +184,15 @@ func firstListening(addresses []string) string {
 		if err != nil {
 			return address
 		}
-		if c, err := net.DialTimeout("tcp", net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), u.Scheme)), failover.ConnectTimeout); err == nil {
+		if c, err := net.DialTimeout("tcp", hostPort(u), failover.ConnectTimeout); err == nil {
 			_ = c.Close()
 			return address
 		}
 	}
 	return addresses[0]
+}
+
+// hostPort returns the TCP address of an http or https URL.
+func hostPort(u *url.URL) string {
+	return net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), map[string]string{"https": "443"}[u.Scheme], "80"))
 }

@@ -11,8 +11,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"ferrite/internal/cli/ui"
 	"ferrite/internal/doctor"
@@ -35,20 +36,18 @@ func (e *examination) classes() {
 	if e.probe {
 		ctx, cancel := context.WithTimeout(e.ctx, 30*time.Second)
 		defer cancel()
-		var wg sync.WaitGroup
-		room := make(chan struct{}, 16)
+		var probes errgroup.Group
+		probes.SetLimit(16)
 		for i, c := range e.fleet.Classes {
-			if c.Sample == nil {
-				continue
+			if c.Sample != nil {
+				probes.Go(func() error {
+					answer, err := doctor.Probe(ctx, c.Sample.Why)
+					samples[i] = &sampled{answer, err}
+					return nil
+				})
 			}
-			wg.Go(func() {
-				room <- struct{}{}
-				defer func() { <-room }()
-				samples[i] = &sampled{}
-				samples[i].answer, samples[i].err = doctor.Probe(ctx, c.Sample.Why)
-			})
 		}
-		wg.Wait()
+		_ = probes.Wait() // each sample keeps its own error
 	}
 	for i, c := range e.fleet.Classes {
 		e.class(c, samples[i])

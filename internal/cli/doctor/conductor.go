@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"ferrite/client"
+	"ferrite/internal/cli/cmdutil"
 	"ferrite/internal/doctor"
 	"ferrite/internal/hostrange"
 )
@@ -27,7 +28,7 @@ func (e *examination) conductor() {
 	began := time.Now()
 	status, body, err := e.api.get(e.ctx, "/readyz")
 	took := time.Since(began)
-	where := e.api.base.String()
+	where := e.api.Base.String()
 	switch {
 	case err != nil:
 		e.absent(where, err)
@@ -81,26 +82,13 @@ func clip(s string) string {
 
 // reason extracts the message from a JSON error response.
 func reason(body []byte) string {
-	var outer struct {
-		Inner string `json:"error_message"`
-	}
-	var inner struct {
-		Text string `json:"faultstring"`
-	}
-	if json.Unmarshal(body, &outer) != nil || json.Unmarshal([]byte(outer.Inner), &inner) != nil || inner.Text == "" {
-		return clip(string(body))
-	}
-	return clip(inner.Text)
+	text, _ := cmdutil.Fault(body)
+	return clip(cmp.Or(text, string(body)))
 }
 
 // members checks which conductors are serving.
 func (e *examination) members() {
-	var doc struct {
-		Conductors []struct {
-			Hostname string `json:"hostname"`
-			Alive    bool   `json:"alive"`
-		} `json:"conductors"`
-	}
+	var doc struct{ Conductors []client.Conductor }
 	if status, err := e.api.json(e.ctx, "/v1/conductors", &doc); err != nil {
 		if status != http.StatusUnauthorized { // already reported
 			e.add(areaConductor.Warn("members", err.Error(), "the list of conductors", "look at the conductor's log"))

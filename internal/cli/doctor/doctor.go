@@ -14,7 +14,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jedib0t/go-pretty/v6/table"
 	"github.com/jedib0t/go-pretty/v6/text"
 	"github.com/spf13/cobra"
 
@@ -46,14 +45,16 @@ login; --no-probe skips both.`,
 			"  ferrite doctor --data-dir ferrite-data -o json | jq '.findings[] | select(.status != \"ok\")'\n" +
 			"  ferrite doctor --api https://conductor:6385 --user admin --password-file admin.pw",
 		RunE: func(c *cobra.Command, _ []string) error {
-			if err := cmdutil.OneOf("output", output, "table", "json", "yaml"); err != nil {
-				return err
-			}
 			e, err := examine(c, env.Version, a, !quiet)
 			if err != nil {
 				return err
 			}
-			if err := e.print(c, output); err != nil {
+			if output == "table" {
+				err = printReport(c.OutOrStdout(), e.report())
+			} else {
+				err = ui.Encode(c.OutOrStdout(), e.report(), output)
+			}
+			if err != nil {
 				return err
 			}
 			if n := doctor.Counted(e.findings).Fail; n > 0 {
@@ -67,18 +68,16 @@ login; --no-probe skips both.`,
 	doctorFlags(c, a)
 	f := c.Flags()
 	f.BoolVar(&quiet, "no-probe", false, "write no file to time the disk, and send nothing to BMCs")
-	f.StringVarP(&output, "output", "o", "table", "table, json or yaml")
+	cmdutil.OutputFlag(c, &output, "table", "json", "yaml")
 	return c
 }
 
 // doctorFlags say where the API is; without them the settings do.
 func doctorFlags(c *cobra.Command, a *cmdutil.API) {
-	f := c.Flags()
-	f.StringVar(&a.URL, "api", os.Getenv("FERRITE_API"), "API URL; of several, this conductor's is taken (default: FERRITE_API, else from the settings)")
-	f.Lookup("api").DefValue = "" // the text above names it
-	f.StringVar(&a.User, "user", os.Getenv("FERRITE_API_USER"), "user for http_basic")
-	f.StringVar(&a.PasswordFile, "password-file", "", "file that holds its password")
-	f.StringVar(&a.CAFile, "ca-file", os.Getenv("FERRITE_API_CA"), "PEM file of the certificate authorities to trust instead of the system's")
+	a.Bind(c.Flags())
+	api := c.Flags().Lookup("api")
+	a.URL, api.DefValue = os.Getenv("FERRITE_API"), "" // the help text names the default
+	api.Usage = "API URL; of several, this conductor's is taken (default: FERRITE_API, else from the settings)"
 }
 
 // examination is one run of all checks.
@@ -139,34 +138,8 @@ func (e *examination) report() doctorReport {
 	host, _ := os.Hostname() // "" = unknown
 	return doctorReport{
 		Version: e.version, At: time.Now().UTC().Truncate(time.Second), Host: host,
-		Summary: doctor.Counted(e.findings), Findings: e.findings, Settings: e.rows(false),
+		Summary: doctor.Counted(e.findings), Findings: e.findings, Settings: settings.Rows(e.settings, &e.cfg, false),
 	}
-}
-
-// rows are the settings with their sources, without secrets; all = defaults too.
-func (e *examination) rows(all bool) []config.Row {
-	rows := []config.Row{}
-	for _, r := range e.settings.Effective() {
-		if all || e.settings.Given(r.Key) {
-			rows = append(rows, settings.MaskRow(settings.InEffect(r, &e.cfg)))
-		}
-	}
-	return rows
-}
-
-func (e *examination) print(c *cobra.Command, output string) error {
-	r := e.report()
-	switch output {
-	case "json":
-		return ui.PrintJSON(c, r)
-	case "yaml":
-		b, err := ui.SafeYAML(r)
-		if err == nil {
-			_, err = c.OutOrStdout().Write(b)
-		}
-		return err
-	}
-	return printReport(c.OutOrStdout(), r)
 }
 
 var statusColour = map[doctor.Status]string{doctor.OK: ui.Green, doctor.Warn: ui.Yellow, doctor.Fail: ui.Red}
@@ -174,14 +147,14 @@ var statusColour = map[doctor.Status]string{doctor.OK: ui.Green, doctor.Warn: ui
 // printReport writes the findings as a table, with the expected value and the remedy below each problem.
 func printReport(w io.Writer, r doctorReport) error {
 	colour := ui.PaletteFor(w)
-	columns, _, seen := ui.Terminal(w)
+	columns, _ := ui.TerminalSize(w)
 	check := 0
 	for _, f := range r.Findings {
 		check = max(check, len(f.Area)+2+len(f.Check))
 	}
 	var b strings.Builder
 	line := func(status, name, say string) {
-		if seen {
+		if ui.IsTerminal(w) {
 			say = text.WrapSoft(say, max(20, columns-check-9))
 		}
 		for i, part := range strings.Split(say, "\n") {
@@ -201,10 +174,9 @@ func printReport(w io.Writer, r doctorReport) error {
 		}
 	}
 	if len(r.Settings) > 0 {
-		t := ui.NewTable()
-		t.AppendHeader(table.Row{"Setting", "Value", "Source"})
+		t := ui.NewTable("Setting", "Value", "Source")
 		for _, s := range r.Settings {
-			t.AppendRow(table.Row{s.Key, ui.Plain(s.Value), ui.Plain(s.Source)})
+			t.Add(s.Key, ui.Plain(s.Value), ui.Plain(s.Source))
 		}
 		fmt.Fprintf(&b, "\n%s\n", t.Render())
 	}

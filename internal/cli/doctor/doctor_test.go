@@ -28,7 +28,7 @@ func TestDoctorExaminesItsOwnConductorOfAList(t *testing.T) {
 	} {
 		target, err := newAPITarget(&cmdutil.API{URL: given}, s, "")
 		require.NoError(t, err)
-		require.Equal(t, want, target.base.Host, given)
+		require.Equal(t, want, target.Base.Host, given)
 	}
 }
 

@@ -14,16 +14,13 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"time"
 
-	"github.com/spf13/cobra"
-
-	"ferrite/conductor"
 	"ferrite/internal/cli/cmdutil"
 	"ferrite/internal/cli/settings"
 	"ferrite/internal/cli/ui"
-	"ferrite/internal/config"
 	"ferrite/internal/doctor"
 )
 
@@ -36,54 +33,6 @@ const (
 )
 
 func (e *examination) add(f ...doctor.Finding) { e.findings = append(e.findings, f...) }
-
-// configuration reads the settings as "serve" would. If they are invalid, the machine checks use the defaults.
-func (e *examination) configuration(c *cobra.Command) {
-	const do = "correct it; \"ferrite config check\" tells the same, docs/config.md what is allowed"
-	var err error
-	e.settings, err = settings.Load(c)
-	if err == nil {
-		e.cfg, err = settings.Conductor(e.settings, e.version)
-	}
-	if err == nil {
-		e.valid = true
-	} else {
-		for line := range strings.Lines(err.Error()) {
-			e.add(areaSettings.Fail("valid", strings.TrimSpace(line), "settings that a conductor starts with", do))
-		}
-	}
-	if e.settings == nil {
-		if e.settings, err = config.Load(nil, nil, config.File{}); err != nil {
-			panic(err) // the defaults are valid, or no test of package config passes
-		}
-		e.cfg = conductor.Defaults()
-	}
-	if !e.valid {
-		return
-	}
-	given := 0
-	for _, r := range e.settings.Effective() {
-		if e.settings.Given(r.Key) {
-			given++
-		}
-	}
-	e.add(areaSettings.OK("valid", "%d are set, the others have their defaults", given))
-	for _, note := range e.settings.Notes() {
-		e.add(areaSettings.Warn("in use", note, "settings that have an effect", "take it out"))
-	}
-	e.guards()
-	if host, _, err := net.SplitHostPort(e.cfg.APIListen); err == nil && e.cfg.AuthStrategy == "noauth" && !loopbackHost(host) {
-		e.add(areaSettings.Warn("who may use the API", "everybody who reaches "+e.cfg.APIListen, "users that sign in", "auth_strategy: http_basic, htpasswd_file and api_tls_cert"))
-	}
-	if host, _, err := net.SplitHostPort(e.cfg.NATSListen); err == nil && e.cfg.NATSHtpasswdFile == "" && !loopbackHost(host) {
-		e.add(areaSettings.Warn("who may listen", "everybody who reaches "+e.cfg.NATSListen, "users that sign in", "nats_htpasswd_file"))
-	}
-}
-
-func loopbackHost(host string) bool {
-	ip := net.ParseIP(host)
-	return host == "localhost" || ip != nil && ip.IsLoopback()
-}
 
 // machine checks everything but the conductor.
 func (e *examination) machine() {
@@ -162,16 +111,8 @@ func filesLook(f settings.FileCheck) (out []doctor.Finding) {
 
 // hasState reports whether a data folder holds anything that a conductor has written.
 func hasState(dir string) bool {
-	entries, err := os.ReadDir(dir)
-	if err != nil {
-		return false
-	}
-	for _, e := range entries {
-		if e.IsDir() && e.Name() != "lost+found" {
-			return true
-		}
-	}
-	return false
+	entries, _ := os.ReadDir(dir) // an unreadable folder has none
+	return slices.ContainsFunc(entries, func(e os.DirEntry) bool { return e.IsDir() && e.Name() != "lost+found" })
 }
 
 // ports checks which processes hold the conductor's ports.
@@ -214,7 +155,7 @@ func (e *examination) nats() {
 		if e.cfg.NATSListen == "" {
 			e.add(areaNATS.OK("server", "none is set: nobody is told anything"))
 		} else if e.elsewhere() {
-			e.add(areaNATS.OK("server", "inside of the conductor at %s, whose settings these are not: not looked at", e.api.base.Host))
+			e.add(areaNATS.OK("server", "inside of the conductor at %s, whose settings these are not: not looked at", e.api.Base.Host))
 		} else if !e.up {
 			e.add(areaNATS.OK("server", "inside of the conductor, on %s when it runs", e.cfg.NATSListen))
 		} else {
@@ -300,9 +241,8 @@ func (e *examination) nova() {
 		e.add(areaNova.Fail("reachable", "an address that is no URL", "http://host:port", "correct nova.auth_url or nova.endpoint_override"))
 		return
 	}
-	port := cmp.Or(u.Port(), map[string]string{"https": "443"}[u.Scheme], "80")
 	began := time.Now()
-	conn, err := net.DialTimeout("tcp", net.JoinHostPort(u.Hostname(), port), natsTimeout)
+	conn, err := net.DialTimeout("tcp", hostPort(u), natsTimeout)
 	if err != nil {
 		e.add(areaNova.Warn("reachable", u.Redacted()+": "+err.Error(), "Nova or Keystone there", "look at the network and at nova.*; power updates are tried three times, then dropped"))
 		return

@@ -17,7 +17,7 @@ import (
 // knownSecrets collects the secrets of this process and of the conductor: from settings, environment, command lines and the files that
 // settings name.
 func knownSecrets(e *examination) *redact.Redactor {
-	r := redact.New(e.api.password, cmdutil.Token())
+	r := redact.New(e.api.Password, cmdutil.Token())
 	for _, row := range e.settings.Effective() {
 		r.Learn([]string{row.Key + "=" + row.Value})
 	}

@@ -10,17 +10,16 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
-	"path/filepath"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/vbauerster/mpb/v8"
 	"github.com/vbauerster/mpb/v8/decor"
 
-	"ferrite/conductor"
 	"ferrite/internal/cli/cmdutil"
 	"ferrite/internal/cli/settings"
 	"ferrite/internal/cli/ui"
@@ -78,12 +77,10 @@ func supportBundle(c *cobra.Command, env *cmdutil.Env, file string, a *cmdutil.A
 	if o.logLines < 1 {
 		return cmdutil.Usagef("--log-lines is %d: wanted 1 or more", o.logLines)
 	}
-	if _, err := os.Lstat(file); err == nil && !o.force {
-		return fmt.Errorf("%s is there already: name another file, or say --force to replace it", file)
-	} else if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := cmdutil.RefuseExisting(file, o.force); err != nil {
 		return err
 	}
-	b := &bundle{options: o, out: c.ErrOrStderr()}
+	b := &bundle{options: o}
 	step, finish := stages(c.ErrOrStderr())
 	step("doctor", 0, 13) // an estimate
 	var err error
@@ -91,7 +88,7 @@ func supportBundle(c *cobra.Command, env *cmdutil.Env, file string, a *cmdutil.A
 		finish()
 		return err
 	}
-	b.redactor = b.e.known
+	b.redactor, b.logged = b.e.known, sync.OnceValues(b.readLog)
 	all := b.parts()
 	for i, p := range all {
 		step(p.name, i+1, len(all)+1)
@@ -113,9 +110,7 @@ type bundle struct {
 	e        *examination
 	redactor *redact.Redactor
 	options  supportOptions
-	out      io.Writer
-	logged   []string // the end of the log, already read
-	logErr   error
+	logged   func() ([]string, error) // returns the end of the log, which is read once
 	files    []bundled
 }
 
@@ -150,32 +145,13 @@ func keepEnd(text string, most int) string {
 }
 
 // write makes the file, 0600, whole or not at all.
-func (b *bundle) write(file string) (err error) {
+func (b *bundle) write(file string) error {
 	for _, f := range b.files { // check before the bundle is shared (L3)
 		if b.redactor.Holds(f.text) || b.redactor.Holds(f.missing) {
 			return fmt.Errorf("%s still holds a secret after masking: this is a bug, please report it", f.name)
 		}
 	}
-	tmp, err := os.CreateTemp(filepath.Dir(file), "."+filepath.Base(file)+".part-") // 0600
-	if err != nil {
-		return err
-	}
-	defer func() {
-		if err != nil {
-			_ = tmp.Close()
-			_ = os.Remove(tmp.Name())
-		}
-	}()
-	if err := b.pack(tmp, time.Now().UTC().Truncate(time.Second)); err != nil {
-		return err
-	}
-	if err := errors.Join(tmp.Sync(), tmp.Close()); err != nil {
-		return err
-	}
-	if err := os.Rename(tmp.Name(), file); err != nil {
-		return err
-	}
-	return conductor.SyncFolder(filepath.Dir(file))
+	return cmdutil.WriteFile(file, func(f *os.File) error { return b.pack(f, time.Now().UTC().Truncate(time.Second)) })
 }
 
 func (b *bundle) pack(w io.Writer, at time.Time) error {
@@ -230,25 +206,16 @@ func (b *bundle) tell(w io.Writer, file string) {
 
 // stages shows on a terminal which part is being collected, and nothing elsewhere.
 func stages(w io.Writer) (step func(name string, done, of int), finish func()) {
-	if _, _, ok := ui.Terminal(w); !ok {
+	if !ui.IsTerminal(w) {
 		return func(string, int, int) {}, func() {}
 	}
-	now := ""
+	var now atomic.Value
+	now.Store("")
 	p := ui.NewBars(w, 40, 80*time.Millisecond)
-	names := make(chan string, 1)
-	bar := p.AddBar(0, mpb.PrependDecorators(decor.Any(func(decor.Statistics) string {
-		select {
-		case now = <-names:
-		default:
-		}
-		return fmt.Sprintf("collecting %-16s ", now)
-	})), mpb.AppendDecorators(decor.CountersNoUnit("%d of %d")))
+	bar := p.AddBar(0, mpb.PrependDecorators(decor.Any(func(decor.Statistics) string { return fmt.Sprintf("collecting %-16s ", now.Load()) })),
+		mpb.AppendDecorators(decor.CountersNoUnit("%d of %d")))
 	return func(name string, done, of int) {
-			select {
-			case <-names:
-			default:
-			}
-			names <- name
+			now.Store(name)
 			bar.SetTotal(int64(of), false)
 			bar.SetCurrent(int64(done))
 		}, func() {

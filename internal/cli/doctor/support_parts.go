@@ -24,7 +24,7 @@ import (
 
 	"ferrite/client"
 	"ferrite/httpapi/wire"
-	"ferrite/internal/cli/cmdutil"
+	"ferrite/internal/cli/settings"
 	"ferrite/internal/cli/ui"
 	"ferrite/persistence/archive"
 )
@@ -34,7 +34,7 @@ func (b *bundle) parts() []part {
 	return []part{
 		{"doctor.txt", "what doctor finds", b.doctorText},
 		{"doctor.json", "the same for programs", func() (string, error) { return indented(b.e.report()) }},
-		{"settings.json", "all settings and where they come from", func() (string, error) { return indented(b.e.rows(true)) }},
+		{"settings.json", "all settings and where they come from", func() (string, error) { return indented(settings.Rows(b.e.settings, &b.e.cfg, true)) }},
 		{"versions.json", "of this binary, its build and the kernel", b.versions},
 		{"machine.txt", "memory, load, network counters, limits of the conductor's process", b.machine},
 		{"metrics.txt", "the conductor's /metrics", func() (string, error) { return b.fetched("/metrics") }},
@@ -161,11 +161,7 @@ func (b *bundle) store() (string, error) {
 
 // checkRunning reads a backup and keeps nothing of it.
 func checkRunning(ctx context.Context, api *apiTarget) (*archive.Report, error) {
-	opts := []client.Option{client.WithUserAgent("ferrite-support/" + api.version), client.WithHTTPClient(api.http), client.WithToken(cmdutil.Token())}
-	if api.user != "" {
-		opts = append(opts, client.WithBasicAuth(api.user, api.password))
-	}
-	from := client.New(api.base.String(), opts...)
+	from := api.Client(client.WithUserAgent("ferrite-support/"+api.version), client.WithStale(nil), client.WithHTTPClient(api.HTTP))
 	pr, pw := io.Pipe()
 	go func() {
 		_, err := from.Backup(ctx, pw)
@@ -202,29 +198,23 @@ func (b *bundle) goroutines() (string, error) {
 	return string(body), err
 }
 
-// readLog reads the end of the log once.
-func (b *bundle) readLog() ([]string, error) {
-	if b.logged != nil || b.logErr != nil {
-		return b.logged, b.logErr
-	}
+// readLog reads the end of the log.
+func (b *bundle) readLog() (lines []string, err error) {
 	var text []byte
 	if file := b.options.logFile; file != "" {
-		text, b.logErr = readEnd(file, maxPart)
+		text, err = readEnd(file, maxPart)
 	} else {
 		ctx, cancel := context.WithTimeout(b.e.ctx, 30*time.Second)
 		defer cancel()
-		text, b.logErr = exec.CommandContext(ctx, "journalctl", "--unit", "ferrite.service", "--no-pager", "--output", "short-iso", "--lines", strconv.Itoa(b.options.logLines)).Output() //nolint:gosec // a number
-		if b.logErr != nil {
-			b.logErr = fmt.Errorf("no log is known (systemd's journal: %w): name one with --log-file", b.logErr)
+		text, err = exec.CommandContext(ctx, "journalctl", "--unit", "ferrite.service", "--no-pager", "--output", "short-iso", "--lines", strconv.Itoa(b.options.logLines)).Output() //nolint:gosec // a number
+		if err != nil {
+			err = fmt.Errorf("no log is known (systemd's journal: %w): name one with --log-file", err)
 		} else if !bytes.Contains(text, []byte("ferrite")) {
-			b.logErr = errors.New("systemd's journal has nothing of ferrite.service: name a log with --log-file")
+			err = errors.New("systemd's journal has nothing of ferrite.service: name a log with --log-file")
 		}
 	}
-	if b.logErr == nil {
-		b.logged = strings.SplitAfter(string(text), "\n")
-		b.logged = b.logged[max(0, len(b.logged)-1-b.options.logLines):]
-	}
-	return b.logged, b.logErr
+	lines = strings.SplitAfter(string(text), "\n")
+	return lines[max(0, len(lines)-1-b.options.logLines):], err
 }
 
 // readEnd reads the last bytes of a file, from the beginning of a line on.
@@ -252,12 +242,12 @@ func readEnd(file string, most int64) ([]byte, error) {
 }
 
 func (b *bundle) log() (string, error) {
-	lines, err := b.readLog()
+	lines, err := b.logged()
 	return strings.Join(lines, ""), err
 }
 
 func (b *bundle) audit() (string, error) {
-	lines, err := b.readLog()
+	lines, err := b.logged()
 	if err != nil {
 		return "", err
 	}

@@ -59,14 +59,10 @@ func beside(address, port string) string {
 
 // shown returns the certificate presented at a local address, nil = none.
 func (e *examination) shown(listen string) (cert *x509.Certificate, at string) {
-	host, port, err := net.SplitHostPort(listen)
-	if err != nil || port == "0" {
+	if _, port, err := net.SplitHostPort(listen); err != nil || port == "0" {
 		return nil, ""
 	}
-	if ip := net.ParseIP(host); host == "" || ip != nil && ip.IsUnspecified() {
-		host = "127.0.0.1"
-	}
-	at = net.JoinHostPort(host, port)
+	at = settings.LocalAddress(listen)
 	t := &tls.Config{InsecureSkipVerify: true} //nolint:gosec // it is looked at, and told nothing
 	if x := e.cfg.Cluster; x != nil && x.TLS != nil {
 		t.Certificates = x.TLS().Certificates // else the conductor logs an unknown peer

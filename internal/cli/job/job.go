@@ -37,18 +37,10 @@ A job sends one request to many nodes. It runs in the cluster and survives the l
 
 // finish gives a subcommand its output flag and a client.
 func (j *jobCommand) finish(c *cobra.Command, run func(api *client.Client, args []string) error) *cobra.Command {
-	c.Flags().StringVarP(&j.output, "output", "o", "table", "table, json or yaml")
-	c.RunE = func(_ *cobra.Command, args []string) error {
-		if err := cmdutil.OneOf("output", j.output, "table", "json", "yaml"); err != nil {
-			return err
-		}
-		api, err := j.access.Client()
-		if err != nil {
-			return err
-		}
-		defer api.Close()
+	cmdutil.OutputFlag(c, &j.output, "table", "json", "yaml")
+	c.RunE = j.access.Run(func(_ *cobra.Command, api *client.Client, args []string) error {
 		return batch.ExplainJob(run(api, args), j.access)
-	}
+	})
 	return c
 }
 

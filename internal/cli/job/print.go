@@ -12,8 +12,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jedib0t/go-pretty/v6/table"
-
 	"ferrite/client"
 	"ferrite/internal/cli/batch"
 	"ferrite/internal/cli/ui"
@@ -32,13 +30,11 @@ func printJobs(out io.Writer, jobs []*client.Job, form string) error {
 	if form != "table" {
 		return ui.Print(out, append([]*client.Job{}, jobs...), form)
 	}
-	w := ui.NewTable()
-	w.AppendHeader(table.Row{"UUID", "Created", "User", "Action", "State", "Nodes", "Succeeded", "Failed"})
+	w := ui.NewTable("UUID", "Created", "User", "Action", "State", "Nodes", "Succeeded", "Failed")
 	for _, j := range jobs {
-		w.AppendRow(table.Row{j.UUID, j.CreatedAt.Format(time.RFC3339), ui.Plain(cmp.Or(j.User, "-")), jobAction(j), j.State, j.Counts.Total, j.Counts.Succeeded, j.Counts.Failed})
+		w.Add(j.UUID, j.CreatedAt.Format(time.RFC3339), ui.Plain(cmp.Or(j.User, "-")), jobAction(j), j.State, j.Counts.Total, j.Counts.Succeeded, j.Counts.Failed)
 	}
-	_, err := fmt.Fprintln(out, w.Render())
-	return err
+	return w.Print(out)
 }
 
 func printJob(out io.Writer, j *client.Job, nodes []*client.JobNode, form string) error {

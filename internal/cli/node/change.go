@@ -6,7 +6,6 @@ package node
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -46,12 +45,8 @@ The exit code is 1 if any node failed.` + batch.JobHelp,
 			"  ferrite node power soft-reboot 'node[1,3,5-9]' --wait --timeout 10m\n" +
 			"  ferrite node power reboot --select 'r07* state=active' --wave-size 5 --max-failures 0\n" +
 			"  ferrite node power reboot 'r07n[1-9]' --watch",
-		RunE: func(c *cobra.Command, args []string) error {
+		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
 			verb, names, err := m.VerbAndNodes(c, args, slices.Sorted(maps.Keys(powerVerbs)))
-			if err != nil {
-				return err
-			}
-			api, err := a.Client(client.WithLook(m.Observe))
 			if err != nil {
 				return err
 			}
@@ -63,7 +58,7 @@ The exit code is 1 if any node failed.` + batch.JobHelp,
 				}
 				return m.Await(ctx, string(v.want), func() (*client.Node, error) { return api.WaitPower(ctx, name, v.want) })
 			})
-		},
+		}, client.WithLook(m.Observe)),
 	}
 	m.BindWait(c)
 	m.BindJob(c)
@@ -84,7 +79,7 @@ without --wait. With --wait, the steps of cleaning and deployment are shown as t
 clean, use the "baremetal" CLI. "ferrite node deploy" installs from an image.` + batch.JobHelp,
 		Example: "  ferrite node provision manage 'r[01-10]n[01-20]' --wait --yes\n" +
 			"  ferrite node provision provide node1,node2 --wait",
-		RunE: func(c *cobra.Command, args []string) error {
+		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
 			verb, names, err := m.VerbAndNodes(c, args, nil)
 			if err != nil {
 				return err
@@ -92,10 +87,6 @@ clean, use the "baremetal" CLI. "ferrite node deploy" installs from an image.` +
 			want := node.VerbEnd(verb)
 			if m.Wait && !slices.Contains(awaitable, verb) {
 				return cmdutil.Usagef("--wait cannot wait for %q: wanted one of %s", verb, strings.Join(awaitable, ", "))
-			}
-			api, err := a.Client(client.WithLook(m.Observe))
-			if err != nil {
-				return err
 			}
 			warnUntouched(c.Context(), c.ErrOrStderr(), api, verb, names)
 			m.OfferJob(api, client.JobRequest{Verb: "provision", Target: verb}, m.Awaited(string(want)))
@@ -106,7 +97,7 @@ clean, use the "baremetal" CLI. "ferrite node deploy" installs from an image.` +
 				}
 				return m.Await(ctx, string(want), func() (*client.Node, error) { return api.WaitProvision(ctx, name, want) })
 			})
-		},
+		}, client.WithLook(m.Observe)),
 	}
 	m.BindWait(c)
 	m.BindJob(c)
@@ -133,17 +124,13 @@ func newMaintenance(a *cmdutil.API) *cobra.Command {
 		Long: `Put nodes into maintenance, or take them out. The change is complete when the command returns.` + batch.JobHelp,
 		Example: "  ferrite node maintenance on r07n09 --reason 'fan 3'\n" +
 			"  ferrite node maintenance off 'r07n[1-9]'",
-		RunE: func(c *cobra.Command, args []string) error {
+		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
 			verb, names, err := m.VerbAndNodes(c, args, []string{"off", "on"})
 			if err != nil {
 				return err
 			}
 			if verb == "off" && reason != "" {
 				return cmdutil.Usagef("--reason goes with maintenance on only")
-			}
-			api, err := a.Client()
-			if err != nil {
-				return err
 			}
 			job := client.JobRequest{Verb: "maintenance", Target: verb}
 			if reason != "" {
@@ -158,7 +145,7 @@ func newMaintenance(a *cmdutil.API) *cobra.Command {
 					return api.UnsetMaintenance(ctx, name)
 				}), a)
 			})
-		},
+		}),
 	}
 	c.Flags().StringVar(&reason, "reason", "", "why, with maintenance on")
 	m.Bind(c)
@@ -182,14 +169,7 @@ first that nothing is written: a power cut can destroy the board.
 Without --force the command only shows what it would end.`,
 		Example: "  ferrite node release r07n09            # what holds it?\n" +
 			"  ferrite node release r07n09 --force",
-		RunE: func(c *cobra.Command, args []string) error {
-			if err := cmdutil.OneOf("output", output, "table", "json", "yaml"); err != nil {
-				return err
-			}
-			api, err := a.Client()
-			if err != nil {
-				return err
-			}
+		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
 			release := api.Release
 			if guard {
 				release = api.ReleaseGuard
@@ -206,11 +186,7 @@ Without --force the command only shows what it would end.`,
 			}
 			out := c.OutOrStdout()
 			if output != "table" {
-				raw, err := json.Marshal(r)
-				if err != nil {
-					return err
-				}
-				return ui.PrintRaw(out, raw, output)
+				return ui.Print(out, r, output)
 			}
 			fmt.Fprintf(out, "released %s\n", ui.Plain(cmp.Or(r.Name, r.Node)))
 			if r.Operation != "" {
@@ -225,11 +201,11 @@ Without --force the command only shows what it would end.`,
 			}
 			fmt.Fprintf(out, "  next    look at the machine, then \"ferrite node show %s\"\n", ui.Plain(cmp.Or(r.Name, r.Node)))
 			return nil
-		},
+		}),
 	}
 	c.Flags().BoolVar(&force, "force", false, "end the operation")
 	c.Flags().BoolVar(&guard, "guard", false, "lift the firmware guard instead")
-	c.Flags().StringVarP(&output, "output", "o", "table", "table, json or yaml")
+	cmdutil.OutputFlag(c, &output, "table", "json", "yaml")
 	return c
 }
 

@@ -25,16 +25,11 @@ func newDelete(a *cmdutil.API) *cobra.Command {
 The command asks first, unless --yes is given. A deployed node must be put into maintenance first.` + batch.JobHelp,
 		Example: "  ferrite node delete r07n09\n" +
 			"  ferrite node delete --select 'r07* state=enroll' --dry-run",
-		RunE: func(c *cobra.Command, args []string) error {
+		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
 			_, names, err := m.VerbAndNodes(c, append([]string{"delete"}, args...), nil)
 			if err != nil {
 				return err
 			}
-			api, err := a.Client(client.WithVersion("latest"))
-			if err != nil {
-				return err
-			}
-			defer api.Close()
 			if err := cmdutil.Confirm(c, m.Yes || m.DryRun(), fmt.Sprintf("Delete %s: %s?", ui.Count(len(names), "node"), ui.Plain(hostrange.Fold(names)))); err != nil {
 				return err
 			}
@@ -43,7 +38,7 @@ The command asks first, unless --yes is given. A deployed node must be put into 
 			return m.Run(c, "delete", names, func(ctx context.Context, name string) (string, error) {
 				return "deleted", cmdutil.Explain(m.Retry(ctx, false, func() error { return api.Delete(ctx, name) }), a)
 			})
-		},
+		}, client.WithVersion("latest")),
 	}
 	m.Bind(c)
 	c.Flags().Lookup("yes").Usage = "do not ask"

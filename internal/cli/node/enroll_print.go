@@ -4,12 +4,14 @@
 package node
 
 import (
+	"bytes"
+	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
-	"github.com/jedib0t/go-pretty/v6/table"
-
+	"ferrite/client"
 	"ferrite/enroll"
 	"ferrite/internal/cli/ui"
 	"ferrite/node"
@@ -17,8 +19,7 @@ import (
 
 // printPlan shows what a dry run would create.
 func printPlan(out io.Writer, machines []*enroll.Machine, form string) error {
-	w := ui.NewTable()
-	w.AppendHeader(table.Row{"Name", "Node", "Driver", "BMC", "New Ports"})
+	w := ui.NewTable("Name", "Node", "Driver", "BMC", "New Ports")
 	var rows []map[string]any
 	existing := 0
 	for _, m := range machines {
@@ -33,7 +34,7 @@ func printPlan(out io.Writer, machines []*enroll.Machine, form string) error {
 		for _, port := range m.Ports {
 			macs = append(macs, fmt.Sprint(port["address"]))
 		}
-		w.AppendRow(table.Row{ui.Plain(m.Name), state, m.Body["driver"], ui.Plain(m.BMC), strings.Join(macs, " ")})
+		w.Add(ui.Plain(m.Name), state, m.Body["driver"], ui.Plain(m.BMC), strings.Join(macs, " "))
 		rows = append(rows, map[string]any{"exists": m.UUID != "", "node": node.Mask(m.Body), "new_ports": macs})
 	}
 	if form != "table" {
@@ -41,4 +42,26 @@ func printPlan(out io.Writer, machines []*enroll.Machine, form string) error {
 	}
 	_, err := fmt.Fprintf(out, "%s\n%d new, %d already enrolled; nothing was written\n", w.Render(), len(machines)-existing, existing)
 	return err
+}
+
+// unapplied names the descriptive columns in which the input differs from an enrolled node, as a note for the summary; "" = none.
+func unapplied(m *enroll.Machine, n *client.Node) string {
+	var columns []string
+	for field, stored := range map[string]map[string]any{"extra": n.Extra, "properties": n.Properties} {
+		given, _ := m.Body[field].(map[string]any)
+		for key, value := range given {
+			a, _ := json.Marshal(value) // both came from text
+			if b, _ := json.Marshal(stored[key]); !bytes.Equal(a, b) {
+				columns = append(columns, field+"."+ui.Plain(key))
+			}
+		}
+	}
+	if class, _ := m.Body["resource_class"].(string); class != "" && class != n.ResourceClass {
+		columns = append(columns, "resource_class")
+	}
+	if len(columns) == 0 {
+		return ""
+	}
+	slices.Sort(columns)
+	return fmt.Sprintf(` (%s not changed, use "ferrite node set")`, strings.Join(columns, ", "))
 }

@@ -14,6 +14,7 @@ import (
 
 	"ferrite/client"
 	"ferrite/enroll"
+	"ferrite/internal/cli/cmdutil"
 )
 
 // enrollTries, a second apart, outlast an election and a takeover.
@@ -31,10 +32,8 @@ func (e *enrollment) createWithRetries(ctx context.Context, api *client.Client, 
 	}
 	end, err := e.create(ctx, api, m)
 	for try := 1; try < enrollTries && client.Status(err) == http.StatusServiceUnavailable; try++ {
-		select {
-		case <-ctx.Done():
+		if !cmdutil.Sleep(ctx, time.Second) {
 			return "", err
-		case <-time.After(time.Second):
 		}
 		if err = skipExisting(ctx, api, m, id); err == nil {
 			end, err = e.create(ctx, api, m)

@@ -102,7 +102,7 @@ critical), sensor_health_at and sensor_health_sensors, from the last sensor read
 	f.BoolVar(&l.long, "long", false, "more columns; with -o json or yaml all fields")
 	f.StringVar(&l.sort, "sort", "", "field to sort by; append :desc to reverse")
 	f.BoolVar(&l.fold, "fold", false, "group by state, with host ranges")
-	f.StringVarP(&l.output, "output", "o", "table", "table, json or yaml")
+	cmdutil.OutputFlag(c, &l.output, "table", "json", "yaml")
 	f.BoolVar(&l.watch, "watch", false, "keep updating until Ctrl-C")
 	f.DurationVar(&l.every, "interval", 2*time.Second, "with --watch: time between updates")
 	return c
@@ -138,9 +138,6 @@ func (l *listing) run(c *cobra.Command, args []string) (err error) {
 var powerStates = map[string]string{"on": "power on", "off": "power off", "unknown": "unknown", "power on": "power on", "power off": "power off"}
 
 func (l *listing) check(args []string) error {
-	if err := cmdutil.OneOf("output", l.output, "table", "json", "yaml"); err != nil {
-		return err
-	}
 	if l.maintenance != "" {
 		if err := cmdutil.OneOf("maintenance", l.maintenance, "true", "false"); err != nil {
 			return err
@@ -156,13 +153,10 @@ func (l *listing) check(args []string) error {
 	if _, way, _ := strings.Cut(l.sort, ":"); way != "" && way != "asc" && way != "desc" {
 		return cmdutil.Usagef("--sort is %q: wanted a field, FIELD:asc or FIELD:desc", l.sort)
 	}
-	switch {
-	case l.watch && l.output != "table":
-		return errWatchForm
-	case l.fold && (l.given != "" || l.long):
+	if l.fold && (l.given != "" || l.long) {
 		return cmdutil.Usagef("--fold goes neither with --fields nor with --long")
 	}
-	if err := checkInterval(l.every); err != nil {
+	if err := cmdutil.CheckWatch(l.watch, l.output, l.every); err != nil {
 		return err
 	}
 	l.filter = map[string]string{}
@@ -188,9 +182,8 @@ func (l *listing) check(args []string) error {
 	return nil
 }
 
-// item is a node as received, with its fields.
+// item is a node with the fields that were received.
 type item struct {
-	raw    json.RawMessage
 	fields map[string]any
 }
 
@@ -250,7 +243,7 @@ func (l *listing) each(ctx context.Context, show []string, fn func(item) error) 
 		if err != nil {
 			return err
 		}
-		i := item{raw: *raw}
+		var i item
 		if err := ui.DecodeJSON(*raw, &i.fields); err != nil {
 			return fmt.Errorf("wanted a node, found %q: %w", *raw, err)
 		}

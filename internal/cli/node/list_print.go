@@ -5,7 +5,6 @@ package node
 
 import (
 	"context"
-	"fmt"
 	"io"
 	"maps"
 	"slices"
@@ -36,46 +35,33 @@ const tableRows = 1000
 
 // table prints rows in blocks, so that it needs no more memory for many nodes than for some.
 func (l *listing) table(ctx context.Context, out io.Writer) error {
-	widths := make([]int, len(l.fields))
+	var header table.Row // only the first block has it
+	var columns []table.ColumnConfig
 	for k, f := range l.fields {
-		widths[k] = len(head(f))
+		header, columns = append(header, head(f)), append(columns, table.ColumnConfig{Number: k + 1, WidthMin: len(head(f))})
 	}
 	var rows []table.Row
-	count, first := 0, true
 	flush := func() error {
-		w := ui.NewTable()
-		var cols []table.ColumnConfig
-		for k := range widths {
-			cols = append(cols, table.ColumnConfig{Number: k + 1, WidthMin: widths[k]})
-		}
-		w.SetColumnConfigs(cols)
-		if first {
-			h := table.Row{}
-			for _, f := range l.fields {
-				h = append(h, head(f))
-			}
-			w.AppendHeader(h)
-		}
-		first = false
+		w := ui.NewTable(header...)
+		w.SetColumnConfigs(columns)
 		w.AppendRows(rows)
-		rows = rows[:0]
-		_, err := fmt.Fprintln(out, w.Render())
-		return err
+		header, rows = nil, rows[:0]
+		return w.Print(out)
 	}
 	err := l.each(ctx, l.fields, func(i item) error {
 		row := table.Row{}
 		for k, f := range l.fields {
 			cell := i.text(f)
-			widths[k] = max(widths[k], text.StringWidthWithoutEscSequences(cell))
+			columns[k].WidthMin = max(columns[k].WidthMin, text.StringWidthWithoutEscSequences(cell))
 			row = append(row, cell)
 		}
 		rows = append(rows, row)
-		if count++; len(rows) == tableRows {
+		if len(rows) == tableRows {
 			return flush()
 		}
 		return nil
 	})
-	if err == nil && (len(rows) > 0 || first) {
+	if err == nil && (len(rows) > 0 || header != nil) {
 		err = flush()
 	}
 	return err
@@ -105,11 +91,9 @@ func (l *listing) folded(ctx context.Context, out io.Writer) error {
 		}
 		return w.End()
 	}
-	w := ui.NewTable()
-	w.AppendHeader(table.Row{"State", "Count", "Nodes"})
+	w := ui.NewTable("State", "Count", "Nodes")
 	for _, state := range slices.Sorted(maps.Keys(g)) {
-		w.AppendRow(table.Row{ui.Plain(state), len(g[state]), ui.Plain(hostrange.Fold(g[state]))})
+		w.Add(ui.Plain(state), len(g[state]), ui.Plain(hostrange.Fold(g[state])))
 	}
-	_, err = fmt.Fprintln(out, w.Render())
-	return err
+	return w.Print(out)
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"ferrite/client"
 	"ferrite/internal/cli/batch"
 	"ferrite/internal/cli/cmdutil"
 	"ferrite/internal/cli/ui"
@@ -25,7 +26,7 @@ Without --seconds a light stays on until it is switched off. BMCs before IPMI 2.
 		Example: "  ferrite node identify on r07n09\n" +
 			"  ferrite node identify on 'r07n[1-4]' --seconds 120\n" +
 			"  ferrite node identify off r07n09",
-		RunE: func(c *cobra.Command, args []string) error {
+		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
 			verb, names, err := batch.VerbAndTargets(args, []string{"off", "on"})
 			timed := c.Flags().Changed("seconds")
 			switch {
@@ -40,14 +41,10 @@ Without --seconds a light stays on until it is switched off. BMCs before IPMI 2.
 			if timed || verb == "off" {
 				span = time.Duration(seconds) * time.Second
 			}
-			api, err := a.Client()
-			if err != nil {
-				return err
-			}
 			return m.Run(c, "identify "+verb, names, func(ctx context.Context, name string) (string, error) {
 				return "light " + verb, cmdutil.Explain(api.Identify(ctx, name, span), a)
 			})
-		},
+		}),
 	}
 	c.Flags().IntVar(&seconds, "seconds", 0, "how long the light stays on, up to 255 (default: until switched off)")
 	m.Bind(c)
@@ -64,19 +61,15 @@ restart. The BMC is then unreachable for a minute or two.
 The command returns when the conductor has accepted the requests. A failure shows in last_error. A reset is never sent twice.`,
 		Example: "  ferrite node bmc-reset cold r07n09\n" +
 			"  ferrite node bmc-reset warm 'r07n[01-20]'",
-		RunE: func(c *cobra.Command, args []string) error {
+		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
 			verb, names, err := batch.VerbAndTargets(args, []string{"cold", "warm"})
-			if err != nil {
-				return err
-			}
-			api, err := a.Client()
 			if err != nil {
 				return err
 			}
 			return m.Run(c, "bmc-reset "+verb, names, func(ctx context.Context, name string) (string, error) {
 				return "accepted", cmdutil.Explain(api.ResetBMC(ctx, name, verb == "cold"), a)
 			})
-		},
+		}),
 	}
 	m.Bind(c)
 	return c
@@ -92,15 +85,11 @@ complete when the command returns. The node's capability boot_mode selects UEFI 
 		Example: "  ferrite node boot-device show 'r07n[01-20]'\n" +
 			"  ferrite node boot-device pxe r07n09\n" +
 			"  ferrite node boot-device disk 'r07n[01-20]' --persistent",
-		RunE: func(c *cobra.Command, args []string) error {
+		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
 			verb, names, err := batch.VerbAndTargets(args, nil)
 			if err == nil && verb == "show" && persistent {
 				err = cmdutil.Usagef("--persistent goes with a device only")
 			}
-			if err != nil {
-				return err
-			}
-			api, err := a.Client()
 			if err != nil {
 				return err
 			}
@@ -123,7 +112,7 @@ complete when the command returns. The node's capability boot_mode selects UEFI 
 					return ui.Plain(*d.Device) + ", once", nil
 				}
 			})
-		},
+		}),
 	}
 	c.Flags().BoolVar(&persistent, "persistent", false, "for every boot, not only the next one")
 	m.Bind(c)

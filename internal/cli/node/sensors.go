@@ -30,8 +30,8 @@ A sensor has a value with a unit, or states. json and yaml include the threshold
 		Example: "  ferrite node sensors r07n09\n" +
 			"  ferrite node sensors 'r07n[01-20]' --type temperature --alarms\n" +
 			"  ferrite node sensors r07n09 --alarms -o json",
-		RunE: func(c *cobra.Command, args []string) error {
-			names, api, err := m.Open(args)
+		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
+			names, err := m.Nodes(args)
 			if err != nil {
 				return err
 			}
@@ -50,7 +50,7 @@ A sensor has a value with a unit, or states. json and yaml include the threshold
 				}
 				return out, all.Missing, cmdutil.Explain(err, a)
 			})
-		},
+		}),
 	}
 	c.Flags().StringVar(&kind, "type", "", "only sensors of types with this prefix, like temperature, fan, voltage, \"power supply\"")
 	c.Flags().BoolVar(&alarms, "alarms", false, "only sensors that make sensor_health a warning or critical: beyond a threshold, or reporting a fault")
@@ -101,8 +101,8 @@ func newEvents(a *cmdutil.API) *cobra.Command {
 		Example: "  ferrite node events r07n09 --limit 20\n" +
 			"  ferrite node sel 'r07n[01-20]' -o json\n" +
 			"  ferrite node events 'r07n[01-20]' --clear",
-		RunE: func(c *cobra.Command, args []string) error {
-			names, api, err := m.Open(args)
+		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
+			names, err := m.Nodes(args)
 			switch {
 			case err != nil:
 				return err
@@ -123,7 +123,7 @@ func newEvents(a *cmdutil.API) *cobra.Command {
 				}
 				return out, all.Missing, cmdutil.Explain(err, a)
 			})
-		},
+		}),
 	}
 	c.Flags().IntVar(&limit, "limit", 0, "number of newest events for each node; 0 = up to 1000")
 	c.Flags().BoolVar(&erase, "clear", false, "erase them")

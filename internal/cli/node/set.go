@@ -43,7 +43,7 @@ sends, not the account on the BMC.` + batch.JobHelp,
 		Example: "  ferrite node set 'r07n[01-40]' resource_class=gpu extra.rack=r07 properties.cpus:=64\n" +
 			"  ferrite node set --select 'r07*' --bmc-user admin --bmc-password-file pw\n" +
 			"  ferrite node set r07n09 --unset extra.ticket",
-		RunE:        func(c *cobra.Command, args []string) error { return s.set(c, a, args) },
+		RunE:        a.Run(s.set, client.WithVersion("latest")),
 		Annotations: map[string]string{cmdutil.CompleteAs: "TARGETS..."},
 	}
 	f := c.Flags()
@@ -55,7 +55,7 @@ sends, not the account on the BMC.` + batch.JobHelp,
 	return c
 }
 
-func (s *fieldChange) set(c *cobra.Command, a *cmdutil.API, args []string) error {
+func (s *fieldChange) set(c *cobra.Command, api *client.Client, args []string) error {
 	ops, ranges, err := s.parse(args)
 	if err != nil {
 		return cmdutil.Usage(err)
@@ -64,11 +64,6 @@ func (s *fieldChange) set(c *cobra.Command, a *cmdutil.API, args []string) error
 	if err != nil {
 		return err
 	}
-	api, err := a.Client(client.WithVersion("latest"))
-	if err != nil {
-		return err
-	}
-	defer api.Close()
 	var power string
 	idempotent := len(s.unset) == 0
 	for i := range ops {
@@ -79,7 +74,7 @@ func (s *fieldChange) set(c *cobra.Command, a *cmdutil.API, args []string) error
 		idempotent = idempotent && key != "name"
 		if power == "" && enroll.DependsOnDriver(key) {
 			if power, err = commonPowerInterface(c.Context(), api, names); err != nil {
-				return cmdutil.Explain(err, a)
+				return cmdutil.Explain(err, s.API)
 			}
 		}
 		if ops[i].Path, err = enroll.PatchPath(key, power, conductor.Skills()); err != nil {
@@ -99,7 +94,7 @@ func (s *fieldChange) set(c *cobra.Command, a *cmdutil.API, args []string) error
 		return "changed", cmdutil.Explain(s.Retry(ctx, idempotent, func() error {
 			_, err := api.Patch(ctx, name, ops...)
 			return err
-		}), a)
+		}), s.API)
 	})
 }
 
@@ -165,20 +160,13 @@ func (s *fieldChange) parse(args []string) (ops []client.Op, ranges []string, er
 
 // commonPowerInterface returns the power interface of the nodes. They must share it, because all get the same patch.
 func commonPowerInterface(ctx context.Context, api *client.Client, names []string) (string, error) {
-	sorted, found := slices.Sorted(slices.Values(names)), map[string]bool{}
-	for n, err := range api.Nodes(ctx, client.Query{Fields: []string{"uuid", "name", "power_interface"}, Filter: map[string]string{"include_children": "true"}}) {
-		if err != nil {
-			return "", err
-		}
-		for _, ident := range []string{n.Name, n.UUID} {
-			if _, named := slices.BinarySearch(sorted, ident); named {
-				found[n.PowerInterface] = true
-			}
-		}
+	found := map[string]bool{}
+	if err := forNamed(ctx, api, names, "power_interface", func(_ string, n *client.Node) { found[n.PowerInterface] = true }); err != nil {
+		return "", err
 	}
 	switch kinds := slices.Sorted(maps.Keys(found)); len(kinds) {
 	case 0:
-		return "", batch.NoSuchNodes(ctx, api, "set", sorted, len(names))
+		return "", batch.NoSuchNodes(ctx, api, "set", slices.Sorted(slices.Values(names)), len(names))
 	case 1:
 		return kinds[0], nil
 	default:

@@ -13,7 +13,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/jedib0t/go-pretty/v6/table"
 	"github.com/spf13/cobra"
 
 	"ferrite/client"
@@ -33,18 +32,8 @@ func newShow(a *cmdutil.API) *cobra.Command {
 		Example: "  ferrite node show r07n09\n" +
 			"  ferrite node show r07n09 -o json | jq .last_error\n" +
 			"  ferrite node show r07n09 --watch",
-		RunE: func(c *cobra.Command, args []string) error {
-			if err := cmdutil.OneOf("output", output, "table", "json", "yaml"); err != nil {
-				return err
-			}
-			if watch && output != "table" {
-				return errWatchForm
-			}
-			if err := checkInterval(every); err != nil {
-				return err
-			}
-			api, err := a.Client(client.WithExtensions())
-			if err != nil {
+		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
+			if err := cmdutil.CheckWatch(watch, output, every); err != nil {
 				return err
 			}
 			if watch {
@@ -55,9 +44,9 @@ func newShow(a *cmdutil.API) *cobra.Command {
 				return cmdutil.Explain(err, a)
 			}
 			return printNode(c.OutOrStdout(), raw, output, all)
-		},
+		}, client.WithExtensions()),
 	}
-	c.Flags().StringVarP(&output, "output", "o", "table", "table, json or yaml")
+	cmdutil.OutputFlag(c, &output, "table", "json", "yaml")
 	c.Flags().BoolVar(&all, "all", false, "show empty fields too")
 	c.Flags().BoolVar(&watch, "watch", false, "keep updating until Ctrl-C")
 	c.Flags().DurationVar(&every, "interval", time.Second, "with --watch: time between updates")
@@ -65,7 +54,7 @@ func newShow(a *cmdutil.API) *cobra.Command {
 }
 
 func printNode(out io.Writer, raw json.RawMessage, output string, all bool) error {
-	i := item{raw: raw}
+	var i item
 	if err := ui.DecodeJSON(raw, &i.fields); err != nil {
 		return fmt.Errorf("wanted a node from the API, found %q: %w", raw, err)
 	}
@@ -78,24 +67,18 @@ func printNode(out io.Writer, raw json.RawMessage, output string, all bool) erro
 		_, err := fmt.Fprintf(out, "%s\n", ui.SafeJSON(b.Bytes()))
 		return err
 	case "yaml":
-		b, err := ui.AsYAML(i.fields)
-		if err == nil {
-			_, err = out.Write(b)
-		}
-		return err
+		return ui.Encode(out, i.fields, output)
 	}
-	w := ui.NewTable()
-	w.AppendHeader(table.Row{"Field", "Value"})
+	w := ui.NewTable("Field", "Value")
 	first := append(slices.Clone(longFields), "created_at", "updated_at")
 	rest := slices.DeleteFunc(slices.Sorted(maps.Keys(i.fields)), func(f string) bool { return f == "links" || slices.Contains(first, f) })
 	for _, f := range append(first, rest...) {
 		if !all && isEmpty(i.fields[f]) {
 			continue
 		}
-		w.AppendRow(table.Row{f, i.text(f)})
+		w.Add(f, i.text(f))
 	}
-	_, err := fmt.Fprintln(out, w.Render())
-	return err
+	return w.Print(out)
 }
 
 // isEmpty reports whether a value is empty: null, "", {}, [] or a list of links.

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jedib0t/go-pretty/v6/table"
 	"github.com/spf13/cobra"
 
 	"ferrite/client"
@@ -31,14 +30,7 @@ beginning of the ID, which is enough for --request.`,
 		Example: "  ferrite node timeline r07n09 --since 2h\n" +
 			"  ferrite node timeline r07n09 --kind bmc,takeover\n" +
 			"  ferrite node timeline r07n09 --request req-5f0c2b1e -o json",
-		RunE: func(c *cobra.Command, args []string) error {
-			if err := cmdutil.OneOf("output", output, "table", "json", "yaml"); err != nil {
-				return err
-			}
-			api, err := a.Client()
-			if err != nil {
-				return err
-			}
+		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
 			if age != 0 {
 				q.Since = time.Now().Add(-age.Abs())
 			}
@@ -52,29 +44,27 @@ beginning of the ID, which is enough for --request.`,
 			default:
 				return printTimeline(c.OutOrStdout(), events)
 			}
-		},
+		}),
 	}
 	f := c.Flags()
 	f.Var((*cmdutil.Age)(&age), "since", "only events younger than this, like 90m or 2d")
 	f.StringVar(&q.RequestID, "request", "", "only events of the request whose ID begins with this")
 	f.StringSliceVar(&q.Kinds, "kind", nil, "only these kinds: request, operation, provision, power, maintenance, bmc, takeover, history")
 	f.IntVar(&q.Limit, "limit", 0, "only this many of the newest events")
-	f.StringVarP(&output, "output", "o", "table", "table, json or yaml")
+	cmdutil.OutputFlag(c, &output, "table", "json", "yaml")
 	return c
 }
 
 func printTimeline(out io.Writer, events []client.TimelineEvent) error {
-	w, colour := ui.NewTable(), ui.PaletteFor(out)
-	w.AppendHeader(table.Row{"Time (UTC)", "Request", "Conductor", "Kind", "Event"})
+	w, colour := ui.NewTable("Time (UTC)", "Request", "Conductor", "Kind", "Event"), ui.PaletteFor(out)
 	for _, e := range events {
 		text := ui.Plain(timelineText(e))
 		if e.Failed {
 			text = colour.Paint(ui.Red, "error: "+text)
 		}
-		w.AppendRow(table.Row{e.Time.UTC().Format("2006-01-02 15:04:05.000"), fmt.Sprintf("%.12s", cmp.Or(e.RequestID, "-")), ui.Plain(e.Conductor), e.Kind, text})
+		w.Add(e.Time.UTC().Format("2006-01-02 15:04:05.000"), fmt.Sprintf("%.12s", cmp.Or(e.RequestID, "-")), ui.Plain(e.Conductor), e.Kind, text)
 	}
-	_, err := fmt.Fprintln(out, w.Render())
-	return err
+	return w.Print(out)
 }
 
 func timelineText(e client.TimelineEvent) string {

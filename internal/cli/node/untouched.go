@@ -7,7 +7,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"slices"
 
 	"ferrite/client"
 	"ferrite/internal/cli/ui"
@@ -29,17 +28,11 @@ func warnUntouched(ctx context.Context, w io.Writer, api *client.Client, verb st
 			fake = names
 		}
 	} else {
-		sorted := slices.Sorted(slices.Values(names))
-		for n, err := range api.Nodes(ctx, client.Query{Fields: []string{"uuid", "name", "deploy_interface"}, Filter: map[string]string{"include_children": "true"}}) {
-			if err != nil {
-				break
+		_ = forNamed(ctx, api, names, "deploy_interface", func(ident string, n *client.Node) {
+			if n.DeployInterface == "fake" {
+				fake = append(fake, ident)
 			}
-			for _, ident := range []string{n.Name, n.UUID} {
-				if _, named := slices.BinarySearch(sorted, ident); named && n.DeployInterface == "fake" {
-					fake = append(fake, ident)
-				}
-			}
-		}
+		})
 	}
 	if len(fake) > 0 {
 		ui.Warn(w, fmt.Sprintf(`nothing is %s the disks of %s: the deploy interface "fake" only goes through the states`, diskWork[verb], hostrange.Fold(fake)))

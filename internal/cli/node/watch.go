@@ -22,32 +22,15 @@ import (
 )
 
 // watch polls until Ctrl-C or until the watched object is gone. It retries an unreachable API, except on the first poll.
-func watch(c *cobra.Command, a *cmdutil.API, every time.Duration, look func(live, first bool) error) error {
-	_, _, live := ui.Terminal(c.OutOrStdout())
-	for first := true; ; first = false {
-		err := look(live, first)
-		switch {
-		case c.Context().Err() != nil:
-			return nil //nolint:nilerr // Ctrl-C is its end
-		case err != nil && (first || client.Status(err) == 404):
+func watch(c *cobra.Command, a *cmdutil.API, every time.Duration, poll func(live, first bool) error) error {
+	return cmdutil.Watch(c, every, func(live, first bool) error {
+		err := poll(live, first)
+		if err == nil || first || client.Status(err) == 404 || c.Context().Err() != nil {
 			return cmdutil.Explain(err, a)
-		case err != nil:
-			fmt.Fprintln(c.ErrOrStderr(), "the API does not answer, trying again:", ui.Plain(err.Error()))
 		}
-		select {
-		case <-c.Context().Done():
-			return nil
-		case <-time.After(every):
-		}
-	}
-}
-
-// checkInterval allows at most ten polls a second.
-func checkInterval(every time.Duration) error {
-	if every < 100*time.Millisecond {
-		return cmdutil.Usagef("--interval is %s: wanted 100ms or more", every)
-	}
-	return nil
+		fmt.Fprintln(c.ErrOrStderr(), "the API does not answer, trying again:", ui.Plain(err.Error()))
+		return nil
+	})
 }
 
 // redraw clears a terminal and writes as many lines as fit; hint says what to do about the rest.
@@ -82,7 +65,7 @@ func watchNode(c *cobra.Command, a *cmdutil.API, api *client.Client, ident strin
 			}
 			return redraw(out, every, b.String(), "make the window higher")
 		}
-		now := item{raw: raw}
+		var now item
 		if err := json.Unmarshal(raw, &now.fields); err != nil {
 			return fmt.Errorf("wanted a node from the API, found %q: %w", raw, err)
 		}
@@ -103,9 +86,6 @@ func watchNode(c *cobra.Command, a *cmdutil.API, api *client.Client, ident strin
 		return nil
 	})
 }
-
-// errWatchForm refuses --watch with machine-readable output.
-var errWatchForm = cmdutil.Usagef("--watch goes with -o table only")
 
 // follow redraws the list periodically; off a terminal it prints changes.
 func (l *listing) follow(c *cobra.Command) error {

@@ -15,7 +15,6 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -51,7 +50,7 @@ the command says so and prints no notifications.
 	f.StringVar(&r.from, "from", "", "first revision (needed)")
 	f.StringVar(&r.to, "to", "", "last revision (default: the newest)")
 	f.StringVar(&r.subject, "subject", "", "which notifications, with NATS's wildcards (default: all)")
-	f.StringVarP(&r.output, "output", "o", "text", "text, or json: the bodies as they are")
+	cmdutil.OutputFlag(c, &r.output, "text", "json").Usage = "text, or json: the bodies as they are"
 	f.BoolVar(&r.publish, "publish", false, "publish them again instead of printing them")
 	f.StringVar(&r.nats, "nats-url", "nats://127.0.0.1:4222", "with --publish: NATS URL")
 	cmdutil.BindAPI(c, r.flags)
@@ -59,9 +58,6 @@ the command says so and prints no notifications.
 }
 
 func (r *replay) run(c *cobra.Command) error {
-	if err := cmdutil.OneOf("output", r.output, "text", "json"); err != nil {
-		return err
-	}
 	if r.from == "" {
 		return cmdutil.Usagef("--from is missing: wanted a revision like 120 or 120.1, or oldest")
 	}
@@ -127,9 +123,8 @@ func (r *replay) state(ctx context.Context) (level string, newest uint64, err er
 	if err != nil {
 		return "", 0, err
 	}
-	client, done := base.HTTPClient()
-	defer done()
-	head, err := r.page(ctx, client, r.address(base, url.Values{"from": {strconv.FormatUint(math.MaxUint64, 10)}}), func(keptNotification) error { return nil })
+	defer base.HTTP.CloseIdleConnections()
+	head, err := r.page(ctx, base, url.Values{"from": {strconv.FormatUint(math.MaxUint64, 10)}}, func(keptNotification) error { return nil })
 	if err != nil {
 		return "", 0, err
 	}
@@ -183,21 +178,10 @@ type keptNotification struct {
 	Body                   json.RawMessage
 }
 
-// address is where notifications are read.
-func (r *replay) address(base *cmdutil.Access, q url.Values) string {
-	u := *base.Base
-	u.Path, u.RawQuery = strings.TrimSuffix(strings.TrimRight(u.Path, "/"), "/v1")+"/v1/x/notifications", q.Encode()
-	if base.User != "" {
-		u.User = url.UserPassword(base.User, base.Password)
-	}
-	return u.String()
-}
-
 // each calls fn for every notification asked for, page by page, and returns the conductor's notification_level. It does not wait for newer
 // notifications.
 func (r *replay) each(ctx context.Context, base *cmdutil.Access, fn func(keptNotification) error) (level string, err error) {
-	client, done := base.HTTPClient()
-	defer done()
+	defer base.HTTP.CloseIdleConnections()
 	from, to := r.from, r.to
 	for from != "" {
 		q := url.Values{"from": {from}}
@@ -206,7 +190,7 @@ func (r *replay) each(ctx context.Context, base *cmdutil.Access, fn func(keptNot
 				q.Set(key, value)
 			}
 		}
-		head, err := r.page(ctx, client, r.address(base, q), fn)
+		head, err := r.page(ctx, base, q, fn)
 		if err != nil {
 			return "", err
 		}
@@ -216,18 +200,16 @@ func (r *replay) each(ctx context.Context, base *cmdutil.Access, fn func(keptNot
 }
 
 // page reads one response.
-func (r *replay) page(ctx context.Context, client *http.Client, address string, fn func(keptNotification) error) (http.Header, error) {
-	q, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
-	if err != nil {
-		return nil, err
-	}
-	answer, err := client.Do(q) // authenticates with the URL's user info
+func (r *replay) page(ctx context.Context, base *cmdutil.Access, q url.Values, fn func(keptNotification) error) (http.Header, error) {
+	answer, err := base.Get(ctx, "/v1/x/notifications?"+q.Encode(), nil)
 	if err != nil {
 		return nil, fmt.Errorf("the conductor at %s does not answer: %w", cmdutil.WithoutPassword(r.flags.URL), err)
 	}
 	defer answer.Body.Close()
 	if answer.StatusCode != http.StatusOK {
-		return nil, apiError(answer)
+		body, _ := io.ReadAll(io.LimitReader(answer.Body, 64<<10))
+		text, message := cmdutil.Fault(body)
+		return nil, fmt.Errorf("%s (%d)", cmp.Or(text, ui.Plain(message), ui.Plain(string(body)), answer.Status), answer.StatusCode)
 	}
 	lines := json.NewDecoder(answer.Body)
 	for {
@@ -242,18 +224,4 @@ func (r *replay) page(ctx context.Context, client *http.Client, address string, 
 			return nil, err
 		}
 	}
-}
-
-// apiError is the text of an error of the API, without its wrapping.
-func apiError(answer *http.Response) error {
-	body, _ := io.ReadAll(io.LimitReader(answer.Body, 64<<10))
-	var outer struct {
-		Message string `json:"error_message"`
-	}
-	var inner struct {
-		Text string `json:"faultstring"`
-	}
-	_ = json.Unmarshal(body, &outer)
-	_ = json.Unmarshal([]byte(outer.Message), &inner)
-	return fmt.Errorf("%s (%d)", cmp.Or(inner.Text, ui.Plain(outer.Message), ui.Plain(string(body)), answer.Status), answer.StatusCode)
 }

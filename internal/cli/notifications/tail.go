@@ -70,16 +70,13 @@ all servers, separated by commas. The command asks the API once whether notifica
 	f := c.Flags()
 	f.StringVar(&t.url, "nats-url", "nats://127.0.0.1:4222", "NATS URLs, separated by commas")
 	f.StringVar(&t.subject, "subject", notify.AllSubjects, "which notifications")
-	f.StringVarP(&t.output, "output", "o", "text", "text, or json: the bodies as they are")
+	cmdutil.OutputFlag(c, &t.output, "text", "json").Usage = "text, or json: the bodies as they are"
 	f.IntVar(&t.count, "count", 0, "exit after this many, 0 = never")
 	cmdutil.BindAPI(c, t.flags)
 	return c
 }
 
 func (t *tail) run(c *cobra.Command) error {
-	if err := cmdutil.OneOf("output", t.output, "text", "json"); err != nil {
-		return err
-	}
 	out, colour := c.OutOrStdout(), ui.PaletteFor(c.OutOrStdout())
 	enough, left, begun := errors.New("enough"), t.count, false
 	err := notify.Subscribe(c.Context(), t.url, t.subject,

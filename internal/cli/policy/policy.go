@@ -59,19 +59,14 @@ VERB is a rule of "ferrite policy list", or one of
 			}
 			return cmdutil.OneOf("output", output, "table", "json")
 		},
-		RunE: func(c *cobra.Command, args []string) error {
-			api, err := a.Client()
-			if err != nil {
-				return err
-			}
-			defer api.Close()
+		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
 			user, ident := args[0], strings.Join(args[2:], "")
 			e, err := api.ExplainPolicy(c.Context(), user, args[1], ident)
 			if err != nil {
 				return cmdutil.Explain(err, a)
 			}
 			if output == "json" {
-				err = ui.PrintJSON(c, e)
+				err = ui.Encode(c.OutOrStdout(), e, "json")
 			} else {
 				printExplanation(c.OutOrStdout(), e, user, ident)
 			}
@@ -79,7 +74,7 @@ VERB is a rule of "ferrite policy list", or one of
 				return fmt.Errorf("the policy denies %s to %s", e.Rule, user)
 			}
 			return err
-		},
+		}),
 	}
 	a.Bind(c.Flags())
 	c.Flags().StringVarP(&output, "output", "o", "table", "table or json")

@@ -5,7 +5,6 @@ package secrets
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"path/filepath"
@@ -138,11 +137,9 @@ func runRotationStep(c *cobra.Command, a *cmdutil.API, what string, begin func(c
 				}
 			}
 		}
-		select {
-		case <-ctx.Done():
+		if !cmdutil.Sleep(ctx, 100*time.Millisecond) {
 			finish()
 			return fmt.Errorf("the rotation goes on by itself: \"ferrite secrets status\" tells how far it is")
-		case <-time.After(100 * time.Millisecond):
 		}
 	}
 }
@@ -160,24 +157,17 @@ and the next step.`,
 		Example: "  ferrite secrets status\n" +
 			"  ferrite secrets status -o json | jq .left",
 		RunE: func(c *cobra.Command, _ []string) error {
-			if err := cmdutil.OneOf("output", output, "text", "json", "yaml"); err != nil {
-				return err
-			}
-			from, err := a.Client(client.WithUserAgent("ferrite-secrets"))
+			api, err := a.Client(client.WithUserAgent("ferrite-secrets"))
 			if err != nil {
 				return err
 			}
-			defer from.Close()
-			s, err := from.KeyStatus(c.Context())
+			defer api.Close()
+			s, err := api.KeyStatus(c.Context())
 			if err != nil {
 				return err
 			}
 			if output != "text" {
-				raw, err := json.Marshal(s)
-				if err != nil {
-					return err
-				}
-				return ui.PrintRaw(c.OutOrStdout(), raw, output)
+				return ui.Print(c.OutOrStdout(), s, output)
 			}
 			fmt.Fprintln(c.OutOrStdout(), "key", s.Key)
 			switch {
@@ -199,7 +189,7 @@ and the next step.`,
 		},
 	}
 	cmdutil.BindAPI(c, a)
-	c.Flags().StringVarP(&output, "output", "o", "text", "text, json or yaml")
+	cmdutil.OutputFlag(c, &output, "text", "json", "yaml")
 	return c
 }
 

@@ -35,19 +35,16 @@ type reloader struct {
 
 // reload reads all sources again. Nothing changes unless everything is valid.
 func (r *reloader) reload() {
-	const kept = "reload: the old configuration stays in force"
+	var cfg conductor.Config
 	next, err := settings.Load(r.cmd)
-	if err != nil {
-		r.log.Error(kept, "error", ui.OneLine(err))
-		return
+	if err == nil {
+		cfg, err = settings.Conductor(next, r.version) // reads and checks the files too
 	}
-	cfg, err := settings.Conductor(next, r.version) // reads and checks the files too
-	if err != nil {
-		r.log.Error(kept, "error", ui.OneLine(err))
-		return
+	if err == nil {
+		err = r.take(cfg)
 	}
-	if err := r.take(cfg); err != nil {
-		r.log.Error(kept, "error", ui.OneLine(err))
+	if err != nil {
+		r.log.Error("reload: the old configuration stays in force", "error", ui.OneLine(err))
 		return
 	}
 	if r.certs != nil && next.String("api_tls_cert") != "" {

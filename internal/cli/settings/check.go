@@ -22,7 +22,7 @@ type FileCheck struct {
 	Err           error // the whole file is unusable
 }
 
-// InspectFiles reads the files that the start of a conductor reads, apart from those that conductorConfig has read.
+// InspectFiles reads the files that the start of a conductor reads, apart from those that Conductor has read.
 func InspectFiles(s *config.Config) []FileCheck {
 	users := func(file string) ([]textfile.Remark, error) {
 		_, remarks, err := textfile.ReadUsers(file)
@@ -69,7 +69,7 @@ func InspectFiles(s *config.Config) []FileCheck {
 	return out
 }
 
-// CheckFiles runs lookAtFiles at startup, so that a bad file stops the conductor before it takes part in the cluster.
+// CheckFiles runs InspectFiles at startup, so that a bad file stops the conductor before it takes part in the cluster.
 func CheckFiles(s *config.Config) ([]FileCheck, error) {
 	looks := InspectFiles(s)
 	for _, l := range looks {
@@ -87,6 +87,6 @@ func CheckFiles(s *config.Config) ([]FileCheck, error) {
 
 // RuleFlaws describes the built-in inspection rules that can never work. A conductor starts with them, and warns.
 func RuleFlaws(s *config.Config) []string {
-	_, flaws, _ := conductor.BuiltInRules(s.String("inspection_rules.built_in_rules")) // lookAtFiles reports a file that cannot be used
+	_, flaws, _ := conductor.BuiltInRules(s.String("inspection_rules.built_in_rules")) // InspectFiles reports a file that cannot be used
 	return flaws
 }

@@ -66,12 +66,13 @@ func OwnAPI(s *config.Config) string {
 	if s.HTTPS() {
 		scheme = "https://"
 	}
-	host, port, err := net.SplitHostPort(s.String("api_listen"))
-	if err != nil {
-		return scheme + s.String("api_listen")
+	return scheme + LocalAddress(s.String("api_listen"))
+}
+
+// LocalAddress returns the address at which this machine reaches a listener. An invalid address is returned as it is.
+func LocalAddress(listen string) string {
+	if host, port, err := net.SplitHostPort(listen); err == nil && (host == "" || net.ParseIP(host).IsUnspecified()) {
+		return net.JoinHostPort("127.0.0.1", port)
 	}
-	if ip := net.ParseIP(host); host == "" || ip != nil && ip.IsUnspecified() {
-		host = "127.0.0.1"
-	}
-	return scheme + net.JoinHostPort(host, port)
+	return listen
 }

@@ -11,8 +11,8 @@ import (
 	"ferrite/internal/config"
 )
 
-// InEffect fills in the effective value of an empty setting.
-func InEffect(r config.Row, c *conductor.Config) config.Row {
+// inEffect fills in the effective value of an empty setting.
+func inEffect(r config.Row, c *conductor.Config) config.Row {
 	if r.Value != "" {
 		return r
 	}
@@ -38,4 +38,15 @@ func MaskRow(r config.Row) config.Row {
 		r.Value = Hidden
 	}
 	return r
+}
+
+// Rows returns the settings that were given, or all, with their effective values and sources and without secrets.
+func Rows(s *config.Config, c *conductor.Config, all bool) []config.Row {
+	rows := []config.Row{}
+	for _, r := range s.Effective() {
+		if all || s.Given(r.Key) {
+			rows = append(rows, MaskRow(inEffect(r, c)))
+		}
+	}
+	return rows
 }

@@ -21,8 +21,11 @@ import (
 	"ferrite/internal/textfile"
 )
 
-// The installed conductor's files. Tests point them elsewhere.
-var SystemFile, SystemDataDir = config.SystemFile, config.SystemDataDir
+// These are the files of the installed conductor. Tests point them elsewhere.
+var (
+	SystemFile    = config.SystemFile
+	SystemDataDir = config.SystemDataDir
+)
 
 // configFile is the file that a command reads, "" = none. installed reports that nobody named it and the package's file applies.
 // "serve" never takes that file by itself: a trial run would start with the service's name and keys.

@@ -12,7 +12,6 @@ import (
 
 	"github.com/jedib0t/go-pretty/v6/table"
 	"github.com/jedib0t/go-pretty/v6/text"
-	"github.com/spf13/cobra"
 	"go.yaml.in/yaml/v3"
 )
 
@@ -22,9 +21,6 @@ func DecodeJSON(raw []byte, out any) error {
 	d.UseNumber()
 	return d.Decode(out)
 }
-
-// AsYAML writes what decode has read.
-func AsYAML(v any) ([]byte, error) { return SafeYAML(numbers(v)) }
 
 // numbers converts JSON numbers, which the YAML library treats as strings, to YAML numbers.
 func numbers(v any) any {
@@ -51,18 +47,13 @@ func numbers(v any) any {
 	return v
 }
 
-// PrintRaw prints the server's response as json or yaml.
-func PrintRaw(out io.Writer, raw json.RawMessage, form string) error {
-	var v any
-	if err := DecodeJSON(raw, &v); err != nil {
-		return err
-	}
+// Encode prints a value as json or yaml. A struct keeps the order of its fields.
+func Encode(out io.Writer, v any, form string) error {
 	var b []byte
 	var err error
 	if form == "yaml" {
-		b, err = AsYAML(v)
-	} else {
-		b, err = json.MarshalIndent(v, "", "  ")
+		b, err = safeYAML(numbers(v))
+	} else if b, err = json.MarshalIndent(v, "", "  "); err == nil {
 		b = append(SafeJSON(b), '\n')
 	}
 	if err == nil {
@@ -71,7 +62,16 @@ func PrintRaw(out io.Writer, raw json.RawMessage, form string) error {
 	return err
 }
 
-// Print prints a value as JSON or YAML.
+// PrintRaw prints a JSON document as json or yaml, with sorted keys.
+func PrintRaw(out io.Writer, raw json.RawMessage, form string) error {
+	var v any
+	if err := DecodeJSON(raw, &v); err != nil {
+		return err
+	}
+	return Encode(out, v, form)
+}
+
+// Print prints the JSON form of a value as json or yaml, with sorted keys.
 func Print(out io.Writer, v any, form string) error {
 	raw, err := json.Marshal(v)
 	if err != nil {
@@ -80,8 +80,11 @@ func Print(out io.Writer, v any, form string) error {
 	return PrintRaw(out, raw, form)
 }
 
-// NewTable is a table without lines.
-func NewTable() table.Writer {
+// Table is a table without lines.
+type Table struct{ table.Writer }
+
+// NewTable returns a table with this header; without arguments it has none.
+func NewTable(header ...any) Table {
 	w := table.NewWriter()
 	s := table.StyleDefault
 	s.Options = table.OptionsNoBordersAndSeparators
@@ -89,7 +92,19 @@ func NewTable() table.Writer {
 	s.Box.PaddingLeft, s.Box.PaddingRight = "", "  "
 	w.SetStyle(s)
 	w.SuppressTrailingSpaces()
-	return w
+	if len(header) > 0 {
+		w.AppendHeader(header)
+	}
+	return Table{w}
+}
+
+// Add appends a row.
+func (t Table) Add(cells ...any) { t.AppendRow(cells) }
+
+// Print writes the table.
+func (t Table) Print(out io.Writer) error {
+	_, err := fmt.Fprintln(out, t.Render())
+	return err
 }
 
 // Series writes a list of objects one by one.
@@ -106,11 +121,7 @@ func NewSeries(w io.Writer, form string) *Series { return &Series{w: w, form: fo
 func (s *Series) Add(v map[string]any) (err error) {
 	s.n++
 	if s.form == "yaml" {
-		b, err := AsYAML([]any{v})
-		if err == nil {
-			_, err = s.w.Write(b)
-		}
-		return err
+		return Encode(s.w, []any{v}, s.form)
 	}
 	b, err := json.MarshalIndent(v, "  ", "  ")
 	if err == nil {
@@ -134,13 +145,4 @@ func (s *Series) End() (err error) {
 func StringField(d map[string]any, key string) string {
 	s, _ := d[key].(string)
 	return s
-}
-
-// PrintJSON prints a value as indented JSON.
-func PrintJSON(c *cobra.Command, v any) error {
-	b, err := json.MarshalIndent(v, "", "  ")
-	if err == nil {
-		_, err = c.OutOrStdout().Write(append(SafeJSON(b), '\n'))
-	}
-	return err
 }

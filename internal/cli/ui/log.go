@@ -15,8 +15,8 @@ import (
 
 // NewLogger writes JSON lines, or readable ones when w is a terminal.
 func NewLogger(w io.Writer, level slog.Leveler) *slog.Logger {
-	if _, colour, ok := Terminal(w); ok {
-		return slog.New(NewTextHandler(w, level, Palette(colour)))
+	if IsTerminal(w) {
+		return slog.New(NewTextHandler(w, level, PaletteFor(w)))
 	}
 	return slog.New(slog.NewJSONHandler(w, &slog.HandlerOptions{Level: level}))
 }

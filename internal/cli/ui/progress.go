@@ -4,38 +4,33 @@
 package ui
 
 import (
+	"cmp"
 	"fmt"
 	"io"
-	"os"
 	"time"
 
 	"github.com/vbauerster/mpb/v8"
 	"github.com/vbauerster/mpb/v8/decor"
-	"golang.org/x/sys/unix"
+	"golang.org/x/term"
 )
 
 // NewBars draws progress bars of the given width on a terminal. A terminal that reports no size (0x0: serial lines, terminals of
 // scripts) has 80 columns, as for everything else; mpb would draw nothing there.
 func NewBars(w io.Writer, width int, every time.Duration) *mpb.Progress {
 	options := []mpb.ContainerOption{mpb.WithOutput(w), mpb.WithWidth(width), mpb.WithRefreshRate(every)}
-	if f, ok := w.(*os.File); ok {
-		size, err := unix.IoctlGetWinsize(int(f.Fd()), unix.TIOCGWINSZ) //nolint:gosec // a descriptor
-		if err == nil && (size.Col == 0 || size.Row == 0) {
-			wide, _, _ := Terminal(w)
-			options = append(options, mpb.WithOutput(struct{ io.Writer }{w}), mpb.WithWidth(wide), mpb.WithAutoRefresh()) // hides the terminal from mpb
-		}
+	if columns, rows, err := term.GetSize(descriptor(w)); err == nil && (columns == 0 || rows == 0) {
+		options = append(options, mpb.WithOutput(struct{ io.Writer }{w}), mpb.WithWidth(cmp.Or(columns, 80)), mpb.WithAutoRefresh()) // hides the terminal from mpb
 	}
 	return mpb.New(options...)
 }
 
 // Progress shows a bar on a terminal and nothing elsewhere. about may be too low; 0 = not known.
 func Progress(w io.Writer, what string) (step func(done, about int), finish func()) {
-	if _, _, ok := Terminal(w); !ok {
+	if !IsTerminal(w) {
 		return func(int, int) {}, func() {}
 	}
 	p := NewBars(w, 40, 80*time.Millisecond)
-	bar := p.AddBar(0, mpb.PrependDecorators(decor.Name(what+"  "), decor.CountersNoUnit("%d of %d  ")),
-		mpb.AppendDecorators(decor.Elapsed(decor.ET_STYLE_GO, decor.WCSyncSpace)))
+	bar := AddCounter(p, what, 0)
 	return func(done, about int) {
 			if done%100 == 0 || done == about {
 				bar.SetTotal(int64(max(about, done+1)), false)
@@ -67,4 +62,10 @@ func UnlessStopped(delay time.Duration, say func()) (stop func()) {
 			<-said
 		}
 	}
+}
+
+// AddCounter adds a bar that shows a label, "3 of 9" and the elapsed time. A total of 0 can be set later.
+func AddCounter(p *mpb.Progress, label string, total int, options ...mpb.BarOption) *mpb.Bar {
+	return p.AddBar(int64(total), append(options, mpb.PrependDecorators(decor.Name(label+"  "), decor.CountersNoUnit("%d of %d  ")),
+		mpb.AppendDecorators(decor.Elapsed(decor.ET_STYLE_GO, decor.WCSyncSpace)))...)
 }

@@ -4,30 +4,33 @@
 package ui
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"os"
 	"unicode/utf8"
 
-	"golang.org/x/sys/unix"
+	"golang.org/x/term"
 )
 
-// Terminal returns w's width in columns and whether colours are enabled. ok is false for
-// files, pipes and terminals that cannot rewrite a line.
-func Terminal(w io.Writer) (width int, colour, ok bool) {
-	f, isFile := w.(*os.File)
-	if !isFile || os.Getenv("TERM") == "dumb" {
-		return 0, false, false
+// IsTerminal reports whether w is a terminal that can rewrite a line.
+func IsTerminal(w io.Writer) bool {
+	return os.Getenv("TERM") != "dumb" && term.IsTerminal(descriptor(w))
+}
+
+// descriptor returns the file descriptor of w, or -1 if w is no file.
+func descriptor(w io.Writer) int {
+	f, _ := w.(*os.File)
+	return int(f.Fd()) //nolint:gosec // a descriptor
+}
+
+// TerminalSize returns the width and height of a terminal. Each falls back to that of 80 by 24 if the terminal reports none.
+func TerminalSize(w io.Writer) (width, height int) {
+	width, height, _ = term.GetSize(descriptor(w))
+	if height <= 4 {
+		height = 24
 	}
-	fd := int(f.Fd()) //nolint:gosec // a descriptor
-	if _, err := unix.IoctlGetTermios(fd, unix.TCGETS); err != nil {
-		return 0, false, false
-	}
-	width = 80
-	if size, err := unix.IoctlGetWinsize(fd, unix.TIOCGWINSZ); err == nil && size.Col > 0 {
-		width = int(size.Col)
-	}
-	return width, os.Getenv("NO_COLOR") == "", true
+	return cmp.Or(width, 80), height
 }
 
 // Palette colours text if it is true.
@@ -35,8 +38,7 @@ type Palette bool
 
 // PaletteFor returns the palette that suits a writer.
 func PaletteFor(w io.Writer) Palette {
-	_, colour, ok := Terminal(w)
-	return Palette(ok && colour)
+	return Palette(IsTerminal(w) && os.Getenv("NO_COLOR") == "")
 }
 
 // Colours by ANSI number.
@@ -63,20 +65,6 @@ func Count(n int, what string) string {
 		return "1 " + what
 	}
 	return fmt.Sprintf("%d %ss", n, what)
-}
-
-// IsTerminal reports whether w is a terminal.
-func IsTerminal(w io.Writer) bool { _, _, ok := Terminal(w); return ok }
-
-// TerminalSize is the width and height of a terminal, 80 by 24 if it reports no size.
-func TerminalSize(w io.Writer) (width, height int) {
-	width, height = 80, 24
-	if f, ok := w.(*os.File); ok {
-		if size, err := unix.IoctlGetWinsize(int(f.Fd()), unix.TIOCGWINSZ); err == nil && size.Col > 0 && size.Row > 4 { //nolint:gosec // a descriptor
-			width, height = int(size.Col), int(size.Row)
-		}
-	}
-	return width, height
 }
 
 // Cut shortens a text to a number of characters; 0 leaves it whole.

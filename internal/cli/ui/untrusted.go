@@ -66,8 +66,8 @@ func SafeJSON(text []byte) []byte {
 	return out
 }
 
-// SafeYAML encodes a value as YAML with the same escapes, which YAML allows only between double quotes.
-func SafeYAML(v any) ([]byte, error) {
+// safeYAML encodes a value as YAML with the same escapes, which YAML allows only between double quotes.
+func safeYAML(v any) ([]byte, error) {
 	text, err := yaml.Marshal(v)
 	if err != nil || !bytes.ContainsFunc(text, unescaped) {
 		return text, err

@@ -1,0 +1,45 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package cmdutil
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"ferrite/persistence/datadir"
+)
+
+// RefuseExisting returns an error if a file exists and the user has not passed --force.
+func RefuseExisting(file string, force bool) error {
+	_, err := os.Lstat(file)
+	if err == nil && !force {
+		return fmt.Errorf("%s is there already: name another file, or say --force to replace it", file)
+	} else if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	return err
+}
+
+// WriteFile creates a file with mode 0600. The file appears only when write has succeeded and the data is on disk.
+func WriteFile(file string, write func(*os.File) error) error {
+	tmp, err := os.CreateTemp(filepath.Dir(file), "."+filepath.Base(file)+".part-")
+	if err != nil {
+		return err
+	}
+	if err = write(tmp); err == nil {
+		err = tmp.Sync()
+	}
+	if err = cmp.Or(err, tmp.Close()); err == nil {
+		err = os.Rename(tmp.Name(), file)
+	}
+	if err != nil {
+		_ = os.Remove(tmp.Name())
+		return err
+	}
+	return datadir.SyncDir(filepath.Dir(file))
+}
