@@ -13,6 +13,7 @@ import (
 	"crypto/x509/pkix"
 	"encoding/pem"
 	"errors"
+	"io"
 	"math/big"
 	"net"
 	"net/http"
@@ -21,9 +22,11 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"go.uber.org/goleak"
+	"google.golang.org/grpc/test/bufconn"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -130,49 +133,74 @@ func TestPinnedCertificate(t *testing.T) {
 	}
 }
 
+// memoryListener serves a test in a synctest bubble.
+type memoryListener struct{ *bufconn.Listener }
+
+// Accept puts a net.Pipe in front of the connection: net/http interrupts reads with a deadline, which TLS survives only if the
+// error is temporary, and that of bufconn is not.
+func (l memoryListener) Accept() (net.Conn, error) {
+	c, err := l.Listener.Accept()
+	if err != nil {
+		return nil, err
+	}
+	near, far := net.Pipe()
+	go func() { _, _ = io.Copy(c, far); _ = c.Close() }()
+	go func() { _, _ = io.Copy(far, c); _ = far.Close() }()
+	return near, nil
+}
+
 // TestOneConnectionForAnAgent: it is kept between requests, closed when idle, and no other agent at the same port gets it.
 func TestOneConnectionForAnAgent(t *testing.T) {
-	crt := certificate(t, time.Now(), time.Now().Add(time.Hour), false, nil)
-	s := httptest.NewUnstartedServer(http.HandlerFunc(answerSynced))
-	s.TLS = &tls.Config{Certificates: []tls.Certificate{crt}}
-	var mu sync.Mutex
-	opened, closed := 0, make(chan struct{}, 10)
-	s.Config.ConnState = func(_ net.Conn, st http.ConnState) {
-		mu.Lock()
-		defer mu.Unlock()
-		switch st {
-		case http.StateNew:
-			opened++
-		case http.StateClosed:
-			closed <- struct{}{}
-		default:
-		}
-	}
-	s.StartTLS()
-	defer s.Close()
-	cfg := Defaults()
-	cfg.Idle = 2 * time.Second // longer than a busy machine pauses between two requests
-	agents := New(cfg)
-	defer agents.Close()
-	for _, tok := range []string{"a", "b"} {
-		for range 3 { // each time a new Agent, as callers make them
-			if _, err := at(t, agents, Address{URL: s.URL + "/a/7", Certificate: text(crt), Token: tok}).Tell(t.Context(), "standby.sync", nil); err != nil {
-				t.Fatal(err)
+	synctest.Test(t, func(t *testing.T) {
+		crt := certificate(t, time.Now(), time.Now().Add(time.Hour), false, nil)
+		s := httptest.NewUnstartedServer(http.HandlerFunc(answerSynced))
+		s.TLS = &tls.Config{Certificates: []tls.Certificate{crt}}
+		var mu sync.Mutex
+		opened, closed := 0, make(chan struct{}, 10)
+		s.Config.ConnState = func(_ net.Conn, st http.ConnState) {
+			mu.Lock()
+			defer mu.Unlock()
+			switch st {
+			case http.StateNew:
+				opened++
+			case http.StateClosed:
+				closed <- struct{}{}
+			default:
 			}
 		}
-	}
-	for range 2 {
-		select {
-		case <-closed:
-		case <-time.After(time.Minute):
-			t.Fatal("an idle connection stays open")
+		ln := bufconn.Listen(64 << 10)
+		_ = s.Listener.Close()
+		s.Listener = memoryListener{ln}
+		s.StartTLS()
+		defer s.Close()
+		cfg := Defaults()
+		cfg.Dial = func(ctx context.Context, _, _ string) (net.Conn, error) { return ln.DialContext(ctx) }
+		agents := New(cfg)
+		defer agents.Close()
+		for _, tok := range []string{"a", "b"} {
+			for range 3 { // each time a new Agent, as callers make them
+				if _, err := at(t, agents, Address{URL: s.URL + "/a/7", Certificate: text(crt), Token: tok}).Tell(t.Context(), "standby.sync", nil); err != nil {
+					t.Fatal(err)
+				}
+			}
 		}
-	}
-	mu.Lock()
-	defer mu.Unlock()
-	if opened != 2 {
-		t.Errorf("%d connections for two agents, wanted 2", opened)
-	}
+		idle := time.Now()
+		for range 2 {
+			select {
+			case <-closed:
+				if took := time.Since(idle); took != cfg.Idle {
+					t.Errorf("an idle connection was closed after %s, wanted %s", took, cfg.Idle)
+				}
+			case <-time.After(time.Minute):
+				t.Fatal("an idle connection stays open")
+			}
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		if opened != 2 {
+			t.Errorf("%d connections for two agents, wanted 2", opened)
+		}
+	})
 }
 
 // TestPathOfTheCallbackIsKept, with a slash at its end or without.

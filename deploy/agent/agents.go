@@ -4,9 +4,11 @@
 package agent
 
 import (
+	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
+	"net"
 	"net/http"
 	"net/url"
 	"strings"
@@ -19,6 +21,9 @@ type Config struct {
 	Connect time.Duration // until a TCP connection is established; the TLS handshake needs the agent, and has Timeout
 	Idle    time.Duration // how long an idle connection is kept
 	Largest int64         // bytes of a response. A list repeats the arguments of finished steps, including a config drive
+
+	// Dial, if set, replaces TCP, so that tests can run on a fake clock.
+	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 }
 
 // Defaults are Ironic's timeout, and limits that real agents keep to.

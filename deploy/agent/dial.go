@@ -26,8 +26,11 @@ func (a *Agents) dial(ctx context.Context, network, _ string) (net.Conn, error) 
 	if port == "" {
 		port = map[string]string{"http": "80", "https": "443"}[ag.url.Scheme]
 	}
-	d := net.Dialer{Timeout: a.cfg.Connect}
-	return d.DialContext(ctx, network, net.JoinHostPort(ag.url.Hostname(), port))
+	dial := a.cfg.Dial
+	if dial == nil {
+		dial = (&net.Dialer{Timeout: a.cfg.Connect}).DialContext
+	}
+	return dial(ctx, network, net.JoinHostPort(ag.url.Hostname(), port))
 }
 
 func (a *Agents) dialTLS(ctx context.Context, network, addr string) (net.Conn, error) {

@@ -6,7 +6,10 @@ package agents
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -16,6 +19,7 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
+	"google.golang.org/grpc/test/bufconn"
 
 	"ferrite/deploy/agent"
 	"ferrite/internal/testwait"
@@ -49,9 +53,11 @@ type beat struct {
 
 const someToken = "0123456789012345678901234567890123456789-"
 
-func newAPI(t testing.TB) *api {
+func newAPI(t testing.TB, mem memoryNet) *api {
 	a := &api{t: t, tokens: map[string]string{}, cycles: map[string]string{}, beats: map[string][]beat{}, asked: map[string]int{}, answers: map[string]int{}, beaten: make(chan beat, 10000)}
-	a.Server = httptest.NewServer(http.HandlerFunc(a.serve))
+	a.Server = httptest.NewUnstartedServer(http.HandlerFunc(a.serve))
+	a.Listener = mem.replace(a.Listener)
+	a.Start()
 	t.Cleanup(a.Close)
 	a.script = "#!ipxe\n:go\nimgfree\nkernel " + a.URL + "/kernel ipa-api-url=" + a.URL + " BOOTIF=${mac} initrd=ramdisk || goto again\n" +
 		"initrd --name ramdisk ../../ramdisk || goto again\nboot\n:again\nsleep 5\ngoto go\n"
@@ -141,11 +147,65 @@ type rig struct {
 	fleet *sim.Fleet
 	api   *api
 	t     testing.TB
+	dial  func(ctx context.Context, network, address string) (net.Conn, error) // nil = TCP
 }
 
+// newRig runs on loopback.
 func newRig(t testing.TB, machines int, change func(*Config)) *rig {
 	t.Helper()
-	a := newAPI(t)
+	return newRigOn(t, nil, machines, change)
+}
+
+// newMemoryRig is newRig for a test in a synctest bubble. Its BMCs answer no packets.
+func newMemoryRig(t testing.TB, machines int, change func(*Config)) *rig {
+	t.Helper()
+	return newRigOn(t, memoryNet{}, machines, change)
+}
+
+// memoryNet holds listeners in memory by address; nil means TCP.
+type memoryNet map[string]*bufconn.Listener
+
+// memoryListener has the address of a TCP listener that it keeps open and never accepts from.
+type memoryListener struct {
+	*bufconn.Listener
+	tcp net.Listener
+}
+
+func (l memoryListener) Addr() net.Addr { return l.tcp.Addr() }
+func (l memoryListener) Close() error   { return errors.Join(l.Listener.Close(), l.tcp.Close()) }
+
+// Accept puts a net.Pipe in front of the connection: net/http interrupts reads with a deadline, which TLS survives only if the
+// error is temporary, and that of bufconn is not.
+func (l memoryListener) Accept() (net.Conn, error) {
+	c, err := l.Listener.Accept()
+	if err != nil {
+		return nil, err
+	}
+	near, far := net.Pipe()
+	go func() { _, _ = io.Copy(c, far); _ = c.Close() }()
+	go func() { _, _ = io.Copy(far, c); _ = far.Close() }()
+	return near, nil
+}
+
+func (m memoryNet) replace(tcp net.Listener) net.Listener {
+	if m == nil {
+		return tcp
+	}
+	ln := bufconn.Listen(256 << 10)
+	m[tcp.Addr().String()] = ln
+	return memoryListener{ln, tcp}
+}
+
+func (m memoryNet) dial(ctx context.Context, _, address string) (net.Conn, error) {
+	if m[address] == nil {
+		return nil, fmt.Errorf("nothing listens at %s", address)
+	}
+	return m[address].DialContext(ctx)
+}
+
+func newRigOn(t testing.TB, mem memoryNet, machines int, change func(*Config)) *rig {
+	t.Helper()
+	a := newAPI(t, mem)
 	sc := sim.Defaults()
 	sc.BMCs, sc.Listen, sc.Control = machines, "0.0.0.0:0", "127.0.0.1:0"
 	fleet, err := sim.New(sc)
@@ -161,9 +221,16 @@ func newRig(t testing.TB, machines int, change func(*Config)) *rig {
 	if err != nil {
 		t.Fatal(err)
 	}
+	r, runs := &rig{Farm: farm, fleet: fleet, api: a, t: t}, []func(context.Context) error{farm.Run, fleet.Run}
+	if mem != nil {
+		r.dial, runs = mem.dial, runs[:1]
+		farm.listener = mem.replace(farm.listener)
+		farm.client.Transport.(*http.Transport).DialContext = mem.dial
+		t.Cleanup(fleet.Close)
+	}
 	ctx, cancel := context.WithCancel(context.Background())
 	var wg sync.WaitGroup
-	for _, run := range []func(context.Context) error{fleet.Run, farm.Run} {
+	for _, run := range runs {
 		wg.Go(func() {
 			if err := run(ctx); err != nil {
 				t.Error(err)
@@ -175,7 +242,7 @@ func newRig(t testing.TB, machines int, change func(*Config)) *rig {
 		wg.Wait()
 		http.DefaultClient.CloseIdleConnections()
 	})
-	return &rig{farm, fleet, a, t}
+	return r
 }
 
 // on switches machine i on, and returns its agent as the first heartbeat describes it.
@@ -187,7 +254,9 @@ func (r *rig) on(i int) *agent.Agent {
 
 func (r *rig) client(b beat) *agent.Agent {
 	r.t.Helper()
-	agents := agent.New(agent.Defaults())
+	cfg := agent.Defaults()
+	cfg.Dial = r.dial
+	agents := agent.New(cfg)
 	r.t.Cleanup(agents.Close)
 	a, err := agents.At(agent.Address{URL: b.URL, Certificate: b.CA, Token: b.Token, Version: b.Version})
 	if err != nil {

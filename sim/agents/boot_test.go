@@ -96,7 +96,7 @@ func TestUnwellServers(t *testing.T) {
 
 // TestWithoutABootServer agents ask the API that they were given.
 func TestWithoutABootServer(t *testing.T) {
-	gone := newAPI(t)
+	gone := newAPI(t, nil)
 	gone.Close()
 	for _, boot := range []string{"", gone.URL} {
 		r := newRig(t, 1, func(c *Config) { c.APIURL, c.BootURL = c.BootURL, boot })
@@ -142,7 +142,7 @@ func TestBadConfig(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer fleet.Close()
-	busy := newAPI(t)
+	busy := newAPI(t, nil)
 	for want, change := range map[string]func(*Config){
 		"boot-url or an api-url":   func(c *Config) { c.APIURL = "" },
 		"api-url is":               func(c *Config) { c.APIURL = "http://example.com" },

@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"ferrite/deploy/agent"
@@ -162,19 +163,21 @@ func TestFaults(t *testing.T) {
 	}
 	for _, f := range Faults() {
 		t.Run(string(f), func(t *testing.T) {
-			r := newRig(t, 1, func(c *Config) {
-				c.Faults = map[Fault]float64{f: 1}
-				if f == Silent {
-					c.Speed = 1e4
+			synctest.Test(t, func(t *testing.T) {
+				r := newMemoryRig(t, 1, func(c *Config) {
+					c.Faults = map[Fault]float64{f: 1}
+					if f == Silent {
+						c.Speed = 1e4
+					}
+				})
+				if f == Token {
+					r.fleet.BMC(0).SetPower(true)
+					r.state(0, Lost)
+					r.restart(0)
+					return
 				}
+				tries[f](t, r, r.on(0))
 			})
-			if f == Token {
-				r.fleet.BMC(0).SetPower(true)
-				r.state(0, Lost)
-				r.restart(0)
-				return
-			}
-			tries[f](t, r, r.on(0))
 		})
 	}
 }
@@ -217,38 +220,40 @@ func stepsUntil(t *testing.T, r *rig, a *agent.Agent, come func() bool) {
 
 // TestTraps the simulator has the pitfalls of real agents.
 func TestTraps(t *testing.T) {
-	r := newRig(t, 1, nil)
-	a := r.on(0)
-	// Ten abandoned waits block the agent until the command ends.
-	c, err := a.Tell(t.Context(), "clean.execute_clean_step", sleepStep(1000)) // ten seconds here: a busy machine needs some for the handshakes
-	if err != nil {
-		t.Fatal(err)
-	}
-	for i := range threads {
-		r.abandonWait(c.ID, i+1)
-	}
-	if _, err := a.Commands(t.Context()); err != nil { // answered at the end
-		t.Error(err)
-	}
-	if l := r.Look(0); l.Commands[0].Ended == nil {
-		t.Errorf("the agent answers ten threads more than it has: %+v", l.Commands)
-	}
-	// An image that was not streamed is not written again under the same id.
-	for _, url := range []string{"http://192.0.2.1/a/disk.qcow2", "http://192.0.2.1/b/disk.qcow2"} {
-		info := map[string]any{"id": "disk.qcow2", "urls": []string{url}, "checksum": "x", "disk_format": "qcow2", "stream_raw_images": true}
-		r.tell(a, "deploy.execute_deploy_step", deployStep("write_image", map[string]any{"image_info": info}))
-	}
-	if d := r.Look(0).Disk; d.Image != "http://192.0.2.1/a/disk.qcow2" {
-		t.Errorf("on the disk is %s", d.Image)
-	}
-	// After finalize_rescue its API is gone, and the machine stays on.
-	if _, err := a.Tell(t.Context(), "rescue.finalize_rescue", map[string]any{"rescue_password": "$5$salt$hash", "hashed": true}); err != nil {
-		t.Error(err)
-	}
-	r.state(0, Rescue)
-	if _, err := a.Commands(t.Context()); !agent.Is(err, agent.Gone) || !r.fleet.BMC(0).Power() {
-		t.Errorf("%v, wanted no agent on a machine that is on", err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		r := newMemoryRig(t, 1, nil)
+		a := r.on(0)
+		// Ten abandoned waits block the agent until the command ends.
+		c, err := a.Tell(t.Context(), "clean.execute_clean_step", sleepStep(1000))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for i := range threads {
+			r.abandonWait(c.ID, i+1)
+		}
+		if _, err := a.Commands(t.Context()); err != nil { // answered at the end
+			t.Error(err)
+		}
+		if l := r.Look(0); l.Commands[0].Ended == nil {
+			t.Errorf("the agent answers ten threads more than it has: %+v", l.Commands)
+		}
+		// An image that was not streamed is not written again under the same id.
+		for _, url := range []string{"http://192.0.2.1/a/disk.qcow2", "http://192.0.2.1/b/disk.qcow2"} {
+			info := map[string]any{"id": "disk.qcow2", "urls": []string{url}, "checksum": "x", "disk_format": "qcow2", "stream_raw_images": true}
+			r.tell(a, "deploy.execute_deploy_step", deployStep("write_image", map[string]any{"image_info": info}))
+		}
+		if d := r.Look(0).Disk; d.Image != "http://192.0.2.1/a/disk.qcow2" {
+			t.Errorf("on the disk is %s", d.Image)
+		}
+		// After finalize_rescue its API is gone, and the machine stays on.
+		if _, err := a.Tell(t.Context(), "rescue.finalize_rescue", map[string]any{"rescue_password": "$5$salt$hash", "hashed": true}); err != nil {
+			t.Error(err)
+		}
+		r.state(0, Rescue)
+		if _, err := a.Commands(t.Context()); !agent.Is(err, agent.Gone) || !r.fleet.BMC(0).Power() {
+			t.Errorf("%v, wanted no agent on a machine that is on", err)
+		}
+	})
 }
 
 // TestFaultsAreSpreadBySeed: the same machines have them each time.

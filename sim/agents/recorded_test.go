@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 )
 
 // recordedToken is that of the recordings of a real agent.
@@ -27,59 +28,61 @@ func TestRecordedExchanges(t *testing.T) {
 	compared := 0
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
-			text, err := os.ReadFile(file)
-			if err != nil {
-				t.Fatal(err)
-			}
-			text = bytes.ReplaceAll(text, []byte("H4sI... (base64 of gzip of an ISO 9660 image with label config-2)"), []byte(drive("config-2")))
-			var doc struct {
-				Exchanges []struct {
-					At               float64
-					Way, Method, URL string
-					Body, Answer     json.RawMessage
-					Status           int
-				}
-			}
-			if err := json.Unmarshal(text, &doc); err != nil {
-				t.Fatal(err)
-			}
-			r := newRig(t, 1, func(c *Config) { c.Speed = 1 }) // a step of a second is busy for as long as it was in the recording
-			r.on(0)
-			h := http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
-			defer h.CloseIdleConnections()
-			ids := map[string]string{} // here, by the recorded one
-			for _, x := range doc.Exchanges {
-				if x.Way != "conductor->agent" {
-					continue
-				}
-				// Commands that had finished in the recording must finish here too.
-				r.until(0, "nothing under way", func(l Ledger) bool {
-					return len(l.Commands) == 0 || l.Commands[len(l.Commands)-1].Ended != nil || strings.Contains(string(x.Answer), "RUNNING") || x.Status == http.StatusConflict
-				})
-				path := x.URL
-				for there, here := range ids {
-					path = strings.ReplaceAll(path, there, here)
-				}
-				path = strings.ReplaceAll(path, recordedToken, someToken+r.fleet.MAC(0))
-				if !strings.Contains(path, "agent_token") && path == "/v1/commands/" && x.Status == http.StatusOK {
-					path += "?agent_token=" + someToken + r.fleet.MAC(0) // that conductor was too old to send it
-				}
-				req, err := http.NewRequest(x.Method, "https://"+r.Addr()+"/a/0"+path, bytes.NewReader(x.Body))
+			synctest.Test(t, func(t *testing.T) {
+				text, err := os.ReadFile(file)
 				if err != nil {
 					t.Fatal(err)
 				}
-				res, err := h.Do(req)
-				if err != nil {
-					t.Fatalf("%s %s: %v", x.Method, path, err)
+				text = bytes.ReplaceAll(text, []byte("H4sI... (base64 of gzip of an ISO 9660 image with label config-2)"), []byte(drive("config-2")))
+				var doc struct {
+					Exchanges []struct {
+						At               float64
+						Way, Method, URL string
+						Body, Answer     json.RawMessage
+						Status           int
+					}
 				}
-				body, err := io.ReadAll(res.Body)
-				res.Body.Close()
-				if err != nil || res.StatusCode != x.Status {
-					t.Fatalf("%s %s: status %d %s, %v; a real agent answers %d", x.Method, path, res.StatusCode, body, err, x.Status)
+				if err := json.Unmarshal(text, &doc); err != nil {
+					t.Fatal(err)
 				}
-				compare(t, x.Method+" "+path, body, x.Answer, ids)
-				compared++
-			}
+				r := newMemoryRig(t, 1, func(c *Config) { c.Speed = 1 }) // a step of a second is busy for as long as it was in the recording
+				r.on(0)
+				h := http.Client{Transport: &http.Transport{DialContext: r.dial, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
+				defer h.CloseIdleConnections()
+				ids := map[string]string{} // here, by the recorded one
+				for _, x := range doc.Exchanges {
+					if x.Way != "conductor->agent" {
+						continue
+					}
+					// Commands that had finished in the recording must finish here too.
+					r.until(0, "nothing under way", func(l Ledger) bool {
+						return len(l.Commands) == 0 || l.Commands[len(l.Commands)-1].Ended != nil || strings.Contains(string(x.Answer), "RUNNING") || x.Status == http.StatusConflict
+					})
+					path := x.URL
+					for there, here := range ids {
+						path = strings.ReplaceAll(path, there, here)
+					}
+					path = strings.ReplaceAll(path, recordedToken, someToken+r.fleet.MAC(0))
+					if !strings.Contains(path, "agent_token") && path == "/v1/commands/" && x.Status == http.StatusOK {
+						path += "?agent_token=" + someToken + r.fleet.MAC(0) // that conductor was too old to send it
+					}
+					req, err := http.NewRequest(x.Method, "https://"+r.Addr()+"/a/0"+path, bytes.NewReader(x.Body))
+					if err != nil {
+						t.Fatal(err)
+					}
+					res, err := h.Do(req)
+					if err != nil {
+						t.Fatalf("%s %s: %v", x.Method, path, err)
+					}
+					body, err := io.ReadAll(res.Body)
+					res.Body.Close()
+					if err != nil || res.StatusCode != x.Status {
+						t.Fatalf("%s %s: status %d %s, %v; a real agent answers %d", x.Method, path, res.StatusCode, body, err, x.Status)
+					}
+					compare(t, x.Method+" "+path, body, x.Answer, ids)
+					compared++
+				}
+			})
 		})
 	}
 	if compared < 30 {
