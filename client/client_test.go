@@ -17,6 +17,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"ferrite/internal/testwait"
@@ -273,28 +274,42 @@ func TestRetryOn409And503Only(t *testing.T) {
 	}
 }
 
+// handlerTransport answers requests without a socket, so that a test can run on a fake clock.
+type handlerTransport http.HandlerFunc
+
+func (h handlerTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	w := httptest.NewRecorder()
+	h(w, r)
+	return w.Result(), nil
+}
+
 // Retry-After overrides the configured pause.
 func TestRetryAfterIsBelieved(t *testing.T) {
-	asked := 0
-	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		if asked++; asked == 1 {
-			w.Header().Set("Retry-After", "1")
-			w.WriteHeader(http.StatusServiceUnavailable)
+	synctest.Test(t, func(t *testing.T) {
+		asked := 0
+		s := handlerTransport(func(w http.ResponseWriter, _ *http.Request) {
+			if asked++; asked == 1 {
+				w.Header().Set("Retry-After", "1")
+				w.WriteHeader(http.StatusServiceUnavailable)
+			}
+		})
+		began := time.Now()
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		if err := New("http://api.invalid", WithHTTPClient(&http.Client{Transport: s}), WithRetry(2, time.Hour)).SetProvision(ctx, "n1", "manage"); err != nil || asked != 2 {
+			t.Errorf("%d requests, %v", asked, err)
 		}
-	}))
-	t.Cleanup(s.Close)
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
-	if err := New(s.URL, WithRetry(2, time.Hour)).SetProvision(ctx, "n1", "manage"); err != nil || asked != 2 {
-		t.Errorf("%d requests, %v", asked, err)
-	}
-	for said, want := range map[string]time.Duration{"": 0, "7": 7 * time.Second, "-1": 0, "soon": 0, "999999": time.Hour, "9999999999999999999999": 0} {
-		r := &http.Response{StatusCode: 503, Header: http.Header{"Retry-After": {said}}}
-		var e *Error
-		if err := readError("GET", "/", r, nil); !errors.As(err, &e) || e.RetryAfter != want {
-			t.Errorf("Retry-After %q is %v, wanted %s", said, err, want)
+		if took := time.Since(began); took != time.Second {
+			t.Errorf("the second request came after %s, wanted a second", took)
 		}
-	}
+		for said, want := range map[string]time.Duration{"": 0, "7": 7 * time.Second, "-1": 0, "soon": 0, "999999": time.Hour, "9999999999999999999999": 0} {
+			r := &http.Response{StatusCode: 503, Header: http.Header{"Retry-After": {said}}}
+			var e *Error
+			if err := readError("GET", "/", r, nil); !errors.As(err, &e) || e.RetryAfter != want {
+				t.Errorf("Retry-After %q is %v, wanted %s", said, err, want)
+			}
+		}
+	})
 }
 
 // A stale response is reported to the callback and still returned (R4).

@@ -106,40 +106,46 @@ func TestETagAndCacheFollowWhatIsNoOuterChange(t *testing.T) { // P7
 }
 
 func TestPreferWait(t *testing.T) {
-	w := newWorld(t, func(c *httpapi.Config) { c.Limits.Working = 1 }) // waiting requests must not hold it
-	w.create(`{"driver":"fake-hardware","name":"a"}`)
-	w.create(`{"driver":"fake-hardware","name":"b"}`)
-	poll := func(path string, headers ...string) <-chan answer {
-		done := make(chan answer, 1)
-		go func() { done <- w.do("GET", path, "", append(headers, "Prefer: respond-async, wait=999999")...) }()
-		return done
-	}
-	old := "If-None-Match: " + w.tag("/v1/nodes/a")
-	polls := []<-chan answer{poll("/v1/nodes/a", old), poll("/v1/nodes/a"), poll("/v1/nodes/detail?limit=1")}
-	w.awaitWatchers(len(polls))
-	w.want(200, "PATCH", "/v1/nodes/b", setExtra(1))
-	w.want(304, "GET", "/v1/nodes/a", "", old, "Prefer: wait=1")
-	w.awaitWatchers(len(polls))
-	w.want(200, "PATCH", "/v1/nodes/a", setExtra(2))
-	for i, done := range append(polls, poll("/v1/nodes/a", old)) {
-		select {
-		case a := <-done:
-			if !strings.Contains(a.text, `{"i":2}`) || a.Header.Get("Preference-Applied") != "wait=60" {
-				t.Errorf("poll %d: %v %s", i, a.Header, a.text)
+	onFakeClock(t, func(t *testing.T) {
+		w := newWorld(t, func(c *httpapi.Config) { c.Limits.Working = 1 }) // waiting requests must not hold it
+		w.create(`{"driver":"fake-hardware","name":"a"}`)
+		w.create(`{"driver":"fake-hardware","name":"b"}`)
+		poll := func(path string, headers ...string) <-chan answer {
+			done := make(chan answer, 1)
+			go func() { done <- w.do("GET", path, "", append(headers, "Prefer: respond-async, wait=999999")...) }()
+			return done
+		}
+		old := "If-None-Match: " + w.tag("/v1/nodes/a")
+		polls := []<-chan answer{poll("/v1/nodes/a", old), poll("/v1/nodes/a"), poll("/v1/nodes/detail?limit=1")}
+		w.awaitWatchers(len(polls))
+		w.want(200, "PATCH", "/v1/nodes/b", setExtra(1))
+		began := time.Now()
+		w.want(304, "GET", "/v1/nodes/a", "", old, "Prefer: wait=1")
+		if took := time.Since(began); took != time.Second {
+			t.Errorf("wait=1 took %s", took)
+		}
+		w.awaitWatchers(len(polls))
+		w.want(200, "PATCH", "/v1/nodes/a", setExtra(2))
+		for i, done := range append(polls, poll("/v1/nodes/a", old)) {
+			select {
+			case a := <-done:
+				if !strings.Contains(a.text, `{"i":2}`) || a.Header.Get("Preference-Applied") != "wait=60" {
+					t.Errorf("poll %d: %v %s", i, a.Header, a.text)
+				}
+			case <-time.After(45 * time.Second):
+				t.Fatalf("the change did not wake poll %d", i)
 			}
-		case <-time.After(45 * time.Second):
-			t.Fatalf("the change did not wake poll %d", i)
 		}
-	}
-	for path, prefer := range map[string]string{"/v1/nodes/a/management/boot_device": "wait=60", "/v1/nodes/a": "wait=-1", "/v1": "wait=60"} {
-		if got := w.want(200, "GET", path, "", "Prefer: "+prefer).Header.Get("Preference-Applied"); got != "" {
-			t.Errorf("%s with %s: applied %s", path, prefer, got)
+		for path, prefer := range map[string]string{"/v1/nodes/a/management/boot_device": "wait=60", "/v1/nodes/a": "wait=-1", "/v1": "wait=60"} {
+			if got := w.want(200, "GET", path, "", "Prefer: "+prefer).Header.Get("Preference-Applied"); got != "" {
+				t.Errorf("%s with %s: applied %s", path, prefer, got)
+			}
 		}
-	}
-	done := poll("/v1/nodes/a")
-	w.awaitWatchers(1)
-	w.want(204, "DELETE", "/v1/nodes/a", "")
-	if a := <-done; a.StatusCode != 404 {
-		t.Errorf("after the deletion: %d", a.StatusCode)
-	}
+		done := poll("/v1/nodes/a")
+		w.awaitWatchers(1)
+		w.want(204, "DELETE", "/v1/nodes/a", "")
+		if a := <-done; a.StatusCode != 404 {
+			t.Errorf("after the deletion: %d", a.StatusCode)
+		}
+	})
 }

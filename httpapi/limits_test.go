@@ -122,12 +122,20 @@ func TestRefusedConnectionsAreCounted(t *testing.T) {
 		}
 	})
 	t.Run("too many requests at work", func(t *testing.T) {
-		w, addr, _, release := held(t, func(c *httpapi.Config) { c.Limits.Working = 1 })
-		if status, text, h := dial(t, addr).send(get).next(); status != 503 || h.Get("Retry-After") == "" {
-			t.Errorf("%d %s", status, text)
-		}
-		w.wantCounts("requests", requests, map[string]uint64{"busy": 1})
-		release()
+		onFakeClock(t, func(t *testing.T) {
+			slow := slowMembers{entered: make(chan struct{}, 1), gate: make(chan struct{})}
+			w := newWorld(t, func(c *httpapi.Config) { c.Members, c.Limits.Working, c.ReadWait = slow, 1, time.Second })
+			first := make(chan answer, 1)
+			go func() { first <- w.do("GET", "/v1/conductors", "") }()
+			<-slow.entered
+			began := time.Now()
+			if a := w.do("GET", "/v1/nodes", ""); a.StatusCode != 503 || a.Header.Get("Retry-After") == "" || time.Since(began) != time.Second {
+				t.Errorf("after %s: %d %s", time.Since(began), a.StatusCode, a.text)
+			}
+			w.wantCounts("requests", requests, map[string]uint64{"busy": 1})
+			close(slow.gate)
+			<-first
+		})
 	})
 	t.Run("an idle one makes room", func(t *testing.T) {
 		w := newWorld(t, func(c *httpapi.Config) { c.Limits.Connections = 1 })

@@ -120,31 +120,33 @@ func TestPatchRules(t *testing.T) {
 
 // A node that changed between reading and writing is read again, five tries in all.
 func TestPatchOfAMovingNode(t *testing.T) {
-	const body = `[{"op":"add","path":"/extra/mine","value":1}]`
-	w := newWorld(t)
-	w.seed()
-	times := 0
-	w.owner.before = func(id string, m node.Msg) (any, error, bool) {
-		if _, ok := m.(node.UpdateNode); !ok || times == 0 {
+	onFakeClock(t, func(t *testing.T) {
+		const body = `[{"op":"add","path":"/extra/mine","value":1}]`
+		w := newWorld(t)
+		w.seed()
+		times := 0
+		w.owner.before = func(id string, m node.Msg) (any, error, bool) {
+			if _, ok := m.(node.UpdateNode); !ok || times == 0 {
+				return nil, nil, false
+			}
+			times--
+			n, _ := w.store.Node(id) // a concurrent write
+			c := n.Clone()
+			c.Extra, c.Outer = node.With(c.Extra, "theirs", float64(times)), c.Outer+1
+			w.rewrite(c)
 			return nil, nil, false
 		}
-		times--
-		n, _ := w.store.Node(id) // a concurrent write
-		c := n.Clone()
-		c.Extra, c.Outer = node.With(c.Extra, "theirs", float64(times)), c.Outer+1
-		w.rewrite(c)
-		return nil, nil, false
-	}
-	times = 4
-	a := w.want(200, "PATCH", "/v1/nodes/rack7-u12", body)
-	if got, want := a.get("extra"), map[string]any{"mine": 1.0, "theirs": 0.0}; !reflect.DeepEqual(got, any(want)) {
-		t.Errorf("extra is %v, wanted %v", got, want)
-	}
-	times = 5
-	w.want(409, "PATCH", "/v1/nodes/rack7-u12", body)
-	if times != 0 {
-		t.Errorf("%d tries were left, wanted 0", times)
-	}
+		times = 4
+		a := w.want(200, "PATCH", "/v1/nodes/rack7-u12", body)
+		if got, want := a.get("extra"), map[string]any{"mine": 1.0, "theirs": 0.0}; !reflect.DeepEqual(got, any(want)) {
+			t.Errorf("extra is %v, wanted %v", got, want)
+		}
+		times = 5
+		w.want(409, "PATCH", "/v1/nodes/rack7-u12", body)
+		if times != 0 {
+			t.Errorf("%d tries were left, wanted 0", times)
+		}
+	})
 }
 
 // ETag counts what clients can see; If-Match makes a PATCH depend on it (P7).

@@ -92,48 +92,53 @@ func (a answer) staleFor(t *testing.T) int {
 
 // The ten seconds of 503, and what Ferrite-Stale says, count from the loss of the leader, not from the first read (R4).
 func TestStaleCountsFromTheLoss(t *testing.T) {
-	w, r := newReplica(t, 75*glance) // a busy machine must not take as long twice over
-	long := time.Now().Add(-time.Hour)
-	r.lose(long)
-	if n := w.want(200, "GET", oneNode, "").staleFor(t); n < 3600 || n > int(time.Since(long).Seconds()) {
-		t.Errorf("an hour after the loss, the first read says %d s", n)
-	}
-	w.want(503, "PUT", oneNode+"/maintenance", "")
-	r.find() // nobody reads meanwhile
-	r.lose(time.Now().Add(time.Hour))
-	a := w.want(503, "GET", oneNode, "")
-	if a.Header.Get("Retry-After") == "" || a.staleFor(t) != -1 {
-		t.Errorf("right after a second loss: %v", a.Header)
-	}
-	r.lose(time.Now().Add(-11 * time.Second))
-	if n := w.want(200, "GET", oneNode, "").staleFor(t); n < 11 || n > 3000 {
-		t.Errorf("11 s after the second loss: %d s", n)
-	}
-	r.find()
-	if n := w.want(200, "GET", oneNode, "").staleFor(t); n != -1 {
-		t.Errorf("a confirmed answer calls itself stale for %d s", n)
-	}
+	onFakeClock(t, func(t *testing.T) {
+		const wait = 2 * time.Second // A read waits this long for a quorum before it is answered.
+		w, r := newReplica(t, wait)
+		long := time.Now().Add(-time.Hour)
+		r.lose(long)
+		if n := w.want(200, "GET", oneNode, "").staleFor(t); n != 3600+2 {
+			t.Errorf("an hour after the loss, the first read says %d s", n)
+		}
+		w.want(503, "PUT", oneNode+"/maintenance", "")
+		r.find() // nobody reads meanwhile
+		r.lose(time.Now().Add(time.Hour))
+		a := w.want(503, "GET", oneNode, "")
+		if a.Header.Get("Retry-After") == "" || a.staleFor(t) != -1 {
+			t.Errorf("right after a second loss: %v", a.Header)
+		}
+		r.lose(time.Now().Add(-11 * time.Second))
+		if n := w.want(200, "GET", oneNode, "").staleFor(t); n != 11 {
+			t.Errorf("11 s after the second loss: %d s", n)
+		}
+		r.find()
+		if n := w.want(200, "GET", oneNode, "").staleFor(t); n != -1 {
+			t.Errorf("a confirmed answer calls itself stale for %d s", n)
+		}
+	})
 }
 
 // A client that asks for a stale answer does not wait for a quorum, and gets a confirmed one while there is one (R4).
 func TestStaleAtOnce(t *testing.T) {
-	w, r := newReplica(t, time.Hour)
-	w.http.Timeout = patience
-	asked := func() int { return w.want(200, "GET", oneNode, "", httpapi.HeaderStale+": 1").staleFor(t) }
-	for range 2 {
-		r.lose(time.Now().Add(-5 * time.Second))
-		if n := asked(); n < 5 {
-			t.Errorf("5 s after the loss: %d s", n)
+	onFakeClock(t, func(t *testing.T) {
+		w, r := newReplica(t, time.Hour)
+		w.http.Timeout = patience
+		asked := func() int { return w.want(200, "GET", oneNode, "", httpapi.HeaderStale+": 1").staleFor(t) }
+		for range 2 {
+			r.lose(time.Now().Add(-5 * time.Second))
+			if n := asked(); n != 5 {
+				t.Errorf("5 s after the loss: %d s", n)
+			}
+			r.lose(time.Now()) // it is not known yet
+			if n := asked(); n != 1 {
+				t.Errorf("right after the loss: %d s", n)
+			}
+			r.find()
+			if n := asked(); n != -1 {
+				t.Errorf("with a quorum: %d s", n)
+			}
 		}
-		r.lose(time.Now()) // it is not known yet
-		if n := asked(); n < 1 {
-			t.Errorf("right after the loss: %d s", n)
-		}
-		r.find()
-		if n := asked(); n != -1 {
-			t.Errorf("with a quorum: %d s", n)
-		}
-	}
+	})
 }
 
 // After a long leader outage reads no longer wait. One goroutine probes, and once the leader is back all reads are confirmed (R4).

@@ -202,31 +202,33 @@ func (w *world) webSocket(query string) io.ReadWriter {
 }
 
 func TestWatchOverWebSocket(t *testing.T) {
-	w := newWorld(t, func(c *httpapi.Config) { c.StaleAfter = 3 * time.Second })
-	await := func(conn io.Reader, op ws.OpCode, text string) {
-		t.Helper()
-		for {
-			f, err := ws.ReadFrame(conn) //nolint:staticcheck // deprecated for untrusted peers; this one is our server
-			if err != nil || f.Header.OpCode == ws.OpText && !json.Valid(f.Payload) {
-				t.Fatalf("waiting for %q: %v, %q", text, err, f.Payload)
-			}
-			if f.Header.OpCode == op && strings.Contains(string(f.Payload), text) {
-				return
+	onFakeClock(t, func(t *testing.T) {
+		w := newWorld(t)
+		await := func(conn io.Reader, op ws.OpCode, text string) {
+			t.Helper()
+			for {
+				f, err := ws.ReadFrame(conn) //nolint:staticcheck // deprecated for untrusted peers; this one is our server
+				if err != nil || f.Header.OpCode == ws.OpText && !json.Valid(f.Payload) {
+					t.Fatalf("waiting for %q: %v, %q", text, err, f.Payload)
+				}
+				if f.Header.OpCode == op && strings.Contains(string(f.Payload), text) {
+					return
+				}
 			}
 		}
-	}
-	conn, leaving, late := w.webSocket(""), w.webSocket(""), w.webSocket("?from=99")
-	await(conn, ws.OpText, w.create(`{"driver":"fake-hardware"}`))
-	if err := errors.Join(wsutil.WriteClientMessage(conn, ws.OpPing, []byte("there?")), wsutil.WriteClientMessage(leaving, ws.OpClose, nil)); err != nil {
-		t.Fatal(err)
-	}
-	await(conn, ws.OpPong, "there?")
-	await(late, ws.OpText, `"code":410`)
-	await(late, ws.OpClose, string(ws.NewCloseFrameBody(4410, "")))
-	w.awaitWatchers(1)
-	w.store.SetQuorum(false)
-	await(conn, ws.OpText, `"code":503`)
-	w.awaitWatchers(0)
+		conn, leaving, late := w.webSocket(""), w.webSocket(""), w.webSocket("?from=99")
+		await(conn, ws.OpText, w.create(`{"driver":"fake-hardware"}`))
+		if err := errors.Join(wsutil.WriteClientMessage(conn, ws.OpPing, []byte("there?")), wsutil.WriteClientMessage(leaving, ws.OpClose, nil)); err != nil {
+			t.Fatal(err)
+		}
+		await(conn, ws.OpPong, "there?")
+		await(late, ws.OpText, `"code":410`)
+		await(late, ws.OpClose, string(ws.NewCloseFrameBody(4410, "")))
+		w.awaitWatchers(1)
+		w.store.SetQuorum(false)
+		await(conn, ws.OpText, `"code":503`)
+		w.awaitWatchers(0)
+	})
 }
 
 func TestFleetOf50000IsUnder3MB(t *testing.T) {
