@@ -108,7 +108,7 @@ func (d driver) boot(ctx context.Context, n *node.Node, name string, commands []
 		_, err := d.send(ctx, n, name, c, raw)
 		b := (*bmc.Error)(nil)
 		switch {
-		case errors.As(err, &b) && optional && (b.Unknown || told(err)):
+		case errors.As(err, &b) && optional && (b.Unknown || isRecordError(err)):
 			continue
 		case b != nil && raw.Data[0] == keepFlags.Data[0] && answered(err) && !notNow(err):
 			b.Err = fmt.Errorf("%w; it cannot keep boot flags for longer than 60 s: with ipmi_disable_boot_timeout false in driver_info it is not asked to", b.Err)
@@ -128,18 +128,15 @@ func notNow(err error) bool {
 
 // reapply returns the commands to send before power on to BMCs that forget the boot device; nil = none.
 func reapply(n *node.Node, cfg Config) ([]rmcp.Request, error) {
-	if !lenient(n.DriverInfo["ipmi_force_boot_device"]) {
-		return nil, nil
-	}
-	device, _ := n.DriverInternalInfo[keyPersistent].(string)
-	if next, ok := n.DriverInternalInfo[keyNext].(bool); device == "" || ok && !next {
+	b, ok := stored(n)
+	if !ok {
 		return nil, nil
 	}
 	mode, err := bootMode(n, cfg.DefaultBootMode)
 	if err != nil {
 		return nil, err
 	}
-	return bootCommands(n, device, false, mode, cfg), nil
+	return bootCommands(n, b.Device, false, mode, cfg), nil
 }
 
 // stored returns the boot device from the node's record, if that overrides the BMC's.

@@ -92,7 +92,7 @@ func (d driver) confirmBoot(ctx context.Context, n *node.Node, device string) er
 		data, err := d.readBootFlags(ctx, n, &engine.Call{Spare: new(bootReadings)})
 		found := otherDevice(data, device)
 		switch {
-		case err != nil && !told(err):
+		case err != nil && !isRecordError(err):
 			return err
 		case found == "":
 			return nil

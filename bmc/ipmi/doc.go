@@ -4,7 +4,7 @@
 // Package ipmi is the hardware type "ipmi": the commands for a machine's BMC, and the driver_info that configures them.
 //
 // It builds on three packages: engine keeps sessions with tens of thousands of BMCs, sol is the protocol of serial consoles, rmcp
-// encodes and decodes their packets.
+// encodes and decodes their packets. The commands are types of go-ipmi, behind the guard in command.go (docs/adr/0007).
 //
 // # Usage
 //

@@ -89,7 +89,7 @@ func readRepository(where sdrSource, stamp sdrStamp, ask asker) (repository, err
 		switch {
 		case id == 0 && rmcp.RefusedWith(err, 0xcb) && way.claims == 0: // empty
 			return repository{stamp: stamp}, nil
-		case err != nil && !told(err):
+		case err != nil && !isRecordError(err):
 			return repository{}, fmt.Errorf("sensor record %04xh: %w", id, err)
 		case err != nil:
 			way.lose(id, err)
@@ -153,7 +153,7 @@ func (r *sdrReader) record(id uint16) (next uint16, record []byte, err error) {
 		case rmcp.RefusedWith(err, 0xca, 0xc7, 0xc8, 0xff) && r.chunk > leastChunk && r.retried < maxRetried:
 			r.retried++
 			r.chunk /= 2
-		case err != nil && told(err) && next != 0 && !careful: // it may be shorter than it says
+		case err != nil && isRecordError(err) && next != 0 && !careful: // it may be shorter than it says
 			careful = true
 		case err != nil:
 			r.chunk = chunk // the chunk size was not the cause
@@ -173,7 +173,7 @@ func (r *sdrReader) whole(id uint16, careful bool) (next uint16, record []byte, 
 			req = &storage.ReserveDeviceSDRRepoRequest{}
 		}
 		// A BMC that gives no reservations needs none.
-		if err := r.ask.call(req, &r.reservation); errors.Is(err, errMalformed) || err != nil && !told(err) {
+		if err := r.ask.call(req, &r.reservation); errors.Is(err, errMalformed) || err != nil && !isRecordError(err) {
 			return 0, nil, err
 		}
 		r.reserved = true

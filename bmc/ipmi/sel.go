@@ -33,11 +33,8 @@ func (d driver) Events(ctx context.Context, n *node.Node, limit int) (node.Event
 		return node.Events{}, err
 	}
 	entries, missing, err := readEvents(ask, limit)
-	if b := (*bmc.Error)(nil); err != nil && !errors.As(err, &b) {
-		err = &bmc.Error{By: engine.Protocol, Command: "sel list", Address: k.Addr.String(), Err: err}
-	}
 	if err != nil {
-		return node.Events{}, err
+		return node.Events{}, asBMCError(k, "sel list", err)
 	}
 	names := map[byte]string{}
 	if known, ok := d.e.sensors.get(k); ok {
@@ -58,7 +55,7 @@ func (d driver) Events(ctx context.Context, n *node.Node, limit int) (node.Event
 func readEvents(ask asker, limit int) (out [][selEntry]byte, missing []string, err error) {
 	var info storage.GetSELInfoResponse
 	switch err := ask.call(&storage.GetSELInfoRequest{}, &info); {
-	case err != nil && !told(err): // After another error the BMC may have a log all the same.
+	case err != nil && !isRecordError(err): // After another error the BMC may have a log all the same.
 		return nil, nil, err
 	case err == nil && info.Entries == 0:
 		return nil, nil, nil
@@ -80,7 +77,7 @@ func readEvents(ask asker, limit int) (out [][selEntry]byte, missing []string, e
 		switch {
 		case id == 0 && rmcp.RefusedWith(err, 0xcb): // it was erased meanwhile
 			return nil, nil, nil
-		case err != nil && !told(err):
+		case err != nil && !isRecordError(err):
 			return nil, nil, fmt.Errorf("event %04xh: %w", id, err)
 		case err != nil:
 			way.lose(id, err)

@@ -58,7 +58,7 @@ func readSensors(all []sensor, ask asker, rest func() bool, before habits) ([]bm
 			x, err := readSensor(&all[i], ask)
 			var code rmcp.Completion
 			switch {
-			case err != nil && !told(err):
+			case err != nil && !isRecordError(err):
 				return nil, nil, err
 			case engine.Silent(err):
 				learnt[i] = time.Now()

@@ -134,14 +134,14 @@ func (d driver) repository(k engine.BMC, ask asker) (repository, error) {
 	known, ok := d.e.sensors.get(k)
 	place, stamp, err := sdrPlace(ask)
 	if err != nil {
-		return repository{}, d.wrapped(k, err)
+		return repository{}, asBMCError(k, "sdr", err)
 	}
 	if ok && known.place == place && known.stamp == stamp && known.fresh() {
 		return known.repository, nil
 	}
 	r, err := readRepository(place, stamp, ask)
 	if err != nil {
-		return repository{}, d.wrapped(k, err)
+		return repository{}, asBMCError(k, "sdr", err)
 	}
 	shared := unique.Make(r.image)
 	r.image = shared.Value()
@@ -149,12 +149,12 @@ func (d driver) repository(k engine.BMC, ask asker) (repository, error) {
 	return r, nil
 }
 
-// wrapped converts an error of the walk to a BMC error.
-func (d driver) wrapped(k engine.BMC, err error) error {
+// asBMCError names the BMC and the command in an error of a walk through its records.
+func asBMCError(k engine.BMC, command string, err error) error {
 	if b := (*bmc.Error)(nil); errors.As(err, &b) {
 		return err
 	}
-	return &bmc.Error{By: engine.Protocol, Command: "sdr", Address: k.Addr.String(), Err: err}
+	return &bmc.Error{By: engine.Protocol, Command: command, Address: k.Addr.String(), Err: err}
 }
 
 // answered reports whether an error is the BMC's response about this one sensor.

@@ -177,7 +177,12 @@ func TestConfigValidate(t *testing.T) {
 }
 
 func TestVendorNames(t *testing.T) {
-	for id, want := range map[uint32]string{343: "intel corporation", 10876: "supermicro", 19046: "lenovo", 11: "hewlett-packard", 41475: "tencent", 0xfffff: ""} {
+	for id, want := range map[uint32]string{
+		343: "intel corporation", 19046: "lenovo", 11: "hewlett-packard", 41475: "tencent", 0xfffff: "",
+		// These come from go-ipmi. They are stored and select quirks, so another version of the library must not change them.
+		2: "ibm", 116: "hitachi", 119: "nec", 186: "toshiba", 2011: "huawei", 7244: "quanta", 10297: "advantech",
+		10876: "supermicro", 11129: "google", 13742: "raritan", 15000: "kontron", 25506: "h3c", 47488: "supermicro", 49769: "yadro",
+	} {
 		data := []byte{0x20, 1, 9, 8, 2, 0x9f, byte(id), byte(id >> 8), byte(id>>16) | 0xf0, 2, 0xf}
 		if got := vendor(data); got != want {
 			t.Errorf("manufacturer %d is %q: wanted %q", id, got, want)

@@ -35,8 +35,10 @@ func newTrail(what string, claims, most int) *trail {
 	return &trail{what: what, claims: claims, most: most, seen: map[uint16]bool{0: true}}
 }
 
-// told reports whether an error concerns the requested record and not the BMC as a whole.
-func told(err error) bool { return answered(err) || errors.Is(err, errMalformed) || engine.Silent(err) }
+// isRecordError reports whether an error concerns the requested record and not the BMC as a whole.
+func isRecordError(err error) bool {
+	return answered(err) || errors.Is(err, errMalformed) || engine.Silent(err)
+}
 
 // plainly formats a BMC error for a message that already names the BMC.
 func plainly(err error) string {

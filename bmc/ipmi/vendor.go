@@ -11,19 +11,14 @@ import (
 )
 
 // vendors names manufacturers by their IANA enterprise number as ipmitool does, in lower case (Ironic's vendor
-// detection stores ipmitool's name so).
+// detection stores ipmitool's name so). It leaves out those that go-ipmi spells the same.
 var vendors = map[uint32]string{
-	2:     "ibm",
 	9:     "ciscosystems",
 	11:    "hewlett-packard",
 	42:    "sun microsystems",
 	107:   "bull company",
-	116:   "hitachi",
-	119:   "nec",
-	186:   "toshiba",
 	343:   "intel corporation",
 	674:   "dell inc",
-	2011:  "huawei",
 	2623:  "asustek computer inc.",
 	4753:  "montavista software, inc.",
 	4769:  "ibm corporation",
@@ -31,34 +26,24 @@ var vendors = map[uint32]string{
 	5771:  "cisco systems, inc.",
 	6653:  "tyan computer corporation",
 	7154:  "intelligent platform management interface forum",
-	7244:  "quanta",
-	10297: "advantech",
 	10368: "fujitsu siemens",
-	10876: "supermicro",
 	11102: "osa technologies inc.",
-	11129: "google",
 	11183: "mitac international corp.",
-	13742: "raritan",
-	15000: "kontron",
 	15370: "giga-byte technology co., ltd",
 	16394: "pigeon point systems",
 	19046: "lenovo",
 	20569: "inventec enterprise system corp.",
 	20974: "american megatrends, inc",
 	24339: "adlink technology inc.",
-	25506: "h3c",
 	33049: "mellanox technologies ltd",
 	37945: "inspur(beijing) electronic information industry co.,ltd",
 	40092: "wiwynn corporation",
 	47196: "hewlett packard enterprise",
-	47488: "supermicro",
 	48512: "inspur group co.,ltd.",
 	49622: "asrock rack incorporation",
-	49769: "yadro",
 }
 
-// vendor is the manufacturer's name from a Get Device ID answer (without completion code); "" = unknown. The answer is
-// read, and makers that ipmitool's short list lacks are named, by go-ipmi (docs/adr/0007).
+// vendor is the manufacturer's name from a Get Device ID answer (without completion code); "" = unknown.
 func vendor(data []byte) string {
 	var id app.GetDeviceIDResponse
 	if unpack(types.CommandGetDeviceID, data, &id) != nil {
