@@ -108,6 +108,7 @@ var house = map[string]place{
 	"conductor/join":       {3, []string{"cluster", "conductor/certs", "conductor/clusterkey", "httpapi", "node", "persistence", "persistence/datadir"}, "both ends of a join, and the files of a new cluster; it starts no conductor"},
 	"conductor/clusterkey": {3, []string{"cluster", "httpapi", "persistence/datadir", "persistence/raftstore", "persistence/seal"}, "between the operator's key file, the API and the store that seals"},
 
+	"httpapi/internal/*":       {2, contracts, "the parts of the API that need no request: authentication, limits, watches, sockets, caches"},
 	"httpapi/internal/openapi": {2, []string{"httpapi/wire"}, "sees descriptions of endpoints, and no handler or request"},
 
 	"deploy/bootserver": {2, append([]string{"deploy/boot", "deploy/image"}, contracts...), "answers machines and BMCs from the replica, as httpapi answers users"},
@@ -150,7 +151,7 @@ var fences = []fence{
 	{"github.com/dgraph-io/badger", []string{"persistence/storage"}, "the state machine is written by applying the log and by nothing else"},
 	{"github.com/hashicorp/memberlist", []string{"cluster", "cluster/clustertest"}, "membership is a View to all others"},
 	{"github.com/nats-io", []string{"notify", "notify/embedded"}, "a notification is bytes in the log to all others"},
-	{"github.com/valyala/fasthttp", []string{"httpapi"}, "its requests are reused after the handler returns: nobody else may hold one"},
+	{"github.com/valyala/fasthttp", []string{"httpapi", "httpapi/internal/auth", "httpapi/internal/limits", "httpapi/internal/socket", "httpapi/internal/watch"}, "its requests are reused after the handler returns: nobody else may hold one"},
 	{"github.com/fasthttp", []string{"httpapi"}, "its requests are reused after the handler returns: nobody else may hold one"},
 	{"github.com/stmcginnis/gofish", []string{"bench"}, "a contender and a referee, not our client (docs/adr/0030)"},
 	{"github.com/spf13/cobra", []string{"cmd/ferrite"}, "libraries do not parse command lines"},
@@ -178,7 +179,7 @@ var nameless = struct {
 	list     string
 	why      string
 }{
-	[]string{"node", "inventory", "command", "actors", "actors/internal/*", "httpapi", "httpapi/wire"},
+	[]string{"node", "inventory", "command", "actors", "actors/internal/*", "httpapi", "httpapi/internal/*", "httpapi/wire"},
 	"node/hardware.go",
 	"ask for what the driver can do (node.Skills): a new driver must change neither rules nor routes",
 }

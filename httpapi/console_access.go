@@ -4,11 +4,13 @@
 package httpapi
 
 import (
+	"io"
 	"net/http"
 
 	"github.com/valyala/fasthttp"
 
 	"ferrite/console/stream"
+	"ferrite/httpapi/internal/socket"
 	"ferrite/httpapi/wire"
 	"ferrite/node"
 	"ferrite/policy"
@@ -51,4 +53,25 @@ func (r *request) reauthorizer(n *node.Node) func() *wire.Refusal {
 		}
 		return nil
 	}
+}
+
+// startConsoleSocket attaches the caller to a serial console over a WebSocket.
+func (r *request) startConsoleSocket(n *node.Node, a stream.Attachment) error {
+	conn, err := r.openSocket()
+	if err != nil {
+		return err
+	}
+	s := r.s
+	leave, err := s.watches.Join(r.who.Project) // viewers share the connections of watches
+	if err != nil {
+		return err
+	}
+	c := &socket.Console{Conn: conn, Steal: a.Mode == stream.Steal, Reauthorize: r.reauthorizer(n), Log: s.cfg.Logger}
+	if c.Viewer, err = s.cfg.Consoles.Attach(a); err != nil {
+		leave()
+		return err
+	}
+	r.auditLine("node", n.UUID, "request_id", r.id, "action", "console attach", "mode", a.Mode)
+	conn.Hijack(r.ctx, func() { c.Viewer.Close(); leave() }, func(in io.Reader) { c.Serve(s.life, in) })
+	return nil
 }

@@ -5,12 +5,15 @@ package httpapi
 
 import (
 	"bytes"
+	"cmp"
 	"net/http"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/cespare/xxhash/v2"
 
+	"ferrite/httpapi/internal/watch"
 	"ferrite/httpapi/wire"
 	"ferrite/node"
 	"ferrite/policy"
@@ -94,4 +97,42 @@ func (s *Server) answerConditional(r *request) error {
 		r.empty(http.StatusNotModified)
 	}
 	return nil
+}
+
+// longPoll serves Prefer: wait. The request has been answered once; it runs again after commits until the answer differs or the time is
+// up. Each run authenticates and confirms the replica like a new request.
+func (s *Server) longPoll(r *request) error {
+	seconds := watch.PreferredWait(r.ctx.Request.Header.PeekAll("Prefer"))
+	if seconds == 0 || s.cfg.Changes == nil || r.validator.once || r.route == nil || r.route.local {
+		return nil
+	}
+	r.header("Preference-Applied", "wait="+strconv.Itoa(seconds))
+	if len(r.ctx.Request.Header.Peek("If-None-Match")) > 0 && !r.clientHasAnswer() {
+		return nil
+	}
+	project := r.who.Project
+	if r.user == "" && s.auth.Required { // a public route: its callers must not take the places of the system scope
+		project = "anonymous callers"
+	}
+	tag, sum := r.validator.tag, xxhash.Sum64(r.ctx.Response.Body())
+	var failed error
+	refused := s.watches.Poll(project, time.Duration(seconds)*time.Second, func() bool {
+		r.dropAnswer()
+		if failed = s.answerTagged(r); failed != nil || !r.plainRead() || r.validator.tag != tag {
+			return true
+		}
+		changed := !strings.HasPrefix(tag, "W/") && xxhash.Sum64(r.ctx.Response.Body()) != sum // a node's version omits reservation and conductor (P7)
+		r.validator.volatile = r.validator.volatile || changed
+		return changed
+	}, r.dropAnswer)
+	return cmp.Or(refused, failed)
+}
+
+// dropAnswer frees the memory and the work slot that the last run of a request holds.
+func (r *request) dropAnswer() {
+	r.leave()
+	r.ctx.Response.SwapBody(nil)
+	r.parts, r.page = nil, nil
+	r.ctx.Response.Header.Del(HeaderStale)
+	r.ctx.Response.Header.Del("Content-Encoding")
 }

@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/watch"
 	"ferrite/httpapi/wire"
 	"ferrite/node"
 	"ferrite/policy"
@@ -59,7 +60,7 @@ func showFleet(r *request) error {
 		return nil
 	}
 	r.askConfirmed(nodes, fields)
-	b, err := wire.AppendColumns(appendPosition(r.buffer(), rev, placement), &r.view, nodes, fields)
+	b, err := wire.AppendColumns(watch.AppendPosition(r.buffer(), rev, placement), &r.view, nodes, fields)
 	if err != nil {
 		return err
 	}

@@ -22,7 +22,7 @@ func NoStats() Stats { return limits.NoStats() }
 // Stats reads the counters.
 func (s *Server) Stats() Stats {
 	stats := s.gate.Stats()
-	stats.Watchers = s.pacer.count()
+	stats.Watchers = s.watches.Waiters()
 	return stats
 }
 

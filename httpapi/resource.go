@@ -12,6 +12,7 @@ import (
 	"github.com/google/uuid"
 
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/watch"
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
 	"ferrite/node"
@@ -53,7 +54,7 @@ type resource[T any] struct {
 type kind interface {
 	routes() []route
 	named() named
-	watched() watchedKind
+	watched() watch.Kind
 }
 
 // nodesKinds belong to nodes; freeKinds belong to none and need Config.Resources. Both are served, and named by GET /v1.

@@ -19,6 +19,7 @@ import (
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/internal/router"
+	"ferrite/httpapi/internal/watch"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/policy"
@@ -43,13 +44,11 @@ type Server struct {
 	life     context.Context // ends with Shutdown
 	end      context.CancelFunc
 
-	ownerOf  func(*node.Node) string // Members.OwnerOf, bound once
-	encoded  nodeCache
-	tags     listTags
-	indexes  nodeIndexes
-	pacer    pacer
-	messages messageCache
-	encoders chan struct{} // one for each watch message that is being encoded
+	ownerOf func(*node.Node) string // Members.OwnerOf, bound once
+	encoded nodeCache
+	tags    listTags
+	indexes nodeIndexes
+	watches *watch.Hub
 
 	networkTraits inventory.NetworkTraits
 
@@ -63,7 +62,7 @@ func New(cfg Config) (*Server, error) {
 	}
 	s := &Server{cfg: cfg.withDefaults(), began: time.Now()}
 	s.life, s.end = context.WithCancel(context.Background())
-	s.ownerOf, s.indexes, s.pacer.s, s.encoders = cfg.Members.OwnerOf, newNodeIndexes(), s, make(chan struct{}, maxEncoders)
+	s.ownerOf, s.indexes = cfg.Members.OwnerOf, newNodeIndexes()
 	s.kinds = nodesKinds
 	if cfg.Resources != nil {
 		s.kinds = slices.Concat(nodesKinds, freeKinds)
@@ -80,6 +79,7 @@ func New(cfg Config) (*Server, error) {
 	if s.gate, err = limits.NewGate(cfg.Limits, cfg.TLS, s.cfg.Logger, s.Handler); err != nil {
 		return nil, err
 	}
+	s.watches = watch.NewHub(s.life, watch.Config{Changes: cfg.Changes, Position: s.position, OwnerOf: s.ownerOf, Limits: s.gate.Limits, Logger: s.cfg.Logger})
 	s.requests.New = func() any { return &request{s: s} }
 	if s.auth, err = s.cfg.strategy(); err != nil {
 		return nil, err

@@ -6,12 +6,14 @@ package httpapi
 import (
 	"cmp"
 	"fmt"
+	"io"
 	"net/http"
 	"net/url"
 	"time"
 
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/openapi"
+	"ferrite/httpapi/internal/socket"
 	"ferrite/httpapi/wire"
 	"ferrite/node"
 	"ferrite/policy"
@@ -48,8 +50,8 @@ func (r *request) vncInfo(n *node.Node) map[string]any {
 	token := auth.Signer(r.s.cfg.Keys).Sign(time.Now().Add(cfg.TokenTimeout), vncFacts(n, right.MayWrite)...)
 	r.validator.volatile = true
 	r.auditVNC(n, "vnc token", right.MayWrite)
-	socket := vncPath + "?node=" + n.UUID + "&token=" + token
-	return map[string]any{"type": "vnc", "url": cmp.Or(cfg.PublicURL, r.base+"/ui/vnc") + "?path=" + url.QueryEscape(socket)}
+	path := vncPath + "?node=" + n.UUID + "&token=" + token
+	return map[string]any{"type": "vnc", "url": cmp.Or(cfg.PublicURL, r.base+"/ui/vnc") + "?path=" + url.QueryEscape(path)}
 }
 
 func (r *request) auditVNC(n *node.Node, action string, mayWrite bool) {
@@ -84,12 +86,19 @@ func openVNC(r *request) error {
 		r.json(http.StatusOK, wire.AppendValue(r.buffer(), map[string]any{"name": cmp.Or(n.Name, n.UUID), "may_write": mayWrite}))
 		return nil
 	}
-	_, greeting, err := r.chooseFraming()
+	conn, err := r.openSocket()
 	if err != nil {
 		return err
 	}
 	r.auditVNC(n, "vnc attach", mayWrite)
-	v := &vncSocket{s: r.s, conn: r.ctx.Conn(), token: token, readOnly: !mayWrite, greeting: greeting}
-	v.node.Store(n)
-	return r.s.hijack(r.ctx, n.PlacedOwner, v.serve)
+	s := r.s
+	v := &socket.VNC{Conn: conn, Screen: s.cfg.Screen, ReadOnly: !mayWrite, Log: s.cfg.Logger, Check: func() *node.Node {
+		now, _ := s.checkVNCToken(n.UUID, token)
+		return now
+	}}
+	leave, err := s.watches.Join(n.PlacedOwner)
+	if err == nil {
+		conn.Hijack(r.ctx, leave, func(in io.Reader) { v.Serve(s.life, n, in) })
+	}
+	return err
 }

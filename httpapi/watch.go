@@ -12,7 +12,11 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
+	"ferrite/httpapi/internal/auth"
+	"ferrite/httpapi/internal/socket"
+	"ferrite/httpapi/internal/watch"
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
 	"ferrite/node"
@@ -23,25 +27,12 @@ import (
 // HeaderRevision in the answer to a list is a revision from which a watch misses no change of that list.
 const HeaderRevision = "Ferrite-Revision"
 
-// watchedKind is how a watch shows the records of one kind.
-type watchedKind struct {
-	name   string // the collection's path below /v1
-	kind   persistence.Kind
-	fields func(b []byte, v *wire.View, value any) []byte
-}
-
-func watchedWith[T any](name string, fields []*wire.Field[T]) watchedKind {
-	return watchedKind{name, persistence.KindOf[T](), func(b []byte, v *wire.View, value any) []byte {
-		return wire.AppendSparse(b, v, value.(*T), fields)
-	}}
-}
-
-func (k *resource[T]) watched() watchedKind { return watchedWith(k.path, k.table.Values()) }
+func (k *resource[T]) watched() watch.Kind { return watch.KindOf(k.path, k.table.Values()) }
 
 var getJob = policy.Must("bulk:get")
 
 // watchedJobs shows bulk jobs as GET /v1/x/bulk does.
-var watchedJobs = watchedKind{"x/bulk", persistence.KindJob, func(b []byte, _ *wire.View, value any) []byte {
+var watchedJobs = watch.Kind{Name: "x/bulk", Stored: persistence.KindJob, Fields: func(b []byte, _ *wire.View, value any) []byte {
 	job, _ := json.Marshal(wire.ShowJob(value.(*inventory.Job))) // cannot fail: its numbers are finite, and its times were stored as JSON
 	return append(b, job...)
 }}
@@ -60,17 +51,36 @@ func watchChanges(r *request) error {
 		return err
 	}
 	if len(r.ctx.Response.Header.Peek(HeaderStale)) > 0 {
-		return errCutOff
+		return watch.ErrCutOff
 	}
-	w := &watchStream{s: r.s, topic: t, at: from, conn: r.ctx.Conn(), requestID: r.id}
-	if w.framing, w.greeting, err = r.chooseFraming(); err != nil {
+	conn, err := r.openSocket()
+	if err != nil {
 		return err
 	}
-	// A browser cannot read the status of a refused WebSocket, so the stream carries its 410.
-	if w.failure = r.s.checkHeld(t, from); w.failure != nil && !r.wantsWebSocket() {
-		return w.failure
+	return r.s.watches.Watch(r.ctx, conn, r.who.Project, r.id, t, from)
+}
+
+func (r *request) wantsWebSocket() bool { return socket.Wanted(&r.ctx.Request.Header) }
+
+// openSocket prepares the request's connection for a watch or a console.
+func (r *request) openSocket() (*socket.Conn, error) {
+	if r.wantsWebSocket() {
+		if err := auth.CheckOrigin(r.ctx, r.base); err != nil {
+			return nil, err
+		}
 	}
-	return r.s.hijack(r.ctx, r.who.Project, w.serve)
+	gate := r.s.gate
+	conn, err := socket.Open(r.ctx, r.id, func() time.Duration { return gate.Limits().WriteTimeout })
+	if err != nil {
+		r.header("Sec-WebSocket-Version", "13")
+		return nil, invalid("Invalid WebSocket request: %s.", err)
+	}
+	return conn, nil
+}
+
+// position is the state of the conductor that watches and long polls follow.
+func (s *Server) position() watch.Position {
+	return watch.Position{Rev: s.cfg.Changes.Applied(), Placement: s.placement(), CutOff: s.silence() > s.cfg.StaleAfter, Leaving: s.leaving.Load()}
 }
 
 // watchStart is the revision after which a watch begins. An EventSource resumes by Last-Event-ID and keeps its first URL.
@@ -87,7 +97,7 @@ func (r *request) watchStart() (node.Rev, error) {
 }
 
 // topic reads what a watch asks for.
-func (r *request) topic() (*topic, error) {
+func (r *request) topic() (*watch.Topic, error) {
 	fields, keep, err := r.fleetQuery("from", "kinds")
 	if err != nil {
 		return nil, err
@@ -98,18 +108,21 @@ func (r *request) topic() (*topic, error) {
 	if showsLiveData(fields) {
 		return nil, invalid("A watch cannot show power_confirmed_at or sensor health, which change without a commit: ask GET /v1/x/fleet for them.")
 	}
-	known := map[string]watchedKind{"nodes": watchedWith("nodes", fields), watchedJobs.name: watchedJobs}
+	known := map[string]watch.Kind{"nodes": watch.KindOf("nodes", fields), watchedJobs.Name: watchedJobs}
 	for _, k := range slices.Concat(r.s.kinds, []kind{volumeConnectors, volumeTargets}) {
 		w := k.watched()
-		known[w.name] = w
+		known[w.Name] = w
 	}
 	names := wire.ParseFields(r.args("kinds"))
 	if len(names) == 0 {
 		names = []string{"nodes"}
 	}
-	t := &topic{kinds: map[persistence.Kind]watchedKind{}, keep: keep, redact: r.view.Redact, mayWrite: r.view.MayWrite}
+	t := &watch.Topic{Kinds: map[persistence.Kind]watch.Kind{}, Redact: r.view.Redact, MayWrite: r.view.MayWrite}
+	if len(keep) > 0 {
+		t.KeepNode = func(n *node.Node) bool { return keepsAll(keep, n) }
+	}
 	who := r.who
-	t.keepJob = func(j *inventory.Job) bool { return getJob.Allows(who, policy.Target{Owner: j.Project}) } // A2
+	t.KeepJob = func(j *inventory.Job) bool { return getJob.Allows(who, policy.Target{Owner: j.Project}) } // A2
 	for _, name := range names {
 		k, ok := known[name]
 		if !ok {
@@ -118,7 +131,7 @@ func (r *request) topic() (*topic, error) {
 		if err := r.authorizeWatch(k); err != nil {
 			return nil, err
 		}
-		t.kinds[k.kind] = k
+		t.Kinds[k.Stored] = k
 	}
 	query := url.Values{}
 	for _, a := range r.query {
@@ -126,25 +139,25 @@ func (r *request) topic() (*topic, error) {
 			query.Add(a.key, a.value)
 		}
 	}
-	t.key = query.Encode() + " " + r.viewKey()
+	t.Key = query.Encode() + " " + r.viewKey()
 	if query.Has("parent_node") { // a name may stand for another node in the next request
-		t.key += r.id
+		t.Key += r.id
 	}
 	return t, nil
 }
 
 // authorizeWatch applies the rule of a kind's list. A project watches only nodes and jobs: a port enters and leaves its view with the node,
 // without a change of its own.
-func (r *request) authorizeWatch(k watchedKind) error {
+func (r *request) authorizeWatch(k watch.Kind) error {
 	switch {
-	case k.kind == persistence.KindNode:
+	case k.Stored == persistence.KindNode:
 		return nil // the route's rule
-	case k.kind == persistence.KindJob:
+	case k.Stored == persistence.KindJob:
 		return r.require(getJob, policy.Target{Owner: r.who.Project})
 	case !r.who.System:
-		return refuse(node.Forbidden, "A project can watch only nodes and x/bulk, found %s: list them with the header Prefer: wait=60 instead.", k.name)
+		return refuse(node.Forbidden, "A project can watch only nodes and x/bulk, found %s: list them with the header Prefer: wait=60 instead.", k.Name)
 	}
-	return r.require(r.s.routeAt(get, "/"+k.name).rule, policy.Target{})
+	return r.require(r.s.routeAt(get, "/"+k.Name).rule, policy.Target{})
 }
 
 // tellRevision sets HeaderRevision; it must come before the records are read.

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package httpapi
+package socket
 
 import (
 	"context"
@@ -41,8 +41,8 @@ func TestASlowViewersBacklogStaysInTheHub(t *testing.T) {
 	require.NoError(t, err)
 
 	viewer := new(endlessViewer)
-	socket := &consoleSocket{s: &Server{life: t.Context()}, viewer: viewer, conn: accepted, reauthorize: func() *wire.Refusal { return nil }}
-	go socket.serve(nil, accepted)
+	console := &Console{Conn: &Conn{Conn: accepted}, Viewer: viewer, Reauthorize: func() *wire.Refusal { return nil }}
+	go console.Serve(t.Context(), accepted)
 	for read := int64(0); read < 256<<10; time.Sleep(10 * time.Millisecond) {
 		n, err := io.CopyN(io.Discard, slow, 16<<10)
 		require.NoError(t, err)

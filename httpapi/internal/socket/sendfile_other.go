@@ -3,7 +3,7 @@
 
 //go:build !linux
 
-package httpapi
+package socket
 
 import "net"
 

@@ -1,17 +1,16 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package httpapi
+package watch
 
 import (
-	"bytes"
 	"fmt"
 	"io"
 	"strconv"
 
 	"github.com/gobwas/ws"
 
-	"ferrite/httpapi/internal/auth"
+	"ferrite/httpapi/internal/socket"
 	"ferrite/httpapi/wire"
 	"ferrite/node"
 )
@@ -23,33 +22,6 @@ type framing interface {
 	farewell(failure *wire.Refusal) []byte
 	// drain reads from the client until it has gone.
 	drain(in io.Reader, out io.Writer)
-}
-
-func (r *request) wantsWebSocket() bool {
-	return bytes.EqualFold(r.ctx.Request.Header.Peek("Upgrade"), []byte("websocket"))
-}
-
-// chooseFraming gives the framing that the client asks for, and the HTTP response header that starts it.
-func (r *request) chooseFraming() (framing, []byte, error) {
-	id := "Openstack-Request-Id: " + r.id + "\r\n"
-	if !r.wantsWebSocket() {
-		return eventStream{}, []byte("HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\nCache-Control: no-store\r\n" +
-			"X-Accel-Buffering: no\r\nConnection: close\r\n" + id + "\r\n"), nil
-	}
-	if err := auth.CheckOrigin(r.ctx, r.base); err != nil {
-		return nil, nil, err
-	}
-	var answer bytes.Buffer
-	isBinary := func(name []byte) bool { return string(name) == "binary" } // older VNC clients insist on this subprotocol
-	_, err := ws.Upgrader{Protocol: isBinary, Header: ws.HandshakeHeaderString(id)}.Upgrade(struct {
-		io.Reader
-		io.Writer
-	}{bytes.NewReader(r.ctx.Request.Header.Header()), &answer})
-	if err != nil {
-		r.header("Sec-WebSocket-Version", "13")
-		return nil, nil, invalid("Invalid WebSocket request: %s.", err)
-	}
-	return webSocket{}, answer.Bytes(), nil
 }
 
 func failureJSON(e *wire.Refusal) []byte {
@@ -74,20 +46,15 @@ func (eventStream) drain(in io.Reader, _ io.Writer) { _, _ = in.Read(make([]byte
 
 type webSocket struct{}
 
-// privateCloseCodes is where the close codes of applications begin: HTTP's 410 becomes 4410.
-const privateCloseCodes = 4000
-
 func (webSocket) message(_ node.Rev, json []byte) []byte {
 	return ws.MustCompileFrame(ws.NewTextFrame(json))
 }
 
-func (f webSocket) farewell(failure *wire.Refusal) []byte {
-	var b []byte
-	code := ws.StatusNormalClosure
+func (f webSocket) farewell(failure *wire.Refusal) (b []byte) {
 	if failure != nil {
-		b, code = f.message(0, failureJSON(failure)), ws.StatusCode(privateCloseCodes+failure.Status) //nolint:gosec // an HTTP status
+		b = f.message(0, failureJSON(failure))
 	}
-	return append(b, ws.MustCompileFrame(ws.NewCloseFrame(ws.NewCloseFrameBody(code, "")))...)
+	return append(b, socket.CloseFrame(ws.StatusNormalClosure, failure)...)
 }
 
 // drain answers pings. A watch takes no input, so short messages are ignored and long ones end it.

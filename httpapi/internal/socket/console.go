@@ -1,16 +1,16 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package httpapi
+package socket
 
 import (
 	"context"
 	"encoding/json"
 	"errors"
 	"io"
+	"log/slog"
 	"net"
 	"net/http"
-	"runtime/debug"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -21,7 +21,6 @@ import (
 	"ferrite/console/stream"
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/wire"
-	"ferrite/node"
 )
 
 const (
@@ -30,63 +29,34 @@ const (
 	consoleStall      = time.Minute     // a socket that takes nothing for this long is closed
 )
 
-// consoleSocket connects a WebSocket to a viewer.
-type consoleSocket struct {
-	s           *Server
-	viewer      stream.Viewer
-	steal       bool
-	reauthorize func() *wire.Refusal
-	end         context.CancelCauseFunc // a *wire.Refusal as the cause is sent to the client
+// Console connects a WebSocket to a viewer of a serial console.
+type Console struct {
+	Conn        *Conn
+	Viewer      stream.Viewer
+	Steal       bool                 // the viewer begins by taking the right to write
+	Reauthorize func() *wire.Refusal // returns why the connection must end, or nil
+	Log         *slog.Logger
 
+	end     context.CancelCauseFunc // a *wire.Refusal as the cause is sent to the client
 	pinging atomic.Bool
-	writing sync.Mutex
-	conn    net.Conn
 }
 
-func (r *request) startConsoleSocket(n *node.Node, a stream.Attachment) error {
-	_, greeting, err := r.chooseFraming()
-	if err != nil {
-		return err
-	}
-	s, project := r.s, r.who.Project
-	if err := s.pacer.join(project); err != nil { // viewers share the connections of watches
-		return err
-	}
-	c := &consoleSocket{s: s, conn: r.ctx.Conn(), steal: a.Mode == stream.Steal, reauthorize: r.reauthorizer(n)}
-	if c.viewer, err = s.cfg.Consoles.Attach(a); err != nil {
-		s.pacer.leave(project)
-		return err
-	}
-	r.auditLine("node", n.UUID, "request_id", r.id, "action", "console attach", "mode", a.Mode)
-	release := func() { c.viewer.Close(); s.pacer.leave(project) }
-	dropped := time.AfterFunc(s.gate.Limits().WriteTimeout+time.Minute, release) // see Server.hijack
-	r.ctx.HijackSetNoResponse(true)
-	r.ctx.Hijack(func(buffered net.Conn) {
-		if dropped.Stop() {
-			defer release()
-			c.serve(greeting, buffered)
-		}
-	})
-	return nil
-}
-
-func (c *consoleSocket) serve(greeting []byte, in io.Reader) {
-	var ctx context.Context
-	ctx, c.end = context.WithCancelCause(c.s.life)
-	limitSendBuffer(c.conn)
-	c.write(greeting)
+// Serve runs until the client leaves, the viewer ends or ctx is done.
+func (c *Console) Serve(ctx context.Context, in io.Reader) {
+	ctx, c.end = context.WithCancelCause(ctx)
+	c.Conn.timeout = func() time.Duration { return consoleStall }
+	limitSendBuffer(c.Conn.Conn)
 	var loops sync.WaitGroup
 	loops.Go(func() { c.run(func() error { return c.receive(ctx, in) }) })
 	loops.Go(func() { c.run(func() error { return c.transmit(ctx) }) })
 	c.run(func() error { return c.supervise(ctx) })
 
-	time.AfterFunc(farewellTime, func() { _ = c.conn.Close() }) // ends a blocked write
-	code := ws.StatusGoingAway
-	if failure, ok := errors.AsType[*wire.Refusal](context.Cause(ctx)); ok {
+	time.AfterFunc(FarewellTime, func() { _ = c.Conn.Close() }) // ends a blocked write
+	failure, failed := errors.AsType[*wire.Refusal](context.Cause(ctx))
+	if failed {
 		c.write(textFrame(map[string]any{"type": "error", "error": map[string]any{"code": failure.Status, "message": failure.Text}}))
-		code = ws.StatusCode(privateCloseCodes + failure.Status) //nolint:gosec // an HTTP status
 	}
-	c.write(ws.MustCompileFrame(ws.NewCloseFrame(ws.NewCloseFrameBody(code, ""))))
+	c.write(CloseFrame(ws.StatusGoingAway, failure))
 	loops.Wait() // fasthttp reuses the buffer
 }
 
@@ -101,24 +71,20 @@ func limitSendBuffer(nc net.Conn) {
 }
 
 // run ends the socket when a loop returns or panics.
-func (c *consoleSocket) run(loop func() error) {
-	defer func() {
-		if p := recover(); p != nil {
-			c.s.cfg.Logger.Error("panic in a console socket", "panic", p, "stack", string(debug.Stack()))
-			c.end(nil)
-		}
-	}()
+func (c *Console) run(loop func() error) {
+	defer c.end(nil)
+	defer Recover(c.Log, "panic in a console socket")
 	c.end(loop())
 }
 
-func (c *consoleSocket) supervise(ctx context.Context) error {
+func (c *Console) supervise(ctx context.Context) error {
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-time.After(consoleCheckEvery):
 		}
-		if failure := c.reauthorize(); failure != nil {
+		if failure := c.Reauthorize(); failure != nil {
 			return failure
 		}
 		if c.pinging.CompareAndSwap(false, true) { // a client that does not read must not delay the next check
@@ -130,9 +96,9 @@ func (c *consoleSocket) supervise(ctx context.Context) error {
 	}
 }
 
-func (c *consoleSocket) transmit(ctx context.Context) error {
+func (c *Console) transmit(ctx context.Context) error {
 	for {
-		events, err := c.viewer.Next(ctx)
+		events, err := c.Viewer.Next(ctx)
 		if err != nil {
 			return err
 		}
@@ -148,19 +114,19 @@ func (c *consoleSocket) transmit(ctx context.Context) error {
 	}
 }
 
-func (c *consoleSocket) receive(ctx context.Context, in io.Reader) error {
+func (c *Console) receive(ctx context.Context, in io.Reader) error {
 	var refused stream.Event
 	send := func(command stream.Command) {
-		err := c.viewer.Send(ctx, command)
+		err := c.Viewer.Send(ctx, command)
 		if err != nil && (err.Error() != refused.Text || time.Since(refused.Time) > consoleCheckEvery) { // not once for each key
 			refused = stream.Event{Type: stream.MarkerEvent, Time: time.Now().UTC(), Text: err.Error(), InputLost: command.Type == stream.InputCommand}
 			c.write(textFrame(refused))
 		}
 	}
-	if c.steal {
+	if c.Steal {
 		send(stream.Command{Type: stream.ModeCommand, Mode: stream.Steal})
 	}
-	frames := &wsutil.Reader{Source: in, State: ws.StateServerSide, OnIntermediate: c.control}
+	frames := c.Conn.frameReader(in)
 	for {
 		op, data, err := c.nextMessage(frames)
 		var command stream.Command
@@ -178,36 +144,16 @@ func (c *consoleSocket) receive(ctx context.Context, in io.Reader) error {
 	}
 }
 
-func (c *consoleSocket) nextMessage(frames *wsutil.Reader) (op ws.OpCode, data []byte, err error) {
-	h, err := frames.NextFrame()
-	for ; err == nil && h.OpCode.IsControl(); h, err = frames.NextFrame() {
-		if err := c.control(h, frames); err != nil {
-			return 0, nil, err
-		}
-	}
-	if err == nil {
+func (c *Console) nextMessage(frames *wsutil.Reader) (op ws.OpCode, data []byte, err error) {
+	if op, err = c.Conn.nextData(frames); err == nil {
 		data, err = io.ReadAll(io.LimitReader(frames, maxConsoleMessage+1))
 	}
-	return h.OpCode, data, err
-}
-
-func (c *consoleSocket) control(h ws.Header, payload io.Reader) error {
-	b, err := io.ReadAll(payload)
-	if h.OpCode == ws.OpClose {
-		return io.EOF
-	}
-	if h.OpCode == ws.OpPing {
-		c.write(ws.MustCompileFrame(ws.NewPongFrame(b)))
-	}
-	return err
+	return op, data, err
 }
 
 // write sends whole frames, or ends the socket.
-func (c *consoleSocket) write(frames []byte) {
-	c.writing.Lock()
-	defer c.writing.Unlock()
-	_ = c.conn.SetWriteDeadline(time.Now().Add(consoleStall)) // Write reports a closed connection
-	if _, err := c.conn.Write(frames); err != nil {
+func (c *Console) write(frames []byte) {
+	if _, err := c.Conn.Write(frames); err != nil {
 		c.end(err)
 	}
 }

@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package httpapi
+package watch
 
 import (
 	"fmt"
@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"sync"
 
+	"ferrite/httpapi/internal/socket"
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
 	"ferrite/node"
@@ -25,7 +26,8 @@ const (
 	maxEncoders    = 4 // messages that are encoded at once
 )
 
-var errCutOff = &wire.Refusal{
+// ErrCutOff refuses or ends a watch on a conductor whose replica may be outdated.
+var ErrCutOff = &wire.Refusal{
 	Status: http.StatusServiceUnavailable,
 	Text:   "This conductor has no contact to the leader of the log, so it would miss changes. Watch another one from the same revision.",
 }
@@ -35,23 +37,37 @@ func errNotHeld(from node.Rev) *wire.Refusal {
 		"This conductor does not hold the changes after revision %d. Read GET /v1/x/fleet or the list again, and watch from its revision.", from)}
 }
 
-// topic is what a watcher asks for. Watchers whose topics have the same key get the same bytes.
-type topic struct {
-	key      string
-	kinds    map[persistence.Kind]watchedKind
-	keep     []func(*node.Node) bool
-	keepJob  func(*inventory.Job) bool
-	redact   func(x any, field string) string
-	mayWrite func(x any, field string) bool
+// Kind is how a watch shows the records of one kind.
+type Kind struct {
+	Name   string // the collection's path below /v1
+	Stored persistence.Kind
+	Fields func(b []byte, v *wire.View, value any) []byte
+}
+
+// KindOf shows the given fields of the records of type T.
+func KindOf[T any](name string, fields []*wire.Field[T]) Kind {
+	return Kind{name, persistence.KindOf[T](), func(b []byte, v *wire.View, value any) []byte {
+		return wire.AppendSparse(b, v, value.(*T), fields)
+	}}
+}
+
+// Topic is what a watcher asks for. Watchers whose topics have the same key get the same bytes.
+type Topic struct {
+	Key      string
+	Kinds    map[persistence.Kind]Kind
+	KeepNode func(*node.Node) bool // nil = all nodes
+	KeepJob  func(*inventory.Job) bool
+	Redact   func(x any, field string) string
+	MayWrite func(x any, field string) bool
 }
 
 // shows reports whether a value, which may be nil, is part of the watcher's view.
-func (t *topic) shows(value any) bool {
+func (t *Topic) shows(value any) bool {
 	switch x := value.(type) {
 	case *node.Node:
-		return keepsAll(t.keep, x)
+		return t.KeepNode == nil || t.KeepNode(x)
 	case *inventory.Job:
-		return t.keepJob(x)
+		return t.KeepJob(x)
 	default:
 		return value != nil
 	}
@@ -59,81 +75,72 @@ func (t *topic) shows(value any) bool {
 
 // changes are the changes after from: all of them while the store has them, else the changed set. A filtered watch cannot use the changed
 // set, because only a node's old value shows that it has left the view.
-func (s *Server) changes(t *topic, from, upto node.Rev) (list []persistence.Delta, coalesced, ok bool) {
-	if list, ok = s.cfg.Changes.Deltas(from, upto, messageChanges); ok || len(t.keep) > 0 {
+func (h *Hub) changes(t *Topic, from, upto node.Rev) (list []persistence.Delta, coalesced, ok bool) {
+	if list, ok = h.cfg.Changes.Deltas(from, upto, messageChanges); ok || t.KeepNode != nil {
 		return list, false, ok
 	}
 	var kinds []persistence.Kind
 	if from < upto {
-		kinds = slices.Sorted(maps.Keys(t.kinds))
+		kinds = slices.Sorted(maps.Keys(t.Kinds))
 	}
-	list, ok = s.cfg.Changes.ChangedSince(kinds, from, upto, messageChanges)
+	list, ok = h.cfg.Changes.ChangedSince(kinds, from, upto, messageChanges)
 	return list, true, ok
-}
-
-// checkHeld refuses a revision that a watch cannot begin at. After a read index, one from the future is of another cluster.
-func (s *Server) checkHeld(t *topic, from node.Rev) *wire.Refusal {
-	if _, _, ok := s.changes(t, from, from); !ok || from > s.cfg.Changes.Applied() {
-		return errNotHeld(from)
-	}
-	return nil
 }
 
 // message is one step of a watch.
 type message struct {
-	to    node.Rev // the resume token
-	frame []byte   // nil = nothing that the topic shows has changed
-	file  frameFile
+	to    node.Rev           // the resume token
+	frame socket.SharedFrame // empty = nothing that the topic shows has changed
 }
 
 // encodeMessage makes the message that follows from; nil = the changes are not held.
-func (s *Server) encodeMessage(t *topic, f framing, from node.Rev, at position) *message {
-	s.encoders <- struct{}{}
-	defer func() { <-s.encoders }()
-	list, coalesced, ok := s.changes(t, from, at.rev)
+func (h *Hub) encodeMessage(t *Topic, f framing, from node.Rev, at Position) *message {
+	h.encoders <- struct{}{}
+	defer func() { <-h.encoders }()
+	list, coalesced, ok := h.changes(t, from, at.Rev)
 	if !ok {
 		return nil
 	}
-	m := &message{to: at.rev}
+	m := &message{to: at.Rev}
 	if len(list) >= messageChanges {
 		m.to = list[len(list)-1].Rev
 	}
-	view := &wire.View{Minor: wire.MaxMinor, Conductor: s.ownerOf, Redact: t.redact, MayWrite: t.mayWrite}
+	view := &wire.View{Minor: wire.MaxMinor, Conductor: h.cfg.OwnerOf, Redact: t.Redact, MayWrite: t.MayWrite}
 	var b []byte
 	for i, d := range list {
 		if len(b) >= messageBytes && d.Rev != list[i-1].Rev {
 			m.to = list[i-1].Rev
 			break
 		}
-		k, watched := t.kinds[d.Key.Kind]
+		k, watched := t.Kinds[d.Key.Kind]
 		shown := watched && t.shows(d.Value)
 		if !watched || !shown && !coalesced && !t.shows(d.Old) {
 			continue
 		}
-		b = wire.AppendString(append(b, `,{"kind":`...), k.name)
+		b = wire.AppendString(append(b, `,{"kind":`...), k.Name)
 		b = wire.AppendString(append(b, `,"uuid":`...), d.Key.ID)
 		if shown {
-			b = append(k.fields(append(b, `,"fields":`...), view, d.Value), '}')
+			b = append(k.Fields(append(b, `,"fields":`...), view, d.Value), '}')
 		} else {
 			b = append(b, `,"removed":true}`...)
 		}
 	}
 	if len(b) > 0 {
-		m.frame = f.message(m.to, messageJSON(m.to, at.placement, coalesced, b[1:]))
+		m.frame.Bytes = f.message(m.to, messageJSON(m.to, at.Placement, coalesced, b[1:]))
 	}
 	return m
 }
 
 func messageJSON(rev node.Rev, placement uint64, coalesced bool, changes []byte) []byte {
-	b := appendPosition(make([]byte, 0, len(changes)+128), rev, placement)
+	b := AppendPosition(make([]byte, 0, len(changes)+128), rev, placement)
 	if coalesced {
 		b = append(b, `,"coalesced":true`...)
 	}
 	return append(append(append(b, `,"changes":[`...), changes...), "]}"...)
 }
 
-// appendPosition opens the object of a watch message or of the fleet.
-func appendPosition(b []byte, rev node.Rev, placement uint64) []byte {
+// AppendPosition opens the object of a watch message or of the fleet.
+func AppendPosition(b []byte, rev node.Rev, placement uint64) []byte {
 	b = strconv.AppendUint(append(b, `{"revision":`...), uint64(rev), 10)
 	return append(strconv.AppendUint(append(b, `,"placement":"`...), placement, 16), '"')
 }
@@ -171,7 +178,7 @@ func (c *messageCache) count(m *message) *message {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if m != nil {
-		c.bytes += len(m.frame)
+		c.bytes += len(m.frame.Bytes)
 	}
 	if c.bytes > 2*sharedBytes { // many encodings were under way at once
 		c.entries, c.bytes = nil, 0

@@ -1,0 +1,6 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package watch lets clients wait for changes: a watch streams them, and a long poll repeats a request until its answer differs. One
+// Hub wakes all waiters at common revisions and shares encoded messages among them. It is safe for concurrent use.
+package watch
