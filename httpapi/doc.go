@@ -17,7 +17,7 @@
 // # Concurrency
 //
 // A Server serves any number of connections; a handler runs in its connection's goroutine. Nothing that a handler reads
-// is written to: stored values are immutable.
+// is written to: stored values are immutable. Package internal/limits lists the bounds on what clients can consume.
 //
 // # Failure
 //

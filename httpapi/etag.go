@@ -13,6 +13,7 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
+	"ferrite/httpapi/internal/listcache"
 	"ferrite/httpapi/internal/watch"
 	"ferrite/httpapi/wire"
 	"ferrite/node"
@@ -32,8 +33,6 @@ type validator struct {
 }
 
 func versionTag(version uint64) string { return `"` + strconv.FormatUint(version, 10) + `"` }
-
-func hashTag(sum uint64) string { return `W/"` + strconv.FormatUint(sum, 16) + `"` }
 
 // etag tags an answer with the node's version, which counts outer changes (P7).
 func (r *request) etag(n *node.Node) { r.validator.tag = versionTag(n.Outer) }
@@ -71,7 +70,7 @@ func (s *Server) answerTagged(r *request) error {
 	r.view.Conductor, r.view.Confirmed, r.view.Health = s.ownerOf, s.cfg.Confirmed, s.cfg.SensorHealth
 	err := s.answer(r)
 	if err == nil && r.validator.tag == "" && r.plainRead() {
-		r.validator.tag = hashTag(xxhash.Sum64(r.ctx.Response.Body()))
+		r.validator.tag = listcache.WeakTag(xxhash.Sum64(r.ctx.Response.Body()))
 	}
 	return err
 }

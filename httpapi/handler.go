@@ -12,6 +12,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"ferrite/httpapi/internal/limits"
+	"ferrite/httpapi/internal/replica"
 	"ferrite/httpapi/internal/router"
 	"ferrite/httpapi/wire"
 )
@@ -180,4 +181,35 @@ func (s *Server) base(ctx *fasthttp.RequestCtx) string {
 		host = ctx.LocalAddr().String()
 	}
 	return scheme + host
+}
+
+// HeaderStale in a request asks for an answer from the local replica at once, even when it cannot be confirmed; in a response it gives the
+// seconds since the last contact with the leader (R4).
+const HeaderStale = replica.HeaderStale
+
+// fresh waits until the local replica holds every write that was acknowledged before this request, or marks the answer as stale.
+func (s *Server) fresh(r *request) error {
+	stale, err := s.replica.Confirm(r.id, r.ctx.IsGet(), len(r.ctx.Request.Header.PeekCanonical([]byte(HeaderStale))) > 0)
+	if stale != "" {
+		r.header(HeaderStale, stale)
+	}
+	return err
+}
+
+// startTime is the usual upper bound of a startup.
+const startTime = 5 * time.Second
+
+// begun returns nil once the components that a request needs have started. It waits for a normal, short startup. A startup that waits for
+// other conductors may take hours, and then begun fails at once.
+func (s *Server) begun(t *route) error {
+	if s.cfg.Waits == nil || t.always {
+		return nil
+	}
+	reads := t.method == http.MethodGet && !t.asks && !t.local
+	for ; ; time.Sleep(50 * time.Millisecond) {
+		err := s.cfg.Waits(reads)
+		if err == nil || time.Since(s.began) > startTime || s.life.Err() != nil {
+			return err
+		}
+	}
 }

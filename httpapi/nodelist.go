@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"ferrite/httpapi/internal/listcache"
 	"ferrite/httpapi/wire"
 	"ferrite/internal/redact"
 	"ferrite/node"
@@ -171,9 +172,9 @@ func (r *request) nodeListing() listing[node.Node] {
 		table: wire.Nodes, envelope: "nodes", since: 8, changing: true, walk: r.s.cfg.Reader.Nodes, more: r.extensions, ask: (*request).askConfirmed,
 		index: r.walkIndex, tagged: r.taggedNodes, cached: r.cachedNodes,
 		encoder: func(fields []*wire.Field[node.Node]) func([]byte, *node.Node) []byte {
-			return r.nodeEncoder(fields).append
+			return r.nodeEncoder(fields).Append
 		},
-		older: func(a, b *node.Node) int { return byCreation(a.Created, a.UUID, b.Created, b.UUID) },
+		older: listcache.ByCreation,
 		id:    func(n *node.Node) string { return n.UUID },
 		find: func(marker string) (*node.Node, error) {
 			if !wire.IsUUID(marker) {

@@ -94,7 +94,7 @@ func (r *request) references(n *node.Node) error {
 func (r *request) showNode(status int, n *node.Node, fields []*wire.Field[node.Node]) {
 	r.etag(n)
 	r.validator.volatile = n.Intent != nil || r.extended() && showsLiveData(fields)
-	r.json(status, r.nodeEncoder(fields).append(r.buffer(), n))
+	r.json(status, r.nodeEncoder(fields).Append(r.buffer(), n))
 }
 
 func showNode(r *request) error {

@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 
+	"ferrite/httpapi/internal/listcache"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/internal/router"
 	"ferrite/httpapi/wire"
@@ -121,7 +122,7 @@ func (l *listing[T]) paging(r *request) (paging[T], error) {
 	}
 	if marker, ok := r.arg("marker"); ok && marker != "" {
 		var err error
-		if p.after, _ = r.s.markers.find(markerKey(l.envelope+l.of, p.sortKey, marker)).(*T); p.after == nil || !r.visible(p.after) {
+		if p.after, _ = r.s.markers.Find(listcache.MarkerKey(l.envelope+l.of, p.sortKey, marker)).(*T); p.after == nil || !r.visible(p.after) {
 			p.after, err = l.find(marker)
 		}
 		if err != nil {
@@ -199,7 +200,7 @@ func (l *listing[T]) answer(r *request) error {
 	more := len(items) == p.limit && !l.noNext
 	if more && l.changing {
 		last := items[len(items)-1]
-		r.s.markers.keep(markerKey(l.envelope+l.of, p.sortKey, l.id(last)), last)
+		r.s.markers.Keep(listcache.MarkerKey(l.envelope+l.of, p.sortKey, l.id(last)), last)
 	}
 	if unchanged {
 		return nil
@@ -277,16 +278,4 @@ func (l *listing[T]) next(r *request, p *paging[T], marker string) string {
 	}
 	b.WriteString("&limit=" + strconv.Itoa(p.limit) + "&marker=" + url.QueryEscape(marker))
 	return b.String()
-}
-
-// byCreation orders records as they were created.
-func byCreation(ca node.Rev, ida string, cb node.Rev, idb string) int {
-	switch {
-	case ca < cb:
-		return -1
-	case ca > cb:
-		return 1
-	default:
-		return strings.Compare(ida, idb)
-	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"ferrite/httpapi/internal/limits"
+	"ferrite/httpapi/internal/listcache"
 	"ferrite/httpapi/wire"
 	"ferrite/node"
 	"ferrite/policy"
@@ -42,10 +43,10 @@ type request struct {
 
 	who          policy.Principal // roles and scope of the caller
 	validator    validator
-	page         *lastPage         // of a tagged list of nodes
-	parts        [][]byte          // the body of the answer, if it is sent as immutable parts
-	precondition node.Precondition // of If-Match
-	unchanged    bool              // a heartbeat without news: it gets no audit line
+	page         *listcache.LastPage // of a tagged list of nodes
+	parts        [][]byte            // the body of the answer, if it is sent as immutable parts
+	precondition node.Precondition   // of If-Match
+	unchanged    bool                // a heartbeat without news: it gets no audit line
 }
 
 type pair struct{ key, value string }

@@ -18,6 +18,8 @@ import (
 
 	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/limits"
+	"ferrite/httpapi/internal/listcache"
+	"ferrite/httpapi/internal/replica"
 	"ferrite/httpapi/internal/router"
 	"ferrite/httpapi/internal/watch"
 	"ferrite/inventory"
@@ -35,19 +37,18 @@ type Server struct {
 	rules    policy.Overrides
 	metrics  fasthttp.RequestHandler // nil = none
 	requests sync.Pool               // *request
-	markers  markers
+	markers  listcache.Markers
 	patches  limits.Turns[string] // by path
 	gate     *limits.Gate
 	began    time.Time
-	out      lookout
-	readWait sharedTimeout
+	replica  *replica.Checker
 	life     context.Context // ends with Shutdown
 	end      context.CancelFunc
 
 	ownerOf func(*node.Node) string // Members.OwnerOf, bound once
-	encoded nodeCache
-	tags    listTags
-	indexes nodeIndexes
+	encoded listcache.Nodes
+	tags    listcache.Tags
+	indexes *listcache.Indexes
 	watches *watch.Hub
 
 	networkTraits inventory.NetworkTraits
@@ -62,7 +63,7 @@ func New(cfg Config) (*Server, error) {
 	}
 	s := &Server{cfg: cfg.withDefaults(), began: time.Now()}
 	s.life, s.end = context.WithCancel(context.Background())
-	s.ownerOf, s.indexes = cfg.Members.OwnerOf, newNodeIndexes()
+	s.ownerOf, s.indexes = cfg.Members.OwnerOf, listcache.NewIndexes(cfg.Reader.Nodes, cfg.Changes)
 	s.kinds = nodesKinds
 	if cfg.Resources != nil {
 		s.kinds = slices.Concat(nodesKinds, freeKinds)
@@ -79,6 +80,8 @@ func New(cfg Config) (*Server, error) {
 	if s.gate, err = limits.NewGate(cfg.Limits, cfg.TLS, s.cfg.Logger, s.Handler); err != nil {
 		return nil, err
 	}
+	s.encoded.Placement, s.encoded.MaxBytes = cfg.Placement, func() int64 { return s.gate.Limits().CachedBytes }
+	s.replica = &replica.Checker{Log: cfg.Reader, Wait: s.cfg.ReadWait, StaleAfter: s.cfg.StaleAfter, Started: s.began, Life: s.life, Logger: s.cfg.Logger}
 	s.watches = watch.NewHub(s.life, watch.Config{Changes: cfg.Changes, Position: s.position, OwnerOf: s.ownerOf, Limits: s.gate.Limits, Logger: s.cfg.Logger})
 	s.requests.New = func() any { return &request{s: s} }
 	if s.auth, err = s.cfg.strategy(); err != nil {
@@ -111,7 +114,7 @@ func (s *Server) Shutdown(ctx context.Context) error {
 	if s.auth.Close != nil {
 		defer s.auth.Close()
 	}
-	defer s.encoded.clear()
-	defer s.indexes.clear()
+	defer s.encoded.Clear()
+	defer s.indexes.Clear()
 	return s.gate.Shutdown(ctx)
 }

@@ -80,7 +80,7 @@ func (r *request) openSocket() (*socket.Conn, error) {
 
 // position is the state of the conductor that watches and long polls follow.
 func (s *Server) position() watch.Position {
-	return watch.Position{Rev: s.cfg.Changes.Applied(), Placement: s.placement(), CutOff: s.silence() > s.cfg.StaleAfter, Leaving: s.leaving.Load()}
+	return watch.Position{Rev: s.cfg.Changes.Applied(), Placement: s.placement(), CutOff: s.replica.Silence() > s.cfg.StaleAfter, Leaving: s.leaving.Load()}
 }
 
 // watchStart is the revision after which a watch begins. An EventSource resumes by Last-Event-ID and keeps its first URL.

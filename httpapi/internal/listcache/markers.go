@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package httpapi
+package listcache
 
 import (
 	"strings"
@@ -15,10 +15,10 @@ const (
 	markerLife = 10 * time.Minute
 )
 
-// markers caches the last item of each non-final page. If that item is deleted or changed before the next page is requested, the marker
+// Markers caches the last item of each non-final page. If that item is deleted or changed before the next page is requested, the marker
 // keeps its position, so that no other item is skipped or repeated. Only the server that produced the page has the entry; other servers use
 // the item's current value.
-type markers struct {
+type Markers struct {
 	mu   sync.Mutex // guards below
 	at   map[string]int
 	ring [maxMarkers]marker
@@ -31,8 +31,8 @@ type marker struct {
 	made time.Time
 }
 
-// keep remembers an item under a list and its order.
-func (m *markers) keep(key string, item any) {
+// Keep remembers an item under a list and its order.
+func (m *Markers) Keep(key string, item any) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.at == nil {
@@ -48,8 +48,8 @@ func (m *markers) keep(key string, item any) {
 	m.ring[i] = marker{key, item, time.Now()}
 }
 
-// find returns the item, nil = not cached.
-func (m *markers) find(key string) any {
+// Find returns the item, nil = not cached.
+func (m *Markers) Find(key string) any {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	i, ok := m.at[key]
@@ -59,7 +59,7 @@ func (m *markers) find(key string) any {
 	return m.ring[i].item
 }
 
-// markerKey is unique per list, sort order and item.
-func markerKey(envelope, sortKey, id string) string {
+// MarkerKey is unique per list, sort order and item.
+func MarkerKey(envelope, sortKey, id string) string {
 	return envelope + " " + sortKey + " " + strings.ToLower(id)
 }

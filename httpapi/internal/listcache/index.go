@@ -1,9 +1,10 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package httpapi
+package listcache
 
 import (
+	"cmp"
 	"math"
 	"strings"
 	"sync"
@@ -13,6 +14,7 @@ import (
 
 	"ferrite/httpapi/wire"
 	"ferrite/node"
+	"ferrite/persistence"
 )
 
 const (
@@ -38,21 +40,39 @@ type nodeIndex struct {
 	expiry   *time.Timer
 }
 
-// nodeIndexes has an index, at first empty, for each sort key.
-type nodeIndexes map[string]*nodeIndex
+// Indexes has an index, at first empty, for each sort key.
+type Indexes struct {
+	byKey map[string]*nodeIndex
+	src   source
+}
 
-func newNodeIndexes() nodeIndexes {
-	all := nodeIndexes{"id": {compare: func(_, _ *node.Node) int { return 0 }}}
+// source is the replica that indexes are built from.
+type source struct {
+	nodes   func(after *node.Node, fn func(*node.Node) bool)
+	changes persistence.ChangeLog
+}
+
+// Query describes a page of nodes.
+type Query struct {
+	SortKey string // "id" = the order of creation
+	Desc    bool
+	After   *node.Node // nil = from the start
+}
+
+// NewIndexes indexes the nodes of a replica. Without its change log, no index is used.
+func NewIndexes(nodes func(after *node.Node, fn func(*node.Node) bool), changes persistence.ChangeLog) *Indexes {
+	all := map[string]*nodeIndex{"id": {compare: func(_, _ *node.Node) int { return 0 }}}
 	for _, f := range wire.Nodes.Fields {
 		if f.Compare != nil {
 			all[f.Name] = &nodeIndex{compare: f.Compare}
 		}
 	}
-	return all
+	return &Indexes{all, source{nodes, changes}}
 }
 
-func (all nodeIndexes) clear() {
-	for _, x := range all {
+// Clear frees all indexes.
+func (all *Indexes) Clear() {
+	for _, x := range all.byKey {
 		x.clear()
 	}
 }
@@ -70,21 +90,29 @@ func (x *nodeIndex) less(a, b *node.Node) bool {
 	if c := x.compare(a, b); c != 0 {
 		return c < 0
 	}
-	return byCreation(a.Created, a.UUID, b.Created, b.UUID) < 0
+	return ByCreation(a, b) < 0
+}
+
+// ByCreation orders nodes as they were created.
+func ByCreation(a, b *node.Node) int {
+	if c := cmp.Compare(a.Created, b.Created); c != 0 {
+		return c
+	}
+	return strings.Compare(a.UUID, b.UUID)
 }
 
 // current is the index with every change that the replica has applied; nil = commits outran the build.
-func (x *nodeIndex) current(cfg *Config) *btree.BTreeG[*node.Node] {
+func (x *nodeIndex) current(src *source) *btree.BTreeG[*node.Node] {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if x.expiry == nil {
 		x.expiry = time.AfterFunc(indexIdle, x.clear)
 	}
 	x.expiry.Reset(indexIdle)
-	if x.tree == nil || !x.catchUp(cfg) {
-		x.tree, x.snapshot, x.rev = btree.NewG(indexDegree, x.less), nil, cfg.Changes.Applied()
-		cfg.Reader.Nodes(nil, func(n *node.Node) bool { x.tree.ReplaceOrInsert(n); return true })
-		if !x.catchUp(cfg) {
+	if x.tree == nil || !x.catchUp(src) {
+		x.tree, x.snapshot, x.rev = btree.NewG(indexDegree, x.less), nil, src.changes.Applied()
+		src.nodes(nil, func(n *node.Node) bool { x.tree.ReplaceOrInsert(n); return true })
+		if !x.catchUp(src) {
 			return nil
 		}
 	}
@@ -95,9 +123,9 @@ func (x *nodeIndex) current(cfg *Config) *btree.BTreeG[*node.Node] {
 }
 
 // catchUp replays changes to the very newest one. A new tree may hold some of them already; the replay ends at the same values.
-func (x *nodeIndex) catchUp(cfg *Config) bool {
+func (x *nodeIndex) catchUp(src *source) bool {
 	for {
-		list, ok := cfg.Changes.Deltas(x.rev, math.MaxUint64, indexBatch)
+		list, ok := src.changes.Deltas(x.rev, math.MaxUint64, indexBatch)
 		for _, d := range list {
 			if n, is := d.Old.(*node.Node); is {
 				x.tree.Delete(n)
@@ -113,20 +141,21 @@ func (x *nodeIndex) catchUp(cfg *Config) bool {
 	}
 }
 
-// walkIndex yields the candidates for a page in its order, starting after its marker. It reports false if no index helps.
-func (r *request) walkIndex(p *paging[node.Node], fn func(*node.Node) bool) bool {
-	key, start := p.sortKey, p.after
+// Walk yields the candidates for a page in its order, starting after its marker. filter returns the value that a list asks
+// of a field. Walk reports false if no index helps.
+func (all *Indexes) Walk(q Query, filter func(name string) (string, bool), fn func(*node.Node) bool) bool {
+	key, start := q.SortKey, q.After
 	var probe *node.Node
-	if p.compare == nil {
-		if key, probe = r.indexedFilter(p); probe != nil {
+	if key == "id" {
+		if key, probe = indexedFilter(q, filter); probe != nil {
 			start = probe
 		}
 	}
-	x := r.s.indexes[key]
-	if r.s.cfg.Changes == nil || x == nil || key == "id" && !p.desc {
+	x := all.byKey[key]
+	if all.src.changes == nil || x == nil || key == "id" && !q.Desc {
 		return false
 	}
-	tree := x.current(&r.s.cfg)
+	tree := x.current(&all.src)
 	visit := func(n *node.Node) bool {
 		if probe != nil && x.compare(n, probe) != 0 {
 			return false
@@ -137,11 +166,11 @@ func (r *request) walkIndex(p *paging[node.Node], fn func(*node.Node) bool) bool
 	switch {
 	case tree == nil:
 		return false
-	case start == nil && p.desc:
+	case start == nil && q.Desc:
 		tree.Descend(visit)
 	case start == nil:
 		tree.Ascend(visit)
-	case p.desc:
+	case q.Desc:
 		tree.DescendLessOrEqual(start, visit)
 	default:
 		tree.AscendGreaterOrEqual(start, visit)
@@ -150,9 +179,9 @@ func (r *request) walkIndex(p *paging[node.Node], fn func(*node.Node) bool) bool
 }
 
 // indexedFilter picks a filter of a list in creation order. The probe has the wanted value and stands where the page begins.
-func (r *request) indexedFilter(p *paging[node.Node]) (key string, probe *node.Node) {
+func indexedFilter(q Query, filter func(name string) (string, bool)) (key string, probe *node.Node) {
 	for _, name := range indexedFilters {
-		value, given := r.arg(name)
+		value, given := filter(name)
 		if !given || strings.Contains(value, ",") { // a list of shards
 			continue
 		}
@@ -161,9 +190,9 @@ func (r *request) indexedFilter(p *paging[node.Node]) (key string, probe *node.N
 			continue
 		}
 		switch {
-		case p.after != nil:
-			probe.Created, probe.UUID = p.after.Created, p.after.UUID
-		case p.desc:
+		case q.After != nil:
+			probe.Created, probe.UUID = q.After.Created, q.After.UUID
+		case q.Desc:
 			probe.Created = math.MaxUint64
 		}
 		return name, probe
