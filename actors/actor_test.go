@@ -12,6 +12,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/uuid"
@@ -433,23 +434,25 @@ func TestLostResetIsNeverSentAgain(t *testing.T) { // S12
 }
 
 func TestOutcomeIsNeverDropped(t *testing.T) { // S13
-	w := newWorld(t, nil)
-	id := w.create(nil)
-	gate := make(chan struct{})
-	w.m.set(func() { w.m.gate = gate })
-	w.must(id, node.SetPower{Target: node.PowerOn})
-	var failed atomic.Int32
-	w.store.SetHook(func(persistence.Tx) memory.Fault {
-		if failed.Add(1) <= 3 {
-			return memory.Fault{Err: persistence.ErrNoQuorum}
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, nil)
+		id := w.create(nil)
+		gate := make(chan struct{})
+		w.m.set(func() { w.m.gate = gate })
+		w.must(id, node.SetPower{Target: node.PowerOn})
+		var failed atomic.Int32
+		w.store.SetHook(func(persistence.Tx) memory.Fault {
+			if failed.Add(1) <= 3 {
+				return memory.Fault{Err: persistence.ErrNoQuorum}
+			}
+			return memory.Fault{}
+		})
+		close(gate)
+		w.wait(id, "power on", func(n *node.Node) bool { return idle(n) && n.PowerState == node.PowerOn })
+		if failed.Load() < 4 {
+			t.Errorf("the store was asked %d times, wanted 3 refusals and then the result", failed.Load())
 		}
-		return memory.Fault{}
 	})
-	close(gate)
-	w.wait(id, "power on", func(n *node.Node) bool { return idle(n) && n.PowerState == node.PowerOn })
-	if failed.Load() < 4 {
-		t.Errorf("the store was asked %d times, wanted 3 refusals and then the result", failed.Load())
-	}
 }
 
 func TestSweepMatchesWithoutACommit(t *testing.T) { // P1

@@ -6,27 +6,29 @@ package actors
 import (
 	"sync"
 	"testing"
+	"testing/synctest"
 
 	"ferrite/internal/testwait"
 )
 
 func TestWorkNeverWaitsForAWorkerAndIdleOnesEnd(t *testing.T) {
-	t.Parallel()
-	var d dispatcher
-	defer d.close()
-	for range 2 { // the second burst meets the workers of the first
-		const burst = 3 * maxIdleWorkers
-		var started, ended sync.WaitGroup
-		started.Add(burst)
-		ended.Add(burst)
-		for range burst {
-			d.Schedule(func() { started.Done(); started.Wait(); ended.Done() })
+	synctest.Test(t, func(t *testing.T) {
+		var d dispatcher
+		defer d.close()
+		for range 2 { // the second burst meets the workers of the first
+			const burst = 3 * maxIdleWorkers
+			var started, ended sync.WaitGroup
+			started.Add(burst)
+			ended.Add(burst)
+			for range burst {
+				d.Schedule(func() { started.Done(); started.Wait(); ended.Done() })
+			}
+			ended.Wait()
 		}
-		ended.Wait()
-	}
-	testwait.Until(t, "the dismissal of idle workers", func() bool {
-		d.mu.Lock()
-		defer d.mu.Unlock()
-		return len(d.idle) == 0 && !d.dismissing
+		testwait.Until(t, "the dismissal of idle workers", func() bool {
+			d.mu.Lock()
+			defer d.mu.Unlock()
+			return len(d.idle) == 0 && !d.dismissing
+		})
 	})
 }

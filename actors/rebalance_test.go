@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"ferrite/bmc"
@@ -197,10 +198,12 @@ func (w *world) goneOnWith(id string) {
 
 // A dead owner's last write arrives after the View that gave us its node. The operation is still resumed, without a full scan (S3).
 func TestTheLastWriteOfADeadOwnerIsGoneOnWith(t *testing.T) {
-	w := newWorld(t, brief(50*time.Millisecond))
-	id := w.create(nil)
-	w.leave(id)
-	w.goneOnWith(id)
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, brief(50*time.Millisecond))
+		id := w.create(nil)
+		w.leave(id)
+		w.goneOnWith(id)
+	})
 }
 
 // deafStore is a store whose first watch delivers nothing and ends as if it had timed out.

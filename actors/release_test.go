@@ -11,6 +11,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"ferrite/bmc"
@@ -145,138 +146,152 @@ func TestReleaseOfWhatNeverEnds(t *testing.T) { // S13
 // TestReleaseWaitsForPermits: a command that has passed its checks may still be sent while its permit lasts. The operation
 // is not ended before, however long the claim's commit took.
 func TestReleaseWaitsForPermits(t *testing.T) { // S11, S13
-	const valid, slow = 300 * time.Millisecond, 500 * time.Millisecond
-	w := newWorld(t, brief(valid))
-	id := w.create(nil)
-	var mu sync.Mutex
-	var claimed, ended time.Time
-	held := make(chan bmc.Permit, 1)
-	stop := make(chan struct{})
-	w.m.set(func() { w.m.hold = func(p bmc.Permit) { held <- p; <-stop } })
-	defer close(stop)
-	w.must(id, node.SetPower{Target: node.PowerOn})
-	permit := <-held // it has passed check (1) of S10; the packet comes later
-	var alive atomic.Bool
-	w.store.SetHook(func(tx persistence.Tx) memory.Fault {
-		n := written(tx)
-		if n == nil {
+	synctest.Test(t, func(t *testing.T) {
+		const valid, slow = 300 * time.Millisecond, 500 * time.Millisecond
+		w := newWorld(t, brief(valid))
+		id := w.create(nil)
+		var mu sync.Mutex
+		var claimed, ended time.Time
+		held := make(chan bmc.Permit, 1)
+		stop := make(chan struct{})
+		w.m.set(func() { w.m.hold = func(p bmc.Permit) { held <- p; <-stop } })
+		defer close(stop)
+		w.must(id, node.SetPower{Target: node.PowerOn})
+		permit := <-held // it has passed check (1) of S10; the packet comes later
+		var alive atomic.Bool
+		w.store.SetHook(func(tx persistence.Tx) memory.Fault {
+			n := written(tx)
+			if n == nil {
+				return memory.Fault{}
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			if releasing(n) {
+				claimed = time.Now().Add(slow) // it returns later than that
+				return memory.Fault{Delay: slow}
+			}
+			ended = time.Now()
+			alive.Store(permit.Live())
 			return memory.Fault{}
+		})
+		if err := <-w.release(id); err != nil {
+			t.Fatal(err)
 		}
+		w.freed(id, "set power")
 		mu.Lock()
 		defer mu.Unlock()
-		if releasing(n) {
-			claimed = time.Now().Add(slow) // it returns later than that
-			return memory.Fault{Delay: slow}
+		if claimed.IsZero() || alive.Load() {
+			t.Errorf("claimed at %v; ended while a command could still be sent: %v", claimed, alive.Load())
 		}
-		ended = time.Now()
-		alive.Store(permit.Live())
-		return memory.Fault{}
+		if wait := ended.Sub(claimed); wait < valid+valid/10 {
+			t.Errorf("ended %s after the claim's commit had returned, wanted at least %s", wait, valid+valid/10)
+		}
+		if permit.OK(context.Background()) == nil {
+			t.Error("the old permit holds again")
+		}
 	})
-	if err := <-w.release(id); err != nil {
-		t.Fatal(err)
-	}
-	w.freed(id, "set power")
-	mu.Lock()
-	defer mu.Unlock()
-	if claimed.IsZero() || alive.Load() {
-		t.Errorf("claimed at %v; ended while a command could still be sent: %v", claimed, alive.Load())
-	}
-	if wait := ended.Sub(claimed); wait < valid+valid/10 {
-		t.Errorf("ended %s after the claim's commit had returned, wanted at least %s", wait, valid+valid/10)
-	}
-	if permit.OK(context.Background()) == nil {
-		t.Error("the old permit holds again")
-	}
 }
 
 // TestReleaseGoesOn: an interruption between the claim and the end requires no second request.
 func TestReleaseGoesOn(t *testing.T) { // S13
 	t.Run("after a crash", func(t *testing.T) {
-		w := newWorld(t, brief(time.Hour))
-		id := w.create(nil)
-		w.hang(id, node.SetPower{Target: node.PowerOn})
-		answer := w.release(id)
-		w.wait(id, "the claim", releasing)
-		w.end()
-		var e *node.Error
-		if err := <-answer; !errors.As(err, &e) || e.Kind != node.Unavailable {
-			t.Errorf("told %v", err)
-		}
-		w.m.set(func() { w.m.gate = nil })
-		w.start(node.Owner{Name: "c1", Incarnation: 8}, brief(20*time.Millisecond))
-		n := w.freed(id, "set power")
-		if n.Owner.Incarnation != 8 || w.m.sent() != "[]" {
-			t.Errorf("owner %+v, commands %s", n.Owner, w.m.sent())
-		}
+		synctest.Test(t, func(t *testing.T) {
+			w := newWorld(t, brief(time.Hour))
+			id := w.create(nil)
+			w.hang(id, node.SetPower{Target: node.PowerOn})
+			answer := w.release(id)
+			w.wait(id, "the claim", releasing)
+			w.end()
+			var e *node.Error
+			if err := <-answer; !errors.As(err, &e) || e.Kind != node.Unavailable {
+				t.Errorf("told %v", err)
+			}
+			w.m.set(func() { w.m.gate = nil })
+			w.start(node.Owner{Name: "c1", Incarnation: 8}, brief(20*time.Millisecond))
+			n := w.freed(id, "set power")
+			if n.Owner.Incarnation != 8 || w.m.sent() != "[]" {
+				t.Errorf("owner %+v, commands %s", n.Owner, w.m.sent())
+			}
+		})
 	})
 	t.Run("when the claim's answer is lost", func(t *testing.T) {
-		w := newWorld(t, brief(20*time.Millisecond))
-		id := w.create(nil)
-		w.hang(id, node.SetPower{Target: node.PowerOn})
-		w.store.SetHook(once(lostAnswer, func(tx persistence.Tx) bool { n := written(tx); return n != nil && releasing(n) }))
-		if err := <-w.release(id); err == nil {
-			t.Error("the requester was told that all is well")
-		}
-		w.freed(id, "set power")
+		synctest.Test(t, func(t *testing.T) {
+			w := newWorld(t, brief(20*time.Millisecond))
+			id := w.create(nil)
+			w.hang(id, node.SetPower{Target: node.PowerOn})
+			w.store.SetHook(once(lostAnswer, func(tx persistence.Tx) bool { n := written(tx); return n != nil && releasing(n) }))
+			if err := <-w.release(id); err == nil {
+				t.Error("the requester was told that all is well")
+			}
+			w.freed(id, "set power")
+		})
 	})
 	t.Run("when the store fails at the end", func(t *testing.T) {
-		w := newWorld(t, brief(20*time.Millisecond))
-		id := w.create(nil)
-		w.hang(id, node.SetPower{Target: node.PowerOn})
-		var failed atomic.Int32
-		w.store.SetHook(func(tx persistence.Tx) memory.Fault {
-			if n := written(tx); n != nil && n.Intent == nil && failed.Add(1) <= 3 {
-				return memory.Fault{Err: persistence.ErrNoQuorum}
+		synctest.Test(t, func(t *testing.T) {
+			w := newWorld(t, brief(20*time.Millisecond))
+			id := w.create(nil)
+			w.hang(id, node.SetPower{Target: node.PowerOn})
+			var failed atomic.Int32
+			w.store.SetHook(func(tx persistence.Tx) memory.Fault {
+				if n := written(tx); n != nil && n.Intent == nil && failed.Add(1) <= 3 {
+					return memory.Fault{Err: persistence.ErrNoQuorum}
+				}
+				return memory.Fault{}
+			})
+			if err := <-w.release(id); err != nil {
+				t.Errorf("told %v, wanted the end", err)
 			}
-			return memory.Fault{}
+			w.freed(id, "set power")
 		})
-		if err := <-w.release(id); err != nil {
-			t.Errorf("told %v, wanted the end", err)
-		}
-		w.freed(id, "set power")
 	})
 	t.Run("when the living owner writes meanwhile", func(t *testing.T) {
-		w := newWorld(t, brief(20*time.Millisecond))
-		id := w.create(nil)
-		w.hang(id, node.SetPower{Target: node.PowerOn})
-		var conflicts atomic.Int32
-		w.store.SetHook(func(tx persistence.Tx) memory.Fault {
-			if n := written(tx); n != nil && releasing(n) && conflicts.Add(1) <= 5 {
-				return memory.Fault{Err: &persistence.Conflict{}}
+		synctest.Test(t, func(t *testing.T) {
+			w := newWorld(t, brief(20*time.Millisecond))
+			id := w.create(nil)
+			w.hang(id, node.SetPower{Target: node.PowerOn})
+			var conflicts atomic.Int32
+			w.store.SetHook(func(tx persistence.Tx) memory.Fault {
+				if n := written(tx); n != nil && releasing(n) && conflicts.Add(1) <= 5 {
+					return memory.Fault{Err: &persistence.Conflict{}}
+				}
+				return memory.Fault{}
+			})
+			if err := <-w.release(id); err != nil {
+				t.Errorf("told %v, wanted the end", err)
 			}
-			return memory.Fault{}
+			w.freed(id, "set power")
 		})
-		if err := <-w.release(id); err != nil {
-			t.Errorf("told %v, wanted the end", err)
-		}
-		w.freed(id, "set power")
 	})
 	t.Run("when as many operations hang as may run", func(t *testing.T) {
-		w := newWorld(t, func(c *Config) { c.Policy.Valid, c.MaxOperations = 20*time.Millisecond, 1 })
-		id := w.create(nil)
-		w.hang(id, node.SetPower{Target: node.PowerOn})
-		if err := <-w.release(id); err != nil {
-			t.Errorf("told %v, wanted the end", err)
-		}
-		w.freed(id, "set power")
+		synctest.Test(t, func(t *testing.T) {
+			w := newWorld(t, func(c *Config) { c.Policy.Valid, c.MaxOperations = 20*time.Millisecond, 1 })
+			id := w.create(nil)
+			w.hang(id, node.SetPower{Target: node.PowerOn})
+			if err := <-w.release(id); err != nil {
+				t.Errorf("told %v, wanted the end", err)
+			}
+			w.freed(id, "set power")
+		})
 	})
 	t.Run("when the driver's own code fails on the node", func(t *testing.T) {
-		w := newWorld(t, brief(20*time.Millisecond))
-		id := w.create(nil)
-		w.hang(id, node.SetPower{Target: node.PowerOn})
-		n, _ := w.store.Node(id)
-		broken := n.Clone()
-		broken.DriverInfo, broken.Quarantined = map[string]any{"panic": true}, "panic"
-		key := persistence.Key{Kind: persistence.KindNode, ID: id}
-		if _, err := w.store.Commit(context.Background(), persistence.Tx{If: []persistence.Cond{{Key: key, Rev: n.Rev}}, Put: []persistence.Put{{Key: key, Value: broken}}}); err != nil {
-			t.Fatal(err)
-		}
-		if err := <-w.release(id); err != nil {
-			t.Errorf("told %v, wanted the end", err)
-		}
-		if n := w.freed(id, "set power"); n.Quarantined != "" {
-			t.Errorf("quarantined: %s", n.Quarantined)
-		}
+		synctest.Test(t, func(t *testing.T) {
+			w := newWorld(t, brief(20*time.Millisecond))
+			id := w.create(nil)
+			w.hang(id, node.SetPower{Target: node.PowerOn})
+			n, _ := w.store.Node(id)
+			broken := n.Clone()
+			broken.DriverInfo, broken.Quarantined = map[string]any{"panic": true}, "panic"
+			key := persistence.Key{Kind: persistence.KindNode, ID: id}
+			if _, err := w.store.Commit(context.Background(), persistence.Tx{If: []persistence.Cond{{Key: key, Rev: n.Rev}}, Put: []persistence.Put{{Key: key, Value: broken}}}); err != nil {
+				t.Fatal(err)
+			}
+			if err := <-w.release(id); err != nil {
+				t.Errorf("told %v, wanted the end", err)
+			}
+			if n := w.freed(id, "set power"); n.Quarantined != "" {
+				t.Errorf("quarantined: %s", n.Quarantined)
+			}
+		})
 	})
 }
 

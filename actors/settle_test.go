@@ -11,6 +11,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"ferrite/bmc"
@@ -235,56 +236,60 @@ func TestALostClaimStillWaitsForTheOldPermit(t *testing.T) { // S11
 // A once effect of an owner that is gone ends with the claim. That owner may only be paused, and its permit valid: the next request
 // waits as long as a resumed operation would.
 func TestWhatFollowsALostResetWaitsForTheOldPermit(t *testing.T) { // S11, S12
-	const valid = time.Second
-	w := newWorld(t, nil)
-	id := w.create(func(n *node.Node) { n.DisablePowerOff = true })
-	w.m.set(func() { w.m.gate = make(chan struct{}) })
-	w.must(id, node.SetPower{Target: node.Rebooting})
-	w.end()
-	var sent time.Time
-	w.m.set(func() { w.m.gate, w.m.check = nil, func(*node.Node, bmc.Action) { sent = time.Now() } })
-	began := time.Now() // before the claim, and so before the wait
-	w.start(node.Owner{Name: "c1", Incarnation: 8}, func(c *Config) { c.Policy.Valid = valid })
-	w.wait(id, "the end of the reset", idle)
-	w.must(id, node.SetPower{Target: node.PowerOn})
-	w.wait(id, "power on", idle)
-	w.m.set(func() {
-		if held := sent.Sub(began); held < valid+valid/10 {
-			t.Errorf("commanded %s after the claim, wanted at least %s", held, valid+valid/10)
-		}
+	synctest.Test(t, func(t *testing.T) {
+		const valid = time.Second
+		w := newWorld(t, nil)
+		id := w.create(func(n *node.Node) { n.DisablePowerOff = true })
+		w.m.set(func() { w.m.gate = make(chan struct{}) })
+		w.must(id, node.SetPower{Target: node.Rebooting})
+		w.end()
+		var sent time.Time
+		w.m.set(func() { w.m.gate, w.m.check = nil, func(*node.Node, bmc.Action) { sent = time.Now() } })
+		began := time.Now() // before the claim, and so before the wait
+		w.start(node.Owner{Name: "c1", Incarnation: 8}, func(c *Config) { c.Policy.Valid = valid })
+		w.wait(id, "the end of the reset", idle)
+		w.must(id, node.SetPower{Target: node.PowerOn})
+		w.wait(id, "power on", idle)
+		w.m.set(func() {
+			if held := sent.Sub(began); held < valid+valid/10 {
+				t.Errorf("commanded %s after the claim, wanted at least %s", held, valid+valid/10)
+			}
+		})
 	})
 }
 
 // The wait is in the record: the conductor that owns the node next waits too, though the claim was another's, and a later write clears
 // the mark.
 func TestTheNextOwnerWaitsForTheOldPermitToo(t *testing.T) { // S11, S12
-	const valid = time.Second
-	brief := func(c *Config) { c.Policy.Valid = valid }
-	w := newWorld(t, nil)
-	id := w.create(func(n *node.Node) { n.DisablePowerOff = true })
-	w.m.set(func() { w.m.gate = make(chan struct{}) })
-	w.must(id, node.SetPower{Target: node.Rebooting})
-	w.end()
-	var sent time.Time
-	w.m.set(func() { w.m.gate, w.m.check = nil, func(*node.Node, bmc.Action) { sent = time.Now() } })
-	w.start(node.Owner{Name: "c2", Incarnation: 8}, brief)
-	n := w.wait(id, "the end of the reset", idle)
-	if n.Fenced != n.Owner.Epoch || n.Owner.Name != "c2" {
-		t.Errorf("the claim is of %+v, the mark names epoch %d", n.Owner, n.Fenced)
-	}
-	w.end() // before valid is over
-	began := time.Now()
-	w.start(node.Owner{Name: "c3", Incarnation: 9}, brief)
-	w.must(id, node.SetPower{Target: node.PowerOn})
-	n = w.wait(id, "power on", idle)
-	w.m.set(func() {
-		if held := sent.Sub(began); held < valid+valid/10 {
-			t.Errorf("commanded %s after the second takeover, wanted at least %s", held, valid+valid/10)
+	synctest.Test(t, func(t *testing.T) {
+		const valid = time.Second
+		brief := func(c *Config) { c.Policy.Valid = valid }
+		w := newWorld(t, nil)
+		id := w.create(func(n *node.Node) { n.DisablePowerOff = true })
+		w.m.set(func() { w.m.gate = make(chan struct{}) })
+		w.must(id, node.SetPower{Target: node.Rebooting})
+		w.end()
+		var sent time.Time
+		w.m.set(func() { w.m.gate, w.m.check = nil, func(*node.Node, bmc.Action) { sent = time.Now() } })
+		w.start(node.Owner{Name: "c2", Incarnation: 8}, brief)
+		n := w.wait(id, "the end of the reset", idle)
+		if n.Fenced != n.Owner.Epoch || n.Owner.Name != "c2" {
+			t.Errorf("the claim is of %+v, the mark names epoch %d", n.Owner, n.Fenced)
+		}
+		w.end() // before valid is over
+		began := time.Now()
+		w.start(node.Owner{Name: "c3", Incarnation: 9}, brief)
+		w.must(id, node.SetPower{Target: node.PowerOn})
+		n = w.wait(id, "power on", idle)
+		w.m.set(func() {
+			if held := sent.Sub(began); held < valid+valid/10 {
+				t.Errorf("commanded %s after the second takeover, wanted at least %s", held, valid+valid/10)
+			}
+		})
+		if n.Fenced != 0 {
+			t.Errorf("after the wait the mark still names epoch %d", n.Fenced)
 		}
 	})
-	if n.Fenced != 0 {
-		t.Errorf("after the wait the mark still names epoch %d", n.Fenced)
-	}
 }
 
 // Deletion would drop the mark, so the record stays until no earlier command can reach the BMC, quarantined or not, and a node that is
@@ -293,38 +298,40 @@ func TestNoNodeIsDeletedBeforeTheOldPermitHasEnded(t *testing.T) { // S11, S13
 	const valid = 2 * time.Second
 	for name, broken := range map[string]bool{"healthy": false, "quarantined": true} {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld(t, nil)
-			id := w.create(func(n *node.Node) { n.DisablePowerOff = true })
-			w.m.set(func() { w.m.gate = make(chan struct{}) })
-			w.must(id, node.SetPower{Target: node.Rebooting})
-			w.end()
-			w.m.set(func() { w.m.gate = nil })
-			began := time.Now() // before the claim, and so before the wait
-			w.start(node.Owner{Name: "c2", Incarnation: 8}, func(c *Config) { c.Policy.Valid = valid })
-			w.wait(id, "the end of the reset", func(n *node.Node) bool { return n.Intent == nil && n.Fenced != 0 })
-			if broken {
-				n, _ := w.store.Node(id)
-				want := n.Clone()
-				want.DriverInfo = map[string]any{"panic": true}
-				w.must(id, node.UpdateNode{Base: n.Outer, Want: want, Changed: []string{"driver_info"}})
-				_, _ = w.do(id, node.SetPower{Target: node.PowerOn})
-				w.wait(id, "quarantine", func(n *node.Node) bool { return n.Quarantined != "" })
-			}
-			var e *node.Error
-			testwait.Until(t, "the deletion", func() bool {
-				_, err := w.do(id, node.DeleteNode{})
-				if err != nil && (!errors.As(err, &e) || e.Kind != node.Conflict || !strings.Contains(e.Text, "former conductor")) {
-					t.Fatalf("wanted 409 for a while, got %v", err)
+			synctest.Test(t, func(t *testing.T) {
+				w := newWorld(t, nil)
+				id := w.create(func(n *node.Node) { n.DisablePowerOff = true })
+				w.m.set(func() { w.m.gate = make(chan struct{}) })
+				w.must(id, node.SetPower{Target: node.Rebooting})
+				w.end()
+				w.m.set(func() { w.m.gate = nil })
+				began := time.Now() // before the claim, and so before the wait
+				w.start(node.Owner{Name: "c2", Incarnation: 8}, func(c *Config) { c.Policy.Valid = valid })
+				w.wait(id, "the end of the reset", func(n *node.Node) bool { return n.Intent == nil && n.Fenced != 0 })
+				if broken {
+					n, _ := w.store.Node(id)
+					want := n.Clone()
+					want.DriverInfo = map[string]any{"panic": true}
+					w.must(id, node.UpdateNode{Base: n.Outer, Want: want, Changed: []string{"driver_info"}})
+					_, _ = w.do(id, node.SetPower{Target: node.PowerOn})
+					w.wait(id, "quarantine", func(n *node.Node) bool { return n.Quarantined != "" })
 				}
-				return err == nil
+				var e *node.Error
+				testwait.Until(t, "the deletion", func() bool {
+					_, err := w.do(id, node.DeleteNode{})
+					if err != nil && (!errors.As(err, &e) || e.Kind != node.Conflict || !strings.Contains(e.Text, "former conductor")) {
+						t.Fatalf("wanted 409 for a while, got %v", err)
+					}
+					return err == nil
+				})
+				if e == nil {
+					t.Error("it was deleted at once")
+				}
+				if held := time.Since(began); held < valid+valid/10 {
+					t.Errorf("deleted %s after the claim, wanted at least %s", held, valid+valid/10)
+				}
+				w.must(id, node.CreateNode{Node: &node.Node{UUID: id, Driver: "ipmi"}})
 			})
-			if e == nil {
-				t.Error("it was deleted at once")
-			}
-			if held := time.Since(began); held < valid+valid/10 {
-				t.Errorf("deleted %s after the claim, wanted at least %s", held, valid+valid/10)
-			}
-			w.must(id, node.CreateNode{Node: &node.Node{UUID: id, Driver: "ipmi"}})
 		})
 	}
 }
@@ -438,12 +445,14 @@ func TestAPowerCommandWithoutAnswersEnds(t *testing.T) { // S9
 
 // A command that no reading can confirm ends as well when it is never answered, and says so.
 func TestABootDeviceWithoutAnswersEnds(t *testing.T) { // S9
-	w := newWorld(t, nil)
-	id := w.create(nil)
-	w.m.set(func() { w.m.sendErr = &bmc.Error{Command: "chassis bootdev pxe", Unknown: true, Err: bmc.ErrPermit} })
-	if _, err := w.do(id, node.SetBootDevice{Device: "pxe"}); err == nil || !strings.Contains(err.Error(), "no answer to the command") {
-		t.Errorf("it ended with %v: wanted that there was no answer", err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, nil)
+		id := w.create(nil)
+		w.m.set(func() { w.m.sendErr = &bmc.Error{Command: "chassis bootdev pxe", Unknown: true, Err: bmc.ErrPermit} })
+		if _, err := w.do(id, node.SetBootDevice{Device: "pxe"}); err == nil || !strings.Contains(err.Error(), "no answer to the command") {
+			t.Errorf("it ended with %v: wanted that there was no answer", err)
+		}
+	})
 }
 
 // A stale change of a node that has been deleted since must not leave an actor behind.
