@@ -189,7 +189,7 @@ var driverNames = func() map[string]bool {
 
 // checkNames finds comparisons, lookups and searches that use a driver's name.
 func checkNames(pkg string, f source) []string {
-	if !slices.Contains(nameless.packages, pkg) || f.name == nameless.list {
+	if !slices.Contains(nameless.packages, rowOf(pkg)) || f.name == nameless.list {
 		return nil
 	}
 	var wrong []string
