@@ -49,22 +49,10 @@ func (c *Conductor) renewRoutes(ctx context.Context) error {
 	return nil
 }
 
-// certificateCollector exports certificate expiry to Prometheus.
-type certificateCollector struct {
-	c    *Conductor
-	days *prometheus.Desc
-}
-
-func newCertificateCollector(c *Conductor) *certificateCollector {
-	return &certificateCollector{c, prometheus.NewDesc("conductor_certificate_days_left", "Days until a certificate of this conductor ends, below 0 once it has; by the setting that names its file.", []string{"setting"}, nil)}
-}
-
-// Describe lists the series.
-func (m *certificateCollector) Describe(ch chan<- *prometheus.Desc) { ch <- m.days }
-
-// Collect reads the series.
-func (m *certificateCollector) Collect(ch chan<- prometheus.Metric) {
-	for _, e := range m.c.expiries() {
-		ch <- prometheus.MustNewConstMetric(m.days, prometheus.GaugeValue, time.Until(e.At).Hours()/24, e.Setting)
+// certificateMetrics exports certificate expiry.
+func (c *Conductor) certificateMetrics(s scrape) {
+	for _, e := range c.expiries() {
+		s.add("conductor_certificate_days_left", "Days until a certificate of this conductor ends, below 0 once it has; by the setting that names its file.",
+			time.Until(e.At).Hours()/24, prometheus.Labels{"setting": e.Setting})
 	}
 }

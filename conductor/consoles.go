@@ -41,25 +41,16 @@ func (h *hardware) hasSerialLine(n *node.Node) bool {
 func (c *Conductor) ConsoleStats() console.Stats { return c.consoles.Stats() }
 
 // consoleMetrics collects the figures of the consoles.
-func (c *Conductor) consoleMetrics(out chan<- prometheus.Metric) {
+func (c *Conductor) consoleMetrics(out scrape) {
 	s := c.consoles.Stats()
-	lines := prometheus.NewDesc("conductor_console_lines", "Serial lines of this conductor's nodes, by state.", []string{"state"}, nil)
 	for state, n := range s.Lines {
-		out <- prometheus.MustNewConstMetric(lines, prometheus.GaugeValue, float64(n), string(state))
+		out.add("conductor_console_lines", "Serial lines of this conductor's nodes, by state.", float64(n), prometheus.Labels{"state": string(state)})
 	}
-	for _, row := range []struct {
-		name, help string
-		kind       prometheus.ValueType
-		value      float64
-	}{
-		{"conductor_console_viewers", "Viewers connected to this conductor.", prometheus.GaugeValue, float64(s.Viewers)},
-		{"conductor_console_log_bytes", "Size of the recordings on disk.", prometheus.GaugeValue, float64(s.LogBytes)},
-		{"conductor_console_output_bytes_total", "Bytes that machines printed.", prometheus.CounterValue, float64(s.Output)},
-		{"conductor_console_input_bytes_total", "Bytes that viewers typed.", prometheus.CounterValue, float64(s.Input)},
-		{"conductor_console_skipped_bytes_total", "Bytes that slow viewers missed.", prometheus.CounterValue, float64(s.Skipped)},
-		{"conductor_console_unrecorded_bytes_total", "Bytes that a full, failing or slow disk did not take.", prometheus.CounterValue, float64(s.Unrecorded)},
-		{"conductor_console_lines_lost_total", "Open lines that broke.", prometheus.CounterValue, float64(s.Losses)},
-	} {
-		out <- prometheus.MustNewConstMetric(prometheus.NewDesc(row.name, row.help, nil, nil), row.kind, row.value)
-	}
+	out.add("conductor_console_viewers", "Viewers connected to this conductor.", float64(s.Viewers), nil)
+	out.add("conductor_console_log_bytes", "Size of the recordings on disk.", float64(s.LogBytes), nil)
+	out.add("conductor_console_output_bytes_total", "Bytes that machines printed.", float64(s.Output), nil)
+	out.add("conductor_console_input_bytes_total", "Bytes that viewers typed.", float64(s.Input), nil)
+	out.add("conductor_console_skipped_bytes_total", "Bytes that slow viewers missed.", float64(s.Skipped), nil)
+	out.add("conductor_console_unrecorded_bytes_total", "Bytes that a full, failing or slow disk did not take.", float64(s.Unrecorded), nil)
+	out.add("conductor_console_lines_lost_total", "Open lines that broke.", float64(s.Losses), nil)
 }

@@ -5,6 +5,7 @@ package conductor
 
 import (
 	"encoding/json"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,25 +14,30 @@ import (
 	"testing"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
 
 	"ferrite/internal/slow"
+	"ferrite/internal/testwait"
 	"ferrite/sensors"
 )
 
 // Every metric that the alarms and the dashboard query must exist in /metrics.
 func TestAlarmsAndDashboardKnowTheMetrics(t *testing.T) {
 	known := map[string]bool{}
-	ch := make(chan *prometheus.Desc)
-	go func() {
-		newCollector(&Conductor{}).Describe(ch)
-		newAPICollector(&front{}).Describe(ch)
-		newCertificateCollector(nil).Describe(ch)
-		close(ch)
-	}()
-	name := regexp.MustCompile(`fqName: "([a-z_]+)"`)
-	for d := range ch {
-		known[name.FindStringSubmatch(d.String())[1]] = true
+	serving := start(t, settings(t))
+	ask(t, serving, "POST", "/v1/nodes", `{"name":"m","driver":"fake-hardware"}`)
+	ask(t, serving, "PUT", "/v1/nodes/m/states/power", `{"target":"power on"}`)
+	testwait.Until(t, "a request to a BMC is timed", func() bool { return len(serving.fleet.Latencies()) > 0 })
+	server := httptest.NewTLSServer(nil) // it supplies a certificate
+	defer server.Close()
+	secured := &Conductor{cfg: Config{APITLS: server.TLS}}
+	ch := make(chan prometheus.Metric, 1)
+	secured.certificateMetrics(ch)
+	require.Len(t, ch, 1)
+	_, text := get(t, serving.APIURL()+"/metrics")
+	for _, m := range regexp.MustCompile(`(?:# TYPE |fqName: ")([a-z_]+)`).FindAllStringSubmatch(text+(<-ch).Desc().String(), -1) {
+		known[m[1]] = true
 	}
 	known[sensors.HealthMetric] = true
 	asked := regexp.MustCompile(`\b(?:conductor|ironic|ferrite)_[a-z_]+`)

@@ -6,9 +6,6 @@ package conductor
 import (
 	"net/netip"
 	"slices"
-	"strings"
-
-	"github.com/prometheus/client_golang/prometheus"
 
 	"ferrite/bmc"
 	"ferrite/cluster"
@@ -74,17 +71,13 @@ func (c *Conductor) ration(v *cluster.View) {
 }
 
 // driverMetrics collects the figures of the drivers.
-func (c *Conductor) driverMetrics(out chan<- prometheus.Metric) {
+func (c *Conductor) driverMetrics(s scrape) {
 	for _, d := range c.descriptors {
 		if d.Metrics == nil {
 			continue
 		}
 		for _, m := range d.Metrics() {
-			kind := prometheus.GaugeValue
-			if strings.HasSuffix(m.Name, "_total") {
-				kind = prometheus.CounterValue
-			}
-			out <- prometheus.MustNewConstMetric(prometheus.NewDesc(m.Name, m.Help, nil, m.Labels), kind, m.Value)
+			s.add(m.Name, m.Help, m.Value, m.Labels)
 		}
 	}
 }

@@ -8,8 +8,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"ferrite/notify"
 	"ferrite/sensors"
 )
@@ -53,21 +51,16 @@ func (c *Conductor) requestTimes() map[string]sensors.Timer {
 	return out
 }
 
-// sensorCounters are the figures of the rounds.
-func (c *Conductor) sensorCounters() []prometheus.Collector {
-	var out []prometheus.Collector
-	for _, row := range []struct {
-		name, help string
-		value      func(sensors.Stats) uint64
-	}{
-		{"conductor_sensor_rounds_total", "Rounds of sensor readings that have ended.", func(s sensors.Stats) uint64 { return s.Rounds }},
-		{"conductor_sensor_nodes_total", "Machines whose sensors were read.", func(s sensors.Stats) uint64 { return s.Read }},
-		{"conductor_sensor_failures_total", "Machines whose sensors could not be read, or that have none that is wanted.", func(s sensors.Stats) uint64 { return s.Failed }},
-		{"conductor_sensor_late_total", "Machines that a round did not reach in time (sensor_data.wait_timeout).", func(s sensors.Stats) uint64 { return s.Late }},
-		{"conductor_sensor_published_total", "Messages of sensor data that NATS has taken.", func(s sensors.Stats) uint64 { return s.Sent }},
-		{"conductor_sensor_unpublished_total", "Messages of sensor data that NATS did not take; they are not sent again.", func(s sensors.Stats) uint64 { return s.Unsent }},
-	} {
-		out = append(out, prometheus.NewCounterFunc(prometheus.CounterOpts{Name: row.name, Help: row.help}, func() float64 { return float64(row.value(c.sensors.Load().Stats())) }))
+// sensorMetrics sends the figures of the rounds, if those are wanted.
+func (c *Conductor) sensorMetrics(out scrape) {
+	if !c.cfg.Sensors.Wanted() {
+		return
 	}
-	return out
+	s := c.sensors.Load().Stats()
+	out.add("conductor_sensor_rounds_total", "Rounds of sensor readings that have ended.", float64(s.Rounds), nil)
+	out.add("conductor_sensor_nodes_total", "Machines whose sensors were read.", float64(s.Read), nil)
+	out.add("conductor_sensor_failures_total", "Machines whose sensors could not be read, or that have none that is wanted.", float64(s.Failed), nil)
+	out.add("conductor_sensor_late_total", "Machines that a round did not reach in time (sensor_data.wait_timeout).", float64(s.Late), nil)
+	out.add("conductor_sensor_published_total", "Messages of sensor data that NATS has taken.", float64(s.Sent), nil)
+	out.add("conductor_sensor_unpublished_total", "Messages of sensor data that NATS did not take; they are not sent again.", float64(s.Unsent), nil)
 }
