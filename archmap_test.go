@@ -90,7 +90,7 @@ var house = map[string]place{
 	"actors":            {2, contracts, "steps the rules, commits, acts; peers meet through interfaces that the user declares"},
 	"actors/internal/*": {2, contracts, "the parts of the actors that need no actor: the power sweep, permits, commands to a BMC, the allocator"},
 	"bulk":              {2, contracts, "runs bulk jobs from their records; the API sends each request for it"},
-	"client":            {2, contracts, "the API from outside: its words, none of the server"},
+	"client":            {2, []string{"console/stream", "node"}, "the API from outside: its words, none of the server"},
 	"console":           {2, contracts, "shares and records serial lines; the actors decide when one opens"},
 	"deploy/direct":     {2, append([]string{"deploy/configdrive", "deploy/image"}, contracts...), "a driver like those of BMCs, whose other side is the agent"},
 	"enroll":            {2, contracts, "reads lists of machines and checks them by the tables of the API; it sends nothing"},
@@ -120,8 +120,9 @@ var house = map[string]place{
 
 	"bench": {4, append([]string{"bmc/ipmi", "bmc/redfish", "sim/redfish", "client", "cluster", "conductor", "persistence/raftstore", "persistence/seal", "sim", "sim/agents"}, contracts...), "measures from outside: the whole, and the parts whose cost the docs name"},
 
-	"cmd/ferrite": {5, append([]string{"bench", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "sim", "sim/agents", "sim/redfish", "client", "enroll", "bmc/fake", "deploy/boot", "deploy/configdrive", "deploy/image", "notify/embedded", "notify/nova", "persistence/archive", "persistence/raftstore", "persistence/seal"}, contracts...), "flags, subcommands, signals; names the parts' settings, so it sees their Config"},
-	"test":        {5, append([]string{"bench", "conductor", "sim", "sim/agents", "client"}, contracts...), "drives the real binary"},
+	"internal/cli/*": {5, append([]string{"bench", "client", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "deploy/configdrive", "deploy/image", "enroll", "notify/embedded", "persistence/archive", "persistence/datadir", "persistence/raftstore", "persistence/seal", "sim", "sim/agents", "sim/redfish"}, contracts...), "one package for each command group; they name the parts' settings, so they see their Config"},
+	"cmd/ferrite":    {6, []string{"client", "httpapi/wire", "internal/cli/*", "node", "persistence/raftstore"}, "the list of commands, signals, completion and the version"},
+	"test":           {5, append([]string{"bench", "conductor", "sim", "sim/agents", "client"}, contracts...), "drives the real binary"},
 }
 
 // floors are folders with several packages on one layer, the lowest first: each may use those before it.
@@ -155,7 +156,7 @@ var fences = []fence{
 	{"github.com/valyala/fasthttp", []string{"httpapi", "httpapi/internal/auth", "httpapi/internal/limits", "httpapi/internal/socket", "httpapi/internal/watch"}, "its requests are reused after the handler returns: nobody else may hold one"},
 	{"github.com/fasthttp", []string{"httpapi"}, "its requests are reused after the handler returns: nobody else may hold one"},
 	{"github.com/stmcginnis/gofish", []string{"bench"}, "a contender and a referee, not our client (docs/adr/0030)"},
-	{"github.com/spf13/cobra", []string{"cmd/ferrite"}, "libraries do not parse command lines"},
+	{"github.com/spf13/cobra", []string{"cmd/ferrite", "internal/cli/*"}, "libraries do not parse command lines"},
 	{"github.com/evanw/esbuild", []string{"web/bundle"}, "a build tool stays out of the binary"},
 	{"github.com/prometheus/client_golang", []string{"conductor"}, "parts offer Stats; the conductor turns them into metrics"},
 }

@@ -88,6 +88,7 @@ func interfaceSettings(s *config.Config, p *node.Policy, kind string) error {
 	return nil
 }
 
+// HardwareTypes returns the names of all hardware types.
 func HardwareTypes() []string { return conductor.Skills().Types.Names() }
 
 // driverSettings reads the cipher suites.
