@@ -16,7 +16,6 @@ import (
 	"ferrite/node"
 	"ferrite/sim"
 	simredfish "ferrite/sim/redfish"
-	"ferrite/sim/simtest"
 )
 
 var permit = bmctest.Permit{}
@@ -34,6 +33,9 @@ type rig struct {
 func newDriver(t *testing.T, changes ...func(*Config)) driver {
 	cfg := Defaults()
 	cfg.Pause, cfg.ConnectRate, cfg.SubnetConnectRate, cfg.Linger = 5*time.Millisecond, 0, 0, time.Hour
+	if n := networkOf(t); n != nil {
+		cfg.Dial = n.dial
+	}
 	for _, change := range changes {
 		change(&cfg)
 	}
@@ -43,8 +45,7 @@ func newDriver(t *testing.T, changes ...func(*Config)) driver {
 }
 
 func newRig(t *testing.T, vendor string, changes ...func(*Config)) *rig {
-	fleet := simtest.Fleet(t, func(c *sim.Config) { c.Hurry = 100 })
-	s := simtest.Redfish(t, fleet, vendor)
+	fleet, s := simulate(t, vendor, 100)
 	return &rig{newDriver(t, changes...), t, &node.Node{UUID: "U", Driver: "redfish", DriverInfo: s.DriverInfo(0)}, s, s.BMC(0), fleet.BMC(0)}
 }
 

@@ -21,19 +21,21 @@ import (
 
 func TestAPowerCutIsNotRepeatedOnceTheFlashHasBegun(t *testing.T) { // S17
 	t.Parallel()
-	r := flashRig(t, "dell", simredfish.TaskStalls)
-	task := r.leave()
-	testwait.Until(t, "staging", func() bool { r.watch(&task); return task.Staged })
-	r.bmc.SetMishaps(times(1, simredfish.Unavailable, func(method, path string) bool {
-		cut := method == http.MethodPost && strings.Contains(path, "Reset")
-		if cut { // the machine reboots by itself
-			r.host.SetPower(false)
-			r.host.SetPower(true)
-		}
-		return cut
-	}))
-	err := r.SetPower(t.Context(), r.n, bmc.Off, permit)
-	equal(t, "refused, destroyed", []bool{errors.Is(err, errWriting), r.bmc.Stats().Destroyed}, []bool{true, false})
+	onFakeClock(t, func(t *testing.T) {
+		r := flashRig(t, "dell", simredfish.TaskStalls)
+		task := r.leave()
+		testwait.Until(t, "staging", func() bool { r.watch(&task); return task.Staged })
+		r.bmc.SetMishaps(times(1, simredfish.Unavailable, func(method, path string) bool {
+			cut := method == http.MethodPost && strings.Contains(path, "Reset")
+			if cut { // the machine reboots by itself
+				r.host.SetPower(false)
+				r.host.SetPower(true)
+			}
+			return cut
+		}))
+		err := r.SetPower(t.Context(), r.n, bmc.Off, permit)
+		equal(t, "refused, destroyed", []bool{errors.Is(err, errWriting), r.bmc.Stats().Destroyed}, []bool{true, false})
+	})
 }
 
 func TestABrokenOptionalResourceHoldsUpNeitherPowerNorSensors(t *testing.T) {
@@ -56,15 +58,20 @@ func TestABrokenOptionalResourceHoldsUpNeitherPowerNorSensors(t *testing.T) {
 }
 
 func TestAReadingDoesNotFollowSlowPagesForLong(t *testing.T) {
-	const timeout = 100 * time.Millisecond
-	var pages atomic.Int32
-	s := httptest.NewServer(broken(func(w http.ResponseWriter, _ *http.Request) {
-		time.Sleep(timeout / 5)
-		fmt.Fprintf(w, `{"Members@odata.nextLink":"/page%d"}`, pages.Add(1))
-	}))
-	defer s.Close()
-	d := newDriver(t, func(c *Config) { c.ReadTimeout = timeout })
-	if err := poll(must(d.Prepare(nodeAt(s.URL)))).err; err == nil || pages.Load() > 27 { // a busy machine only lowers the count
-		t.Errorf("%v after %d pages", err, pages.Load())
-	}
+	onFakeClock(t, func(t *testing.T) {
+		const timeout = 100 * time.Millisecond
+		var pages atomic.Int32
+		s := httptest.NewUnstartedServer(broken(func(w http.ResponseWriter, _ *http.Request) {
+			time.Sleep(30 * time.Millisecond)
+			fmt.Fprintf(w, `{"Members@odata.nextLink":"/page%d"}`, pages.Add(1))
+		}))
+		_ = s.Listener.Close()
+		s.Listener = networkOf(t).listen()
+		s.Start()
+		defer s.Close()
+		d := newDriver(t, func(c *Config) { c.ReadTimeout = timeout })
+		if err := poll(must(d.Prepare(nodeAt(s.URL)))).err; err == nil || pages.Load() != 17 { // The search has five timeouts, and the 17th page ends after them.
+			t.Errorf("%v after %d pages", err, pages.Load())
+		}
+	})
 }

@@ -52,18 +52,20 @@ func TestConnectionsBeyondTheBoundUseTickets(t *testing.T) {
 
 func TestNewConnectionsKeepTheirBudget(t *testing.T) {
 	t.Parallel()
-	const rate = 20 // also the burst
-	for _, limit := range []func(*Config){func(c *Config) { c.ConnectRate = rate }, func(c *Config) { c.SubnetConnectRate = rate }} {
-		r := newRig(t, "dell", limit)
-		r.bmc.SetFault(simredfish.Closes)
-		h, began := r.handle(), time.Now()
-		for range rate + 5 {
-			equal(t, "reading", poll(h), off)
+	onFakeClock(t, func(t *testing.T) {
+		const rate = 20 // also the burst
+		for _, limit := range []func(*Config){func(c *Config) { c.ConnectRate = rate }, func(c *Config) { c.SubnetConnectRate = rate }} {
+			r := newRig(t, "dell", limit)
+			r.bmc.SetFault(simredfish.Closes)
+			h, began := r.handle(), time.Now()
+			for range rate + 5 {
+				equal(t, "reading", poll(h), off)
+			}
+			if made, budget := r.bmc.Stats().Connections, rate+1+int(time.Since(began).Seconds()*rate); made > budget {
+				t.Errorf("%d connections, wanted %d at most", made, budget)
+			}
 		}
-		if made, budget := r.bmc.Stats().Connections, rate+1+int(time.Since(began).Seconds()*rate); made > budget {
-			t.Errorf("%d connections, wanted %d at most", made, budget)
-		}
-	}
+	})
 }
 
 func TestTwoRequestsInFlightAtMost(t *testing.T) {

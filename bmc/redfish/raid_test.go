@@ -36,16 +36,18 @@ func TestNothingIsDeletedForALevelThatTheControllerLacks(t *testing.T) {
 
 func TestHiddenStorageIsAwaited(t *testing.T) {
 	t.Parallel()
-	for _, off := range []bool{true, false} {
-		r := mirrored(t, simredfish.DarkStorage)
-		r.host.Restart()
-		if off {
-			r.host.SetPower(false)
-			r.fails("raid.cache_configuration", `{}`, "raid_config is left as it is")
+	onFakeClock(t, func(t *testing.T) {
+		for _, off := range []bool{true, false} {
+			r := mirrored(t, simredfish.DarkStorage)
+			r.host.Restart()
+			if off {
+				r.host.SetPower(false)
+				r.fails("raid.cache_configuration", `{}`, "raid_config is left as it is")
+			}
+			says(t, must(r.flow("raid.delete_configuration", `{}`)).RaidConfig, "logical_disks:[]")
+			says(t, r.sent(), "DELETE")
 		}
-		says(t, must(r.flow("raid.delete_configuration", `{}`)).RaidConfig, "logical_disks:[]")
-		says(t, r.sent(), "DELETE")
-	}
+	})
 }
 
 func TestStorageThatNeverShowsFailsTheStep(t *testing.T) {

@@ -132,22 +132,24 @@ func TestFirmware(t *testing.T) {
 }
 
 func TestRAID(t *testing.T) {
-	for _, vendor := range []string{"dell", "hpe"} {
-		r := newRig(t, vendor)
-		r.n.TargetRaidConfig = parse(`{"logical_disks":[{"raid_level":"1","size_gb":100,"volume_name":"os"},
+	onFakeClock(t, func(t *testing.T) {
+		for _, vendor := range []string{"dell", "hpe"} {
+			r := newRig(t, vendor)
+			r.n.TargetRaidConfig = parse(`{"logical_disks":[{"raid_level":"1","size_gb":100,"volume_name":"os"},
 			{"raid_level":"5","size_gb":"MAX","controller":"RAID.1","physical_disks":["Disk.2","Disk.3","Disk.4"]}]}`)
-		config := must(r.flow("raid.create_configuration", `{}`)).RaidConfig
-		says(t, config, "name:os raid_level:1 size_gb:100]")
-		says(t, config, "raid_level:5 size_gb:4000]")
-		r.fails("raid.create_configuration", `{}`, "unused drives: [Disk.5 on RAID.1 (2000 GB sas hdd)]")
-		r.fails("raid.apply_configuration", `{"delete_existing":true,"raid_config":{"logical_disks":[{"raid_level":"1","size_gb":9000}]}}`, "do not fit")
-		equal(t, "changes", r.bmc.Stats().Mutations, 2)
-		config = must(r.flow("raid.apply_configuration", `{"delete_existing":true,"raid_config":{"logical_disks":[{"raid_level":"1+0","size_gb":900}]}}`)).RaidConfig
-		equal(t, "volumes", len(config["logical_disks"].([]any)), 1)
-		says(t, must(r.flow("raid.delete_configuration", `{}`)).RaidConfig, "logical_disks:[]")
-		r.bmc.SetFault(simredfish.TaskFails)
-		r.fails("raid.create_configuration", `{}`, "has failed")
-	}
+			config := must(r.flow("raid.create_configuration", `{}`)).RaidConfig
+			says(t, config, "name:os raid_level:1 size_gb:100]")
+			says(t, config, "raid_level:5 size_gb:4000]")
+			r.fails("raid.create_configuration", `{}`, "unused drives: [Disk.5 on RAID.1 (2000 GB sas hdd)]")
+			r.fails("raid.apply_configuration", `{"delete_existing":true,"raid_config":{"logical_disks":[{"raid_level":"1","size_gb":9000}]}}`, "do not fit")
+			equal(t, "changes", r.bmc.Stats().Mutations, 2)
+			config = must(r.flow("raid.apply_configuration", `{"delete_existing":true,"raid_config":{"logical_disks":[{"raid_level":"1+0","size_gb":900}]}}`)).RaidConfig
+			equal(t, "volumes", len(config["logical_disks"].([]any)), 1)
+			says(t, must(r.flow("raid.delete_configuration", `{}`)).RaidConfig, "logical_disks:[]")
+			r.bmc.SetFault(simredfish.TaskFails)
+			r.fails("raid.create_configuration", `{}`, "has failed")
+		}
+	})
 }
 
 func TestInspection(t *testing.T) {

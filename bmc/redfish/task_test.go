@@ -11,17 +11,14 @@ import (
 	"ferrite/bmc"
 	"ferrite/internal/testwait"
 	"ferrite/node"
-	"ferrite/sim"
 	simredfish "ferrite/sim/redfish"
-	"ferrite/sim/simtest"
 )
 
 const biosUpdate = `{"settings":[{"component":"bios","url":"nfs://h/bios-2.1.bin"}]}`
 
 // flashRig has a running machine whose flash takes long enough for a wrong reboot to hit it.
 func flashRig(t *testing.T, vendor string, fault simredfish.Fault, changes ...func(*Config)) *rig {
-	fleet := simtest.Fleet(t, func(c *sim.Config) { c.Hurry = 10 })
-	s := simtest.Redfish(t, fleet, vendor)
+	fleet, s := simulate(t, vendor, 10)
 	r := &rig{newDriver(t, changes...), t, &node.Node{UUID: "U", Driver: "redfish", DriverInfo: s.DriverInfo(0)}, s, s.BMC(0), fleet.BMC(0)}
 	r.host.SetPower(true)
 	ok(t, r.bmc.SetFault(fault))
@@ -58,10 +55,12 @@ func TestAnUpdateRebootsOnlyAfterItsWorkHasEnded(t *testing.T) {
 		for _, vendor := range []string{"hpe", "dell"} {
 			t.Run(vendor+" "+string(fault), func(t *testing.T) {
 				t.Parallel()
-				r := flashRig(t, vendor, fault)
-				l, err := r.flow("management.update_firmware", `{"firmware_images":[{"url":"nfs://h/bios-2.0.bin"},{"url":"nfs://h/bios-2.1.bin"}]}`)
-				ok(t, err)
-				equal(t, "version, destroyed", []any{l.Firmware[0].Version, r.bmc.Stats().Destroyed}, []any{"2.1", false})
+				onFakeClock(t, func(t *testing.T) {
+					r := flashRig(t, vendor, fault)
+					l, err := r.flow("management.update_firmware", `{"firmware_images":[{"url":"nfs://h/bios-2.0.bin"},{"url":"nfs://h/bios-2.1.bin"}]}`)
+					ok(t, err)
+					equal(t, "version, destroyed", []any{l.Firmware[0].Version, r.bmc.Stats().Destroyed}, []any{"2.1", false})
+				})
 			})
 		}
 	}
@@ -80,9 +79,11 @@ func TestAnUpdateThatInstallsNothingFails(t *testing.T) {
 	} {
 		t.Run(string(fault), func(t *testing.T) {
 			t.Parallel()
-			r := flashRig(t, "hpe", fault)
-			r.fails("firmware.update", biosUpdate, want.words)
-			equal(t, "boots", r.host.Condition().Boots, want.boots)
+			onFakeClock(t, func(t *testing.T) {
+				r := flashRig(t, "hpe", fault)
+				r.fails("firmware.update", biosUpdate, want.words)
+				equal(t, "boots", r.host.Condition().Boots, want.boots)
+			})
 		})
 	}
 }
@@ -101,8 +102,10 @@ func TestAFailedJobFailsItsUpdate(t *testing.T) {
 
 func TestAMonitorsErrorCountsAfterTheMonitorHasGone(t *testing.T) {
 	t.Parallel()
-	r := flashRig(t, "hpe", simredfish.MonitorFails)
-	r.fails("raid.apply_configuration", `{"raid_config":{"logical_disks":[{"raid_level":"1","size_gb":100}]}}`, "The BMC's task has failed. Error: HTTP GET")
+	onFakeClock(t, func(t *testing.T) {
+		r := flashRig(t, "hpe", simredfish.MonitorFails)
+		r.fails("raid.apply_configuration", `{"raid_config":{"logical_disks":[{"raid_level":"1","size_gb":100}]}}`, "The BMC's task has failed. Error: HTTP GET")
+	})
 }
 
 func TestATaskThatItsBMCHasAbandonedMayStillWrite(t *testing.T) {
@@ -161,52 +164,60 @@ func TestSettingsThatStayPendingAfterABootDoNotGuardForEver(t *testing.T) {
 
 func TestAStagedImageKeepsTheGuardUntilItIsWritten(t *testing.T) {
 	t.Parallel()
-	for vendor, fault := range map[string]simredfish.Fault{"dell": "", "hpe": simredfish.WritesInBoot} {
-		r := flashRig(t, vendor, fault)
-		task := r.leave()
-		testwait.Until(t, "staging", func() bool { equal(t, "over", r.watch(&task), false); return task.Staged })
-		ok(t, r.bmc.SetFault(simredfish.TaskStalls))
-		ok(t, r.SetPower(t.Context(), r.n, bmc.Reset, permit))
-		task.Booted = time.Now().Add(time.Hour) // the boot's time does not run out
-		equal(t, "writing, over, staged", []bool{r.bmc.Writing(), r.watch(&task), task.Staged}, []bool{true, false, false})
-		ok(t, r.bmc.SetFault(""))
-		testwait.Until(t, "the end", func() bool { return r.watch(&task) })
-		equal(t, "writing, destroyed", []bool{r.bmc.Writing(), r.bmc.Stats().Destroyed}, []bool{false, false})
-	}
+	onFakeClock(t, func(t *testing.T) {
+		for vendor, fault := range map[string]simredfish.Fault{"dell": "", "hpe": simredfish.WritesInBoot} {
+			r := flashRig(t, vendor, fault)
+			task := r.leave()
+			testwait.Until(t, "staging", func() bool { equal(t, "over", r.watch(&task), false); return task.Staged })
+			ok(t, r.bmc.SetFault(simredfish.TaskStalls))
+			ok(t, r.SetPower(t.Context(), r.n, bmc.Reset, permit))
+			task.Booted = time.Now().Add(time.Hour) // the boot's time does not run out
+			equal(t, "writing, over, staged", []bool{r.bmc.Writing(), r.watch(&task), task.Staged}, []bool{true, false, false})
+			ok(t, r.bmc.SetFault(""))
+			testwait.Until(t, "the end", func() bool { return r.watch(&task) })
+			equal(t, "writing, destroyed", []bool{r.bmc.Writing(), r.bmc.Stats().Destroyed}, []bool{false, false})
+		}
+	})
 }
 
 func TestNoPowerIsCutOnAnOldLookAtAStagedTask(t *testing.T) {
 	t.Parallel()
-	r := flashRig(t, "dell", simredfish.TaskStalls)
-	task := r.leave()
-	testwait.Until(t, "staging", func() bool { r.watch(&task); return task.Staged })
-	r.host.SetPower(false) // the machine reboots by itself
-	r.host.SetPower(true)
-	for _, a := range []bmc.Action{bmc.Off, bmc.SoftOff, bmc.Reset, bmc.SoftReset} {
-		equal(t, string(a)+" is refused", errors.Is(r.SetPower(t.Context(), r.n, a, permit), errWriting), true)
-	}
-	equal(t, "destroyed", r.bmc.Stats().Destroyed, false)
+	onFakeClock(t, func(t *testing.T) {
+		r := flashRig(t, "dell", simredfish.TaskStalls)
+		task := r.leave()
+		testwait.Until(t, "staging", func() bool { r.watch(&task); return task.Staged })
+		r.host.SetPower(false) // the machine reboots by itself
+		r.host.SetPower(true)
+		for _, a := range []bmc.Action{bmc.Off, bmc.SoftOff, bmc.Reset, bmc.SoftReset} {
+			equal(t, string(a)+" is refused", errors.Is(r.SetPower(t.Context(), r.n, a, permit), errWriting), true)
+		}
+		equal(t, "destroyed", r.bmc.Stats().Destroyed, false)
+	})
 }
 
 func TestAnotherUpdateOnTheBMCHoldsTheRebootUp(t *testing.T) {
 	t.Parallel()
-	r := flashRig(t, "hpe", "")
-	task := r.leave()
-	testwait.Until(t, "the end", func() bool { return !r.bmc.Writing() })
-	ok(t, r.bmc.SetFault(simredfish.TaskStalls))
-	r.leave()
-	equal(t, "over", r.watch(&task), false)
+	onFakeClock(t, func(t *testing.T) {
+		r := flashRig(t, "hpe", "")
+		task := r.leave()
+		testwait.Until(t, "the end", func() bool { return !r.bmc.Writing() })
+		ok(t, r.bmc.SetFault(simredfish.TaskStalls))
+		r.leave()
+		equal(t, "over", r.watch(&task), false)
+	})
 }
 
 func TestStagedSettingsKeepTheGuardUntilTheyAreApplied(t *testing.T) {
 	t.Parallel()
-	r := flashRig(t, "lenovo", "") // it lists a job that never ends
-	apply := spec("bios.apply_configuration", parse(`{"settings":[{"name":"AssetTag","value":"t7"}]}`))
-	must(r.RunStep(t.Context(), bmc.StepCall{Node: r.n, Step: apply, Permit: permit}))
-	task := node.BMCTask{Step: "bios.apply_configuration"}
-	testwait.Until(t, "staging", func() bool { equal(t, "over", r.watch(&task), false); return task.Staged })
-	ok(t, r.SetPower(t.Context(), r.n, bmc.Reset, permit))
-	testwait.Until(t, "the end", func() bool { return r.watch(&task) })
+	onFakeClock(t, func(t *testing.T) {
+		r := flashRig(t, "lenovo", "") // it lists a job that never ends
+		apply := spec("bios.apply_configuration", parse(`{"settings":[{"name":"AssetTag","value":"t7"}]}`))
+		must(r.RunStep(t.Context(), bmc.StepCall{Node: r.n, Step: apply, Permit: permit}))
+		task := node.BMCTask{Step: "bios.apply_configuration"}
+		testwait.Until(t, "staging", func() bool { equal(t, "over", r.watch(&task), false); return task.Staged })
+		ok(t, r.SetPower(t.Context(), r.n, bmc.Reset, permit))
+		testwait.Until(t, "the end", func() bool { return r.watch(&task) })
+	})
 }
 
 func TestComponentNamesAreTrimmed(t *testing.T) {

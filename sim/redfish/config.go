@@ -16,6 +16,8 @@ type Config struct {
 	Vendor string            // of all BMCs; "" = BMC i has vendor i mod 5
 	Plain  bool              // HTTP without TLS
 	Faults map[Fault]float64 // share of BMCs with each fault
+
+	Listener net.Listener // replaces the port of Listen, so that tests can run on a fake clock; nil = none
 }
 
 // Validate says which value is wrong and what is allowed.

@@ -42,9 +42,12 @@ func New(cfg Config, fleet *sim.Fleet) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	ln, err := net.Listen("tcp4", cfg.Listen)
-	if err != nil {
-		return nil, fmt.Errorf("sim: listening for Redfish on TCP %s: %w; stop what holds the port or choose another with --redfish", cfg.Listen, err)
+	ln := cfg.Listener
+	if ln == nil {
+		ln, err = net.Listen("tcp4", cfg.Listen)
+		if err != nil {
+			return nil, fmt.Errorf("sim: listening for Redfish on TCP %s: %w; stop what holds the port or choose another with --redfish", cfg.Listen, err)
+		}
 	}
 	s := &Server{cfg: cfg, fleet: fleet, bmcs: make([]BMC, fleet.Len()), wires: make([]wire, fleet.Len()), routes: map[*vendor]routes{}, authority: ca}
 	if s.listener = (listener{ln, s}); !cfg.Plain {

@@ -4,8 +4,10 @@
 package engine
 
 import (
+	"context"
 	"log/slog"
 	"net"
+	"net/netip"
 	"strconv"
 	"time"
 
@@ -28,6 +30,9 @@ type Config struct {
 	AuthRest     time.Duration // pause after each further one
 	SessionsFile string        // lists open sessions for the clean-up after a crash; "" = none
 	Logger       *slog.Logger
+
+	// Dial, if set, replaces TCP, so that tests can run on a fake clock.
+	Dial func(ctx context.Context, to netip.AddrPort) (net.Conn, error)
 }
 
 // Defaults returns the default limits.

@@ -123,15 +123,18 @@ func (c *Client) connect(ctx context.Context, a netip.Addr, oldSuites bool) (*co
 	dialer := net.Dialer{KeepAlive: time.Minute}
 	var raw net.Conn
 	var err error
-	if c.proxy != nil {
+	switch to := netip.AddrPortFrom(a, c.place.Port); {
+	case c.e.cfg.Dial != nil:
+		raw, err = c.e.cfg.Dial(ctx, to)
+	case c.proxy != nil:
 		raw, err = c.proxy.dial(ctx, &dialer, c.place)
-	} else {
-		raw, err = dialer.DialContext(ctx, "tcp", netip.AddrPortFrom(a, c.place.Port).String())
+	default:
+		raw, err = dialer.DialContext(ctx, "tcp", to.String())
 	}
 	if err != nil {
 		return nil, err
 	}
-	k := &conn{Conn: rawtcp.Wrap(raw), tcp: raw.(*net.TCPConn), address: a}
+	k := &conn{Conn: rawtcp.Wrap(raw), tcp: raw, address: a}
 	if !c.place.Plain {
 		k.Conn, err = c.handshake(ctx, k.Conn, oldSuites)
 	}
@@ -139,6 +142,8 @@ func (c *Client) connect(ctx context.Context, a netip.Addr, oldSuites bool) (*co
 		_ = raw.Close()
 		return nil, err
 	}
-	limitRetransmission(k.tcp)
+	if tcp, ok := raw.(*net.TCPConn); ok {
+		limitRetransmission(tcp)
+	}
 	return k, nil
 }

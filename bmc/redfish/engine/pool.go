@@ -16,7 +16,7 @@ import (
 // conn is a connection to a BMC.
 type conn struct {
 	net.Conn
-	tcp     *net.TCPConn
+	tcp     net.Conn
 	address netip.Addr
 	used    time.Time // when it last became idle; zero = it is new
 	kept    bool      // it counts against Config.KeptConnections
