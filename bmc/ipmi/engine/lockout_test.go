@@ -7,6 +7,7 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 	"unique"
 
@@ -48,35 +49,41 @@ func (p *peer) refuseUser() {
 // A refusal in a node's record applies in the next process, which keeps the remaining back-off.
 func TestARefusalOutlivesTheProcess(t *testing.T) {
 	for name, c := range map[string]struct {
-		known *node.Refusal
+		ago   time.Duration
+		times int           // 0 = the record has no refusal
 		rest  time.Duration // wanted
 	}{
-		"once, just now":     {&node.Refusal{At: time.Now(), Times: 1}, 5 * time.Minute},
-		"once, an hour ago":  {&node.Refusal{At: time.Now().Add(-time.Hour), Times: 1}, 0},
-		"twice, an hour ago": {&node.Refusal{At: time.Now().Add(-time.Hour), Times: 2}, 3 * time.Hour},
-		"five times":         {&node.Refusal{At: time.Now().Add(-time.Hour), Times: 5}, 3 * time.Hour},
-		"twice, to come":     {&node.Refusal{At: time.Now().Add(100 * time.Hour), Times: 2}, 4 * time.Hour}, // the clock was set back
-		"nothing":            {nil, 0},
+		"once, just now":     {0, 1, 5 * time.Minute},
+		"once, an hour ago":  {time.Hour, 1, 0},
+		"twice, an hour ago": {time.Hour, 2, 3 * time.Hour},
+		"five times":         {time.Hour, 5, 3 * time.Hour},
+		"twice, to come":     {-100 * time.Hour, 2, 4 * time.Hour}, // the clock was set back
+		"nothing":            {0, 0, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			b := onTable(t, nil)
-			p := b.peer(1)
-			b.sh.forget(p.r)
-			p.r.lastUse = 0
-			b.sh.request(&request{rec: p.r, known: c.known})
-			const slack = time.Minute // a busy machine
-			if c.rest > 0 {
-				if e := b.rested(p.poll(), true); e.Refused != c.known {
-					t.Errorf("the reading tells of %+v: wanted what the record says, so that nothing is written", e.Refused)
+			synctest.Test(t, func(t *testing.T) {
+				var known *node.Refusal
+				if c.times > 0 {
+					known = &node.Refusal{At: time.Now().Add(-c.ago), Times: c.times}
 				}
-				b.advance(c.rest - slack)
-				b.rested(p.poll(), true)
-				b.advance(slack + time.Second)
-			}
-			if p.poll(); b.openRequests() != 1 {
-				t.Fatal("no login after the rest")
-			}
-			p.r.hs = nil
+				b := onTable(t, nil)
+				p := b.peer(1)
+				b.sh.forget(p.r)
+				p.r.lastUse = 0
+				b.sh.request(&request{rec: p.r, known: known})
+				if c.rest > 0 {
+					if e := b.rested(p.poll(), true); e.Refused != known {
+						t.Errorf("the reading tells of %+v: wanted what the record says, so that nothing is written", e.Refused)
+					}
+					b.advance(c.rest - tick)
+					b.rested(p.poll(), true)
+					b.advance(tick)
+				}
+				if p.poll(); b.openRequests() != 1 {
+					t.Fatal("no login after the rest")
+				}
+				p.r.hs = nil
+			})
 		})
 	}
 }
