@@ -5,7 +5,6 @@ package httpapi
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"net/http"
 
@@ -69,14 +68,9 @@ func showKey(r *request) error {
 	if err := r.keys(); err != nil {
 		return err
 	}
-	ctx, cancel := r.patience()
+	ctx, cancel := r.waitContext()
 	defer cancel()
-	b, err := json.Marshal(r.s.cfg.Secrets.KeyStatus(ctx))
-	if err != nil {
-		return err
-	}
-	r.json(http.StatusOK, b)
-	return nil
+	return r.document(r.s.cfg.Secrets.KeyStatus(ctx))
 }
 
 // rotateKey is POST /v1/x/secrets/rotate with {"key_file": "/a/file/there"}, with {"fingerprint": "..."} for several conductors, or with no
@@ -96,7 +90,7 @@ func rotateKey(r *request) error {
 		}
 	}
 	r.tell("action", "rotate the cluster key")
-	ctx, cancel := r.patience()
+	ctx, cancel := r.waitContext()
 	defer cancel()
 	if err := r.s.cfg.Secrets.RotateKey(ctx, given["key_file"], given["fingerprint"]); err != nil {
 		return unturned(err)
@@ -114,19 +108,13 @@ func dropKey(r *request) error {
 		return err
 	}
 	r.tell("action", "drop the old cluster key")
-	ctx, cancel := r.patience()
+	ctx, cancel := r.waitContext()
 	defer cancel()
 	if err := r.s.cfg.Secrets.DropKey(ctx); err != nil {
 		return unturned(err)
 	}
 	r.accepted("/v1/x/secrets")
 	return nil
-}
-
-// patience returns a context with the timeout for calls to the conductors. It does not depend on the request.
-func (r *request) patience() (context.Context, context.CancelFunc) {
-	r.leave()
-	return context.WithTimeout(context.Background(), r.s.cfg.CommandWait)
 }
 
 // unturned converts the error of a rotation that did not start.

@@ -191,8 +191,7 @@ func cancelJob(r *request) error {
 	if err != nil {
 		return err
 	}
-	r.leave()
-	ctx, cancel := context.WithTimeout(context.Background(), r.s.cfg.CommandWait)
+	ctx, cancel := r.waitContext()
 	defer cancel()
 	if job, err = r.s.cfg.Jobs.Cancel(ctx, job.UUID, "canceled by "+cmp.Or(r.user, "an anonymous client")); err != nil {
 		return err
@@ -212,13 +211,4 @@ func (r *request) theJob() (*inventory.Job, error) {
 		return nil, refuse(node.NotFound, "Job %s could not be found.", r.param(0))
 	}
 	return job, nil
-}
-
-// marshal answers with a value as JSON.
-func (r *request) marshal(status int, v any) error {
-	b, err := json.Marshal(v)
-	if err == nil {
-		r.json(status, append(r.buffer(), b...))
-	}
-	return err
 }

@@ -4,8 +4,8 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
-	"encoding/json"
 	"net/http"
 	"slices"
 	"time"
@@ -153,36 +153,26 @@ func (r *request) cluster() (Cluster, error) {
 	return c, nil
 }
 
-func (r *request) document(v any) error {
-	b, err := json.Marshal(v)
-	if err != nil {
-		return err
-	}
-	r.json(http.StatusOK, append(r.buffer(), b...))
-	return nil
+// clusterWithoutQuery is cluster for the routes that take no query arguments.
+func (r *request) clusterWithoutQuery() (Cluster, error) {
+	c, err := r.cluster()
+	return c, cmp.Or(err, r.allow())
 }
 
 // showCluster is GET /v1/x/cluster (P6). It works without a quorum, when operators need it most.
 func showCluster(r *request) error {
-	c, err := r.cluster()
-	if err == nil {
-		err = r.allow()
-	}
+	c, err := r.clusterWithoutQuery()
 	if err != nil {
 		return err
 	}
-	r.leave()
-	ctx, cancel := context.WithTimeout(context.Background(), r.s.cfg.CommandWait)
+	ctx, cancel := r.waitContext()
 	defer cancel()
 	return r.document(c.Status(ctx))
 }
 
 // showOwners is GET /v1/x/cluster/owners.
 func showOwners(r *request) error {
-	c, err := r.cluster()
-	if err == nil {
-		err = r.allow()
-	}
+	c, err := r.clusterWithoutQuery()
 	if err != nil {
 		return err
 	}
@@ -191,10 +181,7 @@ func showOwners(r *request) error {
 
 // showOwner is GET /v1/x/cluster/owners/{node}.
 func showOwner(r *request) error {
-	c, err := r.cluster()
-	if err == nil {
-		err = r.allow()
-	}
+	c, err := r.clusterWithoutQuery()
 	if err != nil {
 		return err
 	}
@@ -239,8 +226,7 @@ func setSelf(r *request) error {
 	if !slices.Contains(SelfStates, state) {
 		return invalid("Invalid state: wanted one of %v, found %q", SelfStates, state)
 	}
-	r.leave()
-	ctx, cancel := context.WithTimeout(context.Background(), r.s.cfg.CommandWait)
+	ctx, cancel := r.waitContext()
 	defer cancel()
 	if err := c.SetState(ctx, state); err != nil {
 		return err
@@ -250,17 +236,13 @@ func setSelf(r *request) error {
 
 // evictMember is DELETE /v1/x/cluster/members/{name}.
 func evictMember(r *request) error {
-	c, err := r.cluster()
-	if err == nil {
-		err = r.allow()
-	}
+	c, err := r.clusterWithoutQuery()
 	if err != nil {
 		return err
 	}
 	name := r.param(0)
 	r.tell("action", "evict", "conductor", name)
-	r.leave()
-	ctx, cancel := context.WithTimeout(context.Background(), r.s.cfg.CommandWait)
+	ctx, cancel := r.waitContext()
 	defer cancel()
 	if err := c.Evict(ctx, name); err != nil {
 		return err
@@ -287,8 +269,7 @@ func setMember(r *request) error {
 	}
 	name := r.param(0)
 	r.tell("action", "cluster", "state", state, "conductor", name)
-	r.leave()
-	ctx, cancel := context.WithTimeout(context.Background(), r.s.cfg.CommandWait)
+	ctx, cancel := r.waitContext()
 	defer cancel()
 	if err := r.s.cfg.SetMemberState(ctx, name, state); err != nil {
 		return err

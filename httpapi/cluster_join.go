@@ -76,8 +76,7 @@ func (r *request) withJoins(call func(context.Context, Joins) error) error {
 		return refuse(node.Conflict, "This conductor does not accept join tokens: start it with allow_join, which \"ferrite cluster init\" sets (docs/FORMING.md).")
 	}
 	r.header("Cache-Control", "no-store")
-	r.leave()
-	ctx, cancel := context.WithTimeout(context.Background(), r.s.cfg.CommandWait)
+	ctx, cancel := r.waitContext()
 	defer cancel()
 	return call(ctx, r.s.cfg.Joins)
 }

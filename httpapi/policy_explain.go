@@ -5,9 +5,7 @@ package httpapi
 
 import (
 	"cmp"
-	"encoding/json"
 	"maps"
-	"net/http"
 	"slices"
 	"strings"
 
@@ -46,15 +44,10 @@ func explainPolicy(r *request) error {
 		}
 		t = targetOf(n)
 	}
-	b, err := json.Marshal(map[string]any{
+	return r.document(map[string]any{
 		"allowed": rule.Allows(who, t), "rule": rule.Name, "needs": rule.Needs(), "has": who.Position(t), "source": source,
 		"owner": t.Owner, "lessee": t.Lessee,
 	})
-	if err != nil {
-		return err
-	}
-	r.json(http.StatusOK, append(r.buffer(), b...))
-	return nil
 }
 
 // principalNamed resolves the caller ("" or its name), another user or a persona, and says where the role comes from.

@@ -5,7 +5,6 @@ package httpapi
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"time"
@@ -135,10 +134,5 @@ func releaseNode(r *request) error {
 		return err
 	}
 	r.tell("result", "released")
-	b, err := json.Marshal(h)
-	if err != nil {
-		return err
-	}
-	r.json(http.StatusOK, append(r.buffer(), b...))
-	return nil
+	return r.document(h)
 }

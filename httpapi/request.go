@@ -6,7 +6,9 @@ package httpapi
 import (
 	"context"
 	"encoding/binary"
+	"encoding/json"
 	"math/rand/v2"
+	"net/http"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -178,6 +180,12 @@ func (r *request) do(nodeUUID string, m node.Msg) (any, error) {
 	return r.s.cfg.Commands.Do(ctx, nodeUUID, meta, m)
 }
 
+// waitContext releases the work slot, and returns the context for a call to the conductors. That does not depend on the request.
+func (r *request) waitContext() (context.Context, context.CancelFunc) {
+	r.leave()
+	return context.WithTimeout(context.Background(), r.s.cfg.CommandWait)
+}
+
 // header sets a response header, spelled as given.
 func (r *request) header(name, value string) {
 	r.ctx.Response.Header.SetCanonical([]byte(name), []byte(value))
@@ -192,6 +200,18 @@ func (r *request) json(status int, body []byte) {
 	r.ctx.Response.Header.SetContentType("application/json")
 	r.ctx.Response.SwapBody(body)
 }
+
+// marshal answers with a value as JSON.
+func (r *request) marshal(status int, v any) error {
+	b, err := json.Marshal(v)
+	if err == nil {
+		r.json(status, append(r.buffer(), b...))
+	}
+	return err
+}
+
+// document answers 200 with a value as JSON.
+func (r *request) document(v any) error { return r.marshal(http.StatusOK, v) }
 
 // empty answers without body and content type.
 func (r *request) empty(status int) {

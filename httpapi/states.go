@@ -94,11 +94,7 @@ func setPower(r *request) error {
 	if !slices.Contains(powerTargets, target) {
 		return invalid("Invalid power state '%s': wanted one of %q.", text, powerTargets)
 	}
-	if _, err := r.do(n.UUID, m); err != nil {
-		return err
-	}
-	r.accepted("/v1/nodes/" + r.param(0) + "/states")
-	return nil
+	return r.start(n, m, "/states")
 }
 
 // maxSeconds is the longest accepted timeout: a year.
@@ -171,11 +167,7 @@ func setProvision(r *request) error {
 			return invalid("Failed to validate deploy or power info for node %s. Error: %s", n.UUID, err)
 		}
 	}
-	if _, err := r.do(n.UUID, m); err != nil {
-		return err
-	}
-	r.accepted("/v1/nodes/" + r.param(0) + "/states")
-	return nil
+	return r.start(n, m, "/states")
 }
 
 // missing checks that other servers have what a verb needs. Those calls must not retain the request's own context.
@@ -243,11 +235,7 @@ func setConsole(r *request) error {
 	if err != nil {
 		return err
 	}
-	if _, err := r.do(n.UUID, node.SetConsole{Enabled: on}); err != nil {
-		return err
-	}
-	r.accepted("/v1/nodes/" + r.param(0) + "/states/console")
-	return nil
+	return r.start(n, node.SetConsole{Enabled: on}, "/states/console")
 }
 
 func setBootMode(r *request) error {
@@ -287,9 +275,14 @@ func (r *request) bootSetting(read func(any) (node.Msg, error)) error {
 	if n.ProvisionState.Unstable() {
 		return refuse(node.Conflict, "Node %s is in state %q: wanted a state in which nothing is under way.", n.UUID, n.ProvisionState)
 	}
+	return r.start(n, m, "/states")
+}
+
+// start hands a message to the node's owner and answers 202. Its outcome will show at the given path below the node.
+func (r *request) start(n *node.Node, m node.Msg, path string) error {
 	if _, err := r.do(n.UUID, m); err != nil {
 		return err
 	}
-	r.accepted("/v1/nodes/" + r.param(0) + "/states")
+	r.accepted("/v1/nodes/" + r.param(0) + path)
 	return nil
 }

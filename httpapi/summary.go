@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"maps"
-	"net/http"
 	"slices"
 	"strings"
 
@@ -100,12 +99,7 @@ func summarize(r *request) error {
 	s.Classes = slices.SortedFunc(maps.Values(classes), func(a, b *class) int {
 		return cmp.Or(cmp.Compare(a.Driver, b.Driver), cmp.Compare(a.Vendor, b.Vendor))
 	})
-	b, err := json.Marshal(s)
-	if err != nil {
-		return err
-	}
-	r.json(http.StatusOK, append(r.buffer(), b...))
-	return nil
+	return r.document(s)
 }
 
 func (s *summary) count(n *node.Node) {

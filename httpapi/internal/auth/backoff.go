@@ -8,6 +8,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hashicorp/golang-lru/v2/simplelru"
+
 	"ferrite/httpapi/internal/limits"
 )
 
@@ -25,7 +27,7 @@ type backoff struct {
 	now func() time.Time
 
 	mu   sync.Mutex // guards the fields below
-	from map[netip.Addr]*failures
+	from *simplelru.LRU[netip.Addr, failures]
 }
 
 type failures struct {
@@ -35,17 +37,15 @@ type failures struct {
 }
 
 func newBackoff() *backoff {
-	return &backoff{now: time.Now, from: map[netip.Addr]*failures{}}
+	from, _ := simplelru.NewLRU[netip.Addr, failures](maxAddresses, nil) // the size is valid
+	return &backoff{now: time.Now, from: from}
 }
 
 // wait returns the remaining lockout of an address, 0 = none.
 func (b *backoff) wait(a netip.Addr) time.Duration {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	f := b.from[limits.AddressKey(a)]
-	if f == nil {
-		return 0
-	}
+	f, _ := b.from.Peek(limits.AddressKey(a)) // only a failure keeps an address from being evicted
 	return max(0, f.until.Sub(b.now()))
 }
 
@@ -54,35 +54,21 @@ func (b *backoff) failed(a netip.Addr) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	a, now := limits.AddressKey(a), b.now()
-	f := b.from[a]
-	if f == nil || now.Sub(f.last) > forgetAfter {
-		if f == nil && len(b.from) >= maxAddresses {
-			b.forgetOldestLocked()
-		}
-		f = &failures{}
-		b.from[a] = f
+	f, _ := b.from.Peek(a)
+	if now.Sub(f.last) > forgetAfter {
+		f = failures{}
 	}
 	f.count++
 	f.last = now
 	if over := f.count - freeFailures; over > 0 {
 		f.until = now.Add(min(longestPause, firstPause<<min(over-1, 10)))
 	}
+	b.from.Add(a, f)
 }
 
 // succeeded forgets an address.
 func (b *backoff) succeeded(a netip.Addr) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	delete(b.from, limits.AddressKey(a))
-}
-
-func (b *backoff) forgetOldestLocked() {
-	var oldest netip.Addr
-	var at time.Time
-	for a, f := range b.from {
-		if at.IsZero() || f.last.Before(at) {
-			oldest, at = a, f.last
-		}
-	}
-	delete(b.from, oldest)
+	b.from.Remove(limits.AddressKey(a))
 }

@@ -71,8 +71,8 @@ func TestMemoryOfTheBackoffIsBounded(t *testing.T) {
 	for i := range maxAddresses + 100 {
 		b.failed(netip.AddrFrom4([4]byte{10, byte(i >> 16), byte(i >> 8), byte(i)}))
 	}
-	if len(b.from) != maxAddresses {
-		t.Errorf("%d addresses are kept, wanted %d", len(b.from), maxAddresses)
+	if b.from.Len() != maxAddresses {
+		t.Errorf("%d addresses are kept, wanted %d", b.from.Len(), maxAddresses)
 	}
 }
 

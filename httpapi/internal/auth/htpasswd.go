@@ -101,7 +101,7 @@ func (h *htpasswd) block(err error) {
 
 // checkFrom is check with a backoff per address. wait > 0 means that the address sent too many wrong passwords and this one was not checked.
 // Cached sign-ins bypass the backoff. Checks from one address are serialized, so that each sees the earlier failures: many connections
-// backoff no faster than one, and do not delay other addresses.
+// guess no faster than one, and do not delay other addresses.
 func (h *htpasswd) checkFrom(a netip.Addr, user, password string) (ok bool, wait time.Duration) {
 	if _, _, good := h.lookup(user, password); good {
 		return true, 0
@@ -125,7 +125,7 @@ func (h *htpasswd) checkFrom(a netip.Addr, user, password string) (ok bool, wait
 	return true, 0
 }
 
-// lookup looks a sign-in up in the cache. An unknown user gets the dummy hash.
+// lookup finds a user, and a sign-in in the cache. An unknown user gets the dummy hash.
 func (h *htpasswd) lookup(user, password string) (hash []byte, known, good bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -19,12 +19,15 @@ import (
 	"ferrite/httpapi/wire"
 )
 
+// These times apply to every kind of connection.
 const (
 	HeartbeatEvery = 15 * time.Second // proxies close connections that are silent for 30 or 60 s
 	FarewellTime   = time.Second      // for the last frame of a connection
 
-	privateCloseCodes = 4000 // where the close codes of applications begin: HTTP's 410 becomes 4410
 )
+
+// privateCloseCodes is where the close codes of applications begin: HTTP's 410 becomes 4410.
+const privateCloseCodes = 4000
 
 // Conn is a connection that a handler takes over from the HTTP server.
 type Conn struct {

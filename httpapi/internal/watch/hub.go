@@ -112,7 +112,7 @@ func (h *Hub) Waiters() int {
 	return h.waiters
 }
 
-// now is the newest tick; it is valid between Join and leave.
+// now is the newest tick; it is valid for those who have joined.
 func (h *Hub) now() *tick { return h.newest.Load() }
 
 func (h *Hub) run() {
