@@ -23,7 +23,6 @@ import (
 const (
 	HeartbeatEvery = 15 * time.Second // proxies close connections that are silent for 30 or 60 s
 	FarewellTime   = time.Second      // for the last frame of a connection
-
 )
 
 // privateCloseCodes is where the close codes of applications begin: HTTP's 410 becomes 4410.
