@@ -129,7 +129,7 @@ func (m *machine) SetBootDevice(ctx context.Context, _ *node.Node, d string, _ b
 	return m.sendErr
 }
 func (m *machine) BootDevices(*node.Node) []string { return []string{"pxe", "disk"} }
-func (m *machine) ValidatePower(n *node.Node) error {
+func (m *machine) validate(n *node.Node) error {
 	if n.DriverInfo["panic"] != nil {
 		panic("our own code is broken")
 	}
@@ -138,7 +138,6 @@ func (m *machine) ValidatePower(n *node.Node) error {
 	}
 	return nil
 }
-func (m *machine) ValidateManagement(n *node.Node) error  { return m.ValidatePower(n) }
 func (m *machine) Prepare(*node.Node) (bmc.Handle, error) { return m, nil }
 func (m *machine) Close()                                 {}
 func (m *machine) Poll(s bmc.Sink) {
@@ -161,7 +160,7 @@ func (m *machine) sent() string {
 }
 
 func (m *machine) driver() *bmc.Driver {
-	return &bmc.Driver{Skills: &ipmi.Skills, Validate: m, Power: m, Boot: m, Poller: m, Steps: m, Caps: bmc.Capabilities{
+	return &bmc.Driver{Skills: &ipmi.Skills, Validate: m.validate, Power: m, Boot: m, Poller: m, Steps: m, Caps: bmc.Capabilities{
 		PowerTargets: []node.PowerState{node.PowerOn, node.PowerOff, node.Rebooting, node.SoftPowerOff, node.SoftRebooting}, PowerSync: true,
 	}}
 }

@@ -52,11 +52,8 @@ func (f *Fleet) runOnChildren(self *actor.PID, n *node.Node, st node.StepSpec) (
 func (f *Fleet) runOnChild(p bmc.Permit, parent *node.Node, child string, st node.StepSpec) error {
 	ctx, cancel := context.WithTimeout(f.ctx, childStepLimit)
 	defer cancel()
-	if err := p.OK(ctx); err != nil { // S10: a former owner of the parent must not start anything
+	if err := bmc.CheckPermit(ctx, p); err != nil { // S10: a former owner of the parent must not start anything
 		return err
-	}
-	if !p.Live() {
-		return bmc.ErrPermit
 	}
 	meta := node.Meta{By: parent.Intent.By, RequestID: parent.Intent.Request, Rank: node.RankCommand}
 	if _, err := f.cfg.Do(ctx, child, meta, node.RunChildStep{Parent: parent.UUID, Step: st}); err != nil {

@@ -130,7 +130,7 @@ func (a *nodeActor) read(c actor.Context, q *call) {
 		return
 	}
 	if d.Validate != nil {
-		if err := d.Validate.ValidateManagement(a.n); err != nil {
+		if err := d.Validate(a.n); err != nil {
 			q.answer(nil, err)
 			return
 		}

@@ -43,7 +43,7 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 	if d := f.driver(n, "power"); d != nil {
 		x.PowerTargets, x.PowerSync, x.NoMachine = d.Caps.PowerTargets, d.Caps.PowerSync, d.Caps.Recorded
 		if d.Validate != nil {
-			x.PowerInvalid = text(d.Validate.ValidatePower(n))
+			x.PowerInvalid = text(d.Validate(n))
 		}
 	} else {
 		x.PowerInvalid = f.missing(n, "power")
@@ -77,7 +77,7 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 		return x
 	}
 	if d.Validate != nil {
-		x.ManagementInvalid = text(d.Validate.ValidateManagement(n))
+		x.ManagementInvalid = text(d.Validate(n))
 	}
 	x.VerifySteps = d.Caps.VerifySteps
 	if d.Boot != nil {

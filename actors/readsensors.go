@@ -91,7 +91,7 @@ func (f *Fleet) readFromBMC(ctx context.Context, n *node.Node, m node.Msg) (any,
 		return nil, unsupported
 	}
 	if d.Validate != nil {
-		if err := d.Validate.ValidateManagement(n); err != nil {
+		if err := d.Validate(n); err != nil {
 			return nil, err
 		}
 	}

@@ -78,7 +78,7 @@ func (f *Fleet) infoInvalid(n *node.Node, kind string) string {
 	if d == nil || d.Validate == nil || !f.skills.Serves(n, kind) || f.skills.Of(n, kind).Pretends {
 		return ""
 	}
-	return text(d.Validate.ValidateManagement(n))
+	return text(d.Validate(n))
 }
 
 // ramdiskInvalid returns the result of one check of a node's deploy ramdisk; "" = it passes, or the node needs none.

@@ -23,6 +23,18 @@ type Permit interface {
 	Live() bool
 }
 
+// CheckPermit makes both checks of S10. A driver calls it right before each request that changes a machine.
+func CheckPermit(ctx context.Context, p Permit) error {
+	if p == nil {
+		return fmt.Errorf("%w: none was given", ErrPermit)
+	}
+	err := p.OK(ctx)
+	if err == nil && !p.Live() {
+		return ErrPermit
+	}
+	return err
+}
+
 // Action is a mutating chassis command.
 type Action string
 
@@ -54,13 +66,6 @@ type Power interface {
 	// class Once is never sent twice. A lost reply, and one that does not tell whether the command was carried out, is *Error with
 	// Unknown set.
 	SetPower(ctx context.Context, n *node.Node, a Action, p Permit) error
-}
-
-// Validator checks driver_info without talking to the BMC. The error is *node.Error of kind Invalid.
-type Validator interface {
-	// ValidatePower checks what power commands need, ValidateManagement what the others need (spec ipmi-driver.md 1).
-	ValidatePower(n *node.Node) error
-	ValidateManagement(n *node.Node) error
 }
 
 // BootDevice is what a machine boots from next.
@@ -190,7 +195,6 @@ type AgentValidator interface {
 type Driver struct {
 	Caps     Capabilities
 	Skills   *node.Skills // what the rules and the API may ask of it; nil = nothing
-	Validate Validator
 	Power    Power
 	Boot     Boot
 	Console  Console
@@ -220,6 +224,8 @@ type Driver struct {
 	BIOS       BIOS
 	Firmware   Firmware
 
+	// Validate checks driver_info without talking to the BMC; nil = any will do. The error is *node.Error of kind Invalid.
+	Validate func(n *node.Node) error
 	// Locate resolves the host name of a node's BMC as its commands do; zero = no name, or address unknown. nil = BMCs have no names.
 	Locate func(ctx context.Context, n *node.Node) netip.Addr
 	// NewLogin reports whether changed has different credentials for the same BMC; nil = there is no login.

@@ -35,7 +35,7 @@ func (o *outlet) describe() bmc.Descriptor {
 			New: func() *bmc.Driver {
 				return &bmc.Driver{
 					Caps:  bmc.Capabilities{PowerTargets: []node.PowerState{node.PowerOn, node.PowerOff}, PowerSync: true},
-					Power: o, Poller: o, Validate: o, Properties: keys,
+					Power: o, Poller: o, Validate: o.validate, Properties: keys,
 				}
 			},
 		}},
@@ -50,14 +50,12 @@ func (o *outlet) describe() bmc.Descriptor {
 	}
 }
 
-func (*outlet) ValidatePower(n *node.Node) error {
+func (*outlet) validate(n *node.Node) error {
 	if n.DriverInfo["pdu_address"] == nil {
 		return &node.Error{Kind: node.Invalid, Text: "pdu_address is missing"}
 	}
 	return nil
 }
-
-func (o *outlet) ValidateManagement(n *node.Node) error { return o.ValidatePower(n) }
 
 func (o *outlet) PowerState(context.Context, *node.Node) (node.PowerState, error) {
 	if o.on.Load() {
@@ -67,8 +65,8 @@ func (o *outlet) PowerState(context.Context, *node.Node) (node.PowerState, error
 }
 
 func (o *outlet) SetPower(ctx context.Context, _ *node.Node, a bmc.Action, p bmc.Permit) error {
-	if p.OK(ctx) != nil || !p.Live() {
-		return bmc.ErrPermit
+	if err := bmc.CheckPermit(ctx, p); err != nil {
+		return err
 	}
 	o.on.Store(a == bmc.On)
 	o.switched.Add(1)

@@ -218,15 +218,14 @@ func (c *crowd) pause(most time.Duration) { time.Sleep(time.Duration(c.below(int
 
 // driver is the BMCs of the crowd, slow and in no hurry: a command is late at every place where it may be.
 func (c *crowd) driver() *bmc.Driver {
-	return &bmc.Driver{Skills: &ipmi.Skills, Validate: (*crowdBMC)(c), Power: (*crowdBMC)(c), Caps: bmc.Capabilities{
+	return &bmc.Driver{Skills: &ipmi.Skills, Validate: (*crowdBMC)(c).validate, Power: (*crowdBMC)(c), Caps: bmc.Capabilities{
 		PowerTargets: []node.PowerState{node.PowerOn, node.PowerOff, node.Rebooting, node.SoftPowerOff, node.SoftRebooting},
 	}}
 }
 
 type crowdBMC crowd
 
-func (b *crowdBMC) ValidatePower(*node.Node) error      { return nil }
-func (b *crowdBMC) ValidateManagement(*node.Node) error { return nil }
+func (b *crowdBMC) validate(*node.Node) error { return nil }
 
 func (b *crowdBMC) PowerState(_ context.Context, n *node.Node) (node.PowerState, error) {
 	c := (*crowd)(b)

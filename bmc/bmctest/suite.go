@@ -200,8 +200,7 @@ func bootDevice(t *testing.T, h Harness) {
 }
 
 func validation(t *testing.T, h Harness) {
-	v := h.Driver.Validate
-	if err := errors.Join(v.ValidatePower(h.Node), v.ValidateManagement(h.Node)); err != nil {
+	if err := h.Driver.Validate(h.Node); err != nil {
 		t.Errorf("a good node was refused: %v", err)
 	}
 	if h.Bad == nil {
@@ -210,7 +209,7 @@ func validation(t *testing.T, h Harness) {
 	_, stateErr := h.Driver.Power.PowerState(t.Context(), h.Bad)
 	_, prepareErr := h.Driver.Poller.Prepare(h.Bad)
 	for name, err := range map[string]error{
-		"ValidatePower": v.ValidatePower(h.Bad), "ValidateManagement": v.ValidateManagement(h.Bad), "PowerState": stateErr,
+		"Validate": h.Driver.Validate(h.Bad), "PowerState": stateErr,
 		"SetPower": h.Driver.Power.SetPower(t.Context(), h.Bad, bmc.On, Permit{}), "Prepare": prepareErr,
 	} {
 		var refused *node.Error

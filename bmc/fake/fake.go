@@ -66,7 +66,7 @@ func New(cfg Config) *bmc.Driver {
 			PowerSync:    true, Recorded: true, BootDevices: devices,
 			CleanSteps: []node.StepSpec{{Interface: "vendor", Step: "log_passthrough", Priority: 1}},
 		},
-		Validate: f, Power: f, Boot: f, Console: f, Serial: f, Poller: f, Steps: f, Follower: f, Sensors: f,
+		Validate: func(*node.Node) error { return nil }, Power: f, Boot: f, Console: f, Serial: f, Poller: f, Steps: f, Follower: f, Sensors: f,
 		Media: f, Indicators: f, BootMode: f, SecureBoot: f,
 		Properties: map[string]string{"B1": "B1 description. Required.", "B2": "B2 description. Required."},
 	}
@@ -82,12 +82,6 @@ type driver struct {
 }
 
 var devices = []string{"pxe"}
-
-// ValidatePower accepts everything.
-func (*driver) ValidatePower(*node.Node) error { return nil }
-
-// ValidateManagement accepts everything.
-func (*driver) ValidateManagement(*node.Node) error { return nil }
 
 // PowerState is the recorded one; unknown stays unknown until somebody sets it.
 func (f *driver) PowerState(ctx context.Context, n *node.Node) (node.PowerState, error) {
@@ -135,16 +129,7 @@ func permitted(ctx context.Context, p bmc.Permit) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	if p == nil {
-		return fmt.Errorf("%w: none was given", bmc.ErrPermit)
-	}
-	if err := p.OK(ctx); err != nil {
-		return err
-	}
-	if !p.Live() {
-		return bmc.ErrPermit
-	}
-	return nil
+	return bmc.CheckPermit(ctx, p)
 }
 
 // RunStep sleeps for the interface's delay.

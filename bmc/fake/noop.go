@@ -17,16 +17,8 @@ type noop struct{}
 
 // Noop is the driver of management interface "noop". It bears no hardware type's name and has no power.
 func Noop() *bmc.Driver {
-	return &bmc.Driver{Skills: &NoopSkills, Validate: noop{}, Boot: noop{}, Caps: bmc.Capabilities{BootDevices: noop{}.BootDevices(nil)}}
+	return &bmc.Driver{Skills: &NoopSkills, Boot: noop{}, Caps: bmc.Capabilities{BootDevices: noop{}.BootDevices(nil)}}
 }
-
-// ValidatePower refuses: noop has no power.
-func (noop) ValidatePower(n *node.Node) error {
-	return &node.Error{Op: "ValidatePower", Node: n.UUID, Kind: node.Unsupported, Text: "interface noop has no power"}
-}
-
-// ValidateManagement passes: nothing is needed.
-func (noop) ValidateManagement(*node.Node) error { return nil }
 
 // BootDevices lists the accepted device names.
 func (noop) BootDevices(*node.Node) []string { return []string{"pxe", "disk"} }

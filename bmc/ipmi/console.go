@@ -20,12 +20,12 @@ var ConsoleSkills = node.Skills{Kinds: []string{"console"}}
 // ConsoleDriver is the console interface that Ironic calls "ipmitool-socat": Serial over LAN, here without either program.
 func (e *Client) ConsoleDriver() *bmc.Driver {
 	d := driver{e}
-	return &bmc.Driver{Skills: &ConsoleSkills, Validate: d, Console: d, Serial: d}
+	return &bmc.Driver{Skills: &ConsoleSkills, Validate: validate, Console: d, Serial: d}
 }
 
 // StartConsole only checks driver_info: OpenLine talks to the BMC.
-func (d driver) StartConsole(_ context.Context, n *node.Node, _ bmc.Permit) error {
-	return d.ValidateManagement(n)
+func (driver) StartConsole(_ context.Context, n *node.Node, _ bmc.Permit) error {
+	return validate(n)
 }
 
 // StopConsole has nothing to do: closing the line releases the BMC.

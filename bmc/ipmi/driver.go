@@ -28,7 +28,7 @@ func (e *Client) Driver() *bmc.Driver {
 			PowerTargets: []node.PowerState{node.PowerOn, node.PowerOff, node.Rebooting, node.SoftRebooting, node.SoftPowerOff},
 			PowerSync:    true, BootDevices: bootDevices, Retry: e.cfg.CommandRetryTimeout, Finish: eraseTime,
 		},
-		Validate: d, Power: d, Boot: d, Identity: d, Poller: poller{e}, NewLogin: newLogin, Properties: properties,
+		Validate: validate, Power: d, Boot: d, Identity: d, Poller: poller{e}, NewLogin: newLogin, Properties: properties,
 		Sensors: d, Events: d, Manager: d, Locate: d.locate,
 	}
 }
@@ -51,13 +51,6 @@ func newLogin(n, changed *node.Node) bool {
 // driver adapts a Client to the interfaces of package bmc.
 type driver struct{ e *Client }
 
-var (
-	_ bmc.Power     = driver{}
-	_ bmc.Validator = driver{}
-	_ bmc.Boot      = driver{}
-	_ bmc.Identity  = driver{}
-)
-
 // controls maps an action to the chassis control value (IPMI v2.0, table 28-4) and to Ironic's word for the command.
 var controls = map[bmc.Action]struct {
 	value chassis.ChassisControl
@@ -68,11 +61,8 @@ var controls = map[bmc.Action]struct {
 	bmc.SoftOff: {chassis.ChassisControlSoftShutdown, "power soft"},
 }
 
-// ValidatePower checks driver_info.
-func (d driver) ValidatePower(n *node.Node) error { return d.ValidateManagement(n) }
-
-// ValidateManagement checks driver_info. An unsupported configuration fails here, not at the first command.
-func (driver) ValidateManagement(n *node.Node) error {
+// validate checks driver_info. An unsupported configuration fails here, not at the first command.
+func validate(n *node.Node) error {
 	t, err := parseInfo(n)
 	if err == nil && t.why != nil {
 		err = invalid(n, "%s.", t.why)
@@ -175,7 +165,7 @@ func (d driver) SetPower(ctx context.Context, n *node.Node, a bmc.Action, p bmc.
 
 // BootDevice returns the stored device where the BMC forgets it, else asks the BMC.
 func (d driver) BootDevice(ctx context.Context, n *node.Node) (bmc.BootDevice, error) {
-	if err := d.ValidateManagement(n); err != nil {
+	if err := validate(n); err != nil {
 		return bmc.BootDevice{}, err
 	}
 	if b, ok := stored(n); ok {

@@ -71,7 +71,7 @@ func TestQuirksOfVendorsAreSettings(t *testing.T) {
 
 func TestUnknownQuirkIsInvalid(t *testing.T) {
 	e := started(t, quick())
-	if err := e.Driver().Validate.ValidatePower(at(nowhere, "ipmi_quirks", "nonsense")); err == nil || !strings.Contains(err.Error(), "Invalid ipmi_quirks") {
+	if err := e.Driver().Validate(at(nowhere, "ipmi_quirks", "nonsense")); err == nil || !strings.Contains(err.Error(), "Invalid ipmi_quirks") {
 		t.Errorf("validate says %v", err)
 	}
 }

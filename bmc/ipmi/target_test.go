@@ -66,7 +66,7 @@ func TestDriverInfo(t *testing.T) {
 	d := started(t, quick()).Driver()
 	for _, r := range rules {
 		n := &node.Node{UUID: "n", DriverInfo: decode(t, r.info)}
-		for name, err := range map[string]error{"power": d.Validate.ValidatePower(n), "management": d.Validate.ValidateManagement(n)} {
+		for name, err := range map[string]error{"power": d.Validate(n), "console": new(Client).ConsoleDriver().Validate(n)} {
 			var refused *node.Error
 			switch {
 			case r.refused == "" && err != nil:
@@ -81,7 +81,7 @@ func TestDriverInfo(t *testing.T) {
 		"10.0.041.016": "not an IPv4 address", "10.0.0.256": "not an IPv4 address", "10.0.0": "not an IPv4 address", "10.0.0.1.": "not an IPv4 address", "fe80::1%eth0": "zone",
 	} {
 		n := &node.Node{DriverInfo: map[string]any{"ipmi_address": address}}
-		if err := d.Validate.ValidatePower(n); err == nil || !strings.Contains(err.Error(), want) {
+		if err := d.Validate(n); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("address %q: %v: wanted %q", address, err, want)
 		}
 		if _, err := d.Poller.Prepare(n); err == nil {
@@ -98,7 +98,7 @@ func TestDriverInfo(t *testing.T) {
 		}
 	}
 	n := &node.Node{DriverInfo: map[string]any{"ipmi_address": "a"}, DriverInternalInfo: map[string]any{"allocated_ipmi_terminal_port": 70000}}
-	if d.Validate.ValidatePower(n) == nil {
+	if d.Validate(n) == nil {
 		t.Error("an allocated terminal port of 70000 is accepted")
 	}
 }
@@ -121,7 +121,7 @@ func TestNotBuilt(t *testing.T) {
 	} {
 		n := &node.Node{UUID: "n", DriverInfo: decode(t, info)}
 		n.DriverInfo["ipmi_address"] = "127.0.0.1"
-		for name, err := range map[string]error{"power": d.Validate.ValidatePower(n), "management": d.Validate.ValidateManagement(n)} {
+		for name, err := range map[string]error{"power": d.Validate(n), "console": new(Client).ConsoleDriver().Validate(n)} {
 			if refused := new(node.Error); !errors.As(err, &refused) || refused.Kind != node.Invalid || !strings.Contains(refused.Text, want) {
 				t.Errorf("%s: validation of %s says %v: wanted %q", info, name, err, want)
 			}

@@ -22,12 +22,12 @@ type ImageBoot struct {
 func Describe(cfg *Config, boot ImageBoot) bmc.Descriptor {
 	var client atomic.Pointer[Client] // nil until Start
 	standard := func() driver { return driver{client.Load(), Skills["redfish"]} }
-	through := func(drive bmc.Drive, v bmc.Validator) *bmc.Driver {
+	through := func(drive bmc.Drive, validate func(*node.Node) error) *bmc.Driver {
 		d := boot.New(drive)
-		d.Validate = v
+		d.Validate = validate
 		return d
 	}
-	cd := func() *bmc.Driver { return through(standard(), standard().MediaValidator()) }
+	cd := func() *bmc.Driver { return through(standard(), standard().validateMediaBoot) }
 	return bmc.Descriptor{
 		Types: []node.HardwareType{hardwareType("redfish", "redfish"), hardwareType("idrac", idrac, "redfish")},
 		Interfaces: []bmc.Interface{
@@ -35,7 +35,7 @@ func Describe(cfg *Config, boot ImageBoot) bmc.Descriptor {
 			{Name: idrac, Skills: Skills[idrac], New: func() *bmc.Driver { return client.Load().Drivers()[idrac] }},
 			{Name: "redfish-virtual-media", Skills: boot.CD, New: cd},
 			{Name: idrac + "-virtual-media", Skills: boot.CD, New: cd},
-			{Name: "redfish-https", Skills: boot.HTTP, New: func() *bmc.Driver { return through(standard().HTTPBoot(), standard()) }, OptIn: true},
+			{Name: "redfish-https", Skills: boot.HTTP, New: func() *bmc.Driver { return through(standard().HTTPBoot(), standard().validate) }, OptIn: true},
 			{Name: graphicalName, Skills: &GraphicalSkills, New: func() *bmc.Driver { return client.Load().Graphical() }, Late: true},
 		},
 		Validate: func() error { return cfg.Validate() },

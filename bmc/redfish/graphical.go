@@ -24,7 +24,7 @@ var GraphicalSkills = node.Skills{Kinds: []string{"console"}, Graphical: true}
 // Graphical returns the driver of console interface redfish-graphical.
 func (c *Client) Graphical() *bmc.Driver {
 	g := graphical{driver{c, Skills["redfish"]}}
-	return &bmc.Driver{Skills: &GraphicalSkills, Validate: g.d, Console: g, Screen: g}
+	return &bmc.Driver{Skills: &GraphicalSkills, Validate: g.d.validate, Console: g, Screen: g}
 }
 
 type graphical struct{ d driver }

@@ -50,14 +50,9 @@ func (m *machine) protocolFor(slot object, url string) (string, error) {
 	return protocol, nil
 }
 
-// MediaValidator checks driver_info for the boot interfaces that use virtual media.
-func (c *Client) MediaValidator() bmc.Validator { return mediaValidator{driver{c, Skills["redfish"]}} }
-
-type mediaValidator struct{ driver }
-
-// ValidateManagement also checks the keys of virtual media.
-func (v mediaValidator) ValidateManagement(n *node.Node) error {
-	return cmp.Or(v.ValidatePower(n), v.validateMedia(n))
+// validateMediaBoot checks driver_info for the boot interfaces that use virtual media.
+func (d driver) validateMediaBoot(n *node.Node) error {
+	return cmp.Or(d.validate(n), d.validateMedia(n))
 }
 
 func (d driver) validateMedia(n *node.Node) error {

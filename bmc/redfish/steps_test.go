@@ -206,7 +206,7 @@ func TestUpdateFirmwareImages(t *testing.T) {
 func TestUnresponsiveBMCIsLeftAlone(t *testing.T) {
 	r := newRig(t, "hpe")
 	r.n.DriverInfo[keyQuiet] = "soon"
-	says(t, r.ValidatePower(r.n), "0 to 3600 seconds")
+	says(t, r.validate(r.n), "0 to 3600 seconds")
 	r.n.DriverInfo[keyQuiet] = 600.0
 	update := spec("firmware.update", parse(`{"settings":[{"component":"bios","url":"nfs://h/b.bin"}]}`))
 	wait := must(r.RunStep(t.Context(), bmc.StepCall{Node: r.n, Step: update, Permit: permit})).Learned.Then[0]

@@ -146,11 +146,8 @@ func (c *Client) parseTLS(n *node.Node, t engine.TLS) (engine.TLS, error) {
 	return t, nil
 }
 
-// ValidatePower checks driver_info.
-func (d driver) ValidatePower(n *node.Node) error { _, err := d.target(n); return err }
-
-// ValidateManagement checks driver_info.
-func (d driver) ValidateManagement(n *node.Node) error { return d.ValidatePower(n) }
+// validate checks driver_info.
+func (d driver) validate(n *node.Node) error { _, err := d.target(n); return err }
 
 func (d driver) newLogin(n, changed *node.Node) bool {
 	a, errA := d.target(n)

@@ -34,7 +34,7 @@ func TestIronicTexts(t *testing.T) {
 		slot    = "Managers/1/VirtualMedia/2"
 	)
 	no := refusing(refusalSample{http.StatusBadRequest, parse(`{"error":{"code":"C","message":"No."}}`)})
-	validate := func(s *sample) error { return s.MediaValidator().ValidateManagement(s.n) }
+	validate := func(s *sample) error { return s.validateMediaBoot(s.n) }
 	invalid := func(key, value string) string {
 		return fmt.Sprintf("Invalid value %q set in driver_info/%s on node U.", value, key)
 	}

@@ -130,17 +130,6 @@ func (r *runner) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResult, e
 	return r.execute(ctx, a, c)
 }
 
-// permitted asks for the right to change something on the machine, as before a command to its BMC (S10).
-func permitted(ctx context.Context, p bmc.Permit) error {
-	if err := p.OK(ctx); err != nil {
-		return err
-	}
-	if !p.Live() {
-		return bmc.ErrPermit
-	}
-	return nil
-}
-
 // offer asks which steps the agent has. It changes nothing, and may be asked again.
 func (r *runner) offer(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc.StepResult, error) {
 	flow := flows[c.Node.ProvisionState]

@@ -81,7 +81,7 @@ func command(ctx context.Context, a *agent.Agent, c bmc.StepCall, name string, p
 func tellUntil(ctx context.Context, a *agent.Agent, p bmc.Permit, end time.Time, name string, params map[string]any) (agent.Command, error) {
 	for {
 		if p != nil {
-			if err := permitted(ctx, p); err != nil {
+			if err := bmc.CheckPermit(ctx, p); err != nil {
 				return agent.Command{}, err
 			}
 		}

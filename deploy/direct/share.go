@@ -87,7 +87,7 @@ func (s *share) put(extension string, open func() (io.ReadCloser, error)) (strin
 // remove deletes the node's files. It needs a permit, so that a former owner leaves the CD of the new one alone (S10).
 func (s *share) remove(ctx context.Context, p bmc.Permit, keepCurrent bool) error {
 	files, err := os.ReadDir(s.folder)
-	if err := cmp.Or(err, permitted(ctx, p)); err != nil {
+	if err := cmp.Or(err, bmc.CheckPermit(ctx, p)); err != nil {
 		return err
 	}
 	for _, f := range files {

@@ -87,7 +87,7 @@ func (o *Op) verify() (node.Done, bool) {
 		return node.Done{ReadErr: NotBuilt(o.n, "power").Err}, true
 	}
 	if d.Validate != nil {
-		if err := d.Validate.ValidatePower(o.n); err != nil {
+		if err := d.Validate(o.n); err != nil {
 			return node.Done{ReadErr: err.Error()}, true
 		}
 	}

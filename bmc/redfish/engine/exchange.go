@@ -185,13 +185,7 @@ func permitted(ctx context.Context, p bmc.Permit) error {
 	if p == nil {
 		return nil
 	}
-	if err := p.OK(ctx); err != nil {
-		return err
-	}
-	if !p.Live() {
-		return bmc.ErrPermit
-	}
-	return nil
+	return bmc.CheckPermit(ctx, p)
 }
 
 func (c *Client) transfer(ctx context.Context, k *conn, x *exchange) error {
