@@ -69,7 +69,7 @@ func TestACutCableIsFeltAndHeals(t *testing.T) {
 		t.Helper()
 		word++
 		said := fmt.Sprint(word)
-		for end := time.Now().Add(patience); time.Now().Before(end); { // again: a route may be under way
+		return testwait.Poll(patience, func() bool { // again: a route may be under way
 			if err := bus[from].Publish("test.x", []byte(said)); err != nil {
 				t.Fatal(err)
 			}
@@ -79,13 +79,11 @@ func TestACutCableIsFeltAndHeals(t *testing.T) {
 					if string(m.Data) == said {
 						return true
 					}
-					continue
 				case <-wait:
+					return false
 				}
-				break
 			}
-		}
-		return false
+		})
 	}
 	one := func() {
 		t.Helper()
