@@ -4,6 +4,7 @@
 package ferrite_test
 
 import (
+	"fmt"
 	"io/fs"
 	"os"
 	"path"
@@ -73,6 +74,7 @@ func TestPlantedViolations(t *testing.T) {
 		{"internal uses no internal", "internal/config/a.go", "package config\n\nimport _ \"ferrite/internal/udpbatch\"", "without a row imports nothing of ours"},
 		{"a private package may be used", "httpapi/a.go", "package httpapi\n\nimport _ \"ferrite/httpapi/internal/new\"", ""},
 		{"a private package needs a row to use ours", "sim/internal/new/doc.go", "// Package new is new.\npackage new\n\nimport _ \"ferrite/actors\"", "without a row imports nothing of ours"},
+		{"a command group by another", "internal/cli/job/doc.go", "// Package job is a group.\npackage job\n\nimport _ \"ferrite/internal/cli/node\"", "internal/cli/job may not import internal/cli/node: "},
 		{"tests are exempt", "node/a_test.go", "package node\n\nimport _ \"ferrite/conductor\"\nimport _ \"os\"", ""},
 		{"testdata is no code", "node/testdata/a.go", "package rubbish", ""},
 
@@ -115,6 +117,18 @@ func TestPlantedViolations(t *testing.T) {
 			expect(t, tree, c.want)
 		})
 	}
+}
+
+func TestTooManyFiles(t *testing.T) {
+	tree := goodTree()
+	file := &fstest.MapFile{Data: []byte(header + "package sim\n")}
+	tree["sim/a_test.go"] = file
+	for i := range maxFiles - 1 { // The tree has a doc.go already.
+		tree[fmt.Sprintf("sim/a%d.go", i)] = file
+	}
+	expect(t, tree, "")
+	tree["sim/b.go"] = file
+	expect(t, tree, "sim: has 46 source files, wanted at most 45")
 }
 
 // TestPlantedHeaders: the header is two lines, and an empty one after them.

@@ -4,6 +4,7 @@
 package ferrite_test
 
 import (
+	"cmp"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -89,9 +90,13 @@ func parse(tree fs.FS) (packages map[string][]source, wrong []string, err error)
 	return packages, wrong, err
 }
 
-// checkPackage requires a row in the map and a package comment.
+// checkPackage requires a row in the map, a package comment, and no more files than the limit.
 func checkPackage(pkg string, files []source) []string {
 	var wrong []string
+	sources := slices.DeleteFunc(slices.Clone(files), func(f source) bool { return f.test })
+	if limit := cmp.Or(fileLimits[pkg], maxFiles); len(sources) > limit {
+		wrong = append(wrong, fmt.Sprintf("%s: has %d source files, wanted at most %d: move its second job into a package", pkg, len(sources), limit))
+	}
 	if _, ok := house[rowOf(pkg)]; !ok && !leaf(pkg) {
 		wrong = append(wrong, fmt.Sprintf("%s: has no row in the house (archmap_test.go): decide where it stands", pkg))
 	}
@@ -125,7 +130,7 @@ func checkImports(pkg string, f source) []string {
 		case !ok:
 		case leaf(pkg):
 			say(s, "%s imports %s: an internal package without a row imports nothing of ours", pkg, ours)
-		case leaf(ours) || private(pkg, ours) || rowOf(ours) == rowOf(pkg):
+		case leaf(ours) || private(pkg, ours):
 		case !slices.Contains(house[rowOf(pkg)].may, rowOf(ours)):
 			say(s, "%s may not import %s: %s", pkg, ours, house[rowOf(pkg)].why)
 		}
@@ -231,8 +236,7 @@ func within(imported, module string) bool {
 	return imported == module || strings.HasPrefix(imported, module+"/")
 }
 
-// rowOf returns the name of a package's row: its own, or that of all packages in its folder. Packages that share a row may
-// import each other; the compiler refuses circles.
+// rowOf returns the name of a package's row: its own, or that of all packages in its folder.
 func rowOf(pkg string) string {
 	_, own := house[pkg]
 	if _, shared := house[path.Dir(pkg)+"/*"]; shared && !own {

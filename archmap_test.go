@@ -120,8 +120,14 @@ var house = map[string]place{
 
 	"bench": {4, append([]string{"bmc/ipmi", "bmc/redfish", "sim/redfish", "client", "cluster", "conductor", "persistence/raftstore", "persistence/seal", "sim", "sim/agents"}, contracts...), "measures from outside: the whole, and the parts whose cost the docs name"},
 
-	"internal/cli/*": {5, append([]string{"bench", "client", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "deploy/configdrive", "deploy/image", "enroll", "notify/embedded", "persistence/archive", "persistence/datadir", "persistence/raftstore", "persistence/seal", "sim", "sim/agents", "sim/redfish"}, contracts...), "one package for each command group; they name the parts' settings, so they see their Config"},
-	"cmd/ferrite":    {6, []string{"client", "httpapi/wire", "internal/cli/*", "node", "persistence/raftstore"}, "the list of commands, signals, completion and the version"},
+	"internal/cli/ui":       {5, nil, "output and progress know nothing of the API"},
+	"internal/cli/cmdutil":  {5, []string{"client", "internal/cli/ui", "node", "persistence/datadir"}, "what all commands get: the API's client, files and usage errors"},
+	"internal/cli/batch":    {5, []string{"client", "httpapi/wire", "internal/cli/cmdutil", "internal/cli/ui", "node", "selector"}, "one request to many nodes"},
+	"internal/cli/install":  {5, []string{"client", "deploy/configdrive", "deploy/image", "internal/cli/batch", "internal/cli/cmdutil", "internal/cli/ui", "node"}, "the deployment of an image, for node deploy and the demo"},
+	"internal/cli/settings": {5, []string{"conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "internal/cli/cmdutil", "internal/cli/ui", "node", "notify", "persistence/raftstore"}, "reads a conductor's settings into its Config"},
+
+	"internal/cli/*": {5, append([]string{"internal/cli/ui", "internal/cli/cmdutil", "internal/cli/batch", "internal/cli/install", "internal/cli/settings", "bench", "client", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "deploy/configdrive", "deploy/image", "enroll", "notify/embedded", "persistence/archive", "persistence/datadir", "persistence/raftstore", "persistence/seal", "sim", "sim/agents", "sim/redfish"}, contracts...), "one package for each command group, and none imports another"},
+	"cmd/ferrite":    {6, []string{"client", "httpapi/wire", "internal/cli/*", "internal/cli/cmdutil", "internal/cli/settings", "internal/cli/ui", "node", "persistence/raftstore"}, "the list of commands, signals, completion and the version"},
 	"test":           {5, append([]string{"bench", "conductor", "sim", "sim/agents", "client"}, contracts...), "drives the real binary"},
 }
 
@@ -135,7 +141,13 @@ var floors = [][]string{
 		"persistence", "persistence/storetest", "persistence/state", "persistence/memory", "persistence/archive", "persistence/raftstore",
 	},
 	{"internal/drivers", "conductor/admin", "conductor/agreement", "conductor/founding", "conductor/clusterkey", "conductor/certs", "conductor/join", "conductor"},
+	{"internal/cli/ui", "internal/cli/cmdutil", "internal/cli/batch", "internal/cli/install", "internal/cli/settings", "internal/cli/*"},
 }
+
+// maxFiles is how many source files a package may have, unless fileLimits says otherwise. A package that needs more has a second job.
+const maxFiles = 45
+
+var fileLimits = map[string]int{"node": 90, "httpapi": 80, "cmd/ferrite": 10}
 
 // fence restricts a library to the packages that wrap it.
 type fence struct {
@@ -156,7 +168,7 @@ var fences = []fence{
 	{"github.com/valyala/fasthttp", []string{"httpapi", "httpapi/internal/auth", "httpapi/internal/limits", "httpapi/internal/socket", "httpapi/internal/watch"}, "its requests are reused after the handler returns: nobody else may hold one"},
 	{"github.com/fasthttp", []string{"httpapi"}, "its requests are reused after the handler returns: nobody else may hold one"},
 	{"github.com/stmcginnis/gofish", []string{"bench"}, "a contender and a referee, not our client (docs/adr/0030)"},
-	{"github.com/spf13/cobra", []string{"cmd/ferrite", "internal/cli/*"}, "libraries do not parse command lines"},
+	{"github.com/spf13/cobra", []string{"cmd/ferrite", "internal/cli/*", "internal/cli/batch", "internal/cli/cmdutil", "internal/cli/settings"}, "libraries do not parse command lines"},
 	{"github.com/evanw/esbuild", []string{"web/bundle"}, "a build tool stays out of the binary"},
 	{"github.com/prometheus/client_golang", []string{"conductor"}, "parts offer Stats; the conductor turns them into metrics"},
 }

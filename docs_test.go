@@ -64,7 +64,8 @@ func TestLinksToSections(t *testing.T) {
 	}
 }
 
-// TestEveryPackageIsInTheDocuments: a package that is there is in the table of ARCHITECTURE.md.
+// TestEveryPackageIsInTheDocuments: each package is in the table of ARCHITECTURE.md. Internal packages are listed by their folder, because
+// only their neighbours need to know them.
 func TestEveryPackageIsInTheDocuments(t *testing.T) {
 	packages, _, err := parse(os.DirFS("."))
 	if err != nil {
@@ -75,6 +76,9 @@ func TestEveryPackageIsInTheDocuments(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, pkg := range slices.Sorted(maps.Keys(packages)) {
+		if owner, _, ok := strings.Cut(pkg, "internal/"); ok {
+			pkg = owner + "internal"
+		}
 		if pkg != "" && !strings.Contains(string(page), "](../"+pkg+")") {
 			t.Errorf("%s does not link to package %s", invariants, pkg)
 		}
