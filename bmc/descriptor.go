@@ -67,8 +67,8 @@ type Host struct {
 // Demand is what the power sweep asks for: one reading of each of its nodes in each interval.
 type Demand struct {
 	Interval time.Duration
-	Nodes    int
-	Subnets  map[string]int // those nodes by the /24 or /64 of their BMC
+	Nodes    int            // nodes in power sync whose power is read from a BMC
+	Subnets  map[string]int // those nodes by the /24 or /64 of their BMC; a host name counts by its last address
 }
 
 // Metric is one sample for Prometheus. It is a counter if its name ends in "_total", and a gauge otherwise.

@@ -17,6 +17,7 @@ import (
 
 	"ferrite/deploy/bootserver"
 	imagecache "ferrite/deploy/image"
+	"ferrite/internal/config"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
@@ -35,7 +36,7 @@ func (c *Conductor) listenBoot() error {
 		return err
 	}
 	s.API = cmp.Or(s.API, c.cfg.PublicEndpoint, c.apiURL)
-	if !loopback(s.Listen) && !reachable(s.API) {
+	if !config.Loopback(s.Listen) && !reachable(s.API) {
 		c.log.Warn("agents are told to find the API where no other machine reaches it: set agent_api_url", "url", s.API)
 	}
 	ln, err := net.Listen("tcp", s.Listen)

@@ -125,7 +125,7 @@ func (c Config) Validate() error {
 		return fmt.Errorf("image_download_source is local, but boot_listen is empty: wanted an address at which machines fetch images")
 	case c.Redfish.FirmwareSource == "local" && c.Boot.Listen == "":
 		return fmt.Errorf("redfish.firmware_source is local, but boot_listen is empty: wanted an address at which BMCs fetch images")
-	case c.PprofListen != "" && !loopback(c.PprofListen):
+	case c.PprofListen != "" && !config.Loopback(c.PprofListen):
 		return fmt.Errorf("pprof_listen is %q: wanted a loopback address", c.PprofListen)
 	}
 	if c.AuthStrategy == "keystone" {
@@ -166,14 +166,4 @@ func (c Config) Validate() error {
 		return err
 	}
 	return c.checkMessaging()
-}
-
-// loopback reports whether a listen address is reachable from this machine alone.
-func loopback(listen string) bool {
-	host, _, err := net.SplitHostPort(listen)
-	if err != nil {
-		return false
-	}
-	ip := net.ParseIP(host)
-	return host == "localhost" || ip != nil && ip.IsLoopback()
 }

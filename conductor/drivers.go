@@ -34,7 +34,7 @@ func (c *Conductor) host() bmc.Host {
 			if c.stage.Load() < serving {
 				return bmc.Demand{}
 			}
-			return bmc.Demand(c.fleet.Sweep().Demand())
+			return c.fleet.Sweep().Demand()
 		},
 	}
 }

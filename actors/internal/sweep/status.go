@@ -6,6 +6,7 @@ package sweep
 import (
 	"time"
 
+	"ferrite/bmc"
 	"ferrite/node"
 )
 
@@ -82,11 +83,7 @@ func (s *Sweep) Breakers() map[string]int {
 }
 
 // Demand is what the sweep asks of the drivers: one reading of each of its nodes in each interval.
-type Demand struct {
-	Interval time.Duration
-	Nodes    int            // nodes in power sync whose power is read from a BMC
-	Subnets  map[string]int // those nodes by the /24 or /64 of their BMC; a host name counts by its last address
-}
+type Demand = bmc.Demand
 
 // Demand counts those nodes now. Without power sync there are none.
 func (s *Sweep) Demand() Demand {
