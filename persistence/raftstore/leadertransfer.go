@@ -52,7 +52,7 @@ const handTime = 5 * time.Second
 
 // successor is a member that the only voter can give its vote to: it is alive and has nearly all of the log.
 func (ms *Members) successor(ctx context.Context) (MemberStatus, bool) {
-	live := ms.s.cfg.Net.Live()
+	live, settled := ms.s.cfg.Net.Live(), ms.settled()
 	var found MemberStatus
 	for _, m := range ms.s.raft.GetConfiguration().Configuration().Servers {
 		switch name := datadir.MemberName(m.ID); {
@@ -63,7 +63,7 @@ func (ms *Members) successor(ctx context.Context) (MemberStatus, bool) {
 			ask, cancel := context.WithTimeout(ctx, time.Second)
 			st, err := ms.statusOf(ask, name)
 			cancel()
-			if err == nil && st.ID == string(m.ID) && ms.s.raft.LastIndex() <= uint64(st.Last)+lagOK {
+			if err == nil && st.ID == string(m.ID) && ms.hasCaughtUp(st, settled) {
 				found = st
 			}
 		}

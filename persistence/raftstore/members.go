@@ -25,6 +25,8 @@ type Members struct {
 	incompatible incompatiblePeers
 	handing      atomic.Bool // the only vote is being given away
 	refused      chan string // capacity 1: why the leader refuses this member
+	history      history
+	laggards     map[raft.ServerID]laggard // belongs to care
 }
 
 // MemberStatus is a member's report on its log.
@@ -35,6 +37,9 @@ type MemberStatus struct {
 	Applied node.Rev
 	Last    node.Rev // newest entry in its log
 	Term    uint64   `json:",omitempty"` // of the entry at Applied; 0 = not known
+
+	Settled *node.Rev           `json:",omitempty"` // a member that has applied less is behind; nil = an old version
+	Sending map[string]Transfer `json:",omitempty"` // the snapshots that it sends, by member id
 
 	Settings []byte `json:",omitempty"` // must be equal on all members
 
@@ -57,12 +62,16 @@ type Member struct {
 	Lost    bool          // another data folder answers under its name, so its vote cannot be cast
 	Status  *MemberStatus // nil = it does not answer
 	Problem string        // why not
+
+	Behind   bool     // it answers, but lacks entries that another member applied more than two seconds ago
+	Snapshot Transfer // what the leader is sending to a member that is behind; zero = no snapshot
 }
 
 func (ms *Members) status() MemberStatus {
 	m := MemberStatus{Name: ms.s.cfg.Name, ID: string(ms.s.id), Applied: ms.s.Applied(), Last: node.Rev(ms.s.raft.LastIndex())}
 	if ms.s.cfg.Net != nil {
 		m.Version, m.Settings = ms.s.cfg.Net.Version, ms.s.cfg.Net.Settings
+		m.Settled, m.Sending = new(ms.settled()), ms.s.network.transfers()
 	}
 	m.Clock = time.Now()
 	m.Term = ms.s.termAt(uint64(m.Applied))
@@ -158,6 +167,7 @@ func (ms *Members) List(ctx context.Context) []Member {
 		}
 		out = append(out, x)
 	}
+	markBehind(out)
 	return out
 }
 

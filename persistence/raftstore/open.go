@@ -275,10 +275,8 @@ func (s *Store) startRaft(snaps raft.SnapshotStore, c *raft.Config) error {
 		trans = s.trans
 	} else {
 		s.port = newPort(s)
-		s.network = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
-			Stream: layer{s.port}, MaxPool: 3, Timeout: rpcTime, Logger: c.Logger,
-		})
-		trans = &transport{s.network, s.port.ending, 4 * rpcTime}
+		s.network = newTransport(s.port, c)
+		trans = s.network
 	}
 	last, err := s.logs.LastIndex()
 	if err != nil {
@@ -296,7 +294,7 @@ func (s *Store) startRaft(snaps raft.SnapshotStore, c *raft.Config) error {
 			return fmt.Errorf("starting a new log: %w", err)
 		}
 	}
-	recent, err := raft.NewLogCache(recentEntries, s.logs) // what was just written is read at once, by replication and by the state machine
+	recent, err := raft.NewLogCache(recentEntries, leanLog{s.logs, s.Applied}) // what was just written is read at once, by replication and by the state machine
 	if err != nil {
 		return err
 	}

@@ -4,24 +4,16 @@
 package raftstore
 
 import (
+	"errors"
 	"sync"
-	"time"
 
 	"github.com/hashicorp/raft"
 )
 
-// rpcTime is how long a member has to answer one of raft's messages.
-const rpcTime = 5 * time.Second
+// inFlight is how many messages a pipeline has under way. With two, a send returns only when the previous message has its answer.
+const inFlight = 2
 
-// transport is raft's own, except that a send into a pipeline always returns.
-//
-// Raft's may block: its reader exits when a follower reports a newer term, and a later send waits for a reader forever. Only the sender
-// would close that pipeline, and raft's shutdown waits for the sender. A leader that was paused and deposed would then never shut down.
-type transport struct {
-	*raft.NetworkTransport
-	ending   <-chan struct{} // closed at shutdown
-	patience time.Duration   // longer than the previous send and this one can take
-}
+var errPipelineBroken = errors.New("the member has refused the previous message, or has not answered it")
 
 // AppendEntriesPipeline implements raft.Transport.
 func (t *transport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAddress) (raft.AppendPipeline, error) {
@@ -29,7 +21,7 @@ func (t *transport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAd
 	if err != nil {
 		return nil, err
 	}
-	w := &pipeline{AppendPipeline: p, patience: t.patience, done: make(chan struct{})}
+	w := &pipeline{AppendPipeline: p, t: t, done: make(chan struct{})}
 	go func() {
 		select {
 		case <-t.ending:
@@ -40,19 +32,47 @@ func (t *transport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAd
 	return w, nil
 }
 
-// pipeline is an AppendPipeline whose sends time out.
+// pipeline is an AppendPipeline whose messages are bounded, and whose sends always return.
+//
+// Raft's may block: its reader exits at the first answer that is no success, and the second send after that waits for a reader forever.
+// Only the sender would close that pipeline, and raft's shutdown waits for the sender. So the first send after that fails here.
 type pipeline struct {
 	raft.AppendPipeline
-	patience time.Duration
+	t        *transport
+	previous *raft.AppendEntriesResponse // belongs to the one goroutine that sends
 	done     chan struct{}
 	once     sync.Once
 }
 
-// AppendEntries implements raft.AppendPipeline.
+// AppendEntries implements raft.AppendPipeline. Raft's reader gets each message of a batch with an answer of its own.
 func (p *pipeline) AppendEntries(q *raft.AppendEntriesRequest, r *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
-	stuck := time.AfterFunc(p.patience, func() { _ = p.AppendPipeline.Close() })
-	defer stuck.Stop()
-	return p.AppendPipeline.AppendEntries(q, r)
+	if fits(q) {
+		return p.send(q, r)
+	}
+	for sent := 0; ; {
+		m, err := p.t.nextMessage(q, sent)
+		if err != nil {
+			return nil, err
+		}
+		if sent += len(m.Entries); sent == len(q.Entries) {
+			return p.send(m, r)
+		}
+		if _, err := p.send(m, new(raft.AppendEntriesResponse)); err != nil {
+			return nil, err
+		}
+	}
+}
+
+func (p *pipeline) send(q *raft.AppendEntriesRequest, r *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
+	f, err := p.AppendPipeline.AppendEntries(q, r)
+	if err != nil {
+		return nil, err
+	}
+	if p.previous != nil && (!p.previous.Success || p.previous.Term > q.Term) {
+		return nil, errPipelineBroken
+	}
+	p.previous = r
+	return f, nil
 }
 
 // Close implements raft.AppendPipeline.

@@ -14,7 +14,7 @@ import (
 // TestASendThatNobodyReadsEnds: raft's reader of a pipeline exits when a follower knows a newer term. Later sends must not block forever,
 // or raft would never shut down.
 func TestASendThatNobodyReadsEnds(t *testing.T) {
-	for name, patience := range map[string]time.Duration{"by the end of the port": time.Hour, "by itself": 50 * time.Millisecond} {
+	for name, byPort := range map[string]bool{"by the end of the port": true, "by itself": false} {
 		t.Run(name, func(t *testing.T) {
 			open := func() *raft.NetworkTransport {
 				n, err := raft.NewTCPTransport("127.0.0.1:0", nil, 1, rpcTime, io.Discard)
@@ -38,7 +38,7 @@ func TestASendThatNobodyReadsEnds(t *testing.T) {
 				}
 			}()
 			ending := make(chan struct{})
-			p, err := (&transport{near, ending, patience}).AppendEntriesPipeline("far", far.LocalAddr())
+			p, err := (&transport{NetworkTransport: near, ending: ending}).AppendEntriesPipeline("far", far.LocalAddr())
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -55,8 +55,10 @@ func TestASendThatNobodyReadsEnds(t *testing.T) {
 				ended <- nil
 			}()
 			<-sent // the first one needs no reader
-			if patience == time.Hour {
+			if byPort {
 				close(ending)
+			} else {
+				<-p.Consumer() // raft's reader exits after this answer
 			}
 			select {
 			case err := <-ended:

@@ -37,10 +37,10 @@ type Store struct {
 	raft      *raft.Raft
 	logs      logfile.Store
 	id        raft.ServerID
-	process   uint64                 // random, of this process's store
-	trans     *raft.InmemTransport   // nil = port
-	network   *raft.NetworkTransport // likewise
-	port      *port                  // nil = standalone
+	process   uint64               // random, of this process's store
+	trans     *raft.InmemTransport // nil = port
+	network   *transport           // likewise
+	port      *port                // nil = standalone
 	leader    upstream
 	committer *committer
 	rounds    rounds

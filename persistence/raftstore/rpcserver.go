@@ -16,6 +16,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"ferrite/persistence/datadir"
+	"ferrite/persistence/raftstore/internal/progress"
 )
 
 // port is the log's port: connections of both kinds.
@@ -127,6 +128,14 @@ type heldConn struct {
 	p *port
 }
 
+// Read implements net.Conn. It fails at shutdown, because raft's shutdown would wait for the rest of a snapshot.
+func (h *heldConn) Read(b []byte) (int, error) {
+	if isClosed(h.p.ending) {
+		return 0, net.ErrClosed
+	}
+	return h.Conn.Read(b)
+}
+
 // Close implements net.Conn.
 func (h *heldConn) Close() error {
 	h.p.drop(h.Conn)
@@ -144,6 +153,9 @@ func (p *port) dial(name string, kind byte, timeout time.Duration) (net.Conn, er
 	c, err := p.s.cfg.Net.connect(at, timeout)
 	if err != nil {
 		return nil, err
+	}
+	if kind == lineRaft {
+		c = progress.Follow(c)
 	}
 	if p.s.cfg.Net.TLS != nil {
 		t := p.s.cfg.Net.TLS().Clone()
@@ -208,14 +220,7 @@ func (p *port) close() {
 	p.ended.Wait()
 }
 
-func (p *port) closed() bool {
-	select {
-	case <-p.done:
-		return true
-	default:
-		return false
-	}
-}
+func (p *port) closed() bool { return isClosed(p.done) }
 
 // spawn runs f, which close waits for; false = the port is closed.
 func (p *port) spawn(f func()) bool {

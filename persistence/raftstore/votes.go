@@ -28,9 +28,11 @@ func (ms *Members) care(ctx context.Context) {
 		case <-tick.C:
 		}
 		ms.s.follow()
+		ms.history.note(ms.s.Applied(), time.Now())
 		_ = ms.s.LeaderContact() // notes that we lead
 		if !ms.s.leading() {
 			clear(away)
+			clear(ms.laggards)
 			continue
 		}
 		if i%3 == 0 && !ms.handing.Load() {
@@ -59,6 +61,7 @@ func (ms *Members) tend(ctx context.Context, away map[raft.ServerID]time.Time, r
 	servers := ms.s.raft.GetConfiguration().Configuration().Servers
 	known := map[string]raft.ServerID{}
 	live := map[raft.ServerID]bool{}
+	settled := ms.settled()
 	at, problems := ms.statuses(ctx, ms.s.cfg.Net.Live())
 	for name, err := range problems {
 		if told := (*Refused)(nil); !errors.As(err, &told) && ms.s.logged.due(name+withoutPorts(err.Error())) { // a refusal is logged on receipt
@@ -76,6 +79,7 @@ func (ms *Members) tend(ctx context.Context, away map[raft.ServerID]time.Time, r
 		delete(refused, name)
 		live[raft.ServerID(st.ID)] = true
 	}
+	ms.reportBehind(servers, at, settled)
 	maps.DeleteFunc(away, func(id raft.ServerID, _ time.Time) bool { return known[string(id)] == "" }) // evicted meanwhile
 	for _, st := range at {
 		if _, ok := known[st.ID]; !ok {
@@ -106,7 +110,7 @@ func (ms *Members) tend(ctx context.Context, away map[raft.ServerID]time.Time, r
 			ms.s.log.Info("a conductor has come back with an empty folder: its former self leaves the log", "id", m.ID)
 			ms.membership(ms.s.raft.RemoveServer(m.ID, 0, 5*time.Second))
 			return
-		case live[m.ID] && answers && ms.s.raft.LastIndex() <= uint64(st.Last)+lagOK && st.Applied > 0:
+		case live[m.ID] && answers && ms.hasCaughtUp(st, settled) && st.Applied > 0:
 			spare = append(spare, st)
 		}
 	}
@@ -124,13 +128,12 @@ func (ms *Members) tend(ctx context.Context, away map[raft.ServerID]time.Time, r
 		return
 	}
 	if gone == "" && voters > want && len(away) == 0 { // fewer conductors are left (L5)
-		for _, m := range servers {
-			if m.Suffrage == raft.Voter && m.ID != ms.s.id {
-				ms.s.log.Info("a conductor votes no more: fewer conductors are left", "name", datadir.MemberName(m.ID))
-				ms.membership(ms.s.raft.DemoteVoter(m.ID, 0, 5*time.Second))
-				return
-			}
-		}
+		others := slices.DeleteFunc(slices.Clone(servers), func(m raft.Server) bool { return m.Suffrage != raft.Voter || m.ID == ms.s.id })
+		behind := slices.IndexFunc(others, func(m raft.Server) bool { return at[datadir.MemberName(m.ID)].Applied < settled })
+		m := others[max(behind, 0)]
+		ms.s.log.Info("a conductor votes no more: fewer conductors are left", "name", datadir.MemberName(m.ID))
+		ms.membership(ms.s.raft.DemoteVoter(m.ID, 0, 5*time.Second))
+		return
 	}
 	if gone != "" && voters > want {
 		ms.s.log.Info("a voter is gone, another one has taken its place", "id", gone)

@@ -6,6 +6,7 @@ package raftstore
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -13,8 +14,11 @@ import (
 	"ferrite/persistence/datadir"
 )
 
-// WaitsFor describes what this member needs while it knows no leader. The text completes "waits for".
+// WaitsFor describes what this member needs while it starts, or knows no leader. The text completes "waits for".
 func (ms *Members) WaitsFor() string {
+	if leader, _, leads := ms.s.Role(); leader != "" && !leads && !ms.s.open.Load() && time.Since(ms.s.raft.LastContact()) < behindAfter {
+		return "the rest of the log from " + leader + `, where "ferrite cluster members" shows the progress`
+	}
 	p := presence{live: slices.Sorted(slices.Values(ms.s.cfg.Net.Live()))}
 	if stranded := ms.s.cfg.Net.Stranded; stranded != nil {
 		p.empty, p.leaderless = stranded()

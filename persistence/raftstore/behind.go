@@ -1,0 +1,118 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package raftstore
+
+import (
+	"maps"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"ferrite/node"
+	"ferrite/persistence/datadir"
+)
+
+// behindAfter is how long a member may lack an entry that another one has applied before it counts as behind. A number of entries would
+// not do: a few hundred large ones take minutes on a slow link, and thousands of small ones take no time.
+const behindAfter = 2 * time.Second
+
+// history remembers what this member had applied in the last moments.
+type history struct {
+	mu      sync.Mutex // guards the fields below
+	recent  []appliedAt
+	settled node.Rev
+}
+
+type appliedAt struct {
+	rev node.Rev
+	at  time.Time
+}
+
+func (h *history) note(rev node.Rev, now time.Time) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for len(h.recent) > 0 && now.Sub(h.recent[0].at) >= behindAfter {
+		h.settled, h.recent = h.recent[0].rev, h.recent[1:]
+	}
+	if rev > h.settled {
+		h.recent = append(h.recent, appliedAt{rev, now})
+	}
+}
+
+// settled is the newest revision that this member applied at least behindAfter ago, or before it started.
+func (ms *Members) settled() node.Rev {
+	ms.history.mu.Lock()
+	defer ms.history.mu.Unlock()
+	return max(ms.history.settled, ms.s.known)
+}
+
+// hasCaughtUp reports whether the leader may give a member a vote, which makes commits wait for that member.
+func (ms *Members) hasCaughtUp(st MemberStatus, settled node.Rev) bool {
+	return st.Applied >= settled && ms.s.raft.LastIndex() <= uint64(st.Last)+lagOK
+}
+
+// markBehind finds the members that are behind, by what all that answer report. Old versions do not say what has settled, so their
+// entries are counted.
+func markBehind(members []Member) {
+	var settled node.Rev
+	sending := map[string]Transfer{}
+	for _, m := range members {
+		if m.Status == nil || m.Lost {
+			continue
+		}
+		if m.Status.Settled != nil {
+			settled = max(settled, *m.Status.Settled)
+		} else if m.Status.Applied > lagOK {
+			settled = max(settled, m.Status.Applied-lagOK)
+		}
+		if m.Leader {
+			maps.Copy(sending, m.Status.Sending)
+		}
+	}
+	for i, m := range members {
+		if m.Status != nil && !m.Lost && m.Status.Applied < settled {
+			members[i].Behind, members[i].Snapshot = true, sending[m.Status.ID]
+		}
+	}
+}
+
+// laggard is a member that the leader has seen behind.
+type laggard struct {
+	since  time.Time
+	logged bool
+}
+
+// reportBehind logs once that a member stays behind, and once that it has caught up. A member that is back within moments is not logged.
+func (ms *Members) reportBehind(servers []raft.Server, at map[string]MemberStatus, settled node.Rev) {
+	still := map[raft.ServerID]laggard{}
+	for _, m := range servers {
+		name := datadir.MemberName(m.ID)
+		st, answers := at[name]
+		l, was := ms.laggards[m.ID]
+		switch {
+		case !answers || st.ID != string(m.ID):
+			if was { // a busy link delays answers
+				still[m.ID] = l
+			}
+		case st.Applied >= settled:
+			if l.logged {
+				ms.s.log.Info("a conductor has caught up with the log", "name", name, "took", time.Since(l.since).Round(time.Second))
+			}
+		case !was:
+			still[m.ID] = laggard{since: time.Now()}
+		default:
+			if !l.logged && time.Since(l.since) >= behindAfter {
+				l.logged = true
+				args := []any{"name", name, "voter", m.Suffrage == raft.Voter, "applied", st.Applied, "lacks", ms.s.Applied() - st.Applied}
+				if t, ok := ms.s.network.transfers()[st.ID]; ok {
+					args = append(args, "snapshot_bytes", t.Size, "snapshot_sent_bytes", t.Sent)
+				}
+				ms.s.log.Warn(`a conductor is behind the log and cannot stand in for another one; "ferrite cluster members" shows its progress`, args...)
+			}
+			still[m.ID] = l
+		}
+	}
+	ms.laggards = still
+}

@@ -1,0 +1,151 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package raftstore_test
+
+import (
+	"context"
+	"crypto/rand"
+	"fmt"
+	"net"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"ferrite/persistence/raftstore"
+)
+
+// slowLink limits and counts the bytes that one member receives.
+type slowLink struct {
+	net.Listener
+	bitsPerSecond int
+	breakEvery    int // bytes after which a connection breaks; 0 = never
+	received      atomic.Int64
+}
+
+func (l *slowLink) Accept() (net.Conn, error) {
+	c, err := l.Listener.Accept()
+	return &slowConn{Conn: c, link: l}, err
+}
+
+type slowConn struct {
+	net.Conn
+	link     *slowLink
+	received int
+}
+
+func (c *slowConn) Read(p []byte) (int, error) {
+	if c.link.breakEvery > 0 && c.received > c.link.breakEvery {
+		return 0, net.ErrClosed
+	}
+	n, err := c.Conn.Read(p[:min(len(p), 16<<10)])
+	c.received += n
+	c.link.received.Add(int64(n))
+	time.Sleep(time.Duration(n*8) * time.Second / time.Duration(c.link.bitsPerSecond))
+	return n, err
+}
+
+// missEntries stops a member and commits large entries that do not compress. It returns their bytes, and the last value.
+func (c *crowd) missEntries(name string, entries int) (size int, last string) {
+	c.leave(name)
+	value := make([]byte, 200<<10)
+	for i := range entries {
+		_, _ = rand.Read(value)
+		c.commit(c.of["c1"], putSetting(fmt.Sprint("large-", i), string(value), 0))
+	}
+	time.Sleep(3 * time.Second)
+	return entries * len(value), string(value)
+}
+
+// comeBack starts a member behind a slow link, and does not wait for it to catch up.
+func (c *crowd) comeBack(name string, link *slowLink) *raftstore.Store {
+	cfg := c.config(name, false)
+	link.Listener, cfg.Net.Listener = cfg.Net.Listener, link
+	s, err := raftstore.Begin(cfg)
+	require.NoError(c.t, err)
+	c.t.Cleanup(func() { _ = s.Close() })
+	return s
+}
+
+func memberOf(t *testing.T, s *raftstore.Store, name string) raftstore.Member {
+	for _, m := range s.Members.List(t.Context()) {
+		if m.Name == name {
+			return m
+		}
+	}
+	t.Fatalf("%s is no member", name)
+	return raftstore.Member{}
+}
+
+func TestAMemberCatchesUpOverASlowLink(t *testing.T) {
+	for name, c := range map[string]struct {
+		entries  int
+		link     *slowLink
+		snapshot bool
+	}{
+		"entries at 20 Mbit/s":              {80, &slowLink{bitsPerSecond: 20e6}, false},
+		"entries at 1 Mbit/s":               {6, &slowLink{bitsPerSecond: 1e6}, false},
+		"entries on connections that break": {60, &slowLink{bitsPerSecond: 15e6, breakEvery: 5 << 20}, false},
+		"a snapshot at 20 Mbit/s":           {80, &slowLink{bitsPerSecond: 20e6}, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				crowd := newMemoryCrowd(t)
+				c1, c2, _ := crowd.three()
+				size, last := crowd.missEntries("c3", c.entries)
+				if c.snapshot {
+					require.NoError(t, raftstore.CutLog(c1))
+				} else {
+					raftstore.ForgetRecentEntries(t, c1)
+				}
+				c3 := crowd.comeBack("c3", c.link)
+
+				time.Sleep(time.Second)
+				for _, asked := range []*raftstore.Store{c1, c2, c3} {
+					m := memberOf(t, asked, "c3")
+					require.True(t, m.Behind)
+					require.Equal(t, c.snapshot, m.Snapshot.Sent > 0 && m.Snapshot.Sent < m.Snapshot.Size, "%+v", m.Snapshot)
+					require.False(t, memberOf(t, asked, "c2").Behind)
+				}
+				require.Contains(t, c3.Members.WaitsFor(), "the rest of the log from c1")
+
+				ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+				defer cancel()
+				err := c3.WaitApplied(ctx, c1.Applied())
+				ratio := float64(c.link.received.Load()) / float64(size)
+				t.Logf("bytes sent : bytes lacking = %.3f", ratio)
+				require.NoError(t, err)
+				require.LessOrEqual(t, ratio, 1.3)
+				require.True(t, last == settingOf(c3, fmt.Sprint("large-", c.entries-1)), "the last value differs")
+				require.False(t, memberOf(t, c2, "c3").Behind)
+				time.Sleep(time.Second)
+				require.Equal(t, 1, strings.Count(crowd.logs.String(), "a conductor is behind the log"))
+				require.Equal(t, 1, strings.Count(crowd.logs.String(), "a conductor has caught up"))
+			})
+		})
+	}
+}
+
+// Few entries are missing, but they take ten seconds: with that member's vote, nothing could be committed for so long.
+func TestAMemberThatIsBehindGetsNoVote(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		crowd := newMemoryCrowd(t)
+		c1 := crowd.join("c1", true)
+		crowd.join("c2", false)
+		crowd.missEntries("c2", 6)
+		c2 := crowd.comeBack("c2", &slowLink{bitsPerSecond: 1e6})
+		require.Error(t, c1.Members.HandOver(t.Context()))
+		require.Equal(t, []string{"c1"}, c1.Members.Voters())
+
+		crowd.join("c3", false)
+		time.Sleep(time.Second)
+		require.Less(t, c2.Applied(), c1.Applied())
+		require.Equal(t, []string{"c1"}, c1.Members.Voters())
+		time.Sleep(10 * time.Second)
+		crowd.voters("c1", "c2", "c3")
+	})
+}

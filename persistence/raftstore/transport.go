@@ -1,0 +1,118 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package raftstore
+
+import (
+	"io"
+	"net"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+// rpcTime is how long a member has to take more of one of raft's messages, or to answer it (package progress).
+const rpcTime = 5 * time.Second
+
+// transport is raft's own, except that it sends entries in messages of bounded size (batches.go), that it reports how far snapshots
+// have come, and that a send into a pipeline always returns (pipeline.go).
+type transport struct {
+	*raft.NetworkTransport
+	logs      raft.LogStore   // has the data that leanLog omits
+	ending    <-chan struct{} // closed at shutdown
+	snapshots sync.Map        // the *snapshotReader of each raft.ServerID that is being sent a snapshot
+}
+
+func newTransport(p *port, c *raft.Config) *transport {
+	return &transport{logs: p.s.logs, ending: p.ending, NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
+		Stream: layer{p}, MaxPool: 3, MaxRPCsInFlight: inFlight, Timeout: rpcTime, Logger: c.Logger,
+	})}
+}
+
+// AppendEntries implements raft.Transport. The answer is always that of the last message: raft takes a success as proof that it still
+// leads (R1), so an earlier one must not stand in for a failure.
+func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, q *raft.AppendEntriesRequest, r *raft.AppendEntriesResponse) error {
+	if fits(q) {
+		return t.NetworkTransport.AppendEntries(id, target, q, r)
+	}
+	send := func(m *raft.AppendEntriesRequest) error {
+		*r = raft.AppendEntriesResponse{}
+		return t.NetworkTransport.AppendEntries(id, target, m, r)
+	}
+	// Messages without entries find out whether the member's log reaches the batch, and how much of the batch an earlier attempt has
+	// delivered: logs that agree in one entry agree in all before it.
+	if err := send(message(q, 0, nil)); err != nil || !r.Success {
+		return err
+	}
+	sent := 0
+	if r.LastLog > q.PrevLogEntry {
+		held := int(min(r.LastLog-q.PrevLogEntry, uint64(len(q.Entries)))) //nolint:gosec // at most a length
+		if err := send(message(q, held, nil)); err != nil {
+			return err
+		}
+		if r.Success {
+			sent = held
+		}
+	}
+	for sent < len(q.Entries) {
+		m, err := t.nextMessage(q, sent)
+		if err != nil {
+			return err
+		}
+		if err := send(m); err != nil || !r.Success {
+			return err
+		}
+		sent += len(m.Entries)
+	}
+	return nil
+}
+
+// InstallSnapshot implements raft.Transport.
+func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, q *raft.InstallSnapshotRequest, r *raft.InstallSnapshotResponse, data io.Reader) error {
+	reader := &snapshotReader{data: data, ending: t.ending, size: q.Size}
+	t.snapshots.Store(id, reader)
+	defer t.snapshots.CompareAndDelete(id, reader)
+	return t.NetworkTransport.InstallSnapshot(id, target, q, r, reader)
+}
+
+// Transfer is the progress of a snapshot on its way to a member, in bytes.
+type Transfer struct{ Sent, Size int64 }
+
+// transfers returns the snapshots that are being sent, by member id.
+func (t *transport) transfers() map[string]Transfer {
+	out := map[string]Transfer{}
+	for id, reader := range t.snapshots.Range {
+		r := reader.(*snapshotReader)
+		out[string(id.(raft.ServerID))] = Transfer{Sent: r.sent.Load(), Size: r.size}
+	}
+	return out
+}
+
+// snapshotReader counts the bytes of a snapshot. It fails at shutdown, because raft's shutdown would wait for the whole transfer.
+type snapshotReader struct {
+	data   io.Reader
+	ending <-chan struct{}
+	size   int64
+	sent   atomic.Int64
+}
+
+// Read implements io.Reader.
+func (r *snapshotReader) Read(p []byte) (int, error) {
+	if isClosed(r.ending) {
+		return 0, net.ErrClosed
+	}
+	n, err := r.data.Read(p)
+	r.sent.Add(int64(n))
+	return n, err
+}
+
+func isClosed(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
+	}
+}
