@@ -14,11 +14,13 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/sim/agents"
 )
 
 func TestStepsGetWhatTheAgentReads(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	t.Parallel()
 	const drive, deploy = `,"configdrive":{"user_data":"#cloud-config"}`, `{"target":"active"}`
 	newFlowRig(t, 10, func(c *Config) {

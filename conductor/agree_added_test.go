@@ -10,6 +10,7 @@ import (
 
 	"ferrite/cluster/clustertest"
 	"ferrite/conductor/agreement"
+	"ferrite/internal/slow"
 )
 
 // What version 0.1.0 writes with its default settings.
@@ -30,6 +31,7 @@ func TestDefaultsAgreeWithThoseOfTheRelease(t *testing.T) { // L4
 }
 
 func TestAddedNamesMustAgreeAmongNewConductors(t *testing.T) { // L4
+	slow.Test(t, "it waits for real conductors")
 	first := several(t, 1, func(int, *Config) {})[0]
 	if r, _ := first.store.Get(agreement.Key); strings.Contains(string(r.Value.([]byte)), "redfish") {
 		t.Errorf("the record that 0.1.0 reads is %s", r.Value)

@@ -14,6 +14,7 @@ import (
 	"ferrite/cluster"
 	"ferrite/cluster/clustertest"
 	"ferrite/conductor/agreement"
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/persistence"
 )
@@ -21,6 +22,7 @@ import (
 // Three conductors are stopped and started with another set of hardware types: they agree on it. One that is started with the old
 // one then is refused, as one with the new one was while the others ran with the old one.
 func TestAllAreStartedWithOtherSettings(t *testing.T) { // L4
+	slow.Test(t, "it waits for real conductors")
 	network := clustertest.NewNetwork()
 	var join []string
 	for i := range 3 {
@@ -92,6 +94,7 @@ func TestAllAreStartedWithOtherSettings(t *testing.T) { // L4
 // During a rolling upgrade the log holds the settings in another version's encoding. A conductor joins if they mean the same; if not,
 // the error names the setting that differs and the members that run another version.
 func TestSettingsInTheWordsOfAnotherVersion(t *testing.T) { // L4
+	slow.Test(t, "it waits for real conductors")
 	cs := several(t, 1, func(_ int, c *Config) { c.Version = "0.1.0" })
 	first := cs[0]
 	key := agreement.Key

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/sim"
@@ -18,6 +19,7 @@ import (
 // Machines whose BMCs answer power commands and the reads after them late, oddly or not at all: each ends as requested or reports an
 // error, and none is ever sent a command for the opposite, not even by the power sync.
 func TestPowerIsAsAskedBehindOddBMCs(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	odd := []sim.Fault{sim.StatusErrors, sim.StrictOff, sim.LateOn, sim.DeafOn, sim.Vague, sim.Away}
 	targets := []node.PowerState{node.PowerOn, node.PowerOff, node.SoftPowerOff, node.Rebooting}
 	for _, force := range []bool{true, false} {

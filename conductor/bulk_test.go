@@ -18,6 +18,7 @@ import (
 
 	"ferrite/client"
 	"ferrite/internal/keystone/keystonetest"
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/inventory"
 	"ferrite/node"
@@ -165,6 +166,7 @@ func TestJobLeavesOutANodeThatNoLongerMatches(t *testing.T) { // J5
 }
 
 func TestJobTicketIsGoodForOneCommit(t *testing.T) { // J1
+	slow.Test(t, "it waits for real conductors")
 	cs := several(t, 2, func(int, *Config) {})
 	code, text := ask(t, cs[0], "POST", "/v1/nodes", `{"name":"n1","driver":"fake-hardware"}`)
 	require.Equal(t, 201, code, text)

@@ -13,6 +13,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	cables "ferrite/internal/netfault"
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/persistence/raftstore"
 	"ferrite/routing"
@@ -21,6 +22,7 @@ import (
 // TestACutCableIsFeltAndHeals cuts one of three off from the others, on real sockets: the gossip, the log and the bus notice it in
 // each direction that is cut, and all recover when the cable is restored (R4, S7, N2).
 func TestACutCableIsFeltAndHeals(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	var all []*cables.Switch
 	cs := several(t, 3, func(i int, cfg *Config) {
 		host := fmt.Sprintf("127.79.0.%d", i+1)

@@ -7,10 +7,12 @@ import (
 	"strings"
 	"testing"
 
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 )
 
 func TestChildrenFollowTheirParent(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	t.Parallel()
 	r := newFlowRig(t, 2, nil)
 	parent := r.available(0, "direct")

@@ -23,6 +23,7 @@ import (
 	"ferrite/cluster"
 	"ferrite/cluster/clustertest"
 	"ferrite/conductor/clusterkey"
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/persistence/raftstore"
@@ -131,6 +132,7 @@ func owned(cs ...*Conductor) (total int) {
 }
 
 func TestAnyConductorAnswersAnyRequest(t *testing.T) { // R1, S6
+	slow.Test(t, "it waits for real conductors")
 	cs := three(t)
 	const nodes = 30
 	for i := range nodes {
@@ -174,6 +176,7 @@ func TestAnyConductorAnswersAnyRequest(t *testing.T) { // R1, S6
 }
 
 func TestAConductorThatEndsHandsOver(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	cs := three(t)
 	const nodes = 20
 	for i := range nodes {
@@ -197,6 +200,7 @@ func TestAConductorThatEndsHandsOver(t *testing.T) {
 
 // A subscriber at any conductor receives the events of all of them, once.
 func TestOneBus(t *testing.T) { // N2
+	slow.Test(t, "it waits for real conductors")
 	cs := three(t)
 	heard := make(chan *nats.Msg, 1000)
 	conn, err := nats.Connect(cs[2].NATSURL())
@@ -280,6 +284,7 @@ func TestOneBus(t *testing.T) { // N2
 
 // A PATCH that changes a node's placement is applied by its new owner (S6).
 func TestAPatchOfThePlaceIsMadeByTheNewOwner(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	cs := three(t)
 	by := map[string]*Conductor{"c1": cs[0], "c2": cs[1], "c3": cs[2]}
 	if code, text := ask(t, cs[0], "POST", "/v1/nodes", `{"name":"n","driver":"ipmi","driver_info":{"ipmi_address":"192.0.2.1","ipmi_username":"u","ipmi_password":"p"}}`); code != 201 {
@@ -373,6 +378,7 @@ func (l *lines) has(words ...string) bool {
 
 // A data folder of another cluster under the same key: refused at its start, and nobody is harmed.
 func TestAForeignFolderIsRefused(t *testing.T) { // L4
+	slow.Test(t, "it waits for real conductors")
 	net := clustertest.NewNetwork()
 	foreign := oneOf(t, net, "c2")
 	stop(t, start(t, foreign)) // a cluster of its own

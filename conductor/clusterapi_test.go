@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"ferrite/httpapi"
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/persistence"
 )
@@ -47,6 +48,7 @@ func roles(s httpapi.ClusterStatus) string {
 
 // A drain moves all nodes, loses no request, and is undone by uncordon; the last conductor of a group is not drained.
 func TestDrainAndCordon(t *testing.T) { // S4
+	slow.Test(t, "it waits for real conductors")
 	cs := three(t)
 	const nodes = 30
 	for i := range nodes {
@@ -130,6 +132,7 @@ func crash(t *testing.T, c *Conductor) {
 
 // Node owners, eviction, and the takeover metrics.
 func TestOwnersAndEvict(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	cs := three(t)
 	const nodes = 20
 	for i := range nodes {
@@ -247,6 +250,7 @@ func TestLoneOverview(t *testing.T) {
 
 // A conductor with a full disk is named in the refusal, through any conductor, in the member list and in its own status.
 func TestAFullDiskHasAName(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	cs := several(t, 2, nil)
 	agree(t, cs...)
 	stop(t, cs[1])

@@ -13,12 +13,14 @@ import (
 	"time"
 
 	"ferrite/httpapi/wire"
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 )
 
 // TestAnyConductorKnowsWhenPowerWasConfirmed: the owner alone reads the BMC, and each conductor reports the owner's result, for one
 // node and in lists of nodes of several owners.
 func TestAnyConductorKnowsWhenPowerWasConfirmed(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	const nodes = 6
 	f := simulated(t, nodes)
 	cs := several(t, 2, func(_ int, c *Config) {

@@ -21,6 +21,7 @@ import (
 
 	"ferrite/client"
 	"ferrite/console/stream"
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/sim"
 	"ferrite/sim/simtest"
@@ -130,6 +131,7 @@ func TestConsoleRoutes(t *testing.T) {
 
 // N4.
 func TestConsoleThatCannotBeRestoredStaysEnabled(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	t.Parallel()
 	cfg := settings(t)
 	c := start(t, cfg)
@@ -167,6 +169,7 @@ func TestConsoleThatCannotBeRestoredStaysEnabled(t *testing.T) {
 }
 
 func TestConsoleRights(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	t.Parallel()
 	cfg, dir := settings(t), t.TempDir()
 	cfg.AuthStrategy, cfg.HtpasswdFile, cfg.RolesFile = "http_basic", filepath.Join(dir, "users"), filepath.Join(dir, "roles")
@@ -201,6 +204,7 @@ func TestConsoleRights(t *testing.T) {
 }
 
 func TestConsoleOverTCP(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	t.Parallel()
 	cfg := settings(t)
 	cfg.Console.TCP = true
@@ -234,6 +238,7 @@ func TestConsoleOverTCP(t *testing.T) {
 }
 
 func TestConsoleReturnsAfterResetAndTheft(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	t.Parallel()
 	cfg, bmcs := settings(t), simtest.Fleet(t, func(c *sim.Config) { c.BMCs, c.SOLRetries = 1, 1000 })
 	cfg.IPMI.LineKeepalive = 200 * time.Millisecond

@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/sim"
 	"ferrite/sim/agents"
@@ -101,6 +102,7 @@ func arrives(t *testing.T, c *Conductor, name, want string) {
 // TestAMachineIsCleanedAndInstalled: a bare machine becomes one that runs an image, and is given back, through a BMC that speaks IPMI and the
 // agent of its ramdisk.
 func TestAMachineIsCleanedAndInstalled(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	url, sum := image(t)
 	cfg := settings(t)
 	cfg.IPMI.MinCommandInterval = 10 * time.Millisecond
@@ -160,6 +162,7 @@ func field(text, name string) string {
 
 // TestAgentsThatFail: flows succeed despite the faults of real ramdisks.
 func TestAgentsThatFail(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	url, sum := image(t)
 	cfg := settings(t)
 	cfg.IPMI.MinCommandInterval = 10 * time.Millisecond

@@ -7,9 +7,12 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/slow"
 )
 
 func TestETagOfADeletedNodeDoesNotMatchItsSuccessor(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	t.Parallel()
 	c := start(t, settings(t))
 	for _, body := range []string{`{"driver":"fake-hardware","name":"n"}`, `{"driver":"fake-hardware","name":"n","uuid":"00000000-0000-4000-8000-000000000001"}`} {

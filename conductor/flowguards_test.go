@@ -12,9 +12,12 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/slow"
 )
 
 func TestFlowsKeepTheirGuards(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	t.Parallel()
 	newFlowRig(t, 4, func(c *Config) {
 		c.Policy.CleanPriorities = []string{"deploy.erase_devices:0", "deploy.erase_devices_metadata:0"}

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 )
 
@@ -61,6 +62,7 @@ func refusesUnserved(t *testing.T, uuid string, cs ...*Conductor) {
 // The nodes of a group whose only conductor is dead are not touched by conductors of other groups, whatever is asked; a change of
 // their group, and a release by force, are the ways out.
 func TestNobodyTouchesTheNodesOfADeadGroup(t *testing.T) { // S6, S13
+	slow.Test(t, "it waits for real conductors")
 	cs := several(t, 3, func(i int, c *Config) {
 		c.Fake.PowerDelay, c.Policy.Valid = "100000", 200*time.Millisecond
 		if i == 2 {

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/internal/slow"
 	"ferrite/node"
 	simredfish "ferrite/sim/redfish"
 )
@@ -95,6 +96,7 @@ func (w *guardWalk) act() {
 
 // No flow, request, abort, release or takeover destroys a board, however its BMC reports tasks.
 func TestNoBoardIsDestroyed(t *testing.T) { // S17
+	slow.Test(t, "it waits for real conductors")
 	t.Parallel()
 	const machines, rounds, moves = 21, 3, 50
 	r := newGuardRig(t, machines, "")

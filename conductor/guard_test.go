@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/sim"
@@ -96,6 +97,7 @@ func (r *guardRig) abortUpdate(name string) {
 }
 
 func TestAnImageThatAnAbortedFlowHasStagedIsWrittenUnderGuard(t *testing.T) { // S17
+	slow.Test(t, "it waits for real conductors")
 	t.Parallel()
 	r := newGuardRig(t, 1, "dell")
 	r.enroll("m", 0, "fake")

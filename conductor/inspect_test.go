@@ -14,6 +14,7 @@ import (
 
 	"github.com/GehirnInc/crypt/sha256_crypt"
 
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/inventory"
 	"ferrite/persistence"
@@ -37,6 +38,7 @@ func (r flowRig) awaitingInventory(name, mac string) (id string) {
 }
 
 func TestInspectionAndRescueByTheAgent(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	t.Parallel()
 	newFlowRig(t, 2, nil).together(map[string]func(flowRig){
 		"a machine without ports is found by its BMC": func(r flowRig) {

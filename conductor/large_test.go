@@ -6,10 +6,13 @@ package conductor
 import (
 	"strings"
 	"testing"
+
+	"ferrite/internal/slow"
 )
 
 // The node's owner and another conductor refuse an oversized record with the same text, and both accept one that fits.
 func TestLargeRecordsMeetTheSameLimitEverywhere(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	cs := several(t, 2, nil)
 	agree(t, cs...)
 	if code, text := ask(t, cs[0], "POST", "/v1/nodes", `{"name":"n","driver":"fake-hardware"}`); code != 201 {

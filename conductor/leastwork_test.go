@@ -16,6 +16,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/slow"
 	"ferrite/sim/agents"
 	"ferrite/sim/redfish"
 	"ferrite/sim/simtest"
@@ -54,6 +55,7 @@ func neverOff(t *testing.T, bmcs *redfish.Server, i int) {
 }
 
 func TestAFlowDoesNoMoreToAMachineThanItsStepsNeed(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	t.Parallel()
 	var gone atomic.Bool
 	files := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, q *http.Request) {
@@ -138,6 +140,7 @@ func TestAFlowDoesNoMoreToAMachineThanItsStepsNeed(t *testing.T) {
 }
 
 func TestDisablePowerOffResetsForARAIDJob(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	t.Parallel()
 	r := newFlowRig(t, 1, nil)
 	bmcs := simtest.Redfish(t, r.bmcs, "dell")
@@ -147,6 +150,7 @@ func TestDisablePowerOffResetsForARAIDJob(t *testing.T) {
 }
 
 func TestALenovoGetsNoBootDeviceAfterItsUEFIEntry(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	t.Parallel()
 	rig := newFlowRig(t, 4, nil)
 	bmcs := simtest.Redfish(t, rig.bmcs, "lenovo")

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	cables "ferrite/internal/netfault"
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/persistence/raftstore"
@@ -46,6 +47,7 @@ func loglinks(t *testing.T) (cs []*Conductor, cut func(bool)) {
 // Where only the log's connections of an owner are cut, a request through another conductor is refused in seconds, and not done when
 // the owner reaches the log again; then another one is the owner.
 func TestAnOwnerWithoutTheLogKeepsNobodyWaiting(t *testing.T) { // S6, S7
+	slow.Test(t, "it waits for real conductors")
 	cs, cut := loglinks(t)
 	c1, c3 := cs[0], cs[2]
 	testwait.Until(t, "all are together", func() bool {

@@ -8,10 +8,12 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 )
 
 func TestDrainThroughAnotherConductor(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	cs := three(t)
 	for _, step := range []struct {
 		member, state string

@@ -11,9 +11,12 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/slow"
 )
 
 func TestImageLayouts(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	t.Parallel()
 	const reboot = `,"deploy_steps":[{"interface":"power","step":"reboot","args":{},"priority":70}]`
 	newFlowRig(t, 6, func(c *Config) { c.Direct.BIOSBootLoader = true }).together(map[string]func(flowRig){

@@ -9,12 +9,14 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 )
 
 // Three conductors read the BMCs of a subnet at ipmi.subnet_rate in total, not three times as fast. The bound is in readings for the
 // time that they took: a busy machine reads less.
 func TestConductorsShareTheRateOfASubnet(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	// Placement depends on the simulator's random port. A conductor exceeds its share only with three BMCs or more, which 48 give it.
 	const bmcs, rate, readings = 48, 30, 4 * 30
 	f := simulated(t, bmcs)

@@ -19,6 +19,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/slow"
 	"ferrite/sim/agents"
 	"ferrite/sim/simtest"
 )
@@ -44,6 +45,7 @@ func dropping(t *testing.T, bmc, property string) string {
 }
 
 func TestBootModeAndSecureBootAreReadBackAfterTheBoot(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	t.Parallel()
 	rig := newFlowRig(t, 5, func(c *Config) { c.Redfish.Pause, c.Redfish.Retry = 10*time.Millisecond, 6*time.Second })
 	bmcs := simtest.Redfish(t, rig.bmcs, "dell") // it applies both at the next boot
@@ -84,6 +86,7 @@ func TestBootModeAndSecureBootAreReadBackAfterTheBoot(t *testing.T) {
 }
 
 func TestARAIDStepDoesNotBootTheLastTenantsDisk(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	t.Parallel()
 	r := newFlowRig(t, 1, nil)
 	bmcs := simtest.Redfish(t, r.bmcs, "hpe")

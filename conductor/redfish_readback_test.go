@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/sim"
 	"ferrite/sim/redfish"
@@ -50,6 +51,7 @@ func (m iloNode) power(body string) (text string) {
 }
 
 func TestPowerRequestsOutlastTransitions(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	t.Parallel()
 	m := newILONode(t, settings(t), "")
 	require.NoError(t, m.bmc.SetFault(redfish.SlowPower))
@@ -82,6 +84,7 @@ func TestAMachineWithAnEmptyDriveIsNotSwitchedOn(t *testing.T) {
 }
 
 func TestRAIDIsDeletedOnAMachineThatHidesItWhileOff(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	t.Parallel()
 	m := newILONode(t, settings(t), "")
 	const clean = `{"target":"clean","disable_ramdisk":true,"clean_steps":[{"interface":"raid",%s}]}`

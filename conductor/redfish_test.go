@@ -9,11 +9,13 @@ import (
 	"strings"
 	"testing"
 
+	"ferrite/internal/slow"
 	"ferrite/sim/simtest"
 )
 
 // The reboot that a BMC's step needs brings the agent back for the steps behind it, and the BMC's RAID goes before the agent's.
 func TestOutOfBandStepsBetweenThoseOfAnAgent(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	cfg := settings(t)
 	url, _ := image(t)
 	cfg.Boot.Listen, cfg.Direct.Kernel, cfg.Direct.Ramdisk = "127.0.0.1:0", url, url

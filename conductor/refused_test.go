@@ -7,12 +7,14 @@ import (
 	"strings"
 	"testing"
 
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 )
 
 // After the password is fixed on the BMC, the next command works, however recently the login was refused.
 func TestACommandTriesARefusedLogin(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	f, c := simulated(t, 1), start(t, settings(t))
 	managed(t, c, f, 1)
 	until := func(what string, ok func(*node.Node) bool) {

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 )
@@ -15,6 +16,7 @@ import (
 // TestAnyConductorReleases: an operation that never ends is taken from its living owner by whichever conductor is asked, and
 // the node goes back to where it belongs.
 func TestAnyConductorReleases(t *testing.T) { // S6, S13
+	slow.Test(t, "it waits for real conductors")
 	cs := several(t, 2, func(_ int, c *Config) { c.Fake.PowerDelay, c.Policy.Valid = "100000", 200*time.Millisecond })
 	c1, c2 := cs[0], cs[1]
 	agree(t, c1, c2)

@@ -21,6 +21,7 @@ import (
 	"ferrite/cluster/clustertest"
 	"ferrite/conductor/clusterkey"
 	"ferrite/httpapi"
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/persistence/seal"
@@ -59,6 +60,7 @@ func keyStatus(t *testing.T, c *Conductor) (s httpapi.KeyStatus) {
 // L3: an operator rotates the cluster key of three conductors: files, reload, rotate, drop. Changes continue meanwhile, the bus is
 // connected at the end, the files hold the new key alone, and a member that comes with the old one is told which is wanted.
 func TestRotateThreeConductors(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	net, dir := clustertest.NewNetwork(), t.TempDir()
 	old, fresh := clusterkey.New(), clusterkey.New()
 	var log lines

@@ -17,6 +17,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"ferrite/httpapi/wire"
+	"ferrite/internal/slow"
 	"ferrite/sensors"
 	"ferrite/sim"
 )
@@ -124,6 +125,7 @@ func within(doc map[string]any, path ...string) any {
 
 // TestSensorData: one message a node in Ironic's form, and the newest values under the exporter's names.
 func TestSensorData(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	r := newRack(t, nil)
 	uuid := r.node("m1", 0, "")
 	resting := r.node("m2", 1, "")

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -19,6 +20,7 @@ import (
 // Three nodes of three conductors have one BMC, whose address each writes in another way. Users' commands are carried out and nothing
 // else is, on any owner, also when a conductor dies: the records follow the machine, and say why.
 func TestAMachineOfSeveralNodesIsSwitchedByPeopleOnly(t *testing.T) { // S15
+	slow.Test(t, "it waits for real conductors")
 	f := simulatedFrom(t, 1, netip.MustParseAddr("127.0.0.1"))
 	cs := several(t, 3, func(_ int, c *Config) { c.SyncInterval, c.IPMI.MinCommandInterval = 500*time.Millisecond, 0 })
 	agree(t, cs...)

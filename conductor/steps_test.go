@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/sim/agents"
@@ -43,6 +44,7 @@ func (r flowRig) did(i int, want string) {
 }
 
 func TestDeployInterfaces(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	t.Parallel()
 	newFlowRig(t, 6, func(c *Config) {
 		c.Policy.Enabled["deploy"] = append(c.Policy.Enabled["deploy"], "bootc", "custom-agent")
@@ -131,6 +133,7 @@ func TestDeployInterfaces(t *testing.T) {
 }
 
 func TestStepsOfUsers(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	t.Parallel()
 	newFlowRig(t, 6, nil).together(map[string]func(flowRig){
 		"power steps between in-band steps": func(r flowRig) {
@@ -195,6 +198,7 @@ func TestStepsOfUsers(t *testing.T) {
 }
 
 func TestBootProgressIsRecorded(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	t.Parallel()
 	notTheAPI := httptest.NewServer(http.NotFoundHandler())
 	defer notTheAPI.Close()

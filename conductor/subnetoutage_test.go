@@ -17,6 +17,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"ferrite/cluster"
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/sim"
@@ -156,6 +157,7 @@ func die(t *testing.T, c *Conductor) {
 // A rack whose nodes are spread over three conductors goes dark: a subscriber is notified of it once, and once of its end; also when
 // the publisher dies meanwhile (N1).
 func TestADarkRackIsToldOnce(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	r := newRackOfThree(t)
 	r.dark(true)
 	testwait.Until(t, "all see it, and it is told", func() bool { return r.frozen(true) && len(r.hears()) > 0 })

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 )
 
@@ -32,6 +33,7 @@ func platformTrap(agent net.IP) []byte {
 // TestTrapsReachTheOwner: a trap comes to a conductor that does not own the node, and the other one reads it. One of the BMCs is given
 // by its name, which the sweep of its conductor has resolved.
 func TestTrapsReachTheOwner(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	f := simulatedFrom(t, 2, netip.MustParseAddr("127.0.0.1"))
 	cs := several(t, 2, func(_ int, c *Config) { c.SyncInterval, c.PETListen = 10*time.Minute, "127.0.0.1:0" })
 	for i := range 2 {

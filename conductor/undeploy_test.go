@@ -8,6 +8,8 @@ import (
 	"net/http/httptest"
 	"strconv"
 	"testing"
+
+	"ferrite/internal/slow"
 )
 
 func TestUndeployIsRefusedWhileTheRamdiskIsMissing(t *testing.T) {
@@ -25,6 +27,7 @@ func TestUndeployIsRefusedWhileTheRamdiskIsMissing(t *testing.T) {
 }
 
 func TestDeployIsRefusedWhileTheConfigDriveIsMissing(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	t.Parallel()
 	empty := httptest.NewServer(http.NotFoundHandler())
 	t.Cleanup(empty.Close)

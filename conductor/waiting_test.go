@@ -13,11 +13,13 @@ import (
 	"testing"
 
 	"ferrite/cluster/clustertest"
+	"ferrite/internal/slow"
 )
 
 // TestEveryRequestIsAnsweredWhileAConductorStarts asks for everything all the time, from before there is a log until all runs: what is
 // not there yet is refused, and nothing is touched too early.
 func TestEveryRequestIsAnsweredWhileAConductorStarts(t *testing.T) { // R4
+	slow.Test(t, "it waits for real conductors")
 	network := clustertest.NewNetwork()
 	var cfgs []Config
 	var join []string

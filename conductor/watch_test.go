@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"ferrite/client"
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 )
 
@@ -37,6 +38,7 @@ func askIfMatch(t *testing.T, c *Conductor, method, path, body, tag string) (int
 
 // Writers with one ETag race through three conductors; most pass the API's early check.
 func TestIfMatchHasOneWinnerAcrossConductors(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	cs := three(t)
 	const nodeID = "00000000-0000-4000-8000-000000000001"
 	ask(t, cs[0], "POST", "/v1/nodes", `{"driver":"fake-hardware","uuid":"`+nodeID+`"}`)
@@ -77,6 +79,7 @@ func TestIfMatchHasOneWinnerAcrossConductors(t *testing.T) {
 }
 
 func TestAWatchResumesOnAnotherConductor(t *testing.T) {
+	slow.Test(t, "it waits for real conductors")
 	cs := three(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()

@@ -21,6 +21,7 @@ import (
 	"unicode/utf8"
 
 	"ferrite/httpapi"
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 )
 
@@ -233,6 +234,7 @@ func unhurried(c *httpapi.Config) {
 }
 
 func TestSlowClientsAreCutOff(t *testing.T) {
+	slow.Test(t, "it waits for real sockets")
 	w := newWorld(t, short, func(c *httpapi.Config) { c.Limits.BodyTimeout = 2 * time.Second }) // of the large one, too
 	w.want(201, "POST", "/v1/nodes", `{"name":"big","driver":"fake-hardware","extra":{"a":"`+strings.Repeat("x", 300_000)+`"}}`)
 	addr := w.real()

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"testing"
 
+	"ferrite/internal/slow"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -92,6 +93,7 @@ func (h *herd) churn(turns <-chan int) {
 // TestPagesUnderChange: a node that is there all the time is seen exactly once, in any order and under any filter, although others come and
 // go and every marker is deleted before the next page is requested.
 func TestPagesUnderChange(t *testing.T) {
+	slow.Test(t, "it takes seconds of CPU")
 	const size = 50_000
 	w := newWorld(t)
 	h := newHerd(w, size)

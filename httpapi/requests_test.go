@@ -213,14 +213,14 @@ func TestWithoutQuorum(t *testing.T) {
 
 // A command that takes too long is 503: its outcome is not known.
 func TestSlowCommand(t *testing.T) {
-	w := newWorld(t, func(c *httpapi.Config) { c.Commands, c.CommandWait = slow{}, time.Millisecond })
+	w := newWorld(t, func(c *httpapi.Config) { c.Commands, c.CommandWait = stuckCommands{}, time.Millisecond })
 	w.seed()
 	w.want(503, "PUT", "/v1/nodes/rack7-u12/maintenance", "")
 }
 
-type slow struct{}
+type stuckCommands struct{}
 
-func (slow) Do(ctx context.Context, _ string, _ node.Meta, _ node.Msg) (any, error) {
+func (stuckCommands) Do(ctx context.Context, _ string, _ node.Meta, _ node.Msg) (any, error) {
 	<-ctx.Done()
 	return nil, ctx.Err()
 }

@@ -14,6 +14,7 @@ import (
 
 	"ferrite/cluster"
 	"ferrite/cluster/clustertest"
+	"ferrite/internal/slow"
 )
 
 // Role is the log's leader as this member knows it: the first live member, until it is cut off.
@@ -113,6 +114,7 @@ func (c *crowd) calm() {
 // The same with Views that come from the gossip, over memberlist and the conductor's own loop: cuts of any direction, pauses,
 // false alarms, deaths and restarts, with and without contact to the log (S1, S3-S7, S9-S12).
 func TestTheCrowdKeepsTheLawByGossip(t *testing.T) {
+	slow.Test(t, "it takes seconds of CPU")
 	for seed := range uint64(gossipLives) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

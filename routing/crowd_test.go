@@ -21,6 +21,7 @@ import (
 	"ferrite/cluster/clustertest"
 	"ferrite/internal/config"
 	"ferrite/internal/drivers"
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/notify"
@@ -360,6 +361,7 @@ func (c *crowd) ask(through, id string) {
 // Whatever Views gossip produces, whichever member is cut off from the log or dies: commands to a BMC leave in the order of epochs,
 // nothing of class once leaves twice, and in the end nothing is open and every node has an owner (S3-S7, S9-S12).
 func TestTheCrowdKeepsTheLaw(t *testing.T) {
+	slow.Test(t, "it takes seconds of CPU")
 	for seed := range uint64(6) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { crowdLife(t, seed, 600, nil) })

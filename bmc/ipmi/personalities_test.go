@@ -13,6 +13,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/bmctest"
 	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/sim"
@@ -400,6 +401,7 @@ func TestAllPersonalitiesAtOnce(t *testing.T) {
 
 // The portable socket, that systems without batches have, does the same.
 func TestPortableSocket(t *testing.T) {
+	slow.Test(t, "it waits for real packets")
 	t.Parallel()
 	cfg := quick()
 	cfg.Portable = true

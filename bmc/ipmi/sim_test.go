@@ -16,6 +16,7 @@ import (
 	"ferrite/bmc/bmctest"
 	"ferrite/bmc/ipmi/engine"
 	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/internal/slow"
 	"ferrite/node"
 	"ferrite/sim"
 	"ferrite/sim/simtest"
@@ -116,6 +117,7 @@ func TestConformance(t *testing.T) {
 
 // The system's own socket, with batches where it has them, passes the suite with real packets.
 func TestConformanceOverUDP(t *testing.T) {
+	slow.Test(t, "it waits for real packets")
 	t.Parallel()
 	bmctest.Run(t, harness(quick(), 0))
 }

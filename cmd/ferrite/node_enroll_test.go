@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/slow"
 	"ferrite/sim"
 	"ferrite/sim/simtest"
 )
@@ -83,6 +84,7 @@ func TestPlainHTTPToTLSNamesAdminEnv(t *testing.T) {
 
 // The first POST is refused. The next two, of the node and of a port, take effect and get 503 too.
 func TestEnrollSurvivesUnknownOutcomes(t *testing.T) {
+	slow.Test(t, "it waits for real retries")
 	api, address := conductorWithNodes(t, 0)
 	target, err := url.Parse(address)
 	require.NoError(t, err)

@@ -76,14 +76,14 @@ func TestRounds(t *testing.T) {
 	})
 }
 
-// slow is a log whose appends wait while held.
-type slow struct {
+// heldLog is a log whose appends wait while held.
+type heldLog struct {
 	logfile.Store
 	gate    *sync.RWMutex
 	waiting *atomic.Bool
 }
 
-func (l slow) StoreLogs(logs []*raft.Log) error {
+func (l heldLog) StoreLogs(logs []*raft.Log) error {
 	l.waiting.Store(true)
 	l.gate.RLock()
 	defer l.gate.RUnlock()
@@ -96,7 +96,7 @@ func TestCommitGivenUp(t *testing.T) {
 	var gate sync.RWMutex
 	var waits atomic.Bool
 	cfg := raftConfigIn(t.TempDir())
-	cfg.wrap = func(l logfile.Store) logfile.Store { return slow{l, &gate, &waits} }
+	cfg.wrap = func(l logfile.Store) logfile.Store { return heldLog{l, &gate, &waits} }
 	cfg.second = time.Hour
 	s := openRaft(t, cfg)
 	put := func(id string) persistence.Tx {

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"ferrite/internal/slow"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/harm"
@@ -75,6 +76,7 @@ func full(t *testing.T, killed bool) (dir, want string) {
 // TestDamagedFiles damages each file of a data folder in each way: the store starts with all that was acknowledged, or it refuses and says
 // where. It never loses data silently.
 func TestDamagedFiles(t *testing.T) { // R3
+	slow.Test(t, "it takes seconds of disk work")
 	for name, killed := range map[string]bool{"killed": true, "closed": false} {
 		t.Run(name, func(t *testing.T) { harmAll(t, killed) })
 	}
@@ -125,6 +127,7 @@ func harmAll(t *testing.T, killed bool) {
 
 // TestSwappedValueLogs swaps value logs: each file is valid, but the state is not.
 func TestSwappedValueLogs(t *testing.T) { // R3
+	slow.Test(t, "it takes seconds of disk work")
 	live := t.TempDir()
 	for _, records := range []int{6, 3} { // in a value log each
 		s := openRaft(t, raftConfigIn(live))

@@ -17,6 +17,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"ferrite/internal/slow"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/archive"
@@ -87,6 +88,7 @@ func sealedBy(t *testing.T, s *raftstore.Store, key []byte) int {
 // L3: a cluster rotates its key while all members write. No write is refused, untouched records keep their revision, and afterwards the old
 // key opens nothing and no member has it.
 func TestRotateTogether(t *testing.T) {
+	slow.Test(t, "it waits for real elections")
 	c := newCrowd(t)
 	var mu sync.Mutex
 	told, dropped := map[string][][]byte{}, map[string][]byte{}
@@ -272,6 +274,7 @@ func TestRotateTogetherRefuses(t *testing.T) {
 // A member that cannot take part holds the rotation up, and says what it needs; nothing is sealed with a key that not all have.
 // A member that was away in the middle comes back with either key; a member that is away may not be forgotten when the old key is dropped.
 func TestRotateTogetherGoesOn(t *testing.T) {
+	slow.Test(t, "it waits for real elections")
 	c := newCrowd(t)
 	all := c.threeWith(testKey, newKey)
 	is, was := raftstore.FingerprintOf(t, newKey), raftstore.FingerprintOf(t, testKey)

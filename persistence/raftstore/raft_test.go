@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"testing"
 
+	"ferrite/internal/slow"
 	"ferrite/persistence"
 	"ferrite/persistence/raftstore"
 	"ferrite/persistence/seal"
@@ -32,5 +33,6 @@ func open(t *testing.T, cfg raftstore.Config) *raftstore.Store {
 }
 
 func TestRaftConforms(t *testing.T) {
+	slow.Test(t, "it takes seconds of disk work")
 	storetest.Run(t, func(t *testing.T) persistence.Store { return open(t, testConfig(t.TempDir())) })
 }

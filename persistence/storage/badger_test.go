@@ -12,12 +12,14 @@ import (
 	"testing"
 	"time"
 
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 )
 
 // TestCloseEndsOnALostDisk: a store on a failed disk closes with an error, so that its conductor exits. What was committed is there when
 // the disk is back.
 func TestCloseEndsOnALostDisk(t *testing.T) {
+	slow.Test(t, "it waits for a real timeout")
 	dir := filepath.Join(t.TempDir(), "state")
 	store, err := Open(dir, slog.New(slog.DiscardHandler))
 	if err != nil {

@@ -17,6 +17,7 @@ import (
 	"strings"
 	"testing"
 
+	"ferrite/internal/slow"
 	"ferrite/persistence/harm"
 )
 
@@ -166,6 +167,7 @@ func split(t *testing.T, file string, keep int) {
 // TestDamagedState damages each file of a killed database in each way. It opens at a step that it was at, with all that belongs to that
 // step (the log is applied from there), or it is refused by the file's name.
 func TestDamagedState(t *testing.T) {
+	slow.Test(t, "it takes seconds of disk work")
 	dir, steps := killedState(t)
 	names, err := filepath.Glob(filepath.Join(dir, "*"))
 	if err != nil {

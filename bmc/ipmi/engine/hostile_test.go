@@ -18,6 +18,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/bmctest"
 	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/internal/slow"
 	"ferrite/node"
 	"ferrite/sim"
 )
@@ -513,6 +514,7 @@ func (v *verdict) check(t *testing.T, right bool) {
 
 // The same BMCs over real sockets.
 func TestHostileBMCOverUDP(t *testing.T) {
+	slow.Test(t, "it waits for real packets")
 	for _, m := range misdeeds {
 		t.Run(m.name, func(t *testing.T) {
 			t.Parallel()
