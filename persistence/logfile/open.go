@@ -12,6 +12,10 @@ import (
 	wal "github.com/hashicorp/raft-wal"
 )
 
+// SegmentSize is the size of a new file of the log. Files are allocated and deleted whole, so it is the unit in which the log takes space and
+// gives it back. Each file has its size on record: those of other versions stay valid.
+const SegmentSize = 16 << 20
+
 // Log is an open raft-wal whose failed appends name their cause.
 type Log struct {
 	*wal.WAL
@@ -33,7 +37,7 @@ func Open(dir string, log *Logger) (*Log, error) {
 		return nil, errors.Join(err, meta.Close())
 	}
 	rotation := &rotationWatch{Logger: log}
-	w, err := wal.Open(dir, wal.WithLogger(rotation), wal.WithMetaStore(meta))
+	w, err := wal.Open(dir, wal.WithLogger(rotation), wal.WithMetaStore(meta), wal.WithSegmentSize(min(SegmentSize, wal.DefaultSegmentSize)))
 	if err != nil {
 		return nil, errors.Join(err, meta.Close())
 	}

@@ -24,7 +24,7 @@ func TestAnAppendSaysWhyTheNextFileCannotBeMade(t *testing.T) {
 	require.NoError(t, os.Rename(dir, dir+".away"))       // the open file still takes writes
 
 	const fit = 8
-	data := make([]byte, wal.DefaultSegmentSize/fit)
+	data := make([]byte, min(SegmentSize, wal.DefaultSegmentSize)/fit)
 	for i := range uint64(fit) {
 		require.NoError(t, log.StoreLog(&raft.Log{Index: i + 2, Data: data}))
 	}

@@ -30,9 +30,10 @@ const (
 	contentName = "state.bin"
 )
 
-// OpenSnapshots opens the store of snapshots, unless the newest is corrupt. Its content is checked when it is needed.
+// OpenSnapshots opens the store of snapshots, unless the newest is corrupt. Its content is checked when it is needed. Only the
+// newest is kept, because the log no longer reaches back to an older one.
 func OpenSnapshots(dir string, log *Logger) (*Snapshots, error) {
-	store, err := raft.NewFileSnapshotStoreWithLogger(dir, 2, log)
+	store, err := raft.NewFileSnapshotStoreWithLogger(dir, 1, log)
 	if err != nil {
 		return nil, err
 	}
@@ -53,10 +54,25 @@ func OpenSnapshots(dir string, log *Logger) (*Snapshots, error) {
 			newest, at = e.Name(), m
 		}
 	}
-	if newest == "" {
-		return s, nil
+	if newest != "" {
+		if err := s.check(newest, at); err != nil {
+			return s, err
+		}
 	}
-	return s, s.check(newest, at)
+	return s, s.dropOthers(entries, newest)
+}
+
+// dropOthers deletes older snapshots, and those that a killed process left incomplete, which raft would keep for ever.
+func (s *Snapshots) dropOthers(entries []os.DirEntry, newest string) error {
+	for _, e := range entries {
+		var term, index, made uint64
+		if n, _ := fmt.Sscanf(e.Name(), "%d-%d-%d", &term, &index, &made); n == 3 && e.IsDir() && e.Name() != newest {
+			if err := os.RemoveAll(filepath.Join(s.dir, e.Name())); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 func (s *Snapshots) check(name string, want raft.SnapshotMeta) error {
@@ -110,12 +126,20 @@ type summedSink struct {
 	dir string
 }
 
+// Cancel implements raft.SnapshotSink. Raft's own leaves the files behind if it cannot flush them, which is the case on a full disk.
+func (k summedSink) Cancel() error {
+	return errors.Join(k.SnapshotSink.Cancel(), os.RemoveAll(k.dir+".tmp"))
+}
+
 // Close implements raft.SnapshotSink: it moves the snapshot into place. A snapshot without a checksum is still valid.
 func (k summedSink) Close() error {
 	if err := k.SnapshotSink.Close(); err != nil {
 		return err
 	}
 	data, err := os.ReadFile(filepath.Join(k.dir, metaName))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil // a newer snapshot has arrived meanwhile
+	}
 	if err != nil {
 		return err
 	}

@@ -17,6 +17,7 @@ import (
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/state"
+	"ferrite/persistence/storage"
 )
 
 // The committer submits at most groupSize transactions to the log at once, with at most groups such groups in flight (in the log file, in
@@ -120,6 +121,9 @@ func (c *committer) send() {
 			return
 		}
 		var to *line
+		if c.s.full.Load() {
+			group = refuseForeign(group)
+		}
 		if c.s.port != nil && !c.s.leading() {
 			if group = refuseForeign(group); len(group) > 0 {
 				to = c.s.toLeader(c.s.life, leaderWait)
@@ -200,6 +204,8 @@ func (s *Store) failed(p *proposal, err error) {
 		s.again(p)
 	case errors.Is(err, errNotLeader), errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrEnqueueTimeout), errors.Is(err, raft.ErrLeadershipTransferInProgress):
 		p.done(0, state.NotWritten(err))
+	case errors.Is(err, storage.ErrNoRoom): // the log refused the append
+		p.done(0, persistence.ErrDiskLow)
 	case errors.Is(err, raft.ErrRaftShutdown):
 		p.done(0, fmt.Errorf("%w: %w", persistence.ErrUnknown, persistence.ErrClosed))
 	default:
@@ -281,6 +287,9 @@ func (s *Store) submitSealed(prepare func() (*state.Entry, error), done func(nod
 }
 
 func (s *Store) enqueue(e *state.Entry, done func(node.Rev, error)) (*proposal, error) {
+	if s.full.Load() {
+		return nil, persistence.ErrDiskLow
+	}
 	if err := e.Stamp(s.cfg.Clock()); err != nil {
 		return nil, err
 	}

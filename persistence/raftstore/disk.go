@@ -15,24 +15,22 @@ import (
 // looksPerSecond is the rate of disk checks. At full write speed, the space below the watermark must last between two checks.
 const looksPerSecond = 5
 
-// keep checks the disk five times a second, the outbox once a second, and badger's value log every five minutes.
+// keep checks the disk five times a second and the outbox once a second.
 func (s *Store) keep(ctx context.Context) {
 	tick := time.NewTicker(s.cfg.second)
 	defer tick.Stop()
 	look := time.NewTicker(s.cfg.second / looksPerSecond)
 	defer look.Stop()
-	tidy := time.NewTicker(5 * time.Minute)
-	defer tidy.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-look.C:
 			s.checkDisk()
+		case <-s.lookNow:
+			s.checkDisk()
 		case <-tick.C:
 			s.trimOverdue(ctx)
-		case <-tidy.C:
-			s.tidy()
 		}
 	}
 }
@@ -45,20 +43,25 @@ func (s *Store) checkDisk() {
 		return
 	}
 	s.diskFree.Store(free)
-	low := free < s.minFree
+	if s.raft != nil {
+		defer s.checkFloor(free) // a leader hands over before it closes its connections
+	}
+	watermark := max(s.watermark(), s.lacked())
+	low := free < watermark
 	if s.low.Swap(low) == low {
 		return
 	}
 	level := slog.LevelInfo
 	if low {
 		level = slog.LevelError
+		hint(s.compactor.wake)
 		if s.raft != nil { // another member may have space
 			if err := s.Members.Yield(); err != nil {
 				s.log.Debug("no other member leads the log", "err", err)
 			}
 		}
 	}
-	s.log.Log(context.Background(), level, "disk watermark", "dir", s.cfg.Dir, "free_bytes", free, "min_bytes", s.minFree, "writes_refused", low)
+	s.log.Log(context.Background(), level, "disk watermark", "dir", s.cfg.Dir, "free_bytes", free, "min_bytes", watermark, "writes_refused", low)
 }
 
 // Stats implements Store.
@@ -70,7 +73,7 @@ func (s *Store) Stats() persistence.Stats {
 
 // trimOverdue drops what is beyond the outbox's bounds, one log entry at a time (N2).
 func (s *Store) trimOverdue(ctx context.Context) {
-	if !s.leading() {
+	if !s.leading() || s.full.Load() {
 		return
 	}
 	for t := s.Overdue(s.cfg.Clock()); t != nil && ctx.Err() == nil; t = s.Overdue(s.cfg.Clock()) {
@@ -82,11 +85,5 @@ func (s *Store) trimOverdue(ctx context.Context) {
 		if t.Dropped {
 			s.log.Warn("unpublished events dropped from the outbox", "events", s.Stats().OutboxDropped-before)
 		}
-	}
-}
-
-func (s *Store) tidy() {
-	if err := s.TidyStorage(); err != nil {
-		s.log.Warn("value log not tidied", "err", err)
 	}
 }

@@ -15,6 +15,9 @@
 //
 // A write returns once it is in the log and visible in memory; badger gets it moments later, in a batch (docs/adr/0016).
 //
+// The folder is kept within a multiple of its live data (compact.go). A member whose disk is full leaves the log until there is room
+// (fulldisk.go).
+//
 // # Concurrency
 //
 // All methods may be called from any goroutine. One goroutine applies the log.

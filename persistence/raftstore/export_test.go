@@ -9,6 +9,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -63,4 +64,9 @@ func IsRefusedAsNoLeader(ctx context.Context, t *testing.T, from, to *Store, tx 
 		_, err = decodeOutcome(answer)
 	}
 	return errors.Is(err, errNotLeader)
+}
+
+// SetFree makes a store read its disk's free bytes from a variable.
+func SetFree(cfg *Config, free *atomic.Uint64) {
+	cfg.free = func(string) (uint64, error) { return free.Load(), nil }
 }

@@ -7,10 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 
 	"github.com/hashicorp/raft"
 
 	"ferrite/node"
+	"ferrite/persistence"
+	"ferrite/persistence/logfile"
 	"ferrite/persistence/state"
 	"ferrite/persistence/storage"
 )
@@ -46,14 +49,19 @@ func (m fsm) ApplyBatch(logs []*raft.Log) []any {
 // Snapshot implements raft.FSM: a point in time of the storage, written out later.
 func (m fsm) Snapshot() (raft.FSMSnapshot, error) {
 	<-m.s.loaded
+	if err := m.s.compactor.roomForCopy(); err != nil {
+		return nil, err
+	}
 	v, done, err := m.s.View()
 	if err != nil {
 		return nil, err
 	}
-	return &snapshot{view: v, info: m.s.BackupInfo(), done: done}, nil
+	m.s.compactor.copying.Add(1)
+	return &snapshot{c: m.s.compactor, view: v, info: m.s.BackupInfo(), done: done}, nil
 }
 
 type snapshot struct {
+	c    *compactor
 	view storage.View
 	info state.BackupInfo
 	done func()
@@ -61,7 +69,8 @@ type snapshot struct {
 
 // Persist implements raft.FSMSnapshot. The stream has the form of a backup and takes little memory.
 func (s *snapshot) Persist(sink raft.SnapshotSink) error {
-	if _, err := state.WriteBackup(sink, s.view, s.info); err != nil {
+	w := &logfile.CountingWriter{Writer: sink, Wrote: func(bytes uint64) error { return s.c.copied(persistence.StepSnapshot, bytes) }}
+	if _, err := state.WriteBackup(w, s.view, s.info); err != nil {
 		_ = sink.Cancel()
 		return fmt.Errorf("snapshot: %w", err)
 	}
@@ -69,12 +78,18 @@ func (s *snapshot) Persist(sink raft.SnapshotSink) error {
 }
 
 // Release implements raft.FSMSnapshot.
-func (s *snapshot) Release() { s.done() }
+func (s *snapshot) Release() {
+	s.done()
+	s.c.copying.Add(-1)
+}
 
 // Restore implements raft.FSM: the snapshot goes into a new state folder beside the old one, which is then swapped with
 // its indexes in one step (R5). Until then readers see the old state.
 func (m fsm) Restore(rc io.ReadCloser) error {
 	s := m.s
+	s.compactor.mu.Lock()
+	defer s.compactor.mu.Unlock()
+	former := s.compactor.store
 	path, err := s.dir.NextState()
 	if err != nil {
 		return err
@@ -83,11 +98,27 @@ func (m fsm) Restore(rc io.ReadCloser) error {
 	if err != nil {
 		return err
 	}
-	if err := s.dir.UseState(path); err != nil {
+	if err := s.useState(path); err != nil {
+		return errors.Join(err, store.Close())
+	}
+	if err := s.Adopt(s.writeBehind(store), l)(); err != nil {
 		return err
 	}
-	end := s.Adopt(storage.WriteBehind(store, func(err error) { _ = s.CannotWrite(err) }), l)
-	return end()
+	if err := os.RemoveAll(former.Dir()); err != nil {
+		s.log.Warn("the former state is deleted at the next start", "err", err)
+	}
+	return nil
+}
+
+// writeBehind makes a database the state's storage. The caller holds the compactor's lock, unless the compactor does not run yet.
+func (s *Store) writeBehind(store *storage.Badger) *storage.Behind {
+	store.WaitForRoom(s.life.Done())
+	s.compactor.store = storage.NewRewritable(store, s.log)
+	var under storage.Storage = s.compactor.store
+	if s.cfg.hold != nil {
+		under = s.cfg.hold(under)
+	}
+	return storage.WriteBehind(under, func(err error) { _ = s.CannotWrite(err) })
 }
 
 // restoreInto fills a new database from a backup and loads it. It writes the applied index last: the pairs span many transactions, and if
@@ -98,7 +129,7 @@ func (s *Store) restoreInto(path string, from io.Reader) (*storage.Badger, *stat
 		return nil, nil, err
 	}
 	fail := func(err error) (*storage.Badger, *state.Loaded, error) {
-		_ = store.Close()
+		_ = store.Remove()
 		return nil, nil, fmt.Errorf("restoring a snapshot: %w", err)
 	}
 	batch := store.Batch()

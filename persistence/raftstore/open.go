@@ -56,6 +56,7 @@ func Begin(cfg Config) (*Store, error) {
 	}
 	s := &Store{cfg: cfg, dir: datadir.Folder(cfg.Dir), log: cfg.Logger, loaded: make(chan struct{}), process: rand.Uint64()} //nolint:gosec // tells processes apart, keeps no secret
 	s.Keys, s.Members = &Keyring{s: s}, &Members{s: s, refused: make(chan string, 1)}
+	s.compactor, s.lookNow = newCompactor(s), make(chan struct{}, 1)
 	s.rounds.run, s.leaderRounds.run = s.round, s.readRound
 	s.life, s.end = context.WithCancel(context.Background())
 	if err := os.MkdirAll(s.dir.Log(), 0o700); err != nil {
@@ -101,6 +102,7 @@ func (s *Store) begin(c *state.Codec) error {
 	if err != nil {
 		return datadir.CannotOpen("snapshots", s.dir.Snapshots(), err)
 	}
+	s.compactor.snaps = snaps
 	if err := s.Members.loadClusterID(snaps); err != nil {
 		return err
 	}
@@ -127,7 +129,9 @@ func (s *Store) begin(c *state.Codec) error {
 		s.background.Go(func() { s.Members.care(s.life) })
 		s.background.Go(func() { s.tellLeaders(s.life) })
 	}
+	s.checkDisk()
 	s.background.Go(func() { s.keep(s.life) })
+	s.background.Go(func() { s.compactor.run(s.life) })
 	return nil
 }
 
@@ -166,11 +170,7 @@ func (s *Store) openState(c *state.Codec, snaps raft.SnapshotStore) error {
 	if err != nil {
 		return err
 	}
-	var under storage.Storage = store
-	if s.cfg.hold != nil {
-		under = s.cfg.hold(store)
-	}
-	behind := storage.WriteBehind(under, func(err error) { _ = s.CannotWrite(err) })
+	behind := s.writeBehind(store)
 	s.Replica = state.NewReplica(c, s.cfg.Bounds, behind, s.fail)
 	applied, err := state.AppliedIn(store)
 	if err != nil {
@@ -294,11 +294,11 @@ func (s *Store) startRaft(snaps raft.SnapshotStore, c *raft.Config) error {
 			return fmt.Errorf("starting a new log: %w", err)
 		}
 	}
-	recent, err := raft.NewLogCache(recentEntries, leanLog{s.logs, s.Applied}) // what was just written is read at once, by replication and by the state machine
+	recent, err := raft.NewLogCache(recentEntries, leanLog{&roomyLog{Store: s.logs, s: s}, s.Applied}) // what was just written is read at once, by replication and by the state machine
 	if err != nil {
 		return err
 	}
-	if s.raft, err = raft.NewRaft(c, fsm{s}, recent, s.logs, snaps, trans); err != nil {
+	if s.raft, err = raft.NewRaft(c, fsm{s}, recent, s.logs, roomySnapshots{snaps, s}, trans); err != nil {
 		return fmt.Errorf("the log in %s: %w", s.dir.Log(), err)
 	}
 	if s.port != nil {

@@ -22,6 +22,7 @@ import (
 	"ferrite/persistence/datadir"
 	"ferrite/persistence/logfile"
 	"ferrite/persistence/state"
+	"ferrite/persistence/storage"
 )
 
 // Store is the Store of a conductor: hashicorp/raft as the log, raft-wal as its file, badger as the state machine. Without
@@ -43,6 +44,7 @@ type Store struct {
 	port      *port                // nil = standalone
 	leader    upstream
 	committer *committer
+	compactor *compactor
 	rounds    rounds
 	// leaderRounds answer other members' read indexes.
 	leaderRounds rounds
@@ -56,9 +58,13 @@ type Store struct {
 
 	led        atomic.Pointer[time.Time] // when it was last seen to lead
 	term       atomic.Uint64             // the newest term that openTerm has opened
-	minFree    uint64                    // watermark of the disk in bytes
+	minFree    uint64                    // the least watermark of the disk, in bytes
 	diskFree   atomic.Uint64             // bytes, as last seen
 	low        atomic.Bool               // the disk is below its watermark
+	full       atomic.Bool               // the disk is below its floor
+	apart      atomic.Bool               // raft's connections are closed for that reason
+	refused    atomic.Pointer[shortage]  // the last write that did not fit; nil = none
+	lookNow    chan struct{}             // capacity 1: the disk should be checked
 	life       context.Context
 	end        context.CancelFunc
 	background sync.WaitGroup
@@ -115,6 +121,9 @@ func (s *Store) lead() error {
 
 // fail ends the process after a failed write or read of the disk: what was acknowledged is in the log, and the next start reads it.
 func (s *Store) fail(err error) {
+	if errors.Is(err, storage.ErrNoRoom) { // the store was closed while a write waited for room; the next start replays it
+		return
+	}
 	s.log.Error("the disk failed: ending at once, because a second try could only pretend to succeed", "dir", s.cfg.Dir, "err", err, "do", datadir.Remedy(err))
 	s.cfg.Exit(1)
 	if s.Replica != nil {

@@ -217,7 +217,7 @@ func (kr *Keyring) resealEntry(keys []persistence.Key) (*state.Entry, []persiste
 	return e, keys, nil
 }
 
-// cutLog takes the two snapshots that are kept, and drops the log up to them, so that no data sealed with the old key remains.
+// cutLog replaces the snapshot, and drops the log up to the new one, so that no data sealed with the old key remains.
 func (s *Store) cutLog() error {
 	usual := s.raft.ReloadableConfig()
 	short := usual
@@ -225,11 +225,9 @@ func (s *Store) cutLog() error {
 	if err := s.raft.ReloadConfig(short); err != nil {
 		return err
 	}
-	var errs []error
-	for range 2 {
-		if err := s.raft.Snapshot().Error(); err != nil && !errors.Is(err, raft.ErrNothingNewToSnapshot) {
-			errs = append(errs, err)
-		}
+	err := s.raft.Snapshot().Error()
+	if errors.Is(err, raft.ErrNothingNewToSnapshot) {
+		err = nil
 	}
-	return errors.Join(append(errs, s.raft.ReloadConfig(usual))...)
+	return errors.Join(err, s.raft.ReloadConfig(usual))
 }

@@ -27,7 +27,7 @@ type transport struct {
 
 func newTransport(p *port, c *raft.Config) *transport {
 	return &transport{logs: p.s.logs, ending: p.ending, NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
-		Stream: layer{p}, MaxPool: 3, MaxRPCsInFlight: inFlight, Timeout: rpcTime, Logger: c.Logger,
+		Stream: roomyLayer{layer{p}, &p.s.apart}, MaxPool: 3, MaxRPCsInFlight: inFlight, Timeout: rpcTime, Logger: c.Logger,
 	})}
 }
 

@@ -16,6 +16,9 @@ import (
 
 // WaitsFor describes what this member needs while it starts, or knows no leader. The text completes "waits for".
 func (ms *Members) WaitsFor() string {
+	if ms.s.apart.Load() {
+		return "room on the disk of its data folder, which is full"
+	}
 	if leader, _, leads := ms.s.Role(); leader != "" && !leads && !ms.s.open.Load() && time.Since(ms.s.raft.LastContact()) < behindAfter {
 		return "the rest of the log from " + leader + `, where "ferrite cluster members" shows the progress`
 	}

@@ -82,22 +82,6 @@ func (r *Replica) View() (v storage.View, done func(), err error) {
 	return v, func() { v.Close(); s.users.Done() }, nil
 }
 
-// TidyStorage reclaims the space of overwritten values.
-func (r *Replica) TidyStorage() error {
-	r.mu.RLock()
-	store := r.store
-	closed := r.Err != nil
-	if !closed {
-		store.users.Add(1)
-	}
-	r.mu.RUnlock()
-	if closed {
-		return nil
-	}
-	defer store.users.Done()
-	return store.Tidy()
-}
-
 // StartAt sets the applied revision before the storage is loaded.
 func (r *Replica) StartAt(applied node.Rev) { r.applied.Store(uint64(applied)) }
 

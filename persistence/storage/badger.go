@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"os"
 	"strings"
 
 	"github.com/dgraph-io/badger/v4"
@@ -16,8 +17,11 @@ import (
 
 // Badger is a storage on a disk. Each commit is durable when it returns.
 type Badger struct {
-	db  *badger.DB
-	log badgerLog
+	db   *badger.DB
+	log  badgerLog
+	dir  string
+	stop <-chan struct{}                  // see WaitForRoom
+	free func(dir string) (uint64, error) // for tests; see datadir.Disk
 }
 
 // mostFlushes is how many failed memtable flushes, a second apart, Close waits for before it gives up.
@@ -47,12 +51,19 @@ func Open(dir string, log *slog.Logger) (*Badger, error) {
 	if err != nil {
 		return nil, datadir.CannotOpen("state", dir, err)
 	}
-	return &Badger{db: db, log: words}, nil
+	return &Badger{db: db, log: words, dir: dir}, nil
 }
 
 // Close flushes the memtables. Badger retries that forever, so on a failed disk a conductor would never exit. Unflushed data is in badger's
-// own log and is replayed at the next start.
+// own log and is replayed at the next start. On a full disk the flush would kill the process, so the files stay open as they are.
 func (b *Badger) Close() error {
+	if !b.hasRoom(0) {
+		return nil
+	}
+	return b.close()
+}
+
+func (b *Badger) close() error {
 	done := make(chan error, 1)
 	go func() { done <- b.db.Close() }()
 	for failed := 0; ; {
@@ -67,13 +78,13 @@ func (b *Badger) Close() error {
 	}
 }
 
-// Tidy reclaims the space of overwritten values. A call takes as long as processing one value log.
-func (b *Badger) Tidy() error {
-	err := b.db.RunValueLogGC(0.5)
-	if errors.Is(err, badger.ErrNoRewrite) || errors.Is(err, badger.ErrRejected) {
-		return nil
+// Remove closes the database and deletes its folder.
+func (b *Badger) Remove() error {
+	var err error
+	if !b.hasRoom(0) {
+		err = b.db.DropAll() // makes room, and leaves nothing to flush
 	}
-	return err
+	return errors.Join(err, b.close(), os.RemoveAll(b.dir))
 }
 
 // Batch takes any number of pairs, in as many transactions as they need.
@@ -84,7 +95,7 @@ type Batch interface {
 }
 
 // Batch fills a storage that nobody uses yet.
-func (b *Badger) Batch() Batch { return b.db.NewWriteBatch() }
+func (b *Badger) Batch() Batch { return &batch{b: b} }
 
 // Verify reads all checksums.
 func (b *Badger) Verify() error { return b.db.VerifyChecksum() }
@@ -131,11 +142,15 @@ func (v badgerView) Scan(prefix, from []byte, fn func([]byte, func() ([]byte, er
 }
 
 // Begin implements Storage.
-func (b *Badger) Begin() Tx { return &badgerTx{txn: b.db.NewTransaction(true)} }
+func (b *Badger) Begin() Tx { return b.begin() }
+
+func (b *Badger) begin() *badgerTx { return &badgerTx{b: b, txn: b.db.NewTransaction(true)} }
 
 type badgerTx struct {
 	txn   *badger.Txn
-	taken int
+	b     *Badger
+	taken int // see Size
+	bytes int // of keys and values
 }
 
 // Values of inline bytes and more lie in the value log. badger bounds a transaction by bytes and by keys; keyCost makes
@@ -166,6 +181,7 @@ func cost(key, value []byte) int {
 
 func (t *badgerTx) Set(key, value []byte) error {
 	t.taken += cost(key, value)
+	t.bytes += len(key) + len(value)
 	return t.txn.Set(key, value)
 }
 
@@ -174,9 +190,15 @@ func (t *badgerTx) Del(key []byte) error {
 	return t.txn.Delete(key)
 }
 
-func (t *badgerTx) Size() int     { return t.taken }
-func (t *badgerTx) Commit() error { return t.txn.Commit() }
-func (t *badgerTx) Discard()      { t.txn.Discard() }
+func (t *badgerTx) Commit() error {
+	if err := t.b.makeRoom(t.bytes); err != nil {
+		return err
+	}
+	return t.txn.Commit()
+}
+
+func (t *badgerTx) Size() int { return t.taken }
+func (t *badgerTx) Discard()  { t.txn.Discard() }
 
 // badgerLog forwards badger's log to slog, with its info level as debug.
 type badgerLog struct {

@@ -12,6 +12,8 @@
 //	v := s.View()                         // holds all that was committed before
 //	defer v.Close()
 //
+// A Rewritable gives space back by copying the live pairs into a new folder while writes go on.
+//
 // Badger silently drops data that it cannot read, so check.go and its neighbours verify and cross-check its files first.
 //
 // # Concurrency
@@ -21,5 +23,5 @@
 // # Failure
 //
 // Unreadable data yields a *datadir.Damage with the file's name. Crash leftovers are accepted: the state is then slightly behind the log,
-// which is replayed from there.
+// which is replayed from there. On a full disk a commit waits, or fails with ErrNoRoom.
 package storage

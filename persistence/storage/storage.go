@@ -14,7 +14,6 @@ import (
 type Storage interface {
 	Begin() Tx
 	View() View
-	Tidy() error // reclaims space
 	Close() error
 }
 
@@ -58,9 +57,6 @@ func NewTree() *Tree {
 
 // Begin implements Storage.
 func (m *Tree) Begin() Tx { return &memTx{m: m} }
-
-// Tidy implements Storage: there is nothing to reclaim.
-func (m *Tree) Tidy() error { return nil }
 
 // Close implements Storage.
 func (m *Tree) Close() error { return nil }

@@ -5,15 +5,19 @@ package storage
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"log/slog"
 	"path/filepath"
 	"testing"
 
+	"github.com/dgraph-io/badger/v4"
+
 	"ferrite/persistence/harm"
 )
 
-// TestTidiedStateIsWhole: a state that is killed after value log garbage collection passes the check and has all its data.
+// TestTidiedStateIsWhole: a state that is killed after value log garbage collection passes the check and has all its data. Version 0.1.0
+// leaves such states.
 func TestTidiedStateIsWhole(t *testing.T) {
 	const keys = 24
 	dir, log := t.TempDir(), slog.New(slog.DiscardHandler)
@@ -59,7 +63,7 @@ func TestTidiedStateIsWhole(t *testing.T) {
 			t.Fatal(err)
 		}
 		before := logs()
-		if err := b.Tidy(); err != nil {
+		if err := b.db.RunValueLogGC(0.5); err != nil && !errors.Is(err, badger.ErrNoRewrite) {
 			t.Fatal(err)
 		}
 		gone = before - logs()

@@ -1,0 +1,273 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package raftstore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"ferrite/node"
+	"ferrite/persistence"
+	"ferrite/persistence/datadir"
+	"ferrite/persistence/logfile"
+	"ferrite/persistence/state"
+	"ferrite/persistence/storage"
+)
+
+// allowance is how many bytes each part of the folder may take beyond the live data. A snapshot and a rewrite each copy all live data, so
+// the allowances grow with it: a large fleet copies no more bytes for each change than a small one.
+type allowance struct {
+	log      uint64 // all of the log; more leads to a snapshot
+	keep     uint64 // of the log that a cut keeps, for members that are behind
+	snapshot uint64 // more leads to a new, smaller snapshot
+	state    uint64 // more leads to a rewrite
+}
+
+// busy applies while the folder grows.
+func busy(live uint64) allowance {
+	a := resting(live)
+	a.state = 256<<20 + live
+	return a
+}
+
+// resting applies at each review. With the state and its snapshot, the folder then has at most 3.75 times the live data and 288 MB.
+func resting(live uint64) allowance {
+	return allowance{log: 192<<20 + live, keep: 64<<20 + live/4, snapshot: 32<<20 + live/4, state: 64<<20 + live/2}
+}
+
+// tight applies near the watermark.
+func tight(live uint64) allowance {
+	return allowance{log: 40<<20 + live/8, snapshot: 8<<20 + live/8, state: 16<<20 + live/8}
+}
+
+const (
+	tightRoom   = 64 << 20 // free bytes above the watermark below which the tight allowance applies
+	reviewEvery = 30       // seconds between reviews of a folder that has changed, at least
+	reviewShare = 200      // measuring the live data takes at most this fraction of the time
+	retryAfter  = 10       // seconds after a failure
+)
+
+// compactor keeps the data folder within its allowance.
+type compactor struct {
+	s     *Store
+	snaps raft.SnapshotStore
+	asked chan func() // manual compactions
+	wake  chan struct{}
+
+	live     atomic.Uint64                        // bytes of live data, as last measured
+	copying  atomic.Int32                         // snapshots and rewrites that are using the room that the watermark leaves
+	progress atomic.Pointer[persistence.Progress] // of a manual compaction; nil = none runs
+
+	mu    sync.Mutex          // is held while store is used or replaced
+	store *storage.Rewritable // the state in use
+
+	// Only the goroutine of run uses the fields below.
+	overhead uint64    // what the state took beyond the live data after the last rewrite
+	measured uint64    // size of the state when the live data was measured
+	seen     node.Rev  // applied at the last check
+	reviewed node.Rev  // applied at the last review
+	review   time.Time // when the next review is due
+	wasTight bool
+}
+
+func newCompactor(s *Store) *compactor {
+	return &compactor{s: s, asked: make(chan func()), wake: make(chan struct{}, 1)}
+}
+
+// run checks the folder once a second, and at once when the disk gets low.
+func (c *compactor) run(ctx context.Context) {
+	tick := time.NewTicker(c.s.cfg.second)
+	defer tick.Stop()
+	var retry time.Time
+	for {
+		if time.Now().After(retry) {
+			if err := c.check(ctx); err != nil && ctx.Err() == nil {
+				if c.s.logged.due("compaction") {
+					c.s.log.Warn("the data folder cannot be compacted now", "dir", c.s.cfg.Dir, "err", err)
+				}
+				c.seen, c.reviewed, retry = 0, 0, time.Now().Add(retryAfter*c.s.cfg.second)
+			}
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		case <-c.wake:
+		case manual := <-c.asked:
+			manual()
+		}
+	}
+}
+
+// check compacts the parts that are over their allowance. It touches no file while nothing changes.
+func (c *compactor) check(ctx context.Context) error {
+	applied, isTight := c.s.Applied(), c.s.diskFree.Load() < c.s.watermark()+tightRoom
+	review := applied != c.reviewed && time.Now().After(c.review) || isTight && !c.wasTight
+	if c.wasTight = isTight; applied == c.seen && !review {
+		return nil
+	}
+	c.seen = applied
+	size := c.stateSize()
+	if review || size > c.measured+8<<20+c.live.Load()/8 {
+		began := time.Now()
+		c.measure()
+		if review {
+			c.reviewed, c.review = applied, time.Now().Add(max(reviewEvery*c.s.cfg.second, reviewShare*time.Since(began)))
+		}
+	}
+	live := c.live.Load()
+	may := busy(live)
+	if isTight {
+		may = tight(live)
+	} else if review {
+		may = resting(live)
+	}
+	var err error
+	if datadir.Allocated(c.s.dir.Log()) > may.log || c.newestSnapshot().Size > int64(live+may.snapshot) { //nolint:gosec // far below the sign bit
+		err = c.shortenLog(may)
+	}
+	if size > live+c.overhead+may.state {
+		err = errors.Join(err, c.rewrite(ctx))
+	}
+	return err
+}
+
+func (c *compactor) stateSize() uint64 {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return datadir.Allocated(c.store.Dir())
+}
+
+// measure finds out how much data is live.
+func (c *compactor) measure() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.measured = datadir.Allocated(c.store.Dir())
+	c.live.Store(c.store.Live())
+	c.overhead = min(c.overhead, c.live.Load()) // the overhead of deleted data is waste
+}
+
+// newestSnapshot describes the newest snapshot; the zero value = none can be read.
+func (c *compactor) newestSnapshot() raft.SnapshotMeta {
+	if list, err := c.snaps.List(); err == nil && len(list) > 0 {
+		return *list[0]
+	}
+	return raft.SnapshotMeta{}
+}
+
+// shortenLog takes a snapshot and cuts the log. It first cuts what the last snapshot covers, which needs no room and may make some.
+func (c *compactor) shortenLog(may allowance) error {
+	cut := func() error { // a leader's snapshot is on the disk before raft has applied it
+		return logfile.Cut(c.s.logs, c.s.dir.Log(), min(c.newestSnapshot().Index, c.s.raft.AppliedIndex()), may.keep)
+	}
+	if err := cut(); err != nil {
+		return err
+	}
+	if c.newestSnapshot().Index >= uint64(c.s.Applied()) {
+		return nil
+	}
+	if err := c.roomForCopy(); err != nil {
+		return err
+	}
+	if err := c.s.raft.Snapshot().Error(); err != nil && !errors.Is(err, raft.ErrNothingNewToSnapshot) {
+		return err
+	}
+	return cut()
+}
+
+// roomForCopy refuses to begin a copy of the live data that the disk cannot take.
+func (c *compactor) roomForCopy() error {
+	if need := c.live.Load() + copyRoom; c.s.lacks(need) {
+		return fmt.Errorf("%w: a copy of the live data needs %d MB free", storage.ErrNoRoom, need>>20)
+	}
+	return nil
+}
+
+// copied reports the progress of a copy, and cancels the copy before it fills the disk or when the store closes.
+func (c *compactor) copied(step string, bytes uint64) error {
+	if p := c.progress.Load(); p != nil {
+		(*p)(step, bytes, max(bytes, c.live.Load()))
+	}
+	if c.s.lacks(copyRoom) {
+		return storage.ErrNoRoom
+	}
+	return c.s.life.Err()
+}
+
+// rewrite replaces the state's folder with a copy that has no waste.
+func (c *compactor) rewrite(ctx context.Context) error {
+	if err := c.roomForCopy(); err != nil {
+		return err
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.copying.Add(1)
+	defer c.copying.Add(-1)
+	path, err := c.s.dir.NextState()
+	if err != nil {
+		return err
+	}
+	if err := c.store.Rewrite(ctx, storage.Target{
+		Dir: path, Last: []byte{state.KeyApplied},
+		Copied:  func(bytes uint64) error { return c.copied(persistence.StepState, bytes) },
+		Publish: func() error { return c.s.useState(path) },
+	}); err != nil {
+		return fmt.Errorf("rewriting the state: %w", err)
+	}
+	c.measured = datadir.Allocated(path)
+	live := c.store.Live()
+	c.live.Store(live)
+	c.overhead = c.measured - min(live, c.measured)
+	return nil
+}
+
+// useState makes a state folder the one that the next start opens. It ends the process if a restart may find either folder.
+func (s *Store) useState(path string) error {
+	err := s.dir.SwitchState(path)
+	if errors.Is(err, datadir.ErrUndecided) {
+		s.fail(err)
+	}
+	return err
+}
+
+// Compact gives back all the space that this member's data folder does not need: it takes a snapshot, cuts the log and rewrites the state.
+// Reads and writes go on meanwhile. A member that is behind this one catches up from the snapshot afterwards.
+func (s *Store) Compact(ctx context.Context, progress persistence.Progress) (done persistence.Compaction, err error) {
+	c, ended := s.compactor, make(chan struct{})
+	manual := func() {
+		defer close(ended)
+		c.progress.Store(&progress)
+		defer c.progress.Store(nil)
+		done.Before = s.diskUse()
+		c.measure()
+		progress(persistence.StepSnapshot, 0, c.live.Load())
+		first := c.shortenLog(allowance{})
+		progress(persistence.StepState, 0, c.live.Load())
+		if err = c.rewrite(ctx); err == nil && first != nil { // the rewrite may have made room
+			err = c.shortenLog(allowance{})
+		}
+		done.After = s.diskUse()
+		s.log.Info("data folder compacted", "dir", s.cfg.Dir, "bytes_before", done.Before.Total(), "bytes_after", done.After.Total(), "complete", err == nil)
+	}
+	select {
+	case c.asked <- manual:
+		<-ended
+		return done, err
+	case <-ctx.Done():
+		return done, ctx.Err()
+	case <-s.life.Done():
+		return done, persistence.ErrClosed
+	}
+}
+
+func (s *Store) diskUse() (u persistence.DiskUse) {
+	u.Log, u.Snapshots, u.State = s.dir.Usage()
+	return u
+}

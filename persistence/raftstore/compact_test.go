@@ -1,0 +1,70 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package raftstore
+
+import (
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/testwait"
+	"ferrite/persistence"
+)
+
+// churn rewrites one record until about that many megabytes have gone through the log, and returns its last value.
+func churn(t *testing.T, s *Store, megabytes int) (last []byte) {
+	t.Helper()
+	k := persistence.Key{Kind: persistence.KindSetting, ID: "large"}
+	for i := range megabytes * 3 {
+		r, _ := s.Get(k)
+		last = []byte(strings.Repeat(string(rune('a'+i%26)), 1<<20/3))
+		_, err := s.Commit(t.Context(), persistence.Tx{If: []persistence.Cond{{Key: k, Rev: r.Rev}}, Put: []persistence.Put{{Key: k, Value: last}}})
+		require.NoError(t, err)
+	}
+	return last
+}
+
+// The disk has no room for the history of one record, only for the record.
+func TestOneRecordDoesNotFillASmallDisk(t *testing.T) {
+	cfg := raftConfigIn(t.TempDir())
+	var room atomic.Uint64
+	room.Store(1 << 40)
+	cfg.free = func(string) (uint64, error) { return room.Load(), nil }
+	cfg.second, cfg.MinFree = 50*time.Millisecond, leastFree
+	s := openRaft(t, cfg)
+	room.Store(leastFree + 1)
+	want := churn(t, s, 56)
+	testwait.Until(t, "the space to come back", func() bool { u := s.diskUse(); return u.Log < 41<<20 && u.State < 20<<20 })
+
+	steps := map[string]bool{}
+	done, err := s.Compact(t.Context(), func(step string, _, _ uint64) { steps[step] = true })
+	require.NoError(t, err)
+	assert.Len(t, steps, 2)
+	assert.Less(t, done.After.State+done.After.Snapshots, uint64(4<<20))
+	shutRaft(t, s)
+	r, _ := openRaft(t, cfg).Get(persistence.Key{Kind: persistence.KindSetting, ID: "large"})
+	assert.Equal(t, want, r.Value)
+}
+
+func TestAllowancesBoundTheFolder(t *testing.T) {
+	for _, live := range []uint64{0, 1 << 20, 300 << 20, 10 << 30} {
+		may := resting(live)
+		assert.LessOrEqual(t, may.log+(live+may.snapshot)+(live+may.state), 4*live+400<<20)
+		assert.Greater(t, may.log-may.keep, live/2+64<<20, "the log between two snapshots")
+	}
+}
+
+func TestTheWatermarkLeavesRoomForASnapshot(t *testing.T) {
+	s := &Store{minFree: leastFree}
+	s.compactor = newCompactor(s)
+	assert.Equal(t, uint64(leastFree), s.watermark())
+	s.compactor.live.Store(3 << 30)
+	assert.Equal(t, 3<<30+s.floor(), s.watermark())
+	s.compactor.copying.Add(1)
+	assert.Equal(t, uint64(leastFree), s.watermark(), "the snapshot itself must not stop writes")
+}
