@@ -21,6 +21,9 @@ func (m Done) apply(s *step) (Decision, error) {
 	if p, _ := i.part(); p.declared && m.Task != "" { // not every state can wait, and the next part relies on this one
 		m.Task, m.Err = "", "the driver has left it running: wanted it finished"
 	}
+	if s.awaitsFileLocked(i, &m) {
+		return s.commit()
+	}
 	s.resolved(m.Address)
 	s.proved(i, m)
 	s.letIn(m)
