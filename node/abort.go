@@ -112,9 +112,7 @@ func (s *step) leaveRamdisk(from State, i *Intent, cut bool) {
 	if useBMC && i.Inserted {
 		steps = append(steps, *coreParts[partEject].step)
 	}
-	if s.hooked(AfterFailure) {
-		steps = append(steps, StepSpec{Step: stepCleanUp})
-	}
+	steps = append(steps, s.hookStep(AfterFailure, stepCleanUp)...)
 	switch {
 	case steps != nil:
 		if powerOff {

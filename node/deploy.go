@@ -76,9 +76,7 @@ func (s *step) startTearDown(op string, _ SetProvision) error {
 	if installed := s.expectsAgent() && (d.Of(s.n, "deploy").Agent || !d.Serves(s.n, "deploy")); installed || s.agentWorks() || s.n.netboots() {
 		i.Steps, i.Agent = []StepSpec{{Step: stepEnd}}, true // the instance ends, also if there is no ramdisk to clean after it
 	}
-	if s.hooked(TearDown) {
-		i.Steps = append(i.Steps, StepSpec{Step: stepTearDown})
-	}
+	i.Steps = append(i.Steps, s.hookStep(TearDown, stepTearDown)...)
 	if err := s.flow("delete", i); err != nil {
 		return err
 	}

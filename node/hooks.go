@@ -17,6 +17,7 @@ const (
 	BeforeInstance = "@before instance" // the machine is off and boots its instance next
 	LoadRamdisk    = "@load ramdisk"    // it follows either of those two if the machine does not boot from its disk
 	AfterRamdisk   = "@after ramdisk"   // the machine is off, and no ramdisk follows the agent's
+	RamdiskStays   = "@ramdisk stays"   // instead of AfterRamdisk: a rescue or an inspection is done with its agent, and leaves the machine on
 	TearDown       = "@tear down"       // the instance is being deleted; the node still names it, unless an earlier attempt has failed
 	AfterFailure   = "@after failure"   // a flow with an agent, but no tear down, has failed or was aborted; a failure here stops no later part
 )
@@ -61,9 +62,13 @@ func (d Drivers) PartsDigest() string {
 	return fmt.Sprintf("%.4x", sha1.Sum(text)) //nolint:gosec // see the import
 }
 
-// hooked reports whether a driver of the node declares a part at a hook point.
-func (s *step) hooked(at string) bool {
-	return slices.ContainsFunc(s.env.Facts.Drivers.hookParts(s.n), func(p HookPart) bool { return p.At == at })
+// hookStep returns one of our steps that exist for a hook point, or none if no driver of the node has a part there. Version da067ff would
+// fail at such a step.
+func (s *step) hookStep(at, name string) []StepSpec {
+	if !slices.ContainsFunc(s.env.Facts.Drivers.hookParts(s.n), func(p HookPart) bool { return p.At == at }) {
+		return nil
+	}
+	return []StepSpec{{Step: name}}
 }
 
 // checkHooks refuses to start a flow with declared parts while a conductor that may take it over declares others.

@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-var hookPoints = []string{PrepareBoot, BeforeRamdisk, BeforeInstance, LoadRamdisk, AfterRamdisk, TearDown, AfterFailure}
+var hookPoints = []string{PrepareBoot, BeforeRamdisk, BeforeInstance, LoadRamdisk, AfterRamdisk, RamdiskStays, TearDown, AfterFailure}
 
 // declare gives the node a network driver with a part at each hook point, named after the point and the version.
 func (r *replay) declare(version string) *replay {
@@ -86,7 +86,7 @@ var hookedFlows = []struct {
 		SetProvision{Verb: "clean", CleanSteps: []StepSpec{{Interface: "power", Step: "reboot"}, {Interface: "deploy", Step: "erase_devices"}}},
 		intoRamdisk + intoRamdisk + "power off; @after ramdisk; ends manageable, power off",
 	},
-	{Active, "direct", "ipxe", "", SetProvision{Verb: "rescue", RescuePassword: "x"}, intoRamdisk + "ends rescue, power on"},
+	{Active, "direct", "ipxe", "", SetProvision{Verb: "rescue", RescuePassword: "x"}, intoRamdisk + "@ramdisk stays; ends rescue, power on"},
 	{
 		Active, "direct", "redfish-virtual-media", "rescue",
 		SetProvision{Verb: "rescue", RescuePassword: "x"},
@@ -140,6 +140,13 @@ func TestDeclaredPartsRunAtTheirHookPoints(t *testing.T) {
 		r := hookedReplay(t, f.from, f.deploy, f.boot, f.fails, f.request)
 		require.Equal(t, f.want, outline(r.finish(func() {})), "%s by %s", f.request.Verb, f.deploy)
 	}
+}
+
+func TestAnInspectionThatLeavesTheMachineOnHasAHookPoint(t *testing.T) {
+	r := hookedReplay(t, Manageable, "direct", "ipxe", "", SetProvision{})
+	r.env.Policy.InspectPowerOff = false
+	r.send(SetProvision{Verb: "inspect"})
+	require.Equal(t, intoRamdisk+"@ramdisk stays; ends manageable, power on", outline(r.finish(func() {})))
 }
 
 func TestTakeoverBetweenAnyTwoParts(t *testing.T) {

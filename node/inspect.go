@@ -103,6 +103,8 @@ func (s *step) startInspect(op string, _ SetProvision) error {
 		}
 		if s.env.Policy.InspectPowerOff {
 			i.Steps = append(i.Steps, StepSpec{Step: stepEnd})
+		} else {
+			i.Steps = append(i.Steps, s.hookStep(RamdiskStays, stepStay)...)
 		}
 	}
 	return s.flow("inspect", i)

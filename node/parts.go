@@ -133,12 +133,13 @@ func (st StepSpec) switchesPower() bool {
 	return slices.ContainsFunc(builtIn[st.Step], func(id string) bool { return coreParts[id].power != "" })
 }
 
-// Steps of our own around those that an agent does. Only flows of nodes whose drivers declare parts for them have the last two.
+// Steps of our own around those that an agent does. Only flows of nodes whose drivers declare parts for them have the last three.
 const (
 	stepBoot     = "boot the agent"
 	StepPlan     = "ask the agent for its steps" // its driver runs it
 	stepEnd      = "end the agent"
 	stepBack     = "boot the instance"
+	stepStay     = "leave the ramdisk running"
 	stepTearDown = "release the instance's resources"
 	stepCleanUp  = "clean up after the failure"
 )
@@ -150,6 +151,7 @@ var agentSteps = map[string][]string{
 	"." + StepImage:                   {partImage},
 	"." + stepEnd:                     {partOff, AfterRamdisk},
 	"." + stepBack:                    {partOff, AfterRamdisk, BeforeInstance, partDisk, partOn, partCheckInstance},
+	"." + stepStay:                    {RamdiskStays},
 	"." + stepTearDown:                {"deploy.tear_down", TearDown},
 	"." + stepCleanUp:                 {AfterFailure},
 	"deploy.deploy":                   bootAgent,

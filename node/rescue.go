@@ -30,6 +30,7 @@ func (s *step) startRescue(op string, m SetProvision) error {
 			return refuse(op, s.n, Invalid, "Failed to validate rescue or power info for node %s. Error: %s", s.n.UUID, r)
 		}
 		i.Steps = []StepSpec{{Step: stepBoot}, {Interface: "rescue", Step: "rescue", Args: map[string]any{RescuePassword: m.RescuePassword}}}
+		i.Steps = append(i.Steps, s.hookStep(RamdiskStays, stepStay)...)
 	}
 	s.leaveInstance()
 	return s.flow("rescue", i)
