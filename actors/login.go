@@ -75,7 +75,7 @@ func (f *Fleet) refusedLogin(d *bmc.Driver, old, changed *node.Node) error {
 	switch {
 	case untried(err):
 		return err
-	case !denied(err):
+	case !bmc.Denied(err):
 		return nil
 	}
 	ctx, cancelOld := context.WithTimeoutCause(f.ctx, proofTime, errProofTime)
@@ -83,15 +83,9 @@ func (f *Fleet) refusedLogin(d *bmc.Driver, old, changed *node.Node) error {
 	switch _, oldErr := d.Power.PowerState(ctx, old); {
 	case oldErr == nil:
 		return err
-	case untried(oldErr) && !denied(oldErr): // the trial may have taken the last slot
+	case untried(oldErr) && !bmc.Denied(oldErr): // the trial may have taken the last slot
 		return fmt.Errorf("%w; the present login: %w", err, oldErr)
 	default:
 		return nil
 	}
-}
-
-// denied reports whether a BMC has refused the login.
-func denied(err error) bool {
-	b, ok := errors.AsType[*bmc.Error](err)
-	return ok && b.Auth
 }

@@ -8,6 +8,7 @@ import (
 
 	"ferrite/actors/internal/latency"
 	"ferrite/actors/internal/sweep"
+	"ferrite/bmc"
 )
 
 // counters are what a fleet counts since its start.
@@ -47,7 +48,7 @@ func (f *Fleet) Stats() Stats {
 func (f *Fleet) SubnetFailures() int { return f.sweep.Outages() }
 
 // Demand is what the sweep asks of the drivers.
-type Demand = sweep.Demand
+type Demand = bmc.Demand
 
 // Latency is one histogram of BMC request times.
 type Latency = latency.Histogram

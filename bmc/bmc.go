@@ -286,6 +286,12 @@ type Error struct {
 	Refused *node.Refusal // how the BMC has refused this login; nil = it has not, as far as is known
 }
 
+// Denied reports whether a BMC has refused the login.
+func Denied(err error) bool {
+	b, ok := errors.AsType[*Error](err)
+	return ok && b.Auth
+}
+
 // Error reads like Ironic's text, with the cause behind it.
 func (e *Error) Error() string {
 	if e.Unasked {

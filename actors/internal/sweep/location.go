@@ -4,7 +4,6 @@
 package sweep
 
 import (
-	"errors"
 	"net/netip"
 	"sync"
 	"sync/atomic"
@@ -120,12 +119,6 @@ func (l *location) silentIn() *subnet {
 	return l.subnet.Load()
 }
 
-// denied reports whether a BMC has refused the login, which proves that the network works.
-func denied(err error) bool {
-	b, ok := errors.AsType[*bmc.Error](err)
-	return ok && b.Auth
-}
-
 // observeFailure counts a failed reading in the BMC's networks, and reports whether the failure must be ignored for now.
 func (e *entry) observeFailure(r *result, err error) (frozen bool) {
 	if r.named {
@@ -133,7 +126,7 @@ func (e *entry) observeFailure(r *result, err error) (frozen bool) {
 			return frozen
 		}
 	}
-	return e.net.observe(denied(err))
+	return e.net.observe(bmc.Denied(err)) // a refused login proves that the network works
 }
 
 // mayBeOutage reports whether it is too soon to distinguish a node's failure from a network outage, given enough nodes for one. That
@@ -142,7 +135,7 @@ func (e *entry) observeFailure(r *result, err error) (frozen bool) {
 func (e *entry) mayBeOutage(r *result, err error) bool {
 	if !r.named || r.addr.IsValid() {
 		u := e.net.subnet.Load()
-		return u != nil && r.lostTurns < 2 && !denied(err) && u.largeEnough()
+		return u != nil && r.lostTurns < 2 && !bmc.Denied(err) && u.largeEnough()
 	}
 	host := e.net.host.Load()
 	if host == nil {

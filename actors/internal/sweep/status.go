@@ -82,12 +82,9 @@ func (s *Sweep) Breakers() map[string]int {
 	return out
 }
 
-// Demand is what the sweep asks of the drivers: one reading of each of its nodes in each interval.
-type Demand = bmc.Demand
-
-// Demand counts those nodes now. Without power sync there are none.
-func (s *Sweep) Demand() Demand {
-	d := Demand{Interval: s.settings.Load().Interval, Subnets: map[string]int{}}
+// Demand counts the nodes that the sweep reads in each interval. Without power sync there are none.
+func (s *Sweep) Demand() bmc.Demand {
+	d := bmc.Demand{Interval: s.settings.Load().Interval, Subnets: map[string]int{}}
 	if d.Interval <= 0 {
 		return d
 	}

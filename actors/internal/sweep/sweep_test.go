@@ -4,6 +4,7 @@
 package sweep
 
 import (
+	"sync"
 	"testing"
 	"unsafe"
 
@@ -20,6 +21,17 @@ func TestAMatchingReadingCostsNoSampleAndNoAllocation(t *testing.T) { // P1
 	assert.Zero(t, testing.AllocsPerRun(1000, func() { m.e.poll(false) }))
 	assert.Equal(t, Stats{Polls: 1001, Matches: 1001}, b.s.Stats())
 	assert.Empty(t, b.reported)
+}
+
+// A node that is being added or removed must not hold up the drivers' goroutines.
+func TestAMatchingReadingTakesNoLockOfTheSweep(t *testing.T) { // P1
+	b := sweepOnTable(t, 1, nil)
+	for _, lock := range []sync.Locker{&b.s.mu, &b.s.index, &b.s.queue.mu, &b.s.pending.mu, &b.s.nets.mu} {
+		lock.Lock()
+		defer lock.Unlock()
+	}
+	b.bmcs[0].e.poll(false)
+	assert.EqualValues(t, 1, b.s.matches.Load())
 }
 
 func TestANodeTakesAtMost400Bytes(t *testing.T) {
@@ -64,6 +76,25 @@ func TestASampleOfAForgottenNodeIsNotReported(t *testing.T) { // P3
 	b.done[0]()
 	assert.NotContains(t, b.reported, first.UUID)
 	assert.Contains(t, b.reported, second.UUID, "the slot goes to the next sample")
+}
+
+type reporterFunc func() bool
+
+func (f reporterFunc) Report(string, node.Msg, func()) bool { return f() }
+
+// Otherwise Forget could return between the sweep's check and the delivery, and the sample would reach the node's next actor.
+func TestANodeCannotBeForgottenWhileItsSampleIsDelivered(t *testing.T) { // P3
+	b := sweepOnTable(t, 1, nil)
+	var excluded bool
+	b.s.cfg.Reporter = reporterFunc(func() bool {
+		if excluded = !b.s.index.TryLock(); !excluded {
+			b.s.index.Unlock()
+		}
+		return true
+	})
+	b.bmcs[0].on = true
+	b.bmcs[0].e.poll(false)
+	assert.True(t, excluded)
 }
 
 // Actors call Track after every commit, and must not wait for a turn of the wheel or a scan for metrics.
