@@ -12,7 +12,6 @@ import (
 	"go.uber.org/goleak"
 )
 
-// TestMain checks that every server has ended with all of its goroutines.
 // onFakeClock runs a test in a synctest bubble. The test may use a world's listener in memory, but not world.real.
 func onFakeClock(t *testing.T, test func(*testing.T)) {
 	t.Helper()
@@ -23,6 +22,7 @@ func onFakeClock(t *testing.T, test func(*testing.T)) {
 	})
 }
 
+// TestMain checks that every server has ended with all of its goroutines.
 func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m, // fasthttp's cleaner sleeps up to 10 s before it sees that its server has ended
 		goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.(*workerPool).Start.func2"),
