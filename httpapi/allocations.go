@@ -32,7 +32,7 @@ var allocations = &resource[inventory.Allocation]{
 func allocationRoutes() []route {
 	return []route{{
 		method: get, path: "/nodes/{node}/allocation", since: 52, rule: policy.Must("node:get"), handle: showNodeAllocation,
-		doc: openapi.OK("Show a node's allocation", wire.Allocations.Schema(), "fields"),
+		doc: openapi.OK("Show a node's allocation", openapi.Lazy(wire.Allocations.Schema), "fields"),
 	}, {
 		method: del, path: "/nodes/{node}/allocation", since: 52, rule: policy.Must("node:get"), handle: deleteNodeAllocation, target: nodeAllocationVersion,
 		doc: openapi.NoContent("Delete a node's allocation", nil),

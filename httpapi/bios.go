@@ -17,10 +17,10 @@ import (
 func biosRoutes() []route {
 	return []route{{
 		method: get, path: "/nodes/{node}/bios", since: 40, rule: policy.Must("node:bios:get"), handle: strict(listBIOS),
-		doc: openapi.OK("List BIOS settings", openapi.Object("bios!", openapi.Array(wire.BIOSSettings.Schema())), "detail", "fields"),
+		doc: openapi.OK("List BIOS settings", openapi.Object("bios!", openapi.Array(openapi.Lazy(wire.BIOSSettings.Schema))), "detail", "fields"),
 	}, {
 		method: get, path: "/nodes/{node}/bios/{setting}", since: 40, rule: policy.Must("node:bios:get"), handle: strict(showBIOSSetting),
-		doc: openapi.OK("Show a BIOS setting", openapi.Map(wire.BIOSSettings.Schema())),
+		doc: openapi.OK("Show a BIOS setting", openapi.Map(openapi.Lazy(wire.BIOSSettings.Schema))),
 	}}
 }
 

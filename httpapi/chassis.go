@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
 	"ferrite/node"
@@ -21,7 +22,7 @@ var chassis = &resource[inventory.Chassis]{
 func chassisNodeRoutes() []route {
 	return withDetail(route{
 		method: get, path: "/chassis/{chassis}/nodes", rule: policy.Must("node:list"), handle: listChassisNodes, rank: node.RankBulk,
-		doc: listDoc("List the nodes of a chassis", "nodes", wire.Nodes.Schema(), slices.Sorted(maps.Keys(filters))...),
+		doc: listDoc("List the nodes of a chassis", "nodes", openapi.Lazy(wire.Nodes.Schema), slices.Sorted(maps.Keys(filters))...),
 	})
 }
 

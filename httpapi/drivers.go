@@ -18,10 +18,10 @@ func driverRoutes() []route {
 	texts := openapi.Map(wire.SchemaOf("string"))
 	return []route{{
 		method: get, path: "/drivers", rule: policy.Must("driver:get"), handle: strict(listDrivers), local: true,
-		doc: openapi.OK("List hardware types", openapi.Object("drivers!", openapi.Array(wire.Drivers.Schema())), "type", "detail", "fields"),
+		doc: openapi.OK("List hardware types", openapi.Object("drivers!", openapi.Array(openapi.Lazy(wire.Drivers.Schema))), "type", "detail", "fields"),
 	}, {
 		method: get, path: "/drivers/{driver}", rule: policy.Must("driver:get"), handle: strict(showDriver), local: true,
-		doc: openapi.OK("Show a hardware type", wire.Drivers.Schema(), "fields"),
+		doc: openapi.OK("Show a hardware type", openapi.Lazy(wire.Drivers.Schema), "fields"),
 	}, {
 		method: get, path: "/drivers/{driver}/properties", rule: policy.Must("driver:get"), handle: showDriverProperties, local: true,
 		doc: openapi.OK("Explain the keys of driver_info", texts),
@@ -33,10 +33,10 @@ func driverRoutes() []route {
 		doc: openapi.OK("Explain the properties of logical disks", texts),
 	}, {
 		method: get, path: "/conductors", since: 49, old: gonePlain, rule: policy.Must("conductor:get"), handle: strict(listConductors),
-		doc: listDoc("List conductors", "conductors", wire.Conductors.Schema()),
+		doc: listDoc("List conductors", "conductors", openapi.Lazy(wire.Conductors.Schema)),
 	}, {
 		method: get, path: "/conductors/{conductor}", since: 49, old: gonePlain, rule: policy.Must("conductor:get"), handle: strict(showConductor),
-		doc: openapi.OK("Show conductor", wire.Conductors.Schema(), "fields"),
+		doc: openapi.OK("Show conductor", openapi.Lazy(wire.Conductors.Schema), "fields"),
 	}, {
 		method: get, path: "/shards", since: 82, oldText: "The API version does not allow shards", rule: policy.Must("shards:get"), handle: strict(listShards), rank: node.RankBulk,
 		doc: openapi.OK("Count nodes by shard", openapi.Object("shards!", openapi.Array(openapi.Object("name!", "string", "count!", "int")))),

@@ -16,7 +16,7 @@ import (
 func firmwareRoutes() []route {
 	return []route{{
 		method: get, path: "/nodes/{node}/firmware", since: 86, rule: policy.Must("node:firmware:get"), handle: strict(listFirmware),
-		doc: openapi.OK("List firmware versions", openapi.Object("firmware!", openapi.Array(wire.FirmwareComponents.Schema())), "detail", "fields"),
+		doc: openapi.OK("List firmware versions", openapi.Object("firmware!", openapi.Array(openapi.Lazy(wire.FirmwareComponents.Schema))), "detail", "fields"),
 	}}
 }
 

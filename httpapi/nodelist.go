@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"ferrite/httpapi/internal/listcache"
+	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/internal/redact"
 	"ferrite/node"
@@ -192,7 +193,7 @@ func (r *request) nodeListing() listing[node.Node] {
 func nodeListRoutes() []route {
 	return withDetail(route{
 		method: get, path: "/nodes", rule: policy.Must("node:list"), handle: listNodes, rank: node.RankBulk,
-		doc: listDoc("List nodes", "nodes", wire.Nodes.Schema(), slices.Sorted(maps.Keys(filters))...),
+		doc: listDoc("List nodes", "nodes", openapi.Lazy(wire.Nodes.Schema), slices.Sorted(maps.Keys(filters))...),
 	})
 }
 

@@ -17,10 +17,10 @@ import (
 )
 
 func nodeRoutes() []route {
-	item, validity := wire.Nodes.Schema(), openapi.Map(openapi.Object("result!", "bool or null", "reason", "string"))
+	item, validity := openapi.Lazy(wire.Nodes.Schema), openapi.Map(openapi.Object("result!", "bool or null", "reason", "string"))
 	return append([]route{{
 		method: post, path: "/nodes", rule: policy.Must("node:create"), handle: strict(createNode), noHost: http.StatusBadRequest, rank: node.RankBulk,
-		doc: openapi.Call("Create node", http.StatusCreated, wire.Nodes.CreateSchema(), item),
+		doc: openapi.Call("Create node", http.StatusCreated, openapi.Lazy(wire.Nodes.CreateSchema), item),
 	}, {
 		method: get, path: "/nodes/{node}", rule: policy.Must("node:get"), handle: strict(showNode),
 		doc: openapi.OK("Show node", item, "fields"),
@@ -29,7 +29,7 @@ func nodeRoutes() []route {
 		doc: openapi.OK("Show one field of a node", item),
 	}, {
 		method: patch, path: "/nodes/{node}", rule: policy.Must("node:get"), handle: strict(patchNode), noHost: http.StatusBadRequest, // authorizePatch checks each field
-		doc: openapi.Call("Update node", http.StatusOK, wire.Nodes.PatchSchema(), item, "reset_interfaces"),
+		doc: openapi.Call("Update node", http.StatusOK, openapi.Lazy(wire.Nodes.PatchSchema), item, "reset_interfaces"),
 	}, {
 		method: del, path: "/nodes/{node}", rule: policy.Must("node:delete"), handle: strict(deleteNode), noHost: http.StatusBadRequest,
 		doc: openapi.NoContent("Delete node", nil),

@@ -67,16 +67,16 @@ func (k *resource[T]) named() named { return named{k.path, k.since} }
 
 // routes returns the resource's routes.
 func (k *resource[T]) routes() []route {
-	collection, one, name, item := "/"+k.path, "/"+k.path+"/"+k.param, strings.ToLower(k.rules.Title), k.table.Schema()
+	collection, one, name, item := "/"+k.path, "/"+k.path+"/"+k.param, strings.ToLower(k.rules.Title), openapi.Lazy(k.table.Schema)
 	all := append(k.listRoutes(route{path: collection, handle: strict(k.list), rank: node.RankBulk}, "List ", k.args...), route{
 		method: post, path: collection, rule: k.rule("create"), handle: strict(k.create), rank: node.RankBulk,
-		doc: openapi.Call("Create "+name, http.StatusCreated, k.table.CreateSchema(), item),
+		doc: openapi.Call("Create "+name, http.StatusCreated, openapi.Lazy(k.table.CreateSchema), item),
 	}, route{
 		method: get, path: one, rule: k.rule("get"), handle: strict(k.show),
 		doc: openapi.OK("Show "+name, item, "fields"),
 	}, route{
 		method: patch, path: one, rule: k.rule("update"), handle: strict(k.change), target: k.target,
-		doc: openapi.Call("Update "+name, http.StatusOK, k.table.PatchSchema(), item),
+		doc: openapi.Call("Update "+name, http.StatusOK, openapi.Lazy(k.table.PatchSchema), item),
 	}, route{
 		method: del, path: one, rule: k.rule("delete"), handle: strict(k.delete), target: k.target,
 		doc: openapi.NoContent("Delete "+name, nil),
@@ -103,7 +103,7 @@ func (k *resource[T]) rule(action string) *policy.Rule {
 // listRoutes completes the row of a list of these resources, and adds its /detail if they have one. The summary is prefix and their name.
 func (k *resource[T]) listRoutes(list route, prefix string, filters ...string) []route {
 	plural := strings.TrimSuffix(strings.ToLower(k.rules.Title), "s") + "s"
-	list.method, list.rule, list.doc = get, k.rule("get"), listDoc(prefix+plural, cmp.Or(k.envelope, k.path), k.table.Schema(), filters...)
+	list.method, list.rule, list.doc = get, k.rule("get"), listDoc(prefix+plural, cmp.Or(k.envelope, k.path), openapi.Lazy(k.table.Schema), filters...)
 	if !k.detail {
 		return []route{list}
 	}

@@ -22,7 +22,7 @@ func stateRoutes() []route {
 		"clean_steps", steps, "deploy_steps", steps, "service_steps", steps, "rescue_password", "string", "disable_ramdisk", "bool", "runbook", "string")
 	return []route{{
 		method: get, path: "/nodes/{node}/states", rule: policy.Must("node:get_states"), handle: strict(showStates),
-		doc: openapi.OK("Show a node's states", wire.States.Schema()),
+		doc: openapi.OK("Show a node's states", openapi.Lazy(wire.States.Schema)),
 	}, {
 		method: put, path: "/nodes/{node}/states/power", rule: policy.Must("node:set_power_state"), handle: setPower, asks: true, rank: node.RankCommand,
 		doc: openapi.Accepted("Change the power state", openapi.Object("target!", openapi.Enum(powerTargets...), "timeout", "int")),

@@ -16,7 +16,7 @@ import (
 )
 
 func subresourceRoutes() []route {
-	entry, rule := wire.History.Schema(), policy.Must("node:history:get")
+	entry, rule := openapi.Lazy(wire.History.Schema), policy.Must("node:history:get")
 	history := withDetail(route{ // "baremetal node history list --long" asks for /detail
 		method: get, path: "/nodes/{node}/history", since: 78, rule: rule, handle: strict(listHistory),
 		doc: openapi.OK("List history events", openapi.Object("history!", openapi.Array(entry), "next", "string"), slices.Concat(pageArgs, []string{"detail"})...),

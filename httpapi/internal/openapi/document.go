@@ -66,7 +66,7 @@ func Document(endpoints []Endpoint, authStrategy string) ([]byte, error) {
 			}},
 			"responses": Schema{"Error": Schema{
 				"description": "The request failed. error_message holds JSON with faultstring or description.",
-				"content":     named.content("", Object("error_message", "string")),
+				"content":     content("", Object("error_message", "string")),
 			}},
 			"securitySchemes": schemes,
 		},
@@ -95,7 +95,7 @@ func (c components) operation(e Endpoint) Schema {
 		status = strconv.Itoa(e.Status)
 	}
 	if e.Reply != nil {
-		success["content"] = c.content(e.Media, e.Reply)
+		success["content"] = content(e.Media, c.refer(e.Reply))
 	}
 	op := Schema{
 		"operationId": strings.ToLower(e.Method) + strings.NewReplacer("/", "_", "{", "by_", "}", "").Replace(e.Path),
@@ -104,7 +104,8 @@ func (c components) operation(e Endpoint) Schema {
 		"responses": Schema{status: success, "default": Schema{"$ref": "#/components/responses/Error"}},
 	}
 	if e.Body != nil {
-		op["requestBody"] = Schema{"content": c.content("", e.Body), "required": e.Body["required"] != nil || e.Body["title"] != nil}
+		body := c.refer(e.Body)
+		op["requestBody"] = Schema{"content": content("", body), "required": body["required"] != nil || body["$ref"] != nil}
 	}
 	if e.Public {
 		op["security"] = []Schema{}
@@ -112,12 +113,15 @@ func (c components) operation(e Endpoint) Schema {
 	return op
 }
 
-func (c components) content(media string, s Schema) Schema {
-	return Schema{cmp.Or(media, "application/json"): Schema{"schema": c.refer(s)}}
+func content(media string, s Schema) Schema {
+	return Schema{cmp.Or(media, "application/json"): Schema{"schema": s}}
 }
 
 // refer copies a schema and replaces its titled parts by references, so that generated clients get one type a resource.
 func (c components) refer(s Schema) Schema {
+	if build, ok := s[builder].(func() Schema); ok {
+		s = build()
+	}
 	s = maps.Clone(s)
 	for key, value := range s {
 		if inner, ok := value.(Schema); ok {

@@ -57,3 +57,15 @@ func TestTitledSchemasBecomeComponents(t *testing.T) {
 			at(t, doc, "components", "schemas", "Thing"))
 	}
 }
+
+func TestOnlyTheDocumentBuildsALazySchema(t *testing.T) {
+	built := 0
+	body := openapi.Lazy(func() openapi.Schema { built++; return openapi.Titled("Thing", openapi.Object()) })
+	endpoints := []openapi.Endpoint{{Method: http.MethodPost, Path: "/things", Operation: openapi.Accepted("Create", body)}}
+	assert.Zero(t, built)
+	doc, err := openapi.Document(endpoints, "keystone")
+	require.NoError(t, err)
+	assert.JSONEq(t, `{"required":true,"content":{"application/json":{"schema":{"$ref":"#/components/schemas/Thing"}}}}`,
+		at(t, doc, "paths", "/v1/things", "post", "requestBody"))
+	assert.JSONEq(t, `[{"keystone":[]}]`, at(t, doc, "security"))
+}

@@ -19,8 +19,16 @@ import (
 // Schema is a JSON Schema.
 type Schema = wire.Schema
 
-// For derives a schema from the type that a handler marshals. It panics for a type that has no JSON form.
-func For[T any](title string) (s Schema) {
+// builder is the only key of a schema that Lazy returns.
+const builder = "$builder"
+
+// Lazy stands for a titled schema that only Document builds: most servers are never asked for their document.
+func Lazy(build func() Schema) Schema { return Schema{builder: build} }
+
+// For derives a schema from the type that a handler marshals. Document panics for a type that has no JSON form.
+func For[T any](title string) Schema { return Lazy(func() Schema { return derive[T](title) }) }
+
+func derive[T any](title string) (s Schema) {
 	derived, err := jsonschema.For[T](&jsonschema.ForOptions{
 		TypeSchemas: map[reflect.Type]*jsonschema.Schema{reflect.TypeFor[time.Time](): {Type: "string", Format: "date-time"}},
 	})
