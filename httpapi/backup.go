@@ -33,7 +33,7 @@ func backupRoutes() []route {
 func writeBackup(r *request) error {
 	source := r.s.cfg.Backups
 	if source == nil {
-		return &routing{status: http.StatusNotFound}
+		return errNoRoute
 	}
 	if err := r.operator(); err != nil {
 		return err

@@ -127,7 +127,7 @@ func unturned(err error) error {
 
 func (r *request) keys() error {
 	if r.s.cfg.Secrets == nil {
-		return &routing{status: http.StatusNotFound}
+		return errNoRoute
 	}
 	return r.operator()
 }

@@ -59,7 +59,7 @@ func jobRoutes() []route {
 func withJobs(handle func(*request) error) func(*request) error {
 	return func(r *request) error {
 		if r.s.cfg.Jobs == nil {
-			return &routing{status: http.StatusNotFound}
+			return errNoRoute
 		}
 		return handle(r)
 	}

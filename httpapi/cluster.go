@@ -148,7 +148,7 @@ func clusterRoutes() []route {
 func (r *request) cluster() (Cluster, error) {
 	c := r.s.cfg.Cluster
 	if c == nil {
-		return nil, &routing{status: http.StatusNotFound}
+		return nil, errNoRoute
 	}
 	return c, nil
 }
@@ -254,7 +254,7 @@ func evictMember(r *request) error {
 // setMember is PUT /v1/x/cluster/members/{conductor}: setSelf for clients that reach only one address, as browsers do.
 func setMember(r *request) error {
 	if r.s.cfg.SetMemberState == nil {
-		return &routing{status: http.StatusNotFound}
+		return errNoRoute
 	}
 	args, err := r.arguments("state")
 	if err != nil {

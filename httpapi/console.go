@@ -51,7 +51,7 @@ func consoleRoutes() []route {
 func withConsoles(handle func(context.Context, *request) error) func(*request) error {
 	return func(r *request) error {
 		if r.s.cfg.Consoles == nil {
-			return &routing{status: http.StatusNotFound}
+			return errNoRoute
 		}
 		ctx, cancel := context.WithTimeout(r.s.life, r.s.cfg.CommandWait)
 		defer cancel()

@@ -73,7 +73,7 @@ func enrollMachines(r *request) error {
 
 func (r *request) planEnrollment() (q wire.Enrollment, plan wire.Plan, err error) {
 	if r.s.cfg.Planner == nil {
-		return q, plan, &routing{status: http.StatusNotFound}
+		return q, plan, errNoRoute
 	}
 	if err := r.allow(); err != nil {
 		return q, plan, err

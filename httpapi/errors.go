@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
+	"strings"
 
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/wire"
@@ -36,14 +37,12 @@ var statuses = map[node.Kind]int{
 	node.PreconditionFailed: http.StatusPreconditionFailed,
 }
 
-// routing is an error of form B: the path, method or version as such is wrong.
-type routing struct {
-	status int
-	text   string
-	allow  string // Allow header of 405
+// routing returns an error of form B: the path, method or version as such is wrong.
+func routing(status int, text string, allowed ...string) error {
+	return &wire.Refusal{Status: status, Text: text, Form: wire.AppendRouting, Allow: strings.Join(allowed, ", ")}
 }
 
-func (e *routing) Error() string { return fmt.Sprintf("%d %s", e.status, e.text) }
+var errNoRoute = routing(http.StatusNotFound, "")
 
 func refuse(k node.Kind, format string, args ...any) error {
 	return &node.Error{Op: "request", Kind: k, Text: fmt.Sprintf(format, args...)}
@@ -87,9 +86,7 @@ func (r *request) statusOf(err error) (int, string) {
 // fail writes an error in the form that belongs to it.
 func (r *request) fail(err error) {
 	var e wire.Refusal
-	if route, ok := errors.AsType[*routing](err); ok {
-		e = wire.Refusal{Status: route.status, Text: route.text, Form: wire.AppendRouting, Allow: route.allow}
-	} else if refusal, ok := errors.AsType[*wire.Refusal](err); ok {
+	if refusal, ok := errors.AsType[*wire.Refusal](err); ok {
 		e = *refusal
 	} else {
 		e.Status, e.Text = r.statusOf(err)

@@ -87,10 +87,10 @@ func (s *Server) answer(r *request) error {
 	path := r.path()
 	segs, ok := router.Split(path)
 	if !ok {
-		return &routing{status: http.StatusBadRequest, text: "The path has a broken escape."}
+		return routing(http.StatusBadRequest, "The path has a broken escape.")
 	}
 	if !r.readable(segs) {
-		return &routing{status: http.StatusBadRequest, text: "The path or the query is not UTF-8."}
+		return routing(http.StatusBadRequest, "The path or the query is not UTF-8.")
 	}
 	if r.ctx.IsOptions() {
 		r.empty(http.StatusOK)
@@ -159,7 +159,7 @@ func (s *Server) negotiate(r *request, document bool) error {
 		if document {
 			return &wire.Refusal{Status: http.StatusNotAcceptable, Text: err.Error()}
 		}
-		return &routing{status: http.StatusNotAcceptable, text: err.Error()}
+		return routing(http.StatusNotAcceptable, err.Error())
 	}
 	r.version = v
 	r.header(wire.HeaderVersion, wire.VersionString(v.Minor))

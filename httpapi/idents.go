@@ -34,7 +34,7 @@ func (r *request) served(n *node.Node, err error) (*node.Node, error) {
 // left out first (spec api.md section 1).
 func (r *request) findNode(ident string) (*node.Node, error) {
 	if !wire.IsUUID(ident) && !wire.IsName(ident) {
-		return nil, &routing{status: http.StatusBadRequest, text: "Expected UUID or name but received " + ident + "."}
+		return nil, routing(http.StatusBadRequest, "Expected UUID or name but received "+ident+".")
 	}
 	if stem, ok := r.jsonStem(ident); ok {
 		if n := r.lookupNode(stem); n != nil {

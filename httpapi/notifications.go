@@ -52,7 +52,7 @@ func notificationRoutes() []route {
 func listNotifications(r *request) error {
 	source := r.s.cfg.Notifications
 	if source == nil {
-		return &routing{status: http.StatusNotFound}
+		return errNoRoute
 	}
 	newest := source.Applied()
 	rev, index, to, err := r.span(newest)

@@ -139,10 +139,10 @@ func (s *Server) match(r *request, segs []string) (*route, error) {
 		}
 	}
 	if b == nil && r.ctx.IsPut() && len(segs) == 4 && segs[0] == "nodes" && segs[2] == "states" { // Ironic takes it for a PUT of states
-		return nil, &routing{status: http.StatusMethodNotAllowed, allow: http.MethodGet}
+		return nil, routing(http.StatusMethodNotAllowed, "", get)
 	}
 	if b == nil {
-		return nil, &routing{status: http.StatusNotFound}
+		return nil, errNoRoute
 	}
 	r.params = params
 	t := b.Route(r.method())
@@ -150,7 +150,7 @@ func (s *Server) match(r *request, segs []string) (*route, error) {
 		t = hiddenRoute(b, r.minor())
 	}
 	if t == nil {
-		return nil, &routing{status: http.StatusMethodNotAllowed, allow: strings.Join(b.Methods(), ", ")}
+		return nil, routing(http.StatusMethodNotAllowed, "", b.Methods()...)
 	}
 	if t.since <= r.minor() {
 		return t, nil
@@ -167,10 +167,10 @@ func (s *Server) match(r *request, segs []string) (*route, error) {
 	case gonePlain:
 		return nil, &wire.Refusal{Status: http.StatusNotFound, Text: "Resource could not be found."}
 	case notAllowed:
-		return nil, &routing{status: http.StatusMethodNotAllowed, allow: strings.Join(b.Methods(), ", ")}
+		return nil, routing(http.StatusMethodNotAllowed, "", b.Methods()...)
 	case notMine:
 		return nil, tooNew(t.path, t.since)
 	default:
-		return nil, &routing{status: http.StatusNotFound, text: t.oldText}
+		return nil, routing(http.StatusNotFound, t.oldText)
 	}
 }

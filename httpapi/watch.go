@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"maps"
-	"net/http"
 	"net/url"
 	"slices"
 	"strconv"
@@ -40,7 +39,7 @@ var watchedJobs = watch.Kind{Name: "x/bulk", Stored: persistence.KindJob, Fields
 // watchChanges is GET /v1/x/watch (P6).
 func watchChanges(r *request) error {
 	if r.s.cfg.Changes == nil {
-		return &routing{status: http.StatusNotFound}
+		return errNoRoute
 	}
 	t, err := r.topic()
 	if err != nil {
