@@ -22,6 +22,9 @@ func CutLog(s *Store) error {
 	return errors.Join(s.raft.ReloadConfig(rc), s.raft.Snapshot().Error())
 }
 
+// Feeding reports whether a leader postpones the cut of its log for a member that catches up.
+func Feeding(s *Store) bool { return s.Members.feeding() }
+
 // ForgetRecentEntries commits so many empty entries that the earlier ones are read from the disk.
 func ForgetRecentEntries(t *testing.T, s *Store) {
 	var last raft.Future

@@ -80,17 +80,31 @@ func markBehind(members []Member) {
 
 // laggard is a member that the leader has seen behind.
 type laggard struct {
-	since  time.Time
-	logged bool
+	since   time.Time
+	applied node.Rev
+	logged  bool
+}
+
+// progressTime is how long a member that is behind may apply nothing and still count as catching up.
+const progressTime = time.Minute
+
+// feeding reports whether this member, as the leader, has lately seen one that is behind make progress.
+func (ms *Members) feeding() bool {
+	at := ms.fed.Load()
+	return at != nil && time.Since(*at) < progressTime
 }
 
 // reportBehind logs once that a member stays behind, and once that it has caught up. A member that is back within moments is not logged.
 func (ms *Members) reportBehind(servers []raft.Server, at map[string]MemberStatus, settled node.Rev) {
-	still := map[raft.ServerID]laggard{}
+	still, transfers := map[raft.ServerID]laggard{}, ms.s.network.transfers()
 	for _, m := range servers {
 		name := datadir.MemberName(m.ID)
 		st, answers := at[name]
 		l, was := ms.laggards[m.ID]
+		t, sending := transfers[string(m.ID)]
+		if was && (sending || answers && st.Applied > l.applied) {
+			ms.fed.Store(new(time.Now()))
+		}
 		switch {
 		case !answers || st.ID != string(m.ID):
 			if was { // a busy link delays answers
@@ -101,18 +115,21 @@ func (ms *Members) reportBehind(servers []raft.Server, at map[string]MemberStatu
 				ms.s.log.Info("a conductor has caught up with the log", "name", name, "took", time.Since(l.since).Round(time.Second))
 			}
 		case !was:
-			still[m.ID] = laggard{since: time.Now()}
+			still[m.ID] = laggard{since: time.Now(), applied: st.Applied}
 		default:
 			if !l.logged && time.Since(l.since) >= behindAfter {
 				l.logged = true
 				args := []any{"name", name, "voter", m.Suffrage == raft.Voter, "applied", st.Applied, "lacks", ms.s.Applied() - st.Applied}
-				if t, ok := ms.s.network.transfers()[st.ID]; ok {
+				if sending {
 					args = append(args, "snapshot_bytes", t.Size, "snapshot_sent_bytes", t.Sent)
 				}
 				ms.s.log.Warn(`a conductor is behind the log and cannot stand in for another one; "ferrite cluster members" shows its progress`, args...)
 			}
+			l.applied = st.Applied
 			still[m.ID] = l
 		}
 	}
-	ms.laggards = still
+	if ms.laggards = still; len(still) == 0 {
+		ms.fed.Store(nil)
+	}
 }

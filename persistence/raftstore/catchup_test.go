@@ -49,15 +49,20 @@ func (c *slowConn) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// missEntries stops a member and commits large entries that do not compress. It returns their bytes, and the last value.
+// missEntries stops a member and calls commitLarge.
 func (c *crowd) missEntries(name string, entries int) (size int, last string) {
 	c.leave(name)
+	defer time.Sleep(3 * time.Second)
+	return c.commitLarge(entries)
+}
+
+// commitLarge commits large entries that do not compress. It returns their bytes, and the last value.
+func (c *crowd) commitLarge(entries int) (size int, last string) {
 	value := make([]byte, 200<<10)
 	for i := range entries {
 		_, _ = rand.Read(value)
 		c.commit(c.of["c1"], putSetting(fmt.Sprint("large-", i), string(value), 0))
 	}
-	time.Sleep(3 * time.Second)
 	return entries * len(value), string(value)
 }
 
@@ -113,6 +118,8 @@ func TestAMemberCatchesUpOverASlowLink(t *testing.T) {
 				}
 				require.Contains(t, c3.Members.WaitsFor(), "the rest of the log from c1")
 
+				crowd.eventually("the leader keeps its log for c3", func() bool { return raftstore.Feeding(c1) })
+
 				ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 				defer cancel()
 				err := c3.WaitApplied(ctx, c1.Applied())
@@ -123,6 +130,7 @@ func TestAMemberCatchesUpOverASlowLink(t *testing.T) {
 				require.True(t, last == settingOf(c3, fmt.Sprint("large-", c.entries-1)), "the last value differs")
 				require.False(t, memberOf(t, c2, "c3").Behind)
 				time.Sleep(time.Second)
+				require.False(t, raftstore.Feeding(c1))
 				require.Equal(t, 1, strings.Count(crowd.logs.String(), "a conductor is behind the log"))
 				require.Equal(t, 1, strings.Count(crowd.logs.String(), "a conductor has caught up"))
 			})
@@ -147,5 +155,21 @@ func TestAMemberThatIsBehindGetsNoVote(t *testing.T) {
 		require.Equal(t, []string{"c1"}, c1.Members.Voters())
 		time.Sleep(10 * time.Second)
 		crowd.voters("c1", "c2", "c3")
+	})
+}
+
+// A member that was never away falls behind during a burst, while raft's pipeline feeds it.
+func TestABurstReachesAMemberOnASlowLinkOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		crowd := newMemoryCrowd(t)
+		c1, link := crowd.join("c1", true), &slowLink{bitsPerSecond: 4e6}
+		c2 := crowd.comeBack("c2", link)
+		require.NoError(t, c2.Join())
+		size, last := crowd.commitLarge(25)
+		ctx, cancel := context.WithTimeout(t.Context(), 15*time.Second)
+		defer cancel()
+		require.NoError(t, c2.WaitApplied(ctx, c1.Applied()))
+		require.LessOrEqual(t, float64(link.received.Load())/float64(size), 1.1)
+		require.True(t, last == settingOf(c2, "large-24"), "the last value differs")
 	})
 }

@@ -47,6 +47,10 @@ func tight(live uint64) allowance {
 	return allowance{log: 40<<20 + live/8, snapshot: 8<<20 + live/8, state: 16<<20 + live/8}
 }
 
+// catchUpRoom is how much longer the log may grow, beside another copy of the live data, while a member catches up. A cut would take the
+// entries that it needs next, and on a slow link it would get one snapshot after another.
+const catchUpRoom = 1 << 30
+
 const (
 	tightRoom   = 64 << 20 // free bytes above the watermark below which the tight allowance applies
 	reviewEvery = 30       // seconds between reviews of a folder that has changed, at least
@@ -128,6 +132,10 @@ func (c *compactor) check(ctx context.Context) error {
 		may = tight(live)
 	} else if review {
 		may = resting(live)
+	}
+	if !isTight && c.s.Members.feeding() {
+		may.log += catchUpRoom + live
+		c.seen = 0 // the log is cut afterwards, also if nothing more is written
 	}
 	var err error
 	if datadir.Allocated(c.s.dir.Log()) > may.log || c.newestSnapshot().Size > int64(live+may.snapshot) { //nolint:gosec // far below the sign bit

@@ -27,6 +27,7 @@ type Members struct {
 	refused      chan string // capacity 1: why the leader refuses this member
 	history      history
 	laggards     map[raft.ServerID]laggard // belongs to care
+	fed          atomic.Pointer[time.Time] // when a laggard last made progress; nil = there is none
 }
 
 // MemberStatus is a member's report on its log.
