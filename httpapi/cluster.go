@@ -68,6 +68,10 @@ type ClusterMember struct {
 	Nodes       int    `json:"nodes"`   // nodes placed on it
 	Problem     string `json:"problem,omitempty"`
 
+	Behind            bool  `json:"behind,omitempty"`              // it has lacked a revision for two seconds, and does not count towards Survives
+	SnapshotBytes     int64 `json:"snapshot_bytes,omitempty"`      // size of the snapshot that it is being sent
+	SnapshotSentBytes int64 `json:"snapshot_sent_bytes,omitempty"` // how much of that has been sent
+
 	CertificateEnds   *time.Time `json:"certificate_ends,omitempty"`   // expiry of its peer certificate; nil = it has none, or was not asked
 	CertificateRenews bool       `json:"certificate_renews,omitempty"` // it renews that certificate itself, and is not overdue
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"ferrite/cluster"
+	"ferrite/httpapi"
 	"ferrite/internal/prose"
 	"ferrite/routing"
 )
@@ -45,6 +46,40 @@ func survival(quorum bool, voters, answering, others, mute []string) string {
 		return fmt.Sprintf("survives the loss of no further voter while %s are missing: start them, or add other conductors, which take over their votes", prose.And(missing))
 	}
 	return fmt.Sprintf("survives the loss of no voter: %d of %d are needed; add another conductor", needed, len(voters))
+}
+
+// catchingUp is the advice while some of the answering voters are behind; "" otherwise. Such a voter cannot acknowledge a write.
+func catchingUp(voters, answering, behind []string) string {
+	if len(behind) == 0 {
+		return ""
+	}
+	caughtUp := behind[0] + " has caught up with the log"
+	if len(behind) > 1 {
+		caughtUp = prose.And(behind) + " have caught up with the log"
+	}
+	switch spare := len(answering) - len(behind) - len(voters)/2 - 1; {
+	case spare < 0:
+		return "accepts no changes until " + caughtUp
+	case spare == 0:
+		return "survives the loss of no further voter until " + caughtUp
+	default:
+		return fmt.Sprintf("survives the loss of any %d of the voters %s, and of more once %s", spare, prose.And(voters), caughtUp)
+	}
+}
+
+// lagging reports the progress of each member that is behind.
+func lagging(members []httpapi.ClusterMember) (out []string) {
+	for _, m := range members {
+		if !m.Behind {
+			continue
+		}
+		text := fmt.Sprintf("%s is behind the log: it has %d of %d revisions", m.Name, m.Applied, m.Applied+m.Lag)
+		if m.SnapshotBytes > 0 {
+			text += fmt.Sprintf(", and has been sent %d%% of a snapshot of %.1f MB", 100*m.SnapshotSentBytes/m.SnapshotBytes, float64(m.SnapshotBytes)/1e6)
+		}
+		out = append(out, text)
+	}
+	return out
 }
 
 // runs returns "a runs" or "a and b run".

@@ -36,6 +36,28 @@ func TestSurvival(t *testing.T) { // L5
 	}
 }
 
+func TestAVoterThatIsBehindDoesNotCount(t *testing.T) {
+	five := []string{"a", "b", "c", "d", "e"}
+	for _, c := range []struct {
+		voters, answering, behind []string
+		want                      string
+	}{
+		{five[:3], five[:3], nil, ""},
+		{five[:3], five[:3], five[2:3], "survives the loss of no further voter until c has caught up with the log"},
+		{five[:3], five[:2], five[1:2], "accepts no changes until b has caught up with the log"},
+		{five, five, five[4:], "survives the loss of any 1 of the voters a, b, c, d and e, and of more once e has caught up with the log"},
+		{five, five, five[3:], "survives the loss of no further voter until d and e have caught up with the log"},
+	} {
+		if got := catchingUp(c.voters, c.answering, c.behind); got != c.want {
+			t.Errorf("%v: %q, wanted %q", c.behind, got, c.want)
+		}
+	}
+	got := lagging([]httpapi.ClusterMember{{Name: "a", Lag: 3}, {Name: "b", Behind: true, Applied: 5, Lag: 700, SnapshotBytes: 8e6, SnapshotSentBytes: 2e6}})
+	if want := "b is behind the log: it has 5 of 705 revisions, and has been sent 25% of a snapshot of 8.0 MB"; !slices.Equal(got, []string{want}) {
+		t.Errorf("%q, wanted %q", got, want)
+	}
+}
+
 // The member list explains why a group's nodes have no conductor.
 func TestWhyNobodyLooksAfterNodes(t *testing.T) {
 	v := cluster.NewView(1, []cluster.Member{{Name: "c1", Cordoned: true}, {Name: "c2", Cordoned: true}})

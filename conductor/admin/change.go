@@ -11,13 +11,14 @@ import (
 
 	"ferrite/cluster"
 	"ferrite/httpapi"
+	"ferrite/internal/prose"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/raftstore"
 )
 
 // SetState makes this conductor take nodes, keep what it has, or give everything away.
-func (c Conductor) SetState(_ context.Context, state string) error {
+func (c Conductor) SetState(ctx context.Context, state string) error {
 	conflict := func(format string, args ...any) error {
 		return &node.Error{Op: "cluster", Kind: node.Conflict, Text: fmt.Sprintf(format, args...)}
 	}
@@ -32,10 +33,17 @@ func (c Conductor) SetState(_ context.Context, state string) error {
 		return conflict("Conductor %s is draining, so it takes nothing new already. Uncordon it first if it is to keep nodes.", c.Name)
 	}
 	if state == httpapi.StateDraining {
-		if !slices.ContainsFunc(c.Membership.View().Members, func(m cluster.Member) bool {
-			return m.Name != self.Name && m.Group == self.Group && !m.Draining && !m.Cordoned && !m.Cut
-		}) {
+		var takers []string
+		for _, m := range c.Membership.View().Members {
+			if m.Name != self.Name && m.Group == self.Group && !m.Draining && !m.Cordoned && !m.Cut {
+				takers = append(takers, m.Name)
+			}
+		}
+		if len(takers) == 0 {
 			return conflict("No other conductor takes nodes of conductor_group %q: nobody would look after those of %s. Start or uncordon another one first; nothing was changed.", self.Group, c.Name)
+		}
+		if c.allBehind(ctx, takers) {
+			return conflict("Only %s could take the nodes of %s, but must catch up with the log first: see \"ferrite cluster wait\". Nothing was changed.", prose.And(takers), c.Name)
 		}
 	}
 	kept := ""
@@ -60,6 +68,21 @@ func (c Conductor) SetState(_ context.Context, state string) error {
 		}
 	}
 	return nil
+}
+
+// allBehind reports whether each of these members is behind the log.
+func (c Conductor) allBehind(ctx context.Context, names []string) bool {
+	log, ok := c.Store.(*raftstore.Store)
+	if !ok {
+		return false
+	}
+	behind := 0
+	for _, m := range log.Members.List(ctx) {
+		if m.Behind && slices.Contains(names, m.Name) {
+			behind++
+		}
+	}
+	return behind == len(names)
 }
 
 // Evict takes a member that is gone out of the log and off the list of conductors. A member that is on the list only, because an

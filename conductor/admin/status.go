@@ -64,7 +64,7 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 		return s
 	}
 	s.ID = c.ID
-	var voters, answering, others, mute, ready []string
+	var voters, answering, behind, others, mute, ready []string
 	lostData := false
 	if log, ok := c.Store.(*raftstore.Store); ok {
 		s.Leader, _, _ = log.Role()
@@ -86,6 +86,9 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 			if m.Status != nil {
 				s.Warnings = append(s.Warnings, skewed(m.Name, c.Name, m.Status.Ahead)...)
 				x.Applied = uint64(m.Status.Applied)
+				if !m.Lost {
+					x.Behind, x.SnapshotBytes, x.SnapshotSentBytes = m.Behind, m.Snapshot.Size, m.Snapshot.Sent
+				}
 				newest = max(newest, uint64(m.Status.Last))
 				if at := m.Status.Certificate.At; !at.IsZero() {
 					x.CertificateEnds, x.CertificateRenews = &at, m.Status.Certificate.OnSchedule(time.Now())
@@ -97,7 +100,7 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 			switch {
 			case !m.Voter:
 				others = append(others, m.Name)
-				if m.Status != nil && x.State == routing.Alive {
+				if m.Status != nil && !m.Behind && x.State == routing.Alive {
 					ready = append(ready, m.Name)
 				}
 			default:
@@ -106,6 +109,9 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 					lostData = true
 				} else if m.Status != nil && x.State != stateGone {
 					answering = append(answering, m.Name)
+					if m.Behind {
+						behind = append(behind, m.Name)
+					}
 				}
 			}
 		}
@@ -121,20 +127,21 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 	for name, x := range by {
 		x.Nodes = placed[name]
 	}
-	for _, names := range [][]string{voters, answering, others, mute, ready} {
+	for _, names := range [][]string{voters, answering, behind, others, mute, ready} {
 		slices.Sort(names)
 	}
 	for _, name := range slices.Sorted(maps.Keys(by)) {
 		s.Members = append(s.Members, *by[name])
 	}
 	s.Quorum = s.Leader != "" && time.Since(c.Store.LeaderContact()) < routing.FreezeAfter
-	s.Survives = max(len(answering)-len(voters)/2-1, 0)
+	s.Survives = max(len(answering)-len(behind)-len(voters)/2-1, 0)
 	s.Advice = survival(s.Quorum, voters, answering, others, mute)
 	if s.Quorum {
-		s.Advice = cmp.Or(pendingVotes(voters, answering, ready), s.Advice)
+		s.Advice = cmp.Or(catchingUp(voters, answering, behind), pendingVotes(voters, answering, ready), s.Advice)
 	} else if log, ok := c.Store.(*raftstore.Store); ok && c.Membership != nil && (lostData || len(voters) == 0) {
 		s.Advice = "no quorum: " + c.Name + " waits for " + log.Members.WaitsFor()
 	}
+	s.Warnings = append(s.Warnings, lagging(s.Members)...)
 	s.Warnings = append(s.Warnings, expiring(s.Members, time.Now())...)
 	for _, m := range v.Members {
 		if m.Full || m.Name == c.Name && c.Store.Stats().DiskLow {

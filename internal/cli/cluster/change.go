@@ -146,7 +146,7 @@ func (w *clusterClient) drained(c *cobra.Command, m client.Member, api *client.C
 			if x, ok := s.Member(m.Name); left == 0 && ok && x.Nodes == 0 {
 				finish()
 				finish = func() {}
-				_, err := fmt.Fprintf(c.OutOrStdout(), "%s has no node any more, after %.1f s: stop it, or give nodes back by \"ferrite cluster uncordon %s\"\n", m.Name, time.Since(began).Seconds(), m.Name)
+				_, err := fmt.Fprintf(c.OutOrStdout(), "%s has no node any more, after %.1f s: %s, or give nodes back by \"ferrite cluster uncordon %s\"\n", m.Name, time.Since(began).Seconds(), whenToStop(s, x), m.Name)
 				return err
 			}
 		case ctx.Err() == nil:
@@ -162,6 +162,18 @@ func (w *clusterClient) drained(c *cobra.Command, m client.Member, api *client.C
 		}
 		return fmt.Errorf("%s still has %s after %s, with %s under way: the drain goes on; \"ferrite node list --long\" shows what runs (reservation)", m.Name, ui.Count(left, "node"), timeout, ui.Count(operations, "operation"))
 	}
+}
+
+// whenToStop is the advice for a drained member. Writes need its vote while another voter is behind and there is none to spare.
+func whenToStop(s *client.Cluster, drained client.Member) string {
+	if s.Survives == 0 && (drained.Role == "leader" || drained.Role == "voter") {
+		for _, name := range behindMembers(s) {
+			if name != drained.Name {
+				return fmt.Sprintf("stop it only after \"ferrite cluster wait %s\", because that conductor is behind the log", ui.Plain(name))
+			}
+		}
+	}
+	return "stop it"
 }
 
 // drainProgress is a bar on a terminal.

@@ -6,6 +6,7 @@ package cluster
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -83,9 +84,27 @@ func (w *clusterClient) wait(c *cobra.Command, names []string, timeout time.Dura
 // behind is how many revisions a conductor may lag and still count as caught up: writes continue while it is queried.
 const behind = 1000
 
+// behindMembers names the members that the server reports as behind the log. Version 0.1.0 reports none.
+func behindMembers(s *client.Cluster) (names []string) {
+	var doc struct {
+		Members []struct {
+			Name   string `json:"name"`
+			Behind bool   `json:"behind"`
+		} `json:"members"`
+	}
+	_ = json.Unmarshal(s.Raw, &doc) // the client has parsed it already
+	for _, m := range doc.Members {
+		if m.Behind {
+			names = append(names, m.Name)
+		}
+	}
+	return names
+}
+
 // lacking returns why the named conductors, or all conductors and the quorum, are not ready; "" = they are.
 func lacking(s *client.Cluster, names []string) string {
 	var out []string
+	lagging := behindMembers(s)
 	for _, name := range wanted(s, names) {
 		m, ok := s.Member(name)
 		switch {
@@ -101,7 +120,7 @@ func lacking(s *client.Cluster, names []string) string {
 			out = append(out, name+" is "+m.State)
 		case m.Role == "joining":
 			out = append(out, name+" is not in the log yet")
-		case m.Lag > behind:
+		case m.Lag > behind || slices.Contains(lagging, name):
 			out = append(out, name+" catches up with the log")
 		}
 	}
