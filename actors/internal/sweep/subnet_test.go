@@ -225,14 +225,14 @@ func TestWhatIsAFailureOfASubnet(t *testing.T) {
 			t.Errorf("%d of %d nodes fail: down %v, wanted %v", x.bad, x.nodes, u.down.Load(), x.down)
 		}
 	}
-	u, all := failing(100, 40)
+	_, all := failing(100, 40)
 	for i, e := range all[:40] {
 		if frozen := e.observe(true); frozen != (40-i-1 > 10) {
 			t.Errorf("%d of 100 still fail: frozen %v", 40-i-1, frozen)
 		}
 	}
 	// Nothing is frozen for ever.
-	u, all = failing(100, 40)
+	u, all := failing(100, 40)
 	u.downAt = u.downAt.Add(-maxFreeze - time.Second)
 	if all[0].observe(false) || !u.down.Load() {
 		t.Errorf("after an hour: down %v, and still frozen", u.down.Load())

@@ -74,7 +74,7 @@ func (r Registry) Describe(name string) node.BIOSSetting {
 }
 
 // Defaults returns the default values that the registry names.
-func (r Registry) Defaults() object {
+func (r Registry) Defaults() resource.Object {
 	defaults := object{}
 	for name, entry := range r.entries {
 		if entry["DefaultValue"] != nil {

@@ -23,7 +23,7 @@ const (
 )
 
 // NewVolume returns the request that creates a logical disk. If the controller lacks some of its drives, it returns only how many it has.
-func (c Controller) NewVolume(d *LogicalDisk) (body object, found int) {
+func (c Controller) NewVolume(d *LogicalDisk) (body resource.Object, found int) {
 	var drives []object
 	for _, drive := range c.Drives {
 		if slices.Contains(d.Drives, drive.Text("Id")) {

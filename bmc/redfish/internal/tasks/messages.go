@@ -25,7 +25,7 @@ var (
 )
 
 // Messages returns the messages of a task, a job or an answer, the oldest first, including those at its properties.
-func Messages(o object) []object {
+func Messages(o resource.Object) []resource.Object {
 	all := append(o.Objects("Messages"), annotations(o)...)
 	if o.Text("Message") != "" { // a job of Dell has only one
 		all = append(all, o)
@@ -55,7 +55,7 @@ func MessageID(message object) string {
 func is(message object, keys ...string) bool { return slices.Contains(keys, MessageID(message)) }
 
 // Rejections returns those of the messages that say that a change was not made.
-func Rejections(messages []object) []object {
+func Rejections(messages []resource.Object) []resource.Object {
 	return slices.DeleteFunc(slices.Clone(messages), func(o object) bool { return !is(o, rejectionIDs...) })
 }
 
