@@ -78,7 +78,7 @@ func TestUnwellServers(t *testing.T) {
 	r := newRig(t, 1, func(c *Config) { c.Speed = 1000 })
 	mac := r.fleet.MAC(0)
 	r.api.set(func() {
-		for path, status := range map[string]int{"/boot/mac/" + strings.ReplaceAll(mac, ":", "-"): 503, "/kernel": 404, "/v1/lookup": 409, "/v1/heartbeat/" + nodeOf(mac): 500} {
+		for path, status := range map[string]int{"/boot/mac/" + strings.ReplaceAll(mac, ":", "-"): 503, "/kernel": 404, "/": 502, "/v1/lookup": 409, "/v1/heartbeat/" + nodeOf(mac): 500} {
 			r.api.answers[path] = status
 		}
 	})

@@ -85,7 +85,6 @@ func (m *machine) run(life int, params map[string]string) {
 	m.mu.Unlock()
 	m.farm.starts.Add(1)
 	p.inspect()
-	p.version()
 	p.lookup(0, time.Now())
 }
 
@@ -150,9 +149,15 @@ func (p *process) call(method, path string, newest int, body any) (status int, d
 	return 0, nil, err
 }
 
-// version asks for the API's newest version; an unreadable one counts as 1.31.
+// fallbackMinor is the API version that an agent assumes while it cannot read the real one.
+const fallbackMinor = 31
+
+// version asks for the API's newest version, unless it is known.
 func (p *process) version() {
-	p.minor = 31
+	if p.minor > fallbackMinor {
+		return
+	}
+	p.minor = fallbackMinor
 	var doc struct {
 		Default struct{ Version string } `json:"default_version"`
 	}
@@ -189,6 +194,7 @@ func (p *process) lookup(try int, since time.Time) {
 	if !p.alive() {
 		return
 	}
+	p.version()
 	path := p.lookupPath()
 	if p.harm(Token) {
 		_, _, _ = p.call(http.MethodGet, path, 62, nil) // another client looks the node up and keeps the response
