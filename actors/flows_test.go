@@ -38,6 +38,19 @@ func TestPauseEndsThoughItsCommitWasNotAnswered(t *testing.T) { // S13
 	w.provision(id, node.SetProvision{Verb: "clean", CleanSteps: waitStep(0.01)}, node.Manageable)
 }
 
+func TestOnlyTheDeployInterfaceMayLackATearDown(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, nil)
+	id := w.create(func(n *node.Node) { n.Interfaces = map[string]string{"deploy": "direct", "raid": "no-raid"} })
+	w.provision(id, node.SetProvision{Verb: "manage"}, node.Manageable)
+	for _, c := range []struct {
+		kind string
+		end  node.State
+	}{{"deploy", node.Manageable}, {"raid", node.CleanFailed}} {
+		w.provision(id, node.SetProvision{Verb: "clean", DisableRamdisk: true, CleanSteps: []node.StepSpec{{Interface: c.kind, Step: "tear_down"}}}, c.end)
+	}
+}
+
 func TestConcurrentFlowLimits(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
