@@ -158,7 +158,8 @@ func (a *Access) Client(more ...client.Option) *client.Client {
 
 // Get requests a path with these credentials, for callers that need the status, the headers or a body that is no JSON document.
 func (a *Access) Get(ctx context.Context, path string, header map[string]string) (*http.Response, error) {
-	q, err := http.NewRequestWithContext(ctx, http.MethodGet, strings.TrimSuffix(strings.TrimRight(a.Base.String(), "/"), "/v1")+path, nil)
+	root := url.URL{Scheme: a.Base.Scheme, Host: a.Base.Host, Path: strings.TrimSuffix(strings.TrimRight(a.Base.Path, "/"), "/v1")}
+	q, err := http.NewRequestWithContext(ctx, http.MethodGet, root.String()+path, nil)
 	if err != nil {
 		return nil, err
 	}

@@ -67,6 +67,20 @@ func TestGetSendsTheCredentialsOfTheClient(t *testing.T) {
 	assert.Equal(t, "/v1/x/notifications ada engine token 1", string(body))
 }
 
+func TestGetUsesOnlyThePathOfTheAddress(t *testing.T) {
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { w.Header().Set("Asked", r.RequestURI) }))
+	defer s.Close()
+	for suffix, prefix := range map[string]string{"/?region=1": "", "/#/nodes": "", "/baremetal/v1/?region=1": "/baremetal"} {
+		access, err := (&API{URL: s.URL + suffix}).Resolve()
+		require.NoError(t, err)
+		r, err := access.Get(t.Context(), "/v1/x/notifications?from=7", nil)
+		require.NoError(t, err)
+		require.NoError(t, r.Body.Close())
+		access.HTTP.CloseIdleConnections()
+		assert.Equal(t, prefix+"/v1/x/notifications?from=7", r.Header.Get("Asked"), suffix)
+	}
+}
+
 func TestAnUnknownFormatIsRefusedBeforeTheCommandRuns(t *testing.T) {
 	var output string
 	c := &cobra.Command{SilenceErrors: true, SilenceUsage: true, Run: func(*cobra.Command, []string) { t.Error("the command ran") }}
