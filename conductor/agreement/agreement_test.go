@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/bmc"
 	"ferrite/cluster"
 	"ferrite/internal/config"
 	"ferrite/internal/drivers"
@@ -89,7 +90,8 @@ func TestTheReleasesSeeTheirOwnHashes(t *testing.T) { // L4
 	} {
 		var m cluster.Member
 		settings.Announce(&m)
-		assert.Equal(t, []string{firstHash, addedHash}, []string{m.Settings, m.AddedSettings}, name)
+		assert.Equal(t, []string{firstHash, addedHash}, []string{m.Settings, m.AddedSettings},
+			"%s: the releases refuse other defaults for the names that they know, so a driver for one that they leave off needs OptIn", name)
 
 		s := newSite(t)
 		require.NoError(t, s.start("c1", settings))
@@ -109,8 +111,9 @@ func TestEveryReleasedNameIsInOneHash(t *testing.T) { // L4
 	for kind := range p.Enabled {
 		p.Enabled[kind] = p.Types.Interfaces(kind)
 	}
-	first, added := Of(&p).Hashes()
-	assert.Equal(t, []string{"3ead7952", "524fd31d"}, []string{first, added}, "the hashes of da067ff with every name enabled, in sorted order")
+	var m cluster.Member
+	Of(&p).Announce(&m)
+	assert.Equal(t, []string{"3ead7952", "524fd31d"}, []string{m.Settings, m.AddedSettings}, "the hashes of da067ff with every name enabled, in sorted order")
 }
 
 func TestAgreementWithTheReleases(t *testing.T) { // L4
@@ -133,6 +136,35 @@ func TestAgreementWithTheReleases(t *testing.T) { // L4
 			assert.NoError(t, err, row.name)
 		} else {
 			assert.ErrorContains(t, err, row.refusal+"; old: version 0.1.0", row.name)
+		}
+	}
+}
+
+func TestALaterDriverJoinsTheReleases(t *testing.T) { // L4
+	network := &node.Skills{Kinds: []string{"network"}}
+	manual := bmc.HardwareType("manual-management", map[string][]string{"power": {"fake"}, "deploy": {"direct", "noop"}})
+	for _, row := range []struct {
+		name    string
+		driver  bmc.Descriptor
+		refusal string
+	}{
+		{"a new type, and a known name for another kind", bmc.Descriptor{Types: []node.HardwareType{manual}}, ""},
+		{"a known name that stays off", bmc.Descriptor{Interfaces: []bmc.Interface{{Name: "neutron", Skills: network, OptIn: true}}}, ""},
+		{
+			"a known name that is switched on",
+			bmc.Descriptor{Interfaces: []bmc.Interface{{Name: "neutron", Skills: network}}},
+			"enabled_network_interfaces is [noop flat] there and [noop flat neutron] here",
+		},
+	} {
+		p := config.Defaults(append(drivers.Builtin(), row.driver).Policy())
+		p.HardwareTypes = append(p.HardwareTypes, node.HardwareTypeList(row.driver.Types).Names()...)
+		s := newSite(t)
+		require.NoError(t, s.start("old", version(nil)))
+		s.alive["old"] = cluster.Member{Name: "old", Settings: firstHash, AddedSettings: addedHash}
+		if err := s.start("new", Of(&p)); row.refusal == "" {
+			assert.NoError(t, err, row.name)
+		} else {
+			assert.ErrorContains(t, err, row.refusal, row.name)
 		}
 	}
 }

@@ -30,7 +30,8 @@ type Settings struct {
 // hardware is the kind under which hardware types are listed beside interfaces.
 const hardware = "hardware"
 
-// released holds, by kind, the names that version 0.1.0 knows and those that the second release added. It never changes.
+// released holds, by kind, the names that version 0.1.0 knows and those that the second release added. It never changes. A name counts
+// even if no driver served it, like "neutron": the releases accept it in their settings, and hash it when it is enabled.
 var released = map[string]struct{ first, added string }{
 	hardware:     {"ipmi fake-hardware", "redfish idrac"},
 	"bios":       {"no-bios fake", "redfish idrac-redfish"},
@@ -91,13 +92,10 @@ func (a Settings) Released() Settings { a.Added, a.Newer = nil, nil; return a }
 
 func (a Settings) added() Settings { return Settings{Added: a.Added} }
 
-// Hashes identify the two parts of the releases in gossip.
-func (a Settings) Hashes() (first, added string) { return a.Released().hash(), a.added().hash() }
-
 // Announce writes the settings into a member's gossip. The newer names are spelt out, because a hash of them could be compared only
 // with a version that knows exactly the same ones.
 func (a Settings) Announce(m *cluster.Member) {
-	m.Settings, m.AddedSettings = a.Hashes()
+	m.Settings, m.AddedSettings = a.Released().hash(), a.added().hash()
 	var names []string
 	for _, name := range slices.Sorted(maps.Keys(a.Newer)) {
 		names = append(names, map[bool]string{true: "+", false: "-"}[a.Newer[name]]+name)
