@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"ferrite/bmc/ipmi"
+	"ferrite/internal/ctxtime"
 )
 
 // SyncConfig says what the power sync bench compares.
@@ -255,10 +256,6 @@ func percentile(sorted []float64, p float64) float64 {
 }
 
 func pause(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-time.After(d):
-		return nil
-	}
+	ctxtime.Sleep(ctx, d)
+	return ctx.Err()
 }

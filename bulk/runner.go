@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"ferrite/internal/ctxtime"
 	"ferrite/inventory"
 	"ferrite/node"
 )
@@ -80,7 +81,7 @@ func (r *Runner) attempt(ctx context.Context, id string, task func(context.Conte
 	err := recovering(func() error { return task(ctx, id) })
 	if err != nil && ctx.Err() == nil && !isConflict(err) {
 		r.Logger.Warn("a bulk job was interrupted and will resume", "job", id, "error", err)
-		sleep(ctx, 2*time.Second)
+		ctxtime.Sleep(ctx, 2*time.Second)
 	}
 }
 
@@ -100,14 +101,4 @@ func (r *Runner) catchUp(ctx context.Context) error {
 	defer cancel()
 	_, err := r.Jobs.store.ReadIndex(ctx)
 	return err
-}
-
-// sleep reports false if ctx ended first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"ferrite/command"
+	"ferrite/internal/ctxtime"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -85,7 +86,7 @@ func (w *worker) send(ctx, limited context.Context) result {
 			return ended(inventory.ItemAccepted, 0, "")
 		case command.PredatesJobs(text):
 			return w.sendWithoutTicket(ctx)
-		case !transient(job.Spec, status, text) || time.Now().After(giveUp) || !sleep(limited, pause):
+		case !transient(job.Spec, status, text) || time.Now().After(giveUp) || !ctxtime.Sleep(limited, pause):
 			return w.untouched(inventory.ItemFailed, status, text)
 		}
 		w.ticket = 0

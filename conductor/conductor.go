@@ -22,6 +22,7 @@ import (
 	"ferrite/conductor/clusterkey"
 	"ferrite/conductor/founding"
 	"ferrite/console"
+	"ferrite/internal/ctxtime"
 	"ferrite/internal/drivers"
 	"ferrite/node"
 	"ferrite/notify"
@@ -188,10 +189,7 @@ func (c *Conductor) Shutdown(ctx context.Context) error {
 		if api := c.front.Load(); api != nil {
 			api.Leave()
 		}
-		select {
-		case <-time.After(c.cfg.ServeOn):
-		case <-ctx.Done():
-		}
+		ctxtime.Sleep(ctx, c.cfg.ServeOn)
 		c.ended = c.unwind(ctx)
 	})
 	return c.ended

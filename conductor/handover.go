@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"ferrite/cluster"
+	"ferrite/internal/ctxtime"
 	"ferrite/persistence/raftstore"
 	"ferrite/routing"
 )
@@ -28,7 +29,7 @@ func (c *Conductor) handOver(ctx context.Context) {
 	if err := c.membership.SetDraining(true); err != nil {
 		c.log.Warn("the others do not know that this conductor ends", "error", err)
 	}
-	for began := time.Now(); ctx.Err() == nil; wait(ctx, 20*time.Millisecond) {
+	for began := time.Now(); ctx.Err() == nil; ctxtime.Sleep(ctx, 20*time.Millisecond) {
 		v := c.placement.View()
 		if m, ok := v.Find(c.cfg.Name); (!ok || m.Draining) && c.fleet.Len() == 0 {
 			c.log.Info("all nodes are handed over", "took", time.Since(began).Round(time.Millisecond))

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"time"
 
+	"ferrite/internal/ctxtime"
 	"ferrite/persistence"
 )
 
@@ -44,13 +45,13 @@ func (c *Conductor) leading(run func(context.Context) error) func(context.Contex
 	return func(ctx context.Context) error {
 		for ctx.Err() == nil {
 			if !leads() {
-				wait(ctx, look)
+				ctxtime.Sleep(ctx, look)
 				continue
 			}
 			turn, end := context.WithCancel(ctx)
 			go func() {
 				for leads() && turn.Err() == nil {
-					wait(turn, look)
+					ctxtime.Sleep(turn, look)
 				}
 				end()
 			}()
@@ -64,20 +65,13 @@ func (c *Conductor) leading(run func(context.Context) error) func(context.Contex
 	}
 }
 
-func wait(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
-}
-
 // startTries is how long startup tolerates a log without a leader.
 const startTries = 30 * time.Second
 
 // again retries a read or write of the log during startup, so that an election does not end the process. Each such call checks the
 // current state first, so repeating a write of unknown outcome is harmless.
 func again(ctx context.Context, do func() error) error {
-	for end := time.Now().Add(startTries); ; wait(ctx, 50*time.Millisecond) {
+	for end := time.Now().Add(startTries); ; ctxtime.Sleep(ctx, 50*time.Millisecond) {
 		err := do()
 		var conflict *persistence.Conflict
 		passing := errors.Is(err, persistence.ErrNoQuorum) || errors.Is(err, persistence.ErrUnknown) || errors.As(err, &conflict)

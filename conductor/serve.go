@@ -22,6 +22,7 @@ import (
 	"ferrite/conductor/founding"
 	"ferrite/enroll"
 	"ferrite/httpapi"
+	"ferrite/internal/ctxtime"
 	"ferrite/internal/redact"
 	"ferrite/node"
 	"ferrite/notify"
@@ -137,7 +138,7 @@ func (c *Conductor) register(ctx context.Context) error {
 		go func() {
 			defer close(done)
 			for err := err; err != nil && later.Err() == nil; err = put(later) {
-				wait(later, time.Second)
+				ctxtime.Sleep(later, time.Second)
 			}
 		}()
 		c.began("registration", func(context.Context) error { stop(); <-done; return nil })

@@ -11,6 +11,7 @@ import (
 
 	"ferrite/cluster"
 	"ferrite/conductor/admin"
+	"ferrite/internal/ctxtime"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/raftstore"
@@ -102,7 +103,7 @@ func (c *Conductor) tellWaiting(ctx context.Context) error {
 	if c.cfg.Waiting == nil {
 		return nil
 	}
-	for wait(ctx, longWait); ctx.Err() == nil && c.stage.Load() < serving; wait(ctx, longWait) {
+	for ctxtime.Sleep(ctx, longWait) && c.stage.Load() < serving {
 		c.cfg.Waiting(c, c.missing())
 	}
 	return nil

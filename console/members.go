@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"ferrite/console/stream"
+	"ferrite/internal/ctxtime"
 )
 
 const (
@@ -136,7 +137,7 @@ func (h *hub) write(ctx context.Context, who member, b []byte) (typed int, err e
 		if err != nil || typed == len(b) {
 			return typed, err
 		}
-		if !sleep(ctx, 10*time.Millisecond) || time.Since(began) > inputTimeout {
+		if !ctxtime.Sleep(ctx, 10*time.Millisecond) || time.Since(began) > inputTimeout {
 			return typed, errors.New("the machine takes no input")
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"ferrite/console/stream"
+	"ferrite/internal/ctxtime"
 )
 
 // Service holds the consoles of one conductor. Any goroutine may call its methods.
@@ -134,18 +135,7 @@ func (s semaphore) do(ctx context.Context, fn func()) error {
 }
 
 func every(ctx context.Context, interval time.Duration, fn func()) {
-	for sleep(ctx, interval) {
+	for ctxtime.Sleep(ctx, interval) {
 		fn()
 	}
-}
-
-// sleep returns false if ctx has ended.
-func sleep(ctx context.Context, d time.Duration) bool {
-	if d > 0 {
-		select {
-		case <-time.After(d):
-		case <-ctx.Done():
-		}
-	}
-	return ctx.Err() == nil
 }

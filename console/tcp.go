@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"ferrite/console/stream"
+	"ferrite/internal/ctxtime"
 	"ferrite/node"
 )
 
@@ -148,7 +149,7 @@ func (s *Service) bridge(conn net.Conn, v stream.Viewer, valid func() bool) {
 				write(stream.MarkerLine(err.Error()))
 			}
 		}
-		sleep(ctx, tcpLinger)
+		ctxtime.Sleep(ctx, tcpLinger)
 	})
 	copies.Go(func() {
 		for events, err := v.Next(ctx); err == nil; events, err = v.Next(ctx) {
@@ -163,7 +164,7 @@ func (s *Service) bridge(conn net.Conn, v stream.Viewer, valid func() bool) {
 			}
 		}
 	})
-	for active := time.Now(); sleep(ctx, time.Second) && valid(); {
+	for active := time.Now(); ctxtime.Sleep(ctx, time.Second) && valid(); {
 		if traffic.Swap(false) {
 			active = time.Now()
 		} else if s.cfg.TCPIdle > 0 && time.Since(active) > s.cfg.TCPIdle {

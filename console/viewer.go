@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"ferrite/console/stream"
+	"ferrite/internal/ctxtime"
 	"ferrite/node"
 )
 
@@ -96,7 +97,7 @@ func (v *viewer) ask(ctx context.Context, q request) (reply, error) {
 
 // Next implements stream.Viewer.
 func (v *viewer) Next(ctx context.Context) ([]stream.Event, error) {
-	for pace := pollPace; sleep(ctx, pace-time.Since(v.polled)); {
+	for pace := pollPace; ctxtime.Sleep(ctx, pace-time.Since(v.polled)); {
 		r, err := v.ask(ctx, request{Op: opPoll, Cursor: v.cursor})
 		v.polled = time.Now()
 		switch {

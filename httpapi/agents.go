@@ -17,6 +17,7 @@ import (
 	"ferrite/command"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
+	"ferrite/internal/ctxtime"
 	"ferrite/inventory"
 	"ferrite/node"
 )
@@ -114,12 +115,10 @@ func (r *request) outlastTakeover(try func() error) error {
 		if e, ok := errors.AsType[*node.Error](err); !ok || e.Kind != node.Unavailable || e.Ahead > 0 || errors.Is(err, command.ErrOlderOwner) || time.Now().After(end) {
 			return err
 		}
-		select {
-		case <-time.After(agentRetryPause):
-			r.ctx.SetUserValue(auditKey{}, logged) // the audit line names the action once
-		case <-r.s.life.Done():
+		if !ctxtime.Sleep(r.s.life, agentRetryPause) {
 			return err
 		}
+		r.ctx.SetUserValue(auditKey{}, logged) // the audit line names the action once
 	}
 }
 

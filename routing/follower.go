@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"ferrite/cluster"
+	"ferrite/internal/ctxtime"
 	"ferrite/persistence"
 )
 
@@ -150,7 +151,7 @@ func (f *Follower) prove(ctx context.Context, before *proof, v *cluster.View) *p
 				close(p.done)
 				return
 			}
-			wait(ctx, 20*time.Millisecond)
+			ctxtime.Sleep(ctx, 20*time.Millisecond)
 		}
 	}()
 	return p
@@ -191,12 +192,5 @@ func (f *Follower) adopt(ctx context.Context, v *cluster.View) {
 	f.watchTakeover(ctx, gained)
 	if gained+left > 0 {
 		f.Logger.Info("nodes placed anew", "members", len(v.Members), "gained", gained, "left", left, "took", time.Since(began).Round(time.Millisecond))
-	}
-}
-
-func wait(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
 	}
 }

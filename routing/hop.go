@@ -12,6 +12,7 @@ import (
 
 	"ferrite/cluster"
 	"ferrite/command"
+	"ferrite/internal/ctxtime"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -71,10 +72,8 @@ func (h *Hop) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (
 		if time.Now().After(end) {
 			break
 		}
-		select {
-		case <-ctx.Done():
+		if !ctxtime.Sleep(ctx, 20*time.Millisecond) {
 			return nil, h.unavailable(m, uuid, "no conductor took the request in time")
-		case <-time.After(20 * time.Millisecond):
 		}
 	}
 	h.refused.Add(1)

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"ferrite/internal/ctxtime"
 	"ferrite/node"
 )
 
@@ -75,10 +76,8 @@ func (r *Relay) Run(ctx context.Context) error {
 				_, _ = r.Hop.Do(limit, uuid, node.Meta{}, hint) // a hint: the power sync does not need it
 			})
 		}
-		select {
-		case <-ctx.Done():
+		if !ctxtime.Sleep(ctx, relayEvery) {
 			return nil
-		case <-time.After(relayEvery):
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"ferrite/internal/ctxtime"
 	"ferrite/node"
 )
 
@@ -73,7 +74,7 @@ func (f *Follower) watchTakeover(ctx context.Context, gained int) {
 				t.done(turn, time.Since(began))
 				return
 			}
-			wait(ctx, 2*time.Millisecond)
+			ctxtime.Sleep(ctx, 2*time.Millisecond)
 		}
 		t.done(turn, 0)
 	}()

@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"ferrite/internal/ctxtime"
 )
 
 // span is a delay in whole seconds: exactly low, or random up to high.
@@ -41,15 +43,6 @@ func (s span) draw(u float64) time.Duration {
 // wait sleeps for the interface's delay, or less when the context ends.
 func (f *driver) wait(ctx context.Context, kind string) error {
 	d := f.delays[kind].draw(rand.Float64()) //nolint:gosec // plays time, no secret
-	if d <= 0 {
-		return ctx.Err()
-	}
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
+	ctxtime.Sleep(ctx, d)
+	return ctx.Err()
 }

@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"time"
 
 	"github.com/bougou/go-ipmi/pkg/command/chassis"
 	"github.com/bougou/go-ipmi/pkg/types"
@@ -15,6 +14,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi/engine"
 	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/internal/ctxtime"
 	"ferrite/node"
 )
 
@@ -97,10 +97,8 @@ func (d driver) confirmBoot(ctx context.Context, n *node.Node, device string) er
 		case found == "":
 			return nil
 		case reading < bootReadings:
-			select {
-			case <-time.After(d.e.cfg.BusyDelay):
+			if ctxtime.Sleep(ctx, d.e.cfg.BusyDelay) {
 				continue
-			case <-ctx.Done():
 			}
 		}
 		t, _ := d.e.target(n) // the commands have used it

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/internal/ctxtime"
 	"ferrite/node"
 )
 
@@ -60,14 +61,10 @@ func (x *instance) start(cfg Config, h bmc.Host) (err error) {
 	h.OnStop("bmc", x.client.Close)
 	h.Go("rates", func(ctx context.Context) error { // it logs when the rates keep nodes from being read as often as they should be
 		var s Shortfalls
-		for {
-			select {
-			case <-ctx.Done():
-				return nil
-			case <-time.After(10 * time.Second):
-				s.Tell(h.Logger, x.client.Rounds(h.Demand()))
-			}
+		for ctxtime.Sleep(ctx, 10*time.Second) {
+			s.Tell(h.Logger, x.client.Rounds(h.Demand()))
 		}
+		return nil
 	})
 	return nil
 }

@@ -16,6 +16,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi/engine"
 	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/internal/ctxtime"
 	"ferrite/node"
 )
 
@@ -151,10 +152,8 @@ func clearEvents(ctx context.Context, p bmc.Permit, ask func(*engine.Call) asker
 		}
 		req.GetErasureStatusFlag = true
 		for end := time.Now().Add(eraseTime); err == nil && state.ErasureProgressStatus&0xf == 0; {
-			select {
-			case <-ctx.Done():
+			if !ctxtime.Sleep(ctx, eraseLook) {
 				return &bmc.Error{By: engine.Protocol, Command: selClear, Unknown: true, Err: ctx.Err()}
-			case <-time.After(eraseLook):
 			}
 			if time.Now().After(end) {
 				return &bmc.Error{By: engine.Protocol, Command: selClear, Unknown: true, Err: fmt.Errorf("it still erases its log after %s", eraseTime)}

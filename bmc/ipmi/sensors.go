@@ -21,6 +21,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi/engine"
 	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/internal/ctxtime"
 	"ferrite/node"
 )
 
@@ -97,7 +98,7 @@ func (d driver) asking(ctx context.Context, n *node.Node, name string, spare int
 	return func(q rmcp.Request) ([]byte, error) {
 		data, err := d.e.Do(ctx, name, k, &engine.Call{Slow: true, Look: true, Known: n.Refused, By: bmc.Insists(ctx), Spare: &spare, Request: q, Patient: reserves(q)})
 		if rmcp.RefusedWith(err, rmcp.CodeReservation) { // one of the concurrent readers must make progress
-			d.e.Rest(ctx, rand.N(d.e.cfg.BusyDelay+1))
+			ctxtime.Sleep(ctx, rand.N(d.e.cfg.BusyDelay+1))
 		}
 		return data, err
 	}, k, nil
@@ -121,7 +122,7 @@ func (d driver) Sensors(ctx context.Context, n *node.Node) (node.Sensors, error)
 	for i := range known {
 		known[i].known(k.Login.Value().Quirks)
 	}
-	all, learnt, err := readSensors(known, once, func() bool { return d.e.Rest(ctx, d.e.cfg.BusyDelay) }, d.e.sensors.habits(k))
+	all, learnt, err := readSensors(known, once, func() bool { return ctxtime.Sleep(ctx, d.e.cfg.BusyDelay) }, d.e.sensors.habits(k))
 	if err != nil {
 		return node.Sensors{}, err
 	}

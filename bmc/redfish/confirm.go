@@ -15,6 +15,7 @@ import (
 	"ferrite/bmc/redfish/engine"
 	"ferrite/bmc/redfish/internal/tasks"
 	"ferrite/bmc/redfish/resource"
+	"ferrite/internal/ctxtime"
 	"ferrite/node"
 )
 
@@ -146,9 +147,7 @@ func (m *machine) poll(limit time.Duration, read readBack) error {
 		if !again || last {
 			return err
 		}
-		select {
-		case <-time.After(min(pause, time.Until(end))):
-		case <-m.ctx.Done():
+		if !ctxtime.Sleep(m.ctx, min(pause, time.Until(end))) {
 			return err
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"ferrite/bmc/redfish/engine"
 	"ferrite/bmc/redfish/internal/raid"
+	"ferrite/internal/ctxtime"
 	"ferrite/node"
 )
 
@@ -91,7 +92,7 @@ func (m *machine) awaitRealTime(object) (*node.Learned, error) {
 		if err != nil || status == "Ready" {
 			return nil, err
 		}
-		if time.Since(began) > realTimeWait || !m.rest(m.cfg.Pause) {
+		if time.Since(began) > realTimeWait || !ctxtime.Sleep(m.ctx, m.cfg.Pause) {
 			return nil, m.invalid("The RAID controller of node %s is %.40q after %s: wanted Ready. Check the iDRAC's job queue.", m.node.UUID, status, realTimeWait)
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/engine"
 	"ferrite/bmc/redfish/resource"
+	"ferrite/internal/ctxtime"
 	"ferrite/node"
 )
 
@@ -112,7 +113,7 @@ func (m *machine) insert(path, url string) error {
 			continue
 		}
 		err = m.confirm(r, err, m.holds(path, true))
-		if tries++; !stillEjecting(err) || tries > insertTries || !m.rest(m.cfg.Pause) {
+		if tries++; !stillEjecting(err) || tries > insertTries || !ctxtime.Sleep(m.ctx, m.cfg.Pause) {
 			return err
 		}
 	}

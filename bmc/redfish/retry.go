@@ -13,6 +13,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/bmc/redfish/engine"
 	"ferrite/bmc/redfish/resource"
+	"ferrite/internal/ctxtime"
 )
 
 // How often a request is sent at most, by its failure. The time for retries may end sooner.
@@ -119,20 +120,10 @@ func (m *machine) repeat(most func(error) int, try func() error) error {
 		}
 		pause := max(bmc.Backoff(m.cfg.Pause/3, 2*m.cfg.Pause, tries), resource.RetryAfter(err))
 		left := time.Until(end)
-		again := tries < most(err) && (!m.hurries || tries < hastyTries) && left > 0 && m.rest(min(pause, left))
+		again := tries < most(err) && (!m.hurries || tries < hastyTries) && left > 0 && ctxtime.Sleep(m.ctx, min(pause, left))
 		if m.retried = before + time.Since(began); !again {
 			return &exhausted{last, tries, time.Since(began), callerReports}
 		}
-	}
-}
-
-// rest waits and reports whether the call may continue.
-func (m *machine) rest(d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return m.ctx.Err() == nil
-	case <-m.ctx.Done():
-		return false
 	}
 }
 

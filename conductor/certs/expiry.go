@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"ferrite/conductor/admin"
+	"ferrite/internal/ctxtime"
 	"ferrite/persistence/raftstore"
 )
 
@@ -55,10 +56,8 @@ func Watch(ctx context.Context, log *slog.Logger, expiries func() []Expiry) {
 				log.Warn("a certificate ends soon: renew it, no restart is needed", "setting", e.Setting, "ends", at, "in", admin.TimeLeft(e.At.Sub(now)), "see", admin.RenewPage)
 			}
 		}
-		select {
-		case <-ctx.Done():
+		if !ctxtime.Sleep(ctx, 5*time.Second) {
 			return
-		case <-time.After(5 * time.Second):
 		}
 	}
 }

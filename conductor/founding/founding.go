@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"ferrite/cluster"
+	"ferrite/internal/ctxtime"
 	"ferrite/internal/prose"
 )
 
@@ -100,7 +101,7 @@ func (c *Candidate) WaitsFor() string {
 // MeetVoters waits until the gossip knows a majority of the log's voters: a conductor that thought itself
 // alone would take every node.
 func (c *Candidate) MeetVoters(ctx context.Context, list func() []string) {
-	for began := time.Now(); ctx.Err() == nil && time.Since(began) < 30*time.Second; wait(ctx, 10*time.Millisecond) {
+	for began := time.Now(); ctx.Err() == nil && time.Since(began) < 30*time.Second; ctxtime.Sleep(ctx, 10*time.Millisecond) {
 		v, voters, here := c.Membership.View(), list(), 0
 		for _, name := range voters {
 			if _, ok := v.Find(name); ok {
@@ -112,13 +113,6 @@ func (c *Candidate) MeetVoters(ctx context.Context, list func() []string) {
 		}
 	}
 	c.Log.Warn("the log answers, but the gossip does not know its members: look at --gossip-listen and --join, UDP and TCP", "members", c.Membership.View().Names())
-}
-
-func wait(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
 }
 
 // Patience is how long followers tolerate a silent leader, by gossip profile: as long as the profile tolerates a pause.

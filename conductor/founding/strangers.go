@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"ferrite/cluster"
+	"ferrite/internal/ctxtime"
 )
 
 // RefuseDuplicate refuses a start under a name that another living conductor has. One that died a moment ago, and is not yet declared
@@ -59,7 +60,7 @@ func (c *Candidate) CheckCluster(ctx context.Context, id, dir string) error {
 		if err := c.Membership.Update(func(m *cluster.Member) { m.Cluster = Tag(id) }); err != nil {
 			c.Log.Debug("gossip", "error", err)
 		}
-		wait(ctx, time.Second)
+		ctxtime.Sleep(ctx, time.Second)
 		return fmt.Errorf("the data folder %s is of cluster %s, but conductor %s, which --join leads to, is of cluster %s: start with an empty folder to join that one, or with another --join", dir, Tag(id), other.Name, other.Cluster)
 	}
 	return nil

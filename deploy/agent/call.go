@@ -17,6 +17,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"ferrite/internal/ctxtime"
 	"ferrite/internal/redact"
 )
 
@@ -116,9 +117,7 @@ func (ag *Agent) Wait(ctx context.Context, id string) (Command, error) {
 		if err != nil || c.Ended() {
 			return c, err
 		}
-		select {
-		case <-time.After(max(leastPollPause, time.Since(start)/3)):
-		case <-ctx.Done():
+		if !ctxtime.Sleep(ctx, max(leastPollPause, time.Since(start)/3)) {
 			return c, &Error{Kind: Gone, Op: op, Agent: ag.name, Sent: true, Err: ctx.Err()}
 		}
 	}

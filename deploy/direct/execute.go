@@ -12,6 +12,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/deploy/agent"
+	"ferrite/internal/ctxtime"
 	"ferrite/node"
 )
 
@@ -97,9 +98,7 @@ func tellUntil(ctx context.Context, a *agent.Agent, p bmc.Permit, end time.Time,
 				}
 			}
 		}
-		select {
-		case <-time.After(busyPause):
-		case <-ctx.Done():
+		if !ctxtime.Sleep(ctx, busyPause) {
 			return said, ctx.Err()
 		}
 	}

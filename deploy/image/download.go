@@ -11,6 +11,8 @@ import (
 	"net/http"
 	"os"
 	"time"
+
+	"ferrite/internal/ctxtime"
 )
 
 // maxAttempts is how many attempts in a row may fail without getting further than an earlier one.
@@ -48,12 +50,10 @@ func (c *Cache) download(ctx context.Context, e *entry, source, path string) err
 			}
 			return fmt.Errorf("the download failed after %d bytes and %.0f s: %w", t.offset, time.Since(began).Seconds(), err)
 		}
-		select {
-		case <-time.After(c.timing.retry << (failures - 1)):
-			c.cfg.Logger.Warn("the download of an image broke off and is resumed", "source", redacted(source), "bytes", t.offset, "error", err)
-		case <-ctx.Done():
+		if !ctxtime.Sleep(ctx, c.timing.retry<<(failures-1)) {
 			return ctx.Err()
 		}
+		c.cfg.Logger.Warn("the download of an image broke off and is resumed", "source", redacted(source), "bytes", t.offset, "error", err)
 	}
 }
 

@@ -10,6 +10,8 @@ import (
 	"net/http"
 	"net/url"
 	"time"
+
+	"ferrite/internal/ctxtime"
 )
 
 // Call sends GET to args["url"]. It retries after a connection error, 429 or 5xx, and follows no redirect.
@@ -38,9 +40,7 @@ func Call(ctx context.Context, args map[string]any) error {
 		if !again || try == retries {
 			return err
 		}
-		select {
-		case <-time.After(pause << try):
-		case <-ctx.Done():
+		if !ctxtime.Sleep(ctx, pause<<try) {
 			return ctx.Err()
 		}
 	}

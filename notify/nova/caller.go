@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"ferrite/internal/config"
+	"ferrite/internal/ctxtime"
 	"ferrite/notify"
 )
 
@@ -102,7 +103,7 @@ func (c *Caller) Confirm(ctx context.Context) error {
 	}
 	var err error
 	for try := 1; try <= tries; try++ {
-		if try > 1 && !sleep(ctx, c.cfg.Pause(try)) {
+		if try > 1 && !ctxtime.Sleep(ctx, c.cfg.Pause(try)) {
 			return ctx.Err()
 		}
 		var told []verdict
@@ -185,17 +186,5 @@ func (c *Caller) lost(batch []waiting, err error) {
 	}
 	for _, w := range batch {
 		c.log.Warn("Nova was not told of a power update", "node", w.node, "instance", w.Server, "tag", w.Tag, "request_id", w.Request, "error", err)
-	}
-}
-
-// sleep waits; false when ctx ended before.
-func sleep(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-ctx.Done():
-		return false
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/internal/ctxtime"
 )
 
 // Handling of "busy" responses. A BMC may stay busy forever for one sensor or record, so a query gives up the BMC's turn while
@@ -61,25 +62,13 @@ func (e *Engine) later(ctx context.Context, err error, c *Call, try int) bool {
 			return false
 		}
 		*c.Spare--
-		return e.Rest(ctx, e.cfg.BusyDelay)
+		return ctxtime.Sleep(ctx, e.cfg.BusyDelay)
 	}
 	pause := e.cfg.busyPause(try)
 	if end, ok := bmc.RetryEnd(ctx); ok && pause > time.Until(end) {
 		return false
 	}
-	return e.Rest(ctx, pause) // if ctx ends, "busy" is the more useful error
-}
-
-// Rest backs off from a busy BMC for d; false = ctx has ended.
-func (e *Engine) Rest(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
+	return ctxtime.Sleep(ctx, pause) // if ctx ends, "busy" is the more useful error
 }
 
 // repeat copies the call for a retry.

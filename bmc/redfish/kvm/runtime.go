@@ -15,6 +15,7 @@ import (
 	"strings"
 	"time"
 
+	"ferrite/internal/ctxtime"
 	"ferrite/internal/rfb"
 )
 
@@ -112,9 +113,7 @@ func (c Config) dial(ctx context.Context, name string) (net.Conn, error) {
 		if err == nil || errors.Is(err, rfb.ErrIncompatible) {
 			return conn, err
 		}
-		select {
-		case <-time.After(dialPause):
-		case <-ctx.Done():
+		if !ctxtime.Sleep(ctx, dialPause) {
 			return nil, fmt.Errorf("no VNC server answered within vnc.wait_for_ready_timeout (%s): %w", c.StartTimeout, err)
 		}
 	}

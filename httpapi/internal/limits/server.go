@@ -19,6 +19,8 @@ import (
 	"time"
 
 	"github.com/valyala/fasthttp"
+
+	"ferrite/internal/ctxtime"
 )
 
 // Gate is an HTTP server that admits and counts connections. At the limit it evicts the one that has waited longest for its next
@@ -111,10 +113,7 @@ func (g *Gate) Shutdown(ctx context.Context) (err error) {
 		draining = stopAccepting(ln.Listener) || draining
 	}
 	if draining {
-		select {
-		case <-time.After(backlogTime):
-		case <-ctx.Done():
-		}
+		ctxtime.Sleep(ctx, backlogTime)
 	}
 	for _, ln := range listeners { // fasthttp may not know all of them yet
 		err = errors.Join(err, ln.Close())

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"ferrite/internal/ctxtime"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -149,10 +150,7 @@ func (c *Checker) startProbing() {
 			if now := time.Now(); now.Sub(began) < 2*c.Wait { // else the process was paused, and the probe proves nothing
 				c.probeFailed.Store(&now)
 			}
-			select {
-			case <-c.Life.Done():
-			case <-time.After(probePause):
-			}
+			ctxtime.Sleep(c.Life, probePause)
 		}
 	}()
 }

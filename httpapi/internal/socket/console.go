@@ -21,6 +21,7 @@ import (
 	"ferrite/console/stream"
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/wire"
+	"ferrite/internal/ctxtime"
 )
 
 const (
@@ -78,12 +79,7 @@ func (c *Console) run(loop func() error) {
 }
 
 func (c *Console) supervise(ctx context.Context) error {
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-time.After(consoleCheckEvery):
-		}
+	for ctxtime.Sleep(ctx, consoleCheckEvery) {
 		if failure := c.Reauthorize(); failure != nil {
 			return failure
 		}
@@ -94,6 +90,7 @@ func (c *Console) supervise(ctx context.Context) error {
 			}()
 		}
 	}
+	return nil
 }
 
 func (c *Console) transmit(ctx context.Context) error {

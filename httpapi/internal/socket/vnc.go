@@ -15,6 +15,7 @@ import (
 	"github.com/gobwas/ws/wsutil"
 
 	"ferrite/bmc"
+	"ferrite/internal/ctxtime"
 	"ferrite/node"
 )
 
@@ -50,12 +51,7 @@ func (v *VNC) Serve(ctx context.Context, n *node.Node, in io.Reader) {
 // supervise closes the socket once its token is invalid. It sends nothing before, so a stalled viewer cannot delay it.
 func (v *VNC) supervise(ctx context.Context) {
 	defer func() { _ = v.Close() }()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(vncCheckEvery):
-		}
+	for ctxtime.Sleep(ctx, vncCheckEvery) {
 		n := v.Check()
 		if n == nil {
 			return
@@ -66,13 +62,8 @@ func (v *VNC) supervise(ctx context.Context) {
 
 // keepAlive stops proxies from closing the connection of an unchanging screen.
 func (v *VNC) keepAlive(ctx context.Context) {
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(HeartbeatEvery):
-			_, _ = v.Conn.Write(ws.CompiledPing) // the reader notices a broken connection
-		}
+	for ctxtime.Sleep(ctx, HeartbeatEvery) {
+		_, _ = v.Conn.Write(ws.CompiledPing) // the reader notices a broken connection
 	}
 }
 

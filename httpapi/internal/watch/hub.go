@@ -14,6 +14,7 @@ import (
 
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/wire"
+	"ferrite/internal/ctxtime"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -131,7 +132,7 @@ func (h *Hub) run() {
 		} else {
 			spread = 0
 		}
-		if !h.sleep(minPace - spread) {
+		if !ctxtime.Sleep(h.life, minPace-spread) {
 			return
 		}
 	}
@@ -146,19 +147,9 @@ func (h *Hub) wake(old *tick, spread time.Duration) {
 	for _, group := range old.outdated {
 		close(group)
 		if pause += spread / wakeGroups; pause >= time.Millisecond {
-			h.sleep(pause)
+			ctxtime.Sleep(h.life, pause)
 			pause = 0
 		}
-	}
-}
-
-// sleep reports false when the server ends.
-func (h *Hub) sleep(d time.Duration) bool {
-	select {
-	case <-h.life.Done():
-		return false
-	case <-time.After(d):
-		return true
 	}
 }
 

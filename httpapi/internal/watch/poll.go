@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"ferrite/internal/ctxtime"
 )
 
 const (
@@ -54,10 +56,7 @@ func (h *Hub) Poll(project string, wait time.Duration, run func() (final bool), 
 			return nil
 		}
 		rest()
-		select {
-		case <-ctx.Done():
-		case <-time.After(min(pollRest*time.Since(began), maxPollRest)):
-		}
+		ctxtime.Sleep(ctx, min(pollRest*time.Since(began), maxPollRest))
 		select {
 		case <-ctx.Done():
 		case <-seen.outdated[h.group()]:

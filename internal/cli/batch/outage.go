@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"ferrite/client"
-	"ferrite/internal/cli/cmdutil"
+	"ferrite/internal/ctxtime"
 )
 
 const (
@@ -57,7 +57,7 @@ func (o *outage) Retry(ctx context.Context, idempotent bool, request func() erro
 			o.lasting.Store(true)
 			return err
 		}
-		if !cmdutil.Sleep(ctx, outagePause) {
+		if !ctxtime.Sleep(ctx, outagePause) {
 			return err
 		}
 	}

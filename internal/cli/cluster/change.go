@@ -16,6 +16,7 @@ import (
 	"ferrite/client"
 	"ferrite/internal/cli/cmdutil"
 	"ferrite/internal/cli/ui"
+	"ferrite/internal/ctxtime"
 )
 
 func newDrain(a *cmdutil.API) *cobra.Command {
@@ -154,7 +155,7 @@ func (w *clusterClient) drained(c *cobra.Command, m client.Member, api *client.C
 				return fmt.Errorf("conductor %s does not answer any more; \"ferrite cluster members\" tells whether it is gone: %w", m.Name, err)
 			}
 		}
-		if cmdutil.Sleep(ctx, 100*time.Millisecond) {
+		if ctxtime.Sleep(ctx, 100*time.Millisecond) {
 			continue
 		}
 		if c.Context().Err() != nil {

@@ -17,6 +17,7 @@ import (
 	"ferrite/client"
 	"ferrite/internal/cli/cmdutil"
 	"ferrite/internal/cli/ui"
+	"ferrite/internal/ctxtime"
 )
 
 func newWait(a *cmdutil.API) *cobra.Command {
@@ -71,7 +72,7 @@ func (w *clusterClient) wait(c *cobra.Command, names []string, timeout time.Dura
 			fmt.Fprintln(c.ErrOrStderr(), "waiting: "+ui.Plain(why))
 			last = why
 		}
-		if cmdutil.Sleep(ctx, 200*time.Millisecond) {
+		if ctxtime.Sleep(ctx, 200*time.Millisecond) {
 			continue
 		}
 		if c.Context().Err() != nil {

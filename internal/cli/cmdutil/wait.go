@@ -4,23 +4,13 @@
 package cmdutil
 
 import (
-	"context"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"ferrite/internal/cli/ui"
+	"ferrite/internal/ctxtime"
 )
-
-// Sleep pauses, and reports whether the pause ended before ctx did.
-func Sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
-}
 
 // Watch polls until Ctrl-C or until poll fails. live is true if the output is a terminal, which can be redrawn.
 func Watch(c *cobra.Command, every time.Duration, poll func(live, first bool) error) error {
@@ -28,7 +18,7 @@ func Watch(c *cobra.Command, every time.Duration, poll func(live, first bool) er
 		if err := poll(ui.IsTerminal(c.OutOrStdout()), first); err != nil && c.Context().Err() == nil {
 			return err
 		}
-		if !Sleep(c.Context(), every) {
+		if !ctxtime.Sleep(c.Context(), every) {
 			return nil
 		}
 	}

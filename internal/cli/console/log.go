@@ -17,8 +17,8 @@ import (
 
 	"ferrite/console/stream"
 	"ferrite/internal/cli/batch"
-	"ferrite/internal/cli/cmdutil"
 	"ferrite/internal/cli/ui"
+	"ferrite/internal/ctxtime"
 )
 
 const (
@@ -65,7 +65,7 @@ func (o *consoleCommand) replay(c *cobra.Command, args []string) error {
 	}
 	for i := 0; i < len(records) && err == nil; i++ {
 		r := records[i]
-		if !cmdutil.Sleep(c.Context(), time.Duration(float64(min(r.Time.Sub(records[max(i-1, 0)].Time), maxReplayPause))/o.speed)) {
+		if !ctxtime.Sleep(c.Context(), time.Duration(float64(min(r.Time.Sub(records[max(i-1, 0)].Time), maxReplayPause))/o.speed)) {
 			return nil
 		}
 		if r.Marker != "" && !o.raw {

@@ -17,8 +17,8 @@ import (
 
 	"ferrite/client"
 	"ferrite/conductor/clusterkey"
-	"ferrite/internal/cli/cmdutil"
 	"ferrite/internal/cli/ui"
+	"ferrite/internal/ctxtime"
 )
 
 // demoMost is how many conductors a demo may have.
@@ -246,7 +246,7 @@ func (c *demoCluster) measure(ctx context.Context, dead *demoMember, nodes int, 
 			c.mu.Unlock()
 			return
 		}
-		cmdutil.Sleep(ctx, 10*time.Millisecond)
+		ctxtime.Sleep(ctx, 10*time.Millisecond)
 	}
 }
 

@@ -15,8 +15,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"ferrite/client"
-	"ferrite/internal/cli/cmdutil"
 	"ferrite/internal/cli/ui"
+	"ferrite/internal/ctxtime"
 	"ferrite/node"
 )
 
@@ -164,7 +164,7 @@ func (d *demo) settle(ctx context.Context, api *client.Client) error {
 		if busy == 0 {
 			return nil
 		}
-		if !cmdutil.Sleep(ctx, 50*time.Millisecond) {
+		if !ctxtime.Sleep(ctx, 50*time.Millisecond) {
 			return fmt.Errorf("%d machines are still being switched on: %w", busy, ctx.Err())
 		}
 	}

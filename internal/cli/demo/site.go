@@ -16,7 +16,7 @@ import (
 	"strings"
 	"time"
 
-	"ferrite/internal/cli/cmdutil"
+	"ferrite/internal/ctxtime"
 )
 
 // demoImage is the name of the image that the demo installs machines from.
@@ -91,7 +91,7 @@ func (a anyConductor) RoundTrip(r *http.Request) (*http.Response, error) {
 		if err == nil {
 			_ = res.Body.Close()
 		}
-		if !cmdutil.Sleep(ctx, 100*time.Millisecond) {
+		if !ctxtime.Sleep(ctx, 100*time.Millisecond) {
 			return nil, ctx.Err()
 		}
 	}

@@ -14,7 +14,7 @@ import (
 
 	"ferrite/client"
 	"ferrite/enroll"
-	"ferrite/internal/cli/cmdutil"
+	"ferrite/internal/ctxtime"
 )
 
 // enrollTries, a second apart, outlast an election and a takeover.
@@ -32,7 +32,7 @@ func (e *enrollment) createWithRetries(ctx context.Context, api *client.Client, 
 	}
 	end, err := e.create(ctx, api, m)
 	for try := 1; try < enrollTries && client.Status(err) == http.StatusServiceUnavailable; try++ {
-		if !cmdutil.Sleep(ctx, time.Second) {
+		if !ctxtime.Sleep(ctx, time.Second) {
 			return "", err
 		}
 		if err = skipExisting(ctx, api, m, id); err == nil {

@@ -17,6 +17,7 @@ import (
 	"ferrite/client"
 	"ferrite/internal/cli/cmdutil"
 	"ferrite/internal/cli/ui"
+	"ferrite/internal/ctxtime"
 )
 
 // New returns the command "ferrite secrets".
@@ -137,7 +138,7 @@ func runRotationStep(c *cobra.Command, a *cmdutil.API, what string, begin func(c
 				}
 			}
 		}
-		if !cmdutil.Sleep(ctx, 100*time.Millisecond) {
+		if !ctxtime.Sleep(ctx, 100*time.Millisecond) {
 			finish()
 			return fmt.Errorf("the rotation goes on by itself: \"ferrite secrets status\" tells how far it is")
 		}
