@@ -59,8 +59,7 @@ func (e *Error) Unwrap() error { return e.Err }
 
 // kindOf is the kind of a refusal.
 func kindOf(err error) Kind {
-	var e *Error
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*Error](err); ok {
 		return e.Kind
 	}
 	return Internal

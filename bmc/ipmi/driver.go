@@ -152,8 +152,7 @@ func (d driver) SetPower(ctx context.Context, n *node.Node, a bmc.Action, p bmc.
 		}
 	}
 	if err := d.boot(ctx, n, "chassis bootdev", before, p); err != nil {
-		var b *bmc.Error
-		if errors.As(err, &b) {
+		if b, ok := errors.AsType[*bmc.Error](err); ok {
 			b.Unknown = false // no power command was sent
 		}
 		return err

@@ -211,8 +211,7 @@ func (ag *Agent) safe(text string) string { return redact.New(ag.at.Token).Text(
 
 // cause is the reason without the request's URL, which has the token.
 func cause(err error) error {
-	var u *url.Error
-	if errors.As(err, &u) {
+	if u, ok := errors.AsType[*url.Error](err); ok {
 		return u.Err
 	}
 	return err

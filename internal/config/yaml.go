@@ -81,8 +81,7 @@ var yamlHints = []struct{ says, means string }{
 // yamlError says what was expected, and leaves out what the library quotes: it may be part of a password.
 func yamlError(err error, file []byte) error {
 	text := strings.TrimPrefix(err.Error(), "yaml: ")
-	var kind *yaml.TypeError
-	if errors.As(err, &kind) {
+	if kind, ok := errors.AsType[*yaml.TypeError](err); ok {
 		text = kind.Errors[0]
 	}
 	number := 0 // not known

@@ -115,8 +115,7 @@ func (c *Caller) Confirm(ctx context.Context) error {
 			return ctx.Err()
 		}
 		c.count(func(s *Stats) { s.Failed++ })
-		var final *refusal
-		if errors.As(err, &final) {
+		if final, ok := errors.AsType[*refusal](err); ok {
 			break
 		}
 	}

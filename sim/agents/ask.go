@@ -57,8 +57,7 @@ func (f *Farm) askWith(client *http.Client, method, where string, header http.He
 	}
 	res, err := client.Do(req)
 	if err != nil {
-		var u *url.Error
-		if errors.As(err, &u) {
+		if u, ok := errors.AsType[*url.Error](err); ok {
 			err = u.Err
 		}
 		return 0, nil, err

@@ -109,8 +109,7 @@ func (t *apiTarget) get(ctx context.Context, path string) (status int, body []by
 		"User-Agent": "ferrite-doctor/" + t.version, "X-OpenStack-Ironic-API-Version": wire.VersionString(wire.MaxMinor), cmdutil.HeaderStale: "1",
 	})
 	if err != nil {
-		var u *url.Error
-		if errors.As(err, &u) {
+		if u, ok := errors.AsType[*url.Error](err); ok {
 			err = u.Err // the caller prints the address
 		}
 		return 0, nil, err

@@ -178,8 +178,7 @@ Without --force the command only shows what it would end.`,
 			}
 			r, err := release(c.Context(), args[0], force)
 			if err != nil {
-				var e *client.Error
-				if errors.As(err, &e) && (e.Status == 400 || e.Status == 409) {
+				if e, ok := errors.AsType[*client.Error](err); ok && (e.Status == 400 || e.Status == 409) {
 					return errors.New(ui.Plain(e.Text))
 				}
 				return cmdutil.Explain(err, a)

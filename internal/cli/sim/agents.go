@@ -96,8 +96,7 @@ func writeNodes(name string, nodes []sim.EnrollNode) error {
 		return err
 	}
 	if err := os.WriteFile(name, append(text, '\n'), 0o600); err != nil {
-		var p *os.PathError
-		if errors.As(err, &p) {
+		if p, ok := errors.AsType[*os.PathError](err); ok {
 			err = p.Err
 		}
 		return fmt.Errorf("--nodes-file %s: %w", name, err)
