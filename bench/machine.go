@@ -4,6 +4,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -88,10 +89,7 @@ func newReport(name string, bmcs, rounds int, tools ...string) *Report {
 func version(tool string) string {
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
-	flag := map[string]string{"ipmitool": "-V"}[tool]
-	if flag == "" {
-		flag = "--version"
-	}
+	flag := cmp.Or(map[string]string{"ipmitool": "-V"}[tool], "--version")
 	out, _ := exec.CommandContext(ctx, tool, flag).CombinedOutput() //nolint:gosec // names of ours; some end with 1
 	line, _, _ := strings.Cut(strings.TrimSpace(string(out)), "\n")
 	return line

@@ -4,6 +4,7 @@
 package bench
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -155,10 +156,7 @@ func (r *Report) row(name, note string) *Row {
 
 // nodes returns a contender's node count.
 func (r *Report) nodes(x *Row) int {
-	if x.Nodes > 0 {
-		return x.Nodes
-	}
-	return r.BMCs
+	return cmp.Or(x.Nodes, r.BMCs)
 }
 
 // find is a contender by name.

@@ -4,6 +4,7 @@
 package cluster
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -68,9 +69,7 @@ type Membership struct {
 
 // Join starts to gossip. Peers that do not answer now are tried again later.
 func Join(cfg Config) (*Membership, error) {
-	if cfg.Logger == nil {
-		cfg.Logger = slog.New(slog.DiscardHandler)
-	}
+	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	p, err := profile(cfg.Profile)
 	if err != nil {
 		return nil, err

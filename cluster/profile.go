@@ -4,6 +4,7 @@
 package cluster
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -31,9 +32,7 @@ var Profiles = map[string]Profile{
 const DefaultProfile = "fast"
 
 func profile(name string) (Profile, error) {
-	if name == "" {
-		name = DefaultProfile
-	}
+	name = cmp.Or(name, DefaultProfile)
 	p, ok := Profiles[name]
 	if !ok {
 		return Profile{}, fmt.Errorf("gossip profile is %q: wanted one of %s", name, strings.Join(slices.Sorted(maps.Keys(Profiles)), ", "))

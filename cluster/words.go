@@ -4,6 +4,7 @@
 package cluster
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -59,9 +60,7 @@ func encode(x Member) (meta, letter []byte, err error) {
 // fits reports whether there is room for the largest metadata that a member may have while it runs.
 func fits(x Member) error {
 	x.Cordoned, x.Cut, x.Full, x.Joining, x.Fresh = true, true, true, true, true
-	if x.Cluster == "" {
-		x.Cluster = "01234567"
-	}
+	x.Cluster = cmp.Or(x.Cluster, "01234567")
 	if i := strings.LastIndexByte(x.Raft, ':'); i > 0 && x.NATS == "" { // its embedded NATS server has the same host
 		x.NATS = x.Raft[:i] + ":65535"
 	}

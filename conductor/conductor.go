@@ -4,6 +4,7 @@
 package conductor
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -101,9 +102,7 @@ func Start(ctx context.Context, cfg Config) (*Conductor, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	if cfg.Logger == nil {
-		cfg.Logger = slog.New(slog.DiscardHandler)
-	}
+	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	cfg.Group = strings.ToLower(cfg.Group)  // nodes store theirs in lower case
 	cfg.Policy.Groups = []string{cfg.Group} // one conductor, one group
 	cfg.Policy.Ramdisk = cfg.Direct.Kernel != "" && cfg.Direct.Ramdisk != ""

@@ -4,6 +4,7 @@
 package conductor
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -19,9 +20,7 @@ func (c *Conductor) callback(ctx context.Context) error {
 		return again(ctx, func() error { return leave(ctx, c.store, novaCursor) })
 	}
 	cfg := c.cfg.Nova
-	if cfg.Logger == nil {
-		cfg.Logger = c.log
-	}
+	cfg.Logger = cmp.Or(cfg.Logger, c.log)
 	caller, err := nova.New(cfg)
 	if err != nil {
 		return err

@@ -4,6 +4,7 @@
 package conductor
 
 import (
+	"cmp"
 	"time"
 
 	"ferrite/actors"
@@ -33,10 +34,7 @@ func (c *Conductor) Stats() Stats {
 	s := Stats{ByPower: map[string]int{}, ByProvision: map[string]int{}}
 	c.store.Nodes(nil, func(n *node.Node) bool {
 		s.Nodes++
-		p := string(n.PowerState)
-		if p == "" {
-			p = "unknown"
-		}
+		p := cmp.Or(string(n.PowerState), "unknown")
 		s.ByPower[p]++
 		s.ByProvision[string(n.ProvisionState)]++
 		if n.Maintenance && n.Guarded() != "" {

@@ -4,6 +4,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/tls"
@@ -170,12 +171,8 @@ func (c Config) withDefaults() Config {
 		keys := [][]byte{[]byte(rand.Text())}
 		c.Keys = func() [][]byte { return keys }
 	}
-	if c.Logger == nil {
-		c.Logger = slog.Default()
-	}
-	if c.Audit == nil {
-		c.Audit = c.Logger
-	}
+	c.Logger = cmp.Or(c.Logger, slog.Default())
+	c.Audit = cmp.Or(c.Audit, c.Logger)
 	if c.ReadWait <= 0 {
 		c.ReadWait = 2 * time.Second
 	}

@@ -4,6 +4,7 @@
 package inventory
 
 import (
+	"cmp"
 	"time"
 
 	"ferrite/node"
@@ -55,9 +56,7 @@ var InspectionRuleRules = resource(Resource[InspectionRule]{
 
 // Settle validates a rule, except for its priority, and normalizes it for storage.
 func (x *InspectionRule) Settle() error {
-	if x.Phase == "" {
-		x.Phase = mainPhase
-	}
+	x.Phase = cmp.Or(x.Phase, mainPhase)
 	if x.Phase != mainPhase {
 		return no(node.Invalid, "Invalid phase: %s. Valid phases are: %s", x.Phase, mainPhase)
 	}

@@ -4,6 +4,7 @@
 package node
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -24,13 +25,9 @@ func (m CreateNode) apply(s *step) (Decision, error) {
 		}
 		return s.refused("create", err)
 	}
-	if n.ProvisionState == "" {
-		n.ProvisionState = Enroll
-	}
+	n.ProvisionState = cmp.Or(n.ProvisionState, Enroll)
 	n.Unproven = n.ProvisionState != Enroll && s.env.Facts.Drivers.MachineOf(n) != "" // it skips verifying
-	if n.ResourceClass == "" {
-		n.ResourceClass = s.env.Policy.ResourceClass
-	}
+	n.ResourceClass = cmp.Or(n.ResourceClass, s.env.Policy.ResourceClass)
 	n.PowerState, n.TargetPowerState, n.TargetProvisionState, n.LastError = "", "", "", ""
 	n.Intent, n.Owner, n.SyncFails, n.Refused, n.Outer, n.Rev, n.Created = nil, Owner{}, 0, nil, 0, 0, 0
 	s.notice(Notice{Action: "create", Status: Start, API: true, Node: s.snap()})

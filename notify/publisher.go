@@ -4,6 +4,7 @@
 package notify
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -74,9 +75,7 @@ func New(cfg Config) *Publisher {
 	if p.clock == nil {
 		p.clock = systemClock{}
 	}
-	if p.log == nil {
-		p.log = slog.New(slog.DiscardHandler)
-	}
+	p.log = cmp.Or(p.log, slog.New(slog.DiscardHandler))
 	if p.takes == nil {
 		p.takes = func(subject string) bool { return !Internal(subject) }
 	}

@@ -55,9 +55,7 @@ func Subscribe(ctx context.Context, url, subject string, line func(error), fn fu
 	if err := checkURL(url); err != nil {
 		return err
 	}
-	if subject == "" {
-		subject = AllSubjects
-	}
+	subject = cmp.Or(subject, AllSubjects)
 	if line == nil {
 		line = func(error) {}
 	}

@@ -5,6 +5,7 @@ package sensors
 
 import (
 	"bufio"
+	"cmp"
 	"fmt"
 	"maps"
 	"net/http"
@@ -37,9 +38,7 @@ func newSamples(n *node.Node, at time.Time, sorted map[string]map[string]map[str
 	if health != nil {
 		x.health = health.State
 	}
-	if x.instance == "" {
-		x.instance = n.UUID
-	}
+	x.instance = cmp.Or(x.instance, n.UUID)
 	for kind, entries := range sorted {
 		for id, fields := range entries {
 			if name, value, ok := gauge(kind, id, fields["Sensor Reading"]); ok {

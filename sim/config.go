@@ -4,6 +4,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"net"
 	"net/netip"
@@ -35,10 +36,7 @@ type Config struct {
 }
 
 func (c Config) sdrChunk() int {
-	if c.SDRChunk == 0 {
-		return maxReplyData - 2
-	}
-	return c.SDRChunk
+	return cmp.Or(c.SDRChunk, maxReplyData-2)
 }
 
 // Defaults are 200 quick, healthy BMCs.

@@ -4,6 +4,7 @@
 package sim
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -61,9 +62,7 @@ type Stats struct {
 
 // New binds the socket (and the control API); Run answers.
 func New(cfg Config) (*Fleet, error) {
-	if cfg.Sessions == 0 {
-		cfg.Sessions = 4
-	}
+	cfg.Sessions = cmp.Or(cfg.Sessions, 4)
 	if err := cfg.validate(); err != nil {
 		return nil, fmt.Errorf("sim: %w", err)
 	}

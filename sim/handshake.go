@@ -5,6 +5,7 @@ package sim
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/hmac"
 	"crypto/rand"
 	"strings"
@@ -56,10 +57,7 @@ func (b *BMC) open(p, out []byte) int {
 		return refuse(status)
 	}
 	asked := p[1] & 0xf
-	priv := asked
-	if priv == 0 {
-		priv = privAdmin
-	}
+	priv := cmp.Or(asked, privAdmin)
 	if !b.room() || b.fault == Full { // the same request once more takes a slot of its own: BMCs do not compare
 		return refuse(statusNoResources)
 	}

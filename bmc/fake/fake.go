@@ -4,6 +4,7 @@
 package fake
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -52,9 +53,7 @@ func (c Config) Validate() error {
 
 // New makes the driver. Options that Validate refuses count as no delay.
 func New(cfg Config) *bmc.Driver {
-	if cfg.Logger == nil {
-		cfg.Logger = slog.Default()
-	}
+	cfg.Logger = cmp.Or(cfg.Logger, slog.Default())
 	f := &driver{log: cfg.Logger, delays: map[string]span{}, lines: map[string]*line{}}
 	for kind, text := range cfg.delays() {
 		f.delays[kind], _ = parse(text)

@@ -4,6 +4,7 @@
 package redfish
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -75,9 +76,7 @@ type Client struct {
 
 // New starts a client.
 func New(cfg Config) *Client {
-	if cfg.Logger == nil {
-		cfg.Logger = slog.New(slog.DiscardHandler)
-	}
+	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	cfg.KVM.Logger = cfg.Logger
 	return &Client{cfg, engine.New(cfg.Config), kvm.New(cfg.KVM)}
 }

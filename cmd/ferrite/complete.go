@@ -147,11 +147,7 @@ func nodeNames(c *cobra.Command, typed string) (out []string) {
 		if err != nil || len(out) == completeNames {
 			break // a partial list is better than none
 		}
-		name := n.UUID
-		if n.Name != "" {
-			name = n.Name
-		}
-		if strings.HasPrefix(name, typed) {
+		if name := cmp.Or(n.Name, n.UUID); strings.HasPrefix(name, typed) {
 			out = append(out, name)
 		}
 	}

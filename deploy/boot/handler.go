@@ -4,6 +4,7 @@
 package boot
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -89,9 +90,7 @@ func (h Handler) machine(w http.ResponseWriter, r *http.Request, text string) {
 		return
 	}
 	base := strings.TrimRight(h.URL, "/")
-	if base == "" {
-		base = "http://" + r.Host
-	}
+	base = cmp.Or(base, "http://"+r.Host)
 	keys := h.Keys()
 	if err == nil && len(keys) == 0 {
 		err = errors.New("there is no key to sign with")

@@ -4,6 +4,7 @@
 package wire
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -27,9 +28,7 @@ func newTable[T any](resource string, required []string, fields ...Field[T]) *Ta
 	t := &Table[T]{Resource: resource, Fields: fields, byName: make(map[string]*Field[T], len(fields)), required: required}
 	for i := range t.Fields {
 		f := &t.Fields[i]
-		if f.Since == 0 {
-			f.Since = MinMinor
-		}
+		f.Since = cmp.Or(f.Since, MinMinor)
 		if _, twice := t.byName[f.Name]; twice {
 			panic(fmt.Sprintf("table %s has field %s twice", resource, f.Name))
 		}

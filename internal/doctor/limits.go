@@ -4,6 +4,7 @@
 package doctor
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"os"
@@ -111,10 +112,7 @@ func memory(f Fleet, group string) Finding {
 }
 
 func cpus(f Fleet, group string) Finding {
-	procs := f.GoMaxProcs
-	if procs == 0 {
-		procs = runtime.GOMAXPROCS(0)
-	}
+	procs := cmp.Or(f.GoMaxProcs, runtime.GOMAXPROCS(0))
 	found := fmt.Sprintf("GOMAXPROCS %d on %d CPUs", procs, runtime.NumCPU())
 	share := quota(group)
 	if share == 0 {

@@ -4,6 +4,7 @@
 package embedded
 
 import (
+	"cmp"
 	"crypto/tls"
 	"fmt"
 	"net"
@@ -22,9 +23,7 @@ func routed(o *server.Options, cfg Config) error {
 	if err != nil {
 		return err
 	}
-	if port == 0 {
-		port = server.RANDOM_PORT
-	}
+	port = cmp.Or(port, server.RANDOM_PORT)
 	o.Cluster = server.ClusterOpts{Name: clusterName, Host: host, Port: port, Username: clusterName, Password: cfg.Secret, NoAdvertise: true, ConnectRetries: 1000}
 	if cfg.TLS != nil {
 		o.Cluster.TLSConfig, o.Cluster.TLSTimeout = cfg.TLS, 2

@@ -4,6 +4,7 @@
 package embedded
 
 import (
+	"cmp"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -54,12 +55,8 @@ type Server struct {
 
 // Start runs a server and returns once it accepts connections.
 func Start(cfg Config) (*Server, error) {
-	if cfg.Listen == "" {
-		cfg.Listen = DefaultListen
-	}
-	if cfg.Logger == nil {
-		cfg.Logger = slog.New(slog.DiscardHandler)
-	}
+	cfg.Listen = cmp.Or(cfg.Listen, DefaultListen)
+	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	host, port, err := address(cfg.Listen)
 	if err != nil {
 		return nil, err
@@ -70,9 +67,7 @@ func Start(cfg Config) (*Server, error) {
 		return nil, cannotListen(cfg.Listen, err)
 	}
 	_ = probe.Close()
-	if port == 0 {
-		port = server.RANDOM_PORT
-	}
+	port = cmp.Or(port, server.RANDOM_PORT)
 	opts := &server.Options{
 		ServerName: cfg.Name, Host: host, Port: port,
 		MaxPayload: maxPayload, MaxPending: maxPending,

@@ -4,6 +4,7 @@
 package nova
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -55,9 +56,7 @@ func New(cfg Config) (*Caller, error) {
 		return nil, err
 	}
 	cfg = config.Complete(cfg)
-	if cfg.Logger == nil {
-		cfg.Logger = slog.New(slog.DiscardHandler)
-	}
+	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	if cfg.Pause == nil {
 		cfg.Pause = func(try int) time.Duration {
 			base := time.Second << (try - 2)

@@ -4,6 +4,7 @@
 package archive
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -59,9 +60,7 @@ func Restore(from io.ReadSeeker, cfg RestoreConfig) (*Restored, error) {
 	if cfg.Name == "" || len(cfg.Keys) == 0 {
 		return nil, errors.New("a restore needs the conductor's name and its cluster key")
 	}
-	if cfg.Logger == nil {
-		cfg.Logger = slog.Default()
-	}
+	cfg.Logger = cmp.Or(cfg.Logger, slog.Default())
 	if cfg.Progress == nil {
 		cfg.Progress = func(int, int, int) {}
 	}

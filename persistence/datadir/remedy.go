@@ -4,6 +4,7 @@
 package datadir
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -17,10 +18,7 @@ func CannotOpen(what, dir string, err error) error {
 	if errors.As(err, &damage) || errors.As(err, &other) {
 		return err // needs no further context
 	}
-	advice := Remedy(err)
-	if advice == "" {
-		advice = "it may be damaged: restore a backup, or keep a copy and ask"
-	}
+	advice := cmp.Or(Remedy(err), "it may be damaged: restore a backup, or keep a copy and ask")
 	return fmt.Errorf("the %s in %s cannot be opened (%s): %w", what, dir, advice, err)
 }
 

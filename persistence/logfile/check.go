@@ -6,6 +6,7 @@ package logfile
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -110,10 +111,7 @@ func (w walked) fits(file string, info types.SegmentInfo, sealed bool) error {
 		return w.torn(file)
 	}
 	if has := w.base + w.entries; w.end == 0 || has < info.MaxIndex+1 || w.index != info.IndexStart {
-		why := w.why
-		if why == "" {
-			why = "nothing but zeros follows"
-		}
+		why := cmp.Or(w.why, "nothing but zeros follows")
 		return datadir.Damaged(file, "byte %d: %s; it holds the entries up to %d, wanted %d", w.end, why, has-min(has, 1), info.MaxIndex)
 	}
 	return nil

@@ -4,6 +4,7 @@
 package memory
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"sync"
@@ -59,9 +60,7 @@ type memCall struct {
 
 // New returns an empty store.
 func New(opts Options) *Store {
-	if opts.Name == "" {
-		opts.Name = "memory"
-	}
+	opts.Name = cmp.Or(opts.Name, "memory")
 	if opts.Clock == nil {
 		opts.Clock = time.Now
 	}

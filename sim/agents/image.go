@@ -6,6 +6,7 @@ package agents
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"context"
 	"crypto/md5" //nolint:gosec // old images have such sums
@@ -168,9 +169,7 @@ func (p *process) download(info imageInfo) (Disk, error) {
 	if info.Value == "" {
 		d.Checksum = "checksum:" + info.Checksum
 	}
-	if d.Type == "" {
-		d.Type = "whole-disk"
-	}
+	d.Type = cmp.Or(d.Type, "whole-disk")
 	if d.Type == "partition" {
 		d.RootUUID = uuid.NewString()
 	}

@@ -4,6 +4,7 @@
 package agents
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -86,9 +87,7 @@ func (f *Farm) Look(i int) Ledger {
 		Index: i, MAC: m.mac(), State: m.state, Note: m.note, Boots: m.boots, Node: m.node, Heartbeats: m.beats, Refused: m.refused,
 		Fault: m.fault, RescueHash: m.rescueHash, Commands: slices.Clone(m.told),
 	}
-	if l.State == "" {
-		l.State = Off
-	}
+	l.State = cmp.Or(l.State, Off)
 	if l.Commands == nil {
 		l.Commands = []Command{}
 	}

@@ -4,6 +4,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -84,9 +85,7 @@ type Stats struct {
 
 // New starts an engine.
 func New(cfg Config) *Engine {
-	if cfg.Logger == nil {
-		cfg.Logger = slog.New(slog.DiscardHandler)
-	}
+	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	var files syscall.Rlimit
 	if syscall.Getrlimit(syscall.RLIMIT_NOFILE, &files) == nil { // the API may take half, and the log needs its own
 		cfg.KeptConnections = min(cfg.KeptConnections, int(min(files.Cur/4, 1<<30)))

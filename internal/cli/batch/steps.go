@@ -4,6 +4,7 @@
 package batch
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -202,9 +203,7 @@ func (n *stateLog) tell(name, text string) {
 // saw prints a node's current and target states.
 func (n *stateLog) saw(name string, x *client.Node) {
 	power := strings.TrimPrefix(string(x.PowerState), "power ")
-	if power == "" {
-		power = "unknown"
-	}
+	power = cmp.Or(power, "unknown")
 	if x.TargetPowerState != "" {
 		power += " -> " + strings.TrimPrefix(string(x.TargetPowerState), "power ")
 	}

@@ -46,9 +46,7 @@ func (e *examination) machine() {
 
 func (e *examination) limits() doctor.Fleet {
 	f := doctor.Fleet{PID: e.pid, Sockets: e.cfg.IPMI.Shards, Window: e.cfg.IPMI.Window, Buffer: e.cfg.IPMI.ReceiveBuffer}
-	if f.Sockets == 0 {
-		f.Sockets = min(runtime.NumCPU(), 2)
-	}
+	f.Sockets = cmp.Or(f.Sockets, min(runtime.NumCPU(), 2))
 	if e.fleet != nil {
 		f.Nodes = e.fleet.Nodes
 	}

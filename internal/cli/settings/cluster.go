@@ -4,6 +4,7 @@
 package settings
 
 import (
+	"cmp"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -47,12 +48,8 @@ func clusterSettings(s *config.Config, c *conductor.Config) error {
 	}
 	x := &conductor.Cluster{}
 	s.Fill(x)
-	if x.Raft == "" {
-		x.Raft = net.JoinHostPort(host, PortRaft)
-	}
-	if x.Remote == "" {
-		x.Remote = net.JoinHostPort(host, portRemote)
-	}
+	x.Raft = cmp.Or(x.Raft, net.JoinHostPort(host, PortRaft))
+	x.Remote = cmp.Or(x.Remote, net.JoinHostPort(host, portRemote))
 	if s.String("tls_ca_key") != "" && s.String("tls_cert") == "" && s.String("tls_key") == "" {
 		x.TLS, err = issued(s, certs.Request{Name: c.Name, Hosts: reachedAt(x), Peer: true})
 	} else {
