@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net"
 	"os"
 	"path/filepath"
@@ -52,14 +53,10 @@ func (g *quorum) address(name string) (string, bool) {
 }
 
 // live returns the members that have started.
-func (g *quorum) live() (out []string) {
+func (g *quorum) live() []string {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	for name := range g.at {
-		out = append(out, name)
-	}
-	slices.Sort(out)
-	return out
+	return slices.Sorted(maps.Keys(g.at))
 }
 
 func (g *quorum) close() {

@@ -161,13 +161,8 @@ func ours(w *crew, cfg SyncConfig, r *Report, port int) ([]contender, error) {
 	return all, nil
 }
 
-func tools(against []string) (out []string) {
-	for _, name := range against {
-		if name != "echo" && name != "portable" {
-			out = append(out, name)
-		}
-	}
-	return out
+func tools(against []string) []string {
+	return slices.DeleteFunc(slices.Clone(against), func(name string) bool { return name == "echo" || name == "portable" })
 }
 
 // rivals starts what ferrite is compared with.

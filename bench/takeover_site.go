@@ -44,9 +44,7 @@ func newSite(ctx context.Context, cfg TakeoverConfig) (*site, error) {
 		return s, err
 	}
 	key := make([]byte, 32)
-	if _, err := rand.Read(key); err != nil {
-		return s, err
-	}
+	_, _ = rand.Read(key) // it never fails
 	s.net = fmt.Sprintf("127.0.%d.", 100+os.Getpid()%100)
 	var join []string
 	for i := range members {

@@ -3,7 +3,11 @@
 
 package node
 
-import "time"
+import (
+	"maps"
+	"slices"
+	"time"
+)
 
 // Node is one bare metal machine: what Ironic's API shows of it and what its owner keeps (claim, intent, counters).
 // A Node that was handed out is never written to; Clone first. Object fields are nil or non-nil maps of JSON values
@@ -193,12 +197,10 @@ func (n *Node) Reservation() string {
 func (n *Node) Clone() *Node {
 	c := *n
 	if n.Intent != nil {
-		i := *n.Intent
-		c.Intent = &i
+		c.Intent = new(*n.Intent)
 	}
 	if n.Paused != nil {
-		i := *n.Paused
-		c.Paused = &i
+		c.Paused = new(*n.Paused)
 	}
 	return &c
 }
@@ -206,28 +208,17 @@ func (n *Node) Clone() *Node {
 // With returns a copy of m in which key is value.
 func With(m map[string]any, key string, value any) map[string]any {
 	c := make(map[string]any, len(m)+1)
-	for k, v := range m {
-		c[k] = v
-	}
+	maps.Copy(c, m)
 	c[key] = value
 	return c
 }
 
 // Without returns a copy of m without the keys; m itself when it has none of them.
 func Without(m map[string]any, keys ...string) map[string]any {
-	found := false
-	for _, k := range keys {
-		if _, ok := m[k]; ok {
-			found = true
-		}
-	}
-	if !found {
+	if !slices.ContainsFunc(keys, func(k string) bool { _, ok := m[k]; return ok }) {
 		return m
 	}
-	c := make(map[string]any, len(m))
-	for k, v := range m {
-		c[k] = v
-	}
+	c := maps.Clone(m)
 	for _, k := range keys {
 		delete(c, k)
 	}

@@ -5,6 +5,7 @@ package node
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 )
@@ -55,9 +56,7 @@ func (s *step) assign(m UpdateNode) {
 	for _, f := range m.Changed {
 		if kind, ok := strings.CutSuffix(f, "_interface"); ok {
 			in := make(map[string]string, len(s.n.Interfaces))
-			for k, v := range s.n.Interfaces {
-				in[k] = v
-			}
+			maps.Copy(in, s.n.Interfaces)
 			in[kind] = m.Want.Interfaces[kind]
 			s.n.Interfaces = in
 			continue

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"sync"
 
 	"ferrite/bmc"
@@ -152,9 +153,7 @@ func (r *runner) offer(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc
 		l.Steps = append(l.Steps, node.StepSpec{Interface: s.Interface, Step: s.Step, Priority: s.Priority, Reboot: s.RebootRequested, Kept: !s.Abortable})
 	}
 	versions := map[string]any{}
-	for k, v := range o.Managers {
-		versions[k] = v
-	}
+	maps.Copy(versions, o.Managers)
 	l.Internal[node.HardwareManagers] = versions
 	return bmc.StepResult{Learned: l}, nil
 }

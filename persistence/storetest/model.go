@@ -6,6 +6,7 @@ package storetest
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -35,9 +36,7 @@ func (m *model) apply(tx persistence.Tx, rev node.Rev) (conflict *persistence.Ke
 		}
 	}
 	next := make(map[persistence.Key]modelRec)
-	for k, r := range m.recs {
-		next[k] = r
-	}
+	maps.Copy(next, m.recs)
 	for _, k := range tx.Del {
 		delete(next, k)
 	}

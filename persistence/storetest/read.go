@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -196,9 +197,7 @@ func testReadIndex(t *testing.T, s *suite) { // R1
 			for {
 				mu.Lock()
 				want := make(map[string]node.Rev, len(acked))
-				for id, rev := range acked {
-					want[id] = rev
-				}
+				maps.Copy(want, acked)
 				mu.Unlock()
 				idx, err := s.s.ReadIndex(s.ctx)
 				if err != nil {

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -106,12 +107,7 @@ func versions(v string) map[string]any {
 }
 
 func (s step) in(kind string) bool {
-	for _, k := range s.kinds {
-		if k == rune(kind[0]) {
-			return true
-		}
-	}
-	return false
+	return strings.ContainsRune(s.kinds, rune(kind[0]))
 }
 
 const versionMismatch = "VersionMismatch"

@@ -10,6 +10,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -151,13 +152,8 @@ func (c *demoCluster) status(ctx context.Context) *client.Cluster {
 	return nil
 }
 
-func (c *demoCluster) living() (out []*demoMember) {
-	for _, m := range c.members {
-		if m.alive() {
-			out = append(out, m)
-		}
-	}
-	return out
+func (c *demoCluster) living() []*demoMember {
+	return slices.DeleteFunc(slices.Clone(c.members), func(m *demoMember) bool { return !m.alive() })
 }
 
 func (c *demoCluster) find(name string) *demoMember {
