@@ -10,7 +10,6 @@ import (
 	"encoding/hex"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"ferrite/client"
@@ -161,25 +160,13 @@ func (s *installation) serve() (url string, err error) {
 }
 
 // each does something with all nodes, some at a time.
-func (s *installation) each(do func(i int) error) (err error) {
-	var all sync.WaitGroup
-	var once sync.Once
-	next := make(chan int)
-	for range askers {
-		all.Go(func() {
-			for i := range next {
-				if e := do(i); e != nil {
-					once.Do(func() { err = fmt.Errorf("%s: %w", ident(i), e) })
-				}
-			}
-		})
-	}
-	for i := range s.cfg.BMCs {
-		next <- i
-	}
-	close(next)
-	all.Wait()
-	return err
+func (s *installation) each(do func(i int) error) error {
+	return inParallel(askers, s.cfg.BMCs, func(i int) error {
+		if err := do(i); err != nil {
+			return fmt.Errorf("%s: %w", ident(i), err)
+		}
+		return nil
+	})
 }
 
 func (s *installation) turn(i int, verb string, want node.State) error {

@@ -137,30 +137,21 @@ func (w *hopWorker) call(ctx context.Context, q request) (reply, error) {
 	}
 	var mu sync.Mutex
 	var a reply
-	var failed error
 	s, err := measure(q.N, func() error {
-		var wg sync.WaitGroup
-		for range q.Window {
-			wg.Go(func() {
-				var mine []float64
-				for range q.N / int(q.Window) {
-					t := time.Now()
-					err := one()
-					mine = append(mine, float64(time.Since(t).Nanoseconds())/1e6)
-					if err != nil {
-						mu.Lock()
-						failed = err
-						mu.Unlock()
-						return
-					}
+		return inParallel(int(q.Window), int(q.Window), func(int) error {
+			var mine []float64
+			for range q.N / int(q.Window) {
+				t := time.Now()
+				if err := one(); err != nil {
+					return err
 				}
-				mu.Lock()
-				a.Values = append(a.Values, mine...)
-				mu.Unlock()
-			})
-		}
-		wg.Wait()
-		return failed
+				mine = append(mine, millis(time.Since(t)))
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			a.Values = append(a.Values, mine...)
+			return nil
+		})
 	})
 	slices.Sort(a.Values)
 	a.Sample = s

@@ -92,29 +92,9 @@ func (s *site) consoles(r *Report) error {
 	}
 	s.cfg.say("starting %d consoles", s.cfg.Consoles)
 	row := r.row(us+", consoles are started through the API", "until each is enabled; 16 requests at a time, at all conductors")
-	var failed error
-	var mu sync.Mutex
-	var wg sync.WaitGroup
-	work := make(chan int)
 	began := time.Now()
-	for range 16 {
-		wg.Go(func() {
-			for i := range work {
-				if err := s.enableConsole(i); err != nil {
-					mu.Lock()
-					failed = err
-					mu.Unlock()
-				}
-			}
-		})
-	}
-	for i := range s.cfg.Consoles {
-		work <- i
-	}
-	close(work)
-	wg.Wait()
-	if failed != nil {
-		return failed
+	if err := inParallel(16, s.cfg.Consoles, s.enableConsole); err != nil {
+		return err
 	}
 	if err := await(s.ctx, time.Minute, func() bool { n, err := s.started(-1); return err == nil && n >= s.cfg.Consoles }); err != nil {
 		n, _ := s.started(-1)

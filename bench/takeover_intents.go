@@ -34,7 +34,6 @@ func (s *site) switching(i int, uuid string) (w switching, err error) {
 // second after the command. It returns those that were accepted.
 func (s *site) begin(owner int, nodes []string) (open []string, err error) {
 	var mu sync.Mutex
-	var wg sync.WaitGroup
 	targets := map[string]string{}
 	for _, uuid := range nodes {
 		w, err := s.switching(owner, uuid)
@@ -46,26 +45,16 @@ func (s *site) begin(owner int, nodes []string) (open []string, err error) {
 			targets[uuid] = "power off"
 		}
 	}
-	work := make(chan string)
-	for range 16 {
-		wg.Go(func() {
-			for uuid := range work {
-				e := s.order(owner, http.MethodPut, "/v1/nodes/"+uuid+"/states/power", fmt.Sprintf(`{"target":%q}`, targets[uuid]))
-				mu.Lock()
-				if e != nil {
-					err = e
-				} else {
-					open = append(open, uuid)
-				}
-				mu.Unlock()
-			}
-		})
-	}
-	for _, uuid := range nodes {
-		work <- uuid
-	}
-	close(work)
-	wg.Wait()
+	err = inParallel(16, len(nodes), func(i int) error {
+		uuid := nodes[i]
+		if err := s.order(owner, http.MethodPut, "/v1/nodes/"+uuid+"/states/power", fmt.Sprintf(`{"target":%q}`, targets[uuid])); err != nil {
+			return err
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		open = append(open, uuid)
+		return nil
+	})
 	return open, err
 }
 

@@ -11,7 +11,7 @@ import (
 	"os/exec"
 	"strconv"
 	"strings"
-	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -54,37 +54,22 @@ func ipmipower(ctx context.Context, path string, port, hosts int) (sample, error
 
 // ipmitool asks hosts BMCs, each by a process of its own, some at a time.
 func ipmitool(ctx context.Context, path string, port, hosts int) (sample, error) {
-	var mu sync.Mutex
-	var used time.Duration
-	var failed error
-	work := make(chan int)
-	var wg sync.WaitGroup
+	var used atomic.Int64 // nanoseconds
 	start := time.Now()
-	for range ipmitoolWorkers {
-		wg.Go(func() {
-			for i := range work {
-				c := exec.CommandContext(ctx, path, "-I", "lanplus", "-C", "17", "-H", bmcAddress(i).String(), "-p", strconv.Itoa(port),
-					"-U", "admin", "-P", "password", "power", "status")
-				out, err := c.CombinedOutput()
-				if err == nil && !strings.Contains(string(out), "is off") {
-					err = errors.New("it gave no power state")
-				}
-				mu.Lock()
-				if err != nil {
-					failed = fmt.Errorf("ipmitool: %w: %.300s", err, out)
-				} else {
-					used += c.ProcessState.UserTime() + c.ProcessState.SystemTime()
-				}
-				mu.Unlock()
-			}
-		})
-	}
-	for i := range hosts {
-		work <- i
-	}
-	close(work)
-	wg.Wait()
-	return sample{Rate: float64(hosts) / time.Since(start).Seconds(), CPU: float64(used.Nanoseconds()) / 1e3 / float64(hosts)}, failed
+	failed := inParallel(ipmitoolWorkers, hosts, func(i int) error {
+		c := exec.CommandContext(ctx, path, "-I", "lanplus", "-C", "17", "-H", bmcAddress(i).String(), "-p", strconv.Itoa(port),
+			"-U", "admin", "-P", "password", "power", "status")
+		out, err := c.CombinedOutput()
+		if err == nil && !strings.Contains(string(out), "is off") {
+			err = errors.New("it gave no power state")
+		}
+		if err != nil {
+			return fmt.Errorf("ipmitool: %w: %.300s", err, out)
+		}
+		used.Add(int64(c.ProcessState.UserTime() + c.ProcessState.SystemTime()))
+		return nil
+	})
+	return sample{Rate: float64(hosts) / time.Since(start).Seconds(), CPU: float64(used.Load()) / 1e3 / float64(hosts)}, failed
 }
 
 // folded counts the hosts of the first consolidated block of output, like "127.1.0.[1-255],127.1.1.7". Without

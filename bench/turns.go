@@ -3,7 +3,11 @@
 
 package bench
 
-import "fmt"
+import (
+	"fmt"
+
+	"golang.org/x/sync/errgroup"
+)
 
 // contender is one competitor in a benchmark.
 type contender struct {
@@ -52,4 +56,14 @@ func turns(all []contender, rounds int, p Progress) error {
 		}
 	}
 	return nil
+}
+
+// inParallel calls do for 0 to n-1, at most limit at a time, and returns the first error when all calls have ended.
+func inParallel(limit, n int, do func(i int) error) error {
+	var g errgroup.Group
+	g.SetLimit(limit)
+	for i := range n {
+		g.Go(func() error { return do(i) })
+	}
+	return g.Wait()
 }
