@@ -9,9 +9,9 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
-	"strconv"
 	"strings"
 
+	"ferrite/internal/jsonvalue"
 	"ferrite/inventory"
 	"ferrite/node"
 )
@@ -241,35 +241,15 @@ func settle(v reflect.Value) {
 	case reflect.Map:
 		for _, k := range v.MapKeys() {
 			if e := v.MapIndex(k); e.Kind() == reflect.Interface && !e.IsNil() {
-				v.SetMapIndex(k, reflect.ValueOf(settled(e.Interface())))
+				v.SetMapIndex(k, reflect.ValueOf(jsonvalue.Settle(e.Interface())))
 			} else if e.Kind() == reflect.Pointer {
 				settle(e)
 			}
 		}
 	case reflect.Interface:
 		if !v.IsNil() {
-			v.Set(reflect.ValueOf(settled(v.Interface())))
+			v.Set(reflect.ValueOf(jsonvalue.Settle(v.Interface())))
 		}
 	default: // no other holds free-form values
 	}
-}
-
-func settled(v any) any {
-	switch v := v.(type) {
-	case json.Number:
-		f, err := v.Float64()
-		if err != nil || len(v) > 15 && !strings.ContainsAny(string(v), ".eE") && strconv.FormatFloat(f, 'f', -1, 64) != string(v) {
-			return v
-		}
-		return f
-	case map[string]any:
-		for k := range v {
-			v[k] = settled(v[k])
-		}
-	case []any:
-		for i := range v {
-			v[i] = settled(v[i])
-		}
-	}
-	return v
 }

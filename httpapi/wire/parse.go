@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io"
 	"regexp"
-	"strconv"
 	"strings"
 
 	"ferrite/internal/jsonvalue"
@@ -84,14 +83,10 @@ func settle(v any) (any, error) {
 	var err error
 	switch v := v.(type) {
 	case json.Number:
-		f, err := v.Float64()
-		if err != nil {
+		if _, err := v.Float64(); err != nil {
 			return nil, invalid("Malformed JSON in request body: the number %.20s is out of range", v)
 		}
-		if len(v) > 15 && !strings.ContainsAny(string(v), ".eE") && strconv.FormatFloat(f, 'f', -1, 64) != string(v) {
-			return v, nil
-		}
-		return f, nil
+		return jsonvalue.Number(v), nil
 	case map[string]any:
 		for k := range v {
 			if v[k], err = settle(v[k]); err != nil {
