@@ -73,8 +73,7 @@ const startTries = 30 * time.Second
 func again(ctx context.Context, do func() error) error {
 	for end := time.Now().Add(startTries); ; ctxtime.Sleep(ctx, 50*time.Millisecond) {
 		err := do()
-		var conflict *persistence.Conflict
-		passing := errors.Is(err, persistence.ErrNoQuorum) || errors.Is(err, persistence.ErrUnknown) || errors.As(err, &conflict)
+		passing := errors.Is(err, persistence.ErrNoQuorum) || errors.Is(err, persistence.ErrUnknown) || errors.As(err, new(*persistence.Conflict))
 		if !passing || ctx.Err() != nil || time.Now().After(end) {
 			return err
 		}

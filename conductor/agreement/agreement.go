@@ -70,8 +70,7 @@ func (c Party) agreeOn(ctx context.Context, key persistence.Key, mine Settings, 
 		_, err = c.Store.Commit(ctx, persistence.Tx{
 			If: []persistence.Cond{{Key: key, Rev: r.Rev}}, Put: []persistence.Put{{Key: key, Value: b}},
 		})
-		var conflict *persistence.Conflict
-		if !errors.As(err, &conflict) {
+		if !errors.As(err, new(*persistence.Conflict)) {
 			return err
 		}
 	}

@@ -89,8 +89,7 @@ func (h Handler) machine(w http.ResponseWriter, r *http.Request, text string) {
 		script(w, FromDisk)
 		return
 	}
-	base := strings.TrimRight(h.URL, "/")
-	base = cmp.Or(base, "http://"+r.Host)
+	base := cmp.Or(strings.TrimRight(h.URL, "/"), "http://"+r.Host)
 	keys := h.Keys()
 	if err == nil && len(keys) == 0 {
 		err = errors.New("there is no key to sign with")

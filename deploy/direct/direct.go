@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"sync"
 
 	"ferrite/bmc"
@@ -153,7 +152,9 @@ func (r *runner) offer(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc
 		l.Steps = append(l.Steps, node.StepSpec{Interface: s.Interface, Step: s.Step, Priority: s.Priority, Reboot: s.RebootRequested, Kept: !s.Abortable})
 	}
 	versions := map[string]any{}
-	maps.Copy(versions, o.Managers)
+	for k, v := range o.Managers {
+		versions[k] = v
+	}
 	l.Internal[node.HardwareManagers] = versions
 	return bmc.StepResult{Learned: l}, nil
 }

@@ -114,7 +114,7 @@ func (c *Caller) Confirm(ctx context.Context) error {
 			return ctx.Err()
 		}
 		c.count(func(s *Stats) { s.Failed++ })
-		if final, ok := errors.AsType[*refusal](err); ok {
+		if _, final := errors.AsType[*refusal](err); final {
 			break
 		}
 	}

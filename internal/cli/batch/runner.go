@@ -146,8 +146,7 @@ func (m *Runner) directly(ctx context.Context, names []string, results *outcomes
 
 // isRecorded reports whether the node's record may explain an error. It cannot if the conductor was unable to act or unreachable.
 func isRecorded(err error) bool {
-	var unreached *url.Error
-	return client.Status(err) < http.StatusInternalServerError && !errors.As(err, &unreached) && !errors.As(err, new(notSentError))
+	return client.Status(err) < http.StatusInternalServerError && !errors.As(err, new(*url.Error)) && !errors.As(err, new(notSentError))
 }
 
 // failure is the prefix of a failed node's outcome.

@@ -202,8 +202,7 @@ func (n *stateLog) tell(name, text string) {
 
 // saw prints a node's current and target states.
 func (n *stateLog) saw(name string, x *client.Node) {
-	power := strings.TrimPrefix(string(x.PowerState), "power ")
-	power = cmp.Or(power, "unknown")
+	power := cmp.Or(strings.TrimPrefix(string(x.PowerState), "power "), "unknown")
 	if x.TargetPowerState != "" {
 		power += " -> " + strings.TrimPrefix(string(x.TargetPowerState), "power ")
 	}
