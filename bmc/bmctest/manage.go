@@ -10,6 +10,9 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"ferrite/bmc"
 	"ferrite/node"
 )
@@ -26,9 +29,7 @@ func sensors(t *testing.T, h Harness) {
 	var ids [2][]string
 	for i := range ids {
 		all, err := h.Driver.Sensors.Sensors(t.Context(), h.Node)
-		if err != nil {
-			t.Fatal(err)
-		}
+		require.NoError(t, err)
 		for _, s := range all.All {
 			ids[i] = append(ids[i], s.ID)
 			if s.ID == "" || s.Type == "" || math.IsNaN(s.Value) || math.IsInf(s.Value, 0) || len(s.Fields) == 0 {
@@ -36,9 +37,7 @@ func sensors(t *testing.T, h Harness) {
 			}
 		}
 	}
-	if len(ids[0]) != len(ids[1]) {
-		t.Errorf("read %q, then %q", ids[0], ids[1])
-	}
+	assert.Len(t, ids[1], len(ids[0]), "the first reading gave %q", ids[0])
 	if h.Mutations != nil && h.Mutations() != before {
 		t.Error("reading sensors has sent a mutating command")
 	}
@@ -47,9 +46,7 @@ func sensors(t *testing.T, h Harness) {
 	}
 	h.Silence()
 	_, err := h.Driver.Sensors.Sensors(t.Context(), h.Node)
-	if failed := (*bmc.Error)(nil); !errors.As(err, &failed) {
-		t.Errorf("sensors of a silent machine gave %v: wanted *bmc.Error", err)
-	}
+	require.ErrorAs(t, err, new(*bmc.Error), "sensors of a silent machine")
 }
 
 // manages: commands to the BMC itself need a permit like all others (S10), and are refused for a node that cannot work.
@@ -68,9 +65,7 @@ func manages(t *testing.T, h Harness) {
 		},
 	} {
 		for _, p := range []bmc.Permit{nil, Permit{Refuse: bmc.ErrPermit}, Permit{Dead: true}} {
-			if err := command(t.Context(), h.Node, p); !errors.Is(err, bmc.ErrPermit) {
-				t.Errorf("%s with permit %+v gave %v", name, p, err)
-			}
+			require.ErrorIs(t, command(t.Context(), h.Node, p), bmc.ErrPermit, "%s with permit %+v", name, p)
 		}
 		if h.Bad == nil {
 			continue
@@ -98,14 +93,10 @@ func skills(t *testing.T, h Harness) {
 		{"an event log", d.Skills.EventLog, d.Events != nil},
 		{"vendor methods", len(d.Skills.VendorMethods) > 0, d.Manager != nil},
 	} {
-		if c.said != c.have {
-			t.Errorf("%s: the skills say %v, the driver's fields %v", c.what, c.said, c.have)
-		}
+		assert.Equal(t, c.have, c.said, "%s: the skills differ from the driver's fields", c.what)
 	}
 	for _, kind := range d.Skills.Kinds {
-		if !slices.Contains(node.InterfaceKinds, kind) {
-			t.Errorf("there is no kind of interface %q", kind)
-		}
+		assert.Contains(t, node.InterfaceKinds, kind)
 	}
 	for _, key := range d.Skills.Reach.Login {
 		if d.Properties[key] == "" {

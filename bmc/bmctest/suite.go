@@ -6,10 +6,12 @@ package bmctest
 import (
 	"context"
 	"errors"
-	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc"
 	"ferrite/internal/testwait"
@@ -132,9 +134,7 @@ func powerActions(t *testing.T, h Harness) {
 		act bmc.Action
 		on  bool
 	}{{bmc.On, true}, {bmc.On, true}, {bmc.Off, false}, {bmc.On, true}, {bmc.SoftOff, false}} {
-		if err := h.Driver.Power.SetPower(t.Context(), h.Node, step.act, Permit{}); err != nil {
-			t.Fatalf("%s: %v", step.act, err)
-		}
+		require.NoError(t, h.Driver.Power.SetPower(t.Context(), h.Node, step.act, Permit{}), "%s", step.act)
 		if h.On == nil {
 			continue
 		}
@@ -155,14 +155,10 @@ func permits(t *testing.T, h Harness) {
 		"refused": Permit{Refuse: errors.Join(bmc.ErrPermit, lost)}, "expired": Permit{Dead: true}, "none": nil,
 	} {
 		for _, a := range []bmc.Action{bmc.On, bmc.Off, bmc.SoftOff, bmc.Reset} {
-			if err := h.Driver.Power.SetPower(t.Context(), h.Node, a, p); !errors.Is(err, bmc.ErrPermit) {
-				t.Errorf("%s with permit %s gave %v: wanted ErrPermit", a, name, err)
-			}
+			require.ErrorIs(t, h.Driver.Power.SetPower(t.Context(), h.Node, a, p), bmc.ErrPermit, "%s with permit %s", a, name)
 		}
 		if h.Driver.Boot != nil {
-			if err := h.Driver.Boot.SetBootDevice(t.Context(), h.Node, "pxe", false, p); !errors.Is(err, bmc.ErrPermit) {
-				t.Errorf("boot device with permit %s gave %v: wanted ErrPermit", name, err)
-			}
+			require.ErrorIs(t, h.Driver.Boot.SetBootDevice(t.Context(), h.Node, "pxe", false, p), bmc.ErrPermit, "boot device with permit %s", name)
 		}
 	}
 	if h.Mutations != nil && h.Mutations() != before {
@@ -175,9 +171,7 @@ func bootDevice(t *testing.T, h Harness) {
 	if b == nil {
 		return
 	}
-	if !slices.Equal(b.BootDevices(h.Node), h.Driver.Caps.BootDevices) {
-		t.Errorf("boot devices are %v, capabilities say %v", b.BootDevices(h.Node), h.Driver.Caps.BootDevices)
-	}
+	assert.Equal(t, h.Driver.Caps.BootDevices, b.BootDevices(h.Node), "boot devices")
 	devices := h.Devices
 	if devices == nil {
 		devices = b.BootDevices(h.Node)
@@ -200,9 +194,7 @@ func bootDevice(t *testing.T, h Harness) {
 }
 
 func validation(t *testing.T, h Harness) {
-	if err := h.Driver.Validate(h.Node); err != nil {
-		t.Errorf("a good node was refused: %v", err)
-	}
+	require.NoError(t, h.Driver.Validate(h.Node), "a good node was refused")
 	if h.Bad == nil {
 		return
 	}
@@ -222,9 +214,7 @@ func validation(t *testing.T, h Harness) {
 // polls: every Poll is answered exactly once, and with a reading that began after it was asked for.
 func polls(t *testing.T, h Harness) {
 	handle, err := h.Driver.Poller.Prepare(h.Node)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	defer handle.Close()
 	const n = 20
 	s := make(sink, 2*n)
@@ -232,9 +222,7 @@ func polls(t *testing.T, h Harness) {
 		handle.Poll(s)
 	}
 	for range n {
-		if a := s.next(t); a.err != nil {
-			t.Errorf("a poll failed: %v", a.err)
-		}
+		require.NoError(t, s.next(t).err, "a poll failed")
 	}
 	if h.On != nil {
 		for _, on := range []bool{true, false, true} {
@@ -263,9 +251,7 @@ func polls(t *testing.T, h Harness) {
 
 func closedHandle(t *testing.T, h Harness) {
 	handle, err := h.Driver.Poller.Prepare(h.Node)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	s := make(sink, 4)
 	handle.Poll(s)
 	handle.Close()
@@ -280,26 +266,18 @@ func closedHandle(t *testing.T, h Harness) {
 // sharedHandles: nodes behind one BMC have a handle each, and closing one leaves the other alone.
 func sharedHandles(t *testing.T, h Harness) {
 	one, err := h.Driver.Poller.Prepare(h.Node)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	two, err := h.Driver.Poller.Prepare(h.Node)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	s := make(sink, 4)
 	one.Poll(s)
 	two.Poll(s)
 	for range 2 {
-		if a := s.next(t); a.err != nil {
-			t.Errorf("a poll failed: %v", a.err)
-		}
+		require.NoError(t, s.next(t).err, "a poll failed")
 	}
 	one.Close()
 	two.Poll(s)
-	if a := s.next(t); a.err != nil {
-		t.Errorf("a poll failed after the other handle was closed: %v", a.err)
-	}
+	require.NoError(t, s.next(t).err, "a poll failed after the other handle was closed")
 	two.Close()
 }
 
@@ -313,9 +291,7 @@ func cancelled(t *testing.T, h Harness) {
 	if _, err := h.Driver.Power.PowerState(ctx, h.Node); !errors.Is(err, context.Canceled) && !h.Driver.Caps.Recorded {
 		t.Errorf("power state under a cancelled context gave %v", err)
 	}
-	if err := h.Driver.Power.SetPower(ctx, h.Node, bmc.On, Permit{}); !errors.Is(err, context.Canceled) {
-		t.Errorf("power on under a cancelled context gave %v", err)
-	}
+	require.ErrorIs(t, h.Driver.Power.SetPower(ctx, h.Node, bmc.On, Permit{}), context.Canceled, "power on under a cancelled context")
 	if h.Mutations != nil && h.Mutations() != before {
 		t.Error("a command reached the machine although its context was cancelled before")
 	}

@@ -13,6 +13,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"ferrite/persistence/datadir"
 )
 
@@ -38,9 +40,7 @@ var All = []Harm{
 func Do(t *testing.T, path string, h Harm, rng *rand.Rand) (what string) {
 	t.Helper()
 	data, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	used := len(bytes.TrimRight(data, "\x00")) // files are preallocated
 	at := rng.IntN(max(used, 1))
 	what = fmt.Sprintf("%s %s at %d of %d", filepath.Base(path), h.Name, at, used)
@@ -49,9 +49,7 @@ func Do(t *testing.T, path string, h Harm, rng *rand.Rand) (what string) {
 	} else {
 		err = os.WriteFile(path, data, 0o600)
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return what
 }
 
@@ -59,9 +57,7 @@ func Do(t *testing.T, path string, h Harm, rng *rand.Rand) (what string) {
 func Copy(t *testing.T, dir string) string {
 	t.Helper()
 	to := t.TempDir()
-	if err := datadir.Copy(dir, to); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, datadir.Copy(dir, to))
 	return to
 }
 
@@ -80,16 +76,12 @@ func Files(t *testing.T, dir, suffix string) []string {
 func Hollow(t *testing.T, file string, zeros bool) {
 	t.Helper()
 	info, err := os.Stat(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	err = os.Truncate(file, 0)
 	if zeros {
 		err = errors.Join(err, os.Truncate(file, info.Size()))
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 }
 
 // Flip is a copy of some bytes with one bit flipped.

@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -61,9 +63,7 @@ func Secret(i int) string { return fmt.Sprintf("plain-secret-%d", i) }
 func Commit(t *testing.T, s persistence.Store, tx persistence.Tx) node.Rev {
 	t.Helper()
 	rev, err := s.Commit(t.Context(), tx)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	return rev
 }
 
@@ -97,7 +97,5 @@ func Fill(t *testing.T, s persistence.Store, nodes int) {
 	} {
 		Commit(t, s, persistence.Tx{If: []persistence.Cond{{Key: k}}, Put: []persistence.Put{{Key: k, Value: v}}})
 	}
-	if err := s.SetCursor(t.Context(), "nats", 1, 0); err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, s.SetCursor(t.Context(), "nats", 1, 0))
 }

@@ -5,10 +5,10 @@ package storetest
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"slices"
 	"testing"
+
+	"github.com/stretchr/testify/require"
 
 	"ferrite/node"
 	"ferrite/persistence"
@@ -23,9 +23,7 @@ func testOutbox(t *testing.T, s *suite) { // N1, N2
 	}
 	rev := s.must(persistence.Tx{Events: []persistence.Event{event(77)}})
 	want = append(want, fmt.Sprintf("%d.0 s.77", rev))
-	if d := s.s.Stats().OutboxDepth; d != len(want) {
-		t.Fatalf("the outbox holds %d events, wanted %d", d, len(want))
-	}
+	require.Equal(t, len(want), s.s.Stats().OutboxDepth, "depth of the outbox")
 	var got []string
 	for _, o := range s.drain() {
 		got = append(got, fmt.Sprintf("%d.%d %s", o.Rev, o.Index, o.Subject))
@@ -34,9 +32,7 @@ func testOutbox(t *testing.T, s *suite) { // N1, N2
 			t.Errorf("event %+v %s", o, o.Body)
 		}
 	}
-	if !slices.Equal(got, want) {
-		t.Fatalf("outbox\n got %v\nwant %v", got, want)
-	}
+	require.Equal(t, want, got, "outbox")
 	if list, err := s.s.Outbox(s.ctx, 0, -1, 1); err != nil || len(list) != 1 {
 		t.Fatalf("Outbox from before the start: %v %v", list, err)
 	}
@@ -64,9 +60,7 @@ func testOutboxWaits(t *testing.T, s *suite) {
 		ch <- answer{list, err}
 	}()
 	cancel()
-	if a := <-ch; !errors.Is(a.err, context.Canceled) {
-		t.Fatalf("Outbox ended with %v, %v", a.list, a.err)
-	}
+	require.ErrorIs(t, (<-ch).err, context.Canceled)
 }
 
 func testCursor(t *testing.T, s *suite) {
@@ -79,9 +73,7 @@ func testCursor(t *testing.T, s *suite) {
 	}
 	set := func(rev node.Rev, index int) {
 		t.Helper()
-		if err := s.s.SetCursor(s.ctx, "nats", rev, index); err != nil {
-			t.Fatalf("SetCursor: %v", err)
-		}
+		require.NoError(t, s.s.SetCursor(s.ctx, "nats", rev, index), "SetCursor")
 	}
 	set(revs[1], 0)
 	if rev, index := s.s.Cursor("nats"); rev != revs[1] || index != 0 {
@@ -114,11 +106,7 @@ func testCursors(t *testing.T, s *suite) { // N3: Nova's callback has its own
 		rev  node.Rev
 		left int
 	}{{"nova", revs[0], 3}, {"nats", revs[2], 3}, {"nova", revs[1], 2}, {"nova", revs[3], 1}} {
-		if err := s.s.SetCursor(s.ctx, c.name, c.rev, 0); err != nil {
-			t.Fatal(err)
-		}
-		if d := s.s.Stats().OutboxDepth; d != c.left {
-			t.Fatalf("%s at %d: %d events left, wanted %d", c.name, c.rev, d, c.left)
-		}
+		require.NoError(t, s.s.SetCursor(s.ctx, c.name, c.rev, 0))
+		require.Equal(t, c.left, s.s.Stats().OutboxDepth, "%s at %d", c.name, c.rev)
 	}
 }

@@ -15,6 +15,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -36,22 +38,14 @@ func testOrder(t *testing.T, s *suite) {
 	s.must(persistence.Tx{If: cond(nodeKey(8), 0), Put: []persistence.Put{putNode(8, "n8"), putNode(1, "n1")}}) // one entry: by ID
 	s.must(persistence.Tx{If: cond(nodeKey(5), revs[5]), Put: []persistence.Put{putNode(5, "n5b")}})            // keeps its place
 	want := []string{"n5b", "n3", "n9", "n1", "n8"}
-	if got := s.nodes(nil); !slices.Equal(got, want) {
-		t.Fatalf("nodes %v, wanted %v", got, want)
-	}
+	require.Equal(t, want, s.nodes(nil), "nodes")
 	marker, _ := s.s.Node(uuid(3))
-	if got := s.nodes(marker); !slices.Equal(got, want[2:]) {
-		t.Fatalf("nodes after n3: %v, wanted %v", got, want[2:])
-	}
+	require.Equal(t, want[2:], s.nodes(marker), "nodes after n3")
 	s.must(persistence.Tx{If: cond(nodeKey(3), revs[3]), Del: []persistence.Key{nodeKey(3)}})
-	if got := s.nodes(marker); !slices.Equal(got, want[2:]) {
-		t.Fatalf("nodes after the deleted n3: %v, wanted %v", got, want[2:])
-	}
+	require.Equal(t, want[2:], s.nodes(marker), "nodes after the deleted n3")
 	calls := 0
 	s.s.Nodes(nil, func(*node.Node) bool { calls++; return calls < 2 })
-	if calls != 2 {
-		t.Fatalf("Nodes went on for %d calls after false at the second", calls)
-	}
+	require.Equal(t, 2, calls, "Nodes must stop when the second call returns false")
 	var ids []string
 	s.s.Scan(persistence.KindNode, "", func(r persistence.Record) bool { ids = append(ids, r.ID); return true })
 	if !slices.IsSorted(ids) || len(ids) != 4 || s.s.Len(persistence.KindNode) != 4 {
@@ -65,9 +59,7 @@ func testOrder(t *testing.T, s *suite) {
 		ids = append(ids, r.ID+"="+string(r.Value.([]byte)))
 		return len(ids) < 2
 	})
-	if want := []string{"b=b", "b/1=b/1"}; !slices.Equal(ids, want) {
-		t.Fatalf("Scan of b, two at most, gives %v, wanted %v", ids, want)
-	}
+	require.Equal(t, []string{"b=b", "b/1=b/1"}, ids, "Scan of b, two at most")
 }
 
 func testListSnapshot(t *testing.T, s *suite) {
@@ -84,12 +76,8 @@ func testListSnapshot(t *testing.T, s *suite) {
 		names = append(names, n.Name)
 		return true
 	})
-	if want := []string{"a", "b"}; !slices.Equal(names, want) {
-		t.Fatalf("the walk saw %v, wanted %v", names, want)
-	}
-	if got, want := s.nodes(nil), []string{"a2", "b", "c"}; !slices.Equal(got, want) {
-		t.Fatalf("the next walk saw %v, wanted %v", got, want)
-	}
+	require.Equal(t, []string{"a", "b"}, names, "the walk")
+	require.Equal(t, []string{"a2", "b", "c"}, s.nodes(nil), "the next walk")
 }
 
 func testPortsOf(t *testing.T, s *suite) {
@@ -104,25 +92,17 @@ func testPortsOf(t *testing.T, s *suite) {
 		}
 		return ids
 	}
-	if got, want := list(1), []string{uuid(7), uuid(4), uuid(6)}; !slices.Equal(got, want) {
-		t.Fatalf("ports of 1: %v, wanted %v", got, want)
-	}
+	require.Equal(t, []string{uuid(7), uuid(4), uuid(6)}, list(1), "ports of 1")
 	moved := putPort(4, 2)
 	s.must(persistence.Tx{If: cond(moved.Key, revs[4]), Put: []persistence.Put{moved}})
 	s.must(persistence.Tx{If: cond(putPort(6, 1).Key, revs[6]), Del: []persistence.Key{putPort(6, 1).Key}})
-	if got, want := list(1), []string{uuid(7)}; !slices.Equal(got, want) {
-		t.Fatalf("ports of 1: %v, wanted %v", got, want)
-	}
-	if got, want := list(2), []string{uuid(4), uuid(5)}; !slices.Equal(got, want) {
-		t.Fatalf("ports of 2: %v, wanted %v", got, want)
-	}
+	require.Equal(t, []string{uuid(7)}, list(1), "ports of 1")
+	require.Equal(t, []string{uuid(4), uuid(5)}, list(2), "ports of 2")
 	var all []string
 	marker := &inventory.Port{}
 	persistence.Each(s.s, 0, "", func(p *inventory.Port) bool { all = append(all, p.UUID); marker = p; return len(all) < 2 })
 	persistence.Each(s.s, marker.Created, marker.UUID, func(p *inventory.Port) bool { all = append(all, p.UUID); return true })
-	if want := []string{uuid(7), uuid(4), uuid(5)}; !slices.Equal(all, want) {
-		t.Fatalf("ports %v, wanted %v", all, want)
-	}
+	require.Equal(t, []string{uuid(7), uuid(4), uuid(5)}, all, "ports")
 }
 
 func testHistory(t *testing.T, s *suite) {
@@ -145,12 +125,8 @@ func testHistory(t *testing.T, s *suite) {
 		})
 		return events
 	}
-	if got := strings.Join(scan(1), " "); got != "e0 e1 e2 e3 e4" {
-		t.Fatalf("history of 1: %q", got)
-	}
-	if n := s.s.Len(persistence.KindHistory); n != 6 {
-		t.Fatalf("%d history entries, wanted 6", n)
-	}
+	require.Equal(t, "e0 e1 e2 e3 e4", strings.Join(scan(1), " "), "history of 1")
+	require.Equal(t, 6, s.s.Len(persistence.KindHistory))
 	if r, ok := s.s.Get(key(2, 0)); !ok || r.Rev != other || r.Value.(*node.Entry).Event != "e0" {
 		t.Fatalf("Get of a history entry: %+v %v", r, ok)
 	}
@@ -158,9 +134,7 @@ func testHistory(t *testing.T, s *suite) {
 		If: cond(nodeKey(1), rev), Del: []persistence.Key{nodeKey(1)},
 		DelPrefix: []persistence.Key{{Kind: persistence.KindHistory, ID: uuid(1) + "/"}},
 	})
-	if got := scan(1); len(got) != 0 {
-		t.Fatalf("history of the deleted node: %v", got)
-	}
+	require.Empty(t, scan(1), "history of the deleted node")
 	if got := scan(2); len(got) != 1 || s.s.Len(persistence.KindHistory) != 1 {
 		t.Fatalf("history of the other node: %v, %d in all", got, s.s.Len(persistence.KindHistory))
 	}
@@ -233,9 +207,7 @@ func testWaitApplied(t *testing.T, s *suite) { // R2
 	go func() { ch <- s.s.WaitApplied(ctx, rev+1000) }()
 	s.create(putNode(2, ""))
 	cancel()
-	if err := <-ch; !errors.Is(err, context.Canceled) {
-		t.Fatalf("WaitApplied of a future revision: %v", err)
-	}
+	require.ErrorIs(t, <-ch, context.Canceled, "WaitApplied of a future revision")
 	go func() { ch <- s.s.WaitApplied(s.ctx, rev+3) }()
 	for i := range 4 {
 		s.create(putNode(10+i, ""))
@@ -275,15 +247,11 @@ func testClose(t *testing.T, s *suite) {
 	ends := make(chan error, 2)
 	go func() { _, err := w.Next(); ends <- err }()
 	go func() { _, err := s.s.Outbox(s.ctx, 0, 0, 1); ends <- err }()
-	if err := s.s.Close(); err != nil {
-		t.Fatalf("Close: %v", err)
-	}
+	require.NoError(t, s.s.Close(), "Close")
 	for range 2 {
 		select {
 		case err := <-ends:
-			if !errors.Is(err, persistence.ErrClosed) {
-				t.Fatalf("a waiter ended with %v, wanted ErrClosed", err)
-			}
+			require.ErrorIs(t, err, persistence.ErrClosed, "the end of a waiter")
 		case <-s.ctx.Done():
 			t.Fatal("a waiter never ended")
 		}
@@ -294,7 +262,5 @@ func testClose(t *testing.T, s *suite) {
 	if _, err := s.s.ReadIndex(s.ctx); !errors.Is(err, persistence.ErrClosed) {
 		t.Fatalf("ReadIndex after Close: %v", err)
 	}
-	if err := s.s.Close(); err != nil {
-		t.Fatalf("Close twice: %v", err)
-	}
+	require.NoError(t, s.s.Close(), "Close twice")
 }

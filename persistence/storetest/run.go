@@ -5,10 +5,11 @@ package storetest
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/require"
 
 	"ferrite/inventory"
 	"ferrite/node"
@@ -128,9 +129,7 @@ func cond(k persistence.Key, rev node.Rev) []persistence.Cond {
 func (s *suite) must(tx persistence.Tx) node.Rev {
 	s.t.Helper()
 	rev, err := s.s.Commit(s.ctx, tx)
-	if err != nil {
-		s.t.Fatalf("Commit: %v", err)
-	}
+	require.NoError(s.t, err, "Commit")
 	return rev
 }
 
@@ -145,9 +144,7 @@ func (s *suite) conflict(tx persistence.Tx, cur node.Rev) {
 	s.t.Helper()
 	_, err := s.s.Commit(s.ctx, tx)
 	var c *persistence.Conflict
-	if !errors.As(err, &c) {
-		s.t.Fatalf("Commit: %v, wanted a *Conflict", err)
-	}
+	require.ErrorAs(s.t, err, &c, "Commit")
 	if c.Cur.Rev != cur || c.Cur.Key != tx.If[0].Key {
 		s.t.Fatalf("the conflict shows %v at %d, wanted %v at %d", c.Cur.Key, c.Cur.Rev, tx.If[0].Key, cur)
 	}
@@ -166,9 +163,7 @@ func (s *suite) drain() []persistence.Outgoing {
 			return all
 		}
 		list, err := s.s.Outbox(s.ctx, rev, index, 3)
-		if err != nil {
-			s.t.Fatalf("Outbox: %v", err)
-		}
+		require.NoError(s.t, err, "Outbox")
 		all = append(all, list...)
 		rev, index = all[len(all)-1].Rev, all[len(all)-1].Index
 	}

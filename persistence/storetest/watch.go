@@ -11,6 +11,9 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -21,9 +24,7 @@ func (s *suite) collect(w persistence.Watcher, last node.Rev) []persistence.Chan
 	var all []persistence.Change
 	for len(all) == 0 || all[len(all)-1].Rev < last {
 		list, err := w.Next()
-		if err != nil {
-			s.t.Fatalf("Next after %d changes: %v", len(all), err)
-		}
+		require.NoError(s.t, err, "Next after %d changes", len(all))
 		if len(list) == 0 {
 			s.t.Fatal("Next gave nothing and no error")
 		}
@@ -64,18 +65,12 @@ func testWatch(t *testing.T, s *suite) {
 	late := s.s.Watch(s.ctx, from)
 	defer late.Close()
 	for name, got := range map[string][]persistence.Change{"live": <-live, "late": readN(late, writers*rounds)} {
-		if len(got) != writers*rounds {
-			t.Fatalf("%s: %d changes, wanted %d", name, len(got), writers*rounds)
-		}
+		require.Len(t, got, writers*rounds, name)
 		prev := from
 		for _, c := range got {
-			if c.Rev <= prev {
-				t.Fatalf("%s: revision %d after %d", name, c.Rev, prev)
-			}
+			require.Greater(t, c.Rev, prev, name)
 			prev = c.Rev
-			if have := c.Key.ID + "=" + string(c.Value.([]byte)); have != want[c.Rev] {
-				t.Fatalf("%s: revision %d tells of %s, wanted %s", name, c.Rev, have, want[c.Rev])
-			}
+			require.Equal(t, want[c.Rev], c.Key.ID+"="+string(c.Value.([]byte)), "%s: revision %d", name, c.Rev)
 		}
 	}
 }
@@ -120,9 +115,7 @@ func testWatchCompacted(t *testing.T, s *suite) {
 	w = s.s.Watch(s.ctx, rev) // read everything, watch again
 	defer w.Close()
 	last := s.must(persistence.Tx{If: cond(settingKey("x"), rev), Put: []persistence.Put{putSetting("x", "end")}})
-	if got := s.collect(w, last); len(got) != 1 {
-		t.Fatalf("%d changes after watching anew, wanted 1", len(got))
-	}
+	require.Len(t, s.collect(w, last), 1, "changes after watching anew")
 }
 
 func testWatchEnds(t *testing.T, s *suite) {
@@ -137,9 +130,7 @@ func testWatchEnds(t *testing.T, s *suite) {
 	for range 2 {
 		select {
 		case err := <-ends:
-			if !errors.Is(err, context.Canceled) {
-				t.Fatalf("Next: %v, wanted context.Canceled", err)
-			}
+			require.ErrorIs(t, err, context.Canceled, "Next")
 		case <-s.ctx.Done():
 			t.Fatal("Next never returned")
 		}
@@ -170,9 +161,7 @@ func testChangeLog(t *testing.T, s *suite) {
 	}
 	want := func(got, want string) {
 		t.Helper()
-		if got != want {
-			t.Errorf("got %q, wanted %q", got, want)
-		}
+		assert.Equal(t, want, got)
 	}
 	want(text(s.s.Deltas(from, last, 9)), "b>b2 c> >d b2>b3")
 	want(text(s.s.Deltas(from, last, 2)), "b>b2 c> >d")

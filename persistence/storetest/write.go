@@ -14,6 +14,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -24,9 +27,7 @@ func testCAS(t *testing.T, s *suite) {
 	first := s.create(putNode(1, "a"))
 	s.conflict(persistence.Tx{If: cond(k, 0), Put: []persistence.Put{putNode(1, "b")}}, first)
 	second := s.must(persistence.Tx{If: cond(k, first), Put: []persistence.Put{putNode(1, "b")}})
-	if second <= first {
-		t.Fatalf("revision %d after %d", second, first)
-	}
+	require.Greater(t, second, first, "revision")
 	s.conflict(persistence.Tx{If: cond(k, first), Put: []persistence.Put{putNode(1, "c")}}, second)
 	if n, ok := s.s.Node(uuid(1)); !ok || n.Name != "b" || n.Rev != second {
 		t.Fatalf("after the conflict the node is %+v", n)
@@ -39,9 +40,7 @@ func testCAS(t *testing.T, s *suite) {
 	if _, err := s.s.ReadIndex(s.ctx); err != nil { // a follower applies it a moment later
 		t.Fatal(err)
 	}
-	if st := s.s.Stats(); st.Conflicts != 3 {
-		t.Fatalf("Stats count %d conflicts, wanted 3", st.Conflicts)
-	}
+	require.Equal(t, uint64(3), s.s.Stats().Conflicts)
 }
 
 func testCreated(t *testing.T, s *suite) {
@@ -103,9 +102,7 @@ func testMalformed(t *testing.T, s *suite) {
 		if err == nil || errors.Is(err, persistence.ErrUnknown) {
 			t.Errorf("%s: committed at %d with %v, wanted a refusal", name, rev, err)
 		}
-		if tooBig := name == "too big" || name == "big event"; tooBig != errors.Is(err, persistence.ErrTooBig) {
-			t.Errorf("%s: %v", name, err)
-		}
+		assert.Equal(t, name == "too big" || name == "big event", errors.Is(err, persistence.ErrTooBig), "%s: %v", name, err)
 	}
 	large := putNode(1, "")
 	large.Value.(*node.Node).InstanceInfo = map[string]any{"configdrive": strings.Repeat("x", 600<<10), "image_source": "x"}
@@ -113,9 +110,7 @@ func testMalformed(t *testing.T, s *suite) {
 	if err == nil || !strings.Contains(err.Error(), "node "+k.ID) || !strings.Contains(err.Error(), "instance_info/configdrive") || !strings.Contains(err.Error(), "512 KB") {
 		t.Errorf("a large config drive: %v", err)
 	}
-	if n := s.s.Len(persistence.KindNode); n != 0 {
-		t.Fatalf("%d nodes after refusals only", n)
-	}
+	require.Zero(t, s.s.Len(persistence.KindNode))
 	many := make([]persistence.Event, 5000)
 	if _, err := s.s.Commit(s.ctx, persistence.Tx{Events: many}); !errors.Is(err, persistence.ErrTooBig) {
 		t.Fatalf("5000 events: %v, wanted ErrTooBig", err)
@@ -220,12 +215,8 @@ func testValues(t *testing.T, s *suite) {
 	rev := s.create(persistence.Put{Key: nodeKey(1), Value: given})
 	got, _ := s.s.Node(uuid(1))
 	want.Rev, want.Created = rev, rev
-	if !reflect.DeepEqual(got, want) {
-		t.Errorf("node\n got %+v\nwant %+v", got, want)
-	}
-	if given.DriverInfo["ipmi_password"] != "s3cret" {
-		t.Error("the store wrote to the caller's value")
-	}
+	assert.Equal(t, want, got, "node")
+	assert.Equal(t, "s3cret", given.DriverInfo["ipmi_password"], "the store wrote to the caller's value")
 	port := &inventory.Port{
 		UUID: uuid(2), NodeUUID: uuid(1), Address: "52:54:00:00:00:01", PXEEnabled: true,
 		LocalLinkConnection: map[string]any{"switch_id": "a", "password": "x"}, CreatedAt: at,
@@ -234,9 +225,7 @@ func testValues(t *testing.T, s *suite) {
 	gotPort, _ := persistence.One[inventory.Port](s.s, uuid(2))
 	wantPort := *port
 	wantPort.Rev, wantPort.Created = prev, prev
-	if !reflect.DeepEqual(gotPort, &wantPort) {
-		t.Errorf("port\n got %+v\nwant %+v", gotPort, &wantPort)
-	}
+	assert.Equal(t, &wantPort, gotPort, "port")
 	tomb := persistence.Key{Kind: persistence.KindTombstone, ID: uuid(1)}
 	s.create(persistence.Put{Key: tomb, Value: &persistence.Tombstone{Epoch: 4, Deleted: at}})
 	if r, _ := s.s.Get(tomb); !reflect.DeepEqual(r.Value, &persistence.Tombstone{Epoch: 4, Deleted: at}) {
@@ -279,9 +268,7 @@ func testContention(t *testing.T, s *suite) {
 		t.Fatal(err)
 	default:
 	}
-	if st := s.s.Stats(); st.Transactions != writers*rounds+1 {
-		t.Fatalf("%d transactions accepted, wanted %d", st.Transactions, writers*rounds+1)
-	}
+	require.Equal(t, uint64(writers*rounds+1), s.s.Stats().Transactions)
 }
 
 func testSubmit(t *testing.T, s *suite) {
@@ -313,15 +300,11 @@ func testSubmit(t *testing.T, s *suite) {
 	s.s.Submit(persistence.Tx{Put: []persistence.Put{putNode(1, "")}}, func(rev node.Rev, err error) { ch <- answer{0, rev, err} })
 	select {
 	case a := <-ch:
-		if !errors.Is(a.err, persistence.ErrNoCondition) {
-			t.Fatalf("%v, wanted ErrNoCondition", a.err)
-		}
+		require.ErrorIs(t, a.err, persistence.ErrNoCondition)
 	case <-s.ctx.Done():
 		t.Fatal("a refused Submit was not answered")
 	}
-	if s.s.Len(persistence.KindSetting) != n {
-		t.Fatalf("%d settings, wanted %d", s.s.Len(persistence.KindSetting), n)
-	}
+	require.Equal(t, n, s.s.Len(persistence.KindSetting))
 }
 
 func testGivenUp(t *testing.T, s *suite) {

@@ -8,6 +8,9 @@ import (
 	"context"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"ferrite/sim"
 )
 
@@ -20,16 +23,12 @@ func Fleet(t testing.TB, change func(*sim.Config)) *sim.Fleet {
 		change(&cfg)
 	}
 	f, err := sim.New(cfg)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	done := make(chan error, 1)
 	go func() { done <- f.Run(context.Background()) }()
 	t.Cleanup(func() {
 		f.Close()
-		if err := <-done; err != nil {
-			t.Error(err)
-		}
+		assert.NoError(t, <-done)
 	})
 	return f
 }

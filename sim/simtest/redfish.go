@@ -7,6 +7,9 @@ import (
 	"context"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"ferrite/sim"
 	"ferrite/sim/redfish"
 )
@@ -15,16 +18,12 @@ import (
 func Redfish(t testing.TB, fleet *sim.Fleet, vendor string) *redfish.Server {
 	t.Helper()
 	s, err := redfish.New(redfish.Config{Listen: ":0", Vendor: vendor}, fleet)
-	if err != nil {
-		t.Fatal(err)
-	}
+	require.NoError(t, err)
 	done := make(chan error, 1)
 	go func() { done <- s.Run(context.Background()) }()
 	t.Cleanup(func() {
 		s.Close()
-		if err := <-done; err != nil {
-			t.Error(err)
-		}
+		assert.NoError(t, <-done)
 	})
 	return s
 }
