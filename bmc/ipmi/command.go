@@ -10,6 +10,7 @@ import (
 	"github.com/bougou/go-ipmi/pkg/types"
 
 	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/internal/prose"
 )
 
 // errMalformed marks answers that no BMC should give.
@@ -43,7 +44,7 @@ type response interface{ Unpack(data []byte) error }
 func unpack(cmd types.Command, data []byte, into response) (err error) {
 	size := answerSizes[cmd]
 	if len(data) < size.least {
-		return fmt.Errorf("%w: %s has %d bytes: wanted %d", errMalformed, cmd.Name, len(data), size.least)
+		return fmt.Errorf("%w: %s has %s: wanted %d", errMalformed, cmd.Name, prose.Count(len(data), "byte"), size.least)
 	}
 	defer func() {
 		if p := recover(); p != nil {

@@ -127,6 +127,7 @@ func TestEveryCommandWithEveryTruncationOfItsAnswer(t *testing.T) {
 				} else {
 					require.NotEqual(t, x.want, got, "%d bytes", n)
 					require.Contains(t, got, x.short, "%d bytes", n)
+					require.NotContains(t, got, " 1 bytes")
 				}
 			}
 		})

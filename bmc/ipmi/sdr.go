@@ -11,6 +11,7 @@ import (
 	"github.com/bougou/go-ipmi/pkg/types"
 
 	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/internal/prose"
 )
 
 // Record types of the SDR repository (IPMI v2.0, section 43); all others are skipped.
@@ -96,7 +97,7 @@ func parseFactors(b []byte) (factors, error) {
 // untrusted: one that is too short for its type is an error.
 func parseSensors(b []byte) ([]sensor, error) {
 	if len(b) < sdrHeader {
-		return nil, fmt.Errorf("a sensor record has %d bytes: wanted at least %d", len(b), sdrHeader)
+		return nil, fmt.Errorf("a sensor record has %s: wanted at least %d", prose.Count(len(b), "byte"), sdrHeader)
 	}
 	kind, size := b[3], sdrHeader+int(b[4])
 	least := map[byte]int{sdrFull: fullName + 1, sdrCompact: compactName + 1}[kind]

@@ -12,6 +12,7 @@ import (
 	"github.com/bougou/go-ipmi/pkg/types"
 
 	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/internal/prose"
 )
 
 // Bounds on requests and memory per BMC. Large servers have some 300 records of 50 to 70 bytes.
@@ -183,7 +184,7 @@ func (r *sdrReader) whole(id uint16, careful bool) (next uint16, record []byte, 
 		return 0, nil, err
 	}
 	if len(head) != sdrHeader {
-		return next, nil, fmt.Errorf("%w: a record's header has %d bytes: wanted %d", errMalformed, len(head), sdrHeader)
+		return next, nil, fmt.Errorf("%w: a record's header has %s: wanted %d", errMalformed, prose.Count(len(head), "byte"), sdrHeader)
 	}
 	if !wanted(head) {
 		return next, head, nil
@@ -206,7 +207,7 @@ func (r *sdrReader) whole(id uint16, careful bool) (next uint16, record []byte, 
 		case err != nil:
 			return next, nil, err
 		case len(b) < min(want, leastChunk) || len(b) > want:
-			return next, nil, fmt.Errorf("%w: of %d bytes it gave %d", errMalformed, want, len(b))
+			return next, nil, fmt.Errorf("%w: of %s it gave %d", errMalformed, prose.Count(want, "byte"), len(b))
 		}
 		record = append(record, b...)
 	}

@@ -17,6 +17,7 @@ import (
 	"ferrite/bmc/ipmi/engine"
 	"ferrite/bmc/ipmi/rmcp"
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/prose"
 	"ferrite/node"
 )
 
@@ -108,7 +109,7 @@ func readEvent(ask asker, id uint16) (next uint16, entry [selEntry]byte, err err
 			return next, entry, err
 		}
 		if next = res.NextRecordID; len(res.Data) < selEntry {
-			return next, entry, fmt.Errorf("%w: it has %d bytes: wanted %d", errMalformed, len(res.Data), selEntry)
+			return next, entry, fmt.Errorf("%w: it has %s: wanted %d", errMalformed, prose.Count(len(res.Data), "byte"), selEntry)
 		}
 		if entry = [selEntry]byte(res.Data); next != 0 {
 			break

@@ -22,6 +22,7 @@ import (
 	"ferrite/bmc/ipmi/engine"
 	"ferrite/bmc/ipmi/rmcp"
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/prose"
 	"ferrite/node"
 )
 
@@ -175,7 +176,7 @@ func (s *sensor) read(d []byte) bmc.Sensor {
 	var status [2]byte
 	switch {
 	case unpack(types.CommandGetSensorReading, d, &res) != nil:
-		out.Reason = fmt.Sprintf("its reading has %d bytes: wanted at least 2", len(d))
+		out.Reason = fmt.Sprintf("its reading has %s: wanted at least 2", prose.Count(len(d), "byte"))
 	case res.SensorScanningDisabled && !s.awake:
 		text, out.Reason = "Disabled", "it is switched off"
 	default:

@@ -21,6 +21,7 @@ import (
 	"ferrite/internal/cli/settings"
 	"ferrite/internal/cli/ui"
 	"ferrite/internal/config"
+	"ferrite/internal/prose"
 	"ferrite/persistence/archive"
 	"ferrite/persistence/seal"
 )
@@ -148,7 +149,7 @@ func printOpenNodes(w io.Writer, open []archive.OpenNode) {
 		kind := strings.Join(what, "; ")
 		names[kind] = append(names[kind], n.Name)
 	}
-	fmt.Fprintf(w, "the backup has work open on %s, which may be in use by now; look at each machine before you start that work again:\n", ui.Count(len(open), "node"))
+	fmt.Fprintf(w, "the backup has work open on %s, which may be in use by now; look at each machine before you start that work again:\n", prose.Count(len(open), "node"))
 	for _, kind := range slices.Sorted(maps.Keys(names)) {
 		fmt.Fprintf(w, "  %s: %s\n", kind, ui.Plain(strings.Join(slices.Sorted(slices.Values(names[kind])), " ")))
 	}

@@ -23,6 +23,7 @@ import (
 	"ferrite/internal/cli/cmdutil"
 	"ferrite/internal/cli/ui"
 	"ferrite/internal/hostrange"
+	"ferrite/internal/prose"
 )
 
 // Runner sends one request to many nodes. One of the Bind methods ties its options to a command's flags.
@@ -94,7 +95,7 @@ func (m *Runner) Run(c *cobra.Command, what string, names []string, do func(ctx 
 		m.Steps.Begin(above)
 	}
 	if m.Wait && !m.watch && !ui.IsTerminal(c.ErrOrStderr()) && m.Output == "table" {
-		finish = ui.SayWaiting(above, ui.QuietWait, what+" of "+ui.Count(len(names), "node"))
+		finish = ui.SayWaiting(above, ui.QuietWait, what+" of "+prose.Count(len(names), "node"))
 	}
 	results := newOutcomes()
 	ran, err := m.asJob(c, names, results, above, step)

@@ -17,6 +17,7 @@ import (
 	"ferrite/internal/cli/cmdutil"
 	"ferrite/internal/cli/ui"
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/prose"
 )
 
 func newDrain(a *cmdutil.API) *cobra.Command {
@@ -49,7 +50,7 @@ Ctrl-C ends the waiting, not the drain.`,
 			}
 			defer api.Close()
 			if noWait {
-				_, err := fmt.Fprintf(c.OutOrStdout(), "%s drains: it had %s\n", m.Name, ui.Count(m.Nodes, "node"))
+				_, err := fmt.Fprintf(c.OutOrStdout(), "%s drains: it had %s\n", m.Name, prose.Count(m.Nodes, "node"))
 				return err
 			}
 			return w.drained(c, m, api, timeout)
@@ -74,7 +75,7 @@ conductor is uncordoned, drained or restarted.`,
 				return err
 			}
 			api.Close()
-			_, err = fmt.Fprintf(c.OutOrStdout(), "%s is cordoned: it keeps its %s and takes no other\n", m.Name, ui.Count(m.Nodes, "node"))
+			_, err = fmt.Fprintf(c.OutOrStdout(), "%s is cordoned: it keeps its %s and takes no other\n", m.Name, prose.Count(m.Nodes, "node"))
 			return err
 		},
 	}
@@ -124,7 +125,7 @@ func (w *clusterClient) drained(c *cobra.Command, m client.Member, api *client.C
 	began, total, left, silent := time.Now(), 0, m.Nodes, 0 // left: an estimate until the conductor reports
 	operations := 0
 	if !ui.IsTerminal(c.ErrOrStderr()) {
-		defer ui.SayWaiting(c.ErrOrStderr(), ui.QuietWait, m.Name+" to finish its operations and hand over "+ui.Count(m.Nodes, "node"))()
+		defer ui.SayWaiting(c.ErrOrStderr(), ui.QuietWait, m.Name+" to finish its operations and hand over "+prose.Count(m.Nodes, "node"))()
 	}
 	var show func(done, total int)
 	finish := func() {}
@@ -159,9 +160,9 @@ func (w *clusterClient) drained(c *cobra.Command, m client.Member, api *client.C
 			continue
 		}
 		if c.Context().Err() != nil {
-			return fmt.Errorf("interrupted with %s left on %s: the drain goes on, \"ferrite cluster uncordon %s\" ends it", ui.Count(left, "node"), m.Name, m.Name)
+			return fmt.Errorf("interrupted with %s left on %s: the drain goes on, \"ferrite cluster uncordon %s\" ends it", prose.Count(left, "node"), m.Name, m.Name)
 		}
-		return fmt.Errorf("%s still has %s after %s, with %s under way: the drain goes on; \"ferrite node list --long\" shows what runs (reservation)", m.Name, ui.Count(left, "node"), timeout, ui.Count(operations, "operation"))
+		return fmt.Errorf("%s still has %s after %s, with %s under way: the drain goes on; \"ferrite node list --long\" shows what runs (reservation)", m.Name, prose.Count(left, "node"), timeout, prose.Count(operations, "operation"))
 	}
 }
 

@@ -17,6 +17,7 @@ import (
 	"ferrite/client"
 	"ferrite/internal/cli/cmdutil"
 	"ferrite/internal/cli/ui"
+	"ferrite/internal/prose"
 )
 
 func newMembers(a *cmdutil.API) *cobra.Command {
@@ -159,7 +160,7 @@ func memberChanges(out io.Writer, s *client.Cluster, known map[string]string) {
 		known[name] = now
 	}
 	for _, m := range s.Members {
-		tell(m.Name, ui.Plain(m.State+", "+m.Role+", "+ui.Count(m.Nodes, "node")))
+		tell(m.Name, ui.Plain(m.State+", "+m.Role+", "+prose.Count(m.Nodes, "node")))
 	}
 	for name, was := range known {
 		if !seen[name] {
@@ -221,9 +222,9 @@ func printOwners(out io.Writer, o *client.Owners) error {
 		w.Add(ui.Plain(r.Conductor), map[bool]string{true: "True", false: "False"}[r.Alive], r.Placed, r.Recorded, r.Operations)
 	}
 	b := w.Render() + fmt.Sprintf("\n\n%s: %d written last by the conductor that has them, %d by another one, %d by one that is gone, %d by nobody; %s under way.\n",
-		capital(ui.Count(o.Nodes, "node")), o.Recorded.Here, o.Recorded.Other, o.Recorded.Gone, o.Recorded.Nobody, ui.Count(o.Recorded.Pending, "operation"))
+		capital(prose.Count(o.Nodes, "node")), o.Recorded.Here, o.Recorded.Other, o.Recorded.Gone, o.Recorded.Nobody, prose.Count(o.Recorded.Pending, "operation"))
 	if o.Unserved > 0 {
-		b += fmt.Sprintf("%s that nobody looks after: \"ferrite cluster members\" says why.\n", ui.Count(o.Unserved, "node"))
+		b += fmt.Sprintf("%s that nobody looks after: \"ferrite cluster members\" says why.\n", prose.Count(o.Unserved, "node"))
 	}
 	_, err := io.WriteString(out, b)
 	return err

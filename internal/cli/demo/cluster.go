@@ -20,6 +20,7 @@ import (
 	"ferrite/conductor/clusterkey"
 	"ferrite/internal/cli/ui"
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/prose"
 )
 
 // demoMost is how many conductors a demo may have.
@@ -206,9 +207,9 @@ func (c *demoCluster) kill(ctx context.Context, name string) {
 // describeMember describes a conductor: "c1, the log's leader, with 11 nodes".
 func describeMember(m client.Member) string {
 	if m.Role == "leader" {
-		return fmt.Sprintf("%s, the log's leader, with %s", m.Name, ui.Count(m.Nodes, "node"))
+		return fmt.Sprintf("%s, the log's leader, with %s", m.Name, prose.Count(m.Nodes, "node"))
 	}
-	return fmt.Sprintf("%s with %s", m.Name, ui.Count(m.Nodes, "node"))
+	return fmt.Sprintf("%s with %s", m.Name, prose.Count(m.Nodes, "node"))
 }
 
 // measure waits until the surviving conductors own all nodes.
@@ -232,7 +233,7 @@ func (c *demoCluster) measure(ctx context.Context, dead *demoMember, nodes int, 
 			noticed = time.Since(began)
 		}
 		if gone && active == total {
-			took, what := time.Since(began), ui.Count(nodes, "node")
+			took, what := time.Since(began), prose.Count(nodes, "node")
 			if nodes < 0 {
 				what = "nodes"
 			}

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"ferrite/internal/cli/ui"
+	"ferrite/internal/prose"
 )
 
 // keyboard reads single keys, without Enter; Ctrl-C still interrupts.
@@ -121,7 +122,7 @@ func (c *demoCluster) line(ctx context.Context) string {
 	}
 	var parts []string
 	for _, m := range s.Members {
-		part := m.Name + " " + m.Role + " " + ui.Count(m.Nodes, "node")
+		part := m.Name + " " + m.Role + " " + prose.Count(m.Nodes, "node")
 		if m.State != "alive" {
 			part = m.Name + " " + m.State
 		}
@@ -133,7 +134,7 @@ func (c *demoCluster) line(ctx context.Context) string {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	parts = append(parts, ui.Count(s.Nodes, "node"), safe)
+	parts = append(parts, prose.Count(s.Nodes, "node"), safe)
 	if c.takeover != "" {
 		parts = append(parts, "taken over: "+c.takeover)
 	}

@@ -14,6 +14,7 @@ import (
 	"ferrite/internal/cli/cmdutil"
 	"ferrite/internal/cli/ui"
 	"ferrite/internal/hostrange"
+	"ferrite/internal/prose"
 )
 
 func newDelete(a *cmdutil.API) *cobra.Command {
@@ -30,7 +31,7 @@ The command asks first, unless --yes is given. A deployed node must be put into 
 			if err != nil {
 				return err
 			}
-			if err := cmdutil.Confirm(c, m.Yes || m.DryRun(), fmt.Sprintf("Delete %s: %s?", ui.Count(len(names), "node"), ui.Plain(hostrange.Fold(names)))); err != nil {
+			if err := cmdutil.Confirm(c, m.Yes || m.DryRun(), fmt.Sprintf("Delete %s: %s?", prose.Count(len(names), "node"), ui.Plain(hostrange.Fold(names)))); err != nil {
 				return err
 			}
 			m.Yes = true

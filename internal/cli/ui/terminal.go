@@ -5,7 +5,6 @@ package ui
 
 import (
 	"cmp"
-	"fmt"
 	"io"
 	"os"
 	"unicode/utf8"
@@ -57,14 +56,6 @@ func (p Palette) Paint(colour, s string) string {
 		return s
 	}
 	return "\x1b[" + colour + "m" + s + "\x1b[0m"
-}
-
-// Count is "1 node" or "2 nodes".
-func Count(n int, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	return fmt.Sprintf("%d %ss", n, what)
 }
 
 // Cut shortens a text to a number of characters; 0 leaves it whole.
