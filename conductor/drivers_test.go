@@ -4,6 +4,7 @@
 package conductor
 
 import (
+	"cmp"
 	"context"
 	"sync/atomic"
 	"testing"
@@ -13,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc"
+	"ferrite/bmc/bmctest"
 	"ferrite/cluster/clustertest"
 	"ferrite/internal/config"
 	"ferrite/internal/testwait"
@@ -57,25 +59,58 @@ func (*outlet) validate(n *node.Node) error {
 	return nil
 }
 
-func (o *outlet) PowerState(context.Context, *node.Node) (node.PowerState, error) {
+func (o *outlet) PowerState(ctx context.Context, n *node.Node) (node.PowerState, error) {
+	if err := cmp.Or(o.validate(n), ctx.Err()); err != nil {
+		return node.PowerUnknown, err
+	}
 	if o.on.Load() {
 		return node.PowerOn, nil
 	}
 	return node.PowerOff, nil
 }
 
-func (o *outlet) SetPower(ctx context.Context, _ *node.Node, a bmc.Action, p bmc.Permit) error {
-	if err := bmc.CheckPermit(ctx, p); err != nil {
+func (o *outlet) SetPower(ctx context.Context, n *node.Node, a bmc.Action, p bmc.Permit) error {
+	if err := cmp.Or(o.validate(n), ctx.Err(), bmc.CheckPermit(ctx, p)); err != nil {
 		return err
+	}
+	if a != bmc.On && a != bmc.Off {
+		return &node.Error{Kind: node.Unsupported, Text: "an outlet can only be switched on and off"}
 	}
 	o.on.Store(a == bmc.On)
 	o.switched.Add(1)
 	return nil
 }
 
-func (o *outlet) Prepare(*node.Node) (bmc.Handle, error) { return o, nil }
-func (o *outlet) Poll(s bmc.Sink)                        { s.PowerPolled(o.PowerState(context.Background(), nil)) }
-func (*outlet) Close()                                   {}
+// outletHandle is one node's registration with the power sweep.
+type outletHandle struct {
+	read  func() (node.PowerState, error)
+	close func()
+}
+
+func (o *outlet) Prepare(n *node.Node) (bmc.Handle, error) {
+	if err := o.validate(n); err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	return outletHandle{func() (node.PowerState, error) { return o.PowerState(ctx, n) }, cancel}, nil
+}
+
+// Poll answers at once. A driver that talks to a network answers from a goroutine of its own, because Poll must not block.
+func (h outletHandle) Poll(s bmc.Sink) { s.PowerPolled(h.read()) }
+func (h outletHandle) Close()          { h.close() }
+
+func TestAPowerOnlyDriverPassesTheSuite(t *testing.T) {
+	bmctest.Run(t, func(*testing.T) bmctest.Harness {
+		o := new(outlet)
+		in := o.describe().Interfaces[0]
+		d := in.New()
+		d.Skills = in.Skills
+		return bmctest.Harness{
+			Driver: d, Node: &node.Node{DriverInfo: map[string]any{"pdu_address": "127.0.0.1"}}, Bad: &node.Node{},
+			On: o.on.Load, SetOn: o.on.Store, Mutations: func() int { return int(o.switched.Load()) },
+		}
+	})
+}
 
 // with adds the driver to a configuration, as its line in the list and its name in enabled_hardware_types would.
 func (o *outlet) with(cfg Config) Config {

@@ -6,6 +6,7 @@ package bmctest
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -134,6 +135,9 @@ func powerActions(t *testing.T, h Harness) {
 		act bmc.Action
 		on  bool
 	}{{bmc.On, true}, {bmc.On, true}, {bmc.Off, false}, {bmc.On, true}, {bmc.SoftOff, false}} {
+		if step.act == bmc.SoftOff && !slices.Contains(h.Driver.Caps.PowerTargets, node.SoftPowerOff) {
+			continue
+		}
 		require.NoError(t, h.Driver.Power.SetPower(t.Context(), h.Node, step.act, Permit{}), "%s", step.act)
 		if h.On == nil {
 			continue
@@ -194,6 +198,9 @@ func bootDevice(t *testing.T, h Harness) {
 }
 
 func validation(t *testing.T, h Harness) {
+	if h.Driver.Validate == nil {
+		t.Fatal("a driver with power needs Validate")
+	}
 	require.NoError(t, h.Driver.Validate(h.Node), "a good node was refused")
 	if h.Bad == nil {
 		return
