@@ -157,12 +157,7 @@ func newStatus(env *cmdutil.Env) *cobra.Command {
 and the next step.`,
 		Example: "  ferrite secrets status\n" +
 			"  ferrite secrets status -o json | jq .left",
-		RunE: func(c *cobra.Command, _ []string) error {
-			api, err := a.Client(client.WithUserAgent("ferrite-secrets"))
-			if err != nil {
-				return err
-			}
-			defer api.Close()
+		RunE: a.Run(func(c *cobra.Command, api *client.Client, _ []string) error {
 			s, err := api.KeyStatus(c.Context())
 			if err != nil {
 				return err
@@ -187,7 +182,7 @@ and the next step.`,
 			}
 			printKeyAdvice(c, s)
 			return nil
-		},
+		}, client.WithUserAgent("ferrite-secrets")),
 	}
 	cmdutil.BindAPI(c, a)
 	cmdutil.OutputFlag(c, &output, "text", "json", "yaml")
