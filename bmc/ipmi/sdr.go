@@ -189,7 +189,7 @@ func (s *sensor) span(x, divisor byte) float64 {
 // linearised is L of the conversion formula. 70h and above are tables in the BMC, which gives the factors for each
 // reading; L is then linear.
 func (f *factors) linearised(y float64) float64 {
-	switch f.linear { //nolint:exhaustive // go-ipmi has the others
+	switch f.linear {
 	case types.LinearizationFunc_E: // go-ipmi is less exact
 		return math.Exp(y)
 	case types.LinearizationFunc_EXP10: // go-ipmi drops the exponent's fraction
