@@ -20,8 +20,8 @@ import (
 	"ferrite/persistence/storage"
 )
 
-// compactRoom is the free space that a compaction needs beside a copy of the live data: badger's new files, before they hold anything.
-const compactRoom = 2 << 20
+// compactRoom is the free space that a compaction needs beside a copy of the live data: badger writes a memory table out when it opens.
+const compactRoom = 6 << 20
 
 // Compact gives back the space that the data folder of a stopped conductor does not need: it takes a snapshot of the state, cuts the log
 // up to there, and rewrites the state. Entries that the state does not hold yet stay. It needs no key, and room for one copy of the live

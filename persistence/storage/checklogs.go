@@ -125,12 +125,14 @@ func (s *stateFiles) memTables() error {
 	for _, n := range s.mem {
 		m := &memFile{n: n, file: s.file(kindMem, n)}
 		if err := datadir.Sheltered(m.file, func() error {
-			return mapped(m.file, func(data []byte) error {
-				if err := headOf(m.file, data); err != nil {
-					return err
-				}
-				return s.memTable(m, data)
-			})
+			data, err := os.ReadFile(m.file) // not mapped: tmpfs allocates the holes that are read through a map, and may be full
+			if err != nil {
+				return err
+			}
+			if err := headOf(m.file, data); err != nil {
+				return err
+			}
+			return s.memTable(m, data)
 		}); err != nil {
 			return err
 		}
