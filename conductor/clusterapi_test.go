@@ -7,6 +7,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -248,7 +249,7 @@ func TestLoneOverview(t *testing.T) {
 	}
 }
 
-// A conductor with a full disk is named in the refusal, through any conductor, in the member list and in its own status.
+// A conductor with a full disk gives its nodes away, and is named in its refusals, in the member list and in its own status.
 func TestAFullDiskHasAName(t *testing.T) {
 	slow.Test(t, "it waits for real conductors")
 	cs := several(t, 2, nil)
@@ -257,26 +258,22 @@ func TestAFullDiskHasAName(t *testing.T) {
 	full := cs[1].cfg
 	full.MinFree = 1 << 60 // no disk has so much; with a new folder it would not start
 	cs[1] = start(t, full)
-	agree(t, cs...)
 	const whose = "conductor c2: the disk is nearly full"
-	seen := false
-	for i := 0; i < 200 && !seen; i++ { // about half of them are c2's
-		code, text := askOnce(t, cs[0], "POST", "/v1/nodes", fmt.Sprintf(`{"name":"n%d","driver":"fake-hardware"}`, i))
-		seen = code == 503 && strings.Contains(text, whose)
-		if strings.Contains(text, "nearly full") && !seen {
-			t.Fatal(code, text)
-		}
-	}
-	if !seen {
-		t.Error("c2 refuses nothing")
-	}
 	if code, text := askOnce(t, cs[1], "POST", "/v1/chassis", `{}`); code != 503 || !strings.Contains(text, whose) {
 		t.Errorf("asked of c2 itself: %d %s", code, text)
 	}
 	for _, c := range cs {
 		sees(t, c, "who is full", func(s httpapi.ClusterStatus) bool {
-			return len(s.Warnings) == 1 && s.Warnings[0] == "the disk of c2 is nearly full: changes of its nodes are refused until there is room"
+			return len(s.Warnings) == 2 && s.Warnings[0] == "the disk of c2 is nearly full: it has given up its nodes until there is room" // the other says that only c1 takes nodes
 		})
+	}
+	testwait.Until(t, "c1 to have all nodes", func() bool {
+		return !slices.ContainsFunc(cs, func(c *Conductor) bool { m, _ := c.placement.View().Find("c2"); return !m.Cut })
+	})
+	for i := range 16 { // about half of them would be c2's
+		if code, text := ask(t, cs[i%2], "POST", "/v1/nodes", fmt.Sprintf(`{"name":"n%d","driver":"fake-hardware"}`, i)); code != 201 {
+			t.Fatal(code, text)
+		}
 	}
 	for i, want := range []string{"ready\n", "ready, but " + fullDisk + "\n"} {
 		if code, text := get(t, cs[i].APIURL()+"/readyz"); code != 200 || text != want {

@@ -62,6 +62,8 @@ func (f *Follower) Run(ctx context.Context) error {
 	tick := time.NewTicker(200 * time.Millisecond)
 	defer tick.Stop()
 	frozen, known := false, f.Membership.View()
+	var disk lowDisk
+	gaveAway := false
 	var sure *proof // for the newest View; nil = none is needed
 	for {
 		select {
@@ -93,7 +95,14 @@ func (f *Follower) Run(ctx context.Context) error {
 		if !lone {
 			f.Calls.Keep(remotes(now))
 		}
-		if cut := quiet > CutAfter; cut != f.Membership.Self().Cut {
+		if away := disk.givesAway(time.Now(), f.Store.Stats().DiskLow, f.Membership.Self(), now); away != gaveAway {
+			if gaveAway = away; away {
+				f.Logger.Warn("the disk is nearly full: this conductor gives its nodes to the others until there is room")
+			} else {
+				f.Logger.Info("this conductor takes nodes again")
+			}
+		}
+		if cut := quiet > CutAfter || gaveAway; cut != f.Membership.Self().Cut {
 			if err := f.Membership.Update(func(m *cluster.Member) { m.Cut = cut }); err != nil {
 				f.Logger.Error("the other conductors cannot be told that this one is cut off from the log, or is not any more", "error", err)
 			}

@@ -144,7 +144,9 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 	s.Warnings = append(s.Warnings, lagging(s.Members)...)
 	s.Warnings = append(s.Warnings, expiring(s.Members, time.Now())...)
 	for _, m := range v.Members {
-		if m.Full || m.Name == c.Name && c.Store.Stats().DiskLow {
+		if m.Full && m.Cut {
+			s.Warnings = append(s.Warnings, fmt.Sprintf("the disk of %s is nearly full: it has given up its nodes until there is room", m.Name))
+		} else if m.Full || m.Name == c.Name && c.Store.Stats().DiskLow {
 			s.Warnings = append(s.Warnings, fmt.Sprintf("the disk of %s is nearly full: changes of its nodes are refused until there is room", m.Name))
 		}
 	}
