@@ -14,12 +14,26 @@ import (
 // backup that broke off is an error, but a caller that keeps it should still verify it (archive.CheckBackup).
 func (c *Client) Backup(ctx context.Context, w io.Writer) (int64, error) {
 	const path = "/v1/x/backup"
-	if c.baseErr != nil {
-		return 0, c.baseErr
-	}
-	q, err := http.NewRequestWithContext(ctx, http.MethodGet, c.base.String()+path, nil)
+	body, err := c.stream(ctx, http.MethodGet, path)
 	if err != nil {
-		return 0, fmt.Errorf("GET %s: %w", path, err)
+		return 0, err
+	}
+	defer body.Close()
+	n, err := io.Copy(w, body)
+	if err != nil {
+		return n, fmt.Errorf("GET %s: the backup broke off after %d bytes: %w", path, n, err)
+	}
+	return n, nil
+}
+
+// stream sends a request without a body, and returns the body of an answer that may take any time.
+func (c *Client) stream(ctx context.Context, method, path string) (io.ReadCloser, error) {
+	if c.baseErr != nil {
+		return nil, c.baseErr
+	}
+	q, err := http.NewRequestWithContext(ctx, method, c.base.String()+path, nil)
+	if err != nil {
+		return nil, fmt.Errorf("%s %s: %w", method, path, err)
 	}
 	q.Header.Set("User-Agent", c.agent)
 	c.sign(q)
@@ -27,22 +41,18 @@ func (c *Client) Backup(ctx context.Context, w io.Writer) (int64, error) {
 	long.Timeout = 0 // ctx ends it
 	r, err := long.Do(q)
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
-	defer r.Body.Close()
 	if r.StatusCode != http.StatusOK {
+		defer r.Body.Close()
 		b, err := io.ReadAll(io.LimitReader(r.Body, 64<<10))
 		if err != nil {
-			return 0, fmt.Errorf("GET %s: %d, and the answer broke off: %w", path, r.StatusCode, err)
+			return nil, fmt.Errorf("%s %s: %d, and the answer broke off: %w", method, path, r.StatusCode, err)
 		}
-		return 0, readError(http.MethodGet, path, r, b)
+		return nil, readError(method, path, r, b)
 	}
 	c.tellStale(r)
-	n, err := io.Copy(w, r.Body)
-	if err != nil {
-		return n, fmt.Errorf("GET %s: the backup broke off after %d bytes: %w", path, n, err)
-	}
-	return n, nil
+	return r.Body, nil
 }
 
 // KeyStatus describes the key that secrets are sealed with: fingerprints, never keys.

@@ -39,7 +39,7 @@ func (c *Conductor) start(ctx context.Context) error {
 
 // prepare binds all ports and reads all files before any other conductor learns of this one: a later failure would leave peers waiting
 // for it.
-func (c *Conductor) prepare(context.Context) error {
+func (c *Conductor) prepare(ctx context.Context) error {
 	if err := c.cfg.vacant(); err != nil {
 		return err
 	}
@@ -49,6 +49,7 @@ func (c *Conductor) prepare(context.Context) error {
 	if err := c.profile(); err != nil {
 		return err
 	}
+	c.makeRoom(ctx)
 	claim, err := datadir.Take(datadir.Disk{Dir: c.cfg.DataDir, MinFree: c.cfg.MinFree})
 	if err != nil {
 		return err

@@ -125,6 +125,7 @@ var Rules = []Rule{
 	{"cluster:get", Reader, None, None, SystemService},
 	{"cluster:update", Admin, None, None, NoService},
 	{"backup:get", Admin, None, None, NoService},
+	{"folder:compact", Admin, None, None, NoService},
 	{"secrets:manage", Admin, None, None, NoService},
 	{"policy:explain", Reader, Reader, Reader, OwnerService},
 	{"session", Reader, Reader, Reader, OwnerService},

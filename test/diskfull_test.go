@@ -165,3 +165,32 @@ func TestAResultWaitsForRoom(t *testing.T) {
 	}
 	s.await("n1", power("power on"))
 }
+
+// TestADiskWithoutAByte takes the last byte of a conductor's disk: it lives on, resumes by itself, and gives space back when asked.
+func TestADiskWithoutAByte(t *testing.T) {
+	t.Parallel()
+	s := smallDisk(t, "400m")
+	body := map[string]any{"driver": "fake-hardware", "extra": map[string]any{"text": strings.Repeat("x", 100<<10)}}
+	created := func() bool { code, _ := s.call("POST", "/v1/nodes", body); return code == http.StatusCreated }
+	compact := func() string {
+		p := run(t, "compact", "--api", s.api)
+		if code := p.exit(); code != 0 {
+			t.Fatalf("ferrite compact ended with %d:\n%s", code, p.out)
+		}
+		return p.out.String()
+	}
+	testwait.Until(t, "a node", created)
+	compact() // leaves no write under way
+	filler := fill(t, s.p.inside(s.dir), 0)
+	if created() {
+		t.Error("a node was stored on a full disk")
+	}
+	testwait.Until(t, "it to say so", func() bool { return strings.Contains(s.p.out.String(), "takes no entries") })
+	if err := os.Remove(filler); err != nil {
+		t.Fatal(err)
+	}
+	testwait.Until(t, "changes to be taken again", created)
+	if out := compact(); !strings.Contains(out, "gave back") {
+		t.Errorf("ferrite compact said\n%s", out)
+	}
+}

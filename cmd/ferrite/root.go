@@ -54,7 +54,7 @@ func newRoot() *cobra.Command {
 	root.AddCommand(
 		serve.New(&env), demo.New(&env), sim.New(), boot.New(), config.New(&env), cluster.New(&env), node.New(&env), console.New(&env),
 		job.New(&env), policy.New(&env), notifications.New(&env), backup.New(&env), backup.NewVerify(), backup.NewRestore(),
-		secrets.New(&env), doctor.New(&env), doctor.NewSupportBundle(&env), bench.New(&env), newMan(), newVersion())
+		backup.NewCompact(&env), secrets.New(&env), doctor.New(&env), doctor.NewSupportBundle(&env), bench.New(&env), newMan(), newVersion())
 	complete(root)
 	root.PersistentPreRun = func(c *cobra.Command, _ []string) { settings.UseLocalAPI(c) }
 	return root

@@ -1,8 +1,8 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package archive works on data at rest. It verifies backups and data folders, restores a folder from a backup, and recovers a folder that
-// has lost its peers as a single-voter log.
+// Package archive works on data at rest. It verifies backups and data folders, restores a folder from a backup, compacts one, and recovers
+// a folder that has lost its peers as a single-voter log.
 //
 // # Usage
 //

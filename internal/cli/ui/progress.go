@@ -26,13 +26,18 @@ func NewBars(w io.Writer, width int, every time.Duration) *mpb.Progress {
 
 // Progress shows a bar on a terminal and nothing elsewhere. about may be too low; 0 = not known.
 func Progress(w io.Writer, what string) (step func(done, about int), finish func()) {
+	return ProgressEvery(w, what, 100)
+}
+
+// ProgressEvery is Progress for a bar that moves when done is a multiple of every.
+func ProgressEvery(w io.Writer, what string, every int) (step func(done, about int), finish func()) {
 	if !IsTerminal(w) {
 		return func(int, int) {}, func() {}
 	}
 	p := NewBars(w, 40, 80*time.Millisecond)
 	bar := AddCounter(p, what, 0)
 	return func(done, about int) {
-			if done%100 == 0 || done == about {
+			if done%every == 0 || done == about {
 				bar.SetTotal(int64(max(about, done+1)), false)
 				bar.SetCurrent(int64(done))
 			}
