@@ -34,12 +34,12 @@ type command struct {
 
 // order implements a command. Only check is called with the machine locked.
 type order struct {
-	quick bool                                   // synchronous: done before the response
-	takes []string                               // of a quick one: all parameters that it knows
-	check func(fields) string                    // what is wrong with the parameters, "" = nothing
-	names func(fields) mark                      // of a step, for the ledger
-	do    func(*process, fields) (any, *failure) // nil = there is nothing to do
-	then  func(*process)                         // runs after the response is sent
+	quick bool                // synchronous: done before the response
+	takes []string            // of a quick one: all parameters that it knows
+	check func(fields) string // what is wrong with the parameters, "" = nothing
+	names func(fields) mark   // of a step, for the ledger
+	do    func(*process, fields) (any, *failure)
+	then  func(*process) // runs after the response is sent
 }
 
 // mark identifies a step in the ledger.
@@ -103,7 +103,7 @@ func (p *process) told(body []byte) (int, any, *command) {
 	m.farm.commands.Add(1)
 	if o.quick {
 		m.mu.Unlock() // no other command starts while this one runs
-		result, err := o.run(p, *b.Params)
+		result, err := o.do(p, *b.Params)
 		m.mu.Lock()
 		p.ends(c, result, err)
 		c.then = o.then
@@ -118,7 +118,7 @@ func (p *process) does(o order, c *command, params fields) {
 	if !p.alive() {
 		return
 	}
-	result, err := o.run(p, params)
+	result, err := o.do(p, params)
 	m := p.m
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -130,13 +130,6 @@ func (p *process) does(o order, c *command, params fields) {
 	if o.then != nil && err == nil {
 		m.farm.later(m.farm.cfg.pause(time.Second), func() { o.then(p) })
 	}
-}
-
-func (o order) run(p *process, params fields) (any, *failure) {
-	if o.do == nil {
-		return nil, nil
-	}
-	return o.do(p, params)
 }
 
 // ends records a command's result; the caller holds mu.

@@ -8,7 +8,6 @@ import (
 	"bytes"
 	"cmp"
 	"compress/gzip"
-	"context"
 	"crypto/md5" //nolint:gosec // old images have such sums
 	"crypto/sha256"
 	"crypto/sha512"
@@ -22,6 +21,8 @@ import (
 	"net/http"
 	"strings"
 	"time"
+
+	"ferrite/internal/ctxtime"
 
 	"github.com/google/uuid"
 )
@@ -102,9 +103,6 @@ func writeImage(p *process, f fields) (any, *failure) {
 		p.m.mu.Lock()
 		p.wrote = true
 		if !streamed {
-			if p.kept == nil {
-				p.kept = map[string]bool{}
-			}
 			p.kept[info.ID] = true
 		}
 		p.m.mu.Unlock()
@@ -181,12 +179,8 @@ func (p *process) download(info imageInfo) (Disk, error) {
 	}
 	var err error
 	for try := range downloadTries {
-		if try > 0 {
-			select {
-			case <-time.After(p.m.farm.cfg.pause(downloadPause)):
-			case <-p.over:
-				return d, errors.New("the agent has ended")
-			}
+		if try > 0 && !ctxtime.Sleep(p.ctx, p.m.farm.cfg.pause(downloadPause)) {
+			return d, errors.New("the agent has ended")
 		}
 		if err = p.check(&d, info); err == nil {
 			return d, nil
@@ -200,16 +194,7 @@ func (p *process) download(info imageInfo) (Disk, error) {
 
 // check reads an image to its end. d.Checked stays false when its sum is of a kind that is not computed here.
 func (p *process) check(d *Disk, info imageInfo) error {
-	ctx, cancel := context.WithCancel(p.m.farm.ctx)
-	defer cancel()
-	go func() { // ends with the download
-		select {
-		case <-p.over:
-			cancel()
-		case <-ctx.Done():
-		}
-	}()
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, d.Image, nil)
+	req, err := http.NewRequestWithContext(p.ctx, http.MethodGet, d.Image, nil)
 	if err != nil {
 		return err
 	}

@@ -9,6 +9,8 @@ import (
 	"net/http"
 	"strings"
 	"time"
+
+	"ferrite/internal/ctxtime"
 )
 
 // inspect sends the inventory before the lookup, if the kernel parameters ask for it. The lookup follows even if that fails.
@@ -38,10 +40,7 @@ func (p *process) inspect() {
 			break
 		}
 		err = nil
-		select {
-		case <-time.After(p.m.farm.cfg.pause(between(5*time.Second, 1, 6))):
-		case <-p.over:
-		}
+		ctxtime.Sleep(p.ctx, p.m.farm.cfg.pause(between(5*time.Second, 1, 6)))
 	}
 	if err != nil {
 		p.says(Lookup, "inspection: "+err.Error())

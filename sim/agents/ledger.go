@@ -84,20 +84,14 @@ func (f *Farm) Look(i int) Ledger {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	l := Ledger{
-		Index: i, MAC: m.mac(), State: m.state, Note: m.note, Boots: m.boots, Node: m.node, Heartbeats: m.beats, Refused: m.refused,
-		Fault: m.fault, RescueHash: m.rescueHash, Commands: slices.Clone(m.told),
-	}
-	l.State = cmp.Or(l.State, Off)
-	if l.Commands == nil {
-		l.Commands = []Command{}
+		Index: i, MAC: m.mac(), State: cmp.Or(m.state, Off), Note: m.note, Boots: m.boots, Node: m.node, Heartbeats: m.beats, Refused: m.refused,
+		Fault: m.fault, RescueHash: m.rescueHash, Commands: append([]Command{}, m.told...),
 	}
 	if m.agent != nil {
-		at := m.agent.started
-		l.StartedAt = &at
+		l.StartedAt = new(m.agent.started)
 	}
 	if m.beats > 0 {
-		at := m.lastBeat
-		l.LastHeartbeat = &at
+		l.LastHeartbeat = new(m.lastBeat)
 	}
 	if m.disk != nil {
 		d := *m.disk

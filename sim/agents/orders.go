@@ -25,12 +25,12 @@ var orders = map[string]order{
 	"service.execute_service_step": {check: wantStep, names: named, do: execute("service")},
 	"standby.prepare_image":        {check: wantImage, do: writeImage},
 	"standby.get_partition_uuids":  {quick: true, do: partitions},
-	"standby.sync":                 {quick: true},
+	"standby.sync":                 {quick: true, do: nothing},
 	"standby.power_off":            {do: setClock, then: powerOff},
-	"standby.run_image":            {then: restart},
+	"standby.run_image":            {do: nothing, then: restart},
 	"image.install_bootloader":     {do: installBootloader},
 	"rescue.finalize_rescue":       {quick: true, takes: []string{"rescue_password", "hashed"}, do: setPassword, then: leaves(Rescue)},
-	"system.lockdown":              {quick: true, then: leaves(Locked)},
+	"system.lockdown":              {quick: true, do: nothing, then: leaves(Locked)},
 	"log.collect_system_logs":      {quick: true, do: collectLogs},
 	"poll.get_hardware_info":       {quick: true, do: func(p *process, _ fields) (any, *failure) { return p.inventory()["inventory"], nil }},
 }
@@ -42,16 +42,12 @@ func wantStep(f fields) string {
 	return ""
 }
 
+// wantImage says which field of an image is missing.
 func wantImage(f fields) string {
 	var info map[string]json.RawMessage
 	if json.Unmarshal(f["image_info"], &info) != nil {
 		return "wanted image_info"
 	}
-	return lacks(info)
-}
-
-// lacks says which field of an image is missing.
-func lacks(info map[string]json.RawMessage) string {
 	for _, key := range []string{"id", "urls"} {
 		if info[key] == nil {
 			return "Image is missing '" + key + "' field."

@@ -4,6 +4,7 @@
 package agents
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -18,11 +19,11 @@ import (
 // process is an agent from its start to its end. The machine's mu guards its mutable fields.
 type process struct {
 	m       *machine
-	life    int
 	params  map[string]string // of the kernel
 	started time.Time         // by its own clock
-	over    chan struct{}     // closed at its end
-	threads chan struct{}     // requests that it is busy with
+	ctx     context.Context   // ends with the agent, or with the farm
+	cancel  context.CancelFunc
+	threads chan struct{} // requests that it is busy with
 
 	apis     []string // the one that answered last is the first
 	minor    int      // of the API's newest version
@@ -61,7 +62,7 @@ const (
 // run starts an agent. It knows nothing of the one before it.
 func (m *machine) run(life int, params map[string]string) {
 	p := &process{
-		m: m, life: life, params: params, started: time.Now(), over: make(chan struct{}), threads: make(chan struct{}, threads),
+		m: m, params: params, started: time.Now(), kept: map[string]bool{}, threads: make(chan struct{}, threads),
 		token: params["ipa-agent-token"], managers: "1.0",
 	}
 	for _, api := range strings.Split(params["ipa-api-url"], ",") {
@@ -80,6 +81,7 @@ func (m *machine) run(life int, params map[string]string) {
 	if m.fault == Clock {
 		p.started = time.Unix(0, 0).Add(time.Duration(m.boots) * time.Minute)
 	}
+	p.ctx, p.cancel = context.WithCancel(m.farm.ctx)
 	p.forged = m.harm(Certificate)
 	m.agent, m.state, m.note = p, Lookup, ""
 	m.mu.Unlock()
@@ -95,7 +97,7 @@ func (m *machine) endAgent() {
 		return
 	}
 	m.agent = nil
-	close(p.over)
+	p.cancel()
 	if p.beat != nil {
 		p.beat.Stop()
 	}
@@ -105,14 +107,7 @@ func (m *machine) endAgent() {
 }
 
 // alive reports whether the agent has not ended.
-func (p *process) alive() bool {
-	select {
-	case <-p.over:
-		return false
-	default:
-		return true
-	}
-}
+func (p *process) alive() bool { return p.ctx.Err() == nil }
 
 // says records the agent's state and a note.
 func (p *process) says(s State, note string) bool {

@@ -47,7 +47,7 @@ func (f *Farm) serve(w http.ResponseWriter, r *http.Request) {
 	}
 	select {
 	case p.threads <- struct{}{}:
-	case <-p.over:
+	case <-p.ctx.Done():
 		panic(http.ErrAbortHandler)
 	case <-r.Context().Done():
 		panic(http.ErrAbortHandler)
@@ -61,14 +61,14 @@ func (f *Farm) serve(w http.ResponseWriter, r *http.Request) {
 	if late {
 		select {
 		case <-time.After(f.cfg.pause(between(time.Second, 1, 5))):
-		case <-p.over:
+		case <-p.ctx.Done():
 		case <-r.Context().Done():
 		}
 	}
 	if deafUntil != nil {
 		select {
 		case <-deafUntil:
-		case <-p.over:
+		case <-p.ctx.Done():
 		case <-r.Context().Done():
 		}
 	}
@@ -81,7 +81,7 @@ func (f *Farm) serve(w http.ResponseWriter, r *http.Request) {
 		m.mu.Unlock()
 		select {
 		case <-c.done:
-		case <-p.over:
+		case <-p.ctx.Done():
 			panic(http.ErrAbortHandler)
 		case <-r.Context().Done(): // the agent does not see that, and keeps waiting
 			leave = !p.abandon(c)

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"ferrite/internal/ctxtime"
 )
 
 // step is a step that the agent has.
@@ -208,11 +210,6 @@ func nothing(*process, fields) (any, *failure) { return nil, nil }
 func sleep(p *process, f fields) (any, *failure) {
 	seconds := 1.0
 	_ = json.Unmarshal(f["seconds"], &seconds) // else the default
-	t := time.NewTimer(p.m.farm.cfg.pause(time.Duration(seconds * float64(time.Second))))
-	defer t.Stop()
-	select {
-	case <-t.C:
-	case <-p.over:
-	}
+	ctxtime.Sleep(p.ctx, p.m.farm.cfg.pause(time.Duration(seconds*float64(time.Second))))
 	return "slept", nil
 }
