@@ -6,6 +6,7 @@ package sim
 import (
 	"fmt"
 	"net/netip"
+	"slices"
 	"sync"
 	"time"
 )
@@ -33,8 +34,7 @@ type BMC struct {
 	ack        acknowledge
 	sessions   []*session
 	polls      uint64
-	logged     []Command // ring
-	logAt      int
+	logged     []Command // the last ringSize, oldest first
 	lastID     uint32
 	sdr        *repository // nil = standard
 	sdrVersion byte        // in the time of the last change
@@ -135,10 +135,7 @@ func (b *BMC) Polls() uint64 { b.mu.Lock(); defer b.mu.Unlock(); return b.polls 
 func (b *BMC) Commands() []Command {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if len(b.logged) < ringSize {
-		return append([]Command(nil), b.logged...)
-	}
-	return append(append([]Command(nil), b.logged[b.logAt:]...), b.logged[:b.logAt]...)
+	return slices.Clone(b.logged)
 }
 
 // BootDevice is what the machine boots from next, "" = its own order.
@@ -167,12 +164,10 @@ func (b *BMC) flags() [5]byte {
 }
 
 func (b *BMC) log(c Command) {
-	if len(b.logged) < ringSize {
-		b.logged = append(b.logged, c)
-		return
+	if len(b.logged) == ringSize {
+		b.logged = slices.Delete(b.logged, 0, 1)
 	}
-	b.logged[b.logAt] = c
-	b.logAt = (b.logAt + 1) % ringSize
+	b.logged = append(b.logged, c)
 }
 
 // switchPower changes the machine's power; one-time boot flags are used up when it comes on.

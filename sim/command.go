@@ -113,16 +113,8 @@ func sum(p []byte) byte {
 
 // execute runs one command; its answer data goes to out.
 func (b *BMC) execute(s *session, netfn, cmd byte, d, out []byte) (cc byte, n int) {
-	if s == nil { // commands allowed without a session (IPMI appendix G)
-		switch [2]byte{netfn, cmd} {
-		case [2]byte{app, 0x38}:
-			return b.authCapabilities(d, out)
-		case [2]byte{app, 0x54}:
-			return cipherSuites(d, out)
-		case [2]byte{app, 0x37}:
-			g := b.guid()
-			return ok, copy(out, g[:])
-		}
+	sessionless := netfn == app && (cmd == 0x37 || cmd == 0x38 || cmd == 0x54) // commands allowed without a session (IPMI appendix G)
+	if s == nil && !sessionless || (netfn == sensorEvent || netfn == storage) && b.withholds(s) {
 		return ccPrivilege, 0
 	}
 	switch netfn {
@@ -133,14 +125,8 @@ func (b *BMC) execute(s *session, netfn, cmd byte, d, out []byte) (cc byte, n in
 	case transport:
 		return solConfiguration(cmd, d, out)
 	case sensorEvent:
-		if b.withholds(s) {
-			return ccPrivilege, 0
-		}
 		return b.sensorCommand(cmd, d, out)
 	case storage:
-		if b.withholds(s) {
-			return ccPrivilege, 0
-		}
 		if cmd >= 0x40 {
 			return b.selCommand(s, cmd, d, out)
 		}

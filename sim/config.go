@@ -4,7 +4,6 @@
 package sim
 
 import (
-	"cmp"
 	"fmt"
 	"net"
 	"net/netip"
@@ -33,10 +32,6 @@ type Config struct {
 	SOLRetries int                  // how often unacknowledged console output is repeated; 0 = as the kind of BMC does
 
 	Socket Socket // replaces the socket of Listen, so that tests can run on a fake clock; nil = none
-}
-
-func (c Config) sdrChunk() int {
-	return cmp.Or(c.SDRChunk, maxReplyData-2)
 }
 
 // Defaults are 200 quick, healthy BMCs.
@@ -91,8 +86,7 @@ func (c Config) validate() error {
 	}
 	if c.Control != "" {
 		host, _, err := net.SplitHostPort(c.Control)
-		ip := net.ParseIP(host)
-		if err != nil || host != "localhost" && (ip == nil || !ip.IsLoopback()) {
+		if err != nil || host != "localhost" && !net.ParseIP(host).IsLoopback() {
 			return fmt.Errorf("control is %q: wanted a loopback address with a port, like 127.0.0.1:6231", c.Control)
 		}
 	}

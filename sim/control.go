@@ -69,12 +69,8 @@ func (f *Fleet) document(b *BMC) bmcDoc {
 	d.BootDevice, d.BootPersistent = b.BootDevice()
 	b.mu.Lock()
 	d.Dead, d.RefusePower, d.LoseReplies, d.Fault = b.dead, b.refuse, b.mute, b.fault
-	l := f.cfg.Latency
-	if b.latency != nil {
-		l = *b.latency
-	}
+	d.Latency = b.delay().String()
 	b.mu.Unlock()
-	d.Latency = l.String()
 	for _, c := range b.Commands() {
 		d.Commands = append(d.Commands, commandDoc{c.Time, c.Source.String(), fmt.Sprintf("0x%08x", c.Session), c.NetFn, c.Cmd, c.Name, hex.EncodeToString(c.Data), c.Completion})
 	}
@@ -103,25 +99,28 @@ func (f *Fleet) handler() *http.ServeMux {
 			"packets_in": s.PacketsIn, "packets_out": s.PacketsOut, "commands": s.Commands, "repeats": s.Repeats, "auth_failures": s.AuthFailures, "drops": s.Drops,
 		})
 	})
-	mux.HandleFunc("GET /bmcs/{i}", func(w http.ResponseWriter, r *http.Request) {
-		if b := f.named(w, r); b != nil {
-			reply(w, http.StatusOK, f.document(b))
-		}
-	})
-	mux.HandleFunc("PUT /bmcs/{i}", func(w http.ResponseWriter, r *http.Request) {
+	f.resource(mux, "/bmcs/{i}", func(b *BMC) any { return f.document(b) }, (*BMC).change)
+	f.resource(mux, "/bmcs/{i}/console", func(b *BMC) any { return b.Serial() }, (*BMC).changeConsole)
+	return mux
+}
+
+// resource adds GET and PUT of a BMC's document to mux. Both answer with what show returns.
+func (f *Fleet) resource(mux *http.ServeMux, path string, show func(*BMC) any, change func(*BMC, http.ResponseWriter, *http.Request) error) {
+	serve := func(w http.ResponseWriter, r *http.Request) {
 		b := f.named(w, r)
 		if b == nil {
 			return
 		}
-		if err := b.change(w, r); err != nil {
-			reply(w, http.StatusBadRequest, map[string]string{"error": err.Error()})
-			return
+		if r.Method == http.MethodPut {
+			if err := change(b, w, r); err != nil {
+				reply(w, http.StatusBadRequest, map[string]string{"error": err.Error()})
+				return
+			}
 		}
-		reply(w, http.StatusOK, f.document(b))
-	})
-	mux.HandleFunc("GET /bmcs/{i}/console", f.serveConsole)
-	mux.HandleFunc("PUT /bmcs/{i}/console", f.serveConsole)
-	return mux
+		reply(w, http.StatusOK, show(b))
+	}
+	mux.HandleFunc("GET "+path, serve)
+	mux.HandleFunc("PUT "+path, serve)
 }
 
 func (f *Fleet) named(w http.ResponseWriter, r *http.Request) *BMC {

@@ -4,6 +4,7 @@
 package sim
 
 import (
+	"container/heap"
 	"net/netip"
 	"sync"
 	"time"
@@ -14,8 +15,8 @@ import (
 // delays holds delayed replies in one heap, with reused buffers and no timer per packet.
 type delays struct {
 	mu   sync.Mutex // guards heap and free
-	heap []latePacket
-	free [][]byte
+	heap lateHeap
+	free []*latePacket
 	wake chan struct{} // capacity 1: the earliest reply changed
 }
 
@@ -26,20 +27,32 @@ type latePacket struct {
 	data  []byte
 }
 
+// lateHeap implements heap.Interface, with the earliest packet on top.
+type lateHeap []*latePacket
+
+func (h lateHeap) Len() int           { return len(h) }
+func (h lateHeap) Less(i, j int) bool { return h[i].at.Before(h[j].at) }
+func (h lateHeap) Swap(i, j int)      { h[i], h[j] = h[j], h[i] }
+func (h *lateHeap) Push(p any)        { *h = append(*h, p.(*latePacket)) }
+
+func (h *lateHeap) Pop() any {
+	p := (*h)[len(*h)-1]
+	*h = (*h)[:len(*h)-1]
+	return p
+}
+
 func (d *delays) add(at time.Time, m *udpbatch.Msg) {
 	d.mu.Lock()
-	var buf []byte
+	defer d.mu.Unlock()
+	var p *latePacket
 	if n := len(d.free); n > 0 {
-		buf, d.free = d.free[n-1], d.free[:n-1]
+		p, d.free = d.free[n-1], d.free[:n-1]
+	} else {
+		p = &latePacket{}
 	}
-	d.heap = append(d.heap, latePacket{at, m.Peer, m.Local, append(buf[:0], m.Data()...)})
-	h, i := d.heap, len(d.heap)-1
-	for i > 0 && h[i].at.Before(h[(i-1)/2].at) { // up
-		h[i], h[(i-1)/2] = h[(i-1)/2], h[i]
-		i = (i - 1) / 2
-	}
-	d.mu.Unlock()
-	if i > 0 {
+	*p = latePacket{at, m.Peer, m.Local, append(p.data[:0], m.Data()...)}
+	heap.Push(&d.heap, p)
+	if d.heap[0] != p {
 		return
 	}
 	select {
@@ -53,40 +66,19 @@ func (d *delays) due(now time.Time, b *udpbatch.Batch) (n int, next time.Duratio
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for len(d.heap) > 0 && n < len(b.Msgs) {
-		p := &d.heap[0]
+		p := d.heap[0]
 		if w := p.at.Sub(now); w > 0 {
 			return n, w
 		}
 		b.Msgs[n].Set(p.peer, p.local, p.data)
-		d.free = append(d.free, p.data)
-		d.removeFirst()
+		d.free = append(d.free, p)
+		heap.Pop(&d.heap)
 		n++
 	}
 	if len(d.heap) > 0 {
 		return n, 0
 	}
 	return n, time.Hour
-}
-
-// removeFirst takes the earliest out of the heap; the caller holds mu.
-func (d *delays) removeFirst() {
-	last := len(d.heap) - 1
-	d.heap[0], d.heap[last] = d.heap[last], latePacket{}
-	d.heap = d.heap[:last]
-	for h, i := d.heap, 0; ; {
-		c := 2*i + 1
-		if c >= last {
-			return
-		}
-		if c+1 < last && h[c+1].at.Before(h[c].at) {
-			c++
-		}
-		if !h[c].at.Before(h[i].at) {
-			return
-		}
-		h[i], h[c] = h[c], h[i]
-		i = c
-	}
 }
 
 // sendLate sends delayed replies when their time has come; with latency on, nobody else sends on the batch path often,

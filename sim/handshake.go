@@ -27,16 +27,19 @@ const (
 	nameOnly            = 0x10 // of the role byte: look the user up by name alone (IPMI 13.20)
 )
 
+// replyHead writes the eight bytes that begin every answer of a handshake, and returns their number. A refusal has no more.
+func replyHead(out []byte, tag, status byte, console uint32) int {
+	copy(out, []byte{tag, status, 0, 0})
+	le.PutUint32(out[4:], console)
+	return 8
+}
+
 // open answers an Open Session request (IPMI 13.17, 13.18).
 func (b *BMC) open(p, out []byte) int {
 	if len(p) < 32 {
 		return 0
 	}
-	refuse := func(status byte) int {
-		copy(out, []byte{p[0], status, 0, 0})
-		copy(out[4:8], p[4:8])
-		return 8
-	}
+	refuse := func(status byte) int { return replyHead(out, p[0], status, le.Uint32(p[4:])) }
 	if p[8] != 0 || p[16] != 1 || p[24] != 2 {
 		return refuse(statusBadPayload)
 	}
@@ -87,16 +90,12 @@ func (b *BMC) rakp1(p, out []byte) int {
 		return 0
 	}
 	s := b.find(le.Uint32(p[4:]))
+	if s == nil || s.active {
+		return b.deny(out, p[0], statusBadSession, 0)
+	}
 	refuse := func(status byte) int {
-		if s == nil {
-			return b.deny(out, p[0], status, 0)
-		}
 		b.drop(s.id)
 		return b.deny(out, p[0], status, s.console)
-	}
-	if s == nil || s.active {
-		s = nil
-		return refuse(statusBadSession)
 	}
 	if p[27] > handshakeMaxNameLen {
 		return refuse(statusBadName)
@@ -131,14 +130,11 @@ func (b *BMC) rakp1(p, out []byte) int {
 	_, _ = rand.Read(s.rm[:]) // never fails
 	s.last = time.Now()
 	guid := b.guid()
-	copy(out, []byte{p[0], 0, 0, 0})
-	le.PutUint32(out[4:], s.console)
+	replyHead(out, p[0], 0, s.console)
 	copy(out[8:24], s.rm[:])
 	copy(out[24:40], guid[:])
-	var ids [8]byte
-	le.PutUint32(ids[:], s.console)
-	le.PutUint32(ids[4:], s.id)
-	m := s.suite.mac(b.password(), ids[:], s.rc[:], s.rm[:], guid[:], []byte{b.hashed(s), byte(len(s.user))}, s.user)
+	ids := le.AppendUint32(le.AppendUint32(nil, s.console), s.id)
+	m := s.suite.mac(b.password(), ids, s.rc[:], s.rm[:], guid[:], []byte{b.hashed(s), byte(len(s.user))}, s.user)
 	switch {
 	case b.fault == Supermicro20 || b.fault == Sun20:
 		m = append(m, 0)
@@ -165,31 +161,24 @@ func (b *BMC) rakp3(p, out []byte) int {
 	if s == nil || s.user == nil {
 		return b.deny(out, p[0], statusBadSession, 0)
 	}
-	var console [4]byte
-	le.PutUint32(console[:], s.console)
-	refuse := func(status byte) int {
-		copy(out, []byte{p[0], status, 0, 0})
-		copy(out[4:8], console[:])
+	reject := func() {
+		b.badLogin()
 		if !s.active { // only a client with the password may end a live session
 			b.drop(s.id)
 		}
-		return 8
 	}
 	if p[1] != 0 { // the console found our code wrong: it has another password
-		b.badLogin()
-		if !s.active {
-			b.drop(s.id)
-		}
+		reject()
 		return 0
 	}
 	role, user := b.hashed(s), s.user
 	if b.fault == Intel20 {
 		role, user = role&^nameOnly, bytes.TrimRight(user, "\x00")
 	}
-	want := s.suite.mac(b.password(), s.rm[:], console[:], []byte{role, byte(len(user))}, user)
+	want := s.suite.mac(b.password(), s.rm[:], le.AppendUint32(nil, s.console), []byte{role, byte(len(user))}, user)
 	if !hmac.Equal(want, p[8:]) {
-		b.badLogin()
-		return refuse(statusBadCheck)
+		reject()
+		return replyHead(out, p[0], statusBadCheck, s.console)
 	}
 	// A retransmission derives new keys from the previous ones, as in OpenBMC, which breaks an established session.
 	s.sik = append(s.integrityKey(b.password(), b.hashed(s)), s.sik...)
@@ -200,10 +189,7 @@ func (b *BMC) rakp3(p, out []byte) int {
 		s.priv = min(privUser, s.role&0xf) // a session starts as user (IPMI 22.18)
 	}
 	guid := b.guid()
-	var id [4]byte
-	le.PutUint32(id[:], s.id)
-	icv := s.suite.mac(s.sik, s.rc[:], id[:], guid[:])
-	copy(out, []byte{p[0], 0, 0, 0})
-	copy(out[4:8], console[:])
+	icv := s.suite.mac(s.sik, s.rc[:], le.AppendUint32(nil, s.id), guid[:])
+	replyHead(out, p[0], 0, s.console)
 	return 8 + copy(out[8:], icv[:s.suite.authLen])
 }

@@ -5,6 +5,7 @@ package sim
 
 import (
 	"crypto/hmac"
+	"crypto/subtle"
 	"encoding/binary"
 	"net/netip"
 	"time"
@@ -165,9 +166,7 @@ func (s *session) decrypt(p []byte) []byte {
 	for blk := p[16:]; len(blk) > 0; blk = blk[16:] {
 		copy(next[:], blk)
 		s.block.Decrypt(blk[:16], blk[:16])
-		for i := range iv {
-			blk[i] ^= iv[i]
-		}
+		subtle.XORBytes(blk, blk[:16], iv[:])
 		iv = next
 	}
 	data := p[16:]
@@ -210,9 +209,7 @@ func (s *session) seal(out []byte, kind byte, k int, fault Fault) int {
 	total := k + pad + 1
 	prev := iv
 	for blk := data[:total]; len(blk) > 0; blk = blk[16:] {
-		for i := range 16 {
-			blk[i] ^= prev[i]
-		}
+		subtle.XORBytes(blk, blk[:16], prev)
 		s.block.Encrypt(blk[:16], blk[:16])
 		prev = blk[:16]
 	}

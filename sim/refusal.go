@@ -14,9 +14,7 @@ func (b *BMC) deny(out []byte, tag, status byte, console uint32) int {
 		out[1] = status
 		return rakp2Len
 	}
-	copy(out, []byte{tag, status, 0, 0})
-	le.PutUint32(out[4:], console)
-	return 8
+	return replyHead(out, tag, status, console)
 }
 
 // rakp2Len is the length of RAKP 2 without its code.

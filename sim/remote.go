@@ -35,11 +35,7 @@ type Condition struct {
 func (b *BMC) Condition() Condition {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	c := Condition{Dead: b.dead, LoseReplies: b.mute, Latency: b.f.cfg.Latency, Password: string(b.password()), Boots: b.boots, Cut: b.cut}
-	if b.latency != nil {
-		c.Latency = *b.latency
-	}
-	return c
+	return Condition{Dead: b.dead, LoseReplies: b.mute, Latency: b.delay(), Password: string(b.password()), Boots: b.boots, Cut: b.cut}
 }
 
 // Control executes and logs a chassis command ("power on", "power off", "power cycle", "reset", "nmi" or "soft off"), and reports

@@ -204,7 +204,7 @@ func (b *BMC) sdrCommand(cmd byte, d, out []byte) (byte, int) {
 		case count == 0xff:
 			count = len(rec) - at
 		}
-		if count > maxReplyData-2 || count > b.f.cfg.sdrChunk() {
+		if count > maxReplyData-2 || b.f.cfg.SDRChunk != 0 && count > b.f.cfg.SDRChunk {
 			return ccTooMany, 0
 		}
 		next := id + 1

@@ -4,6 +4,7 @@
 package sim
 
 import (
+	"bytes"
 	"crypto/aes"
 	"crypto/cipher"
 	"crypto/hmac"
@@ -11,6 +12,7 @@ import (
 	"crypto/sha256"
 	"hash"
 	"net/netip"
+	"slices"
 	"time"
 )
 
@@ -82,10 +84,7 @@ func (s *session) integrityKey(password []byte, role byte) []byte {
 
 // keys derives the keys of the packets (IPMI 13.32).
 func (s *session) keys(sik []byte) {
-	ones, twos := make([]byte, 20), make([]byte, 20)
-	for i := range ones {
-		ones[i], twos[i] = 1, 2
-	}
+	ones, twos := bytes.Repeat([]byte{1}, 20), bytes.Repeat([]byte{2}, 20)
 	s.mac = hmac.New(s.suite.hash, s.suite.mac(sik, ones))
 	s.block, _ = aes.NewCipher(s.suite.mac(sik, twos)[:16]) // the size is right
 }
@@ -128,21 +127,13 @@ func (b *BMC) find(id uint32) *session {
 // room drops dead sessions and reports whether there is a free slot. A handshake that never ended holds one too, for a
 // few seconds.
 func (b *BMC) room() bool {
-	live := b.sessions[:0]
-	for _, s := range b.sessions {
-		limit := sessionIdle
+	b.sessions = slices.DeleteFunc(b.sessions, func(s *session) bool {
 		if !s.active && !s.stranger {
-			limit = handshakeIdle
+			return time.Since(s.last) >= handshakeIdle
 		}
-		if time.Since(s.last) < limit {
-			live = append(live, s)
-		}
-	}
-	for i := len(live); i < len(b.sessions); i++ {
-		b.sessions[i] = nil
-	}
-	b.sessions = live
-	return len(live) < b.f.cfg.Sessions
+		return time.Since(s.last) >= sessionIdle
+	})
+	return len(b.sessions) < b.f.cfg.Sessions
 }
 
 func (b *BMC) drop(id uint32) bool {

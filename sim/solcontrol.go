@@ -70,22 +70,7 @@ func (b *BMC) SetSOLFault(f SOLFault) error {
 	return nil
 }
 
-// serveConsole is GET and PUT /bmcs/{i}/console.
-func (f *Fleet) serveConsole(w http.ResponseWriter, r *http.Request) {
-	b := f.named(w, r)
-	if b == nil {
-		return
-	}
-	if r.Method == http.MethodPut {
-		if err := b.changeConsole(http.MaxBytesReader(w, r.Body, 1<<20)); err != nil {
-			reply(w, http.StatusBadRequest, map[string]string{"error": err.Error()})
-			return
-		}
-	}
-	reply(w, http.StatusOK, b.Serial())
-}
-
-func (b *BMC) changeConsole(body io.Reader) error {
+func (b *BMC) changeConsole(w http.ResponseWriter, r *http.Request) error {
 	const wanted = "wanted one JSON object with fault, print, stolen or reset"
 	var c struct {
 		Fault  *SOLFault `json:"fault"`
@@ -93,7 +78,7 @@ func (b *BMC) changeConsole(body io.Reader) error {
 		Stolen *bool     `json:"stolen"`
 		Reset  bool      `json:"reset"`
 	}
-	dec := json.NewDecoder(body)
+	dec := json.NewDecoder(http.MaxBytesReader(w, r.Body, 1<<20))
 	dec.DisallowUnknownFields()
 	if err := dec.Decode(&c); err != nil {
 		return fmt.Errorf("%s: %w", wanted, err)

@@ -23,6 +23,7 @@ type BMC struct {
 	machine    *sim.BMC
 	inFlight   atomic.Int32
 	subscribed atomic.Bool
+	wire       wire
 
 	mu          sync.Mutex // guards below; taken before the machine's lock
 	fault       Fault

@@ -39,17 +39,15 @@ var rsaKey = sync.OnceValues(func() (crypto.Signer, error) { return rsa.Generate
 
 // SetHandshake changes the TLS of the BMC's next connections.
 func (b *BMC) SetHandshake(h Handshake) {
-	w := b.wire()
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.handshake = h
+	b.wire.mu.Lock()
+	defer b.wire.mu.Unlock()
+	b.wire.handshake = h
 }
 
 func (b *BMC) handshake() Handshake {
-	w := b.wire()
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.handshake
+	b.wire.mu.Lock()
+	defer b.wire.mu.Unlock()
+	return b.wire.handshake
 }
 
 func (h Handshake) config(b *BMC, hello *tls.ClientHelloInfo) (_ *tls.Config, err error) {

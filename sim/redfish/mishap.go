@@ -90,23 +90,19 @@ type wire struct {
 	handshake Handshake
 }
 
-func (b *BMC) wire() *wire { return &b.s.wires[b.index] }
-
 // SetMishaps lets script decide about each request, one at a time; nil ends that.
 func (b *BMC) SetMishaps(script func(method, path string) Mishap) {
-	w := b.wire()
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.script = script
+	b.wire.mu.Lock()
+	defer b.wire.mu.Unlock()
+	b.wire.script = script
 }
 
 // ForgetSessions ends all sessions. From now on an unknown token gets the given answer instead of a plain 401.
 func (b *BMC) ForgetSessions(answer Mishap) {
 	b.restart(0)
-	w := b.wire()
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.lost = answer
+	b.wire.mu.Lock()
+	defer b.wire.mu.Unlock()
+	b.wire.lost = answer
 }
 
 // draw returns the mishap of a request, and the answer to its token if that is unknown.

@@ -69,7 +69,7 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 		b.restart(0)
 		b.hang(r)
 	}
-	mishap, lost := b.wire().draw(r)
+	mishap, lost := b.wire.draw(r)
 	if mishap.replaces(w) {
 		return
 	}

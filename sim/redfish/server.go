@@ -26,7 +26,6 @@ type Server struct {
 	cfg       Config
 	fleet     *sim.Fleet
 	bmcs      []BMC
-	wires     []wire // by BMC
 	routes    map[*vendor]routes
 	listener  net.Listener
 	http      *http.Server
@@ -49,7 +48,7 @@ func New(cfg Config, fleet *sim.Fleet) (*Server, error) {
 			return nil, fmt.Errorf("sim: listening for Redfish on TCP %s: %w; stop what holds the port or choose another with --redfish", cfg.Listen, err)
 		}
 	}
-	s := &Server{cfg: cfg, fleet: fleet, bmcs: make([]BMC, fleet.Len()), wires: make([]wire, fleet.Len()), routes: map[*vendor]routes{}, authority: ca}
+	s := &Server{cfg: cfg, fleet: fleet, bmcs: make([]BMC, fleet.Len()), routes: map[*vendor]routes{}, authority: ca}
 	if s.listener = (listener{ln, s}); !cfg.Plain {
 		s.listener = tls.NewListener(s.listener, &tls.Config{GetConfigForClient: s.tlsConfig})
 	}
