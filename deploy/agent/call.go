@@ -5,6 +5,7 @@ package agent
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -193,13 +194,10 @@ func (ag *Agent) refusal(status int, data []byte) (Kind, string) {
 	if json.Unmarshal(data, &f) != nil || f.Text == "" {
 		return Broken, fmt.Sprintf("status %d without a faultstring", status)
 	}
-	kind, ok := map[int]Kind{
+	kind := map[int]Kind{
 		http.StatusBadRequest: Refused, http.StatusUnauthorized: Unauthorized, http.StatusNotFound: Missing, http.StatusConflict: Busy,
 	}[status]
-	if !ok {
-		kind = Broken
-	}
-	return kind, clip(ag.safe(f.Text), longest)
+	return cmp.Or(kind, Broken), clip(ag.safe(f.Text), longest)
 }
 
 func (ag *Agent) broken(op string, err error) error {

@@ -5,12 +5,14 @@ package agent
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
 	"errors"
 	"net"
+	"slices"
 )
 
 // talkingTo is the key of a request's context under which its agent is found. The transport keeps connections by host name;
@@ -22,10 +24,7 @@ func (a *Agents) dial(ctx context.Context, network, _ string) (net.Conn, error) 
 	if !ok {
 		return nil, errors.New("no agent to connect to")
 	}
-	port := ag.url.Port()
-	if port == "" {
-		port = map[string]string{"http": "80", "https": "443"}[ag.url.Scheme]
-	}
+	port := cmp.Or(ag.url.Port(), map[string]string{"http": "80", "https": "443"}[ag.url.Scheme])
 	dial := a.cfg.Dial
 	if dial == nil {
 		dial = (&net.Dialer{Timeout: a.cfg.Connect}).DialContext
@@ -58,11 +57,9 @@ func (ag *Agent) tlsConfig() *tls.Config {
 	}
 	cfg.InsecureSkipVerify = true // VerifyConnection does it
 	cfg.VerifyConnection = func(s tls.ConnectionState) error {
-		leaf, pinned := s.PeerCertificates[0], blocks(ag.at.Certificate)
-		for _, der := range pinned {
-			if bytes.Equal(der, leaf.Raw) {
-				return nil
-			}
+		leaf := s.PeerCertificates[0]
+		if slices.ContainsFunc(blocks(ag.at.Certificate), func(der []byte) bool { return bytes.Equal(der, leaf.Raw) }) {
+			return nil
 		}
 		roots, between := x509.NewCertPool(), x509.NewCertPool()
 		roots.AppendCertsFromPEM([]byte(ag.at.Certificate))

@@ -130,22 +130,19 @@ func layout(drive map[string]any, n Node) (map[string][]byte, error) {
 		if key == "meta_data" {
 			value = meta
 		}
+		if _, isObject := value.(map[string]any); !isObject && value != nil && key != "user_data" {
+			return nil, fmt.Errorf("config drive: %s: wanted an object", key)
+		}
 		var text []byte
 		switch v := value.(type) {
 		case nil:
 			continue
 		case string:
-			if key != "user_data" {
-				return nil, fmt.Errorf("config drive: %s: wanted an object", key)
-			}
 			text = []byte(v)
 			if rest, marked := bytes.CutPrefix(text, []byte(byteOrderMark)); marked && isUserData(rest) { // cloud-init would ignore it
 				text = rest
 			}
 		case map[string]any, []any:
-			if _, list := v.([]any); list && key != "user_data" {
-				return nil, fmt.Errorf("config drive: %s: wanted an object", key)
-			}
 			var b bytes.Buffer
 			enc := json.NewEncoder(&b)
 			enc.SetEscapeHTML(false) // scripts stay readable
@@ -154,7 +151,7 @@ func layout(drive map[string]any, n Node) (map[string][]byte, error) {
 			}
 			text = bytes.TrimSpace(b.Bytes())
 		default:
-			return nil, fmt.Errorf("config drive: %s: wanted an object%s", key, map[bool]string{true: " or a text"}[key == "user_data"])
+			return nil, fmt.Errorf("config drive: %s: wanted an object or a text", key)
 		}
 		if len(text) == 0 {
 			continue

@@ -147,14 +147,9 @@ func (r *runner) offer(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc
 	if err != nil {
 		return bmc.StepResult{}, err
 	}
-	l := &node.Learned{Internal: map[string]any{}}
+	l := &node.Learned{Internal: map[string]any{node.HardwareManagers: object(o.Managers)}}
 	for _, s := range o.Steps {
 		l.Steps = append(l.Steps, node.StepSpec{Interface: s.Interface, Step: s.Step, Priority: s.Priority, Reboot: s.RebootRequested, Kept: !s.Abortable})
 	}
-	versions := map[string]any{}
-	for k, v := range o.Managers {
-		versions[k] = v
-	}
-	l.Internal[node.HardwareManagers] = versions
 	return bmc.StepResult{Learned: l}, nil
 }

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -92,10 +93,8 @@ func tellUntil(ctx context.Context, a *agent.Agent, p bmc.Permit, end time.Time,
 			return said, err
 		}
 		if e.Kind == agent.Busy { // by a command that we sent, and whose answer was lost
-			if list, err := a.Commands(ctx); err == nil && len(list.Commands) > 0 {
-				if last := list.Commands[len(list.Commands)-1]; !last.Ended() && strings.HasSuffix(name, "."+last.Name) {
-					return last, nil
-				}
+			if last, err := lastCommand(ctx, a); err == nil && !last.Ended() && strings.HasSuffix(name, "."+last.Name) {
+				return last, nil
 			}
 		}
 		if !ctxtime.Sleep(ctx, busyPause) {
@@ -118,8 +117,7 @@ func (r *runner) begun(ctx context.Context, a *agent.Agent, c bmc.StepCall) (res
 	if err != nil {
 		return res, true, gone(err, lost(err))
 	}
-	for i := len(said.Commands) - 1; i >= 0; i-- {
-		last := said.Commands[i]
+	for _, last := range slices.Backward(said.Commands) {
 		if !strings.HasPrefix(last.Name, "execute_") {
 			continue
 		}

@@ -22,20 +22,16 @@ func (r *runner) ValidateRamdisk(n *node.Node) error {
 	if r.cfg.agentISO(n, false) != "" {
 		return nil
 	}
-	var missing []string
-	for key, common := range map[string]string{"deploy_kernel": r.cfg.Kernel, "deploy_ramdisk": r.cfg.Ramdisk} {
-		if s, _ := n.DriverInfo[key].(string); s == "" && common == "" {
-			missing = append(missing, key)
-		}
+	const where = "in driver_info or in the conductors' settings"
+	switch kernel, ramdisk := r.cfg.AgentFiles(n, false); {
+	case kernel == "" && ramdisk == "":
+		return errors.New("no agent can be booted: deploy_kernel and deploy_ramdisk are missing, " + where)
+	case kernel == "":
+		return errors.New("no agent can be booted: deploy_kernel is missing, " + where)
+	case ramdisk == "":
+		return errors.New("no agent can be booted: deploy_ramdisk is missing, " + where)
 	}
-	switch len(missing) {
-	case 0:
-		return nil
-	case 1:
-		return fmt.Errorf("no agent can be booted: %s is missing, in driver_info or in the conductors' settings", missing[0])
-	default:
-		return errors.New("no agent can be booted: deploy_kernel and deploy_ramdisk are missing, in driver_info or in the conductors' settings")
-	}
+	return nil
 }
 
 // ValidateImage says what is wrong with the image that a node is to be installed from.

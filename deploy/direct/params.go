@@ -61,12 +61,8 @@ func (r *runner) checkArguments(n *node.Node, offered []agent.OfferedStep) error
 
 // agentSettings is the part of driver_info that configures in-band steps, such as the length of a burn-in. It omits the BMC's address and login.
 func agentSettings(n *node.Node) map[string]any {
-	settings := map[string]any{}
-	for key, value := range n.DriverInfo {
-		if strings.HasPrefix(key, "agent_") {
-			settings[key] = value
-		}
-	}
+	settings := maps.Clone(object(n.DriverInfo))
+	maps.DeleteFunc(settings, func(key string, _ any) bool { return !strings.HasPrefix(key, "agent_") })
 	return node.Mask(settings)
 }
 

@@ -41,10 +41,8 @@ func (r *runner) CheckSources(ctx context.Context, n *node.Node, image bool) err
 	if err := r.cfg.checkAgentBoot(n, "deploy"); err != nil {
 		return err
 	}
-	files := map[string]string{
-		"deploy_kernel":  cmp.Or(str(n.DriverInfo, "deploy_kernel"), r.cfg.Kernel),
-		"deploy_ramdisk": cmp.Or(str(n.DriverInfo, "deploy_ramdisk"), r.cfg.Ramdisk),
-	}
+	kernel, ramdisk := r.cfg.AgentFiles(n, false)
+	files := map[string]string{"deploy_kernel": kernel, "deploy_ramdisk": ramdisk}
 	if r.cfg.bootsMedia(n) {
 		if err := r.checkAgentMedia(ctx, n, false); err != nil {
 			return err
@@ -86,7 +84,8 @@ func (s *sources) check(ctx context.Context, key, source string) error {
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" {
 		return nil //nolint:nilerr // ValidateImage and the boot server say what is wrong with it
 	}
-	if err := s.checkPrivate(key, source); err != nil || s.recent(source) {
+	_, foundLately := s.there.Load(source)
+	if err := s.checkPrivate(key, source); err != nil || foundLately {
 		return err
 	}
 	status, _, err := s.ask(ctx, http.MethodHead, source)
@@ -110,12 +109,6 @@ func (s *sources) found(key string) {
 	if _, known := s.there.LoadOrStore(key, true); !known {
 		time.AfterFunc(sourceKnown, func() { s.there.Delete(key) })
 	}
-}
-
-// recent reports whether a check has succeeded lately.
-func (s *sources) recent(key string) bool {
-	_, ok := s.there.Load(key)
-	return ok
 }
 
 func isMissing(status int) bool { return status == http.StatusNotFound || status == http.StatusGone }

@@ -34,7 +34,7 @@ func (c *Cache) Check(s Source) (err error) {
 	}
 	format, err := Formats(c.cfg.Formats).detect(p.head)
 	if err == nil && format == QCOW2 {
-		_, err = parseQCOW2(p.head, p.size)
+		_, err = parseQCOW2(p.head, p.size, maxDiskSize)
 		p.size *= 2 // the download and its conversion exist side by side for a while
 	}
 	if err != nil {

@@ -59,16 +59,10 @@ func (r withoutSnapshots) ReadAt(p []byte, offset int64) (int, error) {
 	return n, err
 }
 
-// parseQCOW2 checks a header before the library sees it, because the library opens backing files and allocates what the header says.
-// It returns the size of the disk. fileSize is -1 if it is unknown.
-func parseQCOW2(head []byte, fileSize int64) (int64, error) {
-	return parseQCOW2UpTo(head, fileSize, maxDiskSize)
-}
-
 // checkQCOW2ForAgent is parseQCOW2 for an image that the agent converts. It takes larger disks than the cache, and fewer features.
 func checkQCOW2ForAgent(head []byte) error {
 	const version, features, known = 4, 72, 0x0f // offsets in the header; dirty, corrupt, data file, compression type
-	if _, err := parseQCOW2UpTo(head, -1, math.MaxInt64); err != nil {
+	if _, err := parseQCOW2(head, -1, math.MaxInt64); err != nil {
 		return err
 	}
 	if binary.BigEndian.Uint32(head[version:]) == 3 && binary.BigEndian.Uint64(head[features:])&^known != 0 {
@@ -77,7 +71,9 @@ func checkQCOW2ForAgent(head []byte) error {
 	return nil
 }
 
-func parseQCOW2UpTo(head []byte, fileSize, most int64) (int64, error) {
+// parseQCOW2 checks a header before the library sees it, because the library opens backing files and allocates what the header says.
+// It returns the size of the disk. fileSize is -1 if it is unknown; most is the largest disk that is accepted.
+func parseQCOW2(head []byte, fileSize, most int64) (int64, error) {
 	var h struct {
 		qcow2.HeaderFieldsV2
 		qcow2.HeaderFieldsV3
@@ -120,7 +116,7 @@ func copyQCOW2(ctx context.Context, to io.Writer, from io.ReaderAt, fileSize int
 	if err != nil {
 		return 0, err
 	}
-	size, err := parseQCOW2(head, fileSize)
+	size, err := parseQCOW2(head, fileSize, maxDiskSize)
 	if err != nil {
 		return 0, err
 	}
