@@ -34,7 +34,7 @@ func (g leanLog) GetLog(index uint64, l *raft.Log) error {
 		return err
 	}
 	if l.Type == raft.LogCommand && len(l.Data) > maxKept && node.Rev(index) <= g.applied() {
-		l.Data = nil
+		l.Data = []byte{} // not nil: the state machine would take that for an entry without effect, and this stops it if it lacks the entry
 	}
 	return nil
 }

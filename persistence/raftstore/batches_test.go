@@ -6,6 +6,7 @@ package raftstore
 import (
 	"bytes"
 	"errors"
+	"log/slog"
 	"testing"
 
 	"github.com/hashicorp/raft"
@@ -68,4 +69,18 @@ func TestABatchIsBoundedInMemoryAndOnTheWire(t *testing.T) {
 	require.NoError(t, logs.DeleteRange(1, 5))
 	_, err := (&transport{logs: logs}).nextMessage(q, 0)
 	require.ErrorIs(t, err, raft.ErrLogNotFound, "an entry is never sent without its data")
+}
+
+// No known path hands the state machine an omitted entry that it lacks. If one did, skipping the entry would make replicas diverge.
+func TestAnOmittedEntryIsNeverAppliedAsEmpty(t *testing.T) {
+	s, err := Open(Config{Dir: t.TempDir(), Name: "c1", Key: bytes.Repeat([]byte{7}, 32), Logger: slog.New(slog.DiscardHandler)})
+	require.NoError(t, err)
+	defer s.Close()
+	next, logs := s.Applied()+1, logInMemory{InmemStore: raft.NewInmemStore()}
+	require.NoError(t, logs.StoreLog(&raft.Log{Index: uint64(next), Data: make([]byte, maxKept+1)}))
+	l := new(raft.Log)
+	require.NoError(t, leanLog{logs, func() node.Rev { return next }}.GetLog(uint64(next), l))
+	fsm{s}.Apply(l)
+	require.Error(t, s.Stopped())
+	require.Less(t, s.Applied(), next)
 }
