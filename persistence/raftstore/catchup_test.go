@@ -6,9 +6,11 @@ package raftstore_test
 import (
 	"context"
 	"crypto/rand"
+	"crypto/sha256"
 	"fmt"
 	"net"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -16,6 +18,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/slow"
 	"ferrite/persistence/raftstore"
 )
 
@@ -24,22 +27,37 @@ type slowLink struct {
 	net.Listener
 	bitsPerSecond int
 	breakEvery    int // bytes after which a connection breaks; 0 = never
+	stallAfter    int // bytes after which a connection delivers nothing more, and stays open; 0 = never
 	received      atomic.Int64
 }
 
 func (l *slowLink) Accept() (net.Conn, error) {
 	c, err := l.Listener.Accept()
-	return &slowConn{Conn: c, link: l}, err
+	return &slowConn{Conn: c, link: l, closed: make(chan struct{})}, err
 }
 
 type slowConn struct {
 	net.Conn
 	link     *slowLink
 	received int
+	closed   chan struct{}
+	once     sync.Once
+}
+
+func (c *slowConn) Close() error {
+	c.once.Do(func() { close(c.closed) })
+	return c.Conn.Close()
 }
 
 func (c *slowConn) Read(p []byte) (int, error) {
 	if c.link.breakEvery > 0 && c.received > c.link.breakEvery {
+		return 0, net.ErrClosed
+	}
+	if c.link.stallAfter > 0 && c.received > c.link.stallAfter {
+		select {
+		case <-c.closed:
+		case <-time.After(10 * time.Minute): // lets a test that has failed end
+		}
 		return 0, net.ErrClosed
 	}
 	n, err := c.Conn.Read(p[:min(len(p), 16<<10)])
@@ -52,18 +70,23 @@ func (c *slowConn) Read(p []byte) (int, error) {
 // missEntries stops a member and calls commitLarge.
 func (c *crowd) missEntries(name string, entries int) (size int, last string) {
 	c.leave(name)
+	time.Sleep(time.Second) // the batch that waits for the member is then empty
 	defer time.Sleep(3 * time.Second)
 	return c.commitLarge(entries)
 }
 
-// commitLarge commits large entries that do not compress. It returns their bytes, and the last value.
+// commitLarge commits large entries that do not compress. It returns their bytes, and the digest of the last value.
 func (c *crowd) commitLarge(entries int) (size int, last string) {
 	value := make([]byte, 200<<10)
 	for i := range entries {
 		_, _ = rand.Read(value)
 		c.commit(c.of["c1"], putSetting(fmt.Sprint("large-", i), string(value), 0))
 	}
-	return entries * len(value), string(value)
+	return entries * len(value), fmt.Sprintf("%x", sha256.Sum256(value))
+}
+
+func digestOf(s *raftstore.Store, id string) string {
+	return fmt.Sprintf("%x", sha256.Sum256([]byte(settingOf(s, id))))
 }
 
 // comeBack starts a member behind a slow link, and does not wait for it to catch up.
@@ -87,6 +110,7 @@ func memberOf(t *testing.T, s *raftstore.Store, name string) raftstore.Member {
 }
 
 func TestAMemberCatchesUpOverASlowLink(t *testing.T) {
+	slow.Test(t, "it writes and replicates 50 MB")
 	for name, c := range map[string]struct {
 		entries  int
 		link     *slowLink
@@ -96,6 +120,7 @@ func TestAMemberCatchesUpOverASlowLink(t *testing.T) {
 		"entries at 1 Mbit/s":               {6, &slowLink{bitsPerSecond: 1e6}, false},
 		"entries on connections that break": {60, &slowLink{bitsPerSecond: 15e6, breakEvery: 5 << 20}, false},
 		"a snapshot at 20 Mbit/s":           {80, &slowLink{bitsPerSecond: 20e6}, true},
+		"a snapshot that takes 40 seconds":  {25, &slowLink{bitsPerSecond: 1e6}, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -120,14 +145,14 @@ func TestAMemberCatchesUpOverASlowLink(t *testing.T) {
 
 				crowd.eventually("the leader keeps its log for c3", func() bool { return raftstore.Feeding(c1) })
 
-				ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+				ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 				defer cancel()
 				err := c3.WaitApplied(ctx, c1.Applied())
 				ratio := float64(c.link.received.Load()) / float64(size)
 				t.Logf("bytes sent : bytes lacking = %.3f", ratio)
 				require.NoError(t, err)
 				require.LessOrEqual(t, ratio, 1.3)
-				require.True(t, last == settingOf(c3, fmt.Sprint("large-", c.entries-1)), "the last value differs")
+				require.Equal(t, last, digestOf(c3, fmt.Sprint("large-", c.entries-1)))
 				require.False(t, memberOf(t, c2, "c3").Behind)
 				time.Sleep(time.Second)
 				require.False(t, raftstore.Feeding(c1))
@@ -170,6 +195,60 @@ func TestABurstReachesAMemberOnASlowLinkOnce(t *testing.T) {
 		defer cancel()
 		require.NoError(t, c2.WaitApplied(ctx, c1.Applied()))
 		require.LessOrEqual(t, float64(link.received.Load())/float64(size), 1.1)
-		require.True(t, last == settingOf(c2, "large-24"), "the last value differs")
+		require.Equal(t, last, digestOf(c2, "large-24"))
 	})
+}
+
+func TestTheVoterThatIsBehindLosesItsVoteFirst(t *testing.T) {
+	slow.Test(t, "it runs five members")
+	synctest.Test(t, func(t *testing.T) {
+		crowd := newMemoryCrowd(t)
+		c1, _, _ := crowd.three()
+		crowd.join("c4", false)
+		crowd.join("c5", false)
+		crowd.voters("c1", "c2", "c3", "c4", "c5")
+		crowd.missEntries("c4", 6)
+		crowd.comeBack("c4", &slowLink{bitsPerSecond: 1e6})
+		crowd.leave("c5")
+		require.NoError(t, c1.Members.Evict(t.Context(), "c5"))
+		time.Sleep(2 * time.Second)
+		require.ElementsMatch(t, []string{"c1", "c2", "c3"}, c1.Members.Voters())
+	})
+}
+
+// Raft's main loop reads a snapshot, and its shutdown waits for both the sender and the receiver.
+func TestASnapshotThatStallsHoldsNobodyUp(t *testing.T) {
+	slow.Test(t, "it runs three members for minutes of simulated time")
+	for name, end := range map[string]func(t *testing.T, crowd *crowd, c3 *raftstore.Store){
+		"the receiver stops": func(t *testing.T, _ *crowd, c3 *raftstore.Store) {
+			began := time.Now()
+			require.NoError(t, c3.Close())
+			require.Less(t, time.Since(began), 5*time.Second)
+		},
+		"the sender stops, and the receiver's vote elects the next leader": func(t *testing.T, crowd *crowd, _ *raftstore.Store) {
+			began := time.Now()
+			crowd.leave("c1")
+			require.Less(t, time.Since(began), 5*time.Second)
+			crowd.leave("c2")
+			c2, err := raftstore.Begin(crowd.config("c2", false)) // it has lost whatever lead c1 gave it
+			require.NoError(t, err)
+			defer c2.Close()
+			time.Sleep(time.Minute)
+			leader, _, _ := c2.Role()
+			require.Equal(t, "c2", leader)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				crowd := newMemoryCrowd(t)
+				c1, _, _ := crowd.three()
+				crowd.missEntries("c3", 8)
+				require.NoError(t, raftstore.CutLog(c1))
+				c3 := crowd.comeBack("c3", &slowLink{bitsPerSecond: 20e6, stallAfter: 100 << 10})
+				crowd.eventually("a snapshot is under way", func() bool { return memberOf(t, c1, "c3").Snapshot.Sent > 0 })
+				time.Sleep(time.Second)
+				end(t, crowd, c3)
+			})
+		})
+	}
 }

@@ -298,7 +298,7 @@ func (s *Store) startRaft(snaps raft.SnapshotStore, c *raft.Config) error {
 	if err != nil {
 		return err
 	}
-	if s.raft, err = raft.NewRaft(c, fsm{s}, recent, s.logs, roomySnapshots{snaps, s}, trans); err != nil {
+	if s.raft, err = raft.NewRaft(c, fsm{s}, recent, s.logs, watchedSnapshots{roomySnapshots{snaps, s}, s}, trans); err != nil {
 		return fmt.Errorf("the log in %s: %w", s.dir.Log(), err)
 	}
 	if s.port != nil {

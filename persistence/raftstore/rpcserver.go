@@ -32,8 +32,10 @@ type port struct {
 	ending chan struct{} // closed to stop waiting for absent members
 	gone   sync.Once
 
-	mu    sync.Mutex // guards conns
-	conns map[net.Conn]bool
+	raftConns sync.Map // its keys are the open *heldConn
+
+	mu    sync.Mutex        // guards conns
+	conns map[net.Conn]bool // the connections for calls
 }
 
 func newPort(s *Store) *port {
@@ -110,11 +112,10 @@ func (p *port) greet(c net.Conn) {
 		p.serve(c)
 		return
 	}
-	if !p.hold(c) {
-		_ = c.Close()
+	h, err := p.holdForRaft(c)
+	if err != nil {
 		return
 	}
-	h := &heldConn{c, p}
 	select {
 	case p.raft <- h:
 	case <-p.done:
@@ -122,24 +123,34 @@ func (p *port) greet(c net.Conn) {
 	}
 }
 
-// heldConn is a connection that the port closes at shutdown, if raft has not: raft's transport leaves its own ones open.
+// heldConn is one of raft's connections, in either direction. The port closes it before raft shuts down, because raft would wait for a
+// transfer that is slow or has stalled.
 type heldConn struct {
 	net.Conn
 	p *port
 }
 
-// Read implements net.Conn. It fails at shutdown, because raft's shutdown would wait for the rest of a snapshot.
-func (h *heldConn) Read(b []byte) (int, error) {
-	if isClosed(h.p.ending) {
-		return 0, net.ErrClosed
+// holdForRaft registers a connection for closeRaftConns. It closes the connection if the port is ending.
+func (p *port) holdForRaft(c net.Conn) (net.Conn, error) {
+	h := &heldConn{c, p}
+	p.raftConns.Store(h, nil)
+	if isClosed(p.ending) {
+		_ = h.Close()
+		return nil, net.ErrClosed
 	}
-	return h.Conn.Read(b)
+	return h, nil
 }
 
 // Close implements net.Conn.
 func (h *heldConn) Close() error {
-	h.p.drop(h.Conn)
-	return nil
+	h.p.raftConns.Delete(h)
+	return h.Conn.Close()
+}
+
+func (p *port) closeRaftConns() {
+	for h := range p.raftConns.Range {
+		_ = h.(*heldConn).Close()
+	}
 }
 
 // dial opens a connection to a member.
@@ -205,8 +216,11 @@ func (p *port) dial(name string, kind byte, timeout time.Duration) (net.Conn, er
 	return c, nil
 }
 
-// end cancels all waits for members, so that raft can shut down.
-func (p *port) end() { p.gone.Do(func() { close(p.ending) }) }
+// end cancels all waits for members and all of raft's transfers, so that raft can shut down.
+func (p *port) end() {
+	p.gone.Do(func() { close(p.ending) })
+	p.closeRaftConns()
+}
 
 func (p *port) close() {
 	p.end()

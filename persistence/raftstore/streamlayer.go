@@ -43,7 +43,11 @@ func (l layer) Addr() net.Addr { return memberAddr(l.s.id) }
 func (l layer) Dial(address raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
 	for began := time.Now(); ; {
 		if _, ok := l.s.cfg.Net.Address(datadir.MemberName(raft.ServerID(address))); ok {
-			return l.dial(string(address), lineRaft, timeout)
+			c, err := l.dial(string(address), lineRaft, timeout)
+			if err != nil {
+				return nil, err
+			}
+			return l.holdForRaft(c)
 		}
 		if r := l.of.Load(); (r == nil || r.State() != raft.Leader) && time.Since(began) > voteWait {
 			return nil, fmt.Errorf("conductor %s is not among the living", datadir.MemberName(raft.ServerID(address)))

@@ -5,7 +5,6 @@ package raftstore
 
 import (
 	"io"
-	"net"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -71,7 +70,7 @@ func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, q
 
 // InstallSnapshot implements raft.Transport.
 func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, q *raft.InstallSnapshotRequest, r *raft.InstallSnapshotResponse, data io.Reader) error {
-	reader := &snapshotReader{data: data, ending: t.ending, size: q.Size}
+	reader := &snapshotReader{data: data, size: q.Size}
 	t.snapshots.Store(id, reader)
 	defer t.snapshots.CompareAndDelete(id, reader)
 	return t.NetworkTransport.InstallSnapshot(id, target, q, r, reader)
@@ -90,22 +89,62 @@ func (t *transport) transfers() map[string]Transfer {
 	return out
 }
 
-// snapshotReader counts the bytes of a snapshot. It fails at shutdown, because raft's shutdown would wait for the whole transfer.
+// snapshotReader counts the bytes of a snapshot.
 type snapshotReader struct {
-	data   io.Reader
-	ending <-chan struct{}
-	size   int64
-	sent   atomic.Int64
+	data io.Reader
+	size int64
+	sent atomic.Int64
 }
 
 // Read implements io.Reader.
 func (r *snapshotReader) Read(p []byte) (int, error) {
-	if isClosed(r.ending) {
-		return 0, net.ErrClosed
-	}
 	n, err := r.data.Read(p)
 	r.sent.Add(int64(n))
 	return n, err
+}
+
+// snapshotStall is how long a member waits for more of a snapshot.
+const snapshotStall = 30 * time.Second
+
+// watchedSnapshots ends the receipt of a snapshot that has stalled. Raft reads it in its main loop and without a deadline, so a member whose
+// leader has frozen or is cut off could neither vote nor follow the next one.
+type watchedSnapshots struct {
+	raft.SnapshotStore
+	s *Store
+}
+
+// Create implements raft.SnapshotStore.
+func (w watchedSnapshots) Create(v raft.SnapshotVersion, index, term uint64, servers raft.Configuration, at uint64, t raft.Transport) (raft.SnapshotSink, error) {
+	sink, err := w.SnapshotStore.Create(v, index, term, servers, at, t)
+	if err != nil || w.s.port == nil || index <= uint64(w.s.Applied()) { // this member's own snapshots cross no connection
+		return sink, err
+	}
+	// Raft does not say which connection carries the snapshot. Peers open the others again.
+	return watchedSink{sink, time.AfterFunc(snapshotStall, w.s.port.closeRaftConns)}, nil
+}
+
+type watchedSink struct {
+	raft.SnapshotSink
+	stalled *time.Timer
+}
+
+// Write implements io.Writer.
+func (k watchedSink) Write(p []byte) (int, error) {
+	k.stalled.Stop() // a slow disk is no stall
+	defer k.stalled.Reset(snapshotStall)
+	return k.SnapshotSink.Write(p)
+}
+
+// Close implements io.Closer.
+func (k watchedSink) Close() error {
+	k.stalled.Stop()
+	return k.SnapshotSink.Close()
+}
+
+// Cancel implements raft.SnapshotSink.
+func (k watchedSink) Cancel() error {
+	k.stalled.Stop()
+	return k.SnapshotSink.Cancel()
 }
 
 func isClosed(c <-chan struct{}) bool {
