@@ -20,6 +20,7 @@ import (
 	"ferrite/bmc/ipmi"
 	"ferrite/internal/config"
 	"ferrite/internal/drivers"
+	"ferrite/internal/slow"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/memory"
@@ -577,6 +578,7 @@ func (c *crew) teller() string {
 
 // However conductors die, join, and are cut off from the log: each lasting outage and each recovery is published once.
 func TestAFailureOfASubnetIsToldOnceInAnyLife(t *testing.T) {
+	slow.Test(t, "it takes seconds of CPU")
 	for seed := range uint64(3) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

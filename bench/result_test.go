@@ -13,6 +13,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"ferrite/internal/slow"
 )
 
 // sample of a report whose ratio is ours : theirs.
@@ -263,6 +265,7 @@ func TestTimeLinesHaveTheirEnds(t *testing.T) {
 
 // TestEveryBenchLeavesAChart: readers look at charts first, so a run without curves gets one too.
 func TestEveryBenchLeavesAChart(t *testing.T) {
+	slow.Test(t, "it takes seconds of CPU")
 	kept, err := filepath.Glob("results/*.json")
 	if err != nil || len(kept) < 5 {
 		t.Fatalf("%d kept results, %v", len(kept), err)

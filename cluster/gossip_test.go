@@ -20,6 +20,7 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"ferrite/cluster/clustertest"
+	"ferrite/internal/slow"
 )
 
 // sky is a set of members that gossip in memory in a bubble, with the real memberlist and virtual time. Every step checks each
@@ -580,6 +581,7 @@ func TestATakenNameIsTold(t *testing.T) {
 // Under any faults, Views keep their invariants, members that were healthy throughout never lose each other, and in the end all live
 // members see each other (S7: how a View is used is up to the conductor).
 func TestWhateverTheGossipGoesThrough(t *testing.T) {
+	slow.Test(t, "it takes seconds of CPU")
 	for seed := range uint64(gossipWalks) {
 		rng := rand.New(rand.NewPCG(seed, 3))
 		under(t, 5, "fast mid", func(s *sky, p Profile) {

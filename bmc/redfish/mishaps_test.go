@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/internal/slow"
 	"ferrite/node"
 	"ferrite/sim"
 	simredfish "ferrite/sim/redfish"
@@ -61,6 +62,7 @@ var everyCall = map[string]func(*rig) (any, error){
 // Each request of each call fails once. If the BMC has done nothing and says so, or the request only reads, the result is
 // that of a healthy BMC. Otherwise the call may fail, but what cannot be done twice is not sent again (S12).
 func TestEachRequestSurvivesOneMishap(t *testing.T) {
+	slow.Test(t, "it takes seconds of CPU")
 	digits := regexp.MustCompile(`/\d+$`)
 	changing := regexp.MustCompile(`Volume\.\d+|"last_updated":"[^"]*"`)
 	for name, call := range everyCall {

@@ -275,6 +275,7 @@ func TestForeignFiles(t *testing.T) {
 // A crash tears the end of the newest memory table and of the newest value log, in pages of any order, and leaves an unlisted table: the
 // database opens at the last step that is whole.
 func TestTornState(t *testing.T) {
+	slow.Test(t, "it takes seconds of disk work")
 	dir, steps := killedState(t)
 	list, _ := filepath.Glob(filepath.Join(dir, "*.mem"))
 	logs, _ := filepath.Glob(filepath.Join(dir, "*.vlog"))

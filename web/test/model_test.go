@@ -14,7 +14,7 @@ import (
 
 // TestDashboardModel runs the unit tests of web/src/model in the browser, so that they need no Node.js.
 func TestDashboardModel(t *testing.T) {
-	if os.Getenv("FERRITE_BIN") == "" {
+	if testing.Short() || os.Getenv("FERRITE_BIN") == "" {
 		t.Skip(`run by "make browser"`)
 	}
 	built := api.Build(api.BuildOptions{

@@ -559,6 +559,7 @@ func TestHostileBMCOverUDP(t *testing.T) {
 
 // A BMC that floods the socket blocks no other BMC: their lost packets are retried.
 func TestFloodOverUDP(t *testing.T) {
+	slow.Test(t, "it takes seconds of CPU")
 	const times, flood = 10, 100_000
 	f := fleet(t, func(c *sim.Config) { c.BMCs = healthy })
 	cfg := patient()

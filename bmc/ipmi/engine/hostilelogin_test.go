@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"ferrite/bmc/ipmi/rmcp"
+	"ferrite/internal/slow"
 )
 
 // badHandshakes are ways to get a handshake wrong. The commands afterwards, if any, are answered by the lie.
@@ -69,6 +70,7 @@ func badHandshakes() map[string]func(h *hostile, kind byte, p []byte) []byte {
 
 // A bad handshake opens no session, has bounded retries, and does not affect other BMCs.
 func TestHostileHandshake(t *testing.T) {
+	slow.Test(t, "it takes seconds of CPU")
 	for name, shake := range badHandshakes() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
