@@ -36,20 +36,15 @@ const handled = -1
 
 // answer reads one datagram and writes the reply; 0 = there is none. The BMC is locked.
 func (b *BMC) answer(from netip.AddrPort, in, out []byte) int {
-	if len(in) < headerLen || in[0] != 6 {
+	const classASF, classIPMI = 6, 7
+	switch {
+	case len(in) <= headerLen || in[0] != 6:
 		return 0
-	}
-	switch in[3] {
-	case 6:
+	case in[3] == classASF:
 		return b.pong(in, out)
-	case 7:
-	default:
+	case in[3] != classIPMI:
 		return 0
-	}
-	if len(in) < headerLen+1 {
-		return 0
-	}
-	if in[4] == rmcpPlus {
+	case in[4] == rmcpPlus:
 		return b.plus(from, in, out)
 	}
 	return b.sessionless(from, in, out)

@@ -3,7 +3,10 @@
 
 package sim
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // Durations of the faults in power commands and the status queries after them. They are divided by Config.Hurry.
 const (
@@ -22,10 +25,7 @@ type trouble struct {
 
 // hurried is how long a fault lasts.
 func (f *Fleet) hurried(d time.Duration) time.Duration {
-	if f.cfg.Hurry > 0 {
-		return time.Duration(float64(d) / f.cfg.Hurry)
-	}
-	return d
+	return time.Duration(float64(d) / cmp.Or(f.cfg.Hurry, 1))
 }
 
 // changedWithin reports whether a command has changed the machine's power less than d ago.

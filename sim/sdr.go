@@ -3,7 +3,10 @@
 
 package sim
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // Sensor is one sensor of a simulated machine: what its SDR says (IPMI 43.1, 43.2) and what it reads.
 type Sensor struct {
@@ -39,10 +42,7 @@ type Sensor struct {
 
 // record is the sensor's SDR.
 func (s Sensor) record(id uint16) []byte {
-	name, owner := s.Name[:min(len(s.Name), 16)], byte(0x20)
-	if s.Owner != 0 {
-		owner = s.Owner
-	}
+	name, owner := s.Name[:min(len(s.Name), 16)], cmp.Or(s.Owner, 0x20)
 	b := []byte{byte(id), byte(id >> 8), 0x51, 0x01, 0, owner, s.LUN & 3, s.Number, s.Entity, s.Inst, 0x7f, 0x68, s.Type, s.Reading}
 	if s.Reading == 1 {
 		b = append(b, 0, 0, 0, 0, s.Mask, 0)

@@ -67,8 +67,11 @@ func writeImage(p *process, f fields) (any, *failure) {
 	if err := json.Unmarshal(f["image_info"], &info); err != nil || len(info.URLs) == 0 {
 		return nil, &failure{"InvalidCommandParamsError", 400, "Invalid command parameters", "image_info: wanted an image with urls"}
 	}
-	p.refreshHints(f)
-	if err := checkHints(f); err != nil {
+	hints := rootHints(f)
+	if !truthy(hints) { // a real agent looks the node up again before it picks a disk without a hint
+		_, _, _ = p.call(http.MethodGet, p.lookupPath(), 62, nil) // without an answer it keeps the node that it has
+	}
+	if err := checkHints(hints); err != nil {
 		return nil, err
 	}
 	p.m.mu.Lock()
@@ -117,16 +120,6 @@ func writeImage(p *process, f fields) (any, *failure) {
 		root = p.m.disk.RootUUID
 	}
 	return fmt.Sprintf("prepare_image: image (%s) written to device /dev/sda root_uuid=%s", info.ID, root), nil
-}
-
-// refreshHints looks the node up again, as a real agent does before it picks a disk without a root device hint.
-func (p *process) refreshHints(f fields) {
-	var instance, properties fields
-	f.nodeField("instance_info", &instance)
-	f.nodeField("properties", &properties)
-	if !truthy(instance["root_device"]) && !truthy(properties["root_device"]) {
-		_, _, _ = p.call(http.MethodGet, p.lookupPath(), 62, nil) // without an answer it keeps the node that it has
-	}
 }
 
 // writeDrive writes the config drive of a step, if it has one.
@@ -231,16 +224,10 @@ func summer(info imageInfo) (hash.Hash, string) {
 		value = info.Checksum
 		algo = map[int]string{32: "md5", 64: "sha256", 128: "sha512"}[len(value)]
 	}
-	switch algo {
-	case "sha256":
-		return sha256.New(), plainSum(value)
-	case "sha512":
-		return sha512.New(), plainSum(value)
-	case "md5":
-		return md5.New(), plainSum(value) //nolint:gosec // see above
-	default:
-		return sha256.New(), ""
+	if newHash := map[string]func() hash.Hash{"md5": md5.New, "sha256": sha256.New, "sha512": sha512.New}[algo]; newHash != nil {
+		return newHash(), plainSum(value)
 	}
+	return sha256.New(), ""
 }
 
 func plainSum(value string) string {

@@ -12,15 +12,20 @@ import (
 
 var hintNames = strings.Fields("size model wwn serial vendor wwn_with_extension wwn_vendor_extension name rotational hctl by_path tran")
 
-// checkHints fails as a real agent does on root device hints of an unknown form or name. It does not match them with a disk.
-func checkHints(f fields) *failure {
-	var instance, properties, hints fields
+// rootHints returns the root device hints of a step's node. Those of instance_info take precedence.
+func rootHints(f fields) json.RawMessage {
+	var instance, properties fields
 	f.nodeField("instance_info", &instance)
 	f.nodeField("properties", &properties)
-	given := instance["root_device"]
-	if !truthy(given) {
-		given = properties["root_device"]
+	if truthy(instance["root_device"]) {
+		return instance["root_device"]
 	}
+	return properties["root_device"]
+}
+
+// checkHints fails as a real agent does on root device hints of an unknown form or name. It does not match them with a disk.
+func checkHints(given json.RawMessage) *failure {
+	var hints fields
 	valid := !truthy(given) || json.Unmarshal(given, &hints) == nil
 	for name := range hints {
 		valid = valid && slices.Contains(hintNames, name)

@@ -25,7 +25,7 @@ func parse(text string, from *url.URL, mac string) (r *ramdisk, again bool) {
 			continue
 		}
 		switch words[0] {
-		case "exit":
+		case "exit", "boot":
 			return r, false
 		case "chain":
 			return r, r == nil
@@ -40,8 +40,6 @@ func parse(text string, from *url.URL, mac string) (r *ramdisk, again bool) {
 				_, where := options(words[1:])
 				r.initrd = absolute(from, where)
 			}
-		case "boot":
-			return r, false
 		}
 	}
 	return r, false

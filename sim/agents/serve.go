@@ -4,12 +4,15 @@
 package agents
 
 import (
+	"context"
 	"encoding/json"
 	"io"
 	"net/http"
 	"strconv"
 	"strings"
 	"time"
+
+	"ferrite/internal/ctxtime"
 )
 
 // refusal is an agent's error response.
@@ -45,11 +48,12 @@ func (f *Farm) serve(w http.ResponseWriter, r *http.Request) {
 	if err != nil {
 		panic(http.ErrAbortHandler)
 	}
+	ctx, cancel := context.WithCancel(r.Context()) // ends with the request or with the agent
+	defer cancel()
+	defer context.AfterFunc(p.ctx, cancel)()
 	select {
 	case p.threads <- struct{}{}:
-	case <-p.ctx.Done():
-		panic(http.ErrAbortHandler)
-	case <-r.Context().Done():
+	case <-ctx.Done():
 		panic(http.ErrAbortHandler)
 	}
 	leave := true
@@ -59,17 +63,12 @@ func (f *Farm) serve(w http.ResponseWriter, r *http.Request) {
 		}
 	}()
 	if late {
-		select {
-		case <-time.After(f.cfg.pause(between(time.Second, 1, 5))):
-		case <-p.ctx.Done():
-		case <-r.Context().Done():
-		}
+		ctxtime.Sleep(ctx, f.cfg.pause(between(time.Second, 1, 5)))
 	}
 	if deafUntil != nil {
 		select {
 		case <-deafUntil:
-		case <-p.ctx.Done():
-		case <-r.Context().Done():
+		case <-ctx.Done():
 		}
 	}
 	status, answer, c := p.answer(r, "/"+path, body)
