@@ -95,10 +95,8 @@ func pack(iso []byte) (string, error) {
 	var b bytes.Buffer
 	to := base64.NewEncoder(base64.StdEncoding, &b)
 	z := gzip.NewWriter(to)
-	if _, err := z.Write(iso); err != nil {
-		return "", err
-	}
-	if err := errors.Join(z.Close(), to.Close()); err != nil {
+	_, err := z.Write(iso)
+	if err := errors.Join(err, z.Close(), to.Close()); err != nil {
 		return "", err
 	}
 	return b.String(), nil

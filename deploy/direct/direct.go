@@ -92,11 +92,10 @@ var flows = map[node.State]string{
 // at returns a node's agent, at the address from its heartbeats.
 func (r *runner) at(n *node.Node) (*agent.Agent, error) {
 	info := n.DriverInternalInfo
-	text := func(key string) string { s, _ := info[key].(string); return s }
-	if text("agent_url") == "" {
+	if str(info, "agent_url") == "" {
 		return nil, errors.New("no agent was heard since the machine was booted")
 	}
-	return r.agents.At(agent.Address{URL: text("agent_url"), Certificate: text("agent_verify_ca"), Token: text("agent_secret_token"), Version: text("agent_version")})
+	return r.agents.At(agent.Address{URL: str(info, "agent_url"), Certificate: str(info, "agent_verify_ca"), Token: str(info, "agent_secret_token"), Version: str(info, "agent_version")})
 }
 
 // RunStep does one step, or begins it.

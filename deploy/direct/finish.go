@@ -4,6 +4,7 @@
 package direct
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -66,10 +67,7 @@ func (r *runner) installBootLoader(ctx context.Context, a *agent.Agent, c bmc.St
 		}
 	}
 	said, err := tell(ctx, a, "standby.get_partition_uuids", map[string]any{})
-	if err != nil {
-		return bmc.StepResult{}, err
-	}
-	if err := said.Err(); err != nil {
+	if err := cmp.Or(err, said.Err()); err != nil {
 		return bmc.StepResult{}, err
 	}
 	var ids map[string]any

@@ -21,7 +21,10 @@ func proxyInfo(n *node.Node) (map[string]any, error) {
 		if value == nil || value == "" {
 			continue
 		}
-		proxy := withScheme(str(n.DriverInfo, key))
+		proxy := str(n.DriverInfo, key)
+		if !strings.Contains(proxy, "://") { // Ironic allows a host and port alone
+			proxy = "http://" + proxy
+		}
 		if u, err := url.Parse(proxy); err != nil || u.Scheme == "" || u.Host == "" {
 			return nil, fmt.Errorf("%s of driver_info is not a URL: wanted one like http://proxy.example:3128", key)
 		}
@@ -38,12 +41,4 @@ func proxyInfo(n *node.Node) (map[string]any, error) {
 		return nil, errors.New("image_no_proxy of driver_info is not a string: wanted hosts and domains, separated by commas")
 	}
 	return info, nil
-}
-
-// withScheme completes a proxy that is given as host and port, as Ironic allows.
-func withScheme(proxy string) string {
-	if proxy == "" || strings.Contains(proxy, "://") {
-		return proxy
-	}
-	return "http://" + proxy
 }

@@ -105,6 +105,7 @@ func Open(cfg Config) (*Cache, error) {
 		client: &http.Client{Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, DisableCompression: true, IdleConnTimeout: time.Minute}},
 		timing: timing{stall: time.Minute, retry: time.Second, failed: 2 * time.Second, unused: 2 * time.Minute, trickle: 3 * time.Second, slow: 10 * time.Second},
 	}
+	c.versions.asked = map[string]*versionCheck{}
 	c.client.CheckRedirect = urlhosts.List(cfg.ProjectHosts).CheckRedirect
 	c.timing.version, c.timing.patience, c.timing.unversioned = versionFresh, versionPatience, unversionedLife
 	if err := c.load(); err != nil {

@@ -54,9 +54,6 @@ func (c *Cache) checkVersion(source string) *versionCheck {
 	if v := c.versions.asked[source]; v != nil && !v.outdated() {
 		return v
 	}
-	if c.versions.asked == nil {
-		c.versions.asked = map[string]*versionCheck{}
-	}
 	maps.DeleteFunc(c.versions.asked, func(_ string, v *versionCheck) bool { return v.outdated() })
 	v := &versionCheck{began: time.Now(), done: make(chan struct{})}
 	c.versions.asked[source] = v
