@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 )
 
@@ -90,13 +91,8 @@ func (r *rows) split(text []byte, comma rune, lazy bool) (cells []string, size i
 }
 
 // filled returns the cells that are not empty.
-func (r row) filled() (cells []string) {
-	for _, cell := range r.cells {
-		if cell != "" {
-			cells = append(cells, cell)
-		}
-	}
-	return cells
+func (r row) filled() []string {
+	return slices.DeleteFunc(slices.Clone(r.cells), func(cell string) bool { return cell == "" })
 }
 
 // cell returns "" beyond the end of the row, and for the index -1 of a column that the table lacks.

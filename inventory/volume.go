@@ -4,6 +4,7 @@
 package inventory
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -90,9 +91,6 @@ func unplugged(n *node.Node, what string, made, deleted bool) error {
 	if deleted {
 		action = what + " deletion"
 	}
-	state := string(n.PowerState)
-	if n.PowerState == node.PowerUnknown {
-		state = "unknown power"
-	}
+	state := cmp.Or(string(n.PowerState), "unknown power")
 	return no(node.Invalid, "The requested action %q can not be performed on node %q while it is in state %q: wanted %q.", action, n.UUID, state, node.PowerOff)
 }

@@ -6,6 +6,7 @@ package sensors
 import (
 	"context"
 	"log/slog"
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -157,16 +158,8 @@ func (s *Collector) due() []*node.Node {
 	})
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for uuid := range s.newest {
-		if !wanted[uuid] {
-			delete(s.newest, uuid)
-		}
-	}
-	for uuid := range s.begun {
-		if !wanted[uuid] {
-			delete(s.begun, uuid)
-		}
-	}
+	maps.DeleteFunc(s.newest, func(uuid string, _ *samples) bool { return !wanted[uuid] })
+	maps.DeleteFunc(s.begun, func(uuid string, _ time.Time) bool { return !wanted[uuid] })
 	slices.SortStableFunc(out, func(a, b *node.Node) int { return s.begun[a.UUID].Compare(s.begun[b.UUID]) })
 	return out
 }

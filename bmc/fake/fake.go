@@ -109,10 +109,7 @@ func (f *driver) SetBootDevice(ctx context.Context, n *node.Node, device string,
 	if device != "pxe" {
 		return &node.Error{Op: "SetBootDevice", Node: n.UUID, Kind: node.Invalid, Text: fmt.Sprintf("Invalid boot device %s specified.", device)}
 	}
-	if err := permitted(ctx, p); err != nil {
-		return err
-	}
-	return f.wait(ctx, "management")
+	return f.set(ctx, p)
 }
 
 // BootDevices is pxe alone.

@@ -74,16 +74,12 @@ func Read(flags *pflag.FlagSet, env []string, files ...File) (*Config, error) {
 }
 
 // set stores one value, overriding weaker sources.
-func (c *Config) set(key, text, source string) error {
-	o, ok := Find(key)
-	if !ok {
-		return unknown(source, key)
-	}
+func (c *Config) set(o Option, text, source string) error {
 	v, err := o.parse(text, source)
 	if err != nil {
 		return err
 	}
-	c.values[key] = v
+	c.values[o.Key] = v
 	return nil
 }
 

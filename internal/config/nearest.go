@@ -21,11 +21,9 @@ func near(wrong string, form func(Option) string, least int) string {
 	best := ""
 	for _, o := range Options {
 		name := form(o)
-		if d := distance(wrong, name); d < least {
-			best, least = name, d
-		}
+
 		// Ironic writes a group apart from its keys, so it is easily joined by the wrong separator.
-		if d := distance(wrong, strings.ReplaceAll(name, ".", "_")); d < least {
+		if d := min(distance(wrong, name), distance(wrong, strings.ReplaceAll(name, ".", "_"))); d < least {
 			best, least = name, d
 		}
 	}

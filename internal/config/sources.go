@@ -21,12 +21,7 @@ func RegisterFlags(flags *pflag.FlagSet) {
 		} else {
 			flags.String(o.Flag(), o.Default, o.Help)
 		}
-		if o.Note == "" {
-			continue
-		}
-		if err := flags.MarkHidden(o.Flag()); err != nil {
-			panic(err) // the flag was made just above
-		}
+		flags.Lookup(o.Flag()).Hidden = o.Note != ""
 	}
 }
 
@@ -41,7 +36,7 @@ func (c *Config) flags(flags *pflag.FlagSet) []error {
 		if f == nil || !f.Changed {
 			continue
 		}
-		if err := c.set(o.Key, strings.TrimSpace(f.Value.String()), "flag --"+o.Flag()); err != nil {
+		if err := c.set(o, strings.TrimSpace(f.Value.String()), "flag --"+o.Flag()); err != nil {
 			all = append(all, err)
 		}
 	}
@@ -53,9 +48,9 @@ var unconfigured = []string{"FERRITE_BIN", "FERRITE_LONG", "FERRITE_CONFIG", "FE
 
 // environment takes all FERRITE_ variables. An unknown one is an error: a misspelt setting must not be ignored.
 func (c *Config) environment(env []string) []error {
-	byEnv := map[string]string{}
+	byEnv := map[string]Option{}
 	for _, o := range Options {
-		byEnv[o.Env()] = o.Key
+		byEnv[o.Env()] = o
 	}
 	var all []error
 	for _, kv := range env {
@@ -63,12 +58,12 @@ func (c *Config) environment(env []string) []error {
 		if !strings.HasPrefix(name, "FERRITE_") || slices.Contains(unconfigured, name) {
 			continue
 		}
-		key, ok := byEnv[name]
+		o, ok := byEnv[name]
 		if !ok {
 			all = append(all, fmt.Errorf("environment: unknown variable %s%s", name, nearest(name, Option.Env)))
 			continue
 		}
-		if err := c.set(key, strings.TrimSpace(text), "environment "+name); err != nil {
+		if err := c.set(o, strings.TrimSpace(text), "environment "+name); err != nil {
 			all = append(all, err)
 		}
 	}
