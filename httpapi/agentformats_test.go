@@ -10,7 +10,7 @@ import (
 )
 
 func TestAgentsAreToldThatRawIncludesAPartitionTable(t *testing.T) {
-	require.Equal(t, []any{"raw", "gpt"}, agentFormats([]string{"raw"}))
-	require.Equal(t, []any{"qcow2"}, agentFormats([]string{"qcow2"}))
-	require.Equal(t, []any{"raw", "gpt", "qcow2", "iso"}, agentFormats(nil))
+	require.Equal(t, []string{"raw", "gpt"}, agentFormats([]string{"raw"}))
+	require.Equal(t, []string{"qcow2"}, agentFormats([]string{"qcow2"}))
+	require.Equal(t, []string{"raw", "gpt", "qcow2", "iso"}, agentFormats(nil))
 }

@@ -144,24 +144,14 @@ func (r *request) showToAgent(status int, n *node.Node, token any) {
 }
 
 // agentFormats is the list of image formats that an agent accepts when it examines an image.
-func agentFormats(permitted []string) (formats []any) {
+func agentFormats(permitted []string) []string {
 	if len(permitted) == 0 {
-		permitted = []string{"raw", "gpt", "qcow2", "iso"}
-	}
-	for _, f := range permitted {
-		formats = append(formats, f)
+		return []string{"raw", "gpt", "qcow2", "iso"}
 	}
 	if slices.Contains(permitted, "raw") && !slices.Contains(permitted, "gpt") { // the agent's name for a raw image with a partition table
-		formats = append(formats, "gpt")
+		return append(slices.Clip(permitted), "gpt")
 	}
-	return formats
-}
-
-func plainObject(m map[string]any) map[string]any {
-	if m == nil {
-		return map[string]any{}
-	}
-	return m
+	return permitted
 }
 
 // heartbeat handles an agent's heartbeat (spec agent.md section 3). The path or the argument node_ident names the node.

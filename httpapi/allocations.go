@@ -40,15 +40,7 @@ func allocationRoutes() []route {
 }
 
 func showNodeAllocation(r *request) error {
-	names, err := r.fields(0)
-	if err != nil {
-		return err
-	}
-	x, err := r.allocationOfNode("fields")
-	if err != nil {
-		return err
-	}
-	fields, err := chosen(wire.Allocations, names, r.minor())
+	x, fields, err := pick(r, wire.Allocations, 0, func(string) (*inventory.Allocation, error) { return r.allocationOfNode("fields") })
 	if err != nil {
 		return err
 	}

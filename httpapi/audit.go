@@ -4,6 +4,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"net/http"
 )
 
@@ -25,7 +26,7 @@ func (s *Server) audit(r *request) {
 
 // auditLine logs what the caller did.
 func (r *request) auditLine(what ...any) {
-	line := []any{"user", orAnonymous(r.user)}
+	line := []any{"user", cmp.Or(r.user, "anonymous")}
 	if r.userID != "" {
 		line = append(line, "user_id", r.userID)
 	}

@@ -90,10 +90,3 @@ func (r *request) operator() error {
 	}
 	return &wire.Refusal{Status: http.StatusForbidden, Text: "With auth_strategy noauth this is answered to requests from the conductor's own machine alone: ask there (127.0.0.1), or set auth_strategy http_basic."}
 }
-
-func orAnonymous(user string) string {
-	if user == "" {
-		return "anonymous"
-	}
-	return user
-}

@@ -42,19 +42,8 @@ func listBIOS(r *request) error {
 	if err != nil {
 		return err
 	}
-	l, p := listing[wire.BIOSSetting]{table: wire.BIOSSettings, since: 74, detailSince: 74}, paging[wire.BIOSSetting]{}
-	if err := l.fields(r, &p); err != nil {
-		return err
-	}
-	b := append(r.buffer(), `{"bios":[`...)
-	for i, s := range r.bios(n) {
-		if i > 0 {
-			b = append(b, ',')
-		}
-		b = wire.BIOSSettings.Append(b, &r.view, &s, p.fields)
-	}
-	r.json(http.StatusOK, append(b, `]}`...))
-	return nil
+	l := listing[wire.BIOSSetting]{table: wire.BIOSSettings, envelope: "bios", since: 74, detailSince: 74}
+	return l.answerUnpaged(r, r.bios(n))
 }
 
 func showBIOSSetting(r *request) error {

@@ -47,14 +47,8 @@ func showSensors(r *request) error {
 	if err != nil {
 		return err
 	}
-	b := append(r.buffer(), `{"sensors":[`...)
-	for i, s := range all.All {
-		if i > 0 {
-			b = append(b, ',')
-		}
-		b = appendSensor(b, s)
-	}
-	r.json(http.StatusOK, append(wire.AppendStrings(append(b, `],"missing":`...), all.Missing), '}'))
+	b := appendList(append(r.buffer(), `{"sensors":`...), all.All, appendSensor)
+	r.json(http.StatusOK, append(wire.AppendStrings(append(b, `,"missing":`...), all.Missing), '}'))
 	return nil
 }
 
@@ -63,30 +57,29 @@ func appendSensor(b []byte, s node.Sensor) []byte {
 	b = wire.AppendString(append(b, `,"name":`...), s.Name)
 	b = wire.AppendString(append(b, `,"type":`...), s.Type)
 	b = wire.AppendString(append(b, `,"entity_id":`...), s.Entity)
-	b = append(b, `,"value":`...)
-	var value, unit, status, reason any
-	if s.Unit != "" {
-		if unit = s.Unit; s.Known {
-			value = s.Value
-		}
+	var value any
+	if s.Unit != "" && s.Known {
+		value = s.Value
 	}
-	if s.Status != "" {
-		status = s.Status
-	}
-	if s.Reason != "" {
-		reason = s.Reason
-	}
-	b = wire.AppendValue(b, value)
-	b = wire.AppendValue(append(b, `,"unit":`...), unit)
+	b = wire.AppendValue(append(b, `,"value":`...), value)
+	b = wire.AppendValue(append(b, `,"unit":`...), orNull(s.Unit))
 	b = wire.AppendValue(append(b, `,"readable":`...), s.Known)
-	b = wire.AppendValue(append(b, `,"status":`...), status)
+	b = wire.AppendValue(append(b, `,"status":`...), orNull(s.Status))
 	b = wire.AppendStrings(append(b, `,"states":`...), s.States)
 	limits := make(map[string]any, len(s.Limits))
 	for k, v := range s.Limits {
 		limits[strings.ReplaceAll(strings.ReplaceAll(strings.ToLower(k), " ", "_"), "-", "_")] = v
 	}
 	b = wire.AppendValue(append(b, `,"thresholds":`...), limits)
-	return append(wire.AppendValue(append(b, `,"reason":`...), reason), '}')
+	return append(wire.AppendValue(append(b, `,"reason":`...), orNull(s.Reason)), '}')
+}
+
+// orNull returns a text as a JSON value, which is null if the text is empty.
+func orNull(text string) any {
+	if text == "" {
+		return nil
+	}
+	return text
 }
 
 // mostEvents is the default number of BMC log events in a response.
@@ -108,14 +101,8 @@ func showEvents(r *request) error {
 	if err != nil {
 		return err
 	}
-	b := append(r.buffer(), `{"events":[`...)
-	for i, e := range all.All {
-		if i > 0 {
-			b = append(b, ',')
-		}
-		b = appendEvent(b, e)
-	}
-	r.json(http.StatusOK, append(wire.AppendStrings(append(b, `],"missing":`...), all.Missing), '}'))
+	b := appendList(append(r.buffer(), `{"events":`...), all.All, appendEvent)
+	r.json(http.StatusOK, append(wire.AppendStrings(append(b, `,"missing":`...), all.Missing), '}'))
 	return nil
 }
 
@@ -128,13 +115,9 @@ func appendEvent(b []byte, e node.Event) []byte {
 	b = wire.AppendValue(append(b, `{"id":`...), int(e.ID))
 	b = wire.AppendTime(append(b, `,"time":`...), e.Time)
 	b = wire.AppendValue(append(b, `,"record_type":`...), int(e.Record))
-	for _, x := range []struct{ name, text string }{{"sensor_id", e.Sensor}, {"sensor_type", e.Type}, {"event", e.Text}} {
-		var v any
-		if x.text != "" {
-			v = x.text
-		}
-		b = wire.AppendValue(append(wire.AppendString(append(b, ','), x.name), ':'), v)
-	}
+	b = wire.AppendValue(append(b, `,"sensor_id":`...), orNull(e.Sensor))
+	b = wire.AppendValue(append(b, `,"sensor_type":`...), orNull(e.Type))
+	b = wire.AppendValue(append(b, `,"event":`...), orNull(e.Text))
 	b = wire.AppendValue(append(b, `,"asserted":`...), !e.Deassert)
 	return append(wire.AppendString(append(b, `,"data":`...), hex.EncodeToString(e.Data)), '}')
 }

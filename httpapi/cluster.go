@@ -4,7 +4,6 @@
 package httpapi
 
 import (
-	"cmp"
 	"context"
 	"net/http"
 	"slices"
@@ -129,71 +128,55 @@ func clusterRoutes() []route {
 	state := openapi.Enum(SelfStates...)
 	member := openapi.Object("conductor!", "string", "state!", state)
 	return []route{{
-		method: get, path: "/x/cluster", rule: policy.Must("cluster:get"), handle: showCluster, local: true, always: true,
+		method: get, path: "/x/cluster", rule: policy.Must("cluster:get"), handle: withCluster(strict(showCluster)), local: true, always: true,
 		doc: openapi.OK("Show the cluster's members and health", openapi.For[ClusterStatus]("ClusterStatus")),
 	}, {
-		method: get, path: "/x/cluster/owners", rule: policy.Must("cluster:get"), handle: showOwners, rank: node.RankBulk,
+		method: get, path: "/x/cluster/owners", rule: policy.Must("cluster:get"), handle: withCluster(strict(showOwners)), rank: node.RankBulk,
 		doc: openapi.OK("Count nodes by conductor", openapi.For[Owners]("Owners")),
 	}, {
-		method: get, path: "/x/cluster/owners/{node}", rule: policy.Must("cluster:get"), handle: showOwner,
+		method: get, path: "/x/cluster/owners/{node}", rule: policy.Must("cluster:get"), handle: withCluster(strict(showOwner)),
 		doc: openapi.OK("Show which conductor owns a node", openapi.For[NodeOwner]("NodeOwner")),
 	}, {
-		method: put, path: "/x/cluster/self", rule: policy.Must("cluster:update"), handle: setSelf, local: true, rank: node.RankCommand,
+		method: put, path: "/x/cluster/self", rule: policy.Must("cluster:update"), handle: withCluster(setSelf), local: true, rank: node.RankCommand,
 		doc: openapi.Call("Change this conductor's state", http.StatusOK, openapi.Object("state!", state, "conductor", "string"), member),
 	}, {
 		method: put, path: "/x/cluster/members/{conductor}", rule: policy.Must("cluster:update"), handle: setMember, local: true, rank: node.RankCommand,
 		doc: openapi.Call("Change any conductor's state", http.StatusOK, openapi.Object("state!", state), member),
 	}, {
-		method: del, path: "/x/cluster/members/{conductor}", rule: policy.Must("cluster:update"), handle: evictMember, local: true, rank: node.RankCommand,
+		method: del, path: "/x/cluster/members/{conductor}", rule: policy.Must("cluster:update"), handle: withCluster(strict(evictMember)), local: true, rank: node.RankCommand,
 		doc: openapi.NoContent("Evict a conductor", nil),
 	}}
 }
 
-func (r *request) cluster() (Cluster, error) {
-	c := r.s.cfg.Cluster
-	if c == nil {
-		return nil, errNoRoute
+// withCluster answers 404 if the conductor is configured without a Cluster.
+func withCluster(handle func(*request) error) func(*request) error {
+	return func(r *request) error {
+		if r.s.cfg.Cluster == nil {
+			return errNoRoute
+		}
+		return handle(r)
 	}
-	return c, nil
-}
-
-// clusterWithoutQuery is cluster for the routes that take no query arguments.
-func (r *request) clusterWithoutQuery() (Cluster, error) {
-	c, err := r.cluster()
-	return c, cmp.Or(err, r.allow())
 }
 
 // showCluster is GET /v1/x/cluster (P6). It works without a quorum, when operators need it most.
 func showCluster(r *request) error {
-	c, err := r.clusterWithoutQuery()
-	if err != nil {
-		return err
-	}
 	ctx, cancel := r.waitContext()
 	defer cancel()
-	return r.document(c.Status(ctx))
+	return r.document(r.s.cfg.Cluster.Status(ctx))
 }
 
 // showOwners is GET /v1/x/cluster/owners.
 func showOwners(r *request) error {
-	c, err := r.clusterWithoutQuery()
-	if err != nil {
-		return err
-	}
-	return r.document(c.Owners())
+	return r.document(r.s.cfg.Cluster.Owners())
 }
 
 // showOwner is GET /v1/x/cluster/owners/{node}.
 func showOwner(r *request) error {
-	c, err := r.clusterWithoutQuery()
-	if err != nil {
-		return err
-	}
 	n, err := r.theNode()
 	if err != nil {
 		return err
 	}
-	o := c.Owner(n)
+	o := r.s.cfg.Cluster.Owner(n)
 	if n.Intent != nil {
 		h := heldBy(n)
 		o.Operation = &h
@@ -204,10 +187,6 @@ func showOwner(r *request) error {
 // setSelf is PUT /v1/x/cluster/self with {"state": "draining", "conductor": "c2"}. It applies to the responding conductor, which refuses
 // any name but its own, so that a misrouted request cannot drain the wrong one.
 func setSelf(r *request) error {
-	c, err := r.cluster()
-	if err != nil {
-		return err
-	}
 	args, err := r.arguments("state", "conductor")
 	if err != nil {
 		return err
@@ -232,7 +211,7 @@ func setSelf(r *request) error {
 	}
 	ctx, cancel := r.waitContext()
 	defer cancel()
-	if err := c.SetState(ctx, state); err != nil {
+	if err := r.s.cfg.Cluster.SetState(ctx, state); err != nil {
 		return err
 	}
 	return r.document(map[string]string{"conductor": self, "state": state})
@@ -240,15 +219,11 @@ func setSelf(r *request) error {
 
 // evictMember is DELETE /v1/x/cluster/members/{name}.
 func evictMember(r *request) error {
-	c, err := r.clusterWithoutQuery()
-	if err != nil {
-		return err
-	}
 	name := r.param(0)
 	r.tell("action", "evict", "conductor", name)
 	ctx, cancel := r.waitContext()
 	defer cancel()
-	if err := c.Evict(ctx, name); err != nil {
+	if err := r.s.cfg.Cluster.Evict(ctx, name); err != nil {
 		return err
 	}
 	r.empty(http.StatusNoContent)

@@ -4,6 +4,7 @@
 package httpapi
 
 import (
+	"net/http"
 	"slices"
 
 	"ferrite/node"
@@ -73,4 +74,27 @@ func (l *listing[T]) collectSorted(p *paging[T]) []*T {
 	})
 	slices.SortFunc(items, order)
 	return items[:min(len(items), p.limit)]
+}
+
+// answerUnpaged answers with all items of a list that has no pages.
+func (l *listing[T]) answerUnpaged(r *request, items []T) error {
+	var p paging[T]
+	if err := l.fields(r, &p); err != nil {
+		return err
+	}
+	b := appendList(append(r.buffer(), `{"`+l.envelope+`":`...), items, func(b []byte, x T) []byte { return l.table.Append(b, &r.view, &x, p.fields) })
+	r.json(http.StatusOK, append(b, '}'))
+	return nil
+}
+
+// appendList appends items as a JSON array.
+func appendList[T any](b []byte, items []T, appendItem func([]byte, T) []byte) []byte {
+	b = append(b, '[')
+	for i, x := range items {
+		if i > 0 {
+			b = append(b, ',')
+		}
+		b = appendItem(b, x)
+	}
+	return append(b, ']')
 }

@@ -4,6 +4,8 @@
 package httpapi
 
 import (
+	"cmp"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -103,33 +105,19 @@ func listDrivers(r *request) error {
 			return err
 		}
 	}
-	b := append(r.buffer(), `{"drivers":[`...)
+	var all []wire.Driver
 	if kind != "classic" {
-		for i, d := range r.drivers() {
-			if i > 0 {
-				b = append(b, ',')
-			}
-			b = wire.Drivers.Append(b, &r.view, &d, fields)
-		}
+		all = r.drivers()
 	}
-	r.json(http.StatusOK, append(b, `]}`...))
+	b := appendList(append(r.buffer(), `{"drivers":`...), all, func(b []byte, d wire.Driver) []byte { return wire.Drivers.Append(b, &r.view, &d, fields) })
+	r.json(http.StatusOK, append(b, '}'))
 	return nil
 }
 
 func showDriver(r *request) error {
-	names, err := r.fields(77)
+	d, fields, err := pick(r, wire.Drivers, 77, r.driver)
 	if err != nil {
 		return err
-	}
-	d, err := r.driver(r.param(0))
-	if err != nil {
-		return err
-	}
-	fields := wire.Drivers.Detail(r.minor())
-	if names != nil {
-		if fields, err = wire.Drivers.Select(names, r.minor()); err != nil {
-			return err
-		}
 	}
 	r.json(http.StatusOK, wire.Drivers.Append(r.buffer(), &r.view, d, fields))
 	return nil
@@ -178,10 +166,7 @@ func (r *request) conductors() listing[wire.Conductor] {
 		id: func(c *wire.Conductor) string { return c.Hostname },
 		walk: func(after *wire.Conductor, fn func(*wire.Conductor) bool) {
 			for i := range all {
-				if after != nil && byName(&all[i], after) <= 0 {
-					continue
-				}
-				if !fn(&all[i]) {
+				if (after == nil || byName(&all[i], after) > 0) && !fn(&all[i]) {
 					return
 				}
 			}
@@ -203,16 +188,7 @@ func listConductors(r *request) error {
 }
 
 func showConductor(r *request) error {
-	names, err := r.fields(0)
-	if err != nil {
-		return err
-	}
-	l := r.conductors()
-	c, err := l.find(r.param(0))
-	if err != nil {
-		return err
-	}
-	fields, err := chosen(wire.Conductors, names, r.minor())
+	c, fields, err := pick(r, wire.Conductors, 0, r.conductors().find)
 	if err != nil {
 		return err
 	}
@@ -227,29 +203,11 @@ func listShards(r *request) error {
 		counts[n.Shard]++
 		return true
 	})
-	shards := make([]string, 0, len(counts))
-	for name := range counts {
-		shards = append(shards, name)
-	}
-	slices.SortFunc(shards, func(a, b string) int {
-		if counts[a] != counts[b] {
-			return counts[b] - counts[a]
-		}
-		return strings.Compare(a, b)
+	shards := slices.SortedFunc(maps.Keys(counts), func(a, b string) int { return cmp.Or(counts[b]-counts[a], strings.Compare(a, b)) })
+	b := appendList(append(r.buffer(), `{"shards":`...), shards, func(b []byte, name string) []byte {
+		b = wire.AppendString(append(b, `{"name":`...), cmp.Or(name, "None"))
+		return append(wire.AppendValue(append(b, `,"count":`...), counts[name]), '}')
 	})
-	b := append(r.buffer(), `{"shards":[`...)
-	for i, name := range shards {
-		if i > 0 {
-			b = append(b, ',')
-		}
-		shown := name
-		if name == "" {
-			shown = "None"
-		}
-		b = wire.AppendString(append(b, `{"name":`...), shown)
-		b = wire.AppendValue(append(b, `,"count":`...), counts[name])
-		b = append(b, '}')
-	}
-	r.json(http.StatusOK, append(b, `]}`...))
+	r.json(http.StatusOK, append(b, '}'))
 	return nil
 }

@@ -4,8 +4,6 @@
 package httpapi
 
 import (
-	"net/http"
-
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
@@ -26,19 +24,10 @@ func listFirmware(r *request) error {
 	if err != nil {
 		return err
 	}
-	l, p := listing[inventory.FirmwareComponent]{table: wire.FirmwareComponents, since: 86}, paging[inventory.FirmwareComponent]{}
-	if err := l.fields(r, &p); err != nil {
-		return err
-	}
-	b := append(r.buffer(), `{"firmware":[`...)
+	var components []inventory.FirmwareComponent
 	if x, ok := persistence.One[inventory.Firmware](r.s.cfg.Reader, n.UUID); ok {
-		for i := range x.Components {
-			if i > 0 {
-				b = append(b, ',')
-			}
-			b = wire.FirmwareComponents.Append(b, &r.view, &x.Components[i], p.fields)
-		}
+		components = x.Components
 	}
-	r.json(http.StatusOK, append(b, `]}`...))
-	return nil
+	l := listing[inventory.FirmwareComponent]{table: wire.FirmwareComponents, envelope: "firmware", since: 86}
+	return l.answerUnpaged(r, components)
 }

@@ -51,11 +51,7 @@ func listIndicators(r *request) error {
 	if component, _ := r.arg("component"); component != "" { // concurrent requests share the reply, so filter a copy
 		all = slices.DeleteFunc(slices.Clone(all), func(x node.Indicator) bool { return x.Component != component })
 	}
-	b := append(r.buffer(), `{"indicators":[`...)
-	for i, x := range all {
-		if i > 0 {
-			b = append(b, ',')
-		}
+	b := appendList(append(r.buffer(), `{"indicators":`...), all, func(b []byte, x node.Indicator) []byte {
 		b = wire.AppendString(append(b, `{"name":`...), x.Name)
 		b = wire.AppendString(append(b, `,"component":`...), x.Component)
 		b = wire.AppendValue(append(b, `,"readonly":`...), x.ReadOnly)
@@ -63,9 +59,9 @@ func listIndicators(r *request) error {
 		path := "nodes/" + n.UUID + "/management/indicators/" + url.PathEscape(x.Name)
 		b = wire.AppendString(append(b, `,"links":[{"href":`...), r.base+"/v1/"+path)
 		b = wire.AppendString(append(b, `,"rel":"self"},{"href":`...), r.base+"/"+path)
-		b = append(b, `,"rel":"bookmark"}]}`...)
-	}
-	r.json(http.StatusOK, append(b, `]}`...))
+		return append(b, `,"rel":"bookmark"}]}`...)
+	})
+	r.json(http.StatusOK, append(b, '}'))
 	return nil
 }
 

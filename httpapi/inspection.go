@@ -45,7 +45,7 @@ func showInventory(r *request) error {
 	if !ok {
 		return refuse(node.NotFound, "No inventory of node %s: it has not been inspected.", n.UUID)
 	}
-	shown, _ := node.Conceal(map[string]any{"inventory": plainObject(h.Inventory), "plugin_data": plainObject(h.PluginData)}, true)
+	shown, _ := node.Conceal(map[string]any{"inventory": h.Inventory, "plugin_data": h.PluginData}, true)
 	r.json(http.StatusOK, wire.AppendValue(r.buffer(), shown))
 	return nil
 }

@@ -58,11 +58,7 @@ func (r *request) maintenance(m node.SetMaintenance) error {
 	if err != nil {
 		return err
 	}
-	if _, err := r.do(n.UUID, m); err != nil {
-		return err
-	}
-	r.empty(http.StatusAccepted)
-	return nil
+	return r.submit(n, m, http.StatusAccepted)
 }
 
 func showBootDevice(r *request) error {
@@ -74,10 +70,8 @@ func showBootDevice(r *request) error {
 	if err != nil {
 		return err
 	}
-	var device, persistent any // null if the BMC reports nothing, or a device that Ironic has no name for
-	if d.Device != "" {
-		device = d.Device
-	}
+	device := orNull(d.Device) // null if the BMC reports nothing, or a device that Ironic has no name for
+	var persistent any
 	if d.Known {
 		persistent = d.Persistent
 	}
@@ -97,10 +91,8 @@ func setBootDevice(r *request) error {
 		return err
 	}
 	m := node.SetBootDevice{Device: device}
-	if v := args["persistent"]; v != nil {
-		if m.Persistent, err = wire.ParseBool("persistent", v); err != nil {
-			return err
-		}
+	if err := boolOption(args, "persistent", &m.Persistent); err != nil {
+		return err
 	}
 	return r.changed(m)
 }
@@ -111,10 +103,15 @@ func (r *request) changed(m node.Msg) error {
 	if err != nil {
 		return err
 	}
+	return r.submit(n, m, http.StatusNoContent)
+}
+
+// submit hands a message to the owner of n and answers with a status and no body.
+func (r *request) submit(n *node.Node, m node.Msg, status int) error {
 	if _, err := r.do(n.UUID, m); err != nil {
 		return err
 	}
-	r.empty(http.StatusNoContent)
+	r.empty(status)
 	return nil
 }
 

@@ -205,24 +205,14 @@ func (r *request) resetInterfaces(ops []wire.Op) (bool, error) {
 	if err != nil || !reset {
 		return false, err
 	}
-	for _, op := range ops {
-		if op.Path == "/driver" {
-			return true, nil
-		}
+	if slices.ContainsFunc(ops, func(op wire.Op) bool { return op.Path == "/driver" }) {
+		return true, nil
 	}
 	return false, invalid("The reset_interfaces parameter can only be used when changing the node's driver.")
 }
 
 func deleteNode(r *request) error {
-	n, err := r.theNode()
-	if err != nil {
-		return err
-	}
-	if _, err := r.do(n.UUID, node.DeleteNode{}); err != nil {
-		return err
-	}
-	r.empty(http.StatusNoContent)
-	return nil
+	return r.changed(node.DeleteNode{})
 }
 
 // validateNode is GET nodes/{n}/validate and nodes/validate?node=.
@@ -230,27 +220,21 @@ func validateNode(r *request) error {
 	if err := r.allow("node", "node_uuid"); err != nil {
 		return err
 	}
-	var n *node.Node
-	var err error
-	switch ident, ok := r.arg("node"); {
-	case len(r.params) > 0:
-		n, err = r.theNode()
-	case ok:
-		n, err = r.served(r.findNode(ident))
-	default:
-		ident, ok := r.arg("node_uuid")
-		if !ok {
+	ident, named := r.arg("node")
+	if len(r.params) > 0 {
+		ident = r.param(0)
+	} else if !named {
+		if ident, named = r.arg("node_uuid"); !named {
 			return invalid("Missing mandatory parameter: node")
 		}
-		n, err = r.served(r.findNode(ident))
 	}
+	n, err := r.served(r.findNode(ident))
 	if err != nil {
 		return err
 	}
 	found := r.s.cfg.Hardware.Validate(n)
 	r.warnOfSharedBMC(n, found)
 	b := append(r.buffer(), '{')
-	first := true
 	for _, kind := range node.InterfaceKinds {
 		if kind == "vendor" {
 			continue
@@ -259,10 +243,9 @@ func validateNode(r *request) error {
 		if !ok {
 			v.Reason = "Driver " + n.Driver + " does not support " + kind + " (disabled or not implemented)."
 		}
-		if !first {
+		if len(b) > len("{") {
 			b = append(b, ',')
 		}
-		first = false
 		b = append(append(append(b, '"'), kind...), `":{"result":`...)
 		b = wire.AppendValue(b, v.OK)
 		if !v.OK || v.Reason != "" { // Ironic gives a reason only with false; ours may be a warning (S15)

@@ -64,15 +64,9 @@ func (r *request) vendorMethods(n *node.Node) (out []vendorMethod) {
 func bmcReset(args map[string]any) (node.Msg, error) {
 	warm := true
 	if v, ok := args["warm"]; ok {
-		warm = lenientBool(v)
+		warm, _ = wire.ParseBool("warm", v) // unknown values are false, as in Ironic's strutils.bool_from_string
 	}
 	return node.CallVendor{Method: node.VerbResetBMC, Cold: !warm}, nil
-}
-
-// lenientBool reads a boolean as Ironic's strutils.bool_from_string does: unknown values are false.
-func lenientBool(v any) bool {
-	b, err := wire.ParseBool("warm", v)
-	return err == nil && b
 }
 
 // longestRaw bounds a raw request: IPMI messages are shorter.
@@ -158,11 +152,7 @@ func callMethod(r *request) error {
 	if err != nil {
 		return err
 	}
-	if _, err := r.do(n.UUID, m); err != nil {
-		return err
-	}
-	r.empty(http.StatusAccepted)
-	return nil
+	return r.submit(n, m, http.StatusAccepted)
 }
 
 // callPassthru calls a vendor method that the node's driver defines.

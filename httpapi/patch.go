@@ -65,6 +65,20 @@ func chosen[T any](t *wire.Table[T], names []string, minor int) ([]*wire.Field[T
 	return t.Select(names, minor)
 }
 
+// pick finds the item that the path names, and the fields of it that the query asks for; ?fields= needs the minor since.
+func pick[T any](r *request, t *wire.Table[T], since int, find func(ident string) (*T, error)) (*T, []*wire.Field[T], error) {
+	names, err := r.fields(since)
+	if err != nil {
+		return nil, nil, err
+	}
+	x, err := find(r.param(0))
+	if err != nil {
+		return nil, nil, err
+	}
+	fields, err := chosen(t, names, r.minor())
+	return x, fields, err
+}
+
 // change is PATCH of a resource.
 func (k *resource[T]) change(r *request) error {
 	ops, err := k.table.ParsePatch(r.ctx.PostBody(), r.minor())

@@ -7,6 +7,7 @@ import (
 	"context"
 	"encoding/binary"
 	"encoding/json"
+	"maps"
 	"math/rand/v2"
 	"net/http"
 	"slices"
@@ -134,9 +135,7 @@ func (r *request) arguments(names ...string) (map[string]any, error) {
 		if err != nil {
 			return nil, err
 		}
-		for k, v := range m {
-			out[k] = v
-		}
+		maps.Copy(out, m)
 	}
 	var unknown []string
 	for k := range out {

@@ -205,15 +205,7 @@ func (k *resource[T]) create(r *request) error {
 }
 
 func (k *resource[T]) show(r *request) error {
-	names, err := r.fields(k.fieldsSince)
-	if err != nil {
-		return err
-	}
-	x, err := k.one(r, r.param(0))
-	if err != nil {
-		return err
-	}
-	fields, err := chosen(k.table, names, r.minor())
+	x, fields, err := pick(r, k.table, k.fieldsSince, func(ident string) (*T, error) { return k.one(r, ident) })
 	if err != nil {
 		return err
 	}

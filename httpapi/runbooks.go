@@ -149,15 +149,8 @@ func (r *request) runbookFor(n *node.Node) func(ident string) (*inventory.Runboo
 		}
 		if err == nil && !x.Fits(n) {
 			err = invalid("Runbook %s is not for node %s: wanted a node with one of the traits %s, found %s.",
-				x.Name, n.UUID, strings.Join(x.Wants(), ", "), listed(n.Traits))
+				x.Name, n.UUID, strings.Join(x.Wants(), ", "), cmp.Or(strings.Join(n.Traits, ", "), "none"))
 		}
 		return x, err
 	}
-}
-
-func listed(words []string) string {
-	if len(words) == 0 {
-		return "none"
-	}
-	return strings.Join(words, ", ")
 }

@@ -192,11 +192,7 @@ func setRaid(r *request) error {
 			return err
 		}
 	}
-	if _, err := r.do(n.UUID, node.SetRaidConfig{Config: doc}); err != nil {
-		return err
-	}
-	r.empty(http.StatusNoContent)
-	return nil
+	return r.submit(n, node.SetRaidConfig{Config: doc}, http.StatusNoContent)
 }
 
 // showConsole is GET states/console. A disabled console is not an error.

@@ -4,6 +4,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 	"strings"
@@ -52,10 +53,7 @@ func listChildren(r *request) error {
 // history is the listing of a node's history entries, oldest first.
 func (r *request) history(n *node.Node) listing[node.Entry] {
 	older := func(a, b *node.Entry) int {
-		if c := a.CreatedAt.Compare(b.CreatedAt); c != 0 {
-			return c
-		}
-		return strings.Compare(a.UUID, b.UUID)
+		return cmp.Or(a.CreatedAt.Compare(b.CreatedAt), strings.Compare(a.UUID, b.UUID))
 	}
 	walk := func(after *node.Entry, fn func(*node.Entry) bool) {
 		var all []*node.Entry

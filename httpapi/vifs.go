@@ -38,33 +38,17 @@ func vifRoutes() []route {
 	}}
 }
 
-// network returns the request's node and whether its network interface stores VIFs. Other interfaces accept and discard them.
-func (r *request) network(feature string) (n *node.Node, keeps bool, err error) {
-	if n, err = r.theNode(); err != nil {
-		return nil, false, err
-	}
-	d := r.s.cfg.Hardware.Drivers()
-	if !d.Serves(n, "network") {
-		return nil, false, refuse(node.Unsupported, "Network interface %q of node %s does not support %s: it is not built yet.", n.Interfaces["network"], n.UUID, feature)
-	}
-	return n, d.Of(n, "network").VIFs, nil
-}
-
 func listVIFs(r *request) error {
 	n, err := r.theNode()
 	if err != nil {
 		return err
 	}
-	b := append(r.buffer(), `{"vifs":[`...)
+	var ids []string
 	if r.s.cfg.Hardware.Drivers().Of(n, "network").VIFs { // others have none
-		for i, id := range inventory.VIFs(persistence.Of[inventory.Port](r.s.cfg.Reader, n.UUID), persistence.Of[inventory.Portgroup](r.s.cfg.Reader, n.UUID)) {
-			if i > 0 {
-				b = append(b, ',')
-			}
-			b = append(wire.AppendString(append(b, `{"id":`...), id), '}')
-		}
+		ids = inventory.VIFs(persistence.Of[inventory.Port](r.s.cfg.Reader, n.UUID), persistence.Of[inventory.Portgroup](r.s.cfg.Reader, n.UUID))
 	}
-	r.json(http.StatusOK, append(b, `]}`...))
+	b := appendList(append(r.buffer(), `{"vifs":`...), ids, func(b []byte, id string) []byte { return append(wire.AppendString(append(b, `{"id":`...), id), '}') })
+	r.json(http.StatusOK, append(b, '}'))
 	return nil
 }
 
@@ -114,12 +98,14 @@ func (r *request) vif(feature string, m node.Msg) error {
 	if err := r.allow(); err != nil {
 		return err
 	}
-	n, keeps, err := r.network(feature)
-	if err == nil && keeps {
-		_, err = r.do(n.UUID, m)
-	}
-	if err != nil {
+	n, err := r.theNode()
+	switch d := r.s.cfg.Hardware.Drivers(); {
+	case err != nil:
 		return err
+	case !d.Serves(n, "network"):
+		return refuse(node.Unsupported, "Network interface %q of node %s does not support %s: it is not built yet.", n.Interfaces["network"], n.UUID, feature)
+	case d.Of(n, "network").VIFs: // other interfaces accept the request and keep nothing
+		return r.submit(n, m, http.StatusNoContent)
 	}
 	r.empty(http.StatusNoContent)
 	return nil

@@ -55,16 +55,12 @@ func listMedia(r *request) error {
 	if err != nil {
 		return err
 	}
-	b := append(r.buffer(), '[')
-	for i, s := range slots.All {
-		if i > 0 {
-			b = append(b, ',')
-		}
+	b := appendList(r.buffer(), slots.All, func(b []byte, s node.MediaSlot) []byte {
 		b = wire.AppendStrings(append(b, `{"media_types":`...), s.Types)
 		b = wire.AppendValue(append(b, `,"inserted":`...), s.Inserted)
-		b = append(wire.AppendString(append(b, `,"image":`...), maskedMediaURL(s.Image)), '}')
-	}
-	r.json(http.StatusOK, append(b, ']'))
+		return append(wire.AppendString(append(b, `,"image":`...), maskedMediaURL(s.Image)), '}')
+	})
+	r.json(http.StatusOK, b)
 	return nil
 }
 

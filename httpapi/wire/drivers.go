@@ -3,7 +3,10 @@
 
 package wire
 
-import "time"
+import (
+	"strings"
+	"time"
+)
 
 // Driver is a hardware type as the API shows it.
 type Driver struct {
@@ -40,7 +43,7 @@ func driverInterfaces() []Field[Driver] {
 	since := map[string]int{"bios": 40, "firmware": 86, "rescue": 38, "storage": 33}
 	var out []Field[Driver]
 	for _, f := range Nodes.Fields {
-		kind, ok := interfaceKind(f.Name)
+		kind, ok := strings.CutSuffix(f.Name, "_interface")
 		if !ok {
 			continue
 		}
@@ -51,15 +54,6 @@ func driverInterfaces() []Field[Driver] {
 		)
 	}
 	return out
-}
-
-// interfaceKind returns the kind of an interface field: "power_interface" is "power".
-func interfaceKind(field string) (string, bool) {
-	const tail = "_interface"
-	if len(field) <= len(tail) || field[len(field)-len(tail):] != tail {
-		return "", false
-	}
-	return field[:len(field)-len(tail)], true
 }
 
 // Conductors is the table of a conductor's fields; there is no uuid.

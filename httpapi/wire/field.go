@@ -64,9 +64,7 @@ const (
 
 // reference is a string field that names another resource.
 func reference[T any](to Target, name string, limit int, at func(*T) *string) Field[T] {
-	f := text(name, limit, at)
-	f.Refers = &Reference[T]{to, at}
-	return f
+	return text(name, limit, at).refers(to, at)
 }
 
 // refers marks a field as a reference to another resource.

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"net/url"
 	"slices"
 	"strings"
 
@@ -133,7 +132,7 @@ func checkLiteral(op, key, literal string) (err error) {
 			err = fmt.Errorf("port_id is %.60q: wanted the MAC address or UUID of a port", literal)
 		}
 	case key == "url":
-		if u, invalid := url.Parse(literal); invalid != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
+		if !isURL(literal) {
 			err = errors.New("url is not an http or https URL")
 		}
 	case key == "name" && op == "add-trait":

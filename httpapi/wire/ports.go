@@ -6,6 +6,7 @@ package wire
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -101,11 +102,7 @@ func checkLinkConnection(val any) error {
 		return fmt.Errorf("local_link_connection: found %s, wanted type 'object', 'null'", kindOf(val))
 	}
 	for k, v := range m {
-		known := false
-		for _, l := range linkKeys {
-			known = known || l == k
-		}
-		if !known {
+		if !slices.Contains(linkKeys, k) {
 			return fmt.Errorf("local_link_connection: unknown key %q, wanted one of %s", k, strings.Join(linkKeys, ", "))
 		}
 		if _, ok := v.(string); !ok {

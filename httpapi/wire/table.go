@@ -6,10 +6,9 @@ package wire
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
-
-	"ferrite/node"
 )
 
 // Table is all fields of one resource, in the order in which they are shown.
@@ -132,11 +131,7 @@ func (t *Table[T]) Create(x *T, body map[string]any, minor int) error {
 			return t.schema("'%s' is a required property", name)
 		}
 	}
-	keys := make([]string, 0, len(body))
-	for k := range body {
-		keys = append(keys, k)
-	}
-	slices.Sort(keys)
+	keys := slices.Sorted(maps.Keys(body))
 	for _, k := range keys { // unknown keys first: they are wrong in any version
 		if f, ok := t.byName[k]; !ok || !f.Create {
 			return t.schema("Additional properties are not allowed ('%s' was unexpected)", k)
@@ -186,5 +181,3 @@ func ParseFields(values []string) []string {
 	}
 	return out
 }
-
-var _ error = (*node.Error)(nil)
