@@ -23,16 +23,12 @@ func belonging[T any](nodeOf func(*T) string) func(r *request, x *T, m node.Msg)
 
 // ofNode returns the routes that list a node's resources.
 func ofNode[T any](k *resource[T], since int) []route {
-	list := func(r *request) error {
-		n, err := r.theNode()
-		if err != nil {
-			return err
-		}
+	list := func(r *request, n *node.Node) error {
 		l := k.listing(r)
 		within(r, &l, n)
 		return l.answer(r)
 	}
-	return k.listRoutes(route{path: "/nodes/{node}/" + k.path, since: since, handle: strict(list)}, "List a node's ")
+	return k.listRoutes(route{path: "/nodes/{node}/" + k.path, since: since, handle: strict(withNode(list))}, "List a node's ")
 }
 
 // within narrows a listing to one node's resources without a full scan.

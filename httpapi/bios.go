@@ -16,10 +16,10 @@ import (
 
 func biosRoutes() []route {
 	return []route{{
-		method: get, path: "/nodes/{node}/bios", since: 40, rule: policy.Must("node:bios:get"), handle: strict(listBIOS),
+		method: get, path: "/nodes/{node}/bios", since: 40, rule: policy.Must("node:bios:get"), handle: strict(withNode(listBIOS)),
 		doc: openapi.OK("List BIOS settings", openapi.Object("bios!", openapi.Array(openapi.Lazy(wire.BIOSSettings.Schema))), "detail", "fields"),
 	}, {
-		method: get, path: "/nodes/{node}/bios/{setting}", since: 40, rule: policy.Must("node:bios:get"), handle: strict(showBIOSSetting),
+		method: get, path: "/nodes/{node}/bios/{setting}", since: 40, rule: policy.Must("node:bios:get"), handle: strict(withNode(showBIOSSetting)),
 		doc: openapi.OK("Show a BIOS setting", openapi.Map(openapi.Lazy(wire.BIOSSettings.Schema))),
 	}}
 }
@@ -37,20 +37,12 @@ func (r *request) bios(n *node.Node) []wire.BIOSSetting {
 	return out
 }
 
-func listBIOS(r *request) error {
-	n, err := r.theNode()
-	if err != nil {
-		return err
-	}
+func listBIOS(r *request, n *node.Node) error {
 	l := listing[wire.BIOSSetting]{table: wire.BIOSSettings, envelope: "bios", since: 74, detailSince: 74}
 	return l.answerUnpaged(r, r.bios(n))
 }
 
-func showBIOSSetting(r *request) error {
-	n, err := r.theNode()
-	if err != nil {
-		return err
-	}
+func showBIOSSetting(r *request, n *node.Node) error {
 	for _, s := range r.bios(n) {
 		if s.Name == r.param(1) {
 			b := append(wire.AppendString(append(r.buffer(), '{'), s.Name), ':')

@@ -23,10 +23,10 @@ func bmcRoutes() []route {
 	event := openapi.Titled("LogEvent", openapi.Object("id!", "int", "time!", "datetime or null", "record_type!", "int", "sensor_id!", "string or null",
 		"sensor_type!", "string or null", "event!", "string or null", "asserted!", "bool", "data!", "string"))
 	return []route{{
-		method: get, path: "/x/nodes/{node}/sensors", rule: policy.Must("node:sensors:get"), handle: strict(showSensors),
+		method: get, path: "/x/nodes/{node}/sensors", rule: policy.Must("node:sensors:get"), handle: strict(withNode(showSensors)),
 		doc: openapi.OK("Read a machine's sensors", openapi.Object("sensors!", openapi.Array(sensor), "missing!", "array of string")),
 	}, {
-		method: get, path: "/x/nodes/{node}/events", rule: policy.Must("node:event_log:get"), handle: strict(showEvents),
+		method: get, path: "/x/nodes/{node}/events", rule: policy.Must("node:event_log:get"), handle: strict(withNode(showEvents)),
 		doc: openapi.OK("Read a machine's event log", openapi.Object("events!", openapi.Array(event), "missing!", "array of string"), "limit"),
 	}, {
 		method: del, path: "/x/nodes/{node}/events", rule: policy.Must("node:event_log:clear"), handle: strict(clearEvents), rank: node.RankCommand,
@@ -38,11 +38,7 @@ func bmcRoutes() []route {
 }
 
 // showSensors is GET /v1/x/nodes/{node}/sensors: live readings from the BMC.
-func showSensors(r *request) error {
-	n, err := r.theNode()
-	if err != nil {
-		return err
-	}
+func showSensors(r *request, n *node.Node) error {
 	all, err := ask[node.Sensors](r, n.UUID, node.GetSensors{})
 	if err != nil {
 		return err
@@ -86,13 +82,10 @@ func orNull(text string) any {
 const mostEvents = 1000
 
 // showEvents is GET /v1/x/nodes/{node}/events: the newest events of the machine's own log, oldest first.
-func showEvents(r *request) error {
-	n, err := r.theNode()
-	if err != nil {
-		return err
-	}
+func showEvents(r *request, n *node.Node) error {
 	m := node.GetEvents{Limit: mostEvents}
 	if text, ok := r.arg("limit"); ok {
+		var err error
 		if m.Limit, err = strconv.Atoi(text); err != nil || m.Limit < 1 {
 			return invalid("Invalid limit %q: wanted a number above 0.", text)
 		}

@@ -134,7 +134,7 @@ func clusterRoutes() []route {
 		method: get, path: "/x/cluster/owners", rule: policy.Must("cluster:get"), handle: withCluster(strict(showOwners)), rank: node.RankBulk,
 		doc: openapi.OK("Count nodes by conductor", openapi.For[Owners]("Owners")),
 	}, {
-		method: get, path: "/x/cluster/owners/{node}", rule: policy.Must("cluster:get"), handle: withCluster(strict(showOwner)),
+		method: get, path: "/x/cluster/owners/{node}", rule: policy.Must("cluster:get"), handle: withCluster(strict(withNode(showOwner))),
 		doc: openapi.OK("Show which conductor owns a node", openapi.For[NodeOwner]("NodeOwner")),
 	}, {
 		method: put, path: "/x/cluster/self", rule: policy.Must("cluster:update"), handle: withCluster(setSelf), local: true, rank: node.RankCommand,
@@ -171,11 +171,7 @@ func showOwners(r *request) error {
 }
 
 // showOwner is GET /v1/x/cluster/owners/{node}.
-func showOwner(r *request) error {
-	n, err := r.theNode()
-	if err != nil {
-		return err
-	}
+func showOwner(r *request, n *node.Node) error {
 	o := r.s.cfg.Cluster.Owner(n)
 	if n.Intent != nil {
 		h := heldBy(n)

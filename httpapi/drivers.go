@@ -78,8 +78,8 @@ func (r *request) driver(name string) (*wire.Driver, error) {
 
 func listDrivers(r *request) error {
 	kind, typed := r.arg("type")
-	text, detailed := r.arg("detail")
-	names, err := r.fields(77)
+	_, detailed := r.arg("detail")
+	_, err := r.fields(77)
 	switch {
 	case err != nil:
 		return err
@@ -88,30 +88,12 @@ func listDrivers(r *request) error {
 	case typed && kind != "classic" && kind != "dynamic":
 		return invalid("Invalid driver type %q: wanted classic or dynamic.", kind)
 	}
-	fields := wire.Drivers.Short(r.minor())
-	if detailed {
-		whole, err := wire.ParseBool("detail", text)
-		switch {
-		case err != nil:
-			return err
-		case whole && names != nil:
-			return invalid("Can not specify ?detail=True and fields in the same request.")
-		case whole:
-			fields = wire.Drivers.Detail(r.minor())
-		}
-	}
-	if names != nil {
-		if fields, err = wire.Drivers.Select(names, r.minor()); err != nil {
-			return err
-		}
-	}
 	var all []wire.Driver
 	if kind != "classic" {
 		all = r.drivers()
 	}
-	b := appendList(append(r.buffer(), `{"drivers":`...), all, func(b []byte, d wire.Driver) []byte { return wire.Drivers.Append(b, &r.view, &d, fields) })
-	r.json(http.StatusOK, append(b, '}'))
-	return nil
+	l := listing[wire.Driver]{table: wire.Drivers, envelope: "drivers", since: 77, detailSince: 30}
+	return l.answerUnpaged(r, all)
 }
 
 func showDriver(r *request) error {

@@ -18,6 +18,17 @@ import (
 // theNode resolves the node in the request's path.
 func (r *request) theNode() (*node.Node, error) { return r.served(r.findNode(r.param(0))) }
 
+// withNode finds the node that the path names before its handler runs.
+func withNode(handle func(*request, *node.Node) error) func(*request) error {
+	return func(r *request) error {
+		n, err := r.theNode()
+		if err != nil {
+			return err
+		}
+		return handle(r, n)
+	}
+}
+
 // served refuses a node that no conductor manages where Ironic would ask its conductor, even if the record has the answer (spec power.md
 // section 1 row 2).
 func (r *request) served(n *node.Node, err error) (*node.Node, error) {

@@ -28,7 +28,7 @@ type Discovery struct {
 
 func inspectionRoutes() []route {
 	return []route{{
-		method: get, path: "/nodes/{node}/inventory", since: 81, rule: policy.Must("node:inventory:get"), handle: strict(showInventory),
+		method: get, path: "/nodes/{node}/inventory", since: 81, rule: policy.Must("node:inventory:get"), handle: strict(withNode(showInventory)),
 		doc: openapi.OK("Show the result of inspection", openapi.Object("inventory!", "object", "plugin_data!", "object")),
 	}, {
 		method: post, path: "/continue_inspection", handle: continueInspection, // public (isPublic), so it names no rule
@@ -36,11 +36,7 @@ func inspectionRoutes() []route {
 	}}
 }
 
-func showInventory(r *request) error {
-	n, err := r.theNode()
-	if err != nil {
-		return err
-	}
+func showInventory(r *request, n *node.Node) error {
 	h, ok := persistence.One[inventory.Hardware](r.s.cfg.Reader, n.UUID)
 	if !ok {
 		return refuse(node.NotFound, "No inventory of node %s: it has not been inspected.", n.UUID)

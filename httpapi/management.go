@@ -23,13 +23,13 @@ func managementRoutes() []route {
 		method: del, path: "/nodes/{node}/maintenance", rule: policy.Must("node:clear_maintenance"), handle: strict(clearMaintenance), noHost: http.StatusBadRequest, rank: node.RankCommand,
 		doc: openapi.Accepted("Clear maintenance mode", nil),
 	}, {
-		method: get, path: "/nodes/{node}/management/boot_device", rule: policy.Must("node:get_boot_device"), handle: strict(showBootDevice), asks: true,
+		method: get, path: "/nodes/{node}/management/boot_device", rule: policy.Must("node:get_boot_device"), handle: strict(withNode(showBootDevice)), asks: true,
 		doc: openapi.OK("Read the boot device", openapi.Object("boot_device!", "string or null", "persistent!", "bool or null")),
 	}, {
 		method: put, path: "/nodes/{node}/management/boot_device", rule: policy.Must("node:set_boot_device"), handle: setBootDevice, asks: true, rank: node.RankCommand,
 		doc: openapi.NoContent("Set the boot device", openapi.Object("boot_device!", "string", "persistent", "bool")),
 	}, {
-		method: get, path: "/nodes/{node}/management/boot_device/supported", rule: policy.Must("node:get_boot_device"), handle: strict(showBootDevices), asks: true,
+		method: get, path: "/nodes/{node}/management/boot_device/supported", rule: policy.Must("node:get_boot_device"), handle: strict(withNode(showBootDevices)), asks: true,
 		doc: openapi.OK("List supported boot devices", openapi.Object("supported_boot_devices!", "array of string")),
 	}, {
 		method: put, path: "/nodes/{node}/management/inject_nmi", since: 29, old: gonePlain, rule: policy.Must("node:inject_nmi"), handle: injectNMI, asks: true, rank: node.RankCommand,
@@ -61,11 +61,7 @@ func (r *request) maintenance(m node.SetMaintenance) error {
 	return r.submit(n, m, http.StatusAccepted)
 }
 
-func showBootDevice(r *request) error {
-	n, err := r.theNode()
-	if err != nil {
-		return err
-	}
+func showBootDevice(r *request, n *node.Node) error {
 	d, err := ask[node.BootDevice](r, n.UUID, node.GetBootDevice{})
 	if err != nil {
 		return err
@@ -115,11 +111,7 @@ func (r *request) submit(n *node.Node, m node.Msg, status int) error {
 	return nil
 }
 
-func showBootDevices(r *request) error {
-	n, err := r.theNode()
-	if err != nil {
-		return err
-	}
+func showBootDevices(r *request, n *node.Node) error {
 	devices, err := r.s.cfg.Hardware.BootDevices(n)
 	if err != nil {
 		return asRefusal(err)

@@ -17,7 +17,7 @@ import (
 
 func passthruRoutes() []route {
 	return slices.Concat(
-		vendorRoutes(route{path: "/nodes/{node}/vendor_passthru", rule: policy.Must("node:vendor_passthru"), handle: callMethod, asks: true, rank: node.RankCommand}, listMethods),
+		vendorRoutes(route{path: "/nodes/{node}/vendor_passthru", rule: policy.Must("node:vendor_passthru"), handle: withNode(callMethod), asks: true, rank: node.RankCommand}, withNode(listMethods)),
 		vendorRoutes(route{path: "/drivers/{driver}/vendor_passthru", rule: policy.Must("driver:vendor_passthru"), handle: callDriverMethod, local: true}, listDriverMethods),
 	)
 }
@@ -93,11 +93,7 @@ func sendRaw(args map[string]any) (node.Msg, error) {
 }
 
 // listMethods is GET vendor_passthru/methods.
-func listMethods(r *request) error {
-	n, err := r.theNode()
-	if err != nil {
-		return err
-	}
+func listMethods(r *request, n *node.Node) error {
 	all := map[string]any{}
 	add := func(name, verb, description string, async, exclusive bool) {
 		all[name] = map[string]any{"http_methods": []string{verb}, "async": async, "attach": false, "require_exclusive_lock": exclusive, "description": description}
@@ -117,11 +113,7 @@ func listMethods(r *request) error {
 }
 
 // callMethod is vendor_passthru in both its forms.
-func callMethod(r *request) error {
-	n, err := r.theNode()
-	if err != nil {
-		return err
-	}
+func callMethod(r *request, n *node.Node) error {
 	method, _ := r.arg("method")
 	if len(r.params) > 1 {
 		method = r.param(1)

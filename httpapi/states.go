@@ -21,7 +21,7 @@ func stateRoutes() []route {
 	provision := openapi.Object("target!", openapi.Enum(node.Verbs()...), "configdrive", openapi.Schema{"type": []string{"string", "object"}},
 		"clean_steps", steps, "deploy_steps", steps, "service_steps", steps, "rescue_password", "string", "disable_ramdisk", "bool", "runbook", "string")
 	return []route{{
-		method: get, path: "/nodes/{node}/states", rule: policy.Must("node:get_states"), handle: strict(showStates),
+		method: get, path: "/nodes/{node}/states", rule: policy.Must("node:get_states"), handle: strict(withNode(showStates)),
 		doc: openapi.OK("Show a node's states", openapi.Lazy(wire.States.Schema)),
 	}, {
 		method: put, path: "/nodes/{node}/states/power", rule: policy.Must("node:set_power_state"), handle: setPower, asks: true, rank: node.RankCommand,
@@ -30,10 +30,10 @@ func stateRoutes() []route {
 		method: put, path: "/nodes/{node}/states/provision", rule: policy.Must("node:set_provision_state"), handle: setProvision, asks: true, rank: node.RankCommand,
 		doc: openapi.Accepted("Change the provision state", provision),
 	}, {
-		method: put, path: "/nodes/{node}/states/raid", since: 12, old: notMine, rule: policy.Must("node:set_raid_state"), handle: setRaid, asks: true,
+		method: put, path: "/nodes/{node}/states/raid", since: 12, old: notMine, rule: policy.Must("node:set_raid_state"), handle: withNode(setRaid), asks: true,
 		doc: openapi.NoContent("Set the target RAID configuration", wire.RAIDSchema()),
 	}, {
-		method: get, path: "/nodes/{node}/states/console", rule: policy.Must("node:get_console"), handle: strict(showConsole), asks: true,
+		method: get, path: "/nodes/{node}/states/console", rule: policy.Must("node:get_console"), handle: strict(withNode(showConsole)), asks: true,
 		doc: openapi.OK("Show the console", openapi.Object("console_enabled!", "bool", "console_info!", "object or null")),
 	}, {
 		method: put, path: "/nodes/{node}/states/console", rule: policy.Must("node:set_console_state"), handle: setConsole, asks: true, rank: node.RankCommand,
@@ -47,11 +47,7 @@ func stateRoutes() []route {
 	}}
 }
 
-func showStates(r *request) error {
-	n, err := r.theNode()
-	if err != nil {
-		return err
-	}
+func showStates(r *request, n *node.Node) error {
 	r.etag(n)
 	r.json(http.StatusOK, wire.States.Append(r.buffer(), &r.view, n, wire.States.Detail(r.minor())))
 	return nil
@@ -178,11 +174,7 @@ func (r *request) missing(n *node.Node, verb string) error {
 }
 
 // setRaid stores the target RAID configuration for cleaning (spec api-endpoints.md, PUT states/raid).
-func setRaid(r *request) error {
-	n, err := r.theNode()
-	if err != nil {
-		return err
-	}
+func setRaid(r *request, n *node.Node) error {
 	doc, err := wire.DecodeObject(r.ctx.PostBody())
 	if err != nil {
 		return err
@@ -196,11 +188,7 @@ func setRaid(r *request) error {
 }
 
 // showConsole is GET states/console. A disabled console is not an error.
-func showConsole(r *request) error {
-	n, err := r.theNode()
-	if err != nil {
-		return err
-	}
+func showConsole(r *request, n *node.Node) error {
 	if !n.ConsoleEnabled {
 		r.json(http.StatusOK, append(r.buffer(), `{"console_enabled":false,"console_info":null}`...))
 		return nil

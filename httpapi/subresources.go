@@ -19,24 +19,20 @@ import (
 func subresourceRoutes() []route {
 	entry, rule := openapi.Lazy(wire.History.Schema), policy.Must("node:history:get")
 	history := withDetail(route{ // "baremetal node history list --long" asks for /detail
-		method: get, path: "/nodes/{node}/history", since: 78, rule: rule, handle: strict(listHistory),
+		method: get, path: "/nodes/{node}/history", since: 78, rule: rule, handle: strict(withNode(listHistory)),
 		doc: openapi.OK("List history events", openapi.Object("history!", openapi.Array(entry), "next", "string"), slices.Concat(pageArgs, []string{"detail"})...),
 	})
 	return append(history, route{
-		method: get, path: "/nodes/{node}/history/{event}", since: 78, rule: rule, handle: strict(showHistory),
+		method: get, path: "/nodes/{node}/history/{event}", since: 78, rule: rule, handle: strict(withNode(showHistory)),
 		doc: openapi.OK("Show a history event", entry),
 	}, route{
-		method: get, path: "/nodes/{node}/children", since: 83, rule: policy.Must("node:get"), handle: strict(listChildren),
+		method: get, path: "/nodes/{node}/children", since: 83, rule: policy.Must("node:get"), handle: strict(withNode(listChildren)),
 		doc: openapi.OK("List child nodes", openapi.Object("children!", "array of string", "links", "object")),
 	})
 }
 
 // listChildren are the nodes whose parent is this one.
-func listChildren(r *request) error {
-	n, err := r.theNode()
-	if err != nil {
-		return err
-	}
+func listChildren(r *request, n *node.Node) error {
 	children := []string{}
 	r.s.cfg.Reader.Nodes(nil, func(c *node.Node) bool {
 		if c.ParentNode == n.UUID && r.sees(c) {
@@ -97,20 +93,12 @@ func (r *request) history(n *node.Node) listing[node.Entry] {
 	}
 }
 
-func listHistory(r *request) error {
-	n, err := r.theNode()
-	if err != nil {
-		return err
-	}
+func listHistory(r *request, n *node.Node) error {
 	l := r.history(n)
 	return l.answer(r)
 }
 
-func showHistory(r *request) error {
-	n, err := r.theNode()
-	if err != nil {
-		return err
-	}
+func showHistory(r *request, n *node.Node) error {
 	l := r.history(n)
 	e, err := l.find(r.param(1))
 	if err != nil {

@@ -38,17 +38,13 @@ type timelineEvent struct {
 func timelineRoutes() []route {
 	timeline := openapi.Object("node_uuid!", "string", "events!", openapi.Array(openapi.For[timelineEvent]("TimelineEvent")))
 	return []route{{
-		method: get, path: "/x/nodes/{node}/timeline", rule: policy.Must("node:history:get"), handle: strict(showTimeline),
+		method: get, path: "/x/nodes/{node}/timeline", rule: policy.Must("node:history:get"), handle: strict(withNode(showTimeline)),
 		doc: openapi.OK("List what happened to a node", timeline, "since", "request_id", "kind", "limit"),
 	}}
 }
 
 // showTimeline is GET /v1/x/nodes/{node}/timeline?since=&request_id=&kind=&limit=: the newest events, oldest first.
-func showTimeline(r *request) error {
-	n, err := r.theNode()
-	if err != nil {
-		return err
-	}
+func showTimeline(r *request, n *node.Node) error {
 	kinds, err := wordsArg(r, "kind", inventory.EventRequest, inventory.EventOperation, inventory.EventProvision, inventory.EventPower,
 		inventory.EventMaintenance, inventory.EventBMC, inventory.EventTakeover, inventory.EventHistory)
 	if err != nil {

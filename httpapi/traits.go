@@ -14,7 +14,7 @@ import (
 
 func traitRoutes() []route {
 	return []route{{
-		method: get, path: "/nodes/{node}/traits", since: 37, old: notMine, rule: policy.Must("node:traits:list"), handle: strict(listTraits),
+		method: get, path: "/nodes/{node}/traits", since: 37, old: notMine, rule: policy.Must("node:traits:list"), handle: strict(withNode(listTraits)),
 		doc: openapi.OK("List traits", openapi.Object("traits!", "array of string")),
 	}, {
 		method: put, path: "/nodes/{node}/traits", since: 37, old: notAllowed, rule: policy.Must("node:traits:set"), handle: setTraits,
@@ -31,11 +31,7 @@ func traitRoutes() []route {
 	}}
 }
 
-func listTraits(r *request) error {
-	n, err := r.theNode()
-	if err != nil {
-		return err
-	}
+func listTraits(r *request, n *node.Node) error {
 	r.etag(n)
 	b := wire.AppendStrings(append(r.buffer(), `{"traits":`...), n.Traits)
 	r.json(http.StatusOK, append(b, '}'))

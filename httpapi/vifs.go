@@ -27,7 +27,7 @@ import (
 
 func vifRoutes() []route {
 	return []route{{
-		method: get, path: "/nodes/{node}/vifs", since: 28, rule: policy.Must("node:vif:list"), handle: strict(listVIFs), asks: true,
+		method: get, path: "/nodes/{node}/vifs", since: 28, rule: policy.Must("node:vif:list"), handle: strict(withNode(listVIFs)), asks: true,
 		doc: openapi.OK("List virtual interfaces", openapi.Object("vifs!", openapi.Array(openapi.Object("id!", "string")))),
 	}, {
 		method: post, path: "/nodes/{node}/vifs", since: 28, rule: policy.Must("node:vif:attach"), handle: attachVIF, asks: true,
@@ -38,11 +38,7 @@ func vifRoutes() []route {
 	}}
 }
 
-func listVIFs(r *request) error {
-	n, err := r.theNode()
-	if err != nil {
-		return err
-	}
+func listVIFs(r *request, n *node.Node) error {
 	var ids []string
 	if r.s.cfg.Hardware.Drivers().Of(n, "network").VIFs { // others have none
 		ids = inventory.VIFs(persistence.Of[inventory.Port](r.s.cfg.Reader, n.UUID), persistence.Of[inventory.Portgroup](r.s.cfg.Reader, n.UUID))

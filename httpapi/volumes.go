@@ -10,6 +10,7 @@ import (
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
+	"ferrite/node"
 	"ferrite/policy"
 )
 
@@ -41,18 +42,14 @@ func volumeRoutes() []route {
 		method: get, path: "/volume", since: 32, old: gonePlain, rule: policy.Must("volume:get"), handle: showVolumes, local: true,
 		doc: links,
 	}, {
-		method: get, path: "/nodes/{node}/volume", since: 32, rule: policy.Must("volume:get"), handle: showNodeVolumes,
+		method: get, path: "/nodes/{node}/volume", since: 32, rule: policy.Must("volume:get"), handle: withNode(showNodeVolumes),
 		doc: links,
 	}}, volumeConnectors.routes(), volumeTargets.routes(), ofNode(volumeConnectors, 32), ofNode(volumeTargets, 32))
 }
 
 func showVolumes(r *request) error { return r.volumes("volume") }
 
-func showNodeVolumes(r *request) error {
-	n, err := r.theNode()
-	if err != nil {
-		return err
-	}
+func showNodeVolumes(r *request, n *node.Node) error {
 	return r.volumes("nodes/" + n.UUID + "/volume")
 }
 
