@@ -80,8 +80,8 @@ func sparse(name string, r io.Reader, size int64) error {
 	return f.Truncate(size)
 }
 
-// underWay are nodes whose operations resume when the folder is opened; their outcome is checked separately.
-var underWay = []string{"5eed0000-0000-4000-8000-000000000003", "5eed0000-0000-4000-8000-000000000024"}
+// underWay are nodes whose operations resume or time out when the folder is opened, so their answers change.
+var underWay = []string{"5eed0000-0000-4000-8000-000000000003", "5eed0000-0000-4000-8000-000000000024", "5eed0000-0000-4000-8000-00000000003d"}
 
 // whole is everything that the API returns for nodes and their resources, without links.
 func whole(t *testing.T, get func(path string) map[string]any) map[string]any {
@@ -251,19 +251,21 @@ func TestReleasedSensorsAreMeasured(t *testing.T) {
 	s.measures("/metrics/sensors")
 }
 
+// openReleased starts a conductor on a folder of a release.
+func openReleased(t *testing.T, folder string, more ...string) *site {
+	s := &site{t: t, dir: folder, bin: os.Getenv("RELEASED_BIN"), args: append(more, "--sync-power-state-interval", "1h")}
+	s.api, s.nats = fmt.Sprintf("http://127.0.0.1:%d", freePort(t, "tcp")), fmt.Sprintf("127.0.0.1:%d", freePort(t, "tcp"))
+	s.start()
+	return s
+}
+
 // TestReleasedDataOpens: a folder and a backup that the released version wrote are opened whole, and operations that were under
 // way in the folder end.
 func TestReleasedDataOpens(t *testing.T) {
 	t.Parallel()
 	dir := releasedData(t, "0434569")
-	open := func(t *testing.T, folder string, more ...string) *site {
-		s := &site{t: t, dir: folder, bin: os.Getenv("RELEASED_BIN"), args: append(more, "--sync-power-state-interval", "1h")}
-		s.api, s.nats = fmt.Sprintf("http://127.0.0.1:%d", freePort(t, "tcp")), fmt.Sprintf("127.0.0.1:%d", freePort(t, "tcp"))
-		s.start()
-		return s
-	}
 	t.Run("folder", func(t *testing.T) {
-		s := open(t, filepath.Join(dir, "folder"), "--sensor-data-send-sensor-data")
+		s := openReleased(t, filepath.Join(dir, "folder"), "--sensor-data-send-sensor-data")
 		same(t, "folder.json", s.whole)
 		s.measures("/metrics")
 		s.await(underWay[0], map[string]any{"power_state": "power off", "target_power_state": nil, "reservation": nil})
@@ -273,21 +275,39 @@ func TestReleasedDataOpens(t *testing.T) {
 		if out, err := exec.Command(binary, "restore", filepath.Join(dir, "ferrite.backup"), "--data-dir", to, "--cluster-key-file", key, "--name", "c1").CombinedOutput(); err != nil {
 			t.Fatalf("%v\n%s", err, out)
 		}
-		same(t, "backup.json", open(t, to, "--cluster-key-file", key).whole)
+		same(t, "backup.json", openReleased(t, to, "--cluster-key-file", key).whole)
 	})
 }
 
-// TestReleasedMembersOpen: the folders of three conductors that the released version wrote are one cluster again, with all.
+// TestReleasedFolderSurvivesCompaction opens the folder of da067ff, which was left by kill -9, as it is and after "ferrite compact".
+func TestReleasedFolderSurvivesCompaction(t *testing.T) {
+	t.Parallel()
+	for _, compact := range []bool{false, true} {
+		t.Run(fmt.Sprint("compact=", compact), func(t *testing.T) {
+			folder := filepath.Join(releasedData(t, "da067ff"), "folder")
+			if compact {
+				must(t, "MB", "compact", "--data-dir", folder)
+			}
+			same(t, "da067ff-folder.json", openReleased(t, folder).whole)
+		})
+	}
+}
+
+// TestReleasedMembersOpen: the folders of three conductors that a released version wrote are one cluster again, with all their data.
 func TestReleasedMembersOpen(t *testing.T) {
 	t.Parallel()
-	dir := filepath.Join(releasedData(t, "0434569"), "members")
-	e := prepared(t, 3, "--sync-power-state-interval", "1h")
-	for _, s := range e.all {
-		s.dir, s.bin = filepath.Join(dir, s.name()), os.Getenv("RELEASED_BIN")
-		s.args[slices.Index(s.args, "--cluster-key-file")+1] = filepath.Join(dir, "cluster.key")
+	for commit, answers := range map[string]string{"0434569": "members.json", "da067ff": "da067ff-members.json"} {
+		t.Run(commit, func(t *testing.T) {
+			dir := filepath.Join(releasedData(t, commit), "members")
+			e := prepared(t, 3, "--sync-power-state-interval", "1h")
+			for _, s := range e.all {
+				s.dir, s.bin = filepath.Join(dir, s.name()), os.Getenv("RELEASED_BIN")
+				s.args[slices.Index(s.args, "--cluster-key-file")+1] = filepath.Join(dir, "cluster.key")
+			}
+			e.startAll()
+			same(t, answers, func() map[string]any {
+				return whole(t, func(path string) map[string]any { return e.must(http.StatusOK, "GET", path, nil) })
+			})
+		})
 	}
-	e.startAll()
-	same(t, "members.json", func() map[string]any {
-		return whole(t, func(path string) map[string]any { return e.must(http.StatusOK, "GET", path, nil) })
-	})
 }
