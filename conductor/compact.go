@@ -7,14 +7,11 @@ import (
 	"context"
 	"errors"
 
-	"ferrite/httpapi"
 	"ferrite/persistence"
 	"ferrite/persistence/archive"
 	"ferrite/persistence/datadir"
 	"ferrite/persistence/raftstore"
 )
-
-var _ httpapi.Compactor = (*shelf)(nil)
 
 // Compact implements httpapi.Compactor.
 func (s *shelf) Compact(ctx context.Context, progress persistence.Progress) (persistence.Compaction, error) {

@@ -17,7 +17,7 @@ import (
 	"ferrite/policy"
 )
 
-// Compactor gives back the space that this conductor's data folder does not need. Config.Backups implements it if the store has a folder.
+// Compactor gives back the space that this conductor's data folder does not need.
 type Compactor interface {
 	Compact(ctx context.Context, progress persistence.Progress) (persistence.Compaction, error)
 }
@@ -41,8 +41,8 @@ type compactLine struct {
 // compactFolder is POST /v1/x/compact (P6). It needs no leader, because a conductor with a full disk has none. The compaction goes on if
 // the caller leaves.
 func compactFolder(r *request) error {
-	folder, ok := r.s.cfg.Backups.(Compactor)
-	if !ok {
+	folder := r.s.cfg.Compactor
+	if folder == nil {
 		return errNoRoute
 	}
 	if err := r.operator(); err != nil {
