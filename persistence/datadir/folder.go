@@ -91,8 +91,12 @@ func (d Folder) NextState() (string, error) {
 	return path, os.RemoveAll(path)
 }
 
-// UseState makes a state folder the active one.
+// UseState makes a state folder the active one. The folder's name and the names in it become durable first: badger does not sync its
+// folder when it creates a memory table, a value log or a flushed table.
 func (d Folder) UseState(path string) error {
+	if err := errors.Join(SyncDir(path), SyncDir(string(d))); err != nil {
+		return err
+	}
 	return WriteFile(d.Current(), []byte(filepath.Base(path)+"\n"))
 }
 

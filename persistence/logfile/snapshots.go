@@ -133,6 +133,10 @@ func (k summedSink) Cancel() error {
 
 // Close implements raft.SnapshotSink: it moves the snapshot into place. A snapshot without a checksum is still valid.
 func (k summedSink) Close() error {
+	// Raft deletes the former snapshot without making the names of this one's files durable. It also calls Close twice.
+	if err := datadir.SyncDir(k.dir + ".tmp"); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return errors.Join(err, k.Cancel())
+	}
 	if err := k.SnapshotSink.Close(); err != nil {
 		return err
 	}
