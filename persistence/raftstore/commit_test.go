@@ -139,7 +139,11 @@ func TestCommitGivenUp(t *testing.T) {
 		testwait.Until(t, "a slot for the write", func() bool { return len(s.committer.slots) >= min(i+2, groups) })
 	}
 	late := commit(ctx, "late")
-	testwait.Until(t, "a queued write", func() bool { return s.committer.depth() != 0 })
+	testwait.Until(t, "a queued write", func() bool {
+		s.committer.mu.Lock()
+		defer s.committer.mu.Unlock()
+		return len(s.committer.pending) != 0
+	})
 	cancel()
 	a = <-late
 	if !errors.Is(a.err, persistence.ErrNoQuorum) || !errors.Is(a.err, context.Canceled) {

@@ -42,7 +42,7 @@ func resting(live uint64) allowance {
 	return allowance{log: 192<<20 + live, keep: 64<<20 + live/4, snapshot: 32<<20 + live/4, state: 64<<20 + live/2}
 }
 
-// tight applies near the watermark.
+// tight applies when the disk gets low.
 func tight(live uint64) allowance {
 	return allowance{log: 40<<20 + live/8, snapshot: 8<<20 + live/8, state: 16<<20 + live/8}
 }
@@ -52,7 +52,7 @@ func tight(live uint64) allowance {
 const catchUpRoom = 1 << 30
 
 const (
-	tightRoom   = 64 << 20 // free bytes above the watermark below which the tight allowance applies
+	tightRoom   = 64 << 20 // see tightBelow
 	reviewEvery = 30       // seconds between reviews of a folder that has changed, at least
 	reviewShare = 200      // measuring the live data takes at most this fraction of the time
 	retryAfter  = 10       // seconds after a failure
@@ -66,7 +66,6 @@ type compactor struct {
 	wake  chan struct{}
 
 	live     atomic.Uint64                        // bytes of live data, as last measured
-	copying  atomic.Int32                         // snapshots and rewrites that are using the room that the watermark leaves
 	progress atomic.Pointer[persistence.Progress] // of a manual compaction; nil = none runs
 
 	mu    sync.Mutex          // is held while store is used or replaced
@@ -110,9 +109,16 @@ func (c *compactor) run(ctx context.Context) {
 	}
 }
 
+// tightBelow is the free space below which the tight allowance applies. It lies so far above the watermark, and above the room for a copy
+// of the live data, that the log and the state can use up that allowance and still be compacted.
+func (c *compactor) tightBelow() uint64 {
+	live := c.live.Load()
+	return max(c.s.watermark(), c.s.floor()+live) + tightRoom + live/4
+}
+
 // check compacts the parts that are over their allowance. It touches no file while nothing changes.
 func (c *compactor) check(ctx context.Context) error {
-	applied, isTight := c.s.Applied(), c.s.diskFree.Load() < c.s.watermark()+tightRoom
+	applied, isTight := c.s.Applied(), c.s.diskFree.Load() < c.tightBelow()
 	review := applied != c.reviewed && time.Now().After(c.review) || isTight && !c.wasTight
 	if c.wasTight = isTight; applied == c.seen && !review {
 		return nil
@@ -216,8 +222,6 @@ func (c *compactor) rewrite(ctx context.Context) error {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.copying.Add(1)
-	defer c.copying.Add(-1)
 	path, err := c.s.dir.NextState()
 	if err != nil {
 		return err

@@ -4,16 +4,20 @@
 package raftstore
 
 import (
+	"log/slog"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/hashicorp/raft"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"ferrite/internal/testwait"
 	"ferrite/persistence"
+	"ferrite/persistence/logfile"
+	"ferrite/persistence/storage"
 )
 
 // churn rewrites one record until about that many megabytes have gone through the log, and returns its last value.
@@ -59,12 +63,25 @@ func TestAllowancesBoundTheFolder(t *testing.T) {
 	}
 }
 
-func TestTheWatermarkLeavesRoomForASnapshot(t *testing.T) {
+func TestLargeDataStartsCompactionEarlierButRefusesNoWrites(t *testing.T) {
 	s := &Store{minFree: leastFree}
 	s.compactor = newCompactor(s)
-	assert.Equal(t, uint64(leastFree), s.watermark())
-	s.compactor.live.Store(3 << 30)
-	assert.Equal(t, 3<<30+s.floor(), s.watermark())
-	s.compactor.copying.Add(1)
-	assert.Equal(t, uint64(leastFree), s.watermark(), "the snapshot itself must not stop writes")
+	for _, live := range []uint64{0, 300 << 20, 3 << 30} {
+		s.compactor.live.Store(live)
+		assert.Equal(t, uint64(leastFree), s.watermark())
+		may := tight(live)
+		assert.Greater(t, s.compactor.tightBelow()-may.log-may.state, max(s.watermark(), live+copyRoom), "free when a compaction is due")
+	}
+}
+
+func TestAFullDiskRefusesCommandsButNoMembership(t *testing.T) {
+	cfg := raftConfigIn(t.TempDir())
+	cfg.free = func(string) (uint64, error) { return 1 << 20, nil }
+	w, err := logfile.Open(cfg.Dir, logfile.NewLogger(slog.New(slog.DiscardHandler)))
+	require.NoError(t, err)
+	defer w.Close()
+	l := &roomyLog{Store: w, s: &Store{cfg: cfg}}
+	data := make([]byte, 2*tinyAppend)
+	require.ErrorIs(t, l.StoreLog(&raft.Log{Index: 1, Type: raft.LogCommand, Data: data}), storage.ErrNoRoom)
+	require.NoError(t, l.StoreLog(&raft.Log{Index: 1, Type: raft.LogConfiguration, Data: data}))
 }

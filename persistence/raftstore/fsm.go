@@ -56,12 +56,12 @@ func (m fsm) Snapshot() (raft.FSMSnapshot, error) {
 	if err != nil {
 		return nil, err
 	}
-	m.s.compactor.copying.Add(1)
-	return &snapshot{c: m.s.compactor, view: v, info: m.s.BackupInfo(), done: done}, nil
+	return &snapshot{c: m.s.compactor, of: m.s.compactor.store, view: v, info: m.s.BackupInfo(), done: done}, nil
 }
 
 type snapshot struct {
 	c    *compactor
+	of   *storage.Rewritable // read without the lock: only Restore replaces it, in the same goroutine
 	view storage.View
 	info state.BackupInfo
 	done func()
@@ -70,7 +70,11 @@ type snapshot struct {
 // Persist implements raft.FSMSnapshot. The stream has the form of a backup and takes little memory.
 func (s *snapshot) Persist(sink raft.SnapshotSink) error {
 	w := &logfile.CountingWriter{Writer: sink, Wrote: func(bytes uint64) error { return s.c.copied(persistence.StepSnapshot, bytes) }}
-	if _, err := state.WriteBackup(w, s.view, s.info); err != nil {
+	err := s.of.Verify() // a damaged state must not replace the only snapshot
+	if err == nil {
+		_, err = state.WriteBackup(w, s.view, s.info)
+	}
+	if err != nil {
 		_ = sink.Cancel()
 		return fmt.Errorf("snapshot: %w", err)
 	}
@@ -78,10 +82,7 @@ func (s *snapshot) Persist(sink raft.SnapshotSink) error {
 }
 
 // Release implements raft.FSMSnapshot.
-func (s *snapshot) Release() {
-	s.done()
-	s.c.copying.Add(-1)
-}
+func (s *snapshot) Release() { s.done() }
 
 // Restore implements raft.FSM: the snapshot goes into a new state folder beside the old one, which is then swapped with
 // its indexes in one step (R5). Until then readers see the old state.

@@ -33,14 +33,9 @@ const (
 // floor is the free space below which this member stores no entries.
 func (s *Store) floor() uint64 { return min(max(s.minFree/2, appendRoom), mostFloor) }
 
-// watermark is the free space below which this member proposes no records. It leaves room for the next snapshot above the floor, except
-// while a snapshot is using that room.
-func (s *Store) watermark() uint64 {
-	if s.compactor.copying.Load() > 0 {
-		return max(s.minFree, s.floor())
-	}
-	return max(s.minFree, s.floor()+s.compactor.live.Load())
-}
+// watermark is the free space below which this member proposes no records. It does not depend on the data: the image cache, the console
+// recordings and "ferrite doctor" all derive their limits from the same setting.
+func (s *Store) watermark() uint64 { return max(s.minFree, s.floor()) }
 
 // checkFloor stops and resumes the storing of entries. Resuming takes more room than stopping, so that a member does not come and go.
 func (s *Store) checkFloor(free uint64) {
@@ -126,7 +121,9 @@ func (l *roomyLog) StoreLog(entry *raft.Log) error { return l.StoreLogs([]*raft.
 func (l *roomyLog) StoreLogs(entries []*raft.Log) error {
 	var size uint64
 	for _, e := range entries {
-		size += uint64(len(e.Data))
+		if e.Type == raft.LogCommand { // a leader adopts a new membership even if its entry was refused
+			size += uint64(len(e.Data))
+		}
 	}
 	if need := appendRoom + 2*size; !l.truncated.Swap(false) && size > tinyAppend && l.s.lacks(need) {
 		return l.s.refuse(need, 5)

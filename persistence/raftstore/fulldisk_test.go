@@ -43,3 +43,49 @@ func TestAFullMemberTakesNoEntriesAndCatchesUpLater(t *testing.T) {
 	c.eventually("it catches up", func() bool { return full.Applied() >= rev })
 	c.commit(full, putSetting("a", "2", rev))
 }
+
+func TestDisksFillFromTheLeaderOnAndNoWriteIsLost(t *testing.T) {
+	slow.Test(t, "waits for several elections")
+	t.Parallel()
+	c := newCrowd(t)
+	var free [3]atomic.Uint64
+	var all []*raftstore.Store
+	for i, name := range []string{"c1", "c2", "c3"} {
+		cfg := c.config(name, i == 0)
+		cfg.MinFree = 256 << 20
+		free[i].Store(1 << 40)
+		raftstore.SetFree(&cfg, &free[i])
+		s, err := raftstore.Open(cfg)
+		require.NoError(t, err)
+		defer s.Close()
+		all = append(all, s)
+	}
+	setAll := func(bytes uint64, low bool) {
+		for i, s := range all {
+			free[i].Store(bytes)
+			c.eventually("it has checked its disk", func() bool { st := s.Stats(); return st.DiskFree == bytes && st.DiskLow == low })
+		}
+	}
+	reads := func(s *raftstore.Store) {
+		c.eventually("a leader answers", func() bool { _, err := s.ReadIndex(t.Context()); return err == nil })
+	}
+	c.eventually("three vote", func() bool { return len(all[2].Members.Voters()) == 3 })
+	rev := c.commit(all[0], putSetting("a", "1", 0))
+
+	free[0].Store(1 << 20)
+	c.eventually("another one leads", func() bool { name, _, _ := all[1].Role(); return name != "" && name != "c1" })
+	rev = c.commit(all[1], putSetting("a", "2", rev))
+
+	setAll(200<<20, true) // below the watermark, above the floor
+	for _, s := range all {
+		reads(s)
+		_, err := s.Commit(t.Context(), putSetting("b", "1", 0))
+		require.ErrorIs(t, err, persistence.ErrDiskLow)
+	}
+
+	setAll(1<<20, true)
+	c.eventually("nobody leads", func() bool { name, _, _ := all[0].Role(); return name == "" })
+	setAll(1<<40, false)
+	reads(all[0])
+	c.commit(all[0], putSetting("a", "3", rev))
+}

@@ -97,8 +97,15 @@ type Batch interface {
 // Batch fills a storage that nobody uses yet.
 func (b *Badger) Batch() Batch { return &batch{b: b} }
 
-// Verify reads all checksums.
-func (b *Badger) Verify() error { return b.db.VerifyChecksum() }
+// Verify checks the checksums of all tables. A scan does not, and it silently skips a block that it cannot decode.
+func (b *Badger) Verify() (err error) {
+	defer func() {
+		if recover() != nil { // badger dereferences nil when it reports such a block
+			err = datadir.Damaged(b.dir, "a block of a table cannot be read")
+		}
+	}()
+	return b.db.VerifyChecksum()
+}
 
 // View implements Storage.
 func (b *Badger) View() View { return badgerView{b.db.NewTransaction(false)} }
@@ -117,7 +124,16 @@ func badgerGet(txn *badger.Txn, key []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return item.ValueCopy(nil)
+	return readValue(item, nil)
+}
+
+// readValue copies an item's value into buf. Badger only logs a failure to read the value log, and returns an empty value.
+func readValue(item *badger.Item, buf []byte) ([]byte, error) {
+	buf, err := item.ValueCopy(buf)
+	if err == nil && len(buf) == 0 && item.ValueSize() > 0 {
+		err = fmt.Errorf("the state is damaged: the value of %q cannot be read", item.Key())
+	}
+	return buf, err
 }
 
 func (v badgerView) Scan(prefix, from []byte, fn func([]byte, func() ([]byte, error)) (bool, error)) error {
@@ -131,7 +147,7 @@ func (v badgerView) Scan(prefix, from []byte, fn func([]byte, func() ([]byte, er
 		item := it.Item()
 		more, err := fn(item.Key(), func() ([]byte, error) {
 			var err error
-			buf, err = item.ValueCopy(buf)
+			buf, err = readValue(item, buf)
 			return buf, err
 		})
 		if err != nil || !more {

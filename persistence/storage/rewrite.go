@@ -73,6 +73,13 @@ func (r *Rewritable) Live() (size uint64) {
 	return size
 }
 
+// Verify checks the tables of the folder in use.
+func (r *Rewritable) Verify() error {
+	g := r.use()
+	defer g.views.Done()
+	return g.Verify()
+}
+
 // View implements Storage.
 func (r *Rewritable) View() View {
 	g := r.use()
@@ -154,6 +161,9 @@ func (r *Rewritable) Rewrite(ctx context.Context, to Target) error {
 	old := r.now
 	if !old.hasRoom(0) {
 		return ErrNoRoom
+	}
+	if err := old.Verify(); err != nil { // the copy would give damaged data new checksums
+		return err
 	}
 	fresh, err := Open(to.Dir, r.log)
 	if err != nil {
@@ -281,7 +291,7 @@ func valueOf(txn *badger.Txn, key []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return item.ValueCopy(nil)
+	return readValue(item, nil)
 }
 
 // finish marks the copy as complete and publishes it.

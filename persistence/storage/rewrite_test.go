@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"os"
 	"path/filepath"
 	"sync/atomic"
 	"testing"
@@ -114,4 +115,37 @@ func TestACommitOnAFullDiskWaitsForRoom(t *testing.T) {
 	close(stop)
 	require.ErrorIs(t, commit("stopped", 1), ErrNoRoom)
 	assert.Equal(t, map[string]string{"waited": "x"}, pairsOf(t, b.View()))
+}
+
+// A copy has checksums of its own, so nothing could find the damage afterwards.
+func TestRewriteRefusesADamagedState(t *testing.T) {
+	for name, c := range map[string]struct {
+		file string
+		at   int64
+	}{
+		"a large value":       {"000001.vlog", 1000},
+		"a block of a table":  {"000001.sst", 0},
+		"a pair in the table": {"000001.sst", 30},
+	} {
+		t.Run(name, func(t *testing.T) {
+			old, next := t.TempDir(), filepath.Join(t.TempDir(), "next")
+			b := openQuietly(t, old)
+			pairs := b.Batch()
+			for i := range 200 {
+				require.NoError(t, pairs.Set(fmt.Append(nil, "key ", i), fmt.Appendf(nil, "%0200d", i)))
+			}
+			require.NoError(t, errors.Join(pairs.Set([]byte("large"), make([]byte, 4<<10)), pairs.Flush(), b.Close()))
+			r := NewRewritable(openQuietly(t, old), slog.New(slog.DiscardHandler))
+			defer r.Close()
+			f, err := os.OpenFile(filepath.Join(old, c.file), os.O_WRONLY, 0)
+			require.NoError(t, err)
+			_, err = f.WriteAt([]byte{1, 2, 3}, c.at)
+			require.NoError(t, errors.Join(err, f.Close()))
+
+			to := Target{Dir: next, Last: []byte("last"), Copied: func(uint64) error { return nil }, Publish: func() error { return nil }}
+			require.Error(t, r.Rewrite(t.Context(), to))
+			assert.Equal(t, old, r.Dir())
+			assert.NoDirExists(t, next)
+		})
+	}
 }
