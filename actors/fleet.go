@@ -61,7 +61,7 @@ type Fleet struct {
 
 // New makes a Fleet; nothing runs until Run.
 func New(cfg Config) *Fleet {
-	wanted := cfg.Wanted // nil tells the sweep that there are no other conductors
+	wanted := cfg.Wanted // For the sweep, nil means that there are no other conductors.
 	cfg = cfg.Defaults()
 	f := &Fleet{cfg: cfg, skills: node.Drivers{}, pids: map[string]*actor.PID{}, slots: make(chan struct{}, cfg.MaxOperations), closed: make(chan struct{})}
 	for name, d := range cfg.Drivers {

@@ -67,7 +67,7 @@ func (r *request) authorizeChange(x any) error {
 	return r.require(r.route.rule, t)
 }
 
-// mayWrite returns the wire.View.MayWrite of a caller: whoever may not write a field does not see the logins and signatures in it (L3).
+// mayWrite returns the wire.View.MayWrite of a caller. One who may not write a field does not see the logins and signatures in it (L3).
 func (s *Server) mayWrite(who policy.Principal) func(x any, field string) bool {
 	if who.Unrestricted() {
 		return nil

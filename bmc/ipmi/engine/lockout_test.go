@@ -73,7 +73,7 @@ func TestARefusalOutlivesTheProcess(t *testing.T) {
 				b.sh.request(&request{rec: p.r, known: known})
 				if c.rest > 0 {
 					if e := b.rested(p.poll(), true); e.Refused != known {
-						t.Errorf("the reading tells of %+v: wanted what the record says, so that nothing is written", e.Refused)
+						t.Errorf("the reading reports %+v: wanted what the record says, so that nothing is written", e.Refused)
 					}
 					b.advance(c.rest - tick)
 					b.rested(p.poll(), true)
