@@ -52,6 +52,7 @@ func TestOldDataHarmsNoMachineInUse(t *testing.T) { // L6
 
 			var sent [3]int
 			for i := range sent {
+				testwait.Until(t, "the BMC to receive Close Session", func() bool { return r.bmcs.BMC(i).Sessions() == 0 })
 				r.bmcs.BMC(i).SetPower(true)
 				sent[i] = len(r.bmcs.BMC(i).Commands())
 			}
