@@ -13,7 +13,6 @@ import (
 	"crypto/x509/pkix"
 	"encoding/pem"
 	"errors"
-	"io"
 	"math/big"
 	"net"
 	"net/http"
@@ -26,7 +25,8 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
-	"google.golang.org/grpc/test/bufconn"
+
+	"ferrite/internal/memnet"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -133,22 +133,6 @@ func TestPinnedCertificate(t *testing.T) {
 	}
 }
 
-// memoryListener serves a test in a synctest bubble.
-type memoryListener struct{ *bufconn.Listener }
-
-// Accept puts a net.Pipe in front of the connection: net/http interrupts reads with a deadline, which TLS survives only if the
-// error is temporary, and that of bufconn is not.
-func (l memoryListener) Accept() (net.Conn, error) {
-	c, err := l.Listener.Accept()
-	if err != nil {
-		return nil, err
-	}
-	near, far := net.Pipe()
-	go func() { _, _ = io.Copy(c, far); _ = c.Close() }()
-	go func() { _, _ = io.Copy(far, c); _ = far.Close() }()
-	return near, nil
-}
-
 // TestOneConnectionForAnAgent: it is kept between requests, closed when idle, and no other agent at the same port gets it.
 func TestOneConnectionForAnAgent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -168,9 +152,9 @@ func TestOneConnectionForAnAgent(t *testing.T) {
 			default:
 			}
 		}
-		ln := bufconn.Listen(64 << 10)
+		ln := memnet.Listen()
 		_ = s.Listener.Close()
-		s.Listener = memoryListener{ln}
+		s.Listener = ln
 		s.StartTLS()
 		defer s.Close()
 		cfg := Defaults()

@@ -14,10 +14,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"google.golang.org/grpc/test/bufconn"
-
 	"ferrite/bmc"
 	"ferrite/deploy/agent"
+	"ferrite/internal/memnet"
 	"ferrite/node"
 )
 
@@ -37,7 +36,7 @@ func TestABusyAgentIsNotCommandedAfterThePermit(t *testing.T) {
 			http.Error(w, `{"faultcode":"Client","faultstring":"Agent is busy"}`, http.StatusConflict)
 		}))
 		_ = s.Listener.Close()
-		ln := bufconn.Listen(64 << 10)
+		ln := memnet.Listen()
 		s.Listener = ln
 		s.Start()
 		defer s.Close()

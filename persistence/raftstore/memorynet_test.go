@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"google.golang.org/grpc/test/bufconn"
+	"ferrite/internal/memnet"
 )
 
 // newMemoryCrowd is newCrowd for a test in a synctest bubble, whose clock stands still while a goroutine waits on a real socket.
@@ -36,7 +36,7 @@ func (memoryAddr) Network() string  { return "memory" }
 func (a memoryAddr) String() string { return string(a) }
 
 type memoryListener struct {
-	*bufconn.Listener
+	*memnet.Listener
 	addr memoryAddr
 }
 
@@ -51,7 +51,7 @@ func (c *crowd) listen() net.Listener {
 		}
 		return ln
 	}
-	ln := memoryListener{bufconn.Listen(256 << 10), memoryAddr(fmt.Sprint("memory-", lastMemoryPort.Add(1)))}
+	ln := memoryListener{memnet.Listen(), memoryAddr(fmt.Sprint("memory-", lastMemoryPort.Add(1)))}
 	memoryPorts.Store(ln.addr.String(), ln)
 	c.t.Cleanup(func() { memoryPorts.Delete(ln.addr.String()) })
 	return ln

@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -19,9 +18,9 @@ import (
 	"time"
 
 	"go.uber.org/goleak"
-	"google.golang.org/grpc/test/bufconn"
 
 	"ferrite/deploy/agent"
+	"ferrite/internal/memnet"
 	"ferrite/internal/testwait"
 	"ferrite/sim"
 )
@@ -163,35 +162,22 @@ func newMemoryRig(t testing.TB, machines int, change func(*Config)) *rig {
 }
 
 // memoryNet holds listeners in memory by address; nil means TCP.
-type memoryNet map[string]*bufconn.Listener
+type memoryNet map[string]*memnet.Listener
 
 // memoryListener has the address of a TCP listener that it keeps open and never accepts from.
 type memoryListener struct {
-	*bufconn.Listener
+	*memnet.Listener
 	tcp net.Listener
 }
 
 func (l memoryListener) Addr() net.Addr { return l.tcp.Addr() }
 func (l memoryListener) Close() error   { return errors.Join(l.Listener.Close(), l.tcp.Close()) }
 
-// Accept puts a net.Pipe in front of the connection: net/http interrupts reads with a deadline, which TLS survives only if the
-// error is temporary, and that of bufconn is not.
-func (l memoryListener) Accept() (net.Conn, error) {
-	c, err := l.Listener.Accept()
-	if err != nil {
-		return nil, err
-	}
-	near, far := net.Pipe()
-	go func() { _, _ = io.Copy(c, far); _ = c.Close() }()
-	go func() { _, _ = io.Copy(far, c); _ = far.Close() }()
-	return near, nil
-}
-
 func (m memoryNet) replace(tcp net.Listener) net.Listener {
 	if m == nil {
 		return tcp
 	}
-	ln := bufconn.Listen(256 << 10)
+	ln := memnet.Listen()
 	m[tcp.Addr().String()] = ln
 	return memoryListener{ln, tcp}
 }
