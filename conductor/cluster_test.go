@@ -394,7 +394,7 @@ func TestAForeignFolderIsRefused(t *testing.T) { // L4
 	if err == nil || !strings.Contains(err.Error(), "start with an empty folder to join that one") {
 		t.Errorf("a foreign folder: %v", err)
 	}
-	testwait.Until(t, "the member tells of it", func() bool { return told.count("a conductor of another cluster gossips here") == 1 })
+	testwait.Until(t, "the member logs it", func() bool { return told.count("a conductor of another cluster gossips here") == 1 })
 	if code, text := ask(t, c1, "POST", "/v1/nodes", `{"driver":"fake-hardware"}`); code != 201 {
 		t.Errorf("%d %s", code, text)
 	}

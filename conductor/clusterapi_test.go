@@ -163,7 +163,7 @@ func TestOwnersAndEvict(t *testing.T) {
 		}
 		return o.Nodes == nodes && placed == nodes && recorded == nodes && len(o.Conductors) == 3 && o.Recorded.Gone == 0 && o.Unserved == 0
 	})
-	testwait.Until(t, "the owner of one is told", func() bool {
+	testwait.Until(t, "the owner of one is notified", func() bool {
 		var n httpapi.NodeOwner
 		var code int
 		code, text = ask(t, cs[2], "GET", "/v1/x/cluster/owners/n3", "")

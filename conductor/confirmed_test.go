@@ -47,7 +47,7 @@ func TestAnyConductorKnowsWhenPowerWasConfirmed(t *testing.T) {
 	// Each conductor reports readings made after this moment, although only one owns the node.
 	began := time.Now()
 	late := func(x told) bool { return x.At != nil && x.At.After(began) }
-	testwait.Until(t, "every conductor tells of readings from now on", func() bool {
+	testwait.Until(t, "every conductor reports readings from now on", func() bool {
 		for _, c := range cs {
 			list := confirmed(c, "/v1/nodes").Nodes
 			if !late(confirmed(c, "/v1/nodes/m1")) || len(list) != nodes || slices.ContainsFunc(list, func(x told) bool { return !late(x) }) {
@@ -64,7 +64,7 @@ func TestAnyConductorKnowsWhenPowerWasConfirmed(t *testing.T) {
 			return code == http.StatusOK
 		})
 	}
-	testwait.Until(t, "every conductor tells what the sensors of two machines said", func() bool {
+	testwait.Until(t, "every conductor reports what the sensors of two machines said", func() bool {
 		for _, c := range cs {
 			list := confirmed(c, "/v1/nodes").Nodes
 			if n := len(slices.DeleteFunc(list, func(x told) bool { return x.Health != "critical" })); n != 2 {

@@ -359,7 +359,7 @@ func oddPower(t *testing.T, e *Client, f *sim.Fleet) {
 			}
 			return err == nil || f.BMC(0).Power() == (a == bmc.On)
 		})
-		testwait.Until(t, "the machine is told to be "+string(want), func() bool {
+		testwait.Until(t, "the machine gets the command "+string(want), func() bool {
 			s, err := d.Power.PowerState(t.Context(), n)
 			return err == nil && s == want
 		})
