@@ -38,12 +38,16 @@ func (x *BIOS) Learnt(uuid string, settings []node.BIOSSetting, now time.Time) *
 	} else {
 		y.CreatedAt, y.UpdatedAt = x.CreatedAt, now
 	}
+	known := make(map[string]int, len(x.Settings))
+	for i, s := range slices.Backward(x.Settings) {
+		known[s.Name] = i
+	}
 	for i := range y.Settings {
 		s := &y.Settings[i]
 		*s = s.WithoutSecret()
 		s.CreatedAt, s.UpdatedAt = now, time.Time{}
-		at := slices.IndexFunc(x.Settings, func(o node.BIOSSetting) bool { return o.Name == s.Name })
-		if at < 0 {
+		at, ok := known[s.Name]
+		if !ok {
 			continue
 		}
 		was := x.Settings[at]
