@@ -15,13 +15,14 @@ type LogFigures struct {
 	Voters   int    // in the newest configuration
 	Members  int    // voters and non-voters
 	Unheld   uint64 // entries in this member's log that its replica does not hold yet
+	Bytes    uint64 // of the entries applied since the start
 	Leads    bool
 	HasVoter bool // this member is a voter
 }
 
 // LogFigures returns the local raft statistics.
 func (s *Store) LogFigures() LogFigures {
-	f := LogFigures{Leads: s.leading()}
+	f := LogFigures{Leads: s.leading(), Bytes: s.entryBytes.Load()}
 	f.Term, _ = strconv.ParseUint(s.raft.Stats()["term"], 10, 64) // raft's own number: it parses
 	servers := s.raft.GetConfiguration().Configuration().Servers
 	f.Members = len(servers)

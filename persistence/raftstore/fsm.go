@@ -37,6 +37,7 @@ func (m fsm) ApplyBatch(logs []*raft.Log) []any {
 		batch[i].Rev = node.Rev(l.Index)
 		if l.Type == raft.LogCommand {
 			batch[i].Data = l.Data
+			m.s.entryBytes.Add(uint64(len(l.Data)))
 		}
 	}
 	out := make([]any, len(logs))

@@ -58,6 +58,7 @@ type Store struct {
 
 	led        atomic.Pointer[time.Time] // when it was last seen to lead
 	term       atomic.Uint64             // the newest term that openTerm has opened
+	entryBytes atomic.Uint64             // of the entries applied since the start
 	minFree    uint64                    // the least watermark of the disk, in bytes
 	diskFree   atomic.Uint64             // bytes, as last seen
 	low        atomic.Bool               // the disk is below its watermark
