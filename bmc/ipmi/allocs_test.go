@@ -6,6 +6,7 @@ package ipmi
 import (
 	"runtime"
 	"testing"
+	"time"
 
 	"ferrite/bmc"
 	"ferrite/node"
@@ -60,6 +61,39 @@ func TestReadingsAllocateNothing(t *testing.T) {
 				t.Errorf("a reading takes %.2f allocations: wanted none", n)
 			}
 		})
+	}
+}
+
+// A reading with a login of its own allocates the session and its cipher, and nothing else. The limit leaves room for the
+// handshakes that sync.Pool drops. The simulator allocates for a login, so it runs in another process.
+func TestALoginAllocatesOnlyItsSession(t *testing.T) {
+	const bmcs, rounds = 50, 20
+	cfg := Defaults()
+	cfg.Shards, cfg.Handshakes, cfg.Rate, cfg.SubnetRate, cfg.SessionIdle = 1, 0, 0, 0, time.Nanosecond
+	e := started(t, cfg)
+	hs := apart(t, e, bmcs)
+	c := &tally{done: make(chan struct{})}
+	round := func() {
+		c.left = bmcs
+		for _, h := range hs {
+			h.Poll(c)
+		}
+		<-c.done
+	}
+	round()
+	first := e.Stats().Handshakes
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	for range rounds {
+		round()
+	}
+	runtime.ReadMemStats(&after)
+	logins := e.Stats().Handshakes - first
+	if c.failed > 0 || logins < bmcs*rounds/2 {
+		t.Fatalf("%d readings made %d logins, and %d failed", bmcs*rounds, logins, c.failed)
+	}
+	if n := float64(after.Mallocs-before.Mallocs) / float64(logins); n > 2.9 {
+		t.Errorf("a reading with a login takes %.2f allocations: wanted 2", n)
 	}
 }
 

@@ -52,35 +52,35 @@ func simulate() {
 }
 
 // apart starts n BMCs in another process and prepares a handle for each.
-func apart(b *testing.B, e *Client, n int) []bmc.Handle {
-	b.Helper()
+func apart(t testing.TB, e *Client, n int) []bmc.Handle {
+	t.Helper()
 	cmd := exec.Command(os.Args[0])
 	cmd.Env = append(os.Environ(), fmt.Sprintf("%s=%d", simEnv, n))
 	in, err := cmd.StdinPipe()
 	if err != nil {
-		b.Fatal(err)
+		t.Fatal(err)
 	}
 	out, err := cmd.StdoutPipe()
 	if err == nil {
 		err = cmd.Start()
 	}
 	if err != nil {
-		b.Fatal(err)
+		t.Fatal(err)
 	}
-	b.Cleanup(func() {
+	t.Cleanup(func() {
 		_ = in.Close()
 		_ = cmd.Wait()
 	})
 	line, err := bufio.NewReader(out).ReadString('\n')
 	if err != nil {
-		b.Fatal(err)
+		t.Fatal(err)
 	}
 	addr := netip.MustParseAddrPort(strings.TrimSpace(line))
 	hs := make([]bmc.Handle, n)
 	a := addr.Addr()
 	for i := range hs {
 		if hs[i], err = e.Driver().Poller.Prepare(at(netip.AddrPortFrom(a, addr.Port()))); err != nil {
-			b.Fatal(err)
+			t.Fatal(err)
 		}
 		a = a.Next()
 	}

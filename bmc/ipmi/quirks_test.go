@@ -108,11 +108,11 @@ func TestQuirksDo(t *testing.T) {
 		t.Errorf("intel20: the user is %q", w.User)
 	}
 	w := login("opensesspriv")
-	h := &rmcp.Handshake{Suite: rmcp.Suites[17], Login: &w}
+	h := &rmcp.Handshake{Suite: rmcp.Suites[17], Login: w}
 	if h.Begin(1); h.Packet[rmcp.HeaderSize+1] != rmcp.PrivAdmin {
 		t.Errorf("opensesspriv: level %d in the Open Session Request", h.Packet[rmcp.HeaderSize+1])
 	}
-	w = login("none")
+	h.Login = login("none")
 	if h.Begin(1); h.Packet[rmcp.HeaderSize+1] != 0 {
 		t.Errorf("without opensesspriv: level %d in the Open Session Request", h.Packet[rmcp.HeaderSize+1])
 	}

@@ -4,14 +4,18 @@
 package engine
 
 import (
-	crand "crypto/rand"
 	"errors"
 	"fmt"
 	"net/netip"
+	"sync"
 	"time"
 
 	"ferrite/bmc/ipmi/rmcp"
 )
+
+// spareHandshakes holds ended handshakes, wiped. After a takeover every BMC needs one, and the collector's work grows with the
+// bytes that are allocated.
+var spareHandshakes = sync.Pool{New: func() any { return new(rmcp.Handshake) }}
 
 // startHandshake sends the first handshake message.
 func (sh *shard) startHandshake(r *record) {
@@ -28,8 +32,8 @@ func (sh *shard) startHandshake(r *record) {
 	if r.hs != nil {
 		before, tag = r.hs.Own, r.hs.Tag
 	}
-	h := &rmcp.Handshake{Suite: s, Login: &who, Own: sh.newID(r, before)}
-	_, _ = crand.Read(h.Console[:]) // never fails
+	h, _ := spareHandshakes.Get().(*rmcp.Handshake) // it holds nothing else
+	*h = rmcp.Handshake{Suite: s, Login: who, Own: sh.newID(r, before), Console: [16]byte(sh.iv())}
 	h.Begin(rmcp.NextTag(tag))
 	r.hs, r.stage = h, handshaking
 	sh.handshakes[r.Addr] = r
@@ -123,10 +127,15 @@ func (sh *shard) handshakePacket(h rmcp.Header, from netip.AddrPort) rmcp.Reason
 
 // endHandshake forgets the handshake.
 func (sh *shard) endHandshake(r *record) {
-	if r.hs != nil && sh.handshakes[r.Addr] == r {
+	h := r.hs
+	if h == nil {
+		return
+	}
+	if sh.handshakes[r.Addr] == r {
 		delete(sh.handshakes, r.Addr)
 	}
-	r.hs = nil
+	r.hs, *h = nil, rmcp.Handshake{}
+	spareHandshakes.Put(h)
 }
 
 // opened continues the job in the new session.

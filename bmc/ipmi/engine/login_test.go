@@ -80,6 +80,27 @@ func TestRefusedLogin(t *testing.T) {
 	}
 }
 
+// Handshakes are reused, and their random numbers come from a buffer. Neither may carry anything from one login to the next.
+func TestEachLoginHasAFreshRandomNumber(t *testing.T) {
+	b := onTable(t, nil)
+	seen := map[[16]byte]bool{{}: true}
+	for i := range byte(200) { // the buffer is filled several times
+		p := b.peer(i)
+		b.sh.forget(p.r)
+		b.sh.startHandshake(p.r)
+		b.openSession(p.r)
+		h, sent := p.r.hs, b.wire.sent[len(b.wire.sent)-1].data
+		random := [16]byte(sent[rmcp.HeaderSize+8:])
+		if seen[random] {
+			t.Fatalf("login %d sent the random number %x in RAKP 1: wanted a new one", i, random)
+		}
+		seen[random] = true
+		if b.sh.endHandshake(p.r); *h != (rmcp.Handshake{}) {
+			t.Fatal("an ended handshake still holds its login or its keys")
+		}
+	}
+}
+
 // openSession accepts Open Session.
 func (b *table) openSession(r *record) {
 	h := r.hs

@@ -206,7 +206,7 @@ func (sh *shard) rouseLocked() {
 	}
 }
 
-// iv returns fresh random bytes for one packet.
+// iv returns 16 fresh bytes from crypto/rand, for one packet or one handshake.
 func (sh *shard) iv() []byte {
 	if sh.randomAt+aes.BlockSize > len(sh.random) {
 		_, _ = crand.Read(sh.random[:]) // never fails

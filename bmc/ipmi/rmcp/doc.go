@@ -6,7 +6,7 @@
 //
 // # Usage
 //
-//	h := &rmcp.Handshake{Suite: rmcp.Suites[17], Login: &login, Own: id}
+//	h := &rmcp.Handshake{Suite: rmcp.Suites[17], Login: login, Own: id}
 //	h.Begin(tag)                              // h.Packet[:h.Size] is the first message
 //	s, err := h.Receive(kind, payload)        // the next message, or at last the session
 //	n := s.Seal(b, rmcp.NetChassis, rmcp.CmdChassisStatus, nil, iv)
@@ -15,7 +15,8 @@
 //
 // # Concurrency
 //
-// A handshake and a session belong to one goroutine. To seal and to open a packet allocates nothing.
+// A handshake and a session belong to one goroutine. A handshake allocates only its session and that session's
+// cipher. Sealing and opening a packet allocate nothing.
 //
 // # Failure
 //

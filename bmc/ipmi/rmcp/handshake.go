@@ -4,12 +4,13 @@
 package rmcp
 
 import (
+	"bytes"
+	"cmp"
 	"crypto/hmac"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"ferrite/bmc"
 )
@@ -28,7 +29,7 @@ const (
 type Handshake struct {
 	Phase       phase
 	Suite       *Suite
-	Login       *Login
+	Login       Login
 	Own         uint32 // console session id
 	BMC         uint32
 	Undisturbed bool // the previous message was answered at the first try: the network is good
@@ -38,7 +39,7 @@ type Handshake struct {
 	Console     [16]byte
 	remote      [16]byte
 	guid        [16]byte
-	sik         []byte
+	sik         digest
 	Packet      [96]byte // the message that awaits its answer, for retransmission
 	Size        int
 }
@@ -117,7 +118,7 @@ func (h *Handshake) statusError(code byte) error {
 }
 
 // messages are what is sent in each phase, and the kind of its answer.
-var messages = map[phase]struct {
+var messages = [...]struct {
 	name   string
 	answer byte
 }{PhaseOpen: {"Open Session", PayloadOpenResponse}, PhaseRAKP2: {"RAKP 1", PayloadRAKP2}, PhaseRAKP4: {"RAKP 3", PayloadRAKP4}}
@@ -137,11 +138,16 @@ func (h *Handshake) Begin(tag byte) {
 	if h.asked = 0; h.Login.Quirks&QuirkOpenPriv != 0 {
 		h.asked = h.Login.Priv
 	}
-	p := append([]byte{tag, h.asked, 0, 0}, le32(h.Own)...)
+	p := h.message(h.asked, h.Own)
 	for kind, alg := range []byte{h.Suite.Auth, h.Suite.Integrity, h.Suite.Cipher} {
 		p = append(p, byte(kind), 0, 0, 8, alg, 0, 0, 0) //nolint:gosec // 0..2
 	}
 	h.Size = Plain(h.Packet[:], PayloadOpenRequest, p)
+}
+
+// message begins the next message in its place in Packet. All begin with the tag, one more byte and a session id.
+func (h *Handshake) message(second byte, id uint32) []byte {
+	return binary.LittleEndian.AppendUint32(append(h.Packet[HeaderSize:HeaderSize], h.Tag, second, 0, 0), id)
 }
 
 // Receive handles a response and builds the next message. done is the finished session. All errors but ErrIgnore end the handshake.
@@ -196,9 +202,7 @@ func (h *Handshake) opened(p []byte) error {
 		}
 	}
 	h.Phase = PhaseRAKP2
-	m := []byte{h.Tag, 0, 0, 0}
-	m = append(m, le32(h.BMC)...)
-	m = append(m, h.Console[:]...)
+	m := append(h.message(0, h.BMC), h.Console[:]...)
 	m = append(m, h.role(), 0, 0, byte(len(h.Login.User))) //nolint:gosec // at most 16
 	m = append(m, h.Login.User...)
 	h.Size = Plain(h.Packet[:], PayloadRAKP1, m)
@@ -218,20 +222,15 @@ func (h *Handshake) rakp2(p []byte) error {
 	default:
 		return errPassword
 	}
-	key, tail := []byte(h.Login.Password), userTail(h.hashed, h.Login.User)
-	kg := []byte(h.Login.KG)
-	if len(kg) == 0 {
-		kg = key
-	}
-	h.sik = sum(h.Suite, kg, h.Console[:], h.remote[:], tail)
+	kg := []byte(cmp.Or(h.Login.KG, h.Login.Password))
+	role, user := h.hashed, []byte(h.Login.User)
+	h.sik = h.Suite.mac(kg, h.Console[:], h.remote[:], userHead(role, user), user)
 	if h.Login.Quirks&QuirkPadUser != 0 { // FreeIPMI's intel20: this code alone is made with the name as it is, and without the bit
-		tail = userTail(h.hashed&^nameOnly, strings.TrimRight(h.Login.User, "\x00"))
+		role, user = role&^nameOnly, bytes.TrimRight(user, "\x00")
 	}
+	code := h.Suite.mac([]byte(h.Login.Password), h.remote[:], le32(h.Own), userHead(role, user), user)
 	h.Phase = PhaseRAKP4
-	m := []byte{h.Tag, 0, 0, 0}
-	m = append(m, le32(h.BMC)...)
-	m = append(m, sum(h.Suite, key, h.remote[:], le32(h.Own), tail)...)
-	h.Size = Plain(h.Packet[:], PayloadRAKP3, m)
+	h.Size = Plain(h.Packet[:], PayloadRAKP3, append(h.message(0, h.BMC), code[:h.Suite.Size]...))
 	return nil
 }
 
@@ -239,10 +238,11 @@ func (h *Handshake) rakp2(p []byte) error {
 // the Open Session Request, as FreeIPMI lists for boards by Supermicro, Sun, Intel, Quanta and Inventec, and some keep 16 bytes of
 // a password. From then on the handshake does as the BMC does.
 func (h *Handshake) recognises(code []byte) bool {
-	whole := h.Login.Password
+	whole, user := h.Login.Password, []byte(h.Login.User)
 	for _, password := range []string{whole, whole[:min(16, len(whole))]} {
 		for _, role := range []byte{h.role(), h.role()&^0xf | h.asked, h.asked} {
-			if hmac.Equal(code, sum(h.Suite, []byte(password), le32(h.Own), le32(h.BMC), h.Console[:], h.remote[:], h.guid[:], userTail(role, h.Login.User))) {
+			want := h.Suite.mac([]byte(password), le32(h.Own), le32(h.BMC), h.Console[:], h.remote[:], h.guid[:], userHead(role, user), user)
+			if hmac.Equal(code, want[:h.Suite.Size]) {
 				h.hashed, h.Login.Password = role, password
 				return true
 			}
@@ -251,9 +251,9 @@ func (h *Handshake) recognises(code []byte) bool {
 	return false
 }
 
-// userTail is role and user as they go into codes and keys.
-func userTail(role byte, user string) []byte {
-	return append([]byte{role, byte(len(user))}, user...) //nolint:gosec // at most 16
+// userHead is what precedes the user's name in codes and keys.
+func userHead(role byte, user []byte) []byte {
+	return []byte{role, byte(len(user))} //nolint:gosec // at most 16
 }
 
 // orUnlike adds the other possible cause of a refusal: a BMC of unspecified vendor that computes non-standard codes.
@@ -268,9 +268,9 @@ func (h *Handshake) rakp4(p []byte) (*Session, error) {
 	if len(p) < 8+h.Suite.ICV {
 		return nil, errShort
 	}
-	mac := sum(h.Suite, h.sik, h.Console[:], le32(h.BMC), h.guid[:])
+	mac := h.Suite.mac(h.sik[:], h.Console[:], le32(h.BMC), h.guid[:])
 	if !hmac.Equal(mac[:h.Suite.ICV], p[8:8+h.Suite.ICV]) {
 		return nil, errKg
 	}
-	return NewSession(h.Suite, h.sik, h.Own, h.BMC), nil
+	return NewSession(h.Suite, h.sik[:], h.Own, h.BMC), nil
 }

@@ -9,27 +9,15 @@ import (
 	"encoding/binary"
 )
 
-// The AuthCode of a packet is an HMAC (RFC 2104) over the suite's hash. crypto/hmac, which does it everywhere else here, keeps two
-// states of a hash for a key, 700 bytes of each session, and to restore them for a packet of two blocks costs as much as to hash
-// it. So the packets of sessions have the construction spelt out over the one-shot functions; a test compares it with crypto/hmac.
+// The codes and keys of a handshake and the AuthCode of a packet are HMACs (RFC 2104) over the suite's hash. crypto/hmac allocates
+// two states of a hash for each key, 700 bytes, and restoring them for a message of two blocks costs as much as hashing it. So the
+// construction is written out over the one-shot functions, which allocate nothing; a test compares it with crypto/hmac.
 
-// macKey is a key of at most 32 bytes, padded with zeros, as words in the order of its bytes.
-type macKey [4]uint64
+// digest is a hash or an HMAC. Its first Suite.Size bytes count, and the rest are zero.
+type digest [sha256.Size]byte
 
 // macBlock is the block of SHA-1 and SHA-256 in bytes.
 const macBlock = 64
-
-// macRoom is a padded key with what is hashed after it.
-type macRoom [macBlock + MaxPacket]byte
-
-func newMACKey(k []byte) (key macKey) {
-	var b [32]byte
-	copy(b[:], k)
-	for i := range key {
-		key[i] = binary.LittleEndian.Uint64(b[8*i:])
-	}
-	return key
-}
 
 // inner and outer are the bytes that the key is combined with, in every byte of a word.
 const (
@@ -37,27 +25,39 @@ const (
 	outer = 0x5c5c5c5c5c5c5c5c
 )
 
-// put writes the padded key followed by data, and returns both.
-func (b *macRoom) put(key *macKey, pad uint64, data []byte) []byte {
-	for i := range macBlock / 8 {
-		w := pad
-		if i < len(key) {
-			w ^= key[i]
-		}
-		binary.LittleEndian.PutUint64(b[8*i:], w)
+// hash is the suite's hash. A call through a function value would move b to the heap.
+func (s *Suite) hash(sum *digest, b []byte) {
+	if s.Size == sha256.Size {
+		*sum = sha256.Sum256(b)
+		return
 	}
-	return b[:macBlock+copy(b[macBlock:], data)]
+	*(*[sha1.Size]byte)(sum[:]) = sha1.Sum(b) //nolint:gosec // see above
 }
 
-func macSHA256(tag *[sha256.Size]byte, key *macKey, data []byte) {
-	var b macRoom
-	sum := sha256.Sum256(b.put(key, inner, data))
-	*tag = sha256.Sum256(b.put(key, outer, sum[:]))
+// mac is the suite's HMAC over all parts. It allocates only if they are longer than a packet.
+func (s *Suite) mac(key []byte, parts ...[]byte) (sum digest) {
+	var room [macBlock + MaxPacket]byte
+	if len(key) > macBlock {
+		s.hash(&sum, key)
+		key = sum[:]
+	}
+	block := (*[macBlock]byte)(room[:])
+	copy(block[:], key)
+	xor(block, inner)
+	b := room[:macBlock]
+	for _, p := range parts {
+		b = append(b, p...)
+	}
+	s.hash(&sum, b)
+	xor(block, inner^outer)
+	*(*digest)(room[macBlock:]) = sum
+	s.hash(&sum, room[:macBlock+s.Size])
+	return sum
 }
 
-func macSHA1(tag *[sha256.Size]byte, key *macKey, data []byte) {
-	var b macRoom
-	sum := sha1.Sum(b.put(key, inner, data)) //nolint:gosec // see above
-	sum = sha1.Sum(b.put(key, outer, sum[:]))
-	copy(tag[:], sum[:])
+// xor combines each word of a block with pad.
+func xor(block *[macBlock]byte, pad uint64) {
+	for i := 0; i < macBlock; i += 8 {
+		binary.LittleEndian.PutUint64(block[i:], binary.LittleEndian.Uint64(block[i:])^pad)
+	}
 }

@@ -4,15 +4,14 @@
 package rmcp
 
 import (
-	"bytes"
 	"crypto/hmac"
-	"crypto/sha256"
 	"math/rand/v2"
 	"testing"
 )
 
-// TestPacketMAC compares the HMAC of packets to crypto/hmac: every length of a packet, keys of the length that each suite has.
-func TestPacketMAC(t *testing.T) {
+// TestMACMatchesCryptoHMAC covers every length of a packet and beyond, cut into two parts anywhere, and keys of every
+// length up to two blocks.
+func TestMACMatchesCryptoHMAC(t *testing.T) {
 	rng := rand.New(rand.NewPCG(2104, 1)) //nolint:gosec // a test
 	random := func(n int) []byte {
 		b := make([]byte, n)
@@ -22,20 +21,18 @@ func TestPacketMAC(t *testing.T) {
 		return b
 	}
 	for id, s := range Suites {
-		for n := range MaxPacket + 1 {
-			k, data := random(s.Size), random(n)
-			m := hmac.New(s.New, k)
+		for n := range MaxPacket + 2*macBlock {
+			key, data, cut := random(n%(2*macBlock+1)), random(n), rng.IntN(n+1)
+			m := hmac.New(s.New, key)
 			m.Write(data)
-			var tag [sha256.Size]byte
-			key := newMACKey(k)
-			s.mac(&tag, &key, data)
-			if want := m.Sum(nil); !bytes.Equal(tag[:s.Size], want) {
-				t.Fatalf("suite %d, %d bytes: %x, wanted %x", id, n, tag[:s.Size], want)
+			var want digest
+			m.Sum(want[:0])
+			if got := s.mac(key, data[:cut], data[cut:]); got != want {
+				t.Fatalf("suite %d, a key of %d and data of %d bytes: %x, wanted %x", id, len(key), n, got, want)
 			}
 		}
-		var tag [sha256.Size]byte
-		key, data := newMACKey(random(s.Size)), random(100)
-		if a := testing.AllocsPerRun(100, func() { s.mac(&tag, &key, data) }); a > 0 {
+		key, data := random(s.Size), random(MaxPacket)
+		if a := testing.AllocsPerRun(100, func() { s.mac(key, data) }); a > 0 {
 			t.Errorf("suite %d: %v allocations, wanted none", id, a)
 		}
 	}

@@ -6,7 +6,6 @@ package rmcp
 import (
 	"crypto/aes"
 	"crypto/cipher"
-	"crypto/hmac"
 	"crypto/sha1" //nolint:gosec // cipher suite 3 is what most BMCs speak
 	"crypto/sha256"
 	"crypto/subtle"
@@ -19,15 +18,14 @@ type Suite struct {
 	ID                      byte
 	Auth, Integrity, Cipher byte
 	New                     func() hash.Hash
-	mac                     func(tag *[sha256.Size]byte, key *macKey, data []byte) // of a packet in a session
-	Size                    int                                                    // of the hash
-	ICV                     int                                                    // of AuthCode and of the integrity check in RAKP 4
+	Size                    int // of the hash
+	ICV                     int // of AuthCode and of the integrity check in RAKP 4
 }
 
 // Suites are those we speak: both authenticate and encrypt. 0, 1 and 2 do not and are always refused.
 var Suites = map[byte]*Suite{
-	3:  {ID: 3, Auth: 1, Integrity: 1, Cipher: 1, New: sha1.New, mac: macSHA1, Size: sha1.Size, ICV: 12},
-	17: {ID: 17, Auth: 3, Integrity: 4, Cipher: 1, New: sha256.New, mac: macSHA256, Size: sha256.Size, ICV: 16},
+	3:  {ID: 3, Auth: 1, Integrity: 1, Cipher: 1, New: sha1.New, Size: sha1.Size, ICV: 12},
+	17: {ID: 17, Auth: 3, Integrity: 4, Cipher: 1, New: sha256.New, Size: sha256.Size, ICV: 16},
 }
 
 // Session is an open RMCP+ session. Its ciphers are made once, so that a packet costs no allocation.
@@ -42,9 +40,7 @@ type Session struct {
 	Priv  byte   // privilege level that is set
 	Most  byte   // privilege level that it may be raised to: the login's own, or the BMC's lower limit
 	block cipher.Block
-	key   macKey
-	tag   [sha256.Size]byte // room for a computed AuthCode
-	iv    [aes.BlockSize]byte
+	key   digest // of the AuthCodes
 }
 
 // NewSession derives the keys from the session integrity key (IPMI v2.0, section 13.32).
@@ -54,24 +50,16 @@ func NewSession(s *Suite, sik []byte, own, bmc uint32) *Session {
 	if err != nil {
 		panic(err) // 16 bytes are a valid key
 	}
-	return &Session{suite: s, BMC: bmc, Own: own, block: block, key: newMACKey(k1)}
+	return &Session{suite: s, BMC: bmc, Own: own, block: block, key: k1}
 }
 
-func constant(s *Suite, sik []byte, c byte) []byte {
+// constant is the key that is derived from the constant c.
+func constant(s *Suite, sik []byte, c byte) digest {
 	var b [20]byte
 	for i := range b {
 		b[i] = c
 	}
-	return sum(s, sik, b[:])
-}
-
-// sum is the suite's HMAC over all parts.
-func sum(s *Suite, key []byte, parts ...[]byte) []byte {
-	m := hmac.New(s.New, key)
-	for _, p := range parts {
-		m.Write(p)
-	}
-	return m.Sum(nil)
+	return s.mac(sik, b[:])
 }
 
 // Seal writes a command as an encrypted and authenticated packet and returns its length. Every call takes a new session
@@ -127,8 +115,8 @@ func (s *Session) sign(b []byte, end int) int {
 	}
 	b[end], b[end+1] = byte(pad), 0x07
 	end += 2
-	s.suite.mac(&s.tag, &s.key, b[rmcpSize:end])
-	return end + copy(b[end:], s.tag[:s.suite.ICV])
+	code := s.suite.mac(s.key[:], b[rmcpSize:end])
+	return end + copy(b[end:], code[:s.suite.ICV])
 }
 
 // Open checks a packet of this session, decrypts its payload in place and returns the message. Nothing is trusted before the
@@ -155,8 +143,8 @@ func (s *Session) OpenPayload(b []byte, h Header, kind byte) ([]byte, Reason) {
 		return nil, DropShort
 	}
 	end += pad + 2
-	s.suite.mac(&s.tag, &s.key, b[rmcpSize:end])
-	if subtle.ConstantTimeCompare(s.tag[:s.suite.ICV], b[end:end+s.suite.ICV]) != 1 {
+	code := s.suite.mac(s.key[:], b[rmcpSize:end])
+	if subtle.ConstantTimeCompare(code[:s.suite.ICV], b[end:end+s.suite.ICV]) != 1 {
 		return nil, DropAuth
 	}
 	if !s.fresh(h.Seq) {
@@ -172,13 +160,10 @@ func (s *Session) decrypt(p []byte) ([]byte, Reason) {
 		return nil, DropCipher
 	}
 	text := p[aes.BlockSize:]
-	copy(s.iv[:], p)
-	for off := 0; off < len(text); off += aes.BlockSize {
-		x := text[off : off+aes.BlockSize]
-		copy(s.tag[:], x)
+	for off := len(text); off > 0; off -= aes.BlockSize { // from the end, so that the block before is still encrypted
+		x := p[off : off+aes.BlockSize]
 		s.block.Decrypt(x, x)
-		subtle.XORBytes(x, x, s.iv[:])
-		copy(s.iv[:], s.tag[:])
+		subtle.XORBytes(x, x, p[off-aes.BlockSize:off])
 	}
 	pad := int(text[len(text)-1])
 	if pad > aes.BlockSize || pad >= len(text) { // OpenBMC pads a message that fills its blocks with a whole one
@@ -210,4 +195,9 @@ func (s *Session) fresh(seq uint32) bool {
 	}
 }
 
-func le32(v uint32) []byte { return binary.LittleEndian.AppendUint32(nil, v) }
+// le32 is v in wire order. It is inlined, so the bytes stay on the caller's stack.
+func le32(v uint32) []byte {
+	var b [4]byte
+	binary.LittleEndian.PutUint32(b[:], v)
+	return b[:]
+}

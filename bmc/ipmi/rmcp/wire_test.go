@@ -23,7 +23,7 @@ func TestLayout(t *testing.T) {
 	if !ok || r.NetFn != 7 || r.Cmd != 1 || r.RqSeq != 1 || r.Code != 0 || !bytes.Equal(r.Data, []byte{0xaa}) {
 		t.Errorf("reply is %+v, %v", r, ok)
 	}
-	h := &Handshake{Suite: Suites[3], Login: &Login{Priv: 4}, Own: 0x04030201}
+	h := &Handshake{Suite: Suites[3], Login: Login{Priv: 4}, Own: 0x04030201}
 	h.Begin(7)
 	want := "0600ff070610000000000000000020000700000001020304000000080100000001000008010000000200000801000000"
 	if got := hex.EncodeToString(h.Packet[:h.Size]); got != want {
