@@ -79,8 +79,12 @@ func (of operators) checkOne(m map[string]any) error {
 	if err := takes.check(m["args"]); err != nil {
 		return fmt.Errorf("%s: %w", op, err)
 	}
-	switch m["loop"].(type) {
-	case nil, []any, map[string]any:
+	switch loop := m["loop"].(type) {
+	case nil, map[string]any:
+	case []any:
+		if err := checkLoop(loop, m["args"]); err != nil {
+			return err
+		}
 	default:
 		return fmt.Errorf("loop: wanted a list or an object, found %T", m["loop"])
 	}

@@ -40,7 +40,7 @@ const (
 	maxText       = 1000 // characters of an error or a history entry
 )
 
-// run is one inventory being processed. It replaces maps and ports instead of writing to them.
+// run is one inventory being processed. It never writes to the maps and ports that it was given.
 type run struct {
 	inventory.Inspected
 	cfg       Config
@@ -49,6 +49,12 @@ type run struct {
 	previous  *inventory.Hardware // nil = this is the first inspection
 	nics      []nic               // set by hook validate-interfaces
 	expanded  int                 // bytes that interpolation has produced
+
+	staged      staged
+	pluginDraft *draft                    // holds plugin once a rule has edited it
+	shown       map[string]map[string]any // results of nodeField since the node last changed
+	reread      int                       // bytes that nodeField has encoded
+	portIndex   map[string]int            // a hint for port
 }
 
 // Process runs the hooks, for an in-band inspection, and then the rules.
@@ -64,6 +70,9 @@ func (c Config) Process(at inventory.Around, report node.Inspection, inBand bool
 	}
 	if err == nil && !report.PortsOnly {
 		err = r.runRules(slices.Concat(rules, c.BuiltIn))
+	}
+	if err == nil && len(r.Ports) > len(at.Ports) {
+		err = inventory.CheckCount("port", at.Node.UUID, len(r.Ports))
 	}
 	if err == nil && r.inventory != nil {
 		err = r.store()

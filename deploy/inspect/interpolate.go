@@ -17,6 +17,9 @@ import (
 // maxExpanded bounds what all placeholders of one inspection expand to: a rule can copy plugin data into itself in a loop.
 const maxExpanded = 8 << 20
 
+// maxReread bounds the bytes of the node's fields that placeholders read: a loop that changes the node reads them anew for each item.
+const maxReread = 256 << 20
+
 // absent is a template, as it is written, that names a field which does not exist. Rules for Ironic test for a field by comparing with that text.
 type absent string
 
@@ -91,7 +94,9 @@ func (s *scope) resolve(field string) (any, bool) {
 	path := ruletext.FieldPath(field)
 	roots := map[string]any{"inventory": s.inventory, "plugin_data": s.plugin, "item": s.item}
 	if path[0] == "node" && len(path) > 1 {
-		roots["node"] = s.nodeField(path[1])
+		if roots["node"], s.err = s.nodeField(path[1]); s.err != nil {
+			return "", true
+		}
 	}
 	v, found := lookup(roots, path)
 	if s.expanded += size(v); s.expanded > maxExpanded {
@@ -101,14 +106,25 @@ func (s *scope) resolve(field string) (any, bool) {
 }
 
 // nodeField is an object with one field of the node as the API shows it, secrets masked; nil = no such field.
-func (r *run) nodeField(name string) map[string]any {
+func (r *run) nodeField(name string) (map[string]any, error) {
+	if r.staged.drafts[field{ofNode, name}] != nil || name == "properties" && r.staged.capabilities != nil {
+		if err := r.flush(); err != nil {
+			return nil, err
+		}
+	}
 	f, ok := wire.Nodes.Field(name)
-	if !ok || f.Hidden {
-		return nil
+	if !ok || f.Hidden || r.shown[name] != nil {
+		return r.shown[name], nil
 	}
-	v, err := wire.Decode(f.Append(nil, &wire.View{Minor: wire.MaxMinor}, r.Want))
-	if err != nil {
-		return nil
+	data := f.Append(nil, &wire.View{Minor: wire.MaxMinor}, r.Want)
+	if r.reread += len(data); r.reread > maxReread {
+		return nil, fmt.Errorf("placeholders have read more than %d bytes of the node: shorten the loop that both reads and changes it", maxReread)
 	}
-	return node.Mask(map[string]any{name: v})
+	if r.shown == nil {
+		r.shown = map[string]map[string]any{}
+	}
+	if v, err := wire.Decode(data); err == nil {
+		r.shown[name] = node.Mask(map[string]any{name: v})
+	}
+	return r.shown[name], nil
 }

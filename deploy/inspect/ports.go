@@ -126,9 +126,21 @@ func (r *run) setClientID(card nic) error {
 
 // port finds a port by MAC address or UUID; -1 = none.
 func (r *run) port(id string) int {
-	return slices.IndexFunc(r.Ports, func(p *inventory.Port) bool {
+	is := func(p *inventory.Port) bool {
 		return id != "" && (strings.EqualFold(p.Address, id) || strings.EqualFold(p.UUID, id))
-	})
+	}
+	key := strings.ToLower(id)
+	if i, ok := r.portIndex[key]; ok && i < len(r.Ports) && is(r.Ports[i]) {
+		return i
+	}
+	i := slices.IndexFunc(r.Ports, is)
+	if i >= 0 { // the index is missing or out of date
+		r.portIndex = make(map[string]int, 2*len(r.Ports))
+		for k, p := range slices.Backward(r.Ports) {
+			r.portIndex[strings.ToLower(p.Address)], r.portIndex[strings.ToLower(p.UUID)] = k, k
+		}
+	}
+	return i
 }
 
 func (r *run) addPort(mac string, pxe bool) {

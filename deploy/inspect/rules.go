@@ -46,7 +46,7 @@ func (r *run) runRule(rule *inventory.InspectionRule) (where string, err error) 
 	}
 	for i, action := range rule.Operations("actions") {
 		op := text(at(action, "op"))
-		if err := r.each(action, op, true, func(a arguments) error { return r.act(op, a) }); err != nil {
+		if err := r.flushed(r.each(action, op, true, func(a arguments) error { return r.act(op, a) })); err != nil {
 			return fmt.Sprintf("action %d", i+1), err
 		}
 	}
