@@ -30,11 +30,14 @@ var DeployTemplateRules = resource(Resource[DeployTemplate]{
 	Head:   func(x *DeployTemplate) Head { return Head{&x.UUID, &x.CreatedAt, &x.UpdatedAt, &x.Rev, &x.Created} },
 	Unique: func(x *DeployTemplate) []string { return []string{"deploytemplate/" + x.Name} },
 	Taken:  map[string]string{"deploytemplate": "A deploy template with name %s already exists."},
-	Settle: func(_ Around, x *DeployTemplate) error { return twice("deploy template", x.Steps) },
+	Settle: func(_ Around, x *DeployTemplate) error { return checkSteps("deploy template", x.Steps) },
 })
 
-// twice refuses a list with duplicate steps.
-func twice(what string, steps []node.StepSpec) error {
+// checkSteps refuses a list that no flow could run, or that has duplicate steps.
+func checkSteps(what string, steps []node.StepSpec) error {
+	if err := node.CheckSteps(steps); err != nil {
+		return no(node.Invalid, "Invalid steps of the %s: %s.", what, err)
+	}
 	seen := map[[2]string]bool{}
 	for _, s := range steps {
 		step := [2]string{s.Interface, s.Step}

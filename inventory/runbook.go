@@ -35,7 +35,7 @@ var RunbookRules = resource(Resource[Runbook]{
 	Head:   func(x *Runbook) Head { return Head{&x.UUID, &x.CreatedAt, &x.UpdatedAt, &x.Rev, &x.Created} },
 	Unique: func(x *Runbook) []string { return []string{"runbook/" + x.Name} },
 	Taken:  map[string]string{"runbook": "A runbook with name %s already exists."},
-	Settle: func(_ Around, x *Runbook) error { return twice("runbook", x.Steps) },
+	Settle: func(_ Around, x *Runbook) error { return checkSteps("runbook", x.Steps) },
 })
 
 // Fits reports whether the runbook may run on a node, which must have one of its traits.

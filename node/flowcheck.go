@@ -12,6 +12,65 @@ import (
 	"ferrite/internal/rootdevice"
 )
 
+// Limits of a list of steps.
+const (
+	// MaxSteps is how many steps a request, a runbook, the templates of a deployment or an agent may give.
+	MaxSteps = 10000
+	// maxStepArgs bounds the arguments of a step, which the node's record holds twice while it runs.
+	maxStepArgs = 256 << 10
+	// maxListArgs bounds the arguments of all steps together.
+	maxListArgs = 1 << 20
+)
+
+// CheckSteps says why no flow can run a list of steps.
+func CheckSteps(steps []StepSpec) error {
+	if len(steps) > MaxSteps {
+		return fmt.Errorf("found %d steps, wanted at most %d: split them into several runs", len(steps), MaxSteps)
+	}
+	total := 0
+	for _, st := range steps {
+		size := leastSize(st.Args)
+		if size > maxStepArgs && leastSize(st.ShownArgs()) > maxStepArgs {
+			return fmt.Errorf("the arguments of step %s.%.100s take %d bytes, wanted at most %d: give large data by URL", st.Interface, st.Step, size, maxStepArgs)
+		}
+		total += size
+	}
+	if total > maxListArgs {
+		return fmt.Errorf("the arguments of the steps take %d bytes, wanted at most %d: split them into several runs", total, maxListArgs)
+	}
+	return nil
+}
+
+// leastSize is a lower bound of the bytes that a value takes as JSON.
+func leastSize(v any) int {
+	size := 1
+	switch v := v.(type) {
+	case string:
+		size += len(v)
+	case []any:
+		for _, x := range v {
+			size += leastSize(x)
+		}
+	case map[string]any:
+		for key, x := range v {
+			size += len(key) + leastSize(x)
+		}
+	}
+	return size
+}
+
+// checkLimits refuses a request whose steps exceed a limit. A deploy step with priority 0 never runs, so it does not count.
+func (s *step) checkLimits(m SetProvision) error {
+	steps := slices.Concat(m.CleanSteps, m.ServiceSteps)
+	if event := m.fsmEvent(); event == "deploy" || event == "rebuild" {
+		steps = slices.DeleteFunc(slices.Concat(s.env.Facts.Templates, m.DeploySteps), func(st StepSpec) bool { return st.Priority <= 0 })
+	}
+	if err := CheckSteps(steps); err != nil {
+		return refuse(m.MsgName(), s.n, Invalid, "Node %s cannot run these steps: %s.", s.n.UUID, err)
+	}
+	return nil
+}
+
 // checkChoice refuses a value that is neither empty nor, in any case, one of the allowed ones.
 func checkChoice(field string, value any, allowed ...string) error {
 	if value == nil || value == "" || slices.Contains(allowed, strings.ToLower(str(value))) {

@@ -39,7 +39,7 @@ func (ContinueInspection) MsgName() string { return "ContinueInspection" }
 // Manner says how it is treated.
 func (ContinueInspection) Manner() Manner { return told("continue inspection") }
 
-// Findings are the changes that hooks and inspection rules derive from an Inspection. They are committed together or not at all.
+// Findings are the changes that hooks and inspection rules derive from an Inspection. They are committed together, except that very many ports go first.
 type Findings struct {
 	Err      string           // why the inspection fails; "" = it does not
 	Want     *Node            // the node with the changes, traits included

@@ -30,10 +30,14 @@ func (s *step) deploySteps(wanted []StepSpec) []StepSpec {
 	} else if driver.Install != nil {
 		steps = slices.Replace(steps, 1, 3, driver.Install...)
 	}
+	first := indexSteps(steps)
 	for _, from := range [][]StepSpec{s.env.Facts.Templates, wanted} {
 		for _, st := range from {
-			at := slices.IndexFunc(steps, func(o StepSpec) bool { return o.Interface == st.Interface && o.Step == st.Step })
-			if at < 0 || st.OnChildren || steps[at].OnChildren {
+			at, known := first[st.key()]
+			if !known {
+				first[st.key()] = len(steps)
+			}
+			if !known || st.OnChildren || steps[at].OnChildren {
 				steps = append(steps, st)
 				continue
 			}

@@ -14,20 +14,21 @@ import (
 // agent's details for each step.
 func (s *step) plan(i *Intent, offered []StepSpec) error {
 	done, rest := i.Steps[:1], slices.Clone(i.Steps[1:])
-	find := func(st StepSpec) int {
-		return slices.IndexFunc(offered, func(o StepSpec) bool { return o.Interface == st.Interface && o.Step == st.Step })
+	if len(offered) > MaxSteps {
+		return fmt.Errorf("its agent offers %d steps: wanted at most %d; check the ramdisk's hardware managers", len(offered), MaxSteps)
 	}
+	offers := indexSteps(offered)
 	for k, st := range rest {
 		if k := s.env.Facts.Drivers.Of(s.n, st.Interface); k.OutOfBand && k.Runs(st) {
 			continue
 		}
-		at := find(st)
+		at, known := offers[st.key()]
 		switch {
 		case st.OnChildren:
-		case at >= 0 && !s.ours(st):
+		case known && !s.ours(st):
 			o := offered[at]
 			rest[k].Agent, rest[k].Reboot, rest[k].Kept = true, o.Reboot, o.Kept || st.Kept
-		case at < 0 && !s.ours(st) && !s.env.Facts.Drivers.Of(s.n, st.Interface).Runs(st):
+		case !known && !s.ours(st) && !s.env.Facts.Drivers.Of(s.n, st.Interface).Runs(st):
 			return fmt.Errorf("node does not support this step: %s.%s: neither its drivers nor its agent have it", st.Interface, st.Step)
 		}
 	}
@@ -37,12 +38,16 @@ func (s *step) plan(i *Intent, offered []StepSpec) error {
 		return nil
 	}
 	var more []StepSpec
-	disabled, _ := done[0].Args[disabledSteps].([]any)
+	listed, disabled := indexSteps(rest), map[string]bool{}
+	names, _ := done[0].Args[disabledSteps].([]any)
+	for _, name := range names {
+		disabled[str(name)] = true
+	}
 	for _, o := range offered {
-		if slices.Contains(disabled, any(o.Interface+"."+o.Step)) {
+		if _, has := listed[o.key()]; has || disabled[o.Interface+"."+o.Step] {
 			continue
 		}
-		if o.Priority = s.priority(o); o.Priority > 0 && !slices.ContainsFunc(rest, func(st StepSpec) bool { return st.Interface == o.Interface && st.Step == o.Step }) {
+		if o.Priority = s.priority(o); o.Priority > 0 {
 			o.Agent = true
 			more = append(more, o)
 		}
@@ -57,6 +62,20 @@ func (s *step) plan(i *Intent, offered []StepSpec) error {
 			"a deploy template or deploy_steps.", false)
 	}
 	return afterTheAgent(i.Steps)
+}
+
+// stepKey is the interface and the name of a step.
+type stepKey [2]string
+
+func (st StepSpec) key() stepKey { return stepKey{st.Interface, st.Step} }
+
+// indexSteps returns the position at which each step first occurs.
+func indexSteps(steps []StepSpec) map[stepKey]int {
+	first := make(map[stepKey]int, len(steps))
+	for k, st := range slices.Backward(steps) {
+		first[st.key()] = k
+	}
+	return first
 }
 
 // afterTheAgent refuses an in-band deploy step whose priority puts it behind the end of the agent, before any disk is written.

@@ -47,6 +47,9 @@ func (m SetProvision) apply(s *step) (Decision, error) {
 	if err := s.locked(op); err != nil {
 		return s.d, err
 	}
+	if err := s.checkLimits(m); err != nil {
+		return s.d, err
+	}
 	if err := s.checkArguments(m); err != nil {
 		return s.d, err
 	}

@@ -39,9 +39,13 @@ func (r *runner) stepParams(n *node.Node, args map[string]any) map[string]any {
 
 // checkArguments refuses a flow before its first in-band step if a user's step lacks an argument that the agent requires.
 func (r *runner) checkArguments(n *node.Node, offered []agent.OfferedStep) error {
+	first := make(map[[2]string]int, len(offered))
+	for k, o := range slices.Backward(offered) {
+		first[[2]string{o.Interface, o.Step}] = k
+	}
 	for _, st := range n.Intent.Steps {
-		at := slices.IndexFunc(offered, func(o agent.OfferedStep) bool { return o.Interface == st.Interface && o.Step == st.Step })
-		if d := r.cfg.Drivers.Of(n, st.Interface); at < 0 || st.Agent || st.OnChildren || d.OutOfBand && d.Runs(st) {
+		at, known := first[[2]string{st.Interface, st.Step}]
+		if d := r.cfg.Drivers.Of(n, st.Interface); !known || st.Agent || st.OnChildren || d.OutOfBand && d.Runs(st) {
 			continue
 		}
 		if st.Interface == "raid" && st.Step == "create_configuration" {
