@@ -31,6 +31,7 @@ type (
 		sample bool // may be dropped when the node is busy
 		held   bool // Drain waits until it is settled
 		bare   bool // its entry was too big: it goes without notices and history
+		failed bool // even that was too big: msg now reports a failure in place of its result
 		tries  int  // number of failed commits
 		reply  any  // the reply that the last attempt would have sent to the waiters
 
@@ -67,6 +68,7 @@ type call struct {
 	timer  *time.Timer // ends the wait for the lock; nil = it has not waited
 	late   bool        // its wait for the lock has timed out
 	proven bool        // a new login was tried on the BMC already
+	bare   bool        // its entry was too big: it goes without notices and history
 	steps  int         // how often it was stepped again after a conflict (S5)
 }
 
@@ -92,6 +94,9 @@ type pending struct {
 	o     *outcome         // the outcome, nil for requests
 	stamp permit.Stamp     // read before proposing (S9)
 	thing inventory.Change // it writes only something that belongs to the node; nil = the node
+
+	tx   persistence.Tx   // the entry that was proposed last
+	rest []persistence.Tx // the entries that follow it, if the decision was split
 }
 
 // nodeActor owns one node. All fields are owned by Receive.

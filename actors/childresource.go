@@ -46,6 +46,10 @@ func (a *nodeActor) thing(c actor.Context, q *call, m inventory.Belongs) {
 		q.answer(nil, err)
 		return
 	}
+	if err := a.checkCount(old, key.Kind, d); err != nil {
+		q.answer(nil, err)
+		return
+	}
 	tx := persistence.Tx{
 		If:     []persistence.Cond{{Key: persistence.Key{Kind: persistence.KindNode, ID: a.uuid}, Rev: a.n.Rev}, {Key: key, Rev: old.Rev}},
 		Events: a.events(d.Notices),
@@ -56,6 +60,16 @@ func (a *nodeActor) thing(c actor.Context, q *call, m inventory.Belongs) {
 		reply = nil
 	}
 	a.propose(c, &pending{d: node.Decision{Notices: d.Notices, Reply: reply}, c: q, thing: change}, tx)
+}
+
+// checkCount refuses to create a resource on a node that has as many as it may, or to move one there.
+func (a *nodeActor) checkCount(old persistence.Record, kind persistence.Kind, d inventory.Outcome) error {
+	info := kind.Info()
+	owner := info.Owner(d.Next)
+	if old.Value != nil && info.Owner(old.Value) == owner {
+		return nil
+	}
+	return inventory.CheckCount(info.Name, owner, len(a.f.cfg.Store.Owned(kind, owner))+1)
 }
 
 // addOutcome adds the write or deletion of a record to tx, with the ports that change along with it.

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"time"
 
@@ -26,13 +27,15 @@ const (
 
 // submit hands a decision to the store; the answer comes back as *committed.
 func (a *nodeActor) submit(c actor.Context, p *pending) {
-	tx := a.tx(p.d)
-	a.recordLearned(&tx, p.o)
-	if p.o != nil && p.o.bare {
-		tx.Put, tx.Events = tx.Put[len(p.d.History):], nil
+	d := p.d
+	if p.bare() {
+		d.History, d.Notices = nil, nil
 	}
+	tx := a.tx(d)
+	a.recordLearned(&tx, p.o)
 	a.recordTimeline(&tx, p)
 	redeem(&tx, p.c)
+	tx.Reserve = !p.bringsData()
 	a.propose(c, p, tx)
 }
 
@@ -44,7 +47,7 @@ func (a *nodeActor) propose(c actor.Context, p *pending, tx persistence.Tx) {
 	if p.c != nil {
 		addPrecondition(&tx, p.c.meta.If)
 	}
-	a.commit = p
+	a.commit, p.tx = p, tx
 	self, root := c.Self(), a.f.system.Root
 	a.f.cfg.Store.Submit(tx, func(rev node.Rev, err error) { root.Send(self, &committed{rev, err}) })
 }
@@ -74,7 +77,7 @@ func (a *nodeActor) tx(d node.Decision) persistence.Tx {
 		tx.Put = nil
 		tx.Del = append(tx.Del, key)
 		for _, k := range persistence.OfNodes() {
-			for _, r := range a.f.cfg.Store.Owned(k, a.uuid) {
+			for _, r := range slices.Backward(a.f.cfg.Store.Owned(k, a.uuid)) { // if this takes several entries, the oldest stay longest
 				tx.Del = append(tx.Del, r.Key)
 			}
 		}
@@ -135,6 +138,9 @@ func encoded(enc Encoder, log *slog.Logger, notices []node.Notice) []persistence
 func (a *nodeActor) committed(c actor.Context, m *committed) {
 	p := a.commit
 	a.commit, a.now = nil, p
+	if a.proposeNext(c, p, m.err) {
+		return
+	}
 	if p.c != nil {
 		a.f.flows.Release(p.c.msg, a.uuid)
 	}
@@ -279,6 +285,7 @@ func (a *nodeActor) stepAgain(c actor.Context, p *pending) {
 func (a *nodeActor) retry(c actor.Context, p *pending, err error) {
 	closed, big := errors.Is(err, persistence.ErrClosed), errors.Is(err, persistence.ErrTooBig)
 	switch {
+	case big && a.shrink(c, p, err):
 	case p.c != nil:
 		kind, text := node.Unavailable, err.Error()
 		if big {
@@ -296,10 +303,6 @@ func (a *nodeActor) retry(c actor.Context, p *pending, err error) {
 	case p.o.sample:
 		a.f.settled(p.o)
 		a.later(c, retryFirst, nil)
-	case big && !p.o.bare:
-		a.f.cfg.Logger.Error("an outcome is too big for the log with its notifications and history, it goes without them", "node", a.uuid, "msg", p.o.msg.MsgName(), "error", err)
-		p.o.bare = true
-		a.outcome(c, p.o)
 	default:
 		pause := min(retryFirst<<min(p.o.tries, 6), retryMost)
 		p.o.tries++

@@ -95,12 +95,16 @@ func (a *nodeActor) inspectedRecords(env node.Env, at inventory.Around, result *
 
 // portChanges are the requests that turn the node's ports into those of the result.
 func (a *nodeActor) portChanges(ports []*inventory.Port, result *inventory.Inspected) (changes []node.Msg) {
+	wanted := make(map[string]*inventory.Port, len(result.Ports))
+	for _, p := range result.Ports {
+		wanted[p.UUID] = p
+	}
 	for _, old := range ports {
-		switch i := slices.IndexFunc(result.Ports, func(p *inventory.Port) bool { return p.UUID == old.UUID }); {
-		case i < 0:
+		switch want := wanted[old.UUID]; {
+		case want == nil:
 			changes = append(changes, inventory.Delete[inventory.Port]{UUID: old.UUID})
-		case !reflect.DeepEqual(old, result.Ports[i]):
-			changes = append(changes, inventory.Update[inventory.Port]{Want: result.Ports[i], Changed: wire.Ports.Patchable()})
+		case !reflect.DeepEqual(old, want):
+			changes = append(changes, inventory.Update[inventory.Port]{Want: want, Changed: wire.Ports.Patchable()})
 		}
 	}
 	var taken []string

@@ -19,7 +19,7 @@ func (a *nodeActor) recordTimeline(tx *persistence.Tx, p *pending) {
 		return
 	}
 	slots := a.f.cfg.History.Timeline
-	if slots <= 0 || p.o != nil && p.o.bare {
+	if slots <= 0 || p.bare() {
 		return
 	}
 	var meta node.Meta

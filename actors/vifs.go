@@ -24,18 +24,14 @@ func (a *nodeActor) vifs(tx *persistence.Tx, next *node.Node) {
 	open := *next
 	open.Intent = nil // the open operation itself detaches them
 	at.Node = &open
-	for _, id := range inventory.VIFs(at.Ports, at.Groups) {
-		if err := a.detach(tx, env, at, id); err != nil {
-			a.f.cfg.Logger.Error("a virtual interface stays attached", "node", a.uuid, "vif", id, "error", err)
+	for _, d := range inventory.DetachAll(at) {
+		if err := a.detach(tx, env, d.At, d.Change); err != nil {
+			a.f.cfg.Logger.Error("a virtual interface stays attached", "node", a.uuid, "vif", d.VIF, "error", err)
 		}
 	}
 }
 
-func (a *nodeActor) detach(tx *persistence.Tx, env node.Env, at inventory.Around, vif string) error {
-	change, err := inventory.DetachVIF{VIF: vif}.Change(at)
-	if err != nil {
-		return err
-	}
+func (a *nodeActor) detach(tx *persistence.Tx, env node.Env, at inventory.Around, change inventory.Change) error {
 	key := persistence.Key{Kind: persistence.KindFor(change.Kind()), ID: change.UUID()}
 	old, _ := a.f.cfg.Store.Get(key)
 	d, err := change.Step(env, at, old.Value)

@@ -100,7 +100,7 @@ func NormalizeMAC(address string) (string, error) {
 // together refuses a port in a group whose other ports are in another physical network.
 func together(at Around, p *Port) error {
 	for _, other := range at.Ports {
-		if p.PortgroupUUID != "" && other.PortgroupUUID == p.PortgroupUUID && other.UUID != p.UUID && other.PhysicalNetwork != p.PhysicalNetwork {
+		if other.PortgroupUUID == p.PortgroupUUID && other.UUID != p.UUID && other.PhysicalNetwork != p.PhysicalNetwork {
 			return no(node.Conflict, "Port %s with physical network %q cannot be in port group %s, whose ports are in physical network %q.",
 				p.UUID, p.PhysicalNetwork, p.PortgroupUUID, other.PhysicalNetwork)
 		}

@@ -15,9 +15,11 @@ func (m AttachVIF) createGroup(members []plug) Change {
 	g := BlankPortgroup()
 	g.UUID, g.Name, g.Dynamic = m.NewPortgroup, "tbn_dyn_portgroup_"+m.NewPortgroup, true
 	g.PhysicalNetwork, g.InternalInfo = members[0].network, withVIF(nil, m.VIF)
-	return regroup{untold{PortgroupRules.Change(Create[Portgroup]{g})}, g.UUID, func(p *Port) bool {
-		return slices.ContainsFunc(members, func(x plug) bool { return x.uuid == p.UUID })
-	}}
+	joins := make(map[string]bool, len(members))
+	for _, x := range members {
+		joins[x.uuid] = true
+	}
+	return regroup{untold{PortgroupRules.Change(Create[Portgroup]{g})}, g.UUID, func(p *Port) bool { return joins[p.UUID] }}
 }
 
 func deleteGroup(uuid string) Change {

@@ -14,6 +14,9 @@ func standalone(p *Port) bool { return p.PXEEnabled || attachedVIF(p.InternalInf
 
 // mayJoin refuses a port that its group cannot have.
 func mayJoin(at Around, p *Port) error {
+	if p.PortgroupUUID == "" {
+		return nil
+	}
 	for _, g := range at.Groups {
 		if g.UUID == p.PortgroupUUID && g.Dynamic && attachedVIF(p.InternalInfo) != "" {
 			return no(node.Conflict, "Port %s has a VIF of its own and cannot join dynamic port group %s. Detach that VIF first.", p.UUID, g.UUID)

@@ -81,6 +81,37 @@ func (m DetachVIF) Change(at Around) (Change, error) {
 	return nil, no(node.Invalid, "Unable to detach VIF %s from node %s because it is not attached to it.", m.VIF, at.Node.UUID)
 }
 
+// Detachment is the change that takes one VIF off its port or port group, with the records that this change can affect.
+type Detachment struct {
+	VIF    string
+	Change Change
+	At     Around
+}
+
+// DetachAll returns a detachment for each VIF of a node.
+func DetachAll(at Around) (all []Detachment) {
+	members, groups := map[string][]*Port{}, map[string][]*Portgroup{}
+	for _, p := range at.Ports {
+		if p.PortgroupUUID != "" {
+			members[p.PortgroupUUID] = append(members[p.PortgroupUUID], p)
+		}
+	}
+	for _, g := range at.Groups {
+		groups[g.UUID] = []*Portgroup{g}
+	}
+	for _, p := range plugs(at.Ports, at.Groups) {
+		if p.vif == "" {
+			continue
+		}
+		group := p.in
+		if p.group {
+			group = p.uuid
+		}
+		all = append(all, Detachment{p.vif, p.change(""), Around{Node: at.Node, Ports: members[group], Groups: groups[group]}})
+	}
+	return all
+}
+
 // in reports whether a port or group is known to be in the VIF's network.
 func (m AttachVIF) in(p plug) bool { return m.PhysicalNetwork != "" && p.network == m.PhysicalNetwork }
 

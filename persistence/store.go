@@ -57,6 +57,8 @@ type Tx struct {
 	Del       []Key
 	DelPrefix []Key
 	Events    []Event
+	// Reserve lets the entry exceed the usual limit a little. It is for changes that finish or undo what was accepted under that limit.
+	Reserve bool
 }
 
 // Outgoing is an event as the outbox hands it to a publisher, in order of (Rev, Index).

@@ -27,6 +27,7 @@ const (
 // Limits of one entry. They keep it within what one badger transaction holds.
 const (
 	MaxEntry = 512 << 10
+	reserve  = 60 << 10 // beyond MaxEntry, for Tx.Reserve; leaders of all versions take frames of MaxEntry and 64 KB
 	maxParts = 1024
 	maxTrim  = 4096
 	maxID    = 4096 // bytes; badger takes keys up to 65,000
@@ -46,6 +47,8 @@ type Entry struct {
 	events []persistence.Event
 	Trim   *Trim
 	Reseal bool // the same values under another key: see applying.reseal
+
+	reserve bool // it may use the reserve; only its proposer knows
 }
 
 // EntryPut is a record that an entry writes.
@@ -93,10 +96,18 @@ func (e *Entry) Stamp(now time.Time) error {
 // Pack encodes an entry for the log and refuses an oversized one.
 func (e *Entry) Pack() ([]byte, error) {
 	data := e.Encode()
-	if len(data) > MaxEntry {
+	if len(data) > e.limit() {
 		return nil, tooBig(len(data), e.Puts)
 	}
 	return data, nil
+}
+
+// limit is the number of bytes that the entry may take. A record that has used the reserve needs it again when it is resealed.
+func (e *Entry) limit() int {
+	if e.reserve || e.Reseal {
+		return MaxEntry + reserve
+	}
+	return MaxEntry
 }
 
 // Encode gives the bytes that enter the log.

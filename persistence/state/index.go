@@ -22,7 +22,7 @@ type index struct {
 	byID  map[persistence.Kind]*btree.BTreeG[*Stored]
 	nodes *btree.BTreeG[*node.Node]
 	byAge map[persistence.Kind]*btree.BTreeG[*Stored] // resources other than nodes, in order of creation
-	owned map[owned][]persistence.Record              // in order of creation; replaced, never written to
+	owned map[owned][]persistence.Record              // in order of creation; no element that a reader has seen is written to
 	count map[persistence.Kind]int
 	bytes int // encoded bytes of recs
 }
@@ -128,11 +128,22 @@ func (r *Stored) ownedBy() (k owned, ok bool) {
 	return owned{r.Key.Kind, owner(r.Value)}, true
 }
 
+// place returns the position of r in a list in order of creation, or where it belongs.
+func (r *Stored) place(list []persistence.Record) int {
+	return sort.Search(len(list), func(i int) bool { return !older(list[i].Created, list[i].ID, r.Created, r.Key.ID) })
+}
+
+// attach adds r to its node's list. Adding the newest copies nothing, and neither does removing the newest or the oldest.
 func (x *index) attach(r *Stored) {
-	if k, ok := r.ownedBy(); ok {
-		list := x.owned[k]
-		at := sort.Search(len(list), func(i int) bool { return older(r.Created, r.Key.ID, list[i].Created, list[i].ID) })
-		x.owned[k] = slices.Insert(slices.Clone(list), at, r.record())
+	k, ok := r.ownedBy()
+	if !ok {
+		return
+	}
+	list := x.owned[k]
+	if at := r.place(list); at < len(list) {
+		x.owned[k] = slices.Concat(list[:at], []persistence.Record{r.record()}, list[at:])
+	} else {
+		x.owned[k] = append(list, r.record())
 	}
 }
 
@@ -141,12 +152,18 @@ func (x *index) detach(r *Stored) {
 	if !ok {
 		return
 	}
-	list := slices.DeleteFunc(slices.Clone(x.owned[k]), func(q persistence.Record) bool { return q.ID == r.Key.ID })
-	if len(list) == 0 {
+	list := x.owned[k]
+	switch at := r.place(list); {
+	case at == len(list) || list[at].ID != r.Key.ID:
+	case len(list) == 1:
 		delete(x.owned, k)
-		return
+	case at == 0:
+		x.owned[k] = list[1:]
+	case at == len(list)-1:
+		x.owned[k] = list[:at:at] // the next append must not overwrite it
+	default:
+		x.owned[k] = slices.Concat(list[:at], list[at+1:])
 	}
-	x.owned[k] = list
 }
 
 // withPrefix walks records of a kind in memory in ID order.

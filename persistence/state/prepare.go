@@ -13,7 +13,7 @@ import (
 
 // Prepare validates a transaction and turns it into an entry, before anything reaches the log.
 func (c *Codec) Prepare(tx persistence.Tx) (*Entry, error) {
-	e := &Entry{Conds: tx.If, Dels: tx.Del, prefix: tx.DelPrefix, events: tx.Events}
+	e := &Entry{Conds: tx.If, Dels: tx.Del, prefix: tx.DelPrefix, events: tx.Events, reserve: tx.Reserve}
 	changes := len(tx.Put) + len(tx.Del) + len(tx.DelPrefix)
 	switch {
 	case changes > 0 && len(tx.If) == 0:
@@ -35,7 +35,7 @@ func (c *Codec) Prepare(tx persistence.Tx) (*Entry, error) {
 		if err != nil {
 			return nil, err
 		}
-		if size += len(data); size > MaxEntry {
+		if size += len(data); size > e.limit() {
 			return nil, tooBig(size, append(e.Puts, EntryPut{Key: p.Key, Data: data}))
 		}
 		value, err := c.readBack(p, data)
