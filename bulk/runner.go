@@ -34,6 +34,7 @@ type Runner struct {
 
 const (
 	reviewInterval = 500 * time.Millisecond // between searches for orphaned and expired jobs
+	idleInterval   = time.Second            // the same while there are no jobs
 	logTimeout     = 10 * time.Second       // for one commit or read index
 )
 
@@ -51,7 +52,10 @@ func (r *Runner) Run(ctx context.Context) error {
 		}
 	}
 	for {
-		jobs := r.Jobs.all()
+		jobs, pause := r.Jobs.all(), reviewInterval
+		if len(jobs) == 0 {
+			pause = idleInterval
+		}
 		for _, j := range jobs {
 			if j.State.Active() && r.responsible(j) {
 				start(j.UUID, r.resume)
@@ -66,7 +70,7 @@ func (r *Runner) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-r.Jobs.wake:
-		case <-time.After(reviewInterval):
+		case <-time.After(ctxtime.ToBeat(pause)):
 		}
 	}
 }

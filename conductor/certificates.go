@@ -37,7 +37,7 @@ func (c *Conductor) expiries() []certs.Expiry {
 
 // renewRoutes makes the embedded NATS server present the conductor's current certificate.
 func (c *Conductor) renewRoutes(ctx context.Context) error {
-	for last := c.peerTLS(); ctx.Err() == nil; ctxtime.Sleep(ctx, time.Second) {
+	for last := c.peerTLS(); ctx.Err() == nil; ctxtime.Sleep(ctx, ctxtime.ToBeat(time.Second)) {
 		now := c.peerTLS()
 		if now == last {
 			continue

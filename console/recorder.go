@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"ferrite/console/stream"
+	"ferrite/internal/ctxtime"
 )
 
 const (
@@ -79,7 +80,7 @@ func (r *recorder) add(uuid string, rec stream.Record) {
 func (r *recorder) run(ctx context.Context) {
 	for ended := r.files.limit == 0; !ended; r.flush() {
 		select {
-		case <-time.After(time.Second):
+		case <-time.After(ctxtime.ToBeat(time.Second)):
 		case <-r.urgent:
 		case <-ctx.Done():
 			ended = true

@@ -135,7 +135,7 @@ func (s semaphore) do(ctx context.Context, fn func()) error {
 }
 
 func every(ctx context.Context, interval time.Duration, fn func()) {
-	for ctxtime.Sleep(ctx, interval) {
+	for ctxtime.Sleep(ctx, ctxtime.ToBeat(interval)) {
 		fn()
 	}
 }

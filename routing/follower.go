@@ -59,8 +59,6 @@ func (f *Follower) Stats() Stats {
 
 // Run follows until ctx ends.
 func (f *Follower) Run(ctx context.Context) error {
-	tick := time.NewTicker(200 * time.Millisecond)
-	defer tick.Stop()
 	frozen, known := false, f.Membership.View()
 	var disk lowDisk
 	gaveAway := false
@@ -70,7 +68,7 @@ func (f *Follower) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-f.Membership.Changes():
-		case <-tick.C:
+		case <-time.After(ctxtime.ToBeat(200 * time.Millisecond)):
 		case <-sure.pending():
 			sure.came = true
 		}

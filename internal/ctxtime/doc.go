@@ -19,3 +19,9 @@ func Sleep(ctx context.Context, d time.Duration) bool {
 	}
 	return ctx.Err() == nil
 }
+
+// ToBeat returns the time until the clock's next multiple of an interval: more than 0, and at most the interval. Loops that wait for it
+// wake the process together. In an idle process, waking up costs more than the work of all loops.
+func ToBeat(interval time.Duration) time.Duration {
+	return interval - time.Duration(time.Now().UnixNano())%interval
+}

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"ferrite/internal/ctxtime"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -38,7 +39,7 @@ func (n *networks) announceOutages(ctx context.Context) {
 	a := &announcer{nets: n, cfg: n.cfg}
 	for ctx.Err() == nil {
 		select {
-		case <-time.After(a.round(ctx)):
+		case <-time.After(ctxtime.ToBeat(a.round(ctx))):
 		case <-n.changed:
 		case <-ctx.Done():
 		}
