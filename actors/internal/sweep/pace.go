@@ -43,12 +43,19 @@ type pending struct {
 	all []*entry
 }
 
+func (p *pending) any() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return len(p.all) > 0
+}
+
 // reschedule asks the wheel to find a new time for the entry's next reading.
 func (e *entry) reschedule() {
 	if p := &e.s.pending; e.pace.pending.CompareAndSwap(false, true) {
 		p.mu.Lock()
 		p.all = append(p.all, e)
 		p.mu.Unlock()
+		e.s.nets.alarm.ring()
 	}
 }
 

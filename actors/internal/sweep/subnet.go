@@ -27,6 +27,7 @@ type networks struct {
 	changed  wakeup       // an outage has changed, and is to be announced at once
 	peers    peers
 	revived  revived
+	alarm    alarm // of the wheel
 
 	mu  sync.Mutex // guards all
 	all map[string]*subnet
@@ -76,12 +77,19 @@ type revived struct {
 }
 
 func (r *revived) add(u *subnet, wholly bool) {
+	defer u.nets.alarm.ring()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.all == nil {
 		r.all = map[*subnet]bool{}
 	}
 	r.all[u] = r.all[u] || wholly
+}
+
+func (r *revived) any() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return len(r.all) > 0
 }
 
 func (r *revived) take() (all map[*subnet]bool) {

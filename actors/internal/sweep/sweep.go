@@ -59,15 +59,15 @@ type Sweep struct {
 	all    map[string]*entry
 	closed atomic.Bool // written under mu
 
-	mu      sync.Mutex    // guards the fields below, and every entry's schedule
-	tick    time.Duration // a turn has roundTicks of them
-	slots   [wheelSlots]*entry
-	now     uint64 // ticks since started
-	started time.Time
-	added   uint64   // counts all entries ever added
-	inOrder []*entry // all entries in order of arrival, for Round; nil = it must be rebuilt
+	mu          sync.Mutex    // guards the fields below, and every entry's schedule
+	tick        time.Duration // a turn has roundTicks of them
+	slots       [wheelSlots]*entry
+	now         uint64 // ticks since started
+	sleepsUntil uint64 // while the alarm is set: the slots before this tick are empty, and now may lag
+	started     time.Time
+	added       uint64   // counts all entries ever added
+	inOrder     []*entry // all entries in order of arrival, for Round; nil = it must be rebuilt
 
-	retimed   wakeup // tick has changed
 	pending   pending
 	addresses addressIndex
 	nets      networks
@@ -92,11 +92,12 @@ func (w wakeup) signal() {
 
 // New returns a Sweep that polls nothing until Run.
 func New(cfg Config, settings Settings) *Sweep {
-	s := &Sweep{cfg: cfg, all: map[string]*entry{}, tick: tickOf(settings), started: time.Now(), retimed: make(wakeup, 1), drained: make(wakeup, 1)}
+	s := &Sweep{cfg: cfg, all: map[string]*entry{}, tick: tickOf(settings), started: time.Now(), drained: make(wakeup, 1)}
 	s.settings.Store(&settings)
 	s.enough.Store(noRound)
 	s.addresses.by = map[netip.Addr][]*entry{}
 	s.nets = networks{cfg: &s.cfg, settings: &s.settings, all: map[string]*subnet{}, changed: make(wakeup, 1), peers: peers{stale: make(wakeup, 1)}}
+	s.nets.alarm.rung = make(wakeup, 1)
 	return s
 }
 
@@ -132,6 +133,7 @@ func (s *Sweep) Track(n *node.Node) {
 	s.index.Unlock()
 	s.added++
 	e.sched.number, s.inOrder = s.added, nil
+	s.wakeWheel()
 	due := s.nextPhase(e)
 	if e.mode() == modeRecover {
 		due = min(due, s.now+max(1, s.recoveryTicks()*e.sched.phase/roundTicks))

@@ -10,6 +10,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
+	"sync/atomic"
 	"time"
 )
 
@@ -88,7 +89,21 @@ func (s *Sweep) returnToPhase(e *entry) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.all[e.uuid] == e {
+		s.wakeWheel()
 		s.move(e, s.nextPhase(e))
+	}
+}
+
+// alarm wakes the wheel while it sleeps through empty slots.
+type alarm struct {
+	set  atomic.Bool
+	rung wakeup
+}
+
+// ring makes the wheel advance at its next tick. Call it after queueing the work.
+func (a *alarm) ring() {
+	if a.set.Load() {
+		a.rung.signal()
 	}
 }
 
@@ -96,23 +111,65 @@ func (s *Sweep) returnToPhase(e *entry) {
 func (s *Sweep) turnWheel(ctx context.Context) {
 	s.mu.Lock()
 	s.started, s.now = time.Now(), 0
-	t := time.NewTicker(max(s.tick, minWake))
+	t := time.NewTimer(s.until(1))
 	s.mu.Unlock()
 	defer t.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-s.retimed:
+		case <-s.nets.alarm.rung:
 			s.mu.Lock()
-			t.Reset(max(s.tick, minWake))
+			s.endSleep()
+			t.Reset(s.until(s.now + 1))
 			s.mu.Unlock()
 		case <-t.C:
 			s.mu.Lock()
-			s.advance(uint64(max(0, time.Since(s.started)/s.tick))) //nolint:gosec // never negative
+			s.endSleep()
+			s.advance(s.clock())
+			t.Reset(s.until(s.nextWork()))
 			s.mu.Unlock()
 		}
 	}
+}
+
+// clock returns the tick that the time has reached. mu is held.
+func (s *Sweep) clock() uint64 {
+	return uint64(max(0, time.Since(s.started)/s.tick)) //nolint:gosec // never negative
+}
+
+// until returns how long the wheel waits for a tick. mu is held.
+func (s *Sweep) until(tick uint64) time.Duration {
+	return max(time.Until(s.started.Add(time.Duration(tick)*s.tick)), minWake) //nolint:gosec // ticks of a process's life
+}
+
+// nextWork returns the next tick at which the wheel has anything to do, and lets it sleep if that is not the coming one. mu is held.
+func (s *Sweep) nextWork() uint64 {
+	next := s.now + 1
+	for next < s.now+roundTicks && s.slots[next%wheelSlots] == nil {
+		next++
+	}
+	if next > s.now+1 {
+		s.nets.alarm.set.Store(true) // before the queues are read
+		if s.sleepsUntil = next; s.pending.any() || s.nets.revived.any() {
+			s.endSleep()
+			return s.now + 1
+		}
+	}
+	return next
+}
+
+// endSleep moves the wheel over the empty slots that it has slept through. mu is held.
+func (s *Sweep) endSleep() {
+	if s.nets.alarm.set.Swap(false) {
+		s.now = max(s.now, min(s.clock(), s.sleepsUntil-1))
+	}
+}
+
+// wakeWheel must precede a change of the schedule by another goroutine than the wheel's. mu is held.
+func (s *Sweep) wakeWheel() {
+	s.nets.alarm.ring()
+	s.endSleep()
 }
 
 // advance polls the entries that are due up to a tick, and schedules their next readings. mu is held.
@@ -144,6 +201,7 @@ func (s *Sweep) advance(to uint64) {
 func (s *Sweep) Configure(settings Settings) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.endSleep()
 	s.settings.Store(&settings)
 	oldTick := s.tick
 	s.tick = tickOf(settings)
@@ -159,7 +217,7 @@ func (s *Sweep) Configure(settings Settings) {
 		}
 		s.move(e, s.now+max(1, uint64(left/s.tick))) //nolint:gosec // positive
 	}
-	s.retimed.signal()
+	s.nets.alarm.rung.signal()
 }
 
 // noRound is the value of Sweep.enough while no Round waits.

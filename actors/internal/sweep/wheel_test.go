@@ -6,7 +6,10 @@ package sweep
 import (
 	"maps"
 	"testing"
+	"testing/synctest"
 	"time"
+
+	"github.com/stretchr/testify/require"
 )
 
 // standing makes a sweep that nobody turns, with so many nodes on it.
@@ -73,4 +76,43 @@ func TestAnotherIntervalIsNotForWhoIsGivenUpOn(t *testing.T) {
 			t.Errorf("%s left after another pause of 20 s", got)
 		}
 	}
+}
+
+func TestTheWheelSleepsThroughEmptySlotsAndWakesForWork(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := sweepOnTable(t, 2, nil)
+		s, first, second := b.s, b.bmcs[0], b.bmcs[1]
+		s.Forget(b.nodes[1].UUID)
+		go s.turnWheel(t.Context())
+		look := func(m *tableBMC) (readings int, position uint64) {
+			synctest.Wait()
+			s.mu.Lock()
+			defer s.mu.Unlock()
+			return len(m.asked), s.now
+		}
+		positions := map[uint64]bool{}
+		for range 3 * roundTicks {
+			time.Sleep(s.tick)
+			_, now := look(first)
+			positions[now] = true
+		}
+		before, _ := look(first)
+		require.InDelta(t, 3, before, 1)
+		require.Less(t, len(positions), 10, "the wheel has woken for empty slots")
+
+		first.e.hint()
+		time.Sleep(2 * s.tick)
+		after, _ := look(first)
+		require.Greater(t, after, before, "a hint has not woken the wheel")
+
+		s.Forget(b.nodes[0].UUID)
+		time.Sleep(testInterval * 5 / 2)
+		b.track(b.nodes[1], second)
+		wait := (second.e.sched.phase + roundTicks - 1 - s.clock()%roundTicks) % roundTicks
+		time.Sleep(time.Duration(wait) * s.tick) //nolint:gosec // small
+		early, _ := look(second)
+		time.Sleep(2 * s.tick)
+		due, _ := look(second)
+		require.Equal(t, []int{0, 1}, []int{early, due}, "a new node is first read at its phase")
+	})
 }
