@@ -17,11 +17,12 @@ import (
 
 // Badger is a storage on a disk. Each commit is durable when it returns.
 type Badger struct {
-	db   *badger.DB
-	log  badgerLog
-	dir  string
-	stop <-chan struct{}                  // see WaitForRoom
-	free func(dir string) (uint64, error) // for tests; see datadir.Disk
+	db         *badger.DB
+	compactors *compactors
+	log        badgerLog
+	dir        string
+	stop       <-chan struct{}                  // see WaitForRoom
+	free       func(dir string) (uint64, error) // for tests; see datadir.Disk
 }
 
 // mostFlushes is how many failed memtable flushes, a second apart, Close waits for before it gives up.
@@ -51,12 +52,13 @@ func Open(dir string, log *slog.Logger) (*Badger, error) {
 	if err != nil {
 		return nil, datadir.CannotOpen("state", dir, err)
 	}
-	return &Badger{db: db, log: words, dir: dir}, nil
+	return &Badger{db: db, compactors: controlCompactors(db), log: words, dir: dir}, nil
 }
 
 // Close flushes the memtables. Badger retries that forever, so on a failed disk a conductor would never exit. Unflushed data is in badger's
 // own log and is replayed at the next start. On a full disk the flush would kill the process, so the files stay open as they are.
 func (b *Badger) Close() error {
+	b.compactors.release()
 	if !b.hasRoom(0) {
 		return nil
 	}
@@ -80,6 +82,7 @@ func (b *Badger) close() error {
 
 // Remove closes the database and deletes its folder.
 func (b *Badger) Remove() error {
+	b.compactors.release()
 	var err error
 	if !b.hasRoom(0) {
 		err = b.db.DropAll() // makes room, and leaves nothing to flush
@@ -210,6 +213,7 @@ func (t *badgerTx) Commit() error {
 	if err := t.b.makeRoom(t.bytes); err != nil {
 		return err
 	}
+	t.b.compactors.resume()
 	return t.txn.Commit()
 }
 
