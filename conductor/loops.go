@@ -11,6 +11,7 @@ import (
 
 	"ferrite/internal/ctxtime"
 	"ferrite/persistence"
+	"ferrite/persistence/raftstore"
 )
 
 // spawn runs a loop that ends with its context.
@@ -37,22 +38,15 @@ func (c *Conductor) spawn(name string, run func(context.Context) error) {
 
 // leading makes a loop that runs only while this conductor leads the log: there is one publisher (N2).
 func (c *Conductor) leading(run func(context.Context) error) func(context.Context) error {
-	if c.cfg.Cluster == nil {
+	store, ok := c.store.(*raftstore.Store)
+	if !ok || c.cfg.Cluster == nil {
 		return run
 	}
-	leads := func() bool { _, _, yes := c.store.Role(); return yes }
-	const look = 50 * time.Millisecond
 	return func(ctx context.Context) error {
-		for ctx.Err() == nil {
-			if !leads() {
-				ctxtime.Sleep(ctx, look)
-				continue
-			}
+		for store.AwaitRole(ctx, true) {
 			turn, end := context.WithCancel(ctx)
 			go func() {
-				for leads() && turn.Err() == nil {
-					ctxtime.Sleep(turn, look)
-				}
+				store.AwaitRole(turn, false)
 				end()
 			}()
 			err := run(turn)

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"time"
 
+	"ferrite/internal/ctxtime"
 	"ferrite/persistence"
 	"ferrite/persistence/state"
 )
@@ -15,21 +16,26 @@ import (
 // looksPerSecond is the rate of disk checks. At full write speed, the space below the watermark must last between two checks.
 const looksPerSecond = 5
 
-// keep checks the disk five times a second and the outbox once a second.
+// keep checks the outbox once a second. It checks the disk five times a second while the log grows or the disk is low, and otherwise once.
 func (s *Store) keep(ctx context.Context) {
-	tick := time.NewTicker(s.cfg.second)
-	defer tick.Stop()
-	look := time.NewTicker(s.cfg.second / looksPerSecond)
-	defer look.Stop()
-	for {
+	var trimmed time.Time
+	for activity, busy := s.activity.Next(), true; ; {
+		pause, wake := s.cfg.second, activity
+		if busy {
+			pause, wake = s.cfg.second/looksPerSecond, nil
+		}
 		select {
 		case <-ctx.Done():
 			return
-		case <-look.C:
-			s.checkDisk()
+		case <-wake:
 		case <-s.lookNow:
-			s.checkDisk()
-		case <-tick.C:
+		case <-time.After(ctxtime.ToBeat(pause)):
+		}
+		busy, activity = isClosed(activity), s.activity.Next()
+		s.checkDisk()
+		busy = busy || s.low.Load()
+		if second := time.Now().Truncate(s.cfg.second); !second.Equal(trimmed) {
+			trimmed = second
 			s.trimOverdue(ctx)
 		}
 	}

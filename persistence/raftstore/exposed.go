@@ -5,7 +5,6 @@ package raftstore
 
 import (
 	"context"
-	"time"
 
 	"ferrite/node"
 	"ferrite/persistence/state"
@@ -20,24 +19,17 @@ const (
 // sealExposed has the leader seal what older versions have stored in clear (L3), until the store closes. Every version opens the result.
 func (kr *Keyring) sealExposed(ctx context.Context) {
 	s := kr.s
-	tick := time.NewTicker(s.cfg.second / looksPerSecond)
-	defer tick.Stop()
-	var next time.Time
-	for {
-		if !s.leading() {
-			next = time.Time{}
-		} else if !s.low.Load() && time.Now().After(next) {
-			next = time.Now().Add(exposedEvery * s.cfg.second)
-			if err := kr.sealExposedOnce(ctx); err != nil && ctx.Err() == nil && s.Stopped() == nil {
-				s.log.Warn("secrets that an older version stored in clear are sealed later", "error", err)
-				next = time.Now().Add(exposedRetry * s.cfg.second)
-			}
+	for s.AwaitRole(ctx, true) {
+		pause := exposedEvery * s.cfg.second
+		if s.low.Load() {
+			pause = s.cfg.second
+		} else if err := kr.sealExposedOnce(ctx); err != nil && ctx.Err() == nil && s.Stopped() == nil {
+			s.log.Warn("secrets that an older version stored in clear are sealed later", "error", err)
+			pause = exposedRetry * s.cfg.second
 		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
+		paused, cancel := context.WithTimeout(ctx, pause)
+		s.AwaitRole(paused, false) // the next term as leader begins with a search
+		cancel()
 	}
 }
 

@@ -128,6 +128,7 @@ func (l *roomyLog) StoreLogs(entries []*raft.Log) error {
 	if need := appendRoom + 2*size; !l.truncated.Swap(false) && size > tinyAppend && l.s.lacks(need) {
 		return l.s.refuse(need, 5)
 	}
+	defer l.s.activity.Fire()
 	return l.Store.StoreLogs(entries)
 }
 

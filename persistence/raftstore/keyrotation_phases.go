@@ -27,7 +27,7 @@ func (kr *Keyring) turnAtStart() {
 	kr.told()
 }
 
-// turnEvery is how often a member polls for rotation work.
+// turnEvery is how often a member polls for rotation work, unless the log stands still and no rotation is under way.
 const turnEvery = 50 * time.Millisecond
 
 // turnTogether runs this member's rotation steps, and the leader's while it leads, until the store closes.
@@ -41,8 +41,13 @@ func (kr *Keyring) turnTogether(ctx context.Context) {
 			return
 		case <-tick.C:
 		}
+		applied := kr.s.Applied()
 		t, rev, ok := kr.turnRecord()
-		if !ok && kr.idleTurn() || time.Now().Before(left) {
+		if !ok && kr.idleTurn() {
+			_ = kr.s.WaitApplied(ctx, applied+1) // a rotation begins with an entry
+			continue
+		}
+		if time.Now().Before(left) {
 			continue
 		}
 		err := kr.turnStep(ctx, t, rev, ok)

@@ -11,14 +11,38 @@ import (
 	"ferrite/persistence/datadir"
 )
 
+// observeRoles turns raft's changes of leader and of state into the store's events. The filter does the work, so none is dropped or late.
+func (s *Store) observeRoles() {
+	s.raft.RegisterObserver(raft.NewObserver(nil, false, func(o *raft.Observation) bool {
+		switch o.Data.(type) {
+		case raft.LeaderObservation, raft.RaftState:
+			s.roleChanged.Fire()
+			s.activity.Fire()
+		}
+		return false
+	}))
+}
+
+// AwaitRole waits until this member leads the log, or until it does not. It returns false if ctx ends first.
+func (s *Store) AwaitRole(ctx context.Context, leader bool) bool {
+	for ctx.Err() == nil {
+		changed := s.roleChanged.Next()
+		if s.leading() == leader {
+			return true
+		}
+		select {
+		case <-ctx.Done():
+		case <-changed:
+		}
+	}
+	return false
+}
+
 // tellLeaders logs each change of leader. A re-election is not logged.
 func (s *Store) tellLeaders(ctx context.Context) {
-	seen := make(chan raft.Observation, 16) // dropping one is harmless: each queued one rereads the state
-	o := raft.NewObserver(seen, false, func(o *raft.Observation) bool { _, ok := o.Data.(raft.LeaderObservation); return ok })
-	s.raft.RegisterObserver(o)
-	defer s.raft.DeregisterObserver(o)
 	told := ""
 	for {
+		changed := s.roleChanged.Next()
 		if _, id := s.raft.LeaderWithID(); id != "" && string(id) != told {
 			told = string(id)
 			s.log.Info("a conductor leads the log", "name", datadir.MemberName(id), "here", id == s.id, "term", s.LogFigures().Term)
@@ -26,7 +50,7 @@ func (s *Store) tellLeaders(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-seen:
+		case <-changed:
 		}
 	}
 }

@@ -113,6 +113,9 @@ func (s *Store) begin(c *state.Codec) error {
 	if n := s.cfg.Net; n != nil && n.Patience > 0 {
 		rc.HeartbeatTimeout, rc.ElectionTimeout, rc.LeaderLeaseTimeout = n.Patience, n.Patience, n.Patience/2
 	}
+	if s.cfg.Net == nil {
+		rc.LeaderLeaseTimeout = rc.HeartbeatTimeout // the longest that raft allows: there are no followers to check
+	}
 	if err := s.startRaft(snaps, rc); err != nil {
 		return err
 	}
@@ -301,6 +304,7 @@ func (s *Store) startRaft(snaps raft.SnapshotStore, c *raft.Config) error {
 	if s.raft, err = raft.NewRaft(c, fsm{s}, recent, s.logs, watchedSnapshots{roomySnapshots{snaps, s}, s}, trans); err != nil {
 		return fmt.Errorf("the log in %s: %w", s.dir.Log(), err)
 	}
+	s.observeRoles()
 	if s.port != nil {
 		s.port.of.Store(s.raft)
 	}

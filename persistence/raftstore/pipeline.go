@@ -6,8 +6,11 @@ package raftstore
 import (
 	"errors"
 	"sync"
+	"time"
 
 	"github.com/hashicorp/raft"
+
+	"ferrite/internal/ctxtime"
 )
 
 // inFlight is how many messages a pipeline has under way. With two, a send returns only when the previous message has its answer.
@@ -38,14 +41,22 @@ func (t *transport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAd
 // Only the sender would close that pipeline, and raft's shutdown waits for the sender. So the first send after that fails here.
 type pipeline struct {
 	raft.AppendPipeline
-	t        *transport
-	previous *raft.AppendEntriesResponse // belongs to the one goroutine that sends
-	done     chan struct{}
-	once     sync.Once
+	t    *transport
+	done chan struct{}
+	once sync.Once
+
+	// The fields below belong to the one goroutine that sends.
+	previous *raft.AppendEntriesResponse
+	repeats  int             // messages in a row that only said that the whole log is committed
+	repeated uint64          // the last index of that log
+	activity <-chan struct{} // is closed by the first activity after the last of them
 }
 
 // AppendEntries implements raft.AppendPipeline. Raft's reader gets each message of a batch with an answer of its own.
 func (p *pipeline) AppendEntries(q *raft.AppendEntriesRequest, r *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
+	if p.holdRepeat(q) {
+		return nil, nil //nolint:nilnil // raft ignores the future
+	}
 	if fits(q) {
 		return p.send(q, r)
 	}
@@ -61,6 +72,38 @@ func (p *pipeline) AppendEntries(q *raft.AppendEntriesRequest, r *raft.AppendEnt
 			return nil, err
 		}
 	}
+}
+
+// repeatEvery is the longest time between two messages of an idle pipeline.
+const repeatEvery = time.Second
+
+// holdRepeat delays a message that the member has already confirmed, and reports whether new entries have made it obsolete meanwhile.
+//
+// Raft sends the commit index after every CommitTimeout, also if it has not changed. That time must be short, because a follower's reads
+// and writes wait for it, and it cannot be changed while raft runs. Heartbeats take another connection, and are not delayed.
+func (p *pipeline) holdRepeat(q *raft.AppendEntriesRequest) (obsolete bool) {
+	if len(q.Entries) > 0 || q.LeaderCommitIndex != q.PrevLogEntry || q.PrevLogEntry == 0 {
+		p.repeats = 0
+		return false
+	}
+	if p.repeated != q.PrevLogEntry {
+		p.repeats, p.repeated = 0, q.PrevLogEntry
+	}
+	grown := func() bool { last, err := p.t.logs.LastIndex(); return err == nil && last > q.PrevLogEntry }
+	// The second send has waited for the answer to the first. A former leader must not wait: its heartbeats end with its pipelines.
+	if p.repeats >= inFlight && p.t.leads() && !grown() {
+		select {
+		case <-p.activity:
+		case <-p.t.ending:
+		case <-time.After(ctxtime.ToBeat(repeatEvery)):
+		}
+		if grown() {
+			p.repeats = 0
+			return true
+		}
+	}
+	p.repeats, p.activity = p.repeats+1, p.t.activity.Next()
+	return false
 }
 
 func (p *pipeline) send(q *raft.AppendEntriesRequest, r *raft.AppendEntriesResponse) (raft.AppendFuture, error) {

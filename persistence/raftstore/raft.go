@@ -17,6 +17,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"ferrite/internal/broadcast"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
@@ -52,6 +53,9 @@ type Store struct {
 	loaded       chan struct{} // closed when the state is in memory
 	known        node.Rev      // the applied revision when the state was opened
 	written      time.Time     // when the log was written last before this process; zero = never
+
+	roleChanged broadcast.Event // the leader or this member's role has changed
+	activity    broadcast.Event // the same, or the log has grown, or a message to a member has failed
 
 	logged logOnce
 	open   atomic.Bool // startup has finished

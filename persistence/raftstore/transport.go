@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"ferrite/internal/broadcast"
 )
 
 // rpcTime is how long a member has to take more of one of raft's messages, or to answer it (package progress).
@@ -19,13 +21,16 @@ const rpcTime = 5 * time.Second
 // have come, and that a send into a pipeline always returns (pipeline.go).
 type transport struct {
 	*raft.NetworkTransport
-	logs      raft.LogStore   // has the data that leanLog omits
-	ending    <-chan struct{} // closed at shutdown
-	snapshots sync.Map        // the *snapshotReader of each raft.ServerID that is being sent a snapshot
+	logs      raft.LogStore    // has the data that leanLog omits
+	ending    <-chan struct{}  // closed at shutdown
+	activity  *broadcast.Event // see Store
+	leads     func() bool
+	snapshots sync.Map // the *snapshotReader of each raft.ServerID that is being sent a snapshot
 }
 
 func newTransport(p *port, c *raft.Config) *transport {
-	return &transport{logs: p.s.logs, ending: p.ending, NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
+	leads := func() bool { r := p.of.Load(); return r != nil && r.State() == raft.Leader }
+	return &transport{logs: p.s.logs, ending: p.ending, activity: &p.s.activity, leads: leads, NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		Stream: roomyLayer{layer{p}, &p.s.apart}, MaxPool: 3, MaxRPCsInFlight: inFlight, Timeout: rpcTime, Logger: c.Logger,
 	})}
 }
@@ -34,7 +39,11 @@ func newTransport(p *port, c *raft.Config) *transport {
 // leads (R1), so an earlier one must not stand in for a failure.
 func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, q *raft.AppendEntriesRequest, r *raft.AppendEntriesResponse) error {
 	if fits(q) {
-		return t.NetworkTransport.AppendEntries(id, target, q, r)
+		err := t.NetworkTransport.AppendEntries(id, target, q, r)
+		if err != nil || !r.Success { // heartbeats come this way, and are the first to notice that a member has restarted or voted
+			t.activity.Fire()
+		}
+		return err
 	}
 	send := func(m *raft.AppendEntriesRequest) error {
 		*r = raft.AppendEntriesResponse{}

@@ -13,20 +13,25 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"ferrite/internal/ctxtime"
+	"ferrite/node"
 	"ferrite/persistence/datadir"
+)
+
+// The leader asks the members for their status at every third tick of care, and at every thirtieth while nothing happens.
+const (
+	careEvery = 100 * time.Millisecond
+	tendTicks = 3
+	calmTicks = 30
 )
 
 // care is the leader's membership loop.
 func (ms *Members) care(ctx context.Context) {
-	tick := time.NewTicker(100 * time.Millisecond)
-	defer tick.Stop()
 	away, refused := map[raft.ServerID]time.Time{}, map[string]string{}
-	for i := 0; ; i++ {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
+	var calm bool                // the last round found nothing to do or to wait for
+	var names []string           // the living members at that time
+	var activity <-chan struct{} // is closed by the first activity since then
+	for i := 0; ctxtime.Sleep(ctx, ctxtime.ToBeat(careEvery)); i++ {
 		ms.s.follow()
 		ms.history.note(ms.s.Applied(), time.Now())
 		_ = ms.s.LeaderContact() // notes that we lead
@@ -35,8 +40,13 @@ func (ms *Members) care(ctx context.Context) {
 			clear(ms.laggards)
 			continue
 		}
-		if i%3 == 0 && !ms.handing.Load() {
-			ms.tend(ctx, away, refused)
+		if i%tendTicks != 0 || ms.handing.Load() {
+			continue
+		}
+		live := slices.Sorted(slices.Values(ms.s.cfg.Net.Live()))
+		if !calm || i%calmTicks == 0 || isClosed(activity) || !slices.Equal(live, names) {
+			names, activity = live, ms.s.activity.Next()
+			calm = ms.tend(ctx, live, away, refused)
 		}
 	}
 }
@@ -56,13 +66,14 @@ func votersFor(members int) int {
 	}
 }
 
-// tend makes at most one change: it adds a member, promotes one, or demotes a dead voter.
-func (ms *Members) tend(ctx context.Context, away map[raft.ServerID]time.Time, refused map[string]string) {
+// tend makes at most one change: it adds a member, promotes one, or demotes a dead voter. It reports whether the living conductors are
+// exactly the members, and all have the whole log and the right votes.
+func (ms *Members) tend(ctx context.Context, names []string, away map[raft.ServerID]time.Time, refused map[string]string) (calm bool) {
 	servers := ms.s.raft.GetConfiguration().Configuration().Servers
 	known := map[string]raft.ServerID{}
 	live := map[raft.ServerID]bool{}
 	settled := ms.settled()
-	at, problems := ms.statuses(ctx, ms.s.cfg.Net.Live())
+	at, problems := ms.statuses(ctx, names)
 	for name, err := range problems {
 		if told := (*Refused)(nil); !errors.As(err, &told) && ms.s.logged.due(name+withoutPorts(err.Error())) { // a refusal is logged on receipt
 			ms.s.log.Warn("a member of the gossip cannot be taken into the log", "name", name, "reason", err)
@@ -85,7 +96,7 @@ func (ms *Members) tend(ctx context.Context, away map[raft.ServerID]time.Time, r
 		if _, ok := known[st.ID]; !ok {
 			ms.s.log.Info("a conductor joins the log", "name", st.Name, "id", st.ID)
 			ms.membership(ms.s.raft.AddNonvoter(raft.ServerID(st.ID), raft.ServerAddress(st.ID), 0, 5*time.Second))
-			return
+			return false
 		}
 	}
 	grace := ms.s.cfg.Net.grace()
@@ -109,7 +120,7 @@ func (ms *Members) tend(ctx context.Context, away map[raft.ServerID]time.Time, r
 		case replaced:
 			ms.s.log.Info("a conductor has come back with an empty folder: its former self leaves the log", "id", m.ID)
 			ms.membership(ms.s.raft.RemoveServer(m.ID, 0, 5*time.Second))
-			return
+			return false
 		case live[m.ID] && answers && ms.hasCaughtUp(st, settled) && st.Applied > 0:
 			spare = append(spare, st)
 		}
@@ -120,12 +131,12 @@ func (ms *Members) tend(ctx context.Context, away map[raft.ServerID]time.Time, r
 	case gone != "" && voters > want: // the newcomer votes already
 	case gone != "" && voters == want && len(spare) > 0:
 		ms.vote(spare[0])
-		return
+		return false
 	case voters < want && len(spare) >= want-voters: // all at once: an even number of voters survives no more than one less
 		for _, st := range spare[:want-voters] {
 			ms.vote(st)
 		}
-		return
+		return false
 	}
 	if gone == "" && voters > want && len(away) == 0 { // fewer conductors are left (L5)
 		others := slices.DeleteFunc(slices.Clone(servers), func(m raft.Server) bool { return m.Suffrage != raft.Voter || m.ID == ms.s.id })
@@ -133,7 +144,7 @@ func (ms *Members) tend(ctx context.Context, away map[raft.ServerID]time.Time, r
 		m := others[max(behind, 0)]
 		ms.s.log.Info("a conductor votes no more: fewer conductors are left", "name", datadir.MemberName(m.ID))
 		ms.membership(ms.s.raft.DemoteVoter(m.ID, 0, 5*time.Second))
-		return
+		return false
 	}
 	if gone != "" && voters > want {
 		ms.s.log.Info("a voter is gone, another one has taken its place", "id", gone)
@@ -143,6 +154,9 @@ func (ms *Members) tend(ctx context.Context, away map[raft.ServerID]time.Time, r
 			ms.membership(ms.s.raft.DemoteVoter(gone, 0, 5*time.Second))
 		}
 	}
+	last := node.Rev(ms.s.raft.LastIndex())
+	lags := slices.ContainsFunc(slices.Collect(maps.Values(at)), func(st MemberStatus) bool { return st.Last < last || st.Applied < ms.s.Applied() })
+	return voters == want && len(away) == 0 && len(at) == len(names) && !lags
 }
 
 // differs refuses a newcomer whose settings are not ours, and tells both sides why.
