@@ -64,9 +64,12 @@ func TestReadingsAllocateNothing(t *testing.T) {
 	}
 }
 
-// A reading with a login of its own allocates the session and its cipher, and nothing else. The limit leaves room for the
-// handshakes that sync.Pool drops. The simulator allocates for a login, so it runs in another process.
+// A reading with a login of its own allocates the session and its cipher, and nothing else. The simulator allocates for a
+// login, so it runs in another process.
 func TestALoginAllocatesOnlyItsSession(t *testing.T) {
+	if raceDetector {
+		t.Skip("under the race detector, marshaling a hash allocates and sync.Pool drops objects")
+	}
 	const bmcs, rounds = 50, 20
 	cfg := Defaults()
 	cfg.Shards, cfg.Handshakes, cfg.Rate, cfg.SubnetRate, cfg.SessionIdle = 1, 0, 0, 0, time.Nanosecond
@@ -92,7 +95,7 @@ func TestALoginAllocatesOnlyItsSession(t *testing.T) {
 	if c.failed > 0 || logins < bmcs*rounds/2 {
 		t.Fatalf("%d readings made %d logins, and %d failed", bmcs*rounds, logins, c.failed)
 	}
-	if n := float64(after.Mallocs-before.Mallocs) / float64(logins); n > 2.9 {
+	if n := float64(after.Mallocs-before.Mallocs) / float64(logins); n > 2.5 {
 		t.Errorf("a reading with a login takes %.2f allocations: wanted 2", n)
 	}
 }

@@ -5,7 +5,6 @@ package rmcp
 
 import (
 	"bytes"
-	"cmp"
 	"crypto/hmac"
 	"encoding/binary"
 	"errors"
@@ -39,7 +38,7 @@ type Handshake struct {
 	Console     [16]byte
 	remote      [16]byte
 	guid        [16]byte
-	sik         digest
+	sik         macKey
 	Packet      [96]byte // the message that awaits its answer, for retransmission
 	Size        int
 }
@@ -215,20 +214,25 @@ func (h *Handshake) rakp2(p []byte) error {
 	}
 	copy(h.remote[:], p[8:24])
 	copy(h.guid[:], p[24:40])
+	var key macKey
 	switch code := p[40 : 40+h.Suite.Size]; {
-	case h.recognises(code):
+	case h.recognises(code, &key):
 	case !slices.ContainsFunc(code, func(b byte) bool { return b != 0 }): // seen with firmware that offers suite 17 and cannot do it
 		return fmt.Errorf("%w: the code in RAKP 2 is empty: the BMC cannot do suite %d", errSuiteLogin, h.Suite.ID)
 	default:
 		return errPassword
 	}
-	kg := []byte(cmp.Or(h.Login.KG, h.Login.Password))
+	kg := key
+	if h.Login.KG != "" {
+		kg = h.Suite.key([]byte(h.Login.KG))
+	}
 	role, user := h.hashed, []byte(h.Login.User)
-	h.sik = h.Suite.mac(kg, h.Console[:], h.remote[:], userHead(role, user), user)
+	sik := h.Suite.mac(&kg, h.Console[:], h.remote[:], userHead(role, user), user)
+	h.sik = h.Suite.key(sik[:])
 	if h.Login.Quirks&QuirkPadUser != 0 { // FreeIPMI's intel20: this code alone is made with the name as it is, and without the bit
 		role, user = role&^nameOnly, bytes.TrimRight(user, "\x00")
 	}
-	code := h.Suite.mac([]byte(h.Login.Password), h.remote[:], le32(h.Own), userHead(role, user), user)
+	code := h.Suite.mac(&key, h.remote[:], le32(h.Own), userHead(role, user), user)
 	h.Phase = PhaseRAKP4
 	h.Size = Plain(h.Packet[:], PayloadRAKP3, append(h.message(0, h.BMC), code[:h.Suite.Size]...))
 	return nil
@@ -236,12 +240,13 @@ func (h *Handshake) rakp2(p []byte) error {
 
 // recognises reports whether the code of RAKP 2 was made with our password, and finds out how: some BMCs take the role byte from
 // the Open Session Request, as FreeIPMI lists for boards by Supermicro, Sun, Intel, Quanta and Inventec, and some keep 16 bytes of
-// a password. From then on the handshake does as the BMC does.
-func (h *Handshake) recognises(code []byte) bool {
+// a password. From then on the handshake does as the BMC does, and key is the password that it uses.
+func (h *Handshake) recognises(code []byte, key *macKey) bool {
 	whole, user := h.Login.Password, []byte(h.Login.User)
 	for _, password := range []string{whole, whole[:min(16, len(whole))]} {
+		*key = h.Suite.key([]byte(password))
 		for _, role := range []byte{h.role(), h.role()&^0xf | h.asked, h.asked} {
-			want := h.Suite.mac([]byte(password), le32(h.Own), le32(h.BMC), h.Console[:], h.remote[:], h.guid[:], userHead(role, user), user)
+			want := h.Suite.mac(key, le32(h.Own), le32(h.BMC), h.Console[:], h.remote[:], h.guid[:], userHead(role, user), user)
 			if hmac.Equal(code, want[:h.Suite.Size]) {
 				h.hashed, h.Login.Password = role, password
 				return true
@@ -268,9 +273,9 @@ func (h *Handshake) rakp4(p []byte) (*Session, error) {
 	if len(p) < 8+h.Suite.ICV {
 		return nil, errShort
 	}
-	mac := h.Suite.mac(h.sik[:], h.Console[:], le32(h.BMC), h.guid[:])
+	mac := h.Suite.mac(&h.sik, h.Console[:], le32(h.BMC), h.guid[:])
 	if !hmac.Equal(mac[:h.Suite.ICV], p[8:8+h.Suite.ICV]) {
 		return nil, errKg
 	}
-	return NewSession(h.Suite, h.sik[:], h.Own, h.BMC), nil
+	return newSession(h.Suite, &h.sik, h.Own, h.BMC), nil
 }

@@ -6,15 +6,19 @@ package rmcp
 import (
 	"crypto/sha1" //nolint:gosec // cipher suite 3 is what most BMCs speak
 	"crypto/sha256"
+	"encoding"
 	"encoding/binary"
 )
 
 // The codes and keys of a handshake and the AuthCode of a packet are HMACs (RFC 2104) over the suite's hash. crypto/hmac allocates
-// two states of a hash for each key, 700 bytes, and restoring them for a message of two blocks costs as much as hashing it. So the
-// construction is written out over the one-shot functions, which allocate nothing; a test compares it with crypto/hmac.
+// 700 bytes for each key, and a login has three keys. So the construction is written out here, with the hashes on the stack; a
+// test compares it with crypto/hmac. The hashes stay there only while the compiler sees their type, which is why each has its own branch.
 
-// digest is a hash or an HMAC. Its first Suite.Size bytes count, and the rest are zero.
+// digest is a hash, an HMAC or the chaining value of a hash. Its first Suite.Size bytes count, and the rest are zero.
 type digest [sha256.Size]byte
+
+// macKey is a key as the chaining values after its two padded blocks. That halves the hashing for a short message (RFC 2104, section 4).
+type macKey struct{ inner, outer digest }
 
 // macBlock is the block of SHA-1 and SHA-256 in bytes.
 const macBlock = 64
@@ -25,34 +29,76 @@ const (
 	outer = 0x5c5c5c5c5c5c5c5c
 )
 
-// hash is the suite's hash. A call through a function value would move b to the heap.
-func (s *Suite) hash(sum *digest, b []byte) {
-	if s.Size == sha256.Size {
-		*sum = sha256.Sum256(b)
-		return
-	}
-	*(*[sha1.Size]byte)(sum[:]) = sha1.Sum(b) //nolint:gosec // see above
+// hashState is room for a marshaled hash: its name, the chaining value, an incomplete block and the number of bytes hashed.
+// Package hash documents that later versions of Go are meant to read this layout.
+type hashState [nameSize + sha256.Size + macBlock + 8]byte
+
+const nameSize = 4
+
+// key prepares a key of at most macBlock bytes. IPMI has none above 32.
+func (s *Suite) key(k []byte) (key macKey) {
+	var block [macBlock]byte
+	copy(block[:], k)
+	xor(&block, inner)
+	s.absorb(&key.inner, &block)
+	xor(&block, inner^outer)
+	s.absorb(&key.outer, &block)
+	return key
 }
 
-// mac is the suite's HMAC over all parts. It allocates only if they are longer than a packet.
-func (s *Suite) mac(key []byte, parts ...[]byte) (sum digest) {
-	var room [macBlock + MaxPacket]byte
-	if len(key) > macBlock {
-		s.hash(&sum, key)
-		key = sum[:]
-	}
-	block := (*[macBlock]byte)(room[:])
-	copy(block[:], key)
-	xor(block, inner)
-	b := room[:macBlock]
-	for _, p := range parts {
-		b = append(b, p...)
-	}
-	s.hash(&sum, b)
-	xor(block, inner^outer)
-	*(*digest)(room[macBlock:]) = sum
-	s.hash(&sum, room[:macBlock+s.Size])
+// mac is the suite's HMAC over all parts.
+func (s *Suite) mac(key *macKey, parts ...[]byte) (sum digest) {
+	s.resume(&sum, &key.inner, parts...)
+	s.resume(&sum, &key.outer, sum[:s.Size])
 	return sum
+}
+
+// absorb hashes a first block and stores the chaining value.
+func (s *Suite) absorb(to *digest, block *[macBlock]byte) {
+	var state hashState
+	var err error
+	if s.Size == sha256.Size {
+		h := sha256.New()
+		h.Write(block[:])
+		_, err = h.(encoding.BinaryAppender).AppendBinary(state[:0])
+	} else {
+		h := sha1.New() //nolint:gosec // see above
+		h.Write(block[:])
+		_, err = h.(encoding.BinaryAppender).AppendBinary(state[:0])
+	}
+	if err != nil {
+		panic(err) // a hash can always be marshaled
+	}
+	copy(to[:s.Size], state[nameSize:])
+}
+
+// resume continues a hash after its first block, and ends it.
+func (s *Suite) resume(sum, from *digest, parts ...[]byte) {
+	var room hashState
+	*(*digest)(room[nameSize:]) = *from
+	state := room[:nameSize+s.Size+macBlock+8]
+	binary.BigEndian.PutUint64(state[len(state)-8:], macBlock)
+	var err error
+	if s.Size == sha256.Size {
+		copy(room[:], "sha\x03")
+		h := sha256.New()
+		err = h.(encoding.BinaryUnmarshaler).UnmarshalBinary(state)
+		for _, p := range parts {
+			h.Write(p)
+		}
+		h.Sum(sum[:0])
+	} else {
+		copy(room[:], "sha\x01")
+		h := sha1.New() //nolint:gosec // see above
+		err = h.(encoding.BinaryUnmarshaler).UnmarshalBinary(state)
+		for _, p := range parts {
+			h.Write(p)
+		}
+		h.Sum(sum[:0])
+	}
+	if err != nil {
+		panic(err) // the sum would not depend on the key
+	}
 }
 
 // xor combines each word of a block with pad.

@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// TestMACMatchesCryptoHMAC covers every length of a packet and beyond, cut into two parts anywhere, and keys of every
-// length up to two blocks.
+// TestMACMatchesCryptoHMAC covers every length of a packet, cut into two parts anywhere, and keys of every
+// length up to a block.
 func TestMACMatchesCryptoHMAC(t *testing.T) {
 	rng := rand.New(rand.NewPCG(2104, 1)) //nolint:gosec // a test
 	random := func(n int) []byte {
@@ -21,18 +21,19 @@ func TestMACMatchesCryptoHMAC(t *testing.T) {
 		return b
 	}
 	for id, s := range Suites {
-		for n := range MaxPacket + 2*macBlock {
-			key, data, cut := random(n%(2*macBlock+1)), random(n), rng.IntN(n+1)
+		for n := range MaxPacket + 1 {
+			key, data, cut := random(n%(macBlock+1)), random(n), rng.IntN(n+1)
 			m := hmac.New(s.New, key)
 			m.Write(data)
 			var want digest
 			m.Sum(want[:0])
-			if got := s.mac(key, data[:cut], data[cut:]); got != want {
+			k := s.key(key)
+			if got := s.mac(&k, data[:cut], data[cut:]); got != want {
 				t.Fatalf("suite %d, a key of %d and data of %d bytes: %x, wanted %x", id, len(key), n, got, want)
 			}
 		}
-		key, data := random(s.Size), random(MaxPacket)
-		if a := testing.AllocsPerRun(100, func() { s.mac(key, data) }); a > 0 {
+		key, data := s.key(random(s.Size)), random(MaxPacket)
+		if a := testing.AllocsPerRun(100, func() { s.mac(&key, data) }); a > 0 {
 			t.Errorf("suite %d: %v allocations, wanted none", id, a)
 		}
 	}

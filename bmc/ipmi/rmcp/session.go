@@ -40,21 +40,27 @@ type Session struct {
 	Priv  byte   // privilege level that is set
 	Most  byte   // privilege level that it may be raised to: the login's own, or the BMC's lower limit
 	block cipher.Block
-	key   digest // of the AuthCodes
+	key   macKey // of the AuthCodes
 }
 
 // NewSession derives the keys from the session integrity key (IPMI v2.0, section 13.32).
 func NewSession(s *Suite, sik []byte, own, bmc uint32) *Session {
+	key := s.key(sik)
+	return newSession(s, &key, own, bmc)
+}
+
+// newSession is NewSession for a key that is already prepared.
+func newSession(s *Suite, sik *macKey, own, bmc uint32) *Session {
 	k1, k2 := constant(s, sik, 1), constant(s, sik, 2)
 	block, err := aes.NewCipher(k2[:16])
 	if err != nil {
 		panic(err) // 16 bytes are a valid key
 	}
-	return &Session{suite: s, BMC: bmc, Own: own, block: block, key: k1}
+	return &Session{suite: s, BMC: bmc, Own: own, block: block, key: s.key(k1[:])}
 }
 
 // constant is the key that is derived from the constant c.
-func constant(s *Suite, sik []byte, c byte) digest {
+func constant(s *Suite, sik *macKey, c byte) digest {
 	var b [20]byte
 	for i := range b {
 		b[i] = c
@@ -115,7 +121,7 @@ func (s *Session) sign(b []byte, end int) int {
 	}
 	b[end], b[end+1] = byte(pad), 0x07
 	end += 2
-	code := s.suite.mac(s.key[:], b[rmcpSize:end])
+	code := s.suite.mac(&s.key, b[rmcpSize:end])
 	return end + copy(b[end:], code[:s.suite.ICV])
 }
 
@@ -143,7 +149,7 @@ func (s *Session) OpenPayload(b []byte, h Header, kind byte) ([]byte, Reason) {
 		return nil, DropShort
 	}
 	end += pad + 2
-	code := s.suite.mac(s.key[:], b[rmcpSize:end])
+	code := s.suite.mac(&s.key, b[rmcpSize:end])
 	if subtle.ConstantTimeCompare(code[:s.suite.ICV], b[end:end+s.suite.ICV]) != 1 {
 		return nil, DropAuth
 	}
