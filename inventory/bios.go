@@ -20,6 +20,8 @@ type BIOS struct {
 	CreatedAt time.Time
 	UpdatedAt time.Time
 
+	Parts []node.Large // stand for the content where the store has not read it, as in a change; nil after Get
+
 	Rev     node.Rev // filled by the store
 	Created node.Rev // filled by the store
 }

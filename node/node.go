@@ -101,6 +101,13 @@ type Node struct {
 	Created Rev
 }
 
+// Large refers to a value that the store keeps outside its record, such as the config drive in instance_info (L7).
+type Large struct {
+	ID   string
+	Key  string // decrypts the value, so it is a secret
+	Size int    // bytes of the value as JSON
+}
+
 // Owner says which conductor owns a node (S1).
 type Owner struct {
 	Name        string // stable conductor name, "" = nobody

@@ -33,6 +33,8 @@ var (
 	ErrNoCondition = errors.New("a transaction that changes records needs at least one condition (L2)")
 	ErrUnreadable  = errors.New("the transaction holds what could not be read back from the log")
 	ErrTooBig      = errors.New("the change is too large for the log")
+	ErrOldFormats  = errors.New("large values cannot be stored before every conductor runs a version that knows them")
+	ErrLargeGone   = errors.New("the large value is no longer stored")
 	ErrCompacted   = errors.New("the log no longer reaches back that far: read everything and watch anew")
 	ErrClosed      = errors.New("the store is closed")
 )

@@ -90,6 +90,9 @@ type Store interface {
 	// Submit is Commit without waiting: done is called once, from a goroutine of the store, and must not block.
 	Submit(tx Tx, done func(node.Rev, error))
 
+	Stasher
+	LargeReader
+
 	// Node is the local replica's copy, with Rev and Created filled.
 	Node(uuid string) (*node.Node, bool)
 	// Get reads any record.

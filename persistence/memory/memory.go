@@ -22,6 +22,8 @@ type Options struct {
 	Name   string           // Role's leader; "" = "memory"
 	Clock  func() time.Time // nil = time.Now
 	Bounds state.Bounds     // of the outbox
+
+	OldFormats bool // Stash is refused, as beside a conductor of an older version
 }
 
 // Fault is what a hook does to a transaction: it waits for Delay, then returns Err instead of applying it, or (Applied) after applying it,
@@ -192,7 +194,7 @@ func (c *memCall) withdraw() bool {
 }
 
 func (m *Store) commit(tx persistence.Tx) (node.Rev, error) {
-	e, err := m.Codec.Prepare(tx)
+	e, err := m.Prepare(tx)
 	if err != nil {
 		return 0, err
 	}
@@ -207,6 +209,11 @@ func (m *Store) commit(tx persistence.Tx) (node.Rev, error) {
 func (m *Store) propose(e *state.Entry) (node.Rev, error) {
 	if !m.hasQuorum() {
 		return 0, persistence.ErrNoQuorum
+	}
+	for _, ahead := range e.Ahead {
+		if _, err := m.propose(ahead); err != nil {
+			return 0, err
+		}
 	}
 	if err := e.Stamp(m.opts.Clock()); err != nil {
 		return 0, err
@@ -242,6 +249,23 @@ func (m *Store) SetCursor(ctx context.Context, name string, rev node.Rev, index 
 		return state.NotWritten(err)
 	}
 	return m.MoveCursor(ctx, name, rev, index, func(_ context.Context, e *state.Entry) (node.Rev, error) { return m.propose(e) })
+}
+
+// Stash implements Store.
+func (m *Store) Stash(ctx context.Context, v any) (node.Large, func(), error) {
+	if m.opts.OldFormats {
+		return node.Large{}, nil, persistence.ErrOldFormats
+	}
+	if !m.NewFormats() {
+		if _, err := m.commit(state.SwitchFormats()); !m.NewFormats() {
+			return node.Large{}, nil, err
+		}
+	}
+	ref, end, err := m.StashWith(ctx, v, func(_ context.Context, e *state.Entry) (node.Rev, error) { return m.propose(e) })
+	if err != nil {
+		return node.Large{}, nil, err
+	}
+	return ref, func() { _, _ = m.propose(end) }, nil
 }
 
 // ReadIndex implements Store: every acknowledged write is applied already.

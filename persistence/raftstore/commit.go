@@ -254,7 +254,7 @@ func (s *Store) submit(tx persistence.Tx, done func(node.Rev, error)) (*proposal
 	if s.low.Load() && len(tx.Put)+len(tx.Events) > 0 {
 		return nil, persistence.ErrDiskLow
 	}
-	return s.submitSealed(func() (*state.Entry, error) { return s.Codec.Prepare(tx) }, done)
+	return s.submitSealed(func() (*state.Entry, error) { return s.Prepare(tx) }, done)
 }
 
 // submitSealed queues an entry that prepare seals, in such a way that a key rotation waits for it.
@@ -283,6 +283,12 @@ func (s *Store) enqueue(e *state.Entry, done func(node.Rev, error)) (*proposal, 
 	if s.full.Load() {
 		return nil, persistence.ErrDiskLow
 	}
+	for _, ahead := range e.Ahead {
+		if _, err := s.enqueue(ahead, func(node.Rev, error) {}); err != nil { // if one fails later, the log refuses e
+			return nil, err
+		}
+	}
+	e.Ahead = nil
 	if err := e.Stamp(s.cfg.Clock()); err != nil {
 		return nil, err
 	}

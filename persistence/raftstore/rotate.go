@@ -47,12 +47,8 @@ type rotating struct {
 	pinned string // replicated log only: fingerprint of the new key, once it is in the folder
 }
 
-// resealBatch bounds an entry of records that are sealed again.
-const (
-	resealBatch = 64
-	resealBytes = 256 << 10
-	resealPause = 2 * time.Second // after something failed
-)
+// resealPause follows a failure.
+const resealPause = 2 * time.Second
 
 // Rotation returns the progress of a rotation.
 func (kr *Keyring) Rotation() Rotation {
@@ -195,26 +191,8 @@ func (kr *Keyring) resealAll(ctx context.Context) (int, error) {
 	return len(found), nil
 }
 
-// resealEntry encodes the first of some records anew, as many as fit one entry, and returns the others.
 func (kr *Keyring) resealEntry(keys []persistence.Key) (*state.Entry, []persistence.Key, error) {
-	e := &state.Entry{Reseal: true}
-	for size := 0; len(keys) > 0 && len(e.Puts) < resealBatch; keys = keys[1:] {
-		k := keys[0]
-		r, ok := kr.s.Get(k)
-		if !ok {
-			continue
-		}
-		data, err := kr.s.Codec.Encode(k, r.Value)
-		if err != nil {
-			return nil, nil, err
-		}
-		if size += len(data); size > resealBytes && len(e.Puts) > 0 {
-			break
-		}
-		e.Conds = append(e.Conds, persistence.Cond{Key: k, Rev: r.Rev})
-		e.Puts = append(e.Puts, state.EntryPut{Key: k, Data: data})
-	}
-	return e, keys, nil
+	return kr.s.ResealEntry(keys)
 }
 
 // cutLog replaces the snapshot, and drops the log up to the new one, so that no data sealed with the old key remains.

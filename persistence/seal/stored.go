@@ -20,11 +20,16 @@ func SealedByOther(body []byte, present string) (bool, error) {
 	if n == 0 || n == bytes.Count(body, []byte(`"`+keyedMark+present+":")) {
 		return false, nil
 	}
-	var v any
-	if err := json.Unmarshal(body[1:], &v); err != nil {
-		return false, err
+	for line := range bytes.Lines(body[1:]) { // the references to large values have a line of their own
+		var v any
+		if err := json.Unmarshal(line, &v); err != nil {
+			return false, err
+		}
+		if holdsOther(v, present) {
+			return true, nil
+		}
 	}
-	return holdsOther(v, present), nil
+	return false, nil
 }
 
 func holdsOther(v any, present string) bool {

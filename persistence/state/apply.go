@@ -5,6 +5,7 @@ package state
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 
 	"ferrite/node"
@@ -95,6 +96,14 @@ func (a *applying) renew() error {
 	return nil
 }
 
+// makeRoom begins a new storage transaction if the present one cannot take so much more.
+func (a *applying) makeRoom(cost int) error {
+	if taken := a.tx.Size(); taken > 0 && taken+cost > storage.FullTx {
+		return a.renew()
+	}
+	return nil
+}
+
 func (a *applying) failed(err error) error {
 	return a.r.CannotWrite(err)
 }
@@ -120,13 +129,8 @@ func (a *applying) entry(le LogEntry) (refused, err error) {
 			e.Puts[i].value = p.value
 		}
 	}
-	if taken := a.tx.Size(); taken > 0 && taken+e.cost(len(le.Data)) > storage.FullTx {
-		if err := a.renew(); err != nil {
-			return nil, err
-		}
-	}
 	if e.Reseal {
-		return nil, a.reseal(e)
+		return a.reseal(e, len(le.Data))
 	}
 	refused, err = a.check(e)
 	if refused != nil || err != nil {
@@ -137,10 +141,18 @@ func (a *applying) entry(le LogEntry) (refused, err error) {
 	if err != nil {
 		return nil, err
 	}
+	large := &ledger{from: a.tx}
+	if refused, err = large.count(e, p); refused != nil || err != nil {
+		r.conflicts.Add(1)
+		return refused, err
+	}
 	if len(e.Puts)+len(e.Dels)+len(e.prefix)+len(e.events)+len(e.Conds) > 0 {
 		r.accepted.Add(1)
 	}
-	if err := a.write(p); err != nil {
+	if err := a.makeRoom(e.cost(len(le.Data)) + large.cost()); err != nil {
+		return nil, err
+	}
+	if err := errors.Join(a.write(p), large.write(a.tx)); err != nil {
 		return nil, a.failed(err)
 	}
 	a.show(p)

@@ -26,15 +26,17 @@ import (
 //	blocks: length4, pairs of the storage as length and bytes each, CRC-32C of length and pairs
 //	a block of length 0 without CRC, SHA-256 of all before
 //
-// so that damage can be located. Format 1 has no header and one stream of pairs that an empty key ends. Snapshots of the log have the same
-// form. Secrets in it are sealed; it holds only the key's fingerprint (L3).
+// so that damage can be located. Format 3 has the same layout, and may hold large values; it is written once the log uses them. Format 1
+// has no header and one stream of pairs that an empty key ends. Snapshots of the log have the same form.
+// Secrets in it are sealed; it holds only the key's fingerprint (L3).
 const (
-	backupMagic   = "ferrite-backup\n"
-	backupVersion = 2
-	maxPair       = 4 << 20
-	blockSize     = 64 << 10 // a block is written when it has reached this
-	maxBlock      = blockSize + 2*maxPair
-	maxHead       = 64 << 10
+	backupMagic        = "ferrite-backup\n"
+	backupVersion      = 3
+	backupVersionPlain = 2
+	maxPair            = 4 << 20
+	blockSize          = 64 << 10 // a block is written when it has reached this
+	maxBlock           = blockSize + 2*maxPair
+	maxHead            = 64 << 10
 )
 
 var blockSums = crc32.MakeTable(crc32.Castagnoli)
@@ -67,9 +69,15 @@ func WriteBackup(w io.Writer, v storage.View, info BackupInfo) (node.Rev, error)
 	if err != nil {
 		return 0, err
 	}
+	version := byte(backupVersionPlain)
+	if switched, err := v.Get(RecordKey(FormatsKey)); err != nil {
+		return 0, err
+	} else if switched != nil {
+		version = backupVersion
+	}
 	buf := bufio.NewWriterSize(w, blockSize)
 	b := &blockWriter{w: buf, sum: sha256.New()}
-	start := binary.BigEndian.AppendUint64(append([]byte(backupMagic), backupVersion), uint64(rev))
+	start := binary.BigEndian.AppendUint64(append([]byte(backupMagic), version), uint64(rev))
 	start = appendBytes(start, head)
 	if err := b.write(binary.BigEndian.AppendUint32(start, crc32.Checksum(start, blockSums))); err != nil {
 		return 0, err
@@ -213,7 +221,7 @@ func (b *BackupReader) Each(fn func(key, value []byte) error) error {
 	return nil
 }
 
-// blocks reads the pairs of format 2.
+// blocks reads the pairs of formats 2 and 3.
 func (b *BackupReader) blocks(fn func(key, value []byte) error) error {
 	for {
 		at := b.at

@@ -6,6 +6,7 @@ package state
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"reflect"
 	"strconv"
@@ -17,9 +18,15 @@ import (
 	"ferrite/persistence/seal"
 )
 
-// valueVersion is the format of record values: this byte, then JSON with Go's field names (L1). Raise it when a reader
-// of the present format would misread the new one; an added field does not need that.
-const valueVersion = 1
+// The first byte of a record's value is its format (L1). Raise it when a reader of the present format would misread the new one; an added
+// field does not need that.
+const (
+	valueVersionPlain = 1 // JSON with Go's field names follows
+	valueVersionRefs  = 2 // a line with references to large values follows, and then that JSON
+	valueVersion      = valueVersionRefs
+)
+
+func hasRefs(data []byte) bool { return len(data) > 0 && data[0] == valueVersionRefs }
 
 // Codec turns record values into bytes and back. It may be used by several goroutines.
 type Codec struct {
@@ -41,7 +48,15 @@ func (c *Codec) Encode(k persistence.Key, v any) ([]byte, error) {
 		return nil, fmt.Errorf("%s %s: its value is %T, wanted a %s", info.Name, k.ID, v, info.Value)
 	}
 	if raw, ok := v.([]byte); ok {
-		return append([]byte{valueVersion}, raw...), nil
+		return append([]byte{valueVersionPlain}, raw...), nil
+	}
+	head := []byte{valueVersionPlain}
+	if refs := LargeRefs(k.Kind, v); refs != nil {
+		var err error
+		if head, err = c.appendRefs([]byte{valueVersionRefs}, k.ID, refs); err != nil {
+			return nil, fmt.Errorf("%s %s: %w", info.Name, k.ID, err)
+		}
+		v = partsOf[k.Kind].detach(v)
 	}
 	v = withoutSecrets(v)
 	if seal := forms[k.Kind].seal; seal != nil {
@@ -51,7 +66,7 @@ func (c *Codec) Encode(k persistence.Key, v any) ([]byte, error) {
 		}
 		v = sealed
 	}
-	data := bytes.NewBuffer([]byte{valueVersion})
+	data := bytes.NewBuffer(head)
 	if err := json.NewEncoder(data).Encode(v); err != nil {
 		return nil, fmt.Errorf("%s %s: %w", info.Name, k.ID, err)
 	}
@@ -59,6 +74,7 @@ func (c *Codec) Encode(k persistence.Key, v any) ([]byte, error) {
 }
 
 // Decode is encode's inverse. Numbers in maps come back as float64, or as json.Number where a float64 would lose digits.
+// Large parts stay references.
 func (c *Codec) Decode(k persistence.Key, data []byte) (any, error) {
 	info := k.Kind.Info()
 	switch {
@@ -73,9 +89,23 @@ func (c *Codec) Decode(k persistence.Key, data []byte) (any, error) {
 	if open == nil {
 		return append([]byte{}, data[1:]...), nil
 	}
-	v, err := open(c, k.ID, data[1:])
+	var refs []node.Large
+	var v any
+	var err error
+	body := data[1:]
+	if hasRefs(data) {
+		if refs, body, err = c.cutRefs(k.ID, body); err == nil && (len(refs) == 0 || partsOf[k.Kind] == nil) {
+			err = errors.New("its references to large values are damaged")
+		}
+	}
+	if err == nil {
+		v, err = open(c, k.ID, body)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("%s %s: %w", info.Name, k.ID, err)
+	}
+	if refs != nil {
+		partsOf[k.Kind].attach(v, refs)
 	}
 	return withoutSecrets(v), nil
 }

@@ -8,6 +8,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"ferrite/node"
@@ -16,12 +17,12 @@ import (
 	"ferrite/persistence/storage"
 )
 
-// entryVersion is the newest format of log entries; their first byte (L1). Format 2 is that of entries that seal records
-// again and change nothing else; all others stay at 1, which every version reads.
+// The first byte of a log entry is its format (L1). Each entry gets the lowest that can express it, so that older versions read it.
 const (
-	entryVersion       = 2
-	entryVersionReseal = 2
 	entryVersionTx     = 1
+	entryVersionReseal = 2 // it seals records again and changes nothing else
+	entryVersionLarge  = 3 // it brings large values or refers to them; a byte for Reseal and the operations follow the format
+	entryVersion       = entryVersionLarge
 )
 
 // Limits of one entry. They keep it within what one badger transaction holds.
@@ -47,6 +48,9 @@ type Entry struct {
 	events []persistence.Event
 	Trim   *Trim
 	Reseal bool // the same values under another key: see applying.reseal
+	large  []largeOp
+
+	Ahead []*Entry // only the proposer has these: they bring large values that do not fit into this entry
 
 	reserve bool // it may use the reserve; only its proposer knows
 }
@@ -70,7 +74,7 @@ type Trim struct {
 var errDamaged = errors.New("the log entry is damaged")
 
 func (e *Entry) parts() int {
-	n := len(e.Conds) + len(e.Dels) + len(e.prefix) + len(e.Puts) + len(e.events)
+	n := len(e.Conds) + len(e.Dels) + len(e.prefix) + len(e.Puts) + len(e.events) + len(e.large)
 	for _, p := range e.Puts {
 		n += len(p.uniq)
 	}
@@ -119,12 +123,10 @@ func (e *Entry) Encode() []byte {
 	for _, v := range e.events {
 		size += len(v.Body) + len(v.Subject) + 64
 	}
-	b := make([]byte, 0, size)
-	if e.Reseal {
-		b = append(b, entryVersionReseal)
-	} else {
-		b = append(b, entryVersionTx)
+	for _, o := range e.large {
+		size += len(o.data) + opSize
 	}
+	b := e.appendFormat(make([]byte, 0, size))
 	b = append(b, e.id[:]...)
 	b = binary.BigEndian.AppendUint64(b, uint64(e.at))
 	b = binary.AppendUvarint(b, uint64(len(e.Conds)))
@@ -157,6 +159,19 @@ func (e *Entry) Encode() []byte {
 	return binary.AppendUvarint(b, uint64(e.Trim.index))
 }
 
+func (e *Entry) appendFormat(b []byte) []byte {
+	large := len(e.large) > 0 || slices.ContainsFunc(e.Puts, func(p EntryPut) bool { return hasRefs(p.Data) })
+	switch {
+	case large && e.Reseal:
+		return appendLargeOps(append(b, entryVersionLarge, 1), e.large)
+	case large:
+		return appendLargeOps(append(b, entryVersionLarge, 0), e.large)
+	case e.Reseal:
+		return append(b, entryVersionReseal)
+	}
+	return append(b, entryVersionTx)
+}
+
 // DecodeEntry decodes an entry. An error wraps datadir.ErrNewer when a newer ferrite wrote it.
 func DecodeEntry(b []byte) (*Entry, error) {
 	if len(b) == 0 {
@@ -167,6 +182,9 @@ func DecodeEntry(b []byte) (*Entry, error) {
 	}
 	r := &Reader{Rest: b[1:]}
 	e := &Entry{Reseal: b[0] == entryVersionReseal}
+	if b[0] == entryVersionLarge {
+		e.Reseal, e.large = r.byte() == 1, r.largeOps()
+	}
 	copy(e.id[:], r.take(len(e.id)))
 	e.at = int64(r.Uint64())
 	for range r.count() {

@@ -124,13 +124,16 @@ func TestEveryStoredFieldKeepsItsName(t *testing.T) {
 		if info.Head != nil { // its id is its key
 			v.Elem().FieldByName("UUID").SetString(id)
 		}
+		if refs := v.Elem().FieldByName("Parts"); refs.IsValid() { // references are not in the JSON
+			refs.SetZero()
+		}
 		now := object(key, v.Interface())
 		if was := golden[info.Name]; was != nil {
 			b, err := json.Marshal(was)
 			if err != nil {
 				t.Fatal(err)
 			}
-			got, err := c.Decode(key, append([]byte{valueVersion}, b...))
+			got, err := c.Decode(key, append([]byte{valueVersionPlain}, b...))
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -113,7 +113,11 @@ func TestGoldenBackup(t *testing.T) {
 			t.Fatal(err)
 		}
 		e.at = storetest.GoldenTime.UnixNano()
-		r.Apply([]LogEntry{{Rev: 7, Data: e.Encode()}})
+		switched, err := r.Prepare(SwitchFormats())
+		if err != nil {
+			t.Fatal(err)
+		}
+		r.Apply([]LogEntry{{Rev: 6, Data: switched.Encode()}, {Rev: 7, Data: e.Encode()}})
 		if err := os.WriteFile(fmt.Sprintf("testdata/backup-v%d.bin", backupVersion), copied(t, r), 0o644); err != nil {
 			t.Fatal(err)
 		}

@@ -102,8 +102,14 @@ func (a *applying) planPrefix(p *plan, k persistence.Key) error {
 		if err != nil {
 			return err
 		}
-		if !p.deletes(rk) {
-			p.gone = append(p.gone, &Stored{Key: rk})
+		gone := &Stored{Key: rk}
+		if partsOf[k.Kind] != nil { // its references are needed; Prepare allows only the prefix of one such record
+			if gone, err = a.current(rk); err != nil {
+				return err
+			}
+		}
+		if gone != nil && !p.deletes(rk) {
+			p.gone = append(p.gone, gone)
 		}
 	}
 	for len(keys) > prefixChunk {

@@ -87,6 +87,8 @@ func (c *Codec) Read(data []byte) (*Entry, error) {
 	return e, nil
 }
 
+const uuidLen = 36
+
 // distinct refuses a transaction that names a record twice, or one without kind or id.
 func distinct(tx persistence.Tx) error {
 	seen := make(map[persistence.Key]bool, len(tx.Put)+len(tx.Del))
@@ -116,6 +118,9 @@ func distinct(tx persistence.Tx) error {
 	for _, k := range tx.DelPrefix {
 		if !k.Kind.Known() || k.ID == "" {
 			return fmt.Errorf("prefix %d/%q: no such kind, or no prefix", k.Kind, k.ID)
+		}
+		if k.Kind.Info().OnDisk && partsOf[k.Kind] != nil && len(k.ID) < uuidLen {
+			return fmt.Errorf("prefix %d/%q: records with large values are deleted one node at a time", k.Kind, k.ID)
 		}
 	}
 	return nil

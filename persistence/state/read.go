@@ -59,7 +59,19 @@ func (r *Replica) fromDisk(k persistence.Key) *Stored {
 		r.Stop(err)
 		return nil
 	}
+	if err := c.join(v); err != nil {
+		r.onFail(fmt.Errorf("reading %s %s: %w", k.Kind.Info().Name, k.ID, err))
+		return nil
+	}
 	return c
+}
+
+// join reads the large parts of a record that is kept on disk only.
+func (r *Stored) join(from getter) error {
+	if of := partsOf[r.Key.Kind]; of != nil && of.join != nil {
+		return of.join(r.Value, from)
+	}
+	return nil
 }
 
 // decodeWhole decodes a stored record with its value.
@@ -177,6 +189,9 @@ func (r *Replica) scanDisk(k persistence.Kind, prefix string, fn func(persistenc
 			return false, err
 		}
 		c, err := r.decodeWhole(rk, data)
+		if err == nil {
+			err = c.join(v)
+		}
 		if err != nil {
 			return false, err
 		}

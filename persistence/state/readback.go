@@ -106,7 +106,7 @@ const (
 // copyJSON copies an untyped value into the types that the decoder uses.
 func copyJSON(v any, depth int) (_ any, ok bool) {
 	switch x := v.(type) {
-	case nil, bool:
+	case nil, bool, node.Large:
 		return v, true
 	case string:
 		return v, utf8.ValidString(x)

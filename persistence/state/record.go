@@ -167,8 +167,3 @@ func decodeCursor(v any) (node.Rev, uint32) {
 	}
 	return node.Rev(binary.BigEndian.Uint64(b)), binary.BigEndian.Uint32(b[8:])
 }
-
-// Formats returns the newest format versions (L1) of log entries, records and their values, and backups.
-func Formats() map[string]int {
-	return map[string]int{"log": entryVersion, "record": recordVersion, "value": valueVersion, "backup": backupVersion}
-}

@@ -4,34 +4,129 @@
 package state
 
 import (
+	"errors"
+	"slices"
+
+	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/seal"
 )
 
-// reseal replaces values with their re-encrypted form. It skips records written in the meantime, which already use the new key.
-func (a *applying) reseal(e *Entry) error {
+// reseal replaces values with another form of the same content: under another key, or with their large parts split off. The records keep
+// their revisions, so nobody sees a change. It skips records written in the meantime, which have the new form already.
+func (a *applying) reseal(e *Entry, size int) (refused, err error) {
 	if len(e.Conds) != len(e.Puts) {
-		return errDamaged
+		return nil, errDamaged
 	}
+	large := &ledger{from: a.tx}
+	if refused, err = large.run(e); refused != nil || err != nil {
+		return refused, err
+	}
+	var puts []planPut
 	for i, p := range e.Puts {
 		if e.Conds[i].Key != p.Key {
-			return errDamaged
+			return nil, errDamaged
 		}
 		cur, err := a.current(p.Key)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		if cur == nil || cur.Rev != e.Conds[i].Rev {
 			continue
 		}
-		if _, err := a.r.Codec.Decode(p.Key, p.Data); err != nil {
-			return err
+		next := *cur
+		if err := a.r.fill(&next, p.Data, nil); err != nil {
+			return nil, err
 		}
-		if err := a.tx.Set(RecordKey(p.Key), cur.Encode(p.Data)); err != nil {
-			return a.failed(err)
+		missing, err := large.replace(p.Key.Kind, cur.Value, next.Value)
+		if err != nil {
+			return nil, err
+		}
+		if missing == nil {
+			data := next.Encode(p.Data)
+			next.size = len(data)
+			puts = append(puts, planPut{old: cur, rec: &next, data: data})
 		}
 	}
-	return nil
+	if err := a.makeRoom(e.cost(size) + large.cost()); err != nil {
+		return nil, err
+	}
+	if err := errors.Join(a.write(&plan{puts: puts}), large.write(a.tx)); err != nil {
+		return nil, a.failed(err)
+	}
+	a.showResealed(puts)
+	return nil, nil
+}
+
+// showResealed replaces the values in memory whose references have changed. That frees the parts that were split off.
+func (a *applying) showResealed(puts []planPut) {
+	a.r.mu.Lock()
+	defer a.r.mu.Unlock()
+	for _, w := range puts {
+		if k := w.rec.Key.Kind; !slices.Equal(LargeRefs(k, w.old.Value), LargeRefs(k, w.rec.Value)) {
+			a.r.stale(k)
+			a.r.x.release(w.old)
+			a.r.x.put(w.rec)
+		}
+	}
+}
+
+// resealBatch and resealBytes bound an entry of records that are sealed again.
+const (
+	resealBatch = 64
+	resealBytes = 256 << 10
+)
+
+// ResealEntry encodes the first of some records anew, as many as fit one entry, and returns the others. With the new formats it splits off
+// their large parts; those that are split off already are not touched.
+func (r *Replica) ResealEntry(keys []persistence.Key) (e *Entry, left []persistence.Key, err error) {
+	view, done, err := r.View()
+	if err != nil {
+		return nil, nil, err
+	}
+	defer done()
+	e = &Entry{Reseal: true}
+	var large []packed
+	for size := 0; len(keys) > 0 && len(e.Puts) < resealBatch; keys = keys[1:] {
+		put, rev, parts, err := r.encodeAgain(view, keys[0])
+		if err != nil {
+			return nil, nil, err
+		}
+		if rev == 0 {
+			continue
+		}
+		size += len(put.Data)
+		for _, p := range parts {
+			size += len(p.data)
+		}
+		if size > resealBytes && len(e.Puts) > 0 {
+			break
+		}
+		e.Conds, e.Puts, large = append(e.Conds, persistence.Cond{Key: put.Key, Rev: rev}), append(e.Puts, put), append(large, parts...)
+	}
+	return e, keys, r.carry(e, large)
+}
+
+// encodeAgain encodes a stored record in the present form. The revision is 0 if there is no such record.
+func (r *Replica) encodeAgain(from getter, k persistence.Key) (put EntryPut, rev node.Rev, parts []packed, err error) {
+	data, err := from.Get(RecordKey(k))
+	if data == nil || err != nil {
+		return put, 0, nil, err
+	}
+	c, err := r.decodeWhole(k, data)
+	if err != nil {
+		return put, 0, nil, err
+	}
+	if r.NewFormats() {
+		var rest any
+		if rest, parts, err = r.Codec.split(k, c.Value); err != nil {
+			return put, 0, nil, err
+		} else if rest != nil {
+			c.Value = rest
+		}
+	}
+	data, err = r.Codec.Encode(k, c.Value)
+	return EntryPut{Key: k, Data: data}, c.Rev, parts, err
 }
 
 // SealedOtherwise finds the records with values sealed with a key other than present.

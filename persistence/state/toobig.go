@@ -4,6 +4,7 @@
 package state
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"strings"
@@ -36,6 +37,9 @@ func tooBig(size int, puts []EntryPut) error {
 		return fmt.Errorf("%w: %s", persistence.ErrTooBig, text)
 	}
 	text += fmt.Sprintf("; %s %s takes %d KB", of.Kind.Info().Name, of.ID, kilobytes(most))
+	if hasRefs(record) {
+		record = record[bytes.IndexByte(record, '\n'):]
+	}
 	if name, size := largest(record[1:]); name != "" {
 		text += fmt.Sprintf(", %d KB of them %s", kilobytes(size), name)
 		if name == "instance_info/configdrive" {

@@ -38,6 +38,8 @@ func run(t *testing.T, open func(t *testing.T) persistence.Store, follower bool)
 		{"unique keys", testUnique},
 		{"unique keys move within a transaction", testUniqueMoves},
 		{"values come back as written", testValues},
+		{"a stashed value lives as long as its users", testStash},
+		{"large parts leave their records", testLargeParts},
 		{"lists are in order of creation", testOrder},
 		{"a list is one point in time", testListSnapshot},
 		{"ports of a node", testPortsOf},

@@ -1,0 +1,137 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package state
+
+import (
+	"encoding/binary"
+	"fmt"
+	"time"
+
+	"ferrite/internal/jsonvalue"
+	"ferrite/node"
+	"ferrite/persistence"
+	"ferrite/persistence/seal"
+)
+
+// Keys of large values in the storage.
+const (
+	KeyLarge = 'l' // l id -> LargeHead
+	KeyPiece = 'p' // p id index4 -> a piece of the packed value
+	KeyHeld  = 'h' // h id -> 1: an index of the values that have holds
+)
+
+const (
+	pieceSize = 256 << 10
+	maxPieces = seal.MaxLarge/pieceSize + 1 // a value may grow a little when it is packed
+	holdTime  = 15 * time.Minute
+)
+
+// LargeHead describes a stored large value. A value without users and holds is deleted at once.
+type LargeHead struct {
+	Pieces int   // of the whole value
+	Have   int   // of these, how many are stored; they arrive in order
+	Users  int   // references in records
+	Holds  int   // proposers that are about to use it
+	HeldAt int64 // Unix seconds of the last hold or piece
+}
+
+// Complete reports whether all pieces are stored.
+func (h LargeHead) Complete() bool { return h.Pieces > 0 && h.Have == h.Pieces }
+
+// Encode returns the stored form.
+func (h LargeHead) Encode() []byte {
+	b := []byte{recordVersion}
+	for _, n := range []int64{int64(h.Pieces), int64(h.Have), int64(h.Users), int64(h.Holds), h.HeldAt} {
+		b = binary.AppendUvarint(b, uint64(n))
+	}
+	return b
+}
+
+// DecodeLargeHead is the inverse of Encode.
+func DecodeLargeHead(id string, b []byte) (LargeHead, error) {
+	r := &Reader{Rest: b}
+	version := r.byte()
+	h := LargeHead{Pieces: int(r.Uvarint()), Have: int(r.Uvarint()), Users: int(r.Uvarint()), Holds: int(r.Uvarint()), HeldAt: int64(r.Uvarint())}
+	if r.bad || version != recordVersion || h.Pieces > maxPieces || h.Have > h.Pieces {
+		return LargeHead{}, fmt.Errorf("the header of large value %s is damaged", id)
+	}
+	return h, nil
+}
+
+// LargeKey is the key of a large value's header.
+func LargeKey(id string) []byte { return append([]byte{KeyLarge}, id...) }
+
+func heldKey(id string) []byte { return append([]byte{KeyHeld}, id...) }
+
+func pieceKey(id string, index int) []byte {
+	return binary.BigEndian.AppendUint32(append([]byte{KeyPiece}, id...), uint32(index))
+}
+
+// getter is a view or a transaction of the storage.
+type getter interface {
+	Get(key []byte) ([]byte, error)
+}
+
+// largeHead reads a header. The zero value means that there is no such value.
+func largeHead(from getter, id string) (LargeHead, error) {
+	data, err := from.Get(LargeKey(id))
+	if data == nil || err != nil {
+		return LargeHead{}, err
+	}
+	return DecodeLargeHead(id, data)
+}
+
+// readLarge reads and verifies a large value, and decodes it into a pointer.
+func readLarge(from getter, ref node.Large, into any) error {
+	head, err := largeHead(from, ref.ID)
+	if err != nil {
+		return err
+	}
+	if !head.Complete() {
+		return fmt.Errorf("%w: %s", persistence.ErrLargeGone, ref.ID)
+	}
+	var packed []byte
+	if head.Pieces > 1 {
+		packed = make([]byte, 0, head.Pieces*pieceSize)
+	}
+	for i := range head.Pieces {
+		piece, err := from.Get(pieceKey(ref.ID, i))
+		if err != nil {
+			return err
+		}
+		packed = append(packed, piece...)
+	}
+	plain, err := seal.Unpack(ref, packed)
+	if err == nil {
+		err = jsonvalue.Unmarshal(plain, into)
+	}
+	if err != nil {
+		return fmt.Errorf("the state is damaged: large value %s cannot be read: %w", ref.ID, err)
+	}
+	return nil
+}
+
+// Large implements Store.
+func (r *Replica) Large(ref node.Large) (any, error) {
+	view, done, err := r.View()
+	if err != nil {
+		return nil, err
+	}
+	defer done()
+	var v any
+	if err := readLarge(view, ref, &v); err != nil {
+		return nil, err
+	}
+	return jsonvalue.Settle(v), nil
+}
+
+// storedHead reads a header of the local replica.
+func (r *Replica) storedHead(id string) (LargeHead, error) {
+	view, done, err := r.View()
+	if err != nil {
+		return LargeHead{}, err
+	}
+	defer done()
+	return largeHead(view, id)
+}
