@@ -62,11 +62,10 @@ func (a *nodeActor) tx(d node.Decision) persistence.Tx {
 	key := persistence.Key{Kind: persistence.KindNode, ID: a.uuid}
 	tx := persistence.Tx{Events: a.events(d.Notices)}
 	if d.Create {
-		tx.If = []persistence.Cond{{Key: key}}
+		former, unchanged := persistence.FormerEpoch(a.f.cfg.Store, a.uuid)
+		tx.If = append([]persistence.Cond{{Key: key}}, unchanged...)
 		d.Node.Outer = firstVersion()
-		if r, ok := a.f.cfg.Store.Get(persistence.Key{Kind: persistence.KindTombstone, ID: a.uuid}); ok {
-			d.Node.Owner.Epoch += r.Value.(*persistence.Tombstone).Epoch // S15: epochs continue across a deletion
-		}
+		d.Node.Owner.Epoch += former // S15: epochs continue across a deletion
 	} else {
 		tx.If = []persistence.Cond{{Key: key, Rev: a.n.Rev}}
 	}

@@ -20,7 +20,7 @@ const (
 	KindNode       Kind = 1  // Value *node.Node, ID = UUID
 	KindPort       Kind = 2  // Value *inventory.Port, ID = UUID
 	KindHistory    Kind = 3  // Value *node.Entry, ID = node UUID + "/" + sortable entry id
-	KindTombstone  Kind = 4  // Value *Tombstone, ID = node UUID: a deleted node's epoch, kept for valid (S15)
+	KindTombstone  Kind = 4  // Value *Tombstone, ID = node UUID: a deleted node's epoch; or EpochFloorKey (S15)
 	KindSetting    Kind = 5  // Value []byte: committed cluster settings (L4)
 	KindCursor     Kind = 6  // Value []byte: how far a publisher got (N2)
 	KindConductor  Kind = 7  // Value []byte: a conductor's public facts (API /v1/conductors)
