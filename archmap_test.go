@@ -118,7 +118,9 @@ var house = map[string]place{
 
 	"conductor": {3, parts, "wires all parts; the only one that knows them all, and no simulator"},
 
-	"bench": {4, append([]string{"bmc/ipmi", "bmc/redfish", "sim/redfish", "client", "cluster", "conductor", "persistence/raftstore", "persistence/seal", "sim", "sim/agents"}, contracts...), "measures from outside: the whole, and the parts whose cost the docs name"},
+	"bench":                   {4, append([]string{"bmc/ipmi", "bmc/redfish", "sim/redfish", "client", "cluster", "conductor", "persistence/datadir", "persistence/logfile", "persistence/raftstore", "persistence/seal", "sim", "sim/agents"}, contracts...), "measures from outside: the whole, and the parts whose cost the docs name"},
+	"bench/internal/machines": {4, []string{"node"}, "makes up the data of real servers, and knows no conductor"},
+	"bench/internal/fill":     {4, append([]string{"client", "conductor"}, contracts...), "gives a conductor's nodes that data, and measures nothing"},
 
 	"internal/cli/ui":       {5, nil, "output and progress know nothing of the API"},
 	"internal/cli/cmdutil":  {5, []string{"client", "internal/cli/ui", "node", "persistence/datadir"}, "what all commands get: the API's client, files and usage errors"},

@@ -19,6 +19,7 @@ type APIConfig struct {
 	Rounds   int
 	Only     string // runs the cases whose names contain it; "" = all
 	Dir      string // for its data
+	Heft
 	Progress
 }
 
@@ -46,6 +47,7 @@ func API(ctx context.Context, cfg APIConfig) (*Report, error) {
 		return nil, err
 	}
 	r := newReport("api", cfg.Nodes, cfg.Rounds)
+	cfg.describe(r)
 	r.Notes = append(r.Notes,
 		fmt.Sprintf("%d clients, %s a turn. Client and server share the machine, and one process: CPU times include both.", cfg.Clients, cfg.For),
 		"The rows \""+healthName+"\" and \"GET one node\" use net/http's client; all others use a minimal one.",

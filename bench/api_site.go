@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"ferrite/bench/internal/fill"
 	"ferrite/conductor"
 )
 
@@ -44,6 +45,9 @@ func newAPISite(ctx context.Context, cfg APIConfig) (*apiSite, error) {
 	err = c.Seed(ctx, cfg.Nodes, func(i int) (string, map[string]any) { return s.name(i), driverInfo(i, 623) })
 	if err == nil {
 		err = await(ctx, 10*time.Minute, func() bool { return c.Activated() >= cfg.Nodes })
+	}
+	if err == nil {
+		err = cfg.equip(cfg.Nodes, s.name, cfg.Progress, func(o fill.Order) error { return fill.Nodes(ctx, c, o) })
 	}
 	if err != nil {
 		s.close()

@@ -18,6 +18,7 @@ import (
 	"sync"
 	"time"
 
+	"ferrite/bench/internal/datasync"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/raftstore"
@@ -283,7 +284,7 @@ func appends(dir string, row *Row, d time.Duration) error {
 		if _, err := f.Write(block); err != nil {
 			return err
 		}
-		if err := datasync(f); err != nil {
+		if err := datasync.File(f); err != nil {
 			return err
 		}
 		times = append(times, float64(time.Since(t).Microseconds())/1e3)

@@ -6,11 +6,9 @@ package bench
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"net"
-	"os"
 	"slices"
 	"time"
 
@@ -46,31 +44,12 @@ func DeployTakeover(ctx context.Context, cfg DeployConfig) (*Report, error) {
 
 // startCluster starts s.cluster. The first member serves the machines.
 func (s *installation) startCluster(c setup) (url string, err error) {
-	host := func(i int) string { return fmt.Sprintf("127.0.%d.%d", 100+os.Getpid()%100, i+1) }
-	c.Kind, c.Interval, c.Profile, c.Key = "member", time.Hour, "fast", []byte(rand.Text() + rand.Text())[:32]
-	for i := range members {
-		c.Join = append(c.Join, net.JoinHostPort(host(i), "7946"))
-	}
-	for i := range members {
-		if c.Dir, err = os.MkdirTemp(s.cfg.Dir, name(i)); err != nil {
-			return "", err
-		}
-		if c.Name, c.Host = name(i), host(i); i > 0 {
-			c.Boot = net.JoinHostPort(c.Host, "0")
-		}
-		h, err := start(s.ctx, s.cfg.Self, c)
-		if err != nil {
-			return "", err
-		}
-		s.crew.all, s.cluster = append(s.crew.all, h), append(s.cluster, h)
-	}
-	for _, h := range s.cluster {
-		if err := h.ready(); err != nil {
-			return "", err
-		}
+	c.Interval = time.Hour
+	if s.cluster, _, err = s.crew.hireMembers(c); err != nil {
+		return "", err
 	}
 	s.at = s.cluster[0]
-	return "http://" + net.JoinHostPort(host(0), "6385"), nil
+	return "http://" + net.JoinHostPort(memberHost(0), "6385"), nil
 }
 
 func (s *installation) killOwner(row *Row) error {

@@ -12,7 +12,7 @@ import (
 // freshness lets conductors with live and with dead BMCs sweep side by side, and measures how long ago each live node's power
 // was confirmed.
 func freshness(ctx context.Context, cfg SyncConfig, r *Report) error {
-	w := &crew{ctx: ctx, self: cfg.Self, dir: cfg.Dir}
+	w := cfg.crew(ctx)
 	defer w.goHome()
 	type fleet struct {
 		row  *Row

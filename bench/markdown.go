@@ -27,6 +27,16 @@ func (r *Report) Markdown() string {
 			fmt.Fprintf(&b, "| %s : %s | %s | %s | %s-%s |\n", q.A, q.B, q.Figure, digits(q.Median), digits(q.Min), digits(q.Max))
 		}
 	}
+	if len(r.Goals) > 0 {
+		fmt.Fprintf(&b, "\n| goal | measured | at most | met |\n|---|---|---|---|\n")
+		for _, g := range r.Goals {
+			met := "**no**"
+			if g.Met {
+				met = "yes"
+			}
+			fmt.Fprintf(&b, "| %s | %s | %s | %s |\n", g.What, cell(g.Measured, true), digits(g.AtMost), met)
+		}
+	}
 	for _, n := range r.Notes {
 		fmt.Fprintf(&b, "\n%s\n", n)
 	}

@@ -5,12 +5,15 @@ package bench
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
 	"log/slog"
 	"maps"
 	"net"
+	"os"
 	"time"
 
+	"ferrite/bench/internal/link"
 	"ferrite/conductor"
 	"ferrite/console/stream"
 	"ferrite/node"
@@ -18,8 +21,9 @@ import (
 
 // member is a conductor that is one of several, in a process of its own.
 type member struct {
-	c *conductor.Conductor
-	s setup
+	c    *conductor.Conductor
+	s    setup
+	link *link.Link // nil = no member is behind a slow link
 }
 
 func newMember(ctx context.Context, s setup) (role, error) {
@@ -31,12 +35,47 @@ func newMember(ctx context.Context, s setup) (role, error) {
 		Gossip: net.JoinHostPort(s.Host, "7946"), Raft: net.JoinHostPort(s.Host, "7947"), Remote: net.JoinHostPort(s.Host, "7948"),
 		Join: s.Join, Expect: len(s.Join), Profile: s.Profile,
 	}
+	m := &member{s: s}
+	if s.Mbit > 0 {
+		m.link = link.New(s.Host, s.Slow, float64(s.Mbit)*1e6)
+		cc.Cluster.Cable = m.link
+	}
 	installs(&cc, s)
-	c, err := conductor.Start(ctx, cc)
-	if err != nil {
+	var err error
+	if m.c, err = conductor.Start(ctx, cc); err != nil {
 		return nil, fmt.Errorf("%s: %w", s.Name, err)
 	}
-	return &member{c, s}, nil
+	return m, nil
+}
+
+// memberHost is the address of a member. It depends on the bench's process, so that several benches can run at once.
+func memberHost(i int) string { return fmt.Sprintf("127.0.%d.%d", 100+os.Getpid()%100, i+1) }
+
+// hireMembers starts a cluster and waits until it is ready. Only the first member serves machines at s.Boot.
+func (c *crew) hireMembers(s setup) (all []*helper, setups []setup, err error) {
+	s.Kind, s.Profile, s.Key, s.Slow = "member", "fast", []byte(rand.Text() + rand.Text())[:32], memberHost(members-1)
+	for i := range members {
+		s.Join = append(s.Join, net.JoinHostPort(memberHost(i), "7946"))
+	}
+	for i := range members {
+		if s.Dir, err = os.MkdirTemp(c.dir, name(i)); err != nil {
+			return nil, nil, err
+		}
+		if s.Name, s.Host = name(i), memberHost(i); i > 0 && s.Boot != "" {
+			s.Boot = net.JoinHostPort(s.Host, "0")
+		}
+		h, err := start(c.ctx, c.self, s)
+		if err != nil {
+			return nil, nil, err
+		}
+		c.all, all, setups = append(c.all, h), append(all, h), append(setups, s)
+	}
+	for _, h := range all {
+		if err := h.ready(); err != nil {
+			return nil, nil, err
+		}
+	}
+	return all, setups, nil
 }
 
 // defaultToSOL gives new nodes a serial console.
@@ -50,10 +89,9 @@ func defaultToSOL(cc *conductor.Config) {
 func (m *member) do(ctx context.Context, q request) (reply, error) {
 	switch q.Do {
 	case "seed": // N nodes
-		from := 0
-		return reply{}, m.c.Seed(ctx, q.N, func(i int) (string, map[string]any) {
-			return fmt.Sprintf("n%06d", from+i), driverInfo(from+i, m.s.Port)
-		})
+		return reply{}, m.c.Seed(ctx, q.N, func(i int) (string, map[string]any) { return ident(i), driverInfo(i, m.s.Port) })
+	case "seed fakes": // N nodes without a BMC
+		return reply{}, m.c.SeedAs(ctx, "fake-hardware", q.N, func(i int) (string, map[string]any) { return ident(q.From + i), nil })
 	case "sweep": // how many nodes it has, how many of them were confirmed by their BMC since it has them; the log's leader
 		a := reply{Count: m.c.Activated()}
 		m.c.Fleet().Sweep().Ages(time.Now(), func(time.Duration) { a.Seen++ })
@@ -75,7 +113,11 @@ func (m *member) do(ctx context.Context, q request) (reply, error) {
 		leader, _, _ := m.c.Store().Role()
 		return reply{Count: m.c.Activated(), Text: leader}, nil
 	}
-	return reply{}, fmt.Errorf("a member cannot %q", q.Do)
+	a, err := weigh(ctx, m.c, q)
+	if m.link != nil {
+		a.Usage.Sent = float64(m.link.Bytes())
+	}
+	return a, err
 }
 
 func (m *member) close() {

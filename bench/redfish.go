@@ -30,9 +30,10 @@ const (
 // syncRedfish is Sync over Redfish.
 func syncRedfish(ctx context.Context, cfg SyncConfig) (*Report, error) {
 	r := newReport("sync-redfish", cfg.BMCs, cfg.Rounds)
+	cfg.describe(r)
 	r.Notes = append(r.Notes, "Ferrite and plain TCP ask for power and health with $select; gofish and sushy read the whole system, as their users do. "+
 		"The simulators share the cores and limit the rates; CPU, and memory at rest, are those of the contender's process alone.")
-	w := &crew{ctx: ctx, self: cfg.Self, dir: cfg.Dir}
+	w := cfg.crew(ctx)
 	defer w.goHome()
 	all, err := redfishContenders(w, cfg, r)
 	if err != nil {

@@ -33,6 +33,9 @@ func SpreadOf(v []float64) Spread {
 	return Spread{Median: m, Min: s[0], Max: s[len(s)-1]}
 }
 
+// times scales a spread.
+func (s Spread) times(f float64) Spread { return Spread{s.Median * f, s.Min * f, s.Max * f} }
+
 // Figures every power sync row has; other figures have names of their own, with their unit at the end.
 const (
 	figRate = "nodes_per_s"
@@ -85,6 +88,9 @@ func (x *Row) sum() {
 	}
 }
 
+// spread summarizes the rounds of a figure so far.
+func (x *Row) spread(figure string) Spread { return SpreadOf(x.rounds[figure]) }
+
 // figure finds one by name.
 func (x *Row) figure(name string) (Spread, bool) {
 	switch {
@@ -107,6 +113,14 @@ type Ratio struct {
 	Median float64 `json:"median"`
 	Min    float64 `json:"min"`
 	Max    float64 `json:"max"`
+}
+
+// Goal is a figure or a ratio with its limit. The median is judged.
+type Goal struct {
+	What     string  `json:"what"`
+	Measured Spread  `json:"measured"`
+	AtMost   float64 `json:"at_most"`
+	Met      bool    `json:"met"`
 }
 
 // Curve is a line of a plot.
@@ -143,6 +157,7 @@ type Report struct {
 	Load     string            `json:"load"` // load average as it began: other work makes figures worse
 	Results  []*Row            `json:"results"`
 	Ratios   []Ratio           `json:"ratios"`
+	Goals    []Goal            `json:"goals,omitempty"`
 	Charts   []Chart           `json:"charts,omitempty"`
 	Notes    []string          `json:"notes,omitempty"`
 }
@@ -169,23 +184,34 @@ func (r *Report) find(name string) *Row {
 	return nil
 }
 
-// compare adds the ratio of a's to b's figure, round by round; a contender that did not take part in every round is compared by medians.
+// compare adds the ratio of a's to b's figure, if it has one.
 func (r *Report) compare(a, b *Row, figure string) {
+	if len(a.rounds[figure]) > 0 && len(b.rounds[figure]) > 0 {
+		s := ratioOf(a, b, figure)
+		r.Ratios = append(r.Ratios, Ratio{A: a.Name, B: b.Name, Figure: figure, Median: s.Median, Min: s.Min, Max: s.Max})
+	}
+}
+
+// ratioOf divides a's figure by b's, round by round; a contender that did not take part in every round is compared by medians. Rounds in
+// which b's figure is 0 have no ratio.
+func ratioOf(a, b *Row, figure string) Spread {
 	va, vb := a.rounds[figure], b.rounds[figure]
-	if len(va) == 0 || len(vb) == 0 {
-		return
+	if len(va) != len(vb) {
+		sa, median := SpreadOf(va), SpreadOf(vb).Median
+		va, vb = []float64{sa.Min, sa.Median, sa.Max}, []float64{median, median, median}
 	}
 	var v []float64
-	if len(va) == len(vb) {
-		for i := range va {
+	for i := range va {
+		if vb[i] != 0 {
 			v = append(v, va[i]/vb[i])
 		}
-	} else {
-		sa, sb := SpreadOf(va), SpreadOf(vb)
-		v = []float64{sa.Min / sb.Median, sa.Median / sb.Median, sa.Max / sb.Median}
 	}
-	s := SpreadOf(v)
-	r.Ratios = append(r.Ratios, Ratio{A: a.Name, B: b.Name, Figure: figure, Median: s.Median, Min: s.Min, Max: s.Max})
+	return SpreadOf(v)
+}
+
+// goal judges a measurement. One that this system cannot make is 0, and does not meet its goal.
+func (r *Report) goal(what string, measured Spread, most float64) {
+	r.Goals = append(r.Goals, Goal{What: what, Measured: measured, AtMost: most, Met: measured.Median != 0 && measured.Median <= most})
 }
 
 // sum makes all spreads.

@@ -16,6 +16,7 @@ import (
 	"ferrite/bmc/redfish"
 	"ferrite/conductor"
 	"ferrite/node"
+	"ferrite/persistence"
 	"ferrite/sim"
 )
 
@@ -85,7 +86,9 @@ func newConductorWorker(ctx context.Context, s setup) (role, error) {
 	if w.c, err = conductor.Start(ctx, cc); err != nil {
 		return nil, err
 	}
-	err = w.c.SeedAs(ctx, s.hardwareType(), s.BMCs, func(i int) (string, map[string]any) { return fmt.Sprintf("n%06d", i), s.driverInfo(i) })
+	if w.c.Store().Len(persistence.KindNode) == 0 { // a restarted conductor has its nodes
+		err = w.c.SeedAs(ctx, s.hardwareType(), s.BMCs, func(i int) (string, map[string]any) { return ident(i), s.driverInfo(i) })
+	}
 	if err == nil {
 		err = await(ctx, 3*time.Minute, func() bool { return w.c.Activated() >= w.n })
 	}
@@ -143,14 +146,12 @@ func (w *conductorWorker) do(ctx context.Context, q request) (reply, error) {
 		return reply{}, w.c.SeedAs(ctx, more.hardwareType(), w.n, func(i int) (string, map[string]any) { return ident(w.n + i), more.driverInfo(w.n + i) })
 	case "ages of": // hardware type To
 		return w.agesOf(q.To), nil
-	case "url":
-		return reply{Text: w.c.APIURL()}, nil
 	case "cpu":
 		return reply{Sample: sample{CPU: float64(cpuTime().Microseconds())}, Lost: w.c.SweepFigures().Failures, Writes: w.c.SweepFigures().Polls}, nil
 	case "commits":
 		return reply{Writes: w.c.SweepFigures().Transactions}, nil
 	}
-	return reply{}, fmt.Errorf("a conductor cannot %q", q.Do)
+	return weigh(ctx, w.c, q)
 }
 
 func (w *conductorWorker) settle(ctx context.Context, q request) (reply, error) {

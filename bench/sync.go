@@ -28,7 +28,13 @@ type SyncConfig struct {
 	Sizes    []int         // fleets of Growth
 	Dir      string        // for the workers' data
 	Self     string        // the ferrite binary, for the workers
+	Heft
 	Progress
+}
+
+// crew returns a new group of workers.
+func (c SyncConfig) crew(ctx context.Context) *crew {
+	return &crew{ctx: ctx, self: c.Self, dir: c.Dir, heft: c.Heft, progress: c.Progress}
 }
 
 // Contenders are what Sync can be compared with: the raw limit, our own engine on the socket of systems without batches, and
@@ -62,8 +68,9 @@ func Sync(ctx context.Context, cfg SyncConfig) (*Report, error) {
 		return syncRedfish(ctx, cfg)
 	}
 	r := newReport("sync", cfg.BMCs, cfg.Rounds, tools(cfg.Against)...)
+	cfg.describe(r)
 	r.Notes = append(r.Notes, cfg.pacing()+" The simulator and the echo server share the cores, in processes of their own; CPU and memory are those of the contender's process alone.")
-	w := &crew{ctx: ctx, self: cfg.Self, dir: cfg.Dir}
+	w := cfg.crew(ctx)
 	defer w.goHome()
 	port, err := freeUDP()
 	if err != nil {

@@ -24,6 +24,7 @@ type TakeoverConfig struct {
 	Consoles int           // started before, and restored
 	Dir      string        // for the conductors' data
 	Self     string
+	Heft
 	Progress
 }
 
@@ -39,6 +40,7 @@ const members = 3
 // others have noticed, write to the lost nodes, and sweep them: in turns a follower of the log and its leader.
 func Takeover(ctx context.Context, cfg TakeoverConfig) (*Report, error) {
 	r := newReport(cfg.bench(), cfg.Nodes, cfg.Rounds)
+	cfg.describe(r)
 	s, err := newSite(ctx, cfg)
 	if s != nil {
 		defer s.close()

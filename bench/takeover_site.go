@@ -12,7 +12,6 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"os"
 	"path/filepath"
 	"time"
 )
@@ -22,7 +21,6 @@ type site struct {
 	ctx   context.Context
 	cfg   TakeoverConfig
 	crew  crew
-	net   string // like 127.0.60.
 	setup [members]setup
 	at    [members]*helper
 	http  *http.Client
@@ -45,15 +43,14 @@ func newSite(ctx context.Context, cfg TakeoverConfig) (*site, error) {
 	}
 	key := make([]byte, 32)
 	_, _ = rand.Read(key) // it never fails
-	s.net = fmt.Sprintf("127.0.%d.", 100+os.Getpid()%100)
 	var join []string
 	for i := range members {
-		join = append(join, net.JoinHostPort(s.host(i), "7946"))
+		join = append(join, net.JoinHostPort(memberHost(i), "7946"))
 	}
-	cfg.say("starting %d conductors at %s1 and up", members, s.net)
+	cfg.say("starting %d conductors at %s and up", members, memberHost(0))
 	for i := range members {
 		s.setup[i] = setup{
-			Kind: "member", Name: name(i), Dir: filepath.Join(cfg.Dir, name(i)), Port: port, Interval: cfg.Interval, Host: s.host(i), Join: join, Key: key,
+			Kind: "member", Name: name(i), Dir: filepath.Join(cfg.Dir, name(i)), Port: port, Interval: cfg.Interval, Host: memberHost(i), Join: join, Key: key,
 			Profile: cfg.Profile,
 		}
 		if s.at[i], err = start(ctx, cfg.Self, s.setup[i]); err != nil {
@@ -69,12 +66,13 @@ func newSite(ctx context.Context, cfg TakeoverConfig) (*site, error) {
 	if _, err := s.at[0].ask(request{Do: "seed", N: cfg.Nodes}); err != nil {
 		return s, err
 	}
-	return s, s.settle()
+	if err := s.settle(); err != nil {
+		return s, err
+	}
+	return s, cfg.equip(cfg.Nodes, ident, cfg.Progress, s.at[0].fill)
 }
 
-func (s *site) host(i int) string { return s.net + fmt.Sprint(i+1) }
-
-func (s *site) url(i int) string { return "http://" + net.JoinHostPort(s.host(i), "6385") }
+func (s *site) url(i int) string { return "http://" + net.JoinHostPort(memberHost(i), "6385") }
 
 func (s *site) close() {
 	for _, h := range s.at {

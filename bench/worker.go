@@ -18,6 +18,8 @@ import (
 	"runtime/debug"
 	"sync"
 	"time"
+
+	"ferrite/bench/internal/fill"
 )
 
 // Each contender of ours is a process of its own, a worker: this binary once more, which reads requests from its standard input and answers
@@ -46,20 +48,25 @@ type setup struct {
 	Boot     string        `json:"boot,omitempty"`  // address of the boot server; "" = none
 	Image    string        `json:"image,omitempty"` // URL of what they boot
 	Step     time.Duration `json:"step,omitempty"`  // how long a step of an agent takes
+	Mbit     int           `json:"mbit,omitempty"`  // a second, of the link to the host Slow; 0 = no limit
+	Slow     string        `json:"slow,omitempty"`
 }
 
 // request is one thing to do.
 type request struct {
-	Do     string `json:"do"`
-	N      int    `json:"n,omitempty"`
-	Window int64  `json:"window,omitempty"`
-	To     string `json:"to,omitempty"`
+	Do     string      `json:"do"`
+	N      int         `json:"n,omitempty"`
+	From   int         `json:"from,omitempty"`
+	Window int64       `json:"window,omitempty"`
+	Fill   *fill.Order `json:"fill,omitempty"`
+	To     string      `json:"to,omitempty"`
 }
 
 // reply is the result of a request; which fields count depends on the request.
 type reply struct {
 	Err    string    `json:"err,omitempty"`
 	Sample sample    `json:"sample"`
+	Usage  usage     `json:"usage,omitzero"`
 	RSS    int64     `json:"rss,omitempty"`
 	Heap   int64     `json:"heap,omitempty"`
 	Count  int       `json:"count,omitempty"`
@@ -268,10 +275,13 @@ type crew struct {
 	self string
 	dir  string // the bench's folder
 	all  []*helper
+
+	heft     Heft     // of the nodes of its lone conductors
+	progress Progress // of making those real
 }
 
 func (c *crew) hire(s setup) (*helper, error) {
-	if s.Kind == "conductor" {
+	if s.Kind == "conductor" && s.Dir == "" {
 		dir, err := os.MkdirTemp(c.dir, s.Kind)
 		if err != nil {
 			return nil, err
@@ -279,8 +289,11 @@ func (c *crew) hire(s setup) (*helper, error) {
 		s.Dir = dir
 	}
 	h, err := hire(c.ctx, c.self, s)
-	if err == nil {
-		c.all = append(c.all, h)
+	if err != nil {
+		return nil, err
+	}
+	if c.all = append(c.all, h); s.Kind == "conductor" {
+		err = c.heft.equip(s.BMCs, ident, c.progress, h.fill)
 	}
 	return h, err
 }

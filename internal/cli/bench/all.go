@@ -81,7 +81,7 @@ All flags are checked before the first bench starts. A failed bench does not sto
 			}
 			rows := benchRows(f.quick, other)
 			for i, args := range rows {
-				for _, x := range [][2]string{{"--out", f.out}, {"--compare", f.compare}} {
+				for _, x := range [][2]string{{"--out", f.out}, {"--compare", f.compare}, {"--output", f.output}} {
 					if x[1] != "" {
 						args = append(args, x[0], x[1])
 					}

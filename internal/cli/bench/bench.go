@@ -21,13 +21,13 @@ import (
 func New(env *cmdutil.Env) *cobra.Command {
 	return cmdutil.Group("bench", "Measure Ferrite against raw limits and other tools",
 		`Measure Ferrite against raw limits and other tools, which take turns within one run. All load goes to loopback. Each bench
-prints a Markdown table. --out saves it with JSON, a file for benchstat, and plots.
+prints a Markdown table, or JSON with -o json. --out saves it with JSON, a file for benchstat, and plots.
 
 --compare checks the run against saved results: ratios to the raw echo, the tools and the disk, memory, allocations, commits,
 takeover time, and the cost of a node in large and small fleets. With both flags, only a run that passes replaces the saved
 one. A worse run is saved as "-worse", an incomplete one as "-part".`,
 		"  ferrite bench sync --bmcs 1000\n  ferrite bench all --out bench/results",
-		newSync(env), newGrowth(env), newAPI(env), newCommit(env), newTakeover(env), newConsole(env), newDeploy(env), newScale(), newAll(env), newWorker())
+		newSync(env), newGrowth(env), newAPI(env), newCommit(env), newTakeover(env), newConsole(env), newDeploy(env), newWeight(env), newScale(), newAll(env), newWorker())
 }
 
 func newSync(env *cmdutil.Env) *cobra.Command {
@@ -59,6 +59,10 @@ states. The simulator, the echo server and each contender are separate processes
 					against = strings.Join(contenders, ",")
 				}
 			}
+			if cfg.Mixed && cfg.Real {
+				return cmdutil.Usagef("--real is for --protocol ipmi and redfish, not for mixed")
+			}
+			name = cfg.Name(name)
 			cfg.Paced, cfg.Against = pacing == "on", nil
 			for _, v := range cfg.Dead {
 				if !(v >= 0) || float64(cfg.BMCs)*(1-v) < 1 {
@@ -84,6 +88,7 @@ states. The simulator, the echo server and each contender are separate processes
 		},
 	}
 	f.add(c)
+	f.addReal(c, &cfg.Heft)
 	c.Flags().IntVar(&cfg.BMCs, "bmcs", 1000, "how many BMCs")
 	c.Flags().IntVar(&cfg.Rounds, "rounds", 7, "how many rounds")
 	c.Flags().Int64Var(&cfg.Window, "window", 512, "concurrent readings")
@@ -130,15 +135,16 @@ a time. Reads and PATCH also run on a tenth of the fleet. Client and server shar
 		Example: `  ferrite bench api --bmcs 1000 --clients 8
   ferrite bench api --bmcs 50000 --clients 64 --watchers 5000
   ferrite bench api --bmcs 500000 --clients 64 --rounds 1 --only list,PATCH`,
-		PreRunE: func(c *cobra.Command, _ []string) error { return f.check(c, "api", cfg.Nodes) },
+		PreRunE: func(c *cobra.Command, _ []string) error { return f.check(c, cfg.Name("api"), cfg.Nodes) },
 		RunE: func(c *cobra.Command, _ []string) error {
-			return f.run(c, "api", cfg.Nodes, func(ctx context.Context, at place, p bench.Progress) (*bench.Report, error) {
+			return f.run(c, cfg.Name("api"), cfg.Nodes, func(ctx context.Context, at place, p bench.Progress) (*bench.Report, error) {
 				cfg.Dir, cfg.Progress = at.dir, p
 				return bench.API(ctx, cfg)
 			})
 		},
 	}
 	f.add(c)
+	f.addReal(c, &cfg.Heft)
 	c.Flags().IntVar(&cfg.Nodes, "bmcs", 1000, "how many nodes are stored")
 	c.Flags().IntVar(&cfg.Rounds, "rounds", 3, "how many rounds")
 	c.Flags().IntVar(&cfg.Clients, "clients", 8, "concurrent clients")
@@ -156,14 +162,7 @@ func newCommit(env *cmdutil.Env) *cobra.Command {
 		Long: `Writes nodes of 3 KB with one event each, from many writers, into logs of one, three and five voters that speak over loopback
 TCP, at the leader and at a follower; and calls another process as conductors call each other. --dir puts the logs on a disk.`,
 		Example: "  ferrite bench commit --rounds 3 --dir /var/tmp",
-		PreRunE: func(c *cobra.Command, _ []string) error {
-			if f.disk != "" {
-				if err := writable(f.disk); err != nil {
-					return cmdutil.Usagef("--dir is %q, and nothing can be written there: %w", f.disk, err)
-				}
-			}
-			return f.check(c, "commit", 0)
-		},
+		PreRunE: func(c *cobra.Command, _ []string) error { return f.check(c, "commit", 0) },
 		RunE: func(c *cobra.Command, _ []string) error {
 			return f.run(c, "commit", 0, func(ctx context.Context, at place, p bench.Progress) (*bench.Report, error) {
 				cfg.Self, cfg.Dir, cfg.Progress = at.self, at.dir, p
@@ -190,15 +189,16 @@ func newTakeover(env *cmdutil.Env) *cobra.Command {
 leader. Measures the time until the others notice, until each lost node accepts a write, and until all are back in the power
 sync and read from their BMCs. Also reports the longest time that a reader gets no answer.`,
 		Example: "  ferrite bench takeover --bmcs 10000 --rounds 3 --out bench/results",
-		PreRunE: func(c *cobra.Command, _ []string) error { return f.checkTakeover(c, "takeover", cfg) },
+		PreRunE: func(c *cobra.Command, _ []string) error { return f.checkTakeover(c, cfg.Name("takeover"), cfg) },
 		RunE: func(c *cobra.Command, _ []string) error {
-			return f.run(c, "takeover", cfg.Nodes, func(ctx context.Context, at place, p bench.Progress) (*bench.Report, error) {
+			return f.run(c, cfg.Name("takeover"), cfg.Nodes, func(ctx context.Context, at place, p bench.Progress) (*bench.Report, error) {
 				cfg.Self, cfg.Dir, cfg.Progress = at.self, at.dir, p
 				return bench.Takeover(ctx, cfg)
 			})
 		},
 	}
 	f.add(c)
+	f.addReal(c, &cfg.Heft)
 	takeoverFlags(c, &cfg)
 	return c
 }

@@ -4,6 +4,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -31,11 +32,15 @@ type benchFlags struct {
 	out, compare string
 	quick        bool   // a short run: saved under other names, and compared only with quick runs
 	disk         string // folder on the disk that is measured; "" = where temporary files go
+	keepData     bool   // the data folders stay after the run
+	driveKB      *int   // nil = the bench has no config drives
+	output       string
 }
 
 func (f *benchFlags) add(c *cobra.Command) {
 	c.Flags().StringVar(&f.out, "out", "", "folder to save the result in: JSON, Markdown, benchstat, plots")
 	c.Flags().StringVar(&f.compare, "compare", "", "folder of saved results: fail when a ratio to others, memory, allocations or commits are more than 20 % worse than in the last one")
+	c.Flags().StringVarP(&f.output, "output", "o", "table", "table, json or yaml")
 	c.Flags().BoolVar(&f.quick, "quick", false, "keep the result as one of a short run")
 	_ = c.Flags().MarkHidden("quick") // "bench all" shows it
 }
@@ -52,6 +57,14 @@ func (f *benchFlags) set() string {
 func (f *benchFlags) check(c *cobra.Command, what string, bmcs int) error {
 	if err := checkCounts(c.Flags()); err != nil {
 		return err
+	}
+	if err := cmp.Or(cmdutil.OneOf("output", f.output, "table", "json", "yaml"), f.checkDrive(c)); err != nil {
+		return err
+	}
+	if f.disk != "" {
+		if err := writable(f.disk); err != nil {
+			return cmdutil.Usagef("--dir is %q, and nothing can be written there: %w", f.disk, err)
+		}
 	}
 	if f.out != "" {
 		err := os.MkdirAll(f.out, 0o755) //nolint:gosec // results are for everybody
@@ -89,6 +102,9 @@ func writable(dir string) error {
 func (f *benchFlags) scratch() (dir string, end func(), err error) {
 	if dir, err = os.MkdirTemp(f.disk, "ferrite-bench"); err != nil {
 		return "", nil, err
+	}
+	if f.keepData {
+		return dir, func() {}, nil
 	}
 	remove := func() { _ = os.RemoveAll(dir) }
 	f.env.OnAbort.Store(&remove)
@@ -130,23 +146,27 @@ func (f *benchFlags) run(c *cobra.Command, what string, bmcs int, work func(ctx 
 	defer clean()
 	p, end := benchProgress(c.ErrOrStderr(), what)
 	r, err := work(c.Context(), place{self, dir}, p)
-	end()
+	if end(); f.keepData {
+		fmt.Fprintln(c.ErrOrStderr(), "the data folders are in", dir)
+	}
 	if c.Context().Err() != nil { // interrupted: ignore the result
 		return fmt.Errorf("bench %s: interrupted; nothing of this run is kept", what)
 	}
 	if err != nil {
 		return fmt.Errorf("bench %s: %w", what, err)
 	}
-	r.Versions["ferrite"] = f.env.Version
+	r.Versions["ferrite"], r.Set = f.env.Version, f.set()
+	if f.output != "table" {
+		return errors.Join(ui.Print(c.OutOrStdout(), r, f.output), f.keep(c, c.ErrOrStderr(), r))
+	}
 	fmt.Fprint(c.OutOrStdout(), r.Markdown())
-	return f.keep(c, r)
+	return f.keep(c, c.OutOrStdout(), r)
 }
 
 // keep compares a report with the baseline and saves it. It replaces the baseline only if it passes, so that the next run is not compared
 // with a bad one.
-func (f *benchFlags) keep(c *cobra.Command, r *bench.Report) error {
-	r.Set = f.set()
-	beside, verdict := f.verdict(c.OutOrStdout(), r)
+func (f *benchFlags) keep(c *cobra.Command, comparison io.Writer, r *bench.Report) error {
+	beside, verdict := f.verdict(comparison, r)
 	if f.out == "" {
 		return verdict
 	}

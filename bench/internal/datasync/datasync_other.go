@@ -3,9 +3,9 @@
 
 //go:build !linux
 
-package bench
+package datasync
 
 import "os"
 
-// datasync flushes the file's data to disk.
-func datasync(f *os.File) error { return f.Sync() }
+// File flushes the file's data to disk.
+func File(f *os.File) error { return f.Sync() }
