@@ -90,3 +90,17 @@ func Flip(b []byte, at int) []byte {
 	b[at] ^= 0x10
 	return b
 }
+
+// Decay flips a bit as a failing disk does: the file keeps its time. A second call repairs it.
+func Decay(t *testing.T, file string, at int64) {
+	t.Helper()
+	info, err := os.Stat(file)
+	require.NoError(t, err)
+	f, err := os.OpenFile(file, os.O_RDWR, 0)
+	require.NoError(t, err)
+	b := make([]byte, 1)
+	_, err = f.ReadAt(b, at)
+	require.NoError(t, err)
+	_, err = f.WriteAt(Flip(b, 0), at)
+	require.NoError(t, errors.Join(err, f.Close(), os.Chtimes(file, info.ModTime(), info.ModTime())))
+}

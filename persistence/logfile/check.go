@@ -15,6 +15,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"sync"
+	"sync/atomic"
 
 	"github.com/hashicorp/raft-wal/segment"
 	"github.com/hashicorp/raft-wal/types"
@@ -48,39 +50,60 @@ type walked struct {
 	index           uint64 // where its index begins; 0 = there is none
 	clean           bool   // nothing but zeros follows
 	why             string // what ended the walk, when that is not zeros
+	marks           []mark // the outline of its entries
 }
 
-// checkSegments reads every live log file before the log is opened: all acknowledged entries must be present. An incomplete batch at the
-// end of the newest file comes from a crash and was never acknowledged, unless a complete batch follows it.
-func checkSegments(dir string, state types.PersistentState) (tail walked, err error) {
+// checkSegments reads the live log files before the log is opened: all acknowledged entries must be present. An incomplete batch at the
+// end of the newest file comes from a crash and was never acknowledged, unless a complete batch follows it. With quickly, the files that
+// have an outline are left for later.
+func checkSegments(dir string, state types.PersistentState, quickly bool) (all []*logFile, err error) {
 	if err := strangers(dir); err != nil {
-		return tail, err
+		return nil, err
 	}
 	for i, info := range state.Segments {
-		file := filepath.Join(dir, segment.FileName(info))
-		sealed := !info.SealTime.IsZero()
-		if sealed == (i == len(state.Segments)-1) {
-			return tail, datadir.Damaged(filepath.Join(dir, walMetaName), "it lists %d files, of which number %d is closed: %t", len(state.Segments), i+1, sealed)
+		f := &logFile{path: filepath.Join(dir, segment.FileName(info)), info: info}
+		if sealed := f.sealed(); sealed == (i == len(state.Segments)-1) {
+			return nil, datadir.Damaged(filepath.Join(dir, walMetaName), "it lists %d files, of which number %d is closed: %t", len(state.Segments), i+1, sealed)
 		}
 		if i > 0 && info.MinIndex != state.Segments[i-1].MaxIndex+1 {
-			return tail, datadir.Damaged(filepath.Join(dir, walMetaName), "it lists a file from entry %d on after one that ends at %d", info.MinIndex, state.Segments[i-1].MaxIndex)
+			return nil, datadir.Damaged(filepath.Join(dir, walMetaName), "it lists a file from entry %d on after one that ends at %d", info.MinIndex, state.Segments[i-1].MaxIndex)
 		}
-		w, err := walkSegment(file)
-		switch {
-		case errors.Is(err, fs.ErrNotExist) && !sealed:
-			tail = walked{}
-			continue // a crash preceded the creation of this file; checkLog detects other gaps
-		case errors.Is(err, fs.ErrNotExist):
-			return tail, fmt.Errorf("%w (it held the entries %d to %d of the log)", datadir.Damaged(file, "it is gone"), info.MinIndex, info.MaxIndex)
-		case err != nil:
-			return tail, err
+		if f.outlined = f.sealed() && f.readOutline(); quickly && f.outlined {
+			f.unread.Store(true)
+		} else if f.walked, err = f.check(); err != nil {
+			return nil, err
 		}
-		if err := w.fits(file, info, sealed); err != nil {
-			return tail, err
-		}
-		tail = w
+		all = append(all, f)
 	}
-	return tail, nil
+	return all, nil
+}
+
+// logFile is a file of the log, as it was when the log was opened.
+type logFile struct {
+	walked // only its marks, if the file was left for later
+
+	path     string
+	info     types.SegmentInfo
+	outlined bool // it has a valid outline
+
+	unread  atomic.Bool // it must be checked before an entry of it is used
+	reading sync.Mutex  // is held during that check
+}
+
+func (f *logFile) sealed() bool { return !f.info.SealTime.IsZero() }
+
+// check reads the whole file.
+func (f *logFile) check() (walked, error) {
+	w, err := walkSegment(f.path)
+	switch {
+	case errors.Is(err, fs.ErrNotExist) && !f.sealed():
+		return walked{}, nil // a crash preceded the creation of this file; checkLog detects other gaps
+	case errors.Is(err, fs.ErrNotExist):
+		return w, fmt.Errorf("%w (it held the entries %d to %d of the log)", datadir.Damaged(f.path, "it is gone"), f.info.MinIndex, f.info.MaxIndex)
+	case err != nil:
+		return w, err
+	}
+	return w, w.fits(f.path, f.info, f.sealed())
 }
 
 // strangers refuses files that raft-wal would mistake for its own.
@@ -173,6 +196,7 @@ func walkSegment(file string) (w walked, err error) {
 		sum     uint32
 		entries uint64
 		index   uint64
+		marks   []mark
 	)
 	// take reads up to the next n bytes of the file into the checksum; short means EOF.
 	take := func(n int64) (short bool, err error) {
@@ -216,7 +240,7 @@ func walkSegment(file string) (w walked, err error) {
 				return w, err
 			}
 			at, sum = at+walFrame, 0
-			w.end, w.entries, w.index = at, entries, index
+			w.end, w.entries, w.index, w.marks = at, entries, index, marks
 			continue
 		case kind == walCommit:
 			w.why = fmt.Sprintf("the sum of the batch there is %08x, wanted %08x", sum, n)
@@ -230,6 +254,9 @@ func walkSegment(file string) (w walked, err error) {
 			w.why = fmt.Sprintf("the batch there ends at byte %d without its sum", at)
 			return w, nil
 		case kind == walEntry:
+			if marks, err = appendMark(marks, w.base+entries, r, int(n)); err != nil {
+				return w, fmt.Errorf("%s: byte %d: %w", file, at, err)
+			}
 			entries++
 		default:
 			index = uint64(at) + walFrame

@@ -10,7 +10,7 @@
 //	snaps, err := logfile.OpenSnapshots(string(dir), logger)
 //
 // raft-wal silently ignores data that it cannot read. check.go therefore verifies its files first, and meta.go keeps a checksum of the file
-// that lists them.
+// that lists them. OpenQuickly leaves the completed files for their first read, and outline.go gives raft what it needs of them at a start.
 //
 // # Concurrency
 //

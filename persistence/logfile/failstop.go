@@ -4,9 +4,12 @@
 package logfile
 
 import (
+	"errors"
 	"fmt"
 
 	"github.com/hashicorp/raft"
+
+	"ferrite/persistence/datadir"
 )
 
 // Store is what raft needs of its log file.
@@ -18,7 +21,7 @@ type Store interface {
 }
 
 // FailStop ends the process on the first failed write: hashicorp/raft would continue, and a retried fsync may succeed without having
-// written.
+// written. It does the same when a read finds damage.
 type FailStop struct {
 	Store
 	Fail func(error) // ends the process
@@ -44,7 +47,11 @@ func (g FailStop) GetLog(index uint64, l *raft.Log) error {
 	if err != nil {
 		return err
 	}
-	return g.Store.GetLog(index, l)
+	err = g.Store.GetLog(index, l)
+	if err != nil && errors.As(err, new(*datadir.Damage)) { // raft would try again for ever
+		g.Fail(err)
+	}
+	return err
 }
 
 // StoreLog implements raft.LogStore.

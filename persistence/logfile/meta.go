@@ -27,6 +27,8 @@ type metaStore struct {
 	metadb.BoltMetaDB
 	dir  string
 	sums *os.File // nil = none yet
+	// listed is called with each new list of files, once it is stored. May be nil.
+	listed func(types.PersistentState)
 
 	changing sync.Mutex // serializes changes: different goroutines write the file list and the term and vote
 }
@@ -61,7 +63,11 @@ func (m *metaStore) Load(dir string) (types.PersistentState, error) {
 
 // CommitState implements types.MetaStore.
 func (m *metaStore) CommitState(s types.PersistentState) error {
-	return m.change(func() error { return m.BoltMetaDB.CommitState(s) })
+	err := m.change(func() error { return m.BoltMetaDB.CommitState(s) })
+	if err == nil && m.listed != nil {
+		m.listed(s)
+	}
+	return err
 }
 
 // SetStable implements types.MetaStore.

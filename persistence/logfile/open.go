@@ -6,6 +6,7 @@ package logfile
 import (
 	"errors"
 	"fmt"
+	"sort"
 	"sync/atomic"
 
 	"github.com/hashicorp/raft"
@@ -20,28 +21,76 @@ const SegmentSize = 16 << 20
 type Log struct {
 	*wal.WAL
 	rotation *rotationWatch
+	files    []*logFile // in the order of their entries
 }
 
 // Open opens the log's files, after it has read them all: damage is refused before anything is changed.
-func Open(dir string, log *Logger) (*Log, error) {
+func Open(dir string, log *Logger) (*Log, error) { return openChecked(dir, log, false) }
+
+// OpenQuickly is Open without reading the files that have an outline. Each of these is checked before the first of its entries is read.
+func OpenQuickly(dir string, log *Logger) (*Log, error) { return openChecked(dir, log, true) }
+
+func openChecked(dir string, log *Logger, quickly bool) (*Log, error) {
 	meta := &metaStore{dir: dir}
 	state, err := meta.Load(dir)
 	if err != nil {
 		return nil, errors.Join(err, meta.Close())
 	}
-	tail, err := checkSegments(dir, state)
-	if err == nil && tail.index > 0 {
-		err = meta.finishSeal(state, tail)
+	files, err := checkSegments(dir, state, quickly)
+	if last := len(files) - 1; err == nil && last >= 0 && files[last].index > 0 {
+		err = meta.finishSeal(state, files[last].walked)
 	}
 	if err != nil {
 		return nil, errors.Join(err, meta.Close())
 	}
+	meta.listed = newOutliner(dir, files).update
 	rotation := &rotationWatch{Logger: log}
 	w, err := wal.Open(dir, wal.WithLogger(rotation), wal.WithMetaStore(meta), wal.WithSegmentSize(min(SegmentSize, wal.DefaultSegmentSize)))
 	if err != nil {
 		return nil, errors.Join(err, meta.Close())
 	}
-	return &Log{WAL: w, rotation: rotation}, nil
+	return &Log{WAL: w, rotation: rotation, files: files}, nil
+}
+
+// fileOf returns the file that held an entry when the log was opened; nil = none did.
+func (l *Log) fileOf(index uint64) *logFile {
+	i := sort.Search(len(l.files), func(i int) bool { return l.files[i].last() >= index })
+	if i == len(l.files) || index < l.files[i].info.MinIndex {
+		return nil
+	}
+	return l.files[i]
+}
+
+// holds reports whether an entry has not been cut off the log's head.
+func (l *Log) holds(index uint64) bool {
+	first, err := l.FirstIndex()
+	return err == nil && first > 0 && first <= index
+}
+
+// GetLog implements raft.LogStore. raft-wal verifies no checksum when it reads an entry.
+func (l *Log) GetLog(index uint64, entry *raft.Log) error {
+	if f := l.fileOf(index); f != nil {
+		if err := f.checkOnce(); err != nil {
+			if !l.holds(index) { // the file was deleted meanwhile
+				return raft.ErrLogNotFound
+			}
+			return err
+		}
+	}
+	return l.WAL.GetLog(index, entry)
+}
+
+// CheckFrom checks the files with the entries from an index on, so that reading these cannot find damage later.
+func (l *Log) CheckFrom(index uint64) error {
+	for _, f := range l.files {
+		if f.last() < index {
+			continue
+		}
+		if err := f.checkOnce(); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // StoreLog implements raft.LogStore.
