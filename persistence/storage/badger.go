@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"os"
 	"strings"
+	"sync/atomic"
 
 	"github.com/dgraph-io/badger/v4"
 
@@ -28,9 +29,21 @@ type Badger struct {
 // mostFlushes is how many failed memtable flushes, a second apart, Close waits for before it gives up.
 const mostFlushes = 3
 
-// Open opens the database with settings for little memory: 4 MB tables in memory, values from 1 KB on in 32 MB
-// value logs. A transaction may then hold 15 % of 4 MB; fullTx and the limits of an entry stay within it.
-func Open(dir string, log *slog.Logger) (*Badger, error) {
+// Open opens the database after it has checked all of its files.
+func Open(dir string, log *slog.Logger) (*Badger, error) { return openChecked(dir, log, allValues) }
+
+// OpenQuickly is Open without reading the older value logs, whose values are checked when they are read. After such a read has failed, it
+// checks everything again.
+func OpenQuickly(dir string, log *slog.Logger) (*Badger, error) {
+	if suspect(dir) {
+		return Open(dir, log)
+	}
+	return openChecked(dir, log, quickValues)
+}
+
+// openChecked has settings for little memory: 4 MB tables in memory, values from 1 KB on in 32 MB value logs. A transaction may then hold
+// 15 % of 4 MB; FullTx and the limits of an entry stay within it. For budget see stateFiles.
+func openChecked(dir string, log *slog.Logger, budget int64) (*Badger, error) {
 	o := badger.DefaultOptions(dir)
 	o.SyncWrites = true
 	o.MemTableSize = 4 << 20
@@ -43,9 +56,9 @@ func Open(dir string, log *slog.Logger) (*Badger, error) {
 	o.DetectConflicts = false
 	o.MetricsEnabled = false
 	o.VerifyValueChecksum = true
-	words := badgerLog{log, make(chan error, 1)}
+	words := badgerLog{log, make(chan error, 1), new(atomic.Uint64)}
 	o.Logger = words
-	if err := checkState(dir, o, log); err != nil {
+	if err := checkState(dir, o, budget, log); err != nil {
 		return nil, datadir.CannotOpen("state", dir, err)
 	}
 	db, err := badger.Open(o)
@@ -111,15 +124,18 @@ func (b *Badger) Verify() (err error) {
 }
 
 // View implements Storage.
-func (b *Badger) View() View { return badgerView{b.db.NewTransaction(false)} }
+func (b *Badger) View() View { return badgerView{b, b.db.NewTransaction(false)} }
 
-type badgerView struct{ txn *badger.Txn }
+type badgerView struct {
+	b   *Badger
+	txn *badger.Txn
+}
 
 func (v badgerView) Close() { v.txn.Discard() }
 
-func (v badgerView) Get(key []byte) ([]byte, error) { return badgerGet(v.txn, key) }
+func (v badgerView) Get(key []byte) ([]byte, error) { return v.b.get(v.txn, key) }
 
-func badgerGet(txn *badger.Txn, key []byte) ([]byte, error) {
+func (b *Badger) get(txn *badger.Txn, key []byte) ([]byte, error) {
 	item, err := txn.Get(key)
 	if errors.Is(err, badger.ErrKeyNotFound) {
 		return nil, nil
@@ -127,16 +143,7 @@ func badgerGet(txn *badger.Txn, key []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return readValue(item, nil)
-}
-
-// readValue copies an item's value into buf. Badger only logs a failure to read the value log, and returns an empty value.
-func readValue(item *badger.Item, buf []byte) ([]byte, error) {
-	buf, err := item.ValueCopy(buf)
-	if err == nil && len(buf) == 0 && item.ValueSize() > 0 {
-		err = fmt.Errorf("the state is damaged: the value of %q cannot be read", item.Key())
-	}
-	return buf, err
+	return b.readValue(item, nil)
 }
 
 func (v badgerView) Scan(prefix, from []byte, fn func([]byte, func() ([]byte, error)) (bool, error)) error {
@@ -150,7 +157,7 @@ func (v badgerView) Scan(prefix, from []byte, fn func([]byte, func() ([]byte, er
 		item := it.Item()
 		more, err := fn(item.Key(), func() ([]byte, error) {
 			var err error
-			buf, err = readValue(item, buf)
+			buf, err = v.b.readValue(item, buf)
 			return buf, err
 		})
 		if err != nil || !more {
@@ -179,7 +186,7 @@ const (
 	KeyCost = 96
 )
 
-func (t *badgerTx) Get(key []byte) ([]byte, error) { return badgerGet(t.txn, key) }
+func (t *badgerTx) Get(key []byte) ([]byte, error) { return t.b.get(t.txn, key) }
 
 func (t *badgerTx) Keys(prefix []byte, fn func(key []byte)) error {
 	it := t.txn.NewIterator(badger.IteratorOptions{Prefix: prefix})
@@ -223,7 +230,8 @@ func (t *badgerTx) Discard()  { t.txn.Discard() }
 // badgerLog forwards badger's log to slog, with its info level as debug.
 type badgerLog struct {
 	log       *slog.Logger
-	unflushed chan error // the last flush failure, which badger only logs
+	unflushed chan error     // the last flush failure, which badger only logs
+	unread    *atomic.Uint64 // the value log in which a read failed last; 0 = none
 }
 
 func (l badgerLog) say(level func(string, ...any), format string, args []any) {
@@ -232,6 +240,7 @@ func (l badgerLog) say(level func(string, ...any), format string, args []any) {
 
 func (l badgerLog) Errorf(f string, a ...any) {
 	l.say(l.log.Error, f, a)
+	l.noteUnread(f, a)
 	if err, ok := first(a).(error); ok && strings.HasPrefix(f, "error flushing memtable") {
 		select {
 		case l.unflushed <- err:

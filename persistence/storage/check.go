@@ -8,7 +8,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"hash/crc32"
 	"io/fs"
 	"log/slog"
 	"os"
@@ -22,15 +21,15 @@ import (
 	"ferrite/persistence/datadir"
 )
 
-// checkState verifies every file of badger's folder before badger does. Badger silently drops what it cannot read: it truncates MANIFEST,
+// checkState verifies the files of badger's folder before badger does. Badger silently drops what it cannot read: it truncates MANIFEST,
 // memory tables and the newest value log at the first bad byte, deletes tables that MANIFEST does not list, and panics on a damaged table
 // in a goroutine where we cannot recover.
 //
 // Crash leftovers are accepted: a torn end of the newest memory table, value log or MANIFEST, an unlisted table, and empty memory tables or
 // value logs (which are removed). The state is then slightly behind the log, which is replayed from there. The same holds when a disk has
 // lost the newest memory table.
-func checkState(dir string, o badger.Options, log *slog.Logger) error {
-	s := &stateFiles{dir: dir, options: o, ends: map[uint32]int64{}, marks: map[uint32][]mark{}}
+func checkState(dir string, o badger.Options, budget int64, log *slog.Logger) error {
+	s := &stateFiles{dir: dir, options: o, budget: budget, ends: map[uint32]int64{}, marks: map[uint32][]mark{}}
 	if err := s.list(); err != nil || s.fresh {
 		return err
 	}
@@ -39,14 +38,15 @@ func checkState(dir string, o badger.Options, log *slog.Logger) error {
 			return err
 		}
 	}
-	return errors.Join(s.discard(log), s.dropEmpty(log))
+	return errors.Join(s.discard(log), s.dropEmpty(log), clearSuspicion(dir))
 }
 
 // stateFiles is badger's folder during the check.
 type stateFiles struct {
 	dir     string
 	options badger.Options
-	fresh   bool // there is nothing yet
+	budget  int64 // bytes of value logs to read beside the newest one
+	fresh   bool  // there is nothing yet
 
 	sst, mem, vlog []uint64 // numbers of the files, in order; value logs that are empty are not among them
 	empty          []string // empty memory tables and value logs
@@ -200,40 +200,6 @@ func (s *stateFiles) versions() error {
 			return datadir.Damaged(before, "the state has the versions up to %d and those from %d on in %s; those between are gone", at, m.first, filepath.Base(m.file))
 		}
 		at, before, hollow = m.last, m.file, ""
-	}
-	return nil
-}
-
-// valueLogs checks every value log against the pointers in the tables and memory tables. It must be intact up to the last pointer, with the
-// right key at each position: a file that is valid by itself may be a copy of another.
-func (s *stateFiles) valueLogs() error {
-	for _, n := range s.vlog {
-		file, id := s.file(kindValues, n), uint32(n) //nolint:gosec // parsed with 32 bits
-		if err := datadir.Sheltered(file, func() error {
-			return mapped(file, func(data []byte) error {
-				if err := headOf(file, data); err != nil {
-					return err
-				}
-				if end, why := walkValues(data); end < s.ends[id] {
-					return datadir.Damaged(file, "byte %d: %s; values up to byte %d are in use", end, why, s.ends[id])
-				}
-				return strange(file, data, s.marks[id])
-			})
-		}); err != nil {
-			return err
-		}
-		delete(s.marks, id)
-	}
-	return nil
-}
-
-// strange refuses a value log that lacks the expected key at a referenced position.
-func strange(file string, data []byte, marks []mark) error {
-	for _, m := range marks {
-		h, ok := badgerHeaderAt(data[m.offset:])
-		if !ok || h.end+crc32.Size != int(m.size) || keySum(h.key, h.version) != m.sum {
-			return datadir.Damaged(file, "byte %d: what lies there is not the value that the state has there: it is the file of another place or time", m.offset)
-		}
 	}
 	return nil
 }

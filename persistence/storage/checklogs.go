@@ -208,10 +208,10 @@ func markersIn(data []byte) (all []uint64) {
 	}
 }
 
-// walkValues reads a value log up to the first byte that belongs to no whole entry.
-func walkValues(data []byte) (end int64, why string) {
+// walkValues reads the used bytes of a value log, up to the first one that belongs to no whole entry.
+func walkValues(data []byte, used int64) (end int64, why string) {
 	at := min(badgerHead, len(data))
-	for {
+	for int64(at) < used {
 		e, ok := badgerEntryAt(data[at:])
 		if !ok {
 			if at == len(data) {
@@ -221,6 +221,7 @@ func walkValues(data []byte) (end int64, why string) {
 		}
 		at += e.size
 	}
+	return int64(at), ""
 }
 
 // headOf refuses a file that says that it is encrypted. A file too short for a header is a crash leftover.

@@ -5,7 +5,7 @@
 //
 // # Usage
 //
-//	b, err := storage.Open(dir, log)      // reads all of it before badger does
+//	b, err := storage.Open(dir, log)      // reads all of it before badger does; OpenQuickly skips the older values
 //	s := storage.WriteBehind(b, failed)   // commits are answered at once and written together
 //	tx := s.Begin()
 //	err = errors.Join(tx.Set(key, value), tx.Commit())
@@ -22,6 +22,6 @@
 //
 // # Failure
 //
-// Unreadable data yields a *datadir.Damage with the file's name. Crash leftovers are accepted: the state is then slightly behind the log,
-// which is replayed from there. On a full disk a commit waits, or fails with ErrNoRoom.
+// Unreadable data yields a *datadir.Damage with the file's name, from Open or from the read. Crash leftovers are accepted: the state is then
+// slightly behind the log, which is replayed from there. On a full disk a commit waits, or fails with ErrNoRoom.
 package storage

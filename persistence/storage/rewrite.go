@@ -272,7 +272,7 @@ func (c *copier) again(keys map[string]struct{}) error {
 	txn := c.from.db.NewTransaction(false)
 	defer txn.Discard()
 	for key := range keys {
-		value, err := valueOf(txn, []byte(key))
+		value, err := c.from.valueOf(txn, []byte(key))
 		switch {
 		case errors.Is(err, badger.ErrKeyNotFound):
 			err = c.batch.del([]byte(key))
@@ -286,12 +286,12 @@ func (c *copier) again(keys map[string]struct{}) error {
 	return c.batch.Flush()
 }
 
-func valueOf(txn *badger.Txn, key []byte) ([]byte, error) {
+func (b *Badger) valueOf(txn *badger.Txn, key []byte) ([]byte, error) {
 	item, err := txn.Get(key)
 	if err != nil {
 		return nil, err
 	}
-	return readValue(item, nil)
+	return b.readValue(item, nil)
 }
 
 // finish marks the copy as complete and publishes it.
