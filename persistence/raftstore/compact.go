@@ -30,16 +30,15 @@ type allowance struct {
 	state    uint64 // more leads to a rewrite
 }
 
-// busy applies while the folder grows.
+// busy applies while changes come. Each copy follows about as many bytes of changes as it has itself.
 func busy(live uint64) allowance {
-	a := resting(live)
-	a.state = 256<<20 + live
-	return a
+	return allowance{log: 192<<20 + live, keep: 64<<20 + live/16, snapshot: 32<<20 + live/4, state: 256<<20 + live}
 }
 
-// resting applies at each review. With the state and its snapshot, the folder then has at most 3.75 times the live data and 288 MB.
+// resting applies when changes have stopped, so its copies are made once. With the state and its snapshot, the folder then has at most
+// 2.25 times the live data and 128 MB.
 func resting(live uint64) allowance {
-	return allowance{log: 192<<20 + live, keep: 64<<20 + live/4, snapshot: 32<<20 + live/4, state: 64<<20 + live/2}
+	return allowance{log: 80<<20 + live/8, keep: 32<<20 + live/32, snapshot: 16<<20 + live/32, state: 32<<20 + live/16}
 }
 
 // tight applies when the disk gets low.
@@ -55,6 +54,7 @@ const (
 	tightRoom   = 64 << 20 // see tightBelow
 	reviewEvery = 30       // seconds between reviews of a folder that has changed, at least
 	reviewShare = 200      // measuring the live data takes at most this fraction of the time
+	restEntries = 64       // a folder is at rest when no more entries than these have come for the time of reviewEvery
 	retryAfter  = 10       // seconds after a failure
 )
 
@@ -72,12 +72,16 @@ type compactor struct {
 	store *storage.Rewritable // the state in use
 
 	// Only the goroutine of run uses the fields below.
-	overhead uint64    // what the state took beyond the live data after the last rewrite
-	measured uint64    // size of the state when the live data was measured
-	seen     node.Rev  // applied at the last check
-	reviewed node.Rev  // applied at the last review
-	review   time.Time // when the next review is due
-	wasTight bool
+	overhead  uint64    // what the state took beyond the live data after the last rewrite
+	measured  uint64    // size of the state when the live data was measured
+	uncut     uint64    // size of a log whose files were too large to cut it to its allowance; 0 = none
+	seen      node.Rev  // applied at the last check
+	reviewed  node.Rev  // applied at the last review at rest
+	review    time.Time // when the next review is due
+	stirred   node.Rev  // applied when the folder was last found busy
+	rest      time.Time // when it comes to rest
+	wasAtRest bool
+	wasTight  bool
 }
 
 func newCompactor(s *Store) *compactor {
@@ -119,8 +123,9 @@ func (c *compactor) tightBelow() uint64 {
 // check compacts the parts that are over their allowance. It touches no file while nothing changes.
 func (c *compactor) check(ctx context.Context) error {
 	applied, isTight := c.s.Applied(), c.s.diskFree.Load() < c.tightBelow()
-	review := applied != c.reviewed && time.Now().After(c.review) || isTight && !c.wasTight
-	if c.wasTight = isTight; applied == c.seen && !review {
+	atRest := c.atRest(applied, time.Now())
+	review := applied != c.reviewed && (time.Now().After(c.review) || atRest && !c.wasAtRest) || isTight && !c.wasTight
+	if c.wasTight, c.wasAtRest = isTight, atRest; applied == c.seen && !review {
 		return nil
 	}
 	c.seen = applied
@@ -129,28 +134,48 @@ func (c *compactor) check(ctx context.Context) error {
 		began := time.Now()
 		c.measure()
 		if review {
-			c.reviewed, c.review = applied, time.Now().Add(max(reviewEvery*c.s.cfg.second, reviewShare*time.Since(began)))
+			c.review = time.Now().Add(max(reviewEvery*c.s.cfg.second, reviewShare*time.Since(began)))
 		}
 	}
 	live := c.live.Load()
 	may := busy(live)
 	if isTight {
 		may = tight(live)
-	} else if review {
+	} else if review && atRest {
 		may = resting(live)
+	}
+	if review && atRest {
+		c.reviewed = applied
 	}
 	if !isTight && c.s.Members.feeding() {
 		may.log += catchUpRoom + live
-		c.seen = 0 // the log is cut afterwards, also if nothing more is written
+		c.seen, c.reviewed = 0, 0 // the log is cut afterwards, also if nothing more is written
 	}
 	var err error
-	if datadir.Allocated(c.s.dir.Log()) > may.log || c.newestSnapshot().Size > int64(live+may.snapshot) { //nolint:gosec // far below the sign bit
+	if c.logExceeds(may) {
 		err = c.shortenLog(may)
 	}
 	if size > live+c.overhead+may.state {
 		err = errors.Join(err, c.rewrite(ctx))
 	}
 	return err
+}
+
+// atRest reports whether changes have all but stopped. A start counts as a change, so that no copy competes with it.
+func (c *compactor) atRest(applied node.Rev, now time.Time) bool {
+	if applied > c.stirred+restEntries || c.rest.IsZero() {
+		c.stirred, c.rest = applied, now.Add(reviewEvery*c.s.cfg.second)
+	}
+	return now.After(c.rest)
+}
+
+// logExceeds reports whether the log or its snapshot is over its allowance.
+func (c *compactor) logExceeds(may allowance) bool {
+	size := datadir.Allocated(c.s.dir.Log())
+	if may.keep > 0 && size == c.uncut { // another snapshot would not help
+		size = 0
+	}
+	return size > may.log || c.newestSnapshot().Size > int64(c.live.Load()+may.snapshot) //nolint:gosec // far below the sign bit
 }
 
 func (c *compactor) stateSize() uint64 {
@@ -176,7 +201,7 @@ func (c *compactor) newestSnapshot() raft.SnapshotMeta {
 	return raft.SnapshotMeta{}
 }
 
-// shortenLog takes a snapshot and cuts the log. It first cuts what the last snapshot covers, which needs no room and may make some.
+// shortenLog takes a snapshot and cuts the log. It first cuts what the last snapshot covers, which needs no room and may be enough.
 func (c *compactor) shortenLog(may allowance) error {
 	cut := func() error { // a leader's snapshot is on the disk before raft has applied it
 		return logfile.Cut(c.s.logs, c.s.dir.Log(), min(c.newestSnapshot().Index, c.s.raft.AppliedIndex()), may.keep)
@@ -184,7 +209,7 @@ func (c *compactor) shortenLog(may allowance) error {
 	if err := cut(); err != nil {
 		return err
 	}
-	if c.newestSnapshot().Index >= uint64(c.s.Applied()) {
+	if c.newestSnapshot().Index >= uint64(c.s.Applied()) || !c.logExceeds(may) {
 		return nil
 	}
 	if err := c.roomForCopy(); err != nil {
@@ -193,7 +218,13 @@ func (c *compactor) shortenLog(may allowance) error {
 	if err := c.s.raft.Snapshot().Error(); err != nil && !errors.Is(err, raft.ErrNothingNewToSnapshot) {
 		return err
 	}
-	return cut()
+	if err := cut(); err != nil {
+		return err
+	}
+	if c.uncut = datadir.Allocated(c.s.dir.Log()); c.uncut <= may.log || may.keep == 0 {
+		c.uncut = 0
+	}
+	return nil
 }
 
 // roomForCopy refuses to begin a copy of the live data that the disk cannot take.

@@ -14,7 +14,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
+	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/logfile"
 	"ferrite/persistence/storage"
@@ -58,9 +60,37 @@ func TestOneRecordDoesNotFillASmallDisk(t *testing.T) {
 func TestAllowancesBoundTheFolder(t *testing.T) {
 	for _, live := range []uint64{0, 1 << 20, 300 << 20, 10 << 30} {
 		may := resting(live)
-		assert.LessOrEqual(t, may.log+(live+may.snapshot)+(live+may.state), 4*live+400<<20)
+		assert.LessOrEqual(t, may.log+(live+may.snapshot)+(live+may.state), live*9/4+128<<20)
+		assert.Greater(t, may.log-may.keep, uint64(2*logfile.SegmentSize), "a cut keeps whole files")
+		may = busy(live)
 		assert.Greater(t, may.log-may.keep, live/2+64<<20, "the log between two snapshots")
 	}
+}
+
+func TestAFolderIsAtRestOnlyAfterChangesHaveStopped(t *testing.T) {
+	c := newCompactor(&Store{cfg: Config{second: time.Second}})
+	now, applied := time.Now(), node.Rev(5)
+	after := func(seconds time.Duration, entries node.Rev) bool {
+		now, applied = now.Add(seconds*time.Second), applied+entries
+		return c.atRest(applied, now)
+	}
+	assert.False(t, after(0, 0), "at the start")
+	for range 10 * reviewEvery {
+		require.False(t, after(1, 3), "a fleet that is being filled would be copied again and again")
+	}
+	assert.False(t, after(1, 1000))
+	assert.False(t, after(reviewEvery-1, 10))
+	assert.True(t, after(2, 10))
+}
+
+// Less was written than a busy folder may keep.
+func TestAFolderAtRestGivesBackItsHistory(t *testing.T) {
+	slow.Test(t, "it writes 200 MB")
+	cfg := raftConfigIn(t.TempDir())
+	cfg.second = 20 * time.Millisecond
+	s := openRaft(t, cfg)
+	churn(t, s, 100)
+	testwait.Until(t, "the space to come back", func() bool { u := s.diskUse(); return u.Log < 81<<20 && u.State < 40<<20 })
 }
 
 func TestLargeDataStartsCompactionEarlierButRefusesNoWrites(t *testing.T) {
