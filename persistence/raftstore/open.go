@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"os"
 	"time"
@@ -24,8 +25,11 @@ import (
 // startTime bounds the start: election and replay of the log's tail.
 const startTime = time.Minute
 
-// recentEntries is how many of the newest entries stay in memory (some 6 KB each) because they are read right after they are written.
-const recentEntries = 256
+// So many of the newest entries, and of their bytes, stay in memory because they are read right after they are written.
+const (
+	recentEntries = 256
+	recentBytes   = 4 << 20
+)
 
 // Open takes the data folder and returns the store when there is a leader and it has applied the whole log. It refuses a folder in
 // use, a wrong cluster key, another conductor's folder and damaged files, each by name.
@@ -90,7 +94,7 @@ func (s *Store) begin(c *state.Codec) error {
 	}
 	s.written = s.dir.LastWritten()
 	hlog := logfile.NewLogger(s.log)
-	w, err := logfile.Open(s.dir.Log(), hlog)
+	w, err := logfile.OpenQuickly(s.dir.Log(), hlog)
 	if err != nil {
 		return datadir.CannotOpen("log", s.dir.Log(), err)
 	}
@@ -109,6 +113,9 @@ func (s *Store) begin(c *state.Codec) error {
 	if err := s.openState(c, snaps); err != nil {
 		return err
 	}
+	if err := w.CheckFrom(uint64(s.known) + 1); err != nil { // raft panics if it cannot read what it is to apply
+		return datadir.CannotOpen("log", s.dir.Log(), err)
+	}
 	rc := raftConfig(s.id, hlog)
 	if n := s.cfg.Net; n != nil && n.Patience > 0 {
 		rc.HeartbeatTimeout, rc.ElectionTimeout, rc.LeaderLeaseTimeout = n.Patience, n.Patience, n.Patience/2
@@ -116,7 +123,7 @@ func (s *Store) begin(c *state.Codec) error {
 	if s.cfg.Net == nil {
 		rc.LeaderLeaseTimeout = rc.HeartbeatTimeout // the longest that raft allows: there are no followers to check
 	}
-	if err := s.startRaft(snaps, rc); err != nil {
+	if err := s.startRaft(w.Outlined(s.logs, uint64(s.known)), snaps, rc); err != nil {
 		return err
 	}
 	if err := s.dir.Sync(); err != nil {
@@ -170,7 +177,7 @@ func (s *Store) openState(c *state.Codec, snaps raft.SnapshotStore) error {
 	if err != nil {
 		return err
 	}
-	store, err := storage.Open(path, s.log)
+	store, err := storage.OpenQuickly(path, s.log)
 	if err != nil {
 		return err
 	}
@@ -263,7 +270,7 @@ func raftConfig(id raft.ServerID, log *logfile.Logger) *raft.Config {
 	c.MaxAppendEntries = 512
 	c.BatchApplyCh = true
 	c.NoSnapshotRestoreOnStart = true
-	c.SnapshotThreshold = 32 << 10
+	c.SnapshotThreshold = math.MaxUint64 // the compactor decides, by bytes: a snapshot copies all live data
 	c.TrailingLogs = 100_000
 	c.NoLegacyTelemetry = true
 	c.Logger = log
@@ -271,7 +278,7 @@ func raftConfig(id raft.ServerID, log *logfile.Logger) *raft.Config {
 }
 
 // startRaft bootstraps a new log with this member as its only voter, unless it joins an existing log, and starts raft.
-func (s *Store) startRaft(snaps raft.SnapshotStore, c *raft.Config) error {
+func (s *Store) startRaft(logs logfile.Store, snaps raft.SnapshotStore, c *raft.Config) error {
 	addr := raft.ServerAddress(s.id)
 	var trans raft.Transport
 	if s.cfg.Net == nil {
@@ -298,10 +305,7 @@ func (s *Store) startRaft(snaps raft.SnapshotStore, c *raft.Config) error {
 			return fmt.Errorf("starting a new log: %w", err)
 		}
 	}
-	recent, err := raft.NewLogCache(recentEntries, leanLog{&roomyLog{Store: s.logs, s: s}, s.Applied}) // what was just written is read at once, by replication and by the state machine
-	if err != nil {
-		return err
-	}
+	recent := logfile.NewRecent(leanLog{&roomyLog{Store: logs, s: s}, s.Applied}, recentEntries, recentBytes)
 	if s.raft, err = raft.NewRaft(c, fsm{s}, recent, s.logs, watchedSnapshots{roomySnapshots{snaps, s}, s}, trans); err != nil {
 		return fmt.Errorf("the log in %s: %w", s.dir.Log(), err)
 	}

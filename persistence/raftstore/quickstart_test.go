@@ -1,0 +1,120 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package raftstore_test
+
+import (
+	"crypto/rand"
+	"encoding/base64"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"sync/atomic"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/slow"
+	"ferrite/node"
+	"ferrite/persistence"
+	"ferrite/persistence/archive"
+	"ferrite/persistence/datadir"
+	"ferrite/persistence/harm"
+	"ferrite/persistence/raftstore"
+	"ferrite/persistence/state"
+)
+
+const driveCount = 50 // of 1 MB each: four files of the log and two value logs
+
+// stoppedWithDrives returns a crowd whose only member, c1, has stored nodes with config drives and has stopped.
+func stoppedWithDrives(t *testing.T) *crowd {
+	slow.Test(t, "it writes 100 MB")
+	c, content := newCrowd(t), make([]byte, 1<<20)
+	s := c.join("c1", true)
+	c.commit(s, state.SwitchFormats())
+	for i := range driveCount {
+		_, _ = rand.Read(content)
+		k := persistence.Key{Kind: persistence.KindNode, ID: fmt.Sprint("node-", i)}
+		n := &node.Node{UUID: k.ID, InstanceInfo: map[string]any{"configdrive": base64.StdEncoding.EncodeToString(content)}}
+		_, err := s.Commit(t.Context(), persistence.Tx{If: []persistence.Cond{{Key: k}}, Put: []persistence.Put{{Key: k, Value: n}}})
+		require.NoError(t, err)
+	}
+	c.leave("c1")
+	return c
+}
+
+// unreadableDrives reads all drives, and returns the errors.
+func unreadableDrives(t *testing.T, s *raftstore.Store) (errs []error) {
+	t.Helper()
+	for i := range driveCount {
+		n, ok := s.Node(fmt.Sprint("node-", i))
+		require.True(t, ok)
+		if _, err := s.Large(n.InstanceInfo["configdrive"].(node.Large)); err != nil {
+			errs = append(errs, err)
+		}
+	}
+	return errs
+}
+
+func TestAMemberIsFedFromALogThatTheStartDidNotRead(t *testing.T) {
+	c := stoppedWithDrives(t)
+	c1, c2 := c.join("c1", true), c.join("c2", false)
+	require.NoError(t, c2.WaitApplied(t.Context(), c1.Applied()))
+	require.Empty(t, unreadableDrives(t, c2))
+}
+
+func TestADamagedEntryIsNotReplicated(t *testing.T) {
+	c := stoppedWithDrives(t)
+	file := harm.Files(t, datadir.Folder(c.dirs["c1"]).Log(), datadir.LogSuffix)[1]
+	harm.Decay(t, file, 5<<20)
+
+	var exited atomic.Bool
+	cfg := c.config("c1", true)
+	cfg.Exit = func(int) { exited.Store(true) }
+	c1 := open(t, cfg) // it does not read that file
+	require.Empty(t, unreadableDrives(t, c1))
+	c2, err := raftstore.Begin(c.config("c2", false))
+	require.NoError(t, err)
+	defer c2.Close()
+	c.eventually("c1 exits", exited.Load)
+	require.Contains(t, c.logs.String(), file+" is damaged")
+	require.Less(t, c2.Len(persistence.KindNode), 20, "the first file has 16 nodes")
+
+	require.NoError(t, c1.Close())
+	_, err = raftstore.Open(c.config("c1", true))
+	require.ErrorContains(t, err, file+" is damaged")
+}
+
+func TestADamagedEntryThatTheStateLacksRefusesTheStart(t *testing.T) {
+	c := stoppedWithDrives(t)
+	file := harm.Files(t, datadir.Folder(c.dirs["c1"]).Log(), datadir.LogSuffix)[1]
+	harm.Decay(t, file, 5<<20)
+	require.NoError(t, os.RemoveAll(filepath.Join(c.dirs["c1"], "state-1")))
+	_, err := raftstore.Open(c.config("c1", true))
+	require.ErrorContains(t, err, file+" is damaged")
+
+	harm.Decay(t, file, 5<<20)
+	require.Empty(t, unreadableDrives(t, c.join("c1", true)))
+}
+
+func TestADamagedLargeValueIsNeitherServedNorCopied(t *testing.T) {
+	c := stoppedWithDrives(t)
+	file := harm.Files(t, filepath.Join(c.dirs["c1"], "state-1"), ".vlog")[0]
+	harm.Decay(t, file, 5<<20)
+	r, err := archive.CheckDir(c.dirs["c1"], nil, nil)
+	require.NoError(t, err)
+	require.Contains(t, fmt.Sprint(r.Problems), file)
+
+	s := c.join("c1", true) // it does not read that file
+	errs := unreadableDrives(t, s)
+	require.Len(t, errs, 1)
+	require.ErrorContains(t, errs[0], file+" is damaged")
+	_, err = s.Backup(io.Discard)
+	require.ErrorContains(t, err, file+" is damaged")
+	require.ErrorContains(t, raftstore.CutLog(s), file+" is damaged")
+
+	c.leave("c1")
+	_, err = raftstore.Open(c.config("c1", true))
+	require.ErrorContains(t, err, file+" is damaged")
+}
