@@ -164,6 +164,7 @@ func (s *Store) Join() error {
 		s.background.Go(s.Keys.rotate)
 	}
 	s.background.Go(func() { s.Keys.sealExposed(s.life) })
+	s.background.Go(func() { s.expireTombstones(s.life) })
 	s.background.Go(func() { s.expireHolds(s.life) })
 	s.open.Store(true)
 	s.log.Info("store open", "dir", s.cfg.Dir, "name", s.cfg.Name, "incarnation", s.cfg.Incarnation, "applied", s.Applied(),
