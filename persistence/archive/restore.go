@@ -68,11 +68,11 @@ func Restore(from io.ReadSeeker, cfg RestoreConfig) (*Restored, error) {
 	if err := d.CheckVacant(); err != nil {
 		return nil, err
 	}
-	report, err := cfg.check(from)
+	checked, err := cfg.check(from)
 	if err != nil {
 		return nil, err
 	}
-	out := &Restored{Report: *report, Rev: report.Info.Rev + revJump}
+	out := &Restored{Report: checked.Report, Rev: checked.Info.Rev + revJump}
 	if _, err := from.Seek(0, io.SeekStart); err != nil {
 		return nil, err
 	}
@@ -80,14 +80,14 @@ func Restore(from io.ReadSeeker, cfg RestoreConfig) (*Restored, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := cfg.fill(d, from, out); err != nil {
+	if err := cfg.fill(d, from, checked.large, out); err != nil {
 		return nil, errors.Join(fmt.Errorf("restoring into %s: %w", cfg.Dir, err), d.Vacate(made))
 	}
 	return out, nil
 }
 
 // check is the first pass: it verifies the whole backup before anything is written.
-func (cfg RestoreConfig) check(from io.Reader) (*Report, error) {
+func (cfg RestoreConfig) check(from io.Reader) (*inspection, error) {
 	ring, err := seal.NewRing(cfg.Keys...)
 	if err != nil {
 		return nil, err
@@ -117,7 +117,7 @@ func (cfg RestoreConfig) check(from io.Reader) (*Report, error) {
 		}
 		return nil, fmt.Errorf("the backup is not restored, because it holds %w", err)
 	}
-	return &i.Report, nil
+	return i, nil
 }
 
 func overlap(a, b []string) bool {
@@ -131,8 +131,8 @@ func overlap(a, b []string) bool {
 	return false
 }
 
-// fill is the second pass: it writes the state, log and snapshot of the new folder.
-func (cfg RestoreConfig) fill(d datadir.Folder, from io.Reader, out *Restored) (err error) {
+// fill is the second pass: it opens the large values, and writes the state, log and snapshot of the new folder.
+func (cfg RestoreConfig) fill(d datadir.Folder, from io.Reader, large *largeCheck, out *Restored) (err error) {
 	lock, err := datadir.Lock(cfg.Dir)
 	if err != nil {
 		return err
@@ -153,7 +153,7 @@ func (cfg RestoreConfig) fill(d datadir.Folder, from io.Reader, out *Restored) (
 	if err != nil {
 		return err
 	}
-	t := &transplant{cfg: cfg, codec: state.NewCodec(ring), rev: out.Rev, now: time.Now().UTC()}
+	t := &transplant{cfg: cfg, codec: state.NewCodec(ring), rev: out.Rev, now: time.Now().UTC(), checked: large, users: map[string]int{}}
 	batch := store.Batch()
 	defer batch.Cancel()
 	done := 0
@@ -168,6 +168,9 @@ func (cfg RestoreConfig) fill(d datadir.Folder, from io.Reader, out *Restored) (
 	}
 	if err == nil {
 		err = batch.Flush()
+	}
+	if err == nil {
+		err = t.largeHeads(store)
 	}
 	if err == nil {
 		err = cfg.log(d, store, t)

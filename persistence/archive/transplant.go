@@ -30,8 +30,11 @@ type transplant struct {
 	codec *state.Codec
 	rev   node.Rev
 	now   time.Time
-	pairs int
+	pairs int // without those of large values
 	open  []OpenNode
+
+	checked *largeCheck    // the large values of the backup
+	users   map[string]int // references to each of them in the records written
 }
 
 func (t *transplant) pair(key, value []byte, set func(key, value []byte) error) error {
@@ -40,6 +43,8 @@ func (t *transplant) pair(key, value []byte, set func(key, value []byte) error) 
 		return t.put(set, key, binary.BigEndian.AppendUint64(nil, uint64(t.rev)))
 	case state.KeyEvent:
 		return nil // an old notification: it would get a different id now
+	case state.KeyLarge, state.KeyPiece, state.KeyHeld:
+		return t.large(key, value, set)
 	}
 	k, err := state.ParseRecordKey(key)
 	if err != nil {
@@ -87,6 +92,9 @@ func (t *transplant) pair(key, value []byte, set func(key, value []byte) error) 
 	}
 	if body, err = t.codec.Encode(k, v); err != nil { // under the new key
 		return err
+	}
+	for _, ref := range state.LargeRefs(k.Kind, v) {
+		t.users[ref.ID]++
 	}
 	return t.put(set, key, c.Encode(body))
 }

@@ -4,6 +4,7 @@
 package archive
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -19,15 +20,17 @@ const maxProblems = 20
 
 // Report is the result of checking a backup or a data folder.
 type Report struct {
-	Info     state.BackupInfo // of a backup
-	Applied  node.Rev         // newest log entry whose effects are in the state
-	Records  map[string]int   // by name of their kind
-	Events   int              // notifications in the outbox
-	Secrets  int              // sealed values
-	Opened   bool             // each of these was opened with a key
-	Entries  int              // of the log, in a data folder
-	Problems []string         // what is wrong and where; empty = nothing is
-	More     int              // problems that are not spelled out
+	Info       state.BackupInfo // of a backup
+	Applied    node.Rev         // newest log entry whose effects are in the state
+	Records    map[string]int   // by name of their kind
+	Events     int              // notifications in the outbox
+	Secrets    int              // sealed values
+	Large      int              // large values
+	LargeBytes int64            // that these take, compressed
+	Opened     bool             // each secret and each large value in use was opened with a key
+	Entries    int              // of the log, in a data folder
+	Problems   []string         // what is wrong and where; empty = nothing is
+	More       int              // problems that are not spelled out
 }
 
 // Err is nil when nothing is wrong.
@@ -47,8 +50,9 @@ func (r *Report) problem(format string, args ...any) {
 }
 
 // CheckBackup verifies a whole backup: checksums, every record, and that indexes and records agree. Without keys it does not decrypt
-// secrets. progress, if set, receives the pairs read and the estimated total. It returns an error if the file is not a backup or cannot be
-// read further; the Report lists problems in the content.
+// secrets. With keys it reads large values a second time, so r must then be able to seek if there are any. progress, if set, receives the
+// pairs read and the estimated total. It returns an error if the file is not a backup or cannot be read further; the Report lists problems
+// in the content.
 func CheckBackup(r io.Reader, keys [][]byte, progress func(done, about int)) (*Report, error) {
 	ring, err := seal.NewRing(keys...)
 	if err != nil {
@@ -60,11 +64,12 @@ func CheckBackup(r io.Reader, keys [][]byte, progress func(done, about int)) (*R
 	}
 	i := newInspection(state.NewCodec(ring))
 	i.Info = b.Info
+	if progress == nil {
+		progress = func(int, int) {}
+	}
 	err = b.Each(func(key, value []byte) error {
 		i.pair(key, value)
-		if progress != nil {
-			progress(i.pairs, b.Info.Pairs)
-		}
+		progress(i.pairs, b.Info.Pairs+i.toOpen())
 		return nil
 	})
 	if err != nil {
@@ -74,13 +79,49 @@ func CheckBackup(r io.Reader, keys [][]byte, progress func(done, about int)) (*R
 	if i.Applied != b.Info.Rev {
 		i.problem("the backup says that it is of revision %d, but what is in it is of %d", b.Info.Rev, i.Applied)
 	}
+	if i.toOpen() > 0 {
+		if err := i.openBackup(r, progress); err != nil {
+			return nil, err
+		}
+	}
 	return &i.Report, nil
+}
+
+// toOpen is the number of pieces that a second pass has to read.
+func (i *inspection) toOpen() int {
+	if !i.Opened {
+		return 0
+	}
+	return i.large.pieces
+}
+
+// openBackup is that pass over a backup.
+func (i *inspection) openBackup(r io.Reader, progress func(done, about int)) error {
+	file, ok := r.(io.Seeker)
+	if !ok {
+		return errors.New("large values cannot be opened in a stream: wanted a file")
+	}
+	if _, err := file.Seek(0, io.SeekStart); err != nil {
+		return fmt.Errorf("large values cannot be opened in a stream, wanted a file: %w", err)
+	}
+	done := i.pairs
+	_, err := state.ReadBackup(r, func(key, value []byte) error {
+		if len(key) > 0 && key[0] == state.KeyPiece {
+			i.large.open(key, value)
+			done++
+			progress(done, i.pairs+i.toOpen())
+		}
+		return nil
+	})
+	return err
 }
 
 // inspection checks each pair of a storage, and then their consistency.
 type inspection struct {
 	Report
 	codec   *state.Codec
+	large   *largeCheck
+	formats bool // the record that allows large values was seen
 	pairs   int
 	applied bool
 	last    state.EventKey
@@ -92,10 +133,12 @@ type inspection struct {
 }
 
 func newInspection(c *state.Codec) *inspection {
-	return &inspection{
+	i := &inspection{
 		codec: c, Report: Report{Records: map[string]int{}, Opened: len(c.Ring.Keys()) > 0},
 		nodes: map[string]bool{}, owners: map[string]string{}, uniq: map[string]persistence.Key{},
 	}
+	i.large = newLargeCheck(&i.Report)
+	return i
 }
 
 func (i *inspection) pair(key, value []byte) {
@@ -107,6 +150,8 @@ func (i *inspection) pair(key, value []byte) {
 		i.record(key, value)
 	case key[0] == state.KeyEvent:
 		i.event(key, value)
+	case state.IsLargeKey(key):
+		i.large.pair(key, value)
 	case key[0] == state.KeyApplied && len(key) == 1:
 		i.applied = true
 		if len(value) != 8 {
@@ -136,6 +181,10 @@ func (i *inspection) record(key, value []byte) {
 	}
 	name := k.Kind.Info().Name
 	i.Records[name]++
+	i.formats = i.formats || k == state.FormatsKey
+	if refs := state.LargeRefs(k.Kind, c.Value); refs != nil {
+		i.large.use(name+" "+k.ID, refs)
+	}
 	if c.Rev > i.newest {
 		i.newest, i.where = c.Rev, name+" "+k.ID
 	}
@@ -200,6 +249,10 @@ func (i *inspection) event(key, value []byte) {
 
 // finish runs the checks that need all pairs.
 func (i *inspection) finish() {
+	i.large.finish()
+	if i.Large > 0 && !i.formats {
+		i.problem("there are large values, but the record that allows their format is missing")
+	}
 	if !i.applied {
 		if i.pairs > 0 {
 			i.problem("the revision that all this is of is missing")

@@ -78,23 +78,29 @@ func (i *inspection) state(dir, tmp string, progress func(done, about int)) erro
 		i.problem("the state in %s: %s", dir, strings.ReplaceAll(err.Error(), tmp, dir))
 	}
 	v := store.View()
-	err = v.Scan(nil, nil, func(key []byte, value func() ([]byte, error)) (bool, error) {
-		data, err := value()
-		if err != nil {
-			i.problem("the state in %s: %q: %v", dir, key, err)
+	done := 0
+	scan := func(prefix []byte, check func(key, value []byte)) error {
+		return v.Scan(prefix, nil, func(key []byte, value func() ([]byte, error)) (bool, error) {
+			if data, err := value(); err == nil {
+				check(key, data)
+			} else if prefix == nil { // the second pass meets the same pairs
+				i.problem("the state in %s: %q: %v", dir, key, err)
+			}
+			if done++; progress != nil {
+				progress(done, 0)
+			}
 			return true, nil
-		}
-		i.pair(key, data)
-		if progress != nil {
-			progress(i.pairs, 0)
-		}
-		return true, nil
-	})
+		})
+	}
+	err = scan(nil, i.pair)
+	i.finish()
+	if err == nil && i.toOpen() > 0 {
+		err = scan([]byte{state.KeyPiece}, i.large.open)
+	}
 	v.Close()
 	if err = errors.Join(err, store.Close()); err != nil {
 		i.problem("the state in %s: %v", dir, err)
 	}
-	i.finish()
 	return nil
 }
 

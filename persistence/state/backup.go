@@ -46,7 +46,7 @@ type BackupInfo struct {
 	Format int      `json:"-"`
 	Rev    node.Rev `json:"-"`               // the log's position that it is a copy of
 	Keys   []string `json:"keys,omitempty"`  // fingerprints of the cluster keys that its secrets may be sealed with
-	Pairs  int      `json:"pairs,omitempty"` // approximate number of records and events
+	Pairs  int      `json:"pairs,omitempty"` // approximate number of records and events; WriteBackup adds the pairs of large values
 }
 
 // BackupDamage reports where a backup is corrupt.
@@ -64,6 +64,13 @@ func WriteBackup(w io.Writer, v storage.View, info BackupInfo) (node.Rev, error)
 	rev, err := AppliedOf(v)
 	if err != nil {
 		return 0, err
+	}
+	if info.Pairs > 0 {
+		large, err := largePairs(v)
+		if err != nil {
+			return 0, err
+		}
+		info.Pairs += large
 	}
 	head, err := json.Marshal(info)
 	if err != nil {

@@ -170,7 +170,7 @@ func (l *ledger) write(tx storage.Tx) (err error) {
 	}
 	for _, o := range l.pieces {
 		if h := l.heads[o.id]; h.Users+h.Holds > 0 {
-			err = errors.Join(err, tx.Set(pieceKey(o.id, o.index), o.data))
+			err = errors.Join(err, tx.Set(PieceKey(o.id, o.index), o.data))
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(l.heads)) {
@@ -186,7 +186,7 @@ func (l *ledger) write(tx storage.Tx) (err error) {
 		}
 		err = errors.Join(err, tx.Del(LargeKey(id)))
 		for i := range h.Have {
-			err = errors.Join(err, tx.Del(pieceKey(id, i)))
+			err = errors.Join(err, tx.Del(PieceKey(id, i)))
 		}
 	}
 	return err

@@ -12,6 +12,7 @@ import (
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/seal"
+	"ferrite/persistence/storage"
 )
 
 // Keys of large values in the storage.
@@ -64,8 +65,40 @@ func LargeKey(id string) []byte { return append([]byte{KeyLarge}, id...) }
 
 func heldKey(id string) []byte { return append([]byte{KeyHeld}, id...) }
 
-func pieceKey(id string, index int) []byte {
+// PieceKey is the key of a piece of a large value.
+func PieceKey(id string, index int) []byte {
 	return binary.BigEndian.AppendUint32(append([]byte{KeyPiece}, id...), uint32(index))
+}
+
+// IsLargeKey reports whether a key of the storage belongs to a large value.
+func IsLargeKey(key []byte) bool {
+	return len(key) > 0 && (key[0] == KeyLarge || key[0] == KeyPiece || key[0] == KeyHeld)
+}
+
+// ParseLargeKey returns the value that such a key belongs to, and the index if it is that of a piece.
+func ParseLargeKey(key []byte) (id string, index int, err error) {
+	const end = 1 + seal.LargeIDLen
+	switch {
+	case len(key) == end && (key[0] == KeyLarge || key[0] == KeyHeld):
+		return string(key[1:]), 0, nil
+	case len(key) == end+4 && key[0] == KeyPiece:
+		return string(key[1:end]), int(binary.BigEndian.Uint32(key[end:])), nil
+	}
+	return "", 0, fmt.Errorf("the key %q of a large value is damaged", key)
+}
+
+// largePairs counts the pairs that large values take in a view.
+func largePairs(v storage.View) (n int, err error) {
+	err = v.Scan([]byte{KeyLarge}, nil, func(_ []byte, value func() ([]byte, error)) (bool, error) {
+		data, err := value()
+		if err != nil {
+			return false, err
+		}
+		head, _ := DecodeLargeHead("", data) // a check of the backup reports a damaged one
+		n += 1 + head.Have + min(head.Holds, 1)
+		return true, nil
+	})
+	return n, err
 }
 
 // getter is a view or a transaction of the storage.
@@ -96,7 +129,7 @@ func readLarge(from getter, ref node.Large, into any) error {
 		packed = make([]byte, 0, head.Pieces*pieceSize)
 	}
 	for i := range head.Pieces {
-		piece, err := from.Get(pieceKey(ref.ID, i))
+		piece, err := from.Get(PieceKey(ref.ID, i))
 		if err != nil {
 			return err
 		}

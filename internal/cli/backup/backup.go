@@ -103,7 +103,7 @@ func NewVerify() *cobra.Command {
 log and snapshots agree. Each problem is printed with its location; the exit code is 1 if there is one.
 
 It changes nothing and opens no socket. A data folder is copied to TMPDIR first. With the cluster key it also decrypts the
-passwords, without showing them.`,
+passwords and the large values, such as config drives, without showing them.`,
 		Example: "  ferrite verify ferrite-2026-11-21.backup\n" +
 			"  ferrite verify /var/lib/ferrite --cluster-key-file /var/lib/ferrite/cluster.key",
 		RunE: func(c *cobra.Command, args []string) error { return verify(c, args[0], keyFiles) },
@@ -143,6 +143,9 @@ func verify(c *cobra.Command, path string, keyFiles []string) error {
 		fmt.Fprintf(out, "%s is in order: %s, revision %d, %d log entries\n", path, report.Contents(), report.Applied, report.Entries)
 	} else {
 		fmt.Fprintf(out, "%s is in order: %s, revision %d, format %d\n", path, report.Contents(), report.Applied, report.Info.Format)
+	}
+	if report.Large > 0 {
+		fmt.Fprintf(out, "%d large values of %d bytes, all complete and matching their checksums\n", report.Large, report.LargeBytes)
 	}
 	switch {
 	case report.Opened:
