@@ -95,6 +95,9 @@ type Node struct {
 
 	AgentStart time.Duration // from fetching the ramdisk to the lookup, at the last boot; 0 = unknown
 
+	// StoredSteps is the store's note of where it keeps a long list of steps; nil = in the record. The rules neither read nor update it.
+	StoredSteps *StoredSteps
+
 	// Rev is the log position that last wrote this record; filled by the store on reading, 0 = not stored yet.
 	Rev Rev
 	// Created is the log position of the record's creation: Ironic's id order. Filled by the store.
@@ -106,6 +109,15 @@ type Large struct {
 	ID   string
 	Key  string // decrypts the value, so it is a secret
 	Size int    // bytes of the value as JSON
+}
+
+// StoredSteps says how the store puts the steps of an operation together: the first Own steps of the record, then List from index From on.
+// The other steps in the record only summarize that part of List. A node that was read from a store has all its steps.
+type StoredSteps struct {
+	Op        string     // ID of the operation
+	Own, From int        `json:",omitzero"`
+	Ref       Large      `json:"-"`
+	List      []StepSpec `json:"-"` // what Ref refers to; nil = not read yet
 }
 
 // Owner says which conductor owns a node (S1).

@@ -146,6 +146,9 @@ func (a *applying) entry(le LogEntry) (refused, err error) {
 		r.conflicts.Add(1)
 		return refused, err
 	}
+	if err := large.joinSteps(p.puts); err != nil {
+		return nil, err
+	}
 	if len(e.Puts)+len(e.Dels)+len(e.prefix)+len(e.events)+len(e.Conds) > 0 {
 		r.accepted.Add(1)
 	}

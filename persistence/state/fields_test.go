@@ -124,8 +124,10 @@ func TestEveryStoredFieldKeepsItsName(t *testing.T) {
 		if info.Head != nil { // its id is its key
 			v.Elem().FieldByName("UUID").SetString(id)
 		}
-		if refs := v.Elem().FieldByName("Parts"); refs.IsValid() { // references are not in the JSON
-			refs.SetZero()
+		for _, name := range []string{"Parts", "StoredSteps"} { // values of format 1 have no references
+			if refs := v.Elem().FieldByName(name); refs.IsValid() {
+				refs.SetZero()
+			}
 		}
 		now := object(key, v.Interface())
 		if was := golden[info.Name]; was != nil {

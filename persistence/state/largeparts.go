@@ -5,6 +5,7 @@ package state
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -53,40 +54,66 @@ func LargeRefs(k persistence.Kind, v any) []node.Large {
 
 const driveKey = "configdrive"
 
+// nodeParts are the config drive and a long list of steps, with their references in that order.
 var nodeParts = parts{
-	refs: func(v any) []node.Large {
-		if ref, ok := v.(*node.Node).InstanceInfo[driveKey].(node.Large); ok {
-			return []node.Large{ref}
+	refs: func(v any) (refs []node.Large) {
+		n := v.(*node.Node)
+		if ref, ok := n.InstanceInfo[driveKey].(node.Large); ok {
+			refs = append(refs, ref)
 		}
-		return nil
+		if n.StoredSteps != nil {
+			refs = append(refs, n.StoredSteps.Ref)
+		}
+		return refs
 	},
 	detach: func(v any) any {
 		n := *v.(*node.Node)
-		n.InstanceInfo = node.Without(n.InstanceInfo, driveKey)
+		if _, ok := n.InstanceInfo[driveKey].(node.Large); ok {
+			n.InstanceInfo = node.Without(n.InstanceInfo, driveKey)
+		}
 		return &n
 	},
 	attach: func(v any, refs []node.Large) {
 		n := v.(*node.Node)
-		n.InstanceInfo = node.With(n.InstanceInfo, driveKey, refs[0])
+		if n.StoredSteps != nil {
+			n.StoredSteps.Ref, refs = refs[len(refs)-1], refs[:len(refs)-1]
+		}
+		if len(refs) > 0 {
+			n.InstanceInfo = node.With(n.InstanceInfo, driveKey, refs[0])
+		}
 	},
 	split: func(v any, pack packer) (any, error) {
 		n := v.(*node.Node)
-		switch drive := n.InstanceInfo[driveKey].(type) {
-		case nil, node.Large:
-			return nil, nil
-		case string:
-			if len(drive) < persistence.MinLarge || strings.Contains(drive[:16], "://") { // the rules read a URL
-				return nil, nil
+		for _, split := range [...]func(*node.Node, packer) (*node.Node, error){splitDrive, splitSteps} {
+			rest, err := split(n, pack)
+			if err != nil {
+				return nil, err
 			}
+			n = cmp.Or(rest, n)
 		}
-		refs, err := pack(n.InstanceInfo[driveKey])
-		if refs == nil {
-			return nil, err
+		if n == v {
+			return nil, nil
 		}
-		n = n.Clone()
-		n.InstanceInfo = node.With(n.InstanceInfo, driveKey, refs[0])
 		return n, nil
 	},
+}
+
+func splitDrive(n *node.Node, pack packer) (*node.Node, error) {
+	switch drive := n.InstanceInfo[driveKey].(type) {
+	case nil, node.Large:
+		return nil, nil
+	case string:
+		if len(drive) < persistence.MinLarge || strings.Contains(drive[:16], "://") { // the rules read a URL
+			return nil, nil
+		}
+	}
+	refs, err := pack(n.InstanceInfo[driveKey])
+	if refs == nil {
+		return nil, err
+	}
+	n = n.Clone()
+	n.InstanceInfo = node.With(n.InstanceInfo, driveKey, refs[0])
+	return n, nil
 }
 
 // resourceParts describes a resource that is kept on disk only, and has a field for its references. split gets a copy of the value, takes

@@ -86,9 +86,16 @@ func (r *Replica) Prepare(tx persistence.Tx) (*Entry, error) {
 	var large []packed
 	if r.NewFormats() {
 		for i, p := range tx.Put {
+			noted := r.withStoredSteps(p)
+			if noted != nil {
+				p.Value = noted
+			}
 			rest, some, err := r.Codec.split(p.Key, p.Value)
 			if err != nil {
 				return nil, err
+			}
+			if rest == nil && noted != nil {
+				rest = noted
 			}
 			if rest == nil {
 				continue

@@ -34,6 +34,9 @@ func (r *Replica) Load(store storage.Storage) (*Loaded, error) {
 	if err := r.loadRecords(v, l.x); err != nil {
 		return nil, err
 	}
+	if err := l.x.joinSteps(v); err != nil {
+		return nil, err
+	}
 	err = v.Scan([]byte{KeyEvent}, nil, func(key []byte, _ func() ([]byte, error)) (bool, error) {
 		q, err := ParseEventKey(key)
 		l.queue = append(l.queue, q)

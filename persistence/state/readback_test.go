@@ -6,6 +6,7 @@ package state
 import (
 	"encoding/json"
 	"reflect"
+	"strings"
 	"testing"
 	"time"
 
@@ -15,12 +16,14 @@ import (
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
+	"ferrite/persistence/seal"
 	"ferrite/persistence/storetest"
 )
 
 func fullNode() *node.Node {
 	n := &node.Node{}
 	setAll(reflect.ValueOf(n).Elem(), "node")
+	n.StoredSteps.Ref.ID, n.StoredSteps.List = strings.Repeat("0", seal.LargeIDLen), nil // as it is encoded
 	return n
 }
 

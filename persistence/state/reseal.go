@@ -48,6 +48,9 @@ func (a *applying) reseal(e *Entry, size int) (refused, err error) {
 			puts = append(puts, planPut{old: cur, rec: &next, data: data})
 		}
 	}
+	if err := large.joinSteps(puts); err != nil {
+		return nil, err
+	}
 	if err := a.makeRoom(e.cost(size) + large.cost()); err != nil {
 		return nil, err
 	}
