@@ -194,7 +194,7 @@ func (l *ledger) Get(key []byte) ([]byte, error) {
 		return h.Encode(), nil
 	}
 	for _, o := range l.pieces {
-		if bytes.Equal(key, pieceKey(o.id, o.index)) {
+		if bytes.Equal(key, PieceKey(o.id, o.index)) {
 			return o.data, nil
 		}
 	}
