@@ -75,7 +75,9 @@ func (c *Conductor) gossip(ctx context.Context, keys [][]byte) (*raftstore.Net, 
 	if err != nil {
 		return nil, errors.Join(err, raft.Close())
 	}
+	var founders []string
 	if begin { // announce it before touching the disk, so that a latecomer whose name sorts first begins no second log
+		founders = c.liveNames()
 		if err := c.membership.Update(func(m *cluster.Member) { m.Fresh = false }); err != nil {
 			return nil, errors.Join(err, raft.Close())
 		}
@@ -87,7 +89,7 @@ func (c *Conductor) gossip(ctx context.Context, keys [][]byte) (*raftstore.Net, 
 	}
 	return &raftstore.Net{
 		Dial: dial, Listener: raft, Address: c.logAddress, Live: c.liveNames, Bootstrap: begin, TLS: c.security(), Stop: starting.Done(), Version: c.cfg.Version,
-		Patience: founding.Patience[x.Profile], Settings: settings, Differ: c.agreed().Differ, Stranded: c.stranded,
+		Patience: founding.Patience[x.Profile], Settings: settings, Differ: c.agreed().Differ, Stranded: c.stranded, Founders: founders,
 	}, nil
 }
 

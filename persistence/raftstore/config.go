@@ -52,6 +52,8 @@ type Config struct {
 	wrap   func(logfile.Store) logfile.Store     // tests: a log that fails
 	hold   func(storage.Storage) storage.Storage // tests: a slow storage
 	second time.Duration                         // how often the disk and the outbox are checked; 0 = 1 s
+
+	protocol int // tests: the newest version that this member claims to speak; 0 = portVersion
 }
 
 // disk describes the data folder's disk.
@@ -77,6 +79,9 @@ func (c Config) defaults() (Config, error) {
 	}
 	if c.second == 0 {
 		c.second = time.Second
+	}
+	if c.protocol == 0 {
+		c.protocol = portVersion
 	}
 	return c, nil
 }

@@ -70,3 +70,6 @@ func IsRefusedAsNoLeader(ctx context.Context, t *testing.T, from, to *Store, tx 
 func SetFree(cfg *Config, free *atomic.Uint64) {
 	cfg.free = func(string) (uint64, error) { return free.Load(), nil }
 }
+
+// SpeakFirstProtocol makes a member claim that it does not know the new formats.
+func SpeakFirstProtocol(cfg *Config) { cfg.protocol = portVersionPlain }

@@ -39,7 +39,7 @@ func (kr *Keyring) sealExposedOnce(ctx context.Context) error {
 	for left := found; err == nil && len(left) > 0; {
 		_, err = s.wait(ctx, func(done func(node.Rev, error)) (*proposal, error) {
 			return s.submitSealed(func() (e *state.Entry, err error) {
-				e, left, err = kr.resealEntry(left)
+				e, left, err = s.ResealEntry(left)
 				return e, err
 			}, done)
 		})

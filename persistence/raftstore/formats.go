@@ -5,8 +5,21 @@ package raftstore
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net"
+	"slices"
+	"strings"
+	"sync"
+	"time"
 
+	"github.com/hashicorp/raft"
+
+	"ferrite/internal/ctxtime"
+	"ferrite/node"
 	"ferrite/persistence"
+	"ferrite/persistence/datadir"
 	"ferrite/persistence/state"
 )
 
@@ -18,17 +31,201 @@ func Formats() map[string]int {
 	return all
 }
 
-// useNewFormats returns nil once the log uses the new formats, and switches to them if that is possible. Otherwise the error wraps
-// persistence.ErrOldFormats.
+// formatSwitch is the leader's state for the switch to the new formats (L1).
+//
+// A member may be put back to an older version after it has answered. It then stops at the entry of the switch, which it cannot read, and
+// keeps its log; the others close their connections with it (dropOlder).
+type formatSwitch struct {
+	admitting chan struct{} // a lock that is held while a member is admitted, and from the last check of the members to the switch
+	excused   sync.Map      // its keys are the names of founders that have been admitted or evicted
+	attempts  rounds
+
+	// The last refusal answers for a second, so that a busy API does not question all members for each request. Only attempts uses these.
+	refusal   error
+	refusedAt time.Time
+}
+
+// formats returns the store's formatSwitch.
+func (s *Store) formats() *formatSwitch {
+	s.switchOnce.Do(func() { s.switching.admitting, s.switching.attempts.run = make(chan struct{}, 1), s.attemptSwitch })
+	return &s.switching
+}
+
+func (f *formatSwitch) lock() (unlock func()) {
+	f.admitting <- struct{}{}
+	return func() { <-f.admitting }
+}
+
+// useNewFormats returns nil once the log uses the new formats, and switches to them if that is possible. The error wraps
+// persistence.ErrOldFormats if conductors hold that up, and names them. Other errors are those of Commit.
 func (s *Store) useNewFormats(ctx context.Context) error {
-	if s.NewFormats() {
-		return nil
-	}
-	if s.port != nil {
-		return persistence.ErrOldFormats
-	}
-	if _, err := s.Commit(ctx, state.SwitchFormats()); !s.NewFormats() {
-		return err
+	for end := time.Now().Add(leaderWait); !s.NewFormats(); {
+		rev, err := s.askForSwitch(ctx)
+		switch {
+		case s.NewFormats():
+		case err == nil:
+			if err := s.WaitApplied(ctx, rev); err != nil {
+				return state.NotWritten(err)
+			}
+		case errors.Is(err, persistence.ErrOldFormats), errors.Is(err, persistence.ErrDiskLow), errors.Is(err, persistence.ErrClosed):
+			return err
+		case time.Now().After(end) || !ctxtime.Sleep(ctx, 20*time.Millisecond): // an election takes a second
+			return state.NotWritten(err)
+		}
 	}
 	return nil
+}
+
+// askForSwitch asks the leader, local or remote. It returns a revision that has the new formats.
+func (s *Store) askForSwitch(ctx context.Context) (node.Rev, error) {
+	if s.port == nil || s.leading() {
+		return s.switchHere(ctx)
+	}
+	l := s.toLeader(ctx, 0)
+	if l == nil {
+		return 0, errNotLeader
+	}
+	if _, older := s.port.older.Load(l.conn); older { // it would never answer
+		return 0, heldUp([]Holdup{{datadir.MemberName(raft.ServerID(l.to)), runsOlder}})
+	}
+	b, err := l.ask(ctx, callSwitch, nil)
+	if err != nil {
+		return 0, err
+	}
+	return decodeOutcome(b)
+}
+
+// switchHere is the leader's side. Concurrent callers share one attempt.
+func (s *Store) switchHere(ctx context.Context) (node.Rev, error) {
+	return s.formats().attempts.join(ctx)
+}
+
+func (s *Store) attemptSwitch() (node.Rev, error) {
+	f := s.formats()
+	if f.refusal != nil && time.Since(f.refusedAt) < s.cfg.second {
+		return 0, f.refusal
+	}
+	err := s.trySwitch()
+	if errors.Is(err, persistence.ErrOldFormats) {
+		f.refusal, f.refusedAt = err, time.Now()
+	}
+	if r, ok := s.Get(state.FormatsKey); ok {
+		return r.Rev, nil
+	}
+	return 0, err
+}
+
+// trySwitch asks all conductors, and commits the switch unless one of them holds it up.
+func (s *Store) trySwitch() error {
+	if _, err := s.readRound(); err != nil || s.NewFormats() { // what earlier leaders left in the log is applied now
+		return err
+	}
+	asked := s.concerned()
+	if holdups := s.holdups(s.life, asked); len(holdups) > 0 {
+		return heldUp(holdups)
+	}
+	defer s.formats().lock()()
+	if !s.leading() || slices.ContainsFunc(s.concerned(), func(name string) bool { return !slices.Contains(asked, name) }) {
+		return fmt.Errorf("%w: the members of the log are changing", persistence.ErrNoQuorum)
+	}
+	if s.low.Load() {
+		return persistence.ErrDiskLow
+	}
+	e, err := s.Prepare(state.SwitchFormats())
+	if err != nil {
+		return err
+	}
+	if err := e.Stamp(s.cfg.Clock()); err != nil {
+		return err
+	}
+	f := s.raft.Apply(e.Encode(), 0) // not through the committer, which would pass it on to a later leader that has checked nothing
+	if err := f.Error(); err != nil {
+		return err
+	}
+	if out, _ := f.Response().(state.Outcome); out.Err != nil {
+		return out.Err
+	}
+	s.log.Info("the log uses the formats with large values from now on: older versions can no longer join or open the data", "conductors", asked)
+	return nil
+}
+
+// concerned returns the sorted names of the conductors that must know the new formats: the members of the log, those that gossip shows, and
+// the founders that have not been admitted yet.
+func (s *Store) concerned() []string {
+	names := namesIn(s.raft.GetConfiguration().Configuration().Servers)
+	if s.port != nil {
+		for _, name := range s.cfg.Net.Live() {
+			names[name] = true
+		}
+		for _, name := range s.cfg.Net.Founders {
+			if _, excused := s.formats().excused.Load(name); !excused {
+				names[name] = true
+			}
+		}
+	}
+	return slices.Sorted(maps.Keys(names))
+}
+
+// excuseFounder stops expecting a founder, and reports whether it was expected.
+func (s *Store) excuseFounder(name string) bool {
+	if !slices.Contains(s.cfg.Net.Founders, name) {
+		return false
+	}
+	_, already := s.formats().excused.LoadOrStore(name, nil)
+	return !already
+}
+
+// Holdup is a conductor that holds up the switch to the new formats.
+type Holdup struct {
+	Name   string
+	Reason string // completes a sentence that begins with the name
+}
+
+const (
+	runsOlder    = "runs an older version (upgrade it)"
+	keepsFormats = "has keep_old_formats set"
+	isSilent     = "does not answer (start it, or evict it)"
+)
+
+// holdups asks conductors whether they know the new formats. An earlier answer does not count: one that is down may be on its way back to
+// the older version.
+func (s *Store) holdups(ctx context.Context, names []string) (out []Holdup) {
+	at, _ := s.Members.statuses(ctx, names)
+	for _, name := range names {
+		switch st, answers := at[name]; {
+		case !answers:
+			out = append(out, Holdup{name, isSilent})
+		case st.Protocol < portVersionLarge:
+			out = append(out, Holdup{name, runsOlder})
+		case st.KeepsFormats:
+			out = append(out, Holdup{name, keepsFormats})
+		}
+	}
+	return out
+}
+
+func heldUp(holdups []Holdup) error {
+	texts := make([]string, len(holdups))
+	for i, h := range holdups {
+		texts[i] = h.Name + " " + h.Reason
+	}
+	return fmt.Errorf("%w: %s", persistence.ErrOldFormats, strings.Join(texts, ", "))
+}
+
+// noteOlder remembers a connection whose peer does not know the new formats.
+func (p *port) noteOlder(c net.Conn, theirs hello) {
+	if theirs.knows() < portVersionLarge {
+		p.older.Store(c, nil)
+	}
+}
+
+// dropOlder closes those connections once the log uses the new formats. Such a peer applies nothing any more, so it must not vote or lead.
+func (p *port) dropOlder() {
+	for c := range p.older.Range {
+		if !p.s.NewFormats() {
+			return
+		}
+		p.older.Delete(c)
+		_ = c.(net.Conn).Close()
+	}
 }

@@ -21,8 +21,12 @@ const (
 	lineCall = 'c' // calls between members: rpc.go
 )
 
-// portVersion is the version of hello and calls.
-const portVersion = 1
+// Versions of hello and calls. A member demands the first until its log uses the new formats, and the second from then on (L1).
+const (
+	portVersionPlain = 1
+	portVersionLarge = 2 // it knows large values and callSwitch
+	portVersion      = portVersionLarge
+)
 
 const (
 	helloTime = 3 * time.Second
@@ -32,7 +36,8 @@ const (
 // hello is the handshake that both sides of a new connection send. It keeps members of different clusters, or with different keys, apart
 // (L3, L4).
 type hello struct {
-	Version int
+	Version int      // that it demands; the releases that know only the first refuse any other
+	Knows   int      `json:",omitempty"` // the newest version that it speaks; 0 = Version
 	Cluster string   // id of the cluster, "" = none yet
 	Former  []string `json:",omitempty"` // ids of its log before it was recovered or restored
 	Open    bool     `json:",omitempty"` // its store is open, so its start can no longer be refused
@@ -43,6 +48,8 @@ type hello struct {
 	Refused string   // in a response: why the connection is refused, "" = accepted
 }
 
+func (h hello) knows() int { return max(h.Version, h.Knows) }
+
 // Refused reports that a peer rejected our handshake, or we rejected the peer's.
 type Refused struct{ Peer, Reason string }
 
@@ -52,7 +59,10 @@ func (s *Store) hello() hello { return s.helloAs(s.Members.cluster()) }
 
 // helloAs builds the handshake for a member of that cluster.
 func (s *Store) helloAs(b datadir.Cluster) hello {
-	h := hello{Version: portVersion, Name: s.cfg.Name, ID: string(s.id), Keys: s.Codec.Ring.Fingerprints(), Process: s.process, Open: s.open.Load()}
+	h := hello{Version: portVersionPlain, Knows: s.cfg.protocol, Name: s.cfg.Name, ID: string(s.id), Keys: s.Codec.Ring.Fingerprints(), Process: s.process, Open: s.open.Load()}
+	if s.NewFormats() {
+		h.Version = portVersionLarge
+	}
 	h.Cluster, h.Former = b.Cluster, b.Former
 	if h.Cluster == "" {
 		h.Cluster = settingIn(s.Get(state.ClusterKey))

@@ -42,6 +42,9 @@ type MemberStatus struct {
 	Settled *node.Rev           `json:",omitempty"` // a member that has applied less is behind; nil = an old version
 	Sending map[string]Transfer `json:",omitempty"` // the snapshots that it sends, by member id
 
+	Protocol     int  `json:",omitempty"` // the newest version that it speaks; 0 = the first
+	KeepsFormats bool `json:",omitempty"` // its settings postpone the new formats
+
 	Settings []byte `json:",omitempty"` // must be equal on all members
 
 	Keys   []string `json:",omitempty"` // fingerprints of its cluster keys, the current one first; none = an old version
@@ -74,6 +77,7 @@ func (ms *Members) status() MemberStatus {
 		m.Version, m.Settings = ms.s.cfg.Net.Version, ms.s.cfg.Net.Settings
 		m.Settled, m.Sending = new(ms.settled()), ms.s.network.transfers()
 	}
+	m.Protocol, m.KeepsFormats = ms.s.cfg.protocol, ms.s.cfg.KeepOldFormats
 	m.Clock = time.Now()
 	m.Term = ms.s.termAt(uint64(m.Applied))
 	m.Turn = ms.s.Keys.Rotation()

@@ -27,6 +27,8 @@ type Net struct {
 	// Bootstrap begins a new log with this member as its only voter, if the folder has none. Without it a new folder waits to be admitted by
 	// the leader of an existing log.
 	Bootstrap bool
+	// Founders are the conductors that a new log begins with. The formats are not switched while one of them has yet to be admitted.
+	Founders []string
 	// TLS returns the mutual TLS configuration for each new connection, inbound or outbound, so certificates can be renewed at runtime. nil =
 	// plain TCP.
 	TLS func() *tls.Config

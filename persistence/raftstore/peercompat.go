@@ -47,8 +47,8 @@ func (i incompatibility) mirrored() incompatibility {
 // checkPeer compares the hello of another member with ours.
 func checkPeer(mine, theirs hello) incompatibility {
 	switch {
-	case theirs.Version != mine.Version:
-		return incompatibility{otherVersion, fmt.Sprintf("%s speaks version %d of the log's protocol, %s version %d: upgrade the older one", theirs.Name, theirs.Version, mine.Name, mine.Version)}
+	case theirs.Version > mine.knows() || mine.Version > theirs.knows():
+		return incompatibility{otherVersion, fmt.Sprintf("%s speaks version %d of the log's protocol, %s version %d: upgrade the older one", theirs.Name, theirs.knows(), mine.Name, mine.knows())}
 	case theirs.Cluster == "" || mine.Cluster == "" || theirs.Cluster == mine.Cluster:
 	case slices.Contains(mine.Former, theirs.Cluster):
 		return incompatibility{olderFolder, outlived(theirs, mine)}

@@ -57,6 +57,9 @@ type Store struct {
 	roleChanged broadcast.Event // the leader or this member's role has changed
 	activity    broadcast.Event // the same, or the log has grown, or a message to a member has failed
 
+	switching  formatSwitch // see formats
+	switchOnce sync.Once
+
 	logged logOnce
 	open   atomic.Bool // startup has finished
 

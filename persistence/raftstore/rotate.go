@@ -178,7 +178,7 @@ func (kr *Keyring) resealAll(ctx context.Context) (int, error) {
 		kr.turn.status.Left = len(left)
 		kr.turn.mu.Unlock()
 		var e *state.Entry
-		if e, left, err = kr.resealEntry(left); err != nil {
+		if e, left, err = kr.s.ResealEntry(left); err != nil {
 			return 0, err
 		}
 		if _, err := kr.s.propose(ctx, e); err != nil {
@@ -189,10 +189,6 @@ func (kr *Keyring) resealAll(ctx context.Context) (int, error) {
 		kr.turn.mu.Unlock()
 	}
 	return len(found), nil
-}
-
-func (kr *Keyring) resealEntry(keys []persistence.Key) (*state.Entry, []persistence.Key, error) {
-	return kr.s.ResealEntry(keys)
 }
 
 // cutLog replaces the snapshot, and drops the log up to the new one, so that no data sealed with the old key remains.

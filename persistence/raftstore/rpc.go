@@ -27,6 +27,7 @@ const (
 	callStatus  = 3 // nothing; answered with a MemberStatus in JSON
 	callEvict   = 4 // the name of a member; answered with an encoded outcome
 	callRefuse  = 5 // why a new member is refused; answered with nothing
+	callSwitch  = 6 // nothing; answered with an encoded outcome whose rev has the new formats; the first version ignores it
 )
 
 const (
@@ -45,7 +46,7 @@ const (
 )
 
 // refusals are errors for which an entry certainly was not written, and never will be.
-var refusals = map[byte]error{6: persistence.ErrUnreadable, 7: persistence.ErrNoCondition, 8: persistence.ErrTooBig, 9: ErrNoMember}
+var refusals = map[byte]error{6: persistence.ErrUnreadable, 7: persistence.ErrNoCondition, 8: persistence.ErrTooBig, 9: ErrNoMember, 10: persistence.ErrOldFormats}
 
 // refusal is one of refusals, with the peer's error text.
 type refusal struct {
@@ -220,6 +221,8 @@ func (p *port) serve(c net.Conn) {
 			default:
 			}
 			reply(corr, nil)
+		case callSwitch:
+			p.s.background.Go(func() { reply(corr, encodeOutcome(p.s.switchHere(p.s.life))) })
 		case callEvict:
 			name := string(body)
 			p.s.background.Go(func() { reply(corr, encodeOutcome(0, p.s.Members.evictHere(name))) })

@@ -33,6 +33,7 @@ type port struct {
 	gone   sync.Once
 
 	raftConns sync.Map // its keys are the open *heldConn
+	older     sync.Map // its keys are the open connections with peers that do not know the new formats
 
 	mu    sync.Mutex        // guards conns
 	conns map[net.Conn]bool // the connections for calls
@@ -108,6 +109,7 @@ func (p *port) greet(c net.Conn) {
 		return
 	}
 	_ = c.SetDeadline(time.Time{})
+	p.noteOlder(c, theirs)
 	if kind[0] == lineCall {
 		p.serve(c)
 		return
@@ -144,6 +146,7 @@ func (p *port) holdForRaft(c net.Conn) (net.Conn, error) {
 // Close implements net.Conn.
 func (h *heldConn) Close() error {
 	h.p.raftConns.Delete(h)
+	h.p.older.Delete(h.Conn)
 	return h.Conn.Close()
 }
 
@@ -213,6 +216,7 @@ func (p *port) dial(name string, kind byte, timeout time.Duration) (net.Conn, er
 	}
 	p.s.Members.incompatible.forget(theirs)
 	_ = c.SetDeadline(time.Time{})
+	p.noteOlder(c, theirs)
 	return c, nil
 }
 
@@ -260,6 +264,7 @@ func (p *port) hold(c net.Conn) bool {
 
 func (p *port) drop(c net.Conn) {
 	_ = c.Close()
+	p.older.Delete(c)
 	p.mu.Lock()
 	delete(p.conns, c)
 	p.mu.Unlock()

@@ -138,7 +138,7 @@ func (p *port) secure(c net.Conn) (net.Conn, bool) {
 	}
 	var clear tls.RecordHeaderError
 	if errors.As(err, &clear) && clear.Conn != nil {
-		told := hello{Version: portVersion, Name: p.s.cfg.Name, Refused: p.s.cfg.Name + " " + inTLS}
+		told := hello{Version: portVersionPlain, Knows: portVersion, Name: p.s.cfg.Name, Refused: p.s.cfg.Name + " " + inTLS}
 		_ = writeJSON(c, told)
 	}
 	drainAndClose(c)

@@ -33,6 +33,7 @@ func (ms *Members) care(ctx context.Context) {
 	var activity <-chan struct{} // is closed by the first activity since then
 	for i := 0; ctxtime.Sleep(ctx, ctxtime.ToBeat(careEvery)); i++ {
 		ms.s.follow()
+		ms.s.port.dropOlder()
 		ms.history.note(ms.s.Applied(), time.Now())
 		_ = ms.s.LeaderContact() // notes that we lead
 		if !ms.s.leading() {
@@ -94,8 +95,7 @@ func (ms *Members) tend(ctx context.Context, names []string, away map[raft.Serve
 	maps.DeleteFunc(away, func(id raft.ServerID, _ time.Time) bool { return known[string(id)] == "" }) // evicted meanwhile
 	for _, st := range at {
 		if _, ok := known[st.ID]; !ok {
-			ms.s.log.Info("a conductor joins the log", "name", st.Name, "id", st.ID)
-			ms.membership(ms.s.raft.AddNonvoter(raft.ServerID(st.ID), raft.ServerAddress(st.ID), 0, 5*time.Second))
+			ms.admit(st)
 			return false
 		}
 	}
@@ -157,6 +157,20 @@ func (ms *Members) tend(ctx context.Context, names []string, away map[raft.Serve
 	last := node.Rev(ms.s.raft.LastIndex())
 	lags := slices.ContainsFunc(slices.Collect(maps.Values(at)), func(st MemberStatus) bool { return st.Last < last || st.Applied < ms.s.Applied() })
 	return voters == want && len(away) == 0 && len(at) == len(names) && !lags
+}
+
+// admit adds a member without a vote, unless the formats have been switched since it answered and it does not know them. Its next handshake
+// then gives it the reason.
+func (ms *Members) admit(st MemberStatus) {
+	defer ms.s.formats().lock()()
+	if ms.s.NewFormats() && st.Protocol < portVersionLarge {
+		return
+	}
+	ms.s.log.Info("a conductor joins the log", "name", st.Name, "id", st.ID)
+	added := ms.s.raft.AddNonvoter(raft.ServerID(st.ID), raft.ServerAddress(st.ID), 0, 5*time.Second)
+	if ms.membership(added); added.Error() == nil {
+		ms.s.excuseFounder(st.Name)
+	}
 }
 
 // differs refuses a newcomer whose settings are not ours, and tells both sides why.

@@ -5,7 +5,7 @@ package state
 
 import "time"
 
-// Bounds say how much the store may take of its disk.
+// Bounds say how much the store may take of its disk, and in which formats.
 type Bounds struct {
 	// OutboxMaxAge and OutboxMaxBytes bound the outbox (N2); the oldest events are dropped beyond it. 0 = the defaults.
 	OutboxMaxAge   time.Duration `setting:"outbox_max_age"`
@@ -15,4 +15,6 @@ type Bounds struct {
 	// MinFree is the free space in bytes on the data folder's disk below which writes of records are refused. 0 = 5 % of the
 	// disk, but 64 MB at least and 2 GB at most.
 	MinFree uint64 `setting:"disk_min_free_mb*MB"`
+	// KeepOldFormats holds up the switch to the new formats (L1) while this conductor is a member.
+	KeepOldFormats bool `setting:"keep_old_formats"`
 }

@@ -6,7 +6,8 @@ package state
 import "ferrite/persistence"
 
 // FormatsKey is the record that lets the log use entries of format 3, values of format 2 and backups of format 3 (L1). It is written once
-// every member knows them, and is never deleted.
+// every member knows them, and is never deleted. Its own value has format 2, so that older versions refuse every folder, log entry and
+// backup that holds it.
 var FormatsKey = persistence.Key{Kind: persistence.KindSetting, ID: "formats"}
 
 // NewFormats reports whether the replica has the record FormatsKey.

@@ -42,9 +42,6 @@ func (s *suite) gone(ref node.Large) bool {
 
 func (s *suite) stash(v any) (node.Large, func()) {
 	s.t.Helper()
-	if _, ok := s.s.Get(settingKey("formats")); s.follower && !ok {
-		s.must(persistence.Tx{If: cond(settingKey("formats"), 0), Put: []persistence.Put{putSetting("formats", "\x03")}})
-	}
 	ref, release, err := s.s.Stash(s.ctx, v)
 	if err != nil {
 		s.t.Fatal(err)

@@ -1,0 +1,127 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package raftstore_test
+
+import (
+	"errors"
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"github.com/stretchr/testify/require"
+
+	"ferrite/persistence"
+	"ferrite/persistence/raftstore"
+)
+
+// joinAs is join with another configuration.
+func (c *crowd) joinAs(name string, bootstrap bool, change func(*raftstore.Config)) *raftstore.Store {
+	c.t.Helper()
+	cfg := c.config(name, bootstrap)
+	change(&cfg)
+	s, err := raftstore.Open(cfg)
+	require.NoError(c.t, err)
+	c.t.Cleanup(func() { _ = s.Close() })
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.of[name] = s
+	return s
+}
+
+// heldUpBy waits until a member cannot store a large value for this reason.
+func (c *crowd) heldUpBy(s *raftstore.Store, reason string) {
+	c.t.Helper()
+	c.eventually("the switch is held up: "+reason, func() bool {
+		_, _, err := s.Stash(c.t.Context(), "a value")
+		require.Error(c.t, err)
+		return errors.Is(err, persistence.ErrOldFormats) && strings.Contains(err.Error(), reason)
+	})
+	require.False(c.t, s.NewFormats())
+}
+
+// switches waits until a member can store a large value.
+func (c *crowd) switches(s *raftstore.Store) {
+	c.t.Helper()
+	c.eventually("a large value is stored", func() bool {
+		_, _, err := s.Stash(c.t.Context(), "a value")
+		return err == nil
+	})
+}
+
+func inBubble(t *testing.T, test func(*testing.T, *crowd)) {
+	synctest.Test(t, func(t *testing.T) { test(t, newMemoryCrowd(t)) })
+}
+
+func keepOldFormats(cfg *raftstore.Config) { cfg.KeepOldFormats = true }
+
+func TestTheFormatsAreSwitchedOnlyWhenEveryMemberKnowsThem(t *testing.T) { // L1
+	t.Parallel()
+	inBubble(t, func(t *testing.T, c *crowd) {
+		leader, follower, _ := c.three()
+		c.joinAs("c4", false, raftstore.SpeakFirstProtocol) // it has no vote
+		c.heldUpBy(leader, "c4 runs an older version")
+		c.heldUpBy(follower, "c4 runs an older version")
+		c.leave("c4")
+		c.heldUpBy(follower, "c4 does not answer")
+		c.joinAs("c4", false, keepOldFormats)
+		c.heldUpBy(follower, "c4 has keep_old_formats set")
+		c.leave("c4")
+		c.join("c4", false)
+		require.False(t, leader.NewFormats(), "nothing has needed the formats yet")
+		c.switches(follower)
+		require.True(t, leader.NewFormats())
+	})
+}
+
+func TestAnOlderLeaderIsNotAskedForTheSwitch(t *testing.T) {
+	t.Parallel()
+	inBubble(t, func(t *testing.T, c *crowd) {
+		c.joinAs("c1", true, raftstore.SpeakFirstProtocol)
+		follower := c.joinAs("c2", false, keepOldFormats)
+		_, _, err := follower.Stash(t.Context(), "a value")
+		require.ErrorIs(t, err, persistence.ErrOldFormats)
+		require.ErrorContains(t, err, "c1 runs an older version")
+		require.NotContains(t, err.Error(), "c2", "only the leader would name it")
+	})
+}
+
+func TestConductorsThatAreNotAdmittedYetHoldUpTheSwitch(t *testing.T) {
+	t.Parallel()
+	inBubble(t, func(t *testing.T, c *crowd) {
+		s := c.joinAs("c1", true, func(cfg *raftstore.Config) { cfg.Net.Founders = []string{"c1", "founder"} })
+		c.mu.Lock()
+		c.live["newcomer"] = true
+		c.mu.Unlock()
+		c.heldUpBy(s, "founder does not answer (start it, or evict it), newcomer does not answer")
+		c.mu.Lock()
+		delete(c.live, "newcomer")
+		c.mu.Unlock()
+		require.NoError(t, s.Members.Evict(t.Context(), "founder"))
+		c.switches(s)
+	})
+}
+
+func TestAnOlderConductorIsRefusedAfterTheSwitch(t *testing.T) { // L1
+	t.Parallel()
+	inBubble(t, func(t *testing.T, c *crowd) {
+		s := c.join("c1", true)
+		c.switches(s)
+		cfg := c.config("c2", false)
+		raftstore.SpeakFirstProtocol(&cfg)
+		require.ErrorContains(t, <-opened(cfg), "c1 speaks version 2 of the log's protocol, c2 version 1: upgrade the older one")
+		require.Len(t, s.Members.List(t.Context()), 1)
+	})
+}
+
+func TestAStandaloneStoreKeepsTheOldFormatsOnRequest(t *testing.T) {
+	t.Parallel()
+	cfg := raftstore.Config{Dir: t.TempDir(), Name: "c1", Key: testKey}
+	keepOldFormats(&cfg)
+	s, err := raftstore.Open(cfg)
+	require.NoError(t, err)
+	defer s.Close()
+	_, _, err = s.Stash(t.Context(), "a value")
+	require.ErrorIs(t, err, persistence.ErrOldFormats)
+	require.False(t, s.NewFormats())
+}
