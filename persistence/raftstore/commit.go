@@ -283,12 +283,6 @@ func (s *Store) enqueue(e *state.Entry, done func(node.Rev, error)) (*proposal, 
 	if s.full.Load() {
 		return nil, persistence.ErrDiskLow
 	}
-	for _, ahead := range e.Ahead {
-		if _, err := s.enqueue(ahead, func(node.Rev, error) {}); err != nil { // if one fails later, the log refuses e
-			return nil, err
-		}
-	}
-	e.Ahead = nil
 	if err := e.Stamp(s.cfg.Clock()); err != nil {
 		return nil, err
 	}
@@ -296,6 +290,12 @@ func (s *Store) enqueue(e *state.Entry, done func(node.Rev, error)) (*proposal, 
 	if err != nil {
 		return nil, err
 	}
+	for _, ahead := range e.Ahead {
+		if _, err := s.enqueue(ahead, func(node.Rev, error) {}); err != nil { // if one fails later, the log refuses e
+			return nil, err
+		}
+	}
+	e.Ahead = nil
 	p := &proposal{entry: e, data: data, done: s.Remember(e, done), born: time.Now()}
 	if err = s.committer.add(p); err != nil {
 		s.Discard(e)

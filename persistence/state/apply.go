@@ -25,7 +25,7 @@ type Outcome struct {
 	Err error
 }
 
-// prefixChunk is how many records of a prefix one storage transaction may delete.
+// prefixChunk is how many records of prefixes one storage transaction may delete.
 const prefixChunk = 2000
 
 // applying is the work on one batch. tx holds the effects of the entries since the last commit, up to and including done.
@@ -130,8 +130,19 @@ func (a *applying) entry(le LogEntry) (refused, err error) {
 		}
 	}
 	if e.Reseal {
-		return a.reseal(e, len(le.Data))
+		refused, err = a.reseal(e, len(le.Data))
+	} else {
+		refused, err = a.transaction(le, e)
 	}
+	if refused != nil && err == nil {
+		err = a.releaseHolds(e)
+	}
+	return refused, err
+}
+
+// transaction applies an entry that is not a reseal. It writes nothing before it has accepted the entry.
+func (a *applying) transaction(le LogEntry, e *Entry) (refused, err error) {
+	r := a.r
 	refused, err = a.check(e)
 	if refused != nil || err != nil {
 		r.conflicts.Add(1)
@@ -141,8 +152,11 @@ func (a *applying) entry(le LogEntry) (refused, err error) {
 	if err != nil {
 		return nil, err
 	}
-	large := &ledger{from: a.tx}
-	if refused, err = large.count(e, p); refused != nil || err != nil {
+	large := a.ledger()
+	if refused, err = large.count(e, p); refused == nil && err == nil {
+		refused = large.fits(e, len(le.Data))
+	}
+	if refused != nil || err != nil {
 		r.conflicts.Add(1)
 		return refused, err
 	}
@@ -152,7 +166,10 @@ func (a *applying) entry(le LogEntry) (refused, err error) {
 	if len(e.Puts)+len(e.Dels)+len(e.prefix)+len(e.events)+len(e.Conds) > 0 {
 		r.accepted.Add(1)
 	}
-	if err := a.makeRoom(e.cost(len(le.Data)) + large.cost()); err != nil {
+	if err := a.deleteAhead(p); err != nil {
+		return nil, err
+	}
+	if err := a.makeRoom(e.cost(len(le.Data)) + p.cost() + large.cost()); err != nil {
 		return nil, err
 	}
 	if err := errors.Join(a.write(p), large.write(a.tx)); err != nil {

@@ -6,6 +6,7 @@ package state
 import (
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -47,7 +48,8 @@ func appendLargeOps(b []byte, ops []largeOp) []byte {
 func (r *Reader) largeOps() (ops []largeOp) {
 	for range r.count() {
 		o := largeOp{op: r.byte(), id: r.String(), pieces: int(min(r.Uvarint(), maxPieces+1)), index: int(min(r.Uvarint(), maxPieces)), data: r.bytes()}
-		if o.op < opHold || o.op > opExpire || len(o.id) != seal.LargeIDLen || o.pieces > maxPieces || o.op == opPiece && (o.index >= o.pieces || len(o.data) == 0) {
+		if o.op < opHold || o.op > opExpire || len(o.id) != seal.LargeIDLen || o.pieces > maxPieces || o.op == opHold && o.pieces == 0 ||
+			o.op == opPiece && (o.index >= o.pieces || len(o.data) == 0) {
 			r.bad = true
 			return nil
 		}
@@ -59,9 +61,12 @@ func (r *Reader) largeOps() (ops []largeOp) {
 // ledger collects what one entry changes in the large values. It writes nothing before write, so the entry may still be refused.
 type ledger struct {
 	from   getter
+	rev    node.Rev // of the state before the entry
 	heads  map[string]*LargeHead
 	pieces []largeOp // new ones
 }
+
+func (a *applying) ledger() *ledger { return &ledger{from: a.tx, rev: a.done} }
 
 func (l *ledger) head(id string) (*LargeHead, error) {
 	if h := l.heads[id]; h != nil {
@@ -75,10 +80,10 @@ func (l *ledger) head(id string) (*LargeHead, error) {
 	return &h, err
 }
 
-// largeMissing refuses an entry that needs a large value, or a piece of one, that is not stored. It is a conflict: a proposer that has the
-// content tries again, and then sends it.
-func largeMissing(id string) error {
-	return &persistence.Conflict{Cur: persistence.Record{Key: persistence.Key{Kind: persistence.KindSetting, ID: "large/" + id}}}
+// missing refuses an entry that needs a large value, or a piece of one, that is not stored. It is a conflict: a proposer that has the
+// content tries again, and then sends it. A follower first waits for the revision, so that it sees that the value is missing.
+func (l *ledger) missing(id string) error {
+	return &persistence.Conflict{Cur: persistence.Record{Key: persistence.Key{Kind: persistence.KindSetting, ID: "large/" + id}, Rev: l.rev}}
 }
 
 // run notes the operations of an entry.
@@ -100,7 +105,7 @@ func (l *ledger) run(e *Entry) (refused, err error) {
 		case o.op == opExpire && h.expired(now):
 			h.Holds = 0
 		case o.op == opPiece && (o.index > h.Have || o.pieces != h.Pieces):
-			return largeMissing(o.id), nil
+			return l.missing(o.id), nil
 		case o.op == opPiece && o.index == h.Have:
 			h.Have, h.HeldAt = h.Have+1, max(h.HeldAt, now)
 			l.pieces = append(l.pieces, o)
@@ -123,7 +128,7 @@ func (l *ledger) replace(k persistence.Kind, before, after any) (refused, err er
 			return nil, err
 		}
 		if i < len(now) && !h.Complete() {
-			return largeMissing(ref.ID), nil
+			return l.missing(ref.ID), nil
 		}
 	}
 	for _, ref := range now {
@@ -151,16 +156,51 @@ func (l *ledger) count(e *Entry, p *plan) (refused, err error) {
 	return refused, err
 }
 
-// cost is an upper bound of what write takes of a storage transaction, without the pieces that the entry brings.
-func (l *ledger) cost() (n int) {
+// keys counts the keys that write changes, without the pieces that the entry brings.
+func (l *ledger) keys() (n int) {
 	for _, h := range l.heads {
-		keys := 2
+		n += 2
 		if h.Users+h.Holds == 0 {
-			keys += h.Have
+			n += h.Have
 		}
-		n += keys * (storage.KeyCost + 2*seal.LargeIDLen)
 	}
 	return n
+}
+
+// cost is an upper bound of what these keys take of a storage transaction.
+func (l *ledger) cost() int { return l.keys() * (storage.KeyCost + 2*seal.LargeIDLen) }
+
+// The keys of large values that one entry may change, and the bytes that each counts for. All members must agree on these limits (L4).
+// They allow the five longest values that a node can have.
+const (
+	maxLargeKeys  = 2048
+	largeKeyBytes = 64
+)
+
+// fits refuses an entry whose large values do not fit into one storage transaction with its other parts, each of which takes up to 1 KiB
+// there. The proposer cannot know which values an entry frees, and a transaction that is too large would stop every member.
+func (l *ledger) fits(e *Entry, size int) (refused error) {
+	room := min(maxLargeKeys, max(MaxEntry+reserve-min(size, e.parts()<<10), 0)/largeKeyBytes)
+	if keys := l.keys(); keys > room {
+		return fmt.Errorf("%w: it changes %d pieces and headers of large values, wanted at most %d", persistence.ErrTooBig, keys, room)
+	}
+	return nil
+}
+
+// releaseHolds ends the holds that a refused entry would have ended, so that what went ahead of it does not stay until they expire.
+func (a *applying) releaseHolds(e *Entry) error {
+	only := &Entry{large: slices.DeleteFunc(slices.Clone(e.large), func(o largeOp) bool { return o.op != opRelease })}
+	large := a.ledger()
+	if _, err := large.run(only); err != nil || len(only.large) == 0 || large.keys() > maxLargeKeys {
+		return err
+	}
+	if err := a.makeRoom(large.cost()); err != nil {
+		return err
+	}
+	if err := large.write(a.tx); err != nil {
+		return a.failed(err)
+	}
+	return nil
 }
 
 // write stores the changes, and deletes the values that nobody uses or holds.

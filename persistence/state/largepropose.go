@@ -178,8 +178,8 @@ func (r *Replica) StashWith(ctx context.Context, v any, propose func(context.Con
 	return p.ref, release, err
 }
 
-// expireAtOnce bounds the values that one entry deletes, so that their pieces fit one storage transaction.
-const expireAtOnce = 8
+// expireAtOnce bounds the values that one entry deletes, so that the log accepts it.
+const expireAtOnce = maxLargeKeys / (maxPieces + 2)
 
 // ExpiredHolds returns an entry that ends holds whose proposers never released them, or nil if there are none.
 func (r *Replica) ExpiredHolds(now time.Time) (*Entry, error) {

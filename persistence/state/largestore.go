@@ -11,6 +11,7 @@ import (
 	"ferrite/internal/jsonvalue"
 	"ferrite/node"
 	"ferrite/persistence"
+	"ferrite/persistence/datadir"
 	"ferrite/persistence/seal"
 	"ferrite/persistence/storage"
 )
@@ -55,7 +56,7 @@ func DecodeLargeHead(id string, b []byte) (LargeHead, error) {
 	version := r.byte()
 	h := LargeHead{Pieces: int(r.Uvarint()), Have: int(r.Uvarint()), Users: int(r.Uvarint()), Holds: int(r.Uvarint()), HeldAt: int64(r.Uvarint())}
 	if r.bad || version != recordVersion || h.Pieces > maxPieces || h.Have > h.Pieces {
-		return LargeHead{}, fmt.Errorf("the header of large value %s is damaged", id)
+		return LargeHead{}, datadir.Damaged("large value "+id+" in the data folder", "its header cannot be read")
 	}
 	return h, nil
 }
@@ -140,7 +141,7 @@ func readLarge(from getter, ref node.Large, into any) error {
 		err = jsonvalue.Unmarshal(plain, into)
 	}
 	if err != nil {
-		return fmt.Errorf("the state is damaged: large value %s cannot be read: %w", ref.ID, err)
+		return datadir.Damaged("large value "+ref.ID+" in the data folder", "%v", err)
 	}
 	return nil
 }

@@ -6,12 +6,14 @@ package state
 import (
 	"ferrite/node"
 	"ferrite/persistence"
+	"ferrite/persistence/storage"
 )
 
 // plan is what an accepted entry does.
 type plan struct {
 	rev    node.Rev
 	gone   []*Stored // dels and prefixes
+	ahead  bool      // deleteAhead has deleted those of them that have no Value
 	puts   []planPut
 	events []persistence.Event
 	queue  []EventKey
@@ -24,7 +26,7 @@ type planPut struct {
 	data     []byte
 }
 
-// plan works out an entry's effects; it changes nothing but the storage of a prefix with very many records.
+// plan works out an entry's effects, and changes nothing.
 func (a *applying) plan(rev node.Rev, e *Entry) (*plan, error) {
 	p := &plan{rev: rev, events: e.events, trim: e.Trim}
 	for _, k := range e.Dels {
@@ -79,8 +81,7 @@ func (p *plan) deletes(k persistence.Key) bool {
 	return false
 }
 
-// planPrefix collects the records of a prefix. When they are more than one storage transaction should hold, they are deleted at once, in
-// parts: the entry's conditions held and will hold again if we die half-way, so that a replay after the restart has the same result.
+// planPrefix collects the records of a prefix. Those on disk are decoded only if they may refer to large values.
 func (a *applying) planPrefix(p *plan, k persistence.Key) error {
 	if !k.Kind.Info().OnDisk {
 		if t := a.r.x.byID[k.Kind]; t != nil {
@@ -112,26 +113,48 @@ func (a *applying) planPrefix(p *plan, k persistence.Key) error {
 			p.gone = append(p.gone, gone)
 		}
 	}
-	for len(keys) > prefixChunk {
-		if err := a.renew(); err != nil {
-			return err
+	return nil
+}
+
+// deleteAhead deletes the records of prefixes in parts, if they are more than one storage transaction should hold. The entry's conditions
+// held and will hold again if we die half-way, so a replay after the restart has the same result.
+func (a *applying) deleteAhead(p *plan) error {
+	if len(p.gone) <= prefixChunk {
+		return nil
+	}
+	deleted := 0
+	for _, g := range p.gone {
+		if g.Value != nil { // it was decoded, so a replay may need it
+			continue
 		}
-		for _, key := range keys[:prefixChunk] {
-			if err := a.tx.Del(key); err != nil {
-				return a.failed(err)
+		if deleted%prefixChunk == 0 {
+			if err := a.renew(); err != nil {
+				return err
 			}
 		}
-		keys = keys[prefixChunk:]
-		if len(keys) <= prefixChunk {
-			return a.renew()
+		if err := a.tx.Del(RecordKey(g.Key)); err != nil {
+			return a.failed(err)
 		}
+		deleted++
 	}
-	return nil
+	p.ahead = true
+	return a.renew()
+}
+
+// cost is an upper bound of what the deletions take of a storage transaction.
+func (p *plan) cost() (n int) {
+	for _, g := range p.gone {
+		n += 2*storage.KeyCost + len(g.Key.ID)
+	}
+	return n
 }
 
 // write puts the effects into the storage transaction.
 func (a *applying) write(p *plan) error {
 	for _, g := range p.gone {
+		if p.ahead && g.Value == nil {
+			continue
+		}
 		if err := a.tx.Del(RecordKey(g.Key)); err != nil {
 			return err
 		}

@@ -18,7 +18,7 @@ func (a *applying) reseal(e *Entry, size int) (refused, err error) {
 	if len(e.Conds) != len(e.Puts) {
 		return nil, errDamaged
 	}
-	large := &ledger{from: a.tx}
+	large := a.ledger()
 	if refused, err = large.run(e); refused != nil || err != nil {
 		return refused, err
 	}
@@ -38,6 +38,9 @@ func (a *applying) reseal(e *Entry, size int) (refused, err error) {
 		if err := a.r.fill(&next, p.Data, nil); err != nil {
 			return nil, err
 		}
+		if !keepsRefs(p.Key.Kind, cur.Value, next.Value) {
+			continue
+		}
 		missing, err := large.replace(p.Key.Kind, cur.Value, next.Value)
 		if err != nil {
 			return nil, err
@@ -47,6 +50,9 @@ func (a *applying) reseal(e *Entry, size int) (refused, err error) {
 			next.size = len(data)
 			puts = append(puts, planPut{old: cur, rec: &next, data: data})
 		}
+	}
+	if refused := large.fits(e, size); refused != nil {
+		return refused, nil
 	}
 	if err := large.joinSteps(puts); err != nil {
 		return nil, err
@@ -59,6 +65,13 @@ func (a *applying) reseal(e *Entry, size int) (refused, err error) {
 	}
 	a.showResealed(puts)
 	return nil, nil
+}
+
+// keepsRefs reports whether a resealed value refers to all that the present one does. It does not if another reseal has split the record
+// meanwhile. That one must stand, because writers that have read this revision use its references.
+func keepsRefs(k persistence.Kind, present, resealed any) bool {
+	kept := LargeRefs(k, resealed)
+	return !slices.ContainsFunc(LargeRefs(k, present), func(ref node.Large) bool { return !slices.Contains(kept, ref) })
 }
 
 // showResealed replaces the values in memory whose references have changed. That frees the parts that were split off.
