@@ -72,7 +72,7 @@ func (r *Replica) Apply(batch []LogEntry) []Outcome {
 		return out
 	}
 	r.applied.Store(uint64(a.done))
-	r.changed.fire()
+	r.changed.Fire()
 	return out
 }
 

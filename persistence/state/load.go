@@ -157,7 +157,7 @@ func (r *Replica) Adopt(store storage.Storage, l *Loaded) (end func() error) {
 	}
 	r.applied.Store(uint64(l.applied))
 	r.mu.Unlock()
-	r.changed.fire()
+	r.changed.Fire()
 	return func() error {
 		old.users.Wait()
 		return old.Close()

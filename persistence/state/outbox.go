@@ -198,7 +198,7 @@ func (r *Replica) MoveCursor(ctx context.Context, name string, rev node.Rev, ind
 // Outbox implements Store.
 func (r *Replica) Outbox(ctx context.Context, afterRev node.Rev, afterIndex, limit int) ([]persistence.Outgoing, error) {
 	for {
-		wake := r.changed.wait()
+		wake := r.changed.Next()
 		if out, err := r.readOutbox(afterRev, afterIndex, limit); err != nil || len(out) > 0 || limit <= 0 {
 			return out, err
 		}

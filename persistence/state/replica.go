@@ -14,6 +14,7 @@ import (
 
 	"github.com/google/btree"
 
+	"ferrite/internal/broadcast"
 	"ferrite/internal/config"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -28,7 +29,7 @@ type Replica struct {
 	onFail func(error) // storage failed: ends the process
 
 	applied atomic.Uint64
-	changed broadcast // fires when applied moved or the replica stopped
+	changed broadcast.Event // fires when applied moved or the replica stopped
 
 	commits, accepted, conflicts, dropped atomic.Uint64
 
@@ -92,7 +93,7 @@ func (r *Replica) Stop(err error) {
 		r.Err = err
 	}
 	r.mu.Unlock()
-	r.changed.fire()
+	r.changed.Fire()
 }
 
 // Stopped is why nothing is applied or served any more; nil = it runs.
@@ -127,7 +128,7 @@ func (r *Replica) Applied() node.Rev { return node.Rev(r.applied.Load()) }
 // WaitApplied implements Store.
 func (r *Replica) WaitApplied(ctx context.Context, rev node.Rev) error {
 	for r.Applied() < rev {
-		wake := r.changed.wait()
+		wake := r.changed.Next()
 		if r.Applied() >= rev {
 			break
 		}

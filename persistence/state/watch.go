@@ -99,7 +99,7 @@ func (w *watcher) Next() ([]persistence.Change, error) {
 		if err := w.ctx.Err(); err != nil {
 			return nil, err
 		}
-		wake := w.r.changed.wait()
+		wake := w.r.changed.Next()
 		if err := w.r.Stopped(); err != nil {
 			return nil, err
 		}
