@@ -71,3 +71,14 @@ func TestTombstonesExpireByNumberAndAge(t *testing.T) { // S15, L5
 		require.True(t, restored.NewFormats(), "older conductors must stay out")
 	})
 }
+
+func TestNoTombstoneExpiresWhileAnOlderVersionMayReturn(t *testing.T) { // S15
+	synctest.Test(t, func(t *testing.T) {
+		cfg := testConfig(t.TempDir())
+		cfg.KeepOldFormats = true
+		s := open(t, cfg)
+		bury(t, s, 1, 1200, 2*persistence.TombstoneAge)
+		time.Sleep(time.Minute)
+		require.Equal(t, 1200, s.Len(persistence.KindTombstone))
+	})
+}
