@@ -9,6 +9,7 @@ import (
 	"io"
 	"log/slog"
 	"maps"
+	"os"
 	"strings"
 	"testing"
 
@@ -249,4 +250,18 @@ func TestRotationRewritesNoLargeValue(t *testing.T) { // L3
 	require.NoError(t, s.Close())
 	requireSound(t, dir, storetest.OtherKey, 3)
 	checkLarge(t, openStore(t, dir, storetest.OtherKey), drive)
+}
+
+func TestGoldenBackupWithLargeValuesIsRestored(t *testing.T) { // L1
+	file, err := os.Open("../state/testdata/backup-v3.bin")
+	require.NoError(t, err)
+	defer file.Close()
+	dir := t.TempDir()
+	out, err := Restore(file, RestoreConfig{Dir: dir, Name: "c1", Keys: [][]byte{storetest.OtherKey, storetest.GoldenKey}})
+	require.NoError(t, err)
+	assert.Equal(t, 5, out.Large)
+	requireSound(t, dir, storetest.OtherKey, 5)
+	n, _ := openStore(t, dir, storetest.OtherKey).Node("33333333-0000-4000-8000-000000000003")
+	assert.Equal(t, node.CleanFailed, n.ProvisionState, "the flow with the stored steps is not continued")
+	assert.Nil(t, n.Intent)
 }

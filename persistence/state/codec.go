@@ -109,8 +109,8 @@ func (c *Codec) Decode(k persistence.Key, data []byte) (any, error) {
 	}
 	if refs != nil {
 		partsOf[k.Kind].attach(v, refs)
-	} else if n, ok := v.(*node.Node); ok && n.StoredSteps != nil {
-		return nil, fmt.Errorf("%s %s: the reference to its steps is missing", info.Name, k.ID)
+	} else if LargeRefs(k.Kind, v) != nil {
+		return nil, fmt.Errorf("%s %s: its references to large values are missing", info.Name, k.ID)
 	}
 	return withoutSecrets(v), nil
 }

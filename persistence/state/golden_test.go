@@ -23,7 +23,7 @@ import (
 	"ferrite/persistence/storetest"
 )
 
-var update = flag.Bool("update", false, "write the golden files of the present format anew")
+var update = flag.Bool("update", false, "write the golden files that are missing, and the names of stored fields")
 
 func goldenReplica(t testing.TB) *Replica {
 	t.Helper()
@@ -68,24 +68,9 @@ func checkGolden(t *testing.T, r *Replica) {
 	}
 }
 
-// L1: what version 1 wrote is read for ever. -update is for a new version's files, never for an old one's.
+// L1: what version 1 wrote is read for ever.
 func TestGoldenEntry(t *testing.T) {
-	const file = "testdata/entry-v1.bin"
-	r := goldenReplica(t)
-	if *update {
-		e, err := r.Codec.Prepare(storetest.GoldenTx())
-		if err != nil {
-			t.Fatal(err)
-		}
-		e.id, e.at = txid{1, 2, 3}, storetest.GoldenTime.UnixNano()
-		if err := os.WriteFile(file, e.Encode(), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	data, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	r, data := goldenReplica(t), golden(t, "entry-v1.bin", nil)
 	if out := r.Apply([]LogEntry{{Rev: 7, Data: data}})[0]; out.Err != nil || out.Rev != 7 {
 		t.Fatalf("apply: %+v", out)
 	}
@@ -106,7 +91,7 @@ func copied(t testing.TB, r *Replica) []byte {
 
 // L1: backups of every version are read.
 func TestGoldenBackup(t *testing.T) {
-	if *update {
+	golden(t, fmt.Sprintf("backup-v%d.bin", backupVersion), func() []byte {
 		r := goldenReplica(t)
 		e, err := r.Codec.Prepare(storetest.GoldenTx())
 		if err != nil {
@@ -117,11 +102,9 @@ func TestGoldenBackup(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		r.Apply([]LogEntry{{Rev: 6, Data: switched.Encode()}, {Rev: 7, Data: e.Encode()}})
-		if err := os.WriteFile(fmt.Sprintf("testdata/backup-v%d.bin", backupVersion), copied(t, r), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
+		r.Apply([]LogEntry{{Rev: 5, Data: switched.Encode()}, {Rev: 6, Data: goldenLargeEntry(t).Encode()}, {Rev: 7, Data: e.Encode()}})
+		return copied(t, r)
+	})
 	for version := 1; version <= backupVersion; version++ {
 		t.Run(fmt.Sprint(version), func(t *testing.T) { checkGoldenBackup(t, version) })
 	}
@@ -145,6 +128,9 @@ func checkGoldenBackup(t *testing.T, version int) {
 	}
 	r.Adopt(store, l)
 	checkGolden(t, r)
+	if version >= 3 {
+		checkGoldenLarge(t, r)
+	}
 
 	for name, bad := range map[string][]byte{
 		"cut":     data[:len(data)-1],
