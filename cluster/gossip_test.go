@@ -354,6 +354,7 @@ func TestPartitionHeals(t *testing.T) {
 			s.pass(d, nil)
 			s.part([]string{"c1", "c2"}, false)
 			s.settled("after the cut")
+			s.rest("a while after the cut") // the sides exchange their suspicions, and the next cut could swallow a refutation
 		}
 	})
 }
@@ -382,6 +383,7 @@ func TestAsymmetricReachability(t *testing.T) {
 			s.pass(10*time.Second, nil)
 			way(false)
 			s.settled("after one direction came back")
+			s.rest("a while after one direction came back")
 		}
 	})
 }
