@@ -119,6 +119,9 @@ func (m *ledgerModel) change() {
 
 func (m *ledgerModel) stash() {
 	text := m.text()
+	if m.rand.IntN(2) == 0 {
+		text = fmt.Sprint("nobody else has ", m.rand.Int())
+	}
 	ref, release, err := m.replicas[0].StashWith(m.t.Context(), text, func(_ context.Context, e *state.Entry) (node.Rev, error) {
 		if m.rand.IntN(6) == 0 {
 			return 0, errDropped
@@ -129,7 +132,7 @@ func (m *ledgerModel) stash() {
 	if release == nil {
 		return
 	}
-	m.stashed = append(m.stashed[max(len(m.stashed)-2, 0):], stashed{ref, text})
+	m.stashed = append(m.stashed[max(len(m.stashed)-7, 0):], stashed{ref, text})
 	if m.rand.IntN(3) > 0 {
 		m.delayed = append(m.delayed, func() { _ = m.propose(release) })
 	}
@@ -269,6 +272,7 @@ func TestLargeValuesFollowTheirModel(t *testing.T) { // L4, L7
 		m.check()
 	}
 	m.read()
+	t.Log(m.seen)
 	for _, what := range []string{"expiry", "conflict of a node", "conflict of a setting"} {
 		require.Positive(t, m.seen[what], "the run has no %s", what)
 	}
