@@ -11,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"testing"
 
 	"github.com/klauspost/compress/zstd"
 	"golang.org/x/crypto/chacha20poly1305"
@@ -38,6 +39,13 @@ var (
 	}}
 )
 
+// reuse returns a coder to its pool, except in tests: it has a channel, and using that outside the synctest bubble that made it is fatal.
+func reuse(pool *sync.Pool, coder any) {
+	if !testing.Testing() {
+		pool.Put(coder)
+	}
+}
+
 // Pack compresses and encrypts a large value. Its key is an HMAC of the compressed bytes, so equal values give equal results, and nobody
 // can confirm a guess of the content without the cluster key. A key never encrypts two different texts, which allows a fixed nonce.
 func (s *Ring) Pack(plain []byte) (ref node.Large, packed []byte, err error) {
@@ -51,7 +59,7 @@ func (s *Ring) Pack(plain []byte) (ref node.Large, packed []byte, err error) {
 	}
 	encoder := encoders.Get().(*zstd.Encoder)
 	packed = encoder.EncodeAll(plain, make([]byte, 0, encoder.MaxEncodedSize(len(plain))+chacha20poly1305.Overhead))
-	encoders.Put(encoder)
+	reuse(&encoders, encoder)
 	mac := hmac.New(sha256.New, secret)
 	_, _ = mac.Write(packed) // a hash never fails
 	key := mac.Sum(nil)
@@ -81,7 +89,7 @@ func Unpack(ref node.Large, packed []byte) ([]byte, error) {
 		return nil, errors.New("its checksum does not match")
 	}
 	decoder := decoders.Get().(*zstd.Decoder)
-	defer decoders.Put(decoder)
+	defer reuse(&decoders, decoder)
 	plain, err := decoder.DecodeAll(packed, make([]byte, 0, ref.Size))
 	if err != nil {
 		return nil, fmt.Errorf("it cannot be decompressed: %w", err)
