@@ -49,7 +49,9 @@ func newMember(ctx context.Context, s setup) (role, error) {
 }
 
 // memberHost is the address of a member. It depends on the bench's process, so that several benches can run at once.
-func memberHost(i int) string { return fmt.Sprintf("127.0.%d.%d", 100+os.Getpid()%100, i+1) }
+func memberHost(i int) string {
+	return fmt.Sprintf("127.%d.%d.%d", 208+os.Getpid()>>8&0x1f, os.Getpid()&0xff, i+1)
+}
 
 // hireMembers starts a cluster and waits until it is ready. Only the first member serves machines at s.Boot.
 func (c *crew) hireMembers(s setup) (all []*helper, setups []setup, err error) {

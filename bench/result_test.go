@@ -295,3 +295,19 @@ func TestEveryBenchLeavesAChart(t *testing.T) {
 		t.Errorf("the chart of the sweep does not name who was compared: %v", err)
 	}
 }
+
+func TestGoalsAreJudgedByTheMedianOfTheRounds(t *testing.T) {
+	r := &Report{}
+	heavy, bare := r.row("real", ""), r.row("bare", "")
+	for _, v := range []float64{10, 14, 30} {
+		heavy.set("mb", v).set("unknown", 0)
+		bare.set("mb", 10).set("unknown", 0)
+	}
+	r.goal("loose", ratioOf(heavy, bare, "mb"), 1.5)
+	r.goal("tight", ratioOf(heavy, bare, "mb"), 1.2)
+	r.goal("unmeasured", ratioOf(heavy, bare, "unknown"), 1.2)
+	want := "| loose | 1.40 (1.00-3.00) | 1.50 | yes |\n| tight | 1.40 (1.00-3.00) | 1.20 | **no** |\n| unmeasured | 0 | 1.20 | **no** |\n"
+	if got := r.Markdown(); !strings.Contains(got, want) {
+		t.Errorf("wanted\n%s\nin\n%s", want, got)
+	}
+}

@@ -66,10 +66,13 @@ func newSite(ctx context.Context, cfg TakeoverConfig) (*site, error) {
 	if _, err := s.at[0].ask(request{Do: "seed", N: cfg.Nodes}); err != nil {
 		return s, err
 	}
-	if err := s.settle(); err != nil {
+	if err := s.settle(); err != nil || !cfg.Real {
 		return s, err
 	}
-	return s, cfg.equip(cfg.Nodes, ident, cfg.Progress, s.at[0].fill)
+	if err := cfg.equip(cfg.Nodes, ident, cfg.Progress, s.at[0].fill); err != nil {
+		return s, err
+	}
+	return s, s.settle() // nodes may have moved under that load
 }
 
 func (s *site) url(i int) string { return "http://" + net.JoinHostPort(memberHost(i), "6385") }

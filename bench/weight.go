@@ -47,7 +47,6 @@ const (
 	figReady     = "ready_s"
 	figReadyCPU  = "ready_cpu_s"
 	figPatchLog  = "patch_log_bytes"
-	figPatchDisk = "patch_disk_bytes"
 	figPatchCPU  = "patch_cpu_us"
 )
 
@@ -116,7 +115,7 @@ func weighFleets(ctx context.Context, cfg WeightConfig, r *Report) error {
 	r.Notes = append(r.Notes, fmt.Sprintf("Memory is the anonymous memory of a lone conductor that has logged in at every simulated BMC. After filling, "+
 		"garbage is collected first, because the nodes were made up in that process; after a restart it is not. %s is what stays after a collection, above the "+
 		"process before its start. Ready means that the API answers and every node is in the power sweep; the files are in the page cache. A folder is at rest "+
-		"when it has not changed for %s. The log's bytes are those of its entries; the disk's are the pages that the process changed.", figPerNode, cfg.Rest))
+		"when it has not changed for %s. The log's bytes are those of its entries.", figPerNode, cfg.Rest))
 	return nil
 }
 
@@ -243,7 +242,7 @@ func (f *fleet) turn(w *crew, round int) (err error) {
 	f.memory.set(figRestarted, found.Anon/1e6).set(figPerNode, float64(grown.RSS)/f.size()).set("live_heap_mb", float64(grown.Heap)/1e6)
 	used, err := f.at.patch(w.ctx, f.setup.BMCs, round*f.Patches, f.Patches)
 	count := float64(f.Patches)
-	f.work.set(figPatchLog, used.Log/count).set(figPatchDisk, used.Disk/count).set(figPatchCPU, used.CPU*1e6/count)
+	f.work.set(figPatchLog, used.Log/count).set(figPatchCPU, used.CPU*1e6/count)
 	return err
 }
 
@@ -262,7 +261,6 @@ func judgeFleets(r *Report, fleets []*fleet) {
 			r.goal("time from start to ready"+of, ratioOf(f.work, bare.work, figReady), 2)
 			r.goal("CPU from start to ready"+of, ratioOf(f.work, bare.work, figReadyCPU), 2)
 			r.compare(f.memory, bare.memory, figPerNode)
-			r.compare(f.work, bare.work, figPatchDisk)
 			r.compare(f.work, bare.work, figPatchCPU)
 		}
 		if f.size() >= 50_000 {

@@ -19,7 +19,6 @@ type usage struct {
 	CPU     float64 `json:"cpu"`     // seconds
 	Anon    float64 `json:"anon"`    // bytes of anonymous memory now, garbage included
 	Log     float64 `json:"log"`     // bytes of applied entries
-	Disk    float64 `json:"disk"`    // bytes of the pages of files that it has changed
 	Applied uint64  `json:"applied"` // its position in the log
 	Sent    float64 `json:"sent"`    // bytes over its slow link
 }
@@ -32,8 +31,7 @@ func weigh(ctx context.Context, c *conductor.Conductor, q request) (reply, error
 	case "fill":
 		return reply{}, fill.Nodes(ctx, c, *q.Fill)
 	case "usage":
-		disk, _ := proc("/proc/self/io", "write_bytes:")
-		u := usage{CPU: cpuTime().Seconds(), Anon: float64(rssAnon()), Disk: float64(disk), Applied: uint64(c.Store().Stats().Applied)}
+		u := usage{CPU: cpuTime().Seconds(), Anon: float64(rssAnon()), Applied: uint64(c.Store().Stats().Applied)}
 		if s, ok := c.Store().(*raftstore.Store); ok {
 			u.Log = float64(s.LogFigures().Bytes)
 		}
@@ -57,7 +55,7 @@ func (h *helper) during(work func() error) (usage, error) {
 		return usage{}, err
 	}
 	after, err := h.usage()
-	return usage{CPU: after.CPU - before.CPU, Log: after.Log - before.Log, Disk: after.Disk - before.Disk}, err
+	return usage{CPU: after.CPU - before.CPU, Log: after.Log - before.Log}, err
 }
 
 // api returns a client of the running conductor.

@@ -5,6 +5,7 @@ package test
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"os"
 	"os/exec"
@@ -14,13 +15,15 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"ferrite/bench"
 )
 
 // TestBench runs small benches with the real binary: their results have the promised shape, and can be compared with.
 func TestBench(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	bench := func(args ...string) (string, error) {
+	measure := func(args ...string) (string, error) {
 		c := exec.Command(binary, append([]string{"bench"}, args...)...)
 		var b bytes.Buffer
 		c.Stdout, c.Stderr = &b, &b
@@ -39,7 +42,7 @@ func TestBench(t *testing.T) {
 		{"api --bmcs 10 --rounds 1 --for 50ms --clients 2", 1, "ferrite, GET one node", "requests_per_s"},
 	} {
 		name, _, _ := strings.Cut(x.args, " ")
-		if out, err := bench(append(strings.Fields(x.args), "--out", dir)...); err != nil {
+		if out, err := measure(append(strings.Fields(x.args), "--out", dir)...); err != nil {
 			t.Fatalf("bench %s: %v\n%s", x.args, err, out)
 		}
 		kept, _ := filepath.Glob(filepath.Join(dir, "*-"+name+"*.json"))
@@ -75,11 +78,58 @@ func TestBench(t *testing.T) {
 			}
 		}
 	}
-	if out, err := bench("scale", "--from", dir, "--nodes", "1000000"); err != nil || !strings.Contains(out, "20 cells, 60 conductors") {
+	if out, err := measure("scale", "--from", dir, "--nodes", "1000000"); err != nil || !strings.Contains(out, "20 cells, 60 conductors") {
 		t.Errorf("scale: %v\n%s", err, out)
 	}
-	if out, err := bench("api", "--bmcs", "11", "--rounds", "1", "--for", "50ms", "--compare", dir); err == nil || !strings.Contains(out, "no kept result") {
+	if out, err := measure("api", "--bmcs", "11", "--rounds", "1", "--for", "50ms", "--compare", dir); err == nil || !strings.Contains(out, "no kept result") {
 		t.Errorf("compared with a fleet of another size: %v\n%s", err, out)
+	}
+}
+
+// benchReport runs a bench and decodes what it prints.
+func benchReport(t *testing.T, args string) (r bench.Report) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), 5*patience)
+	defer cancel()
+	c := exec.CommandContext(ctx, binary, append([]string{"bench"}, strings.Fields(args+" -o json --dir "+t.TempDir())...)...)
+	var progress bytes.Buffer
+	c.Stderr = &progress
+	out, err := c.Output()
+	require.NoError(t, err, "bench %s: %s", args, &progress)
+	require.NoError(t, json.Unmarshal(out, &r))
+	return r
+}
+
+// TestWeightBench weighs tiny fleets. Memory and time mean nothing at that size, but the goals for catch-up hold at any.
+func TestWeightBench(t *testing.T) {
+	t.Parallel()
+	r := benchReport(t, "weight --sizes 2,4 --rounds 1 --patches 8 --rest 100ms --mbit 1000")
+	backup := map[string]float64{}
+	for _, row := range r.Results {
+		backup[row.Name] = row.Figures["backup_zstd_mb"].Median
+	}
+	require.Greater(t, backup["ferrite, 4 real nodes, disk"]-backup["ferrite, 4 bare nodes, disk"], 4*(0.150+0.015), "drives and inventories are stored")
+	require.Len(t, r.Goals, 20)
+	inBytes := 0
+	for _, g := range r.Goals {
+		require.Positive(t, g.Measured.Median, g.What)
+		if strings.HasPrefix(g.What, "bytes sent") {
+			inBytes++
+			require.True(t, g.Met, "%+v", g)
+		}
+	}
+	require.Equal(t, 2, inBytes)
+}
+
+func TestBenchesTakeRealNodes(t *testing.T) {
+	t.Parallel()
+	for args, name := range map[string]string{
+		"sync --bmcs 4 --against echo":                    "sync-real",
+		"api --bmcs 4 --for 20ms --only PATCH,allocation": "api-real",
+	} {
+		r := benchReport(t, args+" --real --drive-kb 20 --rounds 1")
+		require.Equal(t, name, r.Bench)
+		require.NotEmpty(t, r.Ratios)
 	}
 }
 

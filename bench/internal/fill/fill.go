@@ -36,7 +36,8 @@ type Order struct {
 
 // Nodes carries out an order.
 func Nodes(ctx context.Context, c *conductor.Conductor, o Order) error {
-	f := filler{Order: o, store: c.Store(), api: client.New(c.APIURL(), client.WithConnections(atOnce), client.WithVersion("1.89"))}
+	api := client.New(c.APIURL(), client.WithConnections(atOnce), client.WithVersion("1.89"), client.WithRetry(30, time.Second))
+	f := filler{Order: o, store: c.Store(), api: api}
 	defer f.api.Close()
 	g, ctx := errgroup.WithContext(ctx)
 	g.SetLimit(atOnce)

@@ -27,7 +27,7 @@ The part "fleets" measures memory, the data folder at rest, the time to start an
 drive adds to the log of a deployment by an agent. "catch-up" measures what a returning conductor is sent over a slow link.
 Allow for five times the config drives, and 150 KB for each real node, on the disk.`,
 		Example: `  ferrite bench weight --out bench/results
-  ferrite bench weight --sizes 50000 --drive-kb 20 --real-only --only fleets --rest 3m --dir /var/tmp
+  ferrite bench weight --sizes 50000 --drive-kb 20 --real-only --only fleets --dir /var/tmp
   ferrite bench weight --sizes 500 --only fleets --keep-data`,
 		PreRunE: func(c *cobra.Command, _ []string) error {
 			if len(cfg.Parts) == 0 {
@@ -59,7 +59,7 @@ Allow for five times the config drives, and 150 KB for each real node, on the di
 	c.Flags().BoolVar(&cfg.RealOnly, "real-only", false, "leave out the bare fleets and the ratios to them")
 	c.Flags().StringSliceVar(&cfg.Parts, "only", bench.WeightParts(), "the parts to run")
 	c.Flags().IntVar(&cfg.Patches, "patches", 500, "small PATCHes of each fleet in a round")
-	c.Flags().DurationVar(&cfg.Rest, "rest", 45*time.Second, "how long a data folder must not change to be at rest; conductors review it every 30 s, and large ones less often")
+	c.Flags().DurationVar(&cfg.Rest, "rest", 45*time.Second, "how long a data folder must not change to be at rest; conductors compact theirs 30 s after the last change")
 	c.Flags().IntVar(&cfg.Mbit, "mbit", 20, "speed of the link to a returning conductor, in Mbit/s")
 	c.Flags().BoolVar(&f.keepData, "keep-data", false, `keep the data folders; "ferrite serve --name bench --data-dir" opens those of the fleets`)
 	return c
