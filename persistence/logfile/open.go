@@ -11,6 +11,8 @@ import (
 
 	"github.com/hashicorp/raft"
 	wal "github.com/hashicorp/raft-wal"
+	"github.com/hashicorp/raft-wal/fs"
+	"github.com/hashicorp/raft-wal/segment"
 )
 
 // SegmentSize is the size of a new file of the log. Files are allocated and deleted whole, so it is the unit in which the log takes space and
@@ -45,7 +47,8 @@ func openChecked(dir string, log *Logger, quickly bool) (*Log, error) {
 	}
 	meta.listed = newOutliner(dir, files).update
 	rotation := &rotationWatch{Logger: log}
-	w, err := wal.Open(dir, wal.WithLogger(rotation), wal.WithMetaStore(meta), wal.WithSegmentSize(min(SegmentSize, wal.DefaultSegmentSize)))
+	w, err := wal.Open(dir, wal.WithLogger(rotation), wal.WithMetaStore(meta), wal.WithSegmentFiler(filer{segment.NewFiler(dir, fs.New())}),
+		wal.WithSegmentSize(min(SegmentSize, wal.DefaultSegmentSize)))
 	if err != nil {
 		return nil, errors.Join(err, meta.Close())
 	}
