@@ -25,6 +25,7 @@ import (
 	"ferrite/console"
 	"ferrite/internal/ctxtime"
 	"ferrite/internal/drivers"
+	"ferrite/internal/gcburst"
 	"ferrite/node"
 	"ferrite/notify"
 	"ferrite/notify/embedded"
@@ -120,6 +121,7 @@ func Start(ctx context.Context, cfg Config) (*Conductor, error) {
 		}
 		cfg.Inspect.BuiltIn = rules
 	}
+	gcburst.Watch()
 	c := &Conductor{cfg: cfg, log: cfg.Logger, failed: make(chan error, 4), incarnation: newIncarnation()}
 	c.descriptors = c.cfg.Descriptors()
 	c.catalog = c.descriptors.Catalog()

@@ -1,17 +1,19 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package gcburst makes the garbage collector run less often during a burst of work, for a bounded amount of memory (ADR 38).
+// Package gcburst makes the garbage collector run less often during a burst of work, for a bounded amount of memory (ADR 38), and more
+// often when the heap is large.
 //
 // # Usage
 //
+//	gcburst.Watch() // once
 //	gcburst.Begin() // whenever work has to queue; the burst ends by itself
 //
 // # Concurrency
 //
-// Begin may be called from any goroutine. It affects the whole process.
+// Both may be called from any goroutine. They affect the whole process.
 //
 // # Failure
 //
-// Nothing fails. With GOGC in the environment Begin does nothing, and GOMEMLIMIT holds as usual.
+// Nothing fails. With GOGC in the environment they do nothing, and GOMEMLIMIT holds as usual.
 package gcburst

@@ -5,8 +5,10 @@ package gcburst
 
 import (
 	"os"
+	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
+	"sync"
 	"sync/atomic"
 	"time"
 )
@@ -16,31 +18,72 @@ const (
 	usualPercent    = 100
 	maxExtraPercent = 300
 	maxExtraBytes   = 256 << 20
+
+	// Garbage does not take the heap beyond budget, which leaves a process of 1 GB room for the runtime's own memory. A heap that needs
+	// more has leastPercent, because the collector's work rises steeply below that.
+	budget       = 750e6
+	leastPercent = 40
+	step         = 5 // setting the target stops the world, so it follows the heap in steps of this percentage
 )
 
-var active, renewed atomic.Bool
+var (
+	active, renewed atomic.Bool
+	watching        sync.Once
+
+	mu      sync.Mutex // guards applied
+	applied = usualPercent
+)
 
 // Begin raises the collector's target until two seconds pass without a call.
 func Begin() {
 	renewed.Store(true)
 	if !active.Load() && os.Getenv("GOGC") == "" && !active.Swap(true) {
-		adjust()
+		renew()
 	}
 }
 
-// adjust fits the target to the present heap, or ends the burst.
-func adjust() {
-	if !renewed.Swap(false) {
-		debug.SetGCPercent(usualPercent)
+// renew continues the burst, or ends it.
+func renew() {
+	if renewed.Swap(false) {
+		time.AfterFunc(length, renew)
+	} else {
 		active.Store(false)
-		return
 	}
+	adjust()
+}
+
+// Watch keeps the collector's target within the budget from now on.
+func Watch() {
+	if os.Getenv("GOGC") == "" {
+		watching.Do(func() { afterEachCollection(adjust) })
+	}
+}
+
+func afterEachCollection(fn func()) {
+	runtime.AddCleanup(new(*byte), func(fn func()) { // a pointer shares its memory with no other object
+		afterEachCollection(fn)
+		fn()
+	}, fn)
+}
+
+// adjust fits the target to the present heap.
+func adjust() {
+	mu.Lock()
+	defer mu.Unlock()
 	heap := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/scan/stack:bytes"}}
 	metrics.Read(heap)
-	debug.SetGCPercent(percentFor(heap[0].Value.Uint64() + heap[1].Value.Uint64()))
-	time.AfterFunc(length, adjust)
+	if percent := percentFor(heap[0].Value.Uint64()+heap[1].Value.Uint64(), active.Load()); percent != applied {
+		debug.SetGCPercent(percent)
+		applied = percent
+	}
 }
 
-func percentFor(live uint64) int {
-	return usualPercent + int(min(maxExtraPercent, 100*maxExtraBytes/max(live, 1))) //nolint:gosec // at most maxExtraPercent
+func percentFor(live uint64, burst bool) int {
+	live = max(live, 1)
+	percent := uint64(usualPercent)
+	if burst {
+		percent += min(maxExtraPercent, 100*maxExtraBytes/live)
+	}
+	percent = min(percent, 100*(budget-min(live, budget))/live)
+	return int(max(percent/step*step, leastPercent)) //nolint:gosec // a few hundred at most
 }

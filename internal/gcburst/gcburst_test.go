@@ -4,12 +4,15 @@
 package gcburst
 
 import (
+	"runtime"
 	"runtime/metrics"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/testwait"
 )
 
 func percent() uint64 {
@@ -36,5 +39,32 @@ func TestBurstEndsByItselfAndYieldsToGOGC(t *testing.T) {
 }
 
 func TestLargeHeapGrowsByBytesNotByFactor(t *testing.T) {
-	require.Equal(t, 125, percentFor(1<<30))
+	require.Equal(t, 225, percentFor(200<<20, true))
+}
+
+func TestGarbageDoesNotTakeALargeHeapBeyondTheBudget(t *testing.T) {
+	require.Equal(t, usualPercent, percentFor(350e6, false))
+	for live := uint64(10e6); live <= 530e6; live += 10e6 {
+		for _, burst := range []bool{false, true} {
+			require.LessOrEqual(t, live+live*uint64(percentFor(live, burst))/100, uint64(budget))
+		}
+	}
+	require.Equal(t, leastPercent, percentFor(4e9, true))
+}
+
+func TestTheTargetFollowsTheHeap(t *testing.T) {
+	t.Setenv("GOGC", "")
+	Watch()
+	becomes := func(want uint64) {
+		s := []metrics.Sample{{Name: "/gc/gogc:percent"}}
+		testwait.Until(t, "the target to follow", func() bool {
+			runtime.GC()
+			metrics.Read(s)
+			return s[0].Value.Uint64() == want
+		})
+	}
+	heap := make([]byte, 550e6) // never touched, so it takes no memory
+	becomes(leastPercent)
+	runtime.KeepAlive(heap)
+	becomes(usualPercent)
 }
