@@ -45,6 +45,7 @@ func TestTidiedStateIsWhole(t *testing.T) {
 			t.Fatal("no value log was ever tidied away")
 		}
 		b := open(dir)
+		b.compactors.release() // Flatten stops and starts them
 		for i := range keys {
 			if life > 0 && i%8 == 3 { // stays, and is to be moved
 				continue
