@@ -172,6 +172,7 @@ func (a *nodeActor) accepted(c actor.Context, p *pending, rev node.Rev) {
 	if n.Created == 0 {
 		n.Created = rev
 	}
+	a.f.dropInlineDrive(n)
 	if opens(a.n, n) {
 		failpoint.Reach("after-intent", a.uuid)
 	}

@@ -13,7 +13,9 @@ import (
 
 // Validate says of each interface whether it could work (GET validate). It never talks to a BMC.
 func (f *Fleet) Validate(n *node.Node) map[string]node.Validity {
+	n, unreadable := f.withSmallDrive(n)
 	x := f.facts(n, node.SetProvision{}) // also check the requirements of a deployment
+	x.ImageInvalid = cmp.Or(x.ImageInvalid, text(unreadable))
 	boots := f.BootsAgents(n)
 	n = f.Detected(n)
 	out := map[string]node.Validity{}

@@ -94,6 +94,7 @@ type wireRequest struct {
 	Msg   json.RawMessage
 	Owner node.Owner
 	Serve bool
+	Drive *node.Large `json:",omitempty"`
 }
 
 type wireReply struct {
@@ -101,6 +102,7 @@ type wireReply struct {
 	Value    json.RawMessage
 	Err      *wireError
 	NotOwner bool
+	Drive    *node.Large `json:",omitempty"`
 }
 
 type wireError struct {
@@ -117,7 +119,8 @@ func EncodeRequest(r Request) ([]byte, error) {
 	if _, ok := messages[r.Msg.MsgName()]; !ok {
 		return nil, fmt.Errorf("message %s does not travel between conductors", r.Msg.MsgName())
 	}
-	b, err := json.Marshal(r.Msg)
+	msg, drive := detachDrive(r.Msg)
+	b, err := json.Marshal(msg)
 	if err != nil {
 		return nil, err
 	}
@@ -128,7 +131,7 @@ func EncodeRequest(r Request) ([]byte, error) {
 	if r.Meta.Ticket.ID != "" || r.Meta.DryRun {
 		name = jobPrefix + name
 	}
-	return json.Marshal(wireRequest{r.Node, r.Meta, name, b, r.Owner, r.Serve})
+	return json.Marshal(wireRequest{r.Node, r.Meta, name, b, r.Owner, r.Serve, drive})
 }
 
 // DecodeRequest decodes a request.
@@ -145,7 +148,7 @@ func DecodeRequest(b []byte) (Request, error) {
 	if err != nil {
 		return Request{}, fmt.Errorf("a request %s from another conductor: %w", w.Name, err)
 	}
-	return Request{w.Node, w.Meta, v.Elem().Interface().(node.Msg), w.Owner, w.Serve}, nil
+	return Request{w.Node, w.Meta, attachDrive(v.Elem().Interface(), w.Drive).(node.Msg), w.Owner, w.Serve}, nil
 }
 
 // EncodeReply encodes a reply.
@@ -157,6 +160,7 @@ func EncodeReply(r Reply) ([]byte, error) {
 			w.Err.Cause = e.Err.Error()
 		}
 	}
+	r.Value, w.Drive = detachDrive(r.Value)
 	v := reflect.ValueOf(r.Value)
 	if r.Value != nil && v.Kind() == reflect.Pointer && !v.IsNil() {
 		v = v.Elem()
@@ -202,7 +206,7 @@ func DecodeReply(b []byte) (Reply, error) {
 	if err != nil {
 		return Reply{}, fmt.Errorf("a reply from another conductor: %w", err)
 	}
-	if r.Value = v.Interface(); !strings.HasPrefix(w.Type, "*") {
+	if r.Value = attachDrive(v.Interface(), w.Drive); !strings.HasPrefix(w.Type, "*") {
 		r.Value = v.Elem().Interface()
 	}
 	return r, nil

@@ -37,6 +37,12 @@ type Reader interface {
 	LeaderContact() time.Time
 }
 
+// Drives keeps config drives outside their nodes' records (L7).
+type Drives interface {
+	persistence.LargeReader
+	persistence.Stasher
+}
+
 // Resources changes the resources that belong to no node.
 type Resources interface {
 	// Change applies a request and commits it. It returns the updated resource, or nil after a deletion. Errors are *node.Error or
@@ -95,6 +101,7 @@ type Config struct {
 	Hardware  Hardware
 	Members   Members
 	Resources Resources // nil = there are only nodes and their ports
+	Drives    Drives    // nil = config drives go to the owner inline
 	Health    Health    // nil = always ready
 	// Waits returns why a starting conductor cannot serve a request yet; reads = the local replica can answer the request. Until it returns
 	// nil, the server does not touch the components that the request needs. A nil Waits means that all are ready.

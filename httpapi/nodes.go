@@ -155,6 +155,10 @@ func (r *request) update(n *node.Node, ops []wire.Op, reset bool) (*node.Node, e
 	if err := r.authorizePatch(n, ops); err != nil {
 		return nil, err
 	}
+	n, err := r.withEditedDrive(n, ops)
+	if err != nil {
+		return nil, err
+	}
 	m, err := wire.PatchNode(n, ops, r.minor())
 	if err != nil {
 		return nil, err

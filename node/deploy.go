@@ -56,8 +56,25 @@ func (m SetProvision) Asked(n *Node) *Node {
 	if m.Configdrive == nil {
 		return n
 	}
+	return n.WithDrive(m.Configdrive)
+}
+
+// MaxEditableDrive is the size as JSON up to which a PATCH or an inspection rule can change a part of a stored config drive.
+const MaxEditableDrive = 1 << 20
+
+// StoredDrive returns the reference to a config drive that lies outside the record (L7).
+func (n *Node) StoredDrive() (Large, bool) {
+	ref, ok := n.InstanceInfo["configdrive"].(Large)
+	return ref, ok
+}
+
+// String leaves out the key, so that no message or log line shows it.
+func (l Large) String() string { return "large value " + l.ID }
+
+// WithDrive returns a copy of the node with another value for its config drive.
+func (n *Node) WithDrive(drive any) *Node {
 	n = n.Clone()
-	n.InstanceInfo = With(n.InstanceInfo, "configdrive", m.Configdrive)
+	n.InstanceInfo = With(n.InstanceInfo, "configdrive", drive)
 	return n
 }
 

@@ -28,19 +28,24 @@ type bootcDeploy struct{ customDeploy }
 
 // ValidateImage requires a container reference, and options that the agent can read.
 func (d bootcDeploy) ValidateImage(n *node.Node) error {
-	_, err := bootcCall(bmc.StepCall{Node: n})
+	_, err := bootcCall(bmc.StepCall{Node: withoutStoredDrive(n)})
 	return cmp.Or(err, d.validateInstall(n))
 }
 
 // RunStep fills in the arguments of the installation.
-func (d bootcDeploy) RunStep(ctx context.Context, c bmc.StepCall) (_ bmc.StepResult, err error) {
-	if c.Step.Step == bootcStep {
-		c.Node = d.sources.withFetchedDrive(ctx, c.Node)
-		if c, err = bootcCall(c); err != nil {
-			return bmc.StepResult{}, err
-		}
+func (d bootcDeploy) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResult, error) {
+	if c.Step.Step != bootcStep {
+		return d.runner.RunStep(ctx, c)
 	}
-	return d.runner.RunStep(ctx, c)
+	return d.runStep(ctx, c, func(_ context.Context, c bmc.StepCall) (bmc.StepCall, error) { return bootcCall(c) })
+}
+
+// CheckSources also checks a stored config drive, which the agent is to write.
+func (d bootcDeploy) CheckSources(ctx context.Context, n *node.Node, deploys bool) error {
+	if err := d.runner.CheckSources(ctx, n, false); err != nil || !deploys {
+		return err
+	}
+	return d.checkStoredDrive(n)
 }
 
 // bootcCall completes the user's arguments from the node. It makes bootc_tpm2_luks a boolean: the agent would encrypt for the string "False".

@@ -25,6 +25,9 @@ type Config struct {
 	// MACs are the addresses of a node's ports, for the agent.
 	MACs func(node string) []string
 
+	// Drives reads the config drives that lie outside their nodes' records.
+	Drives DriveReader
+
 	// ProjectHosts are the hosts that a request may be redirected to once it has begun at one of them.
 	ProjectHosts []string `setting:"project_url_hosts"`
 
@@ -100,6 +103,13 @@ func (r *runner) at(n *node.Node) (*agent.Agent, error) {
 
 // RunStep does one step, or begins it.
 func (r *runner) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResult, error) {
+	return r.runStep(ctx, c, r.imageCall)
+}
+
+// completer fills in the arguments of a step. The call's node has the content of its config drive.
+type completer func(context.Context, bmc.StepCall) (bmc.StepCall, error)
+
+func (r *runner) runStep(ctx context.Context, c bmc.StepCall, complete completer) (bmc.StepResult, error) {
 	if c.Step.PreparesFile() {
 		if r.cfg.privateImage(c.Node) && !r.cfg.servesImage(c.Node) {
 			return bmc.StepResult{}, nil
@@ -126,7 +136,7 @@ func (r *runner) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResult, e
 	if own != nil {
 		return own(ctx, a, c)
 	}
-	return r.execute(ctx, a, c)
+	return r.execute(ctx, a, c, complete)
 }
 
 // offer asks which steps the agent has. It changes nothing, and may be asked again.

@@ -18,7 +18,7 @@ import (
 )
 
 // execute has the agent do a step.
-func (r *runner) execute(ctx context.Context, a *agent.Agent, c bmc.StepCall) (bmc.StepResult, error) {
+func (r *runner) execute(ctx context.Context, a *agent.Agent, c bmc.StepCall, complete completer) (_ bmc.StepResult, err error) {
 	if c.Again {
 		if res, known, err := r.begun(ctx, a, c); known {
 			return res, err
@@ -28,21 +28,16 @@ func (r *runner) execute(ctx context.Context, a *agent.Agent, c bmc.StepCall) (b
 	if flow == "" {
 		return bmc.StepResult{}, fmt.Errorf("an agent runs no steps in state %q", c.Node.ProvisionState)
 	}
-	args := c.Step.Args
 	if flow == "deploy" {
-		c.Node = r.sources.withFetchedDrive(ctx, c.Node)
-	}
-	if c.Step.WritesImage() && r.cfg.Drivers.Of(c.Node, "deploy").Install == nil { // other installers may have a step of that name
-		n, err := r.withServedImage(ctx, c.Node)
-		if err != nil {
-			return bmc.StepResult{}, err
-		}
-		if args, err = r.cfg.imageArgs(n, args); err != nil {
-			return bmc.StepResult{}, err
+		if c.Node, err = r.withStoredDrive(r.sources.withFetchedDrive(ctx, c.Node)); err != nil {
+			return bmc.StepResult{}, bmc.LastingError{Err: err}
 		}
 	}
+	if c, err = complete(ctx, c); err != nil {
+		return bmc.StepResult{}, err
+	}
+	args := c.Step.Args
 	if c.Step.Interface == "raid" && c.Step.Step == "create_configuration" {
-		var err error
 		if c.Node, args, err = selectVolumes(c.Node, args); err != nil {
 			return bmc.StepResult{}, err
 		}
@@ -61,6 +56,18 @@ func (r *runner) execute(ctx context.Context, a *agent.Agent, c bmc.StepCall) (b
 		return bmc.StepResult{}, gone(err, err)
 	}
 	return r.explained(ctx, a, c.Node, said)
+}
+
+// imageCall completes write_image.
+func (r *runner) imageCall(ctx context.Context, c bmc.StepCall) (bmc.StepCall, error) {
+	if !c.Step.WritesImage() || r.cfg.Drivers.Of(c.Node, "deploy").Install != nil { // other installers may have a step of that name
+		return c, nil
+	}
+	n, err := r.withServedImage(ctx, c.Node)
+	if err == nil {
+		c.Step.Args, err = r.cfg.imageArgs(n, c.Step.Args)
+	}
+	return c, err
 }
 
 // Retry pauses of tell: an agent runs one command at a time, even synchronous ones.

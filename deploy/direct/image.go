@@ -50,7 +50,7 @@ func (r *runner) ValidateImage(n *node.Node) error {
 			return err
 		}
 	}
-	_, err := configdrive.Pack(n.InstanceInfo["configdrive"], configdrive.Node{UUID: n.UUID, Name: n.Name})
+	_, err := configdrive.Pack(withoutStoredDrive(n).InstanceInfo["configdrive"], configdrive.Node{UUID: n.UUID, Name: n.Name})
 	return err
 }
 

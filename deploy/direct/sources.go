@@ -60,6 +60,11 @@ func (r *runner) CheckSources(ctx context.Context, n *node.Node, image bool) err
 	if drive := str(n.InstanceInfo, "configdrive"); image && strings.HasPrefix(drive, "http") { // fetched only after the disk is written
 		files["configdrive"] = drive
 	}
+	if image {
+		if err := r.checkStoredDrive(n); err != nil {
+			return err
+		}
+	}
 	answers := make(chan error, len(files))
 	for key, source := range files {
 		go func() { answers <- r.sources.check(ctx, key, source) }()

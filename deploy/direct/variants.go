@@ -104,9 +104,13 @@ func (d customDeploy) ValidateImage(n *node.Node) error { return d.validateInsta
 // CachesImage is false: the steps fetch what they install.
 func (customDeploy) CachesImage(*node.Node) bool { return false }
 
-// CheckSources asks for the agent's files only.
-func (d customDeploy) CheckSources(ctx context.Context, n *node.Node, _ bool) error {
-	return d.runner.CheckSources(ctx, n, false)
+// CheckSources asks for the agent's files only. The config drive must be readable, but its form is the steps' business.
+func (d customDeploy) CheckSources(ctx context.Context, n *node.Node, deploys bool) error {
+	err := d.runner.CheckSources(ctx, n, false)
+	if err == nil && deploys {
+		_, err = d.withStoredDrive(n)
+	}
+	return err
 }
 
 // RunStep leaves the boot loader to the steps that wrote the disk.

@@ -7,6 +7,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+
+	"ferrite/node"
 )
 
 // change is what an action does to the value at a path.
@@ -49,6 +51,9 @@ func (d *draft) edited(v any, path []string, depth int, c change) (any, error) {
 			return d.extended(v, path, c)
 		}
 		return c.value, nil
+	}
+	if _, stored := v.(node.Large); stored {
+		return v, errors.New("the config drive is too large to be edited, or cannot be read: replace it as a whole")
 	}
 	key := path[depth]
 	object, ok := v.(map[string]any)

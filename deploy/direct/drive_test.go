@@ -1,0 +1,114 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package direct
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/bmc"
+	"ferrite/deploy/configdrive"
+	"ferrite/node"
+)
+
+// storedDrives holds drives by the IDs of their references.
+type storedDrives map[string]any
+
+func (s storedDrives) Large(ref node.Large) (any, error) {
+	if s[ref.ID] == nil {
+		return nil, errors.New("it is damaged")
+	}
+	return s[ref.ID], nil
+}
+
+// installers are the ways in which a drive reaches an agent.
+var installers = []struct{ driver, step, image string }{
+	{"direct", "write_image", "http://127.0.0.1:1/disk"},
+	{"direct", "site_step", "http://127.0.0.1:1/disk"},
+	{"bootc", bootcStep, "oci://registry.example/os"},
+	{"custom-agent", "install", ""},
+}
+
+// driveRig has the deploy drivers, and an agent that refuses every command.
+type driveRig struct {
+	drivers  map[string]*bmc.Driver
+	agent    string
+	commands chan string
+}
+
+func newDriveRig(t *testing.T, drives DriveReader) *driveRig {
+	rig := &driveRig{drivers: map[string]*bmc.Driver{}, commands: make(chan string, 8)}
+	agent := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if body, _ := io.ReadAll(r.Body); r.Method == http.MethodPost {
+			rig.commands <- string(body)
+		}
+		w.WriteHeader(http.StatusBadRequest)
+	}))
+	t.Cleanup(agent.Close)
+	rig.agent = agent.URL
+	descriptor := Describe(&Config{Drives: drives, MACs: func(string) []string { return []string{"52:54:00:00:00:01"} }})
+	require.NoError(t, descriptor.Start(bmc.Host{}))
+	for _, in := range descriptor.Interfaces {
+		rig.drivers[in.Name] = in.New()
+	}
+	return rig
+}
+
+func (rig *driveRig) node(image, drive string) *node.Node {
+	return &node.Node{
+		ProvisionState: node.Deploying, Intent: &node.Intent{}, DriverInternalInfo: map[string]any{"agent_url": rig.agent, "agent_secret_token": "t"},
+		InstanceInfo: map[string]any{
+			"image_source": image, "image_checksum": "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef",
+			"configdrive": node.Large{ID: drive, Key: "hush", Size: 2000},
+		},
+	}
+}
+
+func (rig *driveRig) run(ctx context.Context, driver, step string, n *node.Node, p bmc.Permit) error {
+	_, err := rig.drivers[driver].Steps.RunStep(ctx, bmc.StepCall{Step: node.StepSpec{Interface: "deploy", Step: step, Agent: true}, Node: n, Permit: p})
+	return err
+}
+
+func packedDrive(t *testing.T) string {
+	text, err := configdrive.Pack(map[string]any{"user_data": "#cloud-config\n"}, configdrive.Node{})
+	require.NoError(t, err)
+	return text
+}
+
+func TestAnAgentGetsTheContentOfAStoredDrive(t *testing.T) {
+	t.Parallel()
+	text := packedDrive(t)
+	rig := newDriveRig(t, storedDrives{"good": text})
+	for _, row := range installers {
+		n := rig.node(row.image, "good")
+		require.NoError(t, rig.drivers[row.driver].Image.ValidateImage(n), row)
+		require.NoError(t, rig.drivers[row.driver].Image.CheckSources(t.Context(), n, true), row)
+		require.Error(t, rig.run(t.Context(), row.driver, row.step, n, nil), "this agent refuses everything")
+		require.Len(t, rig.commands, 1, row)
+		command := <-rig.commands
+		assert.Contains(t, command, text, row)
+		assert.NotContains(t, command, "hush", row)
+	}
+}
+
+func TestAnUnreadableDriveFailsBeforeAnAgentIsCommanded(t *testing.T) {
+	t.Parallel()
+	rig := newDriveRig(t, storedDrives{"text": "no drive"})
+	for _, row := range installers {
+		n := rig.node(row.image, "damaged")
+		require.ErrorContains(t, rig.drivers[row.driver].Image.CheckSources(t.Context(), n, true), "config drive cannot be read", row)
+		require.NoError(t, rig.drivers[row.driver].Image.CheckSources(t.Context(), n, false), "cleaning needs no drive")
+		require.ErrorContains(t, rig.run(t.Context(), row.driver, row.step, n, nil), "config drive cannot be read", row)
+		assert.Empty(t, rig.commands, row)
+		err := rig.drivers[row.driver].Image.CheckSources(t.Context(), rig.node(row.image, "text"), true)
+		assert.Equal(t, row.driver == "custom-agent", err == nil, "%v: %v", row, err)
+	}
+}
