@@ -117,7 +117,7 @@ func (f *Fleet) Run(ctx context.Context) error {
 	wg.Go(func() { f.sweep.Run(ctx) })
 	wg.Go(func() { f.trimHistories(ctx) })
 	defer wg.Wait()
-	rev := f.cfg.Store.Applied()
+	rev, moved := f.cfg.Store.Applied(), f.cfg.Store.Moved()
 	f.catchUp() // there may be actors already, made by requests
 	wg.Go(func() { f.releaseOrphans(ctx) })
 	for {
@@ -138,6 +138,9 @@ func (f *Fleet) Run(ctx context.Context) error {
 		}
 		if err != nil { // the watch has gaps now (R5)
 			rev = f.cfg.Store.Applied()
+			f.catchUp()
+		} else if now := f.cfg.Store.Moved(); now != moved { // actors would keep the large parts in memory until their nodes change
+			moved = now
 			f.catchUp()
 		}
 	}

@@ -37,6 +37,11 @@ type Cluster struct {
 		Active     int    `json:"active"`     // nodes that the responding conductor owns
 		Operations int    `json:"operations"` // under way on them
 	} `json:"here"`
+	Formats struct {
+		New           bool     `json:"new"`             // the data has large values outside its records, so older versions cannot read it
+		RecordsToMove int      `json:"records_to_move"` // that still hold large values
+		HeldUpBy      []string `json:"held_up_by"`      // the conductors that prevent the switch
+	} `json:"formats"`
 	Raw json.RawMessage `json:"-"` // the raw response
 }
 

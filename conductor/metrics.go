@@ -57,6 +57,8 @@ var metrics = []metric{
 	{"conductor_bmc_shared_nodes", "Nodes whose BMC address another, earlier node has too.", func(f figures) float64 { return float64(f.twice) }},
 	{"conductor_bmc_guarded_nodes", "Nodes whose power is not cut because their BMC has work that has outlived its flow; every conductor counts all of them: take max, not sum.", func(f figures) float64 { return float64(f.base.Guarded) }},
 	{"conductor_time_seconds", "This conductor's clock, as Unix time.", func(figures) float64 { return float64(time.Now().Unix()) }},
+	{"conductor_new_formats", "1 once the log uses the formats with large values, which older versions cannot read.", func(f figures) float64 { return oneIf(f.cluster.log.NewFormats) }},
+	{"conductor_records_to_move", "Records whose large values have yet to be moved to the new formats; only the leader knows all of them: take max, not sum.", func(f figures) float64 { return float64(f.cluster.log.Inline) }},
 	{"conductor_disk_free_bytes", "Free space on the disk of the data folder.", func(f figures) float64 { return float64(f.store.DiskFree) }},
 	{"conductor_disk_low", "1 while changes are refused for want of room on the disk.", func(f figures) float64 { return oneIf(f.store.DiskLow) }},
 	{"conductor_image_cache_bytes", "Bytes that the image cache holds or has reserved.", func(f figures) float64 { return float64(f.images.Bytes) }},

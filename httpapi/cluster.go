@@ -50,6 +50,14 @@ type ClusterStatus struct {
 	Nodes     int             `json:"nodes"`
 	Members   []ClusterMember `json:"members"` // by name
 	Here      HereStatus      `json:"here"`
+	Formats   FormatStatus    `json:"formats"`
+}
+
+// FormatStatus says how far the cluster has come with the formats that have large values (L1).
+type FormatStatus struct {
+	New           bool     `json:"new"`                  // they are in use, so older versions cannot read the data
+	RecordsToMove int      `json:"records_to_move"`      // that still hold large values
+	HeldUpBy      []string `json:"held_up_by,omitempty"` // the conductors that prevent the switch
 }
 
 // ClusterMember is one conductor.

@@ -23,4 +23,7 @@ type ChangeLog interface {
 	// ChangedSince lists the deletions and the current values of changed records, without old values. It reaches much further back than
 	// Deltas, and costs a walk over all records of the kinds. A record that was written again after upto is left for a later call.
 	ChangedSince(kinds []Kind, from, upto node.Rev, limit int) (list []Delta, ok bool)
+	// Moved counts the records whose large parts were split off in place. That is no change and keeps the revision, but a reader that keeps
+	// values should read them again to free the old ones.
+	Moved() uint64
 }

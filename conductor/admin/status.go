@@ -14,6 +14,7 @@ import (
 
 	"ferrite/cluster"
 	"ferrite/httpapi"
+	"ferrite/internal/prose"
 	"ferrite/persistence/raftstore"
 	"ferrite/routing"
 )
@@ -69,7 +70,11 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 	if log, ok := c.Store.(*raftstore.Store); ok {
 		s.Leader, _, _ = log.Role()
 		newest := uint64(0)
-		for _, m := range log.Members.List(ctx) {
+		members := log.Members.List(ctx)
+		var held []string
+		s.Formats, held = formats(log.FormatStatus(members))
+		s.Warnings = append(s.Warnings, held...)
+		for _, m := range members {
 			x := by[m.Name]
 			if x == nil {
 				x = &httpapi.ClusterMember{Name: m.Name, State: stateGone}
@@ -154,6 +159,19 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 		s.Warnings = slices.Concat(s.Warnings, thin(v, unserved), LeftAlone(c.Store, c.Policy))
 	}
 	return s
+}
+
+// formats reports the switch of formats. It warns only if records wait for it.
+func formats(f raftstore.FormatStatus) (status httpapi.FormatStatus, warnings []string) {
+	status = httpapi.FormatStatus{New: f.New, RecordsToMove: f.Inline}
+	var reasons []string
+	for _, h := range f.Holdups {
+		status.HeldUpBy, reasons = append(status.HeldUpBy, h.Name), append(reasons, h.String())
+	}
+	if f.Inline > 0 && len(reasons) > 0 {
+		warnings = []string{fmt.Sprintf("the switch to the new formats, which %s would use, is held up: %s", prose.Count(f.Inline, "record"), prose.And(reasons))}
+	}
+	return status, warnings
 }
 
 func (c Conductor) here() httpapi.HereStatus {

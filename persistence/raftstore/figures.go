@@ -18,11 +18,14 @@ type LogFigures struct {
 	Bytes    uint64 // of the entries applied since the start
 	Leads    bool
 	HasVoter bool // this member is a voter
+
+	NewFormats bool
+	Inline     int // records whose large parts have yet to be moved
 }
 
 // LogFigures returns the local raft statistics.
 func (s *Store) LogFigures() LogFigures {
-	f := LogFigures{Leads: s.leading(), Bytes: s.entryBytes.Load()}
+	f := LogFigures{Leads: s.leading(), Bytes: s.entryBytes.Load(), NewFormats: s.NewFormats(), Inline: s.CountInline()}
 	f.Term, _ = strconv.ParseUint(s.raft.Stats()["term"], 10, 64) // raft's own number: it parses
 	servers := s.raft.GetConfiguration().Configuration().Servers
 	f.Members = len(servers)

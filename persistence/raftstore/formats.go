@@ -45,12 +45,6 @@ type formatSwitch struct {
 	refusedAt time.Time
 }
 
-// formats returns the store's formatSwitch.
-func (s *Store) formats() *formatSwitch {
-	s.switchOnce.Do(func() { s.switching.admitting, s.switching.attempts.run = make(chan struct{}, 1), s.attemptSwitch })
-	return &s.switching
-}
-
 func (f *formatSwitch) lock() (unlock func()) {
 	f.admitting <- struct{}{}
 	return func() { <-f.admitting }
@@ -97,11 +91,11 @@ func (s *Store) askForSwitch(ctx context.Context) (node.Rev, error) {
 
 // switchHere is the leader's side. Concurrent callers share one attempt.
 func (s *Store) switchHere(ctx context.Context) (node.Rev, error) {
-	return s.formats().attempts.join(ctx)
+	return s.formats.attempts.join(ctx)
 }
 
 func (s *Store) attemptSwitch() (node.Rev, error) {
-	f := s.formats()
+	f := &s.formats
 	if f.refusal != nil && time.Since(f.refusedAt) < s.cfg.second {
 		return 0, f.refusal
 	}
@@ -124,7 +118,7 @@ func (s *Store) trySwitch() error {
 	if holdups := s.holdups(s.life, asked); len(holdups) > 0 {
 		return heldUp(holdups)
 	}
-	defer s.formats().lock()()
+	defer s.formats.lock()()
 	if !s.leading() || slices.ContainsFunc(s.concerned(), func(name string) bool { return !slices.Contains(asked, name) }) {
 		return fmt.Errorf("%w: the members of the log are changing", persistence.ErrNoQuorum)
 	}
@@ -158,7 +152,7 @@ func (s *Store) concerned() []string {
 			names[name] = true
 		}
 		for _, name := range s.cfg.Net.Founders {
-			if _, excused := s.formats().excused.Load(name); !excused {
+			if _, excused := s.formats.excused.Load(name); !excused {
 				names[name] = true
 			}
 		}
@@ -171,7 +165,7 @@ func (s *Store) excuseFounder(name string) bool {
 	if !slices.Contains(s.cfg.Net.Founders, name) {
 		return false
 	}
-	_, already := s.formats().excused.LoadOrStore(name, nil)
+	_, already := s.formats.excused.LoadOrStore(name, nil)
 	return !already
 }
 
@@ -180,6 +174,8 @@ type Holdup struct {
 	Name   string
 	Reason string // completes a sentence that begins with the name
 }
+
+func (h Holdup) String() string { return h.Name + " " + h.Reason }
 
 const (
 	runsOlder    = "runs an older version (upgrade it)"
@@ -192,22 +188,55 @@ const (
 func (s *Store) holdups(ctx context.Context, names []string) (out []Holdup) {
 	at, _ := s.Members.statuses(ctx, names)
 	for _, name := range names {
-		switch st, answers := at[name]; {
-		case !answers:
-			out = append(out, Holdup{name, isSilent})
-		case st.Protocol < portVersionLarge:
-			out = append(out, Holdup{name, runsOlder})
-		case st.KeepsFormats:
-			out = append(out, Holdup{name, keepsFormats})
+		var status *MemberStatus
+		if st, answers := at[name]; answers {
+			status = &st
 		}
+		out = appendHoldup(out, name, status)
 	}
 	return out
+}
+
+// appendHoldup adds a conductor if its status, which is nil without an answer, holds up the switch.
+func appendHoldup(all []Holdup, name string, st *MemberStatus) []Holdup {
+	switch {
+	case st == nil:
+		return append(all, Holdup{name, isSilent})
+	case st.Protocol < portVersionLarge:
+		return append(all, Holdup{name, runsOlder})
+	case st.KeepsFormats:
+		return append(all, Holdup{name, keepsFormats})
+	}
+	return all
+}
+
+// FormatStatus says how far a cluster has come with the new formats.
+type FormatStatus struct {
+	New     bool     // the log uses them
+	Inline  int      // records whose large parts have yet to be moved; only a leader of this version knows all of them
+	Holdups []Holdup // before the switch
+}
+
+// FormatStatus judges by the result of Members.List and by gossip.
+func (s *Store) FormatStatus(members []Member) FormatStatus {
+	f, at := FormatStatus{New: s.NewFormats()}, map[string]*MemberStatus{}
+	for _, m := range members {
+		if at[m.Name] = m.Status; m.Status != nil {
+			f.Inline = max(f.Inline, m.Status.Inline)
+		}
+	}
+	if !f.New {
+		for _, name := range s.concerned() {
+			f.Holdups = appendHoldup(f.Holdups, name, at[name])
+		}
+	}
+	return f
 }
 
 func heldUp(holdups []Holdup) error {
 	texts := make([]string, len(holdups))
 	for i, h := range holdups {
-		texts[i] = h.Name + " " + h.Reason
+		texts[i] = h.String()
 	}
 	return fmt.Errorf("%w: %s", persistence.ErrOldFormats, strings.Join(texts, ", "))
 }

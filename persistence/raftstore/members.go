@@ -44,6 +44,7 @@ type MemberStatus struct {
 
 	Protocol     int  `json:",omitempty"` // the newest version that it speaks; 0 = the first
 	KeepsFormats bool `json:",omitempty"` // its settings postpone the new formats
+	Inline       int  `json:",omitempty"` // the records that it knows to have large parts inline
 
 	Settings []byte `json:",omitempty"` // must be equal on all members
 
@@ -77,7 +78,7 @@ func (ms *Members) status() MemberStatus {
 		m.Version, m.Settings = ms.s.cfg.Net.Version, ms.s.cfg.Net.Settings
 		m.Settled, m.Sending = new(ms.settled()), ms.s.network.transfers()
 	}
-	m.Protocol, m.KeepsFormats = ms.s.cfg.protocol, ms.s.cfg.KeepOldFormats
+	m.Protocol, m.KeepsFormats, m.Inline = ms.s.cfg.protocol, ms.s.cfg.KeepOldFormats, ms.s.CountInline()
 	m.Clock = time.Now()
 	m.Term = ms.s.termAt(uint64(m.Applied))
 	m.Turn = ms.s.Keys.Rotation()

@@ -61,6 +61,7 @@ func Begin(cfg Config) (*Store, error) {
 	s := &Store{cfg: cfg, dir: datadir.Folder(cfg.Dir), log: cfg.Logger, loaded: make(chan struct{}), process: rand.Uint64()} //nolint:gosec // tells processes apart, keeps no secret
 	s.Keys, s.Members = &Keyring{s: s}, &Members{s: s, refused: make(chan string, 1)}
 	s.compactor, s.lookNow = newCompactor(s), make(chan struct{}, 1)
+	s.formats.admitting, s.formats.attempts.run = make(chan struct{}, 1), s.attemptSwitch
 	s.rounds.run, s.leaderRounds.run = s.round, s.readRound
 	s.life, s.end = context.WithCancel(context.Background())
 	if err := os.MkdirAll(s.dir.Log(), 0o700); err != nil {

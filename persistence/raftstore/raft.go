@@ -57,8 +57,7 @@ type Store struct {
 	roleChanged broadcast.Event // the leader or this member's role has changed
 	activity    broadcast.Event // the same, or the log has grown, or a message to a member has failed
 
-	switching  formatSwitch // see formats
-	switchOnce sync.Once
+	formats formatSwitch
 
 	logged logOnce
 	open   atomic.Bool // startup has finished

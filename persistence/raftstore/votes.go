@@ -162,7 +162,7 @@ func (ms *Members) tend(ctx context.Context, names []string, away map[raft.Serve
 // admit adds a member without a vote, unless the formats have been switched since it answered and it does not know them. Its next handshake
 // then gives it the reason.
 func (ms *Members) admit(st MemberStatus) {
-	defer ms.s.formats().lock()()
+	defer ms.s.formats.lock()()
 	if ms.s.NewFormats() && st.Protocol < portVersionLarge {
 		return
 	}

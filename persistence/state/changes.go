@@ -32,6 +32,9 @@ func (d *deletions) add(rev node.Rev, key persistence.Key) {
 	d.list = append(d.list, persistence.Change{Rev: rev, Key: key})
 }
 
+// Moved implements ChangeLog.
+func (r *Replica) Moved() uint64 { return r.moved.Load() }
+
 // Deltas implements ChangeLog.
 func (r *Replica) Deltas(from, upto node.Rev, limit int) ([]persistence.Delta, bool) {
 	r.mu.RLock()

@@ -25,6 +25,8 @@ type index struct {
 	owned map[owned][]persistence.Record              // in order of creation; no element that a reader has seen is written to
 	count map[persistence.Kind]int
 	bytes int // encoded bytes of recs
+
+	inline inlineSet
 }
 
 // owned names the records of a kind that belong to a node.
@@ -44,6 +46,8 @@ func newIndex() *index {
 		byAge: make(map[persistence.Kind]*btree.BTreeG[*Stored]),
 		owned: make(map[owned][]persistence.Record),
 		count: make(map[persistence.Kind]int),
+
+		inline: inlineSet{keys: map[persistence.Key]bool{}, added: make(chan struct{}, 1)},
 	}
 	for _, k := range persistence.Kinds() {
 		info := k.Info()
@@ -71,6 +75,9 @@ func (x *index) put(r *Stored) {
 		x.uniq[u] = r.Key
 	}
 	x.count[r.Key.Kind]++
+	if r.size >= persistence.MinLarge && hasInline(r.Key.Kind, r.Value) {
+		x.inline.add(r.Key)
+	}
 	if r.Key.Kind.Info().OnDisk {
 		return
 	}
@@ -95,6 +102,7 @@ func (x *index) release(r *Stored) {
 		}
 	}
 	x.count[r.Key.Kind]--
+	delete(x.inline.keys, r.Key)
 	if r.Key.Kind.Info().OnDisk {
 		return
 	}

@@ -31,7 +31,7 @@ type Replica struct {
 	applied atomic.Uint64
 	changed broadcast.Event // fires when applied moved or the replica stopped
 
-	commits, accepted, conflicts, dropped atomic.Uint64
+	commits, accepted, conflicts, dropped, moved atomic.Uint64
 
 	// proposed are the entries that this member has given to the log and waits for (txid to *entry): their values need
 	// not be decoded again.

@@ -83,8 +83,10 @@ func (a *applying) showResealed(puts []planPut) {
 			a.r.stale(k)
 			a.r.x.release(w.old)
 			a.r.x.put(w.rec)
+			a.r.moved.Add(1)
 		}
 	}
+	a.r.ring.trim(max(minRingBytes, a.r.x.bytes/8))
 }
 
 // resealBatch and resealBytes bound an entry of records that are sealed again.
@@ -153,13 +155,18 @@ func (r *Replica) SealedOtherwise(present string) ([]persistence.Key, error) {
 
 // findRecords reads the records that among accepts, and returns those whose encoded values match.
 func (r *Replica) findRecords(among func(persistence.Key) bool, matches func(persistence.Key, []byte) (bool, error)) ([]persistence.Key, error) {
+	return r.findBelow([]byte{KeyRecord}, among, matches)
+}
+
+// findBelow is findRecords for the records with a prefix in the storage.
+func (r *Replica) findBelow(prefix []byte, among func(persistence.Key) bool, matches func(persistence.Key, []byte) (bool, error)) ([]persistence.Key, error) {
 	v, done, err := r.View()
 	if err != nil {
 		return nil, err
 	}
 	defer done()
 	var out []persistence.Key
-	err = v.Scan([]byte{KeyRecord}, nil, func(key []byte, value func() ([]byte, error)) (bool, error) {
+	err = v.Scan(prefix, nil, func(key []byte, value func() ([]byte, error)) (bool, error) {
 		k, err := ParseRecordKey(key)
 		if err != nil || !among(k) {
 			return err == nil, err

@@ -40,6 +40,11 @@ func (r *ring) add(c persistence.Change, replaced *Stored, size, limit int) {
 	}
 	r.list = append(r.list, e)
 	r.bytes += e.size
+	r.trim(limit)
+}
+
+// trim evicts the oldest changes beyond a number of bytes.
+func (r *ring) trim(limit int) {
 	for r.bytes > limit && r.head < len(r.list)-1 {
 		old := r.list[r.head]
 		r.floor = old.change.Rev

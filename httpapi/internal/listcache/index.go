@@ -19,6 +19,7 @@ import (
 
 const (
 	indexIdle   = 10 * time.Minute // an index that no list has used for so long is dropped
+	indexRenew  = 30 * time.Second // an index that holds values from before a move is rebuilt at most so often
 	indexDegree = 32
 	indexBatch  = 1024 // changes read under one hold of the store's lock
 )
@@ -37,6 +38,8 @@ type nodeIndex struct {
 	tree     *btree.BTreeG[*node.Node]
 	snapshot *btree.BTreeG[*node.Node] // copy of tree for readers, nil = outdated
 	rev      node.Rev
+	built    time.Time
+	moved    uint64 // ChangeLog.Moved at that time
 	expiry   *time.Timer
 }
 
@@ -109,7 +112,8 @@ func (x *nodeIndex) current(src *source) *btree.BTreeG[*node.Node] {
 		x.expiry = time.AfterFunc(indexIdle, x.clear)
 	}
 	x.expiry.Reset(indexIdle)
-	if x.tree == nil || !x.catchUp(src) {
+	if moved := src.changes.Moved(); x.tree == nil || moved != x.moved && time.Since(x.built) >= indexRenew || !x.catchUp(src) {
+		x.built, x.moved = time.Now(), moved
 		x.tree, x.snapshot, x.rev = btree.NewG(indexDegree, x.less), nil, src.changes.Applied()
 		src.nodes(nil, func(n *node.Node) bool { x.tree.ReplaceOrInsert(n); return true })
 		if !x.catchUp(src) {

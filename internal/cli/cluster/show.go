@@ -82,6 +82,9 @@ func printMembers(out io.Writer, s *client.Cluster, colour ui.Palette) error {
 		w.Add(ui.Plain(m.Name), colour.Paint(stateColours[m.State], ui.Plain(m.State)), ui.Plain(m.Role), m.Nodes, lag, ui.Plain(m.Version), ui.Plain(m.Group), ui.Plain(m.API))
 	}
 	b := w.Render() + "\n\n" + capital(ui.Plain(s.Advice)) + ".\n" + nextExpiry(s)
+	if f := s.Formats; f.New && f.RecordsToMove > 0 {
+		b += "Large values are being moved to the new formats: " + prose.Count(f.RecordsToMove, "record") + " left.\n"
+	}
 	for _, x := range s.Warnings {
 		b += colour.Paint(ui.Yellow, "Warning") + ": " + ui.Plain(x) + ".\n"
 	}
