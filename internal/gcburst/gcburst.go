@@ -19,10 +19,10 @@ const (
 	maxExtraPercent = 300
 	maxExtraBytes   = 256 << 20
 
-	// Garbage does not take the heap beyond budget, which leaves a process of 1 GB room for the runtime's own memory. A heap that needs
-	// more has leastPercent, because the collector's work rises steeply below that.
+	// Garbage does not take the heap beyond budget, which leaves a process of 1 GB room for the runtime's own memory. A heap that does
+	// not fit regains room as it grows, and none has less than leastPercent: the collector's work rises steeply below that.
 	budget       = 750e6
-	leastPercent = 40
+	leastPercent = 25
 	step         = 5 // setting the target stops the world, so it follows the heap in steps of this percentage
 )
 
@@ -84,6 +84,6 @@ func percentFor(live uint64, burst bool) int {
 	if burst {
 		percent += min(maxExtraPercent, 100*maxExtraBytes/live)
 	}
-	percent = min(percent, 100*(budget-min(live, budget))/live)
+	percent = min(percent, 100*(max(live, budget)-min(live, budget))/live)
 	return int(max(percent/step*step, leastPercent)) //nolint:gosec // a few hundred at most
 }

@@ -44,12 +44,13 @@ func TestLargeHeapGrowsByBytesNotByFactor(t *testing.T) {
 
 func TestGarbageDoesNotTakeALargeHeapBeyondTheBudget(t *testing.T) {
 	require.Equal(t, usualPercent, percentFor(350e6, false))
-	for live := uint64(10e6); live <= 530e6; live += 10e6 {
+	for live := uint64(10e6); live <= 600e6; live += 10e6 {
 		for _, burst := range []bool{false, true} {
 			require.LessOrEqual(t, live+live*uint64(percentFor(live, burst))/100, uint64(budget))
 		}
 	}
-	require.Equal(t, leastPercent, percentFor(4e9, true))
+	require.Equal(t, leastPercent, percentFor(budget, true))
+	require.Equal(t, 75, percentFor(4*budget, true))
 }
 
 func TestTheTargetFollowsTheHeap(t *testing.T) {
@@ -63,7 +64,7 @@ func TestTheTargetFollowsTheHeap(t *testing.T) {
 			return s[0].Value.Uint64() == want
 		})
 	}
-	heap := make([]byte, 550e6) // never touched, so it takes no memory
+	heap := make([]byte, 650e6) // never touched, so it takes no memory
 	becomes(leastPercent)
 	runtime.KeepAlive(heap)
 	becomes(usualPercent)
