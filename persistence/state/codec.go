@@ -250,13 +250,13 @@ func (c *Codec) open(id, path string, m map[string]any) error {
 	return nil
 }
 
-func (c *Codec) openValue(id, path, key string, v any) (any, error) {
-	switch v := v.(type) {
+func (c *Codec) openValue(id, path, key string, value any) (any, error) {
+	switch v := value.(type) {
 	case string:
 		if seal.Marked(v) {
 			return c.Ring.Open(id, seal.JoinPath(path, key), v)
 		}
-		return v, nil
+		return c.interned.text(v, value), nil
 	case json.Number:
 		return jsonvalue.Number(v), nil
 	case map[string]any:

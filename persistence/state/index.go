@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/btree"
 
+	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -143,6 +144,11 @@ func (r *Stored) place(list []persistence.Record) int {
 
 // attach adds r to its node's list. Adding the newest copies nothing, and neither does removing the newest or the oldest.
 func (x *index) attach(r *Stored) {
+	if p, ok := r.Value.(*inventory.Port); ok { // nobody has seen it yet
+		if n := x.recs[persistence.Key{Kind: persistence.KindNode, ID: p.NodeUUID}]; n != nil {
+			p.NodeUUID = n.Key.ID // shares the string's memory
+		}
+	}
 	k, ok := r.ownedBy()
 	if !ok {
 		return

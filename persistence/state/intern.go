@@ -5,7 +5,9 @@ package state
 
 import (
 	"encoding/json"
+	"hash/maphash"
 	"sync"
+	"sync/atomic"
 )
 
 // interned shares the bytes of strings that occur in most records (keys of maps, drivers, states), which a decoder would
@@ -14,6 +16,11 @@ type interned struct {
 	mu   sync.RWMutex
 	seen map[string]string
 	sets map[string]map[string]string // interfaces of nodes, by their JSON
+
+	// values are recent texts of objects, by their hash: a switch's name stands in all of its ports. Many texts occur once, so a new one
+	// replaces the old.
+	values [1 << 14]atomic.Value
+	seed   maphash.Seed
 }
 
 const (
@@ -23,7 +30,7 @@ const (
 )
 
 func newInterned() *interned {
-	return &interned{seen: make(map[string]string), sets: make(map[string]map[string]string)}
+	return &interned{seen: make(map[string]string), sets: make(map[string]map[string]string), seed: maphash.MakeSeed()}
 }
 
 func (i *interned) intern(s string) string {
@@ -47,6 +54,19 @@ func (i *interned) intern(s string) string {
 	}
 	i.seen[s] = s
 	return s
+}
+
+// text returns a value that equals v, which holds s.
+func (i *interned) text(s string, v any) any {
+	if len(s) > maxInternedLen {
+		return v
+	}
+	slot := &i.values[maphash.String(i.seed, s)%uint64(len(i.values))]
+	if known := slot.Load(); known == v {
+		return known
+	}
+	slot.Store(v)
+	return v
 }
 
 // interfaces decodes a node's interfaces. A fleet has few different sets, and stored values are immutable, so nodes share one map.
