@@ -21,11 +21,11 @@ const (
 	maxKept = 8 << 10
 )
 
-// leanLog is the log file as raft reads it: a large command that the state holds already comes without its data. The state machine skips
-// such an entry, and the transport reads the data when it sends it. The entry is committed, so it cannot change in between.
+// leanLog is the log file as raft reads it: a large command that is committed comes without its data, because raft queues up to 65,536
+// entries for the state machine. That and the transport read the data when they use it. A committed entry cannot change in between.
 type leanLog struct {
 	logfile.Store
-	applied func() node.Rev
+	committed func() node.Rev
 }
 
 // GetLog implements raft.LogStore.
@@ -33,8 +33,8 @@ func (g leanLog) GetLog(index uint64, l *raft.Log) error {
 	if err := g.Store.GetLog(index, l); err != nil {
 		return err
 	}
-	if l.Type == raft.LogCommand && len(l.Data) > maxKept && node.Rev(index) <= g.applied() {
-		l.Data = []byte{} // not nil: the state machine would take that for an entry without effect, and this stops it if it lacks the entry
+	if l.Type == raft.LogCommand && len(l.Data) > maxKept && node.Rev(index) <= g.committed() {
+		l.Data = []byte{} // not nil: the state machine would take that for an entry without effect
 	}
 	return nil
 }

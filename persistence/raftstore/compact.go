@@ -203,8 +203,8 @@ func (c *compactor) newestSnapshot() raft.SnapshotMeta {
 
 // shortenLog takes a snapshot and cuts the log. It first cuts what the last snapshot covers, which needs no room and may be enough.
 func (c *compactor) shortenLog(may allowance) error {
-	cut := func() error { // a leader's snapshot is on the disk before raft has applied it
-		return logfile.Cut(c.s.logs, c.s.dir.Log(), min(c.newestSnapshot().Index, c.s.raft.AppliedIndex()), may.keep)
+	cut := func() error { // a leader's snapshot is on the disk before the entries that wait for the state machine are read
+		return logfile.Cut(c.s.logs, c.s.dir.Log(), min(c.newestSnapshot().Index, uint64(c.s.Applied())), may.keep)
 	}
 	if err := cut(); err != nil {
 		return err

@@ -26,25 +26,45 @@ var _ raft.BatchingFSM = fsm{}
 // Apply implements raft.FSM.
 func (m fsm) Apply(l *raft.Log) any { return m.ApplyBatch([]*raft.Log{l})[0] }
 
-// ApplyBatch implements raft.BatchingFSM: one storage transaction for all.
+// ApplyBatch implements raft.BatchingFSM: one storage transaction for all, unless they have more than applyBytes.
 func (m fsm) ApplyBatch(logs []*raft.Log) []any {
 	if node.Rev(logs[len(logs)-1].Index) <= m.s.known {
 		return make([]any, len(logs)) // replayed at a start: the state holds it, loaded or not
 	}
 	<-m.s.loaded
-	batch := make([]state.LogEntry, len(logs))
+	out, batch, size := make([]any, 0, len(logs)), make([]state.LogEntry, 0, len(logs)), 0
 	for i, l := range logs {
-		batch[i].Rev = node.Rev(l.Index)
-		if l.Type == raft.LogCommand {
-			batch[i].Data = l.Data
-			m.s.entryBytes.Add(uint64(len(l.Data)))
+		e := state.LogEntry{Rev: node.Rev(l.Index), Data: m.command(l)}
+		batch, size = append(batch, e), size+len(e.Data)
+		if size < applyBytes && i < len(logs)-1 {
+			continue
 		}
-	}
-	out := make([]any, len(logs))
-	for i, o := range m.s.Apply(batch) {
-		out[i] = o
+		m.s.entryBytes.Add(uint64(size)) //nolint:gosec // never negative
+		for _, o := range m.s.Apply(batch) {
+			out = append(out, o)
+		}
+		clear(batch)
+		batch, size = batch[:0], 0
 	}
 	return out
+}
+
+// applyBytes bounds the data of the entries that are applied together.
+const applyBytes = 4 << 20
+
+// command returns the data of a command, and nil for any other entry. It reads what leanLog has left out, unless the state holds the entry.
+func (m fsm) command(l *raft.Log) []byte {
+	if l.Type != raft.LogCommand {
+		return nil
+	}
+	if !omitted(l) || node.Rev(l.Index) <= m.s.Applied() {
+		return l.Data
+	}
+	var whole raft.Log
+	if err := m.s.logs.GetLog(l.Index, &whole); err != nil {
+		m.s.Stop(fmt.Errorf("reading log entry %d: %w", l.Index, err))
+	}
+	return whole.Data
 }
 
 // Snapshot implements raft.FSM: a point in time of the storage, written out later.

@@ -10,10 +10,12 @@ import (
 	"math"
 	"math/rand/v2"
 	"os"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
 
+	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
 	"ferrite/persistence/logfile"
@@ -307,11 +309,19 @@ func (s *Store) startRaft(logs logfile.Store, snaps raft.SnapshotStore, c *raft.
 			return fmt.Errorf("starting a new log: %w", err)
 		}
 	}
-	recent := logfile.NewRecent(leanLog{&roomyLog{Store: logs, s: s}, s.Applied}, recentEntries, recentBytes)
+	var running atomic.Pointer[raft.Raft] // raft reads its log before it is returned
+	committed := func() node.Rev {
+		if r := running.Load(); r != nil {
+			return max(s.Applied(), node.Rev(r.CommitIndex()))
+		}
+		return s.Applied()
+	}
+	recent := logfile.NewRecent(leanLog{&roomyLog{Store: logs, s: s}, committed}, recentEntries, recentBytes)
 	if s.raft, err = raft.NewRaft(c, fsm{s}, recent, s.logs, watchedSnapshots{roomySnapshots{snaps, s}, s}, trans); err != nil {
 		return fmt.Errorf("the log in %s: %w", s.dir.Log(), err)
 	}
 	s.observeRoles()
+	running.Store(s.raft)
 	if s.port != nil {
 		s.port.of.Store(s.raft)
 	}
