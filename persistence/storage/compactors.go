@@ -13,7 +13,8 @@ import (
 )
 
 // Badger's two compactors each look for work twenty times a second, which is half of what an idle conductor costs. No option changes that.
-// Badger pauses them itself around Flatten and DropAll, with two methods that it does not export. A version without them does not link.
+// Badger pauses them itself around Flatten and DropAll, with two methods that it does not export. A version without them does not link,
+// but the linker checks no signature, so a test names the version whose source has been read.
 
 //go:linkname stopCompactions github.com/dgraph-io/badger/v4.(*DB).stopCompactions
 func stopCompactions(*badger.DB)

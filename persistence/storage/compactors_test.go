@@ -7,14 +7,41 @@ import (
 	"bytes"
 	"fmt"
 	"log/slog"
+	"reflect"
+	"runtime"
 	"runtime/pprof"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/dgraph-io/badger/v4"
 	"github.com/stretchr/testify/require"
 )
+
+func TestBadgerIsTheVersionWhosePrivateMethodsWereChecked(t *testing.T) {
+	pc := reflect.ValueOf(badger.Open).Pointer()
+	file, _ := runtime.FuncForPC(pc).FileLine(pc)
+	require.Contains(t, file, "/badger/v4@v4.9.6/", `Read the new version's source before you change the version here. compactors.go assumes that:
+  - DB.stopCompactions and DB.startCompactions take and return nothing;
+  - the compactors may be stopped twice, as Close and DropAll do after a pause;
+  - badger does not start or stop them by itself while the database is in use;
+  - needsCompaction matches the choice of a level in runCompactor.`)
+}
+
+func TestPausedCompactorsDoNotHoldUpARemovalOnAFullDisk(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b, err := Open(t.TempDir(), slog.New(slog.DiscardHandler))
+		require.NoError(t, err)
+		batch := b.Batch()
+		require.NoError(t, batch.Set([]byte("key"), []byte("value")))
+		require.NoError(t, batch.Flush())
+		time.Sleep(3 * pauseAfter)
+		b.free = func(string) (uint64, error) { return 0, nil }
+		require.NoError(t, b.Remove())
+		require.NoDirExists(t, b.dir)
+	})
+}
 
 func TestCompactorsPauseWhileIdleAndResumeForWrites(t *testing.T) {
 	// Goroutines inherit the label, which tells them from those of other tests.
