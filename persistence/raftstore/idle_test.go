@@ -6,6 +6,8 @@ package raftstore_test
 import (
 	"context"
 	"net"
+	"slices"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -64,5 +66,100 @@ func TestAnIdleLeaderSendsLittleAndStaysQuick(t *testing.T) {
 		began := time.Now()
 		c.join("c3", false)
 		require.Less(t, time.Since(began), time.Second, "a new member waits for the leader's next round")
+	})
+}
+
+// stallingConn is a connection whose writes can be held up, as by lost packets.
+type stallingConn struct {
+	net.Conn
+	writes atomic.Int64
+	until  atomic.Pointer[time.Time] // no write passes earlier
+}
+
+func (c *stallingConn) Write(p []byte) (int, error) {
+	c.writes.Add(1)
+	if until := c.until.Load(); until != nil {
+		time.Sleep(time.Until(*until))
+	}
+	return c.Conn.Write(p)
+}
+
+// idleLeader starts three voters and lets them become idle. It returns the leader, the connections that carry its two streams of
+// heartbeats, and all its other connections.
+func idleLeader(t *testing.T) (leader *raftstore.Store, heartbeats, others []*stallingConn) {
+	t.Helper()
+	c := newMemoryCrowd(t)
+	var conns sync.Map
+	cfg := c.config("c1", true)
+	cfg.Net.Dial = func(ctx context.Context, at string) (net.Conn, error) {
+		conn, err := c.dial(ctx, at)
+		if err != nil {
+			return nil, err
+		}
+		stalling := &stallingConn{Conn: conn}
+		conns.Store(stalling, nil)
+		return stalling, nil
+	}
+	leader, err := raftstore.Open(cfg)
+	require.NoError(t, err)
+	t.Cleanup(func() { _ = leader.Close() })
+	c.join("c2", false)
+	c.join("c3", false)
+	time.Sleep(10 * time.Second)
+	require.Len(t, leader.Members.Voters(), 3)
+
+	for conn := range conns.Range {
+		conn.(*stallingConn).writes.Store(0)
+	}
+	time.Sleep(4 * time.Second)
+	synctest.Wait() // for a status request of this instant
+	for key := range conns.Range {
+		if conn := key.(*stallingConn); conn.writes.Swap(0) >= 15 {
+			heartbeats = append(heartbeats, conn)
+		} else {
+			others = append(others, conn)
+		}
+	}
+	require.Len(t, heartbeats, 2)
+	return leader, heartbeats, others
+}
+
+// requireLeads fails if the leader gives up its role within some time.
+func requireLeads(t *testing.T, leader *raftstore.Store, d time.Duration) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), d)
+	defer cancel()
+	require.False(t, leader.AwaitRole(ctx, false), "the leader has stepped down")
+}
+
+func TestAnIdleLeaderSurvivesStalledHeartbeats(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		leader, heartbeats, others := idleLeader(t)
+		for _, conn := range heartbeats {
+			conn.until.Store(new(time.Now().Add(3 * time.Second)))
+		}
+		requireLeads(t, leader, 4*time.Second)
+
+		for _, conn := range others {
+			conn.writes.Store(0)
+		}
+		requireLeads(t, leader, 4*time.Second)
+		for _, conn := range others {
+			require.Less(t, conn.writes.Load(), int64(15), "the commit index is repeated although the heartbeats are back")
+		}
+	})
+}
+
+func TestAnIdleLeaderSurvivesAPauseOfNearlyHalfItsPatience(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		leader, heartbeats, others := idleLeader(t)
+		all := slices.Concat(heartbeats, others)
+		for range 30 { // The pause begins up to a fifth of the patience after the last heartbeat.
+			end := time.Now().Add(480 * time.Millisecond)
+			for _, conn := range all {
+				conn.until.Store(&end)
+			}
+			requireLeads(t, leader, 1234*time.Millisecond)
+		}
 	})
 }

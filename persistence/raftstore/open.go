@@ -121,7 +121,7 @@ func (s *Store) begin(c *state.Codec) error {
 	}
 	rc := raftConfig(s.id, hlog)
 	if n := s.cfg.Net; n != nil && n.Patience > 0 {
-		rc.HeartbeatTimeout, rc.ElectionTimeout, rc.LeaderLeaseTimeout = n.Patience, n.Patience, n.Patience/2
+		rc.HeartbeatTimeout, rc.ElectionTimeout, rc.LeaderLeaseTimeout = n.Patience, n.Patience, leaderLease(n.Patience)
 	}
 	if s.cfg.Net == nil {
 		rc.LeaderLeaseTimeout = rc.HeartbeatTimeout // the longest that raft allows: there are no followers to check
@@ -269,7 +269,7 @@ func raftConfig(id raft.ServerID, log *logfile.Logger) *raft.Config {
 	c.LocalID = id
 	c.HeartbeatTimeout = 500 * time.Millisecond
 	c.ElectionTimeout = 500 * time.Millisecond
-	c.LeaderLeaseTimeout = 250 * time.Millisecond
+	c.LeaderLeaseTimeout = leaderLease(c.HeartbeatTimeout)
 	c.CommitTimeout = 5 * time.Millisecond
 	c.MaxAppendEntries = 512
 	c.BatchApplyCh = true

@@ -6,6 +6,7 @@ package raftstore
 import (
 	"errors"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -24,7 +25,12 @@ func (t *transport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAd
 	if err != nil {
 		return nil, err
 	}
-	w := &pipeline{AppendPipeline: p, t: t, done: make(chan struct{})}
+	w := &pipeline{AppendPipeline: p, t: t, id: id, done: make(chan struct{})}
+	w.watchdog = time.AfterFunc(t.overdue, func() {
+		w.unheard.Store(true)
+		t.activity.Fire()
+	})
+	t.pipelines.Store(id, w)
 	go func() {
 		select {
 		case <-t.ending:
@@ -42,8 +48,12 @@ func (t *transport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAd
 type pipeline struct {
 	raft.AppendPipeline
 	t    *transport
+	id   raft.ServerID
 	done chan struct{}
 	once sync.Once
+
+	unheard  atomic.Bool // the answer to a heartbeat is overdue
+	watchdog *time.Timer // sets unheard
 
 	// The fields below belong to the one goroutine that sends.
 	previous *raft.AppendEntriesResponse
@@ -74,13 +84,20 @@ func (p *pipeline) AppendEntries(q *raft.AppendEntriesRequest, r *raft.AppendEnt
 	}
 }
 
+// heartbeatAnswered notes that the connection for heartbeats works.
+func (p *pipeline) heartbeatAnswered() {
+	p.watchdog.Reset(p.t.overdue)
+	p.unheard.Store(false)
+}
+
 // repeatEvery is the longest time between two messages of an idle pipeline.
 const repeatEvery = time.Second
 
 // holdRepeat delays a message that the member has already confirmed, and reports whether new entries have made it obsolete meanwhile.
 //
 // Raft sends the commit index after every CommitTimeout, also if it has not changed. That time must be short, because a follower's reads
-// and writes wait for it, and it cannot be changed while raft runs. Heartbeats take another connection, and are not delayed.
+// and writes wait for it, and it cannot be changed while raft runs. Heartbeats take another connection, and are not delayed. While
+// that connection stalls, nothing is delayed, because these messages are then the leader's only contact with the member.
 func (p *pipeline) holdRepeat(q *raft.AppendEntriesRequest) (obsolete bool) {
 	if len(q.Entries) > 0 || q.LeaderCommitIndex != q.PrevLogEntry || q.PrevLogEntry == 0 {
 		p.repeats = 0
@@ -91,7 +108,7 @@ func (p *pipeline) holdRepeat(q *raft.AppendEntriesRequest) (obsolete bool) {
 	}
 	grown := func() bool { last, err := p.t.logs.LastIndex(); return err == nil && last > q.PrevLogEntry }
 	// The second send has waited for the answer to the first. A former leader must not wait: its heartbeats end with its pipelines.
-	if p.repeats >= inFlight && p.t.leads() && !grown() {
+	if p.repeats >= inFlight && p.t.leads() && !p.unheard.Load() && !grown() {
 		select {
 		case <-p.activity:
 		case <-p.t.ending:
@@ -121,5 +138,7 @@ func (p *pipeline) send(q *raft.AppendEntriesRequest, r *raft.AppendEntriesRespo
 // Close implements raft.AppendPipeline.
 func (p *pipeline) Close() error {
 	p.once.Do(func() { close(p.done) })
+	p.t.pipelines.CompareAndDelete(p.id, p)
+	p.watchdog.Stop()
 	return p.AppendPipeline.Close()
 }

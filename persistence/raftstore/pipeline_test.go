@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"ferrite/internal/broadcast"
 )
 
 // TestASendThatNobodyReadsEnds: raft's reader of a pipeline exits when a follower knows a newer term. Later sends must not block forever,
@@ -38,7 +40,7 @@ func TestASendThatNobodyReadsEnds(t *testing.T) {
 				}
 			}()
 			ending := make(chan struct{})
-			p, err := (&transport{NetworkTransport: near, ending: ending}).AppendEntriesPipeline("far", far.LocalAddr())
+			p, err := (&transport{NetworkTransport: near, ending: ending, activity: new(broadcast.Event)}).AppendEntriesPipeline("far", far.LocalAddr())
 			if err != nil {
 				t.Fatal(err)
 			}

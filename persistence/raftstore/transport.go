@@ -17,6 +17,13 @@ import (
 // rpcTime is how long a member has to take more of one of raft's messages, or to answer it (package progress).
 const rpcTime = 5 * time.Second
 
+// heartbeatGap is the longest time that raft waits between two heartbeats, given how long followers tolerate a silent leader.
+func heartbeatGap(patience time.Duration) time.Duration { return patience / 5 }
+
+// leaderLease is how long after its last contact with a majority a leader steps down. It tolerates a pause of half the followers' patience,
+// which in an idle log begins up to one heartbeatGap after that contact. No read relies on the lease (R1).
+func leaderLease(patience time.Duration) time.Duration { return patience/2 + heartbeatGap(patience) }
+
 // transport is raft's own, except that it sends entries in messages of bounded size (batches.go), that it reports how far snapshots
 // have come, and that a send into a pipeline always returns (pipeline.go).
 type transport struct {
@@ -25,14 +32,19 @@ type transport struct {
 	ending    <-chan struct{}  // closed at shutdown
 	activity  *broadcast.Event // see Store
 	leads     func() bool
-	snapshots sync.Map // the *snapshotReader of each raft.ServerID that is being sent a snapshot
+	overdue   time.Duration // how long after a member's answer to a heartbeat its next one is overdue
+	pipelines sync.Map      // the open *pipeline of each raft.ServerID
+	snapshots sync.Map      // the *snapshotReader of each raft.ServerID that is being sent a snapshot
 }
 
 func newTransport(p *port, c *raft.Config) *transport {
 	leads := func() bool { r := p.of.Load(); return r != nil && r.State() == raft.Leader }
-	return &transport{logs: p.s.logs, ending: p.ending, activity: &p.s.activity, leads: leads, NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
-		Stream: roomyLayer{layer{p}, &p.s.apart}, MaxPool: 3, MaxRPCsInFlight: inFlight, Timeout: rpcTime, Logger: c.Logger,
-	})}
+	return &transport{
+		logs: p.s.logs, ending: p.ending, activity: &p.s.activity, leads: leads, overdue: heartbeatGap(c.HeartbeatTimeout) * 3 / 2,
+		NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
+			Stream: roomyLayer{layer{p}, &p.s.apart}, MaxPool: 3, MaxRPCsInFlight: inFlight, Timeout: rpcTime, Logger: c.Logger,
+		}),
+	}
 }
 
 // AppendEntries implements raft.Transport. The answer is always that of the last message: raft takes a success as proof that it still
@@ -42,6 +54,8 @@ func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, q
 		err := t.NetworkTransport.AppendEntries(id, target, q, r)
 		if err != nil || !r.Success { // heartbeats come this way, and are the first to notice that a member has restarted or voted
 			t.activity.Fire()
+		} else if p, ok := t.pipelines.Load(id); ok {
+			p.(*pipeline).heartbeatAnswered()
 		}
 		return err
 	}
