@@ -169,6 +169,7 @@ func (s *Store) Join() error {
 	s.background.Go(func() { s.Keys.sealExposed(s.life) })
 	s.background.Go(func() { s.expireTombstones(s.life) })
 	s.background.Go(func() { s.expireHolds(s.life) })
+	s.background.Go(func() { s.migrate(s.life) })
 	s.open.Store(true)
 	s.log.Info("store open", "dir", s.cfg.Dir, "name", s.cfg.Name, "incarnation", s.cfg.Incarnation, "applied", s.Applied(),
 		"nodes", s.Len(persistence.KindNode), "outbox", s.Stats().OutboxDepth)
