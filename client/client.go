@@ -183,6 +183,18 @@ func again(err error) bool {
 	return isRefused(err)
 }
 
+// httpFor returns the HTTP client for a body of this size. A large config drive gets time to reach the conductor, and then its log, at
+// 1 Mbit/s.
+func (c *Client) httpFor(size int) *http.Client {
+	const large, bytesPerSecond = 1 << 20, 128 << 10
+	if size <= large || c.http.Timeout == 0 {
+		return c.http
+	}
+	patient := *c.http
+	patient.Timeout += 2 * time.Duration(size/bytesPerSecond) * time.Second
+	return &patient
+}
+
 func (c *Client) once(ctx context.Context, method, path string, body []byte, out any) error {
 	var in io.Reader
 	if body != nil {
@@ -205,7 +217,7 @@ func (c *Client) once(ctx context.Context, method, path string, body []byte, out
 		q.Header.Set("If-Match", c.ifMatch)
 	}
 	c.sign(q)
-	r, err := c.http.Do(q)
+	r, err := c.httpFor(len(body)).Do(q)
 	if err != nil {
 		return err // a *url.Error: it names method and URL
 	}

@@ -4,9 +4,12 @@
 package httpapi
 
 import (
+	"context"
 	"errors"
 	"slices"
 
+	"ferrite/command"
+	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/wire"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -36,4 +39,83 @@ func (r *request) withEditedDrive(n *node.Node, ops []wire.Op) (*node.Node, erro
 		return nil, refuse(node.Internal, "The config drive of node %s cannot be read: %s. Replace it as a whole.", n.UUID, err)
 	}
 	return n.WithDrive(drive), nil
+}
+
+// maxInlineDrive is the size of one log entry: no larger drive can be stored inside its record.
+const maxInlineDrive = 512 << 10
+
+// checkBesideDrive refuses a large provision request whose bulk is not the content of a config drive.
+func (r *request) checkBesideDrive(args map[string]any) error {
+	if len(r.ctx.PostBody()) <= limits.MaxBesideDrive {
+		return nil
+	}
+	if !wire.IsDriveURL(args["configdrive"]) {
+		args = node.Without(args, "configdrive")
+	}
+	if len(wire.AppendValue(nil, args)) > limits.MaxBesideDrive {
+		return limits.ErrDriveSize
+	}
+	return nil
+}
+
+// driveSize returns about how many bytes a drive's content has; 0 = there is none, or a URL.
+func (r *request) driveSize(drive any) int {
+	switch d := drive.(type) {
+	case string:
+		if !wire.IsDriveURL(d) {
+			return len(d)
+		}
+	case map[string]any:
+		if size := len(r.ctx.PostBody()); size > 2*limits.MaxBesideDrive { // it is not worth a copy
+			return size
+		}
+		return len(wire.AppendValue(nil, d))
+	}
+	return 0
+}
+
+// startWithDrive hands a checked provision request to the node's owner. A large config drive goes through the log first, and the owner
+// gets its reference (L7).
+func (r *request) startWithDrive(n *node.Node, m node.SetProvision) error {
+	size := r.driveSize(m.Configdrive)
+	if size < persistence.MinLarge || r.s.cfg.Drives == nil || r.job != nil && r.job.dryRun {
+		return r.start(n, m, "/states")
+	}
+	r.node = n.UUID
+	r.leave()
+	if err := r.rehearse(n, m, size); err != nil {
+		r.tell(node.MannerOf(m).Told...)
+		return err
+	}
+	ctx, _ := r.job.decorate(node.Meta{})
+	ctx, cancel := context.WithTimeout(ctx, r.s.cfg.CommandWait+limits.TransferTime(size))
+	defer cancel()
+	ref, release, err := r.s.cfg.Drives.Stash(ctx, m.Configdrive)
+	switch old := errors.Is(err, persistence.ErrOldFormats); {
+	case err == nil:
+		defer release()
+		m.Configdrive = ref
+	case old && size <= maxInlineDrive:
+	case old:
+		return invalid("The config drive has %d KB, and %s. Finish the upgrade, or give the drive as a http(s) URL.", size>>10, err)
+	case errors.Is(err, persistence.ErrTooBig):
+		return invalid("The config drive cannot be stored: %s.", err)
+	default: // also an unknown outcome: the node has not been touched
+		return refuse(node.Unavailable, "The config drive could not be stored, and the deployment has not begun: %s. Try again.", err)
+	}
+	return r.start(n, m, "/states")
+}
+
+// rehearse has the owner check a request without its drive, so that a request which it refuses writes nothing to the log.
+func (r *request) rehearse(n *node.Node, m node.SetProvision, size int) error {
+	ctx, meta := r.job.decorate(node.Meta{By: r.user, RequestID: r.global, Minor: r.minor(), Rank: r.rank(), If: r.forwardedPrecondition()})
+	meta.Ticket, meta.DryRun, m.Configdrive = node.Ticket{}, true, node.Large{}
+	ctx, cancel := context.WithTimeout(ctx, r.s.cfg.CommandWait)
+	defer cancel()
+	_, err := r.s.cfg.Commands.Do(ctx, n.UUID, meta, m)
+	refusal, _ := errors.AsType[*node.Error](err)
+	if errors.Is(err, command.ErrOlderOwner) || refusal != nil && refusal.Kind == node.Locked && size <= maxInlineDrive {
+		return nil // the request itself waits for the lock, which is worth the cost of a small drive
+	}
+	return err
 }

@@ -4,13 +4,18 @@
 package httpapi_test
 
 import (
+	"context"
+	"fmt"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/httpapi"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -58,4 +63,85 @@ func TestPatchKeepsOrEditsAStoredDrive(t *testing.T) {
 	require.Equal(t, http.StatusOK, a.StatusCode, a.text)
 	_, err = w.store.Large(ref)
 	require.ErrorIs(t, err, persistence.ErrLargeGone)
+}
+
+// countedDrives counts the drives that are stashed. With old, the log has the old formats.
+type countedDrives struct {
+	httpapi.Drives
+	old     bool
+	stashed atomic.Int32
+}
+
+func (d *countedDrives) Stash(ctx context.Context, v any) (node.Large, func(), error) {
+	if d.old {
+		return node.Large{}, nil, persistence.ErrOldFormats
+	}
+	d.stashed.Add(1)
+	return d.Drives.Stash(ctx, v)
+}
+
+// driveWorld has an available node n.
+func driveWorld(t *testing.T, drives *countedDrives, change ...func(*httpapi.Config)) *world {
+	w := newWorld(t, append(change, func(c *httpapi.Config) { drives.Drives, c.Drives = c.Drives, drives })...)
+	w.minor = "1.10"
+	w.want(http.StatusCreated, http.MethodPost, "/v1/nodes", `{"name":"n","driver":"fake-hardware"}`)
+	w.minor = "1.115"
+	return w
+}
+
+const provisionN = "/v1/nodes/n/states/provision"
+
+func deployWith(drive string) string { return `{"target":"active","configdrive":"` + drive + `"}` }
+
+func TestALargeDriveIsStoredAheadOfItsDeployment(t *testing.T) {
+	drive := strings.Repeat("AAAA", 800<<10)
+	body := deployWith(drive)
+	for _, framed := range []string{
+		fmt.Sprintf("Content-Length: %d\r\n\r\n%s", len(body), body),
+		fmt.Sprintf("Transfer-Encoding: chunked\r\n\r\n%x\r\n%s\r\n0\r\n\r\n", len(body), body),
+	} {
+		w := driveWorld(t, &countedDrives{})
+		a := w.raw("PUT " + provisionN + " HTTP/1.1\r\nHost: h\r\nX-OpenStack-Ironic-API-Version: 1.115\r\n" + framed)
+		require.Equal(t, http.StatusAccepted, a.StatusCode, a.text)
+		ref, got := w.storedDrive("n")
+		assert.Equal(t, len(drive), strings.Count(got.(string), "A"))
+		assert.NotContains(t, w.audit.String(), ref.Key)
+		w.want(http.StatusBadRequest, http.MethodPatch, "/v1/nodes/n", `[{"op":"add","path":"/instance_info/configdrive/a","value":1}]`)
+	}
+}
+
+func TestARefusedDeploymentStoresNoDrive(t *testing.T) {
+	drives, drive := &countedDrives{}, strings.Repeat("AAAA", 300<<10)
+	w := driveWorld(t, drives)
+	w.want(http.StatusBadRequest, http.MethodPut, provisionN, `{"target":"rebuild","configdrive":"`+drive+`"}`)
+	w.want(http.StatusBadRequest, http.MethodPut, provisionN, deployWith(drive+"!"))
+	w.want(http.StatusNotFound, http.MethodPut, "/v1/nodes/absent/states/provision", deployWith(drive))
+	w.want(http.StatusRequestEntityTooLarge, http.MethodPut, provisionN, `{"target":"rescue","rescue_password":"`+drive+`"}`)
+	assert.Zero(t, drives.stashed.Load())
+}
+
+func TestBeforeTheUpgradeOnlyASmallDriveIsTaken(t *testing.T) {
+	w := driveWorld(t, &countedDrives{old: true})
+	a := w.want(http.StatusBadRequest, http.MethodPut, provisionN, deployWith(strings.Repeat("AAAA", 300<<10)))
+	assert.Contains(t, a.text, "Finish the upgrade")
+	w.want(http.StatusAccepted, http.MethodPut, provisionN, deployWith(strings.Repeat("AAAA", 1<<10)))
+}
+
+func TestALargeBodyIsNotAwaitedFromAStranger(t *testing.T) {
+	w := newWorld(t, func(c *httpapi.Config) { c.Limits.BodyTimeout = time.Hour })
+	a := w.raw("PUT " + provisionN + " HTTP/1.1\r\nHost: h\r\nOrigin: http://other.example\r\nContent-Length: 50000000\r\n\r\n{")
+	assert.Equal(t, http.StatusForbidden, a.StatusCode, a.text)
+	assert.True(t, a.Close)
+}
+
+func TestAStalledUploadGivesItsRoomBack(t *testing.T) {
+	w := driveWorld(t, &countedDrives{}, func(c *httpapi.Config) { c.Limits.BodyTimeout = 200 * time.Millisecond })
+	address := w.real()
+	for range 2 { // together they exceed a share
+		k := dial(t, address)
+		_, err := fmt.Fprintf(k, "PUT %s HTTP/1.1\r\nHost: h\r\nContent-Length: 90000000\r\n\r\n{", provisionN)
+		require.NoError(t, err)
+		status, text, _ := k.next()
+		assert.Equal(t, http.StatusRequestTimeout, status, text)
+	}
 }

@@ -4,6 +4,7 @@
 package httpapi
 
 import (
+	"errors"
 	"net/http"
 	"runtime/debug"
 	"strings"
@@ -40,7 +41,8 @@ func (s *Server) Handler(ctx *fasthttp.RequestCtx) {
 	r.parseQuery()
 	defer s.finish(r, start)
 	var err error
-	if r.body, err = r.conn.ReadBody(ctx, r.body); err == nil {
+	r.body, err = r.conn.ReadBody(ctx, r.body)
+	if r.unread = errors.Is(err, limits.ErrLargeBody); err == nil || r.unread {
 		err = s.answerConditional(r)
 	}
 	if err != nil {
@@ -56,6 +58,7 @@ func (s *Server) finish(r *request, start time.Time) {
 		r.fail(&wire.Refusal{Status: http.StatusInternalServerError, Text: "Internal error, request " + r.id + ": the conductor's log has the details."})
 	}
 	r.leave()
+	r.endLargeBody()
 	r.chargeAnswer()
 	r.header("Openstack-Request-Id", r.id)
 	r.header("x-openstack-request-id", r.id)
@@ -139,6 +142,11 @@ func (s *Server) answer(r *request) error {
 	}
 	if err := r.authorize(); err != nil {
 		return err
+	}
+	if r.unread {
+		if err := r.readLargeBody(); err != nil {
+			return err
+		}
 	}
 	if r.slot, err = s.gate.Enter(r.rank(), s.cfg.ReadWait); err != nil {
 		return err

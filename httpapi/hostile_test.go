@@ -376,16 +376,16 @@ func TestBodiesAreHeldWithinABudget(t *testing.T) {
 	}
 }
 
-// A client that sends its whole request before it reads gets to see why that was refused: here a configdrive that Ironic would take.
+// A client that sends its whole request before it reads gets to see why that was refused: here a request that is too large.
 func TestALargeConfigdriveIsRefusedByName(t *testing.T) {
 	w := newWorld(t)
 	w.seed()
 	body := `{"target":"active","configdrive":"` + strings.Repeat("x", 20<<20) + `"}`
 	k := dial(t, w.real())
-	if _, err := fmt.Fprintf(k, "PUT /v1/nodes/%s/states/provision HTTP/1.1\r\nHost: h\r\nContent-Length: %d\r\n\r\n%s", sampleNode, len(body), body); err != nil {
+	if _, err := fmt.Fprintf(k, "PUT /v1/nodes/%s/states/provision HTTP/1.1\r\nHost: h\r\nContent-Length: %d\r\n\r\n%s", sampleNode, 100<<20, body); err != nil {
 		t.Errorf("it cannot be sent whole: %v", err) // many clients report that error instead of the response
 	}
-	if status, text, _ := k.next(); status != http.StatusRequestEntityTooLarge || !strings.Contains(text, "http(s) URL") {
+	if status, text, _ := k.next(); status != http.StatusRequestEntityTooLarge || !strings.Contains(text, "64 MiB") {
 		t.Errorf("it is answered with %d %s", status, text)
 	}
 }

@@ -41,7 +41,45 @@ func (r *request) rank() node.Rank {
 func (r *request) leave() { r.slot.Leave() }
 
 // checkBody refuses a body that no parser should see.
-func (r *request) checkBody() error { return r.conn.CheckBody(&r.ctx.Request) }
+func (r *request) checkBody() error {
+	if r.unread {
+		return nil
+	}
+	return r.conn.CheckBody(&r.ctx.Request)
+}
+
+// readLargeBody reads the body of an authorized provision request. That can take minutes, so the replica and the policy are checked again.
+func (r *request) readLargeBody() (err error) {
+	if r.route.path != provisionPath { // another path with the same end
+		return limits.ErrDriveSize
+	}
+	project := r.who.Project
+	if r.who.System {
+		project = ""
+	}
+	if r.release, err = r.s.gate.ReadLarge(r.ctx, r.body, project); err != nil {
+		return err
+	}
+	r.unread = false
+	if err := r.checkBody(); err != nil {
+		return err
+	}
+	if err := r.s.fresh(r); err != nil {
+		return err
+	}
+	return r.authorize()
+}
+
+// endLargeBody gives up a large body, read or not.
+func (r *request) endLargeBody() {
+	if r.unread {
+		r.conn.SkipLarge(r.ctx)
+	}
+	if r.release != nil {
+		r.release()
+	}
+	r.unread, r.release = false, nil
+}
 
 // chargeAnswer charges the answer to the memory budget, and hands its parts to the connection unless the status has changed since.
 func (r *request) chargeAnswer() {

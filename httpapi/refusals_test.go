@@ -308,7 +308,7 @@ func TestLimits(t *testing.T) {
 	if a := w.raw("POST /v1/nodes HTTP/1.1\r\nHost: h\r\nContent-Length: 5000000\r\n\r\n"); a.StatusCode != 413 || !strings.Contains(a.text, "too large") {
 		t.Errorf("a huge body is answered with %d %s before it is read", a.StatusCode, a.text)
 	}
-	if a := w.want(413, "PUT", "/v1/nodes/rack7-u12/states/provision", `{"target":"active","configdrive":"`+big+`"}`); a.get("error_message") == nil || !strings.Contains(a.text, "URL") { // which clients show
+	if a := w.want(413, "PUT", "/v1/nodes/rack7-u12/states/provision", `{"target":"active","configdrive":"http://x/`+big+`"}`); a.get("error_message") == nil || !strings.Contains(a.text, "64 MiB") { // which clients show
 		t.Errorf("a large configdrive is answered with %s", a.text)
 	}
 	a = w.raw("GET /v1/nodes HTTP/1.1\r\nHost: h\r\nX: " + strings.Repeat("y", 20<<10) + "\r\n\r\n")

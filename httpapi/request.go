@@ -41,6 +41,8 @@ type request struct {
 	query   []pair       // decoded, in order; read by parseQuery
 	conn    *limits.Conn // nil in tests without one
 	body    []byte       // buffer for the body
+	unread  bool         // the body is large, and is read once the caller is authorized
+	release func()       // gives back the room of a large body; nil = it has none
 	slot    limits.Slot
 	job     *jobCall // nil = a client sent it
 

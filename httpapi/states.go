@@ -4,6 +4,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"slices"
@@ -16,6 +17,8 @@ import (
 	"ferrite/policy"
 )
 
+const provisionPath = "/nodes/{node}/states/provision"
+
 func stateRoutes() []route {
 	steps := openapi.Array(openapi.Object("interface!", "string", "step!", "string", "args", "object", "priority", "int"))
 	provision := openapi.Object("target!", openapi.Enum(node.Verbs()...), "configdrive", openapi.Schema{"type": []string{"string", "object"}},
@@ -27,7 +30,7 @@ func stateRoutes() []route {
 		method: put, path: "/nodes/{node}/states/power", rule: policy.Must("node:set_power_state"), handle: setPower, asks: true, rank: node.RankCommand,
 		doc: openapi.Accepted("Change the power state", openapi.Object("target!", openapi.Enum(powerTargets...), "timeout", "int")),
 	}, {
-		method: put, path: "/nodes/{node}/states/provision", rule: policy.Must("node:set_provision_state"), handle: setProvision, asks: true, rank: node.RankCommand,
+		method: put, path: provisionPath, rule: policy.Must("node:set_provision_state"), handle: setProvision, asks: true, rank: node.RankCommand,
 		doc: openapi.Accepted("Change the provision state", provision),
 	}, {
 		method: put, path: "/nodes/{node}/states/raid", since: 12, old: notMine, rule: policy.Must("node:set_raid_state"), handle: withNode(setRaid), asks: true,
@@ -121,7 +124,7 @@ var provisionArgs = []string{
 // would refuse too, the refusal is left to the FSM: both are 400.
 func setProvision(r *request) error {
 	args, err := r.arguments(provisionArgs...)
-	if err != nil {
+	if err := cmp.Or(r.checkBesideDrive(args), err); err != nil {
 		return err
 	}
 	target, err := neededString(args, "target")
@@ -163,7 +166,7 @@ func setProvision(r *request) error {
 			return invalid("Failed to validate deploy or power info for node %s. Error: %s", n.UUID, err)
 		}
 	}
-	return r.start(n, m, "/states")
+	return r.startWithDrive(n, m)
 }
 
 // missing checks that other servers have what a verb needs. Those calls must not retain the request's own context.

@@ -82,7 +82,7 @@ func (o *owner) env(meta node.Meta) node.Env {
 func (o *owner) step(id string, meta node.Meta, m node.Msg) (any, error) {
 	n, _ := o.store.Node(id)
 	d, err := node.Step(o.env(meta), n, m)
-	if err != nil || d.Node == nil {
+	if err != nil || d.Node == nil || meta.DryRun {
 		return d.Reply, err
 	}
 	key := persistence.Key{Kind: persistence.KindNode, ID: id}

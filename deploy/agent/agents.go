@@ -20,7 +20,7 @@ type Config struct {
 	Timeout time.Duration // of a request
 	Connect time.Duration // until a TCP connection is established; the TLS handshake needs the agent, and has Timeout
 	Idle    time.Duration // how long an idle connection is kept
-	Largest int64         // bytes of a response. A list repeats the arguments of finished steps, including a config drive
+	Largest int64         // bytes of a response, without the config drives that it repeats
 
 	// Dial, if set, replaces TCP, so that tests can run on a fake clock.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
@@ -37,6 +37,7 @@ type Address struct {
 	Certificate string // agent_verify_ca, PEM; "" = by the system's authorities
 	Token       string
 	Version     string // agent_version, for messages
+	Drive       int    // bytes of the config drive that requests and answers may carry; it lengthens their timeout
 }
 
 // Agents keeps the connections to all agents.

@@ -4,7 +4,6 @@
 package agent
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -25,7 +24,7 @@ import (
 // Commands returns the commands that the agent has received since its start, and its start time.
 func (ag *Agent) Commands(ctx context.Context) (Said, error) {
 	const op = "list of commands"
-	ctx, cancel := context.WithTimeout(ctx, ag.agents.cfg.Timeout) // for all its requests together
+	ctx, cancel := context.WithTimeout(ctx, ag.timeout()) // for all its requests together
 	defer cancel()
 	said, _, err := ag.status(ctx, op)
 	if err != nil {
@@ -90,6 +89,12 @@ func (ag *Agent) status(ctx context.Context, op string) (said Said, kept bool, e
 
 // Tell sends the agent a command, without retries, and returns at once. A synchronous command has ended by then; others still run.
 func (ag *Agent) Tell(ctx context.Context, name string, params map[string]any) (Command, error) {
+	return ag.TellIf(ctx, name, params, nil)
+}
+
+// TellIf is Tell for a command that may take long to send. It calls allowed, which may be nil, before the last byte of a large command.
+// If that fails, the agent never gets the whole command, and the error is returned as it is.
+func (ag *Agent) TellIf(ctx context.Context, name string, params map[string]any, allowed func() error) (Command, error) {
 	if err := check(name, params); err != nil {
 		return Command{}, &Error{Kind: Invalid, Op: clip(name, 60), Agent: ag.name, Err: err}
 	}
@@ -100,7 +105,12 @@ func (ag *Agent) Tell(ctx context.Context, name string, params map[string]any) (
 	if err != nil {
 		return Command{}, &Error{Kind: Invalid, Op: name, Agent: ag.name, Err: errors.New("its parameters are no JSON")}
 	}
-	return ag.one(ctx, name, http.MethodPost, "/v1/commands/", url.Values{"wait": {"false"}}, body)
+	up := &upload{body: body, allowed: allowed}
+	c, err := ag.one(ctx, name, http.MethodPost, "/v1/commands/", url.Values{"wait": {"false"}}, up)
+	if refusal := up.refusal.Load(); refusal != nil {
+		return Command{}, *refusal
+	}
+	return c, err
 }
 
 // leastPollPause is the first pause of Wait. Later ones are a third of the time that it has waited.
@@ -124,7 +134,7 @@ func (ag *Agent) Wait(ctx context.Context, id string) (Command, error) {
 	}
 }
 
-func (ag *Agent) one(ctx context.Context, op, method, path string, query url.Values, body []byte) (Command, error) {
+func (ag *Agent) one(ctx context.Context, op, method, path string, query url.Values, body *upload) (Command, error) {
 	var w wire
 	if _, err := ag.ask(ctx, op, method, path, query, body, &w); err != nil {
 		return Command{}, err
@@ -137,8 +147,8 @@ func (ag *Agent) one(ctx context.Context, op, method, path string, query url.Val
 }
 
 // ask sends one request and reads its answer; kept reports whether a connection was reused.
-func (ag *Agent) ask(ctx context.Context, op, method, path string, query url.Values, body []byte, into any) (kept bool, err error) {
-	ctx, cancel := context.WithTimeout(ctx, ag.agents.cfg.Timeout)
+func (ag *Agent) ask(ctx context.Context, op, method, path string, query url.Values, body *upload, into any) (kept bool, err error) {
+	ctx, cancel := context.WithTimeout(ctx, ag.timeout())
 	defer cancel()
 	var sent, old atomic.Bool
 	ctx = httptrace.WithClientTrace(context.WithValue(ctx, talkingTo{}, ag), &httptrace.ClientTrace{
@@ -155,13 +165,14 @@ func (ag *Agent) ask(ctx context.Context, op, method, path string, query url.Val
 		query.Set("agent_token", ag.at.Token)
 	}
 	u := url.URL{Scheme: ag.url.Scheme, Host: ag.key, Path: strings.TrimRight(ag.url.Path, "/") + path, RawQuery: query.Encode()}
-	req, err := http.NewRequestWithContext(ctx, method, u.String(), bytes.NewReader(body))
+	req, err := http.NewRequestWithContext(ctx, method, u.String(), http.NoBody)
 	if err != nil {
 		return fail(Invalid, "", errors.New("its callback URL cannot be used"))
 	}
 	req.Host = ag.url.Host
 	req.Header.Set("Accept", "application/json")
 	if body != nil {
+		body.attach(req)
 		req.Header.Set("Content-Type", "application/json")
 	}
 	res, err := ag.agents.client.Do(req)
@@ -170,7 +181,7 @@ func (ag *Agent) ask(ctx context.Context, op, method, path string, query url.Val
 	}
 	defer res.Body.Close()
 	most := ag.agents.cfg.Largest
-	data, err := io.ReadAll(io.LimitReader(res.Body, most+1))
+	data, err := io.ReadAll(io.LimitReader(&driveFilter{from: res.Body}, most+1))
 	switch {
 	case err != nil:
 		return fail(Gone, "", cause(err))

@@ -12,6 +12,7 @@ import (
 	"ferrite/bmc"
 	"ferrite/deploy/agent"
 	"ferrite/deploy/image"
+	"ferrite/internal/byteshare"
 	"ferrite/node"
 )
 
@@ -63,7 +64,7 @@ func newRunner(cfg Config) *runner {
 	if cfg.MACs == nil {
 		cfg.MACs = func(string) []string { return nil }
 	}
-	return &runner{cfg: cfg, sources: sources{local: cfg.Cache, hosts: cfg.ProjectHosts}, agents: agent.New(agent.Defaults())}
+	return &runner{cfg: cfg, sources: sources{local: cfg.Cache, hosts: cfg.ProjectHosts}, agents: agent.New(agent.Defaults()), drives: byteshare.Pool{Share: driveShare}}
 }
 
 // deployer is a deploy interface that works through the agent.
@@ -83,7 +84,8 @@ type runner struct {
 	cfg     Config
 	agents  *agent.Agents
 	sources sources
-	waited  sync.Map // ids of commands that were polled closely; later a heartbeat prompts each poll
+	drives  byteshare.Pool // bounds the stored config drives that are in memory
+	waited  sync.Map       // ids of commands that were polled closely; later a heartbeat prompts each poll
 }
 
 // flows maps a node's state to the agent's name for the flow, which is part of its command names.
@@ -98,7 +100,11 @@ func (r *runner) at(n *node.Node) (*agent.Agent, error) {
 	if str(info, "agent_url") == "" {
 		return nil, errors.New("no agent was heard since the machine was booted")
 	}
-	return r.agents.At(agent.Address{URL: str(info, "agent_url"), Certificate: str(info, "agent_verify_ca"), Token: str(info, "agent_secret_token"), Version: str(info, "agent_version")})
+	at := agent.Address{URL: str(info, "agent_url"), Certificate: str(info, "agent_verify_ca"), Token: str(info, "agent_secret_token"), Version: str(info, "agent_version")}
+	if ref, stored := n.StoredDrive(); stored && flows[n.ProvisionState] == "deploy" {
+		at.Drive = ref.Size
+	}
+	return r.agents.At(at)
 }
 
 // RunStep does one step, or begins it.

@@ -4,8 +4,11 @@
 package direct
 
 import (
+	"cmp"
+	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"ferrite/deploy/configdrive"
 	"ferrite/node"
@@ -40,13 +43,35 @@ func withoutStoredDrive(n *node.Node) *node.Node {
 	return n
 }
 
-// checkStoredDrive reports a stored config drive that an agent could not write.
-func (r *runner) checkStoredDrive(n *node.Node) error {
-	if _, stored := n.StoredDrive(); !stored {
-		return nil
+// driveShare is how many bytes of stored drives one project's nodes may have in memory.
+const driveShare = 96 << 20
+
+// driveWait bounds the wait for that room. It is shorter than a step's default timeout.
+const driveWait = 20 * time.Minute
+
+// roomForDrive waits until a node's stored config drive may be read into memory.
+func (r *runner) roomForDrive(ctx context.Context, n *node.Node) (release func(), err error) {
+	ref, stored := n.StoredDrive()
+	if !stored {
+		return func() {}, nil
 	}
-	n, err := r.withStoredDrive(n)
-	if err == nil {
+	ctx, cancel := context.WithTimeout(ctx, driveWait)
+	defer cancel()
+	if release, err = r.drives.Take(ctx, cmp.Or(n.Lessee, n.PlacedOwner), int64(ref.Size)); err != nil {
+		return nil, fmt.Errorf("the conductor is busy with other large config drives: %w; try again when those deployments have ended", err)
+	}
+	return release, nil
+}
+
+// checkDrive reports a config drive that cannot be read or, if the agent itself writes it, that it could not write. The owner's rules
+// cannot do that for a drive that reaches them as a reference.
+func (r *runner) checkDrive(ctx context.Context, n *node.Node, agentWrites bool) error {
+	release, err := r.roomForDrive(ctx, n)
+	if err != nil {
+		return err
+	}
+	defer release()
+	if n, err = r.withStoredDrive(n); err == nil && agentWrites {
 		_, err = configdrive.Pack(n.InstanceInfo["configdrive"], configdrive.Node{UUID: n.UUID, Name: n.Name})
 	}
 	return err

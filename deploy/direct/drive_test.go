@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -111,4 +112,28 @@ func TestAnUnreadableDriveFailsBeforeAnAgentIsCommanded(t *testing.T) {
 		err := rig.drivers[row.driver].Image.CheckSources(t.Context(), rig.node(row.image, "text"), true)
 		assert.Equal(t, row.driver == "custom-agent", err == nil, "%v: %v", row, err)
 	}
+}
+
+func TestADriveIsCheckedBeforeItIsStored(t *testing.T) {
+	t.Parallel()
+	rig := newDriveRig(t, nil)
+	n := rig.node("http://127.0.0.1:1/disk", "").WithDrive("AAAA")
+	require.ErrorContains(t, rig.drivers["direct"].Image.CheckSources(t.Context(), n, true), "wanted gzipped")
+}
+
+func TestAStepWaitsForRoomForItsDrive(t *testing.T) {
+	t.Parallel()
+	rig := newDriveRig(t, storedDrives{"good": packedDrive(t)})
+	release, err := rig.drivers["direct"].Steps.(*runner).drives.Take(t.Context(), "blue", driveShare)
+	require.NoError(t, err)
+	defer release()
+	n := rig.node("http://127.0.0.1:1/disk", "good")
+	n.Lessee = "blue"
+	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
+	defer cancel()
+	require.ErrorContains(t, rig.run(ctx, "direct", "site_step", n, nil), "busy with other large config drives")
+	assert.Empty(t, rig.commands)
+	n.Lessee = "green"
+	require.Error(t, rig.run(t.Context(), "direct", "site_step", n, nil), "this agent refuses everything")
+	assert.Len(t, rig.commands, 1)
 }

@@ -29,6 +29,11 @@ func (r *runner) execute(ctx context.Context, a *agent.Agent, c bmc.StepCall, co
 		return bmc.StepResult{}, fmt.Errorf("an agent runs no steps in state %q", c.Node.ProvisionState)
 	}
 	if flow == "deploy" {
+		release, err := r.roomForDrive(ctx, c.Node)
+		if err != nil {
+			return bmc.StepResult{}, err
+		}
+		defer release()
 		if c.Node, err = r.withStoredDrive(r.sources.withFetchedDrive(ctx, c.Node)); err != nil {
 			return bmc.StepResult{}, bmc.LastingError{Err: err}
 		}
@@ -88,13 +93,17 @@ func command(ctx context.Context, a *agent.Agent, c bmc.StepCall, name string, p
 }
 
 func tellUntil(ctx context.Context, a *agent.Agent, p bmc.Permit, end time.Time, name string, params map[string]any) (agent.Command, error) {
-	for {
-		if p != nil {
-			if err := bmc.CheckPermit(ctx, p); err != nil {
-				return agent.Command{}, err
-			}
+	allowed := func() error {
+		if p == nil {
+			return nil
 		}
-		said, err := a.Tell(ctx, name, params)
+		return bmc.CheckPermit(ctx, p)
+	}
+	for {
+		if err := allowed(); err != nil {
+			return agent.Command{}, err
+		}
+		said, err := a.TellIf(ctx, name, params, allowed) // a large config drive may take longer than a permit lasts
 		var e *agent.Error
 		if !errors.As(err, &e) || e.Kind != agent.Busy && (e.Kind != agent.Gone || e.Sent) || errors.Is(err, agent.ErrCertificate) || time.Now().After(end) {
 			return said, err

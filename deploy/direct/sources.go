@@ -61,7 +61,7 @@ func (r *runner) CheckSources(ctx context.Context, n *node.Node, image bool) err
 		files["configdrive"] = drive
 	}
 	if image {
-		if err := r.checkStoredDrive(n); err != nil {
+		if err := r.checkDrive(ctx, n, true); err != nil {
 			return err
 		}
 	}

@@ -108,7 +108,7 @@ func (customDeploy) CachesImage(*node.Node) bool { return false }
 func (d customDeploy) CheckSources(ctx context.Context, n *node.Node, deploys bool) error {
 	err := d.runner.CheckSources(ctx, n, false)
 	if err == nil && deploys {
-		_, err = d.withStoredDrive(n)
+		err = d.checkDrive(ctx, n, false)
 	}
 	return err
 }

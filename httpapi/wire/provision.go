@@ -5,6 +5,7 @@ package wire
 
 import (
 	"encoding/base64"
+	"io"
 	"net/url"
 	"slices"
 	"strings"
@@ -43,7 +44,7 @@ func configdrive(m *node.SetProvision, args map[string]any, minor int) error {
 	}
 	switch d := drive.(type) {
 	case string:
-		if !isURL(d) && !isBase64(d) {
+		if !IsDriveURL(d) && !isBase64(d) {
 			return invalid("Invalid configdrive: wanted a http(s) URL, gzipped and base64-encoded text, or an object")
 		}
 	case map[string]any:
@@ -70,8 +71,14 @@ func isURL(s string) bool {
 	return err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != ""
 }
 
+// IsDriveURL reports whether a config drive is a URL. It does not parse the megabytes of one that is not.
+func IsDriveURL(drive any) bool {
+	s, _ := drive.(string)
+	return strings.Contains(s[:min(len(s), len("https://"))], "://") && isURL(s)
+}
+
 func isBase64(s string) bool {
-	_, err := base64.StdEncoding.DecodeString(strings.NewReplacer("\n", "", "\r", "").Replace(s))
+	_, err := io.Copy(io.Discard, base64.NewDecoder(base64.StdEncoding, strings.NewReader(s)))
 	return err == nil
 }
 

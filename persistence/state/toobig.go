@@ -43,7 +43,7 @@ func tooBig(size int, puts []EntryPut) error {
 	if name, size := largest(record[1:]); name != "" {
 		text += fmt.Sprintf(", %d KB of them %s", kilobytes(size), name)
 		if name == "instance_info/configdrive" {
-			text += " (a large one can be given as a http(s) URL)"
+			text += " (give it as a http(s) URL, or with the request to deploy once every conductor is upgraded)"
 		}
 	}
 	return fmt.Errorf("%w: %s", persistence.ErrTooBig, text)

@@ -24,7 +24,7 @@ const refused = "Ferrite-Refused"
 // refusals are the errors for requests that are rejected by their header alone.
 var refusals = map[string]error{
 	"size":    errSize,
-	"drive":   &wire.Refusal{Status: http.StatusRequestEntityTooLarge, Text: bodyTooLarge + " A configdrive may have some 380 KB: give a larger one as a http(s) URL.", Reason: refusedSize}, // clients show it
+	"drive":   ErrDriveSize,
 	"framing": flat(http.StatusBadRequest, refusedFraming, "The request says twice how long its body is: wanted either Content-Length or Transfer-Encoding: chunked."),
 	"coding":  flat(http.StatusUnsupportedMediaType, refusedCoding, "The request body is compressed: wanted it as it is, without Content-Encoding."),
 	"version": flat(http.StatusHTTPVersionNotSupported, refusedVersion, "The request has another version of HTTP: wanted HTTP/1.1 or HTTP/1.0."),
@@ -75,7 +75,7 @@ func (g *Gate) checkHeader(h *fasthttp.RequestHeader) string {
 	if length > bodyLimit(h) {
 		return tooLarge(h)
 	}
-	if g.budget.total()+int64(length) > g.Limits().HeldBytes {
+	if length <= firstLimit(h) && g.budget.total()+int64(length) > g.Limits().HeldBytes {
 		return "room"
 	}
 	return ""
@@ -93,7 +93,7 @@ func hasRawHeader(h *fasthttp.RequestHeader, name string) bool {
 
 // tooLarge returns the key in refusals for an oversized body.
 func tooLarge(h *fasthttp.RequestHeader) string {
-	if h.IsPut() && bytes.HasSuffix(pathOf(h), []byte("/states/provision")) {
+	if carriesDrive(h) {
 		return "drive"
 	}
 	if bodyLimit(h) == maxInspection {
@@ -107,6 +107,14 @@ const maxInspection = 16 << 20
 
 // bodyLimit is how many bytes a request's body may have.
 func bodyLimit(h *fasthttp.RequestHeader) int {
+	if carriesDrive(h) {
+		return maxDrive
+	}
+	return firstLimit(h)
+}
+
+// firstLimit is how many bytes of a body are read before its sender is known.
+func firstLimit(h *fasthttp.RequestHeader) int {
 	if h.IsPost() && string(pathOf(h)) == "/v1/continue_inspection" {
 		return maxInspection
 	}
@@ -120,7 +128,7 @@ func pathOf(h *fasthttp.RequestHeader) []byte {
 }
 
 // ReadBody reads a request's body in chunks into buf, charges them to the budget, and returns the buffer. On an error, which becomes
-// the response, the rest stays unread and the connection is closed.
+// the response, the rest stays unread and the connection is closed. With ErrLargeBody the caller goes on to ReadLarge or SkipLarge.
 func (c *Conn) ReadBody(ctx *fasthttp.RequestCtx, buf []byte) (_ []byte, err error) {
 	if why := ctx.Request.Header.Peek(refused); len(why) > 0 {
 		err = refusals[string(why)]
@@ -129,7 +137,7 @@ func (c *Conn) ReadBody(ctx *fasthttp.RequestCtx, buf []byte) (_ []byte, err err
 			ctx.Request.SetBodyRaw(buf)
 		}
 	}
-	if err != nil {
+	if err != nil && !errors.Is(err, ErrLargeBody) {
 		c.closeUnread(ctx)
 	}
 	return buf, err
@@ -147,9 +155,11 @@ func (c *Conn) closeUnread(ctx *fasthttp.RequestCtx) {
 func Reusable(buf []byte) bool { return cap(buf) <= freeBytes }
 
 func (c *Conn) readAll(h *fasthttp.RequestHeader, in io.Reader, buf []byte) ([]byte, error) {
-	limit := bodyLimit(h)
+	limit := firstLimit(h)
 	if want := h.ContentLength(); want >= 0 && want < limit {
 		limit = want
+	} else if want > limit && carriesDrive(h) {
+		return buf, ErrLargeBody
 	}
 	for {
 		if len(buf) == cap(buf) {
@@ -164,7 +174,10 @@ func (c *Conn) readAll(h *fasthttp.RequestHeader, in io.Reader, buf []byte) ([]b
 		}
 		n, err := in.Read(buf[len(buf):cap(buf)])
 		buf = buf[:len(buf)+n]
-		if len(buf) > limit {
+		if len(buf) > limit && carriesDrive(h) && err == nil {
+			return buf, ErrLargeBody
+		}
+		if len(buf) > limit && !carriesDrive(h) {
 			return buf, refusals[tooLarge(h)]
 		}
 		if err == io.EOF {

@@ -25,6 +25,8 @@
 //	watches, long polls          three quarters of Limits.Connections; then 503
 //	header               16 KB   with the request line; 431
 //	body                 1 MB    413; the log takes 512 KB of a change, notifications included: 400
+//	provision request    96 MB   of them 1 MB beside the config drive; 413. A body above 1 MB is read once the caller is authorized,
+//	                             and counts against its project's share of 96 MB instead of HeldBytes; it waits for room, then 503
 //	JSON                 25 levels, 65536 values, numbers within float64, UTF-8 without byte order mark; 400
 //	patch                500 operations, and no result deeper than 25 levels; 400
 //	Content-Encoding     none; 415

@@ -20,6 +20,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"ferrite/internal/byteshare"
 	"ferrite/internal/ctxtime"
 )
 
@@ -33,7 +34,8 @@ type Gate struct {
 	slots    atomic.Pointer[slots]
 	queued   atomic.Int64 // requests that wait for a work slot
 	budget   budget
-	refusing chan struct{} // semaphore for refusals being written
+	drives   byteshare.Pool // for bodies above maxBody that carry a config drive
+	refusing chan struct{}  // semaphore for refusals being written
 
 	refusedConns, refusedRequests counters
 
@@ -49,6 +51,7 @@ type Gate struct {
 func NewGate(l Limits, tlsConfig *tls.Config, log *slog.Logger, handler fasthttp.RequestHandler) (*Gate, error) {
 	g := &Gate{
 		tls: tlsConfig, log: log, refusing: make(chan struct{}, maxRefusing), from: map[netip.Addr]int{},
+		drives:       byteshare.Pool{Share: maxDrive},
 		budget:       budget{of: map[netip.Addr]int64{}},
 		refusedConns: newCounters(connectionReasons), refusedRequests: newCounters(requestReasons),
 	}

@@ -11,6 +11,7 @@ import (
 
 	"ferrite/client"
 	"ferrite/deploy/configdrive"
+	"ferrite/internal/byteshare"
 	"ferrite/internal/cli/batch"
 	"ferrite/node"
 )
@@ -46,6 +47,11 @@ func deployUnchanged(ctx context.Context, api *client.Client, name string, image
 	if err := deployable(n); err != nil {
 		return batch.NotSent(err)
 	}
+	release, err := uploads.Take(ctx, "", driveSize(drive))
+	if err != nil {
+		return batch.NotSent(err)
+	}
+	defer release()
 	packed, err := configdrive.Pack(drive, configdrive.Node{UUID: n.UUID, Name: n.Name})
 	if err != nil {
 		return err
@@ -80,4 +86,15 @@ func deployable(n *client.Node) error {
 		return errors.New("it is in maintenance and was left alone")
 	}
 	return nil
+}
+
+// uploads bounds the config drives that are on their way. A conductor takes no more from one caller, and each is a copy in memory.
+var uploads = byteshare.Pool{Share: 96 << 20}
+
+// driveSize estimates the bytes of a packed drive. An image has two copies of the user data.
+func driveSize(drive any) int64 {
+	text, _ := drive.(string)
+	parts, _ := drive.(map[string]any)
+	user, _ := parts["user_data"].(string)
+	return int64(len(text) + 2*len(user))
 }

@@ -1,0 +1,117 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package agent
+
+import (
+	"bytes"
+	"io"
+	"net/http"
+	"sync/atomic"
+	"time"
+)
+
+// slowestLink is the rate, in bytes per second, at which a config drive still arrives in time.
+const slowestLink = 128 << 10
+
+func (ag *Agent) timeout() time.Duration {
+	return ag.agents.cfg.Timeout + time.Duration(ag.at.Drive)*time.Second/slowestLink
+}
+
+// upload is the body of a command.
+type upload struct {
+	body    []byte
+	allowed func() error
+	refusal atomic.Pointer[error] // of allowed, which runs in a goroutine of the transport
+}
+
+func (u *upload) attach(req *http.Request) {
+	req.ContentLength = int64(len(u.body))
+	req.GetBody = func() (io.ReadCloser, error) { return u.open(), nil }
+	req.Body = u.open()
+}
+
+func (u *upload) open() io.ReadCloser {
+	if u.allowed == nil || len(u.body) < slowestLink {
+		return io.NopCloser(bytes.NewReader(u.body))
+	}
+	last := len(u.body) - 1
+	return io.NopCloser(io.MultiReader(bytes.NewReader(u.body[:last]), checkpoint{u}, bytes.NewReader(u.body[last:])))
+}
+
+// checkpoint is an empty reader that fails if the rest of an upload may not be sent.
+type checkpoint struct{ *upload }
+
+func (c checkpoint) Read([]byte) (int, error) {
+	if err := c.allowed(); err != nil {
+		c.refusal.Store(&err)
+		return 0, err
+	}
+	return 0, io.EOF
+}
+
+const driveKey = "configdrive"
+
+// driveFilter reads JSON, and empties each string, object or list that is the value of a member "configdrive". An agent repeats the
+// arguments of its steps in every answer, and nobody needs those megabytes.
+type driveFilter struct {
+	from io.Reader
+
+	inString, escaped bool
+	matched           int  // bytes of driveKey that the last string has begun with; -1 = it is another
+	isValue           bool // the next value is a drive
+	dropping          bool
+	depth             int // of the brackets that are open in the dropped value
+}
+
+func (f *driveFilter) Read(p []byte) (kept int, err error) {
+	for n := 0; kept == 0 && err == nil && len(p) > 0; {
+		n, err = f.from.Read(p)
+		for _, c := range p[:n] {
+			if f.keeps(c) {
+				p[kept] = c
+				kept++
+			}
+		}
+	}
+	return kept, err
+}
+
+func (f *driveFilter) keeps(c byte) bool {
+	if f.inString {
+		return f.keepsInString(c)
+	}
+	switch c {
+	case ' ', '\t', '\r', '\n':
+		return !f.dropping
+	case '"', '{', '[':
+		keep := !f.dropping
+		f.dropping = f.dropping || f.isValue
+		if f.inString = c == '"'; f.dropping && !f.inString {
+			f.depth++
+		}
+		f.isValue, f.matched = false, 0
+		return keep
+	case '}', ']':
+		if f.dropping {
+			f.depth--
+			f.dropping = f.depth > 0
+		}
+	}
+	f.isValue, f.matched = c == ':' && f.matched == len(driveKey), 0
+	return !f.dropping
+}
+
+func (f *driveFilter) keepsInString(c byte) bool {
+	if c == '"' && !f.escaped {
+		f.inString, f.dropping = false, f.depth > 0
+		return !f.dropping
+	}
+	f.escaped = c == '\\' && !f.escaped
+	if !f.dropping && f.matched >= 0 && f.matched < len(driveKey) && driveKey[f.matched] == c {
+		f.matched++
+	} else {
+		f.matched = -1
+	}
+	return !f.dropping
+}
