@@ -8,11 +8,13 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"ferrite/persistence"
 	"ferrite/persistence/raftstore"
+	"ferrite/persistence/state"
 )
 
 // joinAs is join with another configuration.
@@ -111,6 +113,24 @@ func TestAnOlderConductorIsRefusedAfterTheSwitch(t *testing.T) { // L1
 		raftstore.SpeakFirstProtocol(&cfg)
 		require.ErrorContains(t, <-opened(cfg), "c1 speaks version 2 of the log's protocol, c2 version 1: upgrade the older one")
 		require.Len(t, s.Members.List(t.Context()), 1)
+	})
+}
+
+// The test writes the switch itself, as a leader does whose check the member passed just before it was downgraded.
+func TestAMemberThatWasDowngradedDuringTheSwitchIsCutOffAndCatchesUpLater(t *testing.T) { // L1
+	t.Parallel()
+	inBubble(t, func(t *testing.T, c *crowd) {
+		leader, _ := c.join("c1", true), c.join("c2", false)
+		older := c.joinAs("c3", false, raftstore.SpeakFirstProtocol)
+		c.voters("c1", "c2", "c3")
+		c.commit(leader, state.SwitchFormats())
+		time.Sleep(time.Second)
+		rev := c.commit(leader, putSetting("later", "x", 0))
+		time.Sleep(5 * time.Second)
+		require.Less(t, older.Applied(), rev)
+		require.Contains(t, older.Members.Refusal("c1"), "upgrade the older one")
+		c.leave("c3")
+		require.GreaterOrEqual(t, c.join("c3", false).Applied(), rev)
 	})
 }
 

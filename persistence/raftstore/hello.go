@@ -61,7 +61,7 @@ func (s *Store) hello() hello { return s.helloAs(s.Members.cluster()) }
 func (s *Store) helloAs(b datadir.Cluster) hello {
 	h := hello{Version: portVersionPlain, Knows: s.cfg.protocol, Name: s.cfg.Name, ID: string(s.id), Keys: s.Codec.Ring.Fingerprints(), Process: s.process, Open: s.open.Load()}
 	if s.NewFormats() {
-		h.Version = portVersionLarge
+		h.Version = min(portVersionLarge, h.Knows)
 	}
 	h.Cluster, h.Former = b.Cluster, b.Former
 	if h.Cluster == "" {
