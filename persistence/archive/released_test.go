@@ -93,8 +93,12 @@ func TestGoldenBackupIsRestored(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+			secrets := 3
+			if version >= 3 {
+				secrets += 5 // the keys of its large values
+			}
 			report, err := CheckBackup(bytes.NewReader(data), [][]byte{storetest.GoldenKey}, nil)
-			if err != nil || report.Err() != nil || report.Info.Format != version || report.Secrets != 3 || report.Events != 2 {
+			if err != nil || report.Err() != nil || report.Info.Format != version || report.Secrets != secrets || report.Events != 2 {
 				t.Errorf("CheckBackup: %+v, %v", report, err)
 			}
 			if _, err := Restore(bytes.NewReader(data), RestoreConfig{Dir: t.TempDir(), Name: "c", Keys: [][]byte{storetest.OtherKey}}); !errors.Is(err, seal.ErrWrongKey) {
