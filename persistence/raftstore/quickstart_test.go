@@ -68,6 +68,9 @@ func TestADamagedEntryIsNotReplicated(t *testing.T) {
 	c := stoppedWithDrives(t)
 	file := harm.Files(t, datadir.Folder(c.dirs["c1"]).Log(), datadir.LogSuffix)[1]
 	harm.Decay(t, file, 5<<20)
+	r, err := archive.CheckDir(c.dirs["c1"], nil, nil)
+	require.NoError(t, err)
+	require.Contains(t, fmt.Sprint(r.Problems), file)
 
 	var exited atomic.Bool
 	cfg := c.config("c1", true)
