@@ -88,8 +88,8 @@ func (r *Replica) InlineAdded() <-chan struct{} {
 	return r.x.inline.added
 }
 
-// FindInline reads the inventories and BIOS records, and adds those that are clearly large and have no references. It decodes none, and
-// reads none once the transaction of AllMoved is committed. It reports whether there were any records to read.
+// FindInline reads the inventories and BIOS records, and adds those that are large and have no references. It decodes only short ones,
+// and reads none once the transaction of AllMoved is committed. It reports whether there were any records to read.
 func (r *Replica) FindInline(ctx context.Context) (read bool, err error) {
 	if c := r.lookup(FormatsKey); c != nil && bytes.Equal(c.Value.([]byte), allMoved) {
 		return false, nil
@@ -100,8 +100,15 @@ func (r *Replica) FindInline(ctx context.Context) (read bool, err error) {
 			continue
 		}
 		read = true
-		some, err := r.findBelow(RecordKey(persistence.Key{Kind: kind}), func(persistence.Key) bool { return true }, func(_ persistence.Key, body []byte) (bool, error) {
-			return !hasRefs(body) && len(body) >= 2*persistence.MinLarge, ctx.Err()
+		some, err := r.findBelow(RecordKey(persistence.Key{Kind: kind}), func(persistence.Key) bool { return true }, func(k persistence.Key, body []byte) (bool, error) {
+			if ctx.Err() != nil || hasRefs(body) || len(body) < persistence.MinLarge {
+				return false, ctx.Err()
+			}
+			if len(body) >= 2*persistence.MinLarge { // the rest of such a record is short
+				return true, nil
+			}
+			v, err := r.Codec.Decode(k, body)
+			return err == nil && hasInline(k.Kind, v), err
 		})
 		if err != nil {
 			return read, err

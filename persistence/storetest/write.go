@@ -105,10 +105,10 @@ func testMalformed(t *testing.T, s *suite) {
 		assert.Equal(t, name == "too big" || name == "big event", errors.Is(err, persistence.ErrTooBig), "%s: %v", name, err)
 	}
 	large := putNode(1, "")
-	large.Value.(*node.Node).InstanceInfo = map[string]any{"configdrive": strings.Repeat("x", 600<<10), "image_source": "x"}
+	large.Value.(*node.Node).InstanceInfo = map[string]any{"user_data": strings.Repeat("x", 600<<10), "image_source": "x"}
 	_, err := s.s.Commit(s.ctx, persistence.Tx{If: cond(k, 0), Put: []persistence.Put{large}})
-	if err == nil || !strings.Contains(err.Error(), "node "+k.ID) || !strings.Contains(err.Error(), "instance_info/configdrive") || !strings.Contains(err.Error(), "512 KB") {
-		t.Errorf("a large config drive: %v", err)
+	if err == nil || !strings.Contains(err.Error(), "node "+k.ID) || !strings.Contains(err.Error(), "instance_info/user_data") || !strings.Contains(err.Error(), "512 KB") {
+		t.Errorf("a large field: %v", err)
 	}
 	require.Zero(t, s.s.Len(persistence.KindNode))
 	many := make([]persistence.Event, 5000)
