@@ -21,6 +21,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/require"
+
 	"ferrite/internal/testwait"
 )
 
@@ -310,4 +312,46 @@ func TestReleasedMembersOpen(t *testing.T) {
 			})
 		})
 	}
+}
+
+// formatsOf returns whether a cluster uses the new formats, and how many records it has yet to move.
+func formatsOf(cluster map[string]any) (switched bool, left float64) {
+	formats, _ := cluster["formats"].(map[string]any)
+	left, _ = formats["records_to_move"].(float64)
+	return formats["new"] == true, left
+}
+
+// largeAnswers are the answers that a move to the new formats could alter, for each node that is at rest.
+func largeAnswers(get func(path string) map[string]any) map[string]any {
+	out := map[string]any{}
+	for _, listed := range get("/v1/nodes?fields=uuid,target_provision_state")["nodes"].([]any) {
+		n := listed.(map[string]any)
+		if id := n["uuid"].(string); n["target_provision_state"] == nil && !slices.Contains(underWay, id) {
+			for _, sub := range []string{"?fields=instance_info,updated_at", "/inventory", "/bios?detail=true"} {
+				out[id+sub] = unlinked(get("/v1/nodes/" + id + sub))
+			}
+		}
+	}
+	return out
+}
+
+// TestReleasedFolderIsMovedToTheNewFormats compares the answers before the switch, after the move, and after kill -9.
+func TestReleasedFolderIsMovedToTheNewFormats(t *testing.T) { // L1
+	t.Parallel()
+	s := openReleased(t, filepath.Join(releasedData(t, "da067ff"), "folder"), "--keep-old-formats")
+	get := func(path string) map[string]any { _, doc := s.call("GET", path, nil); return doc }
+	same(t, "da067ff-folder.json", s.whole)
+	drive, _ := driveOf(1) // those in the folder are small
+	code, _ := s.call("POST", "/v1/nodes", map[string]any{"driver": "fake-hardware", "instance_info": map[string]any{"configdrive": drive}})
+	require.Equal(t, http.StatusCreated, code)
+	require.Contains(t, must(t, "", "cluster", "members", "--api", s.api), "is held up: c1 has keep_old_formats set")
+	before, all := largeAnswers(get), s.whole()
+	s.args = s.args[1:]
+	for range 2 {
+		s.p.kill()
+		s.start()
+		testwait.Until(t, "all records to be moved", func() bool { switched, left := formatsOf(get("/v1/x/cluster")); return switched && left == 0 })
+		require.Empty(t, lost("", before, largeAnswers(get)))
+	}
+	testwait.Until(t, "the other answers to be as before", func() bool { return len(lost("", all, s.whole())) == 0 })
 }

@@ -1,0 +1,191 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package test
+
+import (
+	"bytes"
+	"compress/gzip"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/testwait"
+)
+
+// driveOf returns a config drive of 200 KB that does not compress, and the checksum that an agent reports for it.
+func driveOf(seed int) (drive, sum string) {
+	raw := make([]byte, 150<<10)
+	_, _ = rand.NewChaCha8([32]byte{byte(seed), byte(seed >> 8)}).Read(raw)
+	var packed bytes.Buffer
+	z := gzip.NewWriter(&packed)
+	_, _ = z.Write(raw)
+	_ = z.Close()
+	return base64.StdEncoding.EncodeToString(packed.Bytes()), fmt.Sprintf("%x", sha256.Sum256(raw))
+}
+
+// writtenDrive returns the checksum of the config drive on a machine's disk, and the time of the last write.
+func (y *yard) writtenDrive(machine int) (sum, at string) {
+	r, err := http.Get(fmt.Sprintf("http://%s/bmcs/%d/agent", y.farm.control, machine))
+	require.NoError(y.t, err)
+	defer r.Body.Close()
+	var l struct {
+		Disk struct {
+			Drive string `json:"config_drive"`
+			Time  string
+		}
+	}
+	require.NoError(y.t, json.NewDecoder(r.Body).Decode(&l))
+	return l.Disk.Drive, l.Disk.Time
+}
+
+const yardSize = 100
+
+// enrollInspected makes a Redfish machine available, with an inventory and BIOS settings. It takes the next one that is placed on a conductor.
+func (x *expedition) enrollInspected(redfishPort string, at *site) *traveller {
+	v := &traveller{}
+	if len(x.group) > 0 {
+		v.machine = x.group[len(x.group)-1].machine
+	}
+	for v.uuid == "" {
+		v.machine++
+		require.Less(x.t, v.machine, yardSize)
+		id := x.must(http.StatusCreated, "POST", "/v1/nodes", map[string]any{
+			"driver": "redfish", "boot_interface": "ipxe", "deploy_interface": "direct", "inspect_interface": "agent", "bios_interface": "redfish", "automated_clean": false,
+			"driver_info": map[string]any{"redfish_address": "http://" + x.farm.address(v.machine) + redfishPort, "redfish_username": "admin", "redfish_password": "password"},
+		})["uuid"].(string)
+		testwait.Until(x.t, "all to agree on a node's owner", func() bool { return x.placed(id) != nil })
+		if x.placed(id) == at {
+			v.uuid = id
+		} else {
+			x.must(http.StatusNoContent, "DELETE", "/v1/nodes/"+id, nil)
+		}
+	}
+	x.must(http.StatusCreated, "POST", "/v1/ports", map[string]any{"node_uuid": v.uuid, "address": x.farm.get(v.machine)["mac"]})
+	for _, j := range [][2]string{{"manage", "manageable"}, {"inspect", "manageable"}, {"provide", "available"}} {
+		x.begin(v, map[string]any{"target": j[0]})
+		x.arrives(v, journey{to: j[1]})
+	}
+	require.NotEmpty(x.t, x.must(http.StatusOK, "GET", "/v1/nodes/"+v.uuid+"/bios", nil)["bios"])
+	require.NotEmpty(x.t, x.must(http.StatusOK, "GET", "/v1/nodes/"+v.uuid+"/inventory", nil)["inventory"])
+	x.prepare(v.uuid)
+	return v
+}
+
+// A cluster of da067ff, the last version without large values, is upgraded one by one and killed while it moves its records.
+func TestRollingUpgradeMovesLargeValues(t *testing.T) { // L1, L7
+	previous := os.Getenv("PREVIOUS_BIN")
+	if previous == "" {
+		t.Skip("make upgrade builds the previous version and runs this")
+	}
+	const ballast = 200 // nodes with drives, so that the move lasts long enough to be interrupted
+	port := fmt.Sprintf(":%d", freePort(t, "tcp"))
+	x := &expedition{yard: newYard(t, previous, func(*site) []string { return nil }, yardSize, "--redfish", port, "--redfish-plain")}
+	c1, c2, c3 := x.all[0], x.all[1], x.all[2]
+	for _, at := range []*site{c2, c1, c1, c3} {
+		x.group = append(x.group, x.enrollInspected(port, at))
+	}
+	for i := range ballast {
+		drive, _ := driveOf(100 + i)
+		x.must(http.StatusCreated, "POST", "/v1/nodes", map[string]any{"driver": "fake-hardware", "instance_info": map[string]any{"configdrive": drive}})
+	}
+	deploy := func(v *traveller) {
+		drive, _ := driveOf(v.machine)
+		x.begin(v, map[string]any{"target": "active", "configdrive": drive})
+	}
+	deployed := func(v *traveller) (at string) {
+		x.arrives(v, journey{to: "active"})
+		_, want := driveOf(v.machine)
+		got, at := x.writtenDrive(v.machine)
+		require.Equal(t, want, got, "the drive of machine %d", v.machine)
+		return at
+	}
+	restart := func(s *site, bin string) {
+		s.ends()
+		s.bin = bin
+		x.startAll()
+	}
+	get := func(path string) map[string]any { _, doc, _ := x.ask("GET", path, nil); return doc }
+	answers := func() map[string]any {
+		all := largeAnswers(get)
+		for _, v := range x.group {
+			_, _, header, err := x.do(c1, "GET", "/v1/nodes/"+v.uuid, nil, nil)
+			require.NoError(t, err)
+			require.NotEmpty(t, header.Get("ETag"))
+			all[v.uuid] = header.Get("ETag")
+		}
+		return all
+	}
+	deploy(x.group[0])
+	deployed(x.group[0])
+
+	// An old conductor takes over the deployments of a new one.
+	restart(c1, "")
+	for _, v := range x.group[1:3] {
+		testwait.Until(t, "c1 to have its nodes again", func() bool { return x.placed(v.uuid) == c1 })
+	}
+	deploy(x.group[1])
+	deploy(x.group[2])
+	c1.p.kill()
+	deployed(x.group[1])
+	deployed(x.group[2])
+	x.startAll()
+
+	// The way back is open while one conductor is old.
+	restart(c2, "")
+	restart(c1, previous)
+	restart(c1, "")
+	deploy(x.group[3])
+	deployed(x.group[3])
+	members := must(t, "", "cluster", "members", "--api", c1.api)
+	require.Contains(t, members, "is held up: c3 runs an older version")
+	t.Log(members)
+	before := answers()
+
+	c3.ends()
+	c3.bin = ""
+	c3.launch()
+	testwait.Until(t, "a part of the records to be moved", func() bool {
+		switched, left := formatsOf(get("/v1/x/cluster"))
+		return switched && left < ballast
+	})
+	for _, s := range x.all {
+		s.p.kill()
+	}
+	logged := func(line string) bool {
+		return slices.ContainsFunc(x.all, func(s *site) bool { return strings.Contains(s.p.out.String(), line) })
+	}
+	require.False(t, logged("have been moved out of their records"), "the kill came too late")
+	x.startAll()
+	testwait.Until(t, "the move to end", func() bool { return logged("have been moved out of their records") })
+	testwait.Until(t, "all to have applied it", func() bool { _, left := formatsOf(get("/v1/x/cluster")); return left == 0 })
+	require.Empty(t, lost("", before, answers()))
+
+	for _, v := range x.group {
+		_, was := x.writtenDrive(v.machine)
+		x.begin(v, map[string]any{"target": "rebuild"})
+		require.NotEqual(t, was, deployed(v))
+	}
+
+	// The old version opens neither the folder nor, with an empty one, a place in the cluster.
+	c3.ends()
+	own := c3.dir
+	for dir, reason := range map[string]string{own: "written by a newer ferrite", t.TempDir(): "upgrade the older one"} {
+		c3.dir, c3.bin = dir, previous
+		c3.launch()
+		require.NotZero(t, c3.p.exit())
+		require.Contains(t, c3.p.out.String(), reason)
+		t.Log(c3.p.out.String())
+	}
+	c3.dir, c3.bin = own, ""
+	x.startAll()
+}
