@@ -83,6 +83,7 @@ func (r *request) startWithDrive(n *node.Node, m node.SetProvision) error {
 	}
 	r.node = n.UUID
 	r.leave()
+	r.ctx.Request.ResetBody() // it is a second copy of the drive
 	if err := r.rehearse(n, m, size); err != nil {
 		r.tell(node.MannerOf(m).Told...)
 		return err

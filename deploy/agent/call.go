@@ -101,7 +101,7 @@ func (ag *Agent) TellIf(ctx context.Context, name string, params map[string]any,
 	if params == nil {
 		params = map[string]any{}
 	}
-	body, err := json.Marshal(map[string]any{"name": name, "params": params})
+	body, err := appendJSON(nil, map[string]any{"name": name, "params": params})
 	if err != nil {
 		return Command{}, &Error{Kind: Invalid, Op: name, Agent: ag.name, Err: errors.New("its parameters are no JSON")}
 	}

@@ -5,10 +5,15 @@ package agent
 
 import (
 	"bytes"
+	"encoding/json"
 	"io"
+	"maps"
 	"net/http"
+	"slices"
 	"sync/atomic"
 	"time"
+
+	"ferrite/internal/jsontext"
 )
 
 // slowestLink is the rate, in bytes per second, at which a config drive still arrives in time.
@@ -16,6 +21,26 @@ const slowestLink = 128 << 10
 
 func (ag *Agent) timeout() time.Duration {
 	return ag.agents.cfg.Timeout + time.Duration(ag.at.Drive)*time.Second/slowestLink
+}
+
+// appendJSON appends what json.Marshal returns. It writes a long text in an object directly, where json.Marshal would make three copies.
+func appendJSON(b []byte, v any) (_ []byte, err error) {
+	if text, ok := v.(string); ok && len(text) >= slowestLink {
+		return jsontext.Append(slices.Grow(b, len(text)+len(text)/32+slowestLink), text), nil // with room for line breaks and the rest
+	}
+	object, _ := v.(map[string]any)
+	if len(object) == 0 {
+		data, err := json.Marshal(v)
+		return append(b, data...), err
+	}
+	separator := byte('{')
+	for _, key := range slices.Sorted(maps.Keys(object)) {
+		b, separator = append(jsontext.Append(append(b, separator), key), ':'), ','
+		if b, err = appendJSON(b, object[key]); err != nil {
+			return nil, err
+		}
+	}
+	return append(b, '}'), nil
 }
 
 // upload is the body of a command.

@@ -4,6 +4,7 @@
 package agent
 
 import (
+	"encoding/json"
 	"errors"
 	"io"
 	"net/http"
@@ -54,4 +55,13 @@ func TestALargeCommandIsCompletedOnlyWhileItIsAllowed(t *testing.T) {
 		require.ErrorIs(t, err, verdict)
 		assert.Equal(t, verdict == nil, <-whole)
 	}
+}
+
+func TestACommandWithADriveIsTheSameJSON(t *testing.T) {
+	command := map[string]any{"a\"": map[string]any{"configdrive": strings.Repeat("AAA\n", slowestLink), "b": []any{1, nil}}, "c": map[string]any{}, "d": nil}
+	want, err := json.Marshal(command)
+	require.NoError(t, err)
+	got, err := appendJSON(nil, command)
+	require.NoError(t, err)
+	assert.Equal(t, want, got)
 }

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"ferrite/internal/jsontext"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/seal"
@@ -32,12 +33,20 @@ func (p packed) piece(index int) largeOp {
 	return o
 }
 
+// marshalLarge is json.Marshal, which would hold three copies of a config drive of many megabytes.
+func marshalLarge(v any) ([]byte, error) {
+	if text, ok := v.(string); ok && len(text) > MaxEntry {
+		return jsontext.Append(make([]byte, 0, len(text)+len(text)/32), text), nil // with room for escaped line breaks
+	}
+	return json.Marshal(v)
+}
+
 // pack packs values, unless they have fewer than least bytes together.
 func (c *Codec) pack(least int, values ...any) ([]packed, error) {
 	texts, size := make([][]byte, len(values)), 0
 	for i, v := range values {
 		var err error
-		if texts[i], err = json.Marshal(v); err != nil {
+		if texts[i], err = marshalLarge(v); err != nil {
 			return nil, err
 		}
 		size += len(texts[i])
