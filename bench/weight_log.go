@@ -108,6 +108,9 @@ func weighCatchUp(ctx context.Context, cfg WeightConfig, r *Report) (err error) 
 	if err := c.seed(1); err != nil { // for lastPatches
 		return err
 	}
+	if err := c.addReal(1); err != nil { // a cluster begins to store large values apart only while all conductors are present
+		return err
+	}
 	for _, x := range []struct {
 		lacks    string
 		snapshot bool
@@ -163,6 +166,14 @@ func (c *returning) seed(count int) error {
 	return err
 }
 
+// addReal stores and deploys more real nodes.
+func (c *returning) addReal(count int) error {
+	if err := c.seed(count); err != nil {
+		return err
+	}
+	return fillAll(fill.Order{First: c.nodes - count, Drive: c.DriveKB * 1000, Deploy: true}, count, ident, Progress{}, c.at[0].fill)
+}
+
 // miss writes the backlog and returns the bytes that the stopped member needs.
 func (c *returning) miss(snapshot bool) (lacking float64, err error) {
 	const step = 4 // nodes
@@ -171,12 +182,7 @@ func (c *returning) miss(snapshot bool) (lacking float64, err error) {
 		backlog = snapshotBacklog
 	}
 	for lacking < float64(backlog) {
-		used, err := c.at[0].during(func() error {
-			if err := c.seed(step); err != nil {
-				return err
-			}
-			return fillAll(fill.Order{First: c.nodes - step, Drive: c.DriveKB * 1000, Deploy: true}, step, ident, Progress{}, c.at[0].fill)
-		})
+		used, err := c.at[0].during(func() error { return c.addReal(step) })
 		if err != nil {
 			return 0, err
 		}

@@ -100,7 +100,7 @@ func benchReport(t *testing.T, args string) (r bench.Report) {
 	return r
 }
 
-// TestWeightBench weighs tiny fleets. Memory and time mean nothing at that size, but the goals for catch-up hold at any.
+// TestWeightBench weighs tiny fleets. Memory and time mean nothing at that size, but the goals for a drive and for catch-up hold at any.
 func TestWeightBench(t *testing.T) {
 	t.Parallel()
 	r := benchReport(t, "weight --sizes 2,4 --rounds 1 --patches 8 --rest 100ms --mbit 1000")
@@ -113,18 +113,18 @@ func TestWeightBench(t *testing.T) {
 	inBytes := 0
 	for _, g := range r.Goals {
 		require.Positive(t, g.Measured.Median, g.What)
-		if strings.HasPrefix(g.What, "bytes sent") {
+		if strings.HasPrefix(g.What, "bytes sent") || strings.HasPrefix(g.What, "bytes that a drive") {
 			inBytes++
 			require.True(t, g.Met, "%+v", g)
 		}
 	}
-	require.Equal(t, 2, inBytes)
+	require.Equal(t, 3, inBytes)
 }
 
 func TestBenchesTakeRealNodes(t *testing.T) {
 	t.Parallel()
 	for args, name := range map[string]string{
-		"sync --bmcs 4 --against echo":                    "sync-real",
+		"sync --bmcs 4 --against= --pacing on":            "sync-real",
 		"api --bmcs 4 --for 20ms --only PATCH,allocation": "api-real",
 	} {
 		r := benchReport(t, args+" --real --drive-kb 20 --rounds 1")

@@ -25,7 +25,7 @@ of 100 KB, 400 BIOS settings and a config drive; a bare one has the ports alone.
 
 The part "fleets" measures memory, the data folder at rest, the time to start and a small PATCH. "drive" measures what a config
 drive adds to the log of a deployment by an agent. "catch-up" measures what a returning conductor is sent over a slow link.
-Allow for five times the config drives, and 150 KB for each real node, on the disk.`,
+A real node needs up to four times its config drive and 150 KB more on the disk.`,
 		Example: `  ferrite bench weight --out bench/results
   ferrite bench weight --sizes 50000 --drive-kb 20 --real-only --only fleets --dir /var/tmp
   ferrite bench weight --sizes 500 --only fleets --keep-data`,
