@@ -113,6 +113,9 @@ func Measured(dir string) (Costs, error) {
 	take(takeover, followerDies, "bytes_per_node", &together, whole*0.7)
 	// One conductor alone: copy + owned = whole. One of three: copy + owned/3 = together.
 	c.OwnedBytes = max(0, (whole-together)*members/(members-1))
+	if weight := load("weight"); weight != nil { // the records of real nodes are larger, but their sessions and actors are not
+		take(weight, fmt.Sprintf("%s, %d real nodes, memory", us, weight.BMCs), figPerNode, &whole, whole)
+	}
 	c.CopyBytes = max(0, whole-c.OwnedBytes)
 	c.EventsPerSec = 50_000
 	c.Missing = append(c.Missing, "notifications that a publisher hands to NATS each second: 50,000")

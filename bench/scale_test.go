@@ -165,4 +165,16 @@ func TestScaleReadsWhatWasKept(t *testing.T) {
 	if !strings.Contains(text, "20 cells, 60 conductors") || !strings.Contains(text, "Assumed, not measured") {
 		t.Errorf("%s", text)
 	}
+
+	r = &Report{Bench: "weight", BMCs: 500, Date: "2026-01-02T00:00:00Z"}
+	for i, f := range newFleets(WeightConfig{Sizes: []int{500}}, r, 0) { // bare, then real
+		f.memory.set(figPerNode, float64(12_000+3000*i))
+	}
+	r.sum()
+	if _, err := r.Save(dir, ""); err != nil {
+		t.Fatal(err)
+	}
+	if c, err = Measured(dir); err != nil || c.OwnedBytes != 6000 || c.CopyBytes != 9000 {
+		t.Errorf("with real nodes: %+v, %v", c, err)
+	}
 }
