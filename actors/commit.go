@@ -137,16 +137,17 @@ func encoded(enc Encoder, log *slog.Logger, notices []node.Notice) []persistence
 func (a *nodeActor) committed(c actor.Context, m *committed) {
 	p := a.commit
 	a.commit, a.now = nil, p
-	if a.proposeNext(c, p, m.err) {
+	proposed, err := a.proposeNext(c, p, m.err)
+	if proposed {
 		return
 	}
 	if p.c != nil {
 		a.f.flows.Release(p.c.msg, a.uuid)
 	}
-	if m.err == nil {
+	if err == nil {
 		a.accepted(c, p, m.rev)
 	} else {
-		a.rejected(c, p, m.err)
+		a.rejected(c, p, err)
 	}
 	a.resume(c)
 	a.unpark(c)

@@ -6,6 +6,7 @@ package actors
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/asynkron/protoactor-go/actor"
 
@@ -16,7 +17,8 @@ import (
 
 // What was accepted must be able to finish, and to be undone, although a log entry has a limit. A change that brings no data of its own may
 // therefore use the entry's reserve. If it is still too big, it gives way in this order: the node's ports and other resources are
-// written in entries of their own, notifications and history are left out, and a step's result is replaced by a failure.
+// written in entries of their own, notifications and history are left out, and a step's result is replaced by a failure. A request that
+// neither finishes nor undoes anything is refused before it would lose its notifications (N1).
 
 // longestReason is the length up to which a maintenance reason does not count as data.
 const longestReason = 4 << 10
@@ -44,30 +46,56 @@ func (p *pending) bringsData() bool {
 	}
 }
 
+// mayGoBare reports whether a change is needed to finish or to undo something, so that it must not fail for its notifications and history.
+func (p *pending) mayGoBare() bool {
+	if p.bringsData() {
+		return false
+	}
+	if p.c == nil {
+		return true
+	}
+	switch m := p.c.msg.(type) {
+	case node.DeleteNode, node.UpdateNode, node.Release, node.Deallocate, node.ParentDeleted: // the update only removes fields
+		return true
+	case node.Lookup, node.Heartbeat, node.BootProgress, node.ContinueInspection, node.RenewPermit, node.TaskSeen, node.LoginRefused:
+		return true
+	case node.SetProvision:
+		return slices.Contains([]string{"deleted", "undeploy", "abort", "unhold"}, m.Verb)
+	default:
+		return false
+	}
+}
+
 // bare reports whether the entry goes without notifications and history.
 func (p *pending) bare() bool { return p.o != nil && p.o.bare || p.c != nil && p.c.bare }
 
 // proposeNext continues a decision that takes several entries, or splits one that has turned out too big for a single entry. It reports
-// whether a commit is under way again. The node's own entry is the last, so the decision counts only when all are applied.
-func (a *nodeActor) proposeNext(c actor.Context, p *pending, err error) bool {
+// whether a commit is under way again, or else the decision's error. The node's own entry is the last, so the decision counts only when
+// all are applied. None is proposed unless all fit: what is refused for its size changes nothing.
+func (a *nodeActor) proposeNext(c actor.Context, p *pending, err error) (proposed bool, _ error) {
 	switch {
 	case errors.Is(err, persistence.ErrTooBig) && p.thing == nil && p.rest == nil:
 		p.rest = split.Dependents(p.tx)
+		for _, tx := range slices.Backward(p.rest) {
+			if err := a.f.cfg.Store.Check(tx); err != nil {
+				return false, err
+			}
+		}
 	case err != nil:
-		return false
+		return false, err
 	}
 	if len(p.rest) == 0 {
-		return false
+		return false, err
 	}
 	next := p.rest[0]
 	p.rest = p.rest[1:] // never nil again, so a decision is split only once
 	a.propose(c, p, next)
-	return true
+	return true, nil
 }
 
 // shrink steps a message again in a form that needs a smaller entry; false = there is none.
 func (a *nodeActor) shrink(c actor.Context, p *pending, err error) bool {
-	if p.bringsData() {
+	if !p.mayGoBare() {
 		return false
 	}
 	if !p.bare() {

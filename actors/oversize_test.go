@@ -6,6 +6,7 @@ package actors
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -134,12 +135,71 @@ func TestFullRecordCanBeUndeployedAndDeleted(t *testing.T) {
 	id := w.manageable()
 	w.provision(id, node.SetProvision{Verb: "adopt"}, node.Active)
 	w.fill(id)
-	w.end()
-	w.start(self(), nil) // with notifications, each of which repeats the record
 	w.must(id, node.SetPower{Target: node.PowerOn})
 	w.wait(id, "power on", func(n *node.Node) bool { return idle(n) && n.PowerState == node.PowerOn })
+	w.end()
+	w.start(self(), nil) // with notifications, each of which repeats the record
 	w.provision(id, node.SetProvision{Verb: "deleted"}, node.Available)
 	w.must(id, node.DeleteNode{})
+}
+
+func TestRequestThatUndoesNothingIsRefusedRatherThanUnreported(t *testing.T) { // N1
+	w := newWorld(t, func(c *Config) { c.Encoder = &notify.Encoder{} })
+	id := w.manageable()
+	w.fill(id)
+	w.end()
+	w.start(self(), nil)
+	for _, m := range []node.Msg{node.SetPower{Target: node.PowerOn}, node.SetMaintenance{On: true}, node.SetProvision{Verb: "provide"}} {
+		_, err := w.do(id, m)
+		require.ErrorContains(t, err, "extra/filler", m.MsgName())
+	}
+	n := w.wait(id, "rest", idle)
+	want := n.Clone()
+	want.Extra = nil
+	w.must(id, node.UpdateNode{Base: n.Outer, Want: want, Changed: []string{"extra"}, Removed: []string{"extra"}})
+	w.must(id, node.SetPower{Target: node.PowerOn})
+}
+
+// relabeler is an inspector that describes each port anew, and sets the node's extra to a text of some size.
+type relabeler struct{ extra int }
+
+func (r relabeler) Process(at inventory.Around, _ node.Inspection, _ bool, _ []*inventory.InspectionRule) (result inventory.Inspected) {
+	result.Want, result.Changed = at.Node.Clone(), []string{"extra"}
+	result.Want.Extra = map[string]any{"report": strings.Repeat("x", r.extra)}
+	for _, p := range at.Ports {
+		changed := *p
+		changed.Description = "inspected"
+		result.Ports = append(result.Ports, &changed)
+	}
+	return result
+}
+
+func TestSplitInspectionChangesAllPortsOrNone(t *testing.T) {
+	for _, c := range []struct {
+		extra, changed int
+		end            node.State
+	}{{1, 400, node.Manageable}, {600 << 10, 0, node.InspectFailed}} {
+		w := newWorld(t, func(cfg *Config) {
+			cfg.Inspector = relabeler{c.extra}
+			cfg.Drivers["fake"] = &bmc.Driver{Skills: &fake.Skills, Steps: inspecting{}, Power: &machine{power: node.PowerOff}}
+		})
+		id := w.create(func(n *node.Node) { n.Driver, n.Interfaces = "fake-hardware", map[string]string{"inspect": "fake"} })
+		w.provision(id, node.SetProvision{Verb: "manage"}, node.Manageable)
+		w.seedPorts(id, 400, noVIF)
+		w.provision(id, node.SetProvision{Verb: "inspect"}, c.end)
+		changed := slices.DeleteFunc(persistence.Of[inventory.Port](w.store, id), func(p *inventory.Port) bool { return p.Description == "" })
+		assert.Len(t, changed, c.changed, c.end)
+		if n, _ := w.store.Node(id); c.end == node.InspectFailed {
+			assert.Contains(t, n.LastError, "extra/report")
+		}
+	}
+}
+
+// inspecting is a driver whose steps report an empty inspection.
+type inspecting struct{}
+
+func (inspecting) RunStep(context.Context, bmc.StepCall) (bmc.StepResult, error) {
+	return bmc.StepResult{Learned: &node.Learned{Inspection: &node.Inspection{}}}, nil
 }
 
 // verbose is a driver whose steps report more than a record holds.
@@ -179,4 +239,15 @@ func TestStepsBeyondTheLimitsAreRefused(t *testing.T) {
 		_, err = inventory.RunbookRules.Step(node.Env{}, inventory.Around{}, nil, inventory.Create[inventory.Runbook]{New: &inventory.Runbook{Steps: steps}})
 		require.ErrorContains(t, err, want)
 	}
+}
+
+func TestInspectionOfAFullRecordEnds(t *testing.T) {
+	w := newWorld(t, func(c *Config) {
+		c.Inspector = relabeler{600 << 10}
+		c.Drivers["fake"] = &bmc.Driver{Skills: &fake.Skills, Steps: inspecting{}, Power: &machine{power: node.PowerOff}}
+	})
+	id := w.create(func(n *node.Node) { n.Driver, n.Interfaces = "fake-hardware", map[string]string{"inspect": "fake"} })
+	w.provision(id, node.SetProvision{Verb: "manage"}, node.Manageable)
+	w.fill(id)
+	w.provision(id, node.SetProvision{Verb: "inspect"}, node.InspectFailed)
 }

@@ -89,6 +89,8 @@ type Store interface {
 	Commit(ctx context.Context, tx Tx) (node.Rev, error)
 	// Submit is Commit without waiting: done is called once, from a goroutine of the store, and must not block.
 	Submit(tx Tx, done func(node.Rev, error))
+	// Check says why tx cannot become a log entry, such as ErrTooBig. It writes nothing, and does not look at the conditions.
+	Check(tx Tx) error
 
 	Stasher
 	LargeReader

@@ -122,6 +122,19 @@ func (r *Replica) Prepare(tx persistence.Tx) (*Entry, error) {
 	return e, r.carry(e, large)
 }
 
+// Check implements Store.
+func (r *Replica) Check(tx persistence.Tx) error {
+	e, err := r.Prepare(tx)
+	if err != nil {
+		return err
+	}
+	if err := e.Stamp(time.Now()); err != nil { // the stamp takes room too
+		return err
+	}
+	_, err = e.Pack()
+	return err
+}
+
 // opSize is more than an operation takes in an entry, without its data.
 const opSize = 64
 
