@@ -14,9 +14,6 @@ import (
 // agent's details for each step.
 func (s *step) plan(i *Intent, offered []StepSpec) error {
 	done, rest := i.Steps[:1], slices.Clone(i.Steps[1:])
-	if len(offered) > MaxSteps {
-		return fmt.Errorf("its agent offers %d steps: wanted at most %d; check the ramdisk's hardware managers", len(offered), MaxSteps)
-	}
 	offers := indexSteps(offered)
 	for k, st := range rest {
 		if k := s.env.Facts.Drivers.Of(s.n, st.Interface); k.OutOfBand && k.Runs(st) {
@@ -51,6 +48,9 @@ func (s *step) plan(i *Intent, offered []StepSpec) error {
 			o.Agent = true
 			more = append(more, o)
 		}
+	}
+	if len(more) > MaxSteps {
+		return fmt.Errorf("its agent adds %d steps: wanted at most %d; check the ramdisk's hardware managers", len(more), MaxSteps)
 	}
 	i.Steps = append(slices.Clone(done), inOrder(append(s.allowedOffers(i, more), rest...))...)
 	if s.n.ProvisionState == Cleaning && !slices.ContainsFunc(i.Steps, func(st StepSpec) bool { return strings.HasPrefix(st.Step, "erase_devices") }) {

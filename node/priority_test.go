@@ -4,6 +4,7 @@
 package node
 
 import (
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -33,6 +34,24 @@ func TestCleanStepPriorityOverride(t *testing.T) {
 		}
 		if got := strings.Join(names, " "); got != want {
 			t.Errorf("%q: steps %q, wanted %q", overrides, got, want)
+		}
+	}
+}
+
+func TestOnlyOfferedStepsThatWouldRunCountTowardsTheLimit(t *testing.T) {
+	story := newStory()
+	story.n.ProvisionState = Cleaning
+	for priority, refused := range []bool{false, true} {
+		offered := []StepSpec{{Interface: "deploy", Step: "erase_devices", Priority: 10}}
+		for k := range MaxSteps {
+			offered = append(offered, StepSpec{Interface: "deploy", Step: strconv.Itoa(k), Priority: priority})
+		}
+		s := &step{env: story.env, n: story.n}
+		i := &Intent{Verb: VerbClean}
+		s.planCleaning(i)
+		i.Steps = append([]StepSpec{{Step: StepPlan}}, i.Steps...)
+		if err := s.plan(i, offered); (err != nil) != refused || refused && !strings.Contains(err.Error(), "wanted at most 10000") {
+			t.Errorf("steps with priority %d: error %v", priority, err)
 		}
 	}
 }
