@@ -25,6 +25,7 @@ type staged struct {
 	drafts       map[field]*draft
 	order        []field
 	capabilities map[string]string // nil = unchanged
+	lastSet      string            // name of the capability that was staged last
 }
 
 // stage makes a change in the draft of a field of the node or of a port. A change of a whole field takes effect at once, because its
@@ -169,6 +170,12 @@ func (r *run) stageCapability(name, value string) error {
 	if r.staged.capabilities == nil {
 		r.staged.capabilities = r.capabilities()
 	}
+	if last, ok := r.staged.capabilities[r.staged.lastSet]; ok { // the next action would read it without the spaces around it
+		delete(r.staged.capabilities, r.staged.lastSet)
+		key, rest, _ := strings.Cut(strings.TrimSpace(r.staged.lastSet+":"+last), ":")
+		r.staged.capabilities[key] = rest
+	}
+	r.staged.lastSet = name
 	if r.staged.capabilities[name] = value; value == "" {
 		delete(r.staged.capabilities, name)
 	}

@@ -87,3 +87,12 @@ func TestInspectionAddsNoPortBeyondTheLimit(t *testing.T) {
 	report := node.Inspection{NICs: []node.NIC{{Address: "52:54:00:00:00:01"}}}
 	assert.Contains(t, Config{}.Process(full, report, false, nil).Err, "wanted at most 4096")
 }
+
+func TestLoopTrimsCapabilitiesAsSeparateActionsDo(t *testing.T) {
+	set := func(name string) string { return fmt.Sprintf(`{"op":"set-capability","args":[%q,"x "]}`, name) }
+	separate := process(t, Config{}, sample, rule(t, "", set(" b")+","+set("c")+","+set("b")+","+set("d")))
+	looped := process(t, Config{}, sample, rule(t, "", `{"op":"set-capability","args":["{item}","x "],"loop":[" b","c","b","d"]}`))
+	require.Empty(t, looped.Err)
+	assert.Equal(t, "a:1,b:x,c:x,d:x ", separate.Want.Properties["capabilities"])
+	assert.Equal(t, separate.Want.Properties, looped.Want.Properties)
+}
