@@ -4,6 +4,7 @@
 package seal
 
 import (
+	"bytes"
 	"crypto/hkdf"
 	"crypto/hmac"
 	"crypto/sha256"
@@ -11,7 +12,8 @@ import (
 	"errors"
 	"fmt"
 	"sync"
-	"testing"
+	"sync/atomic"
+	"time"
 
 	"github.com/klauspost/compress/zstd"
 	"golang.org/x/crypto/chacha20poly1305"
@@ -25,25 +27,44 @@ const MaxLarge = 96 << 20
 // LargeIDLen is the length of a large value's ID.
 const LargeIDLen = 27
 
-// The coders are pooled, so that an idle conductor keeps none. The encoder also packs text without repetitions, which shortens base64 by
-// a quarter. The options are constants, so the constructors cannot fail.
+// An encoder takes megabytes. A pool alone would lose it to the frequent garbage collections of a busy conductor, so the last one is held
+// for keepEncoder; an idle conductor keeps none.
 var (
-	encoders = sync.Pool{New: func() any {
+	lastEncoder atomic.Pointer[heldEncoder]
+	encoders    = sync.Pool{New: func() any { // it also packs text without repetitions, which shortens base64 by a quarter
 		e, _ := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(1<<20), zstd.WithLowerEncoderMem(true),
-			zstd.WithAllLitEntropyCompression(true), zstd.WithEncoderCRC(false))
+			zstd.WithAllLitEntropyCompression(true), zstd.WithEncoderCRC(false)) // the options are valid constants
 		return e
-	}}
-	decoders = sync.Pool{New: func() any {
-		d, _ := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(MaxLarge))
-		return d
 	}}
 )
 
-// reuse returns a coder to its pool, except in tests: it has a channel, and using that outside the synctest bubble that made it is fatal.
-func reuse(pool *sync.Pool, coder any) {
-	if !testing.Testing() {
-		pool.Put(coder)
+const keepEncoder = time.Second
+
+// heldEncoder is made anew for each hold, so that a timer ends only its own.
+type heldEncoder struct{ *zstd.Encoder }
+
+// compress leaves room for the cipher's tag. It uses the stream interface, because EncodeAll gives the encoder a channel, and a channel
+// cannot be shared between synctest bubbles.
+func compress(plain []byte) ([]byte, error) {
+	var e *zstd.Encoder
+	if held := lastEncoder.Swap(nil); held != nil {
+		e = held.Encoder
+	} else {
+		e = encoders.Get().(*zstd.Encoder)
 	}
+	out := bytes.NewBuffer(make([]byte, 0, e.MaxEncodedSize(len(plain))+chacha20poly1305.Overhead))
+	e.ResetContentSize(out, int64(len(plain)))
+	_, err := e.Write(plain)
+	err = errors.Join(err, e.Close())
+	packed := out.Bytes()
+	*out = bytes.Buffer{} // the encoder still refers to it
+
+	held := &heldEncoder{e}
+	if other := lastEncoder.Swap(held); other != nil {
+		encoders.Put(other.Encoder)
+	}
+	time.AfterFunc(keepEncoder, func() { lastEncoder.CompareAndSwap(held, nil) })
+	return packed, err
 }
 
 // Pack compresses and encrypts a large value. Its key is an HMAC of the compressed bytes, so equal values give equal results, and nobody
@@ -57,9 +78,9 @@ func (s *Ring) Pack(plain []byte) (ref node.Large, packed []byte, err error) {
 	if err != nil {
 		return ref, nil, err
 	}
-	encoder := encoders.Get().(*zstd.Encoder)
-	packed = encoder.EncodeAll(plain, make([]byte, 0, encoder.MaxEncodedSize(len(plain))+chacha20poly1305.Overhead))
-	reuse(&encoders, encoder)
+	if packed, err = compress(plain); err != nil {
+		return ref, nil, err
+	}
 	mac := hmac.New(sha256.New, secret)
 	_, _ = mac.Write(packed) // a hash never fails
 	key := mac.Sum(nil)
@@ -88,8 +109,11 @@ func Unpack(ref node.Large, packed []byte) ([]byte, error) {
 	if packed, err = aead.Open(packed[:0], make([]byte, aead.NonceSize()), packed, nil); err != nil {
 		return nil, errors.New("its checksum does not match")
 	}
-	decoder := decoders.Get().(*zstd.Decoder)
-	defer reuse(&decoders, decoder)
+	decoder, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(MaxLarge)) // it is cheap to make
+	if err != nil {
+		return nil, err
+	}
+	defer decoder.Close()
 	plain, err := decoder.DecodeAll(packed, make([]byte, 0, ref.Size))
 	if err != nil {
 		return nil, fmt.Errorf("it cannot be decompressed: %w", err)
