@@ -22,7 +22,10 @@ type site struct {
 	nodes  []*node.Node
 	deltas []persistence.Delta
 	failed bool
+	moved  uint64
 }
+
+func (s *site) Moved() uint64 { return s.moved }
 
 func (*site) Applied() node.Rev { return 1 }
 
@@ -83,4 +86,13 @@ func TestAnAllocationFailsOnlyWhenEveryOwnerHasRefused(t *testing.T) {
 		got, ended := a.place(t.Context(), &inventory.Allocation{}, slices.Values(nodes[:2]), "", func(iter.Seq[*node.Node]) *node.Node { return nodes[asked] })
 		assert.Equal(t, []bool{c.got, c.ended, c.failed}, []bool{got, ended, s.failed}, "%v", c.answers)
 	}
+}
+
+func TestFreeNodesAreReadAgainAfterAMove(t *testing.T) {
+	s := &site{nodes: []*node.Node{free("a", "gold")}}
+	var f freeNodes
+	f.update(s)
+	s.nodes, s.moved = []*node.Node{free("a", "gold")}, 1
+	f.update(s)
+	assert.Same(t, s.nodes[0], f.byClass["gold"][0])
 }

@@ -16,6 +16,7 @@ import (
 // The zero value is empty and has to load.
 type freeNodes struct {
 	rev     node.Rev
+	moved   uint64                  // ChangeLog.Moved at that time
 	byClass map[string][]*node.Node // in random order
 	slots   map[string]freeSlot     // by UUID
 }
@@ -27,10 +28,10 @@ type freeSlot struct {
 
 // update must not run while the nodes are read.
 func (f *freeNodes) update(store persistence.Store) {
-	now := store.Applied()
+	now, moved := store.Applied(), store.Moved()
 	var changes []persistence.Delta
 	held := false
-	if f.slots != nil {
+	if f.slots != nil && moved == f.moved { // a move is no change, but frees memory if the nodes are read again
 		changes, held = store.Deltas(f.rev, now, math.MaxInt)
 	}
 	if !held {
@@ -44,7 +45,7 @@ func (f *freeNodes) update(store persistence.Store) {
 			f.add(n)
 		}
 	}
-	f.rev = now
+	f.rev, f.moved = now, moved
 }
 
 func (f *freeNodes) load(store persistence.Store) {
