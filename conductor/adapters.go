@@ -19,6 +19,7 @@ import (
 	"ferrite/node"
 	"ferrite/notify"
 	"ferrite/persistence"
+	"ferrite/persistence/raftstore"
 	"ferrite/routing"
 )
 
@@ -87,6 +88,7 @@ type member struct {
 	Drivers   []string
 	CreatedAt time.Time
 	UpdatedAt time.Time
+	raftstore.Consent
 }
 
 // members lists all conductors, former ones included, and says which are alive.

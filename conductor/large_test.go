@@ -14,6 +14,7 @@ import (
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/persistence"
+	"ferrite/persistence/raftstore"
 )
 
 // Before the switch of formats, the node's owner and another conductor refuse an oversized record with the same text, and both accept one that fits.
@@ -71,4 +72,16 @@ func TestAnyConductorStoresKeepsAndDeletesALargeDrive(t *testing.T) {
 			return errors.Is(err, persistence.ErrLargeGone)
 		})
 	}
+}
+
+func TestTheFirstLargeValueIsStoredWhileAConductorIsDown(t *testing.T) { // L1
+	slow.Test(t, "it waits for real conductors")
+	cs := three(t)
+	testwait.Until(t, "all three vote", func() bool { return cs[0].store.(*raftstore.Store).LogFigures().Voters == 3 })
+	stop(t, cs[2])
+	testwait.Until(t, "a large value is stored", func() bool {
+		_, _, err := cs[0].store.Stash(t.Context(), "a value")
+		require.NotErrorIs(t, err, persistence.ErrOldFormats)
+		return err == nil
+	})
 }

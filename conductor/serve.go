@@ -27,6 +27,7 @@ import (
 	"ferrite/node"
 	"ferrite/notify"
 	"ferrite/persistence"
+	"ferrite/persistence/raftstore"
 	"ferrite/web"
 )
 
@@ -127,6 +128,7 @@ func (c *Conductor) serve(ctx context.Context) error {
 func (c *Conductor) register(ctx context.Context) error {
 	now := time.Now().UTC()
 	self := member{Hostname: c.cfg.Name, Group: c.cfg.Group, Drivers: c.cfg.Policy.HardwareTypes, CreatedAt: now, UpdatedAt: now}
+	self.Consent = raftstore.ConsentOf(c.cfg.Bounds)
 	put := func(ctx context.Context) error {
 		return again(ctx, func() error { return register(ctx, c.store, self) })
 	}

@@ -73,3 +73,15 @@ func SetFree(cfg *Config, free *atomic.Uint64) {
 
 // SpeakFirstProtocol makes a member claim that it does not know the new formats.
 func SpeakFirstProtocol(cfg *Config) { cfg.protocol = portVersionPlain }
+
+// HoldSwitch makes the switch of formats hang.
+func (s *Store) HoldSwitch() (release func()) { return s.formats.lock() }
+
+// CommitInOldFormats commits like a member that has not applied the switch yet.
+func (s *Store) CommitInOldFormats(ctx context.Context, tx persistence.Tx) error {
+	e, err := s.Codec.Prepare(tx)
+	if err == nil {
+		_, err = s.propose(ctx, e)
+	}
+	return err
+}

@@ -5,6 +5,7 @@ package raftstore
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -38,6 +39,7 @@ func Formats() map[string]int {
 type formatSwitch struct {
 	admitting chan struct{} // a lock that is held while a member is admitted, and from the last check of the members to the switch
 	excused   sync.Map      // its keys are the names of founders that have been admitted or evicted
+	ranOlder  sync.Map      // its keys are the names of listed conductors whose last handshake came from an older version
 	attempts  rounds
 
 	// The last refusal answers for a second, so that a busy API does not question all members for each request. Only attempts uses these.
@@ -50,9 +52,14 @@ func (f *formatSwitch) lock() (unlock func()) {
 	return func() { <-f.admitting }
 }
 
+// switchWait bounds the wait for the switch, also for callers without a deadline.
+const switchWait = 10 * time.Second
+
 // useNewFormats returns nil once the log uses the new formats, and switches to them if that is possible. The error wraps
 // persistence.ErrOldFormats if conductors hold that up, and names them. Other errors are those of Commit.
 func (s *Store) useNewFormats(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, switchWait)
+	defer cancel()
 	for end := time.Now().Add(leaderWait); !s.NewFormats(); {
 		rev, err := s.askForSwitch(ctx)
 		switch {
@@ -183,8 +190,36 @@ const (
 	isSilent     = "does not answer (start it, or evict it)"
 )
 
-// holdups asks conductors whether they know the new formats. An earlier answer does not count: one that is down may be on its way back to
-// the older version.
+// Consent is a part of a conductor's record in the log. It lets the formats be switched while that conductor is down. Older versions write
+// the record without it whenever they start.
+type Consent struct {
+	Protocol int `json:",omitempty"` // the newest version that it speaks; 0 = it does not consent
+}
+
+// ConsentOf returns what a conductor with these settings records.
+func ConsentOf(b state.Bounds) Consent {
+	if b.KeepOldFormats {
+		return Consent{}
+	}
+	return Consent{portVersion}
+}
+
+func conductorKey(name string) persistence.Key {
+	return persistence.Key{Kind: persistence.KindConductor, ID: name}
+}
+
+// consented reports whether a conductor's last run allowed the switch. An older version shakes hands before it rewrites the record.
+func (s *Store) consented(name string) bool {
+	if _, older := s.formats.ranOlder.Load(name); older {
+		return false
+	}
+	var c Consent
+	r, _ := s.Get(conductorKey(name))
+	b, _ := r.Value.([]byte)
+	return json.Unmarshal(b, &c) == nil && c.Protocol >= portVersionLarge
+}
+
+// holdups asks conductors whether they know the new formats.
 func (s *Store) holdups(ctx context.Context, names []string) (out []Holdup) {
 	at, _ := s.Members.statuses(ctx, names)
 	for _, name := range names {
@@ -192,14 +227,15 @@ func (s *Store) holdups(ctx context.Context, names []string) (out []Holdup) {
 		if st, answers := at[name]; answers {
 			status = &st
 		}
-		out = appendHoldup(out, name, status)
+		out = s.appendHoldup(out, name, status)
 	}
 	return out
 }
 
 // appendHoldup adds a conductor if its status, which is nil without an answer, holds up the switch.
-func appendHoldup(all []Holdup, name string, st *MemberStatus) []Holdup {
+func (s *Store) appendHoldup(all []Holdup, name string, st *MemberStatus) []Holdup {
 	switch {
+	case st == nil && s.consented(name):
 	case st == nil:
 		return append(all, Holdup{name, isSilent})
 	case st.Protocol < portVersionLarge:
@@ -227,7 +263,7 @@ func (s *Store) FormatStatus(members []Member) FormatStatus {
 	}
 	if !f.New {
 		for _, name := range s.concerned() {
-			f.Holdups = appendHoldup(f.Holdups, name, at[name])
+			f.Holdups = s.appendHoldup(f.Holdups, name, at[name])
 		}
 	}
 	return f
@@ -241,10 +277,15 @@ func heldUp(holdups []Holdup) error {
 	return fmt.Errorf("%w: %s", persistence.ErrOldFormats, strings.Join(texts, ", "))
 }
 
-// noteOlder remembers a connection whose peer does not know the new formats.
+// noteOlder remembers a connection whose peer does not know the new formats, and that peer's name.
 func (p *port) noteOlder(c net.Conn, theirs hello) {
-	if theirs.knows() < portVersionLarge {
-		p.older.Store(c, nil)
+	if theirs.knows() >= portVersionLarge {
+		p.s.formats.ranOlder.Delete(theirs.Name)
+		return
+	}
+	p.older.Store(c, nil)
+	if _, listed := p.s.Get(conductorKey(theirs.Name)); listed {
+		p.s.formats.ranOlder.Store(theirs.Name, nil)
 	}
 }
 

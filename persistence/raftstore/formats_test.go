@@ -4,6 +4,7 @@
 package raftstore_test
 
 import (
+	"encoding/json"
 	"errors"
 	"strings"
 	"testing"
@@ -144,4 +145,43 @@ func TestAStandaloneStoreKeepsTheOldFormatsOnRequest(t *testing.T) {
 	_, _, err = s.Stash(t.Context(), "a value")
 	require.ErrorIs(t, err, persistence.ErrOldFormats)
 	require.False(t, s.NewFormats())
+}
+
+// register writes a conductor's record, as it does at the end of its start.
+func (c *crowd) register(s *raftstore.Store, name string, consent raftstore.Consent) {
+	c.t.Helper()
+	key := persistence.Key{Kind: persistence.KindConductor, ID: name}
+	value, err := json.Marshal(consent)
+	require.NoError(c.t, err)
+	cur, _ := s.Get(key)
+	c.commit(s, persistence.Tx{If: []persistence.Cond{{Key: key, Rev: cur.Rev}}, Put: []persistence.Put{{Key: key, Value: value}}})
+}
+
+func TestAMemberThatIsDownCountsAsItRanLast(t *testing.T) { // L1
+	t.Parallel()
+	inBubble(t, func(t *testing.T, c *crowd) {
+		leader, follower, _ := c.three()
+		silent := func(why string) {
+			time.Sleep(time.Second) // the leader's last refusal expires
+			t.Log(why)
+			c.heldUpBy(follower, "c3 does not answer")
+		}
+		c.leave("c3")
+		c.register(leader, "c3", raftstore.Consent{})
+		silent("an older version has written the record")
+		c.register(leader, "c3", raftstore.ConsentOf(state.Bounds{KeepOldFormats: true}))
+		silent("it kept the old formats")
+
+		c.register(leader, "c3", raftstore.ConsentOf(state.Bounds{}))
+		c.joinAs("c3", false, raftstore.SpeakFirstProtocol)
+		c.heldUpBy(follower, "c3 runs an older version")
+		c.leave("c3")
+		silent("an older version has ended before it wrote the record")
+
+		c.join("c3", false)
+		c.leave("c3")
+		require.Empty(t, leader.FormatStatus(leader.Members.List(t.Context())).Holdups)
+		c.switches(follower)
+		c.moved(c.join("c3", false))
+	})
 }

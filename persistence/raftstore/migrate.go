@@ -44,32 +44,25 @@ func (s *Store) migrate(ctx context.Context) {
 type migration struct {
 	s        *Store
 	searched bool   // the records on disk have been searched
-	unmarked bool   // the next leader would search them again
 	problem  string // what was logged last about a delay
 }
 
 // advance moves all that it knows of.
-func (m *migration) advance(ctx context.Context) (err error) {
+func (m *migration) advance(ctx context.Context) error {
 	s := m.s
 	if !m.searched {
-		if m.unmarked, err = s.FindInline(ctx); err != nil {
+		if err := s.FindInline(ctx); err != nil {
 			return err
 		}
 		m.searched = true
 	}
-	if s.CountInline() > 0 {
-		if err := s.useNewFormats(ctx); err != nil {
-			return err
-		}
-		if err := m.move(ctx, s.Inline()); err != nil {
-			return err
-		}
+	if s.CountInline() == 0 {
+		return nil
 	}
-	if m.unmarked && s.NewFormats() && s.CountInline() == 0 {
-		_, err = s.Commit(ctx, s.AllMoved())
-		m.unmarked = err != nil
+	if err := s.useNewFormats(ctx); err != nil {
+		return err
 	}
-	return err
+	return m.move(ctx, s.Inline())
 }
 
 // pause waits until another attempt makes sense, and logs each new reason for a delay.

@@ -5,6 +5,7 @@ package raftstore_test
 
 import (
 	"fmt"
+	"math"
 	"strings"
 	"testing"
 	"time"
@@ -75,10 +76,11 @@ func TestOldRecordsAreMovedWithoutAChange(t *testing.T) { // L1
 		}
 		changes, _ := s.ChangedSince([]persistence.Kind{persistence.KindNode}, revs[machines-1], s.Applied(), 10)
 		require.Empty(t, changes)
-		c.eventually("later leaders read no inventory", func() bool {
-			read, err := s.FindInline(t.Context())
-			return err == nil && !read
-		})
+
+		c.leave("c1")
+		s = c.join("c1", true)
+		require.NoError(t, s.FindInline(t.Context()))
+		require.Zero(t, s.CountInline(), "a later leader moves nothing again")
 	})
 }
 
@@ -120,4 +122,38 @@ func TestAnInventoryBeyondOneEntrySwitchesTheFormatsItself(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestAnInventoryThatALaggingMemberWroteInTheOldFormIsFoundAfterARestart(t *testing.T) {
+	t.Parallel()
+	inBubble(t, func(t *testing.T, c *crowd) {
+		s := c.join("c1", true)
+		c.commit(s, putInventory(1, 40<<10))
+		c.moved(s)
+		c.leave("c1")
+		s = c.join("c1", true)
+		time.Sleep(time.Second) // its search finds nothing
+		c.leave("c1")
+		s = c.joinAs("c1", true, func(cfg *raftstore.Config) { cfg.MinFree = math.MaxUint64 / 4 }) // a low disk pauses the move
+		require.NoError(t, s.CommitInOldFormats(t.Context(), putInventory(2, 40<<10)))
+		c.leave("c1")
+		s = c.join("c1", true)
+		c.eventually("the inventory is moved", func() bool { return s.Moved() == 1 })
+	})
+}
+
+func TestASubmitIsAnsweredWhileTheSwitchHangs(t *testing.T) {
+	t.Parallel()
+	inBubble(t, func(t *testing.T, c *crowd) {
+		s := c.join("c1", true)
+		release := s.HoldSwitch()
+		done := make(chan error, 1)
+		s.Submit(putInventory(1, 700<<10), func(_ node.Rev, err error) { done <- err })
+		time.Sleep(time.Minute)
+		answered := len(done) > 0
+		release()
+		require.True(t, answered)
+		require.ErrorIs(t, <-done, persistence.ErrNoQuorum)
+		c.switches(s)
+	})
 }

@@ -163,7 +163,7 @@ func (ms *Members) tend(ctx context.Context, names []string, away map[raft.Serve
 // then gives it the reason.
 func (ms *Members) admit(st MemberStatus) {
 	defer ms.s.formats.lock()()
-	if ms.s.NewFormats() && st.Protocol < portVersionLarge {
+	if st.Protocol < portVersionLarge && (ms.s.openTerm() != nil || ms.s.NewFormats()) { // a new leader may not have applied the switch yet
 		return
 	}
 	ms.s.log.Info("a conductor joins the log", "name", st.Name, "id", st.ID)

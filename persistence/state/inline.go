@@ -4,7 +4,6 @@
 package state
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -88,18 +87,14 @@ func (r *Replica) InlineAdded() <-chan struct{} {
 	return r.x.inline.added
 }
 
-// FindInline reads the inventories and BIOS records, and adds those that are large and have no references. It decodes only short ones,
-// and reads none once the transaction of AllMoved is committed. It reports whether there were any records to read.
-func (r *Replica) FindInline(ctx context.Context) (read bool, err error) {
-	if c := r.lookup(FormatsKey); c != nil && bytes.Equal(c.Value.([]byte), allMoved) {
-		return false, nil
-	}
+// FindInline reads the inventories and BIOS records, and adds those that are large and have no references. It decodes only short ones.
+// No search is the last: a member that lags behind the switch still proposes the old form. Moved records are small, so that costs little.
+func (r *Replica) FindInline(ctx context.Context) error {
 	var found []persistence.Key
 	for _, kind := range persistence.Kinds() {
 		if partsOf[kind] == nil || !kind.Info().OnDisk || r.Len(kind) == 0 {
 			continue
 		}
-		read = true
 		some, err := r.findBelow(RecordKey(persistence.Key{Kind: kind}), func(persistence.Key) bool { return true }, func(k persistence.Key, body []byte) (bool, error) {
 			if ctx.Err() != nil || hasRefs(body) || len(body) < persistence.MinLarge {
 				return false, ctx.Err()
@@ -111,7 +106,7 @@ func (r *Replica) FindInline(ctx context.Context) (read bool, err error) {
 			return err == nil && hasInline(k.Kind, v), err
 		})
 		if err != nil {
-			return read, err
+			return err
 		}
 		found = append(found, some...)
 	}
@@ -122,7 +117,7 @@ func (r *Replica) FindInline(ctx context.Context) (read bool, err error) {
 			r.x.inline.keys[k] = false
 		}
 	}
-	return read, nil
+	return nil
 }
 
 // ForgetFound removes those of some keys that FindInline has added. They may have been deleted during the search, or have no large parts
@@ -135,13 +130,4 @@ func (r *Replica) ForgetFound(keys []persistence.Key) {
 			delete(r.x.inline.keys, k)
 		}
 	}
-}
-
-// allMoved is the value of the record FormatsKey once FindInline has nothing left to find.
-var allMoved = []byte{entryVersionLarge, 1}
-
-// AllMoved returns the transaction that ends the searches of FindInline. The log must use the new formats.
-func (r *Replica) AllMoved() persistence.Tx {
-	cur, _ := r.Get(FormatsKey)
-	return persistence.Tx{If: []persistence.Cond{{Key: FormatsKey, Rev: cur.Rev}}, Put: []persistence.Put{{Key: FormatsKey, Value: allMoved}}}
 }
