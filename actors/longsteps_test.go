@@ -67,5 +67,5 @@ func TestTakeoverContinuesALongListAtTheRightStep(t *testing.T) { // S3, L7
 	assert.Nil(t, n.StoredSteps)
 	driver.mu.Lock()
 	defer driver.mu.Unlock()
-	assert.Equal(t, want, slices.Compact(driver.ran), "each step runs, in order; the interrupted one runs again")
+	assert.Equal(t, slices.Insert(want, driver.hangsAt, driver.hangsAt), driver.ran, "each step runs once, in order; only the interrupted one runs again")
 }
