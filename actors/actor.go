@@ -248,7 +248,7 @@ func (a *nodeActor) request(c actor.Context, q *call) {
 		return
 	}
 	d, err := a.step(q.meta, q.msg)
-	if q.meta.DryRun {
+	if q.meta.DryRun && (!q.meta.Waits || !isLocked(err)) {
 		q.answer(d.Reply, err)
 		return
 	}

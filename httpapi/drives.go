@@ -6,6 +6,7 @@ package httpapi
 import (
 	"context"
 	"errors"
+	"reflect"
 	"slices"
 
 	"ferrite/command"
@@ -39,6 +40,35 @@ func (r *request) withEditedDrive(n *node.Node, ops []wire.Op) (*node.Node, erro
 		return nil, refuse(node.Internal, "The config drive of node %s cannot be read: %s. Replace it as a whole.", n.UUID, err)
 	}
 	return n.WithDrive(drive), nil
+}
+
+// keepEqualDrive returns want with the node's reference if a PATCH has left the content of the drive as it was, so that the node keeps its
+// version.
+func (r *request) keepEqualDrive(n, want *node.Node) *node.Node {
+	ref, stored := n.StoredDrive()
+	_, kept := want.StoredDrive()
+	given := want.InstanceInfo["configdrive"]
+	if !stored || kept || given == nil || ref.Size > node.MaxEditableDrive || r.s.cfg.Drives == nil {
+		return want
+	}
+	if drive, err := r.s.cfg.Drives.Large(ref); err != nil || !reflect.DeepEqual(drive, given) {
+		return want
+	}
+	return want.WithDrive(ref)
+}
+
+// refuseMissing answers a provision request whose files or config drive have failed their check. The drive comes last in the order of
+// checks, so the owner's own refusal takes precedence.
+func (r *request) refuseMissing(n *node.Node, m node.SetProvision, err error) error {
+	if drive, ok := errors.AsType[node.DriveError](err); ok {
+		if drive.Busy {
+			return refuse(node.Unavailable, "The deployment of node %s has not begun: %s.", n.UUID, err)
+		}
+		if err := r.rehearse(n, m, r.job == nil || !r.job.dryRun); err != nil && !errors.Is(err, command.ErrOlderOwner) {
+			return err
+		}
+	}
+	return invalid("Failed to validate deploy or power info for node %s. Error: %s", n.UUID, err)
 }
 
 // maxInlineDrive is the size of one log entry: no larger drive can be stored inside its record.
@@ -81,10 +111,12 @@ func (r *request) startWithDrive(n *node.Node, m node.SetProvision) error {
 	if size < persistence.MinLarge || r.s.cfg.Drives == nil || r.job != nil && r.job.dryRun {
 		return r.start(n, m, "/states")
 	}
-	r.node = n.UUID
-	r.leave()
 	r.ctx.Request.ResetBody() // it is a second copy of the drive
-	if err := r.rehearse(n, m, size); err != nil {
+	// With a small drive, only the request itself waits for a locked node: an older owner would not let a dry run wait.
+	small := size <= maxInlineDrive
+	err := r.rehearse(n, m, !small)
+	refusal, _ := errors.AsType[*node.Error](err)
+	if waits := small && refusal != nil && refusal.Kind == node.Locked; err != nil && !waits && !errors.Is(err, command.ErrOlderOwner) {
 		r.tell(node.MannerOf(m).Told...)
 		return err
 	}
@@ -96,7 +128,7 @@ func (r *request) startWithDrive(n *node.Node, m node.SetProvision) error {
 	case err == nil:
 		defer release()
 		m.Configdrive = ref
-	case old && size <= maxInlineDrive:
+	case old && small:
 	case old:
 		return invalid("The config drive has %d KB, and %s. Finish the upgrade, or give the drive as a http(s) URL.", size>>10, err)
 	case errors.Is(err, persistence.ErrTooBig):
@@ -107,16 +139,15 @@ func (r *request) startWithDrive(n *node.Node, m node.SetProvision) error {
 	return r.start(n, m, "/states")
 }
 
-// rehearse has the owner check a request without its drive, so that a request which it refuses writes nothing to the log.
-func (r *request) rehearse(n *node.Node, m node.SetProvision, size int) error {
+// rehearse has the owner check a request without its drive, so that a request which it refuses writes nothing to the log. With waits, it
+// waits for a locked node.
+func (r *request) rehearse(n *node.Node, m node.SetProvision, waits bool) error {
+	r.node = n.UUID
+	r.leave()
 	ctx, meta := r.job.decorate(node.Meta{By: r.user, RequestID: r.global, Minor: r.minor(), Rank: r.rank(), If: r.forwardedPrecondition()})
-	meta.Ticket, meta.DryRun, m.Configdrive = node.Ticket{}, true, node.Large{}
+	meta.Ticket, meta.DryRun, meta.Waits, m.Configdrive = node.Ticket{}, true, waits, node.Large{}
 	ctx, cancel := context.WithTimeout(ctx, r.s.cfg.CommandWait)
 	defer cancel()
 	_, err := r.s.cfg.Commands.Do(ctx, n.UUID, meta, m)
-	refusal, _ := errors.AsType[*node.Error](err)
-	if errors.Is(err, command.ErrOlderOwner) || refusal != nil && refusal.Kind == node.Locked && size <= maxInlineDrive {
-		return nil // the request itself waits for the lock, which is worth the cost of a small drive
-	}
 	return err
 }

@@ -5,6 +5,7 @@ package httpapi_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"strings"
@@ -115,6 +116,7 @@ func TestARefusedDeploymentStoresNoDrive(t *testing.T) {
 	w := driveWorld(t, drives)
 	w.want(http.StatusBadRequest, http.MethodPut, provisionN, `{"target":"rebuild","configdrive":"`+drive+`"}`)
 	w.want(http.StatusBadRequest, http.MethodPut, provisionN, deployWith(drive+"!"))
+	w.want(http.StatusBadRequest, http.MethodPut, provisionN, deployWith(drive[:1022]+"=="+drive))
 	w.want(http.StatusNotFound, http.MethodPut, "/v1/nodes/absent/states/provision", deployWith(drive))
 	w.want(http.StatusRequestEntityTooLarge, http.MethodPut, provisionN, `{"target":"rescue","rescue_password":"`+drive+`"}`)
 	assert.Zero(t, drives.stashed.Load())
@@ -143,5 +145,63 @@ func TestAStalledUploadGivesItsRoomBack(t *testing.T) {
 		require.NoError(t, err)
 		status, text, _ := k.next()
 		assert.Equal(t, http.StatusRequestTimeout, status, text)
+	}
+}
+
+func TestAPatchThatRepeatsAStoredDriveKeepsTheVersion(t *testing.T) {
+	w := driveWorld(t, &countedDrives{})
+	drive := `{"user_data":"` + strings.Repeat("u", 2*persistence.MinLarge) + `","meta_data":{"a":1}}`
+	w.want(http.StatusAccepted, http.MethodPut, provisionN, `{"target":"active","configdrive":`+drive+`}`)
+	w.storedDrive("n")
+	version := func() string { return w.want(http.StatusOK, http.MethodGet, "/v1/nodes/n", "").Header.Get("ETag") }
+	patch := func(path, value string) string {
+		w.want(http.StatusOK, http.MethodPatch, "/v1/nodes/n", `[{"op":"add","path":"/instance_info/configdrive`+path+`","value":`+value+`}]`)
+		return version()
+	}
+	before := version()
+	assert.Equal(t, before, patch("", drive))
+	assert.Equal(t, before, patch("/meta_data/a", "1"))
+	assert.NotEqual(t, before, patch("/meta_data/a", "2"))
+}
+
+// failingDrive is hardware whose check of a config drive fails.
+type failingDrive struct {
+	httpapi.Hardware
+	busy bool
+}
+
+func (h failingDrive) Missing(context.Context, *node.Node, string) error {
+	return node.DriveError{Err: errors.New("the drive has failed its check"), Busy: h.busy}
+}
+
+func TestABadDriveIsReportedAfterTheOwnersRefusal(t *testing.T) {
+	drives, drive := &countedDrives{}, strings.Repeat("AAAA", 1<<10)
+	w := driveWorld(t, drives, func(c *httpapi.Config) { c.Hardware = failingDrive{Hardware: c.Hardware} })
+	a := w.want(http.StatusBadRequest, http.MethodPut, provisionN, `{"target":"rebuild","configdrive":"`+drive+`"}`)
+	assert.Contains(t, a.text, "while it is in state")
+	a = w.want(http.StatusBadRequest, http.MethodPut, provisionN, deployWith(drive))
+	assert.Contains(t, a.text, "the drive has failed its check")
+	assert.Zero(t, drives.stashed.Load())
+	assert.Equal(t, "available", w.want(http.StatusOK, http.MethodGet, "/v1/nodes/n", "").get("provision_state"))
+}
+
+func TestABusyConductorDoesNotBlameTheDrive(t *testing.T) {
+	w := driveWorld(t, &countedDrives{}, func(c *httpapi.Config) { c.Hardware = failingDrive{c.Hardware, true} })
+	w.want(http.StatusServiceUnavailable, http.MethodPut, provisionN, `{"target":"active"}`)
+}
+
+func TestALockedNodeIsWaitedForOnceWithADriveOfAnySize(t *testing.T) {
+	for _, size := range []int{1 << 10, 300 << 10} {
+		w := driveWorld(t, &countedDrives{})
+		w.owner.open = true
+		w.want(http.StatusAccepted, http.MethodPut, "/v1/nodes/n/states/power", `{"target":"power on"}`)
+		var waits atomic.Int32
+		w.owner.heard = func(meta node.Meta) {
+			if !meta.DryRun || meta.Waits {
+				waits.Add(1)
+			}
+		}
+		w.want(http.StatusConflict, http.MethodPut, provisionN, deployWith(strings.Repeat("AAAA", size)))
+		assert.EqualValues(t, 1, waits.Load(), size)
 	}
 }

@@ -155,14 +155,15 @@ func (r *request) update(n *node.Node, ops []wire.Op, reset bool) (*node.Node, e
 	if err := r.authorizePatch(n, ops); err != nil {
 		return nil, err
 	}
-	n, err := r.withEditedDrive(n, ops)
+	edited, err := r.withEditedDrive(n, ops)
 	if err != nil {
 		return nil, err
 	}
-	m, err := wire.PatchNode(n, ops, r.minor())
+	m, err := wire.PatchNode(edited, ops, r.minor())
 	if err != nil {
 		return nil, err
 	}
+	m.Want = r.keepEqualDrive(n, m.Want)
 	if slices.Contains(m.Changed, "driver_info") {
 		if err := r.guardBMCAddress(n.DriverInfo, m.Want.DriverInfo); err != nil {
 			return nil, err

@@ -163,7 +163,7 @@ func setProvision(r *request) error {
 	}
 	if r.s.cfg.Hardware.Drivers().BootsRamdisk(n, m) {
 		if err := r.missing(m.Asked(n), target); err != nil {
-			return invalid("Failed to validate deploy or power info for node %s. Error: %s", n.UUID, err)
+			return r.refuseMissing(n, m, err)
 		}
 	}
 	return r.startWithDrive(n, m)

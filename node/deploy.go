@@ -68,8 +68,15 @@ func (n *Node) StoredDrive() (Large, bool) {
 	return ref, ok
 }
 
-// String leaves out the key, so that no message or log line shows it.
-func (l Large) String() string { return "large value " + l.ID }
+// DriveError is a driver's report that a deployment cannot use its config drive.
+type DriveError struct {
+	Err  error
+	Busy bool // the drive could not be checked now; it may be good
+}
+
+func (e DriveError) Error() string { return e.Err.Error() }
+
+func (e DriveError) Unwrap() error { return e.Err }
 
 // WithDrive returns a copy of the node with another value for its config drive.
 func (n *Node) WithDrive(drive any) *Node {

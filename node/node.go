@@ -111,6 +111,9 @@ type Large struct {
 	Size int    // bytes of the value as JSON
 }
 
+// String leaves out the key, so that no message or log line shows it.
+func (l Large) String() string { return "large value " + l.ID }
+
 // StoredSteps says how the store puts the steps of an operation together: the first Own steps of the record, then List from index From on.
 // The other steps in the record only summarize that part of List. A node that was read from a store has all its steps.
 type StoredSteps struct {

@@ -49,10 +49,11 @@ const driveShare = 96 << 20
 // driveWait bounds the wait for that room. It is shorter than a step's default timeout.
 const driveWait = 20 * time.Minute
 
-// roomForDrive waits until a node's stored config drive may be read into memory.
+// roomForDrive waits until a node's stored config drive may be read into memory. A small drive does not queue behind large ones, which
+// can take minutes: the number of running flows bounds those.
 func (r *runner) roomForDrive(ctx context.Context, n *node.Node) (release func(), err error) {
 	ref, stored := n.StoredDrive()
-	if !stored {
+	if !stored || ref.Size <= node.MaxEditableDrive {
 		return func() {}, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, driveWait)
@@ -68,11 +69,14 @@ func (r *runner) roomForDrive(ctx context.Context, n *node.Node) (release func()
 func (r *runner) checkDrive(ctx context.Context, n *node.Node, agentWrites bool) error {
 	release, err := r.roomForDrive(ctx, n)
 	if err != nil {
-		return err
+		return node.DriveError{Err: err, Busy: true}
 	}
 	defer release()
 	if n, err = r.withStoredDrive(n); err == nil && agentWrites {
 		_, err = configdrive.Pack(n.InstanceInfo["configdrive"], configdrive.Node{UUID: n.UUID, Name: n.Name})
 	}
-	return err
+	if err != nil {
+		return node.DriveError{Err: err}
+	}
+	return nil
 }

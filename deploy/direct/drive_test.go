@@ -118,7 +118,14 @@ func TestADriveIsCheckedBeforeItIsStored(t *testing.T) {
 	t.Parallel()
 	rig := newDriveRig(t, nil)
 	n := rig.node("http://127.0.0.1:1/disk", "").WithDrive("AAAA")
-	require.ErrorContains(t, rig.drivers["direct"].Image.CheckSources(t.Context(), n, true), "wanted gzipped")
+	var drive node.DriveError
+	require.ErrorAs(t, rig.drivers["direct"].Image.CheckSources(t.Context(), n, true), &drive)
+	require.ErrorContains(t, drive, "wanted gzipped")
+	assert.False(t, drive.Busy)
+	files := httptest.NewServer(http.NotFoundHandler())
+	defer files.Close()
+	n.InstanceInfo["image_source"] = files.URL + "/disk"
+	require.ErrorContains(t, rig.drivers["direct"].Image.CheckSources(t.Context(), n, true), "404", "a missing image is reported first")
 }
 
 func TestAStepWaitsForRoomForItsDrive(t *testing.T) {
@@ -129,10 +136,17 @@ func TestAStepWaitsForRoomForItsDrive(t *testing.T) {
 	defer release()
 	n := rig.node("http://127.0.0.1:1/disk", "good")
 	n.Lessee = "blue"
+	require.Error(t, rig.run(t.Context(), "direct", "site_step", n, nil), "this agent refuses everything")
+	require.Len(t, rig.commands, 1, "a small drive does not wait")
+	<-rig.commands
+	n = n.WithDrive(node.Large{ID: "good", Size: node.MaxEditableDrive + 1})
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)
 	defer cancel()
 	require.ErrorContains(t, rig.run(ctx, "direct", "site_step", n, nil), "busy with other large config drives")
 	assert.Empty(t, rig.commands)
+	var drive node.DriveError
+	require.ErrorAs(t, rig.drivers["custom-agent"].Image.CheckSources(ctx, n, true), &drive)
+	assert.True(t, drive.Busy)
 	n.Lessee = "green"
 	require.Error(t, rig.run(t.Context(), "direct", "site_step", n, nil), "this agent refuses everything")
 	assert.Len(t, rig.commands, 1)

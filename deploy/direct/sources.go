@@ -60,11 +60,6 @@ func (r *runner) CheckSources(ctx context.Context, n *node.Node, image bool) err
 	if drive := str(n.InstanceInfo, "configdrive"); image && strings.HasPrefix(drive, "http") { // fetched only after the disk is written
 		files["configdrive"] = drive
 	}
-	if image {
-		if err := r.checkDrive(ctx, n, true); err != nil {
-			return err
-		}
-	}
 	answers := make(chan error, len(files))
 	for key, source := range files {
 		go func() { answers <- r.sources.check(ctx, key, source) }()
@@ -77,6 +72,9 @@ func (r *runner) CheckSources(ctx context.Context, n *node.Node, image bool) err
 	}
 	for range files {
 		missing = cmp.Or(<-answers, missing)
+	}
+	if missing == nil && image {
+		return r.checkDrive(ctx, n, true)
 	}
 	return missing
 }

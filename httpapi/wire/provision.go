@@ -79,7 +79,7 @@ func IsDriveURL(drive any) bool {
 
 func isBase64(s string) bool {
 	_, err := io.Copy(io.Discard, base64.NewDecoder(base64.StdEncoding, strings.NewReader(s)))
-	return err == nil
+	return err == nil && !strings.Contains(strings.TrimRight(s, "=\r\n"), "=") // the decoder allows padding wherever its buffer ends
 }
 
 // runbook takes the steps from a runbook.
