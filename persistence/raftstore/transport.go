@@ -4,6 +4,7 @@
 package raftstore
 
 import (
+	"errors"
 	"io"
 	"sync"
 	"sync/atomic"
@@ -32,15 +33,20 @@ type transport struct {
 	ending    <-chan struct{}  // closed at shutdown
 	activity  *broadcast.Event // see Store
 	leads     func() bool
-	overdue   time.Duration // how long after a member's answer to a heartbeat its next one is overdue
-	pipelines sync.Map      // the open *pipeline of each raft.ServerID
-	snapshots sync.Map      // the *snapshotReader of each raft.ServerID that is being sent a snapshot
+	renew     func(snapshot uint64) bool // takes a snapshot if more has been applied than that one holds, and reports whether it did
+	overdue   time.Duration              // how long after a member's answer to a heartbeat its next one is overdue
+	pipelines sync.Map                   // the open *pipeline of each raft.ServerID
+	snapshots sync.Map                   // the *snapshotReader of each raft.ServerID that is being sent a snapshot
 }
 
 func newTransport(p *port, c *raft.Config) *transport {
 	leads := func() bool { r := p.of.Load(); return r != nil && r.State() == raft.Leader }
+	renew := func(snapshot uint64) bool {
+		r := p.of.Load()
+		return r != nil && uint64(p.s.Applied()) > snapshot && r.Snapshot().Error() == nil
+	}
 	return &transport{
-		logs: p.s.logs, ending: p.ending, activity: &p.s.activity, leads: leads, overdue: heartbeatGap(c.HeartbeatTimeout) * 3 / 2,
+		logs: p.s.logs, ending: p.ending, activity: &p.s.activity, leads: leads, renew: renew, overdue: heartbeatGap(c.HeartbeatTimeout) * 3 / 2,
 		NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 			Stream: roomyLayer{layer{p}, &p.s.apart}, MaxPool: 3, MaxRPCsInFlight: inFlight, Timeout: rpcTime, Logger: c.Logger,
 		}),
@@ -91,8 +97,23 @@ func (t *transport) AppendEntries(id raft.ServerID, target raft.ServerAddress, q
 	return nil
 }
 
-// InstallSnapshot implements raft.Transport.
+var errSnapshotRenewed = errors.New("the member's log goes beyond the snapshot, so it gets a newer one")
+
+// InstallSnapshot implements raft.Transport. It sends nothing to a member whose log reaches the snapshot already. Raft does not know that
+// after a batch was delivered in part or an answer was lost, and a member that installs a snapshot older than its log refuses all entries.
 func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, q *raft.InstallSnapshotRequest, r *raft.InstallSnapshotResponse, data io.Reader) error {
+	var held raft.AppendEntriesResponse
+	probe := &raft.AppendEntriesRequest{RPCHeader: q.RPCHeader, Term: q.Term, PrevLogEntry: q.LastLogIndex, PrevLogTerm: q.LastLogTerm}
+	if err := t.NetworkTransport.AppendEntries(id, target, probe, &held); err != nil {
+		return err
+	}
+	if held.Success {
+		*r = raft.InstallSnapshotResponse{RPCHeader: held.RPCHeader, Term: held.Term, Success: true}
+		return nil
+	}
+	if held.LastLog > q.LastLogIndex && t.renew(q.LastLogIndex) { // it may have cut that entry off its own log
+		return errSnapshotRenewed
+	}
 	reader := &snapshotReader{data: data, size: q.Size}
 	t.snapshots.Store(id, reader)
 	defer t.snapshots.CompareAndDelete(id, reader)
