@@ -6,6 +6,7 @@ package logfile
 import (
 	"errors"
 	"fmt"
+	"syscall"
 
 	"github.com/hashicorp/raft"
 
@@ -21,7 +22,7 @@ type Store interface {
 }
 
 // FailStop ends the process on the first failed write: hashicorp/raft would continue, and a retried fsync may succeed without having
-// written. It does the same when a read finds damage.
+// written. It does the same when a read finds damage or a sector that the disk cannot read.
 type FailStop struct {
 	Store
 	Fail func(error) // ends the process
@@ -48,7 +49,7 @@ func (g FailStop) GetLog(index uint64, l *raft.Log) error {
 		return err
 	}
 	err = g.Store.GetLog(index, l)
-	if err != nil && errors.As(err, new(*datadir.Damage)) { // raft would try again for ever
+	if err != nil && (errors.Is(err, syscall.EIO) || errors.As(err, new(*datadir.Damage))) { // raft would try again for ever
 		g.Fail(err)
 	}
 	return err

@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"fmt"
 	"os"
+	"syscall"
 	"testing"
 	"time"
 
@@ -122,4 +123,24 @@ func TestOutlinesGoWithTheirFiles(t *testing.T) {
 	require.NoFileExists(t, before[0])
 	require.FileExists(t, before[1])
 	require.ErrorIs(t, w.Outlined(w, last).GetLog(last, new(raft.Log)), raft.ErrLogNotFound)
+}
+
+type unreadableLog struct {
+	Store
+	cause error
+}
+
+func (unreadableLog) FirstIndex() (uint64, error) { return 1, nil }
+
+func (l unreadableLog) GetLog(uint64, *raft.Log) error {
+	return &os.PathError{Op: "read", Path: "a.wal", Err: l.cause}
+}
+
+func TestAnUnreadableSectorEndsTheProcessButALackOfDescriptorsDoesNot(t *testing.T) {
+	for cause, want := range map[syscall.Errno]bool{syscall.EIO: true, syscall.EMFILE: false} {
+		failed := false
+		logs := FailStop{Store: unreadableLog{cause: cause}, Fail: func(error) { failed = true }}
+		require.ErrorIs(t, logs.GetLog(1, new(raft.Log)), cause)
+		require.Equal(t, want, failed, cause)
+	}
 }
