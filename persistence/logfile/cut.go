@@ -39,6 +39,12 @@ func Cut(log raft.LogStore, dir string, snapshot, keep uint64) error {
 	return nil
 }
 
+// CanCut reports whether the log in dir has a file that Cut would delete after a new snapshot. If it cannot be read, Cut reports why.
+func CanCut(dir string, keep uint64) bool {
+	from, err := keptFrom(dir, keep)
+	return from > 0 || err != nil
+}
+
 // keptFrom returns the first index of the oldest file that Cut keeps; 0 = all files are kept.
 func keptFrom(dir string, keep uint64) (uint64, error) {
 	entries, err := os.ReadDir(dir) // sorted by name, which begins with the first index in 20 digits

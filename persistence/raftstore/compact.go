@@ -56,6 +56,7 @@ const (
 	reviewShare = 200      // measuring the live data takes at most this fraction of the time
 	restEntries = 64       // a folder is at rest when no more entries than these have come for the time of reviewEvery
 	retryAfter  = 10       // seconds after a failure
+	retryDamage = 1800     // seconds after a copy has found damage: the next one would write all that lies before it again
 )
 
 // compactor keeps the data folder within its allowance.
@@ -67,6 +68,7 @@ type compactor struct {
 
 	live     atomic.Uint64                        // bytes of live data, as last measured
 	progress atomic.Pointer[persistence.Progress] // of a manual compaction; nil = none runs
+	damaged  atomic.Bool                          // a copy has found damage since the last pause
 
 	mu    sync.Mutex          // is held while store is used or replaced
 	store *storage.Rewritable // the state in use
@@ -74,7 +76,6 @@ type compactor struct {
 	// Only the goroutine of run uses the fields below.
 	overhead  uint64    // what the state took beyond the live data after the last rewrite
 	measured  uint64    // size of the state when the live data was measured
-	uncut     uint64    // size of a log whose files were too large to cut it to its allowance; 0 = none
 	seen      node.Rev  // applied at the last check
 	reviewed  node.Rev  // applied at the last review at rest
 	review    time.Time // when the next review is due
@@ -99,7 +100,7 @@ func (c *compactor) run(ctx context.Context) {
 				if c.s.logged.due("compaction") {
 					c.s.log.Warn("the data folder cannot be compacted now", "dir", c.s.cfg.Dir, "err", err)
 				}
-				c.seen, c.reviewed, retry = 0, 0, time.Now().Add(retryAfter*c.s.cfg.second)
+				c.seen, c.reviewed, retry = 0, 0, time.Now().Add(c.pause())
 			}
 		}
 		select {
@@ -111,6 +112,19 @@ func (c *compactor) run(ctx context.Context) {
 			manual()
 		}
 	}
+}
+
+// noteDamage remembers whether a copy has failed because of damage. Raft keeps only the text of a snapshot's error.
+func (c *compactor) noteDamage(err error) {
+	c.damaged.Store(errors.As(err, new(*datadir.Damage)))
+}
+
+// pause returns how long to wait after a failure.
+func (c *compactor) pause() time.Duration {
+	if c.damaged.Swap(false) {
+		return retryDamage * c.s.cfg.second
+	}
+	return retryAfter * c.s.cfg.second
 }
 
 // tightBelow is the free space below which the tight allowance applies. It lies so far above the watermark, and above the room for a copy
@@ -171,11 +185,11 @@ func (c *compactor) atRest(applied node.Rev, now time.Time) bool {
 
 // logExceeds reports whether the log or its snapshot is over its allowance.
 func (c *compactor) logExceeds(may allowance) bool {
-	size := datadir.Allocated(c.s.dir.Log())
-	if may.keep > 0 && size == c.uncut { // another snapshot would not help
-		size = 0
+	dir := c.s.dir.Log()
+	if datadir.Allocated(dir) > may.log && (may.log == 0 || logfile.CanCut(dir, may.keep)) { // no snapshot helps against a few large files
+		return true
 	}
-	return size > may.log || c.newestSnapshot().Size > int64(c.live.Load()+may.snapshot) //nolint:gosec // far below the sign bit
+	return c.newestSnapshot().Size > int64(c.live.Load()+may.snapshot) //nolint:gosec // far below the sign bit
 }
 
 func (c *compactor) stateSize() uint64 {
@@ -218,13 +232,7 @@ func (c *compactor) shortenLog(may allowance) error {
 	if err := c.s.raft.Snapshot().Error(); err != nil && !errors.Is(err, raft.ErrNothingNewToSnapshot) {
 		return err
 	}
-	if err := cut(); err != nil {
-		return err
-	}
-	if c.uncut = datadir.Allocated(c.s.dir.Log()); c.uncut <= may.log || may.keep == 0 {
-		c.uncut = 0
-	}
-	return nil
+	return cut()
 }
 
 // roomForCopy refuses to begin a copy of the live data that the disk cannot take.
@@ -262,6 +270,7 @@ func (c *compactor) rewrite(ctx context.Context) error {
 		Copied:  func(bytes uint64) error { return c.copied(persistence.StepState, bytes) },
 		Publish: func() error { return c.s.useState(path) },
 	}); err != nil {
+		c.noteDamage(err)
 		return fmt.Errorf("rewriting the state: %w", err)
 	}
 	c.measured = datadir.Allocated(path)

@@ -4,7 +4,11 @@
 package raftstore
 
 import (
+	"crypto/rand"
+	"fmt"
 	"log/slog"
+	"os"
+	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -18,9 +22,19 @@ import (
 	"ferrite/internal/testwait"
 	"ferrite/node"
 	"ferrite/persistence"
+	"ferrite/persistence/datadir"
 	"ferrite/persistence/logfile"
 	"ferrite/persistence/storage"
 )
+
+// PauseAfterFailure returns how long the compactor would wait now.
+func PauseAfterFailure(s *Store) time.Duration { return s.compactor.pause() }
+
+// SnapshotAndCutLater takes a snapshot, and returns a function that drops the entries that it covers.
+func SnapshotAndCutLater(t *testing.T, s *Store) (cut func()) {
+	require.NoError(t, s.raft.Snapshot().Error())
+	return func() { require.NoError(t, s.logs.DeleteRange(0, s.compactor.newestSnapshot().Index)) }
+}
 
 // churn rewrites one record until about that many megabytes have gone through the log, and returns its last value.
 func churn(t *testing.T, s *Store, megabytes int) (last []byte) {
@@ -81,6 +95,26 @@ func TestAFolderIsAtRestOnlyAfterChangesHaveStopped(t *testing.T) {
 	assert.False(t, after(1, 1000))
 	assert.False(t, after(reviewEvery-1, 10))
 	assert.True(t, after(2, 10))
+}
+
+func TestALogThatCannotBeCutAsksForNoSnapshot(t *testing.T) {
+	c := newCompactor(&Store{dir: datadir.Folder(t.TempDir())})
+	c.snaps = raft.NewInmemSnapshotStore()
+	require.NoError(t, os.MkdirAll(c.s.dir.Log(), 0o700))
+	write := func(base, size int) {
+		data := make([]byte, size)
+		_, _ = rand.Read(data)
+		require.NoError(t, os.WriteFile(filepath.Join(c.s.dir.Log(), fmt.Sprintf("%020d-0%s", base, datadir.LogSuffix)), data, 0o600))
+	}
+	may := allowance{log: 80 << 10, keep: 32 << 10}
+	write(100, 200<<10)
+	for _, newest := range []int{10 << 10, 20 << 10} { // it grows where the disk allocates nothing ahead
+		write(200, newest)
+		require.False(t, c.logExceeds(may))
+	}
+	require.True(t, c.logExceeds(allowance{}), "a manual compaction")
+	write(1, 10<<10)
+	require.True(t, c.logExceeds(may))
 }
 
 // Less was written than a busy folder may keep.

@@ -97,6 +97,7 @@ func (s *snapshot) Persist(sink raft.SnapshotSink) error {
 	}
 	if err != nil {
 		_ = sink.Cancel()
+		s.c.noteDamage(err)
 		return fmt.Errorf("snapshot: %w", err)
 	}
 	return sink.Close()

@@ -4,14 +4,18 @@
 package raftstore_test
 
 import (
+	"context"
 	"crypto/rand"
 	"encoding/base64"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -116,8 +120,49 @@ func TestADamagedLargeValueIsNeitherServedNorCopied(t *testing.T) {
 	_, err = s.Backup(io.Discard)
 	require.ErrorContains(t, err, file+" is damaged")
 	require.ErrorContains(t, raftstore.CutLog(s), file+" is damaged")
+	require.Greater(t, raftstore.PauseAfterFailure(s), 10*time.Minute, "each attempt copies all that lies before the damage")
 
 	c.leave("c1")
 	_, err = raftstore.Open(c.config("c1", true))
 	require.ErrorContains(t, err, file+" is damaged")
+}
+
+// Outside a pipeline, the leader learns how far a member has come only from the answer to a whole batch.
+func TestAMemberThatHasPassedTheSnapshotCatchesUp(t *testing.T) {
+	slow.Test(t, "it writes and replicates 80 MB")
+	for name, cutsToo := range map[string]bool{"with its log": false, "after it has cut its log": true} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c := newMemoryCrowd(t)
+				c1, _, _ := c.three()
+				c.leave("c3")
+				time.Sleep(time.Second) // the batch that waits for the member is then empty
+				var snapshot node.Rev
+				for i := range 12 {
+					snapshot = c.commit(c1, putSetting(fmt.Sprint("early-", i), strings.Repeat("x", 200<<10), 0))
+				}
+				cut := raftstore.SnapshotAndCutLater(t, c1)
+				_, last := c.commitLarge(25) // more than the leader keeps in memory
+				time.Sleep(3 * time.Second)
+
+				// Each connection delivers ten entries. The first is a pipeline, and the second carries a batch that spans the snapshot.
+				c3 := c.comeBack("c3", &slowLink{bitsPerSecond: 20e6, stallAfter: 5 << 19})
+				ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+				defer cancel()
+				require.NoError(t, c3.WaitApplied(ctx, snapshot+2))
+				if cutsToo {
+					require.NoError(t, raftstore.CutLog(c3))
+				}
+				cut()
+				require.NoError(t, c3.Close())
+
+				c3 = c.comeBack("c3", &slowLink{bitsPerSecond: 20e6})
+				require.NoError(t, c3.WaitApplied(ctx, c1.Applied()))
+				require.Equal(t, last, digestOf(c3, "large-24"))
+				if !cutsToo {
+					require.DirExists(t, filepath.Join(c.dirs["c3"], "state-1"), "it needs no snapshot")
+				}
+			})
+		})
+	}
 }
