@@ -89,7 +89,7 @@ func TestRollingUpgradeMovesLargeValues(t *testing.T) { // L1, L7
 	}
 	const ballast = 200 // nodes with drives, so that the move lasts long enough to be interrupted
 	port := fmt.Sprintf(":%d", freePort(t, "tcp"))
-	x := &expedition{yard: newYard(t, previous, func(*site) []string { return nil }, yardSize, "--redfish", port, "--redfish-plain")}
+	x := &expedition{yard: newYard(t, previous, func(*site) []string { return nil }, yardSize, "--redfish", port, "--redfish-plain", "--redfish-vendor", "dell")}
 	c1, c2, c3 := x.all[0], x.all[1], x.all[2]
 	for _, at := range []*site{c2, c1, c1, c3} {
 		x.group = append(x.group, x.enrollInspected(port, at))
