@@ -35,8 +35,9 @@ func TestCompletedFilesKeepNoBuffers(t *testing.T) {
 		readers.Go(func() { // while the file is completed
 			for range 50 {
 				var l raft.Log
-				assert.NoError(t, w.GetLog(2*i-1, &l))
-				assert.Equal(t, []byte{byte(i)}, l.Data)
+				if assert.NoError(t, w.GetLog(2*i-1, &l)) {
+					assert.Equal(t, []byte{byte(i)}, l.Data)
+				}
 			}
 		})
 		require.NoError(t, w.StoreLog(&raft.Log{Index: 2 * i, Term: 1, Data: bytes.Repeat([]byte{byte(i)}, size)}))

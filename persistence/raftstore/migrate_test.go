@@ -131,7 +131,7 @@ func TestAnInventoryThatALaggingMemberWroteInTheOldFormIsFoundAfterARestart(t *t
 		c.commit(s, putInventory(1, 40<<10))
 		c.moved(s)
 		c.leave("c1")
-		s = c.join("c1", true)
+		c.join("c1", true)
 		time.Sleep(time.Second) // its search finds nothing
 		c.leave("c1")
 		s = c.joinAs("c1", true, func(cfg *raftstore.Config) { cfg.MinFree = math.MaxUint64 / 4 }) // a low disk pauses the move

@@ -25,7 +25,7 @@ func TestConnectionsShareTheSpeedOfTheLink(t *testing.T) {
 		_, err := io.ReadFull(receiver{far, l}, make([]byte, 1e6))
 		require.NoError(t, err)
 		require.NoError(t, <-done)
-		require.EqualValues(t, 2e6, l.Bytes())
+		require.EqualValues(t, 2_000_000, l.Bytes())
 		require.InDelta(t, 2, time.Since(began).Seconds(), 0.02)
 	})
 }

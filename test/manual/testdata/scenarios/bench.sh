@@ -12,9 +12,12 @@ bin/ferrite() {
   console) ferrite "$@" --rounds 1 --bmcs 100 --consoles 10 --viewers 5 --for 1s ;;
   takeover) ferrite "$@" --rounds 1 --bmcs 100 --interval 2s ;;
   sync) ferrite "$@" --rounds 1 --bmcs 30 --interval 1s ;;
+  weight) ferrite bench weight --rounds 1 --sizes 20 --drive-kb 20 --patches 10 --rest 1s --mbit 1000 ;; # --sizes would add up
   *) ferrite "$@" --rounds 1 --bmcs 30 ;;
   esac
 }
+# One binary takes both parts, so the script reports a missed goal after its table.
+scripts/idle-cpu() { { IDLE_SECONDS=1 IDLE_NODES=2 /source/scripts/idle-cpu /usr/bin/ferrite /usr/bin/ferrite || true; } | grep '^| 3 | 2 |'; }
 # The hosts have no Go, so a target runs only its line that starts the binary.
 make() {
   local recipe
