@@ -27,13 +27,13 @@ const MaxLarge = 96 << 20
 // LargeIDLen is the length of a large value's ID.
 const LargeIDLen = 27
 
-// An encoder takes megabytes. A pool alone would lose it to the frequent garbage collections of a busy conductor, so the last one is held
+// An encoder takes over a megabyte. A pool alone would lose it to the frequent garbage collections of a busy conductor, so the last one is held
 // for keepEncoder; an idle conductor keeps none.
 var (
 	lastEncoder atomic.Pointer[heldEncoder]
 	encoders    = sync.Pool{New: func() any { // it also packs text without repetitions, which shortens base64 by a quarter
-		e, _ := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(1<<20), zstd.WithLowerEncoderMem(true),
-			zstd.WithAllLitEntropyCompression(true), zstd.WithEncoderCRC(false)) // the options are valid constants
+		e, _ := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithWindowSize(256<<10),
+			zstd.WithLowerEncoderMem(true), zstd.WithAllLitEntropyCompression(true), zstd.WithEncoderCRC(false)) // the options are valid constants
 		return e
 	}}
 )
