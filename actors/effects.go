@@ -43,8 +43,8 @@ func (f *Fleet) run(self *actor.PID, n *node.Node, e node.Effect) {
 			f.report(n.UUID, self, o, o)
 			return
 		}
-		// A forced release must not queue behind the operations it ends, and a long download must not take their slots.
-		if e.Kind != node.HoldOff && !e.Step.PreparesFile() {
+		// A forced release must not queue behind the operations it ends, and neither a long download nor a slow service may take their slots.
+		if e.Kind != node.HoldOff && !e.Step.PreparesFile() && !callsService(e.Step) {
 			select {
 			case f.slots <- struct{}{}:
 				defer func() { <-f.slots }()

@@ -59,6 +59,9 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 		if f.cfg.PartsDiffer != nil {
 			x.PartsDiffer = f.cfg.PartsDiffer(n)
 		}
+		if flow := f.flowOf(n, p, x.RamdiskInvalid == ""); flow != "" {
+			x.PartsInvalid = cmp.Or(f.flowInvalid(asked, "network", flow), f.flowInvalid(asked, "storage", flow))
+		}
 		x.Templates, x.TemplateInvalid = f.templates(n)
 	}
 	if _, ok := m.(node.SetConsole); ok {

@@ -4,6 +4,8 @@
 package actors
 
 import (
+	"slices"
+
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -19,6 +21,9 @@ func (a *nodeActor) recordLearned(tx *persistence.Tx, o *outcome) {
 	if done.Learned == nil {
 		return
 	}
+	if edits, ok := done.Learned.Edits.(*inventory.Edits); ok {
+		a.recordEdits(tx, edits)
+	}
 	put := func(kind persistence.Kind, value any) {
 		tx.Put = append(tx.Put, persistence.Put{Key: persistence.Key{Kind: kind, ID: a.uuid}, Value: value})
 	}
@@ -29,5 +34,35 @@ func (a *nodeActor) recordLearned(tx *persistence.Tx, o *outcome) {
 	if len(done.Learned.Firmware) > 0 {
 		old, _ := persistence.One[inventory.Firmware](a.f.cfg.Store, a.uuid)
 		put(persistence.KindFirmware, old.Merge(a.uuid, done.Learned.Firmware, a.f.cfg.Clock().UTC()))
+	}
+}
+
+// recordEdits adds a step's changes to the node's ports, port groups and volume targets (S2). The entry may already write some of them.
+func (a *nodeActor) recordEdits(tx *persistence.Tx, e *inventory.Edits) {
+	now, puts, deleted := a.f.cfg.Clock().UTC(), map[persistence.Key]int{}, map[persistence.Key]bool{}
+	for i, p := range tx.Put {
+		puts[p.Key] = i
+	}
+	for _, key := range tx.Del {
+		deleted[key] = true
+	}
+	for _, kind := range []persistence.Kind{persistence.KindPort, persistence.KindOf[inventory.Portgroup](), persistence.KindOf[inventory.VolumeTarget]()} {
+		for _, old := range a.f.cfg.Store.Owned(kind, a.uuid) {
+			unchanged := persistence.Cond{Key: old.Key, Rev: old.Rev}
+			_, target := old.Value.(*inventory.VolumeTarget)
+			switch i, written := puts[old.Key]; {
+			case deleted[old.Key]:
+			case written:
+				if next, _ := e.Apply(tx.Put[i].Value, now); next != nil {
+					tx.Put[i].Value = next
+				}
+			case target && slices.Contains(e.DeleteTargets, old.Key.ID):
+				tx.If, tx.Del = append(tx.If, unchanged), append(tx.Del, old.Key)
+			default:
+				if next, unique := e.Apply(old.Value, now); next != nil {
+					tx.If, tx.Put = append(tx.If, unchanged), append(tx.Put, persistence.Put{Key: old.Key, Value: next, Uniq: unique})
+				}
+			}
+		}
 	}
 }

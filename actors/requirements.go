@@ -51,6 +51,8 @@ func (f *Fleet) validity(n *node.Node, kind string, x node.Facts) node.Validity 
 		return bad(x.ManagementInvalid)
 	case f.infoInvalid(n, kind) != "":
 		return bad(f.infoInvalid(n, kind))
+	case f.flowInvalid(n, kind, "") != "":
+		return bad(f.flowInvalid(n, kind, ""))
 	case kind == "deploy" && x.TemplateInvalid != "":
 		return bad(x.TemplateInvalid)
 	case kind == "boot" && f.skills.Of(n, "deploy").Pretends: // such a deployment boots nothing
@@ -81,6 +83,36 @@ func (f *Fleet) infoInvalid(n *node.Node, kind string) string {
 		return ""
 	}
 	return text(d.Validate(n))
+}
+
+// flowOf names the flow of a request as bmc.Driver.CheckFlow does; "" = it is none of those. Nothing keeps an instance from being removed.
+func (f *Fleet) flowOf(n *node.Node, m node.SetProvision, hasRamdisk bool) string {
+	switch m.Verb {
+	case "active", "deploy", "rebuild":
+		return "deploy"
+	case "inspect", "rescue":
+		if f.skills.Of(n, m.Verb).Agent {
+			return m.Verb
+		}
+	case "clean", "service":
+		if hasRamdisk && f.BootsAgents(n) && f.skills.BootsRamdisk(n, m) {
+			return m.Verb
+		}
+	case "provide":
+		if hasRamdisk && f.BootsAgents(n) && f.AutoCleans(n) && !f.cleaningRunbook(n).DisableRamdisk {
+			return "clean"
+		}
+	}
+	return ""
+}
+
+// flowInvalid says why the driver of an interface cannot serve a flow; "" = it can.
+func (f *Fleet) flowInvalid(n *node.Node, kind, flow string) string {
+	d := f.driver(n, kind)
+	if d == nil || d.CheckFlow == nil || !f.skills.Serves(n, kind) {
+		return ""
+	}
+	return text(d.CheckFlow(n, flow, f.records(n.UUID)))
 }
 
 // ramdiskInvalid returns the result of one check of a node's deploy ramdisk; "" = it passes, or the node needs none.

@@ -13,7 +13,9 @@ import (
 
 	"ferrite/actors/internal/failpoint"
 	"ferrite/bmc"
+	"ferrite/inventory"
 	"ferrite/node"
+	"ferrite/persistence"
 )
 
 // stepDriver returns the driver that runs a step. Agent steps belong to the driver that talks to the agent.
@@ -22,6 +24,27 @@ func (f *Fleet) stepDriver(n *node.Node, s node.StepSpec) *bmc.Driver {
 		return f.driver(n, "deploy")
 	}
 	return f.driver(n, s.Interface)
+}
+
+// callsService reports whether a step belongs to a network or storage driver, which talks to a service and not to the BMC.
+func callsService(s node.StepSpec) bool {
+	return (s.Interface == "network" || s.Interface == "storage") && !s.Agent && !s.OnChildren
+}
+
+// mayRun keeps a request from naming a part of a network or storage driver as a step: a part is safe only at its hook point.
+func (f *Fleet) mayRun(n *node.Node, s node.StepSpec) bool {
+	steps := n.Intent.Steps
+	named := len(steps) > 0 && steps[0].Interface == s.Interface && steps[0].Step == s.Step
+	return !named || !callsService(s) || f.skills.Of(n, s.Interface).Runs(s)
+}
+
+// records returns the resources of a node that network and storage drivers work on.
+func (f *Fleet) records(uuid string) inventory.Records {
+	s := f.cfg.Store
+	return inventory.Records{
+		Ports: persistence.Of[inventory.Port](s, uuid), Groups: persistence.Of[inventory.Portgroup](s, uuid),
+		Connectors: persistence.Of[inventory.VolumeConnector](s, uuid), Targets: persistence.Of[inventory.VolumeTarget](s, uuid),
+	}
 }
 
 // runStep runs one step on the driver that serves its interface.
@@ -37,19 +60,25 @@ func (f *Fleet) runStep(self *actor.PID, n *node.Node, e node.Effect) (node.Done
 	if e.Step.Optional() && (!served || !f.skills.Of(n, "deploy").Runs(e.Step)) {
 		return node.Done{}, true
 	}
-	if !served {
+	if !served || !f.mayRun(n, e.Step) {
 		return node.Done{Err: fmt.Sprintf("node does not support this step: %s.%s", e.Step.Interface, e.Step.Step), Cause: node.Unsupported}, true
 	}
 	failpoint.Reach("in-step", n.UUID)
 	var r bmc.StepResult
 	var failed error
 	done, finished := f.operate(self, n).Step(func(_ context.Context, p bmc.Permit) (err error) {
-		r, err = d.Steps.RunStep(f.ctx, bmc.StepCall{
-			Node: n, Step: e.Step, Permit: p, Run: fmt.Sprintf("%s/%d", e.Op, len(n.Intent.Steps)), Again: e.Again,
-		})
+		call := bmc.StepCall{Node: n, Step: e.Step, Permit: p, Run: fmt.Sprintf("%s/%d", e.Op, len(n.Intent.Steps)), Again: e.Again}
+		if callsService(e.Step) {
+			call.Records = f.records(n.UUID)
+		}
+		r, err = d.Steps.RunStep(f.ctx, call)
 		failed = err
 		return err
 	})
+	if r.Edits != nil {
+		learned := *cmp.Or(r.Learned, &node.Learned{})
+		learned.Edits, r.Learned = r.Edits, &learned
+	}
 	return stepped(done, r, failed), finished
 }
 

@@ -10,6 +10,7 @@ import (
 	"net/netip"
 	"time"
 
+	"ferrite/inventory"
 	"ferrite/node"
 )
 
@@ -147,6 +148,8 @@ type StepCall struct {
 	Permit Permit // must be checked before any change to the machine
 	Run    string // identifies this step of this operation, for a driver that remembers its calls
 	Again  bool   // a previous owner may have started the step: check first
+
+	Records inventory.Records // only for steps of network and storage drivers
 }
 
 // StepResult is the result of a step that has not failed.
@@ -154,6 +157,8 @@ type StepResult struct {
 	Task    string        // name of the remote task that is still running; "" = the step has ended
 	Learned *node.Learned // facts that the step discovered, nil = none
 	Poll    time.Duration // FollowStep, with Task: when to ask again; 0 = at the next heartbeat
+
+	Edits *inventory.Edits // RunStep: committed with the outcome, also if the step returns an error; nil = none
 }
 
 // StepRunner runs one deploy, clean, inspect, rescue or service step. An unknown step is *node.Error of kind Unsupported. ErrLost
@@ -216,6 +221,10 @@ type Driver struct {
 	Agent   AgentValidator
 	// CheckReturn reports that an instance lacks the files to boot again after a service or rescue; nil = it needs none.
 	CheckReturn func(ctx context.Context, n *node.Node) error
+
+	// CheckFlow says, without IO, why the parts of a network or storage driver would fail a flow, which is then refused. flow is "deploy",
+	// or one that boots a ramdisk: "clean", "inspect", "rescue", "service". For GET validate it is "".
+	CheckFlow func(n *node.Node, flow string, r inventory.Records) error
 
 	Media      VirtualMedia
 	Indicators Indicators

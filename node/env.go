@@ -96,6 +96,7 @@ type Facts struct {
 	Findings          *Findings       // result of hooks and rules for the inspection in the message; nil = it has none
 	CachesImage       bool            // SetProvision: the conductors fetch the image and serve it to the agent
 	PartsDiffer       error           // SetProvision: the refusal that names a conductor whose drivers declare other parts; nil = none does
+	PartsInvalid      string          // SetProvision: why the network or storage driver cannot serve this flow; "" = both can
 	Drivers           Drivers         // the drivers' other capabilities
 }
 

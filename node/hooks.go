@@ -71,13 +71,15 @@ func (s *step) hookStep(at, name string) []StepSpec {
 	return []StepSpec{{Step: name}}
 }
 
-// checkHooks refuses to start a flow with declared parts while a conductor that may take it over declares others.
+// checkHooks refuses to start a flow with declared parts while a conductor that may take it over declares others, or if they are bound to fail.
 func (s *step) checkHooks(op, event string) error {
 	size := 0
 	for _, p := range s.env.Facts.Drivers.hookParts(s.n) {
 		size += len(p.Interface + "." + p.Step)
 	}
 	switch {
+	case s.env.Facts.PartsInvalid != "":
+		return refuse(op, s.n, Invalid, "Failed to validate network or storage info for node %s. Error: %s", s.n.UUID, s.env.Facts.PartsInvalid)
 	case size == 0 || slices.Contains([]string{"manage", "adopt", "abort", "unhold"}, event): // these boot nothing, or act on a flow that has begun
 		return nil
 	case size > maxHookBytes:
