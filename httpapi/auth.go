@@ -6,10 +6,12 @@ package httpapi
 import (
 	"net/http"
 	"net/netip"
+	"time"
 
 	"github.com/valyala/fasthttp"
 
 	"ferrite/httpapi/internal/auth"
+	"ferrite/internal/keystone"
 	"ferrite/node"
 	"ferrite/policy"
 )
@@ -30,13 +32,13 @@ func (c *Config) strategy() (*auth.Strategy, error) {
 
 // authenticate sets the request's caller. The policy does not restrict public routes, which check agent tokens themselves.
 func (s *Server) authenticate(r *request, public bool) error {
-	r.who = policy.SystemAdmin()
+	r.who, r.token, r.expires, r.calls = policy.SystemAdmin(), "", time.Time{}, keystone.AccessRules{}
 	if !public {
-		c, err := s.auth.Authenticate(auth.Credentials{Header: &r.ctx.Request.Header, From: remote(r.ctx)})
+		c, err := s.auth.Authenticate(auth.Credentials{Header: &r.ctx.Request.Header, From: remote(r.ctx), Path: r.ctx.URI().PathOriginal()})
 		if r.who = c.Principal; err != nil {
 			return err
 		}
-		r.user, r.userID = c.User, c.UserID
+		r.user, r.userID, r.token, r.expires, r.calls = c.User, c.UserID, c.Token, c.Expires, c.Rules
 		if c.Project != "" {
 			r.tell("project", c.Project)
 		}
@@ -49,6 +51,11 @@ func (s *Server) authenticate(r *request, public bool) error {
 		r.view.Redact = redactor(r.who, s.cfg.Reader)
 	}
 	return nil
+}
+
+// mayCall reports whether the access rules of the caller's token allow a call about a node, by its UUID or its name.
+func (r *request) mayCall(method, before string, uuid, name, after string) bool {
+	return !r.calls.Limited() || r.calls.Allow(method, before+uuid+after) || name != "" && r.calls.Allow(method, before+name+after)
 }
 
 // remote is the address that a request comes from.

@@ -172,6 +172,9 @@ func (r *request) prepareJob(job *inventory.Job, body string, args map[string]an
 }
 
 func (r *request) startJob(job *inventory.Job, body string, targets []inventory.JobTarget) error {
+	if err := r.checkJobCalls(job.Spec, targets); err != nil {
+		return err
+	}
 	r.tell("job", job.UUID, "action", job.Spec.Verb, "target", job.Spec.Target, "nodes", len(targets), "dry_run", job.Spec.DryRun)
 	ctx, cancel := context.WithTimeout(context.Background(), r.s.cfg.CommandWait)
 	defer cancel()

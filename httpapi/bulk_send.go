@@ -9,9 +9,11 @@ import (
 	"errors"
 	"net/http"
 	"runtime/debug"
+	"strings"
 
 	"github.com/valyala/fasthttp"
 
+	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/wire"
 	"ferrite/inventory"
 	"ferrite/node"
@@ -67,6 +69,19 @@ func (r *request) authorizeJob(spec inventory.JobSpec, body string) error {
 	for _, rule := range rules {
 		if !rule.Allows(r.who, policy.Target{Owner: r.who.Project}) {
 			return denied(rule, r.who.String())
+		}
+	}
+	return nil
+}
+
+// checkJobCalls refuses a job with a request that the access rules of the caller's token do not allow (J4). The rules never change, so they
+// are not stored with the job, and they hold even if an earlier version runs it.
+func (r *request) checkJobCalls(spec inventory.JobSpec, targets []inventory.JobTarget) error {
+	single, path := r.s.jobRoute(spec, "{node}")
+	before, after, _ := strings.Cut(path, "{node}")
+	for _, t := range targets {
+		if t.UUID != "" && !r.mayCall(single.method, before, t.UUID, t.Name, after) {
+			return refuse(node.Forbidden, "%s", auth.NoRuleFor(single.method, before+t.UUID+after))
 		}
 	}
 	return nil

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"ferrite/console/stream"
+	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/node"
 	"ferrite/policy"
@@ -84,6 +85,9 @@ func attachConsole(ctx context.Context, r *request) error {
 		if a.Mode = stream.Mode(mode); !a.Mode.Valid() {
 			return invalid("Invalid mode: wanted read, write or steal, found %.40q.", mode)
 		}
+	}
+	if a.Mode != stream.Read && !r.mayType(n) {
+		return refuse(node.Forbidden, "%s", auth.NoRuleFor(post, r.path()))
 	}
 	if a.Mode != stream.Read && !a.MayWrite {
 		return denied(r.s.rules.Of(policy.ConsoleWrite), r.who.Position(targetOf(n)))

@@ -20,12 +20,17 @@ import (
 func (r *request) attachment(n *node.Node) stream.Attachment {
 	a := stream.Attachment{Node: n.UUID, User: r.user}
 	switch {
-	case r.s.rules.Of(policy.ConsoleWrite).Allows(r.who, targetOf(n)):
+	case r.s.rules.Of(policy.ConsoleWrite).Allows(r.who, targetOf(n)) && r.mayType(n):
 		a.Mode, a.MayWrite = stream.Write, true
 	case r.s.rules.Of(policy.ConsoleRead).Allows(r.who, targetOf(n)):
 		a.Mode = stream.Read
 	}
 	return a
+}
+
+// mayType reports whether the caller's access rules allow input. A console is opened by GET, and a rule for that must not be enough to type.
+func (r *request) mayType(n *node.Node) bool {
+	return r.mayCall(post, "/v1/x/nodes/", n.UUID, n.Name, "/console")
 }
 
 // reauthorizer returns a check for a connection that outlives its request: the credentials must still be valid, and give at

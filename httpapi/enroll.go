@@ -11,6 +11,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/internal/router"
 	"ferrite/httpapi/wire"
@@ -123,11 +124,14 @@ func (r *request) enrollMachine(m *wire.Machine, manage bool) (err error) {
 
 // subrequest runs another route as the caller, with its policy and audit line, and returns the node that it changed.
 func (r *request) subrequest(method, path string, body map[string]any) (nodeUUID string, err error) {
+	if !r.calls.Allow(method, "/v1"+path) {
+		return "", refuse(node.Forbidden, "%s", auth.NoRuleFor(method, "/v1"+path))
+	}
 	encoded, err := json.Marshal(body)
 	if err != nil {
 		return "", err
 	}
-	sub := &request{s: r.s, ctx: &fasthttp.RequestCtx{}, version: wire.Version{Minor: wire.MaxMinor}, id: r.id, global: r.global, user: r.user, userID: r.userID, who: r.who}
+	sub := &request{s: r.s, ctx: &fasthttp.RequestCtx{}, version: wire.Version{Minor: wire.MaxMinor}, id: r.id, global: r.global, user: r.user, userID: r.userID, who: r.who, token: r.token}
 	sub.ctx.Init(&fasthttp.Request{}, r.ctx.RemoteAddr(), nil)
 	sub.ctx.Request.Header.SetMethod(method)
 	sub.ctx.Request.SetRequestURI("/v1" + path)

@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/google/uuid"
@@ -20,6 +21,7 @@ import (
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/internal/listcache"
 	"ferrite/httpapi/wire"
+	"ferrite/internal/keystone"
 	"ferrite/node"
 	"ferrite/policy"
 )
@@ -46,7 +48,10 @@ type request struct {
 	slot    limits.Slot
 	job     *jobCall // nil = a client sent it
 
-	who          policy.Principal // roles and scope of the caller
+	who          policy.Principal     // roles and scope of the caller
+	token        string               // the caller's Keystone token, "" = none, as in a bulk job; it must not be stored or logged
+	expires      time.Time            // of the token
+	calls        keystone.AccessRules // that the token is limited to
 	validator    validator
 	page         *listcache.LastPage // of a tagged list of nodes
 	parts        [][]byte            // the body of the answer, if it is sent as immutable parts

@@ -41,7 +41,7 @@ func (v *Validator) ask(ctx context.Context, text string) (Token, error) {
 		if own.err != nil {
 			return Token{}, fmt.Errorf("signing in with the account in keystone_authtoken: %w", own.err)
 		}
-		t, _, err := v.call(ctx, http.MethodGet, http.Header{"X-Auth-Token": {own.token}, "X-Subject-Token": {text}}, nil)
+		t, _, err := v.call(ctx, http.MethodGet, http.Header{"X-Auth-Token": {own.token}, "X-Subject-Token": {text}, "Openstack-Identity-Access-Rules": {"1"}}, nil)
 		switch {
 		case err == nil:
 			t.ServiceDomain = t.domain != "" && t.domain == own.domain
@@ -113,6 +113,9 @@ func parseToken(data []byte) (Token, error) {
 			User, Project named
 			Roles         []named
 			System        struct{ All bool }
+			Credential    struct {
+				Rules []accessRule `json:"access_rules"`
+			} `json:"application_credential"`
 		}
 	}
 	a := &answer.Token
@@ -120,6 +123,7 @@ func parseToken(data []byte) (Token, error) {
 		return Token{}, errors.New("the answer describes no token: wanted Identity API v3 at keystone_authtoken.auth_url")
 	}
 	t := Token{User: a.User.Name, UserID: a.User.ID, System: a.System.All, ProjectID: a.Project.ID, Project: a.Project.Name, Expires: a.ExpiresAt}
+	t.Rules = newAccessRules(a.Credential.Rules)
 	if a.Project.Domain != nil {
 		t.domain = a.Project.Domain.ID
 	}

@@ -23,6 +23,7 @@ var ErrInvalid = errors.New("the token is not valid")
 
 const (
 	maxCached      = 10_000           // valid tokens, and as many rejected ones
+	maxCachedRules = 16 << 10         // bytes; a token with more access rules is validated for every request
 	maxConnections = 16               // to Keystone
 	maxToken       = 4096             // bytes
 	rejectedFor    = 10 * time.Second // short: a Keystone replica may not know a new token yet
@@ -36,6 +37,7 @@ type Token struct {
 	ProjectID, Project string // "" = not scoped to a project
 	ServiceDomain      bool   // the project is in the same domain as the validator's own
 	Expires            time.Time
+	Rules              AccessRules // of its application credential
 
 	domain string // ID of the project's domain
 }
@@ -114,7 +116,7 @@ func (v *Validator) lookUp(key digest, text string) (Token, error) {
 	defer cancel()
 	t, err := v.ask(ctx, text)
 	switch {
-	case err == nil:
+	case err == nil && t.Rules.size() <= maxCachedRules:
 		v.valid.Add(key, cached{t, now.Add(v.cfg.CacheTime)})
 	case errors.Is(err, ErrInvalid):
 		v.rejected.Add(key, now.Add(min(rejectedFor, v.cfg.CacheTime)))

@@ -6,9 +6,11 @@ package auth
 import (
 	"fmt"
 	"net/netip"
+	"time"
 
 	"github.com/valyala/fasthttp"
 
+	"ferrite/internal/keystone"
 	"ferrite/node"
 	"ferrite/policy"
 )
@@ -17,6 +19,7 @@ import (
 type Credentials struct {
 	Header *fasthttp.RequestHeader // valid only during the call
 	From   netip.Addr
+	Path   []byte // as it was sent, without the query
 }
 
 // Caller is an authenticated sender.
@@ -26,6 +29,10 @@ type Caller struct {
 	UserID    string // "" = the name is unique by itself
 	Project   string // that the credentials are scoped to, for the audit log; an elevated Principal has none
 	Private   bool   // shared caches do not know these credentials, and must be told not to store the answer
+
+	Token   string               // from Keystone, "" = none; it must not be stored or logged
+	Expires time.Time            // of the token
+	Rules   keystone.AccessRules // the calls that the token is limited to
 }
 
 // Method authenticates requests. Its errors are *wire.Refusal.

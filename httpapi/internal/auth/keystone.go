@@ -21,11 +21,18 @@ import (
 )
 
 // errInvalidToken answers a missing or invalid token in Keystone's form.
-var errInvalidToken = &wire.Refusal{
-	Status: http.StatusUnauthorized, Text: "The request you have made requires authentication.",
-	Form: func(b []byte, status int, text string) []byte {
-		return fmt.Appendf(b, `{"error":{"code":%d,"title":"Unauthorized","message":%q}}`, status, text)
-	},
+var errInvalidToken = unauthorized("The request you have made requires authentication.")
+
+func unauthorized(text string) *wire.Refusal {
+	return &wire.Refusal{Status: http.StatusUnauthorized, Text: text, Form: func(b []byte, status int, text string) []byte {
+		b = fmt.Appendf(b, `{"error":{"code":%d,"title":"Unauthorized","message":`, status)
+		return append(wire.AppendString(b, text), "}}"...)
+	}}
+}
+
+// NoRuleFor explains why a token's access rules refuse a call.
+func NoRuleFor(method, path string) string {
+	return fmt.Sprintf("The application credential has no access rule for %s %.200s of the service baremetal. Create one that has this rule.", method, path)
 }
 
 // Keystone authenticates a request by its X-Auth-Token. The role service in serviceProject counts as a system member; "" is no project.
@@ -49,7 +56,8 @@ type tokens struct {
 }
 
 func (k *tokens) Authenticate(c Credentials) (Caller, error) {
-	t, err := k.validator.Validate(string(c.Header.Peek("X-Auth-Token")))
+	text := string(c.Header.Peek("X-Auth-Token"))
+	t, err := k.validator.Validate(text)
 	switch {
 	case errors.Is(err, keystone.ErrInvalid):
 		return Caller{}, errInvalidToken
@@ -58,11 +66,13 @@ func (k *tokens) Authenticate(c Credentials) (Caller, error) {
 			k.log.Warn("cannot validate Keystone tokens", "error", err)
 		}
 		return Caller{}, &wire.Refusal{Status: http.StatusServiceUnavailable, Text: "Keystone could not validate the token; the conductor's log says why. Try again later."}
+	case t.Rules.Limited() && !t.Rules.Allow(string(c.Header.Method()), string(c.Path)):
+		return Caller{}, unauthorized(NoRuleFor(string(c.Header.Method()), string(c.Path))) // 401, as from every OpenStack service
 	}
 	who := policy.Principal{System: t.System, Project: t.ProjectID}.WithRoles(t.Roles...)
 	// Project names are unique only within a domain, so the name alone must not elevate.
 	if who.Service && t.ServiceDomain && k.serviceProject != "" && t.Project == k.serviceProject {
 		who = policy.Principal{System: true, Role: policy.Member}
 	}
-	return Caller{Principal: who, User: t.User, UserID: t.UserID, Project: t.ProjectID}, nil
+	return Caller{Principal: who, User: t.User, UserID: t.UserID, Project: t.ProjectID, Token: text, Expires: t.Expires, Rules: t.Rules}, nil
 }

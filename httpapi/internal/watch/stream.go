@@ -28,13 +28,19 @@ type stream struct {
 	topic     *Topic
 	framing   framing
 	requestID string
+	life      time.Duration
 	at        node.Rev      // the client has every change up to here
 	failure   *wire.Refusal // why the watch ends, nil = the client may just resume
 }
 
-// Watch streams the changes after a revision to a request's connection, once its handler has returned.
-func (h *Hub) Watch(ctx *fasthttp.RequestCtx, conn *socket.Conn, project, requestID string, t *Topic, from node.Rev) error {
-	w := &stream{hub: h, conn: conn, topic: t, framing: eventStream{}, requestID: requestID, at: from}
+// Watch streams the changes after a revision to a request's connection, once its handler has returned. The watch ends when its
+// credentials expire; zero = they do not.
+func (h *Hub) Watch(ctx *fasthttp.RequestCtx, conn *socket.Conn, project, requestID string, t *Topic, from node.Rev, expires time.Time) error {
+	life := watchLife + rand.N(watchLife) //nolint:gosec // spreads reconnects
+	if !expires.IsZero() {
+		life = min(life, time.Until(expires))
+	}
+	w := &stream{life: life, hub: h, conn: conn, topic: t, framing: eventStream{}, requestID: requestID, at: from}
 	if _, _, ok := h.changes(t, from, from); !ok || from > h.cfg.Changes.Applied() { // after a read index, a future revision is of another cluster
 		w.failure = errNotHeld(from)
 	}
@@ -52,7 +58,7 @@ func (h *Hub) Watch(ctx *fasthttp.RequestCtx, conn *socket.Conn, project, reques
 
 func (w *stream) serve(in io.Reader) {
 	defer socket.Recover(w.hub.cfg.Logger, "panic in a watch", "request_id", w.requestID)
-	ctx, cancel := context.WithTimeout(w.hub.life, watchLife+rand.N(watchLife)) //nolint:gosec // spreads reconnects
+	ctx, cancel := context.WithTimeout(w.hub.life, w.life)
 	defer cancel()
 	context.AfterFunc(ctx, func() { time.AfterFunc(socket.FarewellTime, func() { _ = w.conn.Close() }) }) // ends a blocked write
 	var reader sync.WaitGroup

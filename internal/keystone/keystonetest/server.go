@@ -34,6 +34,7 @@ type grant struct {
 	domain  string // of the user, "" = the default one
 	scoped  bool
 	expires time.Time
+	rules   []object // access rules of its application credential
 }
 
 type object = map[string]any
@@ -73,6 +74,25 @@ func (s *Server) Namesake(user, domain string) string {
 	g.domain = domain
 	s.tokens.Store(token, g)
 	return token
+}
+
+// Limited issues a token of an application credential with access rules for the bare metal service, such as "GET /v1/nodes/*".
+func (s *Server) Limited(user string, calls ...string) string {
+	token := s.Token(user)
+	g, _ := s.find(token)
+	for _, call := range calls {
+		method, path, _ := strings.Cut(call, " ")
+		g.rules = append(g.rules, object{"service": "baremetal", "method": method, "path": path})
+	}
+	s.tokens.Store(token, g)
+	return token
+}
+
+// Expire sets the time at which a token expires.
+func (s *Server) Expire(token string, at time.Time) {
+	g, _ := s.find(token)
+	g.expires = at
+	s.tokens.Store(token, g)
 }
 
 // Revoke revokes all tokens of a user.
@@ -130,11 +150,14 @@ func (s *Server) signIn(w http.ResponseWriter, r *http.Request) {
 
 func (s *Server) validate(w http.ResponseWriter, r *http.Request) {
 	s.Validations.Add(1)
+	subject, _ := s.find(r.Header.Get("X-Subject-Token"))
 	switch caller, ok := s.find(r.Header.Get("X-Auth-Token")); {
 	case !ok:
 		fail(w, http.StatusUnauthorized)
 	case !caller.scoped || !strings.HasPrefix(caller.user, "service@"):
 		fail(w, http.StatusForbidden)
+	case subject.rules != nil && r.Header.Get("OpenStack-Identity-Access-Rules") == "": // the service would not enforce them
+		fail(w, http.StatusNotFound)
 	default:
 		s.describe(w, http.StatusOK, r.Header.Get("X-Subject-Token"))
 	}
@@ -150,6 +173,9 @@ func (s *Server) describe(w http.ResponseWriter, status int, token string) {
 		return object{"id": name + "-id", "name": name, "domain": object{"id": "default", "name": "Default"}}
 	}
 	body := object{"methods": []string{"password"}, "user": named(g.user), "expires_at": g.expires.UTC().Format("2006-01-02T15:04:05.000000Z")}
+	if g.rules != nil {
+		body["application_credential"] = object{"id": "credential-id", "access_rules": g.rules}
+	}
 	if g.domain != "" {
 		body["user"] = object{"id": g.domain + "-id", "name": g.user, "domain": object{"id": g.domain, "name": g.domain}}
 	}
