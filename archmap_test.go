@@ -14,7 +14,7 @@ type place struct {
 // contracts: a caller that uses a contract must not know its implementation.
 var (
 	rules     = []string{"node", "inventory"}
-	contracts = append([]string{"bmc", "command", "console/stream", "deploy/agent", "httpapi/wire", "notify", "persistence", "policy", "selector"}, rules...)
+	contracts = append([]string{"bmc", "command", "console/stream", "deploy/agent", "httpapi/wire", "internal/openstack", "notify", "persistence", "policy", "selector"}, rules...)
 	parts     = append([]string{
 		"actors",
 		"bulk",
@@ -41,6 +41,8 @@ var house = map[string]place{
 	"node":      {0, nil, "the rules of a node: pure, so that they can be replayed and told as stories"},
 	"inventory": {0, []string{"node"}, "the rules of what hangs on a node; it speaks node's words"},
 	"policy":    {0, nil, "who may do what: roles and projects, without HTTP or Keystone"},
+
+	"internal/openstack": {0, nil, "sign-in, catalog and retries for any service of a cloud; it knows no nodes"},
 
 	"bmc":                    {1, rules, "what we ask of a BMC, about a node"},
 	"bmc/bmctest":            {1, append([]string{"bmc"}, rules...), "the suite of all drivers knows the contract, no driver"},
@@ -114,7 +116,7 @@ var house = map[string]place{
 
 	"deploy/bootserver": {2, append([]string{"deploy/boot", "deploy/image"}, contracts...), "answers machines and BMCs from the replica, as httpapi answers users"},
 
-	"internal/drivers": {3, []string{"bmc", "bmc/fake", "bmc/ipmi", "bmc/redfish", "deploy/direct", "node"}, "the list of drivers; the conductor sees their descriptors only"},
+	"internal/drivers": {3, []string{"bmc", "bmc/fake", "bmc/ipmi", "bmc/redfish", "deploy/direct", "internal/openstack", "node"}, "the list of drivers; the conductor sees their descriptors only"},
 
 	"conductor": {3, parts, "wires all parts; the only one that knows them all, and no simulator"},
 

@@ -30,6 +30,9 @@ var fileNames = map[string]string{
 	"nats_htpasswd_file":              "nats-htpasswd",
 	"keystone_authtoken.cafile":       "keystone-ca.pem",
 	"nova.cafile":                     "nova-ca.pem",
+	"glance.cafile":                   "glance-ca.pem",
+	"neutron.cafile":                  "neutron-ca.pem",
+	"cinder.cafile":                   "cinder-ca.pem",
 	"inspector.known_accelerators":    "accelerators.yaml",
 	"inspection_rules.built_in_rules": "inspection-rules.yaml",
 

@@ -4,6 +4,7 @@
 package config
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
@@ -25,14 +26,20 @@ type field struct {
 	keys []string // of settings, or megabyte
 }
 
-// fields are those of a struct and of the structs in it that have a tag. Pointers are not followed.
-func fields(v reflect.Value) (all []field) {
+// fields are those of a struct and of the structs in it that have a tag. Pointers are not followed. A key that begins with a dot lies
+// in the section that an enclosing field names, and is left out if that section has no such setting.
+func fields(v reflect.Value, section string) (all []field) {
 	for i := range v.NumField() {
 		t := v.Type().Field(i)
-		if text, ok := t.Tag.Lookup(tag); ok {
+		switch text, ok := t.Tag.Lookup(tag); {
+		case strings.HasPrefix(text, "."):
+			if _, known := Find(section + text); known {
+				all = append(all, field{v.Field(i), []string{section + text}})
+			}
+		case ok:
 			all = append(all, field{v.Field(i), strings.Split(text, times)})
-		} else if t.IsExported() && t.Type.Kind() == reflect.Struct {
-			all = append(all, fields(v.Field(i))...)
+		case t.IsExported() && t.Type.Kind() == reflect.Struct:
+			all = append(all, fields(v.Field(i), cmp.Or(t.Tag.Get("section"), section))...)
 		}
 	}
 	return all
@@ -53,7 +60,7 @@ func (f field) every(holds func(Option) bool) bool {
 //	MaxWaiting int   `setting:"max_waiting_requests"`
 //	HeldBytes  int64 `setting:"api.max_held_mb*MB"`
 func (c *Config) Fill(to any) {
-	for _, f := range fields(reflect.ValueOf(to).Elem()) {
+	for _, f := range fields(reflect.ValueOf(to).Elem(), "") {
 		c.fill(f)
 	}
 }
@@ -62,6 +69,9 @@ func (c *Config) fill(f field) {
 	switch f.Kind() {
 	case reflect.String:
 		f.SetString(c.String(f.keys[0]))
+		if o, _ := Find(f.keys[0]); c.unset(o) {
+			f.SetZero()
+		}
 	case reflect.Bool:
 		f.SetBool(c.Bool(f.keys[0]))
 	case reflect.Slice:
@@ -114,7 +124,7 @@ func Defaults[T any](of T) T {
 
 // Complete fills the struct's zero fields with their defaults, unless 0 is a valid value of the setting.
 func Complete[T any](of T) T {
-	for _, f := range fields(reflect.ValueOf(&of).Elem()) {
+	for _, f := range fields(reflect.ValueOf(&of).Elem(), "") {
 		if f.IsZero() && f.every(func(o Option) bool { least, _ := duration(o.Min); return least > 0 }) {
 			defaults().fill(f)
 		}
@@ -124,8 +134,8 @@ func Complete[T any](of T) T {
 
 // Reloaded merges a reload into a struct that is in use: reloadable settings come from next, all other fields from now.
 func Reloaded[T any](now, next T) T {
-	from := fields(reflect.ValueOf(&next).Elem())
-	for i, f := range fields(reflect.ValueOf(&now).Elem()) {
+	from := fields(reflect.ValueOf(&next).Elem(), "")
+	for i, f := range fields(reflect.ValueOf(&now).Elem(), "") {
 		if f.every(func(o Option) bool { return o.Reload != "" }) {
 			f.Set(from[i].Value)
 		}

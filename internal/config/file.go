@@ -144,9 +144,6 @@ var aliases = []alias{
 	}},
 	{key: "http_basic_auth_user_file", is: "htpasswd_file"},
 	{key: "api.public_endpoint", is: "public_endpoint"},
-	{key: "nova.user_name", is: "nova.username"},
-	{key: "nova.tenant_name", is: "nova.project_name"},
-	{key: "nova.tenant_id", is: "nova.project_id"},
 }
 
 // inFile finds the option that a key of a file sets, ignoring case.

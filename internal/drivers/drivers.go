@@ -9,6 +9,7 @@ import (
 	"ferrite/bmc/ipmi"
 	"ferrite/bmc/redfish"
 	"ferrite/deploy/direct"
+	"ferrite/internal/openstack"
 	"ferrite/node"
 )
 
@@ -19,6 +20,12 @@ type Config struct {
 	Redfish   redfish.Config
 	Fake      fake.Config
 	Direct    direct.Config // agents that install and clean machines
+
+	Glance openstack.Account `section:"glance"`
+
+	Neutron openstack.Account `section:"neutron"`
+
+	Cinder openstack.Account `section:"cinder"`
 
 	Extra []bmc.Descriptor // drivers that are not built in; they follow the others
 }

@@ -47,6 +47,9 @@ func InspectFiles(s *config.Config) []FileCheck {
 		{"tls_cert", textfile.Unread},
 		{"trait_based_networking_config_file", func(file string) ([]textfile.Remark, error) { return nil, conductor.CheckNetworkTraits(file) }},
 		{"nova.cafile", textfile.Unread},
+		{"glance.cafile", textfile.Unread},
+		{"neutron.cafile", textfile.Unread},
+		{"cinder.cafile", textfile.Unread},
 		{"tftp_listen", func(string) ([]textfile.Remark, error) {
 			return nil, conductor.CheckBootPrograms(s.Strings("boot_folders"))
 		}},

@@ -1,0 +1,70 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package config
+
+import "slices"
+
+// Services are the sections of the OpenStack services that Ferrite calls.
+var Services = []string{"nova", "glance", "neutron", "cinder"}
+
+// serviceOptions returns the settings that each of those sections has. Nova's callback is no part of a flow, and has its own retries.
+func serviceOptions(section, name, endpoint string) []Option {
+	const hidden = "; better in the file or the environment than in a flag"
+	const byID = "the same by its id, which goes before the name"
+	all := []Option{
+		{Key: "auth_type", Kind: Enum, Default: "password", Allowed: []string{"password", "v3password", "v3applicationcredential", "none"}, Help: "how to sign in for " + name},
+		{Key: "auth_url", Kind: String, Help: "Keystone (API v3), like https://keystone.example:5000; without it or endpoint_override, " + name + " is not called"},
+		{Key: "username", Kind: String, Help: "user at Keystone"},
+		{Key: "user_id", Kind: String, Help: byID},
+		{Key: "password", Kind: String, Exact: true, Help: "its password" + hidden},
+		{Key: "user_domain_name", Kind: String, Default: "Default", OptIn: true, Help: "domain of the user"},
+		{Key: "user_domain_id", Kind: String, Help: byID},
+		{Key: "project_name", Kind: String, Help: "project of the token"},
+		{Key: "project_id", Kind: String, Help: byID},
+		{Key: "project_domain_name", Kind: String, Default: "Default", OptIn: true, Help: "domain of the project"},
+		{Key: "project_domain_id", Kind: String, Help: byID},
+		{Key: "default_domain_name", Kind: String, Help: "domain of user and project, where theirs are not set"},
+		{Key: "default_domain_id", Kind: String, Help: byID},
+		{Key: "system_scope", Kind: String, Help: "all: without a project, the token is scoped to the system"},
+		{Key: "application_credential_id", Kind: String, Help: "for auth_type v3applicationcredential, which needs neither password nor project"},
+		{Key: "application_credential_name", Kind: String, Help: "the same by its name, with username"},
+		{Key: "application_credential_secret", Kind: String, Exact: true, Help: "its secret" + hidden},
+		{Key: "region_name", Kind: String, Help: "region of " + name + " in the catalog (default: any)"},
+		{Key: "valid_interfaces", Kind: List, Default: "internal,public", Help: "interfaces of " + name + " in the catalog, best first"},
+		{Key: "endpoint_override", Kind: String, Help: name + " itself, like " + endpoint + ", instead of the catalog's"},
+		{Key: "cafile", Kind: String, Help: "certificates of " + name + "'s and Keystone's CA (PEM; default: the system's)"},
+		{Key: "insecure", Kind: Bool, Default: "false", Help: "do not check their certificates"},
+		{Key: "timeout", Kind: Duration, Default: "10s", Min: "100ms", Help: "how long " + name + " or Keystone may take to answer"},
+	}
+	if section == "nova" {
+		all = slices.DeleteFunc(all, func(o Option) bool { return o.Key == "user_id" || o.Key == "system_scope" })
+		for i := range all {
+			all[i].OptIn = false
+		}
+	} else {
+		all[len(all)-1].Default = "45s"
+		all = append(all,
+			Option{Key: "retry_timeout", Kind: Duration, Default: "600s", Min: "100ms", Help: "how long one part of a flow keeps trying to reach " + name + " before the flow fails"},
+			Option{Key: "max_calls", Kind: Int, Default: "32", Min: "1", Help: "calls to " + name + " that a conductor makes at a time"})
+	}
+	for i := range all {
+		all[i].Key = section + "." + all[i].Key
+	}
+	return all
+}
+
+func init() {
+	at := slices.IndexFunc(Options, func(o Option) bool { return o.Key == "nova.send_power_notifications" })
+	Options = slices.Insert(Options, at+1, slices.Concat(
+		serviceOptions("nova", "Nova", "http://nova.example:8774/v2.1"),
+		serviceOptions("glance", "Glance", "http://glance.example:9292"),
+		serviceOptions("neutron", "Neutron", "http://neutron.example:9696"),
+		serviceOptions("cinder", "Cinder", "http://cinder.example:8776/v3"),
+	)...)
+	for _, section := range Services {
+		for old, key := range map[string]string{"user_name": "username", "tenant_name": "project_name", "tenant_id": "project_id"} {
+			aliases = append(aliases, alias{key: section + "." + old, is: section + "." + key})
+		}
+	}
+}

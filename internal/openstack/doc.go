@@ -1,0 +1,23 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package openstack calls the services of an OpenStack cloud: it signs in, finds a service in the catalog, renews the token and retries.
+//
+// # Usage
+//
+//	neutron, err := openstack.New(openstack.Network, account)
+//	ctx, cancel := neutron.Deadline(ctx)
+//	defer cancel()
+//	err = neutron.Do(ctx, openstack.Call{Method: http.MethodGet, Path: "ports/" + url.PathEscape(id)}, &answer)
+//
+// The packages below it know the calls of one service each.
+//
+// # Concurrency
+//
+// A [Service] is safe for concurrent use. Its calls share one token, and wait for a place if too many are under way.
+//
+// # Failure
+//
+// An [Error] names the service, the call and the answer, and contains neither tokens nor passwords. A [Temporary] one is returned only
+// when the context has ended, or for a call that must not be repeated blindly.
+package openstack
