@@ -1,0 +1,17 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package simcloud is a small OpenStack cloud for tests and benches: servers shaped like Keystone, Glance, Neutron and Cinder, with faults.
+//
+//	cloud := simcloud.Start(t) // on loopback; New gives an http.Handler, and Client reaches it without a socket
+//	network := cloud.AddNetwork(simcloud.Network{Name: "provisioning", Physnet: "physnet1"})
+//	cloud.Inject(simcloud.Fault{Route: "POST ports", Lost: true})
+//	... // sign in at cloud.AuthURL() as ServiceUser, with Password, in ServiceProject
+//	writes := cloud.Count(simcloud.Neutron, "POST ports", "PUT ports/{id}")
+//
+// It shares no code with the clients, so that each checks the other. Answers, errors and default policies follow Keystone 22, Glance 25
+// and Neutron 21 with ML2. As there, nothing prevents a switch port from being bound in two networks; [Cloud.Conflicts] reports it.
+//
+// All methods are safe for concurrent use, and return copies. Each call takes effect at once, under one lock. Hooks and the delays
+// of faults run outside that lock. All time comes from package time, so a cloud that is made in a synctest bubble uses its clock.
+package simcloud
