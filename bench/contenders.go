@@ -48,6 +48,21 @@ func (r *Report) contenders() (out []dots) {
 	return out
 }
 
+// goalChart shows how much of its limit each goal has used, so that a run without contenders has a picture too.
+func (r *Report) goalChart() []dots {
+	d, used := dots{figure: "percent_of_limit", title: r.Bench + ", goals"}, &Report{}
+	for _, g := range r.Goals {
+		if s := g.Measured.times(100 / g.AtMost); s.Min > 0 {
+			used.row(g.What, "").set(d.figure, s.Min).set(d.figure, s.Median).set(d.figure, s.Max)
+		}
+	}
+	if used.sum(); len(used.Results) == 0 {
+		return nil
+	}
+	d.rows = used.Results
+	return []dots{d}
+}
+
 // Draw writes the chart as SVG and PNG; both names begin with base.
 func (d dots) Draw(base string) error {
 	p, err := d.plot()

@@ -260,7 +260,7 @@ func (r *Report) Save(dir, beside string) (string, error) {
 			return "", err
 		}
 	}
-	for _, d := range r.contenders() {
+	for _, d := range append(r.contenders(), r.goalChart()...) {
 		if err := d.Draw(base); err != nil {
 			return "", err
 		}
