@@ -85,6 +85,7 @@ type Fault struct {
 	Late          <-chan struct{} // the connection breaks at once, or Status is answered; the call takes effect when this is closed
 	Cut           int             // the connection breaks after this many bytes of the answer's body
 	FailBinding   bool            // Neutron answers with success, and the port has binding:vif_type binding_failed
+	PageSize      int             // Neutron's list has at most this length, and links to the next page
 }
 
 // fault is a Fault with the number of calls that have matched it.

@@ -131,7 +131,7 @@ func TestNeutronBindsPortsAndRefusesWhatTheRealOneRefuses(t *testing.T) {
 		second := `{"port":{"network_id":"` + other.ID + `",` + binding + `}}`
 		admin.want(201, "", "POST", ports, second)
 		admin.want(409, "MacAddressInUse", "POST", ports, second)
-		assert.Equal(t, []string{"switch port s/1 of n was bound in cleaning while it was bound in tenant"}, cloud.Conflicts())
+		assert.Equal(t, []string{"the card 52:54:00:00:00:01 of n was bound in cleaning while it was bound in tenant"}, cloud.Conflicts())
 		admin.want(200, `"binding:vif_type":"unbound"`, "PUT", path, `{"port":{"binding:host_id":"","binding:profile":{}}}`)
 		admin.want(200, `"mac_address":"fa:16:3e`, "PUT", path, `{"port":{"mac_address":null}}`)
 	})

@@ -148,7 +148,7 @@ func (c *Cloud) read(r *request, k collection) answer {
 	if marker := r.Query.Get("marker"); marker != "" && k.path == "ports" && c.neutron.ports[marker] == nil {
 		return notFound(k.kind, marker)
 	}
-	views, next := page(views, r.Query, c.neutron.pageSize)
+	views, next := page(views, r.Query, cmp.Or(r.fault.PageSize, c.neutron.pageSize))
 	for i, v := range views {
 		views[i] = pick(v, r.Query["fields"])
 	}
@@ -158,6 +158,14 @@ func (c *Cloud) read(r *request, k collection) answer {
 		body[name+"_links"] = []object{{"rel": "next", "href": link}, {"rel": "previous", "href": link + "&page_reverse=True"}}
 	}
 	return reply(http.StatusOK, body)
+}
+
+// admits applies one of a request's filters before a view is built, which is costly when a bench has many resources.
+func (r *request) admits(key, value string) bool {
+	if len(r.args) > 0 {
+		return key != "id" || value == r.args[0]
+	}
+	return !r.Query.Has(key) || among(value, r.Query[key])
 }
 
 // among compares as Neutron's database does, without regard to case.
@@ -212,7 +220,7 @@ func provider(physnet string) object {
 
 func (n *neutron) networkViews(r *request) (views []object) {
 	for _, network := range n.networks {
-		if !network.visibleTo(r.token) {
+		if !network.visibleTo(r.token) || !r.admits("id", network.ID) || !r.admits("name", network.Name) {
 			continue
 		}
 		subnets := []string{}
@@ -242,6 +250,9 @@ func (n *neutron) networkViews(r *request) (views []object) {
 func (n *neutron) subnetViews(r *request) (views []object) {
 	for _, network := range n.networks {
 		for _, s := range network.Subnets {
+			if !network.visibleTo(r.token) || !r.admits("id", s.ID) || !r.admits("network_id", network.ID) {
+				continue
+			}
 			prefix := netip.MustParsePrefix(s.CIDR)
 			v := owned(s.ID, network.Name, network.Project)
 			maps.Copy(v, object{
@@ -254,9 +265,7 @@ func (n *neutron) subnetViews(r *request) (views []object) {
 			if len(network.Segments) > 0 && r.token.has("admin") {
 				v["segment_id"] = orNull(s.SegmentID)
 			}
-			if network.visibleTo(r.token) {
-				views = append(views, v)
-			}
+			views = append(views, v)
 		}
 	}
 	return views

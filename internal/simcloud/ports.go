@@ -146,7 +146,7 @@ func (c *Cloud) DeletePort(id string) { c.locked(func() { delete(c.neutron.ports
 // SetActiveAfter sets how long ports that are bound from now on stay DOWN. The default is 20 ms; if d is negative, they stay DOWN.
 func (c *Cloud) SetActiveAfter(d time.Duration) { c.locked(func() { c.neutron.activeAfter = d }) }
 
-// Conflicts describes each binding so far that put a switch port into a second network.
+// Conflicts describes each binding so far that put a host's switch port, or its MAC address, into a second network.
 func (c *Cloud) Conflicts() []string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -205,12 +205,13 @@ func (c *Cloud) bind(p *Port, fail bool) (tried bool) {
 		return true
 	}
 	p.VIFType = bound
-	for _, link := range p.Links() {
-		for _, other := range n.ports {
-			if other.Host == p.Host && other.Bound() && other.NetworkID != p.NetworkID && slices.Contains(other.Links(), link) {
-				n.conflicts = append(n.conflicts, fmt.Sprintf("switch port %s of %s was bound in %s while it was bound in %s",
-					link, p.Host, n.networks[p.NetworkID].Name, n.networks[other.NetworkID].Name))
-			}
+	for _, other := range n.ports {
+		if other.Host != p.Host || !other.Bound() || other.NetworkID == p.NetworkID {
+			continue
+		}
+		if strings.EqualFold(other.MAC, p.MAC) || slices.ContainsFunc(p.Links(), func(link string) bool { return slices.Contains(other.Links(), link) }) {
+			n.conflicts = append(n.conflicts, fmt.Sprintf("the card %s of %s was bound in %s while it was bound in %s",
+				p.MAC, p.Host, n.networks[p.NetworkID].Name, n.networks[other.NetworkID].Name))
 		}
 	}
 	if binding := p.binding; n.activeAfter >= 0 {
@@ -235,10 +236,8 @@ func (n *neutron) portViews(r *request) (views []object) {
 	if len(r.args) > 0 {
 		ports = map[string]*Port{"": n.ports[r.args[0]]}
 	}
-	// These filters come first, because a view is costly and a bench has many ports.
-	passes := func(key, value string) bool { return !r.Query.Has(key) || among(value, r.Query[key]) }
 	for _, p := range ports {
-		if p != nil && n.sees(r.token, p) && passes("mac_address", p.MAC) && passes("binding:host_id", p.Host) && passes("device_id", p.DeviceID) {
+		if p != nil && r.admits("mac_address", p.MAC) && r.admits("binding:host_id", p.Host) && r.admits("device_id", p.DeviceID) && n.sees(r.token, p) {
 			views = append(views, p.view(r.token))
 		}
 	}
