@@ -51,7 +51,9 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 	x.RamdiskInvalid = f.ramdiskInvalid(n, bmc.RamdiskValidator.ValidateRamdisk)
 	if p, ok := m.(node.SetProvision); ok {
 		asked := p.Asked(f.Detected(n))
-		if d := f.driver(asked, "deploy"); d != nil && d.Image != nil {
+		if x.Volumes = f.volumes(asked); x.Volumes.Root != "" {
+			x.ImageInvalid = text(f.skills.CheckBootMode(asked))
+		} else if d := f.driver(asked, "deploy"); d != nil && d.Image != nil {
 			x.ImageInvalid, x.CachesImage = text(d.Image.ValidateImage(asked)), d.Image.CachesImage(asked)
 		}
 		x.InspectInvalid, x.RescueInvalid = f.agentInvalid(n, "inspect"), f.agentInvalid(n, "rescue")
@@ -63,6 +65,9 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 			x.PartsInvalid = cmp.Or(f.flowInvalid(asked, "network", flow), f.flowInvalid(asked, "storage", flow))
 		}
 		x.Templates, x.TemplateInvalid = f.templates(n)
+	}
+	if _, ok := m.(node.SetPower); ok {
+		x.Volumes = f.volumes(n)
 	}
 	if _, ok := m.(node.SetConsole); ok {
 		x.ConsoleInvalid = f.infoInvalid(n, "console")
@@ -93,6 +98,19 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 		}
 	}
 	return x
+}
+
+// volumes asks the node's storage driver. A volume replaces only an image that an agent would write.
+func (f *Fleet) volumes(n *node.Node) node.Volumes {
+	d := f.driver(n, "storage")
+	if d == nil || d.Volumes == nil {
+		return node.Volumes{}
+	}
+	v := d.Volumes(n, f.records(n.UUID))
+	if k := f.skills.Of(n, "deploy"); !k.Agent || k.Netboot {
+		v.Root = ""
+	}
+	return v
 }
 
 // Detected returns the node with the deploy interface that would install its instance.

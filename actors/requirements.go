@@ -59,7 +59,7 @@ func (f *Fleet) validity(n *node.Node, kind string, x node.Facts) node.Validity 
 		return node.Validity{OK: true}
 	case kind == "deploy" && f.skills.Of(n, kind).Pretends:
 		return node.Validity{OK: true, Reason: node.UntouchedWarning}
-	case (kind == "boot" || kind == "deploy") && f.skills.Of(n, "deploy").Netboot:
+	case (kind == "boot" || kind == "deploy") && (f.skills.Of(n, "deploy").Netboot || x.Volumes.Root != ""):
 		return bad(x.ImageInvalid)
 	case kind == "boot" && f.skills.Of(n, "deploy").Agent: // conductors serve what it boots, or the site does
 		return bad(cmp.Or(x.RamdiskInvalid, f.ramdiskInvalid(n, bmc.RamdiskValidator.ValidateBoot)))
@@ -149,7 +149,9 @@ func (f *Fleet) Missing(ctx context.Context, n *node.Node, verb string) error {
 		}
 	case "active", "deploy", "rebuild":
 		install, n = true, f.Detected(n)
-		d = f.cfg.Drivers[n.Interfaces["deploy"]]
+		if d = f.cfg.Drivers[n.Interfaces["deploy"]]; f.volumes(n).Root != "" { // it needs neither an agent nor an image
+			return nil
+		}
 	case "clean", "service":
 		boots = true
 	case "provide", "deleted", "undeploy":
@@ -157,6 +159,14 @@ func (f *Fleet) Missing(ctx context.Context, n *node.Node, verb string) error {
 	}
 	if (install || boots) && d != nil && d.Image != nil && (install && d.Skills.Netboot || d.Ramdisk.ValidateRamdisk(n) == nil) {
 		return d.Image.CheckSources(ctx, n, install)
+	}
+	return nil
+}
+
+// CheckVolume refuses a volume that a project may not attach to a node.
+func (f *Fleet) CheckVolume(ctx context.Context, n *node.Node, id, project string) error {
+	if d := f.driver(n, "storage"); d != nil && d.CheckVolume != nil {
+		return d.CheckVolume(ctx, id, project)
 	}
 	return nil
 }

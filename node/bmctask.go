@@ -260,7 +260,7 @@ func (i *Intent) AtMostOnce() bool { return i.Class == Once && (i.StaysOn || !i.
 func (s *step) noteLateBoot() {
 	done, ok := s.msg.(Done)
 	i := s.old.Intent
-	if !ok || i == nil || done.Already || done.ReadErr != "" {
+	if !ok || i == nil || i.preparesPower() || done.Already || done.ReadErr != "" {
 		return
 	}
 	rebooted := i.IsPowerAction() && i.Target.Final() == PowerOn && done.Err == "" && done.State == PowerOn

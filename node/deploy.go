@@ -5,6 +5,7 @@ package node
 
 import (
 	"cmp"
+	"slices"
 )
 
 func (s *step) startDeploy(op string, m SetProvision) error {
@@ -26,7 +27,7 @@ func (s *step) startDeploy(op string, m SetProvision) error {
 		n.InstanceInfo = With(n.InstanceInfo, "configdrive", m.Configdrive)
 	}
 	ramdisk := s.env.Facts.RamdiskInvalid
-	if s.markNetboot(); n.netboots() {
+	if s.markNetboot(); n.netboots() || n.rootVolume() != "" {
 		ramdisk = ""
 	}
 	if r := cmp.Or(ramdisk, s.env.Facts.ImageInvalid); r != "" && s.env.Facts.Drivers.Of(n, "deploy").Agent {
@@ -34,20 +35,55 @@ func (s *step) startDeploy(op string, m SetProvision) error {
 	}
 	s.pinBootMode()
 	s.forgetDisplaced()
-	return s.flow(m.fsmEvent(), Intent{Verb: verb, Steps: s.deploySteps(m.DeploySteps)})
+	return s.flow(m.fsmEvent(), Intent{Verb: verb, Agent: n.rootVolume() != "", Steps: s.deploySteps(m.DeploySteps)})
 }
 
-// ramdiskInstance is the key of driver_internal_info that marks an instance which lives in memory and boots from the network.
-const ramdiskInstance = "ramdisk_instance"
+// Keys of driver_internal_info that mark an instance which is not on the machine's disk.
+const (
+	ramdiskInstance = "ramdisk_instance" // true: it lives in memory
+	volumeInstance  = "volume_instance"  // the type of the volume that holds it
+)
 
-func (n *Node) netboots() bool { return n.DriverInternalInfo[ramdiskInstance] == true }
+// Keys of driver_internal_info that storage drivers need.
+const (
+	// VolumesDeployed is set by a deployment that has switched the machine off and begun to attach. The next deployment removes it.
+	VolumesDeployed = "volumes_deployed"
+	// VolumesInstance keeps the instance's UUID until the driver removes it: a failed tear down forgets the instance, but not its volumes.
+	VolumesInstance = "volumes_instance_uuid"
+)
+
+// Types of volumes. iPXE attaches an iSCSI volume at every boot; the firmware sees a Fibre Channel volume as a disk.
+const (
+	VolumeISCSI        = "iscsi"
+	VolumeFibreChannel = "fibre_channel"
+)
+
+// Volumes is what a storage driver says about a node's volumes.
+type Volumes struct {
+	Root    string // type of the volume that replaces an image; "" = the instance needs an image
+	Used    bool   // the node has volumes, or some may still be attached
+	Settled bool   // they were attached as they are recorded now
+}
+
+func (n *Node) rootVolume() string { return str(n.DriverInternalInfo[volumeInstance]) }
+
+// netboots reports whether the instance boots from the network, or from a CD, at every start.
+func (n *Node) netboots() bool { return n.RunsFromRamdisk() || n.rootVolume() == VolumeISCSI }
+
+// BootsVolume reports whether iPXE is to boot the machine from its iSCSI volume now. It never is while the volume may be detached.
+func (n *Node) BootsVolume() bool {
+	idle := []State{DeployFailed, Deleting, ErrorState, AdoptFailed, Manageable, Available, Enroll}
+	return n.rootVolume() == VolumeISCSI && !n.BootsAgent() && !slices.Contains(idle, n.ProvisionState) && flowOf[n.ProvisionState] != cleaning
+}
 
 // markNetboot records how the new instance boots.
 func (s *step) markNetboot() {
 	n := s.n
-	n.DriverInternalInfo = Without(n.DriverInternalInfo, ramdiskInstance)
+	n.DriverInternalInfo = Without(n.DriverInternalInfo, ramdiskInstance, volumeInstance, VolumesDeployed)
 	if s.env.Facts.Drivers.Of(n, "deploy").Netboot {
 		n.DriverInternalInfo = With(n.DriverInternalInfo, ramdiskInstance, true)
+	} else if root := s.env.Facts.Volumes.Root; root != "" {
+		n.DriverInternalInfo = With(n.DriverInternalInfo, volumeInstance, root)
 	}
 }
 
@@ -99,6 +135,11 @@ func (s *step) startTearDown(op string, _ SetProvision) error {
 	i, d := Intent{Verb: VerbTearDown}, s.env.Facts.Drivers
 	if installed := s.expectsAgent() && (d.Of(s.n, "deploy").Agent || !d.Serves(s.n, "deploy")); installed || s.agentWorks() || s.n.netboots() {
 		i.Steps, i.Agent = []StepSpec{{Step: stepEnd}}, true // the instance ends, also if there is no ramdisk to clean after it
+	} else if s.env.Facts.Volumes.Used { // they are detached only from a machine that is off
+		i.Steps = []StepSpec{{Interface: "power", Step: "power_off"}}
+	}
+	if s.env.Facts.Volumes.Used && s.n.InstanceUUID != "" {
+		s.n.DriverInternalInfo = With(s.n.DriverInternalInfo, VolumesInstance, s.n.InstanceUUID)
 	}
 	i.Steps = append(i.Steps, s.hookStep(TearDown, stepTearDown)...)
 	if err := s.flow("delete", i); err != nil {

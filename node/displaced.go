@@ -67,4 +67,4 @@ func (s *step) redisplace(device, url string) {
 }
 
 // RunsFromRamdisk reports whether the node's instance lives in memory, and boots from the network or a CD at every start.
-func (n *Node) RunsFromRamdisk() bool { return n.netboots() }
+func (n *Node) RunsFromRamdisk() bool { return n.DriverInternalInfo[ramdiskInstance] == true }

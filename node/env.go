@@ -97,6 +97,7 @@ type Facts struct {
 	CachesImage       bool            // SetProvision: the conductors fetch the image and serve it to the agent
 	PartsDiffer       error           // SetProvision: the refusal that names a conductor whose drivers declare other parts; nil = none does
 	PartsInvalid      string          // SetProvision: why the network or storage driver cannot serve this flow; "" = both can
+	Volumes           Volumes         // SetProvision and SetPower
 	Drivers           Drivers         // the drivers' other capabilities
 }
 

@@ -20,6 +20,7 @@ const (
 	RamdiskStays   = "@ramdisk stays"   // instead of AfterRamdisk: a rescue or an inspection is done with its agent, and leaves the machine on
 	TearDown       = "@tear down"       // the instance is being deleted; the node still names it, unless an earlier attempt has failed
 	AfterFailure   = "@after failure"   // a flow with an agent, but no tear down, has failed or was aborted; a failure here stops no later part
+	BeforePowerOn  = "@before power on" // a request switches on or reboots an active node with volumes; the machine may be running
 )
 
 // HookPart is a part that a network, storage or boot driver adds to the flows of its nodes. The driver's RunStep gets it under a permit
@@ -87,4 +88,35 @@ func (s *step) checkHooks(op, event string) error {
 	default:
 		return s.env.Facts.PartsDiffer
 	}
+}
+
+// powerSteps returns the steps that precede a power action. A running machine whose volumes are settled needs none.
+func (s *step) powerSteps(target PowerState) []StepSpec {
+	v := s.env.Facts.Volumes
+	if s.n.ProvisionState != Active || target.Final() != PowerOn || !v.Used || v.Settled && s.n.PowerState == PowerOn {
+		return nil
+	}
+	return s.hookStep(BeforePowerOn, stepPowerOn)
+}
+
+// preparesPower reports whether a power action still runs the drivers' parts.
+func (i *Intent) preparesPower() bool { return i.IsPowerAction() && len(i.Steps) > 0 }
+
+// powerPrepared continues with the next such part, or with the power action itself.
+func (s *step) powerPrepared(m Done) (Decision, error) {
+	i := s.n.Intent
+	if m.Err == "" {
+		if err := s.learn(m.Learned); err != nil {
+			m.Err = err.Error()
+		}
+	}
+	if m.Err != "" {
+		s.powerFailed(i.Target, fmt.Sprintf("Failed to change power state to '%s' by '%s': %s", PowerOn, i.Target, m.Err))
+		return s.commit()
+	}
+	if !s.nextPart(i) {
+		i.Steps, i.Agent, i.Netboot = nil, false, false
+	}
+	s.next(s.powerPhase(i))
+	return s.commit()
 }

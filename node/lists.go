@@ -24,7 +24,7 @@ var coreSteps = []StepSpec{
 func (s *step) deploySteps(wanted []StepSpec) []StepSpec {
 	steps := slices.Clone(coreSteps)
 	driver := s.env.Facts.Drivers.Of(s.n, "deploy")
-	inBand := s.agentWorks() && !driver.Netboot
+	inBand := s.agentWorks() && !driver.Netboot && s.n.rootVolume() == ""
 	if !inBand {
 		steps = steps[:1]
 	} else if driver.Install != nil {
@@ -50,7 +50,13 @@ func (s *step) deploySteps(wanted []StepSpec) []StepSpec {
 	plan := planWithout(steps)
 	steps = s.allowed(s.env.Policy.deployBan(), inOrder(slices.DeleteFunc(steps, func(st StepSpec) bool { return st.Priority <= 0 })))
 	if !inBand {
-		return s.withoutAgentSteps(steps)
+		steps = s.withoutAgentSteps(steps)
+		for k, st := range steps {
+			if st.is("deploy", "deploy") && !st.OnChildren && s.n.rootVolume() == VolumeFibreChannel {
+				steps[k] = StepSpec{Step: stepBack}
+			}
+		}
+		return steps
 	}
 	boots := slices.IndexFunc(steps, func(st StepSpec) bool { return st.Interface == "deploy" && st.Step == "deploy" })
 	return s.imageFirst(slices.Insert(steps, boots+1, plan))

@@ -21,6 +21,9 @@ func (m Done) apply(s *step) (Decision, error) {
 	if p, _ := i.part(); p.declared && m.Task != "" { // not every state can wait, and the next part relies on this one
 		m.Task, m.Err = "", "the driver has left it running: wanted it finished"
 	}
+	if i.preparesPower() { // the BMC was not asked, so the outcome says nothing about it
+		return s.powerPrepared(m)
+	}
 	if s.awaitsFileLocked(i, &m) {
 		return s.commit()
 	}
@@ -162,7 +165,7 @@ func (s *step) flowDone(m Done) (Decision, error) {
 func (s *step) clearInstance() {
 	n := s.n
 	n.InstanceInfo, n.InstanceUUID, n.InstanceName, n.AllocationUUID = map[string]any{}, "", "", ""
-	n.DriverInternalInfo = Without(n.DriverInternalInfo, "instance", "root_uuid_or_disk_id", "deploy_boot_mode", "is_whole_disk_image", ramdiskInstance, leftInRamdisk)
+	n.DriverInternalInfo = Without(n.DriverInternalInfo, "instance", "root_uuid_or_disk_id", "deploy_boot_mode", "is_whole_disk_image", ramdiskInstance, volumeInstance, leftInRamdisk)
 }
 
 // failFlow ends work on a provision state by event fail (spec flows.md section 1, Failure results). A clean or service

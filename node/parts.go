@@ -133,7 +133,7 @@ func (st StepSpec) switchesPower() bool {
 	return slices.ContainsFunc(builtIn[st.Step], func(id string) bool { return coreParts[id].power != "" })
 }
 
-// Steps of our own around those that an agent does. Only flows of nodes whose drivers declare parts for them have the last three.
+// Steps of our own around those that an agent does. Only flows of nodes whose drivers declare parts for them have the last four.
 const (
 	stepBoot     = "boot the agent"
 	StepPlan     = "ask the agent for its steps" // its driver runs it
@@ -142,6 +142,7 @@ const (
 	stepStay     = "leave the ramdisk running"
 	stepTearDown = "release the instance's resources"
 	stepCleanUp  = "clean up after the failure"
+	stepPowerOn  = "prepare the power on"
 )
 
 // agentSteps are the templates of our own steps, and of the deploy steps in a flow with an agent.
@@ -154,6 +155,7 @@ var agentSteps = map[string][]string{
 	"." + stepStay:                    {RamdiskStays},
 	"." + stepTearDown:                {"deploy.tear_down", TearDown},
 	"." + stepCleanUp:                 {AfterFailure},
+	"." + stepPowerOn:                 {BeforePowerOn},
 	"deploy.deploy":                   bootAgent,
 	"deploy.prepare_instance_boot":    {partLoader, partDisk},
 	"deploy.tear_down_agent":          {partTell, partShutdown, AfterRamdisk},

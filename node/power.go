@@ -87,7 +87,7 @@ func (s *step) openPower(target PowerState, timeout time.Duration, sync bool) {
 	if !sync {
 		s.notice(Notice{Action: "power_set", Status: Start, ToPower: target, Node: s.snap()})
 	}
-	s.begin(Intent{Verb: VerbPower, Phase: s.firstPhase(target), Target: target, Timeout: timeout, Sync: sync})
+	s.begin(Intent{Verb: VerbPower, Phase: s.firstPhase(target), Target: target, Timeout: timeout, Sync: sync, Steps: s.powerSteps(target)})
 }
 
 // firstPhase returns the first phase for a power target; a reboot continues with phaseOn.
@@ -108,7 +108,14 @@ func (s *step) firstPhase(target PowerState) string {
 	}
 }
 
-func (s *step) powerPhase(i *Intent) Effect { return powerEffect(i.Target, i.Phase, i.Timeout) }
+func (s *step) powerPhase(i *Intent) Effect {
+	if !i.preparesPower() {
+		return powerEffect(i.Target, i.Phase, i.Timeout)
+	}
+	e := s.nextStep(i)
+	e.Phase = i.Phase // version da067ff ignores the steps, and goes on with the phase
+	return e
+}
 
 // powerEffect is what a phase of a power action does. A chassis reset is the one that cannot be repeated (S12).
 func powerEffect(target PowerState, phase string, timeout time.Duration) Effect {

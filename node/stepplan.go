@@ -161,5 +161,6 @@ func (n *Node) BootsAgent() bool {
 	return i.pending(partAgent) && !i.pending(partOff)
 }
 
-// BootsInstance reports whether the machine is to boot the kernel and ramdisk of its instance_info now.
-func (n *Node) BootsInstance() bool { return n.netboots() && !n.BootsAgent() }
+// BootsInstance reports whether the machine is to get its instance from the boot server now: the kernel and ramdisk of its instance_info,
+// or the script that attaches its volume.
+func (n *Node) BootsInstance() bool { return n.RunsFromRamdisk() && !n.BootsAgent() || n.BootsVolume() }

@@ -28,6 +28,7 @@ type Ramdisk struct {
 	Fallback bool
 	Node     string // UUID; "" = its own disk
 	Params   Params
+	SAN      *SAN // it replaces the ramdisk; nil = none
 }
 
 // Part is a file that a machine boots.
@@ -95,12 +96,15 @@ func (h Handler) machine(w http.ResponseWriter, r *http.Request, text string) {
 		err = errors.New("there is no key to sign with")
 	}
 	var out string
-	if err == nil {
+	again := base + "/boot/mac/" + strings.ReplaceAll(card.String(), ":", "-")
+	if err == nil && ramdisk.SAN != nil {
+		out = ramdisk.SAN.script(again)
+	} else if err == nil {
 		at := base + "/boot/" + ramdisk.Node + "/" + Sign(keys[0], ramdisk.Node, time.Now().Add(goodFor)) + "/"
 		out, err = Script(at+string(Kernel), at+string(Initrd), ramdisk.Params)
 	}
 	if err != nil { // an error would send the machine on to its disk, for good
-		out = later(base+"/boot/mac/"+strings.ReplaceAll(card.String(), ":", "-"), err.Error())
+		out = later(again, err.Error())
 	}
 	script(w, out)
 }

@@ -47,6 +47,10 @@ func (s *Server) Ramdisk(ctx context.Context, mac, from string) (boot.Ramdisk, e
 	agent := n.BootsAgent()
 	s.Logger.Info("a machine has asked what to boot", "node", n.UUID, "mac", mac, "from", from, "agent", agent)
 	s.noteProgress(n, node.BootScript, from)
+	if n.BootsVolume() {
+		san, err := s.san(n)
+		return boot.Ramdisk{Node: n.UUID, SAN: san}, err
+	}
 	if !agent && !n.BootsInstance() {
 		return boot.Ramdisk{}, nil
 	}
@@ -63,7 +67,7 @@ func (s *Server) Open(ctx context.Context, uuid string, part boot.Part, from str
 	n, ok := store.Node(uuid)
 	if uuid == unknownMachine {
 		n = s.standIn()
-	} else if !ok || !n.BootsAgent() && !n.BootsInstance() {
+	} else if !ok || !n.BootsAgent() && !n.BootsInstance() || n.BootsVolume() {
 		n = nil
 	}
 	if n == nil {

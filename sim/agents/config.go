@@ -21,6 +21,8 @@ type Config struct {
 	Speed   float64           // divides the agents' pauses: between heartbeats, between retries and before power off
 	Faults  map[Fault]float64 // share of machines with each fault
 	Seed    int64
+
+	Storage func(Volume) error // judges a login to an iSCSI volume; nil = all succeed
 }
 
 // Defaults returns agents whose steps take no time and whose pauses match real ones.

@@ -76,6 +76,7 @@ type Ledger struct {
 	Commands      []Command  `json:"commands"`
 	Disk          *Disk      `json:"disk"`
 	RescueHash    string     `json:"rescue_hash,omitempty"` // of the rescue user's password, while the rescue system runs
+	Volumes       []Volume   `json:"volumes,omitempty"`     // while the system runs from the first of them
 }
 
 // Look returns the ledger of machine i.
@@ -85,7 +86,7 @@ func (f *Farm) Look(i int) Ledger {
 	defer m.mu.Unlock()
 	l := Ledger{
 		Index: i, MAC: m.mac(), State: cmp.Or(m.state, Off), Note: m.note, Boots: m.boots, Node: m.node, Heartbeats: m.beats, Refused: m.refused,
-		Fault: m.fault, RescueHash: m.rescueHash, Commands: append([]Command{}, m.told...),
+		Fault: m.fault, RescueHash: m.rescueHash, Volumes: m.volumes, Commands: append([]Command{}, m.told...),
 	}
 	if m.agent != nil {
 		l.StartedAt = new(m.agent.started)

@@ -53,6 +53,7 @@ type machine struct {
 	steps    int  // that were begun
 
 	rescueHash string
+	volumes    []Volume // that the running system has booted from
 }
 
 // Boot implements sim.Machines.
@@ -77,7 +78,7 @@ func (f *Farm) Off(i int) {
 func (m *machine) end(next State) int {
 	m.life++
 	m.endAgent()
-	m.state, m.note, m.rescueHash = next, "", ""
+	m.state, m.note, m.rescueHash, m.volumes = next, "", "", nil
 	return m.life
 }
 
@@ -128,6 +129,8 @@ func (m *machine) boot(life int, device string, try int) {
 		m.fromDisk(life, "given up: "+err.Error())
 	case r == nil:
 		m.fromDisk(life, "the boot server has nothing for "+m.mac())
+	case r.volumes != nil:
+		m.fromVolume(life, r.volumes)
 	case r.params["root"] == "/dev/ram0" && r.params["ipa-api-url"] == "":
 		m.moves(life, System, "runs from a ramdisk")
 	default:
@@ -174,6 +177,9 @@ func (m *machine) load(device string) (*ramdisk, error) {
 	from, err := url.Parse(where)
 	if err != nil {
 		return nil, err
+	}
+	if volumes := sanVolumes(string(script)); volumes != nil {
+		return &ramdisk{volumes: volumes}, f.logIn(volumes)
 	}
 	r, again := parse(string(script), from, m.mac())
 	if again {

@@ -12,6 +12,7 @@ import (
 type ramdisk struct {
 	kernel, initrd string
 	params         map[string]string // for the agent, on the kernel's command line
+	volumes        []Volume          // it boots the first of these instead
 }
 
 // parse reads an iPXE script as far as it matters here: the first kernel and the initrd after it. nil = it boots none; again = it
