@@ -70,6 +70,8 @@ type call struct {
 	proven bool        // a new login was tried on the BMC already
 	bare   bool        // its entry was too big: it goes without notices and history
 	steps  int         // how often it was stepped again after a conflict (S5)
+
+	shows *persistence.Key // the record that answers it once its operation has succeeded; nil = none
 }
 
 type reply struct {
@@ -93,7 +95,7 @@ type pending struct {
 	c     *call            // the request, nil for outcomes
 	o     *outcome         // the outcome, nil for requests
 	stamp permit.Stamp     // read before proposing (S9)
-	thing inventory.Change // it writes only something that belongs to the node; nil = the node
+	thing inventory.Change // what it does to something that belongs to the node; nil = it is about the node
 
 	tx   persistence.Tx   // the entry that was proposed last
 	rest []persistence.Tx // the entries that follow it, if the decision was split

@@ -23,6 +23,11 @@ func (a *nodeActor) thing(c actor.Context, q *call, m inventory.Belongs) {
 		a.wait(c, q, node.Decision{}, a.busyReading())
 		return
 	}
+	binds := a.f.skills.Of(a.n, "network").BindsVIFs()
+	if err := a.checkVIFSender(m, binds); err != nil {
+		q.answer(nil, err)
+		return
+	}
 	at := a.around()
 	change, err := m.Change(at)
 	if isLocked(err) {
@@ -55,6 +60,12 @@ func (a *nodeActor) thing(c actor.Context, q *call, m inventory.Belongs) {
 		Events: a.events(d.Notices),
 	}
 	addOutcome(&tx, key, d)
+	if binds {
+		if op, needed := inventory.VIFOperation(m, at, old.Value, d.Next); needed {
+			a.beginVIF(c, q, op, change, tx)
+			return
+		}
+	}
 	reply := d.Next
 	if d.Delete {
 		reply = nil

@@ -93,6 +93,7 @@ func (a *nodeActor) tx(d node.Decision) persistence.Tx {
 	tx.Put = append(tx.Put, persistence.Put{Key: key, Value: d.Node, Uniq: uniq(d.Node)})
 	a.allocation(&tx, d.Node)
 	a.vifs(&tx, d.Node)
+	a.editVIF(&tx, d)
 	withFindings(&tx, d.Findings)
 	return tx
 }
@@ -156,7 +157,7 @@ func (a *nodeActor) committed(c actor.Context, m *committed) {
 // accepted makes the decision the actor's state and runs its effects (R3: from the decision, not from the replica).
 func (a *nodeActor) accepted(c actor.Context, p *pending, rev node.Rev) {
 	a.f.stats.commits.Add(1)
-	if p.thing != nil {
+	if p.thing != nil && p.d.Node == nil {
 		value := p.d.Reply
 		if value != nil {
 			value = p.thing.Stored(value, rev)
@@ -241,7 +242,7 @@ func (a *nodeActor) rejected(c actor.Context, p *pending, err error) {
 		a.f.stats.conflicts.Add(1)
 		a.reload()
 		a.stepAgain(c, p)
-	case p.d.Findings != nil && errors.As(err, &taken): // another inspection was quicker; the next step sees its keys
+	case (p.d.Findings != nil || p.d.VIF != nil) && errors.As(err, &taken): // another writer was quicker; the next step sees its keys
 		a.stepAgain(c, p)
 	case p.d.Findings != nil && errors.Is(err, persistence.ErrTooBig):
 		a.findingsRefused(c, p, err)

@@ -133,6 +133,9 @@ func (a *nodeActor) tell(result any) {
 		delete(a.waiters, op)
 		if e, ok := result.(error); ok {
 			q.answer(nil, e)
+		} else if q.shows != nil {
+			stored, _ := a.f.cfg.Store.Get(*q.shows)
+			q.answer(stored.Value, nil)
 		} else {
 			q.answer(result, nil)
 		}

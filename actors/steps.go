@@ -63,6 +63,15 @@ func (f *Fleet) runStep(self *actor.PID, n *node.Node, e node.Effect) (node.Done
 	if !served || !f.mayRun(n, e.Step) {
 		return node.Done{Err: fmt.Sprintf("node does not support this step: %s.%s", e.Step.Interface, e.Step.Step), Cause: node.Unsupported}, true
 	}
+	ctx := f.ctx
+	if n.Intent.ChangesVIF() {
+		if err := f.checkVIFFree(n, e.Step); err != nil {
+			return node.Done{Err: err.Error(), Cause: node.Invalid}, true
+		}
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, vifTime) // a new permit buys no time (S9)
+		defer cancel()
+	}
 	failpoint.Reach("in-step", n.UUID)
 	var r bmc.StepResult
 	var failed error
@@ -71,7 +80,7 @@ func (f *Fleet) runStep(self *actor.PID, n *node.Node, e node.Effect) (node.Done
 		if callsService(e.Step) {
 			call.Records = f.records(n.UUID)
 		}
-		r, err = d.Steps.RunStep(f.ctx, call)
+		r, err = d.Steps.RunStep(ctx, call)
 		failed = err
 		return err
 	})

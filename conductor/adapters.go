@@ -70,6 +70,19 @@ func (h *hardware) Properties(driver string) (map[string]string, bool) {
 
 func (h *hardware) screen(n *node.Node) bmc.Screen { return h.drivers[n.Interfaces["console"]].Screen }
 
+// FindVIF asks the node's network driver.
+func (h *hardware) FindVIF(ctx context.Context, n *node.Node, id string, by bmc.VIFCaller) (bmc.VIF, error) {
+	if err := h.policy.Refuses("FindVIF", n, "network"); err != nil {
+		return bmc.VIF{}, err
+	}
+	if d := h.drivers[n.Interfaces["network"]]; d != nil {
+		if finder, ok := d.Steps.(bmc.VIFFinder); ok {
+			return finder.FindVIF(ctx, n, id, by)
+		}
+	}
+	return bmc.VIF{}, &node.Error{Node: n.UUID, Kind: node.Unsupported, Text: "Network interface " + n.Interfaces["network"] + " cannot attach Neutron ports."}
+}
+
 // Drivers are the skills of all drivers.
 func (h *hardware) Drivers() node.Drivers { return h.catalog.Drivers }
 

@@ -42,7 +42,7 @@ func (c *Conductor) makeAPI() error {
 	api, err := c.cfg.newAPI(httpapi.Config{
 		Commands: entry{c}, Reader: &c.shelf, Drives: &c.shelf, Health: c, Waits: c.waits, Metrics: c.metricsHandler(),
 		Dashboard: web.File, Hosts: c.cfg.APIHosts, Keys: c.clusterKeys, Place: c.cfg.UIPlace, Planner: enroll.Planner(c.catalog),
-		SetMemberState: admin.API(c.parts).SetMemberState, SyncInterval: c.syncInterval, VNC: c.cfg.VNC, Screen: c.hardware.screen,
+		SetMemberState: admin.API(c.parts).SetMemberState, SyncInterval: c.syncInterval, VNC: c.cfg.VNC, Screen: c.hardware.screen, VIFs: &c.hardware,
 		Members:  &members{self: self, store: &c.shelf, alive: c.living, place: c.placement, policy: &c.cfg.Policy},
 		Hardware: &c.hardware, Resources: &c.resources, Discovery: c.cfg.Discovery, BIOSBootLoader: c.cfg.Direct.BIOSBootLoader, ImageFormats: c.cfg.Direct.Formats, Jobs: c.jobs,
 		Logger: c.log, TLS: c.cfg.APITLS, PublicEndpoint: c.cfg.PublicEndpoint, Limits: c.cfg.APILimits,

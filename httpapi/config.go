@@ -148,6 +148,8 @@ type Config struct {
 	VNC    VNC
 	Screen func(*node.Node) bmc.Screen // needed if a driver is graphical
 
+	VIFs bmc.VIFFinder // needed if a network driver passes VIFs on to Neutron
+
 	Logger *slog.Logger // failures; nil = slog.Default()
 	Audit  *slog.Logger // one line per change; nil = Logger
 	// Observe receives each request's route ("GET /nodes/{node}"), status and duration; may be nil.

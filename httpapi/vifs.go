@@ -16,6 +16,7 @@ import (
 	"github.com/google/uuid"
 	"go.yaml.in/yaml/v3"
 
+	"ferrite/bmc"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/internal/textfile"
@@ -100,11 +101,44 @@ func (r *request) vif(feature string, m node.Msg) error {
 		return err
 	case !d.Serves(n, "network"):
 		return refuse(node.Unsupported, "Network interface %q of node %s does not support %s: it is not built yet.", n.Interfaces["network"], n.UUID, feature)
+	case d.Of(n, "network").BindsVIFs():
+		return r.neutronVIF(n, m)
 	case d.Of(n, "network").VIFs: // other interfaces accept the request and keep nothing
 		return r.submit(n, m, http.StatusNoContent)
 	}
 	r.empty(http.StatusNoContent)
 	return nil
+}
+
+// neutronVIF is vif for a node whose network driver passes VIFs on to Neutron.
+func (r *request) neutronVIF(n *node.Node, m node.Msg) error {
+	attach, ok := m.(inventory.AttachVIF)
+	if !ok {
+		detach, _ := m.(inventory.DetachVIF)
+		return r.submit(n, inventory.DetachNeutronVIF{DetachVIF: detach}, http.StatusNoContent)
+	}
+	if !wire.IsUUID(attach.VIF) {
+		return invalid("Schema error for vif: id: wanted the UUID of a Neutron port, found %s", wire.Shown(attach.VIF))
+	}
+	r.node = n.UUID
+	ctx, cancel := r.waitContext()
+	defer cancel()
+	caller := bmc.VIFCaller{Operator: r.who.System, Project: r.who.Project, Token: r.token, Privileged: r.who.Role == policy.Admin || r.who.Service}
+	found, err := r.s.cfg.VIFs.FindVIF(ctx, n, strings.ToLower(attach.VIF), caller)
+	if err == nil {
+		attach.VIF, attach.Networks, attach.Cabled = found.ID, found.Networks, found.Cabled
+		err = r.submit(n, inventory.AttachNeutronVIF{AttachVIF: attach}, http.StatusNoContent)
+	}
+	// Nova takes every 409 for success, so only a VIF that is attached to this node gets one.
+	e, refused := errors.AsType[*node.Error](err)
+	switch {
+	case refused && (e.Kind == node.Locked || e.Kind == node.Stale):
+		return refuse(node.Unavailable, "%s", e.Text)
+	case refused && e.Kind == node.Conflict:
+		return invalid("%s", e.Text)
+	default:
+		return err
+	}
 }
 
 // ReadNetworkTraits reads and validates a file in the format of Ironic's trait-based networking.

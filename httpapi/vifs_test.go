@@ -4,8 +4,18 @@
 package httpapi_test
 
 import (
+	"context"
+	"maps"
 	"strings"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/bmc"
+	"ferrite/httpapi"
+	"ferrite/inventory"
+	"ferrite/node"
 )
 
 // TestVIFs covers a network interface that stores VIFs and one that discards them.
@@ -45,4 +55,49 @@ func TestVIFs(t *testing.T) {
 	if a := w.want(200, "GET", "/v1/nodes/n2/vifs", ""); a.text != `{"vifs":[]}` {
 		t.Errorf("noop: %s", a.text)
 	}
+}
+
+// withNeutron makes the network interface flat pass VIFs on, and reports who asks for them.
+type withNeutron struct {
+	hardware
+	callers chan bmc.VIFCaller
+}
+
+func (withNeutron) Drivers() node.Drivers {
+	all := maps.Clone(drivers)
+	all["flat"] = &node.Skills{Kinds: []string{"network"}, VIFs: true, Parts: []node.HookPart{{At: node.TearDown, Interface: "network", Step: "unbind"}}}
+	return all
+}
+
+func (h withNeutron) FindVIF(_ context.Context, _ *node.Node, id string, by bmc.VIFCaller) (bmc.VIF, error) {
+	h.callers <- by
+	return bmc.VIF{ID: id, Networks: []string{"physnet2"}}, nil
+}
+
+func TestWithNeutronOnlyAnAttachedVIFGets409(t *testing.T) {
+	h := withNeutron{callers: make(chan bmc.VIFCaller, 1)}
+	c := newCloud(t, func(c *httpapi.Config) { c.Hardware, c.VIFs = h, h })
+	c.want(200, "PATCH", "/v1/nodes/shared", setField("network_interface", `"flat"`), c.as(sysAdmin))
+	const vifs, body = "/v1/nodes/shared/vifs", `{"id":"CCCCCCCC-0000-4000-8000-000000000003"}`
+	answer := func(kind node.Kind) {
+		c.owner.mu.Lock()
+		defer c.owner.mu.Unlock()
+		c.owner.before = func(_ string, m node.Msg) (any, error, bool) {
+			want := inventory.AttachVIF{VIF: "cccccccc-0000-4000-8000-000000000003", Networks: []string{"physnet2"}}
+			assert.Equal(t, inventory.AttachNeutronVIF{AttachVIF: want}, m)
+			return nil, &node.Error{Kind: kind, Text: "refused"}, true
+		}
+	}
+	for kind, status := range map[node.Kind]int{node.Exists: 409, node.Locked: 503, node.Stale: 503, node.Conflict: 400} {
+		answer(kind)
+		c.want(status, "POST", vifs, body, c.as(sysAdmin))
+		require.True(t, (<-h.callers).Operator)
+	}
+	answer(node.Exists)
+	for user, privileged := range map[string]bool{"member@blue": false, "admin@blue": true} {
+		c.want(409, "POST", vifs, body, c.as(user))
+		require.Equal(t, bmc.VIFCaller{Project: "blue-id", Token: c.tokens[user], Privileged: privileged}, <-h.callers)
+	}
+	c.want(400, "POST", vifs, `{"id":"../networks"}`, c.as(sysAdmin))
+	require.Empty(t, h.callers)
 }

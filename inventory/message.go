@@ -101,5 +101,7 @@ func Travelling() (requests []node.Msg, things []any) {
 		Delete[VolumeTarget]{},
 		AttachVIF{},
 		DetachVIF{},
+		AttachNeutronVIF{},
+		DetachNeutronVIF{},
 	}, []any{Port{}, Portgroup{}, VolumeConnector{}, VolumeTarget{}}
 }

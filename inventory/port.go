@@ -122,6 +122,11 @@ func deletable(n *node.Node, p *Port) error {
 	if vif := attachedVIF(p.InternalInfo); vif != "" {
 		return no(node.Conflict, "Cannot delete port %s of node %s: VIF %s is attached to it. Detach it or set maintenance first.", p.UUID, n.UUID, vif)
 	}
+	for _, use := range []string{"provisioning", "cleaning", "rescuing", "inspection", "servicing"} {
+		if vif, _ := p.InternalInfo[use+"_vif_port_id"].(string); vif != "" {
+			return no(node.Conflict, "Cannot delete port %s of node %s: it is in the %s network as VIF %s. End that work or set maintenance first.", p.UUID, n.UUID, use, vif)
+		}
+	}
 	return nil
 }
 

@@ -18,6 +18,9 @@ type (
 		Port, Portgroup string // UUID of the required port or group, "" = any
 		PhysicalNetwork string // the VIF's network; "" = unknown, so any matches
 
+		Networks []string `json:",omitzero"` // the VIF's networks according to Neutron; they replace PhysicalNetwork
+		Cabled   bool     `json:",omitzero"` // Neutron configures the switch, so it must be able to locate the port
+
 		Actions      []NetworkAction // of the instance's network traits; none = the best free place
 		NetworkName  string          // for their filters
 		NetworkTags  []string
@@ -51,13 +54,12 @@ func (m AttachVIF) Change(at Around) (Change, error) {
 	if err := locked(at.Node); err != nil {
 		return nil, err
 	}
-	all := plugs(at.Ports, at.Groups)
-	if i := slices.IndexFunc(all, func(p plug) bool { return p.vif == m.VIF }); i >= 0 {
-		return nil, no(node.Conflict, "Unable to attach VIF because VIF %s is already attached to Ironic %s %s", m.VIF, all[i].kind(), all[i].uuid)
+	if p, attached := holder(at, m.VIF); attached {
+		return nil, no(node.Conflict, "Unable to attach VIF because VIF %s is already attached to Ironic %s %s", m.VIF, p.kind(), p.uuid)
 	}
-	free := m.free(all)
+	free := m.free(plugs(at.Ports, at.Groups))
 	if len(free) == 0 {
-		return nil, no(node.Invalid, "Unable to attach VIF %s, not enough free physical ports.", m.VIF)
+		return nil, no(node.Invalid, "Unable to attach VIF %s, not enough free physical ports.%s", m.VIF, m.needs())
 	}
 	if len(m.Actions) > 0 && m.Port+m.Portgroup == "" {
 		return m.byActions(free)
@@ -73,12 +75,14 @@ func (m DetachVIF) Change(at Around) (Change, error) {
 	if err := locked(at.Node); err != nil {
 		return nil, err
 	}
-	for _, p := range plugs(at.Ports, at.Groups) {
-		if p.vif == m.VIF {
-			return p.change(""), nil
-		}
+	if p, attached := holder(at, m.VIF); attached {
+		return p.change(""), nil
 	}
-	return nil, no(node.Invalid, "Unable to detach VIF %s from node %s because it is not attached to it.", m.VIF, at.Node.UUID)
+	return nil, m.notAttached(at)
+}
+
+func (m DetachVIF) notAttached(at Around) error {
+	return no(node.Invalid, "Unable to detach VIF %s from node %s because it is not attached to it.", m.VIF, at.Node.UUID)
 }
 
 // Detachment is the change that takes one VIF off its port or port group, with the records that this change can affect.
@@ -113,7 +117,17 @@ func DetachAll(at Around) (all []Detachment) {
 }
 
 // in reports whether a port or group is known to be in the VIF's network.
-func (m AttachVIF) in(p plug) bool { return m.PhysicalNetwork != "" && p.network == m.PhysicalNetwork }
+func (m AttachVIF) in(p plug) bool {
+	if len(m.Networks) > 0 {
+		return slices.Contains(m.Networks, p.network)
+	}
+	return m.PhysicalNetwork != "" && p.network == m.PhysicalNetwork
+}
+
+// suits reports whether a port may carry the VIF, alone or in its group.
+func (m AttachVIF) suits(p plug) bool {
+	return (p.located || !m.Cabled) && (m.in(p) || p.network == "" || m.PhysicalNetwork == "" && len(m.Networks) == 0)
+}
 
 // free returns the ports and groups that the VIF may use. A group is taken as a whole, unless one of its ports has a VIF already: then the
 // others may have one each.
@@ -129,7 +143,7 @@ func (m AttachVIF) free(all []plug) (free []plug) {
 	}
 	usable := map[string]bool{} // groups with a port that is in the right network
 	for _, p := range all {
-		if p.group || p.vif != "" || m.PhysicalNetwork != "" && p.network != "" && p.network != m.PhysicalNetwork {
+		if p.group || p.vif != "" || !m.suits(p) {
 			continue
 		}
 		of := whole[p.in]
@@ -158,6 +172,7 @@ type plug struct {
 
 	address, category, vendor string
 	groupable                 bool // a port that may join a dynamic port group
+	located                   bool // a port that has a local_link_connection, or an InfiniBand port, which needs none
 }
 
 func (p plug) kind() string {
@@ -174,6 +189,7 @@ func plugs(ports []*Port, groups []*Portgroup) (all []plug) {
 		all = append(all, plug{
 			uuid: x.UUID, vif: attachedVIF(x.InternalInfo), network: x.PhysicalNetwork, pxe: x.PXEEnabled, in: x.PortgroupUUID,
 			address: x.Address, category: x.Category, vendor: x.Vendor, groupable: x.DynamicPortgroup && x.PortgroupUUID == "",
+			located: len(x.LocalLinkConnection) > 0 || clientID(x) != "",
 			change: func(vif string) Change {
 				want := *x
 				want.InternalInfo = withVIF(x.InternalInfo, vif)

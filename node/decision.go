@@ -15,6 +15,7 @@ type Decision struct {
 	Effects  []Effect
 	Synced   *Synced   // what the power sync has decided about the machine's power, for the log; nil = nothing
 	Findings *Findings // accepted findings, whose records belong in the same entry; nil = none
+	VIF      *VIFEdit  // a change of a port or port group that belongs in the same entry; nil = none
 	Reply    any       // for the requester, once committed
 	Wait     bool      // the requester waits for the outcome (Done) of the operation instead of the commit
 }

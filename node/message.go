@@ -19,6 +19,8 @@ type Manner struct {
 	Reads bool  // read-only, so it may be retried when its response was lost
 	Free  bool  // it needs no lock: it cannot conflict with a running operation
 	Told  []any // keys and values for the audit line: API terms only, no user-supplied values
+
+	Waits time.Duration // for the lock, if that is longer than the lock retry time
 }
 
 // MannerOf returns m's Manner. By default a message changes the node, needs the lock and is audited under its name.

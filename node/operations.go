@@ -96,6 +96,10 @@ func init() { // the rules refer to the table, and the table to the rules
 		VerbBootMode:    managementOperation(bootModeEffect, (*step).bootModeDone),
 		VerbSecureBoot:  managementOperation(secureBootEffect, (*step).secureBootDone),
 
+		VerbAttachVIF: vifOperation(StepAttachVIF, StepDetachVIF),
+		VerbDetachVIF: vifOperation(StepDetachVIF, ""),
+		VerbUpdateVIF: vifOperation(StepUpdateVIF, StepUpdateVIF),
+
 		VerbVerify:      {effect: verifyEffect, phase: "verify", done: (*step).verifyDone, through: []string{"power"}, login: true, readOnly: true, flow: verifying},
 		VerbVerifySteps: {effect: (*step).nextStep, done: (*step).stepDone, through: []string{"management"}, flow: verifying},
 
