@@ -14,7 +14,7 @@ type place struct {
 // contracts: a caller that uses a contract must not know its implementation.
 var (
 	rules     = []string{"node", "inventory"}
-	contracts = append([]string{"bmc", "command", "console/stream", "deploy/agent", "httpapi/wire", "internal/openstack", "notify", "persistence", "policy", "selector"}, rules...)
+	contracts = append([]string{"bmc", "command", "console/stream", "deploy/agent", "httpapi/wire", "internal/openstack", "internal/openstack/glance", "notify", "persistence", "policy", "selector"}, rules...)
 	parts     = append([]string{
 		"actors",
 		"bulk",
@@ -42,7 +42,8 @@ var house = map[string]place{
 	"inventory": {0, []string{"node"}, "the rules of what hangs on a node; it speaks node's words"},
 	"policy":    {0, nil, "who may do what: roles and projects, without HTTP or Keystone"},
 
-	"internal/openstack": {0, nil, "sign-in, catalog and retries for any service of a cloud; it knows no nodes"},
+	"internal/openstack":        {0, nil, "sign-in, catalog and retries for any service of a cloud; it knows no nodes"},
+	"internal/openstack/glance": {0, []string{"internal/openstack"}, "images by ID, and who may use them; it knows no nodes"},
 
 	"bmc":                    {1, rules, "what we ask of a BMC, about a node"},
 	"bmc/bmctest":            {1, append([]string{"bmc"}, rules...), "the suite of all drivers knows the contract, no driver"},
@@ -64,7 +65,7 @@ var house = map[string]place{
 	"console/stream":         {1, nil, "what hubs, the API and the client exchange about a console"},
 	"deploy/agent":           {1, nil, "speaks to a machine's ramdisk by address and token; what is said of which node is for its users to know"},
 	"deploy/boot":            {1, nil, "texts for firmware, made from data; whose machine it is comes by an interface"},
-	"deploy/image":           {1, nil, "files by URL and checksum; it knows no nodes"},
+	"deploy/image":           {1, []string{"internal/openstack", "internal/openstack/glance"}, "files by URL and checksum; it knows no nodes"},
 	"deploy/configdrive":     {1, nil, "bytes for an instance, made from what its user gave"},
 	"deploy/webhook":         {1, nil, "one HTTP request from the arguments of a rule"},
 	"deploy/inspect":         {2, append([]string{"httpapi/wire"}, rules...), "inventory to changes, without IO; rules name fields as the API does"},
@@ -116,7 +117,7 @@ var house = map[string]place{
 
 	"deploy/bootserver": {2, append([]string{"deploy/boot", "deploy/image"}, contracts...), "answers machines and BMCs from the replica, as httpapi answers users"},
 
-	"internal/drivers": {3, []string{"bmc", "bmc/fake", "bmc/ipmi", "bmc/redfish", "deploy/direct", "internal/openstack", "node"}, "the list of drivers; the conductor sees their descriptors only"},
+	"internal/drivers": {3, []string{"bmc", "bmc/fake", "bmc/ipmi", "bmc/redfish", "deploy/direct", "internal/openstack", "internal/openstack/glance", "node"}, "the list of drivers; the conductor sees their descriptors only"},
 
 	"conductor": {3, parts, "wires all parts; the only one that knows them all, and no simulator"},
 

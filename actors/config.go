@@ -32,6 +32,8 @@ type Config struct {
 	Logger  *slog.Logger
 	// PartsDiffer refuses a flow with parts that drivers declare, while another conductor declares others; nil = none does.
 	PartsDiffer func(*node.Node) error
+	// Glance says that this conductor serves images from Glance.
+	Glance bool
 	// Lines holds the serial lines; nil = consoles carry no bytes.
 	Lines Lines
 	// Machines reports which nodes share a machine; nil = none do.

@@ -57,7 +57,7 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 			x.ImageInvalid, x.CachesImage = text(d.Image.ValidateImage(asked)), d.Image.CachesImage(asked)
 		}
 		x.InspectInvalid, x.RescueInvalid = f.agentInvalid(n, "inspect"), f.agentInvalid(n, "rescue")
-		x.Portless = f.portless(n)
+		x.Portless, x.GlanceImages = f.portless(n), f.GlanceImages(n, p)
 		if f.cfg.PartsDiffer != nil {
 			x.PartsDiffer = f.cfg.PartsDiffer(n)
 		}
@@ -115,6 +115,14 @@ func (f *Fleet) volumes(n *node.Node) node.Volumes {
 
 // Detected returns the node with the deploy interface that would install its instance.
 func (f *Fleet) Detected(n *node.Node) *node.Node { return f.skills.Detected(n, &f.live.Load().Policy) }
+
+// GlanceImages returns the IDs of the Glance images that a provision request needs, by the keys that name them.
+func (f *Fleet) GlanceImages(n *node.Node, m node.SetProvision) map[string]string {
+	if !f.cfg.Glance {
+		return nil
+	}
+	return f.skills.GlanceImages(n, m, &f.live.Load().Policy)
+}
 
 // cleanSteps collects the automated clean steps of the node's drivers, each for its own interface.
 func (f *Fleet) cleanSteps(n *node.Node) (steps []node.StepSpec) {

@@ -18,6 +18,7 @@ import (
 	"ferrite/deploy/bootserver"
 	imagecache "ferrite/deploy/image"
 	"ferrite/internal/config"
+	"ferrite/internal/openstack/glance"
 	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
@@ -29,7 +30,8 @@ func (c *Conductor) listenBoot() error {
 	c.cfg.Direct.Drives = &c.shelf
 	s := &bootserver.Server{
 		Config: c.cfg.Boot, Store: c.servingStore, Keys: c.clusterKeys, Logger: c.log, Do: entry{c}.Do,
-		BootFiles: c.cfg.Direct.BootFiles, ReadyISO: c.cfg.Direct.ReadyISO, Discovery: c.cfg.Discovery.Enabled && c.cfg.Policy.Ramdisk,
+		DefaultImage: c.cfg.Direct.DefaultImage,
+		BootFiles:    c.cfg.Direct.BootFiles, ReadyISO: c.cfg.Direct.ReadyISO, Discovery: c.cfg.Discovery.Enabled && c.cfg.Policy.Ramdisk,
 	}
 	s.DiskImage = func(n *node.Node) (imagecache.Source, bool) { return c.cfg.Direct.ImageInUse(n) } // with the cache that is set below
 	c.cfg.Redfish.Firmware = s
@@ -63,11 +65,34 @@ func (c *Conductor) openImageCache(s *bootserver.Server) (err error) {
 	cfg.Dir = cmp.Or(cfg.Dir, filepath.Join(c.cfg.DataDir, datadir.Images))
 	cfg.Folders, cfg.InUse, cfg.Logger = slices.Concat(s.Folders, bootserver.LoaderFolders()), s.ImagesInUse, c.log
 	cfg.KeepFree = 2 * int64(datadir.Disk{Dir: c.cfg.DataDir, MinFree: c.cfg.MinFree}.Watermark()) // images must never stop the log
+	if c.cfg.servesGlance() {
+		if c.glance, err = glance.New(c.cfg.Glance); err != nil {
+			return err
+		}
+		cfg.Glance = c.glance
+		c.began("Glance", func(context.Context) error { c.glance.Close(); return nil })
+	} else if c.cfg.Glance.Account.Enabled() {
+		c.log.Warn("Glance is not called, because only a conductor can serve its images to machines: set boot_listen")
+	}
+	if c.cfg.Direct.DownloadSource == "swift" {
+		c.log.Warn("image_download_source swift is treated as local for images in Glance, and as http for others")
+	}
 	if s.Cache, err = imagecache.Open(cfg); err != nil {
 		return err
 	}
 	c.began("image cache", func(context.Context) error { s.Cache.Close(); return nil })
 	return nil
+}
+
+// servesGlance reports whether machines can get images from Glance here.
+func (c Config) servesGlance() bool { return c.Glance.Account.Enabled() && c.Boot.Listen != "" }
+
+// flowParts is equal among conductors that can continue each other's flows.
+func (c *Conductor) flowParts() string {
+	if c.cfg.servesGlance() {
+		return c.catalog.Drivers.PartsDigest() + "+glance"
+	}
+	return c.catalog.Drivers.PartsDigest()
 }
 
 // servingStore is the store, once the conductor has started.

@@ -26,6 +26,7 @@ import (
 	"ferrite/internal/ctxtime"
 	"ferrite/internal/drivers"
 	"ferrite/internal/gcburst"
+	"ferrite/internal/openstack/glance"
 	"ferrite/node"
 	"ferrite/notify"
 	"ferrite/notify/embedded"
@@ -56,6 +57,7 @@ type Conductor struct {
 	nats        *embedded.Server
 	publisher   *notify.Publisher
 	telling     liveEncoder
+	glance      *glance.Client                    // nil = no image comes from there
 	nova        *nova.Caller                      // nil = no callbacks to Nova
 	sensors     atomic.Pointer[sensors.Collector] // nil = they are not collected, or not yet
 	keys        *clusterkey.Keeper

@@ -26,6 +26,7 @@ type flowRig struct {
 	bmcs     *sim.Fleet
 	farm     *agents.Farm
 	url, sum string // of an image, which also stands for kernels and ramdisks
+	token    string // that want sends; "" = none
 }
 
 func newFlowRig(t *testing.T, machines int, change func(*Config)) flowRig {
@@ -66,6 +67,9 @@ func (r flowRig) want(status int, method, path, body string, parts ...string) st
 		r.t.Fatal(err)
 	}
 	q.Header.Set("X-OpenStack-Ironic-API-Version", "latest")
+	if r.token != "" {
+		q.Header.Set("X-Auth-Token", r.token)
+	}
 	a, err := http.DefaultClient.Do(q)
 	if err != nil {
 		r.t.Fatal(err)

@@ -50,7 +50,7 @@ func (c *Conductor) gossip(ctx context.Context, keys [][]byte) (*raftstore.Net, 
 	m := cluster.Member{
 		Name: c.cfg.Name, Incarnation: c.incarnation, Group: c.cfg.Group, API: c.advertisedAPI(),
 		Raft: c.reach(raft.Addr().String()), Remote: c.transport.Addr(), Joining: true, Fresh: fresh, Expect: x.Expect, Version: c.cfg.Version,
-		FlowParts: c.catalog.Drivers.PartsDigest(),
+		FlowParts: c.flowParts(),
 	}
 	c.agreed().Announce(&m)
 	c.membership, err = cluster.Join(cluster.Config{

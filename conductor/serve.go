@@ -53,6 +53,7 @@ func (c *Conductor) makeAPI() error {
 		Joins: c.sponsor(), NetworkTraits: c.cfg.NetworkTraits, Guards: &c.cfg.Guards,
 		SharedBMC:  func(n *node.Node, sees func(*node.Node) bool) string { return c.sharedBMCs.Warning(n, sees) },
 		AutoCleans: func(n *node.Node) bool { return c.fleet.AutoCleans(n) },
+		Glance:     c.glance, GlanceImages: func(n *node.Node, m node.SetProvision) map[string]string { return c.fleet.GlanceImages(n, m) },
 	})
 	if err != nil {
 		return err

@@ -233,7 +233,7 @@ func (c *Conductor) act(context.Context) (err error) {
 		Settings: c.cfg.Settings, History: c.cfg.History,
 		Machines: c.sharedBMCs, Store: c.store, Drivers: c.drivers, Self: node.Owner{Name: c.cfg.Name, Incarnation: c.incarnation},
 		Logger: c.log, Encoder: c.encoder(), Lines: c.consoles,
-		Inspector: c.cfg.Inspect, Webhook: webhook.Call, PartsDiffer: c.placement.PartsDiffer,
+		Inspector: c.cfg.Inspect, Webhook: webhook.Call, PartsDiffer: c.placement.PartsDiffer, Glance: c.cfg.servesGlance(),
 		Wanted: c.placement.Mine, Groups: c.placement.Groups, Members: c.placement.Members, SubnetSettle: c.cfg.subnetSettle, Hints: c.takesHints(),
 		Do: func(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error) {
 			<-routed

@@ -16,6 +16,7 @@ import (
 	"ferrite/httpapi/wire"
 	"ferrite/internal/config"
 	"ferrite/internal/keystone"
+	"ferrite/internal/openstack/glance"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -133,6 +134,10 @@ type Config struct {
 	Discovery      Discovery // of machines that are not enrolled
 	BIOSBootLoader bool      // agents are told that they may run an image's grub-install
 	ImageFormats   []string  // agents are told that they may write these; none = the setting's default
+
+	Glance *glance.Client // nil = no image comes from there
+	// GlanceImages returns the IDs of the images that a provision request needs, by the keys that name them. It is needed with Glance.
+	GlanceImages func(*node.Node, node.SetProvision) map[string]string
 
 	Dashboard Files    // below /ui; nil = 404
 	Hosts     []string // further names by which browsers may reach a loopback API without users

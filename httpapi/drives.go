@@ -12,6 +12,7 @@ import (
 	"ferrite/command"
 	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/wire"
+	"ferrite/internal/openstack"
 	"ferrite/node"
 	"ferrite/persistence"
 )
@@ -60,6 +61,9 @@ func (r *request) keepEqualDrive(n, want *node.Node) *node.Node {
 // refuseMissing answers a provision request whose files or config drive have failed their check. The drive comes last in the order of
 // checks, so the owner's own refusal takes precedence.
 func (r *request) refuseMissing(n *node.Node, m node.SetProvision, err error) error {
+	if _, ok := errors.AsType[*openstack.Error](err); ok {
+		return glanceUnavailable(err)
+	}
 	if drive, ok := errors.AsType[node.DriveError](err); ok {
 		if drive.Busy {
 			return refuse(node.Unavailable, "The deployment of node %s has not begun: %s.", n.UUID, err)

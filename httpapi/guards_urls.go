@@ -33,7 +33,13 @@ func (r *request) guardNodeURLs(old, next *node.Node) error {
 	if old == nil {
 		old = &node.Node{}
 	}
-	return cmp.Or(r.guardMembers("driver_info", old.DriverInfo, next.DriverInfo), r.guardMembers("instance_info", old.InstanceInfo, next.InstanceInfo))
+	if err := cmp.Or(r.guardMembers("driver_info", old.DriverInfo, next.DriverInfo), r.guardMembers("instance_info", old.InstanceInfo, next.InstanceInfo)); err != nil {
+		return err
+	}
+	if err := r.guardImages(node.AgentImageKeys, old.DriverInfo, next.DriverInfo); err != nil {
+		return err
+	}
+	return r.guardImages(node.InstanceImageKeys, old.InstanceInfo, next.InstanceInfo)
 }
 
 func (r *request) guardMembers(field string, old, next map[string]any) error {
@@ -42,7 +48,7 @@ func (r *request) guardMembers(field string, old, next map[string]any) error {
 	}
 	for _, key := range slices.Sorted(maps.Keys(next)) {
 		text, _ := next[key].(string)
-		if old[key] == text || field == "driver_info" && r.namesNoFile(key) {
+		if old[key] == text || field == "driver_info" && r.namesNoFile(key) || r.s.cfg.Glance != nil && node.GlanceID(text) != "" {
 			continue
 		}
 		if err := r.guardURL(field+"."+key, text); err != nil {

@@ -237,7 +237,10 @@ func validateNode(r *request) error {
 	if err != nil {
 		return err
 	}
-	found := r.s.cfg.Hardware.Validate(n)
+	found, err := r.validity(n)
+	if err != nil {
+		return err
+	}
 	r.warnOfSharedBMC(n, found)
 	b := append(r.buffer(), '{')
 	for _, kind := range node.InterfaceKinds {

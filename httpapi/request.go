@@ -50,6 +50,7 @@ type request struct {
 
 	who          policy.Principal     // roles and scope of the caller
 	token        string               // the caller's Keystone token, "" = none, as in a bulk job; it must not be stored or logged
+	admin        bool                 // the token has the role admin, which an elevated service account lacks in who
 	expires      time.Time            // of the token
 	calls        keystone.AccessRules // that the token is limited to
 	validator    validator

@@ -161,6 +161,9 @@ func setProvision(r *request) error {
 	if err := r.authorizeChildSteps(n, m); err != nil {
 		return err
 	}
+	if m, err = r.withImages(n, m); err != nil {
+		return err
+	}
 	if r.s.cfg.Hardware.Drivers().BootsRamdisk(n, m) {
 		if err := r.missing(m.Asked(n), target); err != nil {
 			return r.refuseMissing(n, m, err)
@@ -171,6 +174,9 @@ func setProvision(r *request) error {
 
 // missing checks that other servers have what a verb needs. Those calls must not retain the request's own context.
 func (r *request) missing(n *node.Node, verb string) error {
+	if r.s.cfg.Glance != nil { // it may be slow
+		r.leave()
+	}
 	ctx, cancel := context.WithTimeout(context.Background(), r.s.cfg.CommandWait)
 	defer cancel()
 	return r.s.cfg.Hardware.Missing(ctx, n, verb)

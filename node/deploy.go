@@ -87,8 +87,12 @@ func (s *step) markNetboot() {
 	}
 }
 
-// Asked returns the node with the request's config drive, for checks ahead of the request.
+// Asked returns the node with the request's config drive and images, for checks ahead of the request.
 func (m SetProvision) Asked(n *Node) *Node {
+	if len(m.Images) > 0 {
+		n = n.Clone()
+		m.recordImages(n)
+	}
 	if m.Configdrive == nil {
 		return n
 	}

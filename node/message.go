@@ -106,6 +106,8 @@ type (
 		ServiceSteps   []StepSpec
 		RescuePassword string
 		DisableRamdisk bool
+
+		Images map[string]Image `json:",omitempty"` // from Glance, by the keys that name them; the API has checked the sender's access
 	}
 	// SetBootDevice is PUT management/boot_device. The reply (nil) comes when the BMC has answered.
 	SetBootDevice struct {

@@ -24,6 +24,8 @@ type Sign struct {
 	Stage BootStage
 	From  string // IP address
 	At    time.Time
+
+	Failure string `json:",omitzero"` // why the boot server has not served the kernel or the ramdisk; "" = it has reported no reason
 }
 
 // BootProgress reports what the boot server has seen of a machine. The reply is nil.
@@ -31,6 +33,8 @@ type BootProgress struct {
 	Stage BootStage
 	From  string
 	Ago   time.Duration // a duration, because conductors' clocks are not compared
+
+	Failure string `json:",omitzero"` // see Sign; with it, the other fields are only for older owners
 }
 
 // MsgName names the message.
@@ -51,11 +55,21 @@ func (n *Node) Awaits(stage BootStage) bool {
 	return n.BootsAgent() && stage > i.Seen.Stage && n.DriverInternalInfo[agentToken] == nil
 }
 
+// AwaitsBootFile reports whether the agent's ramdisk has not been served in this boot, and no reason for that is known.
+func (n *Node) AwaitsBootFile() bool {
+	return n.Awaits(BootRamdisk) && cmp.Or(n.Paused, n.Intent).Seen.Failure == ""
+}
+
 func (m BootProgress) apply(s *step) (Decision, error) {
-	if !s.n.Awaits(m.Stage) {
+	i := cmp.Or(s.n.Paused, s.n.Intent)
+	switch {
+	case m.Failure != "" && s.n.AwaitsBootFile():
+		i.Seen.Failure = m.Failure
+	case m.Failure == "" && s.n.Awaits(m.Stage):
+		s.saw(Sign{Stage: m.Stage, From: m.From, At: s.env.Now.Add(-m.Ago), Failure: i.Seen.Failure})
+	default:
 		return Decision{}, nil
 	}
-	s.saw(Sign{m.Stage, m.From, s.env.Now.Add(-m.Ago)})
 	return s.commit()
 }
 
@@ -70,7 +84,7 @@ func (s *step) saw(sign Sign) {
 func (s *step) lookedUp() {
 	if i := cmp.Or(s.n.Paused, s.n.Intent); i != nil && i.Seen.Stage == BootRamdisk {
 		s.n.AgentStart = max(s.env.Now.Sub(i.Seen.At), 0)
-		s.saw(Sign{BootLookup, i.Seen.From, s.env.Now})
+		s.saw(Sign{Stage: BootLookup, From: i.Seen.From, At: s.env.Now})
 	}
 }
 
@@ -97,6 +111,8 @@ func (s *step) lastSign(p *Intent) string {
 		return "the agent has looked its node up, but sent no heartbeat: look at its log on the machine's console"
 	case p.Seen.Stage >= BootRamdisk:
 		return fmt.Sprintf("no %s %s after the ramdisk was fetched by %s: check route and TLS to the API, and the ramdisk's URL", next, since(p.Seen.At), p.Seen.From)
+	case p.Seen.Failure != "":
+		return "the conductor could not serve the kernel or the ramdisk: " + p.Seen.Failure
 	case p.Seen.Stage == BootScript:
 		return fmt.Sprintf("no request for the ramdisk %s after the boot script was fetched by %s: check boot_url and the kernel's URL", since(p.Seen.At), p.Seen.From)
 	default:

@@ -25,6 +25,9 @@ const (
 	prefetchWait = 10 * time.Minute
 )
 
+// errNoBootFile gives no reason, because anybody may ask.
+var errNoBootFile = errors.New("the conductor cannot get this file: its log says why")
+
 // openBootFile returns a kernel or a ramdisk from the cache. A machine is sent to the source only if its URL holds no secret, and only if
 // boot_download_source says so or the conductor cannot get the file: the machines' network may be the only one that reaches it.
 func (s *Server) openBootFile(ctx context.Context, source string) (boot.File, error) {
@@ -42,7 +45,7 @@ func (s *Server) openBootFile(ctx context.Context, source string) (boot.File, er
 		return f, nil
 	}
 	s.Logger.Warn("a machine cannot get what it boots", "error", err)
-	return boot.File{}, errors.New("the conductor cannot get this file: its log says why") // anybody may ask
+	return boot.File{}, errNoBootFile
 }
 
 // openCached returns the cache's copy of a remote file.
@@ -64,7 +67,8 @@ func (s *Server) openCached(ctx context.Context, source string, wait time.Durati
 // prefetch starts the download of a node's ramdisk while its machine still waits for the kernel. The machine's own request reports errors.
 func (s *Server) prefetch(n *node.Node) {
 	_, source := s.BootFiles(n)
-	if !boot.IsRemote(source) || s.DownloadSource == "http" && !redact.HasURLSecret(source) {
+	source, err := s.admitted(n, source)
+	if err != nil || node.GlanceID(source) == "" && (!boot.IsRemote(source) || s.DownloadSource == "http" && !redact.HasURLSecret(source)) {
 		return
 	}
 	if _, running := s.prefetching.LoadOrStore(source, true); !running {

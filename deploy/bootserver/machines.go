@@ -78,7 +78,12 @@ func (s *Server) Open(ctx context.Context, uuid string, part boot.Part, from str
 	if part == boot.Initrd {
 		source = ramdisk
 	}
-	f, err := s.openBootFile(ctx, source)
+	var f boot.File
+	if node.GlanceID(source) != "" {
+		f, err = s.openFromGlance(ctx, n, source)
+	} else {
+		f, err = s.openBootFile(ctx, source)
+	}
 	if err == nil && part == boot.Initrd && uuid != unknownMachine { // the agent's time to start does not include the download
 		s.noteProgress(n, node.BootRamdisk, from)
 	}

@@ -47,7 +47,11 @@ func (s *Server) ISOURL(n *node.Node, bmcHost string) (string, error) {
 // CheckISO reports a file of a node's CD that the conductor cannot read.
 func (s *Server) CheckISO(n *node.Node, kernel, ramdisk string) error {
 	loaders, err := s.bootloaders(n)
-	for _, source := range append([]string{kernel, ramdisk}, loaders...) {
+	if err != nil {
+		return err
+	}
+	sources, err := s.allAdmitted(n, append([]string{kernel, ramdisk}, loaders...)...)
+	for _, source := range sources {
 		if err == nil {
 			err = s.Cache.Reachable(source)
 		}
@@ -71,12 +75,16 @@ func (s *Server) template(ctx context.Context, n *node.Node, wait time.Duration)
 	if err != nil {
 		return image.Image{}, err
 	}
+	inputs, err := s.allAdmitted(n, append([]string{kernel, ramdisk}, loaders...)...)
+	if err != nil {
+		return image.Image{}, err
+	}
 	name, network := "ISO template 2", len(n.NetworkData) > 0 // raise the number when the layout changes
 	if network {
 		name += " with network data"
 	}
 	return s.Cache.Build(ctx, image.Recipe{
-		Name: name, Inputs: append([]string{kernel, ramdisk}, loaders...), Overhead: boot.TemplateOverhead,
+		Name: name, Inputs: inputs, Overhead: boot.TemplateOverhead,
 		Make: func(out, work string, in []string) error {
 			t := boot.Template{Kernel: in[0], Ramdisk: in[1], Bootloader: in[2], Network: network}
 			if bios := in[3:]; len(bios) > 0 {
@@ -90,6 +98,14 @@ func (s *Server) template(ctx context.Context, n *node.Node, wait time.Duration)
 // OpenISO returns a node's CD. After wait it returns image.ErrPending.
 func (s *Server) OpenISO(ctx context.Context, n *node.Node, wait time.Duration) (io.ReadSeekCloser, error) {
 	if ready := s.ReadyISO(n); ready != "" {
+		ready, err := s.admitted(n, ready)
+		if err != nil {
+			return nil, err
+		}
+		if node.GlanceID(ready) != "" {
+			f, err := s.openCached(ctx, ready, wait)
+			return f.Content, err
+		}
 		f, err := boot.Open(ready, s.Folders)
 		if f.URL != "" && ready == n.Displaced()[node.MediaCD] { // a BMC has named it, and project_url_hosts has not seen it
 			return nil, errors.New("the BMC reads this image from its source")

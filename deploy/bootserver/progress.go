@@ -44,3 +44,13 @@ func (s *Server) noteProgress(n *node.Node, stage node.BootStage, from string) {
 		_, _ = s.Do(ctx, key.uuid, node.Meta{}, node.BootProgress{Stage: stage, From: from, Ago: progressDelay})
 	})
 }
+
+// noteFailure tells the node's owner, once for each boot, why the machine does not get its kernel or ramdisk; "" = there is no reason.
+func (s *Server) noteFailure(n *node.Node, why string) {
+	if s.Do == nil || why == "" || !n.AwaitsBootFile() {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
+	defer cancel()
+	_, _ = s.Do(ctx, n.UUID, node.Meta{}, node.BootProgress{Stage: node.BootScript, Failure: why})
+}

@@ -63,6 +63,8 @@ type Server struct {
 	ReadyISO func(*node.Node) string
 	// DiskImage returns the image that a node is being deployed from, if the cache serves it.
 	DiskImage func(*node.Node) (image.Source, bool)
+	// DefaultImage reports whether the settings name a Glance image as a kernel or a ramdisk; nil = they name none.
+	DefaultImage func(id string) bool
 	// Do hands a message to a node's owner; nil = boot progress is not recorded.
 	Do func(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error)
 

@@ -25,7 +25,7 @@ func checkFile(field, source string) error {
 	case source == "":
 		return nil
 	case openStackImage.MatchString(source):
-		return fmt.Errorf("%s %.200q is in Glance or Swift, which Ferrite does not call: wanted an http, https or file URL", field, node.MaskURLs(source))
+		return fmt.Errorf("%s %.200q is in Glance or Swift, which these conductors do not call: wanted an http, https or file URL, or a UUID with [glance] and boot_listen set", field, node.MaskURLs(source))
 	case err == nil && ((u.Scheme == "http" || u.Scheme == "https") && u.Host != "" || u.Scheme == "file" && u.Host == "" && filepath.IsAbs(u.Path)):
 		return nil
 	}
@@ -48,15 +48,15 @@ func checkISO(field, source string) error {
 func (c Config) checkFiles(n *node.Node, prefix, iso, kernel, ramdisk string) error {
 	switch {
 	case iso != "":
-		return checkISO(prefix+"iso", iso)
+		return checkISO(prefix+"iso", c.unlessInGlance(iso))
 	case c.Server == nil || c.Drivers.Of(n, "boot").Pretends:
 		return nil
 	case c.bootsMedia(n):
-		if err := checkFile("bootloader", str(n.DriverInfo, "bootloader")); err != nil {
+		if err := checkFile("bootloader", c.unlessInGlance(str(n.DriverInfo, "bootloader"))); err != nil {
 			return err
 		}
 	}
-	return cmp.Or(checkFile(prefix+"kernel", kernel), checkFile(prefix+"ramdisk", ramdisk))
+	return cmp.Or(checkFile(prefix+"kernel", c.unlessInGlance(kernel)), checkFile(prefix+"ramdisk", c.unlessInGlance(ramdisk)))
 }
 
 // checkAgentBoot says why the agent of an interface kind could not be booted from the files that the node names, without IO.

@@ -25,6 +25,9 @@ func (c Config) downloadSource(n *node.Node) string {
 
 // cachedImage is a node's image, and whether the conductors serve it.
 func (c Config) cachedImage(n *node.Node) (image.Source, bool) {
+	if img, ok := n.CheckedImage(); ok && c.Cache.CallsGlance() {
+		return image.FromGlance(img.ID, img.Sum, img.Size), true
+	}
 	i := n.InstanceInfo
 	_, sum := checksum(i)
 	s := image.Source{URL: str(i, "image_source"), Checksum: cmp.Or(sum, str(i, "image_os_hash_value")), Project: n.PlacedOwner + "\n" + n.Lessee}
@@ -50,11 +53,13 @@ var errNoCache = errors.New("a file:// image or image_download_source local need
 
 // validateSource checks the URL and the checksum of a node's image, without IO.
 func (r *runner) validateSource(n *node.Node) error {
-	if from := r.cfg.downloadSource(n); !slices.Contains([]string{"http", "local", "swift"}, from) { // for a URL, Ironic treats swift as http
+	if from := r.cfg.downloadSource(n); !slices.Contains([]string{"http", "local", "swift"}, from) { // swift is http for a URL, and local for Glance
 		return fmt.Errorf("image_download_source is %.40q: wanted http or local", from)
 	}
 	source, cached := r.cfg.cachedImage(n)
 	switch {
+	case node.GlanceID(str(n.InstanceInfo, node.ImageSource)) != "":
+		return r.cfg.validateGlanceImage(n)
 	case !cached:
 		return cmp.Or(validateRemoteSource(n.InstanceInfo), image.Formats(r.cfg.Formats).CheckDeclared(n.InstanceInfo["image_disk_format"]))
 	case r.cfg.Cache == nil:
@@ -107,6 +112,9 @@ func (r *runner) withServedImage(ctx context.Context, n *node.Node) (*node.Node,
 	}
 	n = n.Clone()
 	n.InstanceInfo = maps.Clone(n.InstanceInfo)
+	if checked, ok := n.CheckedImage(); ok && str(n.InstanceInfo, "image_type") == "" { // the new URL no longer shows it
+		n.InstanceInfo["image_type"] = map[bool]string{true: "partition", false: "whole-disk"}[checked.Partition]
+	}
 	delete(n.InstanceInfo, "image_checksum")
 	maps.Copy(n.InstanceInfo, map[string]any{"image_source": url, "image_disk_format": image.Raw, "image_os_hash_algo": "sha256", "image_os_hash_value": img.SHA256})
 	return n, nil

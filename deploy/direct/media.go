@@ -74,13 +74,15 @@ func (c Config) ReadyISO(n *node.Node) string {
 }
 
 // isRemote reports whether the BMC reads a ready-made image from its source, without the conductor.
-func isRemote(iso string) bool { return iso != "" && !strings.HasPrefix(iso, "file:") }
+func isRemote(iso string) bool {
+	return iso != "" && !strings.HasPrefix(iso, "file:") && node.GlanceID(iso) == ""
+}
 
 var errNoISOServer = errors.New("virtual media needs conductors that serve its ISO image: set boot_listen on each, or name a ready-made image's http URL in deploy_iso")
 
 // checkMedia refuses a request whose CD cannot be had.
 func (r *runner) checkMedia(ctx context.Context, n *node.Node, iso, kernel, ramdisk string) error {
-	if err := checkISO("the ISO image", iso); err != nil {
+	if err := checkISO("the ISO image", r.cfg.unlessInGlance(iso)); err != nil {
 		return err
 	}
 	switch {
@@ -90,7 +92,7 @@ func (r *runner) checkMedia(ctx context.Context, n *node.Node, iso, kernel, ramd
 	case r.cfg.Server == nil:
 		return errNoISOServer
 	case iso != "":
-		return r.cfg.Cache.Reachable(iso)
+		return r.sources.check(ctx, "ISO image", iso)
 	}
 	return r.cfg.Server.CheckISO(n, kernel, ramdisk)
 }

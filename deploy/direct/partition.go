@@ -25,6 +25,9 @@ func partitions(n *node.Node) bool {
 	if kind := str(n.InstanceInfo, "image_type"); kind != "" {
 		return kind == "partition"
 	}
+	if img, ok := n.CheckedImage(); ok {
+		return img.Partition
+	}
 	return str(n.InstanceInfo, "kernel") != "" && str(n.InstanceInfo, "ramdisk") != ""
 }
 

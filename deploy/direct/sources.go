@@ -80,6 +80,9 @@ func (r *runner) CheckSources(ctx context.Context, n *node.Node, image bool) err
 }
 
 func (s *sources) check(ctx context.Context, key, source string) error {
+	if id := node.GlanceID(source); id != "" && s.local.CallsGlance() {
+		return s.local.Reachable(image.GlanceURL(id))
+	}
 	u, err := url.Parse(source)
 	if err == nil && u.Scheme == "file" && s.local != nil {
 		return s.local.Reachable(source)

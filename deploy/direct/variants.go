@@ -75,9 +75,12 @@ func (d ramdiskDeploy) ValidateImage(n *node.Node) error {
 		return err
 	}
 	if iso := d.cfg.instanceISO(n); iso != "" {
-		return checkISO("boot_iso", iso)
+		return checkISO("boot_iso", d.cfg.unlessInGlance(iso))
 	}
 	for _, key := range []string{"kernel", "ramdisk"} {
+		if d.cfg.inGlance(str(n.InstanceInfo, key)) {
+			continue
+		}
 		if u, err := url.Parse(str(n.InstanceInfo, key)); err != nil || !slices.Contains([]string{"http", "https", "file"}, u.Scheme) {
 			return fmt.Errorf("instance_info has no usable %s: wanted http, https or file URLs in kernel and ramdisk, or boot_iso with virtual media", key)
 		}

@@ -32,6 +32,10 @@ func (c *Cache) Reachable(source string) error {
 func (c *Cache) Build(ctx context.Context, r Recipe, wait time.Duration) (Image, error) {
 	versions := []string{r.Name}
 	for _, source := range r.Inputs {
+		if _, ok := c.glanceID(source); ok {
+			versions = append(versions, source)
+			continue
+		}
 		p, err := c.probe(source)
 		if err != nil {
 			return Image{}, fmt.Errorf("%s: %w", redacted(source), err)
@@ -49,7 +53,7 @@ func (c *Cache) build(ctx context.Context, e *entry, r Recipe) (Image, error) {
 	inputs := make([]string, len(r.Inputs))
 	for i, source := range r.Inputs {
 		inputs[i] = e.path("work/input" + strconv.Itoa(i))
-		if err := c.download(ctx, e, source, inputs[i]); err != nil {
+		if err := c.downloadInput(ctx, e, source, inputs[i]); err != nil {
 			return Image{}, fmt.Errorf("%s: %w", redacted(source), err)
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"ferrite/internal/openstack/glance"
 	"ferrite/internal/urlhosts"
 )
 
@@ -31,6 +32,7 @@ type Config struct {
 	KeepFree int64           // bytes of the disk that the cache never takes
 	Folders  []string        // file:// URLs must lie below one of these
 	InUse    func() []Source // images that must not be evicted; it must not call the Cache
+	Glance   *glance.Client  // nil = there is none
 	Logger   *slog.Logger
 }
 
@@ -62,6 +64,7 @@ type Cache struct {
 	probes     memo[probe]
 	checksums  memo[string]
 	versions   versions
+	troubles   sync.Map // see Trouble
 
 	downloaded, sent, open atomic.Int64
 

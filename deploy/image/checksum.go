@@ -25,12 +25,17 @@ type Source struct {
 	Checksum string
 	// Project stands for those who want the image. See place for what different ones share.
 	Project string
+
+	glance bool  // see FromGlance
+	size   int64 // of an image in Glance
 }
 
 // Validate says what is wrong with a source, without any IO.
 func (s Source) Validate() error {
 	u, err := parseURL(s.URL)
 	switch {
+	case s.glance:
+		return nil
 	case err != nil:
 		return err
 	case s.Checksum == "" && u.Scheme == "file", Algorithm(s.Checksum) != "":
@@ -46,6 +51,9 @@ func (s Source) Validate() error {
 
 // names reports whether an entry holds this source, as far as can be told without IO.
 func (s Source) names(e *entry) bool {
+	if s.glance {
+		return e.key == s.glanceKey()
+	}
 	if Algorithm(s.Checksum) != "" {
 		key := checksumKey(s.Checksum)
 		return e.key == key || e.key == s.ownKey(key)
@@ -77,6 +85,8 @@ func (c *Cache) key(s Source) (string, error) {
 	switch err := s.Validate(); {
 	case err != nil:
 		return "", err
+	case s.glance && Algorithm(s.Checksum) == "":
+		return s.glanceKey(), nil
 	case s.Checksum == "":
 		p, err := c.probe(s.URL)
 		return versionKey("file", s.URL, p.version), err

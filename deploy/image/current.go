@@ -75,6 +75,9 @@ func (c *Cache) Current(ctx context.Context, source string, wait time.Duration) 
 	// Another login or query may be another file, or none. Copies are found by this name, so it must be no URL that a user could give.
 	r.Name = fmt.Sprintf("copy %.16x of %s", sha256.Sum256([]byte(source)), r.Name)
 	fill := func(ctx context.Context, e *entry) (Image, error) { return c.build(ctx, e, r) }
+	if _, ok := c.glanceID(source); ok {
+		return c.await(ctx, versionKey("built", r.Name), r.Name, wait, fill)
+	}
 	if key := c.arriving(r.Name); key != "" {
 		return c.await(ctx, key, r.Name, wait, fill)
 	}

@@ -21,6 +21,9 @@ var errChecksum = errors.New("wrong checksum")
 // Check finds what it can without a download: a missing file, an unusable format, a lack of room.
 func (c *Cache) Check(s Source) (err error) {
 	defer func() { err = c.explain(s, err) }()
+	if s.glance {
+		return c.checkGlance(s)
+	}
 	key, err := c.key(s)
 	if err != nil {
 		return err
@@ -40,15 +43,20 @@ func (c *Cache) Check(s Source) (err error) {
 	if err != nil {
 		return err
 	}
+	return c.checkRoom(key, p.size)
+}
+
+// checkRoom reports that an entry cannot grow to a size.
+func (c *Cache) checkRoom(key string, size int64) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if e := c.entries[key]; e != nil {
-		p.size -= e.reserved
+		size -= e.reserved
 		if !e.busy() {
 			e.job = nil // a new request gets a new attempt, not the last error
 		}
 	}
-	_, err = c.victims(key, p.size)
+	_, err := c.victims(key, size)
 	return err
 }
 
@@ -96,7 +104,15 @@ func (c *Cache) explain(s Source, err error) error {
 // fetch downloads, verifies and converts an image.
 func (c *Cache) fetch(ctx context.Context, e *entry, source, key string) (Image, error) {
 	began, path := time.Now(), e.path(partialFile)
-	if err := c.download(ctx, e, source, path); err != nil {
+	advice := "correct the checksum in instance_info, or replace the file"
+	var err error
+	if id, ok := c.glanceID(source); ok {
+		advice = "the data in Glance's store is damaged: upload the image again"
+		_, err = c.downloadGlance(ctx, e, id, path)
+	} else {
+		err = c.download(ctx, e, source, path)
+	}
+	if err != nil {
 		return Image{}, err
 	}
 	f, err := os.Open(path)
@@ -110,7 +126,7 @@ func (c *Cache) fetch(ctx context.Context, e *entry, source, key string) (Image,
 			c.wrote(e, -size)
 		}
 	}(img.Size)
-	if img.SHA256, err = verify(contextReader{ctx, f}, key); err != nil {
+	if img.SHA256, err = verify(contextReader{ctx, f}, key, advice); err != nil {
 		return img, fmt.Errorf("%d bytes read in %.1f s: %w", img.Size, time.Since(began).Seconds(), err)
 	}
 	head, err := io.ReadAll(io.NewSectionReader(f, 0, HeadSize))
@@ -127,7 +143,7 @@ func (c *Cache) fetch(ctx context.Context, e *entry, source, key string) (Image,
 }
 
 // verify compares a file with the checksum in its key, and returns its SHA-256.
-func verify(r io.Reader, key string) (string, error) {
+func verify(r io.Reader, key, advice string) (string, error) {
 	algorithm, want, _ := strings.Cut(key, "-")
 	own := sha256.New()
 	given := own
@@ -140,7 +156,7 @@ func verify(r io.Reader, key string) (string, error) {
 		return "", err
 	}
 	if got := hex.EncodeToString(given.Sum(nil)); checked && got != want {
-		return "", fmt.Errorf("%w: wanted %s %s, found %s: correct the checksum in instance_info, or replace the file", errChecksum, algorithm, want, got)
+		return "", fmt.Errorf("%w: wanted %s %s, found %s: %s", errChecksum, algorithm, want, got, advice)
 	}
 	return hex.EncodeToString(own.Sum(nil)), nil
 }

@@ -16,7 +16,7 @@
 // # Concurrency
 //
 // A Cache is safe for concurrent use. Callers that want the same checksum share one download. Projects share
-// no image whose URL has a login or a signature.
+// no image whose URL has a login or a signature, and no URL or checksum leads to an image from Glance.
 //
 // # Failure
 //

@@ -26,6 +26,7 @@ type transfer struct {
 	file      *os.File
 	offset    int64 // bytes in the file
 	validator string
+	request   func(ctx context.Context, source string, header http.Header) (*response, error)
 }
 
 // download appends the rest of source to the file at path.
@@ -35,7 +36,7 @@ func (c *Cache) download(ctx context.Context, e *entry, source, path string) err
 		return err
 	}
 	defer f.Close()
-	t := transfer{cache: c, entry: e, source: source, file: f, offset: diskUsage(path)}
+	t := transfer{cache: c, entry: e, source: source, file: f, offset: diskUsage(path), request: c.request}
 	began, furthest := time.Now(), t.offset
 	for failures := 1; ; failures++ {
 		if err = t.attempt(ctx); err == nil {
@@ -97,9 +98,9 @@ func (t *transfer) open(ctx context.Context) (*response, error) {
 			header.Set("If-Range", t.validator)
 		}
 	}
-	r, err := t.cache.request(ctx, t.source, header)
+	r, err := t.request(ctx, t.source, header)
 	if errors.Is(err, errRange) {
-		r, err = t.cache.request(ctx, t.source, nil)
+		r, err = t.request(ctx, t.source, nil)
 	}
 	if err != nil {
 		return nil, err

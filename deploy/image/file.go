@@ -25,6 +25,9 @@ var hashesByDigits = map[int]func() hash.Hash{32: md5.New, 40: sha1.New, 64: sha
 // File returns an unchanged copy of a file of any format, verified by a hexadecimal checksum unless that is empty. Unlike with Get,
 // each URL is verified by itself. After wait it returns ErrPending and the download continues.
 func (c *Cache) File(ctx context.Context, source, checksum string, wait time.Duration) (Image, error) {
+	if _, err := parseURL(source); err != nil { // nobody has checked the access to an image in Glance
+		return Image{}, fmt.Errorf("%s: %w", redacted(source), err)
+	}
 	return c.Build(ctx, fileRecipe(source, checksum), wait)
 }
 
@@ -35,7 +38,7 @@ func (c *Cache) CachedFile(ctx context.Context, source, checksum string, wait ti
 	if key := c.builtKey(r.Name); key != "" && checksum != "" {
 		return c.await(ctx, key, r.Name, wait, func(ctx context.Context, e *entry) (Image, error) { return c.build(ctx, e, r) })
 	}
-	return c.Build(ctx, r, wait)
+	return c.File(ctx, source, checksum, wait)
 }
 
 // builtKey returns the key of the complete entry of a recipe that was used last; "" = there is none.

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"ferrite/internal/confined"
+	"ferrite/internal/openstack"
 	"ferrite/internal/redact"
 	"ferrite/internal/urlhosts"
 )
@@ -25,7 +26,7 @@ const probeTimeout = 10 * time.Second
 // transient marks an error that another attempt may not have.
 type transient struct{ error }
 
-func isTransient(err error) bool { return errors.As(err, &transient{}) }
+func isTransient(err error) bool { return errors.As(err, &transient{}) || openstack.Temporary(err) }
 
 // errRange says that the server's file ends before the requested offset.
 var errRange = errors.New("the file is empty or shorter than before")
@@ -134,6 +135,10 @@ func (c *Cache) probe(source string) (probe, error) {
 func (c *Cache) askProbe(source string) (probe, error) {
 	ctx, cancel := context.WithTimeout(c.ctx, probeTimeout)
 	defer cancel()
+	if id, ok := c.glanceID(source); ok {
+		img, err := c.activeImage(ctx, id)
+		return probe{size: img.Size}, err
+	}
 	r, err := c.request(ctx, source, http.Header{"Range": {fmt.Sprintf("bytes=0-%d", HeadSize-1)}})
 	if err != nil {
 		return probe{}, err

@@ -11,6 +11,9 @@ func (s Source) ownKey(key string) string { return versionKey("file", key, s.Pro
 // place returns the key of the entry that holds a source, or is to hold it. Anybody can name a checksum with a URL of their own (A6), so a
 // project has its own entry for an image behind a login or a signature, and where it would have to wait for another project's server.
 func (c *Cache) place(s Source, key string) string {
+	if s.glance {
+		return s.glanceKey()
+	}
 	if s.Checksum == "" { // the key is made from the URL
 		return key
 	}

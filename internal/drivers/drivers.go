@@ -10,6 +10,7 @@ import (
 	"ferrite/bmc/redfish"
 	"ferrite/deploy/direct"
 	"ferrite/internal/openstack"
+	"ferrite/internal/openstack/glance"
 	"ferrite/node"
 )
 
@@ -21,7 +22,7 @@ type Config struct {
 	Fake      fake.Config
 	Direct    direct.Config // agents that install and clean machines
 
-	Glance openstack.Account `section:"glance"`
+	Glance glance.Config
 
 	Neutron openstack.Account `section:"neutron"`
 

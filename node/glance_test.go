@@ -1,0 +1,111 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+const someImage, otherImage = "aaaaaaaa-0000-4000-8000-000000000001", "bbbbbbbb-0000-4000-8000-000000000002"
+
+// glanceReplay has a node whose keys all name someImage, except the given ones.
+func glanceReplay(t *testing.T, from State, deploy, boot string, without ...string) *replay {
+	r := newReplay(t, nil, "")
+	r.n = r.fresh("ipmi")
+	maps.Copy(r.n.Interfaces, map[string]string{"deploy": deploy, "boot": boot, "inspect": "agent", "rescue": "agent"})
+	r.n.ProvisionState = from
+	for _, key := range InstanceImageKeys {
+		r.n.InstanceInfo = Without(With(r.n.InstanceInfo, key, someImage), without...)
+	}
+	for _, key := range AgentImageKeys {
+		r.n.DriverInfo = Without(With(r.n.DriverInfo, key, "glance://"+someImage), without...)
+	}
+	return r
+}
+
+// checked returns a request as the API makes it, and sets the facts as the owner does.
+func (r *replay) checked(m SetProvision) SetProvision {
+	r.env.Facts.GlanceImages, m.Images = r.env.Facts.Drivers.GlanceImages(r.n, m, &r.env.Policy), map[string]Image{}
+	for key, id := range r.env.Facts.GlanceImages {
+		m.Images[key] = Image{ID: id, Size: 5, Sum: "sum", MD5: "sum"}
+	}
+	return m
+}
+
+func TestARequestNeedsTheImagesThatItsFlowUses(t *testing.T) {
+	const cd, agent = "redfish-virtual-media", "deploy_kernel deploy_ramdisk"
+	for _, row := range []struct{ deploy, boot, verb, without, want string }{
+		{"direct", "ipxe", "rebuild", "", agent + " image_source"},
+		{"direct", cd, "active", "", "deploy_iso image_source"},
+		{"direct", cd, "clean", "deploy_iso", "bootloader " + agent},
+		{"direct", "ipxe", "service", "", agent},
+		{"direct", "ipxe", "provide", "", agent},
+		{"direct", "ipxe", "deleted", "", agent},
+		{"direct", "ipxe", "rescue", "", "rescue_kernel rescue_ramdisk"},
+		{"direct", "ipxe", "rescue", "rescue_kernel rescue_ramdisk", agent},
+		{"direct", "ipxe", "adopt", "", ""},
+		{"direct", "ipxe", "abort", "", ""},
+		{"ramdisk", "ipxe", "active", "", "kernel ramdisk"},
+		{"ramdisk", cd, "active", "", "boot_iso"},
+		{"bootc", "ipxe", "active", "", agent},
+		{"fake", "ipxe", "active", "", ""},
+		{"fake", "ipxe", "inspect", "", agent},
+	} {
+		r := glanceReplay(t, Available, row.deploy, row.boot, strings.Fields(row.without)...)
+		assert.Equal(t, row.want, strings.Join(slices.Sorted(maps.Keys(r.checked(SetProvision{Verb: row.verb}).Images)), " "), row)
+	}
+}
+
+func TestAFlowBeginsOnlyWithTheImagesThatWereChecked(t *testing.T) {
+	r := glanceReplay(t, Available, "direct", "ipxe")
+	early := r.checked(SetProvision{Verb: "active"})
+	r.n.InstanceInfo = map[string]any{ImageSource: otherImage, "image_os_hash_value": "old", "image_type": "partition", "image_properties": map[string]any{}}
+	m := r.checked(SetProvision{Verb: "active"})
+	for _, unchecked := range []SetProvision{early, {Verb: "active"}} {
+		_, err := Step(r.env, r.n, unchecked)
+		require.ErrorContains(t, err, "has not been checked")
+	}
+	env := r.env
+	env.Facts.PartsDiffer = errors.New("another conductor does not call Glance")
+	_, err := Step(env, r.n, m)
+	require.ErrorIs(t, err, env.Facts.PartsDiffer)
+
+	r.send(m)
+	img, ok := r.n.CheckedImage()
+	assert.True(t, ok)
+	assert.Equal(t, Image{ID: otherImage, Size: 5, Sum: "sum"}, img)
+	assert.Equal(t, []string{"image_checksum", "image_properties", ImageSource, "image_tags"}, slices.Sorted(maps.Keys(r.n.InstanceInfo)))
+	assert.True(t, r.n.MayBoot(someImage))
+	assert.False(t, r.n.MayBoot(otherImage), "a disk image is not served as a kernel")
+}
+
+func TestARamdiskInstanceKeepsItsCheckedImagesUntilItEnds(t *testing.T) {
+	r := glanceReplay(t, Available, "ramdisk", "ipxe", AgentImageKeys...)
+	r.send(r.checked(SetProvision{Verb: "active"}))
+	r.finish(func() {})
+	assert.True(t, r.n.MayBoot(someImage))
+	r.n.InstanceInfo = With(r.n.InstanceInfo, "kernel", otherImage)
+	assert.False(t, r.n.MayBoot(otherImage))
+	assert.Equal(t, []string{"kernel"}, slices.Collect(maps.Keys(r.checked(SetProvision{Verb: "service"}).Images)))
+	r.send(r.checked(SetProvision{Verb: "deleted"}))
+	assert.False(t, r.n.MayBoot(someImage))
+}
+
+func TestATimeoutNamesWhyTheKernelWasNotServed(t *testing.T) {
+	r := glanceReplay(t, Manageable, "direct", "ipxe")
+	for r.send(r.checked(SetProvision{Verb: "inspect"})); len(r.effects) > 0; {
+		r.answer()
+	}
+	r.send(BootProgress{Stage: BootScript, Failure: "Glance answered 502"})
+	r.send(BootProgress{Stage: BootScript})
+	s := &step{n: r.n, env: r.env}
+	assert.Contains(t, s.lastSign(r.n.Paused), "Glance answered 502")
+}
