@@ -4,17 +4,13 @@
 package conductor
 
 import (
-	"fmt"
-
 	"ferrite/httpapi"
 	"ferrite/internal/keystone"
-	"ferrite/internal/textfile"
 )
 
 // Keystone holds the settings of auth_strategy keystone.
 type Keystone struct {
 	keystone.Config
-	CAFile         string `setting:"keystone_authtoken.cafile"`
 	ElevateService bool   `setting:"rbac_service_role_elevated_access"`
 	ServiceProject string `setting:"rbac_service_project_name"`
 }
@@ -32,11 +28,6 @@ func (c Config) newAPI(api httpapi.Config) (_ *httpapi.Server, err error) {
 		api.HtpasswdFile, api.RolesFile = c.HtpasswdFile, c.RolesFile
 	case "keystone":
 		k := c.Keystone
-		if k.CAFile != "" {
-			if k.Roots, err = textfile.Roots(k.CAFile); err != nil {
-				return nil, fmt.Errorf("keystone_authtoken.cafile: %w", err)
-			}
-		}
 		if api.Tokens, err = keystone.NewValidator(k.Config); err != nil {
 			return nil, err
 		}

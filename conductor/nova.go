@@ -35,7 +35,7 @@ func (c *Conductor) callback(ctx context.Context) error {
 }
 
 // tellsNova reports whether Nova's power callback is enabled and has an endpoint.
-func (c Config) tellsNova() bool { return c.NovaPower && c.Nova.Configured() }
+func (c Config) tellsNova() bool { return c.NovaPower && c.Nova.Enabled() }
 
 // encoder writes the notifications of a change, and Nova's record.
 func (c *Conductor) encoder() actors.Encoder {

@@ -37,12 +37,7 @@ func serviceOptions(section, name, endpoint string) []Option {
 		{Key: "insecure", Kind: Bool, Default: "false", Help: "do not check their certificates"},
 		{Key: "timeout", Kind: Duration, Default: "10s", Min: "100ms", Help: "how long " + name + " or Keystone may take to answer"},
 	}
-	if section == "nova" {
-		all = slices.DeleteFunc(all, func(o Option) bool { return o.Key == "user_id" || o.Key == "system_scope" })
-		for i := range all {
-			all[i].OptIn = false
-		}
-	} else {
+	if section != "nova" {
 		all[len(all)-1].Default = "45s"
 		all = append(all,
 			Option{Key: "retry_timeout", Kind: Duration, Default: "600s", Min: "100ms", Help: "how long one part of a flow keeps trying to reach " + name + " before the flow fails"},

@@ -5,10 +5,11 @@ package keystone
 
 import (
 	"cmp"
-	"crypto/x509"
 	"errors"
 	"net/url"
 	"time"
+
+	"ferrite/internal/openstack"
 )
 
 // Config configures a Validator. The settings keep the names that they have in ironic.conf.
@@ -27,9 +28,9 @@ type Config struct {
 	CredentialID     string `setting:"keystone_authtoken.application_credential_id"`
 	CredentialSecret string `setting:"keystone_authtoken.application_credential_secret"`
 
-	Timeout   time.Duration  `setting:"keystone_authtoken.http_connect_timeout"` // of one validation; above 0
-	CacheTime time.Duration  `setting:"keystone_authtoken.token_cache_time"`     // 0 = ask for every request
-	Roots     *x509.CertPool // nil = the system's
+	Timeout   time.Duration `setting:"keystone_authtoken.http_connect_timeout"` // of one validation; above 0
+	CacheTime time.Duration `setting:"keystone_authtoken.token_cache_time"`     // 0 = ask for every request
+	CAFile    string        `setting:"keystone_authtoken.cafile"`               // "" = the system's authorities
 }
 
 // Validate names the setting that is missing or wrong.
@@ -52,10 +53,15 @@ func isHTTP(text string) bool {
 	return err == nil && u.Host != "" && u.User == nil && (u.Scheme == "http" || u.Scheme == "https")
 }
 
-func (c Config) login() Login {
-	return Login{
+// account returns the validator's own account. It calls Keystone at auth_url, whatever the catalog says.
+func (c Config) account() openstack.Account {
+	a := openstack.Account{
+		Auth: openstack.Password, AuthURL: c.AuthURL, Endpoint: c.AuthURL, CAFile: c.CAFile, Timeout: c.Timeout, MaxCalls: maxCalls,
 		User: c.User, Password: c.Password, UserDomainID: c.UserDomainID, UserDomain: c.UserDomain,
 		ProjectID: c.ProjectID, Project: c.Project, ProjectDomainID: c.ProjectDomainID, ProjectDomain: c.ProjectDomain,
-		ByCredential: c.CredentialID != "", CredentialID: c.CredentialID, CredentialSecret: c.CredentialSecret,
 	}
+	if c.CredentialID != "" {
+		a.Auth, a.CredentialID, a.CredentialSecret = openstack.ApplicationCredential, c.CredentialID, c.CredentialSecret
+	}
+	return a
 }

@@ -6,6 +6,8 @@ package keystone
 import (
 	"slices"
 	"strings"
+
+	"ferrite/internal/openstack"
 )
 
 // serviceType is our name in Keystone's catalog and in access rules.
@@ -17,18 +19,15 @@ const maxRuledPath = 1024
 // AccessRules are the calls to which an application credential is limited. The zero value allows every call.
 type AccessRules struct {
 	limited bool
-	calls   []accessRule // those of our service
+	calls   []openstack.AccessRule // those of our service
 }
 
-// accessRule is one rule as Keystone shows it.
-type accessRule struct{ Service, Method, Path string }
-
 // newAccessRules keeps the rules of our service. A nil list limits nothing, and an empty one allows nothing.
-func newAccessRules(all []accessRule) AccessRules {
+func newAccessRules(all []openstack.AccessRule) AccessRules {
 	a := AccessRules{limited: all != nil}
 	for _, r := range all {
 		if r.Service == serviceType {
-			a.calls = append(a.calls, accessRule{Method: r.Method, Path: canonical(r.Path)})
+			a.calls = append(a.calls, openstack.AccessRule{Method: r.Method, Path: canonical(r.Path)})
 		}
 	}
 	return a
@@ -43,7 +42,7 @@ func (a AccessRules) Allow(method, path string) bool {
 		return true
 	}
 	path = canonical(path)
-	return len(path) <= maxRuledPath && slices.ContainsFunc(a.calls, func(r accessRule) bool { return r.Method == method && matches(r.Path, path) })
+	return len(path) <= maxRuledPath && slices.ContainsFunc(a.calls, func(r openstack.AccessRule) bool { return r.Method == method && matches(r.Path, path) })
 }
 
 // size is roughly the memory that the rules take, in bytes.

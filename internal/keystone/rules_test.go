@@ -10,6 +10,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"pgregory.net/rapid"
+
+	"ferrite/internal/openstack"
 )
 
 func TestAccessRulesAllowOnlyTheirCalls(t *testing.T) {
@@ -27,7 +29,7 @@ func TestAccessRulesAllowOnlyTheirCalls(t *testing.T) {
 		{"/v1/n.des", []string{"/v1/n.des"}, []string{"/v1/nodes"}},
 		{"/v1/{nodes", nil, []string{"/v1/nodes", "/v1/{nodes"}},
 	} {
-		rules := newAccessRules([]accessRule{{"compute", "GET", "/**"}, {serviceType, "GET", c.pattern}})
+		rules := newAccessRules([]openstack.AccessRule{{Service: "compute", Method: "GET", Path: "/**"}, {Service: serviceType, Method: "GET", Path: c.pattern}})
 		for _, path := range c.allowed {
 			assert.True(t, rules.Allow("GET", path), "%s allows %s", c.pattern, path)
 			assert.False(t, rules.Allow("DELETE", path), "%s allows one method", c.pattern)
@@ -37,7 +39,7 @@ func TestAccessRulesAllowOnlyTheirCalls(t *testing.T) {
 		}
 	}
 	assert.True(t, newAccessRules(nil).Allow("GET", "/v1/nodes"))
-	assert.False(t, newAccessRules([]accessRule{}).Allow("GET", "/v1/nodes"))
+	assert.False(t, newAccessRules([]openstack.AccessRule{}).Allow("GET", "/v1/nodes"))
 }
 
 func TestPatternsMatchAsTheirRegularExpressions(t *testing.T) {

@@ -5,17 +5,15 @@ package keystone
 
 import (
 	"cmp"
-	"context"
 	"crypto/sha256"
-	"crypto/tls"
 	"errors"
-	"net/http"
 	"strings"
-	"sync"
 	"time"
 
 	lru "github.com/hashicorp/golang-lru/v2"
 	"golang.org/x/sync/singleflight"
+
+	"ferrite/internal/openstack"
 )
 
 // ErrInvalid means that a token is unknown, revoked or expired.
@@ -24,22 +22,17 @@ var ErrInvalid = errors.New("the token is not valid")
 const (
 	maxCached      = 10_000           // valid tokens, and as many rejected ones
 	maxCachedRules = 16 << 10         // bytes; a token with more access rules is validated for every request
-	maxConnections = 16               // to Keystone
+	maxCalls       = 16               // validations at a time
+	maxSignIns     = 4                // of users, at a time
 	maxToken       = 4096             // bytes
 	rejectedFor    = 10 * time.Second // short: a Keystone replica may not know a new token yet
 )
 
-// Token is what Keystone says about a valid token.
+// Token is a valid token.
 type Token struct {
-	User, UserID       string // the name is unique only within a domain
-	Roles              []string
-	System             bool   // scoped to the whole system
-	ProjectID, Project string // "" = not scoped to a project
-	ServiceDomain      bool   // the project is in the same domain as the validator's own
-	Expires            time.Time
-	Rules              AccessRules // of its application credential
-
-	domain string // ID of the project's domain
+	openstack.Token
+	ServiceDomain bool        // the project is in the same domain as the validator's own
+	Rules         AccessRules // they replace the embedded list
 }
 
 type digest = [sha256.Size]byte
@@ -51,17 +44,15 @@ type cached struct {
 
 // Validator validates tokens.
 type Validator struct {
-	cfg  Config
-	http *http.Client
-	now  func() time.Time
+	cfg      Config
+	keystone *openstack.Service
+	signIns  chan struct{} // of users, under way
+	now      func() time.Time
 
 	// The caches are separate so that a flood of bad tokens cannot evict the good ones.
 	valid    *lru.Cache[digest, cached]
 	rejected *lru.Cache[digest, time.Time]
 	flights  singleflight.Group
-
-	mu  sync.Mutex // guards own, and is held while signing in
-	own session
 }
 
 // NewValidator returns a validator. It contacts Keystone only when it gets a token.
@@ -69,15 +60,11 @@ func NewValidator(cfg Config) (*Validator, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	v := &Validator{cfg: cfg, now: time.Now, http: &http.Client{
-		// A redirect would carry the tokens to another server.
-		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
-		Transport: &http.Transport{
-			Proxy:           http.ProxyFromEnvironment,
-			TLSClientConfig: &tls.Config{RootCAs: cfg.Roots, MinVersion: tls.VersionTLS12}, TLSHandshakeTimeout: cfg.Timeout,
-			MaxConnsPerHost: maxConnections, MaxIdleConnsPerHost: maxConnections, IdleConnTimeout: time.Minute,
-		},
-	}}
+	keystone, err := openstack.New(openstack.Identity, cfg.account())
+	if err != nil {
+		return nil, err
+	}
+	v := &Validator{cfg: cfg, keystone: keystone, now: time.Now, signIns: make(chan struct{}, maxSignIns)}
 	v.valid, _ = lru.New[digest, cached](maxCached) // fails only for a size below 1
 	v.rejected, _ = lru.New[digest, time.Time](maxCached)
 	return v, nil
@@ -87,7 +74,7 @@ func NewValidator(cfg Config) (*Validator, error) {
 func (v *Validator) URL() string { return cmp.Or(v.cfg.PublicURL, v.cfg.AuthURL) }
 
 // Close closes idle connections.
-func (v *Validator) Close() { v.http.CloseIdleConnections() }
+func (v *Validator) Close() { v.keystone.Close() }
 
 // Validate returns what a token stands for. Concurrent calls with the same token share one request.
 func (v *Validator) Validate(text string) (Token, error) {
@@ -112,9 +99,7 @@ func (v *Validator) lookUp(key digest, text string) (Token, error) {
 	if until, ok := v.rejected.Get(key); ok && now.Before(until) {
 		return Token{}, ErrInvalid
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), v.cfg.Timeout)
-	defer cancel()
-	t, err := v.ask(ctx, text)
+	t, err := v.ask(text)
 	switch {
 	case err == nil && t.Rules.size() <= maxCachedRules:
 		v.valid.Add(key, cached{t, now.Add(v.cfg.CacheTime)})

@@ -4,6 +4,10 @@
 package keystone
 
 import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -16,10 +20,14 @@ import (
 )
 
 // start returns a validator whose clock moves only by the returned function.
-func start(t *testing.T) (*keystonetest.Server, *Validator, func(time.Duration)) {
+func start(t *testing.T, change ...func(*Config)) (*keystonetest.Server, *Validator, func(time.Duration)) {
 	t.Helper()
 	k := keystonetest.Start(t)
-	v, err := NewValidator(Config{AuthURL: k.URL, User: "service@service", Password: keystonetest.Password, Project: "service", Timeout: time.Minute, CacheTime: time.Minute})
+	cfg := Config{AuthURL: k.URL, User: "service@service", Password: keystonetest.Password, Project: "service", Timeout: time.Minute, CacheTime: time.Minute}
+	for _, f := range change {
+		f(&cfg)
+	}
+	v, err := NewValidator(cfg)
 	require.NoError(t, err)
 	t.Cleanup(v.Close)
 	now := time.Now()
@@ -84,30 +92,62 @@ func TestOutageAndRevokedServiceToken(t *testing.T) {
 }
 
 func TestBadAccountIsNotTheClientsFault(t *testing.T) {
-	k, v, pass := start(t)
-	v.cfg.Password = "wrong"
+	k, v, _ := start(t, func(c *Config) { c.Password = "wrong" })
 	for range 3 {
-		require.ErrorContains(t, check(v, k.Token("member@blue")), "account in keystone_authtoken: Keystone answered 401")
+		require.ErrorContains(t, check(v, k.Token("member@blue")), "(section keystone_authtoken) with 401")
 	}
 	assert.EqualValues(t, 1, k.Logins.Load())
-	pass(loginPause)
-	v.cfg.User, v.cfg.Password = "member@service", keystonetest.Password
+	k, v, _ = start(t, func(c *Config) { c.User = "member@service" })
 	require.ErrorContains(t, check(v, k.Token("member@blue")), "needs the role service")
 }
 
+// answering returns a validator whose Keystone signs it in, in the domain "own", and then answers every validation with a text.
+func answering(t *testing.T, text string) *Validator {
+	k := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodGet {
+			fmt.Fprint(w, text)
+			return
+		}
+		w.Header().Set("X-Subject-Token", "ours")
+		w.WriteHeader(http.StatusCreated)
+		fmt.Fprint(w, inDomain("own", "2100-01-01T00:00:00.000000"))
+	}))
+	t.Cleanup(k.Close)
+	_, v, _ := start(t, func(c *Config) { c.AuthURL = k.URL })
+	return v
+}
+
+func inDomain(id, expires string) string {
+	return fmt.Sprintf(`{"token":{"user":{"name":"a"},"project":{"domain":{"id":%q}},"expires_at":%q}}`, id, expires)
+}
+
 func TestProjectOfAnotherDomainIsMarked(t *testing.T) {
-	k, v, _ := start(t)
-	for _, want := range []bool{true, false} {
-		got, err := v.Validate(k.Token("service@service"))
+	for domain, want := range map[string]bool{"own": true, "another": false} {
+		got, err := answering(t, inDomain(domain, "2100-01-01T00:00:00Z")).Validate("token")
 		require.NoError(t, err)
 		assert.Equal(t, want, got.ServiceDomain)
-		v.own.domain = "another"
+	}
+}
+
+func TestExpiryWithoutAZoneIsUTC(t *testing.T) {
+	for _, expires := range []string{"2100-01-01T02:00:00.000000", "2100-01-01T02:00:00", "2100-01-01T02:00:00.000000Z", "2100-01-01T03:00:00+01:00"} {
+		got, err := answering(t, inDomain("own", expires)).Validate("token")
+		require.NoError(t, err)
+		assert.Equal(t, time.Date(2100, 1, 1, 2, 0, 0, 0, time.UTC), got.Expires.UTC())
 	}
 }
 
 func TestAnswersThatAreNoToken(t *testing.T) {
-	for _, text := range []string{"", "<html>", "{}", `{"token":{"user":{"name":"a"}}}`} {
-		_, err := parseToken([]byte(text))
-		assert.ErrorContains(t, err, "describes no token")
+	for _, text := range []string{"", "<html>", "{}", `{"token":{"user":{"name":"a"}}}`, `{"token":{"expires_at":"2100-01-01T00:00:00Z"}}`} {
+		assert.ErrorContains(t, check(answering(t, text), "token"), "describes no token")
 	}
+}
+
+func TestTokenWithVeryManyAccessRulesIsNotCached(t *testing.T) {
+	k, v, _ := start(t)
+	token := k.Limited("member@blue", slices.Repeat([]string{"GET /v1/nodes"}, 300)...)
+	for range 2 {
+		require.NoError(t, check(v, token))
+	}
+	assert.EqualValues(t, 2, k.Validations.Load())
 }

@@ -21,14 +21,18 @@ type Kind struct {
 	Types   []string // in the catalog, best first
 	Version string   // of its API, as a path names it
 	Project bool     // the ID of the account's project follows the version
+
+	// Microversion is the oldest one that Ferrite can use, and is sent with every call; "" = none. Such a service is asked for its versions.
+	Microversion string
 }
 
 // The services that Ferrite calls.
 var (
-	Compute = Kind{Name: "Nova", Section: "nova", Types: []string{"compute"}, Version: "v2.1"}
-	Image   = Kind{Name: "Glance", Section: "glance", Types: []string{"image"}, Version: "v2"}
-	Network = Kind{Name: "Neutron", Section: "neutron", Types: []string{"network"}, Version: "v2.0"}
-	Volume  = Kind{Name: "Cinder", Section: "cinder", Types: []string{"block-storage", "volumev3"}, Version: "v3", Project: true}
+	Identity = Kind{Name: "Keystone", Section: "keystone_authtoken", Types: []string{"identity"}, Version: "v3"}
+	Compute  = Kind{Name: "Nova", Section: "nova", Types: []string{"compute"}, Version: "v2.1", Microversion: "2.76"} // the first with power updates
+	Image    = Kind{Name: "Glance", Section: "glance", Types: []string{"image"}, Version: "v2"}
+	Network  = Kind{Name: "Neutron", Section: "neutron", Types: []string{"network"}, Version: "v2.0"}
+	Volume   = Kind{Name: "Cinder", Section: "cinder", Types: []string{"block-storage", "volumev3"}, Version: "v3", Project: true}
 )
 
 // Values of auth_type, with keystoneauth's names.
@@ -119,7 +123,6 @@ func (a Account) complete(k Kind) error {
 			{"auth_url", a.AuthURL},
 			{"application_credential_id", cmp.Or(a.CredentialID, a.CredentialName)},
 			{"application_credential_secret", a.CredentialSecret},
-			{"username", cmp.Or(a.CredentialID, user)}, // a credential's name is unique only for its user
 		}
 	default:
 		return fmt.Errorf("%s.auth_type is %q: wanted none, password or v3applicationcredential", k.Section, a.Auth)
@@ -129,6 +132,9 @@ func (a Account) complete(k Kind) error {
 			return fmt.Errorf("%[1]s.%[2]s is empty: %[1]s.auth_type %[3]s needs it", k.Section, s.key, a.Auth)
 		}
 	}
+	if a.Auth == ApplicationCredential && a.CredentialID == "" && user == "" {
+		return fmt.Errorf("%[1]s.username is empty: %[1]s.application_credential_name is that of a user; wanted that, or %[1]s.application_credential_id", k.Section)
+	}
 	return nil
 }
 
@@ -137,7 +143,7 @@ func (a Account) who() string {
 	switch user := cmp.Or(a.UserID, a.User); {
 	case a.Auth == ApplicationCredential:
 		return "application credential " + cmp.Or(a.CredentialID, a.CredentialName)
-	case a.SystemScope != "":
+	case a.ProjectID == "" && a.Project == "":
 		return "user " + user
 	default:
 		return "user " + user + " of project " + cmp.Or(a.ProjectID, a.Project)

@@ -4,13 +4,15 @@
 package openstack
 
 import (
+	"context"
 	"net/url"
 	"regexp"
 	"strings"
 )
 
-// locate returns the address of a service's API, with its version and without a final slash.
-func (a Account) locate(k Kind, catalog []catalogEntry, projectID string) (string, error) {
+// locate returns the address of the service's API, with its version and without a final slash.
+func (s *Service) locate(ctx context.Context, catalog []catalogEntry, projectID string) (string, error) {
+	a, k := s.account, s.kind
 	at := a.Endpoint
 	if at == "" {
 		if at = a.pick(k, catalog); at == "" {
@@ -23,6 +25,13 @@ func (a Account) locate(k Kind, catalog []catalogEntry, projectID string) (strin
 		return "", lasting("Keystone's catalog says that %s is at %q, which is no URL: set %s.endpoint_override", k.Name, withoutLogin(at), k.Section)
 	}
 	root, version, project := splitVersion(u.Path)
+	if k.Microversion != "" {
+		if a.Endpoint != "" || version == k.Version {
+			return strings.TrimRight(at, "/"), nil
+		}
+		u.Path, u.RawPath = root, ""
+		return s.discover(ctx, u, at)
+	}
 	if project == "" && k.Project && projectID != "" {
 		project = "/" + projectID
 	}

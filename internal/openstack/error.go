@@ -4,6 +4,7 @@
 package openstack
 
 import (
+	"bytes"
 	"cmp"
 	"crypto/tls"
 	"encoding/json"
@@ -69,6 +70,22 @@ func Temporary(err error) bool {
 
 // lastingError is a cause that another try would only repeat.
 type lastingError struct{ error }
+
+// Unwrap returns the cause.
+func (e lastingError) Unwrap() error { return e.error }
+
+// ErrGarbled is the cause of a successful answer that cannot be read. It is not temporary, because a wrong address is the usual reason.
+var ErrGarbled = errors.New("the answer is not the expected JSON")
+
+// hide removes secrets from an answer, which may repeat parts of its request.
+func hide(body []byte, secrets ...string) []byte {
+	for _, secret := range secrets {
+		if secret != "" {
+			body = bytes.ReplaceAll(body, []byte(secret), []byte("***"))
+		}
+	}
+	return body
+}
 
 func lasting(format string, args ...any) error { return lastingError{fmt.Errorf(format, args...)} }
 

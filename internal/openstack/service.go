@@ -47,9 +47,10 @@ type Call struct {
 	Header http.Header
 	Body   any // it is sent as JSON; nil = none
 
-	As     string                      // a caller's token: the service judges the call by that caller's rights
-	Before func(context.Context) error // runs right before each try; its error ends the call, and is returned as it is
-	Once   bool                        // a temporary failure is returned at once, so that the caller can look at what has happened
+	As      string                      // a caller's token: the service judges the call by that caller's rights
+	Service bool                        // our token also goes as X-Service-Token, by which Cinder knows a service from a user
+	Before  func(context.Context) error // runs right before each try; its error ends the call, and is returned as it is
+	Once    bool                        // a temporary failure is returned at once, so that the caller can look at what has happened
 }
 
 func (c Call) String() string {
@@ -91,25 +92,51 @@ func (s *Service) Deadline(ctx context.Context) (context.Context, context.Cancel
 
 // Do makes a call, and decodes its answer into out unless that is nil. It retries temporary failures until ctx ends.
 func (s *Service) Do(ctx context.Context, c Call, out any) error {
-	return s.insist(ctx, c, func(own *session) error {
-		ctx, cancel := context.WithTimeout(ctx, s.account.Timeout)
-		defer cancel()
-		r, err := s.send(ctx, c, own)
-		if err != nil {
+	return s.insist(ctx, c, func(own *session) error { return s.exchange(ctx, c, own, out) })
+}
+
+// Try is Do for a caller that counts and paces its own tries, one at a time. It sends at most one request. After a 401 or a failed
+// sign-in, the next try signs in again.
+func (s *Service) Try(ctx context.Context, c Call, out any) error {
+	own, err := s.session(ctx, "")
+	if err != nil {
+		s.own.CompareAndSwap(own, nil)
+		return s.failed(c, err)
+	}
+	if c.Before != nil {
+		if err := c.Before(ctx); err != nil {
 			return err
 		}
-		defer r.Body.Close()
-		data, err := io.ReadAll(io.LimitReader(r.Body, maxAnswer+1))
-		switch {
-		case err != nil:
-			return s.failed(c, cause(err))
-		case len(data) > maxAnswer:
-			return s.failed(c, lasting("the answer has more than %d MiB", maxAnswer>>20))
-		case out != nil && json.Unmarshal(data, out) != nil:
-			return s.failed(c, lasting("the answer is not the expected JSON: %s", oneLine(string(data))))
-		}
-		return nil
-	})
+	}
+	if err = s.exchange(ctx, c, own, out); Status(err) == http.StatusUnauthorized {
+		s.own.CompareAndSwap(own, nil)
+	}
+	return err
+}
+
+// exchange sends a request once, and decodes its answer.
+func (s *Service) exchange(ctx context.Context, c Call, own *session, out any) error {
+	ctx, cancel := context.WithTimeout(ctx, s.account.Timeout)
+	defer cancel()
+	r, err := s.send(ctx, c, own)
+	if err != nil {
+		return err
+	}
+	defer r.Body.Close()
+	data, err := io.ReadAll(io.LimitReader(r.Body, maxAnswer+1))
+	switch {
+	case err != nil:
+		return s.failed(c, cause(err))
+	case len(data) > maxAnswer:
+		return s.failed(c, lasting("the answer has more than %d MiB", maxAnswer>>20))
+	case out != nil && json.Unmarshal(data, out) != nil:
+		return s.failed(c, lasting("%w: %s", ErrGarbled, oneLine(string(c.hideTokens(data, own)))))
+	}
+	return nil
+}
+
+func (c Call) hideTokens(answer []byte, own *session) []byte {
+	return hide(answer, own.text, c.As, c.Header.Get("X-Subject-Token"))
 }
 
 // Open makes a call like Do, and returns a successful answer unread. Only ctx limits the time for its body, which the caller must close.
@@ -172,6 +199,9 @@ func (s *Service) send(ctx context.Context, c Call, own *session) (*http.Respons
 	if err != nil {
 		return nil, s.failed(c, lastingError{cause(err)})
 	}
+	if v := s.kind.Microversion; v != "" {
+		q.Header.Set("OpenStack-API-Version", s.kind.Types[0]+" "+v)
+	}
 	r, err := s.plain.Do(q)
 	if err != nil {
 		return nil, s.failed(c, cause(err))
@@ -183,7 +213,7 @@ func (s *Service) send(ctx context.Context, c Call, own *session) (*http.Respons
 	stop := time.AfterFunc(s.account.Timeout, func() { _ = r.Body.Close() })
 	defer stop.Stop()
 	body, _ := io.ReadAll(io.LimitReader(r.Body, 64<<10)) // the status is enough
-	return nil, refusal(s.kind.Name, c.String(), r.StatusCode, body)
+	return nil, refusal(s.kind.Name, c.String(), r.StatusCode, c.hideTokens(body, own))
 }
 
 func (s *Service) failed(c Call, err error) error {
@@ -211,8 +241,8 @@ func (c Call) request(ctx context.Context, own *session) (*http.Request, error) 
 	}
 	switch {
 	case own.text == "":
-	case c.As != "":
-		q.Header.Set("X-Auth-Token", c.As)
+	case c.As != "" || c.Service:
+		q.Header.Set("X-Auth-Token", cmp.Or(c.As, own.text))
 		q.Header.Set("X-Service-Token", own.text)
 	default:
 		q.Header.Set("X-Auth-Token", own.text)

@@ -158,7 +158,8 @@ func TestEndpointGetsTheVersionOfTheAPI(t *testing.T) {
 		{Volume, "http://h/volume/v3/abc", "http://h/volume/v3/abc"},
 		{Volume, "http://h", "http://h/v3/p1"},
 	} {
-		got, err := Account{Endpoint: x.at}.locate(x.kind, nil, "p1")
+		s := &Service{kind: x.kind, account: Account{Endpoint: x.at}}
+		got, err := s.locate(t.Context(), nil, "p1")
 		require.NoError(t, err)
 		assert.Equal(t, x.want, got)
 	}
@@ -182,4 +183,32 @@ func TestSectionFillsAnAccount(t *testing.T) {
 	login, _ := c.login.Load().(string)
 	assert.JSONEq(t, `{"auth":{"identity":{"methods":["password"],"password":{"user":{"name":"u","password":"p","domain":{"id":"d1"}}}},
 		"scope":{"project":{"name":"s","domain":{"name":"Default"}}}}}`, login)
+}
+
+// A domain for both applies where user or project have none of their own, as in keystoneauth.
+func TestDefaultDomain(t *testing.T) {
+	for env, want := range map[string][4]string{
+		"": {"", "Default", "", "Default"},
+		"FERRITE_NOVA_DEFAULT_DOMAIN_ID=both FERRITE_NOVA_PROJECT_DOMAIN_NAME=Own": {"both", "", "", "Own"},
+		"FERRITE_NOVA_DEFAULT_DOMAIN_NAME=Both FERRITE_NOVA_USER_DOMAIN_ID=own":    {"own", "", "", "Both"},
+	} {
+		settings, err := config.Load(nil, strings.Fields(env+" FERRITE_NOVA_PROJECT_NAME=s"), config.File{})
+		require.NoError(t, err)
+		var section struct {
+			Nova Account `section:"nova"`
+		}
+		settings.Fill(&section)
+		o := config.Complete(section).Nova.login()
+		assert.Equal(t, want, [4]string{o.DomainID, o.DomainName, o.Scope.DomainID, o.Scope.DomainName}, env)
+	}
+}
+
+func TestErrorsOmitTheTokensThatAnAnswerRepeats(t *testing.T) {
+	for _, status := range []int{http.StatusOK, http.StatusForbidden} {
+		c := &cloud{service: func(w http.ResponseWriter, q *http.Request) {
+			w.WriteHeader(status)
+			fmt.Fprint(w, "seen: ", q.Header.Get("X-Auth-Token"), " ", q.Header.Get("X-Service-Token"))
+		}}
+		assert.ErrorContains(t, c.client(t).Do(t.Context(), Call{Method: http.MethodGet, As: "callers-token"}, new(any)), "seen: *** ***")
+	}
 }

@@ -67,28 +67,42 @@ func (s *Service) session(ctx context.Context, refused string) (*session, error)
 		own, _ := result.Val.(*session)
 		return own, own.err
 	case <-ctx.Done():
-		return &session{}, s.signInError(ctx.Err())
+		return &session{}, &Error{Service: "Keystone", Call: s.signInCall(), Err: cause(ctx.Err())}
 	}
 }
 
 func (s *Service) signIn(ctx context.Context) *session {
 	own := &session{until: time.Now().Add(time.Hour)}
-	var catalog []catalogEntry
 	var err error
 	if s.account.Auth != None {
-		own.text, own.token, catalog, err = s.newToken(ctx)
+		own.text, own.token, err = s.newToken(ctx, s.account, s.signInCall())
 		own.until = own.token.Expires.Add(-renewEarly)
 	}
 	if err == nil {
-		own.endpoint, err = s.account.locate(s.kind, catalog, own.token.ProjectID)
+		own.endpoint, err = s.locate(ctx, own.token.catalog, own.token.ProjectID)
+	}
+	if _, described := errors.AsType[*Error](err); err != nil && !described {
+		err = &Error{Service: s.kind.Name, Call: "the search for its API", Err: err}
 	}
 	if err != nil {
-		return &session{err: s.signInError(err), until: time.Now().Add(signInPause)}
+		return &session{err: err, until: time.Now().Add(signInPause)}
 	}
+	own.token.catalog = nil
 	return own
 }
 
-func (s *Service) newToken(ctx context.Context) (text string, t Token, catalog []catalogEntry, err error) {
+func (s *Service) signInCall() string {
+	return fmt.Sprintf("the sign-in of %s (section %s)", s.account.who(), s.kind.Section)
+}
+
+// SignIn returns a token for another account at the service's Keystone. It tries once, keeps nothing and needs no place among the calls.
+// Its error does not name the user, because people type their passwords into the wrong field.
+func (s *Service) SignIn(ctx context.Context, a Account) (string, error) {
+	text, _, err := s.newToken(ctx, a, "a user's sign-in")
+	return text, err
+}
+
+func (s *Service) newToken(ctx context.Context, a Account, call string) (text string, t Token, err error) {
 	ctx, cancel := context.WithTimeout(ctx, s.account.Timeout)
 	defer cancel()
 	keystone := &gophercloud.ServiceClient{
@@ -96,27 +110,20 @@ func (s *Service) newToken(ctx context.Context) (text string, t Token, catalog [
 		Endpoint:       strings.TrimSuffix(strings.TrimRight(s.account.AuthURL, "/"), "/v3") + "/v3/",
 	}
 	keystone.UserAgent.Prepend(userAgent)
-	result := tokens.Create(ctx, keystone, s.account.login())
-	if result.Err != nil {
-		return "", Token{}, nil, result.Err
+	result := tokens.Create(ctx, keystone, a.login())
+	if answer, ok := errors.AsType[gophercloud.ErrUnexpectedResponseCode](result.Err); ok {
+		return "", t, refusal("Keystone", call, answer.Actual, hide(answer.Body, a.Password, a.CredentialSecret))
 	}
-	data, err := json.Marshal(result.Body)
-	if err != nil {
-		return "", Token{}, nil, err
+	text = result.Header.Get("X-Subject-Token")
+	switch _, noJSON := errors.AsType[*json.SyntaxError](result.Err); {
+	case result.Err != nil && !noJSON:
+		err = cause(result.Err)
+	case text == "" || result.Result.ExtractInto(&t) != nil:
+		err = errNoToken
+	default:
+		return text, t, nil
 	}
-	if text = result.Header.Get("X-Subject-Token"); text == "" {
-		return "", Token{}, nil, lasting("the answer has no X-Subject-Token header")
-	}
-	t, catalog, err = parseToken(data)
-	return text, t, catalog, err
-}
-
-func (s *Service) signInError(err error) error {
-	call := fmt.Sprintf("the sign-in of %s (section %s)", s.account.who(), s.kind.Section)
-	if answer, ok := errors.AsType[gophercloud.ErrUnexpectedResponseCode](err); ok {
-		return refusal("Keystone", call, answer.Actual, answer.Body)
-	}
-	return &Error{Service: "Keystone", Call: call, Err: cause(err)}
+	return "", Token{}, &Error{Service: "Keystone", Call: call, Err: err}
 }
 
 // login translates the account for the library, which refuses an ID beside a name.

@@ -17,7 +17,15 @@ type Token struct {
 	ProjectID, Project string // "" = not scoped to a project
 	ProjectDomainID    string
 	Expires            time.Time
+	AccessRules        []AccessRule // of its application credential; nil = it is not limited
+
+	catalog []catalogEntry
 }
+
+// AccessRule is one kind of call that an application credential may make.
+type AccessRule struct{ Service, Method, Path string }
+
+var errNoToken = lasting("%w: it describes no token; wanted Identity API v3 at auth_url", ErrGarbled)
 
 // catalogEntry is one service in Keystone's catalog.
 type catalogEntry struct {
@@ -28,8 +36,8 @@ type catalogEntry struct {
 	}
 }
 
-// parseToken reads Keystone's description of a token. The library's types refuse an expiry without a zone.
-func parseToken(data []byte) (Token, []catalogEntry, error) {
+// UnmarshalJSON reads Keystone's description of a token. The library's types refuse an expiry without a zone.
+func (t *Token) UnmarshalJSON(data []byte) error {
 	type named struct{ ID, Name string }
 	var answer struct {
 		Token struct {
@@ -39,25 +47,28 @@ func parseToken(data []byte) (Token, []catalogEntry, error) {
 				named
 				Domain named
 			}
-			Roles   []named
-			System  struct{ All bool }
-			Catalog []catalogEntry
+			Roles      []named
+			System     struct{ All bool }
+			Catalog    []catalogEntry
+			Credential struct {
+				Rules []AccessRule `json:"access_rules"`
+			} `json:"application_credential"`
 		}
 	}
 	a := &answer.Token
 	err := json.Unmarshal(data, &answer)
 	expires, errTime := parseTime(a.ExpiresAt)
 	if errors.Join(err, errTime) != nil {
-		return Token{}, nil, lasting("the answer describes no token: wanted Identity API v3 at auth_url")
+		return errNoToken
 	}
-	t := Token{
+	*t = Token{
 		User: a.User.Name, UserID: a.User.ID, System: a.System.All, Expires: expires,
-		ProjectID: a.Project.ID, Project: a.Project.Name, ProjectDomainID: a.Project.Domain.ID,
+		ProjectID: a.Project.ID, Project: a.Project.Name, ProjectDomainID: a.Project.Domain.ID, AccessRules: a.Credential.Rules, catalog: a.Catalog,
 	}
 	for _, role := range a.Roles {
 		t.Roles = append(t.Roles, role.Name)
 	}
-	return t, a.Catalog, nil
+	return nil
 }
 
 // parseTime reads a time of Keystone's. It omits the zone, UTC, when an application credential's expiry has shortened a token's life.

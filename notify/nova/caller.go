@@ -14,8 +14,8 @@ import (
 	"sync"
 	"time"
 
-	"ferrite/internal/config"
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/openstack"
 	"ferrite/notify"
 )
 
@@ -25,9 +25,8 @@ const tries = 3 // of a request (N3)
 type Caller struct {
 	cfg      Config
 	log      *slog.Logger
-	http     *http.Client
-	key      token // owned by the Publisher's goroutine, as is batch
-	batch    []waiting
+	nova     *openstack.Service
+	batch    []waiting  // owned by the Publisher's goroutine
 	mu       sync.Mutex // guards stats
 	stats    Stats
 	deaf     bool // Nova did not answer the last request
@@ -52,10 +51,6 @@ type Stats struct {
 
 // New returns a caller. It sends nothing.
 func New(cfg Config) (*Caller, error) {
-	if err := cfg.Validate(); err != nil {
-		return nil, err
-	}
-	cfg = config.Complete(cfg)
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	if cfg.Pause == nil {
 		cfg.Pause = func(try int) time.Duration {
@@ -63,11 +58,11 @@ func New(cfg Config) (*Caller, error) {
 			return base/2 + rand.N(base)
 		}
 	}
-	client, err := cfg.client()
+	service, err := openstack.New(openstack.Compute, cfg.Account)
 	if err != nil {
 		return nil, err
 	}
-	return &Caller{cfg: cfg, log: cfg.Logger, http: client}, nil
+	return &Caller{cfg: cfg, log: cfg.Logger, nova: service}, nil
 }
 
 // Stats returns the counters. It is safe for concurrent use.
@@ -114,7 +109,7 @@ func (c *Caller) Confirm(ctx context.Context) error {
 			return ctx.Err()
 		}
 		c.count(func(s *Stats) { s.Failed++ })
-		if _, final := errors.AsType[*refusal](err); final {
+		if !c.worthAnotherTry(err) {
 			break
 		}
 	}
@@ -129,7 +124,7 @@ func (c *Caller) Confirm(ctx context.Context) error {
 // Reset drops the batch; the publisher will resend it.
 func (c *Caller) Reset() {
 	c.batch = c.batch[:0]
-	c.http.CloseIdleConnections()
+	c.nova.Close()
 }
 
 // newest keeps only the last record of each server, in order.

@@ -17,8 +17,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"go.uber.org/goleak"
 
+	"ferrite/internal/openstack"
 	"ferrite/notify"
 )
 
@@ -126,10 +128,9 @@ func cut(w http.ResponseWriter) {
 func (o *openStack) heard() []call { o.mu.Lock(); defer o.mu.Unlock(); return o.calls }
 
 // caller is a Caller that does not wait between tries.
-func caller(t *testing.T, cfg Config) *Caller {
+func caller(t *testing.T, a openstack.Account) *Caller {
 	t.Helper()
-	cfg.Pause = func(int) time.Duration { return 0 }
-	c, err := New(cfg)
+	c, err := New(Config{Account: a, Pause: func(int) time.Duration { return 0 }})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -137,10 +138,12 @@ func caller(t *testing.T, cfg Config) *Caller {
 	return c
 }
 
-func (o *openStack) open() Config { return Config{Auth: None, Endpoint: o.URL + "/v2.1/"} }
+func (o *openStack) open() openstack.Account {
+	return openstack.Account{Auth: openstack.None, Endpoint: o.URL + "/v2.1/"}
+}
 
-func (o *openStack) keystone() Config {
-	return Config{Auth: Password, AuthURL: o.URL + "/identity", User: "ironic", Password: "pass word", Project: "service", UserDomain: "Users"}
+func (o *openStack) keystone() openstack.Account {
+	return openstack.Account{Auth: openstack.Password, AuthURL: o.URL + "/identity", User: "ironic", Password: "pass word", Project: "service", UserDomain: "Users"}
 }
 
 // say publishes records "server tag request" and confirms them.
@@ -254,16 +257,14 @@ func TestKeystone(t *testing.T) {
 		t.Fatalf("%+v, %d tokens", got, o.tokens)
 	}
 	const want = `{"auth":{"identity":{"methods":["password"],"password":{"user":{"name":"ironic","domain":{"name":"Users"},"password":"pass word"}}},"scope":{"project":{"name":"service","domain":{"name":"Default"}}}}}`
-	if o.login != want {
-		t.Errorf("login %s", o.login)
-	}
+	assert.JSONEq(t, want, o.login)
 	o.valid = "another" // revoked
 	say(t, c, "s1 POWER_ON")
 	if st := c.Stats(); st != (Stats{Sent: 3, Failed: 1}) || o.tokens != 2 {
 		t.Errorf("%+v, %d tokens", st, o.tokens)
 	}
 	o.life = time.Second // too short to be of use twice
-	c.key = token{}
+	c = caller(t, o.keystone())
 	say(t, c, "s1 POWER_OFF")
 	say(t, c, "s1 POWER_ON")
 	if o.tokens != 4 {
@@ -305,14 +306,16 @@ func TestNovaIsFoundWhereverTheCataloguePoints(t *testing.T) {
 
 // The names of ironic.conf that keystoneauth knows: ids instead of names, and application credentials.
 func TestLogins(t *testing.T) {
-	for want, edit := range map[string]func(*Config){
-		`{"identity":{"methods":["password"],"password":{"user":{"name":"ironic","domain":{"id":"default"},"password":"pass word"}}},"scope":{"project":{"name":"service","domain":{"id":"d2"}}}}`: func(c *Config) { c.Auth, c.UserDomainID, c.ProjectDomainID = PasswordV3, "default", "d2" },
-		`{"identity":{"methods":["password"],"password":{"user":{"name":"ironic","domain":{"name":"Users"},"password":"pass word"}}},"scope":{"project":{"id":"p1"}}}`:                             func(c *Config) { c.Project, c.ProjectID = "", "p1" },
-		`{"identity":{"methods":["application_credential"],"application_credential":{"id":"a1","secret":"s"}}}`: func(c *Config) {
-			*c = Config{Auth: ApplicationCredential, AuthURL: c.AuthURL, CredentialID: "a1", CredentialSecret: "s"}
+	for want, edit := range map[string]func(*openstack.Account){
+		`{"identity":{"methods":["password"],"password":{"user":{"name":"ironic","domain":{"id":"default"},"password":"pass word"}}},"scope":{"project":{"name":"service","domain":{"id":"d2"}}}}`: func(c *openstack.Account) {
+			c.Auth, c.UserDomainID, c.ProjectDomainID = openstack.PasswordV3, "default", "d2"
 		},
-		`{"identity":{"methods":["application_credential"],"application_credential":{"name":"n","secret":"s","user":{"name":"ironic","domain":{"id":"default"}}}}}`: func(c *Config) {
-			*c = Config{Auth: ApplicationCredential, AuthURL: c.AuthURL, User: "ironic", UserDomainID: "default", CredentialName: "n", CredentialSecret: "s"}
+		`{"identity":{"methods":["password"],"password":{"user":{"name":"ironic","domain":{"name":"Users"},"password":"pass word"}}},"scope":{"project":{"id":"p1"}}}`: func(c *openstack.Account) { c.Project, c.ProjectID = "", "p1" },
+		`{"identity":{"methods":["application_credential"],"application_credential":{"id":"a1","secret":"s"}}}`: func(c *openstack.Account) {
+			*c = openstack.Account{Auth: openstack.ApplicationCredential, AuthURL: c.AuthURL, CredentialID: "a1", CredentialSecret: "s"}
+		},
+		`{"identity":{"methods":["application_credential"],"application_credential":{"name":"n","secret":"s","user":{"name":"ironic","domain":{"id":"default"}}}}}`: func(c *openstack.Account) {
+			*c = openstack.Account{Auth: openstack.ApplicationCredential, AuthURL: c.AuthURL, User: "ironic", UserDomainID: "default", CredentialName: "n", CredentialSecret: "s"}
 		},
 	} {
 		o := newOpenStack(t)
@@ -320,9 +323,8 @@ func TestLogins(t *testing.T) {
 		edit(&cfg)
 		n := caller(t, cfg)
 		say(t, n, "s1 POWER_ON")
-		if o.login != `{"auth":`+want+"}" || n.Stats() != (Stats{Sent: 1}) {
-			t.Errorf("%+v, login %s\nwanted %s", n.Stats(), o.login, want)
-		}
+		assert.JSONEq(t, `{"auth":`+want+"}", o.login)
+		assert.Equal(t, Stats{Sent: 1}, n.Stats())
 	}
 }
 
@@ -387,7 +389,7 @@ func TestEndWhileNovaHangs(t *testing.T) {
 	s := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { close(reached); <-release }))
 	defer s.Close()
 	defer close(release)
-	c := caller(t, Config{Auth: None, Endpoint: s.URL})
+	c := caller(t, openstack.Account{Auth: openstack.None, Endpoint: s.URL})
 	ctx, cancel := context.WithCancel(t.Context())
 	go func() { <-reached; cancel() }()
 	if _, err := c.Publish(ctx, notify.Packet{ID: "1", Body: []byte(`{"server_uuid": "s1", "tag": "POWER_ON"}`)}); err != nil {
@@ -399,7 +401,7 @@ func TestEndWhileNovaHangs(t *testing.T) {
 }
 
 func TestUnreadableRecord(t *testing.T) {
-	c := caller(t, Config{Auth: None, Endpoint: "http://127.0.0.1:1"})
+	c := caller(t, openstack.Account{Auth: openstack.None, Endpoint: "http://127.0.0.1:1"})
 	for _, body := range []string{"", "{}", `{"server_uuid": "s1"}`, "[]"} {
 		if _, err := c.Publish(t.Context(), notify.Packet{Body: []byte(body)}); !errors.Is(err, notify.ErrRefused) {
 			t.Errorf("%q: %v", body, err)
@@ -411,32 +413,32 @@ func TestUnreadableRecord(t *testing.T) {
 }
 
 func TestValidate(t *testing.T) {
-	good := Config{Auth: Password, AuthURL: "http://k", User: "u", Password: "p", Project: "s"}
-	for want, edit := range map[string]func(*Config){
-		"nova.auth_url is empty":             func(c *Config) { c.AuthURL, c.Endpoint = "", "http://n" },
-		"nova.username is empty":             func(c *Config) { c.User = "" },
-		"nova.password is empty":             func(c *Config) { c.Password = "" },
-		"nova.project_name is empty":         func(c *Config) { c.Project = "" },
-		"application_credential_id is empty": func(c *Config) { c.Auth = ApplicationCredential },
-		"credential_secret is empty":         func(c *Config) { c.Auth, c.CredentialID = ApplicationCredential, "a1" },
-		"application_credential_name is that": func(c *Config) {
-			c.Auth, c.CredentialName, c.CredentialSecret, c.User = ApplicationCredential, "n", "s", ""
+	good := openstack.Account{Auth: openstack.Password, AuthURL: "http://k", User: "u", Password: "p", Project: "s"}
+	for want, edit := range map[string]func(*openstack.Account){
+		"nova.auth_url is empty":             func(c *openstack.Account) { c.AuthURL, c.Endpoint = "", "http://n" },
+		"nova.username is empty":             func(c *openstack.Account) { c.User = "" },
+		"nova.password is empty":             func(c *openstack.Account) { c.Password = "" },
+		"nova.project_name is empty":         func(c *openstack.Account) { c.Project = "" },
+		"application_credential_id is empty": func(c *openstack.Account) { c.Auth = openstack.ApplicationCredential },
+		"credential_secret is empty":         func(c *openstack.Account) { c.Auth, c.CredentialID = openstack.ApplicationCredential, "a1" },
+		"application_credential_name is that": func(c *openstack.Account) {
+			c.Auth, c.CredentialName, c.CredentialSecret, c.User = openstack.ApplicationCredential, "n", "s", ""
 		},
-		"nova.auth_type":                      func(c *Config) { c.Auth = "v3token" },
-		"nova.endpoint_override is empty":     func(c *Config) { c.Auth = None },
-		"nova.endpoint_override: wanted":      func(c *Config) { c.Endpoint = "nova:8774" },
-		`found "...@k"`:                       func(c *Config) { c.AuthURL = "http://u:hush@k" },
-		"nova.valid_interfaces":               func(c *Config) { c.Interfaces = []string{"private"} },
-		"nova.cafile":                         func(c *Config) { c.CAFile = filepath.Join(t.TempDir(), "none") },
-		"caller_test.go: wanted certificates": func(c *Config) { c.CAFile = "caller_test.go" },
+		"nova.auth_type":                      func(c *openstack.Account) { c.Auth = "v3token" },
+		"nova.endpoint_override is empty":     func(c *openstack.Account) { c.Auth = openstack.None },
+		"nova.endpoint_override: wanted":      func(c *openstack.Account) { c.Endpoint = "nova:8774" },
+		`found "...@k"`:                       func(c *openstack.Account) { c.AuthURL = "http://u:hush@k" },
+		"nova.valid_interfaces":               func(c *openstack.Account) { c.Interfaces = []string{"private"} },
+		"nova.cafile":                         func(c *openstack.Account) { c.CAFile = filepath.Join(t.TempDir(), "none") },
+		"caller_test.go: wanted certificates": func(c *openstack.Account) { c.CAFile = "caller_test.go" },
 	} {
 		c := good
 		edit(&c)
-		if _, err := New(c); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "hush") {
+		if _, err := New(Config{Account: c}); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "hush") {
 			t.Errorf("%v, wanted %q", err, want)
 		}
 	}
-	if err := (Config{Auth: "x"}).Validate(); err != nil {
+	if err := (Config{Account: openstack.Account{Auth: "x"}}).Validate(); err != nil {
 		t.Errorf("a Nova that is nowhere: %v", err)
 	}
 }

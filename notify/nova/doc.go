@@ -13,7 +13,7 @@
 //
 // A Caller reads the records back, at its own pace and with a cursor of its own (N3), through notify's Publisher:
 //
-//	caller, err := nova.New(nova.Config{Endpoint: "http://nova.example:8774/v2.1", Auth: nova.None})
+//	caller, err := nova.New(nova.Config{Account: account})
 //	err = notify.New(notify.Config{Feed: feed, Bus: caller, Takes: nova.Takes, Logger: log}).Run(ctx)
 //
 // Pending records are sent in one request, the newest state of each server only: a server that was switched twice while Nova was

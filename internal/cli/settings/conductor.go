@@ -4,7 +4,6 @@
 package settings
 
 import (
-	"cmp"
 	"crypto/tls"
 	"fmt"
 	"slices"
@@ -28,7 +27,7 @@ func Conductor(s *config.Config, version string) (conductor.Config, error) {
 	if name := s.String("name"); name != "" {
 		c.Name = name
 	}
-	for _, part := range []func(*config.Config, *conductor.Config) error{policySettings, driverSettings, novaSettings, clusterSettings, fileSettings, issuedAPICertificate} {
+	for _, part := range []func(*config.Config, *conductor.Config) error{policySettings, driverSettings, clusterSettings, fileSettings, issuedAPICertificate} {
 		if err := part(s, &c); err != nil {
 			return c, cmdutil.Usage(err)
 		}
@@ -101,22 +100,6 @@ func driverSettings(s *config.Config, c *conductor.Config) error {
 		c.IPMI.CipherSuiteVersions = append(c.IPMI.CipherSuiteVersions, n)
 	}
 	return nil
-}
-
-// novaSettings chooses the domains.
-func novaSettings(s *config.Config, c *conductor.Config) error {
-	c.Nova.UserDomainID, c.Nova.UserDomain = novaDomain(s, "user")
-	c.Nova.ProjectDomainID, c.Nova.ProjectDomain = novaDomain(s, "project")
-	return nil
-}
-
-// novaDomain is the domain of the user or of the project: its own, by id or name, else that of both.
-func novaDomain(s *config.Config, of string) (id, name string) {
-	id, name = s.String("nova."+of+"_domain_id"), s.String("nova."+of+"_domain_name")
-	if id == "" && !s.Given("nova."+of+"_domain_name") {
-		return s.String("nova.default_domain_id"), cmp.Or(s.String("nova.default_domain_name"), name)
-	}
-	return id, name
 }
 
 // fileSettings reads the certificate and the cluster key.

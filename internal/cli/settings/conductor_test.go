@@ -129,21 +129,6 @@ var needs = map[string][]string{
 	"nova.endpoint_override": {"--nova-auth-type=none"},
 }
 
-// A domain for both applies where user or project have none of their own, as in keystoneauth.
-func TestNovaDomains(t *testing.T) {
-	login := []string{"--nova-auth-url=http://127.0.0.1:1", "--nova-username=u", "--nova-password=p", "--nova-project-name=s"}
-	for want, more := range map[[4]string][]string{
-		{"", "Default", "", "Default"}: nil,
-		{"both", "Default", "", "Own"}: {"--nova-default-domain-id=both", "--nova-project-domain-name=Own"},
-		{"own", "Default", "", "Both"}: {"--nova-default-domain-name=Both", "--nova-user-domain-id=own"},
-	} {
-		c, err := configOf(t, append(more, login...)...)
-		if got := [4]string{c.Nova.UserDomainID, c.Nova.UserDomain, c.Nova.ProjectDomainID, c.Nova.ProjectDomain}; got != want || err != nil {
-			t.Errorf("%v: %q, %v, wanted %q", more, got, err, want)
-		}
-	}
-}
-
 func TestEverySettingWithoutANoteReachesTheConductor(t *testing.T) {
 	normal, err := configOf(t)
 	if err != nil {

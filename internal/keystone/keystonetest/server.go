@@ -52,6 +52,7 @@ func Start(t testing.TB) *Server {
 	mux.HandleFunc("GET /v3", func(w http.ResponseWriter, _ *http.Request) { reply(w, http.StatusOK, object{"version": version()}) })
 	mux.HandleFunc("POST /v3/auth/tokens", s.signIn)
 	mux.HandleFunc("GET /v3/auth/tokens", s.validate)
+	mux.HandleFunc("DELETE /v3/auth/tokens", s.revoke)
 	s.Server = httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if s.Down.Load() {
 			fail(w, http.StatusServiceUnavailable)
@@ -161,6 +162,16 @@ func (s *Server) validate(w http.ResponseWriter, r *http.Request) {
 	default:
 		s.describe(w, http.StatusOK, r.Header.Get("X-Subject-Token"))
 	}
+}
+
+func (s *Server) revoke(w http.ResponseWriter, r *http.Request) {
+	token := r.Header.Get("X-Subject-Token")
+	if token != r.Header.Get("X-Auth-Token") {
+		fail(w, http.StatusForbidden)
+		return
+	}
+	s.tokens.Delete(token)
+	w.WriteHeader(http.StatusNoContent)
 }
 
 func (s *Server) describe(w http.ResponseWriter, status int, token string) {
