@@ -29,6 +29,7 @@ func (f *front) metrics(out scrape) {
 	out.add("conductor_api_held_bytes", "Bytes of API requests and answers that are held.", float64(s.HeldBytes), nil)
 	out.add("conductor_api_working", "API requests that parse a body or read the store.", float64(s.Working), nil)
 	out.add("conductor_api_watchers", "Open watches, and API requests that wait for a change.", float64(s.Watchers), nil)
+	out.add("conductor_api_blind_lists_total", "Warnings that a project's service or admin account listed nodes and could see none.", float64(s.BlindLists), nil)
 	for reason, n := range s.RefusedConnections {
 		out.add("conductor_api_connections_refused_total", "Connections of API clients that were refused, or closed to make room.", float64(n), prometheus.Labels{"reason": reason})
 	}

@@ -23,7 +23,7 @@ func ReadRoles(file string) (policy.Assignments, error) { return auth.ReadRoles(
 func (c *Config) strategy() (*auth.Strategy, error) {
 	switch {
 	case c.Tokens != nil:
-		return auth.Keystone(c.Tokens, c.ServiceProject, c.Logger), nil
+		return auth.Keystone(c.Tokens, c.ServiceProject, c.Keys, c.Logger), nil
 	case c.HtpasswdFile != "":
 		return auth.Basic(c.HtpasswdFile, c.RolesFile, c.Keys, c.Logger)
 	}
@@ -34,7 +34,7 @@ func (c *Config) strategy() (*auth.Strategy, error) {
 func (s *Server) authenticate(r *request, public bool) error {
 	r.who, r.token, r.expires, r.calls = policy.SystemAdmin(), "", time.Time{}, keystone.AccessRules{}
 	if !public {
-		c, err := s.auth.Authenticate(auth.Credentials{Header: &r.ctx.Request.Header, From: remote(r.ctx), Path: r.ctx.URI().PathOriginal()})
+		c, err := s.auth.Authenticate(auth.Credentials{Header: &r.ctx.Request.Header, From: remote(r.ctx), Path: r.ctx.URI().PathOriginal(), Query: r.ctx.QueryArgs()})
 		if r.who = c.Principal; err != nil {
 			return err
 		}
@@ -66,10 +66,14 @@ func remote(ctx *fasthttp.RequestCtx) netip.Addr {
 
 // logIn is POST /v1/x/login. It trades Basic credentials for a session cookie.
 func logIn(r *request) error {
-	if err := r.checkSessions(); err != nil {
+	var scope []string
+	if r.token != "" {
+		scope = auth.ScopeArguments
+	}
+	if err := r.checkSessions(scope...); err != nil {
 		return err
 	}
-	cookie, err := r.s.auth.Sessions.Open(&r.ctx.Request.Header, r.user, r.s.cfg.TLS != nil)
+	cookie, err := r.s.auth.Sessions.Open(&r.ctx.Request.Header, auth.Caller{User: r.user, Token: r.token, Expires: r.expires}, r.s.cfg.TLS != nil)
 	if err != nil {
 		return err
 	}
@@ -82,6 +86,7 @@ func logOut(r *request) error {
 	if err := r.checkSessions(); err != nil {
 		return err
 	}
+	r.leave() // Keystone may be slow
 	cookie, user := r.s.auth.Sessions.End(&r.ctx.Request.Header, r.s.cfg.TLS != nil)
 	r.user = user // for the audit line
 	r.header("Set-Cookie", cookie)
@@ -89,9 +94,28 @@ func logOut(r *request) error {
 	return nil
 }
 
-func (r *request) checkSessions() error {
+func (r *request) checkSessions(arguments ...string) error {
 	if r.s.auth.Sessions == nil {
-		return refuse(node.Forbidden, "This conductor has no sign-in: wanted auth_strategy http_basic, found %s.", r.s.auth.Name)
+		return refuse(node.Forbidden, "This conductor has no sign-in: wanted auth_strategy http_basic or keystone, found %s.", r.s.auth.Name)
 	}
-	return r.allow()
+	if r.s.cfg.Tokens != nil && len(r.ctx.Request.Header.Peek("X-Auth-Token")) > 0 {
+		return refuse(node.Forbidden, "A caller with a token needs no session: leave X-Auth-Token out to sign in with a password, or to sign out.")
+	}
+	return r.allow(arguments...)
+}
+
+// warnIfBlind logs a service or admin account that lists nodes and can see none, although there are some.
+func (r *request) warnIfBlind() {
+	if !r.s.blind.Due(r.who) {
+		return
+	}
+	blind := false // it stays so if there are no nodes
+	r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool { blind = !r.sees(n); return blind })
+	if !blind {
+		return
+	}
+	r.s.blind.Found.Add(1)
+	r.s.cfg.Logger.Warn("an account lists nodes and sees none, because its project neither owns nor leases one; if it is Nova's, Nova deletes its idle hypervisors",
+		"user", r.user, "user_id", r.userID, "account", r.who.String(),
+		"next", "for Nova, set rbac_service_role_elevated_access and give its account the role service in the project rbac_service_project_name, or give it a system scope")
 }

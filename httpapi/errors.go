@@ -101,6 +101,10 @@ func (r *request) fail(err error) {
 	switch e.Status {
 	case http.StatusUnauthorized:
 		r.header(r.s.auth.Challenge(&r.ctx.Request.Header, r.wantsWebSocket()))
+	case http.StatusForbidden:
+		if len(r.ctx.Request.Header.Peek("Ferrite-UI")) > 0 { // a user without a role gets the right form to sign in as another
+			r.header(r.s.auth.Challenge(&r.ctx.Request.Header, false))
+		}
 	case http.StatusServiceUnavailable:
 		e.RetryAfter = limits.RetryAfter(r.rank(), e.Ahead)
 	case http.StatusInternalServerError:

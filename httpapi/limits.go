@@ -22,7 +22,7 @@ func NoStats() Stats { return limits.NoStats() }
 // Stats reads the counters.
 func (s *Server) Stats() Stats {
 	stats := s.gate.Stats()
-	stats.Watchers = s.watches.Waiters()
+	stats.Watchers, stats.BlindLists = s.watches.Waiters(), s.blind.Found.Load()
 	return stats
 }
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 
+	"ferrite/httpapi/internal/auth"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/policy"
@@ -16,11 +17,11 @@ func sessionRoutes() []route {
 	caller := openapi.Object("user!", "string", "role!", "string", "system!", "boolean", "auth!", "string", "conductor!", "string",
 		"rules!", "array of string", "place", "object", "sync_power_state_interval", "any")
 	return []route{{
-		method: get, path: "/x/me", rule: policy.Must("session"), handle: showCaller, local: true,
+		method: get, path: "/x/me", rule: policy.Must("session"), handle: strict(showCaller), local: true,
 		doc: openapi.OK("Show the caller's name, role and rights", caller),
 	}, {
 		method: post, path: "/x/login", rule: policy.Must("session"), handle: logIn, local: true,
-		doc: openapi.Call("Trade Basic credentials for a session cookie", http.StatusOK, nil, caller),
+		doc: openapi.Call("Trade Basic credentials for a session cookie", http.StatusOK, nil, caller, auth.ScopeArguments...),
 	}, {
 		method: post, path: "/x/logout", rule: policy.Must("session"), handle: logOut, local: true,
 		doc: openapi.NoContent("Remove the session cookie", nil),
@@ -29,9 +30,6 @@ func sessionRoutes() []route {
 
 // showCaller is GET /v1/x/me. For a project, the rules are those that apply to what it owns.
 func showCaller(r *request) error {
-	if err := r.allow(); err != nil {
-		return err
-	}
 	own, rules := policy.Target{Owner: r.who.Project}, []string{}
 	for i, rule := range policy.Rules {
 		if r.s.rules.Of(&policy.Rules[i]).Allows(r.who, own) {

@@ -197,7 +197,10 @@ func nodeListRoutes() []route {
 	})
 }
 
-func listNodes(r *request) error { return r.listNodes() }
+func listNodes(r *request) error {
+	r.warnIfBlind()
+	return r.listNodes()
+}
 
 func (r *request) listNodes(more ...func(*node.Node) bool) error {
 	if err := r.allow(r.route.doc.Query...); err != nil {

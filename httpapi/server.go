@@ -34,6 +34,7 @@ type Server struct {
 	router   *router.Tree[route]
 	openAPI  func() ([]byte, error)
 	auth     *auth.Strategy
+	blind    auth.BlindAccounts
 	rules    policy.Overrides
 	metrics  fasthttp.RequestHandler // nil = none
 	requests sync.Pool               // *request

@@ -11,6 +11,9 @@ import (
 
 	"github.com/chromedp/chromedp/kb"
 	"github.com/stretchr/testify/assert"
+
+	"ferrite/client"
+	"ferrite/internal/keystone/keystonetest"
 )
 
 func TestRolesBehindAProxy(t *testing.T) {
@@ -40,6 +43,34 @@ func TestRolesBehindAProxy(t *testing.T) {
 		p.until("!window.stale") // the form may appear just before the reload
 	}
 	p.sees("button", "Sign in")
+}
+
+func TestSignInWithKeystone(t *testing.T) {
+	identity := keystonetest.Start(t)
+	s := newSiteAs(t, 1, client.WithToken(identity.Token("admin@system")), "--auth-strategy", "keystone", "--keystone-authtoken-auth-url", identity.URL,
+		"--keystone-authtoken-username", "service@service", "--keystone-authtoken-password", keystonetest.Password, "--keystone-authtoken-project-name", "service")
+	s.call("POST", "nodes", map[string]any{"name": "ours", "driver": "fake-hardware", "owner": "blue-id"})
+	s.call("POST", "nodes", map[string]any{"name": "theirs", "driver": "fake-hardware", "owner": "red-id"})
+	p := browse(t, s.url()+"/ui/#nodes")
+	p.fill("[name=user]", "member@blue")
+	p.fill("[name=password]", keystonetest.Password)
+	p.fill("[name=project]", "red"+kb.Enter)
+	p.sees("[role=alert]", "no role in this scope")
+	p.audit("sign-in with Keystone")
+	p.fill("[name=project]", "blue"+kb.Enter)
+	p.sees("#connection", "live")
+	p.sees("#total", "1 node")
+	assert.NotRegexp(t, "gAAAAA|"+keystonetest.Password, eval[string](p, "document.cookie + JSON.stringify([localStorage, sessionStorage])"))
+	p.click("member@blue · member")
+	eval[bool](p, "window.stale = true")
+	p.click("Sign out")
+	p.until("!window.stale")
+
+	p.fill("[name=user]", "reader@system")
+	eval[bool](p, `Object.assign($("[name=system]"), { value: "all" }).dispatchEvent(new Event("change"))`)
+	p.until(`!$("[name=project]")`)
+	p.fill("[name=password]", keystonetest.Password+kb.Enter)
+	p.sees("#total", "2 nodes")
 }
 
 // A3. Another port of the same host is the hardest case, because the browser sends even a SameSite cookie there.

@@ -49,6 +49,11 @@ type conductor struct {
 
 // newSite starts conductors with the given flags and waits until all of them serve.
 func newSite(t *testing.T, size int, flags ...string) *site {
+	return newSiteAs(t, size, client.WithBasicAuth("admin", password), flags...)
+}
+
+// newSiteAs is newSite with the admin's credentials.
+func newSiteAs(t *testing.T, size int, admin client.Option, flags ...string) *site {
 	if testing.Short() || os.Getenv("FERRITE_BIN") == "" {
 		t.Skip(`run by "make browser"`)
 	}
@@ -66,7 +71,7 @@ func newSite(t *testing.T, size int, flags ...string) *site {
 		}
 		s.conductors = append(s.conductors, startConductor(t, fmt.Sprint("c", i+1), append(own, flags...)))
 	}
-	s.api = client.New(s.url(), client.WithVersion("latest"), client.WithBasicAuth("admin", password), client.WithConnections(64), client.WithRetry(20, 50*time.Millisecond))
+	s.api = client.New(s.url(), client.WithVersion("latest"), admin, client.WithConnections(64), client.WithRetry(20, 50*time.Millisecond))
 	t.Cleanup(s.api.Close)
 	testwait.Within(s.t, patience, "the conductors serve", func() bool {
 		state, err := s.api.Cluster(t.Context())

@@ -20,6 +20,7 @@ type Credentials struct {
 	Header *fasthttp.RequestHeader // valid only during the call
 	From   netip.Addr
 	Path   []byte // as it was sent, without the query
+	Query  *fasthttp.Args
 }
 
 // Caller is an authenticated sender.
@@ -40,13 +41,21 @@ type Method interface {
 	Authenticate(Credentials) (Caller, error)
 }
 
+// Sessions gives browsers a cookie for their password.
+type Sessions interface {
+	// Open returns the Set-Cookie header that begins a session for the caller of an authenticated request.
+	Open(h *fasthttp.RequestHeader, c Caller, overTLS bool) (setCookie string, err error)
+	// End returns the Set-Cookie header that ends a request's session, and its user if the session was valid.
+	End(h *fasthttp.RequestHeader, overTLS bool) (setCookie, user string)
+}
+
 // Strategy is one value of the setting auth_strategy.
 type Strategy struct {
 	Method
 	Name       string
-	Required   bool      // callers must identify themselves
-	RoleSource string    // names where a caller's roles come from, in "ferrite policy explain"
-	Sessions   *Sessions // nil = there is no sign-in
+	Required   bool     // callers must identify themselves
+	RoleSource string   // names where a caller's roles come from, in "ferrite policy explain"
+	Sessions   Sessions // nil = there is no sign-in
 
 	// Lookup returns a user's present roles without credentials, or false and no roles. It is nil if the conductor has no list of users.
 	Lookup func(user string) (policy.Principal, bool)

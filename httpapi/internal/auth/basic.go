@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/valyala/fasthttp"
 
@@ -23,6 +24,13 @@ var errNoPassword = basicRefusal(http.StatusUnauthorized, "Authorization require
 
 func basicRefusal(status int, text string) *wire.Refusal {
 	return &wire.Refusal{Status: status, Text: text, Form: wire.AppendAuth}
+}
+
+// lockedOut answers an address that has sent too many wrong passwords.
+func lockedOut(wait time.Duration) *wire.Refusal {
+	e := basicRefusal(http.StatusTooManyRequests, "Too many wrong passwords from this address; wait as long as Retry-After says")
+	e.Reason, e.RetryAfter = limits.ReasonPassword, int(wait.Seconds())+1
+	return e
 }
 
 // Basic authenticates the users of an htpasswd file by their password or by a session cookie. Without a file of roles, all of them
@@ -40,7 +48,7 @@ func Basic(usersPath, rolesPath string, signer Signer, log *slog.Logger) (*Strat
 			return nil, fmt.Errorf("roles_file: %w", err)
 		}
 	}
-	sessions := &Sessions{basic: b, signer: signer}
+	sessions := &basicSessions{basic: b, signer: signer}
 	return &Strategy{
 		Method: sessions, Name: "http_basic", Required: true, RoleSource: source, Sessions: sessions, Lookup: b.lookup,
 		Unknown:   func(user string) error { return refuse(node.NotFound, "User %q is not in htpasswd_file.", user) },
@@ -65,9 +73,7 @@ func (b *basic) Authenticate(c Credentials) (Caller, error) {
 	}
 	switch ok, wait := b.users.checkFrom(c.From, user, password); {
 	case wait > 0:
-		e := basicRefusal(http.StatusTooManyRequests, "Too many wrong passwords from this address; wait as long as Retry-After says")
-		e.Reason, e.RetryAfter = limits.ReasonPassword, int(wait.Seconds())+1
-		return Caller{}, e
+		return Caller{}, lockedOut(wait)
 	case !ok:
 		return Caller{}, basicRefusal(http.StatusUnauthorized, "Incorrect username or password")
 	}

@@ -8,12 +8,14 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
+	"net/netip"
 	"strconv"
 	"sync/atomic"
 	"time"
 
 	"github.com/valyala/fasthttp"
 
+	"ferrite/httpapi/internal/limits"
 	"ferrite/httpapi/wire"
 	"ferrite/internal/keystone"
 	"ferrite/node"
@@ -35,11 +37,12 @@ func NoRuleFor(method, path string) string {
 	return fmt.Sprintf("The application credential has no access rule for %s %.200s of the service baremetal. Create one that has this rule.", method, path)
 }
 
-// Keystone authenticates a request by its X-Auth-Token. The role service in serviceProject counts as a system member; "" is no project.
-func Keystone(v *keystone.Validator, serviceProject string, log *slog.Logger) *Strategy {
+// Keystone authenticates a request by its X-Auth-Token or by a session cookie. The role service in serviceProject counts as a system
+// member; "" is no project.
+func Keystone(v *keystone.Validator, serviceProject string, signer Signer, log *slog.Logger) *Strategy {
+	k := &tokens{validator: v, serviceProject: serviceProject, signer: signer, log: log, backoff: newBackoff()}
 	return &Strategy{
-		Method: &tokens{validator: v, serviceProject: serviceProject, log: log},
-		Name:   "keystone", Required: true, RoleSource: "the Keystone token", Close: v.Close,
+		Method: k, Sessions: k, Name: "keystone", Required: true, RoleSource: "the Keystone token", Close: v.Close,
 		Unknown: func(user string) error {
 			return refuse(node.Invalid, "The roles of %q are in Keystone: wanted your own name, ROLE@system or ROLE@PROJECT_ID. \"openstack role assignment list --user\" shows them.", user)
 		},
@@ -51,20 +54,25 @@ func Keystone(v *keystone.Validator, serviceProject string, log *slog.Logger) *S
 type tokens struct {
 	validator      *keystone.Validator
 	serviceProject string
+	signer         Signer
 	log            *slog.Logger
 	warned         atomic.Int64 // Unix minute of the last warning
+
+	backoff *backoff
+	turns   limits.Turns[netip.Addr]
 }
 
 func (k *tokens) Authenticate(c Credentials) (Caller, error) {
-	text := string(c.Header.Peek("X-Auth-Token"))
+	text, private, err := k.token(c)
+	if err != nil {
+		return Caller{}, err
+	}
 	t, err := k.validator.Validate(text)
 	switch {
 	case errors.Is(err, keystone.ErrInvalid):
 		return Caller{}, errInvalidToken
 	case err != nil:
-		if minute := time.Now().Unix() / 60; k.warned.Swap(minute) != minute {
-			k.log.Warn("cannot validate Keystone tokens", "error", err)
-		}
+		k.warn("cannot validate Keystone tokens", err)
 		return Caller{}, &wire.Refusal{Status: http.StatusServiceUnavailable, Text: "Keystone could not validate the token; the conductor's log says why. Try again later."}
 	case t.Rules.Limited() && !t.Rules.Allow(string(c.Header.Method()), string(c.Path)):
 		return Caller{}, unauthorized(NoRuleFor(string(c.Header.Method()), string(c.Path))) // 401, as from every OpenStack service
@@ -74,5 +82,24 @@ func (k *tokens) Authenticate(c Credentials) (Caller, error) {
 	if who.Service && t.ServiceDomain && k.serviceProject != "" && t.Project == k.serviceProject {
 		who = policy.Principal{System: true, Role: policy.Member}
 	}
-	return Caller{Principal: who, User: t.User, UserID: t.UserID, Project: t.ProjectID, Token: text, Expires: t.Expires, Rules: t.Rules}, nil
+	return Caller{Principal: who, User: t.User, UserID: t.UserID, Project: t.ProjectID, Private: private, Token: text, Expires: t.Expires, Rules: t.Rules}, nil
+}
+
+// token returns a request's token: that of its header, else a new one for a sign-in, else that of its session.
+func (k *tokens) token(c Credentials) (text string, private bool, err error) {
+	if text = string(c.Header.Peek("X-Auth-Token")); text != "" {
+		return text, false, nil
+	}
+	if isSignIn(c.Header, c.Path) {
+		text, err = k.signIn(c)
+		return text, true, err
+	}
+	return k.session(c.Header), true, nil
+}
+
+// warn logs a failure of Keystone at most once a minute.
+func (k *tokens) warn(what string, err error) {
+	if minute := time.Now().Unix() / 60; k.warned.Swap(minute) != minute {
+		k.log.Warn(what, "error", err)
+	}
 }

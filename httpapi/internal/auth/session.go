@@ -21,14 +21,14 @@ const (
 	secureCookie = "__Host-ferrite"
 )
 
-// Sessions authenticates browsers by a signed cookie, which they get for their password. A request with a password is judged by that.
-type Sessions struct {
+// basicSessions authenticates browsers by a signed cookie, which they get for their password. A request with a password is judged by that.
+type basicSessions struct {
 	basic  *basic
 	signer Signer
 }
 
 // Authenticate implements Method.
-func (s *Sessions) Authenticate(c Credentials) (Caller, error) {
+func (s *basicSessions) Authenticate(c Credentials) (Caller, error) {
 	if !hasPassword(c.Header) {
 		if user, ok := s.user(c.Header); ok {
 			return Caller{Principal: s.basic.roles.of(user), User: user, Private: true}, nil
@@ -37,30 +37,30 @@ func (s *Sessions) Authenticate(c Credentials) (Caller, error) {
 	return s.basic.Authenticate(c)
 }
 
-// Open returns the Set-Cookie header that begins a session for the user of an authenticated request.
-func (s *Sessions) Open(h *fasthttp.RequestHeader, user string, overTLS bool) (setCookie string, err error) {
+// Open implements Sessions.
+func (s *basicSessions) Open(h *fasthttp.RequestHeader, c Caller, overTLS bool) (setCookie string, err error) {
 	if !hasPassword(h) { // a cookie must not extend its own life
 		return "", errNoPassword
 	}
-	facts, _ := s.facts(user)
+	facts, _ := s.facts(c.User)
 	token := s.signer.Sign(time.Now().Add(sessionLifetime), facts...)
-	return cookie(h, overTLS, base64.RawURLEncoding.EncodeToString([]byte(user))+"."+token, int(sessionLifetime.Seconds())), nil
+	return cookie(h, overTLS, base64.RawURLEncoding.EncodeToString([]byte(c.User))+"."+token, int(sessionLifetime.Seconds())), nil
 }
 
-// End returns the Set-Cookie header that ends a request's session, and its user if the session was valid.
-func (s *Sessions) End(h *fasthttp.RequestHeader, overTLS bool) (setCookie, user string) {
+// End implements Sessions.
+func (s *basicSessions) End(h *fasthttp.RequestHeader, overTLS bool) (setCookie, user string) {
 	user, _ = s.user(h)
 	return cookie(h, overTLS, "", -1), user
 }
 
 // facts returns what a session is bound to. They include the password hash, so a new password ends the user's sessions.
-func (s *Sessions) facts(user string) (facts []string, known bool) {
+func (s *basicSessions) facts(user string) (facts []string, known bool) {
 	hash, known, _ := s.basic.users.lookup(user, "")
 	return []string{"session", user, string(hash)}, known
 }
 
 // user returns the user of the request's session cookie, if it has a valid one.
-func (s *Sessions) user(h *fasthttp.RequestHeader) (string, bool) {
+func (s *basicSessions) user(h *fasthttp.RequestHeader) (string, bool) {
 	for _, name := range []string{secureCookie, plainCookie} {
 		encoded, token, found := strings.Cut(string(h.Cookie(name)), ".")
 		user, err := base64.RawURLEncoding.Strict().DecodeString(encoded)

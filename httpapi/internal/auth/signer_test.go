@@ -19,3 +19,13 @@ func TestSignedTokensExpireAndBindTheirFacts(t *testing.T) {
 	keyless := Signer(func() [][]byte { return [][]byte{nil} })
 	assert.False(t, keyless.Verify(keyless.Sign(end), end))
 }
+
+func TestSealedTextOpensOnlyUnchangedAndBeforeItExpires(t *testing.T) {
+	s, now := Signer(func() [][]byte { return [][]byte{[]byte("key")} }), time.Unix(1000, 0)
+	text := s.Seal(now.Add(time.Minute), "secret")
+	assert.Equal(t, "secret", s.Unseal(text, now))
+	assert.Empty(t, s.Unseal(text, now.Add(time.Minute)))
+	for _, changed := range []string{"9" + text, text + "A", text[:len(text)-2], "1060.", "", "."} {
+		assert.Empty(t, s.Unseal(changed, now), changed)
+	}
+}

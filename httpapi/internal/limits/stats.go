@@ -44,11 +44,12 @@ type Stats struct {
 	HeldBytes          int64             // of requests and answers, now
 	Working            int               // requests that parse or read the store, now
 	Watchers           int               // watches and requests with Prefer: wait, now
+	BlindLists         uint64            // warnings about an account that sees no nodes, since the start
 	RefusedConnections map[string]uint64 // by reason, since the start; every reason is there
 	RefusedRequests    map[string]uint64 // by reason, as for connections
 }
 
-// Stats reads the counters. It leaves Watchers to the caller.
+// Stats reads the counters. It leaves Watchers and BlindLists to the caller.
 func (g *Gate) Stats() Stats {
 	g.mu.Lock()
 	open, idle := g.open, g.waiting.Len()

@@ -16,6 +16,9 @@ export class APIError extends Error {
 /** Why there is no session: the strategy that answered 401, or "forbidden". It is "" while the session holds. */
 export const challenge = signal("");
 
+/** The conductor's auth_strategy, once it has refused a request. */
+export const authStrategy = signal("");
+
 /** A slow BMC may take 90 s to list its sensors. */
 const TIMEOUT_MS = 100_000;
 
@@ -72,6 +75,7 @@ export async function request<T = void>(method: string, path: string, body?: unk
   // The Date header is up to 2 s old, so only a larger difference counts.
   const date = Date.parse(response.headers.get("Date") ?? "");
   clockOffset = date > Date.now() || date < sent - 3000 ? date + 1000 - Date.now() : 0;
+  authStrategy.value = response.headers.get("Ferrite-Auth") ?? authStrategy.value;
   if (response.status === 401) challenge.value = response.headers.get("Ferrite-Auth") ?? "http_basic";
   const answer = await response.text();
   if (!response.ok) throw refusal(response, answer);

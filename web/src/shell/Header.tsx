@@ -40,7 +40,7 @@ function Conductors() {
 }
 
 function UserMenu() {
-  const user = me.value?.auth === "http_basic" ? me.value : undefined;
+  const user = me.value?.auth === "noauth" ? undefined : me.value;
   const items = [
     ...["Light", "Dark", "System"].map((name) => ({ label: `${name} theme`, run: () => (theme.value = name.toLowerCase()) })),
     { label: "Keys and filters", run: showHelp },

@@ -11,9 +11,10 @@ export const me = signal<Me | undefined>(undefined);
 /** Reports whether the user passes a policy rule. This only hides controls; the server enforces the rule. */
 export const may = (rule: string) => me.value?.rules.includes(rule) ?? false;
 
-/** Gets the session cookie. The reload drops whatever a previous user had loaded. */
-export async function signIn(user: string, password: string) {
-  await request("POST", "x/login", undefined, { Authorization: `Basic ${base64(new TextEncoder().encode(`${user}:${password}`))}` });
+/** Gets the session cookie. Only Keystone takes a scope. The reload drops whatever a previous user had loaded. */
+export async function signIn({ user, password, ...scope }: Record<string, string>) {
+  const Authorization = `Basic ${base64(new TextEncoder().encode(`${user}:${password}`))}`;
+  await request("POST", `x/login?${new URLSearchParams(scope)}`, undefined, { Authorization });
   location.reload();
 }
 
