@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 
 	"ferrite/httpapi/wire"
@@ -15,11 +16,13 @@ import (
 
 // Import describes a move of nodes from Ironic. All objects are as the APIs return them with detail.
 type Import struct {
-	Nodes, Ports, Portgroups []map[string]any // of Ironic
-	Drivers                  []map[string]any // of Ferrite
-	Passwords                Passwords
-	Set                      map[string]any // columns that replace Ironic's values, except for the BMC's address and login
-	TakeOver                 bool           // Ferrite will command the BMCs, so Ironic must have stopped doing so
+	Nodes, Ports, Portgroups         []map[string]any // of Ironic
+	Connectors, Targets, Allocations []map[string]any // of Ironic
+	Drivers                          []map[string]any // of Ferrite
+	Passwords                        Passwords
+	Set                              map[string]any // columns that replace Ironic's values, except for the BMC's address and login
+	TakeOver                         bool           // Ferrite will command the BMCs, so Ironic must have stopped doing so
+	KeepAvailable                    bool           // available nodes become available again, without a cleaning
 }
 
 // Origin is what a node has in Ironic beyond the requests that create it and its ports.
@@ -32,9 +35,15 @@ type Origin struct {
 	Protection  map[string]any   // fields that only an active node accepts
 	Maintenance string           // the reason for staying in maintenance; "" = none
 	Dropped     []string         // what is not copied
+	Notes       []string         // what else the operator must know
+
+	// Like Instance, these are copied at the takeover.
+	VIFs                map[string]string // by the UUID of their port or port group
+	Connectors, Targets []map[string]any  // bodies of POST /v1/volume/connectors and /v1/volume/targets
+	Allocation          map[string]any    // body of POST /v1/allocations; nil = none
 }
 
-// goals never include available, because the way there erases disks.
+// goals include available only with KeepAvailable, because the usual way there erases disks.
 var goals = map[node.State]node.State{
 	node.Enroll: node.Enroll, node.Active: node.Active, node.Available: node.Manageable, node.Manageable: node.Manageable,
 	node.CleanFailed: node.Manageable, node.InspectFailed: node.Manageable, node.AdoptFailed: node.Manageable,
@@ -48,6 +57,7 @@ func (im *Import) Records(names []string, drivers node.Catalog) (records []Recor
 		matched[name] = false
 	}
 	ports, groups, offered := byNode(im.Ports), byNode(im.Portgroups), Offered(im.Drivers)
+	connectors, targets, allocations := byNode(im.Connectors), byNode(im.Targets), byNode(im.Allocations)
 	for _, n := range im.Nodes {
 		id, name := textOf(n, "uuid"), textOf(n, "name")
 		_, byID := matched[id]
@@ -56,6 +66,21 @@ func (im *Import) Records(names []string, drivers node.Catalog) (records []Recor
 		}
 		matched[id], matched[cmp.Or(name, id)] = true, true
 		r := importNode(n, ports[id], groups[id])
+		o := r.Origin
+		if im.KeepAvailable && o.State == node.Available {
+			o.Goal = node.Available
+		}
+		o.addVIFs(slices.Concat(ports[id], groups[id]))
+		o.addVolumes(connectors[id], targets[id])
+		o.addAllocation(n, allocations[id])
+		o.markAutomaticLessee(n)
+		held := notReleased(n, o)
+		if !im.TakeOver {
+			if held != nil {
+				o.Notes = append(o.Notes, "cannot be taken over yet: "+held[0])
+			}
+			held = nil
+		}
 		maps.Copy(r.Values, im.Set)
 		for key := range loginKeys { // these only fill gaps: one user for all would not fit the passwords of Ironic's nodes
 			delete(r.Values, key)
@@ -64,7 +89,7 @@ func (im *Import) Records(names []string, drivers node.Catalog) (records []Recor
 		if info, ok := r.Values["driver_info"].(map[string]any); ok { // Ironic never skips cleaning for lack of a ramdisk
 			r.Values["driver_info"] = node.With(info, node.RequireCleaning, true)
 		}
-		for _, problem := range append(unsupported(r.Values, offered), im.notReleased(n, r.Origin)...) {
+		for _, problem := range slices.Concat(redacted(n, targets[id]), unsupported(r.Values, offered), held) {
 			found.add(r.Source, problem)
 		}
 		records = append(records, r)
@@ -82,7 +107,7 @@ func (im *Import) Records(names []string, drivers node.Catalog) (records []Recor
 
 func importNode(n map[string]any, ports, groups []map[string]any) Record {
 	values := creatable(wire.Nodes, n)
-	o := &Origin{State: node.State(textOf(n, "provision_state")), Instance: map[string]any{}}
+	o := &Origin{State: node.State(textOf(n, "provision_state")), Instance: map[string]any{}, VIFs: map[string]string{}}
 	o.Goal = goals[o.State]
 	o.Traits, _ = n["traits"].([]any)
 	if info, ok := values["instance_info"].(map[string]any); ok {
@@ -94,7 +119,7 @@ func importNode(n map[string]any, ports, groups []map[string]any) Record {
 		}
 		delete(values, key)
 	}
-	for _, key := range []string{"allocation_uuid", "chassis_uuid", "parent_node", "raid_config", "target_raid_config", "console_enabled"} {
+	for _, key := range []string{"chassis_uuid", "parent_node", "raid_config", "target_raid_config", "console_enabled"} {
 		if object, _ := n[key].(map[string]any); len(object) > 0 || textOf(n, key) != "" || n[key] == true {
 			o.Dropped = append(o.Dropped, key)
 		}
@@ -120,13 +145,13 @@ func importNode(n map[string]any, ports, groups []map[string]any) Record {
 }
 
 // notReleased says why Ironic may still command the BMC of a node that is to be taken over.
-func (im *Import) notReleased(n map[string]any, o *Origin) []string {
+func notReleased(n map[string]any, o *Origin) []string {
 	switch {
-	case !im.TakeOver || o.Goal == node.Enroll:
+	case o.Goal == node.Enroll:
 	case o.Goal == "":
 		return []string{fmt.Sprintf("it is in state %.40q in Ironic: bring it to active, available or manageable first", o.State)}
 	case n["maintenance"] != true:
-		return []string{`Ironic still manages it, and both would switch the machine: run "baremetal node maintenance set --reason 'moved to Ferrite' NODE" against Ironic, or leave out --wait`}
+		return []string{`Ironic still manages it, and both would switch the machine: run "baremetal node maintenance set --reason 'moved to Ferrite' NODE" against Ironic before --wait`}
 	case textOf(n, "fault") == "power failure":
 		return []string{"Ironic ends maintenance for a power failure by itself: unset maintenance there, then set it again"}
 	case n["target_power_state"] != nil:
@@ -140,7 +165,7 @@ func (o *Origin) withoutMasked(field string, object map[string]any) map[string]a
 	kept := map[string]any{}
 	for key, value := range object {
 		if strings.Contains(fmt.Sprint(value), node.Masked) {
-			o.Dropped = append(o.Dropped, field+"."+key)
+			o.drop(field + "." + key)
 		} else {
 			kept[key] = value
 		}

@@ -72,3 +72,54 @@ func (m Deallocate) apply(s *step) (Decision, error) {
 	n.InstanceUUID, n.AllocationUUID = "", ""
 	return s.commit()
 }
+
+// AutomaticLessee is the key of driver_internal_info that names the lessee which a deployment has set. In the instance_info of a node that
+// is being adopted, true says that the lessee is such a one.
+const AutomaticLessee = "automatic_lessee"
+
+// leasedFor is the key of driver_internal_info with the instance_uuid at the time of that deployment.
+const leasedFor = "automatic_lessee_instance"
+
+// maxProjectBytes is the longest lessee that the API accepts.
+const maxProjectBytes = 255
+
+// vacant are the states in which a node has no instance. A failed tear down forgets it, too.
+var vacant = []State{Enroll, Verifying, Manageable, Available, Cleaning, CleanWait, CleanHold, CleanFailed, Inspecting, InspectWait, InspectFailed, ErrorState}
+
+// startLease makes a project the lessee for the life of the instance. A lessee that the node has stays, also when a failed deployment is
+// repeated or rebuilt: otherwise it could hand the node to another project.
+func (s *step) startLease(m SetProvision) {
+	s.endLease()
+	n, project := s.n, ""
+	switch event := m.fsmEvent(); {
+	case event == "adopt" && n.InstanceInfo[AutomaticLessee] == true:
+		n.InstanceInfo, project = Without(n.InstanceInfo, AutomaticLessee), n.Lessee
+	}
+	if project != "" && len(project) <= maxProjectBytes {
+		n.Lessee = project
+		n.DriverInternalInfo = With(With(n.DriverInternalInfo, AutomaticLessee, project), leasedFor, n.InstanceUUID)
+	}
+}
+
+// leaseOver reports whether the instance for which a deployment has set the lessee is gone. It goes by the record and not by the tear down,
+// which version da067ff may have run without ending the lease.
+func (n *Node) leaseOver() bool {
+	project, leased := n.DriverInternalInfo[AutomaticLessee].(string)
+	if !leased {
+		return false
+	}
+	instance, _ := n.DriverInternalInfo[leasedFor].(string)
+	return slices.Contains(vacant, n.ProvisionState) || instance != "" && instance != n.InstanceUUID || project != n.Lessee
+}
+
+// endLease removes a lessee whose instance is gone. One that an operator has put in its place stays.
+func (s *step) endLease() {
+	n := s.n
+	if !n.leaseOver() {
+		return
+	}
+	if n.DriverInternalInfo[AutomaticLessee] == n.Lessee {
+		n.Lessee = ""
+	}
+	n.DriverInternalInfo = Without(n.DriverInternalInfo, AutomaticLessee, leasedFor)
+}

@@ -68,6 +68,7 @@ func (m SetProvision) apply(s *step) (Decision, error) {
 		"rescue": s.startRescue, "unrescue": s.startUnrescue, "service": s.startService,
 		"abort": s.startAbort, "unhold": s.startUnhold,
 	}[v.Event]
+	s.startLease(m)
 	if err := start(op, m); err != nil {
 		return Decision{}, err
 	}

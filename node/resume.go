@@ -28,7 +28,10 @@ func (Activated) apply(s *step) (Decision, error) {
 		return s.failFlow("", "The %s state can't be resumed by conductor %s: no operation is recorded for it. Moving to fail state.", n.ProvisionState, s.env.Self.Name)
 	}
 	if lost == "" {
-		return s.wantConsole()
+		if d, err := s.wantConsole(); err != nil || d.Node != nil || !n.leaseOver() {
+			return d, err
+		}
+		return s.commit()
 	}
 	s.n.PowerState = PowerUnknown
 	s.expect(lost)

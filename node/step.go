@@ -66,6 +66,7 @@ func (s *step) commit() (Decision, error) {
 			s.look(p) // the awaited event may have arrived during another operation, or in maintenance
 		}
 	}
+	s.endLease()
 	s.resumeReadings()
 	s.untouched()
 	s.own()

@@ -118,6 +118,7 @@ var Rules = []Rule{
 	{"node:event_log:get", Reader, Reader, None, OwnerService},
 	{"node:event_log:clear", Member, Manager, None, NoService},
 	{"node:release", Admin, None, None, NoService},
+	{"node:vif:record", Admin, None, None, NoService},
 	{"bulk:get", Reader, Reader, None, OwnerService},
 	{"bulk:create", Member, Member, None, OwnerService},
 	{"bulk:cancel", Member, Member, None, NoService},

@@ -4,19 +4,25 @@
 package main
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
 	"os"
+	"regexp"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/client"
 	"ferrite/sim"
 	"ferrite/sim/simtest"
 )
@@ -61,6 +67,7 @@ func TestEnrollFromIronic(t *testing.T) {
 	assert.Contains(t, enroll("--wait", `"maintenance": true`, `"maintenance": false`), "n1 and 2 more: Ironic still manages it")
 	assert.Contains(t, enroll("--wait", `"fault": null`, `"fault": "power failure"`), "Ironic ends maintenance")
 	assert.Contains(t, enroll("--wait", `"active"`, `"deploying"`), `n1: it is in state "deploying"`)
+	assert.Contains(t, enroll("--dry-run", `"active"`, `"deploying"`), `n1: cannot be taken over yet: it is in state "deploying"`)
 	assert.Contains(t, enroll("--dry-run"), "not copied: instance_info.configdrive of n1")
 
 	assert.Regexp(t, `^0\nenrolled: n\[1-2\]\n`, enroll("n[1-2] --set network_interface=flat", neutron...))
@@ -82,6 +89,110 @@ func TestEnrollFromIronic(t *testing.T) {
 		require.NoError(t, api.Do(t.Context(), http.MethodGet, path, nil, &got))
 		assert.Len(t, got.Ports, want, path)
 	}
+}
+
+// cloudEdits turn the recorded nodes into those of a cloud: n1 has a server of Nova's with a VIF on its bond and an automatic lessee, and
+// both n1 and n2 are allocated.
+func cloudEdits(t *testing.T) (edits []string) {
+	t.Helper()
+	text, err := os.ReadFile("testdata/ironic/answers.json")
+	require.NoError(t, err)
+	change := func(from, to string, pairs ...string) {
+		old := regexp.MustCompile(regexp.QuoteMeta(from) + ".*?" + regexp.QuoteMeta(to)).FindString(string(text))
+		require.NotEmpty(t, old)
+		edits = append(edits, old, strings.NewReplacer(append(pairs, `"network_interface": "noop"`, `"network_interface": "flat"`)...).Replace(old))
+	}
+	const id, last = `"00000000-0000-4000-8000-00000000000`, `"chassis_uuid"`
+	change(`"driver_internal_info": {}, "extra": {}, "fault": null, "inspection_finished_at": null, "inspection_started_at": null, "inspect_interface": "no-inspect", "instance_info": {"image`, last,
+		`"driver_internal_info": {}`, `"driver_internal_info": {"automatic_lessee": true}`, `"lessee": null`, `"lessee": "p1"`,
+		`"http://127.0.0.1:16386/a.raw"`, id+`9", "nova_host_id": "c1"`, `"allocation_uuid": null`, `"allocation_uuid": `+id+`b"`)
+	change(`"instance_uuid": null, "last_error": null, "lessee": null, "maintenance": true, "maintenance_reason": "moved to Ferrite", "management_interface": "ipmitool", "name": "n2"`, last,
+		`"instance_uuid": null`, `"instance_uuid": `+id+`e"`, `"allocation_uuid": null`, `"allocation_uuid": `+id+`e"`)
+	return append(edits, `"internal_info": {}, "mode"`, `"internal_info": {"tenant_vif_port_id": "blue"}, "mode"`)
+}
+
+// dyingAPI forwards requests until it has seen a new write, whose answer is lost. From then on it forwards nothing until revive is called.
+func dyingAPI(t *testing.T, address string) (via string, revive func()) {
+	t.Helper()
+	target, err := url.Parse(address)
+	require.NoError(t, err)
+	proxy := httputil.NewSingleHostReverseProxy(target)
+	proxy.Transport = &http.Transport{DisableKeepAlives: true}
+	var dead atomic.Bool
+	var seen sync.Map
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		r.Body = io.NopCloser(bytes.NewReader(body))
+		if !dead.Load() {
+			if _, old := seen.LoadOrStore(r.Method+r.URL.Path+string(body), true); old || r.Method == http.MethodGet {
+				proxy.ServeHTTP(w, r)
+				return
+			}
+			dead.Store(true)
+			proxy.ServeHTTP(httptest.NewRecorder(), r)
+		}
+		w.WriteHeader(http.StatusTeapot)
+	}))
+	t.Cleanup(s.Close)
+	return s.URL, func() { dead.Store(false) }
+}
+
+func TestACloudMovesFromIronicAlthoughEveryWriteIsInterrupted(t *testing.T) {
+	bmcs := simtest.Fleet(t, func(c *sim.Config) { c.BMCs = 2 })
+	bmcs.BMC(0).SetPower(true)
+	_, address := conductorWithNodes(t, 0)
+	api := client.New(address, client.WithVersion("latest"))
+	defer api.Close()
+	edits := append(cloudEdits(t), ": 16230", fmt.Sprint(": ", bmcs.Addr(0).Port()), "127.1.0.1", bmcs.Addr(0).Addr().String(), "127.1.0.2", bmcs.Addr(1).Addr().String())
+	enroll := func(args string, more ...string) string {
+		return transcript("node enroll n[1-2] --bmc-passwords testdata/ironic/passwords.txt --from-ironic " + recordedIronic(t, append(more, edits...)...) + " " + args)
+	}
+	assert.Contains(t, enroll("", `"auth_method"`, `"redacted_contents"`), "n1: Ironic hides the properties of volume targets")
+	notes := enroll("--dry-run")
+	for _, want := range []string{
+		"not copied: a volume target's properties.auth_password of n1", "not copied: allocation_uuid of n2", "n1: boots from a volume",
+		"allocations without a node (1, such as hopeless)", "only after all 4 nodes are taken over", "without --keep-available",
+	} {
+		assert.Contains(t, notes, want)
+	}
+
+	via, revive := dyingAPI(t, address)
+	var out string
+	for runs := 0; !strings.HasPrefix(out, "0\n"); runs++ {
+		require.Less(t, runs, 60, out)
+		revive()
+		out = enroll("--wait --keep-available --api " + via)
+		if n, err := api.GetNode(t.Context(), "n2"); err == nil && n.AutomatedClean != nil {
+			require.True(t, n.Maintenance, "no instance may land on a node whose cleaning is off")
+		}
+	}
+	assert.Regexp(t, "^0\nactive: n1\navailable: n2\n", out)
+	const id = "00000000-0000-4000-8000-00000000000"
+	for path, want := range map[string]map[string]any{
+		"nodes/n1":                      {"instance_uuid": id + "b", "allocation_uuid": id + "b", "lessee": "p1", "power_state": "power on", "protected": true},
+		"nodes/n2":                      {"allocation_uuid": id + "e", "maintenance": false, "automated_clean": nil},
+		"portgroups/bond0":              {"internal_info": map[string]any{"tenant_vif_port_id": "blue"}},
+		"volume/connectors/" + id + "c": {"node_uuid": id + "1", "connector_id": "iqn.2026-01.example:n1"},
+		"volume/targets/" + id + "d":    {"properties": map[string]any{"auth_method": "CHAP", "auth_username": "u", "target_lun": 1.0}},
+		"allocations/web":               {"uuid": id + "b", "node_uuid": id + "1", "traits": []any{"CUSTOM_GPU"}},
+	} {
+		var got map[string]any
+		require.NoError(t, api.Do(t.Context(), http.MethodGet, "/v1/"+path, nil, &got))
+		assert.Subset(t, got, want, path)
+	}
+	n, err := api.GetNode(t.Context(), "n1")
+	require.NoError(t, err)
+	assert.Equal(t, "p1", n.DriverInternalInfo["automatic_lessee"])
+	for i := range 2 {
+		for _, c := range bmcs.BMC(i).Commands() {
+			assert.NotRegexp(t, "chassis control|set .*boot", c.Name)
+		}
+	}
+
+	// Ironic still calls n2 available, but it may have been used here since.
+	require.NoError(t, api.Do(t.Context(), http.MethodDelete, "/v1/allocations/spare", nil, nil))
+	require.NoError(t, api.SetProvision(t.Context(), "n2", "manage"))
+	assert.Contains(t, enroll("--wait --keep-available"), "manageable since an earlier run")
 }
 
 func TestEnrollNeverGivesTheAPILoginToBMCs(t *testing.T) {

@@ -53,8 +53,8 @@ the same name and BMC only gets its missing ports, so the command can be repeate
 also gets the BMC user and password again.
 
 --from-ironic copies the named nodes, or all, with their UUIDs, ports, port groups and traits. The copies stay in state enroll,
-where Ferrite leaves the machines alone. --wait takes them over: they must be in maintenance in Ironic, and active ones are
-adopted without a reboot. See docs/MIGRATING.md.`,
+where Ferrite leaves the machines alone. --wait takes them over with their instances, VIFs, volumes and allocations: they must be in
+maintenance in Ironic, and active ones are adopted without a reboot. See docs/MIGRATING.md.`,
 		Example: "  ferrite node enroll 'r07n[01-40]' --bmc '10.1.7.[1-40]' --bmc-user admin --bmc-password-file pw --wait\n" +
 			"  ferrite node enroll --file rack7.csv --driver redfish --set extra.rack=r07 --dry-run\n" +
 			"  ferrite node enroll --from-ironic http://ironic.example:6385 --bmc-passwords nodes.tsv --dry-run",
@@ -128,7 +128,7 @@ func (e *enrollment) enroll(c *cobra.Command, a *cmdutil.API, args []string) err
 func (e *enrollment) records(stdin io.Reader, args []string) ([]enroll.Record, error) {
 	if e.ironic != (ironicFlags{}) {
 		if e.ironic.url == "" || e.file != "" || e.bmcs != "" {
-			return nil, errors.New("--bmc-passwords and the --ironic-* flags need --from-ironic, which takes neither --file nor --bmc")
+			return nil, errors.New("--keep-available, --bmc-passwords and the --ironic-* flags need --from-ironic, which takes neither --file nor --bmc")
 		}
 		return nil, nil
 	}
@@ -234,7 +234,7 @@ func (e *enrollment) create(ctx context.Context, api *client.Client, m *enroll.M
 		}
 	}
 	if e.Wait && m.Origin != nil {
-		return takeOver(ctx, api, m, n.ProvisionState)
+		return takeOver(ctx, api, m, n)
 	}
 	if !e.Wait || n.ProvisionState != node.Enroll && n.ProvisionState != node.Verifying {
 		return end + note, nil
