@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"ferrite/bmc"
+	"ferrite/bmc/fake"
 	"ferrite/internal/testwait"
 	"ferrite/inventory"
 	"ferrite/node"
@@ -94,6 +95,7 @@ func TestADriverRefusesAFlowThatItsPartsWouldFail(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, func(c *Config) {
 		tearsDownBy(func(context.Context, bmc.StepCall) (bmc.StepResult, error) { return bmc.StepResult{}, nil })(c)
+		c.Drivers["fake"].Skills = &node.Skills{Kinds: fake.Skills.Kinds, Steps: fake.Skills.Steps} // a pretended deployment runs no parts
 		c.Drivers["flat"].CheckFlow = func(_ *node.Node, flow string, _ inventory.Records) error { return errors.New("not " + flow + "!") }
 	})
 	id := w.activeOnFlat()

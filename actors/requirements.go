@@ -89,7 +89,9 @@ func (f *Fleet) infoInvalid(n *node.Node, kind string) string {
 func (f *Fleet) flowOf(n *node.Node, m node.SetProvision, hasRamdisk bool) string {
 	switch m.Verb {
 	case "active", "deploy", "rebuild":
-		return "deploy"
+		if !f.skills.Of(n, "deploy").Pretends { // such a deployment has no hook points
+			return "deploy"
+		}
 	case "inspect", "rescue":
 		if f.skills.Of(n, m.Verb).Agent {
 			return m.Verb

@@ -85,7 +85,7 @@ func HardwareType(name string, own map[string][]string) node.HardwareType {
 	all := map[string][]string{
 		"bios": {"no-bios"}, "boot": {"ipxe", "pxe", "http-ipxe", "http", "fake"}, "console": {"no-console", "fake", "fake-graphical"},
 		"deploy":   {"fake", "direct", "autodetect", "ramdisk", "bootc", "custom-agent"},
-		"firmware": {"no-firmware"}, "inspect": {"no-inspect", "agent"}, "management": {"noop"}, "network": {"noop", "flat"},
+		"firmware": {"no-firmware"}, "inspect": {"no-inspect", "agent"}, "management": {"noop"}, "network": {"noop", "flat", "neutron"},
 		"raid": {"no-raid", "agent"}, "rescue": {"no-rescue", "agent"}, "storage": {"noop", "cinder", "external"}, "vendor": {"no-vendor"},
 	}
 	maps.Copy(all, own)

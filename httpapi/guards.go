@@ -45,12 +45,27 @@ func addressRefused(field string) error {
 // guardBMCAddress keeps a project from pointing its node at a BMC of its choice. The answer does not depend on other nodes, so it
 // reveals no address.
 func (r *request) guardBMCAddress(old, next map[string]any) error {
-	if r.mayAddress() {
-		return nil
+	if err := r.guardOperatorKeys(old, next); err != nil || r.mayAddress() {
+		return err
 	}
 	for _, key := range r.s.cfg.Hardware.Drivers().AddressKeys() {
 		if !reflect.DeepEqual(old[key], next[key]) {
 			return addressRefused("driver_info." + key)
+		}
+	}
+	return nil
+}
+
+// guardOperatorKeys keeps a project from choosing what a driver would use with the conductors' rights, such as another project's network.
+func (r *request) guardOperatorKeys(old, next map[string]any) error {
+	if r.who.System {
+		return nil
+	}
+	for _, skills := range r.s.cfg.Hardware.Drivers() {
+		for _, key := range skills.OperatorKeys {
+			if !reflect.DeepEqual(old[key], next[key]) {
+				return refuse(node.Forbidden, "A project may not change driver_info.%s: ask an operator to set it.", key)
+			}
 		}
 	}
 	return nil

@@ -5,6 +5,7 @@ package httpapi_test
 
 import (
 	"io"
+	"maps"
 	"net/http"
 	"strings"
 	"testing"
@@ -104,6 +105,27 @@ func TestAddressesCanBeLeftToTheSystemScope(t *testing.T) {
 		{"admin@blue", "POST ports", `{"address":"52:54:00:00:01:01","node_uuid":"` + sharedID + `"}`, 403, setting},
 		{"admin@blue", "PATCH ports/shared", setField("address", `"52:54:00:00:01:01"`), 403, setting},
 		{"admin@blue", "PATCH ports/shared", setField("extra/a", "1"), 200, ""},
+	}...)
+}
+
+// withNetworks has a driver that takes a network from driver_info.
+type withNetworks struct{ hardware }
+
+func (h withNetworks) Drivers() node.Drivers {
+	all := maps.Clone(h.hardware.Drivers())
+	all["neutron"] = &node.Skills{Kinds: []string{"network"}, OperatorKeys: []string{"cleaning_network"}}
+	return all
+}
+
+func TestAProjectCannotChooseTheConductorsNetworks(t *testing.T) { // A6
+	t.Parallel()
+	const key = "driver_info.cleaning_network"
+	newCloud(t, func(c *httpapi.Config) { c.Hardware = withNetworks{} }).expect([]exchange{
+		{"admin@blue", "POST nodes", `{"driver":"ipmi","driver_info":{"cleaning_network":"red"}}`, 403, key},
+		{"admin@blue", "PATCH nodes/shared", setField("driver_info/cleaning_network", `"red"`), 403, key},
+		{"member@system", "PATCH nodes/shared", setField("driver_info/cleaning_network", `"blue"`), 200, ""},
+		{"admin@blue", "PATCH nodes/shared", setField("driver_info", `{}`), 403, key},
+		{"admin@blue", "PATCH nodes/shared", setField("driver_info/ipmi_password", `"new"`), 200, ""},
 	}...)
 }
 

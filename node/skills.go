@@ -46,6 +46,8 @@ type Skills struct {
 	BootMedia   bool   // boot: the machine boots ramdisks from a virtual CD
 	MediaDevice string // with BootMedia: the boot device that reads the image; "" = cdrom
 
+	OperatorKeys []string // of driver_info: only the system scope may change them, because the conductors' account acts on them
+
 	Parts []HookPart // network, storage, boot: what the driver adds to flows, in order
 }
 

@@ -69,6 +69,9 @@ var reference = regexp.MustCompile(`(?i)\$\$|\\\$|\$(?:[_a-z][._a-z0-9]*|\{[_a-z
 
 // iniText converts an INI value to an option's text.
 func iniText(text string, o Option) (string, error) {
+	if o.Key == "pxe.tftp_server" && text == "$my_ip" { // Ironic's default, which many files spell out
+		return "", nil
+	}
 	var err error
 	text = reference.ReplaceAllStringFunc(text, func(found string) string {
 		if found == "$$" || found == `\$` {

@@ -101,11 +101,7 @@ var restrictions = []restriction{
 	{keys("max_conductor_wait_step_seconds"), below(30), nil, "a wait step may take 30 seconds"},
 	{keys("verify_step_priority_override"), regexp.MustCompile(`:\s*0+\b`).MatchString, nil, "verify steps cannot be disabled"},
 
-	{
-		keys("neutron.provisioning_network_security_groups neutron.cleaning_network_security_groups neutron.rescuing_network_security_groups " +
-			"neutron.inspection_network_security_groups neutron.servicing_network_security_groups ironic_networking.allowed_vlans"),
-		isSet, nil, "Ferrite does not configure networks",
-	},
+	{keys("ironic_networking.allowed_vlans"), isSet, nil, "Ferrite configures switches only through Neutron"},
 }
 
 // Unenforced describes the given options that restrict something in Ironic and have no effect here. "config check" fails for them.

@@ -11,7 +11,7 @@ import (
 	"ferrite/deploy/direct"
 	"ferrite/internal/openstack"
 	"ferrite/internal/openstack/glance"
-	"ferrite/node"
+	"ferrite/internal/openstack/neutron"
 )
 
 // Config holds the settings of all drivers.
@@ -24,7 +24,7 @@ type Config struct {
 
 	Glance glance.Config
 
-	Neutron openstack.Account `section:"neutron"`
+	Neutron neutron.Config
 
 	Cinder openstack.Account `section:"cinder"`
 
@@ -42,6 +42,7 @@ func (c *Config) Descriptors() List {
 		direct.Describe(&c.Direct),
 		fake.Describe(&c.Fake),
 		redfish.Describe(&c.Redfish, redfish.ImageBoot{CD: &direct.MediaSkills, HTTP: &direct.HTTPBootSkills, New: c.Direct.MediaBoot}),
+		neutron.Describe(&c.Neutron),
 	}, c.Extra...)
 }
 
@@ -62,7 +63,5 @@ var generic = bmc.Descriptor{Interfaces: []bmc.Interface{
 	{Name: "http-ipxe"},
 	{Name: "http"},
 	{Name: "noop", Skills: &fake.NoopSkills, New: fake.Noop},
-	// Machines stay in the network that they are in. VIF attachments are stored in the port records; Neutron is not called.
-	{Name: "flat", Skills: &node.Skills{Kinds: []string{"network"}, VIFs: true}},
 	{Name: "cinder"},
 }}

@@ -1,0 +1,48 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package neutron
+
+import (
+	"context"
+
+	"ferrite/bmc"
+	"ferrite/node"
+)
+
+// driver serves one of the two interfaces.
+type driver struct {
+	*client
+	isolates bool // interface neutron: switches are configured, and ramdisks never run in the tenant's network
+}
+
+// Describe declares both interfaces. cfg must have its account by now, because that decides whether they add parts to flows.
+func Describe(cfg *Config) bmc.Descriptor {
+	skills := node.Skills{Kinds: []string{"network"}, VIFs: true}
+	flat, isolated := bmc.Interface{Name: "flat", Skills: &skills}, bmc.Interface{Name: "neutron", OptIn: true}
+	if !cfg.Enabled() {
+		return bmc.Descriptor{Interfaces: []bmc.Interface{flat, isolated}}
+	}
+	skills.Parts = parts
+	for _, p := range cfg.purposes() {
+		skills.OperatorKeys = append(skills.OperatorKeys, p.key())
+	}
+	var c *client
+	flat.New = func() *bmc.Driver { return (&driver{client: c}).serve() }
+	isolated.Skills, isolated.New = &skills, func() *bmc.Driver { return (&driver{client: c, isolates: true}).serve() }
+	return bmc.Descriptor{
+		Interfaces: []bmc.Interface{flat, isolated},
+		Validate:   cfg.Validate,
+		Start: func(h bmc.Host) (err error) {
+			if c, err = newClient(cfg); err != nil {
+				return err
+			}
+			h.OnStop("Neutron", func(context.Context) error { c.service.Close(); return nil })
+			return nil
+		},
+	}
+}
+
+func (d *driver) serve() *bmc.Driver {
+	return &bmc.Driver{Steps: d, CheckFlow: d.checkFlow}
+}
