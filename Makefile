@@ -130,6 +130,11 @@ agent: build ## the real ironic-python-agent inspects, cleans and installs an em
 	scripts/test-deps agent && scripts/agent-ramdisk
 	AGENT_RAMDISK=$(CURDIR)/bin/agent FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 90m -count 1 -v -run '^TestRealAgent' ./test
 
+.PHONY: openstack
+openstack: build ## servers go through their life in a real cloud from Debian's packages, while conductors are killed
+	scripts/test-deps openstack
+	OPENSTACK=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 60m -count 1 -v ./test/openstack
+
 tidy:
 	$(GO) mod tidy
 
