@@ -5,7 +5,6 @@ package openstack
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -20,6 +19,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"ferrite/internal/testwait"
 )
 
 // The services, as testdata/cloud.sh starts them.
@@ -95,31 +96,28 @@ func (c *cloud) start(t *testing.T) {
 	ended := make(chan struct{})
 	go func() { _ = script.Wait(); close(ended) }()
 	t.Cleanup(func() { _ = input.Close(); <-ended })
-	for deadline := time.After(3 * patience); ; {
+	testwait.Within(t, 3*patience, "the cloud to start", func() bool {
 		select {
 		case <-ended:
 			t.Fatal("the cloud did not start:", script.ProcessState)
-		case <-deadline:
-			t.Fatal("the cloud did not start in time")
-		case <-time.After(time.Second):
-			if _, err := os.Stat(filepath.Join(c.folder, "ready")); err == nil {
-				return
-			}
+		default:
 		}
-	}
+		_, err := os.Stat(filepath.Join(c.folder, "ready"))
+		return err == nil
+	})
 }
 
 // await repeats a check until it returns nil, and fails with its last error. The pause leaves the CPU to the services.
 func await(t *testing.T, check func() error) {
 	t.Helper()
-	for deadline := time.Now().Add(patience); ; time.Sleep(time.Second) {
-		err := check()
-		if err == nil {
-			return
+	var err error
+	if !testwait.Poll(patience, func() bool {
+		if err = check(); err != nil {
+			time.Sleep(time.Second)
 		}
-		if time.Now().After(deadline) {
-			t.Fatalf("after %s: %v", patience, err)
-		}
+		return err == nil
+	}) {
+		t.Fatalf("after %s: %v", patience, err)
 	}
 }
 
@@ -240,13 +238,11 @@ func (u user) upload(t *testing.T, format string, size int) (i image) {
 // command runs a program to its end, and returns its standard output.
 func command(t *testing.T, env []string, program string, args ...string) string {
 	t.Helper()
-	var problems bytes.Buffer
+	var out, problems bytes.Buffer
 	cmd := child(program, args...)
-	cmd.Env, cmd.Stderr = append(cmd.Env, env...), &problems
-	var out bytes.Buffer
-	cmd.Stdout = &out
+	cmd.Env, cmd.Stdout, cmd.Stderr = append(cmd.Env, env...), &out, &problems
 	require.NoError(t, cmd.Start())
 	defer time.AfterFunc(patience, func() { _ = cmd.Process.Kill() }).Stop()
 	require.NoError(t, cmd.Wait(), "%s %v\n%s%s", program, args, &out, &problems)
-	return cmp.Or(out.String(), problems.String())
+	return out.String()
 }

@@ -12,6 +12,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -58,7 +59,7 @@ func (d *daemon) start(t *testing.T) {
 
 func (d *daemon) kill() { _ = d.cmd.Process.Kill(); <-d.done }
 
-// awaitReady waits until /readyz succeeds at the URL, and fails at once if the program has ended.
+// awaitReady waits until a GET of the URL succeeds, and fails at once if the program has ended.
 func (d *daemon) awaitReady(t *testing.T, client *http.Client, url string) {
 	t.Helper()
 	await(t, func() error {
@@ -68,13 +69,29 @@ func (d *daemon) awaitReady(t *testing.T, client *http.Client, url string) {
 			t.Fatalf("%s has ended:\n%s", d.args[0], log[max(0, len(log)-2000):])
 		default:
 		}
-		r, err := client.Get(url + "/readyz")
+		r, err := client.Get(url)
 		if err != nil {
 			return err
 		}
 		defer r.Body.Close()
-		return unless(r.StatusCode == http.StatusOK, "%s/readyz answers %s", url, r.Status)
+		return unless(r.StatusCode == http.StatusOK, "%s answers %s", url, r.Status)
 	})
+}
+
+// newService runs a program of OpenStack with the settings of a service. The arguments are those of testdata/cloud.py.
+func (c *cloud) newService(t *testing.T, name, service string, args ...string) *daemon {
+	t.Helper()
+	python := []string{"env", "HOME=" + c.folder, "EVENTLET_NO_GREENDNS=yes", "/usr/bin/python3", "-W", "ignore", "testdata/cloud.py"}
+	return c.newDaemon(t, name, slices.Concat(python, args, []string{"--config-file", filepath.Join(c.folder, "etc", service+".conf")})...)
+}
+
+// startClients starts the two services that poll the bare metal service.
+func (c *cloud) startClients(t *testing.T) []*daemon {
+	t.Helper()
+	return []*daemon{
+		c.newService(t, "nova-compute", "nova", "run", "nova.cmd.compute"),
+		c.newService(t, "neutron-agent", "neutron", "run", "networking_baremetal.agent.ironic_neutron_agent"),
+	}
 }
 
 // conductor is one of the three.
@@ -84,7 +101,10 @@ type conductor struct {
 	client    *http.Client // trusts the cluster's authority
 }
 
-func (c *conductor) awaitReady(t *testing.T) { t.Helper(); c.daemon.awaitReady(t, c.client, c.api) }
+func (c *conductor) awaitReady(t *testing.T) {
+	t.Helper()
+	c.daemon.awaitReady(t, c.client, c.api+"/readyz")
+}
 
 func binary() string { return os.Getenv("FERRITE_BIN") }
 
@@ -143,7 +163,7 @@ func (c *cloud) startBalancer(t *testing.T) {
 	}
 	file := filepath.Join(c.dir, "haproxy.cfg")
 	require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
-	c.newDaemon(t, "haproxy", "haproxy", "-db", "-f", file).awaitReady(t, web, "http://"+apiAddress)
+	c.newDaemon(t, "haproxy", "haproxy", "-db", "-f", file).awaitReady(t, web, "http://"+apiAddress+"/readyz")
 }
 
 // conductorOf returns the conductor that manages a machine now.

@@ -7,8 +7,9 @@
 //
 //	make openstack
 //
-// testdata/cloud.sh starts Keystone, Glance, Placement, Nova, Neutron, Cinder and Ironic. Machines are simulated, Cinder's driver stores
-// nothing, and there is no switch or DHCP server. The tests judge by the machines' disks and BMCs and by the records of Neutron and Cinder.
+// testdata/cloud.sh starts Keystone, Glance, Placement, Nova, Neutron and Cinder. The first servers are created with Ironic, and then moved.
+// Machines are simulated, Cinder's driver stores nothing, and there is no switch or DHCP server.
+// The tests judge by the machines' disks and BMCs and by the records of Neutron and Cinder.
 //
 // To keep a cloud between runs, leave "testdata/cloud.sh FOLDER" running in a terminal, and set OPENSTACK_CLOUD=FOLDER.
 //

@@ -36,14 +36,13 @@ func TestCloud(t *testing.T) {
 	moved := t.Run("move/create servers with Ironic", old.withIronic)
 	c.startConductors(t)
 	moved = moved && t.Run("move/copy the nodes", old.copyNodes)
-	old.front.Close()
-	c.startBalancer(t)
+	old.switchOver(t)
 	r.together(
-		func() { moved = moved && t.Run("move/Nova keeps servers and hypervisors", old.keptEverything) },
 		func() { r.run(t, flat, step{"provide", flat.provide}) },
 		func() { r.run(t, vlan, step{"provide", vlan.provide}) },
 		func() { r.run(t, san, step{"provide", san.provideForVolumes}) },
 	)
+	moved = moved && t.Run("move/Nova keeps servers and hypervisors", old.keptEverything)
 	// Nothing else runs during a kill: the balancer does not repeat a change that the killed conductor had received.
 	r.run(t, flat, step{"create and kill the conductor while the image is written", flat.createWithKillInWrite})
 	r.run(t, vlan, step{"create and kill the conductor before the network is switched", vlan.createWithKillInSwitch})

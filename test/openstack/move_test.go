@@ -24,6 +24,8 @@ type move struct {
 	*cloud
 	installed, onVolume, idle *server // the last has no server yet
 	front                     *httptest.Server
+	ironic                    *daemon
+	clients                   []*daemon
 	hypervisors               map[*server]string
 	boots                     map[*server]int
 }
@@ -39,14 +41,17 @@ func serve(t *testing.T, address string, handler http.Handler) *httptest.Server 
 	return s
 }
 
-// newMove puts Ironic at the catalog's address.
+// newMove starts Ironic at the catalog's address.
 func (c *cloud) newMove(t *testing.T) *move {
 	t.Helper()
 	to, err := url.Parse(ironic)
 	require.NoError(t, err)
 	serve(t, "127.0.0.1:22013", http.FileServer(http.Dir(filepath.Join(c.folder, "ironic", "http"))))
+	service := c.newService(t, "ironic", "ironic", "ironic")
+	service.awaitReady(t, web, ironic)
+	front := serve(t, apiAddress, httputil.NewSingleHostReverseProxy(to))
 	return &move{
-		cloud: c, front: serve(t, apiAddress, httputil.NewSingleHostReverseProxy(to)), hypervisors: map[*server]string{}, boots: map[*server]int{},
+		cloud: c, front: front, ironic: service, clients: c.startClients(t), hypervisors: map[*server]string{}, boots: map[*server]int{},
 		installed: &server{machine: c.newMachine(t, 4, "moved", "neutron", ironic), network: "tenant"},
 		onVolume:  &server{machine: c.newMachine(t, 5, "moved_volume", "neutron", ironic), network: "tenant"},
 		idle:      &server{machine: c.newMachine(t, 6, "moved_idle", "flat", ironic), network: "flat"},
@@ -85,6 +90,7 @@ func (m *move) withIronic(t *testing.T) {
 
 // copyNodes follows docs/OPENSTACK.md up to the moment when Nova is switched.
 func (m *move) copyNodes(t *testing.T) {
+	m.clients[0].kill() // nova-compute
 	var names []string
 	for _, s := range m.all() {
 		m.system.call(t, "PUT", ironic+"/v1/nodes/"+s.node+"/maintenance", object{"reason": "moved to Ferrite"}, nil)
@@ -95,23 +101,31 @@ func (m *move) copyNodes(t *testing.T) {
 	passwords, token := filepath.Join(m.dir, "passwords.txt"), filepath.Join(m.dir, "token")
 	require.NoError(t, os.WriteFile(passwords, []byte(export), 0o600))
 	require.NoError(t, os.WriteFile(token, []byte(m.system.token), 0o600))
-	t.Log(m.ferrite(t, append([]string{"node", "enroll", "--from-ironic", ironic, "--ironic-token-file", token, "--bmc-passwords", passwords, "--wait"}, names...)...))
+	t.Log(m.ferrite(t, append([]string{"node", "enroll", "--from-ironic", ironic, "--ironic-token-file", token, "--bmc-passwords", passwords, "--keep-available", "--wait"}, names...)...))
 }
 
-// keptEverything waits until Nova has read its nodes from Ferrite, and checks that the move has changed nothing.
+// switchOver stops Ironic and its clients, and starts the clients again with Ferrite at the catalog's address.
+func (m *move) switchOver(t *testing.T) {
+	t.Helper()
+	for _, d := range append(m.clients, m.ironic) {
+		d.kill()
+	}
+	m.front.Close()
+	m.startBalancer(t)
+	m.startClients(t)
+}
+
+// keptEverything checks that the move has changed nothing. Nova must have read its nodes from Ferrite by now.
 func (m *move) keptEverything(t *testing.T) {
-	// Nova offers this machine only after a round that has seen all nodes in Ferrite.
-	m.idle.provision(t, "provide", "available")
-	m.idle.wasCleaned(t)
 	m.idle.awaitOffer(t)
 	for _, s := range m.all() {
 		assert.Equal(t, m.hypervisors[s], s.hypervisor(t), "the hypervisor of %s", s.name)
+		assert.Equal(t, m.boots[s], s.ledger().Boots, "the boots of %s", s.name)
 	}
 	for _, s := range []*server{m.installed, m.onVolume} {
 		s.awaitStatus(t, "ACTIVE")
 		assert.Equal(t, s.id, s.record(t).Instance)
 		assert.True(t, s.bmc().Power(), "the power of %s", s.name)
-		assert.Equal(t, m.boots[s], s.ledger().Boots, "the boots of %s", s.name)
 		s.awaitPlugs(t, s.network+"/0")
 	}
 }

@@ -2,15 +2,15 @@
 # cloud.sh FOLDER runs Debian's OpenStack on 127.0.0.1 until its standard input ends. Data and logs go into FOLDER, which must be new
 # or empty. The file FOLDER/ready appears when all services answer.
 #
-# Ports: 22000 Keystone, 1 Glance, 2 Placement, 3 Nova, 4 Neutron, 6 Cinder, 7 serial proxy, 8 MariaDB, 9 to 11 RabbitMQ, 12 Ironic.
-# The catalog has the bare metal service at 22005, which the caller provides.
+# Ports: 22000 Keystone, 1 Glance, 2 Placement, 3 Nova, 4 Neutron, 6 Cinder, 7 serial proxy, 8 MariaDB, 9 to 11 RabbitMQ.
+# The catalog has the bare metal service at 22005, which the caller provides together with nova-compute and ironic-neutron-agent.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 mkdir -p "${1:?wanted a folder for data and logs}"
 cd "$1"
 [ -z "$(ls -A)" ] || { echo "$PWD is not empty: name a new folder." >&2; exit 1; }
 listens() { (exec 3<>"/dev/tcp/127.0.0.1/$1") 2>/dev/null; }
-for port in {22000..22012}; do
+for port in {22000..22014}; do
   ! listens "$port" || { echo "Port $port is in use: stop the program that listens there." >&2; exit 1; }
 done
 mkdir -p etc log db images locks rabbit instances ironic/{http,tftp}
@@ -105,17 +105,11 @@ start neutron run neutron neutron.cmd.eventlet.server
 start nova-api run nova nova.cmd.api_os_compute
 for name in conductor scheduler serialproxy; do start nova-$name run nova nova.cmd.$name; done
 for name in api scheduler volume; do start cinder-$name run cinder cinder.cmd.$name; done
-start ironic "${python[@]}" ironic --config-file "$PWD/etc/ironic.conf"
-# These two would end without the bare metal service.
-after_bare_metal() { until answers 22005; do sleep 1; done; "$@"; }
-start nova-compute after_bare_metal run nova nova.cmd.compute
-start neutron-agent after_bare_metal run neutron networking_baremetal.agent.ironic_neutron_agent
 await glance answers 22001
 await nova-api answers 22003
 await neutron answers 22004
 await cinder-api answers 22006
 await nova-serialproxy listens 22007
-await ironic answers 22012
 start networks "${python[@]}" networks
 finish networks
 say "ready"
