@@ -149,6 +149,7 @@ func setProvision(r *request) error {
 	if err != nil {
 		return err
 	}
+	m.Project = r.who.Project
 	if err := authorizeSteps(r.who, n, slices.Concat(m.CleanSteps, m.DeploySteps, m.ServiceSteps)); err != nil {
 		return err
 	}

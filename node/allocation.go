@@ -94,6 +94,11 @@ func (s *step) startLease(m SetProvision) {
 	switch event := m.fsmEvent(); {
 	case event == "adopt" && n.InstanceInfo[AutomaticLessee] == true:
 		n.InstanceInfo, project = Without(n.InstanceInfo, AutomaticLessee), n.Lessee
+	case event != "deploy" || n.Lessee != "" || !s.env.Policy.AutomaticLessee:
+	case s.env.Policy.LesseeSource == "instance":
+		project, _ = n.InstanceInfo["project_id"].(string)
+	case s.env.Policy.LesseeSource == "request":
+		project = m.Project
 	}
 	if project != "" && len(project) <= maxProjectBytes {
 		n.Lessee = project

@@ -45,6 +45,8 @@ type Policy struct {
 	DefaultBootMode      string           `setting:"deploy.default_boot_mode"`
 	DeleteAvailable      bool             `setting:"allow_deleting_available_nodes"`
 	ProvisionMaintenance bool             `setting:"allow_provisioning_in_maintenance"`
+	AutomaticLessee      bool             `setting:"automatic_lessee"`
+	LesseeSource         string           `setting:"automatic_lessee_source"`
 	ResourceClass        string           `setting:"default_resource_class"`
 	HardwareTypes        []string         `setting:"enabled_hardware_types"` // none = all, as with Enabled
 	Groups               []string         // conductor_group of the live conductors; none = any group is served

@@ -106,6 +106,7 @@ type (
 		ServiceSteps   []StepSpec
 		RescuePassword string
 		DisableRamdisk bool
+		Project        string `json:",omitempty"` // of the caller's token, for automatic_lessee_source; "" = it has none
 
 		Images map[string]Image `json:",omitempty"` // from Glance, by the keys that name them; the API has checked the sender's access
 	}

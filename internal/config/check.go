@@ -17,6 +17,9 @@ func (c *Config) settle() {
 	if c.String("nats_url") != "" && !c.Given("nats_listen") {
 		c.values["nats_listen"] = value{source: byDefault} // an existing NATS: no embedded one
 	}
+	if c.Given("automatic_lessee_source") && !c.Given("automatic_lessee") {
+		c.values["automatic_lessee"] = value{text: "true", source: byDefault} // Ironic has deprecated it in favor of the source
+	}
 	if c.String("htpasswd_file") != "" && c.String("auth_strategy") == "noauth" {
 		c.notes = append(c.notes, "htpasswd_file has no effect: auth_strategy is noauth, so nobody is asked who he is; http_basic asks")
 	}

@@ -102,6 +102,8 @@ var Options = []Option{
 	{Key: "clean_step_priority_override", Kind: List, Reload: NextOperation, Help: "priorities of steps in automated cleaning, each as interface.step:priority; the highest runs first, 0 disables the step"},
 	{Key: "allow_deleting_available_nodes", Kind: Bool, Default: "true", Reload: NextOperation, Help: "nodes in available may be deleted"},
 	{Key: "allow_provisioning_in_maintenance", Kind: Bool, Default: "true", Reload: NextOperation, Help: "provide is allowed in maintenance"},
+	{Key: "automatic_lessee", Kind: Bool, Default: "false", Reload: NextOperation, Help: "a deployment makes a project the lessee of a node that has none, until undeploy (default: on if automatic_lessee_source is set)"},
+	{Key: "automatic_lessee_source", Kind: Enum, Default: "instance", Allowed: []string{"instance", "request", "none"}, Reload: NextOperation, Help: "that project is project_id in instance_info, as Nova sets it, or the one of the caller's token"},
 	{Key: "graceful_shutdown_timeout", Kind: Duration, Default: "60s", Min: "0", Reload: AtTheEnd, Help: "how long SIGTERM may take"},
 	{Key: "drain_shutdown_timeout", Kind: Duration, Default: "1800s", Min: "0", Zero: "no limit", Help: "the same for a drain", Note: later},
 	{Key: "bulk_jobs_per_project", Kind: Int, Default: "32", Min: "1", Help: "bulk jobs that one project may run at once"},
