@@ -14,7 +14,7 @@ type place struct {
 // contracts: a caller that uses a contract must not know its implementation.
 var (
 	rules     = []string{"node", "inventory"}
-	contracts = append([]string{"bmc", "command", "console/stream", "deploy/agent", "httpapi/wire", "internal/openstack", "internal/openstack/glance", "notify", "persistence", "policy", "selector"}, rules...)
+	contracts = append([]string{"bmc", "command", "console/stream", "deploy/agent", "httpapi/wire", "internal/keystone", "internal/openstack", "internal/openstack/glance", "notify", "persistence", "policy", "selector"}, rules...)
 	parts     = append([]string{
 		"actors",
 		"bulk",
@@ -43,6 +43,7 @@ var house = map[string]place{
 	"policy":    {0, nil, "who may do what: roles and projects, without HTTP or Keystone"},
 
 	"internal/openstack":        {0, nil, "sign-in, catalog and retries for any service of a cloud; it knows no nodes"},
+	"internal/keystone":         {1, []string{"internal/openstack"}, "the tokens of the API's callers, with their caches and access rules"},
 	"internal/openstack/glance": {0, []string{"internal/openstack"}, "images by ID, and who may use them; it knows no nodes"},
 
 	"bmc":                    {1, rules, "what we ask of a BMC, about a node"},
@@ -72,7 +73,7 @@ var house = map[string]place{
 	"httpapi/wire":           {1, rules, "Ironic's JSON of nodes and ports, both ways"},
 	"notify":                 {1, rules, "notices of the rules become Ironic's notifications"},
 	"notify/embedded":        {1, nil, "a NATS server knows nothing of ours"},
-	"notify/nova":            {1, append([]string{"notify"}, rules...), "Nova's callback: a second reader of the outbox, by notify's own contract"},
+	"notify/nova":            {1, append([]string{"internal/openstack", "notify"}, rules...), "Nova's callback: a second reader of the outbox, by notify's own contract"},
 	"persistence":            {1, rules, "the contract of a log whose records hold nodes and what belongs to them; it knows nobody who fulfils it"},
 	"persistence/archive":    {1, append([]string{"persistence", "persistence/datadir", "persistence/logfile", "persistence/seal", "persistence/state", "persistence/storage"}, rules...), "works on folders at rest, without a log that runs"},
 	"persistence/datadir":    {1, nil, "the files of a folder, whatever the records in them say"},
@@ -175,6 +176,7 @@ var fences = []fence{
 	{"github.com/nats-io", []string{"notify", "notify/embedded"}, "a notification is bytes in the log to all others"},
 	{"github.com/valyala/fasthttp", []string{"httpapi", "httpapi/internal/auth", "httpapi/internal/limits", "httpapi/internal/socket", "httpapi/internal/watch"}, "its requests are reused after the handler returns: nobody else may hold one"},
 	{"github.com/fasthttp", []string{"httpapi"}, "its requests are reused after the handler returns: nobody else may hold one"},
+	{"github.com/gophercloud/gophercloud", []string{"internal/openstack"}, "it signs in; its own calls would repeat a write after a 401 without a check of the permit"},
 	{"github.com/stmcginnis/gofish", []string{"bench"}, "a contender and a referee, not our client (docs/adr/0030)"},
 	{"github.com/spf13/cobra", []string{"cmd/ferrite", "internal/cli/*", "internal/cli/batch", "internal/cli/cmdutil", "internal/cli/settings"}, "libraries do not parse command lines"},
 	{"github.com/evanw/esbuild", []string{"web/bundle"}, "a build tool stays out of the binary"},
