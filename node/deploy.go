@@ -35,7 +35,11 @@ func (s *step) startDeploy(op string, m SetProvision) error {
 	}
 	s.pinBootMode()
 	s.forgetDisplaced()
-	return s.flow(m.fsmEvent(), Intent{Verb: verb, Agent: n.rootVolume() != "", Steps: s.deploySteps(m.DeploySteps)})
+	steps := s.deploySteps(m.DeploySteps)
+	if err := s.checkIsolation(op, steps); err != nil {
+		return err
+	}
+	return s.flow(m.fsmEvent(), Intent{Verb: verb, Agent: n.rootVolume() != "", Steps: steps})
 }
 
 // Keys of driver_internal_info that mark an instance which is not on the machine's disk.

@@ -72,6 +72,24 @@ func (s *step) hookStep(at, name string) []StepSpec {
 	return []StepSpec{{Step: name}}
 }
 
+// checkIsolation refuses deploy steps that were disabled or moved so that the instance could end up in its agent's network.
+func (s *step) checkIsolation(op string, steps []StepSpec) error {
+	if !s.env.Facts.Drivers.Of(s.n, "network").Isolates || !slices.ContainsFunc(steps, func(st StepSpec) bool { return st.is("", StepPlan) }) {
+		return nil
+	}
+	own := slices.DeleteFunc(slices.Clone(steps), func(st StepSpec) bool { return st.OnChildren })
+	at := func(name string) int {
+		return slices.IndexFunc(own, func(st StepSpec) bool { return st.is("deploy", name) })
+	}
+	end, switches, boots := at("tear_down_agent"), at("switch_to_tenant_network"), at("boot_instance")
+	if end < 0 || switches < end || boots >= 0 && boots < switches ||
+		slices.ContainsFunc(own[end:], func(st StepSpec) bool { return st.needsAgent() || st.bootsAgent() }) {
+		return refuse(op, s.n, Invalid, "Node %s cannot run these steps with network interface %s: wanted tear_down_agent after all steps that need the agent, "+
+			"then switch_to_tenant_network, and then boot_instance. Give them their default priorities.", s.n.UUID, s.n.Interfaces["network"])
+	}
+	return nil
+}
+
 // checkHooks refuses to start a flow with declared parts while a conductor that may take it over declares others, or if they are bound to fail.
 func (s *step) checkHooks(op, event string) error {
 	size := 0

@@ -300,3 +300,30 @@ func TestPartsDigest(t *testing.T) {
 	require.Len(t, digest(a), 8)
 	require.Len(t, map[string]bool{digest(a): true, digest(b): true, digest(a, b): true, digest(b, a): true}, 4)
 }
+
+func TestDeployStepsCannotLeaveAnInstanceInItsAgentsNetwork(t *testing.T) {
+	for _, c := range []struct {
+		priorities map[string]int
+		refused    bool
+	}{
+		{map[string]int{"boot_instance": 0}, false},
+		{map[string]int{"tear_down_agent": 0, "switch_to_tenant_network": 0}, true},
+		{map[string]int{"switch_to_tenant_network": 110}, true},
+		{map[string]int{"boot_instance": 35}, true},
+		{map[string]int{"prepare_instance_boot": 25}, true},
+	} {
+		for _, isolates := range []bool{false, true} {
+			r := hookedReplay(t, Available, "direct", "ipxe", "", SetProvision{})
+			r.env.Facts.Drivers["hooks"].Isolates = isolates
+			m := SetProvision{Verb: "active"}
+			for name, priority := range c.priorities {
+				m.DeploySteps = append(m.DeploySteps, StepSpec{Interface: "deploy", Step: name, Priority: priority})
+			}
+			if _, err := Step(r.env, r.n, m); c.refused && isolates {
+				require.ErrorContains(t, err, "then switch_to_tenant_network", c.priorities)
+			} else {
+				require.NoError(t, err, c.priorities)
+			}
+		}
+	}
+}

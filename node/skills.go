@@ -28,6 +28,7 @@ type Skills struct {
 	Agent         bool      // deploy, inspect, rescue, raid: an agent that the machine boots does the work
 	Steps         []StepRow // the flow steps that it runs
 	VIFs          bool      // network: it keeps where virtual interfaces are attached
+	Isolates      bool      // network: agents run in networks that an instance must never be in
 	Volumes       bool      // storage: it attaches volumes in a service, with the conductors' account
 	Reach         Reach     // power
 

@@ -29,7 +29,9 @@ func Describe(cfg *Config) bmc.Descriptor {
 	}
 	var c *client
 	flat.New = func() *bmc.Driver { return (&driver{client: c}).serve() }
-	isolated.Skills, isolated.New = &skills, func() *bmc.Driver { return (&driver{client: c, isolates: true}).serve() }
+	isolating := skills
+	isolating.Isolates = true
+	isolated.Skills, isolated.New = &isolating, func() *bmc.Driver { return (&driver{client: c, isolates: true}).serve() }
 	return bmc.Descriptor{
 		Interfaces: []bmc.Interface{flat, isolated},
 		Validate:   cfg.Validate,

@@ -68,3 +68,21 @@ func TestOnlyAnInstanceThatBootsFromTheNetworkGetsOptions(t *testing.T) {
 		require.Equal(r, []string{"v4 mtu=9000"}, optionsOf(r.port(vif)))
 	})
 }
+
+func TestAnAdoptedInstanceBootsFromOurServer(t *testing.T) {
+	inCloud(t, "neutron", func(r *rig) {
+		vif := r.attach("tenant")
+		r.run(node.Deploying, partTenant)
+		r.cloud.ChangePort(vif, func(p *simcloud.Port) {
+			p.Options = []simcloud.DHCPOption{{Name: optScript, Value: "http://ironic.example/boot.ipxe", IPVersion: 4}}
+		})
+		r.node.Intent.Netboot, r.node.DriverInternalInfo = true, map[string]any{node.VolumesDeployed: true}
+		before := r.cloud.Count(simcloud.Neutron)
+		r.run(node.Active, partOptions)
+		require.Equal(r, before, r.cloud.Count(simcloud.Neutron))
+		r.node.DriverInternalInfo = nil
+		r.run(node.Active, partOptions)
+		require.Contains(r, optionsOf(r.port(vif)), "v4 tag:ipxe,67=http://192.0.2.1:6386/boot/ipxe")
+		r.in("tenant")
+	})
+}

@@ -26,6 +26,7 @@ const (
 	partTenant  = "enter_tenant_networks"
 	partStay    = "hand_over_ramdisk"
 	partRelease = "leave_all_networks"
+	partOptions = "take_over_boot_options"
 )
 
 var parts = []node.HookPart{
@@ -36,6 +37,7 @@ var parts = []node.HookPart{
 	{At: node.RamdiskStays, Interface: "network", Step: partStay},
 	{At: node.TearDown, Interface: "network", Step: partRelease},
 	{At: node.AfterFailure, Interface: "network", Step: partLeave},
+	{At: node.BeforePowerOn, Interface: "network", Step: partOptions},
 }
 
 var steps = map[string]func(*job, context.Context) error{
@@ -45,6 +47,7 @@ var steps = map[string]func(*job, context.Context) error{
 	partTenant:  (*job).enterTenantNetworks,
 	partStay:    (*job).handOverRamdisk,
 	partRelease: (*job).leaveAllNetworks,
+	partOptions: (*job).takeOverBootOptions,
 }
 
 // flows names the flow that boots a ramdisk in a state.
@@ -189,6 +192,31 @@ func (j *job) leaveAllNetworks(ctx context.Context) error {
 		}
 	}
 	return j.sweep(ctx, true, nil)
+}
+
+// takeOverBootOptions points an adopted instance that boots from a volume at our boot server instead of Ironic's. It changes no binding,
+// because the machine may be running. An instance that we have deployed starts without Neutron.
+func (j *job) takeOverBootOptions(ctx context.Context) error {
+	if !j.node.Intent.Netboot || j.node.DriverInternalInfo[node.VolumesDeployed] == true {
+		return nil
+	}
+	boot, err := j.cfg.DHCP.options(j.node)
+	if boot == nil {
+		return err
+	}
+	for _, at := range j.vifs {
+		_, err := j.update(ctx, at.vif, func(p *port) (attrs, error) {
+			if options := p.optionChanges(boot, at.clientID); len(options) > 0 && p.Host == j.node.UUID {
+				j.pause = j.cfg.SetupDelay
+				return attrs{keyOptions: options}, nil
+			}
+			return attrs{}, nil
+		})
+		if err != nil && !isGone(err) {
+			return err
+		}
+	}
+	return nil
 }
 
 // bindVIFs puts the machine into its tenant's networks and no others. netboot says that it boots from one of them next.
