@@ -63,6 +63,8 @@ type Hardware interface {
 	Validate(n *node.Node) map[string]node.Validity
 	// Missing returns an error if another server is known to lack something that a provision verb needs.
 	Missing(ctx context.Context, n *node.Node, verb string) error
+	// CheckVolume returns a *node.Error unless a project may attach a volume to the node.
+	CheckVolume(ctx context.Context, n *node.Node, id, project string) error
 	// BootDevices are the boot devices that the node's driver can set.
 	BootDevices(n *node.Node) ([]string, error)
 	// Properties describe the driver_info keys of a hardware type.

@@ -4,6 +4,7 @@
 package httpapi
 
 import (
+	"context"
 	"net/http"
 	"slices"
 
@@ -17,7 +18,7 @@ import (
 // volumeConnectors and volumeTargets belong to nodes, whose owners change them.
 var (
 	volumeConnectors = volume("connectors", wire.VolumeConnectors, inventory.VolumeConnectorRules, func(x *inventory.VolumeConnector) string { return x.NodeUUID })
-	volumeTargets    = volume("targets", wire.VolumeTargets, inventory.VolumeTargetRules, func(x *inventory.VolumeTarget) string { return x.NodeUUID })
+	volumeTargets    = guardVolumes(volume("targets", wire.VolumeTargets, inventory.VolumeTargetRules, func(x *inventory.VolumeTarget) string { return x.NodeUUID }))
 )
 
 func volume[T any](name string, table *wire.Table[T], rules *inventory.Resource[T], owner func(*T) string) *resource[T] {
@@ -34,6 +35,56 @@ func volume[T any](name string, table *wire.Table[T], rules *inventory.Resource[
 			return err
 		},
 	}
+}
+
+// guardVolumes checks the volume that a target names, once the caller has passed the policy.
+func guardVolumes(k *resource[inventory.VolumeTarget]) *resource[inventory.VolumeTarget] {
+	send := k.send
+	k.send = func(r *request, old *inventory.VolumeTarget, m node.Msg) (_ *inventory.VolumeTarget, err error) {
+		if !r.attachesVolumes() {
+			return send(r, old, m)
+		}
+		switch change := m.(type) {
+		case inventory.Create[inventory.VolumeTarget]:
+			err = r.nameVolume(change.New)
+		case inventory.Update[inventory.VolumeTarget]:
+			if want := change.Want; want.VolumeID != old.VolumeID || want.NodeUUID != old.NodeUUID {
+				change.Changed = append(change.Changed, "project")
+				m, err = change, r.nameVolume(want)
+			}
+		}
+		if err != nil {
+			return nil, err
+		}
+		return send(r, old, m)
+	}
+	return k
+}
+
+// attachesVolumes reports whether any storage driver attaches volumes with the conductors' own account.
+func (r *request) attachesVolumes() bool {
+	for _, k := range r.s.cfg.Hardware.Drivers() {
+		if k.Volumes {
+			return true
+		}
+	}
+	return false
+}
+
+// nameVolume lets a project name only its own volumes. The target records the project, because the volume may change hands, or the node
+// its storage interface, before it is attached. Nova has checked its user's access, and is known by the role "service".
+func (r *request) nameVolume(t *inventory.VolumeTarget) error {
+	if t.Project = ""; r.who.System || r.who.Service {
+		return nil
+	}
+	t.Project = r.who.Project
+	n := r.lookupNode(t.NodeUUID)
+	if n == nil {
+		return refuse(node.NotFound, "Node %s could not be found.", t.NodeUUID)
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), r.s.cfg.CommandWait)
+	defer cancel()
+	return r.s.cfg.Hardware.CheckVolume(ctx, n, t.VolumeID, t.Project)
 }
 
 func volumeRoutes() []route {

@@ -4,10 +4,16 @@
 package httpapi_test
 
 import (
+	"context"
+	"fmt"
+	"maps"
 	"os"
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
+	"ferrite/httpapi"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -178,4 +184,47 @@ func TestVolumeRefusals(t *testing.T) {
 			t.Errorf("%s at 1.31: %s", method, a.text)
 		}
 	}
+}
+
+func (hardware) CheckVolume(context.Context, *node.Node, string, string) error { return nil }
+
+// volumeService is hardware with a storage driver. Each project owns the volume that has its ID.
+type volumeService struct{ hardware }
+
+func (h volumeService) Drivers() node.Drivers {
+	all := maps.Clone(h.hardware.Drivers())
+	all["volumes"] = &node.Skills{Volumes: true}
+	return all
+}
+
+func (volumeService) CheckVolume(_ context.Context, _ *node.Node, id, project string) error {
+	if id != project {
+		return &node.Error{Kind: node.Invalid, Text: "foreign volume"}
+	}
+	return nil
+}
+
+func TestAProjectNamesOnlyItsOwnVolumes(t *testing.T) {
+	c := newCloud(t, func(cfg *httpapi.Config) { cfg.Hardware = volumeService{} })
+	c.rewrite(sharedID, func(n *node.Node) { n.PowerState = node.PowerOff })
+	target := func(volume string) string {
+		return fmt.Sprintf(`{"uuid":%q,"node_uuid":%q,"volume_type":"iscsi","boot_index":1,"volume_id":%q}`, sampleVolume, sharedID, volume)
+	}
+	project := func() string {
+		x, _ := persistence.One[inventory.VolumeTarget](c.store, sampleVolume)
+		return x.Project
+	}
+	at := targetsAt + "/" + sampleVolume
+	c.want(403, "POST", targetsAt, target("red-id"), c.as("reader@blue"))
+	require.Contains(t, c.want(400, "POST", targetsAt, target("red-id"), c.as("admin@blue")).text, "foreign volume")
+	require.NotContains(t, c.want(201, "POST", targetsAt, target("blue-id"), c.as("admin@blue")).text, "project")
+	require.Equal(t, "blue-id", project())
+	c.want(400, "PATCH", at, setField("volume_id", `"red-id"`), c.as("admin@blue"))
+	c.want(400, "PATCH", at, setField("project", `""`), c.as("admin@blue"))
+
+	c.want(200, "PATCH", at, setField("volume_id", `"red-id"`), c.as(sysAdmin))
+	c.want(200, "PATCH", at, setField("extra/note", `"x"`), c.as("admin@blue"))
+	require.Empty(t, project())
+	c.want(200, "PATCH", at, setField("volume_id", `"green-id"`), c.as("admin@green"))
+	require.Equal(t, "green-id", project())
 }

@@ -37,8 +37,10 @@ type VolumeTarget struct {
 	BootIndex  int            `patch:"boot_index"` // unique on its node
 	Properties map[string]any `patch:"properties"` // how it is reached and logged in to
 	Extra      map[string]any `patch:"extra"`
-	CreatedAt  time.Time
-	UpdatedAt  time.Time
+	// Project has named the volume, and must own it when it is attached; "" = the caller may use any volume. The API does not show it.
+	Project   string `json:",omitzero" patch:"project"`
+	CreatedAt time.Time
+	UpdatedAt time.Time
 
 	Rev     node.Rev // filled by the store
 	Created node.Rev // filled by the store

@@ -59,7 +59,7 @@ func TestPatchedFieldsHaveTags(t *testing.T) {
 	tagged(t, Allocations, nil, "state", "last_error")
 	tagged(t, Portgroups, nil, "internal_info")
 	tagged(t, VolumeConnectors, nil)
-	tagged(t, VolumeTargets, nil)
+	tagged(t, VolumeTargets, nil, "project")
 	tagged(t, InspectionRules, nil)
 }
 

@@ -9,7 +9,7 @@ import (
 	"ferrite/bmc/ipmi"
 	"ferrite/bmc/redfish"
 	"ferrite/deploy/direct"
-	"ferrite/internal/openstack"
+	"ferrite/internal/openstack/cinder"
 	"ferrite/internal/openstack/glance"
 	"ferrite/internal/openstack/neutron"
 )
@@ -26,7 +26,7 @@ type Config struct {
 
 	Neutron neutron.Config
 
-	Cinder openstack.Account `section:"cinder"`
+	Cinder cinder.Config
 
 	Extra []bmc.Descriptor // drivers that are not built in; they follow the others
 }
@@ -39,6 +39,7 @@ func (c *Config) Descriptors() List {
 	return append(List{
 		ipmi.Describe(&c.IPMI, c.PETListen),
 		generic,
+		cinder.Describe(&c.Cinder, func() bool { return c.Direct.Server != nil }),
 		direct.Describe(&c.Direct),
 		fake.Describe(&c.Fake),
 		redfish.Describe(&c.Redfish, redfish.ImageBoot{CD: &direct.MediaSkills, HTTP: &direct.HTTPBootSkills, New: c.Direct.MediaBoot}),
@@ -63,5 +64,4 @@ var generic = bmc.Descriptor{Interfaces: []bmc.Interface{
 	{Name: "http-ipxe"},
 	{Name: "http"},
 	{Name: "noop", Skills: &fake.NoopSkills, New: fake.Noop},
-	{Name: "cinder"},
 }}
