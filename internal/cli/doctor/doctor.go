@@ -33,8 +33,8 @@ func New(env *cmdutil.Env) *cobra.Command {
 	a := env.API()
 	c := &cobra.Command{
 		Use: "doctor", Short: "Check a conductor and its host, and suggest fixes", Args: cmdutil.NoArgs,
-		Long: `Check the settings, the data folder, clocks, limits, ports, the running conductor, NATS and each class of BMCs (driver and
-vendor). Each problem comes with the expected value and advice. The exit code is 1 if a check fails.
+		Long: `Check the settings, the data folder, clocks, limits, ports, the running conductor, NATS, OpenStack's services and each class
+of BMCs (driver and vendor). Each problem comes with the expected value and advice. The exit code is 1 if a check fails.
 
 It works whether or not the conductor runs. Give it the conductor's settings (--config, FERRITE_...), and run it as root or
 as the conductor's user, because other users cannot read everything.
@@ -115,7 +115,7 @@ func examine(c *cobra.Command, version string, a *cmdutil.API, probe bool) (*exa
 	e.machine()
 	e.add(told...)
 	e.nats()
-	e.nova()
+	e.cloud()
 	e.classes()
 	e.known = knownSecrets(e)
 	for i := range e.findings { // errors may quote their input

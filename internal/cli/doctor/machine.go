@@ -29,7 +29,6 @@ const (
 	areaFiles    doctor.Area = "files"
 	areaPorts    doctor.Area = "ports"
 	areaNATS     doctor.Area = "NATS"
-	areaNova     doctor.Area = "Nova"
 )
 
 func (e *examination) add(f ...doctor.Finding) { e.findings = append(e.findings, f...) }
@@ -226,28 +225,4 @@ func askNATS(address string) (info natsInfo, took time.Duration, err error) {
 		return info, 0, errors.New("wanted the greeting of a NATS server, found something else")
 	}
 	return info, time.Since(began), json.Unmarshal([]byte(text), &info)
-}
-
-// nova checks whether Nova or Keystone can be reached.
-func (e *examination) nova() {
-	where := cmp.Or(e.cfg.Nova.Endpoint, e.cfg.Nova.AuthURL)
-	if !e.cfg.NovaPower || where == "" {
-		return
-	}
-	u, err := url.Parse(where)
-	if err != nil {
-		e.add(areaNova.Fail("reachable", "an address that is no URL", "http://host:port", "correct nova.auth_url or nova.endpoint_override"))
-		return
-	}
-	began := time.Now()
-	conn, err := net.DialTimeout("tcp", hostPort(u), natsTimeout)
-	if err != nil {
-		e.add(areaNova.Warn("reachable", u.Redacted()+": "+err.Error(), "Nova or Keystone there", "look at the network and at nova.*; power updates are tried three times, then dropped"))
-		return
-	}
-	_ = conn.Close()
-	if n := e.metrics.Count("conductor_nova_dropped_total"); n > 0 {
-		e.add(areaNova.Warn("told", fmt.Sprintf("%d power updates were dropped since the start", n), "none", "look at the log for why Nova refused them"))
-	}
-	e.add(areaNova.OK("reachable", "%s connects in %s", u.Redacted(), time.Since(began).Round(10*time.Microsecond)))
 }

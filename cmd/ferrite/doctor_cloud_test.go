@@ -1,0 +1,95 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/client"
+	"ferrite/internal/doctor"
+	"ferrite/internal/simcloud"
+	"ferrite/node"
+)
+
+// examined runs doctor with the settings of an INI text, and returns each finding as "status: found" by "area: check".
+func examined(t *testing.T, api, ini string) map[string]string {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "ironic.conf")
+	require.NoError(t, os.WriteFile(file, []byte(ini), 0o600))
+	_, out, errOut := ferrite("doctor", "--api", api, "--config", file, "--no-probe", "-o", "json", "--data-dir", t.TempDir(), "--api-listen", "127.0.0.1:0", "--nats-listen", "")
+	var r doctorReport
+	require.NoError(t, json.Unmarshal([]byte(out), &r), errOut)
+	all := map[string]string{}
+	for _, f := range r.Findings {
+		assert.Equal(t, f.Status == doctor.OK, f.Do == "", "a problem has a next step: %+v", f)
+		all[f.Area+": "+f.Check] = fmt.Sprint(f.Status, ": ", f.Found)
+	}
+	return all
+}
+
+func TestDoctorChecksTheCloud(t *testing.T) {
+	cloud := simcloud.Start(t)
+	for _, name := range []string{"provisioning", "twice", "twice"} {
+		cloud.AddNetwork(simcloud.Network{Name: name})
+	}
+	cloud.AddUser(simcloud.User{Name: "weak", Project: simcloud.ServiceProject, Roles: []string{"service"}})
+	account := func(section, user, password string) string {
+		return fmt.Sprintf("[%s]\nauth_url = %s\nusername = %s\npassword = %s\nproject_name = %s\n", section, cloud.AuthURL(), user, password, simcloud.ServiceProject)
+	}
+	good := func(section string) string { return account(section, simcloud.ServiceUser, simcloud.Password) }
+	keystone := good("keystone_authtoken") + good("glance") + "[DEFAULT]\nauth_strategy = keystone\nboot_listen = 127.0.0.1:0\n"
+	healthy := httptest.NewServer(ward{})
+	defer healthy.Close()
+	for name, c := range map[string]struct {
+		ini  string
+		want map[string]string
+	}{
+		"no sections": {"", map[string]string{"Glance: sign-in": "^$", "Nova: sees the nodes": "^$"}},
+		"networks": {good("neutron") + "provisioning_network = provisioning\ncleaning_network = twice\nrescuing_network = absent\n" + good("glance"), map[string]string{
+			"Neutron: sign-in": "^ok", "Neutron: roles": "^ok", "Neutron: reachable": "^ok", "Neutron: provisioning_network": "^ok",
+			"Neutron: cleaning_network": "^fail.*twice", "Neutron: rescuing_network": "^fail.*absent", "Glance: images": "^fail: boot_listen is empty",
+		}},
+		"accounts": {account("cinder", simcloud.ServiceUser, "mistyped") + account("neutron", "weak", simcloud.Password) + good("glance") + "endpoint_override = " + healthy.URL + "\n" + good("nova") + "region_name = Nowhere\n", map[string]string{
+			"Cinder: sign-in": "^fail.*401", "Neutron: roles": "^fail: service", "Neutron: cleaning_network": "^warn: none is set",
+			"Glance: reachable": "^fail.*404", "Nova: sign-in": "^warn.*Nowhere",
+		}},
+		"no elevation":    {keystone, map[string]string{"Nova: sees the nodes": "^warn: rbac_service_role_elevated_access is off", "Glance: images": "^$"}},
+		"another project": {keystone + "rbac_service_role_elevated_access = true\nrbac_service_project_name = other\n", map[string]string{"Nova: sees the nodes": `^warn.*"other"`}},
+		"elevation":       {keystone + "rbac_service_role_elevated_access = true\n", map[string]string{"Nova: sees the nodes": "^ok"}},
+	} {
+		found := examined(t, healthy.URL, c.ini)
+		for check, want := range c.want {
+			assert.Regexp(t, want, found[check], "%s: %s", name, check)
+		}
+	}
+	assert.Empty(t, cloud.Writes(simcloud.Neutron))
+
+	blind := httptest.NewServer(ward{metrics: "conductor_api_blind_lists_total 3\n"})
+	defer blind.Close()
+	assert.Regexp(t, "^warn: 3 times", examined(t, blind.URL, "")["Nova: sees the nodes"])
+}
+
+func TestDoctorNamesServersWithEmptyDisks(t *testing.T) {
+	api, address := conductorWithNodes(t, 3)
+	for i, info := range []map[string]any{{"nova_host_id": "c1"}, {"image_source": "not Nova's"}} {
+		name := fmt.Sprint("n", i+1)
+		_, err := api.Patch(t.Context(), name, client.Op{Op: "add", Path: "/instance_info", Value: info},
+			client.Op{Op: "add", Path: "/instance_uuid", Value: fmt.Sprint("00000000-0000-4000-8000-00000000000", i)})
+		require.NoError(t, err)
+		for _, step := range [][2]string{{"manage", "manageable"}, {"provide", "available"}, {"active", "active"}} {
+			require.NoError(t, api.SetProvision(t.Context(), name, step[0]))
+			_, err = api.WaitProvision(t.Context(), name, node.State(step[1]))
+			require.NoError(t, err)
+		}
+	}
+	assert.Regexp(t, "^fail: n1: Nova's server is ACTIVE", examined(t, address, "")["Nova: empty servers"])
+}
