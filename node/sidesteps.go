@@ -63,7 +63,7 @@ const (
 	VIFAddress  = "address"   // update: the former MAC address, if it has changed
 	VIFClientID = "client-id" // update: the former client-id, if it has changed
 	VIFFailure  = "failure"   // the error of an attach or update that is now being undone
-	vifCause    = "cause"     // the Kind of that error
+	VIFCause    = "cause"     // the Kind of that error
 )
 
 // BindsVIFs reports whether a network driver passes VIFs on to Neutron. Such a driver declares parts, so a conductor that could not finish
@@ -120,7 +120,7 @@ func vifOperation(do, undo string) operation {
 		if i.Verb == VerbUpdateVIF {
 			s.d.VIF = &VIFEdit{VIF: str(st.Args[VIFID]), Former: st.Args}
 		}
-		st.Args = With(With(st.Args, VIFFailure, m.Err), vifCause, string(m.Cause))
+		st.Args = With(With(st.Args, VIFFailure, m.Err), VIFCause, string(m.Cause))
 		i.Steps = []StepSpec{st}
 		s.next(effect(s, i))
 		return s.commit()
@@ -136,7 +136,7 @@ func (s *step) endVIF(st StepSpec, m Done) (Decision, error) {
 	}
 	failure, cause, undoing := m.Err, m.Cause, st.Args[VIFFailure] != nil
 	if undoing {
-		failure, cause = str(st.Args[VIFFailure]), Kind(str(st.Args[vifCause]))
+		failure, cause = str(st.Args[VIFFailure]), Kind(str(st.Args[VIFCause]))
 	}
 	if failure == "" {
 		if st.Args[VIFRepeated] == true {

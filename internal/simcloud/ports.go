@@ -29,6 +29,7 @@ type Port struct {
 	DeviceID       string         `json:"device_id"`
 	DeviceOwner    string         `json:"device_owner"`
 	FixedIPs       []FixedIP      `json:"fixed_ips"`
+	Allocation     string         `json:"ip_allocation,omitempty"` // a test may set "deferred"; the port gets no address later
 	SecurityGroups []string       `json:"security_groups"`
 	PortSecurity   bool           `json:"port_security_enabled"`
 	Options        []DHCPOption   `json:"extra_dhcp_opts"`

@@ -71,6 +71,9 @@ type job struct {
 // RunStep runs a part of a flow within neutron.retry_timeout.
 func (d *driver) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResult, error) {
 	step := steps[c.Step.Step]
+	if vifSteps[c.Step.Step] != nil {
+		step = func(j *job, ctx context.Context) error { return j.runVIFStep(ctx, c.Step) }
+	}
 	if step == nil {
 		text := fmt.Sprintf("node does not support this step: %s.%s", c.Step.Interface, c.Step.Step)
 		return bmc.StepResult{}, &node.Error{Op: "RunStep", Node: c.Node.UUID, Kind: node.Unsupported, Text: text}

@@ -52,6 +52,7 @@ type port struct {
 	VIFType     string         `json:"binding:vif_type"`
 	Profile     map[string]any `json:"binding:profile"`
 	FixedIPs    []fixedIP      `json:"fixed_ips"`
+	Allocation  string         `json:"ip_allocation"`
 	Options     []option       `json:"extra_dhcp_opts"`
 	Groups      []string       `json:"security_groups"`
 }
