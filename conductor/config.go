@@ -21,6 +21,7 @@ import (
 	"ferrite/httpapi"
 	"ferrite/internal/config"
 	"ferrite/internal/drivers"
+	"ferrite/internal/openstack"
 	"ferrite/internal/urlhosts"
 	"ferrite/notify/nova"
 	"ferrite/persistence/state"
@@ -148,6 +149,9 @@ func (c Config) Validate() error {
 		return err
 	}
 	if err := urlhosts.List(c.Images.ProjectHosts).Validate(); err != nil {
+		return err
+	}
+	if err := c.Glance.Account.Validate(openstack.Image); err != nil && c.servesGlance() {
 		return err
 	}
 	if err := c.Boot.Validate(); err != nil {

@@ -62,6 +62,7 @@ func TestDoctorChecksTheCloud(t *testing.T) {
 			"Cinder: sign-in": "^fail.*401", "Neutron: roles": "^fail: service", "Neutron: cleaning_network": "^warn: none is set",
 			"Glance: reachable": "^fail.*404", "Nova: sign-in": "^warn.*Nowhere",
 		}},
+		"half an account": {"[DEFAULT]\nboot_listen = 127.0.0.1:0\n[glance]\nauth_url = " + cloud.AuthURL(), map[string]string{"settings: valid": "^fail: glance.username is empty"}},
 		"no elevation":    {keystone, map[string]string{"Nova: sees the nodes": "^warn: rbac_service_role_elevated_access is off", "Glance: images": "^$"}},
 		"another project": {keystone + "rbac_service_role_elevated_access = true\nrbac_service_project_name = other\n", map[string]string{"Nova: sees the nodes": `^warn.*"other"`}},
 		"elevation":       {keystone + "rbac_service_role_elevated_access = true\n", map[string]string{"Nova: sees the nodes": "^ok"}},

@@ -76,11 +76,12 @@ func (e *examination) service(s *cloudService) {
 	defer cancel()
 	s.account.Timeout = min(s.account.Timeout, doctorTimeout)
 	client, err := openstack.New(s.kind, s.account)
-	if err == nil {
-		defer client.Close()
-		s.token, err = client.Session(ctx)
-	}
 	if err != nil {
+		add(fail("sign-in", err.Error(), "a complete account", fmt.Sprintf("complete section [%s], or remove it", section)))
+		return
+	}
+	defer client.Close()
+	if s.token, err = client.Session(ctx); err != nil {
 		add(fail("sign-in", err.Error(), "a token, and "+s.kind.Name+" in its catalog", signInAdvice(section, err)))
 		return
 	}
