@@ -19,15 +19,6 @@ const rebindFor = 2 * time.Minute
 var errNotBound = errors.New("check the port's physical_network and local_link_connection, and that ironic-neutron-agent has reported the node; " +
 	"neutron.fail_on_port_binding_failure = false goes on without a binding")
 
-// bind binds a VIF to the machine, and waits until Neutron confirms that. boot nil leaves its boot options as they are.
-func (j *job) bind(ctx context.Context, to plug, boot []option) error {
-	p, err := j.requestBinding(ctx, to, boot)
-	if err != nil {
-		return err
-	}
-	return j.confirm(ctx, p, time.Now())
-}
-
 // requestBinding writes what a VIF lacks to be bound. A port that is bound with another address or switch port is unbound first.
 func (j *job) requestBinding(ctx context.Context, to plug, boot []option) (*port, error) {
 	for {
