@@ -92,8 +92,7 @@ func TestAProjectGetsNoImageOfAnother(t *testing.T) { // A6
 	r.want(202, "PUT", provision, `{"target":"manage"}`)
 	reaches("manageable")
 
-	nova.want(200, "GET", "nodes/n", "")
-	r.want(202, "PUT", provision, `{"target":"inspect"}`)
+	nova.want(202, "PUT", provision, `{"target":"inspect"}`) // an elevated account keeps its role admin for Glance
 	reaches("inspect wait")
 	_, files := r.netboot(mac)
 	assert.Equal(t, []string{"200 public", "200 private"}, files)

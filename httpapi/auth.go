@@ -32,13 +32,14 @@ func (c *Config) strategy() (*auth.Strategy, error) {
 
 // authenticate sets the request's caller. The policy does not restrict public routes, which check agent tokens themselves.
 func (s *Server) authenticate(r *request, public bool) error {
-	r.who, r.token, r.expires, r.calls = policy.SystemAdmin(), "", time.Time{}, keystone.AccessRules{}
+	r.who, r.admin, r.token, r.expires, r.calls = policy.SystemAdmin(), false, "", time.Time{}, keystone.AccessRules{}
 	if !public {
 		c, err := s.auth.Authenticate(auth.Credentials{Header: &r.ctx.Request.Header, From: remote(r.ctx), Path: r.ctx.URI().PathOriginal(), Query: r.ctx.QueryArgs()})
 		if r.who = c.Principal; err != nil {
 			return err
 		}
 		r.user, r.userID, r.token, r.expires, r.calls = c.User, c.UserID, c.Token, c.Expires, c.Rules
+		r.admin = c.Admin
 		if c.Project != "" {
 			r.tell("project", c.Project)
 		}

@@ -29,6 +29,7 @@ type Caller struct {
 	User      string // "" = the method has no users
 	UserID    string // "" = the name is unique by itself
 	Project   string // that the credentials are scoped to, for the audit log; an elevated Principal has none
+	Admin     bool   // the token has the role admin; an elevated Principal does not show that
 	Private   bool   // shared caches do not know these credentials, and must be told not to store the answer
 
 	Token   string               // from Keystone, "" = none; it must not be stored or logged
