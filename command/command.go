@@ -114,6 +114,9 @@ type wireError struct {
 // conditional ends the name of a request with a precondition. An older conductor would ignore Meta.If, but refuses a name that it does not know.
 const conditional = " with If-Match"
 
+// withImages follows the name of a provision request with images from Glance, for the same reason.
+const withImages = " with images"
+
 // EncodeRequest encodes a request.
 func EncodeRequest(r Request) ([]byte, error) {
 	if _, ok := messages[r.Msg.MsgName()]; !ok {
@@ -125,6 +128,9 @@ func EncodeRequest(r Request) ([]byte, error) {
 		return nil, err
 	}
 	name := r.Msg.MsgName()
+	if m, ok := r.Msg.(node.SetProvision); ok && len(m.Images) > 0 {
+		name += withImages
+	}
 	if r.Meta.If.UUID != "" {
 		name += conditional
 	}
@@ -140,7 +146,7 @@ func DecodeRequest(b []byte) (Request, error) {
 	if err := json.Unmarshal(b, &w); err != nil {
 		return Request{}, fmt.Errorf("a request from another conductor: %w", err)
 	}
-	t, ok := messages[strings.TrimSuffix(strings.TrimPrefix(w.Name, jobPrefix), conditional)]
+	t, ok := messages[strings.TrimSuffix(strings.TrimSuffix(strings.TrimPrefix(w.Name, jobPrefix), conditional), withImages)]
 	if !ok {
 		return Request{}, fmt.Errorf("a request %q from another conductor is not known here: upgrade this one", w.Name)
 	}

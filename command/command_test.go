@@ -136,3 +136,22 @@ func TestAPreconditionCannotBeOverlooked(t *testing.T) {
 		t.Errorf("an older conductor would run %s (%v)", b, err)
 	}
 }
+
+// Conductors that do not call Glance would drop the images, and refuse the request as invalid.
+func TestImagesCannotBeOverlooked(t *testing.T) {
+	want := Request{
+		Node: "u", Meta: node.Meta{If: node.Precondition{Kind: 1, UUID: "u", Version: 7}},
+		Msg: node.SetProvision{Verb: "active", Images: map[string]node.Image{node.ImageSource: {ID: "i", Size: 5}}},
+	}
+	b, err := EncodeRequest(want)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, err := DecodeRequest(b); err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, %v", got, err)
+	}
+	var w wireRequest
+	if err := json.Unmarshal(b, &w); err != nil || messages[strings.TrimSuffix(w.Name, conditional)] != nil {
+		t.Errorf("an older conductor would run %s (%v)", b, err)
+	}
+}

@@ -52,6 +52,16 @@ func (s *step) imageFirst(steps []StepSpec) []StepSpec {
 	return slices.Insert(steps, 0, StepSpec{Step: StepImage})
 }
 
+// imageAgain repeats StepImage right before a Glance image is written. A conductor that has taken the flow over then waits for Glance with
+// the node paused. Version da067ff fails there, before it gives the agent the image's ID as a URL.
+func (s *step) imageAgain(steps []StepSpec) []StepSpec {
+	at := slices.IndexFunc(steps, StepSpec.WritesImage)
+	if _, checked := s.n.CheckedImage(); !checked || at < 0 {
+		return steps
+	}
+	return slices.Insert(steps, at, StepSpec{Step: StepImage})
+}
+
 // ImageSource is the key of instance_info that names the disk image.
 const ImageSource = "image_source"
 

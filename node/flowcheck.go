@@ -68,7 +68,7 @@ func (s *step) checkLimits(m SetProvision) error {
 	if err := CheckSteps(steps); err != nil {
 		return refuse(m.MsgName(), s.n, Invalid, "Node %s cannot run these steps: %s.", s.n.UUID, err)
 	}
-	return s.takeImages(m)
+	return nil
 }
 
 // checkChoice refuses a value that is neither empty nor, in any case, one of the allowed ones.

@@ -62,6 +62,9 @@ func (m SetProvision) apply(s *step) (Decision, error) {
 	if v.Event == "deploy" && n.unreadAndAvailable(s.env.Facts) {
 		return s.d, s.unreadRefusal(op)
 	}
+	if err := s.takeImages(m); err != nil {
+		return s.d, err
+	}
 	start := map[string]func(string, SetProvision) error{
 		"manage": s.startManage, "provide": s.startProvide, "deploy": s.startDeploy, "rebuild": s.startDeploy,
 		"delete": s.startTearDown, "clean": s.startClean, "inspect": s.startInspect, "adopt": s.startAdopt,

@@ -71,13 +71,13 @@ func (c *Cache) checkVersion(source string) *versionCheck {
 // Current returns a copy of the file that a URL names now, such as a kernel. While the source is slow or down, the last copy stands in.
 // After wait it returns ErrPending and the download continues.
 func (c *Cache) Current(ctx context.Context, source string, wait time.Duration) (Image, error) {
+	if id, ok := c.glanceID(source); ok {
+		return c.glanceFile(ctx, id, wait)
+	}
 	r := fileRecipe(source, "")
 	// Another login or query may be another file, or none. Copies are found by this name, so it must be no URL that a user could give.
 	r.Name = fmt.Sprintf("copy %.16x of %s", sha256.Sum256([]byte(source)), r.Name)
 	fill := func(ctx context.Context, e *entry) (Image, error) { return c.build(ctx, e, r) }
-	if _, ok := c.glanceID(source); ok {
-		return c.await(ctx, versionKey("built", r.Name), r.Name, wait, fill)
-	}
 	if key := c.arriving(r.Name); key != "" {
 		return c.await(ctx, key, r.Name, wait, fill)
 	}

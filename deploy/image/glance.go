@@ -7,6 +7,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
+	"math"
 	"net/http"
 	"os"
 	"strings"
@@ -126,15 +128,42 @@ func (c *Cache) openGlance(ctx context.Context, img glance.Image, header http.He
 	return r, nil
 }
 
-// downloadInput downloads an input of a recipe. One from Glance is verified.
+// glanceFile returns an unchanged and verified copy of a Glance image, such as a kernel.
+func (c *Cache) glanceFile(ctx context.Context, id string, wait time.Duration) (Image, error) {
+	name := "copy of " + GlanceURL(id)
+	return c.await(ctx, versionKey("built", name), name, wait, func(ctx context.Context, e *entry) (Image, error) {
+		path := e.path(partialFile)
+		sum, err := c.downloadGlance(ctx, e, id, path)
+		if err != nil {
+			return Image{}, err
+		}
+		if err := verifyFile(path, sum); err != nil {
+			_ = os.Remove(path) // the next try starts over
+			return Image{}, fmt.Errorf("%s: %w", GlanceURL(id), err)
+		}
+		return Image{Source: name, Size: diskUsage(path)}, os.Rename(path, e.path(imageFile))
+	})
+}
+
+// downloadInput downloads an input of a recipe. One from Glance is a copy of the file that network boots and other recipes use.
 func (c *Cache) downloadInput(ctx context.Context, e *entry, source, path string) error {
 	id, ok := c.glanceID(source)
 	if !ok {
 		return c.download(ctx, e, source, path)
 	}
-	sum, err := c.downloadGlance(ctx, e, id, path)
+	img, err := c.glanceFile(ctx, id, math.MaxInt64)
 	if err != nil {
 		return err
 	}
-	return verifyFile(path, sum)
+	from, err := os.Open(img.Path)
+	if err != nil {
+		return err
+	}
+	defer from.Close()
+	to, err := os.Create(path)
+	if err != nil {
+		return err
+	}
+	_, err = io.Copy(quotaWriter{c, e, to}, contextReader{ctx, from})
+	return errors.Join(err, to.Close())
 }

@@ -102,4 +102,5 @@ func TestACachedKernelNeedsNoGlance(t *testing.T) {
 		}
 		cloud.Close()
 	}
+	assert.Equal(t, 1, cloud.Count(simcloud.Glance, glanceData))
 }
