@@ -53,6 +53,9 @@ func configOf(t *testing.T, args ...string) (conductor.Config, error) {
 
 // other is a value of an option that is not its default, by key where one cannot be made up.
 func other(o config.Option) string {
+	if strings.HasSuffix(o.Key, ".auth_url") || strings.HasSuffix(o.Key, ".endpoint_override") {
+		return "http://127.0.0.1:1"
+	}
 	special := map[string]string{
 		"inspector.physical_network_cidr_map": "10.0.0.0/8:a", "inspector.pci_device_alias": `{"vendor_id":"1","product_id":"2","name":"a"}`,
 		"inspector.hooks": "memory", "autodetect_deploy_interfaces": "direct",
@@ -65,7 +68,6 @@ func other(o config.Option) string {
 		"automated_cleaning_runbook_by_resource_class": "gpu:CUSTOM_A",
 		"api.disallow_clean_steps":                     "firmware.update", "api.disallow_deploy_steps": "firmware.update", "api.disallow_service_steps": "firmware.update",
 		"repeatable_agent_steps": "deploy.burnin_cpu",
-		"nova.auth_url":          "http://127.0.0.1:1", "nova.endpoint_override": "http://127.0.0.1:1/v2.1",
 	}
 	switch {
 	case special[o.Key] != "":
@@ -115,18 +117,23 @@ var needs = map[string][]string{
 	"nfs.base_url":            {"--nfs-share-path=/mnt"},
 	"cifs.base_url":           {"--cifs-share-path=/mnt"},
 
-	"raft_listen":            {"--gossip-listen=127.0.0.1:7946"},
-	"remote_listen":          {"--gossip-listen=127.0.0.1:7946"},
-	"nats_routes_listen":     {"--gossip-listen=127.0.0.1:7946"},
-	"advertise_address":      {"--gossip-listen=127.0.0.1:7946"},
-	"gossip_profile":         {"--gossip-listen=127.0.0.1:7946"},
-	"join":                   {"--gossip-listen=127.0.0.1:7946", "--cluster-key-file=KEY"},
-	"bootstrap_expect":       {"--gossip-listen=127.0.0.1:7946", "--join=127.0.0.2:7946", "--cluster-key-file=KEY"},
-	"auth_strategy":          {"--htpasswd-file=x"},
-	"nats_listen":            {"--nats-htpasswd-file=x"},
-	"nats_jetstream":         {"--nats-url=nats://127.0.0.1:1"},
-	"nova.auth_url":          {"--nova-username=u", "--nova-password=p", "--nova-project-name=s"},
-	"nova.endpoint_override": {"--nova-auth-type=none"},
+	"raft_listen":        {"--gossip-listen=127.0.0.1:7946"},
+	"remote_listen":      {"--gossip-listen=127.0.0.1:7946"},
+	"nats_routes_listen": {"--gossip-listen=127.0.0.1:7946"},
+	"advertise_address":  {"--gossip-listen=127.0.0.1:7946"},
+	"gossip_profile":     {"--gossip-listen=127.0.0.1:7946"},
+	"join":               {"--gossip-listen=127.0.0.1:7946", "--cluster-key-file=KEY"},
+	"bootstrap_expect":   {"--gossip-listen=127.0.0.1:7946", "--join=127.0.0.2:7946", "--cluster-key-file=KEY"},
+	"auth_strategy":      {"--htpasswd-file=x"},
+	"nats_listen":        {"--nats-htpasswd-file=x"},
+	"nats_jetstream":     {"--nats-url=nats://127.0.0.1:1"},
+}
+
+func init() {
+	for _, s := range config.Services {
+		needs[s+".auth_url"] = []string{"--" + s + "-username=u", "--" + s + "-password=p", "--" + s + "-project-name=s"}
+		needs[s+".endpoint_override"] = []string{"--" + s + "-auth-type=none"}
+	}
 }
 
 func TestEverySettingWithoutANoteReachesTheConductor(t *testing.T) {
