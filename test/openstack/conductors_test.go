@@ -86,12 +86,10 @@ func (c *cloud) newService(t *testing.T, name, service string, args ...string) *
 }
 
 // startClients starts the two services that poll the bare metal service.
-func (c *cloud) startClients(t *testing.T) []*daemon {
+func (c *cloud) startClients(t *testing.T) (compute, agent *daemon) {
 	t.Helper()
-	return []*daemon{
-		c.newService(t, "nova-compute", "nova", "run", "nova.cmd.compute"),
-		c.newService(t, "neutron-agent", "neutron", "run", "networking_baremetal.agent.ironic_neutron_agent"),
-	}
+	return c.newService(t, "nova-compute", "nova", "run", "nova.cmd.compute"),
+		c.newService(t, "neutron-agent", "neutron", "run", "networking_baremetal.agent.ironic_neutron_agent")
 }
 
 // conductor is one of the three.
@@ -124,7 +122,7 @@ func (c *cloud) startConductors(t *testing.T) {
 	settings := `--auth-strategy keystone --htpasswd-file= --rbac-service-role-elevated-access --nats-listen= --gossip-profile lan
 		--join 127.22.0.1:22022,127.22.0.2:22022,127.22.0.3:22022
 		--public-endpoint http://` + apiAddress + ` --boot-url http://` + bootAddress + `
-		--console-tcp --console-tcp-from 127.0.0.0/8 --ipmi-min-command-interval 0
+		--enabled-network-interfaces noop,flat,neutron --console-tcp --console-tcp-from 127.0.0.0/8 --ipmi-min-command-interval 0
 		--sync-power-state-interval 3s --force-power-state-during-sync=false
 		--deploy-kernel ` + c.kernel.ID + ` --deploy-ramdisk ` + c.ramdisk.ID + `
 		--neutron-provisioning-network provisioning --neutron-cleaning-network provisioning --neutron-rescuing-network provisioning`

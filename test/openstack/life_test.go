@@ -33,10 +33,13 @@ func TestCloud(t *testing.T) {
 	old := c.newMove(t)
 
 	var r story
-	moved := t.Run("move/create servers with Ironic", old.withIronic)
+	moved := t.Run("move/create servers with Ironic", old.withIronic) && old.compute != nil // -skip can leave the move out
 	c.startConductors(t)
 	moved = moved && t.Run("move/copy the nodes", old.copyNodes)
-	old.switchOver(t)
+	old.stopIronic()
+	c.startBalancer(t)
+	t.Run("doctor", func(t *testing.T) { t.Log(c.ferrite(t, "doctor")) })
+	c.startClients(t)
 	r.together(
 		func() { r.run(t, flat, step{"provide", flat.provide}) },
 		func() { r.run(t, vlan, step{"provide", vlan.provide}) },
@@ -117,6 +120,7 @@ func (s *server) life() []step {
 
 // provide does not wait for Neutron's agent to report the node, so the first bindings may fail.
 func (s *server) provide(t *testing.T) {
+	s.watch()
 	s.enroll(t, object{"console_interface": "ipmitool-socat", "rescue_interface": "agent"})
 	s.provision(t, "provide", "available")
 	s.wasCleaned(t)

@@ -60,7 +60,6 @@ func (c *cloud) newMachine(t *testing.T, number byte, name, driver, fallbackAPI 
 	m := &machine{cloud: c, name: name, node: uuid.NewString(), driver: driver}
 	address := netip.AddrFrom4([4]byte{127, 22, byte(c.run), number})
 	m.fleet = simtest.Fleet(t, func(cfg *sim.Config) { cfg.BMCs, cfg.AddressBase, cfg.Listen = 1, address, address.String()+":22023" })
-	m.fleet.OnPower(m.witness)
 	cfg := agents.Defaults()
 	cfg.BootURL, cfg.Listen, cfg.Boot, cfg.Step, cfg.Speed = "http://"+bootAddress, fmt.Sprint("127.0.0.1:", 22030+int(number)), time.Second, 2*time.Second, 10
 	cfg.APIURL = fallbackAPI
@@ -183,11 +182,11 @@ type option struct {
 }
 
 // plugs describes each of Neutron's ports that is bound to the node or has one of its MAC addresses: "NETWORK/CARD", followed by
-// whatever is wrong with it. ipxe reports whether the boot card's DHCP options name the conductors' script.
-func (m *machine) plugs() (plugs []string, ipxe bool, err error) {
+// whatever is wrong with it. script is the URL that the boot card's DHCP options give to iPXE.
+func (m *machine) plugs() (plugs []string, script string, err error) {
 	var all struct{ Ports []port }
 	if err := m.admin.get(neutron+"/ports", &all); err != nil {
-		return nil, false, err
+		return nil, "", err
 	}
 	names := map[string]string{}
 	for name, id := range m.networks {
@@ -208,10 +207,14 @@ func (m *machine) plugs() (plugs []string, ipxe bool, err error) {
 			plug += fmt.Sprintf(" has the switch ports %v", p.Profile.Links)
 		}
 		plugs = append(plugs, plug)
-		ipxe = ipxe || card == bootCard && slices.Contains(p.Options, option{"tag:ipxe,67", "http://" + bootAddress + "/boot/ipxe"})
+		for _, o := range p.Options {
+			if card == bootCard && o.Name == "tag:ipxe,67" {
+				script = o.Value
+			}
+		}
 	}
 	slices.Sort(plugs)
-	return plugs, ipxe, nil
+	return plugs, script, nil
 }
 
 // awaitPlugs waits until Neutron has exactly these ports for the machine.
@@ -226,14 +229,17 @@ func (m *machine) awaitPlugs(t *testing.T, want ...string) {
 // boot is what Neutron and Cinder recorded at the moment when the machine was switched on.
 type boot struct {
 	plugs    string
-	ipxe     bool
-	attached int // attachments of its volume
+	ipxe     bool // DHCP names a script of the conductors
+	attached int  // attachments of its volume
 	err      error
 }
 
 // fromDisk and fromNetwork are boots with only the boot card in a network.
 func fromDisk(network string) boot    { return boot{plugs: network + "/0"} }
 func fromNetwork(network string) boot { return boot{plugs: network + "/0", ipxe: true} }
+
+// watch records the machine's boots from now on.
+func (m *machine) watch() { m.fleet.OnPower(m.witness) }
 
 // witness runs before the BMC answers the command, so the conductor cannot go on meanwhile.
 func (m *machine) witness(_ int, on bool) {
@@ -242,8 +248,8 @@ func (m *machine) witness(_ int, on bool) {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	plugs, ipxe, err := m.plugs()
-	b := boot{plugs: strings.Join(plugs, ", "), ipxe: ipxe, err: err}
+	plugs, script, err := m.plugs()
+	b := boot{plugs: strings.Join(plugs, ", "), ipxe: strings.HasPrefix(script, "http://"+bootAddress+"/boot/"), err: err}
 	if m.volume != "" && err == nil {
 		var v volume
 		v, b.err = m.readVolume(m.volume)
@@ -252,18 +258,13 @@ func (m *machine) witness(_ int, on bool) {
 	m.boots = append(m.boots, b)
 }
 
-// takeBoots returns the boots since its last call.
-func (m *machine) takeBoots() (boots []boot) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	boots, m.boots = m.boots, nil
-	return boots
-}
-
 // booted checks all boots since the last check. DHCP options may stay behind where none are needed.
 func (m *machine) booted(t *testing.T, want ...boot) {
 	t.Helper()
-	got := m.takeBoots()
+	m.mu.Lock()
+	got := m.boots
+	m.boots = nil
+	m.mu.Unlock()
 	for i := range min(len(got), len(want)) {
 		got[i].ipxe = got[i].ipxe && want[i].ipxe
 	}

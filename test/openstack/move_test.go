@@ -6,11 +6,11 @@ package openstack
 import (
 	"net"
 	"net/http"
-	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -22,39 +22,52 @@ import (
 // move is a cloud that runs with Ironic and changes to Ferrite.
 type move struct {
 	*cloud
-	installed, onVolume, idle *server // the last has no server yet
-	front                     *httptest.Server
-	ironic                    *daemon
-	clients                   []*daemon
+	installed, onVolume, idle *server    // the last has no server yet
+	test                      *testing.T // outlives the steps, as the processes do
+	compute                   *daemon
+	stops                     []func()
 	hypervisors               map[*server]string
 	boots                     map[*server]int
 }
 
-// serve runs a handler at an address until it is closed or the test ends.
-func serve(t *testing.T, address string, handler http.Handler) *httptest.Server {
-	t.Helper()
-	listener, err := net.Listen("tcp", address)
-	require.NoError(t, err)
-	s := &httptest.Server{Listener: listener, Config: &http.Server{Handler: handler, ReadHeaderTimeout: patience}}
-	s.Start()
-	t.Cleanup(s.Close)
-	return s
-}
-
-// newMove starts Ironic at the catalog's address.
 func (c *cloud) newMove(t *testing.T) *move {
 	t.Helper()
-	to, err := url.Parse(ironic)
-	require.NoError(t, err)
-	serve(t, "127.0.0.1:22013", http.FileServer(http.Dir(filepath.Join(c.folder, "ironic", "http"))))
-	service := c.newService(t, "ironic", "ironic", "ironic")
-	service.awaitReady(t, web, ironic)
-	front := serve(t, apiAddress, httputil.NewSingleHostReverseProxy(to))
 	return &move{
-		cloud: c, front: front, ironic: service, clients: c.startClients(t), hypervisors: map[*server]string{}, boots: map[*server]int{},
+		cloud: c, test: t, hypervisors: map[*server]string{}, boots: map[*server]int{},
 		installed: &server{machine: c.newMachine(t, 4, "moved", "neutron", ironic), network: "tenant"},
 		onVolume:  &server{machine: c.newMachine(t, 5, "moved_volume", "neutron", ironic), network: "tenant"},
 		idle:      &server{machine: c.newMachine(t, 6, "moved_idle", "flat", ironic), network: "flat"},
+	}
+}
+
+// startIronic puts Ironic at the catalog's address, and starts its clients.
+func (m *move) startIronic(t *testing.T) {
+	t.Helper()
+	to, err := url.Parse(ironic)
+	require.NoError(t, err)
+	service := m.newService(m.test, "ironic", "ironic", "ironic")
+	m.stops = append(m.stops, service.kill)
+	service.awaitReady(t, web, ironic)
+	m.serve(t, apiAddress, httputil.NewSingleHostReverseProxy(to))
+	m.serve(t, "127.0.0.1:22013", http.FileServer(http.Dir(filepath.Join(m.folder, "ironic", "http"))))
+	compute, agent := m.startClients(m.test)
+	m.compute, m.stops = compute, append(m.stops, compute.kill, agent.kill)
+}
+
+// serve runs a handler at an address until Ironic is stopped.
+func (m *move) serve(t *testing.T, address string, handler http.Handler) {
+	t.Helper()
+	listener, err := net.Listen("tcp", address)
+	require.NoError(t, err)
+	s := &http.Server{Handler: handler, ReadHeaderTimeout: patience}
+	go func() { _ = s.Serve(listener) }()
+	m.stops = append(m.stops, func() { _ = s.Close() })
+}
+
+// stopIronic stops Ironic and its clients, and frees the catalog's address.
+func (m *move) stopIronic() {
+	for _, stop := range slices.Backward(m.stops) {
+		stop()
 	}
 }
 
@@ -62,6 +75,7 @@ func (m *move) all() []*server { return []*server{m.installed, m.onVolume, m.idl
 
 // withIronic creates two servers and leaves one machine available.
 func (m *move) withIronic(t *testing.T) {
+	m.startIronic(t)
 	m.installed.enroll(t, nil)
 	m.onVolume.enrollForVolumes(t)
 	m.idle.enroll(t, nil)
@@ -83,14 +97,14 @@ func (m *move) withIronic(t *testing.T) {
 	m.onVolume.awaitStatus(t, "ACTIVE")
 	m.installed.awaitRunning(t, agents.System)
 	for _, s := range m.all() {
-		s.takeBoots()
+		s.watch()
 		m.boots[s] = s.ledger().Boots
 	}
 }
 
 // copyNodes follows docs/OPENSTACK.md up to the moment when Nova is switched.
 func (m *move) copyNodes(t *testing.T) {
-	m.clients[0].kill() // nova-compute
+	m.compute.kill()
 	var names []string
 	for _, s := range m.all() {
 		m.system.call(t, "PUT", ironic+"/v1/nodes/"+s.node+"/maintenance", object{"reason": "moved to Ferrite"}, nil)
@@ -102,17 +116,6 @@ func (m *move) copyNodes(t *testing.T) {
 	require.NoError(t, os.WriteFile(passwords, []byte(export), 0o600))
 	require.NoError(t, os.WriteFile(token, []byte(m.system.token), 0o600))
 	t.Log(m.ferrite(t, append([]string{"node", "enroll", "--from-ironic", ironic, "--ironic-token-file", token, "--bmc-passwords", passwords, "--keep-available", "--wait"}, names...)...))
-}
-
-// switchOver stops Ironic and its clients, and starts the clients again with Ferrite at the catalog's address.
-func (m *move) switchOver(t *testing.T) {
-	t.Helper()
-	for _, d := range append(m.clients, m.ironic) {
-		d.kill()
-	}
-	m.front.Close()
-	m.startBalancer(t)
-	m.startClients(t)
 }
 
 // keptEverything checks that the move has changed nothing. Nova must have read its nodes from Ferrite by now.

@@ -48,6 +48,7 @@ func (m *machine) enrollForVolumes(t *testing.T) {
 }
 
 func (s *server) provideForVolumes(t *testing.T) {
+	s.watch()
 	s.enrollForVolumes(t)
 	s.provision(t, "provide", "available")
 	s.wasCleaned(t)
