@@ -44,7 +44,7 @@ func (o *Origin) addVolumes(connectors, targets []map[string]any) {
 		}
 		o.Targets = append(o.Targets, body)
 		if fmt.Sprint(t["boot_index"]) == "0" && textOf(t, "volume_type") == "iscsi" {
-			o.Notes = append(o.Notes, "boots from a volume by iPXE, so its DHCP options must lead to Ferrite before the next reboot")
+			o.Notes = append(o.Notes, "boots from a volume: its first reboot must be requested from Ferrite, which then renews its DHCP options and CHAP password")
 		}
 	}
 }
