@@ -17,7 +17,7 @@ const rebindFor = 2 * time.Minute
 
 // errNotBound marks a binding that no mechanism driver accepts.
 var errNotBound = errors.New("check the port's physical_network and local_link_connection, and that ironic-neutron-agent has reported the node; " +
-	"neutron.fail_on_port_binding_failure = false goes on without a binding")
+	"fail_on_binding_failure = false in driver_info goes on without a binding")
 
 // requestBinding writes what a VIF lacks to be bound. A port that is bound with another address or switch port is unbound first.
 func (j *job) requestBinding(ctx context.Context, to plug, boot []option) (*port, error) {
@@ -63,11 +63,18 @@ func (j *job) binding(to plug, withProfile bool) attrs {
 
 func unbound() attrs { return attrs{keyHost: "", keyProfile: attrs{}} }
 
-// confirm waits until a port is bound and, with interface neutron, until its switch is configured. A binding that has failed is asked
-// for again until rebindFor has passed since began.
+// confirm waits until a port is bound and its switch is configured. A binding that has failed is asked for again until rebindFor has
+// passed since began.
+//
+// A flat network works without a binding, and a cloud without networking-baremetal never makes one. So unless its driver_info asks for
+// more, a node with interface flat does not wait for the switch, and goes on when the retries end.
 func (j *job) confirm(ctx context.Context, p *port, began time.Time) error {
 	if wanted, err := j.cfg.confirms(j.node); !wanted || err != nil {
 		return err
+	}
+	optional, patience := !j.isolates && j.node.DriverInfo[keyConfirm] == nil, rebindFor
+	if end, ok := ctx.Deadline(); ok && optional {
+		patience = min(patience, end.Sub(began)/2) // the rest of the step needs time too
 	}
 	for pause, path := firstPause, portPath(p.ID); ; pause = min(2*pause, longestPause) {
 		disabled := p.AdminUp != nil && !*p.AdminUp // it never becomes ACTIVE
@@ -75,12 +82,14 @@ func (j *job) confirm(ctx context.Context, p *port, began time.Time) error {
 		switch {
 		case p.Host != j.node.UUID:
 			return fmt.Errorf("the answer of Neutron to GET /%s shows host %.100q: somebody else has changed the binding", path, p.Host)
+		case optional && (p.bound() || time.Since(began) >= patience):
+			return nil
 		case !p.bound():
 			pause = max(pause, time.Second)
 			if late = fmt.Errorf("the answer of Neutron to PUT /%s has binding:vif_type %s: %w", path, p.VIFType, errNotBound); time.Since(began) >= rebindFor {
 				return late
 			}
-		case !j.isolates || p.Status == "ACTIVE" || disabled:
+		case p.Status == "ACTIVE" || disabled:
 			return nil
 		default:
 			late = fmt.Errorf("the answer of Neutron to GET /%s still has status %.20q: wanted ACTIVE within neutron.retry_timeout; look at the log of its mechanism driver", path, p.Status)
@@ -128,7 +137,7 @@ func (j *job) release(ctx context.Context, at plug) error {
 	held, stale := false, false
 	forGood := func(p *port) attrs {
 		difference := attrs{}
-		if p.bound() {
+		if p.Host != "" {
 			return difference
 		}
 		if at.address != "" && (stale || p.hasAddress(at)) {

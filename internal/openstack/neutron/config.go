@@ -105,9 +105,12 @@ func (c *Config) purpose(n *node.Node, flow string) (purpose, error) {
 // maxName is Neutron's limit for the length of a name.
 const maxName = 255
 
-// confirms reports whether a node's flow depends on its bindings.
+// keyConfirm is the key of driver_info that takes precedence over Config.Confirm.
+const keyConfirm = "fail_on_binding_failure"
+
+// confirms reports whether a node's flow waits for its bindings.
 func (c *Config) confirms(n *node.Node) (bool, error) {
-	v := n.DriverInfo["fail_on_binding_failure"]
+	v := n.DriverInfo[keyConfirm]
 	switch text := strings.ToLower(fmt.Sprint(v)); {
 	case v == nil:
 		return c.Confirm, nil

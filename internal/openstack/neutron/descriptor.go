@@ -23,7 +23,7 @@ func Describe(cfg *Config) bmc.Descriptor {
 	if !cfg.Enabled() {
 		return bmc.Descriptor{Interfaces: []bmc.Interface{flat, isolated}}
 	}
-	skills.Parts = parts
+	skills.Parts, skills.OperatorKeys = parts, []string{keyConfirm}
 	for _, p := range cfg.purposes() {
 		skills.OperatorKeys = append(skills.OperatorKeys, p.key())
 	}

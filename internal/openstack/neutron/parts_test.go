@@ -232,12 +232,17 @@ func TestPortsOfOthersAreNeverDeleted(t *testing.T) {
 }
 
 func TestAVIFThatAnotherMachineUsesIsLeftAlone(t *testing.T) {
-	inCloud(t, "neutron", func(r *rig) {
-		r.cloud.ChangePort(r.attach("tenant"), func(p *simcloud.Port) { p.Host, p.VIFType = "another", "other" })
-		r.fails(node.Deploying, partTenant, `bound to host "another"`)
-		r.run(node.Deleting, partRelease)
-		require.Zero(r, r.writes())
-	})
+	for _, binding := range []string{"other", "binding_failed"} {
+		inCloud(t, "flat", func(r *rig) {
+			vif := r.attach("tenant")
+			r.run(node.Deploying, partRamdisk)
+			r.cloud.ChangePort(vif, func(p *simcloud.Port) { p.Host, p.VIFType = "another", binding })
+			before := r.writes()
+			r.fails(node.Deploying, partTenant, `bound to host "another"`)
+			r.run(node.Deleting, partRelease)
+			require.Equal(r, before, r.writes())
+		})
+	}
 }
 
 func TestNothingIsGivenAfterAFailedRemoval(t *testing.T) {
@@ -276,8 +281,9 @@ func TestAHiddenVIFDoesNotCountAsUnbound(t *testing.T) {
 }
 
 func TestAMachineBootsOnlyWithAConfirmedBinding(t *testing.T) {
-	for _, iface := range []string{"flat", "neutron"} {
+	for iface, info := range map[string]map[string]any{"flat": {keyConfirm: true}, "neutron": nil} {
 		inCloud(t, iface, func(r *rig) {
+			r.node.DriverInfo = info
 			r.attach("tenant")
 			r.cloud.Inject(simcloud.Fault{FailBinding: true, Times: simcloud.Always})
 			began := time.Now()
@@ -288,13 +294,29 @@ func TestAMachineBootsOnlyWithAConfirmedBinding(t *testing.T) {
 			r.node.DriverInfo = map[string]any{"fail_on_binding_failure": "False"}
 			r.run(node.Deploying, partTenant)
 		})
+		inCloud(t, iface, func(r *rig) {
+			r.node.DriverInfo = info
+			vif := r.attach("tenant")
+			r.cloud.SetActiveAfter(-1)
+			r.fails(node.Deploying, partTenant, `still has status "DOWN"`)
+			r.cloud.ChangePort(vif, func(p *simcloud.Port) { p.Up = false })
+			r.run(node.Deploying, partTenant)
+		})
 	}
-	inCloud(t, "neutron", func(r *rig) {
+}
+
+func TestFlatWorksInACloudThatBindsNothing(t *testing.T) {
+	inCloud(t, "flat", func(r *rig) {
+		r.cloud.Inject(simcloud.Fault{FailBinding: true, Times: simcloud.Always})
+		r.run(node.Cleaning, partRamdisk)
+		require.Len(r, r.boundPorts(), 1)
 		vif := r.attach("tenant")
-		r.cloud.SetActiveAfter(-1)
-		r.fails(node.Deploying, partTenant, `still has status "DOWN"`)
-		r.cloud.ChangePort(vif, func(p *simcloud.Port) { p.Up = false })
-		r.run(node.Deploying, partTenant)
+		r.run(node.Deploying, partRamdisk, partLeave, partTenant)
+		require.Equal(r, []simcloud.Port{r.port(vif)}, r.boundPorts())
+		r.node.ProvisionState = node.Active
+		require.NoError(r, r.request(r.Context(), node.StepAttachVIF))
+		r.run(node.Deleting, partRelease)
+		r.in()
 	})
 }
 

@@ -67,8 +67,8 @@ func (p *port) bound() bool {
 	return p.Host != "" && p.VIFType != "unbound" && p.VIFType != "binding_failed"
 }
 
-// boundElsewhere reports whether another machine uses the port.
-func (p *port) boundElsewhere(node string) bool { return p.bound() && p.Host != node }
+// boundElsewhere reports whether another machine uses the port. In a flat network it may do so with a binding that has failed.
+func (p *port) boundElsewhere(node string) bool { return p.Host != "" && p.Host != node }
 
 func portPath(id string) string { return "ports/" + url.PathEscape(id) }
 

@@ -16,6 +16,7 @@ import (
 
 	"ferrite/bmc"
 	"ferrite/internal/simcloud"
+	"ferrite/inventory"
 	"ferrite/node"
 )
 
@@ -237,5 +238,24 @@ func TestAPortThatWaitsForAnAddressGetsAHostButNoSwitchPort(t *testing.T) {
 		p := r.port(id)
 		require.Equal(r, []string{nodeID, card.Address}, []string{p.Host, p.MAC})
 		require.Empty(r, p.Links())
+	})
+}
+
+func TestAPortGroupIsAttachedAndDetached(t *testing.T) {
+	inCloud(t, "neutron", func(r *rig) {
+		r.addCard()
+		for _, p := range r.records.Ports {
+			p.PortgroupUUID = "bond"
+		}
+		id := r.cloud.AddPort(simcloud.Port{NetworkID: r.networks["tenant"]}).ID
+		group := &inventory.Portgroup{UUID: "bond", Address: r.records.Ports[0].Address, InternalInfo: map[string]any{"tenant_vif_port_id": id}}
+		r.records.Groups, r.node.ProvisionState = []*inventory.Portgroup{group}, node.Active
+		require.NoError(r, r.request(r.Context(), node.StepAttachVIF, node.VIFID, id))
+		r.in("tenant")
+		require.Equal(r, group.Address, r.port(id).MAC)
+		require.Len(r, r.port(id).Links(), 2)
+		require.NoError(r, r.request(r.Context(), node.StepDetachVIF, node.VIFID, id))
+		r.in()
+		require.NotEqual(r, group.Address, r.port(id).MAC)
 	})
 }
