@@ -88,6 +88,28 @@ func (r *request) guardMAC(x any, m node.Msg) error {
 	return nil
 }
 
+// guardSwitchPort keeps a project from naming a switch port, which Neutron would move into the project's network whichever machine it
+// belongs to. The node's network interface does not matter, because the project may change it later. x is as for guardMAC.
+func (r *request) guardSwitchPort(x any, m node.Msg) error {
+	var old, next map[string]any
+	switch m := m.(type) {
+	case inventory.Create[inventory.Port]:
+		next = m.New.LocalLinkConnection
+	case inventory.Update[inventory.Port]:
+		was, _ := x.(*inventory.Port)
+		old, next = was.LocalLinkConnection, m.Want.LocalLinkConnection
+	}
+	if r.who.System || len(old)+len(next) == 0 || reflect.DeepEqual(old, next) {
+		return nil
+	}
+	for _, skills := range r.s.cfg.Hardware.Drivers() {
+		if skills.BindsVIFs() {
+			return refuse(node.Forbidden, "A project may not change a port's local_link_connection, because Neutron configures that switch port: ask an operator to set it.")
+		}
+	}
+	return nil
+}
+
 // admitScraper reports whether a request may read /metrics/sensors, which names the nodes of all projects. If not, it is answered.
 func (s *Server) admitScraper(ctx *fasthttp.RequestCtx) bool {
 	if s.cfg.Guards.PublicSensors {

@@ -129,6 +129,21 @@ func TestAProjectCannotChooseTheConductorsNetworks(t *testing.T) { // A6
 	}...)
 }
 
+func TestWithNeutronAProjectCannotNameASwitchPort(t *testing.T) { // A6
+	t.Parallel()
+	const field, link = "local_link_connection", `{"switch_id":"aa:aa:aa:aa:aa:aa","port_id":"Ethernet1"}`
+	const port = `{"address":"52:54:00:00:01:01","node_uuid":"` + sharedID + `"`
+	newCloud(t, func(c *httpapi.Config) { c.Hardware = withNeutron{} }).expect([]exchange{
+		{"admin@blue", "POST ports", port + `,"` + field + `":` + link + `}`, 403, field},
+		{"admin@blue", "POST ports", port + `}`, 201, ""},
+		{"admin@blue", "PATCH ports/shared", setField(field, link), 403, field},
+		{"member@system", "PATCH ports/shared", setField(field, link), 200, ""},
+		{"admin@blue", "PATCH ports/shared", setField(field+"/port_id", `"Ethernet2"`), 403, field},
+		{"admin@blue", "PATCH ports/shared", setField("extra/a", "1"), 200, ""},
+	}...)
+	newCloud(t).expect(exchange{"admin@blue", "PATCH ports/shared", setField(field, link), 200, ""})
+}
+
 func TestSensorMetricsCanRequireASystemReader(t *testing.T) {
 	t.Parallel()
 	page := func(c *httpapi.Config) {

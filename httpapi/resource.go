@@ -153,7 +153,7 @@ func (k *resource[T]) carry(r *request, old *T, m node.Msg) (*T, error) {
 	if update, ok := m.(inventory.Update[T]); ok && err == nil {
 		err = r.authorizeChange(update.Want)
 	}
-	if err = cmp.Or(err, r.guardMAC(old, m), r.guardRunbookURLs(old, m)); err != nil {
+	if err = cmp.Or(err, r.guardMAC(old, m), r.guardSwitchPort(old, m), r.guardRunbookURLs(old, m)); err != nil {
 		return nil, err
 	}
 	if k.send != nil {
