@@ -26,7 +26,11 @@ func (f *Fleet) off(n *node.Node, kind string) string { return f.live.Load().Pol
 
 // missing says why an interface of a node has no driver.
 func (f *Fleet) missing(n *node.Node, kind string) string {
-	return cmp.Or(f.off(n, kind), kind+" interface \""+n.Interfaces[kind]+"\" is not built yet")
+	why := "is not built yet"
+	if kind == "network" {
+		why = "needs Neutron: set auth_url in the section [neutron]"
+	}
+	return cmp.Or(f.off(n, kind), kind+" interface \""+n.Interfaces[kind]+"\" "+why)
 }
 
 // BootPlanner is a Boot that keeps something in driver_internal_info when a boot device is set (force_boot_device).
@@ -68,6 +72,9 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 	}
 	if _, ok := m.(node.SetPower); ok {
 		x.Volumes = f.volumes(n)
+	}
+	if _, ok := m.(node.DeleteNode); ok && f.skills.Of(n, "network").BindsVIFs() {
+		x.InNeutron = f.records(n.UUID).InNeutron()
 	}
 	if _, ok := m.(node.SetConsole); ok {
 		x.ConsoleInvalid = f.infoInvalid(n, "console")

@@ -6,6 +6,7 @@ package actors
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/asynkron/protoactor-go/actor"
@@ -122,12 +123,7 @@ func (f *Fleet) checkVIFFree(n *node.Node, st node.StepSpec) error {
 		return nil
 	}
 	vif, _ := st.Args[node.VIFID].(string)
-	free := true
-	persistence.Each(f.cfg.Store, 0, "", func(p *inventory.Port) bool { free = !p.HoldsVIF(vif) || p.NodeUUID == n.UUID; return free })
-	if free {
-		persistence.Each(f.cfg.Store, 0, "", func(g *inventory.Portgroup) bool { free = !g.HoldsVIF(vif) || g.NodeUUID == n.UUID; return free })
-	}
-	if free {
+	if !slices.ContainsFunc(f.cfg.Store.NodesWithVIF(vif), func(uuid string) bool { return uuid != n.UUID }) {
 		return nil
 	}
 	return errors.New("it is attached to another node; detach it there first")

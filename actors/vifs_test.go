@@ -32,7 +32,7 @@ func (d *vifNetwork) RunStep(ctx context.Context, c bmc.StepCall) (r bmc.StepRes
 	}
 	call := c.Step.Step
 	for _, p := range c.Records.Ports {
-		if vif, _ := c.Step.Args[node.VIFID].(string); p.HoldsVIF(vif) {
+		if p.VIF() == c.Step.Args[node.VIFID] {
 			call += " " + p.Address[15:]
 		}
 	}
@@ -144,6 +144,55 @@ func TestAVIFOfAnotherNodeIsNotAttached(t *testing.T) {
 	require.NotContains(t, err.Error(), first) // A2
 	require.Empty(t, w.vifsOf(second))
 	d.expect(t, []string{"attach_vif 01", "detach_vif 02"})
+
+	w.must(first, detachBlue)
+	group := inventory.BlankPortgroup()
+	group.UUID = uuid.NewString()
+	w.must(second, inventory.Create[inventory.Portgroup]{New: group})
+	w.must(second, inventory.CreatePort{Port: &inventory.Port{UUID: uuid.NewString(), Address: "52:54:00:00:00:03", PortgroupUUID: group.UUID}})
+	w.must(second, attachBlue)
+	require.Equal(t, "blue", w.f.records(second).Groups[0].VIF())
+	_, err = w.do(first, inventory.AttachNeutronVIF{AttachVIF: inventory.AttachVIF{VIF: "BLUE"}})
+	require.ErrorContains(t, err, "attached to another node")
+
+	w.must(second, detachBlue)
+	require.Empty(t, w.f.records(second).Groups[0].VIF())
+	w.must(first, attachBlue)
+}
+
+func TestANodeWithNeutronPortsIsDeletedOnlyInMaintenance(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, (&vifNetwork{}).use)
+	id := w.cabled("01")
+	w.must(id, attachBlue)
+	_, err := w.do(id, node.DeleteNode{})
+	require.ErrorContains(t, err, "VIF blue is attached to it")
+	w.must(id, node.SetMaintenance{On: true})
+	w.must(id, node.DeleteNode{})
+	require.Empty(t, w.store.NodesWithVIF("blue"))
+
+	id = w.cabled("02")
+	port := *w.f.records(id).Ports[0]
+	port.InternalInfo = map[string]any{"cleaning_vif_port_id": "left"}
+	w.must(id, inventory.UpdatePort{Want: &port, Changed: []string{"internal_info"}})
+	_, err = w.do(id, node.DeleteNode{})
+	require.ErrorContains(t, err, "in the cleaning network as Neutron port left")
+
+	w = newWorld(t, withoutNeutron)
+	id = w.cabled("01")
+	w.must(id, attachBlue.AttachVIF)
+	w.must(id, node.DeleteNode{})
+}
+
+func withoutNeutron(c *Config) {
+	c.Drivers["flat"] = &bmc.Driver{Skills: &node.Skills{Kinds: []string{"network"}, VIFs: true}}
+}
+
+func TestInterfaceNeutronNamesItsMissingSection(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, func(c *Config) { c.Policy.Enabled = map[string][]string{"network": {"noop", "neutron"}} })
+	n, _ := w.store.Node(w.create(func(n *node.Node) { n.Interfaces = map[string]string{"network": "neutron"} }))
+	require.Contains(t, w.f.Validate(n)["network"].Reason, "[neutron]")
 }
 
 func TestANewOwnerFinishesAVIFOperation(t *testing.T) { // S11
@@ -205,13 +254,10 @@ func TestVIFOperationsNeedConductorsThatAgree(t *testing.T) {
 	t.Parallel()
 	d, older := &vifNetwork{}, &node.Error{Kind: node.Unavailable, Text: "c2 is older"}
 	differs := func(c *Config) { d.use(c); c.PartsDiffer = func(*node.Node) error { return older } }
-	standalone := func(c *Config) {
-		c.Drivers["flat"] = &bmc.Driver{Skills: &node.Skills{Kinds: []string{"network"}, VIFs: true}}
-	}
 	for _, c := range []struct {
 		owner func(*Config)
 		m     node.Msg
-	}{{differs, attachBlue}, {d.use, attachBlue.AttachVIF}, {standalone, attachBlue}, {standalone, detachBlue}} {
+	}{{differs, attachBlue}, {d.use, attachBlue.AttachVIF}, {withoutNeutron, attachBlue}, {withoutNeutron, detachBlue}} {
 		w := newWorld(t, c.owner)
 		id := w.cabled("01")
 		_, err := w.do(id, c.m)

@@ -45,6 +45,8 @@ func TestRequestsComeBackAsSent(t *testing.T) {
 		node.GetBootDevice{},
 		inventory.CreatePort{Port: &inventory.Port{UUID: "p", Extra: extra}},
 		inventory.DeletePort{UUID: "p"},
+		inventory.AttachNeutronVIF{AttachVIF: inventory.AttachVIF{VIF: "v", Portgroup: "g", Networks: []string{"physnet1"}, Cabled: true}},
+		inventory.DetachNeutronVIF{DetachVIF: inventory.DetachVIF{VIF: "v"}},
 	} {
 		want := Request{Node: "u", Meta: node.Meta{By: "admin", RequestID: "req-1", Minor: 90, Rank: node.RankBulk}, Msg: m, Owner: n.Owner, Serve: true}
 		b, err := EncodeRequest(want)

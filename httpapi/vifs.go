@@ -100,7 +100,7 @@ func (r *request) vif(feature string, m node.Msg) error {
 	case err != nil:
 		return err
 	case !d.Serves(n, "network"):
-		return refuse(node.Unsupported, "Network interface %q of node %s does not support %s: it is not built yet.", n.Interfaces["network"], n.UUID, feature)
+		return refuse(node.Unsupported, "Network interface %q of node %s does not support %s without Neutron: set auth_url in the section [neutron].", n.Interfaces["network"], n.UUID, feature)
 	case d.Of(n, "network").BindsVIFs():
 		return r.neutronVIF(n, m)
 	case d.Of(n, "network").VIFs: // other interfaces accept the request and keep nothing

@@ -122,12 +122,20 @@ func deletable(n *node.Node, p *Port) error {
 	if vif := attachedVIF(p.InternalInfo); vif != "" {
 		return no(node.Conflict, "Cannot delete port %s of node %s: VIF %s is attached to it. Detach it or set maintenance first.", p.UUID, n.UUID, vif)
 	}
-	for _, use := range []string{"provisioning", "cleaning", "rescuing", "inspection", "servicing"} {
-		if vif, _ := p.InternalInfo[use+"_vif_port_id"].(string); vif != "" {
-			return no(node.Conflict, "Cannot delete port %s of node %s: it is in the %s network as VIF %s. End that work or set maintenance first.", p.UUID, n.UUID, use, vif)
-		}
+	if use, vif := p.ownVIF(); vif != "" {
+		return no(node.Conflict, "Cannot delete port %s of node %s: it is in the %s network as VIF %s. End that work or set maintenance first.", p.UUID, n.UUID, use, vif)
 	}
 	return nil
+}
+
+// ownVIF returns a Neutron port that a conductor has made for the port, and the use of its network; "" = it has none.
+func (p *Port) ownVIF() (use, id string) {
+	for _, use := range []string{"provisioning", "cleaning", "rescuing", "inspection", "servicing"} {
+		if id, _ := p.InternalInfo[use+"_vif_port_id"].(string); id != "" {
+			return use, id
+		}
+	}
+	return "", ""
 }
 
 // wiring are the states in which a port's connectivity may change without maintenance.

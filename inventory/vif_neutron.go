@@ -131,11 +131,24 @@ func EditVIF(at Around, e node.VIFEdit) (Change, error) {
 	return nil, DetachVIF{e.VIF}.notAttached(at)
 }
 
-// HoldsVIF reports whether a VIF is attached to the port.
-func (p *Port) HoldsVIF(vif string) bool { return attachedVIF(p.InternalInfo) == vif }
+// VIF returns the VIF that is attached to the port; "" = none is.
+func (p *Port) VIF() string { return attachedVIF(p.InternalInfo) }
 
-// HoldsVIF reports whether a VIF is attached to the port group.
-func (g *Portgroup) HoldsVIF(vif string) bool { return attachedVIF(g.InternalInfo) == vif }
+// VIF returns the VIF that is attached to the port group; "" = none is.
+func (g *Portgroup) VIF() string { return attachedVIF(g.InternalInfo) }
+
+// InNeutron names a Neutron port that would outlast the deletion of a node, and how to end it; "" = the records name none.
+func (r Records) InNeutron() string {
+	if vifs := VIFs(r.Ports, r.Groups); len(vifs) > 0 {
+		return fmt.Sprintf("VIF %s is attached to it. Detach it", vifs[0])
+	}
+	for _, p := range r.Ports {
+		if use, id := p.ownVIF(); id != "" {
+			return fmt.Sprintf("it is still in the %s network as Neutron port %s. Clean the node", use, id)
+		}
+	}
+	return ""
+}
 
 // holder returns the port or port group to which a VIF is attached.
 func holder(at Around, vif string) (plug, bool) {

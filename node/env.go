@@ -100,6 +100,7 @@ type Facts struct {
 	GlanceImages      map[string]string // SetProvision: see Drivers.GlanceImages; nil = this conductor does not call Glance
 	PartsDiffer       error             // SetProvision: the refusal that names a conductor whose drivers declare other parts; nil = none does
 	PartsInvalid      string            // SetProvision: why the network or storage driver cannot serve this flow; "" = both can
+	InNeutron         string            // DeleteNode: a Neutron port that would stay, and how to end it; "" = none is known
 	Volumes           Volumes           // SetProvision and SetPower
 	Drivers           Drivers           // the drivers' other capabilities
 }

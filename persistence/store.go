@@ -108,6 +108,8 @@ type Store interface {
 	List(k Kind, after Record, fn func(Record) bool)
 	// Owned lists a node's records of a kind in order of creation.
 	Owned(k Kind, node string) []Record
+	// NodesWithVIF returns the node of each port and port group to which a VIF is attached, whatever the case of its ID.
+	NodesWithVIF(id string) []string
 	// Scan walks records of a kind whose ID has the prefix, in ID order.
 	Scan(k Kind, prefix string, fn func(Record) bool)
 	// Len counts the records of a kind without reading them.

@@ -4,6 +4,7 @@
 package state
 
 import (
+	"cmp"
 	"slices"
 	"sort"
 	"strings"
@@ -24,6 +25,7 @@ type index struct {
 	nodes *btree.BTreeG[*node.Node]
 	byAge map[persistence.Kind]*btree.BTreeG[*Stored] // resources other than nodes, in order of creation
 	owned map[owned][]persistence.Record              // in order of creation; no element that a reader has seen is written to
+	vifs  *btree.BTreeG[vifUse]
 	count map[persistence.Kind]int
 	bytes int // encoded bytes of recs
 
@@ -36,6 +38,28 @@ type owned struct {
 	node string
 }
 
+// vifUse is a port or port group with a VIF. It is derived from the record and is no unique key, because older versions write none, and
+// because nodes without Neutron may name the same VIF.
+type vifUse struct {
+	vif, node string
+	key       persistence.Key
+}
+
+func (a vifUse) less(b vifUse) bool {
+	return cmp.Or(strings.Compare(a.vif, b.vif), cmp.Compare(a.key.Kind, b.key.Kind), strings.Compare(a.key.ID, b.key.ID)) < 0
+}
+
+// vifUse returns r's entry in the index of VIFs; ok = it has a VIF.
+func (r *Stored) vifUse() (u vifUse, ok bool) {
+	switch v := r.Value.(type) {
+	case *inventory.Port:
+		u = vifUse{strings.ToLower(v.VIF()), v.NodeUUID, r.Key}
+	case *inventory.Portgroup:
+		u = vifUse{strings.ToLower(v.VIF()), v.NodeUUID, r.Key}
+	}
+	return u, u.vif != ""
+}
+
 const degree = 16
 
 func newIndex() *index {
@@ -46,6 +70,7 @@ func newIndex() *index {
 		nodes: btree.NewG(degree, func(a, b *node.Node) bool { return older(a.Created, a.UUID, b.Created, b.UUID) }),
 		byAge: make(map[persistence.Kind]*btree.BTreeG[*Stored]),
 		owned: make(map[owned][]persistence.Record),
+		vifs:  btree.NewG(degree, vifUse.less),
 		count: make(map[persistence.Kind]int),
 
 		inline: inlineSet{keys: map[persistence.Key]bool{}, added: make(chan struct{}, 1)},
@@ -93,6 +118,9 @@ func (x *index) put(r *Stored) {
 		t.ReplaceOrInsert(r)
 		x.attach(r)
 	}
+	if u, ok := r.vifUse(); ok {
+		x.vifs.ReplaceOrInsert(u)
+	}
 }
 
 // release takes r out of the counts, the unique keys and its node's list. It stays in the trees, where put overwrites it in place.
@@ -110,6 +138,9 @@ func (x *index) release(r *Stored) {
 	x.bytes -= r.size
 	if x.byAge[r.Key.Kind] != nil {
 		x.detach(r)
+	}
+	if u, ok := r.vifUse(); ok {
+		x.vifs.Delete(u)
 	}
 }
 

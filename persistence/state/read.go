@@ -6,6 +6,7 @@ package state
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/google/btree"
 
@@ -154,6 +155,20 @@ func (r *Replica) Owned(k persistence.Kind, node string) []persistence.Record {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	return slices.Clip(r.x.owned[owned{k, node}])
+}
+
+// NodesWithVIF implements Store.
+func (r *Replica) NodesWithVIF(id string) (nodes []string) {
+	id = strings.ToLower(id)
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	r.x.vifs.AscendGreaterOrEqual(vifUse{vif: id}, func(u vifUse) bool {
+		if u.vif == id {
+			nodes = append(nodes, u.node)
+		}
+		return u.vif == id
+	})
+	return nodes
 }
 
 // Scan implements Store.
