@@ -120,7 +120,7 @@ var house = map[string]place{
 	"deploy/bootserver": {2, append([]string{"deploy/boot", "deploy/image"}, contracts...), "answers machines and BMCs from the replica, as httpapi answers users"},
 
 	"internal/openstack/cinder":  {2, append([]string{"bmc", "deploy/boot", "internal/openstack"}, rules...), "a driver too; it refuses connection data that no boot script could hold"},
-	"internal/openstack/neutron": {2, append([]string{"bmc", "internal/openstack"}, rules...), "a driver knows the contract and its service, no other driver"},
+	"internal/openstack/neutron": {2, append([]string{"bmc", "deploy/boot", "internal/openstack"}, rules...), "a driver knows the contract and its service, no other driver"},
 
 	"internal/drivers": {3, []string{"bmc", "bmc/fake", "bmc/ipmi", "bmc/redfish", "deploy/direct", "internal/openstack", "internal/openstack/cinder", "internal/openstack/glance", "internal/openstack/neutron", "node"}, "the list of drivers; the conductor sees their descriptors only"},
 

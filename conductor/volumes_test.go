@@ -6,6 +6,11 @@ package conductor
 import (
 	"encoding/json"
 	"fmt"
+	"net/http"
+	"net/http/httputil"
+	"net/url"
+	"path"
+	"strings"
 	"testing"
 	"time"
 
@@ -25,14 +30,20 @@ func TestAnInstanceLivesOnCinderVolumes(t *testing.T) {
 	cfg.Cinder.Account = openstack.Account{
 		Auth: openstack.Password, AuthURL: cloud.AuthURL(), User: simcloud.ServiceUser, Password: simcloud.Password, Project: simcloud.ServiceProject,
 	}
+	const bootURL = "http://127.0.0.1:6386" // it stands for the port that the conductor gets
+	network := cloud.AddNetwork(simcloud.Network{Name: "flat", Shared: true})
+	cfg.Neutron.Account, cfg.Neutron.Cleaning, cfg.Neutron.DHCP.BootURL = cfg.Cinder.Account, network.ID, bootURL
 	r := flowRig{t: t, c: start(t, cfg)}
 	r.bmcs, r.farm = ramdisks(t, r.c, 1, func(a *agents.Config) {
+		a.BootFile = func(mac string) string { return strings.Replace(cloud.BootScriptURL(mac), bootURL, r.c.bootURL, 1) }
 		a.Storage = func(v agents.Volume) error { return cloud.LogIn(v.Paths[0], v.Initiator, v.User, v.Secret) }
 	})
 	name, server := installable(t, r.c, r.bmcs, 0), uuid.NewString()
 	id := field(r.want(200, "GET", "nodes/"+name, ""), "uuid")
 	r.set(name, "/storage_interface", `"cinder"`)
 	r.move(name, "provide", "", "available")
+	r.set(name, "/network_interface", `"flat"`)
+	r.want(204, "POST", "nodes/"+name+"/vifs", fmt.Sprintf(`{"id":%q}`, cloud.AddPort(simcloud.Port{NetworkID: network.ID}).ID))
 	addTarget := func(index int, v simcloud.Volume, properties map[string]any) {
 		body, err := json.Marshal(map[string]any{"node_uuid": id, "volume_type": "iscsi", "boot_index": index, "volume_id": v.ID, "properties": properties})
 		require.NoError(t, err)
@@ -61,6 +72,11 @@ func TestAnInstanceLivesOnCinderVolumes(t *testing.T) {
 	require.Empty(t, machine.Commands)
 	require.Nil(t, machine.Disk)
 	require.NotContains(t, r.want(200, "GET", "volume/targets?detail=true", "", "auth_password"), data.Data["auth_password"])
+	for _, folder := range []string{"/boot/", "/boot/secret/guess/"} {
+		require.HTTPBodyContains(t, r.bootServer(), "GET", folder+"mac/"+machine.MAC, nil, "the volumes are shown only at the URL in the DHCP options")
+	}
+	secret := path.Base(path.Dir(cloud.BootScriptURL(machine.MAC)))
+	require.NotContains(t, r.want(200, "GET", "nodes/"+name, "", "boot_url_secret"), secret)
 
 	power("power off")
 	require.Equal(t, "in-use", cloud.Volume(data.ID).Status)
@@ -71,9 +87,17 @@ func TestAnInstanceLivesOnCinderVolumes(t *testing.T) {
 
 	r.move(name, "deleted", "", "available", `"power_state":"power off"`)
 	require.NotContains(t, r.want(200, "GET", "nodes/"+name+"?fields=driver_internal_info", ""), "volume")
+	require.NotContains(t, r.want(200, "GET", "nodes/"+name, ""), "boot_url_secret")
 	r.want(200, "GET", "volume/targets", "", `"targets":[]`)
 	for _, v := range []simcloud.Volume{root, data, later} {
 		v = cloud.Volume(v.ID)
 		require.Equal(t, []any{"available", 1, 0, 0}, []any{v.Status, v.Attached, len(v.Attachments), len(v.Connections)})
 	}
+}
+
+// bootServer passes requests to the conductor's boot server.
+func (r flowRig) bootServer() http.HandlerFunc {
+	at, err := url.Parse(r.c.bootURL)
+	require.NoError(r.t, err)
+	return httputil.NewSingleHostReverseProxy(at).ServeHTTP
 }

@@ -6,6 +6,7 @@ package boot
 import (
 	"cmp"
 	"context"
+	"crypto/subtle"
 	"errors"
 	"fmt"
 	"net"
@@ -61,13 +62,17 @@ func (h Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	path := strings.Split(strings.TrimPrefix(r.URL.Path, "/boot/"), "/")
+	secret := ""
+	if len(path) > 2 && path[0] == "secret" && hostName.MatchString(path[1]) { // the first script asks by a relative URL, and so passes it on
+		secret, path = path[1], path[2:]
+	}
 	switch {
 	case len(path) == 1 && path[0] == "ipxe":
 		script(w, First)
 	case len(path) == 1 && path[0] == "ipxe.efi" && h.EFI != "":
 		http.ServeFile(w, r, h.EFI)
 	case len(path) == 2 && path[0] == "mac":
-		h.machine(w, r, path[1])
+		h.machine(w, r, path[1], secret)
 	case len(path) == 3 && (path[2] == string(Kernel) || path[2] == string(Initrd)):
 		h.file(w, r, path[0], path[1], Part(path[2]))
 	default:
@@ -75,7 +80,7 @@ func (h Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func (h Handler) machine(w http.ResponseWriter, r *http.Request, text string) {
+func (h Handler) machine(w http.ResponseWriter, r *http.Request, text, secret string) {
 	card, err := net.ParseMAC(text)
 	if err != nil {
 		http.Error(w, fmt.Sprintf("%q is no address of a network card: wanted one like 52-54-00-00-00-01", text), http.StatusNotFound)
@@ -96,7 +101,10 @@ func (h Handler) machine(w http.ResponseWriter, r *http.Request, text string) {
 		err = errors.New("there is no key to sign with")
 	}
 	var out string
-	again := base + "/boot/mac/" + strings.ReplaceAll(card.String(), ":", "-")
+	if san := ramdisk.SAN; err == nil && san != nil && san.Secret != "" && subtle.ConstantTimeCompare([]byte(san.Secret), []byte(secret)) != 1 {
+		err = errNoSecret
+	}
+	again := base + SecretPath(secret) + "mac/" + strings.ReplaceAll(card.String(), ":", "-")
 	if err == nil && ramdisk.SAN != nil {
 		out = ramdisk.SAN.script(again)
 	} else if err == nil {

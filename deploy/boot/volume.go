@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"net/url"
 	"regexp"
 	"slices"
 	"strconv"
@@ -32,7 +33,21 @@ type Volume struct {
 type SAN struct {
 	Initiator string
 	Volumes   []Volume // the root volume first
+	Secret    string   // it must be in the URL of the request; "" = the machine's address is enough
 }
+
+// SecretKey is the key of driver_internal_info that holds a SAN's Secret. The driver that has put it into the machine's DHCP options sets it.
+const SecretKey = "boot_url_secret" //nolint:gosec // the name of a key
+
+// SecretPath returns the folder of the scripts for a machine with that secret, which may be "".
+func SecretPath(secret string) string {
+	if secret == "" {
+		return "/boot/"
+	}
+	return "/boot/secret/" + url.PathEscape(secret) + "/"
+}
+
+var errNoSecret = errors.New("the volumes are shown only at the URL in the DHCP options of the Neutron port, see dhcp.secret_volume_urls")
 
 // Names that stand in a script as they are. They have none of the characters to which iPXE gives a meaning.
 var (

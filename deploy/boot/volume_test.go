@@ -43,7 +43,7 @@ sanunhook --drive 0x81 ||
 :again
 sleep 10
 chain --replace http://boot/again || goto again
-`, SAN{"i #", []Volume{root, data}}.script("http://boot/again"))
+`, SAN{Initiator: "i #", Volumes: []Volume{root, data}}.script("http://boot/again"))
 }
 
 func TestConnectionDataCannotBecomeACommand(t *testing.T) {

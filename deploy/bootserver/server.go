@@ -36,6 +36,8 @@ type Config struct {
 
 	DownloadSource string `setting:"boot_download_source"` // "http" = machines are redirected to kernels and ramdisks without secrets
 
+	SecretVolumeURLs bool `setting:"dhcp.secret_volume_urls"` // a node's boot.SecretKey is demanded
+
 	InspectAppend string `setting:"inspector.extra_kernel_params"` // added for inspection
 
 	DefaultBootMode string `setting:"deploy.default_boot_mode"` // of nodes that name none, and whose BMC reports none

@@ -35,6 +35,9 @@ func (s *Server) san(n *node.Node) (*boot.SAN, error) {
 		return nil, errors.New("the node has no iSCSI volume target with boot_index 0")
 	}
 	san := &boot.SAN{}
+	if s.SecretVolumeURLs {
+		san.Secret = text(n.DriverInternalInfo, boot.SecretKey)
+	}
 	for _, c := range persistence.Of[inventory.VolumeConnector](store, n.UUID) {
 		if c.Type == "iqn" { // Nova and Cinder are given the first
 			san.Initiator = cmp.Or(san.Initiator, c.ConnectorID)

@@ -26,6 +26,7 @@ func networkOptions() (all []Option) {
 		Option{Key: "neutron.dhcpv6_stateful_address_count", Kind: Int, Default: "4", Min: "0", Help: "addresses of a ramdisk's port in a subnet with stateful DHCPv6"},
 		Option{Key: "neutron.allow_disabling_power_off", Kind: Bool, Default: "false", Help: "let network interface neutron move machines that run, for nodes with disable_power_off"},
 		Option{Key: "dhcp.dhcp_provider", Kind: String, Default: "neutron", Help: "neutron: once [neutron] is set, boot options go to the ports of flat and neutron; none: another DHCP server names the boot files"},
+		Option{Key: "dhcp.secret_volume_urls", Kind: Bool, Default: "true", Help: "the script with a volume's CHAP login is served only at a secret URL, which those options name"},
 		Option{Key: "pxe.tftp_server", Kind: String, Help: "IP address of the TFTP server in those options (default: that of boot_url, else of tftp_listen)"},
 		Option{Key: "pxe.uefi_ipxe_bootfile_name", Kind: String, Default: "snponly.efi", Help: "iPXE for UEFI on that server; tftp_listen serves only the default names"},
 		Option{Key: "pxe.ipxe_bootfile_name", Kind: String, Default: "undionly.kpxe", Help: "the same for legacy BIOS"},

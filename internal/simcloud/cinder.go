@@ -131,6 +131,18 @@ func (c *Cloud) LogIn(path, initiator, user, secret string) error {
 	return fmt.Errorf("the storage refuses the login of %s to %s", initiator, path)
 }
 
+// BootScriptURL returns what Neutron's DHCP server tells iPXE on a machine with this address, or "".
+func (c *Cloud) BootScriptURL(mac string) string {
+	for _, p := range c.Ports(func(p Port) bool { return p.Host != "" && strings.EqualFold(p.MAC, mac) }) {
+		for _, o := range p.Options {
+			if o.Name == "tag:ipxe,67" {
+				return o.Value
+			}
+		}
+	}
+	return ""
+}
+
 func (v *Volume) view() object {
 	attachments := []object{}
 	for _, a := range v.Attachments {

@@ -22,7 +22,8 @@ type Config struct {
 	Faults  map[Fault]float64 // share of machines with each fault
 	Seed    int64
 
-	Storage func(Volume) error // judges a login to an iSCSI volume; nil = all succeed
+	BootFile func(mac string) string // the URL of the first script, as DHCP names it; nil or "" = BootURL/boot/ipxe
+	Storage  func(Volume) error      // judges a login to an iSCSI volume; nil = all succeed
 }
 
 // Defaults returns agents whose steps take no time and whose pauses match real ones.

@@ -163,6 +163,11 @@ func (m *machine) load(device string) (*ramdisk, error) {
 		return own, nil
 	}
 	where := strings.TrimRight(f.cfg.BootURL, "/") + "/boot/mac/" + strings.ReplaceAll(m.mac(), ":", "-")
+	if f.cfg.BootFile != nil {
+		if folder, named := strings.CutSuffix(f.cfg.BootFile(m.mac()), "/ipxe"); named {
+			where = folder + "/mac/" + strings.ReplaceAll(m.mac(), ":", "-")
+		}
+	}
 	status, script, err := f.ask(http.MethodGet, where, nil, nil)
 	switch {
 	case err != nil && f.cfg.APIURL != "":

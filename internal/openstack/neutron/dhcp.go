@@ -5,6 +5,7 @@ package neutron
 
 import (
 	"cmp"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"net/netip"
@@ -12,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"ferrite/deploy/boot"
 	"ferrite/node"
 )
 
@@ -22,6 +24,8 @@ type DHCP struct {
 	UEFIFile   string   `setting:"pxe.uefi_ipxe_bootfile_name"`
 	BIOSFile   string   `setting:"pxe.ipxe_bootfile_name"`
 	ArchFiles  []string `setting:"pxe.ipxe_bootfile_name_by_arch"` // as ARCH:FILE
+
+	SecretURLs bool `setting:"dhcp.secret_volume_urls"`
 
 	BootURL    string `setting:"boot_url"`
 	BootListen string `setting:"boot_listen"`
@@ -108,8 +112,9 @@ func (d DHCP) options(n *node.Node) ([]option, error) {
 	}
 	var all []option
 	add := func(version int, name, value string) { all = append(all, option{name, &value, version}) }
-	add(4, optScript, base+"/boot/ipxe")
-	add(6, optScript6, base+"/boot/ipxe")
+	secret, _ := n.DriverInternalInfo[boot.SecretKey].(string)
+	add(4, optScript, base+boot.SecretPath(secret)+"ipxe")
+	add(6, optScript6, base+boot.SecretPath(secret)+"ipxe")
 	bios := n.DeployBootMode(d.BootMode) == "bios"
 	if byHTTP && !bios {
 		add(4, optFile, base+"/boot/ipxe.efi")
@@ -131,6 +136,26 @@ func (d DHCP) options(n *node.Node) ([]option, error) {
 	}
 	add(6, optFile6, "tftp://"+host+"/"+file)
 	return all, nil
+}
+
+// hideVolumes gives an instance that boots from a volume a secret for its script's URL. The script holds the volume's login, and any
+// machine may ask for it by a MAC address.
+func (j *job) hideVolumes() {
+	n := j.node
+	if options, _ := j.cfg.DHCP.options(n); options == nil || !j.cfg.DHCP.SecretURLs || !n.BootsVolume() || n.DriverInternalInfo[boot.SecretKey] != nil {
+		return
+	}
+	secret := rand.Text()
+	j.node = n.Clone()
+	j.node.DriverInternalInfo = node.With(n.DriverInternalInfo, boot.SecretKey, secret)
+	j.learned = &node.Learned{Internal: map[string]any{boot.SecretKey: secret}}
+}
+
+// forgetSecret ends the secret with its instance.
+func (j *job) forgetSecret() {
+	if j.node.DriverInternalInfo[boot.SecretKey] != nil {
+		j.learned = &node.Learned{Internal: map[string]any{boot.SecretKey: nil}}
+	}
 }
 
 // file returns the name of iPXE on the TFTP server.

@@ -62,6 +62,7 @@ type job struct {
 	records inventory.Records
 	permit  bmc.Permit
 	edits   *inventory.Edits
+	learned *node.Learned
 
 	vifs  []plug            // those of the records that have one
 	noted map[string][]note // our own Neutron ports that the records name
@@ -88,7 +89,7 @@ func (d *driver) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResult, e
 	if err == nil && j.pause > 0 && !ctxtime.Sleep(ctx, j.pause) {
 		err = ctx.Err()
 	}
-	return bmc.StepResult{Edits: j.edits}, err
+	return bmc.StepResult{Edits: j.edits, Learned: j.learned}, err
 }
 
 func (j *job) isVIF(id string) bool {
@@ -177,6 +178,7 @@ func (j *job) enterRamdiskNetwork(ctx context.Context) error {
 func (j *job) leaveRamdiskNetwork(ctx context.Context) error { return j.sweep(ctx, false, nil) }
 
 func (j *job) enterTenantNetworks(ctx context.Context) error {
+	j.hideVolumes()
 	return j.bindVIFs(ctx, j.node.Intent.Netboot)
 }
 
@@ -189,6 +191,7 @@ func (j *job) handOverRamdisk(ctx context.Context) error {
 }
 
 func (j *job) leaveAllNetworks(ctx context.Context) error {
+	j.forgetSecret()
 	for _, at := range j.vifs {
 		if err := j.release(ctx, at); err != nil {
 			return err
