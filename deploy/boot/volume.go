@@ -121,17 +121,33 @@ func (s SAN) script(again string) string {
 	set(&b, "initiator-iqn", s.Initiator)
 	for i, v := range s.Volumes {
 		v.login(&b)
-		fmt.Fprintf(&b, "sanhook --drive %#x %s || goto failed\n", firstDrive+i, strings.Join(v.paths, " "))
+		for _, way := range v.ways(i == 0) { // a volume that could not be described stays hooked
+			fmt.Fprintf(&b, "sanhook --drive %#[1]x %[2]s && goto hooked%[3]d ||\nsanunhook --drive %#[1]x ||\n", firstDrive+i, way, i)
+		}
+		fmt.Fprintf(&b, "goto failed\n:hooked%d\n", i)
 	}
 	if len(s.Volumes) > 1 { // iPXE reads the settings again when it reconnects
 		s.Volumes[0].login(&b)
 	}
-	fmt.Fprintf(&b, "sanboot --no-describe --drive %#x ||\n:failed\necho The iSCSI volume could not be booted. Trying again in 10 seconds.\n", firstDrive)
+	fmt.Fprintf(&b, "sanboot --drive %#x ||\n:failed\necho The iSCSI volume could not be booted. Trying again in 10 seconds.\n", firstDrive)
 	for i := range s.Volumes {
 		fmt.Fprintf(&b, "sanunhook --drive %#x ||\n", firstDrive+i)
 	}
 	fmt.Fprintf(&b, ":again\nsleep 10\nchain --replace %s || goto again\n", again)
 	return b.String()
+}
+
+// ways returns the arguments of sanhook to try in turn. iPXE describes each path to the operating system in a table (iBFT), which in
+// a BIOS has room for only two or three. The root volume must be in it, if only with one path; other volumes need not.
+func (v Volume) ways(root bool) []string {
+	all := strings.Join(v.paths, " ")
+	switch {
+	case !root:
+		return []string{all, "--no-describe " + all}
+	case len(v.paths) > 1:
+		return append([]string{all}, v.paths...)
+	}
+	return v.paths
 }
 
 // firstDrive is the BIOS's number of the first disk.

@@ -29,13 +29,25 @@ imgfree
 set initiator-iqn:hex 69:20:23
 set username:hex 75
 set password:hex 24:7b:78:7d:20:7c:7c:0a
-sanhook --drive 0x80 iscsi:san-a::3260:1:iqn.a iscsi:[fd00::1]::3261:11:iqn.b || goto failed
+sanhook --drive 0x80 iscsi:san-a::3260:1:iqn.a iscsi:[fd00::1]::3261:11:iqn.b && goto hooked0 ||
+sanunhook --drive 0x80 ||
+sanhook --drive 0x80 iscsi:san-a::3260:1:iqn.a && goto hooked0 ||
+sanunhook --drive 0x80 ||
+sanhook --drive 0x80 iscsi:[fd00::1]::3261:11:iqn.b && goto hooked0 ||
+sanunhook --drive 0x80 ||
+goto failed
+:hooked0
 clear username
 clear password
-sanhook --drive 0x81 iscsi:10.0.0.9::3260:a:iqn.2010-10.org.openstack:v || goto failed
+sanhook --drive 0x81 iscsi:10.0.0.9::3260:a:iqn.2010-10.org.openstack:v && goto hooked1 ||
+sanunhook --drive 0x81 ||
+sanhook --drive 0x81 --no-describe iscsi:10.0.0.9::3260:a:iqn.2010-10.org.openstack:v && goto hooked1 ||
+sanunhook --drive 0x81 ||
+goto failed
+:hooked1
 set username:hex 75
 set password:hex 24:7b:78:7d:20:7c:7c:0a
-sanboot --no-describe --drive 0x80 ||
+sanboot --drive 0x80 ||
 :failed
 echo The iSCSI volume could not be booted. Trying again in 10 seconds.
 sanunhook --drive 0x80 ||

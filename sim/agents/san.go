@@ -22,6 +22,7 @@ func sanVolumes(script string) (hooked []Volume) {
 	settings := map[string]string{}
 	for line := range strings.Lines(script) {
 		line, _, _ = strings.Cut(line, "||")
+		line, _, _ = strings.Cut(line, "&&")
 		words := strings.Fields(line)
 		switch {
 		case len(words) == 0:
@@ -36,6 +37,9 @@ func sanVolumes(script string) (hooked []Volume) {
 				settings[name] = string(raw)
 			}
 		case words[0] == "sanhook" && len(words) > 3 && words[1] == "--drive":
+			if len(hooked) > 0 && hooked[len(hooked)-1].Drive == words[2] { // the script's next try
+				continue
+			}
 			hooked = append(hooked, Volume{words[2], words[3:], settings["initiator-iqn"], settings["username"], settings["password"]})
 		}
 	}
