@@ -49,7 +49,8 @@ func TestQemuBootsFromISCSIVolumes(t *testing.T) {
 			data["auth_password"], data["target_portals"] = "||${secret}#\"\\x", []any{guestHost + ":3261", data["target_portal"]}
 		}
 		v, disk := cloud.AddVolume(simcloud.Volume{Data: data}), fmt.Sprintf("%s/disk%d", dir, i)
-		require.NoError(t, os.WriteFile(disk, append([]byte(content), make([]byte, 1<<20-len(content))...), 0o600))
+		require.NoError(t, os.WriteFile(disk, []byte(content), 0o600))
+		require.NoError(t, os.Truncate(disk, 32<<20)) // the BIOS cannot read a disk of less than one cylinder
 		require.NoError(t, tgtadm("--mode target --op new --tid %d --targetname %s", i+1, v.Data["target_iqn"]))
 		require.NoError(t, tgtadm("--mode logicalunit --op new --tid %d --lun %d --backing-store %s", i+1, 10+i, disk))
 		require.NoError(t, tgtadm("--mode account --op new --user %s --password %s", v.Data["auth_username"], v.Data["auth_password"]))
@@ -62,5 +63,5 @@ func TestQemuBootsFromISCSIVolumes(t *testing.T) {
 
 	network := fmt.Sprintf("%s,guestfwd=tcp:%s:3260-cmd:socat - TCP4:%s", b.userNetwork("n"), guestHost, portal)
 	guest := b.startGuest("bios", "-netdev", network, "-device", b.card()+",bootindex=1")
-	testwait.Within(t, 2*time.Minute, "the boot sector to read the second volume", func() bool { return strings.Contains(guest.out.String(), text) })
+	testwait.Within(t, time.Minute, "the boot sector to read the second volume", func() bool { return strings.Contains(guest.out.String(), text) })
 }
