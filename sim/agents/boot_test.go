@@ -21,10 +21,10 @@ func TestScripts(t *testing.T) {
 		want         *ramdisk
 	}{
 		{"of this design", "#!ipxe\n:go\nimgfree\nkernel http://b/k ipa-api-url=http://a ipa-mac=${mac} initrd=ramdisk x || goto again\ninitrd --name ramdisk http://b/r || goto again\nboot\n", &ramdisk{
-			"http://b/k", "http://b/r", map[string]string{"ipa-api-url": "http://a", "ipa-mac": "52:54"},
+			kernel: "http://b/k", initrd: "http://b/r", params: map[string]string{"ipa-api-url": "http://a", "ipa-mac": "52:54"},
 		}},
 		{"of Ironic", "#!ipxe\n\nset attempts:int32 10\nset i:int32 0\n\ngoto deploy\n\n:deploy\nimgfree\nkernel --timeout 60 ../k selinux=0 || goto retry\n\ninitrd --name=x --timeout 60 /r || goto retry\nboot\n\n:boot_partition\nkernel http://b/user\n", &ramdisk{
-			"http://127.0.0.1:1/boot/k", "http://127.0.0.1:1/r", map[string]string{},
+			kernel: "http://127.0.0.1:1/boot/k", initrd: "http://127.0.0.1:1/r", params: map[string]string{},
 		}},
 		{"for the disk", "#!ipxe\nexit 0\n", nil},
 		{"empty", "", nil},
