@@ -5,6 +5,7 @@ package openstack
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -219,7 +220,7 @@ func (u user) create(t *testing.T, service, kind string, fields object) string {
 type image struct {
 	ID   string
 	Size int64
-	Hash string `json:"os_hash_value"`
+	sum  string // as the simulated disk records it
 }
 
 // upload creates an image. Disk images are private; kernels and ramdisks are public, because Ironic reads them for the tenant.
@@ -230,9 +231,9 @@ func (u user) upload(t *testing.T, format string, size int) (i image) {
 		fields["container_format"], fields["visibility"] = format, "public"
 	}
 	u.call(t, "POST", glance+"/images", fields, &i)
-	u.call(t, "PUT", glance+"/images/"+i.ID+"/file", bytes.Repeat([]byte(i.ID[:8]), size/8), nil)
-	u.call(t, "GET", glance+"/images/"+i.ID, nil, &i)
-	return i
+	data := bytes.Repeat([]byte(i.ID[:8]), size/8)
+	u.call(t, "PUT", glance+"/images/"+i.ID+"/file", data, nil)
+	return image{i.ID, int64(size), fmt.Sprintf("sha256:%x", sha256.Sum256(data))}
 }
 
 // command runs a program to its end, and returns its standard output.

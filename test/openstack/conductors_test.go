@@ -17,6 +17,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
@@ -145,6 +146,14 @@ func (c *cloud) startConductors(t *testing.T) {
 func (c *cloud) ferrite(t *testing.T, args ...string) string {
 	t.Helper()
 	return command(t, []string{"FERRITE_API=" + c.conductors[0].api, "FERRITE_API_CA=" + c.authority(), "FERRITE_API_TOKEN=" + c.system.token}, binary(), args...)
+}
+
+// doctor checks the cloud with the settings of a conductor.
+func (c *cloud) doctor(t *testing.T) {
+	report := c.ferrite(t, append([]string{"doctor"}, c.conductors[0].args[2:]...)...)
+	for _, service := range []string{"glance", "neutron", "cinder"} {
+		assert.Regexp(t, `(?mi)^ok .*`+service, report)
+	}
 }
 
 // startBalancer runs HAProxy with the packaged configuration. Only addresses and files differ, and that clients use plain HTTP.

@@ -38,7 +38,7 @@ func TestCloud(t *testing.T) {
 	moved = moved && t.Run("move/copy the nodes", old.copyNodes)
 	old.stopIronic()
 	c.startBalancer(t)
-	t.Run("doctor", func(t *testing.T) { t.Log(c.ferrite(t, "doctor")) })
+	t.Run("doctor", c.doctor)
 	c.startClients(t)
 	r.together(
 		func() { r.run(t, flat, step{"provide", flat.provide}) },

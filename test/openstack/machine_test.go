@@ -63,6 +63,10 @@ func (c *cloud) newMachine(t *testing.T, number byte, name, driver, fallbackAPI 
 	cfg := agents.Defaults()
 	cfg.BootURL, cfg.Listen, cfg.Boot, cfg.Step, cfg.Speed = "http://"+bootAddress, fmt.Sprint("127.0.0.1:", 22030+int(number)), time.Second, 2*time.Second, 10
 	cfg.APIURL = fallbackAPI
+	cfg.BootFile = func(string) string { // as DHCP would name it; after an error the machine gets no volume, and its test fails
+		_, script, _ := m.plugs()
+		return script
+	}
 	var err error
 	m.agents, err = agents.New(cfg, m.fleet)
 	require.NoError(t, err)
@@ -181,6 +185,9 @@ type option struct {
 	Value string `json:"opt_value"`
 }
 
+// unbound marks a port that has a card's MAC address, but connects nothing.
+const unbound = " is unbound"
+
 // plugs describes each of Neutron's ports that is bound to the node or has one of its MAC addresses: "NETWORK/CARD", followed by
 // whatever is wrong with it. script is the URL that the boot card's DHCP options give to iPXE.
 func (m *machine) plugs() (plugs []string, script string, err error) {
@@ -199,6 +206,9 @@ func (m *machine) plugs() (plugs []string, script string, err error) {
 		}
 		plug := fmt.Sprintf("%s/%d", names[p.Network], card)
 		switch {
+		case p.Host == "" && p.Binding == "unbound":
+			plugs = append(plugs, plug+unbound)
+			continue
 		case p.Host != m.node || p.Binding != "other":
 			plug += fmt.Sprintf(" is %s at host %q", p.Binding, p.Host)
 		case m.driver == "neutron" && p.Status != "ACTIVE":
@@ -249,6 +259,7 @@ func (m *machine) witness(_ int, on bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	plugs, script, err := m.plugs()
+	plugs = slices.DeleteFunc(plugs, func(p string) bool { return strings.HasSuffix(p, unbound) }) // the tenant's port, while an agent runs
 	b := boot{plugs: strings.Join(plugs, ", "), ipxe: strings.HasPrefix(script, "http://"+bootAddress+"/boot/"), err: err}
 	if m.volume != "" && err == nil {
 		var v volume
@@ -287,7 +298,7 @@ func (m *machine) holds(t *testing.T, i image) {
 	disk := m.ledger().Disk
 	require.NotNil(t, disk, "the disk is empty")
 	assert.Equal(t, i.Size, disk.Bytes)
-	assert.Equal(t, "sha512:"+i.Hash, disk.Checksum)
+	assert.Equal(t, i.sum, disk.Checksum)
 	assert.True(t, disk.Checked, "the agent has verified the checksum")
 	assert.Equal(t, "config-2", disk.DriveLabel)
 }
