@@ -14,6 +14,7 @@ import (
 
 // settle gives unset settings the values that other settings imply.
 func (c *Config) settle() {
+	c.settleDomains()
 	if c.String("nats_url") != "" && !c.Given("nats_listen") {
 		c.values["nats_listen"] = value{source: byDefault} // an existing NATS: no embedded one
 	}

@@ -69,9 +69,6 @@ func (c *Config) fill(f field) {
 	switch f.Kind() {
 	case reflect.String:
 		f.SetString(c.String(f.keys[0]))
-		if o, _ := Find(f.keys[0]); c.unset(o) {
-			f.SetZero()
-		}
 	case reflect.Bool:
 		f.SetBool(c.Bool(f.keys[0]))
 	case reflect.Slice:

@@ -86,29 +86,36 @@ func (c *Config) file(f File) []error {
 			all = append(all, unknown(at, e.key))
 			continue
 		}
+		v, err := e.value(o, convert, at)
 		if first, twice := lines[o.Key]; twice {
-			all = append(all, fmt.Errorf("%s: %s is given twice: it is in line %d already", at, o.Key, first))
-			continue
+			err = fmt.Errorf("%s: %s is given twice: it is in line %d already", at, o.Key, first)
+		} else {
+			lines[o.Key] = e.line
 		}
-		lines[o.Key] = e.line
-		text, err := e.text(o)
-		if err != nil {
-			all = append(all, fmt.Errorf("%s: %s: %w", at, e.key, err))
-			continue
-		}
-		if convert != nil {
-			text = convert(text)
-		}
-		v, err := o.parse(text, at)
-		if err != nil {
+		switch {
+		case err == nil:
+			v.source = source
+			c.values[o.Key] = v
+		case ini && neededBy(o.Key) != "":
+			c.flaws = append(c.flaws, serviceFlaw{neededBy(o.Key), err})
+		default:
 			all = append(all, err)
-			continue
 		}
-		v.source = source
-		c.values[o.Key] = v
 	}
 	c.foreign(f.Name, foreign)
 	return all
+}
+
+// value parses an entry for the option that it sets. at names its line.
+func (e entry) value(o Option, convert func(string) string, at string) (value, error) {
+	text, err := e.text(o)
+	if err != nil {
+		return value{}, fmt.Errorf("%s: %s: %w", at, e.key, err)
+	}
+	if convert != nil {
+		text = convert(text)
+	}
+	return o.parse(text, at)
 }
 
 // typo is the edit distance below which an Ironic key counts as a misspelt Ferrite key.

@@ -18,6 +18,7 @@ type Config struct {
 	ignored map[string]value // keys of an INI file that are no options
 	folder  string           // of the settings file
 	notes   []string         // about unused keys in the file
+	flaws   []serviceFlaw    // of INI files
 }
 
 // byDefault is the source of an unset value.
@@ -64,6 +65,7 @@ func Read(flags *pflag.FlagSet, env []string, files ...File) (*Config, error) {
 	}
 	all = append(all, c.environment(env)...)
 	all = append(all, c.flags(flags)...)
+	all = append(all, c.judgeFlaws()...)
 	if err := errors.Join(all...); err != nil {
 		return nil, err
 	}

@@ -42,7 +42,7 @@ type Option struct {
 	Help    string
 	Note    string // accepted, but has no effect here, and why
 	Exact   bool   // for a String: keep leading and trailing blanks from a file
-	OptIn   bool   // for an Int or a String: its field is zero unless it is given; Default only shows Ironic's value
+	OptIn   bool   // for an Int: its field is zero unless it is given; Default only shows Ironic's value
 }
 
 // Flag is the option's flag without dashes.

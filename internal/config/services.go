@@ -3,7 +3,10 @@
 
 package config
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // Services are the sections of the OpenStack services that Ferrite calls.
 var Services = []string{"nova", "glance", "neutron", "cinder"}
@@ -18,11 +21,11 @@ func serviceOptions(section, name, endpoint string) []Option {
 		{Key: "username", Kind: String, Help: "user at Keystone"},
 		{Key: "user_id", Kind: String, Help: byID},
 		{Key: "password", Kind: String, Exact: true, Help: "its password" + hidden},
-		{Key: "user_domain_name", Kind: String, Default: "Default", OptIn: true, Help: "domain of the user"},
+		{Key: "user_domain_name", Kind: String, Default: "Default", Help: "domain of the user"},
 		{Key: "user_domain_id", Kind: String, Help: byID},
 		{Key: "project_name", Kind: String, Help: "project of the token"},
 		{Key: "project_id", Kind: String, Help: byID},
-		{Key: "project_domain_name", Kind: String, Default: "Default", OptIn: true, Help: "domain of the project"},
+		{Key: "project_domain_name", Kind: String, Default: "Default", Help: "domain of the project"},
 		{Key: "project_domain_id", Kind: String, Help: byID},
 		{Key: "default_domain_name", Kind: String, Help: "domain of user and project, where theirs are not set"},
 		{Key: "default_domain_id", Kind: String, Help: byID},
@@ -45,6 +48,52 @@ func serviceOptions(section, name, endpoint string) []Option {
 	}
 	for i := range all {
 		all[i].Key = section + "." + all[i].Key
+	}
+	return all
+}
+
+// settleDomains lets a section's default domain replace the one named Default.
+func (c *Config) settleDomains() {
+	for _, section := range Services {
+		if c.String(section+".default_domain_id") == "" && c.String(section+".default_domain_name") == "" {
+			continue
+		}
+		for _, key := range []string{section + ".user_domain_name", section + ".project_domain_name"} {
+			if !c.Given(key) {
+				c.values[key] = value{source: byDefault}
+			}
+		}
+	}
+}
+
+// serviceFlaw is a bad line of an INI file that matters only if a service is called. Ironic's files often have sections that a site
+// does not use, and earlier versions ignored them.
+type serviceFlaw struct {
+	section string
+	err     error
+}
+
+// neededBy returns the section whose service must be in use for a setting to matter, or "".
+func neededBy(key string) string {
+	switch section, name, _ := strings.Cut(key, "."); {
+	case section == "nova", name == "auth_url", name == "endpoint_override":
+		return ""
+	case slices.Contains(Services, section):
+		return section
+	case slices.ContainsFunc(networkOptions(), func(o Option) bool { return o.Key == key }):
+		return "neutron"
+	}
+	return ""
+}
+
+// judgeFlaws returns the flaws of the services that are called, and makes notes of the others. All sources must have been read.
+func (c *Config) judgeFlaws() (all []error) {
+	for _, f := range c.flaws {
+		if c.String(f.section+".auth_url") != "" || c.String(f.section+".endpoint_override") != "" {
+			all = append(all, f.err)
+			continue
+		}
+		c.notes = append(c.notes, f.err.Error()+". The line is ignored while ["+f.section+"] has neither auth_url nor endpoint_override")
 	}
 	return all
 }
