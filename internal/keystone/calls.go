@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"time"
 
 	"ferrite/internal/openstack"
 )
@@ -48,15 +49,18 @@ func (v *Validator) ask(text string) (Token, error) {
 	return t, err
 }
 
+// Timeout is how long a validation or a sign-in may take.
+func (v *Validator) Timeout() time.Duration { return v.cfg.Timeout }
+
 // SignIn returns a new token for a user. Sign-ins have places of their own, so a flood of them does not hold up validations.
-func (v *Validator) SignIn(l Login) (string, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), v.cfg.Timeout)
+func (v *Validator) SignIn(l Login, deadline time.Time) (string, error) {
+	ctx, cancel := context.WithDeadline(context.Background(), deadline)
 	defer cancel()
 	select {
 	case v.signIns <- struct{}{}:
 		defer func() { <-v.signIns }()
 	case <-ctx.Done():
-		return "", fmt.Errorf("%d other sign-ins were waiting for Keystone", maxSignIns)
+		return "", errors.New("other sign-ins were waiting for Keystone")
 	}
 	text, err := v.keystone.SignIn(ctx, openstack.Account{
 		Auth: openstack.Password, User: l.User, Password: l.Password, UserDomain: l.Domain, Project: l.Project, ProjectDomain: l.ProjectDomain,

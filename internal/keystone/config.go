@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"errors"
 	"net/url"
+	"strings"
 	"time"
 
 	"ferrite/internal/openstack"
@@ -56,7 +57,8 @@ func isHTTP(text string) bool {
 // account returns the validator's own account. It calls Keystone at auth_url, whatever the catalog says.
 func (c Config) account() openstack.Account {
 	a := openstack.Account{
-		Auth: openstack.Password, AuthURL: c.AuthURL, Endpoint: c.AuthURL, CAFile: c.CAFile, Timeout: c.Timeout, MaxCalls: maxCalls,
+		Auth: openstack.Password, AuthURL: c.AuthURL, Endpoint: strings.TrimSuffix(strings.TrimRight(c.AuthURL, "/"), "/v3") + "/v3",
+		CAFile: c.CAFile, Timeout: c.Timeout, MaxCalls: maxCalls, MaxConnections: maxConnections,
 		User: c.User, Password: c.Password, UserDomainID: c.UserDomainID, UserDomain: c.UserDomain,
 		ProjectID: c.ProjectID, Project: c.Project, ProjectDomainID: c.ProjectDomainID, ProjectDomain: c.ProjectDomain,
 	}

@@ -26,6 +26,8 @@ const (
 	maxSignIns     = 4                // of users, at a time
 	maxToken       = 4096             // bytes
 	rejectedFor    = 10 * time.Second // short: a Keystone replica may not know a new token yet
+
+	maxConnections = maxCalls + maxSignIns + 1 // the last one is for the validator's own sign-in
 )
 
 // Token is a valid token.

@@ -4,12 +4,15 @@
 package keystone
 
 import (
+	"context"
 	"fmt"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -150,4 +153,38 @@ func TestTokenWithVeryManyAccessRulesIsNotCached(t *testing.T) {
 		require.NoError(t, check(v, token))
 	}
 	assert.EqualValues(t, 2, k.Validations.Load())
+}
+
+func TestKeystoneBelowAPathThatLooksLikeAVersion(t *testing.T) {
+	k := keystonetest.Start(t)
+	proxy := httptest.NewServer(http.StripPrefix("/v1/identity", k.Config.Handler))
+	t.Cleanup(proxy.Close)
+	for _, path := range []string{"/v1/identity", "/v1/identity/v3/"} {
+		_, v, _ := start(t, func(c *Config) { c.AuthURL = proxy.URL + path })
+		assert.NoError(t, check(v, k.Token("member@blue")), path)
+	}
+}
+
+// net/http goes on opening a connection after its call has given up.
+func TestCallsThatGiveUpLeaveFewConnectionsToASilentKeystone(t *testing.T) {
+	silent, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	t.Cleanup(func() { _ = silent.Close() })
+	var opened atomic.Int32
+	go func() {
+		for {
+			conn, err := silent.Accept()
+			if err != nil {
+				return
+			}
+			opened.Add(1)
+			context.AfterFunc(t.Context(), func() { _ = conn.Close() })
+		}
+	}()
+	_, v, _ := start(t, func(c *Config) { c.AuthURL, c.Timeout = "https://"+silent.Addr().String(), time.Hour })
+	for range 3 * maxConnections {
+		_, err := v.SignIn(Login{User: "a", Password: "b"}, time.Now().Add(3*time.Millisecond))
+		require.Error(t, err)
+	}
+	assert.LessOrEqual(t, int(opened.Load()), maxConnections)
 }

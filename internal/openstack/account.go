@@ -76,6 +76,9 @@ type Account struct {
 	Timeout      time.Duration `setting:".timeout"`       // of one try; 0 = 10 s
 	RetryTimeout time.Duration `setting:".retry_timeout"` // of all calls of one part of a flow; 0 = 10 min
 	MaxCalls     int           `setting:".max_calls"`     // at a time; 0 = 32
+
+	// MaxConnections to one host, 0 = no limit. It also counts those that are still being opened for calls that have given up.
+	MaxConnections int
 }
 
 // Enabled reports whether the settings say where the service is.

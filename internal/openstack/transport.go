@@ -34,7 +34,7 @@ func (a Account) transport() (*http.Transport, error) {
 		Proxy:           http.ProxyFromEnvironment,
 		DialContext:     (&net.Dialer{Timeout: a.Timeout}).DialContext,
 		TLSClientConfig: trust, TLSHandshakeTimeout: a.Timeout, ResponseHeaderTimeout: a.Timeout,
-		MaxIdleConnsPerHost: a.MaxCalls, IdleConnTimeout: time.Minute,
+		MaxConnsPerHost: a.MaxConnections, MaxIdleConnsPerHost: a.MaxCalls, IdleConnTimeout: time.Minute,
 	}, nil
 }
 

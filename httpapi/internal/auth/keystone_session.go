@@ -36,17 +36,19 @@ func isSignIn(h *fasthttp.RequestHeader, path []byte) bool {
 }
 
 // signIn trades a request's password for a token. Attempts from one address take turns, so that each sees the earlier failures.
+// The wait for a turn counts toward the deadline, or a silent Keystone would let the attempts fill the API's connections.
 func (k *tokens) signIn(c Credentials) (string, error) {
 	login, err := parseLogin(c)
 	if err != nil {
 		return "", err
 	}
-	leave, _ := k.turns.Enter(limits.AddressKey(c.From), 0)
+	deadline := time.Now().Add(k.validator.Timeout())
+	leave, _ := k.turns.Enter(limits.AddressKey(c.From), k.validator.Timeout())
 	defer leave()
 	if wait := k.backoff.wait(c.From); wait > 0 {
 		return "", lockedOut(wait)
 	}
-	text, err := k.validator.SignIn(login)
+	text, err := k.validator.SignIn(login, deadline)
 	switch {
 	case errors.Is(err, keystone.ErrRefused):
 		k.backoff.failed(c.From)
