@@ -4,6 +4,7 @@
 package httpapi_test
 
 import (
+	"net/netip"
 	"net/url"
 	"strings"
 	"testing"
@@ -12,7 +13,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/console/stream"
 	"ferrite/httpapi"
+	"ferrite/node"
 )
 
 // limited returns the header of a system admin's token with access rules.
@@ -69,4 +72,32 @@ func TestAccessRulesForReadingDoNotAllowTyping(t *testing.T) {
 		require.NoError(t, err)
 		assert.Equal(t, mayWrite, c.want(200, "GET", "/"+path, "").get("may_write"))
 	}
+}
+
+// tickets names the mode of a serial console's connection as the host of its URL, if the connection would pass its next check.
+type tickets struct{ httpapi.Consoles }
+
+func (tickets) Ticket(_ *node.Node, a stream.Attachment, _, _ netip.Addr, allowed func() bool) (string, error) {
+	if !allowed() {
+		return "tcp://withdrawn", nil
+	}
+	return "tcp://" + string(a.Mode), nil
+}
+
+func TestAccessRulesForIronicsOwnCallsLetNovaType(t *testing.T) {
+	t.Parallel()
+	c := newCloud(t, func(cfg *httpapi.Config) {
+		cfg.Consoles, cfg.HasSerialLine = tickets{}, func(*node.Node) bool { return true }
+	})
+	const path, show = "/v1/nodes/" + sharedID + "/states/console", "GET /v1/nodes/*/states/console"
+	c.want(202, "PUT", path, `{"enabled":true}`, c.as(sysAdmin))
+	for rule, mode := range map[string]string{
+		"PUT /v1/nodes/*/states/console":       "write",
+		"POST /v1/x/nodes/shared/console":      "write",
+		"PUT /v1/nodes/private/states/console": "read",
+		"PUT /v1/nodes/*/states/power":         "read",
+	} {
+		assert.Equal(t, map[string]any{"type": "socat", "url": "tcp://" + mode}, c.want(200, "GET", path, "", c.limited(show, rule)).get("console_info"), rule)
+	}
+	c.want(403, "GET", "/v1/x/nodes/shared/console?mode=write", "", c.limited("GET /**"))
 }

@@ -29,8 +29,9 @@ func (r *request) attachment(n *node.Node) stream.Attachment {
 }
 
 // mayType reports whether the caller's access rules allow input. A console is opened by GET, and a rule for that must not be enough to type.
+// The rule for enabling the console counts too: Nova's credential has it, because Nova resets a console before it connects.
 func (r *request) mayType(n *node.Node) bool {
-	return r.mayCall(post, "/v1/x/nodes/", n.UUID, n.Name, "/console")
+	return r.mayCall(post, "/v1/x/nodes/", n.UUID, n.Name, "/console") || r.mayCall(http.MethodPut, "/v1/nodes/", n.UUID, n.Name, "/states/console")
 }
 
 // reauthorizer returns a check for a connection that outlives its request: the credentials must still be valid, and give at
