@@ -49,14 +49,16 @@ func (s *step) imageFirst(steps []StepSpec) []StepSpec {
 	if !s.env.Facts.CachesImage || !slices.ContainsFunc(steps, StepSpec.WritesImage) {
 		return steps
 	}
+	steps = s.imageAgain(steps, func(st StepSpec) bool { return st.Step == StepPlan })
 	return slices.Insert(steps, 0, StepSpec{Step: StepImage})
 }
 
-// imageAgain repeats StepImage right before a Glance image is written. A conductor that has taken the flow over then waits for Glance with
-// the node paused. Version da067ff fails there, before it gives the agent the image's ID as a URL.
-func (s *step) imageAgain(steps []StepSpec) []StepSpec {
-	at := slices.IndexFunc(steps, StepSpec.WritesImage)
-	if _, checked := s.n.CheckedImage(); !checked || at < 0 {
+// imageAgain repeats StepImage for a Glance image before a step: after the agent's boot, and after steps that precede the writing. A
+// conductor that has taken the flow over meanwhile then waits for Glance with the node paused. Version da067ff fails there, before it
+// gives the agent the image's ID as a URL.
+func (s *step) imageAgain(steps []StepSpec, before func(StepSpec) bool) []StepSpec {
+	at := slices.IndexFunc(steps, before)
+	if _, checked := s.n.CheckedImage(); !checked || at <= 0 || steps[at-1].Step == StepPlan {
 		return steps
 	}
 	return slices.Insert(steps, at, StepSpec{Step: StepImage})

@@ -87,13 +87,15 @@ func TestAFlowBeginsOnlyWithTheImagesThatWereChecked(t *testing.T) {
 	assert.False(t, r.n.MayBoot(otherImage), "a disk image is not served as a kernel")
 }
 
-func TestTheImageIsFetchedAgainRightBeforeItIsWritten(t *testing.T) {
+func TestTheImageIsFetchedAgainAfterTheBootAndAfterOtherSteps(t *testing.T) {
 	r := glanceReplay(t, Available, "direct", "ipxe")
 	r.send(r.checked(SetProvision{Verb: "active"}))
 	actions := r.finish(func() {})
 	writes := slices.IndexFunc(actions, func(a string) bool { return strings.Contains(a, "write_image") })
 	require.Positive(t, writes)
 	assert.Contains(t, actions[writes-1], StepImage)
+	plans := slices.IndexFunc(actions, func(a string) bool { return strings.Contains(a, StepPlan) })
+	assert.Contains(t, actions[plans-1], StepImage)
 	assert.Equal(t, Active, r.n.ProvisionState)
 }
 
