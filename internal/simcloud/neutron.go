@@ -46,7 +46,8 @@ type neutron struct {
 	networks    map[string]Network
 	groups      map[string]SecurityGroup
 	ports       map[string]*Port
-	serial      int // of the last address or MAC address that was given out
+	serial      int  // of the last address or MAC address that was given out
+	segmented   bool // a network has segments
 	pageSize    int
 	activeAfter time.Duration
 	conflicts   []string
@@ -85,6 +86,7 @@ func (c *Cloud) AddNetwork(n Network) Network {
 		n.Subnets[i].ID = cmp.Or(n.Subnets[i].ID, uuid.NewString())
 	}
 	c.neutron.networks[n.ID] = n
+	c.neutron.segmented = c.neutron.segmented || len(n.Segments) > 0
 	return n
 }
 
@@ -119,11 +121,7 @@ type collection struct {
 
 // read answers a GET of one resource or of a list.
 func (c *Cloud) read(r *request, k collection) answer {
-	routed := false
-	for _, n := range c.neutron.networks {
-		routed = routed || len(n.Segments) > 0
-	}
-	if k.path == "segments" && !routed {
+	if k.path == "segments" && !c.neutron.segmented {
 		return neutronError(http.StatusNotFound, "HTTPNotFound", "The resource could not be found.")
 	}
 	name := strings.ReplaceAll(k.path, "-", "_")

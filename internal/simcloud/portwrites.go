@@ -95,7 +95,7 @@ func (n *neutron) target(r *request) (*Port, answer) {
 	if text, ok := strings.CutPrefix(strings.Trim(r.Header.Get("If-Match"), `"`), "revision_number="); ok {
 		want, err := strconv.Atoi(text)
 		if err != nil {
-			return nil, badRequest("Revision number etag must be in the format of revision_number=<int>")
+			return nil, neutronError(http.StatusBadRequest, "BadRequest", "Revision number etag must be in the format of revision_number=<int>")
 		}
 		if want != p.Revision {
 			return nil, neutronError(http.StatusPreconditionFailed, "RevisionNumberConstraintFailed", fmt.Sprintf("Constrained to %d, but current revision is %d", want, p.Revision))
@@ -131,9 +131,10 @@ func (n *neutron) change(r *request, p *Port, given attributes) answer {
 	}
 	for _, key := range slices.Sorted(maps.Keys(given)) {
 		field, writable := fields[key]
-		if _, exists := p.view(r.token)[key]; !writable && exists {
-			return badRequest("Cannot update read-only attribute " + key)
-		} else if !writable {
+		if !writable {
+			if _, exists := p.view(r.token)[key]; exists {
+				return badRequest("Cannot update read-only attribute " + key)
+			}
 			return badRequest("Unrecognized attribute(s) '" + key + "'")
 		}
 		reflect.ValueOf(field).Elem().SetZero()
@@ -189,7 +190,7 @@ func (n *neutron) changeMAC(p *Port, mac *string) answer {
 	if mac == nil {
 		mac = new(n.newMAC())
 	}
-	if parsed, err := net.ParseMAC(*mac); err != nil || len(parsed) != 6 {
+	if parsed, err := net.ParseMAC(*mac); err != nil || len(parsed) != 6 || among(*mac, []string{"00:00:00:00:00:00", "ff:ff:ff:ff:ff:ff"}) {
 		return badRequest("Invalid input for mac_address. Reason: '" + *mac + "' is not a valid MAC address.")
 	}
 	if *mac != p.MAC && p.Bound() {
