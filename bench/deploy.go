@@ -10,6 +10,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"ferrite/client"
@@ -76,7 +77,9 @@ type installation struct {
 	source map[string]any
 	curves []Curve // one a round
 
-	cluster []*helper // the conductors, if there are several
+	cluster []*helper   // the conductors, if there are several
+	refused atomic.Bool // a request of this round has failed, so its node will never be active
+	tenant  *tenant     // it asks for the deployments, if they are in a cloud
 }
 
 func (s *installation) close() {
@@ -188,7 +191,11 @@ func (s *installation) round(row *Row) error {
 	}
 	start := time.Now()
 	asked := make(chan error, 1)
-	go func() { asked <- s.each(func(i int) error { return s.api.SetProvision(s.ctx, ident(i), "active") }) }()
+	go func() {
+		err := s.each(s.deploy)
+		s.refused.Store(err != nil)
+		asked <- err
+	}()
 	times, failed, err := s.watch(start)
 	took := time.Since(start)
 	if err := cmp.Or(<-asked, err); err != nil {
@@ -203,14 +210,26 @@ func (s *installation) round(row *Row) error {
 		return err
 	}
 	row.add("seconds_to_last_active", took.Seconds())
-	row.add("cpu_ms_per_deploy", (cpuNow-cpu)/1e3/float64(s.cfg.BMCs))
+	row.add(figDeployCPU, (cpuNow-cpu)/1e3/float64(s.cfg.BMCs))
 	row.add("commits_per_deploy", (commitsNow-commits)/float64(s.cfg.BMCs))
 	row.add("get_p99_ms", times[len(times)*99/100])
 	row.add("failed", float64(len(failed)))
 	if len(failed) > 0 {
 		row.Note = failed[0]
 	}
+	if s.tenant != nil {
+		s.tenant.count(row)
+	}
 	return s.undeploy()
+}
+
+func (s *installation) deploy(i int) error {
+	if s.tenant != nil {
+		if err := s.tenant.attach(i); err != nil {
+			return err
+		}
+	}
+	return s.api.SetProvision(s.ctx, ident(i), "active")
 }
 
 func (s *installation) undeploy() error {
@@ -241,8 +260,8 @@ func (s *installation) watch(start time.Time) (times []float64, failed []string,
 		case node.DeployFailed, node.DeployHold:
 			failed = append(failed, fmt.Sprintf("%s: %s", ident(i), n.LastError))
 		default:
-			if time.Since(start) > longest {
-				return nil, nil, fmt.Errorf("%s is still %q after %s", ident(i), n.ProvisionState, longest)
+			if time.Since(start) > longest || s.refused.Load() {
+				return nil, nil, fmt.Errorf("%s is still %q after %s", ident(i), n.ProvisionState, time.Since(start).Round(time.Second))
 			}
 			time.Sleep(lookEvery)
 			continue

@@ -22,6 +22,12 @@ func installs(cc *conductor.Config, s setup) {
 		return
 	}
 	cc.Boot.Listen, cc.Direct.Kernel, cc.Direct.Ramdisk, cc.IPMI.MinCommandInterval = s.Boot, s.Image, s.Image, 0
+	if s.Cached {
+		cc.Direct.DownloadSource = "local"
+	}
+	if s.Cloud != "" {
+		joinCloud(cc, s.Cloud)
+	}
 }
 
 // yardWorker is BMCs with machines that boot agents.

@@ -25,10 +25,13 @@ from the first request to the last active node, the conductor's CPU for each nod
 failures. The conductor and the machines are separate processes.
 
 --scenario waiting measures the CPU for agents that only send heartbeats. --scenario takeover kills one of three conductors, which
-owns a third of the running deployments.`,
+owns a third of the running deployments.
+
+--scenario cloud installs with simulated Glance and Neutron, by the network interfaces flat and neutron, in turns with a standalone
+conductor that serves the image from its cache. It counts Neutron's writes and Glance's downloads, and compares the CPU.`,
 		Example: "  ferrite bench deploy --bmcs 100\n  ferrite bench deploy --bmcs 1000 --rounds 1 --out bench/results",
 		PreRunE: func(c *cobra.Command, _ []string) error {
-			if err := cmdutil.OneOf("scenario", scenario, "install", "waiting", "takeover"); err != nil {
+			if err := cmdutil.OneOf("scenario", scenario, "install", "waiting", "takeover", "cloud"); err != nil {
 				return err
 			}
 			switch scenario {
@@ -36,6 +39,8 @@ owns a third of the running deployments.`,
 				name, measure = "deploy-waiting", bench.DeployWaiting
 			case "takeover":
 				name, measure = "deploy-takeover", bench.DeployTakeover
+			case "cloud":
+				name, measure = "deploy-cloud", bench.DeployCloud
 			}
 			return f.check(c, name, cfg.BMCs)
 		},
@@ -47,7 +52,7 @@ owns a third of the running deployments.`,
 		},
 	}
 	f.add(c)
-	c.Flags().StringVar(&scenario, "scenario", "install", "install, waiting or takeover")
+	c.Flags().StringVar(&scenario, "scenario", "install", "install, waiting, takeover or cloud")
 	c.Flags().DurationVar(&cfg.For, "for", 3*time.Minute, "length of a round of scenario waiting; an agent's heartbeats are up to 3 minutes apart")
 	c.Flags().IntVar(&cfg.BMCs, "bmcs", 100, "how many machines")
 	c.Flags().IntVar(&cfg.Rounds, "rounds", 3, "how many rounds")
