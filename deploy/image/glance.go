@@ -94,7 +94,7 @@ func (c *Cache) downloadGlance(ctx context.Context, e *entry, id, path string) (
 		}
 		again, left := isTransient(err), c.cfg.Glance.Patience()-time.Since(progress)
 		if errors.As(err, &transient{}) {
-			err = fmt.Errorf("Glance's answer to GET /images/%s/file broke off: %w", id, err) //nolint:staticcheck // a name
+			err = fmt.Errorf("Glance's answer to GET /images/%s/file broke off: %w", id, err)
 		}
 		if !again || left <= 0 {
 			if t.offset == 0 || !again && ctx.Err() == nil {

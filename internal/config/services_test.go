@@ -25,7 +25,7 @@ func TestBadLineForAServiceIsRefusedOnlyIfTheServiceIsCalled(t *testing.T) {
 		assert.Contains(t, strings.Join(c.Notes(), "\n"), "The line is ignored", text)
 		for _, key := range []string{"_AUTH_URL", "_ENDPOINT_OVERRIDE"} {
 			_, err = Load(nil, []string{"FERRITE_" + section + key + "=http://cloud"}, file)
-			assert.ErrorContains(t, err, "ironic.conf, line", text)
+			require.ErrorContains(t, err, "ironic.conf, line", text)
 		}
 	}
 	for _, text := range []string{"[neutron]\nauth_url = $keystone_authtoken.auth_url", "[nova]\nauth_type = token", "glance.auth_type: token"} {

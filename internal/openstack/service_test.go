@@ -67,8 +67,9 @@ func TestTokenIsSharedAndRenewedBeforeItExpires(t *testing.T) {
 			for range 8 {
 				wg.Go(func() {
 					var got string
-					assert.NoError(t, s.Do(t.Context(), getPort, &got))
-					assert.Equal(t, "http://neutron/v2.0/ports/1 "+want, got)
+					if assert.NoError(t, s.Do(t.Context(), getPort, &got)) {
+						assert.Equal(t, "http://neutron/v2.0/ports/1 "+want, got)
+					}
 				})
 			}
 			wg.Wait()

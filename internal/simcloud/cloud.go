@@ -147,7 +147,7 @@ func (c *Cloud) RoundTrip(r *http.Request) (*http.Response, error) {
 			answered <- nil
 			return
 		}
-		answered <- w.Result() //nolint:bodyclose // the caller closes it
+		answered <- w.Result()
 	}()
 	select {
 	case <-r.Context().Done():
