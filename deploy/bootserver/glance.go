@@ -40,7 +40,7 @@ func (s *Server) allAdmitted(n *node.Node, sources ...string) (_ []string, err e
 	return names, nil
 }
 
-// openFromGlance returns a kernel or a ramdisk. The machine cannot show why it lacks one, so the node's owner is told.
+// openFromGlance returns a kernel or a ramdisk. The machine cannot show why it lacks one, so the failure is reported to the node's owner.
 func (s *Server) openFromGlance(ctx context.Context, n *node.Node, value string) (f boot.File, err error) {
 	source, err := s.admitted(n, value)
 	if err == nil {

@@ -12,7 +12,7 @@
 // would lose the attachment that it has made before the deployment.
 //
 // Attaching has three parts, each with its own commit: the volumes are noted in driver_internal_info, their connections are opened and
-// stored in the targets, and Cinder is told that they are attached.
+// stored in the targets, and Cinder marks them as attached.
 //
 // # Concurrency
 //
