@@ -15,14 +15,17 @@ import (
 
 // Any project can enroll silent addresses. They must not freeze the power sync of the machines in that subnet.
 func TestNodesThatNeverLoggedInMakeNoOutage(t *testing.T) { // A6
-	w, ids, ms := rackOf(t, 2)
-	r := w.f.cfg.Drivers["ipmitool"].Poller.(*rack)
-	for i := range 30 {
-		id := fmt.Sprintf("%08d-2222-4222-8222-222222222222", i)
-		r.m[id] = &machine{readErr: errors.New("no answer")}
-		ids = append(ids, id)
-	}
-	for i, id := range ids[2:] {
+	var strangers []string
+	w, ids, ms := rackWith(t, 2, func(c *Config) { // before the sweep starts, which reads the rack without a lock
+		r := c.Drivers["ipmitool"].Poller.(*rack)
+		for i := range 30 {
+			id := fmt.Sprintf("%08d-2222-4222-8222-222222222222", i)
+			r.m[id] = &machine{readErr: errors.New("no answer")}
+			strangers = append(strangers, id)
+		}
+	})
+	ids = append(ids, strangers...)
+	for i, id := range strangers {
 		info := map[string]any{"ipmi_address": fmt.Sprintf("192.0.2.%d", 100+i)}
 		w.must(id, node.CreateNode{Node: &node.Node{UUID: id, Driver: "ipmi", DriverInfo: info, ProvisionState: node.Available}})
 	}
