@@ -62,8 +62,7 @@ func (s *Server) CheckParams(n *node.Node, instance, inspects bool) error {
 }
 
 func (s *Server) instanceParams(n *node.Node) boot.Params {
-	words := cmp.Or(text(n.InstanceInfo, "kernel_append_params"), text(n.DriverInfo, "kernel_append_params"), s.Append)
-	return boot.Params{Instance: true, Append: "root=/dev/ram0 " + words + " " + text(n.InstanceInfo, "ramdisk_kernel_arguments")}
+	return boot.Params{Instance: true, Append: "root=/dev/ram0 " + s.appended(n, true) + " " + text(n.InstanceInfo, "ramdisk_kernel_arguments")}
 }
 
 func (s *Server) agentParams(n *node.Node, inspects bool) boot.Params {
@@ -76,7 +75,7 @@ func (s *Server) agentParams(n *node.Node, inspects bool) boot.Params {
 		api = strings.TrimSuffix(strings.TrimRight(api, "/"), "/v1") // the agent appends it
 		apis, callbacks = append(apis, api), append(callbacks, api+callback)
 	}
-	p := boot.Params{API: strings.Join(apis, ","), Append: cmp.Or(text(n.DriverInfo, "kernel_append_params"), s.Append)}
+	p := boot.Params{API: strings.Join(apis, ","), Append: s.appended(n, false)}
 	if inspects {
 		p.Inspection, p.Append = strings.Join(callbacks, ","), p.Append+" "+s.InspectAppend
 	}
