@@ -47,6 +47,12 @@ func (f *Fleet) records(uuid string) inventory.Records {
 	}
 }
 
+// nodeOf returns the UUID of the node that has an instance; "" = none has.
+func (f *Fleet) nodeOf(instance string) string {
+	key, _ := f.cfg.Store.Holder("instance/" + instance)
+	return key.ID
+}
+
 // runStep runs one step on the driver that serves its interface.
 func (f *Fleet) runStep(self *actor.PID, n *node.Node, e node.Effect) (node.Done, bool) {
 	if e.Step.OnChildren {
@@ -78,7 +84,7 @@ func (f *Fleet) runStep(self *actor.PID, n *node.Node, e node.Effect) (node.Done
 	done, finished := f.operate(self, n).Step(func(_ context.Context, p bmc.Permit) (err error) {
 		call := bmc.StepCall{Node: n, Step: e.Step, Permit: p, Run: fmt.Sprintf("%s/%d", e.Op, len(n.Intent.Steps)), Again: e.Again}
 		if callsService(e.Step) {
-			call.Records = f.records(n.UUID)
+			call.Records, call.NodeOf = f.records(n.UUID), f.nodeOf
 		}
 		r, err = d.Steps.RunStep(ctx, call)
 		failed = err

@@ -149,7 +149,9 @@ type StepCall struct {
 	Run    string // identifies this step of this operation, for a driver that remembers its calls
 	Again  bool   // a previous owner may have started the step: check first
 
-	Records inventory.Records // only for steps of network and storage drivers
+	// These are only for steps of network and storage drivers.
+	Records inventory.Records
+	NodeOf  func(instance string) string // the UUID of the node that has an instance now; "" = none has
 }
 
 // StepResult is the result of a step that has not failed.
