@@ -71,6 +71,17 @@ func TestAPartEditsItsNodesRecordsInTheEntryOfItsOutcome(t *testing.T) { // S2
 	}
 }
 
+func TestAPartLearnsWhichNodeHasAnInstance(t *testing.T) {
+	t.Parallel()
+	instance := uuid.NewString()
+	w := newWorld(t, tearsDownBy(func(_ context.Context, c bmc.StepCall) (bmc.StepResult, error) {
+		return bmc.StepResult{}, errors.New("[" + c.NodeOf(instance) + "][" + c.NodeOf(uuid.NewString()) + "]")
+	}))
+	id, other := w.activeOnFlat(), w.create(func(n *node.Node) { n.InstanceUUID = instance })
+	w.must(id, node.SetProvision{Verb: "deleted"})
+	require.Contains(t, w.wait(id, "the end of the tear down", idle).LastError, "["+other+"][]")
+}
+
 func TestASlowServiceTakesNoSlotOfTheBMCs(t *testing.T) {
 	t.Parallel()
 	d := &tenantNetwork{machine: &machine{gate: make(chan struct{})}}

@@ -38,6 +38,9 @@ func (w *work) note(ctx context.Context) error {
 		return nil
 	}
 	moved := len(w.notes.Connectors) > 0 && !w.notes.current(c)
+	if w.elsewhere(w.notes.Server) {
+		w.notes.Server = ""
+	}
 	w.notes.Server = cmp.Or(w.notes.Server, w.n.InstanceUUID, w.n.UUID)
 	w.notes.Connectors = append(slices.DeleteFunc(w.notes.Connectors, c.equal), c)
 	for _, t := range w.records.Targets {

@@ -214,6 +214,6 @@ func TestAgentsThatServeNoInstanceGetNoVolumes(t *testing.T) {
 		r.target(simcloud.Volume{})
 		require.NoError(r.t, r.in(node.Cleaning, attachParts...))
 		require.NoError(r.t, r.in(node.Inspecting, attachParts...))
-		require.Zero(r.t, r.cloud.Count(""))
+		require.Empty(r.t, r.writes())
 	})
 }

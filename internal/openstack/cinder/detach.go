@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 
 	"ferrite/bmc"
@@ -30,6 +31,17 @@ const (
 	allAttachments // also the one that Nova has made
 )
 
+// noteTargets adds the volumes that were attached before an adoption. It has its own commit, because Nova deletes the targets also
+// after an undeploy that has failed.
+func (w *work) noteTargets(context.Context) error {
+	for _, t := range w.records.Targets {
+		if _, noted := w.notes.Volumes[volumeID(t)]; !noted && isVolumeID(t.VolumeID) && len(w.notes.Volumes) < maxVolumes {
+			w.notes.Volumes[volumeID(t)] = note{Project: t.Project}
+		}
+	}
+	return nil
+}
+
 // tearDown detaches all volumes and deletes the targets. It ends Nova's attachments too: Nova would do that only after the cleaning has
 // begun, whose agent erases every disk that it sees.
 func (w *work) tearDown(ctx context.Context) error {
@@ -41,6 +53,26 @@ func (w *work) tearDown(ctx context.Context) error {
 	}
 	for _, id := range w.notes.ids() {
 		if err := w.release(ctx, id, allAttachments); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkDetached keeps a cleaning's agent from a machine with volumes. No undeploy precedes the cleaning of a manageable node.
+func (w *work) checkDetached(ctx context.Context) error {
+	for _, t := range w.records.Targets {
+		id := volumeID(t)
+		if !isVolumeID(id) {
+			continue
+		}
+		err := w.settle(ctx, id, func(v volume) error {
+			if v.attachedTo(w.servers()) != nil {
+				return fmt.Errorf("volume %s is attached to this machine, and a cleaning could erase it: adopt and undeploy the node, or detach the volume", id)
+			}
+			return nil
+		})
+		if err = w.unlessGone(ctx, id, t.Project, err); err != nil {
 			return err
 		}
 	}
@@ -87,6 +119,8 @@ func (w *work) release(ctx context.Context, id string, most scope) error {
 			return nil
 		case a == nil && v.Status == attaching && x.Pending:
 			return w.unreserve(ctx, id)
+		case a == nil && x.Connected && most == allAttachments && v.attachedTo(w.instances()) != nil: // the instance has gone elsewhere
+			return w.terminate(ctx, id)
 		case a == nil:
 			return nil
 		case most == reservations || most == ownAttachments && a.Device != mountpoint:
@@ -100,7 +134,7 @@ func (w *work) release(ctx context.Context, id string, most scope) error {
 			return w.deleteAttachment(ctx, id, a)
 		}
 	})
-	if err != nil && !w.gone(ctx, id, err) {
+	if err = w.unlessGone(ctx, id, x.Project, err); err != nil {
 		w.takeBack(err, func(ctx context.Context) { w.rollDetaching(ctx, id) })
 		return err
 	}
@@ -110,13 +144,22 @@ func (w *work) release(ctx context.Context, id string, most scope) error {
 	return nil
 }
 
-// gone reports whether a call has failed because the volume no longer exists. A 404 may also mean a missing attachment or route.
-func (w *work) gone(ctx context.Context, id string, err error) bool {
-	if openstack.Status(err) != http.StatusNotFound {
-		return false
+// unlessGone returns a failure, unless the volume of that project no longer exists. A 404 may also mean a missing attachment or route,
+// or a volume that Cinder hides from the account.
+func (w *work) unlessGone(ctx context.Context, id, project string, failure error) error {
+	if openstack.Status(failure) != http.StatusNotFound {
+		return failure
 	}
-	_, err = w.get(ctx, id)
-	return openstack.Status(err) == http.StatusNotFound
+	_, err := w.get(ctx, id)
+	if e, ok := errors.AsType[*openstack.Error](err); !ok || openstack.Status(err) != http.StatusNotFound || !strings.Contains(e.Message, "Volume "+id) {
+		return failure
+	}
+	t, err := w.service.Session(ctx)
+	admin := slices.ContainsFunc(t.Roles, func(role string) bool { return strings.EqualFold(role, "admin") })
+	if err != nil || admin || t.UserID == "" || project != "" && project == t.ProjectID { // without Keystone there is no user
+		return err
+	}
+	return fmt.Errorf("%w, which does not show that the volume is gone: user %s of [cinder] has the roles %q: wanted admin", failure, t.User, t.Roles)
 }
 
 // detach ends an attachment that was made with os-attach.

@@ -97,3 +97,70 @@ func TestAMissingAttachmentRouteIsNotTakenForADetachedVolume(t *testing.T) {
 		require.ErrorContains(r.t, r.undeploy(), "404")
 	})
 }
+
+// After a failed undeploy, Nova may build the same server, with the same volume, on another node.
+func TestAVolumeStaysWithAnInstanceThatHasGoneToAnotherNode(t *testing.T) {
+	for _, connected := range []bool{false, true} {
+		onRig(t, func(r *rig) {
+			id := r.fromNova()
+			if connected { // the driver opens a connection of its own
+				r.records.Targets[0].Properties = nil
+			}
+			require.NoError(r.t, r.deploy())
+			r.n.InstanceUUID, r.n.DriverInternalInfo[node.VolumesInstance] = "", server
+			r.cloud.ChangeVolume(id, func(v *simcloud.Volume) { v.Attachments, v.Connections = nil, v.Connections[1:] })
+			r.cloud.AttachAsNova(id, server, "iqn.2026-01.test:other")
+			r.instances = map[string]string{server: "other node"}
+
+			require.ErrorContains(r.t, r.deploy(), `has status "in-use"`)
+			require.NoError(r.t, r.undeploy())
+			r.has(id, inUse, 1, 1)
+			require.Equal(r.t, "iqn.2026-01.test:other", r.cloud.Volume(id).Connections[0].Initiator)
+			require.False(r.t, describeVolumes(r.n, r.records).Used)
+		})
+	}
+}
+
+// Nova deletes the targets also after an undeploy that has failed.
+func TestAFailedUndeployRemembersTheVolumesOfAnAdoptedNode(t *testing.T) {
+	onRig(t, func(r *rig) {
+		id := r.fromNova()
+		r.n.DriverInternalInfo = object{node.VolumesInstance: server}
+		restore := r.cloud.Inject(simcloud.Fault{Service: simcloud.Cinder, Status: 503, Times: simcloud.Always})
+		require.ErrorContains(r.t, r.undeploy(), "503")
+		restore()
+		r.n.InstanceUUID, r.records.Targets = "", nil
+		require.NoError(r.t, r.undeploy())
+		r.has(id, available, 0, 0)
+	})
+}
+
+func TestAVolumeThatIsNotShownIsNotTakenForDeleted(t *testing.T) {
+	for want, hide := range map[string]func(*rig){
+		"wanted admin": func(r *rig) {
+			r.cloud.AddUser(simcloud.User{Name: simcloud.ServiceUser, Project: simcloud.ServiceProject, Roles: []string{"member"}})
+		},
+		"404": func(r *rig) { // as from a proxy
+			r.cloud.Inject(simcloud.Fault{Route: "GET volumes/{id}", Status: 404, Times: simcloud.Always})
+		},
+	} {
+		onRig(t, func(r *rig) {
+			r.fromNova()
+			hide(r)
+			require.ErrorContains(r.t, r.undeploy(), want)
+			require.Len(r.t, r.records.Targets, 1)
+		})
+	}
+}
+
+// A node whose move from Ironic was interrupted is manageable with its instance's volumes.
+func TestACleaningBootsNoAgentWhileAVolumeIsAttached(t *testing.T) {
+	onRig(t, func(r *rig) {
+		r.target(simcloud.Volume{})
+		r.cloud.DeleteVolume(r.target(simcloud.Volume{}))
+		require.NoError(r.t, r.in(node.Cleaning, attachParts...))
+		id := r.fromNova()
+		require.ErrorContains(r.t, r.in(node.Cleaning, attachParts...), "volume "+id+" is attached to this machine")
+		require.Empty(r.t, r.writes())
+	})
+}

@@ -24,6 +24,7 @@ const (
 	partNote    = "note the volumes"
 	partConnect = "connect the volumes"
 	partAttach  = "attach the volumes"
+	partTargets = "note the targets"
 	partRelease = "detach the volumes"
 	partCleanUp = "detach after the failure"
 )
@@ -35,7 +36,8 @@ var skills = func() *node.Skills {
 			k.Parts = append(k.Parts, node.HookPart{At: at, Interface: "storage", Step: step})
 		}
 	}
-	k.Parts = append(k.Parts, node.HookPart{At: node.TearDown, Interface: "storage", Step: partRelease},
+	k.Parts = append(k.Parts, node.HookPart{At: node.TearDown, Interface: "storage", Step: partTargets},
+		node.HookPart{At: node.TearDown, Interface: "storage", Step: partRelease},
 		node.HookPart{At: node.AfterFailure, Interface: "storage", Step: partCleanUp})
 	return k
 }()
@@ -75,6 +77,7 @@ type work struct {
 	records inventory.Records
 	notes   notes
 	edits   inventory.Edits
+	nodeOf  func(instance string) string
 
 	flow    context.Context // it outlives the part's deadline, for taking unfinished work back
 	undoing bool            // that is under way
@@ -82,18 +85,21 @@ type work struct {
 
 // RunStep runs one of the driver's parts.
 func (d *driver) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResult, error) {
-	w := &work{api: api{d.service, c.Permit}, n: c.Node, records: c.Records, notes: notesOf(c.Node), flow: ctx}
+	w := &work{api: api{d.service, c.Permit}, n: c.Node, records: c.Records, notes: notesOf(c.Node), nodeOf: c.NodeOf, flow: ctx}
 	part := map[string]func(context.Context) error{
-		partNote: w.note, partConnect: w.connect, partAttach: w.attach, partRelease: w.tearDown, partCleanUp: w.cleanUp,
+		partNote: w.note, partConnect: w.connect, partAttach: w.attach,
+		partTargets: w.noteTargets, partRelease: w.tearDown, partCleanUp: w.cleanUp,
 	}[c.Step.Step]
+	ctx, cancel := d.service.Deadline(ctx)
+	defer cancel()
 	switch state := c.Node.ProvisionState; {
 	case part == nil:
 		return bmc.StepResult{}, &node.Error{Op: "RunStep", Node: c.Node.UUID, Kind: node.Unsupported, Text: "node does not support this step: storage." + c.Step.Step}
+	case state == node.Cleaning && c.Step.Step == partNote:
+		return bmc.StepResult{}, w.checkDetached(ctx)
 	case state == node.Cleaning || state == node.Inspecting: // these agents serve no instance, and would erase or list its volumes
 		return bmc.StepResult{}, nil
 	}
-	ctx, cancel := d.service.Deadline(ctx)
-	defer cancel()
 	if err := part(ctx); err != nil {
 		return bmc.StepResult{}, err
 	}

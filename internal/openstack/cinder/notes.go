@@ -96,10 +96,19 @@ func (x notes) ids() []string { return slices.Sorted(maps.Keys(x.Volumes)) }
 
 func volumeID(t *inventory.VolumeTarget) string { return strings.ToLower(t.VolumeID) }
 
-// servers returns the IDs under which a volume may be attached to the node.
-func (w *work) servers() []string {
+// instances returns the IDs under which volumes have been attached to the node.
+func (w *work) instances() []string {
 	former, _ := w.n.DriverInternalInfo[node.VolumesInstance].(string)
 	return []string{w.notes.Server, w.n.InstanceUUID, former, w.n.UUID}
+}
+
+// servers returns those whose attachments are still this machine's.
+func (w *work) servers() []string { return slices.DeleteFunc(w.instances(), w.elsewhere) }
+
+// elsewhere reports whether another node has an instance now. After a failed undeploy, Nova may build the same server there.
+func (w *work) elsewhere(instance string) bool {
+	at := w.nodeOf(instance)
+	return at != "" && at != w.n.UUID
 }
 
 // describeVolumes answers the rules. As in Ironic, an instance with an image does not boot from a volume.

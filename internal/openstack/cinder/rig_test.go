@@ -37,6 +37,8 @@ type rig struct {
 	records inventory.Records
 	permit  permit
 	kill    atomic.Pointer[context.CancelFunc] // ends the owner of the running part
+
+	instances map[string]string // the nodes that have them
 }
 
 type permit struct{ lost atomic.Bool }
@@ -84,7 +86,10 @@ func (r *rig) run(parts ...string) error {
 	for len(parts) > 0 {
 		ctx, kill := context.WithCancel(r.t.Context())
 		r.kill.Store(&kill)
-		result, err := r.driver.RunStep(ctx, bmc.StepCall{Node: r.n, Step: node.StepSpec{Interface: "storage", Step: parts[0]}, Permit: &r.permit, Records: r.records})
+		result, err := r.driver.RunStep(ctx, bmc.StepCall{
+			Node: r.n, Step: node.StepSpec{Interface: "storage", Step: parts[0]}, Permit: &r.permit, Records: r.records,
+			NodeOf: func(instance string) string { return r.instances[instance] },
+		})
 		killed := ctx.Err() != nil
 		if kill(); killed {
 			continue
@@ -120,9 +125,18 @@ func (r *rig) in(state node.State, parts ...string) error {
 	return r.run(parts...)
 }
 
-func (r *rig) deploy() error   { return r.in(node.Deploying, attachParts...) }
-func (r *rig) powerOn() error  { return r.in(node.Active, attachParts...) }
-func (r *rig) undeploy() error { return r.in(node.Deleting, partRelease) }
+func (r *rig) deploy() error  { return r.in(node.Deploying, attachParts...) }
+func (r *rig) powerOn() error { return r.in(node.Active, attachParts...) }
+
+func (r *rig) undeploy() error {
+	var parts []string
+	for _, p := range skills.Parts {
+		if p.At == node.TearDown {
+			parts = append(parts, p.Step)
+		}
+	}
+	return r.in(node.Deleting, parts...)
+}
 
 // has checks a volume's status, and the numbers of its attachments and open connections.
 func (r *rig) has(id, status string, attachments, connections int) {

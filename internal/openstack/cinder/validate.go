@@ -51,6 +51,9 @@ func (d *driver) checkFlow(n *node.Node, flow string, r inventory.Records) error
 		if capability := t.VolumeType + "_boot"; t.BootIndex == 0 && !can(n, capability) {
 			return fmt.Errorf("volume target %s has boot_index 0: wanted %s:true in the node's properties.capabilities", t.UUID, capability)
 		}
+		if t.VolumeType == node.VolumeFibreChannel && t.BootIndex != 0 && guessesDisk(n) {
+			return fmt.Errorf("the agent would write the image to the smallest disk, which may be volume %s: wanted root_device in the node's properties", t.VolumeID)
+		}
 	}
 	switch {
 	case describeVolumes(n, r).Root != node.VolumeISCSI || n.Interfaces["boot"] == "fake":
@@ -61,6 +64,13 @@ func (d *driver) checkFlow(n *node.Node, flow string, r inventory.Records) error
 		return fmt.Errorf("the node has no port, by whose address iPXE asks for its volumes. Wanted: baremetal port create MAC --node %s", n.UUID)
 	}
 	return nil
+}
+
+// guessesDisk reports whether an agent chooses the disk for an image without hints. It sees a Fibre Channel volume as a disk.
+func guessesDisk(n *node.Node) bool {
+	hinted := func(info object) bool { hints, _ := info["root_device"].(object); return len(hints) > 0 }
+	source, _ := n.InstanceInfo[node.ImageSource].(string)
+	return source != "" && !slices.Contains([]string{"ramdisk", "custom-agent", "fake"}, n.Interfaces["deploy"]) && !hinted(n.Properties) && !hinted(n.InstanceInfo)
 }
 
 // checkTargets says why the targets cannot be attached.

@@ -56,3 +56,25 @@ func TestAnImageTakesPrecedenceOverARootVolume(t *testing.T) {
 func TestWithoutAnAccountNoDriverServesTheInterface(t *testing.T) {
 	require.Nil(t, Describe(&Config{}, nil).Interfaces[0].Skills)
 }
+
+func TestAnImageIsNotWrittenBesideAFibreChannelVolumeWithoutHints(t *testing.T) {
+	onRig(t, func(r *rig) {
+		r.records.Connectors = append(r.records.Connectors, &inventory.VolumeConnector{Type: "wwpn"}, &inventory.VolumeConnector{Type: "wwnn"})
+		r.target(simcloud.Volume{})
+		r.target(simcloud.Volume{Type: "fibre_channel"})
+		check := func() error { return r.driver.checkFlow(r.n, "deploy", r.records) }
+		require.NoError(r.t, check(), "an instance on a volume needs no image")
+
+		r.n.InstanceInfo = object{"image_source": "http://127.0.0.1/image"}
+		require.ErrorContains(r.t, check(), "wanted root_device")
+		r.n.Interfaces["deploy"] = "ramdisk"
+		require.NoError(r.t, check())
+		r.n.Interfaces["deploy"] = "direct"
+		for _, info := range []object{r.n.Properties, r.n.InstanceInfo} {
+			info["root_device"] = object{"serial": "local"}
+			require.NoError(r.t, check())
+			info["root_device"] = object{}
+			require.Error(r.t, check())
+		}
+	})
+}
