@@ -64,7 +64,7 @@ func (y *yard) passOn(w http.ResponseWriter, r *http.Request) {
 			continue
 		}
 		to := y.all[i].api
-		if strings.HasPrefix(r.URL.Path, "/boot/") || strings.HasPrefix(r.URL.Path, "/media/") {
+		if strings.HasPrefix(r.URL.Path, "/boot/") || strings.HasPrefix(r.URL.Path, "/media/") || strings.HasPrefix(r.URL.Path, "/images/") {
 			to = y.boots[i]
 		}
 		q, err := http.NewRequestWithContext(r.Context(), r.Method, to+r.URL.RequestURI(), bytes.NewReader(body))

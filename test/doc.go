@@ -18,6 +18,9 @@
 // Conductors are also killed and paused at exact points of an operation or a deployment (FAILPOINTS_BIN, or a build made
 // here): at some places, and with FERRITE_LONG=1 at every one that a flow passes.
 //
+// In a simulated cloud (simcloud_*_test.go), Nova's calls take servers through their life while services fail and the owner is killed
+// before and after each write to a service, and at each kind of read. FERRITE_LONG=1 adds the repetitions of reads.
+//
 // # Concurrency
 //
 // Each test has processes, ports and folders of its own.
