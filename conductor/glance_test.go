@@ -64,6 +64,23 @@ func TestAMachineIsInstalledFromGlance(t *testing.T) {
 	assert.Equal(t, 4, cloud.Count(simcloud.Glance, "GET images/{id}/file"))
 }
 
+func TestAnInstanceIsRemovedWhileGlanceIsDown(t *testing.T) {
+	t.Parallel()
+	cloud := simcloud.Start(t)
+	cfg := settings(t)
+	useGlance(&cfg, cloud)
+	cfg.Boot.Listen, cfg.Policy.AutomatedClean, cfg.Direct.Kernel = "127.0.0.1:0", true, cloud.AddImage(simcloud.Image{Data: []byte("kernel")}).ID
+	cfg.Direct.Ramdisk = cfg.Direct.Kernel
+	r := flowRig{t: t, c: start(t, cfg)}
+	id := field(r.want(201, "POST", "nodes", `{"name":"n","driver":"fake-hardware","deploy_interface":"direct","boot_interface":"ipxe"}`), "uuid")
+	r.want(201, "POST", "ports", fmt.Sprintf(`{"node_uuid":%q,"address":"02:00:00:00:00:01"}`, id))
+	r.move("n", "manage", "", "manageable")
+	cloud.Inject(simcloud.Fault{Service: simcloud.Glance, Status: http.StatusBadGateway, Times: simcloud.Always})
+	r.want(503, "PUT", fmt.Sprintf(provisionOf, "n"), `{"target":"provide"}`, "Glance answered")
+	r.move("n", "adopt", "", "active")
+	r.move("n", "deleted", "", "clean wait")
+}
+
 func TestAProjectGetsNoImageOfAnother(t *testing.T) { // A6
 	t.Parallel()
 	cloud := simcloud.Start(t)

@@ -13,6 +13,7 @@ import (
 
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
+	"ferrite/internal/openstack"
 	"ferrite/node"
 	"ferrite/policy"
 )
@@ -166,7 +167,8 @@ func setProvision(r *request) error {
 		return err
 	}
 	if r.s.cfg.Hardware.Drivers().BootsRamdisk(n, m) {
-		if err := r.missing(m.Asked(n), target); err != nil {
+		err := r.missing(m.Asked(n), target)
+		if undeploys := target == "deleted" || target == "undeploy"; err != nil && (!undeploys || !openstack.Temporary(err)) { // its cleaning can wait for Glance
 			return r.refuseMissing(n, m, err)
 		}
 	}

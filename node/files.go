@@ -130,7 +130,8 @@ func (n *Node) MayBoot(id string) bool {
 // GlanceImages returns the IDs of the images that a request makes the conductors fetch or serve, by the keys that name them.
 func (d Drivers) GlanceImages(n *Node, m SetProvision, p *Policy) map[string]string {
 	event := m.fsmEvent()
-	if m.deploys() {
+	takesInstance := m.deploys() || event == "adopt"
+	if takesInstance {
 		n = d.Detected(n, p)
 	}
 	deploy, boot, ids := d.Of(n, "deploy"), d.Of(n, "boot"), map[string]string{}
@@ -153,13 +154,14 @@ func (d Drivers) GlanceImages(n *Node, m SetProvision, p *Policy) map[string]str
 			add(info, kernel, ramdisk)
 		}
 	}
-	if m.deploys() && deploy.Netboot {
+	forgetChecked := func() { maps.DeleteFunc(ids, func(key, id string) bool { return n.checkedAs(key).ID == id }) }
+	if takesInstance && deploy.Netboot {
 		boots(n.InstanceInfo, "boot_iso", "kernel", "ramdisk")
 		return ids
 	}
 	if (event == "service" || event == "rescue") && n.RunsFromRamdisk() { // it boots again afterwards, from what was checked for its deployment
 		boots(n.InstanceInfo, "boot_iso", "kernel", "ramdisk")
-		maps.DeleteFunc(ids, func(key, id string) bool { return n.checkedAs(key).ID == id })
+		forgetChecked()
 	}
 	if m.deploys() && deploy.Agent && deploy.Install == nil {
 		add(n.InstanceInfo, ImageSource)
@@ -174,6 +176,9 @@ func (d Drivers) GlanceImages(n *Node, m SetProvision, p *Policy) map[string]str
 	}
 	if agent {
 		boots(n.DriverInfo, "deploy_iso", "deploy_kernel", "deploy_ramdisk")
+	}
+	if event == "delete" { // an instance can be removed while Glance is down
+		forgetChecked()
 	}
 	return ids
 }

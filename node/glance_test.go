@@ -54,6 +54,7 @@ func TestARequestNeedsTheImagesThatItsFlowUses(t *testing.T) {
 		{"direct", "ipxe", "adopt", "", ""},
 		{"direct", "ipxe", "abort", "", ""},
 		{"ramdisk", "ipxe", "active", "", "kernel ramdisk"},
+		{"ramdisk", "ipxe", "adopt", "", "kernel ramdisk"},
 		{"ramdisk", cd, "active", "", "boot_iso"},
 		{"bootc", "ipxe", "active", "", agent},
 		{"fake", "ipxe", "active", "", ""},
@@ -109,6 +110,25 @@ func TestARamdiskInstanceKeepsItsCheckedImagesUntilItEnds(t *testing.T) {
 	assert.Equal(t, []string{"kernel"}, slices.Collect(maps.Keys(r.checked(SetProvision{Verb: "service"}).Images)))
 	r.send(r.checked(SetProvision{Verb: "deleted"}))
 	assert.False(t, r.n.MayBoot(someImage))
+}
+
+func TestAnAdoptedRamdiskInstanceMayBootItsImages(t *testing.T) {
+	r := glanceReplay(t, Manageable, "ramdisk", "ipxe", AgentImageKeys...)
+	r.send(r.checked(SetProvision{Verb: "adopt"}))
+	r.finish(func() {})
+	assert.True(t, r.n.BootsInstance())
+	assert.True(t, r.n.MayBoot(someImage))
+}
+
+func TestAnUndeployNeedsNoImageThatWasCheckedBefore(t *testing.T) {
+	r := glanceReplay(t, Available, "direct", "ipxe")
+	r.send(r.checked(SetProvision{Verb: "active"}))
+	r.finish(func() {})
+	r.n.DriverInfo = With(r.n.DriverInfo, "deploy_ramdisk", otherImage)
+	m := r.checked(SetProvision{Verb: "deleted"})
+	assert.Equal(t, []string{"deploy_ramdisk"}, slices.Collect(maps.Keys(m.Images)))
+	r.send(m)
+	assert.True(t, r.n.MayBoot(someImage))
 }
 
 func TestATimeoutNamesWhyTheKernelWasNotServed(t *testing.T) {
