@@ -40,3 +40,9 @@ func TestEffectiveDomainIsTheOneInUse(t *testing.T) {
 	assert.Contains(t, c.Effective(), Row{Key: "nova.user_domain_name", Value: "Default", Source: byDefault})
 	assert.Contains(t, c.Effective(), Row{Key: "glance.user_domain_name", Source: byDefault})
 }
+
+func TestIronicsOlderNamesOfNetworksAreRead(t *testing.T) {
+	c, err := Load(nil, nil, File{Name: "ironic.conf", Text: []byte("[neutron]\ncleaning_network_uuid = a\nprovisioning_network_uuid = b")})
+	require.NoError(t, err)
+	assert.Equal(t, []string{"a", "b"}, []string{c.String("neutron.cleaning_network"), c.String("neutron.provisioning_network")})
+}
