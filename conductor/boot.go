@@ -47,6 +47,9 @@ func (c *Conductor) listenBoot() error {
 		return fmt.Errorf("boot_listen %s: %w", s.Listen, err)
 	}
 	s.Addr, _ = ln.Addr().(*net.TCPAddr)
+	if err := c.listenBootTLS(s); err != nil {
+		return errors.Join(err, ln.Close())
+	}
 	c.bootURL, c.cfg.Direct.Cache, c.cfg.Direct.Server = "http://"+ln.Addr().String(), s.Cache, s
 	c.serveHTTP("boot files", &http.Server{Handler: s.Handler(), ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute}, ln)
 	if s.TFTP == "" {

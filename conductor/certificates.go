@@ -30,9 +30,9 @@ func (c *Conductor) speaksTLS() bool { return c.secured.Load() != nil }
 
 func (c *Conductor) expiries() []certs.Expiry {
 	if c.speaksTLS() {
-		return certs.Expiries(c.peerTLS(), c.cfg.APITLS)
+		return append(certs.Expiries(c.peerTLS(), c.cfg.APITLS), c.bootExpiries()...)
 	}
-	return certs.Expiries(nil, c.cfg.APITLS)
+	return append(certs.Expiries(nil, c.cfg.APITLS), c.bootExpiries()...)
 }
 
 // renewRoutes makes the embedded NATS server present the conductor's current certificate.

@@ -24,7 +24,7 @@ func (c Config) doorways() []doorway {
 	for _, d := range c.Descriptors() {
 		out = append(out, doorway{d.Hints.Setting, d.Hints.Network, d.Hints.Address})
 	}
-	out = append(out, doorway{"boot_listen", "tcp", c.Boot.Listen}, doorway{"tftp_listen", "udp", c.Boot.TFTP})
+	out = append(out, doorway{"boot_listen", "tcp", c.Boot.Listen}, doorway{"boot_tls_listen", "tcp", c.Boot.TLS.Listen}, doorway{"tftp_listen", "udp", c.Boot.TFTP})
 	if c.APIListener == nil {
 		out = append(out, doorway{"api_listen", "tcp", c.APIListen})
 	}

@@ -29,6 +29,7 @@ var fileNames = map[string]string{
 	"roles_file":                      "roles",
 	"nats_htpasswd_file":              "nats-htpasswd",
 	"keystone_authtoken.cafile":       "keystone-ca.pem",
+	"agent.api_ca_file":               "agent-ca.pem",
 	"nova.cafile":                     "nova-ca.pem",
 	"glance.cafile":                   "glance-ca.pem",
 	"neutron.cafile":                  "neutron-ca.pem",

@@ -20,13 +20,14 @@ import (
 var hostOnly = []string{
 	"name", "data_dir", "conductor_group", "advertise_address", "join", "join_token", "bootstrap_expect", "cluster_key_file",
 	"tls_cert", "tls_key", "api_tls_cert", "api_tls_key", "pprof_listen", "image_cache_dir", "proxy_dhcp_interfaces", "console.socat_address",
+	"boot_tls_cert", "boot_tls_key",
 }
 
 // clusterPorts are the listeners that a conductor cannot do without.
 var clusterPorts = []string{"api_listen", "gossip_listen", "raft_listen", "remote_listen", "nats_routes_listen"}
 
 // ownURLs are the settings that may point at the conductor itself.
-var ownURLs = []string{"public_endpoint", "boot_url", "agent_api_url", "deploy.external_http_url"}
+var ownURLs = []string{"public_endpoint", "boot_url", "boot_tls_url", "agent_api_url", "deploy.external_http_url"}
 
 // inherit adapts the settings of the member at address from to a new host, and reads the files that they name.
 func inherit(settings map[string]string, from string, to Host) (httpapi.JoinGrant, error) {

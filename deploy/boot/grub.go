@@ -20,7 +20,7 @@ func GRUB(p Params) (string, error) {
 	for i, w := range words {
 		words[i] = "'" + strings.ReplaceAll(w, `"`, "") + "'" // GRUB would escape double quotes, and adds its own where there is a blank
 	}
-	text := "linux /vmlinuz " + strings.Join(words, " ") + "\ninitrd /initrd\nboot\n"
+	text := "linux /vmlinuz " + strings.Join(words, " ") + "\ninitrd " + p.initrds(" ") + "\nboot\n"
 	if len(text) > GRUBSize {
 		return "", fmt.Errorf("boot: the kernel's parameters take %d bytes of a CD's grub.cfg: wanted %d at most; shorten kernel_append_params", len(text), GRUBSize)
 	}

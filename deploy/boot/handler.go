@@ -73,7 +73,7 @@ func (h Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.ServeFile(w, r, h.EFI)
 	case len(path) == 2 && path[0] == "mac":
 		h.machine(w, r, path[1], secret)
-	case len(path) == 3 && (path[2] == string(Kernel) || path[2] == string(Initrd)):
+	case len(path) == 3 && (path[2] == string(Kernel) || path[2] == string(Initrd) || path[2] == string(Trust)):
 		h.file(w, r, path[0], path[1], Part(path[2]))
 	default:
 		http.Error(w, "wanted /boot/ipxe, /boot/mac/MAC or a URL of a boot script", http.StatusNotFound)

@@ -36,7 +36,7 @@ exit 0
 // FromDisk ends a machine's boot from the network: the next device is its disk.
 const FromDisk = "#!ipxe\nexit 0\n"
 
-// Script boots a ramdisk, and retries until the download is complete.
+// Script boots a ramdisk, and retries until the download is complete. The part Trust lies in the folder of the ramdisk's URL.
 func Script(kernel, ramdisk string, p Params) (string, error) {
 	words, err := p.words()
 	if err != nil {
@@ -51,16 +51,21 @@ func Script(kernel, ramdisk string, p Params) (string, error) {
 	if p.Instance {
 		forAgent = ""
 	}
+	initrds, fetchTrust := "initrd=ramdisk", ""
+	if p.Trust != nil { // under UEFI, the kernel loads only the initrds that its command line names
+		initrds += " initrd=" + string(Trust)
+		fetchTrust = fmt.Sprintf("initrd --name %[1]s %[2]s%[1]s || goto again\n", Trust, ramdisk[:strings.LastIndex(ramdisk, "/")+1])
+	}
 	return fmt.Sprintf(`#!ipxe
 :go
 imgfree
-kernel %s %s BOOTIF=${mac} initrd=ramdisk%s text || goto again
+kernel %s %s BOOTIF=${mac} %s text || goto again
 initrd --name ramdisk %s || goto again
-boot
+%sboot
 :again
 sleep 5
 goto go
-`, kernel, strings.Join(words, " "), forAgent, ramdisk), nil
+`, kernel, strings.Join(words, " "), initrds+forAgent, ramdisk, fetchTrust), nil
 }
 
 // later sends a machine back to a URL after some seconds, and says why on its screen.

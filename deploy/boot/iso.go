@@ -20,7 +20,8 @@ const (
 )
 
 // layout is the trailer of a template: the CD's size, and the offsets of the files that differ between nodes (0 = absent).
-type layout struct{ Size, GRUB, Network, ISOLINUX int64 }
+// It is read from the end, so new fields go in front: older templates in the cache stay valid for all that needs no new field.
+type layout struct{ Trust, Size, GRUB, Network, ISOLINUX int64 }
 
 // OpenISO returns one node's CD: a built Template of the given size, with the node's kernel parameters and network data in place.
 // Nothing is copied.
@@ -40,6 +41,12 @@ func OpenISO(template io.ReaderAt, size int64, p Params, networkData []byte) (*i
 	patches := map[int64][]byte{l.GRUB: []byte(grub), publisherOffset: padded([]byte(p.Media), publisherSize)}
 	if l.Network != 0 {
 		patches[l.Network] = padded(networkData, networkSize)
+	}
+	if p.Trust != nil {
+		if l.Trust == 0 || len(p.Trust) > trustSize {
+			return nil, fmt.Errorf("boot: the ISO template has no room for %d bytes of certificates", len(p.Trust))
+		}
+		patches[l.Trust] = p.Trust
 	}
 	if l.ISOLINUX != 0 {
 		if patches[l.ISOLINUX], err = isolinuxConfig(p); err != nil {

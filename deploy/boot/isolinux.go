@@ -28,11 +28,11 @@ func isolinuxConfig(p Params) ([]byte, error) {
 		return nil, err
 	}
 	line := strings.Join(words, " ")
-	if len(line) > maxCommandLine {
-		return nil, fmt.Errorf("boot: the kernel's parameters take %d bytes: wanted %d at most for a BIOS boot; shorten kernel_append_params", len(line), maxCommandLine)
+	if limit := maxCommandLine - len(p.initrds(",")) + len("/initrd"); len(line) > limit {
+		return nil, fmt.Errorf("boot: the kernel's parameters take %d bytes: wanted %d at most for a BIOS boot; shorten kernel_append_params", len(line), limit)
 	}
 	config := bytes.Repeat([]byte{'\n'}, isolinuxConfigSize)
-	copy(config, "default boot\nlabel boot\nlinux /vmlinuz\ninitrd /initrd\nappend "+line)
+	copy(config, "default boot\nlabel boot\nlinux /vmlinuz\ninitrd "+p.initrds(",")+"\nappend "+line)
 	return config, nil
 }
 

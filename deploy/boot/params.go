@@ -21,6 +21,7 @@ type Params struct {
 	Instance   bool   // the ramdisk is a user's system, not an agent
 	Media      string // publisher id of the CD that this is for, "" = booted from the network
 	Append     string // kernel_append_params: words of the site's own
+	Trust      []byte // the result of TrustArchive, booted as a second initrd; nil = none
 }
 
 // Validate reports a parameter that no boot loader could be given.

@@ -25,10 +25,11 @@ type Template struct {
 	Bootloader        string // GRUB for CDs as an EFI program, or an image of an EFI system partition that holds one
 	ISOLINUX, LDLinux string // isolinux.bin and ldlinux.c32 of one version; "" = UEFI only
 	Network           bool   // the CD is also a config drive with room for network_data.json
+	Trust             bool   // the CD has room for Params.Trust
 }
 
 // TemplateOverhead is the disk space that Build needs beyond a copy of its files.
-const TemplateOverhead = 2*espSize + 1<<20
+const TemplateOverhead = 2*espSize + 2*trustSize + 1<<20
 
 const (
 	sector     = 2048
@@ -97,6 +98,9 @@ func (t Template) populate(tree string) error {
 	}
 	if t.Network {
 		files[networkPath] = make([]byte, networkSize)
+	}
+	if t.Trust {
+		files[trustPath] = make([]byte, trustSize)
 	}
 	for name, data := range files {
 		path := filepath.Join(tree, name)
@@ -188,6 +192,9 @@ func (t Template) appendLayout(f *os.File) error {
 	}
 	if t.ISOLINUX != "" {
 		places[isolinuxConfigPath] = &l.ISOLINUX
+	}
+	if t.Trust {
+		places[trustPath] = &l.Trust
 	}
 	for name, offset := range places {
 		opened, err := volume.OpenFile(name, os.O_RDONLY)

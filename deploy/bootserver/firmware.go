@@ -47,7 +47,7 @@ func (s *Server) FirmwareURL(n *node.Node, bmcHost, source, checksum string) (st
 	}
 	_, name := path.Split(path.Clean("/" + u.Path))
 	id := firmwareID(source, checksum)
-	base, err := s.bmcBaseURL(n, bmcHost)
+	base, err := s.bmcBaseURL(n, bmcHost, s.bmcUsesTLS(n))
 	return base + path.Join("/firmware", s.sign(firmwareSubject(n.UUID, id), urlLifetime), n.UUID, id, url.PathEscape(cmp.Or(name, "image"))), err
 }
 

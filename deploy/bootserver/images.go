@@ -21,7 +21,7 @@ func (s *Server) ImageURL(n *node.Node, img image.Image) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	base, err := s.baseURL(agent.Hostname())
+	base, err := s.urlFor(agent.Hostname(), s.TLS.Gives(ClientAgent))
 	if err != nil {
 		return "", err
 	}

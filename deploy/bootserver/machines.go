@@ -60,6 +60,9 @@ func (s *Server) Ramdisk(ctx context.Context, mac, from string) (boot.Ramdisk, e
 
 // Open returns the kernel or ramdisk of a node that boots an agent or a ramdisk instance.
 func (s *Server) Open(ctx context.Context, uuid string, part boot.Part, from string) (boot.File, error) {
+	if part == boot.Trust {
+		return s.openTrust()
+	}
 	store, err := s.Store()
 	if err != nil {
 		return boot.File{}, err

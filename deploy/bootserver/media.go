@@ -40,7 +40,7 @@ func (s *Server) isoSubject(n *node.Node) string {
 
 // ISOURL is the signed URL from which a node's BMC reads its CD. It ends in .iso and has no query, as some BMCs demand.
 func (s *Server) ISOURL(n *node.Node, bmcHost string) (string, error) {
-	base, err := s.bmcBaseURL(n, bmcHost)
+	base, err := s.bmcBaseURL(n, bmcHost, s.isoUsesTLS(n))
 	return base + "/media/" + s.sign(s.isoSubject(n), isoLifetime) + "/" + n.UUID + ".iso", err
 }
 
@@ -83,10 +83,14 @@ func (s *Server) template(ctx context.Context, n *node.Node, wait time.Duration)
 	if network {
 		name += " with network data"
 	}
+	trust := s.AgentTrust != nil && !n.BootsInstance()
+	if trust {
+		name += " with authorities"
+	}
 	return s.Cache.Build(ctx, image.Recipe{
 		Name: name, Inputs: inputs, Overhead: boot.TemplateOverhead,
 		Make: func(out, work string, in []string) error {
-			t := boot.Template{Kernel: in[0], Ramdisk: in[1], Bootloader: in[2], Network: network}
+			t := boot.Template{Kernel: in[0], Ramdisk: in[1], Bootloader: in[2], Network: network, Trust: trust}
 			if bios := in[3:]; len(bios) > 0 {
 				t.ISOLINUX, t.LDLinux = bios[0], bios[1]
 			}

@@ -26,7 +26,7 @@ func (c Config) Validate() error {
 	case len(c.ProxyDHCP) > 0 && len(c.URL) > boot.MaxProxyURL:
 		return fmt.Errorf("boot_url has %d characters: wanted %d at most for proxy-DHCP", len(c.URL), boot.MaxProxyURL)
 	}
-	return nil
+	return c.validateTLS()
 }
 
 // PXE is the TFTP and proxy-DHCP servers with their open ports.

@@ -75,7 +75,7 @@ func (s *Server) agentParams(n *node.Node, inspects bool) boot.Params {
 		api = strings.TrimSuffix(strings.TrimRight(api, "/"), "/v1") // the agent appends it
 		apis, callbacks = append(apis, api), append(callbacks, api+callback)
 	}
-	p := boot.Params{API: strings.Join(apis, ","), Append: s.appended(n, false)}
+	p := boot.Params{API: strings.Join(apis, ","), Append: s.appended(n, false), Trust: s.trust()}
 	if inspects {
 		p.Inspection, p.Append = strings.Join(callbacks, ","), p.Append+" "+s.InspectAppend
 	}

@@ -19,7 +19,7 @@ func (s *Server) removableSubject(n *node.Node) string { return "removable " + s
 
 // RemovableURL is the signed URL from which a node's BMC reads the agent's parameters as a USB drive or floppy disk.
 func (s *Server) RemovableURL(n *node.Node, bmcHost string) (string, error) {
-	base, err := s.bmcBaseURL(n, bmcHost)
+	base, err := s.bmcBaseURL(n, bmcHost, s.bmcUsesTLS(n))
 	return base + "/media/" + s.sign(s.removableSubject(n), isoLifetime) + "/removable/" + n.UUID + ".img", err
 }
 
@@ -36,6 +36,7 @@ func (s *Server) serveRemovable(w http.ResponseWriter, r *http.Request) {
 // RemovableImage returns the drive with the parameters of a node's agent.
 func (s *Server) RemovableImage(ctx context.Context, n *node.Node) (image.Image, error) {
 	params := s.params(n, n.Inspects())
+	params.Trust = nil // the agent reads no files from this drive
 	return s.Cache.Build(ctx, image.Recipe{
 		Name: fmt.Sprintf("agent parameters %x", sha256.Sum256(fmt.Appendf(nil, "%#v", params))), Overhead: boot.RemovableSize,
 		Make: func(out, _ string, _ []string) error { return boot.BuildRemovable(out, params) },

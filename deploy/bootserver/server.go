@@ -47,6 +47,10 @@ type Config struct {
 	BMCURL     string   `setting:"deploy.external_http_url"` // the boot server as BMCs reach it; "" = as machines do
 	TFTP       string   `setting:"tftp_listen"`              // "" = off
 	ProxyDHCP  []string `setting:"proxy_dhcp_interfaces"`    // none = off
+
+	TLS TLSConfig
+	// AgentTrust returns the current boot.TrustArchive of agent.api_ca_file; nil = ramdisks get none.
+	AgentTrust func() []byte
 }
 
 // Server serves what machines boot and install. Its fields do not change once it is in use.
@@ -57,6 +61,8 @@ type Server struct {
 	Keys   func() [][]byte                   // cluster keys, the one in use first
 	Cache  *image.Cache
 	Logger *slog.Logger
+
+	TLSAddr *net.TCPAddr // of the second listener; nil = none
 
 	Discovery bool // unknown machines boot the inspection ramdisk
 
@@ -83,7 +89,7 @@ const (
 // Handler answers below /boot/, /images/, /media/ and /firmware/.
 func (s *Server) Handler() http.Handler {
 	mux := http.NewServeMux()
-	mux.Handle("/boot/", boot.Handler{Machines: s, Keys: s.signingKeys, URL: s.URL, EFI: s.find(boot.IPXEForUEFI, ipxeFolder)})
+	mux.Handle("/boot/", s.byListener(boot.Handler{Machines: s, Keys: s.signingKeys, URL: s.URL, EFI: s.find(boot.IPXEForUEFI, ipxeFolder)}))
 	mux.HandleFunc("GET /images/{sum}/{signature}/{file}", s.serveImage)
 	mux.HandleFunc("GET /media/{signature}/{file}", s.serveISO)
 	mux.HandleFunc("GET /media/{signature}/removable/{file}", s.serveRemovable)
@@ -143,29 +149,35 @@ func unavailable(w http.ResponseWriter, err error) {
 }
 
 // bmcBaseURL is where a node's BMC finds the boot server.
-func (s *Server) bmcBaseURL(n *node.Node, bmcHost string) (string, error) {
+func (s *Server) bmcBaseURL(n *node.Node, bmcHost string, secure bool) (string, error) {
 	if base := cmp.Or(text(n.DriverInfo, "external_http_url"), s.BMCURL); base != "" {
 		return strings.TrimRight(base, "/"), nil
 	}
-	return s.baseURL(bmcHost)
+	return s.urlFor(bmcHost, secure)
 }
 
 // baseURL is where a host finds the boot server: boot_url, or else the address of this conductor that faces the host.
 func (s *Server) baseURL(host string) (string, error) {
-	switch {
-	case s.URL != "":
+	if s.URL != "" {
 		return strings.TrimRight(s.URL, "/"), nil
-	case !s.Addr.IP.IsUnspecified():
-		return "http://" + s.Addr.String(), nil
 	}
-	port := strconv.Itoa(s.Addr.Port)
+	own, err := ownAddress(s.Addr, host)
+	return "http://" + own, err
+}
+
+// ownAddress is where a host reaches one of this conductor's listeners.
+func ownAddress(listener *net.TCPAddr, host string) (string, error) {
+	if !listener.IP.IsUnspecified() {
+		return listener.String(), nil
+	}
+	port := strconv.Itoa(listener.Port)
 	route, err := net.DialTimeout("udp", net.JoinHostPort(host, port), 5*time.Second) // selects a source address and sends nothing
 	if err != nil {
 		return "", fmt.Errorf("the address at which %q reaches this conductor is unknown: %w; set boot_url", host, err)
 	}
 	defer route.Close()
 	own, _, err := net.SplitHostPort(route.LocalAddr().String())
-	return "http://" + net.JoinHostPort(own, port), err
+	return net.JoinHostPort(own, port), err
 }
 
 func text(m map[string]any, key string) string { s, _ := m[key].(string); return s }

@@ -114,7 +114,7 @@ func TestFirmwareIsServedOnlyWhileAStepNamesIt(t *testing.T) {
 func TestTheMostSpecificBaseURLIsGivenToABMC(t *testing.T) {
 	n := inUse()
 	r := newRig(t, n)
-	base := func() string { return r.signed(r.bmcBaseURL(n, "127.0.0.1")) }
+	base := func() string { return r.signed(r.bmcBaseURL(n, "127.0.0.1", false)) }
 	require.Equal(t, "http://127.0.0.1:6386", base())
 	r.URL = "http://machines/"
 	require.Equal(t, "http://machines", base())

@@ -96,6 +96,14 @@ var rules = []rule{
 			"api_tls_cert and api_tls_key go together: wanted both or neither"
 	},
 	func(c *Config) (bool, string) {
+		return (c.String("boot_tls_cert") == "") != (c.String("boot_tls_key") == ""),
+			"boot_tls_cert and boot_tls_key go together: wanted both or neither"
+	},
+	func(c *Config) (bool, string) {
+		return c.String("boot_tls_listen") != "" && c.String("boot_tls_cert") == "" && !c.HTTPS(),
+			"boot_tls_listen is set, but there is no certificate: wanted boot_tls_cert and boot_tls_key, or TLS on the API"
+	},
+	func(c *Config) (bool, string) {
 		return c.String("auth_strategy") == "http_basic" && c.String("htpasswd_file") == "",
 			"auth_strategy is http_basic, but htpasswd_file is not set: wanted a file of user:bcrypt lines"
 	},

@@ -91,7 +91,6 @@ var restrictions = []restriction{
 	{keys("keystone_authtoken.enforce_token_bind"), func(v string) bool { return v != "" && v != "permissive" && v != "disabled" }, nil, "token binding is not checked"},
 
 	{keys("agent.verify_ca"), isPath, nil, "an agent is trusted by the certificate in its first heartbeat, or else by the system's authorities"},
-	{keys("agent.api_ca_file"), isSet, nil, "no authority is put into ramdisks: build it into yours, and set ipa-cafile"},
 	{keys("agent.allow_md5_checksum"), isFalse, nil, "MD5 checksums are accepted"},
 	{keys("webserver_verify_ca oci.verify_ca"), isPath, nil, "servers are verified by the system's authorities: set SSL_CERT_FILE to choose others"},
 	{keys("disable_support_for_checksum_files"), isTrue, nil, "a checksum may be the URL of a file"},

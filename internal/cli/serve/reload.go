@@ -25,12 +25,29 @@ type reloader struct {
 	version string
 	log     *slog.Logger
 	level   *slog.LevelVar
-	certs   *settings.Watched[*tls.Certificate] // of the API; nil = no TLS
+	certs   map[string]*settings.Watched[*tls.Certificate] // of the listeners, by the prefix of their settings
 	started *config.Config
 	mu      sync.Mutex // guards current, which only reload writes
 	current *config.Config
 	take    func(conductor.Config) error
 	limit   func(time.Duration) // receives the current graceful_shutdown_timeout; may be nil
+}
+
+// follow makes a listener show the certificate whose files the latest reload has named, if it was started with files.
+func (r *reloader) follow(prefix string, listener *tls.Config) error {
+	file := r.started.String(prefix + "_cert")
+	if file == "" {
+		return nil
+	}
+	pair, err := settings.NewCertificate(prefix, file, r.started.String(prefix+"_key"))
+	if err != nil {
+		return err
+	}
+	if r.certs == nil {
+		r.certs = map[string]*settings.Watched[*tls.Certificate]{}
+	}
+	r.certs[prefix], listener.GetCertificate = pair, settings.GetCertificate(pair)
+	return nil
 }
 
 // reload reads all sources again. Nothing changes unless everything is valid.
@@ -47,8 +64,11 @@ func (r *reloader) reload() {
 		r.log.Error("reload: the old configuration stays in force", "error", ui.OneLine(err))
 		return
 	}
-	if r.certs != nil && next.String("api_tls_cert") != "" {
-		if err := r.certs.Use(next.String("api_tls_cert"), next.String("api_tls_key")); err != nil {
+	for prefix, pair := range r.certs {
+		if next.String(prefix+"_cert") == "" {
+			continue
+		}
+		if err := pair.Use(next.String(prefix+"_cert"), next.String(prefix+"_key")); err != nil {
 			r.log.Error("reload: the old certificate stays in force", "error", ui.OneLine(err))
 		}
 	}

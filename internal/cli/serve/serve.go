@@ -5,6 +5,7 @@ package serve
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -94,11 +95,10 @@ func serve(c *cobra.Command, env *cmdutil.Env) error {
 	if s.Bool("allow_join") {
 		cfg.Cluster.Inherited = re.given
 	}
-	if s.String("api_tls_cert") != "" {
-		if re.certs, err = settings.NewCertificate(s.String("api_tls_cert"), s.String("api_tls_key")); err != nil {
+	for prefix, listener := range map[string]*tls.Config{"api_tls": cfg.APITLS, "boot_tls": cfg.Boot.TLS.Own} {
+		if err := re.follow(prefix, listener); err != nil {
 			return cmdutil.Usage(err)
 		}
-		cfg.APITLS.GetCertificate = settings.GetCertificate(re.certs)
 	}
 	feed, hungry := context.WithCancel(context.Background())
 	defer hungry()

@@ -29,13 +29,13 @@ func issued(s *config.Config, r certs.Request) (func() *tls.Config, error) {
 	return func() *tls.Config { return f.get().TLS() }, nil
 }
 
-// issuedAPICertificate applies api_tls_auto. The certificate covers every name of the API that the settings mention.
+// issuedAPICertificate applies api_tls_auto. The certificate covers every name of the API and the boot server that the settings mention.
 func issuedAPICertificate(s *config.Config, c *conductor.Config) error {
 	if !s.IssuesAPICertificate() {
 		return nil
 	}
 	hosts := append(reachedAt(c.Cluster), c.Name, "localhost") // tls_ca requires gossip_listen, so Cluster is set
-	for _, address := range []string{OwnAPI(s), c.PublicEndpoint, s.String("agent_api_url")} {
+	for _, address := range []string{OwnAPI(s), c.PublicEndpoint, s.String("agent_api_url"), BootTLSURL(s)} {
 		if u, err := url.Parse(address); err == nil && u.Hostname() != "" && !slices.Contains(hosts, u.Hostname()) {
 			hosts = append(hosts, u.Hostname())
 		}

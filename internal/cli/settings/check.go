@@ -43,6 +43,7 @@ func InspectFiles(s *config.Config) []FileCheck {
 		}},
 		{"nats_htpasswd_file", users},
 		{"api_tls_cert", textfile.Unread},
+		{"boot_tls_cert", textfile.Unread},
 		{"tls_ca", textfile.Unread},
 		{"tls_cert", textfile.Unread},
 		{"trait_based_networking_config_file", func(file string) ([]textfile.Remark, error) { return nil, conductor.CheckNetworkTraits(file) }},
@@ -50,6 +51,7 @@ func InspectFiles(s *config.Config) []FileCheck {
 		{"glance.cafile", textfile.Unread},
 		{"neutron.cafile", textfile.Unread},
 		{"cinder.cafile", textfile.Unread},
+		{"agent.api_ca_file", textfile.Unread},
 		{"tftp_listen", func(string) ([]textfile.Remark, error) {
 			return nil, conductor.CheckBootPrograms(s.Strings("boot_folders"))
 		}},

@@ -27,7 +27,7 @@ func Conductor(s *config.Config, version string) (conductor.Config, error) {
 	if name := s.String("name"); name != "" {
 		c.Name = name
 	}
-	for _, part := range []func(*config.Config, *conductor.Config) error{policySettings, driverSettings, clusterSettings, fileSettings, issuedAPICertificate} {
+	for _, part := range []func(*config.Config, *conductor.Config) error{policySettings, driverSettings, clusterSettings, fileSettings, bootTLSSettings, issuedAPICertificate} {
 		if err := part(s, &c); err != nil {
 			return c, cmdutil.Usage(err)
 		}
@@ -105,7 +105,7 @@ func driverSettings(s *config.Config, c *conductor.Config) error {
 // fileSettings reads the certificate and the cluster key.
 func fileSettings(s *config.Config, c *conductor.Config) error {
 	if file := s.String("api_tls_cert"); file != "" {
-		pair, err := NewCertificate(file, s.String("api_tls_key"))
+		pair, err := NewCertificate("api_tls", file, s.String("api_tls_key"))
 		if err != nil {
 			return err
 		}

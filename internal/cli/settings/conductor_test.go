@@ -105,6 +105,8 @@ var elsewhereUsed = map[string]string{
 	"insecure": "judged by package config", "log_level": "logSettings", "log_format": "logSettings",
 	"tls_ca": "TestConductorsSpeakTLS of package test", "tls_cert": "the same", "tls_key": "the same",
 	"api_tls_cert": "TestFilesAreRead", "api_tls_key": "TestFilesAreRead", "cluster_key_file": "TestFilesAreRead",
+	"boot_tls_listen": "TestBootServerSpeaksTLS of package test", "boot_tls_url": "the same", "boot_tls_clients": "the same",
+	"boot_tls_cert": "the same", "boot_tls_key": "the same", "agent.api_ca_file": "the same",
 }
 
 // needs are the flags that an option makes no sense without.

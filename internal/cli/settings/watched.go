@@ -87,12 +87,15 @@ func stampOf(files []string) string {
 	return s
 }
 
-// NewCertificate loads the API's certificate and key from files.
-func NewCertificate(cert, key string) (*Watched[*tls.Certificate], error) {
-	return watch("the API's certificate", func(files []string) (*tls.Certificate, error) {
+// certificateNames describes a listener's certificate in the log, by the prefix of its settings.
+var certificateNames = map[string]string{"api_tls": "the API's certificate", "boot_tls": "the boot server's certificate"}
+
+// NewCertificate loads the certificate and key of the listener whose settings have a prefix: api_tls or boot_tls.
+func NewCertificate(prefix, cert, key string) (*Watched[*tls.Certificate], error) {
+	return watch(certificateNames[prefix], func(files []string) (*tls.Certificate, error) {
 		pair, err := textfile.KeyPair(files[0], files[1])
 		if err != nil {
-			return nil, fmt.Errorf("api_tls_cert %s and api_tls_key %s: wanted a certificate and its key in PEM: %w", files[0], files[1], err)
+			return nil, fmt.Errorf("%s_cert %s and %s_key %s: wanted a certificate and its key in PEM: %w", prefix, files[0], prefix, files[1], err)
 		}
 		return &pair, nil
 	}, cert, key)

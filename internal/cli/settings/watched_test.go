@@ -44,7 +44,7 @@ func TestCertificateFollowsItsFiles(t *testing.T) {
 	dir := t.TempDir()
 	cert, key := filepath.Join(dir, "c.pem"), filepath.Join(dir, "k.pem")
 	writePair(t, "one", cert, key)
-	c, err := NewCertificate(cert, key)
+	c, err := NewCertificate("api_tls", cert, key)
 	if err != nil {
 		t.Fatal(err)
 	}
