@@ -17,8 +17,11 @@ import (
 	"ferrite/internal/openstack"
 )
 
-// maxListed bounds a list. All are filtered by one node, network or name.
-const maxListed = 10000
+// These bound a list over all its pages. All lists are filtered by one node, network or name.
+const (
+	maxListed      = 10000
+	maxListedBytes = 4 << 20
+)
 
 // client reads from Neutron with the conductor's account.
 type client struct {
@@ -42,11 +45,12 @@ func list[T any](ctx context.Context, c *client, path string, filter url.Values)
 	name := strings.ReplaceAll(path, "-", "_")
 	call := openstack.Call{Method: http.MethodGet, Path: path, Query: filter}
 	var all []*T
+	size := 0
 	for range maxListed {
 		var answer map[string]json.RawMessage
 		err := c.service.Do(ctx, call, &answer)
 		if call.Query.Has("marker") && openstack.Status(err) == http.StatusNotFound { // the last one of the page before is gone
-			all, call.Query = nil, filter
+			all, size, call.Query = nil, 0, filter
 			continue
 		}
 		if err != nil {
@@ -57,7 +61,7 @@ func list[T any](ctx context.Context, c *client, path string, filter url.Values)
 			return nil, fmt.Errorf("the answer of Neutron to %s has no list of %s", call, name)
 		}
 		next := nextPage(answer[name+"_links"])
-		if all = append(all, page...); len(all) > maxListed {
+		if all, size = append(all, page...), size+len(answer[name]); len(all) > maxListed || size > maxListedBytes {
 			break
 		}
 		if len(page) == 0 || !next.Has("marker") {
@@ -70,7 +74,7 @@ func list[T any](ctx context.Context, c *client, path string, filter url.Values)
 			}
 		}
 	}
-	return nil, fmt.Errorf("the answer of Neutron to %s has more than %d %s: wanted its filter applied", call, maxListed, name)
+	return nil, fmt.Errorf("the answer of Neutron to %s has more than %d %s, or %d MiB: wanted its filter applied", call, maxListed, name, maxListedBytes>>20)
 }
 
 // nextPage returns the query of the link to the next page; nil = there is none.
