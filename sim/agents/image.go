@@ -164,6 +164,9 @@ func (p *process) download(info imageInfo) (Disk, error) {
 	if d.Type == "partition" {
 		d.RootUUID = uuid.NewString()
 	}
+	if lower := strings.ToLower(d.Image); !strings.HasPrefix(lower, "http://") && !strings.HasPrefix(lower, "https://") { // a real agent's library knows no other
+		return d, fmt.Errorf("image %s: no connection adapters were found for it", d.Image)
+	}
 	if !local(d.Image) {
 		return d, nil // assumed valid
 	}
