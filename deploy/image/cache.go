@@ -14,6 +14,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"ferrite/internal/imageserver"
+	"ferrite/internal/imageserver/registry"
 	"ferrite/internal/openstack/glance"
 	"ferrite/internal/urlhosts"
 )
@@ -28,6 +30,11 @@ type Config struct {
 	ProjectHosts []string `setting:"project_url_hosts"`
 
 	Formats []string `setting:"permitted_image_formats"` // of disk images; see Formats
+
+	MaxUnpacked int64 // bytes that a compressed image may hold; 0 = none is unpacked
+
+	Servers  *imageserver.Servers // nil = no login, and the system's authorities
+	Registry *registry.Client     // nil = none is read
 
 	KeepFree int64           // bytes of the disk that the cache never takes
 	Folders  []string        // file:// URLs must lie below one of these
@@ -87,7 +94,7 @@ func (e *entry) busy() bool { return e.job != nil && e.job.ended.IsZero() }
 
 // job fills or verifies an entry.
 type job struct {
-	source  string // URL
+	source  string // URL; see attemptName
 	done    chan struct{}
 	waiters int
 	unused  *time.Timer
@@ -105,7 +112,7 @@ func Open(cfg Config) (*Cache, error) {
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	c := &Cache{
 		cfg: cfg, entries: map[string]*entry{}, converting: make(chan struct{}, 1), streams: make(chan struct{}, max(cfg.Streams, 1)),
-		client: &http.Client{Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, DisableCompression: true, IdleConnTimeout: time.Minute}},
+		client: &http.Client{Transport: cfg.Servers.Transport(&http.Transport{Proxy: http.ProxyFromEnvironment, DisableCompression: true, IdleConnTimeout: time.Minute})},
 		timing: timing{stall: time.Minute, retry: time.Second, failed: 2 * time.Second, unused: 2 * time.Minute, trickle: 3 * time.Second, slow: 10 * time.Second},
 	}
 	c.versions.asked = map[string]*versionCheck{}

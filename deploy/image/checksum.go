@@ -20,14 +20,15 @@ import (
 
 // Source names a disk image.
 type Source struct {
-	URL string // http, https or file
+	URL string // http, https or file; see also FromGlance and FromRegistry
 	// Checksum is a hexadecimal MD5, SHA-256 or SHA-512, or the URL of a file of such sums. A file:// image may have none.
 	Checksum string
 	// Project stands for those who want the image. See place for what different ones share.
 	Project string
 
-	glance bool  // see FromGlance
-	size   int64 // of an image in Glance
+	glance        bool   // see FromGlance
+	layer, secret string // see FromRegistry
+	size          int64  // of an image in Glance or in a registry
 }
 
 // Validate says what is wrong with a source, without any IO.
@@ -36,6 +37,8 @@ func (s Source) Validate() error {
 	switch {
 	case s.glance:
 		return nil
+	case s.layer != "":
+		return s.validateLayer()
 	case err != nil:
 		return err
 	case s.Checksum == "" && u.Scheme == "file", Algorithm(s.Checksum) != "":
@@ -51,8 +54,8 @@ func (s Source) Validate() error {
 
 // names reports whether an entry holds this source, as far as can be told without IO.
 func (s Source) names(e *entry) bool {
-	if s.glance {
-		return e.key == s.glanceKey()
+	if key := s.fixedKey(); key != "" {
+		return e.key == key
 	}
 	if Algorithm(s.Checksum) != "" {
 		key := checksumKey(s.Checksum)
@@ -85,6 +88,8 @@ func (c *Cache) key(s Source) (string, error) {
 	switch err := s.Validate(); {
 	case err != nil:
 		return "", err
+	case s.layer != "":
+		return s.digestKey(), nil
 	case s.glance && Algorithm(s.Checksum) == "":
 		return s.glanceKey(), nil
 	case s.Checksum == "":

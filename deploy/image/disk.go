@@ -21,19 +21,22 @@ var errChecksum = errors.New("wrong checksum")
 // Check finds what it can without a download: a missing file, an unusable format, a lack of room.
 func (c *Cache) Check(s Source) (err error) {
 	defer func() { err = c.explain(s, err) }()
-	if s.glance {
-		return c.checkGlance(s)
-	}
 	key, err := c.key(s)
 	if err != nil {
 		return err
 	}
-	if key = c.place(s, key); c.holds(key) {
+	if key = c.place(s, key); c.held(key) != nil {
 		return nil
+	}
+	if s.fixedKey() != "" { // its service has told the size
+		return c.checkRoom(key, s.size)
 	}
 	p, err := c.probe(s.URL)
 	if err != nil {
 		return err
+	}
+	if c.Unpacks(p.head) { // its content shows only after the download
+		return c.checkRoom(key, 2*p.size)
 	}
 	format, err := Formats(c.cfg.Formats).detect(p.head)
 	if err == nil && format == QCOW2 {
@@ -60,10 +63,14 @@ func (c *Cache) checkRoom(key string, size int64) error {
 	return err
 }
 
-func (c *Cache) holds(key string) bool {
+// held returns the image of a complete entry, or nil.
+func (c *Cache) held(key string) *Image {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.entries[key] != nil && c.entries[key].image != nil
+	if e := c.entries[key]; e != nil {
+		return e.image
+	}
+	return nil
 }
 
 // Get returns a verified image, and downloads it if necessary. After wait it returns ErrPending and the download continues.
@@ -72,14 +79,14 @@ func (c *Cache) Get(ctx context.Context, s Source, wait time.Duration) (Image, e
 	if err != nil {
 		return Image{}, c.explain(s, err)
 	}
-	img, err := c.await(ctx, c.place(s, key), s.URL, wait, func(ctx context.Context, e *entry) (Image, error) {
+	img, err := c.await(ctx, c.place(s, key), s.attemptName(), wait, func(ctx context.Context, e *entry) (Image, error) {
 		c.mu.Lock()
 		e.project = s.Project
 		c.mu.Unlock()
 		resumed := diskUsage(e.path(partialFile)) > 0
-		img, err := c.fetch(ctx, e, s.URL, key)
+		img, err := c.fetch(ctx, e, s, key)
 		if resumed && errors.Is(err, errChecksum) { // the first part may be damaged, or from another server
-			return c.fetch(ctx, e, s.URL, key)
+			return c.fetch(ctx, e, s, key)
 		}
 		return img, err
 	})
@@ -101,16 +108,20 @@ func (c *Cache) explain(s Source, err error) error {
 	return fmt.Errorf("image %s: %w", redacted(s.URL), err)
 }
 
-// fetch downloads, verifies and converts an image.
-func (c *Cache) fetch(ctx context.Context, e *entry, source, key string) (Image, error) {
-	began, path := time.Now(), e.path(partialFile)
-	advice := "correct the checksum in instance_info, or replace the file"
+// fetch downloads, verifies, unpacks and converts an image.
+func (c *Cache) fetch(ctx context.Context, e *entry, s Source, key string) (Image, error) {
+	began, source, path := time.Now(), s.URL, e.path(partialFile)
+	const correct = "correct the checksum in instance_info, or replace the file"
+	advice := correct
 	var err error
 	if id, ok := c.glanceID(source); ok {
 		advice = "the data in Glance's store is damaged: upload the image again"
 		_, err = c.downloadGlance(ctx, e, id, path)
+	} else if s.layer != "" {
+		advice = "the layer in the registry is damaged: push the image again"
+		err = c.download(ctx, e, source, path, c.requestLayer(s))
 	} else {
-		err = c.download(ctx, e, source, path)
+		err = c.download(ctx, e, source, path, c.request)
 	}
 	if err != nil {
 		return Image{}, err
@@ -126,12 +137,19 @@ func (c *Cache) fetch(ctx context.Context, e *entry, source, key string) (Image,
 			c.wrote(e, -size)
 		}
 	}(img.Size)
-	if img.SHA256, err = verify(contextReader{ctx, f}, key, advice); err != nil {
+	img.SHA256, err = verify(contextReader{ctx, f}, key, advice)
+	if err == nil && s.layer != "" && s.Checksum != "" && checksumKey(s.Checksum) != key {
+		_, err = verify(contextReader{ctx, io.NewSectionReader(f, 0, img.Size)}, checksumKey(s.Checksum), correct)
+	}
+	if err != nil {
 		return img, fmt.Errorf("%d bytes read in %.1f s: %w", img.Size, time.Since(began).Seconds(), err)
 	}
 	head, err := io.ReadAll(io.NewSectionReader(f, 0, HeadSize))
 	if err != nil {
 		return img, err
+	}
+	if c.Unpacks(head) {
+		return c.unpack(ctx, e, io.NewSectionReader(f, 0, img.Size), Compression(head), img)
 	}
 	switch format, err := Formats(c.cfg.Formats).detect(head); {
 	case err != nil:

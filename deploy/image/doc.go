@@ -11,12 +11,13 @@
 //	img, err := cache.Get(ctx, src, time.Minute) // ErrPending: the download continues; call again
 //	cache.Serve(w, r, img)                       // raw bytes, with img.SHA256 as their checksum
 //
-// A qcow2 image is stored as gzip of its raw bytes. Build caches a file that is made from other files, such as an ISO template.
+// A qcow2 image is stored as gzip of its raw bytes, and so is one that comes compressed with gzip, xz, zstd or bzip2.
+// Build caches a file that is made from other files, such as an ISO template.
 //
 // # Concurrency
 //
 // A Cache is safe for concurrent use. Callers that want the same checksum share one download. Projects share
-// no image whose URL has a login or a signature, and no URL or checksum leads to an image from Glance.
+// no image whose URL has a login or a signature, and no URL or checksum leads to an image from Glance or a registry.
 //
 // # Failure
 //

@@ -26,17 +26,20 @@ type transfer struct {
 	file      *os.File
 	offset    int64 // bytes in the file
 	validator string
-	request   func(ctx context.Context, source string, header http.Header) (*response, error)
+	request   requester
 }
 
+// requester opens a file at its source.
+type requester func(ctx context.Context, source string, header http.Header) (*response, error)
+
 // download appends the rest of source to the file at path.
-func (c *Cache) download(ctx context.Context, e *entry, source, path string) error {
+func (c *Cache) download(ctx context.Context, e *entry, source, path string, request requester) error {
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
 	if err != nil {
 		return err
 	}
 	defer f.Close()
-	t := transfer{cache: c, entry: e, source: source, file: f, offset: diskUsage(path), request: c.request}
+	t := transfer{cache: c, entry: e, source: source, file: f, offset: diskUsage(path), request: request}
 	began, furthest := time.Now(), t.offset
 	for failures := 1; ; failures++ {
 		if err = t.attempt(ctx); err == nil {

@@ -23,14 +23,20 @@ const (
 	container = "it is a %s image: wanted raw or qcow2: run qemu-img convert on it"
 )
 
-// refused are formats that would pass for raw, and leave a machine that does not boot.
-var refused = []struct {
+// signature tells a format by its first bytes.
+type signature struct {
 	offset               int
 	magic, name, message string
-}{
+}
+
+// refused are formats that would pass for raw, and leave a machine that does not boot. The cache unpacks those that have decoders.
+var refused = []signature{
 	{0, "\x1f\x8b", "gzip", packedBy},
 	{0, "\xfd7zXZ", "xz", packedBy},
 	{0, "\x28\xb5\x2f\xfd", "zstd", packedBy},
+	{1, "\x2a\x4d\x18", "zstd", packedBy}, // a skippable frame, with which pzstd begins
+	{0, "\x04\x22\x4d\x18", "lz4", packedBy},
+	{0, "7z\xbc\xaf\x27\x1c", "7z", packedBy},
 	{0, "BZh", "bzip2", packedBy},
 	{0, "PK\x03\x04", "zip", packedBy},
 	{257, "ustar", "tar", packedBy},
@@ -53,10 +59,17 @@ func Format(head []byte) (string, error) {
 	case bytes.HasPrefix(text, []byte("<!doctype")), bytes.HasPrefix(text, []byte("<html")):
 		return "", errors.New("it is a web page: wanted a raw or qcow2 image")
 	}
-	for _, f := range refused {
-		if len(head) > f.offset && bytes.HasPrefix(head[f.offset:], []byte(f.magic)) {
-			return "", fmt.Errorf(f.message, f.name)
-		}
+	if f, ok := recognize(head); ok {
+		return "", fmt.Errorf(f.message, f.name)
 	}
 	return Raw, nil
+}
+
+func recognize(head []byte) (signature, bool) {
+	for _, f := range refused {
+		if len(head) > f.offset && bytes.HasPrefix(head[f.offset:], []byte(f.magic)) {
+			return f, true
+		}
+	}
+	return signature{}, false
 }

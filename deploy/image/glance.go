@@ -58,15 +58,6 @@ func (c *Cache) activeImage(ctx context.Context, id string) (glance.Image, error
 	return img, img.Usable()
 }
 
-// checkGlance is Check by what Glance has said about the image.
-func (c *Cache) checkGlance(s Source) error {
-	key := s.glanceKey()
-	if c.holds(key) {
-		return nil
-	}
-	return c.checkRoom(key, s.size)
-}
-
 // downloadGlance is download for a Glance image, whose checksum it returns. It keeps trying until there has been no progress for
 // glance.retry_timeout.
 func (c *Cache) downloadGlance(ctx context.Context, e *entry, id, path string) (string, error) {
@@ -149,7 +140,7 @@ func (c *Cache) glanceFile(ctx context.Context, id string, wait time.Duration) (
 func (c *Cache) downloadInput(ctx context.Context, e *entry, source, path string) error {
 	id, ok := c.glanceID(source)
 	if !ok {
-		return c.download(ctx, e, source, path)
+		return c.download(ctx, e, source, path, c.request)
 	}
 	img, err := c.glanceFile(ctx, id, math.MaxInt64)
 	if err != nil {

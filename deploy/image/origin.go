@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"ferrite/internal/confined"
+	"ferrite/internal/imageserver/registry"
 	"ferrite/internal/openstack"
 	"ferrite/internal/redact"
 	"ferrite/internal/urlhosts"
@@ -26,7 +27,9 @@ const probeTimeout = 10 * time.Second
 // transient marks an error that another attempt may not have.
 type transient struct{ error }
 
-func isTransient(err error) bool { return errors.As(err, &transient{}) || openstack.Temporary(err) }
+func isTransient(err error) bool {
+	return errors.As(err, &transient{}) || openstack.Temporary(err) || registry.Temporary(err)
+}
 
 // errRange says that the server's file ends before the requested offset.
 var errRange = errors.New("the file is empty or shorter than before")

@@ -69,6 +69,9 @@ func (f Formats) ForAgent(head []byte, declared string) (string, error) {
 	if declared == undeclared {
 		declared = ""
 	}
+	if name := Compression(head); name != "" {
+		return "", fmt.Errorf("it is packed by %s, which only the conductors unpack: set image_download_source to local, with boot_listen on each conductor, or unpack it on its server", name)
+	}
 	found, err := f.detect(head)
 	if other := otherContainer(head); other != "" && f.Check(other) == nil { // the agent's qemu-img reads more than the cache
 		found, err = other, nil
@@ -88,17 +91,15 @@ func (f Formats) ForAgent(head []byte, declared string) (string, error) {
 
 // otherContainer names the format of a disk image that is neither raw nor qcow2; "" = it is no such image.
 func otherContainer(head []byte) string {
-	for _, r := range refused {
-		if r.message == container && len(head) > r.offset && bytes.HasPrefix(head[r.offset:], []byte(r.magic)) {
-			return strings.ToLower(r.name)
-		}
+	if f, ok := recognize(head); ok && f.message == container {
+		return strings.ToLower(f.name)
 	}
 	return ""
 }
 
-// checkCached refuses an image that came into the cache while its format was permitted. Only qcow2 images are packed.
+// checkCached refuses an image that came into the cache while its format was permitted.
 func (f Formats) checkCached(img Image) error {
-	if img.Packed {
+	if img.Packed && img.Unpacked != Raw {
 		return f.Check(QCOW2)
 	}
 	return f.Check(gpt)

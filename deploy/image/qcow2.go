@@ -140,14 +140,28 @@ func copyQCOW2(ctx context.Context, to io.Writer, from io.ReaderAt, fileSize int
 	return size, ctx.Err()
 }
 
-// convert stores a downloaded qcow2 image as gzip of its raw bytes: zeros vanish, and the agent streams it to disk.
-func (c *Cache) convert(ctx context.Context, e *entry, from io.ReaderAt, img Image) (Image, error) {
+// awaitConversion waits until no other image is being converted or unpacked.
+func (c *Cache) awaitConversion(ctx context.Context) (release func(), _ error) {
 	select {
 	case c.converting <- struct{}{}:
-		defer func() { <-c.converting }()
+		return func() { <-c.converting }, nil
 	case <-ctx.Done():
-		return img, ctx.Err()
+		return nil, ctx.Err()
 	}
+}
+
+// convert stores the disk of a downloaded qcow2 image.
+func (c *Cache) convert(ctx context.Context, e *entry, from io.ReaderAt, img Image) (Image, error) {
+	release, err := c.awaitConversion(ctx)
+	if err != nil {
+		return img, err
+	}
+	defer release()
+	return c.storePacked(e, img, func(to io.Writer) (int64, error) { return copyQCOW2(ctx, to, from, img.Size) })
+}
+
+// storePacked stores the raw bytes of a disk as gzip: zeros vanish, and the agent streams it to disk.
+func (c *Cache) storePacked(e *entry, img Image, writeDisk func(io.Writer) (int64, error)) (Image, error) {
 	f, err := os.Create(e.path(imageFile))
 	if err != nil {
 		return img, err
@@ -158,7 +172,7 @@ func (c *Cache) convert(ctx context.Context, e *entry, from io.ReaderAt, img Ima
 	if err != nil {
 		return img, err
 	}
-	if img.Size, err = copyQCOW2(ctx, io.MultiWriter(packer, sum), from, img.Size); err != nil {
+	if img.Size, err = writeDisk(io.MultiWriter(packer, sum)); err != nil {
 		return img, err
 	}
 	img.Packed, img.SHA256 = true, hex.EncodeToString(sum.Sum(nil))

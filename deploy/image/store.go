@@ -26,6 +26,8 @@ type Image struct {
 	SHA256 string `json:"sha256,omitempty"` // of the raw bytes; "" for what Build made
 	Packed bool   `json:"packed"`           // the file is gzip of the raw bytes
 	CRC    uint32 `json:"crc32"`            // of the file, to find damage
+
+	Unpacked string `json:"unpacked,omitempty"` // the format inside a compressed source; "" = the source was not compressed
 }
 
 // The files of an entry. The description is written last and marks the entry as complete.
@@ -33,6 +35,9 @@ const (
 	partialFile = "download"
 	imageFile   = "image"
 	infoFile    = "image.json"
+	// unpackedInfoFile describes an image whose source is compressed. Version da067ff must not find it complete: it would go on with a
+	// deployment, and might give the source to an agent.
+	unpackedInfoFile = "unpacked.json"
 )
 
 // keyPattern matches the folders of the cache. Other files in its directory are never touched.
@@ -73,8 +78,10 @@ func (c *Cache) load() error {
 			e.used = info.ModTime()
 		}
 		img := Image{Path: e.path(imageFile)}
-		if text, err := os.ReadFile(e.path(infoFile)); err == nil && json.Unmarshal(text, &img) == nil {
-			e.image = &img
+		for _, name := range []string{infoFile, unpackedInfoFile} {
+			if text, err := os.ReadFile(e.path(name)); err == nil && json.Unmarshal(text, &img) == nil {
+				e.image = &img
+			}
 		}
 	}
 	return err
@@ -114,7 +121,11 @@ func (c *Cache) complete(ctx context.Context, e *entry, stored *Image, fill fill
 		return img, modified, err
 	}
 	c.cfg.Logger.Info("an image is cached", "source", img.Source, "file", img.Path, "raw_bytes", img.Size, "took", time.Since(began).Round(time.Millisecond))
-	return img, modified, os.WriteFile(e.path(infoFile), text, 0o600)
+	name := infoFile
+	if img.Unpacked != "" {
+		name = unpackedInfoFile
+	}
+	return img, modified, os.WriteFile(e.path(name), text, 0o600)
 }
 
 // reset leaves an entry's folder with nothing but a partial download.

@@ -28,7 +28,7 @@ var (
 	hostName = regexp.MustCompile(`^(\*\.)?[\w-]+(\.[\w-]+)*$`)
 	scheme   = regexp.MustCompile(`^[a-zA-Z][a-zA-Z0-9+.-]*://`)
 
-	defaultPorts = map[string]string{"http": "80", "https": "443"}
+	defaultPorts = map[string]string{"http": "80", "https": "443", "oci": "443"}
 )
 
 // Validate names the first entry that could match no URL.
