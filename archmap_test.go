@@ -14,7 +14,7 @@ type place struct {
 // contracts: a caller that uses a contract must not know its implementation.
 var (
 	rules     = []string{"node", "inventory"}
-	contracts = append([]string{"bmc", "command", "console/stream", "deploy/agent", "httpapi/wire", "internal/keystone", "internal/openstack", "internal/openstack/glance", "notify", "persistence", "policy", "selector"}, rules...)
+	contracts = append([]string{"bmc", "command", "console/stream", "deploy/agent", "httpapi/wire", "internal/imageserver", "internal/imageserver/registry", "internal/keystone", "internal/openstack", "internal/openstack/glance", "notify", "persistence", "policy", "selector"}, rules...)
 	parts     = append([]string{
 		"actors",
 		"bulk",
@@ -42,6 +42,9 @@ var house = map[string]place{
 	"inventory": {0, []string{"node"}, "the rules of what hangs on a node; it speaks node's words"},
 	"policy":    {0, nil, "who may do what: roles and projects, without HTTP or Keystone"},
 
+	"internal/imageserver":          {0, nil, "the authorities and the login for servers of images; it knows no nodes"},
+	"internal/imageserver/registry": {0, []string{"internal/imageserver"}, "disk images in OCI registries; it knows no nodes"},
+
 	"internal/openstack":        {0, nil, "sign-in, catalog and retries for any service of a cloud; it knows no nodes"},
 	"internal/keystone":         {1, []string{"internal/openstack"}, "the tokens of the API's callers, with their caches and access rules"},
 	"internal/openstack/glance": {0, []string{"internal/openstack"}, "images by ID, and who may use them; it knows no nodes"},
@@ -66,7 +69,7 @@ var house = map[string]place{
 	"console/stream":         {1, nil, "what hubs, the API and the client exchange about a console"},
 	"deploy/agent":           {1, nil, "speaks to a machine's ramdisk by address and token; what is said of which node is for its users to know"},
 	"deploy/boot":            {1, nil, "texts for firmware, made from data; whose machine it is comes by an interface"},
-	"deploy/image":           {1, []string{"internal/openstack", "internal/openstack/glance"}, "files by URL and checksum; it knows no nodes"},
+	"deploy/image":           {1, []string{"internal/imageserver", "internal/imageserver/registry", "internal/openstack", "internal/openstack/glance"}, "files by URL and checksum; it knows no nodes"},
 	"deploy/configdrive":     {1, nil, "bytes for an instance, made from what its user gave"},
 	"deploy/webhook":         {1, nil, "one HTTP request from the arguments of a rule"},
 	"deploy/inspect":         {2, append([]string{"httpapi/wire"}, rules...), "inventory to changes, without IO; rules name fields as the API does"},
@@ -177,6 +180,7 @@ var fences = []fence{
 	{"github.com/nats-io", []string{"notify", "notify/embedded"}, "a notification is bytes in the log to all others"},
 	{"github.com/valyala/fasthttp", []string{"httpapi", "httpapi/internal/auth", "httpapi/internal/limits", "httpapi/internal/socket", "httpapi/internal/watch"}, "its requests are reused after the handler returns: nobody else may hold one"},
 	{"github.com/fasthttp", []string{"httpapi"}, "its requests are reused after the handler returns: nobody else may hold one"},
+	{"oras.land/oras-go", []string{"internal/imageserver/registry"}, "its errors may quote a login, and its default client knows none of the site's settings"},
 	{"github.com/gophercloud/gophercloud", []string{"internal/openstack"}, "it signs in; its own calls would repeat a write after a 401 without a check of the permit"},
 	{"github.com/stmcginnis/gofish", []string{"bench"}, "a contender and a referee, not our client (docs/adr/0030)"},
 	{"github.com/spf13/cobra", []string{"cmd/ferrite", "internal/cli/*", "internal/cli/batch", "internal/cli/cmdutil", "internal/cli/settings"}, "libraries do not parse command lines"},
