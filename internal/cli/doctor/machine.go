@@ -38,6 +38,7 @@ func (e *examination) machine() {
 	e.add(doctor.Folder(e.cfg.DataDir, e.cfg.MinFree, e.probe)...)
 	e.secretFiles()
 	e.certificates()
+	e.bootTLS()
 	e.add(doctor.Clock()...)
 	e.add(doctor.Limits(e.limits())...)
 	e.ports()
@@ -114,7 +115,7 @@ func hasState(dir string) bool {
 
 // ports checks which processes hold the conductor's ports.
 func (e *examination) ports() {
-	list := [][2]string{{"api_listen", e.cfg.APIListen}, {"pprof_listen", e.cfg.PprofListen}}
+	list := [][2]string{{"api_listen", e.cfg.APIListen}, {"pprof_listen", e.cfg.PprofListen}, {"boot_tls_listen", e.cfg.Boot.TLS.Listen}}
 	if e.cfg.NATSURL == "" {
 		list = append(list, [2]string{"nats_listen", e.cfg.NATSListen})
 	}

@@ -33,6 +33,7 @@ func (e *examination) certificates() {
 	}
 	for _, x := range []struct{ setting, listen string }{
 		{"api_tls_cert", e.settings.String("api_listen")},
+		{"boot_tls_cert", e.settings.String("boot_tls_listen")},
 		{"tls_cert", cmp.Or(e.settings.String("raft_listen"), beside(e.settings.String("gossip_listen"), settings.PortRaft))},
 	} {
 		file := e.settings.String(x.setting)
