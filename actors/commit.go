@@ -190,6 +190,7 @@ func (a *nodeActor) accepted(c actor.Context, p *pending, rev node.Rev) {
 	a.logSharing(a.n, n)
 	a.logGuard(a.n, n, p.c)
 	a.logSkippedWork(a.n, n)
+	a.collectLogs(n, p)
 	a.take(n)
 	if n.Intent != nil {
 		a.f.permits.Grant(n, p.stamp)

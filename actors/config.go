@@ -36,6 +36,8 @@ type Config struct {
 	Glance bool
 	// Lines holds the serial lines; nil = consoles carry no bytes.
 	Lines Lines
+	// Logs fetches the logs of ramdisks; nil = none are kept.
+	Logs RamdiskLogs
 	// Machines reports which nodes share a machine; nil = none do.
 	Machines Machines
 	// Inspector processes inventories; nil = none is stored. Webhook runs the api-call actions of its rules.

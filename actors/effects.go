@@ -33,6 +33,10 @@ func (f *Fleet) run(self *actor.PID, n *node.Node, e node.Effect) {
 			f.settled(o)
 			return
 		}
+		if !f.awaitLogs(n, e) {
+			f.settled(o)
+			return
+		}
 		refusal, finished := f.switchRelatedNodes(n, e)
 		if !finished {
 			f.settled(o)

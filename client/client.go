@@ -234,6 +234,10 @@ func (c *Client) once(ctx context.Context, method, path string, body []byte, out
 	case out == nil:
 		return nil
 	}
+	if raw, ok := out.(*rawAnswer); ok {
+		*raw = b
+		return nil
+	}
 	if err := json.Unmarshal(b, out); err != nil {
 		return fmt.Errorf("%s %s: wanted JSON, found %q: %w", method, path, clip(string(b)), err)
 	}

@@ -181,7 +181,11 @@ func (ag *Agent) ask(ctx context.Context, op, method, path string, query url.Val
 	}
 	defer res.Body.Close()
 	most := ag.agents.cfg.Largest
-	data, err := io.ReadAll(io.LimitReader(&driveFilter{from: res.Body}, most+1))
+	answer := &driveFilter{from: res.Body}
+	if method == http.MethodGet && path == "/v1/commands/" { // the list repeats every archive of logs that the agent has sent
+		answer = &driveFilter{from: answer, key: logsKey}
+	}
+	data, err := io.ReadAll(io.LimitReader(answer, most+1))
 	switch {
 	case err != nil:
 		return fail(Gone, "", cause(err))

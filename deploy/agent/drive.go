@@ -5,6 +5,7 @@ package agent
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"io"
 	"maps"
@@ -75,21 +76,26 @@ func (c checkpoint) Read([]byte) (int, error) {
 	return 0, io.EOF
 }
 
-const driveKey = "configdrive"
+const (
+	driveKey = "configdrive"
+	logsKey  = "system_logs"
+)
 
 // driveFilter reads JSON, and empties each string, object or list that is the value of a member "configdrive". An agent repeats the
 // arguments of its steps in every answer, and nobody needs those megabytes.
 type driveFilter struct {
 	from io.Reader
+	key  string // another member to empty; "" = driveKey
 
 	inString, escaped bool
-	matched           int  // bytes of driveKey that the last string has begun with; -1 = it is another
+	matched           int  // bytes of key that the last string has begun with; -1 = it is another
 	isValue           bool // the next value is a drive
 	dropping          bool
 	depth             int // of the brackets that are open in the dropped value
 }
 
 func (f *driveFilter) Read(p []byte) (kept int, err error) {
+	f.key = cmp.Or(f.key, driveKey)
 	for n := 0; kept == 0 && err == nil && len(p) > 0; {
 		n, err = f.from.Read(p)
 		for _, c := range p[:n] {
@@ -123,7 +129,7 @@ func (f *driveFilter) keeps(c byte) bool {
 			f.dropping = f.depth > 0
 		}
 	}
-	f.isValue, f.matched = c == ':' && f.matched == len(driveKey), 0
+	f.isValue, f.matched = c == ':' && f.matched == len(f.key), 0
 	return !f.dropping
 }
 
@@ -133,7 +139,7 @@ func (f *driveFilter) keepsInString(c byte) bool {
 		return !f.dropping
 	}
 	f.escaped = c == '\\' && !f.escaped
-	if !f.dropping && f.matched >= 0 && f.matched < len(driveKey) && driveKey[f.matched] == c {
+	if !f.dropping && f.matched >= 0 && f.matched < len(f.key) && f.key[f.matched] == c {
 		f.matched++
 	} else {
 		f.matched = -1

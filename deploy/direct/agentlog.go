@@ -6,6 +6,7 @@ package direct
 import (
 	"archive/tar"
 	"bufio"
+	"cmp"
 	"compress/gzip"
 	"context"
 	"encoding/base64"
@@ -31,21 +32,39 @@ const (
 	logLineWidth = 240
 )
 
-// collectLogs fetches the agent's archive of logs in base64; "" = it gives none, or is late. The command changes nothing, so it needs no permit.
-func collectLogs(ctx context.Context, a *agent.Agent) (archive string, late bool) {
-	ctx, cancel := context.WithTimeout(ctx, logsWait)
-	defer cancel()
-	said, err := tell(ctx, a, "log.collect_system_logs", map[string]any{})
+var errLogsLate = errors.New("the agent took too long to send its logs")
+
+// LogFetcher returns a function that asks a node's agent for its archive of logs, in base64.
+func (c Config) LogFetcher() func(context.Context, *node.Node) (string, error) {
+	r := newRunner(c)
+	return func(ctx context.Context, n *node.Node) (string, error) {
+		a, err := r.at(n)
+		if err != nil {
+			return "", err
+		}
+		return collectLogs(ctx, a, time.Time{}) // no retries: an agent that is busy or gone may stay so for long
+	}
+}
+
+// collectLogs fetches the agent's archive of logs in base64. The command changes nothing, so it needs no permit.
+func collectLogs(ctx context.Context, a *agent.Agent, retryUntil time.Time) (string, error) {
+	said, err := tellUntil(ctx, a, nil, retryUntil, "log.collect_system_logs", map[string]any{})
 	if err == nil && !said.Ended() {
 		said, err = a.Wait(ctx, said.ID)
+	}
+	if err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		return "", errLogsLate
+	}
+	if err = cmp.Or(err, said.Err()); err != nil {
+		return "", err
 	}
 	var result struct {
 		Logs string `json:"system_logs"`
 	}
-	if err != nil || json.Unmarshal(said.Result, &result) != nil {
-		return "", errors.Is(ctx.Err(), context.DeadlineExceeded)
+	if json.Unmarshal(said.Result, &result) != nil || result.Logs == "" {
+		return "", errors.New("the agent's answer has no logs")
 	}
-	return result.Logs, false
+	return result.Logs, nil
 }
 
 // logTail finds the agent's log in the archive: "journal" in a ramdisk with systemd, else a file of its own.

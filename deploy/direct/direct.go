@@ -29,6 +29,9 @@ type Config struct {
 	// Drives reads the config drives that lie outside their nodes' records.
 	Drives DriveReader
 
+	// StepFailed gets the archive of logs that was fetched after a failed step, or why there is none. It may be nil.
+	StepFailed func(n *node.Node, archive string, problem error)
+
 	// ProjectHosts are the hosts that a request may be redirected to once it has begun at one of them.
 	ProjectHosts []string `setting:"project_url_hosts"`
 

@@ -42,10 +42,15 @@ func (r *runner) explained(ctx context.Context, a *agent.Agent, n *node.Node, c 
 		}
 	}
 	text := err.Error() + " (" + facts + ")"
-	logs, late := collectLogs(ctx, a)
+	soon, cancel := context.WithTimeout(ctx, logsWait)
+	defer cancel()
+	logs, problem := collectLogs(soon, a, time.Now().Add(logsWait))
+	if r.cfg.StepFailed != nil && ctx.Err() == nil {
+		r.cfg.StepFailed(n, logs, problem)
+	}
 	if lines := logTail(logs); len(lines) > 0 {
 		text += ". The agent's log ends with: " + strings.Join(lines, " | ")
-	} else if late {
+	} else if errors.Is(problem, errLogsLate) {
 		text += ". The agent took too long to send its log: read it on the machine's console"
 	}
 	if token := str(n.DriverInternalInfo, "agent_secret_token"); token != "" {

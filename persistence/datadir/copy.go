@@ -16,6 +16,9 @@ import (
 // Images is the default folder of the image cache. It is large and holds no state, so Copy leaves it out.
 const Images = "images"
 
+// RamdiskLogs is the folder of the ramdisks' logs. Copy leaves it out, too.
+const RamdiskLogs = "ramdisk-logs"
+
 // Copy copies the files of a folder without its holes: both log and badger reserve much more than they use.
 func Copy(from, to string) error {
 	return filepath.WalkDir(from, func(path string, e fs.DirEntry, err error) error {
@@ -27,7 +30,7 @@ func Copy(from, to string) error {
 			return err
 		}
 		target := filepath.Join(to, rel)
-		if e.IsDir() && rel == Images {
+		if e.IsDir() && (rel == Images || rel == RamdiskLogs) {
 			return fs.SkipDir
 		}
 		if e.IsDir() {

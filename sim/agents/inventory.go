@@ -19,7 +19,9 @@ func (p *process) inspect() {
 	if where == "" {
 		return
 	}
-	body, err := json.Marshal(p.inventory())
+	report := p.inventory()
+	report["logs"] = p.logs()
+	body, err := json.Marshal(report)
 	for try := 0; err == nil && try < 5 && p.alive(); try++ {
 		var status int
 		var data []byte

@@ -4,12 +4,7 @@
 package agents
 
 import (
-	"archive/tar"
-	"bytes"
-	"compress/gzip"
-	"encoding/base64"
 	"encoding/json"
-	"fmt"
 	"strings"
 )
 
@@ -143,25 +138,6 @@ func writeBootloader(p *process, f fields) (any, *failure) {
 	}
 	d.Bootloader = true
 	return nil, nil
-}
-
-// collectLogs packs a journal with a line for each command of this boot.
-func collectLogs(p *process, _ fields) (any, *failure) {
-	var journal, b bytes.Buffer
-	p.m.mu.Lock()
-	for _, c := range p.commands {
-		fmt.Fprintf(&journal, "INFO command %s: %s\n", c.name, c.status)
-		if c.err != nil {
-			fmt.Fprintf(&journal, "ERROR %s: %s\n", c.err.Type, c.err.Message)
-		}
-	}
-	p.m.mu.Unlock()
-	z := gzip.NewWriter(&b)
-	files := tar.NewWriter(z)
-	_ = files.WriteHeader(&tar.Header{Name: "journal", Mode: 0o644, Size: int64(journal.Len())}) // writes to memory cannot fail
-	_, _ = journal.WriteTo(files)
-	_, _ = files.Close(), z.Close()
-	return map[string]string{"system_logs": base64.StdEncoding.EncodeToString(b.Bytes())}, nil
 }
 
 func setPassword(p *process, f fields) (any, *failure) {
