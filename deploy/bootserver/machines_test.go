@@ -58,6 +58,8 @@ func TestWithoutALeaderAMachineAsksAgain(t *testing.T) {
 
 func TestAnUnknownMachineBootsOnlyTheRamdiskOfTheSettings(t *testing.T) {
 	const stranger = "00:11:22:33:44:66"
+	arrived := waiting(node.InspectWait, "")
+	arrived.Paused.Seen.Stage = node.BootScript
 	for name, row := range map[string]struct {
 		n                      *node.Node
 		port, discovery, boots bool
@@ -65,12 +67,16 @@ func TestAnUnknownMachineBootsOnlyTheRamdiskOfTheSettings(t *testing.T) {
 		"as a rule":                   {waiting(node.CleanWait, ""), false, false, false},
 		"with discovery":              {inUse(), true, true, true},
 		"inspection without ports":    {waiting(node.InspectWait, ""), false, false, true},
-		"inspection with a port":      {waiting(node.InspectWait, ""), true, false, false},
+		"no port has asked yet":       {waiting(node.InspectWait, ""), true, false, true},
+		"a port has asked":            {arrived, true, false, false},
+		"switched off by the setting": {waiting(node.InspectWait, ""), false, false, false},
+		"cleaning, no port has asked": {waiting(node.CleanWait, ""), true, false, false},
 		"inspection by virtual media": {waiting(node.InspectWait, "token"), false, false, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			row.n.DriverInfo = map[string]any{"kernel_append_params": "private"}
 			r := newRig(t, row.n)
+			r.UnknownCards = name != "switched off by the setting"
 			if r.Discovery = row.discovery; !row.port {
 				r.store.port = nil
 			}

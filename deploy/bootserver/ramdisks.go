@@ -21,25 +21,26 @@ const unknownMachine = "unknown"
 // and parameters: the machine may be anybody's.
 func (s *Server) standIn() *node.Node {
 	blank := &node.Node{}
-	if !s.Discovery && !s.seeksPorts() {
+	if !s.Discovery && (!s.UnknownCards || !s.seeksMachine()) {
 		return nil
 	}
 	if kernel, ramdisk := s.BootFiles(blank); kernel == "" || ramdisk == "" {
-		s.Logger.Warn("a node without ports is being inspected, but unknown machines boot only the ramdisk of the settings: set deploy_kernel and deploy_ramdisk there, or create a port")
+		s.Logger.Warn("a machine is awaited for its inspection, but unknown cards boot only the ramdisk of the settings: set deploy_kernel and deploy_ramdisk there, or create a port for the card that boots")
 		return nil
 	}
 	return blank
 }
 
-// seeksPorts reports whether a node without ports waits for the inventory of a machine that boots from the network.
-func (s *Server) seeksPorts() (found bool) {
+// seeksMachine reports whether a node waits for the inventory of a machine that boots from the network, and that machine may be behind
+// an unknown card: the node has no port, or none of its ports has asked what to boot since the machine was switched on.
+func (s *Server) seeksMachine() (found bool) {
 	store, err := s.Store()
 	if err != nil {
 		return false
 	}
 	store.Nodes(nil, func(n *node.Node) bool {
 		found = n.Inspects() && n.BootsAgent() && !cmp.Or(n.Paused, n.Intent).Media &&
-			!slices.ContainsFunc(persistence.Of[inventory.Port](store, n.UUID), (*inventory.Port).Identifying)
+			(n.Awaits(node.BootScript) || !slices.ContainsFunc(persistence.Of[inventory.Port](store, n.UUID), (*inventory.Port).Identifying))
 		return !found
 	})
 	return found

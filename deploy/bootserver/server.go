@@ -39,6 +39,7 @@ type Config struct {
 	SecretVolumeURLs bool `setting:"dhcp.secret_volume_urls"` // a node's boot.SecretKey is demanded
 
 	InspectAppend string `setting:"inspector.extra_kernel_params"` // added for inspection
+	UnknownCards  bool   `setting:"inspector.boot_unknown_cards"`  // see seeksMachine
 	RedfishAppend string `setting:"redfish.kernel_append_params"`  // replaces Append for virtual media and HTTPS boot; "" = it does not
 
 	DefaultBootMode string `setting:"deploy.default_boot_mode"` // of nodes that name none, and whose BMC reports none
