@@ -6,6 +6,7 @@ package actors
 import (
 	"cmp"
 	"context"
+	"strings"
 
 	"ferrite/bmc"
 	"ferrite/node"
@@ -14,7 +15,8 @@ import (
 // Validate says of each interface whether it could work (GET validate). It never talks to a BMC.
 func (f *Fleet) Validate(n *node.Node) map[string]node.Validity {
 	n, unreadable := f.withSmallDrive(n)
-	x := f.facts(n, node.SetProvision{}) // also check the requirements of a deployment
+	x := f.facts(n, node.SetProvision{Verb: "active"})
+	refusal := node.DeployRefusal(node.Env{Now: f.cfg.Clock().UTC(), Policy: f.policy(), Facts: x}, n)
 	x.ImageInvalid = cmp.Or(x.ImageInvalid, text(unreadable))
 	boots := f.BootsAgents(n)
 	n = f.Detected(n)
@@ -30,6 +32,14 @@ func (f *Fleet) Validate(n *node.Node) map[string]node.Validity {
 	}
 	if why := f.live.Load().Policy.Undetectable(n); why != "" {
 		out["deploy"] = node.Validity{Reason: why}
+	}
+	for _, v := range out {
+		if !v.OK && strings.Contains(refusal, v.Reason) { // the interface that it concerns reports it
+			refusal = ""
+		}
+	}
+	if refusal != "" && out["deploy"].OK {
+		out["deploy"] = node.Validity{Reason: refusal}
 	}
 	return out
 }

@@ -117,6 +117,9 @@ const conditional = " with If-Match"
 // withImages follows the name of a provision request with images from Glance, for the same reason.
 const withImages = " with images"
 
+// withFailure follows the name of a provision request that must only fail, which an older conductor would carry out.
+const withFailure = " with a failure"
+
 // EncodeRequest encodes a request.
 func EncodeRequest(r Request) ([]byte, error) {
 	if _, ok := messages[r.Msg.MsgName()]; !ok {
@@ -130,6 +133,9 @@ func EncodeRequest(r Request) ([]byte, error) {
 	name := r.Msg.MsgName()
 	if m, ok := r.Msg.(node.SetProvision); ok && len(m.Images) > 0 {
 		name += withImages
+	}
+	if m, ok := r.Msg.(node.SetProvision); ok && m.Failure != "" {
+		name += withFailure
 	}
 	if r.Meta.If.UUID != "" {
 		name += conditional
@@ -146,7 +152,11 @@ func DecodeRequest(b []byte) (Request, error) {
 	if err := json.Unmarshal(b, &w); err != nil {
 		return Request{}, fmt.Errorf("a request from another conductor: %w", err)
 	}
-	t, ok := messages[strings.TrimSuffix(strings.TrimSuffix(strings.TrimPrefix(w.Name, jobPrefix), conditional), withImages)]
+	name := strings.TrimPrefix(w.Name, jobPrefix)
+	for _, suffix := range []string{conditional, withFailure, withImages} {
+		name = strings.TrimSuffix(name, suffix)
+	}
+	t, ok := messages[name]
 	if !ok {
 		return Request{}, fmt.Errorf("a request %q from another conductor is not known here: upgrade this one", w.Name)
 	}

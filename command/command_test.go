@@ -139,6 +139,22 @@ func TestAPreconditionCannotBeOverlooked(t *testing.T) {
 	}
 }
 
+// An older conductor would drop the failure, and run the flow.
+func TestAFailureCannotBeOverlooked(t *testing.T) {
+	want := Request{Node: "u", Msg: node.SetProvision{Verb: "deleted", FailFlow: true, Failure: "the ramdisk is missing"}}
+	b, err := EncodeRequest(want)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, err := DecodeRequest(b); err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, %v", got, err)
+	}
+	var w wireRequest
+	if err := json.Unmarshal(b, &w); err != nil || messages[w.Name] != nil {
+		t.Errorf("an older conductor would run %s (%v)", b, err)
+	}
+}
+
 // Conductors that do not call Glance would drop the images, and refuse the request as invalid.
 func TestImagesCannotBeOverlooked(t *testing.T) {
 	want := Request{

@@ -92,6 +92,8 @@ type Config struct {
 	Inspect   inspect.Config
 	Discovery httpapi.Discovery
 
+	PreflightFailure string `setting:"preflight_failure"` // "refuse" or "fail"
+
 	subnetSettle time.Duration // see actors.Config; 0 = its default: tests are quicker
 }
 

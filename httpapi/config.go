@@ -135,6 +135,7 @@ type Config struct {
 
 	Discovery      Discovery // of machines that are not enrolled
 	BIOSBootLoader bool      // agents are told that they may run an image's grub-install
+	FailFlows      bool      // preflight_failure is fail
 	ImageFormats   []string  // agents are told that they may write these; none = the setting's default
 
 	Glance *glance.Client // nil = no image comes from there

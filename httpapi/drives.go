@@ -72,7 +72,7 @@ func (r *request) refuseMissing(n *node.Node, m node.SetProvision, err error) er
 			return err
 		}
 	}
-	return invalid("Failed to validate deploy or power info for node %s. Error: %s", n.UUID, err)
+	return r.refuseOrFail(n, m, invalid("Failed to validate deploy or power info for node %s. Error: %s", n.UUID, err))
 }
 
 // maxInlineDrive is the size of one log entry: no larger drive can be stored inside its record.
@@ -134,9 +134,9 @@ func (r *request) startWithDrive(n *node.Node, m node.SetProvision) error {
 		m.Configdrive = ref
 	case old && small:
 	case old:
-		return invalid("The config drive has %d KB, and %s. Finish the upgrade, or give the drive as a http(s) URL.", size>>10, err)
+		return r.refuseOrFail(n, m, invalid("The config drive has %d KB, and %s. Finish the upgrade, or give the drive as a http(s) URL.", size>>10, err))
 	case errors.Is(err, persistence.ErrTooBig):
-		return invalid("The config drive cannot be stored: %s.", err)
+		return r.refuseOrFail(n, m, invalid("The config drive cannot be stored: %s.", err))
 	default: // also an unknown outcome: the node has not been touched
 		return refuse(node.Unavailable, "The config drive could not be stored, and the deployment has not begun: %s. Try again.", err)
 	}

@@ -11,12 +11,13 @@ import (
 	"strings"
 	"time"
 
+	"ferrite/internal/openstack"
 	"ferrite/internal/openstack/glance"
 	"ferrite/node"
 	"ferrite/policy"
 )
 
-// glanceWait bounds the calls to Glance of one request.
+// glanceWait bounds the calls to Glance of one request, and all checks of a validate.
 const glanceWait = 20 * time.Second
 
 // admitImage asks Glance whether the caller may use an image. stored says that the caller uses a value that the node already has.
@@ -31,12 +32,12 @@ func (r *request) admitImage(ctx context.Context, key, id string, stored bool) (
 
 // checkImages asks Glance about the images that a provision request needs, and returns the usable ones and the refusals by the keys that
 // name them. The error says that Glance could not be asked.
-func (r *request) checkImages(n *node.Node, m node.SetProvision) (images map[string]node.Image, refused map[string]error, _ error) {
+func (r *request) checkImages(n *node.Node, m node.SetProvision, deadline time.Time) (images map[string]node.Image, refused map[string]error, _ error) {
 	if r.s.cfg.Glance == nil {
 		return nil, nil, nil
 	}
 	ctx, _ := r.job.decorate(node.Meta{})
-	ctx, cancel := context.WithTimeout(ctx, glanceWait)
+	ctx, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
 	images, refused = map[string]node.Image{}, map[string]error{}
 	for key, id := range r.s.cfg.GlanceImages(n, m) {
@@ -66,17 +67,19 @@ func glanceUnavailable(err error) error {
 // withImages returns a provision request with the Glance images that it needs, which the node's owner commits with the flow.
 func (r *request) withImages(n *node.Node, m node.SetProvision) (_ node.SetProvision, err error) {
 	var refused map[string]error
-	if m.Images, refused, err = r.checkImages(n, m); len(refused) > 0 {
+	if m.Images, refused, err = r.checkImages(n, m, time.Now().Add(glanceWait)); len(refused) > 0 {
 		key := slices.Min(slices.Collect(maps.Keys(refused)))
 		err = invalid("Failed to validate deploy or power info for node %s. Error: %s: %s", n.UUID, key, refused[key])
 	}
 	return m, err
 }
 
-// validity is the answer of GET validate: the drivers' own, with what Glance says about the images of a deployment and a rescue.
+// validity is the answer of GET validate: the drivers' own, with what Glance says about the images of a deployment and a rescue, and
+// what other servers say about the files of a deployment.
 func (r *request) validity(n *node.Node) (map[string]node.Validity, error) {
-	deploy := node.SetProvision{Verb: "active"}
-	images, refused, err := r.checkImages(n, deploy)
+	deploy, deadline := node.SetProvision{Verb: "active"}, time.Now().Add(glanceWait)
+	barred := r.guardProvisionURLs(n, deploy, false)
+	images, refused, err := r.checkImages(n, deploy, deadline)
 	if err != nil {
 		return nil, err
 	}
@@ -94,16 +97,47 @@ func (r *request) validity(n *node.Node) (map[string]node.Validity, error) {
 		}
 		found[kind] = node.Validity{Reason: key + ": " + refused[key].Error()}
 	}
-	if r.s.cfg.Glance == nil || !found["rescue"].OK || !slices.ContainsFunc(node.AgentImageKeys, func(key string) bool {
+	if r.s.cfg.Glance != nil && found["rescue"].OK && slices.ContainsFunc(node.AgentImageKeys, func(key string) bool {
 		return strings.HasPrefix(key, "rescue_") && n.DriverInfo[key] != nil
 	}) {
-		return found, nil
+		if _, refused, err = r.checkImages(n, node.SetProvision{Verb: "rescue"}, deadline); err != nil {
+			return nil, err
+		}
+		for _, key := range slices.Sorted(maps.Keys(refused)) {
+			found["rescue"] = node.Validity{Reason: key + ": " + refused[key].Error()}
+		}
 	}
-	_, refused, err = r.checkImages(n, node.SetProvision{Verb: "rescue"})
-	for _, key := range slices.Sorted(maps.Keys(refused)) {
-		found["rescue"] = node.Validity{Reason: key + ": " + refused[key].Error()}
+	if found["deploy"].OK && barred != nil { // nothing is fetched for this caller
+		found["deploy"] = node.Validity{Reason: barred.Error()}
+	}
+	if found["deploy"].OK && found["boot"].OK {
+		err = r.validateFiles(n, found, deadline)
 	}
 	return found, err
+}
+
+// validateFiles adds the result of the checks that a deployment makes at other servers. What is not known by the deadline is a warning.
+func (r *request) validateFiles(n *node.Node, found map[string]node.Validity, deadline time.Time) error {
+	r.leave()
+	ctx, cancel := context.WithDeadline(context.Background(), deadline)
+	defer cancel()
+	hardware, answer := r.s.cfg.Hardware, make(chan error, 1)
+	go func() { answer <- hardware.Missing(ctx, n, "active") }() // the cache's checks have deadlines of their own
+	var err error
+	select {
+	case err = <-answer:
+	case <-ctx.Done():
+	}
+	if _, ok := errors.AsType[*openstack.Error](err); ok {
+		return glanceUnavailable(err)
+	}
+	switch drive, _ := errors.AsType[node.DriveError](err); {
+	case drive.Busy || ctx.Err() != nil:
+		found["deploy"] = node.Validity{OK: true, Reason: "Warning: the files of a deployment could not be checked within " + glanceWait.String() + ": try again."}
+	case err != nil:
+		found["deploy"] = node.Validity{Reason: err.Error()}
+	}
+	return nil
 }
 
 const downloadSource = "image_download_source"

@@ -6,11 +6,13 @@ package httpapi
 import (
 	"cmp"
 	"context"
+	"errors"
 	"net/http"
 	"slices"
 	"strconv"
 	"time"
 
+	"ferrite/command"
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
 	"ferrite/internal/openstack"
@@ -163,8 +165,9 @@ func setProvision(r *request) error {
 	if err := r.authorizeChildSteps(n, m); err != nil {
 		return err
 	}
+	m.FailFlow = r.s.cfg.FailFlows && (r.job == nil || !r.job.dryRun) // a dry run is there to report refusals
 	if m, err = r.withImages(n, m); err != nil {
-		return err
+		return r.refuseOrFail(n, m, err)
 	}
 	if r.s.cfg.Hardware.Drivers().BootsRamdisk(n, m) {
 		err := r.missing(m.Asked(n), target)
@@ -183,6 +186,19 @@ func (r *request) missing(n *node.Node, verb string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), r.s.cfg.CommandWait)
 	defer cancel()
 	return r.s.cfg.Hardware.Missing(ctx, n, verb)
+}
+
+// refuseOrFail answers a provision request whose files have failed a check. With preflight_failure fail, the owner turns a 400 into a
+// failed flow.
+func (r *request) refuseOrFail(n *node.Node, m node.SetProvision, refusal error) error {
+	if e, ok := errors.AsType[*node.Error](refusal); !ok || e.Kind != node.Invalid || !m.FailFlow {
+		return refusal
+	}
+	m.Failure, m.Configdrive, m.Images = refusal.Error(), nil, nil
+	if err := r.start(n, m, "/states"); !errors.Is(err, command.ErrOlderOwner) {
+		return err
+	}
+	return refusal
 }
 
 // setRaid stores the target RAID configuration for cleaning (spec api-endpoints.md, PUT states/raid).

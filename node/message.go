@@ -109,6 +109,11 @@ type (
 		Project        string `json:",omitempty"` // of the caller's token, for automatic_lessee_source; "" = it has none
 
 		Images map[string]Image `json:",omitempty"` // from Glance, by the keys that name them; the API has checked the sender's access
+
+		// FailFlow asks for a failed flow in place of a refusal for what the node names or lacks (preflight_failure).
+		FailFlow bool `json:",omitempty"`
+		// Failure is the text of such a refusal by the API's own checks. The flow never runs with it.
+		Failure string `json:",omitempty"`
 	}
 	// SetBootDevice is PUT management/boot_device. The reply (nil) comes when the BMC has answered.
 	SetBootDevice struct {

@@ -3,6 +3,8 @@
 
 package node
 
+import "strings"
+
 // Verbs of provision intents.
 const (
 	VerbVerify      = "verify"
@@ -50,20 +52,35 @@ func (m SetProvision) apply(s *step) (Decision, error) {
 	if err := s.checkLimits(m); err != nil {
 		return s.d, err
 	}
+	if err := s.startVerb(m); err != nil {
+		if m.FailFlow && kindOf(err) == Invalid && s.mayFailAtOnce(m) {
+			return s.failAtOnce(m, err.Error())
+		}
+		return Decision{}, err
+	}
+	return s.commit()
+}
+
+// startVerb starts the work of a verb that the node's state allows, unless that work cannot succeed.
+func (s *step) startVerb(m SetProvision) error {
+	op, n, v := m.MsgName(), s.n, verbs[m.Verb]
+	if m.Failure != "" {
+		return refuse(op, n, Invalid, "%s", m.Failure)
+	}
 	if err := s.checkArguments(m); err != nil {
-		return s.d, err
+		return err
 	}
 	if err := s.checkHooks(op, v.Event); err != nil {
-		return s.d, err
+		return err
 	}
 	if err := s.refuseBanned(m); err != nil {
-		return s.d, err
+		return err
 	}
 	if v.Event == "deploy" && n.unreadAndAvailable(s.env.Facts) {
-		return s.d, s.unreadRefusal(op)
+		return s.unreadRefusal(op)
 	}
 	if err := s.takeImages(m); err != nil {
-		return s.d, err
+		return err
 	}
 	start := map[string]func(string, SetProvision) error{
 		"manage": s.startManage, "provide": s.startProvide, "deploy": s.startDeploy, "rebuild": s.startDeploy,
@@ -72,10 +89,75 @@ func (m SetProvision) apply(s *step) (Decision, error) {
 		"abort": s.startAbort, "unhold": s.startUnhold,
 	}[v.Event]
 	s.startLease(m)
-	if err := start(op, m); err != nil {
+	return start(op, m)
+}
+
+// mayFailAtOnce reports whether a verb may be accepted only to fail. It may not if an operator has barred it, if the failure would
+// abandon a flow that waits, or if the failed state would have no way back or would lift a restriction.
+func (s *step) mayFailAtOnce(m SetProvision) bool {
+	n, d := s.old, s.env.Facts.Drivers
+	if n.Paused != nil || fsm[n.ProvisionState].Wait || fsm[n.ProvisionState].Hold {
+		return false
+	}
+	switch m.fsmEvent() {
+	case "deploy":
+		return !n.Maintenance && !n.unreadAndAvailable(s.env.Facts) // L6
+	case "rebuild", "clean", "service":
+		return !n.Maintenance
+	case "provide":
+		return !n.Retired && (!n.Maintenance || s.env.Policy.ProvisionMaintenance)
+	case "delete", "adopt":
+		return true
+	case "inspect":
+		return d.Serves(n, "inspect")
+	case "rescue":
+		if strings.TrimSpace(m.RescuePassword) == "" || len(m.RescuePassword) > maxRescuePassword {
+			return false
+		}
+		fallthrough
+	case "unrescue":
+		return !n.Maintenance && d.Serves(n, "rescue")
+	default:
+		return false
+	}
+}
+
+// failAtOnce enters a verb's working state and fails it in the same commit. It opens no operation, so nothing is sent to the machine,
+// and the node keeps its instance, which may still be running.
+func (s *step) failAtOnce(m SetProvision, why string) (Decision, error) {
+	s.n, s.d = s.old.Clone(), Decision{} // the refused start may have written to both
+	var target State
+	if m.fsmEvent() == "clean" {
+		target = Manageable
+	}
+	if err := s.event(m.fsmEvent(), true, target); err != nil {
 		return Decision{}, err
 	}
+	history := s.n.ProvisionState.flow().history
+	if err := s.event("fail", false, target); err != nil {
+		return Decision{}, err
+	}
+	s.fail(history, "%.4096s", why)
+	s.d.Notices[len(s.d.Notices)-1].Node = nil // the error notice includes last_error too
 	return s.commit()
+}
+
+// DeployRefusal returns the text of the 400 with which the rules would refuse to deploy the node once it is available and idle;
+// "" = there is none. env has the facts for that request.
+func DeployRefusal(env Env, n *Node) string {
+	n = n.Clone()
+	n.ProvisionState, n.Intent, n.Paused, n.Maintenance = Available, nil, nil, false
+	env.Facts.GlanceImages = nil // the API checks them
+	m := SetProvision{Verb: "active"}
+	s := &step{env: env, old: n, n: n.Clone(), msg: m}
+	err := s.checkLimits(m)
+	if err == nil {
+		err = s.startVerb(m)
+	}
+	if err == nil || kindOf(err) != Invalid {
+		return ""
+	}
+	return err.Error()
 }
 
 // internalEvent reports events that share a verb's name but belong to a flow under way.
