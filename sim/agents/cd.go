@@ -68,7 +68,9 @@ func (m *machine) loadCD(url string) (*ramdisk, error) {
 			c.file(root, words[1])
 			r = &ramdisk{params: parameters(words[2:])}
 		case words[0] == "initrd":
-			c.file(root, words[1])
+			for _, file := range words[1:] {
+				c.file(root, file)
+			}
 		}
 	}
 	if c.err != nil || r == nil {

@@ -193,7 +193,11 @@ func (m *machine) load(device string) (*ramdisk, error) {
 	if r == nil {
 		return nil, nil
 	}
-	for name, file := range map[string]string{"kernel": r.kernel, "initrd": r.initrd} {
+	files := map[string]string{"kernel": r.kernel, "initrd": r.initrd}
+	for i, file := range r.further {
+		files[fmt.Sprint("initrd number ", i+2)] = file
+	}
+	for name, file := range files {
 		if file == "" {
 			return nil, fmt.Errorf("the boot script has no %s", name)
 		}

@@ -11,11 +11,12 @@ import (
 // ramdisk is what an iPXE script boots.
 type ramdisk struct {
 	kernel, initrd string
+	further        []string          // initrds after the first
 	params         map[string]string // for the agent, on the kernel's command line
 	volumes        []Volume          // it boots the first of these instead
 }
 
-// parse reads an iPXE script as far as it matters here: the first kernel and the initrd after it. nil = it boots none; again = it
+// parse reads an iPXE script as far as it matters here: the first kernel and the initrds after it. nil = it boots none; again = it
 // tells the machine to retry.
 func parse(text string, from *url.URL, mac string) (r *ramdisk, again bool) {
 	text = strings.NewReplacer("${mac}", mac, "${net0/mac}", mac, "${netX/mac}", mac, "${mac:hexhyp}", strings.ReplaceAll(mac, ":", "-")).Replace(text)
@@ -37,9 +38,10 @@ func parse(text string, from *url.URL, mac string) (r *ramdisk, again bool) {
 			args, where := options(words[1:])
 			r = &ramdisk{kernel: absolute(from, where), params: parameters(args)}
 		case "initrd", "imgfetch", "module":
-			if r != nil && r.initrd == "" {
-				_, where := options(words[1:])
+			if _, where := options(words[1:]); r != nil && r.initrd == "" {
 				r.initrd = absolute(from, where)
+			} else if r != nil {
+				r.further = append(r.further, absolute(from, where))
 			}
 		}
 	}
