@@ -22,6 +22,7 @@ var hooks = map[string]func(*run) error{
 	"ports":                 (*run).syncPorts,
 	"architecture":          (*run).architecture,
 	"memory":                (*run).memory,
+	"cpus":                  (*run).cpus,
 	"boot-mode":             (*run).bootMode,
 	"cpu-capabilities":      (*run).cpuCapabilities,
 	"root-device":           (*run).rootDevice,
@@ -97,6 +98,15 @@ func (r *run) memory() error {
 		return nil
 	}
 	return r.setProperty("memory_mb", mb)
+}
+
+func (r *run) cpus() error {
+	count, ok := number(at(r.inventory, "cpu", "count"))
+	if !ok || count < 1 {
+		r.log("The inventory has no number in cpu.count: cpus is not set.")
+		return nil
+	}
+	return r.setProperty("cpus", count)
 }
 
 // bootMode records the mode that the ramdisk was booted in, unless the operator has chosen one.

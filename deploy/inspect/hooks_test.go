@@ -78,3 +78,10 @@ func TestPartialInspectionSaysWhatIsMissing(t *testing.T) {
 	got := Config{}.Process(machine(), node.Inspection{Inventory: map[string]any{}, Missing: []string{"disks: no licence"}}, false, nil)
 	contains(t, got, `"missing":["disks: no licence"]`, "is incomplete")
 }
+
+func TestHookCPUs(t *testing.T) {
+	const cards = `"interfaces":[{"name":"eth0","mac_address":"52:54:00:00:00:0a"}]`
+	cfg := Config{Hooks: []string{"cpus"}}
+	contains(t, process(t, cfg, `{"inventory":{"cpu":{"count":48},`+cards+`}}`).Want.Properties, `"cpus":48`)
+	contains(t, process(t, cfg, `{"inventory":{"cpu":{"count":0},`+cards+`}}`), "cpus is not set")
+}
