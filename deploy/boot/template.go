@@ -23,6 +23,7 @@ import (
 type Template struct {
 	Kernel, Ramdisk   string
 	Bootloader        string // GRUB for CDs as an EFI program, or an image of an EFI system partition that holds one
+	GRUBConfig        string // a further path at which that GRUB looks for its configuration; "" = none
 	ISOLINUX, LDLinux string // isolinux.bin and ldlinux.c32 of one version; "" = UEFI only
 	Network           bool   // the CD is also a config drive with room for network_data.json
 	Trust             bool   // the CD has room for Params.Trust
@@ -93,8 +94,11 @@ func (t Template) populate(tree string) error {
 	files := map[string][]byte{
 		grubPath: make([]byte, GRUBSize),
 		// Debian's GRUB finds its CD by /.disk/info (see renameDotDisk). Partition images made for Ironic read the other file.
-		"_disk/info":        []byte("Ferrite\n"),
-		"EFI/BOOT/grub.cfg": []byte("source /" + grubPath + "\n"),
+		"_disk/info":      []byte("Ferrite\n"),
+		removableGRUBPath: []byte("source /" + grubPath + "\n"),
+	}
+	if t.GRUBConfig != "" {
+		files[t.GRUBConfig] = files[removableGRUBPath]
 	}
 	if t.Network {
 		files[networkPath] = make([]byte, networkSize)

@@ -34,3 +34,11 @@ func TestTheWordDefaultStandsForTheSitesKernelParameters(t *testing.T) {
 		})
 	}
 }
+
+func TestOnlyAgentsThatABMCBootsGetTheExternalURL(t *testing.T) {
+	s := &Server{Config: Config{API: "http://inside", RedfishAPI: "https://outside/"}}
+	for boot, want := range map[string]string{"ipxe": "http://inside", "idrac-redfish-virtual-media": "https://outside"} {
+		p := s.params(&node.Node{Interfaces: map[string]string{"boot": boot}}, true)
+		require.Equal(t, []string{want, want + "/v1/continue_inspection"}, []string{p.API, p.Inspection})
+	}
+}

@@ -87,10 +87,17 @@ func (s *Server) template(ctx context.Context, n *node.Node, wait time.Duration)
 	if trust {
 		name += " with authorities"
 	}
+	config, err := boot.FurtherGRUBConfig(s.GRUBConfig)
+	if err != nil {
+		return image.Image{}, err
+	}
+	if config != "" {
+		name += " with " + config
+	}
 	return s.Cache.Build(ctx, image.Recipe{
 		Name: name, Inputs: inputs, Overhead: boot.TemplateOverhead,
 		Make: func(out, work string, in []string) error {
-			t := boot.Template{Kernel: in[0], Ramdisk: in[1], Bootloader: in[2], Network: network, Trust: trust}
+			t := boot.Template{Kernel: in[0], Ramdisk: in[1], Bootloader: in[2], GRUBConfig: config, Network: network, Trust: trust}
 			if bios := in[3:]; len(bios) > 0 {
 				t.ISOLINUX, t.LDLinux = bios[0], bios[1]
 			}

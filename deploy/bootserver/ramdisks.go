@@ -72,7 +72,7 @@ func (s *Server) agentParams(n *node.Node, inspects bool) boot.Params {
 	if i := cmp.Or(n.Paused, n.Intent); i != nil && i.Media { // only this node's machine gets the CD, so it needs no address to be recognized
 		callback += "?node_uuid=" + n.UUID
 	}
-	for api := range strings.SplitSeq(s.API, ",") {
+	for api := range strings.SplitSeq(s.agentAPI(n), ",") {
 		api = strings.TrimSuffix(strings.TrimRight(api, "/"), "/v1") // the agent appends it
 		apis, callbacks = append(apis, api), append(callbacks, api+callback)
 	}

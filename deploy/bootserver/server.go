@@ -40,11 +40,13 @@ type Config struct {
 
 	InspectAppend string `setting:"inspector.extra_kernel_params"` // added for inspection
 	UnknownCards  bool   `setting:"inspector.boot_unknown_cards"`  // see seeksMachine
+	RedfishAPI    string `setting:"deploy.external_callback_url"`  // replaces API for virtual media and HTTPS boot; "" = it does not
 	RedfishAppend string `setting:"redfish.kernel_append_params"`  // replaces Append for virtual media and HTTPS boot; "" = it does not
 
 	DefaultBootMode string `setting:"deploy.default_boot_mode"` // of nodes that name none, and whose BMC reports none
 
 	Bootloader string   `setting:"bootloader"`               // URL of GRUB for ISO images; "" = the distribution's
+	GRUBConfig string   `setting:"grub_config_path"`         // where that GRUB looks on the CD
 	BMCURL     string   `setting:"deploy.external_http_url"` // the boot server as BMCs reach it; "" = as machines do
 	TFTP       string   `setting:"tftp_listen"`              // "" = off
 	ProxyDHCP  []string `setting:"proxy_dhcp_interfaces"`    // none = off

@@ -6,6 +6,7 @@ package config
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"regexp"
@@ -21,11 +22,23 @@ type File struct {
 	Joined bool
 }
 
-// entry is one setting as it appears in a file.
+// entry is one setting as it appears in a file, or in one of Ironic's variables.
 type entry struct {
-	key  string // behind its group and a dot; mainGroups are left out
-	line int
-	text func(Option) (string, error) // for the option that it sets
+	key    string // behind its group and a dot; mainGroups are left out
+	line   int    // 0 in a variable
+	source string // "file NAME" or "environment NAME"
+	at     string // source and line
+
+	raw  string                       // of Ironic's sources: the value, with its references to other options
+	yaml func(Option) (string, error) // of YAML: the text for the option that it sets
+}
+
+func (e entry) isEmpty() bool {
+	if e.yaml == nil {
+		return e.raw == ""
+	}
+	text, err := e.yaml(Option{})
+	return err == nil && text == ""
 }
 
 // mainGroups are Ironic's names for what has no group here.
@@ -72,95 +85,117 @@ func (c *Config) file(f File) []error {
 	for i, err := range all {
 		all[i] = fmt.Errorf("%s%w", source, err)
 	}
-	lines := map[string]int{} // by the option's key
-	var foreign []string
-	for _, e := range entries {
-		at := fmt.Sprintf("%s, line %d", source, e.line)
-		o, convert, ok := inFile(e.key)
-		if !ok && ini {
-			c.ignore(e, at)
-			foreign = append(foreign, fmt.Sprintf("%s (line %d%s)", e.key, e.line, near(e.key, Option.name, typo)))
-			continue
-		}
-		if !ok {
-			all = append(all, unknown(at, e.key))
-			continue
-		}
-		v, err := e.value(o, convert, at)
-		if first, twice := lines[o.Key]; twice {
-			err = fmt.Errorf("%s: %s is given twice: it is in line %d already", at, o.Key, first)
-		} else {
-			lines[o.Key] = e.line
-		}
-		switch {
-		case err == nil:
-			v.source = source
-			c.values[o.Key] = v
-		case ini && neededBy(o.Key) != "":
-			c.flaws = append(c.flaws, serviceFlaw{neededBy(o.Key), err})
-		default:
-			all = append(all, err)
+	for i := range entries {
+		entries[i].source, entries[i].at = source, fmt.Sprintf("%s, line %d", source, entries[i].line)
+		if ini {
+			c.remember(entries[i])
 		}
 	}
-	c.foreign(f.Name, foreign)
+	lines := map[string]int{} // by key
+	for _, e := range entries {
+		key := strings.ToLower(e.key)
+		o, ours := Find(key)
+		row, _ := counterpartOf(key)
+		if !ini && row.inYAML { // a file for Ferrite has no reason to hold both names
+			key = row.to
+		}
+		first, twice := lines[key]
+		switch {
+		case !ours && !ini && !row.inYAML && row.to != "":
+			all = append(all, fmt.Errorf("%s: %s is a name of Ironic's INI files: wanted %s", e.at, e.key, row.to))
+		case !ours && !ini && !row.inYAML:
+			all = append(all, unknown(e.at, e.key))
+		case twice && ini && key == "inspector.pci_device_alias": // Ironic takes one from each line
+			e.raw = c.String(key) + "," + e.raw
+			all = append(all, c.apply(e, f.Joined)...)
+		case twice && (row.inYAML || ours && row.to == ""): // otherwise the last one counts, as in Ironic
+			key = cmp.Or(o.Key, row.to)
+			all = append(all, c.flaw(key, e, fmt.Errorf("%s: %s is given twice: it is in line %d already", e.at, key, first))...)
+		default:
+			lines[key] = e.line
+			if !ini && !ours {
+				c.remember(e)
+			}
+			all = append(all, c.apply(e, f.Joined)...)
+		}
+	}
 	return all
 }
 
-// value parses an entry for the option that it sets. at names its line.
-func (e entry) value(o Option, convert func(string) string, at string) (value, error) {
-	text, err := e.text(o)
+// remember keeps an entry with a name of Ironic's. A variable wins over a file, and otherwise the last one.
+func (c *Config) remember(e entry) {
+	if first, ok := c.ironic[strings.ToLower(e.key)]; !ok || first.line != 0 || e.line == 0 {
+		c.ironic[strings.ToLower(e.key)] = e
+	}
+}
+
+// apply sets the option that has the name of an entry. Other entries wait for translate.
+func (c *Config) apply(e entry, inherited bool) []error {
+	o, ours := Find(strings.ToLower(e.key))
+	if !ours || e.yaml == nil && hasCounterpart(e.key) {
+		c.others = append(c.others, e)
+	}
+	if !ours {
+		c.ignore(e)
+		return nil
+	}
+	text, err := c.text(e, o)
+	if errors.Is(err, errReference) && hasCounterpart(e.key) { // earlier versions ignored it
+		c.notes = append(c.notes, fmt.Sprintf("%s (%s) has no effect: it %v", e.key, e.at, err))
+		return nil
+	}
 	if err != nil {
-		return value{}, fmt.Errorf("%s: %s: %w", at, e.key, err)
+		return c.flaw(o.Key, e, fmt.Errorf("%s: %s: %w", e.at, e.key, err))
 	}
-	if convert != nil {
-		text = convert(text)
+	v, err := o.parse(text, e.at)
+	if err != nil {
+		return c.flaw(o.Key, e, err)
 	}
-	return o.parse(text, at)
+	v.source, v.ironic, v.inherited = e.source, e.yaml == nil, inherited
+	c.values[o.Key] = v
+	return nil
+}
+
+// text is the value of an entry for the option that it sets.
+func (c *Config) text(e entry, o Option) (string, error) {
+	if e.yaml != nil {
+		return e.yaml(o)
+	}
+	return c.iniText(e, o)
+}
+
+// flaw returns the error of an entry for a key, unless it matters only if a service is called. judgeFlaws decides on those.
+func (c *Config) flaw(key string, e entry, err error) []error {
+	if e.yaml != nil || neededBy(key) == "" {
+		return []error{err}
+	}
+	c.flaws = append(c.flaws, serviceFlaw{neededBy(key), err})
+	return nil
 }
 
 // typo is the edit distance below which an Ironic key counts as a misspelt Ferrite key.
 const typo = 3
 
-// foreign notes the INI keys that Ferrite does not use, by section.
-func (c *Config) foreign(file string, keys []string) {
-	group := func(key string) string { before, _, _ := strings.Cut(key, "."); return before }
-	for len(keys) > 0 {
+// foreign notes the keys of Ironic's that Ferrite does not use, by section.
+func (c *Config) foreign(list []entry) {
+	group := func(e entry) string { before, _, _ := strings.Cut(e.key, "."); return before }
+	for len(list) > 0 {
 		n := 1
-		for n < len(keys) && strings.Contains(keys[0], ".") && group(keys[n]) == group(keys[0]) {
+		for n < len(list) && strings.Contains(list[0].key, ".") && group(list[n]) == group(list[0]) && list[n].source == list[0].source {
 			n++
 		}
-		have := map[bool]string{true: "has", false: "have"}[n == 1]
-		c.notes = append(c.notes, fmt.Sprintf("%s of %s %s no effect: Ferrite has no such option", strings.Join(keys[:n], ", "), file, have))
-		keys = keys[n:]
-	}
-}
-
-// alias is a key of Ironic whose value has another key here. Files may hold it; flags and environment are ours.
-type alias struct {
-	key, is string
-	convert func(string) string // of the value; nil = as it is
-}
-
-var aliases = []alias{
-	{key: "host", is: "name"},
-	{key: "debug", is: "log_level", convert: func(text string) string {
-		if on, ok := boolean(text); ok {
-			return map[bool]string{true: "debug", false: "info"}[on]
+		var names []string
+		for _, e := range list[:n] {
+			where := "a variable"
+			if e.line != 0 {
+				where = fmt.Sprint("line ", e.line)
+			}
+			names = append(names, fmt.Sprintf("%s (%s%s)", e.key, where, near(e.key, Option.name, typo)))
 		}
-		return text // which log_level refuses
-	}},
-	{key: "http_basic_auth_user_file", is: "htpasswd_file"},
-	{key: "api.public_endpoint", is: "public_endpoint"},
-}
-
-// inFile finds the option that a key of a file sets, ignoring case.
-func inFile(key string) (o Option, convert func(string) string, ok bool) {
-	key = strings.ToLower(key)
-	if i := slices.IndexFunc(aliases, func(a alias) bool { return a.key == key }); i >= 0 {
-		key, convert = aliases[i].is, aliases[i].convert
+		have := map[bool]string{true: "has", false: "have"}[n == 1]
+		c.notes = append(c.notes, fmt.Sprintf("%s of %s %s no effect: Ferrite has no such option", strings.Join(names, ", "), strings.TrimPrefix(list[0].source, "file "), have))
+		list = list[n:]
 	}
-	o, ok = Find(key)
-	return o, convert, ok
 }
 
 // inOrder sorts entries by line, the order in which errors and notes are reported.

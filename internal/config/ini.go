@@ -5,6 +5,7 @@ package config
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
@@ -50,8 +51,11 @@ func iniEntries(text []byte) (list []entry, all []error) {
 			value := &strings.Builder{}
 			value.WriteString(unquote(strings.TrimSpace(line[at+1:])))
 			values, open = append(values, value), true
-			list = append(list, entry{keyOf(group, strings.TrimSpace(line[:at])), number, func(o Option) (string, error) { return iniText(value.String(), o) }})
+			list = append(list, entry{key: keyOf(group, strings.TrimSpace(line[:at])), line: number})
 		}
+	}
+	for i, value := range values {
+		list[i].raw = value.String()
 	}
 	return list, all
 }
@@ -67,19 +71,53 @@ func unquote(s string) string {
 // reference is what oslo.config replaces: another option by its name, and two dollars or \$ by one.
 var reference = regexp.MustCompile(`(?i)\$\$|\\\$|\$(?:[_a-z][._a-z0-9]*|\{[_a-z][._a-z0-9]*\})`)
 
-// iniText converts an INI value to an option's text.
-func iniText(text string, o Option) (string, error) {
-	if o.Key == "pxe.tftp_server" && text == "$my_ip" { // Ironic's default, which many files spell out
+// hooksWord stands for the default hooks in inspector.hooks. Package inspect replaces it.
+const hooksWord = "$default_hooks"
+
+var errReference = errors.New("holds a $ with a name behind it, which Ironic replaces by the value of that option, and the file does not set one: " +
+	"wanted the value itself, and $$ for a dollar sign")
+
+// iniText converts a value of Ironic's to an option's text.
+func (c *Config) iniText(e entry, o Option) (string, error) {
+	if o.Key == "pxe.tftp_server" && e.raw == "$my_ip" { // Ironic's default, which many files spell out
 		return "", nil
 	}
-	var err error
-	text = reference.ReplaceAllStringFunc(text, func(found string) string {
+	budget := maxReferences
+	text, err := c.expand(e, o, &budget)
+	if o.Note != "" { // the value is unused
+		return text, nil
+	}
+	return text, err
+}
+
+// maxReferences bounds the references that one value may follow, so that a cycle ends.
+const maxReferences = 32
+
+// expand replaces references by the values of those options, of the same section or else of DEFAULT.
+func (c *Config) expand(e entry, o Option, budget *int) (text string, err error) {
+	text = reference.ReplaceAllStringFunc(e.raw, func(found string) string {
 		if found == "$$" || found == `\$` {
 			return "$"
 		}
-		if o.Note == "" { // otherwise the value is unused
-			err = errors.New("holds a $ with a name behind it, which Ironic replaces by the value of that option: wanted the value itself, and $$ for a dollar sign")
+		name := strings.ToLower(strings.Trim(found, "${}"))
+		if o.Key == "inspector.hooks" && "$"+name == hooksWord {
+			return hooksWord
 		}
+		section, _, _ := strings.Cut(strings.ToLower(e.key), ".")
+		names := []string{keyOf(section, name), name}
+		if group, rest, dotted := strings.Cut(name, "."); dotted {
+			names = []string{keyOf(group, rest)}
+		}
+		for _, name := range names {
+			if other, ok := c.ironic[name]; ok && other.yaml == nil && *budget > 0 {
+				*budget--
+				c.used[name] = c.used[name] || o.Note == ""
+				value, deeper := c.expand(other, o, budget)
+				err = cmp.Or(err, deeper)
+				return value
+			}
+		}
+		err = errReference
 		return found
 	})
 	return text, err

@@ -19,6 +19,12 @@ type Config struct {
 	folder  string           // of the settings file
 	notes   []string         // about unused keys in the file
 	flaws   []serviceFlaw    // of INI files
+
+	ironic   map[string]entry // all that was given under Ironic's names, by key in lower case
+	others   []entry          // those of them that translate judges, in order
+	used     map[string]bool  // the keys of those that have had an effect
+	taken    []string         // see Taken
+	withheld []string         // about those that were not applied, for safety
 }
 
 // byDefault is the source of an unset value.
@@ -29,6 +35,10 @@ type value struct {
 	text   string   // a List with commas, a Duration in Go's form
 	list   []string // of List alone
 	source string   // byDefault, "file NAME", "environment NAME" or "flag --NAME"
+
+	ironic     bool // from an INI file or an OS_ variable, under its own key
+	translated bool // from an option of Ironic's with another name
+	inherited  bool // from the conductor that this one has joined
 }
 
 // Load reads all sources, weakest first, and returns every error that it finds, joined. env is like os.Environ; flags may
@@ -47,7 +57,7 @@ func Load(flags *pflag.FlagSet, env []string, files ...File) (*Config, error) {
 
 // Read is Load without the relations, for settings that are still incomplete.
 func Read(flags *pflag.FlagSet, env []string, files ...File) (*Config, error) {
-	c := &Config{values: map[string]value{}}
+	c := &Config{values: map[string]value{}, ignored: map[string]value{}, ironic: map[string]entry{}, used: map[string]bool{}}
 	for _, o := range Options {
 		v, err := o.parse(o.Default, byDefault)
 		if err != nil {
@@ -57,14 +67,22 @@ func Read(flags *pflag.FlagSet, env []string, files ...File) (*Config, error) {
 	}
 	var all []error
 	var peers value
+	variables := ironicVariables(env)
+	for _, e := range variables { // files may refer to them
+		c.remember(e)
+	}
 	for _, file := range files {
 		all = append(all, c.file(file)...)
 		if file.Joined {
 			peers = c.values["join"]
 		}
 	}
+	for _, e := range variables {
+		all = append(all, c.apply(e, false)...)
+	}
 	all = append(all, c.environment(env)...)
 	all = append(all, c.flags(flags)...)
+	all = append(all, c.translate()...)
 	all = append(all, c.judgeFlaws()...)
 	if err := errors.Join(all...); err != nil {
 		return nil, err

@@ -77,7 +77,7 @@ const (
 // if nothing is open without them, like those of json_rpc. Ironic's default of an option is no decision of the site, so it never counts.
 var restrictions = []restriction{
 	{keys("api.enable_ssl_api vnc.enable_ssl"), isTrue, (*Config).HTTPS, useTLS},
-	{keys("api.unix_socket"), isSet, given("api_listen"), "the API listens on TCP: set api_listen"},
+	{keys("api.unix_socket"), isSet, given("api_listen"), "the API listens on TCP: set api_listen, and point the proxy there"},
 	{keys("ssl.ca_file"), isSet, nil, "the API asks for no client certificates: use auth_strategy, or a proxy"},
 	{keys("vnc.tls_minimum_version"), is("1.3"), nil, "TLS 1.2 is accepted too"},
 	{keys("api.tls_ciphers vnc.tls_ciphers agent.tls_ciphers webserver_tls_ciphers ssl.ciphers"), isSet, nil, "the cipher suites are Go's defaults"},
@@ -112,14 +112,11 @@ func (c *Config) Unenforced() (out []string) {
 			}
 		}
 	}
-	return out
+	return append(out, c.withheld...)
 }
 
-// ignore remembers an entry of an INI file that is no option here, for Unenforced.
-func (c *Config) ignore(e entry, source string) {
-	text, _ := e.text(Option{Note: "unused"}) // only the value of an option in use can be refused
-	if c.ignored == nil {
-		c.ignored = map[string]value{}
-	}
-	c.ignored[strings.ToLower(e.key)] = value{text: strings.TrimSpace(text), source: source}
+// ignore remembers an entry of Ironic's that is no option here, for translate and Unenforced.
+func (c *Config) ignore(e entry) {
+	text, _ := c.text(e, Option{Note: "unused"}) // only the value of an option in use can be refused
+	c.ignored[strings.ToLower(e.key)] = value{text: strings.TrimSpace(text), source: e.at}
 }

@@ -70,7 +70,7 @@ func TestAPolicyFileWithTheDefaultNameIsARestriction(t *testing.T) {
 func TestNoRestrictionIsListedThatFerriteApplies(t *testing.T) {
 	for _, r := range restrictions {
 		for _, key := range r.keys {
-			_, _, ours := inFile(key)
+			_, ours := Find(key)
 			assert.False(t, ours, "%s is a setting: remove its row", key)
 		}
 	}

@@ -106,9 +106,4 @@ func init() {
 		serviceOptions("neutron", "Neutron", "http://neutron.example:9696"),
 		serviceOptions("cinder", "Cinder", "http://cinder.example:8776/v3"),
 	)...)
-	for _, section := range Services {
-		for old, key := range map[string]string{"user_name": "username", "tenant_name": "project_name", "tenant_id": "project_id"} {
-			aliases = append(aliases, alias{key: section + "." + old, is: section + "." + key})
-		}
-	}
 }

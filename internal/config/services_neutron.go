@@ -37,7 +37,4 @@ func networkOptions() (all []Option) {
 func init() {
 	at := slices.IndexFunc(Options, func(o Option) bool { return o.Key == "neutron.max_calls" })
 	Options = slices.Insert(Options, at+1, networkOptions()...)
-	for _, key := range []string{"neutron.cleaning_network", "neutron.provisioning_network"} {
-		aliases = append(aliases, alias{key: key + "_uuid", is: key})
-	}
 }

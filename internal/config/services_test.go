@@ -15,7 +15,7 @@ func TestBadLineForAServiceIsRefusedOnlyIfTheServiceIsCalled(t *testing.T) {
 	for text, section := range map[string]string{
 		"[glance]\nauth_type = http_basic":                "GLANCE",
 		"[cinder]\ntimeout =":                             "CINDER",
-		"[neutron]\nproject_name = a\ntenant_name = a":    "NEUTRON",
+		"[neutron]\ntenant_name = a\ntenant_name = a":     "NEUTRON",
 		"[neutron]\npassword = $service_catalog.password": "NEUTRON",
 		"[pxe]\ntftp_server = $my_ipv6":                   "NEUTRON",
 	} {

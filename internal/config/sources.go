@@ -5,6 +5,7 @@ package config
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -59,6 +60,9 @@ func (c *Config) environment(env []string) []error {
 			continue
 		}
 		o, ok := byEnv[name]
+		if ofService(name, text, ok) {
+			continue
+		}
 		if !ok {
 			all = append(all, fmt.Errorf("environment: unknown variable %s%s", name, nearest(name, Option.Env)))
 			continue
@@ -68,4 +72,28 @@ func (c *Config) environment(env []string) []error {
 		}
 	}
 	return all
+}
+
+// Kubernetes gives a pod these variables for each Service, also for one named ferrite or ferrite-api.
+var (
+	serviceVariable = regexp.MustCompile(`_(SERVICE_HOST|SERVICE_PORT(_\w+)?|PORT_\d+_(TCP|UDP|SCTP)(_PROTO|_PORT|_ADDR)?)$`)
+	servicePort     = regexp.MustCompile(`^\w+_PORT=(tcp|udp|sctp)://`)
+)
+
+// ofService reports whether Kubernetes has set a variable. known says that it has the name of an option.
+func ofService(name, text string, known bool) bool {
+	return servicePort.MatchString(name+"="+text) || !known && serviceVariable.MatchString(name)
+}
+
+// ironicVariable is the form in which oslo.config takes any option. Clients' variables, like OS_AUTH_URL, have no double underscore.
+var ironicVariable = regexp.MustCompile(`(?s)^(OS_([A-Z0-9][A-Z0-9_]*?)__([A-Z0-9_]+))=(.*)$`)
+
+func ironicVariables(env []string) (list []entry) {
+	for _, kv := range env {
+		if m := ironicVariable.FindStringSubmatch(kv); m != nil {
+			source := "environment " + m[1]
+			list = append(list, entry{key: keyOf(strings.ToLower(m[2]), strings.ToLower(m[3])), source: source, at: source, raw: strings.TrimSpace(m[4])})
+		}
+	}
+	return list
 }

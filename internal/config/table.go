@@ -222,6 +222,8 @@ var Options = []Option{
 	{Key: "deploy.erase_skip_read_only", Kind: Bool, Default: "false", Help: "skip read-only disks instead of failing the cleaning"},
 	{Key: "deploy.disk_erasure_concurrency", Kind: Int, Default: "4", Min: "1", Help: "disks that an agent erases at once"},
 	{Key: "deploy.external_http_url", Kind: String, Help: "where BMCs reach boot_listen to read ISO images, for nodes whose driver_info names none (default: boot_url)"},
+	{Key: "deploy.external_callback_url", Kind: String, Help: "replaces agent_api_url for agents that boot by virtual media or redfish-https (default: the same as that)"},
+	{Key: "grub_config_path", Kind: String, Default: "EFI/BOOT/grub.cfg", Help: "where on a CD the GRUB of bootloader looks for its configuration, like EFI/centos/grub.cfg; the default and boot/grub/grub.cfg always exist"},
 	{Key: "nfs.base_url", Kind: String, Help: "where BMCs with vmedia_transport_protocol NFS read nfs.share_path, like nfs://files.example/ferrite (default: none)"},
 	{Key: "nfs.share_path", Kind: String, Help: "folder at which each conductor has mounted that share"},
 	{Key: "cifs.base_url", Kind: String, Help: "where BMCs with vmedia_transport_protocol CIFS read cifs.share_path, like cifs://files.example/ferrite (default: none)"},

@@ -86,28 +86,31 @@ The file is YAML in UTF-8. A group is a dotted key or a map: ` + "`ipmi.debug: t
 * boolean: true, on, yes, 1; false, off, no, 0.
 * word: in capitals too.
 
-Ironic's own INI file is taken too: one that begins with a ` + "`[section]`" + `. What it holds for other parts of Ironic is named and has no effect;
-a value that refers to another option (` + "`$my_ip`" + `) has to be written out. Files may hold these names of Ironic's:
+An unknown key, an unknown variable ` + "`FERRITE_…`" + ` and a bad value are errors; the variables that Kubernetes sets for Services are ignored.
+"ferrite config check" finds errors without starting anything; "ferrite config show --effective" shows each value and its source.
 
-| Ironic's | here |
-|---|---|
-` + ironics() + `
+## Ironic's file
 
-An unknown key, an unknown variable ` + "`FERRITE_…`" + ` and a bad value are errors. "ferrite config check" finds them without
-starting anything; "ferrite config show --effective" tells each value and where it came from.
-`
+A file that begins with a ` + "`[section]`" + ` is read as an ironic.conf. Variables like ` + "`OS_CONDUCTOR__AUTOMATED_CLEAN`" + ` override a file, and
+` + "`FERRITE_…`" + ` overrides them. In both, options, hardware types and interfaces that Ferrite lacks get a note. ` + "`$my_ip`" + ` and other references
+work if that option is set. So do ` + "`auth_section` and `inspector.default_hooks`" + `. With ` + "`keystone_authtoken.auth_url`" + ` and without
+` + "`insecure`, `auth_strategy` defaults to `keystone`" + `.
+
+These options have other names here. Ferrite's own key wins wherever it is set, and "ferrite config check" lists what was taken.
+
+| Ironic's | here | also gives way to | |
+|---|---|---|---|
+` + ironics()
 
 // ironics lists the keys that have another name here.
 func ironics() string {
 	var b strings.Builder
-	for _, a := range aliases {
-		here := "`" + a.is + "`"
-		if a.convert != nil {
-			here += ": " + a.convert("true") + " or " + a.convert("false")
-		}
-		row(&b, "`"+a.key+"`", here)
+	list := func(text string) string { return code(strings.Join(keys(text), "`, `")) }
+	for _, r := range counterparts[:len(counterparts)-len(accountNames())] {
+		row(&b, list(r.from), code(r.to), list(r.unless), r.remark)
 	}
-	return strings.TrimSuffix(b.String(), "\n")
+	row(&b, list("user_name tenant_name tenant_id"), list("username project_name project_id"), "", "in "+list(strings.Join(Services, " ")))
+	return b.String()
 }
 
 // page is docs/config.md: what has an effect, then what has none and why.

@@ -65,7 +65,7 @@ func yamlEntries(text []byte) (list []entry, all []error) {
 
 // isGroup reports whether a key without a dot has settings below it, and is none itself.
 func isGroup(key string) bool {
-	_, _, option := inFile(key)
+	_, option := Find(strings.ToLower(key))
 	return !option && (isMain(key) || slices.ContainsFunc(Options, func(o Option) bool { return strings.HasPrefix(o.Key, strings.ToLower(key)+".") }))
 }
 
@@ -121,7 +121,7 @@ func yamlError(err error, file []byte) error {
 }
 
 func yamlEntry(key string, n *yaml.Node) entry {
-	return entry{key, n.Line, func(o Option) (string, error) { return yamlText(n, o) }}
+	return entry{key: key, line: n.Line, yaml: func(o Option) (string, error) { return yamlText(n, o) }}
 }
 
 // resolve follows *alias to what it stands for.

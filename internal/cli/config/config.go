@@ -68,7 +68,8 @@ func newCheck(env *cmdutil.Env) *cobra.Command {
 		Long: `Check flags, environment and file as "ferrite serve" would, without starting anything. It also reads the files that the
 settings name and reports ignored lines, such as a user without a bcrypt hash. Each error names the key, the value, its
 source and the allowed values. An option of Ironic's that restricts something and has no effect here is an error too, and so is an
-inspection rule that can never work, although "ferrite serve" only warns of them. The exit code is 2 if there is an error.`,
+inspection rule that can never work, although "ferrite serve" only warns of them. The exit code is 2 if there is an error.
+For each option of Ironic's that has another name here, it says which key it became.`,
 		Example: "  ferrite config check --config ferrite.yaml",
 		RunE: func(c *cobra.Command, _ []string) error {
 			var cc conductor.Config
@@ -96,6 +97,9 @@ inspection rule that can never work, although "ferrite serve" only warns of them
 					fmt.Fprintln(c.ErrOrStderr(), "ferrite:", l)
 				}
 				return cmdutil.Usagef("%d errors in the settings", len(lines))
+			}
+			for _, what := range s.Taken() {
+				fmt.Fprintln(c.OutOrStdout(), "taken:", what)
 			}
 			for _, note := range s.Notes() {
 				fmt.Fprintln(c.OutOrStdout(), "note:", note)

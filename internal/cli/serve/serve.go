@@ -72,6 +72,9 @@ func serve(c *cobra.Command, env *cmdutil.Env) error {
 	log := logSettings(s, ui.WithPriorities(os.Stderr), level)
 	slog.SetDefault(log) // for libraries that log without being asked
 	cfg.Logger = log
+	for _, what := range s.Taken() {
+		log.Info("Ironic's option " + what)
+	}
 	for _, note := range s.Notes() {
 		log.Warn("a setting is accepted, but " + note)
 	}

@@ -15,10 +15,12 @@ import (
 	"github.com/spf13/pflag"
 	"golang.org/x/sys/unix"
 
+	"ferrite/conductor"
 	"ferrite/conductor/join"
 	"ferrite/internal/cli/cmdutil"
 	"ferrite/internal/config"
 	"ferrite/internal/textfile"
+	"ferrite/node"
 )
 
 // These are the files of the installed conductor. Tests point them elsewhere.
@@ -90,6 +92,11 @@ func Load(c *cobra.Command) (*config.Config, error) {
 	s, err := config.Load(c.Flags(), os.Environ(), files...)
 	if err != nil {
 		return nil, cmdutil.Usage(err)
+	}
+	types := conductor.Skills().Types
+	s.KeepKnown("enabled_hardware_types", types.Names())
+	for _, kind := range node.InterfaceKinds {
+		s.KeepKnown("enabled_"+kind+"_interfaces", types.Interfaces(kind))
 	}
 	return s, nil
 }

@@ -1,0 +1,192 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package config
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// translate applies Ironic's options that have counterparts. All sources must have been read, because Ferrite's own keys win.
+func (c *Config) translate() (all []error) {
+	for _, section := range append([]string{"keystone_authtoken"}, Services...) {
+		all = append(all, c.authSection(section)...)
+	}
+	c.impliedKeystone()
+	c.defaultHooks()
+	reasons := map[string]error{}
+	for _, row := range counterparts {
+		keys := slices.DeleteFunc(keys(row.from), func(key string) bool {
+			e, ok := c.ironic[key]
+			return !ok || !row.empty && e.isEmpty()
+		})
+		if len(keys) == 0 {
+			continue
+		}
+		e := c.ironic[keys[0]]
+		err := c.take(row, e)
+		switch {
+		case err == nil:
+			for _, key := range keys[1:] {
+				reasons[key] = unused(keys[0] + " is set")
+			}
+		case noEffect(err) && (!row.inYAML || !errors.Is(err, errReference)): // earlier versions ignored the other rows
+			for _, key := range keys {
+				reasons[key] = err
+			}
+		default:
+			all = append(all, c.flaw(row.to, e, err)...)
+		}
+	}
+	c.noteUnused(reasons)
+	return all
+}
+
+// take applies one row.
+func (c *Config) take(row counterpart, e entry) error {
+	same := row.from == row.to
+	for _, key := range keys(row.to + " " + row.unless) {
+		if v := c.get(key); c.Given(key) && !v.inherited && !v.translated && (!same || key != row.to) {
+			if same && c.get(row.to).ironic {
+				c.values[row.to] = value{source: byDefault}
+			} else if same {
+				return nil
+			}
+			return unused("Ferrite's own " + key + " is set")
+		}
+	}
+	if same {
+		return nil
+	}
+	o, _ := Find(row.to)
+	text, err := c.text(e, o)
+	if err == nil && row.take != nil {
+		text, err = row.take(c, strings.TrimSpace(text))
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %s: %w", e.at, e.key, err)
+	}
+	names := []string{strings.ToLower(e.key)}
+	if _, ok := c.ironic[row.with]; ok && names[0] != row.with {
+		names = append(names, row.with)
+	}
+	return c.become(o, text, e, names...)
+}
+
+// become sets an option from Ironic's keys of the given names.
+func (c *Config) become(o Option, text string, e entry, names ...string) error {
+	v, err := o.parse(text, e.at)
+	if err != nil {
+		return err
+	}
+	v.source, v.translated = e.source, true
+	c.values[o.Key] = v
+	for _, name := range names {
+		c.used[name] = true
+	}
+	c.taken = append(c.taken, fmt.Sprintf("%s (%s) became %s", strings.Join(names, " and "), e.at, o.Key))
+	return nil
+}
+
+// Taken says which of Ferrite's keys Ironic's options have become.
+func (c *Config) Taken() []string { return c.taken }
+
+// authSection takes a service's account from the section that auth_section names. As in oslo, that replaces the service's own lines.
+func (c *Config) authSection(section string) (all []error) {
+	from := strings.ToLower(c.ignored[section+".auth_section"].text)
+	if from == "" || from == section {
+		return nil
+	}
+	for _, name := range keys(accountKeys) {
+		o, known := Find(section + "." + name)
+		e, set := c.ironic[keyOf(from, name)]
+		if !known || !set || c.Given(o.Key) && !c.get(o.Key).ironic && !c.get(o.Key).inherited {
+			continue
+		}
+		c.used[section+".auth_section"] = true
+		text, err := c.text(e, o)
+		if err != nil {
+			err = fmt.Errorf("%s: %s: %w", e.at, e.key, err)
+		} else {
+			err = c.become(o, text, e, keyOf(from, name))
+		}
+		if err != nil {
+			all = append(all, c.flaw(o.Key, e, err)...)
+		}
+	}
+	return all
+}
+
+// impliedKeystone gives a file that is written for Keystone the default that auth_strategy has in Ironic. Kolla relies on it.
+func (c *Config) impliedKeystone() {
+	if v := c.get("keystone_authtoken.auth_url"); (v.ironic || v.translated) && v.text != "" && !c.Given("auth_strategy") && !c.Bool("insecure") {
+		c.values["auth_strategy"] = value{text: "keystone", source: v.source, translated: true}
+		c.taken = append(c.taken, "[keystone_authtoken] without auth_strategy became auth_strategy keystone, as in Ironic")
+	}
+}
+
+// defaultHooks puts a site's own default_hooks in the place of that word.
+func (c *Config) defaultHooks() {
+	own, ok := c.ignored["inspector.default_hooks"]
+	if v := c.get("inspector.hooks"); ok && slices.Contains(v.list, hooksWord) {
+		o, _ := Find("inspector.hooks")
+		_ = c.become(o, strings.ReplaceAll(v.text, hooksWord, own.text), c.ironic["inspector.default_hooks"], "inspector.default_hooks") // any list is valid
+	}
+}
+
+// noteUnused notes the options of Ironic's that have set nothing. reasons has the cause for those with a counterpart.
+func (c *Config) noteUnused(reasons map[string]error) {
+	var plain []entry
+	for _, e := range c.others {
+		key := strings.ToLower(e.key)
+		reason, known := reasons[key]
+		_, option := Find(key)
+		hidden, refused := errors.AsType[withheld](reason)
+		why, _ := errors.AsType[unused](reason)
+		switch {
+		case c.used[key] && !refused, option && !known, !known && e.isEmpty() && hasCounterpart(key):
+		case refused && key == "api.port" && c.ignored["api.host_ip"].text != "": // one line is enough for an address
+		case refused:
+			c.withheld = append(c.withheld, fmt.Sprintf("%s: %s is not applied: %s", e.at, e.key, hidden))
+		case errors.Is(reason, errReference):
+			c.notes = append(c.notes, fmt.Sprintf("%s (%s) has no effect: it %v", e.key, e.at, errReference))
+		case known || instead[key] != "":
+			c.notes = append(c.notes, fmt.Sprintf("%s (%s) has no effect: %s", e.key, e.at, string(why)+instead[key]))
+		default:
+			plain = append(plain, e)
+		}
+	}
+	c.foreign(plain)
+}
+
+func hasCounterpart(key string) bool {
+	_, ok := counterpartOf(key)
+	return ok
+}
+
+// counterpartOf finds the last row for a key of Ironic's, which is its main one.
+func counterpartOf(key string) (counterpart, bool) {
+	for _, row := range slices.Backward(counterparts) {
+		if slices.Contains(keys(row.from), strings.ToLower(key)) {
+			return row, true
+		}
+	}
+	return counterpart{}, false
+}
+
+// KeepKnown removes the names that Ferrite lacks from a list that was written for Ironic, and notes them. A list without any known name
+// stays, to be refused: an empty one would mean the default. Call it before the Config is shared.
+func (c *Config) KeepKnown(key string, known []string) {
+	v := c.get(key)
+	kept := slices.DeleteFunc(slices.Clone(v.list), func(name string) bool { return !slices.Contains(known, name) })
+	if !v.ironic || len(kept) == 0 || len(kept) == len(v.list) {
+		return
+	}
+	lacking := slices.DeleteFunc(slices.Clone(v.list), func(name string) bool { return slices.Contains(known, name) })
+	c.notes = append(c.notes, fmt.Sprintf("%s in %s (%s) has no effect: Ferrite has only %s", strings.Join(lacking, ", "), key, v.source, strings.Join(known, ", ")))
+	v.list, v.text = kept, strings.Join(kept, ",")
+	c.values[key] = v
+}
