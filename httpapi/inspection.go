@@ -41,7 +41,7 @@ func showInventory(r *request, n *node.Node) error {
 	if !ok {
 		return refuse(node.NotFound, "No inventory of node %s: it has not been inspected.", n.UUID)
 	}
-	shown, _ := node.Conceal(map[string]any{"inventory": h.Inventory, "plugin_data": h.PluginData}, true)
+	shown, _ := node.Conceal(map[string]any{"inventory": h.WithAgentTypes(), "plugin_data": h.PluginData}, true)
 	r.json(http.StatusOK, wire.AppendValue(r.buffer(), shown))
 	return nil
 }

@@ -4,6 +4,7 @@
 package redfish
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -232,4 +233,25 @@ func TestCollectionsAreReadToTheirLastPage(t *testing.T) {
 	r = newRig(t, "ami")
 	ok(t, r.bmc.SetFault(simredfish.Paged))
 	says(t, r.inspection().Inventory, "count:32")
+}
+
+func TestAnInventoryHasTheAgentsTypesWhateverTheBMCSends(t *testing.T) {
+	r, _ := treeRig(t, smallTree(map[string]any{
+		"/s": `{"PowerState":"On","Boot":{},"MemorySummary":{"TotalSystemMemoryGiB":1},"Processors":</CPUs>,"Storage":</Storage>,"EthernetInterfaces":</Cards>,
+			"SerialNumber":12345,"BiosVersion":"2.1"}`,
+		"/CPUs": `{"Members":[</cpu>]}`, "/cpu": `{"InstructionSet":"x86-64","Model":7763,"MaxSpeedMHz":3500,"TotalThreads":8}`,
+		"/st": `{"Drives":[</d>,</d2>,</d3>,</d4>]}`,
+		"/d":  `{"Name":0,"CapacityBytes":"107374182400","MediaType":"HDD","SerialNumber":" S1 ","Model":"M","Manufacturer":"V"}`,
+		"/d2": `{"MediaType":"SSD","CapacityBytes":1e30}`, "/d3": `{"RotationSpeedRPM":7200}`, "/d4": `{"CapacityBytes":"unknown"}`,
+		"/e1": `{"Id":1,"MACAddress":"00:11:22:00:00:01","SpeedMbps":2500.4}`,
+	}))
+	found := r.inspection().Inventory
+	for part, want := range map[string]string{
+		"cpu":           `{"architecture":"x86_64","count":8,"frequency":"3500","model_name":"7763"}`,
+		"disks":         `[{"model":"M","name":"0","rotational":true,"serial":"S1","size":107374182400,"vendor":"V"},{"rotational":false},{"rotational":true},{}]`,
+		"interfaces":    `[{"mac_address":"00:11:22:00:00:01","name":"1","speed_mbps":2500}]`,
+		"system_vendor": `{"firmware":{"version":"2.1"},"serial_number":"12345"}`,
+	} {
+		equal(t, part, string(must(json.Marshal(found[part]))), want)
+	}
 }

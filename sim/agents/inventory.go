@@ -49,7 +49,7 @@ func (p *process) inspect() {
 	}
 }
 
-// inventory describes the machine: one card, one disk, four cores.
+// inventory describes the machine with the real agent's fields and types: one card, one disk, four cores.
 func (p *process) inventory() map[string]any {
 	m := p.m
 	bmcAddress := m.farm.fleet.Addr(m.index).Addr().String()
@@ -60,21 +60,25 @@ func (p *process) inventory() map[string]any {
 	m.mu.Unlock()
 	disk := map[string]any{
 		"name": "/dev/sda", "model": "Simulated disk", "size": 10 << 30, "rotational": false, "wwn": nil, "serial": fmt.Sprintf("SIM%06d", m.index), "vendor": "Ferrite",
+		"wwn_with_extension": nil, "wwn_vendor_extension": nil, "hctl": "0:0:0:0", "by_path": nil, "logical_sectors": 512, "physical_sectors": 512, "tran": "sata",
 	}
 	return map[string]any{
 		"inventory": map[string]any{
 			"interfaces": []any{map[string]any{
 				"name": "eth0", "mac_address": m.mac(), "ipv4_address": "127.0.0.1", "ipv6_address": nil, "has_carrier": true, "lldp": nil,
-				"vendor": "0x1af4", "product": "0x0001", "client_id": nil, "biosdevname": nil, "speed_mbps": 10000,
+				"vendor": "0x1af4", "product": "0x0001", "client_id": nil, "biosdevname": nil, "speed_mbps": 10000, "pci_address": "0000:00:03.0", "driver": "virtio_net",
 			}},
-			"cpu":           map[string]any{"model_name": "Simulated CPU", "frequency": 2000.0, "count": 4, "architecture": "x86_64", "flags": []string{"lm"}, "socket_count": 1},
+			"cpu":           map[string]any{"model_name": "Simulated CPU", "frequency": "2000.0000", "count": 4, "architecture": "x86_64", "flags": []string{"lm"}, "socket_count": 1},
 			"disks":         []any{disk},
 			"memory":        map[string]any{"total": 8 << 30, "physical_mb": 8192},
 			"bmc_address":   bmcAddress,
 			"bmc_v6address": nil,
-			"system_vendor": map[string]any{"product_name": "Simulated machine", "serial_number": fmt.Sprintf("SIM-%d", m.index), "manufacturer": "Ferrite"},
-			"boot":          map[string]any{"current_boot_mode": "uefi", "pxe_interface": m.mac()},
-			"hostname":      "localhost",
+			"system_vendor": map[string]any{
+				"product_name": "Simulated machine", "serial_number": fmt.Sprintf("SIM-%d", m.index), "manufacturer": "Ferrite",
+				"firmware": map[string]any{"vendor": "Ferrite", "version": "1.0", "build_date": "01/01/2026"},
+			},
+			"boot":     map[string]any{"current_boot_mode": "uefi", "pxe_interface": m.mac()},
+			"hostname": "localhost",
 		},
 		"root_disk": disk, "boot_interface": m.mac(), "error": nil,
 		"configuration": map[string]any{"collectors": []string{"default"}, "managers": []any{map[string]string{"name": "generic_hardware_manager", "version": "1.0"}}},

@@ -9,15 +9,18 @@ import (
 	"math"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"ferrite/bmc/redfish/resource"
+	"ferrite/inventory"
 	"ferrite/node"
 )
 
 const (
 	gibibyte    = 1 << 30
 	minRootDisk = 4 * gibibyte
+	maxWhole    = 1 << 53 // up to which JSON numbers are exact
 )
 
 // architectures go by InstructionSet, or else by ProcessorArchitecture.
@@ -32,14 +35,19 @@ var (
 	x86Model = regexp.MustCompile(`(?i)\b(xeon|epyc)\b`)
 )
 
-// pick copies properties under the inventory's names; pairs are like "name=Id size=CapacityBytes". Texts lose their padding.
+// pick copies properties under the inventory's names; pairs are like "name=Id size#CapacityBytes". Clients decode the agent's types, so
+// "=" gives a text without padding and "#" a whole number, whatever type the BMC has used. A value that is neither is left out.
 func pick(o object, pairs string) map[string]any {
 	out := map[string]any{}
 	for pair := range strings.FieldsSeq(pairs) {
-		name, property, _ := strings.Cut(pair, "=")
-		if n, ok := o.Number(property); ok {
-			out[name] = n
-		} else if s := strings.TrimSpace(o.Text(property)); s != "" {
+		name, property, isText := strings.Cut(pair, "=")
+		if !isText {
+			name, property, _ = strings.Cut(pair, "#")
+		}
+		s := strings.TrimSpace(o.Text(property))
+		if n, err := strconv.ParseFloat(s, 64); !isText && err == nil && n >= 0 && n <= maxWhole {
+			out[name] = math.Round(n)
+		} else if isText && s != "" {
 			out[name] = s
 		}
 	}
@@ -82,7 +90,11 @@ func (s *survey) inspectSystem(x *node.Inspection, bootMode func() (string, erro
 	if s.Dell {
 		pairs += " serial_number=SKU" // the service tag
 	}
-	x.Inventory["system_vendor"] = pick(s.System(), pairs)
+	vendor := pick(s.System(), pairs)
+	if firmware := pick(s.System(), "version=BiosVersion"); len(firmware) > 0 {
+		vendor["firmware"] = firmware
+	}
+	x.Inventory["system_vendor"] = vendor
 	var mode string
 	s.try("boot mode", func() (err error) { mode, err = bootMode(); return err })
 	if mode != "" {
@@ -98,15 +110,18 @@ func (s *survey) inspectProcessors(x *node.Inspection) {
 	})
 	cpu, threads := pick(summary, "model_name=Model"), 0.0
 	for _, p := range slices.Backward(all) { // the first one has the last word
-		maps.Copy(cpu, pick(p, "model_name=Model frequency=MaxSpeedMHz"))
+		maps.Copy(cpu, pick(p, "model_name=Model"))
+		if mhz, ok := pick(p, "mhz#MaxSpeedMHz")["mhz"]; ok {
+			cpu["frequency"] = resource.Text(mhz)
+		}
 		n, _ := p.Number("TotalThreads")
 		threads += min(max(n, 0), 1<<20)
 	}
 	if threads == 0 || len(s.gaps) > gaps { // the sum of some processors is not the count
 		threads, _ = summary.Number("LogicalProcessorCount")
 	}
-	if threads > 0 {
-		cpu["count"] = threads
+	if threads >= 1 && threads <= maxWhole {
+		cpu["count"] = math.Round(threads)
 	}
 	if arch := architecture(all, summary); arch != "" {
 		cpu["architecture"], x.Properties["cpu_arch"] = arch, arch
@@ -137,6 +152,16 @@ func architecture(all []object, summary object) string {
 	}
 }
 
+// disk describes a drive as the agent does. Without a known medium it has no "rotational".
+func disk(drive object) map[string]any {
+	d := pick(drive, "name=Name size#CapacityBytes model=Model serial=SerialNumber vendor=Manufacturer")
+	rpm, _ := drive.Number("RotationSpeedRPM")
+	if rotates, known := inventory.Rotates(drive.Text("MediaType")); known || rpm > 0 {
+		d["rotational"] = rotates || !known
+	}
+	return d
+}
+
 // inspectDisks takes the smallest of each controller's first usable volume, or else drive, for the root disk. A local_gb of 0 means
 // diskless, so it needs a running machine that shows controllers and nothing usable behind them.
 func (s *survey) inspectDisks(x *node.Inspection) {
@@ -159,8 +184,11 @@ func (s *survey) inspectDisks(x *node.Inspection) {
 		}
 		c := pick(st.Properties, "id=Id name=Name")
 		c["storage_controllers"] = pickEach(st.Objects("StorageControllers"), "member_id=MemberId name=Name")
-		c["drives"] = pickEach(st.Drives, "id=Id name=Name size=CapacityBytes media_type=MediaType protocol=Protocol model=Model serial_number=SerialNumber")
-		disks, controllers = append(disks, pickEach(st.Drives, "name=Name size=CapacityBytes")...), append(controllers, c)
+		c["drives"] = pickEach(st.Drives, "id=Id name=Name size#CapacityBytes media_type=MediaType protocol=Protocol model=Model serial_number=SerialNumber")
+		for _, drive := range st.Drives {
+			disks = append(disks, disk(drive))
+		}
+		controllers = append(controllers, c)
 	}
 	x.Inventory["disks"], x.Inventory["storage_controllers"] = disks, controllers
 	switch {

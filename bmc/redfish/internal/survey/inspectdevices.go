@@ -32,7 +32,7 @@ func (s *survey) inspectInterfaces(x *node.Inspection) {
 		if mac == "" {
 			continue
 		}
-		interfaces = append(interfaces, node.With(pick(o, "name=Id speed_mbps=SpeedMbps"), "mac_address", mac))
+		interfaces = append(interfaces, node.With(pick(o, "name=Id speed_mbps#SpeedMbps"), "mac_address", mac))
 		if o.Text("Status", "State") != "Disabled" && !o.IsAbsent() && !leadsToBMC(o) && !inventory.SharedMAC(mac) {
 			x.NICs = append(x.NICs, node.NIC{Address: mac, PXE: resource.Permits(pxe, o.Text("Id"))})
 		}
@@ -85,7 +85,7 @@ const noVLAN = 4095.0
 // neighbour returns what a port has received by LLDP; nil = nothing.
 func neighbour(received object) map[string]any {
 	lldp := pick(received,
-		"switch_chassis_id=ChassisId switch_port_id=PortId switch_system_name=SystemName switch_system_description=SystemDescription switch_vlan_id=ManagementVlanId")
+		"switch_chassis_id=ChassisId switch_port_id=PortId switch_system_name=SystemName switch_system_description=SystemDescription switch_vlan_id#ManagementVlanId")
 	if lldp["switch_vlan_id"] == noVLAN {
 		delete(lldp, "switch_vlan_id")
 	}
