@@ -116,7 +116,11 @@ func TestRollingUpgradeMovesLargeValues(t *testing.T) { // L1, L7
 	}
 	get := func(path string) map[string]any { _, doc, _ := x.ask("GET", path, nil); return doc }
 	answers := func() map[string]any {
-		all := largeAnswers(get)
+		all := largeAnswers(func(path string) map[string]any { // not from the old conductor, which shows a frequency as a number
+			_, doc, _, err := x.do(c1, "GET", path, nil, nil)
+			require.NoError(t, err)
+			return doc
+		})
 		for _, v := range x.group {
 			_, _, header, err := x.do(c1, "GET", "/v1/nodes/"+v.uuid, nil, nil)
 			require.NoError(t, err)
