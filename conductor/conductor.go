@@ -108,7 +108,7 @@ func Start(ctx context.Context, cfg Config) (*Conductor, error) {
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	cfg.Group = strings.ToLower(cfg.Group)  // nodes store theirs in lower case
 	cfg.Policy.Groups = []string{cfg.Group} // one conductor, one group
-	cfg.Policy.Ramdisk = cfg.Direct.Kernel != "" && cfg.Direct.Ramdisk != ""
+	cfg.Policy.Ramdisk = cfg.Direct.HasRamdisk()
 	cfg.SubnetTopic = cfg.subnetTopic()
 	if err := readAccelerators(&cfg.Inspect); err != nil {
 		return nil, fmt.Errorf("inspector.known_accelerators: %w", err)

@@ -156,6 +156,9 @@ func (c Config) Validate() error {
 	if err := c.Glance.Account.Validate(openstack.Image); err != nil && c.servesGlance() {
 		return err
 	}
+	if err := c.Direct.ByArch.Validate(); err != nil {
+		return err
+	}
 	if err := c.Boot.Validate(); err != nil {
 		return err
 	}

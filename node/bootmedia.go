@@ -29,3 +29,12 @@ func (i *Intent) trackCD(e Effect) {
 		i.Inserted = e.Step.Step == StepInsert
 	}
 }
+
+// NetworkISO is the ISO image that a ramdisk instance boots by iPXE, or "". A kernel with its ramdisk comes first: running instances that
+// name all three have booted those.
+func (n *Node) NetworkISO() string {
+	if str(n.InstanceInfo["kernel"]) != "" && str(n.InstanceInfo["ramdisk"]) != "" {
+		return ""
+	}
+	return str(n.InstanceInfo["boot_iso"])
+}

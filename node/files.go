@@ -145,7 +145,7 @@ func (d Drivers) GlanceImages(n *Node, m SetProvision, p *Policy) map[string]str
 	boots := func(info map[string]any, iso, kernel, ramdisk string) {
 		switch {
 		case boot.Pretends:
-		case boot.BootMedia && str(info[iso]) != "":
+		case boot.BootMedia && str(info[iso]) != "", iso == "boot_iso" && n.NetworkISO() != "":
 			add(info, iso)
 		case boot.BootMedia:
 			add(n.DriverInfo, "bootloader")

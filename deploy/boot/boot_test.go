@@ -106,7 +106,7 @@ func TestNoParameterBecomesACommand(t *testing.T) {
 // TestDnsmasqTakesItsLines: the program itself reads them.
 func TestDnsmasqTakesItsLines(t *testing.T) {
 	slow.Test(t, "it needs dnsmasq")
-	text, err := Dnsmasq("http://boot.example:6386/", "192.0.2.1")
+	text, err := Dnsmasq("http://boot.example:6386/", "192.0.2.1", nil)
 	if err != nil || !strings.Contains(text, "dhcp-boot=tag:ipxe,http://boot.example:6386/boot/ipxe\n") || !strings.Contains(text, "undionly.kpxe,,192.0.2.1\n") {
 		t.Fatalf("%v\n%s", err, text)
 	}
@@ -122,7 +122,7 @@ func TestDnsmasqTakesItsLines(t *testing.T) {
 		t.Errorf("dnsmasq refuses the lines: %s", out)
 	}
 	for _, c := range [][2]string{{"https://b", "192.0.2.1"}, {"b:80", "192.0.2.1"}, {"http://b,c", "192.0.2.1"}, {"http://b", "tftp"}, {"http://b", "0.0.0.0"}, {"http://b\nport=1", "192.0.2.1"}} {
-		if got, err := Dnsmasq(c[0], c[1]); err == nil {
+		if got, err := Dnsmasq(c[0], c[1], nil); err == nil {
 			t.Errorf("%q is taken: %s", c, got)
 		}
 	}

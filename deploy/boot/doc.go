@@ -7,13 +7,13 @@
 //
 //	h := boot.Handler{Machines: conductor, Keys: keys, URL: "http://boot.example:6386"} // "" = wherever the machine has asked
 //	http.Handle("/boot/", h)
-//	lines, err := boot.Dnsmasq("http://boot.example:6386", "192.0.2.1") // for the site's DHCP server
+//	lines, err := boot.Dnsmasq("http://boot.example:6386", "192.0.2.1", nil) // for the site's DHCP server
 //	text, err := boot.GRUB(params)                                      // for a CD with /vmlinuz and /initrd
 //
 //	GET /boot/ipxe                    the first script: it tries each network card
-//	GET /boot/ipxe.efi                iPXE itself, for firmware that boots by HTTP
-//	GET /boot/mac/52-54-00-00-00-01   what the machine with this card boots now
-//	GET /boot/NODE/SIG/kernel         and ramdisk: as Machines opens them, or by a redirect
+//	GET /boot/ipxe.efi                iPXE itself, for firmware that boots by HTTP; aa64.efi for ARM64
+//	GET /boot/mac/52-54-00-00-00-01   what the machine with this card boots now; iPXE adds ?arch=
+//	GET /boot/NODE/SIG/kernel         ramdisk and live.iso: as Machines opens them, or by a redirect
 //
 // Template builds one ISO image for many nodes, and OpenISO puts a node's parameters into it. ServeTFTP and ProxyDHCP get firmware to iPXE.
 //

@@ -15,12 +15,12 @@ import (
 	"time"
 )
 
-// Machines is what a conductor knows of machines that boot. from is the client's address, used as a sign of life.
+// Machines is what a conductor knows of machines that boot.
 type Machines interface {
 	// Ramdisk is what the machine with a network card (52:54:00:00:00:01) should boot now.
-	Ramdisk(ctx context.Context, mac, from string) (Ramdisk, error)
-	// Open gives a node's kernel or ramdisk.
-	Open(ctx context.Context, node string, part Part, from string) (File, error)
+	Ramdisk(ctx context.Context, mac string, from Client) (Ramdisk, error)
+	// Open gives a node's kernel, ramdisk or ISO image.
+	Open(ctx context.Context, node string, part Part, from Client) (File, error)
 }
 
 // Ramdisk says what a node boots.
@@ -30,6 +30,7 @@ type Ramdisk struct {
 	Node     string // UUID; "" = its own disk
 	Params   Params
 	SAN      *SAN // it replaces the ramdisk; nil = none
+	LiveISO  bool // an ISO image replaces the ramdisk
 }
 
 // Part is a file that a machine boots.
@@ -39,6 +40,8 @@ type Part string
 const (
 	Kernel Part = "kernel"
 	Initrd Part = "ramdisk"
+
+	LiveISO Part = "live.iso"
 )
 
 // ErrUnknown is returned by Machines for unknown cards and nodes. Other errors are transient: the machine retries.
@@ -47,9 +50,9 @@ var ErrUnknown = errors.New("nobody knows this machine")
 // Handler answers below /boot/.
 type Handler struct {
 	Machines Machines
-	Keys     func() [][]byte // for signatures, the newest first
-	URL      string          // base URL given to machines; "" = that of their request
-	EFI      string          // file with iPXE for firmware that boots by HTTP, "" = none
+	Keys     func() [][]byte   // for signatures, the newest first
+	URL      string            // base URL given to machines; "" = that of their request
+	EFI      map[string]string // files with iPXE for firmware that boots by HTTP, by HTTPPath
 }
 
 // goodFor is how long a machine may take to fetch what its script names.
@@ -69,11 +72,11 @@ func (h Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case len(path) == 1 && path[0] == "ipxe":
 		script(w, First)
-	case len(path) == 1 && path[0] == "ipxe.efi" && h.EFI != "":
-		http.ServeFile(w, r, h.EFI)
+	case len(path) == 1 && h.EFI["/boot/"+path[0]] != "":
+		http.ServeFile(w, r, h.EFI["/boot/"+path[0]])
 	case len(path) == 2 && path[0] == "mac":
 		h.machine(w, r, path[1], secret)
-	case len(path) == 3 && (path[2] == string(Kernel) || path[2] == string(Initrd) || path[2] == string(Trust)):
+	case len(path) == 3 && (path[2] == string(Kernel) || path[2] == string(LiveISO) || path[2] == string(Initrd) || path[2] == string(Trust)):
 		h.file(w, r, path[0], path[1], Part(path[2]))
 	default:
 		http.Error(w, "wanted /boot/ipxe, /boot/mac/MAC or a URL of a boot script", http.StatusNotFound)
@@ -86,7 +89,8 @@ func (h Handler) machine(w http.ResponseWriter, r *http.Request, text, secret st
 		http.Error(w, fmt.Sprintf("%q is no address of a network card: wanted one like 52-54-00-00-00-01", text), http.StatusNotFound)
 		return
 	}
-	ramdisk, err := h.Machines.Ramdisk(r.Context(), card.String(), host(r))
+	from := clientOf(r)
+	ramdisk, err := h.Machines.Ramdisk(r.Context(), card.String(), from)
 	if errors.Is(err, ErrUnknown) || ramdisk.Fallback && r.URL.Query().Get("round") == "0" {
 		http.Error(w, "no node has a port with address "+card.String(), http.StatusNotFound)
 		return
@@ -104,12 +108,15 @@ func (h Handler) machine(w http.ResponseWriter, r *http.Request, text, secret st
 	if san := ramdisk.SAN; err == nil && san != nil && san.Secret != "" && subtle.ConstantTimeCompare([]byte(san.Secret), []byte(secret)) != 1 {
 		err = errNoSecret
 	}
-	again := base + SecretPath(secret) + "mac/" + strings.ReplaceAll(card.String(), ":", "-")
+	again := base + SecretPath(secret) + "mac/" + strings.ReplaceAll(card.String(), ":", "-") + from.query()
 	if err == nil && ramdisk.SAN != nil {
 		out = ramdisk.SAN.script(again)
+	} else if err == nil && ramdisk.LiveISO {
+		at := base + "/boot/" + ramdisk.Node + "/" + Sign(keys[0], ramdisk.Node, time.Now().Add(isoGoodFor)) + "/"
+		out, err = h.liveISO(r.Context(), ramdisk.Node, from, at+string(LiveISO), again)
 	} else if err == nil {
 		at := base + "/boot/" + ramdisk.Node + "/" + Sign(keys[0], ramdisk.Node, time.Now().Add(goodFor)) + "/"
-		out, err = Script(at+string(Kernel), at+string(Initrd), ramdisk.Params)
+		out, err = Script(at+string(Kernel)+from.query(), at+string(Initrd)+from.query(), ramdisk.Params)
 	}
 	if err != nil { // an error would send the machine on to its disk, for good
 		out = later(again, err.Error())
@@ -122,7 +129,7 @@ func (h Handler) file(w http.ResponseWriter, r *http.Request, node, signature st
 		http.Error(w, err.Error(), http.StatusForbidden)
 		return
 	}
-	f, err := h.Machines.Open(r.Context(), node, part, host(r))
+	f, err := h.Machines.Open(r.Context(), node, part, clientOf(r))
 	switch {
 	case errors.Is(err, ErrUnknown):
 		http.Error(w, "node "+node+" boots no "+string(part)+" now", http.StatusNotFound)
@@ -141,11 +148,4 @@ func script(w http.ResponseWriter, text string) {
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.Header().Set("Cache-Control", "no-store")
 	_, _ = w.Write([]byte(text)) // a disconnected client retries
-}
-
-func host(r *http.Request) string {
-	if h, _, err := net.SplitHostPort(r.RemoteAddr); err == nil {
-		return h
-	}
-	return r.RemoteAddr
 }

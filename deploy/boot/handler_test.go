@@ -22,8 +22,8 @@ const someNode = "11111111-2222-4333-8444-555555555555"
 // conductor knows a few machines by the last byte of their cards.
 type conductor struct{ seen []string }
 
-func (c *conductor) Ramdisk(_ context.Context, mac, from string) (Ramdisk, error) {
-	c.seen = append(c.seen, mac+" "+from)
+func (c *conductor) Ramdisk(_ context.Context, mac string, from Client) (Ramdisk, error) {
+	c.seen = append(c.seen, mac+" "+from.Addr)
 	switch mac[len(mac)-2:] {
 	case "01":
 		return Ramdisk{Node: someNode, Params: Params{API: "https://a"}}, nil
@@ -42,8 +42,8 @@ type memory struct{ *bytes.Reader }
 
 func (memory) Close() error { return nil }
 
-func (c *conductor) Open(_ context.Context, node string, part Part, from string) (File, error) {
-	c.seen = append(c.seen, node+" "+string(part)+" "+from)
+func (c *conductor) Open(_ context.Context, node string, part Part, from Client) (File, error) {
+	c.seen = append(c.seen, node+" "+string(part)+" "+from.Addr)
 	if part == Initrd {
 		return File{URL: "http://192.0.2.1/ramdisk"}, nil
 	}
@@ -71,13 +71,13 @@ func TestWhatMachinesAreTold(t *testing.T) {
 	if err := os.WriteFile(efi, []byte("MZ"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	h := Handler{Machines: &conductor{}, Keys: func() [][]byte { return [][]byte{[]byte("k")} }, EFI: efi}
+	h := Handler{Machines: &conductor{}, Keys: func() [][]byte { return [][]byte{[]byte("k")} }, EFI: map[string]string{x86Path: efi}}
 	for _, c := range []struct {
 		method, path string
 		status       int
 		want         string
 	}{
-		{"GET", "/boot/ipxe", 200, "chain mac/${net${i}/mac:hexhyp} || goto next"},
+		{"GET", "/boot/ipxe", 200, "chain mac/${net${i}/mac:hexhyp}?arch=${buildarch} || goto next"},
 		{"GET", "/boot/ipxe.efi", 200, "MZ"},
 		{"GET", "/boot/mac/52-54-00-00-00-01", 200, "kernel http://boot.example:6386/boot/" + someNode + "/"},
 		{"GET", "/boot/mac/52:54:00:00:00:01", 200, "ipa-api-url=https://a"},

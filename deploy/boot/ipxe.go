@@ -18,10 +18,10 @@ set i:int32 -1
 inc i
 isset ${net${i}/mac} || goto later
 iseq ${tries} 0 && goto known ||
-chain mac/${net${i}/mac:hexhyp} || goto next
+chain mac/${net${i}/mac:hexhyp}?arch=${buildarch} || goto next
 goto leave
 :known
-chain mac/${net${i}/mac:hexhyp}?round=0 || goto next
+chain mac/${net${i}/mac:hexhyp}?round=0&arch=${buildarch} || goto next
 goto leave
 :later
 inc tries

@@ -16,13 +16,18 @@ import (
 	"github.com/insomniacslk/dhcp/dhcpv4"
 	"github.com/insomniacslk/dhcp/dhcpv4/server4"
 	"github.com/insomniacslk/dhcp/iana"
+
+	"ferrite/internal/cpuarch"
 )
 
 // ProxyPorts are the UDP ports of proxy-DHCP: firmware broadcasts to the first, and may confirm an offer at the second.
 var ProxyPorts = []int{dhcpv4.ServerPort, 4011}
 
 // MaxProxyURL is the longest ProxyDHCP.URL whose files fit into a DHCP packet's file field.
-const MaxProxyURL = 127 - len("/boot/ipxe.efi")
+const MaxProxyURL = 127 - len(x86Path)
+
+// NoIPXEForARM64 says what a conductor lacks to boot ARM64 machines from the network.
+const NoIPXEForARM64 = "there is no iPXE for ARM64: put " + IPXEForARM64 + " of Debian 13's package ipxe into one of boot_folders"
 
 // ProxyDHCP names boot files beside the site's DHCP server. It never hands out addresses.
 type ProxyDHCP struct {
@@ -31,6 +36,9 @@ type ProxyDHCP struct {
 	URL    string                                     // of the boot server
 	Wanted func(ctx context.Context, mac string) bool // whether this machine should boot from the network now
 	Logger *slog.Logger
+
+	Names IPXENames
+	ARM64 bool // the servers have iPXE for ARM64
 }
 
 // ListenDHCP opens a port for broadcasts on one interface.
@@ -90,6 +98,10 @@ func (p ProxyDHCP) answer(ctx context.Context, packet []byte, port int) *dhcpv4.
 	if file == "" || !p.Wanted(ctx, req.ClientHWAddr.String()) {
 		return nil
 	}
+	if !p.ARM64 && (file == p.Names.For(cpuarch.ARM64, false) || file == p.URL+arm64Path) {
+		p.Logger.Warn("proxy-DHCP cannot answer a machine", "mac", req.ClientHWAddr.String(), "error", NoIPXEForARM64)
+		return nil
+	}
 	reply, err := dhcpv4.NewReplyFromRequest(req,
 		dhcpv4.WithMessageType(kind), dhcpv4.WithServerIP(p.TFTP), dhcpv4.WithClientIP(req.ClientIPAddr),
 		dhcpv4.WithOption(dhcpv4.OptServerIdentifier(p.IP)), dhcpv4.WithOption(dhcpv4.OptClassIdentifier(class)),
@@ -101,7 +113,7 @@ func (p ProxyDHCP) answer(ctx context.Context, packet []byte, port int) *dhcpv4.
 	if kind == dhcpv4.MessageTypeOffer {
 		reply.SetBroadcast() // a relay has no address to send it to
 	}
-	if file == IPXEForBIOS { // PXE discovery control 8: load the file without a menu. UEFI firmware mishandles it and asks port 4011 instead.
+	if file == p.Names.For(cpuarch.X86, true) { // PXE discovery control 8: load the file without a menu. UEFI firmware mishandles it and asks port 4011 instead.
 		reply.UpdateOption(dhcpv4.OptGeneric(dhcpv4.OptionVendorSpecificInformation, []byte{6, 1, 8, 255}))
 	}
 	return reply
@@ -112,15 +124,19 @@ func (p ProxyDHCP) bootFile(req *dhcpv4.DHCPv4, class string) string {
 	arch := iana.Archs(req.ClientArch())
 	switch {
 	case class == "HTTPClient" && arch.Contains(iana.EFI_X86_64_HTTP):
-		return p.URL + "/boot/ipxe.efi"
+		return p.URL + x86Path
+	case class == "HTTPClient" && arch.Contains(iana.EFI_ARM64_HTTP):
+		return p.URL + arm64Path
 	case class != "PXEClient":
 		return ""
 	case slices.Contains(req.UserClass(), "iPXE"):
 		return p.URL + "/boot/ipxe"
 	case arch.Contains(iana.EFI_X86_64), arch.Contains(iana.EFI_BC):
-		return IPXEForUEFI
+		return p.Names.For(cpuarch.X86, false)
+	case arch.Contains(iana.EFI_ARM64):
+		return p.Names.For(cpuarch.ARM64, false)
 	case arch.Contains(iana.INTEL_X86PC):
-		return IPXEForBIOS
+		return p.Names.For(cpuarch.X86, true)
 	}
 	return ""
 }

@@ -16,12 +16,6 @@ import (
 	"github.com/pin/tftp/v3"
 )
 
-// The builds of iPXE that firmware loads.
-const (
-	IPXEForBIOS = "undionly.kpxe"
-	IPXEForUEFI = "snponly.efi"
-)
-
 const (
 	maxTransfers  = 1024
 	tftpBlockSize = 1428 // fits into a tunnelled Ethernet frame

@@ -22,7 +22,7 @@ func (s *Server) admitted(n *node.Node, source string) (string, error) {
 		return "", errors.New("the URL names no image in Glance: wanted glance://UUID")
 	case id == "":
 		return source, nil
-	case n.MayBoot(id), id == node.GlanceID(s.Bootloader), s.DefaultImage != nil && s.DefaultImage(id):
+	case n.MayBoot(id), s.isBootloader(id), s.DefaultImage != nil && s.DefaultImage(id):
 		return image.GlanceURL(id), nil
 	default:
 		return "", fmt.Errorf("no provision request has checked the access to image %s for this node: repeat the last one", id)

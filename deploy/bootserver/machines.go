@@ -6,6 +6,7 @@ package bootserver
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"ferrite/deploy/boot"
 	"ferrite/inventory"
@@ -32,11 +33,12 @@ func (s *Server) nodeOf(ctx context.Context, mac string) (*node.Node, error) {
 }
 
 // Ramdisk says what the machine with this network card boots now.
-func (s *Server) Ramdisk(ctx context.Context, mac, from string) (boot.Ramdisk, error) {
+func (s *Server) Ramdisk(ctx context.Context, mac string, client boot.Client) (boot.Ramdisk, error) {
+	from := client.Addr
 	n, err := s.nodeOf(ctx, mac)
 	if errors.Is(err, boot.ErrUnknown) {
 		s.Logger.Info("an unknown machine has asked what to boot", "mac", mac, "from", from)
-		if n := s.standIn(); n != nil {
+		if n := s.standIn(client.Arch); n != nil {
 			s.prefetch(n)
 			return boot.Ramdisk{Node: unknownMachine, Params: s.params(n, true), Fallback: true}, nil
 		}
@@ -54,12 +56,23 @@ func (s *Server) Ramdisk(ctx context.Context, mac, from string) (boot.Ramdisk, e
 	if !agent && !n.BootsInstance() {
 		return boot.Ramdisk{}, nil
 	}
+	if n.BootsInstance() && n.NetworkISO() != "" {
+		s.Logger.Info("a machine fetches what it boots", "node", n.UUID, "part", string(boot.LiveISO), "from", from)
+		return boot.Ramdisk{Node: n.UUID, LiveISO: true}, nil
+	}
+	n = asReported(n, client.Arch)
+	if kernel, _ := s.BootFiles(n); kernel == "" && client.Arch != "" {
+		err := fmt.Errorf("there is no kernel for %s: %s", client.Arch, kernelAdvice(n.BootsInstance(), false, client.Arch))
+		s.refuseMachine(n, err)
+		return boot.Ramdisk{}, err
+	}
 	s.prefetch(n)
 	return boot.Ramdisk{Node: n.UUID, Params: s.params(n, n.Inspects())}, nil
 }
 
-// Open returns the kernel or ramdisk of a node that boots an agent or a ramdisk instance.
-func (s *Server) Open(ctx context.Context, uuid string, part boot.Part, from string) (boot.File, error) {
+// Open returns the kernel, ramdisk or ISO image of a node that boots an agent or a ramdisk instance.
+func (s *Server) Open(ctx context.Context, uuid string, part boot.Part, client boot.Client) (boot.File, error) {
+	from := client.Addr
 	if part == boot.Trust {
 		return s.openTrust()
 	}
@@ -69,13 +82,17 @@ func (s *Server) Open(ctx context.Context, uuid string, part boot.Part, from str
 	}
 	n, ok := store.Node(uuid)
 	if uuid == unknownMachine {
-		n = s.standIn()
+		n = s.standIn(client.Arch)
 	} else if !ok || !n.BootsAgent() && !n.BootsInstance() || n.BootsVolume() {
 		n = nil
 	}
 	if n == nil {
 		return boot.File{}, boot.ErrUnknown
 	}
+	if part == boot.LiveISO {
+		return s.openLiveISO(ctx, n)
+	}
+	n = asReported(n, client.Arch)
 	s.Logger.Info("a machine fetches what it boots", "node", n.UUID, "part", string(part), "from", from)
 	source, ramdisk := s.BootFiles(n)
 	if part == boot.Initrd {
@@ -87,8 +104,23 @@ func (s *Server) Open(ctx context.Context, uuid string, part boot.Part, from str
 	} else {
 		f, err = s.openBootFile(ctx, source)
 	}
+	if err == nil && part == boot.Kernel {
+		err = s.checkKernel(n, f, client.Arch)
+	}
 	if err == nil && part == boot.Initrd && uuid != unknownMachine { // the agent's time to start does not include the download
 		s.noteProgress(n, node.BootRamdisk, from)
 	}
 	return f, err
+}
+
+// openLiveISO returns the ISO image of a ramdisk instance. It logs nothing, because iPXE reads the image in thousands of requests.
+func (s *Server) openLiveISO(ctx context.Context, n *node.Node) (boot.File, error) {
+	switch source := n.NetworkISO(); {
+	case source == "" || !n.BootsInstance():
+		return boot.File{}, boot.ErrUnknown
+	case node.GlanceID(source) != "":
+		return s.openFromGlance(ctx, n, source)
+	default:
+		return s.openBootFile(ctx, source)
+	}
 }

@@ -16,6 +16,7 @@ import (
 
 	"ferrite/deploy/boot"
 	"ferrite/deploy/image"
+	"ferrite/internal/cpuarch"
 	"ferrite/node"
 )
 
@@ -97,6 +98,9 @@ func (s *Server) template(ctx context.Context, n *node.Node, wait time.Duration)
 	return s.Cache.Build(ctx, image.Recipe{
 		Name: name, Inputs: inputs, Overhead: boot.TemplateOverhead,
 		Make: func(out, work string, in []string) error {
+			if err := checkPair(cpuarch.OfFile(in[0]), cpuarch.OfFile(in[2])); err != nil {
+				return err
+			}
 			t := boot.Template{Kernel: in[0], Ramdisk: in[1], Bootloader: in[2], GRUBConfig: config, Network: network, Trust: trust}
 			if bios := in[3:]; len(bios) > 0 {
 				t.ISOLINUX, t.LDLinux = bios[0], bios[1]

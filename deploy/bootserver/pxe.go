@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"ferrite/deploy/boot"
+	"ferrite/internal/cpuarch"
 )
 
 // Validate names a setting that lacks another.
@@ -26,22 +27,13 @@ func (c Config) Validate() error {
 	case len(c.ProxyDHCP) > 0 && len(c.URL) > boot.MaxProxyURL:
 		return fmt.Errorf("boot_url has %d characters: wanted %d at most for proxy-DHCP", len(c.URL), boot.MaxProxyURL)
 	}
-	return c.validateTLS()
+	return cmp.Or(c.validateTLS(), cpuarch.List(c.BootloaderByArch).Validate("bootloader_by_arch", "aarch64:file:///srv/boot/esp.img"), boot.IPXENames(c.IPXENames).Validate())
 }
 
 // PXE is the TFTP and proxy-DHCP servers with their open ports.
 type PXE struct {
 	conns   []net.PacketConn
 	servers []func(context.Context) error
-}
-
-// Programs finds the files of iPXE that TFTP serves, by their names. It needs at least one.
-func (s *Server) Programs() (map[string]string, error) {
-	files := map[string]string{boot.IPXEForBIOS: s.find(boot.IPXEForBIOS, ipxeFolder), boot.IPXEForUEFI: s.find(boot.IPXEForUEFI, ipxeFolder)}
-	if files[boot.IPXEForBIOS]+files[boot.IPXEForUEFI] == "" {
-		return nil, fmt.Errorf("neither %s nor %s is in boot_folders or %s: install the package ipxe", boot.IPXEForBIOS, boot.IPXEForUEFI, ipxeFolder)
-	}
-	return files, nil
 }
 
 // ListenPXE opens the ports of tftp_listen and proxy_dhcp_interfaces. Run closes them.
@@ -82,6 +74,7 @@ func (s *Server) listenDHCP(p *PXE, device string, tftp net.IP) error {
 	}
 	web := net.TCPAddr{IP: orOwn(s.Addr.IP), Port: s.Addr.Port}
 	proxy := boot.ProxyDHCP{IP: own, TFTP: orOwn(tftp), URL: cmp.Or(strings.TrimRight(s.URL, "/"), "http://"+web.String()), Wanted: s.bootsFromNetwork, Logger: s.Logger}
+	proxy.Names, proxy.ARM64 = s.IPXENames, s.ipxe(cpuarch.ARM64, false) != ""
 	for _, port := range boot.ProxyPorts {
 		conn, err := boot.ListenDHCP(device, port)
 		if err != nil {

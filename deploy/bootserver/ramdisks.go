@@ -19,13 +19,13 @@ const unknownMachine = "unknown"
 
 // standIn is the node that an unknown machine boots as; nil = it boots nothing. It is blank, so that only the settings name kernel, ramdisk
 // and parameters: the machine may be anybody's.
-func (s *Server) standIn() *node.Node {
-	blank := &node.Node{}
+func (s *Server) standIn(arch string) *node.Node {
+	blank := asReported(&node.Node{}, arch)
 	if !s.Discovery && (!s.UnknownCards || !s.seeksMachine()) {
 		return nil
 	}
 	if kernel, ramdisk := s.BootFiles(blank); kernel == "" || ramdisk == "" {
-		s.Logger.Warn("a machine is awaited for its inspection, but unknown cards boot only the ramdisk of the settings: set deploy_kernel and deploy_ramdisk there, or create a port for the card that boots")
+		s.Logger.Warn("a machine is awaited for its inspection, but unknown cards boot only the ramdisk of the settings: set deploy_kernel and deploy_ramdisk there, also by_arch, or create a port for the card that boots", "arch", arch)
 		return nil
 	}
 	return blank

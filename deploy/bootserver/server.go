@@ -51,6 +51,9 @@ type Config struct {
 	TFTP       string   `setting:"tftp_listen"`              // "" = off
 	ProxyDHCP  []string `setting:"proxy_dhcp_interfaces"`    // none = off
 
+	BootloaderByArch []string `setting:"bootloader_by_arch"`             // as ARCH:URL
+	IPXENames        []string `setting:"pxe.ipxe_bootfile_name_by_arch"` // see boot.IPXENames
+
 	TLS TLSConfig
 	// AgentTrust returns the current boot.TrustArchive of agent.api_ca_file; nil = ramdisks get none.
 	AgentTrust func() []byte
@@ -92,7 +95,7 @@ const (
 // Handler answers below /boot/, /images/, /media/ and /firmware/.
 func (s *Server) Handler() http.Handler {
 	mux := http.NewServeMux()
-	mux.Handle("/boot/", s.byListener(boot.Handler{Machines: s, Keys: s.signingKeys, URL: s.URL, EFI: s.find(boot.IPXEForUEFI, ipxeFolder)}))
+	mux.Handle("/boot/", s.byListener(boot.Handler{Machines: s, Keys: s.signingKeys, URL: s.URL, EFI: s.ipxeByHTTP()}))
 	mux.HandleFunc("GET /images/{sum}/{signature}/{file}", s.serveImage)
 	mux.HandleFunc("GET /media/{signature}/{file}", s.serveISO)
 	mux.HandleFunc("GET /media/{signature}/removable/{file}", s.serveRemovable)

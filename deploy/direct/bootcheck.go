@@ -67,7 +67,7 @@ func (c Config) checkAgentBoot(n *node.Node, kind string) error {
 	if k, r := c.AgentFiles(n, false); iso != c.agentISO(n, false) || iso == "" && (k != kernel || r != ramdisk) {
 		prefix = "rescue_"
 	}
-	return cmp.Or(c.checkFiles(n, prefix, iso, kernel, ramdisk), c.checkParams(n, kind))
+	return cmp.Or(c.checkChoice(n, rescue), c.checkFiles(n, prefix, iso, kernel, ramdisk), c.checkParams(n, kind))
 }
 
 // ValidateBoot says why the agent that ValidateRamdisk has found could not be booted. The two are apart because a node without any
@@ -79,7 +79,7 @@ func (r *runner) ValidateBoot(n *node.Node) error {
 // ValidateFiles is the part of ValidateBoot that judges the form of the agent's kernel, ramdisk or ISO image.
 func (r *runner) ValidateFiles(n *node.Node) error {
 	kernel, ramdisk := r.cfg.AgentFiles(n, false)
-	return r.cfg.checkFiles(n, "deploy_", r.cfg.agentISO(n, false), kernel, ramdisk)
+	return cmp.Or(r.cfg.checkChoice(n, false), r.cfg.checkFiles(n, "deploy_", r.cfg.agentISO(n, false), kernel, ramdisk))
 }
 
 // validateInstall checks what every installation by the agent reads, whatever it writes to the disk.

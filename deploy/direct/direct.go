@@ -23,6 +23,8 @@ type Config struct {
 	// RescueKernel and RescueRamdisk are the rescue system of nodes whose driver_info names none; "" = the deploy ramdisk.
 	RescueKernel  string `setting:"rescue_kernel"`
 	RescueRamdisk string `setting:"rescue_ramdisk"`
+	// ByArch comes before those four.
+	ByArch ByArch
 	// MACs are the addresses of a node's ports, for the agent.
 	MACs func(node string) []string
 

@@ -103,7 +103,7 @@ func (m mediaBoot) noteDisplaced(ctx context.Context, n *node.Node, res bmc.Step
 }
 
 var errNoWayBack = errors.New("the instance runs from memory and could not be booted again: " +
-	"set kernel and ramdisk in instance_info, or boot_iso with virtual media; nothing was done to the machine")
+	"set kernel and ramdisk in instance_info, or boot_iso; nothing was done to the machine")
 
 // namesInstance reports whether instance_info says what a ramdisk instance boots. That of an adopted node may be empty.
 func (c Config) namesInstance(n *node.Node) bool {

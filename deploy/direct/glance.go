@@ -27,7 +27,7 @@ func (c Config) unlessInGlance(value string) string {
 
 // DefaultImage reports whether the settings name a Glance image as a kernel or a ramdisk. Every node may boot those.
 func (c Config) DefaultImage(id string) bool {
-	return slices.ContainsFunc([]string{c.Kernel, c.Ramdisk, c.RescueKernel, c.RescueRamdisk}, func(value string) bool { return node.GlanceID(value) == id })
+	return c.ByArch.names(id) || slices.ContainsFunc([]string{c.Kernel, c.Ramdisk, c.RescueKernel, c.RescueRamdisk}, func(value string) bool { return node.GlanceID(value) == id })
 }
 
 var errNoGlance = errors.New("image_source names an image in Glance: wanted the section [glance] and boot_listen on each conductor, or an http, https or file URL")

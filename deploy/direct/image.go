@@ -19,7 +19,7 @@ import (
 
 // ValidateRamdisk says what is missing to boot an agent.
 func (r *runner) ValidateRamdisk(n *node.Node) error {
-	if r.cfg.agentISO(n, false) != "" {
+	if r.cfg.agentISO(n, false) != "" || len(r.cfg.ByArch.Kernels) > 0 { // see checkChoice
 		return nil
 	}
 	const where = "in driver_info or in the conductors' settings"

@@ -25,11 +25,13 @@ type inBand struct{ r *runner }
 
 // AgentFiles names the kernel and ramdisk of a node's agent. Rescue falls back on the deploy pair, and never mixes the two pairs.
 func (c Config) AgentFiles(n *node.Node, rescue bool) (kernel, ramdisk string) {
-	kernel, ramdisk = cmp.Or(str(n.DriverInfo, "rescue_kernel"), c.RescueKernel), cmp.Or(str(n.DriverInfo, "rescue_ramdisk"), c.RescueRamdisk)
+	kernel, ramdisk, _ = c.siteFiles(n, true)
+	kernel, ramdisk = cmp.Or(str(n.DriverInfo, "rescue_kernel"), kernel), cmp.Or(str(n.DriverInfo, "rescue_ramdisk"), ramdisk)
 	if rescue && kernel+ramdisk != "" {
 		return kernel, ramdisk
 	}
-	return cmp.Or(str(n.DriverInfo, "deploy_kernel"), c.Kernel), cmp.Or(str(n.DriverInfo, "deploy_ramdisk"), c.Ramdisk)
+	kernel, ramdisk, _ = c.siteFiles(n, false)
+	return cmp.Or(str(n.DriverInfo, "deploy_kernel"), kernel), cmp.Or(str(n.DriverInfo, "deploy_ramdisk"), ramdisk)
 }
 
 // ValidateAgent says what is missing to boot the agent.
@@ -58,6 +60,9 @@ func (b inBand) CheckAgent(ctx context.Context, n *node.Node, kind string) error
 		return fmt.Errorf("the node has no port, so its agent cannot look it up. Wanted: baremetal port create MAC --node %s", n.UUID)
 	}
 	if err := b.r.cfg.checkParams(n, kind); err != nil {
+		return err
+	}
+	if err := b.r.cfg.checkAgentArch(n, kind == "rescue"); err != nil {
 		return err
 	}
 	if b.r.cfg.bootsMedia(n) {

@@ -48,7 +48,8 @@ func (c Config) agentISO(n *node.Node, rescue bool) string {
 	if !c.bootsMedia(n) {
 		return ""
 	}
-	if iso := str(n.DriverInfo, "rescue_iso"); rescue && cmp.Or(iso, str(n.DriverInfo, "rescue_kernel"), c.RescueKernel) != "" {
+	kernel, _, _ := c.siteFiles(n, true)
+	if iso := str(n.DriverInfo, "rescue_iso"); rescue && cmp.Or(iso, str(n.DriverInfo, "rescue_kernel"), kernel) != "" {
 		return iso
 	}
 	return str(n.DriverInfo, "deploy_iso")
@@ -57,7 +58,7 @@ func (c Config) agentISO(n *node.Node, rescue bool) string {
 // instanceISO is the ready-made ISO image of a ramdisk instance, or "".
 func (c Config) instanceISO(n *node.Node) string {
 	if !c.bootsMedia(n) {
-		return ""
+		return n.NetworkISO()
 	}
 	return str(n.InstanceInfo, "boot_iso")
 }

@@ -77,9 +77,9 @@ func (s *sources) withFetchedDrive(ctx context.Context, n *node.Node) *node.Node
 	return &told
 }
 
-// checkPrivate refuses a kernel or a ramdisk that the machine would wait for in vain: it is not sent to such a URL.
+// checkPrivate refuses a kernel, a ramdisk or a live ISO that the machine would wait for in vain: it is not sent to such a URL.
 func (s *sources) checkPrivate(key, source string) error {
-	if s.local == nil || !isPrivate(source) || !strings.HasSuffix(key, "kernel") && !strings.HasSuffix(key, "ramdisk") {
+	if s.local == nil || !isPrivate(source) || !strings.HasSuffix(key, "kernel") && !strings.HasSuffix(key, "ramdisk") && key != "boot_iso" {
 		return nil
 	}
 	if err := s.local.Reachable(source); err != nil {

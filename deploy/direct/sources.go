@@ -41,6 +41,9 @@ func (r *runner) CheckSources(ctx context.Context, n *node.Node, image bool) err
 	if err := r.cfg.checkAgentBoot(n, "deploy"); err != nil {
 		return err
 	}
+	if err := r.cfg.checkAgentArch(n, false); err != nil {
+		return err
+	}
 	kernel, ramdisk := r.cfg.AgentFiles(n, false)
 	files := map[string]string{"deploy_kernel": kernel, "deploy_ramdisk": ramdisk}
 	if r.cfg.bootsMedia(n) {

@@ -74,15 +74,17 @@ func (d ramdiskDeploy) ValidateImage(n *node.Node) error {
 	if err := d.cfg.Drivers.CheckBootMode(n); err != nil {
 		return err
 	}
-	if iso := d.cfg.instanceISO(n); iso != "" {
+	if iso := d.cfg.instanceISO(n); iso != "" && d.cfg.bootsMedia(n) {
 		return checkISO("boot_iso", d.cfg.unlessInGlance(iso))
+	} else if iso != "" { // iPXE reads no share
+		return checkFile("boot_iso", d.cfg.unlessInGlance(iso))
 	}
 	for _, key := range []string{"kernel", "ramdisk"} {
 		if d.cfg.inGlance(str(n.InstanceInfo, key)) {
 			continue
 		}
 		if u, err := url.Parse(str(n.InstanceInfo, key)); err != nil || !slices.Contains([]string{"http", "https", "file"}, u.Scheme) {
-			return fmt.Errorf("instance_info has no usable %s: wanted http, https or file URLs in kernel and ramdisk, or boot_iso with virtual media", key)
+			return fmt.Errorf("instance_info has no usable %s: wanted http, https or file URLs in kernel and ramdisk, or in boot_iso", key)
 		}
 	}
 	return cmp.Or(d.cfg.checkFiles(n, "", "", str(n.InstanceInfo, "kernel"), str(n.InstanceInfo, "ramdisk")), d.cfg.checkParams(n, "instance"))
@@ -90,11 +92,19 @@ func (d ramdiskDeploy) ValidateImage(n *node.Node) error {
 
 // CheckSources asks for the instance's files in a deployment, and for the agent's otherwise.
 func (d ramdiskDeploy) CheckSources(ctx context.Context, n *node.Node, deploys bool) error {
+	if deploys && d.cfg.instanceISO(n) == "" {
+		if err := d.cfg.checkArch(n, str(n.InstanceInfo, "kernel"), true, false); err != nil {
+			return err
+		}
+	}
 	if deploys && d.cfg.bootsMedia(n) {
 		return d.checkMedia(ctx, n, d.cfg.instanceISO(n), str(n.InstanceInfo, "kernel"), str(n.InstanceInfo, "ramdisk"))
 	}
 	if !deploys || len(d.cfg.MACs(n.UUID)) == 0 { // which reports a missing port, too
 		return d.runner.CheckSources(ctx, n, false)
+	}
+	if iso := d.cfg.instanceISO(n); iso != "" {
+		return d.sources.check(ctx, "boot_iso", iso)
 	}
 	return cmp.Or(d.sources.check(ctx, "kernel", str(n.InstanceInfo, "kernel")), d.sources.check(ctx, "ramdisk", str(n.InstanceInfo, "ramdisk")))
 }

@@ -30,7 +30,7 @@ func networkOptions() (all []Option) {
 		Option{Key: "pxe.tftp_server", Kind: String, Help: "IP address of the TFTP server in those options (default: that of boot_url, else of tftp_listen)"},
 		Option{Key: "pxe.uefi_ipxe_bootfile_name", Kind: String, Default: "snponly.efi", Help: "iPXE for UEFI on that server; tftp_listen serves only the default names"},
 		Option{Key: "pxe.ipxe_bootfile_name", Kind: String, Default: "undionly.kpxe", Help: "the same for legacy BIOS"},
-		Option{Key: "pxe.ipxe_bootfile_name_by_arch", Kind: List, Help: "the same by a node's cpu_arch, as pairs like aarch64:ipxe-aa64.efi"})
+		Option{Key: "pxe.ipxe_bootfile_name_by_arch", Kind: List, Help: "iPXE by architecture, as pairs like aarch64:ipxe-aa64.efi or x86_64-bios:ipxe.pxe, also for tftp_listen, proxy-DHCP and dnsmasq's lines (default for aarch64: ipxe-arm64.efi)"})
 }
 
 // This runs after the init of services.go, because files are initialized in the order of their names.

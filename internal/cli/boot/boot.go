@@ -24,9 +24,9 @@ func newDnsmasq() *cobra.Command {
 		Use: "dnsmasq", Short: "Print the configuration for the site's dnsmasq", Args: cmdutil.NoArgs,
 		Long: `Print the dnsmasq configuration that directs machines to iPXE, and iPXE to its scripts.
 
-Firmware loads undionly.kpxe (BIOS) or snponly.efi (UEFI) by TFTP; both are in /usr/lib/ipxe with Debian's package ipxe. UEFI that boots
-by HTTP gets snponly.efi from a conductor, which reads it from that folder or from boot_folders. iPXE then uses HTTP: the first
-script is BOOT-URL/boot/ipxe.
+Firmware loads undionly.kpxe (BIOS), snponly.efi (x86 UEFI) or ipxe-arm64.efi by TFTP, unless pxe.ipxe_bootfile_name_by_arch names other
+files; they are in /usr/lib/ipxe with Debian 13's package ipxe. UEFI that boots by HTTP gets iPXE from a conductor, which reads it from
+that folder or from boot_folders. iPXE then uses HTTP: the first script is BOOT-URL/boot/ipxe.
 
 BOOT-URL is the setting boot_url, from a flag, the environment or the file, as for "ferrite serve".`,
 		Example: "  ferrite boot dnsmasq --config ferrite.yaml --tftp 192.0.2.1 > /etc/dnsmasq.d/ferrite.conf\n" +
@@ -38,7 +38,7 @@ BOOT-URL is the setting boot_url, from a flag, the environment or the file, as f
 				return err
 			}
 			url := s.String("boot_url")
-			text, err := boot.Dnsmasq(url, tftp)
+			text, err := boot.Dnsmasq(url, tftp, s.Strings("pxe.ipxe_bootfile_name_by_arch"))
 			if err != nil && url == "" {
 				err = fmt.Errorf("%w; name it by --boot-url, or by boot_url in the file of --config", err)
 			}
@@ -52,6 +52,6 @@ BOOT-URL is the setting boot_url, from a flag, the environment or the file, as f
 	settings.Bind(c)
 	settings.Hide(c)
 	c.Flags().Lookup("boot-url").Hidden = false
-	c.Flags().StringVar(&tftp, "tftp", "", "IPv4 address of the TFTP server that has the two files")
+	c.Flags().StringVar(&tftp, "tftp", "", "IPv4 address of the TFTP server that has the files of iPXE")
 	return c
 }

@@ -9,6 +9,7 @@ import (
 	"ferrite/conductor"
 	"ferrite/internal/cli/cmdutil"
 	"ferrite/internal/config"
+	"ferrite/internal/redact"
 )
 
 // inEffect fills in the effective value of an empty setting.
@@ -34,6 +35,13 @@ const Hidden = "******"
 // MaskRow masks the secrets in a setting.
 func MaskRow(r config.Row) config.Row {
 	r.Value = cmdutil.WithoutPassword(r.Value)
+	if strings.HasSuffix(r.Key, "_by_arch") { // its pairs are no URLs
+		pairs := strings.Split(r.Value, ",")
+		for i, pair := range pairs {
+			pairs[i] = redact.URLSecrets(pair)
+		}
+		r.Value = strings.Join(pairs, ",")
+	}
 	if (strings.HasSuffix(r.Key, "password") || strings.HasSuffix(r.Key, "secret") || r.Key == "join_token") && r.Value != "" {
 		r.Value = Hidden
 	}

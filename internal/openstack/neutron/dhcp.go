@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"ferrite/deploy/boot"
+	"ferrite/internal/cpuarch"
 	"ferrite/node"
 )
 
@@ -64,12 +65,7 @@ func (d DHCP) validate() error {
 	if _, err := netip.ParseAddr(d.TFTPServer); err != nil && d.TFTPServer != "" && d.Provider == "neutron" {
 		return fmt.Errorf("pxe.tftp_server is %q: wanted an IP address", d.TFTPServer)
 	}
-	for _, entry := range d.ArchFiles {
-		if arch, file, _ := strings.Cut(entry, ":"); arch == "" || file == "" {
-			return fmt.Errorf("pxe.ipxe_bootfile_name_by_arch holds %q: wanted pairs like aarch64:ipxe-aa64.efi", entry)
-		}
-	}
-	return nil
+	return boot.IPXENames(d.ArchFiles).Validate()
 }
 
 // baseURL returns where machines reach the boot server.
@@ -115,18 +111,19 @@ func (d DHCP) options(n *node.Node) ([]option, error) {
 	secret, _ := n.DriverInternalInfo[boot.SecretKey].(string)
 	add(4, optScript, base+boot.SecretPath(secret)+"ipxe")
 	add(6, optScript6, base+boot.SecretPath(secret)+"ipxe")
-	bios := n.DeployBootMode(d.BootMode) == "bios"
+	arch := cpuarch.OfNode(n.Properties)
+	bios := n.DeployBootMode(d.BootMode) == "bios" && arch != cpuarch.ARM64
 	if byHTTP && !bios {
-		add(4, optFile, base+"/boot/ipxe.efi")
+		add(4, optFile, base+boot.HTTPPath(arch))
 		add(4, optVendorClass, "HTTPClient")
-		add(6, optFile6, base+"/boot/ipxe.efi")
+		add(6, optFile6, base+boot.HTTPPath(arch))
 		return all, nil
 	}
 	server, err := d.tftpServer(base)
 	if err != nil {
 		return nil, err
 	}
-	file, host := d.file(n, bios), "["+server.String()+"]"
+	file, host := d.file(arch, bios), "["+server.String()+"]"
 	add(4, optFile, file)
 	if server.Is4() {
 		host = server.String()
@@ -159,11 +156,12 @@ func (j *job) forgetSecret() {
 }
 
 // file returns the name of iPXE on the TFTP server.
-func (d DHCP) file(n *node.Node, bios bool) string {
-	for _, entry := range d.ArchFiles {
-		if arch, file, _ := strings.Cut(entry, ":"); n.Properties["cpu_arch"] == arch {
-			return file
-		}
+func (d DHCP) file(arch string, bios bool) string {
+	if file := boot.IPXENames(d.ArchFiles).Given(arch, bios); file != "" {
+		return file
+	}
+	if arch == cpuarch.ARM64 && cmp.Or(d.UEFIFile, boot.IPXEForUEFI) == boot.IPXEForUEFI { // another name is the site's choice for all machines
+		return boot.IPXEForARM64
 	}
 	if bios {
 		return cmp.Or(d.BIOSFile, "undionly.kpxe")
