@@ -18,6 +18,7 @@ import { EventTable } from "./EventTable";
 import { Management } from "./Management";
 import { NodeFacts } from "./NodeFacts";
 import { Progress } from "./Progress";
+import { RamdiskLogs } from "./RamdiskLogs";
 import { Sensors } from "./Sensors";
 import { Timeline } from "./Timeline";
 
@@ -51,7 +52,7 @@ export function NodePage({ id }: { id: string }) {
     );
 
   const events = timeline.data?.events ?? [];
-  const tabs = [...(may("node:console:read") ? ["console"] : []), "events", "sensors"];
+  const tabs = [...(may("node:console:read") ? ["console"] : []), "events", "sensors", ...(may("node:ramdisk_logs:get") ? ["logs"] : [])];
   const fallback = row.console ? tabs[0] : "events";
   const tab = chosen("tab", tabs, fallback);
   const switcher = <Choice label="Details" param="tab" options={tabs} fallback={fallback} />;
@@ -103,9 +104,11 @@ export function NodePage({ id }: { id: string }) {
             ) : (
               <>
                 <div class="toolbar">{switcher}</div>
-                <section class="scroll" aria-label={tab} tabIndex={0}>
+                <section class={tab === "logs" ? "scroll logs" : "scroll"} aria-label={tab} tabIndex={0}>
                   {tab === "sensors" ? (
                     <Sensors uuid={row.uuid} alarms={node?.sensor_health_sensors ?? []} />
+                  ) : tab === "logs" ? (
+                    <RamdiskLogs key={row.uuid} uuid={row.uuid} version={row.provision} />
                   ) : (
                     <EventTable events={events} error={timeline.error} />
                   )}

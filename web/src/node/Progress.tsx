@@ -5,7 +5,11 @@ import { adviceFor } from "../model/advice";
 import { problemOf } from "../model/attention";
 import type { Row } from "../model/row";
 import { stepsReached, type TimelineEvent } from "../model/timeline";
+import { hrefWith } from "../state/route";
+import { may } from "../state/session";
 import { Mark } from "../ui/Mark";
+
+const RAMDISK_FAILURES = ["inspect failed", "clean failed", "deploy failed", "rescue failed", "service failed"];
 
 /** The steps of a running or failed operation, the node's problem and what to do about it. */
 export function Progress({ row, events }: { row: Row; events: TimelineEvent[] }) {
@@ -30,6 +34,13 @@ export function Progress({ row, events }: { row: Row; events: TimelineEvent[] })
       )}
       {problem && <p class="error">{problem}</p>}
       {problem && adviceFor(row) && <p>{adviceFor(row)}</p>}
+      {RAMDISK_FAILURES.includes(row.provision) && may("node:ramdisk_logs:get") && (
+        <p>
+          <a class="link" href={hrefWith({ tab: "logs", log: "" })}>
+            Read the ramdisk's logs
+          </a>
+        </p>
+      )}
       {reason && (
         <p>
           <Mark status="held" />
