@@ -26,6 +26,7 @@ var (
 		"enroll",
 		"httpapi",
 		"internal/drivers",
+		"internal/ramdisklogs",
 		"notify/embedded", "notify/nova",
 		"persistence/archive", "persistence/datadir", "persistence/raftstore", "persistence/seal", "persistence/state",
 		"routing",
@@ -121,6 +122,8 @@ var house = map[string]place{
 	"httpapi/internal/openapi": {2, []string{"httpapi/wire"}, "sees descriptions of endpoints, and no handler or request"},
 
 	"deploy/bootserver": {2, append([]string{"deploy/boot", "deploy/image"}, contracts...), "answers machines and BMCs from the replica, as httpapi answers users"},
+
+	"internal/ramdisklogs": {2, []string{"node"}, "keeps what agents have logged; the rules say when, and a driver fetches it"},
 
 	"internal/openstack/cinder":  {2, append([]string{"bmc", "deploy/boot", "internal/openstack"}, rules...), "a driver too; it refuses connection data that no boot script could hold"},
 	"internal/openstack/neutron": {2, append([]string{"bmc", "deploy/boot", "internal/openstack"}, rules...), "a driver knows the contract and its service, no other driver"},

@@ -27,6 +27,7 @@ import (
 	"ferrite/internal/drivers"
 	"ferrite/internal/gcburst"
 	"ferrite/internal/openstack/glance"
+	"ferrite/internal/ramdisklogs"
 	"ferrite/node"
 	"ferrite/notify"
 	"ferrite/notify/embedded"
@@ -52,6 +53,7 @@ type Conductor struct {
 	drivers     map[string]*bmc.Driver // by interface name
 	fleet       *actors.Fleet
 	consoles    *console.Service
+	ramdiskLogs *ramdisklogs.Keeper
 	peers       routing.Peers
 	sharedBMCs  *routing.SharedBMCs
 	nats        *embedded.Server

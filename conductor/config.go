@@ -22,6 +22,7 @@ import (
 	"ferrite/internal/config"
 	"ferrite/internal/drivers"
 	"ferrite/internal/openstack"
+	"ferrite/internal/ramdisklogs"
 	"ferrite/internal/urlhosts"
 	"ferrite/notify/nova"
 	"ferrite/persistence/state"
@@ -85,6 +86,8 @@ type Config struct {
 	Images imagecache.Config // the cache of what they install
 
 	Sensors sensors.Settings
+
+	RamdiskLogs ramdisklogs.Settings
 
 	Console       console.Settings
 	ConsoleAccess []string `setting:"console_access"`

@@ -18,18 +18,21 @@ const recordingReserve = 256 << 20
 
 // makeConsoles makes the console service. It calls the store and the fleet only after the actors have started.
 func (c *Conductor) makeConsoles() (err error) {
-	disk := datadir.Disk{Dir: c.cfg.DataDir, MinFree: c.cfg.MinFree}
 	c.peers.Placement = c.placement
 	c.consoles, err = console.New(console.Config{
 		Settings: c.cfg.Console, Name: c.cfg.Name, Dir: filepath.Join(c.cfg.DataDir, "console"), Peers: &c.peers, Logger: c.log,
-		Node: func(uuid string) (*node.Node, bool) { return c.store.Node(uuid) },
-		Wake: func(uuid string) { c.fleet.WakeLine(uuid) },
-		DiskFull: func() bool {
-			free, err := disk.Space()
-			return err == nil && free < disk.Watermark()+recordingReserve
-		},
+		Node:     func(uuid string) (*node.Node, bool) { return c.store.Node(uuid) },
+		Wake:     func(uuid string) { c.fleet.WakeLine(uuid) },
+		DiskFull: c.diskNearlyFull,
 	})
 	return err
+}
+
+// diskNearlyFull reports whether recordings and ramdisk logs must pause.
+func (c *Conductor) diskNearlyFull() bool {
+	disk := datadir.Disk{Dir: c.cfg.DataDir, MinFree: c.cfg.MinFree}
+	free, err := disk.Space()
+	return err == nil && free < disk.Watermark()+recordingReserve
 }
 
 func (h *hardware) hasSerialLine(n *node.Node) bool {

@@ -47,7 +47,7 @@ func (c *Conductor) makeAPI() error {
 		Hardware: &c.hardware, Resources: &c.resources, Discovery: c.cfg.Discovery, BIOSBootLoader: c.cfg.Direct.BIOSBootLoader, ImageFormats: c.cfg.Direct.Formats, Jobs: c.jobs,
 		Logger: c.log, TLS: c.cfg.APITLS, PublicEndpoint: c.cfg.PublicEndpoint, Limits: c.cfg.APILimits,
 		Changes: &c.shelf, Placement: func() uint64 { return c.placement.View().Digest() },
-		Consoles: c.consoles, HasSerialLine: c.hardware.hasSerialLine, ConsoleAccess: c.cfg.ConsoleAccess,
+		RamdiskLogs: c.ramdiskLogs, Consoles: c.consoles, HasSerialLine: c.hardware.hasSerialLine, ConsoleAccess: c.cfg.ConsoleAccess,
 		Confirmed: c.confirmedAt, SensorHealth: c.sensorHealth,
 		Notifications: kept{&c.shelf, &c.telling}, Backups: &c.shelf, Compactor: &c.shelf, Secrets: c.keys, Cluster: admin.API(c.parts),
 		Joins: c.sponsor(), NetworkTraits: c.cfg.NetworkTraits, Guards: &c.cfg.Guards, FailFlows: c.cfg.PreflightFailure == "fail",

@@ -72,6 +72,7 @@ func (c *Conductor) prepare(ctx context.Context) error {
 	if err := c.makeConsoles(); err != nil {
 		return err
 	}
+	c.makeRamdiskLogs()
 	return c.makeAPI()
 }
 
@@ -232,7 +233,7 @@ func (c *Conductor) act(context.Context) (err error) {
 	f := actors.New(actors.Config{
 		Settings: c.cfg.Settings, History: c.cfg.History,
 		Machines: c.sharedBMCs, Store: c.store, Drivers: c.drivers, Self: node.Owner{Name: c.cfg.Name, Incarnation: c.incarnation},
-		Logger: c.log, Encoder: c.encoder(), Lines: c.consoles,
+		Logger: c.log, Encoder: c.encoder(), Lines: c.consoles, Logs: c.ramdiskLogs,
 		Inspector: c.cfg.Inspect, Webhook: webhook.Call, PartsDiffer: c.placement.PartsDiffer, Glance: c.cfg.servesGlance(),
 		Wanted: c.placement.Mine, Groups: c.placement.Groups, Members: c.placement.Members, SubnetSettle: c.cfg.subnetSettle, Hints: c.takesHints(),
 		Do: func(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error) {
@@ -243,6 +244,7 @@ func (c *Conductor) act(context.Context) (err error) {
 	c.fleet = f
 	c.sharedBMCs.Told, c.sharedBMCs.Every = f.Retell, func() time.Duration { return f.Settings().SyncInterval }
 	c.spawn("consoles", c.consoles.Run)
+	c.spawn("ramdisk logs", c.ramdiskLogs.Run)
 	c.began("actors", func(context.Context) error { f.Close(); return nil })
 	c.spawn("fleet", f.Run)
 	c.spawn("shared BMCs", c.sharedBMCs.Run)
@@ -250,7 +252,7 @@ func (c *Conductor) act(context.Context) (err error) {
 	c.hop = &routing.Hop{Fleet: f, Place: c.placement, Store: c.store}
 	if c.membership != nil {
 		c.spawn("keys", c.tellKeys)
-		c.router = cluster.NewRouter(c.transport, c.consoles.Serve(admin.API(c.parts).Serve(c.cfg.Name, c.hop.Serve)))
+		c.router = cluster.NewRouter(c.transport, c.consoles.Serve(c.ramdiskLogs.Serve(admin.API(c.parts).Serve(c.cfg.Name, c.hop.Serve))))
 		c.peers.Router.Store(c.router)
 		c.hop.Router = c.router
 		c.began("hop", func(context.Context) error { return c.router.Close() })

@@ -129,6 +129,8 @@ type Config struct {
 	Joins         Joins         // /v1/x/cluster/{tokens,join}; nil = refused
 	Cluster       Cluster       // below /v1/x/cluster; nil = 404
 
+	RamdiskLogs RamdiskLogs // nil = none are kept, and their routes answer 404
+
 	Consoles      Consoles              // nil = their routes answer 404
 	HasSerialLine func(*node.Node) bool // needed with Consoles
 	ConsoleAccess []string              // ROLE:RIGHT

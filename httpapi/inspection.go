@@ -79,6 +79,9 @@ func continueInspection(r *request) error {
 	if _, err := r.do(n.UUID, report.ContinueInspection); err != nil {
 		return err
 	}
+	if r.s.cfg.RamdiskLogs != nil {
+		r.s.cfg.RamdiskLogs.Inspected(n, report.Logs)
+	}
 	if r.minor() >= 84 {
 		r.showToAgent(http.StatusAccepted, n, token)
 	} else {

@@ -114,6 +114,7 @@ var Rules = []Rule{
 	// Ferrite's own actions. "default" guards a route that names no rule.
 	{"node:console:read", Member, Member, None, OwnerService},
 	{"node:console:write", Member, Member, None, OwnerService},
+	{"node:ramdisk_logs:get", Member, Member, None, OwnerService},
 	{"node:sensors:get", Reader, Reader, None, OwnerService},
 	{"node:event_log:get", Reader, Reader, None, OwnerService},
 	{"node:event_log:clear", Member, Manager, None, NoService},

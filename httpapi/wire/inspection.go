@@ -16,12 +16,13 @@ type Report struct {
 	node.ContinueInspection
 	MACs []string     // usable addresses of its interfaces, sorted
 	BMCs []netip.Addr // addresses of the machine's BMC
+	Logs string       // the ramdisk's archive of logs in base64, which does not travel to the node's owner
 }
 
 // maxReport bounds what travels to the node's owner, in bytes.
 const maxReport = 4 << 20
 
-// ParseReport reads what an agent has collected (spec agent.md section 8). It drops the archive of logs.
+// ParseReport reads what an agent has collected (spec agent.md section 8).
 func ParseReport(body []byte) (Report, error) {
 	all, err := DecodeObject(body)
 	if err != nil {
@@ -31,7 +32,7 @@ func ParseReport(body []byte) (Report, error) {
 	if n := len(body) - len(logs); n > maxReport {
 		return Report{}, invalid("The inventory and plugin data have %d bytes: wanted at most %d. Use fewer collectors.", n, maxReport)
 	}
-	var r Report
+	r := Report{Logs: logs}
 	r.Inventory, _ = all["inventory"].(map[string]any)
 	r.PluginData = node.Without(all, "inventory", "logs")
 	cards, _ := r.Inventory["interfaces"].([]any)
