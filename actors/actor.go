@@ -115,6 +115,7 @@ type nodeActor struct {
 	effect  string           // operation and phase of the effect that was started last, see under
 	fence   uint64           // the last known claim over another owner's operation (S11)
 	quiet   time.Time        // permits from before that claim may be valid until then
+	heard   time.Time        // see node.Facts.Heard
 	gone    bool             // removed from the map and about to stop; forwards late messages
 	looks   uint8            // reviews since the console was tried last
 	tries   uint8            // attempts to restore the console
@@ -135,7 +136,7 @@ func (a *nodeActor) Receive(c actor.Context) {
 	defer a.recovered(c)
 	switch m := c.Message().(type) {
 	case *activate:
-		a.uuid, a.guest = m.uuid, m.guest
+		a.uuid, a.guest, a.heard = m.uuid, m.guest, a.f.cfg.Clock()
 		a.activate(c)
 		if m.alone {
 			a.work(c) // the node may have been deleted since somebody saw it
@@ -324,7 +325,7 @@ func (a *nodeActor) step(meta node.Meta, m node.Msg) (node.Decision, error) {
 	}
 	if a.n != nil && a.n.Quarantined == "" && !releases(a.n) { // it may be the driver's own code that fails on this node
 		env.Facts = a.f.facts(a.n, m)
-		env.Facts.Findings = a.findings(env, m)
+		env.Facts.Findings, env.Facts.Heard = a.findings(env, m), a.heard
 	}
 	if _, ok := m.(node.Activated); ok {
 		env.Facts.Outdated = a.f.outdated(a.n)
@@ -334,6 +335,9 @@ func (a *nodeActor) step(meta node.Meta, m node.Msg) (node.Decision, error) {
 		env.Policy.Groups = a.f.cfg.Groups()
 	}
 	d, err := node.Step(env, a.n, m)
+	if _, beats := m.(node.Heartbeat); beats && err == nil {
+		a.heard = env.Now
+	}
 	var e *node.Error
 	if errors.As(err, &e) && e.Node == "" {
 		e.Node = a.uuid

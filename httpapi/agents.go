@@ -203,6 +203,9 @@ func heartbeat(r *request) error {
 	}
 	// With an open intent the owner may be about to wait for this heartbeat, so it gets it.
 	if news, err := beat.Check(n, time.Now()); err == nil && !news && n.Intent == nil {
+		if n.Standby != nil { // the owner keeps the time in memory; if it misses the heartbeat, the worst result is a boot
+			_, _ = r.do(n.UUID, beat)
+		}
 		r.unchanged = true
 	} else if err := r.outlastTakeover(func() error { _, err := r.do(n.UUID, beat); return err }); err != nil {
 		return err

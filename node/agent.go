@@ -97,7 +97,12 @@ func (m Heartbeat) Check(n *Node, now time.Time) (news bool, _ error) {
 // awaitsHeartbeat reports whether a heartbeat resumes or polls the node's operation.
 func (n *Node) awaitsHeartbeat() bool {
 	p := n.Paused
-	if n.Intent != nil || p == nil || n.Maintenance && !p.Stop || n.ProvisionState.flow().inventory {
+	switch {
+	case n.Intent != nil || p == nil:
+		return false
+	case n.ProvisionState.flow().inventory: // see awaitsFirstHeartbeat
+		return p.Inventoried && p.Waits == WaitAgent
+	case n.Maintenance && !p.Stop:
 		return false
 	}
 	return p.Waits != WaitPerson && p.Waits != WaitFile && (p.Waits != WaitTime || seconds(p.Steps[0].Args) <= 0)

@@ -33,6 +33,8 @@ func (s *step) patience(i *Intent) time.Duration {
 		return limit
 	case i.Waits != WaitAgent:
 		return 0
+	case i.Inventoried:
+		return firstHeartbeatWait
 	case !i.Sought.IsZero() && i.Media: // the token is on the CD, so this is the usual lookup, after which the agent may wait for its disks
 		return leastAgentStart
 	case !i.Sought.IsZero():
@@ -53,6 +55,8 @@ func (s *step) waited(p *Intent) (Decision, error) {
 	switch {
 	case !late && s.mine(n.Owner):
 		return Decision{}, nil
+	case late && p.Inventoried && p.Waits == WaitAgent && s.mine(n.Owner):
+		return s.agentNeverHeard()
 	case !late, (n.Maintenance || !s.mine(n.Owner)) && !p.Stop: // in maintenance heartbeats start no work, so the agent is not to blame
 		p.Unreachable = time.Time{}
 		s.wait(p)

@@ -23,6 +23,8 @@ type Policy struct {
 	RescueWait           time.Duration    `setting:"rescue_callback_timeout"`
 	InspectWait          time.Duration    `setting:"inspect_wait_timeout"`
 	InspectPowerOff      bool             `setting:"inspector.power_off"`
+	FastTrack            bool             `setting:"deploy.fast_track"`
+	FastTrackTimeout     time.Duration    `setting:"deploy.fast_track_timeout"`
 	PreCreatePorts       bool             `setting:"inspector.pre_create_ports"`
 	OffInCleanFail       bool             `setting:"poweroff_in_cleanfail"`
 	OffInServiceFail     bool             `setting:"poweroff_in_servicefail"`
@@ -102,6 +104,7 @@ type Facts struct {
 	PartsInvalid      string            // SetProvision: why the network or storage driver cannot serve this flow; "" = both can
 	InNeutron         string            // DeleteNode: a Neutron port that would stay, and how to end it; "" = none is known
 	Volumes           Volumes           // SetProvision and SetPower
+	Heard             time.Time         // of a waiting agent: its last heartbeat, or when this conductor took the node if none has come since
 	Drivers           Drivers           // the drivers' other capabilities
 }
 

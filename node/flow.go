@@ -55,6 +55,7 @@ func (s *step) stepDone(m Done) (Decision, error) {
 		return s.failFlow("", "Failed to %s node %s: %s", i.Verb, n.UUID, err)
 	}
 	i.Task = ""
+	s.trackAgent(i, p, m.Learned)
 	i.finishPart()
 	return s.proceed()
 }
@@ -62,7 +63,7 @@ func (s *step) stepDone(m Done) (Decision, error) {
 // proceed starts the next phase of an operation with steps.
 func (s *step) proceed() (Decision, error) {
 	i := s.n.Intent
-	for len(i.Steps) > 0 || s.restoreChildren(i) {
+	for len(i.Steps) > 0 || s.restoreChildren(i) || s.ejectForStandby(i) {
 		s.planStep(i)
 		s.keepAgent(i)
 		if p, more := i.part(); more {
@@ -93,6 +94,9 @@ func (s *step) proceed() (Decision, error) {
 // flowEnds completes an operation with steps successfully.
 func (s *step) flowEnds() (Decision, error) {
 	n, i := s.n, s.n.Intent
+	if s.keepsAgent(i) {
+		n.Standby = i.Boot
+	}
 	n.Intent = nil
 	n.DriverInternalInfo = Without(n.DriverInternalInfo, leftInRamdisk, BMCTaskKey)
 	event := "done"
@@ -156,5 +160,8 @@ func (s *step) showStep(i *Intent) {
 func (s *step) forgetAgent() {
 	n := s.n
 	n.Intent.Sought, n.Intent.Seen = time.Time{}, Sign{}
+	if !n.Intent.pending(partAgent) { // whatever boots next is not known to be our ramdisk
+		n.Intent.Boot = nil
+	}
 	n.DriverInternalInfo = wipeAgent(n.DriverInternalInfo)
 }

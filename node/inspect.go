@@ -136,6 +136,9 @@ func (m ContinueInspection) apply(s *step) (Decision, error) {
 	if err := s.acceptFindings(n.Intent); err != nil {
 		return s.failFlow("", "Failed to inspect node %s: %s", n.UUID, err)
 	}
+	if s.awaitsFirstHeartbeat(n.Intent) {
+		return s.pause(WaitAgent)
+	}
 	return s.stepDone(Done{})
 }
 

@@ -16,6 +16,8 @@ type Learned struct {
 	SecureBoot *bool               // nil = unknown
 	BootStaged bool                // one of the two was set and does not show yet
 
+	Agent *FoundAgent // result of StepFindAgent
+
 	Then    []StepSpec // follow-ups that run next
 	Warning string     // for last_error: what the step had to leave undone; the flow continues
 	Edits   any        // changes to the node's ports and volume targets, in the caller's form; the rules only pass them on

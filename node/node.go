@@ -95,6 +95,8 @@ type Node struct {
 
 	AgentStart time.Duration // from fetching the ramdisk to the lookup, at the last boot; 0 = unknown
 
+	Standby *AgentBoot `json:",omitzero"` // fast track: the agent that waits for the next flow; nil = none
+
 	// StoredSteps is the store's note of where it keeps a long list of steps; nil = in the record. The rules neither read nor update it.
 	StoredSteps *StoredSteps
 
@@ -188,6 +190,8 @@ type Intent struct {
 	Inserted    bool     `json:",omitzero"` // the virtual drive may hold this flow's CD
 	Cleanup     bool     `json:",omitzero"` // VerbSteps: it follows a failed flow, and its own failures go to the history only
 	ChildrenOff []string `json:",omitzero"` // UUIDs of the children that were on when the flow switched the machine off
+
+	Boot *AgentBoot `json:",omitzero"` // fast track: what the flow's agent was booted from; nil = it must not be kept
 
 	Released *Released `json:",omitzero"` // VerbRelease: the operation that is ended
 }

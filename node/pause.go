@@ -59,7 +59,7 @@ func (s *step) look(i *Intent) {
 		e.Kind, e.Hold = HoldOff, seconds(i.Steps[0].Args)
 	case i.Waits == WaitPerson && fsm[s.n.ProvisionState].Wait: // the unhold was all that it waited for
 	case i.Waits == WaitAgent && s.n.ProvisionState.flow().inventory:
-		if !i.Inventoried {
+		if !i.Inventoried || i.Boot != nil && !heard { // see awaitsFirstHeartbeat
 			return
 		}
 	case i.Waits == WaitAgent && heard:

@@ -80,6 +80,9 @@ func (m SyncSample) apply(s *step) (Decision, error) {
 		return s.correct(m.State)
 	case s.arrives(m.State): // P8
 		return s.believe(m.State, "it was asked for, and comes late")
+	case n.Standby != nil: // a power on would not bring the agent back, but start the system on the disk
+		n.SyncFails = 0
+		return s.believe(m.State, "it was only on for a waiting agent")
 	case s.old.Unproven && m.State == PowerOn && s.env.Facts.Shared == "": // S15: it may be in use by a node that has yet to log in there
 		n.SyncFails = 0
 		return s.believe(m.State, "it is the first reading at a new address")

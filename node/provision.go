@@ -89,6 +89,7 @@ func (s *step) startVerb(m SetProvision) error {
 		"abort": s.startAbort, "unhold": s.startUnhold,
 	}[v.Event]
 	s.startLease(m)
+	s.forgetUnprovenAgent()
 	return start(op, m)
 }
 

@@ -28,6 +28,7 @@ func FromBackup(env Env, n *Node) (Decision, error) {
 func (s *step) distrust(how string) (Decision, error) {
 	n := s.n
 	n.Unread, n.Overdue, n.SyncFails = true, nil, 0
+	s.distrustAgent()
 	i := n.Intent
 	if i != nil && i.Released != nil {
 		i.Verb, i.Phase, i.Class, i.Released = i.Released.Verb, i.Released.Phase, i.Released.Class, nil

@@ -60,6 +60,7 @@ func (s *step) commit() (Decision, error) {
 	}
 	if s.old != nil {
 		s.keepGuard()
+		s.reviewStandby()
 	}
 	if p := s.n.Paused; p != nil && s.n.Intent == nil && s.old.Paused != nil {
 		if s.old.Intent != nil || s.old.pausedByMaintenance() && !s.n.pausedByMaintenance() {

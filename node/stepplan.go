@@ -33,8 +33,12 @@ func (i *Intent) planned() bool { return i.Plan.Step == i.Steps[0].planName() &&
 
 // planStep stores the plan of an operation's running step, unless it has one. The operation may be nil.
 func (s *step) planStep(i *Intent) {
-	if i != nil && len(i.Steps) > 0 && !i.planned() {
-		i.Plan = Plan{i.Steps[0].planName(), i.Part, i.expand(s.env.Facts.Drivers.hookParts(s.n))}
+	if i == nil || len(i.Steps) == 0 || i.planned() {
+		return
+	}
+	i.Plan = Plan{i.Steps[0].planName(), i.Part, i.expand(append(s.env.Facts.Drivers.hookParts(s.n), s.fastParts(i)...))}
+	if i.Steps[0].is("", stepEnd) && s.keepsAgent(i) {
+		i.Plan.Parts = nil
 	}
 }
 

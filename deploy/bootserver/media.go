@@ -6,8 +6,10 @@ package bootserver
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"os"
@@ -27,11 +29,13 @@ const isoLifetime = 20 * 365 * 24 * time.Hour
 // reveals a later token.
 func (s *Server) isoSubject(n *node.Node) string {
 	subject := "iso " + n.UUID
-	op := cmp.Or(n.Paused, n.Intent)
+	op, kept := cmp.Or(n.Paused, n.Intent), n.KeptBoot()
 	switch {
 	case n.BootsInstance():
 		return subject + " instance " + n.InstanceUUID
-	case op == nil || !op.Media:
+	case kept != nil && kept.ReadyCD:
+		return subject + " operation " + kept.Op
+	case op == nil || !op.Media || kept != nil: // the CD of a kept agent was ejected, and its token is still valid
 		return subject + " none"
 	case s.ReadyISO(n) != "":
 		return subject + " operation " + op.ID
@@ -43,6 +47,14 @@ func (s *Server) isoSubject(n *node.Node) string {
 func (s *Server) ISOURL(n *node.Node, bmcHost string) (string, error) {
 	base, err := s.bmcBaseURL(n, bmcHost, s.isoUsesTLS(n))
 	return base + "/media/" + s.sign(s.isoSubject(n), isoLifetime) + "/" + n.UUID + ".iso", err
+}
+
+// AgentSetup returns a text that changes with the parameters of the node's agent, apart from its token and those of an inspection.
+func (s *Server) AgentSetup(n *node.Node) string {
+	p := s.agentParams(n, false)
+	trust := sha256.Sum256(p.Trust)
+	p.Trust = trust[:]
+	return fmt.Sprintf("%+v", p)
 }
 
 // CheckISO reports a file of a node's CD that the conductor cannot read.

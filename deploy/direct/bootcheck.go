@@ -62,6 +62,9 @@ func (c Config) checkFiles(n *node.Node, prefix, iso, kernel, ramdisk string) er
 // checkAgentBoot says why the agent of an interface kind could not be booted from the files that the node names, without IO.
 func (c Config) checkAgentBoot(n *node.Node, kind string) error {
 	rescue, prefix := kind == "rescue", "deploy_"
+	if _, err := n.FastTrack(); err != nil && !rescue {
+		return err
+	}
 	iso := c.agentISO(n, rescue)
 	kernel, ramdisk := c.AgentFiles(n, rescue)
 	if k, r := c.AgentFiles(n, false); iso != c.agentISO(n, false) || iso == "" && (k != kernel || r != ramdisk) {

@@ -121,6 +121,9 @@ func (r *runner) RunStep(ctx context.Context, c bmc.StepCall) (bmc.StepResult, e
 type completer func(context.Context, bmc.StepCall) (bmc.StepCall, error)
 
 func (r *runner) runStep(ctx context.Context, c bmc.StepCall, complete completer) (bmc.StepResult, error) {
+	if c.Step.Step == node.StepFindAgent {
+		return r.findAgent(ctx, c.Node)
+	}
 	if c.Step.PreparesFile() {
 		if r.cfg.privateImage(c.Node) && !r.cfg.servesImage(c.Node) {
 			return bmc.StepResult{}, nil

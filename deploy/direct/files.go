@@ -21,6 +21,7 @@ type FileServer interface {
 	RemovableURL(n *node.Node, bmcHost string) (string, error)
 	CheckParams(n *node.Node, instance, inspects bool) error
 	CheckArch(n *node.Node, kernel string, cd, instance, rescue bool) error
+	AgentSetup(n *node.Node) string
 	CheckISO(n *node.Node, kernel, ramdisk string) error
 	PrepareISO(ctx context.Context, n *node.Node, wait time.Duration) error
 	OpenISO(ctx context.Context, n *node.Node, wait time.Duration) (io.ReadSeekCloser, error)

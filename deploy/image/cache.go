@@ -71,6 +71,7 @@ type Cache struct {
 	probes     memo[probe]
 	checksums  memo[string]
 	versions   versions
+	identities identities
 	troubles   sync.Map // see Trouble
 
 	downloaded, sent, open atomic.Int64

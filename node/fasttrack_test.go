@@ -1,0 +1,318 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"encoding/json"
+	"maps"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+// fastReplay is a replay whose machine has an agent that can wait between flows.
+type fastReplay struct {
+	*replay
+	ramdisk AgentBoot // what the driver would boot
+	gone    bool      // the waiting agent does not answer
+	beat    Heartbeat
+	boots   int    // of an agent
+	before  func() // runs ahead of each move
+}
+
+func newFastReplay(t *testing.T, boot string) *fastReplay {
+	r := &fastReplay{
+		replay: newReplay(t, nil, ""), ramdisk: AgentBoot{Digest: "first", Certain: true}, before: func() {},
+		beat: Heartbeat{Callback: "https://192.0.2.10:9999", Token: "t", Certificate: "PEM"},
+	}
+	r.n = r.fresh("ipmi")
+	maps.Copy(r.n.Interfaces, map[string]string{"power": "ipmitool", "deploy": "direct", "boot": boot, "inspect": "agent", "rescue": "agent"})
+	r.n.ProvisionState, r.n.DriverInfo = Manageable, map[string]any{"ipmi_address": "192.0.2.1"}
+	r.env.Policy.FastTrack, r.env.Policy.FastTrackTimeout = true, 5*time.Minute
+	return r
+}
+
+// waitingAgent returns an available node whose agent waits.
+func waitingAgent(t *testing.T) *fastReplay {
+	r := newFastReplay(t, "ipxe")
+	r.run("provide")
+	require.NotNil(t, r.n.Standby)
+	r.boots, r.actions = 0, nil
+	return r
+}
+
+// start sends a request as an operation with its own ID.
+func (r *fastReplay) start(m Msg) {
+	r.t.Helper()
+	env := r.env
+	env.ID = m.MsgName() + string(rune('a'+len(r.actions)))
+	d, err := Step(env, r.n, m)
+	require.NoError(r.t, err)
+	r.n, r.effects = d.Node, append(r.effects, d.Effects...)
+}
+
+func (r *fastReplay) run(verbs ...string) {
+	r.t.Helper()
+	for _, verb := range verbs {
+		r.start(SetProvision{Verb: verb, RescuePassword: "x"})
+		r.end()
+	}
+}
+
+func (r *fastReplay) end() {
+	r.t.Helper()
+	for turn := 0; r.operation() != nil; turn++ {
+		require.Less(r.t, turn, 300, "the flow does not end after %q", r.actions)
+		r.before()
+		r.step()
+	}
+}
+
+func (r *fastReplay) step() {
+	if len(r.effects) == 0 {
+		if r.n.Inspects() && !r.n.Paused.Inventoried {
+			r.send(ContinueInspection{})
+			return
+		}
+		r.send(Lookup{Token: "t"})
+		r.send(r.beat)
+		return
+	}
+	e := r.effects[0]
+	m := e.Done()
+	switch e.Step.Step {
+	case StepFindAgent:
+		m.Learned = &Learned{Agent: &FoundAgent{Boot: r.ramdisk, Answers: r.n.Standby != nil && !r.gone, Why: "it is gone"}}
+	case StepPlan:
+		m.Learned = &Learned{Steps: []StepSpec{
+			{Interface: "deploy", Step: "write_image"}, {Interface: "deploy", Step: "erase_devices", Priority: 50}, {Interface: "bios", Step: "flash"},
+		}}
+	default:
+		if e.Want == PowerOn && r.n.Intent.pending(partAgent) {
+			r.boots++
+		}
+		r.answer()
+		return
+	}
+	r.effects = r.effects[1:]
+	r.send(m)
+}
+
+func (r *fastReplay) patch(field string, change func(*Node)) {
+	want := r.n.Clone()
+	want.Interfaces = maps.Clone(want.Interfaces)
+	change(want)
+	r.start(UpdateNode{Want: want, Changed: []string{field}, Base: r.n.Outer})
+}
+
+func (r *fastReplay) power(target PowerState) {
+	r.start(SetPower{Target: target})
+	r.end()
+}
+
+func (r *fastReplay) clean(steps ...StepSpec) {
+	r.start(SetProvision{Verb: "clean", CleanSteps: steps})
+	r.end()
+}
+
+// rewrite stores the node as a version would that knows none of the fields of fast track.
+func (r *fastReplay) rewrite() {
+	r.n = r.n.Clone()
+	if r.n.Standby = nil; r.operation() != nil {
+		r.operation().Boot, r.operation().Plan = nil, Plan{}
+	}
+}
+
+func TestInspectionCleaningAndDeploymentShareOneBoot(t *testing.T) {
+	for _, boot := range []string{"ipxe", "redfish-virtual-media"} {
+		r := newFastReplay(t, boot)
+		r.run("inspect")
+		require.Equal(t, boot != "ipxe", strings.Contains(outline(r.actions), "power on; eject the CD"), "the CD has the token: %q", r.actions)
+		r.clean(StepSpec{Interface: "deploy", Step: "erase_devices"})
+		r.run("provide", "active")
+		require.Equal(t, 1, r.boots, "%q", r.actions)
+		require.Equal(t, Active, r.n.ProvisionState)
+		require.Nil(t, r.n.Standby)
+		require.NotContains(t, r.n.DriverInternalInfo, agentToken)
+
+		r.run("deleted")
+		require.Equal(t, 2, r.boots, "a tear down boots afresh")
+	}
+}
+
+func TestOneBootOutlastsATakeoverAtEveryRecord(t *testing.T) {
+	for _, boot := range []string{"ipxe", "redfish-virtual-media"} {
+		r := newFastReplay(t, boot)
+		r.before = func() {
+			text, err := json.Marshal(r.n)
+			require.NoError(t, err)
+			r.n = new(Node)
+			require.NoError(t, json.Unmarshal(text, r.n))
+			r.takeOver()
+		}
+		r.run("inspect", "provide", "active")
+		require.Equal(t, 1, r.boots, "%q", r.actions)
+		require.Equal(t, Active, r.n.ProvisionState)
+	}
+}
+
+func TestARecordFromAnOlderConductorCostsOnlyABoot(t *testing.T) {
+	for at, reached := 0, true; reached; at++ {
+		r, moves := newFastReplay(t, "ipxe"), 0
+		r.before = func() {
+			if moves++; moves == at+1 {
+				r.rewrite()
+				r.takeOver()
+			}
+		}
+		r.run("inspect", "provide", "active")
+		require.Equal(t, Active, r.n.ProvisionState, "after %d moves: %s", at, r.n.LastError)
+		require.LessOrEqual(t, r.boots, 2)
+		reached = moves > at
+	}
+}
+
+func TestAWaitingAgentIsNotUsedAfter(t *testing.T) {
+	for name, change := range map[string]func(*fastReplay){
+		"it has gone":      func(r *fastReplay) { r.gone = true },
+		"a new ramdisk":    func(r *fastReplay) { r.ramdisk.Digest = "second" },
+		"a lost ramdisk":   func(r *fastReplay) { r.ramdisk.Digest = "" },
+		"a silence":        func(r *fastReplay) { r.env.Now = r.env.Now.Add(6 * time.Minute) },
+		"a month":          func(r *fastReplay) { r.env.Now = r.env.Now.Add(standbyLife + time.Hour); r.env.Facts.Heard = r.env.Now },
+		"a reboot":         func(r *fastReplay) { r.power(Rebooting) },
+		"a power cycle":    func(r *fastReplay) { r.power(PowerOff); r.power(PowerOn) },
+		"a new boot order": func(r *fastReplay) { r.start(SetBootDevice{Device: "disk"}); r.end() },
+		"a new owner":      func(r *fastReplay) { r.patch("owner", func(n *Node) { n.PlacedOwner = "p" }) },
+		"a new lessee":     func(r *fastReplay) { r.patch("lessee", func(n *Node) { n.Lessee = "p" }) },
+		"a new BMC": func(r *fastReplay) {
+			r.patch("driver_info", func(n *Node) { n.DriverInfo = With(n.DriverInfo, "ipmi_address", "192.0.2.2") })
+		},
+		"the node's no": func(r *fastReplay) {
+			r.patch("driver_info", func(n *Node) { n.DriverInfo = With(n.DriverInfo, "fast_track", "False") })
+		},
+		"the setting's no":   func(r *fastReplay) { r.env.Policy.FastTrack = false },
+		"a network driver":   func(r *fastReplay) { r.declare("") },
+		"an older conductor": (*fastReplay).rewrite,
+		"a restore": func(r *fastReplay) {
+			d, err := FromBackup(r.env, r.n)
+			require.NoError(r.t, err)
+			r.n, d.Node.Unread = d.Node, false
+		},
+		"a step before the boot": func(r *fastReplay) {
+			r.env.Facts.Templates = []StepSpec{{Interface: "deploy", Step: "wait", Priority: 200, Args: map[string]any{"seconds": 1.0}}}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := waitingAgent(t)
+			change(r)
+			r.run("active")
+			require.Equal(t, Active, r.n.ProvisionState, r.n.LastError)
+			require.Equal(t, 1, r.boots, "%q", r.actions)
+		})
+	}
+}
+
+func TestAWaitingAgentIsUsedAfter(t *testing.T) {
+	for name, change := range map[string]func(*fastReplay){
+		"days of heartbeats": func(r *fastReplay) {
+			r.env.Now = r.env.Now.Add(72 * time.Hour)
+			d, err := Step(r.env, r.n, r.beat)
+			require.NoError(r.t, err)
+			require.Nil(r.t, d.Node, "a heartbeat of a waiting agent is not written")
+			r.env.Facts.Heard = r.env.Now
+		},
+		"a new name": func(r *fastReplay) { r.patch("name", func(n *Node) { n.Name = "other" }) },
+		"a power on that finds it on": func(r *fastReplay) {
+			r.start(SetPower{Target: PowerOn})
+			m := r.effects[0].Done()
+			m.State, m.Already, r.effects = PowerOn, true, nil
+			r.send(m)
+		},
+		"a provide without cleaning": func(r *fastReplay) { r.env.Policy.AutomatedClean = false; r.run("manage", "provide") },
+		"the node's yes": func(r *fastReplay) {
+			r.patch("driver_info", func(n *Node) { n.DriverInfo = With(n.DriverInfo, "fast_track", true) })
+			r.env.Policy.FastTrack = false
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := waitingAgent(t)
+			change(r)
+			r.run("active")
+			require.Equal(t, Active, r.n.ProvisionState, r.n.LastError)
+			require.Zero(t, r.boots, "%q", r.actions)
+		})
+	}
+}
+
+func TestNoAgentWaitsAfter(t *testing.T) {
+	for name, flow := range map[string]func(*fastReplay){
+		"an adoption": func(r *fastReplay) { r.run("adopt") },
+		"a rescue":    func(r *fastReplay) { r.run("adopt", "rescue") },
+		"a service": func(r *fastReplay) {
+			r.run("adopt")
+			r.start(SetProvision{Verb: "service", ServiceSteps: []StepSpec{{Interface: "deploy", Step: "erase_devices"}}})
+			r.end()
+		},
+		"a failure":   func(r *fastReplay) { r.fails = "erase_devices"; r.run("provide", "manage") },
+		"a BIOS step": func(r *fastReplay) { r.clean(StepSpec{Interface: "bios", Step: "flash"}) },
+		"a reboot into a system that poses as an agent": func(r *fastReplay) {
+			r.clean(StepSpec{Interface: "power", Step: "reboot"}, StepSpec{Interface: "deploy", Step: "wait"})
+		},
+		"a boot without a certificate":         func(r *fastReplay) { r.beat.Certificate = ""; r.run("inspect") },
+		"a boot that may be a stranger's":      func(r *fastReplay) { r.ramdisk.Certain = false; r.run("inspect") },
+		"a boot of a ramdisk of unknown state": func(r *fastReplay) { r.ramdisk.Digest = ""; r.run("inspect") },
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := waitingAgent(t)
+			r.run("manage")
+			flow(r)
+			require.Nil(t, r.n.Standby)
+			require.True(t, r.n.DriverInternalInfo[agentToken] == nil || r.n.ProvisionState == Rescue, "%q", r.actions)
+		})
+	}
+}
+
+func TestAnInspectionEndsWithoutAHeartbeat(t *testing.T) {
+	r := newFastReplay(t, "ipxe")
+	for r.start(SetProvision{Verb: "inspect"}); r.n.Paused == nil || !r.n.Paused.Inventoried; {
+		r.step()
+	}
+	require.Empty(t, r.effects)
+	r.env.Now = r.env.Now.Add(firstHeartbeatWait + time.Second)
+	r.send(Activated{})
+	r.end()
+	require.Equal(t, Manageable, r.n.ProvisionState, r.n.LastError)
+	require.Equal(t, PowerOff, r.n.PowerState)
+}
+
+func TestNobodyGetsATokenWhileAnAgentWaits(t *testing.T) {
+	r := waitingAgent(t)
+	_, err := Step(r.env, r.n, Lookup{Token: "other"})
+	require.Equal(t, NotFound, kindOf(err))
+	forged := r.beat
+	forged.Callback = "https://192.0.2.66:9999"
+	_, err = Step(r.env, r.n, forged)
+	require.Equal(t, Invalid, kindOf(err))
+}
+
+func TestThePowerSyncLeavesAWaitingAgentsMachineOff(t *testing.T) {
+	r := waitingAgent(t)
+	r.env.Policy.ForcePower, r.env.Facts.PowerSync = true, true
+	r.send(SyncSample{Rev: r.n.Rev, State: PowerOff})
+	require.Empty(t, r.effects)
+	require.Equal(t, PowerOff, r.n.PowerState)
+	require.Nil(t, r.n.Standby)
+}
+
+func TestAReadyMadeCDStaysWhileItsAgentRuns(t *testing.T) {
+	r := newFastReplay(t, "redfish-virtual-media")
+	r.ramdisk.ReadyCD = true
+	r.run("inspect", "provide")
+	require.NotContains(t, outline(r.actions), StepEject)
+	r.run("active")
+	require.Contains(t, outline(r.actions), StepEject)
+	require.Equal(t, 1, r.boots)
+}
