@@ -275,6 +275,8 @@ var Options = []Option{
 	{Key: "max_concurrent_deploy", Kind: Int, Default: "250", Min: "1", OptIn: true, Reload: NextRequest, Help: "deployments at a time in the cluster; more get 503. There is no limit unless you set it"},
 	{Key: "max_concurrent_clean", Kind: Int, Default: "50", Min: "1", OptIn: true, Reload: NextRequest, Help: "the same for tear down and manual cleaning. There is no limit unless you set it"},
 	{Key: "max_concurrent_per_project", Kind: Int, Default: "0", Min: "0", Zero: "no limit", Reload: NextOperation, Help: "deployments, and likewise cleanings, that the nodes of one project may run at once"},
+	{Key: "agent.deploy_logs_collect", Kind: Enum, Default: "on_failure", Allowed: []string{"on_failure", "always", "never"}, Help: "when the logs of a ramdisk are kept for ferrite node logs"},
+	{Key: "ramdisk_logs_max_mb", Kind: Int, Default: "256", Min: "10", Help: "disk space for those logs, in ramdisk-logs in data_dir; the oldest go first"},
 	{Key: "console_log_max", Kind: String, Default: "20GB", Help: "disk space for the recordings of serial consoles; the oldest go first; 0 = record nothing"},
 	{Key: "console_access", Kind: List, Help: "rights to serial consoles as ROLE:none, ROLE:read or ROLE:write (default: reader:none, all other roles write)"},
 	{Key: "console_viewers", Kind: Int, Default: "4096", Min: "1", Help: "console viewers that one conductor serves"},

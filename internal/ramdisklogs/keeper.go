@@ -20,8 +20,8 @@ import (
 
 // Settings are the operator's choices.
 type Settings struct {
-	Collect string // on_failure, always or never
-	MaxMB   int
+	Collect string `setting:"agent.deploy_logs_collect"` // on_failure, always or never
+	MaxMB   int    `setting:"ramdisk_logs_max_mb"`
 }
 
 // Peers are the other conductors.
