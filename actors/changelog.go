@@ -16,10 +16,18 @@ func (a *nodeActor) logFault(before, after *node.Node) {
 	}
 }
 
-// logSkippedWork logs the disk work that a flow skipped, if the node has a real machine.
+// logSkippedWork logs the disk work and the switching that were skipped, if the node has a real machine.
 func (a *nodeActor) logSkippedWork(before, after *node.Node) {
-	if before == nil || a.f.skills.Of(after, "power").Pretends {
+	if before == nil {
 		return
+	}
+	if a.f.skills.Of(after, "power").Pretends {
+		if !a.f.live.Load().Policy.Types.Manual(after) {
+			return
+		}
+		if before.PowerState != after.PowerState && after.PowerState != node.PowerUnknown {
+			a.f.cfg.Logger.Info("a power state is only recorded: switch the machine by hand", "node", a.uuid, "name", after.Name, "power_state", after.PowerState)
+		}
 	}
 	if text := node.Untouched(before, after); text != "" {
 		a.f.cfg.Logger.Info(text, "node", a.uuid, "name", after.Name, "provision_state", after.ProvisionState)

@@ -55,6 +55,8 @@ func (f *Fleet) validity(n *node.Node, kind string, x node.Facts) node.Validity 
 	switch {
 	case f.off(n, kind) != "":
 		return bad(f.off(n, kind))
+	case kind == "power" && x.PowerInvalid == "" && f.live.Load().Policy.Types.Manual(n):
+		return node.Validity{OK: true, Reason: node.ManualWarning}
 	case kind == "power":
 		return bad(x.PowerInvalid)
 	case kind == "management":
@@ -68,7 +70,7 @@ func (f *Fleet) validity(n *node.Node, kind string, x node.Facts) node.Validity 
 	case kind == "boot" && f.skills.Of(n, "deploy").Pretends: // such a deployment boots nothing
 		return node.Validity{OK: true}
 	case kind == "deploy" && f.skills.Of(n, kind).Pretends:
-		return node.Validity{OK: true, Reason: node.UntouchedWarning}
+		return node.Validity{OK: true, Reason: node.UntouchedWarning(n)}
 	case (kind == "boot" || kind == "deploy") && (f.skills.Of(n, "deploy").Netboot || x.Volumes.Root != ""):
 		return bad(x.ImageInvalid)
 	case kind == "boot" && f.skills.Of(n, "deploy").Agent: // conductors serve what it boots, or the site does

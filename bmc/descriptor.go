@@ -33,10 +33,11 @@ type Descriptor struct {
 
 // Interface is one name that a node's X_interface may have. It is offered for the kinds under which a hardware type lists it.
 type Interface struct {
-	Name   string
-	Skills *node.Skills   // nil = no driver serves the name, as with "no-raid"
-	New    func() *Driver // nil = the skills say everything
-	OptIn  bool           // it is not enabled by default
+	Name    string
+	Skills  *node.Skills   // nil = no driver serves the name, as with "no-raid"
+	New     func() *Driver // nil = the skills say everything
+	OptIn   bool           // it is not enabled by default
+	OptInAs string         // the same for one of its kinds
 	// Late puts it behind the others in the default of enabled_X_interfaces. That order is visible, and upgrades compare it (L4).
 	Late bool
 }

@@ -19,6 +19,7 @@ type HardwareType struct {
 	Name       string
 	Interfaces map[string][]string // kind -> supported names; the first enabled one is the default
 	AnyEnabled bool                // accepts whatever the conductor has enabled (fake-hardware)
+	Manual     bool                // a person switches its machines, although its power interface reports success
 	Agent      map[string]string   // preferred defaults if the machine can boot an agent
 }
 
@@ -31,6 +32,12 @@ func (l HardwareTypeList) Find(name string) (HardwareType, bool) {
 		return l[i], true
 	}
 	return HardwareType{}, false
+}
+
+// Manual reports whether a person has to switch the machine of a node.
+func (l HardwareTypeList) Manual(n *Node) bool {
+	h, _ := l.Find(n.Driver)
+	return h.Manual
 }
 
 // Names returns the names of the types, in their order.

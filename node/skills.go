@@ -15,6 +15,7 @@ import (
 type Skills struct {
 	Kinds         []string  // of interface that the driver serves
 	Pretends      bool      // there is no real machine: operations only move through the states
+	PretendsAs    string    // the same for only one of its kinds; Drivers.Of sets Pretends by it
 	Graphical     bool      // console: it shows the screen over RFB
 	NMI           bool      // management: inject_nmi
 	Identify      bool      // management: the machine's light
@@ -157,7 +158,9 @@ func (d Drivers) Serves(n *Node, kind string) bool { return d.of(n, kind) != nil
 // Of is what the driver of a node's interface can do: nothing, if it has none.
 func (d Drivers) Of(n *Node, kind string) Skills {
 	if s := d.of(n, kind); s != nil {
-		return *s
+		k := *s
+		k.Pretends = k.Pretends || k.PretendsAs == kind
+		return k
 	}
 	return Skills{}
 }
@@ -173,7 +176,7 @@ func (d Drivers) of(n *Node, kind string) *Skills {
 func (d Drivers) unbuilt(n *Node, kind string) string {
 	var served []string
 	for _, name := range slices.Sorted(maps.Keys(d)) {
-		if slices.Contains(d[name].Kinds, kind) {
+		if slices.Contains(d[name].Kinds, kind) && d[name].PretendsAs != kind {
 			served = append(served, strconv.Quote(name))
 		}
 	}

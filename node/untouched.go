@@ -3,6 +3,8 @@
 
 package node
 
+import "fmt"
+
 // Untouched describes the disk work that a just-finished flow skipped although the states imply it; "" = no such flow has ended.
 // Scripts and other services trust the states, so an operator who hands the machine to another user has to know.
 func Untouched(before, after *Node) string {
@@ -11,7 +13,7 @@ func Untouched(before, after *Node) string {
 	case before.Intent != nil && before.Intent.Agent:
 		return ""
 	case from == Deploying && to == Active:
-		return "Nothing was written to the disk: deploy interface \"fake\" only goes through the states; \"direct\" installs machines."
+		return fmt.Sprintf("Nothing was written to the disk: deploy interface %q only goes through the states; \"direct\" installs machines.", after.Interfaces["deploy"])
 	case from == Cleaning && (to == Available || to == Manageable):
 		return "Nothing was wiped from the disk: no agent cleans this machine, the states alone were gone through. That takes deploy interface \"direct\", deploy_kernel and deploy_ramdisk."
 	default:
@@ -20,13 +22,28 @@ func Untouched(before, after *Node) string {
 }
 
 // UntouchedWarning is validate's warning about a deploy interface that neither writes nor erases disks.
-const UntouchedWarning = "Warning: nothing is written to the disk, and nothing wiped from it: deploy interface \"fake\" only goes through the states. " +
-	"\"direct\" installs and cleans machines, and needs deploy_kernel and deploy_ramdisk, in the settings or in driver_info."
+func UntouchedWarning(n *Node) string {
+	return fmt.Sprintf("Warning: nothing is written to the disk, and nothing wiped from it: deploy interface %q only goes through the states. "+
+		"\"direct\" installs and cleans machines, and needs deploy_kernel and deploy_ramdisk, in the settings or in driver_info.", n.Interfaces["deploy"])
+}
 
-// untouched adds the text of Untouched to the history.
+// ManualWarning is validate's warning about the power interface of a machine that a person switches.
+const ManualWarning = "Warning: no machine is switched or read. power_state only records the last request: switch the machine by hand."
+
+// LeavesDisks reports whether a deploy interface only goes through the states. It is for clients, which do not know the drivers' skills.
+func LeavesDisks(deployInterface string) bool {
+	return deployInterface == "fake" || deployInterface == "noop"
+}
+
+// untouched adds the text of Untouched to the history, and each power command that is left to a person.
 func (s *step) untouched() {
 	if s.old == nil {
 		return
+	}
+	for _, e := range s.d.Effects {
+		if e.Kind == DrivePower && e.Act != "" && s.env.Policy.Types.Manual(s.n) {
+			s.history("conductor", fmt.Sprintf("The machine is not switched: hardware type %s only records %q. Switch it by hand.", s.n.Driver, e.Act), false)
+		}
 	}
 	if text := Untouched(s.old, s.n); text != "" {
 		s.history(s.old.ProvisionState.flow().history, text, false)

@@ -4,6 +4,8 @@
 package fake
 
 import (
+	"slices"
+
 	"ferrite/bmc"
 	"ferrite/node"
 )
@@ -37,8 +39,12 @@ var Skills = node.Skills{
 	Indicators: true, VirtualMedia: true, BootMode: true, SecureBoot: true,
 }
 
-// NoopSkills is what Noop can do. Its network takes every VIF and forgets it, and its storage has no volumes.
-var NoopSkills = node.Skills{Kinds: []string{"management", "network", "storage"}}
+// NoopSkills is what Noop can do. Its network takes every VIF and forgets it, its storage has no volumes, and its
+// deployments only go through the states.
+var NoopSkills = node.Skills{
+	Kinds: []string{"management", "network", "storage", "deploy"}, PretendsAs: "deploy",
+	Steps: slices.DeleteFunc(slices.Clone(Skills.Steps), func(r node.StepRow) bool { return r.Interface != "deploy" }),
+}
 
 // Describe declares the driver. Its hardware type accepts every enabled interface.
 func Describe(cfg *Config) bmc.Descriptor {

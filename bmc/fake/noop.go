@@ -15,9 +15,17 @@ import (
 // noop is management interface "noop": for machines whose boot device nobody can set (spec ipmi-driver.md section 5).
 type noop struct{}
 
-// Noop is the driver of management interface "noop". It bears no hardware type's name and has no power.
+// Noop is the driver of the interfaces named "noop". It bears no hardware type's name and has no power.
 func Noop() *bmc.Driver {
-	return &bmc.Driver{Skills: &NoopSkills, Boot: noop{}, Caps: bmc.Capabilities{BootDevices: noop{}.BootDevices(nil)}}
+	return &bmc.Driver{Skills: &NoopSkills, Boot: noop{}, Steps: noop{}, Caps: bmc.Capabilities{BootDevices: noop{}.BootDevices(nil)}}
+}
+
+// RunStep accepts the steps of deploy interface "noop", and does nothing.
+func (noop) RunStep(_ context.Context, c bmc.StepCall) (bmc.StepResult, error) {
+	if s := c.Step; !NoopSkills.Runs(s) {
+		return bmc.StepResult{}, &node.Error{Op: "RunStep", Node: c.Node.UUID, Kind: node.Unsupported, Text: fmt.Sprintf("node does not support this step: %s.%s", s.Interface, s.Step)}
+	}
+	return bmc.StepResult{}, nil
 }
 
 // BootDevices lists the accepted device names.

@@ -44,6 +44,7 @@ func (c *Config) Descriptors() List {
 		fake.Describe(&c.Fake),
 		redfish.Describe(&c.Redfish, redfish.ImageBoot{CD: &direct.MediaSkills, HTTP: &direct.HTTPBootSkills, New: c.Direct.MediaBoot}),
 		neutron.Describe(&c.Neutron),
+		manual(),
 	}, c.Extra...)
 }
 
@@ -63,5 +64,5 @@ var generic = bmc.Descriptor{Interfaces: []bmc.Interface{
 	{Name: "pxe"},
 	{Name: "http-ipxe"},
 	{Name: "http"},
-	{Name: "noop", Skills: &fake.NoopSkills, New: fake.Noop},
+	{Name: "noop", Skills: &fake.NoopSkills, New: fake.Noop, OptInAs: "deploy"},
 }}

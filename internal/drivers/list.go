@@ -37,7 +37,7 @@ func (l List) Policy() node.Policy {
 		for _, d := range l {
 			for _, in := range d.Interfaces {
 				switch {
-				case in.OptIn || !slices.Contains(known, in.Name):
+				case in.OptIn || in.OptInAs == kind || !slices.Contains(known, in.Name):
 				case in.Late:
 					late = append(late, in.Name)
 				default:

@@ -13,6 +13,7 @@ import (
 	"ferrite/enroll"
 	"ferrite/internal/doctor"
 	"ferrite/internal/hostrange"
+	"ferrite/node"
 )
 
 const (
@@ -50,19 +51,19 @@ func (e *examination) emptyServers() {
 	}
 	const wanted, set = `deploy interface "direct"`, `"ferrite node set NODES deploy_interface=direct"`
 	if names := e.fakeNodes(url.Values{"provision_state": {"active"}, "associated": {"true"}}); len(names) > 0 {
-		e.add(areaNova.Fail("empty servers", clip(hostrange.Fold(names))+`: Nova's server is ACTIVE, but deploy interface "fake" has written nothing to the disk`, wanted,
+		e.add(areaNova.Fail("empty servers", clip(hostrange.Fold(names))+`: Nova's server is ACTIVE, but deploy interface "fake" or "noop" has written nothing to the disk`, wanted,
 			"set maintenance, run "+set+", unset maintenance, and rebuild the server; an adopted machine needs no rebuild"))
 	}
 	if !e.valid || !e.cfg.Glance.Account.Enabled() {
 		return
 	}
 	if names := e.fakeNodes(url.Values{"provision_state": {"available"}}); len(names) > 0 {
-		e.add(areaNova.Warn("fake nodes", clip(hostrange.Fold(names))+`: with deploy interface "fake", a server becomes ACTIVE with an empty disk`, wanted,
+		e.add(areaNova.Warn("fake nodes", clip(hostrange.Fold(names))+`: with deploy interface "fake" or "noop", a server becomes ACTIVE with an empty disk`, wanted,
 			"set deploy_kernel and deploy_ramdisk, and run "+set))
 	}
 }
 
-// fakeNodes returns the names of the listed nodes that have deploy interface "fake", and either no instance or one of Nova's.
+// fakeNodes returns the names of the listed nodes whose deploy interface writes nothing, with either no instance or one of Nova's.
 func (e *examination) fakeNodes(q url.Values) (names []string) {
 	q.Set("fields", "uuid,name,deploy_interface,instance_uuid")
 	for {
@@ -75,13 +76,13 @@ func (e *examination) fakeNodes(q url.Values) (names []string) {
 			return names
 		}
 		withInfo := strings.HasSuffix(q.Get("fields"), ",instance_info")
-		if !withInfo && slices.ContainsFunc(page.Nodes, func(n map[string]any) bool { return n["deploy_interface"] == "fake" && n["instance_uuid"] != nil }) {
+		if !withInfo && slices.ContainsFunc(page.Nodes, func(n map[string]any) bool { return leavesDisks(n) && n["instance_uuid"] != nil }) {
 			q.Set("fields", q.Get("fields")+",instance_info") // it is large, and most fleets have no such node
 			q.Set("limit", "200")
 			continue
 		}
 		for _, n := range page.Nodes {
-			if n["deploy_interface"] == "fake" && (n["instance_uuid"] == nil || enroll.DeployedByNova(n)) {
+			if leavesDisks(n) && (n["instance_uuid"] == nil || enroll.DeployedByNova(n)) {
 				names = append(names, fmt.Sprint(cmp.Or(n["name"], n["uuid"])))
 			}
 		}
@@ -91,3 +92,5 @@ func (e *examination) fakeNodes(q url.Values) (names []string) {
 		q.Set("marker", fmt.Sprint(page.Nodes[len(page.Nodes)-1]["uuid"]))
 	}
 }
+
+func leavesDisks(n map[string]any) bool { return node.LeavesDisks(fmt.Sprint(n["deploy_interface"])) }

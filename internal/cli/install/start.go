@@ -38,7 +38,7 @@ func deployUnchanged(ctx context.Context, api *client.Client, name string, image
 	if err != nil {
 		return err
 	}
-	if n.DeployInterface == "fake" || n.DeployInterface == "ramdisk" {
+	if node.LeavesDisks(n.DeployInterface) || n.DeployInterface == "ramdisk" {
 		return batch.NotSent(fmt.Errorf("its deploy interface is %q, which writes nothing: wanted \"direct\": baremetal node set %s --deploy-interface direct", n.DeployInterface, name))
 	}
 	if n.ProvisionState == node.Active && n.InstanceInfo["image_source"] == image.url && n.InstanceInfo["image_os_hash_value"] == image.sum {

@@ -7,10 +7,13 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
+	"slices"
 
 	"ferrite/client"
 	"ferrite/internal/cli/ui"
 	"ferrite/internal/hostrange"
+	"ferrite/node"
 )
 
 // diskWork is what provision verbs are expected to do to the disks.
@@ -22,19 +25,19 @@ func warnUntouched(ctx context.Context, w io.Writer, api *client.Client, verb st
 	if diskWork[verb] == "" {
 		return
 	}
-	var fake []string
+	by := map[string][]string{} // the nodes of each deploy interface
 	if len(names) == 1 {
-		if n, err := api.GetNode(ctx, names[0]); err == nil && n.DeployInterface == "fake" {
-			fake = names
+		if n, err := api.GetNode(ctx, names[0]); err == nil {
+			by[n.DeployInterface] = names
 		}
 	} else {
 		_ = forNamed(ctx, api, names, "deploy_interface", func(ident string, n *client.Node) {
-			if n.DeployInterface == "fake" {
-				fake = append(fake, ident)
-			}
+			by[n.DeployInterface] = append(by[n.DeployInterface], ident)
 		})
 	}
-	if len(fake) > 0 {
-		ui.Warn(w, fmt.Sprintf(`nothing is %s the disks of %s: the deploy interface "fake" only goes through the states`, diskWork[verb], hostrange.Fold(fake)))
+	for _, name := range slices.Sorted(maps.Keys(by)) {
+		if node.LeavesDisks(name) {
+			ui.Warn(w, fmt.Sprintf(`nothing is %s the disks of %s: the deploy interface %q only goes through the states`, diskWork[verb], hostrange.Fold(by[name]), name))
+		}
 	}
 }
