@@ -15,6 +15,9 @@ import (
 // rebindFor is how long a failed binding is asked for again. Neutron binds nothing until its agent has reported a new node.
 const rebindFor = 2 * time.Minute
 
+// firstLook is the pause before a new binding is read again. A switch takes seconds, so earlier reads would only load Neutron.
+const firstLook = 500 * time.Millisecond
+
 // errNotBound marks a binding that no mechanism driver accepts.
 var errNotBound = errors.New("check the port's physical_network and local_link_connection, and that ironic-neutron-agent has reported the node; " +
 	"fail_on_binding_failure = false in driver_info goes on without a binding")
@@ -76,7 +79,7 @@ func (j *job) confirm(ctx context.Context, p *port, began time.Time) error {
 	if end, ok := ctx.Deadline(); ok && optional {
 		patience = min(patience, end.Sub(began)/2) // the rest of the step needs time too
 	}
-	for pause, path := firstPause, portPath(p.ID); ; pause = min(2*pause, longestPause) {
+	for pause, path := firstLook, portPath(p.ID); ; pause = min(2*pause, longestPause) {
 		disabled := p.AdminUp != nil && !*p.AdminUp // it never becomes ACTIVE
 		var late error
 		switch {
