@@ -135,6 +135,11 @@ openstack: build ## servers go through their life in a real cloud from Debian's 
 	scripts/test-deps openstack
 	OPENSTACK=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 60m -count 1 -v ./test/openstack
 
+.PHONY: kubernetes
+kubernetes: static ## a real kube-apiserver validates the manifests, and their conductors are replaced while they work; five minutes, needs root and micromamba
+	scripts/test-deps kubernetes
+	PATH="$$PATH:$(CURDIR)/bin/kubernetes/bin" KUBERNETES=1 FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -exec 'unshare -n -m' -timeout 30m -count 1 -v ./test/kubernetes
+
 tidy:
 	$(GO) mod tidy
 
@@ -167,7 +172,7 @@ release: PACKAGES = dist
 release: deb rpm ## both packages, an archive that is also the container's build context, and checksums, in dist/
 	rm -f dist/ferrite*.tar.gz
 	tar --create --use-compress-program 'gzip -n' --file dist/ferrite_$(VERSION_OF_BIN)_linux_$(ARCH).tar.gz --transform 's,^,ferrite/,' \
-		--format gnu --sort name --mtime @$(SOURCE_DATE_EPOCH) --owner 0 --group 0 --numeric-owner --mode u=rwX,go=rX,a-s \
+		--exclude 'packaging/kubernetes/*/site' --format gnu --sort name --mtime @$(SOURCE_DATE_EPOCH) --owner 0 --group 0 --numeric-owner --mode u=rwX,go=rX,a-s \
 		$(BIN) bin/completion bin/man docs packaging README.md CHANGELOG.md LICENSE NOTICE $$(find web/third_party -name 'LICENSE*' | LC_ALL=C sort)
 	cd dist && LC_ALL=C sha256sum *.deb *.rpm *.tar.gz > SHA256SUMS
 

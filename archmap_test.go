@@ -108,6 +108,7 @@ var house = map[string]place{
 	"web":               {2, contracts, "pages that talk to the API alone"},
 	"web/bundle":        {2, nil, "a build tool; nothing imports it"},
 	"test/manual":       {5, nil, "runs the commands of the manual against the packages"},
+	"test/kubernetes":   {5, nil, "runs the real binary as the manifests say"},
 	"test/openstack":    {5, nil, "drives the real binary with a real cloud"},
 	"web/test":          {5, nil, "drives the real binary with a browser"},
 

@@ -37,6 +37,7 @@ contents:
   - {src: bin/docs/ARCHITECTURE.md, dst: /usr/share/doc/ferrite/ARCHITECTURE.md, file_info: {mode: 0644}}
   - {src: bin/docs/KEYS.md, dst: /usr/share/doc/ferrite/KEYS.md, file_info: {mode: 0644}}
   - {src: bin/docs/OPENSTACK.md, dst: /usr/share/doc/ferrite/OPENSTACK.md, file_info: {mode: 0644}}
+  - {src: bin/docs/METAL3.md, dst: /usr/share/doc/ferrite/METAL3.md, file_info: {mode: 0644}}
   - {src: bin/docs/LIMITS.md, dst: /usr/share/doc/ferrite/LIMITS.md, file_info: {mode: 0644}}
   - {src: bin/docs/MONITORING.md, dst: /usr/share/doc/ferrite/MONITORING.md, file_info: {mode: 0644}}
   - {src: bin/docs/GLOSSARY.md, dst: /usr/share/doc/ferrite/GLOSSARY.md, file_info: {mode: 0644}}

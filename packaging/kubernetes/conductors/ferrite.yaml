@@ -1,0 +1,37 @@
+# Settings of all three conductors; docs/config.md lists the others. Addresses come from site/site.env.
+data_dir: /var/lib/ferrite
+log_format: json
+
+api_listen: 0.0.0.0:6385
+api_tls_auto: true
+auth_strategy: http_basic
+htpasswd_file: /etc/ferrite/htpasswd
+
+join: [ferrite-0.ferrite-peers, ferrite-1.ferrite-peers, ferrite-2.ferrite-peers]
+bootstrap_expect: 3
+gossip_listen: 0.0.0.0:7946
+nats_routes_listen: 0.0.0.0:7949
+gossip_profile: mid
+cluster_key_file: /etc/ferrite/cluster.key
+tls_ca: /etc/ferrite/ca.pem
+tls_ca_key: /etc/ferrite/ca.key
+
+boot_listen: 0.0.0.0:6386
+agent.require_tls: true
+agent.api_ca_file: /etc/ferrite/ca.pem
+# BMCs get their CDs from this port, with the API's certificate.
+boot_tls_listen: 0.0.0.0:6387
+
+# What the operator expects of Ironic. As in Metal3, cleaning erases only the partition tables.
+enabled_hardware_types: [ipmi, redfish, idrac, fake-hardware]
+default_deploy_interface: autodetect
+default_inspect_interface: agent
+deploy.erase_devices_priority: 0
+deploy.erase_devices_metadata_priority: 10
+inspector.hooks: $default_hooks,parse-lldp
+inspector.keep_ports: present
+inspector.extra_kernel_params: ipa-inspection-collectors=default,logs ipa-inspection-dhcp-all-interfaces=1 ipa-collect-lldp=1
+preflight_failure: fail
+deploy.fast_track: true
+inspector.power_off: false
+agent.deploy_logs_collect: always
