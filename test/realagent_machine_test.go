@@ -126,6 +126,9 @@ func (m *emulated) arguments(device, console string) []string {
 			"-device", fmt.Sprintf("nvme,drive=d%d,serial=disk%[1]d,bootindex=%d", i, i+1))
 	}
 	if url := m.bmc.CD(); url != "" { // read by ranges while the machine runs, as a BMC does
+		if strings.HasPrefix(url, "https:") {
+			url += ",file.sslverify=off" // most BMCs verify nothing by default
+		}
 		args = append(args, "-drive", "if=none,id=cd,media=cdrom,format=raw,file.readahead=4M,file="+url, "-device", drive)
 	}
 	if m.uefi {

@@ -62,6 +62,13 @@ func inAgentNet(t *testing.T) bool {
 }
 
 func newRealSite(t *testing.T, uefi bool, args ...string) *realSite {
+	r := preparedRealSite(t, uefi, args...)
+	r.open()
+	return r
+}
+
+// preparedRealSite has the network and the machine. Its conductors do not run yet.
+func preparedRealSite(t *testing.T, uefi bool, args ...string) *realSite {
 	r := &realSite{folder: os.Getenv("AGENT_RAMDISK"), client: &site{t: t, api: guestAPI, dir: t.TempDir()}}
 	out, err := exec.Command("sh", "-ec", "ip link set lo up; ip tuntap add guest mode tap; ip link set guest up; ip address add "+guestHost+"/24 dev guest").CombinedOutput()
 	require.NoError(t, err, "%s", out)
@@ -77,9 +84,14 @@ func newRealSite(t *testing.T, uefi bool, args ...string) *realSite {
 		"--boot-url", guestBoot, "--agent-api-url", guestAPI, "--deploy-kernel", guestFiles + "/kernel", "--deploy-ramdisk", guestFiles + "/ramdisk",
 		"--kernel-append-params", "console=ttyS0 quiet no_timer_check", "--default-inspect-interface", "agent", "--default-rescue-interface", "agent",
 	}, args...)...)
+	return r
+}
+
+// open starts the conductors, and the servers in front of them.
+func (r *realSite) open() {
 	var apis, boots []string
 	for _, s := range r.all {
-		boot := fmt.Sprintf("127.0.0.1:%d", freePort(t, "tcp"))
+		boot := fmt.Sprintf("127.0.0.1:%d", freePort(r.t, "tcp"))
 		s.args = append(s.args, "--boot-listen", boot)
 		apis, boots = append(apis, s.api), append(boots, "http://"+boot)
 	}
@@ -87,7 +99,6 @@ func newRealSite(t *testing.T, uefi bool, args ...string) *realSite {
 	r.serve(guestBoot, r.balancer(boots))
 	r.serve(guestFiles, http.FileServer(http.Dir(r.folder)))
 	r.startAll()
-	return r
 }
 
 func (r *realSite) serve(address string, h http.Handler) {
@@ -98,14 +109,18 @@ func (r *realSite) serve(address string, h http.Handler) {
 	r.t.Cleanup(func() { server.CloseClientConnections(); server.Close() })
 }
 
+// firstReady is the index of the conductor that a balancer chooses.
+func (r *realSite) firstReady() int {
+	return max(0, slices.IndexFunc(r.all, func(s *site) bool {
+		code, _, _, _ := r.do(s, "GET", "/readyz", nil, nil)
+		return code == http.StatusOK
+	}))
+}
+
 // balancer sends each request to the first conductor that is ready.
 func (r *realSite) balancer(targets []string) http.Handler {
-	return &httputil.ReverseProxy{Rewrite: func(q *httputil.ProxyRequest) {
-		ready := slices.IndexFunc(r.all, func(s *site) bool {
-			code, _, _, _ := r.do(s, "GET", "/readyz", nil, nil)
-			return code == http.StatusOK
-		})
-		to, _ := url.Parse(targets[max(0, ready)])
+	return &httputil.ReverseProxy{Transport: r.http.Transport, Rewrite: func(q *httputil.ProxyRequest) {
+		to, _ := url.Parse(targets[r.firstReady()])
 		q.SetURL(to)
 		q.Out.Host = q.In.Host
 	}}
