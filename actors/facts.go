@@ -5,6 +5,7 @@ package actors
 
 import (
 	"cmp"
+	"context"
 	"slices"
 
 	"ferrite/bmc"
@@ -54,7 +55,7 @@ func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 	}
 	x.RamdiskInvalid = f.ramdiskInvalid(n, bmc.RamdiskValidator.ValidateRamdisk)
 	if p, ok := m.(node.SetProvision); ok {
-		asked := p.Asked(f.Detected(n))
+		asked := f.Detected(p.Asked(n))
 		if x.Volumes = f.volumes(asked); x.Volumes.Root != "" {
 			x.ImageInvalid = text(f.skills.CheckBootMode(asked))
 		} else if d := f.driver(asked, "deploy"); d != nil && d.Image != nil {
@@ -129,6 +130,15 @@ func (f *Fleet) GlanceImages(n *node.Node, m node.SetProvision) map[string]strin
 		return nil
 	}
 	return f.skills.GlanceImages(n, m, &f.live.Load().Policy)
+}
+
+// ResolveImage looks at the image of a deployment anew, whatever an earlier one has found.
+func (f *Fleet) ResolveImage(ctx context.Context, n *node.Node) (*node.ResolvedImage, error) {
+	d := f.cfg.Drivers[n.ConfiguredDeploy()] // the interface that it chooses may not be enabled
+	if n = f.Detected(node.SetProvision{Verb: "active"}.Asked(n)); d == nil || d.Image == nil || f.volumes(n).Root != "" {
+		return nil, nil
+	}
+	return d.Image.ResolveImage(ctx, n)
 }
 
 // cleanSteps collects the automated clean steps of the node's drivers, each for its own interface.

@@ -15,7 +15,7 @@ import (
 // Validate says of each interface whether it could work (GET validate). It never talks to a BMC.
 func (f *Fleet) Validate(n *node.Node) map[string]node.Validity {
 	n, unreadable := f.withSmallDrive(n)
-	x := f.facts(n, node.SetProvision{Verb: "active"})
+	x := f.facts(n, node.SetProvision{Verb: "active", Resolved: n.ResolvedImage()})
 	refusal := node.DeployRefusal(node.Env{Now: f.cfg.Clock().UTC(), Policy: f.policy(), Facts: x}, n)
 	x.ImageInvalid = cmp.Or(x.ImageInvalid, text(unreadable))
 	boots := f.BootsAgents(n)

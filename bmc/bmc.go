@@ -185,6 +185,8 @@ type RamdiskValidator interface {
 type ImageValidator interface {
 	ValidateImage(n *node.Node) error // why the instance's image source is invalid; it does no IO
 	CachesImage(n *node.Node) bool    // whether the conductors serve the image from their cache
+	// ResolveImage asks the image's server what a deployment must know before it begins; nil = nothing.
+	ResolveImage(ctx context.Context, n *node.Node) (*node.ResolvedImage, error)
 	// CheckSources checks that the ramdisk, and the image if image is set, exist on their servers. The error names the missing file;
 	// nil = none is known to be missing.
 	CheckSources(ctx context.Context, n *node.Node, image bool) error

@@ -114,7 +114,7 @@ type wireError struct {
 // conditional ends the name of a request with a precondition. An older conductor would ignore Meta.If, but refuses a name that it does not know.
 const conditional = " with If-Match"
 
-// withImages follows the name of a provision request with images from Glance, for the same reason.
+// withImages follows the name of a provision request with images that the API has checked or resolved, for the same reason.
 const withImages = " with images"
 
 // withFailure follows the name of a provision request that must only fail, which an older conductor would carry out.
@@ -131,7 +131,7 @@ func EncodeRequest(r Request) ([]byte, error) {
 		return nil, err
 	}
 	name := r.Msg.MsgName()
-	if m, ok := r.Msg.(node.SetProvision); ok && len(m.Images) > 0 {
+	if m, ok := r.Msg.(node.SetProvision); ok && (len(m.Images) > 0 || m.Resolved != nil) {
 		name += withImages
 	}
 	if m, ok := r.Msg.(node.SetProvision); ok && m.Failure != "" {

@@ -18,6 +18,8 @@ import (
 	"ferrite/deploy/bootserver"
 	imagecache "ferrite/deploy/image"
 	"ferrite/internal/config"
+	"ferrite/internal/imageserver"
+	"ferrite/internal/imageserver/registry"
 	"ferrite/internal/openstack/glance"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -80,11 +82,29 @@ func (c *Conductor) openImageCache(s *bootserver.Server) (err error) {
 	if c.cfg.Direct.DownloadSource == "swift" {
 		c.log.Warn("image_download_source swift is treated as local for images in Glance, and as http for others")
 	}
+	if cfg.Servers, cfg.Registry, err = c.cfg.imageServers(); err != nil {
+		return err
+	}
+	c.began("registries", func(context.Context) error { cfg.Registry.Close(); return nil })
+	c.cfg.Direct.Servers, c.cfg.Direct.Registry = cfg.Servers, cfg.Registry
+	for _, warning := range append(c.cfg.ImageServers.Warnings(), imageserver.TrustWarnings("oci.verify_ca", c.cfg.Registries.VerifyCA)...) {
+		c.log.Warn(warning)
+	}
 	if s.Cache, err = imagecache.Open(cfg); err != nil {
 		return err
 	}
 	c.began("image cache", func(context.Context) error { s.Cache.Close(); return nil })
 	return nil
+}
+
+// imageServers makes the clients for the servers of images, which checks their settings.
+func (c Config) imageServers() (*imageserver.Servers, *registry.Client, error) {
+	servers, err := imageserver.New(c.ImageServers)
+	if err != nil {
+		return nil, nil, err
+	}
+	registries, err := registry.New(c.Registries, servers)
+	return servers, registries, err
 }
 
 // servesGlance reports whether machines can get images from Glance here.

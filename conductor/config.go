@@ -21,6 +21,8 @@ import (
 	"ferrite/httpapi"
 	"ferrite/internal/config"
 	"ferrite/internal/drivers"
+	"ferrite/internal/imageserver"
+	"ferrite/internal/imageserver/registry"
 	"ferrite/internal/openstack"
 	"ferrite/internal/ramdisklogs"
 	"ferrite/internal/urlhosts"
@@ -84,6 +86,9 @@ type Config struct {
 	drivers.Config
 	Boot   bootserver.Config // what agents are booted from
 	Images imagecache.Config // the cache of what they install
+
+	ImageServers imageserver.Config // where it comes from
+	Registries   registry.Config
 
 	Sensors sensors.Settings
 
@@ -160,6 +165,9 @@ func (c Config) Validate() error {
 		return err
 	}
 	if err := c.Direct.ByArch.Validate(); err != nil {
+		return err
+	}
+	if _, _, err := c.imageServers(); err != nil {
 		return err
 	}
 	if err := c.Boot.Validate(); err != nil {

@@ -54,6 +54,9 @@ func (c *Conductor) makeAPI() error {
 		SharedBMC:  func(n *node.Node, sees func(*node.Node) bool) string { return c.sharedBMCs.Warning(n, sees) },
 		AutoCleans: func(n *node.Node) bool { return c.fleet.AutoCleans(n) },
 		Glance:     c.glance, GlanceImages: func(n *node.Node, m node.SetProvision) map[string]string { return c.fleet.GlanceImages(n, m) },
+		ResolveImage: func(ctx context.Context, n *node.Node) (*node.ResolvedImage, error) {
+			return c.fleet.ResolveImage(ctx, n)
+		},
 	})
 	if err != nil {
 		return err

@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"ferrite/internal/imageserver/registry/registrytest"
 	"ferrite/internal/slow"
 	"ferrite/internal/testwait"
 	"ferrite/node"
@@ -46,13 +47,27 @@ func (r flowRig) did(i int, want string) {
 func TestDeployInterfaces(t *testing.T) {
 	slow.Test(t, "it waits for real conductors")
 	t.Parallel()
+	reg := registrytest.New("me:hush")
+	server := httptest.NewServer(reg)
+	defer server.Close()
+	reg.Disk("disk", []byte("a disk in a registry"))
+	reg.Container("container")
+	inRegistry := func(tag, secret string) string {
+		return fmt.Sprintf(`{"image_source":"oci://%s/os:%s","image_pull_secret":%q}`, server.Listener.Addr(), tag, secret)
+	}
 	newFlowRig(t, 6, func(c *Config) {
+		c.Registries.PlainHTTP = true
 		c.Policy.Enabled["deploy"] = append(c.Policy.Enabled["deploy"], "bootc", "custom-agent")
 	}).together(map[string]func(flowRig){
 		"autodetect": func(r flowRig) {
 			name := r.available(5, "autodetect")
-			r.move(name, "active", "", "active", `"deploy_interface":"direct"`)
-			r.set(name, "/instance_info", `{"image_source":"oci://registry.example/os:9"}`)
+			r.set(name, "/instance_info", inRegistry("disk", "me:hush"))
+			r.want(200, "GET", "nodes/"+name+"/validate", "", `"deploy":{"result":true`)
+			r.move(name, "active", "", "active", `"deploy_interface":"direct"`, `"image_pull_secret":"******"`)
+			r.set(name, "/instance_info", inRegistry("disk", "me:guess")) // the image is cached now
+			r.want(200, "GET", "nodes/"+name+"/validate", "", "401 Unauthorized")
+			r.want(400, "PUT", "nodes/"+name+"/states/provision", `{"target":"rebuild"}`, "401 Unauthorized")
+			r.set(name, "/instance_info", inRegistry("container", "me:hush"))
 			r.move(name, "rebuild", "", "active", `"deploy_interface":"bootc"`)
 			r.did(5, "write_image@1 execute_bootc_install@3")
 			r.set(name, "/instance_info", fmt.Sprintf(`{"ironic_ramdisk_deploy":"True","image_source":%q,"image_checksum":%q}`, r.url, r.sum))

@@ -143,6 +143,8 @@ type Config struct {
 	Glance *glance.Client // nil = no image comes from there
 	// GlanceImages returns the IDs of the images that a provision request needs, by the keys that name them. It is needed with Glance.
 	GlanceImages func(*node.Node, node.SetProvision) map[string]string
+	// ResolveImage asks the server of a node's image what a deployment must know before it begins; nil = none is asked.
+	ResolveImage func(context.Context, *node.Node) (*node.ResolvedImage, error)
 
 	Dashboard Files    // below /ui; nil = 404
 	Hosts     []string // further names by which browsers may reach a loopback API without users

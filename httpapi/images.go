@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"ferrite/internal/imageserver/registry"
 	"ferrite/internal/openstack"
 	"ferrite/internal/openstack/glance"
 	"ferrite/node"
@@ -64,14 +65,30 @@ func glanceUnavailable(err error) error {
 	return refuse(node.Unavailable, "The node's images could not be checked, and nothing was done: %s. Try again later.", strings.TrimSuffix(err.Error(), "."))
 }
 
-// withImages returns a provision request with the Glance images that it needs, which the node's owner commits with the flow.
+// withImages returns a provision request with the Glance images that it needs and its resolved image, which the node's owner commits with the flow.
 func (r *request) withImages(n *node.Node, m node.SetProvision) (_ node.SetProvision, err error) {
 	var refused map[string]error
 	if m.Images, refused, err = r.checkImages(n, m, time.Now().Add(glanceWait)); len(refused) > 0 {
 		key := slices.Min(slices.Collect(maps.Keys(refused)))
 		err = invalid("Failed to validate deploy or power info for node %s. Error: %s: %s", n.UUID, key, refused[key])
 	}
+	if err == nil && m.Deploys() {
+		if m.Resolved, err = r.resolveImage(n, time.Now().Add(glanceWait)); err != nil {
+			err = invalid("Failed to validate deploy or power info for node %s. Error: %s", n.UUID, err)
+		}
+	}
 	return m, err
+}
+
+// resolveImage looks at the image of a deployment. A registry thereby checks the pull secret, also for an image that is cached (A6).
+func (r *request) resolveImage(n *node.Node, deadline time.Time) (*node.ResolvedImage, error) {
+	if r.s.cfg.ResolveImage == nil || n.InstanceInfo[node.ImageSource] == nil {
+		return nil, nil
+	}
+	r.leave()
+	ctx, cancel := context.WithDeadline(context.Background(), deadline)
+	defer cancel()
+	return r.s.cfg.ResolveImage(ctx, n)
 }
 
 // validity is the answer of GET validate: the drivers' own, with what Glance says about the images of a deployment and a rescue, and
@@ -83,10 +100,15 @@ func (r *request) validity(n *node.Node) (map[string]node.Validity, error) {
 	if err != nil {
 		return nil, err
 	}
-	if deploy.Images = images; len(images) > 0 {
-		n = deploy.Asked(n)
+	unresolved := barred
+	if deploy.Images = images; barred == nil {
+		deploy.Resolved, unresolved = r.resolveImage(n, deadline)
 	}
+	n = deploy.Asked(n)
 	found := r.s.cfg.Hardware.Validate(n)
+	if source, _ := n.InstanceInfo[node.ImageSource].(string); unresolved != nil && registry.Names(source) {
+		found["deploy"] = node.Validity{Reason: unresolved.Error()}
+	}
 	if _, ok := images[node.ImageSource]; ok && found["deploy"].OK && (n.InstanceInfo[downloadSource] == "swift" || n.DriverInfo[downloadSource] == "swift") {
 		found["deploy"] = node.Validity{OK: true, Reason: "Warning: " + downloadSource + " swift is treated as local: the conductors download the image and serve it."}
 	}

@@ -14,9 +14,9 @@ const (
 	detectedDeploy = "detected_deploy_interface"
 )
 
-// configuredDeploy is the deploy interface that the node was given, whatever that has chosen for the instance. A conductor of 0.1.0
+// ConfiguredDeploy is the deploy interface that the node was given, whatever that has chosen for the instance. A conductor of 0.1.0
 // changes the interface without removing the keys, so they count only while the choice is still in place.
-func (n *Node) configuredDeploy() string {
+func (n *Node) ConfiguredDeploy() string {
 	if str(n.DriverInternalInfo[detectedDeploy]) != n.Interfaces["deploy"] {
 		return n.Interfaces["deploy"]
 	}
@@ -34,13 +34,17 @@ func (n *Node) withDeploy(name string) map[string]string {
 // choice to instance_info. Then it is the first of autodetect_deploy_interfaces that suits the instance, or the last. A disabled one is
 // chosen too, and refused: the next one might write to the disk of a machine that was to run from memory.
 func (d Drivers) Detected(n *Node, p *Policy) *Node {
-	configured := n.configuredDeploy()
+	configured := n.ConfiguredDeploy()
 	if k := d[configured]; k == nil || !k.Detects || len(p.Autodetect) == 0 || p.Off(n, "deploy") != "" {
 		return n
 	}
+	instance := n.InstanceInfo
+	if _, disk := n.RegistryImage(); disk { // its URL looks like that of a container
+		instance = Without(instance, ImageSource)
+	}
 	at := slices.IndexFunc(p.Autodetect, func(name string) bool {
 		k := d[name]
-		return k != nil && k.Suits != nil && k.Suits(n.InstanceInfo)
+		return k != nil && k.Suits != nil && k.Suits(instance)
 	})
 	if at < 0 {
 		at = len(p.Autodetect) - 1
@@ -54,7 +58,7 @@ func (d Drivers) Detected(n *Node, p *Policy) *Node {
 // Undetectable says why the interface that Detected has chosen cannot be used; "" = it can, or none was chosen.
 func (p *Policy) Undetectable(detected *Node) string {
 	name := detected.Interfaces["deploy"]
-	if name == detected.configuredDeploy() || p.Off(detected, "deploy") == "" {
+	if name == detected.ConfiguredDeploy() || p.Off(detected, "deploy") == "" {
 		return ""
 	}
 	return "instance_info calls for deploy interface \"" + name + "\", which is not enabled: add it to enabled_deploy_interfaces."
@@ -75,6 +79,6 @@ func (s *step) detectDeploy(op string) error {
 func (s *step) restoreDeploy() {
 	n := s.n
 	if n.DriverInternalInfo[originalDeploy] != nil && slices.Contains([]State{Available, Manageable, CleanFailed}, n.ProvisionState) {
-		n.Interfaces, n.DriverInternalInfo = n.withDeploy(n.configuredDeploy()), Without(n.DriverInternalInfo, originalDeploy, detectedDeploy)
+		n.Interfaces, n.DriverInternalInfo = n.withDeploy(n.ConfiguredDeploy()), Without(n.DriverInternalInfo, originalDeploy, detectedDeploy)
 	}
 }

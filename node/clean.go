@@ -124,7 +124,7 @@ func (s *step) cleaningInvalid() string {
 // Without a ramdisk other nodes go through the states as in 0.1.0, and their history says so.
 func (s *step) expectsAgent() bool {
 	n, usual := s.n, s.env.Policy.Defaults["deploy"]
-	return n.DriverInternalInfo[agentHeartbeat] != nil || usual == n.Interfaces["deploy"] || usual == n.configuredDeploy() ||
+	return n.DriverInternalInfo[agentHeartbeat] != nil || usual == n.Interfaces["deploy"] || usual == n.ConfiguredDeploy() ||
 		strings.EqualFold(fmt.Sprint(n.DriverInfo[RequireCleaning]), "true")
 }
 

@@ -93,7 +93,7 @@ func (s *step) markNetboot() {
 
 // Asked returns the node with the request's config drive and images, for checks ahead of the request.
 func (m SetProvision) Asked(n *Node) *Node {
-	if len(m.Images) > 0 {
+	if len(m.Images) > 0 || m.Resolved != nil || n.DriverInternalInfo[resolvedImage] != nil {
 		n = n.Clone()
 		m.recordImages(n)
 	}

@@ -4,6 +4,7 @@
 package node
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"maps"
 	"regexp"
@@ -53,12 +54,12 @@ func (s *step) imageFirst(steps []StepSpec) []StepSpec {
 	return slices.Insert(steps, 0, StepSpec{Step: StepImage})
 }
 
-// imageAgain repeats StepImage for a Glance image before a step: after the agent's boot, and after steps that precede the writing. A
+// imageAgain repeats StepImage for a checked or resolved image before a step: after the agent's boot, and after steps that precede the writing. A
 // conductor that has taken the flow over meanwhile then waits for Glance with the node paused. Version da067ff fails there, before it
-// gives the agent the image's ID as a URL.
+// gives the agent a source that it cannot use.
 func (s *step) imageAgain(steps []StepSpec, before func(StepSpec) bool) []StepSpec {
 	at := slices.IndexFunc(steps, before)
-	if _, checked := s.n.CheckedImage(); !checked || at <= 0 || steps[at-1].Step == StepPlan {
+	if _, checked := s.n.CheckedImage(); !checked && s.n.ResolvedImage() == nil || at <= 0 || steps[at-1].Step == StepPlan {
 		return steps
 	}
 	return slices.Insert(steps, at, StepSpec{Step: StepImage})
@@ -130,7 +131,7 @@ func (n *Node) MayBoot(id string) bool {
 // GlanceImages returns the IDs of the images that a request makes the conductors fetch or serve, by the keys that name them.
 func (d Drivers) GlanceImages(n *Node, m SetProvision, p *Policy) map[string]string {
 	event := m.fsmEvent()
-	takesInstance := m.deploys() || event == "adopt"
+	takesInstance := m.Deploys() || event == "adopt"
 	if takesInstance {
 		n = d.Detected(n, p)
 	}
@@ -163,10 +164,10 @@ func (d Drivers) GlanceImages(n *Node, m SetProvision, p *Policy) map[string]str
 		boots(n.InstanceInfo, "boot_iso", "kernel", "ramdisk")
 		forgetChecked()
 	}
-	if m.deploys() && deploy.Agent && deploy.Install == nil {
+	if m.Deploys() && deploy.Agent && deploy.Install == nil {
 		add(n.InstanceInfo, ImageSource)
 	}
-	agent := deploy.Agent && (m.deploys() || (event == "clean" || event == "service") && d.BootsRamdisk(n, m) || (event == "provide" || event == "delete") && p.AutoCleans(n))
+	agent := deploy.Agent && (m.Deploys() || (event == "clean" || event == "service") && d.BootsRamdisk(n, m) || (event == "provide" || event == "delete") && p.AutoCleans(n))
 	if event == "inspect" || event == "rescue" { // they are named like their interfaces
 		agent = d.Of(n, event).Agent
 	}
@@ -183,7 +184,8 @@ func (d Drivers) GlanceImages(n *Node, m SetProvision, p *Policy) map[string]str
 	return ids
 }
 
-func (m SetProvision) deploys() bool { return m.fsmEvent() == "deploy" || m.fsmEvent() == "rebuild" }
+// Deploys reports whether the request installs an instance.
+func (m SetProvision) Deploys() bool { return m.fsmEvent() == "deploy" || m.fsmEvent() == "rebuild" }
 
 // takeImages commits the request's images with its flow. The node may have been changed since they were checked.
 func (s *step) takeImages(m SetProvision) error {
@@ -197,17 +199,21 @@ func (s *step) takeImages(m SetProvision) error {
 				"or the conductor that got the request does not call Glance. Try again.", needed[key], key, s.n.UUID)
 		}
 	}
+	if m.Resolved != nil && m.Resolved.Source != s.n.ImageSourceID() {
+		return refuse(m.MsgName(), s.n, Unavailable, "The image_source of node %s has changed while it was checked. Try again.", s.n.UUID)
+	}
 	m.recordImages(s.n)
 	return nil
 }
 
 // recordImages writes the request's images into a copy of a node, and forgets those of an instance that ends.
 func (m SetProvision) recordImages(n *Node) {
+	m.recordResolved(n)
 	all := n.checked()
 	if img, ok := m.Images[ImageSource]; ok {
 		n.InstanceInfo = img.shownIn(n.InstanceInfo, all[ImageSource] == nil)
 	}
-	if m.deploys() || m.fsmEvent() == "delete" {
+	if m.Deploys() || m.fsmEvent() == "delete" {
 		all = Without(all, InstanceImageKeys...)
 	}
 	for key, img := range m.Images {
@@ -238,4 +244,67 @@ func (img Image) shownIn(info map[string]any, first bool) map[string]any {
 		}
 	}
 	return info
+}
+
+// ResolvedImage is what the request for a deployment has found at image_source: a disk image in a registry, or else a compressed file.
+type ResolvedImage struct {
+	Source          string // the ImageSourceID that it holds for
+	Manifest, Layer string // digests in the registry, which has shown them for the node's pull secret; "" = a compressed file
+	Size            int64  // of the layer
+}
+
+const (
+	// resolvedImage is the key of driver_internal_info with a ResolvedImage. Every owner of the flow writes that layer, wherever the tag moves.
+	resolvedImage = "resolved_image"
+	// addedLocal marks that record if it has put downloadSource into instance_info.
+	addedLocal     = "added_download_source"
+	downloadSource = "image_download_source"
+)
+
+// ImageSourceID stands for the value of image_source, which may hold a secret.
+func (n *Node) ImageSourceID() string {
+	return fmt.Sprintf("%.16x", sha256.Sum256([]byte(str(n.InstanceInfo[ImageSource]))))
+}
+
+// ResolvedImage returns what a request has found at the present image_source; nil = nothing.
+func (n *Node) ResolvedImage() *ResolvedImage {
+	m, _ := n.DriverInternalInfo[resolvedImage].(map[string]any)
+	if m == nil || m["source"] != n.ImageSourceID() {
+		return nil
+	}
+	size, _ := m["size"].(float64)
+	return &ResolvedImage{Source: str(m["source"]), Manifest: str(m["manifest"]), Layer: str(m["layer"]), Size: int64(size)}
+}
+
+// RegistryImage returns the disk image that a request has found in the registry that image_source names.
+func (n *Node) RegistryImage() (ResolvedImage, bool) {
+	if found := n.ResolvedImage(); found != nil && found.Layer != "" {
+		return *found, true
+	}
+	return ResolvedImage{}, false
+}
+
+// recordResolved replaces what an earlier deployment has found. A compressed file gets image_download_source local, which every version
+// obeys: no owner of the flow can then give the file to an agent, which would write it to the disk as it is.
+func (m SetProvision) recordResolved(n *Node) {
+	if !m.Deploys() && m.fsmEvent() != "delete" {
+		return
+	}
+	if old, ok := n.DriverInternalInfo[resolvedImage].(map[string]any); ok {
+		n.DriverInternalInfo = Without(n.DriverInternalInfo, resolvedImage)
+		if old[addedLocal] == true && n.InstanceInfo[downloadSource] == "local" {
+			n.InstanceInfo = Without(n.InstanceInfo, downloadSource)
+		}
+	}
+	found := m.Resolved
+	if found == nil {
+		return
+	}
+	record := map[string]any{"source": found.Source}
+	if found.Layer != "" {
+		record["manifest"], record["layer"], record["size"] = found.Manifest, found.Layer, float64(found.Size)
+	} else if n.InstanceInfo[downloadSource] != "local" {
+		record[addedLocal], n.InstanceInfo = true, With(n.InstanceInfo, downloadSource, "local")
+	}
+	n.DriverInternalInfo = With(n.DriverInternalInfo, resolvedImage, record)
 }

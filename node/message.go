@@ -108,7 +108,8 @@ type (
 		DisableRamdisk bool
 		Project        string `json:",omitempty"` // of the caller's token, for automatic_lessee_source; "" = it has none
 
-		Images map[string]Image `json:",omitempty"` // from Glance, by the keys that name them; the API has checked the sender's access
+		Images   map[string]Image `json:",omitempty"` // from Glance, by the keys that name them; the API has checked the sender's access
+		Resolved *ResolvedImage   `json:",omitempty"` // what the API has found at image_source for a deployment
 
 		// FailFlow asks for a failed flow in place of a refusal for what the node names or lacks (preflight_failure).
 		FailFlow bool `json:",omitempty"`

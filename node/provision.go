@@ -149,7 +149,7 @@ func DeployRefusal(env Env, n *Node) string {
 	n = n.Clone()
 	n.ProvisionState, n.Intent, n.Paused, n.Maintenance = Available, nil, nil, false
 	env.Facts.GlanceImages = nil // the API checks them
-	m := SetProvision{Verb: "active"}
+	m := SetProvision{Verb: "active", Resolved: n.ResolvedImage()}
 	s := &step{env: env, old: n, n: n.Clone(), msg: m}
 	err := s.checkLimits(m)
 	if err == nil {

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"net"
 	"net/url"
+	"os"
 	"slices"
 	"strings"
 
@@ -29,12 +30,22 @@ var clusterPorts = []string{"api_listen", "gossip_listen", "raft_listen", "remot
 // ownURLs are the settings that may point at the conductor itself.
 var ownURLs = []string{"public_endpoint", "boot_url", "boot_tls_url", "agent_api_url", "deploy.external_http_url"}
 
+// optionalFiles are the settings that may hold a boolean, or name a file that does not exist.
+var optionalFiles = []string{"webserver_verify_ca", "oci.verify_ca", "oci.authentication_config"}
+
+func exists(file string) bool {
+	_, err := os.Stat(file)
+	return err == nil
+}
+
 // inherit adapts the settings of the member at address from to a new host, and reads the files that they name.
 func inherit(settings map[string]string, from string, to Host) (httpapi.JoinGrant, error) {
 	g := httpapi.JoinGrant{Settings: map[string]string{}, Files: map[string][]byte{}}
 	for _, key := range slices.Sorted(maps.Keys(settings)) {
 		switch value := settings[key]; {
 		case slices.Contains(hostOnly, key):
+		case slices.Contains(optionalFiles, key) && !exists(value):
+			g.Settings[key] = value
 		case value != "" && fileNames[key] != "":
 			text, err := textfile.Read(value)
 			if err != nil {

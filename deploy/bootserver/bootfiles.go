@@ -12,7 +12,6 @@ import (
 
 	"ferrite/deploy/boot"
 	"ferrite/deploy/image"
-	"ferrite/internal/redact"
 	"ferrite/internal/urlhosts"
 	"ferrite/node"
 )
@@ -32,7 +31,7 @@ var errNoBootFile = errors.New("the conductor cannot get this file: its log says
 // boot_download_source says so or the conductor cannot get the file: the machines' network may be the only one that reaches it.
 func (s *Server) openBootFile(ctx context.Context, source string) (boot.File, error) {
 	f, err := boot.Open(source, s.Folders)
-	public := !redact.HasURLSecret(source)
+	public := !s.Cache.Private(source)
 	if err != nil || f.URL == "" || public && s.DownloadSource == "http" {
 		return f, err
 	}
@@ -68,7 +67,7 @@ func (s *Server) openCached(ctx context.Context, source string, wait time.Durati
 func (s *Server) prefetch(n *node.Node) {
 	_, source := s.BootFiles(n)
 	source, err := s.admitted(n, source)
-	if err != nil || node.GlanceID(source) == "" && (!boot.IsRemote(source) || s.DownloadSource == "http" && !redact.HasURLSecret(source)) {
+	if err != nil || node.GlanceID(source) == "" && (!boot.IsRemote(source) || s.DownloadSource == "http" && !s.Cache.Private(source)) {
 		return
 	}
 	if _, running := s.prefetching.LoadOrStore(source, true); !running {

@@ -65,11 +65,11 @@ func bootcCall(c bmc.StepCall) (bmc.StepCall, error) {
 		c.Node.InstanceInfo = node.With(info, bootcLUKS, encrypt)
 	}
 	source := cmp.Or(str(c.Step.Args, "image_source"), str(info, "image_source"))
-	if registry(source) == "" {
+	if registryHost(source) == "" {
 		return c, errors.New("image_source names no container: wanted one like oci://registry.example/os/base:9, with any login in image_pull_secret")
 	}
 	args := map[string]any{"image_source": source, "configdrive": nil, "oci_pull_secret": nil}
-	if registry(source) == registry(str(info, "image_source")) {
+	if registryHost(source) == registryHost(str(info, "image_source")) {
 		args["oci_pull_secret"] = pullSecret(n)
 	}
 	drive, err := configdrive.Pack(info["configdrive"], configdrive.Node{UUID: n.UUID, Name: n.Name})
@@ -81,8 +81,8 @@ func bootcCall(c bmc.StepCall) (bmc.StepCall, error) {
 	return c, err
 }
 
-// registry is the host of a container reference; "" = podman could not pull it.
-func registry(source string) string {
+// registryHost is the host of a container reference; "" = podman could not pull it.
+func registryHost(source string) string {
 	u, err := url.Parse(source)
 	if err != nil || u.Scheme != "oci" || u.User != nil {
 		return ""

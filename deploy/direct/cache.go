@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"ferrite/deploy/image"
+	"ferrite/internal/imageserver/registry"
 	"ferrite/node"
 )
 
@@ -27,6 +28,9 @@ func (c Config) downloadSource(n *node.Node) string {
 func (c Config) cachedImage(n *node.Node) (image.Source, bool) {
 	if img, ok := n.CheckedImage(); ok && c.Cache.CallsGlance() {
 		return image.FromGlance(img.ID, img.Sum, img.Size), true
+	}
+	if found, ok := n.RegistryImage(); ok {
+		return registryImage(n, found), true
 	}
 	i := n.InstanceInfo
 	_, sum := checksum(i)
@@ -60,6 +64,8 @@ func (r *runner) validateSource(n *node.Node) error {
 	switch {
 	case node.GlanceID(str(n.InstanceInfo, node.ImageSource)) != "":
 		return r.cfg.validateGlanceImage(n)
+	case registry.Names(str(n.InstanceInfo, node.ImageSource)):
+		return r.cfg.validateRegistryImage(n)
 	case !cached:
 		return cmp.Or(validateRemoteSource(n.InstanceInfo), image.Formats(r.cfg.Formats).CheckDeclared(n.InstanceInfo["image_disk_format"]))
 	case r.cfg.Cache == nil:

@@ -13,6 +13,8 @@ import (
 	"ferrite/deploy/agent"
 	"ferrite/deploy/image"
 	"ferrite/internal/byteshare"
+	"ferrite/internal/imageserver"
+	"ferrite/internal/imageserver/registry"
 	"ferrite/node"
 )
 
@@ -36,6 +38,9 @@ type Config struct {
 
 	// ProjectHosts are the hosts that a request may be redirected to once it has begun at one of them.
 	ProjectHosts []string `setting:"project_url_hosts"`
+
+	Servers  *imageserver.Servers // nil = no login, and the system's authorities
+	Registry *registry.Client     // nil = none is asked
 
 	Erasure Erasure
 	// BIOSBootLoader lets agents run an image's own grub-install, and so any code of that image (CVE-2026-43003).
@@ -69,7 +74,7 @@ func newRunner(cfg Config) *runner {
 	if cfg.MACs == nil {
 		cfg.MACs = func(string) []string { return nil }
 	}
-	return &runner{cfg: cfg, sources: sources{local: cfg.Cache, hosts: cfg.ProjectHosts}, agents: agent.New(agent.Defaults()), drives: byteshare.Pool{Share: driveShare}}
+	return &runner{cfg: cfg, sources: sources{local: cfg.Cache, hosts: cfg.ProjectHosts, web: cfg.transport()}, agents: agent.New(agent.Defaults()), drives: byteshare.Pool{Share: driveShare}}
 }
 
 // deployer is a deploy interface that works through the agent.

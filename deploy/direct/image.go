@@ -62,7 +62,7 @@ func validateRemoteSource(i map[string]any) error {
 	}
 	u, err := url.Parse(source)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
-		return errors.New("image_source is no http or https URL: wanted one, or file:///PATH of a file on the conductors")
+		return errors.New("image_source is no http or https URL: wanted one, oci://REGISTRY/NAME:TAG, or file:///PATH of a file on the conductors")
 	}
 	if _, sum := checksum(i); sum == "" {
 		return errors.New("instance_info has no checksum of the image: wanted image_checksum, or image_os_hash_algo and image_os_hash_value")

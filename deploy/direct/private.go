@@ -12,22 +12,28 @@ import (
 	"strings"
 
 	"ferrite/deploy/configdrive"
+	"ferrite/deploy/image"
 	"ferrite/internal/redact"
 	"ferrite/node"
 )
 
 // This file keeps the logins and signatures of URLs from machines and their BMCs: the conductors serve such files where they can.
 
-func isPrivate(source string) bool { return isHTTP(source) && redact.HasURLSecret(source) }
+func isPrivate(cache *image.Cache, source string) bool {
+	return isHTTP(source) && cache.Private(source)
+}
 
-// privateImage reports whether the conductors offer to serve an image that the agent would download itself. A node that names an
-// image_download_source or a proxy has chosen the agent's way.
-func (c Config) privateImage(n *node.Node) bool {
+// choosesDownload reports whether a node says how its agent gets the image: by an image_download_source or a proxy.
+func choosesDownload(n *node.Node) bool {
 	const key = "image_download_source"
+	return cmp.Or(str(n.InstanceInfo, key), str(n.DriverInfo, key), str(n.DriverInfo, "image_http_proxy"), str(n.DriverInfo, "image_https_proxy")) != ""
+}
+
+// privateImage reports whether the conductors offer to serve an image that the agent would download itself.
+func (c Config) privateImage(n *node.Node) bool {
 	source, cached := c.cachedImage(n)
 	algo, _ := checksum(n.InstanceInfo)
-	chosen := cmp.Or(str(n.InstanceInfo, key), str(n.DriverInfo, key), str(n.DriverInfo, "image_http_proxy"), str(n.DriverInfo, "image_https_proxy"))
-	return !cached && c.Cache != nil && chosen == "" && isPrivate(source.URL) && toldByLength(algo)
+	return !cached && c.Cache != nil && !choosesDownload(n) && isPrivate(c.Cache, source.URL) && toldByLength(algo)
 }
 
 // servesImage reports whether the agent gets its image from the cache. It asks the source of a private image: one that only the machines
@@ -40,7 +46,7 @@ func (c Config) servesImage(n *node.Node) bool {
 // servesISO reports whether the conductors serve a ready-made ISO image in place of its source. A BMC may read a private one itself if they
 // cannot; a machine's firmware may not.
 func (c Config) servesISO(n *node.Node, iso string) (bool, error) {
-	if !isPrivate(iso) || iso == n.Displaced()[node.MediaCD] { // a medium that is put back outlasts the flow, and so the conductor's URL
+	if !isPrivate(c.Cache, iso) || iso == n.Displaced()[node.MediaCD] { // a medium that is put back outlasts the flow, and so the conductor's URL
 		return !isRemote(iso), nil
 	}
 	err := errors.New("boot_listen is not set")
@@ -60,7 +66,7 @@ const maxFetchedDrive = 4 << 20
 // read, or that is large or of an unknown form, is left to the agent.
 func (s *sources) withFetchedDrive(ctx context.Context, n *node.Node) *node.Node {
 	source := str(n.InstanceInfo, "configdrive")
-	if !isPrivate(source) {
+	if !isPrivate(s.local, source) {
 		return n
 	}
 	drive, _ := s.shared(ctx, "drive "+source, func(ctx context.Context) (string, error) {
@@ -79,7 +85,7 @@ func (s *sources) withFetchedDrive(ctx context.Context, n *node.Node) *node.Node
 
 // checkPrivate refuses a kernel, a ramdisk or a live ISO that the machine would wait for in vain: it is not sent to such a URL.
 func (s *sources) checkPrivate(key, source string) error {
-	if s.local == nil || !isPrivate(source) || !strings.HasSuffix(key, "kernel") && !strings.HasSuffix(key, "ramdisk") && key != "boot_iso" {
+	if s.local == nil || !isPrivate(s.local, source) || !strings.HasSuffix(key, "kernel") && !strings.HasSuffix(key, "ramdisk") && key != "boot_iso" {
 		return nil
 	}
 	if err := s.local.Reachable(source); err != nil {

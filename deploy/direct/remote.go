@@ -34,7 +34,7 @@ func (s *sources) examined(ctx context.Context, n *node.Node, permitted image.Fo
 	if isWebURL(source) {
 		both.Go(func() {
 			var head string
-			head, errFormat = s.shared(ctx, "head "+source, func(ctx context.Context) (string, error) { return s.readHead(ctx, source) })
+			head, errFormat = s.head(ctx, source)
 			if head != "" {
 				format, errFormat = permitted.ForAgent([]byte(head), format)
 			}
@@ -76,6 +76,11 @@ func (s *sources) shared(ctx context.Context, key string, read func(context.Cont
 		return read(ctx)
 	}))
 	return first.(func() (string, error))()
+}
+
+// head is readHead, shared between nodes.
+func (s *sources) head(ctx context.Context, source string) (string, error) {
+	return s.shared(ctx, "head "+source, func(ctx context.Context) (string, error) { return s.readHead(ctx, source) })
 }
 
 // readHead returns the first bytes of an image, or "" if they cannot be read from here.

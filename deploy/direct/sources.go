@@ -28,8 +28,9 @@ const (
 type sources struct {
 	local *image.Cache // reads file:// URLs; nil = the site serves them
 	hosts urlhosts.List
-	there sync.Map // the URLs that were found lately
-	reads sync.Map // see shared
+	web   http.RoundTripper // nil = the default one
+	there sync.Map          // the URLs that were found lately
+	reads sync.Map          // see shared
 }
 
 // CheckSources reports missing files that a node must fetch, before its machine is touched. Only an explicit response counts: a server that
@@ -134,11 +135,16 @@ func (s *sources) ask(ctx context.Context, method, source string) (status int, s
 	return a.StatusCode, a.ContentLength, nil
 }
 
+// transport has the site's authorities and login.
+func (c Config) transport() http.RoundTripper {
+	return c.Servers.Transport(&http.Transport{Proxy: http.ProxyFromEnvironment, IdleConnTimeout: time.Minute, ForceAttemptHTTP2: true})
+}
+
 // request is the one way in which the driver reads from a source.
 func (s *sources) request(ctx context.Context, method, source string) (*http.Response, error) {
 	q, err := http.NewRequestWithContext(ctx, method, source, nil)
 	if err != nil {
 		return nil, err
 	}
-	return (&http.Client{CheckRedirect: s.hosts.CheckRedirect}).Do(q)
+	return (&http.Client{Transport: s.web, CheckRedirect: s.hosts.CheckRedirect}).Do(q)
 }

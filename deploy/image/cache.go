@@ -31,7 +31,7 @@ type Config struct {
 
 	Formats []string `setting:"permitted_image_formats"` // of disk images; see Formats
 
-	MaxUnpacked int64 // bytes that a compressed image may hold; 0 = none is unpacked
+	MaxUnpacked int64 `setting:"image_unpack_max_mb*MB"` // bytes that a compressed image may hold; 0 = none is unpacked
 
 	Servers  *imageserver.Servers // nil = no login, and the system's authorities
 	Registry *registry.Client     // nil = none is read

@@ -92,7 +92,7 @@ var restrictions = []restriction{
 
 	{keys("agent.verify_ca"), isPath, nil, "an agent is trusted by the certificate in its first heartbeat, or else by the system's authorities"},
 	{keys("agent.allow_md5_checksum"), isFalse, nil, "MD5 checksums are accepted"},
-	{keys("webserver_verify_ca oci.verify_ca"), isPath, nil, "servers are verified by the system's authorities: set SSL_CERT_FILE to choose others"},
+	{keys("disable_zstandard_decompression"), isTrue, func(c *Config) bool { return c.Int("image_unpack_max_mb") == 0 }, "set image_unpack_max_mb to 0"},
 	{keys("disable_support_for_checksum_files"), isTrue, nil, "a checksum may be the URL of a file"},
 	{keys("conductor_always_validates_images"), isTrue, func(c *Config) bool { return c.String("image_download_source") == "local" }, "set image_download_source to local"},
 	{keys("file_url_allowed_paths"), func(string) bool { return true }, foldersAllowed, "files below boot_folders are allowed, and it lists others"},

@@ -18,12 +18,13 @@ import (
 	"ferrite/deploy/image"
 	"ferrite/internal/cli/cmdutil"
 	"ferrite/internal/cli/ui"
+	"ferrite/internal/imageserver/registry"
 )
 
 // Image is what nodes are installed from, as instance_info names it.
 type Image struct {
 	url, algo, sum string
-	format         string // "raw" or "qcow2"
+	format         string // "raw" or "qcow2"; "" = the conductors find it
 }
 
 // sumsMost is how much of a file of sums is read.
@@ -35,8 +36,14 @@ var sumFiles = []string{"IMAGE.sha256", "SHA256SUMS", "SHA512SUMS", "IMAGE.SHA25
 // imageAnswers is how long a server may take to begin an answer.
 const imageAnswers = 20 * time.Second
 
-// Describe leaves a file:// image to the conductors, which have the file and find its format and sum.
+// Describe leaves a file:// or oci:// image to the conductors, which have the file and find its format and sum.
 func Describe(ctx context.Context, log io.Writer, source, checksum string) (Image, error) {
+	if registry.Names(source) {
+		if _, err := registry.Repository(source); err != nil {
+			return Image{}, cmdutil.Usagef("--image: %w", err)
+		}
+		return Image{url: source, algo: image.Algorithm(checksum), sum: checksum}, nil
+	}
 	if !strings.HasPrefix(source, "file:///") {
 		return FindImage(ctx, log, source, checksum)
 	}
@@ -51,7 +58,7 @@ func FindImage(ctx context.Context, log io.Writer, source, checksum string) (Ima
 	i := Image{url: source, format: "raw"}
 	u, err := url.Parse(source)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
-		return i, cmdutil.Usagef("--image is %q: wanted an http or https URL, or file:///PATH of a file on the conductors", cmdutil.WithoutPassword(source))
+		return i, cmdutil.Usagef("--image is %q: wanted an http or https URL, oci://REGISTRY/NAME:TAG, or file:///PATH of a file on the conductors", cmdutil.WithoutPassword(source))
 	}
 	t := http.DefaultTransport.(*http.Transport).Clone() //nolint:forcetypeassert // nobody has exchanged it
 	t.ResponseHeaderTimeout = imageAnswers
@@ -78,6 +85,8 @@ func FindImage(ctx context.Context, log io.Writer, source, checksum string) (Ima
 		if strings.HasSuffix(u.Path, ".qcow2") {
 			i.format = "qcow2"
 		}
+	case image.Compression(head) != "":
+		i.format = ""
 	default:
 		if i.format, err = image.Format(head); err != nil {
 			return i, cmdutil.Usagef("--image %s: %w", cmdutil.WithoutPassword(source), err)

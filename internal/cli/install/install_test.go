@@ -42,7 +42,7 @@ func TestWhatIsLearntOfAnImage(t *testing.T) {
 	base := images(t, map[string]string{
 		"/a/disk.raw": raw, "/b/disk.raw": raw, "/b/disk.raw.sha256": sum, "/c/disk.qcow2": qcow, "/c/SHA512SUMS": "00  other\n" + long + " *disk.qcow2\n",
 		"/d/disk.raw": raw, "/d/CHECKSUM": "SHA512 (disk.raw) = " + long, "/e/disk.raw": raw, "/e/disk.raw.SHA256SUM": long[:64] + "  disk.raw",
-		"/bsd": "SHA256 (disk.raw) = " + strings.ToUpper(sum) + "\n", "/x.gz": "\x1f\x8b...", "/page": "<!DOCTYPE html>",
+		"/bsd": "SHA256 (disk.raw) = " + strings.ToUpper(sum) + "\n", "/x.gz": "\x1f\x8b...", "/x.zip": "PK\x03\x04...", "/page": "<!DOCTYPE html>",
 	})
 	for _, row := range []struct{ image, checksum, want string }{
 		{"/a/disk.raw", "", "raw sha256 " + sum},
@@ -56,7 +56,8 @@ func TestWhatIsLearntOfAnImage(t *testing.T) {
 		{"/gone.raw", "", "404"},
 		{"/a/disk.raw", "abc", "wanted a SHA-256"},
 		{"/a/disk.raw", base + "/c/SHA512SUMS", "has no SHA-256 or SHA-512 of disk.raw"},
-		{"/x.gz", "", "packed by gzip"},
+		{"/x.gz", long, " sha512 " + long},
+		{"/x.zip", "", "packed by zip"},
 		{"/page", long, "web page"},
 	} {
 		i, err := FindImage(t.Context(), io.Discard, base+row.image, row.checksum)

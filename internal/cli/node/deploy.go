@@ -34,8 +34,8 @@ the steps and the results.
 
 The image is raw or qcow2. The machines fetch it themselves, and check its sum. Without --checksum the sum is taken from a file beside
 the image (IMAGE.sha256, SHA256SUMS, SHA512SUMS, IMAGE.SHA256SUM, CHECKSUM and others), or computed here, for which the image is read
-once. With image_download_source local, and for file:///PATH of a file on the conductors, the machines get the image from the
-conductors' cache.
+once. The machines get it from the conductors' cache with image_download_source local, for file:///PATH of a file on the conductors,
+for oci://REGISTRY/NAME:TAG, and if it is compressed with gzip, xz, zstd or bzip2.
 
 The config drive is a file with user data ("#cloud-config", "#!", MIME multipart or Ignition); with a JSON object of meta_data,
 user_data, network_data and vendor_data; or with an ISO 9660 or FAT image. It may be gzipped or in base64. User data that
