@@ -22,6 +22,7 @@ type DeployConfig struct {
 	BMCs   int
 	Rounds int
 	For    time.Duration // of a round of DeployWaiting
+	Boot   time.Duration // from power on to the agent's start; only DeployFastTrack sets it
 	Self   string        // the ferrite binary, for workers
 	Dir    string        // for their data
 	Progress
@@ -108,7 +109,7 @@ func (s *installation) begin(conductors func(setup) (string, error), step time.D
 	if err != nil {
 		return err
 	}
-	if s.yard, err = s.crew.hire(setup{Kind: "yard", BMCs: s.cfg.BMCs, Port: port, Boot: boot, Step: step}); err != nil {
+	if s.yard, err = s.crew.hire(setup{Kind: "yard", BMCs: s.cfg.BMCs, Port: port, Boot: boot, Step: step, BootTime: s.cfg.Boot}); err != nil {
 		return err
 	}
 	cards, err := s.yard.ask(request{})
@@ -209,7 +210,7 @@ func (s *installation) round(row *Row) error {
 	if err := s.chartActive(start); err != nil {
 		return err
 	}
-	row.add("seconds_to_last_active", took.Seconds())
+	row.add(figToActive, took.Seconds())
 	row.add(figDeployCPU, (cpuNow-cpu)/1e3/float64(s.cfg.BMCs))
 	row.add("commits_per_deploy", (commitsNow-commits)/float64(s.cfg.BMCs))
 	row.add("get_p99_ms", times[len(times)*99/100])

@@ -22,6 +22,7 @@ func installs(cc *conductor.Config, s setup) {
 		return
 	}
 	cc.Boot.Listen, cc.Direct.Kernel, cc.Direct.Ramdisk, cc.IPMI.MinCommandInterval = s.Boot, s.Image, s.Image, 0
+	cc.Policy.FastTrack = s.Fast
 	if s.Cached {
 		cc.Direct.DownloadSource = "local"
 	}
@@ -45,7 +46,7 @@ func newYardWorker(ctx context.Context, s setup) (role, error) {
 		return nil, err
 	}
 	a := agents.Defaults()
-	a.BootURL, a.Step = "http://"+s.Boot, s.Step
+	a.BootURL, a.Step, a.Boot = "http://"+s.Boot, s.Step, s.BootTime
 	farm, err := agents.New(a, f)
 	if err != nil {
 		f.Close()
@@ -57,9 +58,13 @@ func newYardWorker(ctx context.Context, s setup) (role, error) {
 }
 
 // do tells the addresses of the machines' network cards, their heartbeats as Seen, as Count the mutating commands that ran again,
-// and as Lost the boots beyond the two of one deployment.
-func (w yardWorker) do(context.Context, request) (a reply, _ error) {
+// and as Lost the boots beyond the two of one deployment. The request "boots" gets the number of all boots as Count instead.
+func (w yardWorker) do(_ context.Context, q request) (a reply, _ error) {
 	for i := range w.n {
+		if q.Do == "boots" {
+			a.Count += w.farm.Look(i).Boots
+			continue
+		}
 		a.Names = append(a.Names, w.f.MAC(i))
 		ledger, ran := w.farm.Look(i), map[string]bool{}
 		a.Seen += ledger.Heartbeats
@@ -93,7 +98,10 @@ func newImageWorker(context.Context, setup) (role, error) {
 		return nil, err
 	}
 	disk := smallImage()
-	server := &http.Server{ReadHeaderTimeout: 10 * time.Second, Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(disk) })}
+	server := &http.Server{ReadHeaderTimeout: 10 * time.Second, Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("ETag", `"1"`) // fast track needs the ramdisk's version
+		_, _ = w.Write(disk)
+	})}
 	go func() { _ = server.Serve(ln) }()
 	return imageWorker{server, "http://" + ln.Addr().String() + "/disk.raw"}, nil
 }

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"ferrite/client"
 	"ferrite/node"
 )
 
@@ -115,4 +116,66 @@ func (s *installation) chartCPU(cpu float64, length time.Duration) error {
 	}
 	s.curves = append(s.curves, c)
 	return nil
+}
+
+const figToActive = "seconds_to_last_active"
+
+// DeployFastTrack takes fleets from manageable through inspection and cleaning to active, in turns with agents that wait between the
+// flows and agents that are booted for each.
+func DeployFastTrack(ctx context.Context, cfg DeployConfig) (*Report, error) {
+	r := newReport("deploy-fast-track", cfg.BMCs, cfg.Rounds)
+	r.Notes = append(r.Notes, fmt.Sprintf("Two conductors with machines of their own take turns. Each machine begins manageable and off, and is inspected, "+
+		"cleaned and installed. A boot takes %s, an agent's step no time, and agents pause as real ones do. The boots include that of the instance.", cfg.Boot))
+	rows := []*Row{r.row("ferrite, fast track", ""), r.row("ferrite, a boot for each flow", "")}
+	var sites []*installation
+	for _, fast := range []bool{true, false} {
+		s := &installation{ctx: ctx, cfg: cfg, crew: crew{ctx: ctx, self: cfg.Self, dir: cfg.Dir}}
+		defer s.close()
+		if err := s.begin(func(c setup) (string, error) { c.Fast = fast; return s.startAlone(c) }, 0); err != nil {
+			return nil, err
+		}
+		sites = append(sites, s)
+	}
+	for round := range cfg.Rounds {
+		for i, s := range sites {
+			cfg.say("round %d of %d: %s", round+1, cfg.Rounds, rows[i].Name)
+			if err := s.lifeRound(rows[i]); err != nil {
+				return nil, fmt.Errorf("%s: %w", rows[i].Name, err)
+			}
+		}
+	}
+	r.sum()
+	r.goal("time to the last active machine, fast track : without", ratioOf(rows[0], rows[1], figToActive), 0.5)
+	return r, nil
+}
+
+// lifeRound inspects, cleans and installs all machines at once. It begins and ends with available nodes whose machines are off.
+func (s *installation) lifeRound(row *Row) error {
+	cleans := func(i int, on bool) error {
+		_, err := s.api.Patch(s.ctx, ident(i), client.Op{Op: "add", Path: "/automated_clean", Value: on}, client.Op{Op: "add", Path: "/inspect_interface", Value: "agent"})
+		return err
+	}
+	err := s.each(func(i int) error { return cmp.Or(s.turn(i, "manage", node.Manageable), cleans(i, true), s.setImage(i)) })
+	before, errYard := s.yard.ask(request{Do: "boots"})
+	cpu, commits, errUsed := s.used()
+	if err := cmp.Or(err, errYard, errUsed); err != nil {
+		return err
+	}
+	start := time.Now()
+	for _, verb := range []string{"inspect", "provide", "active"} {
+		if err := s.each(func(i int) error { return s.api.SetProvision(s.ctx, ident(i), verb) }); err != nil {
+			return err
+		}
+		if err := s.each(func(i int) error { _, err := s.api.WaitProvision(s.ctx, ident(i), node.VerbEnd(verb)); return err }); err != nil {
+			return err
+		}
+	}
+	row.add(figToActive, time.Since(start).Seconds())
+	after, errYard := s.yard.ask(request{Do: "boots"})
+	cpuNow, commitsNow, errUsed := s.used()
+	machines := float64(s.cfg.BMCs)
+	row.add("boots_per_machine", float64(after.Count-before.Count)/machines)
+	row.add("commits_per_machine", (commitsNow-commits)/machines)
+	row.add("cpu_ms_per_machine", (cpuNow-cpu)/1e3/machines)
+	return cmp.Or(errYard, errUsed, s.each(func(i int) error { return cleans(i, false) }), s.undeploy())
 }

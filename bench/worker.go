@@ -45,12 +45,14 @@ type setup struct {
 	Join     []string      `json:"join,omitempty"`
 	Key      []byte        `json:"key,omitempty"`
 	Profile  string        `json:"profile,omitempty"`
-	Boot     string        `json:"boot,omitempty"`   // address of the boot server; "" = none
-	Image    string        `json:"image,omitempty"`  // URL of what they boot
-	Step     time.Duration `json:"step,omitempty"`   // how long a step of an agent takes
-	Cached   bool          `json:"cached,omitempty"` // agents get images from the conductor
-	Cloud    string        `json:"cloud,omitempty"`  // Keystone's URL, for Glance and Neutron
-	Mbit     int           `json:"mbit,omitempty"`   // a second, of the link to the host Slow; 0 = no limit
+	Boot     string        `json:"boot,omitempty"`      // address of the boot server; "" = none
+	Image    string        `json:"image,omitempty"`     // URL of what they boot
+	Step     time.Duration `json:"step,omitempty"`      // how long a step of an agent takes
+	BootTime time.Duration `json:"boot_time,omitempty"` // from power on to the agent's start
+	Fast     bool          `json:"fast,omitempty"`      // fast track
+	Cached   bool          `json:"cached,omitempty"`    // agents get images from the conductor
+	Cloud    string        `json:"cloud,omitempty"`     // Keystone's URL, for Glance and Neutron
+	Mbit     int           `json:"mbit,omitempty"`      // a second, of the link to the host Slow; 0 = no limit
 	Slow     string        `json:"slow,omitempty"`
 }
 
