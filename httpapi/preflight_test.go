@@ -1,0 +1,81 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi_test
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"ferrite/command"
+	"ferrite/httpapi"
+	"ferrite/node"
+)
+
+// checkedFiles is hardware whose check of files is the test's.
+type checkedFiles struct {
+	httpapi.Hardware
+	check func() error
+}
+
+func (h checkedFiles) Missing(context.Context, *node.Node, string) error { return h.check() }
+
+func (checkedFiles) Validate(*node.Node) map[string]node.Validity {
+	return map[string]node.Validity{"boot": {OK: true}, "deploy": {OK: true}}
+}
+
+func withFiles(failFlows bool, check func() error) func(*httpapi.Config) {
+	return func(c *httpapi.Config) { c.Hardware, c.FailFlows = checkedFiles{c.Hardware, check}, failFlows }
+}
+
+func noImage() error { return errors.New("the image is missing") }
+
+func TestAMissingFileIsRefusedOrFailsTheFlowWithTheSameText(t *testing.T) {
+	w := driveWorld(t, &countedDrives{}, withFiles(false, noImage))
+	require.Contains(t, w.want(http.StatusOK, http.MethodGet, "/v1/nodes/n/validate", "").text, `"deploy":{"result":false,"reason":"the image is missing"}`)
+	const text = ". Error: the image is missing"
+	require.Contains(t, w.want(http.StatusBadRequest, http.MethodPut, provisionN, `{"target":"active"}`).text, text)
+
+	drives := &countedDrives{}
+	w = driveWorld(t, drives, withFiles(true, noImage))
+	w.want(http.StatusBadRequest, http.MethodPut, provisionN, `{"target":"rebuild"}`)
+	w.want(http.StatusAccepted, http.MethodPut, provisionN, `{"target":"active","configdrive":{"user_data":"#cloud-config"}}`)
+	n := w.want(http.StatusOK, http.MethodGet, "/v1/nodes/n", "")
+	require.Equal(t, "deploy failed", n.get("provision_state"))
+	require.Contains(t, n.get("last_error"), text)
+	require.Zero(t, drives.stashed.Load())
+}
+
+// olderOwner knows no request that must only fail.
+type olderOwner struct{ httpapi.Commands }
+
+func (o olderOwner) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg) (any, error) {
+	if p, _ := m.(node.SetProvision); p.Failure != "" {
+		return nil, &node.Error{Kind: node.Unavailable, Err: command.ErrOlderOwner}
+	}
+	return o.Commands.Do(ctx, uuid, meta, m)
+}
+
+func TestWithAnOlderOwnerAMissingFileIsRefused(t *testing.T) {
+	w := driveWorld(t, &countedDrives{}, withFiles(true, noImage), func(c *httpapi.Config) { c.Commands = olderOwner{c.Commands} })
+	require.Contains(t, w.want(http.StatusBadRequest, http.MethodPut, provisionN, `{"target":"active"}`).text, "the image is missing")
+}
+
+func TestValidateDoesNotWaitForEverForAServer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		t.Cleanup(func() { time.Sleep(time.Minute) }) // the server's idle workers end after it
+		answer := make(chan error)
+		defer close(answer)
+		var asked atomic.Int32
+		w := driveWorld(t, &countedDrives{}, withFiles(false, func() error { asked.Add(1); return <-answer }))
+		require.Contains(t, w.want(http.StatusOK, http.MethodGet, "/v1/nodes/n/validate", "").text, `"deploy":{"result":true,"reason":"Warning: the files`)
+		require.EqualValues(t, 1, asked.Load())
+	})
+}
