@@ -144,8 +144,8 @@ func (s *Server) Programs() (map[string]string, error) {
 	return files, nil
 }
 
-// MissingForARM64 names the boot programs that this conductor lacks for ARM64 machines.
-func (s *Server) MissingForARM64() (missing []error) {
+// missingForARM64 names the boot programs that this conductor lacks for ARM64 machines.
+func (s *Server) missingForARM64() (missing []error) {
 	if s.TFTP != "" && s.ipxe(cpuarch.ARM64, false) == "" {
 		missing = append(missing, errors.New(boot.NoIPXEForARM64))
 	}

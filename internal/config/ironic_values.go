@@ -126,7 +126,7 @@ func webServer(text string) (host, port string, ok bool) {
 // site's ramdisk and images, and its port is taken.
 func bootAddress(c *Config, text string) (string, error) {
 	host, port, ok := webServer(text)
-	kernels := c.String("deploy_kernel") + c.ironic["deploy_kernel_by_arch"].raw
+	kernels := c.String("deploy_kernel") + c.String("deploy_kernel_by_arch")
 	if !ok || !strings.Contains(kernels, "file://") || strings.Contains(kernels, text) || len(c.Strings("boot_folders")) == 0 {
 		return "", errOtherRow
 	}

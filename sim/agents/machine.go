@@ -186,6 +186,9 @@ func (m *machine) load(device string) (*ramdisk, error) {
 	if volumes := sanVolumes(string(script)); volumes != nil {
 		return &ramdisk{volumes: volumes}, f.logIn(volumes)
 	}
+	if image := sanImage(string(script)); image != "" {
+		return m.loadCD(image)
+	}
 	r, again := parse(string(script), from, m.mac())
 	if again {
 		return nil, errors.New("the boot server says that it is not ready yet")

@@ -66,3 +66,13 @@ func (m *machine) fromVolume(life int, volumes []Volume) {
 		m.state, m.note, m.volumes = System, "runs from a volume", volumes
 	}
 }
+
+// sanImage returns the URL of the ISO image that a script boots, or "".
+func sanImage(script string) string {
+	for line := range strings.Lines(script) {
+		if words := strings.Fields(line); len(words) > 1 && words[0] == "sanboot" && strings.HasPrefix(words[1], "http") {
+			return words[1]
+		}
+	}
+	return ""
+}

@@ -38,6 +38,7 @@ func (e *examination) machine() {
 	e.add(doctor.Folder(e.cfg.DataDir, e.cfg.MinFree, e.probe)...)
 	e.secretFiles()
 	e.certificates()
+	e.bootFiles()
 	e.bootTLS()
 	e.add(doctor.Clock()...)
 	e.add(doctor.Limits(e.limits())...)

@@ -53,7 +53,7 @@ func InspectFiles(s *config.Config) []FileCheck {
 		{"cinder.cafile", textfile.Unread},
 		{"agent.api_ca_file", textfile.Unread},
 		{"tftp_listen", func(string) ([]textfile.Remark, error) {
-			return nil, conductor.CheckBootPrograms(s.Strings("boot_folders"))
+			return nil, conductor.CheckBootPrograms(s.Strings("boot_folders"), s.Strings("pxe.ipxe_bootfile_name_by_arch"))
 		}},
 		{"inspector.known_accelerators", func(file string) ([]textfile.Remark, error) { return nil, conductor.CheckAccelerators(file) }},
 		{"inspection_rules.built_in_rules", func(file string) ([]textfile.Remark, error) {
