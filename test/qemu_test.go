@@ -35,20 +35,32 @@ func guestFolder(t *testing.T) string {
 
 // awaitingGuest is a conductor whose node waits for its agent. The BMC is simulated, and qemu plays the machine.
 func awaitingGuest(t *testing.T, bootInterface, mode string, args ...string) *bootSite {
+	b := guestSite(t, bootInterface, mode, args...)
+	b.awaitAgent()
+	return b
+}
+
+func guestSite(t *testing.T, bootInterface, mode string, args ...string) *bootSite {
 	commands := httptest.NewTLSServer(http.NotFoundHandler()) // the guest takes none
 	t.Cleanup(commands.Close)
 	b := newBootSite(t, guestFolder(t), bootInterface, append(args,
-		"--agent-api-url", guestAPI, "--kernel-append-params", "console=ttyS0 quiet panic=-1 no_timer_check test-callback="+commands.URL)...)
+		"--agent-api-url", guestAPI, "--kernel-append-params", "console=ttyAMA0 console=ttyS0 quiet panic=-1 no_timer_check test-callback="+commands.URL)...)
 	b.set("/driver_info/external_http_url", "http://"+b.boot)
 	b.set("/properties/capabilities", "boot_mode:"+mode)
 	link := map[string]any{"id": "link-on-the-cd", "type": "phy", "ethernet_mac_address": b.fleet.MAC(0)}
 	b.set("/network_data", map[string]any{"links": []any{link}, "networks": []any{}, "services": []any{}})
-	b.move("provide", "clean wait", nil)
-	b.await("m", map[string]any{"power_state": "power on", "reservation": nil})
 	return b
 }
 
+func (b *bootSite) awaitAgent() {
+	b.move("provide", "clean wait", nil)
+	b.await("m", map[string]any{"power_state": "power on", "reservation": nil})
+}
+
 func (b *bootSite) startGuest(firmware string, args ...string) *process {
+	if firmware == "arm64" {
+		return b.startARM64(args...)
+	}
 	args = append(args, "-accel", "tcg", "-machine", "q35", "-m", "768", "-nographic", "-no-reboot", "-nodefaults", "-serial", "stdio", "-device", "virtio-rng-pci")
 	if firmware == "uefi" {
 		args = append(args, "-drive", "if=pflash,format=raw,readonly=on,file=/usr/share/OVMF/OVMF_CODE_4M.fd",
@@ -133,6 +145,7 @@ func TestQemuBootsByDHCP(t *testing.T) {
 	require.NoError(t, err)
 	for name, c := range map[string]struct{ dnsmasq, proxy string }{
 		"site": {dnsmasq: string(lines)}, "no ramdisk": {dnsmasq: string(lines)}, "proxy": {proxy: "lan"},
+		"ARM64": {dnsmasq: string(lines)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			conf := t.TempDir() + "/dnsmasq.conf"
@@ -147,9 +160,13 @@ func TestQemuBootsByDHCP(t *testing.T) {
 				b.requireNextDevice("uefi", card(b)...)
 				return
 			}
-			b := awaitingGuest(t, "ipxe", "uefi", args...)
+			firmware := "uefi"
+			if name == "ARM64" { // the node has no cpu_arch
+				firmware = "arm64"
+			}
+			b := awaitingGuest(t, "ipxe", "uefi", append(args, arm64Settings(t)...)...)
 			runAs(t, "socat", nil, "TCP4-LISTEN:6385,fork,reuseaddr", "TCP4:"+strings.TrimPrefix(b.api, "http://"))
-			b.bootGuest("uefi", b.fleet.MAC(0), card(b)...)
+			b.bootGuest(firmware, b.fleet.MAC(0), card(b)...)
 			require.Contains(t, b.p.out.String(), "fetched iPXE by TFTP")
 		})
 	}
