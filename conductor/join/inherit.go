@@ -28,7 +28,7 @@ var hostOnly = []string{
 var clusterPorts = []string{"api_listen", "gossip_listen", "raft_listen", "remote_listen", "nats_routes_listen"}
 
 // ownURLs are the settings that may point at the conductor itself.
-var ownURLs = []string{"public_endpoint", "boot_url", "boot_tls_url", "agent_api_url", "deploy.external_http_url"}
+var ownURLs = []string{"public_endpoint", "boot_url", "boot_tls_url", "agent_api_url", "deploy.external_http_url", "deploy.external_callback_url"}
 
 // optionalFiles are the settings that may hold a boolean, or name a file that does not exist.
 var optionalFiles = []string{"webserver_verify_ca", "oci.verify_ca", "oci.authentication_config"}

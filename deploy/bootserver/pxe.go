@@ -27,7 +27,8 @@ func (c Config) Validate() error {
 	case len(c.ProxyDHCP) > 0 && len(c.URL) > boot.MaxProxyURL:
 		return fmt.Errorf("boot_url has %d characters: wanted %d at most for proxy-DHCP", len(c.URL), boot.MaxProxyURL)
 	}
-	return cmp.Or(c.validateTLS(), cpuarch.List(c.BootloaderByArch).Validate("bootloader_by_arch", "aarch64:file:///srv/boot/esp.img"), boot.IPXENames(c.IPXENames).Validate())
+	_, grubConfig := boot.FurtherGRUBConfig(c.GRUBConfig)
+	return cmp.Or(grubConfig, c.validateTLS(), cpuarch.List(c.BootloaderByArch).Validate("bootloader_by_arch", "aarch64:file:///srv/boot/esp.img"), boot.IPXENames(c.IPXENames).Validate())
 }
 
 // PXE is the TFTP and proxy-DHCP servers with their open ports.

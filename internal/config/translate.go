@@ -6,6 +6,8 @@ package config
 import (
 	"errors"
 	"fmt"
+	"net"
+	"net/url"
 	"slices"
 	"strings"
 )
@@ -41,6 +43,7 @@ func (c *Config) translate() (all []error) {
 			all = append(all, c.flaw(row.to, e, err)...)
 		}
 	}
+	c.mediaServer()
 	c.noteUnused(reasons)
 	return all
 }
@@ -135,6 +138,24 @@ func (c *Config) defaultHooks() {
 		o, _ := Find("inspector.hooks")
 		_ = c.become(o, strings.ReplaceAll(v.text, hooksWord, own.text), c.ironic["inspector.default_hooks"], "inspector.default_hooks") // any list is valid
 	}
+}
+
+// mediaServer looks at external_http_url, which in Ironic's file names the TLS port of its web server. A boot server that has taken that
+// server's place takes this port too. Otherwise the URL may lead to a proxy, so it only gets a note.
+func (c *Config) mediaServer() {
+	const key = "deploy.external_http_url"
+	u, err := url.Parse(c.String(key))
+	host, plain, off := net.SplitHostPort(c.String("boot_listen"))
+	if !c.get(key).ironic || err != nil || off != nil || u.Port() == "" || u.Port() == plain || strings.HasSuffix(c.String("boot_tls_listen"), ":"+u.Port()) {
+		return
+	}
+	ours, _, _ := webServer(c.String("boot_url"))
+	if c.get("boot_listen").translated && !c.Given("boot_tls_listen") && c.HTTPS() && u.Scheme == "https" && u.Hostname() == ours {
+		o, _ := Find("boot_tls_listen")
+		_ = c.become(o, net.JoinHostPort(host, u.Port()), c.ironic[key], key) // any string is valid
+		return
+	}
+	c.notes = append(c.notes, key+" sends BMCs to a port at which this conductor does not listen: unless a proxy there leads to it, set boot_tls_listen or remove the option")
 }
 
 // noteUnused notes the options of Ironic's that have set nothing. reasons has the cause for those with a counterpart.

@@ -51,6 +51,8 @@ func TestIronicsOptionsBecomeFerritesKeys(t *testing.T) {
 		{file: localIPA + webURL, want: "boot_folders=/srv/ipa;boot_listen=192.0.2.1:6180;boot_url=http://192.0.2.1:6180"},
 		{file: localIPA + webURL, env: "FERRITE_BOOT_LISTEN=:6386", want: "boot_listen=:6386;boot_url=", says: "another web server"},
 		{file: localIPA + webURL, env: "FERRITE_BOOT_LISTEN=", want: "boot_listen=;boot_url="},
+		{file: localIPA + webURL + "external_http_url = https://192.0.2.1:6183\n[api]\nenable_ssl_api = 1\ncert_file = c\nkey_file = k", want: "boot_tls_listen=192.0.2.1:6183"},
+		{file: webURL + "external_http_url = https://192.0.2.1:6183", env: "FERRITE_BOOT_LISTEN=:1", want: "boot_tls_listen=", says: "sends BMCs to a port"},
 		{file: webURL, env: "FERRITE_BOOT_LISTEN=:6180", want: "boot_url=http://192.0.2.1:6180"},
 		{file: webURL + "[conductor]\ndeploy_kernel = http://192.0.2.1:6180/k", want: "boot_listen=;boot_url=", says: "set boot_listen"},
 		{file: localIPA, env: "FERRITE_DATA_DIR=/srv/ipa/data", want: "boot_folders=", says: "users could read data_dir"},
