@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { sendAction, startJob } from "../api/actions";
-import { type Action, applies, diskCaveat, MENUS, recipients } from "../model/actions";
+import { type Action, applies, deployInterfaces, diskCaveat, MENUS, recipients } from "../model/actions";
 import { count, number, some } from "../model/format";
 import { href } from "../model/route";
 import type { Row } from "../model/row";
@@ -35,7 +35,7 @@ function Refusal({ rows }: { rows: Row[] }) {
   return (
     <>
       <p class="error" role="alert">
-        Cannot install {some(names, 3)}: the deploy interface is "fake", which writes nothing to the disk.
+        Cannot install {some(names, 3)}: the deploy interface is {deployInterfaces(rows)}, which writes nothing to the disk.
       </p>
       <p>
         Installing needs the deploy interface "direct" and an agent ramdisk:{" "}

@@ -148,7 +148,10 @@ export const MENUS: { label: string; shortcut: string; actions: Action[] }[] = [
 export const applies = (action: Action, row: Row) => action.from?.includes(row.provision) ?? true;
 
 /** Reports whether a node's deploy interface only goes through the states, and neither writes nor erases a disk. */
-export const leavesDisks = (row: Row) => row.deployInterface === "fake";
+export const leavesDisks = (row: Row) => row.deployInterface === "fake" || row.deployInterface === "noop";
+
+/** Names the deploy interfaces of nodes, in quotes. */
+export const deployInterfaces = (rows: Row[]) => [...new Set(rows.map((row) => `"${row.deployInterface}"`))].join(" or ");
 
 /** Splits the chosen nodes into those that get an action, and those on which it would report an installation that does not happen. */
 export function recipients(action: Action, chosen: Row[]): { rows: Row[]; refused: Row[] } {
@@ -162,7 +165,7 @@ export function diskCaveat(action: Action, rows: Row[]): string {
   const subject = (these: Row[]) => (these.length === 1 ? these[0].name : count(these.length, "node"));
   const unerased = rows.filter(leavesDisks);
   if (action.disks === "erases" && unerased.length > 0)
-    return `Nothing is erased on ${subject(unerased)}: the deploy interface is "fake", so the data stays on the disks.`;
+    return `Nothing is erased on ${subject(unerased)}: the deploy interface is ${deployInterfaces(unerased)}, so the data stays on the disks.`;
   const inMemory = rows.filter((row) => row.deployInterface === "ramdisk");
   if (action.disks === "writes" && inMemory.length > 0)
     return `Nothing is written on ${subject(inMemory)}: the deploy interface is "ramdisk", which boots a system into memory.`;
