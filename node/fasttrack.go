@@ -18,7 +18,7 @@ import (
 
 // AgentBoot describes one boot of an agent.
 type AgentBoot struct {
-	Digest  string    // of its files, their versions and its parameters
+	Digest  string    // of its files, their versions and its parameters; "" = the agent must not be kept
 	Op      string    // ID of the operation that booted it
 	At      time.Time // when the boot began
 	ReadyCD bool      `json:",omitzero"` // it may still read a ready-made ISO image, which has no token and stays in the drive
@@ -87,8 +87,9 @@ func (s *step) trackAgent(i *Intent, p part, l *Learned) {
 	switch st := i.Steps[0]; {
 	case p.step != nil && p.step.Step == StepFindAgent:
 		s.foundAgent(i, cmp.Or(cmp.Or(l, &Learned{}).Agent, &FoundAgent{}))
-	case p.runs() && (st.Interface == "bios" || st.Interface == "firmware" || st.Interface == "raid" && !st.Agent):
-		i.Boot = nil // the change may need a restart, or be hidden from the running kernel
+	case i.Boot != nil && p.runs() && (st.Interface == "bios" || st.Interface == "firmware" || st.Interface == "raid" && !st.Agent):
+		i.Boot = new(*i.Boot) // the rest of it still decides which URL of a CD is valid
+		i.Boot.Digest = ""    // the change may need a restart, or be hidden from the running kernel
 	}
 }
 
@@ -135,7 +136,7 @@ func (s *step) unfit(waiting *AgentBoot, found *FoundAgent) string {
 // wantsAgentKept reports whether an operation knows what its machine has booted, and is to leave that running.
 func (s *step) wantsAgentKept(i *Intent) bool {
 	b := i.Boot
-	return b != nil && s.mayKeepAgent() && !i.ChecksBoot && s.n.PowerState == PowerOn && (b.Certain || b.Op != i.ID || i.Seen.Stage >= BootScript)
+	return b != nil && b.Digest != "" && s.mayKeepAgent() && !i.ChecksBoot && s.n.PowerState == PowerOn && (b.Certain || b.Op != i.ID || i.Seen.Stage >= BootScript)
 }
 
 // keepsAgent reports whether an operation leaves its agent running. Only a certificate can prove later that the same agent answers.
@@ -181,7 +182,8 @@ func (n *Node) KeptBoot() *AgentBoot {
 // operation is safe without a word here.
 func (s *step) reviewStandby() {
 	n, i := s.n, cmp.Or(s.n.Paused, s.n.Intent)
-	if i != nil && i.Boot != nil && !s.sameHands() {
+	switched := n.Paused != nil && n.Intent != nil && n.Intent.IsPowerAction() // the system on the disk may start, and ask for a token
+	if i != nil && i.Boot != nil && (switched || !s.sameHands()) {
 		i.Boot = nil
 	}
 	if n.Standby != nil && !s.standbyHolds(i) {

@@ -6,6 +6,7 @@ package node
 import (
 	"encoding/json"
 	"maps"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -19,6 +20,7 @@ type fastReplay struct {
 	ramdisk AgentBoot // what the driver would boot
 	gone    bool      // the waiting agent does not answer
 	beat    Heartbeat
+	started int    // requests
 	boots   int    // of an agent
 	before  func() // runs ahead of each move
 }
@@ -48,7 +50,8 @@ func waitingAgent(t *testing.T) *fastReplay {
 func (r *fastReplay) start(m Msg) {
 	r.t.Helper()
 	env := r.env
-	env.ID = m.MsgName() + string(rune('a'+len(r.actions)))
+	r.started++
+	env.ID = strconv.Itoa(r.started)
 	d, err := Step(env, r.n, m)
 	require.NoError(r.t, err)
 	r.n, r.effects = d.Node, append(r.effects, d.Effects...)
@@ -261,6 +264,17 @@ func TestNoAgentWaitsAfter(t *testing.T) {
 		"a reboot into a system that poses as an agent": func(r *fastReplay) {
 			r.clean(StepSpec{Interface: "power", Step: "reboot"}, StepSpec{Interface: "deploy", Step: "wait"})
 		},
+		"an operator's reboot during a hold": func(r *fastReplay) {
+			r.start(SetProvision{Verb: "clean", CleanSteps: []StepSpec{{Interface: "deploy", Step: "hold"}, {Interface: "deploy", Step: "wait"}}})
+			for r.n.ProvisionState != CleanHold {
+				r.step()
+			}
+			for r.start(SetPower{Target: Rebooting}); r.n.Intent != nil; {
+				r.answer()
+			}
+			r.send(SetProvision{Verb: "unhold"})
+			r.end()
+		},
 		"a boot without a certificate":         func(r *fastReplay) { r.beat.Certificate = ""; r.run("inspect") },
 		"a boot that may be a stranger's":      func(r *fastReplay) { r.ramdisk.Certain = false; r.run("inspect") },
 		"a boot of a ramdisk of unknown state": func(r *fastReplay) { r.ramdisk.Digest = ""; r.run("inspect") },
@@ -315,4 +329,16 @@ func TestAReadyMadeCDStaysWhileItsAgentRuns(t *testing.T) {
 	r.run("active")
 	require.Contains(t, outline(r.actions), StepEject)
 	require.Equal(t, 1, r.boots)
+}
+
+func TestABIOSStepLeavesTheCDOfAKeptAgentAsItIs(t *testing.T) {
+	r := waitingAgent(t)
+	r.run("manage")
+	r.before = func() {
+		if r.n.DriverInternalInfo[agentToken] != nil {
+			require.NotNil(t, r.n.KeptBoot(), "%q", r.actions)
+		}
+	}
+	r.clean(StepSpec{Interface: "bios", Step: "flash"}, StepSpec{Interface: "deploy", Step: "erase_devices"})
+	require.Equal(t, PowerOff, r.n.PowerState)
 }
