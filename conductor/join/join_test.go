@@ -106,6 +106,15 @@ func TestTheTokenGoesOnlyToItsCluster(t *testing.T) {
 	}
 }
 
+func TestASettingThatMayBeABooleanTravelsAsAFileOnlyIfItNamesOne(t *testing.T) {
+	ca := filepath.Join(t.TempDir(), "ca.pem")
+	require.NoError(t, os.WriteFile(ca, []byte("authority"), 0o600))
+	g, err := inherit(map[string]string{"webserver_verify_ca": ca, "oci.verify_ca": "false"}, "10.0.0.1", Host{"c2", "10.0.0.2"})
+	require.NoError(t, err)
+	assert.Equal(t, map[string][]byte{"webserver_verify_ca": []byte("authority")}, g.Files)
+	assert.Equal(t, "false", g.Settings["oci.verify_ca"])
+}
+
 func TestInheritedSettings(t *testing.T) {
 	g, err := inherit(map[string]string{
 		"name": "c1", "api_tls_key": "/etc/own.key", "api_listen": "0.0.0.0:6385", "gossip_listen": "0.0.0.0:7946",

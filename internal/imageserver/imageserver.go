@@ -36,6 +36,9 @@ func (c Config) Warnings() (all []string) {
 	if (c.Strategy == basic || c.User != "") && len(c.Hosts) == 0 {
 		all = append(all, "the login of deploy.image_server_user is sent to no server: list its servers in deploy.image_server_hosts")
 	}
+	if c.Strategy != basic && len(c.Hosts) > 0 {
+		all = append(all, "deploy.image_server_hosts get no login: set deploy.image_server_auth_strategy to http_basic")
+	}
 	return append(all, TrustWarnings("webserver_verify_ca", c.VerifyCA)...)
 }
 
@@ -64,9 +67,10 @@ func New(c Config) (*Servers, error) {
 		s.origins = append(s.origins, origin(u))
 	}
 	switch {
-	case len(c.Hosts) == 0:
-	case c.Strategy != basic || c.User == "" || c.Password == "":
-		return nil, errors.New("deploy.image_server_hosts is set: wanted also deploy.image_server_auth_strategy http_basic, deploy.image_server_user and deploy.image_server_password")
+	case len(c.Hosts) == 0 || c.Strategy != basic:
+		s.origins = nil
+	case c.User == "" || c.Password == "":
+		return nil, errors.New("deploy.image_server_hosts are to get a login: wanted deploy.image_server_user and deploy.image_server_password")
 	case strings.Contains(c.User, ":"):
 		return nil, errors.New("deploy.image_server_user has a colon, which HTTP basic authentication cannot send")
 	}

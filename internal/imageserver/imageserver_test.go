@@ -77,13 +77,20 @@ func TestAnEntryStandsForOneSchemeHostAndPort(t *testing.T) {
 	}
 	for _, bad := range []Config{
 		withHosts("*.example"), withHosts("images.example/os"), withHosts("site:hush@images.example"), withHosts("ftp://images.example"), withHosts(""),
-		{User: "site", Password: "hush", Hosts: []string{"images.example"}},
+		{Strategy: basic, Password: "hush", Hosts: []string{"images.example"}},
 	} {
 		_, err := New(bad)
 		require.ErrorContains(t, err, "deploy.image_server_hosts")
 		assert.NotContains(t, err.Error(), "hush")
 	}
 	assert.Contains(t, fmt.Sprint(withHosts().Warnings()), "sent to no server")
+
+	off := withHosts("images.example")
+	off.Strategy = "noauth"
+	s, err = New(off)
+	require.NoError(t, err)
+	assert.False(t, s.LogsIn("https://images.example/a"))
+	assert.Contains(t, fmt.Sprint(off.Warnings()), "get no login")
 }
 
 func TestServersAreVerifiedAsTheSettingSays(t *testing.T) {
