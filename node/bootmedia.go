@@ -33,7 +33,8 @@ func (i *Intent) trackCD(e Effect) {
 // NetworkISO is the ISO image that a ramdisk instance boots by iPXE, or "". A kernel with its ramdisk comes first: running instances that
 // name all three have booted those.
 func (n *Node) NetworkISO() string {
-	if str(n.InstanceInfo["kernel"]) != "" && str(n.InstanceInfo["ramdisk"]) != "" {
+	const kernelKey, ramdiskKey = "kernel", "ramdisk" // the second is not the deploy interface of that name
+	if str(n.InstanceInfo[kernelKey]) != "" && str(n.InstanceInfo[ramdiskKey]) != "" {
 		return ""
 	}
 	return str(n.InstanceInfo["boot_iso"])
