@@ -140,7 +140,7 @@ var house = map[string]place{
 	"internal/cli/ui":       {5, nil, "output and progress know nothing of the API"},
 	"internal/cli/cmdutil":  {5, []string{"client", "internal/cli/ui", "node", "persistence/datadir"}, "what all commands get: the API's client, files and usage errors"},
 	"internal/cli/batch":    {5, []string{"client", "httpapi/wire", "internal/cli/cmdutil", "internal/cli/ui", "node", "selector"}, "one request to many nodes"},
-	"internal/cli/install":  {5, []string{"client", "deploy/configdrive", "deploy/image", "internal/cli/batch", "internal/cli/cmdutil", "internal/cli/ui", "node"}, "the deployment of an image, for node deploy and the demo"},
+	"internal/cli/install":  {5, []string{"client", "deploy/configdrive", "deploy/image", "internal/cli/batch", "internal/cli/cmdutil", "internal/cli/ui", "internal/imageserver/registry", "node"}, "the deployment of an image, for node deploy and the demo"},
 	"internal/cli/settings": {5, []string{"conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "internal/cli/cmdutil", "internal/cli/ui", "node", "notify", "persistence/raftstore"}, "reads a conductor's settings into its Config"},
 
 	"internal/cli/*": {5, append([]string{"internal/cli/ui", "internal/cli/cmdutil", "internal/cli/batch", "internal/cli/install", "internal/cli/settings", "bench", "client", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "deploy/configdrive", "deploy/image", "enroll", "internal/openstack/neutron", "notify/embedded", "persistence/archive", "persistence/datadir", "persistence/raftstore", "persistence/seal", "sim", "sim/agents", "sim/redfish"}, contracts...), "one package for each command group, and none imports another"},
@@ -199,7 +199,7 @@ var purity = struct {
 }{
 	[]string{"node", "inventory", "policy"},
 	[]string{
-		"bytes", "cmp", "crypto/sha1", "crypto/subtle", "encoding/binary", "encoding/hex", "errors", "fmt", "iter", "maps", "math", "math/bits", "net/netip", "reflect",
+		"bytes", "cmp", "crypto/sha1", "crypto/sha256", "crypto/subtle", "encoding/binary", "encoding/hex", "errors", "fmt", "iter", "maps", "math", "math/bits", "net/netip", "reflect",
 		"regexp", "slices", "sort", "strconv", "strings", "time", "unicode", "unicode/utf8",
 	},
 	[]string{"After", "AfterFunc", "NewTicker", "NewTimer", "Now", "Since", "Sleep", "Tick", "Until"},
