@@ -30,11 +30,6 @@ func UntouchedWarning(n *Node) string {
 // ManualWarning is validate's warning about the power interface of a machine that a person switches.
 const ManualWarning = "Warning: no machine is switched or read. power_state only records the last request: switch the machine by hand."
 
-// LeavesDisks reports whether a deploy interface only goes through the states. It is for clients, which do not know the drivers' skills.
-func LeavesDisks(deployInterface string) bool {
-	return deployInterface == "fake" || deployInterface == "noop"
-}
-
 // untouched adds the text of Untouched to the history, and each power command that is left to a person.
 func (s *step) untouched() {
 	if s.old == nil {

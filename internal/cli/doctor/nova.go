@@ -11,9 +11,9 @@ import (
 	"strings"
 
 	"ferrite/enroll"
+	"ferrite/internal/cli/cmdutil"
 	"ferrite/internal/doctor"
 	"ferrite/internal/hostrange"
-	"ferrite/node"
 )
 
 const (
@@ -93,4 +93,6 @@ func (e *examination) fakeNodes(q url.Values) (names []string) {
 	}
 }
 
-func leavesDisks(n map[string]any) bool { return node.LeavesDisks(fmt.Sprint(n["deploy_interface"])) }
+func leavesDisks(n map[string]any) bool {
+	return cmdutil.LeavesDisks(fmt.Sprint(n["deploy_interface"]))
+}

@@ -13,6 +13,7 @@ import (
 	"ferrite/deploy/configdrive"
 	"ferrite/internal/byteshare"
 	"ferrite/internal/cli/batch"
+	"ferrite/internal/cli/cmdutil"
 	"ferrite/node"
 )
 
@@ -38,7 +39,7 @@ func deployUnchanged(ctx context.Context, api *client.Client, name string, image
 	if err != nil {
 		return err
 	}
-	if node.LeavesDisks(n.DeployInterface) || n.DeployInterface == "ramdisk" {
+	if cmdutil.LeavesDisks(n.DeployInterface) || n.DeployInterface == "ramdisk" {
 		return batch.NotSent(fmt.Errorf("its deploy interface is %q, which writes nothing: wanted \"direct\": baremetal node set %s --deploy-interface direct", n.DeployInterface, name))
 	}
 	if n.ProvisionState == node.Active && n.InstanceInfo["image_source"] == image.url && n.InstanceInfo["image_os_hash_value"] == image.sum {

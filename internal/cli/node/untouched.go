@@ -11,9 +11,9 @@ import (
 	"slices"
 
 	"ferrite/client"
+	"ferrite/internal/cli/cmdutil"
 	"ferrite/internal/cli/ui"
 	"ferrite/internal/hostrange"
-	"ferrite/node"
 )
 
 // diskWork is what provision verbs are expected to do to the disks.
@@ -36,7 +36,7 @@ func warnUntouched(ctx context.Context, w io.Writer, api *client.Client, verb st
 		})
 	}
 	for _, name := range slices.Sorted(maps.Keys(by)) {
-		if node.LeavesDisks(name) {
+		if cmdutil.LeavesDisks(name) {
 			ui.Warn(w, fmt.Sprintf(`nothing is %s the disks of %s: the deploy interface %q only goes through the states`, diskWork[verb], hostrange.Fold(by[name]), name))
 		}
 	}
