@@ -14,7 +14,7 @@
 //
 // A flag wins over the environment, that over the file (YAML, or INI as Ironic's), that over the default. Keys bear Ironic's names; a group
 // other than conductor is a prefix: key ipmi.min_command_interval, flag --ipmi-min-command-interval, environment
-// FERRITE_IPMI_MIN_COMMAND_INTERVAL. Ironic's OS_SECTION__OPTION variables lie between the file and ours. Its options that have another name
+// FERRITE_IPMI_MIN_COMMAND_INTERVAL. Ironic's OS_SECTION__OPTION variables override only an INI file. Its options that have another name
 // here are in the table counterparts; they count only where Ferrite's own key is not set.
 //
 // # Concurrency

@@ -122,11 +122,22 @@ func (c *Config) file(f File) []error {
 	return all
 }
 
-// remember keeps an entry with a name of Ironic's. A variable wins over a file, and otherwise the last one.
+// remember keeps an entry with a name of Ironic's. A variable wins over an INI file, and otherwise the last one.
 func (c *Config) remember(e entry) {
-	if first, ok := c.ironic[strings.ToLower(e.key)]; !ok || first.line != 0 || e.line == 0 {
+	if first, ok := c.ironic[strings.ToLower(e.key)]; !ok || first.line != 0 || e.line == 0 || e.yaml != nil {
 		c.ironic[strings.ToLower(e.key)] = e
 	}
+}
+
+// variable applies one of Ironic's variables, unless a YAML file sets its option. That file is written for Ferrite, while the variable may be
+// left over from Ironic, and must not switch cleaning on or authentication off.
+func (c *Config) variable(e entry) []error {
+	v, ours := c.values[e.key]
+	if c.ironic[e.key].yaml != nil || ours && v.source != byDefault && !v.ironic && !v.inherited {
+		c.notes = append(c.notes, fmt.Sprintf("%s (%s) has no effect: Ferrite's own file sets it", e.key, e.at))
+		return nil
+	}
+	return c.apply(e, false)
 }
 
 // apply sets the option that has the name of an entry. Other entries wait for translate.

@@ -33,7 +33,10 @@ var counterparts = slices.Concat([]counterpart{
 		from: "api.host_ip api.port", with: "api.port", to: "api_listen", take: apiAddress,
 		remark: "not with `api.unix_socket`. With `noauth`, an address other than loopback needs `insecure`",
 	},
-	{from: "service_catalog.endpoint_override", to: "agent_api_url", unless: "public_endpoint"},
+	{
+		from: "service_catalog.endpoint_override", to: "agent_api_url", unless: "public_endpoint", take: agentURL,
+		remark: "not if `api_listen` is set to another port beyond loopback",
+	},
 	{from: "deploy.external_callback_url", to: "deploy.external_callback_url", unless: "agent_api_url"},
 	{from: "pxe.kernel_append_params pxe.pxe_append_params", to: "kernel_append_params", empty: true},
 	{from: "redfish.kernel_append_params", to: "redfish.kernel_append_params", unless: "kernel_append_params"},

@@ -69,13 +69,25 @@ func apiAddress(c *Config, _ string) (string, error) {
 	listen := net.JoinHostPort(host, port)
 	switch {
 	case Loopback(listen):
-	case c.String("auth_strategy") == "noauth" && !c.Bool("insecure"):
+	case c.String("auth_strategy") == "noauth" && !c.Bool("insecure") && !c.leavesKeystoneOut():
 		return "", withheld(fmt.Sprintf("with auth_strategy noauth, everybody who reaches %s could drive your machines, so the API stays at %s. "+
 			"Use http_basic, or say --insecure if that is wanted", listen, c.String("api_listen")))
 	case isTrue(c.ignored["api.enable_ssl_api"].text) && !c.HTTPS():
 		return "", withheld(fmt.Sprintf("api.enable_ssl_api is set without a certificate, so the API stays at %s: %s", c.String("api_listen"), useTLS))
 	}
 	return listen, nil
+}
+
+// agentURL takes Ironic's address for agents, unless Ferrite's own api_listen offers them another port. Then the URL is likely that of an
+// Ironic that still runs, or once ran, beside Ferrite. An API on loopback is reached only through a proxy, which may have any port.
+func agentURL(c *Config, text string) (string, error) {
+	listen := c.get("api_listen")
+	_, port, _ := net.SplitHostPort(listen.text)
+	u, err := url.Parse(text)
+	if err == nil && !listen.translated && !Loopback(listen.text) && u.Port() != port {
+		return "", unused("it names another port than api_listen. If it leads there, set agent_api_url to it")
+	}
+	return text, nil
 }
 
 // withheld is like unused, but "config check" fails for it.

@@ -78,7 +78,7 @@ func Read(flags *pflag.FlagSet, env []string, files ...File) (*Config, error) {
 		}
 	}
 	for _, e := range variables {
-		all = append(all, c.apply(e, false)...)
+		all = append(all, c.variable(e)...)
 	}
 	all = append(all, c.environment(env)...)
 	all = append(all, c.flags(flags)...)

@@ -17,7 +17,6 @@ func (c *Config) translate() (all []error) {
 	for _, section := range append([]string{"keystone_authtoken"}, Services...) {
 		all = append(all, c.authSection(section)...)
 	}
-	c.impliedKeystone()
 	c.defaultHooks()
 	reasons := map[string]error{}
 	for _, row := range counterparts {
@@ -43,6 +42,7 @@ func (c *Config) translate() (all []error) {
 			all = append(all, c.flaw(row.to, e, err)...)
 		}
 	}
+	c.impliedKeystone()
 	c.mediaServer()
 	c.noteUnused(reasons)
 	return all
@@ -123,10 +123,22 @@ func (c *Config) authSection(section string) (all []error) {
 	return all
 }
 
-// impliedKeystone gives a file that is written for Keystone the default that auth_strategy has in Ironic. Kolla relies on it.
+// leavesKeystoneOut reports whether a file is written for Keystone and relies on the default that auth_strategy has in Ironic, as Kolla's do.
+func (c *Config) leavesKeystoneOut() bool {
+	v := c.get("keystone_authtoken.auth_url")
+	return (v.ironic || v.translated) && v.text != "" && !c.Given("auth_strategy") && !c.Bool("insecure")
+}
+
+// impliedKeystone gives such a file Ironic's default if the API listens beyond loopback. On loopback, earlier versions served it without
+// authentication, and their clients must keep working.
 func (c *Config) impliedKeystone() {
-	if v := c.get("keystone_authtoken.auth_url"); (v.ironic || v.translated) && v.text != "" && !c.Given("auth_strategy") && !c.Bool("insecure") {
-		c.values["auth_strategy"] = value{text: "keystone", source: v.source, translated: true}
+	switch {
+	case !c.leavesKeystoneOut():
+	case Loopback(c.String("api_listen")):
+		c.notes = append(c.notes, "[keystone_authtoken] has no effect: on loopback, auth_strategy is noauth unless it is set. "+
+			"Set it to keystone, above all if a proxy leads to the API")
+	default:
+		c.values["auth_strategy"] = value{text: "keystone", source: c.get("keystone_authtoken.auth_url").source, translated: true}
 		c.taken = append(c.taken, "[keystone_authtoken] without auth_strategy became auth_strategy keystone, as in Ironic")
 	}
 }

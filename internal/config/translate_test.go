@@ -14,6 +14,7 @@ import (
 const (
 	withUsers = "[DEFAULT]\nauth_strategy = http_basic\nhttp_basic_auth_user_file = u\n"
 	localIPA  = "[conductor]\ndeploy_kernel = file:///srv/ipa/k\nfile_url_allowed_paths = /srv/ipa\n"
+	ironicURL = "[service_catalog]\nendpoint_override = http://192.0.2.1:6385\n"
 	webURL    = "[deploy]\nhttp_url = http://192.0.2.1:6180/\n"
 )
 
@@ -41,11 +42,17 @@ func TestIronicsOptionsBecomeFerritesKeys(t *testing.T) {
 		{file: withUsers + "[api]\nhost_ip = ::\nunix_socket = /s", want: "api_listen=127.0.0.1:6385", says: "unix_socket replaces it"},
 		{file: "[api]\nenable_ssl_api = true\n[ssl]\ncert_file = c\nkey_file = k", want: "api_tls_cert=c;api_tls_key=k"},
 		{file: "[ssl]\ncert_file = c\nkey_file = k", want: "api_tls_cert=", says: "enable_ssl_api is not set"},
-		{file: "[keystone_authtoken]\nauth_url = http://k", want: "auth_strategy=keystone"},
+		{file: "[keystone_authtoken]\nauth_url = http://k", want: "auth_strategy=noauth", says: "Set it to keystone"},
+		{file: "[keystone_authtoken]\nauth_url = http://k", env: "FERRITE_API_LISTEN=:1", want: "auth_strategy=keystone"},
+		{file: "[keystone_authtoken]\nauth_url = http://k\n[api]\nhost_ip = ::", want: "auth_strategy=keystone;api_listen=[::]:6385"},
 		{file: "[keystone_authtoken]\nauth_url = http://k\n[DEFAULT]\nauth_strategy = noauth", want: "auth_strategy=noauth"},
 		{file: "keystone_authtoken: {auth_url: http://k}", want: "auth_strategy=noauth"},
 
 		{file: "[service_catalog]\nendpoint_override = http://a\n[api]\npublic_endpoint = http://p\n[deploy]\nexternal_callback_url = http://e", want: "agent_api_url=http://a;deploy.external_callback_url=http://e"},
+		{file: withUsers + ironicURL, env: "FERRITE_API_LISTEN=192.0.2.1:7385", want: "agent_api_url=", says: "another port than api_listen"},
+		{file: withUsers + ironicURL, env: "FERRITE_API_LISTEN=:6385", want: "agent_api_url=http://192.0.2.1:6385"},
+		{file: withUsers + ironicURL, env: "FERRITE_API_LISTEN=127.0.0.1:7385", want: "agent_api_url=http://192.0.2.1:6385"},
+		{file: withUsers + ironicURL + "[api]\nhost_ip = ::\nport = 6388", want: "agent_api_url=http://192.0.2.1:6385"},
 		{file: "[DEFAULT]\npublic_endpoint = http://p\n[service_catalog]\nendpoint_override = http://old", want: "agent_api_url="},
 		{file: "[DEFAULT]\nagent_api_url = http://a\n[deploy]\nexternal_callback_url = http://old", want: "deploy.external_callback_url="},
 		{file: localIPA + webURL, want: "boot_folders=/srv/ipa;boot_listen=192.0.2.1:6180;boot_url=http://192.0.2.1:6180"},
@@ -72,6 +79,10 @@ func TestIronicsOptionsBecomeFerritesKeys(t *testing.T) {
 		{file: "[glance]\nauth_section = Account\nusername = old\n[account]\nusername = u\npassword = p", want: "glance.username=u;glance.password=p"},
 
 		{file: "[conductor]\nautomated_clean = true", env: "OS_CONDUCTOR__AUTOMATED_CLEAN=False;OS_CLOUD=c;OS_AUTH_URL=u", want: "automated_clean=false"},
+		{file: "automated_clean: false", env: "OS_CONDUCTOR__AUTOMATED_CLEAN=true", want: "automated_clean=false", says: "own file sets it"},
+		{file: "auth_strategy: http_basic\nhtpasswd_file: u", env: "OS_DEFAULT__AUTH_STRATEGY=noauth", want: "auth_strategy=http_basic"},
+		{file: "host: own", env: "OS_DEFAULT__HOST=theirs", want: "name=own", says: "own file sets it"},
+		{file: "name: own", env: "OS_CONDUCTOR__AUTOMATED_CLEAN=false", want: "automated_clean=false"},
 		{env: "FERRITE_AUTOMATED_CLEAN=1;OS_CONDUCTOR__AUTOMATED_CLEAN=0", want: "automated_clean=true"},
 		{file: "[api]\nport = 1\nhost_ip = 127.0.0.2", env: "OS_API__PORT=2;OS_DEFAULT__DEBUG=1", want: "api_listen=127.0.0.2:2;log_level=debug"},
 		{env: "OS_SENSOR_DATA__INTERVAL=7;OS_DATABASE__CONNECTION=secret", want: "sensor_data.interval=7s", says: "OS_DATABASE__CONNECTION has no effect"},
