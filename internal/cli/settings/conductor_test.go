@@ -74,6 +74,10 @@ func other(o config.Option) string {
 	switch {
 	case special[o.Key] != "":
 		return special[o.Key]
+	case o.Key == "pxe.ipxe_bootfile_name_by_arch":
+		return "aarch64:other.efi"
+	case strings.HasSuffix(o.Key, "_by_arch"):
+		return "aarch64:http://127.0.0.1:1/file"
 	case strings.HasPrefix(o.Key, "enabled_"):
 		return conductor.Skills().Types.Interfaces(strings.TrimSuffix(strings.TrimPrefix(o.Key, "enabled_"), "_interfaces"))[0]
 	case strings.HasPrefix(o.Key, "default_") && strings.HasSuffix(o.Key, "_interface"):
@@ -134,6 +138,10 @@ var needs = map[string][]string{
 }
 
 func init() {
+	for _, flow := range []string{"deploy", "rescue"} {
+		both := []string{"--" + flow + "-kernel-by-arch=aarch64:http://127.0.0.1:1/k", "--" + flow + "-ramdisk-by-arch=aarch64:http://127.0.0.1:1/r"}
+		needs[flow+"_kernel_by_arch"], needs[flow+"_ramdisk_by_arch"] = both, both
+	}
 	for _, s := range config.Services {
 		needs[s+".auth_url"] = []string{"--" + s + "-username=u", "--" + s + "-password=p", "--" + s + "-project-name=s"}
 		needs[s+".endpoint_override"] = []string{"--" + s + "-auth-type=none"}
@@ -160,7 +168,7 @@ func TestEverySettingWithoutANoteReachesTheConductor(t *testing.T) {
 			for i := range more {
 				more[i] = strings.Replace(more[i], "=KEY", "="+key, 1)
 			}
-			args = append(args, more...)
+			args = slices.Concat(more, args) // the option's own flag wins
 			if base, err = configOf(t, more...); err != nil {
 				t.Fatal(err)
 			}
