@@ -45,7 +45,7 @@ func TestTabKnowsVerbsEnumsAndNames(t *testing.T) {
 		"node list --power-state ":        "on off unknown",
 		"node list -o ":                   "table json yaml",
 		"node list --fields name,last_":   "name,last_error",
-		"node enroll --driver ":           "fake-hardware idrac ipmi redfish",
+		"node enroll --driver ":           "fake-hardware idrac ipmi manual-management redfish",
 		"cluster drain ":                  "c1 c2",
 		"cluster members ":                "",
 		"serve --log-level ":              "debug info warn error",
