@@ -1,0 +1,103 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package hostaddr
+
+import (
+	"cmp"
+	"net"
+	"net/netip"
+	"reflect"
+	"strconv"
+)
+
+// NetworkData returns the document that configures the card with a MAC address. It has the types of decoded JSON.
+func (c Config) NetworkData(mac string) map[string]any {
+	const link = "port0"
+	networks, services := []any{}, []any{}
+	for _, server := range c.DNS {
+		services = append(services, map[string]any{"type": "dns", "address": server.String()})
+	}
+	for i, ip := range c.IPs {
+		kind, everywhere := "ipv4", "0.0.0.0"
+		if ip.Addr().Is6() {
+			kind, everywhere = "ipv6", "::"
+		}
+		routes := []any{}
+		for _, gateway := range c.Gateways {
+			if c.networkOf(gateway) == i {
+				routes = append(routes, map[string]any{"network": everywhere, "netmask": everywhere, "gateway": gateway.String()})
+			}
+		}
+		id := "network" + strconv.Itoa(i)
+		networks = append(networks, map[string]any{
+			"id": id, "network_id": id, "link": link, "type": kind, "routes": routes,
+			"ip_address": ip.Addr().String(), "netmask": net.IP(net.CIDRMask(ip.Bits(), ip.Addr().BitLen())).String(),
+		})
+	}
+	links := []any{map[string]any{"id": link, "type": "phy", "ethernet_mac_address": mac}}
+	return map[string]any{"links": links, "networks": networks, "services": services}
+}
+
+// Address is a static address in network_data.
+type Address struct {
+	IP  netip.Prefix
+	MAC string // of its card or bond, in lower case with colons; "" = it is on a VLAN, or its link has no valid one
+}
+
+// Addresses returns the static addresses of any network_data, in order. They are parsed, so they are safe to print.
+func Addresses(data map[string]any) (all []Address) {
+	macs := map[string]string{}
+	for _, link := range objects(data["links"]) {
+		if mac, err := net.ParseMAC(text(link["ethernet_mac_address"])); err == nil && text(link["type"]) != "vlan" {
+			macs[text(link["id"])] = mac.String()
+		}
+	}
+	for _, network := range objects(data["networks"]) {
+		whole := map[string]string{"ipv4": "32", "static": "32", "ipv6": "128", "static6": "128"}[text(network["type"])]
+		if ip, err := parseIP(text(network["ip_address"]), cmp.Or(text(network["netmask"]), whole)); err == nil && whole != "" {
+			all = append(all, Address{IP: ip, MAC: macs[text(network["link"])]})
+		}
+	}
+	return all
+}
+
+// Read is the inverse of [Config.NetworkData]. ok is false if the document says anything else, as with bonds or further routes.
+func Read(data map[string]any) (c Config, mac string, ok bool) {
+	var t Text
+	addresses := Addresses(data)
+	if len(addresses) > maxValues {
+		return Config{}, "", false
+	}
+	for _, a := range addresses {
+		t.IP, mac = t.IP+" "+a.IP.String(), a.MAC
+	}
+	for _, network := range objects(data["networks"])[:len(addresses)] {
+		if routes := objects(network["routes"]); len(routes) > 0 {
+			t.Gateway += " " + text(routes[0]["gateway"])
+		}
+	}
+	services := objects(data["services"])
+	for _, service := range services[:min(len(services), maxValues)] {
+		t.DNS += " " + text(service["address"])
+	}
+	if c, err := Parse(t); err == nil && mac != "" && reflect.DeepEqual(c.NetworkData(mac), data) {
+		return c, mac, true
+	}
+	return Config{}, "", false
+}
+
+func objects(value any) (all []map[string]any) {
+	list, _ := value.([]any)
+	for _, item := range list {
+		if object, ok := item.(map[string]any); ok {
+			all = append(all, object)
+		}
+	}
+	return all
+}
+
+func text(value any) string {
+	s, _ := value.(string)
+	return s
+}
