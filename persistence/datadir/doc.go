@@ -21,4 +21,9 @@
 // # Failure
 //
 // A corrupt file yields a *Damage with its name. CannotOpen reports a lack of space, descriptors or permissions as such, with a remedy.
+//
+// A missing file of the log, the state or a snapshot prevents a start, unless it is not needed. These are recreated instead: CURRENT, LOCK,
+// key.check, badger's KEYREGISTRY and DISCARD, and the *.sum and *.outline files. Without cluster.id, the id in the log is used. If all of
+// state-N is missing, it is rebuilt from the newest snapshot and the log. Foreign files are ignored, but those with names like ours (x.wal,
+// copy.sst) are refused.
 package datadir
