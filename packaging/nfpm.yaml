@@ -66,7 +66,6 @@ contents:
   - {src: bin/docs/SENSORS.md, dst: /usr/share/doc/ferrite/SENSORS.md, file_info: {mode: 0644}}
   - {src: bin/docs/CONSOLES.md, dst: /usr/share/doc/ferrite/CONSOLES.md, file_info: {mode: 0644}}
   - {src: bin/docs/NOTIFICATIONS.md, dst: /usr/share/doc/ferrite/NOTIFICATIONS.md, file_info: {mode: 0644}}
-  - {src: bin/docs/SCALING.md, dst: /usr/share/doc/ferrite/SCALING.md, file_info: {mode: 0644}}
   - {src: bin/docs/PERFORMANCE.md, dst: /usr/share/doc/ferrite/PERFORMANCE.md, file_info: {mode: 0644}}
   - {src: bin/docs/config.md, dst: /usr/share/doc/ferrite/config.md, file_info: {mode: 0644}}
   - {src: bin/docs/fields.md, dst: /usr/share/doc/ferrite/fields.md, file_info: {mode: 0644}}

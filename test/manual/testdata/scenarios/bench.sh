@@ -24,7 +24,5 @@ make() {
   recipe=$(command make --dry-run -C /source "$1" GO=true | grep '^bin/ferrite')
   eval "$recipe"
 }
-@run SCALING.md
 @run PERFORMANCE.md
-@skip make soak => it takes an hour; make test-all runs two minutes of it
 command make --dry-run -C /source $(sed -nE 's/^ +make ([a-z-]+).*/\1/p' /source/docs/PERFORMANCE.md) GO=true >/dev/null
