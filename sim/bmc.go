@@ -31,6 +31,7 @@ type BMC struct {
 	latency    *time.Duration // instead of the fleet's
 	boot       boot
 	nvram      nvram
+	fru        *FRU // nil = it follows from the Hardware
 	ack        acknowledge
 	sessions   []*session
 	polls      uint64

@@ -127,6 +127,9 @@ func (b *BMC) execute(s *session, netfn, cmd byte, d, out []byte) (cc byte, n in
 	case sensorEvent:
 		return b.sensorCommand(cmd, d, out)
 	case storage:
+		if cmd == 0x10 || cmd == 0x11 {
+			return b.fruCommand(cmd, d, out)
+		}
 		if cmd >= 0x40 {
 			return b.selCommand(s, cmd, d, out)
 		}
@@ -273,7 +276,8 @@ func (b *BMC) app(s *session, cmd byte, d, out []byte) (byte, int) {
 		if b.fault == MixedSensors {
 			maker = makerHP
 		}
-		return ok, copy(out, []byte{0x20, 1, 2, 3, 2, 0xbf, byte(maker), byte(maker >> 8), 0, 0x0b, 0x09}) //nolint:gosec // two halves
+		major, minor := b.revision()
+		return ok, copy(out, []byte{0x20, 1, major, minor, 2, 0xbf, byte(maker), byte(maker >> 8), 0, 0x0b, 0x09}) //nolint:gosec // two halves
 	case 0x02, 0x03: // Cold and Warm Reset: the console's session ends, the others stay open
 		if s.priv < privAdmin {
 			return ccPrivilege, 0

@@ -31,6 +31,8 @@ type Config struct {
 	SOLFaults  map[SOLFault]float64 // share of BMCs with each fault of the console; independent of Faults
 	SOLRetries int                  // how often unacknowledged console output is repeated; 0 = as the kind of BMC does
 
+	Hardware func(i int) Hardware // describes machine i; nil = all are plain
+
 	Socket Socket // replaces the socket of Listen, so that tests can run on a fake clock; nil = none
 }
 

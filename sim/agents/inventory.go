@@ -6,11 +6,13 @@ package agents
 import (
 	"encoding/json"
 	"fmt"
+	"hash/crc32"
 	"net/http"
 	"strings"
 	"time"
 
 	"ferrite/internal/ctxtime"
+	"ferrite/sim"
 )
 
 // inspect sends the inventory before the lookup, if the kernel parameters ask for it. The lookup follows even if that fails.
@@ -49,9 +51,10 @@ func (p *process) inspect() {
 	}
 }
 
-// inventory describes the machine with the real agent's fields and types: one card, one disk, four cores.
+// inventory describes the machine with the real agent's fields and types: it has one card and one disk.
 func (p *process) inventory() map[string]any {
 	m := p.m
+	h := m.farm.fleet.Hardware(m.index).OrPlain(m.index)
 	bmcAddress := m.farm.fleet.Addr(m.index).Addr().String()
 	m.mu.Lock()
 	if m.fault == NoBMCAddress {
@@ -62,25 +65,42 @@ func (p *process) inventory() map[string]any {
 		"name": "/dev/sda", "model": "Simulated disk", "size": 10 << 30, "rotational": false, "wwn": nil, "serial": fmt.Sprintf("SIM%06d", m.index), "vendor": "Ferrite",
 		"wwn_with_extension": nil, "wwn_vendor_extension": nil, "hctl": "0:0:0:0", "by_path": nil, "logical_sectors": 512, "physical_sectors": 512, "tran": "sata",
 	}
-	return map[string]any{
+	report := map[string]any{
 		"inventory": map[string]any{
 			"interfaces": []any{map[string]any{
 				"name": "eth0", "mac_address": m.mac(), "ipv4_address": "127.0.0.1", "ipv6_address": nil, "has_carrier": true, "lldp": nil,
 				"vendor": "0x1af4", "product": "0x0001", "client_id": nil, "biosdevname": nil, "speed_mbps": 10000, "pci_address": "0000:00:03.0", "driver": "virtio_net",
 			}},
-			"cpu":           map[string]any{"model_name": "Simulated CPU", "frequency": "2000.0000", "count": 4, "architecture": "x86_64", "flags": []string{"lm"}, "socket_count": 1},
+			"cpu":           map[string]any{"model_name": h.CPUModel, "frequency": "2000.0000", "count": h.CPUs, "architecture": "x86_64", "flags": []string{"lm"}, "socket_count": 1},
 			"disks":         []any{disk},
-			"memory":        map[string]any{"total": 8 << 30, "physical_mb": 8192},
+			"memory":        map[string]any{"total": h.MemoryMB << 20, "physical_mb": h.MemoryMB},
 			"bmc_address":   bmcAddress,
 			"bmc_v6address": nil,
 			"system_vendor": map[string]any{
-				"product_name": "Simulated machine", "serial_number": fmt.Sprintf("SIM-%d", m.index), "manufacturer": "Ferrite",
-				"firmware": map[string]any{"vendor": "Ferrite", "version": "1.0", "build_date": "01/01/2026"},
+				"product_name": h.Model, "serial_number": h.Serial, "manufacturer": h.Vendor,
+				"firmware": map[string]any{"vendor": h.Vendor, "version": h.BIOS, "build_date": "01/01/2026"},
 			},
 			"boot":     map[string]any{"current_boot_mode": "uefi", "pxe_interface": m.mac()},
 			"hostname": "localhost",
 		},
 		"root_disk": disk, "boot_interface": m.mac(), "error": nil,
 		"configuration": map[string]any{"collectors": []string{"default"}, "managers": []any{map[string]string{"name": "generic_hardware_manager", "version": "1.0"}}},
+	}
+	addCollected(report, h)
+	return report
+}
+
+// addCollected adds the results of the collectors lldp and pci-devices, as a ramdisk does that was built with them.
+func addCollected(report map[string]any, h sim.Hardware) {
+	if h.Switch != "" {
+		chassis, port := fmt.Sprintf("040200%08x", crc32.ChecksumIEEE([]byte(h.Switch))), fmt.Sprintf("05%x", h.SwitchPort)
+		report["lldp_raw"] = map[string][][]any{"eth0": {{1, chassis}, {2, port}, {5, fmt.Sprintf("%x", h.Switch)}, {0, ""}}}
+	}
+	var devices []any
+	for i := range h.GPUs {
+		devices = append(devices, map[string]any{"vendor_id": "10de", "product_id": "2330", "class": "030200", "revision": "a1", "bus": fmt.Sprintf("0000:%02x:00.0", 0x17+i)})
+	}
+	if devices != nil {
+		report["pci_devices"] = devices
 	}
 }

@@ -4,8 +4,11 @@
 package redfish
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
+
+	"ferrite/sim"
 )
 
 // hardwareRoutes adds what inspection and sensors read.
@@ -27,11 +30,13 @@ func (v *vendor) hardwareRoutes(r routes) {
 			"SerialNumber": fmt.Sprintf("PS%06d", c.index), "Status": status("OK"),
 		}}})
 	})
-	r.list(v.system+"/Processors", func(*call) (all []object) {
+	r.list(v.system+"/Processors", func(c *call) (all []object) {
+		h := c.hardware()
+		threads := cmp.Or(h.CPUs, 32) / 2
 		for _, id := range []string{"CPU1", "CPU2"} {
 			all = append(all, object{
-				"Id": id, "ProcessorType": "CPU", "ProcessorArchitecture": "x86", "InstructionSet": "x86-64", "Model": "Simulated CPU",
-				"MaxSpeedMHz": 3000, "TotalCores": 8, "TotalThreads": 16, "Status": status("OK"),
+				"Id": id, "ProcessorType": "CPU", "ProcessorArchitecture": "x86", "InstructionSet": "x86-64", "Model": cmp.Or(h.CPUModel, "Simulated CPU"),
+				"MaxSpeedMHz": 3000, "TotalCores": threads / 2, "TotalThreads": threads, "Status": status("OK"),
 			})
 		}
 		return all
@@ -52,7 +57,7 @@ func (v *vendor) hardwareRoutes(r routes) {
 	if v.name == "dell" {
 		device = object{"Links": object{"PCIeFunctions": links(functions + "/0")}}
 	}
-	r.static(v.chassis+"/PCIeDevices", collection(v.chassis+"/PCIeDevices/1"))
+	v.gpuRoutes(r)
 	r.static(v.chassis+"/PCIeDevices/1", device)
 	r.list(functions, func(*call) []object {
 		return []object{{"Id": "0", "ClassCode": "0x020000", "VendorId": "0x15b3", "DeviceId": "0x1015"}}
@@ -65,12 +70,35 @@ func (v *vendor) hardwareRoutes(r routes) {
 	})
 	r.list(v.chassis+"/NetworkAdapters/NIC.1/Ports", func(c *call) []object {
 		lldp := object{"ChassisId": "02:00:00:00:00:01", "PortId": fmt.Sprint("Ethernet", c.index%48+1), "SystemName": fmt.Sprint("leaf", c.index/48)}
+		if h := c.hardware(); h.Switch != "" {
+			lldp["SystemName"], lldp["PortId"] = h.Switch, h.SwitchPort
+		}
 		if c.fault == EmptySockets {
 			lldp = object{"ChassisId": "", "PortId": "", "ManagementVlanId": 4095}
 		}
 		return []object{{"Id": "NIC1", "Ethernet": object{"LLDPReceive": lldp}}}
 	})
 }
+
+// gpuRoutes lists the PCI devices: the network adapter, and a board with one function for each GPU.
+func (v *vendor) gpuRoutes(r routes) {
+	devices := v.chassis + "/PCIeDevices"
+	r.get(devices, func(c *call) answer {
+		if c.hardware().GPUs == 0 {
+			return found(collection(devices + "/1"))
+		}
+		return found(collection(devices+"/1", devices+"/GPU"))
+	})
+	r.static(devices+"/GPU", object{"PCIeFunctions": link(devices + "/GPU/PCIeFunctions")})
+	r.list(devices+"/GPU/PCIeFunctions", func(c *call) (all []object) {
+		for i := range c.hardware().GPUs {
+			all = append(all, object{"Id": fmt.Sprint(i), "ClassCode": "0x030200", "VendorId": "0x10de", "DeviceId": "0x2330"})
+		}
+		return all
+	})
+}
+
+func (b *BMC) hardware() sim.Hardware { return b.s.fleet.Hardware(b.index) }
 
 func (c *call) whenOn(on, off any) any {
 	if c.machine.Power() {

@@ -73,7 +73,11 @@ func (s *Server) populate() {
 		if named >= 0 {
 			v = vendors[named]
 		}
-		s.bmcs[i] = BMC{s: s, index: i, vendor: v, machine: s.fleet.BMC(i), mode: "UEFI", biosVersion: "1.0.0", bmcVersion: v.firmware, nicVersion: "22.0.1"}
+		h := s.fleet.Hardware(i)
+		s.bmcs[i] = BMC{
+			s: s, index: i, vendor: v, machine: s.fleet.BMC(i), mode: "UEFI",
+			biosVersion: cmp.Or(h.BIOS, "1.0.0"), bmcVersion: cmp.Or(h.BMC, v.firmware), nicVersion: cmp.Or(h.NIC, "22.0.1"),
+		}
 		if v.name == "lenovo" {
 			s.fleet.BMC(i).SetLenovo()
 		}

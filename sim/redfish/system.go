@@ -4,6 +4,7 @@
 package redfish
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"net/netip"
@@ -47,12 +48,17 @@ func (c *call) getSystem() answer {
 	} else {
 		reset["ResetType@Redfish.AllowableValues"] = c.resets
 	}
+	h := c.hardware()
 	o := object{
 		"@odata.type": "#ComputerSystem.v1_13_0.ComputerSystem", "Name": "System", "SystemType": "Physical", "UUID": c.uuid(1),
-		"Manufacturer": c.manufacturer, "Model": "Simulated Server", "SerialNumber": fmt.Sprintf("SN%06d", c.index), "SKU": fmt.Sprintf("TAG%04d", c.index),
+		"Manufacturer": cmp.Or(h.Vendor, c.manufacturer), "Model": cmp.Or(h.Model, "Simulated Server"),
+		"SerialNumber": cmp.Or(h.Serial, fmt.Sprintf("SN%06d", c.index)), "SKU": cmp.Or(h.Serial, fmt.Sprintf("TAG%04d", c.index)),
 		"PowerState": c.powerState(), "Status": status(c.health()), "BiosVersion": c.biosVersion, "Bios": link(c.bios),
-		"MemorySummary": object{"TotalSystemMemoryGiB": 64}, "ProcessorSummary": object{"Count": 2},
+		"MemorySummary": object{"TotalSystemMemoryGiB": cmp.Or(h.MemoryMB>>10, 64)}, "ProcessorSummary": object{"Count": 2},
 		"Links": object{"ManagedBy": links(c.manager), "Chassis": links(c.chassis)},
+	}
+	if h.CPUs > 0 { // older BMCs count only sockets
+		o["ProcessorSummary"] = object{"Count": 2, "LogicalProcessorCount": h.CPUs, "Model": h.CPUModel}
 	}
 	for _, name := range []string{"SecureBoot", "Processors", "EthernetInterfaces", "Storage"} {
 		o[name] = link(c.system + "/" + name)

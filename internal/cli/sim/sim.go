@@ -28,6 +28,7 @@ func New() *cobra.Command {
 	var ramdisk simAgents
 	var rf simRedfish
 	var nodesFile string
+	var mixed bool
 	c := &cobra.Command{
 		Use: "sim", Short: "Run simulated BMCs that speak IPMI 2.0 and Redfish", Args: cmdutil.NoArgs,
 		Long: `Run simulated BMCs that speak IPMI 2.0 over UDP on loopback.
@@ -76,6 +77,9 @@ as ipmi nodes, or with --redfish as redfish nodes.`,
 			if err := ramdisk.check(c.Flags(), cfg.Seed); err != nil {
 				return cmdutil.Usage(err)
 			}
+			if mixed {
+				cfg.Hardware = sim.MixedHardware
+			}
 			if err := rf.check(c.Flags()); err != nil {
 				return cmdutil.Usage(err)
 			}
@@ -96,6 +100,7 @@ as ipmi nodes, or with --redfish as redfish nodes.`,
 	_ = c.RegisterFlagCompletionFunc("fault", completeShares(sim.Faults())) // the flag is there
 	f.StringToStringVar(&solFaults, "sol-fault", nil, "shares of BMCs with a console fault each, like silent=0.5,reset=0.1 (listed above)")
 	_ = c.RegisterFlagCompletionFunc("sol-fault", completeShares(sim.SOLFaults()))
+	f.BoolVar(&mixed, "mixed-hardware", false, "give the machines different models and firmware versions, switch ports and GPUs")
 	f.Int64Var(&cfg.Seed, "seed", cfg.Seed, "seed of all random choices")
 	f.StringVar(&cfg.Control, "control", cfg.Control, "loopback address of the control API, none when empty")
 	f.StringVar(&nodesFile, "nodes-file", "", "write all machines to this file, for their enrolment")
