@@ -160,8 +160,12 @@ func TestPackageHasThePagesThatAreNamed(t *testing.T) {
 	for _, file := range code {
 		look(file, regexp.MustCompile(`docs/([A-Za-z]+)\.md`))
 	}
-	for _, page := range regexp.MustCompile(`src: bin/(docs/[A-Za-z]+\.md)`).FindAllStringSubmatch(string(b), -1) {
-		look(filepath.Join("../..", strings.Replace(page[1], "docs/CHANGELOG", "CHANGELOG", 1)), regexp.MustCompile(`\]\(([A-Za-z]+)\.md`))
+	for _, page := range regexp.MustCompile(`src: bin/docs/([A-Za-z]+\.md)`).FindAllStringSubmatch(string(b), -1) {
+		if name := page[1]; name == "README.md" || name == "CHANGELOG.md" { // scripts/package-docs takes these from the top folder
+			look("../../"+name, regexp.MustCompile(`\]\(docs/([A-Za-z-]+)\.md`))
+		} else {
+			look("../../docs/"+name, regexp.MustCompile(`\]\(([A-Za-z]+)\.md`))
+		}
 	}
 	delete(named, "ARCHITECTURE") // for those who have the source
 	if len(named) < 8 {
