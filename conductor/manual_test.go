@@ -25,7 +25,7 @@ func TestAManualNodeSaysThatNothingWasSwitchedOrErased(t *testing.T) {
 	for _, step := range []struct{ kind, target, until, history string }{
 		{"provision", "manage", `"provision_state":"manageable"`, ""},
 		{"power", "power on", `"power_state":"power on"`, `The machine is not switched`},
-		{"provision", "provide", `"provision_state":"available"`, "Nothing was wiped from the disk"},
+		{"provision", "provide", `"provision_state":"available"`, "Disks were not erased"},
 		{"provision", "active", `"provision_state":"active"`, `Nothing was written to the disk: deploy interface \"noop\"`},
 		{"provision", "deleted", `"provision_state":"available"`, ""},
 	} {
@@ -38,7 +38,7 @@ func TestAManualNodeSaysThatNothingWasSwitchedOrErased(t *testing.T) {
 		_, text = ask(t, c, "GET", "/v1/nodes/m/history", "")
 		require.Contains(t, text, step.history)
 	}
-	require.Equal(t, 2, strings.Count(text, "Nothing was wiped"))
+	require.Equal(t, 2, strings.Count(text, "Disks were not erased"))
 	testwait.Until(t, "the log says so", func() bool { return log.count("Nothing was ") == 3 && log.count("switch the machine by hand") > 0 })
 
 	_, text = ask(t, c, "GET", "/v1/nodes/m/validate", "")

@@ -121,7 +121,7 @@ func TestDeployInterfaces(t *testing.T) {
 		"a wrong checksum is explained": func(r flowRig) {
 			name, wrong := r.available(3, "direct"), strings.Repeat("ab", 32)
 			r.set(name, "/instance_info/image_checksum", strconv.Quote(wrong))
-			r.move(name, "active", "", "deploy failed", " s, image "+r.url+", checksum "+wrong, r.sum, " bytes at the source", "log ends with: ERROR")
+			r.move(name, "active", "", "deploy failed", "the image's checksum is "+r.sum[:8], " s, image "+r.url+", checksum "+wrong, r.sum, " bytes at the source", "log ends with: ERROR")
 			require.NotContains(r.t, r.want(200, "GET", "nodes/"+name+"/history", ""), "is run again", "the agent has tried ten times already")
 		},
 		"fake-hardware with a real agent": func(r flowRig) {

@@ -27,7 +27,7 @@ func TestWhoDeploysOrCleansIsToldThatTheDiskIsUntouched(t *testing.T) {
 		})
 	}
 	reaches("manageable")
-	const written, wiped = "Nothing was written to the disk", "Nothing was wiped from the disk"
+	const written, wiped = "Nothing was written to the disk", "Disks were not erased"
 	for i, step := range []struct{ verb, state, text string }{{"provide", "available", wiped}, {"active", "active", written}, {"deleted", "available", wiped}} {
 		if code, text := ask(t, c, "PUT", "/v1/nodes/m0/states/provision", `{"target":"`+step.verb+`"}`); code != 202 {
 			t.Fatalf("%s: %d %s", step.verb, code, text)

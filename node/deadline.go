@@ -74,5 +74,5 @@ func (s *step) waited(p *Intent) (Decision, error) {
 		return s.revive("it was not heard " + s.env.Policy.BootRetry.String() + " after the machine was switched on")
 	}
 	n.AgentStart = 0 // the next attempt gets the full time
-	return s.failFlow("", "Timeout reached while waiting for %s (phase %q) since %s: %s.", p.Waits, p.Phase, p.Phased.UTC().Format(time.RFC3339), s.lastSign(p))
+	return s.failFlow("", "Timeout reached while waiting for %s (phase %q) since %s: %s.", p.Waits, p.place(), p.Phased.UTC().Format(time.RFC3339), s.lastSign(p))
 }

@@ -40,7 +40,7 @@ func (s *step) stepDone(m Done) (Decision, error) {
 		s.history(n.ProvisionState.flow().history, fmt.Sprintf("step %s.%s has failed and is run again: %s", i.Steps[0].Interface, i.Steps[0].Step, failed), true)
 		return s.proceed()
 	case failed != "":
-		return s.failFlow(m.Cause, "Failed to %s node %s in phase %q: %s", i.Verb, n.UUID, i.Phase, failed)
+		return s.failFlow(m.Cause, "Failed to %s node %s in phase %q: %s", i.Verb, n.UUID, i.place(), failed)
 	case m.Task != "" && p.runs():
 		i.Task = m.Task
 		return s.pause(WaitTask)

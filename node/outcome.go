@@ -168,6 +168,9 @@ func (s *step) clearInstance() {
 	n.DriverInternalInfo = Without(n.DriverInternalInfo, "instance", "root_uuid_or_disk_id", "deploy_boot_mode", "is_whole_disk_image", ramdiskInstance, volumeInstance, leftInRamdisk)
 }
 
+// DetailsMark separates the short cause in a last_error from its details, so that clients can show them apart.
+const DetailsMark = ". Details: "
+
 // failFlow ends work on a provision state by event fail (spec flows.md section 1, Failure results). A clean or service
 // step that was running leaves the machine in an unknown state: maintenance and a fault; cause Unsupported says that it
 // never ran. Manual cleaning keeps its target.

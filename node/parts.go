@@ -205,6 +205,16 @@ func (s *step) usesAgent(f *flow) bool {
 	return s.env.Facts.Drivers.Of(s.n, f.driver).Agent
 }
 
+// place is the phase as errors name it: the step and its part, without the flow and the count that nextStep adds to keep phases distinct.
+func (i *Intent) place() string {
+	end := strings.LastIndex(i.Phase, " (")
+	if end < 0 {
+		return i.Phase
+	}
+	_, step, _ := strings.Cut(i.Phase[:end], " ")
+	return step
+}
+
 // nextStep returns the effect of the current part. For a wait or the flow's end it returns an empty effect, whose outcome decides.
 func (s *step) nextStep(i *Intent) Effect {
 	word := "step"

@@ -29,10 +29,10 @@ func (s *step) stepsDone(m Done) (Decision, error) {
 		}
 	}
 	if failed != "" && i.Cleanup { // last_error keeps the flow's failure
-		s.history("conductor", fmt.Sprintf("Failed to clean up in phase %q: %s", i.Phase, MaskURLs(failed)), true)
+		s.history("conductor", fmt.Sprintf("Failed to clean up in phase %q: %s", i.place(), MaskURLs(failed)), true)
 	} else if failed != "" {
 		n.Intent = nil
-		s.fail("conductor", "Failed on node %s in phase %q: %s", n.UUID, i.Phase, failed)
+		s.fail("conductor", "Failed on node %s in phase %q: %s", n.UUID, i.place(), failed)
 		s.d.Reply = &Error{Op: i.Verb, Node: n.UUID, Kind: cmp.Or(m.Cause, Internal), Text: failed}
 		return s.commit()
 	}

@@ -15,7 +15,7 @@ func Untouched(before, after *Node) string {
 	case from == Deploying && to == Active:
 		return fmt.Sprintf("Nothing was written to the disk: deploy interface %q only goes through the states; \"direct\" installs machines.", after.Interfaces["deploy"])
 	case from == Cleaning && (to == Available || to == Manageable):
-		return "Nothing was wiped from the disk: no agent cleans this machine, the states alone were gone through. That takes deploy interface \"direct\", deploy_kernel and deploy_ramdisk."
+		return "Disks were not erased, because no agent cleans this machine. To erase them, use deploy interface \"direct\" and set deploy_kernel and deploy_ramdisk."
 	default:
 		return ""
 	}

@@ -94,7 +94,7 @@ func TestNodesAreInstalledByOneCommand(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), `failed for 2 of 3 nodes: "ferrite node show n2"`) || !strings.Contains(err.Error(), "deploy 'n[2-3]' again by the same command") {
 		t.Errorf("the end is %v", err)
 	}
-	for _, want := range []string{"active: n1\n", "the disk is full): n2\n", `its deploy interface is "fake"`} {
+	for _, want := range []string{"active: n1\n", "n2 failed: the disk is full\n", `its deploy interface is "fake"`} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("wanted %q in %s", want, out.String())
 		}

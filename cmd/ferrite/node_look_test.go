@@ -140,7 +140,7 @@ func TestNodeBMCCommands(t *testing.T) {
 		{"identify on n1", `PUT /v1/x/nodes/n1/identify {"state":"on"}`, "light on: n1\n", 0},
 		{"identify on n1 --seconds 20", `PUT /v1/x/nodes/n1/identify {"seconds":20}`, "light on: n1\n", 0},
 		{"identify off n1", `PUT /v1/x/nodes/n1/identify {"state":"off"}`, "light off: n1\n", 0},
-		{"identify off n8", `PUT /v1/x/nodes/n8/identify {"state":"off"}`, "failed (IPMI call failed: no answer (500)): n8\n", 1},
+		{"identify off n8", `PUT /v1/x/nodes/n8/identify {"state":"off"}`, "n8 failed: IPMI call failed: no answer (500)\n", 1},
 		{"bmc-reset warm n1", `POST /v1/nodes/n1/vendor_passthru/bmc_reset {"warm":true}`, "accepted: n1\n", 0},
 		{"bmc-reset cold n1", `POST /v1/nodes/n1/vendor_passthru/bmc_reset {"warm":false}`, "accepted: n1\n", 0},
 		{"boot-device pxe n1 --persistent", `PUT /v1/nodes/n1/management/boot_device {"boot_device":"pxe","persistent":true}`, "boots from pxe: n1\n", 0},

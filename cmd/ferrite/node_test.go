@@ -183,7 +183,7 @@ func TestNodeTellsWhenPowerWasConfirmed(t *testing.T) {
 func TestNodePowerTellsWhoFailed(t *testing.T) {
 	f := newFakeAPI(t, 40)
 	code, out, errOut := ferrite("node", "power", "on", "n[0001-0020],n9999", "--wait", "--fanout", "4")
-	for _, want := range []string{"power on: n[0001-0009,0011-0019]\n", "the BMC does not answer", "): n[0010,0020]\n", "could not be found", "): n9999\n"} {
+	for _, want := range []string{"power on: n[0001-0009,0011-0019]\n", "the BMC does not answer", "\nn[0010,0020] failed: ", "could not be found", "\nn9999 failed: "} {
 		if !strings.Contains(out, want) {
 			t.Errorf("wanted %q in %s", want, out)
 		}

@@ -49,7 +49,8 @@ func TestCommandsOutlastATakeover(t *testing.T) {
 		}))
 		out := transcript("node power " + row.line + " --wait --api " + unsteady.URL)
 		unsteady.Close()
-		assert.Equal(t, row.repeated, strings.HasPrefix(out, "0\npower on: n"), "%s: %s", row.line, out)
+		end := map[string]string{"on": "power on", "reboot": "rebooted"}[strings.Fields(row.line)[0]]
+		assert.Equal(t, row.repeated, strings.HasPrefix(out, "0\n"+end+": n"), "%s: %s", row.line, out)
 		assert.Equal(t, row.repeated, writes.Load() > 1, row.line)
 	}
 	jobs, err := api.ListJobs(t.Context())

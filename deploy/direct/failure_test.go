@@ -69,3 +69,15 @@ func TestAFailureSaysThatTheLogCameTooLate(t *testing.T) {
 	_, err = new(runner).explained(ctx, a, n, agent.Command{Status: "FAILED"})
 	require.ErrorContains(t, err, "too long to send its log")
 }
+
+func TestTheLogDoesNotRepeatTheFailure(t *testing.T) {
+	f := &agent.Failure{Message: "Error writing", Details: "the disk is too small"}
+	lines := []string{"ERROR sda has 2 GB", "ERROR the disk is too small", "ERROR Command failed: Error writing: the disk is too small"}
+	require.Equal(t, []string{"ERROR sda has 2 GB", "ERROR Command failed"}, withoutEcho(lines, f))
+	require.Equal(t, lines, withoutEcho(lines, &agent.Failure{}))
+}
+
+func TestAbbreviatedChecksumsStillDiffer(t *testing.T) {
+	require.Equal(t, "01234567...", abbreviate("0123456789", "f123456789"))
+	require.Equal(t, "0123456789", abbreviate("0123456789", "012345678f"))
+}

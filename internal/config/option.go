@@ -14,8 +14,8 @@ const (
 	Int      Kind = "integer"
 	Bool     Kind = "boolean"
 	String   Kind = "string"
-	List     Kind = "list" // commas in flags and environment
-	Enum     Kind = "word" // case-insensitive
+	List     Kind = "list"   // commas in flags and environment
+	Enum     Kind = "choice" // case-insensitive
 )
 
 // Reload says when a running conductor applies an option's new value after SIGHUP; "" = it needs a restart.

@@ -68,23 +68,23 @@ func TestDocsAreTheTable(t *testing.T) {
 
 var intro = `# Settings
 
-This page is made from the table in [internal/config/table.go](../internal/config/table.go);
-` + "`go test ./internal/config -run Docs -update`" + ` writes it anew.
+This page is generated from the table in [internal/config/table.go](../internal/config/table.go);
+` + "`go test ./internal/config -run Docs -update`" + ` regenerates it.
 
 Each setting is a key of a file (` + "`--config`" + `, or variable ` + "`FERRITE_CONFIG`" + `), an environment variable and a flag. A flag
-wins over the environment, that over the file, that over the default. The names follow from the key:
+overrides the environment, which overrides the file. The names follow from the key:
 
 | key | flag | environment |
 |---|---|---|
 | ` + "`ipmi.min_command_interval` | `--ipmi-min-command-interval` | `FERRITE_IPMI_MIN_COMMAND_INTERVAL`" + ` |
 
-The file is YAML in UTF-8. A group is a dotted key or a map: ` + "`ipmi.debug: true` is `ipmi: {debug: true}`" + `. Ironic's sections ` + "`conductor` and\n`DEFAULT`" + ` may be written or left out. Keys bear Ironic's names where they mean the same.
+The file is YAML in UTF-8. A group is a dotted key or a map: ` + "`ipmi.debug: true` is `ipmi: {debug: true}`" + `. Ironic's sections ` + "`conductor` and\n`DEFAULT`" + ` may be written or left out. Keys have Ironic's names where they mean the same.
 
-* string: as it is written, without quotes too: ` + "`0042` stays `0042`; `~`" + ` and nothing are none.
+* string: taken literally, even without quotes: ` + "`0042` stays `0042`; `~`" + ` or no value means unset.
 * duration: ` + "`2s`, `500ms`, `1m30s`" + ` or plain seconds, ` + "`30` or `0.5`" + `. More than 25 years count as 25 years.
-* list: with commas; in the file a YAML list as well.
+* list: comma-separated, or a YAML list in the file.
 * boolean: true, on, yes, 1; false, off, no, 0.
-* word: in capitals too.
+* choice: one of the listed values; case is ignored.
 
 An unknown key, an unknown variable ` + "`FERRITE_…`" + ` and a bad value are errors; the variables that Kubernetes sets for Services are ignored.
 "ferrite config check" finds errors without starting anything; "ferrite config show --effective" shows each value and its source.
@@ -117,13 +117,13 @@ func ironics() string {
 func page() string {
 	var b strings.Builder
 	b.WriteString(intro)
-	b.WriteString("\n## With effect\n\nColumn SIGHUP tells from when on a running conductor takes a new value at a reload\n([OPERATIONS.md](OPERATIONS.md#what-may-change-without-a-restart)); where it is empty, a restart does.\n\n| key | kind | default | limits | SIGHUP | meaning |\n|---|---|---|---|---|---|\n")
+	b.WriteString("\n## With effect\n\nThe SIGHUP column shows when a reloaded value takes effect\n([OPERATIONS.md](OPERATIONS.md#what-may-change-without-a-restart)); if it is empty, the setting needs a restart.\n\n| key | kind | default | limits | SIGHUP | meaning |\n|---|---|---|---|---|---|\n")
 	for _, o := range Options {
 		if o.Note == "" {
 			row(&b, "`"+o.Key+"`", string(o.Kind), code(o.Default), limits(o), string(o.Reload), o.Help)
 		}
 	}
-	b.WriteString("\n## Accepted without effect\n\nSo that a file made for Ironic can be kept. \"ferrite config check\" tells of each that was set.\n\n")
+	b.WriteString("\n## Accepted without effect\n\nThese are accepted so that an ironic.conf keeps working. \"ferrite config check\" reports each one that is set.\n\n")
 	b.WriteString("| key | kind | Ironic's default | why |\n|---|---|---|---|\n")
 	for _, o := range Options {
 		if o.Note != "" {

@@ -214,7 +214,7 @@ func (p *process) check(d *Disk, info imageInfo) error {
 		return err
 	}
 	if got := hex.EncodeToString(sum.Sum(nil)); got != want {
-		return fmt.Errorf("%w: %d bytes with checksum %s, wanted %s", errChecksum, d.Bytes, got, want)
+		return fmt.Errorf("%w; image checksum: %s; verification checksum: %s", errChecksum, want, got)
 	}
 	d.Checked = true
 	return nil

@@ -21,6 +21,7 @@ import (
 	"ferrite/internal/cli/cmdutil"
 	"ferrite/internal/cli/ui"
 	"ferrite/internal/hostrange"
+	"ferrite/node"
 )
 
 // neverAsked is the reason of the nodes that were left when the user interrupted.
@@ -94,11 +95,14 @@ func (o *outcomes) pending(names []string) []string {
 // bmcHost matches the address in an IPMI error. The port stays in the text, because a wrong one may be the common cause.
 var bmcHost = regexp.MustCompile(`\bBMC \S+(:\d+: )`)
 
-// groupAcrossBMCs merges outcomes that differ only in the BMC's host, so that a silent rack takes one line.
-func groupAcrossBMCs(ends map[string][]string) {
+// stepTime matches how long a failed step ran.
+var stepTime = regexp.MustCompile(`(` + regexp.QuoteMeta(node.DetailsMark) + `after )\d+ s`)
+
+// groupAlike merges outcomes that differ only in the BMC's host or a step's duration, so that a rack with one fault takes one entry.
+func groupAlike(ends map[string][]string) {
 	alike := map[string][]string{}
 	for end := range ends {
-		common := bmcHost.ReplaceAllString(end, "BMC ...$1")
+		common := stepTime.ReplaceAllString(bmcHost.ReplaceAllString(end, "BMC ...$1"), "${1}... s")
 		alike[common] = append(alike[common], end)
 	}
 	for common, variants := range alike {
@@ -117,7 +121,7 @@ func groupAcrossBMCs(ends map[string][]string) {
 // report prints the outcomes and returns an error if a node failed.
 func (m *Runner) report(c *cobra.Command, what string, names []string, o *outcomes) error {
 	if m.Output == "table" {
-		groupAcrossBMCs(o.ends)
+		groupAlike(o.ends)
 	}
 	restoreSingleReasons(o.ends, o.whole)
 	if err := m.print(c, names, o.ends); err != nil {
@@ -146,14 +150,16 @@ func (m *Runner) report(c *cobra.Command, what string, names []string, o *outcom
 	return errors.New(text)
 }
 
-// GroupJobNodes groups the names of nodes by state and reason.
+// GroupJobNodes groups the names of nodes by state and cause, without the details of a failure.
 func GroupJobNodes(nodes []*client.JobNode) map[string][]string {
 	groups, whole := map[string][]string{}, map[string]string{}
 	for _, n := range nodes {
 		name, end := cmp.Or(n.Name, n.UUID), n.State
 		if err := jobNodeError(n); err != nil {
-			end += " (" + nodeReason(err, name) + ")"
-			whole[end] = n.State + " (" + wholeReason(err, name) + ")"
+			common, _ := splitFailure(nodeReason(err, name))
+			own, _ := splitFailure(wholeReason(err, name))
+			end += " (" + common + ")"
+			whole[end] = n.State + " (" + own + ")"
 		}
 		groups[end] = append(groups[end], name)
 	}

@@ -28,7 +28,7 @@ func TestSilentBMCsShareALine(t *testing.T) {
 		require.ErrorContains(t, (&Runner{Output: form}).report(c, "enroll", []string{"n1", "n2", "n3"}, o), "3 of 3")
 		return out.String()
 	}
-	assert.Equal(t, "failed (BMC ...:623: no answer): n[1-2]\nfailed (BMC 10.1.7.3:623: wrong password): n3\n", report("table"))
+	assert.Equal(t, "n[1-2] failed: BMC ...:623: no answer\nn3 failed: BMC 10.1.7.3:623: wrong password\n", report("table"))
 	assert.Contains(t, report("json"), "BMC 10.1.7.1:623: no answer")
 }
 
@@ -42,4 +42,30 @@ func TestSlowNodesAreNamed(t *testing.T) {
 	line, err := bufio.NewReader(r).ReadString('\n')
 	require.NoError(t, err)
 	assert.Equal(t, "still waiting for 2 of 4 nodes: n[2-3]\n", line)
+}
+
+func TestAFailureBeginsWithNodesAndCause(t *testing.T) {
+	t.Parallel()
+	const text = `wanted provision state "active", found provision state "deploy failed" and power state "power on": ` +
+		`Failed to deploy node 5eed0000-0000-4000-8000-000000000015 in phase "deploy.write_image": the disk is full. Details: after `
+	report := func(form string) string {
+		o := newOutcomes()
+		o.add("n1", "", errors.New(text+"3 s"))
+		o.add("n2", "", errors.New(text+"4 s"))
+		o.add("n3", "power on", nil)
+		var out strings.Builder
+		c := &cobra.Command{}
+		c.SetOut(&out)
+		m := Runner{Output: form, Labels: map[string]string{"power on": "rebooted"}}
+		require.ErrorContains(t, m.report(c, "deploy", []string{"n1", "n2", "n3"}, o), "2 of 3")
+		return out.String()
+	}
+	assert.Equal(t, `rebooted: n3
+n[1-2] failed: the disk is full
+  state: deploy failed, power on (expected provision state "active")
+  step: deploy.write_image
+  details: after ... s
+`, report("table"))
+	assert.Contains(t, report("json"), strings.ReplaceAll(text, `"`, `\"`)+"4 s")
+	assert.Contains(t, report("json"), `"end": "power on"`)
 }

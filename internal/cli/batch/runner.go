@@ -36,6 +36,7 @@ type Runner struct {
 	Output  string                       // table, json or yaml
 	Steps   *Steps                       // shows the progress of awaited nodes; nil = the operation has no steps
 	Hint    func(failed []string) string // what to do about nodes that failed; nil = nothing is known
+	Labels  map[string]string            // the table's words for outcomes whose own name would mislead
 
 	outage
 	watch  bool // print each change of an awaited node
@@ -202,7 +203,7 @@ type nodeResult struct {
 // print writes the outcomes in the requested format. Machine-readable output keeps the order in which the nodes were named.
 func (m *Runner) print(c *cobra.Command, names []string, ends map[string][]string) error {
 	if m.Output == "table" {
-		printEnds(c, ends)
+		m.printEnds(c, ends)
 		return nil
 	}
 	of := make(map[string]nodeResult, len(names))
@@ -223,8 +224,8 @@ func (m *Runner) print(c *cobra.Command, names []string, ends map[string][]strin
 	return ui.Encode(c.OutOrStdout(), all, m.Output)
 }
 
-// printEnds prints one line per outcome with the nodes folded, failures last.
-func printEnds(c *cobra.Command, ends map[string][]string) {
+// printEnds prints one line per outcome with the nodes folded. Failures come last, with their details indented.
+func (m *Runner) printEnds(c *cobra.Command, ends map[string][]string) {
 	out, colour := c.OutOrStdout(), ui.PaletteFor(c.OutOrStdout())
 	var good, bad []string
 	for end := range ends {
@@ -237,10 +238,14 @@ func printEnds(c *cobra.Command, ends map[string][]string) {
 	slices.Sort(good)
 	slices.Sort(bad)
 	for _, end := range good {
-		fmt.Fprintf(out, "%s: %s\n", colour.Paint(ui.Green, ui.Plain(end)), ui.Plain(hostrange.Fold(ends[end])))
+		fmt.Fprintf(out, "%s: %s\n", colour.Paint(ui.Green, ui.Plain(cmp.Or(m.Labels[end], end))), ui.Plain(hostrange.Fold(ends[end])))
 	}
 	for _, end := range bad {
-		fmt.Fprintf(out, "%s (%s): %s\n", colour.Paint(ui.Red, "failed"), ui.Plain(strings.TrimPrefix(end, failure)), ui.Plain(hostrange.Fold(ends[end])))
+		cause, details := splitFailure(ui.Plain(strings.TrimPrefix(end, failure)))
+		fmt.Fprintf(out, "%s %s: %s\n", ui.Plain(hostrange.Fold(ends[end])), colour.Paint(ui.Red, "failed"), cause)
+		for _, line := range details {
+			fmt.Fprintf(out, "  %s\n", colour.Paint(ui.Dim, line))
+		}
 	}
 }
 

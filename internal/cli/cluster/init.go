@@ -70,6 +70,9 @@ func printNextSteps(w io.Writer, plan join.Plan, dir string) {
 	if len(plan.Hosts) == 2 {
 		fmt.Fprintln(w, "Two conductors have only one voter. It takes three to survive the loss of any one.")
 	}
+	if plan.Hosts[0].Loopback() {
+		fmt.Fprintln(w, "With loopback addresses this is a trial that runs in that folder, as your user. For the systemd service, use the host's real address.")
+	}
 	fmt.Fprint(w, "\nStart each conductor:\n")
 	for _, h := range plan.Hosts {
 		if h.Loopback() {

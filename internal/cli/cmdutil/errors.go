@@ -49,7 +49,7 @@ func Explain(err error, a *API) error {
 	case status == 401:
 		return Reword(err, strings.TrimSuffix(err.Error(), ".")+": "+howToSignIn())
 	case IsMissing(err):
-		return fmt.Errorf("%w: \"ferrite node list\" shows what there is", err)
+		return Reword(err, strings.TrimSuffix(apiText(err), ".")+`: "ferrite node list" lists the nodes`)
 	case errors.As(err, new(x509.UnknownAuthorityError)):
 		return fmt.Errorf("%w: name the authority's PEM file by --ca-file or FERRITE_API_CA", err)
 	case status == 400 && strings.Contains(err.Error(), "speaks https"):
@@ -64,6 +64,14 @@ func Explain(err error, a *API) error {
 		return fmt.Errorf("%w: is a conductor running there? --api and FERRITE_API say where it is, now %s", err, WithoutPassword(a.URL))
 	}
 	return err
+}
+
+// apiText is an error's text without the method, path and status of the request, which only repeat what the API says.
+func apiText(err error) string {
+	if e, ok := errors.AsType[*client.Error](err); ok && e.Text != "" {
+		return strings.Replace(err.Error(), e.Error(), e.Text, 1)
+	}
+	return err.Error()
 }
 
 // reworded is an error with a shorter text for the command line.

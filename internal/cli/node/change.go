@@ -51,6 +51,9 @@ The exit code is 1 if any node failed.` + batch.JobHelp,
 				return err
 			}
 			v := powerVerbs[verb]
+			if v.ask == node.Rebooting || v.ask == node.SoftRebooting {
+				m.Labels = map[string]string{string(v.want): "rebooted"}
+			}
 			m.OfferJob(api, client.JobRequest{Verb: "power", Target: string(v.ask)}, m.Awaited(string(v.want)))
 			return m.Run(c, "power "+verb, names, func(ctx context.Context, name string) (string, error) {
 				if err := m.Retry(ctx, v.ask == v.want, func() error { return api.SetPower(ctx, name, v.ask, 0) }); err != nil {

@@ -11,6 +11,7 @@ import (
 	"io"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -18,6 +19,7 @@ import (
 	"ferrite/client"
 	"ferrite/internal/cli/cmdutil"
 	"ferrite/internal/cli/ui"
+	"ferrite/node"
 )
 
 func newShow(a *cmdutil.API) *cobra.Command {
@@ -76,7 +78,18 @@ func printNode(out io.Writer, raw json.RawMessage, output string, all bool) erro
 		if !all && isEmpty(i.fields[f]) {
 			continue
 		}
-		w.Add(f, i.text(f))
+		switch text := i.text(f); {
+		case f == "maintenance_reason" && !isEmpty(i.fields[f]) && text == i.text("last_error"):
+			w.Add(f, "see last_error")
+		case f == "last_error":
+			cause, details, found := strings.Cut(text, node.DetailsMark)
+			w.Add(f, cause)
+			if found {
+				w.Add("", details)
+			}
+		default:
+			w.Add(f, text)
+		}
 	}
 	return w.Print(out)
 }

@@ -71,3 +71,11 @@ func TestDocumentsKeepTheirMeaningWithoutSteeringTheTerminal(t *testing.T) {
 		assertInert(t, table.String())
 	}
 }
+
+func TestAnErrorIsShownOnce(t *testing.T) {
+	const text = `"the disk is full. Details: after 3 s"`
+	var out bytes.Buffer
+	require.NoError(t, printNode(&out, []byte(`{"last_error": `+text+`, "maintenance_reason": `+text+`}`), "table", false))
+	assert.Regexp(t, `last_error +the disk is full *\n +after 3 s`, out.String())
+	assert.Regexp(t, `maintenance_reason +see last_error`, out.String())
+}
