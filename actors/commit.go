@@ -269,7 +269,7 @@ const longHeldUp = 5 * time.Second
 func (a *nodeActor) stepAgain(c actor.Context, p *pending) {
 	switch {
 	case p.c != nil && !p.stamp.Within(longHeldUp):
-		p.c.answer(nil, &node.Error{Op: p.c.msg.MsgName(), Node: a.uuid, Kind: node.Unavailable, Text: "the request was held up, and the node has changed meanwhile: look at the node, then try again"})
+		p.c.answer(nil, &node.Error{Op: p.c.msg.MsgName(), Node: a.uuid, Kind: node.Unavailable, Text: "the request was held up, and the node has changed meanwhile: check the node, then try again"})
 	case p.c != nil:
 		p.c.steps++
 		if p.c.steps > maySteps(p.c.msg) {

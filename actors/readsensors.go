@@ -48,7 +48,7 @@ func (f *Fleet) readSensors(ctx context.Context, n *node.Node, meta node.Meta, m
 	case r := <-result:
 		return r.Val, r.Err
 	case <-ctx.Done():
-		return nil, &node.Error{Op: m.MsgName(), Node: n.UUID, Kind: node.Unavailable, Text: "the BMC did not tell all in time: try again, or ask with a longer timeout"}
+		return nil, &node.Error{Op: m.MsgName(), Node: n.UUID, Kind: node.Unavailable, Text: "the BMC did not report everything in time: try again, or ask with a longer timeout"}
 	}
 }
 

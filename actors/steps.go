@@ -104,7 +104,7 @@ func (f *Fleet) followStep(n *node.Node, e node.Effect) (node.Done, bool) {
 		return node.Done{}, false
 	}
 	if d.Follower == nil {
-		return node.Done{Err: fmt.Sprintf("nobody can tell how step %s.%s gets on", e.Step.Interface, e.Step.Step), Unknown: true}, true
+		return node.Done{Err: fmt.Sprintf("no driver can report the progress of step %s.%s", e.Step.Interface, e.Step.Step), Unknown: true}, true
 	}
 	r, err := d.Follower.FollowStep(f.ctx, n, e.Step, e.Task)
 	if errors.Is(err, context.Canceled) {

@@ -44,7 +44,7 @@ type lines struct {
 func (l lines) Write(p []byte) (int, error) {
 	text := strings.TrimSpace(string(p))
 	if strings.Contains(text, "decrypt") || strings.Contains(text, "not encrypted") {
-		l.log.Warn("somebody with another cluster key, or of another cluster, tries to gossip with this conductor: give all the same --cluster-key-file; \"ferrite secrets status\" tells the fingerprint of the one in use", "keys_here", l.keys(), "memberlist", text)
+		l.log.Warn("somebody with another cluster key, or of another cluster, tries to gossip with this conductor: give all the same --cluster-key-file; \"ferrite secrets status\" shows the fingerprint of the one in use", "keys_here", l.keys(), "memberlist", text)
 	} else {
 		l.log.Debug("gossip", "text", text)
 	}

@@ -86,7 +86,7 @@ func (m *Membership) read() {
 	m.mu.Unlock()
 	for _, at := range from {
 		if _, err := m.list.Join([]string{at}); err != nil {
-			m.cfg.Logger.Debug("a member does not tell all of itself, it is asked again", "address", at, "error", err)
+			m.cfg.Logger.Debug("a member has sent incomplete metadata and is asked again", "address", at, "error", err)
 		}
 	}
 }

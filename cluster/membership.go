@@ -171,7 +171,7 @@ func (m *Membership) Update(change func(*Member)) error {
 		return err
 	}
 	if err := m.list.UpdateNode(time.Second); err != nil {
-		m.cfg.Logger.Debug("the gossip is slow to carry what this member says of itself, it goes on trying", "error", err) // the update spreads anyway
+		m.cfg.Logger.Debug("gossip is slow to spread this member's metadata; retrying", "error", err) // the update spreads anyway
 	}
 	return nil
 }
@@ -233,7 +233,7 @@ func (m *Membership) saw(n *memberlist.Node, there bool) {
 	if there {
 		var err error
 		if x, err = decode(n.Meta, n.Name); err != nil {
-			m.cfg.Logger.Warn("a member says nothing that this version understands, it is left out", "member", n.Name, "address", n.Address(), "err", err)
+			m.cfg.Logger.Warn("a member is ignored, because this version cannot read its metadata", "member", n.Name, "address", n.Address(), "err", err)
 			there = false
 		}
 		x.Gossip = n.Address()

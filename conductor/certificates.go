@@ -43,7 +43,7 @@ func (c *Conductor) renewRoutes(ctx context.Context) error {
 			continue
 		}
 		if err := c.nats.SetTLS(now); err != nil {
-			c.log.Warn("the NATS servers of the conductors go on with the certificate of before", "error", err)
+			c.log.Warn("the NATS servers of the conductors keep using the previous certificate", "error", err)
 		}
 		last = now
 	}
@@ -53,7 +53,7 @@ func (c *Conductor) renewRoutes(ctx context.Context) error {
 // certificateMetrics exports certificate expiry.
 func (c *Conductor) certificateMetrics(s scrape) {
 	for _, e := range c.expiries() {
-		s.add("conductor_certificate_days_left", "Days until a certificate of this conductor ends, below 0 once it has; by the setting that names its file.",
+		s.add("conductor_certificate_days_left", "Days until a certificate of this conductor expires, below 0 once it has; by the setting that names its file.",
 			time.Until(e.At).Hours()/24, prometheus.Labels{"setting": e.Setting})
 	}
 }

@@ -239,7 +239,7 @@ func TestOwnersAndEvict(t *testing.T) {
 func TestLoneOverview(t *testing.T) {
 	c := start(t, settings(t))
 	s := overviewOf(t, c)
-	if roles(s) != "c1 alive voter" || s.Survives != 0 || s.Members[0].API != c.APIURL() || s.Advice != "one conductor alone: while it is away nothing is done" {
+	if roles(s) != "c1 alive voter" || s.Survives != 0 || s.Members[0].API != c.APIURL() || s.Advice != "one conductor alone: nothing is managed while it is down" {
 		t.Errorf("%+v", s)
 	}
 	for _, q := range [][2]string{{"PUT", "/v1/x/cluster/self"}, {"DELETE", "/v1/x/cluster/members/c1"}} {

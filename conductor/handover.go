@@ -44,7 +44,7 @@ func (c *Conductor) handOver(ctx context.Context) {
 			break
 		}
 		if c.cfg.DrainTimeout > 0 && time.Since(began) > c.cfg.DrainTimeout/2 {
-			c.log.Warn("operations still run: they go on where their nodes go next", "nodes", c.fleet.Len())
+			c.log.Warn("operations still run: they continue on the conductors that take their nodes", "nodes", c.fleet.Len())
 			break
 		}
 	}

@@ -39,7 +39,9 @@ func TestAManualNodeSaysThatNothingWasSwitchedOrErased(t *testing.T) {
 		require.Contains(t, text, step.history)
 	}
 	require.Equal(t, 2, strings.Count(text, "Disks were not erased"))
-	testwait.Until(t, "the log says so", func() bool { return log.count("Nothing was ") == 3 && log.count("switch the machine by hand") > 0 })
+	testwait.Until(t, "the log says so", func() bool {
+		return log.count("Nothing was written")+log.count("Disks were not erased") == 3 && log.count("switch the machine by hand") > 0
+	})
 
 	_, text = ask(t, c, "GET", "/v1/nodes/m/validate", "")
 	require.Contains(t, text, `"power":{"result":true,"reason":"Warning: `)

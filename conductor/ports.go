@@ -60,7 +60,7 @@ func (c Config) vacant() error {
 		}
 		switch who := doctor.HolderOf(d.network, d.address); {
 		case !errors.Is(err, syscall.EADDRINUSE):
-			err = fmt.Errorf("%s %s: %w: wanted an address of this machine, and a port that this user may take", d.setting, d.address, err)
+			err = fmt.Errorf("%s %s: %w: wanted an address of this machine, and a port that this user may bind", d.setting, d.address, err)
 		case who.PID == os.Getpid():
 			err = fmt.Errorf("%s %s: %w: it is that of %s, too; choose another one", d.setting, d.address, err, cmp.Or(ours[d.network+d.address], "another part of this process"))
 		default:

@@ -136,9 +136,9 @@ func TestRotateThreeConductors(t *testing.T) {
 	if code, text := ask(t, cs[2], "POST", "/v1/x/secrets/rotate", ""); code != 202 {
 		t.Fatalf("%d %s", code, text)
 	}
-	testwait.Until(t, "all is sealed anew", func() bool { return keyStatus(t, cs[0]).Old != "" })
+	testwait.Until(t, "all is re-encrypted", func() bool { return keyStatus(t, cs[0]).Old != "" })
 	if s := keyStatus(t, cs[0]); s.Key != fingerOf(t, fresh) || s.Rotating != "" || s.Old != fingerOf(t, old) || s.Left != 0 || s.Resealed == 0 || !strings.Contains(s.Advice, "ferrite secrets drop") {
-		t.Errorf("when all is sealed anew: %+v", s)
+		t.Errorf("when all is re-encrypted: %+v", s)
 	}
 	keyFile(t, cfgs[0].KeyFile, fresh) // too early: it is still needed
 	if err := cs[0].Reload(cs[0].cfg); err == nil || !strings.Contains(err.Error(), "put it back") {

@@ -34,10 +34,10 @@ func TestWhoDeploysOrCleansIsToldThatTheDiskIsUntouched(t *testing.T) {
 		}
 		reaches(step.state)
 		_, past := ask(t, c, "GET", "/v1/nodes/m0/history", "")
-		if n := strings.Count(past, "Nothing was "); n != i+1 || !strings.Contains(past, step.text) {
+		if n := strings.Count(past, written) + strings.Count(past, wiped); n != i+1 || !strings.Contains(past, step.text) {
 			t.Errorf("after %s the history is %s", step.verb, past)
 		}
-		testwait.Until(t, "the log reports "+step.verb, func() bool { return told.count("Nothing was ") == i+1 && told.has("INFO", step.text, "m0") })
+		testwait.Until(t, "the log reports "+step.verb, func() bool { return told.count(written)+told.count(wiped) == i+1 && told.has("INFO", step.text, "m0") })
 	}
 	if _, text := ask(t, c, "GET", "/v1/nodes/m0/validate", ""); !strings.Contains(text, `"deploy":{"result":true,"reason":"Warning: nothing is written to the disk`) {
 		t.Errorf("validate says %s", text)

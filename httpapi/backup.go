@@ -50,7 +50,7 @@ func writeBackup(r *request) error {
 			err = w.Flush()
 		}
 		if err != nil {
-			s.cfg.Logger.Warn("a backup did not come to its end", "request_id", id, "remote", remote, "error", err)
+			s.cfg.Logger.Warn("a backup did not finish", "request_id", id, "remote", remote, "error", err)
 			return
 		}
 		s.cfg.Logger.Info("backup written", "revision", rev, "request_id", id, "remote", remote)

@@ -143,7 +143,7 @@ func TestHostileRequestsAreRefusedInIronicsForm(t *testing.T) {
 		"deep":                        {post(strings.Repeat("[", 100000)), 400, "nested too deeply", false},
 		"many values":                 {post("[" + many + "[]]"), 400, "values", false},
 		"huge number":                 {post(`{"driver":"ipmi","extra":{"a":[1e400]}}`), 400, "out of range", false},
-		"two values":                  {post(`{"driver":"ipmi"}{}`), 400, "more behind", false},
+		"two values":                  {post(`{"driver":"ipmi"}{}`), 400, "more after", false},
 		"truncated":                   {post(`{"driver":"ipm`), 400, "Malformed JSON", false},
 		"many operations":             {"PATCH /v1/nodes/rack7-u12 HTTP/1.1\r\nHost: h\r\n" + fmt.Sprintf("Content-Length: %d\r\n\r\n[%s]", len(ops)+2, ops), 400, "at most 500", false},
 		"traversal":                   {"GET /v1/nodes/../../../etc/passwd HTTP/1.1\r\nHost: h\r\n\r\n", 404, "", false},

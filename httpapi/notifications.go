@@ -144,7 +144,7 @@ func keptFrom(source Notifications, rev node.Rev, index int, newest node.Rev) er
 	if len(first) == 0 {
 		text := "Notifications from revision " + from + " on are not kept: the outbox is empty; the log is at revision " + strconv.FormatUint(uint64(newest), 10) + "."
 		if source.Level() == "" {
-			text += " Nothing is told while notification_level is none."
+			text += " No notifications are sent while notification_level is none."
 		}
 		return &wire.Refusal{Status: http.StatusGone, Text: text}
 	}

@@ -126,7 +126,7 @@ func releaseNode(r *request) error {
 		return err
 	}
 	if !said["force"] {
-		return invalid("Releasing node %s by force would end %s. Nothing says what the machine does then. It was not released: say force (--force) to do so.", n.UUID, h)
+		return invalid("Releasing node %s by force would end %s. Nothing says what the machine does then. It was not released: set force (--force) to confirm.", n.UUID, h)
 	}
 	r.tell("action", "release", "op", h.Operation, "verb", h.Verb, "phase", h.Phase, "target", h.Target, "owner", h.Owner, "quarantined", h.Quarantined, "guard", h.Guard)
 	if _, err := r.do(n.UUID, node.Release{Op: h.Operation, Guard: said["guard"]}); err != nil {

@@ -21,7 +21,7 @@ func (s *step) startAbort(op string, _ SetProvision) error {
 		if p.Till.IsZero() {
 			p.Till = s.env.Now.Add(abortTimeout)
 		}
-		s.history(from.flow().history, fmt.Sprintf("%s ends after step %s.%s, which must not be broken off, by request of %s.", from.flow().title, p.underWay().Interface, p.underWay().Step, by(s.env.Meta.By)), false)
+		s.history(from.flow().history, fmt.Sprintf("%s ends after step %s.%s, which must not be interrupted, by request of %s.", from.flow().title, p.underWay().Interface, p.underWay().Step, by(s.env.Meta.By)), false)
 		return nil
 	}
 	if from == ServiceFailed {

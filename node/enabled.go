@@ -82,5 +82,5 @@ func opens(from State, event string) string {
 // forsaken ends an operation whose owner is gone and that no conductor may resume.
 func (s *step) forsaken(why error) (Decision, error) {
 	i := s.n.Intent
-	return s.endedBy("takeover", fmt.Sprintf("operation %q (phase %q) of conductor %s is not gone on with, and how far it came is unknown: %s", i.Verb, i.Phase, i.Owner.Name, why))
+	return s.endedBy("takeover", fmt.Sprintf("operation %q (phase %q) of conductor %s is not continued, and its progress is unknown: %s", i.Verb, i.Phase, i.Owner.Name, why))
 }

@@ -151,7 +151,7 @@ func (s *step) askAbout(st StepSpec, why string) (Decision, error) {
 	if err := s.halt(WaitPerson); err != nil {
 		return Decision{}, err
 	}
-	s.fail(s.n.ProvisionState.flow().history, "Nobody can tell whether step %s.%s has ended: %s. Look at the machine; then unhold the node, which runs the step again, or abort.", st.Interface, st.Step, why)
+	s.fail(s.n.ProvisionState.flow().history, "It is unknown whether step %s.%s has ended: %s. Check the machine; then unhold the node, which runs the step again, or abort.", st.Interface, st.Step, why)
 	return s.commit()
 }
 

@@ -98,17 +98,17 @@ func (s *step) lastSign(p *Intent) string {
 	}
 	switch {
 	case p.Waits == WaitTask && !p.inBand():
-		return "the task has not ended after " + since(p.Phased) + ": look at the BMC's jobs"
+		return "the task has not ended after " + since(p.Phased) + ": check the BMC's jobs"
 	case s.n.Inspects() && info[agentURL] != nil:
 		return "the agent runs, but no inventory was accepted: check ipa-inspection-callback-url in its kernel parameters, and the conductors' logs"
 	case info[agentURL] != nil:
-		return fmt.Sprintf("no heartbeat for %s from the agent at %s: look at the machine's console", since(beat), info[agentURL])
+		return fmt.Sprintf("no heartbeat for %s from the agent at %s: check the machine's console", since(beat), info[agentURL])
 	case p.Waits == WaitTime:
 		return `no agent runs, so no heartbeat can end the step: give it "seconds"`
 	case p.Media:
 		return "no sign of life " + since(p.Phased) + " after power on with a virtual CD: check that the BMC reaches the ISO image, and the machine the API"
 	case info[agentToken] != nil && info["agent_secret_token_pregenerated"] != true:
-		return "the agent has looked its node up, but sent no heartbeat: look at its log on the machine's console"
+		return "the agent has looked its node up, but sent no heartbeat: check its log on the machine's console"
 	case p.Seen.Stage >= BootRamdisk:
 		return fmt.Sprintf("no %s %s after the ramdisk was fetched by %s: check route and TLS to the API, and the ramdisk's URL", next, since(p.Seen.At), p.Seen.From)
 	case p.Seen.Failure != "":

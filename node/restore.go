@@ -36,7 +36,7 @@ func (s *step) distrust(how string) (Decision, error) {
 	if what := n.SideOperation(); what != "" {
 		s.dropOperation(how, what)
 	}
-	const advice = "It may have ended since, and the machine may be in use now. Look at the machine before you"
+	const advice = "It may have ended since, and the machine may be in use now. Check the machine before you"
 	switch state, f := n.ProvisionState, fsm[n.ProvisionState]; {
 	case f.Hold:
 		s.fail(state.flow().history, "The node was %s in state %q, and stays held. %s unhold or abort it.", how, state, advice)

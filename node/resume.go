@@ -66,7 +66,7 @@ func (s *step) resume() (Decision, error) {
 	if from.Incarnation != s.env.Self.Incarnation && Commands(e) {
 		e.Hold = s.env.Policy.Valid + s.env.Policy.Valid/10 // S11
 	}
-	s.history("takeover", fmt.Sprintf("operation %q, phase %q, of conductor %s goes on here after a takeover or restart", i.Verb, i.Phase, from.Name), false)
+	s.history("takeover", fmt.Sprintf("operation %q, phase %q, of conductor %s continues here after a takeover or restart", i.Verb, i.Phase, from.Name), false)
 	s.next(e)
 	return s.commit()
 }
@@ -92,7 +92,7 @@ func (s *step) effectAgain() (Effect, error) {
 // unknownOutcome closes an operation whose effect may have happened and must not happen twice.
 func (s *step) unknownOutcome(from Owner) (Decision, error) {
 	i := s.n.Intent
-	text := fmt.Sprintf("outcome unknown: owner %s lost while %q was under way (phase %q); it is not sent again. Look at the machine, then ask anew.", from.Name, i.Verb, i.Phase)
+	text := fmt.Sprintf("outcome unknown: owner %s lost while %q was under way (phase %q); it is not sent again. Check the machine, then repeat the request.", from.Name, i.Verb, i.Phase)
 	if i.IsPowerAction() {
 		s.powerChanged(Done{}) // it may have been sent
 		s.powerFailed(i.Target, fmt.Sprintf("Failed to change power state to '%s' by '%s': %s", i.Target.Final(), i.Target, text))

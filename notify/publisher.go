@@ -81,7 +81,7 @@ func New(cfg Config) *Publisher {
 	}
 	p.reading = outage{what: "notifications cannot be read from the log", over: "notifications can be read from the log again"}
 	p.sending = outage{what: "notifications wait: NATS does not take them", over: "NATS takes notifications again"}
-	p.saving = outage{what: "the place of notifications cannot be saved: some will come twice", over: "the place of notifications is saved again"}
+	p.saving = outage{what: "the position of the notification publisher cannot be saved: some will come twice", over: "the position of the notification publisher is saved again"}
 	return p
 }
 

@@ -40,7 +40,7 @@ const ownEvents = "ferrite."
 const heardBuffer = 64 << 10
 
 // errNoLine reports a connection that closed without an error.
-var errNoLine = errors.New("the line to NATS is gone")
+var errNoLine = errors.New("the connection to NATS is lost")
 
 // Subscribe calls fn for every notification on a subject (wildcards allowed) of the NATS at url, one after another, until ctx ends
 // (then it returns nil) or fn returns an error (then it returns that). An unreachable NATS is an error at the start; later,
@@ -96,7 +96,7 @@ func Subscribe(ctx context.Context, url, subject string, line func(error), fn fu
 		case <-ctx.Done():
 			return nil
 		case err := <-l.over:
-			return fmt.Errorf("the NATS server at %s wants this subscriber no more: %w", shown(url), err)
+			return fmt.Errorf("the NATS server at %s has disconnected this subscriber: %w", shown(url), err)
 		case err := <-l.news:
 			l.tell(ctx, conn, err, line)
 		case m := <-ch:

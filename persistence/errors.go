@@ -35,6 +35,6 @@ var (
 	ErrTooBig      = errors.New("the change is too large for the log")
 	ErrOldFormats  = errors.New("large values cannot be stored before every conductor runs a version that knows them")
 	ErrLargeGone   = errors.New("the large value is no longer stored")
-	ErrCompacted   = errors.New("the log no longer reaches back that far: read everything and watch anew")
+	ErrCompacted   = errors.New("the log no longer reaches back that far: read everything and start a new watch")
 	ErrClosed      = errors.New("the store is closed")
 )

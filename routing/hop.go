@@ -117,7 +117,7 @@ func (h *Hop) call(ctx context.Context, to cluster.Member, q command.Request) (v
 	case errors.Is(err, cluster.ErrLost) && reads && ctx.Err() == nil:
 		return nil, nil, true
 	case errors.Is(err, cluster.ErrTooLarge):
-		return nil, &node.Error{Op: q.Msg.MsgName(), Node: q.Node, Kind: node.Invalid, Text: err.Error() + "; conductor " + to.Name + " looks after the node, ask it itself"}, false
+		return nil, &node.Error{Op: q.Msg.MsgName(), Node: q.Node, Kind: node.Invalid, Text: err.Error() + "; conductor " + to.Name + " manages the node: send the request there"}, false
 	case errors.Is(err, cluster.ErrBusy):
 		return nil, h.unavailable(q.Msg, q.Node, "conductor "+to.Name+" has too many requests under way: nothing was done, try again"), false
 	case err != nil:
@@ -157,7 +157,7 @@ func (h *Hop) Serve(ctx context.Context, body []byte) []byte {
 	r := h.answer(ctx, body)
 	b, err := command.EncodeReply(r)
 	if err == nil && len(b) > cluster.MostBody {
-		err = fmt.Errorf("the answer has %d MB, and at most %d go from one conductor to another: conductor %s looks after the node, ask it itself", len(b)>>20, cluster.MostBody>>20, h.Place.self)
+		err = fmt.Errorf("the answer has %d MB, and at most %d go from one conductor to another: conductor %s manages the node: send the request there", len(b)>>20, cluster.MostBody>>20, h.Place.self)
 	}
 	if err != nil {
 		b, _ = command.EncodeReply(command.Reply{Err: &node.Error{Kind: node.Internal, Text: err.Error()}})

@@ -90,7 +90,7 @@ func (s *Collector) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
 	}
 	writeHealth(out, nodes)
 	for _, metric := range slices.Sorted(maps.Keys(byMetric)) {
-		head(metric, "Sensors of machines as their BMCs tell, under the name that ironic-prometheus-exporter gives them.")
+		head(metric, "Sensors of machines as their BMCs report them, under the name that ironic-prometheus-exporter gives them.")
 		lines := byMetric[metric]
 		slices.SortStableFunc(lines, func(a, b line) int {
 			if a.of != b.of {

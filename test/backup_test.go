@@ -254,7 +254,7 @@ func TestSecretsStaySealed(t *testing.T) { // L3
 	if err != nil {
 		t.Fatal(err)
 	}
-	must(t, "nothing is sealed with", "secrets", "rotate", "--api-url", s.api)
+	must(t, "nothing is encrypted with", "secrets", "rotate", "--api-url", s.api)
 	now, err := os.ReadFile(key)
 	if err != nil || bytes.Equal(now, old) {
 		t.Fatalf("the key file was not replaced: %v", err)
@@ -276,7 +276,7 @@ func TestSecretsStaySealed(t *testing.T) { // L3
 	if out, code := command(t, "serve", "--data-dir", s.dir, "--name", "c1", "--api-listen", "127.0.0.1:0", "--cluster-key-file", kept[0]); code != 1 || !strings.Contains(out, "wanted the key with fingerprint") {
 		t.Errorf("serve with the old key: exit code %d:\n%s", code, out)
 	}
-	must(t, "all opened with the key given", "verify", s.dir, "--cluster-key-file", mine)
+	must(t, "all decrypted with the given key", "verify", s.dir, "--cluster-key-file", mine)
 	s.start()
 	s.power("good", "power on")
 	s.await("good", power("power on"))
@@ -310,7 +310,7 @@ func TestRotationSurvivesKill(t *testing.T) { // L3
 		}
 	}
 	s.p.kill()
-	out := must(t, "50 secrets, all opened with the key given", "verify", s.dir, "--cluster-key-file", key)
+	out := must(t, "50 secrets, all decrypted with the given key", "verify", s.dir, "--cluster-key-file", key)
 	if !strings.Contains(out, "50 nodes") {
 		t.Errorf("verify says: %s", out)
 	}

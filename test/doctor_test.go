@@ -121,7 +121,7 @@ func TestDoctor(t *testing.T) {
 		t.Fatalf("exit code %d", code)
 	}
 	all, _ = s.examined("--no-probe")
-	want(t, all, map[string]string{"conductor: ready": "warn no conductor runs", "ports: api_listen": "ok free", "NATS: server": "ok inside of the conductor"})
+	want(t, all, map[string]string{"conductor: ready": "warn no conductor runs", "ports: api_listen": "ok free", "NATS: server": "ok inside the conductor"})
 	if _, ok := all["data folder: fsync"]; ok {
 		t.Error("the disk was timed with --no-probe")
 	}
@@ -130,7 +130,7 @@ func TestDoctor(t *testing.T) {
 	defer other.Close()
 	s.api = other.URL
 	all, code := s.examined()
-	want(t, all, map[string]string{"conductor: ready": "fail it is no conductor", "ports: api_listen": "fail held by"})
+	want(t, all, map[string]string{"conductor: ready": "fail it is not a conductor", "ports: api_listen": "fail held by"})
 	if code != 1 {
 		t.Errorf("exit code %d, wanted 1", code)
 	}

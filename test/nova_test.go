@@ -335,7 +335,7 @@ func TestDeadNovaHarmsNothing(t *testing.T) {
 	if got := o.tags(0); slices.Contains(got, "POWER_ON") {
 		t.Errorf("Nova heard %v", got)
 	}
-	if n := strings.Count(s.p.out.String(), "Nova was not told of a power update"); n != 3 {
+	if n := strings.Count(s.p.out.String(), "Nova was not notified of a power update"); n != 3 {
 		t.Errorf("%d lines of what Nova missed, wanted 3", n)
 	}
 	if n := strings.Count(s.p.out.String(), "Nova refused a power update"); n != 1 {

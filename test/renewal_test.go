@@ -202,7 +202,7 @@ func TestACertificateThatIsNoGoodIsNotTaken(t *testing.T) {
 		}
 		_ = c.Close()
 		found, _ := s.examined(s.args...)
-		want(t, found, map[string]string{"files: tls_cert": "warn shows one good until"})
+		want(t, found, map[string]string{"files: tls_cert": "warn shows one valid until"})
 		if f := found["files: tls_cert"]; !strings.Contains(f.Found, "c1.pem holds another one") {
 			t.Errorf("doctor: %+v", f)
 		}

@@ -164,7 +164,7 @@ func TestSupportBundle(t *testing.T) { // L3
 	if info, err := os.Stat(bundle); err != nil || info.Mode() != fs.FileMode(0o600) {
 		t.Errorf("the bundle: %v %v", info, err)
 	}
-	if p := runAs(t, binary, env, args...); p.exit() != 1 || !strings.Contains(p.out.String(), "is there already") {
+	if p := runAs(t, binary, env, args...); p.exit() != 1 || !strings.Contains(p.out.String(), "already exists") {
 		t.Errorf("a bundle was replaced without --force:\n%s", p.out)
 	}
 

@@ -14,7 +14,7 @@ import (
 )
 
 // errMalformed marks answers that no BMC should give.
-var errMalformed = errors.New("the BMC told nonsense of its sensors")
+var errMalformed = errors.New("the BMC sent invalid sensor data")
 
 // answerSizes has the least number of bytes that each command's answer must have. Where BMCs leave out trailing fields that go-ipmi
 // insists on, padTo is the length that it wants (docs/adr/0007).

@@ -40,7 +40,7 @@ func (d driver) ResetBMC(ctx context.Context, n *node.Node, cold bool, p bmc.Per
 // Identify is Chassis Identify (IPMI v2.0, section 28.5). Keeping the light on indefinitely is new in v2.0.
 func (d driver) Identify(ctx context.Context, n *node.Node, span time.Duration, p bmc.Permit) error {
 	if span > longestLight {
-		return invalid(n, "The identify light can be on for %d seconds at most, or for good: found %s.", int(longestLight.Seconds()), span)
+		return invalid(n, "The identify light can be on for %d seconds at most, or indefinitely: found %s.", int(longestLight.Seconds()), span)
 	}
 	seconds := byte((span + time.Second - 1) / time.Second) // rounded up: a part of a second is not "off"
 	req := encode(shortened{&chassis.ChassisIdentifyRequest{IdentifyInterval: seconds}})

@@ -29,7 +29,7 @@ var quirkNames = map[string]struct {
 	"password16":             {rmcp.QuirkShort, "only the first 16 bytes of the password count"},
 	"suite3":                 {rmcp.QuirkSuite3, "cipher suite 17 is not offered"},
 	"noprobe":                {rmcp.QuirkNoProbe, "questions outside of a session are not answered: a session is tried instead"},
-	"discretereading":        {rmcp.QuirkMixed, "sensors that tell states have a number too, where their record names a unit"},
+	"discretereading":        {rmcp.QuirkMixed, "sensors that report states have a number too, where their record names a unit"},
 	"ignorescanningdisabled": {rmcp.QuirkAwake, "sensors are said to be switched off, and are not"},
 	"assumebmcowner":         {rmcp.QuirkOwned, "sensors are said to be behind another controller, and are the BMC's own"},
 	"sol_plain_flags":        {rmcp.QuirkSOLPlainFlags, "the console is activated with flags 0x08; its packets stay encrypted"},

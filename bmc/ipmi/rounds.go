@@ -131,7 +131,7 @@ func (s *Shortfalls) Tell(log *slog.Logger, r Rounds) {
 		}
 		log.Warn("nodes cannot be read every sync_power_state_interval, a rate allows less", "setting", x.setting, "of", cmp.Or(x.subnet, "all nodes of this conductor"),
 			"nodes", x.nodes, "interval", r.interval.String(), "needed_per_s", tenths(float64(x.nodes)/r.interval.Seconds()), "allowed_per_s", tenths(x.allowed),
-			"share", fmt.Sprintf("1/%d", r.Share), "read_every", x.takes.Round(100*time.Millisecond).String(), "hint", "make the interval longer, or the rate higher if BMCs and switches bear it")
+			"share", fmt.Sprintf("1/%d", r.Share), "read_every", x.takes.Round(100*time.Millisecond).String(), "hint", "make the interval longer, or the rate higher if BMCs and switches can handle it")
 	}
 	if len(over) > ratesMost {
 		over = append(over[:ratesMost], "...")

@@ -289,7 +289,7 @@ func TestNonsenseRecords(t *testing.T) {
 	if err != nil || len(got.All) != 2 || got.All[1].Value != 43 {
 		t.Errorf("read %+v, %v: wanted the two good ones", got.All, err)
 	}
-	missing(t, got.Missing, "record 0003h: the BMC told nonsense|record 0002h has 5 bytes|record 0004h has 8 bytes")
+	missing(t, got.Missing, "record 0003h: the BMC sent invalid|record 0002h has 5 bytes|record 0004h has 8 bytes")
 	if got, err = e.Driver().Sensors.Sensors(t.Context(), at(f.Addr(1))); err != nil || len(got.All) != len(sim.StandardSensors()) {
 		t.Errorf("the neighbour has %d sensors, %v", len(got.All), err)
 	}

@@ -47,8 +47,8 @@ func TestOneBadRecordIsOneMissingLine(t *testing.T) {
 		{"one says that it is longer than it is", func(s *scripted) { s.records[2][4] += 5 }, "S0 S1 S2 S3 S4", ""},
 		{"the same, and no byte behind its end may be asked for", func(s *scripted) { s.records[2][4] += 5; s.strict = true }, "S0 S1 S2 S3 S4", ""},
 		{"one says that it has 205 bytes more", func(s *scripted) { s.records[2][4] = 255 }, "S0 S1 S2 S3 S4", ""},
-		{"one is cut short", func(s *scripted) { s.records[2] = s.records[2][:20] }, "S0 S1 S3 S4", "record 0002h: the BMC told nonsense"},
-		{"one has no beginning", func(s *scripted) { s.records[2] = s.records[2][:3] }, "S0 S1 S3 S4", "record 0002h: the BMC told nonsense"},
+		{"one is cut short", func(s *scripted) { s.records[2] = s.records[2][:20] }, "S0 S1 S3 S4", "record 0002h: the BMC sent invalid"},
+		{"one has no beginning", func(s *scripted) { s.records[2] = s.records[2][:3] }, "S0 S1 S3 S4", "record 0002h: the BMC sent invalid"},
 	} {
 		t.Run(x.name, func(t *testing.T) {
 			s := newScripted(numbered(5)...)
@@ -174,8 +174,8 @@ func TestOneBadEventIsOneMissingLine(t *testing.T) {
 		}, "01234", "", nil},
 		{"one names itself", names(2, 2), "01234", "", nil},
 		{"the last one names one that is not there", names(4, 9), "01234", "", nil},
-		{"one is shorter", instead(2, []byte{3, 0, 2, 0, 2, 1, 2, 3}, nil), "0134", "event 0002h: the BMC told nonsense", nil},
-		{"one has no byte", instead(2, nil, nil), "0134", "event 0002h: the BMC told nonsense", nil},
+		{"one is shorter", instead(2, []byte{3, 0, 2, 0, 2, 1, 2, 3}, nil), "0134", "event 0002h: the BMC sent invalid", nil},
+		{"one has no byte", instead(2, nil, nil), "0134", "event 0002h: the BMC sent invalid", nil},
 		{"one is longer", instead(2, append([]byte{3, 0, 2, 0, 2}, make([]byte, 20)...), nil), "01234", "", nil},
 		{"one is not there", instead(2, nil, rmcp.CodeError(0xcb)), "0134", "event 0002h: requested data not present (0xcb)", nil},
 		{"one is always busy", instead(4, nil, rmcp.CodeError(0xc0)), "0123", "event 0004h: node busy (0xc0)", nil},

@@ -63,5 +63,5 @@ func TestUnknownAuthorityIsExplained(t *testing.T) {
 	defer s.Close()
 	t.Setenv("FERRITE_API", s.URL)
 	t.Setenv("FERRITE_API_CA", "")
-	wantLine(t, "node list", 1, "name the authority's PEM file by --ca-file or FERRITE_API_CA")
+	wantLine(t, "node list", 1, "name the authority's PEM file with --ca-file or FERRITE_API_CA")
 }

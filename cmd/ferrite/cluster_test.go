@@ -128,7 +128,7 @@ func TestClusterCommands(t *testing.T) {
 	wantLine(t, "cluster members", 0, "Name  State  Role    Nodes  Lag  Version  Group  API\nc1    alive  leader      3  0    0.1.0           http://127.0.0.1:", "c3    gone   voter       3  ?", "Survives the loss of any 1 of the voters.\nWarning: it is only a test.\n")
 	wantLine(t, "cluster members -o json", 0, `"advice": "survives`)
 	wantLine(t, "cluster members -o yaml", 0, "advice: survives")
-	wantLine(t, "cluster owners", 0, "c1         True       1              0           0", "1 node: 0 written last by the conductor that has them", "2 nodes that nobody looks after")
+	wantLine(t, "cluster owners", 0, "c1         True       1              0           0", "1 node: 0 written last by the conductor that has them", "2 nodes that no conductor manages")
 	wantLine(t, "cluster owners n1", 0, "Conductor      c2", "c3, incarnation ab, epoch 4; that process has ended", "set power power on, phase on, on c3")
 	wantLine(t, "cluster owners n2", 1, "404")
 	wantLine(t, "cluster drain c2", 0, "c2 has no node any more, after")
@@ -137,13 +137,13 @@ func TestClusterCommands(t *testing.T) {
 	wantLine(t, "cluster drain c9", 1, `no conductor is named "c9": there are c1, c2, c3`)
 	wantLine(t, "cluster drain c3", 1, "conductor c3 is gone, the others have its nodes already")
 	wantLine(t, "cluster evict c2", 1, "conductor c2 is cordoned: only one that is gone is evicted")
-	wantLine(t, "cluster evict c3", 2, "say --yes")
+	wantLine(t, "cluster evict c3", 2, "add --yes")
 	wantLine(t, "cluster evict c3 --yes", 0, "c3 is evicted. The cluster survives")
 	wantLine(t, "cluster evict c8 --yes", 0, "c8 is evicted. The cluster survives") // on the list of conductors only
 	wantLine(t, "cluster evict c7 --yes", 1, `no conductor is named "c7": there are c1, c2, c3`)
 	wantLine(t, "cluster evict c9 --yes", 1, `no conductor is named "c9": there are c1, c2, c3`)
 	f.stuck = true
-	wantLine(t, "cluster drain c1 --timeout 300ms", 1, "c1 still has 3 nodes after 300ms", "the drain goes on")
+	wantLine(t, "cluster drain c1 --timeout 300ms", 1, "c1 still has 3 nodes after 300ms", "the drain continues")
 	wantLine(t, "cluster drain c1 --no-wait", 0, "c1 drains")
 	f.members[1].API = all[0].url // the same address for two
 	wantLine(t, "cluster drain c2", 1, "This is conductor c1, not c2", "leads to another one from here")

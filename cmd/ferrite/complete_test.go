@@ -74,7 +74,7 @@ func TestNamesWithOtherZeros(t *testing.T) {
 	fewNodes(t)
 	for names, want := range map[string]string{
 		"r01n[1-3]": "power on failed for 3 of 3 nodes, since there is no r01n[1-3]: there is r01n01",
-		"r99n99":    `power on failed for 1 of 1 nodes, since there is no r99n99: "ferrite node list --fold" shows what there is`,
+		"r99n99":    `power on failed for 1 of 1 nodes, since there is no r99n99: "ferrite node list --fold" lists the nodes`,
 	} {
 		if code, _, errOut := ferrite("node", "power", "on", names); code != exitFailed || !strings.Contains(errOut, want) {
 			t.Errorf("%s: %d %s, wanted %s", names, code, errOut, want)
@@ -89,7 +89,7 @@ func TestWhyNodesFailed(t *testing.T) {
 		text   string
 	}{
 		"Node r01n01 could not be found.":                           {http.StatusNotFound, "1 of 1 nodes, since there is no r01n01: "},
-		"No valid host was found. Reason: No conductor service ...": {http.StatusNotFound, "1 of 1 nodes: \"ferrite node show r01n01\" tells more of the first\n"},
+		"No valid host was found. Reason: No conductor service ...": {http.StatusNotFound, "1 of 1 nodes: \"ferrite node show r01n01\" has the details\n"},
 		"Conductor c1 waits for c2 and c3.":                         {http.StatusServiceUnavailable, "1 of 1 nodes\n"},
 	} {
 		s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -112,7 +112,7 @@ func TestANodeThatNobodyServesIsThere(t *testing.T) {
 	}))
 	defer s.Close()
 	for _, verb := range []string{"sensors", "events"} {
-		if code, _, errOut := ferrite("node", verb, "m2", "--api", s.URL); code != exitFailed || !strings.Contains(errOut, "No valid host") || strings.Contains(errOut, "shows what there is") {
+		if code, _, errOut := ferrite("node", verb, "m2", "--api", s.URL); code != exitFailed || !strings.Contains(errOut, "No valid host") || strings.Contains(errOut, "lists the nodes") {
 			t.Errorf("%s: %d %s: wanted no word of a missing node", verb, code, errOut)
 		}
 	}

@@ -29,7 +29,7 @@ func TestConsoleUsage(t *testing.T) {
 		"a b": "needs one node", "a[1-2] --log": "needs one node", "--replay": "needs one node", "--enable": "no node is named",
 		"a --log --replay": "--replay does not go with --log", "a --since 1h": "does not go with a connection", "a -r --steal": "does not go with",
 		"a --export gif": "wanted cast", "--grep (": "missing closing", "--grep=": "is empty", "a --replay --speed NaN": "--speed",
-		"a -e b": "--escape", "a --enable=false": "takes no value", "a b --send reboot": "say --yes",
+		"a -e b": "--escape", "a --enable=false": "takes no value", "a b --send reboot": "add --yes",
 	} {
 		code, _, text := ferrite(strings.Fields("console --api " + api.URL + " " + args)...)
 		assert.Equal(t, exitUsage, code, args)

@@ -97,7 +97,7 @@ conductor_bmc_request_seconds_count{vendor="acme",code="ok"} 20
 		{"from elsewhere", ward{notTold: 403}, "conductor: nodes", doctor.Warn, "403"},
 		{"a dead member", ward{deadHost: "c2"}, "conductor: members", doctor.Warn, "not alive: c2"},
 		{"an outbox without NATS", ward{metrics: "conductor_notify_outbox 7\nconductor_notify_up 0\nconductor_notify_publisher 1\n"}, "conductor: outbox", doctor.Fail, "7 events wait for NATS or Nova, and NATS confirms nothing"},
-		{"an outbox that another one tells", ward{metrics: "conductor_notify_outbox 10\nconductor_notify_up 0\nconductor_notify_publisher 0\n"}, "conductor: outbox", doctor.OK, "10 events wait for NATS or Nova; another conductor, the leader of the log, tells them"},
+		{"an outbox that another one tells", ward{metrics: "conductor_notify_outbox 10\nconductor_notify_up 0\nconductor_notify_publisher 0\n"}, "conductor: outbox", doctor.OK, "10 events wait for NATS or Nova; another conductor, the leader of the log, publishes them"},
 		{"an outbox that waits", ward{metrics: "conductor_notify_outbox 7\nconductor_notify_lag_seconds 61\n"}, "conductor: outbox", doctor.Warn, "7 events wait for NATS or Nova, for 61 s"},
 		{"subnets", ward{metrics: "conductor_bmc_subnets_down 2\n"}, "conductor: subnets", doctor.Fail, "2 subnets"},
 		{"rates that allow enough", ward{metrics: "conductor_bmc_rate_share 0.333333\nconductor_bmc_round_seconds 5\nconductor_bmc_rate_short{setting=\"ipmi.subnet_rate\"} 0\n"}, "conductor: rates", doctor.OK, "1/3 of the BMC rates is this conductor's, which lets it read each node every 5s"},
@@ -155,7 +155,7 @@ conductor_bmc_request_seconds_count{vendor="acme",code="ok"} 20
 func TestDoctorOfAnotherMachine(t *testing.T) {
 	server := httptest.NewServer(ward{})
 	defer server.Close()
-	for listen, want := range map[string]string{"127.0.0.1:1": "whose settings these are not", strings.TrimPrefix(server.URL, "http://"): "connection refused"} {
+	for listen, want := range map[string]string{"127.0.0.1:1": "which has other settings", strings.TrimPrefix(server.URL, "http://"): "connection refused"} {
 		var out, errOut bytes.Buffer
 		run([]string{"doctor", "--api", server.URL, "--no-probe", "-o", "json", "--data-dir", t.TempDir(), "--api-listen", listen, "--nats-listen", "127.0.0.1:1"}, &out, &errOut)
 		var r doctorReport

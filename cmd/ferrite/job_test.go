@@ -77,7 +77,7 @@ func TestJobsPrintWhatSingleRequestsPrint(t *testing.T) {
 
 	assert.Regexp(t, "^1\n.*has no bulk jobs", transcript("node maintenance off n1 --dry-run"+old))
 	assert.Regexp(t, "^1\n.*may have started", transcript("node maintenance off n[1-52] --yes --api "+withoutJobs(t, address, http.StatusBadGateway)))
-	assert.Regexp(t, "^2\n.*say --yes", transcript("node maintenance off --select n*"))
+	assert.Regexp(t, "^2\n.*add --yes", transcript("node maintenance off --select n*"))
 	assert.Equal(t, "0\nwould be accepted: n[1-52]\n", transcript("node maintenance off --select maintenance=true --dry-run"))
 	assert.Contains(t, transcript("job list -o json"), ` maintenance=true"`) // J5
 	assert.Regexp(t, `^1\n.*excludes "n222"`, transcript("node maintenance off --select !n222 --yes"))

@@ -54,7 +54,7 @@ func TestEnrollAgainCorrectsARefusedLogin(t *testing.T) {
 	enrollAs := func(user, password string) string {
 		return transcript(fmt.Sprintf("node enroll n1 --wait --bmc %s --set bmc_port=%d --bmc-user %s --set bmc_password=%s", bmc.Addr(), bmc.Port(), user, password))
 	}
-	assert.Regexp(t, "(?s)^1\nfailed.*the node exists for 1 of them: .*repeat this command", enrollAs("root", "typo"))
+	assert.Regexp(t, "(?s)^1\n\\S+ failed: .*the node exists for 1 of them: .*repeat this command", enrollAs("root", "typo"))
 	assert.Equal(t, "0\nmanageable: n1\n", enrollAs("admin", "password"))
 	assert.Equal(t, "0\nalready enrolled: n1\n", enrollAs("root", "typo"))
 	n, err := api.GetNode(t.Context(), "n1")

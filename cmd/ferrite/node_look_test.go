@@ -115,7 +115,7 @@ func TestNodeEvents(t *testing.T) {
 	code, out, errOut := ferrite("node", "sel", "n1", "--limit", "7")
 	want := "ID  Time                  Sensor            Event                               Data\n" +
 		"1   2026-03-04T05:06:07Z  Inlet Temp (0x5)  Upper Critical - going high (over)  593c2f\n" +
-		"2   unknown                                 the maker's own, type 0xe1          0102030405060708090a0b0c0d\n"
+		"2   unknown                                 vendor-specific, type 0xe1          0102030405060708090a0b0c0d\n"
 	if code != 0 || out != want {
 		t.Errorf("%d %s\n%s\nwanted\n%s", code, errOut, out, want)
 	}
@@ -145,7 +145,7 @@ func TestNodeBMCCommands(t *testing.T) {
 		{"bmc-reset cold n1", `POST /v1/nodes/n1/vendor_passthru/bmc_reset {"warm":false}`, "accepted: n1\n", 0},
 		{"boot-device pxe n1 --persistent", `PUT /v1/nodes/n1/management/boot_device {"boot_device":"pxe","persistent":true}`, "boots from pxe: n1\n", 0},
 		{"boot-device disk n1", `PUT /v1/nodes/n1/management/boot_device {"boot_device":"disk","persistent":false}`, "boots from disk: n1\n", 0},
-		{"boot-device show n1,n2", "GET /v1/nodes/n1/management/boot_device,GET /v1/nodes/n2/management/boot_device", "its BMC does not tell: n2\npxe, always: n1\n", 0},
+		{"boot-device show n1,n2", "GET /v1/nodes/n1/management/boot_device,GET /v1/nodes/n2/management/boot_device", "its BMC does not report it: n2\npxe, always: n1\n", 0},
 		{"identify on n1 -o json --seconds 1", `PUT /v1/x/nodes/n1/identify {"seconds":1}`, "[\n  {\n    \"node\": \"n1\",\n    \"ok\": true,\n    \"end\": \"light on\"\n  }\n]\n", 0},
 	} {
 		code, out, errOut := ferrite(append([]string{"node"}, strings.Fields(x.args)...)...)

@@ -20,7 +20,7 @@ func TestSecretsStatusTellsPrograms(t *testing.T) {
 	}))
 	t.Cleanup(s.Close)
 	t.Setenv("FERRITE_API", s.URL)
-	for form, want := range map[string]string{"text": "rotating from bb, 3 records sealed anew, 4 left\n", "json": `"left": 4,`, "yaml": "left: 4\n"} {
+	for form, want := range map[string]string{"text": "rotating from bb, 3 records re-encrypted, 4 left\n", "json": `"left": 4,`, "yaml": "left: 4\n"} {
 		if code, out, errOut := ferrite("secrets", "status", "-o", form); code != 0 || !strings.Contains(out, want) {
 			t.Errorf("%s: %d %s%s", form, code, out, errOut)
 		}

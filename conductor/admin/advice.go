@@ -25,17 +25,17 @@ func survival(quorum bool, voters, answering, others, mute []string) string {
 	silent := slices.DeleteFunc(slices.Clone(missing), func(name string) bool { return !slices.Contains(mute, name) })
 	switch {
 	case !quorum && len(silent) > 0:
-		return fmt.Sprintf("no quorum: changes are refused until %d of the voters %s answer, now %s; %s, but cannot be spoken with: see the problem",
+		return fmt.Sprintf("no quorum: changes are refused until %d of the voters %s answer, now %s; %s, but cannot be contacted: see the problem",
 			needed, prose.And(voters), cmp.Or(prose.And(answering), "none"), runs(silent))
 	case len(silent) > 0 && spare <= 0:
-		return fmt.Sprintf("survives the loss of no further voter: %s, but cannot be spoken with, see the problem", runs(silent))
+		return fmt.Sprintf("survives the loss of no further voter: %s, but cannot be contacted, see the problem", runs(silent))
 	case !quorum && len(voters) == 1:
-		return fmt.Sprintf("no quorum: changes are refused until %s is there, the only voter; start it, and only if it is lost for good see \"ferrite cluster recover --help\"", voters[0])
+		return fmt.Sprintf("no quorum: changes are refused until %s is there, the only voter; start it, and only if it is permanently lost see \"ferrite cluster recover --help\"", voters[0])
 	case !quorum:
-		return fmt.Sprintf("no quorum: changes are refused until %d of the voters %s are there, now %s; start the missing ones, and only if they are lost for good see \"ferrite cluster recover --help\"",
+		return fmt.Sprintf("no quorum: changes are refused until %d of the voters %s are there, now %s; start the missing ones, and only if they are permanently lost see \"ferrite cluster recover --help\"",
 			needed, prose.And(voters), cmp.Or(prose.And(answering), "none"))
 	case len(voters) == 1 && len(others) == 0:
-		return "one conductor alone: while it is away nothing is done"
+		return "one conductor alone: nothing is managed while it is down"
 	case len(voters) == 1:
 		return fmt.Sprintf("survives the loss of %s (no vote), but not of %s, the only voter; with a third conductor it survives the loss of any one", prose.And(others), voters[0])
 	case spare > 0:
@@ -97,7 +97,7 @@ func thin(v *cluster.View, unserved map[string]int) (out []string) {
 		if unserved[group] == 1 {
 			nodes = "1 node"
 		}
-		out = append(out, "nobody looks after "+nodes+": "+routing.Nobody(v, group))
+		out = append(out, "no conductor manages "+nodes+": "+routing.Nobody(v, group))
 	}
 	if len(v.Members) < 2 {
 		return out
@@ -110,7 +110,7 @@ func thin(v *cluster.View, unserved map[string]int) (out []string) {
 	}
 	for _, group := range slices.Sorted(maps.Keys(serve)) {
 		if names := serve[group]; len(names) == 1 {
-			out = append(out, fmt.Sprintf("only %s takes nodes of conductor_group %q: nobody looks after them while it is away", names[0], group))
+			out = append(out, fmt.Sprintf("only %s takes nodes of conductor_group %q: they are unmanaged while it is down", names[0], group))
 		}
 	}
 	return out

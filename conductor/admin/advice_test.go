@@ -21,14 +21,14 @@ func TestSurvival(t *testing.T) { // L5
 		mute                      []string
 	}{
 		{true, []string{"a"}, []string{"a"}, []string{"b"}, "survives the loss of b (no vote), but not of a, the only voter; with a third conductor it survives the loss of any one", nil},
-		{false, []string{"a"}, nil, []string{"b"}, "no quorum: changes are refused until a is there, the only voter; start it, and only if it is lost for good see \"ferrite cluster recover --help\"", nil},
+		{false, []string{"a"}, nil, []string{"b"}, "no quorum: changes are refused until a is there, the only voter; start it, and only if it is permanently lost see \"ferrite cluster recover --help\"", nil},
 		{true, []string{"a", "b", "c"}, []string{"a", "b"}, nil, "survives the loss of no further voter while c is missing: start it, or add another conductor, which takes over its vote", nil},
 		{true, []string{"a", "b", "c", "d", "e"}, []string{"b", "d", "e"}, nil, "survives the loss of no further voter while a and c are missing: start them, or add other conductors, which take over their votes", nil},
 		{true, []string{"a", "b"}, []string{"a", "b"}, nil, "survives the loss of no voter: 2 of 2 are needed; add another conductor", nil},
 		{true, []string{"a", "b", "c", "d", "e"}, []string{"a", "b", "c", "d", "e"}, nil, "survives the loss of any 2 of the voters a, b, c, d and e", nil},
-		{false, []string{"a", "b", "c"}, []string{"b"}, nil, "no quorum: changes are refused until 2 of the voters a, b and c are there, now b; start the missing ones, and only if they are lost for good see \"ferrite cluster recover --help\"", nil},
-		{true, []string{"a", "b", "c"}, []string{"a"}, nil, "survives the loss of no further voter: b and c run, but cannot be spoken with, see the problem", []string{"b", "c"}},
-		{false, []string{"a", "b", "c"}, []string{"a"}, nil, "no quorum: changes are refused until 2 of the voters a, b and c answer, now a; b runs, but cannot be spoken with: see the problem", []string{"b"}},
+		{false, []string{"a", "b", "c"}, []string{"b"}, nil, "no quorum: changes are refused until 2 of the voters a, b and c are there, now b; start the missing ones, and only if they are permanently lost see \"ferrite cluster recover --help\"", nil},
+		{true, []string{"a", "b", "c"}, []string{"a"}, nil, "survives the loss of no further voter: b and c run, but cannot be contacted, see the problem", []string{"b", "c"}},
+		{false, []string{"a", "b", "c"}, []string{"a"}, nil, "no quorum: changes are refused until 2 of the voters a, b and c answer, now a; b runs, but cannot be contacted: see the problem", []string{"b"}},
 	} {
 		if got := survival(c.quorum, c.voters, c.answering, c.others, c.mute); got != c.want {
 			t.Errorf("%v: %q, wanted %q", c.voters, got, c.want)
@@ -63,8 +63,8 @@ func TestWhyNobodyLooksAfterNodes(t *testing.T) {
 	v := cluster.NewView(1, []cluster.Member{{Name: "c1", Cordoned: true}, {Name: "c2", Cordoned: true}})
 	got := thin(v, map[string]int{"": 1, "rack7": 3})
 	want := []string{
-		`nobody looks after 1 node: no conductor of conductor_group "" takes nodes now: c1 (cordoned) and c2 (cordoned)`,
-		`nobody looks after 3 nodes: no living conductor serves conductor_group "rack7"`,
+		`no conductor manages 1 node: no conductor of conductor_group "" takes nodes now: c1 (cordoned) and c2 (cordoned)`,
+		`no conductor manages 3 nodes: no living conductor serves conductor_group "rack7"`,
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("%q, wanted %q", got, want)
@@ -80,7 +80,7 @@ func TestMembersWhoseCertificatesEndAreNamed(t *testing.T) {
 	}
 	const day = 24 * time.Hour
 	got := expiring([]httpapi.ClusterMember{member("c1", 9*day), member("c2", 9*day+time.Hour), member("c3", 40*day), member("c4", 29*day), {Name: "c5"}}, now)
-	if len(got) != 2 || !strings.HasPrefix(got[0], "the certificate of c1 and c2 ends in 9 days, on 2028-01-10 00:00:00") || !strings.Contains(got[1], "c4") {
+	if len(got) != 2 || !strings.HasPrefix(got[0], "the certificate of c1 and c2 expires in 9 days, on 2028-01-10 00:00:00") || !strings.Contains(got[1], "c4") {
 		t.Errorf("%q", got)
 	}
 }

@@ -45,7 +45,7 @@ func expiring(members []httpapi.ClusterMember, now time.Time) (out []string) {
 		}
 	}
 	for _, day := range slices.Sorted(maps.Keys(whose)) {
-		out = append(out, fmt.Sprintf("the certificate of %s ends in %s, on %s UTC, and from then on the others refuse it: renew it, see %s",
+		out = append(out, fmt.Sprintf("the certificate of %s expires in %s, on %s UTC, and from then on the others refuse it: renew it, see %s",
 			prose.And(whose[day]), TimeLeft(first[day].Sub(now)), first[day].UTC().Format(time.DateTime), RenewPage))
 	}
 	return out

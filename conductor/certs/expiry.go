@@ -51,9 +51,9 @@ func Watch(ctx context.Context, log *slog.Logger, expiries func() []Expiry) {
 			}
 			at := e.At.UTC().Format(time.DateTime)
 			if e.At.Before(now) {
-				log.Error("a certificate has ended, and whoever looks at it refuses this conductor: renew it, no restart is needed", "setting", e.Setting, "ended", at, "see", admin.RenewPage)
+				log.Error("a certificate has expired, and peers that verify it refuse this conductor: renew it, no restart is needed", "setting", e.Setting, "ended", at, "see", admin.RenewPage)
 			} else {
-				log.Warn("a certificate ends soon: renew it, no restart is needed", "setting", e.Setting, "ends", at, "in", admin.TimeLeft(e.At.Sub(now)), "see", admin.RenewPage)
+				log.Warn("a certificate expires soon: renew it, no restart is needed", "setting", e.Setting, "ends", at, "in", admin.TimeLeft(e.At.Sub(now)), "see", admin.RenewPage)
 			}
 		}
 		if !ctxtime.Sleep(ctx, 5*time.Second) {

@@ -109,7 +109,7 @@ func inFolder(dir string) ([][]byte, error) {
 	entries, _ := os.ReadDir(dir) // a missing folder is a new one
 	for _, e := range entries {
 		if e.IsDir() && e.Name() != "lost+found" { // the root of a file system of its own
-			return nil, fmt.Errorf("%s is missing, but the folder holds data sealed with it: give the key by --cluster-key-file", file)
+			return nil, fmt.Errorf("%s is missing, but the folder holds data encrypted with it: give the key by --cluster-key-file", file)
 		}
 	}
 	return nil, nil

@@ -72,11 +72,11 @@ func (k *Keeper) RotateKey(ctx context.Context, file, to string) error {
 	others, rerr := k.others()
 	switch {
 	case to != "":
-		return errors.New("a fingerprint says which of the keys that all conductors know shall seal: this one is alone, name a file")
+		return errors.New("a fingerprint says which of the keys that all conductors know should become active: this one is alone, name a file")
 	case file == "" && rerr == nil && len(others) == 1:
 		key = others[0]
 	case file == "" && rerr == nil && len(others) > 1:
-		return fmt.Errorf("%s holds several other keys: leave the one that shall seal, or name a file that holds it alone", k.file)
+		return fmt.Errorf("%s holds several other keys: leave the one that should become active, or name a file that holds it alone", k.file)
 	case file != "" && !filepath.IsAbs(file):
 		return fmt.Errorf("key_file is %q: wanted an absolute path on the conductor's machine", file)
 	case file != "":
@@ -156,7 +156,7 @@ func (k *Keeper) KeyStatus(ctx context.Context) httpapi.KeyStatus {
 func nextStep(s httpapi.KeyStatus) string {
 	switch {
 	case s.Old != "":
-		return "nothing is sealed with " + s.Old + " any more: \"ferrite secrets drop\" drops it on all conductors"
+		return "nothing is encrypted with " + s.Old + " any more: \"ferrite secrets drop\" drops it on all conductors"
 	case s.Rotating != "":
 		return ""
 	}
@@ -180,7 +180,7 @@ func nextStep(s httpapi.KeyStatus) string {
 	if len(without) > 0 {
 		return "give " + key + " to " + prose.And(without) + " too: on a line of its own below the present one in the cluster_key_file, then reload"
 	}
-	return "all conductors know " + key + ": \"ferrite secrets rotate\" makes it the one that seals"
+	return "all conductors know " + key + ": \"ferrite secrets rotate\" makes it the active key"
 }
 
 // Keep puts a key into our file. If that cannot be written but the operator has the key in a file, the operator must install it.

@@ -112,7 +112,7 @@ func (c *Candidate) MeetVoters(ctx context.Context, list func() []string) {
 			return
 		}
 	}
-	c.Log.Warn("the log answers, but the gossip does not know its members: look at --gossip-listen and --join, UDP and TCP", "members", c.Membership.View().Names())
+	c.Log.Warn("the log answers, but the gossip does not know its members: check --gossip-listen and --join, UDP and TCP", "members", c.Membership.View().Names())
 }
 
 // Patience is how long followers tolerate a silent leader, by gossip profile: as long as the profile tolerates a pause.

@@ -144,7 +144,7 @@ func (r *runner) begun(ctx context.Context, a *agent.Agent, c bmc.StepCall) (res
 		return res, true, err
 	}
 	if len(said.Commands) == 0 { // it has forgotten even that it was asked for its steps
-		return res, true, lost(errors.New("the agent has started anew since"))
+		return res, true, lost(errors.New("the agent has restarted since"))
 	}
 	return res, false, nil
 }
@@ -210,5 +210,5 @@ func (r *runner) FollowStep(ctx context.Context, n *node.Node, step node.StepSpe
 		}
 	}
 	r.waited.Delete(task)
-	return bmc.StepResult{}, lost(errors.New("the agent has started anew since, and does not know the step any more"))
+	return bmc.StepResult{}, lost(errors.New("the agent has restarted since, and does not know the step any more"))
 }

@@ -102,7 +102,7 @@ func bootLoaderOverdue(n *node.Node, c agent.Command) error {
 	if c.Name != "install_bootloader" || c.Ended() || n.Paused == nil || time.Since(n.Paused.Phased) < bootLoaderTimeout {
 		return nil
 	}
-	return fmt.Errorf("install_bootloader has not ended after %s: look at the machine's console", bootLoaderTimeout)
+	return fmt.Errorf("install_bootloader has not ended after %s: check the machine's console", bootLoaderTimeout)
 }
 
 // powerOff has the agent shut the ramdisk down cleanly. A silent agent may be shutting down already: the power state decides.

@@ -59,7 +59,7 @@ func Decode(body []byte) (any, error) {
 		return nil, invalid("Malformed JSON in request body: %s", err)
 	}
 	if _, err := d.Token(); err != io.EOF {
-		return nil, invalid("Malformed JSON in request body: there is more behind the first value")
+		return nil, invalid("Malformed JSON in request body: there is more after the first value")
 	}
 	return settle(v)
 }

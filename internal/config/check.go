@@ -22,7 +22,7 @@ func (c *Config) settle() {
 		c.values["automatic_lessee"] = value{text: "true", source: byDefault} // Ironic has deprecated it in favor of the source
 	}
 	if c.String("htpasswd_file") != "" && c.String("auth_strategy") == "noauth" {
-		c.notes = append(c.notes, "htpasswd_file has no effect: auth_strategy is noauth, so nobody is asked who he is; http_basic asks")
+		c.notes = append(c.notes, "htpasswd_file has no effect: auth_strategy is noauth, so nobody has to sign in; set it to http_basic")
 	}
 	if c.String("roles_file") != "" && c.String("auth_strategy") != "http_basic" {
 		c.notes = append(c.notes, "roles_file has no effect: it is for auth_strategy http_basic")
@@ -110,7 +110,7 @@ var rules = []rule{
 	func(c *Config) (bool, string) {
 		return c.String("auth_strategy") == "noauth" && !c.Bool("insecure") && !Loopback(c.String("api_listen")),
 			fmt.Sprintf("api_listen is %q and auth_strategy is noauth: everybody who reaches that address could drive your "+
-				"machines. Use http_basic, or say --insecure if that is wanted", c.String("api_listen"))
+				"machines. Use http_basic, or pass --insecure if that is wanted", c.String("api_listen"))
 	},
 	func(c *Config) (bool, string) {
 		listen := c.String("pprof_listen")
@@ -120,7 +120,7 @@ var rules = []rule{
 		listen := c.String("nats_listen")
 		return listen != "" && c.String("nats_htpasswd_file") == "" && !c.Bool("insecure") && !Loopback(listen),
 			fmt.Sprintf("nats_listen is %q and nats_htpasswd_file is not set: everybody who reaches that address could listen to what "+
-				"your machines do. Name a file of users, or say --insecure if that is wanted", listen)
+				"your machines do. Name a file of users, or pass --insecure if that is wanted", listen)
 	},
 	func(c *Config) (bool, string) {
 		return c.String("nats_htpasswd_file") != "" && c.String("nats_listen") == "",

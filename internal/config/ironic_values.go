@@ -71,7 +71,7 @@ func apiAddress(c *Config, _ string) (string, error) {
 	case Loopback(listen):
 	case c.String("auth_strategy") == "noauth" && !c.Bool("insecure") && !c.leavesKeystoneOut():
 		return "", withheld(fmt.Sprintf("with auth_strategy noauth, everybody who reaches %s could drive your machines, so the API stays at %s. "+
-			"Use http_basic, or say --insecure if that is wanted", listen, c.String("api_listen")))
+			"Use http_basic, or pass --insecure if that is wanted", listen, c.String("api_listen")))
 	case isTrue(c.ignored["api.enable_ssl_api"].text) && !c.HTTPS():
 		return "", withheld(fmt.Sprintf("api.enable_ssl_api is set without a certificate, so the API stays at %s: %s", c.String("api_listen"), useTLS))
 	}

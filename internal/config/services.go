@@ -13,8 +13,8 @@ var Services = []string{"nova", "glance", "neutron", "cinder"}
 
 // serviceOptions returns the settings that each of those sections has. Nova's callback is no part of a flow, and has its own retries.
 func serviceOptions(section, name, endpoint string) []Option {
-	const hidden = "; better in the file or the environment than in a flag"
-	const byID = "the same by its id, which goes before the name"
+	const hidden = "; use the file or the environment, since other users can see flags"
+	const byID = "its ID, which takes precedence over the name"
 	all := []Option{
 		{Key: "auth_type", Kind: Enum, Default: "password", Allowed: []string{"password", "v3password", "v3applicationcredential", "none"}, Help: "how to sign in for " + name},
 		{Key: "auth_url", Kind: String, Help: "Keystone (API v3), like https://keystone.example:5000; without it or endpoint_override, " + name + " is not called"},

@@ -29,7 +29,7 @@ func networkOptions() (all []Option) {
 		Option{Key: "dhcp.secret_volume_urls", Kind: Bool, Default: "true", Help: "the script with a volume's CHAP login is served only at a secret URL, which those options name"},
 		Option{Key: "pxe.tftp_server", Kind: String, Help: "IP address of the TFTP server in those options (default: that of boot_url, else of tftp_listen)"},
 		Option{Key: "pxe.uefi_ipxe_bootfile_name", Kind: String, Default: "snponly.efi", Help: "iPXE for UEFI on that server; tftp_listen serves only the default names"},
-		Option{Key: "pxe.ipxe_bootfile_name", Kind: String, Default: "undionly.kpxe", Help: "the same for legacy BIOS"},
+		Option{Key: "pxe.ipxe_bootfile_name", Kind: String, Default: "undionly.kpxe", Help: "iPXE for legacy BIOS on that server"},
 		Option{Key: "pxe.ipxe_bootfile_name_by_arch", Kind: List, Help: "iPXE by architecture, as pairs like aarch64:ipxe-aa64.efi or x86_64-bios:ipxe.pxe, also for tftp_listen, proxy-DHCP and dnsmasq's lines (default for aarch64: ipxe-arm64.efi)"})
 }
 

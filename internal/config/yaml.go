@@ -161,7 +161,7 @@ func yamlScalar(n *yaml.Node, o Option) (string, error) {
 	tag := n.ShortTag()
 	switch {
 	case !strings.HasPrefix(tag, "!!"), o.Exact && n.Anchor != "" && n.Style&^yaml.TaggedStyle == 0:
-		return "", errors.New("begins with ! or &, which YAML takes for itself: wanted it in quotes")
+		return "", errors.New("begins with ! or &, which YAML reserves: wanted it in quotes")
 	case tag == "!!null":
 		return "", nil
 	case o.Kind != Int && o.Kind != Duration || tag != "!!int" && tag != "!!float":
@@ -172,7 +172,7 @@ func yamlScalar(n *yaml.Node, o Option) (string, error) {
 	}
 	if plain, err := strconv.ParseInt(n.Value, 10, 64); err == nil {
 		if octal, err := strconv.ParseInt(n.Value, 0, 64); err == nil && octal != plain {
-			return "", fmt.Errorf("is %s, which YAML takes for the octal number %d: wanted it without the zero in front", n.Value, octal)
+			return "", fmt.Errorf("is %s, which YAML reads as the octal number %d: wanted it without the zero in front", n.Value, octal)
 		}
 	}
 	var v any

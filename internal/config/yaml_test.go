@@ -53,7 +53,7 @@ func TestNumbersInYAML(t *testing.T) {
 		}
 	}
 	for _, key := range []string{"api.max_limit", "sync_power_state_interval"} {
-		if _, err := load(t, nil, nil, "\n"+key+": 0060\n"); err == nil || !strings.Contains(err.Error(), "f.yaml, line 2: "+key+": is 0060, which YAML takes for the octal number 48") {
+		if _, err := load(t, nil, nil, "\n"+key+": 0060\n"); err == nil || !strings.Contains(err.Error(), "f.yaml, line 2: "+key+": is 0060, which YAML reads as the octal number 48") {
 			t.Errorf("%s: 0060: %v", key, err)
 		}
 	}

@@ -119,7 +119,7 @@ func ask(ctx context.Context, conn net.Conn, cmd byte, data ...byte) ([]byte, er
 			return nil, err
 		}
 	}
-	return nil, fmt.Errorf("no answer to %d questions", len(probeWaits))
+	return nil, fmt.Errorf("no answer to %d requests", len(probeWaits))
 }
 
 // question is an IPMI 1.5 packet outside of a session (section 13.6) to the BMC's application.

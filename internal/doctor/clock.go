@@ -24,7 +24,7 @@ func asleep() Finding {
 		err = unix.ClockGettime(unix.CLOCK_MONOTONIC, &mono)
 	}
 	if err != nil {
-		return clock.Fail(check, "CLOCK_BOOTTIME: "+err.Error(), "a clock that goes on while the machine sleeps", "use a Linux kernel that has it: permits depend on it after a suspension")
+		return clock.Fail(check, "CLOCK_BOOTTIME: "+err.Error(), "a clock that keeps running while the machine sleeps", "use a Linux kernel that has it: permits depend on it after a suspension")
 	}
 	return slept(time.Duration(boot.Nano() - mono.Nano()))
 }

@@ -34,13 +34,13 @@ func Folder(dir string, minFree uint64, probe bool) []Finding {
 				break
 			}
 		}
-		out = append(out, folder.OK("folder", "%s is not there yet: \"ferrite serve\" makes it below %s", dir, at))
+		out = append(out, folder.OK("folder", "%s does not exist yet: \"ferrite serve\" creates it below %s", dir, at))
 	case err != nil:
-		return []Finding{folder.Warn("folder", err.Error(), "a folder that can be looked at", "run doctor as root or as the user of the conductor")}
+		return []Finding{folder.Warn("folder", err.Error(), "a readable folder", "run doctor as root or as the user of the conductor")}
 	case !info.IsDir():
 		return []Finding{folder.Fail("folder", dir+" is no folder", "a folder", "name another one by data_dir")}
 	case info.Mode().Perm()&0o077 != 0:
-		out = append(out, folder.Warn("folder", fmt.Sprintf("%s has mode %04o", dir, info.Mode().Perm()), "0700: nobody else looks in", "chmod 0700 "+dir))
+		out = append(out, folder.Warn("folder", fmt.Sprintf("%s has mode %04o", dir, info.Mode().Perm()), "0700: no access for other users", "chmod 0700 "+dir))
 	default:
 		out = append(out, folder.OK("folder", "%s, mode %04o", dir, info.Mode().Perm()))
 	}
@@ -63,7 +63,7 @@ func Watermark(all, configured uint64) uint64 {
 func space(dir string, minFree uint64) []Finding {
 	var st unix.Statfs_t
 	if err := unix.Statfs(dir, &st); err != nil {
-		return []Finding{folder.Warn("room", err.Error(), "to know how much room there is", "look at the file system of "+dir)}
+		return []Finding{folder.Warn("room", err.Error(), "to know how much room there is", "check the file system of "+dir)}
 	}
 	free, all := st.Bavail*uint64(st.Bsize), st.Blocks*uint64(st.Bsize)                                                //nolint:gosec // never negative
 	return []Finding{room(free, all, Watermark(all, minFree)), inodes(st.Ffree, st.Files), fileSystem(int64(st.Type))} //nolint:unconvert // differs by platform
@@ -74,7 +74,7 @@ func room(free, all, mark uint64) Finding {
 	found := fmt.Sprintf("%s free of %s; changes are refused below %s", bytesText(free), bytesText(all), bytesText(mark))
 	switch {
 	case free < mark:
-		return folder.Fail("room", found, "more than "+bytesText(mark), "make room, or lower disk_min_free_mb; changes are refused meanwhile, reads go on")
+		return folder.Fail("room", found, "more than "+bytesText(mark), "make room, or lower disk_min_free_mb; changes are refused meanwhile, reads continue")
 	case free < 2*mark:
 		return folder.Warn("room", found, bytesText(2*mark)+" or more", "make room before changes are refused")
 	}
@@ -103,8 +103,8 @@ const network = "it is on the network: locks and fsync depend on a server"
 var kinds = map[int64]kind{
 	0xef53: {"ext4", ""}, 0x58465342: {"xfs", ""}, 0x9123683e: {"btrfs", ""}, 0x2fc12fc1: {"zfs", ""}, 0xf2f52010: {"f2fs", ""},
 	0x01021994: {"tmpfs", "it is in memory: a reboot loses everything"}, 0x858458f6: {"ramfs", "it is in memory: a reboot loses everything"},
-	0x794c7630: {"overlay", "it is a container's own layer: it goes with the container"},
-	0x6969:     {"nfs", network}, 0xff534d42: {"cifs", network}, 0xfe534d42: {"smb2", network}, 0x00c36400: {"ceph", network}, 0x65735546: {"fuse", "it is served by a program: fsync is what that makes of it"},
+	0x794c7630: {"overlay", "it is a container's own layer: it is deleted with the container"},
+	0x6969:     {"nfs", network}, 0xff534d42: {"cifs", network}, 0xfe534d42: {"smb2", network}, 0x00c36400: {"ceph", network}, 0x65735546: {"fuse", "it is served by a program, which may ignore fsync"},
 }
 
 func fileSystem(magic int64) Finding {
@@ -114,7 +114,7 @@ func fileSystem(magic int64) Finding {
 	case !known:
 		return folder.OK("file system", "type %#x", magic)
 	case k.trouble != "":
-		return folder.Warn("file system", k.name+": "+k.trouble, "ext4, xfs, btrfs or zfs on a disk of this machine", "put data_dir on a disk that stays (a volume, in a container)")
+		return folder.Warn("file system", k.name+": "+k.trouble, "ext4, xfs, btrfs or zfs on a disk of this machine", "put data_dir on a persistent disk (a volume, in a container)")
 	}
 	return folder.OK("file system", "%s", k.name)
 }
@@ -138,10 +138,10 @@ func diskSpeed(dir string) Finding {
 	for began := time.Now(); len(took) < probes && (len(took) < 3 || time.Since(began) < maxProbe); {
 		at := time.Now()
 		if _, err := f.Write(block); err != nil {
-			return folder.Fail(check, err.Error(), "to write 4 KB", "look at the file system of "+dir)
+			return folder.Fail(check, err.Error(), "to write 4 KB", "check the file system of "+dir)
 		}
 		if err := f.Sync(); err != nil {
-			return folder.Fail(check, err.Error(), "an fsync that succeeds", "look at the disk (dmesg): the conductor ends when an fsync fails")
+			return folder.Fail(check, err.Error(), "an fsync that succeeds", "check the disk (dmesg): the conductor ends when an fsync fails")
 		}
 		took = append(took, time.Since(at))
 	}

@@ -104,9 +104,9 @@ func memory(f Fleet, group string) Finding {
 	wanted := fmt.Sprintf("%s for %d nodes", bytesText(need), f.Nodes)
 	switch {
 	case have < need:
-		return limits.Fail("memory", found, wanted, "give the machine, or MemoryMax= of the unit, more")
+		return limits.Fail("memory", found, wanted, "add memory, or raise MemoryMax= in the unit")
 	case have < 2*need || f.PID == 0 && free < need:
-		return limits.Warn("memory", found, wanted+", and as much again for starts and backups", "give the machine, or MemoryMax= of the unit, more")
+		return limits.Warn("memory", found, wanted+", and as much again for starts and backups", "add memory, or raise MemoryMax= in the unit")
 	}
 	return limits.OK("memory", "%s; about %s needed", found, bytesText(need))
 }

@@ -97,7 +97,7 @@ func TestFolder(t *testing.T) {
 	if f := status(Folder(dir, 1, false), "fsync"); f.Status != "" {
 		t.Errorf("timed without being asked: %+v", f)
 	}
-	if f := status(Folder(filepath.Join(dir, "a", "b"), 1, true), "folder"); f.Status != OK || !strings.Contains(f.Found, "makes it below "+dir) {
+	if f := status(Folder(filepath.Join(dir, "a", "b"), 1, true), "folder"); f.Status != OK || !strings.Contains(f.Found, "creates it below "+dir) {
 		t.Errorf("a folder to be: %+v", f)
 	}
 	file := filepath.Join(dir, "file")

@@ -167,7 +167,7 @@ func (c *Caller) heard(batch []waiting, told []verdict) {
 			continue
 		}
 		c.count(func(s *Stats) { s.Sent++ })
-		c.log.Debug("Nova was told of a power update", "node", w.node, "instance", w.Server, "tag", w.Tag, "request_id", w.Request)
+		c.log.Debug("Nova was notified of a power update", "node", w.node, "instance", w.Server, "tag", w.Tag, "request_id", w.Request)
 	}
 }
 
@@ -178,6 +178,6 @@ func (c *Caller) lost(batch []waiting, err error) {
 		c.deaf, c.deafened = true, time.Now()
 	}
 	for _, w := range batch {
-		c.log.Warn("Nova was not told of a power update", "node", w.node, "instance", w.Server, "tag", w.Tag, "request_id", w.Request, "error", err)
+		c.log.Warn("Nova was not notified of a power update", "node", w.node, "instance", w.Server, "tag", w.Tag, "request_id", w.Request, "error", err)
 	}
 }

@@ -74,7 +74,7 @@ func (e *Encoder) update(n node.Notice) (r record, ok bool) {
 	}
 	r.Server, r.Tag, r.Request = n.Node.InstanceUUID, tags[n.Node.PowerState], n.Request
 	if r.Tag == "" {
-		e.Logger.Error("Nova is not told of a power state that is neither on nor off", "node", n.Node.UUID, "instance", r.Server, "power_state", n.Node.PowerState)
+		e.Logger.Error("Nova is not notified of a power state that is neither on nor off", "node", n.Node.UUID, "instance", r.Server, "power_state", n.Node.PowerState)
 		return r, false
 	}
 	return r, true

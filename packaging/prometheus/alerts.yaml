@@ -16,7 +16,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: '{{ $labels.instance }} refuses changes: its disk is nearly full'
-          description: 'Make room in the data folder''s file system; it heals by itself. Reads and power readings go on.'
+          description: 'Make room in the data folder''s file system; the conductor recovers automatically. Reads and power readings continue.'
       - alert: FerriteDiskFilling
         expr: 'predict_linear(conductor_disk_free_bytes[6h], 86400) < 0'
         for: 30m
@@ -30,14 +30,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'NATS does not confirm notifications from {{ $labels.instance }}'
-          description: 'Operations go on, notifications wait in the outbox. Look at NATS and at nats_url.'
+          description: 'Operations continue, and notifications wait in the outbox. Check NATS and nats_url.'
       - alert: FerriteNotificationsLost
         expr: 'max by (job) (increase(conductor_notify_dropped_total[15m])) > 0 or sum by (job) (increase(conductor_notify_refused_total[15m])) > 0'
         for: 0m
         labels: {severity: critical}
         annotations:
           summary: 'notifications were lost'
-          description: 'The outbox was full (NATS away for too long), or a message is too big for NATS (max_payload). Consumers must read the nodes anew.'
+          description: 'The outbox was full (NATS away for too long), or a message is too big for NATS (max_payload). Consumers must read the nodes again.'
       - alert: FerriteNovaDropped
         expr: 'increase(conductor_nova_dropped_total[15m]) > 0'
         for: 0m
@@ -58,7 +58,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $value }} BMCs do not answer'
-          description: 'These nodes are in maintenance with fault "power failure". `ferrite node list --maintenance` names them; they come back by themselves.'
+          description: 'These nodes are in maintenance with fault "power failure". `ferrite node list --maintenance` names them; they recover automatically.'
       - alert: FerriteBMCShared
         expr: 'max by (job) (conductor_bmc_shared_nodes) > 0'
         for: 5m
@@ -135,7 +135,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'the cluster has no leader'
-          description: 'Fewer than the majority of the voters are there, or reach each other: changes are refused, nothing is taken over. `ferrite cluster members` names who is missing: start them or mend the network, then all goes on by itself. Lost for good: docs/CLUSTER.md.'
+          description: 'Fewer than the majority of the voters are there, or reach each other: changes are refused, nothing is taken over. `ferrite cluster members` names who is missing: start them or fix the network, and the cluster resumes. Lost for good: docs/CLUSTER.md.'
       - alert: FerriteMemberMissing
         expr: 'max by (job) (conductor_raft_members) - min by (job) (conductor_members) > 0'
         for: 2m
@@ -179,7 +179,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.setting }} of {{ $labels.instance }} expires in {{ $value | printf "%.0f" }} days'
-          description: 'Renew it; the conductor reads it again by itself (docs/FORMING.md, "Certificates"). Those of a cluster were mostly made on one day, and end on one.'
+          description: 'Renew it; the conductor reloads it automatically (docs/FORMING.md, "Certificates"). Those of a cluster were mostly made on one day, and end on one.'
       - alert: FerriteCertificateEndsAtOnce
         expr: 'conductor_certificate_days_left < 3'
         for: 0m

@@ -62,7 +62,7 @@ tests:
           - exp_labels: {severity: critical}
             exp_annotations:
               summary: 'the cluster has no leader'
-              description: 'Fewer than the majority of the voters are there, or reach each other: changes are refused, nothing is taken over. `ferrite cluster members` names who is missing: start them or mend the network, then all goes on by itself. Lost for good: docs/CLUSTER.md.'
+              description: 'Fewer than the majority of the voters are there, or reach each other: changes are refused, nothing is taken over. `ferrite cluster members` names who is missing: start them or fix the network, and the cluster resumes. Lost for good: docs/CLUSTER.md.'
       - {eval_time: 4m, alertname: FerriteMemberMissing, exp_alerts: []}
       - eval_time: 8m
         alertname: FerriteMemberMissing
@@ -102,7 +102,7 @@ tests:
           - exp_labels: {severity: critical, instance: c1}
             exp_annotations:
               summary: 'c1 refuses changes: its disk is nearly full'
-              description: Make room in the data folder's file system; it heals by itself. Reads and power readings go on.
+              description: Make room in the data folder's file system; the conductor recovers automatically. Reads and power readings continue.
       - eval_time: 6m
         alertname: FerriteSubnetDown
         exp_alerts:
@@ -135,7 +135,7 @@ tests:
           - exp_labels: {severity: critical}
             exp_annotations:
               summary: notifications were lost
-              description: The outbox was full (NATS away for too long), or a message is too big for NATS (max_payload). Consumers must read the nodes anew.
+              description: The outbox was full (NATS away for too long), or a message is too big for NATS (max_payload). Consumers must read the nodes again.
   - interval: 1m # what goes wrong at 20 minutes; before that no alarm
     input_series:
       - {series: 'conductor_notify_up{instance="c1"}', values: '1x20 0x60'}
@@ -164,7 +164,7 @@ tests:
           - exp_labels: {severity: warning, instance: c1}
             exp_annotations:
               summary: 'NATS does not confirm notifications from c1'
-              description: 'Operations go on, notifications wait in the outbox. Look at NATS and at nats_url.'
+              description: 'Operations continue, and notifications wait in the outbox. Check NATS and nats_url.'
       - {eval_time: 20m, alertname: FerriteNovaDropped, exp_alerts: []}
       - eval_time: 22m
         alertname: FerriteNovaDropped
@@ -180,7 +180,7 @@ tests:
           - exp_labels: {severity: warning, instance: c1, state: open}
             exp_annotations:
               summary: '7 BMCs do not answer'
-              description: 'These nodes are in maintenance with fault "power failure". `ferrite node list --maintenance` names them; they come back by themselves.'
+              description: 'These nodes are in maintenance with fault "power failure". `ferrite node list --maintenance` names them; they recover automatically.'
       - {eval_time: 20m, alertname: FerriteLoginsRefused, exp_alerts: []}
       - eval_time: 22m
         alertname: FerriteLoginsRefused
@@ -264,7 +264,7 @@ tests:
           - exp_labels: {severity: critical, job: rack-b}
             exp_annotations:
               summary: 'the cluster has no leader'
-              description: 'Fewer than the majority of the voters are there, or reach each other: changes are refused, nothing is taken over. `ferrite cluster members` names who is missing: start them or mend the network, then all goes on by itself. Lost for good: docs/CLUSTER.md.'
+              description: 'Fewer than the majority of the voters are there, or reach each other: changes are refused, nothing is taken over. `ferrite cluster members` names who is missing: start them or fix the network, and the cluster resumes. Lost for good: docs/CLUSTER.md.'
       - {eval_time: 15m, alertname: FerriteMemberMissing, exp_alerts: []}
       - {eval_time: 8m, alertname: FerriteBMCShared, exp_alerts: []}
       - eval_time: 12m
@@ -285,7 +285,7 @@ tests:
           - exp_labels: {severity: warning, instance: c1, setting: tls_cert}
             exp_annotations:
               summary: 'tls_cert of c1 expires in 29 days'
-              description: 'Renew it; the conductor reads it again by itself (docs/FORMING.md, "Certificates"). Those of a cluster were mostly made on one day, and end on one.'
+              description: 'Renew it; the conductor reloads it automatically (docs/FORMING.md, "Certificates"). Those of a cluster were mostly made on one day, and end on one.'
       - {eval_time: 37m, alertname: FerriteCertificateEndsAtOnce, exp_alerts: []}
       - eval_time: 41m
         alertname: FerriteCertificateEndsAtOnce

@@ -188,7 +188,7 @@ func TestRestoreFolders(t *testing.T) {
 		t.Fatal(err)
 	}
 	open := raftstore.Config{Dir: dir, Name: "c2", Key: storetest.GoldenKey}
-	if n, err := raftstore.Open(open); err == nil || !strings.Contains(err.Error(), "did not come to its end") {
+	if n, err := raftstore.Open(open); err == nil || !strings.Contains(err.Error(), "did not finish") {
 		t.Fatalf("half a folder was opened: %v, %v", n, err)
 	}
 	if _, err := Restore(bytes.NewReader(data), cfg); err != nil {
@@ -240,9 +240,9 @@ func TestInspection(t *testing.T) {
 	for say, change := range map[string]func(tx storage.Tx){
 		"":                          func(storage.Tx) {},
 		"there is no such node":     func(tx storage.Tx) { _ = tx.Del(nk) },
-		"hangs on node":             func(tx storage.Tx) { _ = tx.Del(nk) },
+		"belongs to node":             func(tx storage.Tx) { _ = tx.Del(nk) },
 		"node " + n + ": ":          func(tx storage.Tx) { v, _ := tx.Get(nk); _ = tx.Set(nk, v[:len(v)-2]) },
-		"is of revision 7, but all": func(tx storage.Tx) { _ = tx.Set([]byte{state.KeyApplied}, []byte{0, 0, 0, 0, 0, 0, 0, 6}) },
+		"is of revision 7, but the data": func(tx storage.Tx) { _ = tx.Set([]byte{state.KeyApplied}, []byte{0, 0, 0, 0, 0, 0, 0, 6}) },
 		`"mac/52:54:00:00:00:01" is he`: func(tx storage.Tx) {
 			v, _ := tx.Get(pk)
 			_ = tx.Set(state.RecordKey(persistence.Key{Kind: persistence.KindPort, ID: p + "x"}), v)

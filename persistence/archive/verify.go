@@ -255,16 +255,16 @@ func (i *inspection) finish() {
 	}
 	if !i.applied {
 		if i.pairs > 0 {
-			i.problem("the revision that all this is of is missing")
+			i.problem("the revision of the data is missing")
 		}
 		return
 	}
 	if i.newest > i.Applied {
-		i.problem("%s is of revision %d, but all this is of %d", i.where, i.newest, i.Applied)
+		i.problem("%s is of revision %d, but the data is of %d", i.where, i.newest, i.Applied)
 	}
 	for what, uuid := range i.owners {
 		if !i.nodes[uuid] {
-			i.problem("%s hangs on node %s: there is no such node", what, uuid)
+			i.problem("%s belongs to node %s: there is no such node", what, uuid)
 		}
 	}
 }

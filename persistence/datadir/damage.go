@@ -18,7 +18,7 @@ type Damage struct {
 func (d *Damage) Error() string {
 	return fmt.Sprintf("%s is damaged: %s. Keep the folder as it is, and restore the newest backup into another one "+
 		"(docs/BACKUP.md); where other conductors hold the same log, start this one with an empty folder instead. "+
-		"\"ferrite verify\" tells what else is damaged", d.File, d.Found)
+		"\"ferrite verify\" shows what else is damaged", d.File, d.Found)
 }
 
 // Plain returns an error's text without the startup advice.

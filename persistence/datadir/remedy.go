@@ -41,8 +41,8 @@ var lacks = []struct {
 	{syscall.EDQUOT, "its disk is full: make room"},
 	{syscall.EMFILE, "the process may not open enough files: raise the limit (ulimit -n, LimitNOFILE)"},
 	{syscall.ENFILE, "the process may not open enough files: raise the limit (ulimit -n, LimitNOFILE)"},
-	{syscall.EACCES, "this user may not: look at owner and mode"},
-	{syscall.EPERM, "this user may not: look at owner, mode and attributes (lsattr)"},
+	{syscall.EACCES, "permission denied: check owner and mode"},
+	{syscall.EPERM, "permission denied: check owner, mode and attributes (lsattr)"},
 	{syscall.EROFS, "its disk is mounted read-only: choose another --data-dir"},
-	{syscall.EIO, "its disk fails: look at the system's log"},
+	{syscall.EIO, "its disk fails: check the system's log"},
 }

@@ -23,7 +23,7 @@ func (d Folder) CheckWhole() error { return errors.Join(d.CheckRestored(), d.rec
 // CheckRestored refuses a folder whose restore did not finish.
 func (d Folder) CheckRestored() error {
 	if _, err := os.Lstat(d.Unfinished()); err == nil {
-		return fmt.Errorf("the restore into %s did not come to its end: run \"ferrite restore\" again", d)
+		return fmt.Errorf("the restore into %s did not finish: run \"ferrite restore\" again", d)
 	} else if !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
@@ -33,7 +33,7 @@ func (d Folder) CheckRestored() error {
 // recovered refuses a folder whose recovery did not finish.
 func (d Folder) recovered() error {
 	if _, err := os.Lstat(d.Recovering()); err == nil {
-		return fmt.Errorf("the recovery of %s did not come to its end: run \"ferrite cluster recover\" again", d)
+		return fmt.Errorf("the recovery of %s did not finish: run \"ferrite cluster recover\" again", d)
 	} else if !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}

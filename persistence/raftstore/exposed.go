@@ -24,7 +24,7 @@ func (kr *Keyring) sealExposed(ctx context.Context) {
 		if s.low.Load() {
 			pause = s.cfg.second
 		} else if err := kr.sealExposedOnce(ctx); err != nil && ctx.Err() == nil && s.Stopped() == nil {
-			s.log.Warn("secrets that an older version stored in clear are sealed later", "error", err)
+			s.log.Warn("secrets that an older version stored in clear are encrypted later", "error", err)
 			pause = exposedRetry * s.cfg.second
 		}
 		paused, cancel := context.WithTimeout(ctx, pause)
@@ -45,7 +45,7 @@ func (kr *Keyring) sealExposedOnce(ctx context.Context) error {
 		})
 	}
 	if err == nil && len(found) > 0 {
-		s.log.Info("secrets that an older version stored in clear are sealed now: older backups still hold them", "records", len(found))
+		s.log.Info("secrets that an older version stored in clear are encrypted now: older backups still hold them", "records", len(found))
 	}
 	return err
 }

@@ -81,9 +81,9 @@ func (kr *Keyring) RotateTogether(ctx context.Context, to string) error {
 		case turnSealed:
 			return fmt.Errorf("the rotation from %s to %s has not ended: \"ferrite secrets drop\" drops the old key everywhere, then rotate again", t.From, t.To)
 		case turnDropping:
-			return fmt.Errorf("the key with fingerprint %s is still being dropped: wait for its end, \"ferrite secrets status\" tells what it waits for", t.From)
+			return fmt.Errorf("the key with fingerprint %s is still being dropped: wait for its end, \"ferrite secrets status\" shows what it is waiting for", t.From)
 		}
-		return fmt.Errorf("%w, \"ferrite secrets status\" tells what it waits for", ErrRotating)
+		return fmt.Errorf("%w, \"ferrite secrets status\" shows what it is waiting for", ErrRotating)
 	}
 	mine := kr.s.Codec.Ring.Fingerprints()
 	to, err := choose(mine, to)
@@ -98,7 +98,7 @@ func (kr *Keyring) RotateTogether(ctx context.Context, to string) error {
 	for _, m := range members {
 		switch {
 		case m.Status.Keys[0] != mine[0]:
-			return fmt.Errorf("conductor %s seals with %s, this one with %s: wait until a rotation has ended everywhere", m.Name, m.Status.Keys[0], mine[0])
+			return fmt.Errorf("conductor %s encrypts with %s, this one with %s: wait until a rotation has ended everywhere", m.Name, m.Status.Keys[0], mine[0])
 		case !slices.Contains(m.Status.Keys, to):
 			without = append(without, m.Name)
 		}
@@ -129,7 +129,7 @@ func choose(mine []string, to string) (string, error) {
 	case len(others) == 0:
 		return "", fmt.Errorf("there is no other key than the present one, %s. Make one with \"ferrite cluster key\". %s, the same on every conductor, then try again", mine[0], addKey)
 	case len(others) > 1:
-		return "", fmt.Errorf("the key file holds several other keys: say by its fingerprint which shall seal, %s", strings.Join(others, " or "))
+		return "", fmt.Errorf("the key file holds several other keys: say by its fingerprint which should become active, %s", strings.Join(others, " or "))
 	}
 	return others[0], nil
 }
@@ -140,7 +140,7 @@ func (ms *Members) everybody(ctx context.Context) ([]Member, error) {
 	for _, m := range members {
 		switch {
 		case m.Status == nil:
-			return nil, fmt.Errorf("conductor %s does not answer (%s): start it with both keys in its cluster_key_file, or, if it is gone for good, \"ferrite cluster evict %s\"", m.Name, m.Problem, m.Name)
+			return nil, fmt.Errorf("conductor %s does not answer (%s): start it with both keys in its cluster_key_file, or, if it is permanently lost, \"ferrite cluster evict %s\"", m.Name, m.Problem, m.Name)
 		case len(m.Status.Keys) == 0:
 			return nil, fmt.Errorf("conductor %s runs version %s, which cannot rotate the key of several conductors: upgrade it", m.Name, m.Status.Version)
 		}
@@ -159,11 +159,11 @@ func (kr *Keyring) DropOldKey(ctx context.Context) error {
 	t, rev, ok := kr.turnRecord()
 	switch {
 	case kr.s.port == nil || !ok:
-		return errors.New("no key is to be dropped: there is none but the one that seals in use")
+		return errors.New("no key is to be dropped: only the active key is in use")
 	case t.Phase == turnDropping:
 		return nil
 	case t.Phase != turnSealed:
-		return fmt.Errorf("the key with fingerprint %s is still needed: the rotation is under way, \"ferrite secrets status\" tells what it waits for", t.From)
+		return fmt.Errorf("the key with fingerprint %s is still needed: the rotation is under way, \"ferrite secrets status\" shows what it is waiting for", t.From)
 	}
 	members, err := kr.s.Members.everybody(ctx)
 	if err != nil {
@@ -171,7 +171,7 @@ func (kr *Keyring) DropOldKey(ctx context.Context) error {
 	}
 	for _, m := range members {
 		if m.Status.Keys[0] != t.To {
-			return fmt.Errorf("conductor %s does not seal with %s yet, but with %s: wait a moment, and look at its log", m.Name, t.To, m.Status.Keys[0])
+			return fmt.Errorf("conductor %s does not encrypt with %s yet, but with %s: wait a moment, and check its log", m.Name, t.To, m.Status.Keys[0])
 		}
 	}
 	t.Phase = turnDropping

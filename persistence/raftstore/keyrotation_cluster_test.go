@@ -159,7 +159,7 @@ func TestRotateTogether(t *testing.T) {
 	was, is := raftstore.FingerprintOf(t, testKey), raftstore.FingerprintOf(t, newKey)
 	for _, s := range all {
 		if n := sealedBy(t, s, testKey); n != 0 {
-			t.Errorf("%d secrets are sealed with the old key", n)
+			t.Errorf("%d secrets are encrypted with the old key", n)
 		}
 		if r := s.Keys.Rotation(); r.From != was || r.To != is || r.Current != is || !slices.Equal(r.Keys, []string{is, was}) {
 			t.Errorf("the rotation tells %+v", r)
@@ -292,7 +292,7 @@ func TestRotateTogetherGoesOn(t *testing.T) {
 	c.commit(all[1], putNode(secretNode(100, "x"), 0))
 	for _, s := range all {
 		if n := sealedBy(t, s, newKey); n > 0 || s.Keys.Rotation().Current != was {
-			t.Errorf("%d records are sealed with a key that not all know: %+v", n, s.Keys.Rotation())
+			t.Errorf("%d records are encrypted with a key that not all know: %+v", n, s.Keys.Rotation())
 		}
 	}
 	if err := all[1].Keys.RotateTogether(t.Context(), ""); !errors.Is(err, raftstore.ErrRotating) {
@@ -343,7 +343,7 @@ func TestRotateTogetherGoesOn(t *testing.T) {
 			t.Errorf("%v are known at the end", got)
 		}
 		if n := sealedBy(t, s, newKey); n != 12 {
-			t.Errorf("%d of 12 secrets are sealed with the new key", n)
+			t.Errorf("%d of 12 secrets are encrypted with the new key", n)
 		}
 	}
 	// A member that has only the old key is refused by both sides.

@@ -137,11 +137,11 @@ func (kr *Keyring) sealWith(t turnRecord) error {
 	next.Use(ring...)
 	next.First(t.To)
 	if err := seal.MarkFolder(kr.s.dir, next); err != nil { // before anything that needs it is in the folder
-		return fmt.Errorf("conductor %s cannot say in its folder which key seals: %w", kr.s.cfg.Name, err)
+		return fmt.Errorf("conductor %s cannot say in its folder which key is active: %w", kr.s.cfg.Name, err)
 	}
 	kr.useRing(next.Keys()...)
 	kr.told()
-	kr.s.log.Info("the new cluster key seals", "key", t.To, "old", t.From)
+	kr.s.log.Info("the new cluster key is active", "key", t.To, "old", t.From)
 	return nil
 }
 
@@ -154,7 +154,7 @@ func (kr *Keyring) forget(t turnRecord) error {
 			return err
 		}
 		if n := kr.flights.old(); len(left) > 0 || n > 0 {
-			return fmt.Errorf("conductor %s still has %d records and %d changes under way that the old key sealed", kr.s.cfg.Name, len(left), n)
+			return fmt.Errorf("conductor %s still has %d records and %d changes under way that the old key encrypted", kr.s.cfg.Name, len(left), n)
 		}
 		if err := kr.s.cutLog(); err != nil {
 			return fmt.Errorf("cutting the log of conductor %s: %w", kr.s.cfg.Name, err)
@@ -174,7 +174,7 @@ func (kr *Keyring) forget(t turnRecord) error {
 	}
 	kr.useRing(slices.DeleteFunc(slices.Clone(kr.s.Codec.Ring.Keys()), func(k *seal.Key) bool { return k.Fingerprint == t.From })...)
 	kr.told()
-	kr.s.log.Info("the old cluster key is dropped: nothing here is sealed with it any more", "key", t.To, "old", t.From)
+	kr.s.log.Info("the old cluster key is dropped: nothing here is encrypted with it any more", "key", t.To, "old", t.From)
 	return nil
 }
 
@@ -213,7 +213,7 @@ func (kr *Keyring) turnLead(ctx context.Context, t turnRecord, rev node.Rev) err
 			return err
 		}
 		t.Phase = turnSealed
-		kr.s.log.Info("all secrets are sealed with the new cluster key", "key", t.To, "old", t.From, "next_step", "ferrite secrets drop")
+		kr.s.log.Info("all secrets are encrypted with the new cluster key", "key", t.To, "old", t.From, "next_step", "ferrite secrets drop")
 	case turnDropping:
 		_, err := kr.s.Commit(ctx, persistence.Tx{If: []persistence.Cond{{Key: state.RotationKey, Rev: rev}}, Del: []persistence.Key{state.RotationKey}})
 		if err == nil {
@@ -251,7 +251,7 @@ func (kr *Keyring) keyless(ctx context.Context, st MemberStatus, refused map[str
 	case turning && (!slices.Contains(st.Keys, t.To) || !slices.Contains(st.Keys, t.From)):
 		why = fmt.Sprintf("the cluster key is being rotated from %s to %s, and %s has only %s: give it both, or wait until \"ferrite secrets drop\" has ended", t.From, t.To, st.Name, strings.Join(st.Keys, " and "))
 	case !turning && st.Keys[0] != mine[0]:
-		why = fmt.Sprintf("this cluster seals with the key with fingerprint %s, %s would seal with %s: put %s first in its cluster_key_file, and start it with an empty data folder", mine[0], st.Name, st.Keys[0], mine[0])
+		why = fmt.Sprintf("this cluster encrypts with the key with fingerprint %s, %s would encrypt with %s: put %s first in its cluster_key_file, and start it with an empty data folder", mine[0], st.Name, st.Keys[0], mine[0])
 	default:
 		return false
 	}

@@ -163,7 +163,7 @@ func (s *Store) Join() error {
 		s.Keys.turnAtStart()
 		s.background.Go(func() { s.Keys.turnTogether(s.life) })
 	case s.Keys.turn.key != nil:
-		s.log.Warn("the rotation of the cluster key goes on", "from", s.Keys.turn.status.From, "to", s.Codec.Ring.Fingerprints()[0])
+		s.log.Warn("the rotation of the cluster key continues", "from", s.Keys.turn.status.From, "to", s.Codec.Ring.Fingerprints()[0])
 		s.background.Go(s.Keys.rotate)
 	}
 	s.background.Go(func() { s.Keys.sealExposed(s.life) })

@@ -162,7 +162,7 @@ func (kr *Keyring) turnKey(ctx context.Context) error {
 	kr.s.Codec.Ring.Use(only.Keys()...)
 	kr.turn.key, kr.turn.old = nil, nil
 	kr.turn.status.From, kr.turn.status.Left, kr.turn.status.Problem = "", 0, ""
-	kr.s.log.Info("the cluster key is rotated: nothing is sealed with the old one any more", "key", only.Fingerprints()[0], "old", from, "records", kr.turn.status.Sealed)
+	kr.s.log.Info("the cluster key is rotated: nothing is encrypted with the old one any more", "key", only.Fingerprints()[0], "old", from, "records", kr.turn.status.Sealed)
 	return nil
 }
 

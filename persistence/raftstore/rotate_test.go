@@ -87,7 +87,7 @@ func TestRotate(t *testing.T) {
 	}
 	was, is := "ferrite-sealed:2:"+FingerprintOf(t, storetest.GoldenKey), "ferrite-sealed:2:"+FingerprintOf(t, storetest.OtherKey)
 	if data := storetest.Backup(t, s); bytes.Contains(data, []byte(was)) || bytes.Count(data, []byte(is)) != 150 {
-		t.Errorf("of 150 secrets %d are sealed with the old key, %d with the new one", bytes.Count(data, []byte(was)), bytes.Count(data, []byte(is)))
+		t.Errorf("of 150 secrets %d are encrypted with the old key, %d with the new one", bytes.Count(data, []byte(was)), bytes.Count(data, []byte(is)))
 	}
 	if !bytes.Equal(kept, storetest.OtherKey) {
 		t.Error("the new key was not kept")

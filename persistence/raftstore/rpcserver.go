@@ -162,7 +162,7 @@ func (p *port) dial(name string, kind byte, timeout time.Duration) (net.Conn, er
 	name = datadir.MemberName(raft.ServerID(name))
 	at, ok := p.s.cfg.Net.Address(name)
 	if !ok {
-		return nil, fmt.Errorf("conductor %s is not among the living", name)
+		return nil, fmt.Errorf("conductor %s is not a live member", name)
 	}
 	c, err := p.s.cfg.Net.connect(at, timeout)
 	if err != nil {
@@ -195,7 +195,7 @@ func (p *port) dial(name string, kind byte, timeout time.Duration) (net.Conn, er
 	if trouble := (*unsafe)(nil); errors.As(named(err), &trouble) {
 		err = fmt.Errorf("%s at %s: %w", name, at, trouble)
 		if kind == lineRaft && p.s.logged.due(name+trouble.text) {
-			p.s.log.Warn("a conductor cannot be spoken with", "name", name, "address", at, "reason", trouble.text)
+			p.s.log.Warn("a conductor cannot be contacted", "name", name, "address", at, "reason", trouble.text)
 		}
 	}
 	if err == nil && theirs.Refused != "" {

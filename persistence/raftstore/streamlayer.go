@@ -50,7 +50,7 @@ func (l layer) Dial(address raft.ServerAddress, timeout time.Duration) (net.Conn
 			return l.holdForRaft(c)
 		}
 		if r := l.of.Load(); (r == nil || r.State() != raft.Leader) && time.Since(began) > voteWait {
-			return nil, fmt.Errorf("conductor %s is not among the living", datadir.MemberName(raft.ServerID(address)))
+			return nil, fmt.Errorf("conductor %s is not a live member", datadir.MemberName(raft.ServerID(address)))
 		}
 		select {
 		case <-l.ending:

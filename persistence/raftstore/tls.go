@@ -110,7 +110,7 @@ func named(err error) error {
 	case errors.As(err, &clear):
 		return &unsafe{"it " + inClear, err}
 	case errors.As(err, &alert):
-		return &unsafe{fmt.Sprintf("it does not take the certificate of this conductor (%v): look at its log, and at --tls-ca there and --tls-cert here", alert), err}
+		return &unsafe{fmt.Sprintf("it does not take the certificate of this conductor (%v): check its log, --tls-ca there and --tls-cert here", alert), err}
 	}
 	return err
 }

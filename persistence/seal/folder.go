@@ -29,7 +29,7 @@ func CheckFolder(d datadir.Folder, s *Ring) error {
 	}
 	v, err := s.Open("", "check", strings.TrimSpace(string(data)))
 	if wrong := (*WrongKey)(nil); errors.As(err, &wrong) {
-		return fmt.Errorf("%w: the data in %s needs the cluster key that it is sealed with, as %s says", wrong, d, checkFile(d))
+		return fmt.Errorf("%w: the data in %s needs the cluster key that it is encrypted with, as %s says", wrong, d, checkFile(d))
 	}
 	if err != nil || v != any(checkText) {
 		return fmt.Errorf("%s is damaged: %w", checkFile(d), errors.Join(err, errDamagedCheck))

@@ -55,7 +55,7 @@ func NewKey(clusterKey []byte) (*Key, error) {
 const ErrWrongKeyText = "the cluster key does not fit"
 
 // ErrWrongKey matches every *WrongKey.
-var ErrWrongKey = errors.New(ErrWrongKeyText + ": it was sealed with another key")
+var ErrWrongKey = errors.New(ErrWrongKeyText + ": it was encrypted with another key")
 
 // WrongKey says that something is sealed with a cluster key that we do not have.
 type WrongKey struct {

@@ -72,7 +72,7 @@ func compress(plain []byte) ([]byte, error) {
 func (s *Ring) Pack(plain []byte) (ref node.Large, packed []byte, err error) {
 	keys := s.Keys()
 	if len(keys) == 0 {
-		return ref, nil, errors.New("there is no cluster key to seal with")
+		return ref, nil, errors.New("there is no cluster key to encrypt with")
 	}
 	secret, err := hkdf.Key(sha256.New, keys[0].Raw, nil, "ferrite large value v1", sha256.Size)
 	if err != nil {

@@ -136,7 +136,7 @@ func (s *Ring) sealOther(id, path, key string, v any) (any, bool, error) {
 func (s *Ring) Seal(id, path string, v any) (string, error) {
 	keys := s.Keys()
 	if len(keys) == 0 {
-		return "", errors.New("there is no cluster key to seal with")
+		return "", errors.New("there is no cluster key to encrypt with")
 	}
 	k := keys[0]
 	plain, err := json.Marshal(v)

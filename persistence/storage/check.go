@@ -227,7 +227,7 @@ func (s *stateFiles) discard(log *slog.Logger) error {
 	if sound || len(bytes.TrimRight(data, "\x00")) == 0 && len(data) == 0 {
 		return nil
 	}
-	log.Warn("the notes on old values make no sense and are begun anew", "file", s.path(discardName))
+	log.Warn("the notes on old values are invalid and are reset", "file", s.path(discardName))
 	return os.Remove(s.path(discardName))
 }
 

@@ -116,7 +116,7 @@ func TestWrongImagesAndDrives(t *testing.T) {
 	a := r.on(0)
 	for _, c := range []struct{ url, sum, drive, want string }{
 		{"/gone.raw", hex.EncodeToString(empty[:]), "", "status 404"},
-		{"/disk.raw", "abab", "", "0 bytes with checksum " + hex.EncodeToString(empty[:]) + ", wanted abab"},
+		{"/disk.raw", "abab", "", "image checksum: abab; verification checksum: " + hex.EncodeToString(empty[:])},
 		{"/disk.raw", hex.EncodeToString(empty[:]), "%", "wanted base64"},
 		{"/disk.raw", hex.EncodeToString(empty[:]), "abcd", "wanted gzip"},
 	} {

@@ -77,7 +77,7 @@ func TestAwait(t *testing.T) {
 		{name: "there after a second", at: on(time.Second, nil), least: time.Second, looks: 3, state: node.PowerOn},
 		{name: "an error code, then there", at: on(time.Second, busy), least: time.Second, looks: 3, state: node.PowerOn},
 		{name: "an error code for long, then there", at: on(50*time.Second, busy), least: 50 * time.Second, most: time.Minute, state: node.PowerOn},
-		{name: "an error code to the end", at: on(time.Hour, busy), least: time.Minute, err: "has not told after 1m0s of waiting (limit 1m0s) whether the machine has reached power on: completion code 0xff"},
+		{name: "an error code to the end", at: on(time.Hour, busy), least: time.Minute, err: "has not reported after 1m0s of waiting (limit 1m0s) whether the machine has reached power on: completion code 0xff"},
 		{name: "silent, then there", at: silent(0, 50*time.Second), least: 50 * time.Second, most: time.Minute, state: node.PowerOn},
 		{name: "silent to the end", at: silent(0, time.Hour), least: time.Minute, most: 70 * time.Second, err: "no answer"},
 		{name: "not there at first, then silent", at: silent(time.Second, time.Hour), least: time.Minute, most: 70 * time.Second, err: "no answer"},

@@ -84,7 +84,7 @@ func (o *Op) await(d *bmc.Driver, e node.Effect, again func(left time.Duration) 
 	case s.state == e.Want:
 		return node.Done{State: s.state}, true
 	case s.state == node.PowerUnknown:
-		return node.Done{Taken: true, Err: fmt.Sprintf("the BMC has taken the command, and has not told after %s of waiting (limit %s) whether the machine has reached %s: %v",
+		return node.Done{Taken: true, Err: fmt.Sprintf("the BMC accepted the command, but has not reported after %s of waiting (limit %s) whether the machine has reached %s: %v",
 			waited, limit, e.Want, s.err)}, true
 	case s.state == node.PoweringOn && e.Want == node.PowerOn:
 		return node.Done{Taken: true, State: s.state, Err: fmt.Sprintf("Failed to set node power state to %s. After %s of waiting (limit %s) it is still %q. "+

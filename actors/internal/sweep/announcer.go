@@ -82,7 +82,7 @@ func (a *announcer) round(ctx context.Context) time.Duration {
 			pause = announceRetry
 		case err != nil && !a.stuck:
 			a.stuck = true
-			a.cfg.Logger.Warn("the failure of a subnet cannot be told yet, trying again", "subnet", name, "error", err)
+			a.cfg.Logger.Warn("the failure of a subnet cannot be reported yet, trying again", "subnet", name, "error", err)
 		case err == nil:
 			a.stuck = false
 		}
@@ -156,7 +156,7 @@ func (a *announcer) write(ctx context.Context, name string, before storedOutage,
 		return err
 	}
 	for _, event := range events {
-		a.cfg.Logger.Warn("the failure of a subnet was told", "subnet", name, "is", event)
+		a.cfg.Logger.Warn("the failure of a subnet was reported", "subnet", name, "is", event)
 	}
 	return nil
 }

@@ -48,7 +48,7 @@ func (sh *shard) noSuite(r *record, err error) error {
 	case who.Suite != 0:
 		return fmt.Errorf("%w; ipmi_cipher_suite asks for this one alone: try another, or none", err)
 	}
-	return fmt.Errorf("%w; it takes no other that is spoken here either: allow 17 or 3 for this privilege level (\"ipmitool lan print\" shows what is)", err)
+	return fmt.Errorf("%w; it accepts no other supported suite either: allow 17 or 3 for this privilege level (\"ipmitool lan print\" shows what is)", err)
 }
 
 // higher retries in a new session when the BMC grants less than the login's privilege level: another cipher suite may allow it

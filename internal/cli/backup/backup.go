@@ -137,7 +137,7 @@ func verify(c *cobra.Command, path string, keyFiles []string) error {
 		fmt.Fprintln(out, ui.Plain(p))
 	}
 	if n := len(report.Problems) + report.More; n > 0 {
-		return fmt.Errorf("%s is not in order: %d problems%s", path, n, map[bool]string{true: ", of which the first are told"}[report.More > 0])
+		return fmt.Errorf("%s is not in order: %d problems%s", path, n, map[bool]string{true: ", of which the first are listed"}[report.More > 0])
 	}
 	if info.IsDir() {
 		fmt.Fprintf(out, "%s is in order: %s, revision %d, %d log entries\n", path, report.Contents(), report.Applied, report.Entries)
@@ -149,11 +149,11 @@ func verify(c *cobra.Command, path string, keyFiles []string) error {
 	}
 	switch {
 	case report.Opened:
-		fmt.Fprintf(out, "%d secrets, all opened with the key given\n", report.Secrets)
+		fmt.Fprintf(out, "%d secrets, all decrypted with the given key\n", report.Secrets)
 	case len(report.Info.Keys) > 0:
-		fmt.Fprintf(out, "%d secrets, not opened: they need the cluster key with fingerprint %s\n", report.Secrets, strings.Join(report.Info.Keys, " and "))
+		fmt.Fprintf(out, "%d secrets, not decrypted: they need the cluster key with fingerprint %s\n", report.Secrets, strings.Join(report.Info.Keys, " and "))
 	default:
-		fmt.Fprintf(out, "%d secrets, not opened: no --cluster-key-file was given\n", report.Secrets)
+		fmt.Fprintf(out, "%d secrets, not decrypted: no --cluster-key-file was given\n", report.Secrets)
 	}
 	return nil
 }

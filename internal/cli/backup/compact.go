@@ -20,11 +20,11 @@ import (
 func NewCompact(env *cmdutil.Env) *cobra.Command {
 	a, dir := env.API(), ""
 	c := &cobra.Command{
-		Use: "compact", Short: "Give back the disk space that a data folder does not need", Args: cmdutil.NoArgs,
-		Long: `Give back the disk space that one conductor's data folder does not need: take a snapshot, cut the log, and copy the state
+		Use: "compact", Short: "Reclaim the disk space that a data folder does not need", Args: cmdutil.NoArgs,
+		Long: `Reclaim the disk space that one conductor's data folder does not need: take a snapshot, truncate the log, and copy the state
 into new files. No record changes. It needs room for one copy of the live data, and may be interrupted at any point.
 
-A running conductor does this by itself as its folder grows, and goes on serving meanwhile. The command asks the one at --api.
+A running conductor does this automatically as its folder grows, and keeps serving meanwhile. The command asks the one at --api.
 With --data-dir it works on the folder of a stopped conductor; run it as the folder's owner.`,
 		Example: "  ferrite compact --api https://c2:6385\n" +
 			"  sudo -u ferrite ferrite compact --data-dir /var/lib/ferrite",

@@ -51,9 +51,9 @@ A backup taken during a key rotation may need both keys: repeat --cluster-key-fi
 	}
 	f := c.Flags()
 	f.StringVar(&to.config, "config", "", "settings of the conductor; they supply the other flags")
-	f.StringVar(&to.dir, "data-dir", "", "folder to make (needed)")
+	f.StringVar(&to.dir, "data-dir", "", "folder to create (required)")
 	f.StringVar(&to.name, "name", "", "name of the conductor that will run on it (default: the host's name)")
-	f.StringSliceVar(&to.keyFiles, "cluster-key-file", nil, "cluster key that the backup is sealed with (needed)")
+	f.StringSliceVar(&to.keyFiles, "cluster-key-file", nil, "cluster key that the backup is encrypted with (required)")
 	return c
 }
 
@@ -81,7 +81,7 @@ func (r *restoreFlags) complete() (serve string, err error) {
 	case r.dir == "":
 		return "", errors.New("--data-dir is missing: wanted the folder to restore into, or --config with a file that sets data_dir")
 	case len(r.keyFiles) == 0:
-		return "", errors.New("--cluster-key-file is missing: wanted the cluster key that the backup is sealed with")
+		return "", errors.New("--cluster-key-file is missing: wanted the cluster key that the backup is encrypted with")
 	}
 	return fmt.Sprintf("%s--data-dir %s --cluster-key-file %s --name %s", serve, r.dir, r.keyFiles[0], r.name), nil
 }
@@ -118,7 +118,7 @@ func restore(c *cobra.Command, file string, to restoreFlags) error {
 	w := c.OutOrStdout()
 	fmt.Fprintf(w, "%s: restored %s of revision %d\n", to.dir, out.BriefContents(), out.Info.Rev)
 	if out.Events > 0 {
-		fmt.Fprintf(w, "%d notifications of before are not sent again\n", out.Events)
+		fmt.Fprintf(w, "%d earlier notifications are not sent again\n", out.Events)
 	}
 	if to.config == "" {
 		fmt.Fprintln(w, "users, TLS and addresses are not in a backup: start the service, or add your --config to this command")
@@ -149,7 +149,7 @@ func printOpenNodes(w io.Writer, open []archive.OpenNode) {
 		kind := strings.Join(what, "; ")
 		names[kind] = append(names[kind], n.Name)
 	}
-	fmt.Fprintf(w, "the backup has work open on %s, which may be in use by now; look at each machine before you start that work again:\n", prose.Count(len(open), "node"))
+	fmt.Fprintf(w, "the backup has work open on %s, which may be in use by now; check each machine before you start that work again:\n", prose.Count(len(open), "node"))
 	for _, kind := range slices.Sorted(maps.Keys(names)) {
 		fmt.Fprintf(w, "  %s: %s\n", kind, ui.Plain(strings.Join(slices.Sorted(slices.Values(names[kind])), " ")))
 	}
@@ -165,7 +165,7 @@ func oldKeyHint(keyFiles []string, err error) string {
 		for _, finger := range strings.Split(wrong.Want, " and ") {
 			if old := file + ".old-" + finger; finger != "" {
 				if _, err := os.Stat(old); err == nil {
-					return fmt.Sprintf("; it is in %s: give that by --cluster-key-file", old)
+					return fmt.Sprintf("; it is in %s: pass that with --cluster-key-file", old)
 				}
 			}
 		}

@@ -137,7 +137,7 @@ func (m *Runner) asJob(c *cobra.Command, names []string, results *outcomes, note
 		fmt.Fprintf(notes, "job %s\n", job.UUID)
 	}
 	if err := m.followJob(c.Context(), job.UUID, names, results, step); err != nil {
-		return true, fmt.Errorf("%w; the job goes on: see \"ferrite job show %s\"", cmdutil.Explain(err, m.API), job.UUID)
+		return true, fmt.Errorf("%w; the job continues: see \"ferrite job show %s\"", cmdutil.Explain(err, m.API), job.UUID)
 	}
 	return true, nil
 }

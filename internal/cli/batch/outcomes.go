@@ -25,7 +25,7 @@ import (
 )
 
 // neverAsked is the reason of the nodes that were left when the user interrupted.
-const neverAsked = "interrupted before it was asked"
+const neverAsked = "interrupted before the request was sent"
 
 // outcomes collects how the nodes of one command ended.
 type outcomes struct {
@@ -139,7 +139,7 @@ func (m *Runner) report(c *cobra.Command, what string, names []string, o *outcom
 	}
 	text := fmt.Sprintf("%s failed for %d of %d nodes", what, o.failed, len(names))
 	if len(o.recorded) > 0 {
-		text += fmt.Sprintf(": \"ferrite node show %s\" tells more of the first", slices.Min(o.recorded))
+		text += fmt.Sprintf(": \"ferrite node show %s\" has the details", slices.Min(o.recorded))
 	}
 	if m.Hint != nil && len(o.again) > 0 {
 		slices.Sort(o.again)
@@ -181,7 +181,7 @@ var number = regexp.MustCompile(`\d+`)
 // NoSuchNodes is the error when all nodes that failed do not exist. The likeliest cause is looked for: numbers that are
 // written with other leading zeros.
 func NoSuchNodes(ctx context.Context, api *client.Client, what string, missing []string, total int) error {
-	hint := `"ferrite node list --fold" shows what there is`
+	hint := `"ferrite node list --fold" lists the nodes`
 	if api != nil {
 		defer api.Close()
 		if there := otherZeros(ctx, api, missing[0]); there != "" {

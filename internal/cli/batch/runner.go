@@ -187,7 +187,7 @@ func wholeReason(err error, name string) string {
 	case errors.As(err, &e):
 		text = fmt.Sprintf("%s (%d)", e.Text, e.Status)
 	case errors.Is(err, context.Canceled):
-		text = "interrupted; the conductor goes on if it was asked"
+		text = "interrupted; the operation continues if the conductor got the request"
 	}
 	return ui.Plain(strings.TrimPrefix(text, "node "+name+": "))
 }

@@ -17,7 +17,7 @@ func TestWaitAndDrainHeedAMemberThatLacksFewLargeEntries(t *testing.T) {
 		{"name": "c1", "state": "alive", "role": "leader"},
 		{"name": "c2", "state": "alive", "role": "voter", "lag": 700, "behind": true}]}`)}
 	require.NoError(t, json.Unmarshal(s.Raw, s))
-	require.Equal(t, "c2 catches up with the log", lacking(s, nil))
+	require.Equal(t, "c2 is catching up with the log", lacking(s, nil))
 	require.Empty(t, lacking(s, []string{"c1"}))
 	require.Contains(t, whenToStop(s, s.Members[0]), `stop it only after "ferrite cluster wait c2"`)
 	require.Equal(t, "stop it", whenToStop(s, s.Members[1]))

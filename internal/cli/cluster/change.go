@@ -153,16 +153,16 @@ func (w *clusterClient) drained(c *cobra.Command, m client.Member, api *client.C
 			}
 		case ctx.Err() == nil:
 			if silent++; silent >= 10 {
-				return fmt.Errorf("conductor %s does not answer any more; \"ferrite cluster members\" tells whether it is gone: %w", m.Name, err)
+				return fmt.Errorf("conductor %s does not answer any more; \"ferrite cluster members\" shows whether it is gone: %w", m.Name, err)
 			}
 		}
 		if ctxtime.Sleep(ctx, 100*time.Millisecond) {
 			continue
 		}
 		if c.Context().Err() != nil {
-			return fmt.Errorf("interrupted with %s left on %s: the drain goes on, \"ferrite cluster uncordon %s\" ends it", prose.Count(left, "node"), m.Name, m.Name)
+			return fmt.Errorf("interrupted with %s left on %s: the drain continues, \"ferrite cluster uncordon %s\" ends it", prose.Count(left, "node"), m.Name, m.Name)
 		}
-		return fmt.Errorf("%s still has %s after %s, with %s under way: the drain goes on; \"ferrite node list --long\" shows what runs (reservation)", m.Name, prose.Count(left, "node"), timeout, prose.Count(operations, "operation"))
+		return fmt.Errorf("%s still has %s after %s, with %s under way: the drain continues; \"ferrite node list --long\" shows what runs (reservation)", m.Name, prose.Count(left, "node"), timeout, prose.Count(operations, "operation"))
 	}
 }
 

@@ -92,7 +92,7 @@ func (w *clusterClient) status(ctx context.Context) (*client.Cluster, error) {
 		}
 	}
 	if client.Status(failures) == 404 {
-		return nil, fmt.Errorf("%w: %s is no conductor of this version", failures, cmdutil.WithoutPassword(w.flags.URL))
+		return nil, fmt.Errorf("%w: %s is not a conductor of this version", failures, cmdutil.WithoutPassword(w.flags.URL))
 	}
 	return nil, cmdutil.Explain(failures, w.flags)
 }
@@ -153,7 +153,7 @@ func (w *clusterClient) member(ctx context.Context, name string) (client.Member,
 	}
 	api, err := w.at(url)
 	if err != nil {
-		return m, nil, fmt.Errorf("conductor %s tells no usable address of its API (%q): %w", name, ui.Plain(m.API), err)
+		return m, nil, fmt.Errorf("conductor %s reports no usable API address (%q): %w", name, ui.Plain(m.API), err)
 	}
 	return m, api, nil
 }

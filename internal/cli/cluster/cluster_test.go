@@ -74,7 +74,7 @@ func TestWhatAWaitLacks(t *testing.T) {
 		{func(m *client.Member) { m.State = "starting" }, "c2 is starting"},
 		{func(m *client.Member) { m.State = "draining" }, "c2 is draining: a restart ends that"},
 		{func(m *client.Member) { m.State, m.Role = "alive", "joining" }, "c2 is not in the log yet"},
-		{func(m *client.Member) { m.Role, m.Lag = "voter", 5000 }, "c2 catches up with the log"},
+		{func(m *client.Member) { m.Role, m.Lag = "voter", 5000 }, "c2 is catching up with the log"},
 		{func(m *client.Member) { m.Lag, m.Problem = 0, "its certificate has ended" }, "c2 does not answer for its log: its certificate has ended"},
 	} {
 		row.change(&s.Members[1])

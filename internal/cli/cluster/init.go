@@ -50,7 +50,7 @@ nothing. One host is enough to begin with: "ferrite cluster token" adds more. Se
 		},
 	}
 	f := c.Flags()
-	f.StringVar(&hosts, "hosts", "", "IP addresses of the conductors, as a list or range (needed)")
+	f.StringVar(&hosts, "hosts", "", "IP addresses of the conductors, as a list or range (required)")
 	f.StringVar(&names, "names", "", "their names, in the same order (default: c1, c2, ...)")
 	f.StringVar(&out, "out", "ferrite-cluster", "folder to create")
 	f.StringVar(&plan.User, "user", "admin", "name of the first user")

@@ -46,7 +46,7 @@ one. If a recovery is interrupted, repeat the command.`,
 			case name == "":
 				return cmdutil.Usagef("--name is not given: wanted the name of the conductor whose data folder it is")
 			}
-			if err := cmdutil.Confirm(c, yes, fmt.Sprintf("The log in %s will have one voter, %s. What only other conductors held is lost, and if one of them still runs,\ntwo conductors will command the same machines.\nAre all other conductors stopped for good, and shall %s be made a log of its own?", dir, name, dir)); err != nil {
+			if err := cmdutil.Confirm(c, yes, fmt.Sprintf("The log in %s will have one voter, %s. What only other conductors held is lost, and if one of them still runs,\ntwo conductors will command the same machines.\nAre all other conductors stopped permanently, and should %s become a cluster of its own?", dir, name, dir)); err != nil {
 				return err
 			}
 			if err := archive.Recover(dir, name, slog.New(slog.DiscardHandler)); err != nil {

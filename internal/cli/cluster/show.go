@@ -227,7 +227,7 @@ func printOwners(out io.Writer, o *client.Owners) error {
 	b := w.Render() + fmt.Sprintf("\n\n%s: %d written last by the conductor that has them, %d by another one, %d by one that is gone, %d by nobody; %s under way.\n",
 		capital(prose.Count(o.Nodes, "node")), o.Recorded.Here, o.Recorded.Other, o.Recorded.Gone, o.Recorded.Nobody, prose.Count(o.Recorded.Pending, "operation"))
 	if o.Unserved > 0 {
-		b += fmt.Sprintf("%s that nobody looks after: \"ferrite cluster members\" says why.\n", prose.Count(o.Unserved, "node"))
+		b += fmt.Sprintf("%s that no conductor manages: \"ferrite cluster members\" says why.\n", prose.Count(o.Unserved, "node"))
 	}
 	_, err := io.WriteString(out, b)
 	return err

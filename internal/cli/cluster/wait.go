@@ -110,9 +110,9 @@ func lacking(s *client.Cluster, names []string) string {
 		m, ok := s.Member(name)
 		switch {
 		case !ok:
-			out = append(out, name+" is no member: start it, and look at its log (journalctl -u ferrite)")
+			out = append(out, name+" is not a member: start it, and check its log (journalctl -u ferrite)")
 		case m.State == client.StateGone:
-			out = append(out, name+" is gone: start it, and look at its log (journalctl -u ferrite)")
+			out = append(out, name+" is gone: start it, and check its log (journalctl -u ferrite)")
 		case m.Problem != "":
 			out = append(out, name+" does not answer for its log: "+m.Problem)
 		case m.State == client.StateDraining || m.State == client.StateCordoned:
@@ -122,7 +122,7 @@ func lacking(s *client.Cluster, names []string) string {
 		case m.Role == "joining":
 			out = append(out, name+" is not in the log yet")
 		case m.Lag > behind || slices.Contains(lagging, name):
-			out = append(out, name+" catches up with the log")
+			out = append(out, name+" is catching up with the log")
 		}
 	}
 	if len(out) == 0 && !s.Quorum && len(names) == 0 {

@@ -69,7 +69,7 @@ const HeaderStale = "Ferrite-Stale"
 const EnvironmentHelp = `
 
 Environment:
-  FERRITE_API           where the API is, like --api; without both, /etc/ferrite/ferrite.yaml says it
+  FERRITE_API           API URL, like --api (default: from /etc/ferrite/ferrite.yaml)
   FERRITE_API_USER      user for http_basic, like --user
   FERRITE_API_PASSWORD  that user's password, like --password-file
   FERRITE_API_TOKEN     Keystone token, from "openstack token issue -f value -c id"
@@ -83,7 +83,7 @@ type API struct {
 
 // Bind adds the flags.
 func (a *API) Bind(f *pflag.FlagSet) {
-	f.StringVar(&a.URL, "api", cmp.Or(os.Getenv("FERRITE_API"), DefaultAPI), "where the API is; several URLs with commas")
+	f.StringVar(&a.URL, "api", cmp.Or(os.Getenv("FERRITE_API"), DefaultAPI), "API URL, or several separated by commas")
 	f.StringVar(&a.User, "user", os.Getenv("FERRITE_API_USER"), "user for http_basic")
 	f.StringVar(&a.PasswordFile, "password-file", "", "file that holds its password")
 	f.StringVar(&a.CAFile, "ca-file", os.Getenv("FERRITE_API_CA"), "PEM file of the certificate authorities to trust instead of the system's")
@@ -124,7 +124,7 @@ func (a *API) Resolve() (*Access, error) {
 			return nil, Usagef("--password-file: %w", err)
 		}
 		if strings.TrimSpace(w.Password) != w.Password {
-			fmt.Fprintf(os.Stderr, "ferrite: the password in %s begins or ends with a blank, which is taken for a part of it\n", a.PasswordFile)
+			fmt.Fprintf(os.Stderr, "ferrite: the password in %s begins or ends with a blank, which counts as part of it\n", a.PasswordFile)
 		}
 	}
 	if a.CAFile != "" {

@@ -149,7 +149,7 @@ func Confirm(c *cobra.Command, yes bool, question string) error {
 func Ask(c *cobra.Command, question, reason string) error {
 	in, out := c.InOrStdin(), c.ErrOrStderr()
 	if w, ok := in.(io.Writer); !ok || !ui.IsTerminal(out) || !ui.IsTerminal(w) {
-		return Usagef("%s: say --yes to do so (nobody can be asked here)", reason)
+		return Usagef("%s: add --yes to confirm (there is no terminal to ask on)", reason)
 	}
 	fmt.Fprintf(out, "%s [y/N] ", question)
 	line, err := bufio.NewReader(in).ReadString('\n')

@@ -51,7 +51,7 @@ func Explain(err error, a *API) error {
 	case IsMissing(err):
 		return Reword(err, strings.TrimSuffix(apiText(err), ".")+`: "ferrite node list" lists the nodes`)
 	case errors.As(err, new(x509.UnknownAuthorityError)):
-		return fmt.Errorf("%w: name the authority's PEM file by --ca-file or FERRITE_API_CA", err)
+		return fmt.Errorf("%w: name the authority's PEM file with --ca-file or FERRITE_API_CA", err)
 	case status == 400 && strings.Contains(err.Error(), "speaks https"):
 		return fmt.Errorf("%w Set --api or FERRITE_API, or load the admin.env that \"ferrite cluster init\" wrote", err)
 	case errors.Is(err, io.EOF) && strings.HasPrefix(a.URL, "http://"): // of an older conductor

@@ -18,7 +18,7 @@ import (
 func RefuseExisting(file string, force bool) error {
 	_, err := os.Lstat(file)
 	if err == nil && !force {
-		return fmt.Errorf("%s is there already: name another file, or say --force to replace it", file)
+		return fmt.Errorf("%s already exists: name another file, or pass --force to replace it", file)
 	} else if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}

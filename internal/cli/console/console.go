@@ -104,7 +104,7 @@ func New(env *cmdutil.Env) *cobra.Command {
 	f.Float64Var(&o.speed, "speed", 1, "of --replay; pauses are cut to 2 s first")
 	f.StringVar(&o.export, "export", "", "write the recording in this format: cast (asciicast v3)")
 	f.StringVar(&o.grep, "grep", "", "search the recordings for a regular expression (RE2)")
-	f.Var((*cmdutil.Age)(&o.since), "since", "only output younger than this, like 90m or 2d")
+	f.Var((*cmdutil.Age)(&o.since), "since", "only output newer than this, like 90m or 2d")
 	f.StringVar(&o.send, "send", "", "type this line on each console")
 	f.Bool("enable", false, "enable the consoles, which starts their recording")
 	f.Bool("disable", false, "disable the consoles")

@@ -75,7 +75,7 @@ the machine back, as Ironic and "ferrite serve" do by default.`, demoSpare),
 				return cmdutil.Usagef("--sync-power-state-interval is %s: wanted 100ms or more", o.sync)
 			}
 			if !onLoopback(o.api) {
-				return cmdutil.Usagef("--api-listen is %q: wanted a loopback address, since the demo asks nobody for a password", o.api)
+				return cmdutil.Usagef("--api-listen is %q: wanted a loopback address, since the demo has no authentication", o.api)
 			}
 			if o.conductors < 1 || o.conductors > demoMost {
 				return cmdutil.Usagef("--conductors is %d: wanted 1 to %d", o.conductors, demoMost)

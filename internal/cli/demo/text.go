@@ -44,14 +44,14 @@ func (d *demo) introduce(took time.Duration) {
 	}
 	d.say("")
 	d.say("Settings that the demo has chosen:")
-	force := "a machine whose power changed behind our back is believed, not put back"
+	force := "a machine whose power changed outside Ferrite keeps its new state"
 	if d.o.force {
-		force = "a machine whose power changed behind our back is put back, as in Ironic"
+		force = "a machine whose power changed outside Ferrite is switched back, as in Ironic"
 	}
 	for _, row := range [][2]string{
 		{fmt.Sprintf("force_power_state_during_sync=%t", d.o.force), force},
 		{"sync_power_state_interval=" + d.o.sync.String(), "every machine's power is read this often"},
-		{"notification_level=info", "every change is told on NATS"},
+		{"notification_level=info", "every change is published on NATS"},
 	} {
 		d.say("  %-38s %s", row[0], d.colour.Paint(ui.Dim, row[1]))
 	}

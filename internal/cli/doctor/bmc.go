@@ -80,9 +80,9 @@ func (e *examination) class(c nodeClass, s *sampled) {
 	}
 	switch ipmi := s != nil && s.err == nil; {
 	case s != nil && s.err != nil && c.GivenUp+c.Failing >= c.Nodes:
-		e.add(areaBMC.Fail(check, found+"; "+ui.Plain(name)+" ("+ui.Plain(c.Sample.Why)+"): "+s.err.Error(), "a BMC that answers", "look at the network to it (UDP port 623), at its power and at driver_info"))
+		e.add(areaBMC.Fail(check, found+"; "+ui.Plain(name)+" ("+ui.Plain(c.Sample.Why)+"): "+s.err.Error(), "a BMC that answers", "check the network to it (UDP port 623), its power and driver_info"))
 	case s != nil && s.err != nil:
-		e.add(areaBMC.Warn(check, found+"; "+ui.Plain(name)+" ("+ui.Plain(c.Sample.Why)+"): "+s.err.Error(), "a BMC that answers a question without a session", "if the conductor can switch it, nothing; else look at the network from here to it"))
+		e.add(areaBMC.Warn(check, found+"; "+ui.Plain(name)+" ("+ui.Plain(c.Sample.Why)+"): "+s.err.Error(), "a BMC that answers a request without a session", "if the conductor cannot switch it either, check the network from here to it"))
 	case ipmi && !s.answer.IPMI2:
 		e.add(areaBMC.Fail(check, found+"; it does not speak IPMI 2.0", "IPMI 2.0 (RMCP+)", "switch \"IPMI over LAN\" 2.0 on in the BMC, or bring its firmware up to date"))
 	case ipmi && s.answer.Suites != nil && !slices.Contains(s.answer.Suites, 17) && !slices.Contains(s.answer.Suites, 3):
@@ -92,7 +92,7 @@ func (e *examination) class(c nodeClass, s *sampled) {
 	case c.Refused > 0 || unresolved != "":
 		e.add(areaBMC.Warn(check, found, "no refused logins", "correct user and password in driver_info: \"ferrite node list --fields name,last_error\""))
 	case (c.Failing+c.GivenUp)*10 > c.Nodes:
-		e.add(areaBMC.Warn(check, found, "less than a tenth in trouble", "look at what these BMCs share: firmware, switch, credentials"))
+		e.add(areaBMC.Warn(check, found, "fewer than 10 % failing", "check what these BMCs share: firmware, switch, credentials"))
 	default:
 		e.add(areaBMC.OK(check, "%s", found))
 	}
@@ -144,7 +144,7 @@ func suitesAsked(counts map[string]int) string {
 	var parts []string
 	for _, k := range slices.Sorted(maps.Keys(counts)) {
 		if k == "" {
-			parts = append(parts, fmt.Sprintf("found out (17, then 3) on %d", counts[k]))
+			parts = append(parts, fmt.Sprintf("detected (17, then 3) on %d", counts[k]))
 		} else {
 			parts = append(parts, fmt.Sprintf("%s on %d", ui.Plain(k), counts[k]))
 		}
@@ -154,7 +154,7 @@ func suitesAsked(counts map[string]int) string {
 
 func suitesOffered(list []int) string {
 	if list == nil {
-		return "does not tell its suites"
+		return "does not report its suites"
 	}
 	parts := make([]string, len(list))
 	for i, n := range list {

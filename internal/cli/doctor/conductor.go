@@ -38,13 +38,13 @@ func (e *examination) conductor() {
 		e.add(areaConductor.OK("ready", "%s answers in %s", where, took.Round(10*time.Microsecond)))
 	case status == http.StatusServiceUnavailable:
 		e.up = true
-		do := "see the conductor's log; it says so while it starts, ends or has no quorum"
+		do := "see the conductor's log; this is normal while it starts, stops or has no quorum"
 		if strings.Contains(string(body), "waits for ") {
-			do = "start the others, or mend the network to them; this conductor goes on by itself then"
+			do = "start the others, or fix the network to them; this conductor then resumes automatically"
 		}
 		e.add(areaConductor.Fail("ready", where+" is not ready: "+clip(string(body)), "200 of /readyz", do))
 	default:
-		e.add(areaConductor.Fail("ready", fmt.Sprintf("%s answers /readyz with %d: it is no conductor", where, status), "a conductor's API", "correct --api, or stop what holds the port"))
+		e.add(areaConductor.Fail("ready", fmt.Sprintf("%s answers /readyz with %d: it is not a conductor", where, status), "a conductor's API", "correct --api, or stop what holds the port"))
 		return
 	}
 	if e.pid == 0 && e.api.derived {
@@ -66,9 +66,9 @@ func (e *examination) absent(where string, err error) {
 	case e.pid != 0 && e.api.derived:
 		e.add(areaConductor.Fail("ready", fmt.Sprintf("process %d uses %s, but %s does not answer: %v", e.pid, e.cfg.DataDir, where, err), "an API that answers", "give doctor the conductor's settings; if they are these, see its log"))
 	case errors.Is(err, syscall.ECONNREFUSED):
-		e.add(areaConductor.Warn("ready", "no conductor runs at "+where+": what only it knows is left out", "a conductor that runs", "\"systemctl start ferrite\", \"ferrite serve\", or say --api"))
+		e.add(areaConductor.Warn("ready", "no conductor runs at "+where+": the checks that need it are skipped", "a conductor that runs", "\"systemctl start ferrite\", \"ferrite serve\", or pass --api"))
 	default:
-		e.add(areaConductor.Fail("ready", where+": "+err.Error(), "an API that answers", "correct --api, or look at the network and at the certificate (--ca-file)"))
+		e.add(areaConductor.Fail("ready", where+": "+err.Error(), "an API that answers", "correct --api, or check the network and the certificate (--ca-file)"))
 	}
 }
 
@@ -91,7 +91,7 @@ func (e *examination) members() {
 	var doc struct{ Conductors []client.Conductor }
 	if status, err := e.api.json(e.ctx, "/v1/conductors", &doc); err != nil {
 		if status != http.StatusUnauthorized { // already reported
-			e.add(areaConductor.Warn("members", err.Error(), "the list of conductors", "look at the conductor's log"))
+			e.add(areaConductor.Warn("members", err.Error(), "the list of conductors", "check the conductor's log"))
 		}
 		return
 	}
@@ -105,7 +105,7 @@ func (e *examination) members() {
 	}
 	found := fmt.Sprintf("%d alive: %s", len(alive), hostrange.Fold(alive))
 	if len(dead) > 0 {
-		e.add(areaConductor.Warn("members", found+"; not alive: "+hostrange.Fold(dead), "all that are registered", `start them again, or take them out for good: "ferrite cluster evict NAME"`))
+		e.add(areaConductor.Warn("members", found+"; not alive: "+hostrange.Fold(dead), "all that are registered", `start them again, or remove them permanently: "ferrite cluster evict NAME"`))
 		return
 	}
 	e.add(areaConductor.OK("members", "%s", found))
@@ -143,12 +143,12 @@ func (e *examination) nodes() {
 	switch {
 	case e.fleet != nil:
 	case err != nil:
-		e.add(areaConductor.Warn("nodes", err.Error(), "their states", "look at the conductor's log"))
+		e.add(areaConductor.Warn("nodes", err.Error(), "their states", "check the conductor's log"))
 		return
 	case status == http.StatusUnauthorized:
 		return // already reported
 	case status == http.StatusNotFound:
-		e.add(areaConductor.Warn("nodes", "this conductor's version does not tell of them", "a newer one", "restart the conductor to take the new binary into use"))
+		e.add(areaConductor.Warn("nodes", "this conductor's version does not report them", "a newer one", "restart the conductor to use the new binary"))
 		return
 	case status == http.StatusServiceUnavailable:
 		e.add(areaConductor.Warn("nodes", fmt.Sprintf("%d: %s", status, reason(body)), "their states", quorumNeeded))
@@ -163,12 +163,12 @@ func (e *examination) nodes() {
 	delete(faults, "none")
 	if len(faults) > 0 {
 		e.add(areaConductor.Warn("maintenance", fmt.Sprintf("%s, by users: %d; like %s", countsText(faults), f.Maintenance["none"], names(f.Faults)), "no node with a fault",
-			"look at their BMCs: \"ferrite node list --maintenance --fields name,fault,last_error\"; they come back by themselves when the BMC answers"))
+			"check their BMCs: \"ferrite node list --maintenance --fields name,fault,last_error\"; they recover automatically when the BMC answers"))
 	} else {
 		e.add(areaConductor.OK("maintenance", "no node with a fault, %d by users", f.Maintenance["none"]))
 	}
 	if f.Quarantined > 0 {
-		e.add(areaConductor.Fail("quarantine", fmt.Sprintf("%d: %s; the first because of: %s", f.Quarantined, names(f.Quarantine), clip(f.Quarantine[0].Why)), "none: a bug set them aside",
+		e.add(areaConductor.Fail("quarantine", fmt.Sprintf("%d: %s; the first because of: %s", f.Quarantined, names(f.Quarantine), clip(f.Quarantine[0].Why)), "none: a bug caused the quarantine",
 			"keep the log and report it (ferrite support-bundle); \"ferrite node release NODE --force\" puts a node back"))
 	} else {
 		e.add(areaConductor.OK("quarantine", "no node"))
@@ -185,7 +185,7 @@ func (e *examination) operations() {
 	age := time.Since(*f.Oldest.Since).Round(time.Second)
 	found := fmt.Sprintf("%d under way, the oldest (%s of %s) for %s", f.Operations, f.Oldest.Verb, cmp.Or(f.Oldest.Name, f.Oldest.Node), age)
 	if age > tooLong {
-		e.add(areaConductor.Warn("operations", found, tooLong.String()+" at most", "\"ferrite node show "+cmp.Or(f.Oldest.Name, f.Oldest.Node)+"\" tells what it waits for; \"ferrite node release NODE --force\" ends it"))
+		e.add(areaConductor.Warn("operations", found, tooLong.String()+" at most", "\"ferrite node show "+cmp.Or(f.Oldest.Name, f.Oldest.Node)+"\" shows what it is waiting for; \"ferrite node release NODE --force\" ends it"))
 		return
 	}
 	e.add(areaConductor.OK("operations", "%s", found))

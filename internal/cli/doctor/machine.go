@@ -60,7 +60,7 @@ func (e *examination) limits() doctor.Fleet {
 func (e *examination) secretFiles() {
 	key := cmp.Or(e.settings.String("cluster_key_file"), filepath.Join(e.cfg.DataDir, "cluster.key"))
 	if _, err := os.Stat(key); errors.Is(err, os.ErrNotExist) && e.settings.String("cluster_key_file") == "" && !hasState(e.cfg.DataDir) {
-		e.add(areaFiles.OK("cluster key", "%s is not there yet: the first start makes it", key))
+		e.add(areaFiles.OK("cluster key", "%s does not exist yet: the first start creates it", key))
 	} else {
 		e.add(doctor.Private(areaFiles, "cluster key", key))
 	}
@@ -92,9 +92,9 @@ func (e *examination) secretFiles() {
 
 // filesLook reports skipped lines. Other checks report missing and unreadable files.
 func filesLook(f settings.FileCheck) (out []doctor.Finding) {
-	wanted, do := "a file that can be read in full", "take out what is damaged, or put it right"
+	wanted, do := "a file that can be read in full", "remove or fix the damaged part"
 	if strings.HasSuffix(f.Setting, "htpasswd_file") {
-		wanted, do = "lines that let somebody in", "\"htpasswd -B "+f.File+" USER\" writes a good one"
+		wanted, do = "valid user entries", "\"htpasswd -B "+f.File+" USER\" writes a good one"
 		if f.Setting == "nats_htpasswd_file" {
 			do += "; restart the conductor then"
 		}
@@ -132,7 +132,7 @@ func (e *examination) ports() {
 		ours := p.PID != 0 && p.PID == e.pid || p.PID == 0 && e.up && e.api.derived
 		switch {
 		case p.Err != nil:
-			e.add(areaPorts.Fail(l[0], l[1]+": "+p.Err.Error(), "an address of this machine, and a port that may be taken", "correct "+l[0]))
+			e.add(areaPorts.Fail(l[0], l[1]+": "+p.Err.Error(), "an address of this machine, and a port that this user may bind", "correct "+l[0]))
 		case p.Free && e.up && e.api.derived && l[0] == "api_listen":
 			e.add(areaPorts.Warn(l[0], found+", and yet a conductor answers", "the running conductor there", "it runs elsewhere (a container?) or with other settings"))
 		case p.Free, ours:
@@ -141,9 +141,9 @@ func (e *examination) ports() {
 			e.add(areaPorts.Warn(l[0], found+", and no conductor uses "+e.cfg.DataDir, "the conductor of these settings there", "give doctor the settings that the conductor has (--data-dir, --config)"))
 		case p.Command == "ferrite":
 			e.add(areaPorts.Fail(l[0], found, "a free port, or the conductor of these settings there",
-				"to examine that conductor, give doctor its --config and --data-dir; to start another, choose another address by "+l[0]))
+				"to examine that conductor, give doctor its --config and --data-dir; to start another, choose another address with "+l[0]))
 		default:
-			e.add(areaPorts.Fail(l[0], found, "a free port, or the conductor there", "stop that process, or choose another address by "+l[0]))
+			e.add(areaPorts.Fail(l[0], found, "a free port, or the conductor there", "stop that process, or choose another address with "+l[0]))
 		}
 	}
 }
@@ -152,11 +152,11 @@ func (e *examination) ports() {
 func (e *examination) nats() {
 	if e.cfg.NATSURL == "" {
 		if e.cfg.NATSListen == "" {
-			e.add(areaNATS.OK("server", "none is set: nobody is told anything"))
+			e.add(areaNATS.OK("server", "none is set: no notifications are sent"))
 		} else if e.elsewhere() {
-			e.add(areaNATS.OK("server", "inside of the conductor at %s, whose settings these are not: not looked at", e.api.Base.Host))
+			e.add(areaNATS.OK("server", "inside the conductor at %s, which has other settings: not checked", e.api.Base.Host))
 		} else if !e.up {
-			e.add(areaNATS.OK("server", "inside of the conductor, on %s when it runs", e.cfg.NATSListen))
+			e.add(areaNATS.OK("server", "inside the conductor, on %s when it runs", e.cfg.NATSListen))
 		} else {
 			e.natsAt("nats://" + e.cfg.NATSListen)
 		}
@@ -187,21 +187,21 @@ func (e *examination) natsAt(where string) {
 		u, err = url.Parse("nats://" + where)
 	}
 	if err != nil {
-		e.add(areaNATS.Fail("server", "an address that is no URL", "nats://host:port", "correct nats_url"))
+		e.add(areaNATS.Fail("server", "an address that is not a URL", "nats://host:port", "correct nats_url"))
 		return
 	}
 	if u.Scheme == "ws" || u.Scheme == "wss" {
-		e.add(areaNATS.OK("server", "%s is over websockets: not looked at", shown))
+		e.add(areaNATS.OK("server", "%s is over websockets: not checked", shown))
 		return
 	}
 	info, took, err := askNATS(net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), "4222")))
 	switch {
 	case err != nil:
-		e.add(areaNATS.Fail("server", shown+": "+err.Error(), "a NATS server that answers", "start it, or correct nats_url; operations go on, notifications wait in the outbox"))
+		e.add(areaNATS.Fail("server", shown+": "+err.Error(), "a NATS server that answers", "start it, or correct nats_url; operations continue, notifications wait in the outbox"))
 	case e.cfg.NATSJetStream && !info.JetStream:
 		e.add(areaNATS.Fail("server", shown+" has no JetStream", "JetStream, which nats_jetstream asks for", "switch it on there, or nats_jetstream off"))
 	case info.Auth && u.User == nil && e.cfg.NATSURL != "":
-		e.add(areaNATS.Warn("server", shown+" wants a login, and nats_url has none", "credentials", "put user:password@ into nats_url"))
+		e.add(areaNATS.Warn("server", shown+" requires a login, and nats_url has none", "credentials", "put user:password@ into nats_url"))
 	default:
 		e.add(areaNATS.OK("server", "%s answers in %s (version %s)", shown, took.Round(10*time.Microsecond), ui.Plain(info.Version)))
 	}

@@ -21,7 +21,7 @@ func (e *examination) figures() {
 		e.metrics, err = doctor.ReadMetrics(bytes.NewReader(body))
 	}
 	if err != nil || e.metrics == nil {
-		e.add(areaConductor.Warn("figures", fmt.Sprintf("/metrics: %d %v", status, err), "figures to judge by", "look at the log"))
+		e.add(areaConductor.Warn("figures", fmt.Sprintf("/metrics: %d %v", status, err), "the conductor's metrics", "check the log"))
 		return
 	}
 	m := e.metrics
@@ -29,7 +29,7 @@ func (e *examination) figures() {
 	if running == e.version {
 		e.add(areaConductor.OK("version", "%s is %s, as this binary", name, running))
 	} else {
-		e.add(areaConductor.Warn("version", fmt.Sprintf("%s is %s, this binary is %s", name, running, e.version), "the same", "restart the conductor to take the new binary into use"))
+		e.add(areaConductor.Warn("version", fmt.Sprintf("%s is %s, this binary is %s", name, running, e.version), "the same", "restart the conductor to use the new binary"))
 	}
 	if e.valid && e.api.derived && name != e.cfg.Name {
 		e.add(areaConductor.Warn("settings", fmt.Sprintf("the conductor is %q, by these settings it would be %q", name, e.cfg.Name), "the settings of the conductor that runs", "give doctor the same --config, flags and environment"))
@@ -53,13 +53,13 @@ var figureRows = []struct {
 	check, series, found, do string
 	grave                    bool
 }{
-	{"disk", "conductor_disk_low", "changes are refused for want of room (%d)", "make room in the data folder's file system; it heals by itself", true},
-	{"lost notifications", "conductor_notify_dropped_total", "%d were dropped from the full outbox since the start", "consumers must read the nodes anew; raise outbox_max_mb", false},
+	{"disk", "conductor_disk_low", "changes are refused for lack of disk space (%d)", "make room in the data folder's file system; the conductor recovers automatically", true},
+	{"lost notifications", "conductor_notify_dropped_total", "%d were dropped from the full outbox since the start", "consumers must read the nodes again; raise outbox_max_mb", false},
 	{"refused notifications", "conductor_notify_refused_total", "%d were too big for NATS since the start", "raise max_payload there", false},
-	{"overload", "conductor_requests_shed_total", "%d requests were refused since the start because too many waited", "look at what clients do, then at max_waiting_requests and the disk", false},
+	{"overload", "conductor_requests_shed_total", "%d requests were refused since the start because too many waited", "check what clients do, then max_waiting_requests and the disk", false},
 	{"own failures", "conductor_bmc_engine_failures_total", "%d failures of the IPMI engine's code since the start", "a bug: keep the log and report it (ferrite support-bundle)", false},
-	{"network", "conductor_bmc_socket_errors_total", "%d errors of receiving from BMCs since the start", "look at the log and at \"ip -s link\"", false},
-	{"subnets", "conductor_bmc_subnets_down", "%d subnets of BMCs fail as a whole: their nodes are frozen", "look at switch, route and firewall; the log names them", true},
+	{"network", "conductor_bmc_socket_errors_total", "%d errors of receiving from BMCs since the start", "check the log and \"ip -s link\"", false},
+	{"subnets", "conductor_bmc_subnets_down", "%d subnets of BMCs fail as a whole: their nodes are frozen", "check switch, route and firewall; the log names them", true},
 	{"shared BMCs", "conductor_bmc_shared_nodes", "%d nodes have the BMC address of another", "correct driver_info: operations on one drive the other too", false},
 }
 
@@ -71,13 +71,13 @@ func (e *examination) backlog() {
 	publishes, publisher := e.metrics.Value("conductor_notify_publisher")
 	found := fmt.Sprintf("%d events wait for NATS or Nova", waiting)
 	if publisher && publishes == 0 {
-		found += "; another conductor, the leader of the log, tells them"
+		found += "; another conductor, the leader of the log, publishes them"
 	}
 	switch {
 	case publishes == 1 && up == 0 && waiting > 0:
-		e.add(areaConductor.Fail("outbox", found+", and NATS confirms nothing", "NATS to confirm what it is given", "look at NATS and nats_url; operations go on meanwhile"))
+		e.add(areaConductor.Fail("outbox", found+", and NATS confirms nothing", "NATS to confirm what it is given", "check NATS and nats_url; operations continue meanwhile"))
 	case lag > long:
-		e.add(areaConductor.Warn("outbox", fmt.Sprintf("%s, for %d s", found, lag), "an outbox that empties", "look at NATS and Nova"))
+		e.add(areaConductor.Warn("outbox", fmt.Sprintf("%s, for %d s", found, lag), "an outbox that empties", "check NATS and Nova"))
 	default:
 		e.add(areaConductor.OK("outbox", "%s", found))
 	}
@@ -86,7 +86,7 @@ func (e *examination) backlog() {
 		e.add(areaConductor.OK("forcing power", "%s only observes (force_power_state_during_sync is false)", name))
 	}
 	if p99, ok := e.metrics.Quantile(0.99, "conductor_power_age_seconds"); ok && p99 > 300 {
-		e.add(areaConductor.Warn("power sync", "more than 1 % of the power states are older than 5 minutes", "each confirmed every "+e.cfg.SyncInterval.String(), "look at the CPU and at the BMC classes below"))
+		e.add(areaConductor.Warn("power sync", "more than 1 % of the power states are older than 5 minutes", "each confirmed every "+e.cfg.SyncInterval.String(), "check the CPU and the BMC classes below"))
 	} else if unread, counted := e.metrics.Value("conductor_power_unread_nodes"); unread > 0 {
 		e.add(areaConductor.OK("power sync", "%s has yet to read %.0f of its nodes", name, unread))
 	} else if ok && counted {
@@ -119,9 +119,9 @@ func (e *examination) replica() {
 	found := fmt.Sprintf("%s in term %d, %d entries behind, leader heard %d s ago; %d of %d members vote", role, m.Count("conductor_raft_term"), lag, silence, int(voters), m.Count("conductor_raft_members"))
 	switch {
 	case silence > 30:
-		e.add(areaConductor.Fail("replica", found, "a leader that is heard", "start the other conductors, or look at the network to them (raft_listen)"))
+		e.add(areaConductor.Fail("replica", found, "contact with a leader", "start the other conductors, or check the network to them (raft_listen)"))
 	case lag > 10_000 || silence > 5:
-		e.add(areaConductor.Warn("replica", found, "a copy that keeps up with its leader", "look at the disk and at the network between conductors"))
+		e.add(areaConductor.Warn("replica", found, "a copy that keeps up with its leader", "check the disk and the network between conductors"))
 	case int(voters) == 2:
 		e.add(areaConductor.Warn("replica", found, "an odd number of voters: of two, none may be lost", "add a third conductor"))
 	default:
@@ -156,10 +156,10 @@ func (e *examination) rates() {
 		return
 	}
 	e.add(areaConductor.Warn("rates", found+" at best; too little is allowed by "+strings.Join(which, ", "), "each node's power read every sync_power_state_interval",
-		"make that longer, or the rate higher if BMCs and switches bear it; the log names subnets and figures"))
+		"make that longer, or the rate higher if BMCs and switches can handle it; the log names subnets and figures"))
 }
 
-const quorumNeeded = "without a quorum of the conductors nothing is confirmed: start the others, or mend the network to them"
+const quorumNeeded = "without a quorum of the conductors nothing is confirmed: start the others, or fix the network to them"
 
 // readings times a read that the log's leader has confirmed: the minimum latency for a client (R1).
 func (e *examination) readings() {
@@ -168,15 +168,15 @@ func (e *examination) readings() {
 	took := time.Since(began)
 	switch {
 	case err != nil:
-		e.add(areaConductor.Fail("log", err.Error(), "a read that the log confirms", "look at the conductor's log"))
+		e.add(areaConductor.Fail("log", err.Error(), "a read that the log confirms", "check the conductor's log"))
 	case status == http.StatusUnauthorized:
-		e.add(areaConductor.Warn("log", "the API wants a login", "a user of the API", "--user and --password-file, or FERRITE_API_USER and FERRITE_API_PASSWORD"))
+		e.add(areaConductor.Warn("log", "the API requires a login", "a user of the API", "--user and --password-file, or FERRITE_API_USER and FERRITE_API_PASSWORD"))
 	case status != http.StatusOK:
 		e.add(areaConductor.Fail("log", fmt.Sprintf("a read is answered with %d: %s", status, reason(body)), "a read that the log confirms", quorumNeeded))
 	case e.api.stale != "":
 		e.add(areaConductor.Fail("log", "a read is answered by what was known "+e.api.stale+" s ago, and so is what follows", "a read that the log confirms", quorumNeeded))
 	case took > time.Second:
-		e.add(areaConductor.Warn("log", fmt.Sprintf("a confirmed read took %s: this replica is behind, or busy", took.Round(time.Millisecond)), "less than a second", "look at the disk and the network between conductors"))
+		e.add(areaConductor.Warn("log", fmt.Sprintf("a confirmed read took %s: this replica is behind, or busy", took.Round(time.Millisecond)), "less than a second", "check the disk and the network between conductors"))
 	default:
 		e.add(areaConductor.OK("log", "a confirmed read took %s", took.Round(10*time.Microsecond)))
 	}

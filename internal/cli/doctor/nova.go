@@ -24,7 +24,7 @@ const (
 // novaAccess reports what would show Nova an empty list of nodes. Its account is not known here, but it usually shares a project with ours.
 func (e *examination) novaAccess(services []*cloudService) {
 	if n := e.metrics.Count("conductor_nova_dropped_total"); n > 0 {
-		e.add(areaNova.Warn("told", fmt.Sprintf("%d power updates were dropped since the start", n), "none", "look at the log for why Nova refused them"))
+		e.add(areaNova.Warn("told", fmt.Sprintf("%d power updates were dropped since the start", n), "none", "check the log for why Nova refused them"))
 	}
 	const check, wanted = "sees the nodes", "that Nova's account sees all nodes: it deletes the hypervisors of the others"
 	k := e.cfg.Keystone

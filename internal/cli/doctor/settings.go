@@ -36,7 +36,7 @@ func (e *examination) guards() {
 
 // configuration reads the settings as "serve" would. If they are invalid, the machine checks use the defaults.
 func (e *examination) configuration(c *cobra.Command) {
-	const do = "correct it; \"ferrite config check\" tells the same, docs/config.md what is allowed"
+	const do = "correct it; \"ferrite config check\" reports the same, and docs/config.md lists the allowed values"
 	var err error
 	e.settings, err = settings.Load(c)
 	if err == nil {

@@ -194,7 +194,7 @@ func (b *bundle) tell(w io.Writer, file string) {
 		size = info.Size()
 	}
 	colour := ui.PaletteFor(w)
-	fmt.Fprintf(w, "%s: %d bytes, without secrets; look into it before you give it away\n", file, size)
+	fmt.Fprintf(w, "%s: %d bytes, without secrets; review it before you share it\n", file, size)
 	for _, f := range b.files {
 		if f.missing != "" {
 			fmt.Fprintf(w, "  %-16s %s\n", f.name, colour.Paint(ui.Yellow, "left out: "+f.missing))

@@ -92,13 +92,13 @@ func certificateIn(file string) (*x509.Certificate, error) {
 	return all[0], nil
 }
 
-const renewIt = "renew it: FORMING.md, \"Certificates\"; the conductor reads it again by itself"
+const renewIt = "renew it: FORMING.md, \"Certificates\"; the conductor reloads it automatically"
 
 // judgeShown evaluates a certificate that is in use at a port.
 func judgeShown(setting, at, file string, shown, held *x509.Certificate, unread error, now time.Time) doctor.Finding {
 	f := judgeEnd(setting, "the conductor at "+at+" shows one", shown.NotAfter, now)
 	if unread == nil && !held.Equal(shown) {
-		f.Found += "; " + file + " holds another one, good until " + held.NotAfter.UTC().Format(time.DateOnly)
+		f.Found += "; " + file + " holds another one, valid until " + held.NotAfter.UTC().Format(time.DateOnly)
 		f.Wanted, f.Do = "the certificate of the file in use", "the conductor's log says why it does not take the file; \"systemctl reload ferrite\" tries at once"
 		if f.Status == doctor.OK {
 			f.Status = doctor.Warn
@@ -119,10 +119,10 @@ func judgeHeld(setting, file string, held *x509.Certificate, err error, now time
 }
 
 func judgeEnd(setting, what string, end, now time.Time) doctor.Finding {
-	found := fmt.Sprintf("%s good until %s", what, end.UTC().Format(time.DateOnly))
+	found := fmt.Sprintf("%s valid until %s", what, end.UTC().Format(time.DateOnly))
 	switch left := end.Sub(now); {
 	case left < 0:
-		return areaFiles.Fail(setting, fmt.Sprintf("%s that ended on %s UTC", what, end.UTC().Format(time.DateTime)), "one that has not ended", renewIt)
+		return areaFiles.Fail(setting, fmt.Sprintf("%s that expired on %s UTC", what, end.UTC().Format(time.DateTime)), "one that has not expired", renewIt)
 	case left < renewal:
 		return areaFiles.Warn(setting, found, "a month or more", renewIt)
 	}

@@ -81,7 +81,7 @@ func (j *jobCommand) newShow() *cobra.Command {
 func (j *jobCommand) newCancel() *cobra.Command {
 	c := &cobra.Command{
 		Use: "cancel JOB", Short: "Stop a job from starting more nodes", Args: oneJob,
-		Long:    "Stop a job from starting more nodes, and show how far it got. Operations that have started go on; their nodes are shown as unconfirmed.",
+		Long:    "Stop a job from starting more nodes, and show how far it got. Operations that have started continue; their nodes are shown as unconfirmed.",
 		Example: "  ferrite job cancel $job",
 	}
 	return j.finish(c, func(api *client.Client, args []string) error {
@@ -124,7 +124,7 @@ func (j *jobCommand) show(c *cobra.Command, api *client.Client, job *client.Job)
 		step, finish := batch.Progress(c, jobAction(job), job.Counts.Total)
 		job, err = api.WaitJob(c.Context(), id, batch.JobProgress(step))
 		if finish(); err != nil {
-			return fmt.Errorf("stopped waiting for job %s, which goes on: %w", id, err)
+			return fmt.Errorf("stopped waiting for job %s, which continues: %w", id, err)
 		}
 	}
 	var nodes []*client.JobNode

@@ -201,7 +201,7 @@ Without --force the command only shows what it would end.`,
 			if r.Guard != "" {
 				fmt.Fprintf(out, "  lifted  the guard for %s\n", ui.Plain(r.Guard))
 			}
-			fmt.Fprintf(out, "  next    look at the machine, then \"ferrite node show %s\"\n", ui.Plain(cmp.Or(r.Name, r.Node)))
+			fmt.Fprintf(out, "  next    check the machine, then \"ferrite node show %s\"\n", ui.Plain(cmp.Or(r.Name, r.Node)))
 			return nil
 		}),
 	}

@@ -103,7 +103,7 @@ complete when the command returns. The node's capability boot_mode selects UEFI 
 				case err != nil:
 					return "", cmdutil.Explain(err, a)
 				case d.Device == nil:
-					return "its BMC does not tell", nil
+					return "its BMC does not report it", nil
 				case *d.Device == "":
 					return "none set", nil
 				case d.Persistent != nil && *d.Persistent:

@@ -142,7 +142,7 @@ func eventTime(e client.Event) string {
 // eventText is what happened, as far as the specification names it.
 func eventText(e client.Event) string {
 	if e.Record >= 0xc0 {
-		return fmt.Sprintf("the maker's own, type 0x%02x", e.Record)
+		return fmt.Sprintf("vendor-specific, type 0x%02x", e.Record)
 	}
 	what := cmp.Or(orEmpty(e.Text), orEmpty(e.Type), "unknown")
 	if !e.Asserted {

@@ -47,7 +47,7 @@ beginning of the ID, which is enough for --request.`,
 		}),
 	}
 	f := c.Flags()
-	f.Var((*cmdutil.Age)(&age), "since", "only events younger than this, like 90m or 2d")
+	f.Var((*cmdutil.Age)(&age), "since", "only events newer than this, like 90m or 2d")
 	f.StringVar(&q.RequestID, "request", "", "only events of the request whose ID begins with this")
 	f.StringSliceVar(&q.Kinds, "kind", nil, "only these kinds: request, operation, provision, power, maintenance, bmc, takeover, history")
 	f.IntVar(&q.Limit, "limit", 0, "only this many of the newest events")

@@ -63,7 +63,7 @@ func watchNode(c *cobra.Command, a *cmdutil.API, api *client.Client, ident strin
 			if err := printNode(&b, raw, "table", all); err != nil {
 				return err
 			}
-			return redraw(out, every, b.String(), "make the window higher")
+			return redraw(out, every, b.String(), "make the window taller")
 		}
 		var now item
 		if err := json.Unmarshal(raw, &now.fields); err != nil {

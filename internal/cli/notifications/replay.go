@@ -47,7 +47,7 @@ the command says so and prints no notifications.
 		RunE: func(c *cobra.Command, _ []string) error { return r.run(c) },
 	}
 	f := c.Flags()
-	f.StringVar(&r.from, "from", "", "first revision (needed)")
+	f.StringVar(&r.from, "from", "", "first revision (required)")
 	f.StringVar(&r.to, "to", "", "last revision (default: the newest)")
 	f.StringVar(&r.subject, "subject", "", "which notifications, with NATS's wildcards (default: all)")
 	cmdutil.OutputFlag(c, &r.output, "text", "json").Usage = "text, or json: the bodies as they are"
@@ -105,7 +105,7 @@ const levelNone = "none"
 
 // silent returns the warning that notifications are off, with the remedy.
 func silent(api string) string {
-	return "notification_level is none at " + cmdutil.WithoutPassword(api) + ": nothing is told; start the conductor with --notification-level info, or set it in its file and reload"
+	return "notification_level is none at " + cmdutil.WithoutPassword(api) + ": no notifications are sent; start the conductor with --notification-level info, or set it in its file and reload"
 }
 
 // nothing explains an empty result.

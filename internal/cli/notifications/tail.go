@@ -154,7 +154,7 @@ func (t *tail) line(w io.Writer, err error) {
 		if !strings.Contains(t.url, ",") {
 			hint = "; of several conductors --nats-url may name all"
 		}
-		fmt.Fprintf(w, "%s  connection lost (%s): what is told until it is back is missing here%s\n", now, ui.Plain(err.Error()), hint)
+		fmt.Fprintf(w, "%s  connection lost (%s): notifications are missed until it is back%s\n", now, ui.Plain(err.Error()), hint)
 		return
 	}
 	t.broken = false

@@ -22,7 +22,7 @@ import (
 
 // New returns the command "ferrite secrets".
 func New(env *cmdutil.Env) *cobra.Command {
-	return cmdutil.Group("secrets", "Rotate the key that encrypts BMC passwords", `BMC passwords and other secrets are sealed (encrypted) with the cluster key before they are stored. These commands name
+	return cmdutil.Group("secrets", "Rotate the key that encrypts BMC passwords", `BMC passwords and other secrets are encrypted with the cluster key before they are stored. These commands name
 keys by fingerprints, which are safe to share. See docs/KEYS.md.`,
 		"  ferrite secrets status\n  ferrite secrets rotate\n  ferrite secrets drop", newRotate(env), newDrop(env), newStatus(env))
 }
@@ -30,8 +30,8 @@ keys by fingerprints, which are safe to share. See docs/KEYS.md.`,
 func newRotate(env *cmdutil.Env) *cobra.Command {
 	a, file, finger := env.API(), "", ""
 	c := &cobra.Command{
-		Use: "rotate", Short: "Seal all secrets with a new cluster key", Args: cmdutil.NoArgs,
-		Long: `Replace the cluster key and seal every record with the new one. Requests are not blocked. A conductor that is killed
+		Use: "rotate", Short: "Re-encrypt all secrets with a new cluster key", Args: cmdutil.NoArgs,
+		Long: `Replace the cluster key and re-encrypt every record with the new one. Requests are not blocked. A conductor that is killed
 meanwhile continues at its next start, with either key.
 
 A single conductor generates the key, or reads --new-key-file on its own host. The new key replaces the old one in the key
@@ -41,7 +41,7 @@ A cluster does not send the new key over the network. Append it to the --cluster
 ("systemctl reload ferrite"), and check with "ferrite secrets status". Then run this command once; it refuses unless all
 have the key. Finish with "ferrite secrets drop".
 
-If the old key has leaked, change the BMC passwords too: it still opens old backups and disks.`,
+If the old key has leaked, change the BMC passwords too: it still decrypts old backups and disks.`,
 		Example: "  ferrite secrets rotate\n" +
 			"  (umask 077; ferrite cluster key > new.key) && ferrite secrets rotate --new-key-file new.key",
 		RunE: func(c *cobra.Command, _ []string) error { return rotateSecrets(c, a, file, finger) },
@@ -62,15 +62,15 @@ func rotateSecrets(c *cobra.Command, a *cmdutil.API, file, finger string) error 
 	return runRotationStep(c, a, "sealing",
 		func(ctx context.Context, to *client.Client) error {
 			if err := to.RotateKey(ctx, file, finger); err != nil {
-				return fmt.Errorf("the key is as it was: %w", err)
+				return fmt.Errorf("the key was not changed: %w", err)
 			}
 			return nil
 		},
 		func(before, s client.KeyStatus, done int) string {
 			if s.OldKey != "" {
-				return fmt.Sprintf("sealed anew: %d records, with the key with fingerprint %s, on %d conductors", done, s.Key, len(s.Members))
+				return fmt.Sprintf("re-encrypted: %d records, with the key with fingerprint %s, on %d conductors", done, s.Key, len(s.Members))
 			}
-			return fmt.Sprintf("sealed anew: %d records, with the key with fingerprint %s; nothing is sealed with %s any more", done, s.Key, before.Key)
+			return fmt.Sprintf("re-encrypted: %d records, with the key with fingerprint %s; nothing is encrypted with %s any more", done, s.Key, before.Key)
 		})
 }
 
@@ -120,7 +120,7 @@ func runRotationStep(c *cobra.Command, a *cmdutil.API, what string, begin func(c
 			silent++ // an election, or it is being restarted
 		case err != nil:
 			finish()
-			return fmt.Errorf("the rotation goes on by itself, \"ferrite secrets status\" tells how far it is: %w", err)
+			return fmt.Errorf("the rotation continues in the background, \"ferrite secrets status\" shows its progress: %w", err)
 		default:
 			silent = 0
 			done := max(s.Resealed-before.Resealed, 0)
@@ -140,7 +140,7 @@ func runRotationStep(c *cobra.Command, a *cmdutil.API, what string, begin func(c
 		}
 		if !ctxtime.Sleep(ctx, 100*time.Millisecond) {
 			finish()
-			return fmt.Errorf("the rotation goes on by itself: \"ferrite secrets status\" tells how far it is")
+			return fmt.Errorf("the rotation continues in the background: \"ferrite secrets status\" shows its progress")
 		}
 	}
 }
@@ -168,11 +168,11 @@ and the next step.`,
 			fmt.Fprintln(c.OutOrStdout(), "key", s.Key)
 			switch {
 			case s.Rotating != "" && s.Phase != "":
-				fmt.Fprintf(c.OutOrStdout(), "rotating from %s to %s, %s: %d records sealed anew, %d left\n", s.Rotating, s.NewKey, s.Phase, s.Resealed, s.Left)
+				fmt.Fprintf(c.OutOrStdout(), "rotating from %s to %s, %s: %d records re-encrypted, %d left\n", s.Rotating, s.NewKey, s.Phase, s.Resealed, s.Left)
 			case s.Rotating != "":
-				fmt.Fprintf(c.OutOrStdout(), "rotating from %s, %d records sealed anew, %d left\n", s.Rotating, s.Resealed, s.Left)
+				fmt.Fprintf(c.OutOrStdout(), "rotating from %s, %d records re-encrypted, %d left\n", s.Rotating, s.Resealed, s.Left)
 			case s.OldKey != "":
-				fmt.Fprintf(c.OutOrStdout(), "rotated from %s, which still opens\n", s.OldKey)
+				fmt.Fprintf(c.OutOrStdout(), "rotated from %s, which still decrypts\n", s.OldKey)
 			}
 			if err := keysOf(c.OutOrStdout(), s.Members); err != nil {
 				return err

@@ -82,7 +82,7 @@ func (r *reloader) reload() {
 	r.current = next
 	r.mu.Unlock()
 	if len(restart) > 0 {
-		r.log.Warn("reload: some settings have changed that a running conductor cannot take; restart it", "settings", strings.Join(restart, ", "))
+		r.log.Warn("reload: some settings have changed that a running conductor cannot apply; restart it", "settings", strings.Join(restart, ", "))
 	}
 	r.log.Info("reloaded", "changed", strings.Join(live, ", "))
 }

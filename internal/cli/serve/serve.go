@@ -158,7 +158,7 @@ func shutdown(run *conductor.Conductor, cfg conductor.Config) error {
 		defer cancel()
 	}
 	if err := run.Shutdown(ctx); err != nil {
-		return fmt.Errorf("the end was not in order: %w", err)
+		return fmt.Errorf("the shutdown was not clean: %w", err)
 	}
 	return nil
 }

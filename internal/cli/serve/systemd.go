@@ -14,7 +14,7 @@ import (
 // notifySystemd sends a state to systemd; a failure is not fatal.
 func notifySystemd(log *slog.Logger, lines ...string) {
 	if err := sdnotify.Send(lines...); err != nil {
-		log.Warn("systemd was not told", "error", err)
+		log.Warn("systemd could not be notified", "error", err)
 	}
 }
 

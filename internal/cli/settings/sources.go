@@ -123,7 +123,7 @@ func Hide(c *cobra.Command) {
 			panic(err) // RegisterFlags has just made it
 		}
 	}
-	c.Long += "\n\nAll flags of \"ferrite serve\" are taken."
+	c.Long += "\n\nAll flags of \"ferrite serve\" are accepted."
 }
 
 // Bind gives a command all settings as flags, and --config.

@@ -68,7 +68,7 @@ func (f *Watched[T]) get() T {
 		slog.Info(f.what+" was read again", "files", strings.Join(f.files, " "))
 	case stamp != f.stamp:
 		f.good = false
-		slog.Error("the files of "+f.what+" have changed and are no good: the old one stays in force", "error", ui.OneLine(err))
+		slog.Error("the files of "+f.what+" have changed and are invalid: the old one stays in force", "error", ui.OneLine(err))
 	}
 	f.stamp = stamp
 	return f.now

@@ -52,7 +52,7 @@ var QuietWait = 3 * time.Second
 
 // SayWaiting explains a silence: it writes what the command waits for unless stop is called within the delay.
 func SayWaiting(w io.Writer, delay time.Duration, what string) (stop func()) {
-	return UnlessStopped(delay, func() { fmt.Fprintf(w, "waiting for %s; after Ctrl-C the conductor goes on\n", Plain(what)) })
+	return UnlessStopped(delay, func() { fmt.Fprintf(w, "waiting for %s; after Ctrl-C the conductor continues\n", Plain(what)) })
 }
 
 // UnlessStopped calls say after the delay. stop cancels the call, or waits for its end.

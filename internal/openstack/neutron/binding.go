@@ -95,7 +95,7 @@ func (j *job) confirm(ctx context.Context, p *port, began time.Time) error {
 		case p.Status == "ACTIVE" || disabled:
 			return nil
 		default:
-			late = fmt.Errorf("the answer of Neutron to GET /%s still has status %.20q: wanted ACTIVE within neutron.retry_timeout; look at the log of its mechanism driver", path, p.Status)
+			late = fmt.Errorf("the answer of Neutron to GET /%s still has status %.20q: wanted ACTIVE within neutron.retry_timeout; check the log of its mechanism driver", path, p.Status)
 		}
 		if !ctxtime.Sleep(ctx, pause) {
 			return late
