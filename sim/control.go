@@ -44,6 +44,20 @@ type bmcDoc struct {
 	Commands       []commandDoc `json:"commands"`
 }
 
+// ControlHelp describes the keys of PUT /bmcs/{i} to users.
+const ControlHelp = `  power         "on" or "off", as if by the power button
+  dead          true: the BMC answers nothing and forgets its sessions
+  latency       how long replies take, like "3s"
+  refuse_power  true: power commands get completion code 0xD6 and change nothing
+  lose_replies  true: commands that change something are carried out and not answered
+  reactions     how such commands are treated in turn: a list of obey, busy (0xC0), decline (0xD5), timeout (0xC3),
+                ignore, silence and lose-answer; [] ends it
+  password      a new password of up to 20 bytes; open sessions stay, and "" restores the first one
+  fault         a fault's name, or "" for none; this also unlocks the account
+  event         an entry for the event log (IPMI 32.1) in hex: time (little-endian, 0 = now), generator, format, sensor type,
+                sensor number, event type and data. "00000000 2000 04 01 05 01 593c2f" is a critical inlet temperature
+`
+
 // change is the body of PUT /bmcs/{i}; nil = leave.
 type change struct {
 	Power       *string     `json:"power"`

@@ -4,29 +4,17 @@
 package sim
 
 import (
-	"os"
 	"reflect"
 	"strings"
 	"testing"
 )
 
-// TestUsersAreToldOfEverything: docs/BMCS.md has a row for each fault, which says what the code says, and for each key of the
-// control API.
+// TestUsersAreToldOfEverything: the help has a line for each key of the control API.
 func TestUsersAreToldOfEverything(t *testing.T) {
-	b, err := os.ReadFile("../docs/BMCS.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	text := string(b)
-	for _, f := range Faults() {
-		if row := "\n| `" + string(f) + "` | " + f.Does() + " | "; !strings.Contains(text, row) {
-			t.Errorf("docs/BMCS.md has no row that begins with %q", strings.TrimSpace(row))
-		}
-	}
 	keys := reflect.TypeFor[change]()
 	for i := range keys.NumField() {
-		if row := "\n| `" + keys.Field(i).Tag.Get("json") + "` | "; !strings.Contains(text, row) {
-			t.Errorf("docs/BMCS.md has no row that begins with %q", strings.TrimSpace(row))
+		if key := keys.Field(i).Tag.Get("json"); !strings.Contains("\n"+ControlHelp, "\n  "+key+" ") {
+			t.Errorf("ControlHelp has no line for %s", key)
 		}
 	}
 	if Fault("none").Does() != "" || Fault("none").valid() == nil {

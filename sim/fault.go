@@ -76,7 +76,7 @@ const (
 	Intel20      Fault = "intel20"
 )
 
-// faults describes each fault briefly; docs/BMCS.md explains them and their effects to users.
+// faults describes each fault for "ferrite sim --help".
 var faults = []struct {
 	name Fault
 	does string

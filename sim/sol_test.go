@@ -8,7 +8,6 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"os/exec"
 	"strings"
 	"testing"
@@ -128,13 +127,5 @@ func TestSOLControlAPI(t *testing.T) {
 		w := httptest.NewRecorder()
 		api.ServeHTTP(w, httptest.NewRequest(http.MethodPut, "/bmcs/1/console", strings.NewReader(step[0])))
 		require.Contains(t, w.Body.String(), step[1])
-	}
-}
-
-func TestSOLFaultsAreDocumented(t *testing.T) {
-	page, err := os.ReadFile("../docs/SOL.md")
-	require.NoError(t, err)
-	for _, f := range SOLFaults() {
-		require.Contains(t, string(page), fmt.Sprintf("\n| `%s` | %s |", f, f.Does()))
 	}
 }

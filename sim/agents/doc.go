@@ -19,6 +19,9 @@
 // commands of sections 4 and 5, with their pitfalls. A disk that an image was written to boots without an agent, and so does an iSCSI
 // volume that the script attaches with "sanhook". Control API: GET and PUT /bmcs/{i}/agent.
 //
+// An empty virtual drive leads to a network boot. A script without a kernel, or a 404, leads to the disk. Without a boot device, a machine
+// boots its disk if that has a system, and otherwise from the network.
+//
 // # Concurrency
 //
 // One HTTPS port answers for all agents: callback_url is https://127.0.0.1:PORT/a/3. An agent that waits has a timer and no

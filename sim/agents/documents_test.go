@@ -4,29 +4,21 @@
 package agents
 
 import (
-	"os"
 	"reflect"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
 
-// TestUsersAreToldOfEverything: docs/AGENTS.md has a row for each fault, which says what the code says, and names each key of a ledger.
+// TestUsersAreToldOfEverything: the help names each key of a ledger.
 func TestUsersAreToldOfEverything(t *testing.T) {
-	b, err := os.ReadFile("../../docs/AGENTS.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	text := string(b)
-	for _, f := range Faults() {
-		if row := "\n| `" + string(f) + "` | " + f.Does() + " |"; !strings.Contains(text, row) {
-			t.Errorf("docs/AGENTS.md has no row %q", strings.TrimSpace(row))
-		}
-	}
+	words := regexp.MustCompile(`\w+`).FindAllString(LedgerHelp, -1)
 	for _, doc := range []reflect.Type{reflect.TypeFor[Ledger](), reflect.TypeFor[Command](), reflect.TypeFor[Disk]()} {
 		for i := range doc.NumField() {
 			key, _, _ := strings.Cut(doc.Field(i).Tag.Get("json"), ",")
-			if doc.Field(i).IsExported() && key != "index" && !strings.Contains(text, "`"+key+"`") {
-				t.Errorf("docs/AGENTS.md does not name %s", key)
+			if doc.Field(i).IsExported() && key != "index" && !slices.Contains(words, key) {
+				t.Errorf("LedgerHelp does not name %s", key)
 			}
 		}
 	}

@@ -29,7 +29,7 @@ func (r *rig) restart(i int) *agent.Agent {
 	return r.on(i)
 }
 
-// TestFaults: each is seen by a conductor as docs/AGENTS.md says, and one-time faults end with the next start.
+// TestFaults: each is seen by a conductor as its description says, and one-time faults end with the next start.
 func TestFaults(t *testing.T) {
 	get := map[string]any{"node": map[string]any{}, "ports": []any{}}
 	tries := map[Fault]func(*testing.T, *rig, *agent.Agent){

@@ -60,6 +60,18 @@ type Disk struct {
 
 func (d *Disk) bootable() bool { return d != nil && d.Image != "" }
 
+// LedgerHelp describes the keys of a Ledger to users.
+const LedgerHelp = `  state        off, firmware, lookup, agent, lost (silent until a restart), rescue, locked, system (from disk) or nothing
+  note         why the machine is stuck
+  commands     id, time, ended, boot, name, interface, step, run, error and status (CUT: the agent stopped meanwhile)
+  refused      the number of refused commands
+  disk         image, checksum, checked, bytes, type, root_uuid, bootloader, config_drive (SHA-256, unpacked),
+               config_drive_label, files, erased, erase_method, encrypted, raid and time; null if nothing was written
+  rescue_hash  the password hash of a running rescue system
+  volumes      the iSCSI volumes of a running system
+It also shows node, mac, fault, boots, heartbeats, last_heartbeat and started_at (by the agent's own clock).
+`
+
 // Ledger is the recorded state of a machine and its agents.
 type Ledger struct {
 	Index         int        `json:"index"`

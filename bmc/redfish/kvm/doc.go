@@ -10,6 +10,8 @@
 //
 // A container starts for its first viewer and is removed soon after the last one has left.
 //
+// The image gets APP=redfish-graphical and the BMC's login as JSON in APP_INFO. It must serve RFB 3.8 without authentication on port 5900.
+//
 // # Concurrency
 //
 // A Pool is safe for concurrent use. Viewers of the same App share one container.

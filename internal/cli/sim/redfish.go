@@ -25,6 +25,9 @@ type simRedfish struct {
 func simRedfishHelp() string {
 	return `With --redfish the same machines answer Redfish at https://(address-base + i):PORT. BMC i has vendor i mod 5 of
 ` + strings.Join(redfish.Vendors(), ", ") + `. GET /bmcs/3/redfish of the control API shows its counters and requests.
+PUT takes {"mishaps":["","503","lose-answer"]} for the next requests in turn, {"forget_sessions":"cut-401"} or
+{"handshake":"rsa"}; a wrong value gets the list of right ones. A firmware image's name says what it installs: bios-2.1.bin,
+bmc-7.0.bin or nic-23.1.bin. A power cut or reset while it is written destroys the board, and GET then shows "destroyed".
 Faults for --redfish-fault and PUT /bmcs/3/redfish:
 ` + faultLines(redfish.Faults())
 }

@@ -36,25 +36,23 @@ func New() *cobra.Command {
 BMC number i (from 0) answers at address-base + i, all on one UDP socket; its machine is off at first. Which BMCs are
 dead is fixed by the seed. Datagrams whose destination is outside 127.0.0.0/8 are dropped.
 
-With --control, a small HTTP API inspects and changes the BMCs directly:
-  GET /bmcs/3    power, boot device, sessions, log of commands
-  PUT /bmcs/3    {"power":"on|off", "dead":bool, "latency":"3s", "refuse_power":bool,
-                 "lose_replies":bool, "password":"new", "fault":"garbage",
-                 "event":"13 bytes in hex"}, any of them
-
+With --control, a small HTTP API inspects and changes the BMCs directly. GET / shows totals, and GET /bmcs/3 shows
+one BMC with its last 64 commands. PUT /bmcs/3 takes a JSON object with any of these keys:
+` + sim.ControlHelp + `
 Faults for --fault and PUT, one per BMC:
 ` + faultLines(sim.Faults()) + `
-docs/BMCS.md explains each fault and each key of PUT.
-
 Each BMC has a serial console (SOL) with a small shell behind it. --loss, --latency and faults such as lossy and
-reordered apply to it too. Faults for --sol-fault and PUT /bmcs/3/console (docs/SOL.md):
+reordered apply to it too. GET /bmcs/3/console shows its session and what was typed. PUT takes any of
+{"fault":"silent", "print":"text", "stolen":true, "reset":true}. Faults for --sol-fault and PUT:
 ` + faultLines(sim.SOLFaults()) + `
-With --agents each machine has a disk, and runs an agent when it boots from network or CD. GET /bmcs/3/agent shows the
-agent's commands and the disk's content. Faults for --agent-fault and PUT /bmcs/3/agent:
+With --agents each machine has a disk, and runs an agent when it boots from network or CD. The steps example_sleep,
+example_fail, example_reboot and example_install stand for a site's own. GET /bmcs/3/agent shows:
+` + agents.LedgerHelp + `
+Faults for --agent-fault and PUT /bmcs/3/agent:
 ` + faultLines(agents.Faults()) + `
 ` + simRedfishHelp() + `
---nodes-file writes all machines, with their MAC addresses, for "baremetal create FILE":
-as ipmi nodes, or with --redfish as redfish nodes.`,
+--nodes-file writes all machines, with their MAC addresses and passwords, for "ferrite node enroll --file" or
+"baremetal create": as ipmi nodes, or with --redfish as redfish nodes.`,
 		Example: "  ferrite sim --bmcs 50 --control 127.0.0.1:6231\n" +
 			"  ipmitool -I lanplus -H 127.1.0.1 -p 6230 -U admin -P password power status\n" +
 			"  ferrite sim --bmcs 1000 --fault slow=0.05,lossy=0.05,garbage=0.01 --seed 7\n" +

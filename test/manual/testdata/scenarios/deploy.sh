@@ -1,37 +1,26 @@
-# Simulated machines are inspected, cleaned and installed, with the settings that DEPLOY.md shows.
+# Simulated machines are inspected, cleaned and installed, with the settings that BOOT.md shows.
 install_on c1
 for file in ipa.kernel ipa.initramfs debian.raw; do head -c 1M /dev/urandom >/srv/$file; done
 (cd /srv; sha256sum debian.raw >SHA256SUMS)
 terminal images Serving python3 -um http.server 80 --bind 127.0.0.1 --directory /srv
 # Simulated machines follow only loopback addresses.
-sed -n '/^```yaml/,/^```$/{/^```$/q; /^```/!p}' /source/docs/DEPLOY.md | sed -E 's,https?://[a-z]+\.example,http://127.0.0.1,' >ferrite.yaml
+sed -n '/^```yaml/,/^```$/{/^```$/q; /^```/!p}' /source/docs/BOOT.md | sed -E 's,https?://[a-z]+\.example,http://127.0.0.1,' >ferrite.yaml
 echo '#cloud-config' >user-data.yaml
-genisoimage -quiet -V config-2 user-data.yaml | gzip | base64 >drive.iso.gz.b64
-@run DEPLOY.md boot dnsmasq
+@run BOOT.md boot dnsmasq
 dnsmasq --test --conf-file=/etc/dnsmasq.d/ferrite.conf
 ferrite serve --config ferrite.yaml
 
-@run AGENTS.md ferrite sim
+@run SIMULATOR.md --agents
 ferrite node delete --select '*' --yes
 ferrite sim --bmcs 21 --listen 0.0.0.0:623 --agents --agent-speed 100 --boot-url http://127.0.0.1:6386
-@run DEPLOY.md node create
-@edit 10.1.7.3 => 127.1.0.21
-@edit 52:54:00:12:34:56 => 52:54:7f:01:00:15
-@edit password=... => password=password
-@edit value=... => value=$(cut -c 1-64 /srv/SHA256SUMS)
-@edit images.example => 127.0.0.1
-says active field web1 provision_state
-ferrite node provision undeploy web1 --wait
-ferrite node provision manage web1 --wait
+ferrite node enroll web1 --bmc 127.1.0.21 --set mac=52:54:7f:01:00:15 --bmc-user admin --bmc-password-file pw --wait
 @run INSPECTION.md
-@edit curl => says disks curl
 @run STEPS.md
 eventually says raid_level field web1 raid_config
 
 echo name,bmc,mac >rack.csv
 for n in {1..20}; do printf 'r07n%02d,127.1.0.%d,52:54:7f:01:00:%02x\n' $n $n $n; done >>rack.csv
 ferrite node enroll --file rack.csv --bmc-user admin --bmc-password-file pw --wait
-ferrite node provision provide 'r07n[01-20]' --wait
 @run DEPLOY.md ferrite node deploy
 @edit images.example => 127.0.0.1
 says active field r07n20 provision_state

@@ -1,7 +1,6 @@
 # Daily work with IPMI machines and fake ones.
 install_on c1
-@run BMCS.md ferrite sim
-@run SOL.md ferrite sim
+@run SIMULATOR.md --sol-fault
 @edit ipmitool -I => eventually ipmitool -I
 @edit sol activate => sol activate <<<'~.'
 ferrite sim --bmcs 30 --control 127.0.0.1:6231
@@ -30,15 +29,14 @@ eventually grep 'power on' /shared/watch.log
 
 @run CONSOLES.md
 says '' ferrite console r07n09 --log --since 2d
-@run FAKE-HARDWARE.md
-says raid_level field n1 raid_config
-ferrite node delete n1 --yes
-enroll n1 127.1.0.23
-@run SOL.md console enable
-eventually says true field n1 console_enabled
+eventually says true field r07n09 console_enabled
+eventually says true field r07n01 console_enabled
+@run SIMULATOR.md fake-hardware
+says available field n1 provision_state
 
 @run SENSORS.md sensor_health
 @run SENSORS.md node sensors
 says 'pxe, always' ferrite node boot-device show r01n20
 @run BMCS.md ipmi_quirks
-@run BMCS.md curl
+says suite3 field r01n01 driver_info.ipmi_quirks
+@run SIMULATOR.md curl

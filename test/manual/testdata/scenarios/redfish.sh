@@ -8,5 +8,5 @@ eventually says 'power on' field rf0 power_state
 says Disabled baremetal node bios setting show rf0 LogicalProc
 @run REDFISH.md create_subscription
 ferrite node set rf0 name=web1
-@run BOOT.md --boot-interface
+@run BOOT.md boot_interface
 says virtual-media field web1 boot_interface

@@ -14,7 +14,6 @@ close serve
 terminal nats 'Server is ready' /source/bin/nats-server --jetstream
 install /source/bin/nats /usr/bin/
 @run NOTIFICATIONS.md --nats-jetstream
-@run NOTIFICATIONS.md 10.0.0.3
 notified streamed
 says streamed nats stream get ironic --last-for 'ironic_versioned_notifications.>'
 ferrite node enroll 'n[1-200]' --driver fake-hardware --yes --fanout 1
