@@ -95,6 +95,9 @@ type withheld string
 
 func (w withheld) Error() string { return string(w) }
 
+// privatePaths are the settings that name keys, logins, or the data and images of all projects.
+const privatePaths = "data_dir image_cache_dir cluster_key_file tls_key tls_ca_key api_tls_key boot_tls_key htpasswd_file nats_htpasswd_file oci.authentication_config"
+
 // servedFolders takes the folders of file:// URLs, unless one would let users read secrets. Ironic keeps them out of the system's
 // folders whatever the option says.
 func servedFolders(c *Config, text string) (string, error) {
@@ -106,7 +109,7 @@ func servedFolders(c *Config, text string) (string, error) {
 		if !filepath.IsAbs(folder) || slices.ContainsFunc(system, func(top string) bool { return within(top, folder) || within(folder, top) }) {
 			return "", unused(fmt.Sprintf("%q is no absolute path outside the system's folders: set boot_folders", folder))
 		}
-		for _, key := range []string{"data_dir", "cluster_key_file", "tls_key", "tls_ca_key", "api_tls_key"} {
+		for _, key := range keys(privatePaths) {
 			if c.String(key) != "" && within(folder, c.String(key)) {
 				return "", unused(fmt.Sprintf("users could read %s, which lies in %s: set boot_folders", key, folder))
 			}
