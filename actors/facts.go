@@ -6,6 +6,7 @@ package actors
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 
 	"ferrite/bmc"
@@ -132,13 +133,20 @@ func (f *Fleet) GlanceImages(n *node.Node, m node.SetProvision) map[string]strin
 	return f.skills.GlanceImages(n, m, &f.live.Load().Policy)
 }
 
-// ResolveImage looks at the image of a deployment anew, whatever an earlier one has found.
+// ResolveImage looks at the image of a deployment anew, whatever an earlier one has found. If only the machines may reach its server,
+// instance_info alone chooses the interface. An instance from a registry's disk image is not rebooted on that guess.
 func (f *Fleet) ResolveImage(ctx context.Context, n *node.Node) (*node.ResolvedImage, error) {
 	d := f.cfg.Drivers[n.ConfiguredDeploy()] // the interface that it chooses may not be enabled
-	if n = f.Detected(node.SetProvision{Verb: "active"}.Asked(n)); d == nil || d.Image == nil || f.volumes(n).Root != "" {
+	asked := f.Detected(node.SetProvision{Verb: "active"}.Asked(n))
+	if d == nil || d.Image == nil || f.volumes(asked).Root != "" {
 		return nil, nil
 	}
-	return d.Image.ResolveImage(ctx, n)
+	found, err := d.Image.ResolveImage(ctx, asked)
+	if errors.Is(err, bmc.ErrImageUnseen) && !n.HadRegistryImage() {
+		f.cfg.Logger.Warn("an image could not be examined and is left to the machine", "node", n.UUID, "deploy_interface", asked.Interfaces["deploy"], "error", err)
+		return nil, nil
+	}
+	return found, err
 }
 
 // cleanSteps collects the automated clean steps of the node's drivers, each for its own interface.

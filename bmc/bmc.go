@@ -181,6 +181,9 @@ type RamdiskValidator interface {
 	ValidateFiles(n *node.Node) error   // the part of ValidateBoot that judges the form of the files' names
 }
 
+// ErrImageUnseen says that ResolveImage has not reached a server, and that the node's interface can leave the download to the machine.
+var ErrImageUnseen = errors.New("the kind of image is unknown")
+
 // ImageValidator checks what a deploy interface needs to install an instance.
 type ImageValidator interface {
 	ValidateImage(n *node.Node) error // why the instance's image source is invalid; it does no IO

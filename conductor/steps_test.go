@@ -55,7 +55,10 @@ func TestDeployInterfaces(t *testing.T) {
 	inRegistry := func(tag, secret string) string {
 		return fmt.Sprintf(`{"image_source":"oci://%s/os:%s","image_pull_secret":%q}`, server.Listener.Addr(), tag, secret)
 	}
-	newFlowRig(t, 6, func(c *Config) {
+	untrusted := httptest.NewTLSServer(reg)
+	defer untrusted.Close()
+	unseen := fmt.Sprintf(`{"image_source":"oci://%s/os:container"}`, untrusted.Listener.Addr())
+	newFlowRig(t, 7, func(c *Config) {
 		c.Registries.PlainHTTP = true
 		c.Policy.Enabled["deploy"] = append(c.Policy.Enabled["deploy"], "bootc", "custom-agent")
 	}).together(map[string]func(flowRig){
@@ -67,6 +70,8 @@ func TestDeployInterfaces(t *testing.T) {
 			r.set(name, "/instance_info", inRegistry("disk", "me:guess")) // the image is cached now
 			r.want(200, "GET", "nodes/"+name+"/validate", "", "401 Unauthorized")
 			r.want(400, "PUT", "nodes/"+name+"/states/provision", `{"target":"rebuild"}`, "401 Unauthorized")
+			r.set(name, "/instance_info", unseen)
+			r.want(400, "PUT", "nodes/"+name+"/states/provision", `{"target":"rebuild"}`, "cannot reach its registry")
 			r.set(name, "/instance_info", inRegistry("container", "me:hush"))
 			r.move(name, "rebuild", "", "active", `"deploy_interface":"bootc"`)
 			r.did(5, "write_image@1 execute_bootc_install@3")
@@ -80,6 +85,12 @@ func TestDeployInterfaces(t *testing.T) {
 			r.move(name, "manage", "", "manageable")
 			r.move(name, "clean", stepsOf("clean", "deploy.erase_devices"), "manageable", `"deploy_interface":"autodetect"`)
 			r.did(5, "write_image@1 execute_bootc_install@3 erase_devices@6")
+		},
+		"autodetect with a registry that only the machine can read": func(r flowRig) {
+			name := r.available(6, "autodetect")
+			r.set(name, "/instance_info", unseen)
+			r.move(name, "active", "", "active", `"deploy_interface":"bootc"`)
+			r.did(6, "execute_bootc_install@1")
 		},
 		"ramdisk": func(r flowRig) {
 			name := r.available(0, "ramdisk")

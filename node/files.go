@@ -284,6 +284,12 @@ func (n *Node) RegistryImage() (ResolvedImage, bool) {
 	return ResolvedImage{}, false
 }
 
+// HadRegistryImage reports whether the instance's last deployment was of a disk image in a registry, whatever image_source names now.
+func (n *Node) HadRegistryImage() bool {
+	m, _ := n.DriverInternalInfo[resolvedImage].(map[string]any)
+	return m["layer"] != nil
+}
+
 // recordResolved replaces what an earlier deployment has found. A compressed file gets image_download_source local, which every version
 // obeys: no owner of the flow can then give the file to an agent, which would write it to the disk as it is.
 func (m SetProvision) recordResolved(n *Node) {

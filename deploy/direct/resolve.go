@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 
+	"ferrite/bmc"
 	"ferrite/deploy/image"
 	"ferrite/internal/imageserver/registry"
 	"ferrite/node"
@@ -38,8 +39,8 @@ func (r *runner) ResolveImage(ctx context.Context, n *node.Node) (*node.Resolved
 		return &node.ResolvedImage{Source: n.ImageSourceID(), Manifest: disk.Manifest, Layer: disk.Layer, Size: disk.Size}, nil
 	case undecided && errors.Is(err, registry.ErrContainer):
 		return nil, nil
-	case undecided && registry.Temporary(err):
-		err = fmt.Errorf("%w; for a container that only the machines reach, set deploy_interface to bootc", err)
+	case undecided && errors.Is(err, registry.ErrUnreachable):
+		err = fmt.Errorf("%w, so %w", err, bmc.ErrImageUnseen)
 	}
 	return nil, fmt.Errorf("image_source: %.300s: %w; nothing was done to the machine", node.MaskURLs(source), err)
 }

@@ -176,6 +176,11 @@ func (s *session) get(ctx context.Context, path string, header http.Header) (*ht
 // temporary marks an error that another attempt may not have.
 type temporary struct{ error }
 
+func (t temporary) Unwrap() error { return t.error }
+
+// ErrUnreachable says that a registry has given no answer. Machines may have a route to it, or trust its certificate, all the same.
+var ErrUnreachable = errors.New("the conductor cannot reach its registry")
+
 // Temporary reports whether another attempt may succeed.
 func Temporary(err error) bool { return errors.As(err, &temporary{}) }
 
@@ -188,13 +193,13 @@ func (s *session) explain(err error) error {
 	case errors.Is(err, auth.ErrBasicCredentialNotFound):
 		return s.refusal(http.StatusUnauthorized)
 	case errors.Is(err, http.ErrSchemeMismatch):
-		return errors.New("its registry does not speak TLS: give it a certificate, or set oci.permit_fallback_to_http_transport")
+		return fmt.Errorf("%w, which does not speak TLS: give it a certificate, or set oci.permit_fallback_to_http_transport", ErrUnreachable)
 	case !sent:
 		return fmt.Errorf("the login at its registry has failed: %.300s", cmp.Or(errors.Unwrap(err), err).Error())
 	case errors.Is(err, urlhosts.ErrNotListed):
 		return fmt.Errorf("its registry leads to another server: %w", failed.Err)
 	}
-	return temporary{fmt.Errorf("the conductor cannot reach its registry: %w", failed.Err)}
+	return temporary{fmt.Errorf("%w: %s", ErrUnreachable, failed.Err.Error())} // the text alone: a stalled call wraps context.Canceled
 }
 
 func (s *session) refusal(status int) error {
