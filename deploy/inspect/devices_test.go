@@ -4,7 +4,6 @@
 package inspect
 
 import (
-	"math/rand/v2"
 	"strings"
 	"testing"
 )
@@ -28,17 +27,5 @@ func TestOptionalHooks(t *testing.T) {
 		if wrong.Validate() == nil {
 			t.Errorf("%+v is accepted", wrong)
 		}
-	}
-}
-
-func TestShortTLVsDoNotPanic(*testing.T) {
-	random := rand.New(rand.NewPCG(1, 2))
-	for range 20_000 {
-		value := []byte([]string{"", ieee8021, ieee8023}[random.IntN(3)])
-		for range 1 + random.IntN(7) {
-			value = append(value, byte(random.IntN(9)))
-		}
-		lldpFacts{}.read(tlv{random.IntN(9), value})
-		lldpFacts{}.read(tlv{tlvOrganization, value})
 	}
 }

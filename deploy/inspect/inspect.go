@@ -10,8 +10,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"unicode"
 
+	"ferrite/internal/prose"
 	"ferrite/inventory"
 	"ferrite/node"
 )
@@ -148,11 +148,4 @@ func size(v any) int {
 }
 
 // printable shortens a text that may quote the agent and removes control characters.
-func printable(s string) string {
-	return strings.Map(func(c rune) rune {
-		if unicode.IsPrint(c) {
-			return c
-		}
-		return ' '
-	}, fmt.Sprintf("%.*s", maxText, s))
-}
+func printable(s string) string { return prose.Printable(fmt.Sprintf("%.*s", maxText, s)) }

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"ferrite/internal/lldp"
 	"ferrite/inventory"
 	"ferrite/node"
 )
@@ -152,7 +153,7 @@ func (r *run) addPort(mac string, pxe bool) {
 // localLinks fills in local_link_connection from LLDP where a port has none.
 func (r *run) localLinks() error {
 	for _, card := range r.nics {
-		i, link := r.port(card.mac), neighbour(r.tlvs(card.fields))
+		i, link := r.port(card.mac), lldp.Received(card.fields, r.plugin).Link()
 		if i < 0 || link["switch_id"] == nil || link["port_id"] == nil || len(r.Ports[i].LocalLinkConnection) > 0 {
 			continue
 		}
@@ -196,4 +197,19 @@ func (r *run) physicalNetworks() error {
 		}
 	}
 	return err
+}
+
+// parseLLDP writes parsed_lldp to the plugin data, under Ironic's names.
+func (r *run) parseLLDP() error {
+	cards, _ := r.inventory["interfaces"].([]any)
+	parsed := map[string]any{}
+	for _, card := range cards[:min(len(cards), maxInterfaces)] {
+		if facts := lldp.Received(card, r.plugin).Facts(); len(facts) > 0 {
+			parsed[text(at(card, "name"))] = facts
+		}
+	}
+	if len(parsed) > 0 {
+		r.plugin = node.With(r.plugin, "parsed_lldp", parsed)
+	}
+	return nil
 }

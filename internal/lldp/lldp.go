@@ -1,15 +1,16 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package inspect
+package lldp
 
 import (
 	"encoding/hex"
 	"fmt"
 	"net/netip"
+	"strconv"
 	"strings"
 
-	"ferrite/node"
+	"ferrite/internal/prose"
 )
 
 // Types and subtypes of LLDP TLVs (IEEE 802.1AB).
@@ -30,29 +31,39 @@ type tlv struct {
 	value []byte // not empty
 }
 
-// tlvs returns what an interface has received. The agent sends pairs of type and hexadecimal value; malformed ones are skipped.
-func (r *run) tlvs(card any) (all []tlv) {
-	pairs, ok := at(r.plugin, "lldp_raw", text(at(card, "name"))).([]any)
+// Frame is what one interface has received.
+type Frame []tlv
+
+// Received finds the frame of an interface of an agent's inventory. The agent sends pairs of type and hexadecimal value; malformed ones are skipped.
+func Received(card any, pluginData map[string]any) (all Frame) {
+	fields, _ := card.(map[string]any)
+	name, _ := fields["name"].(string)
+	byName, _ := pluginData["lldp_raw"].(map[string]any)
+	pairs, ok := byName[name].([]any)
 	if !ok {
-		pairs, _ = at(card, "lldp").([]any)
+		pairs, _ = fields["lldp"].([]any)
 	}
-	for _, pair := range pairs[:min(len(pairs), 512)] {
-		kind, _ := number(at(pair, "0"))
-		digits, _ := at(pair, "1").(string)
+	for _, item := range pairs[:min(len(pairs), 512)] {
+		pair, _ := item.([]any)
+		if len(pair) < 2 {
+			continue
+		}
+		kind, _ := strconv.Atoi(fmt.Sprint(pair[0]))
+		digits, _ := pair[1].(string)
 		if len(digits) > 2*maxTLV {
 			continue
 		}
 		if value, err := hex.DecodeString(digits); err == nil && len(value) > 0 {
-			all = append(all, tlv{int(kind), value})
+			all = append(all, tlv{kind, value})
 		}
 	}
 	return all
 }
 
-// neighbour returns a local_link_connection.
-func neighbour(tlvs []tlv) map[string]any {
+// Link returns a local_link_connection.
+func (f Frame) Link() map[string]any {
 	link := map[string]any{}
-	for _, t := range tlvs {
+	for _, t := range f {
 		switch v := t.value; {
 		case len(v) < 2 || len(v) > 256:
 		case t.kind == tlvChassis && v[0] == chassisMAC && len(v) == 7:
@@ -60,55 +71,45 @@ func neighbour(tlvs []tlv) map[string]any {
 		case t.kind == tlvPort:
 			link["port_id"] = identifier(v, portMAC)
 		case t.kind == tlvSystemName:
-			link["switch_info"] = printable(string(v))
+			link["switch_info"] = prose.Printable(string(v))
 		}
 	}
 	return link
 }
 
-// parseLLDP writes parsed_lldp to the plugin data, under Ironic's names.
-func (r *run) parseLLDP() error {
-	cards, _ := r.inventory["interfaces"].([]any)
-	parsed := map[string]any{}
-	for _, card := range cards[:min(len(cards), maxInterfaces)] {
-		facts := lldpFacts{}
-		for _, t := range r.tlvs(card) {
-			facts.read(t)
-		}
-		if len(facts) > 0 {
-			parsed[text(at(card, "name"))] = map[string]any(facts)
-		}
+// Facts returns the frame's content under the names of Ironic's parsed_lldp.
+func (f Frame) Facts() map[string]any {
+	all := facts{}
+	for _, t := range f {
+		all.read(t)
 	}
-	if len(parsed) > 0 {
-		r.plugin = node.With(r.plugin, "parsed_lldp", parsed)
-	}
-	return nil
+	return all
 }
 
-type lldpFacts map[string]any
+type facts map[string]any
 
-func (f lldpFacts) add(key string, v any) {
+func (f facts) add(key string, v any) {
 	list, _ := f[key].([]any)
 	f[key] = append(list, v)
 }
 
 // flags reads the bits "supported" and "enabled".
-func (f lldpFacts) flags(feature string, bits byte) {
+func (f facts) flags(feature string, bits byte) {
 	f[feature+"_support"], f[feature+"_enabled"] = bits&1 != 0, bits&2 != 0
 }
 
-func (f lldpFacts) read(t tlv) {
+func (f facts) read(t tlv) {
 	switch v := t.value; {
 	case t.kind == tlvChassis:
 		f["switch_chassis_id"] = identifier(v, chassisMAC)
 	case t.kind == tlvPort:
 		f["switch_port_id"] = identifier(v, portMAC)
 	case t.kind == tlvPortDescription:
-		f["switch_port_description"] = printable(string(v))
+		f["switch_port_description"] = prose.Printable(string(v))
 	case t.kind == tlvSystemName:
-		f["switch_system_name"] = printable(string(v))
+		f["switch_system_name"] = prose.Printable(string(v))
 	case t.kind == tlvSystemDescription:
-		f["switch_system_description"] = printable(string(v))
+		f["switch_system_description"] = prose.Printable(string(v))
 	case t.kind == tlvCapabilities && len(v) == 4:
 		f["switch_capabilities_support"], f["switch_capabilities_enabled"] = capabilityNames(v[:2]), capabilityNames(v[2:])
 	case t.kind == tlvManagement && v[0] > 1 && int(v[0]) < len(v):
@@ -119,7 +120,7 @@ func (f lldpFacts) read(t tlv) {
 }
 
 // readIEEE reads the extensions of 802.1Q and 802.3; kind is organization and subtype, and v has at least two bytes.
-func (f lldpFacts) readIEEE(kind string, v []byte) {
+func (f facts) readIEEE(kind string, v []byte) {
 	switch {
 	case kind == ieee8021+"\x01":
 		f["switch_port_untagged_vlan_id"] = bigEndian(v[:2])
@@ -127,7 +128,7 @@ func (f lldpFacts) readIEEE(kind string, v []byte) {
 		f.flags("switch_port_protocol_vlan", v[0]>>1)
 		f.add("switch_port_protocol_vlan_ids", bigEndian(v[1:]))
 	case kind == ieee8021+"\x03" && len(v) >= 3:
-		f.add("switch_port_vlans", map[string]any{"id": bigEndian(v[:2]), "name": printable(strings.TrimRight(string(v[3:]), "\x00"))})
+		f.add("switch_port_vlans", map[string]any{"id": bigEndian(v[:2]), "name": prose.Printable(strings.TrimRight(string(v[3:]), "\x00"))})
 	case kind == ieee8021+"\x04":
 		f.add("switch_protocol_identities", hex.EncodeToString(v[1:]))
 	case kind == ieee8021+"\x06":
@@ -150,7 +151,7 @@ func identifier(v []byte, mac byte) string {
 	case v[0] == mac+1 && len(v) > 2:
 		return address(v[2:])
 	default:
-		return printable(string(v[1:]))
+		return prose.Printable(string(v[1:]))
 	}
 }
 
