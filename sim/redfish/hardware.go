@@ -83,12 +83,7 @@ func (v *vendor) hardwareRoutes(r routes) {
 // gpuRoutes lists the PCI devices: the network adapter, and a board with one function for each GPU.
 func (v *vendor) gpuRoutes(r routes) {
 	devices := v.chassis + "/PCIeDevices"
-	r.get(devices, func(c *call) answer {
-		if c.hardware().GPUs == 0 {
-			return found(collection(devices + "/1"))
-		}
-		return found(collection(devices+"/1", devices+"/GPU"))
-	})
+	r.get(devices, func(c *call) answer { return found(collection(c.pciDevices()...)) })
 	r.static(devices+"/GPU", object{"PCIeFunctions": link(devices + "/GPU/PCIeFunctions")})
 	r.list(devices+"/GPU/PCIeFunctions", func(c *call) (all []object) {
 		for i := range c.hardware().GPUs {
@@ -96,6 +91,14 @@ func (v *vendor) gpuRoutes(r routes) {
 		}
 		return all
 	})
+}
+
+func (b *BMC) pciDevices() []string {
+	all := []string{b.chassis + "/PCIeDevices/1"}
+	if b.hardware().GPUs > 0 {
+		all = append(all, b.chassis+"/PCIeDevices/GPU")
+	}
+	return all
 }
 
 func (b *BMC) hardware() sim.Hardware { return b.s.fleet.Hardware(b.index) }

@@ -76,7 +76,7 @@ func (c *call) getSystem() answer {
 		o["VirtualMedia"] = link(c.media)
 	}
 	if c.name != "hpe" { // an iLO lists them only in the chassis
-		o["PCIeDevices"] = links(c.chassis + "/PCIeDevices/1")
+		o["PCIeDevices"] = links(c.pciDevices()...)
 	}
 	c.addDetail(o)
 	return found(c.withLED(o))
