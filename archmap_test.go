@@ -14,7 +14,7 @@ type place struct {
 // contracts: a caller that uses a contract must not know its implementation.
 var (
 	rules     = []string{"node", "inventory"}
-	contracts = append([]string{"bmc", "command", "console/stream", "deploy/agent", "httpapi/wire", "internal/imageserver", "internal/imageserver/registry", "internal/keystone", "internal/openstack", "internal/openstack/glance", "notify", "persistence", "policy", "selector"}, rules...)
+	contracts = append([]string{"bmc", "command", "console/stream", "deploy/agent", "httpapi/wire", "internal/hardware", "internal/imageserver", "internal/imageserver/registry", "internal/keystone", "internal/openstack", "internal/openstack/glance", "notify", "persistence", "policy", "selector"}, rules...)
 	parts     = append([]string{
 		"actors",
 		"bulk",
@@ -123,6 +123,8 @@ var house = map[string]place{
 	"httpapi/internal/openapi": {2, []string{"httpapi/wire"}, "sees descriptions of endpoints, and no handler or request"},
 
 	"deploy/bootserver": {2, append([]string{"deploy/boot", "deploy/image"}, contracts...), "answers machines and BMCs from the replica, as httpapi answers users"},
+
+	"internal/hardware": {1, rules, "describes machines from their records, and says which may be flashed; it reads no store"},
 
 	"internal/ramdisklogs": {2, []string{"node"}, "keeps what agents have logged; the rules say when, and a driver fetches it"},
 

@@ -33,6 +33,7 @@ func (a *nodeActor) submit(c actor.Context, p *pending) {
 	}
 	tx := a.tx(d)
 	a.recordLearned(&tx, p.o)
+	a.recordHardware(&tx, p)
 	a.recordTimeline(&tx, p)
 	redeem(&tx, p.c)
 	tx.Reserve = !p.bringsData()

@@ -7,7 +7,11 @@ import (
 	"context"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"ferrite/bmc/fake"
+	"ferrite/internal/slow"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -44,4 +48,24 @@ func TestFirmwareIsReadAtVerificationUpdatedByStepsAndDeletedWithTheNode(t *test
 	if _, ok := persistence.One[inventory.Firmware](w.store, id); ok {
 		t.Error("the firmware record outlived its node")
 	}
+}
+
+func TestTheSummaryOfAnOlderVersionsNodeIsRestored(t *testing.T) {
+	slow.Test(t, "it waits for a round of restoreSummaries")
+	w := newWorld(t, nil)
+	old := w.wait(w.create(nil), "the node", func(*node.Node) bool { return true }).Clone()
+	old.UUID, old.Name, old.Owner = "7d0c9a3e-5b1f-4c62-9e84-2a6f0b3d1c57", "", node.Owner{Name: "older", Epoch: 1}
+	key := func(kind persistence.Kind) persistence.Key { return persistence.Key{Kind: kind, ID: old.UUID} }
+	_, err := w.store.Commit(t.Context(), persistence.Tx{If: []persistence.Cond{{Key: key(persistence.KindNode)}}, Put: []persistence.Put{
+		{Key: key(persistence.KindNode), Value: old},
+		{Key: key(persistence.KindInventory), Value: &inventory.Hardware{UUID: old.UUID, Inventory: map[string]any{"cpu": map[string]any{"count": 8}}}},
+		{Key: key(persistence.KindFirmware), Value: &inventory.Firmware{UUID: old.UUID, Components: []inventory.FirmwareComponent{{Component: "bmc", CurrentVersion: "7"}}}},
+	}})
+	require.NoError(t, err)
+	n := w.wait(old.UUID, "its summary", func(n *node.Node) bool { return n.Hardware != nil })
+	assert.Equal(t, &node.Summary{CPUs: 8, Firmware: []node.FirmwareVersion{{Component: "bmc", Version: "7"}}}, n.Hardware)
+	assert.Equal(t, old.Outer, n.Outer) // P7
+
+	_, err = w.do(old.UUID, node.RecordHardware{Base: n.Outer - 1})
+	assert.ErrorContains(t, err, "changed while its hardware was read")
 }

@@ -57,6 +57,8 @@ type Fleet struct {
 	readSlots   chan struct{}      // one token for each of them
 	stats       counters
 	times       latency.Table
+
+	unsummarized nodeSet // see restoreSummaries
 }
 
 // New makes a Fleet; nothing runs until Run.
@@ -116,6 +118,7 @@ func (f *Fleet) Run(ctx context.Context) error {
 	var wg sync.WaitGroup
 	wg.Go(func() { f.sweep.Run(ctx) })
 	wg.Go(func() { f.trimHistories(ctx) })
+	wg.Go(func() { f.restoreSummaries(ctx) })
 	defer wg.Wait()
 	rev, moved := f.cfg.Store.Applied(), f.cfg.Store.Moved()
 	f.catchUp() // there may be actors already, made by requests
@@ -289,6 +292,9 @@ func (f *Fleet) Do(ctx context.Context, uuid string, meta node.Meta, m node.Msg)
 	}
 	if n, ok := f.cfg.Store.Node(uuid); ok && readsSensors(m) {
 		return f.readSensors(ctx, n, meta, m)
+	}
+	if _, ok := m.(node.RefreshHardware); ok {
+		return f.refreshHardware(ctx, uuid, meta)
 	}
 	f.stats.waiting.Add(1)
 	defer f.stats.waiting.Add(-1)

@@ -82,6 +82,9 @@ func (f *Fleet) readFromBMC(ctx context.Context, n *node.Node, m node.Msg) (any,
 		}
 		return nil, errLongRead
 	}
+	if _, ok := m.(node.RefreshHardware); ok {
+		return f.readHardware(ctx, n)
+	}
 	if err := f.live.Load().Policy.Refuses(op, n, "management"); err != nil {
 		return nil, err
 	}

@@ -60,6 +60,11 @@ type Firmware interface {
 	FirmwareComponents(ctx context.Context, n *node.Node) ([]node.FirmwareComponent, error)
 }
 
+// Nameplate reads what a machine is, without a boot.
+type Nameplate interface {
+	Nameplate(ctx context.Context, n *node.Node) (*node.Nameplate, error)
+}
+
 // Passthru runs the vendor methods that the driver's skills list, each of the class that it has there.
 type Passthru interface {
 	Passthru(ctx context.Context, n *node.Node, method string, args map[string]any, p Permit) (map[string]any, error)

@@ -18,4 +18,10 @@
 // The log holds all state of a job. After a conflict or a failed commit the runner drops what it has in memory and
 // resumes from the log, as another conductor does after a crash. Tickets make that safe: a request may be sent any
 // number of times and takes effect at most once (J1).
+//
+// An operation that ends during a takeover of its job is judged by the node's present state.
+//
+// # Cost
+//
+// "go test ./conductor -run '^$' -bench Job -benchtime 1x" measures the cost per node at 5,000 and 50,000 nodes.
 package bulk

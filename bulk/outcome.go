@@ -48,6 +48,10 @@ func goal(spec inventory.JobSpec, n *node.Node) (wanted string, reached bool) {
 		want := node.PowerState(spec.Target).Final()
 		return fmt.Sprintf("power state %q", want), n.PowerState == want && (n.LastError == "" || n.LastError == n.Shared)
 	}
+	if spec.UpdatesFirmware() { // an aborted update can end in the same state, with an error
+		back := n.ProvisionState == node.Manageable || n.ProvisionState == node.Active
+		return "a finished update", back && (n.LastError == "" || n.LastError == n.Shared)
+	}
 	if want := node.VerbEnd(spec.Target); want != "" {
 		return fmt.Sprintf("provision state %q", want), n.ProvisionState == want
 	}

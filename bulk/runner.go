@@ -20,7 +20,7 @@ import (
 // Sender sends the request of a job to one node.
 type Sender interface {
 	// SendJobRequest handles the request as if the job's creator had sent it. It returns the HTTP status and, for a refusal, its text.
-	SendJobRequest(ctx context.Context, job *inventory.Job, body, nodeUUID string, ticket node.Ticket) (status int, text string)
+	SendJobRequest(ctx context.Context, job *inventory.Job, body string, target inventory.JobTarget, ticket node.Ticket) (status int, text string)
 }
 
 // Runner works on the jobs of one conductor.

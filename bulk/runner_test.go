@@ -47,7 +47,8 @@ func withRig(t *testing.T, test func(*testing.T, *rig)) {
 	})
 }
 
-func (r *rig) SendJobRequest(_ context.Context, _ *inventory.Job, _, nodeUUID string, ticket node.Ticket) (int, string) {
+func (r *rig) SendJobRequest(_ context.Context, _ *inventory.Job, _ string, target inventory.JobTarget, ticket node.Ticket) (int, string) {
+	nodeUUID := target.UUID
 	return r.send(nodeUUID, ticket)
 }
 

@@ -80,7 +80,7 @@ func (w *worker) send(ctx, limited context.Context) result {
 		if job.State == inventory.JobCanceling {
 			return w.untouched(inventory.ItemSkipped, 0, "")
 		}
-		status, text := w.run.Sender.SendJobRequest(limited, job, w.run.body, w.target.UUID, node.Ticket{ID: w.key.ID, Rev: w.ticket})
+		status, text := w.run.Sender.SendJobRequest(limited, job, w.run.body, w.target, node.Ticket{ID: w.key.ID, Rev: w.ticket})
 		switch {
 		case status < http.StatusMultipleChoices:
 			return ended(inventory.ItemAccepted, 0, "")
@@ -130,7 +130,7 @@ func (w *worker) sendWithoutTicket(ctx context.Context) result {
 	if err := w.mark(ctx, inventory.ItemSent); err != nil {
 		return result{err: err}
 	}
-	switch status, text := w.run.Sender.SendJobRequest(ctx, w.run.resumed, w.run.body, w.target.UUID, node.Ticket{}); {
+	switch status, text := w.run.Sender.SendJobRequest(ctx, w.run.resumed, w.run.body, w.target, node.Ticket{}); {
 	case status < http.StatusMultipleChoices:
 		return result{JobItem: inventory.JobItem{State: inventory.ItemAccepted}}
 	case status == http.StatusServiceUnavailable:

@@ -23,12 +23,14 @@ type JobOptions struct {
 	Timeout     float64 `json:"timeout,omitempty"`      // seconds for each node; default no limit
 	Wait        *bool   `json:"wait,omitempty"`         // wait for the end of each operation; default true
 	DryRun      bool    `json:"dry_run,omitempty"`      // check the requests and change nothing
+
+	ConfirmActive bool `json:"confirm_active,omitempty"` // a firmware job may reboot the nodes that are active now; a retry does not inherit it
 }
 
 // JobRequest describes a new bulk job.
 type JobRequest struct {
 	Selector string         `json:"selector"`         // like "r[01-40]n[1-9] power=on"
-	Verb     string         `json:"verb"`             // power, provision, maintenance, patch or delete
+	Verb     string         `json:"verb"`             // power, provision, maintenance, patch, delete or firmware
 	Target   string         `json:"target,omitempty"` // power target, provision verb, or "on" or "off" for maintenance
 	Args     map[string]any `json:"args,omitempty"`   // further keys of the single request, like reason or clean_steps
 	Patch    []Op           `json:"-"`

@@ -52,6 +52,7 @@ var messages = func() map[string]reflect.Type {
 		node.Identify{},
 		node.GetSensors{},
 		node.GetEvents{},
+		node.RefreshHardware{},
 		node.GetConfirmed{},
 		node.ClearEvents{},
 		node.SetConsole{},

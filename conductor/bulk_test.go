@@ -213,7 +213,7 @@ func TestJobFollowsTheRoleOfItsCreator(t *testing.T) { // J4
 
 	job, _ := c.jobs.Get(otto.paused().UUID)
 	require.NoError(t, os.WriteFile(cfg.RolesFile, []byte("ada:admin\notto:reader\n"), 0o600))
-	status, _ := c.front.Load().SendJobRequest(ctx, job, "{}", "n2", node.Ticket{})
+	status, _ := c.front.Load().SendJobRequest(ctx, job, "{}", inventory.JobTarget{UUID: "n2"}, node.Ticket{})
 	assert.Equal(t, 403, status)
 	assert.Equal(t, 403, statusOf(otto.CancelJob(ctx, job.UUID)))
 }

@@ -31,7 +31,7 @@ type Jobs interface {
 }
 
 func jobRoutes() []route {
-	options := []any{"uuid", "string", "concurrency", "int", "wave_size", "int", "interval", "any", "max_failures", "any", "timeout", "any", "wait", "bool", "dry_run", "bool"}
+	options := []any{"uuid", "string", "concurrency", "int", "wave_size", "int", "interval", "any", "max_failures", "any", "timeout", "any", "wait", "bool", "dry_run", "bool", "confirm_active", "bool"}
 	job := []any{"selector!", "string", "verb!", "string", "target", "any", "args", "object", "patch", "array of object"}
 	progress, results := openapi.For[wire.Job]("Job"), openapi.Object("nodes!", openapi.Array(openapi.For[wire.JobNode]("JobNode")), "next", "string")
 	return []route{{
@@ -87,7 +87,7 @@ func createJob(r *request) error {
 	if err != nil {
 		return err
 	}
-	return r.startJob(job, body, targets)
+	return r.startJob(job, body, targets, args)
 }
 
 // retryJob is POST /v1/x/bulk/{job}/retry: a new job for the failed and skipped nodes. It leaves unconfirmed nodes out
@@ -128,7 +128,7 @@ func retryJob(r *request) error {
 	if !job.Spec.DryRun { // a dry run must not use up the one retry
 		job.RetryOf = old.UUID
 	}
-	return r.startJob(job, body, targets)
+	return r.startJob(job, body, targets, args)
 }
 
 // created reports whether the caller is the creator of a job. Jobs of earlier versions and of http_basic users have a name only.
@@ -171,8 +171,8 @@ func (r *request) prepareJob(job *inventory.Job, body string, args map[string]an
 	return r.authorizeJob(job.Spec, body)
 }
 
-func (r *request) startJob(job *inventory.Job, body string, targets []inventory.JobTarget) error {
-	if err := r.checkJobCalls(job.Spec, targets); err != nil {
+func (r *request) startJob(job *inventory.Job, body string, targets []inventory.JobTarget, args map[string]any) error {
+	if err := cmp.Or(r.checkJobCalls(job.Spec, targets), r.admitUpdate(job.Spec, body, targets, args)); err != nil {
 		return err
 	}
 	r.tell("job", job.UUID, "action", job.Spec.Verb, "target", job.Spec.Target, "nodes", len(targets), "dry_run", job.Spec.DryRun)

@@ -111,7 +111,8 @@ func (s *Server) creatorOf(job *inventory.Job) (who policy.Principal) {
 
 // SendJobRequest sends a job's request to one node through the policy, the handler and the audit log of the single
 // request, at the newest microversion (J4). It returns the status and, for a refusal, its text.
-func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body, nodeUUID string, ticket node.Ticket) (status int, text string) {
+func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body string, target inventory.JobTarget, ticket node.Ticket) (status int, text string) {
+	nodeUUID := target.UUID
 	caller, _ := callerOf(job)
 	r := &request{
 		s: s, ctx: &fasthttp.RequestCtx{}, params: []string{nodeUUID}, version: wire.Version{Minor: wire.MaxMinor},
@@ -138,7 +139,7 @@ func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body, n
 	r.view.Reset(wire.MaxMinor, "")
 	err := r.authorize() // R2: the runner has just committed or read the ticket, so the replica is fresh
 	if err == nil {
-		err = r.handleIfSelected(job.Spec.FieldTerms())
+		err = r.handleIfSelected(job.Spec, target)
 	}
 	if err != nil {
 		return r.statusOf(err)
@@ -148,11 +149,12 @@ func (s *Server) SendJobRequest(ctx context.Context, job *inventory.Job, body, n
 
 // handleIfSelected runs a job's request only on a version of the node that satisfies the field terms (J5). If an earlier copy
 // of the request is what changed the node, the ticket is used and the runner cannot record this refusal (J1).
-func (r *request) handleIfSelected(terms string) error {
-	if terms == "" {
+func (r *request) handleIfSelected(spec inventory.JobSpec, target inventory.JobTarget) error {
+	terms := spec.FieldTerms()
+	if terms == "" && !spec.UpdatesFirmware() {
 		return r.route.handle(r)
 	}
-	_, matches, err := r.parseSelector(terms)
+	_, matches, err := r.parseSelector("* " + terms)
 	if err != nil {
 		return err
 	}
@@ -162,6 +164,11 @@ func (r *request) handleIfSelected(terms string) error {
 	}
 	if !matches(n) {
 		return refuse(node.PreconditionFailed, "Left out: the node no longer matches %.200q.", terms)
+	}
+	if spec.UpdatesFirmware() {
+		if err := r.chooseUpdate(n, target); err != nil {
+			return err
+		}
 	}
 	if r.job.ticket.ID != "" { // an owner that takes no ticket takes no precondition either
 		r.precondition = node.Precondition{Kind: uint8(persistence.KindNode), UUID: n.UUID, Version: n.Outer}

@@ -26,7 +26,7 @@ const (
 )
 
 // jobOptions are the keys that a new job and a retry have in common.
-var jobOptions = []string{"uuid", "concurrency", "wave_size", "interval", "max_failures", "timeout", "wait", "dry_run"}
+var jobOptions = []string{"uuid", "concurrency", "wave_size", "interval", "max_failures", "timeout", "wait", "dry_run", "confirm_active"}
 
 // jobVerbs turn the target and the arguments of a job into the body of the single request. They refuse what would be wrong
 // for every node; the handler of that request checks the rest.
@@ -37,6 +37,7 @@ var jobVerbs = map[string]struct {
 	inventory.JobPower:       {[]string{"target", "args"}, powerJobBody},
 	inventory.JobProvision:   {[]string{"target", "args"}, provisionJobBody},
 	inventory.JobMaintenance: {[]string{"target", "args"}, maintenanceJobBody},
+	inventory.JobFirmware:    {[]string{"args"}, firmwareJobBody},
 	inventory.JobPatch:       {[]string{"patch"}, patchJobBody},
 	inventory.JobDelete:      {nil, func(string, map[string]any, any) (any, error) { return nil, nil }},
 }
@@ -63,6 +64,9 @@ func parseJobAction(spec *inventory.JobSpec, in map[string]any) (body string, er
 	args, ok := in["args"].(map[string]any)
 	if !ok && in["args"] != nil {
 		return "", invalid("Invalid args: wanted an object.")
+	}
+	if spec.Verb == inventory.JobFirmware { // a bad image must not reach a second machine
+		spec.Verb, spec.Target, spec.WaveSize, spec.MaxFailures = inventory.JobProvision, inventory.JobFirmware, 1, 0
 	}
 	value, err := verb.body(spec.Target, args, in["patch"])
 	if err != nil || value == nil {

@@ -4,8 +4,11 @@
 package httpapi
 
 import (
+	"net/http"
+
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
+	"ferrite/internal/hardware"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -16,6 +19,9 @@ func firmwareRoutes() []route {
 	return []route{{
 		method: get, path: "/nodes/{node}/firmware", since: 86, rule: policy.Must("node:firmware:get"), handle: strict(withNode(listFirmware)),
 		doc: openapi.OK("List firmware versions", openapi.Object("firmware!", openapi.Array(openapi.Lazy(wire.FirmwareComponents.Schema))), "detail", "fields"),
+	}, {
+		method: get, path: "/x/firmware", rule: policy.Must("node:list"), handle: strict(showFleetFirmware), rank: node.RankBulk,
+		doc: openapi.OK("List firmware versions by model", openapi.For[hardware.Report]("FirmwareReport"), "selector"),
 	}}
 }
 
@@ -27,4 +33,74 @@ func listFirmware(r *request, n *node.Node) error {
 	}
 	l := listing[inventory.FirmwareComponent]{table: wire.FirmwareComponents, envelope: "firmware", since: 86}
 	return l.answerUnpaged(r, components)
+}
+
+// showFleetFirmware is GET /v1/x/firmware. It reads only the summaries in memory.
+func showFleetFirmware(r *request) error {
+	text, given := r.arg("selector")
+	if !given {
+		text = "*"
+	}
+	_, matches, err := r.parseSelector(text)
+	if err != nil {
+		return err
+	}
+	census, getFirmware := hardware.NewCensus(r.s.cfg.Hardware.Drivers()), policy.Must("node:firmware:get")
+	r.s.cfg.Reader.Nodes(nil, func(n *node.Node) bool {
+		if t := targetOf(n); getFirmware.Allows(r.who, t) && matches(n) { // A2
+			census.Add(n, getInventory.Allows(r.who, t))
+		}
+		return true
+	})
+	return r.marshal(http.StatusOK, census.Report())
+}
+
+func firmwareJobBody(_ string, args map[string]any, _ any) (any, error) {
+	if err := onlyArgs(args, hardware.UpdateArgs...); err != nil {
+		return nil, err
+	}
+	if err := hardware.Update(args).Check(); err != nil {
+		return nil, invalid("Invalid firmware update: %s.", err)
+	}
+	return args, nil
+}
+
+// admitUpdate applies confirm_active to the targets of a firmware job. A dry run goes on to report the refusals by node.
+func (r *request) admitUpdate(spec inventory.JobSpec, body string, targets []inventory.JobTarget, args map[string]any) error {
+	var confirmed bool
+	switch err := boolOption(args, "confirm_active", &confirmed); {
+	case err != nil:
+		return err
+	case !spec.UpdatesFirmware() && args["confirm_active"] != nil:
+		return invalid("Only a firmware job takes confirm_active.")
+	case !spec.UpdatesFirmware():
+		return nil
+	case !spec.Wait:
+		return invalid("A firmware job must wait for each node, or it could not stop after a failure. Remove the option wait.")
+	}
+	find := func(uuid string) *node.Node {
+		if n, ok := r.s.cfg.Reader.Node(uuid); ok && r.sees(n) {
+			return n
+		}
+		return nil
+	}
+	if err := hardware.Admit(r.s.cfg.Hardware.Drivers(), targets, confirmed, find); err != nil && !spec.DryRun {
+		return err
+	}
+	update, err := wire.DecodeObject([]byte(body))
+	if err != nil {
+		return err
+	}
+	return hardware.Update(update).CheckModels(targets, find)
+}
+
+// chooseUpdate replaces the body of a firmware job's request by the cleaning or service that suits the node (J6).
+func (r *request) chooseUpdate(n *node.Node, target inventory.JobTarget) error {
+	args, err := wire.DecodeObject(r.ctx.PostBody())
+	if err != nil {
+		return err
+	}
+	body, err := hardware.Update(args).Request(r.s.cfg.Hardware.Drivers(), n, target)
+	r.ctx.Request.SetBodyRaw(body)
+	return err
 }

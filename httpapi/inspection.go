@@ -13,6 +13,7 @@ import (
 
 	"ferrite/httpapi/internal/openapi"
 	"ferrite/httpapi/wire"
+	"ferrite/internal/hardware"
 	"ferrite/inventory"
 	"ferrite/node"
 	"ferrite/persistence"
@@ -26,10 +27,19 @@ type Discovery struct {
 	MaxNodes int    `setting:"auto_discovery.max_nodes"` // limit on nodes in enroll; the endpoint has no authentication
 }
 
+var getInventory = policy.Must("node:inventory:get")
+
 func inspectionRoutes() []route {
+	description := openapi.For[hardware.Description]("Hardware")
 	return []route{{
-		method: get, path: "/nodes/{node}/inventory", since: 81, rule: policy.Must("node:inventory:get"), handle: strict(withNode(showInventory)),
+		method: get, path: "/nodes/{node}/inventory", since: 81, rule: getInventory, handle: strict(withNode(showInventory)),
 		doc: openapi.OK("Show the result of inspection", openapi.Object("inventory!", "object", "plugin_data!", "object")),
+	}, {
+		method: get, path: "/x/nodes/{node}/hardware", rule: getInventory, handle: strict(withNode(showHardware)),
+		doc: openapi.OK("Show a machine's hardware", description),
+	}, {
+		method: post, path: "/x/nodes/{node}/hardware/refresh", rule: policy.Must("node:hardware:refresh"), handle: strict(withNode(refreshHardware)),
+		doc: openapi.NoContent("Read model, serial number and firmware from the BMC", nil),
 	}, {
 		method: post, path: "/continue_inspection", handle: continueInspection, // public (isPublic), so it names no rule
 		doc: openapi.Call("Deliver an agent's inventory", http.StatusAccepted, openapi.Object("inventory!", "object"), openapi.Object(), "node_uuid"),
@@ -44,6 +54,17 @@ func showInventory(r *request, n *node.Node) error {
 	shown, _ := node.Conceal(map[string]any{"inventory": h.WithAgentTypes(), "plugin_data": h.PluginData}, true)
 	r.json(http.StatusOK, wire.AppendValue(r.buffer(), shown))
 	return nil
+}
+
+func showHardware(r *request, n *node.Node) error {
+	store := r.s.cfg.Reader
+	inspected, _ := persistence.One[inventory.Hardware](store, n.UUID)
+	firmware, _ := persistence.One[inventory.Firmware](store, n.UUID)
+	return r.marshal(http.StatusOK, hardware.Describe(n, inspected, firmware, persistence.Of[inventory.Port](store, n.UUID)))
+}
+
+func refreshHardware(r *request, n *node.Node) error {
+	return r.submit(n, node.RefreshHardware{}, http.StatusNoContent)
 }
 
 // continueInspection takes an agent's inventory (spec agent.md section 8). Agents send no version, so 1.1 is served too.

@@ -78,7 +78,7 @@ func TestAKeystoneUserIsKnownByID(t *testing.T) {
 	}
 	retry := failed(sharedID, func(job *inventory.Job) {
 		c.audit.Reset()
-		c.api.SendJobRequest(t.Context(), job, setField("extra/a", "1"), sharedID, node.Ticket{})
+		c.api.SendJobRequest(t.Context(), job, setField("extra/a", "1"), inventory.JobTarget{UUID: sharedID}, node.Ticket{})
 		assert.Contains(t, c.audit.String(), `"user":"member@blue","user_id":"member@blue-id"`)
 	})
 	c.want(403, "POST", retry, "", namesake)
@@ -114,4 +114,22 @@ func TestProjectsLeaveWatchesForOthersAndForTheSystem(t *testing.T) { // A5
 	assert.Equal(t, []int{7, 4, 2, 1, 0, 2}, []int{fill("reader@blue"), fill("reader@red"), fill("reader@green"), fill("reader@a"), fill("reader@b"), fill(sysAdmin)})
 	require.NoError(t, open[0].Close())
 	testwait.Until(t, "the place of a closed watch", func() bool { return fill("reader@b") != 0 })
+}
+
+func TestALesseeSeesFirmwareButNoInventory(t *testing.T) { // A2
+	t.Parallel()
+	c := newCloud(t)
+	n, _ := c.store.Node(sharedID)
+	n, key := n.Clone(), persistence.Key{Kind: persistence.KindNode, ID: sharedID}
+	n.Hardware = &node.Summary{Model: "C100", Firmware: []node.FirmwareVersion{{Component: "bios", Version: "2.9"}}}
+	_, err := c.store.Commit(t.Context(), persistence.Tx{If: []persistence.Cond{{Key: key, Rev: n.Rev}}, Put: []persistence.Put{{Key: key, Value: n}}})
+	require.NoError(t, err)
+	for _, path := range []string{"/v1/x/firmware?selector=", "/v1/x/fleet?fields=name,model,firmware_versions&selector="} {
+		get := func(who, selector string) string { return c.want(200, "GET", path+selector, "", c.as(who)).text }
+		assert.Contains(t, get("member@blue", "model%3DC1*"), `"C100"`)
+		assert.Contains(t, get("member@green", "*"), `"2.9"`)
+		assert.NotRegexp(t, "C100|private", get("member@green", "*"))
+		assert.NotContains(t, get("member@green", "model%3DC1*"), "shared")
+	}
+	c.want(403, "GET", "/v1/x/nodes/"+sharedID+"/hardware", "", c.as("member@green"))
 }

@@ -18,6 +18,9 @@ type Firmware struct {
 	CreatedAt  time.Time
 	UpdatedAt  time.Time
 
+	Nameplate node.Nameplate // kept here because an older conductor rewrites this record far less often than the node
+	ReadAt    time.Time      // of the nameplate
+
 	Rev     node.Rev // filled by the store
 	Created node.Rev // filled by the store
 }
@@ -47,6 +50,7 @@ func (x *Firmware) Merge(uuid string, reported []node.FirmwareComponent, now tim
 	y := &Firmware{UUID: uuid, CreatedAt: now}
 	if x != nil {
 		y.Components, y.CreatedAt, y.UpdatedAt = slices.Clone(x.Components), x.CreatedAt, now
+		y.Nameplate, y.ReadAt = x.Nameplate, x.ReadAt
 	}
 	for _, r := range reported {
 		at := slices.IndexFunc(y.Components, func(c FirmwareComponent) bool { return c.Component == r.Component })
@@ -59,6 +63,16 @@ func (x *Firmware) Merge(uuid string, reported []node.FirmwareComponent, now tim
 		}
 	}
 	return y
+}
+
+// SetNameplate stores a reading. What it lacks stays, because BMCs report less while they start or while the machine is off.
+func (x *Firmware) SetNameplate(p node.Nameplate, now time.Time) {
+	old := x.Nameplate
+	if p.Model+p.Serial == "" && old.Model+old.Serial != "" {
+		p.Vendor, p.Model, p.Serial, p.Board = old.Vendor, old.Model, old.Serial, old.Board
+	}
+	p.CPUs, p.MemoryMB = cmp.Or(p.CPUs, old.CPUs), cmp.Or(p.MemoryMB, old.MemoryMB)
+	x.Nameplate, x.ReadAt = p, now
 }
 
 func (c FirmwareComponent) with(r node.FirmwareComponent) FirmwareComponent {

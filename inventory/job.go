@@ -38,6 +38,9 @@ const (
 	JobMaintenance = "maintenance"
 	JobPatch       = "patch"
 	JobDelete      = "delete"
+
+	// JobFirmware is stored as the Target of a JobProvision, so that an older conductor that takes the job over waits for its running nodes.
+	JobFirmware = "firmware"
 )
 
 // JobSpec says what a job does to each node, and at what pace.
@@ -53,6 +56,9 @@ type JobSpec struct {
 	Wait        bool          // a node is finished when its operation ends, not when its request is accepted
 	DryRun      bool
 }
+
+// UpdatesFirmware reports whether the job has the verb JobFirmware in the API.
+func (s *JobSpec) UpdatesFirmware() bool { return s.Verb == JobProvision && s.Target == JobFirmware }
 
 // SetSelector stores the selector as it is shown, on one line, followed by its field terms in full (J5).
 func (s *JobSpec) SetSelector(shown, fieldTerms string) {
@@ -141,7 +147,10 @@ var JobRequestRules = resource(Resource[JobRequest]{
 })
 
 // JobTarget is a node as the selector found it. UUID is empty if the selector named a node that does not exist.
-type JobTarget struct{ UUID, Name string }
+type JobTarget struct {
+	UUID, Name  string
+	ActiveSince *time.Time `json:",omitzero"` // J6: the ProvisionUpdatedAt of an active node whose update was confirmed
+}
 
 // JobTargets is one page of a job's nodes.
 type JobTargets struct{ Nodes []JobTarget }

@@ -97,6 +97,9 @@ type Node struct {
 
 	Standby *AgentBoot `json:",omitzero"` // fast track: the agent that waits for the next flow; nil = none
 
+	// Hardware follows from the inventory and the firmware record; nil = unknown. An older conductor drops it, and the next owner restores it.
+	Hardware *Summary
+
 	// StoredSteps is the store's note of where it keeps a long list of steps; nil = in the record. The rules neither read nor update it.
 	StoredSteps *StoredSteps
 

@@ -23,7 +23,7 @@ func outer(n *Node) Node {
 	o.Owner, o.Intent, o.Paused, o.SyncFails, o.Outer, o.UpdatedAt, o.Rev, o.Created = Owner{}, nil, nil, 0, 0, time.Time{}, 0, 0
 	o.ConsoleWanted, o.Quarantined, o.Fenced, o.Refused, o.Resolved, o.Shared, o.Overdue = false, "", 0, nil, "", "", nil
 	o.TimelineSeq, o.ConsoleError, o.Unread = 0, "", false
-	o.Unproven, o.StoredSteps, o.Standby = false, nil, nil
+	o.Unproven, o.StoredSteps, o.Standby, o.Hardware = false, nil, nil, nil
 	for _, m := range []*map[string]any{
 		&o.DriverInfo, &o.Properties, &o.InstanceInfo, &o.Extra, &o.NetworkData, &o.DriverInternalInfo,
 		&o.CleanStep, &o.DeployStep, &o.ServiceStep, &o.RaidConfig, &o.TargetRaidConfig,

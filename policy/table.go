@@ -117,6 +117,7 @@ var Rules = []Rule{
 	{"node:ramdisk_logs:get", Member, Member, None, OwnerService},
 	{"node:sensors:get", Reader, Reader, None, OwnerService},
 	{"node:event_log:get", Reader, Reader, None, OwnerService},
+	{"node:hardware:refresh", Member, Member, None, NoService},
 	{"node:event_log:clear", Member, Manager, None, NoService},
 	{"node:release", Admin, None, None, NoService},
 	{"node:vif:record", Admin, None, None, NoService},

@@ -15,10 +15,13 @@ import (
 	"ferrite/node"
 )
 
-// field says how a term reads a node, without the secrets of URLs, which wildcards would reveal. It has either value or list.
+// field says how a term reads a node, without the secrets of URLs, which wildcards would reveal. It has one of value, list, count and component.
 type field struct {
 	value     func(*node.Node) string
 	list      func(*node.Node) []string
+	count     func(*node.Node) int // 0 = unset
+	component string               // whose firmware version is compared
+	anyCase   bool
 	allowed   []string            // all possible values; nil = any text
 	normalize func(string) string // applied to the term's values; nil = none
 }
@@ -26,6 +29,7 @@ type field struct {
 var fields = map[string]field{
 	"chassis_uuid":           {value: func(n *node.Node) string { return strings.ToLower(n.ChassisUUID) }, normalize: strings.ToLower},
 	"conductor_group":        {value: func(n *node.Node) string { return n.ConductorGroup }, normalize: strings.ToLower},
+	"cpus":                   {count: func(n *node.Node) int { return n.Summary().CPUs }},
 	"description":            {value: func(n *node.Node) string { return redact.URLSecrets(n.Description) }},
 	"driver":                 {value: func(n *node.Node) string { return n.Driver }},
 	"fault":                  {value: func(n *node.Node) string { return n.Fault }, allowed: faults},
@@ -35,6 +39,8 @@ var fields = map[string]field{
 	"lessee":                 {value: func(n *node.Node) string { return n.Lessee }},
 	"maintenance":            boolField(func(n *node.Node) bool { return n.Maintenance }),
 	"maintenance_reason":     {value: func(n *node.Node) string { return redact.URLSecrets(n.MaintenanceReason) }},
+	"memory_mb":              {count: func(n *node.Node) int { return n.Summary().MemoryMB }},
+	"model":                  {value: func(n *node.Node) string { return n.Summary().Model }, anyCase: true},
 	"name":                   {value: func(n *node.Node) string { return n.Name }},
 	"owner":                  {value: func(n *node.Node) string { return n.PlacedOwner }},
 	"parent_node":            {value: func(n *node.Node) string { return n.ParentNode }, normalize: strings.ToLower},
@@ -43,9 +49,11 @@ var fields = map[string]field{
 	"provision_state":        {value: func(n *node.Node) string { return string(n.ProvisionState) }, allowed: states()},
 	"resource_class":         {value: func(n *node.Node) string { return n.ResourceClass }},
 	"retired":                boolField(func(n *node.Node) bool { return n.Retired }),
+	"serial":                 {value: func(n *node.Node) string { return n.Summary().Serial }, anyCase: true},
 	"shard":                  {value: func(n *node.Node) string { return n.Shard }},
 	"target_provision_state": {value: func(n *node.Node) string { return string(n.TargetProvisionState) }, allowed: append(states(), "")},
 	"traits":                 {list: func(n *node.Node) []string { return n.Traits }},
+	"vendor":                 {value: func(n *node.Node) string { return n.Summary().Vendor }, anyCase: true},
 }
 
 // objects are the fields whose members a term can read, as in extra.rack.
@@ -78,11 +86,17 @@ func findField(text string) (string, field, error) {
 	if f, ok := fields[name]; ok {
 		return name, f, nil
 	}
+	if component, ok := strings.CutPrefix(name, "firmware."); ok {
+		if component != node.AnyNIC && !node.IsComponent(component) {
+			return "", field{}, fmt.Errorf("unknown component %.80q: wanted bios, bmc, nic or nic:ID", component)
+		}
+		return "firmware", field{component: component}, nil
+	}
 	path := strings.Split(name, ".")
 	object := objects[path[0]]
 	switch {
 	case object == nil || len(path) == 1 || slices.Contains(path, ""):
-		return "", field{}, fmt.Errorf("unknown field: wanted extra.KEY, properties.KEY or one of %s", strings.Join(slices.Sorted(maps.Keys(fields)), ", "))
+		return "", field{}, fmt.Errorf("unknown field: wanted extra.KEY, properties.KEY, firmware.COMPONENT or one of %s", strings.Join(slices.Sorted(maps.Keys(fields)), ", "))
 	case slices.ContainsFunc(path, node.WriteOnlyKey): // wildcards would reveal the value character by character
 		return "", field{}, fmt.Errorf("%.80s holds a secret and cannot be compared", name)
 	}

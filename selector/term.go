@@ -4,6 +4,7 @@
 package selector
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -12,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 
+	"ferrite/internal/fwversion"
 	"ferrite/internal/redact"
 	"ferrite/node"
 )
@@ -24,6 +26,7 @@ type term struct {
 	operator string
 	values   []pattern // for = and !=
 	number   float64   // for <, <=, > and >=
+	version  string    // the same for firmware
 }
 
 var termForm = regexp.MustCompile(`(?s)^([^=<>!"]+)(!=|<=|>=|=|<|>)([^=<>].*)?$`)
@@ -39,13 +42,8 @@ func parseTerm(word string) (term, error) {
 	}
 	t := term{field: f, name: name, text: word, operator: m[2]}
 	if t.operator != "=" && t.operator != "!=" {
-		if objects[name] == nil {
-			return t, fmt.Errorf("%s is not a number: wanted = or !=", name)
-		}
-		if t.number, err = strconv.ParseFloat(m[3], 64); err != nil || math.IsNaN(t.number) {
-			return t, fmt.Errorf("wanted a number after %s", t.operator)
-		}
-		return t, nil
+		err = t.parseBound(m[3])
+		return t, err
 	}
 	for _, value := range splitUnquoted(m[3], func(c rune) bool { return c == ',' }) {
 		if value == "" {
@@ -64,6 +62,12 @@ func parseTerm(word string) (term, error) {
 		if f.normalize != nil {
 			value = f.normalize(value)
 		}
+		if f.anyCase {
+			value = strings.ToUpper(value)
+		}
+		if f.count != nil && (strings.Trim(value, "0123456789*") != "" || strings.HasPrefix(value, "0")) {
+			return t, fmt.Errorf(`%s is never %.80q: wanted a whole number above 0, or "" for unknown`, name, value)
+		}
 		p := newPattern(value)
 		if f.allowed != nil && !slices.ContainsFunc(f.allowed, p.matches) {
 			return t, fmt.Errorf("%s is never %.80q: wanted one of %q", name, value, f.allowed)
@@ -73,19 +77,41 @@ func parseTerm(word string) (term, error) {
 	return t, nil
 }
 
-func (t *term) holds(n *node.Node) bool {
-	if t.values == nil {
+// parseBound reads the right side of <, <=, > or >=.
+func (t *term) parseBound(text string) (err error) {
+	switch {
+	case t.component != "":
+		if t.version = strings.ReplaceAll(text, `"`, ""); !strings.ContainsAny(text, "0123456789") || strings.ContainsAny(text, "*,=<>!'") {
+			return fmt.Errorf("wanted one version after %s, like 2.10.1", t.operator)
+		}
+	case objects[t.name] == nil && t.count == nil:
+		return fmt.Errorf("%s is not a number: wanted = or !=", t.name)
+	default:
+		if t.number, err = strconv.ParseFloat(text, 64); err != nil || math.IsNaN(t.number) {
+			return fmt.Errorf("wanted a number after %s", t.operator)
+		}
+	}
+	return nil
+}
+
+func (t *term) holds(n *node.Node) bool { return t.finds(n) != (t.operator == "!=") }
+
+// finds is holds with != read as =.
+func (t *term) finds(n *node.Node) bool {
+	switch {
+	case t.anyCase:
+		return t.equals(strings.ToUpper(t.value(n))) // serial numbers mostly need no copy for that
+	case t.value != nil:
+		return t.equals(t.value(n))
+	case t.count != nil:
+		return t.counts(t.count(n))
+	case t.component != "":
+		return t.runsVersion(n)
+	case t.values == nil:
 		return slices.ContainsFunc(t.list(n), t.compares)
 	}
-	var found bool
-	if t.list == nil {
-		found = t.equals(t.value(n))
-	} else if list := t.list(n); len(list) == 0 {
-		found = t.equals("")
-	} else {
-		found = slices.ContainsFunc(list, t.equals)
-	}
-	return found == (t.operator == "=")
+	list := t.list(n)
+	return slices.ContainsFunc(list, t.equals) || len(list) == 0 && t.equals("")
 }
 
 // equals reports whether one of the term's values matches. A wildcard does not match an unset field: owner=* means "has an owner".
@@ -93,17 +119,41 @@ func (t *term) equals(text string) bool {
 	return slices.ContainsFunc(t.values, func(p pattern) bool { return (text != "" || len(p) == 1) && p.matches(text) })
 }
 
+// runsVersion tests the firmware of the term's component, or of any network adapter.
+func (t *term) runsVersion(n *node.Node) bool {
+	known := false
+	for _, f := range n.Summary().Firmware {
+		if f.Component != t.component && (t.component != node.AnyNIC || !node.IsNIC(f.Component)) {
+			continue
+		}
+		if known = true; t.equals(f.Version) || t.values == nil && t.accepts(fwversion.CompareTo(f.Version, t.version)) {
+			return true
+		}
+	}
+	return !known && t.equals("")
+}
+
+func (t *term) counts(count int) bool {
+	switch {
+	case count == 0:
+		return t.equals("")
+	case t.values == nil:
+		return t.accepts(cmp.Compare(float64(count), t.number))
+	default:
+		return t.equals(strconv.Itoa(count))
+	}
+}
+
 // compares parses the field because clients store numbers as JSON numbers or as strings.
 func (t *term) compares(text string) bool {
 	x, err := strconv.ParseFloat(text, 64)
-	switch {
-	case err != nil:
-		return false
-	case x == t.number:
+	return err == nil && !math.IsNaN(x) && t.accepts(cmp.Compare(x, t.number))
+}
+
+// accepts reports whether the result of a comparison satisfies <, <=, > or >=.
+func (t *term) accepts(order int) bool {
+	if order == 0 {
 		return strings.HasSuffix(t.operator, "=")
-	case t.operator[0] == '<':
-		return x < t.number
-	default:
-		return x > t.number
 	}
+	return (order < 0) == (t.operator[0] == '<')
 }

@@ -29,8 +29,8 @@ type openipmi struct {
 	serial net.Listener // it connects here as to the machine's serial port
 }
 
-// more is put into the LAN section of its configuration.
-func startOpenIPMI(t *testing.T, more string) openipmi {
+// more is put into the LAN section of its configuration, and commands follow the creation of its BMC.
+func startOpenIPMI(t *testing.T, more string, commands ...string) openipmi {
 	t.Helper()
 	slow.Test(t, "it needs ipmi_sim")
 	tool, err := exec.LookPath("ipmi_sim")
@@ -59,7 +59,7 @@ func startOpenIPMI(t *testing.T, more string) openipmi {
 		}
 	}
 	put("chassis.sh", 0o700)
-	put("min.emu", 0o600)
+	put("min.emu", 0o600, "sel_enable", strings.Join(append(commands, "sel_enable"), "\n"))
 	put("lan.conf", 0o600, "  endlan", more+"\n  endlan", "@DIR@", dir, "@PORT@", fmt.Sprint(addr.Port()), "@CONSOLE@", fmt.Sprint(console.Addr().(*net.TCPAddr).Port))
 	o := openipmi{addr: addr, serial: console, state: filepath.Join(dir, "chassis")}
 	for _, d := range []string{o.state, filepath.Join(dir, "state")} {

@@ -88,9 +88,10 @@ var entities = map[byte]string{
 }
 
 // sensorName decodes a name behind its type and length byte (IPMI v2.0, section 43.15); what is missing is left out.
-func sensorName(b []byte) string {
-	code, n := b[0]>>6, int(b[0]&0x1f)
-	b = b[1:]
+func sensorName(b []byte) string { return decodeText(b[0]>>6, int(b[0]&0x1f), b[1:]) }
+
+// decodeText reads up to n bytes in the encoding of a type code.
+func decodeText(code byte, n int, b []byte) string {
 	var s strings.Builder
 	switch code {
 	case 1: // BCD plus: two digits a byte

@@ -101,7 +101,7 @@ func (c *Client) Drivers() map[string]*bmc.Driver {
 				PowerTargets: []node.PowerState{node.PowerOn, node.PowerOff, node.Rebooting, node.SoftRebooting, node.SoftPowerOff},
 				PowerSync:    true, BootDevices: bootDevices, Retry: c.cfg.Retry, Finish: maxCallTime,
 			},
-			Validate: d.validate, Power: d, Poller: d, Boot: d, Identity: d, Sensors: d, Locate: d.locate, NewLogin: d.newLogin,
+			Validate: d.validate, Power: d, Poller: d, Boot: d, Identity: d, Nameplate: d, Sensors: d, Locate: d.locate, NewLogin: d.newLogin,
 			Media: d, Indicators: d, BootMode: d, SecureBoot: d, BIOS: d, Firmware: d, Steps: d, Follower: d, Watcher: d, Passthru: d,
 		}
 		if c.cfg.VerifyClock {

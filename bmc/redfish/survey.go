@@ -38,6 +38,11 @@ func (d driver) Sensors(ctx context.Context, n *node.Node) (node.Sensors, error)
 	})
 }
 
+// Nameplate needs only the system's own resource.
+func (d driver) Nameplate(ctx context.Context, n *node.Node) (*node.Nameplate, error) {
+	return query(ctx, d, n, "get system", func(m *machine) (*node.Nameplate, error) { return survey.Nameplate(m.system), nil })
+}
+
 // inspect reads the inventory from the BMC. It fails without the properties that scheduling needs.
 func (m *machine) inspect(object) (*node.Learned, error) {
 	x, err := survey.Inspect(m.forSurvey(), m.bootMode)

@@ -21,7 +21,7 @@ var (
 	defaultPlace = []string{"extra.site", "extra.rack", "extra.unit"}
 )
 
-// Columns are the fields that the values of ?fields= name for the fleet and the watch: a field of a node, one of NodeExtensions, or a
+// Columns are the fields that the values of ?fields= name for the fleet and the watch: a field of a node, one of NodeExtensions or hardwareColumns, or a
 // member of an object field, such as extra.rack. The UUID is always shown and is not among them. Place is the setting ui_place.
 func Columns(lists []string, place ...string) ([]*Field[node.Node], error) {
 	if len(lists) == 0 {
@@ -61,6 +61,9 @@ func alias(name string, f *Field[node.Node]) *Field[node.Node] {
 func column(name string) *Field[node.Node] {
 	if more, _ := Extensions([]string{name}); len(more) > 0 {
 		return more[0]
+	}
+	if show := hardwareColumns[name]; show != nil {
+		return &Field[node.Node]{Name: name, Append: func(b []byte, _ *View, n *node.Node) []byte { return show(b, n.Summary()) }}
 	}
 	outer, key, member := strings.Cut(name, ".")
 	f, ok := Nodes.Field(outer)

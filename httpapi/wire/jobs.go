@@ -66,6 +66,9 @@ func ShowJob(j *inventory.Job) Job {
 		User: j.User, Project: j.Project, RequestID: j.RequestID, Conductor: j.Runner.Name, RetryOf: j.RetryOf, RetriedBy: j.RetriedBy,
 		CreatedAt: j.CreatedAt, UpdatedAt: j.UpdatedAt, FinishedAt: j.FinishedAt,
 	}
+	if s.UpdatesFirmware() {
+		out.Verb, out.Target = inventory.JobFirmware, ""
+	}
 	if s.MaxFailures >= 0 {
 		out.MaxFailures = &s.MaxFailures
 	}

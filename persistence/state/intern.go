@@ -8,6 +8,8 @@ import (
 	"hash/maphash"
 	"sync"
 	"sync/atomic"
+
+	"ferrite/node"
 )
 
 // interned shares the bytes of strings that occur in most records (keys of maps, drivers, states), which a decoder would
@@ -88,4 +90,16 @@ func (i *interned) interfaces(text []byte) (map[string]string, error) {
 	}
 	i.sets[string(text)] = decoded
 	return decoded, nil
+}
+
+// summary shares what the machines of one model have in common.
+func (i *interned) summary(h *node.Summary) {
+	if h == nil {
+		return
+	}
+	share := func(s string) string { return i.text(s, s).(string) }
+	h.Vendor, h.Model = share(h.Vendor), share(h.Model)
+	for k, f := range h.Firmware {
+		h.Firmware[k] = node.FirmwareVersion{Component: share(f.Component), Version: share(f.Version), Device: share(f.Device)}
+	}
 }

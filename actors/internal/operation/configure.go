@@ -107,5 +107,8 @@ func (o *Op) verify() (node.Done, bool) {
 			done.Vendor = vendor
 		}
 	}
+	if d.Nameplate != nil {
+		done.Learned.Nameplate = readOptional(ctx, o, "model and serial number", d.Nameplate.Nameplate)
+	}
 	return done, true
 }

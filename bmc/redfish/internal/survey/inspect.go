@@ -79,6 +79,22 @@ func Inspect(m Machine, bootMode func() (string, error)) (*node.Inspection, erro
 	return x, nil
 }
 
+// Nameplate describes a system by its own properties.
+func Nameplate(system object) *node.Nameplate {
+	text := func(key string) string { return strings.TrimSpace(resource.Clip(system.Text(key))) }
+	p := &node.Nameplate{Vendor: text("Manufacturer"), Model: text("Model"), Serial: text("SerialNumber")}
+	if strings.HasPrefix(strings.ToLower(p.Vendor), "dell") { // the service tag is on the label, and SMBIOS has it as the serial number
+		p.Serial = cmp.Or(text("SKU"), p.Serial)
+	}
+	if threads, _ := system.Number("ProcessorSummary", "LogicalProcessorCount"); threads > 0 && threads < 1<<20 {
+		p.CPUs = int(threads)
+	}
+	if gib, _ := system.Number("MemorySummary", "TotalSystemMemoryGiB"); gib > 0 && gib < 1<<20 {
+		p.MemoryMB = int(math.Round(gib * 1024))
+	}
+	return p
+}
+
 func (s *survey) inspectSystem(x *node.Inspection, bootMode func() (string, error)) {
 	if gib, _ := s.System().Number("MemorySummary", "TotalSystemMemoryGiB"); gib > 0 && gib < gibibyte {
 		x.Properties["memory_mb"] = math.Round(gib * 1024)

@@ -1,0 +1,154 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package actors
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"ferrite/actors/internal/operation"
+	"ferrite/internal/ctxtime"
+	"ferrite/internal/hardware"
+	"ferrite/inventory"
+	"ferrite/node"
+	"ferrite/persistence"
+)
+
+// recordHardware adds reported firmware versions and a nameplate to a decision's entry, and derives the node's summary again if the entry
+// changes one of its sources. Versions count after a failed step too, because it may have flashed some components.
+func (a *nodeActor) recordHardware(tx *persistence.Tx, p *pending) {
+	var record node.RecordHardware
+	var asked bool
+	if p.c != nil {
+		record, asked = p.c.msg.(node.RecordHardware)
+	} else if p.o != nil {
+		done, _ := p.o.msg.(node.Done)
+		record.Learned = done.Learned
+	}
+	var inspected *inventory.Hardware
+	for _, put := range tx.Put {
+		if h, ok := put.Value.(*inventory.Hardware); ok {
+			inspected = h
+		}
+	}
+	l := record.Learned
+	reported := l != nil && (len(l.Firmware) > 0 || l.Nameplate != nil)
+	if !asked && !reported && inspected == nil {
+		return
+	}
+	firmware, _ := persistence.One[inventory.Firmware](a.f.cfg.Store, a.uuid)
+	if now := a.f.cfg.Clock().UTC(); reported {
+		if firmware = firmware.Merge(a.uuid, l.Firmware, now); l.Nameplate != nil {
+			firmware.SetNameplate(*l.Nameplate, now)
+		}
+		tx.Put = append(tx.Put, persistence.Put{Key: persistence.Key{Kind: persistence.KindFirmware, ID: a.uuid}, Value: firmware})
+	}
+	if inspected == nil {
+		inspected, _ = persistence.One[inventory.Hardware](a.f.cfg.Store, a.uuid)
+	}
+	p.d.Node.Hardware = hardware.Summarize(inspected, firmware)
+}
+
+// refreshHardware reads an idle node's BMC and has its actor store the result. A BMC that may be writing flash is left alone.
+func (f *Fleet) refreshHardware(ctx context.Context, uuid string, meta node.Meta) (any, error) {
+	m := node.RefreshHardware{}
+	n, ok := f.cfg.Store.Node(uuid)
+	switch {
+	case !ok:
+		return nil, errNotFound(m, uuid)
+	case n.Intent != nil || n.Paused != nil || n.BMCBusy() != "":
+		return nil, &node.Error{Op: m.MsgName(), Node: uuid, Kind: node.Conflict, Text: "Node " + uuid + " is busy. Try again when its operation has ended."}
+	}
+	learned, err := f.readSensors(ctx, n, meta, m)
+	if err != nil {
+		return nil, err
+	}
+	return f.Do(ctx, uuid, meta, node.RecordHardware{Base: n.Outer, Learned: learned.(*node.Learned)})
+}
+
+func (f *Fleet) readHardware(ctx context.Context, n *node.Node) (l *node.Learned, err error) {
+	d := f.driver(n, "power")
+	if d == nil || d.Nameplate == nil {
+		return nil, operation.Unsupported("", n, "reading its hardware from a BMC")
+	}
+	l = &node.Learned{}
+	l.Nameplate, err = d.Nameplate.Nameplate(ctx, n)
+	if d := f.driver(n, "firmware"); err == nil && d != nil && d.Firmware != nil {
+		l.Firmware, err = d.Firmware.FirmwareComponents(ctx, n)
+	}
+	return l, err
+}
+
+const (
+	restoreEvery   = 2 * time.Second
+	restoresAtOnce = 8
+)
+
+// restoreSummaries derives the summaries that older conductors have never written, or have dropped. Such a node comes here by an
+// activation, so each activation costs one look at the disk. No BMC is asked.
+func (f *Fleet) restoreSummaries(ctx context.Context) {
+	for ctxtime.Sleep(ctx, restoreEvery) {
+		var workers errgroup.Group
+		workers.SetLimit(restoresAtOnce)
+		for uuid := range f.unsummarized.take() {
+			workers.Go(func() error {
+				if ctx.Err() == nil && !f.restoreSummary(ctx, uuid) {
+					f.unsummarized.add(uuid)
+				}
+				return nil
+			})
+		}
+		_ = workers.Wait() // none fails
+	}
+}
+
+// restoreSummary returns false if it must be tried again.
+func (f *Fleet) restoreSummary(ctx context.Context, uuid string) bool {
+	stored := func(kind persistence.Kind) bool {
+		_, ok := f.cfg.Store.Get(persistence.Key{Kind: kind, ID: uuid})
+		return ok
+	}
+	n, ok := f.cfg.Store.Node(uuid)
+	switch {
+	case !ok || n.Hardware != nil || n.Quarantined != "" || !f.cfg.Wanted(n):
+		return true
+	case n.Intent != nil || n.Paused != nil:
+		return false
+	case n.ConsoleWanted && n.Owner.Incarnation != f.cfg.Self.Incarnation: // N4: this write's claim would hide that the console is lost
+		return false
+	case !stored(persistence.KindFirmware) && !stored(persistence.KindInventory):
+		return true
+	}
+	_, err := f.Do(ctx, uuid, node.Meta{Rank: node.RankBulk}, node.RecordHardware{Base: n.Outer})
+	if err != nil {
+		ctxtime.Sleep(ctx, restoreEvery) // a log that takes no writes must not make this read inventories all the time
+	}
+	return err == nil
+}
+
+// nodeSet collects UUIDs from several goroutines.
+type nodeSet struct {
+	mu    sync.Mutex
+	uuids map[string]struct{}
+}
+
+func (s *nodeSet) add(uuid string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.uuids == nil {
+		s.uuids = map[string]struct{}{}
+	}
+	s.uuids[uuid] = struct{}{}
+}
+
+// take empties the set.
+func (s *nodeSet) take() (uuids map[string]struct{}) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	uuids, s.uuids = s.uuids, nil
+	return uuids
+}

@@ -1,0 +1,145 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package hardware
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"ferrite/internal/fwversion"
+	"ferrite/internal/hostrange"
+	"ferrite/node"
+)
+
+// Report is the firmware of many nodes. Groups with several versions come first.
+type Report struct {
+	Groups  []Group   `json:"groups"`
+	Unknown NodeRange `json:"unknown"` // nodes without any known version
+}
+
+// Group is one component of one model. Its odd versions come first, the rarest at the top.
+type Group struct {
+	Vendor    string    `json:"vendor"`
+	Model     string    `json:"model"`
+	Component string    `json:"component"` // "nic" for network adapters whose IDs differ
+	Device    string    `json:"device"`    // model of a network adapter
+	Count     int       `json:"count"`
+	Versions  []Version `json:"versions"`
+}
+
+// Version is the nodes of a group that run one version.
+type Version struct {
+	Version        string `json:"version"`
+	Count          int    `json:"count"`
+	Nodes          string `json:"nodes"`     // host ranges
+	Odd            bool   `json:"odd"`       // another version is more common, or as common and newer
+	Updatable      int    `json:"updatable"` // nodes that a firmware job would accept now
+	UpdatableNodes string `json:"updatable_nodes"`
+	Active         int    `json:"active"` // of the updatable ones
+}
+
+// NodeRange is a set of nodes as host ranges.
+type NodeRange struct {
+	Count int    `json:"count"`
+	Nodes string `json:"nodes"`
+}
+
+// Census collects the firmware versions of nodes by model and component.
+type Census struct {
+	drivers node.Drivers
+	groups  map[groupKey]*tally
+	unknown []*node.Node
+}
+
+type groupKey struct{ vendor, model, kind, device string }
+
+type tally struct {
+	component string
+	count     int
+	last      *node.Node // a node with two adapters of one model counts once
+	byVersion map[string][]*node.Node
+}
+
+// NewCensus returns an empty census.
+func NewCensus(drivers node.Drivers) *Census {
+	return &Census{drivers: drivers, groups: map[groupKey]*tally{}}
+}
+
+// Add counts a node. withModel is false if the reader may not see its inventory.
+func (c *Census) Add(n *node.Node, withModel bool) {
+	s := n.Summary()
+	if len(s.Firmware) == 0 {
+		c.unknown = append(c.unknown, n)
+	}
+	for _, f := range s.Firmware {
+		key := groupKey{kind: f.Component, device: f.Device}
+		if withModel {
+			key.vendor, key.model = s.Vendor, s.Model
+		}
+		if node.IsNIC(f.Component) { // its ID is often a serial number
+			key.kind = node.AnyNIC
+		}
+		t := c.groups[key]
+		if t == nil {
+			t = &tally{component: f.Component, byVersion: map[string][]*node.Node{}}
+			c.groups[key] = t
+		}
+		if t.component != f.Component {
+			t.component = key.kind
+		}
+		if t.last != n {
+			t.last, t.count = n, t.count+1
+		}
+		t.byVersion[f.Version] = append(t.byVersion[f.Version], n)
+	}
+}
+
+// Report ends the census.
+func (c *Census) Report() Report {
+	r := Report{Groups: []Group{}, Unknown: NodeRange{len(c.unknown), fold(c.unknown)}}
+	for key, t := range c.groups {
+		g := Group{Vendor: key.vendor, Model: key.model, Component: t.component, Device: key.device, Count: t.count}
+		for version, nodes := range t.byVersion {
+			g.Versions = append(g.Versions, c.version(version, slices.Compact(nodes)))
+		}
+		slices.SortFunc(g.Versions, func(a, b Version) int {
+			return cmp.Or(a.Count-b.Count, fwversion.Compare(a.Version, b.Version), strings.Compare(a.Version, b.Version))
+		})
+		g.Versions[len(g.Versions)-1].Odd = false
+		r.Groups = append(r.Groups, g)
+	}
+	slices.SortFunc(r.Groups, func(a, b Group) int {
+		return cmp.Or(min(len(b.Versions), 2)-min(len(a.Versions), 2),
+			strings.Compare(a.Vendor, b.Vendor), strings.Compare(a.Model, b.Model), strings.Compare(a.Component, b.Component), strings.Compare(a.Device, b.Device))
+	})
+	return r
+}
+
+func (c *Census) version(version string, nodes []*node.Node) Version {
+	v := Version{Version: version, Count: len(nodes), Nodes: fold(nodes), Odd: true}
+	nodes = slices.DeleteFunc(nodes, func(n *node.Node) bool { return obstacle(c.drivers, n) != "" })
+	if v.Updatable, v.UpdatableNodes = len(nodes), v.Nodes; v.Updatable < v.Count {
+		v.UpdatableNodes = fold(nodes)
+	}
+	for _, n := range nodes {
+		if n.ProvisionState == node.Active {
+			v.Active++
+		}
+	}
+	return v
+}
+
+// fold writes nodes as a selector. Those without a name follow by UUID.
+func fold(nodes []*node.Node) string {
+	var names, uuids []string
+	for _, n := range nodes {
+		if n.Name == "" {
+			uuids = append(uuids, n.UUID)
+		} else {
+			names = append(names, n.Name)
+		}
+	}
+	return strings.Trim(hostrange.Fold(names)+","+strings.Join(uuids, ","), ",")
+}

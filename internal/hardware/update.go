@@ -1,0 +1,138 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package hardware
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"math"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+
+	"ferrite/internal/hostrange"
+	"ferrite/inventory"
+	"ferrite/node"
+)
+
+// UpdateArgs are the arguments of a firmware job. All but the last go to the step firmware.update.
+var UpdateArgs = []string{"component", "url", "checksum", "source", "wait", "disable_ramdisk"}
+
+// Update is the arguments of a firmware job. They have no target, so an older conductor that takes the job over can start nothing with them.
+type Update map[string]any
+
+var checksumForm = regexp.MustCompile(`^(?i)([0-9a-f]{32}|[0-9a-f]{40}|[0-9a-f]{64}|[0-9a-f]{128})$`)
+
+// Check refuses what a driver would only refuse in the flow, where a failure puts the node into maintenance.
+func (u Update) Check() error {
+	component, _ := u["component"].(string)
+	address, _ := u["url"].(string)
+	checksum, _ := u["checksum"].(string)
+	wait, isNumber := u["wait"].(float64)
+	_, isBool := u["disable_ramdisk"].(bool)
+	switch image, err := url.Parse(address); {
+	case !node.IsComponent(component):
+		return fmt.Errorf("the component is %.80q: wanted bios, bmc or nic:ID", component)
+	case err != nil || (image.Scheme == "" || image.Host == "") && !strings.HasPrefix(address, "file:///"):
+		return errors.New("wanted a url like http://host/image.bin or file:///folder/image.bin")
+	case u["checksum"] != nil && !checksumForm.MatchString(checksum):
+		return errors.New("wanted the hexadecimal digits of an MD5, SHA-1, SHA-256 or SHA-512 as the checksum")
+	case u["source"] != nil && u["source"] != "http" && u["source"] != "local":
+		return errors.New("wanted http or local as the source")
+	case u["wait"] != nil && (!isNumber || wait < 0 || wait > 3600 || wait != math.Trunc(wait)):
+		return errors.New("wanted 0 to 3600 seconds for wait")
+	case u["disable_ramdisk"] != nil && !isBool:
+		return errors.New("wanted true or false for disable_ramdisk")
+	}
+	return nil
+}
+
+// CheckModels refuses one BIOS image for several models, which is what a selector by version alone asks for.
+func (u Update) CheckModels(targets []inventory.JobTarget, find func(uuid string) *node.Node) error {
+	var first *node.Node
+	for _, t := range targets {
+		n := find(t.UUID)
+		if u["component"] != "bios" || n == nil || n.Summary().Model == "" {
+			continue
+		}
+		if first = cmp.Or(first, n); !strings.EqualFold(n.Summary().Model, first.Summary().Model) {
+			return &node.Error{Op: "firmware", Kind: node.Conflict, Text: fmt.Sprintf(
+				"No update was started. %s and %s are different models: update the BIOS of one model at a time, with model=NAME in the selector.",
+				cmp.Or(first.Name, first.UUID), cmp.Or(n.Name, n.UUID))}
+		}
+	}
+	return nil
+}
+
+// Request returns the body of the provision request that updates a job's node. The caller must commit it on this version of the node.
+func (u Update) Request(drivers node.Drivers, n *node.Node, target inventory.JobTarget) ([]byte, error) {
+	why, verb := obstacle(drivers, n), "clean"
+	if n.ProvisionState == node.Active {
+		if verb = "service"; target.ActiveSince == nil || !target.ActiveSince.Equal(n.ProvisionUpdatedAt) {
+			why = cmp.Or(why, unconfirmed)
+		}
+	}
+	if why != "" {
+		return nil, &node.Error{Op: "firmware", Node: n.UUID, Kind: node.Conflict, Text: "Not updated: " + why + "."}
+	}
+	step := map[string]any{"interface": "firmware", "step": "update", "args": map[string]any{"settings": []any{node.Without(u, "disable_ramdisk")}}}
+	return json.Marshal(map[string]any{"target": verb, verb + "_steps": []any{step}, "disable_ramdisk": u["disable_ramdisk"] == true})
+}
+
+const unconfirmed = "active, and an update can reboot the instance; allow that with --confirm-active (confirm_active in the API)"
+
+// obstacle says why no confirmation would let a job update a node now; "" = nothing is in the way.
+func obstacle(drivers node.Drivers, n *node.Node) string {
+	switch {
+	case !drivers.Serves(n, "firmware"):
+		return "no firmware interface; updates need a Redfish driver"
+	case n.Maintenance:
+		return "in maintenance; end that first"
+	case n.ProvisionState == node.Manageable || n.ProvisionState == node.Active:
+		return ""
+	case n.ProvisionState == node.Available || n.ProvisionState == node.Enroll || n.ProvisionState == node.CleanFailed:
+		return `in state "` + string(n.ProvisionState) + `"; run "ferrite node provision manage" first`
+	default:
+		return `in state "` + string(n.ProvisionState) + `"; wanted manageable or active`
+	}
+}
+
+// Admit records in the targets of a new job which active nodes the user has confirmed (J6). The error names the nodes that the job could
+// not update: it would stop at the first of them. find returns nil for a node that does not exist.
+func Admit(drivers node.Drivers, targets []inventory.JobTarget, confirmed bool, find func(uuid string) *node.Node) error {
+	refused := map[string][]string{}
+	for i, t := range targets {
+		targets[i].ActiveSince = nil // a retry needs a confirmation of its own
+		n, why := find(t.UUID), "no such node"
+		if n != nil {
+			why = obstacle(drivers, n)
+		}
+		switch {
+		case why != "" || n.ProvisionState != node.Active:
+		case confirmed:
+			targets[i].ActiveSince = new(n.ProvisionUpdatedAt)
+		default:
+			why = unconfirmed
+		}
+		if why != "" {
+			refused[why] = append(refused[why], cmp.Or(t.Name, t.UUID))
+		}
+	}
+	if len(refused) == 0 {
+		return nil
+	}
+	lines := []string{"No update was started."}
+	for _, why := range slices.Sorted(maps.Keys(refused)) {
+		names := hostrange.Fold(refused[why])
+		if len(names) > 300 {
+			names = fmt.Sprintf("%.300s... (%d nodes)", names, len(refused[why]))
+		}
+		lines = append(lines, names+": "+why+".")
+	}
+	return &node.Error{Op: "firmware", Kind: node.Conflict, Text: strings.Join(lines, " ")}
+}
