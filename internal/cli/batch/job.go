@@ -36,6 +36,7 @@ A change of more than 50 nodes runs as a job in the cluster (see "ferrite job"):
 type Pace struct {
 	waveSize, maxFailures int
 	interval              time.Duration
+	confirmActive         bool
 }
 
 // Bind adds the flags.
@@ -57,7 +58,7 @@ func (p *Pace) Check() error {
 
 // Options returns the options of a new job, with a new UUID.
 func (p *Pace) Options() client.JobOptions {
-	o := client.JobOptions{UUID: uuid.NewString(), WaveSize: p.waveSize, Interval: p.interval.Seconds()}
+	o := client.JobOptions{UUID: uuid.NewString(), WaveSize: p.waveSize, Interval: p.interval.Seconds(), ConfirmActive: p.confirmActive}
 	if p.maxFailures >= 0 {
 		o.MaxFailures = &p.maxFailures
 	}

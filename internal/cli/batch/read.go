@@ -41,7 +41,7 @@ func (m *Runner) Nodes(args []string) ([]string, error) {
 }
 
 // Read reads from every node and prints the results in the order in which the nodes were named. It reports unreadable items and failed
-// nodes on standard error.
+// nodes on standard error. Without columns it prints only those.
 func (m *Runner) Read(c *cobra.Command, what string, names, columns []string, read func(ctx context.Context, name string) ([]Row, []string, error)) error {
 	step, finish := Progress(c, what, len(names))
 	all, missing := make([][]Row, len(names)), make([][]string, len(names))
@@ -63,7 +63,7 @@ func (m *Runner) Read(c *cobra.Command, what string, names, columns []string, re
 	}
 	_ = readers.Wait() // each node keeps its own error
 	finish()
-	if len(names) > 1 || errs[0] == nil {
+	if columns != nil && (len(names) > 1 || errs[0] == nil) {
 		if err := m.show(c, names, columns, all); err != nil {
 			return err
 		}

@@ -105,6 +105,7 @@ Unconfirmed nodes are left out, because their operation may have run.`,
 		Example: "  ferrite job retry $job --max-failures 3 --wait",
 	}
 	pace.Bind(c)
+	pace.BindConfirmActive(c)
 	c.Flags().BoolVar(&j.wait, "wait", false, jobWaitUsage)
 	return j.finish(c, func(api *client.Client, args []string) error {
 		if err := pace.Check(); err != nil {

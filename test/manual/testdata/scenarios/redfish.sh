@@ -10,3 +10,8 @@ says Disabled baremetal node bios setting show rf0 LogicalProc
 ferrite node set rf0 name=web1
 @run BOOT.md boot_interface
 says virtual-media field web1 boot_interface
+ferrite node set web1 name=r07n09
+@run HARDWARE.md node inventory
+@run HARDWARE.md firmware update
+@edit model=C100 => model=Simulated*
+says SN000000 ferrite node inventory r07n09
