@@ -125,6 +125,7 @@ var house = map[string]place{
 	"deploy/bootserver": {2, append([]string{"deploy/boot", "deploy/image"}, contracts...), "answers machines and BMCs from the replica, as httpapi answers users"},
 
 	"internal/hardware": {1, rules, "describes machines from their records, and says which may be flashed; it reads no store"},
+	"internal/lldp":     {0, nil, "decodes what switches announce, as printable text; it knows no nodes"},
 
 	"internal/ramdisklogs": {2, []string{"node"}, "keeps what agents have logged; the rules say when, and a driver fetches it"},
 
