@@ -14,7 +14,7 @@ type place struct {
 // contracts: a caller that uses a contract must not know its implementation.
 var (
 	rules     = []string{"node", "inventory"}
-	contracts = append([]string{"bmc", "command", "console/stream", "deploy/agent", "httpapi/wire", "internal/hardware", "internal/imageserver", "internal/imageserver/registry", "internal/keystone", "internal/openstack", "internal/openstack/glance", "notify", "persistence", "policy", "selector"}, rules...)
+	contracts = append([]string{"bmc", "command", "console/stream", "deploy/agent", "httpapi/wire", "internal/hardware", "internal/imageserver", "internal/imageserver/registry", "internal/instance", "internal/keystone", "internal/openstack", "internal/openstack/glance", "notify", "persistence", "policy", "selector"}, rules...)
 	parts     = append([]string{
 		"actors",
 		"bulk",
@@ -45,6 +45,8 @@ var house = map[string]place{
 
 	"internal/imageserver":          {0, nil, "the authorities and the login for servers of images; it knows no nodes"},
 	"internal/imageserver/registry": {0, []string{"internal/imageserver"}, "disk images in OCI registries; it knows no nodes"},
+
+	"internal/instance": {1, append([]string{"deploy/configdrive"}, rules...), "a user's deployment as a patch and a config drive, for the API and the command line alike"},
 
 	"internal/openstack":        {0, nil, "sign-in, catalog and retries for any service of a cloud; it knows no nodes"},
 	"internal/keystone":         {1, []string{"internal/openstack"}, "the tokens of the API's callers, with their caches and access rules"},
@@ -143,7 +145,7 @@ var house = map[string]place{
 	"internal/cli/ui":       {5, nil, "output and progress know nothing of the API"},
 	"internal/cli/cmdutil":  {5, []string{"client", "internal/cli/ui", "node", "persistence/datadir"}, "what all commands get: the API's client, files and usage errors"},
 	"internal/cli/batch":    {5, []string{"client", "httpapi/wire", "internal/cli/cmdutil", "internal/cli/ui", "node", "selector"}, "one request to many nodes"},
-	"internal/cli/install":  {5, []string{"client", "deploy/configdrive", "deploy/image", "internal/cli/batch", "internal/cli/cmdutil", "internal/cli/ui", "internal/imageserver/registry", "node"}, "the deployment of an image, for node deploy and the demo"},
+	"internal/cli/install":  {5, []string{"client", "deploy/configdrive", "deploy/image", "internal/cli/batch", "internal/cli/cmdutil", "internal/cli/ui", "internal/imageserver/registry", "internal/instance", "node"}, "the deployment of an image, for node deploy and the demo"},
 	"internal/cli/settings": {5, []string{"conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "internal/cli/cmdutil", "internal/cli/ui", "node", "notify", "persistence/raftstore"}, "reads a conductor's settings into its Config"},
 
 	"internal/cli/*": {5, append([]string{"internal/cli/ui", "internal/cli/cmdutil", "internal/cli/batch", "internal/cli/install", "internal/cli/settings", "bench", "client", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "deploy/configdrive", "deploy/image", "enroll", "internal/openstack/neutron", "notify/embedded", "persistence/archive", "persistence/datadir", "persistence/raftstore", "persistence/seal", "sim", "sim/agents", "sim/redfish"}, contracts...), "one package for each command group, and none imports another"},
@@ -156,6 +158,7 @@ var floors = [][]string{
 	{"bmc/internal/lockout", "bmc/ipmi/rmcp", "bmc/ipmi/sol", "bmc/ipmi/engine", "bmc/ipmi"},
 	{"bmc/internal/lockout", "bmc/redfish/http1", "bmc/redfish/resource", "bmc/redfish/engine", "bmc/redfish/internal/*", "bmc/redfish/kvm", "bmc/redfish"},
 	{"sim", "sim/redfish", "sim/simtest"},
+	{"deploy/configdrive", "internal/instance"},
 	{
 		"persistence/datadir", "persistence/harm", "persistence/logfile", "persistence/seal", "persistence/storage",
 		"persistence", "persistence/storetest", "persistence/state", "persistence/memory", "persistence/archive", "persistence/raftstore",

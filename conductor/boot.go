@@ -65,6 +65,14 @@ func (c *Conductor) listenBoot() error {
 	return nil
 }
 
+// cacheState says whether this conductor has an image for its machines.
+func (c *Conductor) cacheState(url, checksum string) string {
+	if c.stage.Load() < serving || c.cfg.Direct.Cache == nil {
+		return "off"
+	}
+	return c.cfg.Direct.Cache.State(imagecache.Source{URL: url, Checksum: checksum})
+}
+
 func (c *Conductor) openImageCache(s *bootserver.Server) (err error) {
 	cfg := c.cfg.Images
 	cfg.Dir = cmp.Or(cfg.Dir, filepath.Join(c.cfg.DataDir, datadir.Images))

@@ -71,7 +71,7 @@ func (r *request) authorizeJob(spec inventory.JobSpec, body string) error {
 			return denied(rule, r.who.String())
 		}
 	}
-	return nil
+	return r.authorizeDeploymentJob(body)
 }
 
 // checkJobCalls refuses a job with a request that the access rules of the caller's token do not allow (J4). The rules never change, so they

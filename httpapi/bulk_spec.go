@@ -94,6 +94,9 @@ func provisionJobBody(target string, args map[string]any, _ any) (any, error) {
 	if _, known := node.VerbSince(target, ""); !known {
 		return nil, invalid("Invalid target: wanted one of %q, found %.80q", node.Verbs(), target)
 	}
+	if args[deploymentArg] != nil {
+		return node.With(args, "target", target), checkDeploymentJob(target, args)
+	}
 	err := onlyArgs(args, provisionArgs...)
 	if err == nil && args["runbook"] == nil { // whether a runbook fits depends on the node
 		_, err = wire.Provision(target, args, wire.MaxMinor, nil)

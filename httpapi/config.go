@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"ferrite/bmc"
+	"ferrite/httpapi/internal/namedimages"
 	"ferrite/httpapi/wire"
 	"ferrite/internal/config"
 	"ferrite/internal/keystone"
@@ -145,6 +146,9 @@ type Config struct {
 	GlanceImages func(*node.Node, node.SetProvision) map[string]string
 	// ResolveImage asks the server of a node's image what a deployment must know before it begins; nil = none is asked.
 	ResolveImage func(context.Context, *node.Node) (*node.ResolvedImage, error)
+
+	NamedImages namedimages.Store                 // below /v1/x/images; nil = 404
+	CacheState  func(url, checksum string) string // of an image on this conductor; needed with NamedImages
 
 	Dashboard Files    // below /ui; nil = 404
 	Hosts     []string // further names by which browsers may reach a loopback API without users

@@ -44,6 +44,30 @@ func FromFile(data []byte) (drive any, warnings []string, err error) {
 	return drive, warnings, nil
 }
 
+// UserDataFromFile returns the text of a file with user data, which may be encoded and packed as for [FromFile].
+func UserDataFromFile(data []byte) (string, error) {
+	data, err := unwrap(data)
+	if err != nil {
+		return "", err
+	} else if fileSystemOf(data) != nil {
+		return "", errWholeDrive
+	}
+	_, err = CheckUserData(string(data))
+	return string(data), err
+}
+
+var errWholeDrive = errors.New("wanted user data, found a whole config drive, its URL or other JSON")
+
+// CheckUserData refuses a text that neither cloud-init nor Ignition would read.
+func CheckUserData(text string) (warnings []string, err error) {
+	text = strings.TrimPrefix(text, byteOrderMark) // as Pack does
+	drive, warnings, err := fromText([]byte(text))
+	if parts, _ := drive.(map[string]any); err == nil && parts["user_data"] != text {
+		return nil, errWholeDrive
+	}
+	return warnings, err
+}
+
 // unwrap removes gzip and base64, and converts text to UTF-8 without a byte-order mark.
 func unwrap(data []byte) (_ []byte, err error) {
 	for range maxLayers + 1 {

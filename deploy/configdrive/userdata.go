@@ -66,7 +66,7 @@ func checkUserData(text []byte) (warnings []string, err error) {
 	case ownHeader.MatchString(first) && !strings.Contains(first, "cloud"):
 		return []string{"cloud-init ignores this user data: for it, " + wantedFirstLine}, nil
 	}
-	return nil, fmt.Errorf(`found text that cloud-init would ignore: %s; for another reader, give it as JSON, like {"user_data": "TEXT"}`, wantedFirstLine)
+	return nil, fmt.Errorf(`found text that cloud-init would ignore: %s; for another reader, give a config drive as JSON, like {"user_data": "TEXT"}`, wantedFirstLine)
 }
 
 // checkCloudConfig finds the mistakes for which cloud-init drops the whole file.

@@ -73,6 +73,24 @@ func (c *Cache) held(key string) *Image {
 	return nil
 }
 
+// State is "cached", "fetching" or "absent". It needs no IO, so a source whose entry is not named by its checksum counts in any version.
+func (c *Cache) State(s Source) string {
+	shared, state := checksumKey(s.Checksum), "absent"
+	byURL := s.Checksum == "" || c.Private(s.URL) || strings.HasPrefix(s.URL, "oci:")
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, e := range c.entries {
+		switch {
+		case e.key != shared && !byURL:
+		case e.image != nil && (e.key == shared || e.image.Source == s.URL):
+			return "cached"
+		case e.busy() && (e.key == shared || e.job.source == s.URL):
+			state = "fetching"
+		}
+	}
+	return state
+}
+
 // Get returns a verified image, and downloads it if necessary. After wait it returns ErrPending and the download continues.
 func (c *Cache) Get(ctx context.Context, s Source, wait time.Duration) (Image, error) {
 	key, err := c.key(s)

@@ -1,0 +1,88 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package client
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+	"strconv"
+)
+
+// Image is a disk image with a name for the whole site.
+type Image struct {
+	Name     string `json:"name"`
+	URL      string `json:"url"`
+	Checksum string `json:"checksum"` // SHA-256 or SHA-512, hexadecimal; optional for file:// and oci://
+	Format   string `json:"format"`   // "raw" or "qcow2"; "" = the conductors find it
+	User     string `json:"user"`     // the account that gets the SSH keys; "" = not known
+}
+
+// ImageList is the named images, sorted by name.
+type ImageList struct {
+	Conductor string        `json:"conductor"` // the one that has answered
+	Images    []ListedImage `json:"images"`
+}
+
+// ListedImage is an image with its state in one conductor's cache.
+type ListedImage struct {
+	Image
+	Cache string `json:"cache"` // "cached", "fetching", "absent", or "off" if the conductor serves no images
+}
+
+// Images lists the named images.
+func (c *Client) Images(ctx context.Context) (*ImageList, error) {
+	out := new(ImageList)
+	if err := c.call(ctx, http.MethodGet, "/v1/x/images", nil, out); err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+// AddImage gives an image a name. Without replace, another image with that name gives status 409.
+func (c *Client) AddImage(ctx context.Context, image Image, replace bool) error {
+	return c.call(ctx, http.MethodPost, "/v1/x/images?replace="+strconv.FormatBool(replace), image, nil)
+}
+
+// DeleteImage deletes the name of an image. Nodes that were installed from it stay as they are.
+func (c *Client) DeleteImage(ctx context.Context, name string) error {
+	return c.call(ctx, http.MethodDelete, "/v1/x/images/"+url.PathEscape(name), nil, nil)
+}
+
+// Deployment is what Deploy installs. Only Image is required. Any of SSHKeys, UserData, Hostname and IP makes a config drive, which also
+// gets the node's network_data.
+type Deployment struct {
+	Image    string `json:"image"`              // a name or a URL
+	Checksum string `json:"checksum,omitempty"` // with a URL: hexadecimal, or the URL of a file of sums
+	Format   string `json:"format,omitempty"`   // with a URL
+	SSHKeys  string `json:"ssh_keys,omitempty"` // as in authorized_keys
+	UserData string `json:"user_data,omitempty"`
+	Hostname string `json:"hostname,omitempty"`  // may contain {name}; "" = the node's name
+	RootDisk string `json:"root_disk,omitempty"` // serial number, WWN, path, name or model of one disk of the inventory; "smallest"; "largest"
+	IP       string `json:"ip,omitempty"`        // like 192.0.2.7/24; it is stored in the node's network_data
+	Gateway  string `json:"gateway,omitempty"`
+	DNS      string `json:"dns,omitempty"`
+	MAC      string `json:"mac,omitempty"` // of the port that gets IP, if there are several
+	DryRun   bool   `json:"dry_run,omitempty"`
+}
+
+// Deployed describes a deployment that has begun.
+type Deployed struct {
+	Unchanged bool     `json:"unchanged"` // the node is active with this image already, and nothing was done
+	Hostname  string   `json:"hostname"`
+	RootDisk  string   `json:"root_disk"` // for display; "" = not known
+	Addresses []string `json:"addresses"`
+	Connect   string   `json:"connect"` // an ssh command; "" = no address is known
+	Warnings  []string `json:"warnings"`
+}
+
+// Deploy begins to install a node that is available or whose deployment has failed. WaitProvision waits for the end. Status 412 says that
+// somebody else has changed the node meanwhile, and that nothing was begun.
+func (c *Client) Deploy(ctx context.Context, ident string, d Deployment) (*Deployed, error) {
+	out := new(Deployed)
+	if err := c.call(ctx, http.MethodPost, "/v1/x/nodes/"+url.PathEscape(ident)+"/deploy", d, out); err != nil {
+		return nil, err
+	}
+	return out, nil
+}

@@ -1,0 +1,77 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package httpapi_test
+
+import (
+	"fmt"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/httpapi"
+	"ferrite/node"
+	"ferrite/persistence"
+)
+
+const sharedDeploy = "/v1/x/nodes/shared/deploy"
+
+// newImageCloud has the image "os", and the node "shared" is ready for it.
+func newImageCloud(t *testing.T) *cloud {
+	c := newCloud(t, func(c *httpapi.Config) {
+		c.NamedImages, c.CacheState = c.Reader.(persistence.Store), func(string, string) string { return "off" }
+	})
+	c.want(201, "POST", "/v1/x/images", `{"name":"os","url":"file:///os.raw"}`, c.as(sysAdmin))
+	c.rewriteShared(func(n *node.Node) {
+		n.ProvisionState, n.Interfaces = node.Available, map[string]string{"power": "fake", "deploy": "direct"}
+	})
+	return c
+}
+
+func (c *cloud) rewriteShared(change func(*node.Node)) {
+	old, _ := c.store.Node(sharedID)
+	n, key := old.Clone(), persistence.Key{Kind: persistence.KindNode, ID: sharedID}
+	change(n)
+	_, err := c.store.Commit(c.t.Context(), persistence.Tx{
+		If: []persistence.Cond{{Key: key, Rev: old.Rev}}, Put: []persistence.Put{{Key: key, Value: n, Uniq: []string{"name/shared"}}},
+	})
+	require.NoError(c.t, err)
+}
+
+func TestNamedImagesArePublicAndBounded(t *testing.T) {
+	c := newImageCloud(t)
+	admin := c.as(sysAdmin)
+	assert.Contains(t, c.want(200, "GET", "/v1/x/images", "", c.as("reader@green")).text, "os.raw")
+	c.want(403, "POST", "/v1/x/images?replace=true", `{"name":"os","url":"file:///b"}`, c.as("admin@blue"))
+	c.want(403, "DELETE", "/v1/x/images/os", "", c.as("admin@blue"))
+	for _, fields := range []string{`"url":"oci://ann:hunter2@a/b"`, `"url":"http://a/b"`, `"url":"file:///b","user":"a;b"`, `"url":"/b"`, `"uri":"file:///b"`} {
+		assert.NotContains(t, c.want(400, "POST", "/v1/x/images", `{"name":"b",`+fields+`}`, admin).text, "hunter2")
+	}
+	add := func(i int) answer {
+		return c.do("POST", "/v1/x/images", fmt.Sprintf(`{"name":"i%d","url":"file:///%s"}`, i, strings.Repeat("a", 2000)), admin)
+	}
+	var writers sync.WaitGroup
+	for i := range 8 {
+		writers.Go(func() { assert.Equal(t, 201, add(i).StatusCode) })
+	}
+	writers.Wait()
+	assert.Equal(t, 9, strings.Count(c.want(200, "GET", "/v1/x/images", "", admin).text, `"name"`))
+	for i := range 130 {
+		add(i)
+	}
+	assert.Contains(t, add(130).text, "is full")
+	c.want(204, "DELETE", "/v1/x/images/i0", "", admin)
+}
+
+func TestDeploymentNeedsTheRightsOfItsParts(t *testing.T) {
+	c := newImageCloud(t)
+	before, lessee := c.store.Applied(), c.as("manager@green")
+	c.want(200, "POST", sharedDeploy, `{"image":"os","dry_run":true}`, lessee)
+	assert.Contains(t, c.want(403, "POST", sharedDeploy, `{"image":"os","ip":"192.0.2.7/24"}`, lessee).text, "network_data")
+	assert.Contains(t, c.want(400, "POST", sharedDeploy, `{"image":"os","root_disk":"sda"}`, lessee).text, "may read its inventory")
+	assert.Contains(t, c.want(400, "POST", sharedDeploy, `{"image":"os","rootdisk":"sda"}`, lessee).text, "unknown field")
+	assert.Equal(t, before, c.store.Applied())
+}

@@ -1,0 +1,122 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package namedimages
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"ferrite/internal/instance"
+	"ferrite/node"
+	"ferrite/persistence"
+)
+
+// maxBytes keeps the catalog well inside one log entry. That is room for about 700 images.
+const maxBytes = 256 << 10
+
+var key = persistence.Key{Kind: persistence.KindSetting, ID: "images"}
+
+// Store is the part of the log that the catalog needs.
+type Store interface {
+	Get(persistence.Key) (persistence.Record, bool)
+	Commit(context.Context, persistence.Tx) (node.Rev, error)
+	ReadIndex(context.Context) (node.Rev, error)
+}
+
+// Catalog is the named images in a store.
+type Catalog struct{ Store Store }
+
+type byName = map[string]instance.Image
+
+func (c Catalog) read() (all byName, _ node.Rev, err error) {
+	all = byName{}
+	record, _ := c.Store.Get(key)
+	if data, ok := record.Value.([]byte); ok {
+		err = json.Unmarshal(data, &all)
+	}
+	return all, record.Rev, err
+}
+
+// List returns the images, sorted by name.
+func (c Catalog) List() ([]instance.Image, error) {
+	all, _, err := c.read()
+	return slices.SortedFunc(maps.Values(all), func(a, b instance.Image) int { return strings.Compare(a.Name, b.Name) }), err
+}
+
+// Find returns the image with a name.
+func (c Catalog) Find(name string) (instance.Image, error) {
+	all, _, err := c.read()
+	image, ok := all[name]
+	if err == nil && !ok {
+		err = instance.UnknownImage(name)
+	}
+	return image, err
+}
+
+// Add stores an image. Adding the same one again succeeds, so that a request with an unknown outcome can be repeated.
+func (c Catalog) Add(ctx context.Context, image instance.Image, replace bool) error {
+	image.Checksum = strings.ToLower(image.Checksum)
+	if err := image.CheckNamed(); err != nil {
+		return refuse(node.Invalid, "Cannot add the image: %s.", err)
+	}
+	return c.change(ctx, func(all byName) error {
+		if old, taken := all[image.Name]; taken && old != image && !replace {
+			return refuse(node.Exists, "Another image is named %s: replace it, or choose another name.", image.Name)
+		}
+		all[image.Name] = image
+		return nil
+	})
+}
+
+// Delete forgets a name. Nodes have their own copy of its URL and checksum.
+func (c Catalog) Delete(ctx context.Context, name string) error {
+	return c.change(ctx, func(all byName) error {
+		if _, ok := all[name]; !ok {
+			return refuse(node.NotFound, "Cannot delete the image: %s.", instance.UnknownImage(name))
+		}
+		delete(all, name)
+		return nil
+	})
+}
+
+// change repeats an edit until no other writer comes between, or ctx ends.
+func (c Catalog) change(ctx context.Context, edit func(byName) error) error {
+	for ctx.Err() == nil {
+		if err := c.try(ctx, edit); !errors.As(err, new(*persistence.Conflict)) {
+			return err
+		}
+		if _, err := c.Store.ReadIndex(ctx); err != nil {
+			return err
+		}
+	}
+	return ctx.Err()
+}
+
+func (c Catalog) try(ctx context.Context, edit func(byName) error) error {
+	all, rev, err := c.read()
+	if err != nil {
+		return err
+	}
+	if err := edit(all); err != nil {
+		return err
+	}
+	data, err := json.Marshal(all)
+	if err != nil {
+		return err
+	}
+	if len(data) > maxBytes {
+		return refuse(node.Invalid, "The list of images is full at %d KiB: delete some.", maxBytes>>10)
+	}
+	_, err = c.Store.Commit(ctx, persistence.Tx{If: []persistence.Cond{{Key: key, Rev: rev}}, Put: []persistence.Put{{Key: key, Value: data}}})
+	return err
+}
+
+func refuse(kind node.Kind, format string, args ...any) error {
+	return &node.Error{Kind: kind, Text: fmt.Sprintf(format, args...)}
+}

@@ -1,0 +1,19 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package instance turns what a user wants installed into a node's fields and a config drive.
+//
+// # Usage
+//
+// [Request.Check] refuses what would be wrong for every node. [Request.Plan] applies the request to one [Machine], and returns the patch
+// and the config drive for Ironic's two requests. The API's deployment in one step sends them, and so does the command line where it needs
+// no such route.
+//
+// # Concurrency
+//
+// All functions are pure.
+//
+// # Failure
+//
+// Errors name the field and leave out the node. They never repeat a key or user data, which may be secret.
+package instance

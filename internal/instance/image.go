@@ -1,0 +1,109 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package instance
+
+import (
+	"cmp"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+
+	"ferrite/internal/redact"
+)
+
+// Image is a disk image. One in the site's catalog has a name.
+type Image struct {
+	Name     string `json:"name"`
+	URL      string `json:"url"`
+	Checksum string `json:"checksum"` // hexadecimal; without a name it may be the URL of a file of sums
+	Format   string `json:"format"`   // "raw" or "qcow2"; "" = the conductors find it
+	User     string `json:"user"`     // the account that gets the SSH keys; "" = not known
+}
+
+const maxURL = 2048
+
+var (
+	imageName = regexp.MustCompile(`^[A-Za-z0-9][\w.-]{0,62}$`)
+	userName  = regexp.MustCompile(`^\w[\w.-]{0,31}$`) // it is shown in a command that users paste into a shell
+)
+
+// IsImageName reports whether a text can be the name of an image. No URL can.
+func IsImageName(text string) bool { return imageName.MatchString(text) }
+
+// UnknownImage is the error for a name that the catalog does not have.
+func UnknownImage(name string) error {
+	return fmt.Errorf(`no image is named %.80q: see "ferrite image list"`, name)
+}
+
+// CheckNamed refuses an image that the catalog cannot take.
+func (i Image) CheckNamed() error {
+	if i.Checksum != "" && !strings.HasPrefix(i.algorithm(), "sha") {
+		return errors.New("the checksum is invalid: wanted a SHA-256 or SHA-512 of 64 or 128 hexadecimal digits")
+	}
+	return cmp.Or(i.CheckPublic(), i.check())
+}
+
+// CheckPublic refuses a name, URL or user that cannot be shown to all users.
+func (i Image) CheckPublic() error {
+	switch {
+	case !IsImageName(i.Name):
+		return errors.New(`the image's name is invalid: wanted up to 63 letters, digits, ".", "-" and "_", like debian-13`)
+	case len(i.URL) > maxURL:
+		return fmt.Errorf("the URL has %d bytes: wanted at most %d", len(i.URL), maxURL)
+	case redact.HasURLSecret(i.URL):
+		return errors.New("the URL has a login or signature, and all users can read named images: set deploy.image_server_user, or deploy from the URL")
+	case i.User != "" && !userName.MatchString(i.User):
+		return fmt.Errorf("the user is %.40q: wanted the name of an account, like debian", i.User)
+	}
+	return nil
+}
+
+func (i Image) check() error {
+	switch {
+	case !isWeb(i.URL) && !strings.HasPrefix(i.URL, "file:///") && !strings.HasPrefix(i.URL, "oci://"):
+		return errors.New("the image's URL is invalid: wanted http://, https://, oci:// or file:///")
+	case i.Checksum == "" && isWeb(i.URL):
+		return errors.New("the checksum is missing: wanted the image's SHA-256 or SHA-512")
+	case i.Checksum != "" && i.algorithm() == "" && !isWeb(i.Checksum) && !strings.HasPrefix(i.Checksum, "file:///"):
+		return errors.New("the checksum is invalid: wanted a SHA-256 or SHA-512 of 64 or 128 hexadecimal digits, or the URL of a file of sums")
+	case !slices.Contains([]string{"", "raw", "qcow2"}, i.Format):
+		return fmt.Errorf("the format is %.40q: wanted raw, qcow2 or none", i.Format)
+	}
+	return nil
+}
+
+func isWeb(text string) bool {
+	u, err := url.Parse(text)
+	return err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Host != ""
+}
+
+// algorithm follows from the length of the checksum; "" = there is none, or a URL.
+func (i Image) algorithm() string {
+	if _, err := hex.DecodeString(i.Checksum); err != nil {
+		return ""
+	}
+	return map[int]string{32: "md5", 64: "sha256", 128: "sha512"}[len(i.Checksum)]
+}
+
+// info returns the image's keys of instance_info. An empty one must be removed: left from another instance, it would override this image.
+func (i Image) info() map[string]string {
+	info := map[string]string{
+		"image_source": i.URL, "image_disk_format": i.Format, "image_name": i.Name, "image_user": i.User,
+		"image_os_hash_algo": i.algorithm(), "image_os_hash_value": "", "image_checksum": i.Checksum, "ironic_ramdisk_deploy": "",
+	}
+	if i.algorithm() != "" {
+		info["image_os_hash_value"], info["image_checksum"] = strings.ToLower(i.Checksum), ""
+	}
+	return info
+}
+
+// isIn reports whether an instance_info names this image.
+func (i Image) isIn(instance map[string]any) bool {
+	sum, _ := instance["image_os_hash_value"].(string)
+	return instance["image_source"] == i.URL && (strings.EqualFold(sum, i.Checksum) || instance["image_checksum"] == i.Checksum)
+}

@@ -1,0 +1,150 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package instance
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"ferrite/internal/hostaddr"
+	"ferrite/internal/rootdevice"
+	"ferrite/inventory"
+	"ferrite/node"
+)
+
+// Machine is what a plan knows of a node.
+type Machine struct {
+	*node.Node
+	WritesDisks bool  // its deploy interface does
+	Disks       []any // of its inventory; nil = not known
+
+	// Only a request with an ip needs these.
+	Ports  []*inventory.Port
+	Holder func(netip.Addr) string // names another node with this address; "" = there is none
+}
+
+// Op is an operation of a JSON patch.
+type Op struct {
+	Op    string `json:"op"`
+	Path  string `json:"path"`
+	Value any    `json:"value,omitempty"`
+}
+
+// Outcome is what the user learns about a deployment.
+type Outcome struct {
+	Unchanged bool     `json:"unchanged"` // the node is active with this image already
+	Hostname  string   `json:"hostname"`  // "" = the image decides
+	RootDisk  string   `json:"root_disk"` // for display; "" = not known
+	Addresses []string `json:"addresses"`
+	Connect   string   `json:"connect"` // an ssh command; "" = no address is known
+	Warnings  []string `json:"warnings"`
+}
+
+// Plan is a deployment of one node. Both requests must be conditional on the node's version, because the plan holds for that one only.
+type Plan struct {
+	Outcome
+	Patch []Op
+	Drive any // nil = none
+}
+
+// Plan applies a checked request to a machine.
+func (q Request) Plan(image Image, m Machine) (p Plan, err error) {
+	p.Addresses, p.Warnings = []string{}, []string{}
+	name := cmp.Or(m.Name, m.UUID)
+	switch { // instance_info records what a machine runs and what a rebuild installs, so these come before any change
+	case !m.WritesDisks:
+		return p, fmt.Errorf(`its deploy interface is %q, which writes nothing: run "ferrite node set %s deploy_interface=direct"`, m.Interfaces["deploy"], name)
+	case m.ProvisionState == node.Active && image.isIn(m.InstanceInfo):
+		if p.Unchanged = true; q.MakesDrive() || q.RootDisk != "" {
+			p.Warnings = append(p.Warnings, "an active node keeps the keys, address and disk that it was deployed with")
+		}
+		p.connect(image.User, m.NetworkData)
+		return p, nil
+	case m.ProvisionState != node.Available && m.ProvisionState != node.DeployFailed:
+		return p, fmt.Errorf("it is %q and was left alone: wanted %q or %q", m.ProvisionState, node.Available, node.DeployFailed)
+	case m.Maintenance:
+		return p, errors.New("it is in maintenance and was left alone")
+	}
+	p.setImage(image, m.InstanceInfo)
+	if err := p.chooseDisk(q.RootDisk, m); err != nil {
+		return p, err
+	}
+	network := m.NetworkData
+	if q.IP != "" {
+		if network, err = q.network(m); err != nil {
+			return p, err
+		}
+		p.Patch = append(p.Patch, Op{"add", "/network_data", network})
+	}
+	p.connect(image.User, network)
+	if q.SSHKeys == "" && q.UserData == "" && (q.MakesDrive() || m.InstanceInfo["configdrive"] == nil) {
+		p.Warnings = append(p.Warnings, "without an SSH key or user data, a stock cloud image has no login")
+	}
+	if q.MakesDrive() {
+		err = p.makeDrive(q, name, network)
+	} else if p.Connect != "" {
+		p.Warnings = append(p.Warnings, "the address is not written to a config drive, so it holds only with a DHCP reservation or your own network_data")
+	}
+	return p, err
+}
+
+func (p *Plan) setImage(image Image, old map[string]any) {
+	info := image.info()
+	for _, key := range slices.Sorted(maps.Keys(info)) {
+		if _, had := old[key]; info[key] != "" {
+			p.Patch = append(p.Patch, Op{"add", "/instance_info/" + key, info[key]})
+		} else if had {
+			p.Patch = append(p.Patch, Op{"remove", "/instance_info/" + key, nil})
+		}
+	}
+}
+
+func (p *Plan) makeDrive(q Request, name string, network map[string]any) error {
+	drive, warnings, err := q.drive(name)
+	if err != nil {
+		return err
+	}
+	if len(network) > 0 {
+		drive["network_data"] = network
+	}
+	p.Drive, p.Hostname, p.Warnings = drive, q.hostname(name), append(p.Warnings, warnings...)
+	return nil
+}
+
+// chooseDisk stores the user's choice as a hint. Without one, it only shows what the agent is expected to take.
+func (p *Plan) chooseDisk(choice string, m Machine) error {
+	if choice == "" {
+		disk, _ := rootdevice.Choose(m.Disks, m.Properties, m.InstanceInfo)     // hints may mean a RAID volume that is newer than the inventory
+		if name, _ := disk["name"].(string); strings.HasPrefix(name, "/dev/") { // a BMC lists drives that the agent may not see
+			p.RootDisk = rootdevice.Label(disk)
+		}
+		if len(m.Disks) > 1 && !rootdevice.HasHints(m.Properties, m.InstanceInfo) {
+			p.Warnings = append(p.Warnings, "no root disk is chosen, so the smallest of at least 4 GiB is overwritten")
+		}
+		return nil
+	}
+	if len(m.Disks) == 0 {
+		return errors.New("its disks are not known: inspect it before you choose a root disk")
+	}
+	disk, hints, err := rootdevice.Pick(m.Disks, m.Properties, choice)
+	if err != nil {
+		return fmt.Errorf("root disk: %w", err)
+	}
+	p.RootDisk, p.Patch = rootdevice.Label(disk), append(p.Patch, Op{"add", "/instance_info/" + rootdevice.HintsKey, hints})
+	return nil
+}
+
+func (o *Outcome) connect(user string, network map[string]any) {
+	for _, a := range hostaddr.Addresses(network) {
+		o.Addresses = append(o.Addresses, a.IP.Addr().String())
+	}
+	if len(o.Addresses) > 0 {
+		o.Connect = "ssh " + strings.TrimPrefix(user+"@", "@") + o.Addresses[0]
+	}
+}

@@ -1,0 +1,136 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package instance
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"golang.org/x/crypto/ssh"
+
+	"ferrite/deploy/configdrive"
+	"ferrite/internal/hostaddr"
+)
+
+// Request is a deployment as a user asks for it. Only Image is required.
+type Request struct {
+	Image    string `json:"image"`              // a name in the catalog, or a URL
+	Checksum string `json:"checksum,omitempty"` // with a URL
+	Format   string `json:"format,omitempty"`   // with a URL
+	SSHKeys  string `json:"ssh_keys,omitempty"` // as in authorized_keys
+	UserData string `json:"user_data,omitempty"`
+	Hostname string `json:"hostname,omitempty"`  // may contain {name}; "" = the node's name
+	RootDisk string `json:"root_disk,omitempty"` // see rootdevice.Pick
+	IP       string `json:"ip,omitempty"`        // replaces the node's network_data
+	Gateway  string `json:"gateway,omitempty"`
+	DNS      string `json:"dns,omitempty"`
+	MAC      string `json:"mac,omitempty"` // of the port that gets IP
+	DryRun   bool   `json:"dry_run,omitempty"`
+}
+
+// nodeName stands for the node's name in a host name.
+const nodeName = "{name}"
+
+// MakesDrive reports whether the request has something for a config drive.
+func (q Request) MakesDrive() bool { return cmp.Or(q.SSHKeys, q.UserData, q.Hostname, q.IP) != "" }
+
+// Check refuses what would be wrong for any node. several says that the request may go to more than one.
+func (q Request) Check(several bool) error {
+	switch {
+	case q.Image == "":
+		return errors.New("the image is missing: wanted its name or URL")
+	case IsImageName(q.Image) && cmp.Or(q.Checksum, q.Format) != "":
+		return errors.New("a named image has its own checksum and format: leave them out")
+	case q.IP == "" && cmp.Or(q.Gateway, q.DNS, q.MAC) != "":
+		return errors.New("gateway, dns and mac need an ip")
+	case several && q.IP != "":
+		return errors.New(`one ip cannot serve several nodes: give each its own with "ferrite node set NODE ip=ADDRESS"`)
+	case several && q.Hostname != "" && !strings.Contains(q.Hostname, nodeName):
+		return errors.New("one host name cannot serve several nodes: use " + nodeName + ", like " + nodeName + ".example.org")
+	}
+	if q.IP != "" {
+		if _, err := hostaddr.Parse(hostaddr.Text{IP: q.IP, Gateway: q.Gateway, DNS: q.DNS}); err != nil {
+			return err
+		}
+	}
+	_, _, err := q.drive("node")
+	return err
+}
+
+// Source returns the request's image. named looks in the catalog.
+func (q Request) Source(named func(name string) (Image, error)) (Image, error) {
+	if IsImageName(q.Image) {
+		return named(q.Image)
+	}
+	image := Image{URL: q.Image, Checksum: strings.TrimSpace(q.Checksum), Format: q.Format}
+	return image, image.check()
+}
+
+var (
+	hostLabels  = regexp.MustCompile(`^([A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?\.)+$`)
+	notInLabels = strings.NewReplacer("_", "-", "~", "-") // but in the names of nodes
+)
+
+func (q Request) hostname(node string) string {
+	return strings.ReplaceAll(cmp.Or(q.Hostname, nodeName), nodeName, notInLabels.Replace(node))
+}
+
+// drive returns the parts of a node's config drive, except its network.
+func (q Request) drive(node string) (drive map[string]any, warnings []string, err error) {
+	host := q.hostname(node)
+	if len(host) > 253 || !hostLabels.MatchString(host+".") {
+		return nil, nil, fmt.Errorf("the host name is %.80q: wanted letters, digits and hyphens, at most 63 between two dots", host)
+	}
+	meta := map[string]any{"hostname": host}
+	drive = map[string]any{"meta_data": meta}
+	if q.SSHKeys != "" {
+		keys, err := ParseKeys(q.SSHKeys)
+		if err != nil {
+			return nil, nil, fmt.Errorf("SSH keys: %w", err)
+		}
+		named := map[string]any{}
+		for i, key := range keys {
+			named[fmt.Sprint("key", i)] = key
+		}
+		meta["public_keys"] = named
+	}
+	if q.UserData != "" {
+		if warnings, err = configdrive.CheckUserData(q.UserData); err != nil {
+			return nil, nil, fmt.Errorf("user data: %w", err)
+		}
+		drive["user_data"] = q.UserData
+	}
+	return drive, warnings, nil
+}
+
+// ParseKeys returns the lines of a file like authorized_keys. It refuses any that sshd would ignore.
+func ParseKeys(text string) (keys []string, _ error) {
+	switch {
+	case strings.Contains(text, "PRIVATE KEY--") || strings.Contains(text, "PuTTY-User-Key-File"):
+		return nil, errors.New("this is a private key: wanted the public one, whose file ends in .pub")
+	case strings.Contains(text, "BEGIN SSH2 PUBLIC KEY"):
+		return nil, errors.New(`this key is not in OpenSSH's format: convert it with "ssh-keygen -i -f FILE"`)
+	}
+	for i, line := range strings.Split(strings.TrimPrefix(text, "\uFEFF"), "\n") {
+		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
+			continue
+		}
+		key, comment, options, _, err := ssh.ParseAuthorizedKey([]byte(line))
+		joined := strings.Contains(comment, " AAAA") // files without a final line break
+		if err != nil || joined || !strings.Contains(line, key.Type()) || len(options) > 0 && !keyOption.MatchString(options[0]) {
+			return nil, fmt.Errorf(`line %d is not a public key: wanted one on each line, like "ssh-ed25519 AAAA... ann@desk"`, i+1)
+		}
+		keys = append(keys, line)
+	}
+	if len(keys) == 0 {
+		return nil, errors.New("there is no key in it")
+	}
+	return keys, nil
+}
+
+// keyOption tells sshd's options from the host at the start of a line of known_hosts, or the dash of a YAML list.
+var keyOption = regexp.MustCompile(`(?i)^([a-z-]+=".*|restrict|cert-authority|(no-)?(pty|user-rc|\w+-forwarding|\w+-required))$`)
