@@ -38,7 +38,7 @@ var flagValues = map[string][]string{
 }
 
 // paths are the last words of the names of flags that take a file or a folder.
-var paths = []string{"file", "cafile", "dir", "ca", "cert", "key", "config", "out", "compare"}
+var paths = []string{"file", "cafile", "dir", "ca", "cert", "key", "config", "out", "compare", "data", "drive"}
 
 // complete lets the shell complete every command below c: its arguments by its usage line, so that a new command needs
 // nothing of its own, and its flags where a few words are allowed. Files are offered where one is wanted.

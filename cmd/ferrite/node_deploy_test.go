@@ -91,7 +91,7 @@ func TestNodesAreInstalledByOneCommand(t *testing.T) {
 	root.SetErr(&told)
 	root.SetArgs([]string{"node", "deploy", "n[1-3]", "--image", image, "--config-drive", user, "--wait"})
 	err := root.ExecuteContext(t.Context())
-	if err == nil || !strings.Contains(err.Error(), `failed for 2 of 3 nodes: "ferrite node show n2"`) || !strings.Contains(err.Error(), "deploy 'n[2-3]' again by the same command") {
+	if err == nil || !strings.Contains(err.Error(), `failed for 2 of 3 nodes: "ferrite node show n2"`) || !strings.Contains(err.Error(), "deploy 'n[2-3]' again with the same command") {
 		t.Errorf("the end is %v", err)
 	}
 	for _, want := range []string{"active: n1\n", "n2 failed: the disk is full\n", `its deploy interface is "fake"`} {

@@ -6,6 +6,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
+	"ferrite/internal/cli/allocation"
 	"ferrite/internal/cli/backup"
 	"ferrite/internal/cli/bench"
 	"ferrite/internal/cli/boot"
@@ -15,6 +16,7 @@ import (
 	"ferrite/internal/cli/console"
 	"ferrite/internal/cli/demo"
 	"ferrite/internal/cli/doctor"
+	"ferrite/internal/cli/image"
 	"ferrite/internal/cli/job"
 	"ferrite/internal/cli/node"
 	"ferrite/internal/cli/notifications"
@@ -52,7 +54,8 @@ func newRoot() *cobra.Command {
 		return cmdutil.Usagef("%w: see \"%s --help\"", err, c.CommandPath())
 	})
 	root.AddCommand(
-		serve.New(&env), demo.New(&env), sim.New(), boot.New(), config.New(&env), cluster.New(&env), node.New(&env), console.New(&env),
+		serve.New(&env), demo.New(&env), sim.New(), boot.New(&env), config.New(&env), cluster.New(&env), node.New(&env), console.New(&env),
+		image.New(&env), allocation.New(&env),
 		job.New(&env), policy.New(&env), notifications.New(&env), backup.New(&env), backup.NewVerify(), backup.NewRestore(),
 		backup.NewCompact(&env), secrets.New(&env), doctor.New(&env), doctor.NewSupportBundle(&env), bench.New(&env), newMan(), newVersion())
 	complete(root)

@@ -15,17 +15,16 @@ import (
 	"strings"
 	"time"
 
+	"ferrite/client"
 	"ferrite/deploy/image"
 	"ferrite/internal/cli/cmdutil"
 	"ferrite/internal/cli/ui"
 	"ferrite/internal/imageserver/registry"
+	"ferrite/internal/instance"
 )
 
 // Image is what nodes are installed from, as instance_info names it.
-type Image struct {
-	url, algo, sum string
-	format         string // "raw" or "qcow2"; "" = the conductors find it
-}
+type Image = client.Image
 
 // sumsMost is how much of a file of sums is read.
 const sumsMost = 4 << 20
@@ -40,9 +39,9 @@ const imageAnswers = 20 * time.Second
 func Describe(ctx context.Context, log io.Writer, source, checksum string) (Image, error) {
 	if registry.Names(source) {
 		if _, err := registry.Repository(source); err != nil {
-			return Image{}, cmdutil.Usagef("--image: %w", err)
+			return Image{}, cmdutil.Usagef("image: %w", err)
 		}
-		return Image{url: source, algo: image.Algorithm(checksum), sum: checksum}, nil
+		return Image{URL: source, Checksum: checksum}, nil
 	}
 	if !strings.HasPrefix(source, "file:///") {
 		return FindImage(ctx, log, source, checksum)
@@ -50,15 +49,25 @@ func Describe(ctx context.Context, log io.Writer, source, checksum string) (Imag
 	if err := (image.Source{URL: source, Checksum: checksum}).Validate(); err != nil {
 		return Image{}, cmdutil.Usage(err)
 	}
-	return Image{url: source, algo: image.Algorithm(checksum), sum: checksum}, nil
+	return Image{URL: source, Checksum: checksum}, nil
+}
+
+// Name completes an image for the catalog. It checks what it can before it reads the image, which may take minutes.
+func Name(ctx context.Context, log io.Writer, given Image) (Image, error) {
+	if err := instance.Image(given).CheckPublic(); err != nil {
+		return given, cmdutil.Usage(err)
+	}
+	found, err := Describe(ctx, log, given.URL, given.Checksum)
+	found.Name, found.User = given.Name, given.User
+	return found, err
 }
 
 // FindImage determines an image's format and checksum. If no checksum is given, it reads or computes one. It reports its progress to log.
 func FindImage(ctx context.Context, log io.Writer, source, checksum string) (Image, error) {
-	i := Image{url: source, format: "raw"}
+	i := Image{URL: source, Format: "raw"}
 	u, err := url.Parse(source)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
-		return i, cmdutil.Usagef("--image is %q: wanted an http or https URL, oci://REGISTRY/NAME:TAG, or file:///PATH of a file on the conductors", cmdutil.WithoutPassword(source))
+		return i, cmdutil.Usagef("the image is %q: wanted an http or https URL, oci://REGISTRY/NAME:TAG, or file:///PATH of a file on the conductors", cmdutil.WithoutPassword(source))
 	}
 	t := http.DefaultTransport.(*http.Transport).Clone() //nolint:forcetypeassert // nobody has exchanged it
 	t.ResponseHeaderTimeout = imageAnswers
@@ -68,9 +77,9 @@ func FindImage(ctx context.Context, log io.Writer, source, checksum string) (Ima
 	switch algo := algoOf(checksum); {
 	case !given:
 	case algo != "":
-		i.algo, i.sum = algo, strings.ToLower(checksum)
+		i.Checksum = strings.ToLower(checksum)
 	case strings.HasPrefix(checksum, "http://"), strings.HasPrefix(checksum, "https://"):
-		if err := i.readSum(ctx, web, checksum); err != nil {
+		if err := readSum(ctx, web, &i, checksum); err != nil {
 			return i, fmt.Errorf("--checksum: %w", err)
 		}
 	default:
@@ -78,65 +87,66 @@ func FindImage(ctx context.Context, log io.Writer, source, checksum string) (Ima
 	}
 	head, err := firstOf(ctx, web, source, image.HeadSize)
 	switch {
-	case err != nil && i.sum == "":
-		return i, fmt.Errorf("--image: %w: without it no checksum can be computed: name one by --checksum if the machines reach the image", err)
+	case err != nil && i.Checksum == "":
+		return i, fmt.Errorf("image: %w: if only the machines reach it, give its --checksum", err)
 	case err != nil: // the nodes may still reach it
-		fmt.Fprintf(log, "ferrite: the image cannot be looked at from here (%s); the machines will try\n", ui.Plain(err.Error()))
+		fmt.Fprintf(log, "ferrite: the image cannot be read from here (%s); the machines will try\n", ui.Plain(err.Error()))
 		if strings.HasSuffix(u.Path, ".qcow2") {
-			i.format = "qcow2"
+			i.Format = "qcow2"
 		}
 	case image.Compression(head) != "":
-		i.format = ""
+		i.Format = ""
 	default:
-		if i.format, err = image.Format(head); err != nil {
-			return i, cmdutil.Usagef("--image %s: %w", cmdutil.WithoutPassword(source), err)
+		if i.Format, err = image.Format(head); err != nil {
+			return i, cmdutil.Usagef("image %s: %w", cmdutil.WithoutPassword(source), err)
 		}
 	}
-	if i.sum != "" {
+	if i.Checksum != "" {
 		return i, nil
 	}
 	for _, beside := range sumFiles {
 		beside = strings.Replace(beside, "IMAGE", path.Base(u.Path), 1)
 		at := u.ResolveReference(&url.URL{Path: "./" + beside}).String()
-		if i.readSum(ctx, web, at) == nil {
-			fmt.Fprintf(log, "ferrite: %s of the image by %s: %s\n", i.algo, cmdutil.WithoutPassword(at), i.sum)
+		if readSum(ctx, web, &i, at) == nil {
+			fmt.Fprintf(log, "ferrite: %s of the image, from %s: %s\n", algoOf(i.Checksum), cmdutil.WithoutPassword(at), i.Checksum)
 			return i, nil
 		}
 	}
 	fmt.Fprintln(log, "ferrite: no checksum is given: the image is read once to compute it, which does not show that it is the published one")
-	return i, i.compute(ctx, web, log)
+	err = compute(ctx, web, &i, log)
+	return i, err
 }
 
 // compute reads all of the image.
-func (i *Image) compute(ctx context.Context, web *http.Client, log io.Writer) error {
-	res, err := openWeb(ctx, web, i.url, 0)
+func compute(ctx context.Context, web *http.Client, i *Image, log io.Writer) error {
+	res, err := openWeb(ctx, web, i.URL, 0)
 	if err != nil {
-		return fmt.Errorf("--image: %w", err)
+		return fmt.Errorf("image: %w", err)
 	}
 	defer res.Body.Close()
 	h := sha256.New()
 	n, err := io.Copy(h, res.Body)
 	if err != nil {
-		return fmt.Errorf("--image %s: after %d bytes: %w", cmdutil.WithoutPassword(i.url), n, err)
+		return fmt.Errorf("image %s: after %d bytes: %w", cmdutil.WithoutPassword(i.URL), n, err)
 	}
-	i.algo, i.sum = "sha256", hex.EncodeToString(h.Sum(nil))
-	fmt.Fprintf(log, "ferrite: %d bytes; next time: --checksum %s\n", n, i.sum)
+	i.Checksum = hex.EncodeToString(h.Sum(nil))
+	fmt.Fprintf(log, "ferrite: %d bytes; next time: --checksum %s\n", n, i.Checksum)
 	return nil
 }
 
 // readSum takes the image's sum out of a file that tools like sha256sum have written.
-func (i *Image) readSum(ctx context.Context, web *http.Client, at string) error {
+func readSum(ctx context.Context, web *http.Client, i *Image, at string) error {
 	text, err := firstOf(ctx, web, at, sumsMost)
 	if err != nil {
 		return err
 	}
-	u, _ := url.Parse(i.url) // it was parsed before
+	u, _ := url.Parse(i.URL) // it was parsed before
 	name := path.Base(u.Path)
 	sum := image.FindChecksum(text, name)
 	if algoOf(sum) == "" {
 		return fmt.Errorf("%s has no SHA-256 or SHA-512 of %s", cmdutil.WithoutPassword(at), name)
 	}
-	i.algo, i.sum = algoOf(sum), sum
+	i.Checksum = sum
 	return nil
 }
 

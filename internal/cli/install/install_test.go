@@ -61,7 +61,7 @@ func TestWhatIsLearntOfAnImage(t *testing.T) {
 		{"/page", long, "web page"},
 	} {
 		i, err := FindImage(t.Context(), io.Discard, base+row.image, row.checksum)
-		got := fmt.Sprintf("%s %s %s", i.format, i.algo, i.sum)
+		got := fmt.Sprintf("%s %s %s", i.Format, algoOf(i.Checksum), i.Checksum)
 		if err != nil {
 			got = err.Error()
 		}

@@ -6,14 +6,15 @@ package install
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
+	"strings"
 
 	"ferrite/client"
 	"ferrite/deploy/configdrive"
 	"ferrite/internal/byteshare"
 	"ferrite/internal/cli/batch"
 	"ferrite/internal/cli/cmdutil"
+	"ferrite/internal/instance"
 	"ferrite/node"
 )
 
@@ -23,70 +24,105 @@ var ErrHasImage = errors.New("active with this image already")
 // deployTries is how often a node is read again because somebody else has changed it.
 const deployTries = 3
 
-// Start starts the deployment of a node. Of two commands with different images, one wins and the other leaves the node alone.
-func Start(ctx context.Context, api *client.Client, name string, image Image, drive any) error {
-	for range deployTries {
-		if err := deployUnchanged(ctx, api, name, image, drive); client.Status(err) != http.StatusPreconditionFailed {
-			return err
-		}
-	}
-	return batch.NotSent(errors.New("somebody else keeps changing it, so it was not deployed"))
+// Order is what one command installs on its nodes.
+type Order struct {
+	Request client.Deployment // with the image as the user has named it
+	Image   Image             // as it was found
+	Drive   any               // the user's own config drive; nil = none
 }
 
-// deployUnchanged reads a node, sets its image and asks for "active". Each write fails if the node has changed since the request before.
-func deployUnchanged(ctx context.Context, api *client.Client, name string, image Image, drive any) error {
-	n, err := api.GetNode(ctx, name)
-	if err != nil {
-		return err
-	}
-	if cmdutil.LeavesDisks(n.DeployInterface) || n.DeployInterface == "ramdisk" {
-		return batch.NotSent(fmt.Errorf("its deploy interface is %q, which writes nothing: wanted \"direct\": baremetal node set %s --deploy-interface direct", n.DeployInterface, name))
-	}
-	if n.ProvisionState == node.Active && n.InstanceInfo["image_source"] == image.url && n.InstanceInfo["image_os_hash_value"] == image.sum {
+// Start starts the deployment of a node from an image and a config drive, which may be nil.
+func Start(ctx context.Context, api *client.Client, name string, image Image, drive any) error {
+	d, err := Order{Image: image, Drive: drive}.Start(ctx, api, name)
+	if err == nil && d.Unchanged {
 		return ErrHasImage
 	}
-	if err := deployable(n); err != nil {
-		return batch.NotSent(err)
+	return err
+}
+
+// Start starts the deployment of a node. Of two commands with different images, one wins and the other leaves the node alone.
+func (o Order) Start(ctx context.Context, api *client.Client, name string) (*client.Deployed, error) {
+	send := o.inOneStep
+	if q := instance.Request(o.Request); o.Drive != nil || o.Image.Name == "" && !q.MakesDrive() && q.RootDisk == "" && !q.DryRun {
+		send = o.byIronicAPI
 	}
-	release, err := uploads.Take(ctx, "", driveSize(drive))
-	if err != nil {
-		return batch.NotSent(err)
-	}
-	defer release()
-	packed, err := configdrive.Pack(drive, configdrive.Node{UUID: n.UUID, Name: n.Name})
-	if err != nil {
-		return err
-	}
-	ops := []client.Op{}
-	for key, value := range map[string]string{
-		"image_source": image.url, "image_os_hash_algo": image.algo, "image_os_hash_value": image.sum, "image_disk_format": image.format,
-	} {
-		ops = append(ops, client.Op{Op: "add", Path: "/instance_info/" + key, Value: value})
-	}
-	for _, key := range []string{"image_checksum", "ironic_ramdisk_deploy"} {
-		if _, old := n.InstanceInfo[key]; old { // left from another instance, and would override this image
-			ops = append(ops, client.Op{Op: "remove", Path: "/instance_info/" + key})
+	for range deployTries {
+		if d, err := send(ctx, api, name); client.Status(err) != http.StatusPreconditionFailed {
+			return d, err
 		}
 	}
+	return nil, batch.NotSent(errors.New("somebody else keeps changing it, so it was not deployed"))
+}
+
+func (o Order) inOneStep(ctx context.Context, api *client.Client, name string) (*client.Deployed, error) {
+	q := o.Request
+	if o.Image.Name == "" {
+		q.Checksum, q.Format = o.Image.Checksum, o.Image.Format
+	}
+	d, err := api.Deploy(ctx, name, q)
+	if cmdutil.IsUnknownRoute(err) {
+		return nil, batch.NotSent(errors.New("the conductor is too old for these options: upgrade it, or use only --image URL and --config-drive"))
+	} else if refusal, ok := errors.AsType[*client.Error](err); ok && refusal.Status == http.StatusBadRequest {
+		return nil, batch.NotSent(errors.New(strings.TrimSuffix(strings.TrimPrefix(refusal.Text, "Cannot deploy "+name+": "), ".")))
+	}
+	return d, err
+}
+
+// byIronicAPI makes the plan here, which works with earlier conductors and with config drives of any size. Each write fails if the node has
+// changed since the request before.
+func (o Order) byIronicAPI(ctx context.Context, api *client.Client, name string) (*client.Deployed, error) {
+	n, err := api.GetNode(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	plan, err := o.plan(ctx, api, n)
+	if err != nil {
+		return nil, batch.NotSent(err)
+	}
+	outcome := client.Deployed(plan.Outcome)
+	if plan.Unchanged || o.Request.DryRun {
+		return &outcome, nil
+	}
+	release, err := uploads.Take(ctx, "", driveSize(o.Drive))
+	if err != nil {
+		return nil, batch.NotSent(err)
+	}
+	defer release()
+	packed, err := configdrive.Pack(o.Drive, configdrive.Node{UUID: n.UUID, Name: n.Name})
+	if err != nil {
+		return nil, err
+	}
+	var ops []client.Op
+	for _, op := range plan.Patch {
+		ops = append(ops, client.Op(op))
+	}
 	if n, err = api.IfMatch(n.ETag).Patch(ctx, n.UUID, ops...); err != nil {
-		return err
+		return nil, err
 	}
 	more := map[string]any{}
 	if packed != "" {
 		more["configdrive"] = packed
 	}
-	return api.IfMatch(n.ETag).SetProvisionWith(ctx, n.UUID, "active", more)
+	return &outcome, api.IfMatch(n.ETag).SetProvisionWith(ctx, n.UUID, "active", more)
 }
 
-// deployable refuses a node before its image is changed: instance_info records what a machine runs, and what a rebuild installs.
-func deployable(n *client.Node) error {
-	switch {
-	case n.ProvisionState != node.Available && n.ProvisionState != node.DeployFailed:
-		return fmt.Errorf("it is %q and was left alone: wanted %q or %q", n.ProvisionState, node.Available, node.DeployFailed)
-	case n.Maintenance:
-		return errors.New("it is in maintenance and was left alone")
+func (o Order) plan(ctx context.Context, api *client.Client, n *client.Node) (instance.Plan, error) {
+	var found struct{ Inventory struct{ Disks []any } }
+	if o.Request.RootDisk != "" {
+		if err := api.Do(ctx, http.MethodGet, "/v1/nodes/"+n.UUID+"/inventory", nil, &found); err != nil && client.Status(err) != http.StatusNotFound {
+			return instance.Plan{}, err
+		}
 	}
-	return nil
+	known := &node.Node{
+		UUID: n.UUID, Name: n.Name, ProvisionState: n.ProvisionState, Maintenance: n.Maintenance, Interfaces: map[string]string{"deploy": n.DeployInterface},
+		Properties: n.Properties, InstanceInfo: n.InstanceInfo, NetworkData: n.NetworkData,
+	}
+	if o.Drive != nil {
+		known = known.WithDrive(o.Drive)
+	}
+	return instance.Request(o.Request).Plan(instance.Image(o.Image), instance.Machine{
+		Node: known, Disks: found.Inventory.Disks, WritesDisks: !cmdutil.LeavesDisks(n.DeployInterface) && n.DeployInterface != "ramdisk",
+	})
 }
 
 // uploads bounds the config drives that are on their way. A conductor takes no more from one caller, and each is a copy in memory.

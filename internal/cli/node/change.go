@@ -78,8 +78,8 @@ func newProvision(a *cmdutil.API) *cobra.Command {
 		Long: `Send a provision verb to nodes, and print the results.
 
 Verbs: manage, provide, active (deploy), rebuild, deleted (undeploy), adopt, inspect. Ironic's other verbs, such as abort, work
-without --wait. With --wait, the steps of cleaning and deployment are shown as they run. For verbs that need arguments, such as
-clean, use the "baremetal" CLI. "ferrite node deploy" installs from an image.` + batch.JobHelp,
+without --wait. With --wait, the steps of cleaning and deployment are shown as they run. "ferrite node deploy" installs from an
+image, and "ferrite node clean" runs steps. For rescue and service, use the "baremetal" CLI.` + batch.JobHelp,
 		Example: "  ferrite node provision manage 'r[01-10]n[01-20]' --wait --yes\n" +
 			"  ferrite node provision provide node1,node2 --wait",
 		RunE: a.Run(func(c *cobra.Command, api *client.Client, args []string) error {
@@ -111,9 +111,9 @@ clean, use the "baremetal" CLI. "ferrite node deploy" installs from an image.` +
 func provisionHint(verb, nodes string) string {
 	switch verb {
 	case "provide", "deleted", "undeploy":
-		return fmt.Sprintf("nodes in \"clean failed\" go on, once that is mended, by \"ferrite node provision manage '%s'\" and \"provide\"", nodes)
+		return fmt.Sprintf("for nodes in \"clean failed\", fix the cause, then run \"ferrite node provision manage '%s'\" and \"provide\"", nodes)
 	case "active", "deploy", "rebuild":
-		return fmt.Sprintf("mend what it says, then ask for the same again for '%s'", nodes)
+		return fmt.Sprintf("fix the cause, then run the command again for '%s'", nodes)
 	default:
 		return ""
 	}

@@ -4,18 +4,14 @@
 package node
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"io"
-	"os"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"ferrite/client"
-	"ferrite/deploy/configdrive"
 	"ferrite/internal/cli/batch"
 	"ferrite/internal/cli/cmdutil"
 	"ferrite/internal/cli/install"
@@ -24,102 +20,87 @@ import (
 	"ferrite/node"
 )
 
-func newDeploy(a *cmdutil.API) *cobra.Command {
-	m := &batch.Runner{API: a, Steps: &batch.Steps{}, Timeout: time.Hour, Fanout: 256} // most of the time is spent waiting for machines
-	var source, checksum, drive string
-	c := &cobra.Command{
-		Use: "deploy TARGETS... --image URL", Short: "Install nodes from an image",
-		Long: `Install nodes from an image, many at once: write its name into their instance_info, ask for "active", and with --wait show
-the steps and the results.
+const deployLong = `Install nodes from an image, and print where to connect. This overwrites the root disk of each node.
 
-The image is raw or qcow2. The machines fetch it themselves, and check its sum. Without --checksum the sum is taken from a file beside
-the image (IMAGE.sha256, SHA256SUMS, SHA512SUMS, IMAGE.SHA256SUM, CHECKSUM and others), or computed here, for which the image is read
-once. The machines get it from the conductors' cache with image_download_source local, for file:///PATH of a file on the conductors,
-for oci://REGISTRY/NAME:TAG, and if it is compressed with gzip, xz, zstd or bzip2.
+--root-disk must match exactly one disk of the node's inventory. Without it, the node's root_device hints decide, or else the
+smallest disk of at least 4 GiB is taken. --dry-run shows the choice.
 
-The config drive is a file with user data ("#cloud-config", "#!", MIME multipart or Ignition); with a JSON object of meta_data,
-user_data, network_data and vendor_data; or with an ISO 9660 or FAT image. It may be gzipped or in base64. User data that
-cloud-init would ignore is refused.
+--ssh-key, --user-data, --hostname and --ip make a config drive, which also gets the node's address. User data that cloud-init
+would ignore is refused. --config-drive gives the whole drive instead: user data alone; a JSON object of meta_data, user_data,
+network_data and vendor_data; or an ISO 9660 or FAT image. It may be gzipped or in base64.
+
+The image is a name or a URL. "ferrite image add --help" describes URLs and checksums.
 
 Only nodes that are "available" or "deploy failed" are changed, so repeating the command retries the failed ones. A node that is
-active with this image counts as done, whatever its config drive; "baremetal node rebuild" installs it again. Nodes in maintenance,
-and those whose deploy interface writes nothing, are refused.`,
-		Example: "  ferrite node deploy 'r07n[01-20]' --image http://images.example/debian.raw --wait\n" +
-			"  ferrite node deploy r07n09 --image http://images.example/debian.qcow2 --checksum http://images.example/SHA256SUMS\n" +
-			"  ferrite node deploy r07n09 --image http://images.example/debian.raw --config-drive user-data.yaml --wait",
-		RunE: func(c *cobra.Command, args []string) error {
-			names, err := batch.Targets(args)
-			if err == nil && source == "" {
-				err = cmdutil.Usagef("--image is missing: wanted the URL of an image that the machines reach")
-			}
-			if err == nil {
-				err = m.Check()
-			}
-			if err != nil {
-				return err
-			}
-			given, err := readDrive(c.ErrOrStderr(), drive)
-			if err != nil {
-				return cmdutil.Usage(err)
-			}
-			poll := time.Second
-			if len(names) <= batch.ManyNodes { // short steps are seen, too
-				poll = 200 * time.Millisecond
-			}
-			api, err := a.Client(client.WithLook(m.Observe), client.WithPoll(poll))
-			if err != nil {
-				return err
-			}
-			image, err := install.Describe(c.Context(), c.ErrOrStderr(), source, checksum)
-			if err != nil {
-				return err
-			}
-			m.Hint = func(failed []string) string {
-				return fmt.Sprintf("mend what it says, then deploy '%s' again by the same command", hostrange.Fold(failed))
-			}
-			return m.Run(c, "deploy", names, func(ctx context.Context, name string) (string, error) {
-				if err := install.Start(ctx, api, name, image, given); errors.Is(err, install.ErrHasImage) {
-					return err.Error(), nil
-				} else if err != nil {
-					return "", cmdutil.Explain(err, a)
-				}
-				return m.Await(ctx, string(node.Active), func() (*client.Node, error) { return api.WaitProvision(ctx, name, node.Active) })
-			})
-		},
+active with this image counts as done, whatever its keys. Nodes in maintenance, and those whose deploy interface writes nothing,
+are refused.`
+
+type deployCommand struct {
+	batch.Runner
+	options install.Options
+	report  install.Report
+}
+
+func newDeploy(a *cmdutil.API) *cobra.Command {
+	d := &deployCommand{Runner: batch.Runner{API: a, Steps: &batch.Steps{}, Timeout: time.Hour, Fanout: 256}} // most of the time is spent waiting for machines
+	c := &cobra.Command{
+		Use: "deploy TARGETS... --image IMAGE", Short: "Install nodes from an image", Long: deployLong, RunE: d.run,
+		Example: "  ferrite node deploy 'r07n[01-20]' --image debian-13 --ssh-key ~/.ssh/id_ed25519.pub --root-disk smallest --wait\n" +
+			"  ferrite node deploy r07n09 --image debian-13 --user-data web.yaml --ip 192.0.2.9/24 --gateway 192.0.2.1 --dry-run\n" +
+			"  ferrite node deploy r07n09 --image http://images.example/debian.raw --config-drive drive.json --wait",
 	}
-	f := c.Flags()
-	f.StringVar(&source, "image", "", "URL of the image")
-	f.StringVar(&checksum, "checksum", "", "its SHA-256 or SHA-512, or the URL of a file with sums")
-	f.StringVar(&drive, "config-drive", "", "file with the config drive, or with user data")
-	m.BindWait(c)
+	d.Hint = func(failed []string) string {
+		return fmt.Sprintf("fix the cause, then deploy '%s' again with the same command", hostrange.Fold(failed))
+	}
+	d.options.Bind(c.Flags())
+	d.BindWait(c)
 	return c
 }
 
-// maxDriveFile allows for the largest config drive in base64.
-const maxDriveFile = 2 * configdrive.Largest
-
-// readDrive reads the file of --config-drive; "" = none.
-func readDrive(errOut io.Writer, file string) (any, error) {
-	if file == "" {
-		return nil, nil
-	}
-	f, err := os.Open(file)
+func (d *deployCommand) run(c *cobra.Command, args []string) error {
+	names, err := d.Nodes(args)
 	if err != nil {
-		return nil, fmt.Errorf("--config-drive: %w", err)
+		return err
 	}
-	defer f.Close()
-	data, err := io.ReadAll(io.LimitReader(f, maxDriveFile+1))
+	poll := time.Second
+	if len(names) <= batch.ManyNodes { // short steps are seen, too
+		poll = 200 * time.Millisecond
+	}
+	api, err := d.API.Client(client.WithLook(d.Observe), client.WithPoll(poll))
 	if err != nil {
-		return nil, fmt.Errorf("--config-drive: %w", err)
-	} else if len(data) > maxDriveFile {
-		return nil, fmt.Errorf("--config-drive %s: a config drive may have %d MiB; is this the disk image?", file, configdrive.Largest>>20)
+		return err
 	}
-	drive, warnings, err := configdrive.FromFile(data)
+	defer api.Close()
+	out, log := c.OutOrStdout(), c.ErrOrStderr()
+	order, err := d.options.Order(c.Context(), api, log, len(names) > 1)
 	if err != nil {
-		return nil, fmt.Errorf("--config-drive %s: %s", file, strings.TrimPrefix(err.Error(), "config drive: "))
+		return cmdutil.Explain(err, d.API)
 	}
-	for _, warning := range warnings {
-		ui.Warn(errOut, "--config-drive "+file+": "+warning)
+	d.Yes = d.Yes || order.Request.DryRun
+	err = d.Run(c, "deploy", names, func(ctx context.Context, name string) (end string, _ error) {
+		started, err := order.Start(ctx, api, name)
+		if err != nil {
+			return "", cmdutil.Explain(err, d.API)
+		}
+		if len(names) == 1 { // no progress bar is in the way, and there is still time to abort
+			ui.Warn(log, started.Warnings...)
+			started.Warnings = nil
+		}
+		switch {
+		case started.Unchanged:
+			end = install.ErrHasImage.Error()
+		case order.Request.DryRun:
+			end = "would be deployed"
+		default:
+			end, err = d.Await(ctx, string(node.Active), func() (*client.Node, error) { return api.WaitProvision(ctx, name, node.Active) })
+		}
+		if err == nil {
+			d.report.Add(name, started)
+		}
+		return end, err
+	})
+	if d.Output != "table" {
+		out = log
 	}
-	return drive, nil
+	return cmp.Or(err, d.report.Print(out, log))
 }

@@ -17,7 +17,7 @@ import (
 )
 
 // diskWork is what provision verbs are expected to do to the disks.
-var diskWork = map[string]string{"active": "written to", "deploy": "written to", "rebuild": "written to", "deleted": "erased from", "undeploy": "erased from"}
+var diskWork = map[string]string{"active": "written to", "deploy": "written to", "rebuild": "written to", "clean": "erased from", "deleted": "erased from", "undeploy": "erased from"}
 
 // warnUntouched names the nodes on which a verb only goes through the states. It is advice: a node that cannot be read is left to
 // the request itself.

@@ -1,0 +1,169 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+	"os"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"ferrite/client"
+	"ferrite/conductor"
+	"ferrite/internal/slow"
+	"ferrite/sim"
+	"ferrite/sim/agents"
+	"ferrite/sim/simtest"
+)
+
+// succeeds runs a command that must not fail, and returns what it has printed.
+func succeeds(t *testing.T, line string) string {
+	t.Helper()
+	out := transcript(line)
+	require.Regexp(t, "^0\n", out, line)
+	return out
+}
+
+// inspectedRack has the available machines n1 to n3 with simulated agents, and the images "a" and "b".
+func inspectedRack(t *testing.T) *client.Client {
+	files := images(t, map[string]string{"/a.raw": strings.Repeat("a disk ", 5000), "/b.raw": strings.Repeat("b disk ", 5000)})
+	free, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	require.NoError(t, free.Close())
+	cfg := conductor.Defaults()
+	cfg.DataDir, cfg.APIListen, cfg.NATSListen, cfg.Logger, cfg.ServeOn = t.TempDir(), "127.0.0.1:0", "", slog.New(slog.DiscardHandler), 0
+	cfg.Boot.Listen, cfg.Direct.Kernel, cfg.Direct.Ramdisk, cfg.Direct.DownloadSource = free.Addr().String(), files+"/a.raw", files+"/a.raw", "local"
+	cfg.IPMI.MinCommandInterval = 10 * time.Millisecond
+	c, err := conductor.Start(t.Context(), cfg)
+	require.NoError(t, err)
+	t.Cleanup(func() { _ = c.Shutdown(context.Background()) })
+	t.Setenv("FERRITE_API", c.APIURL())
+	fleet, machines := simtest.Fleet(t, func(c *sim.Config) { c.BMCs = 3 }), agents.Defaults()
+	machines.BootURL, machines.Speed = "http://"+cfg.Boot.Listen, 50
+	farm, err := agents.New(machines, fleet)
+	require.NoError(t, err)
+	var running sync.WaitGroup
+	running.Go(func() { _ = farm.Run(t.Context()) })
+	t.Cleanup(func() { farm.Close(); running.Wait() })
+
+	t.Chdir(t.TempDir())
+	rack := "name,bmc,bmc_port,mac,bmc_user,bmc_password,inspect_interface\n"
+	for i := range 3 {
+		rack += fmt.Sprintf("n%d,%s,%d,%s,%s,%s,agent\n", i+1, fleet.Addr(i).Addr(), fleet.Addr(i).Port(), fleet.MAC(i), fleet.Config().User, fleet.Config().Password)
+	}
+	require.NoError(t, os.WriteFile("rack.csv", []byte(rack), 0o600))
+	require.NoError(t, os.WriteFile("key.pub", []byte("ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAICyNAkc6MRvE8hooxOa539e93NWmw5Qfb8O/45sZP/2y ann@desk\n"), 0o600))
+	succeeds(t, "node enroll --file rack.csv --wait")
+	succeeds(t, "node provision inspect n[1-3] --wait")
+	succeeds(t, "node provision provide n[1-3] --wait")
+	succeeds(t, "image add a "+files+"/a.raw --ssh-user debian")
+	succeeds(t, "image add b "+files+"/b.raw")
+	return client.New(c.APIURL())
+}
+
+func TestDeploymentInOneStep(t *testing.T) {
+	slow.Test(t, "simulated machines boot three times")
+	api := inspectedRack(t)
+	info := func(name string) map[string]any {
+		n, err := api.GetNode(t.Context(), name)
+		require.NoError(t, err)
+		return n.InstanceInfo
+	}
+	const options = " --image a --ssh-key key.pub --root-disk sda --ip 192.0.2.7/24 --hostname {name}.example"
+	const row = `n1 +n1.example +/dev/sda \(\d+ GiB, .*\) +ssh debian@192.0.2.7\n`
+	assert.Regexp(t, row, succeeds(t, "node deploy n1 --dry-run"+options))
+	assert.Regexp(t, `(?s)^1\n.*no disk matches`, transcript("node deploy n1 --image a --root-disk sdz"))
+	assert.Empty(t, info("n1"))
+	assert.Regexp(t, `\na .* absent `, succeeds(t, "image list"))
+
+	assert.Regexp(t, row, succeeds(t, "node deploy n1 --wait"+options))
+	assert.Contains(t, info("n1")["root_device"], "serial")
+	assert.Regexp(t, `\na .* cached .*\nb .* absent `, succeeds(t, "image list"))
+	assert.Contains(t, succeeds(t, "node deploy n1"+options), "active with this image already")
+	assert.Contains(t, transcript("node deploy n1 --image b"), "left alone")
+	assert.Contains(t, transcript("node deploy n2"+options), "192.0.2.7 belongs to node n1")
+	assert.Regexp(t, `\ndhcp-host=[0-9a-f:]{17},id:\*,192.0.2.7 # n1\n$`, succeeds(t, "boot dnsmasq --boot-url http://b --tftp 192.0.2.1 --reservations"))
+
+	for _, dryRun := range []bool{true, false} {
+		assert.Empty(t, info("n2"))
+		var job client.Job
+		require.NoError(t, api.Do(t.Context(), "POST", "/v1/x/bulk", map[string]any{
+			"selector": "n2 state=available", "verb": "provision", "target": "active", "dry_run": dryRun,
+			"args": map[string]any{"deployment": client.Deployment{Image: "b", Hostname: "{name}"}},
+		}, &job))
+		succeeds(t, "job show --wait "+job.UUID)
+	}
+	assert.Subset(t, info("n2"), map[string]any{"image_name": "b", "configdrive": "******"})
+
+	won := make(chan string, 8)
+	var rivals sync.WaitGroup
+	for i := range cap(won) {
+		rivals.Go(func() {
+			q := client.Deployment{Image: "a", IP: fmt.Sprintf("192.0.2.%d/24", 10+i)}
+			for {
+				d, err := api.Deploy(t.Context(), "n3", q)
+				if err == nil && !d.Unchanged {
+					won <- d.Addresses[0]
+				}
+				if client.Status(err) != http.StatusPreconditionFailed {
+					return
+				}
+			}
+		})
+	}
+	rivals.Wait()
+	require.Len(t, won, 1)
+	assert.Contains(t, succeeds(t, "node show n3 -o json"), <-won, "the record is that of the request whose drive is written")
+}
+
+func TestImageCommands(t *testing.T) {
+	conductorWithNodes(t, 1)
+	succeeds(t, "image add os file:///a.raw")
+	succeeds(t, "image add os file:///a.raw")
+	assert.Regexp(t, "^1\n.*--replace", transcript("image add os file:///b.raw"))
+	succeeds(t, "image add os file:///b.raw --replace")
+	assert.Regexp(t, `\nos .* off +file:///b.raw\n$`, succeeds(t, "image list"))
+	assert.Contains(t, transcript("node deploy n1 --image os"), `"fake", which writes nothing`)
+	succeeds(t, "image delete os")
+	assert.Regexp(t, `^1\n.*no image is named "os"`, transcript("image delete os"))
+	assert.Regexp(t, `^2\n.*no image is named "os"`, transcript("node deploy n1 --image os"))
+}
+
+func TestCleaningTraitsAndAllocations(t *testing.T) {
+	api, address := conductorWithNodes(t, 2)
+	steps := []any{map[string]any{"interface": "power", "step": "power_on", "args": map[string]any{}, "order": 1}}
+	require.NoError(t, client.New(address, client.WithVersion("1.92")).Do(t.Context(), "POST", "/v1/runbooks", map[string]any{"name": "CUSTOM_A", "steps": steps}, nil))
+	succeeds(t, "node provision manage n[1-2] --wait")
+	assert.Regexp(t, "^2\n", transcript("node trait add CUSTOM_C,gpu n1"))
+	succeeds(t, "node trait add CUSTOM_B,CUSTOM_A n2")
+	succeeds(t, "node trait remove CUSTOM_B n[1-2]")
+	assert.Regexp(t, `\nn1\nn2 +CUSTOM_A\n$`, succeeds(t, "node trait list n[1-2]"))
+
+	assert.Regexp(t, "^2\n.*exactly one", transcript("node clean n1 --step a.b --runbook CUSTOM_A"))
+	assert.Regexp(t, "(?s)^1\n.*manageable: n2\n", transcript("node clean n[1-2] --runbook CUSTOM_A --wait"))
+	succeeds(t, "node clean n[1-2] --step power.power_on --wave-size 1")
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.WriteFile("steps.json", []byte("\uFEFF"+`[{"interface": "power", "step": "power_off"}]`), 0o600))
+	succeeds(t, "node clean n1 --steps-file steps.json --wait")
+
+	succeeds(t, "node set n[1-2] resource_class=large")
+	succeeds(t, "node provision provide n[1-2] --wait")
+	succeeds(t, "node power off n[1-2] --wait")
+	assert.Regexp(t, `one +n2 +large +CUSTOM_A +active`, succeeds(t, "allocation create one --resource-class large --trait CUSTOM_A"))
+	assert.Regexp(t, "(?s)^1\n.*no node was reserved", transcript("allocation create two n2 --resource-class large"))
+	assert.Regexp(t, `State\none +n2 .*\n$`, succeeds(t, "allocation list"))
+	succeeds(t, "allocation delete one")
+	n, err := api.GetNode(t.Context(), "n2")
+	require.NoError(t, err)
+	assert.Empty(t, n.AllocationUUID)
+}
