@@ -104,6 +104,7 @@ var house = map[string]place{
 	"console":           {2, contracts, "shares and records serial lines; the actors decide when one opens"},
 	"deploy/direct":     {2, append([]string{"deploy/configdrive", "deploy/image"}, contracts...), "a driver like those of BMCs, whose other side is the agent"},
 	"enroll":            {2, contracts, "reads lists of machines and checks them by the tables of the API; it sends nothing"},
+	"enroll/export":     {2, append([]string{"enroll"}, contracts...), "writes nodes in the columns that enroll reads"},
 	"httpapi":           {2, contracts, "reads the replica, hands commands over; it does not know that actors exist"},
 	"routing":           {2, append([]string{"cluster"}, contracts...), "a node's owner follows from the live members; it reaches the actors through an interface"},
 	"sensors":           {2, contracts, "rounds of readings; its caller supplies the nodes and their readers"},
@@ -148,7 +149,7 @@ var house = map[string]place{
 	"internal/cli/install":  {5, []string{"client", "deploy/configdrive", "deploy/image", "internal/cli/batch", "internal/cli/cmdutil", "internal/cli/ui", "internal/imageserver/registry", "internal/instance", "node"}, "the deployment of an image, for node deploy and the demo"},
 	"internal/cli/settings": {5, []string{"conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "internal/cli/cmdutil", "internal/cli/ui", "node", "notify", "persistence/raftstore"}, "reads a conductor's settings into its Config"},
 
-	"internal/cli/*": {5, append([]string{"internal/cli/ui", "internal/cli/cmdutil", "internal/cli/batch", "internal/cli/install", "internal/cli/settings", "bench", "client", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "deploy/configdrive", "deploy/image", "enroll", "internal/openstack/neutron", "notify/embedded", "persistence/archive", "persistence/datadir", "persistence/raftstore", "persistence/seal", "sim", "sim/agents", "sim/redfish"}, contracts...), "one package for each command group, and none imports another"},
+	"internal/cli/*": {5, append([]string{"internal/cli/ui", "internal/cli/cmdutil", "internal/cli/batch", "internal/cli/install", "internal/cli/settings", "bench", "client", "conductor", "conductor/certs", "conductor/clusterkey", "conductor/join", "deploy/boot", "deploy/configdrive", "deploy/image", "enroll", "enroll/export", "internal/openstack/neutron", "notify/embedded", "persistence/archive", "persistence/datadir", "persistence/raftstore", "persistence/seal", "sim", "sim/agents", "sim/redfish"}, contracts...), "one package for each command group, and none imports another"},
 	"cmd/ferrite":    {6, []string{"client", "httpapi/wire", "internal/cli/*", "internal/cli/cmdutil", "internal/cli/settings", "internal/cli/ui", "node", "persistence/raftstore"}, "the list of commands, signals, completion and the version"},
 	"test":           {5, append([]string{"bench", "conductor", "sim", "sim/agents", "client"}, contracts...), "drives the real binary"},
 }
@@ -194,6 +195,7 @@ var fences = []fence{
 	{"github.com/gophercloud/gophercloud", []string{"internal/openstack"}, "it signs in; its own calls would repeat a write after a 401 without a check of the permit"},
 	{"github.com/stmcginnis/gofish", []string{"bench"}, "a contender and a referee, not our client (docs/adr/0030)"},
 	{"github.com/spf13/cobra", []string{"cmd/ferrite", "internal/cli/*", "internal/cli/batch", "internal/cli/cmdutil", "internal/cli/settings"}, "libraries do not parse command lines"},
+	{"github.com/xuri/excelize", []string{"enroll/internal/workbook"}, "by default it unpacks gigabytes, also into temporary files"},
 	{"github.com/evanw/esbuild", []string{"web/bundle"}, "a build tool stays out of the binary"},
 	{"github.com/prometheus/client_golang", []string{"conductor"}, "parts offer Stats; the conductor turns them into metrics"},
 }

@@ -13,7 +13,10 @@ import (
 
 	"ferrite/httpapi/wire"
 	"ferrite/internal/redact"
+	"ferrite/internal/rootdevice"
 )
+
+const wantedColumns = "name, bmc, bmc_port, bmc_user, bmc_password, mac, ip or a field of a node"
 
 // checkColumns names the unknown columns of the whole input in one problem, so that one correction is enough.
 func checkColumns(records []Record, defaults map[string]any) error {
@@ -42,8 +45,13 @@ func checkColumns(records []Record, defaults map[string]any) error {
 	if len(names) > 1 {
 		noun = "columns"
 	}
-	text := fmt.Sprintf("unknown %s %s: wanted name, bmc, bmc_port, bmc_user, bmc_password, mac, or a field of a node; %s--ignore-columns %s leaves out the %s",
-		noun, quoted(names, maxProblems), adviceFor(names), pasted(names), noun)
+	remedy := "--column 'HEADING=FIELD' says what a column means, and --ignore-other-columns leaves out the rest"
+	if len(records) > 0 && records[0].file != nil && records[0].file.uploaded {
+		remedy = "map a heading to its field, or leave out all other columns"
+	} else if list := strings.Join(names, ","); len(list) <= 200 && plainList.MatchString(list) { // a shell takes it as it is
+		remedy += fmt.Sprintf("; --ignore-columns %s leaves out the %s", list, noun)
+	}
+	text := fmt.Sprintf("unknown %s %s: wanted %s; %s%s", noun, quoted(names, maxProblems), wantedColumns, adviceFor(names), remedy)
 	found := problems{texts: []string{text}, sources: map[string][]string{text: sources}}
 	return found.err()
 }
@@ -57,7 +65,7 @@ func adviceFor(names []string) string {
 			setting = cmp.Or(setting, fmt.Sprintf("%.40q takes effect under the heading %s.%.40s; ", name, field, foldedPath(name)))
 		case nearRootDevice.MatchString(name):
 			setting = cmp.Or(setting, "the disk to install on is chosen under a heading like properties.root_device.serial; ")
-		case looksSecret(name):
+		case LooksSecret(name):
 			secret = cmp.Or(secret, fmt.Sprintf("%.40q seems to hold a secret: name it bmc_password if it is the BMC's password, and leave it out otherwise; ", name))
 		case plainList.MatchString(name):
 			note = cmp.Or(note, fmt.Sprintf("a heading like extra.%.40s keeps a column as a note; ", name))
@@ -83,10 +91,16 @@ var (
 	// secretHeading matches what people write above passwords, beyond the words by which the API masks values.
 	secretHeading  = regexp.MustCompile(`(^|[_.])(pass|pw|pin|login|(api|kg|bmc|license|licence)_?key)($|[_.\d])|passwor|kennwort|contraseña|mot_de_passe`)
 	nearRootDevice = regexp.MustCompile(`^(root|boot|install)_?(dev|disk|drive)`)
-	plainList      = regexp.MustCompile(`^[\pL\d_][\pL\d_.,-]{0,200}$`)
+	plainList      = regexp.MustCompile(`^[\pL\d_][\pL\d_.,-]*$`)
 )
 
-func looksSecret(name string) bool {
+// choosesDisk reports whether an unknown column seems to say which disks may be overwritten.
+func choosesDisk(name string) bool {
+	return nearRootDevice.MatchString(name) || name == rootdevice.SkipKey
+}
+
+// LooksSecret reports whether the name of a column or member suggests a secret.
+func LooksSecret(name string) bool {
 	return redact.SecretName(folded(name)) || secretHeading.MatchString(folded(name))
 }
 
@@ -100,14 +114,6 @@ func quoted(names []string, most int) string {
 		return fmt.Sprintf("%s and %d more", strings.Join(list, ","), len(names)-most)
 	}
 	return strings.Join(list, ",")
-}
-
-// pasted returns names as the value of a flag, or a placeholder if a shell would not take them as they are.
-func pasted(names []string) string {
-	if list := strings.Join(names, ","); plainList.MatchString(list) {
-		return list
-	}
-	return "NAME,NAME"
 }
 
 // checkCreatable refuses a field that the API only shows, or that takes effect only after creation.

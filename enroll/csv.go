@@ -9,26 +9,29 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"ferrite/enroll/internal/cell"
+	"ferrite/httpapi/wire"
 )
 
 // sheet collects the machines of a CSV file, which may hold several tables.
 type sheet struct {
+	listing
 	file    string
 	rows    *rows
 	header  *header
-	records []Record
 	lone    []row    // the rows of the last records, as far as each has a single value: they are titles if a header follows
 	skipped []string // warnings for the next record
 }
 
 // parseCSV reads tables as spreadsheets save them: with any common separator, titles above the header, and empty rows and columns.
-func parseCSV(file string, text []byte) ([]Record, error) {
-	s := &sheet{file: file, rows: newRows(text)}
+func parseCSV(file string, rows *rows) (*listing, error) {
+	s := &sheet{file: file, rows: rows, listing: listing{table: true, headings: map[string]bool{}}}
 	first, titles, err := findHeader(s.rows)
 	if err != nil {
 		return nil, err
 	}
-	s.header = first
+	s.use(first)
 	for _, title := range titles {
 		if !title.comment && len(title.filled()) > 1 && len(title.cells) == len(first.cells) && addressLike.Match(title.text) {
 			s.skipped = append(s.skipped, fmt.Sprintf("line %d is above the header and was left out, but it looks like a machine", title.line))
@@ -42,7 +45,17 @@ func parseCSV(file string, text []byte) ([]Record, error) {
 	if last := len(s.records) - 1; last >= 0 {
 		s.records[last].warnings = append(s.records[last].warnings, s.skipped...)
 	}
-	return s.records, nil
+	return &s.listing, nil
+}
+
+func (s *sheet) use(h *header) {
+	s.header, s.lone = h, nil
+	for _, heading := range h.filled() {
+		s.headings[folded(strings.TrimSuffix(heading, cell.JSONSuffix))] = true
+	}
+	if bytes.HasPrefix(h.text, []byte("#")) {
+		s.headings[folded("#"+h.cell(0))] = true
+	}
 }
 
 // next reads one row: a comment, a header or a machine.
@@ -90,25 +103,46 @@ func (s *sheet) begin(h *header) error {
 			last := len(s.records) - 1
 			s.skipped = append(s.skipped, s.records[last].warnings...)
 			s.records = s.records[:last]
-			if name := title.filled()[0]; s.header.known > 1 && isValue(name) {
+			if name := title.filled()[0]; s.header.known > 1 && s.rows.isValue(name) {
 				s.skipped = append(s.skipped, fmt.Sprintf("line %d, %.40q, was taken for a title and left out", title.line, name))
 			}
 		}
 	}
-	s.header, s.lone = h, nil
+	s.use(h)
 	return h.check()
 }
 
-func (s *sheet) add(r row) error {
-	h, values := s.header, map[string]any{}
-	for i, cell := range r.cells {
+// values returns the cells of a row by their keys.
+func (h *header) values(r row) (_ map[string]any, err error) {
+	values := map[string]any{}
+	for i, text := range r.cells {
 		switch {
-		case cell == "":
+		case text == "" || i < len(h.keys) && h.keys[i] == leftOut:
 		case i >= len(h.keys) || h.keys[i] == "":
-			return fmt.Errorf("line %d: column %d has a value and no heading: add one, or quote a value that contains %q", r.line, i+1, r.comma)
+			return nil, fmt.Errorf("line %d: column %d has a value and no heading: add one, or quote a value that contains %q", r.line, i+1, r.comma)
+		case values[h.keys[i]] != nil && isUsable(h.keys[i]):
+			return nil, fmt.Errorf("line %d: %.40q is given as text and as JSON: empty one of the cells", r.line, h.keys[i])
+		case h.holdsJSON(i):
+			if text == "TRUE" || text == "FALSE" { // as a spreadsheet saves them
+				text = strings.ToLower(text)
+			}
+			if values[h.keys[i]], err = wire.Decode([]byte(cell.Unprotect(text))); err != nil {
+				return nil, fmt.Errorf(`line %d: the column %.60q takes JSON, like 64, true or "text" with its quotes`, r.line, h.cells[i])
+			}
+		case text[0] == '\'' && !LooksSecret(h.keys[i]): // no export has a password, so its apostrophe belongs to it
+			values[h.keys[i]] = cell.Unprotect(text)
 		default:
-			values[h.keys[i]] = cell
+			values[h.keys[i]] = text
 		}
+	}
+	return values, nil
+}
+
+func (s *sheet) add(r row) error {
+	h := s.header
+	values, err := h.values(r)
+	if err != nil {
+		return err
 	}
 	if len(r.cells) == 1 && len(h.keys) > 1 && strings.ContainsAny(r.cells[0], separators) && addressLike.Match(r.text) {
 		return fmt.Errorf("line %d: wanted cells separated by %q, as in the header on line %d", r.line, h.comma, h.line) // as a name, it would be quoted whole
@@ -121,7 +155,7 @@ func (s *sheet) add(r row) error {
 		Source: fmt.Sprintf("%s:%d", s.file, r.line), Values: values, header: fmt.Sprintf("%s:%d", s.file, h.line), warnings: append(s.skipped, warnings...),
 	})
 	s.skipped = nil
-	if len(values) == 1 && h.column("bmc") >= 0 {
+	if len(r.filled()) == 1 && h.column("bmc") >= 0 {
 		s.lone = append(s.lone, r)
 	} else {
 		s.lone = nil
@@ -136,7 +170,7 @@ func (s *sheet) doubts(r row) (warnings []string, err error) {
 	if password >= len(r.cells) && user == len(r.cells)-1 && r.cell(user) != "" {
 		warnings = append(warnings, "the row ends before its password: if a cell is missing, the password became the BMC user, which the API shows")
 	}
-	if !slices.ContainsFunc(r.cells, func(cell string) bool { return strings.Contains(cell, "\n") }) {
+	if s.rows.inWorkbook || !slices.ContainsFunc(r.cells, func(cell string) bool { return strings.Contains(cell, "\n") }) {
 		return warnings, nil
 	}
 	if swallowed := s.swallowed(r); swallowed > 0 {

@@ -1,11 +1,11 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package enroll turns host ranges, CSV, YAML or JSON files and the lists of an Ironic into the nodes and ports to create.
+// Package enroll turns host ranges, files, the inventories of other tools and the lists of an Ironic into the nodes and ports to create.
 //
 // # Usage
 //
-// [FromRanges], [ReadFile] and [Import.Records] return records. [Plan] validates them by the API's own tables and the drivers' own rules, and
+// [FromRanges], [Mapping.ReadFile] and [Import.Records] return records. [Plan] validates them by the API's own tables and the drivers' own rules, and
 // compares them with one another and with the enrolled nodes. [PatchValue] applies the same rules to one value. The package sends no request.
 //
 // # Concurrency

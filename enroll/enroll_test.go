@@ -24,7 +24,7 @@ func planFile(t *testing.T, name, text string) ([]*Machine, error) {
 	t.Helper()
 	name = filepath.Join(t.TempDir(), name)
 	require.NoError(t, os.WriteFile(name, []byte(text), 0o600))
-	records, err := ReadFile(name)
+	records, err := Mapping{}.ReadFile(name)
 	if err != nil {
 		return nil, err
 	}
@@ -68,15 +68,15 @@ func TestProblemsAreNamed(t *testing.T) {
 		{"name;bmc;mac\na;x;52 54 00", `found "52" in "52 54 00"`},
 		{"name,bmc\na,192.0.2.01", "leading zeros"},
 		{"name,bmc\na,192.0.2.1:6230", "bmc_port"},
-		{"name,bmc,rack\na,x,1\nb,y,1", `f.csv:1: unknown column "rack"`},
-		{"name,bmc,Rack,Notes\na,x,1,2", "--ignore-columns notes,rack leaves out the columns"},
-		{"name,bmc,$(id)\na,x,1", "--ignore-columns NAME,NAME leaves"},
-		{"Hall B\n\nname;bmc;rack\na;x;\nb;y;1", `f.csv:3: unknown column "rack"`},
+		{"name,bmc,room\na,x,1\nb,y,1", `f.csv:1: unknown column "room"`},
+		{"name,bmc,Room,Notes\na,x,1,2", "--ignore-columns notes,room leaves out the columns"},
+		{"name,bmc,$(id)\na,x,1", "--ignore-other-columns leaves"},
+		{"Hall B\n\nname;bmc;room\na;x;\nb;y;1", `f.csv:3: unknown column "room"`},
 		{"name,bmc,password\na,x,******", "masked"},
 		{"name,bmc,password\na,x,pass,word", "no heading"},
 		{"name,bmc\na b,x", "invalid name"},
 		{"name,bmc\na,", "address is missing"},
-		{"name,bmc,Rack,iDRAC MAC,Notes\na,x,1,2,\nb,y,,,3\nc,z", `f.csv:1: unknown columns "idrac_mac","notes","rack"`},
+		{"name,bmc,Room,iDRAC MAC,Notes\na,x,1,2,\nb,y,,,3\nc,z", `f.csv:1: unknown columns "idrac_mac","notes","room"`},
 		{"name,mac,MAC", "like mac1 and mac2"},
 		{"PK\x03\x04\x14\x00", "found a workbook"},
 		{"\xd0\xcf\x11\xe0\xa1\xb1", "found a workbook"},
@@ -105,8 +105,8 @@ func FuzzParsers(f *testing.F) {
 		f.Add([]byte(text))
 	}
 	f.Fuzz(func(t *testing.T, text []byte) {
-		for _, parse := range []func(string, []byte) ([]Record, error){parseCSV, parseYAML} {
-			records, _ := parse("f", text)
+		for _, name := range []string{"f.csv", "f.yaml"} {
+			records, _ := Mapping{}.records(name, text)
 			if machines, err := Plan(records, defaults, enrolled, drivers); err == nil {
 				require.Len(t, machines, len(records))
 			}

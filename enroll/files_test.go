@@ -79,7 +79,7 @@ func TestEachTableOfAJoinedFileHasItsOwnHeader(t *testing.T) {
 
 func TestAFirstHeadingMayBeginWithANumberSign(t *testing.T) {
 	for _, heading := range []string{"#", "#ID"} {
-		records, err := Read("f.csv", strings.NewReader(strings.Repeat(heading+",name,bmc\n1,a1,192.0.2.1\n", 2)))
+		records, err := Mapping{}.Read("f.csv", strings.NewReader(strings.Repeat(heading+",name,bmc\n1,a1,192.0.2.1\n", 2)))
 		require.NoError(t, err)
 		require.Len(t, records, 2)
 		assert.Equal(t, map[string]any{Key(heading): "1", "name": "a1", "bmc": "192.0.2.1"}, records[1].Values)
@@ -100,7 +100,7 @@ func TestRowsThatMayHaveOtherColumnsAreNamed(t *testing.T) {
 		first + "#name,bmc,password,user\nb2,192.0.2.2,hunter2,root\n":   "line 3 is a comment with other columns",
 		first + "b2;192.0.2.2;root;hunter2\n":                            `line 3: wanted cells separated by ','`,
 		first + "name,bmc,user,username\n":                               `line 3: the header has the column "bmc_user" twice`,
-		first + "name,bmc,site\nb2,192.0.2.2,x\n":                        `f.csv:3: unknown column "site"`,
+		first + "name,bmc,room\nb2,192.0.2.2,x\n":                        `f.csv:3: unknown column "room"`,
 	})
 	warned(t, "f.csv", map[string]string{
 		first + "b2,192.0.2.2,hunter2\n":       "f.csv:3: the row ends before its password",
@@ -177,15 +177,16 @@ func TestAFileOfAnotherShapeIsDescribed(t *testing.T) {
 		"\n \n":                                     "the file is empty",
 	})
 	refused(t, "f.yml", map[string]string{
-		"---\na1:\n  name: a1\n  password: hunter2\nb2: {}\n": `line 2: wanted a list of machines, alone or under the single key "nodes"; found an object with the keys "a1","b2": turn each key`,
-		"apiVersion: v1\nkind: Secret\n":                      `"apiVersion","kind": this is a resource of Kubernetes`,
-		"name: a1\nbmc: 192.0.2.1\n":                          "a single machine needs to be in a list",
-		"name,bmc,password\na1,x,hunter2\n":                   "found plain text",
-		"- a1\n- b2\n":                                        "line 1: wanted a machine with keys like name and bmc, found a single value",
-		"- name: a1\n  name: b2\n":                            `each machine begins with "- "`,
-		"- name: a1\n\tbmc: x\n":                              "line 2: invalid YAML: wanted plain blanks",
-		"- name: a1\n  bmc:\u00a0x\n  user: y\n":              "line 2: invalid YAML: wanted plain blanks",
-		"```yaml\n- name: a1\n```\n":                          "line 1: remove the ```",
+		"---\na1:\n  name: a1\n  password: hunter2\nb2: 7\n": `line 2: wanted a list of machines or a map of them by name, alone or under the single key "nodes"; found an object with the keys "a1","b2"`,
+		"all:\n  hosts:\n    a1: {}\n":                       "groups of Ansible",
+		"apiVersion: v1\nkind: Secret\n":                     `wanted a BareMetalHost, found only other resources of Kubernetes, like "Secret"`,
+		"name: a1\nbmc: 192.0.2.1\n":                         "a single machine needs to be in a list",
+		"name,bmc,password\na1,x,hunter2\n":                  "found plain text",
+		"- a1\n- b2\n":                                       "line 1: wanted a machine with keys like name and bmc, found a single value",
+		"- name: a1\n  name: b2\n":                           `each machine begins with "- "`,
+		"- name: a1\n\tbmc: x\n":                             "line 2: invalid YAML: wanted plain blanks",
+		"- name: a1\n  bmc:\u00a0x\n  user: y\n":             "line 2: invalid YAML: wanted plain blanks",
+		"```yaml\n- name: a1\n```\n":                         "line 1: remove the ```",
 	})
 	for _, name := range []string{"f.json", "f.yaml", "pipe"} {
 		refused(t, name, map[string]string{"{\"nodes\":[\n{\"password\":\"hunter2\" \"bmc\":\"x\"}]}": "line 2, character 23: invalid JSON: a comma"})
@@ -194,7 +195,7 @@ func TestAFileOfAnotherShapeIsDescribed(t *testing.T) {
 
 func TestAFileWithoutAnExtensionIsKnownByItsContent(t *testing.T) {
 	for name, text := range sameMachine {
-		records, err := Read("stdin", strings.NewReader(text))
+		records, err := Mapping{}.Read("stdin", strings.NewReader(text))
 		require.NoError(t, err, name)
 		require.Len(t, records, 1, name)
 		assert.Equal(t, "007", records[0].Values["name"], name)

@@ -5,11 +5,14 @@ package enroll
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
 	"slices"
 	"strings"
+
+	"ferrite/enroll/internal/cell"
 )
 
 // maxTitleRows is how many rows may precede the header.
@@ -20,6 +23,8 @@ type header struct {
 	row
 	keys  []string // by Key; "" = the column has no heading
 	known int      // how many of them are known
+
+	ignoresOthers bool
 }
 
 // otherNames are the headings that mean "name" in a table which has no better one.
@@ -28,10 +33,10 @@ var otherNames = []string{"host", "server", "node", "machine"}
 // addressLike matches an IP address, a MAC address or a URL, which no heading is.
 var addressLike = regexp.MustCompile(`(?i)\d+\.\d+\.\d+\.\d+|[0-9a-f]{2}([:-][0-9a-f]{2}){5}|[0-9a-f]::|://`)
 
-func newHeader(r row) *header {
-	h := &header{row: r, keys: make([]string, len(r.cells))}
-	for i, cell := range r.cells {
-		if h.keys[i] = Key(cell); isKnown(h.keys[i]) {
+func newHeader(r row, mapping Mapping) *header {
+	h := &header{row: r, keys: make([]string, len(r.cells)), ignoresOthers: mapping.IgnoreOthers}
+	for i, heading := range r.cells {
+		if h.keys[i] = mapping.key(strings.TrimSuffix(heading, cell.JSONSuffix)); isKnown(h.keys[i]) || usualColumns[h.keys[i]] != "" {
 			h.known++
 		}
 	}
@@ -44,6 +49,10 @@ func newHeader(r row) *header {
 
 func (h *header) has(key string) bool { return slices.Contains(h.keys, key) }
 
+func (h *header) holdsJSON(column int) bool {
+	return strings.HasSuffix(h.cell(column), cell.JSONSuffix)
+}
+
 func (h *header) namesMachines() bool { return h.has("name") || h.has("uuid") }
 
 // column returns the index of the column that holds the value of a key like bmc, under whichever heading; -1 = there is none.
@@ -51,13 +60,18 @@ func (h *header) column(short string) int {
 	return slices.IndexFunc(h.keys, func(key string) bool {
 		member, inInfo := strings.CutPrefix(key, "driver_info.")
 		_, ending, _ := strings.Cut(member, "_")
-		return key == short || inInfo && ending != "" && ending == loginKeys[short]
+		return cmp.Or(usualColumns[key], key) == short || inInfo && ending != "" && ending == loginKeys[short]
 	})
 }
 
 func (h *header) check() error {
 	seen := map[string]bool{}
-	for _, key := range h.keys {
+	for i, key := range h.keys {
+		if key == leftOut || h.ignoresOthers && !isUsable(key) && usualColumns[key] == "" && key != "status" {
+			continue
+		} else if h.holdsJSON(i) {
+			key += cell.JSONSuffix
+		}
 		if key == "mac" && seen[key] {
 			return fmt.Errorf(`line %d: the header has the column "mac" twice: number them, like mac1 and mac2`, h.line)
 		}
@@ -80,12 +94,12 @@ func headerAt(r *rows) *header {
 		if err != nil || r.rest[0] == '#' {
 			next = r.peekLine(comma)
 		}
-		if h := newHeader(next); best == nil || h.known > best.known || h.known == best.known && len(h.keys) > len(best.keys) {
+		if h := newHeader(next, r.mapping); best == nil || h.known > best.known || h.known == best.known && len(h.keys) > len(best.keys) {
 			best = h
 		}
 	}
 	if best.comment && best.namesMachines() && !isKnown(best.keys[0]) { // no comment, but a first heading like # or #id
-		best.comment, best.keys[0] = false, Key("#"+best.cell(0))
+		best.comment, best.keys[0] = false, r.mapping.key("#"+best.cell(0))
 	}
 	return best
 }
@@ -125,7 +139,7 @@ func (h *header) describe() string {
 	case len(cells) > 1 && addressLike.Match(h.text):
 		return fmt.Sprintf("line %d looks like a machine: add a header above it", h.line)
 	case len(cells) > 1 && headings:
-		return fmt.Sprintf("line %d has the headings %s", h.line, quoted(cells, 12))
+		return fmt.Sprintf("line %d has the headings %s: map the one with the names to name", h.line, quoted(cells, 12))
 	default:
 		return fmt.Sprintf("line %d begins with %.40q", h.line, strings.FieldsFunc(cells[0]+" ?", func(r rune) bool { return r == ' ' || r == '=' })[0])
 	}
@@ -135,7 +149,7 @@ func (h *header) describe() string {
 // A machine's user and password may well be "user" and "password", so the cells under name and bmc decide.
 func (h *header) followedBy(r *rows, next row) *header {
 	name, address := next.cell(max(slices.Index(h.keys, "name"), slices.Index(h.keys, "uuid"))), next.cell(h.column("bmc"))
-	if len(next.cells) > 1 && (isValue(name) || isValue(address)) && !strings.ContainsAny(name, separators) || addressLike.Match(r.firstLine()) {
+	if len(next.cells) > 1 && (r.isValue(name) || r.isValue(address)) && !strings.ContainsAny(name, separators) || addressLike.Match(r.firstLine()) {
 		return nil
 	}
 	other := headerAt(r)
@@ -144,13 +158,13 @@ func (h *header) followedBy(r *rows, next row) *header {
 		return other
 	case other.known < 2:
 		return nil
-	case isKnown(Key(name)) || isKnown(Key(address)) || other.namesMachines() && (other.column("bmc") >= 0 || other.comma != h.comma):
+	case isKnown(r.mapping.key(name)) || isKnown(r.mapping.key(address)) || other.namesMachines() && (other.column("bmc") >= 0 || other.comma != h.comma):
 		return other
 	}
 	return nil
 }
 
 // isValue reports whether a cell has a digit or a dot, as the names and addresses of machines do, and is no heading.
-func isValue(cell string) bool {
-	return strings.ContainsAny(cell, "0123456789.") && !strings.Contains(cell, " ") && !isKnown(Key(cell))
+func (r *rows) isValue(text string) bool {
+	return strings.ContainsAny(text, "0123456789.") && !strings.Contains(text, " ") && !isKnown(r.mapping.key(text))
 }

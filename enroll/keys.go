@@ -116,5 +116,12 @@ func holdsPorts(key string) bool {
 func isKnown(key string) bool {
 	name, _, _ := strings.Cut(key, ".")
 	_, isField := wire.Nodes.Field(name)
-	return isField || loginKeys[key] != "" || holdsPorts(key)
+	return isField || loginKeys[key] != "" || holdsPorts(key) || isDerived(key)
+}
+
+// isUsable reports whether a new node can have a column.
+func isUsable(key string) bool {
+	name, _, _ := strings.Cut(key, ".")
+	f, isField := wire.Nodes.Field(name)
+	return isField && f.Create || loginKeys[key] != "" || holdsPorts(key) || isDerived(key)
 }

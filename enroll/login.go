@@ -91,6 +91,8 @@ func checkByDriver(info map[string]any, reach node.Reach) error {
 	return nil
 }
 
+var errNoPassword = errors.New("the BMC password is missing: wanted --bmc-user and --bmc-password-file, or the column bmc_password (--user and --password-file are for the API)")
+
 // checkLogin catches what would otherwise fail only when the BMC is first asked, or lock its account.
 func checkLogin(n *node.Node, drivers node.Drivers) error {
 	reach := drivers.Of(n, "power").Reach
@@ -105,7 +107,7 @@ func checkLogin(n *node.Node, drivers node.Drivers) error {
 		return err
 	}
 	if n.DriverInfo[infoKey(reach, "bmc_password")] == nil {
-		return errors.New("the BMC password is missing: wanted --bmc-user and --bmc-password-file, or the column bmc_password (--user and --password-file are for the API)")
+		return errNoPassword
 	}
 	for _, key := range []string{"bmc_user", "bmc_password"} {
 		if err := checkLoginValue(key, n.DriverInfo[infoKey(reach, key)]); err != nil {
@@ -115,7 +117,23 @@ func checkLogin(n *node.Node, drivers node.Drivers) error {
 	return nil
 }
 
-var template = regexp.MustCompile(`^\{\{.*\}\}$`)
+var (
+	template = regexp.MustCompile(`^\{\{.*\}\}$`)
+	mask     = regexp.MustCompile(`^([*•●]{3,}|(?i:[<\[]redacted[>\]]))$`)
+)
+
+// checkMasks refuses the other secrets that were copied from an answer of the API, like ipmi_hex_kg_key.
+func (b body) checkMasks() error {
+	for _, field := range []string{"driver_info", "instance_info"} {
+		object, _ := b[field].(map[string]any)
+		for _, key := range slices.Sorted(maps.Keys(object)) {
+			if object[key] == node.Masked {
+				return fmt.Errorf("%s.%.40s is masked, as in an answer of the API: wanted the real value", field, key)
+			}
+		}
+	}
+	return nil
+}
 
 // checkLoginValue refuses what stands for a user or password, and is not one. It never quotes the value.
 func checkLoginValue(key string, value any) error {
@@ -125,7 +143,7 @@ func checkLoginValue(key string, value any) error {
 		return fmt.Errorf("%s is a list or an object: put a value that begins with [ or { in quotes", what)
 	case string:
 		switch {
-		case v == node.Masked:
+		case mask.MatchString(v):
 			return fmt.Errorf("%s is masked, as in an answer of the API: wanted the real one", what)
 		case strings.HasPrefix(v, "$ANSIBLE_VAULT;") || template.MatchString(v):
 			return fmt.Errorf("%s is a vault or a variable of Ansible: wanted the real one", what)

@@ -176,7 +176,7 @@ func shownSecret(field, member string, value any) string {
 	switch masks := field == "driver_info" || field == "instance_info"; {
 	case masks && node.SecretKey(member):
 		return ""
-	case looksSecret(member):
+	case LooksSecret(member):
 		return member
 	}
 	object, _ := value.(map[string]any)
@@ -200,9 +200,9 @@ func misplaced(field, member string, reach node.Reach) string {
 		return "protects no disk: use properties." + head
 	case !reads && name != member && readMembers[field].MatchString(name):
 		return "is stored as it is spelled, but Ferrite reads " + field + "." + name
-	case field == "extra" && !looksSecret(member) && readMembers["driver_info"].MatchString(name):
+	case field == "extra" && !LooksSecret(member) && readMembers["driver_info"].MatchString(name):
 		return "is only a note: the setting is driver_info." + name
-	case field == "driver_info" && prefix != "" && strings.HasPrefix(member, prefix) && reach.Keys[member] == "" && !looksSecret(member):
+	case field == "driver_info" && prefix != "" && strings.HasPrefix(member, prefix) && reach.Keys[member] == "" && !LooksSecret(member):
 		return `is no key that the driver reads: "baremetal driver property list" names them`
 	}
 	return ""

@@ -40,7 +40,7 @@ func TestADiskHintReachesTheNodeInEveryForm(t *testing.T) {
 }
 
 func TestTheHintsOfARowReplaceTheDefaultOnes(t *testing.T) {
-	records, err := Read("f", strings.NewReader(withColumn("properties.root_device.serial", "S1")+"b2,192.0.2.2,\n"))
+	records, err := Mapping{}.Read("f", strings.NewReader(withColumn("properties.root_device.serial", "S1")+"b2,192.0.2.2,\n"))
 	require.NoError(t, err)
 	machines, err := Plan(records, map[string]any{"driver": "ipmi", "bmc_password": "x", "properties.root_device.name": "/dev/sda"}, nil, drivers)
 	require.NoError(t, err)
@@ -127,7 +127,7 @@ func TestAdviceMakesNoNoteOfASecretOrASetting(t *testing.T) {
 		require.ErrorContains(t, err, want)
 		assert.NotContains(t, err.Error(), "extra.", heading)
 	}
-	refused(t, "f.csv", map[string]string{withColumn("admin_password,site", "hunter2,x"): "a heading like extra.site keeps"})
+	refused(t, "f.csv", map[string]string{withColumn("admin_password,room", "hunter2,x"): "a heading like extra.room keeps"})
 }
 
 func TestASecretThatTheAPIWouldShowGetsAWarning(t *testing.T) {

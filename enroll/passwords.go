@@ -18,7 +18,7 @@ type Passwords map[string]map[string]any
 // ReadPasswords reads a file with the columns uuid or name, and bmc_password or driver_info. driver_info may be JSON text, as in an
 // export of Ironic's table "nodes". Other columns are ignored.
 func ReadPasswords(file string) (Passwords, error) {
-	records, err := ReadFile(file)
+	records, err := Mapping{}.ReadFile(file)
 	if err != nil {
 		return nil, err
 	}

@@ -38,7 +38,7 @@ func PatchPath(key, power string, drivers node.Catalog) (string, error) {
 	}
 	name, member, dotted := strings.Cut(key, ".")
 	if _, known := wire.Nodes.Field(name); !known || dotted && member == "" {
-		return "", fmt.Errorf("unknown key %.40q: wanted bmc, bmc_port, bmc_user, bmc_password, a field of a node, or a member like extra.rack", key)
+		return "", fmt.Errorf("unknown key %.40q: wanted bmc, bmc_port, bmc_user, bmc_password, ip, a field of a node, or a member like extra.rack", key)
 	}
 	if hint, ok := strings.CutPrefix(member, rootdevice.HintsKey+"."); ok {
 		return "", fmt.Errorf(`%s: the hints of a node are set together, like %[1]s.root_device='{%.40q: "VALUE"}'`, name, hint)

@@ -19,6 +19,20 @@ type Enrolled struct {
 	Power      string         `json:"power_interface"`
 	DriverInfo map[string]any `json:"driver_info"`
 	MACs       []string       `json:"-"`
+
+	State             node.State     `json:"provision_state"`
+	NetworkData       map[string]any `json:"network_data"`
+	Traits            []string       `json:"traits"`
+	Maintenance       bool           `json:"maintenance"`
+	MaintenanceReason string         `json:"maintenance_reason"`
+}
+
+// EnrolledFields are the fields of a node that Enrolled holds.
+var EnrolledFields = []string{"uuid", "name", "power_interface", "driver_info", "provision_state", "network_data", "traits", "maintenance", "maintenance_reason"}
+
+// probe returns enough of the node to ask a driver where its BMC is.
+func (e *Enrolled) probe() *node.Node {
+	return &node.Node{Interfaces: map[string]string{"power": e.Power}, DriverInfo: e.DriverInfo}
 }
 
 // maxProblems is how many different problems an error lists.
@@ -26,18 +40,16 @@ const maxProblems = 20
 
 // Plan returns the machines of the records. A machine whose name and BMC are already enrolled has its UUID set and keeps only its
 // missing ports, so an interrupted run can be repeated. A node from Ironic is recognized by its UUID instead. Any other name,
-// UUID, BMC or MAC address that occurs twice is an error.
+// UUID, BMC, MAC or IP address that occurs twice is an error.
 func Plan(records []Record, defaults map[string]any, enrolled []Enrolled, drivers node.Catalog) ([]*Machine, error) {
 	if err := checkColumns(records, defaults); err != nil {
 		return nil, err
 	}
 	existing := map[string]*Enrolled{} // by unique key
-	bmcOf := func(e *Enrolled) string {
-		return drivers.MachineOf(&node.Node{Interfaces: map[string]string{"power": e.Power}, DriverInfo: e.DriverInfo})
-	}
+	bmcOf := func(e *Enrolled) string { return drivers.MachineOf(e.probe()) }
 	for i := range enrolled {
 		e := &enrolled[i]
-		existing["name "+e.Name], existing["BMC "+bmcOf(e)], existing["UUID "+e.UUID] = e, e, e
+		existing["name "+cmp.Or(e.Name, e.UUID)], existing["BMC "+bmcOf(e)], existing["UUID "+e.UUID] = e, e, e
 		for _, mac := range e.MACs {
 			existing["MAC "+mac] = e
 		}
@@ -65,11 +77,17 @@ func Plan(records []Record, defaults map[string]any, enrolled []Enrolled, driver
 			m.UUID = e.UUID
 		} else if e := existing["name "+m.Name]; e != nil && m.Origin == nil {
 			m.UUID = e.UUID
-			if bmcOf(e) != m.BMC {
+			if r.noBMC != "" && bmcOf(e) == "" && m.BMC != "" && e.State == node.Enroll && e.Power == m.power {
+				m.planBMC()
+			} else if bmcOf(e) != m.BMC && !m.lacksBMC {
 				found.add(m.Source, fmt.Sprintf("name %s belongs to an enrolled node with BMC %s, not %s", m.Name, cmp.Or(bmcOf(e), "none"), cmp.Or(m.BMC, "none")))
 				found.advice = `to correct an enrolled node, run "ferrite node set NAME bmc=ADDRESS" (or bmc_port=PORT), then enroll again`
 			}
 		}
+		if m.lacksPassword && (m.UUID == "" || len(m.Updates) > 0) {
+			found.add(m.Source, errNoPassword.Error())
+		}
+		m.planUpdates(existing["UUID "+m.UUID])
 		if id != "" {
 			claim(m, "UUID "+id)
 		}
@@ -84,6 +102,7 @@ func Plan(records []Record, defaults map[string]any, enrolled []Enrolled, driver
 		}
 		m.Ports, machines = missing, append(machines, m)
 	}
+	checkAddresses(machines, enrolled, drivers, &found)
 	return machines, found.err()
 }
 
@@ -132,6 +151,11 @@ func (p *problems) err() error {
 // Warnings lists the warnings of machines, each once and with its place in the input.
 func Warnings(machines []*Machine) []string {
 	var found problems
+	if len(machines) > 0 && machines[0].file != nil {
+		for _, text := range machines[0].file.warnings {
+			found.add(machines[0].file.name, text)
+		}
+	}
 	for _, m := range machines {
 		for _, text := range m.Warnings {
 			found.add(m.Source, text)

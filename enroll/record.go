@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"ferrite/enroll/internal/workbook"
 	"ferrite/internal/hostrange"
 	"ferrite/internal/prose"
 	"ferrite/internal/textfile"
@@ -21,9 +22,6 @@ import (
 const (
 	maxRecords   = 100_000
 	maxFileBytes = 64 << 20
-
-	zipMagic = "PK\x03\x04" // also .xlsx and .ods
-	xlsMagic = "\xd0\xcf\x11\xe0"
 )
 
 // Record describes one machine as the user wrote it.
@@ -34,6 +32,16 @@ type Record struct {
 
 	header   string // where the columns are named, like "rack.csv:1"; empty unless it comes from CSV
 	warnings []string
+	file     *input         // nil unless it comes from a file
+	assumed  map[string]any // see foreign.Machine
+	noBMC    string         // see foreign.Format
+}
+
+// input is what the records of a file share.
+type input struct {
+	name     string
+	warnings []string
+	uploaded bool // to the API, so that advice about flags does not help
 }
 
 // FromRanges pairs names with the BMC addresses of a host range, in order. bmcs is empty for a driver without a BMC.
@@ -58,52 +66,82 @@ func FromRanges(names []string, bmcs string) ([]Record, error) {
 	return records, nil
 }
 
-// ReadFile reads a CSV, YAML or JSON file.
-func ReadFile(name string) ([]Record, error) {
+// ReadFile reads a CSV, YAML or JSON file, or a workbook.
+func (c Mapping) ReadFile(name string) ([]Record, error) {
 	f, err := os.Open(name) //nolint:gosec // the operator names it
 	if err != nil {
 		return nil, err
 	}
 	defer f.Close()
-	return Read(name, f)
+	return c.Read(name, f)
 }
 
 // Read is ReadFile for an open file or a pipe. The format is known by the extension of the name, or else by the content.
-func Read(name string, r io.Reader) ([]Record, error) {
+func (c Mapping) Read(name string, r io.Reader) ([]Record, error) {
 	content, err := io.ReadAll(io.LimitReader(r, maxFileBytes+1))
 	if err != nil {
 		return nil, err
 	} else if len(content) > maxFileBytes {
 		return nil, fmt.Errorf("%s: wanted at most %d MB: split the file", name, maxFileBytes>>20)
 	}
-	return parseFile(name, content)
+	return c.records(name, content)
 }
 
-func parseFile(name string, content []byte) ([]Record, error) {
-	if bytes.HasPrefix(content, []byte(zipMagic)) || bytes.HasPrefix(content, []byte(xlsMagic)) {
-		return nil, fmt.Errorf(`%s: wanted text, found a workbook or archive: save the sheet as "CSV UTF-8"`, name)
-	}
-	text, err := textfile.Decode(content)
-	if err = cmp.Or(err, textfile.CheckUTF8(name, text)); err != nil {
-		return nil, err
-	}
-	text = bytes.TrimRight(text, "\x1a") // the end-of-file mark of DOS
-	var records []Record
-	switch ext, base := strings.ToLower(filepath.Ext(name)), filepath.Base(name); {
-	case ext == ".json" || ext == ".yaml" || ext == ".yml" || jsonStart.Match(text):
-		records, err = parseYAML(base, text)
-	default:
-		if records, err = parseCSV(base, text); errors.Is(err, errNoHeader) && yamlStart.Match(text) && ext != ".csv" {
-			records, err = parseYAML(base, text)
+func (c Mapping) records(name string, content []byte) (records []Record, err error) {
+	parse := c.parseWorkbook
+	if !workbook.Is(content) {
+		content, err = textfile.Decode(content)
+		if err = cmp.Or(err, textfile.CheckUTF8(name, content)); err != nil {
+			return nil, err
 		}
+		parse = c.parseText
 	}
+	l, err := parse(filepath.Base(name), content)
 	switch {
 	case err != nil:
+	case len(l.records) == 0:
+		err = fmt.Errorf("wanted 1 to %d machines, found 0", maxRecords)
+	case len(l.records) > maxRecords:
+		err = fmt.Errorf("wanted 1 to %d machines, found more", maxRecords)
+	default:
+		records, err = c.apply(l)
+	}
+	if err != nil {
 		return nil, errors.New(prose.Visible(name + ": " + err.Error()))
-	case len(records) == 0:
-		return nil, fmt.Errorf("%s: wanted 1 to %d machines, found 0", name, maxRecords)
-	case len(records) > maxRecords:
-		return nil, fmt.Errorf("%s: wanted 1 to %d machines, found more", name, maxRecords)
+	}
+	file := &input{name: filepath.Base(name), warnings: l.warnings}
+	for i := range records {
+		records[i].file = file
 	}
 	return records, nil
+}
+
+func (c Mapping) parseText(file string, text []byte) (*listing, error) {
+	text = bytes.TrimRight(text, "\x1a") // the end-of-file mark of DOS
+	ext := strings.ToLower(filepath.Ext(file))
+	if ext == ".json" || ext == ".yaml" || ext == ".yml" || jsonStart.Match(text) {
+		return parseYAML(file, text)
+	}
+	l, err := parseCSV(file, newRows(text, c))
+	if errors.Is(err, errNoHeader) && yamlStart.Match(text) && ext != ".csv" {
+		return parseYAML(file, text)
+	}
+	return l, err
+}
+
+func (c Mapping) parseWorkbook(file string, content []byte) (*listing, error) {
+	text, sheets, err := workbook.FirstSheet(content)
+	if err != nil {
+		return nil, err
+	}
+	rows := newRows(text, c)
+	rows.inWorkbook = true
+	l, err := parseCSV(file, rows)
+	if err != nil {
+		return nil, fmt.Errorf("first sheet %.40q: %w", sheets[0], err)
+	}
+	if len(sheets) > 1 {
+		l.warnings = append(l.warnings, fmt.Sprintf("only the first sheet, %.40q, was read, and not %s", sheets[0], quoted(sheets[1:], 8)))
+	}
+	return l, nil
 }

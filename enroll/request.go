@@ -7,6 +7,8 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"ferrite/httpapi/wire"
@@ -48,7 +50,10 @@ func PlanRequest(q wire.Enrollment, nodes []*node.Node, macs map[string][]string
 	}
 	enrolled := make([]Enrolled, len(nodes))
 	for i, n := range nodes {
-		enrolled[i] = Enrolled{UUID: n.UUID, Name: n.Name, Power: n.Interfaces["power"], DriverInfo: n.DriverInfo, MACs: macs[n.UUID]}
+		enrolled[i] = Enrolled{
+			UUID: n.UUID, Name: n.Name, Power: n.Interfaces["power"], DriverInfo: n.DriverInfo, MACs: macs[n.UUID],
+			State: n.ProvisionState, NetworkData: n.NetworkData, Traits: n.Traits, Maintenance: n.Maintenance, MaintenanceReason: n.MaintenanceReason,
+		}
 	}
 	planned, err := Plan(records, defaults, enrolled, drivers)
 	if err != nil {
@@ -56,12 +61,14 @@ func PlanRequest(q wire.Enrollment, nodes []*node.Node, macs map[string][]string
 	}
 	machines := make([]wire.Machine, len(planned))
 	for i, m := range planned {
-		machines[i] = wire.Machine{Name: m.Name, BMC: m.BMC, MACs: []string{}, UUID: m.UUID, Node: m.Body, Ports: m.Ports}
+		machines[i] = wire.Machine{
+			Name: m.Name, BMC: m.BMC, MACs: m.MACs(), UUID: m.UUID, Unverified: m.Unverified(), Node: m.Body, Ports: m.Ports, Updates: m.Updates,
+		}
 		if m.UUID == "" {
 			machines[i].Error = strings.Join(unsupported(m.Body, offered), "; ")
 		}
-		for _, port := range m.Ports {
-			machines[i].MACs = append(machines[i].MACs, fmt.Sprint(port["address"]))
+		for _, ip := range m.IPs {
+			machines[i].IPs = append(machines[i].IPs, ip.String())
 		}
 	}
 	return wire.Plan{Machines: machines, Warnings: Warnings(planned)}, nil
@@ -83,5 +90,15 @@ func requestRecords(q wire.Enrollment) ([]Record, error) {
 	}
 	name := cmp.Or(q.Filename, "file")
 	name = name[max(0, len(name)-255):] // each record repeats it
-	return parseFile(name, q.File)
+	mapping := Mapping{IgnoreOthers: q.IgnoreOtherColumns}
+	for _, heading := range slices.Sorted(maps.Keys(q.Columns)) {
+		if err := mapping.Map(heading, q.Columns[heading]); err != nil {
+			return nil, err
+		}
+	}
+	records, err := mapping.records(name, q.File)
+	if err == nil {
+		records[0].file.uploaded = true
+	}
+	return records, err
 }

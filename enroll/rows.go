@@ -31,9 +31,14 @@ type rows struct {
 	rest   []byte
 	line   int // of the beginning of rest
 	buffer *bufio.Reader
+
+	mapping    Mapping
+	inWorkbook bool // line counts rows, whatever line breaks their cells have
 }
 
-func newRows(text []byte) *rows { return &rows{rest: text, line: 1, buffer: bufio.NewReader(nil)} }
+func newRows(text []byte, mapping Mapping) *rows {
+	return &rows{rest: text, line: 1, buffer: bufio.NewReader(nil), mapping: mapping}
+}
 
 // more skips empty lines and reports whether a row is left.
 func (r *rows) more() bool {
@@ -52,7 +57,11 @@ func (r *rows) firstLine() []byte {
 
 // skip moves past a text that the rest begins with.
 func (r *rows) skip(text []byte) {
-	r.rest, r.line = r.rest[len(text):], r.line+bytes.Count(text, []byte("\n"))
+	lines := bytes.Count(text, []byte("\n"))
+	if r.inWorkbook {
+		lines = 1
+	}
+	r.rest, r.line = r.rest[len(text):], r.line+lines
 }
 
 // peek reads the next row with a separator.

@@ -57,7 +57,7 @@ func keepKey(key, value *yaml.Node, path []string) error {
 		key.Tag = "!!str"
 	}
 	comment := key.LineComment + value.LineComment
-	if value.Tag == "!!null" && value.Value == "" && len(comment) > 1 && comment[1] != ' ' && looksSecret(key.Value) {
+	if value.Tag == "!!null" && value.Value == "" && len(comment) > 1 && comment[1] != ' ' && LooksSecret(key.Value) {
 		return fmt.Errorf("line %d: %.40s: YAML takes a value that begins with # for a comment: put it in quotes", key.Line, key.Value)
 	}
 	return nil
@@ -99,7 +99,7 @@ func isText(path []string) bool {
 		return key != "size" && key != "rotational"
 	}
 	return slices.Contains(path, "local_link_connection") || holdsPorts(key) || key == "address" || strings.HasSuffix(key, "name") ||
-		strings.HasPrefix(key, "bmc") || loginKey(bmcSynonym.ReplaceAllString(key, "bmc$2")) != "" || looksSecret(key)
+		strings.HasPrefix(key, "bmc") || loginKey(bmcSynonym.ReplaceAllString(key, "bmc$2")) != "" || LooksSecret(key)
 }
 
 // comesBack reports whether a scalar is stored as it was written.

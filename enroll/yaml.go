@@ -5,6 +5,7 @@ package enroll
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -27,16 +28,14 @@ var (
 	jsonString = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
 )
 
-// parseYAML reads lists of machines, bare or under "nodes" as "baremetal create" takes them. It reads JSON too.
-func parseYAML(file string, text []byte) (records []Record, err error) {
-	isJSON := json.Valid(text)
-	if isJSON {
-		text = jsonString.ReplaceAllFunc(text, requote)
-	}
+// parseYAML reads the entries of all documents of a YAML or JSON file.
+func parseYAML(file string, text []byte) (*listing, error) {
+	l := &listing{headings: map[string]bool{}}
+	text, isJSON := jsonAsYAML(text)
 	for documents := yaml.NewDecoder(bytes.NewReader(text)); ; {
 		var root yaml.Node
 		if err := documents.Decode(&root); errors.Is(err, io.EOF) {
-			return records, nil
+			return l, nil
 		} else if err != nil {
 			if fence := codeFence.FindIndex(text); fence != nil {
 				return nil, fmt.Errorf("line %d: remove the ``` of Markdown", lineAt(text, fence[0]))
@@ -46,20 +45,49 @@ func parseYAML(file string, text []byte) (records []Record, err error) {
 			}
 			return nil, syntaxError(err, text)
 		}
-		list, err := machineList(root.Content[0])
+		list, err := entriesOf(root.Content[0])
 		if err != nil {
 			return nil, err
 		}
 		for _, item := range list {
-			if err := keepText(item, nil, isJSON); err != nil {
+			if err := l.add(file, item, isJSON); err != nil {
 				return nil, err
 			}
-			values, err := decodeMachine(item)
-			if err != nil {
-				return nil, fmt.Errorf("line %d: %w", item.Line, err)
-			}
-			records = append(records, Record{Source: fmt.Sprintf("%s:%d", file, item.Line), Values: values})
 		}
+	}
+}
+
+func (l *listing) add(file string, item entry, isJSON bool) error {
+	if err := keepText(item.Node, nil, isJSON); err != nil {
+		return err
+	}
+	line := cmp.Or(item.key, item.Node).Line
+	values, err := l.decodeMachine(item.Node)
+	if err != nil {
+		return fmt.Errorf("line %d: %w", line, err)
+	}
+	if item.key != nil {
+		l.keyed, values["name"] = true, cmp.Or(words(values["name"]), item.key.Value)
+	}
+	l.records = append(l.records, Record{Source: fmt.Sprintf("%s:%d", file, line), Values: values})
+	return nil
+}
+
+// jsonAsYAML makes a document of each JSON value, as in files that were joined. It returns any other text as it is.
+func jsonAsYAML(text []byte) (documents []byte, isJSON bool) {
+	for values := json.NewDecoder(bytes.NewReader(text)); ; {
+		var value json.RawMessage
+		start := values.InputOffset()
+		if err := values.Decode(&value); errors.Is(err, io.EOF) {
+			return documents, true
+		} else if err != nil {
+			return text, false
+		}
+		breaks := bytes.Count(text[start:int(values.InputOffset())-len(value)], []byte("\n")) // they keep the line numbers right
+		if start > 0 {
+			breaks = max(breaks, 1)
+		}
+		documents = fmt.Appendf(documents, "%s--- %s", strings.Repeat("\n", breaks), jsonString.ReplaceAllFunc(value, requote))
 	}
 }
 
@@ -88,39 +116,8 @@ func syntaxError(err error, text []byte) error {
 	return fmt.Errorf("invalid YAML: %s; check the indentation from there on, and put values with signs like : @ %% or { in quotes", strings.TrimPrefix(err.Error(), "yaml: "))
 }
 
-// machineList returns the machines of a document, or says what the document has instead.
-func machineList(top *yaml.Node) ([]*yaml.Node, error) {
-	const wanted = `wanted a list of machines, alone or under the single key "nodes"`
-	if top.Kind == yaml.MappingNode && len(top.Content) == 2 && top.Content[0].Value == "nodes" {
-		top = top.Content[1]
-	}
-	if top.Kind == yaml.SequenceNode || top.Tag == "!!null" {
-		return top.Content, nil
-	}
-	if top.Kind != yaml.MappingNode {
-		return nil, fmt.Errorf("line %d: %s; found plain text: the name of a CSV file must not end in .yaml, .yml or .json", top.Line, wanted)
-	}
-	var keys []string
-	var advice string
-	for i := 0; i < len(top.Content); i += 2 {
-		key, value := top.Content[i].Value, top.Content[i+1]
-		switch keys = append(keys, key); {
-		case key == "apiVersion":
-			advice = ": this is a resource of Kubernetes, not a list"
-		case key == "nodes":
-			advice = `: keep only one "nodes"`
-		case advice != "":
-		case Key(key) == "name" && value.Kind == yaml.ScalarNode:
-			advice = `: a single machine needs to be in a list, too`
-		case value.Kind == yaml.MappingNode && len(value.Content) > 0 && isKnown(Key(value.Content[0].Value)):
-			advice = `: turn each key into an entry of a list, like "- name: web01"`
-		}
-	}
-	return nil, fmt.Errorf("line %d: %s; found an object with the keys %s%s", top.Line, wanted, quoted(keys, 8), advice)
-}
-
 // decodeMachine returns the values of a mapping with the types that the API's parsers expect.
-func decodeMachine(item *yaml.Node) (map[string]any, error) {
+func (l *listing) decodeMachine(item *yaml.Node) (map[string]any, error) {
 	var given map[string]any
 	if item.Kind != yaml.MappingNode {
 		found := map[yaml.Kind]string{yaml.SequenceNode: "a list", yaml.ScalarNode: "a single value", yaml.AliasNode: "a reference"}[item.Kind]
@@ -134,6 +131,7 @@ func decodeMachine(item *yaml.Node) (map[string]any, error) {
 	}
 	values := map[string]any{}
 	for key, value := range given {
+		l.headings[folded(key)] = true
 		if values[Key(key)] != nil && value != nil {
 			return nil, fmt.Errorf("%.40s is given twice", Key(key))
 		} else if value != nil {

@@ -28,7 +28,8 @@ const maxEnrolled = 100
 type Planner func(q wire.Enrollment, nodes []*node.Node, macs map[string][]string, offered []wire.Driver) (wire.Plan, error)
 
 func enrollRoutes() []route {
-	enrollment := openapi.Object("names", "string", "bmcs", "string", "file", "string", "filename", "string", "defaults", "object", "only", "array of string", "manage", "bool")
+	enrollment := openapi.Object("names", "string", "bmcs", "string", "file", "string", "filename", "string", "defaults", "object", "only", "array of string", "manage", "bool",
+		"columns", "object", "ignore_other_columns", "bool")
 	machines := openapi.Object("machines!", openapi.Array(openapi.For[wire.Machine]("Machine")), "warnings", "array of string")
 	return []route{{
 		method: post, path: "/x/enroll", rule: policy.Must("node:enroll"), handle: enrollMachines, noHost: http.StatusBadRequest, rank: node.RankBulk,
@@ -116,14 +117,19 @@ func (r *request) enrollMachine(m *wire.Machine, manage bool) (err error) {
 			return err
 		}
 	}
-	if manage {
+	for _, u := range m.Updates {
+		if _, err := r.subrequest(u.Method, "/nodes/"+m.UUID+u.Path, u.Body); err != nil {
+			return err
+		}
+	}
+	if manage && m.Unverified == "" {
 		_, err = r.subrequest(http.MethodPut, "/nodes/"+m.UUID+"/states/provision", map[string]any{"target": "manage"})
 	}
 	return err
 }
 
 // subrequest runs another route as the caller, with its policy and audit line, and returns the node that it changed.
-func (r *request) subrequest(method, path string, body map[string]any) (nodeUUID string, err error) {
+func (r *request) subrequest(method, path string, body any) (nodeUUID string, err error) {
 	if !r.calls.Allow(method, "/v1"+path) {
 		return "", refuse(node.Forbidden, "%s", auth.NoRuleFor(method, "/v1"+path))
 	}

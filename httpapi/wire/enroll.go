@@ -12,6 +12,9 @@ type Enrollment struct {
 	Defaults map[string]string `json:"defaults"` // by column
 	Only     []string          `json:"only"`     // the names that this request is for; nil = all
 	Manage   bool              `json:"manage"`   // verify the new nodes
+
+	Columns            map[string]string `json:"columns"`              // the field for a heading of the file; "" = leave it out
+	IgnoreOtherColumns bool              `json:"ignore_other_columns"` // instead of refusing unknown ones
 }
 
 // Plan is the answer to an Enrollment.
@@ -28,6 +31,17 @@ type Machine struct {
 	UUID  string   `json:"uuid,omitempty"` // "" = it has no node
 	Error string   `json:"error,omitempty"`
 
-	Node  map[string]any   `json:"-"`
-	Ports []map[string]any `json:"-"`
+	IPs        []string `json:"ips,omitempty"`        // of the column ip
+	Unverified string   `json:"unverified,omitempty"` // why it stays in state enroll despite Manage
+
+	Node    map[string]any   `json:"-"`
+	Ports   []map[string]any `json:"-"`
+	Updates []Update         `json:"-"`
+}
+
+// Update is a request that completes a node after its creation.
+type Update struct {
+	Method string
+	Path   string // below that of the node
+	Body   any
 }

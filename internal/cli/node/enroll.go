@@ -34,7 +34,8 @@ type enrollment struct {
 	ironic                                 ironicFlags
 	file, bmcs, driver, user, passwordFile string
 	port                                   string
-	set, ignore                            []string
+	mapping                                enroll.Mapping
+	set, columns                           []string
 	dryRun                                 bool
 }
 
@@ -42,13 +43,17 @@ func newEnroll(a *cmdutil.API) *cobra.Command {
 	e := &enrollment{Runner: batch.Runner{API: a}}
 	c := &cobra.Command{
 		Use: "enroll [NAMES...]", Short: "Create nodes and their ports from host ranges, a file or an Ironic",
-		Long: `Create nodes and their ports from host ranges, or from a CSV, YAML or JSON file.
+		Long: `Create nodes and their ports from host ranges, or from a CSV, .xlsx, YAML or JSON file. NetBox's export of devices,
+Bifrost's inventory, instackenv.json, MAAS's machine list and BareMetalHost manifests with their Secrets are read as they are.
 
-Columns: name, bmc, bmc_port, bmc_user, bmc_password, mac, any field of a node such as driver or resource_class, members such as
-extra.rack or properties.root_device.serial, and keys of a driver such as ipmi_cipher_suite.
+Columns: name, bmc, bmc_port, bmc_user, bmc_password, mac, ip (like 10.0.0.7/24), gateway, dns, traits, in_use, any field of a node
+such as driver, members such as extra.rack or properties.root_device.serial, and keys of a driver such as ipmi_cipher_suite.
 Flags give the values that the file leaves out.
 
-Nothing is written if a name, BMC or MAC address occurs twice, in the input or among the enrolled nodes. A node that exists with
+A machine that the file shows as in use stays in state enroll, retired and in maintenance, so that it is not erased.
+--ignore-columns in_use takes all machines as free.
+
+Nothing is written if a name, BMC, MAC or IP address occurs twice, in the input or among the enrolled nodes. A node that exists with
 the same name and BMC only gets its missing ports, so the command can be repeated. With --wait, a node that failed verification
 also gets the BMC user and password again.
 
@@ -57,18 +62,21 @@ where Ferrite leaves the machines alone. --wait takes them over with their insta
 maintenance in Ironic, and active ones are adopted without a reboot. See docs/MIGRATING.md.`,
 		Example: "  ferrite node enroll 'r07n[01-40]' --bmc '10.1.7.[1-40]' --bmc-user admin --bmc-password-file pw --wait\n" +
 			"  ferrite node enroll --file rack7.csv --driver redfish --set extra.rack=r07 --dry-run\n" +
+			"  ferrite node enroll --file assets.xlsx --column 'Mgmt IP=bmc' --ignore-other-columns --bmc-password-file pw --dry-run\n" +
 			"  ferrite node enroll --from-ironic http://ironic.example:6385 --bmc-passwords nodes.tsv --dry-run",
 		RunE: func(c *cobra.Command, args []string) error { return e.enroll(c, a, args) },
 	}
 	f := c.Flags()
-	f.StringVarP(&e.file, "file", "f", "", "CSV, YAML or JSON file of machines; - = standard input")
+	f.StringVarP(&e.file, "file", "f", "", "CSV, .xlsx, YAML or JSON file of machines; - = standard input")
 	f.StringVar(&e.bmcs, "bmc", "", "BMC addresses as a host range, in the order of the names")
 	f.StringVar(&e.port, "bmc-port", "", "IPMI port of the BMCs, if it is not 623")
 	f.StringVar(&e.driver, "driver", "ipmi", "hardware type")
 	f.StringVar(&e.user, "bmc-user", "", "user of the BMCs")
 	f.StringVar(&e.passwordFile, "bmc-password-file", "", "file that holds that user's password")
 	f.StringArrayVar(&e.set, "set", nil, "COLUMN=VALUE for all nodes; may be repeated")
-	f.StringSliceVar(&e.ignore, "ignore-columns", nil, "columns of the file to leave out")
+	f.StringArrayVar(&e.columns, "column", nil, "HEADING=FIELD: what a column of the file means; may be repeated")
+	f.BoolVar(&e.mapping.IgnoreOthers, "ignore-other-columns", false, "leave out the unknown columns of the file")
+	f.StringSliceVar(&e.mapping.Ignore, "ignore-columns", nil, "columns of the file to leave out")
 	f.BoolVar(&e.dryRun, "dry-run", false, "check the input and show what would be created")
 	f.BoolVar(&e.Wait, "wait", false, "also verify each BMC login, and wait until the node is manageable")
 	e.ironic.bind(f)
@@ -126,6 +134,9 @@ func (e *enrollment) enroll(c *cobra.Command, a *cmdutil.API, args []string) err
 }
 
 func (e *enrollment) records(stdin io.Reader, args []string) ([]enroll.Record, error) {
+	if e.file == "" && (len(e.columns) > 0 || e.mapping.IgnoreOthers) {
+		return nil, errors.New("--column and --ignore-other-columns need --file")
+	}
 	if e.ironic != (ironicFlags{}) {
 		if e.ironic.url == "" || e.file != "" || e.bmcs != "" {
 			return nil, errors.New("--keep-available, --bmc-passwords and the --ironic-* flags need --from-ironic, which takes neither --file nor --bmc")
@@ -136,17 +147,7 @@ func (e *enrollment) records(stdin io.Reader, args []string) ([]enroll.Record, e
 		return nil, errors.New("wanted either names with --bmc, or --file, or --from-ironic")
 	}
 	if e.file != "" {
-		read := enroll.ReadFile
-		if e.file == "-" {
-			read = func(string) ([]enroll.Record, error) { return enroll.Read("stdin", stdin) }
-		}
-		records, err := read(e.file)
-		for _, r := range records {
-			for _, column := range e.ignore {
-				delete(r.Values, enroll.Key(column))
-			}
-		}
-		return records, err
+		return e.readFile(stdin)
 	}
 	if e.bmcs == "" && slices.Contains([]string{".csv", ".tsv", ".xlsx", ".json", ".yaml", ".yml"}, strings.ToLower(filepath.Ext(args[0]))) {
 		return nil, fmt.Errorf("wanted node names, found a file name: use --file %s", args[0])
@@ -156,6 +157,22 @@ func (e *enrollment) records(stdin io.Reader, args []string) ([]enroll.Record, e
 		return nil, err
 	}
 	return enroll.FromRanges(names, e.bmcs)
+}
+
+func (e *enrollment) readFile(stdin io.Reader) ([]enroll.Record, error) {
+	for _, pair := range e.columns {
+		at := strings.LastIndexByte(pair, '=')
+		if at < 0 {
+			return nil, fmt.Errorf("--column is %.40q: wanted HEADING=FIELD, like 'Mgmt IP=bmc'", pair)
+		}
+		if err := e.mapping.Map(pair[:at], pair[at+1:]); err != nil {
+			return nil, fmt.Errorf("--column: %w", err)
+		}
+	}
+	if e.file == "-" {
+		return e.mapping.Read("stdin", stdin)
+	}
+	return e.mapping.ReadFile(e.file)
 }
 
 func (e *enrollment) defaults() (values map[string]any, err error) {
@@ -190,7 +207,7 @@ func enrolledNodes(ctx context.Context, api *client.Client) (nodes []enroll.Enro
 	for _, p := range ports {
 		macs[p.NodeUUID] = append(macs[p.NodeUUID], p.Address)
 	}
-	q := client.Query{Fields: []string{"uuid", "name", "power_interface", "driver_info"}, Filter: map[string]string{"include_children": "true"}}
+	q := client.Query{Fields: enroll.EnrolledFields, Filter: map[string]string{"include_children": "true"}}
 	for raw, err := range api.RawNodes(ctx, q) {
 		var n enroll.Enrolled
 		if err == nil {
@@ -232,6 +249,14 @@ func (e *enrollment) create(ctx context.Context, api *client.Client, m *enroll.M
 		if err := api.Do(ctx, http.MethodPost, "/v1/ports", node.With(port, "node_uuid", n.UUID), nil); err != nil {
 			return "", err
 		}
+	}
+	for _, u := range m.Updates {
+		if err := api.Do(ctx, u.Method, "/v1/nodes/"+n.UUID+u.Path, u.Body, nil); err != nil {
+			return "", err
+		}
+	}
+	if why := m.Unverified(); why != "" && n.ProvisionState == node.Enroll {
+		return fmt.Sprintf("%s, not verified (%s)%s", end, why, note), nil
 	}
 	if e.Wait && m.Origin != nil {
 		return takeOver(ctx, api, m, n)

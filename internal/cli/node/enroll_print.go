@@ -8,22 +8,28 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"reflect"
 	"slices"
 	"strings"
 
 	"ferrite/client"
 	"ferrite/enroll"
 	"ferrite/internal/cli/ui"
+	"ferrite/internal/hostaddr"
 	"ferrite/node"
 )
 
 // printPlan shows what a dry run would create.
 func printPlan(out io.Writer, machines []*enroll.Machine, form string) error {
-	w := ui.NewTable("Name", "Node", "Driver", "BMC", "New Ports")
+	header := []any{"Name", "Node", "Driver", "BMC", "New Ports"}
+	if slices.ContainsFunc(machines, func(m *enroll.Machine) bool { return len(m.IPs) > 0 }) {
+		header = append(header, "IP")
+	}
+	w := ui.NewTable(header...)
 	var rows []map[string]any
 	existing := 0
 	for _, m := range machines {
-		state, macs := "new", []string{}
+		state, macs := "new", m.MACs()
 		if m.UUID != "" {
 			state = "exists"
 			existing++
@@ -31,11 +37,16 @@ func printPlan(out io.Writer, machines []*enroll.Machine, form string) error {
 		if m.Origin != nil {
 			state += ", " + ui.Plain(string(m.Origin.State)) + " in Ironic"
 		}
-		for _, port := range m.Ports {
-			macs = append(macs, fmt.Sprint(port["address"]))
+		row := map[string]any{"exists": m.UUID != "", "node": node.Mask(m.Body), "new_ports": macs}
+		if why := m.Unverified(); why != "" {
+			state, row["unverified"] = state+", "+why, why
 		}
-		w.Add(ui.Plain(m.Name), state, m.Body["driver"], ui.Plain(m.BMC), strings.Join(macs, " "))
-		rows = append(rows, map[string]any{"exists": m.UUID != "", "node": node.Mask(m.Body), "new_ports": macs})
+		if len(m.Traits) > 0 {
+			row["traits"] = m.Traits
+		}
+		cells := []any{ui.Plain(m.Name), state, m.Body["driver"], ui.Plain(m.BMC), strings.Join(macs, " "), hostaddr.Config{IPs: m.IPs}.Text().IP}
+		w.Add(cells[:len(header)]...)
+		rows = append(rows, row)
 	}
 	if form != "table" {
 		return ui.Print(out, rows, form)
@@ -58,6 +69,9 @@ func unapplied(m *enroll.Machine, n *client.Node) string {
 	}
 	if class, _ := m.Body["resource_class"].(string); class != "" && class != n.ResourceClass {
 		columns = append(columns, "resource_class")
+	}
+	if len(m.IPs) > 0 && !reflect.DeepEqual(m.Body["network_data"], n.NetworkData) {
+		columns = append(columns, "ip")
 	}
 	if len(columns) == 0 {
 		return ""

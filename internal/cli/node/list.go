@@ -81,13 +81,17 @@ func newList(a *cmdutil.API) *cobra.Command {
 critical), sensor_health_at and sensor_health_sensors, from the last sensor reading. They are None until the first reading.
 
 --fold prints one line for each power state, provision state and maintenance, with the nodes as host ranges.
---watch keeps the list up to date; without a terminal it prints the list and then one line for each change.`,
+--watch keeps the list up to date; without a terminal it prints the list and then one line for each change.
+
+-o csv writes what "ferrite node enroll --file" reads, or only the columns of --fields. -o ansible writes an inventory in YAML.
+Neither contains passwords.`,
 		Example: "  ferrite node list --fold\n" +
 			"  ferrite node list --provision-state active --power-state off\n" +
 			"  ferrite node list 'r07n[1-9]' --fields name,power_state,last_error\n" +
 			"  ferrite node list --fields name,power_state,power_confirmed_at\n" +
 			"  ferrite node list --fields name,sensor_health,sensor_health_sensors\n" +
 			"  ferrite node list --long -o json | jq .[].driver_info\n" +
+			"  ferrite node list --provision-state active -o ansible >hosts.yaml\n" +
 			"  ferrite node list --fold --watch",
 		RunE: func(c *cobra.Command, args []string) error { return l.run(c, args) },
 	}
@@ -102,7 +106,9 @@ critical), sensor_health_at and sensor_health_sensors, from the last sensor read
 	f.BoolVar(&l.long, "long", false, "more columns; with -o json or yaml all fields")
 	f.StringVar(&l.sort, "sort", "", "field to sort by; append :desc to reverse")
 	f.BoolVar(&l.fold, "fold", false, "group by state, with host ranges")
-	cmdutil.OutputFlag(c, &l.output, "table", "json", "yaml")
+	forms := []string{"table", "json", "yaml", "csv", "ansible"}
+	cmdutil.OutputFlag(c, &l.output, forms...)
+	_ = c.RegisterFlagCompletionFunc("output", cobra.FixedCompletions(forms, cobra.ShellCompDirectiveNoFileComp)) // the flag is there
 	f.BoolVar(&l.watch, "watch", false, "keep updating until Ctrl-C")
 	f.DurationVar(&l.every, "interval", 2*time.Second, "with --watch: time between updates")
 	return c
@@ -120,15 +126,23 @@ func (l *listing) run(c *cobra.Command, args []string) (err error) {
 			return err
 		}
 	}
-	if l.api, err = l.flags.Client(client.WithExtensions()); err != nil {
+	options := []client.Option{client.WithExtensions()}
+	if l.exports() {
+		options = append(options, client.WithVersion("latest"))
+	}
+	if l.api, err = l.flags.Client(options...); err != nil {
 		return err
 	}
 	if l.watch {
 		return l.follow(c)
 	}
 	out := bufio.NewWriter(c.OutOrStdout())
-	err = cmdutil.Explain(l.print(c.Context(), out), l.flags)
-	if err == nil {
+	if l.exports() {
+		err = l.export(c.Context(), out, c.ErrOrStderr())
+	} else {
+		err = l.print(c.Context(), out)
+	}
+	if err = cmdutil.Explain(err, l.flags); err == nil {
 		err = l.missing()
 	}
 	return errors.Join(err, out.Flush())

@@ -39,7 +39,9 @@ func newSet(a *cmdutil.API) *cobra.Command {
 
 Keys: bmc, bmc_port, bmc_user, bmc_password, any field such as name or resource_class, and members such as extra.rack.
 KEY=VALUE stores text; KEY:=JSON stores a number, a boolean, a list or an object. A new login changes what Ferrite
-sends, not the account on the BMC.` + batch.JobHelp,
+sends, not the account on the BMC.
+
+ip (like 10.0.0.7/24), gateway, dns and ip_mac change the network_data of one node, for its next deployment.` + batch.JobHelp,
 		Example: "  ferrite node set 'r07n[01-40]' resource_class=gpu extra.rack=r07 properties.cpus:=64\n" +
 			"  ferrite node set --select 'r07*' --bmc-user admin --bmc-password-file pw\n" +
 			"  ferrite node set r07n09 --unset extra.ticket",
@@ -63,6 +65,9 @@ func (s *fieldChange) set(c *cobra.Command, api *client.Client, args []string) e
 	_, names, err := s.VerbAndNodes(c, append([]string{"set"}, ranges...), nil)
 	if err != nil {
 		return err
+	}
+	if ops, err = withAddress(c.Context(), api, names, ops); err != nil {
+		return cmdutil.Explain(err, s.API)
 	}
 	var power string
 	idempotent := len(s.unset) == 0
@@ -96,6 +101,41 @@ func (s *fieldChange) set(c *cobra.Command, api *client.Client, args []string) e
 			return err
 		}), s.API)
 	})
+}
+
+// withAddress replaces the changes of ip, gateway and the like by one of network_data.
+func withAddress(ctx context.Context, api *client.Client, names []string, ops []client.Op) (others []client.Op, _ error) {
+	changes := map[string]any{}
+	for _, op := range ops {
+		if !enroll.IsAddressKey(op.Path) {
+			others = append(others, op)
+		} else if _, typed := op.Value.(json.RawMessage); typed {
+			return nil, cmdutil.Usagef("%s takes text: use = instead of :=", op.Path)
+		} else {
+			changes[op.Path] = op.Value
+		}
+	}
+	switch {
+	case len(changes) == 0:
+		return ops, nil
+	case len(names) != 1:
+		return nil, cmdutil.Usagef("ip, gateway and dns are set for one node at a time, found %d", len(names))
+	case slices.ContainsFunc(others, func(op client.Op) bool { return strings.HasPrefix(op.Path, "network_data") }):
+		return nil, cmdutil.Usagef("ip, gateway and dns replace network_data: change it in a command of its own")
+	}
+	enrolled, err := enrolledNodes(ctx, api)
+	if err != nil {
+		return nil, err
+	}
+	i := slices.IndexFunc(enrolled, func(n enroll.Enrolled) bool { return n.Name == names[0] || strings.EqualFold(n.UUID, names[0]) })
+	if i < 0 {
+		return nil, batch.NoSuchNodes(ctx, api, "set", names, 1)
+	}
+	data, err := enroll.PatchAddress(enrolled[i], changes, enrolled, conductor.Skills())
+	if err != nil {
+		return nil, cmdutil.Usage(fmt.Errorf("%s: %w", names[0], err))
+	}
+	return append(others, client.Op{Op: "add", Path: "network_data", Value: data}), nil
 }
 
 // freeFormMember matches the path of a member of an object that takes any key and value.

@@ -10,6 +10,16 @@ export interface Machine {
   macs: string[] | null;
   uuid?: string;
   error?: string;
+  ips?: string[];
+  /** Why the node stays in state enroll, like "in use". */
+  unverified?: string;
+}
+
+/** What the columns of a file mean. Unused members stay undefined, because an older conductor refuses them. */
+export interface Mapping {
+  /** The field for each heading; "" leaves the column out. */
+  columns?: Record<string, string>;
+  ignore_other_columns?: true;
 }
 
 /** A checked input and the machines that it describes. */
@@ -38,8 +48,9 @@ const post = (path: string, body: object) => request<Omit<Enrollment, "input">>(
 export async function planEnrollment(
   source: File | { names: string; bmcs?: string },
   defaults: Record<string, string>,
+  mapping: Mapping,
 ): Promise<Enrollment> {
-  const input = { ...(source instanceof File ? await upload(source) : source), defaults };
+  const input = { ...(source instanceof File ? await upload(source) : source), defaults, ...mapping };
   return { input, ...(await post("x/enroll/plan", input)) };
 }
 

@@ -7,6 +7,7 @@ import { may } from "../state/session";
 import { Choice, chosen } from "../ui/Choice";
 import { Form } from "../ui/Form";
 import { useAPI } from "../ui/hooks";
+import { Columns, mappingOf } from "./Columns";
 import { Plan } from "./Plan";
 
 const SOURCES = ["form", "file"];
@@ -24,8 +25,9 @@ export function EnrollPage() {
       </div>
     );
 
-  async function check({ names, bmcs, ...defaults }: Record<string, string>, data: FormData) {
-    setPlan(await planEnrollment(fromFile ? (data.get("file") as File) : { names, bmcs }, defaults));
+  async function check({ names, bmcs, ...values }: Record<string, string>, data: FormData) {
+    const defaults = Object.fromEntries(Object.entries(values).filter(([name]) => !name.startsWith("mapping.")));
+    setPlan(await planEnrollment(fromFile ? (data.get("file") as File) : { names, bmcs }, defaults, mappingOf(data)));
   }
 
   return (
@@ -40,12 +42,14 @@ export function EnrollPage() {
           {fromFile ? (
             <>
               <label>
-                CSV, YAML or JSON file
+                CSV, Excel (.xlsx), YAML or JSON file
                 <input type="file" name="file" required />
               </label>
               <p class="muted">
-                Columns: <code>name, bmc, mac, extra.rack</code> or any field of a node. The values below fill in what a row leaves out.
+                Columns: <code>name, bmc, mac, ip, rack</code> or any field of a node. Inventories of NetBox, Bifrost, TripleO, MAAS and
+                Metal3 are read as they are. The values below fill in what a row leaves out.
               </p>
+              <Columns />
             </>
           ) : (
             <div key="ranges" class="fields">
@@ -96,6 +100,22 @@ export function EnrollPage() {
               <input name="owner" placeholder="optional" />
             </label>
           </div>
+          {fromFile && (
+            <div key="network" class="fields">
+              <label>
+                Prefix length or netmask
+                <input name="prefix" placeholder="for rows with an ip" />
+              </label>
+              <label>
+                Gateway
+                <input name="gateway" placeholder="for rows with an ip" />
+              </label>
+              <label>
+                DNS servers
+                <input name="dns" placeholder="for rows with an ip" />
+              </label>
+            </div>
+          )}
         </Form>
       </div>
       {plan && <Plan plan={plan} onBack={() => setPlan(undefined)} />}

@@ -18,6 +18,7 @@ function failedVerification({ uuid }: Machine): boolean {
 
 function MachineTable({ machines }: { machines: Machine[] }) {
   const failedFirst = [...machines].sort((a, b) => Number(!a.error) - Number(!b.error));
+  const withIPs = machines.some((machine) => machine.ips);
   return (
     <>
       <table>
@@ -26,12 +27,13 @@ function MachineTable({ machines }: { machines: Machine[] }) {
             <th>Name</th>
             <th>BMC</th>
             <th>New ports</th>
+            {withIPs && <th>IP</th>}
             <th>State</th>
             <th>Error</th>
           </tr>
         </thead>
         <tbody>
-          {failedFirst.slice(0, MAX_SHOWN).map(({ name, bmc, macs, uuid, error }) => {
+          {failedFirst.slice(0, MAX_SHOWN).map(({ name, bmc, macs, ips, uuid, error, unverified }) => {
             const row = uuid ? findRow(uuid) : undefined;
             return (
               <tr key={name}>
@@ -40,9 +42,11 @@ function MachineTable({ machines }: { machines: Machine[] }) {
                 </td>
                 <td class="mono">{bmc}</td>
                 <td class="mono">{macs?.join(" ")}</td>
+                {withIPs && <td class="mono">{ips?.join(" ")}</td>}
                 <td>
                   {row && <Mark status={row.phase} />}
                   {row?.provision ?? "new"}
+                  {unverified && `, ${unverified}`}
                 </td>
                 <td class="wide bad">{error ?? row?.error}</td>
               </tr>
