@@ -31,6 +31,7 @@ contents:
   - {src: bin/completion/ferrite.fish, dst: /usr/share/fish/vendor_completions.d/ferrite.fish, file_info: {mode: 0644}}
   - {src: bin/docs/README.md, dst: /usr/share/doc/ferrite/README.md, file_info: {mode: 0644}}
   - {src: bin/docs/DEMO.md, dst: /usr/share/doc/ferrite/DEMO.md, file_info: {mode: 0644}}
+  - {src: bin/docs/FIRST-LOGIN.md, dst: /usr/share/doc/ferrite/FIRST-LOGIN.md, file_info: {mode: 0644}}
   - {src: bin/docs/FIRST-RACK.md, dst: /usr/share/doc/ferrite/FIRST-RACK.md, file_info: {mode: 0644}}
   - {src: bin/docs/INSTALL.md, dst: /usr/share/doc/ferrite/INSTALL.md, file_info: {mode: 0644}}
   - {src: bin/docs/MIGRATING.md, dst: /usr/share/doc/ferrite/MIGRATING.md, file_info: {mode: 0644}}

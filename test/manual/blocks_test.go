@@ -123,7 +123,7 @@ func (m *manual) notRun() (blocks []string) {
 func TestEveryCommandBlockIsRun(t *testing.T) {
 	t.Parallel()
 	m := readManual(t)
-	for _, page := range []string{"README.md", "docs/DEMO.md"} { // TestManualReadmeAndTour of package test runs their sh blocks
+	for _, page := range []string{"README.md", "docs/DEMO.md", "docs/FIRST-LOGIN.md"} { // package test runs their sh blocks, the last with "make agent"
 		for _, block := range regexp.MustCompile("(?ms)^```sh\n.*?^```").FindAllString(readFile(t, source+"/"+page), -1) {
 			m.run[commandBlocks(block)[0]] = true
 		}
