@@ -134,6 +134,7 @@ func TestImageCommands(t *testing.T) {
 	succeeds(t, "image add os file:///b.raw --replace")
 	assert.Regexp(t, `\nos .* off +file:///b.raw\n$`, succeeds(t, "image list"))
 	assert.Contains(t, transcript("node deploy n1 --image os"), `"fake", which writes nothing`)
+	assert.Regexp(t, "^2\n.*is empty", transcript("node deploy n1 --image os --root-disk="))
 	succeeds(t, "image delete os")
 	assert.Regexp(t, `^1\n.*no image is named "os"`, transcript("image delete os"))
 	assert.Regexp(t, `^2\n.*no image is named "os"`, transcript("node deploy n1 --image os"))

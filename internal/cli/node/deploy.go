@@ -62,6 +62,11 @@ func (d *deployCommand) run(c *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
+	for _, flag := range []string{"root-disk", "ip", "user-data"} {
+		if f := c.Flags().Lookup(flag); f.Changed && f.Value.String() == "" { // often an unset shell variable
+			return cmdutil.Usagef("--%s is empty: give a value, or leave it out", flag)
+		}
+	}
 	poll := time.Second
 	if len(names) <= batch.ManyNodes { // short steps are seen, too
 		poll = 200 * time.Millisecond
