@@ -75,7 +75,7 @@ var house = map[string]place{
 	"deploy/image":           {1, []string{"internal/imageserver", "internal/imageserver/registry", "internal/openstack", "internal/openstack/glance"}, "files by URL and checksum; it knows no nodes"},
 	"deploy/configdrive":     {1, nil, "bytes for an instance, made from what its user gave"},
 	"deploy/webhook":         {1, nil, "one HTTP request from the arguments of a rule"},
-	"deploy/inspect":         {2, append([]string{"httpapi/wire"}, rules...), "inventory to changes, without IO; rules name fields as the API does"},
+	"deploy/inspect":         {2, append([]string{"httpapi/wire", "internal/lldp"}, rules...), "inventory to changes, without IO; rules name fields as the API does"},
 	"httpapi/wire":           {1, rules, "Ironic's JSON of nodes and ports, both ways"},
 	"notify":                 {1, rules, "notices of the rules become Ironic's notifications"},
 	"notify/embedded":        {1, nil, "a NATS server knows nothing of ours"},
@@ -127,7 +127,7 @@ var house = map[string]place{
 
 	"deploy/bootserver": {2, append([]string{"deploy/boot", "deploy/image"}, contracts...), "answers machines and BMCs from the replica, as httpapi answers users"},
 
-	"internal/hardware": {1, rules, "describes machines from their records, and says which may be flashed; it reads no store"},
+	"internal/hardware": {1, append([]string{"internal/lldp"}, rules...), "describes machines from their records, and says which may be flashed; it reads no store"},
 	"internal/lldp":     {0, nil, "decodes what switches announce, as printable text; it knows no nodes"},
 
 	"internal/ramdisklogs": {2, []string{"node"}, "keeps what agents have logged; the rules say when, and a driver fetches it"},
