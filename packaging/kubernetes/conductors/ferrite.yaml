@@ -35,3 +35,5 @@ preflight_failure: fail
 deploy.fast_track: true
 inspector.power_off: false
 agent.deploy_logs_collect: always
+# A machine that boots while no conductor answers starts from its disk. It is booted again after this time, as in Metal3.
+pxe.boot_retry_timeout: 20m
