@@ -37,6 +37,7 @@ says available field n1 provision_state
 @run SENSORS.md sensor_health
 @run SENSORS.md node sensors
 says 'pxe, always' ferrite node boot-device show r01n20
+eventually says '^(null)?$' field r01n01 reservation # the BMC's reset locks the node
 @run BMCS.md ipmi_quirks
 says suite3 field r01n01 driver_info.ipmi_quirks
 @run SIMULATOR.md curl

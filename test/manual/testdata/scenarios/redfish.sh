@@ -14,4 +14,4 @@ ferrite node set web1 name=r07n09
 @run HARDWARE.md node inventory
 @run HARDWARE.md firmware update
 @edit model=C100 => model=Simulated*
-says SN000000 ferrite node inventory r07n09
+says TAG0000 ferrite node inventory r07n09 # the serial number of a Dell is its service tag
