@@ -51,7 +51,8 @@ func parseCSV(file string, rows *rows) (*listing, error) {
 func (s *sheet) use(h *header) {
 	s.header, s.lone = h, nil
 	for _, heading := range h.filled() {
-		s.headings[folded(strings.TrimSuffix(heading, cell.JSONSuffix))] = true
+		name, _ := cell.Heading(heading)
+		s.headings[folded(name)] = true
 	}
 	if bytes.HasPrefix(h.text, []byte("#")) {
 		s.headings[folded("#"+h.cell(0))] = true

@@ -98,6 +98,9 @@ func (m *Machine) planUpdates(e *Enrolled) {
 			m.Warnings = append(m.Warnings, fmt.Sprintf(`in use (%s), so the node stays in state enroll, retired and in maintenance; `+
 				`"ferrite node set NAME retired=false maintenance=false" releases it`, m.InUse))
 		}
+	} else if m.InUse != "" && !e.Retired && slices.Contains([]node.State{node.Enroll, node.Manageable, node.Available}, e.State) {
+		m.Warnings = append(m.Warnings, `in use, but the node is already enrolled and can be erased: "ferrite node set NAME retired=true maintenance=true" `+
+			`protects it in state enroll or manageable`)
 	}
 	if e.State == node.Enroll && len(m.Traits) > 0 && len(e.Traits) == 0 {
 		m.Updates = append(m.Updates, wire.Update{Method: http.MethodPut, Path: "/traits", Body: map[string]any{"traits": m.Traits}})

@@ -36,7 +36,8 @@ var addressLike = regexp.MustCompile(`(?i)\d+\.\d+\.\d+\.\d+|[0-9a-f]{2}([:-][0-
 func newHeader(r row, mapping Mapping) *header {
 	h := &header{row: r, keys: make([]string, len(r.cells)), ignoresOthers: mapping.IgnoreOthers}
 	for i, heading := range r.cells {
-		if h.keys[i] = mapping.key(strings.TrimSuffix(heading, cell.JSONSuffix)); isKnown(h.keys[i]) || usualColumns[h.keys[i]] != "" {
+		name, _ := cell.Heading(heading)
+		if h.keys[i] = mapping.key(name); isKnown(h.keys[i]) || usualColumns[h.keys[i]] != "" {
 			h.known++
 		}
 	}
@@ -50,7 +51,10 @@ func newHeader(r row, mapping Mapping) *header {
 func (h *header) has(key string) bool { return slices.Contains(h.keys, key) }
 
 func (h *header) holdsJSON(column int) bool {
-	return strings.HasSuffix(h.cell(column), cell.JSONSuffix)
+
+	_, holds := cell.Heading(h.cell(column))
+	return holds
+
 }
 
 func (h *header) namesMachines() bool { return h.has("name") || h.has("uuid") }
@@ -153,12 +157,15 @@ func (h *header) followedBy(r *rows, next row) *header {
 		return nil
 	}
 	other := headerAt(r)
+	isHeading := func(text string) bool { // a machine may well be called dns or gateway
+		return isKnown(r.mapping.key(text)) && !isDerived(r.mapping.key(text))
+	}
 	switch {
 	case slices.Equal(other.keys, h.keys):
 		return other
 	case other.known < 2:
 		return nil
-	case isKnown(r.mapping.key(name)) || isKnown(r.mapping.key(address)) || other.namesMachines() && (other.column("bmc") >= 0 || other.comma != h.comma):
+	case isHeading(name) || isHeading(address) || other.namesMachines() && (other.column("bmc") >= 0 || other.comma != h.comma):
 		return other
 	}
 	return nil

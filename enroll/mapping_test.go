@@ -104,3 +104,15 @@ func TestAWorkbookIsReadAsItIsShown(t *testing.T) {
 	assert.Equal(t, "f.xlsx:6", machines[1].Source)
 	assert.Equal(t, []string{`f.xlsx: only the first sheet, "Sheet1", was read, and not "Hall C"`}, Warnings(machines))
 }
+
+func TestDefaultsFillWhatAnotherToolLeavesEmpty(t *testing.T) {
+	records, err := Mapping{}.ReadFile("testdata/maas.json")
+	require.NoError(t, err)
+	machines, err := Plan(records, map[string]any{"dns": "198.51.100.53"}, nil, drivers)
+	require.NoError(t, err)
+	assert.Contains(t, summary(t, machines), "[198.51.100.53]")
+}
+
+func TestAMachineMayHaveTheNameOfAnAddressColumn(t *testing.T) {
+	assert.JSONEq(t, `{"cpus": 8}`, field(t, "f.csv", "name,bmc,user,Properties.cpus:JSON\ndns,dns-bmc,user,8\n", "properties"))
+}

@@ -23,12 +23,13 @@ type Enrolled struct {
 	State             node.State     `json:"provision_state"`
 	NetworkData       map[string]any `json:"network_data"`
 	Traits            []string       `json:"traits"`
+	Retired           bool           `json:"retired"`
 	Maintenance       bool           `json:"maintenance"`
 	MaintenanceReason string         `json:"maintenance_reason"`
 }
 
 // EnrolledFields are the fields of a node that Enrolled holds.
-var EnrolledFields = []string{"uuid", "name", "power_interface", "driver_info", "provision_state", "network_data", "traits", "maintenance", "maintenance_reason"}
+var EnrolledFields = []string{"uuid", "name", "power_interface", "driver_info", "provision_state", "network_data", "traits", "retired", "maintenance", "maintenance_reason"}
 
 // probe returns enough of the node to ask a driver where its BMC is.
 func (e *Enrolled) probe() *node.Node {

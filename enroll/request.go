@@ -52,7 +52,8 @@ func PlanRequest(q wire.Enrollment, nodes []*node.Node, macs map[string][]string
 	for i, n := range nodes {
 		enrolled[i] = Enrolled{
 			UUID: n.UUID, Name: n.Name, Power: n.Interfaces["power"], DriverInfo: n.DriverInfo, MACs: macs[n.UUID],
-			State: n.ProvisionState, NetworkData: n.NetworkData, Traits: n.Traits, Maintenance: n.Maintenance, MaintenanceReason: n.MaintenanceReason,
+			State: n.ProvisionState, NetworkData: n.NetworkData, Traits: n.Traits,
+			Retired: n.Retired, Maintenance: n.Maintenance, MaintenanceReason: n.MaintenanceReason,
 		}
 	}
 	planned, err := Plan(records, defaults, enrolled, drivers)

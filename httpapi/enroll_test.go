@@ -66,3 +66,12 @@ func TestEnrollRefusesBadInputBeforeItWrites(t *testing.T) {
 	}
 	assert.Empty(t, w.want(200, "GET", "/v1/nodes", "").list("nodes"))
 }
+
+func TestEnrollAddsTheBMCsThatAListOfMAASLacked(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, withPlanner)
+	const list = `[{"system_id":"a","hostname":"n1","power_type":"ipmi","status_name":"Ready"}]`
+	assert.Contains(t, w.want(200, "POST", "/v1/x/enroll", upload(list, `,"manage":true`)).text, `"unverified":"no BMC address"`)
+	assert.NotRegexp(t, "error|hush", w.want(200, "POST", "/v1/x/enroll", upload(list+`{"a":{"power_address":"127.1.0.1","power_pass":"hush"}}`, "")).text)
+	assert.Contains(t, w.want(200, "GET", "/v1/nodes/n1", "").text, "127.1.0.1")
+}

@@ -41,7 +41,7 @@ c3: {driver: fake-hardware, network_data: {links: []}, extra: {a.b: " x\ny"}}
 	assert.Regexp(t, "^2\n.*password is missing", transcript("node enroll -f out.csv"))
 	require.Regexp(t, "^0\n", transcript(enroll+"out.csv"))
 	assert.Equal(t, before, transcript(state))
-	assert.Equal(t, "0\n"+file+notes, transcript("node list --sort name -o csv"))
+	assert.Equal(t, "0\n"+file+notes, transcript("node list -o csv"))
 
 	assert.Regexp(t, "^2\n.*also the address of the enrolled node a1", transcript("node set b2 ip=192.0.2.7/24"))
 	assert.Regexp(t, "^2\n.*says more than ip", transcript("node set c3 ip=192.0.2.9/24"))
@@ -67,6 +67,7 @@ func TestAMachineInUseIsNotErasedUntilItIsReleased(t *testing.T) {
 	require.Regexp(t, "^0\n", transcript("node provision manage n2 --wait"))
 	assert.Regexp(t, "(?s)^1\n.*retired", transcript("node provision provide n2 --wait --yes"))
 	require.Regexp(t, "^0\n", transcript("node set n2 retired=false maintenance=false"))
+	assert.Contains(t, transcript("node enroll -f maas.json"), "already enrolled and can be erased")
 	assert.NotContains(t, transcript("node list n2 -o csv"), "in_use")
 	require.Regexp(t, "^0\n", transcript("node provision provide n2 --wait --yes"))
 	require.Regexp(t, "^0\n", transcript("node provision deploy n2 --wait --yes"))

@@ -8,6 +8,14 @@ import "strings"
 // JSONSuffix ends a heading like properties.cpus:json.
 const JSONSuffix = ":json"
 
+// Heading returns a heading without JSONSuffix in any case, and whether it had one.
+func Heading(text string) (name string, holdsJSON bool) {
+	if at := len(text) - len(JSONSuffix); at >= 0 && strings.EqualFold(text[at:], JSONSuffix) {
+		return text[:at], true
+	}
+	return text, false
+}
+
 // FormulaSigns begin a formula. East Asian versions of Excel also take the wide forms.
 const FormulaSigns = "=+-@＝＋－＠"
 

@@ -65,7 +65,7 @@ func each(translate func(*Machine)) func([]Object) []Machine {
 
 // set fills a column, unless the value is empty or the entry has that column itself.
 func (m *Machine) set(column string, value any) {
-	if value != nil && value != "" && m.Values[column] == nil {
+	if items, isList := value.([]any); value != nil && value != "" && (!isList || len(items) > 0) && m.Values[column] == nil {
 		m.Values[column] = value
 	}
 }

@@ -48,7 +48,8 @@ func netBoxDevice(m *Machine) {
 	for _, key := range slices.Sorted(maps.Keys(netBoxNotes)) {
 		m.set(netBoxNotes[key], take(key))
 	}
-	m.set("extra.unit", strings.TrimSuffix(cmp.Or(take("position_(u)"), take("position")), ".0"))
+	unit := strings.ReplaceAll(cmp.Or(take("position_(u)"), take("position")), ",", ".")
+	m.set("extra.unit", strings.TrimSuffix(unit, ".0"))
 	m.set("extra.netbox_owner", take("owner")) // here, an owner is a project with access to the node
 	if status := take("status"); !slices.Contains(netBoxFree, strings.ToLower(status)) {
 		m.set("in_use", fmt.Sprintf("%.40s in NetBox", cmp.Or(status, "no status")))

@@ -4,6 +4,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -50,6 +51,7 @@ func (l *listing) export(ctx context.Context, out, notes io.Writer) error {
 			ports[id] = append(ports[id], port)
 		}
 	}
+	l.sort = cmp.Or(l.sort, "name") // so that two exports can be compared
 	omitted := export.Omitted{}
 	err := l.each(ctx, fields, func(i item) error {
 		own := ports[ui.StringField(i.fields, "uuid")]
