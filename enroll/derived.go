@@ -17,9 +17,6 @@ import (
 	"ferrite/node"
 )
 
-// InUsePrefix begins the reason of a node that is retired and in maintenance because of the column in_use, whose text follows.
-const InUsePrefix = "In use when it was enrolled: "
-
 // isDerived reports whether a column is turned into other fields, or into a request after the node's creation.
 func isDerived(key string) bool {
 	return IsAddressKey(key) || key == "in_use" || key == "traits" || key == "maintenance_reason"
@@ -73,10 +70,13 @@ func (m *Machine) readDerived(r Record, defaults map[string]any) (err error) {
 }
 
 // hold protects a machine that is in use, from the commit that creates its node. Maintenance stops the power sync, cleaning and
-// deployment, but only retirement refuses "provide", which would reboot the machine into the ramdisk.
+// deployment, but only this retirement refuses "provide" and "inspect", which would reboot the machine into the ramdisk.
 func (m *Machine) hold(use string) {
-	m.InUse, m.maintenance = use, cmp.Or(m.maintenance, InUsePrefix+use)
-	m.Body["retired"], m.Body["retired_reason"] = true, cmp.Or(textOf(m.Body, "retired_reason"), InUsePrefix+use)
+	m.InUse, m.maintenance = use, cmp.Or(m.maintenance, node.InUsePrefix+use)
+	if own := textOf(m.Body, "retired_reason"); own != "" {
+		use += "; " + own
+	}
+	m.Body["retired"], m.Body["retired_reason"] = true, node.InUsePrefix+use
 }
 
 // Unverified says why a machine must stay in state enroll; "" = its BMC login may be verified.

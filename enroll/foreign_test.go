@@ -125,3 +125,20 @@ func TestWhatCannotBeTranslatedIsRefused(t *testing.T) {
 		"name,bmc,ipmi_hex_kg_key\na1,192.0.2.1,******":             "ipmi_hex_kg_key",
 	})
 }
+
+func TestAHostWithoutHintsKeepsTheRootDiskThatMetal3Chose(t *testing.T) {
+	text := sample(t, "metal3.yaml")
+	machines, err := planFile(t, "stdin", text)
+	require.NoError(t, err)
+	assert.Contains(t, strings.Join(machines[1].Warnings, " "), "smallest disk")
+
+	machines, err = planFile(t, "stdin", text+"status: {provisioning: {state: available, rootDeviceHints: {deviceName: /dev/sda}}}\n")
+	require.NoError(t, err)
+	assert.Contains(t, summary(t, machines[1:]), `"root_device":{"name":"s== /dev/sda"}`)
+}
+
+func TestARetiredMachineKeepsTheMarkOfItsUse(t *testing.T) {
+	machines, err := planFile(t, "a.csv", "name,bmc,in_use,retired_reason\na1,192.0.2.1,database,old")
+	require.NoError(t, err)
+	assert.Equal(t, "In use when it was enrolled: database; old", machines[0].Body["retired_reason"])
+}

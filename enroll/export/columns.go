@@ -79,14 +79,14 @@ func addLogin(row map[string]any, drivers node.Catalog) {
 
 // addUse marks a machine that must not be erased where the file is enrolled. It omits what Ferrite has set by itself.
 func addUse(row, n map[string]any) {
-	if use, held := strings.CutPrefix(textOf(n["retired_reason"]), enroll.InUsePrefix); held {
+	if use, held := strings.CutPrefix(textOf(n["retired_reason"]), node.InUsePrefix); held {
 		row["in_use"], row["retired"], row["retired_reason"] = use, nil, nil
 	} else if state := textOf(n["provision_state"]); !slices.Contains(freeStates, node.State(state)) {
 		row["in_use"] = state
 	} else if n["instance_uuid"] != nil {
 		row["in_use"] = "allocated"
 	}
-	if textOf(n["fault"]) == string(node.FaultPower) || row["in_use"] != nil && strings.HasPrefix(textOf(n["maintenance_reason"]), enroll.InUsePrefix) {
+	if textOf(n["fault"]) == string(node.FaultPower) || row["in_use"] != nil && strings.HasPrefix(textOf(n["maintenance_reason"]), node.InUsePrefix) {
 		row["maintenance"], row["maintenance_reason"] = nil, nil
 	}
 }

@@ -50,7 +50,7 @@ func metal3(entries []Object) []Machine {
 		m.Values = Object{}
 		metal3Host(m, host)
 		secret := secrets[[2]string{text(host, "metadata", "namespace"), text(bmc, "credentialsName")}]
-		m.Err = cmp.Or(metal3BMC(m, bmc), metal3Login(m, secret), metal3Disk(m, at(host, "spec", "rootDeviceHints")))
+		m.Err = cmp.Or(metal3BMC(m, bmc), metal3Login(m, secret), metal3Disk(m, host))
 	}
 	if hosts == 0 {
 		machines[0].Err = fmt.Errorf("wanted a BareMetalHost, found only other resources of Kubernetes, like %.40q", text(entries[0], "kind"))
@@ -147,7 +147,14 @@ func metal3Login(m *Machine, secret Object) error {
 }
 
 // metal3Disk refuses a hint that it cannot translate, because without it another disk would be overwritten.
-func metal3Disk(m *Machine, given any) error {
+func metal3Disk(m *Machine, host Object) error {
+	given := at(host, "spec", "rootDeviceHints")
+	if given == nil { // Metal3 then takes those of the hardware profile, and records them here
+		given = at(host, "status", "provisioning", "rootDeviceHints")
+	}
+	if given == nil {
+		m.warn("without rootDeviceHints, a deployment overwrites the smallest disk of at least 4 GiB, which Metal3 may not have chosen")
+	}
 	hints, ok := given.(Object)
 	if !ok && given != nil {
 		return errors.New("spec.rootDeviceHints: wanted hints like serialNumber: S1234")
