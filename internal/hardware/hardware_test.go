@@ -106,4 +106,27 @@ func TestBadUpdatesAreRefused(t *testing.T) {
 	for key, value := range map[string]any{"component": "nic", "url": "a.bin", "checksum": "", "source": []any{}, "wait": 1.5, "disable_ramdisk": "no"} {
 		assert.ErrorContains(t, Update(node.With(good, key, value)).Check(), key)
 	}
+	byBMC := Update{"component": "bios", "url": "ftp://images.example/a.bin"}
+	require.NoError(t, byBMC.Check())
+	assert.ErrorContains(t, Update(node.With(byBMC, "source", "local")).Check(), "cannot download")
+}
+
+func TestAMachineEnrolledInUseIsUpdatedOnlyOnceAdopted(t *testing.T) {
+	n, targets := server("n", node.Manageable, "1"), []inventory.JobTarget{{UUID: "n"}}
+	n.Retired, n.RetiredReason = true, node.InUsePrefix+"database"
+	find := func(string) *node.Node { return n }
+	require.ErrorContains(t, Admit(drivers, targets, true, find), "n: in use")
+	n.ProvisionState = node.Active
+	require.NoError(t, Admit(drivers, targets, true, find))
+}
+
+func TestUnreadModelsDoNotShareABIOSImage(t *testing.T) {
+	u, targets := Update{"component": "bios"}, []inventory.JobTarget{{UUID: "a"}, {UUID: "b"}}
+	find := func(name string) *node.Node {
+		n := server(name, node.Manageable, "1")
+		n.Hardware.Model = ""
+		return n
+	}
+	require.ErrorContains(t, u.CheckModels(targets, find), "--refresh")
+	require.NoError(t, u.CheckModels(targets[:1], find))
 }

@@ -40,6 +40,8 @@ func (u Update) Check() error {
 		return fmt.Errorf("the component is %.80q: wanted bios, bmc or nic:ID", component)
 	case err != nil || (image.Scheme == "" || image.Host == "") && !strings.HasPrefix(address, "file:///"):
 		return errors.New("wanted a url like http://host/image.bin or file:///folder/image.bin")
+	case image.Scheme == "swift" || (checksum != "" || u["source"] == "local") && !slices.Contains([]string{"http", "https", "file"}, image.Scheme):
+		return fmt.Errorf("the conductor cannot download a %.20q url: wanted http, https or file", image.Scheme)
 	case u["checksum"] != nil && !checksumForm.MatchString(checksum):
 		return errors.New("wanted the hexadecimal digits of an MD5, SHA-1, SHA-256 or SHA-512 as the checksum")
 	case u["source"] != nil && u["source"] != "http" && u["source"] != "local":
@@ -57,7 +59,13 @@ func (u Update) CheckModels(targets []inventory.JobTarget, find func(uuid string
 	var first *node.Node
 	for _, t := range targets {
 		n := find(t.UUID)
-		if u["component"] != "bios" || n == nil || n.Summary().Model == "" {
+		if u["component"] != "bios" || n == nil {
+			continue
+		}
+		if s := n.Summary(); len(targets) > 1 && len(s.Firmware) > 0 && s.Vendor+s.Model+s.Serial == "" { // earlier releases stored only versions
+			return &node.Error{Op: "firmware", Kind: node.Conflict, Text: fmt.Sprintf(
+				`No update was started. The model of %s is not known: run "ferrite node firmware --refresh", or update it alone.`, cmp.Or(n.Name, n.UUID))}
+		} else if s.Model == "" {
 			continue
 		}
 		if first = cmp.Or(first, n); !strings.EqualFold(n.Summary().Model, first.Summary().Model) {
@@ -91,6 +99,8 @@ func obstacle(drivers node.Drivers, n *node.Node) string {
 	switch {
 	case !drivers.Serves(n, "firmware"):
 		return "no firmware interface; updates need a Redfish driver"
+	case n.EnrolledInUse() && n.ProvisionState != node.Active:
+		return "in use when it was enrolled; adopt it, or unset retired if it is free"
 	case n.Maintenance:
 		return "in maintenance; end that first"
 	case n.ProvisionState == node.Manageable || n.ProvisionState == node.Active:
