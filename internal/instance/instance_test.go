@@ -88,3 +88,12 @@ func TestNothingOfAnEarlierImageStays(t *testing.T) {
 		{"add", "/instance_info/image_source", "http://a/b"},
 	}, p.Patch)
 }
+
+func TestARootDiskLeftByAnEarlierAttemptIsReported(t *testing.T) {
+	m := machine()
+	m.Properties = map[string]any{"root_device": map[string]any{"serial": "new"}}
+	m.InstanceInfo = map[string]any{"root_device": map[string]any{"serial": "old"}}
+	p, err := Request{}.Plan(Image{}, m)
+	require.NoError(t, err)
+	assert.Contains(t, p.Warnings[0], "overrides properties.root_device")
+}

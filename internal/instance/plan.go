@@ -126,6 +126,8 @@ func (p *Plan) chooseDisk(choice string, m Machine) error {
 		}
 		if len(m.Disks) > 1 && !rootdevice.HasHints(m.Properties, m.InstanceInfo) {
 			p.Warnings = append(p.Warnings, "no root disk is chosen, so the smallest of at least 4 GiB is overwritten")
+		} else if rootdevice.HasHints(m.Properties, nil) && rootdevice.HasHints(nil, m.InstanceInfo) {
+			p.Warnings = append(p.Warnings, "instance_info.root_device, which an earlier attempt may have left, overrides properties.root_device")
 		}
 		return nil
 	}
