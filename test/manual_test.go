@@ -89,8 +89,8 @@ func TestManualReadmeAndTour(t *testing.T) {
 	start := fmt.Sprintf("DEMO_FLAGS='--api-listen %s --nats-listen %s --sim-control %s --sim-listen 0.0.0.0:%s' make run\nexport FERRITE_API=http://%[1]s", api, address(), control, bmcPort)
 	out := followManual(t, readme+manualPage(t, "docs/DEMO.md"),
 		map[string]string{"go.mod": "module mine\ngo 1.26.0\n", "mine.go": "package mine\nimport _ \"ferrite/client\"\n"},
-		"make run", start, "127.0.0.1:6385", api, "127.0.0.1:6231", control, "6230", bmcPort, "http://127.0.0.1:6386/images/tiny.raw", "$IMAGE")
-	for _, want := range []string{"power on: r[01-02]n[01-20]", "power on: spare", "active: r07n[05-08]"} {
+		"make run", start, "127.0.0.1:6385", api, "127.0.0.1:6231", control, "6230", bmcPort, "http://127.0.0.1:6386/images", "${IMAGE%/*}")
+	for _, want := range []string{"power on: r[01-02]n[01-20]", "power on: spare", "active: r07n[05-08]", "rebooted: r07n[01-08]", "G400"} {
 		assert.Contains(t, out, want)
 	}
 }

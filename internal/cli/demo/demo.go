@@ -53,8 +53,11 @@ func New(env *cmdutil.Env) *cobra.Command {
 		Use: "demo", Short: "Run a conductor with simulated machines, to play with", Args: cmdutil.NoArgs,
 		Long: fmt.Sprintf(`Run a conductor with simulated machines.
 
-The demo starts a conductor in a temporary folder, a NATS server, and simulated BMCs that speak IPMI and Redfish on loopback.
-It enrolls --bmcs machines (%d more are left for you), cleans one rack, installs a few machines, and prints what to try.
+The demo starts a conductor in a temporary folder, a NATS server, and simulated BMCs that speak IPMI and Redfish. Each BMC
+has its own loopback address, so their shared sockets bind 0.0.0.0 and drop traffic to any other address.
+
+It enrolls and inspects --bmcs machines (%d more are left for you), cleans one rack, installs a few machines, and prints
+what to try. Any machine can be inspected and deployed; the last five of a rack speak Redfish and take firmware updates.
 If a port is taken, it names the one that it uses instead. Ctrl-C stops everything and leaves nothing behind.
 
 With --conductors 3, three processes share the machines. Keys kill one (SIGKILL) and restart it, and the status line shows

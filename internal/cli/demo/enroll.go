@@ -5,9 +5,7 @@ package demo
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"net/http"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -15,14 +13,15 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"ferrite/client"
+	"ferrite/internal/cli/batch"
 	"ferrite/internal/cli/ui"
 	"ferrite/internal/ctxtime"
-	"ferrite/node"
 )
 
 const (
-	enrollers    = 16               // nodes enrolled at the same time
-	enrollWait   = 60 * time.Second // for one node to become available
+	enrollers    = 200             // nodes enrolled at the same time; most of them wait for their machine to boot
+	enrollWait   = 3 * time.Minute // for one node to be ready
+	inspected    = 400             // a larger demo inspects only so many machines at its start, since each has to boot
 	rackSize     = 20
 	onEvery      = 4  // one machine in so many is switched on
 	demoConsoles = 60 // among the first so many machines, those that are on have their consoles enabled
@@ -34,38 +33,47 @@ func demoName(i int) string { return fmt.Sprintf("r%02dn%02d", i/rackSize+1, i%r
 // demoOn reports whether the demo switches machine i on.
 func demoOn(i int) bool { return i%onEvery == 0 }
 
-// driverInfo is how the conductor reaches BMC i.
-func (d *demo) driverInfo(i int) map[string]any {
-	a := d.fleet.Addr(i)
-	return map[string]any{"ipmi_address": a.Addr().String(), "ipmi_port": int(a.Port()), "ipmi_username": "admin", "ipmi_password": "password"}
-}
-
-// enroll creates the nodes and moves them to "available", as any client would. It stops at the first failure.
+// enroll prepares all machines through the API, as any client would. It stops at the first failure.
 func (d *demo) enroll(ctx context.Context) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	api := d.client(enrollers, client.WithPoll(10*time.Millisecond))
-	defer api.Close()
-	step, finish := d.progress(int64(d.o.bmcs))
-	did := func(err error) {
+	try := func(err error) bool {
 		if err != nil {
 			cancel(err)
-			return
 		}
-		step()
+		return err == nil
 	}
+	var steps batch.Steps
+	api := d.client(enrollers, client.WithPoll(250*time.Millisecond))
+	defer api.Close()
+	watched := d.client(rackSize, client.WithPoll(50*time.Millisecond), client.WithLook(steps.Observe))
+	defer watched.Close()
+	if err := d.addImage(ctx, api); err != nil {
+		return fmt.Errorf("adding the image: %w", err)
+	}
+
+	count, finish := d.progress(int64(d.o.bmcs))
 	var installs sync.WaitGroup
-	d.installAll(ctx, &installs, did) // they take longest
-	var others errgroup.Group
-	others.SetLimit(enrollers)
+	var machines errgroup.Group
+	machines.SetLimit(enrollers)
 	for i := 0; i < d.o.bmcs && ctx.Err() == nil; i++ {
-		if !d.o.byAgent(i) {
-			others.Go(func() error { did(d.enrollOne(ctx, api, i)); return nil })
-		}
+		machines.Go(func() error {
+			if !try(d.enrollOne(ctx, api, i)) {
+				return nil
+			}
+			count()
+			if d.o.byAgent(i) {
+				installs.Go(func() { try(d.install(ctx, watched, i)) })
+			}
+			return nil
+		})
 	}
-	_ = others.Wait() // did keeps the first error as the cause of ctx
-	installs.Wait()
+	_ = machines.Wait() // try keeps the first error as the cause of ctx
 	finish()
+	steps.Begin(d.screen) // only now, so that its lines do not interrupt the count
+	installs.Wait()
+	steps.End()
+
 	err := context.Cause(ctx)
 	if err == nil {
 		err = d.settle(ctx, api)
@@ -79,68 +87,6 @@ func (d *demo) enroll(ctx context.Context) error {
 // client returns an API client with the given number of connections.
 func (d *demo) client(connections int, more ...client.Option) *client.Client {
 	return client.New(d.apiURL(), append(more, client.WithConnections(connections), client.WithRetry(10, 100*time.Millisecond), client.WithUserAgent("ferrite-demo"))...)
-}
-
-// enrollOne makes machine i available.
-func (d *demo) enrollOne(ctx context.Context, api *client.Client, i int) error {
-	wait, agent := enrollWait, d.o.byAgent(i)
-	wanted := client.NewNode{Driver: "ipmi", Name: demoName(i), DriverInfo: d.driverInfo(i), ResourceClass: "demo", Fields: map[string]any{}}
-	if byRedfish(i) {
-		wanted.Driver, wanted.DriverInfo = "redfish", d.redfish.DriverInfo(i)
-	}
-	if agent {
-		wait, wanted.Fields = installWait, d.bootable(wanted.DriverInfo)
-	}
-	if !byRedfish(i) {
-		wanted.Fields["console_interface"] = "ipmitool-socat"
-	}
-	ctx, cancel := context.WithTimeout(ctx, wait)
-	defer cancel()
-	n, err := api.CreateNode(ctx, wanted)
-	if maybeRetried(err) { // no other client creates nodes here
-		n, err = api.GetNode(ctx, demoName(i))
-	}
-	if err == nil && agent {
-		_, err = api.CreatePort(ctx, client.Port{NodeUUID: n.UUID, Address: d.fleet.MAC(i)})
-		if maybeRetried(err) {
-			err = nil
-		}
-	}
-	if err != nil {
-		return err
-	}
-	for _, move := range []struct {
-		verb string
-		to   node.State
-	}{{"manage", node.Manageable}, {"provide", node.Available}} {
-		if err := api.SetProvision(ctx, demoName(i), move.verb); err != nil {
-			now, lookErr := api.GetNode(ctx, demoName(i))
-			if !maybeRetried(err) || lookErr != nil || now.ProvisionState != move.to && now.TargetProvisionState != move.to {
-				return err
-			}
-		}
-		if _, err := api.WaitProvision(ctx, demoName(i), move.to); err != nil {
-			return err
-		}
-	}
-	if i < demoConsoles && demoOn(i) && !byRedfish(i) { // before the power, so that the boot is recorded
-		if err := api.SetConsole(ctx, demoName(i), true); err != nil {
-			return err
-		}
-		if _, err := api.WaitConsole(ctx, demoName(i), true); err != nil {
-			return err
-		}
-	}
-	if agent || !demoOn(i) {
-		return nil
-	}
-	return api.SetPower(ctx, demoName(i), node.PowerOn, 0) // settle waits for all of them at once: each takes a second
-}
-
-// maybeRetried reports whether an error may come from retrying a request whose first response was lost, for example in a leader change.
-func maybeRetried(err error) bool {
-	var e *client.Error
-	return errors.As(err, &e) && (e.Status == http.StatusConflict || e.Status == http.StatusBadRequest)
 }
 
 // settle waits until no power change is under way any more.

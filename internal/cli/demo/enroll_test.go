@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"ferrite/client"
-	"ferrite/sim"
 )
 
 // forgetful executes a request but loses its first response, so the client's retry is refused.
@@ -53,14 +52,6 @@ func (f *forgetful) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // TestDemoEnrollsThroughLostAnswers: a request that took effect under a lost leader is no failure; one that did not is.
 func TestDemoEnrollsThroughLostAnswers(t *testing.T) {
-	cfg := sim.Defaults()
-	cfg.BMCs, cfg.Listen = 2, "0.0.0.0:0"
-	fleet, err := sim.New(cfg)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer fleet.Close()
-	d := &demo{fleet: fleet}
 	for _, row := range []struct {
 		state string // before
 		ok    bool
@@ -68,7 +59,10 @@ func TestDemoEnrollsThroughLostAnswers(t *testing.T) {
 		f := &forgetful{state: row.state, asked: map[string]int{}}
 		s := httptest.NewServer(f)
 		api := client.New(s.URL, client.WithPoll(time.Millisecond), client.WithRetry(3, time.Millisecond))
-		err := d.enrollOne(t.Context(), api, 1)
+		n, err := create(t.Context(), api, client.NewNode{Name: "r01n02"})
+		if err == nil {
+			err = move(t.Context(), api, n.Name, "manage", "provide")
+		}
 		if (err == nil) != row.ok || row.ok && (f.state != "available" || f.asked["POST"] < 2 || f.asked["PUTenroll"] < 2 || f.asked["PUTmanageable"] < 2) {
 			t.Errorf("from %q: %v, in the end %q after %v", row.state, err, f.state, f.asked)
 		}

@@ -6,22 +6,19 @@ package demo
 import (
 	"context"
 	"io"
-	"sync"
 	"time"
 
 	"ferrite/client"
-	"ferrite/internal/cli/batch"
 	"ferrite/internal/cli/install"
 	"ferrite/internal/hostrange"
 	"ferrite/node"
 )
 
 const (
-	agentRack   = 7                      // its machines are cleaned and installed by an agent; the last rack of a smaller fleet, but not the first
-	installed   = 4                      // number of machines that are deployed when the demo is ready
-	agentStep   = 100 * time.Millisecond // duration of a step: just long enough to be seen
-	agentSpeed  = 100                    // pauses between heartbeats are a hundredth of real ones
-	installWait = 3 * time.Minute        // for one machine to be cleaned and installed
+	agentRack  = 7                      // its machines are cleaned and installed by an agent; the last rack of a smaller fleet, but not the first
+	installed  = 4                      // number of machines that are deployed when the demo is ready
+	agentStep  = 100 * time.Millisecond // duration of a step: just long enough to be seen
+	agentSpeed = 100                    // pauses between heartbeats are a hundredth of real ones
 )
 
 // agents are the machines from..to-1, which an agent cleans and installs; the first few are installed at once.
@@ -34,7 +31,7 @@ func (o demoOptions) agents() (from, written, to int) {
 	return from, min(from+installed, to), to
 }
 
-// byAgent reports whether an agent works on machine i.
+// byAgent reports whether machine i is cleaned at the start.
 func (o demoOptions) byAgent(i int) bool {
 	from, _, to := o.agents()
 	return i >= from && i < to
@@ -49,49 +46,31 @@ func nodesOf(from, to int) string {
 	return hostrange.Fold(names)
 }
 
-// bootable adds the agent's boot images to info and returns the node fields that agent deployment needs.
-func (d *demo) bootable(info map[string]any) map[string]any {
-	info["deploy_kernel"], info["deploy_ramdisk"] = d.site.image("agent.kernel"), d.site.image("agent.ramdisk")
-	return map[string]any{"deploy_interface": "direct"}
-}
-
-// installAll enrolls, cleans and installs the machines that an agent works on, and prints the steps. It returns at once.
-func (d *demo) installAll(ctx context.Context, wg *sync.WaitGroup, did func(error)) {
-	from, written, to := d.o.agents()
-	if from == to {
-		return
-	}
-	var told batch.Steps
-	told.Begin(d.screen)
-	api := d.client(to-from, client.WithPoll(50*time.Millisecond), client.WithLook(told.Observe))
-	var all sync.WaitGroup
-	for i := from; i < to; i++ {
-		all.Go(func() {
-			err := d.enrollOne(ctx, api, i)
-			if err == nil && i < written {
-				err = d.install(ctx, api, demoName(i))
-			}
-			did(err)
-		})
-	}
-	wg.Go(func() {
-		all.Wait()
-		told.End()
-		api.Close()
-	})
-}
-
-// install writes the demo's image to a machine.
-func (d *demo) install(ctx context.Context, api *client.Client, name string) error {
-	ctx, cancel := context.WithTimeout(ctx, installWait)
-	defer cancel()
+// addImage gives the site's image its name.
+func (d *demo) addImage(ctx context.Context, api *client.Client) error {
 	image, err := install.FindImage(ctx, io.Discard, d.site.image(demoImage), "")
 	if err != nil {
 		return err
 	}
-	if err := install.Start(ctx, api, name, image, nil); err != nil && !maybeRetried(err) {
+	image.Name = imageName
+	return api.AddImage(ctx, image, false)
+}
+
+// install cleans machine i, and deploys it if it is one of the first in its rack.
+func (d *demo) install(ctx context.Context, api *client.Client, i int) error {
+	ctx, cancel := context.WithTimeout(ctx, enrollWait)
+	defer cancel()
+	name := demoName(i)
+	if err := move(ctx, api, name, "provide"); err != nil {
 		return err
 	}
-	_, err = api.WaitProvision(ctx, name, node.Active)
+	_, written, _ := d.o.agents()
+	if err := record(ctx, api, i); err != nil || i >= written {
+		return err
+	}
+	if _, err := api.Deploy(ctx, name, client.Deployment{Image: imageName}); err != nil && !maybeRetried(err) {
+		return err
+	}
+	_, err := api.WaitProvision(ctx, name, node.Active)
 	return err
 }

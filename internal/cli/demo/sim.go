@@ -36,7 +36,7 @@ func (d *demo) sessions() int {
 
 func (d *demo) startSim() error {
 	cfg := sim.Defaults()
-	cfg.BMCs = d.o.bmcs + demoSpare
+	cfg.BMCs, cfg.Hardware = d.o.bmcs+demoSpare, demoHardware
 	// Nested, because another demo may take the control port between the probe and its use.
 	var bmcsErr error
 	_, err := d.free("the BMCs' control API", "sim-control", d.o.control, func(control string) error {
@@ -56,6 +56,9 @@ func (d *demo) startSim() error {
 	err = cmp.Or(err, bmcsErr)
 	if err != nil {
 		return err
+	}
+	for i := range d.fleet.Len() {
+		logFaults(d.fleet.BMC(i))
 	}
 	ramdisks := agents.Defaults()
 	ramdisks.BootURL, ramdisks.Step, ramdisks.Speed = d.site.url, agentStep, agentSpeed

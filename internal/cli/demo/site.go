@@ -19,8 +19,11 @@ import (
 	"ferrite/internal/ctxtime"
 )
 
-// demoImage is the name of the image that the demo installs machines from.
-const demoImage = "tiny.raw"
+// These are the name and the file of the image that the demo installs machines from.
+const (
+	imageName = "tiny"
+	demoImage = imageName + ".raw"
+)
 
 // demoSiteAt is the address of the site's web server; if it is taken, one of the next ports is used.
 const demoSiteAt = "127.0.0.1:6386"
@@ -42,10 +45,9 @@ func (d *demo) startSite() error {
 		return fmt.Errorf("the web server with images: %w", err)
 	}
 	mux := http.NewServeMux()
-	chance := rand.NewChaCha8([32]byte{1}) // the same image each time
-	for name, size := range map[string]int{demoImage: 1 << 20, "agent.kernel": 4 << 10, "agent.ramdisk": 4 << 10} {
+	for name, size := range map[string]int{demoImage: 1 << 20, "agent.kernel": 4 << 10, "agent.ramdisk": 4 << 10, biosFile: 4 << 10} {
 		data := make([]byte, size)
-		_, _ = chance.Read(data) // never fails
+		_, _ = rand.NewChaCha8(sha256.Sum256([]byte(name))).Read(data) // the same bytes each time; never fails
 		sum := fmt.Sprintf("%x  %s\n", sha256.Sum256(data), name)
 		mux.HandleFunc("GET /images/"+name, func(w http.ResponseWriter, r *http.Request) {
 			http.ServeContent(w, r, name, time.Time{}, bytes.NewReader(data))

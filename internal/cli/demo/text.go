@@ -30,6 +30,9 @@ func (d *demo) introduce(took time.Duration) {
 	first, last := d.fleet.Addr(d.o.bmcs), d.fleet.Addr(d.fleet.Len()-1)
 	d.say("")
 	d.say("%s after %.1f s: %d machines are available, %d of them on.", d.colour.Paint(ui.Bold, "Ready"), took.Seconds(), d.o.bmcs-(written-from), on)
+	if d.o.bmcs > inspected {
+		d.say("The first %d machines were inspected; the others have only what their BMCs report.", inspected)
+	}
 	if from < to {
 		d.say("An agent has cleaned %s, and installed %s from %s.", nodesOf(from, to), nodesOf(from, written), demoImage)
 	}
@@ -57,7 +60,7 @@ func (d *demo) introduce(took time.Duration) {
 	}
 	d.say("")
 	d.say("Try, in another terminal:")
-	for _, t := range slices.Concat(d.installs(), d.tries(), d.consoles()) {
+	for _, t := range slices.Concat(d.installs(), d.hardware(), d.tries(), d.consoles()) {
 		d.say("  %s", d.colour.Paint(ui.Dim, "# "+t.why))
 		d.say("  %s", t.command)
 	}
@@ -68,16 +71,32 @@ func (d *demo) introduce(took time.Duration) {
 	d.say("Ctrl-C ends all of it.")
 }
 
-// installs is the command that installs the machines which an agent has only cleaned so far.
+// installs is the command that installs the machines that were only cleaned, or else the first machine.
 func (d *demo) installs() []try {
 	_, from, to := d.o.agents()
 	if from == to {
-		return nil
+		from, to = 0, 1
 	}
-	return []try{{
-		fmt.Sprintf("%s node deploy '%s' --image %s --wait%s", self(), nodesOf(from, to), d.site.image(demoImage), d.apiFlag()),
-		"install some machines from an image, and see the steps",
-	}}
+	return []try{{d.nodeCommand("deploy '%s' --image %s --wait", nodesOf(from, to), imageName), "install any available machines, and see the steps"}}
+}
+
+// hardware are the commands that show the machines' hardware and update an old BIOS.
+func (d *demo) hardware() []try {
+	all := []try{{d.nodeCommand("inventory %s", demoName(0)) + "\n  " + d.nodeCommand("firmware"), "see one machine's hardware, and the firmware of all"}}
+	if d.o.bmcs < staleTo {
+		return all
+	}
+	stale := nodesOf(staleFrom, staleTo)
+	return append(all, try{
+		d.nodeCommand("provision manage '%s' --wait", stale) + "\n  " +
+			d.nodeCommand("firmware update '%s' --component bios --url %s", stale, d.site.image(biosFile)),
+		"update the machines that have an old BIOS",
+	})
+}
+
+// nodeCommand is a line of "ferrite node" that reaches this demo.
+func (d *demo) nodeCommand(format string, args ...any) string {
+	return self() + " node " + fmt.Sprintf(format, args...) + d.apiFlag()
 }
 
 // apiFlag points a command at the demo. A cluster is reached at an address that outlives a conductor, so that one can be killed meanwhile.
@@ -107,14 +126,14 @@ func (d *demo) tries() []try {
 		self() + " notifications tail" + flagUnless("--nats-url", d.natsURL(), "nats://127.0.0.1:4222"),
 		"watch the notifications (in a terminal of its own)",
 	}
-	found := "what became of the record, within " + d.o.sync.String()
+	found := "see the corrected power state, within " + d.o.sync.String()
 	if d.cluster != nil {
 		tail.why = "watch the notifications, of all conductors (in a terminal of its own)"
 	}
 	if cli := findCLI(); cli != "" {
 		return []try{
 			tail,
-			{"export OS_AUTH_TYPE=none OS_ENDPOINT=" + d.apiURL() + "\n  " + cli + " node list", "all machines, by the real CLI of Ironic"},
+			{"export OS_AUTH_TYPE=none OS_ENDPOINT=" + d.apiURL() + "\n  " + cli + " node list", "all machines, with Ironic's own client"},
 			{cli + " node power on " + off, "switch one on"},
 			pull,
 			{cli + " node show " + on + " --fields name power_state last_error updated_at", found},
