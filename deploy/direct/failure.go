@@ -91,7 +91,7 @@ func withoutEcho(lines []string, f *agent.Failure) (kept []string) {
 	}
 	for _, line := range lines {
 		own := line
-		for _, echo := range []string{f.Message + ": " + f.Details, f.Details} {
+		for _, echo := range []string{f.Message, f.Details} {
 			own = beforeEcho(own, echo)
 		}
 		if own != line {
