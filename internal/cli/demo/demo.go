@@ -31,6 +31,9 @@ const demoSpare = 5
 // demoPause is the gap between two mutating BMC commands: simulated BMCs need none, and a deployment sends many.
 const demoPause = 50 * time.Millisecond
 
+// demoTaskPoll is the pause between two polls of a firmware update. With the default, each update would take minutes.
+const demoTaskPoll = time.Second
+
 // demoOptions are the flags of "ferrite demo".
 type demoOptions struct {
 	bmcs int
@@ -204,7 +207,7 @@ func (d *demo) startConductor(ctx context.Context) error {
 	cfg.Policy.ForcePower = d.o.force
 	cfg.SyncInterval, cfg.NotificationLevel = d.o.sync, "info"
 	cfg.IPMI.SubnetRate = 0 // hundreds of simulated BMCs to a /24, each read every few seconds: they need no rate limit
-	cfg.IPMI.MinCommandInterval = demoPause
+	cfg.IPMI.MinCommandInterval, cfg.Redfish.PollInterval = demoPause, demoTaskPoll
 	cfg.ServeOn, cfg.DrainTimeout = 0, time.Second // Ctrl-C ends all within 2 s
 	var err error
 	if d.boot, err = new(quietPorts).next("127.0.0.1"); err != nil {

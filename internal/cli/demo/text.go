@@ -120,7 +120,7 @@ func (d *demo) tries() []try {
 	off, on := demoName(1%d.o.bmcs), demoName(0) // the second machine is off at first, the first one on
 	pull := try{
 		fmt.Sprintf(`curl -s -X PUT http://%s/bmcs/0 -d '{"power":"off"}'`, d.fleet.ControlAddr()),
-		"pull the plug of " + on + ", which is on, behind the conductor's back",
+		"pull the plug of " + on + " without telling the conductor",
 	}
 	tail := try{
 		self() + " notifications tail" + flagUnless("--nats-url", d.natsURL(), "nats://127.0.0.1:4222"),
