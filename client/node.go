@@ -61,6 +61,7 @@ type Node struct {
 	SecureBoot     *bool          `json:"secure_boot"`
 	CleanStep      map[string]any `json:"clean_step"`
 	DeployStep     map[string]any `json:"deploy_step"`
+	ServiceStep    map[string]any `json:"service_step"`
 	RaidConfig     map[string]any `json:"raid_config"`
 
 	BIOSInterface       string `json:"bios_interface"`

@@ -46,7 +46,7 @@ func complete(c *cobra.Command) {
 	for _, sub := range c.Commands() {
 		complete(sub)
 	}
-	if c.ValidArgsFunction == nil && !c.HasSubCommands() && !strings.Contains(c.Use, "FILE") {
+	if c.ValidArgsFunction == nil && !isGroup(c) && !strings.Contains(c.Use, "FILE") {
 		_, usage, _ := strings.Cut(c.Use, " ")
 		places := strings.Fields(cmp.Or(c.Annotations[cmdutil.CompleteAs], usage))
 		c.ValidArgsFunction = func(c *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {

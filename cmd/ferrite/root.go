@@ -48,7 +48,7 @@ func newRoot() *cobra.Command {
 			"  ferrite serve --data-dir /var/lib/ferrite    # run it")
 	root.SilenceUsage, root.SilenceErrors = true, true
 	root.SetFlagErrorFunc(func(c *cobra.Command, err error) error {
-		if args := c.Flags().Args(); c.HasSubCommands() && len(args) > 0 { // the flag may be right for the command that was meant
+		if args := c.Flags().Args(); isGroup(c) && len(args) > 0 { // the flag may be right for the command that was meant
 			return cmdutil.NoArgs(c, args)
 		}
 		return cmdutil.Usagef("%w: see \"%s --help\"", err, c.CommandPath())
@@ -62,3 +62,6 @@ func newRoot() *cobra.Command {
 	root.PersistentPreRun = func(c *cobra.Command, _ []string) { settings.UseLocalAPI(c) }
 	return root
 }
+
+// isGroup reports whether a command has subcommands and takes no arguments of its own.
+func isGroup(c *cobra.Command) bool { return c.HasSubCommands() && c.Use == c.Name() }

@@ -157,6 +157,8 @@ func stepOf(n *client.Node) (flow, step string) {
 		flow = "cleaning"
 	case node.Deploying, node.WaitCallBack, node.DeployHold:
 		flow, at = "deploying", n.DeployStep
+	case node.Servicing, node.ServiceWait:
+		flow, at = "servicing", n.ServiceStep
 	case node.Deleting:
 		return "tearing down", ""
 	default:
