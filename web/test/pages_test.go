@@ -40,8 +40,9 @@ func everyPage(t *testing.T, check func(p *tab, name string)) {
 		{"nodes", "nodes?group=owner", "", "tbody", text},
 		{"selection", "nodes", "a", ".selection", "4 selected"},
 		{"node", "node=r1n1", "", ".node-facts", text},
+		{"events", "node=r1n1?tab=events", "", "table", text},
 		{"menu", "node=r1n1", "p", "[role=menu]", "Reboot"},
-		{"node-error", "node=r1n2", "", "table", text},
+		{"node-error", "node=r1n2", "", ".progress, table", text}, // among the events once the power sync has cleared last_error
 		{"sensors", "node=r1n2?tab=sensors", "", "[aria-label=sensors]", "rpm"},
 		{"console", "node=r1n3", "", ".xterm-rows", text},
 		{"no-such-node", "node=" + markup, "", "code", text},

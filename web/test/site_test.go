@@ -152,11 +152,30 @@ func (s *site) set(name, field string, value any) {
 	s.call("PATCH", "nodes/"+name, []map[string]any{{"op": "add", "path": "/" + field, "value": value}})
 }
 
+// move sends a provision verb and waits for the state.
+func (s *site) move(name, verb string, state node.State) {
+	s.t.Helper()
+	require.NoError(s.t, s.api.SetProvision(s.t.Context(), name, verb))
+	testwait.Within(s.t, patience, name+" is "+string(state), func() bool { return s.field(name, "provision_state") == string(state) })
+}
+
+// field returns a field of a node as text.
+func (s *site) field(name, field string) string {
+	s.t.Helper()
+	return fmt.Sprint(s.call("GET", "nodes/"+name, nil)[field])
+}
+
 // nameOf puts 40 machines in a rack: r1n1, r1n2 and so on.
 func nameOf(i int) string { return fmt.Sprintf("r%dn%d", i/40+1, i%40+1) }
 
 func (s *site) simulate(count int) {
 	s.machines = simtest.Fleet(s.t, func(c *sim.Config) { c.BMCs = count })
+}
+
+// login is the driver_info of machine i as an IPMI node.
+func (s *site) login(i int) map[string]any {
+	at := s.machines.Addr(i)
+	return map[string]any{"ipmi_address": at.Addr().String(), "ipmi_port": at.Port(), "ipmi_username": "admin", "ipmi_password": "password"}
 }
 
 // enroll creates IPMI nodes. The first running ones are verified and on.
@@ -168,9 +187,7 @@ func (s *site) enroll(count, running int) *site {
 	all.SetLimit(64)
 	for i := range count {
 		all.Go(func() error {
-			at := s.machines.Addr(i)
-			login := map[string]any{"ipmi_address": at.Addr().String(), "ipmi_port": at.Port(), "ipmi_username": "admin", "ipmi_password": "password"}
-			_, err := s.api.CreateNode(ctx, client.NewNode{Name: nameOf(i), Driver: "ipmi", DriverInfo: login})
+			_, err := s.api.CreateNode(ctx, client.NewNode{Name: nameOf(i), Driver: "ipmi", DriverInfo: s.login(i)})
 			if err != nil || i >= running {
 				return err
 			}

@@ -6,6 +6,7 @@ package test
 import (
 	"context"
 	"fmt"
+	neturl "net/url"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -168,9 +169,10 @@ func (p *tab) signIn(user string) *tab {
 	return p
 }
 
-// audit runs axe in both themes.
+// audit runs axe in both themes, and checks that no text has become markup.
 func (p *tab) audit(name string) {
 	p.t.Helper()
+	assert.Zero(p.t, eval[int](p, `$$("[onerror], [src=x]").length`), name)
 	if !eval[bool](p, `"axe" in window`) {
 		axe, err := os.ReadFile("../third_party/axe-core/axe.min.js")
 		require.NoError(p.t, err)
@@ -195,4 +197,28 @@ func (p *tab) screenshot(name string) {
 		require.NoError(p.t, err)
 		require.NoError(p.t, os.WriteFile(filepath.Join(dir, regexp.MustCompile(`\W+`).ReplaceAllString(name, "-")+".png"), png, 0o600))
 	}
+}
+
+// choose waits for the option of a list whose text matches a regular expression, and selects it.
+func (p *tab) choose(list, pattern string) {
+	p.t.Helper()
+	p.until(`$$("[name=%s] option").some(e => new RegExp(%q).test(e.text) &&
+		(e.selected = true, ["input", "change"].every(type => e.parentNode.dispatchEvent(new Event(type, { bubbles: true })))))`, list, pattern)
+	p.settle()
+}
+
+// finds waits until a search shows exactly these nodes.
+func (p *tab) finds(query, names string) {
+	p.t.Helper()
+	p.visit("nodes?q=" + neturl.QueryEscape(query))
+	p.until(`$("#find").value === %q && $$("tbody a").map(e => e.innerText).join(" ") === %q`, query, names)
+}
+
+// auditOnPhone audits the page at a phone's width, to which it must fit.
+func (p *tab) auditOnPhone(name string) {
+	p.t.Helper()
+	p.do(chromedp.EmulateViewport(390, 740))
+	p.audit(name + "-phone")
+	assert.Empty(p.t, eval[[]string](p, `$$("html, dialog, .sheet, .node-page, .node-table").filter(e => e.scrollWidth > e.clientWidth).map(e => e.className || e.tagName)`), name)
+	p.do(chromedp.EmulateViewport(1440, 900))
 }

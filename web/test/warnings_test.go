@@ -18,6 +18,11 @@ func TestANodeThatWritesNoDiskIsNotReportedAsInstalled(t *testing.T) {
 	p.sees(".facts dt", `^Image \(not written\)$`)
 
 	p.press("v")
+	p.click("Inspect")
+	p.sees("dialog", "Cannot inspect r1n1[^]*inspect_interface=agent")
+	p.click("Close")
+
+	p.press("v")
 	p.click("Provide")
 	p.sees("dialog", "Nothing is erased on r1n1")
 	p.click("Provide")

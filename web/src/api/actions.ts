@@ -6,7 +6,11 @@ import type { Row } from "../model/row";
 import { get, request } from "./http";
 import type { Job, NodeDetail } from "./types";
 
-async function patchOf(sets: Action["sets"], rows: Row[], inputs: Record<string, string>) {
+/** The arguments of an action. */
+export type Args = Record<string, unknown>;
+
+async function patchOf(sets: Action["sets"], rows: Row[], args: Args) {
+  const inputs = Object.fromEntries(Object.entries(args).map(([name, value]) => [name, String(value)]));
   if (sets === "image") return imagePatch(inputs);
   const drivers = [...new Set(rows.map((row) => row.driver))];
   if (drivers.length > 1)
@@ -15,7 +19,7 @@ async function patchOf(sets: Action["sets"], rows: Row[], inputs: Record<string,
 }
 
 /** Sends an action to one node. The watch brings the outcome. */
-export async function sendAction({ verb, target, sets }: Action, row: Row, inputs: Record<string, string>): Promise<void> {
+export async function sendAction({ verb, target, sets }: Action, row: Row, inputs: Args): Promise<void> {
   const path = `nodes/${row.uuid}`;
   switch (verb) {
     case "power":
@@ -34,8 +38,8 @@ export async function sendAction({ verb, target, sets }: Action, row: Row, input
 export async function startJob(
   { verb, target, sets }: Action,
   rows: Row[],
-  inputs: Record<string, string>,
-  options: Record<string, number>,
+  inputs: Args,
+  options: Record<string, number | boolean>,
 ): Promise<Job> {
   const args = Object.keys(inputs).length ? inputs : undefined;
   return request("POST", "x/bulk", {

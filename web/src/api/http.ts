@@ -84,3 +84,14 @@ export async function request<T = void>(method: string, path: string, body?: unk
 
 /** Reads a path below /v1. */
 export const get = <T>(path: string) => request<T>("GET", path);
+
+/** Reads all pages of a collection. The links to further pages are not followed, because they lack a reverse proxy's prefix. */
+export async function list<T extends { uuid: string }>(collection: string, query: string): Promise<T[]> {
+  const all: T[] = [];
+  for (let marker = ""; ; marker = `&marker=${all.at(-1)!.uuid}`) {
+    const page = await get<Record<string, unknown>>(`${collection}?${query}${marker}`);
+    const items = page[collection] as T[];
+    all.push(...items);
+    if (!page.next || !items.length) return all;
+  }
+}

@@ -30,6 +30,7 @@ export interface NodeDetail {
   description: string | null;
   lessee: string | null;
   instance_uuid: string | null;
+  allocation_uuid: string | null;
   conductor_group: string;
   boot_mode: string | null;
   console_interface: string;
@@ -40,9 +41,79 @@ export interface NodeDetail {
   sensor_health_sensors: string[] | null;
   power_confirmed_at: string | null;
   properties: Record<string, unknown>;
+  network_data: Record<string, unknown> | null;
   extra: Record<string, unknown>;
   driver_info: Record<string, unknown>;
   instance_info: Record<string, unknown>;
+}
+
+export interface Allocation {
+  uuid: string;
+  name: string | null;
+  node_uuid: string | null;
+  state: string;
+  last_error: string | null;
+}
+
+export interface Runbook {
+  uuid: string;
+  name: string;
+  description: string | null;
+  traits: string[];
+  steps: { interface: string; step: string; order: number }[];
+}
+
+export interface Hardware {
+  vendor: string;
+  model: string;
+  serial: string;
+  cpus: number;
+  cpu_model: string;
+  architecture: string;
+  memory_mb: number;
+  disks: { name: string; model: string; serial: string; wwn: string; size: number; type: string }[];
+  nics: { name: string; mac: string; speed_mbps: number; switch: string; switch_port: string }[];
+  accelerators: { vendor: string; model: string; pci_id: string; pci_address: string }[];
+  firmware: { component: string; version: string; device: string }[];
+  missing: string[];
+  inspected_at?: string;
+  read_at?: string;
+}
+
+export interface FirmwareVersion {
+  version: string;
+  count: number;
+  nodes: string;
+  odd: boolean;
+  updatable: number;
+  updatable_nodes: string;
+}
+
+export interface FirmwareGroup {
+  vendor: string;
+  model: string;
+  component: string;
+  device: string;
+  count: number;
+  versions: FirmwareVersion[];
+}
+
+export interface FirmwareReport {
+  groups: FirmwareGroup[];
+  unknown: { count: number; nodes: string };
+}
+
+export interface Image {
+  name: string;
+  cache: string;
+}
+
+export interface Deployed {
+  unchanged: boolean;
+  hostname: string;
+  root_disk: string;
+  connect: string;
+  warnings: string[];
 }
 
 export interface Sensor {

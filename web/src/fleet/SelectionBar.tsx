@@ -1,13 +1,13 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
+import { Actions } from "../actions/Actions";
 import { number } from "../model/format";
 import { nodeHref } from "../model/route";
 import { filter, matching } from "../state/derived";
 import { selected, selectOnly } from "../state/selection";
 import { useKeys } from "../ui/keys";
 import { PowerState } from "../ui/Mark";
-import { Actions } from "./Actions";
 
 /** The card with the actions for the selected nodes. */
 export function SelectionBar() {

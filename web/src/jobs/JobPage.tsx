@@ -14,17 +14,25 @@ import { closeDialog, openDialog } from "../ui/Dialog";
 import { CountCheck, Form } from "../ui/Form";
 import { useAPI } from "../ui/hooks";
 import { Mark } from "../ui/Mark";
+import { Message } from "../ui/Message";
 import { JobProgress, jobStatus } from "./JobProgress";
 
 const STATES = ["all", "failed", "unconfirmed", "skipped", "running", "pending", "succeeded"];
 const LIMIT = 500;
 
 function retry(job: Job, nodes: number) {
-  const send = async () => go(href("job", {}, (await request<Job>("POST", `x/bulk/${job.uuid}/retry`, {})).uuid));
+  const send = async ({ confirm_active }: Record<string, string>) =>
+    go(href("job", {}, (await request<Job>("POST", `x/bulk/${job.uuid}/retry`, confirm_active ? { confirm_active: true } : {})).uuid));
   openDialog(
     `${requestLabel(job.verb, job.target)}: ${count(nodes, "node")}`,
     <Form submit="Retry" onCancel={closeDialog} onSubmit={send}>
       <p>A new job repeats the request for the failed and skipped nodes.</p>
+      {job.verb === "firmware" && (
+        <label class="inline error">
+          <input type="checkbox" name="confirm_active" />
+          Include active nodes. Any update but the BMC's reboots the running system.
+        </label>
+      )}
       <CountCheck count={nodes} />
     </Form>,
   );
@@ -90,7 +98,9 @@ export function JobPage({ id }: { id: string }) {
                     <Mark status={jobStatus(node.state)} />
                     {node.state}
                   </td>
-                  <td class="wide">{node.error}</td>
+                  <td class="wide">
+                    <Message text={node.error ?? ""} />
+                  </td>
                 </tr>
               ))}
             </tbody>

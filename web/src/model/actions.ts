@@ -17,7 +17,7 @@ export interface Input {
 /** A request for one node or many. Verb and target are those of a bulk job. */
 export interface Action {
   label: string;
-  verb: "power" | "provision" | "maintenance" | "patch" | "delete";
+  verb: "power" | "provision" | "maintenance" | "patch" | "delete" | "firmware";
   target?: string;
   /** What a patch changes. */
   sets?: "image" | "login";
@@ -28,6 +28,8 @@ export interface Action {
   /** What the action does to the disks, if the node's deploy interface touches them. */
   disks?: "writes" | "erases";
   inputs?: Input[];
+  /** The dialog of an action that needs more than inputs. */
+  form?: "clean" | "deploy" | "firmware";
   /** The provision states in which the action is offered; all if omitted. The server has the last word. */
   from?: string[];
 }
@@ -53,6 +55,16 @@ const HOLDS = ["deploy hold", "clean hold", "service hold"];
 const RESCUED = ["rescue", "rescue failed", "unrescue failed"];
 const WAITS = ["wait call-back", "rescue wait", "service wait"];
 
+/** The update of one firmware component, which is a job even for one node. */
+export const UPDATE_FIRMWARE: Action = {
+  label: "Update firmware",
+  verb: "firmware",
+  rule: "node:set_provision_state",
+  from: ["manageable", "active"],
+  warning: "The firmware is overwritten and the machine may reboot. The disks are not erased.",
+  form: "firmware",
+};
+
 /** The action menus with their shortcuts. */
 export const MENUS: { label: string; shortcut: string; actions: Action[] }[] = [
   {
@@ -74,6 +86,11 @@ export const MENUS: { label: string; shortcut: string; actions: Action[] }[] = [
       provision("Inspect", "inspect", ["manageable", "inspect failed"], "Inspection may reboot the machine."),
       { ...provision("Provide", "provide", ["manageable"], "Automated cleaning, if set up, erases the disks."), disks: "erases" },
       {
+        ...provision("Clean", "clean", ["manageable"], "The machine may reboot, and erased data cannot be recovered."),
+        disks: "erases",
+        form: "clean",
+      },
+      {
         label: "Set image",
         verb: "patch",
         sets: "image",
@@ -85,7 +102,8 @@ export const MENUS: { label: string; shortcut: string; actions: Action[] }[] = [
         ],
       },
       {
-        ...provision("Deploy", "active", ["available", "deploy failed"], "The image chosen with Set image overwrites the root disk."),
+        ...provision("Deploy", "active", ["available", "deploy failed"], "The image overwrites the root disk."),
+        form: "deploy",
         disks: "writes",
       },
       {
@@ -129,6 +147,7 @@ export const MENUS: { label: string; shortcut: string; actions: Action[] }[] = [
         inputs: [{ name: "reason", label: "Reason" }],
       },
       { label: "Clear maintenance", verb: "maintenance", target: "off", rule: "node:clear_maintenance" },
+      UPDATE_FIRMWARE,
       {
         label: "Set BMC login",
         verb: "patch",
@@ -153,16 +172,19 @@ export const leavesDisks = (row: Row) => row.deployInterface === "fake" || row.d
 /** Names the deploy interfaces of nodes, in quotes. */
 export const deployInterfaces = (rows: Row[]) => [...new Set(rows.map((row) => `"${row.deployInterface}"`))].join(" or ");
 
-/** Splits the chosen nodes into those that get an action, and those on which it would report an installation that does not happen. */
+/** Splits the chosen nodes into those that get an action, and those whose interfaces cannot inspect or would only pretend to install. */
 export function recipients(action: Action, chosen: Row[]): { rows: Row[]; refused: Row[] } {
   const allowed = chosen.filter((row) => applies(action, row));
-  const pretends = (row: Row) => action.disks === "writes" && leavesDisks(row);
-  return { rows: allowed.filter((row) => !pretends(row)), refused: allowed.filter(pretends) };
+  const unable = (row: Row) =>
+    (action.disks === "writes" && leavesDisks(row)) || (action.target === "inspect" && row.inspectInterface === "no-inspect");
+  return { rows: allowed.filter((row) => !unable(row)), refused: allowed.filter(unable) };
 }
+
+/** Names one node, or counts several. */
+export const subject = (rows: Row[]) => (rows.length === 1 ? rows[0].name : count(rows.length, "node"));
 
 /** Says for which nodes an action's warning about the disks does not hold, or returns "". */
 export function diskCaveat(action: Action, rows: Row[]): string {
-  const subject = (these: Row[]) => (these.length === 1 ? these[0].name : count(these.length, "node"));
   const unerased = rows.filter(leavesDisks);
   if (action.disks === "erases" && unerased.length > 0)
     return `Nothing is erased on ${subject(unerased)}: the deploy interface is ${deployInterfaces(unerased)}, so the data stays on the disks.`;
@@ -187,6 +209,8 @@ export function imagePatch({ image, checksum }: Record<string, string>) {
     add("image_source", image),
     add("image_os_hash_algo", checksum.length === 64 ? "sha256" : "sha512"),
     add("image_os_hash_value", checksum.toLowerCase()),
+    ...drop("image_name"),
+    ...drop("image_user"),
     ...drop("image_checksum"),
     ...drop("image_disk_format"),
     ...drop("ironic_ramdisk_deploy"), // would boot the previous instance's ramdisk instead of writing this image
@@ -196,8 +220,7 @@ export function imagePatch({ image, checksum }: Record<string, string>) {
 /** Builds the JSON patch that sets a BMC login. Its keys have the same prefix as the BMC address among the keys of driver_info. */
 export function loginPatch(keys: string[], login: Record<string, string>) {
   const addresses = keys.filter((key) => /^[a-z]+_address$/.test(key));
-  if (addresses.length !== 1)
-    throw new Error(`Wanted one BMC address in driver_info, found ${addresses.length}. Use "baremetal node set".`);
+  if (addresses.length !== 1) throw new Error(`Wanted one BMC address in driver_info, found ${addresses.length}. Use "ferrite node set".`);
   const [prefix] = addresses[0].split("_");
   return Object.entries(login).map(([key, value]) => ({ op: "add", path: `/driver_info/${prefix}_${key}`, value }));
 }

@@ -4,6 +4,7 @@
 import { commonSubnet } from "./bmc";
 import { groupBy } from "./collections";
 import { some } from "./format";
+import { firstLine } from "./message";
 import { rackName } from "./place";
 import type { Row } from "./row";
 import type { Status } from "./status";
@@ -34,9 +35,16 @@ export function problemOf(row: Row): string {
   return row.overdue ? "The BMC has stopped confirming the power state." : alarmOf(row) || row.error;
 }
 
-/** Drops the node's own UUID and the standard preambles from a message, so that the reason fits into a short line. */
+/** Drops the node's own UUID and the phase from the start of a message. A command that it suggests later keeps the UUID. */
+export const withoutContext = (row: Row, message: string) => message.replace(`node ${row.uuid}`, "node").replace(/ in phase "[^"]*"/, "");
+
+/** Drops context, details and the power sync's preamble from a message, so that the reason fits into a short line. */
 export const brief = (row: Row, message: string) =>
-  message.replaceAll(` ${row.uuid}`, "").replace(/ in phase "[^"]*"|During sync_power_state, .{1,300}? Error: /g, "");
+  firstLine(
+    withoutContext(row, message)
+      .replaceAll(` ${row.uuid}`, "")
+      .replace(/During sync_power_state, .{1,300}? Error: /g, ""),
+  );
 
 /** Reduces a problem to the words that other nodes with the same cause share. */
 function gist(row: Row, problem: string): string {

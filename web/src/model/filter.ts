@@ -5,9 +5,11 @@ import { causeOf } from "./attention";
 import { hostOf, isIPv4 } from "./bmc";
 import { idOf } from "./columns";
 import { AGE_LABELS, ageClass } from "./freshness";
+import { versionsOf } from "./hardware";
 import { namePattern } from "./names";
 import type { Row } from "./row";
 import { PHASE_LABELS, powerLabel, STATUS_LABELS } from "./status";
+import { versionOrder } from "./version";
 
 type Predicate = (row: Row) => boolean;
 
@@ -22,13 +24,28 @@ const KEYS = new Map<string, (row: Row) => string>([
   ["rack", (row) => row.rack],
   ["owner", (row) => row.owner],
   ["class", (row) => row.resourceClass],
+  ["allocation", (row) => row.allocation],
   ["driver", (row) => row.driver],
   ["conductor", (row) => row.conductor],
   ["age", (row) => AGE_LABELS[ageClass(row)]],
   ["bmc", (row) => row.bmc ?? ""],
   ["health", (row) => row.health],
   ["cause", causeOf],
+  ["serial", (row) => row.machine.serial],
+  ["model", (row) => row.machine.model],
+  ["vendor", (row) => row.machine.vendor],
+  ["cpus", (row) => row.machine.cpus],
+  ["memory_mb", (row) => row.machine.memory],
 ]);
+
+const isFirmware = (key: string) => /^firmware\.(bios|bmc|nic|nic:.+)$/.test(key);
+const isOrdered = (key: string) => key === "cpus" || key === "memory_mb" || isFirmware(key);
+
+/** The signs of a difference that each comparison accepts. */
+const COMPARISONS: Record<string, number[]> = { "<": [-1], "<=": [-1, 0], ">": [1], ">=": [0, 1] };
+
+/** The parts of a term: "!", key, operator and value. The key of a network card's firmware has a colon of its own. */
+const TERM = /^(!?)(?:(firmware\.nic:[^<>=!"]+(?=[<>=!])|firmware\.\w*|[a-z_]+)([<>]=?|!=|[:=]))?(.*)$/s;
 
 /** Reports whether a query is a MAC address, which only the server can look up. */
 export const isMAC = (query: string) => /^([0-9a-f]{2}:){5}[0-9a-f]{2}$/i.test(query.trim());
@@ -37,7 +54,8 @@ export const isMAC = (query: string) => /^([0-9a-f]{2}:){5}[0-9a-f]{2}$/i.test(q
 export const termsOf = (query: string): string[] => query.match(/(?:"(?:\\.|[^"\\])*"?|[^\s"])+/g) ?? [];
 
 /** Builds the term that selects a value. */
-export const term = (key: string, value: string) => `${key}:${/^[^\s",*[]+$/.test(value) ? value : `"${value.replace(/["\\]/g, "\\$&")}"`}`;
+export const term = (key: string, value: string) =>
+  `${key}:${/^[^\s",*[]+$/.test(value) && !(isOrdered(key) && /[<>=!]/.test(value)) ? value : `"${value.replace(/["\\]/g, "\\$&")}"`}`;
 
 /** Adds a term to a query, or removes it if it is there. */
 export function toggleTerm(query: string, toggled: string): string {
@@ -60,10 +78,35 @@ function contains(word: string): Predicate {
     has(row.owner) ||
     has(row.resourceClass) ||
     has(row.instance) ||
+    has(row.allocation) ||
     has(row.bmc ?? "") ||
+    has(row.machine.serial) ||
+    has(row.machine.model) ||
+    has(row.machine.vendor) ||
     has(row.error) ||
     has(row.maintenanceReason) ||
     (id.length >= 8 && row.id.startsWith(id));
+}
+
+/** Tests the versions of a component. A fleet has few distinct versions, so each is tested once. */
+function byFirmware(key: string, fits: (version: string) => boolean): Predicate {
+  const component = key.slice("firmware.".length);
+  const known = new Map<string, boolean>();
+  const test = (version: string) => known.get(version) ?? known.set(version, fits(version.toLowerCase())).get(version)!;
+  return (row) => {
+    const versions = versionsOf(row.machine.firmware, component);
+    return versions.length ? versions.some(test) : test("");
+  };
+}
+
+/** Compiles a comparison, which no unknown value passes. It returns a hint if the term is wrong. */
+function comparison(key: string, operator: string, operand: string): Predicate | string {
+  if (!isOrdered(key)) return `Only cpus, memory_mb and firmware versions can be compared with ${operator}.`;
+  const holds = (difference: number) => COMPARISONS[operator].includes(Math.sign(difference));
+  if (isFirmware(key)) return byFirmware(key, (version) => version !== "" && holds(versionOrder(version, operand)));
+  const [read, limit] = [KEYS.get(key)!, Number(operand)];
+  if (Number.isNaN(limit)) return `Compare ${key} with a number, not with "${operand}".`;
+  return (row) => read(row) !== "" && holds(Number(read(row)) - limit);
 }
 
 function predicate(key: string | undefined, source: string): Predicate {
@@ -76,8 +119,11 @@ function predicate(key: string | undefined, source: string): Predicate {
   const value = unquote(source);
   const isPattern = value === source && /[*[]/.test(value);
   if (!key && !isPattern) return contains(value);
+  const pattern = isPattern && namePattern(value);
+  // As in selectors, "*" finds the nodes that have a value.
+  const fits = (text: string) => (pattern ? text !== "" && pattern(text) : text === value);
+  if (key && isFirmware(key)) return byFirmware(key, fits);
   const read = KEYS.get(key ?? "name")!;
-  const fits = isPattern ? namePattern(value) : (text: string) => text === value;
   // The command line's selectors call the provision state "state", so both meanings work.
   if (key === "state") return (row) => fits(read(row)) || fits(row.status) || fits(row.provision);
   return (row) => fits(read(row).toLowerCase());
@@ -90,18 +136,31 @@ function byAddress(source: string): Predicate | undefined {
   return isAddress ? (row) => row.bmc === host || row.name === host : undefined;
 }
 
-/** Compiles a query. Terms with the same key are alternatives, all other terms must hold, and "!" negates one. */
+function parseTerm(source: string) {
+  const [, not, key, operator, value] = TERM.exec(source)!;
+  // cpus:>=64 means cpus>=64, whereas age:>15m names an entry of the legend.
+  const inner = operator === ":" && isOrdered(key) && /^([<>]=?)(.*)$/s.exec(value);
+  return { negated: !!not !== (operator === "!="), prefix: key, operator: inner ? inner[1] : operator, value: inner ? inner[2] : value };
+}
+
+const refuse = (hint: string) => ({ matches: () => false, hint });
+
+/** Compiles a query. Values of the same key are alternatives, comparisons and all other terms must hold, and "!" negates one. */
 export function compileFilter(query: string): { matches: Predicate; hint?: string } {
-  if (isMAC(query)) return { matches: () => false, hint: "Press Enter to open the node with this MAC address." };
+  if (isMAC(query)) return refuse("Press Enter to open the node with this MAC address.");
   const clauses = new Map<string, Predicate[]>();
   for (const source of termsOf(query.toLowerCase())) {
-    const [, negated, prefix, rest] = /^(!?)(?:([a-z_]+)[:=])?(.*)$/s.exec(source)!;
-    const address = KEYS.has(prefix) ? undefined : byAddress(source.slice(negated.length));
+    const { negated, prefix, operator, value } = parseTerm(source);
+    const known = !!prefix && (KEYS.has(prefix) || isFirmware(prefix));
+    const address = known ? undefined : byAddress(source.replace(/^!/, ""));
+    if (prefix && !known && !address)
+      return refuse(`Unknown filter "${prefix}". Use one of ${[...KEYS.keys()].join(", ")}, firmware.bios, firmware.bmc, firmware.nic.`);
+    if (!value) continue;
     const key = address ? "bmc" : prefix;
-    if (key && !KEYS.has(key)) return { matches: () => false, hint: `Unknown filter "${key}". Use one of ${[...KEYS.keys()].join(", ")}.` };
-    if (!rest) continue;
-    const test = address ?? predicate(key, rest);
-    const clause = key && !negated ? `${key}:` : source;
+    const compares = operator in COMPARISONS;
+    const test = address ?? (compares ? comparison(key, operator, unquote(value)) : predicate(key, value));
+    if (typeof test === "string") return refuse(test);
+    const clause = key && !negated && !compares ? `${key}:` : source;
     clauses.set(clause, [...(clauses.get(clause) ?? []), negated ? (row) => !test(row) : test]);
   }
   const all = [...clauses.values()];

@@ -32,3 +32,10 @@ export function some(names: string[], limit: number): string {
   const rest = names.length - limit;
   return names.slice(0, limit).join(", ") + (rest > 0 ? ` and ${number(rest)} more` : "");
 }
+
+/** Formats a size in bytes as GiB or TiB. An unknown size gives "". */
+export function size(bytes: number): string {
+  if (!bytes) return "";
+  const gib = bytes / 2 ** 30;
+  return gib >= 1024 ? `${number(gib / 1024)} TiB` : `${number(gib >= 100 ? Math.round(gib) : gib)} GiB`;
+}

@@ -43,3 +43,20 @@ export function namePattern(pattern: string): (name: string) => boolean {
     return ends.includes(name.length);
   };
 }
+
+function expandName(name: string): string[] {
+  const range = /^(.*?)\[([\d,-]+)\](.*)$/.exec(name);
+  if (!range) return [name];
+  const [, head, list, tail] = range;
+  const tails = expandName(tail);
+  return list.split(",").flatMap((bounds) => {
+    const [low, high = low] = bounds.split("-");
+    const numbers = Array.from({ length: Number(BigInt(high) - BigInt(low)) + 1 }, (_, n) =>
+      String(BigInt(low) + BigInt(n)).padStart(low.length, "0"),
+    );
+    return numbers.flatMap((digits) => tails.map((rest) => head + digits + rest));
+  });
+}
+
+/** Lists the names of a host range that the server has folded, such as "r[1-2]n[03,17],login1". */
+export const expandNames = (folded: string) => (folded.match(/(?:\[[^\]]*\]|[^,\s])+/g) ?? []).flatMap(expandName);

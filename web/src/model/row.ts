@@ -3,6 +3,7 @@
 
 import { type Fields, uuidOf } from "./columns";
 import { text } from "./format";
+import { UNKNOWN_MACHINE } from "./hardware";
 import { type Place, placeOf } from "./place";
 import { phaseOf, type Status, statusOf } from "./status";
 
@@ -21,6 +22,7 @@ export const ROW_FIELDS = [
   "resource_class",
   "driver",
   "deploy_interface",
+  "inspect_interface",
   "instance_name",
   "chassis_uuid",
   "console_enabled",
@@ -52,10 +54,15 @@ export class Row implements Place {
   resourceClass = "";
   driver = "";
   deployInterface = "";
+  inspectInterface = "";
   instance = "";
   console = false;
   /** The host of the BMC. It is undefined until it has been read, which happens after the first paint. */
   bmc: string | undefined = undefined;
+  /** The hardware, which is read together with the BMC's host. */
+  machine = UNKNOWN_MACHINE;
+  /** The name of the node's allocation, as of the last search. */
+  allocation = "";
   /** The worst state of the sensors, and the sensors that are not ok, as of the last poll. */
   health = "";
   alarms = "";
@@ -104,6 +111,7 @@ export class Row implements Place {
     this.resourceClass = text(fields.resource_class);
     this.driver = text(fields.driver);
     this.deployInterface = text(fields.deploy_interface);
+    this.inspectInterface = text(fields.inspect_interface);
     this.instance = text(fields.instance_name);
     this.console = fields.console_enabled === true;
     this.phase = phaseOf(this.provision);

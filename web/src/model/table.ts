@@ -1,7 +1,7 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-import { alarmOf, brief } from "./attention";
+import { alarmOf, brief, problemOf } from "./attention";
 import { compare, groupBy, sortedGroups } from "./collections";
 import { rackName } from "./place";
 import type { Row } from "./row";
@@ -42,18 +42,23 @@ export const GROUPINGS = new Map<string, (row: Row) => string>([
 /** Joins a node's maintenance reason and last error. Without them it names critical sensors. */
 export function noteOf(row: Row): string {
   if (!row.maintenance) return row.error ? brief(row, row.error) : alarmOf(row);
-  return brief(row, [...new Set([row.fault || "maintenance", row.maintenanceReason, row.error])].filter(Boolean).join(" · "));
+  return [...new Set([row.fault || "maintenance", brief(row, row.maintenanceReason), brief(row, row.error)])].filter(Boolean).join(" · ");
 }
 
 /** Returns the rows that a line stands for. */
 export const rowsOf = (line: Line) => ("rows" in line ? line.rows : [line]);
 
+/** The order that puts failed nodes first, then the others that need attention. No column has it. */
+export const FAILURES_FIRST = "failures";
+
+const urgency = (row: Row) => (row.status === "fault" ? 0 : problemOf(row) ? 1 : 2);
+
 /** Sorts rows that are in the order of their names. Other columns have few distinct values, so only those are compared. */
 function sortRows(rows: Row[], sort: string): Row[] {
   const sign = sort.startsWith("-") ? -1 : 1;
-  const column = COLUMNS.find(({ key }) => key === sort.replace("-", ""));
-  if (!column?.value) return sign > 0 ? rows : [...rows].reverse();
-  return [...groupBy(rows, column.value)].sort(([a], [b]) => sign * compare(a, b)).flatMap(([, group]) => group);
+  const value = sort === FAILURES_FIRST ? urgency : COLUMNS.find(({ key }) => key === sort.replace("-", ""))?.value;
+  if (!value) return sign > 0 ? rows : [...rows].reverse();
+  return [...groupBy(rows, value)].sort(([a], [b]) => sign * compare(a, b)).flatMap(([, group]) => group);
 }
 
 /** Sorts by a column's key ("-KEY" descends), then groups. Folded groups show only their heading. */

@@ -54,6 +54,30 @@ export function describeEvent(event: TimelineEvent): string {
   return [transition, event.text].filter(Boolean).join(": ");
 }
 
+/** Names a failure or a change of maintenance, without the reason that the table of events gives. */
+export const labelOf = ({ kind, to = "" }: TimelineEvent) => (kind === "maintenance" ? `maintenance ${to}` : "failure");
+
+/** A shorter text is repeated, because the reference would be as long. */
+const MIN_REPEAT = 40;
+
+/** Replaces an error with a reference if the error above it on the page contains it. Shown is the one above all events. */
+export function withoutRepeats(events: TimelineEvent[], shown: string): TimelineEvent[] {
+  // The server cuts long texts, and changes their punctuation when it puts them into last_error.
+  const words = (text: string) =>
+    text
+      .toLowerCase()
+      .replace(/[\s.:]+/g, " ")
+      .trim();
+  let above = words(shown);
+  return events.map((event) => {
+    const { text = "", failed, kind } = event;
+    if (text.length < MIN_REPEAT || !(failed || kind === "maintenance")) return event;
+    if (above.includes(words(text))) return { ...event, text: "see the error above" };
+    if (failed) above = words(text);
+    return event;
+  });
+}
+
 /** Lists the steps that the latest provisioning operation has reached, in order. */
 export function stepsReached(events: TimelineEvent[]): string[] {
   let steps: string[] = [];

@@ -3,12 +3,13 @@
 
 import { dateTime } from "../model/format";
 import { href } from "../model/route";
-import { describeEvent, type TimelineEvent } from "../model/timeline";
+import { describeEvent, type TimelineEvent, withoutRepeats } from "../model/timeline";
 import { hrefWith, route } from "../state/route";
 import { Mark } from "../ui/Mark";
+import { Message } from "../ui/Message";
 
-/** A node's events, newest first, or those of one request. */
-export function EventTable({ events, error }: { events: TimelineEvent[]; error?: string }) {
+/** A node's events, newest first, or those of one request. The page shows lastError above them. */
+export function EventTable({ events, lastError, error }: { events: TimelineEvent[]; lastError: string; error?: string }) {
   const { request } = route.value.params;
   const shown = events.filter((event) => !request || event.request_id === request).reverse();
   return (
@@ -33,13 +34,13 @@ export function EventTable({ events, error }: { events: TimelineEvent[]; error?:
           </tr>
         </thead>
         <tbody>
-          {shown.map((event) => (
+          {withoutRepeats(shown, lastError).map((event) => (
             <tr>
               <td class="mono muted">{dateTime(event.time)}</td>
               <td class="muted">{event.kind}</td>
               <td class="wide">
                 {event.failed && <Mark status="fault" />}
-                {describeEvent(event)}{" "}
+                <Message text={describeEvent(event)} />{" "}
                 {event.job && (
                   <a class="link" href={href("job", {}, event.job)}>
                     job

@@ -3,7 +3,8 @@
 
 import type { NodeDetail } from "../api/types";
 import { leavesDisks } from "../model/actions";
-import { number } from "../model/format";
+import { addressesOf } from "../model/address";
+import { size } from "../model/format";
 import { rackName } from "../model/place";
 import type { Row } from "../model/row";
 import { me } from "../state/session";
@@ -20,7 +21,6 @@ export function NodeFacts({ row, node }: { row: Row; node: NodeDetail }) {
   const { vendor, cpus, cpu_arch, memory_mb, local_gb } = node.properties;
   // Each driver has its own prefix for the same keys.
   const bmc = (key: string) => Object.entries(node.driver_info).find(([name]) => name.slice(name.indexOf("_") + 1) === key)?.[1];
-  const gib = (size: number) => (size ? `${number(size)} GiB` : "");
   return (
     <>
       <Facts
@@ -28,11 +28,13 @@ export function NodeFacts({ row, node }: { row: Row; node: NodeDetail }) {
         facts={[
           ["UUID", row.uuid],
           ["Description", node.description],
-          ["Vendor", vendor],
-          ["CPUs", cpus],
+          ["Vendor", row.machine.vendor || vendor],
+          ["Model", row.machine.model],
+          ["Serial number", row.machine.serial],
+          ["CPUs", row.machine.cpus || cpus],
           ["Architecture", cpu_arch],
-          ["Memory", gib(Number(memory_mb) / 1024)],
-          ["Disk", gib(Number(local_gb))],
+          ["Memory", size(Number(row.machine.memory || memory_mb) * 2 ** 20)],
+          ["Disk", size(Number(local_gb) * 2 ** 30)],
           ["Place", [rackName(row), row.unit && `unit ${row.unit}`].filter(Boolean).join(", ")],
           ["Class", row.resourceClass],
           ["Traits", node.traits.join("\n")],
@@ -58,6 +60,7 @@ export function NodeFacts({ row, node }: { row: Row; node: NodeDetail }) {
         facts={[
           ["Name", row.instance],
           ["UUID", node.instance_uuid],
+          ["Address", addressesOf(node.network_data).join("\n")],
           ["Owner", row.owner],
           ["Lessee", node.lessee],
           [leavesDisks(row) ? "Image (not written)" : "Image", node.instance_info.image_source],

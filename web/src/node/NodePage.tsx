@@ -1,10 +1,13 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
+import { Actions } from "../actions/Actions";
 import { serverNow } from "../api/http";
-import type { NodeDetail } from "../api/types";
+import type { Allocation, NodeDetail } from "../api/types";
 import { ConsolePanel } from "../console/ConsolePanel";
-import { Actions } from "../fleet/Actions";
+import { HardwareTab } from "../hardware/HardwareTab";
+import { leavesDisks } from "../model/actions";
+import { sshCommand } from "../model/address";
 import { duration } from "../model/format";
 import type { TimelineEvent } from "../model/timeline";
 import { findRow } from "../state/fleet";
@@ -14,6 +17,7 @@ import { Choice, chosen } from "../ui/Choice";
 import { useAPI } from "../ui/hooks";
 import { useKeys } from "../ui/keys";
 import { Mark, PowerState } from "../ui/Mark";
+import { Assignment } from "./Assignment";
 import { EventTable } from "./EventTable";
 import { Management } from "./Management";
 import { NodeFacts } from "./NodeFacts";
@@ -22,10 +26,17 @@ import { RamdiskLogs } from "./RamdiskLogs";
 import { Sensors } from "./Sensors";
 import { Timeline } from "./Timeline";
 
+/** Returns the name of an allocation. It returns the UUID if there is no name or the user may not read it. */
+function useAllocationName(uuid: string): string {
+  const { data } = useAPI<Allocation>(!!uuid && may("allocation:get") && `allocations/${uuid}`, 30_000);
+  return (data?.uuid === uuid && data.name) || uuid;
+}
+
 /** One node, addressed by UUID or name. */
 export function NodePage({ id }: { id: string }) {
   const row = findRow(id);
   const node = useAPI<NodeDetail>(!!row && `nodes/${row.uuid}`, 3000, row?.version).data;
+  const allocation = useAllocationName(node?.allocation_uuid ?? "");
   const timeline = useAPI<{ events: TimelineEvent[] }>(
     !!row && may("node:history:get") && `x/nodes/${row.uuid}/timeline`,
     30_000,
@@ -52,7 +63,14 @@ export function NodePage({ id }: { id: string }) {
     );
 
   const events = timeline.data?.events ?? [];
-  const tabs = [...(may("node:console:read") ? ["console"] : []), "events", "sensors", ...(may("node:ramdisk_logs:get") ? ["logs"] : [])];
+  const connect = node && row.provision === "active" && !leavesDisks(row) && sshCommand(node.network_data, node.instance_info.image_user);
+  const tabs = [
+    ...(may("node:console:read") ? ["console"] : []),
+    "events",
+    ...(may("node:inventory:get") ? ["hardware"] : []),
+    "sensors",
+    ...(may("node:ramdisk_logs:get") ? ["logs"] : []),
+  ];
   const fallback = row.console ? tabs[0] : "events";
   const tab = chosen("tab", tabs, fallback);
   const switcher = <Choice label="Details" param="tab" options={tabs} fallback={fallback} />;
@@ -67,6 +85,11 @@ export function NodePage({ id }: { id: string }) {
           <Mark status={row.phase} />
           {row.provision}
         </span>
+        {allocation && (
+          <span class="chip clip" id="allocation">
+            allocated to {allocation}
+          </span>
+        )}
         {row.maintenance && (
           <span class="chip">
             <Mark status={row.status} />
@@ -78,6 +101,7 @@ export function NodePage({ id }: { id: string }) {
         )}
         <div class="buttons push">
           <Actions rows={[row]} />
+          {node && <Assignment row={row} node={node} allocation={allocation} />}
           <Management uuid={row.uuid} />
         </div>
       </div>
@@ -87,6 +111,11 @@ export function NodePage({ id }: { id: string }) {
         </section>
         <div class="column">
           <Progress row={row} events={events} />
+          {connect && (
+            <p class="connect">
+              Connect with <code>{connect}</code>
+            </p>
+          )}
           <Timeline
             events={events}
             now={serverNow()}
@@ -107,10 +136,12 @@ export function NodePage({ id }: { id: string }) {
                 <section class={tab === "logs" ? "scroll logs" : "scroll"} aria-label={tab} tabIndex={0}>
                   {tab === "sensors" ? (
                     <Sensors uuid={row.uuid} alarms={node?.sensor_health_sensors ?? []} />
+                  ) : tab === "hardware" ? (
+                    <HardwareTab uuid={row.uuid} version={row.version} />
                   ) : tab === "logs" ? (
                     <RamdiskLogs key={row.uuid} uuid={row.uuid} version={row.provision} />
                   ) : (
-                    <EventTable events={events} error={timeline.error} />
+                    <EventTable events={events} lastError={row.error} error={timeline.error} />
                   )}
                 </section>
               </>

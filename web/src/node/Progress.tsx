@@ -2,12 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import { adviceFor } from "../model/advice";
-import { problemOf } from "../model/attention";
+import { problemOf, withoutContext } from "../model/attention";
 import type { Row } from "../model/row";
 import { stepsReached, type TimelineEvent } from "../model/timeline";
 import { hrefWith } from "../state/route";
 import { may } from "../state/session";
 import { Mark } from "../ui/Mark";
+import { Message } from "../ui/Message";
 
 const RAMDISK_FAILURES = ["inspect failed", "clean failed", "deploy failed", "rescue failed", "service failed"];
 
@@ -15,10 +16,16 @@ const RAMDISK_FAILURES = ["inspect failed", "clean failed", "deploy failed", "re
 export function Progress({ row, events }: { row: Row; events: TimelineEvent[] }) {
   const steps = row.phase === "moving" || row.phase === "fault" || row.provision.endsWith(" hold") ? stepsReached(events) : [];
   const problem = row.error || problemOf(row);
-  const reason = row.maintenanceReason !== problem && row.maintenanceReason;
+  const reason = !problem.includes(row.maintenanceReason) && row.maintenanceReason;
   if (!steps.length && !problem && !reason) return null;
   return (
     <section class="progress" aria-label="Steps and problems" tabIndex={0}>
+      {problem && (
+        <div class="error">
+          <Message text={steps.length ? withoutContext(row, problem) : problem} />
+        </div>
+      )}
+      {problem && adviceFor(row) && <p>{adviceFor(row)}</p>}
       {steps.length > 0 && (
         <ol class="buttons">
           {steps.map((step, n) => {
@@ -32,8 +39,6 @@ export function Progress({ row, events }: { row: Row; events: TimelineEvent[] })
           })}
         </ol>
       )}
-      {problem && <p class="error">{problem}</p>}
-      {problem && adviceFor(row) && <p>{adviceFor(row)}</p>}
       {RAMDISK_FAILURES.includes(row.provision) && may("node:ramdisk_logs:get") && (
         <p>
           <a class="link" href={hrefWith({ tab: "logs", log: "" })}>

@@ -5,7 +5,7 @@ import { useState } from "preact/hooks";
 import { clamp } from "../model/collections";
 import { clock, dateTime, duration } from "../model/format";
 import { phaseOf, powerLabel, powerStatus, type Status } from "../model/status";
-import { describeEvent, segments, type TimelineEvent } from "../model/timeline";
+import { describeEvent, labelOf, segments, type TimelineEvent } from "../model/timeline";
 import { setParams } from "../state/route";
 import { Mark } from "../ui/Mark";
 
@@ -84,7 +84,7 @@ export function Timeline({ events, now, current }: { events: TimelineEvent[]; no
               onClick={() => showRequest(event)}
             >
               <Mark status={event.failed ? "fault" : "held"} />
-              {roomAfter(n) / length > 0.08 && `${event.kind === "maintenance" ? "maintenance " : ""}${describeEvent(event)}`}
+              {roomAfter(n) / length > 0.08 && labelOf(event)}
             </div>
           ))}
         </div>

@@ -9,6 +9,7 @@ import type { Row } from "../model/row";
 import { COLUMNS, rowsOf, tableLines } from "../model/table";
 import { matching } from "../state/derived";
 import { go } from "../state/route";
+import { onPhone } from "../state/screen";
 import { allSelected, select, toggle } from "../state/selection";
 import { useSize } from "../ui/hooks";
 import { useKeys } from "../ui/keys";
@@ -46,7 +47,7 @@ function useLines(sort: string, grouping: string, folded: ReadonlySet<string>, h
 export function NodeTable({ view, sort, grouping }: { view: string; sort: string; grouping: string }) {
   const scroller = useRef<HTMLDivElement>(null);
   const { height } = useSize(scroller);
-  const lineHeight = useMemo(() => parseFloat(getComputedStyle(document.body).getPropertyValue("--row")), []);
+  const lineHeight = useMemo(() => parseFloat(getComputedStyle(document.body).getPropertyValue("--node-row")), [onPhone.value]);
   const start = left.view === view ? left : START;
   const [top, setTop] = useState(start.top);
   const [cursor, setCursor] = useState(start.cursor);

@@ -5,10 +5,11 @@ import { Legend } from "../fleet/Legend";
 import { NoNodes } from "../fleet/NoNodes";
 import { SelectionBar } from "../fleet/SelectionBar";
 import { JobProgress } from "../jobs/JobProgress";
-import { GROUPINGS } from "../model/table";
+import { FAILURES_FIRST, GROUPINGS } from "../model/table";
 import { colouringBy } from "../state/derived";
 import { isRunning, jobs } from "../state/jobs";
 import { route, setParams } from "../state/route";
+import { onPhone } from "../state/screen";
 import { may } from "../state/session";
 import { NodeTable } from "./NodeTable";
 
@@ -16,12 +17,12 @@ const states = colouringBy(() => "power");
 
 /** Every node as a line of one table. */
 export function NodesPage() {
-  const { q = "", sort = "", group = "" } = route.value.params;
+  const { q = "", sort = onPhone.value ? FAILURES_FIRST : "", group = "" } = route.value.params;
   const view = `${group}/${q}`;
   return (
     <>
       <h1 class="unseen">Nodes</h1>
-      <div class="toolbar">
+      <div class="toolbar one-line">
         <Legend colouring={states.value} />
         <label class="push inline">
           Group by

@@ -56,7 +56,7 @@ export function NodeCells({ row }: { row: Row }) {
       <td class="muted">{row.owner}</td>
       <td class="muted">{row.conductor}</td>
       <td class={row.overdue ? "bad" : "muted"}>{row.age !== null && `${duration(row.age)} ago`}</td>
-      <td title={note}>
+      <td class={row.status === "fault" ? "remark failed" : "remark"} title={note}>
         {note && <Mark status={row.status === "held" ? "held" : "fault"} />}
         {note}
       </td>

@@ -1,16 +1,14 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
+import { signal } from "@preact/signals";
 import type { FunctionComponent } from "preact";
 import { useEffect, useErrorBoundary } from "preact/hooks";
 import { challenge, messageOf } from "../api/http";
 import { ClusterPage } from "../cluster/ClusterPage";
-import { ConsolesPage } from "../console/ConsolesPage";
-import { EnrollPage } from "../enroll/EnrollPage";
 import { JobPage } from "../jobs/JobPage";
 import { JobsPage } from "../jobs/JobsPage";
 import { MapPage } from "../map/MapPage";
-import { NodePage } from "../node/NodePage";
 import { NodesPage } from "../nodes/NodesPage";
 import { loaded } from "../state/fleet";
 import { notice } from "../state/notice";
@@ -20,24 +18,46 @@ import { Dialog } from "../ui/Dialog";
 import { Header } from "./Header";
 import { SignIn } from "./SignIn";
 
+type LaterPages = typeof import("./laterPages");
+
+/** It is null if the download has failed. */
+const laterPages = signal<LaterPages | null | undefined>(undefined);
+
+async function loadLaterPages() {
+  laterPages.value = await import("./laterPages").catch(() => null);
+}
+
+function setTitle() {
+  document.title = `${document.querySelector("h1")?.textContent} · Ferrite`;
+}
+
+/** Returns a page that loads its code when it is shown. */
+const later = (name: keyof LaterPages) => (props: { id: string }) => {
+  const pages = laterPages.value;
+  useEffect(() => void loadLaterPages(), []);
+  useEffect(setTitle);
+  if (!pages) return <h1 class="note">{pages === null ? "This page could not be loaded. Reload the dashboard." : "Loading…"}</h1>;
+  const Content = pages[name];
+  return <Content {...props} />;
+};
+
 const PAGES = new Map<string, FunctionComponent<{ id: string }>>(
   Object.entries({
     map: MapPage,
     nodes: NodesPage,
-    node: NodePage,
+    node: later("NodePage"),
     cluster: ClusterPage,
-    consoles: ConsolesPage,
+    consoles: later("ConsolesPage"),
+    firmware: later("FirmwarePage"),
     jobs: JobsPage,
     job: JobPage,
-    enroll: EnrollPage,
+    enroll: later("EnrollPage"),
   }),
 );
 
 function Page({ page, id }: { page: string; id: string }) {
   const [error] = useErrorBoundary((error) => console.error(error));
-  useEffect(() => {
-    document.title = `${document.querySelector("h1")?.textContent} · Ferrite`;
-  });
+  useEffect(setTitle);
   const Content = PAGES.get(page);
   if (error)
     return (

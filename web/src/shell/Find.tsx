@@ -47,7 +47,7 @@ export function Find() {
         ref={input}
         type="search"
         aria-label="Find nodes"
-        placeholder="Find: name, rack, MAC, BMC address, state:failed …"
+        placeholder="Find: name, rack, serial, MAC, BMC address, state:failed …"
         autocomplete="off"
         spellcheck={false}
         maxLength={1000}

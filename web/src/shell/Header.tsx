@@ -22,6 +22,7 @@ const SECTIONS = [
   { label: "Nodes", keys: "g n", pages: ["nodes", "node", "enroll"], filtered: true },
   { label: "Cluster", keys: "g c", pages: ["cluster"] },
   { label: "Consoles", keys: "g t", pages: ["consoles"] },
+  { label: "Firmware", keys: "g f", pages: ["firmware"] },
   { label: "Jobs", keys: "g j", pages: ["jobs", "job"] },
 ];
 

@@ -6,7 +6,7 @@ import { closeDialog, openDialog } from "../ui/Dialog";
 
 const KEYS = [
   ["/", "Find"],
-  ["g m n c t j", "g, then map, nodes, cluster, consoles or jobs"],
+  ["g m n c t f j", "g, then map, nodes, cluster, consoles, firmware or jobs"],
   ["h j k l", "Move, as the arrows do; Shift and an arrow selects"],
   ["x a", "Select this node, or all that match"],
   ["Enter c", "Open the node, or its console"],
@@ -38,7 +38,8 @@ export function showHelp() {
       </dl>
       <p class="muted">
         Find takes words and terms such as <code>rack:r07 !power:on provision:"clean failed"</code>. Other keys are state, phase, name,
-        site, owner, class, driver, conductor, bmc, health and age.
+        site, owner, class, allocation, driver, conductor, bmc, health, age, serial, model and vendor. Numbers and versions can be compared:{" "}
+        <code>{"cpus>=64 memory_mb>200000 firmware.bios<2.10"}</code>.
       </p>
       <label class="inline">
         <input

@@ -3,10 +3,11 @@
 
 import { batch, signal } from "@preact/signals";
 import { serverNow } from "../api/http";
-import type { Change } from "../api/types";
+import type { Allocation, Change } from "../api/types";
 import { bmcOf } from "../model/bmc";
 import { compareNames } from "../model/collections";
 import { type Fields, type Fleet, idOf, nodeReader } from "../model/columns";
+import { machineOf } from "../model/hardware";
 import { describeChange, type RecentLine, recordChange } from "../model/recent";
 import { Row } from "../model/row";
 import { throttled } from "./throttle";
@@ -109,6 +110,16 @@ export async function mergeColumns(fleet: Fleet, merge: (row: Row, fields: Field
   publish();
 }
 
+/** Gives each row the name of its allocation. */
+export function mergeAllocations(allocations: Allocation[]) {
+  const names = new Map(allocations.map(({ node_uuid, name, uuid }) => [idOf(node_uuid ?? ""), name ?? uuid]));
+  for (const row of roster.peek()) {
+    const name = names.get(row.id) ?? "";
+    if (name !== row.allocation) change(row, () => (row.allocation = name));
+  }
+  if (pending.changed.length) publish();
+}
+
 /** Applies changes of nodes from the watch. Pages see them in batches. */
 export function applyNodeChanges(changes: Change[]) {
   for (const { uuid, fields = {}, removed } of changes) {
@@ -120,6 +131,7 @@ export function applyNodeChanges(changes: Change[]) {
     change(row, () => {
       if (removed || row.update(fields)) pending.roster = true;
       row.bmc = bmcOf(fields);
+      row.machine = machineOf(fields);
     });
     const text = removed ? "deleted" : describeChange(before, row);
     if (!text || !row.name) continue;

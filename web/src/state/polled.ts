@@ -1,17 +1,18 @@
 // Copyright 2026 The Ferrite Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// What the watch does not carry: the cluster, and the columns that change without a commit.
+// What the watch does not carry: the cluster, allocations, and the columns that change without a commit.
 
 import { computed, effect, signal, untracked } from "@preact/signals";
-import { challenge, get, serverNow } from "../api/http";
-import type { Cluster } from "../api/types";
+import { challenge, get, list, serverNow } from "../api/http";
+import type { Allocation, Cluster } from "../api/types";
 import { BMC_FIELDS, bmcOf } from "../model/bmc";
 import type { Fleet } from "../model/columns";
 import { text } from "../model/format";
-import { loaded, mergeColumns, rows } from "./fleet";
+import { HARDWARE_FIELDS, machineOf } from "../model/hardware";
+import { loaded, mergeAllocations, mergeColumns, rows } from "./fleet";
 import { Poller } from "./poller";
-import { route } from "./route";
+import { query, route } from "./route";
 import { may, me } from "./session";
 import { placement } from "./watch";
 
@@ -30,16 +31,19 @@ export const clusterPoller = new Poller(
 
 const LIVE_FIELDS = ["conductor", "power_interface", "power_confirmed_at", "sensor_health", "sensor_health_sensors"];
 
-/** Also reads the addresses of BMCs, once: they would slow the first paint, and the watch keeps them current. */
+/** Also reads the addresses of BMCs and the hardware, once: they would slow the first paint, and the watch keeps them current. */
 async function readLiveColumns() {
   const asked = serverNow();
   const withBMCs = rows.value.some((row) => row.bmc === undefined);
-  const fleet = await get<Fleet>(`x/fleet?fields=${[...LIVE_FIELDS, ...(withBMCs ? BMC_FIELDS : [])]}`);
+  const fleet = await get<Fleet>(`x/fleet?fields=${[...LIVE_FIELDS, ...(withBMCs ? [...BMC_FIELDS, ...HARDWARE_FIELDS] : [])]}`);
   const interval = me.value?.sync_power_state_interval ?? 60;
   await mergeColumns(fleet, (row, fields) => {
     // The power sync never reads fake hardware, whose age would grow until it counted as silent.
     const confirmed = fields.power_interface !== "fake" && text(fields.power_confirmed_at);
-    if (withBMCs) row.bmc ??= bmcOf(fields);
+    if (withBMCs && row.bmc === undefined) {
+      row.bmc = bmcOf(fields);
+      row.machine = machineOf(fields);
+    }
     row.conductor = text(fields.conductor);
     row.health = text(fields.sensor_health);
     row.alarms = (fields.sensor_health_sensors as string[] | null)?.join(", ") ?? "";
@@ -48,14 +52,23 @@ async function readLiveColumns() {
 }
 
 // A pause of one millisecond a node keeps the load on the server the same for any fleet.
-const columnsPoller = new Poller(readLiveColumns, () => Math.max(5000, rows.value.length));
+const pause = () => Math.max(5000, rows.value.length);
+const columnsPoller = new Poller(readLiveColumns, pause);
+
+// Only the search needs all allocations, and a project cannot watch them.
+const searching = computed(() => query.value !== "");
+const allocationsPoller = new Poller(async () => {
+  if (searching.value && may("allocation:get"))
+    mergeAllocations(await list<Allocation>("allocations", "state=active&fields=uuid,name,node_uuid"));
+}, pause);
 
 /** Polls from the moment the fleet is loaded until the session ends. */
 export function startPolling() {
-  const pollers = [clusterPoller, columnsPoller];
+  const pollers = [clusterPoller, columnsPoller, allocationsPoller];
   effect(() => {
     if (challenge.value) pollers.forEach((poller) => poller.stop());
     else if (loaded.value && placement.value) untracked(() => pollers.forEach((poller) => poller.refresh()));
   });
+  searching.subscribe((begun) => begun && allocationsPoller.refresh());
   onClusterPage.subscribe((open) => open && clusterPoller.refresh());
 }

@@ -6,6 +6,7 @@ import { APIError, backoff, challenge, get, messageOf, openSocket } from "../api
 import type { Cluster, Me, WatchMessage } from "../api/types";
 import { BMC_FIELDS } from "../model/bmc";
 import type { Fleet } from "../model/columns";
+import { HARDWARE_FIELDS } from "../model/hardware";
 import { ROW_FIELDS } from "../model/row";
 import { applyNodeChanges, replaceFleet } from "./fleet";
 import { applyJobChanges, readJobs } from "./jobs";
@@ -32,7 +33,7 @@ const SILENCE_MS = 35_000;
 function follow(from: number): Promise<number | undefined> {
   return new Promise((resolve) => {
     const kinds = ["nodes", may("bulk:get") && "x/bulk", me.value?.system && may("port:get") && "ports"].filter(Boolean);
-    const socket = openSocket(`x/watch?from=${from}&kinds=${kinds}&fields=${ROW_FIELDS},${BMC_FIELDS}`);
+    const socket = openSocket(`x/watch?from=${from}&kinds=${kinds}&fields=${ROW_FIELDS},${BMC_FIELDS},${HARDWARE_FIELDS}`);
     // A browser hides the status of a refused upgrade, so a socket without any message counts as a 410.
     let revision: number | undefined;
     const end = () => {

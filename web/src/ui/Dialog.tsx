@@ -35,3 +35,19 @@ export function Dialog() {
     </dialog>
   );
 }
+
+/** The body of a dialog that asks nothing. Its button takes the focus, which is lost if it replaces a form. */
+export function Statement({ children }: { children: ComponentChildren }) {
+  const button = useRef<HTMLButtonElement>(null);
+  useLayoutEffect(() => button.current!.focus(), []);
+  return (
+    <div class="form">
+      {children}
+      <div class="buttons">
+        <button ref={button} onClick={closeDialog}>
+          Close
+        </button>
+      </div>
+    </div>
+  );
+}

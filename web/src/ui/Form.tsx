@@ -62,3 +62,24 @@ export function CountCheck({ count }: { count: number }) {
     </label>
   );
 }
+
+interface FieldProps {
+  name: string;
+  label: string;
+  type?: "url" | "password" | "number";
+  placeholder?: string;
+  pattern?: string;
+  required?: boolean;
+  autocomplete?: string;
+  min?: number;
+}
+
+/** An input with its label. */
+export function Field({ label, type, ...input }: FieldProps) {
+  return (
+    <label>
+      {label}
+      <input autocomplete="off" spellcheck={false} {...input} type={type as "text"} />
+    </label>
+  );
+}

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import type { RefObject } from "preact";
-import { useLayoutEffect, useMemo, useState } from "preact/hooks";
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { get, messageOf } from "../api/http";
 import type { Size } from "../model/layout";
 import { Poller } from "../state/poller";
@@ -47,4 +47,11 @@ export function useSize(element: RefObject<HTMLElement | null>): Size {
     return () => observer.disconnect();
   }, []);
   return size;
+}
+
+/** Tells work that outlives a render whether its component is still shown. */
+export function useShown(): { current: boolean } {
+  const shown = useRef(true);
+  useLayoutEffect(() => () => void (shown.current = false), []);
+  return shown;
 }

@@ -6,8 +6,10 @@
 import "./actions";
 import "./filter";
 import "./fleet";
+import "./hardware";
 import "./live";
 import "./map";
+import "./texts";
 import "./timeline";
 
 export { results } from "./harness";

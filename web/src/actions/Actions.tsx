@@ -1,0 +1,48 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+import { type Action, applies, MENUS, recipients, subject } from "../model/actions";
+import type { Row } from "../model/row";
+import { report } from "../state/notice";
+import { may } from "../state/session";
+import { openDialog, Statement } from "../ui/Dialog";
+import { Menu } from "../ui/Menu";
+import { CleanForm } from "./CleanForm";
+import { InputsForm, Refusal } from "./Confirmation";
+import { DeployForm } from "./DeployForm";
+import { FirmwareForm } from "./FirmwareForm";
+import { perform } from "./perform";
+
+const FORMS = { clean: CleanForm, deploy: DeployForm, firmware: FirmwareForm, inputs: InputsForm };
+
+function begin(action: Action, chosen: Row[]) {
+  const { rows, refused } = recipients(action, chosen);
+  if (chosen.length === 1 && !action.warning && !action.inputs) return report(perform(action, chosen));
+  if (rows.length === 0 && refused.length > 0)
+    return openDialog(
+      `${action.label}: ${subject(refused)}`,
+      <Statement>
+        <Refusal action={action} rows={refused} />
+      </Statement>,
+    );
+  const Form = FORMS[action.form ?? "inputs"];
+  openDialog(
+    `${action.label}: ${subject(rows)}`,
+    <Form order={{ action, rows, refused, skipped: chosen.length - rows.length - refused.length }} />,
+  );
+}
+
+/** The menus of what the user may do with some nodes. */
+export function Actions({ rows }: { rows: Row[] }) {
+  return (
+    <>
+      {MENUS.map(({ label, shortcut, actions }) => {
+        const allowed = actions.filter((action) => may(action.rule));
+        const items = allowed
+          .filter((action) => rows.some((row) => applies(action, row)))
+          .map((action) => ({ label: action.label, run: () => begin(action, rows) }));
+        return allowed.length > 0 && <Menu key={label} label={label} shortcut={shortcut} items={items} />;
+      })}
+    </>
+  );
+}

@@ -1,0 +1,117 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+import type { ComponentChildren } from "preact";
+import { type Action, deployInterfaces, diskCaveat } from "../model/actions";
+import { count, number, some } from "../model/format";
+import type { Row } from "../model/row";
+import { closeDialog } from "../ui/Dialog";
+import { CountCheck, Field, Form } from "../ui/Form";
+import { perform, pick, type Values } from "./perform";
+
+/** An action with the nodes that get it, those that cannot do it, and the number whose state does not allow it. */
+export interface Order {
+  action: Action;
+  rows: Row[];
+  refused: Row[];
+  skipped: number;
+}
+
+/** Lists the first names of nodes. */
+export const someNames = (rows: Row[], limit: number) =>
+  some(
+    rows.map((row) => row.name),
+    limit,
+  );
+
+/** Names what runs on active nodes, and for whom. */
+export const someInstances = (rows: Row[]) =>
+  some(
+    rows.map((row) => (row.instance || row.name) + (row.owner && ` (${row.owner})`)),
+    3,
+  );
+
+/** Says why nodes cannot be inspected or installed, and which field to set. */
+export function Refusal({ action, rows }: { action: Action; rows: Row[] }) {
+  const [problem, need, field] =
+    action.target === "inspect"
+      ? [
+          `Cannot inspect ${someNames(rows, 3)}: inspection is turned off.`,
+          'Inspection needs an inspect interface, such as "agent" with an agent ramdisk',
+          "inspect_interface=agent",
+        ]
+      : [
+          `Cannot install ${someNames(rows, 3)}: the deploy interface is ${deployInterfaces(rows)}, which writes nothing to the disk.`,
+          'Installing needs the deploy interface "direct" and an agent ramdisk',
+          "deploy_interface=direct",
+        ];
+  return (
+    <>
+      <p class="error" role="alert">
+        {problem}
+      </p>
+      <p>
+        {need}:{" "}
+        <code>
+          ferrite node set {rows.length === 1 ? rows[0].uuid : "NODES"} {field}
+        </code>
+      </p>
+    </>
+  );
+}
+
+/** The fields for a job's waves. The arguments show the server's defaults. */
+export function JobOptions({ wave = "all", failures = "any" }) {
+  return (
+    <div class="fields">
+      <Field name="wave_size" label="Nodes in a wave" type="number" placeholder={wave} min={1} />
+      <Field name="interval" label="Pause in seconds" type="number" placeholder="0" min={0} />
+      <Field name="max_failures" label="Failures allowed" type="number" placeholder={failures} min={0} />
+    </div>
+  );
+}
+
+interface Props {
+  order: Order;
+  /** The label of the submit button, if it is not the action's. */
+  submit?: string;
+  onSubmit: (values: Values) => Promise<unknown>;
+  children: ComponentChildren;
+}
+
+/** The form around an action's fields. It says which nodes are affected and what they lose. */
+export function Confirmation({ order: { action, rows, refused, skipped }, submit = action.label, onSubmit, children }: Props) {
+  const many = rows.length > 1;
+  const caveat = diskCaveat(action, rows);
+  const active = rows.filter((row) => row.provision === "active");
+  return (
+    <Form submit={submit} danger={!!action.warning} onCancel={closeDialog} onSubmit={onSubmit}>
+      {many && <p class="mono">{someNames(rows, 6)}</p>}
+      {skipped > 0 && <p class="muted">Left out because of their provision state: {number(skipped)}.</p>}
+      {refused.length > 0 && <Refusal action={action} rows={refused} />}
+      {action.warning && <p>{action.warning}</p>}
+      {caveat && <p class="error">{caveat}</p>}
+      {action.warning && active.length > 0 && (
+        <p class="error">
+          This affects {count(active.length, "active instance")}: {someInstances(active)}.
+        </p>
+      )}
+      {children}
+      {many && action.warning && <CountCheck count={rows.length} />}
+      {many && <JobOptions />}
+    </Form>
+  );
+}
+
+/** The dialog of an action that asks for nothing but its inputs. */
+export function InputsForm({ order }: { order: Order }) {
+  const { inputs = [] } = order.action;
+  const names = inputs.map((input) => input.name);
+  return (
+    <Confirmation order={order} onSubmit={(values) => perform(order.action, order.rows, pick(values, names), values).then(closeDialog)}>
+      {inputs.map((input) => (
+        <Field key={input.name} {...input} />
+      ))}
+    </Confirmation>
+  );
+}

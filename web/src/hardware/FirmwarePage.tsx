@@ -1,0 +1,115 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+import { useState } from "preact/hooks";
+import { FirmwareForm } from "../actions/FirmwareForm";
+import type { FirmwareGroup, FirmwareReport, FirmwareVersion } from "../api/types";
+import { JobProgress } from "../jobs/JobProgress";
+import { subject, UPDATE_FIRMWARE } from "../model/actions";
+import { term } from "../model/filter";
+import { count, number } from "../model/format";
+import { componentName, modelName } from "../model/hardware";
+import { expandNames } from "../model/names";
+import { href } from "../model/route";
+import { roster } from "../state/fleet";
+import { isRunning, jobs } from "../state/jobs";
+import { may } from "../state/session";
+import { openDialog } from "../ui/Dialog";
+import { useAPI } from "../ui/hooks";
+import { Mark } from "../ui/Mark";
+
+/** The number of groups that are shown at first. */
+const LIMIT = 100;
+
+const mayUpdate = () => may(UPDATE_FIRMWARE.rule) && may("bulk:create");
+
+function update({ component }: FirmwareGroup, version: FirmwareVersion) {
+  const names = new Set(expandNames(version.updatable_nodes));
+  const rows = roster.value.filter((row) => names.has(row.name) || names.has(row.uuid));
+  openDialog(
+    `Update ${componentName(component)} from ${version.version}: ${subject(rows)}`,
+    <FirmwareForm order={{ action: UPDATE_FIRMWARE, rows, refused: [], skipped: version.count - rows.length }} component={component} />,
+  );
+}
+
+function Version({ group, version }: { group: FirmwareGroup; version: FirmwareVersion }) {
+  const { vendor, model, component } = group;
+  const q = [term("vendor", vendor), term("model", model), term(`firmware.${component.split(":")[0]}`, version.version)].join(" ");
+  return (
+    <li>
+      <span>
+        <Mark status={version.odd ? "held" : "on"} />
+        <bdi class="mono">{version.version}</bdi> {version.odd && <span class="chip">differs</span>}
+      </span>
+      <a class="link" href={href("nodes", { q })}>
+        {count(version.count, "node")}
+      </a>
+      <span class="mono brief">{version.nodes}</span>
+      {/* Cards with different IDs cannot share a job. */}
+      {mayUpdate() && version.updatable > 0 && component !== "nic" && (
+        <button
+          aria-label={`Update ${componentName(component)} ${version.version} of ${modelName(group)}`}
+          onClick={() => update(group, version)}
+        >
+          Update
+        </button>
+      )}
+    </li>
+  );
+}
+
+/** The fleet's firmware versions by model, with the odd ones first. */
+export function FirmwarePage() {
+  const running = jobs.value.filter((job) => job.verb === "firmware" && isRunning(job));
+  const { data, error } = useAPI<FirmwareReport>("x/firmware", Math.max(5000, roster.value.length), running.length);
+  const [limit, setLimit] = useState(LIMIT);
+  const groups = data?.groups ?? [];
+  return (
+    <div class="sheet">
+      <h1>Firmware</h1>
+      {error && (
+        <p class="error" role="alert">
+          {error}
+        </p>
+      )}
+      <p class="muted">
+        Versions that differ from the most common one of their model come first.{" "}
+        {mayUpdate() && "Ferrite can update Redfish nodes that are manageable or active, and not in maintenance."}
+      </p>
+      {running.length > 0 && (
+        <div class="card flush">
+          {running.map((job) => (
+            <JobProgress key={job.uuid} job={job} />
+          ))}
+        </div>
+      )}
+      {groups.length === 0 && !error && <p>{data ? "No firmware version is known yet." : "Loading…"}</p>}
+      {groups.slice(0, limit).map((group) => (
+        <div key={[group.vendor, group.model, group.component, group.device].join("\n")} class="card flush firmware">
+          <h2>
+            <bdi>{modelName(group)}</bdi> · {componentName(group.component)} <bdi class="muted">{group.device}</bdi>
+          </h2>
+          <ul>
+            {group.versions.map((version) => (
+              <Version key={version.version} group={group} version={version} />
+            ))}
+          </ul>
+        </div>
+      ))}
+      {groups.length > limit && (
+        <div>
+          <button onClick={() => setLimit(Infinity)}>Show {number(groups.length - limit)} more</button>
+        </div>
+      )}
+      {data && data.unknown.count > 0 && (
+        <div class="card">
+          <h2>No version is known for {count(data.unknown.count, "node")}</h2>
+          <p class="mono brief">{data.unknown.nodes}</p>
+          <p class="muted">
+            To read their BMCs, run <code>ferrite node firmware --refresh</code>.
+          </p>
+        </div>
+      )}
+    </div>
+  );
+}
