@@ -111,7 +111,8 @@ func TestCleanAndDeploySeveralNodes(t *testing.T) {
 	p.audit("clean")
 	p.choose("plan", "partition tables")
 	p.click("Clean")
-	p.click("Show")
+	p.until(`!$("dialog[open]")`)
+	p.visit("jobs")
 	p.sees("main", "2 succeeded")
 	for i := range 2 {
 		assert.Equal(t, "erase_devices_metadata", r.agents.Look(i).Disk.Erased)
@@ -126,7 +127,7 @@ func TestCleanAndDeploySeveralNodes(t *testing.T) {
 	p.fill("[name=count]", "2")
 	p.audit("deploy-several")
 	p.click("Deploy")
-	p.sees(".notice", "Deploy: job started")
+	p.until(`!$("dialog[open]")`)
 	p.finds("provision:active", "r1n1 r1n2")
 	assert.Equal(t, "config-2", r.agents.Look(1).Disk.DriveLabel)
 }

@@ -186,6 +186,8 @@ export const subject = (rows: Row[]) => (rows.length === 1 ? rows[0].name : coun
 /** Says for which nodes an action's warning about the disks does not hold, or returns "". */
 export function diskCaveat(action: Action, rows: Row[]): string {
   const unerased = rows.filter(leavesDisks);
+  if (action.target === "clean" && unerased.length > 0)
+    return `No agent erases disks on ${subject(unerased)}: the deploy interface is ${deployInterfaces(unerased)}. The BMC's RAID steps still destroy data.`;
   if (action.disks === "erases" && unerased.length > 0)
     return `Nothing is erased on ${subject(unerased)}: the deploy interface is ${deployInterfaces(unerased)}, so the data stays on the disks.`;
   const inMemory = rows.filter((row) => row.deployInterface === "ramdisk");

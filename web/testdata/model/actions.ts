@@ -29,3 +29,7 @@ test("a new image ends the ramdisk deployment of the previous instance", () => {
   const patch = imagePatch({ image: "http://192.0.2.1/disk.raw", checksum: "a".repeat(64) });
   equal(patch.filter(({ op, path }) => op === "remove" && path === "/instance_info/ironic_ramdisk_deploy").length, 1);
 });
+
+test("a manual cleaning never promises that the data stays", () => {
+  equal(diskCaveat(action("Clean"), nodesIn("manageable")).endsWith("still destroy data."), true);
+});
