@@ -84,7 +84,7 @@ func TestRealAgentFromACSVFileToAnSSHLogin(t *testing.T) {
 	require.Contains(t, printed, login)
 
 	testwait.Poll(realPatience, func() bool { return strings.Contains(machine.console(), "the server has started") })
-	seen := shell(login + ` -F none -i .ssh/id_ed25519 -o BatchMode=yes -o IdentityAgent=none -o UserKnownHostsFile=.ssh/known_hosts -o StrictHostKeyChecking=accept-new \
+	seen := shell(login + ` -F none -o ConnectionAttempts=120 -i .ssh/id_ed25519 -o BatchMode=yes -o IdentityAgent=none -o UserKnownHostsFile=.ssh/known_hosts -o StrictHostKeyChecking=accept-new \
 		'echo "$(id -un)@$(uname -n) on $(cat /sys/dev/block/$(mountpoint -d /)/../device/serial)"; ip route; cat /etc/network/interfaces.d/*'`)
 	require.Contains(t, seen, "debian@r07n01 on disk1")
 	require.Contains(t, seen, "default via 10.0.0.254")
