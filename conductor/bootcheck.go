@@ -34,7 +34,7 @@ func CheckFilesByArch(c Config) (count int, flaws []error) {
 	if err != nil {
 		return count, []error{err}
 	}
-	defer os.RemoveAll(dir)
+	defer func() { _ = os.RemoveAll(dir) }()
 	c.Images.Dir, c.Images.Folders = dir, slices.Concat(c.Boot.Folders, bootserver.LoaderFolders())
 	if c.Images.Servers, c.Images.Registry, err = c.imageServers(); err != nil {
 		return count, []error{err}

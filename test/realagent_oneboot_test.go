@@ -101,7 +101,7 @@ func (r *realSite) requireKeptLogs(journals map[string]string) {
 			require.NoError(t, err)
 			require.Empty(t, agentToken.FindString(texts[f.Name]), "%s of %s", f.Name, flow)
 		}
-		require.True(t, strings.Contains(texts["journal"], text), "the journal of %s lacks %q: %.3000s", flow, text, texts["journal"])
+		require.True(t, strings.Contains(texts["journal"], text), "the journal of %s lacks %q: %.3000s", flow, text, texts["journal"]) //nolint:testifylint // Contains would print the whole journal
 		t.Logf("logs of %s: %d files, %d bytes", flow, len(files), kept.Size)
 	}
 }

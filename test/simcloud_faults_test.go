@@ -368,7 +368,7 @@ func TestLastErrorNamesServiceCallAndAnswer(t *testing.T) {
 		c.fault.Times, c.fault.Match = simcloud.Always, func(call simcloud.Call) bool { return r.guestOf(call) == g }
 		repair := r.cloud.Inject(c.fault)
 		lives.Go(func() {
-			assert.ErrorContains(t, g.live("provide", "create"), "deploy failed")
+			assert.ErrorContains(t, g.live("provide", "create"), "deploy failed") //nolint:testifylint // require must not run in another goroutine
 			doc, _ := g.call("GET", "", nil, http.StatusOK)
 			assert.Regexp(t, c.want, doc["last_error"])
 			repair()

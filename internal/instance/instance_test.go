@@ -37,7 +37,7 @@ func TestRequestsThatSuitNoNode(t *testing.T) {
 		"wanted letters": {Hostname: "{name}\n"}, "would ignore": {UserData: "users: []\n"}, "whole config drive": {UserData: `{"user_data": "#!"}`},
 	} {
 		q.Image = "debian"
-		assert.ErrorContains(t, q.Check(true), want)
+		require.ErrorContains(t, q.Check(true), want)
 	}
 	require.NoError(t, Request{Image: "debian", UserData: `{"ignition": {}}`, Hostname: "{name}.example"}.Check(true))
 }

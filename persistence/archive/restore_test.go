@@ -238,10 +238,10 @@ func TestInspection(t *testing.T) {
 	const n, p = "33333333-0000-4000-8000-000000000001", "33333333-0000-4000-8000-000000000002"
 	nk, pk := state.RecordKey(persistence.Key{Kind: persistence.KindNode, ID: n}), state.RecordKey(persistence.Key{Kind: persistence.KindPort, ID: p})
 	for say, change := range map[string]func(tx storage.Tx){
-		"":                          func(storage.Tx) {},
-		"there is no such node":     func(tx storage.Tx) { _ = tx.Del(nk) },
-		"belongs to node":             func(tx storage.Tx) { _ = tx.Del(nk) },
-		"node " + n + ": ":          func(tx storage.Tx) { v, _ := tx.Get(nk); _ = tx.Set(nk, v[:len(v)-2]) },
+		"":                               func(storage.Tx) {},
+		"there is no such node":          func(tx storage.Tx) { _ = tx.Del(nk) },
+		"belongs to node":                func(tx storage.Tx) { _ = tx.Del(nk) },
+		"node " + n + ": ":               func(tx storage.Tx) { v, _ := tx.Get(nk); _ = tx.Set(nk, v[:len(v)-2]) },
 		"is of revision 7, but the data": func(tx storage.Tx) { _ = tx.Set([]byte{state.KeyApplied}, []byte{0, 0, 0, 0, 0, 0, 0, 6}) },
 		`"mac/52:54:00:00:00:01" is he`: func(tx storage.Tx) {
 			v, _ := tx.Get(pk)

@@ -90,7 +90,7 @@ func chainAt(ctx context.Context, address string) ([]*x509.Certificate, error) {
 		return nil, err
 	}
 	defer func() { _ = c.Close() }()
-	return c.(*tls.Conn).ConnectionState().PeerCertificates, nil //nolint:errcheck,forcetypeassert // the dialer documents the type
+	return c.(*tls.Conn).ConnectionState().PeerCertificates, nil //nolint:forcetypeassert // the dialer documents the type
 }
 
 // judgeBootURL evaluates the TLS listener for those who are sent to it.

@@ -68,7 +68,7 @@ func TestDoctorJudgesSamples(t *testing.T) {
 		want   doctor.Status
 	}{
 		"well":             {of(0), &sampled{answer: doctor.Answer{IPMI2: true, Suites: []int{3, 17}}}, doctor.OK},
-		"does not report":    {of(0), &sampled{answer: doctor.Answer{IPMI2: true}}, doctor.OK},
+		"does not report":  {of(0), &sampled{answer: doctor.Answer{IPMI2: true}}, doctor.OK},
 		"not asked":        {of(0), nil, doctor.OK},
 		"no BMC":           {nodeClass{Driver: "fake-hardware", Nodes: 3}, nil, doctor.OK},
 		"IPMI 1.5":         {of(0), &sampled{}, doctor.Fail},
