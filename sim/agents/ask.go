@@ -20,7 +20,13 @@ const (
 
 // ask sends one request, as soon as there is a slot for it.
 func (f *Farm) ask(method, where string, header http.Header, body []byte) (status int, data []byte, err error) {
-	return f.askWith(f.client, method, where, header, body)
+	return f.askWith(f.ctx, f.client, method, where, header, body)
+}
+
+// ask sends a request unless the agent ends first. The lookup of a machine that is off would take the token of its next boot.
+func (p *process) ask(method, where string, header http.Header, body []byte) (status int, data []byte, err error) {
+	f := p.m.farm
+	return f.askWith(p.ctx, f.client, method, where, header, body)
 }
 
 // askAsFirmware looks for a file that a machine boots. Like the usual builds of iPXE, it follows no redirect to HTTPS.
@@ -32,21 +38,21 @@ func (f *Farm) askAsFirmware(where string) (status int, err error) {
 		}
 		return nil
 	}
-	status, _, err = f.askWith(&ipxe, http.MethodHead, where, nil, nil)
+	status, _, err = f.askWith(f.ctx, &ipxe, http.MethodHead, where, nil, nil)
 	return status, err
 }
 
-func (f *Farm) askWith(client *http.Client, method, where string, header http.Header, body []byte) (status int, data []byte, err error) {
+func (f *Farm) askWith(ctx context.Context, client *http.Client, method, where string, header http.Header, body []byte) (status int, data []byte, err error) {
 	if !local(where) {
 		return 0, nil, errAway
 	}
 	select {
 	case f.slots <- struct{}{}:
 		defer func() { <-f.slots }()
-	case <-f.ctx.Done():
-		return 0, nil, f.ctx.Err()
+	case <-ctx.Done():
+		return 0, nil, ctx.Err()
 	}
-	ctx, cancel := context.WithTimeout(f.ctx, askTimeout)
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, method, where, bytes.NewReader(body))
 	if err != nil {

@@ -4,6 +4,7 @@
 package agents
 
 import (
+	"net/http"
 	"runtime"
 	"testing"
 	"time"
@@ -74,5 +75,28 @@ func BenchmarkCommand(b *testing.B) {
 		if _, err := a.Tell(b.Context(), "standby.sync", nil); err != nil {
 			b.Fatal(err)
 		}
+	}
+}
+
+// In a crowd, a request can wait for its turn until after its machine was switched off.
+func TestAnAgentThatHasEndedSendsNothing(t *testing.T) {
+	r := newRig(t, 1, nil)
+	r.on(0)
+	m := &r.machines[0]
+	m.mu.Lock()
+	p := m.agent
+	m.mu.Unlock()
+	api, before := p.params["ipa-api-url"], r.api.count("GET /v1/lookup")
+	lookUp := func() error {
+		_, _, err := p.ask(http.MethodGet, api+p.lookupPath(), nil, nil)
+		return err
+	}
+	if err := lookUp(); err != nil {
+		t.Fatal(err)
+	}
+	r.fleet.BMC(0).SetPower(false)
+	r.state(0, Off)
+	if err := lookUp(); err == nil || r.api.count("GET /v1/lookup") != before+1 {
+		t.Errorf("a machine that is off has looked up its node: %v", err)
 	}
 }

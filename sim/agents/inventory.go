@@ -28,7 +28,7 @@ func (p *process) inspect() {
 		var status int
 		var data []byte
 		for url := range strings.SplitSeq(where, ",") {
-			if status, data, err = p.m.farm.ask(http.MethodPost, url, nil, body); err == nil { // older agents send no Content-Type
+			if status, data, err = p.ask(http.MethodPost, url, nil, body); err == nil { // older agents send no Content-Type
 				break
 			}
 		}

@@ -136,7 +136,7 @@ func (p *process) call(method, path string, newest int, body any) (status int, d
 		}
 	}
 	for range p.apis {
-		if status, data, err = p.m.farm.ask(method, p.apis[0]+path, h, text); err == nil {
+		if status, data, err = p.ask(method, p.apis[0]+path, h, text); err == nil {
 			return status, data, nil
 		}
 		p.apis = append(p.apis[1:], p.apis[0])
