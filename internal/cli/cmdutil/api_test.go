@@ -66,3 +66,9 @@ func TestPasswordsInURLsAreHidden(t *testing.T) {
 		}
 	}
 }
+
+func TestAConflictBeginsWithItsCause(t *testing.T) {
+	err := Explain(&client.Error{Status: 409, Text: "No update was started."}, &API{})
+	require.EqualError(t, err, "No update was started.")
+	assert.Equal(t, 409, client.Status(err))
+}

@@ -50,6 +50,8 @@ func Explain(err error, a *API) error {
 		return Reword(err, strings.TrimSuffix(err.Error(), ".")+": "+howToSignIn())
 	case IsMissing(err):
 		return Reword(err, strings.TrimSuffix(apiText(err), ".")+`: "ferrite node list" lists the nodes`)
+	case status == 409:
+		return Reword(err, apiText(err))
 	case errors.As(err, new(x509.UnknownAuthorityError)):
 		return fmt.Errorf("%w: name the authority's PEM file with --ca-file or FERRITE_API_CA", err)
 	case status == 400 && strings.Contains(err.Error(), "speaks https"):
