@@ -51,10 +51,8 @@ func newHeader(r row, mapping Mapping) *header {
 func (h *header) has(key string) bool { return slices.Contains(h.keys, key) }
 
 func (h *header) holdsJSON(column int) bool {
-
 	_, holds := cell.Heading(h.cell(column))
 	return holds
-
 }
 
 func (h *header) namesMachines() bool { return h.has("name") || h.has("uuid") }

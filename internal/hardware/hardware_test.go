@@ -104,7 +104,7 @@ func TestBadUpdatesAreRefused(t *testing.T) {
 	good := Update{"component": "nic:1", "url": "file:///images/a.bin", "wait": 30.0}
 	require.NoError(t, good.Check())
 	for key, value := range map[string]any{"component": "nic", "url": "a.bin", "checksum": "", "source": []any{}, "wait": 1.5, "disable_ramdisk": "no"} {
-		assert.ErrorContains(t, Update(node.With(good, key, value)).Check(), key)
+		require.ErrorContains(t, Update(node.With(good, key, value)).Check(), key)
 	}
 	byBMC := Update{"component": "bios", "url": "ftp://images.example/a.bin"}
 	require.NoError(t, byBMC.Check())
