@@ -139,7 +139,7 @@ func TestDeployBench(t *testing.T) {
 	for _, x := range []struct{ args, figure string }{
 		{"--bmcs 5", "cpu_ms_per_deploy"},
 		{"--scenario takeover --bmcs 60", "moved_on_max_s"},
-		{"--scenario fast-track --bmcs 2 --boot 0s", "boots_per_machine"},
+		{"--scenario fast-track --bmcs 2 --boot 100ms", "boots_per_machine"},
 		{"--scenario cloud --bmcs 5", "neutron_writes_per_deploy"},
 		{"--scenario waiting --bmcs 5 --for 1s", "cpu_percent_above_idle"},
 	} {

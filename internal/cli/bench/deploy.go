@@ -46,8 +46,8 @@ with and without deploy.fast_track, and compares the times.`,
 			case "cloud":
 				name, measure = "deploy-cloud", bench.DeployCloud
 			case "fast-track":
-				if boot < 0 || boot > 5*time.Minute {
-					return cmdutil.Usagef("--boot is %s: wanted 0 to 5m", boot)
+				if boot > 5*time.Minute {
+					return cmdutil.Usagef("--boot is %s: wanted at most 5m", boot)
 				}
 				name, measure, cfg.Boot = "deploy-fast-track", bench.DeployFastTrack, boot
 			}
