@@ -57,7 +57,7 @@ func TestANodeThatNeverLoggedInDoesNotClaimAnInventory(t *testing.T) { // A6
 
 func TestAnAddressThatIsChangedDuringAnInspectionClaimsNoOtherMachine(t *testing.T) { // A6
 	t.Parallel()
-	r := newFlowRig(t, 2, nil)
+	r := newFlowRig(t, 2, func(c *Config) { c.Boot.UnknownCards = false })
 	const mac = "3c:ec:ef:00:00:01"
 	rightful, bmc := r.awaitingInventory("rightful", mac), r.bmcs.Addr(1).Addr()
 	r.want(201, "POST", "nodes", simulatedNode(r.bmcs, 0, "other", `,"inspect_interface":"agent"`))

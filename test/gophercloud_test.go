@@ -44,13 +44,13 @@ func TestGophercloud(t *testing.T) {
 const basicPassword = "open-sesame"
 
 // newBasicSite starts a conductor with the http_basic user "admin".
-func newBasicSite(t *testing.T) *site {
+func newBasicSite(t *testing.T, flags ...string) *site {
 	t.Helper()
 	hash, err := bcrypt.GenerateFromPassword([]byte(basicPassword), bcrypt.MinCost)
 	require.NoError(t, err)
 	file := filepath.Join(t.TempDir(), "users")
 	require.NoError(t, os.WriteFile(file, append([]byte("admin:"), hash...), 0o600))
-	return newSite(t, "--auth-strategy", "http_basic", "--htpasswd-file", file)
+	return newSite(t, append(flags, "--auth-strategy", "http_basic", "--htpasswd-file", file)...)
 }
 
 func runAcceptance(t *testing.T, name string, tests int, env ...string) {

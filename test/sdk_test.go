@@ -13,7 +13,7 @@ import (
 // TestOpenStackSDK runs the jobs in testdata/sdk.py with the real openstacksdk.
 func TestOpenStackSDK(t *testing.T) {
 	t.Parallel()
-	s := newBasicSite(t)
+	s := newBasicSite(t, "--sync-power-state-interval", "0") // a reading would clear the last_error of an aborted service
 	c := exec.Command(python, "testdata/sdk.py")
 	c.Env = []string{"HOME=" + s.dir, "ENDPOINT=" + s.api, "PASSWORD=" + basicPassword}
 	out, err := c.CombinedOutput()
