@@ -52,14 +52,14 @@ func (r *realSite) installInOneBoot(imageURL string, instanceInfo ...string) {
 	t := r.t
 	r.machine.soil()
 	r.inspect()
-	r.killOwnerOfWaitingAgent()
+	r.killOwnerOfWaitingAgent("inspect")
 	r.client.cli("node", "provide", "m")
 	r.reaches("available")
 	r.machine.requireErased()
 	r.startAll()
 
 	r.image("disk.qcow2", instanceInfo...)
-	r.killOwnerOfWaitingAgent()
+	r.killOwnerOfWaitingAgent("clean")
 	r.client.cli("node", "deploy", "m", "--config-drive", `{"user_data": "#cloud-config"}`)
 	r.prints("Attempting to download image from " + imageURL)
 	require.Equal(t, 1, r.machine.booted())
@@ -70,9 +70,16 @@ func (r *realSite) installInOneBoot(imageURL string, instanceInfo ...string) {
 	r.requireKeptLogs(map[string]string{"inspect": "Collecting full inventory", "clean": "execute_clean_step completed", "deploy": "execute_deploy_step completed"})
 }
 
-// killOwnerOfWaitingAgent returns when another conductor has the node.
-func (r *realSite) killOwnerOfWaitingAgent() {
+// killOwnerOfWaitingAgent returns when another conductor has the node. The owner first stores the logs of the flow that has ended,
+// which it does in the background.
+func (r *realSite) killOwnerOfWaitingAgent(flow string) {
 	r.t.Helper()
+	api := apiclient.New(guestAPI)
+	defer api.Close()
+	r.watch("the logs of "+flow, func(map[string]any) bool {
+		list, err := api.RamdiskLogs(r.t.Context(), "m")
+		return err == nil && slices.ContainsFunc(list.Logs, func(l apiclient.RamdiskLog) bool { return l.Flow == flow })
+	})
 	require.True(r.t, r.fleet.BMC(0).Power(), "the agent waits")
 	owner := r.ownerAt("Starting ironic-python-agent")
 	owner.p.kill()
