@@ -72,7 +72,8 @@ type Conductor struct {
 
 	// The API's dependencies, filled in during startup; see waiting.go.
 	stage     atomic.Int32
-	copied    bool // there was a copy of the log before; from joining on
+	copied    bool                                // there was a copy of the log before; from joining on
+	repairing atomic.Pointer[persistence.Trouble] // during opening; nil = nothing is damaged
 	shelf     shelf
 	hardware  hardware // from serving on
 	jobs      *bulk.Jobs

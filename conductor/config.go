@@ -53,6 +53,8 @@ type Config struct {
 	Cluster *Cluster // nil = a lone conductor
 	// Waiting is called every few seconds with what is missing while startup waits for other conductors; it may be nil.
 	Waiting func(c *Conductor, missing string)
+	// Restart replaces the process with a new one, which repairs the data folder; nil = the process exits.
+	Restart func()
 
 	APIListen      string       `setting:"api_listen"` // host:port; port 0 = any
 	APIListener    net.Listener // instead of APIListen

@@ -21,6 +21,7 @@ import (
 	"ferrite/node"
 	"ferrite/notify"
 	"ferrite/notify/embedded"
+	"ferrite/persistence"
 	"ferrite/persistence/datadir"
 	"ferrite/persistence/raftstore"
 	"ferrite/persistence/seal"
@@ -153,6 +154,7 @@ func (c *Conductor) open(ctx context.Context) error {
 	store, err := raftstore.Begin(raftstore.Config{
 		Net: members, Dir: c.cfg.DataDir, Claim: c.claim, Name: c.cfg.Name, Incarnation: c.incarnation, Key: c.cfg.Key, Keys: c.cfg.Keys, Logger: c.log,
 		KeepKey: c.keys.Keep, KeysChanged: c.newKeys, DropKey: c.keys.Drop, Bounds: c.cfg.Bounds,
+		Repairing: func(t persistence.Trouble) { c.repairing.Store(&t) }, Restart: c.cfg.Restart,
 	})
 	if err != nil {
 		return refused(err)

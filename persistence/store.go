@@ -160,4 +160,6 @@ type Stats struct {
 	Applied       node.Rev
 	DiskFree      uint64 // bytes free on the disk of the data folder; 0 = there is no disk
 	DiskLow       bool   // writes are refused for lack of space
+	Trouble       Trouble
+	Upkeep
 }

@@ -9,6 +9,7 @@ import (
 	"os"
 	"time"
 
+	"ferrite/persistence"
 	"ferrite/persistence/datadir"
 	"ferrite/persistence/logfile"
 	"ferrite/persistence/state"
@@ -47,6 +48,10 @@ type Config struct {
 	state.Bounds
 	// Exit ends the process after a failed write to disk. nil = os.Exit.
 	Exit func(code int)
+	// Repairing receives what is damaged while Begin repairs it, which may have to wait for other members. May be nil.
+	Repairing func(persistence.Trouble)
+	// Restart replaces the process with a new one, whose Begin repairs the folder. nil = Exit(1).
+	Restart func()
 
 	free   func(dir string) (uint64, error)      // see Disk.Free
 	wrap   func(logfile.Store) logfile.Store     // tests: a log that fails

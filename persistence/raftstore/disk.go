@@ -74,6 +74,7 @@ func (s *Store) checkDisk() {
 func (s *Store) Stats() persistence.Stats {
 	st := s.Replica.Stats()
 	st.DiskFree, st.DiskLow = s.diskFree.Load(), s.low.Load()
+	st.Trouble, st.Upkeep = s.repairs.trouble(), s.repairs.upkeep()
 	return st
 }
 

@@ -141,7 +141,7 @@ func (s *Store) writeBehind(store *storage.Badger) *storage.Behind {
 	if s.cfg.hold != nil {
 		under = s.cfg.hold(under)
 	}
-	return storage.WriteBehind(under, func(err error) { _ = s.CannotWrite(err) })
+	return storage.WriteBehind(s.watchState(under), func(err error) { _ = s.CannotWrite(err) })
 }
 
 // restoreInto fills a new database from a backup and loads it. It writes the applied index last: the pairs span many transactions, and if

@@ -46,6 +46,8 @@ type MemberStatus struct {
 	KeepsFormats bool `json:",omitempty"` // its settings postpone the new formats
 	Inline       int  `json:",omitempty"` // the records that it knows to have large parts inline
 
+	Integrity *Integrity `json:",omitempty"` // nil = a version without digests and repairs
+
 	Settings []byte `json:",omitempty"` // must be equal on all members
 
 	Keys   []string `json:",omitempty"` // fingerprints of its cluster keys, the current one first; none = an old version
@@ -79,7 +81,7 @@ func (ms *Members) status() MemberStatus {
 		m.Settled, m.Sending = new(ms.settled()), ms.s.network.transfers()
 	}
 	m.Protocol, m.KeepsFormats, m.Inline = ms.s.cfg.protocol, ms.s.cfg.KeepOldFormats, ms.s.CountInline()
-	m.Clock = time.Now()
+	m.Clock, m.Integrity = time.Now(), ms.s.repairs.integrity()
 	m.Term = ms.s.termAt(uint64(m.Applied))
 	m.Turn = ms.s.Keys.Rotation()
 	m.Keys = m.Turn.Keys

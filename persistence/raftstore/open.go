@@ -101,10 +101,11 @@ func (s *Store) begin(c *state.Codec) error {
 	if err != nil {
 		return datadir.CannotOpen("log", s.dir.Log(), err)
 	}
-	s.logs = logfile.FailStop{Store: w, Fail: s.fail, Apart: s.diverged}
+	var files logfile.Store = w
 	if s.cfg.wrap != nil {
-		s.logs = logfile.FailStop{Store: s.cfg.wrap(w), Fail: s.fail, Apart: s.diverged}
+		files = s.cfg.wrap(w)
 	}
+	s.logs = logfile.FailStop{Store: s.watchLog(files), Fail: s.fail, Apart: s.diverged}
 	snaps, err := logfile.OpenSnapshots(s.cfg.Dir, hlog)
 	if err != nil {
 		return datadir.CannotOpen("snapshots", s.dir.Snapshots(), err)
@@ -318,7 +319,7 @@ func (s *Store) startRaft(logs logfile.Store, snaps raft.SnapshotStore, c *raft.
 		return s.Applied()
 	}
 	recent := logfile.NewRecent(leanLog{&roomyLog{Store: logs, s: s}, committed}, recentEntries, recentBytes)
-	if s.raft, err = raft.NewRaft(c, fsm{s}, recent, s.logs, watchedSnapshots{roomySnapshots{snaps, s}, s}, trans); err != nil {
+	if s.raft, err = raft.NewRaft(c, fsm{s}, recent, s.logs, watchedSnapshots{roomySnapshots{s.watchSnapshots(snaps), s}, s}, trans); err != nil {
 		return fmt.Errorf("the log in %s: %w", s.dir.Log(), err)
 	}
 	s.observeRoles()

@@ -23,7 +23,6 @@ import (
 	"ferrite/persistence/datadir"
 	"ferrite/persistence/logfile"
 	"ferrite/persistence/state"
-	"ferrite/persistence/storage"
 )
 
 // Store is the Store of a conductor: hashicorp/raft as the log, raft-wal as its file, badger as the state machine. Without
@@ -58,6 +57,7 @@ type Store struct {
 	activity    broadcast.Event // the same, or the log has grown, or a message to a member has failed
 
 	formats formatSwitch
+	repairs repairs
 
 	logged logOnce
 	open   atomic.Bool // startup has finished
@@ -123,18 +123,6 @@ func (s *Store) lead() error {
 			return fmt.Errorf("the log in %s found no leader within %s: %w", s.dir.Log(), startTime, err)
 		case <-time.After(2 * time.Millisecond):
 		}
-	}
-}
-
-// fail ends the process after a failed write or read of the disk: what was acknowledged is in the log, and the next start reads it.
-func (s *Store) fail(err error) {
-	if errors.Is(err, storage.ErrNoRoom) { // the store was closed while a write waited for room; the next start replays it
-		return
-	}
-	s.log.Error("the disk failed: ending at once, because a second try could only pretend to succeed", "dir", s.cfg.Dir, "err", err, "do", datadir.Remedy(err))
-	s.cfg.Exit(1)
-	if s.Replica != nil {
-		go s.Stop(err) // only tests get here; the caller may hold the replica's lock
 	}
 }
 

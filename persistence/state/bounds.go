@@ -15,6 +15,11 @@ type Bounds struct {
 	// MinFree is the free space in bytes on the data folder's disk below which writes of records are refused. 0 = 5 % of the
 	// disk, but 64 MB at least and 2 GB at most.
 	MinFree uint64 `setting:"disk_min_free_mb*MB"`
+	// DiskTimeout is how long a read or write of the disk may take before the disk counts as hung.
+	DiskTimeout time.Duration `setting:"disk_timeout"`
+	// ScrubInterval is the time from the start of one scrub to that of the next. ScrubRate bounds its reads, in bytes a second.
+	ScrubInterval time.Duration `setting:"scrub_interval"`
+	ScrubRate     int64         `setting:"scrub_rate_mb*MB"`
 	// KeepOldFormats holds up the switch to the new formats (L1) while this conductor is a member.
 	KeepOldFormats bool `setting:"keep_old_formats"`
 }
