@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"ferrite/node"
+	"ferrite/persistence"
 	"ferrite/persistence/datadir"
 )
 
@@ -50,7 +51,7 @@ func (ms *Members) settled() node.Rev {
 
 // hasCaughtUp reports whether the leader may give a member a vote, which makes commits wait for that member.
 func (ms *Members) hasCaughtUp(st MemberStatus, settled node.Rev) bool {
-	return st.Applied >= settled && ms.s.raft.LastIndex() <= uint64(st.Last)+lagOK
+	return !st.Trouble.Disables() && st.Applied >= settled && ms.s.raft.LastIndex() <= uint64(st.Last)+lagOK
 }
 
 // markBehind finds the members that are behind, by what all that answer report. Old versions do not say what has settled, so their
@@ -110,6 +111,7 @@ func (ms *Members) reportBehind(servers []raft.Server, at map[string]MemberStatu
 			if was { // a busy link delays answers
 				still[m.ID] = l
 			}
+		case st.Trouble.Kind == persistence.DiskHung: // it is away, and must not keep the log from being cut
 		case st.Applied >= settled:
 			if l.logged {
 				ms.s.log.Info("a conductor has caught up with the log", "name", name, "took", time.Since(l.since).Round(time.Second))

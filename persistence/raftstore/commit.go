@@ -284,6 +284,9 @@ func (s *Store) enqueue(e *state.Entry, done func(node.Rev, error)) (*proposal, 
 	if s.full.Load() {
 		return nil, persistence.ErrDiskLow
 	}
+	if s.hung() {
+		return nil, state.NotWritten(errHung)
+	}
 	if err := e.Stamp(s.cfg.Clock()); err != nil {
 		return nil, err
 	}

@@ -74,13 +74,13 @@ func (s *Store) checkDisk() {
 func (s *Store) Stats() persistence.Stats {
 	st := s.Replica.Stats()
 	st.DiskFree, st.DiskLow = s.diskFree.Load(), s.low.Load()
-	st.Trouble, st.Upkeep = s.repairs.trouble(), s.repairs.upkeep()
+	st.Trouble, st.Upkeep = s.Trouble(), s.repairs.upkeep()
 	return st
 }
 
 // trimOverdue drops what is beyond the outbox's bounds, one log entry at a time (N2).
 func (s *Store) trimOverdue(ctx context.Context) {
-	if !s.leading() || s.full.Load() {
+	if !s.leading() || s.full.Load() || s.hung() {
 		return
 	}
 	for t := s.Overdue(s.cfg.Clock()); t != nil && ctx.Err() == nil; t = s.Overdue(s.cfg.Clock()) {

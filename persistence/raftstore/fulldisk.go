@@ -4,9 +4,6 @@
 package raftstore
 
 import (
-	"errors"
-	"io"
-	"net"
 	"sync/atomic"
 	"time"
 
@@ -18,7 +15,7 @@ import (
 
 // A disk has two marks. Below the watermark a member proposes no records, but still stores the entries of others: members' disks tend to
 // fill together, and they must go on electing, reading and trimming. Below the floor it stores nothing more. It then closes raft's
-// connections, so that it is simply cut off (S7) for peers of any version, and catches up like any returning member when there is room.
+// connections until there is room (apart.go).
 
 const (
 	mostFloor = 64 << 20
@@ -48,7 +45,7 @@ func (s *Store) checkFloor(free uint64) {
 	if !full {
 		s.refused.Store(nil)
 	}
-	s.apart.Store(full && s.port != nil && !s.soleVoter())
+	s.fullApart.Store(full && s.port != nil && !s.soleVoter())
 	switch was := s.full.Swap(full); {
 	case full && !was:
 		s.log.Error("the disk is full: this conductor takes no entries of the log until there is room", "dir", s.cfg.Dir, "free_bytes", free, "min_bytes", need)
@@ -160,53 +157,4 @@ func (k *receivedSink) Write(p []byte) (int, error) {
 		return 0, k.s.refuse(k.s.floor()+3*k.size, 60) // twice its size has just proved too much, and each try sends all of it
 	}
 	return k.SnapshotSink.Write(p)
-}
-
-// errApart fails raft's connections while the disk is full.
-var errApart = errors.New("this conductor's disk is full")
-
-// roomyLayer is raft's stream layer, without connections while the disk is full.
-type roomyLayer struct {
-	raft.StreamLayer
-	apart *atomic.Bool
-}
-
-// Accept implements net.Listener.
-func (l roomyLayer) Accept() (net.Conn, error) {
-	for {
-		c, err := l.StreamLayer.Accept()
-		if err != nil {
-			return nil, err
-		}
-		if !l.apart.Load() {
-			return roomyConn{c, l.apart}, nil
-		}
-		_ = c.Close()
-	}
-}
-
-// Dial implements raft.StreamLayer.
-func (l roomyLayer) Dial(address raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
-	if l.apart.Load() {
-		return nil, errApart
-	}
-	c, err := l.StreamLayer.Dial(address, timeout)
-	if err != nil {
-		return nil, err
-	}
-	return roomyConn{c, l.apart}, nil
-}
-
-type roomyConn struct {
-	net.Conn
-	apart *atomic.Bool
-}
-
-// Read implements io.Reader. It ends the connection as a peer would, which raft does not log.
-func (c roomyConn) Read(p []byte) (int, error) {
-	n, err := c.Conn.Read(p)
-	if c.apart.Load() {
-		return 0, io.EOF
-	}
-	return n, err
 }

@@ -11,8 +11,45 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"ferrite/node"
 	"ferrite/persistence/datadir"
 )
+
+// Yield transfers leadership to another member if this one is the leader.
+func (ms *Members) Yield() error {
+	if ms.s.port == nil || !ms.s.leading() {
+		return nil
+	}
+	failed, err := unlessHung(context.Background(), ms.s, func() error {
+		if heir := ms.heir.Load(); heir != nil {
+			return ms.s.raft.LeadershipTransferToServer(heir.ID, heir.Address).Error()
+		}
+		return ms.s.raft.LeadershipTransfer().Error()
+	})
+	return errors.Join(failed, err)
+}
+
+// chooseHeir returns the sound voter with the longest log if another voter is disabled, because raft might choose that one; nil otherwise.
+func (ms *Members) chooseHeir(servers []raft.Server, at map[string]MemberStatus) *raft.Server {
+	var heir *raft.Server
+	var longest node.Rev
+	needed := false
+	for _, m := range servers {
+		st, answers := at[datadir.MemberName(m.ID)]
+		otherVoter := m.Suffrage == raft.Voter && m.ID != ms.s.id
+		switch {
+		case !otherVoter || !answers || st.ID != string(m.ID):
+		case st.Trouble.Disables():
+			needed = true
+		case st.Last >= longest:
+			heir, longest = &m, st.Last
+		}
+	}
+	if !needed {
+		return nil
+	}
+	return heir
+}
 
 // HandOver transfers leadership before this member stops. A sole voter also hands over its vote (L5), or writes would stop until it
 // returns. For the few milliseconds in which both vote, both are needed.

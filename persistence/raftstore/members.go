@@ -14,6 +14,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"ferrite/node"
+	"ferrite/persistence"
 	"ferrite/persistence/datadir"
 )
 
@@ -26,8 +27,9 @@ type Members struct {
 	handing      atomic.Bool // the only vote is being given away
 	refused      chan string // capacity 1: why the leader refuses this member
 	history      history
-	laggards     map[raft.ServerID]laggard // belongs to care
-	fed          atomic.Pointer[time.Time] // when a laggard last made progress; nil = there is none
+	laggards     map[raft.ServerID]laggard   // belongs to care
+	heir         atomic.Pointer[raft.Server] // the voter that should lead next, because another one is disabled; nil = raft may choose
+	fed          atomic.Pointer[time.Time]   // when a laggard last made progress; nil = there is none
 }
 
 // MemberStatus is a member's report on its log.
@@ -45,6 +47,8 @@ type MemberStatus struct {
 	Protocol     int  `json:",omitempty"` // the newest version that it speaks; 0 = the first
 	KeepsFormats bool `json:",omitempty"` // its settings postpone the new formats
 	Inline       int  `json:",omitempty"` // the records that it knows to have large parts inline
+
+	Trouble persistence.Trouble `json:",omitzero"` // what is wrong with its disk or data
 
 	Integrity *Integrity `json:",omitempty"` // nil = a version without digests and repairs
 
@@ -74,6 +78,7 @@ type Member struct {
 	Snapshot Transfer // what the leader is sending to a member that is behind; zero = no snapshot
 }
 
+// status is this member's report. It does not wait for a disk that is known to hang.
 func (ms *Members) status() MemberStatus {
 	m := MemberStatus{Name: ms.s.cfg.Name, ID: string(ms.s.id), Applied: ms.s.Applied(), Last: node.Rev(ms.s.raft.LastIndex())}
 	if ms.s.cfg.Net != nil {
@@ -82,7 +87,13 @@ func (ms *Members) status() MemberStatus {
 	}
 	m.Protocol, m.KeepsFormats, m.Inline = ms.s.cfg.protocol, ms.s.cfg.KeepOldFormats, ms.s.CountInline()
 	m.Clock, m.Integrity = time.Now(), ms.s.repairs.integrity()
-	m.Term = ms.s.termAt(uint64(m.Applied))
+	m.Term, _ = unlessHung(context.Background(), ms.s, func() uint64 { return ms.s.termAt(uint64(m.Applied)) })
+	m.Trouble = ms.s.Trouble()
+	if ms.s.hung() { // a rotation writes files while it holds its lock
+		m.Keys = ms.s.Codec.Ring.Fingerprints()
+		m.Flying = ms.s.Keys.flights.old()
+		return m
+	}
 	m.Turn = ms.s.Keys.Rotation()
 	m.Keys = m.Turn.Keys
 	m.Flying = ms.s.Keys.flights.old() // after the keys: a status that names the new key must count the writes of the old one
@@ -96,7 +107,13 @@ func (ms *Members) status() MemberStatus {
 func (ms *Members) statusOf(ctx context.Context, name string) (MemberStatus, error) {
 	var st MemberStatus
 	if name == ms.s.cfg.Name {
-		st = ms.status()
+		own := make(chan MemberStatus, 1)
+		go func() { own <- ms.status() }() // the disk may have just begun to hang
+		select {
+		case st = <-own:
+		case <-ctx.Done():
+			return st, ctx.Err()
+		}
 		if ms.s.cfg.Net != nil && ms.s.cfg.Net.TLS != nil {
 			st.Certificate = ExpiryOf(ms.s.cfg.Net.TLS())
 		}
@@ -192,12 +209,4 @@ func (ms *Members) membership(f raft.IndexFuture) {
 	if err := f.Error(); err != nil {
 		ms.s.log.Warn("the members of the log could not be changed, it is tried again", "err", err)
 	}
-}
-
-// Yield transfers leadership to another member if this one is the leader.
-func (ms *Members) Yield() error {
-	if ms.s.port == nil || !ms.s.leading() {
-		return nil
-	}
-	return ms.s.raft.LeadershipTransfer().Error()
 }

@@ -58,18 +58,20 @@ type Store struct {
 
 	formats formatSwitch
 	repairs repairs
+	stalls  stalls
 
 	logged logOnce
 	open   atomic.Bool // startup has finished
 
 	led        atomic.Pointer[time.Time] // when it was last seen to lead
+	proven     atomic.Pointer[time.Time] // when it last saw that the log can commit; nil = it has not joined, or has no port
 	term       atomic.Uint64             // the newest term that openTerm has opened
 	entryBytes atomic.Uint64             // of the entries applied since the start
 	minFree    uint64                    // the least watermark of the disk, in bytes
 	diskFree   atomic.Uint64             // bytes, as last seen
 	low        atomic.Bool               // the disk is below its watermark
 	full       atomic.Bool               // the disk is below its floor
-	apart      atomic.Bool               // raft's connections are closed for that reason
+	fullApart  atomic.Bool               // raft's connections are closed for that reason
 	refused    atomic.Pointer[shortage]  // the last write that did not fit; nil = none
 	lookNow    chan struct{}             // capacity 1: the disk should be checked
 	life       context.Context
@@ -95,7 +97,12 @@ func (s *Store) lead() error {
 		return fmt.Errorf("%s says that this conductor is %q in the log, which knows it as %q: the file is missing or damaged; write that name into it", s.dir.MemberFile(), s.id, datadir.IDOf(servers, s.cfg.Name))
 	}
 	if s.port != nil {
-		return s.joinLog(servers)
+		if err := s.joinLog(servers); err != nil {
+			return err
+		}
+		s.proven.Store(new(time.Now()))
+		s.background.Go(func() { s.prove(s.life) })
+		return nil
 	}
 	if len(servers) > 1 {
 		return fmt.Errorf("the data folder %s is that of a member of a log of %d: start with --gossip-listen and --join as before, or make it a log of its own by \"ferrite cluster recover\"", s.cfg.Dir, len(servers))
@@ -126,8 +133,11 @@ func (s *Store) lead() error {
 	}
 }
 
-// LeaderContact implements Store.
+// LeaderContact implements Store. Contact is of no use to a member whose disk hangs, so it counts only once the member has caught up again.
 func (s *Store) LeaderContact() time.Time {
+	if h := s.stalls.absent.Load(); h != nil {
+		return h.Since
+	}
 	if s.leading() {
 		now := time.Now()
 		s.led.Store(&now)
@@ -153,6 +163,9 @@ func (ms *Members) Voters() (out []string) {
 // Role implements Store.
 func (s *Store) Role() (leader string, voter, isLeader bool) {
 	_, id := s.raft.LeaderWithID()
+	if s.isolated() { // raft's main loop may hang, and would then never forget the leader
+		id = ""
+	}
 	for _, m := range s.raft.GetConfiguration().Configuration().Servers {
 		voter = voter || m.ID == s.id && m.Suffrage == raft.Voter
 	}
@@ -171,8 +184,8 @@ func (s *Store) release() error {
 	if s.committer != nil {
 		s.committer.close(5 * time.Second)
 	}
-	if s.raft != nil && s.port != nil && s.leading() {
-		if err := s.raft.LeadershipTransfer().Error(); err != nil { // else peers wait for a timeout
+	if s.raft != nil {
+		if err := s.Members.Yield(); err != nil { // else peers wait for a timeout
 			s.log.Debug("no other member leads the log yet", "err", err)
 		}
 	}
@@ -196,6 +209,7 @@ func (s *Store) release() error {
 	if s.logs != nil {
 		errs = append(errs, s.logs.Close())
 	}
+	s.stalls.end()
 	if s.lock != nil {
 		errs = append(errs, s.lock.Close())
 	}

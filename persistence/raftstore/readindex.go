@@ -102,6 +102,9 @@ func (s *Store) round() (node.Rev, error) {
 	if s.port == nil || s.leading() {
 		return s.readRound()
 	}
+	if s.hung() {
+		return 0, fmt.Errorf("%w: %w", persistence.ErrNoQuorum, errHung)
+	}
 	ctx, cancel := context.WithTimeout(s.life, leaderWait)
 	defer cancel()
 	l := s.toLeader(ctx, 0)
@@ -166,7 +169,8 @@ func (s *Store) openTerm() error {
 	return persistence.ErrNoQuorum
 }
 
-func (s *Store) leading() bool { return s.raft.State() == raft.Leader }
+// leading reports whether this member acts as the leader. Raft itself cannot step down while its disk hangs.
+func (s *Store) leading() bool { return s.raft.State() == raft.Leader && !s.isolated() }
 
 // alone reports whether we are the only voter, by the newest configuration, committed or not.
 func (s *Store) alone() bool {

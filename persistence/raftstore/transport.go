@@ -48,7 +48,7 @@ func newTransport(p *port, c *raft.Config) *transport {
 	return &transport{
 		logs: p.s.logs, ending: p.ending, activity: &p.s.activity, leads: leads, renew: renew, overdue: heartbeatGap(c.HeartbeatTimeout) * 3 / 2,
 		NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
-			Stream: roomyLayer{layer{p}, &p.s.apart}, MaxPool: 3, MaxRPCsInFlight: inFlight, Timeout: rpcTime, Logger: c.Logger,
+			Stream: partingLayer{layer{p}, p.s}, MaxPool: 3, MaxRPCsInFlight: inFlight, Timeout: rpcTime, Logger: c.Logger,
 		}),
 	}
 }

@@ -15,6 +15,7 @@ import (
 
 	"ferrite/internal/ctxtime"
 	"ferrite/node"
+	"ferrite/persistence"
 	"ferrite/persistence/datadir"
 )
 
@@ -39,6 +40,7 @@ func (ms *Members) care(ctx context.Context) {
 		if !ms.s.leading() {
 			clear(away)
 			clear(ms.laggards)
+			ms.heir.Store(nil)
 			continue
 		}
 		if i%tendTicks != 0 || ms.handing.Load() {
@@ -89,12 +91,13 @@ func (ms *Members) tend(ctx context.Context, names []string, away map[raft.Serve
 			continue
 		}
 		delete(refused, name)
-		live[raft.ServerID(st.ID)] = true
+		live[raft.ServerID(st.ID)] = !st.Trouble.Disables() || st.ID == string(ms.s.id) // raft shuts down if its leader loses its vote
 	}
+	ms.heir.Store(ms.chooseHeir(servers, at))
 	ms.reportBehind(servers, at, settled)
 	maps.DeleteFunc(away, func(id raft.ServerID, _ time.Time) bool { return known[string(id)] == "" }) // evicted meanwhile
 	for _, st := range at {
-		if _, ok := known[st.ID]; !ok {
+		if _, ok := known[st.ID]; !ok && st.Trouble.Kind != persistence.DiskHung { // its log could not be compared with ours
 			ms.admit(st)
 			return false
 		}
@@ -148,7 +151,7 @@ func (ms *Members) tend(ctx context.Context, names []string, away map[raft.Serve
 	}
 	if gone != "" && voters > want {
 		ms.s.log.Info("a voter is gone, another one has taken its place", "id", gone)
-		if _, answers := at[datadir.MemberName(gone)]; answers {
+		if st, answers := at[datadir.MemberName(gone)]; answers && st.ID != string(gone) {
 			ms.membership(ms.s.raft.RemoveServer(gone, 0, 5*time.Second))
 		} else {
 			ms.membership(ms.s.raft.DemoteVoter(gone, 0, 5*time.Second))

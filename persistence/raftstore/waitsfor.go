@@ -16,7 +16,13 @@ import (
 
 // WaitsFor describes what this member needs while it starts, or knows no leader. The text completes "waits for".
 func (ms *Members) WaitsFor() string {
-	if ms.s.apart.Load() {
+	if ms.s.hung() {
+		return "the disk of its data folder, which hangs"
+	}
+	if ms.s.stalls.absent.Load() != nil && time.Since(ms.s.raft.LastContact()) < behindAfter {
+		return "the entries that it has missed while its disk hung"
+	}
+	if ms.s.fullApart.Load() {
 		return "room on the disk of its data folder, which is full"
 	}
 	if leader, _, leads := ms.s.Role(); leader != "" && !leads && !ms.s.open.Load() && time.Since(ms.s.raft.LastContact()) < behindAfter {
