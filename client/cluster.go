@@ -60,8 +60,18 @@ type Member struct {
 	Nodes       int    `json:"nodes"` // nodes that it should own
 	Problem     string `json:"problem"`
 
+	Trouble *Trouble `json:"trouble,omitempty"` // nil = its disk and data are sound, or it does not say
+
 	CertificateEnds   *time.Time `json:"certificate_ends,omitempty"`   // expiry of the certificate that it presents to peers; nil = none or unknown
 	CertificateRenews bool       `json:"certificate_renews,omitempty"` // it renews that certificate itself, and is not overdue
+}
+
+// Trouble is what is wrong with a conductor's disk or data.
+type Trouble struct {
+	Kind     string `json:"kind"`  // hung, damaged or disputed
+	Cause    string `json:"cause"` // a clause about the conductor
+	NextStep string `json:"next_step"`
+	Disables bool   `json:"disables"` // the conductor is not ready, and does not count towards Survives
 }
 
 // Member finds a member by name.

@@ -23,6 +23,7 @@ import (
 	"ferrite/conductor/clusterkey"
 	"ferrite/conductor/founding"
 	"ferrite/console"
+	imagecache "ferrite/deploy/image"
 	"ferrite/internal/ctxtime"
 	"ferrite/internal/drivers"
 	"ferrite/internal/gcburst"
@@ -71,13 +72,14 @@ type Conductor struct {
 	hop         *routing.Hop
 
 	// The API's dependencies, filled in during startup; see waiting.go.
-	stage     atomic.Int32
-	copied    bool                                // there was a copy of the log before; from joining on
-	repairing atomic.Pointer[persistence.Trouble] // during opening; nil = nothing is damaged
-	shelf     shelf
-	hardware  hardware // from serving on
-	jobs      *bulk.Jobs
-	resources actors.Resources // likewise
+	stage      atomic.Int32
+	copied     bool                                // there was a copy of the log before; from joining on
+	repairing  atomic.Pointer[persistence.Trouble] // during opening; nil = nothing is damaged
+	imageStats lastKnown[imagecache.Stats]
+	shelf      shelf
+	hardware   hardware // from serving on
+	jobs       *bulk.Jobs
+	resources  actors.Resources // likewise
 
 	// Cluster only; nil in a lone conductor.
 	gossipKeyring clusterkey.Ring
@@ -187,16 +189,18 @@ func (c *Conductor) Ails() string {
 }
 
 // Shutdown ends the conductor as on SIGTERM: readyz turns red at once while requests are still served for ServeOn, then
-// operations reach a safe point, BMC sessions close and the log is left in order.
+// operations reach a safe point, BMC sessions close and the log is left in order. If the disk hangs it gives up, and the process must exit.
 func (c *Conductor) Shutdown(ctx context.Context) error {
 	c.once.Do(func() {
 		c.stopping.Store(true)
-		c.handOver(ctx)
-		if api := c.front.Load(); api != nil {
-			api.Leave()
-		}
-		ctxtime.Sleep(ctx, c.cfg.ServeOn)
-		c.ended = c.unwind(ctx)
+		c.ended = c.unlessHung(c.cfg.ServeOn+hungGrace, func() error {
+			c.handOver(ctx)
+			if api := c.front.Load(); api != nil {
+				api.Leave()
+			}
+			ctxtime.Sleep(ctx, c.cfg.ServeOn)
+			return c.unwind(ctx)
+		})
 	})
 	return c.ended
 }

@@ -78,6 +78,7 @@ var metrics = []metric{
 	{"conductor_raft_voters", "Conductors that vote in the log.", func(f figures) float64 { return float64(f.cluster.log.Voters) }},
 	{"conductor_raft_members", "Conductors that keep the log, voters included.", func(f figures) float64 { return float64(f.cluster.log.Members) }},
 	{"conductor_raft_lag_entries", "Entries of the log that are here and not applied yet.", func(f figures) float64 { return float64(f.cluster.log.Unheld) }},
+	{"conductor_raft_unproven_seconds", "For how long this conductor has seen no proof that the log can commit; 0 while the last proof is recent.", func(f figures) float64 { return f.cluster.unproven.Seconds() }},
 	{"conductor_raft_contact_age_seconds", "For how long the log's leader has not been heard; 0 on the leader.", func(f figures) float64 { return f.cluster.silence.Seconds() }},
 }
 
@@ -113,6 +114,7 @@ var ageBuckets = []float64{1, 2, 5, 10, 20, 45, 60, 90, 120, 300, 900}
 // ownMetrics reads the conductor's figures. No series is per node.
 func (c *Conductor) ownMetrics(s scrape) {
 	s.add("conductor_info", "This conductor.", 1, prometheus.Labels{"name": c.cfg.Name, "version": c.cfg.Version, "go": runtime.Version()})
+	c.troubleMetrics(s)
 	at := c.stage.Load()
 	if at < joining {
 		return // there is no log to report on

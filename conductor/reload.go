@@ -53,10 +53,10 @@ func (l *liveEncoder) Encode(n node.Notice) ([]notify.Message, error) {
 }
 
 // Alive reports whether this conductor works: a log write returns and the API responds, both before ctx ends. A refused write (a full
-// disk, where reads still work) passes; a hanging one fails. A conductor that waits for the others skips the write.
+// disk, where reads still work) passes; a hanging one fails, unless the whole disk hangs. A conductor that waits for the others skips the write.
 func (c *Conductor) Alive(ctx context.Context) error {
 	if c.stage.Load() == serving {
-		if err := c.writes(ctx); err != nil {
+		if err := c.writesOrWaitsForDisk(ctx); err != nil {
 			return err
 		}
 	}

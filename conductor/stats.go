@@ -73,7 +73,7 @@ type figures struct {
 func (c *Conductor) figures() figures {
 	f := figures{store: c.store.Stats(), base: c.Stats(), cluster: c.clusterFigures()}
 	if cache := c.cfg.Direct.Cache; cache != nil {
-		f.images = cache.Stats()
+		f.images = c.imageStats.get(cache.Stats) // the cache uses the disk under its lock
 	}
 	if c.stage.Load() == serving {
 		f.fleet, f.failures, f.nova, f.bus = c.fleet.Stats(), c.fleet.SubnetFailures(), c.novaStats(), c.busStats()
@@ -90,12 +90,13 @@ type clusterFigures struct {
 	calls    routing.Calls
 	owned    int
 	silence  time.Duration // of the log's leader
+	unproven time.Duration // see raftstore.Store.Unproven
 }
 
 func (c *Conductor) clusterFigures() clusterFigures {
 	f := clusterFigures{members: len(c.parts().Gossip().Members), silence: time.Since(c.shelf.LeaderContact())}
 	if s, ok := c.store.(*raftstore.Store); ok {
-		f.log = s.LogFigures()
+		f.log, f.unproven = s.LogFigures(), s.Unproven()
 	}
 	if c.stage.Load() == serving {
 		f.owned = c.fleet.Len()

@@ -48,7 +48,7 @@ func (s *shelf) LeaderContact() time.Time {
 func (c *Conductor) parts() admin.Conductor {
 	p := admin.Conductor{
 		Name: c.cfg.Name, Version: c.cfg.Version, API: c.apiURL, Stopping: c.stopping.Load(), Policy: &c.cfg.Policy, Log: c.log,
-		Placement: c.placement, Membership: c.membership, WaitsFor: c.missing,
+		Placement: c.placement, Membership: c.membership, WaitsFor: c.missing, Trouble: c.trouble(),
 	}
 	stage := c.stage.Load()
 	if stage >= joining {
@@ -63,6 +63,8 @@ func (c *Conductor) parts() admin.Conductor {
 // waits returns why a request cannot be served yet; nil = it can. Reads are served once a previously filled replica is open.
 func (c *Conductor) waits(reads bool) error {
 	switch at := c.stage.Load(); {
+	case at == serving && !reads && c.trouble().Kind == persistence.DiskHung:
+		return &node.Error{Op: "disk", Kind: node.Unavailable, Text: "Conductor " + c.cfg.Name + " cannot serve this request now: its disk hangs. Try again, or ask another one."}
 	case at == serving, at == joining && reads && c.copied:
 		return nil
 	}
@@ -76,6 +78,9 @@ const ownFolder = "its data folder to be read"
 func (c *Conductor) missing() string {
 	stage := c.stage.Load()
 	if stage == opening {
+		if c.trouble().Kind == persistence.DataDamaged {
+			return "the repair of its damaged data"
+		}
 		return ownFolder
 	}
 	if stage >= joining {
@@ -125,12 +130,20 @@ func (c *Conductor) notReady() error {
 	if c.stage.Load() < serving {
 		return errors.New("waits for " + c.missing())
 	}
+	if t := c.trouble(); t.Disables() {
+		return errors.New(t.Kind.Summary()) // the cause may name files, and /readyz needs no login
+	}
+	log, replicated := c.store.(*raftstore.Store)
+	replicated = replicated && c.membership != nil
 	quiet := time.Since(c.store.LeaderContact())
 	if quiet <= routing.FreezeAfter { // S7
+		if replicated && log.Unproven() > 0 {
+			return fmt.Errorf("the leader of the log is heard, but no commit has been confirmed here for %s", log.Unproven().Round(time.Second))
+		}
 		return nil
 	}
 	text := fmt.Sprintf("no contact to the leader of the log for %s", quiet.Round(time.Second))
-	if log, ok := c.store.(*raftstore.Store); ok && c.membership != nil {
+	if replicated {
 		text += ": waits for " + log.Members.WaitsFor()
 	}
 	return errors.New(text)

@@ -75,12 +75,22 @@ type ClusterMember struct {
 	Nodes       int    `json:"nodes"`   // nodes placed on it
 	Problem     string `json:"problem,omitempty"`
 
+	Trouble *MemberTrouble `json:"trouble,omitempty"` // nil = its disk and data are sound, or it does not say
+
 	Behind            bool  `json:"behind,omitempty"`              // it has lacked a revision for two seconds, and does not count towards Survives
 	SnapshotBytes     int64 `json:"snapshot_bytes,omitempty"`      // size of the snapshot that it is being sent
 	SnapshotSentBytes int64 `json:"snapshot_sent_bytes,omitempty"` // how much of that has been sent
 
 	CertificateEnds   *time.Time `json:"certificate_ends,omitempty"`   // expiry of its peer certificate; nil = it has none, or was not asked
 	CertificateRenews bool       `json:"certificate_renews,omitempty"` // it renews that certificate itself, and is not overdue
+}
+
+// MemberTrouble is what is wrong with a conductor's disk or data.
+type MemberTrouble struct {
+	Kind     string `json:"kind"`  // hung, damaged or disputed
+	Cause    string `json:"cause"` // a clause about the conductor
+	NextStep string `json:"next_step"`
+	Disables bool   `json:"disables"` // the conductor is not ready, and does not count towards Survives
 }
 
 // HereStatus is the local status of the responding conductor.

@@ -18,6 +18,35 @@ const (
 	DataDisputed TroubleKind = "disputed"
 )
 
+// TroubleKinds lists all kinds of trouble.
+var TroubleKinds = []TroubleKind{DiskHung, DataDamaged, DataDisputed}
+
+// Summary describes the kind in a clause about a conductor. It names no file, so anybody may read it.
+func (k TroubleKind) Summary() string {
+	switch k {
+	case DiskHung:
+		return "its disk hangs"
+	case DataDamaged:
+		return "its data is damaged"
+	case DataDisputed:
+		return "its data differs from that of another conductor"
+	}
+	return "its disk has trouble of the kind " + string(k) // from a newer version
+}
+
+// NextStep tells an operator what to do about a conductor with this kind of trouble.
+func (k TroubleKind) NextStep() string {
+	switch k {
+	case DiskHung:
+		return "check its disk and the kernel's log; it returns by itself when the disk does (docs/DISKS.md)"
+	case DataDamaged:
+		return "it repairs itself from a sound copy; if this lasts, read its log and check its disk (docs/DISKS.md)"
+	case DataDisputed:
+		return "keep all data folders, and take a backup at each conductor before you choose one (docs/DISKS.md)"
+	}
+	return "read its log (docs/DISKS.md)"
+}
+
 // Trouble is what is wrong with a member's disk or data. The zero value means that nothing is.
 type Trouble struct {
 	Kind TroubleKind `json:",omitempty"`

@@ -70,7 +70,7 @@ func catchingUp(voters, answering, behind []string) string {
 // lagging reports the progress of each member that is behind.
 func lagging(members []httpapi.ClusterMember) (out []string) {
 	for _, m := range members {
-		if !m.Behind {
+		if !m.Behind || m.Problem != "" { // the problem says why
 			continue
 		}
 		text := fmt.Sprintf("%s is behind the log: it has %d of %d revisions", m.Name, m.Applied, m.Applied+m.Lag)

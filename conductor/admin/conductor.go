@@ -28,6 +28,7 @@ type Conductor struct {
 	Store         persistence.Store   // nil = the log is not open yet
 	Fleet         *actors.Fleet       // nil = it does not serve yet
 	Router        *cluster.Router     // nil = it runs alone or does not serve yet
+	Trouble       persistence.Trouble // of its own disk or data
 	WaitsFor      func() string       // what its start waits for
 }
 

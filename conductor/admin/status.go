@@ -15,6 +15,7 @@ import (
 	"ferrite/cluster"
 	"ferrite/httpapi"
 	"ferrite/internal/prose"
+	"ferrite/persistence"
 	"ferrite/persistence/raftstore"
 	"ferrite/routing"
 )
@@ -57,6 +58,9 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 	}
 	s := httpapi.ClusterStatus{Conductor: c.Name, Nodes: owners.Nodes, Here: c.here(), Warnings: []string{}}
 	if c.Store == nil {
+		if x := by[c.Name]; x != nil {
+			s.Warnings = append(s.Warnings, noteTrouble(x, c.Trouble)...)
+		}
 		for _, x := range by {
 			s.Members = append(s.Members, *x)
 		}
@@ -65,10 +69,12 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 		return s
 	}
 	s.ID = c.ID
-	var voters, answering, behind, others, mute, ready []string
+	var voters, answering, behind, others, mute, ready, disabled []string
+	var unproven time.Duration
 	lostData := false
 	if log, ok := c.Store.(*raftstore.Store); ok {
 		s.Leader, _, _ = log.Role()
+		unproven = log.Unproven()
 		newest := uint64(0)
 		members := log.Members.List(ctx)
 		var held []string
@@ -90,6 +96,7 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 			}
 			if m.Status != nil {
 				s.Warnings = append(s.Warnings, skewed(m.Name, c.Name, m.Status.Ahead)...)
+				s.Warnings = append(s.Warnings, noteTrouble(x, m.Status.Trouble)...)
 				x.Applied = uint64(m.Status.Applied)
 				if !m.Lost {
 					x.Behind, x.SnapshotBytes, x.SnapshotSentBytes = m.Behind, m.Snapshot.Size, m.Snapshot.Sent
@@ -102,17 +109,22 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 				x.Problem = m.Problem
 				mute = append(mute, m.Name)
 			}
+			sound := m.Status != nil && !m.Status.Trouble.Disables()
 			switch {
 			case !m.Voter:
 				others = append(others, m.Name)
-				if m.Status != nil && !m.Behind && x.State == routing.Alive {
+				if sound && !m.Behind && x.State == routing.Alive {
 					ready = append(ready, m.Name)
 				}
 			default:
 				voters = append(voters, m.Name)
-				if m.Lost {
+				switch {
+				case m.Lost:
 					lostData = true
-				} else if m.Status != nil && x.State != stateGone {
+				case m.Status == nil || x.State == stateGone:
+				case !sound:
+					disabled = append(disabled, m.Name)
+				default:
 					answering = append(answering, m.Name)
 					if m.Behind {
 						behind = append(behind, m.Name)
@@ -132,18 +144,29 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 	for name, x := range by {
 		x.Nodes = placed[name]
 	}
-	for _, names := range [][]string{voters, answering, behind, others, mute, ready} {
+	for _, names := range [][]string{voters, answering, behind, others, mute, ready, disabled} {
 		slices.Sort(names)
 	}
 	for _, name := range slices.Sorted(maps.Keys(by)) {
 		s.Members = append(s.Members, *by[name])
 	}
-	s.Quorum = s.Leader != "" && time.Since(c.Store.LeaderContact()) < routing.FreezeAfter
-	s.Survives = max(len(answering)-len(behind)-len(voters)/2-1, 0)
-	s.Advice = survival(s.Quorum, voters, answering, others, mute)
+	heard := s.Leader != "" && time.Since(c.Store.LeaderContact()) < routing.FreezeAfter
+	hung := c.Trouble.Kind == persistence.DiskHung
+	s.Quorum = heard && !hung && unproven == 0
 	if s.Quorum {
+		s.Survives = max(len(answering)-len(behind)-len(voters)/2-1, 0)
+	}
+	s.Advice = cmp.Or(withoutDisabled(s.Quorum, s.Survives, voters, answering, disabled), survival(s.Quorum, voters, answering, others, mute))
+	log, replicated := c.Store.(*raftstore.Store)
+	replicated = replicated && c.Membership != nil
+	switch {
+	case hung:
+		s.Advice = hungHere(c.Name, len(s.Members))
+	case s.Quorum:
 		s.Advice = cmp.Or(catchingUp(voters, answering, behind), pendingVotes(voters, answering, ready), s.Advice)
-	} else if log, ok := c.Store.(*raftstore.Store); ok && c.Membership != nil && (lostData || len(voters) == 0) {
+	case heard:
+		s.Advice = uncommitted(c.Name, s.Leader, unproven)
+	case replicated && (lostData || len(voters) == 0):
 		s.Advice = "no quorum: " + c.Name + " waits for " + log.Members.WaitsFor()
 	}
 	s.Warnings = append(s.Warnings, lagging(s.Members)...)

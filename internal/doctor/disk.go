@@ -20,6 +20,25 @@ const folder Area = "data folder"
 // Folder checks the data folder: free space against the watermark (minFree bytes, 0 = the default share of the disk), inodes,
 // the kind of file system, permissions, and how long the disk takes to sync a small write.
 func Folder(dir string, minFree uint64, probe bool) []Finding {
+	return inTime(dir, folderTime, func() []Finding { return checkFolder(dir, minFree, probe) })
+}
+
+// folderTime is how long the checks of a folder may take. It covers three syncs of a slow disk.
+const folderTime = 20 * time.Second
+
+// inTime returns the findings of a check, or reports a hung disk if the check takes longer than a limit.
+func inTime(dir string, limit time.Duration, check func() []Finding) []Finding {
+	done := make(chan []Finding, 1)
+	go func() { done <- check() }()
+	select {
+	case found := <-done:
+		return found
+	case <-time.After(limit):
+		return []Finding{folder.Fail("disk", fmt.Sprintf("the disk of %s has not answered for %s", dir, limit), "a disk that answers", "check the disk and the kernel's log (docs/DISKS.md)")}
+	}
+}
+
+func checkFolder(dir string, minFree uint64, probe bool) []Finding {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
 		return []Finding{folder.Fail("folder", err.Error(), "a folder", "correct data_dir")}

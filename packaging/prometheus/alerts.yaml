@@ -144,7 +144,7 @@ groups:
           summary: '{{ $value }} conductors are missing'
           description: 'Their nodes are with the others; one more loss may be one too many. `ferrite cluster members` says who is missing and what may still be lost. Start them, or replace and evict them.'
       - alert: FerriteCutOff
-        expr: 'conductor_raft_contact_age_seconds > 5'
+        expr: 'conductor_raft_contact_age_seconds > 5 unless on (job, instance) conductor_disk_trouble{kind="hung"} == 1'
         for: 1m
         labels: {severity: warning}
         annotations:
@@ -171,6 +171,57 @@ groups:
         annotations:
           summary: 'a command was stopped because its permit was lost'
           description: 'A node changed its owner while a command was on its way, or an operation was released by force. Nothing was sent.'
+  - name: ferrite-disks
+    rules:
+      - alert: FerriteDiskHung
+        expr: 'conductor_disk_trouble{kind="hung"} == 1'
+        for: 0m
+        labels: {severity: critical}
+        annotations:
+          summary: 'the disk of {{ $labels.instance }} hangs'
+          description: 'It is not ready and changes nothing; in a cluster the others have its nodes. Check the disk and the log of the kernel. The conductor returns by itself when the disk does: docs/DISKS.md.'
+      - alert: FerriteDataDamaged
+        expr: 'conductor_disk_trouble{kind="damaged"} == 1'
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: 'the data of {{ $labels.instance }} is damaged, and not repaired yet'
+          description: 'It is not ready and cannot stand in for another conductor. `ferrite cluster members` and its log say what the repair waits for: docs/DISKS.md.'
+      - alert: FerriteDataDisputed
+        expr: 'conductor_disk_trouble{kind="disputed"} == 1'
+        for: 0m
+        labels: {severity: critical}
+        annotations:
+          summary: 'the data of {{ $labels.instance }} differs from that of another conductor'
+          description: 'No majority says whose data is right, so nothing is repaired. Keep all data folders, and take a backup at each conductor: docs/DISKS.md.'
+      - alert: FerriteDataRepaired
+        expr: 'time() - (max_over_time(conductor_repair_last_time_seconds[6h]) > 0) < 6 * 3600'
+        for: 0m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} has repaired damaged data'
+          description: 'Its log names the file. Check the disk and the log of the kernel: docs/DISKS.md.'
+      - alert: FerriteRepairsRepeat
+        expr: 'changes((conductor_repair_last_time_seconds > 0)[7d:5m]) > 0'
+        for: 0m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.instance }} has repaired damaged data more than once in a week'
+          description: 'Its disk, controller or memory is failing. Replace it: docs/DISKS.md.'
+      - alert: FerriteScrubOverdue
+        expr: 'time() - (conductor_scrub_last_time_seconds > 0 or process_start_time_seconds) > 2 * conductor_scrub_interval_seconds + 3600'
+        for: 0m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} has not read all of its data for two scrub intervals'
+          description: 'Damage may go unnoticed. Read its log, and raise scrub_rate_mb if the data folder is large: docs/DISKS.md.'
+      - alert: FerriteNoCommits
+        expr: 'conductor_raft_unproven_seconds > 0 and conductor_raft_contact_age_seconds < 2'
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.instance }} hears the leader, but sees no commits'
+          description: 'It is not ready. Check the disks of the voters and the network between them; `ferrite cluster members` shows who is behind.'
   - name: ferrite-certificates
     rules:
       - alert: FerriteCertificateEnds

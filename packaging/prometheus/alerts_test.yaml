@@ -294,3 +294,95 @@ tests:
             exp_annotations:
               summary: 'tls_cert of c1 expires in -1.0 days'
               description: 'From then on other conductors, or clients, refuse this one. Renew it now: docs/FORMING.md, "Certificates".'
+  - interval: 1m
+    input_series:
+      - {series: 'conductor_disk_trouble{instance="c1",kind="hung"}', values: '0x4 1x15'}
+      - {series: 'conductor_raft_contact_age_seconds{instance="c1"}', values: '0x4 10+60x15'}
+      - {series: 'conductor_raft_unproven_seconds{instance="c1"}', values: '0x4 10+60x15'}
+      - {series: 'conductor_disk_trouble{instance="c2",kind="damaged"}', values: '0 1x2 0x2 1x13'} # the first repair is quick
+      - {series: 'conductor_disk_trouble{instance="c3",kind="disputed"}', values: '0x4 1x15'}
+      - {series: 'conductor_raft_contact_age_seconds{instance="c3"}', values: '0x20'}
+      - {series: 'conductor_raft_unproven_seconds{instance="c3"}', values: '0x9 10+60x10'}
+    alert_rule_test:
+      - {eval_time: 3m, alertname: FerriteDiskHung, exp_alerts: []}
+      - eval_time: 5m
+        alertname: FerriteDiskHung
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: c1, kind: hung}
+            exp_annotations:
+              summary: 'the disk of c1 hangs'
+              description: 'It is not ready and changes nothing; in a cluster the others have its nodes. Check the disk and the log of the kernel. The conductor returns by itself when the disk does: docs/DISKS.md.'
+      - {eval_time: 10m, alertname: FerriteCutOff, exp_alerts: []}
+      - {eval_time: 10m, alertname: FerriteDataDamaged, exp_alerts: []}
+      - eval_time: 13m
+        alertname: FerriteDataDamaged
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: c2, kind: damaged}
+            exp_annotations:
+              summary: 'the data of c2 is damaged, and not repaired yet'
+              description: 'It is not ready and cannot stand in for another conductor. `ferrite cluster members` and its log say what the repair waits for: docs/DISKS.md.'
+      - {eval_time: 3m, alertname: FerriteDataDisputed, exp_alerts: []}
+      - eval_time: 5m
+        alertname: FerriteDataDisputed
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: c3, kind: disputed}
+            exp_annotations:
+              summary: 'the data of c3 differs from that of another conductor'
+              description: 'No majority says whose data is right, so nothing is repaired. Keep all data folders, and take a backup at each conductor: docs/DISKS.md.'
+      - {eval_time: 9m, alertname: FerriteNoCommits, exp_alerts: []}
+      - eval_time: 12m
+        alertname: FerriteNoCommits
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: c3}
+            exp_annotations:
+              summary: 'c3 hears the leader, but sees no commits'
+              description: 'It is not ready. Check the disks of the voters and the network between them; `ferrite cluster members` shows who is behind.'
+  - interval: 5m
+    input_series:
+      - {series: 'conductor_repair_last_time_seconds{instance="c1"}', values: '0x11 3500x11 0x83 32000x11'} # a restart lies between the repairs
+      - {series: 'conductor_scrub_interval_seconds{instance="c1"}', values: '3600x120'}
+      - {series: 'conductor_scrub_interval_seconds{instance="c2"}', values: '3600x120'}
+      - {series: 'conductor_scrub_interval_seconds{instance="c3"}', values: '3600x120'}
+      - {series: 'conductor_scrub_last_time_seconds{instance="c1"}', values: '0+300x120'}
+      - {series: 'conductor_scrub_last_time_seconds{instance="c2"}', values: '0x120'} # none has ever ended
+      - {series: 'conductor_scrub_last_time_seconds{instance="c3"}', values: '0x23 7200x96'}
+      - {series: 'process_start_time_seconds{instance="c1"}', values: '1x120'}
+      - {series: 'process_start_time_seconds{instance="c2"}', values: '1x120'}
+      - {series: 'process_start_time_seconds{instance="c3"}', values: '1x120'}
+    alert_rule_test:
+      - {eval_time: 30m, alertname: FerriteDataRepaired, exp_alerts: []}
+      - eval_time: 3h
+        alertname: FerriteDataRepaired
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: c1}
+            exp_annotations:
+              summary: 'c1 has repaired damaged data'
+              description: 'Its log names the file. Check the disk and the log of the kernel: docs/DISKS.md.'
+      - {eval_time: 8h, alertname: FerriteDataRepaired, exp_alerts: []}
+      - {eval_time: 8h, alertname: FerriteRepairsRepeat, exp_alerts: []}
+      - eval_time: 9h30m
+        alertname: FerriteRepairsRepeat
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: c1}
+            exp_annotations:
+              summary: 'c1 has repaired damaged data more than once in a week'
+              description: 'Its disk, controller or memory is failing. Replace it: docs/DISKS.md.'
+      - {eval_time: 2h, alertname: FerriteScrubOverdue, exp_alerts: []}
+      - eval_time: 4h
+        alertname: FerriteScrubOverdue
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: c2}
+            exp_annotations:
+              summary: 'c2 has not read all of its data for two scrub intervals'
+              description: 'Damage may go unnoticed. Read its log, and raise scrub_rate_mb if the data folder is large: docs/DISKS.md.'
+      - eval_time: 6h
+        alertname: FerriteScrubOverdue
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: c2}
+            exp_annotations:
+              summary: 'c2 has not read all of its data for two scrub intervals'
+              description: 'Damage may go unnoticed. Read its log, and raise scrub_rate_mb if the data folder is large: docs/DISKS.md.'
+          - exp_labels: {severity: warning, instance: c3}
+            exp_annotations:
+              summary: 'c3 has not read all of its data for two scrub intervals'
+              description: 'Damage may go unnoticed. Read its log, and raise scrub_rate_mb if the data folder is large: docs/DISKS.md.'

@@ -29,7 +29,8 @@ func newMembers(a *cmdutil.API) *cobra.Command {
 		Long: `List the conductors, and say what the cluster survives.
 
 State: alive, starting (takes no requests yet), draining (hands over its nodes), cordoned (takes no new nodes),
-       cut (cannot reach the log, so others may take its nodes), or gone.
+       cut (cannot reach the log, so others may take its nodes), or gone. Trouble follows it: hung (its disk does not
+       answer), damaged (it is being repaired), or disputed (its data differs from that of another conductor).
 Role:  leader, voter, or non-voter (keeps a full replica and can replace a lost voter).
 Lag:   revisions behind the log.
 Nodes: the number assigned to it.
@@ -57,7 +58,7 @@ without a terminal it prints the list and then one line for each change.`,
 				err = printMembers(c.OutOrStdout(), s, ui.PaletteFor(c.OutOrStdout()))
 			}
 			if err == nil && !s.Quorum {
-				err = errors.New("the cluster has no quorum: nothing can be changed")
+				err = noQuorum(s)
 			}
 			return err
 		},
@@ -67,6 +68,14 @@ without a terminal it prints the list and then one line for each change.`,
 	f.BoolVar(&watch, "watch", false, "keep updating until Ctrl-C")
 	f.DurationVar(&every, "interval", time.Second, "with --watch: time between updates")
 	return c
+}
+
+// noQuorum is the error for a status without a quorum. A conductor that is out of service speaks only for itself.
+func noQuorum(s *client.Cluster) error {
+	if m, _ := s.Member(s.Conductor); m.Trouble != nil && m.Trouble.Disables {
+		return fmt.Errorf("%s is out of service: nothing can be changed through it", ui.Plain(m.Name))
+	}
+	return errors.New("the cluster has no quorum: nothing can be changed")
 }
 
 // stateColours maps member states to colours.
@@ -79,7 +88,8 @@ func printMembers(out io.Writer, s *client.Cluster, colour ui.Palette) error {
 		if m.State == client.StateGone || m.Problem != "" {
 			lag = "?"
 		}
-		w.Add(ui.Plain(m.Name), colour.Paint(stateColours[m.State], ui.Plain(m.State)), ui.Plain(m.Role), m.Nodes, lag, ui.Plain(m.Version), ui.Plain(m.Group), ui.Plain(m.API))
+		state, paint := stateOf(m)
+		w.Add(ui.Plain(m.Name), colour.Paint(paint, ui.Plain(state)), ui.Plain(m.Role), m.Nodes, lag, ui.Plain(m.Version), ui.Plain(m.Group), ui.Plain(m.API))
 	}
 	b := w.Render() + "\n\n" + capital(ui.Plain(s.Advice)) + ".\n" + nextExpiry(s)
 	if f := s.Formats; f.New && f.RecordsToMove > 0 {
@@ -90,11 +100,30 @@ func printMembers(out io.Writer, s *client.Cluster, colour ui.Palette) error {
 	}
 	for _, m := range s.Members {
 		if m.Problem != "" {
-			b += colour.Paint(ui.Red, "Problem") + ": " + ui.Plain(m.Name) + " does not answer for its log: " + ui.Plain(m.Problem) + ".\n"
+			b += colour.Paint(ui.Red, "Problem") + ": " + ui.Plain(problemOf(m)) + ".\n"
 		}
 	}
 	_, err := io.WriteString(out, b)
 	return err
+}
+
+// problemOf describes the problem of a member that has one.
+func problemOf(m client.Member) string {
+	if m.Trouble != nil && m.Trouble.Disables {
+		return m.Name + " is out of service: " + m.Problem
+	}
+	return m.Name + " does not answer for its log: " + m.Problem
+}
+
+// stateOf is a member's state, followed by the trouble of its disk or data.
+func stateOf(m client.Member) (text, colour string) {
+	switch {
+	case m.Trouble == nil:
+		return m.State, stateColours[m.State]
+	case m.Trouble.Disables:
+		return m.State + ", " + m.Trouble.Kind, ui.Red
+	}
+	return m.State + ", " + m.Trouble.Kind, ui.Yellow
 }
 
 // nextExpiry names the certificate that expires first.
@@ -163,7 +192,8 @@ func memberChanges(out io.Writer, s *client.Cluster, known map[string]string) {
 		known[name] = now
 	}
 	for _, m := range s.Members {
-		tell(m.Name, ui.Plain(m.State+", "+m.Role+", "+prose.Count(m.Nodes, "node")))
+		state, _ := stateOf(m)
+		tell(m.Name, ui.Plain(state+", "+m.Role+", "+prose.Count(m.Nodes, "node")))
 	}
 	for name, was := range known {
 		if !seen[name] {

@@ -114,7 +114,7 @@ func lacking(s *client.Cluster, names []string) string {
 		case m.State == client.StateGone:
 			out = append(out, name+" is gone: start it, and check its log (journalctl -u ferrite)")
 		case m.Problem != "":
-			out = append(out, name+" does not answer for its log: "+m.Problem)
+			out = append(out, problemOf(m))
 		case m.State == client.StateDraining || m.State == client.StateCordoned:
 			out = append(out, fmt.Sprintf("%s is %s: a restart ends that, or \"ferrite cluster uncordon %s\"", name, m.State, name))
 		case m.State != "alive":

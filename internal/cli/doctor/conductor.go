@@ -35,14 +35,16 @@ func (e *examination) conductor() {
 		return
 	case status == http.StatusOK && strings.TrimSpace(string(body)) == "ready":
 		e.up = true
+		e.readMetrics()
 		e.add(areaConductor.OK("ready", "%s answers in %s", where, took.Round(10*time.Microsecond)))
 	case status == http.StatusServiceUnavailable:
 		e.up = true
+		e.readMetrics()
 		do := "see the conductor's log; this is normal while it starts, stops or has no quorum"
 		if strings.Contains(string(body), "waits for ") {
 			do = "start the others, or fix the network to them; this conductor then resumes automatically"
 		}
-		e.add(areaConductor.Fail("ready", where+" is not ready: "+clip(string(body)), "200 of /readyz", do))
+		e.add(areaConductor.Fail("ready", where+" is not ready: "+clip(string(body)), "200 of /readyz", e.unlessTroubled(do)))
 	default:
 		e.add(areaConductor.Fail("ready", fmt.Sprintf("%s answers /readyz with %d: it is not a conductor", where, status), "a conductor's API", "correct --api, or stop what holds the port"))
 		return
@@ -56,7 +58,10 @@ func (e *examination) conductor() {
 	e.figures()
 	e.readings()
 	e.members()
-	e.quorum()
+	var s client.Cluster
+	_, _ = e.api.json(e.ctx, "/v1/x/cluster", &s) // readings reports a missing login
+	e.troubles(s.Members)
+	e.quorum(s)
 	e.nodes()
 }
 
@@ -112,9 +117,8 @@ func (e *examination) members() {
 }
 
 // quorum reports how many conductors may fail, and the warnings of "ferrite cluster members".
-func (e *examination) quorum() {
-	var s client.Cluster
-	if _, err := e.api.json(e.ctx, "/v1/x/cluster", &s); err != nil || len(s.Members) < 2 || !s.Quorum {
+func (e *examination) quorum(s client.Cluster) {
+	if len(s.Members) < 2 || !s.Quorum {
 		return // readings reports a missing login or quorum
 	}
 	const do = "see \"ferrite cluster members\""
@@ -124,7 +128,10 @@ func (e *examination) quorum() {
 		e.add(areaConductor.OK("quorum", "%s", s.Advice))
 	}
 	for _, warning := range s.Warnings {
-		e.add(areaConductor.Warn("cluster", warning, "no warning", do))
+		repeats := func(m client.Member) bool { return m.Trouble != nil && strings.Contains(warning, m.Trouble.Cause) }
+		if !slices.ContainsFunc(s.Members, repeats) {
+			e.add(areaConductor.Warn("cluster", warning, "no warning", do))
+		}
 	}
 }
 
@@ -151,7 +158,7 @@ func (e *examination) nodes() {
 		e.add(areaConductor.Warn("nodes", "this conductor's version does not report them", "a newer one", "restart the conductor to use the new binary"))
 		return
 	case status == http.StatusServiceUnavailable:
-		e.add(areaConductor.Warn("nodes", fmt.Sprintf("%d: %s", status, reason(body)), "their states", quorumNeeded))
+		e.add(areaConductor.Warn("nodes", fmt.Sprintf("%d: %s", status, reason(body)), "their states", e.unlessTroubled(quorumNeeded)))
 		return
 	default:
 		e.add(areaConductor.Warn("nodes", fmt.Sprintf("%d: %s", status, reason(body)), "their states", "ask on the conductor's own machine, or sign in"))

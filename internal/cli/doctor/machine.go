@@ -22,6 +22,7 @@ import (
 	"ferrite/internal/cli/settings"
 	"ferrite/internal/cli/ui"
 	"ferrite/internal/doctor"
+	"ferrite/persistence"
 )
 
 const (
@@ -35,7 +36,8 @@ func (e *examination) add(f ...doctor.Finding) { e.findings = append(e.findings,
 
 // machine checks everything but the conductor.
 func (e *examination) machine() {
-	e.add(doctor.Folder(e.cfg.DataDir, e.cfg.MinFree, e.probe)...)
+	hangs := e.ownTrouble() == persistence.DiskHung && !e.elsewhere() // a process cannot even exit while its write hangs
+	e.add(doctor.Folder(e.cfg.DataDir, e.cfg.MinFree, e.probe && !hangs)...)
 	e.secretFiles()
 	e.certificates()
 	e.bootFiles()

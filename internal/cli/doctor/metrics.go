@@ -14,17 +14,23 @@ import (
 	"ferrite/internal/doctor"
 )
 
-// figures checks the values in /metrics.
-func (e *examination) figures() {
+// readMetrics fetches /metrics.
+func (e *examination) readMetrics() {
 	status, body, err := e.api.get(e.ctx, "/metrics")
 	if err == nil && status == http.StatusOK {
 		e.metrics, err = doctor.ReadMetrics(bytes.NewReader(body))
 	}
 	if err != nil || e.metrics == nil {
 		e.add(areaConductor.Warn("figures", fmt.Sprintf("/metrics: %d %v", status, err), "the conductor's metrics", "check the log"))
+	}
+}
+
+// figures checks the values in /metrics.
+func (e *examination) figures() {
+	m := e.metrics
+	if m == nil {
 		return
 	}
-	m := e.metrics
 	running, name := m.Label("conductor_info", "version"), m.Label("conductor_info", "name")
 	if running == e.version {
 		e.add(areaConductor.OK("version", "%s is %s, as this binary", name, running))
@@ -119,7 +125,7 @@ func (e *examination) replica() {
 	found := fmt.Sprintf("%s in term %d, %d entries behind, leader heard %d s ago; %d of %d members vote", role, m.Count("conductor_raft_term"), lag, silence, int(voters), m.Count("conductor_raft_members"))
 	switch {
 	case silence > 30:
-		e.add(areaConductor.Fail("replica", found, "contact with a leader", "start the other conductors, or check the network to them (raft_listen)"))
+		e.add(areaConductor.Fail("replica", found, "contact with a leader", e.unlessTroubled("start the other conductors, or check the network to them (raft_listen)")))
 	case lag > 10_000 || silence > 5:
 		e.add(areaConductor.Warn("replica", found, "a copy that keeps up with its leader", "check the disk and the network between conductors"))
 	case int(voters) == 2:
@@ -172,9 +178,9 @@ func (e *examination) readings() {
 	case status == http.StatusUnauthorized:
 		e.add(areaConductor.Warn("log", "the API requires a login", "a user of the API", "--user and --password-file, or FERRITE_API_USER and FERRITE_API_PASSWORD"))
 	case status != http.StatusOK:
-		e.add(areaConductor.Fail("log", fmt.Sprintf("a read is answered with %d: %s", status, reason(body)), "a read that the log confirms", quorumNeeded))
+		e.add(areaConductor.Fail("log", fmt.Sprintf("a read is answered with %d: %s", status, reason(body)), "a read that the log confirms", e.unlessTroubled(quorumNeeded)))
 	case e.api.stale != "":
-		e.add(areaConductor.Fail("log", "a read is answered by what was known "+e.api.stale+" s ago, and so is what follows", "a read that the log confirms", quorumNeeded))
+		e.add(areaConductor.Fail("log", "a read is answered by what was known "+e.api.stale+" s ago, and so is what follows", "a read that the log confirms", e.unlessTroubled(quorumNeeded)))
 	case took > time.Second:
 		e.add(areaConductor.Warn("log", fmt.Sprintf("a confirmed read took %s: this replica is behind, or busy", took.Round(time.Millisecond)), "less than a second", "check the disk and the network between conductors"))
 	default:
