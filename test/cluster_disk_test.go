@@ -4,12 +4,17 @@
 package test
 
 import (
+	"bufio"
 	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"sync"
 	"syscall"
 	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 )
 
 // disk is a small file system under a conductor's folder, in the mount namespace of this process.
@@ -77,6 +82,24 @@ func (d *disk) empty() {
 	if err := os.Remove(d.filler()); err != nil {
 		d.t.Fatal(err)
 	}
+}
+
+// freeze makes every write hang until thaw is called, which may happen more than once. A process of its own holds the freeze, so the disk
+// thaws even if the test is killed.
+func (d *disk) freeze() (thaw func()) {
+	d.t.Helper()
+	const script = `trap '' INT TERM HUP; mountpoint -q "$0" && fsfreeze -f "$0" || exit 1; echo frozen; read -r _; fsfreeze -u "$0"`
+	holder := exec.Command("sh", "-c", script, d.dir) //nolint:gosec // our own folder
+	release, err := holder.StdinPipe()
+	require.NoError(d.t, err)
+	said, err := holder.StdoutPipe()
+	require.NoError(d.t, err)
+	require.NoError(d.t, holder.Start())
+	thaw = sync.OnceFunc(func() { assert.NoError(d.t, errors.Join(release.Close(), holder.Wait()), "thawing %s", d.dir) })
+	d.t.Cleanup(thaw)
+	_, err = bufio.NewReader(said).ReadString('\n')
+	require.NoError(d.t, err, "freezing %s", d.dir)
+	return thaw
 }
 
 // cut ends the file system as a loss of power does: what was not flushed is gone.

@@ -37,7 +37,7 @@ func sizes() []size {
 }
 
 // TestClusterNemesis lets clients read, write and switch machines while conductors are killed, paused, ended, exchanged for
-// another build, cut off from one another, given full disks and power cuts.
+// another build, cut off from one another, given full or hung disks, older copies of their folders, and power cuts.
 // Afterwards nothing that was acknowledged is lost, reads and writes have one order, no two conductors have commanded one
 // machine at a time, nothing was done twice, all was published, and nothing is stuck (S1, S3, S9, S10, S11, S12, R1, R3, L2, N2).
 // It wants the machine for itself: "make test-all" runs it alone, after all else.

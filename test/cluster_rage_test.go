@@ -51,6 +51,13 @@ func cables(n *nemesis) string {
 	return ""
 }
 
+func loopDisks(n *nemesis) string {
+	if len(n.disks) == 0 || !n.disks[0].loop {
+		return "no ext4 on a loop device in a mount namespace"
+	}
+	return ""
+}
+
 // blows are injected in this order once, then at random. Kills come first: a conductor that has crashed repeatedly backs off before it
 // reads all BMCs, and the later faults take that long anyway.
 var blows = []blow{
@@ -67,12 +74,7 @@ var blows = []blow{
 		n.all[(v+1)%len(n.all)].p.kill()
 		time.Sleep(outage)
 	}},
-	{"cut the power of all", func(n *nemesis) string {
-		if len(n.disks) == 0 || !n.disks[0].loop {
-			return "no ext4 on a loop device in a mount namespace"
-		}
-		return ""
-	}, (*nemesis).blackout},
+	{"cut the power of all", loopDisks, (*nemesis).blackout},
 	{"pause", nothing, func(_ *nemesis, _ int, s *site, outage time.Duration) {
 		s.p.signal(syscall.SIGSTOP)
 		time.Sleep(outage)
@@ -143,6 +145,8 @@ var blows = []blow{
 		time.Sleep(outage)
 		n.disks[v].empty()
 	}},
+	{"hang the disk", loopDisks, (*nemesis).hangDisk},
+	{"older folder", nothing, (*nemesis).olderFolder},
 }
 
 // part cuts what one conductor sends to another, or restores it. both = also what the other one sends to it.
