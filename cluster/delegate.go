@@ -6,6 +6,7 @@ package cluster
 import (
 	"log/slog"
 	"strings"
+	"time"
 
 	"github.com/hashicorp/memberlist"
 )
@@ -35,15 +36,18 @@ func (e *events) NotifyConflict(known, other *memberlist.Node) {
 	}
 }
 
-// lines receives memberlist's log lines. Those that suggest a wrong key are reported; the rest are debug output.
+// lines receives memberlist's log lines. Those that suggest a wrong key are reported, once in rejoinEvery; the rest are debug output.
 type lines struct {
-	log  *slog.Logger
-	keys func() string
+	log    *slog.Logger
+	keys   func() string
+	warned time.Time // the log.Logger in front serializes the calls of Write
 }
 
-func (l lines) Write(p []byte) (int, error) {
+func (l *lines) Write(p []byte) (int, error) {
 	text := strings.TrimSpace(string(p))
-	if strings.Contains(text, "decrypt") || strings.Contains(text, "not encrypted") {
+	wrongKey := strings.Contains(text, "decrypt") || strings.Contains(text, "not encrypted")
+	if wrongKey && time.Since(l.warned) >= rejoinEvery {
+		l.warned = time.Now()
 		l.log.Warn("somebody with another cluster key, or of another cluster, tries to gossip with this conductor: give all the same --cluster-key-file; \"ferrite secrets status\" shows the fingerprint of the one in use", "keys_here", l.keys(), "memberlist", text)
 	} else {
 		l.log.Debug("gossip", "text", text)

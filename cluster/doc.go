@@ -21,5 +21,5 @@
 // # Failure
 //
 // Join fails when its port is taken or a setting is invalid. Peers that do not answer are retried forever, so a partition heals.
-// Members with another key are ignored; this is logged.
+// A peer that drained and left is called several times a second until it is back. Members with another key are ignored; this is logged.
 package cluster

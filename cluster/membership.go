@@ -49,6 +49,7 @@ type Membership struct {
 	changes chan struct{} // holds 1
 	taken   chan string   // holds 1
 	ask     chan struct{} // holds 1: some letter is missing
+	left    chan string   // holds mostLeft: gossip addresses of members that are expected back
 	done    chan struct{}
 	wg      sync.WaitGroup
 	once    sync.Once
@@ -83,7 +84,7 @@ func Join(cfg Config) (*Membership, error) {
 	}
 	m := &Membership{
 		cfg: cfg, changes: make(chan struct{}, 1), taken: make(chan string, 1), ask: make(chan struct{}, 1), done: make(chan struct{}),
-		seen: map[string]words{}, letters: map[string]json.RawMessage{}, old: map[string]bool{}, self: cfg.Member,
+		left: make(chan string, mostLeft), seen: map[string]words{}, letters: map[string]json.RawMessage{}, old: map[string]bool{}, self: cfg.Member,
 	}
 	m.view.Store(NewView(0, nil))
 	m.self.Keys = ids(cfg.Keys)
@@ -107,7 +108,7 @@ func Join(cfg Config) (*Membership, error) {
 	c.DeadNodeReclaimTime = time.Nanosecond // a conductor that died may come back at another address at once
 	c.Delegate, c.Events, c.Alive = (*delegate)(m), (*events)(m), (*door)(m)
 	c.DelegateProtocolMax = letters
-	c.LogOutput, c.Logger = nil, log.New(lines{cfg.Logger, func() string { return m.Self().Keys }}, "", 0)
+	c.LogOutput, c.Logger = nil, log.New(&lines{log: cfg.Logger, keys: func() string { return m.Self().Keys }}, "", 0)
 	if cfg.Through != nil {
 		if c.Transport, err = cfg.Through(host, port); err != nil {
 			return nil, fmt.Errorf("gossip on %s: %w", cfg.Listen, err)
@@ -251,6 +252,9 @@ func (m *Membership) saw(n *memberlist.Node, there bool) {
 			}
 		}
 	} else {
+		if last := m.seen[n.Name]; last.Draining && n.Name != m.self.Name {
+			m.expectBack(last.Gossip)
+		}
 		delete(m.seen, n.Name)
 	}
 	m.tidy()

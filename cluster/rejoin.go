@@ -24,6 +24,9 @@ func (m *Membership) rejoin() {
 		case <-m.ask:
 			m.read()
 			continue
+		case addr := <-m.left:
+			m.wg.Go(func() { m.awaitReturn(addr) })
+			continue
 		case <-t.C:
 		}
 		t.Reset(rejoinEvery)
