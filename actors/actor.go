@@ -226,9 +226,7 @@ func (a *nodeActor) request(c actor.Context, q *call) {
 		q.answer(nil, &node.Error{Op: q.msg.MsgName(), Node: a.uuid, Kind: node.Unavailable, Text: "the request was given up before its turn came"})
 		return
 	}
-	if a.n == nil {
-		a.reload()
-	}
+	a.refresh(c)
 	if a.f.outdated(a.n) {
 		a.recoverBefore(c, q)
 		return
@@ -280,6 +278,15 @@ func (a *nodeActor) request(c actor.Context, q *call) {
 		return
 	}
 	a.submit(c, &pending{d: d, c: q})
+}
+
+// refresh takes what the replica has applied and the watch has yet to deliver (R2). A refusal, a dry run and a request that changes
+// nothing commit nothing, so no compare-and-set would notice that they rest on an old record.
+func (a *nodeActor) refresh(c actor.Context) {
+	before := a.n
+	if a.reload(); a.n != before {
+		a.orphaned(c) // changed will find nothing new
+	}
 }
 
 // outcome steps an external result. It is never dropped (S13).
