@@ -28,6 +28,9 @@ const compactRoom = 6 << 20
 // data. The process may be killed at any point.
 func Compact(ctx context.Context, dir string, log *slog.Logger, progress persistence.Progress) (done persistence.Compaction, err error) {
 	c := &compaction{d: datadir.Folder(dir), progress: progress}
+	if err := c.d.CheckFormat(); err != nil {
+		return done, err
+	}
 	if fresh, err := datadir.Fresh(dir); err != nil || fresh {
 		return done, errors.Join(err, fmt.Errorf("the data folder %s has no log: nothing to compact", dir))
 	}
@@ -40,6 +43,9 @@ func Compact(ctx context.Context, dir string, log *slog.Logger, progress persist
 	}
 	defer lock.Close()
 	if err := errors.Join(c.d.CheckWhole(), c.roomFor(0)); err != nil {
+		return done, err
+	}
+	if err := c.d.EnsureFormat(); err != nil {
 		return done, err
 	}
 	done.Before = c.use()

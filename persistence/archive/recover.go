@@ -34,6 +34,9 @@ const termJump = 1000
 // earlier one had (N2). A killed process leaves a folder that is refused until Recover completes.
 func Recover(dir, name string, log *slog.Logger) error {
 	d := datadir.Folder(dir)
+	if err := d.CheckFormat(); err != nil {
+		return err
+	}
 	if fresh, err := datadir.Fresh(dir); err != nil || fresh {
 		return errors.Join(err, fmt.Errorf("the data folder %s has no log: nothing to recover", dir))
 	}
@@ -222,6 +225,9 @@ func (r *recovery) write(w logfile.Store, id raft.ServerID) error {
 	servers := raft.Configuration{Servers: []raft.Server{{ID: id, Address: raft.ServerAddress(id)}}}
 	term := r.term + termJump
 	if err := datadir.WriteFile(r.d.Recovering(), []byte("ferrite cluster recover\n")); err != nil {
+		return err
+	}
+	if err := r.d.EnsureFormat(); err != nil {
 		return err
 	}
 	if err := r.d.SetCluster(now); err != nil {

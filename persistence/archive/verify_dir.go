@@ -28,7 +28,10 @@ import (
 // cannot be checked.
 func CheckDir(dir string, keys [][]byte, progress func(done, about int)) (r *Report, err error) {
 	d := datadir.Folder(dir)
-	if err := errors.Join(d.CheckIdle(), d.CheckWhole()); err != nil {
+	if err := d.CheckIdle(); err != nil {
+		return nil, err
+	}
+	if err := d.CheckWhole(); err != nil {
 		return nil, err
 	}
 	inUse, err := d.StateInUse()

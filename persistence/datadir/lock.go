@@ -18,8 +18,8 @@ import (
 // Claim is the lock on a data folder, held before the log is opened.
 type Claim struct{ lock *os.File }
 
-// Take locks a data folder. It refuses one that is in use, incomplete or out of disk space, so that the conductor exits before its peers
-// depend on it.
+// Take locks a data folder. It refuses one that is newer, in use, incomplete or out of disk space, so that the conductor exits before its
+// peers depend on it.
 func Take(disk Disk) (*Claim, error) {
 	if err := os.MkdirAll(disk.Dir, 0o700); err != nil {
 		return nil, CannotOpen("data folder", disk.Dir, err)
@@ -29,6 +29,9 @@ func Take(disk Disk) (*Claim, error) {
 		return nil, err
 	}
 	if err := errors.Join(Folder(disk.Dir).CheckWhole(), disk.Check()); err != nil {
+		return nil, errors.Join(err, lock.Close())
+	}
+	if err := Folder(disk.Dir).EnsureFormat(); err != nil {
 		return nil, errors.Join(err, lock.Close())
 	}
 	return &Claim{lock}, nil
@@ -54,8 +57,11 @@ func (c *Claim) Use(dir string) (*os.File, error) {
 	return lock, nil
 }
 
-// Lock locks the data folder until the file is closed or the process exits.
+// Lock locks the data folder until the file is closed or the process exits. It leaves the folder of a newer version untouched.
 func Lock(dir string) (*os.File, error) {
+	if err := Folder(dir).CheckFormat(); err != nil {
+		return nil, err
+	}
 	path := filepath.Join(dir, "LOCK")
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
@@ -99,8 +105,11 @@ func whoHolds(f *os.File) string {
 	return fmt.Sprintf("process %s (%s)", pid, line)
 }
 
-// CheckIdle refuses a folder that a process holds.
+// CheckIdle refuses a folder that a process holds, or that is of a newer version.
 func (d Folder) CheckIdle() error {
+	if err := d.CheckFormat(); err != nil {
+		return err
+	}
 	f, err := os.Open(filepath.Join(string(d), "LOCK"))
 	if errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("%s is not a data folder of ferrite: there is no file LOCK in it", d)

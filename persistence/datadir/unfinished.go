@@ -42,6 +42,9 @@ func (d Folder) recovered() error {
 
 // CheckVacant refuses a non-empty folder. It ignores the file system's own entries and leftovers of a killed restore.
 func (d Folder) CheckVacant() error {
+	if err := d.CheckFormat(); err != nil {
+		return err
+	}
 	entries, err := os.ReadDir(string(d))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -60,7 +63,7 @@ func (d Folder) CheckVacant() error {
 	return nil
 }
 
-// Occupy makes the folder and marks it, and clears what a killed restore left. made says that there was no folder.
+// Occupy makes the folder and marks it, clears what a killed restore left, and writes its format. made says that there was no folder.
 func (d Folder) Occupy() (made bool, err error) {
 	if _, err := os.Lstat(string(d)); errors.Is(err, fs.ErrNotExist) {
 		made = true
@@ -71,7 +74,10 @@ func (d Folder) Occupy() (made bool, err error) {
 	if err := WriteFile(d.Unfinished(), []byte("ferrite restore\n")); err != nil {
 		return made, err
 	}
-	return made, d.clear(filepath.Base(d.Unfinished()))
+	if err := d.clear(filepath.Base(d.Unfinished())); err != nil {
+		return made, err
+	}
+	return made, d.EnsureFormat()
 }
 
 // Vacate undoes Occupy and all later writes.

@@ -1,0 +1,69 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package datadir
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// formatOne is the file as this version writes it. Every later version must read it.
+const formatOne = "{\"format\":1}\n0fb4e832\n"
+
+// takeAndRelease does to a folder what a start does first.
+func takeAndRelease(d Folder) error {
+	claim, err := Take(Disk{Dir: string(d), MinFree: 1})
+	if err != nil {
+		return err
+	}
+	return claim.Release()
+}
+
+func TestFormatFileIsWrittenAnewAfterAnyDamage(t *testing.T) { // L1
+	d := Folder(t.TempDir())
+	sound := []byte(formatOne)
+	damaged := [][]byte{make([]byte, len(sound)), make([]byte, 4096)}
+	for i := range sound {
+		damaged = append(damaged, sound[:i])
+		for bit := range 8 {
+			flipped := bytes.Clone(sound)
+			flipped[i] ^= 1 << bit
+			require.NoError(t, os.WriteFile(d.formatPath(), flipped, 0o600))
+			require.Zero(t, d.readFormat(), "%q passes for a sound file", flipped)
+		}
+	}
+	damaged = append(damaged, bytes.Replace(sound, []byte(":1"), []byte(":3"), 1), nil)
+	for _, data := range damaged {
+		require.NoError(t, os.Remove(d.formatPath()))
+		if data != nil {
+			require.NoError(t, os.WriteFile(d.formatPath(), data, 0o600))
+		}
+		require.NoError(t, takeAndRelease(d), "%q", data)
+		written, err := os.ReadFile(d.formatPath())
+		require.NoError(t, err)
+		require.Equal(t, formatOne, string(written), "after %q", data)
+	}
+}
+
+func TestNewerFolderIsRefusedBeforeItIsLocked(t *testing.T) { // L1
+	d := Folder(t.TempDir())
+	text := fmt.Appendf(nil, `{"format":%d,"later":true}`, Format+1)
+	newer := fmt.Appendf(nil, "%s\n%s", text, SumText(text))
+	require.NoError(t, os.WriteFile(d.formatPath(), newer, 0o600))
+
+	_, locking := Lock(string(d))
+	for _, err := range []error{takeAndRelease(d), locking, d.CheckIdle(), d.EnsureFormat()} {
+		require.ErrorIs(t, err, ErrNewer)
+	}
+	entries, err := os.ReadDir(string(d))
+	require.NoError(t, err)
+	require.Len(t, entries, 1)
+	kept, err := os.ReadFile(d.formatPath())
+	require.NoError(t, err)
+	require.Equal(t, newer, kept)
+}
