@@ -113,7 +113,7 @@ bench-browser: build ## load time and frame rates of the dashboard with 50,000 n
 	FERRITE_BIN=$(CURDIR)/$(BIN) $(GO) test -timeout 30m -count 1 -v ./web/test -run 'FiftyThousand|SevenTabs|PowerOffChanges'
 
 .PHONY: upgrade
-upgrade: deb ## a rolling upgrade of three conductors under load, from the package of the release to this one
+upgrade: deb ## rolling upgrades of three conductors under load from the package of each release, and the way back to the latest
 	scripts/test-upgrade bin/ferrite_*.deb
 
 tempest: build ## Ironic's own API tests against a conductor with Keystone tokens; installs Debian's tempest and ironic-tempest-plugin

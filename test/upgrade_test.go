@@ -18,12 +18,21 @@ import (
 	"ferrite/sim/simtest"
 )
 
-// Three conductors of the release are upgraded one by one under load with default settings, and one goes back and forth once more.
 func TestRollingUpgradeFromTheRelease(t *testing.T) { // L4
 	release := os.Getenv("RELEASED_BIN")
 	if release == "" {
 		t.Skip("make upgrade builds the release and runs this")
 	}
+	rollingUpgrade(t, release)
+}
+
+func TestRollingUpgradeFromTheLatestRelease(t *testing.T) { // L4
+	rollingUpgrade(t, latestRelease(t))
+}
+
+// rollingUpgrade upgrades three conductors of a release one by one under load with default settings. One goes back and forth once more.
+func rollingUpgrade(t *testing.T, release string) {
+	t.Helper()
 	e := prepared(t, 3)
 	for _, s := range e.all {
 		s.bin = release
