@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -21,36 +22,49 @@ import (
 // Harm is a kind of file corruption.
 type Harm struct {
 	Name string
-	do   func(data []byte, at int, rng *rand.Rand) []byte // at is somewhere in its used bytes; nil = the file is gone
+	do   func(f *os.File, data []byte, at int, rng *rand.Rand) error // at is somewhere in its used bytes
 }
 
 // All lists the kinds of damage that a disk, a file system or an operator can cause.
 var All = []Harm{
-	{"bit flipped", func(d []byte, at int, rng *rand.Rand) []byte { d[at] ^= 1 << rng.IntN(8); return d }},
-	{"cut", func(d []byte, at int, _ *rand.Rand) []byte { return d[:at] }},
-	{"page of zeros", func(d []byte, at int, _ *rand.Rand) []byte {
-		at &^= 511
-		clear(d[at:min(at+512, len(d))])
-		return d
+	{"bit flipped", func(f *os.File, data []byte, at int, rng *rand.Rand) error {
+		if len(data) == 0 {
+			return nil
+		}
+		_, err := f.WriteAt([]byte{data[at] ^ 1<<rng.IntN(8)}, int64(at))
+		return err
 	}},
-	{"gone", func([]byte, int, *rand.Rand) []byte { return nil }},
+	{"cut", func(f *os.File, _ []byte, at int, _ *rand.Rand) error { return f.Truncate(int64(at)) }},
+	{"page of zeros", func(f *os.File, data []byte, at int, _ *rand.Rand) error {
+		at &^= 511
+		_, err := f.WriteAt(make([]byte, min(512, len(data)-at)), int64(at))
+		return err
+	}},
+	{"gone", func(f *os.File, _ []byte, _ int, _ *rand.Rand) error { return os.Remove(f.Name()) }},
 }
 
-// Do damages a file and describes where.
+// Do damages a file in place, so that a process that has it open sees that too, and describes where.
 func Do(t *testing.T, path string, h Harm, rng *rand.Rand) (what string) {
 	t.Helper()
-	data, err := os.ReadFile(path)
-	require.NoError(t, err)
-	used := len(bytes.TrimRight(data, "\x00")) // files are preallocated
-	at := rng.IntN(max(used, 1))
-	what = fmt.Sprintf("%s %s at %d of %d", filepath.Base(path), h.Name, at, used)
-	if data = h.do(data, min(at, max(len(data)-1, 0)), rng); data == nil {
-		err = os.Remove(path)
-	} else {
-		err = os.WriteFile(path, data, 0o600)
-	}
+	what, err := Try(path, h, rng)
 	require.NoError(t, err)
 	return what
+}
+
+// Try is Do for a file that may vanish meanwhile.
+func Try(path string, h Harm, rng *rand.Rand) (what string, err error) {
+	f, err := os.OpenFile(path, os.O_RDWR, 0)
+	if err != nil {
+		return "", err
+	}
+	defer f.Close()
+	data, err := io.ReadAll(f)
+	if err != nil {
+		return "", err
+	}
+	used := len(bytes.TrimRight(data, "\x00")) // files are preallocated
+	at := rng.IntN(max(used, 1))
+	return fmt.Sprintf("%s %s at %d of %d", filepath.Base(path), h.Name, at, used), h.do(f, data, at, rng)
 }
 
 // Copy returns a copy of a folder to damage.

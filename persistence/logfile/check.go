@@ -47,10 +47,11 @@ type walked struct {
 	id, base, codec uint64 // from its header
 	end             int64  // after that commit; 0 = there is none
 	entries         uint64
-	index           uint64 // where its index begins; 0 = there is none
-	clean           bool   // nothing but zeros follows
-	why             string // what ended the walk, when that is not zeros
-	marks           []mark // the outline of its entries
+	index           uint64   // where its index begins; 0 = there is none
+	clean           bool     // nothing but zeros follows
+	why             string   // what ended the walk, when that is not zeros
+	marks           []mark   // the outline of its entries
+	sums            []uint32 // of each of its entries
 }
 
 // checkSegments reads the live log files before the log is opened: all acknowledged entries must be present. An incomplete batch at the
@@ -92,9 +93,18 @@ type logFile struct {
 
 func (f *logFile) sealed() bool { return !f.info.SealTime.IsZero() }
 
+func (f *logFile) walk() (walked, error) {
+	file, err := os.Open(f.path)
+	if err != nil {
+		return walked{}, err
+	}
+	defer file.Close()
+	return walkSegment(f.path, file)
+}
+
 // check reads the whole file.
 func (f *logFile) check() (walked, error) {
-	w, err := walkSegment(f.path)
+	w, err := f.walk()
 	switch {
 	case errors.Is(err, fs.ErrNotExist) && !f.sealed():
 		return walked{}, nil // a crash preceded the creation of this file; checkLog detects other gaps
@@ -183,13 +193,8 @@ func wholeBatch(b []byte) bool {
 }
 
 // walkSegment reads a file of the log from its head to the first byte that is not part of a whole batch.
-func walkSegment(file string) (w walked, err error) {
-	f, err := os.Open(file)
-	if err != nil {
-		return w, err
-	}
-	defer f.Close()
-	r := bufio.NewReaderSize(f, walReadAhead)
+func walkSegment(file string, from io.Reader) (w walked, err error) {
+	r := bufio.NewReaderSize(from, walReadAhead)
 	var (
 		frame   [walHead]byte
 		at      int64
@@ -197,6 +202,8 @@ func walkSegment(file string) (w walked, err error) {
 		entries uint64
 		index   uint64
 		marks   []mark
+		sums    []uint32
+		own     uint32 // checksum of the bytes that take has read since it was cleared
 	)
 	// take reads up to the next n bytes of the file into the checksum; short means EOF.
 	take := func(n int64) (short bool, err error) {
@@ -208,7 +215,7 @@ func walkSegment(file string) (w walked, err error) {
 			if len(part) == 0 {
 				return true, nil
 			}
-			sum = crc32.Update(sum, castagnoli, part)
+			sum, own = crc32.Update(sum, castagnoli, part), crc32.Update(own, castagnoli, part)
 			at, n = at+int64(len(part)), n-int64(len(part))
 			if _, err := r.Discard(len(part)); err != nil {
 				return false, err
@@ -240,7 +247,7 @@ func walkSegment(file string) (w walked, err error) {
 				return w, err
 			}
 			at, sum = at+walFrame, 0
-			w.end, w.entries, w.index, w.marks = at, entries, index, marks
+			w.end, w.entries, w.index, w.marks, w.sums = at, entries, index, marks, sums
 			continue
 		case kind == walCommit:
 			w.why = fmt.Sprintf("the sum of the batch there is %08x, wanted %08x", sum, n)
@@ -261,7 +268,17 @@ func walkSegment(file string) (w walked, err error) {
 		default:
 			index = uint64(at) + walFrame
 		}
-		short, err = take(walFrame + int64(n+7)&^7)
+		if short, err = take(walFrame); short || err != nil {
+			break
+		}
+		own = 0
+		if short, err = take(int64(n)); short || err != nil {
+			break
+		}
+		if kind == walEntry {
+			sums = append(sums, own)
+		}
+		short, err = take(int64(-n & 7))
 	}
 	w.clean = at == w.end
 	if !w.clean {

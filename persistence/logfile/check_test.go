@@ -185,7 +185,7 @@ func TestTornLog(t *testing.T) {
 	list, _ := filepath.Glob(filepath.Join(dir, "*"+datadir.LogSuffix))
 	slices.Sort(list)
 	tail := list[len(list)-1]
-	w, err := walkSegment(tail)
+	w, err := (&logFile{path: tail}).walk()
 	if err != nil || !w.clean {
 		t.Fatalf("the newest file: %+v, %v", w, err)
 	}

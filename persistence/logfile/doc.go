@@ -11,6 +11,7 @@
 //
 // raft-wal silently ignores data that it cannot read. check.go therefore verifies its files first, and meta.go keeps a checksum of the file
 // that lists them. OpenQuickly leaves the completed files for their first read, and outline.go gives raft what it needs of them at a start.
+// checksums.go checks each entry when it is read, and scrub.go all files while the log is open.
 //
 // # Concurrency
 //

@@ -22,10 +22,12 @@ type Store interface {
 }
 
 // FailStop ends the process on the first failed write: hashicorp/raft would continue, and a retried fsync may succeed without having
-// written. It does the same when a read finds damage or a sector that the disk cannot read.
+// written.
 type FailStop struct {
 	Store
 	Fail func(error) // ends the process
+	// Damaged learns of an entry that cannot be read, and returns the error that raft gets; nil = Fail is called.
+	Damaged func(index uint64, err error) error
 	// Apart may veto truncating the log from an entry on; nil = no veto.
 	Apart func(from uint64) error
 }
@@ -49,8 +51,12 @@ func (g FailStop) GetLog(index uint64, l *raft.Log) error {
 		return err
 	}
 	err = g.Store.GetLog(index, l)
-	if err != nil && (errors.Is(err, syscall.EIO) || errors.As(err, new(*datadir.Damage))) { // raft would try again for ever
-		g.Fail(err)
+	switch {
+	case err == nil, !errors.Is(err, syscall.EIO) && !errors.As(err, new(*datadir.Damage)):
+	case g.Damaged != nil:
+		return g.Damaged(index, err)
+	default:
+		g.Fail(err) // raft would try again for ever
 	}
 	return err
 }

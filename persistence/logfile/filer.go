@@ -4,6 +4,8 @@
 package logfile
 
 import (
+	"errors"
+	"io/fs"
 	"sync"
 
 	"github.com/hashicorp/raft-wal/types"
@@ -11,7 +13,41 @@ import (
 
 // filer makes the log's files. raft-wal goes on reading a completed file through its writer, which keeps a buffer as large as its largest
 // batch: megabytes for each file of the log. These files exchange the writer for a reader when they are complete.
-type filer struct{ types.SegmentFiler }
+//
+// raft-wal verifies no checksum when it reads an entry. These files do.
+type filer struct {
+	types.SegmentFiler
+	sums *checksums
+}
+
+// Open implements types.SegmentFiler.
+func (f filer) Open(info types.SegmentInfo) (types.SegmentReader, error) {
+	r, err := f.SegmentFiler.Open(info)
+	if err != nil {
+		return nil, err
+	}
+	return checkedReader{r, info, f.sums}, nil
+}
+
+// Delete implements types.SegmentFiler.
+func (f filer) Delete(baseIndex, id uint64) error {
+	f.sums.forget(id)
+	if err := f.SegmentFiler.Delete(baseIndex, id); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return nil
+}
+
+type checkedReader struct {
+	types.SegmentReader
+	info types.SegmentInfo
+	sums *checksums
+}
+
+// GetLog implements types.SegmentReader.
+func (r checkedReader) GetLog(index uint64) (*types.PooledBuffer, error) {
+	return r.sums.read(r.SegmentReader, r.info, index)
+}
 
 // Create implements types.SegmentFiler.
 func (f filer) Create(info types.SegmentInfo) (types.SegmentWriter, error) {
@@ -47,6 +83,11 @@ func (t *tailFile) Append(entries []types.LogEntry) error {
 	if err := w.Append(entries); err != nil {
 		return err
 	}
+	if damaged := t.filer.sums.appended(t.info, entries); damaged { // only a completed file can be cut off the log
+		if _, err := w.ForceSeal(); err != nil {
+			return err
+		}
+	}
 	if sealed, index, err := w.Sealed(); err == nil && sealed {
 		t.complete(index)
 	}
@@ -57,7 +98,7 @@ func (t *tailFile) Append(entries []types.LogEntry) error {
 func (t *tailFile) complete(indexStart uint64) {
 	w, info := t.SegmentWriter, t.info
 	info.IndexStart, info.MaxIndex = indexStart, w.LastIndex()
-	r, err := t.filer.Open(info)
+	r, err := t.filer.SegmentFiler.Open(info)
 	if err != nil {
 		return
 	}
@@ -71,7 +112,7 @@ func (t *tailFile) complete(indexStart uint64) {
 func (t *tailFile) GetLog(index uint64) (*types.PooledBuffer, error) {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
-	return t.SegmentWriter.GetLog(index)
+	return t.filer.sums.read(t.SegmentWriter, t.info, index)
 }
 
 // LastIndex implements types.SegmentWriter.

@@ -12,6 +12,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
@@ -30,7 +31,15 @@ type metaStore struct {
 	// listed is called with each new list of files, once it is stored. May be nil.
 	listed func(types.PersistentState)
 
-	changing sync.Mutex // serializes changes: different goroutines write the file list and the term and vote
+	// changing serializes changes: different goroutines write the file list and the term and vote. It guards the fields below.
+	changing sync.Mutex
+	sum      uint32      // of the file, as this process has left it
+	renewed  func(error) // is called with the damage for which the file was written anew; may be nil
+
+	// What the file holds, so that it is read only once, and can be written anew.
+	content sync.Mutex // guards the fields below; is never held during IO
+	state   types.PersistentState
+	stable  map[string][]byte
 }
 
 const walSumName = "wal-meta.sum"
@@ -46,8 +55,10 @@ func (m *metaStore) Load(dir string) (types.PersistentState, error) {
 		}
 	}
 	err := datadir.Sheltered(m.file(), func() (err error) {
-		state, err = m.BoltMetaDB.Load(dir)
-		return err
+		if state, err = m.BoltMetaDB.Load(dir); err != nil {
+			return err
+		}
+		return m.remember(state)
 	})
 	if errors.Is(err, types.ErrCorrupt) {
 		err = datadir.Damaged(m.file(), "%v", err)
@@ -63,7 +74,7 @@ func (m *metaStore) Load(dir string) (types.PersistentState, error) {
 
 // CommitState implements types.MetaStore.
 func (m *metaStore) CommitState(s types.PersistentState) error {
-	err := m.change(func() error { return m.BoltMetaDB.CommitState(s) })
+	err := m.change(func() error { return m.BoltMetaDB.CommitState(s) }, func() { m.state = cloneState(s) })
 	if err == nil && m.listed != nil {
 		m.listed(s)
 	}
@@ -72,7 +83,7 @@ func (m *metaStore) CommitState(s types.PersistentState) error {
 
 // SetStable implements types.MetaStore.
 func (m *metaStore) SetStable(k, v []byte) error {
-	return m.change(func() error { return m.BoltMetaDB.SetStable(k, v) })
+	return m.change(func() error { return m.BoltMetaDB.SetStable(k, v) }, func() { m.stable[string(k)] = slices.Clone(v) })
 }
 
 // Close implements types.MetaStore.
@@ -85,16 +96,22 @@ func (m *metaStore) Close() error {
 	return err
 }
 
-// change invalidates the checksum, runs fn and then writes the new checksum.
-func (m *metaStore) change(fn func() error) error {
+// change invalidates the checksum, runs write and then writes the new checksum. remember makes the same change in memory.
+func (m *metaStore) change(write func() error, remember func()) error {
 	m.changing.Lock()
 	defer m.changing.Unlock()
+	if err := m.keepSound(os.ReadFile(m.file())); err != nil { // damage must not get a new checksum
+		return err
+	}
 	if err := m.note(true); err != nil {
 		return err
 	}
-	if err := fn(); err != nil {
+	if err := write(); err != nil {
 		return err
 	}
+	m.content.Lock()
+	remember()
+	m.content.Unlock()
 	return m.note(false)
 }
 
@@ -110,8 +127,9 @@ func (m *metaStore) note(changing bool) error {
 	if err != nil {
 		return err
 	}
+	m.sum = crc32.Checksum(data, castagnoli)
 	b := binary.BigEndian.AppendUint64(nil, txid)
-	b = binary.BigEndian.AppendUint32(b, crc32.Checksum(data, castagnoli))
+	b = binary.BigEndian.AppendUint32(b, m.sum)
 	b = binary.BigEndian.AppendUint32(b, map[bool]uint32{false: 0, true: 1}[changing])
 	b = binary.BigEndian.AppendUint32(b, crc32.Checksum(b, castagnoli))
 	if _, err := m.sums.WriteAt(b, 0); err != nil {

@@ -24,6 +24,8 @@ type Log struct {
 	*wal.WAL
 	rotation *rotationWatch
 	files    []*logFile // in the order of their entries
+	meta     *metaStore
+	sums     *checksums
 }
 
 // Open opens the log's files, after it has read them all: damage is refused before anything is changed.
@@ -45,14 +47,15 @@ func openChecked(dir string, log *Logger, quickly bool) (*Log, error) {
 	if err != nil {
 		return nil, errors.Join(err, meta.Close())
 	}
+	sums := newChecksums(dir, files)
 	meta.listed = newOutliner(dir, files).update
 	rotation := &rotationWatch{Logger: log}
-	w, err := wal.Open(dir, wal.WithLogger(rotation), wal.WithMetaStore(meta), wal.WithSegmentFiler(filer{segment.NewFiler(dir, fs.New())}),
+	w, err := wal.Open(dir, wal.WithLogger(rotation), wal.WithMetaStore(meta), wal.WithSegmentFiler(filer{segment.NewFiler(dir, fs.New()), sums}),
 		wal.WithSegmentSize(min(SegmentSize, wal.DefaultSegmentSize)))
 	if err != nil {
 		return nil, errors.Join(err, meta.Close())
 	}
-	return &Log{WAL: w, rotation: rotation, files: files}, nil
+	return &Log{WAL: w, rotation: rotation, files: files, meta: meta, sums: sums}, nil
 }
 
 // fileOf returns the file that held an entry when the log was opened; nil = none did.
@@ -70,10 +73,10 @@ func (l *Log) holds(index uint64) bool {
 	return err == nil && first > 0 && first <= index
 }
 
-// GetLog implements raft.LogStore. raft-wal verifies no checksum when it reads an entry.
+// GetLog implements raft.LogStore.
 func (l *Log) GetLog(index uint64, entry *raft.Log) error {
 	if f := l.fileOf(index); f != nil {
-		if err := f.checkOnce(); err != nil {
+		if err := f.checkOnce(l.sums); err != nil {
 			if !l.holds(index) { // the file was deleted meanwhile
 				return raft.ErrLogNotFound
 			}
@@ -89,7 +92,7 @@ func (l *Log) CheckFrom(index uint64) error {
 		if f.last() < index {
 			continue
 		}
-		if err := f.checkOnce(); err != nil {
+		if err := f.checkOnce(l.sums); err != nil {
 			return err
 		}
 	}

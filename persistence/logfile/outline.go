@@ -126,8 +126,8 @@ func (f *logFile) writeOutline() {
 	}
 }
 
-// checkOnce checks a file that was left for later. A damaged one loses its outline, so that the next start refuses it.
-func (f *logFile) checkOnce() error {
+// checkOnce checks a file that was left for later.
+func (f *logFile) checkOnce(known *checksums) error {
 	if !f.unread.Load() {
 		return nil
 	}
@@ -136,9 +136,11 @@ func (f *logFile) checkOnce() error {
 	if !f.unread.Load() {
 		return nil
 	}
-	_, err := f.check()
-	if err != nil {
-		_ = os.Remove(f.outlinePath())
+	w, err := f.check()
+	if err == nil {
+		known.add(f.info.ID, 0, w.sums)
+	} else if errors.As(err, new(*datadir.Damage)) {
+		known.noteDamage(f)
 	}
 	f.unread.Store(err != nil)
 	return err

@@ -4,13 +4,18 @@
 package logfile
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/crc64"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
+	"sync/atomic"
 
 	"github.com/hashicorp/raft"
 
@@ -22,6 +27,11 @@ import (
 type Snapshots struct {
 	*raft.FileSnapshotStore
 	dir string
+	// OnDamage learns of damage that a reader of the snapshot meets. It must not wait, and is set before the first use; it may be nil.
+	OnDamage func(error)
+
+	replacing sync.Mutex             // is held while a snapshot takes the place of another
+	newest    atomic.Pointer[string] // the name of its folder; nil = there is none
 }
 
 const (
@@ -37,7 +47,7 @@ func OpenSnapshots(dir string, log *Logger) (*Snapshots, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Snapshots{store, datadir.Folder(dir).Snapshots()}
+	s := &Snapshots{FileSnapshotStore: store, dir: datadir.Folder(dir).Snapshots()}
 	entries, err := os.ReadDir(s.dir)
 	if err != nil {
 		return nil, err
@@ -55,9 +65,10 @@ func OpenSnapshots(dir string, log *Logger) (*Snapshots, error) {
 		}
 	}
 	if newest != "" {
-		if err := s.check(newest, at); err != nil {
+		if _, err := s.check(newest); err != nil {
 			return s, err
 		}
+		s.newest.Store(&newest)
 	}
 	return s, s.dropOthers(entries, newest)
 }
@@ -75,41 +86,93 @@ func (s *Snapshots) dropOthers(entries []os.DirEntry, newest string) error {
 	return nil
 }
 
-func (s *Snapshots) check(name string, want raft.SnapshotMeta) error {
+// check verifies all of a snapshot but its content, whose checksum it returns.
+func (s *Snapshots) check(name string) (crc []byte, err error) {
 	file := filepath.Join(s.dir, name, metaName)
-	data, err := os.ReadFile(file)
-	if errors.Is(err, fs.ErrNotExist) {
-		return datadir.Damaged(file, "it is gone")
-	}
+	data, err := datadir.ReadAllUncached(file, unpaced)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	sum, err := os.ReadFile(filepath.Join(s.dir, name, metaSumName))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
+		return nil, err
 	}
 	if got := datadir.SumText(data); err == nil && len(sum) == len(got) && string(sum) != got {
-		return datadir.Damaged(file, "its sum is %s, wanted %q by %s, which may be the damaged one", strings.TrimSpace(got), strings.TrimSpace(string(sum)), filepath.Join(s.dir, name, metaSumName))
+		return nil, datadir.Damaged(file, "its sum is %s, wanted %q by %s, which may be the damaged one", strings.TrimSpace(got), strings.TrimSpace(string(sum)), filepath.Join(s.dir, name, metaSumName))
 	}
 	var m struct {
 		raft.SnapshotMeta
 		CRC []byte
 	}
 	if err := json.Unmarshal(data, &m); err != nil {
-		return datadir.Damaged(file, "%v", err)
+		return nil, datadir.Damaged(file, "%v", err)
 	}
-	if m.Index != want.Index || m.Term != want.Term {
-		return datadir.Damaged(file, "it is of entry %d and term %d, wanted %d and %d", m.Index, m.Term, want.Index, want.Term)
+	if !strings.HasPrefix(name, fmt.Sprintf("%d-%d-", m.Term, m.Index)) {
+		return nil, datadir.Damaged(file, "it is of term %d and entry %d, which is not what the name of its folder says", m.Term, m.Index)
 	}
 	content := filepath.Join(s.dir, name, contentName)
 	info, err := os.Stat(content)
 	if errors.Is(err, fs.ErrNotExist) {
-		return datadir.Damaged(content, "it is gone")
+		return nil, datadir.Damaged(content, "it is gone")
 	}
 	if err == nil && info.Size() != m.Size {
-		return datadir.Damaged(content, "it has %d bytes, wanted %d", info.Size(), m.Size)
+		return nil, datadir.Damaged(content, "it has %d bytes, wanted %d", info.Size(), m.Size)
+	}
+	return m.CRC, err
+}
+
+// Scrub reads the snapshot from the disk, and checks it. One that is replaced meanwhile does not count.
+func (s *Snapshots) Scrub(pace datadir.Pace) error {
+	name := s.newest.Load()
+	if name == nil {
+		return nil
+	}
+	want, err := s.check(*name)
+	if content := filepath.Join(s.dir, *name, contentName); err == nil {
+		err = datadir.ReadUncached(content, pace, func(r io.Reader) error {
+			sum := crc64.New(crc64.MakeTable(crc64.ECMA))
+			if _, err := io.Copy(sum, r); err != nil || bytes.Equal(sum.Sum(nil), want) {
+				return err
+			}
+			return datadir.Damaged(content, "its sum is %x, wanted %x", sum.Sum(nil), want)
+		})
+	}
+	s.replacing.Lock()
+	defer s.replacing.Unlock()
+	if s.newest.Load() != name {
+		return nil
 	}
 	return err
+}
+
+// explain returns the damage that is behind a failed read, if there is any, and else the error as it is.
+func (s *Snapshots) explain(err error) error {
+	damage := s.Scrub(unpaced)
+	if !errors.As(damage, new(*datadir.Damage)) {
+		return err
+	}
+	if s.OnDamage != nil {
+		s.OnDamage(damage)
+	}
+	return damage
+}
+
+// List implements raft.SnapshotStore. Raft's own skips a snapshot that it cannot read.
+func (s *Snapshots) List() ([]*raft.SnapshotMeta, error) {
+	list, err := s.FileSnapshotStore.List()
+	if len(list) == 0 {
+		err = s.explain(err)
+	}
+	return list, err
+}
+
+// Open implements raft.SnapshotStore. Raft's own verifies the content first.
+func (s *Snapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
+	meta, content, err := s.FileSnapshotStore.Open(id)
+	if err != nil {
+		err = s.explain(err)
+	}
+	return meta, content, err
 }
 
 // Create implements raft.SnapshotStore.
@@ -118,11 +181,12 @@ func (s *Snapshots) Create(version raft.SnapshotVersion, index, term uint64, ser
 	if err != nil {
 		return nil, err
 	}
-	return summedSink{sink, filepath.Join(s.dir, sink.ID())}, nil
+	return summedSink{sink, s, filepath.Join(s.dir, sink.ID())}, nil
 }
 
 type summedSink struct {
 	raft.SnapshotSink
+	of  *Snapshots
 	dir string
 }
 
@@ -137,6 +201,8 @@ func (k summedSink) Close() error {
 	if err := datadir.SyncDir(k.dir + ".tmp"); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return errors.Join(err, k.Cancel())
 	}
+	k.of.replacing.Lock()
+	defer k.of.replacing.Unlock()
 	if err := k.SnapshotSink.Close(); err != nil {
 		return err
 	}
@@ -146,6 +212,10 @@ func (k summedSink) Close() error {
 	}
 	if err != nil {
 		return err
+	}
+	name := k.ID()
+	if former := k.of.newest.Swap(&name); former != nil && *former != name {
+		_ = os.RemoveAll(filepath.Join(k.of.dir, *former)) // raft leaves one that it cannot read; so does a failure here, until the next start
 	}
 	return datadir.WriteFile(filepath.Join(k.dir, metaSumName), []byte(datadir.SumText(data)))
 }
