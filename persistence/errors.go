@@ -38,3 +38,6 @@ var (
 	ErrCompacted   = errors.New("the log no longer reaches back that far: read everything and start a new watch")
 	ErrClosed      = errors.New("the store is closed")
 )
+
+// ErrDamaged is the answer of a store that has found damage in its state. It is a kind of ErrClosed: the process is about to restart.
+var ErrDamaged = fmt.Errorf("%w, because its data is damaged: this conductor restarts to repair it; ask another one, or try again in a moment", ErrClosed)

@@ -92,6 +92,7 @@ func rewritten(t *testing.T, backup []byte, change func(tx storage.Tx)) *bytes.R
 	store := storage.NewTree()
 	_, err := state.ReadBackup(bytes.NewReader(bytes.Clone(backup)), store.Begin().Set)
 	require.NoError(t, err)
+	require.NoError(t, store.Begin().Del(state.RecordKey(state.DigestKey))) // as in a backup of an older version
 	change(store.Begin())
 	var b bytes.Buffer
 	_, err = state.WriteBackup(&b, store.View(), state.BackupInfo{})

@@ -224,6 +224,7 @@ func TestInspection(t *testing.T) {
 		}
 		r.Apply([]state.LogEntry{{Rev: 7, Data: e.Encode()}})
 		tx := store.Begin()
+		_ = tx.Del(state.RecordKey(state.DigestKey)) // as in a backup of an older version
 		change(tx)
 		var b bytes.Buffer
 		if _, err := r.Backup(&b); err != nil {

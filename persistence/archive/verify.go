@@ -28,6 +28,7 @@ type Report struct {
 	Large      int              // large values
 	LargeBytes int64            // that these take, compressed
 	Opened     bool             // each secret and each large value in use was opened with a key
+	Digested   bool             // the data was compared with its digest, which older versions do not keep
 	Entries    int              // of the log, in a data folder
 	Problems   []string         // what is wrong and where; empty = nothing is
 	More       int              // problems that are not spelled out
@@ -119,17 +120,18 @@ func (i *inspection) openBackup(r io.Reader, progress func(done, about int)) err
 // inspection checks each pair of a storage, and then their consistency.
 type inspection struct {
 	Report
-	codec   *state.Codec
-	large   *largeCheck
-	formats bool // the record that allows large values was seen
-	pairs   int
-	applied bool
-	last    state.EventKey
-	nodes   map[string]bool
-	owners  map[string]string // maps a resource to its node
-	uniq    map[string]persistence.Key
-	newest  node.Rev // of all revisions seen
-	where   string   // where newest was seen
+	codec    *state.Codec
+	large    *largeCheck
+	measured state.Measurement
+	formats  bool // the record that allows large values was seen
+	pairs    int
+	applied  bool
+	last     state.EventKey
+	nodes    map[string]bool
+	owners   map[string]string // maps a resource to its node
+	uniq     map[string]persistence.Key
+	newest   node.Rev // of all revisions seen
+	where    string   // where newest was seen
 }
 
 func newInspection(c *state.Codec) *inspection {
@@ -142,6 +144,10 @@ func newInspection(c *state.Codec) *inspection {
 }
 
 func (i *inspection) pair(key, value []byte) {
+	i.measured.Add(key, value)
+	if state.IsMark(key) && key[0] == state.KeyRecord { // the digest
+		return
+	}
 	i.pairs++
 	switch {
 	case len(key) == 0:
@@ -250,6 +256,10 @@ func (i *inspection) event(key, value []byte) {
 // finish runs the checks that need all pairs.
 func (i *inspection) finish() {
 	i.large.finish()
+	if err := i.measured.Err(); err != nil {
+		i.problem("%v", err)
+	}
+	i.Digested = i.measured.Checked()
 	if i.Large > 0 && !i.formats {
 		i.problem("there are large values, but the record that allows their format is missing")
 	}

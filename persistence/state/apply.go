@@ -4,12 +4,12 @@
 package state
 
 import (
-	"encoding/binary"
 	"errors"
 	"fmt"
 
 	"ferrite/node"
 	"ferrite/persistence"
+	"ferrite/persistence/datadir"
 	"ferrite/persistence/storage"
 )
 
@@ -33,6 +33,10 @@ type applying struct {
 	r    *Replica
 	tx   storage.Tx
 	done node.Rev
+
+	digest    Digest // of the storage with tx
+	abandoned bool   // it is not stored
+	measure   bool   // the entry that was applied last asks for a measurement
 }
 
 // Apply runs a batch of the log through the state machine: conditions, storage with the applied index in one transaction, memory, watchers;
@@ -42,6 +46,7 @@ type applying struct {
 func (r *Replica) Apply(batch []LogEntry) []Outcome {
 	out := make([]Outcome, len(batch))
 	a := &applying{r: r, tx: r.store.Begin(), done: r.Applied()}
+	a.digest, a.abandoned = r.digest.get()
 	defer func() { a.tx.Discard() }()
 	err := r.Stopped()
 	for i, le := range batch {
@@ -52,18 +57,21 @@ func (r *Replica) Apply(batch []LogEntry) []Outcome {
 		if le.Rev <= a.done {
 			continue // applied before the restart
 		}
+		r.digest.pass(DigestAt{a.done, a.digest}, le.Rev)
 		if le.Data != nil {
 			var refused error
 			refused, err = a.entry(le)
 			if err != nil {
 				err = fmt.Errorf("log entry %d: %w", le.Rev, err)
-				r.Stop(err)
+				r.cannotRead(err)
 				out[i].Err = err
 				continue
 			}
 			out[i] = Outcome{Rev: le.Rev, Err: refused}
 		}
-		a.done = le.Rev
+		if a.done = le.Rev; a.measure {
+			err = a.beginMeasurement()
+		}
 	}
 	if cerr := a.flush(); cerr != nil {
 		for i := range out {
@@ -78,13 +86,33 @@ func (r *Replica) Apply(batch []LogEntry) []Outcome {
 
 // flush gives the storage the effects of all entries up to done.
 func (a *applying) flush() error {
-	err := a.tx.Set([]byte{KeyApplied}, binary.BigEndian.AppendUint64(nil, uint64(a.done)))
+	at := DigestAt{a.done, a.digest}
+	var err error
+	if a.abandoned {
+		err = errors.Join(markApplied(a.tx, a.done), a.tx.Del(digestPair))
+	} else {
+		err = MarkComplete(a.tx, at)
+	}
 	if err == nil {
 		err = a.tx.Commit()
 	}
 	if err != nil {
 		return a.failed(err)
 	}
+	a.r.digest.set(at)
+	return nil
+}
+
+// beginMeasurement hands the state at exactly this revision to OnDigestCheck.
+func (a *applying) beginMeasurement() error {
+	a.measure = false
+	if a.r.OnDigestCheck == nil {
+		return nil
+	}
+	if err := a.renew(); err != nil {
+		return err
+	}
+	a.r.OnDigestCheck(a.r.Measurer())
 	return nil
 }
 
@@ -114,6 +142,14 @@ func (r *Replica) CannotWrite(err error) error {
 	r.Stop(err)
 	r.onFail(err)
 	return err
+}
+
+// cannotRead stops the replica after an entry or a record could not be used. Only damage is passed on, because it can be repaired.
+func (r *Replica) cannotRead(err error) {
+	if errors.As(err, new(*datadir.Damage)) {
+		r.onFail(err)
+	}
+	r.Stop(err)
 }
 
 // entry applies one entry. refused is the answer to its proposer; err means that the log cannot be applied any further.
@@ -172,10 +208,11 @@ func (a *applying) transaction(le LogEntry, e *Entry) (refused, err error) {
 	if err := a.makeRoom(e.cost(len(le.Data)) + p.cost() + large.cost()); err != nil {
 		return nil, err
 	}
-	if err := errors.Join(a.write(p), large.write(a.tx)); err != nil {
+	if err := errors.Join(a.write(p), large.write(a)); err != nil {
 		return nil, a.failed(err)
 	}
 	a.show(p)
+	a.measure = len(e.Puts) == 1 && e.Puts[0].Key == DigestCheckKey
 	return nil, nil
 }
 

@@ -11,7 +11,8 @@
 //	out := r.Apply([]state.LogEntry{{Rev: 1, Data: e.Encode()}})     // conditions, storage, memory, watchers
 //
 // An entry (entry.go) goes through check, plan, write and show (apply.go, plan.go). A record is a header and a value (record.go), and the
-// value JSON with secrets sealed (codec.go, form.go). Backups and snapshots have one form (backup.go).
+// value JSON with secrets sealed (codec.go, form.go). Backups and snapshots have one form (backup.go). Each entry updates
+// the digest of the state (digest.go).
 //
 // Large values lie outside their records (L7): largeparts.go says which parts of a kind these are, largepropose.go sends them through the
 // log, largeapply.go counts their users, and largestore.go reads them.

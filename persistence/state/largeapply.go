@@ -63,6 +63,7 @@ type ledger struct {
 	from   getter
 	rev    node.Rev // of the state before the entry
 	heads  map[string]*LargeHead
+	before Digest    // of these values, as they are stored
 	pieces []largeOp // new ones
 }
 
@@ -77,6 +78,7 @@ func (l *ledger) head(id string) (*LargeHead, error) {
 		l.heads = map[string]*LargeHead{}
 	}
 	l.heads[id] = &h
+	l.before.add(largeDigest(id, h))
 	return &h, err
 }
 
@@ -197,17 +199,19 @@ func (a *applying) releaseHolds(e *Entry) error {
 	if err := a.makeRoom(large.cost()); err != nil {
 		return err
 	}
-	if err := large.write(a.tx); err != nil {
+	if err := large.write(a); err != nil {
 		return a.failed(err)
 	}
 	return nil
 }
 
 // write stores the changes, and deletes the values that nobody uses or holds.
-func (l *ledger) write(tx storage.Tx) (err error) {
+func (l *ledger) write(a *applying) (err error) {
 	if l.heads == nil {
 		return nil
 	}
+	tx := a.tx
+	a.digest.sub(l.before)
 	for _, o := range l.pieces {
 		if h := l.heads[o.id]; h.Users+h.Holds > 0 {
 			err = errors.Join(err, tx.Set(PieceKey(o.id, o.index), o.data))
@@ -215,6 +219,7 @@ func (l *ledger) write(tx storage.Tx) (err error) {
 	}
 	for _, id := range slices.Sorted(maps.Keys(l.heads)) {
 		h := l.heads[id]
+		a.digest.add(largeDigest(id, *h))
 		if h.Holds > 0 {
 			err = errors.Join(err, tx.Set(heldKey(id), []byte{1}))
 		} else {

@@ -20,6 +20,27 @@ type Loaded struct {
 	x       *index
 	queue   []EventKey
 	applied node.Rev
+	digest  Digest
+	loaded  uint64 // see Digest.Loaded; of what was found
+}
+
+// Check reports whether the records and events that were found are those of the storage's digest. The values on disk only, and the large
+// values, are left to a scrub.
+func (l *Loaded) Check() error {
+	if l.loaded != l.digest.Loaded {
+		return fmt.Errorf("the data of revision %d does not match its digest: a record is missing or has changed", l.applied)
+	}
+	return nil
+}
+
+// keptDigest returns the digest of a view. If that is stale, because an older version has written last, it is computed again.
+func keptDigest(v storage.View, applied node.Rev) (Digest, error) {
+	record, err := v.Get(digestPair)
+	if kept := decodeDigest(record); err != nil || kept.Rev >= applied {
+		return kept.Digest, err
+	}
+	m, err := Measure(v, func(int) error { return nil })
+	return m.Found.Digest, err
 }
 
 // Load materialises a storage. Decoding is the larger part of it and is spread over the processors.
@@ -31,7 +52,10 @@ func (r *Replica) Load(store storage.Storage) (*Loaded, error) {
 	if l.applied, err = AppliedOf(v); err != nil {
 		return nil, err
 	}
-	if err := r.loadRecords(v, l.x); err != nil {
+	if l.digest, err = keptDigest(v, l.applied); err != nil {
+		return nil, err
+	}
+	if err := r.loadRecords(v, l); err != nil {
 		return nil, err
 	}
 	if err := l.x.joinSteps(v); err != nil {
@@ -39,7 +63,7 @@ func (r *Replica) Load(store storage.Storage) (*Loaded, error) {
 	}
 	err = v.Scan([]byte{KeyEvent}, nil, func(key []byte, _ func() ([]byte, error)) (bool, error) {
 		q, err := ParseEventKey(key)
-		l.queue = append(l.queue, q)
+		l.queue, l.loaded = append(l.queue, q), l.loaded+eventDigest(key).Loaded
 		return err == nil, err
 	})
 	if err != nil {
@@ -76,12 +100,13 @@ type storedRec struct {
 	data []byte
 }
 
-func (r *Replica) loadRecords(v storage.View, x *index) error {
+func (r *Replica) loadRecords(v storage.View, l *Loaded) error {
 	const batch = 64
+	x := l.x
 	work := make(chan []storedRec, 2*runtime.GOMAXPROCS(0))
 	var (
 		wg     sync.WaitGroup
-		mu     sync.Mutex // guards x and failed
+		mu     sync.Mutex // guards l and failed
 		failed error
 	)
 	for range runtime.GOMAXPROCS(0) {
@@ -102,6 +127,7 @@ func (r *Replica) loadRecords(v storage.View, x *index) error {
 				}
 				for _, c := range recs {
 					x.put(c)
+					l.loaded += c.hash
 				}
 				mu.Unlock()
 			}
@@ -116,9 +142,13 @@ func (r *Replica) loadRecords(v storage.View, x *index) error {
 		switch {
 		case !k.Kind.Known():
 			return false, fmt.Errorf("record %d/%s: unknown kind: %w", k.Kind, k.ID, datadir.ErrNewer)
+		case k == DigestKey:
+			return true, nil
 		case k.Kind.Info().OnDisk:
+			hash := pairHash(key, nil)
 			mu.Lock()
 			x.count[k.Kind]++
+			l.loaded += hash
 			mu.Unlock()
 			return true, nil
 		}
@@ -156,6 +186,7 @@ func (r *Replica) Adopt(store storage.Storage, l *Loaded) (end func() error) {
 		r.stale(k)
 	}
 	r.applied.Store(uint64(l.applied))
+	r.digest.reset(DigestAt{l.applied, l.digest})
 	r.mu.Unlock()
 	r.changed.Fire()
 	return func() error {

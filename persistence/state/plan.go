@@ -103,13 +103,15 @@ func (a *applying) planPrefix(p *plan, k persistence.Key) error {
 		if err != nil {
 			return err
 		}
-		gone := &Stored{Key: rk}
-		if partsOf[k.Kind] != nil { // its references are needed; Prepare allows only the prefix of one such record
-			if gone, err = a.current(rk); err != nil {
-				return err
-			}
+		data, err := a.tx.Get(key)
+		gone := &Stored{Key: rk, hash: pairHash(key, data)}
+		if err == nil && partsOf[k.Kind] != nil { // its references are needed; Prepare allows only the prefix of one such record
+			gone, err = a.r.decodeWhole(rk, data)
 		}
-		if gone != nil && !p.deletes(rk) {
+		if err != nil {
+			return err
+		}
+		if !p.deletes(rk) {
 			p.gone = append(p.gone, gone)
 		}
 	}
@@ -132,7 +134,7 @@ func (a *applying) deleteAhead(p *plan) error {
 				return err
 			}
 		}
-		if err := a.tx.Del(RecordKey(g.Key)); err != nil {
+		if err := a.delete(g); err != nil {
 			return a.failed(err)
 		}
 		deleted++
@@ -155,26 +157,40 @@ func (a *applying) write(p *plan) error {
 		if p.ahead && g.Value == nil {
 			continue
 		}
-		if err := a.tx.Del(RecordKey(g.Key)); err != nil {
+		if err := a.delete(g); err != nil {
 			return err
 		}
 	}
 	for _, w := range p.puts {
-		if err := a.tx.Set(RecordKey(w.rec.Key), w.data); err != nil {
+		key := RecordKey(w.rec.Key)
+		if w.rec.hash = pairHash(key, w.data); w.old != nil {
+			a.digest.sub(w.old.digest())
+		}
+		a.digest.add(w.rec.digest())
+		if err := a.tx.Set(key, w.data); err != nil {
 			return err
 		}
 	}
 	for i, q := range p.queue {
-		if err := a.tx.Set(q.key(), encodeEvent(p.events[i])); err != nil {
+		key := q.key()
+		a.digest.add(eventDigest(key))
+		if err := a.tx.Set(key, encodeEvent(p.events[i])); err != nil {
 			return err
 		}
 	}
 	for _, q := range a.r.queue.first(p.cut) {
-		if err := a.tx.Del(q.key()); err != nil {
+		key := q.key()
+		a.digest.sub(eventDigest(key))
+		if err := a.tx.Del(key); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func (a *applying) delete(gone *Stored) error {
+	a.digest.sub(gone.digest())
+	return a.tx.Del(RecordKey(gone.Key))
 }
 
 // show brings the effects into memory.

@@ -4,6 +4,7 @@
 package state
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,6 +13,7 @@ import (
 
 	"ferrite/node"
 	"ferrite/persistence"
+	"ferrite/persistence/storage"
 )
 
 // Node implements Store.
@@ -40,9 +42,19 @@ func (r *Replica) Get(k persistence.Key) (persistence.Record, bool) {
 	return c.record(), true
 }
 
+// viewOrFail is View for a reader that has no error to return. While the replica is damaged it fails as the read that found the damage did,
+// because its empty answer would be taken for the truth.
+func (r *Replica) viewOrFail() (storage.View, func(), error) {
+	v, done, err := r.View()
+	if errors.Is(err, persistence.ErrDamaged) {
+		r.onFail(err)
+	}
+	return v, done, err
+}
+
 // fromDisk reads a record of a kind that is kept on disk only; nil when there is none.
 func (r *Replica) fromDisk(k persistence.Key) *Stored {
-	v, done, err := r.View()
+	v, done, err := r.viewOrFail()
 	if err != nil {
 		return nil
 	}
@@ -84,6 +96,7 @@ func (r *Replica) decodeWhole(k persistence.Key, data []byte) (*Stored, error) {
 	if err := r.fill(c, body, nil); err != nil {
 		return nil, err
 	}
+	c.hash = pairHash(RecordKey(k), data)
 	return c, nil
 }
 
@@ -189,7 +202,7 @@ func (r *Replica) Scan(k persistence.Kind, prefix string, fn func(persistence.Re
 }
 
 func (r *Replica) scanDisk(k persistence.Kind, prefix string, fn func(persistence.Record) bool) {
-	v, done, err := r.View()
+	v, done, err := r.viewOrFail()
 	if err != nil {
 		return
 	}

@@ -31,8 +31,9 @@ type Stored struct {
 	born    txid // the transaction that created it (L2)
 	last    txid // the transaction that wrote it last (L2)
 	Uniq    []string
-	Value   any // decoded; nil for kinds on disk only
-	size    int // encoded bytes
+	Value   any    // decoded; nil for kinds on disk only
+	size    int    // encoded bytes
+	hash    uint64 // of its pair in the storage, for the digest
 }
 
 // record is what callers see of it.

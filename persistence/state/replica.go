@@ -24,10 +24,14 @@ import (
 // Replica is the state machine with its readers: all that the stores share. One goroutine at a time calls apply; readers may run in any
 // goroutine.
 type Replica struct {
-	Codec  *Codec
+	Codec *Codec
+	// OnDigestCheck receives the state at each write of DigestCheckKey. It must not wait, and is set before the first Apply; it may be nil.
+	OnDigestCheck func(Measurer)
+
 	bounds Bounds
 	onFail func(error) // storage failed: ends the process
 
+	digest  runningDigest
 	applied atomic.Uint64
 	changed broadcast.Event // fires when applied moved or the replica stopped
 

@@ -60,7 +60,7 @@ func (a *applying) reseal(e *Entry, size int) (refused, err error) {
 	if err := a.makeRoom(e.cost(size) + large.cost()); err != nil {
 		return nil, err
 	}
-	if err := errors.Join(a.write(&plan{puts: puts}), large.write(a.tx)); err != nil {
+	if err := errors.Join(a.write(&plan{puts: puts}), large.write(a)); err != nil {
 		return nil, a.failed(err)
 	}
 	a.showResealed(puts)
@@ -84,6 +84,8 @@ func (a *applying) showResealed(puts []planPut) {
 			a.r.x.release(w.old)
 			a.r.x.put(w.rec)
 			a.r.moved.Add(1)
+		} else {
+			w.old.hash = w.rec.hash // it stays in memory, and only the state machine reads that field
 		}
 	}
 	a.r.ring.trim(max(minRingBytes, a.r.x.bytes/8))

@@ -5,7 +5,9 @@ package storetest
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io"
 	"testing"
 	"time"
 
@@ -72,6 +74,9 @@ func run(t *testing.T, open func(t *testing.T) persistence.Store, follower bool)
 			s := newSuite(t, open)
 			s.follower = follower
 			c.test(t, s)
+			if _, err := s.s.Backup(io.Discard); !errors.Is(err, persistence.ErrClosed) {
+				require.NoError(t, err, "the state must match its digest") // L8
+			}
 		})
 	}
 }

@@ -99,8 +99,9 @@ func NewVerify() *cobra.Command {
 	var keyFiles []string
 	c := &cobra.Command{
 		Use: "verify FILE|DATA_DIR", Short: "Check a backup or a data folder", Args: cmdutil.ExactArgs("FILE or DATA_DIR"),
-		Long: `Check a backup, or the data folder of a stopped conductor: every checksum and record, and that records, names, addresses,
-log and snapshots agree. Each problem is printed with its location; the exit code is 1 if there is one.
+		Long: `Check a backup, or the data folder of a stopped conductor: every checksum and record, the digest of all records,
+and that records, names, addresses, log and snapshots agree.
+Each problem is printed with its location; the exit code is 1 if there is one.
 
 It changes nothing and opens no socket. A data folder is copied to TMPDIR first. With the cluster key it also decrypts the
 passwords and the large values, such as config drives, without showing them.`,
@@ -143,6 +144,9 @@ func verify(c *cobra.Command, path string, keyFiles []string) error {
 		fmt.Fprintf(out, "%s is in order: %s, revision %d, %d log entries\n", path, report.Contents(), report.Applied, report.Entries)
 	} else {
 		fmt.Fprintf(out, "%s is in order: %s, revision %d, format %d\n", path, report.Contents(), report.Applied, report.Info.Format)
+	}
+	if report.Digested {
+		fmt.Fprintln(out, "the data matches its digest, so that no record is missing")
 	}
 	if report.Large > 0 {
 		fmt.Fprintf(out, "%d large values of %d bytes, all complete and matching their checksums\n", report.Large, report.LargeBytes)
