@@ -20,7 +20,7 @@ func (c *Conductor) spawn(name string, run func(context.Context) error) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		if err := run(ctx); err != nil && ctx.Err() == nil {
+		if err := run(ctx); err != nil && ctx.Err() == nil && !errors.Is(err, persistence.ErrDamaged) { // the store restarts the process then
 			c.log.Error("a part of the conductor has stopped", "part", name, "error", err)
 			c.failed <- fmt.Errorf("%s: %w", name, err)
 		}

@@ -67,8 +67,8 @@ func (s *site) grow(nodes, bytes int) {
 	}
 }
 
-// TestDamagedFolderIsRefused flips one bit in the middle of files of a conductor that was killed: it refuses to start, by
-// the file's name and with what to do. With the bit put right it starts with everything.
+// TestDamagedFolderIsRefused flips one bit in the middle of files of a conductor that was killed: for a file of the log it refuses
+// to start, by the file's name and with what to do, and with the bit put right it starts with everything. A state it rebuilds.
 func TestDamagedFolderIsRefused(t *testing.T) { // R3, R5
 	t.Parallel()
 	s := newSite(t)
@@ -89,6 +89,14 @@ func TestDamagedFolderIsRefused(t *testing.T) { // R3, R5
 		bad[len(bytes.TrimRight(bad, "\x00"))/2] ^= 0x10
 		if err := os.WriteFile(path, bad, 0o600); err != nil {
 			t.Fatal(err)
+		}
+		if strings.HasPrefix(pattern, "state-") {
+			s.start()
+			if out := s.p.out.String(); !strings.Contains(out, path+" is damaged") {
+				t.Errorf("the log does not name %s", path)
+			}
+			s.p.kill()
+			continue
 		}
 		s.refused(path+" is damaged", "docs/BACKUP.md", "ferrite verify")
 		if now, err := os.ReadFile(path); err != nil || !bytes.Equal(now, bad) {

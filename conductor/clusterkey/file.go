@@ -14,6 +14,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 
 	"ferrite/internal/textfile"
 	"ferrite/persistence/datadir"
@@ -131,6 +132,28 @@ func OfFolder(dir string) ([][]byte, error) {
 	}
 	key, err := Parse(text)
 	return [][]byte{key}, err
+}
+
+// RenewInFolder writes cluster.key in the data folder anew, if the next start could no longer read the first of the keys in use from it. The
+// damaged file is kept beside it. It returns the damage that it has repaired.
+func RenewInFolder(dir string, keys [][]byte) (damage, err error) {
+	file := filepath.Join(dir, "cluster.key")
+	found, damage := ReadAll(file)
+	switch {
+	case damage != nil && datadir.Remedy(damage) != "" && !errors.Is(damage, syscall.EIO):
+		return nil, damage
+	case damage == nil && slices.ContainsFunc(found, func(key []byte) bool { return bytes.Equal(key, keys[0]) }):
+		return nil, nil
+	case damage == nil:
+		damage = datadir.Damaged(file, "it does not hold the key in use")
+	}
+	var text string
+	for _, key := range keys {
+		text += base64.StdEncoding.EncodeToString(key) + "\n"
+	}
+	_ = os.Remove(file + ".damaged")
+	_ = os.Link(file, file+".damaged") // it may be gone
+	return damage, datadir.WriteFile(file, []byte(text))
 }
 
 // writeKey creates the file and syncs it before anything is sealed with the key. A partly written file is removed.

@@ -9,7 +9,7 @@ import (
 	"runtime/debug"
 )
 
-// Damage reports a corrupt file in the data folder, which prevents a start.
+// Damage reports a corrupt file in the data folder. Its text is that for damage which the conductor cannot repair.
 type Damage struct {
 	File  string // its path
 	Found string // what was found and what was expected
@@ -17,8 +17,7 @@ type Damage struct {
 
 func (d *Damage) Error() string {
 	return fmt.Sprintf("%s is damaged: %s. Keep the folder as it is, and restore the newest backup into another one "+
-		"(docs/BACKUP.md); where other conductors hold the same log, start this one with an empty folder instead. "+
-		"\"ferrite verify\" shows what else is damaged", d.File, d.Found)
+		"(docs/BACKUP.md). \"ferrite verify\" shows what else is damaged", d.File, d.Found)
 }
 
 // Plain returns an error's text without the startup advice.

@@ -11,7 +11,7 @@
 //	err = datadir.WriteFile(path, data)                // atomic and durable
 //
 // The folder contains wal/ (the log), snapshots/, state-N/ (CURRENT names the active one), LOCK, member.id, cluster.id, key.check and
-// key.rotation; RESTORING and RECOVERING exist during a restore or recovery.
+// key.rotation; RESTORING and RECOVERING exist during a restore or recovery, DAMAGED and damaged/ during a repair.
 //
 // # Concurrency
 //
@@ -22,7 +22,7 @@
 //
 // A corrupt file yields a *Damage with its name. CannotOpen reports a lack of space, descriptors or permissions as such, with a remedy.
 //
-// A missing file of the log, the state or a snapshot prevents a start, unless it is not needed. These are recreated instead: CURRENT, LOCK,
+// A missing file of the log, the state or a snapshot is damage, unless it is not needed. These are recreated instead: CURRENT, LOCK,
 // key.check, badger's KEYREGISTRY and DISCARD, and the *.sum and *.outline files. Without cluster.id, the id in the log is used. If all of
 // state-N is missing, it is rebuilt from the newest snapshot and the log. Foreign files are ignored, but those with names like ours (x.wal,
 // copy.sst) are refused.

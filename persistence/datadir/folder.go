@@ -22,6 +22,9 @@ type Folder string
 // LogSuffix ends the names of the log's files.
 const LogSuffix = ".wal"
 
+// firstState is the state folder with which a data folder begins.
+const firstState = "state-1"
+
 // Log is the folder of the log's files.
 func (d Folder) Log() string { return filepath.Join(string(d), "wal") }
 
@@ -43,7 +46,7 @@ func (d Folder) State() (string, error) {
 	case errors.Is(err, fs.ErrNotExist) && len(all) > 1:
 		return "", Damaged(d.Current(), "it is gone, and which of %d state folders counts is not known", len(all))
 	case errors.Is(err, fs.ErrNotExist):
-		name = "state-1"
+		name = firstState
 		if len(all) == 1 {
 			name = filepath.Base(all[0])
 		}

@@ -63,17 +63,32 @@ func (d Folder) MemberID(name string, joins bool) (raft.ServerID, error) {
 	if used, err := d.used(); err != nil || used {
 		return raft.ServerID(name), err // the folder was created before it had peers
 	}
+	return d.newMemberID(name)
+}
+
+func (d Folder) newMemberID(name string) (raft.ServerID, error) {
 	var x [4]byte
 	_, _ = rand.Read(x[:])
 	id := name + "#" + hex.EncodeToString(x[:])
-	if err := WriteFile(file, []byte(id+"\n")); err != nil { // before the first vote under it
+	if err := WriteFile(d.MemberFile(), []byte(id+"\n")); err != nil { // before the first vote under it
 		return "", fmt.Errorf("the data folder: %w", err)
 	}
 	return raft.ServerID(id), nil
 }
 
-// used reports whether the folder holds a log with entries.
+// RenewMemberID is Renew for the file of a running member's id.
+func (d Folder) RenewMemberID(id raft.ServerID) (damage, err error) {
+	if string(id) == MemberName(id) { // a founder has no such file
+		return nil, nil
+	}
+	return Renew(d.MemberFile(), []byte(id+"\n"))
+}
+
+// used reports whether the folder holds a log with entries, or has held one that is being replaced.
 func (d Folder) used() (bool, error) {
+	if exists(d.RepairFile()) || exists(d.Aside()) {
+		return true, nil
+	}
 	for _, at := range []string{d.Log(), filepath.Join(string(d), "snapshots")} {
 		names, err := os.ReadDir(at)
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -56,7 +56,6 @@ const (
 	reviewShare = 200      // measuring the live data takes at most this fraction of the time
 	restEntries = 64       // a folder is at rest when no more entries than these have come for the time of reviewEvery
 	retryAfter  = 10       // seconds after a failure
-	retryDamage = 1800     // seconds after a copy has found damage: the next one would write all that lies before it again
 )
 
 // compactor keeps the data folder within its allowance.
@@ -68,7 +67,6 @@ type compactor struct {
 
 	live     atomic.Uint64                        // bytes of live data, as last measured
 	progress atomic.Pointer[persistence.Progress] // of a manual compaction; nil = none runs
-	damaged  atomic.Bool                          // a copy has found damage since the last pause
 
 	mu    sync.Mutex          // is held while store is used or replaced
 	store *storage.Rewritable // the state in use
@@ -100,7 +98,7 @@ func (c *compactor) run(ctx context.Context) {
 				if c.s.logged.due("compaction") {
 					c.s.log.Warn("the data folder cannot be compacted now", "dir", c.s.cfg.Dir, "err", err)
 				}
-				c.seen, c.reviewed, retry = 0, 0, time.Now().Add(c.pause())
+				c.seen, c.reviewed, retry = 0, 0, time.Now().Add(retryAfter*c.s.cfg.second)
 			}
 		}
 		select {
@@ -112,19 +110,6 @@ func (c *compactor) run(ctx context.Context) {
 			manual()
 		}
 	}
-}
-
-// noteDamage remembers whether a copy has failed because of damage. Raft keeps only the text of a snapshot's error.
-func (c *compactor) noteDamage(err error) {
-	c.damaged.Store(errors.As(err, new(*datadir.Damage)))
-}
-
-// pause returns how long to wait after a failure.
-func (c *compactor) pause() time.Duration {
-	if c.damaged.Swap(false) {
-		return retryDamage * c.s.cfg.second
-	}
-	return retryAfter * c.s.cfg.second
 }
 
 // tightBelow is the free space below which the tight allowance applies. It lies so far above the watermark, and above the room for a copy
@@ -235,8 +220,11 @@ func (c *compactor) shortenLog(may allowance) error {
 	return cut()
 }
 
-// roomForCopy refuses to begin a copy of the live data that the disk cannot take.
+// roomForCopy refuses to begin a copy of the live data that the disk cannot take, or that would fail at its end.
 func (c *compactor) roomForCopy() error {
+	if c.s.repairs.has(mismatch) { // each attempt would write all of it before it finds that again
+		return errors.New("the state does not match its digest")
+	}
 	if need := c.live.Load() + copyRoom; c.s.lacks(need) {
 		return fmt.Errorf("%w: a copy of the live data needs %d MB free", storage.ErrNoRoom, need>>20)
 	}
@@ -270,7 +258,6 @@ func (c *compactor) rewrite(ctx context.Context) error {
 		Copied:  func(bytes uint64) error { return c.copied(persistence.StepState, bytes) },
 		Publish: func() error { return c.s.useState(path) },
 	}); err != nil {
-		c.noteDamage(err)
 		return fmt.Errorf("rewriting the state: %w", err)
 	}
 	c.measured = datadir.Allocated(path)

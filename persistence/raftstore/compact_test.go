@@ -27,9 +27,6 @@ import (
 	"ferrite/persistence/storage"
 )
 
-// PauseAfterFailure returns how long the compactor would wait now.
-func PauseAfterFailure(s *Store) time.Duration { return s.compactor.pause() }
-
 // SnapshotAndCutLater takes a snapshot, and returns a function that drops the entries that it covers.
 func SnapshotAndCutLater(t *testing.T, s *Store) (cut func()) {
 	require.NoError(t, s.raft.Snapshot().Error())

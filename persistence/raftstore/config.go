@@ -9,6 +9,7 @@ import (
 	"os"
 	"time"
 
+	"ferrite/internal/config"
 	"ferrite/persistence"
 	"ferrite/persistence/datadir"
 	"ferrite/persistence/logfile"
@@ -52,6 +53,11 @@ type Config struct {
 	Repairing func(persistence.Trouble)
 	// Restart replaces the process with a new one, whose Begin repairs the folder. nil = Exit(1).
 	Restart func()
+	// RenewKeys receives the keys, the current one first, in each scrub outside of a rotation. It writes their file anew if that is damaged,
+	// and returns the damage. May be nil.
+	RenewKeys func(keys [][]byte) (damage, err error)
+	// Stop cancels the waits of a repair at the start; may be nil.
+	Stop <-chan struct{}
 
 	free   func(dir string) (uint64, error)      // see Disk.Free
 	wrap   func(logfile.Store) logfile.Store     // tests: a log that fails
@@ -82,6 +88,13 @@ func (c Config) defaults() (Config, error) {
 	if c.Exit == nil {
 		c.Exit = os.Exit
 	}
+	if c.Restart == nil {
+		c.Restart = func() { c.Exit(1) }
+	}
+	if c.Stop == nil && c.Net != nil {
+		c.Stop = c.Net.Stop
+	}
+	c.Bounds = config.Complete(c.Bounds)
 	if c.second == 0 {
 		c.second = time.Second
 	}

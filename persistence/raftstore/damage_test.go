@@ -105,7 +105,7 @@ func harmAll(t *testing.T, killed bool) {
 			s, err := Open(raftConfigIn(copied))
 			if err != nil {
 				refused++
-				if !namesFile(err, copied, name) {
+				if !namesFile(err, copied, name) || strings.HasPrefix(name, "state-") { // a state is rebuilt
 					t.Errorf("%s: refused without its name: %v", what, err)
 				}
 				_ = os.RemoveAll(copied)
@@ -158,18 +158,15 @@ func TestSwappedValueLogs(t *testing.T) { // R3
 			if err := os.WriteFile(over, data, 0o600); err != nil {
 				t.Fatal(err)
 			}
-			s, err := Open(raftConfigIn(copied))
-			if err == nil {
-				if got := picture(t, s); got != want {
-					t.Errorf("%s over %s: started with something else: %s", filepath.Base(from), filepath.Base(to), firstDifference(got, want))
-				}
-				_ = s.Close()
-				continue
+			s, damage := openRepaired(t, copied)
+			if got := picture(t, s); got != want {
+				t.Errorf("%s over %s: started with something else: %s", filepath.Base(from), filepath.Base(to), firstDifference(got, want))
 			}
-			if !strings.Contains(err.Error(), over+" is damaged") {
-				t.Errorf("%s over %s: refused without its name: %v", filepath.Base(from), filepath.Base(to), err)
+			shutRaft(t, s)
+			if damage != "" && !strings.Contains(damage, over+" is damaged") {
+				t.Errorf("%s over %s: repaired without its name: %v", filepath.Base(from), filepath.Base(to), damage)
 			}
-			if strings.Contains(err.Error(), "another place or time") {
+			if strings.Contains(damage, "another place or time") {
 				strange++
 			}
 		}
@@ -185,8 +182,6 @@ func namesFile(err error, dir, name string) bool {
 	switch {
 	case strings.Contains(text, filepath.Join(dir, name)):
 		return true
-	case strings.HasSuffix(name, ".mem"): // values that only it referenced; a state that ends before the log begins
-		return strings.Contains(text, ".vlog is damaged") || strings.Contains(text, "part of the state is gone")
 	case strings.HasPrefix(name, "wal/"):
 		return strings.Contains(text, filepath.Join(dir, "wal")) && strings.Contains(text, "part of the log is gone")
 	case strings.HasPrefix(name, "snapshots/") && filepath.Base(name) != "meta.sum":

@@ -27,6 +27,8 @@
 //
 // # Failure
 //
-// Open refuses and names a corrupt file, or a lack of space or descriptors. An fsync error ends the process at once, because a second fsync
-// may succeed without having written; what was acknowledged is in the log, and the next start reads it.
+// Damage is found by reads, by a scrub (scrub.go) and by comparing digests (compare.go), and is repaired (repair.go).
+//
+// Open refuses and names damage that it cannot repair, or a lack of space or descriptors. An fsync error ends the process at once,
+// because a second fsync may succeed without having written; what was acknowledged is in the log, and the next start reads it.
 package raftstore

@@ -77,12 +77,11 @@ func (m fsm) Snapshot() (raft.FSMSnapshot, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &snapshot{c: m.s.compactor, of: m.s.compactor.store, view: v, info: m.s.BackupInfo(), done: done}, nil
+	return &snapshot{c: m.s.compactor, view: v, info: m.s.BackupInfo(), done: done}, nil
 }
 
 type snapshot struct {
 	c    *compactor
-	of   *storage.Rewritable // read without the lock: only Restore replaces it, in the same goroutine
 	view storage.View
 	info state.BackupInfo
 	done func()
@@ -91,13 +90,9 @@ type snapshot struct {
 // Persist implements raft.FSMSnapshot. The stream has the form of a backup and takes little memory.
 func (s *snapshot) Persist(sink raft.SnapshotSink) error {
 	w := &logfile.CountingWriter{Writer: sink, Wrote: func(bytes uint64) error { return s.c.copied(persistence.StepSnapshot, bytes) }}
-	err := s.of.Verify() // a damaged state must not replace the only snapshot
-	if err == nil {
-		_, err = state.WriteBackup(w, s.view, s.info)
-	}
-	if err != nil {
+	if _, err := state.WriteBackup(w, s.view, s.info); err != nil {
 		_ = sink.Cancel()
-		s.c.noteDamage(err)
+		s.c.s.repairs.noteCopy(err)
 		return fmt.Errorf("snapshot: %w", err)
 	}
 	return sink.Close()
@@ -110,6 +105,7 @@ func (s *snapshot) Release() { s.done() }
 // its indexes in one step (R5). Until then readers see the old state.
 func (m fsm) Restore(rc io.ReadCloser) error {
 	s := m.s
+	defer s.repairs.state.replace()()
 	s.compactor.mu.Lock()
 	defer s.compactor.mu.Unlock()
 	former := s.compactor.store
@@ -124,6 +120,7 @@ func (m fsm) Restore(rc io.ReadCloser) error {
 	if err := s.useState(path); err != nil {
 		return errors.Join(err, store.Close())
 	}
+	store.OnDamage(s.damagedState)
 	if err := s.Adopt(s.writeBehind(store), l)(); err != nil {
 		return err
 	}
@@ -144,7 +141,7 @@ func (s *Store) writeBehind(store *storage.Badger) *storage.Behind {
 	return storage.WriteBehind(s.watchState(under), func(err error) { _ = s.CannotWrite(err) })
 }
 
-// restoreInto fills a new database from a backup and loads it. It writes the applied index last: the pairs span many transactions, and if
+// restoreInto fills a new database from a backup and loads it. It writes the applied index and the digest last: the pairs span many transactions, and if
 // the disk loses the newest ones, the rest must not look complete.
 func (s *Store) restoreInto(path string, from io.Reader) (*storage.Badger, *state.Loaded, error) {
 	store, err := storage.Open(path, s.log)
@@ -157,10 +154,9 @@ func (s *Store) restoreInto(path string, from io.Reader) (*storage.Badger, *stat
 	}
 	batch := store.Batch()
 	defer batch.Cancel()
-	var applied []byte
+	var m state.Measurement // the snapshot's own digest may be one that an older version has left stale
 	if _, err := state.ReadBackup(from, func(key, value []byte) error {
-		if len(key) == 1 && key[0] == state.KeyApplied {
-			applied = value
+		if m.Add(key, value); state.IsMark(key) {
 			return nil
 		}
 		return batch.Set(key, value)
@@ -170,11 +166,10 @@ func (s *Store) restoreInto(path string, from io.Reader) (*storage.Badger, *stat
 	if err := batch.Flush(); err != nil {
 		return fail(err)
 	}
-	if applied != nil {
-		last := store.Begin()
-		if err := errors.Join(last.Set([]byte{state.KeyApplied}, applied), last.Commit()); err != nil {
-			return fail(err)
-		}
+	last := store.Begin()
+	defer last.Discard()
+	if err := errors.Join(state.MarkComplete(last, m.Found), last.Commit()); err != nil {
+		return fail(err)
 	}
 	l, err := s.Load(store)
 	if err != nil {

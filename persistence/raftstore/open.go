@@ -21,7 +21,6 @@ import (
 	"ferrite/persistence/logfile"
 	"ferrite/persistence/seal"
 	"ferrite/persistence/state"
-	"ferrite/persistence/storage"
 )
 
 // startTime bounds the start: election and replay of the log's tail.
@@ -34,7 +33,7 @@ const (
 )
 
 // Open takes the data folder and returns the store when there is a leader and it has applied the whole log. It refuses a folder in
-// use, a wrong cluster key, another conductor's folder and damaged files, each by name.
+// use, a wrong cluster key, another conductor's folder and damage that it cannot repair, each by name.
 func Open(cfg Config) (*Store, error) {
 	s, err := Begin(cfg)
 	if err != nil {
@@ -53,30 +52,46 @@ func Begin(cfg Config) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	ring, err := seal.NewRing(cfg.Key)
+	if err := cfg.Net.trusted(cfg.Name); err != nil {
+		return nil, err
+	}
+	s, err := lockAndOpen(cfg)
+	if err != nil && cfg.Net != nil {
+		_ = cfg.Net.Listener.Close()
+	}
+	return s, err
+}
+
+func lockAndOpen(cfg Config) (*Store, error) {
+	if err := os.MkdirAll(cfg.Dir, 0o700); err != nil {
+		return nil, datadir.CannotOpen("data folder", cfg.Dir, err)
+	}
+	lock, err := cfg.Claim.Use(cfg.Dir)
 	if err != nil {
 		return nil, err
 	}
-	if err := cfg.Net.trusted(cfg.Name); err != nil {
-		return nil, err
+	s, err := (&rebuild{cfg: cfg, dir: datadir.Folder(cfg.Dir)}).open()
+	if err != nil {
+		return nil, errors.Join(err, lock.Close())
+	}
+	s.lock = lock
+	return s, nil
+}
+
+// newStore returns a store that has opened nothing yet, and the codec for its records.
+func newStore(cfg Config) (*Store, *state.Codec, error) {
+	ring, err := seal.NewRing(cfg.Key)
+	if err != nil {
+		return nil, nil, err
 	}
 	s := &Store{cfg: cfg, dir: datadir.Folder(cfg.Dir), log: cfg.Logger, loaded: make(chan struct{}), process: rand.Uint64()} //nolint:gosec // tells processes apart, keeps no secret
 	s.Keys, s.Members = &Keyring{s: s}, &Members{s: s, refused: make(chan string, 1)}
 	s.compactor, s.lookNow = newCompactor(s), make(chan struct{}, 1)
+	s.repairs.s, s.repairs.wake, s.repairs.check.wake = s, make(chan struct{}, 1), make(chan struct{}, 1)
 	s.formats.admitting, s.formats.attempts.run = make(chan struct{}, 1), s.attemptSwitch
 	s.rounds.run, s.leaderRounds.run = s.round, s.readRound
 	s.life, s.end = context.WithCancel(context.Background())
-	if err := os.MkdirAll(s.dir.Log(), 0o700); err != nil {
-		return nil, datadir.CannotOpen("log", s.dir.Log(), err)
-	}
-	if s.lock, err = cfg.Claim.Use(cfg.Dir); err != nil {
-		return nil, err
-	}
-	if err := s.begin(state.NewCodec(ring)); err != nil {
-		s.end()
-		return nil, errors.Join(err, s.release())
-	}
-	return s, nil
+	return s, state.NewCodec(ring), nil
 }
 
 func (s *Store) begin(c *state.Codec) error {
@@ -92,8 +107,11 @@ func (s *Store) begin(c *state.Codec) error {
 	s.minFree = s.cfg.disk().Watermark()
 	s.checkDisk()
 	var err error
-	if s.id, err = s.dir.MemberID(s.cfg.Name, s.cfg.Net != nil && !s.cfg.Net.Bootstrap); err != nil { // before there is a log
+	if s.id, err = s.dir.MemberID(s.cfg.Name, !s.mayFound()); err != nil { // before there is a log
 		return err
+	}
+	if err := os.MkdirAll(s.dir.Log(), 0o700); err != nil {
+		return datadir.CannotOpen("log", s.dir.Log(), err)
 	}
 	s.written = s.dir.LastWritten()
 	hlog := logfile.NewLogger(s.log)
@@ -105,12 +123,14 @@ func (s *Store) begin(c *state.Codec) error {
 	if s.cfg.wrap != nil {
 		files = s.cfg.wrap(w)
 	}
-	s.logs = logfile.FailStop{Store: s.watchLog(files), Fail: s.fail, Apart: s.diverged}
+	s.logs = logfile.FailStop{Store: s.watchLog(files), Fail: s.fail, Damaged: s.repairs.damagedEntry, Apart: s.diverged}
 	snaps, err := logfile.OpenSnapshots(s.cfg.Dir, hlog)
 	if err != nil {
 		return datadir.CannotOpen("snapshots", s.dir.Snapshots(), err)
 	}
-	s.compactor.snaps = snaps
+	s.compactor.snaps, s.repairs.log, s.repairs.snaps = snaps, w, snaps
+	snaps.OnDamage = func(err error) { _ = s.repairs.found(inSnapshot, err) }
+	w.OnRenewal(func(damage error) { s.repairs.repaired(datadir.Plain(damage)) })
 	if err := s.Members.loadClusterID(snaps); err != nil {
 		return err
 	}
@@ -136,8 +156,13 @@ func (s *Store) begin(c *state.Codec) error {
 	s.committer = newCommitter(s)
 	<-s.loaded
 	if err := s.Stopped(); err != nil {
-		return err
+		return ofState(err)
 	}
+	if s.repairs.begun.Store(true); isDamage(s.Stopped()) { // it was found in this moment
+		return ofState(s.Stopped())
+	}
+	s.background.Go(func() { <-s.life.Done(); s.repairs.awaitRestart() })
+	s.background.Go(func() { s.repairs.replaces(s.life) })
 	if s.port != nil {
 		s.port.begin()
 		s.background.Go(func() { s.Members.care(s.life) })
@@ -149,13 +174,19 @@ func (s *Store) begin(c *state.Codec) error {
 	return nil
 }
 
-// Held reports whether there was anything in the local copy when it was opened, and when it was written last: a new one is filled
-// gradually, and must not be mistaken for the state of the cluster (R5).
-func (s *Store) Held() (written time.Time, held bool) { return s.written, s.known > 0 }
+// Held reports whether there was anything in the local copy when it was opened, and when it was written last: a new or repaired one
+// is filled gradually, and must not be mistaken for the state of the cluster (R5).
+func (s *Store) Held() (written time.Time, held bool) {
+	return s.written, s.known > 0 && s.repairs.plan == nil
+}
 
 // Join is the second half of Open: it waits for the peers that the log needs. After an error the caller must close the store.
 func (s *Store) Join() error {
-	if err := s.lead(); err != nil {
+	err := s.lead()
+	if err == nil {
+		err = s.repairs.finish()
+	}
+	if err != nil {
 		s.end()
 		return err
 	}
@@ -171,96 +202,11 @@ func (s *Store) Join() error {
 	s.background.Go(func() { s.expireTombstones(s.life) })
 	s.background.Go(func() { s.expireHolds(s.life) })
 	s.background.Go(func() { s.migrate(s.life) })
+	s.background.Go(func() { s.repairs.scrubs(s.life) })
+	s.background.Go(func() { s.repairs.compares(s.life) })
 	s.open.Store(true)
 	s.log.Info("store open", "dir", s.cfg.Dir, "name", s.cfg.Name, "incarnation", s.cfg.Incarnation, "applied", s.Applied(),
 		"nodes", s.Len(persistence.KindNode), "outbox", s.Stats().OutboxDepth)
-	return nil
-}
-
-// openState opens badger, from a snapshot when badger is behind it, and begins to load it: raft reads its log meanwhile.
-func (s *Store) openState(c *state.Codec, snaps raft.SnapshotStore) error {
-	path, err := s.dir.State()
-	if err != nil {
-		return err
-	}
-	store, err := storage.OpenQuickly(path, s.log)
-	if err != nil {
-		return err
-	}
-	behind := s.writeBehind(store)
-	s.Replica = state.NewReplica(c, s.cfg.Bounds, behind, s.fail)
-	applied, err := state.AppliedIn(store)
-	if err != nil {
-		return fmt.Errorf("the state in %s: %w", path, err)
-	}
-	s.StartAt(applied)
-	newest, restored, err := s.behind(snaps)
-	if err != nil {
-		return err
-	}
-	s.known = s.Applied()
-	if err := s.checkLog(newest); err != nil || restored {
-		close(s.loaded)
-		return err
-	}
-	s.background.Go(func() {
-		defer close(s.loaded)
-		l, err := s.Load(store)
-		if err != nil {
-			s.Stop(fmt.Errorf("the state in %s: %w", path, err))
-			return
-		}
-		s.Adopt(behind, l)
-	})
-	return nil
-}
-
-// behind restores badger from the newest snapshot if it is older than that; it returns the snapshot's index.
-func (s *Store) behind(snaps raft.SnapshotStore) (index uint64, restored bool, err error) {
-	list, err := snaps.List()
-	if err != nil {
-		return 0, false, datadir.CannotOpen("snapshots", s.dir.Snapshots(), err)
-	}
-	if len(list) == 0 {
-		return 0, false, nil
-	}
-	index = list[0].Index
-	if uint64(s.Applied()) >= index {
-		return index, false, nil
-	}
-	s.log.Warn("the state is older than the newest snapshot and is restored from it", "state", s.Applied(), "snapshot", index)
-	_, rc, err := snaps.Open(list[0].ID)
-	if err != nil {
-		return 0, false, fmt.Errorf("snapshot %s: %w", list[0].ID, err)
-	}
-	defer rc.Close()
-	return index, true, fsm{s}.Restore(rc)
-}
-
-// checkLog refuses a gap between the state and the log, which would silently lose acknowledged writes.
-func (s *Store) checkLog(snapshot uint64) error {
-	first, err := s.logs.FirstIndex()
-	if err != nil {
-		return fmt.Errorf("the log in %s: %w", s.dir.Log(), err)
-	}
-	last, err := s.logs.LastIndex()
-	if err != nil {
-		return fmt.Errorf("the log in %s: %w", s.dir.Log(), err)
-	}
-	applied := uint64(s.Applied())
-	if end := max(last, snapshot); end < applied {
-		return datadir.Damaged(s.dir.NewestLog(), "the log ends at %d, but the state is at %d: part of the log is gone", end, applied)
-	}
-	if first > applied+1 {
-		return datadir.Damaged(s.dir.Current(), "the log begins at %d, but the state ends at %d: part of the state is gone", first, applied)
-	}
-	if last > 0 && last < snapshot {
-		// A crash interrupted the install of a leader's snapshot. The older entries would block new appends.
-		return s.logs.DeleteRange(first, last)
-	}
-	if first > snapshot+1 {
-		return datadir.Damaged(s.dir.Snapshots(), "the log begins at %d, but the newest snapshot ends at %d: a snapshot is gone", first, snapshot)
-	}
 	return nil
 }
 
@@ -283,6 +229,9 @@ func raftConfig(id raft.ServerID, log *logfile.Logger) *raft.Config {
 	return c
 }
 
+// mayFound reports whether an empty folder begins a new log.
+func (s *Store) mayFound() bool { return s.cfg.Net == nil || s.cfg.Net.Bootstrap }
+
 // startRaft bootstraps a new log with this member as its only voter, unless it joins an existing log, and starts raft.
 func (s *Store) startRaft(logs logfile.Store, snaps raft.SnapshotStore, c *raft.Config) error {
 	addr := raft.ServerAddress(s.id)
@@ -301,7 +250,7 @@ func (s *Store) startRaft(logs logfile.Store, snaps raft.SnapshotStore, c *raft.
 	}
 	if list, err := snaps.List(); err != nil {
 		return err
-	} else if last == 0 && len(list) == 0 && (s.cfg.Net == nil || s.cfg.Net.Bootstrap) {
+	} else if last == 0 && len(list) == 0 && s.mayFound() {
 		// A start that died between the two writes of a bootstrap has left a term and no membership: begin again.
 		if err := s.logs.SetUint64([]byte("CurrentTerm"), 0); err != nil {
 			return err

@@ -160,6 +160,30 @@ func TestFolderInUse(t *testing.T) {
 	}
 }
 
+// openRepaired opens a folder, and returns the damage that the start has repaired; "" = none.
+func openRepaired(t *testing.T, dir string) (s *Store, damage string) {
+	t.Helper()
+	cfg := raftConfigIn(dir)
+	cfg.Repairing = func(trouble persistence.Trouble) { damage = trouble.Text }
+	s = openRaft(t, cfg)
+	return s, damage
+}
+
+func TestADamagedStateIsRebuiltAtTheStart(t *testing.T) { // L9
+	for _, file := range []string{"state-1/MANIFEST", "CURRENT"} {
+		dir := t.TempDir()
+		s := openRaft(t, raftConfigIn(dir))
+		putText(t, s, "a", "b")
+		want := picture(t, s)
+		shutRaft(t, s)
+		overwrite(t, dir, file, 0)
+		s, damage := openRepaired(t, dir)
+		if got := picture(t, s); got != want || !strings.Contains(damage, file+" is damaged") {
+			t.Errorf("%s: repaired %q, and has %s", file, damage, got)
+		}
+	}
+}
+
 func TestRefusedFolders(t *testing.T) {
 	for name, c := range map[string]struct {
 		spoil func(t *testing.T, dir string, cfg *Config)
@@ -178,10 +202,8 @@ func TestRefusedFolders(t *testing.T) {
 			overwrite(t, dir, "wal/wal-meta.db", 0)
 			overwrite(t, dir, "wal/wal-meta.db", 4096)
 		}, "wal-meta.db is damaged: the head at byte 0"},
-		"state damaged": {func(t *testing.T, dir string, _ *Config) { overwrite(t, dir, "state-1/MANIFEST", 0) }, "state-1/MANIFEST is damaged: "},
 		"state newer":   {func(t *testing.T, dir string, _ *Config) { plant(t, dir, []byte{2}) }, "written by a newer ferrite"},
 		"record broken": {func(t *testing.T, dir string, _ *Config) { plant(t, dir, []byte{1, 0}) }, "state-1: record 1/planted: the header is damaged"},
-		"bad current":   {func(t *testing.T, dir string, _ *Config) { overwrite(t, dir, "CURRENT", 0) }, "CURRENT is damaged"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
@@ -542,12 +564,12 @@ func TestKilledBetweenSnapshotAndLog(t *testing.T) {
 	}
 }
 
-// A missing or wrong CURRENT never destroys the existing state.
+// A missing or wrong CURRENT loses nothing.
 func TestCurrent(t *testing.T) {
 	for name, c := range map[string]struct {
 		text  string // of CURRENT; "" = gone
 		extra string // another state folder
-		want  string // of the refusal; "" = it starts
+		want  string // the damage for which the state is rebuilt; "" = it is not
 	}{
 		"gone":                  {"", "", ""},
 		"gone, two states":      {"", "state-2", "it is gone, and which of 2"},
@@ -570,20 +592,10 @@ func TestCurrent(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			s, err = Open(raftConfigIn(dir))
-			if c.want != "" {
-				if err == nil || !strings.Contains(err.Error(), d.Current()+" is damaged: ") || !strings.Contains(err.Error(), c.want) {
-					t.Fatalf("Open: %v", err)
-				}
-				if _, err := os.Stat(filepath.Join(dir, "state-1", "MANIFEST")); err != nil {
-					t.Fatalf("the state was taken away: %v", err)
-				}
-				return
+			s, damage := openRepaired(t, dir)
+			if (c.want == "") != (damage == "") || !strings.Contains(damage, c.want) || s.Len(persistence.KindSetting) != 1 {
+				t.Fatalf("repaired %q, and has %d settings", damage, s.Len(persistence.KindSetting))
 			}
-			if err != nil || s.Len(persistence.KindSetting) != 1 {
-				t.Fatalf("Open: %v", err)
-			}
-			_ = s.Close()
 		})
 	}
 }

@@ -12,7 +12,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -76,21 +75,11 @@ func TestADamagedEntryIsNotReplicated(t *testing.T) {
 	require.NoError(t, err)
 	require.Contains(t, fmt.Sprint(r.Problems), file)
 
-	var exited atomic.Bool
-	cfg := c.config("c1", true)
-	cfg.Exit = func(int) { exited.Store(true) }
-	c1 := open(t, cfg) // it does not read that file
+	c1 := c.join("c1", true) // it does not read that file
 	require.Empty(t, unreadableDrives(t, c1))
-	c2, err := raftstore.Begin(c.config("c2", false))
-	require.NoError(t, err)
-	defer c2.Close()
-	c.eventually("c1 exits", exited.Load)
+	require.Empty(t, unreadableDrives(t, c.join("c2", false)))
 	require.Contains(t, c.logs.String(), file+" is damaged")
-	require.Less(t, c2.Len(persistence.KindNode), 20, "the first file has 16 nodes")
-
-	require.NoError(t, c1.Close())
-	_, err = raftstore.Open(c.config("c1", true))
-	require.ErrorContains(t, err, file+" is damaged")
+	require.NoFileExists(t, file)
 }
 
 func TestADamagedEntryThatTheStateLacksRefusesTheStart(t *testing.T) {
@@ -113,18 +102,14 @@ func TestADamagedLargeValueIsNeitherServedNorCopied(t *testing.T) {
 	require.NoError(t, err)
 	require.Contains(t, fmt.Sprint(r.Problems), file)
 
-	s := c.join("c1", true) // it does not read that file
-	errs := unreadableDrives(t, s)
-	require.Len(t, errs, 1)
-	require.ErrorContains(t, errs[0], file+" is damaged")
+	w := newWard(c)
+	s := w.start("c1") // it does not read that file
 	_, err = s.Backup(io.Discard)
 	require.ErrorContains(t, err, file+" is damaged")
-	require.ErrorContains(t, raftstore.CutLog(s), file+" is damaged")
-	require.Greater(t, raftstore.PauseAfterFailure(s), 10*time.Minute, "each attempt copies all that lies before the damage")
-
-	c.leave("c1")
-	_, err = raftstore.Open(c.config("c1", true))
-	require.ErrorContains(t, err, file+" is damaged")
+	require.ErrorIs(t, unreadableDrives(t, s)[0], persistence.ErrDamaged)
+	require.Error(t, raftstore.CutLog(s))
+	w.stopAsked("c1")
+	require.Empty(t, unreadableDrives(t, w.start("c1")))
 }
 
 // Outside a pipeline, the leader learns how far a member has come only from the answer to a whole batch.

@@ -28,6 +28,7 @@ const (
 	callEvict   = 4 // the name of a member; answered with an encoded outcome
 	callRefuse  = 5 // why a new member is refused; answered with nothing
 	callSwitch  = 6 // nothing; answered with an encoded outcome whose rev has the new formats; the first version ignores it
+	callRuling  = 7 // a ruling in JSON; answered with nothing; only members that report their Integrity know it
 )
 
 const (
@@ -223,6 +224,11 @@ func (p *port) serve(c net.Conn) {
 			reply(corr, nil)
 		case callSwitch:
 			p.s.background.Go(func() { reply(corr, encodeOutcome(p.s.switchHere(p.s.life))) })
+		case callRuling:
+			var r ruling
+			if json.Unmarshal(body, &r) == nil {
+				p.s.background.Go(func() { p.s.repairs.obey(r); reply(corr, nil) })
+			}
 		case callEvict:
 			name := string(body)
 			p.s.background.Go(func() { reply(corr, encodeOutcome(0, p.s.Members.evictHere(name))) })

@@ -141,3 +141,18 @@ func (l *line) ask(ctx context.Context, kind byte, body []byte) ([]byte, error) 
 		return nil, ctx.Err()
 	}
 }
+
+// callTime bounds a single call to a member.
+const callTime = 5 * time.Second
+
+// call makes one call on a connection of its own.
+func (s *Store) call(ctx context.Context, name string, kind byte, body []byte) ([]byte, error) {
+	l, err := s.port.open(name, time.Second)
+	if err != nil {
+		return nil, err
+	}
+	defer l.end()
+	ctx, cancel := context.WithTimeout(ctx, callTime)
+	defer cancel()
+	return l.ask(ctx, kind, body)
+}

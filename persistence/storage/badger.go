@@ -24,7 +24,20 @@ type Badger struct {
 	dir        string
 	stop       <-chan struct{}                  // see WaitForRoom
 	free       func(dir string) (uint64, error) // for tests; see datadir.Disk
+
+	guard    *guard
+	onDamage atomic.Pointer[func(error)]
+
+	written   writtenFiles     // belongs to the goroutine that commits
+	olderLogs map[uint64]int64 // the value logs of earlier processes, with their sizes
+	firstLog  uint64           // the first one of this process
 }
+
+// Badger makes the files of a memory table and of a value log twice as large as these sizes, at which it begins the next one.
+const (
+	memTableSize = 4 << 20
+	valueLogSize = 32 << 20
+)
 
 // mostFlushes is how many failed memtable flushes, a second apart, Close waits for before it gives up.
 const mostFlushes = 3
@@ -46,10 +59,10 @@ func OpenQuickly(dir string, log *slog.Logger) (*Badger, error) {
 func openChecked(dir string, log *slog.Logger, budget int64) (*Badger, error) {
 	o := badger.DefaultOptions(dir)
 	o.SyncWrites = true
-	o.MemTableSize = 4 << 20
+	o.MemTableSize = memTableSize
 	o.BaseTableSize = 2 << 20
 	o.ValueThreshold = inline
-	o.ValueLogFileSize = 32 << 20
+	o.ValueLogFileSize = valueLogSize
 	o.BlockCacheSize = 8 << 20
 	o.NumCompactors = 2
 	o.NumVersionsToKeep = 1
@@ -65,26 +78,42 @@ func openChecked(dir string, log *slog.Logger, budget int64) (*Badger, error) {
 	if err != nil {
 		return nil, datadir.CannotOpen("state", dir, err)
 	}
-	return &Badger{db: db, compactors: controlCompactors(db), log: words, dir: dir}, nil
+	b := &Badger{db: db, log: words, dir: dir}
+	if b.guard, err = newGuard(internalsOf(db), dir, func(err error) { _ = b.damaged(err) }); err == nil {
+		err = b.noteLogs()
+	}
+	if err != nil {
+		return nil, errors.Join(datadir.CannotOpen("state", dir, err), db.Close())
+	}
+	b.compactors = controlCompactors(db)
+	return b, nil
 }
 
 // Close flushes the memtables. Badger retries that forever, so on a failed disk a conductor would never exit. Unflushed data is in badger's
 // own log and is replayed at the next start. On a full disk the flush would kill the process, so the files stay open as they are.
+// So they do if damage has stopped a part of badger.
 func (b *Badger) Close() error {
-	b.compactors.release()
-	if !b.hasRoom(0) {
-		return nil
-	}
-	return b.close()
+	return b.end(func() error {
+		if !b.hasRoom(0) {
+			return nil
+		}
+		return b.db.Close()
+	})
 }
 
-func (b *Badger) close() error {
+// end runs a function that closes the database, and gives up if that cannot succeed.
+func (b *Badger) end(closeDB func() error) error {
 	done := make(chan error, 1)
-	go func() { done <- b.db.Close() }()
+	go func() {
+		b.compactors.release()
+		done <- closeDB()
+	}()
 	for failed := 0; ; {
 		select {
 		case err := <-done:
 			return err
+		case <-b.guard.stuck:
+			return nil
 		case err := <-b.log.unflushed:
 			if failed++; failed == mostFlushes {
 				return fmt.Errorf("the state cannot be written to its disk: %w", err)
@@ -95,12 +124,13 @@ func (b *Badger) close() error {
 
 // Remove closes the database and deletes its folder.
 func (b *Badger) Remove() error {
-	b.compactors.release()
-	var err error
-	if !b.hasRoom(0) {
-		err = b.db.DropAll() // makes room, and leaves nothing to flush
-	}
-	return errors.Join(err, b.close(), os.RemoveAll(b.dir))
+	err := b.end(func() (err error) {
+		if !b.hasRoom(0) {
+			err = b.db.DropAll() // makes room, and leaves nothing to flush
+		}
+		return errors.Join(err, b.db.Close())
+	})
+	return errors.Join(err, os.RemoveAll(b.dir))
 }
 
 // Batch takes any number of pairs, in as many transactions as they need.
@@ -113,15 +143,8 @@ type Batch interface {
 // Batch fills a storage that nobody uses yet.
 func (b *Badger) Batch() Batch { return &batch{b: b} }
 
-// Verify checks the checksums of all tables. A scan does not, and it silently skips a block that it cannot decode.
-func (b *Badger) Verify() (err error) {
-	defer func() {
-		if recover() != nil { // badger dereferences nil when it reports such a block
-			err = datadir.Damaged(b.dir, "a block of a table cannot be read")
-		}
-	}()
-	return b.db.VerifyChecksum()
-}
+// Verify checks all blocks of the tables.
+func (b *Badger) Verify() error { return b.read(b.db.VerifyChecksum) }
 
 // View implements Storage.
 func (b *Badger) View() View { return badgerView{b, b.db.NewTransaction(false)} }
@@ -136,17 +159,29 @@ func (v badgerView) Close() { v.txn.Discard() }
 func (v badgerView) Get(key []byte) ([]byte, error) { return v.b.get(v.txn, key) }
 
 func (b *Badger) get(txn *badger.Txn, key []byte) ([]byte, error) {
-	item, err := txn.Get(key)
+	value, err := b.valueOf(txn, key)
 	if errors.Is(err, badger.ErrKeyNotFound) {
 		return nil, nil
 	}
-	if err != nil {
-		return nil, err
-	}
-	return b.readValue(item, nil)
+	return value, err
+}
+
+func (b *Badger) valueOf(txn *badger.Txn, key []byte) (value []byte, err error) {
+	err = b.read(func() error {
+		item, err := txn.Get(key)
+		if err == nil {
+			value, err = b.readValue(item, nil)
+		}
+		return err
+	})
+	return value, err
 }
 
 func (v badgerView) Scan(prefix, from []byte, fn func([]byte, func() ([]byte, error)) (bool, error)) error {
+	return v.b.read(func() error { return v.scan(prefix, from, fn) })
+}
+
+func (v badgerView) scan(prefix, from []byte, fn func([]byte, func() ([]byte, error)) (bool, error)) error {
 	it := v.txn.NewIterator(badger.IteratorOptions{Prefix: prefix})
 	defer it.Close()
 	if from == nil {
@@ -189,12 +224,10 @@ const (
 func (t *badgerTx) Get(key []byte) ([]byte, error) { return t.b.get(t.txn, key) }
 
 func (t *badgerTx) Keys(prefix []byte, fn func(key []byte)) error {
-	it := t.txn.NewIterator(badger.IteratorOptions{Prefix: prefix})
-	defer it.Close()
-	for it.Rewind(); it.Valid(); it.Next() {
-		fn(it.Item().Key())
-	}
-	return nil
+	return badgerView{t.b, t.txn}.Scan(prefix, nil, func(key []byte, _ func() ([]byte, error)) (bool, error) {
+		fn(key)
+		return true, nil
+	})
 }
 
 // cost is what a key with its value takes of a transaction.
@@ -218,6 +251,9 @@ func (t *badgerTx) Del(key []byte) error {
 
 func (t *badgerTx) Commit() error {
 	if err := t.b.makeRoom(t.bytes); err != nil {
+		return err
+	}
+	if err := t.b.checkWritten(); err != nil {
 		return err
 	}
 	t.b.compactors.resume()

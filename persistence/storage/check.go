@@ -68,6 +68,8 @@ const (
 	discardName  = "DISCARD"
 )
 
+const discardSize = 1 << 20
+
 var stateKinds = []struct{ suffix, format string }{
 	{".sst", "%06d.sst"},
 	{".mem", "%05d.mem"},
@@ -93,8 +95,8 @@ func (s *stateFiles) list() error {
 			if !strings.HasSuffix(e.Name(), k.suffix) {
 				continue
 			}
-			n, err := strconv.ParseUint(strings.TrimSuffix(e.Name(), k.suffix), 10, 32)
-			if err != nil || fmt.Sprintf(k.format, n) != e.Name() || !e.Type().IsRegular() {
+			n, ok := fileNumber(i, e.Name())
+			if !ok || !e.Type().IsRegular() {
 				return &datadir.Stranger{File: s.path(e.Name()), Like: fmt.Sprintf(k.format, 1)}
 			}
 			files++
@@ -122,6 +124,13 @@ func (s *stateFiles) list() error {
 	return nil
 }
 
+// fileNumber returns the number in the name of a file of that kind.
+func fileNumber(kind int, name string) (n uint64, ok bool) {
+	k := stateKinds[kind]
+	n, err := strconv.ParseUint(strings.TrimSuffix(name, k.suffix), 10, 32)
+	return n, err == nil && fmt.Sprintf(k.format, n) == name
+}
+
 func (s *stateFiles) path(name string) string { return filepath.Join(s.dir, name) }
 
 func (s *stateFiles) file(kind int, n uint64) string {
@@ -141,21 +150,28 @@ func (s *stateFiles) keyRegistry() error {
 	return err
 }
 
-// manifest reads the list of tables, and the tables.
-func (s *stateFiles) manifest() error {
+// readManifest reads the list of tables.
+func (s *stateFiles) readManifest() (m badger.Manifest, err error) {
 	file := s.path(manifestName)
 	f, err := os.Open(file)
 	if err != nil {
-		return err
+		return m, err
 	}
 	defer f.Close()
-	var m badger.Manifest
-	if err := datadir.Sheltered(file, func() (err error) {
+	err = datadir.Sheltered(file, func() (err error) {
 		if m, _, err = badger.ReplayManifestFile(f, s.options.ExternalMagicVersion, s.options); err != nil {
 			return datadir.Damaged(file, "%v", err)
 		}
 		return nil
-	}); err != nil {
+	})
+	return m, err
+}
+
+// manifest reads the list of tables, and the tables.
+func (s *stateFiles) manifest() error {
+	file := s.path(manifestName)
+	m, err := s.readManifest()
+	if err != nil {
 		return err
 	}
 	s.listed = map[uint64]bool{}
@@ -206,7 +222,7 @@ func (s *stateFiles) versions() error {
 
 // discard drops badger's garbage collection statistics if they are corrupt. They are only a hint.
 func (s *stateFiles) discard(log *slog.Logger) error {
-	const slot, least = 16, 1 << 20
+	const slot = 16
 	data, err := os.ReadFile(s.path(discardName))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -214,7 +230,7 @@ func (s *stateFiles) discard(log *slog.Logger) error {
 	if err != nil {
 		return err
 	}
-	sound := len(data) >= least && len(data)%slot == 0
+	sound := len(data) >= discardSize && len(data)%slot == 0
 	last := uint64(0)
 	for at := 0; sound && at < len(data); at += slot {
 		n, size := binary.BigEndian.Uint64(data[at:]), binary.BigEndian.Uint64(data[at+8:])

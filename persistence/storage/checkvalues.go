@@ -12,7 +12,6 @@ import (
 	"math"
 	"os"
 	"path/filepath"
-	"runtime/debug"
 	"slices"
 	"strings"
 
@@ -92,8 +91,6 @@ func strange(file string, data []byte, marks []mark) error {
 
 // readValue copies an item's value into buf. Badger only logs a failure to read the value log, and returns an empty value.
 func (b *Badger) readValue(item *badger.Item, buf []byte) ([]byte, error) {
-	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
-	defer b.endOnFault()
 	buf, err := item.ValueCopy(buf)
 	if err != nil || len(buf) > 0 || item.ValueSize() <= 0 {
 		return buf, err
@@ -102,22 +99,7 @@ func (b *Badger) readValue(item *badger.Item, buf []byte) ([]byte, error) {
 	if n := b.log.unread.Load(); n > 0 {
 		file = filepath.Join(b.dir, fmt.Sprintf(stateKinds[kindValues].format, n))
 	}
-	b.raiseSuspicion()
-	return nil, datadir.Damaged(file, "the value of %q cannot be read", item.Key())
-}
-
-// endOnFault ends the process if a read has panicked. Value logs are mapped into memory, so a sector that the disk cannot read is a memory
-// fault, after which badger still holds the file's lock. The next start checks all values, instead of running into the same fault.
-func (b *Badger) endOnFault() {
-	p := recover()
-	if p == nil {
-		return
-	}
-	b.raiseSuspicion()
-	go func() { // a caller could recover from a panic in its own goroutine
-		panic(datadir.Damaged(b.dir, "a value cannot be read (%v); the next start names the file", p))
-	}()
-	select {}
+	return nil, b.damaged(datadir.Damaged(file, "the value of %q cannot be read", item.Key()))
 }
 
 func (b *Badger) raiseSuspicion() {

@@ -7,7 +7,6 @@ import (
 	"bytes"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"testing"
 
@@ -116,23 +115,15 @@ func TestAQuickOpenRefusesWhatNoReadWouldReport(t *testing.T) {
 
 // A mapped file that was cut faults like one with a sector that the disk cannot read.
 func TestAFaultInAValueLogMakesTheNextStartCheckAll(t *testing.T) {
-	const variable = "FERRITE_TEST_FAULT_DIR"
-	if dir := os.Getenv(variable); dir != "" {
-		b, err := OpenQuickly(dir, quiet)
-		require.NoError(t, err)
-		tx := b.Begin()
-		require.NoError(t, tx.Set(pieceKey(0, 0), make([]byte, pieceSize)))
-		require.NoError(t, tx.Commit())
-		require.NoError(t, os.Truncate(harm.Files(t, dir, ".vlog")[0], 0))
-		defer func() { _ = recover() }() // as an HTTP server does
-		_, _ = b.View().Get(pieceKey(0, 0))
-		return
-	}
 	dir := t.TempDir()
-	child := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
-	child.Env = append(os.Environ(), variable+"="+dir)
-	out, err := child.CombinedOutput()
-	require.Error(t, err)
-	require.Contains(t, string(out), dir+" is damaged")
+	b, err := OpenQuickly(dir, quiet)
+	require.NoError(t, err)
+	tx := b.Begin()
+	require.NoError(t, tx.Set(pieceKey(0, 0), make([]byte, pieceSize)))
+	require.NoError(t, tx.Commit())
+	require.NoError(t, os.Truncate(harm.Files(t, dir, ".vlog")[0], 0))
+	_, err = b.View().Get(pieceKey(0, 0))
+	requireDamaged(t, dir, err)
 	require.True(t, suspect(dir))
+	require.NoError(t, b.Close(), "it must not wait for the lock that the read has left")
 }

@@ -26,7 +26,11 @@ func TestBadgerIsTheVersionWhosePrivateMethodsWereChecked(t *testing.T) {
   - DB.stopCompactions and DB.startCompactions take and return nothing;
   - the compactors may be stopped twice, as Close and DropAll do after a pause;
   - badger does not start or stop them by itself while the database is in use;
-  - needsCompaction matches the choice of a level in runCompactor.`)
+  - needsCompaction matches the choice of a level in runCompactor.
+internals.go and guard.go assume that:
+  - Table.block asks the block cache before it reads a block, with the numbers of table and block as the key;
+  - no block is read, and no table is deleted, under the lock of a level;
+  - only a commit begins a new memory table or value log.`)
 }
 
 func TestPausedCompactorsDoNotHoldUpARemovalOnAFullDisk(t *testing.T) {

@@ -14,7 +14,8 @@
 //
 // A Rewritable gives space back by copying the live pairs into a new folder while writes go on.
 //
-// Badger silently drops data that it cannot read, so check.go and its neighbours verify and cross-check its files first.
+// Badger silently drops data that it cannot read, so check.go and its neighbours verify and cross-check its files first. While it is
+// open, guard.go checks each block before badger uses it, and scrub.go reads all files from the disk.
 //
 // # Concurrency
 //
@@ -22,6 +23,7 @@
 //
 // # Failure
 //
-// Unreadable data yields a *datadir.Damage with the file's name, from Open or from the read. Crash leftovers are accepted: the state is then
-// slightly behind the log, which is replayed from there. On a full disk a commit waits, or fails with ErrNoRoom.
+// Unreadable data yields a *datadir.Damage with the file's name, from Open or from the read, and goes to OnDamage. Crash leftovers are
+// accepted: the state is then slightly behind the log, which is replayed from there. On a full disk a commit waits, or fails with
+// ErrNoRoom.
 package storage

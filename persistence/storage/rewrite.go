@@ -65,19 +65,15 @@ func (r *Rewritable) Live() (size uint64) {
 	defer g.views.Done()
 	txn := g.db.NewTransaction(false)
 	defer txn.Discard()
-	it := txn.NewIterator(badger.IteratorOptions{})
-	defer it.Close()
-	for it.Rewind(); it.Valid(); it.Next() {
-		size += uint64(it.Item().KeySize() + it.Item().ValueSize()) //nolint:gosec // never negative
-	}
+	_ = g.read(func() error { // damage is reported to OnDamage
+		it := txn.NewIterator(badger.IteratorOptions{})
+		defer it.Close()
+		for it.Rewind(); it.Valid(); it.Next() {
+			size += uint64(it.Item().KeySize() + it.Item().ValueSize()) //nolint:gosec // never negative
+		}
+		return nil
+	})
 	return size
-}
-
-// Verify checks the tables of the folder in use.
-func (r *Rewritable) Verify() error {
-	g := r.use()
-	defer g.views.Done()
-	return g.Verify()
 }
 
 // View implements Storage.
@@ -162,9 +158,6 @@ func (r *Rewritable) Rewrite(ctx context.Context, to Target) error {
 	if !old.hasRoom(0) {
 		return ErrNoRoom
 	}
-	if err := old.Verify(); err != nil { // the copy would give damaged data new checksums
-		return err
-	}
 	fresh, err := Open(to.Dir, r.log)
 	if err != nil {
 		return errors.Join(err, os.RemoveAll(to.Dir))
@@ -226,6 +219,7 @@ func (r *Rewritable) moveTo(fresh *Badger, c *copier) error {
 		return err
 	}
 	fresh.stop, r.changed = r.now.stop, nil
+	fresh.onDamage.Store(r.now.onDamage.Load())
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.now = &generation{Badger: fresh}
@@ -284,14 +278,6 @@ func (c *copier) again(keys map[string]struct{}) error {
 		}
 	}
 	return c.batch.Flush()
-}
-
-func (b *Badger) valueOf(txn *badger.Txn, key []byte) ([]byte, error) {
-	item, err := txn.Get(key)
-	if err != nil {
-		return nil, err
-	}
-	return b.readValue(item, nil)
 }
 
 // finish marks the copy as complete and publishes it.

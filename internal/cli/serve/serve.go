@@ -86,6 +86,7 @@ func serve(c *cobra.Command, env *cmdutil.Env) error {
 		textfile.Tell(log, f.Setting, f.File, f.Remarks)
 	}
 	ctx := c.Context()
+	cfg.Restart = restarter(ctx, log)
 	hangups := make(chan struct{}, 1) // one pending signal is enough: its reload reads the newest file
 	hangup := func() {
 		select {
