@@ -106,7 +106,7 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 					x.CertificateEnds, x.CertificateRenews = &at, m.Status.Certificate.OnSchedule(time.Now())
 				}
 			} else if x.State != stateGone {
-				x.Problem = m.Problem
+				x.Problem = whySilent(x, m.Problem)
 				mute = append(mute, m.Name)
 			}
 			sound := m.Status != nil && !m.Status.Trouble.Disables()

@@ -10,6 +10,7 @@ import (
 	"ferrite/httpapi"
 	"ferrite/internal/prose"
 	"ferrite/persistence"
+	"ferrite/routing"
 )
 
 // noteTrouble adds the trouble of a member's disk or data to its row. Trouble that disables the member becomes its problem too, and any other
@@ -29,6 +30,15 @@ func noteTrouble(m *httpapi.ClusterMember, t persistence.Trouble) (warnings []st
 		return nil
 	}
 	return []string{m.Name + " keeps serving, but " + text}
+}
+
+// whySilent is the problem of a member that runs, but whose log does not answer. One that is starting may be reading or repairing its
+// folder, which only its own API can tell.
+func whySilent(m *httpapi.ClusterMember, failure string) string {
+	if m.State != routing.Starting || m.API == "" {
+		return failure
+	}
+	return fmt.Sprintf(`%s; it may still be reading or repairing its data folder, which "ferrite cluster members --api %s" shows`, failure, m.API)
 }
 
 // withoutDisabled is the advice while some voters have trouble that disables them; "" otherwise. They are not among the sound ones.

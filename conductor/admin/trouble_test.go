@@ -31,6 +31,13 @@ func TestOnlyTroubleThatDisablesIsAProblem(t *testing.T) {
 	assert.Empty(t, disputed.Problem)
 }
 
+func TestASilentMemberThatStartsIsToBeAskedItself(t *testing.T) {
+	m := &httpapi.ClusterMember{State: routing.Alive, API: "https://c2:6385"}
+	assert.Equal(t, "timeout", whySilent(m, "timeout"))
+	m.State = routing.Starting
+	assert.Contains(t, whySilent(m, "timeout"), "--api https://c2:6385")
+}
+
 func TestAdviceLeavesOutDisabledVoters(t *testing.T) {
 	three, five := []string{"a", "b", "c"}, []string{"a", "b", "c", "d", "e"}
 	assert.Empty(t, withoutDisabled(true, 1, three, three, nil))

@@ -4,12 +4,17 @@
 package raftstore
 
 import (
+	"context"
 	"errors"
 	"io"
+	"maps"
 	"net"
+	"slices"
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"ferrite/persistence/state"
 )
 
 // A member that can store no entries closes raft's connections. It is then simply cut off (S7) for peers of any version, and catches up
@@ -17,6 +22,29 @@ import (
 
 // apart reports whether raft's connections are closed, because the disk is full or hangs.
 func (s *Store) apart() bool { return s.fullApart.Load() || s.hung() }
+
+// releaseCallers fails the calls that wait for this member whenever its disk begins to hang, until ctx ends. The other members would else
+// wait for their answers before they turn to the next leader.
+func (s *Store) releaseCallers(ctx context.Context) {
+	for {
+		changed := s.stalls.changed.Next()
+		if s.hung() {
+			s.rounds.abandon(state.NotWritten(errHung))
+			s.leaderRounds.abandon(state.NotWritten(errHung))
+			s.port.mu.Lock()
+			calls := slices.Collect(maps.Keys(s.port.conns))
+			s.port.mu.Unlock()
+			for _, c := range calls {
+				_ = c.Close()
+			}
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-changed:
+		}
+	}
+}
 
 // errApart fails raft's connections meanwhile.
 var errApart = errors.New("this conductor's disk is full or hangs")

@@ -102,6 +102,7 @@ func (s *Store) lead() error {
 		}
 		s.proven.Store(new(time.Now()))
 		s.background.Go(func() { s.prove(s.life) })
+		s.background.Go(func() { s.releaseCallers(s.life) })
 		return nil
 	}
 	if len(servers) > 1 {

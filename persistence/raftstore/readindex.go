@@ -24,6 +24,7 @@ type rounds struct {
 
 	mu      sync.Mutex // guards the fields below
 	running bool
+	current *round // the round that runs, nil = none
 	next    *round // the round that has not started yet, nil = no waiters
 }
 
@@ -58,14 +59,35 @@ func (r *rounds) work() {
 	for {
 		r.mu.Lock()
 		cur := r.next
-		r.next = nil
+		r.current, r.next = cur, nil
 		r.running = cur != nil
 		r.mu.Unlock()
 		if cur == nil {
 			return
 		}
-		cur.rev, cur.err = r.run()
+		rev, err := r.run()
+		r.mu.Lock()
+		abandoned := r.current != cur
+		if !abandoned {
+			r.current = nil
+		}
+		r.mu.Unlock()
+		if abandoned {
+			return
+		}
+		cur.rev, cur.err = rev, err
 		close(cur.done)
+	}
+}
+
+// abandon fails the round that runs, and lets the next one begin without waiting for it.
+func (r *rounds) abandon(err error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if cur := r.current; cur != nil {
+		r.current, cur.err = nil, err
+		close(cur.done)
+		go r.work()
 	}
 }
 

@@ -5,14 +5,32 @@ package raftstore
 
 import (
 	"context"
+	"errors"
 	"sync/atomic"
+	"testing"
 	"time"
 
 	"github.com/hashicorp/raft"
+	"github.com/stretchr/testify/require"
 
 	"ferrite/persistence/logfile"
 	"ferrite/persistence/storage"
 )
+
+// IsRefusedARead asks a member for a read index, and reports whether it answers at once that it does not lead.
+func IsRefusedARead(ctx context.Context, t *testing.T, from, to *Store) bool {
+	t.Helper()
+	l, err := from.port.open(string(to.id), time.Second)
+	require.NoError(t, err)
+	defer l.end()
+	ctx, cancel := context.WithTimeout(ctx, 100*time.Millisecond)
+	defer cancel()
+	answer, err := l.ask(ctx, callRead, nil)
+	if err == nil {
+		_, err = decodeOutcome(answer)
+	}
+	return errors.Is(err, errNotLeader)
+}
 
 // Part names the calls that a FakeDisk holds up.
 type Part int32

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"ferrite/node"
 	"ferrite/persistence"
 	"ferrite/persistence/raftstore"
 )
@@ -96,6 +97,22 @@ func TestTheOthersGoOnWithoutALeaderWhoseDiskHangs(t *testing.T) { // S7
 			})
 		})
 	}
+}
+
+func TestCallsThatWaitForAHungLeaderEndWhenItNoticesTheHang(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		_, all := onDisks(t, 3, nil)
+		hung, other := all[0], all[1]
+		hung.disk.Hang(raftstore.LogPart)
+		answered := make(chan error, 1)
+		other.Submit(putSetting("a", "1", 0), func(_ node.Rev, err error) { answered <- err })
+		require.True(t, hung.AwaitHang(t.Context()))
+		time.Sleep(100 * time.Millisecond)
+		assert.True(t, raftstore.IsRefusedARead(t.Context(), t, other.Store, hung.Store), "the round of a read has been waiting for seconds")
+		time.Sleep(2100 * time.Millisecond) // the search for the outcome
+		require.Len(t, answered, 1)
+		require.ErrorIs(t, <-answered, persistence.ErrUnknown)
+	})
 }
 
 func TestSlowDisksCauseNoElection(t *testing.T) {
