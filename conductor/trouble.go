@@ -40,7 +40,7 @@ func (c *Conductor) trouble() persistence.Trouble {
 func (c *Conductor) troubleMetrics(s scrape) {
 	now := c.trouble().Kind
 	for _, kind := range persistence.TroubleKinds {
-		s.add("conductor_disk_trouble", "1 while this conductor's disk hangs (hung), its data awaits a repair (damaged), or its digest differs from another's and no majority decides (disputed).",
+		s.add("conductor_disk_trouble", "1 while this conductor's disk hangs (hung), its data awaits a repair (damaged), or a digest differs and no majority decides (disputed).",
 			oneIf(kind == now), prometheus.Labels{"kind": string(kind)})
 	}
 	var done persistence.Upkeep

@@ -29,7 +29,7 @@ func (k TroubleKind) Summary() string {
 	case DataDamaged:
 		return "its data is damaged"
 	case DataDisputed:
-		return "its data differs from that of another conductor"
+		return "the digest of its data is disputed"
 	}
 	return "its disk has trouble of the kind " + string(k) // from a newer version
 }
@@ -42,7 +42,7 @@ func (k TroubleKind) NextStep() string {
 	case DataDamaged:
 		return "it repairs itself from a sound copy; if this lasts, read its log and check its disk (docs/DISKS.md)"
 	case DataDisputed:
-		return "keep all data folders, and take a backup at each conductor before you choose one (docs/DISKS.md)"
+		return "keep all data folders, read its log, and find out whose data is right (docs/DISKS.md)"
 	}
 	return "read its log (docs/DISKS.md)"
 }

@@ -192,8 +192,8 @@ groups:
         for: 0m
         labels: {severity: critical}
         annotations:
-          summary: 'the data of {{ $labels.instance }} differs from that of another conductor'
-          description: 'No majority says whose data is right, so nothing is repaired. Keep all data folders, and take a backup at each conductor: docs/DISKS.md.'
+          summary: 'the digest of the data of {{ $labels.instance }} is disputed'
+          description: 'No majority says whose data is right, so nothing is repaired. Keep all data folders, and read its log: docs/DISKS.md.'
       - alert: FerriteDataRepaired
         expr: 'time() - (max_over_time(conductor_repair_last_time_seconds[6h]) > 0) < 6 * 3600'
         for: 0m

@@ -327,8 +327,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, instance: c3, kind: disputed}
             exp_annotations:
-              summary: 'the data of c3 differs from that of another conductor'
-              description: 'No majority says whose data is right, so nothing is repaired. Keep all data folders, and take a backup at each conductor: docs/DISKS.md.'
+              summary: 'the digest of the data of c3 is disputed'
+              description: 'No majority says whose data is right, so nothing is repaired. Keep all data folders, and read its log: docs/DISKS.md.'
       - {eval_time: 9m, alertname: FerriteNoCommits, exp_alerts: []}
       - eval_time: 12m
         alertname: FerriteNoCommits

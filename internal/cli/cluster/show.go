@@ -30,7 +30,7 @@ func newMembers(a *cmdutil.API) *cobra.Command {
 
 State: alive, starting (takes no requests yet), draining (hands over its nodes), cordoned (takes no new nodes),
        cut (cannot reach the log, so others may take its nodes), or gone. Trouble follows it: hung (its disk does not
-       answer), damaged (it is being repaired), or disputed (its data differs from that of another conductor).
+       answer), damaged (it is being repaired), or disputed (a digest differs, and no majority decides).
 Role:  leader, voter, or non-voter (keeps a full replica and can replace a lost voter).
 Lag:   revisions behind the log.
 Nodes: the number assigned to it.
