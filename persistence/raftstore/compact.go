@@ -258,7 +258,7 @@ func (c *compactor) rewrite(ctx context.Context) error {
 		Copied:  func(bytes uint64) error { return c.copied(persistence.StepState, bytes) },
 		Publish: func() error { return c.s.useState(path) },
 	}); err != nil {
-		return fmt.Errorf("rewriting the state: %w", err)
+		return fmt.Errorf("rewriting the state: %w", c.s.repairs.noteCopy(err))
 	}
 	c.measured = datadir.Allocated(path)
 	live := c.store.Live()

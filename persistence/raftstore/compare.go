@@ -87,7 +87,7 @@ func (r *repairs) measure(measure state.Measurer) {
 		if err != nil {
 			return
 		}
-		r.noteCopy(m.Err())
+		_ = r.noteCopy(m.Err())
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		if ctx.Err() == nil {

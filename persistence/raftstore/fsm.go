@@ -92,8 +92,7 @@ func (s *snapshot) Persist(sink raft.SnapshotSink) error {
 	w := &logfile.CountingWriter{Writer: sink, Wrote: func(bytes uint64) error { return s.c.copied(persistence.StepSnapshot, bytes) }}
 	if _, err := state.WriteBackup(w, s.view, s.info); err != nil {
 		_ = sink.Cancel()
-		s.c.s.repairs.noteCopy(err)
-		return fmt.Errorf("snapshot: %w", err)
+		return fmt.Errorf("snapshot: %w", s.c.s.repairs.noteCopy(err))
 	}
 	return sink.Close()
 }

@@ -6,10 +6,12 @@ package raftstore
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"slices"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -173,7 +175,8 @@ func (r *repairs) restart(from datadir.Source, damage error) {
 			if s.logged.due("noting damage") {
 				s.log.Error("the repair cannot begin, because the data folder cannot be written", "err", err, "do", datadir.Remedy(err))
 			}
-			if !ctxtime.Sleep(s.life, s.cfg.second) {
+			if full := errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT); !full || !ctxtime.Sleep(s.life, s.cfg.second) {
+				s.cfg.Exit(1)
 				return
 			}
 		}
@@ -220,19 +223,22 @@ func (s *Store) Large(ref node.Large) (any, error) {
 // Backup implements Store.
 func (s *Store) Backup(w io.Writer) (node.Rev, error) {
 	rev, err := s.Replica.Backup(w)
-	s.repairs.noteCopy(err)
-	return rev, err
+	return rev, s.repairs.noteCopy(err)
 }
 
-// noteCopy takes the result of reading the whole state. The storage has reported its own damage.
-func (r *repairs) noteCopy(err error) {
+// noteCopy takes the result of reading the whole state, and returns it for a caller. The storage has reported its own damage.
+func (r *repairs) noteCopy(err error) error {
+	if isDamage(err) { // its advice is that for a start
+		return fmt.Errorf("%s: %w", datadir.Plain(err), persistence.ErrDamaged)
+	}
 	if !errors.As(err, new(*state.Mismatch)) || r.has(digestAbandoned) {
-		return
+		return err
 	}
 	if r.note(mismatch, err.Error()+"; no backup or snapshot is made of it until the leader has compared all copies") {
 		r.s.log.Error("the state does not match its digest", "dir", r.s.cfg.Dir, "found", err)
 		hint(r.check.wake)
 	}
+	return err
 }
 
 // abandonDigest gives up a running digest that does not match a state which is known to be right.

@@ -83,8 +83,7 @@ func (r *repairs) scrubState(ctx context.Context) error {
 	if err == nil {
 		err = m.Err()
 	}
-	r.noteCopy(err)
-	return err
+	return r.noteCopy(err)
 }
 
 // stateUse lets the leader's snapshot replace the state without waiting for a scrub of the old one.

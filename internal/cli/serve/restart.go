@@ -8,13 +8,16 @@ import (
 	"log/slog"
 	"os"
 	"syscall"
+
+	"ferrite/internal/sdnotify"
 )
 
 // restarter returns the function with which a conductor replaces its process to repair its data folder. The process id stays, so that it
-// works with any supervisor or none. After a signal to stop it only exits: the next start repairs the folder.
+// works with any supervisor or none. It only exits after a signal to stop, and under systemd's watchdog, which allows a repair less time than
+// a start. The next start then repairs the folder.
 func restarter(ctx context.Context, log *slog.Logger) func() {
 	return func() {
-		if ctx.Err() == nil {
+		if ctx.Err() == nil && sdnotify.WatchdogInterval() == 0 {
 			binary, err := os.Executable() // it names the file of this version, or of the one that an upgrade has put in its place
 			if err == nil {
 				err = syscall.Exec(binary, os.Args, os.Environ()) //nolint:gosec // the same command again
