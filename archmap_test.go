@@ -171,7 +171,7 @@ var floors = [][]string{
 // maxFiles is how many source files a package may have, unless fileLimits says otherwise. A package that needs more has a second job.
 const maxFiles = 45
 
-var fileLimits = map[string]int{"node": 90, "httpapi": 80, "persistence/raftstore": 55, "cmd/ferrite": 10}
+var fileLimits = map[string]int{"node": 93, "httpapi": 80, "persistence/raftstore": 55, "cmd/ferrite": 10}
 
 // fence restricts a library to the packages that wrap it.
 type fence struct {

@@ -103,6 +103,9 @@ func (s *step) leaveRamdisk(from State, i *Intent, cut bool) {
 	if i == nil || !i.Agent || !fsm[n.ProvisionState].Failure || released {
 		return
 	}
+	if s.env.Facts.Trust.Doubt || n.Suspect { // L6: the machine may have left the ramdisk long ago
+		return
+	}
 	untouched := (flowOf[from] == servicing || flowOf[from] == rescue) && i.preparesBoot() && !i.Inserted
 	// A BMC that has just failed would fail again and overwrite last_error.
 	useBMC := s.mayPowerOffAfter(i) && !untouched && i.switches() == "" && s.env.Facts.PowerInvalid == ""

@@ -53,6 +53,7 @@ func (m Lookup) apply(s *step) (Decision, error) {
 	if !n.ProvisionState.MayLookUp() {
 		return Decision{}, refuse(m.MsgName(), n, NotFound, "Resource could not be found.")
 	}
+	n.Check.NewAgent = n.Check.Caution != Trusted // L6
 	token := str(n.DriverInternalInfo[agentToken])
 	if m.Retry && subtle.ConstantTimeCompare([]byte(token), []byte(m.Token)) == 1 {
 		return Decision{Reply: AgentToken{token}}, nil

@@ -14,6 +14,7 @@ type Decision struct {
 	Notices  []Notice
 	Effects  []Effect
 	Synced   *Synced   // what the power sync has decided about the machine's power, for the log; nil = nothing
+	Evidence string    // what the machine has shown that raises doubt about the whole log (L6); "" = nothing
 	Findings *Findings // accepted findings, whose records belong in the same entry; nil = none
 	VIF      *VIFEdit  // a change of a port or port group that belongs in the same entry; nil = none
 	Reply    any       // for the requester, once committed
@@ -92,6 +93,9 @@ type Done struct {
 
 	Poll   time.Duration  // FollowStep, with Task: poll again after this time; 0 = at the next heartbeat
 	Result map[string]any // CallPassthru
+
+	NotBegun bool   // doubt, or an objection to Sight, has kept the effect from running (L6)
+	Sight    *Sight // what the machine has shown before the effect, or after a failed poll; nil = it was not looked at
 }
 
 // MsgName names the message.

@@ -78,6 +78,8 @@ type Facts struct {
 	PowerSync         bool              // the driver takes part in the power sync
 	NoMachine         bool              // the driver has no machine: its power state is the recorded one
 	Outdated          bool              // Activated: the record is from before a recovery of the log, which may have lost later changes (L6)
+	Trust             Trust             // L6: what is known about the age of the log
+	Unconfirmed       bool              // L6: no reading has matched the record since a recent start that no running peer has confirmed
 	ConsoleInvalid    string            // SetConsole: why driver_info does not suit the console interface
 	SerialLine        bool              // the console has a serial line, which RestoreLine restores
 	Shared            string            // S15: which other node has the same machine, "" = none as far as is known

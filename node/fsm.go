@@ -97,6 +97,9 @@ func Verbs() []string { return slices.Sorted(maps.Keys(verbs)) }
 // VerbEnd returns the state in which a provision verb succeeds. Abort and unhold have none, because their end depends on the flow.
 func VerbEnd(target string) State { return verbs[target].End }
 
+// VerbDestroys reports whether a provision verb destroys the instance.
+func VerbDestroys(target string) bool { return verbs[target].Destroys }
+
 // StateKnown reports whether s is one of the FSM's states.
 func StateKnown(s State) bool { _, ok := fsm[s]; return ok }
 

@@ -117,7 +117,7 @@ func (s *step) probe(p *Intent) (Decision, error) {
 
 // stillRunning handles a poll that finds the step running. The answer is a sign of life.
 func (s *step) stillRunning(p *Intent) (Decision, error) {
-	if !p.Probed && p.Unreachable.IsZero() {
+	if !p.Probed && p.Unreachable.IsZero() && s.n.Check == s.old.Check {
 		return Decision{}, nil
 	}
 	p.Unreachable, p.Sought = time.Time{}, time.Time{}

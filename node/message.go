@@ -88,8 +88,9 @@ type (
 	DeleteNode struct{}
 	// SetMaintenance is PUT and DELETE /maintenance. Reply: nil.
 	SetMaintenance struct {
-		On     bool
-		Reason string
+		On      bool
+		Reason  string
+		Suspect bool `json:",omitzero"` // with On: the conductor sets it, because the machine may be in use (L6)
 	}
 	// SetPower is PUT states/power. The reply (nil) comes once the intent is committed.
 	SetPower struct {

@@ -91,7 +91,10 @@ type Node struct {
 	Outer       uint64   // P7: counts changes that a client can see: the ETag
 	Fenced      uint64   // S11: epoch of the claim over another owner's operation whose permits may still be valid; 0 = none may
 	Quarantined string   // S13: why Step must not run on this node any more; "" = healthy
-	Unread      bool     // L6: the record comes from a backup or a recovered log, and the machine has not been read since
+	Unread      bool     // L6: the record comes from a backup, a recovered log or a doubted one, and the machine has not been read since
+	Doubted     bool     `json:",omitzero"` // L6: Unread is due to doubt, so the power sync still switches the machine on
+	Suspect     bool     `json:",omitzero"` // L6: the machine may be in use against its record; it ends with the maintenance
+	Check       Check    `json:",omitzero"` // L6: of the flow under way
 
 	AgentStart time.Duration // from fetching the ramdisk to the lookup, at the last boot; 0 = unknown
 

@@ -18,6 +18,10 @@ func (m Done) apply(s *step) (Decision, error) {
 	if i == nil || i.ID != m.Op || i.Count != m.Count || !s.mine(i.Owner) {
 		return Decision{}, nil
 	}
+	if m.NotBegun { // L6
+		return s.notBegun(m)
+	}
+	s.sighted(i, m.Sight)
 	if p, _ := i.part(); p.declared && m.Task != "" { // not every state can wait, and the next part relies on this one
 		m.Task, m.Err = "", "the driver has left it running: wanted it finished"
 	}

@@ -93,6 +93,9 @@ func seconds(args map[string]any) time.Duration {
 
 // woken handles the outcome of what a paused operation waited for.
 func (s *step) woken(m Done) (Decision, error) {
+	if o, stops := s.checkPoll(s.n.Paused, m); stops && s.mine(s.n.Owner) { // L6
+		return s.stopFor(o)
+	}
 	if m.Poll > 0 && s.n.Paused.Waits == WaitTask && s.mine(s.n.Owner) {
 		s.noteProgress(m.Learned)
 		return s.pollAgain(s.n.Paused, m)

@@ -10,7 +10,7 @@ func SyncSkipped(n *Node) string {
 	switch {
 	case n.Maintenance:
 		return "maintenance"
-	case fsm[n.ProvisionState].NoSync, n.guardsSync():
+	case fsm[n.ProvisionState].NoSync, n.guardsSync(), n.Check.Withheld:
 		return "provision state"
 	case n.TargetPowerState != "":
 		return "power action"
@@ -52,6 +52,7 @@ func (m SyncSample) apply(s *step) (Decision, error) {
 	if n.PowerState == PowerUnknown && s.env.Facts.PowerInvalid != "" { // row 1
 		return s.counter(0)
 	}
+	n.Unread = n.Unread && !n.lostPower(m)
 	fails := n.SyncFails + 1
 	exhausted := fails > s.env.Policy.MaxRetries
 	switch {
@@ -86,6 +87,8 @@ func (m SyncSample) apply(s *step) (Decision, error) {
 	case s.old.Unproven && m.State == PowerOn && s.env.Facts.Shared == "": // S15: it may be in use by a node that has yet to log in there
 		n.SyncFails = 0
 		return s.believe(m.State, "it is the first reading at a new address")
+	case s.env.Facts.Shared == "" && s.startedByOthers(m.State): // L6
+		return s.acceptStart()
 	case moved: // whether another node has this machine shows with the next reading
 		return s.commit()
 	case s.env.Facts.Shared != "": // S15

@@ -23,11 +23,21 @@ func FromBackup(env Env, n *Node) (Decision, error) {
 	return d, nil
 }
 
+// Protect returns a restored node in maintenance, because its machine may be in use (L6).
+func Protect(n *Node, why string) *Node {
+	s := &step{n: n.Clone()}
+	if s.suspect(why); outerChanged(n, s.n) {
+		s.n.Outer++
+	}
+	return s.n
+}
+
 // distrust handles a record that may be older than its machine (L6). After a crash, nothing has happened since the last commit, so an
 // operation can go on. Here it may have ended long ago, and the machine may serve a tenant by now: nothing continues by itself.
 func (s *step) distrust(how string) (Decision, error) {
 	n := s.n
 	n.Unread, n.Overdue, n.SyncFails = true, nil, 0
+	n.Doubted, n.Check = false, Check{}
 	s.distrustAgent()
 	i := n.Intent
 	if i != nil && i.Released != nil {
@@ -92,12 +102,21 @@ func withoutPowerStart(all []Notice) (kept []Notice) {
 
 // firstSample takes the first reading of an Unread node: the record follows the machine, whatever the settings say.
 func (s *step) firstSample(hw PowerState) (Decision, error) {
+	why := "the record is from before " + s.n.unreadSince()
 	s.seenAgain(hw)
 	s.n.SyncFails = 0
 	if hw == s.n.PowerState {
 		return s.commit()
 	}
-	return s.believe(hw, "the record is from before a restore or recovery")
+	return s.believe(hw, why)
+}
+
+// unreadSince names the event that has made the node Unread.
+func (n *Node) unreadSince() string {
+	if n.Doubted {
+		return "the doubt about the data folder arose"
+	}
+	return "the restore or recovery"
 }
 
 // readByOperation ends Unread when an operation has read the machine, so that a site without the power sync has a way on.
@@ -119,15 +138,16 @@ func (s *step) readByOperation(i *Intent, m Done) {
 func (s *step) seenAgain(hw PowerState) {
 	n := s.n
 	suspect := hw == PowerOn && n.unreadAndAvailable(s.env.Facts)
-	if n.Unread = false; !suspect {
+	started := n.Unread && n.Doubted && hw == PowerOn && n.PowerState == PowerOff
+	if n.Unread = false; started {
+		s.suspectStart()
+	}
+	if started || !suspect {
 		return
 	}
-	why := "The machine was found running after a restore or recovery, although the node is available: it may have been deployed since. " +
-		"If it is in use, manage and adopt the node; then, or if it is free, unset maintenance."
+	why := "The machine was found running, although the node is available. The record is from before " + n.unreadSince() + ", and the machine may have been deployed since. " + adoptAdvice
 	s.history("monitoring", why, true)
-	if !n.Maintenance || n.Fault == FaultPower { // the recovery from a power failure would end the maintenance
-		n.Maintenance, n.MaintenanceReason, n.Fault = true, why, ""
-	}
+	s.suspect(why)
 }
 
 // unreadAndAvailable reports whether nobody knows yet if an available node's machine is really free.
@@ -137,6 +157,9 @@ func (n *Node) unreadAndAvailable(f Facts) bool {
 
 // unreadRefusal keeps a deployment from such a machine. Clients repeat a request after a 409.
 func (s *step) unreadRefusal(op string) error {
-	return &Error{Op: op, Node: s.n.UUID, Kind: Conflict, Text: fmt.Sprintf("Node %s has not been read since the restore or recovery, so its machine may be in use. "+
-		"Try again after the next power sync. If the power sync is off, request 'power on' first, which reads the machine.", s.n.UUID)}
+	if err := s.refuseInDoubt(s.msg); err != nil { // a reading would not help
+		return err
+	}
+	return &Error{Op: op, Node: s.n.UUID, Kind: Conflict, Text: fmt.Sprintf("Node %s has not been read since %s, so its machine may be in use. "+
+		"Try again after the next power sync. If the power sync is off, request 'power on' first, which reads the machine.", s.n.UUID, s.n.unreadSince())}
 }

@@ -8,10 +8,23 @@ import "fmt"
 // apply decides what to do with what a former owner left behind, ourselves before a restart included (S3, S11, S12).
 // With an open intent the decision is the claim; its effect waits until every permit of the old owner has ended.
 func (Activated) apply(s *step) (Decision, error) {
-	n := s.n
-	if s.env.Facts.Outdated {
+	trust := s.env.Facts.Trust
+	switch { // L6
+	case s.env.Facts.Outdated:
 		return s.distrust("recovered from one conductor's log")
+	case s.n.Check.Withheld && s.n.Intent == nil && !trust.Doubt:
+		return s.continueWithheld()
 	}
+	d, err := s.takeOver()
+	if err == nil && d.Node == nil && trust.Awaits(s.old) {
+		return s.commit()
+	}
+	return d, err
+}
+
+// takeOver resumes or ends the work that the record has open.
+func (s *step) takeOver() (Decision, error) {
+	n := s.n
 	if n.Intent != nil {
 		if off := s.env.Policy.Refuses("Activated", n, operations[n.Intent.Verb].through...); off != nil && n.Intent.Released == nil {
 			return s.forsaken(off)

@@ -12,8 +12,10 @@ import (
 // Step decides what a message does to a node. n is nil for CreateNode alone. It never changes n. A refusal is an
 // *Error; then nothing is to be committed but Decision's notices (N1: start and error of a refused API operation).
 func Step(env Env, n *Node, m Msg) (Decision, error) {
-	s := &step{env: env, old: n, msg: m}
+	s := &step{env: env, msg: m}
 	if n != nil {
+		n = env.Facts.cautious(n, m)
+		s.old = n
 		s.n = n.Clone()
 		if n.Quarantined != "" && !passesQuarantine(m) {
 			return Decision{}, refuse(m.MsgName(), n, Quarantined,
@@ -40,7 +42,13 @@ func Step(env Env, n *Node, m Msg) (Decision, error) {
 	if err := s.guardBMCTask(m); err != nil {
 		return Decision{}, err
 	}
-	return rule.apply(s)
+	d, err := rule.apply(s)
+	if err == nil && n != nil {
+		if err := s.refuseInDoubt(m); err != nil {
+			return Decision{}, err
+		}
+	}
+	return d, err
 }
 
 // step is one Step under way: the node being written and the decision being made.
@@ -55,11 +63,15 @@ type step struct {
 
 // commit ends a step that writes the node: ownership, times and the outer counter follow from what changed.
 func (s *step) commit() (Decision, error) {
+	if s.withholds() { // L6
+		return s.withhold()
+	}
 	if f := fsm[s.n.ProvisionState]; !f.Wait && !f.Hold {
 		s.n.Paused = nil // the paused operation has resumed or was abandoned
 	}
 	if s.old != nil {
 		s.keepGuard()
+		s.keepCaution()
 		s.reviewStandby()
 	}
 	if p := s.n.Paused; p != nil && s.n.Intent == nil && s.old.Paused != nil {

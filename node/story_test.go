@@ -32,6 +32,7 @@ import (
 //	show FIELD...       fields of the node
 //	later DURATION      time passes
 //	boot                like run, then the agent looks up and sends a heartbeat; only the last answer is shown
+//	since FIELD...      the record is from before these events of Trust
 //	drivers             adds the drivers of MoreDrivers
 func TestStories(t *testing.T) {
 	datadriven.Walk(t, "testdata/stories", func(t *testing.T, path string) {
@@ -152,6 +153,11 @@ func (s *story) command(t *testing.T, d *datadriven.TestData) string {
 		s.run()
 		s.step(Lookup{Token: "t"}, false)
 		return s.step(Heartbeat{Callback: "https://192.0.2.10:9999", Token: "t"}, false)
+	case "since":
+		for _, a := range d.CmdArgs {
+			fill(t, map[string]any{a.Key: s.n.Rev + 1}, &s.env.Facts.Trust)
+		}
+		return "ok"
 	case "drivers":
 		s.env.Facts.Drivers = maps.Clone(RealDrivers)
 		maps.Copy(s.env.Facts.Drivers, MoreDrivers)

@@ -39,6 +39,9 @@ func (s *story) print(d Decision, err error) string {
 	if n, ok := d.Reply.(*Node); ok {
 		fmt.Fprintf(&b, "reply: the node as written (%v)\n", n == d.Node)
 	}
+	if d.Evidence != "" {
+		b.WriteString("evidence for doubt: " + d.Evidence + "\n")
+	}
 	if d.Wait {
 		b.WriteString("the requester waits for the outcome\n")
 	}

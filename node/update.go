@@ -178,7 +178,11 @@ func (s *step) sideEffects(m UpdateNode) {
 // apply is PUT and DELETE /maintenance: one commit, no intent (S8).
 func (m SetMaintenance) apply(s *step) (Decision, error) {
 	n := s.n
-	n.Maintenance, n.MaintenanceReason = m.On, m.Reason
+	if m.On && m.Suspect {
+		s.suspect(m.Reason)
+	} else {
+		n.Maintenance, n.MaintenanceReason = m.On, m.Reason
+	}
 	if !m.On {
 		n.MaintenanceReason, n.Fault = "", ""
 	}

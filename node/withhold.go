@@ -1,0 +1,192 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package node
+
+import (
+	"fmt"
+	"slices"
+)
+
+// This file says what doubt about the data folder holds, and how the held work goes on (L6).
+
+const (
+	doubtCause  = "the data folder may be older than the machines"
+	doubtAdvice = `"ferrite doubt show" gives the evidence, and "ferrite doubt lift" ends the doubt`
+	heldText    = "This work is held, because " + doubtCause + ". " + doubtAdvice + ". The work then goes on if the machine is not in use."
+)
+
+// refuseInDoubt refuses a request that is valid otherwise, if it could harm a machine that is in use against its record. Clients repeat
+// a request after a 409.
+func (s *step) refuseInDoubt(m Msg) error {
+	n := s.old
+	switch {
+	case s.env.Facts.Trust.Doubt && s.erasesOrResets(m):
+		return refuse(m.MsgName(), n, Conflict, "Node %s is not erased, deployed or reset now, because %s. %s.", n.UUID, doubtCause, doubtAdvice)
+	case n.Suspect && s.disturbsSuspect(m):
+		return refuse(m.MsgName(), n, Conflict, "The machine of node %s may be in use, although its record does not say so. Check the machine, and unset maintenance if this request is still right.", n.UUID)
+	default:
+		return nil
+	}
+}
+
+// erasesOrResets reports whether a request can erase, image or reset the machine. A request to switch it on or off rests on no record,
+// and may be needed in an emergency.
+func (s *step) erasesOrResets(m Msg) bool {
+	switch m := m.(type) {
+	case SetProvision:
+		switch m.fsmEvent() {
+		case "manage", "adopt":
+			return false
+		case "inspect":
+			return s.usesAgent(inspection)
+		case "abort": // that of a service boots the instance again
+			return s.old.ProvisionState == ServiceFailed || flowOf[s.old.ProvisionState] == servicing
+		default:
+			return true
+		}
+	case SetPower:
+		return m.Target.IsReboot()
+	case RunChildStep, CallVendor, InjectNMI:
+		return true
+	default:
+		return false
+	}
+}
+
+// disturbsSuspect reports whether a request must wait until an operator has checked the machine. A job is retried without a look at each node.
+func (s *step) disturbsSuspect(m Msg) bool {
+	switch m := m.(type) {
+	case SetProvision:
+		return s.erasesOrResets(m)
+	case SetPower:
+		return m.Target != PowerOn && s.env.Meta.Ticket != Ticket{}
+	default:
+		return false
+	}
+}
+
+// Withholds reports whether doubt keeps an effect of the node's operation from running.
+func (n *Node) Withholds(e Effect) bool {
+	i := n.Intent
+	if i == nil || i.movesState() {
+		return i != nil && i.disturbs(e)
+	}
+	unasked := i.Sync || i.Verb == VerbSteps || e.Again // a request that is resumed may have been carried out long ago
+	return unasked && e.CutsPower()
+}
+
+// disturbs reports whether an effect of a flow could disturb a machine that is in use.
+func (i *Intent) disturbs(e Effect) bool {
+	onlyReads := slices.Contains([]string{VerbAdopt, VerbVerify, VerbVerifySteps}, i.Verb) || i.Verb == VerbInspect && !i.Agent
+	switch {
+	case !Commands(e) || e.Step.PreparesFile():
+		return false
+	case onlyReads:
+		return e.CutsPower()
+	case e.Act == PowerOn:
+		return i.pending(partAgent)
+	default:
+		return true
+	}
+}
+
+// withholds reports whether the decision asks for an effect that doubt holds. Every commit asks, so a new operation needs no code here.
+func (s *step) withholds() bool {
+	return s.env.Facts.Trust.Doubt && slices.ContainsFunc(s.d.Effects, s.n.Withholds)
+}
+
+// withhold takes that effect out of the decision. The flow goes on hold where its state has one; any other operation ends.
+func (s *step) withhold() (Decision, error) {
+	n, i := s.n, s.n.Intent
+	s.d.Effects, s.d.Notices = nil, withoutPowerStart(s.d.Notices)
+	if i.movesState() && s.holds() {
+		if err := s.holdFlow(); err != nil {
+			return Decision{}, err
+		}
+		n.Check.Withheld = true
+		s.noteHeld()
+		return s.commit()
+	}
+	return s.giveUp(fmt.Sprintf("Operation %q is not continued, because %s. %s. Then check the machine, and ask again.", i.Verb, doubtCause, doubtAdvice))
+}
+
+// holdFlow puts the running flow on hold before its current part.
+func (s *step) holdFlow() error {
+	s.endPowerNotice()
+	return s.halt(WaitPerson)
+}
+
+// giveUp ends the operation before its current phase, and sends nothing more for it.
+func (s *step) giveUp(text string) (Decision, error) {
+	n, i := s.n, s.n.Intent
+	s.endPowerNotice()
+	switch {
+	case i == nil || i.movesState():
+		return s.failFlow(Unsupported, "%s", text)
+	case i.IsPowerAction():
+		if !i.Sync && i.Target.Final() == PowerOff { // P8: a former owner may have sent it
+			s.expect(PowerOff)
+		}
+		s.powerFailed(i.Target, text)
+	default:
+		n.Intent = nil
+		s.fail("conductor", "%s", text)
+		s.d.Reply = refuse(i.Verb, n, Conflict, "%s", text)
+	}
+	return s.commit()
+}
+
+// endPowerNotice ends the power change of a step if an earlier commit has announced its start.
+func (s *step) endPowerNotice() {
+	was, i := s.old.Intent, s.n.Intent
+	if was == nil || i == nil || i.IsPowerAction() {
+		return
+	}
+	if want := i.switches(); want != "" && want == was.switches() {
+		s.notice(Notice{Action: "power_set", Status: Failure, ToPower: want, Node: s.snap()})
+	}
+}
+
+// noteHeld says in last_error that doubt holds the flow.
+func (s *step) noteHeld() {
+	s.fail(s.n.ProvisionState.flow().history, "%s", heldText)
+	s.n.Check.Held = true
+}
+
+// endHeld takes that note back.
+func (s *step) endHeld() {
+	if s.n.LastError == heldText {
+		s.n.LastError = ""
+	}
+	s.n.Check.Held, s.n.Check.Withheld = false, false
+}
+
+// continueWithheld continues a flow that doubt has put on hold. Its caution stays, so its machine is looked at first.
+func (s *step) continueWithheld() (Decision, error) {
+	n, kind := s.n, s.n.ProvisionState.flow().history
+	s.endHeld()
+	if n.Maintenance || n.Paused == nil {
+		s.fail(kind, "The doubt about the data folder is lifted, but the node is in maintenance and stays on hold. Unhold or abort it.")
+		return s.commit()
+	}
+	if err := s.startUnhold("", SetProvision{}); err != nil {
+		return Decision{}, err
+	}
+	if err := s.goOn(); err != nil {
+		return Decision{}, err
+	}
+	s.d.Effects, n.Intent.Waits = nil, ""
+	s.history(kind, "The doubt about the data folder is lifted, and the work goes on.", false)
+	return s.repeatPhase()
+}
+
+// repeatPhase asks once more for the effect of a phase that was not begun here. A former owner may have begun a step.
+func (s *step) repeatPhase() (Decision, error) {
+	i := s.n.Intent
+	e := operations[i.Verb].effect(s, i)
+	announced := s.old.Intent != nil
+	e.Again = e.Kind == RunStep && e.Class != Once || e.Kind == DrivePower && announced
+	s.next(e)
+	return s.commit()
+}
