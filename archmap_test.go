@@ -25,6 +25,7 @@ var (
 		"deploy/boot", "deploy/bootserver", "deploy/configdrive", "deploy/image",
 		"enroll",
 		"httpapi",
+		"internal/doubt",
 		"internal/drivers",
 		"internal/ramdisklogs",
 		"notify/embedded", "notify/nova",
@@ -122,6 +123,8 @@ var house = map[string]place{
 	"conductor/join":       {3, []string{"cluster", "conductor/certs", "conductor/clusterkey", "httpapi", "node", "persistence", "persistence/datadir"}, "both ends of a join, and the files of a new cluster; it starts no conductor"},
 	"conductor/clusterkey": {3, []string{"cluster", "httpapi", "persistence/datadir", "persistence/raftstore", "persistence/seal"}, "between the operator's key file, the API and the store that seals"},
 
+	"internal/doubt": {2, []string{"node", "persistence", "persistence/datadir"}, "weighs the evidence of a folder's age, and keeps the result in the log; it knows no peer and no actor"},
+
 	"httpapi/internal/*":       {2, contracts, "the parts of the API that need no request: authentication, limits, watches, sockets, caches"},
 	"httpapi/internal/openapi": {2, []string{"httpapi/wire"}, "sees descriptions of endpoints, and no handler or request"},
 
@@ -171,7 +174,7 @@ var floors = [][]string{
 // maxFiles is how many source files a package may have, unless fileLimits says otherwise. A package that needs more has a second job.
 const maxFiles = 45
 
-var fileLimits = map[string]int{"node": 93, "httpapi": 80, "persistence/raftstore": 55, "cmd/ferrite": 10}
+var fileLimits = map[string]int{"node": 93, "httpapi": 81, "persistence/raftstore": 55, "cmd/ferrite": 10}
 
 // fence restricts a library to the packages that wrap it.
 type fence struct {

@@ -28,6 +28,9 @@ const (
 // submit hands a decision to the store; the answer comes back as *committed.
 func (a *nodeActor) submit(c actor.Context, p *pending) {
 	d := p.d
+	if d.Evidence != "" { // L6: it holds whatever becomes of this commit
+		a.f.cfg.Doubts.Contradicted(d.Node, d.Evidence)
+	}
 	if p.bare() {
 		d.History, d.Notices = nil, nil
 	}

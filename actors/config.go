@@ -40,6 +40,8 @@ type Config struct {
 	Logs RamdiskLogs
 	// Machines reports which nodes share a machine; nil = none do.
 	Machines Machines
+	// Doubts says whether the log may be older than the machines; nil = it is current.
+	Doubts Doubts
 	// Inspector processes inventories; nil = none is stored. Webhook runs the api-call actions of its rules.
 	Inspector Inspector
 	Webhook   func(ctx context.Context, args map[string]any) error
@@ -70,6 +72,9 @@ func (c Config) Defaults() Config {
 	}
 	if c.Machines == nil {
 		c.Machines = noSharing{}
+	}
+	if c.Doubts == nil {
+		c.Doubts = noDoubts{}
 	}
 	if c.Members == nil {
 		self := []node.Owner{{Name: c.Self.Name, Incarnation: c.Self.Incarnation}}

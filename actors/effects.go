@@ -37,6 +37,16 @@ func (f *Fleet) run(self *actor.PID, n *node.Node, e node.Effect) {
 			f.settled(o)
 			return
 		}
+		cleared := f.clearance(self, n, e)              // L6
+		if cleared.Sight != nil && f.ctx.Err() != nil { // a look that a shutdown has cut short shows nothing
+			f.settled(o)
+			return
+		}
+		if cleared.NotBegun {
+			o.msg = cleared
+			f.report(n.UUID, self, o, o)
+			return
+		}
 		refusal, finished := f.switchRelatedNodes(n, e)
 		if !finished {
 			f.settled(o)
@@ -65,7 +75,10 @@ func (f *Fleet) run(self *actor.PID, n *node.Node, e node.Effect) {
 		if d.Op, d.Phase, d.Count = e.Op, e.Phase, e.Count; e.Kind == node.DrivePower || e.Kind == node.Verify {
 			d.Address = f.locate(n)
 		}
-		d.State = d.State.Settled()
+		d.State, d.Sight = d.State.Settled(), cleared.Sight
+		if n.LooksAfter(d) {
+			d.Sight = new(f.lookAt(self, n, false))
+		}
 		o.msg = d
 		if e.Kind == node.RunStep && d.Task != "" {
 			failpoint.Reach("taken", n.UUID)

@@ -43,6 +43,8 @@ type BootPlanner interface {
 // facts asks the node's drivers, without IO, what the rules need to know for this message.
 func (f *Fleet) facts(n *node.Node, m node.Msg) node.Facts {
 	x := node.Facts{Drivers: f.skills, Shared: f.cfg.Machines.Shared(n), SerialLine: f.serial(n) != nil}
+	x.Trust = f.cfg.Doubts.Trust()
+	x.Unconfirmed = f.unconfirmed(n, x.Trust)
 	if x.Shared == "" {
 		x.Unsure = f.cfg.Machines.Unsure()
 	}

@@ -170,6 +170,8 @@ func (f *Fleet) follow(ctx context.Context, from node.Rev) (node.Rev, error) {
 				n, _ := c.Value.(*node.Node)
 				f.family.Observe(c.Key.ID, n)
 				f.follows(c.Key.ID, &changed{n, c.Rev})
+			} else if c.Key == persistence.DoubtKey { // L6: the nodes record that doubt was raised or lifted
+				f.Reconcile()
 			}
 		}
 	}

@@ -53,12 +53,12 @@ func (f *Fleet) Len() int {
 }
 
 // abandoned reports whether a node that is wanted here has an operation of another owner, who by S4 is not alive, or lacks the console
-// that its user wants (N4), or is paused unattended or past its deadline.
+// that its user wants (N4), or is paused unattended or past its deadline, or has yet to record a change of doubt (L6).
 func (f *Fleet) abandoned(n *node.Node) bool {
 	if n.Intent != nil {
 		return n.Intent.Owner.Incarnation != f.cfg.Self.Incarnation
 	}
-	if n.Forgotten() {
+	if n.Forgotten() || f.cfg.Doubts.Trust().Awaits(n) {
 		return true
 	}
 	if n.Paused != nil && (n.Owner.Incarnation != f.cfg.Self.Incarnation || n.Paused.Late(f.cfg.Clock())) {
@@ -74,7 +74,8 @@ func (a *nodeActor) reviewed(c actor.Context) {
 	if a.n == nil || a.guest || !a.f.cfg.Wanted(a.n) || !a.f.abandoned(a.n) || a.f.running.draining.Load() {
 		return
 	}
-	if a.n.Intent == nil && a.n.Paused == nil && a.waits() {
+	onlyConsole := a.n.Intent == nil && a.n.Paused == nil && !a.f.cfg.Doubts.Trust().Awaits(a.n)
+	if onlyConsole && a.waits() {
 		return
 	}
 	a.outcome(c, &outcome{msg: node.Activated{}})

@@ -221,6 +221,7 @@ type Driver struct {
 
 	Steps    StepRunner
 	Follower StepFollower
+	Prober   AgentProber
 	Watcher  TaskWatcher
 
 	Ramdisk RamdiskValidator

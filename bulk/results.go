@@ -14,7 +14,7 @@ import (
 )
 
 // pageSize is the number of targets in one record. The ID of a page is the prefix of the IDs of its items.
-const pageSize = 1000
+const pageSize = inventory.JobPageSize
 
 func pageKey(job string, index int) persistence.Key {
 	return persistence.Key{Kind: persistence.KindJobTargets, ID: fmt.Sprintf("%s/%03d", job, index/pageSize)}

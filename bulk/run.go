@@ -54,8 +54,8 @@ func (r *Runner) resume(ctx context.Context, id string) error {
 	if err != nil || !j.State.Active() || !r.responsible(j.Job) {
 		return err
 	}
-	if recovery, _ := r.Jobs.store.Get(persistence.RecoveryKey); j.rev < recovery.Rev && j.State == inventory.JobRunning { // J3
-		if _, err := r.Jobs.Cancel(ctx, id, "recovered from one conductor's log: nodes shown as skipped may have been changed before the recovery"); err != nil {
+	if why := r.outdated(id); why != "" && j.State == inventory.JobRunning {
+		if err := r.cancelOutdated(ctx, j, why); err != nil {
 			return err
 		}
 		return r.resume(ctx, id)
@@ -121,6 +121,9 @@ func (x *run) loop(ctx context.Context) error {
 			return err
 		}
 		if now, _ := x.Jobs.store.Get(jobKey(j.UUID)); now.Rev != x.job.rev { // canceled or adopted
+			return nil
+		}
+		if j.State == inventory.JobRunning && x.outdated(j.UUID) != "" { // the next attempt cancels it
 			return nil
 		}
 	}

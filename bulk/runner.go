@@ -30,6 +30,11 @@ type Runner struct {
 	Alive     func() []node.Owner // the conductors that are alive and reach the log
 	Retention time.Duration       // of finished jobs
 	Logger    *slog.Logger
+
+	// Trust says what is known about the age of the log (L6); nil = it is current.
+	Trust func() node.Trust
+	// Protect puts a node into maintenance because its machine may be in use; nil = none is.
+	Protect func(ctx context.Context, uuid, why string) error
 }
 
 const (

@@ -101,6 +101,7 @@ type member struct {
 	Drivers   []string
 	CreatedAt time.Time
 	UpdatedAt time.Time
+	NotesRuns bool `json:",omitzero"` // this version notes in its data folder when it runs (L6)
 	raftstore.Consent
 }
 

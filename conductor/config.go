@@ -48,6 +48,7 @@ type Config struct {
 	state.Bounds    // outbox and disk
 	History         actors.HistoryLimit
 	JobRetention    time.Duration `setting:"bulk_job_retention"`
+	MaxDowntime     time.Duration `setting:"max_downtime"`
 	JobsPerProject  int           `setting:"bulk_jobs_per_project"`
 
 	Cluster *Cluster // nil = a lone conductor

@@ -23,6 +23,7 @@ import (
 	"ferrite/enroll"
 	"ferrite/httpapi"
 	"ferrite/internal/ctxtime"
+	"ferrite/internal/doubt"
 	"ferrite/internal/redact"
 	"ferrite/node"
 	"ferrite/notify"
@@ -51,7 +52,7 @@ func (c *Conductor) makeAPI() error {
 		NamedImages: &c.shelf, CacheState: c.cacheState,
 		Confirmed: c.confirmedAt, SensorHealth: c.sensorHealth,
 		Notifications: kept{&c.shelf, &c.telling}, Backups: &c.shelf, Compactor: &c.shelf, Secrets: c.keys, Cluster: admin.API(c.parts),
-		Joins: c.sponsor(), NetworkTraits: c.cfg.NetworkTraits, Guards: &c.cfg.Guards, FailFlows: c.cfg.PreflightFailure == "fail",
+		Doubts: doubts{&c.shelf}, Joins: c.sponsor(), NetworkTraits: c.cfg.NetworkTraits, Guards: &c.cfg.Guards, FailFlows: c.cfg.PreflightFailure == "fail",
 		SharedBMC:  func(n *node.Node, sees func(*node.Node) bool) string { return c.sharedBMCs.Warning(n, sees) },
 		AutoCleans: func(n *node.Node) bool { return c.fleet.AutoCleans(n) },
 		Glance:     c.glance, GlanceImages: func(n *node.Node, m node.SetProvision) map[string]string { return c.fleet.GlanceImages(n, m) },
@@ -107,7 +108,7 @@ func (c *Conductor) sensorHealth(uuid string) *node.Health {
 }
 
 // serve is the end of the start: all requests are served from here on.
-func (c *Conductor) serve(ctx context.Context) error {
+func (c *Conductor) serve(ctx context.Context, keeper *doubt.Keeper) error {
 	if err := c.register(ctx); err != nil {
 		return err
 	}
@@ -115,7 +116,9 @@ func (c *Conductor) serve(ctx context.Context) error {
 	c.resources.Encoder = c.encoder()
 	c.spawn("allocations", c.leading((&actors.Allocator{Store: c.store, Resources: &c.resources, Do: c.hop.Do, Logger: c.log}).Run))
 	c.stage.Store(serving)
-	c.spawn("bulk jobs", (&bulk.Runner{Jobs: c.jobs, Sender: c.front.Load(), Alive: c.placement.Members, Retention: c.cfg.JobRetention, Logger: c.log}).Run)
+	c.spawn("bulk jobs", (&bulk.Runner{
+		Jobs: c.jobs, Sender: c.front.Load(), Alive: c.placement.Members, Retention: c.cfg.JobRetention, Logger: c.log, Trust: keeper.Trust, Protect: c.protect,
+	}).Run)
 	for _, what := range admin.LeftAlone(c.store, &c.cfg.Policy) {
 		c.log.Warn(what)
 	}
@@ -132,7 +135,7 @@ func (c *Conductor) serve(ctx context.Context) error {
 // register puts this conductor on the list of conductors. Where the disk has no room for that it serves readers meanwhile (R4).
 func (c *Conductor) register(ctx context.Context) error {
 	now := time.Now().UTC()
-	self := member{Hostname: c.cfg.Name, Group: c.cfg.Group, Drivers: c.cfg.Policy.HardwareTypes, CreatedAt: now, UpdatedAt: now}
+	self := member{Hostname: c.cfg.Name, Group: c.cfg.Group, Drivers: c.cfg.Policy.HardwareTypes, CreatedAt: now, UpdatedAt: now, NotesRuns: true}
 	self.Consent = raftstore.ConsentOf(c.cfg.Bounds)
 	put := func(ctx context.Context) error {
 		return again(ctx, func() error { return register(ctx, c.store, self) })

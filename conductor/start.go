@@ -18,6 +18,7 @@ import (
 	"ferrite/conductor/certs"
 	"ferrite/conductor/clusterkey"
 	"ferrite/deploy/webhook"
+	"ferrite/internal/doubt"
 	"ferrite/node"
 	"ferrite/notify"
 	"ferrite/notify/embedded"
@@ -30,12 +31,27 @@ import (
 
 // start starts all parts, one after the other.
 func (c *Conductor) start(ctx context.Context) error {
-	for _, next := range []func(context.Context) error{c.prepare, c.open, c.settle, c.messaging, c.callback, c.act, c.collect, c.serve} {
+	if err := c.prepare(ctx); err != nil {
+		return err
+	}
+	firstSeen, err := c.open(ctx)
+	if err != nil {
+		return err
+	}
+	if err := c.settle(ctx); err != nil {
+		return err
+	}
+	keeper, err := c.judgeLog(ctx, firstSeen)
+	if err != nil {
+		return err
+	}
+	act := func(context.Context) error { return c.act(keeper) }
+	for _, next := range []func(context.Context) error{c.messaging, c.callback, act, c.collect} {
 		if err := next(ctx); err != nil {
 			return err
 		}
 	}
-	return nil
+	return c.serve(ctx, keeper)
 }
 
 // prepare binds all ports and reads all files before any other conductor learns of this one: a later failure would leave peers waiting
@@ -135,15 +151,21 @@ func (c *Conductor) readKeys() (err error) {
 	return err
 }
 
-// open opens the log. In a cluster it waits for enough members; reads are served as soon as there is a replica.
-func (c *Conductor) open(ctx context.Context) error {
-	var members *raftstore.Net
-	if c.cfg.Cluster != nil {
-		var err error
-		if members, err = c.gossip(ctx, c.gossipKeyring.Get()); err != nil {
-			return err
-		}
+// open opens the log. In a cluster it waits for enough members; reads are served as soon as there is a replica. It returns the
+// function that ends watchPeers; nil = there is no cluster.
+func (c *Conductor) open(ctx context.Context) (firstSeen func() *cluster.View, err error) {
+	if c.cfg.Cluster == nil {
+		return nil, c.joinLog(ctx, nil)
 	}
+	members, err := c.gossip(ctx, c.gossipKeyring.Get())
+	if err != nil {
+		return nil, err
+	}
+	return c.watchPeers(), c.joinLog(ctx, members)
+}
+
+// joinLog opens the data folder and joins the other members, if there are any.
+func (c *Conductor) joinLog(ctx context.Context, members *raftstore.Net) error {
 	refused := func(err error) error {
 		if c.starting != nil && c.starting.Err() != nil && ctx.Err() == nil {
 			return context.Cause(c.starting)
@@ -224,7 +246,7 @@ func (c *Conductor) messaging(ctx context.Context) error {
 }
 
 // act starts drivers and actors.
-func (c *Conductor) act(context.Context) (err error) {
+func (c *Conductor) act(keeper *doubt.Keeper) (err error) {
 	if c.drivers, err = c.descriptors.Start(c.host()); err != nil {
 		return err
 	}
@@ -233,7 +255,7 @@ func (c *Conductor) act(context.Context) (err error) {
 	routed := make(chan struct{})                                    // closed once requests can be routed to other owners
 	defer close(routed)
 	f := actors.New(actors.Config{
-		Settings: c.cfg.Settings, History: c.cfg.History,
+		Settings: c.cfg.Settings, History: c.cfg.History, Doubts: keeper,
 		Machines: c.sharedBMCs, Store: c.store, Drivers: c.drivers, Self: node.Owner{Name: c.cfg.Name, Incarnation: c.incarnation},
 		Logger: c.log, Encoder: c.encoder(), Lines: c.consoles, Logs: c.ramdiskLogs,
 		Inspector: c.cfg.Inspect, Webhook: webhook.Call, PartsDiffer: c.placement.PartsDiffer, Glance: c.cfg.servesGlance(),

@@ -12,6 +12,10 @@ import (
 // RecoveryKey is the record that a recovery writes. A record with a lower revision may lack changes that only lost conductors had (L6).
 var RecoveryKey = Key{Kind: KindSetting, ID: "recovered"}
 
+// DoubtKey is the record of the starts that no running peer has confirmed, and of the doubt whether the log is older than the machines (L6).
+// It is a setting, which every released version replicates without reading it.
+var DoubtKey = Key{Kind: KindSetting, ID: "doubt"}
+
 // JoinTokensKey is the record of the join tokens. It is a setting, which every released version replicates without reading it.
 var JoinTokensKey = Key{Kind: KindSetting, ID: "join-tokens"}
 

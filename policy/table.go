@@ -132,6 +132,8 @@ var Rules = []Rule{
 	{"cluster:update", Admin, None, None, NoService},
 	{"backup:get", Admin, None, None, NoService},
 	{"folder:compact", Admin, None, None, NoService},
+	{"doubt:get", Reader, None, None, SystemService},
+	{"doubt:lift", Admin, None, None, NoService},
 	{"secrets:manage", Admin, None, None, NoService},
 	{"policy:explain", Reader, Reader, Reader, OwnerService},
 	{"session", Reader, Reader, Reader, OwnerService},

@@ -16,6 +16,7 @@ import (
 	"ferrite/internal/cli/console"
 	"ferrite/internal/cli/demo"
 	"ferrite/internal/cli/doctor"
+	"ferrite/internal/cli/doubt"
 	"ferrite/internal/cli/image"
 	"ferrite/internal/cli/job"
 	"ferrite/internal/cli/node"
@@ -57,7 +58,7 @@ func newRoot() *cobra.Command {
 		serve.New(&env), demo.New(&env), sim.New(), boot.New(&env), config.New(&env), cluster.New(&env), node.New(&env), console.New(&env),
 		image.New(&env), allocation.New(&env),
 		job.New(&env), policy.New(&env), notifications.New(&env), backup.New(&env), backup.NewVerify(), backup.NewRestore(),
-		backup.NewCompact(&env), secrets.New(&env), doctor.New(&env), doctor.NewSupportBundle(&env), bench.New(&env), newMan(), newVersion())
+		backup.NewCompact(&env), secrets.New(&env), doubt.New(&env), doctor.New(&env), doctor.NewSupportBundle(&env), bench.New(&env), newMan(), newVersion())
 	complete(root)
 	root.PersistentPreRun = func(c *cobra.Command, _ []string) { settings.UseLocalAPI(c) }
 	return root

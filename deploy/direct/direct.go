@@ -81,12 +81,13 @@ func newRunner(cfg Config) *runner {
 type deployer interface {
 	bmc.StepRunner
 	bmc.StepFollower
+	bmc.AgentProber
 	bmc.RamdiskValidator
 	bmc.ImageValidator
 }
 
 func deployDriver(d deployer) *bmc.Driver {
-	return &bmc.Driver{Skills: &Skills, Steps: d, Follower: d, Ramdisk: d, Image: d}
+	return &bmc.Driver{Skills: &Skills, Steps: d, Follower: d, Prober: d, Ramdisk: d, Image: d}
 }
 
 // runner talks to the agents.
@@ -115,6 +116,15 @@ func (r *runner) at(n *node.Node) (*agent.Agent, error) {
 		at.Drive = ref.Size
 	}
 	return r.agents.At(at)
+}
+
+// AgentAnswers implements bmc.AgentProber.
+func (r *runner) AgentAnswers(ctx context.Context, n *node.Node) bool {
+	a, err := r.at(n)
+	if err == nil {
+		_, err = a.Commands(ctx)
+	}
+	return err == nil
 }
 
 // RunStep does one step, or begins it.

@@ -39,6 +39,8 @@ type RestoreConfig struct {
 	Keys [][]byte
 	// Settings replace those of the backup (L4).
 	Settings map[string][]byte
+	// ProtectAvailable puts all available nodes into maintenance.
+	ProtectAvailable bool
 	// Progress, if set, receives the pairs done and the estimated total in each of the two passes.
 	Progress func(round, done, about int)
 	Logger   *slog.Logger // nil = slog.Default
@@ -50,6 +52,8 @@ type Restored struct {
 	Rev    node.Rev // the log starts after it
 	// Open are the nodes on which something was under way or held. None of it continues by itself (L6).
 	Open []OpenNode
+	// Protected are the nodes that are in maintenance because their machines may be in use.
+	Protected []ProtectedNode
 }
 
 // Restore creates a data folder from a backup (L5): all epochs are raised by 1000, revisions by a billion, earlier notifications are
@@ -68,7 +72,8 @@ func Restore(from io.ReadSeeker, cfg RestoreConfig) (*Restored, error) {
 	if err := d.CheckVacant(); err != nil {
 		return nil, err
 	}
-	checked, err := cfg.check(from)
+	jobs := newOpenJobs()
+	checked, err := cfg.check(from, jobs)
 	if err != nil {
 		return nil, err
 	}
@@ -80,14 +85,14 @@ func Restore(from io.ReadSeeker, cfg RestoreConfig) (*Restored, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := cfg.fill(d, from, checked.large, out); err != nil {
+	if err := cfg.fill(d, from, checked.large, jobs, out); err != nil {
 		return nil, errors.Join(fmt.Errorf("restoring into %s: %w", cfg.Dir, err), d.Vacate(made))
 	}
 	return out, nil
 }
 
-// check is the first pass: it verifies the whole backup before anything is written.
-func (cfg RestoreConfig) check(from io.Reader) (*inspection, error) {
+// check is the first pass: it verifies the whole backup before anything is written, and collects its open jobs.
+func (cfg RestoreConfig) check(from io.Reader, jobs *openJobs) (*inspection, error) {
 	ring, err := seal.NewRing(cfg.Keys...)
 	if err != nil {
 		return nil, err
@@ -96,7 +101,8 @@ func (cfg RestoreConfig) check(from io.Reader) (*inspection, error) {
 	if err != nil {
 		return nil, err
 	}
-	i := newInspection(state.NewCodec(ring))
+	codec := state.NewCodec(ring)
+	i := newInspection(codec)
 	i.Info = b.Info
 	wrong := &seal.WrongKey{Want: strings.Join(b.Info.Keys, " and "), Have: ring.Fingerprints()}
 	if len(b.Info.Keys) > 0 && !overlap(b.Info.Keys, wrong.Have) {
@@ -104,6 +110,7 @@ func (cfg RestoreConfig) check(from io.Reader) (*inspection, error) {
 	}
 	err = b.Each(func(key, value []byte) error {
 		i.pair(key, value)
+		jobs.pair(codec, key, value)
 		cfg.Progress(1, i.pairs, b.Info.Pairs)
 		return nil
 	})
@@ -132,7 +139,7 @@ func overlap(a, b []string) bool {
 }
 
 // fill is the second pass: it opens the large values, and writes the state, log and snapshot of the new folder.
-func (cfg RestoreConfig) fill(d datadir.Folder, from io.Reader, large *largeCheck, out *Restored) (err error) {
+func (cfg RestoreConfig) fill(d datadir.Folder, from io.Reader, large *largeCheck, jobs *openJobs, out *Restored) (err error) {
 	lock, err := datadir.Lock(cfg.Dir)
 	if err != nil {
 		return err
@@ -153,7 +160,7 @@ func (cfg RestoreConfig) fill(d datadir.Folder, from io.Reader, large *largeChec
 	if err != nil {
 		return err
 	}
-	t := &transplant{cfg: cfg, codec: state.NewCodec(ring), rev: out.Rev, now: time.Now().UTC(), checked: large, users: map[string]int{}}
+	t := &transplant{cfg: cfg, codec: state.NewCodec(ring), rev: out.Rev, now: time.Now().UTC(), jobs: jobs, checked: large, users: map[string]int{}}
 	batch := store.Batch()
 	defer batch.Cancel()
 	done := 0
@@ -162,7 +169,7 @@ func (cfg RestoreConfig) fill(d datadir.Folder, from io.Reader, large *largeChec
 		cfg.Progress(2, done, out.Info.Pairs)
 		return t.pair(key, value, batch.Set)
 	})
-	out.Open = t.open
+	out.Open, out.Protected = t.open, t.protected
 	if err == nil {
 		err = t.settings(batch.Set)
 	}

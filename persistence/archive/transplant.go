@@ -33,6 +33,9 @@ type transplant struct {
 	pairs int // without those of large values
 	open  []OpenNode
 
+	jobs      *openJobs
+	protected []ProtectedNode
+
 	checked *largeCheck    // the large values of the backup
 	users   map[string]int // references to each of them in the records written
 }
@@ -88,6 +91,9 @@ func (t *transplant) pair(key, value []byte, set func(key, value []byte) error) 
 		if k == persistence.JoinTokensKey || k == persistence.RecoveryKey { // a token may have been spent since (A4)
 			return nil
 		}
+		if k == persistence.DoubtKey { // the restore itself distrusts every record
+			return nil
+		}
 	default:
 	}
 	if body, err = t.codec.Encode(k, v); err != nil { // under the new key
@@ -124,7 +130,7 @@ func (t *transplant) node(n *node.Node, set func(key, value []byte) error) (*nod
 		t.open = append(t.open, OpenNode{Name: cmp.Or(n.Name, n.UUID), Operation: n.SideOperation(), Was: n.ProvisionState, Is: d.Node.ProvisionState})
 	}
 	d.Node.Owner.Epoch += epochJump
-	return d.Node, nil
+	return t.protect(d.Node), nil
 }
 
 // add writes a record that the backup does not have.

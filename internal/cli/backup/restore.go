@@ -30,6 +30,7 @@ import (
 type restoreFlags struct {
 	config, dir, name string
 	keyFiles          []string
+	protectAvailable  bool
 }
 
 // NewRestore returns the command "ferrite restore".
@@ -42,7 +43,8 @@ leaves nothing behind.
 
 Stop all old conductors first, or both they and the new one will command the same machines. Changes made after the backup
 are lost, and its notifications are not sent again. Work that the backup has open is failed or stays held, and the command
-lists those nodes. See docs/BACKUP.md.
+lists those nodes. Nodes that an open job had yet to finish go into maintenance, because they may be in use by now. The same
+may be true of any available node: --protect-available puts them all into maintenance. See docs/BACKUP.md.
 
 A backup taken during a key rotation may need both keys: repeat --cluster-key-file. The new folder uses the first one.`,
 		Example: "  ferrite restore ferrite.backup --config /etc/ferrite/ferrite.yaml\n" +
@@ -54,6 +56,7 @@ A backup taken during a key rotation may need both keys: repeat --cluster-key-fi
 	f.StringVar(&to.dir, "data-dir", "", "folder to create (required)")
 	f.StringVar(&to.name, "name", "", "name of the conductor that will run on it (default: the host's name)")
 	f.StringSliceVar(&to.keyFiles, "cluster-key-file", nil, "cluster key that the backup is encrypted with (required)")
+	f.BoolVar(&to.protectAvailable, "protect-available", false, "put all available nodes into maintenance, because they may have been deployed since the backup")
 	return c
 }
 
@@ -103,14 +106,16 @@ func restore(c *cobra.Command, file string, to restoreFlags) error {
 	bars := [2]string{"checking", "restoring"}
 	step, finish := ui.Progress(c.ErrOrStderr(), bars[0])
 	at := 1
-	out, err := conductor.Restore(f, to.dir, to.name, keys, slog.New(slog.DiscardHandler), func(round, done, about int) {
+	cfg := archive.RestoreConfig{Dir: to.dir, Name: to.name, Keys: keys, Logger: slog.New(slog.DiscardHandler), ProtectAvailable: to.protectAvailable}
+	cfg.Progress = func(round, done, about int) {
 		if round != at {
 			finish()
 			at = round
 			step, finish = ui.Progress(c.ErrOrStderr(), bars[1])
 		}
 		step(done, about)
-	})
+	}
+	out, err := conductor.RestoreWith(f, cfg)
 	finish()
 	if err != nil {
 		return fmt.Errorf("%s was not restored: %w%s", file, err, oldKeyHint(to.keyFiles, err))
@@ -125,7 +130,11 @@ func restore(c *cobra.Command, file string, to restoreFlags) error {
 	}
 	fmt.Fprintln(w, "in a cluster, stop the other conductors before this one starts; they join again with empty data folders")
 	fmt.Fprintln(w, "the first reading of each machine corrects its record and switches nothing; an available node that is found running goes into maintenance")
+	if !to.protectAvailable {
+		fmt.Fprintln(w, "a machine that was deployed since and is off looks free: to guard against that, restore into an empty folder with --protect-available")
+	}
 	printOpenNodes(w, out.Open)
+	printProtectedNodes(w, out.Protected)
 	fmt.Fprintln(w, "next: ferrite serve", serve)
 	return nil
 }
@@ -150,8 +159,30 @@ func printOpenNodes(w io.Writer, open []archive.OpenNode) {
 		names[kind] = append(names[kind], n.Name)
 	}
 	fmt.Fprintf(w, "the backup has work open on %s, which may be in use by now; check each machine before you start that work again:\n", prose.Count(len(open), "node"))
-	for _, kind := range slices.Sorted(maps.Keys(names)) {
-		fmt.Fprintf(w, "  %s: %s\n", kind, ui.Plain(strings.Join(slices.Sorted(slices.Values(names[kind])), " ")))
+	printNames(w, names)
+}
+
+// printProtectedNodes lists the nodes that the restore has put into maintenance, one line for each reason.
+func printProtectedNodes(w io.Writer, protected []archive.ProtectedNode) {
+	if len(protected) == 0 {
+		return
+	}
+	names := map[string][]string{}
+	for _, n := range protected {
+		why := "available"
+		if n.Job != "" {
+			why = "pending in job " + n.Job
+		}
+		names[why] = append(names[why], n.Name)
+	}
+	fmt.Fprintf(w, "maintenance protects %s, which may be in use by now; check each machine before you unset it:\n", prose.Count(len(protected), "node"))
+	printNames(w, names)
+}
+
+// printNames prints one sorted line of names for each key.
+func printNames(w io.Writer, names map[string][]string) {
+	for _, key := range slices.Sorted(maps.Keys(names)) {
+		fmt.Fprintf(w, "  %s: %s\n", key, ui.Plain(strings.Join(slices.Sorted(slices.Values(names[key])), " ")))
 	}
 }
 

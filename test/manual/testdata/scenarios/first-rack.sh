@@ -41,6 +41,14 @@ ferrite node power on r07n02 --wait
 eventually says 'power on' field r07n03 power_state
 fails grep 'the power sync switches a machine' /shared/c1.log
 
+systemctl stop ferrite
+@run BACKUP.md last-run
+systemctl start ferrite
+ferrite cluster wait
+says '^  copied: ' ferrite doubt show
+@run BACKUP.md ferrite doubt
+says '^There is no doubt' ferrite doubt show
+
 dpkg --purge ferrite
 fails curl --insecure https://10.0.0.1:6385/healthz
 ls /var/lib/ferrite/wal /etc/ferrite/cluster.key

@@ -1,0 +1,77 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package archive
+
+import (
+	"cmp"
+	"strconv"
+	"strings"
+
+	"ferrite/inventory"
+	"ferrite/node"
+	"ferrite/persistence"
+	"ferrite/persistence/state"
+)
+
+// ProtectedNode is a node that a restore has put into maintenance, because its machine may be in use (L6).
+type ProtectedNode struct {
+	Name string // or its UUID, if it has none
+	Job  string // UUID of the open job that had yet to finish it; "" = it is protected because it is available
+}
+
+const availableReason = "The node was available in the backup, and its machine may have been deployed since. " +
+	"If it is in use, manage and adopt the node; then, or if it is free, unset maintenance."
+
+// openJobs collects the pending targets of the open jobs in a backup. A backup is sorted by key, so jobs come before their targets, but
+// after the nodes.
+type openJobs struct {
+	jobs    map[string]*inventory.Job   // by UUID
+	pending map[string][]*inventory.Job // by the UUID of the node
+}
+
+func newOpenJobs() *openJobs {
+	return &openJobs{jobs: map[string]*inventory.Job{}, pending: map[string][]*inventory.Job{}}
+}
+
+// pair takes one pair of the first pass. That pass reports a record that cannot be read.
+func (o *openJobs) pair(codec *state.Codec, key, value []byte) {
+	k, err := state.ParseRecordKey(key)
+	if err != nil || k.Kind != persistence.KindJob && k.Kind != persistence.KindJobTargets {
+		return
+	}
+	_, body, err := state.DecodeRecord(k, value)
+	if err != nil {
+		return
+	}
+	switch v, _ := codec.Decode(k, body); x := v.(type) {
+	case *inventory.Job:
+		if x.State.Active() || x.State == inventory.JobCreating {
+			o.jobs[x.UUID] = x
+		}
+	case *inventory.JobTargets:
+		id, number, _ := strings.Cut(k.ID, "/")
+		page, _ := strconv.Atoi(number)
+		for i, target := range x.Nodes {
+			if j := o.jobs[id]; j != nil && j.Pending(page*inventory.JobPageSize+i) {
+				o.pending[target.UUID] = append(o.pending[target.UUID], j)
+			}
+		}
+	}
+}
+
+// protect returns a restored node, in maintenance if a job or the operator's choice calls for that.
+func (t *transplant) protect(n *node.Node) *node.Node {
+	name := cmp.Or(n.Name, n.UUID)
+	for _, j := range t.jobs.pending[n.UUID] {
+		if j.Endangers(n) {
+			t.protected = append(t.protected, ProtectedNode{Name: name, Job: j.UUID})
+			return node.Protect(n, j.ProtectionReason())
+		}
+	}
+	if t.cfg.ProtectAvailable && n.ProvisionState == node.Available {
+		t.protected = append(t.protected, ProtectedNode{Name: name})
+		return node.Protect(n, availableReason)
+	}
+	return n
+}
