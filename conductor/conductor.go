@@ -68,6 +68,7 @@ type Conductor struct {
 	bootURL     string // "" = nothing is served to machines that boot
 	front       front
 	listener    net.Listener // of the API
+	answers     bool         // the API is served
 	placement   *routing.Placement
 	hop         *routing.Hop
 

@@ -81,8 +81,12 @@ func (c *Conductor) syncInterval() time.Duration {
 	return c.fleet.Settings().SyncInterval
 }
 
-// answer starts serving the API.
+// answer starts serving the API, unless that has begun. Only the start calls it.
 func (c *Conductor) answer() {
+	if c.answers {
+		return
+	}
+	c.answers = true
 	api := c.front.Load()
 	go func() {
 		if err := api.Serve(c.listener); err != nil && !c.stopping.Load() {

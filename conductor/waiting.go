@@ -77,14 +77,14 @@ const ownFolder = "its data folder to be read"
 // missing describes what startup waits for. The text follows the words "waits for".
 func (c *Conductor) missing() string {
 	stage := c.stage.Load()
+	if c.trouble().Kind == persistence.DataDamaged && (stage == opening || c.membership == nil) {
+		return "the repair of its damaged data"
+	}
 	if stage == opening {
-		if c.trouble().Kind == persistence.DataDamaged {
-			return "the repair of its damaged data"
-		}
 		return ownFolder
 	}
 	if stage >= joining {
-		if log, ok := c.store.(*raftstore.Store); ok {
+		if log, ok := c.store.(*raftstore.Store); ok && c.membership != nil {
 			return log.Members.WaitsFor()
 		}
 		return "the log to have a leader"

@@ -37,6 +37,9 @@ func (r *request) withEditedDrive(n *node.Node, ops []wire.Op) (*node.Node, erro
 	if errors.Is(err, persistence.ErrLargeGone) {
 		return nil, refuse(node.Stale, "The config drive of node %s changed while the request was made. Try again.", n.UUID)
 	}
+	if errors.Is(err, persistence.ErrDamaged) {
+		return nil, err
+	}
 	if err != nil {
 		return nil, refuse(node.Internal, "The config drive of node %s cannot be read: %s. Replace it as a whole.", n.UUID, err)
 	}
@@ -63,6 +66,9 @@ func (r *request) keepEqualDrive(n, want *node.Node) *node.Node {
 func (r *request) refuseMissing(n *node.Node, m node.SetProvision, err error) error {
 	if _, ok := errors.AsType[*openstack.Error](err); ok {
 		return glanceUnavailable(err)
+	}
+	if errors.Is(err, persistence.ErrDamaged) { // the drive is fine on the others, and here after the repair
+		return persistence.ErrDamaged
 	}
 	if drive, ok := errors.AsType[node.DriveError](err); ok {
 		if drive.Busy {

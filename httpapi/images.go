@@ -15,6 +15,7 @@ import (
 	"ferrite/internal/openstack"
 	"ferrite/internal/openstack/glance"
 	"ferrite/node"
+	"ferrite/persistence"
 	"ferrite/policy"
 )
 
@@ -152,6 +153,9 @@ func (r *request) validateFiles(n *node.Node, found map[string]node.Validity, de
 	}
 	if _, ok := errors.AsType[*openstack.Error](err); ok {
 		return glanceUnavailable(err)
+	}
+	if errors.Is(err, persistence.ErrDamaged) {
+		return persistence.ErrDamaged
 	}
 	switch drive, _ := errors.AsType[node.DriveError](err); {
 	case drive.Busy || ctx.Err() != nil:

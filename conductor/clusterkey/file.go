@@ -134,10 +134,17 @@ func OfFolder(dir string) ([][]byte, error) {
 	return [][]byte{key}, err
 }
 
-// RenewInFolder writes cluster.key in the data folder anew, if the next start could no longer read the first of the keys in use from it. The
-// damaged file is kept beside it. It returns the damage that it has repaired.
-func RenewInFolder(dir string, keys [][]byte) (damage, err error) {
-	file := filepath.Join(dir, "cluster.key")
+// RenewIn returns a function that writes the key file anew if the next start could no longer read the first of the keys in use from it,
+// and that returns the damage. The damaged file is kept beside it. It is nil unless the file is in the data folder: the operator
+// keeps any other.
+func (k *Keeper) RenewIn(dataDir string) func(keys [][]byte) (damage, err error) {
+	if rel, err := filepath.Rel(dataDir, k.file); err != nil || k.file == "" || !filepath.IsLocal(rel) {
+		return nil
+	}
+	return func(keys [][]byte) (damage, err error) { return renew(k.file, keys) }
+}
+
+func renew(file string, keys [][]byte) (damage, err error) {
 	found, damage := ReadAll(file)
 	switch {
 	case damage != nil && datadir.Remedy(damage) != "" && !errors.Is(damage, syscall.EIO):

@@ -42,7 +42,7 @@ func Compact(ctx context.Context, dir string, log *slog.Logger, progress persist
 		return done, err
 	}
 	defer lock.Close()
-	if err := errors.Join(c.d.CheckWhole(), c.roomFor(0)); err != nil {
+	if err := errors.Join(c.d.CheckWhole(), c.d.CheckSound(), c.roomFor(0)); err != nil {
 		return done, err
 	}
 	if err := c.d.EnsureFormat(); err != nil {

@@ -45,7 +45,7 @@ func Recover(dir, name string, log *slog.Logger) error {
 		return err
 	}
 	defer lock.Close()
-	if err := d.CheckRestored(); err != nil {
+	if err := errors.Join(d.CheckRestored(), d.CheckSound()); err != nil {
 		return err
 	}
 	id, err := d.MemberID(name, false)

@@ -54,6 +54,9 @@ func CheckDir(dir string, keys [][]byte, progress func(done, about int)) (r *Rep
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(tmp)) }()
 	i := newInspection(state.NewCodec(ring))
+	if err := d.CheckSound(); err != nil {
+		i.problem("%v", err)
+	}
 	if err := seal.VerifyFolder(d, ring); err != nil {
 		i.problem("%v", err)
 	}
@@ -76,9 +79,6 @@ func (i *inspection) state(dir, tmp string, progress func(done, about int)) erro
 	if err != nil {
 		i.problem("%s", strings.ReplaceAll(datadir.Plain(err), tmp, dir))
 		return nil
-	}
-	if err := store.Verify(); err != nil {
-		i.problem("the state in %s: %s", dir, strings.ReplaceAll(err.Error(), tmp, dir))
 	}
 	v := store.View()
 	done := 0

@@ -10,7 +10,7 @@
 //	state, err := datadir.Folder(dir).State()
 //	err = datadir.WriteFile(path, data)                // atomic and durable
 //
-// The folder contains wal/ (the log), snapshots/, state-N/ (CURRENT names the active one), LOCK, member.id, cluster.id, key.check and
+// The folder contains wal/ (the log), snapshots/, state-N/ (CURRENT names the active one), FORMAT, LOCK, member.id, cluster.id, key.check and
 // key.rotation; RESTORING and RECOVERING exist during a restore or recovery, DAMAGED and damaged/ during a repair.
 //
 // # Concurrency

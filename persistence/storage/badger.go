@@ -143,9 +143,6 @@ type Batch interface {
 // Batch fills a storage that nobody uses yet.
 func (b *Badger) Batch() Batch { return &batch{b: b} }
 
-// Verify checks all blocks of the tables.
-func (b *Badger) Verify() error { return b.read(b.db.VerifyChecksum) }
-
 // View implements Storage.
 func (b *Badger) View() View { return badgerView{b, b.db.NewTransaction(false)} }
 
