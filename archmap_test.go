@@ -116,7 +116,7 @@ var house = map[string]place{
 	"test/openstack":    {5, nil, "drives the real binary with a real cloud"},
 	"web/test":          {5, nil, "drives the real binary with a browser"},
 
-	"conductor/admin":      {3, append([]string{"actors", "cluster", "httpapi", "persistence/raftstore", "routing"}, contracts...), "an operator's view joins gossip, log and placement; it starts none of them"},
+	"conductor/admin":      {3, append([]string{"actors", "cluster", "httpapi", "internal/doubt", "persistence/raftstore", "routing"}, contracts...), "an operator's view joins gossip, log and placement; it starts none of them"},
 	"conductor/agreement":  {3, []string{"cluster", "node", "persistence"}, "compares settings across gossip and log"},
 	"conductor/founding":   {3, []string{"cluster"}, "decides from gossip alone, before a log exists"},
 	"conductor/certs":      {3, []string{"conductor/admin", "persistence/raftstore"}, "certificates and their expiry; it opens no port"},

@@ -7,8 +7,6 @@ import (
 	"io"
 	"log/slog"
 
-	"github.com/google/uuid"
-
 	"ferrite/persistence/archive"
 )
 
@@ -19,8 +17,5 @@ const clusterID = "cluster_id"
 // cannot collide with those of the original cluster, which may have kept running. The first key seals what is restored; all open the
 // backup.
 func Restore(from io.ReadSeeker, dir, name string, keys [][]byte, log *slog.Logger, progress func(round, done, about int)) (*archive.Restored, error) {
-	return archive.Restore(from, archive.RestoreConfig{
-		Dir: dir, Name: name, Keys: keys, Logger: log, Progress: progress,
-		Settings: map[string][]byte{clusterID: []byte(uuid.NewString())},
-	})
+	return RestoreWith(from, archive.RestoreConfig{Dir: dir, Name: name, Keys: keys, Logger: log, Progress: progress})
 }

@@ -93,3 +93,19 @@ func TestAnUnconfirmedStartLooksBeforeItCommands(t *testing.T) { // L6
 	testwait.Until(t, "doubt", func() bool { return strings.Contains(r.want(http.StatusOK, "GET", "x/doubt", ""), `"kind":"boot"`) })
 	assert.Equal(t, []int{before[0], before[2]}, []int{switched(0), switched(2)})
 }
+
+func TestDoubtShowsInTheStatusAndTheMetrics(t *testing.T) {
+	cfg := settings(t)
+	c := start(t, cfg)
+	newJobUser(t, c).enroll(nil, "n1")
+	stop(t, c)
+
+	r := flowRig{t: t, c: startAfterADay(t, cfg)}
+	r.want(http.StatusOK, "GET", "x/cluster", "", "ferrite doubt show")
+	_, page := get(t, r.c.apiURL+"/metrics")
+	assert.Contains(t, page, "\nconductor_doubt 1\n")
+	r.want(http.StatusOK, "DELETE", "x/doubt", "")
+	assert.NotContains(t, r.want(http.StatusOK, "GET", "x/cluster", ""), "doubt")
+	_, page = get(t, r.c.apiURL+"/metrics")
+	assert.Contains(t, page, "\nconductor_doubt 0\n")
+}

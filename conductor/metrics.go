@@ -15,6 +15,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"ferrite/actors"
+	"ferrite/internal/doubt"
 	"ferrite/notify"
 )
 
@@ -119,6 +120,7 @@ func (c *Conductor) ownMetrics(s scrape) {
 	if at < joining {
 		return // there is no log to report on
 	}
+	s.add("conductor_doubt", "1 while the data folder may be older than the machines, so that none is erased, deployed or reset.", oneIf(doubt.Read(c.store).Open()), nil)
 	f := c.figures()
 	for _, row := range metrics {
 		s.add(row.name, row.help, row.value(f), nil)

@@ -195,6 +195,8 @@ func TestAMovedFolderGoesOnWhenTheDoubtIsLifted(t *testing.T) { // L6
 	require.Contains(t, y.await("m0", map[string]any{"provision_state": "clean hold"})["last_error"], "ferrite doubt lift")
 	testwait.Until(t, "m1 to be switched on", func() bool { return y.machines.farm.get(1)["power"] == "on" })
 	y.doubt("m0 (clean hold)", "show")
+	report, _ := command(t, "doctor", "--api", y.api)
+	require.Contains(t, report, "may be older than the machines")
 	require.Equal(t, before, y.received(1))
 
 	y.doubt(noDoubt, "lift")

@@ -14,6 +14,7 @@ import (
 
 	"ferrite/cluster"
 	"ferrite/httpapi"
+	"ferrite/internal/doubt"
 	"ferrite/internal/prose"
 	"ferrite/persistence"
 	"ferrite/persistence/raftstore"
@@ -168,6 +169,9 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 		s.Advice = uncommitted(c.Name, s.Leader, unproven)
 	case replicated && (lostData || len(voters) == 0):
 		s.Advice = "no quorum: " + c.Name + " waits for " + log.Members.WaitsFor()
+	}
+	if warning := doubt.Read(c.Store).Warning(); warning != "" {
+		s.Warnings = append(s.Warnings, warning)
 	}
 	s.Warnings = append(s.Warnings, lagging(s.Members)...)
 	s.Warnings = append(s.Warnings, expiring(s.Members, time.Now())...)

@@ -180,6 +180,13 @@ groups:
         annotations:
           summary: 'the disk of {{ $labels.instance }} hangs'
           description: 'It is not ready and changes nothing; in a cluster the others have its nodes. Check the disk and the log of the kernel. The conductor returns by itself when the disk does: docs/DISKS.md.'
+      - alert: FerriteDoubt
+        expr: 'max by (job) (conductor_doubt) == 1'
+        for: 0m
+        labels: {severity: critical}
+        annotations:
+          summary: 'the data folder may be older than the machines'
+          description: 'Nothing is erased, deployed, reset or switched off by force. Read `ferrite doubt show`, then run `ferrite doubt lift`: docs/BACKUP.md.'
       - alert: FerriteDataDamaged
         expr: 'conductor_disk_trouble{kind="damaged"} == 1'
         for: 5m

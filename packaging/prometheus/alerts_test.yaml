@@ -386,3 +386,16 @@ tests:
             exp_annotations:
               summary: 'c3 has not read all of its data for two scrub intervals'
               description: 'Damage may go unnoticed. Read its log, and raise scrub_rate_mb if the data folder is large: docs/DISKS.md.'
+  - interval: 1m
+    input_series:
+      - {series: 'conductor_doubt{instance="c1"}', values: '0x4 1x5'}
+      - {series: 'conductor_doubt{instance="c2"}', values: '0x4 1x5'}
+    alert_rule_test:
+      - {eval_time: 3m, alertname: FerriteDoubt, exp_alerts: []}
+      - eval_time: 6m
+        alertname: FerriteDoubt
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: 'the data folder may be older than the machines'
+              description: 'Nothing is erased, deployed, reset or switched off by force. Read `ferrite doubt show`, then run `ferrite doubt lift`: docs/BACKUP.md.'

@@ -62,6 +62,7 @@ func (e *examination) conductor() {
 	_, _ = e.api.json(e.ctx, "/v1/x/cluster", &s) // readings reports a missing login
 	e.troubles(s.Members)
 	e.quorum(s)
+	e.doubt(s)
 	e.nodes()
 }
 
