@@ -106,6 +106,8 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 				if at := m.Status.Certificate.At; !at.IsZero() {
 					x.CertificateEnds, x.CertificateRenews = &at, m.Status.Certificate.OnSchedule(time.Now())
 				}
+			} else if m.Told.Disables() && x.State != stateGone {
+				noteTrouble(x, m.Told)
 			} else if x.State != stateGone {
 				x.Problem = whySilent(x, m.Problem)
 				mute = append(mute, m.Name)
@@ -122,9 +124,10 @@ func (c Conductor) Status(ctx context.Context) httpapi.ClusterStatus {
 				switch {
 				case m.Lost:
 					lostData = true
-				case m.Status == nil || x.State == stateGone:
-				case !sound:
+				case x.State == stateGone:
+				case x.Trouble != nil && x.Trouble.Disables:
 					disabled = append(disabled, m.Name)
+				case m.Status == nil:
 				default:
 					answering = append(answering, m.Name)
 					if m.Behind {

@@ -28,6 +28,8 @@ type Members struct {
 	refused      chan string // capacity 1: why the leader refuses this member
 	history      history
 	laggards     map[raft.ServerID]laggard   // belongs to care
+	waiting      *waitingReport              // what this member tells those that it asks, while its port does not answer; nil = it answers
+	waiters      sync.Map                    // the last waitingReport of each member, by name
 	heir         atomic.Pointer[raft.Server] // the voter that should lead next, because another one is disabled; nil = raft may choose
 	fed          atomic.Pointer[time.Time]   // when a laggard last made progress; nil = there is none
 }
@@ -70,9 +72,10 @@ type Member struct {
 	Name    string
 	Voter   bool
 	Leader  bool
-	Lost    bool          // another data folder answers under its name, so its vote cannot be cast
-	Status  *MemberStatus // nil = it does not answer
-	Problem string        // why not
+	Lost    bool                // another data folder answers under its name, so its vote cannot be cast
+	Status  *MemberStatus       // nil = it does not answer
+	Problem string              // why not
+	Told    persistence.Trouble // the trouble that a member that does not answer has lately reported
 
 	Behind   bool     // it answers, but lacks entries that another member applied more than two seconds ago
 	Snapshot Transfer // what the leader is sending to a member that is behind; zero = no snapshot
@@ -125,7 +128,7 @@ func (ms *Members) statusOf(ctx context.Context, name string) (MemberStatus, err
 	}
 	defer l.end()
 	asked := time.Now()
-	b, err := l.ask(ctx, callStatus, nil)
+	b, err := l.ask(ctx, callStatus, ms.waiting.encode())
 	if err != nil {
 		return st, err
 	}
@@ -188,7 +191,7 @@ func (ms *Members) List(ctx context.Context) []Member {
 		if st, ok := at[x.Name]; ok {
 			x.Status, x.Lost = &st, st.ID != string(m.ID)
 		} else if err := problems[x.Name]; err != nil {
-			x.Problem = err.Error()
+			x.Problem, x.Told = err.Error(), ms.toldBy(x.Name)
 		}
 		out = append(out, x)
 	}

@@ -195,7 +195,9 @@ func (r *rebuild) awaitPeers() error {
 		if missing == "" {
 			return nil
 		}
-		if err := r.wait("the repair waits " + missing); err != nil {
+		doing := "the repair waits " + missing
+		s.Members.waiting = &waitingReport{Name: r.cfg.Name, Trouble: persistence.Trouble{Kind: persistence.DataDamaged, Text: r.report(doing)}}
+		if err := r.wait(doing); err != nil {
 			return err
 		}
 	}

@@ -24,7 +24,7 @@ import (
 const (
 	callPropose = 1 // an entry; answered with an encoded outcome
 	callRead    = 2 // nothing; answered with an encoded outcome whose rev is the read index
-	callStatus  = 3 // nothing; answered with a MemberStatus in JSON
+	callStatus  = 3 // nothing, or a waitingReport; answered with a MemberStatus in JSON
 	callEvict   = 4 // the name of a member; answered with an encoded outcome
 	callRefuse  = 5 // why a new member is refused; answered with nothing
 	callSwitch  = 6 // nothing; answered with an encoded outcome whose rev has the new formats; the first version ignores it
@@ -211,6 +211,7 @@ func (p *port) serve(c net.Conn) {
 				reply(corr, encodeOutcome(rev, err))
 			})
 		case callStatus:
+			p.s.Members.noteWaiter(body)
 			b, _ := json.Marshal(p.s.Members.status()) // of plain fields
 			reply(corr, b)
 		case callRefuse:

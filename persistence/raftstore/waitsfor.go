@@ -4,6 +4,7 @@
 package raftstore
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"ferrite/internal/prose"
+	"ferrite/persistence"
 	"ferrite/persistence/datadir"
 )
 
@@ -53,6 +55,41 @@ func (ms *Members) WaitsFor() string {
 		return refused
 	})
 	return p.election() + refusal
+}
+
+// waitingReport is the body of a request for the status from a member that waits for a repair. It has no log then, so its own port does not
+// answer. Older versions ignore the body.
+type waitingReport struct {
+	Name    string
+	Trouble persistence.Trouble
+	at      time.Time // of its receipt
+}
+
+// reportLife is how long a waitingReport holds. Its sender repeats it every few seconds.
+const reportLife = 15 * time.Second
+
+func (r *waitingReport) encode() []byte {
+	if r == nil {
+		return nil
+	}
+	body, _ := json.Marshal(r) // of plain fields
+	return body
+}
+
+// noteWaiter keeps the report in a request for the status, if there is one and it is from a member.
+func (ms *Members) noteWaiter(body []byte) {
+	r := waitingReport{at: time.Now()}
+	if len(body) > 0 && json.Unmarshal(body, &r) == nil && namesIn(ms.s.raft.GetConfiguration().Configuration().Servers)[r.Name] {
+		ms.waiters.Store(r.Name, r)
+	}
+}
+
+// toldBy returns the trouble that a member has lately reported in this way.
+func (ms *Members) toldBy(name string) persistence.Trouble {
+	if r, ok := ms.waiters.Load(name); ok && time.Since(r.(waitingReport).at) < reportLife {
+		return r.(waitingReport).Trouble
+	}
+	return persistence.Trouble{}
 }
 
 // presence is who is there, by sorted names. A vote belongs to a data folder, not to a name: a member that is empty cannot cast it.
