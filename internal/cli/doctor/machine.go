@@ -37,7 +37,8 @@ func (e *examination) add(f ...doctor.Finding) { e.findings = append(e.findings,
 // machine checks everything but the conductor.
 func (e *examination) machine() {
 	hangs := e.ownTrouble() == persistence.DiskHung && !e.elsewhere() // a process cannot even exit while its write hangs
-	e.add(doctor.Folder(e.cfg.DataDir, e.cfg.MinFree, e.probe && !hangs)...)
+	mayWrite := !hangs && !e.newerFolder()
+	e.add(doctor.Folder(e.cfg.DataDir, e.cfg.MinFree, e.probe && mayWrite)...)
 	e.secretFiles()
 	e.certificates()
 	e.bootFiles()

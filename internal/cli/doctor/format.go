@@ -1,0 +1,25 @@
+// Copyright 2026 The Ferrite Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package doctor
+
+import (
+	"errors"
+	"fmt"
+
+	"ferrite/internal/doctor"
+	"ferrite/persistence/datadir"
+)
+
+const areaFolder doctor.Area = "data folder"
+
+// newerFolder reports a data folder of a later version, and returns whether it is one. Nothing may be written there.
+func (e *examination) newerFolder() bool {
+	err := datadir.Folder(e.cfg.DataDir).CheckFormat()
+	newer, is := errors.AsType[*datadir.NewerFolder](err)
+	if is {
+		found := fmt.Sprintf("%s has format %d: a newer ferrite wrote it", newer.Dir, newer.Format)
+		e.add(areaFolder.Fail("format", found, fmt.Sprintf("format %d at most", datadir.Format), `upgrade this binary, or see "Go back" in OPERATIONS.md`))
+	}
+	return is
+}
