@@ -14,6 +14,7 @@ import (
 	"ferrite/internal/ctxtime"
 	"ferrite/node"
 	"ferrite/persistence"
+	"ferrite/persistence/datadir"
 	"ferrite/persistence/raftstore"
 	"ferrite/routing"
 )
@@ -69,6 +70,17 @@ func (c *Conductor) waits(reads bool) error {
 		return nil
 	}
 	return &node.Error{Op: "start", Kind: node.Unavailable, Text: "Conductor " + c.cfg.Name + " waits for " + c.missing() + "."}
+}
+
+// rejoinWait is how long a member that starts again holds a request. After that its caller is better served by another member.
+const rejoinWait = 1800 * time.Millisecond
+
+// startWait is httpapi's StartWait. A lone conductor and a founder have nobody to send their callers to.
+func (c *Conductor) startWait() time.Duration {
+	if fresh, err := datadir.Fresh(c.cfg.DataDir); c.cfg.Cluster == nil || fresh || err != nil {
+		return 0
+	}
+	return rejoinWait
 }
 
 // ownFolder is what a start waits for while it reads a large log or a slow disk.

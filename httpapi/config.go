@@ -112,6 +112,9 @@ type Config struct {
 	Waits   func(reads bool) error
 	Metrics http.Handler // GET /metrics; nil = 404
 
+	// StartWait bounds how long one request is held for Waits; 0 = for as long as a usual start takes.
+	StartWait time.Duration
+
 	// Changes is the change log of Reader's store; nil = no watch, no long polling and no indexes.
 	Changes persistence.ChangeLog
 	// Placement changes whenever Members.OwnerOf may answer differently for an unchanged node; nil = encoded nodes are not cached.

@@ -4,6 +4,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
 	"runtime/debug"
@@ -214,10 +215,14 @@ func (s *Server) begun(t *route) error {
 		return nil
 	}
 	reads := t.method == http.MethodGet && !t.asks && !t.local
-	for ; ; time.Sleep(50 * time.Millisecond) {
-		err := s.cfg.Waits(reads)
-		if err == nil || time.Since(s.began) > startTime || s.life.Err() != nil {
-			return err
-		}
+	err := s.cfg.Waits(reads)
+	if err == nil {
+		return nil
 	}
+	end := time.Now().Add(min(cmp.Or(s.cfg.StartWait, startTime), startTime-time.Since(s.began)))
+	for err != nil && time.Now().Before(end) && s.life.Err() == nil {
+		time.Sleep(50 * time.Millisecond)
+		err = s.cfg.Waits(reads)
+	}
+	return err
 }
