@@ -200,7 +200,7 @@ func (r *repairs) damagedEntry(index uint64, damage error) error {
 	case !r.begun.Load():
 		return damage
 	case node.Rev(index) <= s.Applied():
-		r.found(inLog, damage)
+		_ = r.found(inLog, damage)
 		return raft.ErrLogNotFound
 	case s.port == nil:
 		r.restart(datadir.OwnLog, damage)

@@ -29,6 +29,7 @@ type Digest struct {
 }
 
 func (d *Digest) add(o Digest) { *d = Digest{d.Pairs + o.Pairs, d.Sum + o.Sum, d.Loaded + o.Loaded} }
+
 func (d *Digest) sub(o Digest) { *d = Digest{d.Pairs - o.Pairs, d.Sum - o.Sum, d.Loaded - o.Loaded} }
 
 // Shared returns the part that members compare.

@@ -31,7 +31,7 @@ func (b *Badger) checkWritten() error {
 	}
 	s := &stateFiles{dir: b.dir}
 	if err := s.list(); err != nil && !errors.As(err, new(*datadir.Damage)) {
-		return nil //nolint:nilerr // a file that vanished during the listing, or one that is not ours
+		return nil // a file that vanished during the listing, or one that is not ours
 	}
 	if len(s.mem) == 0 {
 		return b.damaged(datadir.Damaged(b.dir, "its memory table is gone"))
