@@ -178,6 +178,10 @@ func (d *decay) recovers(s *site, what string) bool {
 		if at := d.scrubbed(s); at > since {
 			since, scrubs = at, scrubs+1
 		}
+		if !s.runs() && strings.Contains(what, " cut at ") && strings.Contains(s.p.out.String(), "SIGBUS") {
+			d.counts["cut during a write, and started again"]++ // as systemd would
+			s.launch()
+		}
 		return scrubs == 2 || !s.runs()
 	})
 	require.True(d.t, done, "%s has not recovered from %s", s.name(), what)

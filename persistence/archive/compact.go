@@ -51,7 +51,7 @@ func Compact(ctx context.Context, dir string, log *slog.Logger, progress persist
 	done.Before = c.use()
 	err = c.run(ctx, log)
 	done.After = c.use()
-	return done, err
+	return done, datadir.BeforeRepair(err)
 }
 
 // ownedByUser refuses another user's folder: its conductor could not open the new files.

@@ -45,7 +45,7 @@ func Recover(dir, name string, log *slog.Logger) error {
 		return err
 	}
 	defer lock.Close()
-	if err := errors.Join(d.CheckRestored(), d.CheckSound()); err != nil {
+	if err := errors.Join(d.CheckRestored(), d.CheckLogKept()); err != nil {
 		return err
 	}
 	id, err := d.MemberID(name, false)
@@ -63,7 +63,7 @@ func Recover(dir, name string, log *slog.Logger) error {
 	if err == nil {
 		err = r.write(w, id)
 	}
-	return errors.Join(err, w.Close())
+	return errors.Join(datadir.BeforeRepair(err), w.Close())
 }
 
 // recovery holds what Recover has read from the folder.

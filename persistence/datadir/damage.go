@@ -28,6 +28,22 @@ func Plain(err error) string {
 	return err.Error()
 }
 
+// BeforeRepair gives damage that a command finds in a stopped conductor's folder the right next step: a start may still repair it.
+func BeforeRepair(err error) error {
+	if d, is := errors.AsType[*Damage](err); is {
+		return unrepaired{d}
+	}
+	return err
+}
+
+// StartToRepair is the next step for a damaged folder whose conductor has not tried to repair it.
+const StartToRepair = "start its conductor, which repairs the folder or reports why it cannot (docs/DISKS.md)"
+
+type unrepaired struct{ damage *Damage }
+
+func (u unrepaired) Error() string { return Plain(u.damage) + "; " + StartToRepair }
+func (u unrepaired) Unwrap() error { return u.damage }
+
 // Stranger reports a foreign file whose name looks like one of ours.
 type Stranger struct{ File, Like string }
 

@@ -86,6 +86,15 @@ func (d Folder) CheckSound() error {
 	return fmt.Errorf("the repair of %s has not ended (%s): start its conductor, which goes on with it; if that cannot succeed, see docs/DISKS.md", d, r.Found)
 }
 
+// CheckLogKept is CheckSound, but accepts a folder whose state is being rebuilt from its own log. That repair ends only once there is a
+// leader, for which the log may have to be recovered first.
+func (d Folder) CheckLogKept() error {
+	if r, _ := d.Repair(); r != nil && r.From == OwnLog && r.SetAside {
+		return nil
+	}
+	return d.CheckSound()
+}
+
 // SetAside moves what a repair replaces into the folder Aside, and notes that. It may be repeated after a crash.
 func (d Folder) SetAside(r *Repair, name string) error {
 	if err := errors.Join(d.NoteRepair(*r), os.MkdirAll(d.Aside(), 0o700)); err != nil {

@@ -116,6 +116,20 @@ func (f *logFile) check() (walked, error) {
 	return w, w.fits(f.path, f.info, f.sealed())
 }
 
+// cutTail returns damage if the file that is being written may have lost entries with its end. It was allocated whole, so it is gone or
+// short only after a crash during its creation, or through damage.
+func (f *logFile) cutTail() error {
+	info, err := os.Stat(f.path)
+	if err != nil {
+		return datadir.Damaged(f.path, "it is gone, and so is the state that could show whether it held entries")
+	}
+	zerosFollow := f.clean && info.Size() > f.end
+	if info.Size() >= int64(f.info.SizeLimit) || zerosFollow {
+		return nil
+	}
+	return datadir.Damaged(f.path, "it is cut at byte %d, and the state that could show what it held is damaged too", info.Size())
+}
+
 // strangers refuses files that raft-wal would mistake for its own.
 func strangers(dir string) error {
 	list, err := filepath.Glob(filepath.Join(dir, "*"+datadir.LogSuffix))

@@ -26,6 +26,7 @@ type Log struct {
 	files    []*logFile // in the order of their entries
 	meta     *metaStore
 	sums     *checksums
+	cutTail  error
 }
 
 // Open opens the log's files, after it has read them all: damage is refused before anything is changed.
@@ -47,6 +48,10 @@ func openChecked(dir string, log *Logger, quickly bool) (*Log, error) {
 	if err != nil {
 		return nil, errors.Join(err, meta.Close())
 	}
+	var cutTail error
+	if len(files) > 0 { // before raft-wal creates a file that is missing
+		cutTail = files[len(files)-1].cutTail()
+	}
 	sums := newChecksums(dir, files)
 	meta.listed = newOutliner(dir, files).update
 	rotation := &rotationWatch{Logger: log}
@@ -55,8 +60,12 @@ func openChecked(dir string, log *Logger, quickly bool) (*Log, error) {
 	if err != nil {
 		return nil, errors.Join(err, meta.Close())
 	}
-	return &Log{WAL: w, rotation: rotation, files: files, meta: meta, sums: sums}, nil
+	return &Log{WAL: w, rotation: rotation, files: files, meta: meta, sums: sums, cutTail: cutTail}, nil
 }
+
+// CutTail returns damage if the newest file was cut or gone when the log was opened. A crash can cause that too, so it counts only when no
+// state shows where the log ended.
+func (l *Log) CutTail() error { return l.cutTail }
 
 // fileOf returns the file that held an entry when the log was opened; nil = none did.
 func (l *Log) fileOf(index uint64) *logFile {

@@ -4,6 +4,7 @@
 package raftstore
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/hashicorp/raft"
@@ -17,11 +18,11 @@ import (
 func (s *Store) openState(c *state.Codec, snaps raft.SnapshotStore) error {
 	path, err := s.dir.State()
 	if err != nil {
-		return ofState(err)
+		return s.unreadState(err, snaps)
 	}
 	store, err := storage.OpenQuickly(path, s.log)
 	if err != nil {
-		return ofState(err)
+		return s.unreadState(err, snaps)
 	}
 	behind := s.writeBehind(store)
 	s.Replica = state.NewReplica(c, s.cfg.Bounds, behind, s.fail)
@@ -29,7 +30,12 @@ func (s *Store) openState(c *state.Codec, snaps raft.SnapshotStore) error {
 	store.OnDamage(s.damagedState)
 	applied, err := state.AppliedIn(store)
 	if err != nil {
-		return ofState(fmt.Errorf("the state in %s: %w", path, err))
+		return s.unreadState(fmt.Errorf("the state in %s: %w", path, err), snaps)
+	}
+	if applied == 0 {
+		if err := s.checkLastRun(snaps); err != nil {
+			return err
+		}
 	}
 	s.StartAt(applied)
 	newest, restored, err := s.behind(snaps)
@@ -53,6 +59,41 @@ func (s *Store) openState(c *state.Codec, snaps raft.SnapshotStore) error {
 		}
 		s.Adopt(behind, l)
 	})
+	return nil
+}
+
+// unreadState returns the error of a state that cannot be opened. Such a state cannot show that the log has lost its end, so the log may
+// replace it only if no other evidence shows that.
+func (s *Store) unreadState(err error, snaps raft.SnapshotStore) error {
+	if !isDamage(err) {
+		return err
+	}
+	if lost := cmp.Or(s.checkLastRun(snaps), s.repairs.log.CutTail()); lost != nil {
+		return lost
+	}
+	return stateDamage{err}
+}
+
+// checkLastRun refuses a log that ends before the revision that the conductor has noted in the folder.
+func (s *Store) checkLastRun(snaps raft.SnapshotStore) error {
+	run, noted := s.dir.LastRun()
+	if plan := s.repairs.plan; !noted || plan != nil && plan.From == datadir.Peers {
+		return nil
+	}
+	end, err := s.logs.LastIndex()
+	if err != nil {
+		return fmt.Errorf("the log in %s: %w", s.dir.Log(), err)
+	}
+	list, err := snaps.List()
+	if err != nil {
+		return datadir.CannotOpen("snapshots", s.dir.Snapshots(), err)
+	}
+	if len(list) > 0 {
+		end = max(end, list[0].Index)
+	}
+	if end < run.Rev {
+		return datadir.Damaged(s.dir.NewestLog(), "the log ends at %d, but this conductor had reached %d, and its state is lost too", end, run.Rev)
+	}
 	return nil
 }
 

@@ -216,7 +216,8 @@ func (s *Store) missingForCopy() string {
 	}
 	switch {
 	case !proved:
-		return "for the other conductors to have a leader without this one: start them; if they are lost or have no copy, see docs/DISKS.md and restore the newest backup"
+		return "for the other conductors to have a leader without this one: start them if they are stopped; if most voters are lost or damaged, " +
+			`run "ferrite cluster recover" on a sound one, or else restore the newest backup (docs/DISKS.md)`
 	case len(older) > 0:
 		return "until this version runs on " + prose.And(older) + ": finish the upgrade, or start this conductor with an empty data folder"
 	}

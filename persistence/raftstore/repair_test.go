@@ -5,8 +5,10 @@ package raftstore_test
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -25,6 +27,7 @@ import (
 	"ferrite/persistence/archive"
 	"ferrite/persistence/datadir"
 	"ferrite/persistence/harm"
+	"ferrite/persistence/logfile"
 	"ferrite/persistence/raftstore"
 	"ferrite/persistence/state"
 )
@@ -331,6 +334,63 @@ func TestAFounderThatLostItsLogBeginsNoNewOne(t *testing.T) { // L9
 			require.ErrorContains(t, err, "restore the newest backup")
 		}
 		require.DirExists(t, filepath.Join(w.dirs["c1"], "state-1"))
+	})
+}
+
+// loseState makes the state of a stopped member unreadable.
+func (w *ward) loseState(name string) {
+	path, err := datadir.Folder(w.dirs[name]).StateInUse()
+	require.NoError(w.t, err)
+	require.NoError(w.t, os.WriteFile(filepath.Join(path, "MANIFEST"), []byte("not what badger wrote"), 0o600))
+}
+
+func TestALogThatLostItsEndDoesNotReplaceALostState(t *testing.T) { // L9
+	for name, damage := range map[string]func(w *ward, d datadir.Folder, applied uint64){
+		"its file is cut": func(w *ward, d datadir.Folder, _ uint64) {
+			require.NoError(w.t, os.Truncate(d.NewestLog(), 4096))
+			w.loseState("c1")
+		},
+		"its end is zeros": func(w *ward, d datadir.Folder, applied uint64) {
+			require.NoError(w.t, errors.Join(os.Truncate(d.NewestLog(), 4096), os.Truncate(d.NewestLog(), logfile.SegmentSize), d.NoteRun(time.Now(), applied)))
+			w.loseState("c1")
+		},
+		"log and state are gone": func(w *ward, d datadir.Folder, applied uint64) {
+			require.NoError(w.t, errors.Join(os.RemoveAll(d.Log()), os.RemoveAll(filepath.Join(string(d), "state-1")), d.NoteRun(time.Now(), applied)))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inWard(t, func(t *testing.T, w *ward) {
+				s, d := w.start("c1"), datadir.Folder(w.dirs["c1"])
+				w.fill(5)
+				applied := uint64(s.Applied())
+				w.leave("c1")
+				damage(w, d, applied)
+				for range 2 {
+					_, err := raftstore.Open(w.config("c1"))
+					require.ErrorContains(t, err, "restore the newest backup")
+				}
+				require.NoDirExists(t, d.Aside())
+			})
+		})
+	}
+}
+
+func TestTheLastMemberCanBeRecoveredDuringItsRepair(t *testing.T) { // L9
+	inWard(t, func(t *testing.T, w *ward) {
+		w.three()
+		for _, name := range []string{"c2", "c3", "c1"} {
+			w.leave(name)
+		}
+		w.loseState("c1")
+		recoverLog := func() error { return archive.Recover(w.dirs["c1"], "c1", slog.New(slog.DiscardHandler)) }
+		require.ErrorContains(t, recoverLog(), datadir.StartToRepair)
+		s, err := raftstore.Begin(w.config("c1"))
+		require.NoError(t, err)
+		require.NoError(t, s.Close())
+
+		require.NoError(t, recoverLog())
+		w.start("c1")
+		w.sound("c1", 3)
 	})
 }
 

@@ -250,10 +250,10 @@ func (t *badgerTx) Commit() error {
 	if err := t.b.makeRoom(t.bytes); err != nil {
 		return err
 	}
-	if err := t.b.checkWritten(); err != nil {
+	t.b.compactors.resume()
+	if err := t.b.checkWritten(); err != nil { // last, because a file that is cut after it kills the process
 		return err
 	}
-	t.b.compactors.resume()
 	return t.txn.Commit()
 }
 

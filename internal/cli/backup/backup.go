@@ -20,6 +20,7 @@ import (
 	"ferrite/internal/cli/cmdutil"
 	"ferrite/internal/cli/ui"
 	"ferrite/persistence/archive"
+	"ferrite/persistence/datadir"
 )
 
 // New returns the command "ferrite backup".
@@ -138,7 +139,8 @@ func verify(c *cobra.Command, path string, keyFiles []string) error {
 		fmt.Fprintln(out, ui.Plain(p))
 	}
 	if n := len(report.Problems) + report.More; n > 0 {
-		return fmt.Errorf("%s is not in order: %d problems%s", path, n, map[bool]string{true: ", of which the first are listed"}[report.More > 0])
+		next := map[bool]string{true: datadir.StartToRepair, false: "use another backup"}[info.IsDir()]
+		return fmt.Errorf("%s is not in order: %d problems%s; if it is damaged, %s", path, n, map[bool]string{true: ", of which the first are listed"}[report.More > 0], next)
 	}
 	if info.IsDir() {
 		fmt.Fprintf(out, "%s is in order: %s, revision %d, %d log entries\n", path, report.Contents(), report.Applied, report.Entries)

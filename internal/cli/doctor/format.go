@@ -23,3 +23,11 @@ func (e *examination) newerFolder() bool {
 	}
 	return is
 }
+
+// unfinishedRepair reports a repair that has not ended, also when the conductor has given up and stopped.
+func (e *examination) unfinishedRepair() {
+	if r, _ := datadir.Folder(e.cfg.DataDir).Repair(); r != nil { // the check of the folder reports one that cannot be read
+		e.add(areaFolder.Fail("repair", "a repair has not ended: "+r.Found, "sound data",
+			"delete nothing in the folder; the conductor's log says what the repair needs (docs/DISKS.md)"))
+	}
+}

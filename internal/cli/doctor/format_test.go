@@ -37,3 +37,16 @@ func TestDoctorReportsANewerFolderAndWritesNothingThere(t *testing.T) { // L1
 	require.NoError(t, err)
 	assert.Equal(t, changed, info.ModTime())
 }
+
+func TestDoctorReportsARepairThatHasNotEnded(t *testing.T) { // L9
+	dir := t.TempDir()
+	require.NoError(t, datadir.Folder(dir).NoteRepair(datadir.Repair{From: datadir.OwnLog, Found: "a table is damaged"}))
+	c := New(&cmdutil.Env{})
+	require.NoError(t, c.ParseFlags([]string{"--config=", "--data-dir", dir, "--api-listen", "127.0.0.1:0", "--nats-listen", "127.0.0.1:0"}))
+	e := &examination{ctx: t.Context()}
+	e.configuration(c)
+
+	e.machine()
+
+	assert.True(t, slices.ContainsFunc(e.findings, func(f doctor.Finding) bool { return f.Check == "repair" && f.Status == doctor.Fail }), e.findings)
+}

@@ -39,6 +39,9 @@ func (e *examination) machine() {
 	hangs := e.ownTrouble() == persistence.DiskHung && !e.elsewhere() // a process cannot even exit while its write hangs
 	mayWrite := !hangs && !e.newerFolder()
 	e.add(doctor.Folder(e.cfg.DataDir, e.cfg.MinFree, e.probe && mayWrite)...)
+	if mayWrite {
+		e.unfinishedRepair()
+	}
 	e.secretFiles()
 	e.certificates()
 	e.bootFiles()
