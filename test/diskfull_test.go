@@ -4,6 +4,7 @@
 package test
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"os"
@@ -59,7 +60,11 @@ func fill(t *testing.T, dir string, leave uint64) string {
 	defer f.Close()
 	chunk := make([]byte, 1<<20)
 	for left := int64(free - leave); left > 0; left -= int64(len(chunk)) {
-		if _, err := f.Write(chunk[:min(int64(len(chunk)), left)]); err != nil {
+		_, err := f.Write(chunk[:min(int64(len(chunk)), left)])
+		if leave == 0 && errors.Is(err, syscall.ENOSPC) { // the conductor has taken the last bytes meanwhile
+			break
+		}
+		if err != nil {
 			t.Fatal(err)
 		}
 	}
